@@ -157,8 +157,8 @@ static void dispatch(struct writer *writer)
 	for (size_t i = 0; i < writer->effects.count; i++) {
 		const struct replica_effect *effect = &writer->effects.items[i];
 
-		CHECK(effect->type != REPLICA_HALT);
-		if (effect->type != REPLICA_SAVE)
+		CHECK(effect->type != REPLICA_EFFECT_HALT);
+		if (effect->type != REPLICA_EFFECT_SAVE)
 			continue;
 		writer->written = effect->task;
 		for (uint32_t k = 0; k < effect->block_count; k++)
@@ -180,13 +180,13 @@ static void run(struct writer *writer, enum replica_event_type type)
 		dispatch(writer);
 
 		if (writer->effects.more) {
-			event.type = REPLICA_ON_CONTINUE;
+			event.type = REPLICA_EVENT_CONTINUE;
 		} else if (writer->written != 0) {
-			event.type = REPLICA_ON_SAVED;
+			event.type = REPLICA_EVENT_SAVED;
 			event.saved.task = writer->written;
 			writer->written = 0;
 		} else if (replica_wants_to_sign(writer->replica)) {
-			event.type = REPLICA_ON_SIGN;
+			event.type = REPLICA_EVENT_SIGN;
 		} else {
 			return;
 		}
@@ -204,12 +204,12 @@ static void write_seconds(struct writer *writer, int64_t seconds, uint64_t *txs)
 	struct mempool *pool = replica_mempool(writer->replica);
 
 	set_time(writer, 0);
-	run(writer, REPLICA_ON_START);
+	run(writer, REPLICA_EVENT_START);
 	for (int64_t now = 1; now <= seconds; now++) {
 		set_time(writer, now);
 		city_fill(pool, now);
 		*txs += mempool_count(pool);
-		run(writer, REPLICA_ON_FLUSH);
+		run(writer, REPLICA_EVENT_FLUSH);
 		CHECK(mempool_count(pool) == 0);
 		if (now % SYNC_BLOCKS == 0)
 			block_log_sync(writer->log);

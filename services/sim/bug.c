@@ -212,7 +212,7 @@ void __wrap_signer_answer_query(struct replica *replica,
 	if (planted != BUG_SIGN_ANY || event->query.statement == NULL)
 		return;
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_SIGNED);
+		replica_effects_add(out, REPLICA_EFFECT_SIGNED);
 	effect->height = event->query.height;
 	effect->hash = event->query.statement->hash;
 }

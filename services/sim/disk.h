@@ -122,7 +122,7 @@ void disk_discard_log(struct sim_disk *disk);
  * store/block_log.h does. */
 void disk_damage(struct sim_disk *disk, uint64_t height);
 /* While the node is down: remove the blocks above `height`, because the replica
- * wants to restart without them (REPLICA_REPLAY). */
+ * wants to restart without them (REPLICA_EFFECT_REPLAY). */
 void disk_truncate(struct sim_disk *disk, uint64_t height);
 /* While the node is down: remove the blocks above `height`, which it never
  * executed. */

@@ -377,7 +377,7 @@ struct replica_event etcd_answered(
 	world_note(world, node, NOTE_ETCD_ANSWER, call->answer.head,
 		call->answer.term, call->block_count);
 	return (struct replica_event){
-		.type = REPLICA_ON_ETCD,
+		.type = REPLICA_EVENT_ETCD,
 		.etcd.answer = &call->answer,
 		.etcd.blocks = call->blocks,
 		.etcd.block_count = call->block_count,

@@ -45,7 +45,7 @@ void etcd_begin(struct sim_world *world);
 /* Follow the next advice if the head is a block that no healthy member has: the
  * node that named it has lost its disk since. */
 void etcd_heal(struct sim_world *world);
-/* Carry out a REPLICA_ETCD. */
+/* Carry out a REPLICA_EFFECT_ETCD. */
 void etcd_ask(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect);
 /* Handle a node's report that etcd and the node have different blocks. */

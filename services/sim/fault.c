@@ -370,7 +370,8 @@ static bool inject(
 		if (!node->up || node->status.role != ENGINE_LEADER)
 			return false;
 		node_step(world, node,
-			&(struct replica_event){.type = REPLICA_ON_TRANSFER});
+			&(struct replica_event){
+				.type = REPLICA_EVENT_TRANSFER});
 		return true;
 	case FAULT_MEMBER:
 		return fault_change_members(world);

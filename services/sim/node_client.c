@@ -57,7 +57,7 @@ static enum err submit(struct sim_world *world, struct sim_node *node,
 {
 	struct tick tick = node_tick(world, node);
 	return node_begin_step(world, node, &tick,
-		&(struct replica_event){.type = REPLICA_ON_SUBMIT,
+		&(struct replica_event){.type = REPLICA_EVENT_SUBMIT,
 			.submit.tx = tx,
 			.submit.is_local = is_local});
 }
@@ -138,7 +138,7 @@ void node_report_engines(struct sim_world *world, struct sim_node *node)
 
 	node->engines_at = tick.now + 2 * world->election_ms;
 	struct replica_event event = {
-		.type = REPLICA_ON_SUBMIT,
+		.type = REPLICA_EVENT_SUBMIT,
 		.submit.tx = &tx,
 		.submit.is_local = true,
 	};
@@ -183,7 +183,7 @@ void node_read(struct sim_world *world, struct sim_node *node,
 	world_note(world, node, NOTE_READ, packet->from, read->task, 0);
 	if (bug_is_planted(world, BUG_STALE_READ)) {
 		struct replica_effect done = {
-			.type = REPLICA_READ_DONE,
+			.type = REPLICA_EFFECT_READ_DONE,
 			.task = read->task,
 			.ok = true,
 			.height = node->final,
@@ -193,5 +193,5 @@ void node_read(struct sim_world *world, struct sim_node *node,
 	}
 	node_step(world, node,
 		&(struct replica_event){
-			.type = REPLICA_ON_READ, .read.task = read->task});
+			.type = REPLICA_EVENT_READ, .read.task = read->task});
 }

@@ -249,7 +249,8 @@ static void on_snapshot(struct sim_world *world, struct sim_node *node,
 {
 	const struct sim_block *block =
 		block_store_find(&world->store, &effect->block.hash);
-	CHECK(block); /* an earlier REPLICA_NEW_TIP has stored the block */
+	/* An earlier REPLICA_EFFECT_NEW_TIP has stored the block. */
+	CHECK(block);
 	const struct sim_snapshot *state =
 		block_store_put_state(&world->store, block, effect->bytes);
 	world_note(world, node, NOTE_SNAPSHOT, effect->height,
@@ -302,10 +303,11 @@ static void on_recovered(struct sim_world *world, struct sim_node *node,
 static void on_halt(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
-	const char *why = effect->type == REPLICA_HALT
+	const char *why = effect->type == REPLICA_EFFECT_HALT
 				  ? err_name(effect->err)
 				  : "a quorum has signed another one there";
-	if (effect->type == REPLICA_CONTRADICTION && !world->byzantine_acts)
+	if (effect->type == REPLICA_EFFECT_CONTRADICTION &&
+		!world->byzantine_acts)
 		world->checker.contradicted = effect->height;
 	world_note(world, node, NOTE_HALT, effect->err, effect->height, 0);
 	world_fail(world, RESULT_WRONG, "node %u stops at block %llu: %s",
@@ -412,10 +414,10 @@ static void on_vote(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
 	const struct sim_node *to = world_node_of(world, &effect->to);
-	enum packet_kind kind = effect->type == REPLICA_PRECOMMIT
+	enum packet_kind kind = effect->type == REPLICA_EFFECT_PRECOMMIT
 					? PACKET_PRECOMMIT
 					: PACKET_PREVOTE;
-	if (effect->type == REPLICA_PRECOMMIT_QUERY)
+	if (effect->type == REPLICA_EFFECT_PRECOMMIT_QUERY)
 		kind = PACKET_PRECOMMIT_QUERY;
 	CHECK(to && effect->bytes.size <= ENGINE_MESSAGE_MAX);
 	struct packet *packet =
@@ -497,36 +499,36 @@ static void on_fault(struct sim_world *world, struct sim_node *node,
 /* The function that dispatches each type of effect. */
 static void (*const dispatch[])(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect) = {
-	[REPLICA_SEND] = on_send,
-	[REPLICA_FORWARD] = on_forward,
-	[REPLICA_SAVE] = on_save,
-	[REPLICA_TRUNCATE] = on_truncate,
-	[REPLICA_TIMER] = on_timer,
-	[REPLICA_FETCH] = on_fetch,
-	[REPLICA_NEW_TIP] = on_new_tip,
-	[REPLICA_REVERTED] = on_reverted,
-	[REPLICA_FINAL] = on_final,
-	[REPLICA_SNAPSHOT] = on_snapshot,
-	[REPLICA_READ_DONE] = node_read_done,
-	[REPLICA_MEMBERS] = on_members,
-	[REPLICA_PRECOMMIT] = on_vote,
-	[REPLICA_PRECOMMIT_QUERY] = on_vote,
-	[REPLICA_CERTIFIED] = on_certified,
-	[REPLICA_CONTRADICTION] = on_halt,
-	[REPLICA_EVIDENCE] = on_evidence,
-	[REPLICA_HALT] = on_halt,
-	[REPLICA_REPLAY] = on_replay,
-	[REPLICA_MINE] = on_mine,
-	[REPLICA_PREVOTE] = on_vote,
-	[REPLICA_JUSTIFIED] = on_justified,
-	[REPLICA_RECOVERED] = on_recovered,
-	[REPLICA_SIGN] = on_sign,
-	[REPLICA_FAULT] = on_fault,
-	[REPLICA_ETCD] = etcd_ask,
-	[REPLICA_VERIFY] = on_verify,
-	[REPLICA_SIGNED] = on_signed,
-	[REPLICA_RESET] = on_reset,
-	[REPLICA_ROLLED_BACK] = on_rolled_back,
+	[REPLICA_EFFECT_SEND] = on_send,
+	[REPLICA_EFFECT_FORWARD] = on_forward,
+	[REPLICA_EFFECT_SAVE] = on_save,
+	[REPLICA_EFFECT_TRUNCATE] = on_truncate,
+	[REPLICA_EFFECT_TIMER] = on_timer,
+	[REPLICA_EFFECT_FETCH] = on_fetch,
+	[REPLICA_EFFECT_NEW_TIP] = on_new_tip,
+	[REPLICA_EFFECT_REVERTED] = on_reverted,
+	[REPLICA_EFFECT_FINAL] = on_final,
+	[REPLICA_EFFECT_SNAPSHOT] = on_snapshot,
+	[REPLICA_EFFECT_READ_DONE] = node_read_done,
+	[REPLICA_EFFECT_MEMBERS] = on_members,
+	[REPLICA_EFFECT_PRECOMMIT] = on_vote,
+	[REPLICA_EFFECT_PRECOMMIT_QUERY] = on_vote,
+	[REPLICA_EFFECT_CERTIFIED] = on_certified,
+	[REPLICA_EFFECT_CONTRADICTION] = on_halt,
+	[REPLICA_EFFECT_EVIDENCE] = on_evidence,
+	[REPLICA_EFFECT_HALT] = on_halt,
+	[REPLICA_EFFECT_REPLAY] = on_replay,
+	[REPLICA_EFFECT_MINE] = on_mine,
+	[REPLICA_EFFECT_PREVOTE] = on_vote,
+	[REPLICA_EFFECT_JUSTIFIED] = on_justified,
+	[REPLICA_EFFECT_RECOVERED] = on_recovered,
+	[REPLICA_EFFECT_SIGN] = on_sign,
+	[REPLICA_EFFECT_FAULT] = on_fault,
+	[REPLICA_EFFECT_ETCD] = etcd_ask,
+	[REPLICA_EFFECT_VERIFY] = on_verify,
+	[REPLICA_EFFECT_SIGNED] = on_signed,
+	[REPLICA_EFFECT_RESET] = on_reset,
+	[REPLICA_EFFECT_ROLLED_BACK] = on_rolled_back,
 };
 
 enum err node_begin_step(struct sim_world *world, struct sim_node *node,
@@ -551,7 +553,8 @@ enum err node_step(struct sim_world *world, struct sim_node *node,
 
 void node_dispatch(struct sim_world *world, struct sim_node *node)
 {
-	static const struct replica_event go_on = {.type = REPLICA_ON_CONTINUE};
+	static const struct replica_event go_on = {
+		.type = REPLICA_EVENT_CONTINUE};
 	struct replica_effects *effects = &world->effects;
 
 	for (;;) {

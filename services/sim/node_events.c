@@ -25,7 +25,7 @@ static void on_timer(
 	}
 	world_note(world, node, NOTE_TIMER, 0, 0, 0);
 	node_begin_step(world, node, &tick,
-		&(struct replica_event){.type = REPLICA_ON_TIMER});
+		&(struct replica_event){.type = REPLICA_EVENT_TIMER});
 	node_dispatch(world, node);
 	node_report_engines(world, node);
 }
@@ -55,7 +55,7 @@ static void on_disk(struct sim_world *world, struct sim_node *node)
 
 	node_step(world, node,
 		&(struct replica_event){
-			.type = REPLICA_ON_SAVED, .saved.task = task});
+			.type = REPLICA_EVENT_SAVED, .saved.task = task});
 	if (voted)
 		fault_on_vote(world, node);
 }
@@ -64,7 +64,7 @@ static void on_verified(
 	struct sim_world *world, struct sim_node *node, const struct plan *plan)
 {
 	struct replica_event event = {
-		.type = REPLICA_ON_VERIFIED, .verified.task = plan->value};
+		.type = REPLICA_EVENT_VERIFIED, .verified.task = plan->value};
 	node->bad = plan->what;
 	if (node->bad != NULL) {
 		event.verified.height = node->bad->ref.header.height;
@@ -94,7 +94,7 @@ void node_compact(struct sim_world *world, struct sim_node *node)
 	disk_compact(disk, height - left);
 	world_note(world, node, NOTE_COMPACT, height, left, 0);
 	struct replica_event event = {
-		.type = REPLICA_ON_COMPACTED, .compacted.height = height};
+		.type = REPLICA_EVENT_COMPACTED, .compacted.height = height};
 	node_step(world, node, &event);
 }
 
@@ -169,7 +169,7 @@ static void install_state(struct sim_world *world, struct sim_node *node,
 	check_snapshot(world, node, state->block);
 
 	struct replica_event event = {
-		.type = REPLICA_ON_FETCHED,
+		.type = REPLICA_EVENT_FETCHED,
 		.fetched.task = task,
 		.fetched.block = &header,
 		.fetched.state = state->bytes,
@@ -218,7 +218,7 @@ static void on_relay(
 	world_trace_message(world, message);
 
 	struct replica_event event = {
-		.type = REPLICA_ON_RECEIVE,
+		.type = REPLICA_EVENT_RECEIVE,
 		.receive.from = world->nodes[from].self->key,
 		.receive.message = message,
 		.receive.blocks = blocks,
@@ -245,7 +245,7 @@ static void on_nonce(
 	uint32_t nonce = nonce_search(world, mining, &extra);
 	world_note(world, node, NOTE_MINED, task, 0, 0);
 	struct replica_event event = {
-		.type = REPLICA_ON_MINED,
+		.type = REPLICA_EVENT_MINED,
 		.mined.task = task,
 		.mined.extra = extra,
 		.mined.nonce = nonce,
@@ -261,7 +261,7 @@ static void on_query(struct sim_world *world, struct sim_node *node,
 		disk_written(&node->disk, packet->number);
 	struct vote_statement statement;
 	struct replica_event event = {
-		.type = REPLICA_ON_QUERY,
+		.type = REPLICA_EVENT_QUERY,
 		.query.from = world->nodes[packet->from].self->key,
 		.query.height = packet->number,
 	};
@@ -298,8 +298,9 @@ static void on_vote(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet)
 {
 	struct replica_event event = {
-		.type = packet->kind == PACKET_PRECOMMIT ? REPLICA_ON_PRECOMMIT
-							 : REPLICA_ON_PREVOTE,
+		.type = packet->kind == PACKET_PRECOMMIT
+				? REPLICA_EVENT_PRECOMMIT
+				: REPLICA_EVENT_PREVOTE,
 		.receive.from = world->nodes[packet->from].self->key,
 		.receive.message =
 			view_of(packet->message, packet->message_size),
@@ -322,7 +323,7 @@ static void on_justified(
 {
 	node->justified = certificate;
 	struct replica_event event = {
-		.type = REPLICA_ON_JUSTIFIED,
+		.type = REPLICA_EVENT_JUSTIFIED,
 		.certificate = certificate,
 	};
 	enum err err = node_step(world, node, &event);
@@ -345,8 +346,8 @@ static void on_build(struct sim_world *world, struct sim_node *node)
 {
 	node->build_planned = false;
 	world_note(world, node, NOTE_BUILD, 0, 0, 0);
-	node_step(
-		world, node, &(struct replica_event){.type = REPLICA_ON_FLUSH});
+	node_step(world, node,
+		&(struct replica_event){.type = REPLICA_EVENT_FLUSH});
 }
 
 void node_packet(
@@ -395,7 +396,7 @@ void node_on_plan(
 		on_disk(world, node);
 	else if (plan->kind == PLAN_SAVED)
 		node_step(world, node,
-			&(struct replica_event){.type = REPLICA_ON_SAVED,
+			&(struct replica_event){.type = REPLICA_EVENT_SAVED,
 				.saved.task = plan->value});
 	else if (plan->kind == PLAN_VERIFIED)
 		on_verified(world, node, plan);
@@ -407,7 +408,7 @@ void node_on_plan(
 		on_nonce(world, node, plan->value);
 	else if (plan->kind == PLAN_SIGN)
 		node_step(world, node,
-			&(struct replica_event){.type = REPLICA_ON_SIGN});
+			&(struct replica_event){.type = REPLICA_EVENT_SIGN});
 	else if (plan->kind == PLAN_JUSTIFIED)
 		on_justified(world, node, view_of(plan->what, plan->value));
 	else if (plan->kind == PLAN_ANSWER)
@@ -425,7 +426,7 @@ void node_load_certificates(struct sim_world *world, struct sim_node *node)
 	if (node->certificate.size == 0 || world->result != RESULT_PASSED)
 		return;
 	struct replica_event event = {
-		.type = REPLICA_ON_CERTIFICATE,
+		.type = REPLICA_EVENT_CERTIFICATE,
 		.certificate = node->certificate,
 	};
 	enum err err = node_step(world, node, &event);

@@ -216,8 +216,8 @@ void node_start(struct sim_world *world, struct sim_node *node)
 		return;
 	}
 
-	node_step(
-		world, node, &(struct replica_event){.type = REPLICA_ON_START});
+	node_step(world, node,
+		&(struct replica_event){.type = REPLICA_EVENT_START});
 	node_load_certificates(world, node);
 	node_resubmit(world, node);
 }

@@ -5,7 +5,8 @@
 #include "world.h"
 
 void node_start(struct sim_world *world, struct sim_node *node);
-/* Restart the node with its log up to restart_height, after REPLICA_REPLAY. */
+/* Restart the node with its log up to restart_height, after
+ * REPLICA_EFFECT_REPLAY. */
 void node_restart(struct sim_world *world, struct sim_node *node);
 
 #endif

@@ -13,7 +13,7 @@ enum event_type {
 	/* A message from an authenticated node: a member, or a node that joined
 	 * by blocks which are not here yet. */
 	EVENT_RECEIVE,
-	EVENT_SUBMIT,   /* transactions wait for a block */
+	EVENT_FLUSH,    /* a batch of transactions may wait for a block */
 	EVENT_SAVED,    /* every SAVE up to number `task` is durable */
 	EVENT_JOB_DONE, /* result of the job: a block or a state */
 	EVENT_READ,     /* confirm that this node has every final block */

@@ -80,7 +80,7 @@ static void announce_epoch(struct replica *replica, struct replica_effects *out)
 		const struct key *to = &status->members[i].key;
 		if (!key_equal(to, &replica->config.self->key)) {
 			struct replica_effect *effect =
-				replica_effects_add(out, REPLICA_SEND);
+				replica_effects_add(out, REPLICA_EFFECT_SEND);
 			effect->to = *to;
 			effect->message = message;
 		}
@@ -98,15 +98,16 @@ static void fetch_state(struct replica *replica, struct replica_effects *out)
 	uint64_t tip = chain_tip(replica->ledger.chain).height;
 
 	if (tip > replica->ledger.final) {
-		struct replica_effect *query =
-			replica_effects_add(out, REPLICA_PRECOMMIT_QUERY);
+		struct replica_effect *query = replica_effects_add(
+			out, REPLICA_EFFECT_PRECOMMIT_QUERY);
 		query->to = claim->from;
 		query->height = tip;
 	}
 
 	newer->fetch_task = FETCH_TASKS + ++newer->task_count;
 	newer->fetch_from = claim->from;
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_FETCH);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_FETCH);
 	effect->task = newer->fetch_task;
 	effect->height = claim->state;
 	effect->to = claim->from;

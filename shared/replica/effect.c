@@ -36,7 +36,8 @@ void replica_effects_add_fault(struct replica_effects *out,
 	const struct key *culprit, enum engine_fault fault, uint64_t height,
 	const struct hash *hash)
 {
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_FAULT);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_FAULT);
 	effect->to = *culprit;
 	effect->fault = fault;
 	effect->height = height;

@@ -15,101 +15,102 @@ enum replica_effect_type {
 
 	/* Send the engine's `message`, with `block_count` blocks attached (see
 	 * replica_attached). With `headers`, leave out their bodies. */
-	REPLICA_SEND,
+	REPLICA_EFFECT_SEND,
 	/* Send the transaction `bytes`. */
-	REPLICA_FORWARD,
+	REPLICA_EFFECT_FORWARD,
 	/* Send the signed vote `bytes`, which is about the block at `height`.
 	 */
-	REPLICA_PREVOTE,
-	REPLICA_PRECOMMIT,
+	REPLICA_EFFECT_PREVOTE,
+	REPLICA_EFFECT_PRECOMMIT,
 	/* Ask for signatures of the block at `height`. */
-	REPLICA_PRECOMMIT_QUERY,
+	REPLICA_EFFECT_PRECOMMIT_QUERY,
 	/* Download the snapshot at `height`, and answer `task` with
-	 * REPLICA_ON_FETCHED. Retry while replica_fetching returns `task`. */
-	REPLICA_FETCH,
+	 * REPLICA_EVENT_FETCHED. Retry while replica_fetching returns `task`.
+	 */
+	REPLICA_EFFECT_FETCH,
 	/* Send the request `etcd`, with the block `bytes`, and answer with
-	 * REPLICA_ON_ETCD. This replaces the last request, unless that one adds
-	 * a block. */
-	REPLICA_ETCD,
+	 * REPLICA_EVENT_ETCD. This replaces the last request, unless that one
+	 * adds a block. */
+	REPLICA_EFFECT_ETCD,
 
 	/* ---- log: these must reach the disk in their order ---- */
 
 	/* Write the record `message`, unless it is empty, and then `blocks`, in
 	 * place of any at or above their height. Answer `task` with
-	 * REPLICA_ON_SAVED. */
-	REPLICA_SAVE,
+	 * REPLICA_EVENT_SAVED. */
+	REPLICA_EFFECT_SAVE,
 	/* Remove the blocks above `height`: they are invalid, or need a newer
 	 * release. None of them was acknowledged. */
-	REPLICA_TRUNCATE,
+	REPLICA_EFFECT_TRUNCATE,
 	/* Remove all blocks: a snapshot replaces those up to `height`. */
-	REPLICA_RESET,
+	REPLICA_EFFECT_RESET,
 	/* Persist that this node has recovered, with the block at `height`. */
-	REPLICA_RECOVERED,
+	REPLICA_EFFECT_RECOVERED,
 
 	/* ---- other storage: `bytes` belongs to the block at `height` ---- */
 
 	/* Store a snapshot: the state after `block`. */
-	REPLICA_SNAPSHOT,
+	REPLICA_EFFECT_SNAPSHOT,
 	/* Store the certificate of `block.hash`; `ok`: that block changes the
-	 * members. Empty `bytes` answers a REPLICA_ON_CERTIFY in vain: too few
-	 * voters have signed or, if `err` is ERR_BUSY, too many clients wait.
-	 */
-	REPLICA_CERTIFIED,
+	 * members. Empty `bytes` answers a REPLICA_EVENT_CERTIFY in vain: too
+	 * few voters have signed or, if `err` is ERR_BUSY, too many clients
+	 * wait. */
+	REPLICA_EFFECT_CERTIFIED,
 	/* Store a certificate of prevotes in place of the last one, and answer
-	 * with REPLICA_ON_JUSTIFIED. */
-	REPLICA_JUSTIFIED,
+	 * with REPLICA_EVENT_JUSTIFIED. */
+	REPLICA_EFFECT_JUSTIFIED,
 	/* If blocks are mined, store this node's precommit for `hash`. */
-	REPLICA_SIGNED,
+	REPLICA_EFFECT_SIGNED,
 	/* Store the proof that `to` signed two blocks, and raise an alarm. */
-	REPLICA_EVIDENCE,
+	REPLICA_EFFECT_EVIDENCE,
 
 	/* ---- work ---- */
 
-	/* Send REPLICA_ON_TIMER at the time `at`. This replaces the last timer.
-	 */
-	REPLICA_TIMER,
-	/* Verify all signatures in the `blocks` of the REPLICA_SAVE with this
-	 * `task`, and answer with REPLICA_ON_VERIFIED. */
-	REPLICA_VERIFY,
+	/* Send REPLICA_EVENT_TIMER at the time `at`. This replaces the last
+	 * timer. */
+	REPLICA_EFFECT_TIMER,
+	/* Verify all signatures in the `blocks` of the REPLICA_EFFECT_SAVE with
+	 * this `task`, and answer with REPLICA_EVENT_VERIFIED. */
+	REPLICA_EFFECT_VERIFY,
 	/* The block with `height`, `hash` and `state_root` needs this node's
-	 * signature: send REPLICA_ON_SIGN. */
-	REPLICA_SIGN,
+	 * signature: send REPLICA_EVENT_SIGN. */
+	REPLICA_EFFECT_SIGN,
 	/* Search for a nonce with which the header `bytes` meets the target
-	 * `bits`, and answer `task` with REPLICA_ON_MINED. The engine's data is
-	 * at the offset `field`. This replaces the last search; empty `bytes`
-	 * only ends it. */
-	REPLICA_MINE,
+	 * `bits`, and answer `task` with REPLICA_EVENT_MINED. The engine's data
+	 * is at the offset `field`. This replaces the last search; empty
+	 * `bytes` only ends it. */
+	REPLICA_EFFECT_MINE,
 
 	/* ---- reports ---- */
 
 	/* `block`, at `height`, was executed and is the tip. */
-	REPLICA_NEW_TIP,
+	REPLICA_EFFECT_NEW_TIP,
 	/* The blocks above `height` are reverted. */
-	REPLICA_REVERTED,
+	REPLICA_EFFECT_REVERTED,
 	/* The blocks up to `height` are final. `block` is the last one, if it
 	 * is still cached, and `transitions` has its changed reservations, or
 	 * is NULL. */
-	REPLICA_FINAL,
+	REPLICA_EFFECT_FINAL,
 	/* The read `task` is confirmed at the final `height`, if `ok`. */
-	REPLICA_READ_DONE,
+	REPLICA_EFFECT_READ_DONE,
 	/* The members have changed: see replica_status. */
-	REPLICA_MEMBERS,
+	REPLICA_EFFECT_MEMBERS,
 	/* The peer `to` has committed `fault`, with `height` and `hash`. */
-	REPLICA_FAULT,
+	REPLICA_EFFECT_FAULT,
 
 	/* ---- the end: the replica has halted ---- */
 
 	/* `block`, at `height`, or its state is invalid here, or needs a newer
 	 * release. `err` is the reason. */
-	REPLICA_HALT,
+	REPLICA_EFFECT_HALT,
 	/* Restart with a log that ends at `height`. */
-	REPLICA_REPLAY,
+	REPLICA_EFFECT_REPLAY,
 	/* A quorum has signed `block.hash`, but another block is final here at
 	 * `height`. Store the certificate `bytes` as evidence. */
-	REPLICA_CONTRADICTION,
+	REPLICA_EFFECT_CONTRADICTION,
 	/* `to` has this node's signature at `height`, which is above all that
 	 * the disk shows. Restart, and recover as after a lost disk. */
-	REPLICA_ROLLED_BACK,
+	REPLICA_EFFECT_ROLLED_BACK,
 };
 
 /* The fields that a type does not use are zero. */
@@ -142,7 +143,7 @@ enum { REPLICA_EFFECTS_MAX = 512, REPLICA_SCRATCH = 64 * 1024 };
 struct replica_effects {
 	size_t count;
 	/* The replica has more to do: after the last effect, send
-	 * REPLICA_ON_CONTINUE, and no other event. */
+	 * REPLICA_EVENT_CONTINUE, and no other event. */
 	bool more;
 	struct replica_effect items[REPLICA_EFFECTS_MAX];
 	size_t scratch_used;

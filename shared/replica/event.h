@@ -24,19 +24,19 @@ enum replica_event_type {
 	/* ---- control ---- */
 
 	/* The log is restored: take part in the network. This comes first. */
-	REPLICA_ON_START,
+	REPLICA_EVENT_START,
 	/* The last list of effects had `more` set, and was dispatched. The time
 	 * stays that of the last event, so `tick` is ignored. */
-	REPLICA_ON_CONTINUE,
-	/* The time of the last REPLICA_TIMER has come. */
-	REPLICA_ON_TIMER,
+	REPLICA_EVENT_CONTINUE,
+	/* The time of the last REPLICA_EFFECT_TIMER has come. */
+	REPLICA_EVENT_TIMER,
 	/* Hand over leadership, because this node is about to stop. */
-	REPLICA_ON_TRANSFER,
+	REPLICA_EVENT_TRANSFER,
 	/* This node's clock is wrong, so it must not lead, or is right again.
 	 * Repeat the event while the clock is wrong. */
-	REPLICA_ON_ABSTAIN,
+	REPLICA_EVENT_ABSTAIN,
 	/* Take no further part: the disk shows a reason to stop. */
-	REPLICA_ON_HALT,
+	REPLICA_EVENT_HALT,
 
 	/* ---- clients ---- */
 
@@ -44,55 +44,56 @@ enum replica_event_type {
 	 * it waits for a block. ERR_EXISTS: it waits already or is in a block.
 	 * ERR_REPLAY, ERR_EXPIRED, ERR_ROLE, ERR_TEXT, ERR_ENCODING, ERR_BUSY:
 	 * it is refused. ERR_BEHIND: the replica has halted. */
-	REPLICA_ON_SUBMIT,
+	REPLICA_EVENT_SUBMIT,
 	/* Build a block if one is due. Send this once after a batch of
 	 * submissions, so that the batch makes one block. */
-	REPLICA_ON_FLUSH,
-	/* Confirm that every final block is here. REPLICA_READ_DONE follows. */
-	REPLICA_ON_READ,
-	/* Gather the certificate of a final block. REPLICA_CERTIFIED follows.
-	 */
-	REPLICA_ON_CERTIFY,
+	REPLICA_EVENT_FLUSH,
+	/* Confirm that every final block is here. REPLICA_EFFECT_READ_DONE
+	 * follows. */
+	REPLICA_EVENT_READ,
+	/* Gather the certificate of a final block. REPLICA_EFFECT_CERTIFIED
+	 * follows. */
+	REPLICA_EVENT_CERTIFY,
 
 	/* ---- peers: an error means that the sender is at fault ---- */
 
 	/* An engine's message, with blocks. If the message is refused
 	 * (malformed, or too far in the future) and its sender leads, this node
 	 * stops following it. */
-	REPLICA_ON_RECEIVE,
+	REPLICA_EVENT_RECEIVE,
 	/* A signed vote. ERR_ENCODING, ERR_LENGTH, ERR_NETWORK, ERR_SIGNATURE.
 	 */
-	REPLICA_ON_PREVOTE,
-	REPLICA_ON_PRECOMMIT,
+	REPLICA_EVENT_PREVOTE,
+	REPLICA_EVENT_PRECOMMIT,
 	/* A peer lacks signatures of a block. */
-	REPLICA_ON_QUERY,
+	REPLICA_EVENT_QUERY,
 
 	/* ---- answers to effects ---- */
 
-	/* Every REPLICA_SAVE up to this one is durable. */
-	REPLICA_ON_SAVED,
-	/* The signatures of a REPLICA_VERIFY were checked. */
-	REPLICA_ON_VERIFIED,
+	/* Every REPLICA_EFFECT_SAVE up to this one is durable. */
+	REPLICA_EVENT_SAVED,
+	/* The signatures of a REPLICA_EFFECT_VERIFY were checked. */
+	REPLICA_EVENT_VERIFIED,
 	/* Sign the next block, if replica_wants_to_sign. The caller chooses the
 	 * moment, so that messages can leave first. */
-	REPLICA_ON_SIGN,
-	/* The snapshot of a REPLICA_FETCH has passed replica_check_snapshot,
-	 * and is durable. */
-	REPLICA_ON_FETCHED,
+	REPLICA_EVENT_SIGN,
+	/* The snapshot of a REPLICA_EFFECT_FETCH has passed
+	 * replica_check_snapshot, and is durable. */
+	REPLICA_EVENT_FETCHED,
 	/* A durable snapshot replaces the log's blocks up to this height. */
-	REPLICA_ON_COMPACTED,
-	/* A nonce for a REPLICA_MINE; one for an older task changes nothing.
-	 * ERR_ROOT: the hash is above the target. */
-	REPLICA_ON_MINED,
-	/* The answer to a REPLICA_ETCD. An error: a block and the later ones
-	 * are not used. ERR_TIME: that block's time is too far ahead. */
-	REPLICA_ON_ETCD,
-	/* The certificate of a REPLICA_JUSTIFIED is durable. Repeat this after
-	 * a restart. An error: the certificate is invalid. */
-	REPLICA_ON_JUSTIFIED,
-	/* After a restart: the newest certificate of a REPLICA_CERTIFIED. An
-	 * error: the certificate is invalid. */
-	REPLICA_ON_CERTIFICATE,
+	REPLICA_EVENT_COMPACTED,
+	/* A nonce for a REPLICA_EFFECT_MINE; one for an older task changes
+	 * nothing. ERR_ROOT: the hash is above the target. */
+	REPLICA_EVENT_MINED,
+	/* The answer to a REPLICA_EFFECT_ETCD. An error: a block and the later
+	 * ones are not used. ERR_TIME: that block's time is too far ahead. */
+	REPLICA_EVENT_ETCD,
+	/* The certificate of a REPLICA_EFFECT_JUSTIFIED is durable. Repeat this
+	 * after a restart. An error: the certificate is invalid. */
+	REPLICA_EVENT_JUSTIFIED,
+	/* After a restart: the newest certificate of a
+	 * REPLICA_EFFECT_CERTIFIED. An error: the certificate is invalid. */
+	REPLICA_EVENT_CERTIFICATE,
 };
 
 /* Each type uses the field of its name, if there is one. */
@@ -115,7 +116,8 @@ struct replica_event {
 		} read;
 		struct {
 			const struct vote_statement *statement;
-			/* The stored REPLICA_SIGNED of this height, if any. */
+			/* The stored REPLICA_EFFECT_SIGNED of this height, if
+			 * any. */
 			struct view signed_before;
 		} certify;
 		struct {
@@ -160,7 +162,7 @@ struct replica_event {
 			const struct view *blocks;
 			size_t block_count;
 		} etcd;
-		struct view certificate; /* also for REPLICA_ON_JUSTIFIED */
+		struct view certificate; /* also for REPLICA_EVENT_JUSTIFIED */
 	};
 };
 

@@ -34,8 +34,8 @@ static void ask_voters(const struct replica *replica, uint64_t height,
 	for (size_t i = 0; i < voters.count; i++) {
 		if (key_equal(&voters.keys[i], &replica->config.self->key))
 			continue;
-		struct replica_effect *query =
-			replica_effects_add(out, REPLICA_PRECOMMIT_QUERY);
+		struct replica_effect *query = replica_effects_add(
+			out, REPLICA_EFFECT_PRECOMMIT_QUERY);
 		query->to = voters.keys[i];
 		query->height = height;
 	}
@@ -44,7 +44,7 @@ static void ask_voters(const struct replica *replica, uint64_t height,
 static bool is_certified(const struct replica_effects *out, uint64_t height)
 {
 	for (size_t i = 0; i < out->count; i++) {
-		if (out->items[i].type == REPLICA_CERTIFIED &&
+		if (out->items[i].type == REPLICA_EFFECT_CERTIFIED &&
 			out->items[i].height == height)
 			return true;
 	}
@@ -61,7 +61,7 @@ void gather_start(struct replica *replica, const struct replica_event *event,
 	struct wanted_certificate *waiting = find(replica, 0);
 	if (waiting == NULL) {
 		struct replica_effect *refusal =
-			replica_effects_add(out, REPLICA_CERTIFIED);
+			replica_effects_add(out, REPLICA_EFFECT_CERTIFIED);
 		refusal->height = height;
 		refusal->err = ERR_BUSY;
 		return;
@@ -90,7 +90,7 @@ void gather_drop_answered(
 		i++) {
 		const struct replica_effect *effect = &effects->items[i];
 		struct wanted_certificate *waiting =
-			effect->type == REPLICA_CERTIFIED
+			effect->type == REPLICA_EFFECT_CERTIFIED
 				? find(replica, effect->height)
 				: NULL;
 		if (waiting == NULL)
@@ -136,7 +136,8 @@ static void go_on(struct replica *replica, struct wanted_certificate *waiting,
 
 	votes_certify(replica, &waiting->statement, false, out);
 	if (!is_certified(out, height)) /* too few voters have signed in time */
-		replica_effects_add(out, REPLICA_CERTIFIED)->height = height;
+		replica_effects_add(out, REPLICA_EFFECT_CERTIFIED)->height =
+			height;
 }
 
 /* Ask the voters for their signatures at the highest height that this node has
@@ -175,7 +176,8 @@ void gather_give_up(struct replica *replica, struct replica_effects *out)
 		uint64_t height = replica->gather.wanted[i].statement.height;
 		if (height == 0)
 			continue;
-		replica_effects_add(out, REPLICA_CERTIFIED)->height = height;
+		replica_effects_add(out, REPLICA_EFFECT_CERTIFIED)->height =
+			height;
 		return;
 	}
 }

@@ -18,7 +18,7 @@ struct gather {
 	time_ms compare_at; /* next comparison with other nodes' blocks */
 };
 
-/* Handle a REPLICA_ON_CERTIFY. */
+/* Handle a REPLICA_EVENT_CERTIFY. */
 void gather_start(struct replica *replica, const struct replica_event *event,
 	struct replica_effects *out);
 /* Stop waiting for each certificate that this list answers. */

@@ -16,7 +16,8 @@ void host_begin_step(struct replica *replica)
 static void send(struct replica *replica, const struct effect *request,
 	struct replica_effects *out)
 {
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_SEND);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_SEND);
 	effect->to = request->send.to;
 	effect->message = epoch_wrap(replica, request->send.message, out);
 	effect->blocks_from = request->send.blocks_from;
@@ -60,7 +61,8 @@ void host_fetch_wanted(struct replica *replica, struct replica_effects *out)
 	if (wanted->type != EFFECT_FETCH_SNAPSHOT ||
 		replica->catchup.fetch_task != 0)
 		return;
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_FETCH);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_FETCH);
 	effect->task = replica->host.task_base + wanted->job.task;
 	effect->height = wanted->job.height;
 	effect->to = wanted->job.peer;
@@ -83,7 +85,7 @@ static void read_done(struct replica *replica, const struct effect *request,
 				replica->host.reads[--replica->host.read_count];
 	}
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_READ_DONE);
+		replica_effects_add(out, REPLICA_EFFECT_READ_DONE);
 	effect->task = request->read_done.task;
 	effect->ok = request->read_done.ok;
 	effect->height = request->read_done.height;
@@ -92,7 +94,8 @@ static void read_done(struct replica *replica, const struct effect *request,
 static void ask_etcd(struct replica *replica, const struct effect *request,
 	struct replica_effects *out)
 {
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_ETCD);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_ETCD);
 	effect->etcd = request->etcd;
 	effect->etcd.task += replica->host.task_base;
 	if (!request->etcd.put)
@@ -129,7 +132,7 @@ static void replay(
 	struct replica *replica, uint64_t height, struct replica_effects *out)
 {
 	CHECK(height >= replica->ledger.final);
-	replica_effects_add(out, REPLICA_REPLAY)->height = height;
+	replica_effects_add(out, REPLICA_EFFECT_REPLAY)->height = height;
 	replica->halted = true;
 }
 
@@ -137,15 +140,15 @@ static void set_timer(
 	struct replica *replica, time_ms at, struct replica_effects *out)
 {
 	replica->host.timer_at = at;
-	replica_effects_add(out, REPLICA_TIMER)->at = at;
+	replica_effects_add(out, REPLICA_EFFECT_TIMER)->at = at;
 }
 
 static void prove(struct replica *replica, const struct effect *request,
 	struct replica_effects *out)
 {
-	tally_prove(replica, REPLICA_PRECOMMIT, &request->prove.to,
+	tally_prove(replica, REPLICA_EFFECT_PRECOMMIT, &request->prove.to,
 		replica->tally.certified, out);
-	tally_prove(replica, REPLICA_PREVOTE, &request->prove.to,
+	tally_prove(replica, REPLICA_EFFECT_PREVOTE, &request->prove.to,
 		request->prove.justified, out);
 }
 
@@ -269,7 +272,7 @@ static void step_once(struct replica *replica, struct event *event,
 	struct engine_status before = replica->host.status;
 	replica->host.ops->status(replica->host.engine, &replica->host.status);
 	if (!same_members(&before, &replica->host.status))
-		replica_effects_add(out, REPLICA_MEMBERS);
+		replica_effects_add(out, REPLICA_EFFECT_MEMBERS);
 
 	for (size_t i = 0; i < replica->host.effects.count; i++) {
 		if (replica->halted)
@@ -315,24 +318,24 @@ void host_relay(struct replica *replica, const struct replica_event *event,
 	struct replica_effects *out)
 {
 	struct engine_host *host = &replica->host;
-	struct event relayed = {.type = EVENT_SUBMIT};
+	struct event relayed = {.type = EVENT_FLUSH};
 
-	if (event->type == REPLICA_ON_TRANSFER) {
+	if (event->type == REPLICA_EVENT_TRANSFER) {
 		relayed.type = EVENT_TRANSFER;
-	} else if (event->type == REPLICA_ON_ABSTAIN) {
+	} else if (event->type == REPLICA_EVENT_ABSTAIN) {
 		relayed.type = EVENT_ABSTAIN;
 		relayed.abstain.on = event->abstain.on;
-	} else if (event->type == REPLICA_ON_COMPACTED) {
+	} else if (event->type == REPLICA_EVENT_COMPACTED) {
 		relayed.type = EVENT_COMPACTED;
 		relayed.compacted.height = event->compacted.height;
 		epoch_compacted(replica, event->compacted.height);
-	} else if (event->type == REPLICA_ON_READ) {
+	} else if (event->type == REPLICA_EVENT_READ) {
 		relayed.type = EVENT_READ;
 		relayed.read.task = event->read.task;
 		if (host->read_count < READS_MAX)
 			host->reads[host->read_count++] = event->read.task;
 	} else {
-		CHECK(event->type == REPLICA_ON_FLUSH);
+		CHECK(event->type == REPLICA_EVENT_FLUSH);
 	}
 	host_step(replica, &relayed, out);
 }

@@ -50,10 +50,10 @@ void host_answer(struct replica *replica, struct replica_effects *out);
 /* Give the engine one event, and then the events that answer its effects. */
 void host_step(struct replica *replica, struct event *event,
 	struct replica_effects *out);
-/* Pass on a REPLICA_ON_FLUSH, _TRANSFER, _ABSTAIN, _COMPACTED or _READ. */
+/* Pass on a REPLICA_EVENT_FLUSH, _TRANSFER, _ABSTAIN, _COMPACTED or _READ. */
 void host_relay(struct replica *replica, const struct replica_event *event,
 	struct replica_effects *out);
-/* Report that the writes up to this REPLICA_SAVE are done. */
+/* Report that the writes up to this REPLICA_EFFECT_SAVE are done. */
 void host_saved(
 	struct replica *replica, uint64_t task, struct replica_effects *out);
 /* End the engine's job with a block that was built or mined, or with that of an

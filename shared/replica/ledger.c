@@ -16,7 +16,8 @@ void ledger_begin_step(struct replica *replica)
 void ledger_halt(struct replica *replica, enum err err,
 	const struct block_ref *block, struct replica_effects *out)
 {
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_HALT);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_HALT);
 	effect->err = err;
 	effect->block = *block;
 	effect->height = block->header.height;
@@ -355,7 +356,7 @@ static void note_tip(struct replica *replica, const struct block_ref *block,
 	uint64_t height = block->header.height;
 	take_snapshot(replica, block);
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_NEW_TIP);
+		replica_effects_add(out, REPLICA_EFFECT_NEW_TIP);
 	effect->height = height;
 	effect->block = *block;
 }
@@ -595,14 +596,15 @@ void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 	pool_resend_soon(replica);
 
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_REVERTED);
+		replica_effects_add(out, REPLICA_EFFECT_REVERTED);
 	effect->height = height;
 }
 
 static void finalise_one(struct replica *replica, struct replica_effects *out)
 {
 	uint64_t height = replica->ledger.final;
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_FINAL);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_FINAL);
 	effect->height = height;
 	if (ledger_open_recent(replica, height, &effect->block)) {
 		replica->ledger.final_head.tip.height = height;
@@ -626,7 +628,7 @@ static void finalise_snapshot(
 	if (height == 0 || height > replica->ledger.final)
 		return;
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_SNAPSHOT);
+		replica_effects_add(out, REPLICA_EFFECT_SNAPSHOT);
 	effect->height = height;
 	enum err err = block_open_header(&effect->block,
 		view_of(replica->ledger.snapshot.header,

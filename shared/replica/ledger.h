@@ -59,7 +59,7 @@ struct replica_ledger {
 
 /* Release the memory that the effects of the last step have borrowed. */
 void ledger_begin_step(struct replica *replica);
-/* Stop for good, with a REPLICA_HALT that gives the reason. */
+/* Stop for good, with a REPLICA_EFFECT_HALT that gives the reason. */
 void ledger_halt(struct replica *replica, enum err err,
 	const struct block_ref *block, struct replica_effects *out);
 /* Halt and return true if the next block needs a later protocol version. */
@@ -79,8 +79,8 @@ bool ledger_open_recent(
 /* Decode a block, with the change of members that it makes, if any. */
 enum err ledger_open_block(
 	struct replica *replica, struct engine_block *out, struct view bytes);
-/* Copy a block, with bytes that are valid until its REPLICA_SAVE is dispatched.
- */
+/* Copy a block, with bytes that are valid until its REPLICA_EFFECT_SAVE is
+ * dispatched. */
 void ledger_keep_block(struct replica *replica, struct engine_block *kept,
 	const struct engine_block *block);
 /* Put a block into the body store. */

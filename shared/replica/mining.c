@@ -44,7 +44,8 @@ static void stop_mining(struct replica *replica, struct replica_effects *out)
 		return;
 	template->active = false;
 	template->task++;
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_MINE);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_MINE);
 	effect->task = template->task;
 }
 
@@ -93,7 +94,8 @@ static void make_template(struct replica *replica, struct replica_effects *out)
 	template->field_at =
 		(size_t)(block.header.engine.data - block.header_bytes.data);
 
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_MINE);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_MINE);
 	effect->task = template->task;
 	effect->height = block.header.height;
 	effect->bytes = block.header_bytes;
@@ -110,7 +112,7 @@ void mining_update(struct replica *replica, struct replica_effects *out)
 	if (replica->tick.now >= replace_at(replica))
 		make_template(replica, out);
 	if (replace_at(replica) < replica->host.timer_at)
-		replica_effects_add(out, REPLICA_TIMER)->at =
+		replica_effects_add(out, REPLICA_EFFECT_TIMER)->at =
 			replace_at(replica);
 }
 

@@ -7,7 +7,7 @@
 /* A block whose nonce is being searched. Its execution was reverted, and only
  * the bytes are kept. */
 struct mining_template {
-	uint64_t task; /* task of the last REPLICA_MINE */
+	uint64_t task; /* task of the last REPLICA_EFFECT_MINE */
 	bool active;   /* miners are searching for the nonce */
 	struct hash parent;
 	time_ms made_at;
@@ -21,7 +21,7 @@ struct mining_template {
 
 /* Give the miners a new block to mine if the current one is out of date. */
 void mining_update(struct replica *replica, struct replica_effects *out);
-/* Handle a REPLICA_ON_MINED. */
+/* Handle a REPLICA_EVENT_MINED. */
 enum err mining_on_nonce(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out);
 

@@ -24,7 +24,7 @@ static void forward_to(const struct replica *replica, struct view tx,
 		out->count >= REPLICA_EFFECTS_MAX / 2)
 		return; /* if `out` is full, the transaction is sent later */
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_FORWARD);
+		replica_effects_add(out, REPLICA_EFFECT_FORWARD);
 	effect->to = *to;
 	effect->bytes = tx;
 }

@@ -52,7 +52,7 @@ void pool_sweep(struct replica *replica, struct replica_effects *out);
 /* Add a transaction without any check. Errors: those of mempool_put. */
 enum err pool_add(
 	struct replica *replica, const struct tx_view *tx, bool local);
-/* Handle a REPLICA_ON_SUBMIT. */
+/* Handle a REPLICA_EVENT_SUBMIT. */
 enum err pool_submit(struct replica *replica, const struct tx_view *tx,
 	bool local, struct replica_effects *out);
 /* Remove the transactions of a block from the mempool. */

@@ -59,7 +59,7 @@ static bool refuses_early(struct replica *replica)
 
 /* The hash does not cover the signature, so a Byzantine node can send a valid
  * block with a false one. Verify it at once if this node may vote for the
- * block. For later blocks, a REPLICA_VERIFY follows. `pow` verifies its
+ * block. For later blocks, a REPLICA_EFFECT_VERIFY follows. `pow` verifies its
  * blocks itself. */
 static bool is_false_copy(const struct replica *replica,
 	const struct block_ref *block, size_t block_count)
@@ -176,7 +176,7 @@ enum err receive_message(struct replica *replica,
 	return ERR_OK;
 }
 
-/* Handle a REPLICA_ON_ETCD. */
+/* Handle a REPLICA_EVENT_ETCD. */
 enum err receive_etcd(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out)
 {
@@ -278,7 +278,7 @@ static void install(struct replica *replica, const struct block_ref *block,
 	upkeep(replica, out);
 }
 
-/* Handle a REPLICA_ON_FETCHED. */
+/* Handle a REPLICA_EVENT_FETCHED. */
 void receive_snapshot(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out)
 {
@@ -292,6 +292,6 @@ void receive_snapshot(struct replica *replica,
 
 	/* The log is emptied before anything is written to it. */
 	install(replica, block, event->fetched.state, out);
-	replica_effects_add_first(out, REPLICA_RESET)->height =
+	replica_effects_add_first(out, REPLICA_EFFECT_RESET)->height =
 		block->header.height;
 }

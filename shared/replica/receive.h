@@ -23,12 +23,12 @@ struct receiver {
 	struct early_leader early_leader;
 };
 
-/* Handle a REPLICA_ON_RECEIVE. */
+/* Handle a REPLICA_EVENT_RECEIVE. */
 enum err receive_message(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out);
-/* Handle the answer to a REPLICA_ETCD, with the blocks that are in etcd. ERR_*:
- * this block and the later ones are not used. ERR_TIME: the block's time is too
- * far ahead of this clock. */
+/* Handle the answer to a REPLICA_EFFECT_ETCD, with the blocks that are in etcd.
+ * ERR_*: this block and the later ones are not used. ERR_TIME: the block's time
+ * is too far ahead of this clock. */
 enum err receive_etcd(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out);
 /* Execute the blocks that the last step has saved. A follower writes a block to
@@ -41,8 +41,8 @@ void receive_execute(struct replica *replica, struct replica_effects *out);
 void receive_invalid_signature(struct replica *replica, uint64_t height,
 	const struct hash *hash, struct replica_effects *out);
 /* Install a fetched state. If the bytes are not the state of that block
- * (ERR_ROOT, ERR_ENCODING, ERR_FULL in a REPLICA_HALT), this node must stop and
- * restart from its log. */
+ * (ERR_ROOT, ERR_ENCODING, ERR_FULL in a REPLICA_EFFECT_HALT), this node must
+ * stop and restart from its log. */
 void receive_snapshot(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out);
 

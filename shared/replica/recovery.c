@@ -111,7 +111,7 @@ void recovery_forget_lost_blocks(
 {
 	if (replica->recovery.lost_height > replica->ledger.final &&
 		!replica->recovery.needed)
-		replica_effects_add(out, REPLICA_RECOVERED)->height =
+		replica_effects_add(out, REPLICA_EFFECT_RECOVERED)->height =
 			replica->ledger.final;
 	replica->recovery.lost_height = 0;
 }

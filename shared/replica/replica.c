@@ -33,7 +33,7 @@ static void on_timer(struct replica *replica, struct replica_effects *out)
 	if (replica->tick.now >= replica->host.timer_at)
 		host_step(replica, &event, out);
 	else if (replica->host.ops->mines)
-		replica_effects_add(out, REPLICA_TIMER)->at =
+		replica_effects_add(out, REPLICA_EFFECT_TIMER)->at =
 			replica->host.timer_at;
 	upkeep(replica, out);
 }
@@ -93,68 +93,68 @@ static enum err handle(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out)
 {
 	switch (event->type) {
-	case REPLICA_ON_START:
+	case REPLICA_EVENT_START:
 		start(replica, out);
 		break;
-	case REPLICA_ON_CONTINUE:
+	case REPLICA_EVENT_CONTINUE:
 		resume(replica, out);
 		break;
-	case REPLICA_ON_TIMER:
+	case REPLICA_EVENT_TIMER:
 		on_timer(replica, out);
 		break;
-	case REPLICA_ON_HALT:
+	case REPLICA_EVENT_HALT:
 		replica->halted = true;
 		break;
-	case REPLICA_ON_TRANSFER:
-	case REPLICA_ON_ABSTAIN:
-	case REPLICA_ON_FLUSH:
-	case REPLICA_ON_READ:
-	case REPLICA_ON_COMPACTED:
+	case REPLICA_EVENT_TRANSFER:
+	case REPLICA_EVENT_ABSTAIN:
+	case REPLICA_EVENT_FLUSH:
+	case REPLICA_EVENT_READ:
+	case REPLICA_EVENT_COMPACTED:
 		host_relay(replica, event, out);
 		upkeep(replica, out);
 		break;
 
-	case REPLICA_ON_SUBMIT:
+	case REPLICA_EVENT_SUBMIT:
 		return pool_submit(
 			replica, event->submit.tx, event->submit.is_local, out);
-	case REPLICA_ON_CERTIFY:
+	case REPLICA_EVENT_CERTIFY:
 		gather_start(replica, event, out);
 		break;
 
-	case REPLICA_ON_RECEIVE:
+	case REPLICA_EVENT_RECEIVE:
 		return receive_message(replica, event, out);
-	case REPLICA_ON_PREVOTE:
+	case REPLICA_EVENT_PREVOTE:
 		return votes_on_prevote(replica, &event->receive.from,
 			event->receive.message, out);
-	case REPLICA_ON_PRECOMMIT:
+	case REPLICA_EVENT_PRECOMMIT:
 		if (rollback_detect(replica, event, out))
 			break;
 		return votes_on_precommit(replica, &event->receive.from,
 			event->receive.message, out);
-	case REPLICA_ON_QUERY:
+	case REPLICA_EVENT_QUERY:
 		signer_answer_query(replica, event, out);
 		break;
 
-	case REPLICA_ON_SAVED:
+	case REPLICA_EVENT_SAVED:
 		saves_durable(&replica->saves, event->saved.task);
 		report_saves(replica, out);
 		break;
-	case REPLICA_ON_VERIFIED:
+	case REPLICA_EVENT_VERIFIED:
 		on_verified(replica, event, out);
 		break;
-	case REPLICA_ON_SIGN:
+	case REPLICA_EVENT_SIGN:
 		signer_sign_next(replica, out);
 		break;
-	case REPLICA_ON_FETCHED:
+	case REPLICA_EVENT_FETCHED:
 		receive_snapshot(replica, event, out);
 		break;
-	case REPLICA_ON_MINED:
+	case REPLICA_EVENT_MINED:
 		return mining_on_nonce(replica, event, out);
-	case REPLICA_ON_ETCD:
+	case REPLICA_EVENT_ETCD:
 		return receive_etcd(replica, event, out);
-	case REPLICA_ON_JUSTIFIED:
+	case REPLICA_EVENT_JUSTIFIED:
 		return votes_on_justified(replica, event->certificate, out);
-	case REPLICA_ON_CERTIFICATE:
+	case REPLICA_EVENT_CERTIFICATE:
 		return votes_on_certificate(replica, event->certificate, out);
 	}
 	return ERR_OK;
@@ -164,22 +164,22 @@ static enum err handle(struct replica *replica,
 static enum err refuse(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out)
 {
-	if (event->type == REPLICA_ON_CONTINUE)
+	if (event->type == REPLICA_EVENT_CONTINUE)
 		gather_give_up(replica, out);
-	if (event->type == REPLICA_ON_READ)
-		replica_effects_add(out, REPLICA_READ_DONE)->task =
+	if (event->type == REPLICA_EVENT_READ)
+		replica_effects_add(out, REPLICA_EFFECT_READ_DONE)->task =
 			event->read.task;
-	if (event->type == REPLICA_ON_CERTIFY)
-		replica_effects_add(out, REPLICA_CERTIFIED)->height =
+	if (event->type == REPLICA_EVENT_CERTIFY)
+		replica_effects_add(out, REPLICA_EFFECT_CERTIFIED)->height =
 			event->certify.statement->height;
-	return event->type == REPLICA_ON_SUBMIT ? ERR_BEHIND : ERR_OK;
+	return event->type == REPLICA_EVENT_SUBMIT ? ERR_BEHIND : ERR_OK;
 }
 
 /* Take the event's time, and release what the last effects have borrowed. */
 static void begin_step(
 	struct replica *replica, const struct replica_event *event)
 {
-	bool continues = event->type == REPLICA_ON_CONTINUE;
+	bool continues = event->type == REPLICA_EVENT_CONTINUE;
 
 	CHECK(continues || !replica->must_continue);
 	if (!continues)
@@ -200,7 +200,7 @@ enum err replica_step(struct replica *replica,
 	replica_effects_clear(effects);
 	begin_step(replica, event);
 
-	if (event->type == REPLICA_ON_HALT && event->halt.is_rolled_back)
+	if (event->type == REPLICA_EVENT_HALT && event->halt.is_rolled_back)
 		rollback_halt(replica);
 	enum err err = replica->halted ? refuse(replica, event, effects)
 				       : handle(replica, event, effects);

@@ -10,8 +10,8 @@
  *
  * 1. It sets up a replica in memory of its own, with replica_init.
  * 2. It replays its disk: see restore.h.
- * 3. It passes events (event.h), from REPLICA_ON_START on, and dispatches the
- *    effects (effect.h) of each:
+ * 3. It passes events (event.h), from REPLICA_EVENT_START on, and dispatches
+ *the effects (effect.h) of each:
  *
  *	err = replica_step(replica, &event, &effects);
  *	dispatch(&effects);
@@ -21,8 +21,8 @@
  *	}
  *
  * The caller needs no rule of consensus. A message that depends on saved data
- * is listed only after the REPLICA_ON_SAVED for that data, so disk and network
- * can work at the same time. To stop a replica, free its memory.
+ * is listed only after the REPLICA_EVENT_SAVED for that data, so disk and
+ *network can work at the same time. To stop a replica, free its memory.
  */
 #ifndef PERCH_REPLICA_REPLICA_H
 #define PERCH_REPLICA_REPLICA_H
@@ -48,7 +48,8 @@ enum replica_mine {
 struct replica_disk {
 	uint64_t base, tip; /* the log has the blocks at heights (base, tip] */
 	struct key owner; /* the node that has cast the votes; zeros: unknown */
-	/* The newest record of a REPLICA_SAVE, or empty. It is copied. */
+	/* The newest record of a REPLICA_EFFECT_SAVE, or empty. It is copied.
+	 */
 	struct view record;
 	uint64_t lost_height;     /* highest acknowledged block that was lost */
 	uint64_t final_height;    /* blocks are final at least up to here */
@@ -87,19 +88,19 @@ MUST_CHECK enum err replica_init(struct replica **out, void *memory,
 enum err replica_step(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *effects);
 
-/* Return when an event must come, apart from REPLICA_TIMER. It may be of any
- * type. INT64_MAX: never. */
+/* Return when an event must come, apart from REPLICA_EFFECT_TIMER. It may be of
+ * any type. INT64_MAX: never. */
 time_ms replica_due(const struct replica *replica);
 /* If all waiting transactions are of wallets that have used up their share of
- * work, return when a REPLICA_ON_FLUSH is due. Else INT64_MAX. */
+ * work, return when a REPLICA_EVENT_FLUSH is due. Else INT64_MAX. */
 time_ms replica_share_due(const struct replica *replica);
-/* True if a REPLICA_ON_SIGN would sign a block. */
+/* True if a REPLICA_EVENT_SIGN would sign a block. */
 bool replica_wants_to_sign(const struct replica *replica);
 
 /* ---- helpers for dispatching effects; they change nothing ---- */
 
-/* Return one of the blocks that a REPLICA_SEND attaches. The bytes are valid
- * until the next step. False: only the log has the block, at the height
+/* Return one of the blocks that a REPLICA_EFFECT_SEND attaches. The bytes are
+ * valid until the next step. False: only the log has the block, at the height
  * blocks_from + index. */
 bool replica_attached(const struct replica *replica,
 	const struct replica_effect *effect, uint64_t index,
@@ -109,7 +110,7 @@ bool replica_attached(const struct replica *replica,
 enum { REPLICA_HEADER_MAX = 512 };
 size_t replica_header_only(uint8_t *out, struct view block);
 
-/* Return the task of the REPLICA_FETCH that is still wanted, or 0. */
+/* Return the task of the REPLICA_EFFECT_FETCH that is still wanted, or 0. */
 uint64_t replica_fetching(const struct replica *replica);
 /* Check that a fetched state is that of this block, and that this node can use
  * it. Call this before anything on disk is replaced. `memory`:

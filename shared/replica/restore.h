@@ -1,4 +1,4 @@
-/* replica/restore.h -- replaying a node's disk, before REPLICA_ON_START.
+/* replica/restore.h -- replaying a node's disk, before REPLICA_EVENT_START.
  *
  * The caller reads and changes the disk, and the replica decides. Each call
  * returns a verdict, which says what the caller does next:
@@ -20,7 +20,7 @@ enum restore_action {
 	/* Read the log's block at `height`, for replica_restore_block. */
 	RESTORE_READ,
 	/* The disk is restored. Record this node as its owner, and send
-	 * REPLICA_ON_START. But if replica_is_rolled_back, the log lacks the
+	 * REPLICA_EVENT_START. But if replica_is_rolled_back, the log lacks the
 	 * end of an earlier engine. */
 	RESTORE_DONE,
 
@@ -74,7 +74,7 @@ MUST_CHECK struct restore_verdict replica_restore_block(
 
 /* True if the disk is from before the block in which the authority reset the
  * members to one voter. Two such nodes could continue a history that all others
- * have given up, so the caller sends REPLICA_ON_HALT with is_rolled_back.
+ * have given up, so the caller sends REPLICA_EVENT_HALT with is_rolled_back.
  * `reset`: the proved statement about that block; height 0: none. `logged`: as
  * in struct stored_snapshot. */
 bool replica_predates_reset(const struct replica *replica,

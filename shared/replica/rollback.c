@@ -10,7 +10,7 @@
  *
  * This fails if the other nodes were restarted as well, because they keep the
  * signatures in memory only. If blocks are mined, each node stores its own
- * signatures instead (REPLICA_SIGNED), and does not make this check.
+ * signatures instead (REPLICA_EFFECT_SIGNED), and does not make this check.
  */
 #include "replica/rollback.h"
 
@@ -78,7 +78,7 @@ bool rollback_detect(struct replica *replica, const struct replica_event *event,
 		return false;
 
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_ROLLED_BACK);
+		replica_effects_add(out, REPLICA_EFFECT_ROLLED_BACK);
 	effect->to = event->receive.from;
 	effect->height = own.statement.height;
 	rollback_halt(replica);

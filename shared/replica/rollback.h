@@ -17,7 +17,7 @@ struct rollback {
 void rollback_note_signed(struct rollback *rollback, uint64_t height);
 /* Halt, so that this node starts again and recovers. */
 void rollback_halt(struct replica *replica);
-/* True if a REPLICA_ON_PRECOMMIT proves that this disk was rolled back. The
+/* True if a REPLICA_EVENT_PRECOMMIT proves that this disk was rolled back. The
  * replica has halted then. */
 bool rollback_detect(struct replica *replica, const struct replica_event *event,
 	struct replica_effects *out);

@@ -26,7 +26,8 @@ void saves_add(struct saves *saves, struct view record,
 		.height = count > 0 ? blocks[0].ref.header.height : 0,
 	};
 
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_SAVE);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_SAVE);
 	effect->task = task;
 	effect->blocks = blocks;
 	effect->block_count = (uint32_t)count;
@@ -42,7 +43,7 @@ void saves_truncate(
 			&saves->pending[task % SAVES_PENDING_MAX];
 		save->is_refused = save->is_refused || save->height > height;
 	}
-	replica_effects_add(out, REPLICA_TRUNCATE)->height = height;
+	replica_effects_add(out, REPLICA_EFFECT_TRUNCATE)->height = height;
 }
 
 bool saves_are_full(const struct saves *saves)
@@ -67,7 +68,8 @@ void saves_request_verify(struct saves *saves, struct replica_effects *out)
 {
 	for (size_t i = 0, count = out->count; i < count; i++) {
 		const struct replica_effect *save = &out->items[i];
-		if (save->type != REPLICA_SAVE || !has_foreign_block(save))
+		if (save->type != REPLICA_EFFECT_SAVE ||
+			!has_foreign_block(save))
 			continue;
 
 		saves->pending[save->task % SAVES_PENDING_MAX].unverified =
@@ -75,7 +77,7 @@ void saves_request_verify(struct saves *saves, struct replica_effects *out)
 		saves->unverified += save->block_count;
 
 		struct replica_effect *verify =
-			replica_effects_add(out, REPLICA_VERIFY);
+			replica_effects_add(out, REPLICA_EFFECT_VERIFY);
 		verify->task = save->task;
 		verify->blocks = save->blocks;
 		verify->block_count = save->block_count;

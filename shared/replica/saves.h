@@ -14,7 +14,7 @@ enum {
 	SAVES_BLOCKS_MAX = 64,    /* maximum of blocks that one step saves */
 };
 
-/* A write to the log (REPLICA_SAVE) that is not done yet. */
+/* A write to the log (REPLICA_EFFECT_SAVE) that is not done yet. */
 struct pending_save {
 	uint64_t height;   /* height of the first block to write; 0: none */
 	size_t unverified; /* blocks whose signatures are being verified */
@@ -22,7 +22,7 @@ struct pending_save {
 };
 
 struct saves {
-	uint64_t last;     /* number of the last REPLICA_SAVE */
+	uint64_t last;     /* number of the last REPLICA_EFFECT_SAVE */
 	uint64_t done;     /* the writes up to this one are reported as done */
 	uint64_t durable;  /* the writes up to this one are durable */
 	size_t unverified; /* the sum of all pending writes */
@@ -46,9 +46,9 @@ void saves_truncate(
 	struct saves *saves, uint64_t height, struct replica_effects *out);
 /* True if this node writes or verifies more slowly than others send blocks. */
 bool saves_are_full(const struct saves *saves);
-/* Add a REPLICA_VERIFY for each write of this list that needs one. */
+/* Add a REPLICA_EFFECT_VERIFY for each write of this list that needs one. */
 void saves_request_verify(struct saves *saves, struct replica_effects *out);
-/* Note the end of a REPLICA_VERIFY. False: its blocks have left the log
+/* Note the end of a REPLICA_EFFECT_VERIFY. False: its blocks have left the log
  * meanwhile, so the result does not matter. */
 bool saves_verified(struct saves *saves, uint64_t task);
 /* Note that the writes up to this one are durable. */

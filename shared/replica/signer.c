@@ -26,7 +26,7 @@ static void report(struct replica *replica, const struct signed_vote *own,
 {
 	/* Store the signature before it is sent. */
 	struct replica_effect *effect =
-		replica_effects_add_first(out, REPLICA_SIGNED);
+		replica_effects_add_first(out, REPLICA_EFFECT_SIGNED);
 	effect->height = own->statement.height;
 	effect->hash = own->statement.hash;
 	effect->bytes = encode(out, own);
@@ -61,7 +61,7 @@ void signer_queue_requested(
 	struct replica *replica, const struct replica_effects *effects)
 {
 	for (size_t i = 0; i < effects->count; i++) {
-		if (effects->items[i].type == REPLICA_SIGN)
+		if (effects->items[i].type == REPLICA_EFFECT_SIGN)
 			queue(replica, &effects->items[i]);
 	}
 }
@@ -124,7 +124,7 @@ void signer_answer_query(struct replica *replica,
 			event->query.signed_before, &own, out))
 		return;
 	struct replica_effect *answer =
-		replica_effects_add(out, REPLICA_PRECOMMIT);
+		replica_effects_add(out, REPLICA_EFFECT_PRECOMMIT);
 	answer->to = event->query.from;
 	answer->height = event->query.height;
 	answer->bytes = encode(out, &own);

@@ -6,17 +6,18 @@
 
 enum { SIGNER_QUEUE_MAX = 64 };
 
-/* The blocks that wait for a REPLICA_ON_SIGN, oldest first. */
+/* The blocks that wait for a REPLICA_EVENT_SIGN, oldest first. */
 struct signer {
 	size_t count;
 	struct vote_statement queue[SIGNER_QUEUE_MAX];
 };
 
-/* Queue the block of each REPLICA_SIGN in this list. Call this at the end of a
- * step, because a later block of the step may have removed this voter. */
+/* Queue the block of each REPLICA_EFFECT_SIGN in this list. Call this at the
+ * end of a step, because a later block of the step may have removed this voter.
+ */
 void signer_queue_requested(
 	struct replica *replica, const struct replica_effects *effects);
-/* Handle a REPLICA_ON_SIGN. */
+/* Handle a REPLICA_EVENT_SIGN. */
 void signer_sign_next(struct replica *replica, struct replica_effects *out);
 /* Sign a final block. `before`: an earlier signature at this height, or empty.
  * False: this node must not sign it. */

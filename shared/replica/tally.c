@@ -89,7 +89,7 @@ static struct view encode(
 }
 
 /* Send a signed statement to every member except this node and `from` (or
- * NULL). type: REPLICA_PRECOMMIT or REPLICA_PREVOTE. */
+ * NULL). type: REPLICA_EFFECT_PRECOMMIT or REPLICA_EFFECT_PREVOTE. */
 static void pass_on(struct replica *replica, enum replica_effect_type type,
 	const struct key *from, const struct signed_vote *precommit,
 	struct replica_effects *out)
@@ -120,7 +120,7 @@ static void pass_on(struct replica *replica, enum replica_effect_type type,
 void tally_prove(struct replica *replica, enum replica_effect_type type,
 	const struct key *to, uint64_t height, struct replica_effects *out)
 {
-	const struct certify *certify = type == REPLICA_PRECOMMIT
+	const struct certify *certify = type == REPLICA_EFFECT_PRECOMMIT
 						? replica->tally.precommits
 						: replica->tally.prevotes;
 	struct signed_vote precommit;
@@ -151,7 +151,7 @@ void tally_report_double_signing(const struct signed_vote *first,
 	CHECK(size > 0);
 
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_EVIDENCE);
+		replica_effects_add(out, REPLICA_EFFECT_EVIDENCE);
 	effect->height = first->statement.height;
 	effect->to = first->signer;
 	effect->bytes = replica_effects_copy(out, view_of(bytes, size));
@@ -235,7 +235,8 @@ bool tally_build_certificate(struct replica *replica,
 	}
 
 	struct replica_effect *effect = replica_effects_add(
-		out, is_good ? REPLICA_CERTIFIED : REPLICA_CONTRADICTION);
+		out, is_good ? REPLICA_EFFECT_CERTIFIED
+			     : REPLICA_EFFECT_CONTRADICTION);
 	effect->height = statement->height;
 	effect->bytes = replica_effects_copy(out, view_of(bytes, size));
 	effect->block.hash = statement->hash;
@@ -299,7 +300,8 @@ void tally_request_signature(struct replica *replica,
 	if (certify_find(replica->tally.precommits, height,
 		    &replica->config.self->key, &precommit) &&
 		hash_equal(&precommit.statement.hash, &request->sign.hash)) {
-		pass_on(replica, REPLICA_PRECOMMIT, NULL, &precommit, out);
+		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, &precommit,
+			out);
 		return;
 	}
 
@@ -307,7 +309,8 @@ void tally_request_signature(struct replica *replica,
 	if (!find_state_root(replica, request, &state_root))
 		return;
 
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_SIGN);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_SIGN);
 	effect->height = height;
 	effect->hash = request->sign.hash;
 	effect->state_root = state_root;
@@ -338,8 +341,8 @@ bool tally_add_precommit(struct replica *replica, const struct key *from,
 	switch (certify_add(replica->tally.precommits, precommit, &before)) {
 	case CERTIFY_NEW:
 		if (passes_on)
-			pass_on(replica, REPLICA_PRECOMMIT, from, precommit,
-				out);
+			pass_on(replica, REPLICA_EFFECT_PRECOMMIT, from,
+				precommit, out);
 		return true;
 	case CERTIFY_DOUBLE_SIGNED:
 		/* The signer made two different statements. Send both, because
@@ -349,9 +352,11 @@ bool tally_add_precommit(struct replica *replica, const struct key *from,
 		if (certify_find(replica->tally.precommits,
 			    before.statement.height, &replica->config.self->key,
 			    &own))
-			pass_on(replica, REPLICA_PRECOMMIT, NULL, &own, out);
-		pass_on(replica, REPLICA_PRECOMMIT, NULL, &before, out);
-		pass_on(replica, REPLICA_PRECOMMIT, from, precommit, out);
+			pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, &own,
+				out);
+		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, &before, out);
+		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, from, precommit,
+			out);
 		tally_report_double_signing(&before, precommit, out);
 		return true;
 	case CERTIFY_REPLACED:
@@ -402,8 +407,8 @@ void tally_answer_repeated(struct replica *replica, const struct key *from,
 		height > replica->ledger.final ||
 		!may_answer(replica, from, height))
 		return;
-	tally_prove(replica, REPLICA_PRECOMMIT, from, replica->tally.certified,
-		out);
+	tally_prove(replica, REPLICA_EFFECT_PRECOMMIT, from,
+		replica->tally.certified, out);
 	if (height == replica->ledger.change.height &&
 		height > replica->host.status.sign_above) {
 		struct effect request = {.type = EFFECT_SIGN};
@@ -423,7 +428,8 @@ static void sign_final(struct replica *replica, struct replica_effects *out)
 		tally_engine_counts(replica, head->tip.height) ||
 		!ledger_is_voter(replica, &replica->config.self->key))
 		return;
-	struct replica_effect *effect = replica_effects_add(out, REPLICA_SIGN);
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_SIGN);
 	effect->height = head->tip.height;
 	effect->hash = head->tip.hash;
 	effect->state_root = head->state_root;
@@ -435,8 +441,8 @@ void tally_answer_query(struct replica *replica, const struct key *from,
 	if (replica->host.ops->mines || height > replica->ledger.final ||
 		!may_answer(replica, from, height))
 		return;
-	tally_prove(replica, REPLICA_PRECOMMIT, from, replica->tally.certified,
-		out);
+	tally_prove(replica, REPLICA_EFFECT_PRECOMMIT, from,
+		replica->tally.certified, out);
 	if (replica->tally.certified < height)
 		sign_final(replica, out);
 }
@@ -464,8 +470,8 @@ void tally_ask_signatures(struct replica *replica, struct replica_effects *out)
 		if (member->role != MEMBER_VOTER ||
 			key_equal(&member->key, &replica->config.self->key))
 			continue;
-		struct replica_effect *effect =
-			replica_effects_add(out, REPLICA_PRECOMMIT_QUERY);
+		struct replica_effect *effect = replica_effects_add(
+			out, REPLICA_EFFECT_PRECOMMIT_QUERY);
 		effect->to = member->key;
 		effect->height = status->final + 1;
 	}
@@ -500,10 +506,10 @@ void tally_add_prevote(struct replica *replica, const struct key *from,
 	/* The signer signed two statements at one height. Send both, because
 	 * other nodes may have received only one. */
 	if (result == CERTIFY_DOUBLE_SIGNED)
-		pass_on(replica, REPLICA_PREVOTE, NULL, &before, out);
+		pass_on(replica, REPLICA_EFFECT_PREVOTE, NULL, &before, out);
 	if (result == CERTIFY_DOUBLE_SIGNED ||
 		(result == CERTIFY_NEW && !is_echo))
-		pass_on(replica, REPLICA_PREVOTE, from, prevote, out);
+		pass_on(replica, REPLICA_EFFECT_PREVOTE, from, prevote, out);
 
 	size_t size = build_justification(replica, &prevote->statement, bytes);
 	if (size == 0 || prevote->statement.height <= replica->tally.justified)
@@ -511,7 +517,7 @@ void tally_add_prevote(struct replica *replica, const struct key *from,
 
 	replica->tally.justified = prevote->statement.height;
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_JUSTIFIED);
+		replica_effects_add(out, REPLICA_EFFECT_JUSTIFIED);
 	effect->height = prevote->statement.height;
 	effect->bytes = replica_effects_copy(out, view_of(bytes, size));
 }
@@ -530,7 +536,7 @@ void tally_sign_prevote(struct replica *replica, const struct effect *request,
 
 	if (certify_find(replica->tally.prevotes, statement.height, &self->key,
 		    &prevote)) {
-		pass_on(replica, REPLICA_PREVOTE, NULL, &prevote, out);
+		pass_on(replica, REPLICA_EFFECT_PREVOTE, NULL, &prevote, out);
 		return;
 	}
 
@@ -579,7 +585,8 @@ enum message_type tally_message_type(const struct engine_vote *vote)
 
 static enum replica_effect_type effect_of(const struct engine_vote *vote)
 {
-	return vote->precommit ? REPLICA_PRECOMMIT : REPLICA_PREVOTE;
+	return vote->precommit ? REPLICA_EFFECT_PRECOMMIT
+			       : REPLICA_EFFECT_PREVOTE;
 }
 
 bool tally_sign_vote(struct replica *replica, const struct effect *request,
@@ -652,7 +659,7 @@ static void keep_prevote(struct replica *replica, const struct effect *request,
 		return;
 
 	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_JUSTIFIED);
+		replica_effects_add(out, REPLICA_EFFECT_JUSTIFIED);
 	effect->height = vote->statement.height;
 	effect->bytes = replica_effects_copy(out, view_of(bytes, size));
 }

@@ -49,8 +49,8 @@ bool tally_engine_counts(const struct replica *replica, uint64_t height);
  * against another one. */
 bool tally_is_about_lost_block(
 	const struct replica *replica, const struct vote_statement *statement);
-/* Send a peer all signatures of the block at `height`. type: REPLICA_PRECOMMIT
- * or REPLICA_PREVOTE. */
+/* Send a peer all signatures of the block at `height`. type:
+ * REPLICA_EFFECT_PRECOMMIT or REPLICA_EFFECT_PREVOTE. */
 void tally_prove(struct replica *replica, enum replica_effect_type type,
 	const struct key *to, uint64_t height, struct replica_effects *out);
 /* EFFECT_DOUBLE_VOTE: keep two statements of one signer as evidence. */

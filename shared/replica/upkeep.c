@@ -11,7 +11,7 @@ void upkeep(struct replica *replica, struct replica_effects *out)
 	if (recovery_work(replica, out)) {
 		host_step(
 			replica, &(struct event){.type = EVENT_RECOVERED}, out);
-		replica_effects_add(out, REPLICA_RECOVERED)->height =
+		replica_effects_add(out, REPLICA_EFFECT_RECOVERED)->height =
 			replica->ledger.final;
 	}
 

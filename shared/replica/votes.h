@@ -6,9 +6,9 @@
 
 #include "replica/replica.h"
 
-/* Request a certificate of this statement. REPLICA_CERTIFIED follows now, or
- * when enough voters have signed. `strict`: also require a quorum of the
- * genesis' voters, if that many still vote. */
+/* Request a certificate of this statement. REPLICA_EFFECT_CERTIFIED follows
+ * now, or when enough voters have signed. `strict`: also require a quorum of
+ * the genesis' voters, if that many still vote. */
 void votes_certify(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
 	struct replica_effects *out);
@@ -16,16 +16,16 @@ void votes_certify(struct replica *replica,
  * that height. */
 void votes_add_own(struct replica *replica, const struct signed_vote *own,
 	struct replica_effects *out);
-/* Handle a REPLICA_ON_PRECOMMIT. */
+/* Handle a REPLICA_EVENT_PRECOMMIT. */
 enum err votes_on_precommit(struct replica *replica, const struct key *from,
 	struct view message, struct replica_effects *out);
-/* Handle a REPLICA_ON_PREVOTE. */
+/* Handle a REPLICA_EVENT_PREVOTE. */
 enum err votes_on_prevote(struct replica *replica, const struct key *from,
 	struct view message, struct replica_effects *out);
-/* Handle a REPLICA_ON_CERTIFICATE. */
+/* Handle a REPLICA_EVENT_CERTIFICATE. */
 enum err votes_on_certificate(struct replica *replica, struct view bytes,
 	struct replica_effects *out);
-/* Handle a REPLICA_ON_JUSTIFIED. */
+/* Handle a REPLICA_EVENT_JUSTIFIED. */
 enum err votes_on_justified(struct replica *replica, struct view bytes,
 	struct replica_effects *out);
 

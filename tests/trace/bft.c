@@ -142,7 +142,7 @@ static void put_event(
 		fprintf(out, " gets ");
 		put_vote(out, event->vote.vote);
 		break;
-	case EVENT_SUBMIT:
+	case EVENT_FLUSH:
 		fprintf(out, " has transactions waiting");
 		break;
 	case EVENT_SAVED:

@@ -182,7 +182,7 @@ static void add_event(
 		add_encoded(out, event->receive.message,
 			event->receive.block_count);
 		break;
-	case EVENT_SUBMIT:
+	case EVENT_FLUSH:
 		fprintf(out, "%c has transactions waiting", name);
 		break;
 	case EVENT_SAVED:

@@ -257,7 +257,7 @@ static inline void run(time_ms ms)
 static inline void submit(uint8_t height)
 {
 	for (size_t i = 0; i < MEMBERS; i++) {
-		struct event event = {.type = EVENT_SUBMIT};
+		struct event event = {.type = EVENT_FLUSH};
 		struct member *m = &net->members[i];
 		m->due_to = height;
 		m->now = net->now;

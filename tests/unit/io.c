@@ -360,7 +360,7 @@ TEST(the_engine_offers_a_state_that_exists)
 TEST(a_busy_index_answers_every_client)
 {
 	struct replica_effect final = {
-		.type = REPLICA_FINAL, .height = BLOCKS + 1};
+		.type = REPLICA_EFFECT_FINAL, .height = BLOCKS + 1};
 	make_ledger();
 	assert_int_equal(index_throw_away(top, bench.why), ERR_OK);
 	start_io();
@@ -458,7 +458,7 @@ TEST(it_reports_its_engines)
 TEST(a_contradiction_halts_for_good)
 {
 	struct replica_effect effect = {
-		.type = REPLICA_CONTRADICTION, .height = 1};
+		.type = REPLICA_EFFECT_CONTRADICTION, .height = 1};
 	start_io();
 	directory_syncs = 0;
 	io_on_contradiction(bench.io, &effect);
@@ -576,7 +576,8 @@ TEST(a_refused_block_leaves_the_log)
 	start_io();
 	until_final(1);
 	bench.io->effects.count = 0;
-	replica_effects_add(&bench.io->effects, REPLICA_TRUNCATE)->height = 0;
+	replica_effects_add(&bench.io->effects, REPLICA_EFFECT_TRUNCATE)
+		->height = 0;
 	io_dispatch(bench.io);
 	io_close(&bench.io);
 	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
@@ -594,9 +595,10 @@ TEST(a_reverted_block_is_not_in_the_index)
 	assert_int_equal(open_io(), ERR_OK);
 	struct replica_effects *out = &bench.io->effects;
 	out->count = 0;
-	*replica_effects_add(out, REPLICA_NEW_TIP) = (struct replica_effect){
-		.type = REPLICA_NEW_TIP, .height = 1, .block = block};
-	replica_effects_add(out, REPLICA_REVERTED)->height = 0;
+	*replica_effects_add(
+		out, REPLICA_EFFECT_NEW_TIP) = (struct replica_effect){
+		.type = REPLICA_EFFECT_NEW_TIP, .height = 1, .block = block};
+	replica_effects_add(out, REPLICA_EFFECT_REVERTED)->height = 0;
 	io_dispatch(bench.io);
 	io_close(&bench.io);
 	assert_int_equal(open_io(), ERR_OK);

@@ -34,7 +34,7 @@ static struct {
 UNUSED static void on_effect(void *context, const struct replica_effect *effect)
 {
 	(void)context;
-	if (effect->type == REPLICA_FINAL)
+	if (effect->type == REPLICA_EFFECT_FINAL)
 		bench.final = effect->height;
 }
 

@@ -51,20 +51,20 @@ static void record_effect(const struct replica_effect *effect)
 {
 	struct epoch_message message;
 
-	if (effect->type == REPLICA_SEND) {
+	if (effect->type == REPLICA_EFFECT_SEND) {
 		bench.announced += epoch_message_decode(&message,
 					   effect->message) == ERR_OK &&
 				   message.message.size == 0;
-	} else if (effect->type == REPLICA_READ_DONE) {
+	} else if (effect->type == REPLICA_EFFECT_READ_DONE) {
 		bench.read = effect->task;
-	} else if (effect->type == REPLICA_SAVE) {
+	} else if (effect->type == REPLICA_EFFECT_SAVE) {
 		write_disk(effect);
-	} else if (effect->type == REPLICA_FETCH) {
+	} else if (effect->type == REPLICA_EFFECT_FETCH) {
 		bench.fetched_from = effect->to;
 		bench.fetched = effect->height;
-	} else if (effect->type == REPLICA_RECOVERED) {
+	} else if (effect->type == REPLICA_EFFECT_RECOVERED) {
 		bench.recovered = true;
-	} else if (effect->type == REPLICA_SNAPSHOT) {
+	} else if (effect->type == REPLICA_EFFECT_SNAPSHOT) {
 		bench.snapshot = effect->height;
 	}
 }
@@ -114,7 +114,7 @@ static void offer_state(int from, uint64_t height)
 static void let_pass(time_ms ms)
 {
 	self.tick.now += ms;
-	step_type(REPLICA_ON_TIMER);
+	step_type(REPLICA_EVENT_TIMER);
 	dispatch();
 }
 
@@ -261,7 +261,8 @@ static void append_signed(uint64_t height)
  * may have missed it. */
 TEST(a_read_during_the_change)
 {
-	struct replica_event read = {.type = REPLICA_ON_READ, .read.task = 5};
+	struct replica_event read = {
+		.type = REPLICA_EVENT_READ, .read.task = 5};
 
 	begin("raft");
 	plan_change();
@@ -302,13 +303,14 @@ static void submit(struct tx_builder *builder, const struct keypair *signer)
 {
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct tx_view tx;
-	struct replica_event event = {.type = REPLICA_ON_FLUSH};
+	struct replica_event event = {.type = REPLICA_EVENT_FLUSH};
 	size_t size =
 		tx_sign(bytes, &builder->tx, signer, &self.genesis->network);
 
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
-	assert_int_equal(step((struct replica_event){.type = REPLICA_ON_SUBMIT,
-				 .submit = {&tx, true}}),
+	assert_int_equal(
+		step((struct replica_event){
+			.type = REPLICA_EVENT_SUBMIT, .submit = {&tx, true}}),
 		ERR_OK);
 	dispatch();
 	step(event);
@@ -352,7 +354,7 @@ TEST(a_snapshot_just_before_the_last_block)
 static void sign_own(void)
 {
 	while (replica_wants_to_sign(self.replica)) {
-		step_type(REPLICA_ON_SIGN);
+		step_type(REPLICA_EVENT_SIGN);
 		dispatch();
 	}
 	let_pass(HEARTBEAT_MS);

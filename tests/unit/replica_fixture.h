@@ -70,7 +70,7 @@ UNUSED static enum err step_receive(const struct key *from, struct view message,
 	const struct view *blocks, size_t count)
 {
 	return step((struct replica_event){
-		.type = REPLICA_ON_RECEIVE,
+		.type = REPLICA_EVENT_RECEIVE,
 		.receive = {*from, message, blocks, count},
 	});
 }
@@ -86,7 +86,7 @@ static enum err step_vote(enum replica_event_type type, const struct key *from,
 UNUSED static bool step_mined(uint64_t task, uint64_t extra, uint32_t nonce)
 {
 	return step((struct replica_event){
-		       .type = REPLICA_ON_MINED,
+		       .type = REPLICA_EVENT_MINED,
 		       .mined = {task, extra, nonce},
 	       }) == ERR_OK;
 }
@@ -108,16 +108,16 @@ static void dispatch_only(void)
 		for (size_t i = 0; i < self.out.count; i++) {
 			const struct replica_effect *effect =
 				&self.out.items[i];
-			if (effect->type == REPLICA_SAVE)
+			if (effect->type == REPLICA_EFFECT_SAVE)
 				self.saved = effect->task;
-			if (effect->type == REPLICA_VERIFY)
+			if (effect->type == REPLICA_EFFECT_VERIFY)
 				self.verifies[self.verify_count++] =
 					effect->task;
 			record_effect(effect);
 		}
 		if (!self.out.more)
 			break;
-		step_type(REPLICA_ON_CONTINUE);
+		step_type(REPLICA_EVENT_CONTINUE);
 	}
 	assert_true(replica_is_consistent(self.replica));
 }
@@ -139,13 +139,13 @@ static void finish_writes(void)
 {
 	while (self.verify_count > 0) {
 		step((struct replica_event){
-			.type = REPLICA_ON_VERIFIED,
+			.type = REPLICA_EVENT_VERIFIED,
 			.verified.task = self.verifies[--self.verify_count],
 		});
 		dispatch_only();
 	}
 	step((struct replica_event){
-		.type = REPLICA_ON_SAVED, .saved.task = self.saved});
+		.type = REPLICA_EVENT_SAVED, .saved.task = self.saved});
 	dispatch();
 }
 
@@ -184,7 +184,7 @@ static struct restore_verdict open_replica(
 
 UNUSED static void start_replica(void)
 {
-	step_type(REPLICA_ON_START);
+	step_type(REPLICA_EVENT_START);
 	dispatch();
 }
 
@@ -214,7 +214,7 @@ UNUSED static enum err try_submit_tx(struct tx_builder *builder, enum who who)
 
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 	enum err err = step((struct replica_event){
-		.type = REPLICA_ON_SUBMIT, .submit = {&tx, true}});
+		.type = REPLICA_EVENT_SUBMIT, .submit = {&tx, true}});
 	dispatch();
 	return err;
 }
@@ -242,7 +242,7 @@ static enum err deliver_signed(int from, const struct signed_vote *precommit)
 {
 	uint8_t message[PRECOMMIT_BYTES_MAX];
 	size_t size = vote_to_bytes(message, precommit);
-	enum err err = step_vote(REPLICA_ON_PRECOMMIT, &node_keys(from)->key,
+	enum err err = step_vote(REPLICA_EVENT_PRECOMMIT, &node_keys(from)->key,
 		view_of(message, size));
 
 	if (err == ERR_OK)

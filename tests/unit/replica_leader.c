@@ -21,24 +21,24 @@ static struct {
 
 static void record_effect(const struct replica_effect *effect)
 {
-	bench.forwarded += effect->type == REPLICA_FORWARD;
-	bench.recovered += effect->type == REPLICA_RECOVERED;
-	if (effect->type == REPLICA_FORWARD)
+	bench.forwarded += effect->type == REPLICA_EFFECT_FORWARD;
+	bench.recovered += effect->type == REPLICA_EFFECT_RECOVERED;
+	if (effect->type == REPLICA_EFFECT_FORWARD)
 		bench.sent_tx = effect->bytes;
-	bench.answers += effect->type == REPLICA_PRECOMMIT;
-	bench.questions += effect->type == REPLICA_PRECOMMIT_QUERY;
-	bench.signs += effect->type == REPLICA_SIGN;
+	bench.answers += effect->type == REPLICA_EFFECT_PRECOMMIT;
+	bench.questions += effect->type == REPLICA_EFFECT_PRECOMMIT_QUERY;
+	bench.signs += effect->type == REPLICA_EFFECT_SIGN;
 
 	if (effect->transitions != NULL)
 		bench.transitions += effect->transitions->count;
-	if (effect->type == REPLICA_SAVE && effect->block_count > 0)
+	if (effect->type == REPLICA_EFFECT_SAVE && effect->block_count > 0)
 		bench.saved_to = effect->blocks[effect->block_count - 1]
 					 .ref.header.height;
-	if (effect->type == REPLICA_TRUNCATE)
+	if (effect->type == REPLICA_EFFECT_TRUNCATE)
 		bench.saved_to = effect->height;
-	bench.acknowledged |= effect->type == REPLICA_SEND;
+	bench.acknowledged |= effect->type == REPLICA_EFFECT_SEND;
 
-	if (effect->type != REPLICA_FAULT ||
+	if (effect->type != REPLICA_EFFECT_FAULT ||
 		effect->fault == ENGINE_FAULT_INVALID)
 		return;
 	assert_int_equal(effect->fault, ENGINE_FAULT_CENSORSHIP);
@@ -185,7 +185,7 @@ TEST(a_block_is_reverted_before_it_is_executed)
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
 	assert_int_equal(deliver_append(1, &block), ERR_OK);
 	ledger_revert(self.replica, 0, 0, &self.out);
-	step_type(REPLICA_ON_CONTINUE);
+	step_type(REPLICA_EVENT_CONTINUE);
 	assert_false(self.out.more);
 	assert_int_equal(tip_height(), 0);
 }
@@ -384,12 +384,12 @@ TEST(missing_signatures_are_asked_for)
 	/* Node 2 requests signatures from this node. */
 	bench.answers = 0;
 	step((struct replica_event){
-		.type = REPLICA_ON_QUERY, .query = {node_keys(2)->key, 2}});
+		.type = REPLICA_EVENT_QUERY, .query = {node_keys(2)->key, 2}});
 	dispatch();
 	assert_int_equal(bench.answers, 0); /* height 2 is not final here */
 
 	step((struct replica_event){
-		.type = REPLICA_ON_QUERY, .query = {node_keys(2)->key, 1}});
+		.type = REPLICA_EVENT_QUERY, .query = {node_keys(2)->key, 1}});
 	dispatch();
 	assert_int_equal(bench.answers, 2); /* signatures of nodes 1 and 2 */
 }
@@ -407,7 +407,7 @@ TEST(lost_signatures)
 	certify_clear(self.replica->tally.precommits, 1);
 	bench.signs = bench.answers = 0;
 	step((struct replica_event){
-		.type = REPLICA_ON_QUERY, .query = {node_keys(2)->key, 1}});
+		.type = REPLICA_EVENT_QUERY, .query = {node_keys(2)->key, 1}});
 	dispatch();
 	assert_int_equal(bench.signs, 1);
 	struct signed_vote own = vote_sign(
@@ -478,7 +478,7 @@ TEST(the_transitions_of_another_block)
 	remove_node(2, 100);
 	remove_node(1, 200);
 	self.tick.now += 2 * ELECTION_MS;
-	step_type(REPLICA_ON_TIMER);
+	step_type(REPLICA_EVENT_TIMER);
 	dispatch();
 	assert_int_equal(replica_final(self.replica), 0);
 	finish_writes();
@@ -524,7 +524,7 @@ static void report_invalid(uint64_t height, const struct hash *hash)
 {
 	assert_true(self.verify_count > 0);
 	step((struct replica_event){
-		.type = REPLICA_ON_VERIFIED,
+		.type = REPLICA_EVENT_VERIFIED,
 		.verified = {self.verifies[0], height, *hash},
 	});
 }
@@ -594,7 +594,7 @@ TEST(a_late_result_of_a_replaced_block)
 		build_as(&self.maker, 2, self.tick.wall + 2, true);
 	for (int i = 0; i < 30; i++) { /* the first leader is silent */
 		self.tick.now += HEARTBEAT_MS;
-		step_type(REPLICA_ON_TIMER);
+		step_type(REPLICA_EVENT_TIMER);
 		dispatch();
 	}
 	assert_int_equal(deliver(2, append, &second), ERR_OK);
@@ -612,14 +612,14 @@ static void lead_alone(void)
 	self.genesis->node_count = 1;
 	begin();
 	self.tick.now += 2 * ELECTION_MS;
-	step_type(REPLICA_ON_TIMER);
+	step_type(REPLICA_EVENT_TIMER);
 	dispatch();
 	self.is_slow = true;
 }
 
 static void build_if_due(void)
 {
-	struct replica_event event = {.type = REPLICA_ON_FLUSH};
+	struct replica_event event = {.type = REPLICA_EVENT_FLUSH};
 
 	step(event);
 	dispatch();
@@ -690,7 +690,7 @@ TEST(a_node_returns_when_that_is_final)
 	self.disk.must_recover = true;
 	begin();
 	assert_int_equal(append(1, 0), ERR_OK);
-	step_type(REPLICA_ON_TIMER);
+	step_type(REPLICA_EVENT_TIMER);
 	dispatch();
 	assert_int_equal(tx_open(&tx, bench.sent_tx), ERR_OK);
 	assert_int_equal(mempool_put(self.maker.pool, &tx, true), ERR_OK);

@@ -28,7 +28,7 @@ static struct {
 
 static void record_effect(const struct replica_effect *effect)
 {
-	if (effect->type == REPLICA_MINE) {
+	if (effect->type == REPLICA_EFFECT_MINE) {
 		bench.job.count++;
 		bench.job.task = effect->task;
 		bench.job.size = effect->bytes.size;
@@ -37,21 +37,21 @@ static void record_effect(const struct replica_effect *effect)
 				effect->bytes.size);
 		bench.job.field = effect->field;
 		bench.job.bits = effect->bits;
-	} else if (effect->type == REPLICA_NEW_TIP) {
+	} else if (effect->type == REPLICA_EFFECT_NEW_TIP) {
 		bench.ordered++;
-	} else if (effect->type == REPLICA_TIMER) {
+	} else if (effect->type == REPLICA_EFFECT_TIMER) {
 		bench.timer_at = effect->at;
-	} else if (effect->type == REPLICA_REPLAY) {
+	} else if (effect->type == REPLICA_EFFECT_REPLAY) {
 		bench.replays++;
 		bench.replay_at = effect->height;
-	} else if (effect->type == REPLICA_PRECOMMIT ||
-		   effect->type == REPLICA_PREVOTE) {
+	} else if (effect->type == REPLICA_EFFECT_PRECOMMIT ||
+		   effect->type == REPLICA_EFFECT_PREVOTE) {
 		bench.passed_on++;
 	}
 
-	assert_true(effect->type != REPLICA_HALT &&
-		    effect->type != REPLICA_FAULT &&
-		    effect->type != REPLICA_ETCD);
+	assert_true(effect->type != REPLICA_EFFECT_HALT &&
+		    effect->type != REPLICA_EFFECT_FAULT &&
+		    effect->type != REPLICA_EFFECT_ETCD);
 }
 
 static void open_with(enum replica_mine mine)
@@ -67,7 +67,7 @@ static void advance(time_ms ms)
 	self.tick.now += ms;
 	self.tick.wall += ms;
 	self.tick.random++;
-	step_type(REPLICA_ON_TIMER);
+	step_type(REPLICA_EVENT_TIMER);
 	dispatch();
 }
 
@@ -115,7 +115,7 @@ static void submit(uint64_t number)
 		T0 + HOUR + (time_ms)number * 10 * MINUTE + 5 * MINUTE, "", 0,
 		0);
 	submit_tx(&builder, ALICE);
-	struct replica_event event = {.type = REPLICA_ON_FLUSH};
+	struct replica_event event = {.type = REPLICA_EVENT_FLUSH};
 	step(event);
 	dispatch();
 }
@@ -302,8 +302,8 @@ static void deliver_other_branch(uint64_t at)
 		ERR_OK);
 
 	for (size_t i = 0; i < self.out.count; i++) {
-		if (self.out.items[i].type == REPLICA_FAULT)
-			self.out.items[i].type = REPLICA_READ_DONE;
+		if (self.out.items[i].type == REPLICA_EFFECT_FAULT)
+			self.out.items[i].type = REPLICA_EFFECT_READ_DONE;
 	}
 	dispatch();
 }
@@ -356,7 +356,7 @@ static unsigned deliver_signatures(int by, int via, uint64_t last)
 		struct signed_vote prevote = vote_sign(MESSAGE_PREVOTE,
 			&statement, node_keys(by), &self.genesis->network);
 		size_t size = vote_to_bytes(bytes, &prevote);
-		assert_int_equal(step_vote(REPLICA_ON_PREVOTE, from,
+		assert_int_equal(step_vote(REPLICA_EVENT_PREVOTE, from,
 					 view_of(bytes, size)),
 			ERR_OK);
 		dispatch();

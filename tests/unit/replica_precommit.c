@@ -46,37 +46,37 @@ static void record_effect(const struct replica_effect *effect)
 {
 	struct signed_vote precommit;
 
-	if (effect->type == REPLICA_CERTIFIED) {
+	if (effect->type == REPLICA_EFFECT_CERTIFIED) {
 		bench.certified++;
 		bench.certificate_size = effect->bytes.size;
 		memcpy(bench.certificate, effect->bytes.data,
 			effect->bytes.size);
-	} else if (effect->type == REPLICA_CONTRADICTION) {
+	} else if (effect->type == REPLICA_EFFECT_CONTRADICTION) {
 		bench.contradictions++;
-	} else if (effect->type == REPLICA_PRECOMMIT) {
+	} else if (effect->type == REPLICA_EFFECT_PRECOMMIT) {
 		assert_int_equal(vote_open(&precommit, effect->bytes), ERR_OK);
 		if (bench.passed++ == 0)
 			bench.first_passed = precommit.signer;
-	} else if (effect->type == REPLICA_EVIDENCE) {
+	} else if (effect->type == REPLICA_EFFECT_EVIDENCE) {
 		take_evidence(effect);
-	} else if (effect->type == REPLICA_FINAL) {
+	} else if (effect->type == REPLICA_EFFECT_FINAL) {
 		bench.final = effect->height;
-	} else if (effect->type == REPLICA_MINE) {
+	} else if (effect->type == REPLICA_EFFECT_MINE) {
 		bench.mine_task = effect->task;
 		bench.header_size = effect->bytes.size;
 		bench.field = effect->field;
 		if (effect->bytes.size > 0)
 			memcpy(bench.header, effect->bytes.data,
 				effect->bytes.size);
-	} else if (effect->type == REPLICA_PREVOTE) {
+	} else if (effect->type == REPLICA_EFFECT_PREVOTE) {
 		assert_int_equal(vote_open(&precommit, effect->bytes), ERR_OK);
 		if (key_equal(&precommit.signer, &node_keys(0)->key) &&
 			precommit.statement.height > bench.prevoted.height)
 			bench.prevoted = precommit.statement;
-	} else if (effect->type == REPLICA_JUSTIFIED) {
+	} else if (effect->type == REPLICA_EFFECT_JUSTIFIED) {
 		bench.justified_size = effect->bytes.size;
 		memcpy(bench.justified, effect->bytes.data, effect->bytes.size);
-	} else if (effect->type == REPLICA_SIGN) {
+	} else if (effect->type == REPLICA_EFFECT_SIGN) {
 		struct block_ref block = block_at(effect->height);
 		bench.sign = true;
 		bench.wanted = statement_of(&block);
@@ -92,7 +92,7 @@ static void keep_justified(void)
 	bench.justified_size = 0;
 	assert_int_equal(
 		step((struct replica_event){
-			.type = REPLICA_ON_JUSTIFIED, .certificate = bytes}),
+			.type = REPLICA_EVENT_JUSTIFIED, .certificate = bytes}),
 		ERR_OK);
 	dispatch();
 }
@@ -200,7 +200,7 @@ TEST(what_is_refused)
 	precommit.signature.bytes[9] ^= 1;
 	assert_int_equal(deliver_signed(1, &precommit), ERR_SIGNATURE);
 	size_t size = vote_to_bytes(message, &precommit);
-	assert_int_equal(step_vote(REPLICA_ON_PRECOMMIT, &node_keys(1)->key,
+	assert_int_equal(step_vote(REPLICA_EVENT_PRECOMMIT, &node_keys(1)->key,
 				 view_of(message, size - 1)),
 		ERR_ENCODING);
 	/* Signatures of non-voters are not counted, nor those for the genesis
@@ -289,7 +289,7 @@ static enum err deliver_prevote(int by, const struct signed_vote *prevote)
 {
 	uint8_t message[PRECOMMIT_BYTES_MAX];
 	size_t size = vote_to_bytes(message, prevote);
-	enum err err = step_vote(REPLICA_ON_PREVOTE, &node_keys(by)->key,
+	enum err err = step_vote(REPLICA_EVENT_PREVOTE, &node_keys(by)->key,
 		view_of(message, size));
 
 	if (err == ERR_OK) {
@@ -456,7 +456,7 @@ TEST(the_highest_proof_stays_after_a_restart)
 	memcpy(proof, bench.justified, size);
 	restart();
 	assert_int_equal(
-		step((struct replica_event){.type = REPLICA_ON_JUSTIFIED,
+		step((struct replica_event){.type = REPLICA_EVENT_JUSTIFIED,
 			.certificate = view_of(proof, size)}),
 		ERR_OK);
 	dispatch();

@@ -23,20 +23,20 @@ static void record_effect(const struct replica_effect *effect)
 {
 	struct counts *seen = &bench.seen;
 
-	seen->acks += effect->type == REPLICA_SEND;
-	seen->faults += effect->type == REPLICA_FAULT;
-	seen->rollbacks += effect->type == REPLICA_ROLLED_BACK;
+	seen->acks += effect->type == REPLICA_EFFECT_SEND;
+	seen->faults += effect->type == REPLICA_EFFECT_FAULT;
+	seen->rollbacks += effect->type == REPLICA_EFFECT_ROLLED_BACK;
 
-	if (effect->type == REPLICA_VERIFY)
+	if (effect->type == REPLICA_EFFECT_VERIFY)
 		seen->verify = effect->task;
-	if (effect->type == REPLICA_SIGNED)
+	if (effect->type == REPLICA_EFFECT_SIGNED)
 		seen->signed_height = effect->height;
-	if (effect->type == REPLICA_CERTIFIED && effect->bytes.size == 0)
+	if (effect->type == REPLICA_EFFECT_CERTIFIED && effect->bytes.size == 0)
 		seen->missing = effect->height;
-	if (effect->type == REPLICA_CERTIFIED)
+	if (effect->type == REPLICA_EFFECT_CERTIFIED)
 		seen->why_missing = effect->err;
 
-	if (effect->type != REPLICA_SAVE)
+	if (effect->type != REPLICA_EFFECT_SAVE)
 		return;
 	seen->save = effect->task;
 	if (effect->message.size > 0) {
@@ -58,7 +58,7 @@ static void restart(void)
 {
 	free(self.memory);
 	open_replica("raft", MINE_NEVER);
-	run((struct replica_event){.type = REPLICA_ON_START});
+	run((struct replica_event){.type = REPLICA_EVENT_START});
 	memset(&bench.seen, 0, offsetof(struct counts, record));
 }
 
@@ -85,7 +85,7 @@ static void receive(const struct hash *parent, uint64_t height, uint64_t commit,
 
 	size_t size = raft_message_encode(bytes, sizeof(bytes), &message);
 	assert_int_equal(run((struct replica_event){
-				 .type = REPLICA_ON_RECEIVE,
+				 .type = REPLICA_EVENT_RECEIVE,
 				 .receive.from = node_keys(1)->key,
 				 .receive.message = view_of(bytes, size),
 				 .receive.blocks = blocks,
@@ -118,13 +118,13 @@ static void append_two(void)
 static void save(void)
 {
 	run((struct replica_event){
-		.type = REPLICA_ON_SAVED, .saved.task = bench.seen.save});
+		.type = REPLICA_EVENT_SAVED, .saved.task = bench.seen.save});
 }
 
 /* `bad`: height of the block with an invalid signature, or 0. */
 static void verify(uint64_t bad)
 {
-	struct replica_event event = {.type = REPLICA_ON_VERIFIED,
+	struct replica_event event = {.type = REPLICA_EVENT_VERIFIED,
 		.verified.task = bench.seen.verify,
 		.verified.height = bad};
 	if (bad > 0)
@@ -141,7 +141,7 @@ static void return_own(uint64_t height)
 		node_keys(0), &self.genesis->network);
 	uint8_t bytes[PRECOMMIT_BYTES_MAX];
 	(void)run((struct replica_event){
-		.type = REPLICA_ON_PRECOMMIT,
+		.type = REPLICA_EVENT_PRECOMMIT,
 		.receive.from = node_keys(1)->key,
 		.receive.message = view_of(bytes, vote_to_bytes(bytes, &own)),
 	});
@@ -224,9 +224,9 @@ TEST(a_client_gets_an_answer_after_the_halt)
 {
 	const struct vote_statement statement = {.height = 5};
 	begin();
-	run((struct replica_event){.type = REPLICA_ON_HALT});
-	run((struct replica_event){
-		.type = REPLICA_ON_CERTIFY, .certify.statement = &statement});
+	run((struct replica_event){.type = REPLICA_EVENT_HALT});
+	run((struct replica_event){.type = REPLICA_EVENT_CERTIFY,
+		.certify.statement = &statement});
 	assert_int_equal(bench.seen.missing, 5);
 }
 
@@ -235,7 +235,7 @@ TEST(a_certificate_too_many_is_refused_as_busy)
 	struct vote_statement statement = {.height = 0};
 	begin();
 	while (bench.seen.missing == 0 && ++statement.height < 1000)
-		run((struct replica_event){.type = REPLICA_ON_CERTIFY,
+		run((struct replica_event){.type = REPLICA_EVENT_CERTIFY,
 			.certify.statement = &statement});
 	assert_int_equal(bench.seen.missing, REPLICA_CERTIFICATES_MAX + 1);
 	assert_int_equal(bench.seen.why_missing, ERR_BUSY);

@@ -10,7 +10,7 @@ static void record_effect(const struct replica_effect *effect)
 
 static void build_if_due(void)
 {
-	struct replica_event event = {.type = REPLICA_ON_FLUSH};
+	struct replica_event event = {.type = REPLICA_EVENT_FLUSH};
 
 	step(event);
 	dispatch();
@@ -30,7 +30,7 @@ static void lead_beside_tower(void)
 	open_replica("raft", MINE_NEVER);
 	start_replica();
 	self.tick.now += MINUTE;
-	step_type(REPLICA_ON_TIMER);
+	step_type(REPLICA_EVENT_TIMER);
 	dispatch();
 
 	for (uint64_t i = 1; i <= HEAVY_WAITING_MAX; i++)

@@ -124,9 +124,9 @@ static void keep_evidence(struct io *io, const struct replica_effect *effect)
 
 static void store(struct io *io, const struct replica_effect *effect)
 {
-	if (effect->type == REPLICA_SNAPSHOT)
+	if (effect->type == REPLICA_EFFECT_SNAPSHOT)
 		keep_snapshot(io, effect);
-	else if (effect->type == REPLICA_JUSTIFIED)
+	else if (effect->type == REPLICA_EFFECT_JUSTIFIED)
 		keep(io, INDEX_JUSTIFIED, effect);
 	else if (io->config.engine->mines)
 		keep(io, INDEX_SIGNED, effect);
@@ -192,17 +192,18 @@ static void send(struct io *io, const struct replica_effect *effect)
 	if (links->learner && !io->config.engine->mines)
 		links_keep(links, &effect->to, clock_monotonic());
 
-	if (effect->type == REPLICA_SEND)
+	if (effect->type == REPLICA_EFFECT_SEND)
 		send_relay(io, effect);
-	else if (effect->type == REPLICA_FORWARD)
+	else if (effect->type == REPLICA_EFFECT_FORWARD)
 		links_forward(links, io->config.engine->chain, &effect->to,
 			effect->bytes);
-	else if (effect->type == REPLICA_PRECOMMIT_QUERY)
+	else if (effect->type == REPLICA_EFFECT_PRECOMMIT_QUERY)
 		ask_signature(io, effect);
 	else
 		links_send(links, &effect->to,
-			effect->type == REPLICA_PRECOMMIT ? MESSAGE_PRECOMMIT
-							  : MESSAGE_PREVOTE,
+			effect->type == REPLICA_EFFECT_PRECOMMIT
+				? MESSAGE_PRECOMMIT
+				: MESSAGE_PREVOTE,
 			effect->bytes);
 }
 
@@ -241,15 +242,15 @@ static void log_rollback(struct io *io, const struct replica_effect *effect)
 /* Do what other files of the node need to know, too. */
 static void report(struct io *io, const struct replica_effect *effect)
 {
-	if (effect->type == REPLICA_FINAL)
+	if (effect->type == REPLICA_EFFECT_FINAL)
 		io_finalise(io, effect);
-	else if (effect->type == REPLICA_CERTIFIED)
+	else if (effect->type == REPLICA_EFFECT_CERTIFIED)
 		keep_certificate(io, effect);
-	else if (effect->type == REPLICA_EVIDENCE)
+	else if (effect->type == REPLICA_EFFECT_EVIDENCE)
 		keep_evidence(io, effect);
-	else if (effect->type == REPLICA_MEMBERS)
+	else if (effect->type == REPLICA_EFFECT_MEMBERS)
 		io->members_changed = true;
-	else if (effect->type == REPLICA_REPLAY)
+	else if (effect->type == REPLICA_EFFECT_REPLAY)
 		/* The process restarts, and replays the log. */
 		worker_submit(io->log_writer,
 			log_job_new(LOG_JOB_TRUNCATE_ACKED, effect->height));
@@ -259,67 +260,67 @@ static void report(struct io *io, const struct replica_effect *effect)
 static void dispatch(struct io *io, const struct replica_effect *effect)
 {
 	switch (effect->type) {
-	case REPLICA_SEND:
-	case REPLICA_FORWARD:
-	case REPLICA_PRECOMMIT:
-	case REPLICA_PRECOMMIT_QUERY:
-	case REPLICA_PREVOTE:
+	case REPLICA_EFFECT_SEND:
+	case REPLICA_EFFECT_FORWARD:
+	case REPLICA_EFFECT_PRECOMMIT:
+	case REPLICA_EFFECT_PRECOMMIT_QUERY:
+	case REPLICA_EFFECT_PREVOTE:
 		send(io, effect);
 		return;
-	case REPLICA_SAVE:
+	case REPLICA_EFFECT_SAVE:
 		save(io, effect);
 		return;
-	case REPLICA_TRUNCATE:
+	case REPLICA_EFFECT_TRUNCATE:
 		worker_submit(io->log_writer,
 			log_job_new(LOG_JOB_TRUNCATE, effect->height));
 		return;
-	case REPLICA_VERIFY:
+	case REPLICA_EFFECT_VERIFY:
 		io_verify_save(io, effect);
 		return;
-	case REPLICA_TIMER:
+	case REPLICA_EFFECT_TIMER:
 		io->timer_at = effect->at;
 		return;
-	case REPLICA_FETCH:
+	case REPLICA_EFFECT_FETCH:
 		io_fetch_start(io, effect);
 		return;
-	case REPLICA_RESET:
+	case REPLICA_EFFECT_RESET:
 		on_reset(io, effect->height);
 		return;
-	case REPLICA_MINE:
+	case REPLICA_EFFECT_MINE:
 		io_mine_update(io, effect);
 		return;
-	case REPLICA_ETCD:
+	case REPLICA_EFFECT_ETCD:
 		etcd_ask(io->etcd, &effect->etcd, effect->bytes);
 		return;
-	case REPLICA_RECOVERED:
+	case REPLICA_EFFECT_RECOVERED:
 		on_recovered(io, effect->height);
 		return;
-	case REPLICA_FAULT:
+	case REPLICA_EFFECT_FAULT:
 		log_fault(io, effect);
 		return;
-	case REPLICA_ROLLED_BACK:
+	case REPLICA_EFFECT_ROLLED_BACK:
 		log_rollback(io, effect);
 		return;
-	case REPLICA_CONTRADICTION:
+	case REPLICA_EFFECT_CONTRADICTION:
 		io_on_contradiction(io, effect);
 		return;
-	case REPLICA_SNAPSHOT:
-	case REPLICA_JUSTIFIED:
-	case REPLICA_SIGNED:
+	case REPLICA_EFFECT_SNAPSHOT:
+	case REPLICA_EFFECT_JUSTIFIED:
+	case REPLICA_EFFECT_SIGNED:
 		store(io, effect);
 		return;
-	case REPLICA_FINAL:
-	case REPLICA_CERTIFIED:
-	case REPLICA_EVIDENCE:
-	case REPLICA_MEMBERS:
-	case REPLICA_REPLAY:
-	case REPLICA_HALT:
-	case REPLICA_NEW_TIP:
-	case REPLICA_REVERTED:
-	case REPLICA_READ_DONE:
+	case REPLICA_EFFECT_FINAL:
+	case REPLICA_EFFECT_CERTIFIED:
+	case REPLICA_EFFECT_EVIDENCE:
+	case REPLICA_EFFECT_MEMBERS:
+	case REPLICA_EFFECT_REPLAY:
+	case REPLICA_EFFECT_HALT:
+	case REPLICA_EFFECT_NEW_TIP:
+	case REPLICA_EFFECT_REVERTED:
+	case REPLICA_EFFECT_READ_DONE:
 		report(io, effect);
 		return;
-	case REPLICA_SIGN:
+	case REPLICA_EFFECT_SIGN:
 		return; /* io_flush lets the replica sign */
 	}
 }

@@ -58,8 +58,9 @@ static void begin(struct io *io)
 			err_text(err));
 }
 
-/* Start the download that a REPLICA_FETCH requests. If an earlier snapshot is
- * complete and still being stored, the new download starts after that. */
+/* Start the download that a REPLICA_EFFECT_FETCH requests. If an earlier
+ * snapshot is complete and still being stored, the new download starts after
+ * that. */
 void io_fetch_start(struct io *io, const struct replica_effect *effect)
 {
 	const struct fetch *fetch = &io->fetch;

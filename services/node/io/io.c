@@ -22,7 +22,7 @@ static void take_later(struct io *io)
 	for (size_t i = 0; i < io->certify_count; i++) {
 		const struct vote_statement *next = &io->certify[i];
 		struct replica_event event = {
-			.type = REPLICA_ON_CERTIFY,
+			.type = REPLICA_EVENT_CERTIFY,
 			.certify.statement = next,
 			.certify.signed_before =
 				io_signed_before(io, next->height, before),
@@ -37,7 +37,7 @@ static void take_later(struct io *io)
 static void take_log_jobs(struct io *io)
 {
 	struct log_job *job;
-	struct replica_event event = {.type = REPLICA_ON_SAVED};
+	struct replica_event event = {.type = REPLICA_EVENT_SAVED};
 	while ((job = worker_take(io->log_writer)) != NULL) {
 		if (job->kind == LOG_JOB_SAVE)
 			event.saved.task = job->task;
@@ -58,7 +58,7 @@ static void take_snapshot(struct io *io, uint64_t height)
 	if (!io_fetch_is_done(io, height, &block))
 		return;
 	struct replica_event event = {
-		.type = REPLICA_ON_FETCHED,
+		.type = REPLICA_EVENT_FETCHED,
 		.fetched.task = fetch->task,
 		.fetched.block = &block,
 		.fetched.state = view_of(fetch->bytes, fetch->total),
@@ -70,7 +70,7 @@ static void take_snapshot(struct io *io, uint64_t height)
 static void take_justified(struct io *io, struct view certificate)
 {
 	struct replica_event event = {
-		.type = REPLICA_ON_JUSTIFIED,
+		.type = REPLICA_EVENT_JUSTIFIED,
 		.certificate = certificate,
 	};
 	enum err err = io_step(io, &event);
@@ -106,7 +106,7 @@ static void take_nonces(struct io *io)
 	struct search_job found;
 	while (io->miner != NULL && miner_take(io->miner, &found)) {
 		struct replica_event event = {
-			.type = REPLICA_ON_MINED,
+			.type = REPLICA_EVENT_MINED,
 			.mined.task = found.task,
 			.mined.extra = found.extra,
 			.mined.nonce = found.nonce,
@@ -124,7 +124,7 @@ static void take_etcd_answer(struct io *io)
 		return;
 
 	struct replica_event event = {
-		.type = REPLICA_ON_ETCD,
+		.type = REPLICA_EVENT_ETCD,
 		.etcd.answer = &result->answer,
 		.etcd.blocks = result->blocks,
 		.etcd.block_count = result->block_count,
@@ -170,7 +170,8 @@ bool io_work(struct io *io)
 	if (clock_monotonic() >= io->timer_at &&
 		!replica_is_halted(io->replica)) {
 		io->timer_at = INT64_MAX;
-		io_step(io, &(struct replica_event){.type = REPLICA_ON_TIMER});
+		io_step(io,
+			&(struct replica_event){.type = REPLICA_EVENT_TIMER});
 	}
 	return taken == RECEIVE_ROUND;
 }
@@ -185,10 +186,11 @@ void io_flush(struct io *io)
 
 	io_verify_queued(io);
 	io_take_verified(io);
-	io_step(io, &(struct replica_event){.type = REPLICA_ON_FLUSH});
+	io_step(io, &(struct replica_event){.type = REPLICA_EVENT_FLUSH});
 	links_flush(io->links);
 	while (replica_wants_to_sign(io->replica))
-		io_step(io, &(struct replica_event){.type = REPLICA_ON_SIGN});
+		io_step(io,
+			&(struct replica_event){.type = REPLICA_EVENT_SIGN});
 
 	io_peers_work(io, time);
 	io_members_work(io, time);

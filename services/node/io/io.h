@@ -108,15 +108,15 @@ void io_flush(struct io *io);
 void io_keep_received(struct io *io, struct view tx, uint64_t token);
 
 /* Confirm with the other voters that this node's final blocks are up to date.
- * REPLICA_READ_DONE with this task has the result. */
+ * REPLICA_EFFECT_READ_DONE with this task has the result. */
 void io_confirm_current(struct io *io, uint64_t task);
 /* Hand leadership over to another node, before this one stops. */
 void io_transfer(struct io *io);
 
-/* Gather the certificate of a final block. REPLICA_CERTIFIED has the result,
- * in a later round. ERR_BEHIND: the block is not final here yet, or
- * the node has halted. ERR_NOT_FOUND: the log no longer has it. ERR_BUSY: too
- * many were requested in this round. */
+/* Gather the certificate of a final block. REPLICA_EFFECT_CERTIFIED has the
+ * result, in a later round. ERR_BEHIND: the block is not final here yet, or the
+ * node has halted. ERR_NOT_FOUND: the log no longer has it. ERR_BUSY: too many
+ * were requested in this round. */
 MUST_CHECK enum err io_certify(struct io *io, uint64_t height);
 /* Read a stored certificate. False if there is none, or if it lacks signatures
  * of today's voters and has to be gathered again. */

@@ -63,7 +63,7 @@ struct io {
 	struct index_job *indexed_jobs; /* finished index jobs, to be handled */
 	struct verifier verifier;
 	struct verify_job *verified_jobs; /* those verified without a worker */
-	/* The result of the oldest REPLICA_VERIFY so far. */
+	/* The result of the oldest REPLICA_EFFECT_VERIFY so far. */
 	bool has_invalid;
 	struct replica_event verify_result;
 	struct miner *miner;      /* NULL: this node does not mine */
@@ -125,7 +125,7 @@ struct view io_signed_before(
 
 /* Pass a record to the indexer, which commits it within INDEX_COMMIT_MS. */
 void io_index(struct io *io, struct index_job *job);
-/* Index the blocks that a REPLICA_FINAL makes final. */
+/* Index the blocks that a REPLICA_EFFECT_FINAL makes final. */
 void io_finalise(struct io *io, const struct replica_effect *effect);
 
 /* ---- members.c ---- */
@@ -155,7 +155,7 @@ void io_peers_receive(struct io *io, struct peer *peer, enum message_type type,
 
 /* ---- fetch.c ---- */
 
-/* Start the download that a REPLICA_FETCH requests. */
+/* Start the download that a REPLICA_EFFECT_FETCH requests. */
 void io_fetch_start(struct io *io, const struct replica_effect *effect);
 void io_fetch_work(struct io *io);
 /* Return the time at which io_fetch_work must run, even if no message
@@ -169,7 +169,7 @@ void io_fetch_stop(struct io *io);
 
 /* ---- contradiction.c ---- */
 
-/* Handle a REPLICA_CONTRADICTION: store both certificates. */
+/* Handle a REPLICA_EFFECT_CONTRADICTION: store both certificates. */
 void io_on_contradiction(struct io *io, const struct replica_effect *effect);
 /* True if a contradiction was found before the restart. */
 bool io_has_contradiction(struct io *io);
@@ -177,7 +177,7 @@ bool io_has_contradiction(struct io *io);
 /* ---- mine.c ---- */
 
 void io_mine_start(struct io *io);
-/* Start or stop mining, as a REPLICA_MINE requests. */
+/* Start or stop mining, as a REPLICA_EFFECT_MINE requests. */
 void io_mine_update(struct io *io, const struct replica_effect *effect);
 
 /* ---- dispatch.c ---- */

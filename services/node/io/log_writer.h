@@ -25,7 +25,8 @@ enum log_job_kind {
 
 struct log_job {
 	enum log_job_kind kind;
-	uint64_t task; /* number of the REPLICA_SAVE; 0 for other kinds */
+	uint64_t
+		task; /* number of the REPLICA_EFFECT_SAVE; 0 for other kinds */
 	uint64_t height;
 	size_t record_size;
 	uint8_t record[ENGINE_RECORD_MAX];

@@ -555,10 +555,10 @@ static void load_certificates(struct io *io)
 	size_t size;
 	if (index_find_proof(
 		    io->index, INDEX_JUSTIFIED, 0, bytes, &size, sizeof(bytes)))
-		load(io, REPLICA_ON_JUSTIFIED, "the kept prevotes",
+		load(io, REPLICA_EVENT_JUSTIFIED, "the kept prevotes",
 			view_of(bytes, size));
 	if (find_newest(io, bytes, &size))
-		load(io, REPLICA_ON_CERTIFICATE, "the newest certificate",
+		load(io, REPLICA_EVENT_CERTIFICATE, "the newest certificate",
 			view_of(bytes, size));
 }
 
@@ -595,7 +595,7 @@ void io_start(struct io *io)
 		return;
 	}
 
-	io_step(io, &(struct replica_event){.type = REPLICA_ON_START});
+	io_step(io, &(struct replica_event){.type = REPLICA_EVENT_START});
 	if (block_log_must_recover(io->log))
 		log_warn("store",
 			"%s/log is %s: this node has to recover. It votes and "
@@ -606,7 +606,7 @@ void io_start(struct io *io)
 						   : "new or was damaged");
 
 	struct replica_event halt = {
-		.type = REPLICA_ON_HALT,
+		.type = REPLICA_EVENT_HALT,
 		.halt.is_rolled_back = predates_reset(io),
 	};
 	if (io_has_contradiction(io) || halt.halt.is_rolled_back)

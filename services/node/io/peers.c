@@ -187,8 +187,9 @@ static void watch_clock(struct io *io, time_ms now)
 	if (fault != before && io->config.first == NULL)
 		log_clock(fault, ahead);
 	if (fault != CLOCK_RIGHT || before != CLOCK_RIGHT)
-		io_later(io, (struct replica_event){.type = REPLICA_ON_ABSTAIN,
-				     .abstain.on = fault != CLOCK_RIGHT});
+		io_later(io,
+			(struct replica_event){.type = REPLICA_EVENT_ABSTAIN,
+				.abstain.on = fault != CLOCK_RIGHT});
 
 	io->clock_fault = fault;
 }

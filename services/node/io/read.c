@@ -111,12 +111,12 @@ void io_later(struct io *io, struct replica_event event)
 void io_confirm_current(struct io *io, uint64_t task)
 {
 	io_later(io, (struct replica_event){
-			     .type = REPLICA_ON_READ, .read.task = task});
+			     .type = REPLICA_EVENT_READ, .read.task = task});
 }
 
 void io_transfer(struct io *io)
 {
-	io_later(io, (struct replica_event){.type = REPLICA_ON_TRANSFER});
+	io_later(io, (struct replica_event){.type = REPLICA_EVENT_TRANSFER});
 }
 
 enum err io_certify(struct io *io, uint64_t height)

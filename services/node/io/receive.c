@@ -42,7 +42,7 @@ static void receive_relay(struct io *io, struct peer *peer, struct view body)
 		if (must_ignore(io, peer))
 			return;
 		struct replica_event event = {
-			.type = REPLICA_ON_RECEIVE,
+			.type = REPLICA_EVENT_RECEIVE,
 			.receive.from = peer->key,
 			.receive.message = relay.message,
 			.receive.blocks = relay.blocks,
@@ -97,8 +97,8 @@ static void receive_signature(struct io *io, struct peer *peer,
 		peer->last_signed = vote;
 
 	struct replica_event event = {
-		.type = type == MESSAGE_PRECOMMIT ? REPLICA_ON_PRECOMMIT
-						  : REPLICA_ON_PREVOTE,
+		.type = type == MESSAGE_PRECOMMIT ? REPLICA_EVENT_PRECOMMIT
+						  : REPLICA_EVENT_PREVOTE,
 		.receive.from = peer->key,
 		.receive.message = body,
 	};
@@ -135,7 +135,7 @@ void io_on_query(struct io *io, const struct key *from, uint64_t height)
 	uint8_t before[PRECOMMIT_BYTES_MAX];
 	bool is_known = find_statement(io, height, &statement) == ERR_OK;
 	struct replica_event event = {
-		.type = REPLICA_ON_QUERY,
+		.type = REPLICA_EVENT_QUERY,
 		.query.from = *from,
 		.query.height = height,
 		.query.statement = is_known ? &statement : NULL,

@@ -196,7 +196,7 @@ void io_compact(struct io *io, uint64_t newest)
 		return;
 	if (!delete_blocks(io, before) && replica_log_base(io->replica) == 0)
 		return;
-	io_later(io, (struct replica_event){.type = REPLICA_ON_COMPACTED,
+	io_later(io, (struct replica_event){.type = REPLICA_EVENT_COMPACTED,
 			     .compacted.height = before});
 }
 

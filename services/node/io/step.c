@@ -20,7 +20,8 @@ static struct tick now(struct io *io)
 
 static enum err step(struct io *io, const struct replica_event *event)
 {
-	static const struct replica_event go_on = {.type = REPLICA_ON_CONTINUE};
+	static const struct replica_event go_on = {
+		.type = REPLICA_EVENT_CONTINUE};
 	struct replica_event timed = *event;
 
 	timed.tick = now(io);
@@ -55,7 +56,7 @@ static void on_tx_verified(struct io *io, const struct verify_item *item)
 	} else if (item->valid) {
 		verified_add(io->verified, &item->tx);
 		struct replica_event event = {
-			.type = REPLICA_ON_SUBMIT,
+			.type = REPLICA_EVENT_SUBMIT,
 			.submit.tx = &item->tx,
 			.submit.is_local = item->local,
 		};
@@ -71,8 +72,8 @@ static void on_tx_verified(struct io *io, const struct verify_item *item)
 		count_forged(io, &item->member);
 }
 
-/* Note the result of a part of a REPLICA_VERIFY. The parts come back in their
- * order. */
+/* Note the result of a part of a REPLICA_EFFECT_VERIFY. The parts come back in
+ * their order. */
 static void on_save_verified(struct io *io, const struct verify_job *job)
 {
 	struct replica_event *result = &io->verify_result;
@@ -91,7 +92,7 @@ static void on_save_verified(struct io *io, const struct verify_job *job)
 
 	if (!job->is_last)
 		return;
-	result->type = REPLICA_ON_VERIFIED;
+	result->type = REPLICA_EVENT_VERIFIED;
 	result->verified.task = job->task;
 	if (!io->has_invalid)
 		result->verified.height = 0;

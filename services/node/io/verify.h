@@ -5,8 +5,8 @@
 
 #include "io_state.h"
 
-/* Verify the signatures in the blocks of a REPLICA_VERIFY, except those that
- * were verified before. */
+/* Verify the signatures in the blocks of a REPLICA_EFFECT_VERIFY, except those
+ * that were verified before. */
 void io_verify_save(struct io *io, const struct replica_effect *effect);
 /* Queue a client's transaction, to verify its signature. The client's
  * authenticated key takes the turn (zeros: not enrolled; NULL: the wallet).

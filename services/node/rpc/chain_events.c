@@ -120,19 +120,19 @@ static void on_replay(struct node *node, const struct replica_effect *effect)
 static void on_effect(void *context, const struct replica_effect *effect)
 {
 	struct node_chain *chain = context;
-	if (effect->type == REPLICA_NEW_TIP)
+	if (effect->type == REPLICA_EFFECT_NEW_TIP)
 		on_new_tip(chain, effect);
-	else if (effect->type == REPLICA_FINAL)
+	else if (effect->type == REPLICA_EFFECT_FINAL)
 		on_final(chain, effect);
-	else if (effect->type == REPLICA_REVERTED)
+	else if (effect->type == REPLICA_EFFECT_REVERTED)
 		on_reverted(chain, effect->height);
-	else if (effect->type == REPLICA_READ_DONE)
+	else if (effect->type == REPLICA_EFFECT_READ_DONE)
 		finish_read(chain, effect->task, effect->ok);
-	else if (effect->type == REPLICA_CERTIFIED)
+	else if (effect->type == REPLICA_EFFECT_CERTIFIED)
 		answer_certificates(chain, effect);
-	else if (effect->type == REPLICA_HALT)
+	else if (effect->type == REPLICA_EFFECT_HALT)
 		on_halt(chain->node, effect);
-	else if (effect->type == REPLICA_REPLAY)
+	else if (effect->type == REPLICA_EFFECT_REPLAY)
 		on_replay(chain->node, effect);
 }
 

@@ -232,7 +232,7 @@ static void on_event(
 		on_lead_alone(b);
 		return;
 	case EVENT_ETCD:
-	case EVENT_SUBMIT:   /* event.due says all */
+	case EVENT_FLUSH:    /* event.due says all */
 	case EVENT_TRANSFER: /* the members take turns anyway */
 		return;
 	}

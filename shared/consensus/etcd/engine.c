@@ -279,7 +279,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 	e->log.now = event->now;
 	e->log.wall = event->wall;
 	e->log.random = event->random;
-	idle.type = EVENT_SUBMIT;
+	idle.type = EVENT_FLUSH;
 
 	switch (event->type) {
 	case EVENT_ETCD:
@@ -305,7 +305,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 		break;
 	case EVENT_START:
 	case EVENT_TIMER:
-	case EVENT_SUBMIT:
+	case EVENT_FLUSH:
 	case EVENT_SAVED:
 	case EVENT_READ:
 	case EVENT_COMPACTED:

@@ -184,7 +184,7 @@ static void handle_event(
 		pow_recovered(pow, out);
 		break;
 	case EVENT_TIMER:
-	case EVENT_SUBMIT:
+	case EVENT_FLUSH:
 	case EVENT_COMPACTED: /* the log begins at the genesis */
 	case EVENT_TRANSFER:  /* there is no leader */
 	case EVENT_ABSTAIN:

@@ -320,7 +320,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 	case EVENT_RECEIVE:
 		on_receive(r, out, event);
 		break;
-	case EVENT_SUBMIT:
+	case EVENT_FLUSH:
 		break; /* nothing to do: a leader has requested a block */
 	case EVENT_SAVED:
 		on_saved(r, out, event->saved.task);
