@@ -16,6 +16,7 @@ struct files {
 	struct fake_disk *disk, *spare, *backup;
 	bool has_backup;
 	struct block_log *log;
+	uint64_t saves; /* the number of the last save */
 	size_t job_count, job_room;
 	struct log_job **jobs;
 	uint8_t block[LOG_BLOCK_MAX];
@@ -98,22 +99,22 @@ static void add_job(struct files *files, struct log_job *job)
 void files_save(struct files *files, struct view record,
 	const struct engine_block *blocks, size_t count)
 {
-	add_job(files, log_job_save(0, record, blocks, count));
+	add_job(files, log_job_save(++files->saves, record, blocks, count));
 }
 
 void files_cut(struct files *files, uint64_t height)
 {
-	add_job(files, log_job_new(LOG_JOB_TRUNCATE, height));
+	add_job(files, log_job_truncate(height));
 }
 
 void files_reset(struct files *files, uint64_t height)
 {
-	add_job(files, log_job_new(LOG_JOB_RESET, height));
+	add_job(files, log_job_reset(height));
 }
 
 void files_recovered(struct files *files)
 {
-	add_job(files, log_job_new(LOG_JOB_RECOVERED, 0));
+	add_job(files, log_job_recovered());
 }
 
 static void run_jobs(struct files *files, size_t count)
@@ -131,8 +132,7 @@ static void run_jobs(struct files *files, size_t count)
 void files_finish_save(struct files *files)
 {
 	size_t count = 0;
-	while (count < files->job_count &&
-		files->jobs[count]->kind != LOG_JOB_SAVE)
+	while (count < files->job_count && files->jobs[count]->task == 0)
 		count++;
 	CHECK(count < files->job_count);
 	run_jobs(files, count + 1);
@@ -171,7 +171,7 @@ void files_damage(struct files *files, uint64_t height)
 
 void files_truncate(struct files *files, uint64_t height)
 {
-	add_job(files, log_job_new(LOG_JOB_TRUNCATE_ACKED, height));
+	add_job(files, log_job_discard(height));
 	run_jobs(files, files->job_count);
 }
 

@@ -209,7 +209,7 @@ static void send(struct io *io, const struct replica_effect *effect)
 
 static void on_recovered(struct io *io, uint64_t height)
 {
-	worker_submit(io->log_writer, log_job_new(LOG_JOB_RECOVERED, 0));
+	worker_submit(io->log_writer, log_job_recovered());
 	log_info("store",
 		"this node has recovered with block %llu and takes part again",
 		(unsigned long long)height);
@@ -219,7 +219,7 @@ static void on_recovered(struct io *io, uint64_t height)
  * empties the log before the writes that follow. */
 static void on_reset(struct io *io, uint64_t height)
 {
-	worker_submit(io->log_writer, log_job_new(LOG_JOB_RESET, height));
+	worker_submit(io->log_writer, log_job_reset(height));
 	io->handled_final = height;
 	io->members_changed = true;
 	log_info("snapshot", "the state is now that of height %llu",
@@ -252,8 +252,7 @@ static void report(struct io *io, const struct replica_effect *effect)
 		io->members_changed = true;
 	else if (effect->type == REPLICA_EFFECT_REPLAY)
 		/* The process restarts, and replays the log. */
-		worker_submit(io->log_writer,
-			log_job_new(LOG_JOB_TRUNCATE_ACKED, effect->height));
+		worker_submit(io->log_writer, log_job_discard(effect->height));
 	io->config.on_effect(io->config.context, effect);
 }
 
@@ -271,8 +270,7 @@ static void dispatch(struct io *io, const struct replica_effect *effect)
 		save(io, effect);
 		return;
 	case REPLICA_EFFECT_TRUNCATE:
-		worker_submit(io->log_writer,
-			log_job_new(LOG_JOB_TRUNCATE, effect->height));
+		worker_submit(io->log_writer, log_job_truncate(effect->height));
 		return;
 	case REPLICA_EFFECT_VERIFY:
 		io_verify_save(io, effect);

@@ -39,7 +39,7 @@ static void take_log_jobs(struct io *io)
 	struct log_job *job;
 	struct replica_event event = {.type = REPLICA_EVENT_SAVED};
 	while ((job = worker_take(io->log_writer)) != NULL) {
-		if (job->kind == LOG_JOB_SAVE)
+		if (job->task != 0)
 			event.saved.task = job->task;
 		free(job);
 	}

@@ -25,7 +25,7 @@ void log_writer_run(struct block_log *log, void *const *jobs, size_t count)
 
 	for (size_t i = 0; i < count; i++) {
 		const struct log_job *job = jobs[i];
-		if (job->kind == LOG_JOB_SAVE && job->record_size > 0)
+		if (job->record_size > 0)
 			latest = job;
 	}
 
@@ -37,29 +37,11 @@ void log_writer_run(struct block_log *log, void *const *jobs, size_t count)
 
 	for (size_t i = 0; i < count; i++) {
 		const struct log_job *job = jobs[i];
-		switch (job->kind) {
-		case LOG_JOB_SAVE:
-			append(log, job);
-			appended = appended || job->block_count > 0;
-			break;
-		case LOG_JOB_RESET:
-			block_log_reset(log, job->height);
-			break;
-		case LOG_JOB_TRUNCATE:
-			if (block_log_tip(log) > job->height)
-				block_log_truncate(log, job->height);
-			break;
-		case LOG_JOB_TRUNCATE_ACKED:
-			if (block_log_tip(log) > job->height)
-				block_log_discard(log, job->height);
-			break;
-		case LOG_JOB_COMPACT:
-			block_log_compact(log, job->height);
-			break;
-		case LOG_JOB_RECOVERED:
-			recovered = true;
-			break;
-		}
+		if (job->cut != NULL)
+			job->cut(log, job->height);
+		append(log, job);
+		appended = appended || job->block_count > 0;
+		recovered = recovered || job->recovered;
 	}
 
 	if (appended)
@@ -79,6 +61,8 @@ void log_writer_start(
 	worker_start(out, bus, run, log);
 }
 
+/* ---- new jobs ---- */
+
 struct log_job *log_job_save(uint64_t task, struct view record,
 	const struct engine_block *blocks, size_t block_count)
 {
@@ -92,7 +76,6 @@ struct log_job *log_job_save(uint64_t task, struct view record,
 	struct log_job *job = malloc(sizeof(*job) + size);
 	CHECK(job != NULL);
 	memset(job, 0, sizeof(*job));
-	job->kind = LOG_JOB_SAVE;
 	job->task = task;
 	job->record_size = record.size;
 	if (record.size > 0)
@@ -110,11 +93,53 @@ struct log_job *log_job_save(uint64_t task, struct view record,
 	return job;
 }
 
-struct log_job *log_job_new(enum log_job_kind kind, uint64_t height)
+static struct log_job *new_cut(
+	void (*cut)(struct block_log *, uint64_t), uint64_t height)
 {
 	struct log_job *job = calloc(1, sizeof(*job));
+
 	CHECK(job != NULL);
-	job->kind = kind;
+	job->cut = cut;
 	job->height = height;
+	return job;
+}
+
+static void truncate_above(struct block_log *log, uint64_t height)
+{
+	if (block_log_tip(log) > height)
+		block_log_truncate(log, height);
+}
+
+struct log_job *log_job_truncate(uint64_t height)
+{
+	return new_cut(truncate_above, height);
+}
+
+static void discard_above(struct block_log *log, uint64_t height)
+{
+	if (block_log_tip(log) > height)
+		block_log_discard(log, height);
+}
+
+struct log_job *log_job_discard(uint64_t height)
+{
+	return new_cut(discard_above, height);
+}
+
+struct log_job *log_job_reset(uint64_t height)
+{
+	return new_cut(block_log_reset, height);
+}
+
+struct log_job *log_job_compact(uint64_t height)
+{
+	return new_cut(block_log_compact, height);
+}
+
+struct log_job *log_job_recovered(void)
+{
+	struct log_job *job = new_cut(NULL, 0);
+
+	job->recovered = true;
 	return job;
 }

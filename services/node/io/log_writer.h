@@ -11,23 +11,13 @@
 #include "service/worker.h"
 #include "store/block_log.h"
 
-enum log_job_kind {
-	/* Append blocks, in place of stored ones of the same or a higher
-	 * height, and save the engine's record (such as Raft's term and
-	 * vote). */
-	LOG_JOB_SAVE,
-	LOG_JOB_RESET,          /* remove all blocks; the next has height + 1 */
-	LOG_JOB_TRUNCATE,       /* remove unacknowledged blocks above height */
-	LOG_JOB_TRUNCATE_ACKED, /* remove acknowledged blocks above height */
-	LOG_JOB_COMPACT,   /* delete old log files with blocks up to height */
-	LOG_JOB_RECOVERED, /* store that this node has recovered and may vote */
-};
-
+/* One of the functions below makes a job. Its other fields are zero. */
 struct log_job {
-	enum log_job_kind kind;
-	uint64_t
-		task; /* number of the REPLICA_EFFECT_SAVE; 0 for other kinds */
-	uint64_t height;
+	void (*cut)(struct block_log *log, uint64_t height);
+	uint64_t height; /* the argument of `cut` */
+	bool recovered;
+
+	uint64_t task; /* the number of a REPLICA_EFFECT_SAVE */
 	size_t record_size;
 	uint8_t record[ENGINE_RECORD_MAX];
 	size_t block_count;
@@ -38,16 +28,27 @@ struct log_job {
 	uint8_t bytes[];
 };
 
-/* Carry out jobs as one batch. All are durable when this returns. */
+/* Run jobs as one batch. All are durable when this returns. */
 void log_writer_run(struct block_log *log, void *const *jobs, size_t count);
 /* Start the worker thread that calls log_writer_run. */
 void log_writer_start(
 	struct worker **out, struct bus *bus, struct block_log *log);
 
-/* Return a new job with copies of the record and the blocks. free() it when the
- * worker has returned it. */
+/* ---- new jobs; free() each when the worker has returned it ---- */
+
+/* Save the engine's record (such as Raft's term and vote), and append blocks in
+ * place of stored ones of the same or a higher height. Both are copied. */
 struct log_job *log_job_save(uint64_t task, struct view record,
 	const struct engine_block *blocks, size_t block_count);
-struct log_job *log_job_new(enum log_job_kind kind, uint64_t height);
+/* Remove the blocks above `height`, which were never acknowledged. */
+struct log_job *log_job_truncate(uint64_t height);
+/* The same for acknowledged blocks: record them as lost. */
+struct log_job *log_job_discard(uint64_t height);
+/* Remove all blocks. The next one has `height` + 1. */
+struct log_job *log_job_reset(uint64_t height);
+/* Delete the old log files with blocks up to `height`. */
+struct log_job *log_job_compact(uint64_t height);
+/* Store that this node has recovered and may vote. */
+struct log_job *log_job_recovered(void);
 
 #endif

@@ -179,7 +179,7 @@ static bool delete_blocks(struct io *io, uint64_t height)
 			(unsigned long long)height);
 	}
 
-	worker_submit(io->log_writer, log_job_new(LOG_JOB_COMPACT, height));
+	worker_submit(io->log_writer, log_job_compact(height));
 	return true;
 }
 
