@@ -605,3 +605,27 @@ TEST(a_reverted_block_is_not_in_the_index)
 	assert_false(index_find_block(bench.io->index, &block.hash, &height));
 	chain_fixture_close(&maker);
 }
+
+static void step_at_once(void *context, const struct replica_effect *effect)
+{
+	(void)context;
+	if (effect->type == REPLICA_EFFECT_READ_DONE)
+		io_step(bench.io,
+			&(struct replica_event){.type = REPLICA_EVENT_FLUSH});
+}
+
+static void read_and_reenter(void *unused)
+{
+	(void)unused;
+	bench.io->config.on_effect = step_at_once;
+	io_step(bench.io, &(struct replica_event){
+				  .type = REPLICA_EVENT_READ, .read.task = 1});
+}
+
+/* The event would replace the effects that are not dispatched yet. */
+TEST(an_event_during_dispatch_aborts)
+{
+	start_io();
+	until_final(1);
+	assert_true(unit_aborts(read_and_reenter, NULL));
+}

@@ -75,6 +75,7 @@ struct io {
 	struct fetch fetch;
 	struct wanted_state wanted;
 	struct replica_effects effects;
+	bool is_stepping; /* `effects` is being filled or dispatched */
 	struct verified *verified;
 	struct relay_buffer *relay;
 	struct tx_queue *unverified;

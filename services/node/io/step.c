@@ -1,8 +1,9 @@
-/* node/io/step.c -- gives events to the replica, one after the other. */
+/* node/io/step.c -- pass events to the replica, one after the other. */
 #include "io_state.h"
 
 #include <stdlib.h>
 
+#include "base/check.h"
 #include "clock/clock.h"
 #include "service/log.h"
 
@@ -24,6 +25,10 @@ static enum err step(struct io *io, const struct replica_event *event)
 		.type = REPLICA_EVENT_CONTINUE};
 	struct replica_event timed = *event;
 
+	/* An event from within io_dispatch would replace the list it reads. */
+	CHECK(!io->is_stepping);
+	io->is_stepping = true;
+
 	timed.tick = now(io);
 	enum err err = replica_step(io->replica, &timed, &io->effects);
 	io_dispatch(io);
@@ -31,6 +36,8 @@ static enum err step(struct io *io, const struct replica_event *event)
 		replica_step(io->replica, &go_on, &io->effects);
 		io_dispatch(io);
 	}
+
+	io->is_stepping = false;
 	return err;
 }
 
