@@ -335,6 +335,36 @@ TEST(an_etcd_that_lost_a_block_is_reported)
 	assert_int_equal(signed_height, 4);
 }
 
+/* Let block 3 become final while a request from block 2 waits for etcd. */
+static void finalise_while_asking(void)
+{
+	answer(B, 0, 2, 0);
+	certify(0, 2);
+	answer(SELF, 0, 2, 0);
+	agree(B);
+	make_block(3);
+	save_all();
+	certify(0, 3);
+	assert_int_equal(final, 3);
+	assert_int_equal(asked.from, 2);
+}
+
+/* The operators would otherwise write a head back that all nodes refuse. */
+TEST(the_reported_block_is_not_below_a_final_one)
+{
+	finalise_while_asking();
+	answer(B, 0, 1, 0);
+	assert_true(complains(3));
+}
+
+TEST(the_reported_block_has_its_hash_after_a_snapshot)
+{
+	finalise_while_asking();
+	step((struct event){.type = EVENT_COMPACTED, .compacted.height = 3});
+	answer(B, 0, 1, 0);
+	assert_true(complains(3));
+}
+
 /* The others go on, and this node has not got each certificate. */
 TEST(a_block_that_etcd_lost_goes_if_a_quorum_goes_on)
 {

@@ -52,16 +52,24 @@ static bool contradicts(const struct etcd *e, const struct etcd_answer *answer,
  * this now and then, and if somebody has changed the head in vain. */
 static void report(struct etcd *e, struct effects *out, uint64_t head)
 {
+	/* Later blocks may have become final since the request, and a snapshot
+	 * may have replaced the block at `floor`. */
+	uint64_t height = max(e->floor, e->log.final);
+	struct hash hash;
+
 	if (e->is_contradicted && e->log.now < e->report_at &&
 		e->reported_head == head)
 		return;
+	if (!entries_hash(&e->log.entries, height, &hash))
+		return; /* the peers are far ahead, and name a later block */
+
 	e->report_at = e->log.now + REPORT_MS;
 	e->reported_head = head;
 	struct effect *effect = effects_add(out, EFFECT_FAULT);
 	effect->fault.from = e->leader;
 	effect->fault.fault = ENGINE_FAULT_ETCD;
-	effect->fault.height = e->floor;
-	(void)entries_hash(&e->log.entries, e->floor, &effect->fault.hash);
+	effect->fault.height = height;
+	effect->fault.hash = hash;
 }
 
 /* Drop the blocks that this node has not signed, because etcd may have lost
