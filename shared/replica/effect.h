@@ -73,7 +73,7 @@ enum replica_effect_type {
 	 * this `task`, and answer with REPLICA_EVENT_VERIFIED. */
 	REPLICA_EFFECT_VERIFY,
 	/* The block with `height`, `hash` and `state_root` needs this node's
-	 * signature: send REPLICA_EVENT_SIGN. */
+	 * signature. The replica has queued it: see replica_wants_to_sign. */
 	REPLICA_EFFECT_SIGN,
 	/* Search for a nonce with which the header `bytes` meets the target
 	 * `bits`, and answer `task` with REPLICA_EVENT_MINED. The engine's data
@@ -103,7 +103,8 @@ enum replica_effect_type {
 	/* `block`, at `height`, or its state is invalid here, or needs a newer
 	 * release. `err` is the reason. */
 	REPLICA_EFFECT_HALT,
-	/* Restart with a log that ends at `height`. */
+	/* Remove the blocks above `height`, record them as lost (lost_height in
+	 * struct replica_disk), and restart. */
 	REPLICA_EFFECT_REPLAY,
 	/* A quorum has signed `block.hash`, but another block is final here at
 	 * `height`. Store the certificate `bytes` as evidence. */

@@ -283,7 +283,6 @@ static void step_once(struct replica *replica, struct event *event,
 
 void host_answer(struct replica *replica, struct replica_effects *out)
 {
-
 	while (replica->host.own_vote_count > 0 && !replica->halted) {
 		struct engine_vote vote = replica->host.own_votes[0];
 		struct event own = {.type = EVENT_VOTE, .vote.vote = &vote};

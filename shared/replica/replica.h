@@ -6,19 +6,31 @@
  * perch-node and the simulator run the same code. They differ only in how they
  * dispatch the effects.
  *
- * A caller does three things:
+ * The engine (consensus/engine.h) has events and effects, too: EVENT_X and
+ * EFFECT_X. They stay inside. A caller sees only REPLICA_EVENT_X (event.h) and
+ * REPLICA_EFFECT_X (effect.h), and does three things:
  *
  * 1. It sets up a replica in memory of its own, with replica_init.
  * 2. It replays its disk: see restore.h.
- * 3. It passes events (event.h), from REPLICA_EVENT_START on, and dispatches
- *the effects (effect.h) of each:
+ * 3. It passes events, from REPLICA_EVENT_START on, and dispatches the effects
+ *    of each:
  *
- *	err = replica_step(replica, &event, &effects);
- *	dispatch(&effects);
- *	while (effects.more) {
- *		replica_step(replica, &continue_event, &effects);
- *		dispatch(&effects);
+ *	struct replica_event go_on = {.type = REPLICA_EVENT_CONTINUE};
+ *
+ *	err = replica_step(replica, &event, effects);
+ *	dispatch(effects);
+ *	while (effects->more) {
+ *		replica_step(replica, &go_on, effects);
+ *		dispatch(effects);
  *	}
+ *
+ *    A step ends early, with `more`, so that blocks are sent and written while
+ *    the next step executes them.
+ *
+ * Each round of the caller's loop passes what has arrived, then one
+ * REPLICA_EVENT_FLUSH, and then REPLICA_EVENT_SIGN while replica_wants_to_sign.
+ * The caller sleeps at most until the time of the last REPLICA_EFFECT_TIMER,
+ * replica_due or replica_share_due, whichever is first.
  *
  * The caller needs no rule of consensus. A message that depends on saved data
  * is listed only after the REPLICA_EVENT_SAVED for that data, so disk and
@@ -51,21 +63,24 @@ struct replica_disk {
 	/* The newest record of a REPLICA_EFFECT_SAVE, or empty. It is copied.
 	 */
 	struct view record;
-	uint64_t lost_height;     /* highest acknowledged block that was lost */
-	uint64_t final_height;    /* blocks are final at least up to here */
+	uint64_t lost_height; /* highest acknowledged block that was lost */
+	/* The blocks of this very log are final at least up to here, which is
+	 * not above `tip`. 0 is always safe. */
+	uint64_t final_height;
 	bool must_recover;        /* earlier votes and signatures are unknown */
 	struct restored restored; /* the backup that all nodes restored */
 };
 
 struct replica_config {
 	/* The first engine of the ledger. The authority can change it later
-	 * (`set_engine`), unless it mines. */
+	 * (`set_engine`), unless this engine mines. */
 	const struct engine_ops *engine;
 	const struct genesis *genesis; /* must outlive the replica */
 	const struct keypair *self;    /* must outlive the replica */
 	struct replica_limits limits;
-	time_ms election_ms, heartbeat_ms;
-	time_ms skew_ms; /* maximum lead of a block's time over clock */
+	time_ms election_ms;  /* the election timeout, as in RAFT §5.2 */
+	time_ms heartbeat_ms; /* between a leader's messages; much shorter */
+	time_ms skew_ms;      /* how far a block may be ahead of tick.wall */
 
 	bool mesh; /* send transactions to all members, not only the leader */
 	enum replica_mine mine; /* when to mine, if the engine mines */
@@ -74,6 +89,7 @@ struct replica_config {
 	struct replica_disk disk;
 };
 
+/* Return the size of a replica. It never needs more memory. */
 size_t replica_bytes(const struct replica_config *config);
 /* Set up a replica in replica_bytes(config) bytes of zeroed memory (calloc or
  * mmap). ERR_CONFIG, ERR_FULL: the genesis is invalid or too large. */
@@ -82,17 +98,18 @@ MUST_CHECK enum err replica_init(struct replica **out, void *memory,
 
 /* ---- running ---- */
 
-/* Process one event, and replace the contents of `effects`. event.h lists the
- * errors. Dispatch the effects after an error, too, and pass no event while
- * dispatching. A halted replica only refuses the requests of clients. */
+/* Process one event, and replace the contents of `effects`, which is too large
+ * for a stack. An error (see event.h) refuses this event only: dispatch the
+ * effects, and go on. Pass no event while dispatching. A halted replica refuses
+ * the requests of clients, and ignores all other events. */
 enum err replica_step(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *effects);
 
-/* Return when an event must come, apart from REPLICA_EFFECT_TIMER. It may be of
- * any type. INT64_MAX: never. */
+/* Both return the time, by tick.now, at which the replica needs a
+ * REPLICA_EVENT_FLUSH although nothing has arrived. INT64_MAX: never. The first
+ * is for asking again for the signatures that clients wait for. The second is
+ * for transactions whose wallets have used up their share of work. */
 time_ms replica_due(const struct replica *replica);
-/* If all waiting transactions are of wallets that have used up their share of
- * work, return when a REPLICA_EVENT_FLUSH is due. Else INT64_MAX. */
 time_ms replica_share_due(const struct replica *replica);
 /* True if a REPLICA_EVENT_SIGN would sign a block. */
 bool replica_wants_to_sign(const struct replica *replica);
@@ -105,25 +122,26 @@ bool replica_wants_to_sign(const struct replica *replica);
 bool replica_attached(const struct replica *replica,
 	const struct replica_effect *effect, uint64_t index,
 	struct view *bytes);
+
+enum { REPLICA_HEADER_MAX = 512 };
 /* Copy a block without its body, only header and signature, to out, which has
  * REPLICA_HEADER_MAX bytes. Return the size. */
-enum { REPLICA_HEADER_MAX = 512 };
 size_t replica_header_only(uint8_t *out, struct view block);
 
 /* Return the task of the REPLICA_EFFECT_FETCH that is still wanted, or 0. */
 uint64_t replica_fetching(const struct replica *replica);
+size_t replica_check_bytes(const struct replica *replica);
 /* Check that a fetched state is that of this block, and that this node can use
  * it. Call this before anything on disk is replaced. `memory`:
  * replica_check_bytes() zeroed bytes. ERR_BEHIND: the peer has missed a change
  * of the engine. Other errors are those of state_load. */
-size_t replica_check_bytes(const struct replica *replica);
 MUST_CHECK enum err replica_check_snapshot(const struct replica *replica,
 	const struct header *header, struct view state, void *memory);
 
 /* ---- reading the engine ---- */
 
 void replica_status(const struct replica *replica, struct engine_status *out);
-/* Return the epoch of the engine that runs now. */
+/* Return which engine runs now, and after which block it has taken over. */
 struct epoch replica_epoch(const struct replica *replica);
 /* Return the height after which the engine's log begins. */
 uint64_t replica_log_base(const struct replica *replica);
@@ -138,9 +156,14 @@ bool replica_is_consistent(const struct replica *replica);
 
 /* ---- reading the ledger ---- */
 
+/* Return the executed blocks and their state. The last blocks may not be final
+ * yet. */
 const struct chain *replica_chain(const struct replica *replica);
+/* Return the waiting transactions. Only tests and benchmarks change them. */
 struct mempool *replica_mempool(struct replica *replica);
+/* Return the height of the newest final block. */
 uint64_t replica_final(const struct replica *replica);
+
 /* The newest final block, and the root of the state after it. Before any block
  * is final, this is the genesis. */
 struct replica_head {
@@ -150,8 +173,8 @@ struct replica_head {
 
 void replica_final_head(
 	const struct replica *replica, struct replica_head *out);
-/* Return a recent block from the cache. The bytes are valid until the next
- * step. */
+/* Find a recent block in the cache. The bytes are valid until the next step.
+ * False: read it from the log. */
 bool replica_block(
 	const struct replica *replica, uint64_t height, struct view *bytes);
 
@@ -163,19 +186,19 @@ void replica_signers(const struct replica *replica, struct signers *out);
 bool replica_certificate_suffices(
 	const struct replica *replica, struct view certificate);
 
-/* How far a transaction has come, as in the message `tx_status`: known to no
- * node, waiting for a block, in a block, or in a final one. */
+/* How far a transaction has come, as in the message `tx_status`: unknown here,
+ * waiting for a block, in a block, or in a final one. */
 enum tx_stage { TX_UNKNOWN, TX_RECEIVED, TX_ORDERED, TX_FINAL };
 
-/* The state of transaction (wallet, id), as far as this replica has it in
- * memory. */
 struct replica_tx_status {
 	enum tx_stage status;
 	struct hash tx;
-	uint64_t height;
-	uint16_t index;
+	uint64_t height; /* its block, from TX_ORDERED on */
+	uint16_t index;  /* its place in that block */
 };
 
+/* Find the transaction (wallet, id) in the mempool or the replay cache. False:
+ * it is in neither, but an old block may have it. */
 bool replica_tx_status(const struct replica *replica, const struct key *wallet,
 	const struct id *id, struct replica_tx_status *out);
 

@@ -327,7 +327,7 @@ static void dispatch(struct io *io, const struct replica_effect *effect)
  * effect. This loop dispatches the whole list before the replica's next step.
  * That is enough for durability, so the loop needs no rule of any engine. For
  * example, a vote may be sent only when it is on disk. So the replica first
- * lists a SAVE of the vote. It lists the message to send only after the replica
+ * lists a SAVE of the vote. It lists the message to send only after this loop
  * has reported that the SAVE is durable.
  */
 void io_dispatch(struct io *io)

@@ -547,8 +547,8 @@ static void load(struct io *io, enum replica_event_type type, const char *name,
 }
 
 /* Load the newest certificates. With them, this node can prove again which
- * blocks are final, and which block a quorum has prevoted (pow/votes.c) or
- * prevoted (bft/decide.c). */
+ * blocks are final, and which block a quorum has prevoted (pow/votes.c,
+ * bft/decide.c). */
 static void load_certificates(struct io *io)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
