@@ -132,18 +132,23 @@ def describe(cluster: Cluster) -> None:
 
 
 def make_room(cluster: Cluster) -> None:
-    """Remove the data of a cluster whose making was interrupted: its DIR/conf
-    is empty. Fail if a new cluster would overwrite anything else."""
-    found = [name for name in ("genesis.zpl", "relay")
-             if os.path.lexists(cluster.dir / name)]
-    if not found:
-        return
-    if ("relay" in found or not all(map(cluster.has_folder, FOLDERS))
-            or os.listdir(cluster.dir / "conf")):
-        raise Failure(f"a new cluster would overwrite {cluster.dir / found[0]}"
-                      f", and no {MARK} is beside it; use another --dir")
-    for data in filter(os.path.isdir, map(cluster.data, cluster.nodes)):
-        shutil.rmtree(data)
+    """Remove the data of a cluster whose making was interrupted: it has all its
+    folders, but has never run. Fail if a new cluster would overwrite anything
+    else."""
+    is_begun = os.path.lexists(cluster.genesis)
+    found = [cluster.dir / name for name in ("conf", "wallets", "logs")
+             if cluster.has_folder(name) and os.listdir(cluster.dir / name)]
+    if os.path.lexists(cluster.dir / "relay"):
+        found.append(cluster.dir / "relay")
+    if is_begun and not all(map(cluster.has_folder, FOLDERS)):
+        found.append(cluster.genesis)
+    if found:
+        raise Failure(f"a new cluster would overwrite {found[0]}, and no "
+                      f"{MARK} is beside it; use another --dir")
+
+    if is_begun:
+        for data in filter(os.path.isdir, map(cluster.data, cluster.nodes)):
+            shutil.rmtree(data)
 
 
 def make_cluster(cluster: Cluster, options: Options) -> None:

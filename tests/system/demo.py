@@ -223,9 +223,17 @@ def damaged_directory():
         mark.unlink()
         refused("would overwrite")
 
-        # Ctrl-C has come after the nodes' data were made, before the mark.
-        for conf in directory.glob("conf/*"):
+        # Settings that no cluster has written, and a ledger that has run.
+        (directory / "genesis.zpl").rename(directory / "kept.zpl")
+        refused("would overwrite")
+        (directory / "kept.zpl").rename(directory / "genesis.zpl")
+        for conf in [*directory.glob("conf/*"), *directory.glob("wallets/*")]:
             conf.unlink()
+        refused("would overwrite")
+
+        # Ctrl-C has come after the nodes' data were made, before the mark.
+        for log in directory.glob("logs/*"):
+            log.unlink()
         shutil.rmtree(directory / "data/evaluator")
         c.script("up", *c.options)
 
