@@ -11,6 +11,7 @@
 #include <perch/clearance.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "clock/clock.h"
 #include "config/genesis.h"
@@ -26,6 +27,7 @@ enum {
 	/* The same at rest. If a node is silent, another one is asked 2 s
 	 * later, and that must be within CORE_SYNCED_MS. */
 	HEAD_REST_MS = 1500,
+	HEALTH_MS = 1000,
 	TIMETABLE_MS = 2000,
 	TIMETABLE_SOON_MS = 100,
 	OUTDATED_MS = 3000, /* time limit for using an outdated timetable */
@@ -702,6 +704,17 @@ static time_ms rest_ms(struct loop *loop, int64_t now)
 	return until - now < TIMETABLE_MS ? until - now : TIMETABLE_MS;
 }
 
+/* Renew the time of the health file. After an error, the time stays old, which
+ * is the right answer for a health check. */
+static void show_health(struct loop *loop, time_ms now)
+{
+	if (loop->health_fd < 0 || now < loop->health_at ||
+		!core_is_synced(&loop->core))
+		return;
+	loop->health_at = now + HEALTH_MS;
+	(void)futimens(loop->health_fd, NULL);
+}
+
 int loop_run(struct loop *loop)
 {
 	struct perch_event event;
@@ -714,6 +727,7 @@ int loop_run(struct loop *loop)
 			&loop->core, loop->controller);
 		if (loop->has_driver && mono >= loop->poll_at)
 			measure(loop);
+		show_health(loop, mono);
 		time_ms wait_ms = rest_ms(loop, now);
 		bool rests = wait_ms > 0;
 		if (!rests)

@@ -33,7 +33,9 @@ struct loop {
 	uint64_t sync_height; /* final height that a majority confirmed */
 	int64_t sync_asked;
 	int64_t poll_at;
-	int rest_fd; /* readable on a signal or news of the device; 0: none */
+	int rest_fd;   /* readable on a signal or news of the device; 0: none */
+	int health_fd; /* the setting health-file; -1: none */
+	time_ms health_at;              /* when to renew its time next */
 	struct port_reader port_reader; /* the timetable and its proof */
 	struct rule_reader rule_reader;
 	struct other_halves other_halves;

@@ -1,10 +1,13 @@
 /* controller/main.c -- perch-controller: settings and start of a port's
  * controller.
  */
+#include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/check.h"
 #include "client/host.h"
@@ -41,6 +44,10 @@ static const struct setting own[] = {
 	{"data", "DIR",
 		"directory for open orders, in PORT.pads (default: where the "
 		"key file is)"},
+	{"health-file", "FILE",
+		"empty file whose time of change is renewed every few seconds "
+		"while the controller follows the ledger; use a file system in "
+		"memory, like /dev/shm"},
 	{"free", "PAD",
 		"delete the open order of this pad, and exit. First stop the "
 		"controller, and check on site that nothing moves there"},
@@ -270,6 +277,21 @@ static struct perch *open_client(void)
 	return client;
 }
 
+/* Open the health file, and date it back to 1970: a controller that has just
+ * started does not follow the ledger yet. Return -1 if there is none. */
+static int open_health_file(void)
+{
+	const char *path = options_text(&options, "health-file");
+	const struct timespec never[2] = {{0}};
+
+	if (path == NULL)
+		return -1;
+	int fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
+	if (fd < 0 || futimens(fd, never) != 0)
+		options_refuse(&options, "health-file", strerror(errno));
+	return fd;
+}
+
 static int run(struct controller *controller)
 {
 	static struct loop loop;
@@ -289,6 +311,7 @@ static int run(struct controller *controller)
 	snprintf(config.port, sizeof(config.port), "%s",
 		options_text(&options, "port"));
 	loop.controller = controller;
+	loop.health_fd = open_health_file();
 	loop.port_reader.port = loop.core.config.port;
 	loop.client = open_client();
 	core_start(&loop.core, &config);

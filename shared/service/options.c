@@ -164,6 +164,7 @@ static const char file_settings[] =
 	"company control controller data dialect discover disk-limit dji "
 	"dns driver election emergency etcd etcd-ca etcd-cert "
 	"etcd-key etcd-password etcd-user evaluator for from genesis "
+	"health-file "
 	"heartbeat host iso5491-empty iso5491-occupied iso5491-operator "
 	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "
 	"keep-gb key lang listen log-level mavlink-key mavlink-listen "
@@ -174,7 +175,7 @@ static const char file_settings[] =
 	"page "
 	"passphrase-file peer port port-id program publish request rescind "
 	"sim-faults sim-seed sim-speed sim-world skew stay tier timeout to "
-	"token topology user wait ";
+	"token topology user wait weather-span ";
 
 /* True if the file may be that of another program, which has this setting. */
 static bool is_of_other(const struct options *options, const char *name)

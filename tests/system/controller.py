@@ -10,6 +10,7 @@ import json
 import os
 import shutil
 import sys
+import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import signer  # noqa: E402
@@ -311,9 +312,17 @@ def cut_off():
     one again, it reports the events of that time, each once."""
     with start_cluster() as c:
         wait_ready(c)
+        health = os.path.join(c.dir, "health")
+        c.set_conf("kansai", 'health-file = "%s"' % health)
+        c.script("restart", "kansai")
+        until(lambda: os.path.exists(health) and os.stat(health).st_mtime, 30,
+              "a healthy controller")
+
         for name in ("the_blue_sky", "white_noise"):
             c.script("kill", name)
         c.wait_rows("naha", event="synced", synced=False)
+        until(lambda: time.time() - os.stat(health).st_mtime > 4, 30,
+              "an old health file")
         fault(c, "naha", "A", "intruder", "10m")
         c.wait_rows("naha", event="submitted", op="landed")
         for name in ("the_blue_sky", "white_noise"):
