@@ -143,6 +143,22 @@ def read(path: Path) -> str:
         return ""
 
 
+def setting(cluster: Cluster, name: str, key: str) -> str:
+    """Return a value from the settings of a program, or nothing."""
+    for line in read(cluster.conf(name)).splitlines():
+        if line.startswith(f"{key} = "):
+            return line.removeprefix(f"{key} = ").strip('"')
+    return ""
+
+
+def page_address(cluster: Cluster) -> tuple[str, int]:
+    """Return the address and the port at which this machine reaches the page.
+    """
+    host, _, port = setting(cluster, "web", "listen").rpartition(":")
+    loopback = {"0.0.0.0": "127.0.0.1", "[::]": "[::1]"}
+    return loopback.get(host, host), int(port) if port.isdigit() else 0
+
+
 def write(path: Path, *lines: str, mode: int = 0o666) -> None:
     """Write a text file. The mode applies if the file is new."""
     with open(path, "wb",

@@ -21,6 +21,7 @@ class Options:
     etcd: str = ""
     topology: str = "star"
     port_base: int | None = None
+    listen: str = ""
     traffic: int | None = None
     seconds: int | None = None
     mine: str = "always"
@@ -62,6 +63,14 @@ def matching(pattern: str, fix: str) -> Reader:
     return read
 
 
+def host_and_port(name: str, text: str) -> str:
+    found = re.fullmatch(r"([0-9.]+|\[[0-9a-fA-F:]+\]):([0-9]{1,5})", text)
+    if not found or not 1 <= int(found[2]) <= 65535:
+        raise UsageError(f"{name} {text}: expected an address and a port, like "
+                         "0.0.0.0:8080 or [::1]:8080")
+    return text
+
+
 def any_text(_name: str, text: str) -> str:
     return text
 
@@ -76,6 +85,7 @@ READERS: dict[str, Reader] = {
     "--etcd": any_text,
     "--topology": matching("star|mesh", "expected star or mesh"),
     "--port-base": number(1024, 65535),
+    "--listen": host_and_port,
     "--traffic": number(0, 99999),
     "--seconds": number(1, 99999),
     "--mine": matching("always|demand|never",
@@ -156,6 +166,8 @@ def parse(arguments: list[str]) -> Options:
 
     if options.engine == "ordered":
         options.engine = "raft"
+    if options.listen:
+        options.web = True
     options.words = words[1:]
     if words:
         options.command = words[0]

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import signals
 from console import complain
-from layout import PADS, PILOTS, Cluster, Files, write, writing
+from layout import PADS, PILOTS, Cluster, Files, page_address, write, writing
 from programs import BIN, Command, spawn_daemon
 
 READY_S = 60  # timeout for a new cluster to accept transactions
@@ -148,14 +148,16 @@ def launch(cluster: Cluster, name: str) -> None:
         time.sleep(0.001)
 
 
-def await_port(cluster: Cluster, name: str, port: int) -> None:
+def await_port(cluster: Cluster, name: str, port: int,
+               host: str = "127.0.0.1") -> None:
     """Wait until a process listens at this port, or has ended."""
     import socket  # only few commands need it, and it is slow to load
     for _ in signals.attempts(READY_S):
-        with socket.socket() as probe:
-            if (probe.connect_ex(("127.0.0.1", port)) == 0
-                    or not find(cluster, name)):
-                return
+        with contextlib.suppress(OSError):
+            socket.create_connection((host.strip("[]"), port), 1).close()
+            return
+        if not find(cluster, name):
+            return
 
 
 def start(cluster: Cluster, names: Iterable[str]) -> None:
@@ -170,7 +172,8 @@ def start(cluster: Cluster, names: Iterable[str]) -> None:
         signals.check()
 
         if name == "web":
-            await_port(cluster, name, cluster.web_port)
+            host, port = page_address(cluster)
+            await_port(cluster, name, port, host)
         elif name == "airway":
             await_port(cluster, name, cluster.airway_port)
         elif name == "broker":

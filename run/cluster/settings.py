@@ -10,18 +10,11 @@ import links
 from airway import write_airway
 from docks import Docks
 from genesis import address, public_key
-from layout import OPERATORS, PADS, PILOTS, SERVICES, Cluster, read, write
+from layout import (OPERATORS, PADS, PILOTS, SERVICES, Cluster, page_address,
+                    setting, write)
 from options import Options
 from programs import BIN, SCRIPT
 from servers import prepare_etcd
-
-
-def setting(cluster: Cluster, name: str, key: str) -> str:
-    """Return a value from the settings of a program, or nothing."""
-    for line in read(cluster.conf(name)).splitlines():
-        if line.startswith(f"{key} = "):
-            return line.removeprefix(f"{key} = ").strip('"')
-    return ""
 
 
 def identity(cluster: Cluster, name: str) -> list[str]:
@@ -85,10 +78,12 @@ def write_views(cluster: Cluster, options: Options) -> None:
     genesis = f'genesis = "{cluster.genesis}"'
     page = []
     if options.web:
-        listen, token = f"127.0.0.1:{cluster.web_port}", os.urandom(8).hex()
+        listen = options.listen or f"127.0.0.1:{cluster.web_port}"
+        token = os.urandom(8).hex()
         write(cluster.conf("web"), genesis, f'listen = "{listen}"',
               f'control = "{control}"', f"token = {token}", mode=0o600)
-        page = [f'page = "http://{listen}/#{token}"']
+        host, port = page_address(cluster)
+        page = [f'page = "http://{host}:{port}/#{token}"']
     write(cluster.conf("observer"), genesis, *page, mode=0o600)
 
 

@@ -42,8 +42,9 @@ def free_ports(count: int, reserved: Container[int] = ()) -> int:
                   f"{BASES.stop}; give --port-base")
 
 
-def check_free(ports: range) -> None:
-    """Fail if a program listens at one of these ports."""
+def check_free(ports: range, options: str = "--dir and --port-base") -> None:
+    """Fail if a program listens at one of these ports. `options` choose other
+    ones."""
     first, last = ports[0], ports[-1]
     if last > 65535:
         raise UsageError(f"--port-base: {first} to {last} are not all TCP "
@@ -55,4 +56,4 @@ def check_free(ports: range) -> None:
         port, program = min(found)
         raise Failure(f"TCP port {port} is in use "
                       f"({program or 'by another user'}); stop that program, "
-                      "or use another --dir and --port-base")
+                      f"or use another {options}")

@@ -13,11 +13,12 @@ import signals
 import tcp
 from console import Failure, UsageError, complain, say, warn
 from genesis import describe, make_cluster
-from layout import Cluster, dir_option, load, locked, port_count, read, writing
+from layout import (Cluster, dir_option, load, locked, port_count, read, setting,
+                    writing)
 from lookup import answering_nodes
 from options import Options
 from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
-from settings import setting, write_settings
+from settings import write_settings
 
 DEFAULT_NODES = 5
 
@@ -96,6 +97,14 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
         else:
             make_cluster(cluster, options)
         describe(cluster)
+        if options.listen:
+            port = int(options.listen.rpartition(":")[2])
+            tcp.check_free(range(port, port + 1), "--listen")
+
+        # After a reboot, and in a new container, the ids of the last run go to
+        # other processes of this cluster.
+        for name in cluster.started():
+            cluster.pid_file(name).unlink()
 
         if cluster.has_folder("relay"):
             shutil.rmtree(directory / "relay")
@@ -168,6 +177,13 @@ def start_all(cluster: Cluster) -> None:
                       "above")
 
 
+def typed(program: str) -> str:
+    """Return a program as people type it: by its name if the PATH has it."""
+    if shutil.which(program) == str(BIN / program):
+        return program
+    return shlex.quote(str(BIN / program).removeprefix(f"{ROOT}/"))
+
+
 def print_next_steps(cluster: Cluster, options: Options) -> None:
     """Name what people do with a running cluster."""
     node = cluster.nodes[0] if cluster.engine in ("pow", "bft") else "leader"
@@ -178,10 +194,10 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
         say(f"  {page}   the same in the browser")
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
-    say("  build/release/bin/perch-wallet reserve --port haneda --pad A --from "
+    say(f"  {typed('perch-wallet')} reserve --port haneda --pad A --from "
         f"+10m --for 5m --config {shlex.quote(str(cluster.wallet('alice')))}")
     if cluster.conf("docks").is_file():
-        say("  build/release/bin/perch-ports --device haneda-A --fault rain "
+        say(f"  {typed('perch-ports')} --device haneda-A --fault rain "
             f"--config {shlex.quote(str(cluster.conf('docks')))}")
 
 

@@ -13,10 +13,12 @@ import select
 import shlex
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
 import time
+import urllib.request
 from pathlib import Path
 
 sys.path.insert(0, sys.path[0] + "/../support")
@@ -168,6 +170,37 @@ def spares_others():
         expect(other.poll() is None, "another process was killed")
 
 
+def old_process_ids():
+    """After a reboot, or in a new container, the file of one process can have
+    the id that another one gets. `up` starts both."""
+    with Cluster(nodes=1) as c:
+        c.script("down")
+        pids = Path(c.dir, "pids")
+        (pids / "evaluator").symlink_to(pids / NAMES[0])
+        c.script("up")
+        expect(c.pid("evaluator") != c.pid(NAMES[0]), processes(c.dir))
+
+
+def page_elsewhere():
+    """--listen moves the page, and the printed address reaches it."""
+    with Cluster(nodes=1) as c:
+        c.script("down")
+        port = c.free_ports(1)
+        for listen, host in ("127.0.0.2",) * 2, ("0.0.0.0", "127.0.0.1"):
+            out = c.script("up", "--listen", "%s:%d" % (listen, port))
+            expect("http://%s:%d/#" % (host, port) in out, out)
+            c.script("restart", "web")
+            urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+                "http://%s:%d/" % (host, port)).close()
+            c.script("down")
+
+        with socket.create_server(("127.0.0.1", port)):
+            code, _, err = c.try_script("up", "--listen", "0.0.0.0:%d" % port)
+        expect(code == 1 and "use another --listen" in err, err)
+        code, _, err = c.try_script("up", "--listen", port)
+        expect(code == 2 and "like 0.0.0.0:8080" in err, err)
+
+
 def paths_with_spaces():
     """The launcher runs from any path, through a link, and beside another
     Python. It writes nothing beside itself."""
@@ -313,5 +346,5 @@ def lesson():
 
 if __name__ == "__main__":
     main(in_a_terminal, without_a_terminal, stops_on_sigterm, early_ctrl_c,
-         goes_on, spares_others, paths_with_spaces, damaged_directory,
-         frozen_node, lesson)
+         goes_on, spares_others, old_process_ids, page_elsewhere,
+         paths_with_spaces, damaged_directory, frozen_node, lesson)
