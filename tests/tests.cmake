@@ -90,8 +90,9 @@ foreach(name bus bus_hostile bus_identity client_stream client_watch client_link
 endforeach()
 
 # Start these tests early (COST): they mostly wait, and others can calculate
-# meanwhile.
-foreach(name client_stream client_submit proxy wallet)
+# meanwhile. The wallet's takes longest of the whole short run.
+set_tests_properties(unit_wallet PROPERTIES COST 300)
+foreach(name client_stream client_submit io pads present proxy)
 	set_tests_properties(unit_${name} PROPERTIES COST 90)
 endforeach()
 
@@ -280,6 +281,7 @@ set_property(TEST unit_backup APPEND PROPERTY LABELS rest)
 # Start the longest calculations early, so that none runs alone at the end.
 set_tests_properties(unit_raft_exhaustive unit_bft_exhaustive unit_backup
 	PROPERTIES COST 50)
+set_tests_properties(fuzz_replay source_format source_words PROPERTIES COST 40)
 
 # run/test.sh arm64: the unit tests of the controller and of libperch, and of
 # the encodings that must be the same on each processor.
@@ -346,6 +348,6 @@ endforeach()
 if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT CMAKE_CROSSCOMPILING)
 	add_test(NAME bench_policy COMMAND ${CMAKE_SOURCE_DIR}/run/bench/policy.sh
 		--check $<TARGET_FILE:perch-bench-policy>)
-	set_tests_properties(bench_policy PROPERTIES LABELS "system;long"
+	set_tests_properties(bench_policy PROPERTIES LABELS "system;long" COST 40
 		SKIP_RETURN_CODE 77)
 endif()
