@@ -1,4 +1,4 @@
-/* store/index.c -- the keys and values of the index's records.
+/* store/index.c -- write and read the index's records.
  *
  * The key of a record begins with one byte, its enum index_kind. So the records
  * of a kind lie together, sorted by the rest of their keys. Numbers in keys are

@@ -3,7 +3,7 @@
  * The reservation's owner asks the port's controller to let its aircraft take
  * off or land. The request is open until it is answered or the aircraft moves.
  * So a clearance never answers a request from before the aircraft's last
- * movement. PX4 had this bug (its issue 12685).
+ * movement.
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/window.h"
