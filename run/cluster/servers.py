@@ -6,6 +6,7 @@ import shutil
 
 from console import Failure
 from layout import Cluster, write
+from programs import NO_STDERR, capture
 from tcp import free_ports
 
 FOLDERS = ("etcd", "mqtt")
@@ -33,6 +34,10 @@ def prepare_etcd(cluster: Cluster) -> str:
     if not program:
         raise Failure("there is no etcd; run/setup.sh etcd installs it. Or "
                       "give the address of one with --etcd")
+
+    from etcd import too_old  # HTTP and TLS are slow to load
+    if why := too_old(capture([program, "--version"], NO_STDERR)[1]):
+        raise Failure(f"{program}: {why}, or use another --engine")
     return f"http://127.0.0.1:{prepare(cluster, 'etcd', 'perch-etcd', program)}"
 
 

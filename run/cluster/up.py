@@ -28,7 +28,7 @@ def build() -> None:
     """
     if os.environ.get("PERCH_BIN"):
         return
-    for script, purpose in (("setup", "what Perch needs of Debian"),
+    for script, purpose in (("setup", "the libraries and tools that Perch needs"),
                             ("build", "into build/release")):
         say(f"{script}: {purpose}")
         if not run([ROOT / f"run/{script}.sh", "programs"], STDOUT_TO_STDERR):
@@ -68,6 +68,22 @@ def check_can_continue(cluster: Cluster, options: Options) -> None:
     tcp.check_free(cluster.tcp_ports)
 
 
+def check_etcd(existing: Cluster | None, options: Options) -> None:
+    """Fail if the nodes cannot use the etcd of --etcd. Only warn about the one
+    of an earlier `up`, because the ledger may have left that engine."""
+    url = options.etcd
+    if not url and existing and not existing.has_folder("etcd"):
+        url = setting(existing, existing.nodes[0], "etcd")
+    if url in ("", "new"):
+        return
+
+    from etcd import why_unusable  # HTTP and TLS are slow to load
+    if why := why_unusable(url):
+        if options.etcd:
+            raise Failure(why)
+        complain(why)
+
+
 def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
     """Lock the directory, and write the files of its cluster. The caller keeps
     the locks until the processes listen."""
@@ -79,6 +95,7 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
                          "have a double quote or a newline; use another --dir")
 
     # Check the options first, so that a wrong one leaves no directory behind.
+    check_etcd(load(directory, options), options)
     cluster = load(directory, options) or plan(directory, options, locks)
     try:
         directory.mkdir(parents=True, exist_ok=True)

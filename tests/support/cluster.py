@@ -60,6 +60,20 @@ def needs(program, how):
         skip("there is no %s; %s" % (program, how))
 
 
+def why_no_etcd():
+    """Return why the tests have no etcd, or None. Ubuntu 22.04 has 3.3."""
+    if not shutil.which("etcd"):
+        return "there is no etcd; run/setup.sh etcd installs it"
+    if re.match(r"etcd Version: (2|3\.[0-3])\.", run("etcd", "--version")[1]):
+        return "this etcd is too old; install 3.4 or newer"
+    return None
+
+
+def needs_etcd():
+    if why := why_no_etcd():
+        skip(why)
+
+
 def until(condition, seconds, text):
     """Wait until condition() is true, and return its value. The deadline is
     `seconds` on an idle machine, and PATIENCE times as long here. Sleep much

@@ -319,20 +319,21 @@ def conforms(command, engine):
 def all_conform(command, engines):
     """Run all cases with each engine, at the same time. Return True
     if all pass."""
-    usable = [name for name in engines if name != "etcd" or shutil.which(name)]
+    no_etcd = cluster.why_no_etcd()
+    usable = [name for name in engines if name != "etcd" or not no_etcd]
     with concurrent.futures.ThreadPoolExecutor() as pool:
         results = list(pool.map(lambda name: conforms(command, name), usable))
 
     for summary, _ in results:
         print(summary)
     if len(usable) < len(engines):
-        print("engine etcd: not tried; run/setup.sh etcd installs etcd")
+        print("engine etcd: not tried:", no_etcd)
     return all(good for _, good in results)
 
 
 def observer_conforms(*command):
     if LONG:
-        cluster.needs("etcd", "run/setup.sh etcd installs it")
+        cluster.needs_etcd()
     expect(all_conform(list(command), ENGINES if LONG else ["raft"]),
            "see above")
 

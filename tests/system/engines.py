@@ -11,7 +11,7 @@ import sys
 sys.path.insert(0, sys.path[0] + "/../support")
 from joiner import Joiner  # noqa: E402
 from cluster import LONG, SANITIZED, Cluster, expect, finals, main  # noqa: E402
-from cluster import needs, until, wait_finals  # noqa: E402
+from cluster import needs_etcd, until, wait_finals  # noqa: E402
 
 CHANGES = 100 if LONG else 6
 RATE = 50 if LONG else 15
@@ -100,5 +100,5 @@ def a_new_node_joins():
 
 
 if __name__ == "__main__":
-    needs("etcd", "run/setup.sh etcd installs it")
+    needs_etcd()
     main(changes, a_new_node_joins)

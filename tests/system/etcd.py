@@ -7,6 +7,7 @@ time, the nodes go on, or name the cause and the fix. No final transaction is
 lost or there twice.
 """
 import base64
+import contextlib
 import http.server
 import json
 import os
@@ -14,6 +15,7 @@ import random
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -23,8 +25,8 @@ import urllib.error
 import urllib.request
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import LONG, Cluster, expect, finals, main, needs  # noqa: E402
-from cluster import until, wait_finals  # noqa: E402
+from cluster import LONG, Cluster, expect, finals, main  # noqa: E402
+from cluster import needs_etcd, until, wait_finals  # noqa: E402
 
 RATE = 20
 MEMBERS = 3  # of the etcd cluster in random_kills
@@ -33,7 +35,7 @@ KILLS_S = 600
 
 def call(c, path, token=None, **body):
     """Send a request to etcd, as its operators do with etcdctl."""
-    with open(c.conf("white_noise")) as file:
+    with open(c.conf("the_leader_node")) as file:
         url = re.search('etcd = "(.*)"', file.read()).group(1)
     try:
         with urllib.request.urlopen(urllib.request.Request(
@@ -230,18 +232,21 @@ LIES = {
 }
 
 
+def await_etcd(url):
+    """Wait until this member answers HTTP, which it does after an election."""
+    def answers():
+        with contextlib.suppress(OSError):
+            return urllib.request.urlopen(url + "/version", timeout=3).read()
+    until(answers, 20, url + " answers")
+
+
 def lies():
     """An etcd that answers nonsense stops no node. With right answers, they go
     on."""
     c = Cluster(nodes=3)
     etcd, port = c.first_port + 30, c.first_port + 32
     c.options += ["--engine", "etcd", "--etcd", "http://127.0.0.1:%d" % port]
-    with LyingEtcd(port, etcd) as lying, tempfile.TemporaryDirectory() as data:
-        member = subprocess.Popen(
-            ["etcd", "--data-dir", data, "--log-level", "error",
-             "--listen-client-urls", lying.etcd, "--advertise-client-urls",
-             lying.etcd, "--listen-peer-urls", "http://127.0.0.1:0"],
-            stderr=subprocess.DEVNULL)
+    with LyingEtcd(port, etcd) as lying, lone_etcd(etcd):
         try:
             with c:
                 alive = {n["name"] for n in c.json["nodes"]}
@@ -258,9 +263,90 @@ def lies():
                 c.expect_all([row for _, row in finals(watched)])
                 c.wait_agreement()
         finally:
-            member.terminate()
-            member.wait()
             lying.shutdown()
+
+
+@contextlib.contextmanager
+def lone_etcd(port, *options):
+    """Run an etcd of one member, and yield its URL."""
+    url = "http://127.0.0.1:%d" % port
+    with tempfile.TemporaryDirectory() as data, subprocess.Popen(
+            ["etcd", "--data-dir", data, "--listen-client-urls", url,
+             "--advertise-client-urls", url, "--listen-peer-urls",
+             "http://127.0.0.1:0", *options],
+            stderr=subprocess.DEVNULL) as member:
+        try:
+            await_etcd(url)
+            yield url
+        finally:
+            member.kill()
+
+
+@contextlib.contextmanager
+def web_server(port, version):
+    """Run a server that has only the page /version, and yield its URL."""
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def log_message(self, *_):
+            pass
+
+        def do_GET(self):
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(version)
+
+        def do_POST(self):
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.send_error(404)
+
+    with http.server.HTTPServer(("127.0.0.1", port), Handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield "http://127.0.0.1:%d" % port
+        finally:
+            server.shutdown()
+
+
+def up_fails(c, url, *words):
+    code, out, err = c.try_script("up", *c.options, "--etcd", url)
+    expect(code == 1 and all(word in err for word in (url, *words)), out + err)
+    expect(not os.path.exists(c.dir), "a wrong --etcd leaves a directory")
+
+
+def unusable():
+    """`up --etcd URL` names cause and fix if the nodes cannot use that etcd."""
+    c = Cluster(nodes=1)
+    port = c.first_port + 30
+    closed = "http://127.0.0.1:%d" % (port + 9)
+    with contextlib.ExitStack() as stack:
+        stack.push(c)
+        up_fails(c, "127.0.0.1:2379", "no URL")
+        up_fails(c, closed, "refused", "start etcd")
+        with socket.create_server(("127.0.0.1", port)):
+            up_fails(c, "http://127.0.0.1:%d" % port, "no answer")
+        with web_server(port + 1, b"<html>It works!</html>") as url:
+            up_fails(c, url, "another program")
+        with web_server(port + 2, b'{"etcdserver":"3.3.25"}') as url:
+            up_fails(c, url, "etcd 3.3", "3.4 or newer")
+        with lone_etcd(port + 3, "--enable-grpc-gateway=false") as url:
+            up_fails(c, url, "enable-grpc-gateway")
+
+        with lone_etcd(port + 4) as url:
+            up_fails(c, url.replace("http", "https"), "http")
+            c.script("up", *c.options, "--etcd", closed + " " + url)
+            c.script("down")
+        # The ledger may have left etcd since then.
+        code, _, err = c.try_script("up")
+        expect(code == 0 and "refused" in err, err)
+
+        with lone_etcd(port + 5) as url:
+            c.set_conf("the_leader_node", 'etcd = "%s"' % url)
+            call(c, "auth/user/add", name="root", password="secret")
+            call(c, "auth/role/add", name="root")
+            call(c, "auth/user/grant", user="root", role="root")
+            call(c, "auth/enable")
+            c.script("down")
+            code, _, err = c.try_script("up", "--etcd", url)
+            expect(code == 1 and "wants a user" in err, err)
 
 
 def start_member(c, number):
@@ -282,11 +368,16 @@ def random_kills():
     All of them come back."""
     c = Cluster(nodes=3)
     c.etcd_port = c.first_port + 30
-    c.options += ["--etcd", " ".join("http://127.0.0.1:%d" % (
-        c.etcd_port + 2 * i) for i in range(MEMBERS))]
+    urls = ["http://127.0.0.1:%d" % (c.etcd_port + 2 * i)
+            for i in range(MEMBERS)]
     with c:
         for i in range(MEMBERS):
             start_member(c, i)
+        await_etcd(urls[0])
+        c.script("down")
+        c.options += ["--etcd", " ".join(urls)]
+        c.up()
+
         names = [n["name"] for n in c.json["nodes"]]
         kills = 0
         with c.traffic(RATE) as watched:
@@ -318,5 +409,5 @@ def random_kills():
 
 
 if __name__ == "__main__":
-    needs("etcd", "run/setup.sh etcd installs it")
-    main(survives, lies, *([random_kills] if LONG else []))
+    needs_etcd()
+    main(survives, lies, unusable, *([random_kills] if LONG else []))
