@@ -14,14 +14,15 @@ BATCH = 24
 
 
 def formatter():
-    """Return the name of clang-format 14, or None if it is not installed."""
+    """Return the name of clang-format 14.0.6, or None if it is not installed.
+    Other versions break some lines in other places."""
     for name in ("clang-format-14", "clang-format"):
         try:
             done = subprocess.run([name, "--version"], check=False,
                                   capture_output=True, text=True).stdout
         except FileNotFoundError:
             continue
-        if " version 14." in done:
+        if " version 14.0.6" in done:
             return name
     return None
 
@@ -55,6 +56,6 @@ def parse_errors(run):
 
 if __name__ == "__main__":
     if not formatter():
-        print("skipped: there is no clang-format 14; Debian 12 has it")
+        print("skipped: there is no clang-format 14.0.6; Debian 12 has it")
         sys.exit(77)
     repo.main(check, "format")

@@ -316,6 +316,6 @@ def main():
 
 if __name__ == "__main__":
     if not layout.formatter():
-        print("skipped: there is no clang-format 14; Debian 12 has it")
+        print("skipped: there is no clang-format 14.0.6; Debian 12 has it")
         sys.exit(77)
     sys.exit(main())
