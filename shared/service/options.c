@@ -186,6 +186,35 @@ static bool is_of_other(const struct options *options, const char *name)
 	       strstr(file_settings, word) != NULL;
 }
 
+/* Store a value of the config file. A relative path starts at the file's
+ * folder, so that the folder works from any working directory. */
+static void keep_from_file(const char *config, struct setting *setting,
+	const char *value, bool again)
+{
+	const char *argument = setting->argument ? setting->argument : "";
+	const char *slash = strrchr(config, '/');
+	bool is_path = strncmp(argument, "FILE", 4) == 0 ||
+		       strcmp(argument, "DIR") == 0;
+	/* "-" is the standard input, and "1" an option without its argument. */
+	bool is_relative = is_path && value[0] != '\0' && value[0] != '/' &&
+			   strcmp(value, "-") != 0 &&
+			   !(setting->optional && strcmp(value, "1") == 0);
+	char *text;
+
+	/* A pipe, like /dev/stdin, has no folder. */
+	if (!is_relative || slash == NULL ||
+		strncmp(config, "/dev/fd/", 8) == 0 ||
+		strcmp(config, "/dev/stdin") == 0) {
+		keep(setting, value, again);
+		return;
+	}
+
+	CHECK(asprintf(&text, "%.*s/%s", (int)(slash - config), config,
+		      value + (strncmp(value, "./", 2) == 0 ? 2 : 0)) > 0);
+	keep(setting, text, again);
+	free(text);
+}
+
 static void take_setting(struct options_parser *parser, zconfig_t *item)
 {
 	struct setting *setting = find(parser->options, zconfig_name(item));
@@ -209,7 +238,8 @@ static void take_setting(struct options_parser *parser, zconfig_t *item)
 	if (setting->given)
 		return; /* the command line has priority */
 	const char *value = zconfig_value(item);
-	keep(setting, value == NULL ? "" : value, again);
+	keep_from_file(
+		parser->options->config, setting, value ? value : "", again);
 }
 
 /* Read the whole config file. zconfig_load is not used, because it leaves a

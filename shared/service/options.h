@@ -2,8 +2,9 @@
  *
  * The command line, the config file, --help and all error messages are made
  * from this table. Each setting is one long option and one key in the config
- * file (ZPL). The command line has priority. A wrong setting ends the program
- * with exit code 2, and a line that names the file, the setting and the remedy.
+ * file (ZPL). The command line has priority. A relative FILE or DIR in the file
+ * starts at the file's folder. A wrong setting ends the program with exit code
+ * 2, and a line that names the file, the setting and the remedy.
  */
 #ifndef PERCH_SERVICE_OPTIONS_H
 #define PERCH_SERVICE_OPTIONS_H

@@ -153,28 +153,43 @@ TEST(file)
 {
 	struct run got = run_file("# a comment\n"
 				  "data = /var/lib/perch   # another\n"
-				  "key = \"blue sky.key\"\n"
+				  "key = \"/blue sky.key\"\n"
 				  "json = yes\n"
 				  "election = 1000\n",
 		"");
 
 	assert_string_equal(got.error, "");
 	assert_string_equal(
-		got.out, "/var/lib/perch blue sky.key 1000 raft 1\n");
+		got.out, "/var/lib/perch /blue sky.key 1000 raft 1\n");
 	/* The command line overrides the file. */
 	got = run_file(
-		"data = d\nkey = k\nelection = 1\n", "--election 20 --key l");
-	assert_string_equal(got.out, "d l 20 raft 0\n");
+		"data = /d\nkey = k\nelection = 1\n", "--election 20 --key l");
+	assert_string_equal(got.out, "/d l 20 raft 0\n");
 	/* A Windows program has written the file. */
 	got = run_file("\xef\xbb\xbf"
-		       "data = d\r\nkey = \"k\"\r\njson = yes\r\n\x1a",
+		       "data = /d\r\nkey = \"/k\"\r\njson = yes\r\n\x1a",
 		"");
 	assert_string_equal(got.error, "");
-	assert_string_equal(got.out, "d k 500 raft 1\n");
+	assert_string_equal(got.out, "/d /k 500 raft 1\n");
 	/* Another program has appended a line end after Ctrl-Z. */
-	got = run_file("data = d\r\nkey = \"k\"\r\n\x1a\r\n", "");
+	got = run_file("data = /d\r\nkey = \"/k\"\r\n\x1a\r\n", "");
 	assert_string_equal(got.error, "");
-	assert_string_equal(got.out, "d k 500 raft 0\n");
+	assert_string_equal(got.out, "/d /k 500 raft 0\n");
+}
+
+/* A relative path in a file starts at the file's folder. */
+TEST(relative_paths)
+{
+	char expected[TEXT_MAX];
+	struct run got =
+		run_file("data = ./d\nkey = ../k\nengine = e\ndraw = 1\n", "");
+
+	snprintf(expected, sizeof(expected), "%s/d %s/../k 500 e 0 draw 1\n",
+		files.directory, files.directory);
+	assert_string_equal(got.out, expected);
+
+	got = run_file("data = d\nkey = -\n", "--data e");
+	assert_string_equal(got.out, "e - 500 raft 0\n");
 }
 
 /* If a setting is given several times, all its values count. Values on the
@@ -185,10 +200,10 @@ TEST(repeated)
 
 	assert_string_equal(got.error, "");
 	assert_string_equal(got.out, "d k 500 raft 0 [a b=c]\n");
-	got = run_file("data = d\nkey = k\npeer = \"a b\"\npeer = c\n", "");
-	assert_string_equal(got.out, "d k 500 raft 0 [a b c]\n");
-	got = run_file("data = d\nkey = k\npeer = a\n", "--peer b --peer c");
-	assert_string_equal(got.out, "d k 500 raft 0 [b c]\n");
+	got = run_file("data = /d\nkey = /k\npeer = \"a b\"\npeer = c\n", "");
+	assert_string_equal(got.out, "/d /k 500 raft 0 [a b c]\n");
+	got = run_file("data = /d\nkey = /k\npeer = a\n", "--peer b --peer c");
+	assert_string_equal(got.out, "/d /k 500 raft 0 [b c]\n");
 }
 
 /* An option may stand without its argument. The next word is the argument if it
