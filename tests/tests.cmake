@@ -200,7 +200,7 @@ set_tests_properties(system_readme
 	system_members system_operating system_policy system_session system_reverted attack_false_timetable
 	PROPERTIES LABELS "system;long")
 set_tests_properties(system_healthy system_hours system_invalid_messages system_power_cut
-	system_settings system_submit attack_lying_member attack_single_signature
+	system_new_network system_settings system_submit attack_lying_member attack_single_signature
 	PROPERTIES LABELS system)
 set_property(TEST system_session system_reverted APPEND PROPERTY LABELS threads)
 # These send hostile bytes, so they run with the sanitizers. run/test.sh all
@@ -233,6 +233,9 @@ add_library(perch_fuzz STATIC ${CMAKE_SOURCE_DIR}/tests/fuzz/targets.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/aircraft_id.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/expression.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/opening_hours.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/roster.c
+	${CMAKE_SOURCE_DIR}/services/wallet/roster.c
+	${CMAKE_SOURCE_DIR}/services/wallet/roster_texts.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/connect.c
@@ -253,7 +256,7 @@ if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot clearance base45
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
-		opening_hours)
+		opening_hours roster)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

@@ -22,7 +22,7 @@ static const char *const groups[COMMAND_GROUPS] = {
 	[GROUP_ASK] = "Questions",
 	[GROUP_CONTROL] = "For controllers and the authority",
 	[GROUP_AUTHORITY] = "For the authority",
-	[GROUP_KEYS] = "Keys",
+	[GROUP_KEYS] = "Keys, and a new network",
 };
 
 static const char examples[] =

@@ -15,6 +15,7 @@
 #include "config/engine_names.h"
 #include "config/zpl.h"
 #include "ledger/block.h"
+#include "po/po.h"
 
 enum { QUOTA_DEFAULT = 100 }; /* pad-hours */
 
@@ -552,7 +553,8 @@ static bool check_max_faulty(struct genesis_reader *reader)
 	return out->max_faulty == 0 ||
 	       voters >= 3 * (size_t)out->max_faulty + 1 ||
 	       refuse_below(reader, "perch/max-faulty",
-		       "1 needs at least 4 voters, 2 needs 7, 3 needs 10");
+		       N_("1 needs at least 4 voters, 2 needs 7, 3 needs 10; "
+			  "add nodes, or lower it"));
 }
 
 static bool read_all(struct genesis_reader *reader, zconfig_t *root)
@@ -573,22 +575,37 @@ static bool read_all(struct genesis_reader *reader, zconfig_t *root)
 	return check_max_faulty(reader);
 }
 
-enum err genesis_load(struct genesis *out, const char *path, char *why)
+/* Read and free the tree of a genesis. */
+static enum err read_tree(
+	struct genesis *out, const char *path, zconfig_t **root, char *why)
 {
-	zconfig_t *root = NULL;
-	memset(out, 0, sizeof(*out));
+	struct genesis_reader reader = {.path = path, .why = why, .out = out};
+
 	out->pow = (struct pow_rules){
 		.interval_ms = POW_INTERVAL_MS_DEFAULT,
 		.bits = POW_BITS_DEFAULT,
 		.depth = POW_DEPTH_DEFAULT,
 	};
-	enum err err = zpl_load(&root, &out->network, path, why);
-	if (err != ERR_OK)
-		return err;
-	struct genesis_reader reader = {.path = path, .why = why, .out = out};
-	bool good = read_all(&reader, root);
-	zconfig_destroy(&root);
+	bool good = read_all(&reader, *root);
+	zconfig_destroy(root);
 	return good ? ERR_OK : ERR_CONFIG;
+}
+
+enum err genesis_load(struct genesis *out, const char *path, char *why)
+{
+	zconfig_t *root = NULL;
+	memset(out, 0, sizeof(*out));
+	enum err err = zpl_load(&root, &out->network, path, why);
+	return err != ERR_OK ? err : read_tree(out, path, &root, why);
+}
+
+enum err genesis_parse(
+	struct genesis *out, const char *path, struct view text, char *why)
+{
+	zconfig_t *root = NULL;
+	memset(out, 0, sizeof(*out));
+	enum err err = zpl_parse(&root, &out->network, path, text, why);
+	return err != ERR_OK ? err : read_tree(out, path, &root, why);
 }
 
 static void free_text(struct view *text)

@@ -16,6 +16,9 @@ enum { GENESIS_WHY = 300 };
  * setting, and the fix. ERR_IO. */
 MUST_CHECK enum err genesis_load(
 	struct genesis *out, const char *path, char *why);
+/* The same for a text in memory. Messages name it `path`. */
+MUST_CHECK enum err genesis_parse(
+	struct genesis *out, const char *path, struct view text, char *why);
 
 /* Free the texts of a genesis, also after genesis_load has failed. */
 void genesis_free(struct genesis *genesis);

@@ -202,6 +202,21 @@ static enum err parse(
 	return ERR_OK;
 }
 
+enum err zpl_parse(zconfig_t **out, struct hash *hash, const char *path,
+	struct view text, char *why)
+{
+	/* The check cuts its text into lines. */
+	char *bytes = calloc(text.size + 1, 1);
+	CHECK(bytes != NULL);
+	memcpy(bytes, text.data, text.size);
+
+	enum err err = parse(out, path, bytes, text.size, why);
+	free(bytes);
+	if (err == ERR_OK)
+		*hash = hash_bytes(text);
+	return err;
+}
+
 enum err zpl_load(
 	zconfig_t **out, struct hash *hash, const char *path, char *why)
 {
@@ -211,10 +226,7 @@ enum err zpl_load(
 		snprintf(why, ZPL_WHY, "%.120s: %s", path, strerror(errno));
 		return ERR_IO;
 	}
-	struct hash found = hash_bytes(view_of(bytes, size));
-	enum err err = parse(out, path, bytes, size, why);
+	enum err err = zpl_parse(out, hash, path, view_of(bytes, size), why);
 	free(bytes);
-	if (err == ERR_OK)
-		*hash = found;
 	return err;
 }

@@ -262,6 +262,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"etcd", fuzz_etcd},
 	{"expression", fuzz_expression},
 	{"opening_hours", fuzz_opening_hours},
+	{"roster", fuzz_roster},
 	{"aircraft_id", fuzz_aircraft_id},
 	{"op_text", fuzz_op_text},
 	{"lab_link", fuzz_lab_link},

@@ -5,6 +5,7 @@ after another.
 Each machine of the handbook is a directory here. Each command must print what
 the handbook shows.
 """
+import glob
 import os
 import re
 import shutil
@@ -87,19 +88,16 @@ class Machines:
         ports of this machine."""
         def key(found):
             name = found.group(1)
-            path = next(path for path in (
-                os.path.join(self.base, name, "node.key"),
-                os.path.join(self.base, name, name + ".key"),
-                os.path.join(self.base, "desk", name + ".key"))
-                        if os.path.exists(path))
+            path, = (glob.glob(os.path.join(self.base, name, "*.key"))
+                     or [os.path.join(self.base, "desk", name + ".key")])
             with open(path) as file:
                 return re.search("public (.*)", file.read()).group(1)
 
         def port(found):
-            host, number = map(int, found.groups())
+            host, number = map(int, found.groups("1"))
             return "127.0.0.1:%d" % (self.first + 3 * (host - 1) + number - 1)
         text = re.sub(r"KEY_(\w+)", key, text)
-        return re.sub(r"192\.0\.2\.(\d):700(\d)", port, text)
+        return re.sub(r"192\.0\.2\.(\d)(?::700(\d))?", port, text)
 
     def start(self, machine, words):
         expect(machine not in self.nodes, "one runs already")

@@ -1,0 +1,546 @@
+/* wallet/roster.c -- read the list of a new network, and check that its lines
+ * fit together.
+ */
+#include "roster.h"
+
+#include <arpa/inet.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/hex.h"
+#include "base/windows.h"
+#include "config/engine_names.h"
+#include "consensus/member.h"
+#include "crypto/crypto.h"
+#include "po/po.h"
+
+#define TEXT(roster, text) po_text((roster)->is_japanese, text)
+
+#define DIGITS "0123456789"
+#define HEX_DIGITS DIGITS "abcdefABCDEF"
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define NAME_BYTES LETTERS DIGITS "_-"
+#define PARTY_OPTIONS " key= on="
+
+/* A word with so many hex digits in a row may be a key, or a piece of one. */
+enum { KEY_PIECE_MIN = 16, NAME_BYTES_MAX = 32 };
+
+const struct roster_role roster_roles[ROSTER_KINDS] = {
+	[ROSTER_NETWORK] = {"network", "perch",
+		.options = " engine= max-faulty= observers= time=",
+		.example = "network islands"},
+	[ROSTER_AUTHORITY] = {"authority", "authority",
+		.options = PARTY_OPTIONS, .example = "authority city"},
+	[ROSTER_NODE] = {"node", "nodes", "node", 7001, 3, PARTY_OPTIONS,
+		"node blue 192.0.2.1"},
+	[ROSTER_PORT] = {"port", "ports", "controller",
+		.options = PARTY_OPTIONS " pads= at= driver= lead= before= "
+					 "after= duration= hold= no-show=",
+		.example = "port haneda pads=A,B"},
+	[ROSTER_OPERATOR] = {"operator", "operators",
+		.options = PARTY_OPTIONS " quota= tier=",
+		.example = "operator alice"},
+	[ROSTER_EVALUATOR] = {"evaluator", "observers", "evaluator", 7100, 1,
+		PARTY_OPTIONS, "evaluator chart 192.0.2.5"},
+	[ROSTER_PAGE] = {"page", "observers", "web", 8080, 1, PARTY_OPTIONS,
+		"page view"},
+	[ROSTER_OBSERVER] = {"observer", "observers", .options = PARTY_OPTIONS,
+		.example = "observer desk"},
+};
+
+bool roster_refuse(struct roster *roster, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(roster->why, sizeof(roster->why), format, arguments);
+	va_end(arguments);
+	return false;
+}
+
+const char *roster_option(const struct roster_entry *entry, const char *name)
+{
+	for (size_t i = 0; i < entry->option_count; i++) {
+		if (strcmp(entry->options[i].name, name) == 0)
+			return entry->options[i].value;
+	}
+	return NULL;
+}
+
+size_t roster_count(const struct roster *roster, enum roster_kind kind)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < roster->count; i++)
+		count += roster->parties[i].kind == kind;
+	return count;
+}
+
+/* ---- words ---- */
+
+static bool consists_of(const char *text, const char *bytes, size_t size_max)
+{
+	size_t size = strlen(text);
+
+	return size >= 1 && size <= size_max && strspn(text, bytes) == size;
+}
+
+/* Return the first run of at least so many hex digits, or NULL. */
+static const char *find_digits(const char *text, size_t size_min)
+{
+	while (*text != '\0') {
+		size_t size = strspn(text, HEX_DIGITS);
+
+		if (size >= size_min)
+			return text;
+		text += size > 0 ? size : 1;
+	}
+	return NULL;
+}
+
+/* Return a word for a message, unless it may have a secret. */
+static const char *shown(const char *word)
+{
+	return find_digits(word, KEY_PIECE_MIN) || strlen(word) > 60 ? "..."
+								     : word;
+}
+
+/* Names become folders and words of commands, so none is like an option. */
+static bool check_name(struct roster *roster, const char *name)
+{
+	return (consists_of(name, NAME_BYTES, NAME_BYTES_MAX) &&
+		       name[0] != '-') ||
+	       roster_refuse(roster,
+		       TEXT(roster, "\"%s\" is no name; use 1 to 32 of a-z A-Z "
+				    "0-9 _ -, and no - at the start"),
+		       shown(name));
+}
+
+/* ---- keys ---- */
+
+const char *roster_key_file(const struct roster_entry *entry)
+{
+	const char *value = roster_option(entry, "key");
+	bool is_key = value != NULL && strlen(value) >= KEY_PIECE_MIN &&
+		      consists_of(value, HEX_DIGITS, SIZE_MAX);
+
+	return is_key ? NULL : value;
+}
+
+/* Decode the only key in a text. The output of --json has a second form of the
+ * same key. */
+static bool decode_key(struct key *out, const char *text)
+{
+	char digits[2 * KEY_SIZE + 1];
+	const char *at = find_digits(text, 2 * KEY_SIZE);
+
+	if (at == NULL || strspn(at, HEX_DIGITS) != 2 * KEY_SIZE)
+		return false;
+	snprintf(digits, sizeof(digits), "%.64s", at);
+
+	const char *rest = at + 2 * KEY_SIZE;
+	if (strncmp(rest, "\",\"curve\"", 9) == 0)
+		rest = strchr(rest + 9, ',');
+	return rest != NULL && find_digits(rest, 2 * KEY_SIZE) == NULL &&
+	       hex_decode(out->bytes, KEY_SIZE, digits) == ERR_OK;
+}
+
+bool roster_take_key(
+	struct roster *roster, struct roster_entry *entry, const char *text)
+{
+	struct key key;
+
+	roster->line = entry->line;
+	if (strstr(text, "perch-key ") != NULL || strstr(text, "seed ") != NULL)
+		return roster_refuse(roster, "%s",
+			TEXT(roster,
+				"key= names a secret key; leave it on its "
+				"machine, and name the output of `perch-wallet "
+				"key show FILE` instead"));
+	if (!decode_key(&key, text))
+		return roster_refuse(roster, "%s",
+			TEXT(roster, "key= needs one public key of 64 hex "
+				     "digits, or a file with the output of "
+				     "`perch-wallet key show FILE`"));
+	if (!key_is_valid(&key))
+		return roster_refuse(roster, "%s",
+			TEXT(roster,
+				"key= is no public key; copy it again from "
+				"`perch-wallet key show FILE`. If it is the "
+				"secret seed of a key file, make a new key"));
+
+	for (size_t i = 0; i < roster->count; i++) {
+		if (key_equal(&roster->parties[i].key, &key))
+			return roster_refuse(roster,
+				TEXT(roster, "line %zu has the same key; a key "
+					     "has one role, so make another"),
+				roster->parties[i].line);
+	}
+	entry->key = key;
+	return true;
+}
+
+/* ---- addresses ---- */
+
+/* Store a host in one spelling, so that equal hosts compare equal. */
+static bool read_host(struct roster_entry *entry, const char *host)
+{
+	uint8_t bytes[16];
+	char text[INET6_ADDRSTRLEN];
+
+	if (inet_pton(AF_INET6, host, bytes) == 1) {
+		snprintf(entry->host, sizeof(entry->host), "[%s]",
+			inet_ntop(AF_INET6, bytes, text, sizeof(text)));
+		return true;
+	}
+
+	snprintf(entry->host, sizeof(entry->host), "%s", host);
+	entry->has_host_name = !consists_of(host, DIGITS ".", ROSTER_HOST_MAX);
+	if (!entry->has_host_name)
+		return inet_pton(AF_INET, host, bytes) == 1;
+
+	/* A label has at most 63 bytes, so a key is no host. */
+	return consists_of(host, NAME_BYTES ".", ROSTER_HOST_MAX) &&
+	       strchr("-.", host[0]) == NULL &&
+	       find_digits(host, 2 * KEY_SIZE) == NULL;
+}
+
+static bool is_any_address(const struct roster_entry *entry)
+{
+	return strcmp(entry->host, "0.0.0.0") == 0 ||
+	       strcmp(entry->host, "[::]") == 0;
+}
+
+/* Cut HOST, HOST:PORT, an IPv6 address, or [IPv6]:PORT into its parts. Return
+ * the host, and set `port` to NULL if there is none. */
+static char *split_address(char *word, char **port)
+{
+	char *end = strchr(word, ']');
+
+	*port = strchr(word, ':');
+	if (word[0] == '[' && end != NULL && strchr(":", end[1]) != NULL) {
+		*port = end[1] == ':' ? end + 2 : NULL;
+		*end = '\0';
+		return word + 1;
+	}
+
+	if (*port != NULL && strchr(*port + 1, ':') == NULL)
+		*(*port)++ = '\0';
+	else
+		*port = NULL;
+	return word;
+}
+
+static bool read_address(
+	struct roster *roster, struct roster_entry *entry, char *word)
+{
+	unsigned port_max = 65536 - roster_roles[entry->kind].port_count;
+	char *port;
+	char *host = split_address(word, &port);
+
+	if (!read_host(entry, host))
+		return roster_refuse(roster,
+			TEXT(roster, "\"%s\" is no host; write blue.example, "
+				     "192.0.2.1:7001 or [2001:db8::1]:7001"),
+			shown(host));
+	if (is_any_address(entry) && entry->kind != ROSTER_PAGE)
+		return roster_refuse(roster,
+			TEXT(roster, "nobody can connect to %s; write the "
+				     "address at which others reach it"),
+			entry->host);
+	if (port == NULL)
+		return true;
+
+	entry->port = consists_of(port, DIGITS, 5)
+			      ? (unsigned)strtoul(port, NULL, 10)
+			      : 0;
+	return (entry->port >= 1 && entry->port <= port_max) ||
+	       roster_refuse(roster,
+		       TEXT(roster, "\"%s\" is no TCP port; use 1 to %u"),
+		       shown(port), port_max);
+}
+
+/* ---- options ---- */
+
+/* Check "A/north,B/north,C": pads, each perhaps with its group. */
+static bool is_pad_list(const char *at)
+{
+	for (bool is_group = false;; is_group = *at++ == '/') {
+		size_t size = strspn(at, NAME_BYTES);
+
+		at += size;
+		if (size == 0 || size > NAME_BYTES_MAX)
+			return false;
+		if (*at != ',' && (*at != '/' || is_group))
+			return *at == '\0';
+	}
+}
+
+/* Return an example if this value is malformed, else NULL. A value that goes
+ * into the genesis only has to be one word there. */
+static const char *check_value(const char *name, const char *value)
+{
+	static const char *const drivers[] = {
+		"sim", "program", "mqtt", "mavlink"};
+
+	if (strcmp(name, "driver") == 0) {
+		for (size_t i = 0; i < sizeof(drivers) / sizeof(*drivers); i++)
+			if (strcmp(value, drivers[i]) == 0)
+				return NULL;
+		return "program|mqtt|mavlink|sim";
+	}
+
+	if (strcmp(name, "key") == 0)
+		return value[0] != '\0' ? NULL : "blue.pub";
+	if (strcmp(name, "engine") == 0)
+		return engine_number(value) != CHAINS ? NULL
+						      : "raft|bft|pow|etcd";
+	if (strcmp(name, "pads") == 0)
+		return is_pad_list(value) ? NULL : "A/north,B/north,C";
+	if (strcmp(name, "at") == 0)
+		return consists_of(value, DIGITS "-.,", 60) &&
+				       strchr(value, ',') != NULL
+			       ? NULL
+			       : "35.5494,139.7798";
+	return consists_of(value, NAME_BYTES ".:", NAME_BYTES_MAX) ? NULL
+								   : "VALUE";
+}
+
+static bool read_option(
+	struct roster *roster, struct roster_entry *entry, char *name)
+{
+	const struct roster_role *role = &roster_roles[entry->kind];
+	char *value = strchr(name, '='), known[20];
+
+	if (value != NULL)
+		*value++ = '\0';
+	snprintf(known, sizeof(known), " %.16s=", name);
+	if (value == NULL || strstr(role->options, known) == NULL)
+		return roster_refuse(roster,
+			TEXT(roster, "\"%s\" is not expected; write \"%s\", "
+				     "and then any OPTION=VALUE of:%s"),
+			shown(name), role->example, role->options);
+	if (roster_option(entry, name) != NULL)
+		return roster_refuse(roster,
+			TEXT(roster, "%s= is here twice; remove one"), name);
+	entry->options[entry->option_count++] =
+		(struct roster_option){name, value};
+
+	if (strcmp(name, "on") == 0) {
+		entry->machine = value;
+		return check_name(roster, value);
+	}
+	const char *example = check_value(name, value);
+	return example == NULL ||
+	       roster_refuse(roster,
+		       TEXT(roster,
+			       "%s= has a wrong value; write %s=%s, without "
+			       "spaces"),
+		       name, name, example);
+}
+
+/* ---- lines ---- */
+
+static bool is_on_one_host(
+	const struct roster_entry *a, const struct roster_entry *b)
+{
+	/* Two pages can have these addresses, each on its own machine. */
+	bool is_own = a->kind == ROSTER_PAGE && b->kind == ROSTER_PAGE &&
+		      (is_any_address(a) || strcmp(a->host, "127.0.0.1") == 0);
+
+	return strcmp(a->machine, b->machine) == 0 ||
+	       (!is_own && strcasecmp(a->host, b->host) == 0);
+}
+
+/* Some file systems ignore the case of letters, so names must differ by more
+ * than that. */
+static bool check_pair(struct roster *roster, const struct roster_entry *entry,
+	const struct roster_entry *old)
+{
+	unsigned end = entry->port + roster_roles[entry->kind].port_count;
+	unsigned old_end = old->port + roster_roles[old->kind].port_count;
+
+	if (strcasecmp(entry->name, old->name) == 0)
+		return roster_refuse(roster,
+			TEXT(roster, "line %zu has the name %s, too; choose "
+				     "another one, and use on=%s to share its "
+				     "machine"),
+			old->line, old->name, old->machine);
+	if (strcasecmp(entry->machine, old->machine) == 0 &&
+		strcasecmp(entry->stem, old->stem) == 0)
+		return roster_refuse(roster,
+			TEXT(roster, "line %zu has the file %s/%s.conf, too; "
+				     "choose another folder with on="),
+			old->line, old->machine, old->stem);
+	if (entry->port < old_end && old->port < end &&
+		is_on_one_host(entry, old))
+		return roster_refuse(roster,
+			TEXT(roster, "line %zu uses TCP port %u of this host, "
+				     "too (a node takes three in a row); write "
+				     "another one, like %s:%u"),
+			old->line,
+			entry->port > old->port ? entry->port : old->port,
+			entry->host, old_end);
+	return true;
+}
+
+static bool add_entry(struct roster *roster, const struct roster_entry *entry)
+{
+	if (entry->kind == ROSTER_NETWORK && roster->network.line != 0)
+		return roster_refuse(roster,
+			TEXT(roster, "line %zu names the network already; "
+				     "remove one"),
+			roster->network.line);
+	if (entry->kind == ROSTER_NETWORK) {
+		roster->network = *entry;
+		return true;
+	}
+
+	if (roster->count == GENESIS_PARTIES_MAX ||
+		(entry->kind == ROSTER_NODE &&
+			roster_count(roster, ROSTER_NODE) ==
+				ENGINE_MEMBERS_MAX))
+		return roster_refuse(roster,
+			TEXT(roster, "a genesis has at most %d nodes and %d "
+				     "parties; remove some"),
+			ENGINE_MEMBERS_MAX, GENESIS_PARTIES_MAX);
+	for (size_t i = 0; i < roster->count; i++) {
+		if (!check_pair(roster, entry, &roster->parties[i]))
+			return false;
+	}
+
+	struct roster_entry *added = &roster->parties[roster->count++];
+	const char *key = roster_option(entry, "key");
+	*added = *entry;
+	return key == NULL || roster_key_file(added) != NULL ||
+	       roster_take_key(roster, added, key);
+}
+
+static bool refuse_short_line(struct roster *roster, enum roster_kind kind)
+{
+	return roster_refuse(roster,
+		TEXT(roster, "this line is incomplete; write it like \"%s\""),
+		roster_roles[kind].example);
+}
+
+static bool read_line(struct roster *roster, char *line)
+{
+	struct roster_entry entry = {.line = roster->line};
+	char *rest, *word = strtok_r(line, " \t", &rest);
+
+	if (word == NULL)
+		return true;
+	while (entry.kind < ROSTER_KINDS &&
+		strcmp(word, roster_roles[entry.kind].word) != 0)
+		entry.kind++;
+	if (entry.kind == ROSTER_KINDS)
+		return roster_refuse(roster,
+			TEXT(roster, "\"%s\" is unknown; begin a line with "
+				     "network, node, evaluator, port, page, "
+				     "operator, observer or authority"),
+			shown(word));
+
+	const struct roster_role *role = &roster_roles[entry.kind];
+	word = strtok_r(NULL, " \t", &rest);
+	bool has_name = word != NULL && strchr(word, '=') == NULL;
+	if (!has_name && entry.kind != ROSTER_AUTHORITY)
+		return refuse_short_line(roster, entry.kind);
+	entry.name = entry.machine = has_name ? word : role->word;
+	if (!check_name(roster, entry.name))
+		return false;
+	entry.stem = role->service != NULL ? role->service : entry.name;
+	entry.port = role->port;
+
+	if (has_name)
+		word = strtok_r(NULL, " \t", &rest);
+	for (; word != NULL; word = strtok_r(NULL, " \t", &rest)) {
+		bool is_address = role->port != 0 && entry.host[0] == '\0' &&
+				  strchr(word, '=') == NULL;
+
+		if (!(is_address ? read_address(roster, &entry, word)
+				 : read_option(roster, &entry, word)))
+			return false;
+	}
+
+	if (entry.kind == ROSTER_PAGE && entry.host[0] == '\0')
+		snprintf(entry.host, sizeof(entry.host), "127.0.0.1");
+	if ((role->port != 0 && entry.host[0] == '\0') ||
+		(entry.kind == ROSTER_PORT && !roster_option(&entry, "pads")))
+		return refuse_short_line(roster, entry.kind);
+	return add_entry(roster, &entry);
+}
+
+/* Remove the comment of a line, and check that messages can repeat the rest. */
+static bool clean_line(struct roster *roster, char *line, const char *end)
+{
+	for (char *at = line; at < end; at++) {
+		if (*at == '#' && (at == line || strchr(" \t", at[-1]))) {
+			*at = '\0';
+			break;
+		}
+		if (*at != '\t' && (*at < ' ' || *at > '~'))
+			return roster_refuse(roster,
+				TEXT(roster,
+					"character %zu is not plain ASCII; "
+					"type it again"),
+				(size_t)(at - line) + 1);
+	}
+	return true;
+}
+
+/* ---- the whole list ---- */
+
+static bool check_whole(struct roster *roster)
+{
+	const char *engine = roster_option(&roster->network, "engine");
+	enum roster_kind missing = ROSTER_KINDS;
+
+	/* A controller needs an evaluator. Without an authority, nobody could
+	 * ever replace a node or a key. */
+	if (roster_count(roster, ROSTER_PORT) > 0 &&
+		roster_count(roster, ROSTER_EVALUATOR) == 0)
+		missing = ROSTER_EVALUATOR;
+	if (roster_count(roster, ROSTER_AUTHORITY) == 0)
+		missing = ROSTER_AUTHORITY;
+	if (roster_count(roster, ROSTER_NODE) == 0)
+		missing = ROSTER_NODE;
+	if (roster->network.line == 0)
+		missing = ROSTER_NETWORK;
+
+	roster->line = 0;
+	if (missing != ROSTER_KINDS)
+		return roster_refuse(roster,
+			TEXT(roster, "a line is missing; add one like \"%s\""),
+			roster_roles[missing].example);
+
+	roster->line = roster->network.line;
+	return engine == NULL || strcmp(engine, "bft") != 0 ||
+	       roster_option(&roster->network, "max-faulty") != NULL ||
+	       roster_refuse(roster, "%s",
+		       TEXT(roster, "the number of Byzantine nodes that bft "
+				    "tolerates is fixed for good; add "
+				    "max-faulty=1, which needs 4 nodes"));
+}
+
+bool roster_read(
+	struct roster *roster, char *text, size_t size, bool is_japanese)
+{
+	roster->is_japanese = is_japanese;
+	roster->network = (struct roster_entry){0};
+	roster->line = roster->count = 0;
+	if (windows_is_utf16(view_of(text, size)))
+		return roster_refuse(roster, "%s", TEXT(roster, WINDOWS_UTF16));
+	size = windows_clean(text, size);
+	text[size] = '\n';
+
+	for (char *line = text, *end; line < text + size; line = end + 1) {
+		end = memchr(line, '\n', (size_t)(text + size + 1 - line));
+		*end = '\0';
+		roster->line++;
+		if (!clean_line(roster, line, end) || !read_line(roster, line))
+			return false;
+	}
+	return check_whole(roster);
+}

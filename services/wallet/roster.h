@@ -1,0 +1,98 @@
+/* wallet/roster.h -- the list of a new network's parties, and the texts that
+ * follow from it: the genesis, and each party's settings.
+ *
+ * A line is KIND NAME [ADDRESS] [OPTION=VALUE...]. This module opens no file.
+ * The reader of the genesis checks the values that only the genesis has. No
+ * message repeats a word that could be a secret key.
+ */
+#ifndef PERCH_WALLET_ROSTER_H
+#define PERCH_WALLET_ROSTER_H
+
+#include <stdio.h>
+
+#include "contract/genesis.h"
+
+enum { ROSTER_BYTES_MAX = 256 << 10, ROSTER_HOST_MAX = 100, ROSTER_WHY = 600 };
+
+enum roster_kind {
+	ROSTER_NETWORK,
+	ROSTER_AUTHORITY,
+	ROSTER_NODE,
+	ROSTER_PORT,
+	ROSTER_OPERATOR,
+	ROSTER_EVALUATOR,
+	ROSTER_PAGE,
+	ROSTER_OBSERVER,
+	ROSTER_KINDS
+};
+
+extern const struct roster_role {
+	const char *word;    /* the first word of a line */
+	const char *section; /* the section of the genesis */
+	const char *service; /* the program perch-SERVICE; NULL: a person */
+	unsigned port;       /* the default TCP port; 0: it has no address */
+	unsigned port_count; /* number of TCP ports in a row */
+	const char *options; /* each one is between a space and = */
+	const char *example;
+} roster_roles[ROSTER_KINDS];
+
+enum { ROSTER_OPTIONS_MAX = 12 };
+
+/* One line of the list. The texts point into the text of roster_read. */
+struct roster_entry {
+	enum roster_kind kind;
+	size_t line;
+	const char *name;
+	const char *machine; /* the name of its folder */
+	const char *stem;    /* its files are STEM.conf and STEM.key */
+	char host[ROSTER_HOST_MAX + 1]; /* an IPv6 address has brackets */
+	bool has_host_name;
+	unsigned port;
+	size_t option_count;
+	struct roster_option {
+		const char *name, *value;
+	} options[ROSTER_OPTIONS_MAX];
+	struct key key; /* zero until it is known */
+};
+
+/* A function that returns false has put the cause and the fix into `why`. */
+struct roster {
+	bool is_japanese;
+	size_t line; /* the line that `why` is about; 0: the whole list */
+	char why[ROSTER_WHY];
+	struct roster_entry network;
+	size_t count;
+	struct roster_entry parties[GENESIS_PARTIES_MAX];
+};
+
+/* ---- roster.c ---- */
+
+/* Read a list. `text` has room for one more byte; it is cut into words, and
+ * must outlive the roster. */
+bool roster_read(
+	struct roster *roster, char *text, size_t size, bool is_japanese);
+/* Return the value of an option, or NULL. */
+const char *roster_option(const struct roster_entry *entry, const char *name);
+size_t roster_count(const struct roster *roster, enum roster_kind kind);
+/* Return the file that has a party's public key. NULL: the list has the key
+ * itself, or none. */
+const char *roster_key_file(const struct roster_entry *entry);
+/* Take a party's public key from a text: 64 digits, or the output of
+ * `perch-wallet key`. */
+bool roster_take_key(
+	struct roster *roster, struct roster_entry *entry, const char *text);
+/* Set `why`, and return false. */
+__attribute__((format(printf, 2, 3))) bool roster_refuse(
+	struct roster *roster, const char *format, ...);
+
+/* ---- roster_texts.c: call these when every party has its key ---- */
+
+/* Write the genesis. Its time is `now`, unless the list has one. */
+void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now);
+/* Read this genesis as every program will, and get the network id. */
+bool roster_check_genesis(
+	struct roster *roster, struct view text, struct hash *id);
+void roster_write_settings(FILE *file, const struct roster *roster,
+	const struct roster_entry *entry);
+
+#endif

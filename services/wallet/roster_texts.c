@@ -1,0 +1,215 @@
+/* wallet/roster_texts.c -- the genesis and the settings of a roster. */
+#include "roster.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/hex.h"
+#include "config/duration.h"
+#include "config/genesis.h"
+#include "po/po.h"
+
+static const char *key_text(
+	char out[2 * KEY_SIZE + 1], const struct roster_entry *entry)
+{
+	return hex_encode(out, view_of(entry->key.bytes, KEY_SIZE));
+}
+
+/* ---- the genesis ---- */
+
+static void write_pads(FILE *file, const char *at)
+{
+	fprintf(file, "        pads\n");
+	for (bool is_group = false;; is_group = *at++ == '/') {
+		int size = (int)strcspn(at, ",/");
+
+		fprintf(file, "            %s%.*s\n",
+			is_group ? "    group = " : "", size, at);
+		at += size;
+		if (*at == '\0')
+			return;
+	}
+}
+
+/* Write the options that belong to the genesis. */
+static void write_options(FILE *file, const struct roster_entry *entry)
+{
+	const char *indent = entry->kind == ROSTER_NETWORK ? "" : "    ";
+
+	for (size_t i = 0; i < entry->option_count; i++) {
+		const char *name = entry->options[i].name;
+		const char *value = entry->options[i].value;
+		int first = (int)strcspn(value, ",");
+
+		if (strcmp(name, "pads") == 0)
+			write_pads(file, value);
+		else if (strcmp(name, "at") == 0)
+			fprintf(file,
+				"        latitude = %.*s\n"
+				"        longitude = %s\n",
+				first, value, value + first + 1);
+		else if (strcmp(name, "key") != 0 && strcmp(name, "on") != 0 &&
+			 strcmp(name, "driver") != 0 &&
+			 strcmp(name, "engine") != 0)
+			fprintf(file, "    %s%s = %s\n", indent, name, value);
+	}
+}
+
+static void write_party(FILE *file, const struct roster_entry *entry)
+{
+	static const char *const sockets[] = {"request", "publish", "peer"};
+	char key[2 * KEY_SIZE + 1];
+
+	fprintf(file, "    %s\n        %s = %s\n", entry->name,
+		entry->kind == ROSTER_PORT ? "controller" : "key",
+		key_text(key, entry));
+	for (unsigned i = 0; entry->kind == ROSTER_NODE && i < 3; i++)
+		fprintf(file, "        %s = \"tcp://%s:%u\"\n", sockets[i],
+			entry->host, entry->port + i);
+	write_options(file, entry);
+}
+
+void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
+{
+	const struct roster_entry *network = &roster->network;
+	const char *engine = roster_option(network, "engine"), *section = "";
+	char time_text[32];
+
+	fprintf(file,
+		"# Never edit this file: its hash is the network id.\n"
+		"perch\n    name = %s\n",
+		network->name);
+	if (roster_option(network, "time") == NULL)
+		fprintf(file, "    time = %s\n", utc_format(time_text, now));
+	write_options(file, network);
+	fprintf(file, "chains\n    main = %s\n", engine ? engine : "raft");
+
+	/* The kinds that share a section are neighbours. */
+	for (enum roster_kind kind = 0; kind < ROSTER_KINDS; kind++) {
+		for (size_t i = 0; i < roster->count; i++) {
+			if (roster->parties[i].kind != kind)
+				continue;
+			if (strcmp(section, roster_roles[kind].section) != 0)
+				fprintf(file, "%s\n",
+					section = roster_roles[kind].section);
+			write_party(file, &roster->parties[i]);
+		}
+	}
+}
+
+/* Return the line from which a path like "ports/haneda/lead: ..." was made. */
+static size_t line_of(const struct roster *roster, const char *path)
+{
+	char start[64];
+
+	for (size_t i = 0; i < roster->count; i++) {
+		const struct roster_entry *entry = &roster->parties[i];
+		size_t size = (size_t)snprintf(start, sizeof(start), "%s/%s",
+			roster_roles[entry->kind].section, entry->name);
+
+		if (strncmp(path, start, size) == 0 &&
+			strchr("/:", path[size]) != NULL)
+			return entry->line;
+	}
+	return roster->network.line;
+}
+
+bool roster_check_genesis(
+	struct roster *roster, struct view text, struct hash *id)
+{
+	struct genesis *genesis = malloc(sizeof(*genesis));
+	char why[GENESIS_WHY];
+
+	CHECK(genesis != NULL);
+	enum err err = genesis_parse(genesis, "", text, why);
+	if (err == ERR_OK)
+		*id = genesis->network;
+	genesis_free(genesis);
+	free(genesis);
+	if (err == ERR_OK)
+		return true;
+
+	/* The message is ": PATH: CAUSE", because the file has no name. */
+	const char *path = why + 2, *cause = strchr(path, ' ') + 1;
+	roster->line = line_of(roster, path);
+	return roster_refuse(roster, "%.*s%s", (int)(cause - path), path,
+		po_text(roster->is_japanese, cause));
+}
+
+/* ---- the settings ---- */
+
+/* Name the evaluator on the party's own machine, or else the first one. */
+static void write_evaluator(FILE *file, const struct roster *roster,
+	const struct roster_entry *entry)
+{
+	const struct roster_entry *found = NULL;
+	char key[2 * KEY_SIZE + 1];
+
+	for (size_t i = 0; i < roster->count; i++) {
+		const struct roster_entry *other = &roster->parties[i];
+
+		if (other->kind == ROSTER_EVALUATOR &&
+			(found == NULL ||
+				strcmp(other->machine, entry->machine) == 0))
+			found = other;
+	}
+	if (found != NULL)
+		fprintf(file, "evaluator = \"%s@tcp://%s:%u\"\n",
+			key_text(key, found), found->host, found->port);
+}
+
+static void write_driver(FILE *file, const char *driver)
+{
+	fprintf(file, "# The devices of the pads: program, mqtt, mavlink or "
+		      "sim. Their settings are in\n"
+		      "# run/docs/integrating/pads.md.\n");
+	if (driver == NULL)
+		fprintf(file, "# driver = mavlink\n");
+	else
+		fprintf(file, "driver = %s\n", driver);
+	if (driver != NULL && strcmp(driver, "sim") == 0)
+		fprintf(file, "sim-world = ./world\n");
+}
+
+/* Return the address that an evaluator binds. A name means all interfaces, as
+ * it does for a node. */
+static const char *bound_host(const struct roster_entry *entry)
+{
+	if (strcmp(entry->host, "localhost") == 0)
+		return "127.0.0.1";
+	return entry->has_host_name ? "*" : entry->host;
+}
+
+void roster_write_settings(FILE *file, const struct roster *roster,
+	const struct roster_entry *entry)
+{
+	const char *engine = roster_option(&roster->network, "engine");
+
+	fprintf(file,
+		"# The settings of the %s %s in the network %s.\n"
+		"genesis = ./genesis.zpl\nkey = ./%s.key\n",
+		roster_roles[entry->kind].word, entry->name,
+		roster->network.name, entry->stem);
+
+	if (entry->kind == ROSTER_NODE) {
+		fprintf(file, "data = ./node\n");
+		if (engine != NULL && strcmp(engine, "etcd") == 0)
+			fprintf(file, "# The members of the etcd cluster.\n"
+				      "etcd = \"http://127.0.0.1:2379\"\n");
+	} else if (entry->kind == ROSTER_EVALUATOR) {
+		fprintf(file, "data = ./evaluator\nrequest = \"tcp://%s:%u\"\n",
+			bound_host(entry), entry->port);
+	} else if (entry->kind == ROSTER_PAGE) {
+		fprintf(file, "listen = \"%s:%u\"\n", entry->host, entry->port);
+		if (entry->has_host_name)
+			fprintf(file, "host = %s\n", entry->host);
+	} else {
+		write_evaluator(file, roster, entry);
+	}
+
+	if (entry->kind == ROSTER_PORT) {
+		fprintf(file, "port = %s\ndata = ./controller\n", entry->name);
+		write_driver(file, roster_option(entry, "driver"));
+	}
+}

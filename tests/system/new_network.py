@@ -1,0 +1,274 @@
+#!/usr/bin/env python3
+"""tests/system/new_network.py -- perch-wallet new-network: its files, its
+refusals, and a network that runs from its folders.
+"""
+import contextlib
+import hashlib
+import json
+import os
+import re
+import resource
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import urllib.request
+from pathlib import Path
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import BIN, ROOT, expect, main  # noqa: E402
+from cluster import reserve_ports, run, until  # noqa: E402
+
+WALLET = os.path.join(BIN, "perch-wallet")
+LIST = """network islands
+node blue 192.0.2.1
+evaluator chart chart.example
+authority
+"""
+
+
+@contextlib.contextmanager
+def folder():
+    with tempfile.TemporaryDirectory(prefix="perch-test-") as name:
+        yield Path(name)
+
+
+def make(base, text, *words, **more):
+    (base / "list").write_bytes(text.encode())
+    return run(WALLET, "new-network", "list", *words, cwd=base, **more)
+
+
+def new_key(base, name, *words):
+    """Make NAME.key and NAME.pub. Return the public key and the seed."""
+    _, out, _ = run(WALLET, "key", "new", base / (name + ".key"), *words)
+    (base / (name + ".pub")).write_text(out)
+    return re.findall("[0-9a-f]{64}", (base / (name + ".key")).read_text())
+
+
+def files(base):
+    return {str(path.relative_to(base)) for path in base.rglob("*")
+            if path.is_file()}
+
+
+def folders_and_keys():
+    """Only a party without a public key gets a secret one."""
+    with folder() as base:
+        keys = [new_key(base, "a")[0], new_key(base, "b", "--json")[0],
+                new_key(base, "c", "--lang", "ja")[0]]
+        code, out, err = make(base, "\ufeff" + f"""# A list from Windows: ñ
+network islands time=2026-01-01T00:00:00Z
+node blue\t2001:DB8:0::1 key={keys[0]}   # no port
+node white [2001:db8::1]:7004 key=b.pub
+evaluator chart chart.example on=blue key=c.pub
+port haneda pads=A/north,B at=35.5,-139.7 lead=1m
+operator alice on=desk quota=7
+authority on=desk
+page view perch.example""".replace("\n", "\r\n"), umask=0)
+        expect(code == 0, err)
+
+        top = base / "islands"
+        secrets = {"haneda/controller.key", "desk/alice.key",
+                   "desk/authority.key", "view/web.key"}
+        genesis = (top / "genesis.zpl").read_text()
+        expect({f for f in files(top) if f.endswith(".key")} == secrets,
+               files(top))
+        for name in secrets:
+            expect((top / name).stat().st_mode & 0o777 == 0o600, name)
+        for machine in "blue", "white", "haneda", "desk", "view":
+            expect((top / machine / "genesis.zpl").read_text() == genesis,
+                   machine)
+
+        for part in (*keys, '"tcp://[2001:db8::1]:7003"', "group = north",
+                     'peer = "tcp://[2001:db8::1]:7006"', "quota = 7",
+                     "longitude = -139.7", "lead = 1m", "2026-01-01T00:00:00Z"):
+            expect(part in genesis, part + " is not in " + genesis)
+        expect(out.count("SECRET") == len(secrets), out)
+        expect("of white beside node.conf, as node.key" in out, out)
+        expect(hashlib.blake2b(genesis.encode(), digest_size=32).hexdigest()
+               in out, out)
+        expect('"tcp://*:7100"' in (top / "blue/evaluator.conf").read_text(),
+               "an evaluator with a name listens on all interfaces")
+
+        code, _, err = run(os.path.join(BIN, "perch-controller"), "--config",
+                           top / "haneda/controller.conf")
+        expect(code == 2 and "--driver: missing" in err,
+               "pads are simulated only on request: " + err)
+
+
+def refusals():
+    """Each mistake names its line, repeats no secret, and leaves no file."""
+    with folder() as base:
+        public, _ = new_key(base, "a")
+        # One seed in 16 is also a valid public key; this one is not.
+        seed = "5eed" * 16
+        (base / "seed").write_text("seed " + public)
+        (base / "two").write_text(public + "\n" + public)
+        many = "".join(f"node n{i} h{i}\n" for i in range(16))
+        cases = [
+            ("nod white h", '5: "nod" is unknown'),
+            ("node white", '5: this line is incomplete; write it like "node'),
+            ("port haneda", "5: this line is incomplete"),
+            ("observer Blue", "5: line 2 has the name blue"),
+            ("node white h on=blue", "5: line 2 has the file blue/node.conf"),
+            ("observer node on=blue", "5: line 2 has the file blue/node.conf"),
+            ("node white 192.0.2.1:7003", "5: line 2 uses TCP port 7003"),
+            ("page view CHART.example:7100", "5: line 3 uses TCP port 7100"),
+            ("page view 0.0.0.0:7002 on=blue", "5: line 2 uses TCP port 7002"),
+            ("page a h\npage b h", "6: line 5 uses TCP port 8080"),
+            ("node a ::1\nnode b [0::0:1]", "6: line 5 uses TCP port 7001"),
+            ("node white h:65534", '5: "65534" is no TCP port'),
+            ("node white 192.0.2.300", '5: "192.0.2.300" is no host'),
+            ("node white tcp://h:1", '5: "tcp://h:1" is no host'),
+            ("node white ::", "5: nobody can connect to [::]"),
+            ("observer ../up", '5: "../up" is no name'),
+            ("observer desk on=/tmp", '5: "/tmp" is no name'),
+            ("observer -rf", '5: "-rf" is no name'),
+            ("observer desk tier=1", '5: "tier" is not expected'),
+            ("observer desk on=a on=b", "5: on= is here twice"),
+            ("observer\u3000desk", "5: character 9 is not plain ASCII"),
+            ("network other", "5: line 1 names the network already"),
+            ("port p pads=A, B", "5: pads= has a wrong value"),
+            ("port p pads=A,A", "5: ports/p/pads/A: this is here twice"),
+            ("port p pads=A at=91,0", "5: ports/p/latitude: degrees are"),
+            ("port p pads=A driver=simm", "5: driver= has a wrong value"),
+            ("operator o tier=8", "5: operators/o/tier: expected"),
+            (f"observer a key={public}\nobserver b key=a.pub",
+             "6: line 5 has the same key"),
+            ("observer a key=a.key", "5: key= names a secret key"),
+            ("observer a key=seed", "5: key= names a secret key"),
+            ("observer a key=two", "5: key= needs one public key"),
+            ("observer a key=none.pub", "5: cannot read the file of key="),
+            ("observer a key=/dev/zero", "5: cannot read the file of key="),
+            (f"observer a key={seed}", "5: key= is no public key"),
+            (f"observer a key={seed[1:]}", "5: key= needs one public key"),
+            (f"observer a key={seed}.", "5: cannot read the file of key="),
+            (f"observer a {seed}", '5: "..." is not expected'),
+            (f"node a {seed}", '5: "..." is no host'),
+            (seed, '5: "..." is unknown'),
+            (many, "20: a genesis has at most 16 nodes"),
+        ]
+        cases = [(LIST + lines, words) for lines, words in cases] + [
+            (LIST.replace(old, new), words) for old, new, words in (
+                ("islands", "i max-faulty=1", "1: perch/max-faulty: 1 needs"),
+                ("islands", "i engine=bft", "1: the number of Byzantine"),
+                ("islands", "i engine=paxos", "1: engine= has a wrong value"),
+                ("authority", "", ' a line is missing; add one like "auth'),
+                ("evaluator chart chart.example", "port p pads=A",
+                 ' a line is missing; add one like "evaluator'))]
+
+        before = {*os.listdir(base), "list"}
+        for text, words in cases:
+            code, out, err = make(base, text)
+            expect(code == 2 and "list:" + words in err and not out,
+                   "%r: %s%s" % (text, out, err))
+            expect(not re.search("[0-9a-f]{16}", err), err)
+            expect(set(os.listdir(base)) == before, os.listdir(base))
+
+        _, _, err = make(base, LIST + "observer blue", "--lang", "ja")
+        expect("2 行目" in err, err)
+
+
+def all_or_nothing():
+    """An old folder stays as it is, and a failed write leaves no new one."""
+    def small_files():
+        signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+        resource.setrlimit(resource.RLIMIT_FSIZE, (200, 200))
+
+    with folder() as base:
+        code, _, err = make(base, LIST, preexec_fn=small_files)
+        expect(code == 2 and "cannot write the folder islands" in err, err)
+        expect(os.listdir(base) == ["list"], os.listdir(base))
+
+        expect(make(base, LIST, "--out", "net/")[0] == 0, "no folder")
+        (base / "link").symlink_to("nowhere")
+        before = {name: (base / name).read_bytes() for name in files(base)}
+        for name in "net", "link", "list":
+            code, _, err = make(base, LIST, "--out", name)
+            expect(code == 2 and "never overwritten" in err, err)
+        expect(before == {name: (base / name).read_bytes()
+                          for name in files(base)}, "a file has changed")
+
+
+def install(source, service, root):
+    """Run the handbook's commands for systemd, with `root` in place of /.
+    Return the settings file, and the service's standard input."""
+    with open(os.path.join(ROOT, "run/docs/operating/install.md")) as file:
+        blocks = re.findall(r"^```\n(s=.*?)^```", file.read(), re.M | re.S)
+    script = blocks[service == "controller"]
+    for old, new in ((r"\As=\w+", "s=" + service), (".*systemctl.*", ""),
+                     (r"sudo( -u \S+)?| -o \S+", ""),
+                     ("/(etc|var)/", f"{root}/\\1/")):
+        script = re.sub(old, new, script)
+
+    for path in "etc/perch", "var/lib/perch-" + service:
+        (root / path).mkdir(parents=True, exist_ok=True)
+    code, _, err = run("bash", "-ec", script, cwd=source, env={
+        "PATH": BIN + ":" + os.environ["PATH"]})
+    expect(code == 0, script + err)
+    shutil.rmtree(source)
+    key = root / "etc/perch/controller.key"
+    return (root / f"etc/perch/{service}.conf",
+            key if service == "controller" else os.devnull)
+
+
+def answers(url):
+    with contextlib.suppress(OSError), urllib.request.urlopen(url, timeout=20):
+        return True
+    return False
+
+
+def run_network(place):
+    """Start each service with the settings that place() returns, from another
+    working directory. Then reserve, and ask the page."""
+    with folder() as base, contextlib.ExitStack() as stack:
+        first, claim = reserve_ports()
+        stack.enter_context(claim)
+        code, out, err = make(base, f"""network islands
+            node blue 127.0.0.1:{first}
+            evaluator chart localhost:{first + 3}
+            page view 127.0.0.1:{first + 4}
+            port haneda pads=A driver=sim
+            operator alice
+            authority""", "--json")
+        expect(code == 0 and len(json.loads(out)["parties"]) == 6, out + err)
+        top = (base / "islands").rename(base / "a copy")
+        (base / "elsewhere").mkdir()
+
+        started = []
+        for machine, service in (("blue", "node"), ("chart", "evaluator"),
+                                 ("haneda", "controller"), ("view", "web")):
+            conf, key = place(top / machine, service, base)
+            started.append(subprocess.Popen(
+                [os.path.join(BIN, "perch-" + service), "--config", conf],
+                cwd=base / "elsewhere", stdin=stack.enter_context(open(key))))
+            stack.callback(started[-1].wait)
+            stack.callback(started[-1].kill)
+
+        alice = "--config", top / "alice/alice.conf", "--timeout", "60s"
+        for words in (("reserve", "--port", "haneda", "--from", "+1h"),
+                      ("inquire", "haneda")):
+            code, out, err = run(WALLET, *words, *alice, cwd=base / "elsewhere")
+            expect(code == 0, out + err)
+        until(lambda: answers(f"http://127.0.0.1:{first + 4}/healthz"), 20,
+              "the page follows the node")
+        expect(all(one.poll() is None for one in started), "a service ended")
+        expect(not files(base / "elsewhere"), files(base / "elsewhere"))
+
+
+def from_any_directory():
+    def place(source, service, _):
+        conf = source / (service + ".conf")
+        if service == "node":
+            run(os.path.join(BIN, "perch-node"), "init", "--config", conf)
+        return conf, os.devnull
+    run_network(place)
+
+
+def in_the_package_folders():
+    run_network(install)
+
+
+if __name__ == "__main__":
+    main(folders_and_keys, refusals, all_or_nothing, from_any_directory,
+         in_the_package_folders)
