@@ -354,6 +354,13 @@ static bool is_on_one_host(
 	       (!is_own && strcasecmp(a->host, b->host) == 0);
 }
 
+static bool is_loopback(const struct roster_entry *entry)
+{
+	return entry->has_host_name ? strcasecmp(entry->host, "localhost") == 0
+				    : strncmp(entry->host, "127.", 4) == 0 ||
+					      strcmp(entry->host, "[::1]") == 0;
+}
+
 /* Some file systems ignore the case of letters, so names must differ by more
  * than that. */
 static bool check_pair(struct roster *roster, const struct roster_entry *entry,
@@ -374,6 +381,13 @@ static bool check_pair(struct roster *roster, const struct roster_entry *entry,
 			TEXT(roster, "line %zu has the file %s/%s.conf, too; "
 				     "choose another folder with on="),
 			old->line, old->machine, old->stem);
+	if (entry->kind == ROSTER_NODE && old->kind == ROSTER_NODE &&
+		is_loopback(entry) != is_loopback(old))
+		return roster_refuse(roster,
+			TEXT(roster, "nodes on other machines cannot reach %s "
+				     "(see line %zu); write that machine's own "
+				     "address"),
+			is_loopback(old) ? old->host : entry->host, old->line);
 	if (entry->port < old_end && old->port < end &&
 		is_on_one_host(entry, old))
 		return roster_refuse(roster,

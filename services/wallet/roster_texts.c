@@ -77,7 +77,8 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 	char time_text[32];
 
 	fprintf(file,
-		"# Never edit this file: its hash is the network id.\n"
+		"# All machines need the same bytes: their hash is the network "
+		"id.\n"
 		"perch\n    name = %s\n",
 		network->name);
 	if (roster_option(network, "time") == NULL)
@@ -187,7 +188,7 @@ void roster_write_settings(FILE *file, const struct roster *roster,
 	const char *engine = roster_option(&roster->network, "engine");
 
 	fprintf(file,
-		"# The settings of the %s %s in the network %s.\n"
+		"# The settings for \"%s %s\" in the network %s.\n"
 		"genesis = ./genesis.zpl\nkey = ./%s.key\n",
 		roster_roles[entry->kind].word, entry->name,
 		roster->network.name, entry->stem);

@@ -116,7 +116,8 @@ def refusals():
             ("page view CHART.example:7100", "5: line 3 uses TCP port 7100"),
             ("page view 0.0.0.0:7002 on=blue", "5: line 2 uses TCP port 7002"),
             ("page a h\npage b h", "6: line 5 uses TCP port 8080"),
-            ("node a ::1\nnode b [0::0:1]", "6: line 5 uses TCP port 7001"),
+            ("node a 1::1\nnode b [1::0:1]", "6: line 5 uses TCP port 7001"),
+            ("node a localhost", "5: nodes on other machines cannot reach"),
             ("node white h:65534", '5: "65534" is no TCP port'),
             ("node white 192.0.2.300", '5: "192.0.2.300" is no host'),
             ("node white tcp://h:1", '5: "tcp://h:1" is no host'),
@@ -188,6 +189,22 @@ def all_or_nothing():
             expect(code == 2 and "never overwritten" in err, err)
         expect(before == {name: (base / name).read_bytes()
                           for name in files(base)}, "a file has changed")
+
+
+def interrupted():
+    """Ctrl-C leaves no draft with secret keys."""
+    with folder() as base:
+        (base / "list").write_text(LIST)
+        # A passphrase makes each key slow.
+        with subprocess.Popen([WALLET, "new-network", "list"], cwd=base,
+                              env={"PERCH_PASSPHRASE": "x"},
+                              stdout=subprocess.DEVNULL) as wallet:
+            while os.listdir(base) == ["list"] and wallet.poll() is None:
+                os.sched_yield()
+            wallet.send_signal(signal.SIGINT)
+        expect(set(os.listdir(base)) == {"list", "islands"}, os.listdir(base))
+        expect("sealed" in (base / "islands/blue/node.key").read_text(),
+               "the key has no passphrase")
 
 
 def install(source, service, root):
@@ -270,5 +287,5 @@ def in_the_package_folders():
 
 
 if __name__ == "__main__":
-    main(folders_and_keys, refusals, all_or_nothing, from_any_directory,
-         in_the_package_folders)
+    main(folders_and_keys, refusals, all_or_nothing, interrupted,
+         from_any_directory, in_the_package_folders)

@@ -328,8 +328,9 @@ static void print_steps(const struct new_network *job)
 
 		if (!is_first_on_machine(roster, i))
 			continue;
-		printf(wallet_localize(job->wallet, "%s: copy the files of "
-						    "%s/%s to this machine.\n"),
+		printf(wallet_localize(job->wallet,
+			       "%s: copy the files of %s/%s to that machine, "
+			       "and run the commands there.\n"),
 			machine, job->folder, machine);
 		for (size_t j = i; j < roster->count; j++) {
 			if (strcmp(roster->parties[j].machine, machine) != 0)
@@ -413,20 +414,24 @@ static int run_command(struct wallet *wallet)
 	return EXIT_GRANTED;
 }
 
+/* Two spaces after a term give it a paragraph in the manual page. */
 static const char *notes(void)
 {
 	return "LIST has a line for each party; # begins a comment:\n\n"
-	       "  network NAME [engine=raft|bft|pow|etcd] [max-faulty=N] "
-	       "[observers=anyone]\n"
-	       "  node NAME HOST[:PORT]       on three TCP ports, from 7001\n"
+	       "  network NAME                once; engine=raft|bft|pow|etcd "
+	       "max-faulty=N\n"
+	       "                              observers=anyone\n"
+	       "  node NAME HOST[:PORT]       on three TCP ports in a row, "
+	       "from 7001\n"
 	       "  evaluator NAME HOST[:PORT]  on 7100; a port needs one\n"
-	       "  port NAME pads=A,B [at=LATITUDE,LONGITUDE] "
-	       "[driver=program|mqtt|mavlink|sim]\n"
+	       "  port NAME pads=A,B          driver=program|mqtt|mavlink|sim "
+	       "at=35.55,139.78\n"
 	       "  page NAME [HOST[:PORT]]     perch-web, on 127.0.0.1:8080\n"
-	       "  operator NAME [quota=N] [tier=N]\n"
-	       "  observer NAME\n"
-	       "  authority [NAME]            better two, to replace each "
-	       "other\n\n"
+	       "  operator NAME               reserves; quota=N tier=N\n"
+	       "  observer NAME               only reads\n"
+	       "  authority [NAME]            makes all later changes; two can "
+	       "replace each\n"
+	       "                              other's key\n\n"
 	       "HOST is a name or an address; IPv6 with a port is like "
 	       "[2001:db8::1]:7001. Each party also takes:\n\n"
 	       "  key=HEX or key=FILE  its public key, as `perch-wallet key` "
@@ -444,15 +449,16 @@ const struct command command_new_network = {
 	       "machine. Nothing is sent, and no file is overwritten.",
 	.words = "LIST",
 	.notes = notes,
-	.examples = "  perch-wallet key new --out node.key > blue.pub     "
-		    "(on blue)\n"
-		    "  perch-wallet new-network islands.txt\n"
-		    "      network islands\n"
-		    "      node blue 192.0.2.1 key=blue.pub\n"
-		    "      evaluator chart 192.0.2.1 on=blue\n"
-		    "      port haneda pads=A,B driver=sim\n"
-		    "      operator alice\n"
-		    "      authority city",
+	.examples =
+		"Example: on blue, run `perch-wallet key new --out node.key > "
+		"blue.pub`. Put blue.pub beside this list, and run "
+		"`perch-wallet new-network LIST`:\n\n"
+		"  network    islands\n"
+		"  node       blue 192.0.2.1 key=blue.pub\n"
+		"  evaluator  chart 192.0.2.5\n"
+		"  port       haneda pads=A,B driver=sim\n"
+		"  operator   alice\n"
+		"  authority  city",
 	.settings = own,
 	.run = run_command,
 };
