@@ -3,11 +3,9 @@
 #
 # Engines, programs, operations and tests are found by the names of their files
 # and folders, so a new one needs no line here.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.22)
 project(perch VERSION 0.20.0 LANGUAGES C)
 
-set(CMAKE_C_STANDARD 11)
-set(CMAKE_C_EXTENSIONS ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 if(NOT CMAKE_BUILD_TYPE)
@@ -15,63 +13,11 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 set(PERCH_VECTORS ${CMAKE_SOURCE_DIR}/../shared/vectors CACHE PATH
 	"published test vectors; tests that need them are skipped without")
-option(PERCH_FUZZ "build the fuzz targets with libFuzzer (clang)" OFF)
+set(CMAKE_INSTALL_LIBDIR lib CACHE STRING "folder of libperch") # not lib64
+include(GNUInstallDirs)
 
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
-pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET libzmq)
-pkg_check_modules(CZMQ REQUIRED IMPORTED_TARGET libczmq)
-pkg_check_modules(MOSQUITTO REQUIRED IMPORTED_TARGET libmosquitto)
-pkg_check_modules(QRENCODE REQUIRED IMPORTED_TARGET libqrencode libpng)
-pkg_check_modules(HTTP REQUIRED IMPORTED_TARGET libmicrohttpd)
-pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
-# Only the headers of libcurl are needed: perch-node loads the library when it
-# uses etcd.
-pkg_check_modules(CURL REQUIRED libcurl)
-pkg_check_modules(CJSON REQUIRED IMPORTED_TARGET libcjson)
-pkg_check_modules(AIRWAY REQUIRED IMPORTED_TARGET cjose sqlite3)
-# Perch includes only the headers of ZeroMQ and CZMQ, not those of the libraries
-# that they use. Without this, the first run of CMake and the next one pass
-# different include directories, and everything is rebuilt.
-set_target_properties(PkgConfig::ZMQ PkgConfig::CZMQ PkgConfig::HTTP PROPERTIES
-	INTERFACE_INCLUDE_DIRECTORIES "" INTERFACE_COMPILE_OPTIONS "")
-find_package(Threads REQUIRED)
-find_library(LEVELDB leveldb REQUIRED)
-find_file(D3 d3.min.js PATHS /usr/share/nodejs/d3/dist REQUIRED)
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-
-# Tables leave out members that are zero.
-add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -Wpedantic
-	-Wshadow -Wconversion -Wswitch-enum -Werror -fstack-protector-strong)
-# Each kind of processor has its own guard against forged jumps and returns.
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-	add_compile_options(-fcf-protection)
-elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
-	add_compile_options(-mbranch-protection=standard)
-endif()
-# A backtrace needs line numbers only (-g1). The build `dev` has all that a
-# debugger can use.
-add_compile_options($<IF:$<CONFIG:Dev>,-g,-g1>)
-add_compile_definitions(_GNU_SOURCE PERCH_RELEASE="${PROJECT_VERSION}"
-	$<$<CONFIG:Release>:_FORTIFY_SOURCE=2>)
-set(CMAKE_POSITION_INDEPENDENT_CODE ON)
-add_link_options(-Wl,-z,relro,-z,now)
-# gold links the hundred programs in a third of the time. On Debian 13, the
-# cross compiler for arm64 comes without it.
-find_program(GOLD ld.gold)
-if(GOLD AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-	add_link_options(-fuse-ld=gold)
-endif()
-set(CMAKE_C_FLAGS_RELEASE "-O2")
-set(CMAKE_C_FLAGS_DEV "-Og")
-set(CMAKE_C_FLAGS_ASAN "-O1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer")
-set(CMAKE_C_FLAGS_TSAN "-O1 -fsanitize=thread -fno-omit-frame-pointer")
-if(PERCH_FUZZ) # only gcc's warnings count
-	add_compile_options(-w -O1 -fno-omit-frame-pointer
-		-fsanitize=fuzzer-no-link,address,undefined
-		-fno-sanitize-recover=all)
-	add_link_options(-fsanitize=address,undefined)
-endif()
+include(run/compiler.cmake)
+include(run/libraries.cmake)
 
 # ---- messages: schemas/*.cddl -> C ----
 set(GEN ${CMAKE_BINARY_DIR}/gen)
@@ -125,15 +71,17 @@ add_custom_command(OUTPUT ${GEN}/po_japanese.c
 target_sources(perch_po PRIVATE ${GEN}/po_japanese.c)
 layer(base perch_po)
 layer(wire perch_base)
+# The functions of msgpack-c that pack are all in its headers.
+target_include_directories(perch_wire SYSTEM PRIVATE ${MSGPACK-C_INCLUDE_DIR})
 target_sources(perch_wire PRIVATE ${GEN_C})
-layer(crypto perch_base PkgConfig::SODIUM PkgConfig::CRYPTO)
-# lib25519 verifies signatures faster than libsodium. Debian has it since 13.
-find_library(LIB25519 25519)
-find_path(LIB25519_INCLUDE lib25519.h)
-if(LIB25519 AND LIB25519_INCLUDE)
+layer(crypto perch_base Library::libsodium)
+if(HAS_OPENSSL)
+	target_compile_definitions(perch_crypto PRIVATE PERCH_OPENSSL)
+	target_link_libraries(perch_crypto PUBLIC Library::OpenSSL3)
+endif()
+if(TARGET Library::lib25519)
 	target_compile_definitions(perch_crypto PRIVATE PERCH_LIB25519)
-	target_include_directories(perch_crypto PRIVATE ${LIB25519_INCLUDE})
-	target_link_libraries(perch_crypto PUBLIC ${LIB25519})
+	target_link_libraries(perch_crypto PUBLIC Library::lib25519)
 endif()
 layer(ledger perch_wire perch_crypto)
 layer(contract perch_ledger)
@@ -141,14 +89,16 @@ target_sources(perch_contract PRIVATE ${OPERATIONS_C})
 layer(consensus perch_contract)
 layer(replica perch_consensus)
 layer(clock perch_base)
-layer(store perch_contract ${LEVELDB})
-layer(config perch_store PkgConfig::CZMQ)
-layer(bus perch_ledger perch_clock PkgConfig::ZMQ Threads::Threads)
+layer(store perch_contract Library::LevelDB)
+layer(config perch_store Library::CZMQ)
+layer(bus perch_ledger perch_clock Library::ZeroMQ Threads::Threads)
 layer(client perch_config perch_bus)
 target_sources(perch_client PRIVATE ${PUBLIC_C})
-layer(service perch_contract perch_bus PkgConfig::CZMQ Threads::Threads)
+layer(service perch_contract perch_bus Library::CZMQ Threads::Threads)
 layer(monitor perch_client perch_service)
-layer(mqtt perch_config perch_service PkgConfig::MOSQUITTO PkgConfig::CJSON)
+if(HAS_MQTT)
+	layer(mqtt perch_config perch_service Library::libmosquitto Library::cJSON)
+endif()
 
 # Generate a table of plug-ins, ended by NULL: plug_ins(TARGET TABLE TYPE HEADER
 # NAME...) defines `const struct TYPE *const TABLE[]`. Each NAME is a `const
@@ -178,6 +128,22 @@ list(TRANSFORM engines REPLACE ".*/([^/]*)/engine.c" "engine_\\1")
 plug_ins(perch_consensus engines engine_ops shared/consensus/engine.h ${engines})
 
 # ---- services: one program for each folder ----
+# choose_files(LIST PART BEGIN ABSENT): the paths of a part's files contain
+# BEGIN. Without the part, the file ABSENT takes their place, and tells the user
+# how to get it.
+function(choose_files list part begin absent)
+	set(files ${${list}})
+	set(stand_in ${files})
+	list(FILTER stand_in INCLUDE REGEX "/${absent}$")
+	if(HAS_${part})
+		list(FILTER files EXCLUDE REGEX "/${absent}$")
+	else()
+		list(FILTER files EXCLUDE REGEX "/${begin}[^/]*$")
+		list(APPEND files ${stand_in})
+	endif()
+	set(${list} ${files} PARENT_SCOPE)
+endfunction()
+
 # The files of a folder are also a library, so that tests can use them. A folder
 # with a file NAME.cmake says there how it is built.
 #
@@ -186,8 +152,14 @@ add_custom_target(programs)
 file(GLOB service_folders CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/*)
 foreach(folder ${service_folders})
 	get_filename_component(name ${folder} NAME)
-	if(IS_DIRECTORY ${folder} AND NOT EXISTS ${folder}/${name}.cmake)
+	string(TOUPPER PERCH_${name} option)
+	if(option IN_LIST PERCH_LEFT_OUT)
+		file(REMOVE ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/perch-${name})
+	elseif(IS_DIRECTORY ${folder} AND NOT EXISTS ${folder}/${name}.cmake)
 		file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.c)
+		choose_files(sources ETCD node/etcd/ node/etcd/absent.c)
+		choose_files(sources MQTT drivers/mqtt/ drivers/mqtt/absent.c)
+		choose_files(sources QR print/qr print/qr_absent.c)
 		add_library(perch_${name} STATIC ${sources})
 		target_include_directories(perch_${name} PUBLIC
 			${CMAKE_SOURCE_DIR}/services)
@@ -196,28 +168,44 @@ foreach(folder ${service_folders})
 		add_executable(perch-${name} $<TARGET_OBJECTS:perch_${name}>)
 		target_link_libraries(perch-${name} perch_${name})
 		add_dependencies(programs perch-${name})
-		install(TARGETS perch-${name} RUNTIME DESTINATION bin
-			COMPONENT programs)
+		install(TARGETS perch-${name} RUNTIME COMPONENT programs)
 	endif()
 endforeach()
 
-target_link_libraries(perch_node PUBLIC PkgConfig::CJSON)
-target_link_libraries(perch_airway PUBLIC perch_mqtt PkgConfig::AIRWAY
-	PkgConfig::HTTP)
+if(HAS_ETCD)
+	target_link_libraries(perch_node PUBLIC Library::cJSON)
+	# perch-node loads libcurl only when it uses etcd.
+	target_include_directories(perch_node SYSTEM PRIVATE
+		${LIBCURL_INCLUDE_DIR})
+	get_filename_component(folder ${LIBCURL_LIBRARY} DIRECTORY)
+	if(NOT folder IN_LIST CMAKE_C_IMPLICIT_LINK_DIRECTORIES)
+		set_property(TARGET perch-node APPEND PROPERTY BUILD_RPATH ${folder})
+		set_property(TARGET perch-node APPEND PROPERTY INSTALL_RPATH ${folder})
+	endif()
+endif()
+if(HAS_AIRWAY)
+	target_link_libraries(perch_airway PUBLIC perch_mqtt Library::cjose
+		Library::SQLite Library::OpenSSL3 Library::libmicrohttpd)
+endif()
 
 # Pad drivers: one for each services/controller/drivers/NAME/driver.c.
 file(GLOB drivers CONFIGURE_DEPENDS
 	${CMAKE_SOURCE_DIR}/services/controller/drivers/*/driver.c)
 list(TRANSFORM drivers REPLACE ".*/([^/]*)/driver.c" "driver_\\1")
 plug_ins(perch_controller drivers driver services/controller/driver.h ${drivers})
-target_link_libraries(perch_controller PUBLIC perch_mqtt)
+if(HAS_MQTT)
+	target_link_libraries(perch_controller PUBLIC perch_mqtt)
+endif()
 
 # The wallet's commands: one for each services/wallet/commands/NAME.c.
 file(GLOB commands CONFIGURE_DEPENDS
 	${CMAKE_SOURCE_DIR}/services/wallet/commands/*.c)
 list(TRANSFORM commands REPLACE ".*/(.*).c" "command_\\1")
 plug_ins(perch_wallet commands command services/wallet/wallet.h ${commands})
-target_link_libraries(perch_wallet PUBLIC PkgConfig::QRENCODE)
+if(HAS_QR)
+	target_link_libraries(perch_wallet PUBLIC Library::libqrencode
+		Library::libpng)
+endif()
 
 # The files of the web page are part of perch-web.
 function(page_files)
@@ -250,17 +238,23 @@ ${rows}\t{0},
 endfunction()
 file(GLOB page CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/web/page/*.*)
 list(FILTER page EXCLUDE REGEX "README.md")
-page_files(${page} ${CMAKE_SOURCE_DIR}/services/web/openapi.yaml ${D3})
-target_link_libraries(perch_web PUBLIC PkgConfig::HTTP)
+if(HAS_WEB)
+	find_file(D3 d3.min.js PATHS /usr/share/nodejs/d3/dist REQUIRED)
+	page_files(${page} ${CMAKE_SOURCE_DIR}/services/web/openapi.yaml ${D3})
+	target_link_libraries(perch_web PUBLIC Library::libmicrohttpd)
+endif()
 
-enable_testing()
 include(services/demo/demo.cmake)
 include(services/sim/sim.cmake)
 include(services/lab/lab.cmake)
-
-# ---- tests ----
-include(tests/tests.cmake)
 include(run/bench/bench.cmake)
 
 # ---- libperch: the client library for wallets and observers ----
 include(shared/client/install.cmake)
+
+# ---- tests ----
+if(HAS_TESTS)
+	enable_testing()
+	include(services/sim/tests.cmake)
+	include(tests/tests.cmake)
+endif()

@@ -52,6 +52,10 @@ export PERCH_BUILD PERCH_SYSROOT
 version=$($emulator "$PERCH_BUILD/bin/perch-node" --version | cut -d' ' -f2)
 [ -n "$version" ] ||
 	fail "$PERCH_BUILD has no programs that run here; leave out BUILD to build them"
+left_out=$(sed -n 's/^PERCH_LEFT_OUT:INTERNAL=//p' "$PERCH_BUILD/CMakeCache.txt" |
+	sed 's/;\{0,1\}PERCH_TESTS//;s/;/, /g')
+[ -z "$left_out" ] ||
+	fail "a package has all parts, but $PERCH_BUILD lacks $left_out; cmake $PERCH_BUILD says why"
 place=$PERCH_BUILD/package
 debian=$place/perch/debian
 

@@ -8,6 +8,10 @@
 # tests compiles in half the time.
 add_compile_options("$<$<CONFIG:Asan>:-Og;-fno-sanitize=undefined>")
 
+# The tests in Python need Debian's packages, so they prefer its Python.
+find_program(DEBIAN_PYTHON python3 HINTS /usr/bin NO_CMAKE_PATH
+	NO_CMAKE_ENVIRONMENT_PATH)
+
 # perch_support: code that several kinds of tests use.
 file(GLOB support CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/*.c)
 add_library(perch_support STATIC ${support})
@@ -44,11 +48,44 @@ function(find_apart out file regex)
 	set(${out} ${names} PARENT_SCOPE)
 endfunction()
 
+# A test needs an optional part if its file matches the part's pattern.
+set(pattern_of_WEB "perch-web|--web|web=True|include .web/")
+set(pattern_of_AIRWAY "perch-airway|--airway|airway=True|airway_system|include .airway/")
+set(pattern_of_MQTT "mqtt|dji|iso5491")
+set(pattern_of_QR "qr_output|--qr=")
+set(pattern_of_ETCD "engine=.etcd|etcd=|include .node/etcd/")
+
+# Set `left_out` to the options that a test needs, but that are off.
+function(find_left_out file)
+	set(left_out "")
+	foreach(part WEB AIRWAY MQTT QR ETCD)
+		if(NOT HAS_${part})
+			file(STRINGS ${file} uses REGEX "${pattern_of_${part}}")
+			if(uses)
+				list(APPEND left_out PERCH_${part})
+			endif()
+		endif()
+	endforeach()
+	set(left_out ${left_out} PARENT_SCOPE)
+endfunction()
+
+# Add a test. If `left_out` names a part, the test only says that it is skipped.
+function(add_test_or_skip name)
+	if(left_out)
+		list(JOIN left_out ", " options)
+		add_test(NAME ${name} COMMAND sh -c
+			"echo skipped: this build lacks ${options} && exit 77")
+	else()
+		add_test(NAME ${name} COMMAND ${ARGN})
+	endif()
+	set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77)
+endfunction()
+
 function(add_unit_test name)
-	add_test(NAME ${name} COMMAND ${ARGN})
+	add_test_or_skip(${name} ${ARGN})
 	# Debian's libzmq, LevelDB and czmq are not instrumented for the thread
 	# sanitizer.
-	set_tests_properties(${name} PROPERTIES LABELS unit SKIP_RETURN_CODE 77
+	set_tests_properties(${name} PROPERTIES LABELS unit
 		ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
 endfunction()
 
@@ -58,12 +95,16 @@ file(GLOB unit_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/*.c)
 set(unit_main ${CMAKE_SOURCE_DIR}/tests/unit/unit.c)
 list(REMOVE_ITEM unit_tests ${unit_main})
 add_library(perch_unit STATIC ${unit_main})
-target_link_libraries(perch_unit PUBLIC perch_crypto cmocka)
+target_link_libraries(perch_unit PUBLIC perch_crypto Library::cmocka)
 # cmocka 2 deprecates assert_in_range, but cmocka 1 has nothing else.
 target_compile_options(perch_unit PUBLIC -Wno-deprecated-declarations)
 foreach(file ${unit_tests})
 	get_filename_component(name ${file} NAME_WE)
+	find_left_out(${file})
 	add_executable(unit_${name} ${file})
+	if(left_out)
+		set_target_properties(unit_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+	endif()
 	target_link_libraries(unit_${name} perch_unit perch_fake perch_client
 		perch_service perch_support perch_net)
 	target_compile_definitions(unit_${name} PRIVATE
@@ -120,7 +161,7 @@ target_sources(unit_autopilots PRIVATE ${CMAKE_SOURCE_DIR}/tests/support/pads/be
 	${CMAKE_SOURCE_DIR}/tests/support/pads/rig_mavlink.c)
 
 # The demo's docks and ports, with a broker in memory.
-add_library(perch_memory_broker OBJECT
+add_library(perch_memory_broker OBJECT EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/tests/support/broker/memory_broker.c)
 target_include_directories(perch_memory_broker PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(perch_memory_broker PUBLIC perch_ports)
@@ -134,12 +175,31 @@ endforeach()
 add_executable(trace ${CMAKE_SOURCE_DIR}/tests/trace/main.c
 	${CMAKE_SOURCE_DIR}/tests/trace/describe.c
 	${CMAKE_SOURCE_DIR}/tests/trace/bft.c)
-target_link_libraries(trace perch_net cmocka)
+target_link_libraries(trace perch_net Library::cmocka)
 file(GLOB traces CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/trace/*.txt)
 foreach(file ${traces})
 	get_filename_component(name ${file} NAME_WE)
 	add_test(NAME trace_${name} COMMAND trace ${file})
 	set_tests_properties(trace_${name} PROPERTIES LABELS trace)
+endforeach()
+
+# Install the programs and libperch, and use them.
+string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
+add_test(NAME install_perch COMMAND
+	${CMAKE_SOURCE_DIR}/tests/install/check.sh ${CMAKE_BINARY_DIR}
+	"${CMAKE_C_COMPILER}"
+	"${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${build_type}} $<$<BOOL:${PERCH_WERROR}>:-Werror>")
+add_test(NAME install_cpp COMMAND
+	${CMAKE_SOURCE_DIR}/tests/install/cpp.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(install_perch install_cpp PROPERTIES LABELS system
+	SKIP_RETURN_CODE 77)
+
+# Build with only the required libraries, and check the programs with clang.
+foreach(name minimal clang)
+	add_test(NAME install_${name} COMMAND ${DEBIAN_PYTHON}
+		${CMAKE_SOURCE_DIR}/tests/install/${name}.py ${CMAKE_BINARY_DIR})
+	set_tests_properties(install_${name} PROPERTIES LABELS "system;rest;long"
+		COST 60 SKIP_RETURN_CODE 77)
 endforeach()
 
 # run/setup.sh leaves no service behind.
@@ -148,18 +208,18 @@ set_tests_properties(install_setup PROPERTIES LABELS system)
 
 # Make the Debian packages and install them.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-	add_test(NAME install_package COMMAND
+	set(left_out ${PERCH_LEFT_OUT})
+	add_test_or_skip(install_package
 		${CMAKE_SOURCE_DIR}/tests/install/package.sh ${CMAKE_BINARY_DIR})
 	set_tests_properties(install_package PROPERTIES LABELS "system;rest"
 		COST 50 FIXTURES_SETUP package)
-	add_test(NAME install_units COMMAND
+	add_test_or_skip(install_units
 		${CMAKE_SOURCE_DIR}/tests/install/units.sh ${CMAKE_BINARY_DIR})
 	set_tests_properties(install_units PROPERTIES LABELS "system;rest"
-		FIXTURES_REQUIRED package SKIP_RETURN_CODE 77)
+		FIXTURES_REQUIRED package)
 endif()
 
-# Checks of the source code. They need Debian's Python and its packages.
-find_program(DEBIAN_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
+# Checks of the source code.
 file(GLOB source_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/source/*.py)
 foreach(file ${source_tests})
 	get_filename_component(name ${file} NAME_WE)
@@ -180,15 +240,16 @@ foreach(file ${system_tests})
 	get_filename_component(name ${file} NAME_WE)
 	get_filename_component(folder ${file} DIRECTORY)
 	get_filename_component(kind ${folder} NAME)
-	add_test(NAME ${kind}_${name} COMMAND ${DEBIAN_PYTHON} ${file})
+	find_left_out(${file})
+	add_test_or_skip(${kind}_${name} ${DEBIAN_PYTHON} ${file})
 	find_apart(parts ${file} "^.*apart=\\[([a-z_, ]+)\\].*$")
 	foreach(part ${parts})
-		add_test(NAME ${kind}_${name}_${part}
-			COMMAND ${DEBIAN_PYTHON} ${file} ${part})
+		add_test_or_skip(${kind}_${name}_${part}
+			${DEBIAN_PYTHON} ${file} ${part})
 	endforeach()
 	list(TRANSFORM parts PREPEND ${kind}_${name}_)
 	set_tests_properties(${kind}_${name} ${parts} PROPERTIES
-		LABELS "system;rest;long" COST 100 SKIP_RETURN_CODE 77 ENVIRONMENT
+		LABELS "system;rest;long" COST 100 ENVIRONMENT
 		"PERCH_BIN=${CMAKE_BINARY_DIR}/bin;PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE};ASAN_OPTIONS=detect_leaks=0;TSAN_OPTIONS=ignore_noninstrumented_modules=1:halt_on_error=1")
 endforeach()
 set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
@@ -224,9 +285,9 @@ set_tests_properties(examples_python PROPERTIES LABELS "system;rest;long"
 	ENVIRONMENT "PERCH_BIN=${CMAKE_BINARY_DIR}/bin;ASAN_OPTIONS=detect_leaks=0")
 
 # Fuzz targets: fuzz_replay runs them on recorded inputs. With PERCH_FUZZ and
-# clang, libFuzzer runs them. Since Debian 13, the library is named msgpack-c.
-find_library(MSGPACKC NAMES msgpackc msgpack-c REQUIRED)
-add_library(perch_fuzz STATIC ${CMAKE_SOURCE_DIR}/tests/fuzz/targets.c
+# clang, libFuzzer runs them.
+add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL
+	${CMAKE_SOURCE_DIR}/tests/fuzz/targets.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/airway.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/differ.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/ed25519.c
@@ -243,14 +304,19 @@ add_library(perch_fuzz STATIC ${CMAKE_SOURCE_DIR}/tests/fuzz/targets.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/etcd.c
 	${CMAKE_SOURCE_DIR}/services/lab/link.c)
 target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
-	perch_memory_broker perch_node perch_airway ${MSGPACKC})
+	perch_memory_broker perch_node perch_airway Library::msgpack-c)
 target_compile_definitions(perch_fuzz PRIVATE
 	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
 add_executable(fuzz_replay ${CMAKE_SOURCE_DIR}/tests/fuzz/replay.c)
 target_link_libraries(fuzz_replay perch_fuzz)
 target_compile_definitions(fuzz_replay PRIVATE
 	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
-add_test(NAME fuzz_replay COMMAND fuzz_replay)
+set(left_out ${PERCH_LEFT_OUT})
+list(FILTER left_out INCLUDE REGEX "AIRWAY|MQTT|ETCD")
+if(left_out)
+	set_target_properties(fuzz_replay PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()
+add_test_or_skip(fuzz_replay fuzz_replay)
 set_tests_properties(fuzz_replay PROPERTIES LABELS fuzz)
 if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot clearance base45

@@ -1,8 +1,11 @@
 # Build the programs of run/bench.sh and run/compare.sh.
 
 # Programs that measure the machine, or load a cluster.
-foreach(file bench/limits bench/load bench/mining bench/subscribe
-	compare/replay)
+set(files bench/limits bench/load bench/subscribe compare/replay)
+if(HAS_OPENSSL)
+	list(APPEND files bench/mining)
+endif()
+foreach(file ${files})
 	get_filename_component(name ${file} NAME)
 	add_executable(perch-${name} ${CMAKE_SOURCE_DIR}/run/${file}.c)
 	target_link_libraries(perch-${name} perch_client perch_service)
@@ -16,10 +19,12 @@ target_link_options(perch-load PRIVATE
 add_executable(perch-bench-contract
 	${CMAKE_SOURCE_DIR}/run/bench/contract.c)
 target_link_libraries(perch-bench-contract perch_contract)
-add_executable(perch-bench-day
-	${CMAKE_SOURCE_DIR}/run/bench/day.c
-	${CMAKE_SOURCE_DIR}/run/bench/city.c
-	${CMAKE_SOURCE_DIR}/run/bench/city_write.c)
-target_link_libraries(perch-bench-day perch_support perch_node)
 add_executable(perch-bench-policy ${CMAKE_SOURCE_DIR}/run/bench/policy.c)
 target_link_libraries(perch-bench-policy perch_contract)
+if(HAS_TESTS) # for perch_support
+	add_executable(perch-bench-day
+		${CMAKE_SOURCE_DIR}/run/bench/day.c
+		${CMAKE_SOURCE_DIR}/run/bench/city.c
+		${CMAKE_SOURCE_DIR}/run/bench/city_write.c)
+	target_link_libraries(perch-bench-day perch_support perch_node)
+endif()

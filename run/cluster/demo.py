@@ -14,7 +14,7 @@ from layout import Cluster, load, locked
 from lookup import observer
 from options import Options
 from programs import spawn
-from up import build, prepare, print_next_steps, start_all
+from up import build, lack, prepare, print_next_steps, start_all
 
 
 def temporary_directory() -> str:
@@ -30,7 +30,11 @@ def add_defaults(options: Options) -> None:
     """Turn on what a demo has and `up` has not."""
     existing = load(Path(options.dir), options)
     engine = existing.engine if existing else options.engine or "raft"
-    options.chaos = options.web = True
+    options.chaos = True
+    if no_page := lack("perch-web", "PERCH_WEB"):
+        say(f"no page: {no_page}")
+    else:
+        options.web = True
     if options.traffic is None:
         options.traffic = 2
     if engine in ("raft", "bft", "etcd"):

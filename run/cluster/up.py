@@ -35,6 +35,24 @@ def build() -> None:
             raise SystemExit(1)  # the script has printed cause and fix
 
 
+def lack(program: str, option: str) -> str | None:
+    """Return the cause and the fix if an optional program was not built."""
+    if os.access(BIN / program, os.X_OK):
+        return None
+    return (f"{program} was not built into {BIN}; build with -D{option}=ON, "
+            "which names the libraries that are missing")
+
+
+def check_programs(options: Options) -> None:
+    for wanted, what, program, option in (
+            (options.web, "--web", "perch-web", "PERCH_WEB"),
+            (options.airway, "--airway", "perch-airway", "PERCH_AIRWAY"),
+            (options.controllers not in ("", "sim"), "--controllers",
+             "perch-ports", "PERCH_MQTT")):
+        if wanted and (why := lack(program, option)):
+            raise Failure(f"{what}: {why}")
+
+
 def plan(directory: Path, options: Options,
          locks: contextlib.ExitStack) -> Cluster:
     """Choose the TCP ports of a new cluster, and check its options."""
@@ -96,6 +114,7 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
 
     # Check the options first, so that a wrong one leaves no directory behind.
     check_etcd(load(directory, options), options)
+    check_programs(options)
     cluster = load(directory, options) or plan(directory, options, locks)
     try:
         directory.mkdir(parents=True, exist_ok=True)

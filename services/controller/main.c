@@ -343,6 +343,8 @@ int main(int argc, char **argv)
 	if (controller.driver == NULL)
 		options_refuse(&options, "driver",
 			"expected program, mqtt, mavlink or sim");
+	if (controller.driver->absent != NULL)
+		options_refuse(&options, "driver", controller.driver->absent);
 
 	fault = options_text(&options, "fault");
 	pad = options_text(&options, "free");

@@ -6,7 +6,12 @@ add_executable(perch-relay ${demo}/relay.c)
 
 add_executable(perch-traffic ${demo}/traffic.c)
 target_link_libraries(perch-traffic perch_client perch_service)
+add_dependencies(programs perch-relay perch-traffic)
 
+if(NOT HAS_MQTT)
+	file(REMOVE ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/perch-ports)
+	return()
+endif()
 # Unit tests use the library with a broker in memory.
 add_library(perch_ports STATIC ${demo}/ports/ports.c ${demo}/ports/dock.c
 	${demo}/ports/port.c ${demo}/ports/device.c)
@@ -14,5 +19,4 @@ target_include_directories(perch_ports PUBLIC ${CMAKE_SOURCE_DIR}/services)
 target_link_libraries(perch_ports PUBLIC perch_mqtt)
 add_executable(perch-ports ${demo}/ports/main.c)
 target_link_libraries(perch-ports perch_ports)
-
-add_dependencies(programs perch-relay perch-traffic perch-ports)
+add_dependencies(programs perch-ports)

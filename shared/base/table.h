@@ -12,7 +12,7 @@
 
 #include "base/arena.h"
 
-enum { TABLE_NONE = UINT32_MAX };
+#define TABLE_NONE UINT32_MAX
 
 struct table {
 	struct arena *arena;

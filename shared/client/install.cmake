@@ -16,21 +16,18 @@ target_link_options(perch PRIVATE
 set_target_properties(perch PROPERTIES LINK_DEPENDS
 	${CMAKE_CURRENT_LIST_DIR}/perch.map)
 
+# perch.pc names its folders relative to itself, so that it holds for each
+# prefix that is given to `cmake --install`.
+set(pc_folder ${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig)
+file(RELATIVE_PATH pc_prefix ${pc_folder} ${CMAKE_INSTALL_PREFIX})
+file(RELATIVE_PATH pc_include ${pc_folder} ${CMAKE_INSTALL_FULL_INCLUDEDIR})
 configure_file(${CMAKE_CURRENT_LIST_DIR}/perch.pc.in
 	${CMAKE_BINARY_DIR}/perch.pc @ONLY)
-install(TARGETS perch LIBRARY DESTINATION lib COMPONENT perch)
-install(DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/include/perch
-	DESTINATION include COMPONENT perch)
-install(FILES ${PUBLIC_H} DESTINATION include/perch COMPONENT perch)
-install(FILES ${CMAKE_BINARY_DIR}/perch.pc
-	DESTINATION lib/pkgconfig COMPONENT perch)
 
-string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
-add_test(NAME install_perch COMMAND
-	${CMAKE_SOURCE_DIR}/tests/install/check.sh ${CMAKE_BINARY_DIR}
-	"${CMAKE_C_COMPILER}"
-	"${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${build_type}}")
-add_test(NAME install_cpp COMMAND
-	${CMAKE_SOURCE_DIR}/tests/install/cpp.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(install_perch install_cpp PROPERTIES LABELS system
-	SKIP_RETURN_CODE 77)
+install(TARGETS perch LIBRARY COMPONENT perch)
+install(DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/include/perch
+	TYPE INCLUDE COMPONENT perch)
+install(FILES ${PUBLIC_H} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/perch
+	COMPONENT perch)
+install(FILES ${CMAKE_BINARY_DIR}/perch.pc
+	DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT perch)

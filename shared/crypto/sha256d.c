@@ -5,15 +5,15 @@
  * context on the heap for each nonce, at half the speed. So this file asks for
  * the interface of OpenSSL 1.1, which is the documented way to go on using it.
  *
- * The laboratory runs in a browser, without OpenSSL. Its blocks take a few
- * hundred hashes, so libsodium's plain SHA-256 is fast enough there.
+ * A build without OpenSSL, such as the laboratory in a browser, takes
+ * libsodium's plain SHA-256. It finds the same nonces, but more slowly.
  */
 #define OPENSSL_API_COMPAT 10100
 
 #include "crypto/sha256d.h"
 
 #include <string.h>
-#ifndef __wasm__
+#ifdef PERCH_OPENSSL
 #include <openssl/sha.h>
 #endif
 
@@ -29,7 +29,7 @@ bool sha256d_meets(const uint8_t hash[32], const uint8_t target[32])
 	return true;
 }
 
-#ifdef __wasm__
+#ifndef PERCH_OPENSSL
 
 void sha256d(uint8_t out[32], struct view bytes)
 {

@@ -32,6 +32,11 @@ enum {
 	{"mqtt-cert", "FILE", \
 		"this client's certificate, if the broker asks for one"}, \
 	{"mqtt-key", "FILE", "key of that certificate, without a passphrase"}
+#define TELEMETRY_SETTING \
+	{"mqtt-telemetry", "TOPIC", \
+		"topic of the ports' telemetry. A level + stands for each " \
+		"port's id (default: dt/dadc/hitachi/droneport/information)", \
+		"dt/dadc/hitachi/droneport/information"}
 /* clang-format on */
 
 struct broker;

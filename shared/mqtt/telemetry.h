@@ -11,15 +11,6 @@
 #include "mqtt/message.h"
 #include "service/options.h"
 
-/* A row for a program's table of settings. */
-/* clang-format off */
-#define TELEMETRY_SETTING \
-	{"mqtt-telemetry", "TOPIC", \
-		"topic of the ports' telemetry. A level + stands for each " \
-		"port's id (default: dt/dadc/hitachi/droneport/information)", \
-		"dt/dadc/hitachi/droneport/information"}
-/* clang-format on */
-
 /* No all-clear ends a warning sooner. A port repeats its warning within 3 s, so
  * false messages between its own cannot hide it. */
 enum { TELEMETRY_WARNING_MS = 3500 };
@@ -43,8 +34,8 @@ struct telemetry {
 	char digits[4][MESSAGE_DIGITS_SIZE];
 };
 
-/* Return the topic of the setting, which may have one level "+". A wrong one
- * ends the program. */
+/* Return the topic of TELEMETRY_SETTING, which may have one level "+". A wrong
+ * one ends the program. */
 const char *telemetry_topic(const struct options *options);
 /* Write the topic on which this port publishes. Return `out`. */
 char *telemetry_topic_of(

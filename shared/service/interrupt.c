@@ -7,6 +7,11 @@
 
 #include "base/check.h"
 
+/* The manual has this name, but older releases of glibc do not define it. */
+#ifndef sigev_notify_thread_id
+#define sigev_notify_thread_id _sigev_un._tid
+#endif
+
 static void on_signal(int number)
 {
 	(void)number;
@@ -26,7 +31,7 @@ timer_t interrupt_begin(int seconds)
 	CHECK(sigaction(SIGRTMIN, &action, NULL) == 0);
 	pthread_sigmask(SIG_UNBLOCK, &own, NULL);
 
-	event._sigev_un._tid = gettid(); /* glibc 2.36 has no public name */
+	event.sigev_notify_thread_id = gettid();
 	CHECK(timer_create(CLOCK_MONOTONIC, &event, &timer) == 0);
 	CHECK(timer_settime(timer, 0, &period, NULL) == 0);
 	return timer;

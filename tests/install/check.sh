@@ -26,7 +26,7 @@ export PKG_CONFIG_PATH
 
 # CFLAGS and pkg-config's output are lists of words, so they are not quoted.
 # shellcheck disable=SC2046,SC2086
-$cc $flags -std=c11 -Wall -Wextra -Wpedantic -Werror \
+$cc $flags -std=c11 -Wall -Wextra -Wpedantic \
 	"$source/schemas/examples/libperch.c" \
 	$(pkg-config --cflags --libs perch) -o "$dir/example"
 

@@ -57,7 +57,7 @@ def uses(root):
     and the findings."""
     graph, findings = {}, []
     for line, text in repo.lines(repo.read(root, "CMakeLists.txt")):
-        match = re.match(r"layer\((\w+)(.*)\)", text)
+        match = re.match(r"\s*layer\((\w+)(.*)\)", text)
         if not match:
             continue
         name, below = match.group(1), re.findall(

@@ -72,9 +72,9 @@ TEST(too_large)
 
 TEST(names_of_pictures)
 {
-	assert_true(qr_is_picture("a.png"));
-	assert_true(qr_is_picture("/tmp/a.b.SVG"));
-	assert_false(qr_is_picture(".png"));
-	assert_false(qr_is_picture("a.png.clearance"));
-	assert_false(qr_is_picture("png"));
+	assert_int_equal(qr_format("a.png"), QR_PNG);
+	assert_int_equal(qr_format("/tmp/a.b.SVG"), QR_SVG);
+	assert_int_equal(qr_format(".png"), QR_NO_PICTURE);
+	assert_int_equal(qr_format("a.png.clearance"), QR_NO_PICTURE);
+	assert_int_equal(qr_format("png"), QR_NO_PICTURE);
 }

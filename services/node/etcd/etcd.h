@@ -15,6 +15,9 @@
 #ifndef PERCH_NODE_ETCD_ETCD_H
 #define PERCH_NODE_ETCD_ETCD_H
 
+#include <stdio.h>
+
+#include "base/hex.h"
 #include "bus/bus.h"
 #include "consensus/engine.h"
 
@@ -29,7 +32,13 @@ struct etcd_config {
 };
 
 /* Write the beginning of all keys of a network. */
-void etcd_prefix(char out[ETCD_PREFIX_MAX], const struct hash *network);
+static inline void etcd_prefix(
+	char out[ETCD_PREFIX_MAX], const struct hash *network)
+{
+	char id[17];
+	hex_encode(id, view_of(network->bytes, 8));
+	snprintf(out, ETCD_PREFIX_MAX, "perch/%s/", id);
+}
 
 /* Start the thread. The configuration and `self` are borrowed until etcd_stop.
  * why: 300 bytes for the cause of an error. */

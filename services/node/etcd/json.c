@@ -21,13 +21,6 @@ enum {
 /* Messages between nodes have no larger heights and terms (common.cddl). */
 static const uint64_t HEIGHT_MAX = (UINT64_C(1) << 53) - 1;
 
-void etcd_prefix(char out[ETCD_PREFIX_MAX], const struct hash *network)
-{
-	char id[17];
-	hex_encode(id, view_of(network->bytes, 8));
-	snprintf(out, ETCD_PREFIX_MAX, "perch/%s/", id);
-}
-
 /* ---- requests ---- */
 
 static void write_bytes(struct json *json, const char *name, struct view bytes)

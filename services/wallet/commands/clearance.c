@@ -226,7 +226,7 @@ static const char *read_qr(const struct wallet *wallet)
 
 	if (text == NULL || strcmp(text, "1") == 0)
 		return text == NULL ? NULL : "";
-	if (!qr_is_picture(text))
+	if (qr_format(text) == QR_NO_PICTURE)
 		wallet_refuse(wallet, "--qr",
 			"the name of a picture ends with .png or .svg");
 	return text;

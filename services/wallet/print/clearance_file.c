@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -172,4 +173,15 @@ bool clearance_save(const struct wallet *wallet, const char *path,
 			unlink(new_path);
 	}
 	return good;
+}
+
+enum qr_format qr_format(const char *path)
+{
+	const char *end = strrchr(path, '.');
+
+	if (end == NULL || end == path)
+		return QR_NO_PICTURE;
+	if (strcasecmp(end, ".svg") == 0)
+		return QR_SVG;
+	return strcasecmp(end, ".png") == 0 ? QR_PNG : QR_NO_PICTURE;
 }

@@ -33,9 +33,9 @@ void clearance_check_path(const struct wallet *wallet, const char *path);
 bool clearance_save(const struct wallet *wallet, const char *path,
 	const void *bytes, size_t size);
 
-/* True if this is the name of a picture that qr_output can write: .svg or .png.
- */
-bool qr_is_picture(const char *path);
+enum qr_format { QR_NO_PICTURE, QR_SVG, QR_PNG };
+/* Return the format of a picture with this name. */
+enum qr_format qr_format(const char *path);
 
 /* Write the QR code of a clearance file to a picture or, if `path` is NULL,
  * draw it in the terminal. Return the exit code, after printing what failed. */

@@ -10,8 +10,6 @@
 #include <png.h>
 #include <qrencode.h>
 #include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/ioctl.h>
 
 #include "base/base45.h"
@@ -169,26 +167,13 @@ static void make_png(const QRcode *code, char **out, size_t *size)
 	free(pixels);
 }
 
-static bool ends_with(const char *path, const char *end)
-{
-	size_t size = strlen(path);
-
-	return size > strlen(end) &&
-	       strcasecmp(path + size - strlen(end), end) == 0;
-}
-
-bool qr_is_picture(const char *path)
-{
-	return ends_with(path, ".svg") || ends_with(path, ".png");
-}
-
 static int write_picture(
 	const struct wallet *wallet, const QRcode *code, const char *path)
 {
 	char *bytes;
 	size_t size;
 
-	if (ends_with(path, ".svg"))
+	if (qr_format(path) == QR_SVG)
 		make_svg(code, &bytes, &size);
 	else
 		make_png(code, &bytes, &size);

@@ -15,6 +15,7 @@
 #include "mqtt/telemetry.h"
 #include "po/po.h"
 #include "service/log.h"
+#include "settings.h"
 #include "wire/wire.h"
 
 enum {
@@ -22,24 +23,6 @@ enum {
 	/* A dialect may tell a device about a flight this long before. */
 	AHEAD_MS = 2 * 60 * 60 * 1000,
 	ORDER_MS_MIN = 1000, /* with less time left, no order is sent */
-};
-
-static const struct setting settings[] = {
-	{"dialect", "NAME", "mqtt: language of the devices: iso5491 or dji"},
-	{"mqtt-devices", "LIST",
-		"mqtt: each pad's device, like A:7CTDM5900B3X1B,B:...; a "
-		"dock's serial number, or a port's dronePortId"},
-	BROKER_SETTINGS,
-	TELEMETRY_SETTING,
-	{"iso5491-operator", "ID", "iso5491: the operator's id in the topics"},
-	{"iso5491-utm", "UUID", "iso5491: utm_id of the commands"},
-	{"iso5491-empty", "LIST",
-		"iso5491: the values of droneportStatus that mean an empty "
-		"pad"},
-	{"iso5491-occupied", "LIST",
-		"iso5491: those that mean an aircraft on the pad"},
-	{"dji", "FILE", "dji: JSON file with the licence and the routes"},
-	{0},
 };
 
 static const char no_broker[] = N_("no link to the MQTT broker");

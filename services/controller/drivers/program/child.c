@@ -9,7 +9,7 @@
 #include <spawn.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/pidfd.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -155,8 +155,11 @@ void child_kill(const struct child *child)
 
 void child_end(struct child *child, int timeout_ms)
 {
+	/* glibc has a function for this call only since 2.36. */
 	struct pollfd ended = {
-		.fd = pidfd_open(child->pid, 0), .events = POLLIN};
+		.fd = (int)syscall(SYS_pidfd_open, child->pid, 0),
+		.events = POLLIN,
+	};
 
 	close(child->input);
 	child->input = -1;

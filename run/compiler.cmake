@@ -1,0 +1,89 @@
+# Choose the options of the compiler and the linker.
+include(CheckCSourceCompiles)
+include(CheckPIESupported)
+set(CMAKE_REQUIRED_QUIET ON)
+
+set(CMAKE_C_STANDARD 11)
+set(CMAKE_C_EXTENSIONS ON)
+add_compile_definitions(_GNU_SOURCE PERCH_RELEASE="${PROJECT_VERSION}")
+
+# Set OUT if this condition of the preprocessor holds with the present flags.
+function(holds out condition)
+	unset(${out} CACHE)
+	set(CMAKE_TRY_COMPILE_CONFIGURATION ${CMAKE_BUILD_TYPE})
+	set(CMAKE_TRY_COMPILE_TARGET_TYPE STATIC_LIBRARY)
+	check_c_source_compiles("${ARGN}\n#if !(${condition})\n#error\n#endif
+		int holds;" ${out})
+endfunction()
+
+holds(HAS_GLIBC "__GLIBC__ * 100 + __GLIBC_MINOR__ >= 234"
+	"#include <features.h>")
+if(NOT HAS_GLIBC)
+	message(FATAL_ERROR " Perch needs Linux with glibc 2.34 or later. On "
+		"another system, use the container: run/docs/operating/containers.md")
+endif()
+
+# ---- warnings ----
+# A later compiler warns of new things, and that must not stop a user's build.
+string(REGEX MATCH "^(Dev|Asan|Tsan)$" for_developers "${CMAKE_BUILD_TYPE}")
+if(for_developers)
+	set(for_developers ON)
+endif()
+option(PERCH_WERROR "a warning of the compiler is an error" ${for_developers})
+# Tables leave out members that are zero.
+add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -Wpedantic
+	-Wshadow -Wconversion -Wswitch-enum $<$<BOOL:${PERCH_WERROR}>:-Werror>)
+
+# ---- code ----
+set(CMAKE_C_FLAGS_DEV "-Og -g")
+set(CMAKE_C_FLAGS_ASAN "-O1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer")
+set(CMAKE_C_FLAGS_TSAN "-O1 -fsanitize=thread -fno-omit-frame-pointer")
+
+# A backtrace needs line numbers only.
+set(defaults "-g1 -fstack-protector-strong")
+# Each kind of processor has its own guard against forged jumps and returns.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+	string(APPEND defaults " -fcf-protection")
+elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+	string(APPEND defaults " -mbranch-protection=standard")
+endif()
+if(CMAKE_BUILD_TYPE STREQUAL "Release" AND
+	CMAKE_C_FLAGS_RELEASE STREQUAL "-O3 -DNDEBUG") # CMake's own default
+	set(CMAKE_C_FLAGS_RELEASE "")
+	string(APPEND defaults " -O2")
+endif()
+# The user's CFLAGS come later, so they win.
+set(CMAKE_C_FLAGS "${defaults} ${CMAKE_C_FLAGS}")
+
+# Ubuntu's compiler has a level of its own.
+if(NOT for_developers AND NOT CMAKE_C_FLAGS MATCHES "_FORTIFY_SOURCE")
+	holds(CAN_FORTIFY "defined __OPTIMIZE__ && !defined _FORTIFY_SOURCE")
+	add_compile_definitions($<$<BOOL:${CAN_FORTIFY}>:_FORTIFY_SOURCE=2>)
+endif()
+
+option(PERCH_FUZZ "build the fuzz targets with libFuzzer (clang)" OFF)
+if(PERCH_FUZZ)
+	add_compile_options(-O1 -fno-omit-frame-pointer
+		-fsanitize=fuzzer-no-link,address,undefined
+		-fno-sanitize-recover=all)
+	add_link_options(-fsanitize=address,undefined)
+endif()
+
+# ---- linking ----
+check_pie_supported()
+set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+add_link_options(-Wl,-z,relro,-z,now)
+
+# gold links the hundred programs of the tests in a third of the time. It is
+# deprecated since binutils 2.44, and other toolchains bring their own linker.
+if(CMAKE_C_COMPILER MATCHES "^/usr/bin/g?cc$" AND
+	CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND
+	NOT "${CMAKE_C_FLAGS} ${CMAKE_EXE_LINKER_FLAGS}" MATCHES "-fuse-ld" AND
+	NOT CMAKE_LINKER_TYPE)
+	execute_process(COMMAND ${CMAKE_C_COMPILER} -fuse-ld=gold -Wl,--version
+		OUTPUT_VARIABLE gold ERROR_QUIET)
+	if(gold MATCHES "^GNU gold [^\n]* (2\\.[0-9]+)" AND
+		CMAKE_MATCH_1 VERSION_LESS 2.44)
+		add_link_options(-fuse-ld=gold)
+	endif()
+endif()

@@ -1,0 +1,51 @@
+# Define the tests that run perch-sim.
+
+# sim_test(NAME LABELS OPTION...): a test that runs perch-sim.
+function(sim_test name labels)
+	add_test(NAME sim_${name} COMMAND perch-sim ${ARGN})
+	set_tests_properties(sim_${name} PROPERTIES LABELS "sim;${labels}" COST 40
+		ENVIRONMENT "ASAN_OPTIONS=abort_on_error=1:detect_leaks=0;UBSAN_OPTIONS=abort_on_error=1:print_stacktrace=1")
+endfunction()
+
+# At most one run in ten may be void, so each test has enough seeds for that.
+# run/test.sh long runs thousands of new ones.
+foreach(engine ${engines})
+	string(REPLACE "engine_" "" engine ${engine})
+	set(labels long)
+	if(engine STREQUAL "bft") # one engine runs with the sanitizers, too
+		set(labels "")
+	endif()
+	sim_test(${engine} "${labels}" --engine ${engine} --seed 101 --seeds 12)
+	sim_test(byzantine_${engine} "long;rest" --engine ${engine} --byzantine 1
+		--seed 101 --seeds 20)
+	# All nodes fail at once, again and again, at heights up to some hundreds.
+	sim_test(restart_${engine} long --engine ${engine} --faults power
+		--seed 110 --seeds 2 --seconds 150)
+endforeach()
+sim_test(study "long;rest" --engine pow --nodes 100)
+# A search for a planted bug ends with the first seed that finds it.
+sim_test(planted_raft "long;rest" --plant-all --seed 938 --seeds 200)
+sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)
+sim_test(planted_byzantine "long;rest" --plant-all --byzantine 1 --seed 712 --seeds 200)
+
+# The example engine of the handbook, in the simulator's objects with a table of
+# engines of its own.
+add_executable(perch-sim-example $<TARGET_OBJECTS:perch-sim>
+	${CMAKE_SOURCE_DIR}/services/lab/example/engine.c)
+target_link_libraries(perch-sim-example perch_node perch_naive m)
+target_link_options(perch-sim-example PRIVATE
+	$<TARGET_PROPERTY:perch-sim,LINK_OPTIONS>)
+function(example_engines)
+	set(GEN ${GEN}/example)
+	plug_ins(perch-sim-example engines engine_ops shared/consensus/engine.h
+		engine_raft engine_boss)
+endfunction(example_engines)
+# C is cut off, the boss restarts, and C loses its disk. After B has died, each
+# final block needs C. At most 25 blocks are made before that.
+string(JOIN , clicks 2000000.cut.AB.C 10000000.kill.A 12000000.restart.A
+	16000000.heal 25000000.lose.C 45000000.kill.B)
+add_test(NAME sim_example COMMAND perch-sim-example
+	--replay "engine=boss&nodes=3&do=${clicks}&at=300000000")
+set_tests_properties(sim_example PROPERTIES LABELS sim
+	ENVIRONMENT ASAN_OPTIONS=detect_leaks=0
+	PASS_REGULAR_EXPRESSION "^boss: 6 clicks, 1[0-9][0-9] final blocks")
