@@ -99,6 +99,22 @@ def a_new_node_joins():
         until(lambda: new.has(last + 4 * RATE), 20, "the new node goes on")
 
 
+def a_node_lacks_the_setting():
+    """It joins after the change to etcd, and says what it needs."""
+    with Cluster(nodes=3, engine="raft", etcd="new", traffic=RATE) as c:
+        change(c, "etcd")
+        new = Joiner(c, "fourth")
+        height = new.change("learner")["height"]
+        until(lambda: "etcd_not_set" in new.log(), 20, "the log says why")
+        expect(new.status()["chains"], "the node answers no more")
+
+        new.stop()
+        with open(f"{c.dir}/conf/{c.json['nodes'][0]['name']}.conf") as file:
+            new.set(*re.findall("^etcd = .*", file.read(), re.M))
+        new.start()
+        until(lambda: new.has(height + RATE), 20, "the node follows")
+
+
 if __name__ == "__main__":
     needs_etcd()
-    main(changes, a_new_node_joins)
+    main(changes, a_new_node_joins, a_node_lacks_the_setting)

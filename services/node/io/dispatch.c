@@ -288,7 +288,8 @@ static void dispatch(struct io *io, const struct replica_effect *effect)
 		io_mine_update(io, effect);
 		return;
 	case REPLICA_EFFECT_ETCD:
-		etcd_ask(io->etcd, &effect->etcd, effect->bytes);
+		if (io->etcd != NULL) /* else report.c logs the fix */
+			etcd_ask(io->etcd, &effect->etcd, effect->bytes);
 		return;
 	case REPLICA_EFFECT_RECOVERED:
 		on_recovered(io, effect->height);

@@ -24,6 +24,7 @@ enum {
 	BUSY_MS = 100,    /* pause if the node was too busy to take one */
 	WARN_MS = 60 * 60 * 1000,
 	REPLAY_CACHE_WARN_MS = 5 * 60 * 1000,
+	ETCD_WARN_MS = 60000,
 	SLASH_AGAIN_MS = 5000,
 };
 
@@ -161,9 +162,24 @@ static void log_engine(struct io *io)
 	io->reports.epoch = epoch;
 }
 
+/* A node can lack etcd although the ledger uses it: it has joined later, or was
+ * restarted with other settings. It goes on answering, and adds no block. */
+static void warn_of_etcd(struct io *io, time_ms now)
+{
+	if (replica_epoch(io->replica).engine != CHAIN_ETCD ||
+		io->etcd != NULL || now < io->reports.etcd_warn_at)
+		return;
+	io->reports.etcd_warn_at = now + ETCD_WARN_MS;
+	log_error("etcd",
+		"etcd_not_set: the engine etcd makes the blocks, and this node "
+		"cannot follow without access to it. Restart the node with the "
+		"setting etcd, in a build that has PERCH_ETCD");
+}
+
 void io_protocol_work(struct io *io, time_ms now)
 {
 	log_engine(io);
+	warn_of_etcd(io, now);
 	report_engines(io, now);
 	if (now < io->reports.protocol_at)
 		return;

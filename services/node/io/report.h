@@ -30,6 +30,7 @@ struct reports {
 	time_ms replay_cache_warn_at;  /* next warning that the cache fills */
 	uint64_t replay_cache_percent; /* used part of that cache */
 	time_ms engines_at;            /* when to report the engines again */
+	time_ms etcd_warn_at;          /* next error that there is no etcd */
 	struct epoch epoch;            /* the engine that was logged */
 	struct engine_plan plan;       /* planned change when last checked */
 };
