@@ -449,16 +449,17 @@ const struct command command_new_network = {
 	       "machine. Nothing is sent, and no file is overwritten.",
 	.words = "LIST",
 	.notes = notes,
-	.examples =
-		"Example: on blue, run `perch-wallet key new --out node.key > "
-		"blue.pub`. Put blue.pub beside this list, and run "
-		"`perch-wallet new-network LIST`:\n\n"
-		"  network    islands\n"
-		"  node       blue 192.0.2.1 key=blue.pub\n"
-		"  evaluator  chart 192.0.2.5\n"
-		"  port       haneda pads=A,B driver=sim\n"
-		"  operator   alice\n"
-		"  authority  city",
+	.examples = "Example: make a key on blue, and put blue.pub beside the "
+		    "list.\n\n"
+		    "  perch-wallet key new --out node.key > blue.pub\n\n"
+		    "  perch-wallet new-network islands.txt\n\n"
+		    "This is islands.txt:\n\n"
+		    "  network    islands\n"
+		    "  node       blue 192.0.2.1 key=blue.pub\n"
+		    "  evaluator  chart 192.0.2.5\n"
+		    "  port       haneda pads=A,B driver=sim\n"
+		    "  operator   alice\n"
+		    "  authority  city",
 	.settings = own,
 	.run = run_command,
 };
