@@ -25,7 +25,7 @@ static void on_crash(int signal)
 		signal == SIGVTALRM ? "a step does not end"
 		: signal == SIGABRT ? "a CHECK failed"
 				    : "a signal");
-	_exit(running->result);
+	_exit((int)running->result);
 }
 
 void run_catch_crashes(void)

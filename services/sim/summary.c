@@ -129,7 +129,7 @@ int run_all(const struct sim_options *options)
 	if (sum.worst > RESULT_VOID && options->shrink)
 		run_shrink(options, sum.failed_seed);
 	print_summary(options, &sum.totals, sum.hash, seconds_now() - began);
-	return overall_result(&sum.totals, sum.worst);
+	return (int)overall_result(&sum.totals, sum.worst);
 }
 
 /* ---- planted bugs ---- */

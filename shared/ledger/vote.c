@@ -151,8 +151,8 @@ static enum err check(enum message_type type, struct view statement,
 	const struct key *signer, const struct signature *signature,
 	const struct hash *network)
 {
-	return signature_check(
-		signature, signer, message_name(type), network, statement);
+	return signature_check(signature, signer, message_name((uint8_t)type),
+		network, statement);
 }
 
 struct signed_vote vote_sign(enum message_type type,
@@ -162,8 +162,8 @@ struct signed_vote vote_sign(enum message_type type,
 	struct signed_vote out = {.statement = *statement, .signer = pair->key};
 	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 
-	signature_make(&out.signature, pair, message_name(type), network,
-		encode(bytes, statement));
+	signature_make(&out.signature, pair, message_name((uint8_t)type),
+		network, encode(bytes, statement));
 	return out;
 }
 
@@ -173,7 +173,8 @@ enum err vote_verify(const struct signed_vote *vote, enum message_type type,
 	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 
 	return signature_check(&vote->signature, &vote->signer,
-		message_name(type), network, encode(bytes, &vote->statement));
+		message_name((uint8_t)type), network,
+		encode(bytes, &vote->statement));
 }
 
 size_t vote_to_bytes(

@@ -182,7 +182,7 @@ static enum err check_tail(struct opening *opening, struct segment_walk *walk,
 		return damaged(opening, next,
 			"the file ends too early or cannot be read");
 	}
-	CHECK(!"a tail is one of these");
+	check_failed("a tail is one of these", __FILE__, __LINE__);
 	return ERR_DAMAGED;
 }
 

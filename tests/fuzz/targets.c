@@ -284,5 +284,5 @@ void fuzz_run(const char *name, struct view bytes)
 			return;
 		}
 	}
-	CHECK(!"no target of this name");
+	check_failed("no target of this name", __FILE__, __LINE__);
 }

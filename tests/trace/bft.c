@@ -105,7 +105,8 @@ static void put_message(
 	case BFT_SNAPSHOT:
 	case BFT_READ:
 	case BFT_READ_REPLY:
-		CHECK(!"a script cannot cause this message");
+		check_failed("a script cannot cause this message", __FILE__,
+			__LINE__);
 	}
 }
 
@@ -166,7 +167,8 @@ static void put_event(
 	case EVENT_LEAD_ALONE:
 	case EVENT_ETCD:
 	case EVENT_REJECT_LEADER:
-		CHECK(!"a script cannot cause this event");
+		check_failed(
+			"a script cannot cause this event", __FILE__, __LINE__);
 	}
 
 	fprintf(out, "\n");

@@ -287,7 +287,7 @@ static inline void dispatch(
 	case EFFECT_PREVOTE:
 	case EFFECT_SIGN:
 	case EFFECT_ETCD:
-		CHECK(!"an effect of another engine");
+		check_failed("an effect of another engine", __FILE__, __LINE__);
 	}
 
 	on_output(m, effect, NULL);

@@ -28,7 +28,7 @@ void etcd_ask(struct etcd_client *etcd, const struct etcd_request *request,
 	struct view block)
 {
 	(void)etcd, (void)request, (void)block;
-	CHECK(!"no client has started");
+	check_failed("no client has started", __FILE__, __LINE__);
 }
 
 struct etcd_result *etcd_take(struct etcd_client *etcd)

@@ -74,7 +74,7 @@ enum err finder_set_sources(
 	struct view word;
 
 	while (next_word(&text, &word)) {
-		size_t source = 0;
+		enum address_source source = 0;
 		while (source < ADDRESS_SOURCES &&
 			!view_equal(
 				word, view_text(address_source_name(source))))
@@ -188,7 +188,8 @@ static void take_answer(struct finder *finder,
 	const struct resolver_answer *answer, time_ms now)
 {
 	struct address_book *book = &finder->address_book;
-	for (size_t source = 0; source < ADDRESS_SOURCES; source++) {
+	for (enum address_source source = 0; source < ADDRESS_SOURCES;
+		source++) {
 		for (size_t i = 0; i < book->counts[source]; i++) {
 			struct peer_address *address =
 				&book->addresses[source][i];
@@ -205,7 +206,8 @@ static void ask_next(struct finder *finder, time_ms now)
 	const struct address_book *book = &finder->address_book;
 	const struct peer_address *next = NULL;
 
-	for (size_t source = 0; source < ADDRESS_SOURCES; source++) {
+	for (enum address_source source = 0; source < ADDRESS_SOURCES;
+		source++) {
 		for (size_t i = 0; i < book->counts[source]; i++) {
 			const struct peer_address *address =
 				&book->addresses[source][i];

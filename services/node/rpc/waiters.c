@@ -207,8 +207,8 @@ enum err serve_submit(struct node_chain *chain, const struct query *query)
 {
 	struct waiters *waiters = chain->node->waiters;
 	const struct submit *submit = &query->submit;
-	uint64_t token =
-		take_slot(waiters, TX_RECEIVED + submit->wait, &query->sender);
+	uint64_t token = take_slot(waiters,
+		(enum tx_stage)(TX_RECEIVED + submit->wait), &query->sender);
 	if (token == 0)
 		return ERR_BUSY;
 

@@ -180,7 +180,7 @@ static struct craft *find_craft(struct rig *rig, const char *aircraft)
 		if (strcmp(own->crafts[i].name, aircraft) == 0)
 			return &own->crafts[i];
 	}
-	CHECK(!"an aircraft of this rig");
+	check_failed("an aircraft of this rig", __FILE__, __LINE__);
 	return NULL;
 }
 
