@@ -134,7 +134,7 @@ def programs_reserve():
                           "--from", "+10m", "--for", "5m")
         expect(answer["status"] == "final", str(answer))
         c.wait_agreement()
-        absent_parts_name_the_fix(c, answer["reservation"])
+        absent_parts_name_the_fix(c, answer["id"])
 
 
 if __name__ == "__main__":
