@@ -91,8 +91,7 @@ rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__
 mkdir "$debian/docs"
 find run/docs schemas/*.md -name '*.md' -exec cp --parents -t "$debian/docs" {} +
 cp services/airway/openapi.yaml "$debian/airway.yaml"
-# perch-web contains D3.
-cat LICENSE /usr/share/doc/node-d3/copyright >"$debian/copyright"
+cp LICENSE "$debian/copyright"
 if [ -f "$PERCH_BUILD/share/perch/lab.html" ]; then
 	echo usr/share/perch >>"$debian/perch.install"
 	cat /usr/share/doc/libsodium-dev/copyright \

@@ -25,7 +25,7 @@ programs="gcc libc6-dev cmake ninja-build pkg-config python3 libzmq3-dev
 libcjose-dev libjansson-dev libsqlite3-dev
 libczmq-dev libsodium-dev libmsgpack-dev libleveldb-dev libssl-dev
 libcurl4-openssl-dev libcjson-dev libqrencode-dev libpng-dev libmicrohttpd-dev
-libmosquitto-dev node-d3 iproute2"
+libmosquitto-dev iproute2"
 # Debian has lib25519 since 13. Without it, signatures take longer to verify.
 ! grep -qsx ID=debian /etc/os-release || grep -qs bookworm /etc/os-release ||
 	programs="$programs lib25519-dev"

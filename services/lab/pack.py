@@ -3,9 +3,9 @@
 
 usage: services/lab/pack.py WASM OUT
 
-The file has the page, the parts of Debian's D3 that it uses, the simulator
-WASM, and their licences. Its policy forbids the browser any network access.
-The same sources and packages give the same bytes.
+The file has the page, the simulator WASM, and their licences. Its policy forbids
+the browser any network access. The same sources and packages give the same
+bytes.
 """
 import base64
 import gzip
@@ -19,9 +19,7 @@ import sys
 PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "page")
 ROOT = os.path.normpath(os.path.join(PAGE, "..", "..", ".."))
 # Debian's packages of which the file has code
-PACKAGES = ["libsodium-dev", "wasi-libc", *("node-d3-" + name for name in (
-    "array", "collection", "color", "format", "interpolate", "scale",
-    "selection", "time", "time-format"))]
+PACKAGES = ["libsodium-dev", "wasi-libc"]
 
 
 def read(*path):
@@ -39,8 +37,7 @@ def bundle(name):
     return subprocess.run(
         ["esbuild", name, "--bundle", "--minify", "--charset=utf8",
          "--log-level=warning", "--log-override:duplicate-object-key=error"],
-        cwd=PAGE, check=True, stdout=subprocess.PIPE,
-        env={**os.environ, "NODE_PATH": "/usr/share/nodejs"}).stdout.decode()
+        cwd=PAGE, check=True, stdout=subprocess.PIPE).stdout.decode()
 
 
 def policy(script, style):
@@ -75,7 +72,7 @@ def main():
         page = pack(read(sys.argv[1]))
     except (OSError, subprocess.CalledProcessError) as error:
         sys.exit("services/lab/pack.py: %s\nThe laboratory needs Debian's esbuild,"
-                 " node-d3, wasi-libc and libsodium-dev." % error)
+                 " wasi-libc and libsodium-dev." % error)
     with open(sys.argv[2], "wb") as file:
         file.write(page.encode())
 

@@ -1,6 +1,6 @@
 /* web/page.h -- the files of the page, which are part of the program.
  *
- * The build makes page_files from the folder page/ and from D3.
+ * The build makes page_files from the folder page/.
  */
 #ifndef PERCH_WEB_PAGE_H
 #define PERCH_WEB_PAGE_H

@@ -3,11 +3,11 @@ import {moment} from "./link.js";
 import {createRing} from "./ring.js";
 import {showBlock, showNode, showPort} from "./sheets.js";
 import {finalBlocks, toState, verdict} from "./state.js";
-import {createChain, describeChain, drawNews, drawScores, drawTimetable,
-  duration, number, say, showReservation, sizeOf, span} from "./web.js";
+import {classes, createChain, describeChain, drawNews, drawScores,
+  drawTimetable, duration, el, fill, number, say, set, showReservation, sizeOf,
+  span} from "./web.js";
 import {engineName, sayOr, signed} from "./words.js";
 
-const d3 = window.d3;
 const TIMETABLE_MS = 5000; // the timetable moves by a pixel in that time
 
 const newsKey = (item) =>
@@ -26,21 +26,12 @@ function outcome({state, code, took}) {
     : say("request_refused", sayOr("code_" + code, code));
 }
 
-function drawRequests(list, requests) {
-  const row = d3.select(list).selectAll("li").data(requests, (d) => d.number)
-    .join((enter) => {
-      const added = enter.append("li");
-      added.append("time");
-      added.append("span");
-      added.append("b");
-      return added;
-    }).attr("class", (d) => [d.state, d.clash ? "clash" : "",
-      d.state === "final" && isRefused(d) ? "refused" : ""].join(" "));
-  row.select("time").label((d) => moment(d.sent));
-  row.select("span").label((d) => [d.operator, say(d.kind), d.port, d.pad,
-    span(d.start, d.end)].join(" "));
-  row.select("b").label(outcome);
-}
+const requestShape = (d) => el("li", {key: d.number, class: classes(d.state,
+  d.clash && "clash", d.state === "final" && isRefused(d) && "refused")},
+el("time", {}, moment(d.sent)),
+el("span", {},
+  [d.operator, say(d.kind), d.port, d.pad, span(d.start, d.end)].join(" ")),
+el("b", {}, outcome(d)));
 
 // Return the facts about a node that perch-web's list lacks.
 const details = (node) => [
@@ -72,7 +63,7 @@ function whenChanged(values, draw) {
 // {parts, move}: the functions that draw each picture, and the messages.
 export function createBench(root, commands, onMoment) {
   const find = (selector) => root.querySelector(selector);
-  const write = (selector, text) => d3.select(find(selector)).label(text);
+  const write = (selector, text) => fill(find(selector), text);
   const ring = createRing(find(".network"), commands);
   const drawChain = createChain(find(".chain"), showBlock);
 
@@ -80,7 +71,8 @@ export function createBench(root, commands, onMoment) {
     const {mood, text} = verdict(view);
     const {to_final: toFinal, messages, reverted, lost} = view.figures;
     write("h2", engineName(view.engine));
-    write(".state", text).attr("data-mood", mood);
+    write(".state", text);
+    set(find(".state"), {"data-mood": mood});
     write(".to-final", toFinal === null ? "–" : duration(toFinal / 1000));
     write(".sent", number(messages));
     write(".reverted", `${number(reverted)} / ${number(lost)}`);
@@ -92,24 +84,17 @@ export function createBench(root, commands, onMoment) {
       return;
     const state = toState(view);
     const final = view.stopped ? finalBlocks(state) : new Set();
-    drawChain(state);
-    d3.select(find(".chain")).selectAll(".block")
-      .classed("forged", (d) => d.forged)
-      .filter((d) => final.has(d.hash)).classed("open lost", false);
+    drawChain(state, (block, kind) =>
+      classes(final.has(block.hash) ? "final" : kind, block.forged && "forged"));
     find(".legend .forged").hidden = !view.blocks.some((d) => d.forged);
     describeChain(find(".chain"), find(".chain-text ol"), state, showBlock);
   }
 
-  function drawList(view) {
-    drawScores(find(".scores"), toState(view), commands);
-    const row = d3.select(find(".scores")).selectAll("li")
-      .classed("lying", (d) => d.lie);
-    row.select(".reason").label(details);
-    row.select(".buttons").selectAll(".more").data((d) => [d]).join("button")
-      .attr("class", "more").label(say("more"))
-      .attr("aria-label", (d) => say("more_node", d.node))
-      .on("click", (d) => showNode(d, commands));
-  }
+  const drawList = (view) => drawScores(find(".scores"), toState(view),
+    commands, (node) => ({look: node.lie && "lying", reason: details(node),
+      button: el("button", {class: "more",
+        "aria-label": say("more_node", node.node),
+        onclick: () => showNode(node, commands)}, say("more"))}));
 
   const drawPads = (view) => drawTimetable(find(".pads"), toState(view),
     view.wall_ms, {showReservation, showPort}, 60);
@@ -129,7 +114,7 @@ export function createBench(root, commands, onMoment) {
       whenChanged((view) => [view.reservations,
         Math.floor(view.wall_ms / TIMETABLE_MS)], drawPads),
       whenChanged((view) => view.requests,
-        (view) => drawRequests(find(".requests"), view.requests)),
+        (view) => fill(find(".requests"), view.requests.map(requestShape))),
       whenChanged((view) => view.news, drawLog),
     ],
     move: (view, at) =>

@@ -1,10 +1,9 @@
 // The viewer's controls: the faults, and the choice of engine and network.
 import {newRun, timeOf} from "./link.js";
 import {toState} from "./state.js";
-import {say, split} from "./web.js";
+import {el, fill, say, split} from "./web.js";
 import {engineName} from "./words.js";
 
-const d3 = window.d3;
 const NODES = [2, 3, 4, 5, 6, 7];
 const SLOW = [1, 2, 5, 10, 20];
 
@@ -32,9 +31,8 @@ export const createCommands = (player) => ({
 
 // Fill a <select>. A link may have a value that the list does not offer.
 export function offer(name, values, value, text = String) {
-  d3.select(find(name)).selectAll("option")
-    .data([...new Set([...values, value].map(String))])
-    .join("option").attr("value", (d) => d).label((d) => text(d));
+  fill(find(name), [...new Set([...values, value].map(String))]
+    .map((one) => el("option", {value: one}, text(one))));
   find(name).value = value;
 }
 

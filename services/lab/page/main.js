@@ -1,6 +1,5 @@
 // The laboratory: connects the player with the pictures, the controls and the
 // page's address.
-import "./d3.js";
 import {createBench} from "./bench.js";
 import {createCommands, createHands} from "./hands.js";
 import {SECOND, formatLink, isLink, newRun, parseLink} from "./link.js";

@@ -1,10 +1,9 @@
 // Adds the wallets, etcd and the messages to perch-web's ring of nodes. The
 // messages move in every frame, so they are on a canvas: that needs no layout.
 import {toState} from "./state.js";
-import {HEIGHT, WIDTH, drawLinks, drawNetwork, places, say, sizeOf}
+import {HEIGHT, WIDTH, drawNetwork, el, fill, linkShape, places, say, sizeOf}
   from "./web.js";
 
-const d3 = window.d3;
 const CIRCLE = "M-4,0a4,4 0 1,0 8,0a4,4 0 1,0 -8,0";
 const SHAPES = {
   block: "M-5,-5h10v10h-10z",
@@ -21,42 +20,25 @@ const MARGIN = 22; // a message begins and ends at the edge of a node
 const LANE = 3; // messages keep to the right, so that opposite ones pass
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
-function drawLegend(list) {
-  d3.select(list).selectAll("li").data(Object.keys(SHAPES)).join((enter) => {
-    const added = enter.append("li");
-    added.append("svg").attr("viewBox", "-9 -9 18 18").attr("aria-hidden", true)
-      .append("path").attr("d", (d) => SHAPES[d]).attr("class", (d) => "m-" + d)
-      .style("color", (d) => `var(--${d})`);
-    added.append("span");
-    return added;
-  }).select("span").label((d) => say("message_" + d));
-}
+const legend = () => Object.entries(SHAPES).map(([kind, d]) => el("li", {},
+  el("svg", {viewBox: "-9 -9 18 18", "aria-hidden": true},
+    el("path", {d, class: "m-" + kind, style: {color: `var(--${kind})`}})),
+  el("span", {}, say("message_" + kind))));
+
+const box = ({x, y}, text) =>
+  el("g", {class: "other", transform: `translate(${x},${y})`},
+    el("rect", {x: -24, y: -10, width: 48, height: 20, rx: 4}),
+    el("text", {y: 3.5}, text));
 
 export function createRing(section, commands) {
   const svg = section.querySelector(".ring");
   const canvas = section.querySelector("canvas");
-  const root = d3.select(svg);
   const pen = canvas.getContext("2d");
   let at = new Map(), colours = {};
   let isBlank = true;
 
-  function drawOthers(view) {
-    const spokes = !view.has_etcd ? [] : view.nodes.map((node) =>
-      ({a: node.node, b: "Z", off: !node.up, cut: !node.links.includes("Z")}));
-    drawLinks(root.selectAll(".spokes").data([0]).join((enter) =>
-      enter.insert("g", ".nodes").attr("class", "links spokes")),
-    spokes, at, commands);
-    root.selectAll(".other").data(view.has_etcd ? ["W", "Z"] : ["W"])
-      .join((enter) => {
-        const added = enter.append("g").attr("class", "other");
-        added.append("rect").attr("x", -24).attr("y", -10).attr("width", 48)
-          .attr("height", 20).attr("rx", 4);
-        added.append("text").attr("y", 3.5);
-        return added;
-      })
-      .attr("transform", (d) => `translate(${at.get(d).x},${at.get(d).y})`)
-      .select("text").label((d) => d === "W" ? say("wallets") : "etcd (Z)");
-  }
+  const spoke = (node) => linkShape({a: node.node, b: "Z", off: !node.up,
+    cut: !node.links.includes("Z")}, at, commands);
 
   function drawNodes(view) {
     const state = toState(view);
@@ -67,12 +49,15 @@ export function createRing(section, commands) {
     const aside = view.nodes.length % 2 === 0 ? 1 : 0;
     at = places(state).set("W", {x: 26, y: 16})
       .set("Z", {x: WIDTH / 2 + 34 * aside, y: HEIGHT / 2 + 8 - 22 * aside});
-    drawNetwork(svg, state, commands);
-    drawOthers(view);
-    drawLegend(section.querySelector(".kinds"));
-    root.selectAll(".nodes > g").selectAll(".lie")
-      .data((node) => node.lie ? [node] : []).join("text").attr("class", "lie")
-      .attr("y", 29).label(say("lies"));
+
+    drawNetwork(svg, state, commands, {
+      below: el("g", {class: "links spokes"},
+        view.has_etcd ? view.nodes.map(spoke) : []),
+      above: [box(at.get("W"), say("wallets")),
+        view.has_etcd ? box(at.get("Z"), "etcd (Z)") : null],
+      badge: (node) => node.lie && el("text", {class: "lie", y: 29}, say("lies")),
+    });
+    fill(section.querySelector(".kinds"), legend());
   }
 
   function drawMessage(message, now, scale) {

@@ -3,14 +3,13 @@
 import {SECOND, newRun} from "./link.js";
 import {STORIES} from "./stories.js";
 import "./story_words.js";
-import {say} from "./web.js";
+import {classes, el, fill, say, set} from "./web.js";
 
-const d3 = window.d3;
 const PATIENCE = 60 * SECOND; // after that, a page stops waiting for its event
 const NAMES = Object.keys(STORIES);
 
 const find = (name) => document.getElementById(name);
-const write = (name, text) => d3.select(find(name)).label(text);
+const write = (name, text) => fill(find(name), text);
 
 // Connect the story's buttons. Return the function that draws it.
 export function createStory(player) {
@@ -53,25 +52,23 @@ export function createStory(player) {
   find("leave").onclick = leave;
 
   function drawList() {
-    d3.select("#stories ol").selectAll("button").data(NAMES)
-      .join((enter) => enter.append("li").append("button"))
-      .attr("value", (d) => d).classed("primary", (d, i) => i === 0)
-      .label((d, i) => `${i === 0 ? "▶" : i + 1 + "."} ${say(d + "_title")}`)
-      .on("click", begin);
+    fill(find("stories").querySelector("ol"), NAMES.map((name, i) => el("li", {},
+      el("button", {value: name, class: classes(i === 0 && "primary"),
+        onclick: () => begin(name)},
+      `${i === 0 ? "▶" : i + 1 + "."} ${say(name + "_title")}`))));
   }
 
   function drawAction(text, action) {
-    write("act", text).property("hidden", !text)
-      .attr("aria-disabled", !action).on("click", action);
+    write("act", text);
+    set(find("act"), {hidden: !text, "aria-disabled": !action, onclick: action});
   }
 
   // choose(number): null while no choice can be made.
   function drawGuesses(count, choose, guess, right) {
-    d3.select(find("guesses")).selectAll("button")
-      .data([1, 2, 3].slice(0, count)).join("button")
-      .label((d) => say(`${player.run.story}_guess${d}`))
-      .attr("aria-disabled", !choose).attr("aria-pressed", (d) => d === guess)
-      .classed("right", (d) => d === right).on("click", choose);
+    fill(find("guesses"), [1, 2, 3].slice(0, count).map((number) => el("button",
+      {class: classes(number === right && "right"), "aria-disabled": !choose,
+        "aria-pressed": number === guess, onclick: () => choose?.(number)},
+      say(`${player.run.story}_guess${number}`))));
   }
 
   const waitText = (view) => say(view.at > then.at + PATIENCE ||
@@ -117,7 +114,7 @@ export function createStory(player) {
       kept = null;
     shownPage = page;
     const shown = Math.min(turns.length + 1, count);
-    d3.select(title).label(say(name + "_title"));
+    fill(title, say(name + "_title"));
     write("page", `${shown}/${count}`);
     write("told", say(`${name}_page${shown}`));
     if (turns.length < count)

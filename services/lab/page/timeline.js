@@ -2,9 +2,8 @@
 // reached. Marks above it show the clicks and the news.
 import {offer} from "./hands.js";
 import {SECOND, moment, timeOf} from "./link.js";
-import {say} from "./web.js";
+import {el, fill, say, set} from "./web.js";
 
-const d3 = window.d3;
 const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 4, 8];
 const GRAIN = SECOND / 10; // an arrow key moves the slider that far
 
@@ -37,18 +36,19 @@ export function createTimeline(player) {
   function drawMarks() {
     const marks = [...player.views.flatMap((view) => view.news),
       ...player.run.do.map((click) => ({time: timeOf(click), kind: "click"}))];
-    const x = (d) => (100 * d.time / player.reach).toFixed(1) + "%";
-    d3.select(find("marks")).selectAll("line")
-      .data(marks.filter((d) => d.time > 0 && d.time <= player.reach))
-      .join("line").attr("class", (d) => d.kind).attr("x1", x).attr("x2", x)
-      .attr("y1", (d) => d.kind === "click" ? 0 : "50%").attr("y2", "100%");
+    const shown = marks.filter(({time}) => time > 0 && time <= player.reach);
+    fill(find("marks"), shown.map(({time, kind}) => {
+      const x = (100 * time / player.reach).toFixed(1) + "%";
+      return el("line", {class: kind, x1: x, x2: x,
+        y1: kind === "click" ? 0 : "50%", y2: "100%"});
+    }));
   }
 
   function drawButtons() {
-    const label = (name, word) => d3.select(find(name))
-      .attr("aria-label", say(word)).attr("title", say(word));
-    label("play", player.isPlaying ? "pause" : "play")
-      .label(player.isPlaying ? "❚❚" : "▶");
+    const label = (name, word) =>
+      set(find(name), {"aria-label": say(word), title: say(word)});
+    label("play", player.isPlaying ? "pause" : "play");
+    fill(find("play"), player.isPlaying ? "❚❚" : "▶");
     ["back", "forward", "moment", "speed"].forEach((name) => label(name, name));
     offer("speed", SPEEDS, player.speed, (speed) => speed + "×");
   }
@@ -60,7 +60,7 @@ export function createTimeline(player) {
     find("moment").max = Math.ceil(reach / GRAIN);
     find("moment").value = Math.ceil(at / GRAIN);
     find("moment").setAttribute("aria-valuetext", moment(at));
-    d3.select(find("clock")).label(moment(at, isPlaying ? 1 : 3));
+    fill(find("clock"), moment(at, isPlaying ? 1 : 3));
     drawMarks();
   };
 }

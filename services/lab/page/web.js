@@ -1,13 +1,13 @@
 // Everything that the laboratory takes from the page of perch-web.
 export {createChain, describeChain} from "../../web/page/chain.js";
-export {onResize, sizeOf} from "../../web/page/dom.js";
+export {classes, el, fill, onResize, set, sizeOf} from "../../web/page/dom.js";
 export {drawNews} from "../../web/page/log.js";
 export {setMarks} from "../../web/page/marks.js";
 export {ancestors, branches, emptyState}
   from "../../web/page/model.js";
-export {HEIGHT, WIDTH, drawLinks, drawNetwork, drawScores, places, split}
+export {HEIGHT, WIDTH, drawNetwork, drawScores, linkShape, places, split}
   from "../../web/page/nodes.js";
-export {facts, open as openSheet, showReservation}
+export {facts, note, open as openSheet, showReservation}
   from "../../web/page/sheet.js";
 export {summary} from "../../web/page/summary.js";
 export {drawTimetable} from "../../web/page/timetable.js";

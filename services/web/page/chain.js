@@ -2,10 +2,10 @@
 // block of each node.
 import {ancestors, branches} from "./model.js";
 import {markOf} from "./marks.js";
-import {sizeOf} from "./dom.js";
+import {classes, el, fill, set, sizeOf} from "./dom.js";
+import {groupBy} from "./lists.js";
 import {number, say} from "./words.js";
 
-const d3 = window.d3;
 const TOKEN = 22; // size of a node's mark, with its margin
 const TOKENS = 3; // marks side by side
 const GAP = 14; // between two lanes
@@ -59,16 +59,15 @@ function arrange(state) {
 
 // Return the top of each lane, and the end of the last one. Above its blocks, a
 // lane has room for the marks of the nodes.
-function stack(state, list, lanes, size) {
-  const tips = d3.nest().key((node) => node.tip).entries(
-    [...state.nodes.values()]);
+function stack(tips, list, lanes, size) {
   const rows = [1];
   list.forEach((block) => rows[lanes.get(block.hash)] ??= 0);
-  tips.filter(({key}) => lanes.has(key)).forEach(({key, values}) => {
-    const lane = lanes.get(key);
-    rows[lane] = Math.max(rows[lane] ?? 0,
-      Math.ceil(values.length / TOKENS));
-  });
+  for (const [tip, nodes] of tips) {
+    const lane = lanes.get(tip);
+    if (lane !== undefined)
+      rows[lane] = Math.max(rows[lane] ?? 0, Math.ceil(nodes.length / TOKENS));
+  }
+
   const tops = [];
   let y = 4;
   for (const count of rows) {
@@ -84,127 +83,108 @@ const usualHeight = (state, size) => 4 +
   Math.ceil(state.nodes.size / TOKENS) * TOKEN +
   (state.network?.engine === "pow" ? 2 : 1) * (size + GAP);
 
+// Return the sizes of the picture. The more blocks a fork has, the smaller they
+// are, so that the place where it began stays visible.
+function measure(svg, state, base) {
+  const width = sizeOf(svg).width || 800;
+  const full = width > 1500 ? 58 : width > 700 ? 46 : 40;
+  const wanted = Math.min(COLUMNS_MAX, state.top - base + 3);
+  const step = Math.min(full * (1 + GONE),
+    Math.max(14, (width - 24) / wanted));
+  return {width, step, size: step / (1 + GONE), full,
+    first: state.top - Math.ceil(width / step)};
+}
+
+const movedTo = (x, y) => ({transform: `translate(${x}px,${y}px)`});
+
+function blockShape(state, block, {size, step, x, y}, look, onBlock) {
+  const {colour, letter} = markOf(block.by);
+  const parent = state.blocks.get(block.parent);
+  const from = size - step, down = parent ? y(parent) - y(block) : 0;
+  const isLarge = size > 34;
+
+  return el("g", {key: block.hash, class: classes("block", look, colour),
+    style: movedTo(x(block), y(block)), onclick: () => onBlock(block)},
+  el("path", {class: "edge", d: `M0,${size / 2}C${from / 2},${size / 2} ${
+    from / 2},${down + size / 2} ${from},${down + size / 2}`}),
+  el("rect", {width: size, height: size, rx: size / 7}),
+  el("path", {class: "cross",
+    d: `M${size * 0.15},${size * 0.85}L${size * 0.85},${size * 0.15}`}),
+  el("text", {class: "letter", x: size / 2, y: size * (isLarge ? 0.52 : 0.7),
+    "font-size": size * (isLarge ? 0.46 : 0.6),
+    visibility: size > 15 ? null : "hidden"}, letter),
+  el("text", {class: "height", x: size / 2, y: size * 0.84,
+    "font-size": size * 0.24, visibility: isLarge ? null : "hidden"},
+  block.height));
+}
+
+// The mark of a node stands above its newest block, among its `peers` there.
+function tokenShape(node, peers, block, {size, x, y}) {
+  const {colour, letter} = markOf(node.node);
+  const i = peers.indexOf(node), row = Math.floor(i / TOKENS);
+  const columns = Math.min(TOKENS, peers.length - row * TOKENS);
+  const aside = (i % TOKENS - (columns - 1) / 2) * TOKEN;
+
+  return el("g", {key: node.node,
+    class: classes("token", colour, !node.up && "down"),
+    style: movedTo(x(block) + size / 2 + aside, y(block) - TOKEN * (row + 0.7))},
+  el("circle", {r: TOKEN / 2 - 1}), el("text", {y: 4.5}, letter));
+}
+
+// Return the function that draws a state. Its lookOf(block, kind) may replace a
+// block's kind (final, open or lost) by other classes.
 export function createChain(svg, onBlock) {
-  const root = d3.select(svg);
-  // The strip with all blocks slides to the left.
-  const strip = root.append("g");
-  const blocks = strip.append("g");
-  const tokens = strip.append("g");
   let shown = {top: 0, at: 0};
   let origin = 0; // height of the block at the strip's left end
   let tallest = {height: 0, at: 0};
 
-  function enterBlock(enter) {
-    const group = enter.append("g").on("click", onBlock);
-    group.append("path").attr("class", "edge");
-    group.append("rect");
-    group.append("path").attr("class", "cross");
-    group.append("text").attr("class", "letter");
-    group.append("text").attr("class", "height");
-    return group;
+  // Blocks that come faster than the eye can follow do not slide.
+  function follow(top, now) {
+    if (top !== shown.top) {
+      svg.classList.toggle("fast",
+        Math.abs(top - shown.top) > 2 || now - shown.at < 200);
+      shown = {top, at: now};
+    }
+    if (Math.abs(top - origin) > 2000) {
+      origin = top;
+      svg.classList.add("fast");
+    }
   }
 
-  // Return the sizes of the picture. The more blocks a fork has, the
-  // smaller they are, so that the place where it began stays visible.
-  function measure(state, base) {
-    const width = sizeOf(svg).width || 800;
-    const full = width > 1500 ? 58 : width > 700 ? 46 : 40;
-    const wanted = Math.min(COLUMNS_MAX, state.top - base + 3);
-    const step = Math.min(full * (1 + GONE),
-      Math.max(14, (width - 24) / wanted));
-    return {width, step, size: step / (1 + GONE), full,
-      first: state.top - Math.ceil(width / step)};
-  }
-
-  function drawBlocks(state, list, at) {
-    const {size, step, x, y, held, proved} = at;
-    const kind = (d) => proved.has(d.hash) ? "final"
-      : held.has(d.hash) ? "open" : "lost";
-    const group = blocks.selectAll(":scope > g")
-      .data(list, (d) => d.hash).join(enterBlock)
-      .attr("class", (d) => ["block", kind(d),
-        markOf(d.by).colour].join(" "))
-      .style("transform", (d) => `translate(${x(d)}px,${y(d)}px)`);
-    group.select("rect").attr("width", size).attr("height", size)
-      .attr("rx", size / 7);
-    group.select(".cross").attr("d",
-      `M${size * 0.15},${size * 0.85}L${size * 0.85},${size * 0.15}`);
-    group.select(".edge").attr("d", (d) => {
-      const parent = state.blocks.get(d.parent);
-      const from = size - step, down = parent ? y(parent) - y(d) : 0;
-      return `M0,${size / 2}C${from / 2},${size / 2} ${from / 2},${
-        down + size / 2} ${from},${down + size / 2}`;
-    });
-    group.select(".letter").label((d) => markOf(d.by).letter)
-      .attr("x", size / 2).attr("y", size * (size > 34 ? 0.52 : 0.7))
-      .attr("font-size", size > 34 ? size * 0.46 : size * 0.6)
-      .attr("visibility", size > 15 ? null : "hidden");
-    group.select(".height").label((d) => d.height)
-      .attr("x", size / 2).attr("y", size * 0.84)
-      .attr("font-size", size * 0.24)
-      .attr("visibility", size > 34 ? null : "hidden");
-  }
-
-  function drawTokens(state, at) {
-    const {size, x, y} = at;
-    const groups = d3.nest().key((node) => node.tip).entries(
-      [...state.nodes.values()].filter((node) =>
-        state.blocks.get(node.tip)?.height >= at.first));
-    const list = groups.flatMap(({key, values}) => {
-      const block = state.blocks.get(key);
-      return values.map((node, i) => {
-        const row = Math.floor(i / TOKENS);
-        const columns = Math.min(TOKENS,
-          values.length - row * TOKENS);
-        return {node, y: y(block) - TOKEN * (row + 0.7),
-          x: x(block) + size / 2 +
-            (i % TOKENS - (columns - 1) / 2) * TOKEN};
-      });
-    });
-    const group = tokens.selectAll(":scope > g")
-      .data(list, (d) => d.node.node).join((enter) => {
-        const added = enter.append("g");
-        added.append("circle").attr("r", TOKEN / 2 - 1);
-        added.append("text").attr("y", 4.5);
-        return added;
-      })
-      .attr("class", ({node}) => ["token", markOf(node.node).colour,
-        node.up ? "" : "down"].join(" "))
-      .style("transform", (d) => `translate(${d.x}px,${d.y}px)`);
-    group.select("text").label((d) => markOf(d.node.node).letter);
-  }
-
-  return function draw(state) {
+  return function draw(state, lookOf = (block, kind) => kind) {
     const {lanes, held, proved, base} = arrange(state);
-    const at = measure(state, base);
-    const list = [...state.blocks.values()].filter(
-      (block) => block.height >= at.first);
+    const at = measure(svg, state, base);
+    const isShown = (block) => block?.height >= at.first;
+    const list = [...state.blocks.values()].filter(isShown);
+    const nodes = [...state.nodes.values()];
+    const tips = groupBy(nodes, (node) => node.tip);
+    const tops = stack(tips, list, lanes, at.size);
+
     const now = performance.now();
-    const tops = stack(state, list, lanes, at.size);
-    // Blocks that come faster than the eye can follow do not slide.
-    if (state.top !== shown.top) {
-      root.classed("fast", Math.abs(state.top - shown.top) > 2 ||
-        now - shown.at < 200);
-      shown = {top: state.top, at: now};
-    }
-    if (Math.abs(state.top - origin) > 2000) {
-      origin = state.top;
-      root.classed("fast", true);
-    }
-    Object.assign(at, {held, proved});
-    at.x = (d) => (d.height - origin) * at.step;
-    at.y = (d) => tops[lanes.get(d.hash)];
+    follow(state.top, now);
+    at.x = (block) => (block.height - origin) * at.step;
+    at.y = (block) => tops[lanes.get(block.hash)];
+
     // The picture grows at once, and shrinks only after a while.
-    const usual = usualHeight(state, at.full);
-    const height = Math.max(usual, tops[tops.length - 1]);
+    const height = Math.max(usualHeight(state, at.full), tops.at(-1));
     if (height >= tallest.height || now - tallest.at > KEEP_MS)
       tallest = {height, at: now};
-    root.attr("height", tallest.height);
-    strip.style("transform", `translate(${at.width - at.size -
-      Math.max(6, (TOKENS * TOKEN - at.size) / 2) -
-      at.x({height: state.top})}px,0)`);
-    drawBlocks(state, list, at);
-    drawTokens(state, at);
+    set(svg, {height: tallest.height});
+
+    const kind = ({hash}) => proved.has(hash) ? "final"
+      : held.has(hash) ? "open" : "lost";
+    const blocks = list.map((block) =>
+      blockShape(state, block, at, lookOf(block, kind(block)), onBlock));
+    const tokens = nodes.map((node) => {
+      const block = state.blocks.get(node.tip);
+      return isShown(block) && tokenShape(node, tips.get(node.tip), block, at);
+    });
+
+    // The strip with all blocks slides to the left.
+    const margin = Math.max(6, (TOKENS * TOKEN - at.size) / 2);
+    const left = at.width - at.size - margin - at.x({height: state.top});
+    fill(svg, el("g", {style: movedTo(left, 0)},
+      el("g", {}, blocks), el("g", {}, tokens)));
   };
 }
 
@@ -212,16 +192,13 @@ export function createChain(svg, onBlock) {
 
 export function describeChain(svg, list, state, onBlock) {
   const found = branches(state);
-  svg.setAttribute("aria-label", say("chain_picture", found.length,
-    number(state.top), number(state.verified)));
-  d3.select(list).selectAll("li").data(found).join((enter) => {
-    const item = enter.append("li");
-    item.append("button");
-    return item;
-  }).select("button").label((branch, i) => {
+  set(svg, {"aria-label": say("chain_picture", found.length,
+    number(state.top), number(state.verified))});
+
+  fill(list, found.map((branch, i) => {
     const tip = state.blocks.get(branch.tip);
-    return say("branch_text", i + 1, number(tip.height),
-      tip.by ?? say("unknown"),
-      branch.nodes.map((node) => node.node).join(", "));
-  }).on("click", (branch) => onBlock(state.blocks.get(branch.tip)));
+    return el("li", {}, el("button", {onclick: () => onBlock(tip)},
+      say("branch_text", i + 1, number(tip.height), tip.by ?? say("unknown"),
+        branch.nodes.map((node) => node.node).join(", "))));
+  }));
 }

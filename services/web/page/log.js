@@ -1,10 +1,10 @@
 // The log: forks, elections and alarms stay at the top, and transactions pass
 // below. The list of transactions stands still while somebody points at it.
+import {classes, el, fill} from "./dom.js";
 import {markOf} from "./marks.js";
 import {clock, kindText, money, number, ruleText, say, span}
   from "./words.js";
 
-const d3 = window.d3;
 const ROWS_MAX = 40;
 
 const gaveUp = (depth) =>
@@ -29,28 +29,24 @@ export function newsText(item) {
 const concerned = (item) => item.kind === "fork" ? item.losers ?? []
   : item.node ? [item.node] : [];
 
-// on_moment(time): show the past moment of an item. text(item) and when(item)
+const chip = (name) =>
+  el("abbr", {class: markOf(name).colour, title: name}, markOf(name).letter);
+
+const orNote = (rows, note) =>
+  rows.length > 0 ? rows : el("li", {class: "empty"}, note);
+
+// onMoment(time): show the past moment of an item. text(item) and when(item)
 // return its sentence and its time.
 export function drawNews(list, state, onMoment, text = newsText,
   when = (item) => clock(item.time, true)) {
-  const view = d3.select(list);
-  view.selectAll(".empty").data(state.news.length ? [] : [0]).join("li")
-    .attr("class", "empty").label(say("no_news"));
-  const row = view.selectAll("li:not(.empty)")
-    .data(state.news, (d) => d.key).join((enter) => {
-      const added = enter.append("li");
-      added.append("time");
-      added.append("button");
-      added.append("span").attr("class", "chips");
-      return added;
-    }).order().attr("class", (d) => [d.kind,
-      d.kind === "node" && !d.up ? "bad" : ""].join(" "));
-  row.select("time").label(when);
-  row.select("button").label(text).attr("title", say("go_there"))
-    .on("click", (d) => onMoment(d.at));
-  row.select(".chips").selectAll("abbr").data(concerned, (d) => d)
-    .join("abbr").attr("class", (d) => markOf(d).colour)
-    .attr("title", (d) => d).label((d) => markOf(d).letter);
+  const row = (item) => el("li", {key: item.key,
+    class: classes(item.kind, item.kind === "node" && !item.up && "bad")},
+  el("time", {}, when(item)),
+  el("button", {title: say("go_there"), onclick: () => onMoment(item.at)},
+    text(item)),
+  el("span", {class: "chips"}, concerned(item).map(chip)));
+
+  fill(list, orNote(state.news.map(row), say("no_news")));
 }
 
 const rowText = (d) => [d.operator ?? say("unknown"), kindText(d),
@@ -66,20 +62,13 @@ export function drawTraffic(list, state, refusals, onChoose) {
   const only = document.querySelector("#only-refused").checked;
   const rows = state.traffic.filter(
     (d) => !only || d.code !== "granted").slice(0, ROWS_MAX);
-  const view = d3.select(list);
-  view.selectAll(".empty").data(rows.length ? [] : [0]).join("li")
-    .attr("class", "empty").label(say("no_traffic"));
-  const row = view.selectAll("li:not(.empty)").data(rows, (d) => d.key)
-    .join((enter) => {
-      const added = enter.append("li");
-      added.append("time");
-      added.append("button");
-      return added;
-    }).order().attr("title", (d) => d.code === "granted" ? null
-      : reason(d, refusals))
-    .attr("class", (d) => d.code === "granted" ? "granted" : "refused")
-    .classed("by-rule", (d) => d.rule);
-  row.select("time").label((d) => clock(d.time, true));
-  row.select("button").label((d) => d.code === "granted" ? rowText(d)
-    : `${rowText(d)}: ${reason(d, refusals)}`).on("click", onChoose);
+
+  fill(list, orNote(rows.map((op) => {
+    const why = op.code === "granted" ? null : reason(op, refusals);
+    return el("li", {key: op.key, title: why,
+      class: classes(why ? "refused" : "granted", op.rule && "by-rule")},
+    el("time", {}, clock(op.time, true)),
+    el("button", {onclick: () => onChoose(op)},
+      why ? `${rowText(op)}: ${why}` : rowText(op)));
+  }), say("no_traffic")));
 }

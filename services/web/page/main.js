@@ -17,7 +17,7 @@ import {showBlock, showForbidden, showOperation, showPort, showReservation}
 import {summary} from "./summary.js";
 import {follow} from "./stream.js";
 import {createTimeline} from "./timeline.js";
-import {drawTimetable} from "./timetable.js";
+import {drawTimetable, explainTimetable} from "./timetable.js";
 import {change, duration, number, say, settings} from "./words.js";
 
 const SLOW_MS = 300; // time between two drawings of texts and timetables
@@ -69,6 +69,8 @@ const timeline = createTimeline(find("timeline"), history, () => draw(true));
 const drawChain = createChain(find("chain-picture"),
   (block) => showBlock(shown, block, refusals));
 const drawMap = createMap(find("map-picture"), find("map-note"));
+const explainPads = () =>
+  explainTimetable(find("pads"), find("states"), find("pads-note"));
 
 // Return the final transactions a second, in the last ten seconds.
 function recentRate(state) {
@@ -110,6 +112,7 @@ function drawSlowly(state, time) {
     (op) => showOperation(op, refusals));
   drawTimetable(find("pads"), state, time,
     {showReservation, showForbidden, showPort});
+  explainPads();
   drawProposals(find("proposals"), state, time);
   drawMap(state, time);
   describeChain(find("chain-picture"), find("chain-text").querySelector("ol"),
@@ -173,6 +176,7 @@ find("utc").onclick = () => {
   translate();
 };
 find("only-refused").onchange = () => draw(true);
+find("pads").addEventListener("focusin", explainPads);
 find("heal").onclick = () => run("heal");
 find("split").onclick = () => split(live, commands);
 onDemo((text, failed) => {

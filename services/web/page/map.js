@@ -1,24 +1,20 @@
 // The ports on a map, with their pads, clearances, and aircraft on their way.
 // Ports without coordinates are placed on a circle.
-import {sizeOf} from "./dom.js";
+import {classes, el, fill, set, sizeOf} from "./dom.js";
+import {fit, island, landPath, mercator} from "./geometry.js";
+import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
 import {countdown, say} from "./words.js";
 
-const d3 = window.d3;
 const PAD = 10; // radius of a pad
 const CLEARANCE_MS = 60 * 1000; // a full ring
 const EDGE = 46;
-
-// coast.json has one list for each island: steps in hundredths of a degree.
-function decode(rings) {
-  return {type: "MultiPolygon", coordinates: rings.map((steps) => {
-    const ring = [];
-    let x = 0, y = 0;
-    for (let i = 0; i < steps.length; i += 2)
-      ring.push([(x += steps[i]) / 100, (y += steps[i + 1]) / 100]);
-    return [[...ring, ring[0]]];
-  })};
-}
+const RING = PAD + 3; // radius of the ring, which begins at the top
+const RING_PATH = `M0,${-RING}A${RING},${RING} 0 0,1 0,${RING}A${RING},${
+  RING} 0 0,1 0,${-RING}`;
+// A pad shows the last of these states that one of its reservations has.
+const RANK = ["confirmed", "held", "cleared", "contingent", "overstay",
+  "occupied"];
 
 const onEarth = (port) => Number.isFinite(port.latitude) &&
   Number.isFinite(port.longitude);
@@ -38,19 +34,16 @@ function lay(ports, coast, width, height) {
   });
   if (known.length === 0)
     return {places, path: null};
-  const projection = d3.geoMercator().fitExtent(
-    [[EDGE + 20, EDGE], [width - EDGE - 20, height - EDGE - 10]],
-    {type: "MultiPoint", coordinates: known.map(
-      (port) => [port.longitude, port.latitude])});
-  // Do not show less than about 20 km.
-  projection.scale(Math.min(projection.scale(), width * 320));
-  if (known.length === 1)
-    projection.center([known[0].longitude, known[0].latitude])
-      .translate([width / 2, height / 2]).scale(width * 20);
-  projection.clipExtent([[-5, -5], [width + 5, height + 5]]);
-  known.forEach((port) => places.set(port.name,
-    projection([port.longitude, port.latitude])));
-  return {places, path: coast && d3.geoPath(projection)(coast)};
+
+  // The picture is at least 20 km wide at the equator, or 320 km for one port.
+  const points = known.map((port) => mercator(port.longitude, port.latitude));
+  const project = known.length === 1
+    ? fit(points, [[0, 0], [width, height]], width * 20)
+    : fit(points, [[EDGE + 20, EDGE], [width - EDGE - 20, height - EDGE - 10]],
+      width * 320);
+  known.forEach((port, i) => places.set(port.name, project(points[i])));
+  return {places,
+    path: landPath(coast, project, [[-5, -5], [width + 5, height + 5]])};
 }
 
 // Return the aircraft that may be in the air, with their estimated places. One
@@ -77,94 +70,84 @@ function aircraft(state, places, now) {
     });
 }
 
-function drawPorts(root, state, places, now) {
-  const current = d3.nest().key((r) => r.port + " " + r.pad).object(
-    [...state.reservations.values()].filter((r) =>
-      ["cleared", "occupied", "overstay", "contingent"]
-        .includes(r.state) || r.start <= now && now < r.end));
-  const rank = ["confirmed", "held", "cleared", "contingent", "overstay",
-    "occupied"];
-  const use = (d) => (current[d.port + " " + d.name] ?? []).sort(
-    (a, b) => rank.indexOf(b.state) - rank.indexOf(a.state))[0];
-  const port = root.select(".ports").selectAll(":scope > g")
-    .data(state.ports, (d) => d.name).join((enter) => {
-      const added = enter.append("g");
-      added.append("text").attr("class", "name");
-      return added;
-    }).attr("transform", (d) => `translate(${places.get(d.name)})`);
-  port.select(".name").label((d) => d.name).attr("y", PAD + 19);
-  const pad = port.selectAll("g").data((d) => d.pads.map((one, i) => ({
-    ...one, port: d.name, x: (i - (d.pads.length - 1) / 2) * 2.5 * PAD,
-  })), (d) => d.name).join((enter) => {
-    const added = enter.append("g");
-    added.append("circle").attr("r", PAD);
-    added.append("path");
-    added.append("text").attr("class", "letter").attr("y", 4);
-    added.append("text").attr("class", "left").attr("y", -PAD - 7);
-    return added;
-  }).attr("transform", (d) => `translate(${d.x},0)`)
-    .attr("class", (d) => "pad " + (padState(d, now) ? "closed"
-      : use(d)?.state ?? "unused"));
-  const left = (d) => use(d)?.state === "cleared" ? use(d).until - now : 0;
-  pad.select("path").attr("d", (d) => d3.arc()({innerRadius: PAD + 1,
-    outerRadius: PAD + 5, startAngle: 0, endAngle: 2 * Math.PI *
-      Math.max(0, Math.min(1, left(d) / CLEARANCE_MS))}));
-  pad.select(".letter").label((d) => d.name.slice(0, 2));
-  pad.select(".left").label((d) => left(d) > 0 ? countdown(left(d)) : "");
+// use: the reservation that decides the pad's look, if there is one.
+function padShape(pad, x, use, now) {
+  const left = use?.state === "cleared" ? use.until - now : 0;
+  const look = padState(pad, now) ? "closed" : use?.state ?? "unused";
+
+  return el("g", {key: pad.name, class: classes("pad", look),
+    transform: `translate(${x},0)`},
+  el("circle", {r: PAD}),
+  left > 0 && el("path", {d: RING_PATH, pathLength: 1,
+    "stroke-dasharray": `${Math.min(1, left / CLEARANCE_MS)} 1`}),
+  el("text", {class: "letter", y: 4}, pad.name.slice(0, 2)),
+  left > 0 && el("text", {class: "left", y: -PAD - 7}, countdown(left)));
 }
 
-function drawAircraft(root, list) {
-  const one = root.select(".aircraft").selectAll(":scope > g")
-    .data(list, (d) => d.reservation).join((enter) => {
-      const added = enter.append("g");
-      added.append("line");
-      added.append("path").attr("d", "M11,0L-7,-7L-3,0L-7,7Z");
-      added.append("text").attr("y", -12);
-      return added;
-    });
-  one.select("line").attr("x1", (d) => d.from[0]).attr("y1", (d) => d.from[1])
-    .attr("x2", (d) => d.to[0]).attr("y2", (d) => d.to[1])
-    .attr("visibility", (d) => d.known ? null : "hidden");
-  one.select("path").attr("transform", (d) => `translate(${d.x},${d.y})rotate(${
-    Math.atan2(d.to[1] - d.from[1], d.to[0] - d.from[0]) * 180 / Math.PI})`);
-  one.select("text").label((d) => d.aircraft ?? d.operator ?? "")
-    .attr("x", (d) => d.x).attr("y", (d) => d.y - 12);
+// current: the port's reservations that concern the present.
+function portShape({name, pads}, place, current, now) {
+  const use = (pad) => current.filter((r) => r.pad === pad.name)
+    .sort((a, b) => RANK.indexOf(b.state) - RANK.indexOf(a.state))[0];
+
+  return el("g", {key: name, transform: `translate(${place})`},
+    el("text", {class: "name", y: PAD + 19}, name),
+    pads.map((pad, i) =>
+      padShape(pad, (i - (pads.length - 1) / 2) * 2.5 * PAD, use(pad), now)));
+}
+
+function aircraftShape(flight) {
+  const {from: [x1, y1], to: [x2, y2], x, y} = flight;
+  const degrees = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI;
+
+  return el("g", {key: flight.reservation},
+    el("line", {x1, y1, x2, y2, visibility: flight.known ? null : "hidden"}),
+    el("path", {d: "M11,0L-7,-7L-3,0L-7,7Z",
+      transform: `translate(${x},${y})rotate(${degrees})`}),
+    el("text", {x, y: y - 12}, flight.aircraft ?? flight.operator));
+}
+
+function drawPicture(svg, note, state, {places, path}, now) {
+  const current = groupBy([...state.reservations.values()].filter((r) =>
+    ["cleared", "occupied", "overstay", "contingent"].includes(r.state) ||
+    r.start <= now && now < r.end), (r) => r.port);
+  const currentAt = (port) => current.get(port.name) ?? [];
+  const flying = aircraft(state, places, now);
+  fill(svg, el("path", {class: "land", d: path}),
+    el("g", {class: "ports"}, state.ports.map((port) =>
+      portShape(port, places.get(port.name), currentAt(port), now))),
+    el("g", {class: "aircraft"}, flying.map(aircraftShape)));
+
+  const coming = groupBy(flying, (r) => r.port);
+  set(svg, {"aria-label": state.ports.map((port) => say("map_text", port.name,
+    currentAt(port).filter((r) => r.state === "cleared").length,
+    coming.get(port.name)?.length ?? 0)).join("; ")});
+  fill(note, [flying.length > 0 && say("in_flight"),
+    !state.ports.some(onEarth) && state.ports.length > 0 && say("schematic")]
+    .filter(Boolean).join(" "));
 }
 
 export function createMap(svg, note) {
-  const root = d3.select(svg);
   let coast = null, layout = null, key = "";
-  root.append("path").attr("class", "land");
-  root.append("g").attr("class", "ports");
-  root.append("g").attr("class", "aircraft");
 
   return function draw(state, now) {
     const {width, height} = sizeOf(svg);
     if (width === 0)
       return;
+
     if (!coast && state.ports.some(onEarth)) {
-      coast = {};
+      coast = [];
       fetch("coast.json").then((answer) => answer.json())
-        .then((rings) => {
-          coast = decode(rings);
+        .then((islands) => {
+          coast = islands.flatMap(island);
           key = "";
         }, () => {});
     }
+
     const wanted = [width, height, ...state.ports.map((port) =>
       [port.name, port.latitude, port.longitude])].join();
     if (wanted !== key)
-      layout = lay(state.ports, coast?.type && coast, width, height);
+      layout = lay(state.ports, coast, width, height);
     key = wanted;
-    root.select(".land").attr("d", layout.path);
-    const flying = aircraft(state, layout.places, now);
-    drawPorts(root, state, layout.places, now);
-    drawAircraft(root, flying);
-    note.textContent = [flying.length > 0 ? say("in_flight") : "",
-      !state.ports.some(onEarth) && state.ports.length > 0
-        ? say("schematic") : ""].filter(Boolean).join(" ");
-    svg.setAttribute("aria-label", state.ports.map((port) => say("map_text",
-      port.name, [...state.reservations.values()].filter((r) =>
-        r.port === port.name && r.state === "cleared").length,
-      flying.filter((r) => r.port === port.name).length)).join("; "));
+    drawPicture(svg, note, state, layout, now);
   };
 }

@@ -3,11 +3,11 @@
 //
 // The caller passes the viewer's `commands`, or null if the viewer may only
 // watch: {cut(a, b), join(a, b), isolate(names), kill(name), restart(name)}.
+import {classes, el, fill, set} from "./dom.js";
 import {markOf} from "./marks.js";
 import {trouble} from "./model.js";
-import {clock, number, say} from "./words.js";
+import {clock, metric, number, say} from "./words.js";
 
-const d3 = window.d3;
 export const WIDTH = 320, HEIGHT = 250;
 const ACROSS = 118, DOWN = 94; // half the size of the ring of nodes
 
@@ -41,79 +41,65 @@ const linkAction = (link) =>
 const toggleLife = (commands, node) =>
   commands[node.up ? "kill" : "restart"](node.node);
 
-export function drawLinks(layer, list, at, commands) {
-  const canChange = (link) => commands && !link.off;
-  const change = (link) => commands[link.cut ? "join" : "cut"](link.a, link.b);
-  const group = layer.selectAll(":scope > g")
-    .data(list, (d) => d.a + " " + d.b).join((enter) => {
-      const added = enter.append("g");
-      added.append("line").attr("class", "reach");
-      added.append("line").attr("class", "line");
-      added.append("path").attr("d", "M-5,-5L5,5M5,-5L-5,5");
-      added.append("title");
-      return added;
-    })
-    .attr("class", (d) => d.off ? "off" : d.cut ? "cut" : "whole")
-    .attr("role", (d) => canChange(d) ? "button" : null)
-    .attr("tabindex", (d) => canChange(d) ? 0 : null)
-    .attr("aria-label", (d) => canChange(d) ? linkAction(d) : null)
-    .on("click", (d) => canChange(d) && change(d))
-    .on("keydown", (d) => {
-      if ([" ", "Enter"].includes(d3.event.key)) {
-        d3.event.preventDefault();
-        change(d);
+// at: a result of places().
+export function linkShape(link, at, commands) {
+  const {x: x1, y: y1} = at.get(link.a), {x: x2, y: y2} = at.get(link.b);
+  const change = () => commands[link.cut ? "join" : "cut"](link.a, link.b);
+  const button = commands && !link.off && {role: "button", tabindex: 0,
+    "aria-label": linkAction(link), onclick: change,
+    onkeydown(event) {
+      if ([" ", "Enter"].includes(event.key)) {
+        event.preventDefault();
+        change();
       }
-    });
-  group.selectAll("line").attr("x1", (d) => at.get(d.a).x)
-    .attr("y1", (d) => at.get(d.a).y).attr("x2", (d) => at.get(d.b).x)
-    .attr("y2", (d) => at.get(d.b).y);
-  group.select("path").attr("transform", (d) => `translate(${
-    (at.get(d.a).x + at.get(d.b).x) / 2},${
-    (at.get(d.a).y + at.get(d.b).y) / 2})`);
-  group.select("title").label((d) => canChange(d) ? linkAction(d) : "");
-}
+    }};
 
-function drawNodes(root, state, at, commands) {
-  const group = root.select(".nodes").selectAll(":scope > g")
-    .data([...state.nodes.values()], (d) => d.node).join((enter) => {
-      const added = enter.append("g");
-      added.append("circle").attr("class", "crown");
-      added.append("circle").attr("class", "face");
-      added.append("text");
-      added.append("title");
-      return added;
-    })
-    .attr("class", (d) => ["token", markOf(d.node).colour,
-      d.up ? "" : "down", leads(d) ? "leads" : "",
-      trouble(state, d) ? "troubled" : ""].join(" "))
-    .attr("transform", (d) =>
-      `translate(${at.get(d.node).x},${at.get(d.node).y})`)
-    .on("click", (d) => commands && toggleLife(commands, d));
-  const size = radius(state.nodes.size);
-  group.select(".crown").attr("r", 1.25 * size);
-  group.select(".face").attr("r", size);
-  group.select("text").label((d) => markOf(d.node).letter)
-    .attr("y", 0.35 * size).style("font-size", 0.95 * size + "px");
-  group.select("title").label((d) => !commands ? d.node
-    : say(d.up ? "kill_node" : "restart_node", d.node));
+  return el("g", {key: link.a + " " + link.b, ...button,
+    class: link.off ? "off" : link.cut ? "cut" : "whole"},
+  ["reach", "line"].map((name) => el("line", {class: name, x1, y1, x2, y2})),
+  el("path", {d: "M-5,-5L5,5M5,-5L-5,5",
+    transform: `translate(${(x1 + x2) / 2},${(y1 + y2) / 2})`}),
+  el("title", {}, button && linkAction(link)));
 }
 
 const leads = (node) => node.up && node.role === "leader";
+const tokenClass = (node) =>
+  classes("token", markOf(node.node).colour, !node.up && "down");
+const roleClass = (state, node) =>
+  classes(leads(node) && "leads", trouble(state, node) && "troubled");
+const lifeAction = (node) =>
+  say(node.up ? "kill_node" : "restart_node", node.node);
 
-export function drawNetwork(svg, state, commands) {
-  const root = d3.select(svg);
-  const at = places(state);
-  if (root.select("g").empty()) {
-    root.attr("viewBox", `0 0 ${WIDTH} ${HEIGHT}`);
-    root.append("g").attr("class", "links");
+function nodeShape(state, node, {x, y}, commands, badge) {
+  const size = radius(state.nodes.size);
+  return el("g", {key: node.node, transform: `translate(${x},${y})`,
+    class: classes(tokenClass(node), roleClass(state, node)),
+    onclick: commands && (() => toggleLife(commands, node))},
+  el("circle", {class: "crown", r: 1.25 * size}),
+  el("circle", {class: "face", r: size}),
+  el("text", {y: 0.35 * size, style: {"font-size": 0.95 * size + "px"}},
+    markOf(node.node).letter),
+  el("title", {}, commands ? lifeAction(node) : node.node),
+  badge);
+}
+
+// The caller may add shapes `below` and `above` the nodes, and a badge(node) to
+// each one.
+export function drawNetwork(svg, state, commands, {below, above, badge} = {}) {
+  const at = places(state), all = links(state);
+  const cut = all.filter((link) => link.cut && !link.off).length;
+  svg.classList.toggle("demo", Boolean(commands));
+  set(svg, {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: commands ? "group" : "img",
+    "aria-label": say("links_picture", cut)});
+
+  fill(svg,
+    el("g", {class: "links"}, all.map((link) => linkShape(link, at, commands))),
+    below,
     // The list has the same buttons for nodes.
-    root.append("g").attr("class", "nodes").attr("aria-hidden", true);
-  }
-  const cut = links(state).filter((link) => link.cut && !link.off).length;
-  root.classed("demo", commands).attr("role", commands ? "group" : "img")
-    .attr("aria-label", say("links_picture", cut));
-  drawLinks(root.select(".links"), links(state), at, commands);
-  drawNodes(root, state, at, commands);
+    el("g", {class: "nodes", "aria-hidden": true},
+      [...state.nodes.values()].map((node) =>
+        nodeShape(state, node, at.get(node.node), commands, badge?.(node)))),
+    above);
 }
 
 // Cut the network in two. The smaller part has the leader, so that the others
@@ -135,51 +121,41 @@ function condition(state, node) {
     return say("down_since", clock(node.since));
   const rate = node.numbers.hash_rate;
   return say(bad ?? node.role ?? "unknown") +
-    (rate && !bad ? ` ${d3.format(".2~s")(rate)}H/s` : "");
+    (rate && !bad ? ` ${metric(rate)}H/s` : "");
 }
 
-function enterRow(enter) {
-  const row = enter.append("li");
-  const mark = row.append("svg").attr("class", "mark")
-    .attr("viewBox", "-11 -11 22 22").attr("aria-hidden", "true")
-    .append("g");
-  mark.append("circle").attr("r", 10);
-  mark.append("text").attr("y", 4.5);
-  row.append("b");
-  row.append("span").attr("class", "condition");
-  row.append("span").attr("class", "score");
-  row.append("span").attr("class", "race").append("i");
-  const buttons = row.append("span").attr("class", "buttons");
-  buttons.append("button").attr("class", "life");
-  buttons.append("button").attr("class", "isolate");
-  row.append("span").attr("class", "reason");
-  return row;
-}
+const markShape = (node) =>
+  el("svg", {class: "mark", viewBox: "-11 -11 22 22", "aria-hidden": true},
+    el("g", {class: tokenClass(node)},
+      el("circle", {r: 10}), el("text", {y: 4.5}, markOf(node.node).letter)));
 
-export function drawScores(list, state, commands) {
+const buttonShapes = (node, commands) => [
+  el("button", {class: "life", "aria-label": lifeAction(node),
+    onclick: () => toggleLife(commands, node)},
+  say(node.up ? "kill" : "restart")),
+  el("button", {class: "isolate", "aria-label": say("isolate_node", node.node),
+    disabled: !node.up || node.links.length === 0,
+    onclick: () => commands.isolate([node.node])}, say("isolate"))];
+
+// more(node) may return {look, button, reason}: one more class and button for
+// the node's row, and another text below it.
+export function drawScores(list, state, commands, more = () => ({})) {
   const nodes = [...state.nodes.values()];
   const best = Math.max(1, ...nodes.map((node) => node.score));
-  const row = d3.select(list).selectAll(":scope > li")
-    .data(nodes, (d) => d.node).join(enterRow)
-    .attr("class", (d) => [markOf(d.node).colour, leads(d) ? "leads" : "",
-      trouble(state, d) ? "troubled" : ""].join(" "));
-  row.select(".mark g").attr("class", (d) => ["token",
-    markOf(d.node).colour, d.up ? "" : "down"].join(" "));
-  row.select(".mark text").label((d) => markOf(d.node).letter);
-  row.select("b").label((d) => d.node);
-  row.select(".condition").label((d) => condition(state, d));
-  row.select(".reason").label((d) => !d.up && d.why || "");
-  row.select(".score").label((d) => number(d.score))
-    .attr("aria-label", (d) => say("blocks_made", number(d.score)))
-    .attr("role", "img");
-  row.select(".race i").style("width", (d) => 100 * d.score / best + "%");
-  row.select(".buttons").attr("hidden", commands ? null : "");
-  row.select(".life").label((d) => say(d.up ? "kill" : "restart"))
-    .attr("aria-label", (d) =>
-      say(d.up ? "kill_node" : "restart_node", d.node))
-    .on("click", (d) => toggleLife(commands, d));
-  row.select(".isolate").label(say("isolate"))
-    .attr("aria-label", (d) => say("isolate_node", d.node))
-    .attr("disabled", (d) => d.up && d.links.length > 0 ? null : "")
-    .on("click", (d) => commands.isolate([d.node]));
+
+  fill(list, nodes.map((node) => {
+    const {look, button, reason = !node.up && node.why} = more(node);
+    return el("li", {key: node.node,
+      class: classes(markOf(node.node).colour, roleClass(state, node), look)},
+    markShape(node),
+    el("b", {}, node.node),
+    el("span", {class: "condition"}, condition(state, node)),
+    el("span", {class: "score", role: "img",
+      "aria-label": say("blocks_made", number(node.score))}, number(node.score)),
+    el("span", {class: "race"},
+      el("i", {style: {width: 100 * node.score / best + "%"}})),
+    el("span", {class: "buttons", hidden: !commands},
+      buttonShapes(node, commands), button),
+    el("span", {class: "reason"}, reason));
+  }));
 }

@@ -1,8 +1,9 @@
 // The time line: which moment the pictures show. It is the present, unless the
 // viewer goes back.
+import {el, fill} from "./dom.js";
+import {percentOf} from "./geometry.js";
 import {clock, say} from "./words.js";
 
-const d3 = window.d3;
 const LATE_MS = 300; // so near to the present is live again
 
 export function createTimeline(root, history, onChange) {
@@ -61,12 +62,12 @@ export function createTimeline(root, history, onChange) {
   });
 
   function drawMarks(news, begin, end) {
-    d3.select(find("marks")).selectAll("line")
-      .data(news.filter((item) => item.at > begin), (d) => d.key)
-      .join("line").attr("class", (d) => d.kind)
-      .attr("x1", (d) => 100 * (d.at - begin) / (end - begin) + "%")
-      .attr("x2", (d) => 100 * (d.at - begin) / (end - begin) + "%")
-      .attr("y1", 0).attr("y2", "100%");
+    const percent = percentOf(begin, end);
+    fill(find("marks"), news.filter((item) => item.at > begin).map((item) => {
+      const x = percent(item.at) + "%";
+      return el("line",
+        {key: item.key, class: item.kind, x1: x, x2: x, y1: 0, y2: "100%"});
+    }));
   }
 
   return {

@@ -1,8 +1,9 @@
 // The timetable of the pads for the next hour. It moves with time.
-import {sizeOf} from "./dom.js";
-import {clock, countdown, ruleText, say, span} from "./words.js";
+import {classes, el, fill, sizeOf} from "./dom.js";
+import {percentOf, ticks} from "./geometry.js";
+import {groupBy, pairs} from "./lists.js";
+import {clock, countdown, ruleText, say, settings, span} from "./words.js";
 
-const d3 = window.d3;
 const BEFORE_MS = 4 * 60 * 1000;
 const MINUTE = 60 * 1000;
 const NARROW = 420; // a narrower picture covers half an hour
@@ -37,30 +38,29 @@ export function padState(pad, now) {
     ? `${say("unusable")}: ${pad.unusable}` : "";
 }
 
-function drawTicks(root, scale, now, width) {
-  const minutes = (scale.domain()[1] - scale.domain()[0]) / MINUTE;
+// An axis is {begin, now, end, percent(time)}.
+function axisShape({begin, now, end, percent}, width) {
+  const minutes = (end - begin) / MINUTE;
   const step = [10, 15, 20].find(
     (wanted) => wanted * (width - NAMES) >= minutes * TICK) ?? 30;
-  const list = scale.ticks(d3.timeMinute.every(step))
-    .filter((time) => scale(time) > 2 && scale(time) < 96);
-  root.selectAll(".tick").data(list, (d) => +d)
-    .join((enter) => enter.append("span").attr("class", "tick"))
-    .style("left", (d) => scale(d) + "%").label((d) => clock(d));
-  root.selectAll(".now").data([now]).join("span").attr("class", "now")
-    .style("left", scale(now) + "%");
+  const at = (time) => ({left: percent(time) + "%"});
+
+  return el("div", {class: "axis", "aria-hidden": true},
+    ticks(begin, end, step, settings.utc)
+      .filter((time) => percent(time) > 2 && percent(time) < 96)
+      .map((time) =>
+        el("span", {key: time, class: "tick", style: at(time)}, clock(time))),
+    el("span", {class: "now", style: at(now)}));
 }
 
-function drawLegend(hasForbidden) {
-  const item = d3.select("#states").selectAll("li").data(["held", "confirmed",
-    "cleared", "occupied", "overstay", ...hasForbidden ? ["forbidden"] : []]
-  ).join((enter) => {
-    const added = enter.append("li");
-    added.append("i").attr("class", (d) => "slot " + d);
-    added.append("span");
-    return added;
-  });
-  item.select("span").label((d) => d !== "overstay" ? say(d)
-    : `${say("overstay")}, ${say("contingent")}`);
+function slotShape(r, {now, percent}, onChoose) {
+  const left = Math.max(0, percent(r.start));
+  const width = Math.max(0.4, Math.min(100, percent(endOf(r, now))) - left);
+  const text = describe(r, now);
+
+  return el("button", {key: r.reservation, class: classes("slot", r.state),
+    style: {left: left + "%", width: width + "%"}, "aria-label": text,
+    title: text, onclick: () => onChoose(r)}, slotText(r, now));
 }
 
 // ---- forbidden times ----
@@ -75,7 +75,7 @@ function cut(all, port, pad) {
   const own = all.filter((rule) => rule.pad === "" || rule.pad === pad);
   const edges = [...new Set(own.flatMap((rule) => rule.times.flatMap(
     ({from, until}) => [from, until])))].sort((a, b) => a - b);
-  return d3.pairs(edges, (from, until) => ({port, pad, from, until,
+  return pairs(edges).map(([from, until]) => ({port, pad, from, until,
     rules: own.filter((rule) => rule.times.some(
       (time) => time.from <= from && from < time.until))}))
     .filter((part) => part.rules.length > 0);
@@ -93,34 +93,18 @@ function forbiddenParts(state, {port, name}) {
   return pads.get(name);
 }
 
-function drawForbidden(row, state, scale, onChoose) {
-  const [begin, end] = scale.domain();
-  const words = (d) => d.rules.map(ruleText).join("; ");
+function forbiddenShape(part, {begin, end, percent}, onChoose) {
+  const {port, pad, from, until, rules} = part;
+  const words = rules.map(ruleText).join("; ");
   // The page has only the times near the picture, so it names no others.
-  const when = (d) => (d.from > begin ? clock(d.from) : "…") + "–" +
-    (d.until < end ? clock(d.until) : "…");
-  const explain = (d) =>
-    `${d.port} ${d.pad}, ${when(d)}, ${say("forbidden")}. ${words(d)}`;
-  const note = d3.select("#pads-note");
-  const top = scrolled * row.size();
-  const part = row.select(".slots").selectAll(".forbidden")
-    .data((pad, i) => Math.abs(i - top) > NEAR_ROWS ? []
-      : forbiddenParts(state, pad).filter(
-        (d) => d.from < end && d.until > begin))
-    .join((enter) => {
-      const added = enter.insert("button", ".slot").attr("class", "forbidden");
-      added.append("span");
-      return added;
-    })
-    .style("left", (d) => Math.max(0, scale(d.from)) + "%")
-    .style("right", (d) => Math.max(0, 100 - scale(d.until)) + "%")
-    .attr("aria-label", explain).attr("title", explain)
-    .on("click", (d) => onChoose(d, when(d)))
-    .on("focus", (d) => note.label(explain(d)));
-  part.select("span").label(words);
-  const focused = part.filter(":focus");
-  note.label(focused.empty() ? "" : explain(focused.datum()));
-  return !part.empty();
+  const when = (from > begin ? clock(from) : "…") + "–" +
+    (until < end ? clock(until) : "…");
+  const text = `${port} ${pad}, ${when}, ${say("forbidden")}. ${words}`;
+
+  return el("button", {class: "forbidden", "aria-label": text, title: text,
+    style: {left: Math.max(0, percent(from)) + "%",
+      right: Math.max(0, 100 - percent(until)) + "%"},
+    onclick: () => onChoose(part, when)}, el("span", {}, words));
 }
 
 // ---- the picture ----
@@ -130,40 +114,44 @@ function drawForbidden(row, state, scale, onChoose) {
 export function drawTimetable(root, state, now, sheets, minutes) {
   const {width} = sizeOf(root);
   const end = now + (minutes ?? (width < NARROW ? 30 : 60)) * MINUTE;
-  const scale = d3.scaleTime().domain([now - BEFORE_MS, end])
-    .range([0, 100]);
+  const begin = now - BEFORE_MS;
+  const axis = {begin, now, end, percent: percentOf(begin, end)};
+
   const pads = state.ports.flatMap((port) => port.pads.map((pad, i) =>
     ({port: port.name, first: i === 0, ...pad})));
-  const shown = d3.nest().key((r) => r.port + " " + r.pad).object(
-    [...state.reservations.values()].filter((r) => r.start < end &&
-      endOf(r, now) > now - BEFORE_MS && r.state !== "waitlisted"));
-  const view = d3.select(root).on("scroll", () => {
+  const shown = groupBy([...state.reservations.values()].filter((r) =>
+    r.start < end && endOf(r, now) > begin && r.state !== "waitlisted"),
+  (r) => r.port + " " + r.pad);
+
+  function row(pad, i) {
+    const key = pad.port + " " + pad.name;
+    const isNear = Math.abs(i - scrolled * pads.length) <= NEAR_ROWS;
+    const forbidden = (isNear ? forbiddenParts(state, pad) : [])
+      .filter((part) => part.from < end && part.until > begin);
+
+    return el("div", {key, class: classes("pad", pad.first && "first")},
+      el("button", {class: "name", title: say("port_title", pad.port),
+        onclick: () => sheets.showPort(pad.port)},
+      `${key} ${padState(pad, now)}`.trimEnd()),
+      el("div", {class: "slots"},
+        forbidden.map((part) => forbiddenShape(part, axis, sheets.showForbidden)),
+        shown.get(key)?.map((r) => slotShape(r, axis, sheets.showReservation))));
+  }
+
+  root.onscroll = () => {
     scrolled = root.scrollTop / root.scrollHeight;
-  });
-  view.selectAll(".empty").data(pads.length ? [] : [0])
-    .join("p").attr("class", "empty").label(say("no_ports"));
-  const axis = view.selectAll(".axis").data([0]).join("div")
-    .attr("class", "axis").attr("aria-hidden", "true");
-  drawTicks(axis, scale, now, width);
-  const row = view.selectAll(".pad").data(pads, (d) => d.port + " " + d.name)
-    .join((enter) => {
-      const added = enter.append("div").attr("class", "pad");
-      added.append("button").attr("class", "name");
-      added.append("div").attr("class", "slots");
-      return added;
-    }).classed("first", (d) => d.first);
-  row.select(".name").label((d) => [d.port, d.name, padState(d, now)]
-    .filter(Boolean).join(" "))
-    .attr("title", (d) => say("port_title", d.port))
-    .on("click", (d) => sheets.showPort(d.port));
-  drawLegend(drawForbidden(row, state, scale, sheets.showForbidden));
-  const slot = row.select(".slots").selectAll(".slot")
-    .data((d) => shown[d.port + " " + d.name] ?? [], (d) => d.reservation)
-    .join("button").attr("class", (d) => "slot " + d.state)
-    .style("left", (d) => Math.max(0, scale(d.start)) + "%")
-    .style("width", (d) => Math.max(0.4, Math.min(100,
-      scale(endOf(d, now))) - Math.max(0, scale(d.start))) + "%")
-    .attr("aria-label", (d) => describe(d, now))
-    .attr("title", (d) => describe(d, now));
-  slot.label((d) => slotText(d, now)).on("click", sheets.showReservation);
+  };
+  fill(root, pads.length === 0 && el("p", {class: "empty"}, say("no_ports")),
+    axisShape(axis, width), pads.map(row));
+}
+
+// Explain the timetable in `root`: its colours in a list, and the forbidden
+// time that has the focus in a note.
+export function explainTimetable(root, list, note) {
+  const looks = ["held", "confirmed", "cleared", "occupied", "overstay",
+    ...root.querySelector(".forbidden") ? ["forbidden"] : []];
+  fill(list, looks.map((look) => el("li", {}, el("i", {class: "slot " + look}),
+    el("span", {}, look !== "overstay" ? say(look)
+      : `${say("overstay")}, ${say("contingent")}`))));
+  fill(note, root.querySelector(".forbidden:focus")?.title);
 }

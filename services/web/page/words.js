@@ -317,6 +317,13 @@ function format(kind, options) {
 export const number = (value) =>
   format(Intl.NumberFormat, {maximumFractionDigits: 1}).format(value);
 
+// Return two digits of a number from 1 on, with a prefix for its unit: 1.2k.
+export function metric(value) {
+  const [digits, exponent] = value.toExponential(1).split("e").map(Number);
+  return Number(`${digits}e${exponent % 3}`) +
+    ["", ..."kMGTPE"][Math.floor(exponent / 3)];
+}
+
 export function clock(time, seconds = false) {
   return format(Intl.DateTimeFormat, {hour: "2-digit", minute: "2-digit",
     ...seconds ? {second: "2-digit"} : {}, hourCycle: "h23",
