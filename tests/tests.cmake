@@ -292,6 +292,7 @@ add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/tests/fuzz/differ.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/ed25519.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/aircraft_id.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/endpoint.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/expression.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/opening_hours.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/roster.c
@@ -322,7 +323,7 @@ if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot clearance base45
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
-		opening_hours roster)
+		opening_hours roster endpoint)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

@@ -252,10 +252,10 @@ static struct perch *open_client(void)
 	uint8_t seed[32];
 	enum perch_err err;
 
-	if (!perch_evaluator_parse(&evaluator, require_text("evaluator")))
-		options_refuse(&options, "evaluator",
-			"expected its key as 64 hex digits, @, and "
-			"tcp://host:port");
+	const char *fault =
+		perch_evaluator_parse(&evaluator, require_text("evaluator"));
+	if (fault != NULL)
+		options_refuse(&options, "evaluator", fault);
 	err = perch_genesis_read(require_text("genesis"), &network, why);
 	if (err == PERCH_OK)
 		err = perch_key_read(require_text("key"),

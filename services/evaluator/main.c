@@ -125,7 +125,7 @@ static bool listen(struct evaluator *evaluator, char *why)
 	}
 
 	snprintf(why, WHY_MAX, "cannot listen on %s: %s", where,
-		bus_bind_text(err));
+		bus_bind_text(err, where));
 	return false;
 }
 

@@ -176,8 +176,11 @@ static void check_ports(void)
 	static const char *const names[] = {"request", "publish", "listen"};
 	for (size_t i = 0; i < 3; i++) {
 		const char *text = options_text(&options, names[i]);
-		const char *port = text == NULL ? NULL : strrchr(text, ':');
-		if (port != NULL && strcmp(port, ":*") == 0)
+		struct endpoint parsed;
+		if (text != NULL &&
+			endpoint_parse(&parsed, view_text(text),
+				ENDPOINT_LISTEN) == NULL &&
+			parsed.port == 0)
 			options_refuse(&options, names[i],
 				"others cannot find this node without a fixed "
 				"port; use one like tcp://*:7003");
@@ -207,7 +210,7 @@ static bool bind_one(struct node *node, struct bus_socket **socket,
 	enum err err = bus_bind(node->bus, socket, kind, where, bound);
 	if (err != ERR_OK)
 		log_error("node", "%s: cannot listen on %s: %s", setting, where,
-			bus_bind_text(err));
+			bus_bind_text(err, where));
 	return err == ERR_OK;
 }
 
@@ -404,16 +407,6 @@ static int run_backup(const struct genesis *genesis, const char *to)
 	return backups_make(&config, options_text(&options, "data"), to);
 }
 
-/* Warn of a genesis with an address to which nobody can connect: its network
- * may not run yet. */
-static void warn_of_addresses(const struct genesis *genesis)
-{
-	char why[GENESIS_WHY];
-	if (endpoint_find_fault(genesis, why))
-		fprintf(stderr, "perch-node: warning: %s: %s\n",
-			options_text(&options, "genesis"), why);
-}
-
 /* Print why a command has failed. A disk that was rolled back looks like any
  * log in use, so its owner may take `restore` for `rejoin`. */
 static void print_failure(const char *word, enum err err, const char *why)
@@ -456,8 +449,6 @@ static int run_command(const struct genesis *genesis, const char *word)
 		return EXIT_USAGE;
 	}
 
-	if (command == INIT)
-		warn_of_addresses(genesis);
 	if (command == RESTORE) {
 		struct doctor_config config = read_doctor_config(genesis);
 		if (!backups_check_copy(&config))

@@ -163,11 +163,10 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	config.timeout_ms = wallet->timeout_ms;
 
 	if (wallet->has_evaluator) {
-		if (!perch_evaluator_parse(
-			    &evaluator, wallet_text(wallet, "evaluator")))
-			wallet_refuse(wallet, "--evaluator",
-				"expected its key as 64 hex digits, @, and "
-				"tcp://host:port");
+		const char *fault = perch_evaluator_parse(
+			&evaluator, wallet_text(wallet, "evaluator"));
+		if (fault != NULL)
+			wallet_refuse(wallet, "--evaluator", fault);
 		config.evaluator = &evaluator;
 	}
 

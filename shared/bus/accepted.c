@@ -13,7 +13,6 @@
  */
 #include "bus/accepted.h"
 
-#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,7 +25,7 @@ struct accepted_client {
 	bool has_sent; /* a message came, so its handshake has ended */
 	struct handshake handshake;
 	uint64_t update;
-	char address[FAILURE_ADDRESS_SIZE];
+	struct ip address; /* all zeros: unknown */
 	struct unread unread;
 };
 
@@ -112,23 +111,27 @@ static void limit_pending(struct accepted *accepted, time_ms now)
 static void on_accepted(struct bus_socket *server, int fd, time_ms now)
 {
 	struct accepted *accepted = server->accepted;
-	struct sockaddr_in from = {0};
+	union socket_address from;
 	socklen_t size = sizeof(from);
 
 	make_room(accepted, fd);
 	struct accepted_client *client = &accepted->clients[fd];
 	*client = (struct accepted_client){.update = accepted->update};
-	if (getpeername(fd, (struct sockaddr *)&from, &size) != 0 ||
-		from.sin_family != AF_INET)
+	/* The descriptor may be any other socket by now. */
+	if (getpeername(fd, &from.any, &size) != 0 ||
+		(from.any.sa_family != AF_INET &&
+			from.any.sa_family != AF_INET6))
 		return;
 	client->is_open = true;
-	inet_ntop(
-		AF_INET, &from.sin_addr, client->address, FAILURE_ADDRESS_SIZE);
-	failures_outer_address(server->bus->proxy, client->address);
-	if (server->kind != BUS_PEER_SERVER)
+	client->address = socket_address_ip(&from.any);
+	if (server->kind != BUS_PEER_SERVER) {
+		client->address = proxy_client_address(
+			server->bus->proxy, client->address);
 		return;
+	}
+
 	if (handshake_limiter_add(&server->bus->limiter, &client->handshake,
-		    from.sin_addr.s_addr, now))
+		    client->address, now))
 		limit_pending(accepted, now);
 	else
 		disconnect(client, fd);
@@ -144,10 +147,10 @@ static void on_end(struct bus_socket *server, int fd)
 	if (client == NULL)
 		return;
 	client->is_open = false;
-	if (accepted->failed && client->address[0] != '\0' &&
+	if (accepted->failed && !ip_is_any(client->address) &&
 		client->update != accepted->update)
-		failures_add(&server->bus->failures, NULL,
-			view_text(client->address), FAILURE_SERVER_KEY);
+		failures_add(&server->bus->failures, client->address,
+			FAILURE_SERVER_KEY);
 }
 
 void accepted_update(struct bus_socket *server)
@@ -173,8 +176,7 @@ static void refuse_frames(
 	struct bus_socket *server, struct accepted_client *client, int fd)
 {
 	disconnect(client, fd);
-	failures_add(&server->bus->failures, NULL, view_text(client->address),
-		FAILURE_FRAMES);
+	failures_add(&server->bus->failures, client->address, FAILURE_FRAMES);
 }
 
 void accepted_received(struct bus_socket *server, int fd, bool has_several)

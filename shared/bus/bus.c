@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <pthread.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -170,6 +169,7 @@ static struct bus_socket *socket_new(struct bus *bus, enum bus_kind kind)
 	socket->kind = kind;
 	socket->fd = -1;
 	socket->retry_at = INT64_MAX;
+	socket->turn_at = INT64_MAX;
 	return socket;
 }
 
@@ -198,25 +198,15 @@ void bus_drop(struct bus *bus, struct bus_socket **socket)
 	socket_free(dropped);
 }
 
-/* Check tcp://host:port. libzmq checks the host itself, but it takes any number
- * for a port and uses the low 16 bits. If `any`, accept * as a port, too. */
-static bool endpoint_is_valid(const char *endpoint, bool any)
+/* Parse the endpoint of a server. Return NULL, or the cause and the fix. */
+static const char *parse_server(struct endpoint *out, const char *text)
 {
-	static const char scheme[] = "tcp://";
-	const char *colon = strrchr(endpoint, ':');
-	size_t digits;
+	const char *why = endpoint_parse(out, view_text(text), ENDPOINT_LISTEN);
 
-	if (strncmp(endpoint, scheme, strlen(scheme)) != 0 ||
-		strlen(endpoint) >= BUS_ENDPOINT_SIZE ||
-		colon <= endpoint + strlen(scheme))
-		return false;
-	if (any && strcmp(colon + 1, "*") == 0)
-		return true;
-	digits = strspn(colon + 1, "0123456789");
-	if (digits < 1 || digits > 5 || colon[1 + digits] != '\0')
-		return false;
-	long port = strtol(colon + 1, NULL, 10);
-	return port >= 1 && port <= 65535;
+	if (why == NULL && endpoint_has_name(out))
+		return "a name tells others where to connect; listen at an "
+		       "address of this machine, or at all: tcp://*:PORT";
+	return why;
 }
 
 static enum err bind_error(int error)
@@ -225,7 +215,7 @@ static enum err bind_error(int error)
 	case EADDRINUSE:
 		return ERR_IN_USE;
 	case EINVAL:
-	case EPROTONOSUPPORT:
+	case EAFNOSUPPORT:
 	case ENODEV:
 	case EADDRNOTAVAIL:
 		return ERR_CONFIG;
@@ -234,69 +224,68 @@ static enum err bind_error(int error)
 	}
 }
 
-const char *bus_bind_text(enum err err)
+const char *bus_bind_text(enum err err, const char *endpoint)
 {
+	struct endpoint parsed;
+	const char *why = parse_server(&parsed, endpoint);
+
+	if (why != NULL)
+		return why;
 	if (err == ERR_CONFIG)
-		return "not tcp://ADDRESS:PORT with an IPv4 address of this "
-		       "machine; tcp://*:PORT means all of them";
+		return "that is not an address of this machine; tcp://*:PORT "
+		       "means all of them";
 	return err_text(err);
 }
 
-/* Bind the socket, and get the real endpoint. Return 0 or errno. */
-static int bind_at(
-	struct bus_socket *socket, const char *endpoint, char bound[128])
+/* Let libzmq listen at an endpoint, through a socket of listen_tcp. Return 0 or
+ * errno. */
+static int bind_peer(struct bus_socket *socket, struct endpoint *endpoint)
 {
-	size_t size = BUS_ENDPOINT_SIZE;
-
-	if (socket->socket == NULL || zmq_bind(socket->socket, endpoint) != 0)
-		return errno;
-	CHECK(zmq_getsockopt(socket->socket, ZMQ_LAST_ENDPOINT, bound, &size) ==
-		0);
-	return 0;
-}
-
-/* Let libzmq listen through a socket of listen_tcp. Return 0 or errno. */
-static int bind_peer(
-	struct bus_socket *socket, const char *endpoint, char bound[128])
-{
-	struct sockaddr_in address;
-	int fd = socket->socket == NULL ? -1 : listen_tcp(endpoint, &address);
+	char text[ENDPOINT_SIZE];
+	int fd = socket->socket == NULL ? -1 : listen_tcp(endpoint);
 
 	if (fd < 0)
 		return errno;
 	/* libzmq closes it. */
 	CHECK(zmq_setsockopt(socket->socket, ZMQ_USE_FD, &fd, sizeof(fd)) == 0);
-	return bind_at(socket, endpoint, bound);
+	if (zmq_bind(socket->socket, endpoint_print(text, endpoint)) != 0)
+		return errno;
+	return 0;
 }
 
 /* Let libzmq listen on loopback, and the proxy (proxy.h) at the public
  * endpoint. Return 0 or errno. */
-static int bind_public(
-	struct bus_socket *socket, const char *endpoint, char bound[128])
+static int bind_public(struct bus_socket *socket, struct endpoint *endpoint)
 {
 	struct bus *bus = socket->bus;
-	char inner[BUS_ENDPOINT_SIZE];
+	char inner[ENDPOINT_SIZE];
+	size_t size = sizeof(inner);
 
 	if (bus->proxy == NULL)
 		bus->proxy = proxy_open();
 	if (bus->proxy == NULL)
 		return errno;
 	bus->policy.proxy = bus->proxy;
-	int error = bind_at(socket, "tcp://127.0.0.1:*", inner);
-	if (error != 0)
-		return error;
+	if (socket->socket == NULL ||
+		zmq_bind(socket->socket, "tcp://127.0.0.1:*") != 0)
+		return errno;
+
+	CHECK(zmq_getsockopt(socket->socket, ZMQ_LAST_ENDPOINT, inner, &size) ==
+		0);
 	unsigned long port = strtoul(strrchr(inner, ':') + 1, NULL, 10);
 	if (socket->kind == BUS_REQUEST_SERVER)
 		socket->throttle = throttle_new();
 	return proxy_listen(
-		bus->proxy, &socket->listener, endpoint, (uint16_t)port, bound);
+		bus->proxy, &socket->listener, endpoint, (uint16_t)port);
 }
 
 enum err bus_bind(struct bus *bus, struct bus_socket **out, enum bus_kind kind,
 	const char *endpoint, char bound[128])
 {
+	struct endpoint parsed;
+
 	CHECK(zap_domain(kind) != NULL);
-	if (!endpoint_is_valid(endpoint, true))
+	if (parse_server(&parsed, endpoint) != NULL)
 		return ERR_CONFIG;
 	if (bus->socket_count == BUS_SOCKETS_MAX)
 		return ERR_FULL;
@@ -306,13 +295,14 @@ enum err bus_bind(struct bus *bus, struct bus_socket **out, enum bus_kind kind,
 
 	struct bus_socket *socket = socket_new(bus, kind);
 	socket->socket = settings_socket(bus, kind, NULL);
-	int error = is_public(kind) ? bind_public(socket, endpoint, bound)
-				    : bind_peer(socket, endpoint, bound);
+	int error = is_public(kind) ? bind_public(socket, &parsed)
+				    : bind_peer(socket, &parsed);
 	if (error != 0) {
 		socket_free(socket);
 		return bind_error(error);
 	}
 
+	endpoint_print(bound, &parsed);
 	socket->fd = settings_fd(socket->socket);
 	/* A publisher needs no monitor: its subscribers also connect to a
 	 * request server, which reports their failed handshakes. */
@@ -327,15 +317,18 @@ enum err bus_bind(struct bus *bus, struct bus_socket **out, enum bus_kind kind,
 enum err bus_connect(struct bus *bus, struct bus_socket **out,
 	enum bus_kind kind, const char *endpoint, const struct key *server)
 {
+	struct endpoint parsed;
+
 	CHECK(zap_domain(kind) == NULL);
-	if (!endpoint_is_valid(endpoint, false))
+	if (endpoint_parse(&parsed, view_text(endpoint), ENDPOINT_CONNECT) !=
+		NULL)
 		return ERR_CONFIG;
 	if (bus->socket_count == BUS_SOCKETS_MAX)
 		return ERR_FULL;
 
 	struct bus_socket *socket = socket_new(bus, kind);
 	socket->server = *server;
-	snprintf(socket->endpoint, sizeof(socket->endpoint), "%s", endpoint);
+	socket->endpoint = parsed;
 	enum err err = curve_from_key(socket->server_curve, server);
 	if (err == ERR_OK)
 		err = link_open(socket);

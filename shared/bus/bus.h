@@ -53,18 +53,21 @@ enum { BUS_KEYS_MAX = 65536 };
  * curve point; ERR_FULL: there are BUS_KEYS_MAX keys. */
 MUST_CHECK enum err bus_add_key(struct bus *bus, const struct key *key);
 
-/* Return a text that explains an error of bus_bind. */
-const char *bus_bind_text(enum err err);
+/* Return why bus_bind has failed at this endpoint, and the fix. */
+const char *bus_bind_text(enum err err, const char *endpoint);
 
 enum { BUS_SOCKETS_MAX = 128 };
 struct bus_socket;
-/* Open a server socket at tcp://host:port; port * chooses a free one. `bound`
- * (128 bytes) is set to the endpoint with the real port. ERR_IN_USE, ERR_CONFIG
+/* Open a server socket at tcp://ADDRESS:PORT (inet/endpoint.h). Address * is
+ * all of this machine's, IPv4 and IPv6; port * chooses a free one. `bound` (128
+ * bytes) is set to the endpoint with the real port. ERR_IN_USE, ERR_CONFIG
  * (malformed, or not an address of this machine), ERR_IO, ERR_FULL. */
 MUST_CHECK enum err bus_bind(struct bus *bus, struct bus_socket **out,
 	enum bus_kind kind, const char *endpoint, char bound[128]);
 /* Connect to a server without blocking. Its host may be a name, which is
- * resolved again for each attempt. server: the server's Ed25519 key. */
+ * resolved again for each attempt, and whose addresses are tried in turn.
+ * Messages that are sent before the link is up may be lost. server: the
+ * server's Ed25519 key. */
 MUST_CHECK enum err bus_connect(struct bus *bus, struct bus_socket **out,
 	enum bus_kind kind, const char *endpoint, const struct key *server);
 void bus_drop(struct bus *bus, struct bus_socket **socket);
@@ -86,6 +89,8 @@ enum bus_link bus_link_state(const struct bus_socket *socket);
 /* False if the server's host is a name, and this machine finds no address for
  * it. */
 bool bus_link_has_address(const struct bus_socket *socket);
+/* Return NULL, or why this machine has no route to the server, and the fix. */
+const char *bus_link_route_fault(const struct bus_socket *socket);
 /* True while the server's name is being looked up for the first time. */
 bool bus_link_is_unresolved(const struct bus_socket *socket);
 /* Return how many connections of this client socket have succeeded so far. A
@@ -151,7 +156,7 @@ MUST_CHECK enum err bus_answer(struct bus_socket *socket,
 void bus_charge(struct bus_socket *socket, uint64_t extra);
 /* Write the next message for the log: which client was refused or disconnected,
  * and why. Return false if there is none. */
-enum { BUS_TEXT_SIZE = 160 };
+enum { BUS_TEXT_SIZE = 200 };
 bool bus_next_notice(struct bus *bus, char text[BUS_TEXT_SIZE]);
 
 /* Limits for the topics of one socket: their number, and the bytes of each. */

@@ -2,7 +2,6 @@
 #include "bus/handshake_failures.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static const char *const texts[] = {
 	[FAILURE_CLIENT_KEY] = "its key is not enrolled here; enrol it, or "
@@ -17,39 +16,27 @@ static const char *const texts[] = {
 			   "If it is a node of this network, replace it",
 };
 
-void failures_outer_address(
-	struct proxy *proxy, char address[FAILURE_ADDRESS_SIZE])
+void failures_add(struct handshake_failures *failures, struct ip address,
+	enum failure_reason why)
 {
-	char outer[PROXY_ADDRESS_SIZE] = "";
-
-	if (proxy != NULL)
-		proxy_client_address(proxy, proxy_client_id(address), outer);
-	if (outer[0] != '\0')
-		snprintf(address, FAILURE_ADDRESS_SIZE, "%s", outer);
-}
-
-void failures_add(struct handshake_failures *failures, struct proxy *proxy,
-	struct view reported, enum failure_reason why)
-{
-	char address[FAILURE_ADDRESS_SIZE] = "";
+	const struct ip site = ip_network(address, IP_SITE);
 	time_ms now = clock_monotonic();
-	size_t free = FAILURES_LOGGED_MAX;
+	size_t free = FAILURES_LOGGED_MAX, same_site = 0;
 
-	if (reported.size >= sizeof(address))
-		return;
-	memcpy(address, reported.data, reported.size);
-	failures_outer_address(proxy, address);
 	for (size_t i = 0; i < FAILURES_LOGGED_MAX; i++) {
+		struct ip other = failures->entries[i].address;
 		if (failures->entries[i].until <= now)
 			free = i;
 		else if (failures->entries[i].why == why &&
-			 strcmp(failures->entries[i].address, address) == 0)
+			 ip_equal(other, address))
 			return;
+		else
+			same_site += ip_equal(ip_network(other, IP_SITE), site);
 	}
-	if (free == FAILURES_LOGGED_MAX)
+	if (free == FAILURES_LOGGED_MAX || same_site >= FAILURES_PER_SITE_MAX)
 		return;
-	snprintf(failures->entries[free].address, FAILURE_ADDRESS_SIZE, "%s",
-		address);
+
+	failures->entries[free].address = address;
 	failures->entries[free].why = why;
 	failures->entries[free].pending = true;
 	failures->entries[free].until = now + FAILURE_REPEAT_MS;
@@ -58,12 +45,14 @@ void failures_add(struct handshake_failures *failures, struct proxy *proxy,
 bool failures_next_notice(
 	struct handshake_failures *failures, char text[BUS_TEXT_SIZE])
 {
+	char address[IP_TEXT_SIZE];
+
 	for (size_t i = 0; i < FAILURES_LOGGED_MAX; i++) {
 		if (!failures->entries[i].pending)
 			continue;
 		failures->entries[i].pending = false;
 		snprintf(text, BUS_TEXT_SIZE, "%s is refused: %s",
-			failures->entries[i].address,
+			ip_print(address, failures->entries[i].address),
 			texts[failures->entries[i].why]);
 		return true;
 	}

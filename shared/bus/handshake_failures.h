@@ -8,13 +8,15 @@
 #define PERCH_BUS_HANDSHAKE_FAILURES_H
 
 #include "base/view.h"
-#include "bus/proxy.h"
+#include "bus/bus.h"
 #include "clock/clock.h"
+#include "inet/ip.h"
 
 enum {
 	FAILURES_LOGGED_MAX = 16,  /* maximum of log messages a minute */
 	FAILURE_REPEAT_MS = 60000, /* time until a message is logged again */
-	FAILURE_ADDRESS_SIZE = 48, /* bytes of an address, with the NUL */
+	/* The share of one IP_SITE, so that it cannot hide the others. */
+	FAILURES_PER_SITE_MAX = 5,
 };
 
 enum failure_reason {
@@ -28,21 +30,16 @@ enum failure_reason {
 /* Failed handshakes of the last minute. All zeros: none. */
 struct handshake_failures {
 	struct {
-		char address[FAILURE_ADDRESS_SIZE];
+		struct ip address;
 		enum failure_reason why;
 		bool pending; /* this failure is not logged yet */
 		time_ms until;
 	} entries[FAILURES_LOGGED_MAX];
 };
 
-/* Replace a loopback address by the client's real one: behind the proxy, libzmq
- * sees only loopback addresses. `proxy` may be NULL. */
-void failures_outer_address(
-	struct proxy *proxy, char address[FAILURE_ADDRESS_SIZE]);
-/* Add a failed handshake from the address that libzmq reports. `proxy` (or
- * NULL) replaces a loopback address by the client's real one. */
-void failures_add(struct handshake_failures *failures, struct proxy *proxy,
-	struct view address, enum failure_reason why);
+/* Add a failed handshake of the client at this address. */
+void failures_add(struct handshake_failures *failures, struct ip address,
+	enum failure_reason why);
 /* Write the next message for the log. The same one is repeated after a minute
  * at the earliest. Return false if there is none. */
 bool failures_next_notice(

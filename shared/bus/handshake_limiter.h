@@ -5,6 +5,11 @@
  * can begin one, so strangers must not use up either. They have many
  * connections, but few addresses. So an address that connected often comes
  * last, and one from which an enrolled key was let in comes first.
+ *
+ * With IPv6, "an address" is a /64. A stranger may own 256 or 65,536 of these.
+ * So each /56 may connect twice as often as a /64, and each /48 four times: a
+ * stranger who owns one of them leaves half of the next wider one to the
+ * neighbours. Known addresses have their own accounts in these networks.
  */
 #ifndef PERCH_BUS_HANDSHAKE_LIMITER_H
 #define PERCH_BUS_HANDSHAKE_LIMITER_H
@@ -13,9 +18,10 @@
 
 #include "base/view.h"
 #include "clock/clock.h"
+#include "inet/ip.h"
 
 enum {
-	HANDSHAKE_ADDRESSES_MAX = 1024, /* that are remembered */
+	HANDSHAKE_ADDRESSES_MAX = 1024, /* for each enum ip_level */
 	HANDSHAKE_PER_KEY_MAX = 8,      /* known addresses of one key */
 	/* Connections that may begin at once, before those of one address (or
 	 * of all together) exceed their rate. */
@@ -34,37 +40,45 @@ enum {
 
 /* A connection whose handshake has not ended. */
 struct handshake {
-	uint32_t address; /* IPv4, in network order */
-	bool is_known;    /* an enrolled key was let in from there */
-	uint32_t recent;  /* connections from there lately, with this one */
+	struct ip address;
+	bool is_known; /* an enrolled key was let in from its IP_SUBNET */
+	/* Connections from each of its networks lately, with this one. */
+	uint32_t recent[IP_LEVELS];
 	time_ms since;
+};
+
+/* The connections from one network. */
+struct handshake_rate {
+	struct ip network;
+	bool is_known; /* this account is for its known addresses */
+	uint32_t recent;
+	time_ms halved_at;
+	time_ms used_until; /* its connections have used up the rate */
 };
 
 /* All zeros: nobody has connected. */
 struct handshake_limiter {
-	struct {
-		uint32_t address;
-		time_ms used_until; /* its connections have used up the rate */
-		uint32_t recent;
-		time_ms halved_at;
-	} rates[HANDSHAKE_ADDRESSES_MAX];
+	/* One table for each level, so that many /64 displace no /48. An IPv4
+	 * address is in the table of IP_SITE only. */
+	struct handshake_rate rates[IP_LEVELS][HANDSHAKE_ADDRESSES_MAX];
 	time_ms all_used_until;
 	struct {
 		struct key key;
-		uint32_t address;
+		struct ip subnet;
 		time_ms at; /* 0: free */
 	} known[HANDSHAKE_ADDRESSES_MAX];
 };
 
 /* Count a new connection. Return false if its address connects too often. */
 bool handshake_limiter_add(struct handshake_limiter *limiter,
-	struct handshake *out, uint32_t address, time_ms now);
+	struct handshake *out, struct ip address, time_ms now);
 /* An enrolled key was let in from this address. */
 void handshake_limiter_let_in(struct handshake_limiter *limiter,
-	uint32_t address, const struct key *key, time_ms now);
+	struct ip address, const struct key *key, time_ms now);
 /* Choose the one of `count` > 0 connections that must go when there is one too
- * many: the oldest of the address that has connected most often. Known
- * addresses lose none as long as they have at most half of the places. */
+ * many: the oldest of the address that has connected most often. With IPv6, the
+ * /48 is chosen first, then the /56 in it, then the /64. Known addresses lose
+ * none as long as they have at most half of the places. */
 size_t handshake_limiter_choose(const struct handshake *list, size_t count);
 
 #endif

@@ -23,8 +23,6 @@ enum {
 	LINK_RETRY_MS = 12000,
 };
 
-enum { BUS_ENDPOINT_SIZE = 128 };
-
 /* A ZeroMQ context: an I/O thread, and a ZAP handler for its connections. */
 struct bus_context {
 	void *zmq; /* NULL: not open */
@@ -96,7 +94,13 @@ struct bus_socket {
 	bool has_address;   /* the server's host has an address */
 	struct key server;
 	uint8_t server_curve[KEY_SIZE];
-	char endpoint[BUS_ENDPOINT_SIZE];
+	struct endpoint endpoint; /* port 0: this is a server */
+	struct ip address;        /* the address in use, or being tried */
+	/* Only if the server's name has several addresses: */
+	time_ms tried_at;    /* when the attempt at `address` has begun */
+	time_ms turn_at;     /* when to try the next one; INT64_MAX: never */
+	size_t untried;      /* addresses that are left in this round */
+	bool is_turned_away; /* the kernel reports that nobody is there */
 };
 
 /* Create a ZeroMQ socket of this kind. Apply every setting and read it back,
@@ -108,6 +112,8 @@ void *settings_socket(
 int settings_fd(void *socket);
 /* Ask libzmq whether a message can be read from a socket. */
 bool settings_can_read(void *socket);
+/* Let a client socket connect to an IPv6 address. */
+void settings_allow_ipv6(void *socket);
 /* Return the longest pause between two attempts to connect. */
 time_ms settings_reconnect_max(enum bus_kind kind);
 
@@ -121,8 +127,8 @@ bool socket_monitor_next(void *monitor, uint16_t *event, int32_t *value);
  * libzmq's thread would write to a socket that nobody reads. */
 void socket_monitor_close(void *monitor, void *watched);
 
-/* Connect a new ZeroMQ socket and watch it, then close the old one. ERR_CONFIG,
- * ERR_IO: the old one stays. */
+/* Connect a new ZeroMQ socket and watch it, then close the old one. ERR_IO: the
+ * old one stays. */
 MUST_CHECK enum err link_open(struct bus_socket *socket);
 /* Connect again, and drop all messages of the old connection. Return false if
  * no file descriptor is left: then the old connection stays. */
@@ -131,8 +137,10 @@ bool link_reconnect(struct bus_socket *socket);
 void link_close(struct bus_socket *socket);
 /* Read libzmq's connection events, and update socket->link. */
 void link_update(struct bus_socket *socket);
-/* Connect to a server whose name has been resolved. Open a new connection if
- * the old one is not up and retry_at has come. */
+/* Return when link_retry has work to do; INT64_MAX: never. */
+time_ms link_due_at(const struct bus_socket *socket, time_ms now);
+/* Connect to a server whose name has been resolved. If the connection is not
+ * up, try the next address at turn_at, and begin anew at retry_at. */
 void link_retry(struct bus_socket *socket, time_ms now);
 
 /* Connect again if the server sends a message without an end. */

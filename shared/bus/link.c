@@ -10,10 +10,12 @@
  * libzmq would resolve host names in the thread that moves all messages, and
  * every connection would wait for a slow name server. So names.h does it. A new
  * socket asks for the name again: the client follows a server that moves.
+ *
+ * libzmq would also use only one address of a name. So each address gets a new
+ * socket in turn: at once if the last one has failed, else after a short time.
  */
 #include "bus/internal.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
@@ -22,6 +24,7 @@
 #include <sys/socket.h>
 
 #include "base/check.h"
+#include "bus/listen.h"
 #include "clock/clock.h"
 
 enum {
@@ -32,8 +35,8 @@ enum {
 		      ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CLOSED,
 	/* A packet that was repeated so often is not lost by chance. */
 	LOST_ATTEMPTS = 3,
-	HEADERS = 40,    /* bytes of the IP and TCP headers */
-	TIME_STAMP = 12, /* bytes of this option of TCP */
+	RESOLVER_MS = 20, /* pause between two looks at an unresolved name */
+	TIME_STAMP = 12,  /* bytes of this option of TCP */
 };
 
 void link_close(struct bus_socket *socket)
@@ -60,6 +63,52 @@ static enum bus_link broken_handshake(
 	return error == ECONNRESET ? BUS_LINK_FULL : BUS_LINK_WRONG_SERVER;
 }
 
+/* Return the entry of the server's name if it has several addresses, or
+ * NULL. */
+static struct server_name *find_choice(const struct bus_socket *socket)
+{
+	struct server_name *name = NULL;
+
+	if (endpoint_has_name(&socket->endpoint))
+		names_find(&socket->bus->names, socket->endpoint.name, &name);
+	return name != NULL && name->answer.count > 1 ? name : NULL;
+}
+
+/* Start the time for socket->address. */
+static void begin_turn(struct bus_socket *socket, bool begins_round)
+{
+	const struct server_name *name = find_choice(socket);
+
+	socket->turn_at = INT64_MAX;
+	if (name == NULL)
+		return;
+	if (begins_round || socket->untried == 0)
+		socket->untried = name->answer.count;
+	socket->untried--;
+	socket->is_turned_away = false;
+	socket->tried_at = clock_monotonic();
+	socket->turn_at = socket->tried_at + name->patience_ms;
+}
+
+/* Give up socket->address. The last one of a round keeps its time: this is the
+ * pause between two rounds. */
+static void end_turn(struct bus_socket *socket)
+{
+	if (socket->untried > 0 && socket->turn_at != INT64_MAX)
+		socket->turn_at = 0;
+}
+
+/* Keep socket->address, because the server has answered there. */
+static void keep_address(struct bus_socket *socket)
+{
+	struct server_name *name = find_choice(socket);
+
+	if (name != NULL && socket->turn_at != INT64_MAX)
+		name_note_success(name, socket->address,
+			socket->connected_at - socket->tried_at);
+	socket->turn_at = INT64_MAX;
+}
+
 static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 {
 	time_ms pause = settings_reconnect_max(socket->kind);
@@ -67,6 +116,7 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 	switch (event) {
 	case ZMQ_EVENT_CONNECTED:
 		socket->tcp_fd = value;
+		socket->is_turned_away = false;
 		socket->unread = (struct unread){0};
 		socket->connected_at = clock_monotonic();
 		socket->retry_at = socket->connected_at + LINK_RETRY_MS;
@@ -77,15 +127,19 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 	case ZMQ_EVENT_HANDSHAKE_SUCCEEDED:
 		socket->link = BUS_LINK_UP;
 		socket->link_count++;
+		keep_address(socket);
 		return;
 	case ZMQ_EVENT_HANDSHAKE_FAILED_AUTH:
 		socket->link = BUS_LINK_REFUSED;
+		keep_address(socket);
 		break;
 	case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
 		socket->link = BUS_LINK_WRONG_SERVER;
 		break;
 	case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL: /* libzmq tries again */
 		socket->link = broken_handshake(socket, value);
+		if (socket->link == BUS_LINK_FULL)
+			keep_address(socket);
 		pause = LINK_RETRY_MS;
 		break;
 	case ZMQ_EVENT_DISCONNECTED:
@@ -99,14 +153,19 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 		}
 		socket->link = BUS_LINK_DOWN;
 		pause = LINK_RETRY_MS;
+		begin_turn(socket, true);
 		break;
 	case ZMQ_EVENT_CLOSED: /* no server listens; libzmq tries again */
 		socket->link = BUS_LINK_DOWN;
+		socket->is_turned_away = true;
+		end_turn(socket);
 		return;
 	default: /* LINK_EVENTS excludes all other events */
 		return;
 	}
 
+	if (socket->link != BUS_LINK_DOWN)
+		end_turn(socket);
 	socket->connected_at = 0;
 	socket->retry_at = clock_monotonic() + pause;
 }
@@ -120,77 +179,89 @@ void link_update(struct bus_socket *socket)
 		on_event(socket, event, value);
 }
 
-/* Copy the server's host. Return false if it is no name. */
-static bool has_name(const struct bus_socket *socket, char host[NAME_SIZE])
+/* Replace the ZeroMQ socket by one that is not connected yet. Return false if
+ * no file descriptor is left: then the old one stays. */
+static bool renew(struct bus_socket *socket)
 {
-	const char *begin = socket->endpoint + strlen("tcp://");
-	struct in_addr address;
-
-	snprintf(host, NAME_SIZE, "%.*s", (int)(strrchr(begin, ':') - begin),
-		begin);
-	return inet_pton(AF_INET, host, &address) != 1 &&
-	       resolver_is_host(host);
-}
-
-/* Connect to an address of the server's name, if it is resolved by now. Choose
- * at random, because one of them may not answer. link_retry repeats what
- * fails. */
-static void connect_by_name(struct bus_socket *socket)
-{
-	char host[NAME_SIZE], endpoint[BUS_ENDPOINT_SIZE];
-	const struct resolver_answer *known;
-
-	has_name(socket, host);
-	socket->is_unresolved = !names_find(&socket->bus->names, host, &known);
-	socket->has_address = known != NULL;
-	if (known == NULL)
-		return;
-	snprintf(endpoint, sizeof(endpoint), "tcp://%s%s",
-		known->addresses[clock_random() % known->count],
-		strrchr(socket->endpoint, ':'));
-	zmq_connect(socket->socket, endpoint);
-}
-
-enum err link_open(struct bus_socket *socket)
-{
-	char host[NAME_SIZE];
-	bool is_name = has_name(socket, host);
-	enum err err = ERR_IO;
-	void *monitor = NULL;
 	void *fresh = settings_socket(
 		socket->bus, socket->kind, socket->server_curve);
 
 	if (fresh == NULL)
-		return ERR_IO;
-	monitor = socket_monitor_open(socket->bus, fresh, LINK_EVENTS);
-	if (monitor == NULL)
-		goto out;
+		return false;
+	void *monitor = socket_monitor_open(socket->bus, fresh, LINK_EVENTS);
+	if (monitor == NULL) {
+		zmq_close(fresh);
+		return false;
+	}
 	for (size_t i = 0; i < socket->topic_count; i++) {
 		const char *topic = socket->topics[i];
 		CHECK(zmq_setsockopt(
 			      fresh, ZMQ_SUBSCRIBE, topic, strlen(topic)) == 0);
 	}
-	if (!is_name && zmq_connect(fresh, socket->endpoint) != 0) {
-		err = ERR_CONFIG;
-		goto out;
-	}
+
 	link_close(socket);
 	socket->socket = fresh;
 	socket->fd = settings_fd(fresh);
 	socket->idle = false;
 	socket->monitor = monitor;
 	socket->monitor_fd = settings_fd(monitor);
-	socket->is_unresolved = false;
-	socket->has_address = true;
-	if (is_name) {
-		names_ask(&socket->bus->names, host);
+	socket->connected_at = 0;
+	socket->turn_at = INT64_MAX;
+	return true;
+}
+
+/* Connect a new ZeroMQ socket. link_retry repeats what fails. */
+static void connect_to(
+	struct bus_socket *socket, struct ip address, bool begins_round)
+{
+	const struct endpoint to = endpoint_of(address, socket->endpoint.port);
+	char text[ENDPOINT_SIZE];
+
+	if (!ip_is_v4(address))
+		settings_allow_ipv6(socket->socket);
+	zmq_connect(socket->socket, endpoint_print(text, &to));
+	socket->address = address;
+	begin_turn(socket, begins_round);
+}
+
+/* Connect to the server's name, if it is resolved by now. */
+static void connect_by_name(struct bus_socket *socket)
+{
+	struct server_name *name;
+
+	socket->is_unresolved =
+		!names_find(&socket->bus->names, socket->endpoint.name, &name);
+	socket->has_address = name != NULL;
+	if (name != NULL)
+		connect_to(socket, name_first(name), true);
+}
+
+enum err link_open(struct bus_socket *socket)
+{
+	if (!renew(socket))
+		return ERR_IO;
+	if (endpoint_has_name(&socket->endpoint)) {
+		names_ask(&socket->bus->names, socket->endpoint.name);
 		connect_by_name(socket);
+	} else {
+		socket->has_address = true;
+		connect_to(socket, socket->endpoint.ip, true);
 	}
 	return ERR_OK;
-out:
-	socket_monitor_close(monitor, fresh);
-	zmq_close(fresh);
-	return err;
+}
+
+static void try_next_address(struct bus_socket *socket, time_ms now)
+{
+	struct server_name *name = find_choice(socket);
+
+	socket->turn_at = INT64_MAX;
+	if (name == NULL || !renew(socket))
+		return; /* until retry_at */
+	/* A refusal costs no time, and the server may only be restarting. */
+	if (!socket->is_turned_away)
+		name_note_failure(
+			name, socket->address, now - socket->tried_at);
+	connect_to(socket, name_next(name, socket->address), false);
 }
 
 bool link_reconnect(struct bus_socket *socket)
@@ -212,11 +283,30 @@ void link_limit(struct bus_socket *socket)
 		(void)link_reconnect(socket); /* without a file: try later */
 }
 
+/* Return when to try the next address. A handshake is never interrupted. */
+static time_ms turn_due_at(const struct bus_socket *socket)
+{
+	return socket->connected_at == 0 ? socket->turn_at : INT64_MAX;
+}
+
+time_ms link_due_at(const struct bus_socket *socket, time_ms now)
+{
+	if (socket->link == BUS_LINK_UP)
+		return INT64_MAX;
+	time_ms at =
+		socket->is_unresolved ? now + RESOLVER_MS : turn_due_at(socket);
+	return at < socket->retry_at ? at : socket->retry_at;
+}
+
 void link_retry(struct bus_socket *socket, time_ms now)
 {
 	if (socket->is_unresolved)
 		connect_by_name(socket);
-	if (socket->link == BUS_LINK_UP || now < socket->retry_at)
+	if (socket->link == BUS_LINK_UP)
+		return;
+	if (now >= turn_due_at(socket))
+		try_next_address(socket, now);
+	if (now < socket->retry_at)
 		return;
 	socket->retry_at = now + LINK_RETRY_MS;
 	if (link_open(socket) != ERR_OK) /* no file descriptor: try later */
@@ -231,6 +321,16 @@ enum bus_link bus_link_state(const struct bus_socket *socket)
 bool bus_link_has_address(const struct bus_socket *socket)
 {
 	return socket->has_address;
+}
+
+const char *bus_link_route_fault(const struct bus_socket *socket)
+{
+	const struct server_name *name = find_choice(socket);
+
+	if (name != NULL)
+		return ip_route_fault(
+			name->answer.addresses, name->answer.count);
+	return socket->has_address ? ip_route_fault(&socket->address, 1) : NULL;
 }
 
 bool bus_link_is_unresolved(const struct bus_socket *socket)
@@ -257,7 +357,8 @@ struct bus_traffic bus_link_traffic(const struct bus_socket *socket)
 	bool has_time = (info.tcpi_options & TCPI_OPT_TIMESTAMPS) != 0;
 	return (struct bus_traffic){
 		.arrived = info.tcpi_bytes_acked,
-		.packet_size = info.tcpi_snd_mss + HEADERS +
+		.packet_size = info.tcpi_snd_mss +
+			       listen_header_size(socket->address) +
 			       (has_time ? TIME_STAMP : 0),
 		.loses_large = info.tcpi_retransmits >= LOST_ATTEMPTS &&
 			       info.tcpi_sacked > 0,

@@ -12,48 +12,34 @@
 
 #include <errno.h>
 #include <netinet/tcp.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "bus/bus.h"
 
-enum {
-	BACKLOG = 512,
-	HEADERS = 40, /* bytes of the IP and TCP headers */
-};
+enum { BACKLOG = 512, HEADERS_V4 = 20 + 20, HEADERS_V6 = 40 + 20 };
 
-int listen_tcp(const char *endpoint, struct sockaddr_in *address)
+unsigned listen_header_size(struct ip address)
 {
-	char host[INET_ADDRSTRLEN];
-	const char *begin = endpoint + strlen("tcp://");
-	const char *colon = strrchr(begin, ':');
-	size_t size = (size_t)(colon - begin);
-	int one = 1, segment = BUS_PACKET_MAX - HEADERS;
+	return ip_is_v4(address) ? HEADERS_V4 : HEADERS_V6;
+}
 
-	snprintf(host, sizeof(host), "%.*s", (int)size, begin);
-	*address = (struct sockaddr_in){
-		.sin_family = AF_INET,
-		.sin_port = htons((uint16_t)strtoul(colon + 1, NULL, 10)),
-	};
-	if (strcmp(host, "*") != 0 &&
-		(size >= sizeof(host) ||
-			inet_pton(AF_INET, host, &address->sin_addr) != 1)) {
-		errno = EINVAL;
-		return -1;
-	}
-	int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+int listen_tcp(struct endpoint *endpoint)
+{
+	int segment = BUS_PACKET_MAX - (int)listen_header_size(endpoint->ip);
+	union socket_address address;
+	socklen_t size = sizeof(address);
+
+	int fd = ip_bind(endpoint->ip, endpoint->port, SOCK_STREAM);
 	if (fd < 0)
 		return -1;
-	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
 	setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &segment, sizeof(segment));
-	socklen_t length = sizeof(*address);
-	if (bind(fd, (struct sockaddr *)address, length) == 0 &&
-		listen(fd, BACKLOG) == 0 &&
-		getsockname(fd, (struct sockaddr *)address, &length) == 0)
+	if (listen(fd, BACKLOG) == 0 &&
+		getsockname(fd, &address.any, &size) == 0) {
+		endpoint->port = socket_address_port(&address.any);
 		return fd;
+	}
+
 	int error = errno;
 	close(fd);
 	errno = error;

@@ -2,12 +2,12 @@
 #ifndef PERCH_BUS_LISTEN_H
 #define PERCH_BUS_LISTEN_H
 
-#include <arpa/inet.h>
+#include "inet/endpoint.h"
 
-#include "base/err.h"
-
-/* Listen at tcp://ADDRESS:PORT, where port 0 chooses a free one. Set `address`
- * to the real address. Return the socket, or -1 and errno. */
-MUST_CHECK int listen_tcp(const char *endpoint, struct sockaddr_in *address);
+/* Listen at an endpoint. If its port is 0, choose a free one and store it
+ * there. Return the socket, or -1 and errno. */
+MUST_CHECK int listen_tcp(struct endpoint *endpoint);
+/* Return the bytes of the IP and TCP headers in packets to this address. */
+unsigned listen_header_size(struct ip address);
 
 #endif

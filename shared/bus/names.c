@@ -21,7 +21,7 @@ static struct server_name *add(struct names *names, const char *host)
 	if (name == NULL)
 		name = &names->items[names->replaced++ % NAMES_MAX];
 	resolver_close(&name->resolver);
-	*name = (struct server_name){0};
+	*name = (struct server_name){.patience_ms = NAME_PATIENCE_MIN_MS};
 	snprintf(name->host, sizeof(name->host), "%s", host);
 	return name;
 }
@@ -50,8 +50,7 @@ void names_ask(struct names *names, const char *host)
 		resolver_open(&name->resolver, host, NULL);
 }
 
-bool names_find(struct names *names, const char *host,
-	const struct resolver_answer **out)
+bool names_find(struct names *names, const char *host, struct server_name **out)
 {
 	struct server_name *name = find(names, host);
 
@@ -60,7 +59,7 @@ bool names_find(struct names *names, const char *host,
 		return true;
 	update(name);
 	if (name->answer.count > 0)
-		*out = &name->answer;
+		*out = name;
 	return *out != NULL || name->resolver == NULL;
 }
 
@@ -68,4 +67,54 @@ void names_close(struct names *names)
 {
 	for (size_t i = 0; i < NAMES_MAX; i++)
 		resolver_close(&names->items[i].resolver);
+}
+
+/* ---- choose among the addresses of a name ---- */
+
+/* Return the index of an address, or the count if the name lacks it. */
+static size_t index_of(const struct server_name *name, struct ip address)
+{
+	size_t i = 0;
+
+	while (i < name->answer.count &&
+		!ip_equal(name->answer.addresses[i], address))
+		i++;
+	return i;
+}
+
+struct ip name_first(const struct server_name *name)
+{
+	size_t at = index_of(name, name->first);
+
+	return name->answer.addresses[at < name->answer.count ? at : 0];
+}
+
+struct ip name_next(const struct server_name *name, struct ip address)
+{
+	size_t at = index_of(name, address) + 1;
+
+	return name->answer.addresses[at < name->answer.count ? at : 0];
+}
+
+static void set_patience(struct server_name *name, time_ms patience_ms)
+{
+	if (patience_ms < NAME_PATIENCE_MIN_MS)
+		patience_ms = NAME_PATIENCE_MIN_MS;
+	if (patience_ms > NAME_PATIENCE_MAX_MS)
+		patience_ms = NAME_PATIENCE_MAX_MS;
+	name->patience_ms = patience_ms;
+}
+
+void name_note_success(
+	struct server_name *name, struct ip address, time_ms took_ms)
+{
+	name->first = address;
+	set_patience(name, 2 * took_ms);
+}
+
+void name_note_failure(
+	struct server_name *name, struct ip address, time_ms waited_ms)
+{
+	name->first = name_next(name, address);
+	set_patience(name, 2 * waited_ms);
 }

@@ -129,8 +129,6 @@ static void add_client(struct proxy *proxy, struct client *client, int fd,
 	setsockopt(
 		fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout, sizeof(timeout));
 	*client = (struct client){.id = id, .handshake = *handshake};
-	inet_ntop(AF_INET, &handshake->address, client->address,
-		sizeof(client->address));
 	for (enum side side = CLIENT; side <= INNER; side++) {
 		client->fds[side] = fds[side];
 		client->watched[side] = EPOLLIN;
@@ -143,22 +141,16 @@ static void add_client(struct proxy *proxy, struct client *client, int fd,
 	proxy->count++;
 }
 
-static void notice_rate(struct proxy *proxy, struct in_addr address)
-{
-	char text[INET_ADDRSTRLEN];
-
-	inet_ntop(AF_INET, &address, text, sizeof(text));
-	proxy_add_notice(proxy, text,
-		"is refused: it connects more than 200 times a second, or more "
-		"than 5 times while many others do");
-}
+static const char too_often[] =
+	"is refused: it, or its IPv6 network, connects more than 200 times a "
+	"second, or more than 5 times while many others do";
 
 static void accept_clients(struct proxy *proxy, struct listener *listener)
 {
 	for (size_t i = 0; i < ACCEPTS && listener->fd >= 0; i++) {
-		struct sockaddr_in from = {0};
+		union socket_address from;
 		socklen_t size = sizeof(from);
-		int fd = accept4(listener->fd, (struct sockaddr *)&from, &size,
+		int fd = accept4(listener->fd, &from.any, &size,
 			SOCK_NONBLOCK | SOCK_CLOEXEC);
 		if (fd < 0) {
 			/* No file descriptor is left: accept again at the next
@@ -171,13 +163,14 @@ static void accept_clients(struct proxy *proxy, struct listener *listener)
 			return;
 		}
 
+		struct ip address = socket_address_ip(&from.any);
 		struct handshake handshake;
 		struct client *client = NULL;
-		if (handshake_limiter_add(&proxy->limiter, &handshake,
-			    from.sin_addr.s_addr, clock_monotonic()))
+		if (handshake_limiter_add(&proxy->limiter, &handshake, address,
+			    clock_monotonic()))
 			client = free_client_slot(proxy, &handshake);
 		else
-			notice_rate(proxy, from.sin_addr);
+			proxy_add_notice(proxy, address, too_often);
 
 		if (client == NULL)
 			close(fd);
@@ -320,18 +313,14 @@ void proxy_close(struct proxy **proxy)
 
 /* ---- functions for the bus' thread ---- */
 
-int proxy_listen(struct proxy *proxy, size_t *listener, const char *endpoint,
-	uint16_t inner, char bound[128])
+int proxy_listen(struct proxy *proxy, size_t *listener,
+	struct endpoint *endpoint, uint16_t inner)
 {
-	struct sockaddr_in address = {0};
-	char host[INET_ADDRSTRLEN];
 	size_t at = 0;
-	int fd = listen_tcp(endpoint, &address);
+	int fd = listen_tcp(endpoint);
 
 	if (fd < 0)
 		return errno;
-	inet_ntop(AF_INET, &address.sin_addr, host, sizeof(host));
-	snprintf(bound, 128, "tcp://%s:%d", host, ntohs(address.sin_port));
 	lock(proxy);
 	while (at < PROXY_LISTENERS_MAX && proxy->listeners[at].fd >= 0)
 		at++;
@@ -432,25 +421,31 @@ void proxy_count_unused(struct proxy *proxy, uint32_t id, bool subscribed)
 	unlock(proxy);
 }
 
-void proxy_client_address(
-	struct proxy *proxy, uint32_t id, char address[PROXY_ADDRESS_SIZE])
+struct ip proxy_client_address(struct proxy *proxy, struct ip inner)
 {
+	char text[IP_TEXT_SIZE];
+
+	if (proxy == NULL)
+		return inner;
 	lock(proxy);
-	const struct client *client = client_find(proxy, id);
-	snprintf(address, PROXY_ADDRESS_SIZE, "%s",
-		client == NULL ? "" : client->address);
+	const struct client *client =
+		client_find(proxy, proxy_client_id(ip_print(text, inner)));
+	struct ip address = client == NULL ? inner : client->handshake.address;
 	unlock(proxy);
+	return address;
 }
 
 bool proxy_next_notice(struct proxy *proxy, char text[BUS_TEXT_SIZE])
 {
+	char address[IP_TEXT_SIZE];
+
 	lock(proxy);
 	bool found = proxy->notice_count > 0;
 	if (found) {
 		const struct notice *notice =
 			&proxy->notices[proxy->notice_first];
-		snprintf(text, BUS_TEXT_SIZE, "%s %s", notice->address,
-			notice->why);
+		snprintf(text, BUS_TEXT_SIZE, "%s %s",
+			ip_print(address, notice->address), notice->why);
 		proxy->notice_first = (proxy->notice_first + 1) % NOTICES_MAX;
 		proxy->notice_count--;
 	}

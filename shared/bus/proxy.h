@@ -10,7 +10,8 @@
  *
  * Each client reaches libzmq from its own loopback address, 127.x.y.z. The last
  * three bytes are the client's `id`. So the bus finds the client of each
- * handshake and message.
+ * handshake and message. That is IPv4 for every client: Linux has these
+ * addresses also on a machine that is connected with IPv6 only.
  *
  * UNKNOWN in a name means: clients without an enrolled key.
  */
@@ -18,6 +19,7 @@
 #define PERCH_BUS_PROXY_H
 
 #include "bus/bus.h"
+#include "inet/endpoint.h"
 
 enum {
 	PROXY_CLIENTS_MAX = BUS_CLIENTS_MAX,
@@ -52,11 +54,11 @@ struct proxy *proxy_open(void);
  * have up to a second to read their remaining bytes. */
 void proxy_close(struct proxy **proxy);
 
-/* Listen at tcp://ADDRESS:PORT, and forward to libzmq's port `inner`. Set
- * `bound` to the endpoint with the real port, and `listener` to the number for
- * proxy_unlisten. Return 0 or errno. */
+/* Listen at an endpoint, as listen_tcp does, and forward to libzmq's port
+ * `inner`. Set `listener` to the number for proxy_unlisten. Return 0 or
+ * errno. */
 MUST_CHECK int proxy_listen(struct proxy *proxy, size_t *listener,
-	const char *endpoint, uint16_t inner, char bound[128]);
+	struct endpoint *endpoint, uint16_t inner);
 void proxy_unlisten(struct proxy *proxy, size_t listener);
 
 /* Get the client's id from an address that libzmq reports. 0: not a loopback
@@ -77,10 +79,9 @@ void proxy_add_received(struct proxy *proxy, uint32_t id, size_t bytes);
  * stores each topic: half a kilobyte of text takes 16 KB. */
 void proxy_count_unused(struct proxy *proxy, uint32_t id, bool subscribed);
 
-/* Get the real address of a client; "": the client is gone. */
-enum { PROXY_ADDRESS_SIZE = 16 };
-void proxy_client_address(
-	struct proxy *proxy, uint32_t id, char address[PROXY_ADDRESS_SIZE]);
+/* Return the real address of the client that libzmq sees at `inner`. If there
+ * is no such client, or `proxy` is NULL, return `inner`. */
+struct ip proxy_client_address(struct proxy *proxy, struct ip inner);
 
 /* Write the next message for the log: which client was refused or disconnected,
  * and why. Return false if there is none. */

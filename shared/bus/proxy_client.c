@@ -41,13 +41,12 @@ struct client *client_find(struct proxy *proxy, uint32_t id)
 	return id != 0 && client->id == id ? client : NULL;
 }
 
-void proxy_add_notice(struct proxy *proxy, const char *address, const char *why)
+void proxy_add_notice(struct proxy *proxy, struct ip address, const char *why)
 {
 	if (proxy->notice_count == NOTICES_MAX)
 		return;
 	size_t at = (proxy->notice_first + proxy->notice_count++) % NOTICES_MAX;
-	proxy->notices[at].why = why;
-	snprintf(proxy->notices[at].address, INET_ADDRSTRLEN, "%s", address);
+	proxy->notices[at] = (struct notice){address, why};
 }
 
 struct tally *client_tally(struct proxy *proxy, const struct client *client)
@@ -121,7 +120,7 @@ void client_close(struct proxy *proxy, struct client *client)
 void client_disconnect(
 	struct proxy *proxy, struct client *client, const char *why)
 {
-	proxy_add_notice(proxy, client->address, why);
+	proxy_add_notice(proxy, client->handshake.address, why);
 	client_close(proxy, client);
 }
 
@@ -245,7 +244,8 @@ static void on_inner(
 	}
 	if (size < 0) {
 		if (!client->in.ended && window_left(proxy, client) == 0)
-			proxy_add_notice(proxy, client->address, stalled);
+			proxy_add_notice(
+				proxy, client->handshake.address, stalled);
 		client->out.ended = true;
 		client->ended_at = clock_monotonic();
 		flow_free(&client->in);

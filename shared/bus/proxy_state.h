@@ -31,8 +31,7 @@ enum standing { PENDING, UNKNOWN, ENROLLED };
 struct client {
 	uint32_t id; /* 0: the slot is free */
 	enum standing standing;
-	struct key key; /* the client's key, if it is ENROLLED */
-	char address[INET_ADDRSTRLEN];
+	struct key key;      /* the client's key, if it is ENROLLED */
 	int fds[2];          /* sockets to client and libzmq; -1: closed */
 	uint32_t watched[2]; /* epoll events of each fd */
 	struct flow in, out; /* buffers: to libzmq, and to the client */
@@ -64,7 +63,7 @@ struct listener {
 };
 
 struct notice {
-	char address[INET_ADDRSTRLEN];
+	struct ip address;
 	const char *why;
 };
 
@@ -103,7 +102,6 @@ void client_tick(struct proxy *proxy, struct client *client, time_ms now);
 void client_close(struct proxy *proxy, struct client *client);
 void client_disconnect(
 	struct proxy *proxy, struct client *client, const char *why);
-void proxy_add_notice(
-	struct proxy *proxy, const char *address, const char *why);
+void proxy_add_notice(struct proxy *proxy, struct ip address, const char *why);
 
 #endif

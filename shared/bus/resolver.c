@@ -1,7 +1,6 @@
 /* bus/resolver.c -- one thread for each name. */
 #include "bus/resolver.h"
 
-#include <arpa/inet.h>
 #include <netdb.h>
 #include <pthread.h>
 #include <signal.h>
@@ -23,52 +22,19 @@ struct resolver {
 	struct resolver_answer answer;
 };
 
-bool resolver_is_host(const char *host)
-{
-	size_t size = strspn(host, "abcdefghijklmnopqrstuvwxyz"
-				   "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				   "0123456789.-_");
-	return size > 0 && host[size] == '\0' && host[0] != '.' &&
-	       host[0] != '-';
-}
-
-void resolver_add(struct resolver_answer *out, const char *address)
+void resolver_add(struct resolver_answer *out, struct ip address)
 {
 	for (size_t i = 0; i < out->count; i++)
-		if (strcmp(out->addresses[i], address) == 0)
+		if (ip_equal(out->addresses[i], address))
 			return;
 	if (out->count < RESOLVER_ADDRESSES_MAX)
-		snprintf(out->addresses[out->count++], RESOLVER_ADDRESS_SIZE,
-			"%s", address);
+		out->addresses[out->count++] = address;
 }
 
-bool resolver_is_numeric(const char *host)
+void resolver_ask_system(const char *host, struct resolver_answer *out)
 {
-	return host[strspn(host, "0123456789.")] == '\0';
-}
-
-static bool is_connectable(const char *host)
-{
-	struct in_addr address;
-	if (inet_pton(AF_INET, host, &address) != 1)
-		return false;
-	uint32_t bits = ntohl(address.s_addr);
-	/* Exclude 0.x.x.x and multicast addresses. */
-	return bits >> 24 != 0 && bits >> 28 < 14;
-}
-
-bool resolver_is_server(const char *host)
-{
-	return resolver_is_host(host) &&
-	       (!resolver_is_numeric(host) || is_connectable(host));
-}
-
-static void ask_system(const char *host, struct resolver_answer *out)
-{
-	struct addrinfo wanted = {
-		.ai_family = AF_INET,
-		.ai_socktype = SOCK_STREAM,
-	};
+	const struct addrinfo wanted = {.ai_socktype = SOCK_STREAM};
+	struct resolver_answer families[2] = {{0}}; /* the better one first */
 	struct addrinfo *found = NULL;
 
 	int code = getaddrinfo(host, NULL, &wanted, &found);
@@ -77,24 +43,23 @@ static void ask_system(const char *host, struct resolver_answer *out)
 		return;
 	}
 
-	/* An address can come twice: glibc reads "::1 localhost" in /etc/hosts
-	 * as 127.0.0.1, too. */
+	/* getaddrinfo puts addresses without a route last. */
 	for (const struct addrinfo *one = found; one != NULL;
 		one = one->ai_next) {
-		struct sockaddr_in address;
-		char text[RESOLVER_ADDRESS_SIZE];
-
-		if (one->ai_addrlen != sizeof(address))
-			continue;
-		memcpy(&address, one->ai_addr, sizeof(address));
-		if (inet_ntop(AF_INET, &address.sin_addr, text, sizeof(text)) !=
-			NULL)
-			resolver_add(out, text);
+		struct ip ip = socket_address_ip(one->ai_addr);
+		if (ip_is_server(ip))
+			resolver_add(
+				&families[one->ai_family != found->ai_family],
+				ip);
 	}
-
 	freeaddrinfo(found);
+
+	for (size_t i = 0; i < 2 * RESOLVER_ADDRESSES_MAX; i++) {
+		if (i / 2 < families[i % 2].count)
+			resolver_add(out, families[i % 2].addresses[i / 2]);
+	}
 	if (out->count == 0)
-		out->failed = "it has no IPv4 address";
+		out->failed = "it has no address to connect to";
 }
 
 static void *work(void *argument)
@@ -114,7 +79,7 @@ void resolver_open(
 	pthread_t thread;
 
 	CHECK(resolver != NULL && strlen(host) < sizeof(resolver->host));
-	resolver->ask = ask == NULL ? ask_system : ask;
+	resolver->ask = ask == NULL ? resolver_ask_system : ask;
 	snprintf(resolver->host, sizeof(resolver->host), "%s", host);
 	*out = resolver;
 

@@ -8,38 +8,29 @@
 #ifndef PERCH_BUS_RESOLVER_H
 #define PERCH_BUS_RESOLVER_H
 
-#include "base/err.h"
-#include "base/view.h"
+#include "inet/ip.h"
 
-enum { RESOLVER_ADDRESSES_MAX = 16, RESOLVER_ADDRESS_SIZE = 16 };
+enum { RESOLVER_ADDRESSES_MAX = 16 };
 
 struct resolver;
-
-/* True if host has only the characters of RFC 1123 host names, or "_", which
- * node names may have. An IPv4 address is such a text, too. */
-bool resolver_is_host(const char *host);
-
-/* True if host has digits and dots only. It is then an IPv4 address, maybe a
- * mistyped one, but not a name. */
-bool resolver_is_numeric(const char *host);
-/* True if a client can connect to this host: it is a name, or the IPv4 address
- * of a machine. */
-bool resolver_is_server(const char *host);
 
 struct resolver_answer {
 	const char *failed; /* cause of the failure; NULL: resolved */
 	size_t count;       /* at least 1 if resolved */
-	char addresses[RESOLVER_ADDRESSES_MAX][RESOLVER_ADDRESS_SIZE];
+	struct ip addresses[RESOLVER_ADDRESSES_MAX]; /* the best first */
 };
 
 /* Add an address to an answer, unless it is there already or the answer is
  * full. */
-void resolver_add(struct resolver_answer *out, const char *address);
+void resolver_add(struct resolver_answer *out, struct ip address);
 
 /* The function that resolves a name: it adds the addresses, or sets `failed`.
- * It runs in the resolver's thread. NULL: use getaddrinfo, for IPv4 only, like
- * the sockets. */
+ * It runs in the resolver's thread. NULL: use resolver_ask_system. */
 typedef void resolver_ask_fn(const char *host, struct resolver_answer *out);
+
+/* Ask getaddrinfo, and wait for it. IPv6 and IPv4 addresses alternate, so a
+ * family that does not work costs one attempt (RFC 8305, section 4). */
+resolver_ask_fn resolver_ask_system;
 
 /* Start to resolve a name. */
 void resolver_open(

@@ -175,6 +175,13 @@ void *settings_socket(
 	return socket;
 }
 
+void settings_allow_ipv6(void *socket)
+{
+	const int yes = 1;
+
+	apply_bytes(socket, ZMQ_IPV6, &yes, sizeof(yes), sizeof(yes));
+}
+
 int settings_fd(void *socket)
 {
 	int fd = -1;

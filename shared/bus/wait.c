@@ -19,7 +19,6 @@
 #include "base/check.h"
 #include "clock/clock.h"
 
-enum { RESOLVER_MS = 20 }; /* pause between two looks at an unresolved name */
 enum { POLL_MAX = 2 * BUS_SOCKETS_MAX + 2 + CONTEXTS };
 
 /* Return when a waiting request can be received, in ms; INT64_MAX: none
@@ -75,10 +74,8 @@ static int pause_of(const struct bus *bus, time_ms now, time_ms deadline)
 {
 	for (size_t i = 0; i < bus->socket_count; i++) {
 		const struct bus_socket *socket = bus->sockets[i];
-		time_ms at = socket->retry_at;
-		if (socket->is_unresolved && now + RESOLVER_MS < at)
-			at = now + RESOLVER_MS;
-		if (socket->link != BUS_LINK_UP && at < deadline)
+		time_ms at = link_due_at(socket, now);
+		if (at < deadline)
 			deadline = at;
 		if (socket->has_long &&
 			socket->looked_at + UNREAD_SOON_MS < deadline)
@@ -105,7 +102,7 @@ static void limit_messages(struct bus_socket *socket, time_ms now)
 	socket->has_long = false;
 	if (socket->kind == BUS_PEER_SERVER && socket->accepted != NULL)
 		socket->has_long = accepted_limit(socket);
-	else if (socket->endpoint[0] != '\0')
+	else if (socket->endpoint.port != 0)
 		link_limit(socket);
 }
 

@@ -6,7 +6,6 @@
  */
 #include "bus/zap.h"
 
-#include <arpa/inet.h>
 #include <string.h>
 #include <zmq.h>
 
@@ -53,6 +52,16 @@ static const char *refusal_reason(
 	return NULL;
 }
 
+/* Read the client's address. libzmq appends the zone to a link-local one. */
+static bool read_address(struct ip *out, struct view text)
+{
+	size_t size = 0;
+
+	while (size < text.size && text.data[size] != '%')
+		size++;
+	return ip_parse(out, view_of(text.data, size));
+}
+
 /* Register an admitted client with the proxy in proxy.h, or, if it is a node,
  * its address. ERR_NOT_FOUND: it did not come through this proxy. ERR_FULL:
  * there are too many clients. */
@@ -60,16 +69,16 @@ static enum err register_client(const struct zap_policy *policy,
 	enum bus_kind kind, struct view address, const struct key *key)
 {
 	char text[INET_ADDRSTRLEN] = "";
-	struct in_addr in;
+	struct ip ip;
 
 	if (address.size < sizeof(text))
 		memcpy(text, address.data, address.size);
 	if (kind != BUS_PEER_SERVER && policy->proxy != NULL)
 		return proxy_admit(policy->proxy, proxy_client_id(text), key);
 	if (kind == BUS_PEER_SERVER && policy->limiter != NULL && key != NULL &&
-		inet_pton(AF_INET, text, &in) == 1)
+		read_address(&ip, address))
 		handshake_limiter_let_in(
-			policy->limiter, in.s_addr, key, clock_monotonic());
+			policy->limiter, ip, key, clock_monotonic());
 	return ERR_OK;
 }
 
@@ -181,10 +190,13 @@ static void report_refusal(
 		enum failure_reason why;
 	} reported[] = {{"key", FAILURE_CLIENT_KEY}, {"places", FAILURE_PLACES},
 		{"connections", FAILURE_CONNECTIONS}};
+	struct ip ip;
 
 	for (size_t i = 0; i < sizeof(reported) / sizeof(reported[0]); i++) {
-		if (strcmp(text, reported[i].text) == 0)
-			failures_add(policy->failures, policy->proxy, address,
+		if (strcmp(text, reported[i].text) == 0 &&
+			read_address(&ip, address))
+			failures_add(policy->failures,
+				proxy_client_address(policy->proxy, ip),
 				reported[i].why);
 	}
 }

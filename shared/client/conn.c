@@ -150,6 +150,9 @@ static const char *unreached_text(const struct conn *conn)
 	if (!bus_link_has_address(conn->request_socket))
 		return "this machine finds no address for its name; is the "
 		       "name right, and the name server up?";
+	const char *why = bus_link_route_fault(conn->request_socket);
+	if (why != NULL)
+		return why;
 	return "nobody listens there; is the node running, and its address "
 	       "right?";
 }

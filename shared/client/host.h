@@ -19,9 +19,9 @@ void perch_wake_on_socket(struct perch *client, struct bus_socket *socket);
  * Subscriptions keep the old key, so this is for perch_follow_lazily. */
 void perch_change_key(struct perch *client, const struct keypair *pair);
 
-/* Parse the address of an evaluator, KEY@tcp://host:port. Return false if it is
- * malformed. */
-bool perch_evaluator_parse(struct perch_node *out, const char *text);
+/* Parse the address of an evaluator, KEY@tcp://host:port. Return NULL, or the
+ * cause and the fix, which po.h can translate. */
+const char *perch_evaluator_parse(struct perch_node *out, const char *text);
 /* Return the index of the node that has this name, or -1. */
 int perch_node_named(const struct perch_network *network, const char *name);
 

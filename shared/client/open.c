@@ -10,6 +10,8 @@
 #include "client/host.h"
 #include "client/internal.h"
 #include "clock/clock.h"
+#include "inet/endpoint.h"
+#include "po/po.h"
 
 static enum err config_check(const struct perch_config *config, char *why)
 {
@@ -253,21 +255,27 @@ void perch_prefer(struct perch *client, size_t index)
 		conn_open(client, &client->conns[index]);
 }
 
-bool perch_evaluator_parse(struct perch_node *out, const char *text)
+const char *perch_evaluator_parse(struct perch_node *out, const char *text)
 {
 	enum { KEY_DIGITS = 2 * sizeof(struct perch_key) };
 	const char *at = strchr(text, '@');
+	struct perch_node node = {.name = "evaluator"};
+	struct endpoint endpoint;
 	char key[KEY_DIGITS + 1];
 
-	if (at == NULL || at - text != KEY_DIGITS ||
-		strncmp(at + 1, "tcp://", 6) != 0 ||
-		strlen(at + 1) > PERCH_ENDPOINT_MAX)
-		return false;
-	memset(out, 0, sizeof(*out));
-	snprintf(out->name, sizeof(out->name), "evaluator");
-	snprintf(out->request, sizeof(out->request), "%s", at + 1);
 	snprintf(key, sizeof(key), "%.*s", KEY_DIGITS, text);
-	return perch_unhex(&out->key, sizeof(out->key), key) == PERCH_OK;
+	if (at == NULL || at - text != KEY_DIGITS ||
+		perch_unhex(&node.key, sizeof(node.key), key) != PERCH_OK)
+		return N_("expected its key as 64 hex digits, @, and "
+			  "tcp://host:port");
+
+	const char *why =
+		endpoint_parse(&endpoint, view_text(at + 1), ENDPOINT_CONNECT);
+	if (why != NULL)
+		return why;
+	endpoint_print(node.request, &endpoint);
+	*out = node;
+	return NULL;
 }
 
 int perch_node_named(const struct perch_network *network, const char *name)

@@ -14,6 +14,7 @@
 #include "config/duration.h"
 #include "config/engine_names.h"
 #include "config/zpl.h"
+#include "inet/endpoint.h"
 #include "ledger/block.h"
 #include "po/po.h"
 
@@ -140,12 +141,12 @@ static bool is_number(const char *text, size_t count)
 static bool read_endpoint(
 	struct genesis_reader *reader, const char *text, struct view *out)
 {
-	const char *port = strrchr(text, ':');
-	if (strncmp(text, "tcp://", 6) != 0 || strlen(text) > 128 ||
-		port < text + 7 || !is_number(port + 1, 5) ||
-		strtoul(port + 1, NULL, 10) == 0 ||
-		strtoul(port + 1, NULL, 10) > 65535 || strchr(text, ' '))
-		return refuse(reader, "an endpoint is like tcp://host:7001");
+	struct endpoint endpoint;
+	const char *why =
+		endpoint_parse(&endpoint, view_text(text), ENDPOINT_CONNECT);
+
+	if (why != NULL)
+		return refuse(reader, why);
 	*out = copy_text(text);
 	return true;
 }

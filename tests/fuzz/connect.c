@@ -87,7 +87,7 @@ static struct scene *scene_of(void)
 	return &scene;
 }
 
-static void connect(struct scene *scene, struct view bytes)
+static void connect_block(struct scene *scene, struct view bytes)
 {
 	bool good = view_equal(bytes, view_of(scene->good, scene->good_size));
 	struct block_ref block;
@@ -118,7 +118,7 @@ static void connect_changed(struct scene *scene, struct view bytes)
 
 		changed[at % scene->good_size] = bytes.data[2];
 	}
-	connect(scene, view_of(changed, scene->good_size));
+	connect_block(scene, view_of(changed, scene->good_size));
 }
 
 /* Connect a forged block: its transactions or receipts are changed, and its
@@ -149,7 +149,7 @@ static void connect_forged(struct scene *scene, struct view bytes)
 		header_encode(header_bytes, sizeof(header_bytes), &header));
 	size_t size = block_encode(forged, sizeof(forged), &block);
 	if (size > 0)
-		connect(scene, view_of(forged, size));
+		connect_block(scene, view_of(forged, size));
 }
 
 void fuzz_connect(struct view bytes)
@@ -161,7 +161,7 @@ void fuzz_connect(struct view bytes)
 		return;
 	rest = view_of(bytes.data + 1, bytes.size - 1);
 	if (bytes.data[0] % 3 == 0)
-		connect(scene, rest);
+		connect_block(scene, rest);
 	else if (bytes.data[0] % 3 == 1)
 		connect_changed(scene, rest);
 	else

@@ -264,6 +264,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"opening_hours", fuzz_opening_hours},
 	{"roster", fuzz_roster},
 	{"aircraft_id", fuzz_aircraft_id},
+	{"endpoint", fuzz_endpoint},
 	{"op_text", fuzz_op_text},
 	{"lab_link", fuzz_lab_link},
 	{"mqtt", fuzz_mqtt, .is_slow = true},

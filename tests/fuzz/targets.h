@@ -33,6 +33,9 @@ void fuzz_airway_request(struct view bytes);
 void fuzz_airway_token(struct view bytes);
 /* aircraft_id.c: a text is refused, or all its spellings give one id. */
 void fuzz_aircraft_id(struct view bytes);
+/* endpoint.c: a text is refused, or is printed in a form that means the same.
+ */
+void fuzz_endpoint(struct view bytes);
 /* connect.c: only the block that was built can be connected, and only a known
  * key is admitted. */
 void fuzz_connect(struct view bytes);

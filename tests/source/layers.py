@@ -13,8 +13,8 @@ sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "support"))
 import repo  # noqa: E402
 
-ORDER = repo.PURE + ["clock", "store", "config", "bus", "client", "service",
-                     "monitor", "mqtt"]
+ORDER = repo.PURE + ["clock", "inet", "store", "config", "bus", "client",
+                     "service", "monitor", "mqtt"]
 # The headers of libraries, and the only folders, beside the tests, that may
 # include them.
 OUTSIDE = {

@@ -233,7 +233,7 @@ TEST(full_queue)
 TEST(addresses)
 {
 	static const char *const malformed[] = {"", "tcp://", "tcp://127.0.0.1",
-		"tcp://127.0.0.1:70000", "tcp://127.0.0.1:0", "tcp://:5000",
+		"tcp://127.0.0.1:70000", "tcp://::1:5000", "tcp://:5000",
 		"tcp://127.0.0.1:5000/x", "tcp://127.0.0.1:-1",
 		"tcp://127.0.0.1:port", "127.0.0.1:5000", "ipc:///tmp/perch",
 		"inproc://perch", "udp://127.0.0.1:5000",

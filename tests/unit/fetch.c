@@ -21,11 +21,12 @@ static void start(struct fetch *fetch, struct bus_socket **server, time_ms now)
 
 	*server = bind_server(BUS_REQUEST_SERVER);
 	memset(fetch, 0, sizeof(*fetch));
-	enum err err = fetch_start(fetch, fixture.buses[ALICE],
-		&fixture.pairs[ALICE], &network, fixture.bound,
+	enum err err = fetch_start(fetch, fixture.buses[ALICE], fixture.bound,
 		&fixture.pairs[SERVER].key, &none, 1, 1, HEIGHT, now);
 	assert_int_equal(err, ERR_OK);
 	UNTIL(is_up(fetch->socket));
+	err = fetch_work(fetch, &fixture.pairs[ALICE], &network, now);
+	assert_int_equal(err, ERR_BUSY);
 }
 
 static enum err work(struct fetch *fetch, time_ms now)

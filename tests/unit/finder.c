@@ -1,6 +1,5 @@
-/* tests/unit/finder.c -- finding the addresses of members: the syntax of
- * endpoints, the order of the sources, bounded tables, and names that are
- * resolved without blocking.
+/* tests/unit/finder.c -- finding the addresses of members: the order of the
+ * sources, bounded tables, and names that are resolved without blocking.
  */
 #include "unit.h"
 
@@ -13,6 +12,7 @@
 #include "clock/clock.h"
 #include "node/peers/finder.h"
 #include "service/log.h"
+#include "support/ips.h"
 
 enum { DEADLINE_MS = 20000 };
 
@@ -34,25 +34,6 @@ AROUND_EACH(set_up, tear_down);
 
 /* ---- endpoints ---- */
 
-TEST(good_endpoints)
-{
-	struct endpoint e;
-	char why[120];
-	assert_int_equal(
-		endpoint_parse(&e, view_text("tcp://10.0.0.5:7003"), why),
-		ERR_OK);
-	assert_true(e.numeric && e.port == 7003);
-	assert_string_equal(e.host, "10.0.0.5");
-	assert_int_equal(
-		endpoint_parse(&e, view_text("tcp://a-b.example:1"), why),
-		ERR_OK);
-	assert_true(!e.numeric && e.port == 1);
-	assert_int_equal(
-		endpoint_parse_name(&e, view_text("localhost:65535"), why),
-		ERR_OK);
-	assert_string_equal(e.host, "localhost");
-}
-
 /* A node listens at its address in the genesis. If that is a name, it listens
  * at all addresses of its machine. */
 TEST(where_a_node_listens)
@@ -61,7 +42,7 @@ TEST(where_a_node_listens)
 		{"tcp://10.0.0.5:7003", "tcp://10.0.0.5:7003"},
 		{"tcp://blue.example:7003", "tcp://*:7003"},
 		{"tcp://localhost:7003", "tcp://127.0.0.1:7003"},
-		{"tcp://[::1]:7003", "tcp://[::1]:7003"},
+		{"tcp://[2001:DB8:0::1]:7003", "tcp://[2001:db8::1]:7003"},
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -69,39 +50,6 @@ TEST(where_a_node_listens)
 		endpoint_to_listen(out, view_text(cases[i][0]));
 		assert_string_equal(out, cases[i][1]);
 	}
-}
-
-TEST(bad_endpoints)
-{
-	static const char *const bad[] = {"", "tcp://", "tcp://:1", "tcp://a",
-		"tcp://a:", "tcp://a:0", "tcp://a:65536", "tcp://a:123456",
-		"tcp://a:1x", "tcp://a:-1", "tcp://*:7003", "udp://a:1",
-		"10.0.0.5:7003", "tcp://10.0.0:7003", "tcp://10.0.0.256:7003",
-		"tcp://0.0.0.0:7003", "tcp://255.255.255.255:7003",
-		"tcp://224.0.0.1:7003", "tcp://a b:1", "tcp://a/b:1",
-		"tcp://[::1]:7003", "tcp://a:1\n", "tcp://-a:1", "tcp://.a:1",
-		"tcp://a\x01:1", "ipc:///tmp/x:1", "inproc://a:1",
-		"tcp://127.0.0.1;10.0.0.1:1"};
-
-	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
-		struct endpoint e = {.port = 7};
-		char why[120] = "";
-		enum err err = endpoint_parse(&e, view_text(bad[i]), why);
-		if (err != ERR_CONFIG || e.port != 7 || why[0] == '\0')
-			fail_msg("\"%s\" passes: %s", bad[i], why);
-	}
-
-	char longest[400];
-	memset(longest, 'a', sizeof(longest));
-	memcpy(longest, "tcp://", 6);
-	memcpy(longest + 390, ":1", 3);
-	struct endpoint e;
-	char why[120];
-	assert_int_equal(
-		endpoint_parse(&e, view_text(longest), why), ERR_CONFIG);
-
-	struct view nul = view_of("tcp://a\0b:1", 11);
-	assert_int_equal(endpoint_parse(&e, nul, why), ERR_CONFIG);
 }
 
 /* ---- the order of the sources of addresses ---- */
@@ -129,6 +77,22 @@ static void assert_order(
 			"%s %s\n",
 			address_source_name(address_book_source(cursor)), next);
 	assert_string_equal(out, expected);
+}
+
+TEST(two_spellings_are_one_address)
+{
+	static const char *const twice[] = {
+		"a=tcp://[2001:db8::1]:1 a=tcp://[2001:DB8:0:0::01]:01",
+		"b=tcp://192.0.2.1:1 b=tcp://[::ffff:192.0.2.1]:1",
+		"c=tcp://blue.example:1 c=tcp://Blue.Example:1"};
+	char why[200];
+
+	for (size_t i = 0; i < sizeof(twice) / sizeof(twice[0]); i++) {
+		assert_int_equal(
+			finder_set_peers(&finder, twice[i], why), ERR_CONFIG);
+		assert_non_null(strstr(why, "is there twice"));
+	}
+	assert_order(&blue, "a", "command tcp://[2001:db8::1]:1\n");
 }
 
 TEST(sources_in_order)
@@ -284,11 +248,11 @@ static void resolve(const char *host, struct resolver_answer *out)
 	if (strcmp(host, "seed.example") != 0) {
 		out->failed = "no such name";
 	} else if (atomic_load(&resolved_count) == 0) {
-		resolver_add(out, "10.0.0.7");
-		resolver_add(out, "10.0.0.8");
-		resolver_add(out, "10.0.0.7");
+		resolver_add(out, ip_of("10.0.0.7"));
+		resolver_add(out, ip_of("10.0.0.8"));
+		resolver_add(out, ip_of("10.0.0.7"));
 	} else {
-		resolver_add(out, "10.0.0.9");
+		resolver_add(out, ip_of("10.0.0.9"));
 	}
 	atomic_fetch_add(&resolved_count, 1);
 	pthread_mutex_unlock(&resolver_lock);

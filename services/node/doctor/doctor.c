@@ -36,8 +36,6 @@ static bool check_files(struct diagnosis *diagnosis)
 
 	doctor_good("%s is the network %s", config->genesis,
 		diagnosis->genesis.name);
-	if (endpoint_find_fault(&diagnosis->genesis, why))
-		printf("note   %s\n", why);
 
 	if (keyfile_load(config->key, getenv("PERCH_PASSPHRASE"),
 		    &diagnosis->self, why) != ERR_OK) {
@@ -132,22 +130,25 @@ static void check_directory(struct diagnosis *diagnosis, const char *directory)
 static bool check_endpoint(
 	struct diagnosis *diagnosis, enum bus_kind kind, const char *endpoint)
 {
-	char any_port[140], bound[128];
+	char any_port[ENDPOINT_SIZE], bound[ENDPOINT_SIZE];
 	struct bus_socket *socket;
-	const char *colon = strrchr(endpoint, ':');
+	struct endpoint parsed;
+	enum err err = ERR_CONFIG;
 
-	snprintf(any_port, sizeof(any_port), "%.*s:*",
-		colon == NULL ? 0 : (int)(colon - endpoint), endpoint);
-	enum err err = bus_bind(
-		perch_bus(diagnosis->client), &socket, kind, any_port, bound);
+	if (endpoint_parse(&parsed, view_text(endpoint), ENDPOINT_LISTEN) ==
+		NULL) {
+		parsed.port = 0;
+		err = bus_bind(perch_bus(diagnosis->client), &socket, kind,
+			endpoint_print(any_port, &parsed), bound);
+	}
 	if (err != ERR_OK) {
 		doctor_fault(diagnosis, "cannot listen on %s: %s", endpoint,
-			bus_bind_text(err));
+			bus_bind_text(err, endpoint));
 		return false;
 	}
 
 	bus_drop(perch_bus(diagnosis->client), &socket);
-	if (doctor_connect(endpoint) != 0)
+	if (doctor_connect(endpoint).error != 0)
 		return true;
 
 	doctor_fault(diagnosis,
@@ -185,7 +186,8 @@ static void check_endpoints(struct diagnosis *diagnosis)
 			return;
 		}
 
-		endpoint_to_listen(endpoint, own[i]);
+		if (text == NULL)
+			endpoint_to_listen(endpoint, own[i]);
 		if (!check_endpoint(diagnosis, kinds[i],
 			    text == NULL ? endpoint : text))
 			return;

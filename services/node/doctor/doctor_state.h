@@ -9,6 +9,12 @@
 #include "crypto/crypto.h"
 #include "doctor.h"
 
+/* The result of an attempt to open a TCP connection. */
+struct doctor_attempt {
+	int error;       /* 0 or errno */
+	const char *why; /* the cause of an error, and the fix */
+};
+
 struct diagnosis {
 	const struct doctor_config *config;
 	struct genesis genesis;
@@ -22,7 +28,7 @@ struct diagnosis {
 	/* This machine's clock minus the node's clock. */
 	time_ms clock_ahead[PERCH_NODES_MAX];
 	bool answered[PERCH_NODES_MAX];
-	int errors[PERCH_NODES_MAX]; /* result of doctor_connect to each */
+	struct doctor_attempt attempts[PERCH_NODES_MAX];
 };
 
 /* ---- print.c ---- */
@@ -32,11 +38,9 @@ void doctor_good(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void doctor_fault(struct diagnosis *diagnosis, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
-/* Open a TCP connection to tcp://HOST:PORT, and close it. Return 0 or errno;
- * EADDRNOTAVAIL: the name of the host has no address. */
-int doctor_connect(const char *endpoint);
-/* Return why doctor_connect has failed, and the fix. */
-const char *doctor_connect_text(int error);
+/* Open a TCP connection to tcp://HOST:PORT, and close it. Of the addresses of a
+ * name, the one that comes furthest counts. */
+struct doctor_attempt doctor_connect(const char *endpoint);
 
 /* ---- nodes.c ---- */
 

@@ -42,7 +42,7 @@ struct probes {
 static void report_link(struct diagnosis *diagnosis, const struct probe *probe)
 {
 	const char *why = "";
-	int error;
+	struct doctor_attempt attempt;
 
 	switch (bus_link_state(probe->socket)) {
 	case BUS_LINK_UP:
@@ -60,10 +60,11 @@ static void report_link(struct diagnosis *diagnosis, const struct probe *probe)
 	case BUS_LINK_DOWN:
 	case BUS_LINK_FULL:
 	case BUS_LINK_WRONG_SERVER:
-		error = doctor_connect(probe->peer->peer);
-		why = error != 0 ? doctor_connect_text(error)
-				 : "another program answers there, or a node "
-				   "with another key. Correct the address";
+		attempt = doctor_connect(probe->peer->peer);
+		why = attempt.error != 0
+			      ? attempt.why
+			      : "another program answers there, or a node "
+				"with another key. Correct the address";
 		break;
 	}
 
@@ -292,7 +293,7 @@ static void check_silent(
 
 	while (!doctor_is_self(diagnosis, &own->key))
 		own++; /* this node has named itself in its list */
-	if (doctor_connect(own->peer) == ECONNREFUSED)
+	if (doctor_connect(own->peer).error == ECONNREFUSED)
 		doctor_fault(diagnosis,
 			"this node does not listen at %s, where the others "
 			"look for it. Correct its setting listen, or its "

@@ -63,7 +63,8 @@ static size_t count_open(const struct diagnosis *diagnosis)
 	struct perch_node_info info;
 	size_t open = 0;
 	for (size_t i = 0; perch_node_at(diagnosis->client, (int)i, &info); i++)
-		open += !diagnosis->answered[i] && diagnosis->errors[i] == 0 &&
+		open += !diagnosis->answered[i] &&
+			diagnosis->attempts[i].error == 0 &&
 			info.link != PERCH_DOWN;
 	return open;
 }
@@ -75,7 +76,7 @@ static void query_nodes(struct diagnosis *diagnosis)
 	uint64_t request;
 
 	for (size_t i = 0; i < network->node_count; i++)
-		diagnosis->errors[i] =
+		diagnosis->attempts[i] =
 			doctor_connect(network->nodes[i].request);
 
 	time_ms until = clock_monotonic() + ANSWER_MS, now;
@@ -245,10 +246,10 @@ static void check_others(struct diagnosis *diagnosis, size_t self)
 			continue;
 		}
 
-		int error = diagnosis->errors[i];
+		struct doctor_attempt attempt = diagnosis->attempts[i];
 		doctor_fault(diagnosis, "%s does not answer at %s: %s",
 			info.node.name, info.node.request,
-			error != 0 ? doctor_connect_text(error)
+			attempt.error != 0 ? attempt.why
 			: info.why[0] != '\0'
 				? info.why
 				: "it is connected, but overloaded or stopped");

@@ -2,7 +2,6 @@
 #include "doctor_state.h"
 
 #include <errno.h>
-#include <netdb.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -10,7 +9,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "base/check.h"
+#include "bus/resolver.h"
+#include "inet/endpoint.h"
 
 /* Longest wait for a TCP connection: the kernel repeats its first packet after
  * a second. */
@@ -38,15 +38,16 @@ void doctor_fault(struct diagnosis *diagnosis, const char *format, ...)
 }
 
 /* Return 0 or errno. */
-static int connect_to(const struct addrinfo *address)
+static int connect_to(struct ip ip, uint16_t port)
 {
-	int error = 0, fd = socket(address->ai_family,
+	const union socket_address to = socket_address_of(ip, port);
+	int error = 0, fd = socket(to.any.sa_family,
 			       SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	struct pollfd poll_fd = {.fd = fd, .events = POLLOUT};
 	socklen_t size = sizeof(error);
 	if (fd < 0)
 		return errno;
-	if (connect(fd, address->ai_addr, address->ai_addrlen) != 0)
+	if (connect(fd, &to.any, socket_address_size(&to.any)) != 0)
 		error = errno;
 	if (error == EINPROGRESS && poll(&poll_fd, 1, CONNECT_MS) <= 0)
 		error = ETIMEDOUT;
@@ -56,32 +57,9 @@ static int connect_to(const struct addrinfo *address)
 	return error;
 }
 
-int doctor_connect(const char *endpoint)
-{
-	struct addrinfo hints = {.ai_family = AF_INET,
-				.ai_socktype = SOCK_STREAM},
-			*found;
-	const char *host = endpoint + strlen("tcp://"),
-		   *colon = strrchr(host, ':');
-	char name[128];
-	CHECK(colon != NULL); /* bus_bind and the genesis refuse others */
-	snprintf(name, sizeof(name), "%.*s", (int)(colon - host), host);
-	if (getaddrinfo(strcmp(name, "*") == 0 ? NULL : name, colon + 1, &hints,
-		    &found) != 0)
-		return EADDRNOTAVAIL;
-	int error = connect_to(found);
-	freeaddrinfo(found);
-	return error;
-}
-
-const char *doctor_connect_text(int error)
+static const char *error_text(int error)
 {
 	switch (error) {
-	case 0:
-		return "a program listens there";
-	case EADDRNOTAVAIL:
-		return "this machine finds no address for the name of that "
-		       "host. Correct the name, or the name server";
 	case ECONNREFUSED:
 		return "its machine is up, but nobody listens there. Start the "
 		       "node, or correct its address";
@@ -94,4 +72,48 @@ const char *doctor_connect_text(int error)
 	default:
 		return strerror(error);
 	}
+}
+
+/* Return how far a connection has come. */
+static int progress_of(int error)
+{
+	if (error == 0)
+		return 3;
+	if (error == ECONNREFUSED)
+		return 2;
+	return error == ETIMEDOUT || error == EHOSTUNREACH;
+}
+
+struct doctor_attempt doctor_connect(const char *text)
+{
+	struct resolver_answer found = {0};
+	struct endpoint endpoint;
+	int best = ENETUNREACH;
+
+	const char *why =
+		endpoint_parse(&endpoint, view_text(text), ENDPOINT_LISTEN);
+	if (why != NULL)
+		return (struct doctor_attempt){EINVAL, why};
+	if (endpoint_has_name(&endpoint))
+		resolver_ask_system(endpoint.name, &found);
+	else
+		resolver_add(&found, endpoint.ip);
+	if (found.count == 0)
+		return (struct doctor_attempt){EADDRNOTAVAIL,
+			"this machine finds no address for the name of that "
+			"host. Correct the name, or the name server"};
+
+	/* A server at * is also at 127.0.0.1, with or without IPv6. */
+	if (ip_is_any(found.addresses[0]))
+		resolver_add(&found, ip_loopback_v4);
+	why = ip_route_fault(found.addresses, found.count);
+	if (why != NULL)
+		return (struct doctor_attempt){ENETUNREACH, why};
+
+	for (size_t i = 0; i < found.count && best != 0; i++) {
+		int error = connect_to(found.addresses[i], endpoint.port);
+		if (progress_of(error) >= progress_of(best))
+			best = error;
+	}
+	return (struct doctor_attempt){best, error_text(best)};
 }

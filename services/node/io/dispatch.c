@@ -182,7 +182,7 @@ static void ask_signature(struct io *io, const struct replica_effect *effect)
 		view_of(body, size));
 }
 
-static void send(struct io *io, const struct replica_effect *effect)
+static void send_message(struct io *io, const struct replica_effect *effect)
 {
 	struct links *links = io->links;
 
@@ -264,7 +264,7 @@ static void dispatch(struct io *io, const struct replica_effect *effect)
 	case REPLICA_EFFECT_PRECOMMIT:
 	case REPLICA_EFFECT_PRECOMMIT_QUERY:
 	case REPLICA_EFFECT_PREVOTE:
-		send(io, effect);
+		send_message(io, effect);
 		return;
 	case REPLICA_EFFECT_SAVE:
 		save(io, effect);

@@ -49,10 +49,9 @@ static void begin(struct io *io)
 		(unsigned long long)wanted->height, peer->name);
 	struct signers signers;
 	io_signers(io, &signers);
-	enum err err = fetch_start(&io->fetch, config->bus, config->self,
-		&config->genesis->network, peer->request, &peer->key, &signers,
-		config->engine->chain, wanted->task, wanted->height,
-		clock_monotonic());
+	enum err err = fetch_start(&io->fetch, config->bus, peer->request,
+		&peer->key, &signers, config->engine->chain, wanted->task,
+		wanted->height, clock_monotonic());
 	if (err != ERR_OK)
 		log_warn("snapshot", "cannot ask %s: %s", peer->name,
 			err_text(err));

@@ -417,7 +417,8 @@ static enum err open_all(struct io *io, char why[300])
 		io->config.peer_endpoint, bound);
 	if (err != ERR_OK)
 		snprintf(why, 300, "listen: cannot listen on %s: %s",
-			io->config.peer_endpoint, bus_bind_text(err));
+			io->config.peer_endpoint,
+			bus_bind_text(err, io->config.peer_endpoint));
 	return err;
 }
 

@@ -43,6 +43,8 @@ static bool is_member(const struct io *io, const struct address_member *member)
 static void check_peer_setting(const struct io *io)
 {
 	const struct address_book *book = &io->links->finder->address_book;
+	char text[ENDPOINT_SIZE];
+
 	for (size_t i = 0; i < book->counts[ADDRESS_COMMAND]; i++) {
 		const struct peer_address *address =
 			&book->addresses[ADDRESS_COMMAND][i];
@@ -54,7 +56,7 @@ static void check_peer_setting(const struct io *io)
 			log_warn("discover",
 				"peer: %s at %s is this node itself; it is "
 				"passed over",
-				name, address->endpoint.host);
+				name, endpoint_print(text, &address->endpoint));
 		else if (!is_member(io, member))
 			log_warn("discover",
 				"peer: no node %s is in the ledger (yet); "

@@ -1,8 +1,6 @@
 /* node/peers/address_book.c -- a table of addresses for each source. */
 #include "address_book.h"
 
-#include <arpa/inet.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/check.h"
@@ -27,106 +25,16 @@ const char *address_source_text(enum address_source source)
 	return sources[source].text;
 }
 
-/* ---- parse and print endpoints ---- */
-
-static enum err refuse(char why[120], struct view text, const char *cause)
-{
-	int shown = text.size < 40 ? (int)text.size : 40;
-	snprintf(why, 120, "\"%.*s\": %s", shown, (const char *)text.data,
-		cause);
-	for (char *c = why; *c != '\0'; c++) {
-		if (*c < ' ' || *c > '~')
-			*c = '?';
-	}
-	return ERR_CONFIG;
-}
-
-enum err endpoint_parse_name(
-	struct endpoint *out, struct view text, char why[120])
-{
-	struct endpoint endpoint = {.port = 0};
-	size_t colon = text.size;
-	uint32_t port = 0;
-
-	while (colon > 0 && text.data[colon - 1] != ':')
-		colon--;
-	if (colon < 2 || colon == text.size || text.size - colon > 5 ||
-		text.size + 7 > ENDPOINT_SIZE)
-		return refuse(
-			why, text, "expected HOST:PORT, as in 10.0.0.5:7003");
-
-	for (size_t i = colon; i < text.size; i++) {
-		if (text.data[i] < '0' || text.data[i] > '9')
-			return refuse(why, text, "the port is not a number");
-		port = 10 * port + (uint32_t)(text.data[i] - '0');
-	}
-	if (port == 0 || port > 65535)
-		return refuse(why, text, "ports are 1 to 65535");
-
-	memcpy(endpoint.host, text.data, colon - 1);
-	endpoint.port = (uint16_t)port;
-	endpoint.numeric = resolver_is_numeric(endpoint.host);
-	if (!resolver_is_server(endpoint.host) ||
-		strlen(endpoint.host) != colon - 1)
-		return refuse(why, text,
-			"no host name, and no IPv4 address to connect to");
-
-	*out = endpoint;
-	return ERR_OK;
-}
-
-enum err endpoint_parse(struct endpoint *out, struct view text, char why[120])
-{
-	static const char scheme[] = "tcp://";
-	size_t size = sizeof(scheme) - 1;
-	if (text.size < size || memcmp(text.data, scheme, size) != 0)
-		return refuse(why, text, "expected tcp://HOST:PORT");
-	return endpoint_parse_name(
-		out, view_of(text.data + size, text.size - size), why);
-}
-
-bool endpoint_find_fault(const struct genesis *genesis, char out[300])
-{
-	for (size_t i = 0; i < genesis->node_count; i++) {
-		const struct record_node *node = &genesis->nodes[i];
-		const struct view texts[] = {
-			node->request, node->publish, node->peer};
-		for (size_t j = 0; j < 3; j++) {
-			struct endpoint endpoint;
-			char why[120];
-			if (endpoint_parse(&endpoint, texts[j], why) == ERR_OK)
-				continue;
-
-			snprintf(out, 300,
-				"nobody can connect to %.*s at %s. Correct the "
-				"genesis of a new network; in a running one, "
-				"use perch-wallet set-node",
-				(int)node->name.size,
-				(const char *)node->name.data, why);
-			return true;
-		}
-	}
-	return false;
-}
-
 void endpoint_to_listen(char out[ENDPOINT_SIZE], struct view text)
 {
 	struct endpoint endpoint;
-	char why[120];
-	if (endpoint_parse(&endpoint, text, why) != ERR_OK || endpoint.numeric)
-		snprintf(out, ENDPOINT_SIZE, "%.*s",
-			text.size < ENDPOINT_SIZE ? (int)text.size : 0,
-			(const char *)text.data);
-	else if (strcmp(endpoint.host, "localhost") == 0)
-		endpoint_print(out, "127.0.0.1", endpoint.port);
-	else
-		endpoint_print(out, "*", endpoint.port);
-}
 
-void endpoint_print(char out[ENDPOINT_SIZE], const char *address, uint16_t port)
-{
-	int size = snprintf(out, ENDPOINT_SIZE, "tcp://%s:%u", address, port);
-	CHECK(size > 0 && size < ENDPOINT_SIZE);
+	/* The genesis has only endpoints that can be parsed. */
+	CHECK(endpoint_parse(&endpoint, text, ENDPOINT_CONNECT) == NULL);
+	if (strcmp(endpoint.name, "localhost") == 0)
+		endpoint.ip = ip_loopback_v4;
+	endpoint = endpoint_of(endpoint.ip, endpoint.port);
+	endpoint_print(out, &endpoint);
 }
 
 /* ---- the table of addresses ---- */
@@ -174,8 +82,7 @@ enum err address_book_put(struct address_book *book, enum address_source source,
 		const struct peer_address *address =
 			&book->addresses[source][i];
 		if (address_member_equal(&address->member, member) &&
-			address->endpoint.port == endpoint->port &&
-			strcmp(address->endpoint.host, endpoint->host) == 0)
+			endpoint_equal(&address->endpoint, endpoint))
 			return ERR_EXISTS;
 	}
 
@@ -189,11 +96,9 @@ enum err address_book_put(struct address_book *book, enum address_source source,
 		.member = *member,
 		.endpoint = *endpoint,
 	};
-	if (endpoint->numeric) {
+	if (!endpoint_has_name(endpoint)) {
 		address->resolve_at = INT64_MAX;
-		address->resolved.count = 1;
-		memcpy(address->resolved.addresses[0], endpoint->host,
-			RESOLVER_ADDRESS_SIZE);
+		resolver_add(&address->resolved, endpoint->ip);
 	}
 	return ERR_OK;
 }
@@ -239,12 +144,32 @@ bool address_book_next(const struct address_book *book, const struct key *key,
 			!is_about(address, key, name))
 			continue;
 
-		endpoint_print(endpoint, address->resolved.addresses[i],
-			address->endpoint.port);
+		const struct endpoint next = endpoint_of(
+			address->resolved.addresses[i], address->endpoint.port);
+		endpoint_print(endpoint, &next);
 		*cursor = at + 1;
 		return true;
 	}
 	return false;
+}
+
+const char *address_book_route_fault(const struct address_book *book,
+	const struct key *key, const char *name)
+{
+	struct resolver_answer all = {0};
+
+	for (size_t source = 0; source < ADDRESS_SOURCES; source++) {
+		for (size_t i = 0; i < book->counts[source]; i++) {
+			const struct peer_address *address =
+				&book->addresses[source][i];
+			if (!is_about(address, key, name))
+				continue;
+			for (size_t j = 0; j < address->resolved.count; j++)
+				resolver_add(
+					&all, address->resolved.addresses[j]);
+		}
+	}
+	return all.count == 0 ? NULL : ip_route_fault(all.addresses, all.count);
 }
 
 void address_book_hurry(struct address_book *book, const struct key *key,
@@ -254,7 +179,7 @@ void address_book_hurry(struct address_book *book, const struct key *key,
 		for (size_t i = 0; i < book->counts[source]; i++) {
 			struct peer_address *address =
 				&book->addresses[source][i];
-			if (!address->endpoint.numeric &&
+			if (endpoint_has_name(&address->endpoint) &&
 				is_about(address, key, name) &&
 				address->resolve_at > resolve_at)
 				address->resolve_at = resolve_at;

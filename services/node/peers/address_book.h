@@ -12,6 +12,7 @@
 #include "base/view.h"
 #include "bus/resolver.h"
 #include "contract/state.h"
+#include "inet/endpoint.h"
 
 enum address_source {
 	ADDRESS_COMMAND, /* from the setting `peer` */
@@ -30,7 +31,6 @@ enum {
 	SOURCE_ADDRESSES_MAX = 128, /* maximum of addresses per source */
 	MEMBER_ADDRESSES_MAX = 4,   /* maximum per source for one member */
 	ADDRESS_NAME_SIZE = 33,
-	ENDPOINT_SIZE = 128,
 };
 
 /* The member that may be at an address: by key if has_key, else by name. An
@@ -43,18 +43,10 @@ struct address_member {
 bool address_member_equal(
 	const struct address_member *a, const struct address_member *b);
 
-/* The parts of tcp://HOST:PORT. If `numeric`, HOST is an IPv4 address;
- * otherwise it is a name that must be resolved first. */
-struct endpoint {
-	char host[ENDPOINT_SIZE];
-	uint16_t port;
-	bool numeric;
-};
-
 struct peer_address {
 	struct address_member member;
 	struct endpoint endpoint;
-	/* The IPv4 addresses of the endpoint's host. If a later attempt to
+	/* The addresses of the endpoint's host. If a later attempt to
 	 * resolve the host fails, they stay, and `failed` is set. */
 	struct resolver_answer resolved;
 	time_ms resolve_at; /* when to resolve the host next */
@@ -66,24 +58,12 @@ struct address_book {
 	struct peer_address addresses[ADDRESS_SOURCES][SOURCE_ADDRESSES_MAX];
 };
 
-/* Parse tcp://HOST:PORT. ERR_CONFIG: malformed; `why` (120 bytes) then has the
- * cause and the fix. */
-MUST_CHECK enum err endpoint_parse(
-	struct endpoint *out, struct view text, char why[120]);
-/* Parse HOST:PORT without tcp://, the form of the setting `dns`. */
-MUST_CHECK enum err endpoint_parse_name(
-	struct endpoint *out, struct view text, char why[120]);
-/* Return true if the genesis has an address to which nobody can connect, and
- * write a sentence about it. */
-bool endpoint_find_fault(const struct genesis *genesis, char out[300]);
 /* Write the endpoint at which a node listens whose address in the genesis is
  * `text`. That is the same, or all addresses of this machine if its host is a
  * name. A name tells others how to reach the node. On the machine itself it may
  * mean 127.0.1.1 (as Debian installs /etc/hosts), a router, or nothing before
  * the network is up. */
 void endpoint_to_listen(char out[ENDPOINT_SIZE], struct view text);
-void endpoint_print(
-	char out[ENDPOINT_SIZE], const char *address, uint16_t port);
 
 /* Add an address. ERR_EXISTS: the book has it already. ERR_FULL: the source has
  * SOURCE_ADDRESSES_MAX addresses. */
@@ -99,6 +79,10 @@ void address_book_remove_key(struct address_book *book,
  * call; each call moves it to the next address. */
 bool address_book_next(const struct address_book *book, const struct key *key,
 	const char *name, size_t *cursor, char endpoint[ENDPOINT_SIZE]);
+/* Return NULL, or why this machine has no route to any address of a member, and
+ * the fix. */
+const char *address_book_route_fault(const struct address_book *book,
+	const struct key *key, const char *name);
 /* Resolve a member's host names at this time, unless that is due earlier. */
 void address_book_hurry(struct address_book *book, const struct key *key,
 	const char *name, time_ms resolve_at);

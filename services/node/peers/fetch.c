@@ -29,6 +29,9 @@ static enum err ask(struct fetch *fetch, const struct keypair *self,
 {
 	uint8_t body[64], bytes[256];
 
+	if (bus_link_state(fetch->socket) != BUS_LINK_UP)
+		return ERR_UNREACHABLE;
+
 	size_t size = encode_query(fetch, body);
 	CHECK(size > 0);
 	size = envelope_build(bytes, sizeof(bytes),
@@ -54,11 +57,9 @@ void fetch_stop(struct fetch *fetch, struct bus *bus)
 	memset(fetch, 0, sizeof(*fetch));
 }
 
-enum err fetch_start(struct fetch *fetch, struct bus *bus,
-	const struct keypair *self, const struct hash *network,
-	const char *endpoint, const struct key *peer,
-	const struct signers *signers, uint8_t chain, uint64_t task,
-	uint64_t height, time_ms now)
+enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
+	const struct key *peer, const struct signers *signers, uint8_t chain,
+	uint64_t task, uint64_t height, time_ms now)
 {
 	fetch_stop(fetch, bus);
 	enum err err = bus_connect(
@@ -73,10 +74,7 @@ enum err fetch_start(struct fetch *fetch, struct bus *bus,
 	fetch->height = height;
 	fetch->give_up_at = now + FETCH_SILENT_MS;
 
-	/* The connection may not be up yet: fetch_work then sends the
-	 * request. */
-	if (ask(fetch, self, network, now) != ERR_OK)
-		fetch->deadline = now;
+	fetch->deadline = now; /* fetch_work asks when the link is up */
 	return ERR_OK;
 }
 

@@ -36,10 +36,9 @@ struct fetch {
 	struct signature signature;
 };
 
-/* Connect to the peer and request the certificate. If another download is still
- * running, stop it. */
+/* Connect to the peer; fetch_work then requests the certificate. If another
+ * download is still running, stop it. */
 MUST_CHECK enum err fetch_start(struct fetch *fetch, struct bus *bus,
-	const struct keypair *self, const struct hash *network,
 	const char *endpoint, const struct key *peer,
 	const struct signers *signers, uint8_t chain, uint64_t task,
 	uint64_t height, time_ms now);

@@ -21,6 +21,21 @@ void finder_close(struct finder *finder)
 	resolver_close(&finder->resolver);
 }
 
+/* Write why a word is refused. Another node may have sent it, so only ASCII
+ * reaches the log. */
+static enum err refuse(
+	char why[200], enum err err, struct view word, const char *cause)
+{
+	int shown = word.size < 60 ? (int)word.size : 60;
+	snprintf(why, 200, "\"%.*s\": %s", shown, (const char *)word.data,
+		cause);
+	for (char *c = why; *c != '\0'; c++) {
+		if (*c < ' ' || *c > '~')
+			*c = '?';
+	}
+	return err;
+}
+
 /* ---- adding addresses ---- */
 
 enum err finder_add_address(struct finder *finder, enum address_source source,
@@ -31,9 +46,9 @@ enum err finder_add_address(struct finder *finder, enum address_source source,
 	why[0] = '\0';
 	if (!finder->uses[source] || key_equal(key, &finder->self))
 		return ERR_ROLE;
-	enum err err = endpoint_parse(&endpoint, text, why);
-	if (err != ERR_OK)
-		return err;
+	const char *fault = endpoint_parse(&endpoint, text, ENDPOINT_CONNECT);
+	if (fault != NULL)
+		return refuse(why, ERR_CONFIG, text, fault);
 	return address_book_put(
 		&finder->address_book, source, &member, &endpoint);
 }
@@ -56,15 +71,6 @@ static bool next_word(const char **at, struct view *word)
 	*word = view_of(*at, size);
 	*at += size;
 	return size > 0;
-}
-
-static enum err refuse(
-	char why[200], enum err err, struct view word, const char *cause)
-{
-	int shown = word.size < 60 ? (int)word.size : 60;
-	snprintf(why, 200, "\"%.*s\": %s", shown, (const char *)word.data,
-		cause);
-	return err;
 }
 
 enum err finder_set_sources(
@@ -136,11 +142,13 @@ enum err finder_set_peers(
 				"expected NAME=tcp://HOST:PORT; where this "
 				"node itself listens is the setting listen");
 
-		enum err err = endpoint_parse(&endpoint,
-			view_of(equals + 1, word.size - size - 1), why);
-		if (err == ERR_OK)
-			err = add_setting(finder, ADDRESS_COMMAND, &member,
-				&endpoint, word, why);
+		const char *fault = endpoint_parse(&endpoint,
+			view_of(equals + 1, word.size - size - 1),
+			ENDPOINT_CONNECT);
+		if (fault != NULL)
+			return refuse(why, ERR_CONFIG, word, fault);
+		enum err err = add_setting(
+			finder, ADDRESS_COMMAND, &member, &endpoint, word, why);
 		if (err != ERR_OK)
 			return err;
 	}
@@ -153,10 +161,12 @@ enum err finder_set_dns(struct finder *finder, const char *text, char why[200])
 	struct view word;
 	while (next_word(&text, &word)) {
 		struct endpoint endpoint;
-		enum err err = endpoint_parse_name(&endpoint, word, why);
-		if (err == ERR_OK)
-			err = add_setting(finder, ADDRESS_DNS, &anybody,
-				&endpoint, word, why);
+		const char *fault =
+			endpoint_parse_bare(&endpoint, word, ENDPOINT_CONNECT);
+		if (fault != NULL)
+			return refuse(why, ERR_CONFIG, word, fault);
+		enum err err = add_setting(
+			finder, ADDRESS_DNS, &anybody, &endpoint, word, why);
 		if (err != ERR_OK)
 			return err;
 	}
@@ -179,7 +189,7 @@ static void update_address(struct peer_address *address,
 		log_warn("discover",
 			"the name %s is not resolved: %s; check it, or give "
 			"an address",
-			address->endpoint.host, answer->failed);
+			address->endpoint.name, answer->failed);
 	address->resolved.failed = answer->failed;
 	address->resolve_at = now + FINDER_RETRY_MS;
 }
@@ -193,7 +203,7 @@ static void take_answer(struct finder *finder,
 		for (size_t i = 0; i < book->counts[source]; i++) {
 			struct peer_address *address =
 				&book->addresses[source][i];
-			if (strcmp(address->endpoint.host, finder->asked) == 0)
+			if (strcmp(address->endpoint.name, finder->asked) == 0)
 				update_address(address, answer, now);
 		}
 	}
@@ -221,7 +231,7 @@ static void ask_next(struct finder *finder, time_ms now)
 
 	if (next == NULL)
 		return;
-	memcpy(finder->asked, next->endpoint.host, sizeof(finder->asked));
+	memcpy(finder->asked, next->endpoint.name, sizeof(finder->asked));
 	resolver_open(&finder->resolver, finder->asked, finder->ask);
 }
 

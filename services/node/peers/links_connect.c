@@ -65,15 +65,19 @@ static const char *unreached_text(const struct peer *peer, bool tried)
 }
 
 /* Log a warning once if a member is not reached for LINKS_WARN_MS. */
-static void warn_unreached(struct peer *peer, bool tried, time_ms now)
+static void warn_unreached(
+	const struct links *links, struct peer *peer, bool tried, time_ms now)
 {
 	if (peer->lost_at == 0)
 		peer->lost_at = now;
 	if (peer->warned || now < peer->lost_at + LINKS_WARN_MS)
 		return;
 	peer->warned = true;
+
+	const char *why = address_book_route_fault(
+		&links->finder->address_book, &peer->key, peer->name);
 	log_warn("discover", "%s is not reached: %s", peer->name,
-		unreached_text(peer, tried));
+		why != NULL ? why : unreached_text(peer, tried));
 }
 
 static void connect_to(
@@ -106,12 +110,12 @@ static void try_next_address(
 	peer->next_at = now + LINKS_TRY_MS;
 
 	if (!found && peer->cursor > 0) {
-		warn_unreached(peer, peer->socket != NULL, now);
+		warn_unreached(links, peer, peer->socket != NULL, now);
 		peer->cursor = 0;
 		found = next_address(links, peer, endpoint);
 	}
 	if (!found) {
-		warn_unreached(peer, false, now);
+		warn_unreached(links, peer, false, now);
 		return;
 	}
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "bus/resolver.h"
+#include "inet/endpoint.h"
 
 static const struct setting own[] = {
 	{"name", "NAME", "name of the node", NULL, true},
@@ -35,33 +35,19 @@ static enum perch_node_role read_role(const struct wallet *wallet)
 	wallet_refuse(wallet, "--role", "expected voter, learner or none");
 }
 
-/* True if others can connect to this endpoint. One with the host "*" is only
- * good to listen at. */
-static bool is_endpoint(const char *text)
-{
-	char host[PERCH_ENDPOINT_MAX + 1], port[6];
-	int end = 0;
-
-	return strlen(text) <= PERCH_ENDPOINT_MAX &&
-	       sscanf(text, "tcp://%128[^:]:%5[0-9]%n", host, port, &end) ==
-		       2 &&
-	       text[end] == '\0' && strtoul(port, NULL, 10) > 0 &&
-	       strtoul(port, NULL, 10) <= 65535 && resolver_is_server(host);
-}
-
 static void read_endpoint(
 	const struct wallet *wallet, const char *name, char *out)
 {
 	const char *text = wallet_text(wallet, name);
+	struct endpoint endpoint;
 
 	if (text == NULL)
 		return;
-	if (!is_endpoint(text))
-		wallet_refuse(wallet, name,
-			"others must be able to connect to it: give "
-			"tcp://host:port with the node's IPv4 address or its "
-			"host name in ASCII (xn--...)");
-	snprintf(out, PERCH_ENDPOINT_MAX + 1, "%s", text);
+	const char *why =
+		endpoint_parse(&endpoint, view_text(text), ENDPOINT_CONNECT);
+	if (why != NULL)
+		wallet_refuse(wallet, name, why);
+	endpoint_print(out, &endpoint);
 }
 
 static void keep_endpoints(
