@@ -33,6 +33,8 @@ option(PERCH_WERROR "a warning of the compiler is an error" ${for_developers})
 # Tables leave out members that are zero.
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -Wpedantic
 	-Wshadow -Wconversion -Wswitch-enum $<$<BOOL:${PERCH_WERROR}>:-Werror>)
+# Perch's constants are enums, also those in a calculation with doubles.
+add_compile_options($<$<C_COMPILER_ID:Clang>:-Wno-enum-float-conversion>)
 
 # ---- code ----
 set(CMAKE_C_FLAGS_DEV "-Og -g")
