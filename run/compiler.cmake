@@ -1,4 +1,5 @@
 # Choose the options of the compiler and the linker.
+include(CheckCCompilerFlag)
 include(CheckCSourceCompiles)
 include(CheckPIESupported)
 set(CMAKE_REQUIRED_QUIET ON)
@@ -33,6 +34,10 @@ option(PERCH_WERROR "a warning of the compiler is an error" ${for_developers})
 # Tables leave out members that are zero.
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -Wpedantic
 	-Wshadow -Wconversion -Wswitch-enum $<$<BOOL:${PERCH_WERROR}>:-Werror>)
+# gcc 7 to 10 work too, but they warn of conversions that lose nothing.
+if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 11)
+	add_compile_options(-Wno-conversion -Wno-unknown-pragmas)
+endif()
 # Perch's constants are enums, also those in a calculation with doubles.
 add_compile_options($<$<C_COMPILER_ID:Clang>:-Wno-enum-float-conversion>)
 
@@ -44,10 +49,11 @@ set(CMAKE_C_FLAGS_TSAN "-O1 -fsanitize=thread -fno-omit-frame-pointer")
 # A backtrace needs line numbers only.
 set(defaults "-g1 -fstack-protector-strong")
 # Each kind of processor has its own guard against forged jumps and returns.
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-	string(APPEND defaults " -fcf-protection")
-elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
-	string(APPEND defaults " -mbranch-protection=standard")
+set(guard_x86_64 -fcf-protection)
+set(guard_aarch64 -mbranch-protection=standard)
+check_c_compiler_flag("${guard_${CMAKE_SYSTEM_PROCESSOR}}" HAS_GUARD)
+if(HAS_GUARD)
+	string(APPEND defaults " ${guard_${CMAKE_SYSTEM_PROCESSOR}}")
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Release" AND
 	CMAKE_C_FLAGS_RELEASE STREQUAL "-O3 -DNDEBUG") # CMake's own default
