@@ -3,12 +3,11 @@
  */
 #include "roster.h"
 
-#include <arpa/inet.h>
 #include <stdarg.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "base/check.h"
 #include "base/hex.h"
 #include "base/windows.h"
 #include "config/engine_names.h"
@@ -118,6 +117,13 @@ static bool check_name(struct roster *roster, const char *name)
 		       shown(name));
 }
 
+static bool refuse_short_line(struct roster *roster, enum roster_kind kind)
+{
+	return roster_refuse(roster,
+		TEXT(roster, "this line is incomplete; write it like \"%s\""),
+		roster_roles[kind].example);
+}
+
 /* ---- keys ---- */
 
 const char *roster_key_file(const struct roster_entry *entry)
@@ -184,82 +190,44 @@ bool roster_take_key(
 
 /* ---- addresses ---- */
 
-/* Store a host in one spelling, so that equal hosts compare equal. */
-static bool read_host(struct roster_entry *entry, const char *host)
+/* Read HOST:PORT. Unlike a setting, this may lack the port, and then an IPv6
+ * address needs no brackets. */
+static bool read_address(
+	struct roster *roster, struct roster_entry *entry, const char *word)
 {
-	uint8_t bytes[16];
-	char text[INET6_ADDRSTRLEN];
-
-	if (inet_pton(AF_INET6, host, bytes) == 1) {
-		snprintf(entry->host, sizeof(entry->host), "[%s]",
-			inet_ntop(AF_INET6, bytes, text, sizeof(text)));
-		return true;
-	}
-
-	snprintf(entry->host, sizeof(entry->host), "%s", host);
-	entry->has_host_name = !consists_of(host, DIGITS ".", ROSTER_HOST_MAX);
-	if (!entry->has_host_name)
-		return inet_pton(AF_INET, host, bytes) == 1;
+	const struct roster_role *role = &roster_roles[entry->kind];
+	const char *colon = strrchr(word, ':');
+	char text[2 * ENDPOINT_SIZE], ip[IP_TEXT_SIZE];
+	struct endpoint *endpoint = &entry->endpoint;
 
 	/* A label has at most 63 bytes, so a key is no host. */
-	return consists_of(host, NAME_BYTES ".", ROSTER_HOST_MAX) &&
-	       strchr("-.", host[0]) == NULL &&
-	       find_digits(host, 2 * KEY_SIZE) == NULL;
-}
-
-static bool is_any_address(const struct roster_entry *entry)
-{
-	return strcmp(entry->host, "0.0.0.0") == 0 ||
-	       strcmp(entry->host, "[::]") == 0;
-}
-
-/* Cut HOST, HOST:PORT, an IPv6 address, or [IPv6]:PORT into its parts. Return
- * the host, and set `port` to NULL if there is none. */
-static char *split_address(char *word, char **port)
-{
-	char *end = strchr(word, ']');
-
-	*port = strchr(word, ':');
-	if (word[0] == '[' && end != NULL && strchr(":", end[1]) != NULL) {
-		*port = end[1] == ':' ? end + 2 : NULL;
-		*end = '\0';
-		return word + 1;
-	}
-
-	if (*port != NULL && strchr(*port + 1, ':') == NULL)
-		*(*port)++ = '\0';
+	if (find_digits(word, 2 * KEY_SIZE) != NULL)
+		return refuse_short_line(roster, entry->kind);
+	if (colon != NULL && ip_parse(&endpoint->ip, view_text(word)))
+		snprintf(text, sizeof(text), "[%s]:%u", word, role->port);
+	else if (colon == NULL || strchr(colon, ']') != NULL)
+		snprintf(text, sizeof(text), "%s:%u", word, role->port);
 	else
-		*port = NULL;
-	return word;
-}
+		snprintf(text, sizeof(text), "%s", word);
 
-static bool read_address(
-	struct roster *roster, struct roster_entry *entry, char *word)
-{
-	unsigned port_max = 65536 - roster_roles[entry->kind].port_count;
-	char *port;
-	char *host = split_address(word, &port);
-
-	if (!read_host(entry, host))
+	const char *why = endpoint_parse_bare(endpoint, view_text(text),
+		entry->kind == ROSTER_PAGE ? ENDPOINT_LISTEN
+					   : ENDPOINT_CONNECT);
+	if (why != NULL)
+		return roster_refuse(
+			roster, "%s: %s", shown(word), TEXT(roster, why));
+	if (endpoint->port == 0 || endpoint->port + role->port_count > 65536)
 		return roster_refuse(roster,
-			TEXT(roster, "\"%s\" is no host; write blue.example, "
-				     "192.0.2.1:7001 or [2001:db8::1]:7001"),
-			shown(host));
-	if (is_any_address(entry) && entry->kind != ROSTER_PAGE)
-		return roster_refuse(roster,
-			TEXT(roster, "nobody can connect to %s; write the "
-				     "address at which others reach it"),
-			entry->host);
-	if (port == NULL)
-		return true;
+			TEXT(roster, "%s: use a TCP port from 1 to %u"),
+			shown(word), 65536 - role->port_count);
 
-	entry->port = consists_of(port, DIGITS, 5)
-			      ? (unsigned)strtoul(port, NULL, 10)
-			      : 0;
-	return (entry->port >= 1 && entry->port <= port_max) ||
-	       roster_refuse(roster,
-		       TEXT(roster, "\"%s\" is no TCP port; use 1 to %u"),
-		       shown(port), port_max);
+	if (endpoint_has_name(endpoint))
+		memcpy(entry->host, endpoint->name, sizeof(entry->host));
+	else
+		snprintf(entry->host, sizeof(entry->host),
+			ip_is_v4(endpoint->ip) ? "%s" : "[%s]",
+			ip_print(ip, endpoint->ip));
+	return true;
 }
 
 /* ---- options ---- */
@@ -343,22 +311,23 @@ static bool read_option(
 
 /* ---- lines ---- */
 
+static bool is_loopback(const struct roster_entry *entry)
+{
+	return ip_is_loopback(entry->endpoint.ip) ||
+	       strcmp(entry->host, "localhost") == 0;
+}
+
 static bool is_on_one_host(
 	const struct roster_entry *a, const struct roster_entry *b)
 {
-	/* Two pages can have these addresses, each on its own machine. */
+	bool is_any =
+		!endpoint_has_name(&a->endpoint) && ip_is_any(a->endpoint.ip);
+	/* Two pages can have such an address, each on its own machine. */
 	bool is_own = a->kind == ROSTER_PAGE && b->kind == ROSTER_PAGE &&
-		      (is_any_address(a) || strcmp(a->host, "127.0.0.1") == 0);
+		      (is_any || is_loopback(a));
 
 	return strcmp(a->machine, b->machine) == 0 ||
-	       (!is_own && strcasecmp(a->host, b->host) == 0);
-}
-
-static bool is_loopback(const struct roster_entry *entry)
-{
-	return entry->has_host_name ? strcasecmp(entry->host, "localhost") == 0
-				    : strncmp(entry->host, "127.", 4) == 0 ||
-					      strcmp(entry->host, "[::1]") == 0;
+	       (!is_own && strcmp(a->host, b->host) == 0);
 }
 
 /* Some file systems ignore the case of letters, so names must differ by more
@@ -366,8 +335,9 @@ static bool is_loopback(const struct roster_entry *entry)
 static bool check_pair(struct roster *roster, const struct roster_entry *entry,
 	const struct roster_entry *old)
 {
-	unsigned end = entry->port + roster_roles[entry->kind].port_count;
-	unsigned old_end = old->port + roster_roles[old->kind].port_count;
+	unsigned port = entry->endpoint.port, old_port = old->endpoint.port;
+	unsigned end = port + roster_roles[entry->kind].port_count;
+	unsigned old_end = old_port + roster_roles[old->kind].port_count;
 
 	if (strcasecmp(entry->name, old->name) == 0)
 		return roster_refuse(roster,
@@ -388,14 +358,12 @@ static bool check_pair(struct roster *roster, const struct roster_entry *entry,
 				     "(see line %zu); write that machine's own "
 				     "address"),
 			is_loopback(old) ? old->host : entry->host, old->line);
-	if (entry->port < old_end && old->port < end &&
-		is_on_one_host(entry, old))
+	if (port < old_end && old_port < end && is_on_one_host(entry, old))
 		return roster_refuse(roster,
 			TEXT(roster, "line %zu uses TCP port %u of this host, "
 				     "too (a node takes three in a row); write "
 				     "another one, like %s:%u"),
-			old->line,
-			entry->port > old->port ? entry->port : old->port,
+			old->line, port > old_port ? port : old_port,
 			entry->host, old_end);
 	return true;
 }
@@ -432,13 +400,6 @@ static bool add_entry(struct roster *roster, const struct roster_entry *entry)
 	       roster_take_key(roster, added, key);
 }
 
-static bool refuse_short_line(struct roster *roster, enum roster_kind kind)
-{
-	return roster_refuse(roster,
-		TEXT(roster, "this line is incomplete; write it like \"%s\""),
-		roster_roles[kind].example);
-}
-
 static bool read_line(struct roster *roster, char *line)
 {
 	struct roster_entry entry = {.line = roster->line};
@@ -465,7 +426,6 @@ static bool read_line(struct roster *roster, char *line)
 	if (!check_name(roster, entry.name))
 		return false;
 	entry.stem = role->service != NULL ? role->service : entry.name;
-	entry.port = role->port;
 
 	if (has_name)
 		word = strtok_r(NULL, " \t", &rest);
@@ -479,7 +439,7 @@ static bool read_line(struct roster *roster, char *line)
 	}
 
 	if (entry.kind == ROSTER_PAGE && entry.host[0] == '\0')
-		snprintf(entry.host, sizeof(entry.host), "127.0.0.1");
+		CHECK(read_address(roster, &entry, "127.0.0.1"));
 	if ((role->port != 0 && entry.host[0] == '\0') ||
 		(entry.kind == ROSTER_PORT && !roster_option(&entry, "pads")))
 		return refuse_short_line(roster, entry.kind);

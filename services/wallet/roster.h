@@ -11,8 +11,9 @@
 #include <stdio.h>
 
 #include "contract/genesis.h"
+#include "inet/endpoint.h"
 
-enum { ROSTER_BYTES_MAX = 256 << 10, ROSTER_HOST_MAX = 100, ROSTER_WHY = 600 };
+enum { ROSTER_BYTES_MAX = 256 << 10, ROSTER_WHY = 600 };
 
 enum roster_kind {
 	ROSTER_NETWORK,
@@ -45,9 +46,9 @@ struct roster_entry {
 	const char *name;
 	const char *machine; /* the name of its folder */
 	const char *stem;    /* its files are STEM.conf and STEM.key */
-	char host[ROSTER_HOST_MAX + 1]; /* an IPv6 address has brackets */
-	bool has_host_name;
-	unsigned port;
+	struct endpoint
+		endpoint; /* its port is 0 if the party has no address */
+	char host[ENDPOINT_SIZE]; /* the same as a text, without the port */
 	size_t option_count;
 	struct roster_option {
 		const char *name, *value;

@@ -66,7 +66,7 @@ static void write_party(FILE *file, const struct roster_entry *entry)
 		key_text(key, entry));
 	for (unsigned i = 0; entry->kind == ROSTER_NODE && i < 3; i++)
 		fprintf(file, "        %s = \"tcp://%s:%u\"\n", sockets[i],
-			entry->host, entry->port + i);
+			entry->host, entry->endpoint.port + i);
 	write_options(file, entry);
 }
 
@@ -157,7 +157,8 @@ static void write_evaluator(FILE *file, const struct roster *roster,
 	}
 	if (found != NULL)
 		fprintf(file, "evaluator = \"%s@tcp://%s:%u\"\n",
-			key_text(key, found), found->host, found->port);
+			key_text(key, found), found->host,
+			found->endpoint.port);
 }
 
 static void write_driver(FILE *file, const char *driver)
@@ -179,7 +180,7 @@ static const char *bound_host(const struct roster_entry *entry)
 {
 	if (strcmp(entry->host, "localhost") == 0)
 		return "127.0.0.1";
-	return entry->has_host_name ? "*" : entry->host;
+	return endpoint_has_name(&entry->endpoint) ? "*" : entry->host;
 }
 
 void roster_write_settings(FILE *file, const struct roster *roster,
@@ -200,10 +201,11 @@ void roster_write_settings(FILE *file, const struct roster *roster,
 				      "etcd = \"http://127.0.0.1:2379\"\n");
 	} else if (entry->kind == ROSTER_EVALUATOR) {
 		fprintf(file, "data = ./evaluator\nrequest = \"tcp://%s:%u\"\n",
-			bound_host(entry), entry->port);
+			bound_host(entry), entry->endpoint.port);
 	} else if (entry->kind == ROSTER_PAGE) {
-		fprintf(file, "listen = \"%s:%u\"\n", entry->host, entry->port);
-		if (entry->has_host_name)
+		fprintf(file, "listen = \"%s:%u\"\n", entry->host,
+			entry->endpoint.port);
+		if (endpoint_has_name(&entry->endpoint))
 			fprintf(file, "host = %s\n", entry->host);
 	} else {
 		write_evaluator(file, roster, entry);

@@ -96,70 +96,75 @@ page view perch.example""".replace("\n", "\r\n"), umask=0)
                "pads are simulated only on request: " + err)
 
 
+def mistakes(public):
+    """Return wrong lists, each with the start of its message."""
+    # One seed in 16 is also a valid public key; this one is not.
+    seed = "5eed" * 16
+    many = "".join(f"node n{i} h{i}\n" for i in range(16))
+    cases = [
+        ("nod white h", '5: "nod" is unknown'),
+        ("node white", '5: this line is incomplete; write it like "node'),
+        ("port haneda", "5: this line is incomplete"),
+        ("observer Blue", "5: line 2 has the name blue"),
+        ("node white h on=blue", "5: line 2 has the file blue/node.conf"),
+        ("observer node on=blue", "5: line 2 has the file blue/node.conf"),
+        ("node white 192.0.2.1:7003", "5: line 2 uses TCP port 7003"),
+        ("page view CHART.example:7100", "5: line 3 uses TCP port 7100"),
+        ("page view 0.0.0.0:7002 on=blue", "5: line 2 uses TCP port 7002"),
+        ("page a h\npage b h", "6: line 5 uses TCP port 8080"),
+        ("node a 1::1\nnode b [1::0:1]", "6: line 5 uses TCP port 7001"),
+        ("node a localhost", "5: nodes on other machines cannot reach"),
+        ("node white h:65534", "5: h:65534: use a TCP port from 1 to"),
+        ("node white 192.0.2.300", "5: 192.0.2.300: an IPv4 address has"),
+        ("node white tcp://h:1", "5: tcp://h:1: expected HOST:PORT"),
+        ("node white ::", "5: ::: others must be able to connect"),
+        ("node white fe80::1", "5: fe80::1: a link-local address"),
+        ("observer ../up", '5: "../up" is no name'),
+        ("observer desk on=/tmp", '5: "/tmp" is no name'),
+        ("observer -rf", '5: "-rf" is no name'),
+        ("observer desk tier=1", '5: "tier" is not expected'),
+        ("observer desk on=a on=b", "5: on= is here twice"),
+        ("observer\u3000desk", "5: character 9 is not plain ASCII"),
+        ("network other", "5: line 1 names the network already"),
+        ("port p pads=A, B", "5: pads= has a wrong value"),
+        ("port p pads=A,A", "5: ports/p/pads/A: this is here twice"),
+        ("port p pads=A at=91,0", "5: ports/p/latitude: degrees are"),
+        ("port p pads=A driver=simm", "5: driver= has a wrong value"),
+        ("operator o tier=8", "5: operators/o/tier: expected"),
+        (f"observer a key={public}\nobserver b key=a.pub",
+         "6: line 5 has the same key"),
+        ("observer a key=a.key", "5: key= names a secret key"),
+        ("observer a key=seed", "5: key= names a secret key"),
+        ("observer a key=two", "5: key= needs one public key"),
+        ("observer a key=none.pub", "5: cannot read the file of key="),
+        ("observer a key=/dev/zero", "5: cannot read the file of key="),
+        (f"observer a key={seed}", "5: key= is no public key"),
+        (f"observer a key={seed[1:]}", "5: key= needs one public key"),
+        (f"observer a key={seed}.", "5: cannot read the file of key="),
+        (f"observer a {seed}", '5: "..." is not expected'),
+        (f"node a {seed}", "5: this line is incomplete"),
+        (seed, '5: "..." is unknown'),
+        (many, "20: a genesis has at most 16 nodes"),
+    ]
+    return [(LIST + lines, words) for lines, words in cases] + [
+        (LIST.replace(old, new), words) for old, new, words in (
+            ("islands", "i max-faulty=1", "1: perch/max-faulty: 1 needs"),
+            ("islands", "i engine=bft", "1: the number of Byzantine"),
+            ("islands", "i engine=paxos", "1: engine= has a wrong value"),
+            ("authority", "", ' a line is missing; add one like "auth'),
+            ("evaluator chart chart.example", "port p pads=A",
+             ' a line is missing; add one like "evaluator'))]
+
+
 def refusals():
     """Each mistake names its line, repeats no secret, and leaves no file."""
     with folder() as base:
         public, _ = new_key(base, "a")
-        # One seed in 16 is also a valid public key; this one is not.
-        seed = "5eed" * 16
         (base / "seed").write_text("seed " + public)
         (base / "two").write_text(public + "\n" + public)
-        many = "".join(f"node n{i} h{i}\n" for i in range(16))
-        cases = [
-            ("nod white h", '5: "nod" is unknown'),
-            ("node white", '5: this line is incomplete; write it like "node'),
-            ("port haneda", "5: this line is incomplete"),
-            ("observer Blue", "5: line 2 has the name blue"),
-            ("node white h on=blue", "5: line 2 has the file blue/node.conf"),
-            ("observer node on=blue", "5: line 2 has the file blue/node.conf"),
-            ("node white 192.0.2.1:7003", "5: line 2 uses TCP port 7003"),
-            ("page view CHART.example:7100", "5: line 3 uses TCP port 7100"),
-            ("page view 0.0.0.0:7002 on=blue", "5: line 2 uses TCP port 7002"),
-            ("page a h\npage b h", "6: line 5 uses TCP port 8080"),
-            ("node a 1::1\nnode b [1::0:1]", "6: line 5 uses TCP port 7001"),
-            ("node a localhost", "5: nodes on other machines cannot reach"),
-            ("node white h:65534", '5: "65534" is no TCP port'),
-            ("node white 192.0.2.300", '5: "192.0.2.300" is no host'),
-            ("node white tcp://h:1", '5: "tcp://h:1" is no host'),
-            ("node white ::", "5: nobody can connect to [::]"),
-            ("observer ../up", '5: "../up" is no name'),
-            ("observer desk on=/tmp", '5: "/tmp" is no name'),
-            ("observer -rf", '5: "-rf" is no name'),
-            ("observer desk tier=1", '5: "tier" is not expected'),
-            ("observer desk on=a on=b", "5: on= is here twice"),
-            ("observer\u3000desk", "5: character 9 is not plain ASCII"),
-            ("network other", "5: line 1 names the network already"),
-            ("port p pads=A, B", "5: pads= has a wrong value"),
-            ("port p pads=A,A", "5: ports/p/pads/A: this is here twice"),
-            ("port p pads=A at=91,0", "5: ports/p/latitude: degrees are"),
-            ("port p pads=A driver=simm", "5: driver= has a wrong value"),
-            ("operator o tier=8", "5: operators/o/tier: expected"),
-            (f"observer a key={public}\nobserver b key=a.pub",
-             "6: line 5 has the same key"),
-            ("observer a key=a.key", "5: key= names a secret key"),
-            ("observer a key=seed", "5: key= names a secret key"),
-            ("observer a key=two", "5: key= needs one public key"),
-            ("observer a key=none.pub", "5: cannot read the file of key="),
-            ("observer a key=/dev/zero", "5: cannot read the file of key="),
-            (f"observer a key={seed}", "5: key= is no public key"),
-            (f"observer a key={seed[1:]}", "5: key= needs one public key"),
-            (f"observer a key={seed}.", "5: cannot read the file of key="),
-            (f"observer a {seed}", '5: "..." is not expected'),
-            (f"node a {seed}", '5: "..." is no host'),
-            (seed, '5: "..." is unknown'),
-            (many, "20: a genesis has at most 16 nodes"),
-        ]
-        cases = [(LIST + lines, words) for lines, words in cases] + [
-            (LIST.replace(old, new), words) for old, new, words in (
-                ("islands", "i max-faulty=1", "1: perch/max-faulty: 1 needs"),
-                ("islands", "i engine=bft", "1: the number of Byzantine"),
-                ("islands", "i engine=paxos", "1: engine= has a wrong value"),
-                ("authority", "", ' a line is missing; add one like "auth'),
-                ("evaluator chart chart.example", "port p pads=A",
-                 ' a line is missing; add one like "evaluator'))]
 
         before = {*os.listdir(base), "list"}
-        for text, words in cases:
+        for text, words in mistakes(public):
             code, out, err = make(base, text)
             expect(code == 2 and "list:" + words in err and not out,
                    "%r: %s%s" % (text, out, err))

@@ -275,7 +275,8 @@ static void print_notes(
 		printf(wallet_localize(wallet,
 			       "  The firewall must admit the TCP ports %u to "
 			       "%u.\n"),
-			entry->port, entry->port + role->port_count - 1);
+			entry->endpoint.port,
+			entry->endpoint.port + role->port_count - 1);
 	if (entry->kind == ROSTER_NODE && engine && strcmp(engine, "etcd") == 0)
 		printf("%s", wallet_localize(wallet,
 				     "  Write the addresses of your etcd into "
@@ -283,7 +284,7 @@ static void print_notes(
 	if (entry->kind == ROSTER_EVALUATOR)
 		printf(wallet_localize(wallet,
 			       "  The firewall must admit the TCP port %u.\n"),
-			entry->port);
+			entry->endpoint.port);
 
 	if (driver != NULL && strcmp(driver, "sim") == 0)
 		printf("%s", wallet_localize(wallet,
