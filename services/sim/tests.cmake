@@ -39,7 +39,8 @@ function(example_engines)
 	set(GEN ${GEN}/example)
 	plug_ins(perch-sim-example engines engine_ops shared/consensus/engine.h
 		engine_raft engine_boss)
-endfunction(example_engines)
+endfunction()
+example_engines()
 # C is cut off, the boss restarts, and C loses its disk. After B has died, each
 # final block needs C. At most 25 blocks are made before that.
 string(JOIN , clicks 2000000.cut.AB.C 10000000.kill.A 12000000.restart.A
