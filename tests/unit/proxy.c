@@ -57,7 +57,7 @@ static size_t hostile_flood(
 static size_t full_windows(void)
 {
 	struct proxy *proxy = fixture.buses[SERVER]->proxy;
-	size_t full = 0;
+	size_t full = 0, above = 0;
 
 	pthread_mutex_lock(&proxy->lock);
 	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
@@ -65,10 +65,11 @@ static size_t full_windows(void)
 		if (client->id == 0 || client->standing != UNKNOWN)
 			continue;
 		full += client->paused;
-		assert_true(client->forwarded - client->exempt <=
-			    PROXY_WINDOW_UNKNOWN);
+		above += client->forwarded - client->exempt >
+			 PROXY_WINDOW_UNKNOWN;
 	}
 	pthread_mutex_unlock(&proxy->lock);
+	assert_int_equal(above, 0);
 	return full;
 }
 
@@ -291,8 +292,9 @@ TEST(silent_connections)
 	round_trip(server, alice, &fixture.pairs[ALICE].key);
 	struct proxy *proxy = fixture.buses[SERVER]->proxy;
 	pthread_mutex_lock(&proxy->lock);
-	assert_in_range(proxy->count, 1, PROXY_PENDING_MAX);
+	size_t count = proxy->count;
 	pthread_mutex_unlock(&proxy->lock);
+	assert_in_range(count, 1, PROXY_PENDING_MAX);
 	/* libzmq has sent its greeting, and the connection is still open. */
 	assert_true(recv(slow, bytes, sizeof(bytes), 0) > 0);
 	assert_int_equal(
