@@ -213,7 +213,7 @@ for i in itertools.count(1):
         one.bind((sys.argv[1] % (i % 65535 + 1), 0))
         one.connect_ex(("2001:db8::1", 7001))
 """
-# Fail unless libzmq greets five connections from an address.
+# Fail unless libzmq greets five connections from an address, in small packets.
 GREETED = """
 import socket, sys
 for i in range(5):
@@ -222,6 +222,7 @@ for i in range(5):
         one.bind((sys.argv[1], 0))
         one.connect(("2001:db8::1", 7001))
         assert one.recv(1)
+        assert one.getsockopt(socket.SOL_TCP, socket.TCP_MAXSEG) <= 1280 - 60
 """
 
 
