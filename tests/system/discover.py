@@ -243,7 +243,7 @@ def bad_settings():
                    "%s: %d %s" % (settings, code, err))
         c.script("stop", name)
         expect_error(["peer", "listen"], 'peer = "tcp://127.0.0.1:7003"')
-        expect_error(["peer", "ports are"], 'peer = "%s=tcp://a:0"' % other)
+        expect_error(["peer", "1 to 65535"], 'peer = "%s=tcp://a:0"' % other)
         expect_error(["peer", "tcp://HOST"], 'peer = "%s=http://a:80"' % other)
         expect_error(["peer", "twice"], 'peer = "%s"' % " ".join(
             2 * ["%s=tcp://10.0.0.1:1" % other]))

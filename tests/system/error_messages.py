@@ -233,7 +233,7 @@ def wallets():
         check(2, ["+10m"], reserve + ["--from", "yesterday"])
         check(2, ["12", "32 hex digits"], [WALLET, "cancel", *alice, "12"])
         check(2, ["nobody"], reserve + ["--node", "nobody"])
-        check(2, ["--evaluator", "tcp://host:port"], reserve + [
+        check(2, ["--evaluator", "tcp://HOST:PORT"], reserve + [
             "--evaluator", "%064d@127.0.0.1:1" % 1])
         check(1, ["unknown_reservation"], [WALLET, "cancel", *alice, NOBODY])
         check(2, ["no such chain; use main,"], reserve + ["--chain", "raft"])

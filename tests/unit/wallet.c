@@ -62,7 +62,7 @@ TEST(usage)
 		{SET_NODE " --request tcp://*:7021", "able to connect"},
 		{SET_NODE " --peer tcp://0.0.0.0:7021", "able to connect"},
 		{SET_NODE " --publish tcp://münchen.example:7021",
-			"able to connect"},
+			"name in ASCII"},
 		{"amend 00112233445566778899aabbccddeeff --config %C",
 			"different"},
 		{"set-engine --config %C", "ENGINE: missing"},
