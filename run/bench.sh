@@ -3,6 +3,5 @@
 # PostgreSQL and etcd, in one run. Print a table that compares them. --help
 # explains the options.
 cd "$(dirname "$0")/.." || exit 1
-python=/usr/bin/python3
-[ -x $python ] || run/setup.sh || exit 1
-exec $python run/bench/bench.py "$@"
+run/python.sh >/dev/null 2>&1 || run/setup.sh || exit 1
+exec "$(run/python.sh)" run/bench/bench.py "$@"

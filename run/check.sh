@@ -8,8 +8,7 @@
 #   run/check.sh layers     run one of them
 set -u
 cd "$(dirname "$0")/.." || exit 1
-python=/usr/bin/python3
-[ -x $python ] || python=python3
+python=$(run/python.sh) || exit 1
 build=build/release
 
 libraries="po base wire crypto ledger contract consensus replica node"
@@ -36,7 +35,7 @@ for file in tests/source/${1:-*}.py; do
 	case $file in
 	*/purity.py | */calls.py) build || bad=1 ;;
 	esac
-	PERCH_BUILD=$build $python "$file"
+	PERCH_BUILD=$build "$python" "$file"
 	case $? in
 	0 | 77) ;;
 	*) bad=1 ;;

@@ -5,6 +5,5 @@
 cd "$(dirname "$0")/.." || exit 1
 PERCH_BIN=$(realpath -m "${PERCH_BIN:-build/release/bin}")
 export PERCH_BIN
-python=/usr/bin/python3
-[ -x $python ] || python=python3
-exec $python run/compare/compare.py "$@"
+run/python.sh >/dev/null 2>&1 || run/setup.sh || exit 1
+exec "$(run/python.sh)" run/compare/compare.py "$@"

@@ -34,4 +34,5 @@ if [ ! -x "${PERCH_BIN:-$root/build/release/bin}/perch-relay" ]; then
 	"$root/run/setup.sh" >&2
 	"$root/run/build.sh" programs >&2
 fi
-exec /usr/bin/python3 "$root/tests/system/conformance.py" --client "$@"
+python=$("$root/run/python.sh")
+exec "$python" "$root/tests/system/conformance.py" --client "$@"

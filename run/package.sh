@@ -36,7 +36,7 @@ case ${1:-} in
 -*) usage 2 >&2 ;;
 esac
 if [ "$arch" = "$native" ]; then
-	run/setup.sh
+	run/setup.sh package
 	[ $# = 1 ] || run/build.sh programs
 	[ $# = 1 ] || PERCH_BUILD=build/release run/lab.sh >/dev/null
 	PERCH_BUILD=$(realpath "${1:-build/release}")

@@ -1,7 +1,12 @@
 #!/bin/sh
-# Install the packages that Perch needs on Debian 12 and 13, without questions.
-# Do nothing if they are all installed. No service is started, stopped or left
-# enabled at boot: Perch's scripts run their own servers, and end them.
+# Look for the programs and libraries that Perch needs. If all are there, do
+# nothing. Otherwise install the missing ones with apt (Debian, Ubuntu), or name
+# them. No service is started, stopped or left enabled at boot: Perch's scripts
+# run their own servers, and end them.
+#
+# The variables CMAKE_PREFIX_PATH, CC and PYTHON name libraries, a compiler and
+# a Python in other places. Exit codes: 0 the command can go on, perhaps without
+# optional parts; 1 something that it needs is missing; 2 wrong usage.
 #
 # usage:
 #   run/setup.sh            all packages, also those of the tests
@@ -10,77 +15,147 @@
 #   run/setup.sh docks      the broker Mosquitto, for simulated docks
 #   run/setup.sh peers      etcd and PostgreSQL, for `run/bench.sh --peers`
 #   run/setup.sh browser    Chromium, which tests the page
+#   run/setup.sh package    the tools of run/package.sh
 #   run/setup.sh lab        clang and the other tools that run/lab.sh needs
 #   run/setup.sh arm64      all packages, a cross compiler and QEMU; unpack the
 #                           libraries for arm64 into build/arm64/root
 set -eu
 cd "$(dirname "$0")/.."
 
+# Each row has a group, the question that has() asks, and the package's name for
+# apt, dnf and pacman (-: none is known). Only the names for apt are tested. The
+# headers are those that run/libraries.cmake looks for.
+table='
+core        compiler:gcc                gcc                    gcc                  gcc
+core        header:stdio.h              libc6-dev              glibc-devel          glibc
+core        program:cmake               cmake                  cmake                cmake
+core        program:ninja               ninja-build            ninja-build          ninja
+core        python:3.10                 python3                python3              python
+core        program:ss                  iproute2               iproute              iproute2
+core        header:zmq.h                libzmq3-dev            zeromq-devel         zeromq
+core        header:czmq.h               libczmq-dev            czmq-devel           czmq
+core        header:sodium.h             libsodium-dev          libsodium-devel      libsodium
+core        header:msgpack.h            libmsgpack-dev         msgpack-devel        msgpack-c
+core        header:leveldb/c.h          libleveldb-dev         leveldb-devel        leveldb
+page        header:microhttpd.h         libmicrohttpd-dev      libmicrohttpd-devel  libmicrohttpd
+airway      header:openssl/core_names.h libssl-dev             openssl-devel        openssl
+airway      header:cjose/cjose.h        libcjose-dev           cjose-devel          -
+airway      header:sqlite3.h            libsqlite3-dev         sqlite-devel         sqlite
+mqtt        header:mosquitto.h          libmosquitto-dev       mosquitto-devel      mosquitto
+mqtt,etcd   header:cjson/cJSON.h        libcjson-dev           cjson-devel          cjson
+etcd        header:curl/curl.h          libcurl4-openssl-dev   libcurl-devel        curl
+qr          header:qrencode.h           libqrencode-dev        qrencode-devel       qrencode
+qr          header:png.h                libpng-dev             libpng-devel         libpng
+speed       header:lib25519.h           lib25519-dev           -                    -
+tests       program:pkg-config          pkg-config             pkgconf-pkg-config   pkgconf
+tests       header:cmocka.h             libcmocka-dev          libcmocka-devel      cmocka
+tests       module:zmq                  python3-zmq            python3-zmq          python-pyzmq
+tests       module:msgpack              python3-msgpack        python3-msgpack      python-msgpack
+tests       module:nacl                 python3-nacl           python3-pynacl       python-pynacl
+tests       module:jwt                  python3-jwt            python3-jwt          python-pyjwt
+tests       module:cryptography         python3-cryptography   python3-cryptography python-cryptography
+tests       module:paho.mqtt            python3-paho-mqtt      python3-paho-mqtt    python-paho-mqtt
+tests       module:yaml                 python3-yaml           python3-pyyaml       python-yaml
+tests       module:jsonschema           python3-jsonschema     python3-jsonschema   python-jsonschema
+tests       program:openssl             openssl                openssl              openssl
+tests       zone:Asia/Tokyo             tzdata                 tzdata               tzdata
+texts       program:xgettext            gettext                gettext              gettext
+format      program:clang-format-14     clang-format-14        -                    -
+etcd-server server:etcd                 etcd-server            etcd                 -
+docks       server:mosquitto            mosquitto              mosquitto            mosquitto
+peers       debian:postgresql           postgresql             -                    -
+package     program:dh                  debhelper              -                    -
+package     program:help2man            help2man               help2man             help2man
+browser     program:chromium            chromium               chromium             chromium
+browser     program:chromedriver        chromium-driver        chromedriver         chromium
+browser     module:selenium             python3-selenium       python3-selenium     -
+lab         program:clang               clang                  clang                clang
+lab         debian:lld                  lld                    -                    -
+lab         debian:wasi-libc            wasi-libc              -                    -
+lab         debian:compiler-rt          libclang-rt-dev-wasm32 -                    -
+lab         program:esbuild             esbuild                -                    esbuild
+arm64       debian:cross-gcc            gcc-aarch64-linux-gnu  -                    -
+arm64       program:qemu-aarch64        qemu-user              qemu-user            qemu-user
+'
+
 usage() {
 	sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' "run/setup.sh"
 	exit "$1"
 }
-[ $# -le 1 ] || usage 2 >&2
-programs="gcc libc6-dev cmake ninja-build pkg-config python3 libzmq3-dev
-libcjose-dev libjansson-dev libsqlite3-dev
-libczmq-dev libsodium-dev libmsgpack-dev libleveldb-dev libssl-dev
-libcurl4-openssl-dev libcjson-dev libqrencode-dev libpng-dev libmicrohttpd-dev
-libmosquitto-dev iproute2"
-# Debian has lib25519 since 13. Without it, signatures take longer to verify.
-! grep -qsx ID=debian /etc/os-release || grep -qs bookworm /etc/os-release ||
-	programs="$programs lib25519-dev"
 
-# server PACKAGE PROGRAM: print the package, unless this machine has the server
-# from another source. Debian's package would take over the name of its service.
-server() {
-	PATH=$PATH:/usr/sbin command -v "$2" >/dev/null ||
-		[ -f "/etc/systemd/system/$2.service" ] || echo "$1"
+# ---- what this machine has ----
+
+# rows GROUP...: print the rows of these groups.
+rows() {
+	echo "$table" | while read -r group rest; do
+		case " $* " in *" $group "*) echo "$group $rest" ;; esac
+	done
 }
 
-etcd=$(server etcd-server etcd)
-broker=$(server mosquitto mosquitto)
-tests="$etcd $broker libcmocka-dev clang-format python3-zmq python3-msgpack
-python3-nacl python3-jwt python3-cryptography python3-paho-mqtt
-python3-yaml python3-jsonschema debhelper gettext help2man openssl tzdata"
-case ${1:-} in
-"") packages="$programs $tests" ;;
-programs) packages=$programs ;;
-etcd) packages=$etcd ;;
-docks) packages=$broker ;;
-peers) packages="$etcd postgresql" ;;
-browser) packages="chromium chromium-driver python3-selenium" ;;
-lab)
-	packages="$programs $tests clang lld wasi-libc libclang-rt-dev-wasm32
-esbuild"
-	;;
-arm64)
-	packages="$programs $tests gcc-aarch64-linux-gnu qemu-user"
+# column N: print this column of the rows on standard input, in one line.
+column() {
+	awk -v n="$1" 'NF && $n != "-" && !seen[$n]++ { print $n }' | xargs
+}
+
+# has KIND NAME PACKAGE: succeed if this machine has it, from any source.
+has() {
+	# CC is a list of words.
 	# shellcheck disable=SC2086
-	run/sysroot.sh $packages
-	;;
---help | -h) usage 0 ;;
-*) usage 2 >&2 ;;
-esac
-# On Debian testing, another package provides libmsgpack-dev.
-installed=$(dpkg-query -W -f '${db:Status-Status} ${Package} ${Provides}\n' |
-	sed -n 's/^installed//p' | tr ',\n' '  ')
-missing=""
-for package in $packages; do
-	case "$installed" in
-	*" $package "*) ;;
-	*) missing="$missing $package" ;;
-	esac
-done
-[ -n "$missing" ] || exit 0
-sudo=""
-if [ "$(id -u)" != 0 ]; then
-	sudo=sudo
-	command -v sudo >/dev/null || {
-		echo "run/setup.sh: needs root to install$missing; run as root:" \
-			"run/setup.sh ${1:-}" >&2
-		exit 1
-	}
-fi
+	case $1 in
+	compiler) ${cc:-false} --version ;;
+	header) printf '#if !__has_include(<%s>)\n#error\n#endif\n' "$2" |
+		CPATH=$includes ${cc:-false} -E - ;;
+	program) command -v "$2" || [ -x "/usr/sbin/$2" ] ;;
+	python) [ "$python" != false ] ;;
+	module) "$python" -Bc "import $2" ;;
+	zone) [ -f "/usr/share/zoneinfo/$2" ] ;;
+	# Debian's package would take over the name of the owner's service.
+	server) has program "$2" || [ -f "/etc/systemd/system/$2.service" ] ;;
+	debian) case $installed in *" $3 "*) ;; *) false ;; esac ;;
+	esac </dev/null >/dev/null 2>&1
+}
+
+# missing GROUP...: print the rows of these groups that this machine lacks.
+missing() {
+	rows "$@" | while read -r group question package rest; do
+		has "${question%%:*}" "${question#*:}" "$package" ||
+			echo "$group $question $package $rest"
+	done
+}
+
+# Ask this machine. A list of installed packages exists only where apt is.
+survey() {
+	cc=${CC:-$(command -v cc || command -v gcc || command -v clang || :)}
+	includes=$(echo "${CMAKE_PREFIX_PATH:-}" | sed 's|[^:][^:]*|&/include|g')
+	python=$(sh run/python.sh 2>/dev/null) || python=false
+	installed=$(dpkg-query -W -f '${db:Status-Status} ${Package} ${Provides}\n' \
+		2>/dev/null | sed -n 's/^installed//p' | tr ',\n' '  ')
+	# shellcheck disable=SC2086
+	needed=$(missing $needs) wanted=$(missing $wants)
+}
+
+# packages ROWS: print their names for apt, without the installed ones. Another
+# package can provide a name, as on Debian testing for libmsgpack-dev.
+packages() {
+	for package in $(echo "$1" | column 3); do
+		has debian "" "$package" || echo "$package"
+	done | xargs
+}
+
+# offered PACKAGE...: print those that this release has. Print all if apt has no
+# lists yet, and cannot know.
+offered() {
+	[ $# -gt 0 ] || return 0
+	if [ -z "$(apt-get indextargets 'Created-By: Packages')" ]; then
+		echo "$@"
+	else
+		apt-cache pkgnames | grep -xF "$(printf '%s\n' "$@")" | xargs
+	fi
+}
+
+# ---- the part that runs as root ----
+
+LEFT_ENABLED=3 # its exit code if a service could not be disabled
 
 # Print the names of the packages whose files are on this machine.
 unpacked() {
@@ -96,16 +171,16 @@ disable_new() {
 		case $package in systemd*) continue ;; esac
 		for file in $(dpkg-query -L "$package"); do
 			case $file in
-			/etc/init.d/*) $sudo env PATH="$PATH:/usr/sbin" \
+			/etc/init.d/*) PATH=$PATH:/usr/sbin \
 				update-rc.d "${file##*/}" disable ;;
 			*/systemd/system/*/* | *@.*) ;;
 			*/lib/systemd/system/*) ! command -v systemctl ||
-				$sudo systemctl disable "${file##*/}" ;;
+				systemctl disable "${file##*/}" ;;
 			esac >"$place/log" 2>&1 || {
 				cat "$place/log" >&2
 				echo "run/setup.sh: ${file##*/} may start at boot;" \
 					"disable it: systemctl disable ${file##*/}" >&2
-				code=1
+				code=$LEFT_ENABLED
 			}
 		done
 	done
@@ -116,33 +191,154 @@ finish() {
 	code=$?
 	disable_new
 	rm -rf "$place"
-	exit $code
+	exit "$code"
 }
 
-# A package starts its service, and creates a database, with these commands. In
-# this one run of apt they do nothing. /usr/sbin/policy-rc.d would hold for the
-# whole machine, and stay after a power failure.
-place=$(mktemp -d)
-mkdir "$place/bin"
-for name in invoke-rc.d deb-systemd-invoke pg_createcluster; do
-	ln -s /bin/true "$place/bin/$name"
-done
-unpacked >"$place/before"
-trap finish EXIT
-trap 'exit 130' INT TERM HUP
-
-# Run apt-get. Print its output only if it fails.
+# Run apt-get into the log. Ubuntu's needrestart would restart services after it.
+# Automatic upgrades can hold the lock for minutes.
 apt() {
-	# sudo drops the variables of this script.
-	$sudo env DEBIAN_FRONTEND=noninteractive apt-get -qq "$@" \
-		>>"$place/log" 2>&1 </dev/null || {
+	DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get -qq \
+		-o DPkg::Lock::Timeout=300 "$@" >>"$place/log" 2>&1 </dev/null
+}
+
+# install NEEDED OPTIONAL: install two lists of packages.
+install() {
+	# A package starts its service, and creates a database, with these
+	# commands. In this one run of apt they do nothing. /usr/sbin/policy-rc.d
+	# would hold for the whole machine, and stay after a power failure.
+	place=$(mktemp -d)
+	mkdir "$place/bin"
+	for name in invoke-rc.d deb-systemd-invoke pg_createcluster; do
+		ln -s /bin/true "$place/bin/$name"
+	done
+	unpacked >"$place/before"
+	trap finish EXIT
+	trap 'exit 130' INT TERM HUP
+
+	apt update || : # one broken source of another maker must not stop this
+	# shellcheck disable=SC2046,SC2086
+	apt install -y --no-install-recommends --no-remove \
+		-o "DPkg::Path=$place/bin:/usr/sbin:/usr/bin:/sbin:/bin" \
+		$1 $(offered $2) || {
 		cat "$place/log" >&2
 		exit 1
 	}
 }
 
-echo "setup: installing$missing"
-apt update
-# shellcheck disable=SC2086
-apt install -y --no-install-recommends \
-	-o "DPkg::Path=$place/bin:/usr/sbin:/usr/bin:/sbin:/bin" $missing
+# ---- what the user sees ----
+
+# Say what apt will install, and only then become root. That happens once,
+# because doas asks for the password each time.
+ask_to_install() {
+	# shellcheck disable=SC2046
+	first=$(packages "$needed") second=$(offered $(packages "$wanted"))
+	[ -n "$first$second" ] || return 0
+	# shellcheck disable=SC2046,SC2086
+	second=$(echo $second $(offered $(packages "$(missing $extras)")))
+
+	sudo=""
+	if [ "$(id -u)" != 0 ]; then
+		sudo=$(command -v sudo || command -v doas) || return 0
+	fi
+	echo "setup: installing with apt-get${sudo:+, through ${sudo##*/}}:"
+	[ -z "$first" ] || echo "  $first"
+	[ -z "$second" ] || echo "  optional, if this release has them: $second"
+
+	code=0
+	${sudo:+"$sudo"} sh "$PWD/run/setup.sh" --as-root "$first" "$second" ||
+		code=$?
+	case $code in "$LEFT_ENABLED" | 130) exit 1 ;; esac
+	survey
+}
+
+# name ROWS: print what they look for, each with its purpose.
+name() {
+	echo "$1" | awk 'NF { sub(":", " ", $2)
+		print "  " $2 ($1 ~ /core|server/ ? "" : " (for " $1 ")") }'
+}
+
+# Say how to get what is still missing.
+advise() {
+	all="$needed
+$wanted"
+	if ! has debian "" apt; then
+		echo "This script installs with apt only. These names of other" \
+			"systems are not tried:"
+		dnf=$(echo "$all" | column 4) pacman=$(echo "$all" | column 5)
+		[ -z "$dnf" ] || echo "  dnf install $dnf"
+		[ -z "$pacman" ] || echo "  pacman -S --needed $pacman"
+		return
+	fi
+
+	absent=$(packages "$all")
+	# shellcheck disable=SC2086
+	if [ -z "$absent" ]; then
+		echo "The packages are installed ($(echo "$all" | column 3)), but" \
+			"too old, or hidden by PATH, CC or PYTHON."
+	elif [ -z "$(offered $absent)" ]; then
+		echo "The sources of apt do not have $absent. On Ubuntu, switch" \
+			"the component universe on."
+	else
+		echo "Run this as root, or with sudo in a terminal, to install" \
+			"$absent: $PWD/run/setup.sh${word:+ $word}"
+	fi
+}
+
+word=${1:-}
+if [ "$word" = --as-root ] && [ $# = 3 ]; then
+	install "$2" "$3"
+	exit
+fi
+[ $# -le 1 ] || usage 2 >&2
+
+# A command fails without the groups that it needs, and goes on without those
+# that it wants. Extras come along with other packages, but are no reason to ask
+# for a password: few releases have them.
+parts="page airway mqtt mqtt,etcd etcd qr"
+needs="" wants="" extras=""
+case $word in
+"")
+	needs="core $parts tests" wants="texts etcd-server docks package"
+	extras="speed format"
+	;;
+programs) needs=core wants=$parts extras=speed ;;
+etcd) needs=etcd-server ;;
+docks | browser) needs=$word ;;
+peers) needs="etcd-server peers" ;;
+package) needs="core $parts package" extras=speed ;;
+lab) needs="core lab" wants=$parts extras=speed ;;
+arm64) needs="core $parts tests arm64" extras=speed ;;
+--help | -h) usage 0 ;;
+*) usage 2 >&2 ;;
+esac
+
+container="run Perch in a container: run/docs/operating/README.md"
+[ "$(uname)" = Linux ] || {
+	echo "run/setup.sh: Perch needs Linux; on $(uname), $container" >&2
+	exit 1
+}
+
+survey
+if [ -n "$needed$wanted" ] && has debian "" apt; then
+	ask_to_install
+fi
+
+if [ -n "$needed" ]; then
+	echo "run/setup.sh: this machine lacks"
+	name "$needed"
+	[ -z "$wanted" ] || { echo "and these optional ones" && name "$wanted"; }
+	has compiler || echo "Without a compiler, every header counts as missing."
+	advise
+	echo "For libraries in another prefix, set CMAKE_PREFIX_PATH. Or $container"
+	exit 1
+elif [ -n "$wanted" ]; then
+	echo "setup: going on without"
+	name "$wanted"
+	advise
+fi >&2
+
+if [ "$word" = arm64 ]; then
+	has header lib25519.h || extras=""
+	# shellcheck disable=SC2046,SC2086
+	run/sysroot.sh $(rows $needs $extras | column 3)
+fi

@@ -8,9 +8,13 @@
 # tests compiles in half the time.
 add_compile_options("$<$<CONFIG:Asan>:-Og;-fno-sanitize=undefined>")
 
-# The tests in Python need Debian's packages, so they prefer its Python.
-find_program(DEBIAN_PYTHON python3 HINTS /usr/bin NO_CMAKE_PATH
-	NO_CMAKE_ENVIRONMENT_PATH)
+# The tests in Python need the modules that run/setup.sh has looked for, so they
+# use the same Python.
+execute_process(COMMAND ${CMAKE_SOURCE_DIR}/run/python.sh ERROR_QUIET
+	OUTPUT_VARIABLE DEBIAN_PYTHON OUTPUT_STRIP_TRAILING_WHITESPACE)
+if(NOT DEBIAN_PYTHON)
+	set(DEBIAN_PYTHON ${Python3_EXECUTABLE})
+endif()
 
 # perch_support: code that several kinds of tests use.
 file(GLOB support CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/*.c)

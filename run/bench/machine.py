@@ -152,7 +152,7 @@ class Cluster(Running):
         return self.nodes.values()
 
     def start(self):
-        names = output("/usr/bin/python3", os.path.join(
+        names = output(sys.executable, os.path.join(
             ROOT, "run", "bench", "genesis.py"), self.dir, self.first_port,
             *self.settings).split()
         for name in names:

@@ -4,6 +4,10 @@
 #
 #   package.sh BUILD
 set -eu
+command -v dh >/dev/null && command -v help2man >/dev/null || {
+	echo "skipped: there is no debhelper or help2man; run/setup.sh package"
+	exit 77
+}
 build=$1
 source=$(cd "$(dirname "$0")/../.." && pwd)
 root=$(mktemp -d)
@@ -35,7 +39,7 @@ for name in node evaluator controller web airway; do
 done
 
 PYTHONPATH="$root/usr/share/doc/libperch-dev/schemas/python" \
-	/usr/bin/python3 -B -c "import perch" || fail "its Python client does not work"
+	"$("$source/run/python.sh")" -B -c "import perch" || fail "its Python client does not work"
 
 for page in run/docs/operating/recover.md schemas/protocol.md; do
 	[ -f "$root/usr/share/doc/perch/$page" ] || fail "it lacks $page"

@@ -8,6 +8,10 @@ command -v systemd-analyze >/dev/null || {
 	echo "skipped: there is no systemd-analyze; install Debian's systemd"
 	exit 77
 }
+[ -d "$1/package" ] || {
+	echo "skipped: install_package has made no package"
+	exit 77
+}
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 

@@ -211,6 +211,7 @@ def paths_with_spaces():
                         ignore=shutil.ignore_patterns("__pycache__"))
         script = os.path.join(c.base, "link")
         os.symlink(shutil.copy(SCRIPT, copy), script)
+        shutil.copy(os.path.join(os.path.dirname(SCRIPT), "python.sh"), copy)
         before = list(os.walk(copy))
 
         c.dir = os.path.join(c.base, "Ann's cluster")

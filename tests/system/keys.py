@@ -79,7 +79,7 @@ def enrolled():
                                "A", "--from", "+1h", "--timeout", "3s")
         expect(code != 0 and row["code"] == "role", row)
         # The client in Python tries again after this refusal, too.
-        c.start("client", "/usr/bin/python3", "-c", CLIENT, c.dir, "dora")
+        c.start("client", sys.executable, "-c", CLIENT, c.dir, "dora")
         until(lambda: "does not admit this key" in c.log("client"), 20,
               "a client that is refused")
         c.wallet("authority", "register", "operator", "--name", "dora",

@@ -102,6 +102,7 @@ def follow(path, language, program_count, skipped=()):
             if command.startswith((EXPORT, *skipped)):
                 continue
             command = " ".join(ids.get(w, w) for w in command.split(" "))
+            command = command.replace("/usr/bin/python3", sys.executable)
             if command.startswith("run/cluster.sh") and "--dir" not in command:
                 command += " --dir " + folder  # other tests run clusters, too
 
