@@ -18,6 +18,7 @@ TOKYO = datetime.timezone(datetime.timedelta(hours=9))
 
 
 def ms(text):
+    text = text.replace("Z", "+00:00")  # Python 3.10 does not read Z
     return round(datetime.datetime.fromisoformat(text).timestamp() * 1000)
 
 
