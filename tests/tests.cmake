@@ -53,11 +53,11 @@ function(find_apart out file regex)
 endfunction()
 
 # A test needs an optional part if its file matches the part's pattern.
-set(pattern_of_WEB "perch-web|--web|web=True|include .web/")
-set(pattern_of_AIRWAY "perch-airway|--airway|airway=True|airway_system|include .airway/")
+set(pattern_of_WEB "perch-web|--web|web=True|Web[(]|include .web/")
+set(pattern_of_AIRWAY "perch-airway|--airway|airway=True|airway_system|from airways|include .airway/")
 set(pattern_of_MQTT "mqtt|dji|iso5491")
 set(pattern_of_QR "qr_output|--qr=")
-set(pattern_of_ETCD "engine=.etcd|etcd=|include .node/etcd/")
+set(pattern_of_ETCD "engine=.etcd|etcd=|needs_etcd|include .node/etcd/")
 
 # Set `left_out` to the options that a test needs, but that are off.
 function(find_left_out file)

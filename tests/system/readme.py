@@ -131,7 +131,8 @@ def the_japanese_readme_is_true():
 
 
 def the_first_page_is_true():
-    """A flight takes more than a minute, so it is left out."""
+    """The page starts perch-web too. A flight takes more than a minute, so it
+    is left out."""
     follow("run/docs/start.md", "C.UTF-8", 0,
            skipped=("perch-wallet fly", "perch-wallet verify"))
 
