@@ -15,6 +15,7 @@
 #   run/setup.sh docks      the broker Mosquitto, for simulated docks
 #   run/setup.sh peers      etcd and PostgreSQL, for `run/bench.sh --peers`
 #   run/setup.sh browser    Chromium, which tests the page
+#   run/setup.sh container  Podman and its helpers, for `run/test.sh container`
 #   run/setup.sh package    the tools of run/package.sh
 #   run/setup.sh lab        clang and the other tools that run/lab.sh needs
 #   run/setup.sh arm64      all packages, a cross compiler and QEMU; unpack the
@@ -69,6 +70,15 @@ package     program:help2man            help2man               help2man         
 browser     program:chromium            chromium               chromium             chromium
 browser     program:chromedriver        chromium-driver        chromedriver         chromium
 browser     module:selenium             python3-selenium       python3-selenium     -
+container   program:podman              podman                 podman               podman
+container   program:podman-compose      podman-compose         podman-compose       podman-compose
+container   program:runc                runc                   runc                 runc
+container   debian:netavark             netavark               -                    -
+container   debian:aardvark-dns         aardvark-dns           -                    -
+container   program:iptables            iptables               iptables-nft         iptables-nft
+container   program:newuidmap           uidmap                 shadow-utils         shadow
+container   program:slirp4netns         slirp4netns            slirp4netns          slirp4netns
+container   program:mmdebstrap          mmdebstrap             -                    -
 lab         program:clang               clang                  clang                clang
 lab         debian:lld                  lld                    -                    -
 lab         debian:wasi-libc            wasi-libc              -                    -
@@ -303,7 +313,7 @@ case $word in
 	;;
 programs) needs=core wants=$parts extras=speed ;;
 etcd) needs=etcd-server ;;
-docks | browser) needs=$word ;;
+docks | browser | container) needs=$word ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
 lab) needs="core lab" wants=$parts extras=speed ;;

@@ -19,6 +19,8 @@
 #                          with a lying node for each engine
 #   run/test.sh arm64      the unit tests of the controller and of libperch,
 #                          built for arm64 and run by QEMU
+#   run/test.sh container  build the image with Podman, and run the demo and the
+#                          Compose network in it: about six minutes
 set -u
 cd "$(dirname "$0")/.." || exit 1
 
@@ -29,6 +31,10 @@ usage() {
 [ $# -le 1 ] || usage 2 >&2
 case ${1:-short} in
 short | all | asan | tsan | long | arm64) ;;
+container)
+	run/setup.sh container && exec "$(run/python.sh)" -B tests/install/container.py
+	exit 1
+	;;
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;
 esac

@@ -1,0 +1,127 @@
+#!/bin/sh
+# Run one member of the network of compose.yaml, in its container.
+#
+# usage:
+#   perch-member run     join the network at the first start; run the program
+#   perch-member check   exit with 0 if the member does its work
+#
+# PERCH_MEMBER has the member's kind and name, like "node blue". The authority
+# also gets PERCH_NETWORK, the list for perch-wallet new-network.
+#
+# A member makes its key in its own volume, and offers the public key in
+# /public-keys. When all are there, the authority writes the genesis and the
+# settings to /network. Two rules make each start safe, also after a crash:
+#
+# - A key has the name unused.key until the member is ready to use it. Only such
+#   a key gets `perch-node init`, so no node forgets a vote and votes again.
+# - A member withdraws its offer before it takes the genesis. So no second
+#   genesis can be written, whichever volumes are lost.
+set -eu
+cd /var/lib/perch
+kind=${PERCH_MEMBER%% *} name=${PERCH_MEMBER##* }
+case $kind in
+node | evaluator) file=$kind ;;
+port) file=controller ;;
+page) file=web ;;
+*) file=$name ;;
+esac
+made=/network/files
+health=/dev/shm/controller.health
+guide=run/docs/operating/containers.md#a-volume-is-lost
+
+# await PATH TEXT: wait until a file exists.
+await() {
+	[ -e "$1" ] || echo "$name waits for $2. If that lasts, see $guide"
+	until [ -e "$1" ]; do sleep 0.2; done
+}
+
+public_key() {
+	sed -n 's/^public //p' "$1"
+}
+
+offer_key() {
+	[ -e unused.key ] || perch-wallet key new --out unused.key
+	perch-wallet key show --key unused.key >"/public-keys/$name.draft"
+	mv "/public-keys/$name.draft" "/public-keys/$name"
+}
+
+write_network() {
+	echo "$PERCH_NETWORK" | sed 's/#.*//' | awk 'NF && $1 != "network" {
+		$0 = $0 " key=/public-keys/" $2 } { print }' >network.list
+	sed -n 's|.* key=/public-keys/||p' network.list | while read -r other; do
+		await "/public-keys/$other" "the key of $other"
+	done
+	perch-wallet new-network network.list --out $made >/dev/null
+	echo "$name has written the genesis"
+}
+
+# take_settings KEY: copy the genesis and the settings into the member's volume.
+# The settings come last, because they mark the copy as complete.
+take_settings() {
+	await $made "the genesis"
+	rm -f "/public-keys/$name"
+	sync -f /public-keys $made
+	cp "$made/$name/genesis.zpl" .
+	cp "$made/$name/$file.conf" draft.conf
+
+	if ! grep -q "$(public_key "$1")" genesis.zpl; then
+		echo "the genesis has another key for $name, whose volume was" \
+			"lost. The authority must enrol $(public_key "$1"): see $guide"
+		[ "$kind" != node ] || printf '%s = "tcp://*:%d"\n' \
+			request 7001 publish 7002 listen 7003 >>draft.conf
+	fi
+	sync -f .
+	mv draft.conf "$file.conf"
+}
+
+join() {
+	offer_key
+	[ "$kind" != authority ] || [ -e $made ] || write_network
+	take_settings unused.key
+	if [ "$kind" = node ] && grep -q "$(public_key unused.key)" genesis.zpl; then
+		perch-node init --config node.conf --key unused.key
+	fi
+
+	mv unused.key "$file.key"
+	sync -f .
+}
+
+run() {
+	[ -e "$file.key" ] || join
+	[ -e "$file.conf" ] || take_settings "$file.key" # a key from a backup
+
+	case $kind in
+	node | evaluator | page) exec "perch-$file" --config "$file.conf" ;;
+	port) exec perch-controller --config "$file.conf" --health-file $health ;;
+	*) exec sleep infinity ;; # people run a wallet here, with `exec`
+	esac
+}
+
+check() {
+	case $kind in
+	node) # A node that is alone, recovers or has stopped has another role.
+		perch-observer --status --config node.conf |
+			grep -E "^$name +(leader|follower|voter|miner) "
+		;;
+	evaluator)
+		perch-wallet inquire --config evaluator.conf --timeout 5s \
+			--evaluator "$(public_key evaluator.key)@tcp://127.0.0.1:7100"
+		;;
+	port) find $health -newermt '10 seconds ago' | grep . ;;
+	page)
+		timeout 5 bash -c 'exec 3<>/dev/tcp/127.0.0.1/8080
+			printf "GET /healthz HTTP/1.0\r\n\r\n" >&3; cat <&3' |
+			grep '"status":"ok"'
+		;;
+	*) perch-wallet inquire --config "$file.conf" --timeout 5s ;;
+	esac
+}
+
+case ${1:-} in
+run) run ;;
+check) check ;;
+*)
+	echo "usage: perch-member run|check" >&2
+	exit 2
+	;;
+esac
