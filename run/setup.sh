@@ -322,7 +322,7 @@ arm64) needs="core $parts tests arm64" extras=speed ;;
 *) usage 2 >&2 ;;
 esac
 
-container="run Perch in a container: run/docs/operating/README.md"
+container="run Perch in a container: run/docs/operating/containers.md"
 [ "$(uname)" = Linux ] || {
 	echo "run/setup.sh: Perch needs Linux; on $(uname), $container" >&2
 	exit 1

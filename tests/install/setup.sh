@@ -242,7 +242,7 @@ for program in "" sudo; do
 	user $program
 	touch "$m/denies"
 	setup programs 1
-	says "as root.*cmake: .*run/setup.sh programs" container
+	says "as root.*cmake: .*run/setup.sh programs" containers.md
 
 	debian $(but libqrencode-dev)
 	user $program
@@ -260,7 +260,7 @@ never_says .
 linux $(but libczmq-dev libpng-dev)
 user sudo
 setup programs 1
-says "lacks.*czmq.h.*optional.*png.h" "not tried" container \
+says "lacks.*czmq.h.*optional.*png.h" "not tried" containers.md \
 	"dnf install czmq-devel libpng-devel" "pacman -S --needed czmq libpng"
 never_says password
 
@@ -276,7 +276,7 @@ says "without.*server etcd"
 linux $all
 echo Darwin >"$m/system"
 setup programs 1
-says "needs Linux.*container"
+says "needs Linux.*containers.md"
 
 # The real compiler finds a library in a prefix of CMake.
 linux mosquitto
