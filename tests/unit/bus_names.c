@@ -217,8 +217,12 @@ TEST(an_address_is_silent)
 
 	assert_int_equal(listen(silent, 0), 0);
 	assert_int_equal(connect(filler, &to.any, sizeof(to.v4)), 0);
-	round_trip(
-		server, connect_several(addresses), &fixture.pairs[ALICE].key);
+
+	struct bus_socket *client = connect_several(addresses);
+	UNTIL(!client->is_unresolved);
+	assert_int_equal(
+		client->turn_at - client->tried_at, NAME_PATIENCE_MIN_MS);
+	round_trip(server, client, &fixture.pairs[ALICE].key);
 	assert_remembered(addresses);
 	close(filler);
 	close(silent);
