@@ -101,6 +101,7 @@ static void reserve(const vector<string> &arguments)
 	auto curve = crypto_sign_ed25519_pk_to_curve25519;
 	bytes server_key = fill(32, curve, node.data()), key = fill(32, curve, me.key.data());
 	bytes secret_key = fill(32, crypto_sign_ed25519_sk_to_curve25519, me.secret.data());
+	me.socket.set(zmq::sockopt::ipv6, true);
 	me.socket.set(zmq::sockopt::linger, 0);
 	me.socket.set(zmq::sockopt::rcvhwm, 0);
 	me.socket.set(zmq::sockopt::rcvtimeo, 5000);

@@ -31,7 +31,7 @@ static class Client {
 	const int HELLO = 10, REFUSED = 11, SUBMIT = 12, STATUS_QUERY = 23;
 	const int TX = 1, RESERVE = 1, FINAL = 3, GRANTED = 0, CONFIRMED = 2;
 	const int DEALER = 5, SNDMORE = 2, LINGER = 17, RCVHWM = 24, RCVTIMEO = 27;
-	const int CURVE_PUBLICKEY = 48, CURVE_SECRETKEY = 49, CURVE_SERVERKEY = 50;
+	const int IPV6 = 42, CURVE_PUBLICKEY = 48, CURVE_SECRETKEY = 49, CURVE_SERVERKEY = 50;
 	static readonly byte[] NONE = {};
 	static readonly byte[] key = new byte[32], secret = new byte[64];
 	static IntPtr socket;
@@ -137,6 +137,7 @@ static class Client {
 		crypto_sign_seed_keypair(key, secret, Unhex(seed));
 
 		socket = zmq_socket(zmq_ctx_new(), DEALER);
+		Set(IPV6, BitConverter.GetBytes(1));
 		Set(LINGER, BitConverter.GetBytes(0));
 		Set(RCVHWM, BitConverter.GetBytes(0));
 		Set(RCVTIMEO, BitConverter.GetBytes(5000));

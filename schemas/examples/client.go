@@ -134,6 +134,7 @@ func main() {
 	curveSecret := sha512.Sum512(seed) // its first half
 
 	socket = C.zmq_socket(C.zmq_ctx_new(), C.ZMQ_DEALER)
+	setInt(C.ZMQ_IPV6, 1)
 	setInt(C.ZMQ_LINGER, 0)
 	setInt(C.ZMQ_RCVHWM, 0)
 	setInt(C.ZMQ_RCVTIMEO, 5000)

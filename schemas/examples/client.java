@@ -37,7 +37,7 @@ class Client {
 	static final int HELLO = 10, REFUSED = 11, SUBMIT = 12, STATUS_QUERY = 23;
 	static final int TX = 1, RESERVE = 1, FINAL = 3, GRANTED = 0, CONFIRMED = 2;
 	static final int DEALER = 5, SNDMORE = 2, LINGER = 17, RCVHWM = 24, RCVTIMEO = 27;
-	static final int CURVE_PUBLICKEY = 48, CURVE_SECRETKEY = 49, CURVE_SERVERKEY = 50;
+	static final int IPV6 = 42, CURVE_PUBLICKEY = 48, CURVE_SECRETKEY = 49, CURVE_SERVERKEY = 50;
 	static final byte[] NONE = {};
 
 	static Pointer socket;
@@ -121,6 +121,7 @@ class Client {
 		SODIUM.crypto_sign_ed25519_pk_to_curve25519(curveKey, key);
 		SODIUM.crypto_sign_ed25519_sk_to_curve25519(curveSecret, secret);
 		socket = ZMQ.zmq_socket(ZMQ.zmq_ctx_new(), DEALER);
+		set(IPV6, 1);
 		set(LINGER, 0);
 		set(RCVHWM, 0);
 		set(RCVTIMEO, 5000);

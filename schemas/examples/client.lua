@@ -24,7 +24,7 @@ int crypto_generichash(uint8_t *hash, size_t hash_size, const uint8_t *data,
 local HELLO, REFUSED, SUBMIT, STATUS_QUERY = 10, 11, 12, 23
 local TX, RESERVE, FINAL, GRANTED, CONFIRMED = 1, 1, 3, 0, 2
 local DEALER, SNDMORE, FRAME_MAX = 5, 2, 65536
-local LINGER, RCVHWM, RCVTIMEO = 17, 24, 27
+local LINGER, RCVHWM, RCVTIMEO, IPV6 = 17, 24, 27, 42
 local CURVE_PUBLICKEY, CURVE_SECRETKEY, CURVE_SERVERKEY = 48, 49, 50
 
 local function must(condition, text)
@@ -63,7 +63,8 @@ local secret = ffi.new("uint8_t[64]")
 local key = fill(32, "crypto_sign_seed_keypair", secret, seed)
 
 local socket = zmq.zmq_socket(zmq.zmq_ctx_new(), DEALER)
-for option, value in pairs { [LINGER] = 0, [RCVHWM] = 0, [RCVTIMEO] = 5000 } do
+for option, value in pairs {
+	[IPV6] = 1, [LINGER] = 0, [RCVHWM] = 0, [RCVTIMEO] = 5000 } do
 	zmq.zmq_setsockopt(socket, option, ffi.new("int[1]", value), 4)
 end
 local to_curve = "crypto_sign_ed25519_%s_to_curve25519"

@@ -57,7 +57,7 @@ const key = sodium.crypto_sign_seed_keypair(Buffer.from(seed, "hex"));
 
 const curve = sodium.crypto_sign_ed25519_pk_to_curve25519;
 const socket = new Dealer({
-	linger: 0, receiveHighWaterMark: 0, receiveTimeout: 5000,
+	ipv6: true, linger: 0, receiveHighWaterMark: 0, receiveTimeout: 5000,
 	curveServerKey: z85(curve(node)), curvePublicKey: z85(curve(key.publicKey)),
 	curveSecretKey: z85(sodium.crypto_sign_ed25519_sk_to_curve25519(
 		key.privateKey)) });

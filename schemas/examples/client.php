@@ -59,6 +59,7 @@ $secret = sodium_crypto_sign_secretkey($pair);
 
 $socket = new ZMQSocket(new ZMQContext(), ZMQ::SOCKET_DEALER);
 foreach ([
+	ZMQ::SOCKOPT_IPV6 => 1,
 	ZMQ::SOCKOPT_LINGER => 0,
 	ZMQ::SOCKOPT_RCVHWM => 0,
 	ZMQ::SOCKOPT_RCVTIMEO => 5000,

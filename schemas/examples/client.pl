@@ -52,6 +52,7 @@ my $key = $pair->export_key_raw('public');
 
 my $context = ZMQ::FFI->new; # without this variable, the socket would be closed
 my $socket = $context->socket(ZMQ_DEALER);
+$socket->set(ZMQ_IPV6, int => 1);
 $socket->set(ZMQ_LINGER, int => 0);
 $socket->set(ZMQ_RCVHWM, int => 0);
 $socket->set(ZMQ_RCVTIMEO, int => 5000);

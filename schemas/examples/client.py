@@ -47,6 +47,7 @@ with open(key_file, encoding="ascii") as file:
 key, secret = sodium.crypto_sign_seed_keypair(bytes.fromhex(seed))
 
 socket = zmq.Context().socket(zmq.DEALER)
+socket.ipv6 = True
 socket.linger = socket.rcvhwm = 0
 socket.curve_serverkey = sodium.crypto_sign_ed25519_pk_to_curve25519(node)
 socket.curve_publickey = sodium.crypto_sign_ed25519_pk_to_curve25519(key)

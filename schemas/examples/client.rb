@@ -38,6 +38,7 @@ pair = RbNaCl::SigningKey.new([File.read(key_file)[/^seed (.{64})$/, 1]].pack("H
 KEY = pair.verify_key.to_bytes
 
 SOCKET = ZMQ::Context.new.socket(ZMQ::DEALER)
+SOCKET.setsockopt(ZMQ::IPV6, 1)
 SOCKET.setsockopt(ZMQ::LINGER, 0)
 SOCKET.setsockopt(ZMQ::RCVHWM, 0)
 SOCKET.setsockopt(ZMQ::RCVTIMEO, 5000)

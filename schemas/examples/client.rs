@@ -122,6 +122,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     }
 
     let socket = zmq::Context::new().socket(zmq::DEALER)?;
+    socket.set_ipv6(true)?;
     socket.set_linger(0)?;
     socket.set_rcvhwm(0)?;
     socket.set_rcvtimeo(5000)?;

@@ -1,13 +1,14 @@
 #!/bin/sh
-# Reserve a pad on a real node with the client of each language in this folder.
+# Reserve a pad with the client of each language in this folder, on real nodes at
+# 127.0.0.1 and at [::1].
 #
 # usage:
 #   schemas/examples/run.sh                all languages
 #   schemas/examples/run.sh LANGUAGE...    cpp cs go java lua mjs php pl py rb rs
 #
 # It installs the packages that they need, from Debian 12 and npm. The first lines
-# of each client name them. Exit codes: 0 every client has a reservation, 1 one has
-# not, 2 wrong usage.
+# of each client name them. Exit codes: 0 every client has its reservations, 1 one
+# has not, 2 wrong usage.
 set -eu
 cd "$(dirname "$0")/../.."
 root=$PWD
@@ -39,14 +40,27 @@ install() {
 		>apt.log 2>&1 || fail "apt-get failed: $(tail -n 5 apt.log)"
 }
 
-# reserve LANGUAGE START: run a client, and look its reservation up in the ledger.
-reserve() {
+build() {
 	sh -ec "$(line build "$1")" >build.log 2>&1 || {
 		cat build.log >&2
 		return 1
 	}
+}
+
+# describe INDEX: print the endpoint and the key of a node, and the network's id.
+describe() {
+	/usr/bin/python3 -c '
+import json, sys
+cluster = json.load(open("cluster/cluster.json"))
+node = cluster["nodes"][int(sys.argv[1])]
+print(node["request"], node["key"], cluster["network"])' "$1"
+}
+
+# reserve LANGUAGE NODE: run a client, and look its reservation up in the ledger.
+reserve() {
+	start=$((start + 600))
 	# shellcheck disable=SC2046,SC2086
-	$(line run "$1") $network "$2" >result || return 1
+	$(line run "$1") $2 cluster/keys/alice.key "${start}000" >result || return 1
 	cat result
 	tries=0
 	until "$PERCH_BIN/perch-wallet" history "$(sed 's/.* //' result)" \
@@ -95,16 +109,24 @@ END
 # shellcheck disable=SC2046
 install $(for language; do line needs "$language"; done)
 
-"$root/run/cluster.sh" up --nodes 1 --dir "$dir/cluster" >cluster.log ||
-	fail "the node does not start: $(cat cluster.log)"
-network=$(/usr/bin/python3 -c '
-import json
-cluster = json.load(open("cluster/cluster.json"))
-node = cluster["nodes"][0]
-print(node["request"], node["key"], cluster["network"], "cluster/keys/alice.key")')
+"$root/run/cluster.sh" up --nodes 2 --dir "$dir/cluster" >cluster.log ||
+	fail "the nodes do not start: $(cat cluster.log)"
+ipv4=$(describe 0) ipv6=""
+if grep -qs '^0*1 ' /proc/net/if_inet6; then # move the second node to [::1]
+	ipv6=$(describe 1 | sed 's/127.0.0.1/[::1]/')
+	echo "request = \"${ipv6%% *}\"" >>cluster/conf/the_blue_sky.conf
+	"$root/run/cluster.sh" restart the_blue_sky --dir "$dir/cluster" >cluster.log ||
+		fail "the node at [::1] does not start: $(cat cluster.log)"
+else
+	echo "IPv6 is not tried: this machine lacks the address ::1" >&2
+fi
+
 start=$(date +%s) failed=""
 for language; do
-	start=$((start + 600))
-	reserve "$language" "${start}000" || failed="$failed $language"
+	if ! build "$language" || ! reserve "$language" "$ipv4"; then
+		failed="$failed $language"
+	elif [ -n "$ipv6" ] && ! reserve "$language" "$ipv6"; then
+		failed="$failed $language (IPv6)"
+	fi
 done
 [ -z "$failed" ] || fail "no reservation by:$failed"

@@ -174,11 +174,12 @@ export class Identity {
 				signedBytes(name, this.network, body), this.pair.privateKey) });
 	}
 
-	// Connect a socket. Only the server with this key can answer.
-	connect(Kind, endpoint, server) {
+	// Connect a socket. Only the server with this key can answer. ipv6: use the
+	// IPv6 address of a host that has one.
+	connect(Kind, endpoint, server, ipv6 = true) {
 		const curve = sodium.crypto_sign_ed25519_pk_to_curve25519;
 		const socket = new Kind({
-			linger: 0, maxMessageSize: 65569, handshakeInterval: 10000,
+			ipv6, linger: 0, maxMessageSize: 65569, handshakeInterval: 10000,
 			heartbeatInterval: 2000, heartbeatTimeout: 6000,
 			receiveHighWaterMark: Kind === zmq.Dealer ? 0 : 1000,
 			curvePublicKey: z85(curve(this.key)),

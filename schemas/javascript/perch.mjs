@@ -79,6 +79,17 @@ function readSeed(path) {
 	return unhex(seed[1]);
 }
 
+// Return the option ipv6 of each socket that tries to reach an endpoint. A socket
+// tries one address only, so a name needs a socket for each kind.
+const ipv6Options = (endpoint) =>
+	/^tcp:\/\/(\[|[0-9.]+:)/.test(endpoint) ? [true] : [true, false];
+
+// Close the sockets of a link, or all but one.
+function closeLink(link, but) {
+	for (const socket of link)
+		if (socket !== but && link.delete(socket)) socket.close();
+}
+
 // cluster: path of a cluster.json. key: path of the key file that signs
 // transactions. Without one, the client can only read.
 export class Client extends Identity {
@@ -91,7 +102,7 @@ export class Client extends Identity {
 		must(engines.includes(engine),
 			`${cluster}: the engine ${engine}, not one of ${engines}`);
 		this.chain = engines.indexOf(engine);
-		this.links = new Map(); // by the key of the server
+		this.links = new Map(); // sets of sockets, by the key of the server
 		this.waiting = new Map(); // for answers, by the id of the request
 		this.sending = Promise.resolve();
 		this.height = 0;
@@ -131,9 +142,11 @@ export class Client extends Identity {
 	async exchange(server, rule, fields) {
 		let link = this.links.get(server.key);
 		if (!link) {
-			link = this.connect(Dealer, server.request, unhex(server.key));
+			link = new Set(ipv6Options(server.request).map((ipv6) =>
+				this.connect(Dealer, server.request, unhex(server.key), ipv6)));
 			this.links.set(server.key, link);
-			this.read(link).catch(() => {}); // it ends when the link is closed
+			for (const socket of link) // each read ends when its socket is closed
+				this.read(link, socket).catch(() => {});
 			await this.exchange(server, "hello", { wire_version: 4,
 				release: "perch.mjs", features: [],
 				network: this.network, key: this.key });
@@ -144,12 +157,13 @@ export class Client extends Identity {
 		const frames = [id, this.envelope(rule, pack(rule, fields))];
 		// A socket can send one message at a time. If the link is closed, no
 		// answer comes.
-		this.sending = this.sending.then(() => link.send(frames)).catch(() => {});
+		this.sending = this.sending.then(() => Promise.allSettled(
+			[...link].map(async (socket) => socket.send(frames))));
 		const data = await Promise.race([answer, sleep(
 			rule === "hello" ? this.helloMs : ANSWER_MS, null, { ref: false })]);
 		this.waiting.delete(hex(id));
 		if (!data) {
-			link.close();
+			closeLink(link);
 			if (this.links.get(server.key) === link) this.links.delete(server.key);
 			if (rule === "hello") // wait longer the next time
 				this.helloMs = Math.min(2 * this.helloMs, HELLO_MS);
@@ -165,13 +179,17 @@ export class Client extends Identity {
 		return message;
 	}
 
-	async read(link) {
-		for await (const [id, data] of link) this.waiting.get(hex(id))?.(data);
+	// Only the first socket of a link that gets an answer stays open.
+	async read(link, socket) {
+		for await (const [id, data] of socket) {
+			if (link.has(socket)) closeLink(link, socket);
+			this.waiting.get(hex(id))?.(data);
+		}
 	}
 
 	// Node.js does not end before all sockets are closed.
 	close() {
-		for (const link of this.links.values()) link.close();
+		for (const link of this.links.values()) closeLink(link);
 		this.links.clear();
 	}
 

@@ -78,12 +78,27 @@ def read_seed(path):
     return bytes.fromhex(seed[1])
 
 
+def ipv6_options(endpoint):
+    """Return the option IPV6 of each socket that tries to reach an endpoint. A
+    socket tries one address only, so a name needs a socket for each kind."""
+    is_address = re.match(r"tcp://(\[|[0-9.]+:)", endpoint)
+    return [True] if is_address else [True, False]
+
+
 class Links(dict):
-    """Sockets, by the key of the server. They are closed with their thread."""
+    """Lists of sockets, by the key of the server. Only the first socket that
+    gets an answer stays in its list. They are closed with their thread."""
+
+    def close(self, key, but=None):
+        for socket in self.pop(key):
+            if socket is but:
+                self[key] = [socket]
+            else:
+                socket.close()
 
     def __del__(self):
-        for socket in self.values():
-            socket.close()
+        for key in list(self):
+            self.close(key)
 
 
 class Own(threading.local):
@@ -155,26 +170,31 @@ class Client(Identity):
         there is none, or the server cannot answer at present."""
         key = server["key"]
         if key not in self.links:
-            self.links[key] = self.connect(self.context.socket(
-                zmq.DEALER), server["request"], bytes.fromhex(key))
+            self.links[key] = [
+                self.connect(self.context.socket(zmq.DEALER), server["request"],
+                             bytes.fromhex(key), ipv6)
+                for ipv6 in ipv6_options(server["request"])]
             self.exchange(server, "hello", {
                 "wire_version": 4, "release": "perch.py", "features": [],
                 "network": self.network, "key": self.key})
             self.hello_s = ANSWER_S
-        link, request, answered = self.links[key], os.urandom(8), None
-        link.send_multipart(
-            [request, self.envelope(rule, pack(rule, **fields))])
+        request, answered = os.urandom(8), None
+        for socket in self.links[key]:
+            socket.send_multipart(
+                [request, self.envelope(rule, pack(rule, **fields))])
         end = time.monotonic() + (
             self.hello_s if rule == "hello" else ANSWER_S)
         while answered != request:
             left = end - time.monotonic()
-            if left <= 0 or not link.poll(1000 * left):
-                self.links.pop(key).close()
+            ready = left > 0 and zmq.select(self.links[key], [], [], left)[0]
+            if not ready:
+                self.links.close(key)
                 if rule == "hello":  # wait longer the next time
                     self.hello_s = min(2 * self.hello_s, HELLO_S)
                 raise TimeoutError("%s does not answer, or does not admit this "
                                    "key" % server["request"])
-            answered, envelope = link.recv_multipart()
+            self.links.close(key, but=ready[0])
+            answered, envelope = ready[0].recv_multipart()
         name, answer = open_message(envelope)
         if name == "refused":
             if answer["code"] in TEMPORARY:

@@ -169,8 +169,10 @@ class Identity:
         return pack("envelope", version=1, type=RULES[name]["message"],
                     sender=self.key, body=body, signature=signature)
 
-    def connect(self, socket, endpoint, server):
-        """Connect a socket. Only the server with this key can answer."""
+    def connect(self, socket, endpoint, server, ipv6=True):
+        """Connect a socket. Only the server with this key can answer. ipv6:
+        use the IPv6 address of a host that has one."""
+        socket.ipv6 = ipv6
         socket.linger, socket.maxmsgsize, socket.handshake_ivl = 0, 65569, 10000
         socket.heartbeat_ivl, socket.heartbeat_timeout = 2000, 6000
         socket.rcvhwm = 0 if socket.type == zmq.DEALER else 1000

@@ -74,6 +74,15 @@ def needs_etcd():
         skip(why)
 
 
+def has_ipv6():
+    """True if this machine has the loopback address of IPv6."""
+    try:
+        socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+        return True
+    except OSError:
+        return False
+
+
 def until(condition, seconds, text):
     """Wait until condition() is true, and return its value. The deadline is
     `seconds` on an idle machine, and PATIENCE times as long here. Sleep much

@@ -59,7 +59,7 @@ class Member:
     def bind(self, kind, endpoint):
         """Open a socket to which clients connect as if it were the node's."""
         socket = self.context.socket(kind)
-        socket.linger = 0
+        socket.linger, socket.ipv6 = 0, "[" in endpoint
         socket.curve_server = True
         socket.curve_secretkey = zmq.utils.z85.encode(
             self.identity.secret.to_curve25519_private_key().encode())

@@ -33,11 +33,11 @@ class Gate(Member):
     """Stands between clients and a node, and has the node's key. It can lose
     the news of blocks, and change or refuse blocks."""
 
-    def __init__(self, c, name):
+    def __init__(self, c, name, host="127.0.0.1"):
         super().__init__(c, name)
         port = c.free_ports(2)
-        self.row = {**self.nodes[name], "request": "tcp://127.0.0.1:%d" % port,
-                    "publish": "tcp://127.0.0.1:%d" % (port + 1)}
+        self.row = {**self.nodes[name], "request": "tcp://%s:%d" % (host, port),
+                    "publish": "tcp://%s:%d" % (host, port + 1)}
         self.loses = self.changes = self.refuses = False
         self.lost = self.changed = self.refused = 0
         self.stopping = threading.Event()
@@ -287,8 +287,20 @@ def another_network(world):
         expect(not client.lines, "printed a block of another network")
 
 
+def only_ipv6(world):
+    """The only node in cluster.json has an IPv6 address.
+    It connects, and prints the blocks.
+    section 3: set `IPV6` to 1."""
+    with Gate(world.c, world.first, "[::1]") as gate, Client(
+            world, nodes=[gate.row]) as client:
+        client.reach(world.add(1))
+        client.reach(world.add(1))
+
+
+HAS_IPV6 = cluster.has_ipv6()
 CASES = (first_node_down, wrong_key, last_block_message_lost, node_behind,
-         node_restarts, changed_blocks, deleted_blocks, another_network)
+         node_restarts, changed_blocks, deleted_blocks, another_network,
+         *([only_ipv6] if HAS_IPV6 else []))
 
 
 def conforms(command, engine):
@@ -328,6 +340,8 @@ def all_conform(command, engines):
         print(summary)
     if len(usable) < len(engines):
         print("engine etcd: not tried:", no_etcd)
+    if not HAS_IPV6:
+        print("IPv6: not tried; this machine lacks the address ::1")
     return all(good for _, good in results)
 
 
