@@ -10,7 +10,6 @@
  */
 #include "http.h"
 
-#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -484,52 +483,22 @@ static void on_end(void *context, struct MHD_Connection *connection,
 
 /* ---- the server ---- */
 
-static int resolve(struct addrinfo **out, const char *listen)
-{
-	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-	const char *colon = strrchr(listen, ':');
-	char host[256];
-	if (colon == NULL)
-		return EAI_SERVICE;
-	int bracket = listen[0] == '[';
-	snprintf(host, sizeof(host), "%.*s",
-		(int)(colon - listen) - 2 * bracket, listen + bracket);
-	return getaddrinfo(host, colon + 1, &hints, out);
-}
-
-bool http_open(struct airway *airway, const char *listen, char *why)
+void http_open(struct airway *airway, int fd)
 {
 	/* The second half is for connections that are ending. */
 	size_t limit = 2 * UNKNOWN_CONNECTIONS_MAX +
 		       (airway->company_count + 1) * COMPANY_CONNECTIONS_MAX;
-	struct addrinfo *found = NULL;
-
-	int err = resolve(&found, listen);
-	if (err != 0) {
-		snprintf(why, PERCH_WHY_MAX,
-			"--listen %s: %s; use the form 127.0.0.1:8081", listen,
-			gai_strerror(err));
-		return false;
-	}
 
 	airway->daemon = MHD_start_daemon(
-		MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME |
-			(found->ai_family == AF_INET6 ? MHD_USE_IPv6 : 0),
-		0, NULL, NULL, on_request, airway, MHD_OPTION_SOCK_ADDR,
-		found->ai_addr, MHD_OPTION_NOTIFY_COMPLETED, on_end, airway,
+		MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
+		on_request, airway, MHD_OPTION_LISTEN_SOCKET, fd,
+		MHD_OPTION_NOTIFY_COMPLETED, on_end, airway,
 		MHD_OPTION_NOTIFY_CONNECTION, on_connection, airway,
 		MHD_OPTION_CONNECTION_LIMIT, (unsigned)limit,
 		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S,
 		MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)MEMORY_MAX,
 		MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1, MHD_OPTION_END);
-	freeaddrinfo(found);
-
-	if (airway->daemon == NULL)
-		snprintf(why, PERCH_WHY_MAX,
-			"cannot listen on %s; is the port in use? Choose "
-			"another one with --listen",
-			listen);
-	return airway->daemon != NULL;
+	CHECK(airway->daemon != NULL);
 }
 
 /* libmicrohttpd cannot stop while connections are suspended. */

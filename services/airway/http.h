@@ -4,7 +4,8 @@
 
 #include "airway.h"
 
-bool http_open(struct airway *airway, const char *listen, char *why);
+/* Serve the clients of a socket that listens. http_close closes it. */
+void http_open(struct airway *airway, int fd);
 void http_close(struct airway *airway);
 int http_fd(const struct airway *airway);
 time_ms http_timeout(const struct airway *airway);

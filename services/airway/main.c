@@ -12,6 +12,7 @@
 #include "config/genesis.h"
 #include "mqtt/telemetry.h"
 #include "monitor/node_names.h"
+#include "service/listener.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
@@ -58,8 +59,9 @@ static struct setting settings[] = {
 	{"jwt-audience", "TEXT", "claim aud that a token must have", NULL,
 		true},
 	{"listen", "HOST:PORT",
-		"address of the service (default: 127.0.0.1:8081, which only "
-		"this machine can reach)",
+		"address of the service, like [::]:8081 for all of IPv4 and "
+		"IPv6 (default: 127.0.0.1:8081, which only this machine can "
+		"reach)",
 		"127.0.0.1:8081"},
 	{"owner", "ID",
 		"company that may describe ports, and sees those that are not "
@@ -405,7 +407,6 @@ int main(int argc, char **argv)
 	crypto_start();
 
 	int signal_fd = signals_open();
-	const char *listen = options_text(&options, "listen");
 	read_settings();
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
@@ -414,13 +415,16 @@ int main(int argc, char **argv)
 
 	open_broker();
 	open_ledger(&genesis);
-	if (!db_open(&airway, options_text(&options, "data"), why) ||
-		!http_open(&airway, listen, why))
+	if (!db_open(&airway, options_text(&options, "data"), why))
 		end_with(why);
+
+	struct service_listener listener =
+		listener_open_tcp(&options, "listen");
+	http_open(&airway, listener.fds[0]);
 
 	wake_on(signal_fd);
 	log_info("airway", "the service is at http://%s/asset/api/droneport",
-		listen);
+		listener.address);
 	systemd_ready();
 	run(signal_fd);
 

@@ -8,6 +8,7 @@
 #include "clock/clock.h"
 #include "config/genesis.h"
 #include "crypto/crypto.h"
+#include "service/listener.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
@@ -31,8 +32,8 @@ static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file, which defines the network", NULL,
 		true},
 	{"listen", "HOST:PORT",
-		"address of the page (default: 127.0.0.1:8080, which only this "
-		"machine can reach)",
+		"address of the page, like [::]:8080 for all of IPv4 and IPv6 "
+		"(default: 127.0.0.1:8080, which only this machine can reach)",
 		"127.0.0.1:8080"},
 	{"host", "NAME...",
 		"name under which browsers and other programs reach this "
@@ -205,27 +206,29 @@ int main(int argc, char **argv)
 	crypto_start();
 	int signal_fd = signals_open();
 
-	const char *listen = options_text(&options, "listen");
 	web.control.program = options_text(&options, "control");
 	web.token = options_text(&options, "token");
 	web.hosts = options_text(&options, "host");
 	if (web.hosts != NULL && strpbrk(web.hosts, ":/") != NULL)
 		options_refuse(&options, "host",
-			"use only the name, without http:// and the port");
+			"use only the name, without http:// and the port; an "
+			"address needs no such setting");
 	if (web.token != NULL && web.control.program == NULL)
 		options_refuse(&options, "token", "it needs --control, too");
 
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
-		!open_monitor(&genesis, why) ||
-		!server_open(&web, listen, why)) {
+		!open_monitor(&genesis, why)) {
 		fprintf(stderr, "perch-web: %s\n", why);
 		return EXIT_USAGE;
 	}
 
+	struct service_listener listener =
+		listener_open_tcp(&options, "listen");
+	server_open(&web, listener.fds[0]);
 	int wake_fd = signals_join(signal_fd, server_fd(&web));
 	perch_wake_on(web.monitor.client, wake_fd);
-	log_info("web", "the page is at http://%s/", listen);
+	log_info("web", "the page is at http://%s/", listener.address);
 	systemd_ready();
 	run(signal_fd, wake_fd);
 

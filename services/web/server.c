@@ -9,8 +9,6 @@
  */
 #include "server.h"
 
-#include <arpa/inet.h>
-#include <netdb.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +17,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "inet/ip.h"
 #include "service/log.h"
 #include "archive.h"
 #include "demo.h"
@@ -86,12 +85,10 @@ static bool has_word(const char *list, const char *word)
  * site. */
 static bool is_own_name(const struct web *web, const char *name)
 {
-	struct in6_addr address;
+	struct ip ip;
 	return name[0] == '\0' || /* HTTP/1.0; browsers always send a name */
 	       strcasecmp(name, "localhost") == 0 ||
-	       inet_pton(AF_INET, name, &address) == 1 ||
-	       inet_pton(AF_INET6, name, &address) == 1 ||
-	       has_word(web->hosts, name);
+	       ip_parse(&ip, view_text(name)) || has_word(web->hosts, name);
 }
 
 /* Refuse a request for another site. Log the name now and then: programs like
@@ -253,65 +250,28 @@ static void on_end(void *context, struct MHD_Connection *connection,
 
 /* ---- the server ---- */
 
-static void split(const char *listen, char host[256], char port[16])
-{
-	const char *colon = strrchr(listen, ':');
-	size_t size = colon == NULL ? 0 : (size_t)(colon - listen);
-	if (size > 1 && listen[0] == '[') {
-		listen++;
-		size -= 2;
-	}
-	snprintf(host, 256, "%.*s", (int)size, listen);
-	snprintf(port, 16, "%s", colon == NULL ? listen : colon + 1);
-}
-
 /* End a connection whose client takes nothing for IDLE_S seconds. Accepted
  * sockets inherit this from the one that listens. */
-static void set_patience(const struct web *web)
+static void set_patience(int fd)
 {
 	const unsigned patience_ms = 1000 * IDLE_S;
-	int fd = MHD_get_daemon_info(web->daemon, MHD_DAEMON_INFO_LISTEN_FD)
-			 ->listen_fd;
 	int err = setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience_ms,
 		sizeof(patience_ms));
 	CHECK(err == 0);
 }
 
-bool server_open(struct web *web, const char *listen, char *why)
+void server_open(struct web *web, int fd)
 {
-	char host[256], port[16];
-	struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *found = NULL;
-
-	split(listen, host, port);
-	int err = getaddrinfo(
-		host[0] == '\0' ? "127.0.0.1" : host, port, &hints, &found);
-	if (err != 0) {
-		snprintf(why, PERCH_WHY_MAX,
-			"--listen %s: %s; use the form 127.0.0.1:8080", listen,
-			gai_strerror(err));
-		return false;
-	}
-
-	web->daemon = MHD_start_daemon(
-		MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME |
-			(found->ai_family == AF_INET6 ? MHD_USE_IPv6 : 0),
-		0, NULL, NULL, on_request, web, MHD_OPTION_SOCK_ADDR,
-		found->ai_addr, MHD_OPTION_NOTIFY_COMPLETED, on_end, web,
+	set_patience(fd);
+	web->daemon = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME,
+		0, NULL, NULL, on_request, web, MHD_OPTION_LISTEN_SOCKET, fd,
+		MHD_OPTION_NOTIFY_COMPLETED, on_end, web,
 		MHD_OPTION_NOTIFY_CONNECTION, visitors_notify, web,
 		MHD_OPTION_CONNECTION_LIMIT, (unsigned)VISITORS_MAX,
 		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S,
 		MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)MEMORY_MAX,
 		MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1, MHD_OPTION_END);
-	freeaddrinfo(found);
-
-	if (web->daemon == NULL)
-		snprintf(why, PERCH_WHY_MAX,
-			"cannot listen on %s; is the port in use? Choose "
-			"another one with --listen",
-			listen);
-	else
-		set_patience(web);
-	return web->daemon != NULL;
+	CHECK(web->daemon != NULL);
 }
 
 void server_close(struct web *web)

@@ -4,8 +4,8 @@
 
 #include "web.h"
 
-/* Listen on HOST:PORT. `why` (PERCH_WHY_MAX bytes) explains a failure. */
-bool server_open(struct web *web, const char *listen, char *why);
+/* Serve the clients of a socket that listens. server_close closes it. */
+void server_open(struct web *web, int fd);
 void server_close(struct web *web);
 /* Return a descriptor that is readable when server_run has to be called. */
 int server_fd(const struct web *web);

@@ -7,85 +7,98 @@
  */
 #include "visitors.h"
 
-#include <arpa/inet.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "base/check.h"
 #include "clock/clock.h"
 
-/* The address of clients. A provider gives each customer 2^64 or more IPv6
- * addresses, so only the first half of them counts. */
-struct host {
-	struct in6_addr address;
+/* The clients of one IPv4 address, or of one IPv6 network (inet/ip.h). */
+struct visitor_network {
+	struct ip address;
 	unsigned users; /* number of its visitors */
 	unsigned count; /* for most_of */
 };
 
-static struct in6_addr read_address(const struct sockaddr *from)
+static struct visitor_network *take_network(
+	struct web *web, struct ip from, enum ip_level level)
 {
-	struct in6_addr address = {0};
-	const struct sockaddr_in *v4 = (const void *)from;
-	const struct sockaddr_in6 *v6 = (const void *)from;
-	if (from->sa_family == AF_INET) {
-		memcpy(address.s6_addr + 12, &v4->sin_addr, 4);
-	} else if (IN6_IS_ADDR_V4MAPPED(&v6->sin6_addr)) {
-		memcpy(address.s6_addr + 12, v6->sin6_addr.s6_addr + 12, 4);
-	} else if (IN6_IS_ADDR_LOOPBACK(&v6->sin6_addr)) {
-		address.s6_addr32[3] = htonl(INADDR_LOOPBACK);
-	} else {
-		memcpy(address.s6_addr, &v6->sin6_addr, 8);
+	struct ip address = ip_network(from, level);
+	struct visitor_network *network = NULL;
+
+	for (size_t i = 0; i < web->visitor_count && network == NULL; i++) {
+		if (ip_equal(web->visitors[i]->networks[level]->address,
+			    address))
+			network = web->visitors[i]->networks[level];
 	}
-	return address;
+	if (network == NULL) {
+		network = calloc(1, sizeof(*network));
+		CHECK(network != NULL);
+		network->address = address;
+	}
+	network->users++;
+	return network;
 }
 
-static struct host *take_host(struct web *web, const struct sockaddr *from)
+/* True for a proxy on this machine, which has the readers of many people. It
+ * comes from 127.0.0.1 or ::1, which count as one. */
+static bool is_proxy(const struct visitor *visitor)
 {
-	struct in6_addr address = read_address(from);
-	struct host *host = NULL;
-	for (size_t i = 0; i < web->visitor_count && host == NULL; i++) {
-		if (IN6_ARE_ADDR_EQUAL(
-			    &web->visitors[i]->host->address, &address))
-			host = web->visitors[i]->host;
-	}
-	if (host == NULL) {
-		host = calloc(1, sizeof(*host));
-		CHECK(host != NULL);
-		host->address = address;
-	}
-	host->users++;
-	return host;
+	return ip_equal(visitor->networks[IP_SUBNET]->address, ip_loopback_v4);
 }
 
-/* True for a proxy on this machine, which has the readers of many people. */
-static bool is_proxy(const struct host *host)
+static void count_visitors(struct web *web, enum visitor_kind kind)
 {
-	return host->address.s6_addr32[3] == htonl(INADDR_LOOPBACK);
+	for (size_t level = 0; level < IP_LEVELS; level++) {
+		for (size_t i = 0; i < web->visitor_count; i++)
+			web->visitors[i]->networks[level]->count = 0;
+		for (size_t i = 0; i < web->visitor_count; i++)
+			web->visitors[i]->networks[level]->count +=
+				web->visitors[i]->kind == kind;
+	}
 }
 
-/* Find the host with the most visitors of this kind. Return its oldest one. */
+/* True if `a` is in a fuller network than `b`, or else is older. The widest
+ * networks decide first. */
+static bool ends_before(const struct visitor *a, const struct visitor *b)
+{
+	for (size_t level = 0; level < IP_LEVELS; level++) {
+		if (a->networks[level]->count != b->networks[level]->count)
+			return a->networks[level]->count >
+			       b->networks[level]->count;
+	}
+	return a->since < b->since;
+}
+
+/* Find the network with the most visitors of this kind. Return its oldest one.
+ */
 static struct visitor *most_of(struct web *web, enum visitor_kind kind)
 {
 	struct visitor *found = NULL;
 
-	for (size_t i = 0; i < web->visitor_count; i++)
-		web->visitors[i]->host->count = 0;
-	for (size_t i = 0; i < web->visitor_count; i++)
-		web->visitors[i]->host->count += web->visitors[i]->kind == kind;
-
+	count_visitors(web, kind);
 	for (size_t i = 0; i < web->visitor_count; i++) {
 		struct visitor *visitor = web->visitors[i];
-		unsigned most = found == NULL ? 0 : found->host->count;
 		if (visitor->kind != kind ||
-			(kind == VISITOR_READS && is_proxy(visitor->host)))
+			(kind == VISITOR_READS && is_proxy(visitor)))
 			continue;
-		if (visitor->host->count > most ||
-			(visitor->host->count == most &&
-				visitor->since < found->since))
+		if (found == NULL || ends_before(visitor, found))
 			found = visitor;
 	}
 	return found;
+}
+
+/* True if the other one's network has two visitors more than the own one, as
+ * most_of has counted them. The widest networks that differ are compared. */
+static bool has_more(const struct visitor *other, const struct visitor *own)
+{
+	size_t level = IP_SITE;
+
+	while (level < IP_SUBNET &&
+		other->networks[level] == own->networks[level])
+		level++;
+	return other->networks[level]->count >
+	       (is_proxy(own) ? 0 : own->networks[level]->count) + 1;
 }
 
 static void end(struct visitor *visitor)
@@ -111,7 +124,9 @@ static void add(struct web *web, struct visitor *visitor)
 		end(idle != NULL ? idle : visitor);
 	}
 
-	visitor->host = take_host(web, info->client_addr);
+	for (enum ip_level level = IP_SITE; level <= IP_SUBNET; level++)
+		visitor->networks[level] = take_network(
+			web, socket_address_ip(info->client_addr), level);
 	visitor->since = clock_monotonic();
 	visitor->index = web->visitor_count;
 	CHECK(web->visitor_count < VISITORS_MAX);
@@ -123,8 +138,10 @@ static void drop(struct web *web, struct visitor *visitor)
 	struct visitor *last = web->visitors[--web->visitor_count];
 	last->index = visitor->index;
 	web->visitors[visitor->index] = last;
-	if (--visitor->host->users == 0)
-		free(visitor->host);
+	for (size_t level = 0; level < IP_LEVELS; level++) {
+		if (--visitor->networks[level]->users == 0)
+			free(visitor->networks[level]);
+	}
 	free(visitor);
 }
 
@@ -148,10 +165,8 @@ bool visitors_take_reader(struct web *web, struct visitor *visitor)
 	for (size_t i = 0; i < web->visitor_count; i++)
 		used += web->visitors[i]->kind == VISITOR_READS;
 	if (used >= STREAMS_MAX) {
-		const struct host *host = visitor->host;
 		struct visitor *other = most_of(web, VISITOR_READS);
-		unsigned own = is_proxy(host) ? 0 : host->count;
-		if (other == NULL || other->host->count <= own + 1)
+		if (other == NULL || !has_more(other, visitor))
 			return false;
 		end(other);
 	}

@@ -10,6 +10,7 @@
 
 #include "control.h"
 #include "feed.h"
+#include "inet/ip.h"
 #include "monitor/describe.h"
 #include "monitor/monitor.h"
 
@@ -28,9 +29,10 @@ enum {
 /* One connection. */
 struct visitor {
 	struct MHD_Connection *connection;
-	struct host *host; /* the client's machine */
-	size_t index;      /* position in web->visitors */
-	time_ms since;     /* beginning of its last request */
+	/* The networks of its address; the widest comes first. */
+	struct visitor_network *networks[IP_LEVELS];
+	size_t index;  /* position in web->visitors */
+	time_ms since; /* beginning of its last request */
 	enum visitor_kind {
 		VISITOR_IDLE,  /* its place can be given to another one */
 		VISITOR_WAITS, /* the server works on its answer */

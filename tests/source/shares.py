@@ -29,7 +29,7 @@ OWN = {
     "SAVES_PENDING_MAX", "SIGNER_QUEUE_MAX", "LATER_MAX", "REPLAY_SLOTS",
     "SIGNERS_MAX", "STEPS", "VERIFIER_THREADS",
     "BODY_STORE_SLOTS", "CERTIFY_SIGNERS_MAX", "REPLICA_EFFECTS_MAX", "OWN_VOTES_MAX",
-    "SAVES_BLOCKS_MAX",
+    "SAVES_BLOCKS_MAX", "LISTENER_SOCKETS_MAX", "IP_LEVELS",
     # Each member has its own places.
     "ANSWERED_MAX", "DROPPED_MAX",
     # The newest entry replaces the oldest one.

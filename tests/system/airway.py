@@ -605,7 +605,7 @@ def wrong_settings(c, service):
                         (["--jwt-keys", c.json["genesis"]], "JWKS"),
                         (["--data", "/dev/null/x"], "--data"),
                         (["--node", "nobody"], "nearest names"),
-                        ([], "--listen")):
+                        ([], "the port is in use")):
         code, _, err = run(*service.command, *words)
         expect(code == 2 and fix in err, "%s: %d %s" % (words, code, err))
 

@@ -93,7 +93,7 @@ def settings():
             "miners = 1", "miners = many")])
         check(2, ["--genesis", "missing"], [NODE, "--key", "x", "--data", "y"])
         check(2, ["--nonsense"], [NODE, "--nonsense"])
-        check(2, ["--listen", "127.0.0.1:8080"], [
+        check(2, ["listen", "nowhere", "HOST:PORT"], [
             os.path.join(BIN, "perch-web"), "--listen", "nowhere",
             "--genesis", c.json["genesis"]])
         check(2, ["bad.zpl", "quotta", "expected"], genesis("quota", "quotta"))
