@@ -246,7 +246,7 @@ foreach(file ${system_tests})
 	get_filename_component(kind ${folder} NAME)
 	find_left_out(${file})
 	add_test_or_skip(${kind}_${name} ${DEBIAN_PYTHON} ${file})
-	find_apart(parts ${file} "^.*apart=\\[([a-z_, ]+)\\].*$")
+	find_apart(parts ${file} "^.*apart=\\[([a-z0-9_, ]+)\\].*$")
 	foreach(part ${parts})
 		add_test_or_skip(${kind}_${name}_${part}
 			${DEBIAN_PYTHON} ${file} ${part})

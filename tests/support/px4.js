@@ -1,7 +1,7 @@
 // tests/support/px4.js -- an aircraft with PX4's manners, made of an independent
 // implementation of MAVLink (npm node-mavlink).
 //
-//     node px4.js PORT SYSTEM AUTHORISER 1|2 [PASSPHRASE]
+//     node px4.js ADDRESS PORT SYSTEM AUTHORISER 1|2 [PASSPHRASE]
 //
 // Sends HEARTBEAT and EXTENDED_SYS_STATE ten times a second over UDP in that
 // version of the protocol, signed if there is a passphrase. Lines on standard input: "arm" asks for the arm
@@ -20,13 +20,14 @@ const {
   MavLinkPacketSplitter, MavLinkPacketParser, common, minimal,
 } = require('node-mavlink');
 
-const [port, system, authoriser, version] = process.argv.slice(2).map(Number);
-const key = process.argv[6] && MavLinkPacketSignature.key(process.argv[6]);
+const address = process.argv[2];
+const [port, system, authoriser, version] = process.argv.slice(3).map(Number);
+const key = process.argv[7] && MavLinkPacketSignature.key(process.argv[7]);
 const second = new MavLinkProtocolV2(system, 1, key ? MavLinkProtocolV2.IFLAG_SIGNED : 0);
 let protocol = version === 1 ? new MavLinkProtocolV1(system, 1) : second;
 let goAround = common.MavResult.ACCEPTED;
 const registry = { ...minimal.REGISTRY, ...common.REGISTRY };
-const socket = dgram.createSocket('udp4');
+const socket = dgram.createSocket(address.includes(':') ? 'udp6' : 'udp4');
 const input = new PassThrough();
 const states = { ground: 1, air: 2, takeoff: 3, landing: 4 };
 let landed = 1, silent = false, sequence = 0, signedAt = 0;
@@ -37,7 +38,7 @@ function send(message) {
     signedAt = Math.max(Date.now(), signedAt + 1); // each time only once
     bytes = protocol.sign(bytes, 0, key, signedAt);
   }
-  socket.send(bytes, port, '127.0.0.1');
+  socket.send(bytes);
 }
 
 function speak() {
@@ -81,7 +82,8 @@ input.pipe(new MavLinkPacketSplitter()).pipe(new MavLinkPacketParser())
     }));
   });
 socket.on('message', (bytes) => input.write(bytes));
-socket.bind(0, '127.0.0.1', () => setInterval(speak, 100));
+socket.on('error', () => {}); // the controller may not listen yet
+socket.connect(port, address, () => setInterval(speak, 100));
 readline.createInterface({ input: process.stdin }).on('line', (line) => {
   if (line === 'arm') arm();
   else if (line === 'ardupilot') goAround = common.MavResult.UNSUPPORTED;

@@ -4,8 +4,8 @@ implementation.
 
 A simulated aircraft, made with npm's node-mavlink, requests the arm
 authorisation from a real perch-controller --try. The test runs with both
-versions of MAVLink, and with signatures. Exit code 77 (skipped) if npm or its
-registry cannot be reached.
+versions of MAVLink, with signatures, and over IPv6. Exit code 77 (skipped) if
+npm or its registry cannot be reached.
 """
 import contextlib
 import json
@@ -19,7 +19,7 @@ import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, ROOT, expect, main, npm, until  # noqa: E402
-from cluster import reserve_ports  # noqa: E402
+from cluster import has_ipv6, reserve_ports, skip  # noqa: E402
 
 PACKAGES = ["node-mavlink@2.3.0"]
 ACCEPTED, REJECTED, DENIED = 0, 1, 2
@@ -76,7 +76,8 @@ class Talk:
 class Airfield:
     """A controller with pad A, and the aircraft JA01 on this pad."""
 
-    def __init__(self, version, *passphrase):
+    def __init__(self, version, *passphrase, address="127.0.0.1"):
+        self.address = address
         self.version, self.passphrase = version, passphrase
         self.where = tempfile.mkdtemp(prefix="perch-test-")
         self.port, reserved = reserve_ports()
@@ -93,7 +94,8 @@ class Airfield:
         self.pad = self.stack.enter_context(Talk(
             os.path.join(BIN, "perch-controller"), "--port", "haneda",
             "--driver", "mavlink", "--pads", "A", "--try", "--json",
-            "--mavlink-listen", "127.0.0.1:%d" % self.port,
+            "--mavlink-listen", ("[%s]:%d" if ":" in self.address else "%s:%d")
+            % (self.address, self.port),
             "--mavlink-vehicles", "7:JA01:A", *options, stderr=log))
         self.craft = self.sender(*self.passphrase)
         until(lambda: any(r.get("is") == "occupied" for r in self.pad.rows),
@@ -110,8 +112,8 @@ class Airfield:
     def sender(self, *passphrase):
         """Start a process that sends in the name of JA01."""
         return self.stack.enter_context(Talk(
-            "node", os.path.join(ROOT, "tests/support/px4.js"), self.port, 7,
-            10, self.version, *passphrase))
+            "node", os.path.join(ROOT, "tests/support/px4.js"), self.address,
+            self.port, 7, 10, self.version, *passphrase))
 
     def warnings(self):
         with open(self.path("log")) as file:
@@ -141,8 +143,8 @@ def arm(craft, result):
     return ack["progress"]
 
 
-def whole(version, *passphrase):
-    with Airfield(version, *passphrase) as field:
+def whole(version, *passphrase, **where):
+    with Airfield(version, *passphrase, **where) as field:
         pad, craft = field.pad, field.craft
         expect(pad.rows[0]["is"] == "unknown", pad.rows)
         craft.wait_row(name="HEARTBEAT", system=10, autopilot=8)
@@ -204,6 +206,12 @@ def version_2():
 
 def signed():
     whole(2, "correct horse")
+
+
+def ipv6():
+    if not has_ipv6():
+        skip("this machine lacks the address ::1")
+    whole(2, address="::1")
 
 
 def new_key():
@@ -271,4 +279,4 @@ if __name__ == "__main__":
         npm(packages, PACKAGES)
         os.environ["NODE_PATH"] = os.path.join(packages, "node_modules")
         main(version_1, version_2, signed, new_key, refused_go_around,
-             impostor, impostor_without_key)
+             impostor, impostor_without_key, apart=[ipv6])

@@ -4,6 +4,7 @@
 #include "unit.h"
 
 #include "controller/drivers/mavlink/senders.h"
+#include "support/ips.h"
 
 enum { SECOND = 1000, MINUTE = 60000 };
 
@@ -18,16 +19,20 @@ static void set_up(void)
 
 AROUND_EACH(set_up, NULL);
 
-static struct sockaddr_in address(uint16_t port)
+static union socket_address address_at(const char *text, uint16_t port)
 {
-	return (struct sockaddr_in){
-		.sin_family = AF_INET, .sin_port = htons(port)};
+	return socket_address_of(ip_of(text), port);
+}
+
+static union socket_address address(uint16_t port)
+{
+	return address_at("192.0.2.1", port);
 }
 
 static enum claim send_from(uint16_t port)
 {
 	const struct mavlink_frame frame = {.version = 2};
-	const struct sockaddr_in from = address(port);
+	const union socket_address from = address(port);
 
 	return senders_check(&senders, &frame, &from, now, false);
 }
@@ -38,9 +43,57 @@ static enum claim send_signed(uint8_t link, time_ms signed_at)
 		.is_signed = true,
 		.link = link,
 		.stamp = mavlink_stamp(signed_at)};
-	const struct sockaddr_in from = address(1);
+	const union socket_address from = address(1);
 
 	return senders_check(&senders, &frame, &from, now, true);
+}
+
+/* Return whether a message from `second` counts after one from `first`. */
+static enum claim after(union socket_address first, union socket_address second)
+{
+	const struct mavlink_frame frame = {.version = 2};
+
+	set_up();
+	assert_int_equal(senders_check(&senders, &frame, &first, now, false),
+		CLAIM_VALID);
+	return senders_check(&senders, &frame, &second, now, false);
+}
+
+TEST(each_bit_of_an_ipv6_address_counts)
+{
+	const union socket_address own = address_at("2001:db8::1", 1);
+
+	assert_int_equal(after(own, own), CLAIM_VALID);
+	assert_int_equal(
+		after(own, address_at("2001:db8::1", 2)), CLAIM_DISPUTED);
+	for (size_t bit = 0; bit < 128; bit++) {
+		union socket_address other = own;
+
+		other.v6.sin6_addr.s6_addr[bit / 8] ^= (uint8_t)(1 << bit % 8);
+		assert_int_equal(after(own, other), CLAIM_DISPUTED);
+	}
+}
+
+TEST(a_link_local_address_counts_with_its_interface)
+{
+	union socket_address own = address_at("fe80::1", 1), other = own;
+
+	own.v6.sin6_scope_id = 2;
+	other.v6.sin6_scope_id = 3;
+	assert_int_equal(after(own, own), CLAIM_VALID);
+	assert_int_equal(after(own, other), CLAIM_DISPUTED);
+}
+
+TEST(only_a_mapped_address_equals_one_of_ipv4)
+{
+	union socket_address mapped = address_at("::192.0.2.1", 1);
+
+	assert_int_equal(after(address(1), mapped), CLAIM_DISPUTED);
+	assert_int_equal(after(address(1), address_at("64:ff9b::192.0.2.1", 1)),
+		CLAIM_DISPUTED);
+	mapped.v6.sin6_addr.s6_addr[10] = mapped.v6.sin6_addr.s6_addr[11] =
+		0xff;
+	assert_int_equal(after(address(1), mapped), CLAIM_VALID);
 }
 
 /* Two or three senders take turns. None of them counts until the others have
@@ -98,7 +151,7 @@ TEST(late_signatures)
 TEST(unsigned_messages)
 {
 	const struct mavlink_frame frame = {.version = 2};
-	const struct sockaddr_in from = address(2);
+	const union socket_address from = address(2);
 
 	for (int i = 0; i < 10; i++) {
 		now += SECOND;
@@ -149,7 +202,7 @@ TEST(a_fault_after_its_fix)
 
 static bool may_greet(uint16_t port)
 {
-	const struct sockaddr_in to = address(port);
+	const union socket_address to = address(port);
 
 	return senders_may_greet(&senders, &to, now);
 }

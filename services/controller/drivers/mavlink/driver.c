@@ -17,14 +17,8 @@
  */
 #include "controller/driver.h"
 
-#include <arpa/inet.h>
-#include <errno.h>
-#include <fcntl.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "base/hex.h"
 #include "base/windows.h"
@@ -33,7 +27,7 @@
 #include "service/log.h"
 
 enum {
-	DATAGRAMS_MAX = 256, /* maximum number of datagrams per poll */
+	DATAGRAMS_MAX = 256, /* most datagrams of one socket in a poll */
 	DATAGRAM_MAX = 2048,
 	SECONDS_MAX = 254, /* largest value of `progress`; 255: unknown */
 };
@@ -45,8 +39,8 @@ enum reason { GENERIC, NONE, INVALID_WAYPOINT, TIMEOUT, AIRSPACE_IN_USE };
 static const struct setting settings[] = {
 	{"mavlink-listen", "HOST:PORT",
 		"mavlink: UDP address to which the aircraft send, like "
-		"0.0.0.0:14550 (default: 127.0.0.1:14550, which only this "
-		"machine reaches)",
+		"[::]:14550 for all of IPv4 and IPv6 (default: "
+		"127.0.0.1:14550, which only this machine reaches)",
 		"127.0.0.1:14550"},
 	{"mavlink-key", "FILE",
 		"mavlink: file with the passphrase of the signatures, or with "
@@ -141,48 +135,44 @@ static void authorise(
 
 /* ---- receiving messages ---- */
 
-enum { ADDRESS_TEXT = INET_ADDRSTRLEN + 6 };
-
-static void address_text(
-	char out[ADDRESS_TEXT], const struct sockaddr_in *address)
+static const char *address_text(
+	char out[ENDPOINT_SIZE], const union socket_address *address)
 {
-	char host[INET_ADDRSTRLEN];
+	struct endpoint endpoint = endpoint_of(socket_address_ip(&address->any),
+		socket_address_port(&address->any));
 
-	inet_ntop(AF_INET, &address->sin_addr, host, sizeof(host));
-	snprintf(out, ADDRESS_TEXT, "%s:%u", host, ntohs(address->sin_port));
+	return endpoint_print_bare(out, &endpoint);
 }
 
 /* Log why the messages of an aircraft do not count. */
 static void log_fault(const struct vehicle *vehicle,
 	const struct senders *senders, enum claim fault,
-	const struct sockaddr_in *from)
+	const union socket_address *from)
 {
-	char address[ADDRESS_TEXT], others[2][ADDRESS_TEXT];
+	char address[ENDPOINT_SIZE], other[ENDPOINT_SIZE];
 
-	address_text(address, from);
-	address_text(others[0], &senders->last[0].address);
-	address_text(others[1], &senders->last[1].address);
 	if (fault == CLAIM_UNSIGNED)
 		log_warn("mavlink",
 			"messages of %s from %s have no valid signature, so "
 			"they do not count. If it is really there, give its "
 			"autopilot the key of mavlink-key",
-			vehicle->aircraft, address);
+			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_LATE)
 		log_warn("mavlink",
 			"messages of %s from %s were signed more than a minute "
 			"ago, so they do not count. Perhaps somebody repeats "
 			"them. If not, correct the clock of its autopilot or "
 			"of this machine",
-			vehicle->aircraft, address);
+			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_DISPUTED)
 		log_warn("mavlink",
 			"%s and %s both send as %s (system id %u), so every "
 			"pad on which it could be is unknown. Give each "
 			"aircraft its own system id and a single link. If one "
 			"sender is a stranger, set mavlink-key",
-			others[0], others[1], vehicle->aircraft,
-			vehicle->system);
+			address_text(address, &senders->last[0].address),
+			address_text(other, &senders->last[1].address),
+			vehicle->aircraft, vehicle->system);
 }
 
 static struct vehicle *find_system(struct fleet *fleet, uint8_t system)
@@ -205,7 +195,7 @@ static bool needs_greeting(const struct mavlink_frame *frame, enum claim claim)
 
 /* Return the aircraft that sent a message, or NULL if it does not count. */
 static struct vehicle *find_sender(struct mav *mav,
-	const struct mavlink_frame *frame, const struct sockaddr_in *from)
+	const struct mavlink_frame *frame, const struct udp_route *from)
 {
 	struct vehicle *vehicle = find_system(&mav->fleet, frame->system);
 	struct vehicle_link *link;
@@ -214,20 +204,21 @@ static struct vehicle *find_sender(struct mav *mav,
 	if (vehicle == NULL)
 		return NULL;
 	link = mav_link(mav, vehicle);
-	claim = senders_check(
-		&link->senders, frame, from, mav->fleet.now, mav->key != NULL);
+	claim = senders_check(&link->senders, frame, &from->remote,
+		mav->fleet.now, mav->key != NULL);
 	if (claim == CLAIM_VALID) {
-		link->address = *from;
+		link->route = *from;
 		link->at = mav->fleet.now;
 		return vehicle;
 	}
 	if (claim == CLAIM_DISPUTED)
 		vehicle->reported_at = 0; /* as if it had never reported */
 	if (needs_greeting(frame, claim) &&
-		senders_may_greet(&link->senders, from, mav->fleet.now))
+		senders_may_greet(
+			&link->senders, &from->remote, mav->fleet.now))
 		mav_send_heartbeat(mav, vehicle, from);
 	if (senders_is_new_fault(&link->senders, claim, mav->fleet.now))
-		log_fault(vehicle, &link->senders, claim, from);
+		log_fault(vehicle, &link->senders, claim, &from->remote);
 	return NULL;
 }
 
@@ -272,7 +263,7 @@ static void on_heartbeat(
 }
 
 static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
-	const struct sockaddr_in *from)
+	const struct udp_route *from)
 {
 	struct vehicle *vehicle = frame->component == COMPONENT_AUTOPILOT
 					  ? find_sender(mav, frame, from)
@@ -299,18 +290,13 @@ static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
 		authorise(mav, vehicle, frame->component);
 }
 
-static void mav_poll(void *self, time_ms now)
+static void receive(struct mav *mav, int fd)
 {
-	struct mav *mav = self;
-
-	mav->fleet.now = now;
 	for (int i = 0; i < DATAGRAMS_MAX; i++) {
 		uint8_t bytes[DATAGRAM_MAX];
-		struct sockaddr_in from = {0};
-		socklen_t size = sizeof(from);
+		struct udp_route from;
 		struct mavlink_frame frame;
-		ssize_t got = recvfrom(mav->fd, bytes, sizeof(bytes),
-			MSG_DONTWAIT, (struct sockaddr *)&from, &size);
+		ssize_t got = udp_receive(fd, bytes, sizeof(bytes), &from);
 		size_t at = 0;
 
 		if (got < 0)
@@ -319,6 +305,15 @@ static void mav_poll(void *self, time_ms now)
 			       mav->key) == ERR_OK)
 			on_frame(mav, &frame, &from);
 	}
+}
+
+static void mav_poll(void *self, time_ms now)
+{
+	struct mav *mav = self;
+
+	mav->fleet.now = now;
+	for (size_t i = 0; i < mav->listener.count; i++)
+		receive(mav, mav->listener.fds[i]);
 	mav_send_due(mav);
 }
 
@@ -442,39 +437,19 @@ static void read_key(struct mav *mav, const struct driver_setup *setup)
 	mav->key = &mav->key_bytes;
 }
 
-static void warn_if_open(const struct mav *mav, const char *listen_address,
-	const struct sockaddr_in *address)
+/* Open the sockets of the setting mavlink-listen. */
+static void listen_on(struct mav *mav, const struct driver_setup *setup)
 {
-	if (mav->key == NULL &&
-		ntohl(address->sin_addr.s_addr) >> 24 != IN_LOOPBACKNET)
+	mav->listener = listener_open_udp(setup->options, "mavlink-listen");
+	for (size_t i = 0; i < mav->listener.count; i++)
+		udp_prepare(mav->listener.fds[i]);
+
+	if (mav->key == NULL && mav->listener.is_public)
 		log_warn("mavlink",
 			"whoever reaches %s can send in the name of an "
 			"aircraft, because no signature is required. Set "
 			"mavlink-key",
-			listen_address);
-}
-
-/* Open a UDP socket at the address of the setting mavlink-listen. */
-static int listen_on(const struct mav *mav, const struct driver_setup *setup)
-{
-	const char *text = options_text(setup->options, "mavlink-listen");
-	char host[INET_ADDRSTRLEN], rest;
-	struct sockaddr_in address = {.sin_family = AF_INET};
-	unsigned port;
-	int fd;
-
-	if (sscanf(text, "%15[0-9.]:%5u%c", host, &port, &rest) != 2 ||
-		inet_pton(AF_INET, host, &address.sin_addr) != 1 ||
-		port > 65535)
-		driver_refuse(setup, "mavlink-listen", text,
-			"expected address:port, like 0.0.0.0:14550");
-	address.sin_port = htons((uint16_t)port);
-	fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (fd < 0 || bind(fd, (const struct sockaddr *)&address,
-			      sizeof(address)) != 0)
-		driver_refuse(setup, "mavlink-listen", text, strerror(errno));
-	warn_if_open(mav, text, &address);
-	return fd;
+			options_text(setup->options, "mavlink-listen"));
 }
 
 static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
@@ -487,12 +462,12 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	mav->system = (uint8_t)options_number(
 		setup->options, "mavlink-system", 1, 255);
 	read_key(mav, setup);
-	mav->fd = listen_on(mav, setup);
+	listen_on(mav, setup);
 }
 
 static void mav_end(void *self)
 {
-	close(((struct mav *)self)->fd);
+	listener_close(&((struct mav *)self)->listener);
 }
 
 const struct driver driver_mavlink = {

@@ -4,7 +4,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
 
 #include "service/log.h"
 
@@ -44,7 +43,7 @@ static uint64_t next_stamp(const struct mav *mav, struct vehicle_link *link)
 }
 
 static void send_to(struct mav *mav, const struct vehicle *to,
-	const struct sockaddr_in *address, struct mavlink_frame *frame)
+	const struct udp_route *route, struct mavlink_frame *frame)
 {
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 	size_t size;
@@ -55,20 +54,17 @@ static void send_to(struct mav *mav, const struct vehicle *to,
 	frame->component = COMPONENT_ONBOARD;
 	frame->stamp = next_stamp(mav, mav_link(mav, to));
 	size = mavlink_write(bytes, frame, mav->key);
-	/* Ignore errors: an aircraft asks again if a datagram was lost, and
-	 * counts as silent if the socket is broken. */
-	(void)!sendto(mav->fd, bytes, size, MSG_DONTWAIT,
-		(const struct sockaddr *)address, sizeof(*address));
+	udp_send(route, view_of(bytes, size));
 }
 
 void mav_send_frame(
 	struct mav *mav, const struct vehicle *to, struct mavlink_frame *frame)
 {
-	send_to(mav, to, &mav_link(mav, to)->address, frame);
+	send_to(mav, to, &mav_link(mav, to)->route, frame);
 }
 
 void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,
-	const struct sockaddr_in *address)
+	const struct udp_route *route)
 {
 	struct mavlink_frame frame = {.message = MAVLINK_HEARTBEAT};
 
@@ -76,7 +72,7 @@ void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,
 	frame.payload[5] = AUTOPILOT_INVALID;
 	frame.payload[7] = STATE_ACTIVE;
 	frame.payload[8] = 3; /* protocol version */
-	send_to(mav, to, address, &frame);
+	send_to(mav, to, route, &frame);
 }
 
 static void send_heartbeats(struct mav *mav)
@@ -87,7 +83,7 @@ static void send_heartbeats(struct mav *mav)
 	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
 		if (mav->links[i].at != 0)
 			mav_send_heartbeat(mav, &mav->fleet.vehicles[i],
-				&mav->links[i].address);
+				&mav->links[i].route);
 	}
 }
 

@@ -7,9 +7,11 @@
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_SEND_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_SEND_H
 
+#include "service/listener.h"
 #include "fleet.h"
 #include "mavlink.h"
 #include "senders.h"
+#include "udp.h"
 
 enum { COMPONENT_AUTOPILOT = 1 };
 
@@ -18,14 +20,14 @@ enum mav_result { ACCEPTED, TEMPORARILY_REJECTED, DENIED, IN_PROGRESS = 5 };
 
 struct vehicle_link {
 	struct senders senders;
-	struct sockaddr_in address; /* the address of the aircraft */
-	time_ms at;          /* time of the last valid message; 0: none */
-	time_ms position_at; /* that of the last position, usable or not */
-	uint64_t stamp;      /* time in our last signature */
-	time_ms request_at;  /* when to request missing reports */
-	unsigned requests;   /* requests without success */
-	unsigned tries;      /* copies of a go-around that has no answer yet */
-	time_ms try_at;      /* when to send the next one */
+	struct udp_route route; /* the way of its last valid message */
+	time_ms at;             /* time of the last valid message; 0: none */
+	time_ms position_at;    /* that of the last position, usable or not */
+	uint64_t stamp;         /* time in our last signature */
+	time_ms request_at;     /* when to request missing reports */
+	unsigned requests;      /* requests without success */
+	unsigned tries;   /* copies of a go-around that has no answer yet */
+	time_ms try_at;   /* when to send the next one */
 	time_ms check_at; /* when an accepted one must show; 0: there is none */
 	char text[MAVLINK_TEXT_MAX + 1]; /* the last text to the pilot */
 	time_ms text_at;                 /* when it last applied */
@@ -36,7 +38,7 @@ struct vehicle_link {
 
 /* The state of the driver. */
 struct mav {
-	int fd;
+	struct service_listener listener;
 	uint8_t system, sequence;
 	char port[DRIVER_NAME_SIZE];
 	struct hash key_bytes;
@@ -52,7 +54,7 @@ struct vehicle_link *mav_link(struct mav *mav, const struct vehicle *vehicle);
 void mav_send_frame(
 	struct mav *mav, const struct vehicle *to, struct mavlink_frame *frame);
 void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,
-	const struct sockaddr_in *address);
+	const struct udp_route *route);
 /* Send a warning to the pilot, of at most MAVLINK_TEXT_MAX bytes. */
 void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text);
 /* Order an aircraft to go around, unless it is on the ground. The pilot and the

@@ -22,10 +22,24 @@ static enum claim check_stamp(
 	return CLAIM_VALID;
 }
 
-static bool is_same(const struct sockaddr_in *a, const struct sockaddr_in *b)
+/* The same link-local address can exist on each interface. */
+static uint32_t zone_of(const union socket_address *address)
 {
-	return a->sin_addr.s_addr == b->sin_addr.s_addr &&
-	       a->sin_port == b->sin_port;
+	return address->any.sa_family == AF_INET6 ? address->v6.sin6_scope_id
+						  : 0;
+}
+
+static bool is_from(
+	const struct sender_seen *seen, const union socket_address *from)
+{
+	const union socket_address *known = &seen->address;
+
+	return known->any.sa_family != AF_UNSPEC &&
+	       ip_equal(socket_address_ip(&known->any),
+		       socket_address_ip(&from->any)) &&
+	       socket_address_port(&known->any) ==
+		       socket_address_port(&from->any) &&
+	       zone_of(known) == zone_of(from);
 }
 
 static bool is_within(const struct sender_seen *seen, time_ms now, time_ms span)
@@ -41,7 +55,7 @@ static bool is_silent(const struct senders *senders, time_ms now)
 }
 
 enum claim senders_check(struct senders *senders,
-	const struct mavlink_frame *frame, const struct sockaddr_in *from,
+	const struct mavlink_frame *frame, const union socket_address *from,
 	time_ms now, bool needs_signature)
 {
 	struct sender_seen *self = &senders->last[0],
@@ -61,8 +75,8 @@ enum claim senders_check(struct senders *senders,
 		senders->faults[CLAIM_UNSIGNED].at = 0;
 
 	/* A third sender takes the place of the one that was silent longer. */
-	if (is_same(&other->address, from) ||
-		(!is_same(&self->address, from) && other->at < self->at)) {
+	if (is_from(other, from) ||
+		(!is_from(self, from) && other->at < self->at)) {
 		self = &senders->last[1];
 		other = &senders->last[0];
 	}
@@ -73,7 +87,7 @@ enum claim senders_check(struct senders *senders,
 }
 
 bool senders_may_greet(
-	struct senders *senders, const struct sockaddr_in *to, time_ms now)
+	struct senders *senders, const union socket_address *to, time_ms now)
 {
 	struct sender_seen *unused = NULL;
 
@@ -85,7 +99,7 @@ bool senders_may_greet(
 
 		if (!is_within(seen, now, SENDERS_GREET_MS))
 			unused = seen;
-		else if (is_same(&seen->address, to))
+		else if (is_from(seen, to))
 			return false;
 	}
 	if (unused != NULL)

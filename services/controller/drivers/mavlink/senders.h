@@ -2,15 +2,15 @@
  * aircraft.
  *
  * Anybody who reaches the port can send in an aircraft's name. So its messages
- * count only while a single address sends them. With a key, only those with a
- * valid signature count, and each one only once (MAVLink guide, "Message
- * Signing"). These functions use no socket and no clock.
+ * count only while a single address sends them. That is a whole address with
+ * its port, also in IPv6: a neighbour in the same /64 is another sender. With a
+ * key, only those with a valid signature count, and each one only once (MAVLink
+ * guide, "Message Signing"). These functions use no socket and no clock.
  */
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_SENDERS_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_SENDERS_H
 
-#include <netinet/in.h>
-
+#include "inet/ip.h"
 #include "mavlink.h"
 
 enum {
@@ -33,7 +33,7 @@ enum claim {
 /* All senders of one aircraft. All zero at first. */
 struct senders {
 	struct sender_seen {
-		struct sockaddr_in address;
+		union socket_address address;
 		time_ms at; /* time of its last message; 0: none */
 	} last[2], greeted[SENDERS_GREETED_MAX];
 	uint64_t newest;                /* newest time in a signature */
@@ -46,12 +46,12 @@ struct senders {
 
 /* Check a message that has come from this address. */
 enum claim senders_check(struct senders *senders,
-	const struct mavlink_frame *frame, const struct sockaddr_in *from,
+	const struct mavlink_frame *frame, const union socket_address *from,
 	time_ms now, bool needs_signature);
 /* True if this address, whose messages do not count, may get a signed frame
  * now. A stranger gets few, and none while the aircraft itself sends. */
 bool senders_may_greet(
-	struct senders *senders, const struct sockaddr_in *to, time_ms now);
+	struct senders *senders, const union socket_address *to, time_ms now);
 /* Record a fault. Return true if it is new, so that it is logged once. Old
  * signatures count only if they go on: ArduPilot's time stands still while it
  * receives nothing, and our greeting corrects that. */

@@ -1,0 +1,28 @@
+/* controller/drivers/mavlink/udp.h -- receives datagrams, and answers them.
+ *
+ * A machine with IPv6 usually has several addresses, and the kernel prefers a
+ * temporary one as the source. An aircraft's connected socket or firewall drops
+ * an answer from there. So each answer leaves from the address that was called.
+ */
+#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_UDP_H
+#define PERCH_CONTROLLER_DRIVERS_MAVLINK_UDP_H
+
+#include "inet/ip.h"
+
+/* The way back to a sender. All zero: none is known. */
+struct udp_route {
+	int fd;
+	union socket_address remote;
+	struct in6_addr local; /* all zero: the kernel chooses */
+};
+
+/* Call this once for a socket, before udp_receive. */
+void udp_prepare(int fd);
+/* Read one datagram into `out`. Return its size, or -1 if none is waiting. */
+ssize_t udp_receive(
+	int fd, uint8_t *out, size_t size_max, struct udp_route *from);
+/* Send a datagram, and ignore errors: an aircraft asks again if one was lost,
+ * and counts as silent if the socket is broken. */
+void udp_send(const struct udp_route *to, struct view bytes);
+
+#endif
