@@ -21,6 +21,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "inet/endpoint.h"
 #include "service/interrupt.h"
 #include "service/log.h"
 
@@ -39,8 +40,8 @@ enum {
 
 struct broker {
 	struct mosquitto *client;
-	char host[BROKER_TOPIC_SIZE];
-	int port;
+	struct endpoint at;
+	char address[ENDPOINT_SIZE]; /* the same, for the log */
 	char **topics;
 	size_t topic_count;
 	pthread_t thread;
@@ -99,7 +100,7 @@ static void on_subscribe(struct mosquitto *client, void *self, int id,
 				"user read it",
 				b->topics[i]);
 	}
-	log_info("mqtt", "connected to %s:%d", b->host, b->port);
+	log_info("mqtt", "connected to %s", b->address);
 	b->logged[0] = '\0';
 	b->session = ++b->sessions;
 }
@@ -152,10 +153,10 @@ static void log_failure(struct broker *b, int code)
 						   : mosquitto_strerror(code));
 	if (strcmp(b->why, b->logged) != 0)
 		log_warn("mqtt",
-			"no link to the broker %s:%d (%s); see that it runs, "
+			"no link to the broker %s (%s); see that it runs, "
 			"and check mqtt-broker, mqtt-user, mqtt-password, "
 			"mqtt-ca, mqtt-cert and mqtt-key",
-			b->host, b->port, b->why);
+			b->address, b->why);
 	memcpy(b->logged, b->why, sizeof(b->logged));
 	b->why[0] = '\0';
 }
@@ -166,8 +167,12 @@ static void log_failure(struct broker *b, int code)
  */
 static int connect_briefly(struct broker *b)
 {
+	char ip[IP_TEXT_SIZE];
+	const char *host =
+		endpoint_has_name(&b->at) ? b->at.name : ip_print(ip, b->at.ip);
+
 	timer_t timer = interrupt_begin(CONNECT_S);
-	int code = mosquitto_connect(b->client, b->host, b->port, KEEP_ALIVE_S);
+	int code = mosquitto_connect(b->client, host, b->at.port, KEEP_ALIVE_S);
 	if (code == MOSQ_ERR_ERRNO && errno == EINTR)
 		code = MOSQ_ERR_KEEPALIVE;
 
@@ -223,31 +228,28 @@ static void *run(void *self)
 /* Read the host and the port. Return true for TLS. */
 static bool read_url(struct broker *b, const struct options *options)
 {
-	static const char why[] =
-		"expected mqtts://HOST:PORT, or mqtt://HOST:PORT without TLS";
-	const char *at = options_text(options, "mqtt-broker");
-	bool has_tls = at != NULL && strncmp(at, "mqtts://", 8) == 0;
-	int size = 0;
+	const char *url = options_text(options, "mqtt-broker");
+	bool has_tls = url != NULL && strncmp(url, "mqtts://", 8) == 0;
+	char text[2 * ENDPOINT_SIZE];
 
-	if (!has_tls && (at == NULL || strncmp(at, "mqtt://", 7) != 0))
+	if (!has_tls && (url == NULL || strncmp(url, "mqtt://", 7) != 0))
+		options_refuse(options, "mqtt-broker",
+			"expected mqtts://HOST:PORT, or mqtt://HOST:PORT "
+			"without TLS");
+
+	const char *host = url + (has_tls ? 8 : 7),
+		   *bracket = strchr(host, ']');
+	bool has_port = strchr(bracket != NULL ? bracket : host, ':') != NULL;
+	snprintf(text, sizeof(text), "%s%s", host,
+		has_port  ? ""
+		: has_tls ? ":8883"
+			  : ":1883");
+
+	const char *why =
+		endpoint_parse_bare(&b->at, view_text(text), ENDPOINT_CONNECT);
+	if (why != NULL)
 		options_refuse(options, "mqtt-broker", why);
-
-	at += has_tls ? 8 : 7;
-	if (*at == '[') /* IPv6 */
-		sscanf(at, "[%255[^]]]%n", b->host, &size);
-	else
-		sscanf(at, "%255[^:/@ ]%n", b->host, &size);
-	at += size;
-
-	b->port = has_tls ? 8883 : 1883;
-	if (*at == ':') {
-		size_t digits = strspn(++at, "0123456789");
-		b->port = digits <= 5 ? (int)strtol(at, NULL, 10) : 0;
-		at += digits;
-	}
-
-	if (size == 0 || *at != '\0' || b->port <= 0 || b->port > UINT16_MAX)
-		options_refuse(options, "mqtt-broker", why);
+	endpoint_print_bare(b->address, &b->at);
 	return has_tls;
 }
 

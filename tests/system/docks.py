@@ -386,7 +386,7 @@ def wrong_settings(c):
     for port, option, value, text in [
             ("naha", "dialect", "px4", "expected iso5491 or dji"),
             ("naha", "mqtt-broker", "127.0.0.1:1883", "expected mqtts://"),
-            ("naha", "mqtt-broker", "mqtt://a:99999", "expected mqtts://"),
+            ("naha", "mqtt-broker", "mqtt://a:99999", "from 1 to 65535"),
             ("naha", "mqtt-ca", c.conf("naha"), "needs TLS"),
             ("naha", "mqtt-password", c.conf("naha"), "mqtt-user"),
             ("naha", "mqtt-devices", "A:#", "like A:DOCK1"),
