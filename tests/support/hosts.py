@@ -113,10 +113,10 @@ class Link:
         return host
 
 
-def main(*tests):
+def main(*tests, apart=()):
     """Run cluster.main in namespaces of its own, or skip the tests."""
     if INSIDE in os.environ:
-        return cluster.main(*tests)
+        return cluster.main(*tests, apart=apart)
 
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     cluster.needs("ip", "install iproute2")

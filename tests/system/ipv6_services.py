@@ -1,0 +1,368 @@
+#!/usr/bin/env python3
+"""tests/system/ipv6_services.py -- IPv6 outside the bus: the page, the port
+service, MAVLink, MQTT, etcd, and the clients in Python and JavaScript.
+
+The test runs in namespaces of its own, with its own /etc/hosts. There, all of
+2001:db8::/32 belongs to this machine, and no route leads out.
+"""
+import contextlib
+import http.client
+import json
+import os
+import re
+import resource
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+
+sys.path.insert(0, sys.path[0] + "/../support")
+import airways  # noqa: E402
+import hosts  # noqa: E402
+import pyclient  # noqa: E402,F401: it finds the client in Python
+from cluster import BIN, ROOT, Cluster, Failed, expect  # noqa: E402
+from cluster import needs, needs_etcd, npm, run, until  # noqa: E402
+import perch  # noqa: E402
+
+HOSTS = """127.0.0.1 localhost both only4
+::1 localhost both only6
+::1 only6
+2001:db9::1 both elsewhere
+"""
+FILES = "PERCH_TEST_FILES"
+IP_FREEBIND = 15  # Python has no name for it
+CONTROLLER = os.path.join(BIN, "perch-controller")
+STREAMS_MAX = 500  # of perch-web
+# EXTENDED_SYS_STATE of system 1, as node-mavlink writes it
+STATE = bytes.fromhex("fe02080101f50002b62b")
+
+
+def set_up():
+    """Prepare the namespaces. With bindv6only, a socket at [::] takes IPv4 only
+    if its program asks for that."""
+    with open(file("hosts"), "w") as names:
+        names.write(HOSTS)
+    hosts.check("mount", "--bind", file("hosts"), "/etc/hosts")
+    hosts.check("sh", "-ec", """ip link set lo up
+        ip address add fe80::1/64 dev lo
+        ip -6 route add local 2001:db8::/32 dev lo
+        echo 1 >/proc/sys/net/ipv6/bindv6only
+        for ip in 2001:db8::5 2001:db8::6 2001:db8::7 2001:db8::8; do
+            ip address add $ip dev lo
+        done""")
+
+
+def run_with_files():
+    """Run this program again, with a directory for its files. Install the
+    packages of npm now: the namespaces do not reach the registry."""
+    with tempfile.TemporaryDirectory(prefix="perch-test-") as files:
+        os.environ[FILES] = files
+        if "javascript" in sys.argv:
+            shutil.copytree(os.path.join(ROOT, "schemas"), file("schemas"))
+            npm(file("schemas/javascript"), [])
+        return subprocess.call([sys.executable, *sys.argv])
+
+
+def file(name):
+    return os.path.join(os.environ[FILES], name)
+
+
+def certificate():
+    """Make a certificate that is valid for ::1 and for the name `both`."""
+    expect(run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes",
+               "-subj", "/CN=server", "-addext",
+               "subjectAltName=IP:::1,DNS:both", "-keyout", file("own.key"),
+               "-out", file("own.pem"))[0] == 0, "a certificate")
+
+
+def listens(host, port):
+    with contextlib.suppress(OSError):
+        socket.create_connection((host, port)).close()
+        return True
+    return False
+
+
+# ---- HTTP ----
+
+def status_of(host, port, path, **headers):
+    """Return the status of an answer, or None if nobody listens."""
+    link = http.client.HTTPConnection(host, port, 60)
+    with contextlib.closing(link), contextlib.suppress(ConnectionRefusedError):
+        link.request("GET", path, headers=headers)
+        return link.getresponse().status
+    return None
+
+
+def start_web(c, host):
+    """Start perch-web. Return its port, and the host in the logged URL."""
+    port = c.free_ports(1)
+    name = "web%d" % port
+    c.start(name, os.path.join(BIN, "perch-web"), "--config",
+            c.conf("observer"), "--listen", "%s:%d" % (host, port))
+    shown = until(lambda: re.search("page is at http://(.*):%d/" % port,
+                                    c.log(name)), 20, "the page's URL")[1]
+    until(lambda: status_of(shown.strip("[]"), port, "/healthz") == 200, 20,
+          "a healthy page at " + shown)
+    return port, shown
+
+
+def page_listens(c):
+    for host, shown, reached in (
+            ("[::1]", "[::1]", ["::1"]),
+            ("[::]", "127.0.0.1", ["127.0.0.1", "::1", "2001:db8::7"]),
+            ("0.0.0.0", "127.0.0.1", ["127.0.0.1"]),
+            ("only4", "127.0.0.1", ["127.0.0.1"]),
+            ("only6", "[::1]", ["::1"]), ("both", "[::1]", ["::1"])):
+        port, logged = start_web(c, host)
+        expect(logged == shown, (host, logged))
+        for address in "127.0.0.1", "::1", "2001:db8::7":
+            for path in "/", "/metrics", "/healthz":
+                status = status_of(address, port, path)
+                expect(status == (200 if address in reached else None),
+                       (host, address, path, status))
+        for name, status in ("[2001:db8::7]:80", 200), ("[evil.example]", 421):
+            expect(status_of(reached[0], port, "/", Host=name) == status, name)
+        c.stop("web%d" % port)
+
+
+def wrong_addresses(c):
+    with socket.create_server(("::1", 0), family=socket.AF_INET6) as other:
+        for listen, fix in (("::1:8080", "brackets"),
+                            ("[2001:db9::1]:8080", "does not have"),
+                            ("elsewhere:8080", "does not have"),
+                            ("both:%d" % other.getsockname()[1], "in use")):
+            code, _, err = run(os.path.join(BIN, "perch-web"), "--config",
+                               c.conf("observer"), "--listen", listen)
+            expect(code == 2 and listen in err and fix in err, (code, err))
+
+
+def reader(stack, port, source):
+    """Ask for the event stream from this address. Return the status."""
+    link = stack.enter_context(socket.socket(socket.AF_INET6))
+    link.settimeout(60)
+    link.setsockopt(socket.SOL_IP, IP_FREEBIND, 1)
+    link.bind((source, 0))
+    link.connect(("::1", port))
+    link.sendall(b"GET /api/v1/events HTTP/1.1\r\nHost: [::1]\r\n"
+                 b"X-Forwarded-For: 127.0.0.1\r\n\r\n")
+    return int(link.recv(12, socket.MSG_WAITALL)[9:])
+
+
+def networks_share_the_page(c):
+    """One customer takes all places for readers, each from another address. He
+    gets no more, but his nearest neighbour does."""
+    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    for pattern, count, neighbour in (
+            ("2001:db8:1:1::%x", 1000, "2001:db8:1:2::1"),
+            ("2001:db8:1:%x::1", 256, "2001:db8:1:100::1"),
+            ("2001:db8:1:%x::1", 1000, "2001:db8:2::1")):
+        port, _ = start_web(c, "[::1]")
+        with contextlib.ExitStack() as stack:
+            for i in range(STREAMS_MAX):
+                expect(reader(stack, port, pattern % (i % count)) == 200, i)
+            expect(reader(stack, port, pattern % 255) == 503, pattern)
+            for source in 10 * [neighbour, "::1"]:
+                expect(reader(stack, port, source) == 200, (pattern, source))
+        c.stop("web%d" % port)
+
+
+def port_service_listens(c):
+    port = c.free_ports(1)
+    service = airways.Service(c)
+    service.stop()
+    c.start("airway", *service.command, "--listen", "[::]:%d" % port)
+    for host in "::1", "127.0.0.1":
+        until(lambda: status_of(host, port, "/awshealth/check.html") == 200, 20,
+              "a healthy service at " + host)
+        expect(status_of(host, port, "/asset/api/droneport/info/list") == 401,
+               "a call without a token")
+
+
+def servers():
+    with Cluster(nodes=1) as c:
+        page_listens(c)
+        wrong_addresses(c)
+        networks_share_the_page(c)
+        port_service_listens(c)
+
+
+# ---- MAVLink ----
+
+@contextlib.contextmanager
+def controller(*options):
+    """Run a controller without a ledger. Yield a function that reads its log."""
+    with open(file("log"), "w") as log, subprocess.Popen(
+            [CONTROLLER, "--port", "haneda", "--pads", "A", "--try", *options],
+            stdin=subprocess.PIPE, stdout=log, stderr=log) as process:
+        def logged():
+            with open(file("log")) as text:
+                return text.read()
+        try:
+            yield logged
+        except Failed:
+            print(logged())
+            raise
+        finally:
+            process.kill()
+
+
+def mavlink_at(host):
+    return controller("--driver", "mavlink", "--mavlink-vehicles", "1:JA01:A",
+                      "--mavlink-listen", host + ":14550")
+
+
+def aircraft(source, target):
+    """Return a socket that accepts only answers from the address it calls."""
+    family, kind, _, _, own = socket.getaddrinfo(
+        source, 14555, type=socket.SOCK_DGRAM)[0]
+    link = socket.socket(family, kind | socket.SOCK_NONBLOCK)
+    link.bind(own)
+    link.connect(socket.getaddrinfo(target, 14550)[0][4])
+    return link
+
+
+def is_answered(link):
+    with contextlib.suppress(BlockingIOError, ConnectionRefusedError):
+        link.send(STATE)
+        return link.recv(300)
+    return False
+
+
+def mavlink():
+    for host, source, target in (
+            ("[::]", "2001:db8::5", "2001:db8::8"),
+            ("[::]", "fe80::1%lo", "fe80::1%lo"),
+            ("[::]", "127.0.0.1", "127.0.0.1"), ("only6", "::1", "::1"),
+            ("both", "::1", "::1"), ("both", "127.0.0.1", "127.0.0.1")):
+        with mavlink_at(host) as log, aircraft(source, target) as link:
+            until(lambda: is_answered(link), 10, "an answer of %s to %s" % (
+                host, source))
+            expect(("no signature is required" in log()) == (host == "[::]"),
+                   log())
+
+    with mavlink_at("[::]") as log, aircraft("2001:db8::5", "::1") as link, (
+            aircraft("2001:db8::6", "::1")) as neighbour:
+        def is_disputed():
+            is_answered(link)
+            is_answered(neighbour)
+            return re.search(".* both send as", log())
+        line = until(is_disputed, 10, "a warning")[0]
+        expect("[2001:db8::5]:14555" in line and "[2001:db8::6]:14555" in line,
+               line)
+
+
+# ---- MQTT and etcd ----
+
+def mqtt():
+    """The broker has one kind of address at each port."""
+    needs("mosquitto", "run/setup.sh docks installs it")
+    certificate()
+    tls = "certfile %s\nkeyfile %s\n" % (file("own.pem"), file("own.key"))
+    with open(file("broker.conf"), "w") as conf:
+        conf.write("user root\nallow_anonymous true\nlistener 1883 ::1\n"
+                   "listener 1884 127.0.0.1\nlistener 8883 ::1\n" + tls +
+                   "listener 8884 2001:db8::7\n" + tls)
+
+    with subprocess.Popen(["mosquitto", "-c", file("broker.conf")],
+                          stderr=subprocess.DEVNULL) as broker, (
+            contextlib.ExitStack()) as stack:
+        stack.callback(broker.kill)
+        until(lambda: listens("2001:db8::7", 8884), 20, "a broker")
+        for url, text in (
+                ("mqtt://[::1]", "connected to [::1]:1883"),
+                ("mqtt://only6", "connected to only6:1883"),
+                ("mqtt://both", "connected to both:1883"),
+                ("mqtt://both:1884", "connected to both:1884"),
+                ("mqtts://[0::1]", "connected to [::1]:8883"),
+                ("mqtts://both:8883", "connected to both:8883"),
+                ("mqtts://[2001:db8::7]:8884", "verification failed"),
+                ("mqtt://::1", "brackets")):
+            with controller(
+                    "--driver", "mqtt", "--dialect", "iso5491", "--data",
+                    file("data"), "--iso5491-operator", "owner",
+                    "--iso5491-utm", "00000000-0000-4000-8000-000000000001",
+                    "--iso5491-empty", "EMPTY", "--iso5491-occupied", "OCCUPIED",
+                    "--mqtt-devices", "A:PAD", "--mqtt-broker", url,
+                    *(["--mqtt-ca", file("own.pem")] if "s:" in url else [])
+            ) as log:
+                until(lambda: text in log(), 20, "%s: %s" % (url, text))
+
+
+def reserve(c, minutes):
+    c.wallet("alice", "reserve", "--port", "haneda", "--pad", "A", "--from",
+             "+%dm" % minutes, "--for", "5m")
+
+
+def etcd():
+    """etcd has one kind of address at each port."""
+    needs_etcd()
+    certificate()
+    urls = "http://[::1]:2379,http://127.0.0.1:2378,https://[::1]:2377"
+    with subprocess.Popen(
+            ["etcd", "--data-dir", file("etcd"), "--listen-client-urls", urls,
+             "--advertise-client-urls", urls, "--cert-file", file("own.pem"),
+             "--key-file", file("own.key"), "--listen-peer-urls",
+             "http://127.0.0.1:0"], stderr=subprocess.DEVNULL) as server, (
+            contextlib.ExitStack()) as stack:
+        stack.callback(server.kill)
+        until(lambda: listens("::1", 2379), 20, "an etcd")
+        with Cluster(nodes=1, engine="etcd", etcd="http://[::1]:2379") as c:
+            reserve(c, 10)
+            node = c.json["nodes"][0]["name"]
+            c.set_conf(node, 'etcd-ca = "%s"' % file("own.pem"))
+            for i, url in enumerate((
+                    "http://only6:2379", "http://both:2378",
+                    "https://[::1]:2377", "https://both:2377"), 2):
+                c.set_conf(node, 'etcd = "%s"' % url)
+                c.script("restart", node)
+                reserve(c, 10 * i)
+
+
+# ---- clients ----
+
+def descriptions():
+    """Yield a cluster.json for each way to name a node that has one kind of
+    address. The node has a block."""
+    with Cluster(nodes=1) as c:
+        reserve(c, 10)
+        node = c.json["nodes"][0]
+        port = node["request"].rpartition(":")[2]
+        for address, *names in (("127.0.0.1", "only4", "both", "localhost"),
+                                ("[::1]", "only6", "both")):
+            c.set_conf(node["name"], 'request = "tcp://%s:%s"' % (address, port))
+            c.script("restart", node["name"])
+            for host in address, *names:
+                with open(file("cluster.json"), "w") as out:
+                    json.dump({**c.json, "nodes": [{
+                        **node, "request": "tcp://%s:%s" % (host, port)}]}, out)
+                print("%s at %s" % (host, address), flush=True)
+                yield file("cluster.json")
+
+
+def python():
+    for path in descriptions():
+        client = perch.Client(path)
+        expect(client.ask("head")["height"] >= 1, "a block")
+        expect([len(link) for link in client.links.values()] == [1],
+               "one socket stays")
+
+
+def javascript():
+    for path in descriptions():
+        code, out, err = run("node", "--input-type=module", "-e", """
+            import { Client } from "%s";
+            const client = new Client("%s");
+            const all = await Promise.all([1, 2, 3].map(() => client.ask("head")));
+            console.log(all.length, [...client.links.values()][0].size);
+            client.close();""" % (file("schemas/javascript/perch.mjs"), path))
+        expect(code == 0 and out == "3 1\n", out + err)
+
+
+if __name__ == "__main__":
+    if FILES not in os.environ:
+        sys.exit(run_with_files())
+    if hosts.INSIDE in os.environ:
+        set_up()
+    hosts.main(servers, mavlink, python, apart=[mqtt, etcd, javascript])
