@@ -7,6 +7,12 @@
 # The sanitizers are there for the product. With these options, the code of the
 # tests compiles in half the time.
 add_compile_options("$<$<CONFIG:Asan>:-Og;-fno-sanitize=undefined>")
+# The tests mix enums with numbers, and split long texts in lists. clang warns
+# of both, and gcc does not.
+if(CMAKE_C_COMPILER_ID STREQUAL "Clang")
+	add_compile_options(-Wno-conversion -Wno-sign-conversion
+		-Wno-string-concatenation)
+endif()
 
 # The tests in Python need the modules that run/setup.sh has looked for, so they
 # use the same Python.

@@ -3,6 +3,8 @@
  *
  * The block is otherwise valid. Only the wallet's signature is wrong.
  */
+#undef _FORTIFY_SOURCE /* glibc would define pread, which this file replaces   \
+			*/
 #include "chain_fixture.h"
 #include "directory.h"
 

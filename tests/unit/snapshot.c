@@ -80,7 +80,7 @@ static void write_random(struct state_pair *p, time_ms now)
 	default:
 		add_reserve(p->builder, ports[random_below(random, 3)],
 			pads[random_below(random, 3)], start,
-			start + 10 * MINUTE, "X2" + random_below(random, 3), 0,
+			start + 10 * MINUTE, &"X2"[random_below(random, 3)], 0,
 			0);
 	}
 }
