@@ -148,11 +148,19 @@ static void hand_over(struct keypair *out, struct keypair *pair)
 enum err keyfile_create(const char *path, const char *passphrase,
 	struct keypair *out, char *why)
 {
-	uint8_t seed[SEED_SIZE];
+	struct key seed;
 	struct keypair pair;
-	randombytes_buf(seed, sizeof(seed));
-	keypair_from_seed(&pair, seed);
-	sodium_memzero(seed, sizeof(seed));
+
+	/* The file shows the seed in the same form as the public key, so a user
+	 * may copy the wrong line. One random seed in 16 would then pass for a
+	 * public key, and be published. Skipping those costs 0.1 of 256 bits.
+	 */
+	do
+		randombytes_buf(seed.bytes, sizeof(seed.bytes));
+	while (key_is_valid(&seed));
+	keypair_from_seed(&pair, seed.bytes);
+	sodium_memzero(&seed, sizeof(seed));
+
 	enum err err = keyfile_save(path, &pair, passphrase, why);
 	if (err == ERR_OK)
 		hand_over(out, &pair);

@@ -84,6 +84,22 @@ TEST(a_key_comes_back)
 	assert_pair(&got, &pair);
 }
 
+/* A user who copies the wrong line of a key file must not publish the secret.
+ * With seeds that are merely random, this fails in 998 of 1000 runs. */
+TEST(a_seed_is_no_public_key)
+{
+	for (int i = 0; i < 100; i++) {
+		struct keypair pair;
+		struct key seed;
+
+		assert_int_equal(
+			keyfile_create(file("s"), NULL, &pair, why), ERR_OK);
+		assert_int_equal(remove(file("s")), 0);
+		memcpy(seed.bytes, pair.secret, KEY_SIZE);
+		assert_false(key_is_valid(&seed));
+	}
+}
+
 TEST(a_new_key_is_random)
 {
 	struct keypair made[2];
