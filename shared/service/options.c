@@ -15,6 +15,7 @@
 #include "po/po.h"
 #include "service/log.h"
 #include "service/nearest.h"
+#include "service/path.h"
 #include "service/translate.h"
 
 enum { SETTINGS_MAX = 48, KEY_FIRST = 1000, KEY_CONFIG = 999 };
@@ -186,33 +187,44 @@ static bool is_of_other(const struct options *options, const char *name)
 	       strstr(file_settings, word) != NULL;
 }
 
-/* Store a value of the config file. A relative path starts at the file's
- * folder, so that the folder works from any working directory. */
+/* Return the path in a setting's value, or NULL. */
+static const char *find_path(const struct setting *setting, const char *value)
+{
+	const char *argument = setting->argument ? setting->argument : "";
+
+	if (strstr(argument, "=FILE") != NULL) {
+		value += strcspn(value, "=");
+		value += *value == '=';
+	} else if (strstr(argument, "FILE") == NULL &&
+		   strcmp(argument, "DIR") != 0) {
+		return NULL;
+	}
+
+	/* "-" is the standard input, and "1" an option without its argument. */
+	if (value[0] == '\0' || strcmp(value, "-") == 0 ||
+		(setting->optional && strcmp(value, "1") == 0))
+		return NULL;
+	return value;
+}
+
+/* Store a value of the config file. */
 static void keep_from_file(const char *config, struct setting *setting,
 	const char *value, bool again)
 {
-	const char *argument = setting->argument ? setting->argument : "";
-	const char *slash = strrchr(config, '/');
-	bool is_path = strncmp(argument, "FILE", 4) == 0 ||
-		       strcmp(argument, "DIR") == 0;
-	/* "-" is the standard input, and "1" an option without its argument. */
-	bool is_relative = is_path && value[0] != '\0' && value[0] != '/' &&
-			   strcmp(value, "-") != 0 &&
-			   !(setting->optional && strcmp(value, "1") == 0);
+	const char *written = find_path(setting, value);
 	char *text;
 
-	/* A pipe, like /dev/stdin, has no folder. */
-	if (!is_relative || slash == NULL ||
-		strncmp(config, "/dev/fd/", 8) == 0 ||
-		strcmp(config, "/dev/stdin") == 0) {
+	if (written == NULL) {
 		keep(setting, value, again);
 		return;
 	}
 
-	CHECK(asprintf(&text, "%.*s/%s", (int)(slash - config), config,
-		      value + (strncmp(value, "./", 2) == 0 ? 2 : 0)) > 0);
+	char *path = path_in_file(config, written);
+	CHECK(asprintf(&text, "%.*s%s", (int)(written - value), value, path) >
+		0);
 	keep(setting, text, again);
 	free(text);
+	free(path);
 }
 
 static void take_setting(struct options_parser *parser, zconfig_t *item)

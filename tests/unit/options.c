@@ -33,6 +33,7 @@ static _Noreturn void program(int argc, char **argv)
 		{"engine", "NAME", "consensus engine", "raft"},
 		{"json", NULL, "JSON lines"},
 		{"peer", "NAME...", "any number of them"},
+		{"company", "ID=FILE...", "ids with their files"},
 		{"draw", "FILE", "a picture", .optional = true},
 		{0},
 	};
@@ -59,6 +60,8 @@ static _Noreturn void program(int argc, char **argv)
 		printf(" [%s]", options_text(&options, "peer"));
 	if (options_text(&options, "draw") != NULL)
 		printf(" draw %s", options_text(&options, "draw"));
+	if (options_text(&options, "company") != NULL)
+		printf(" [%s]", options_text(&options, "company"));
 	printf("\n");
 	exit(0);
 }
@@ -190,6 +193,12 @@ TEST(relative_paths)
 
 	got = run_file("data = d\nkey = -\n", "--data e");
 	assert_string_equal(got.out, "e - 500 raft 0\n");
+
+	got = run_file("company = a=a.key\ncompany = b=/b\ncompany = c\n",
+		"--data d --key k");
+	snprintf(expected, sizeof(expected),
+		"d k 500 raft 0 [a=%s/a.key\nb=/b\nc]\n", files.directory);
+	assert_string_equal(got.out, expected);
 }
 
 /* If a setting is given several times, all its values count. Values on the

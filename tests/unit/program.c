@@ -462,7 +462,7 @@ TEST(no_orphan)
 	if (controller == 0) {
 		struct child child;
 
-		(void)!child_start(&child, "sleep 1000");
+		(void)!child_start(&child, "sleep 1000", NULL);
 		(void)!write(ends[1], &child.pid, sizeof(child.pid));
 		raise(SIGKILL);
 	}

@@ -17,6 +17,7 @@
 #include "base/hex.h"
 #include "clock/clock.h"
 #include "crypto/crypto.h"
+#include "service/path.h"
 #include "store/directory.h"
 #include "wallet/roster.h"
 
@@ -60,14 +61,12 @@ static int read_file(
 /* The message omits the file's name, which may be a mistyped secret. */
 static bool read_public_key(struct new_network *job, struct roster_entry *entry)
 {
-	const char *name = roster_key_file(entry);
-	const char *slash = strrchr(job->list, '/');
-	int folder = slash && name[0] != '/' ? (int)(slash - job->list) + 1 : 0;
-	char path[PATH_MAX], text[PUBLIC_FILE_MAX];
+	char *path = path_in_file(job->list, roster_key_file(entry));
+	char text[PUBLIC_FILE_MAX];
 	size_t size = 0;
-
-	snprintf(path, sizeof(path), "%.*s%s", folder, job->list, name);
 	int error = read_file(text, &size, sizeof(text), path);
+
+	free(path);
 	bool is_good = error == 0 && roster_take_key(&job->roster, entry, text);
 	explicit_bzero(text, sizeof(text));
 	if (error == 0)

@@ -8,33 +8,54 @@
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/windows.h"
+#include "service/path.h"
 
 enum { COMMAND_BYTES = 1024, WORDS_MAX = 16, FIRST_LINE_BYTES = 256 };
 
-/* Split a command at its spaces. Return false if it has no word or too many. */
-static bool split(char *words[WORDS_MAX + 1], char *command)
+/* Return a copy of a command's word. A program's name without a slash is looked
+ * up in PATH. An argument is taken for a path if it begins with ./ or ../ */
+static char *copy_word(const char *word, bool is_program, const char *settings)
 {
+	bool is_path = is_program ? strchr(word, '/') != NULL
+				  : strncmp(word, "./", 2) == 0 ||
+					    strncmp(word, "../", 3) == 0;
+
+	return path_in_file(is_path ? settings : NULL, word);
+}
+
+static void free_words(char **words)
+{
+	for (; *words != NULL; words++)
+		free(*words);
+}
+
+/* Split a command at its spaces. Return false if it has no word or too many. */
+static bool split(
+	char *words[WORDS_MAX + 1], const char *command, const char *settings)
+{
+	char copy[COMMAND_BYTES], *rest;
 	size_t count = 0;
 
-	for (char *at = command; *at != '\0';) {
-		size_t size = strcspn(at, " ");
+	if (snprintf(copy, sizeof(copy), "%s", command) >= COMMAND_BYTES)
+		return false;
 
-		if (size > 0 && count == WORDS_MAX)
-			return false;
-		if (size > 0)
-			words[count++] = at;
-		at += size;
-		if (*at == ' ')
-			*at++ = '\0';
+	char *word = strtok_r(copy, " ", &rest);
+	for (; word != NULL && count < WORDS_MAX; count++) {
+		words[count] = copy_word(word, count == 0, settings);
+		word = strtok_r(NULL, " ", &rest);
 	}
 	words[count] = NULL;
-	return count > 0;
+
+	if (word != NULL)
+		free_words(words);
+	return count > 0 && word == NULL;
 }
 
 /* Run the command in its own process group, with these descriptors as its
@@ -80,14 +101,13 @@ static void close_pipes(struct child *child)
 /* Both processes have one end of `tie`, a pipe without data. When this process
  * ends, even by SIGKILL, the kernel closes our end. Then it sends the signal of
  * F_SETSIG to the program's process group (fcntl(2)). */
-int child_start(struct child *child, const char *command)
+int child_start(struct child *child, const char *command, const char *settings)
 {
-	char copy[COMMAND_BYTES], *words[WORDS_MAX + 1];
+	char *words[WORDS_MAX + 1];
 	int input[2] = {-1, -1}, output[2] = {-1, -1}, tie[2] = {-1, -1};
 	int error = 0;
 
-	if (snprintf(copy, sizeof(copy), "%s", command) >= COMMAND_BYTES ||
-		!split(words, copy))
+	if (!split(words, command, settings))
 		return E2BIG;
 	if (pipe2(input, O_CLOEXEC) != 0 || pipe2(output, O_CLOEXEC) != 0 ||
 		pipe2(tie, O_CLOEXEC) != 0)
@@ -108,16 +128,19 @@ int child_start(struct child *child, const char *command)
 	close(input[0]);
 	close(output[1]);
 	close(tie[0]);
+	free_words(words);
 	return error;
 }
 
-const char *child_windows_fault(const char *command)
+const char *child_windows_fault(const char *command, const char *settings)
 {
-	char path[COMMAND_BYTES], line[FIRST_LINE_BYTES];
-	snprintf(path, sizeof(path), "%.*s", (int)strcspn(command, " "),
-		command);
+	char *words[WORDS_MAX + 1], line[FIRST_LINE_BYTES];
 
-	FILE *file = fopen(path, "re");
+	if (!split(words, command, settings))
+		return NULL;
+	FILE *file = fopen(words[0], "re");
+	free_words(words);
+
 	if (file == NULL || fgets(line, sizeof(line), file) == NULL)
 		line[0] = '\0';
 	if (file != NULL)

@@ -16,11 +16,12 @@ struct child {
 };
 
 /* Start the program of a command such as "node pads.js". The command is split
- * at its spaces; no shell interprets it. Return 0 or an errno. */
-int child_start(struct child *child, const char *command);
+ * at its spaces; no shell interprets it. `settings` is the file that has the
+ * command, or NULL: see service/path.h. Return 0 or an errno. */
+int child_start(struct child *child, const char *command, const char *settings);
 /* Return what is wrong if the command names a script whose first line has bytes
  * of Windows, or NULL. Linux finds no interpreter for such a script. */
-const char *child_windows_fault(const char *command);
+const char *child_windows_fault(const char *command, const char *settings);
 /* Return true, and its status as in wait(2), if the program has ended. Then
  * kill all that it has started. */
 bool child_has_ended(struct child *child, int *status);

@@ -77,6 +77,14 @@ static const char *command_of(const struct program *p)
 	return options_text(p->setup.options, "program");
 }
 
+/* Return the settings file that has the command, or NULL. */
+static const char *file_of(const struct program *p)
+{
+	const struct options *options = p->setup.options;
+
+	return options_was_given(options, "program") ? NULL : options->config;
+}
+
 /* ---- starting the program, again and again ---- */
 
 /* Forget what the last process has reported and received. */
@@ -98,7 +106,7 @@ static int start(struct program *p)
 {
 	forget(p);
 	p->started_at = p->now;
-	return child_start(&p->child, command_of(p));
+	return child_start(&p->child, command_of(p), file_of(p));
 }
 
 static void restart(struct program *p)
@@ -400,7 +408,7 @@ static void program_open(
 	if (command_of(p) == NULL)
 		options_refuse(setup->options, "program",
 			"name the program for the pads, like ./pads.py");
-	fault = child_windows_fault(command_of(p));
+	fault = child_windows_fault(command_of(p), file_of(p));
 	if (fault != NULL) {
 		snprintf(why, sizeof(why),
 			"Linux cannot start it, because it %s; save it as "
