@@ -9,6 +9,7 @@
 
 #include "client/host.h"
 #include "clock/clock.h"
+#include "monitor/admission.h"
 #include "service/log.h"
 #include "ledger.h"
 
@@ -70,26 +71,12 @@ static void follow_ledger(struct airway *airway)
 	}
 }
 
-/* True if a node refuses the key, and none has accepted it. */
-static bool is_refused(const struct perch *client)
-{
-	struct perch_node_info node;
-	bool refuses = false;
-
-	for (int i = 0; perch_node_at(client, i, &node); i++) {
-		if (node.link == PERCH_UP)
-			return false;
-		refuses = refuses || node.err == PERCH_ERR_ROLE;
-	}
-	return refuses;
-}
-
 void identity_tick(struct airway *airway)
 {
 	struct identity *identity = &airway->identity;
 	size_t next = (identity->index + 1) % key_count(airway);
 
-	if (!is_refused(airway->monitor.client) ||
+	if (!admission_is_refused(airway->monitor.client) ||
 		clock_monotonic() < identity->paused_until)
 		return;
 

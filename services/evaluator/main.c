@@ -10,6 +10,7 @@
 #include "config/genesis.h"
 #include "config/keyfile.h"
 #include "evaluator.h"
+#include "monitor/admission.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
@@ -142,6 +143,10 @@ static void on_stalled(struct evaluator *evaluator, enum perch_err err)
 
 	/* present.c then asks all nodes for their oldest blocks. */
 	evaluator->is_stalled |= err == PERCH_ERR_NOT_FOUND;
+	/* A refused key is logged already, and `err` would blame the nodes. */
+	if (admission_is_refused(evaluator->client))
+		return;
+
 	if (err == PERCH_ERR_RESTORED)
 		execute_restored(evaluator, &evaluator->replay);
 	else if (err != PERCH_ERR_NOT_FOUND)
@@ -173,6 +178,7 @@ static void check_nodes(struct evaluator *evaluator)
 static void on_event(
 	struct evaluator *evaluator, const struct perch_event *event)
 {
+	admission_log(evaluator->client, event);
 	if (event->type == PERCH_EVENT_BLOCK && evaluator->alarm == ERR_OK)
 		execute_block(evaluator,
 			view_of(event->block->bytes, event->block->size));

@@ -9,6 +9,7 @@
 #include "config/genesis.h"
 #include "crypto/crypto.h"
 #include "service/listener.h"
+#include "monitor/admission.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
@@ -123,6 +124,7 @@ static void log_event(const struct perch_event *event)
 	if (event->type == PERCH_EVENT_STALLED)
 		log_warn("follow", "blocks do not come: %s",
 			event->failure->text);
+	admission_log(web.monitor.client, event);
 	log_impossible(model);
 	if (model->alarms != alarms)
 		log_error("alarm", "%s", model->alarm);
