@@ -196,9 +196,10 @@ static const char *endpoint(
 	if (text != NULL)
 		return text;
 	if (genesis.size == 0)
-		options_refuse(&options, name,
-			"this key is not in the genesis, so its endpoints "
-			"must be given");
+		options_refuse(&options, options_text(&options, "key"),
+			"no node of the genesis has this key; correct the "
+			"setting key. Only a node that joins later needs the "
+			"settings request, publish and listen");
 	endpoint_to_listen(room, genesis);
 	return room;
 }

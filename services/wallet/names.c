@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "contract/policy/policy.h"
+#include "crypto/crypto.h"
 #include "service/nearest.h"
 
 /* A port and a pad that the user has typed. Either may be "". */
@@ -334,5 +335,15 @@ struct perch_key wallet_key(const struct wallet *wallet, const char *name)
 	if (perch_unhex(&key, sizeof(key), wallet_text(wallet, name)) !=
 		PERCH_OK)
 		refuse_key(wallet, name);
+
+	/* A refused transaction is in a block, too. So a secret seed that was
+	 * copied by mistake must not be sent. */
+	struct key point;
+	memcpy(point.bytes, key.bytes, KEY_SIZE);
+	if (!key_is_valid(&point))
+		wallet_refuse(wallet, name,
+			"this is no public key; copy it again from "
+			"`perch-wallet key show FILE`, and never the seed of a "
+			"key file");
 	return key;
 }

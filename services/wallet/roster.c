@@ -77,6 +77,26 @@ size_t roster_count(const struct roster *roster, enum roster_kind kind)
 	return count;
 }
 
+const struct roster_entry *roster_evaluator(
+	const struct roster *roster, const struct roster_entry *entry)
+{
+	const struct roster_entry *found = NULL;
+
+	/* Nodes, evaluators and pages read the blocks themselves. */
+	if (entry->endpoint.port != 0)
+		return NULL;
+
+	for (size_t i = 0; i < roster->count; i++) {
+		const struct roster_entry *other = &roster->parties[i];
+
+		if (other->kind == ROSTER_EVALUATOR &&
+			(found == NULL ||
+				strcmp(other->machine, entry->machine) == 0))
+			found = other;
+	}
+	return found;
+}
+
 /* ---- words ---- */
 
 static bool consists_of(const char *text, const char *bytes, size_t size_max)
@@ -466,6 +486,33 @@ static bool clean_line(struct roster *roster, char *line, const char *end)
 
 /* ---- the whole list ---- */
 
+/* If the nodes are on loopback, all folders are on one machine. Otherwise an
+ * evaluator on loopback serves only its own folder. */
+static bool check_evaluators(struct roster *roster)
+{
+	const struct roster_entry *node = roster->parties;
+
+	while (node->kind != ROSTER_NODE)
+		node++;
+
+	for (size_t i = 0; i < roster->count && !is_loopback(node); i++) {
+		const struct roster_entry *entry = &roster->parties[i];
+		const struct roster_entry *asked =
+			roster_evaluator(roster, entry);
+
+		if (asked == NULL || !is_loopback(asked) ||
+			strcmp(asked->machine, entry->machine) == 0)
+			continue;
+		roster->line = asked->line;
+		return roster_refuse(roster,
+			TEXT(roster,
+				"%s (line %zu) cannot reach %s from another "
+				"machine; write this machine's own address"),
+			entry->name, entry->line, asked->host);
+	}
+	return true;
+}
+
 static bool check_whole(struct roster *roster)
 {
 	const char *engine = roster_option(&roster->network, "engine");
@@ -488,6 +535,8 @@ static bool check_whole(struct roster *roster)
 		return roster_refuse(roster,
 			TEXT(roster, "a line is missing; add one like \"%s\""),
 			roster_roles[missing].example);
+	if (!check_evaluators(roster))
+		return false;
 
 	roster->line = roster->network.line;
 	return engine == NULL || strcmp(engine, "bft") != 0 ||

@@ -75,6 +75,10 @@ bool roster_read(
 /* Return the value of an option, or NULL. */
 const char *roster_option(const struct roster_entry *entry, const char *name);
 size_t roster_count(const struct roster *roster, enum roster_kind kind);
+/* Return the evaluator that a party asks: the one on its machine, or else the
+ * first one. NULL: there is none, or the party asks none. */
+const struct roster_entry *roster_evaluator(
+	const struct roster *roster, const struct roster_entry *entry);
 /* Return the file that has a party's public key. NULL: the list has the key
  * itself, or none. */
 const char *roster_key_file(const struct roster_entry *entry);

@@ -140,21 +140,12 @@ bool roster_check_genesis(
 
 /* ---- the settings ---- */
 
-/* Name the evaluator on the party's own machine, or else the first one. */
 static void write_evaluator(FILE *file, const struct roster *roster,
 	const struct roster_entry *entry)
 {
-	const struct roster_entry *found = NULL;
+	const struct roster_entry *found = roster_evaluator(roster, entry);
 	char key[2 * KEY_SIZE + 1];
 
-	for (size_t i = 0; i < roster->count; i++) {
-		const struct roster_entry *other = &roster->parties[i];
-
-		if (other->kind == ROSTER_EVALUATOR &&
-			(found == NULL ||
-				strcmp(other->machine, entry->machine) == 0))
-			found = other;
-	}
 	if (found != NULL)
 		fprintf(file, "evaluator = \"%s@tcp://%s:%u\"\n",
 			key_text(key, found), found->host,

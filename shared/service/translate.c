@@ -30,7 +30,9 @@ static const char *const sentences[] = {
 	N_("expected always, demand or never"),
 	N_("expected en or ja"),
 	N_("no node of the genesis has this name"),
-	N_("this key is not in the genesis, so its endpoints must be given"),
+	N_("no node of the genesis has this key; correct the setting key. Only "
+	   "a node that joins later needs the settings request, publish and "
+	   "listen"),
 };
 
 bool uses_japanese(void)

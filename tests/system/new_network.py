@@ -96,10 +96,8 @@ page view perch.example""".replace("\n", "\r\n"), umask=0)
                "pads are simulated only on request: " + err)
 
 
-def mistakes(public):
+def mistakes(public, seed):
     """Return wrong lists, each with the start of its message."""
-    # One seed in 16 is also a valid public key; this one is not.
-    seed = "5eed" * 16
     many = "".join(f"node n{i} h{i}\n" for i in range(16))
     cases = [
         ("nod white h", '5: "nod" is unknown'),
@@ -151,6 +149,7 @@ def mistakes(public):
             ("islands", "i max-faulty=1", "1: perch/max-faulty: 1 needs"),
             ("islands", "i engine=bft", "1: the number of Byzantine"),
             ("islands", "i engine=paxos", "1: engine= has a wrong value"),
+            ("chart.example", "localhost", "3: authority (line 4) cannot"),
             ("authority", "", ' a line is missing; add one like "auth'),
             ("evaluator chart chart.example", "port p pads=A",
              ' a line is missing; add one like "evaluator'))]
@@ -159,12 +158,12 @@ def mistakes(public):
 def refusals():
     """Each mistake names its line, repeats no secret, and leaves no file."""
     with folder() as base:
-        public, _ = new_key(base, "a")
+        public, seed = new_key(base, "a")
         (base / "seed").write_text("seed " + public)
         (base / "two").write_text(public + "\n" + public)
 
         before = {*os.listdir(base), "list"}
-        for text, words in mistakes(public):
+        for text, words in mistakes(public, seed):
             code, out, err = make(base, text)
             expect(code == 2 and "list:" + words in err and not out,
                    "%r: %s%s" % (text, out, err))
@@ -173,6 +172,89 @@ def refusals():
 
         _, _, err = make(base, LIST + "observer blue", "--lang", "ja")
         expect("2 行目" in err, err)
+
+
+def seed_is_not_sent():
+    """No command puts a secret seed into a transaction."""
+    with folder() as base:
+        public, seed = new_key(base, "a")
+        make(base, LIST.replace("192.0.2.1", "127.0.0.1:1"))
+        for words in (("register", "operator", "--name", "a", "--party"),
+                      ("replace-key", "--party", public, "--by"),
+                      ("set-node", "--name", "a", "--role", "none",
+                       "--node-key")):
+            code, out, err = run(
+                WALLET, *words, seed, "--evaluator=", "--config",
+                base / "islands/authority/authority.conf")
+            expect(code == 2 and "no public key" in err, out + err)
+            expect(seed not in out + err, out + err)
+
+
+def from_a_pipe():
+    """A pipe has no folder, so its paths start at the working directory."""
+    with folder() as base:
+        public, _ = new_key(base, "a")
+        for n, pipe in enumerate(("/dev/stdin", "/proc/self/fd/0")):
+            code, _, err = run(WALLET, "new-network", pipe, "--out", str(n),
+                               input=LIST + "observer a key=a.pub", cwd=base)
+            expect(code == 0, err)
+            _, out, err = run(WALLET, "key", "show", "--config", pipe,
+                              input="key = a.key\n", cwd=base)
+            expect(public in out, out + err)
+
+
+def pad_program():
+    """The controller starts the program beside its settings, and not one of
+    the same name in the working directory."""
+    with folder() as base:
+        for place in base, base / "a port":
+            place.mkdir(exist_ok=True)
+            (place / "pads").write_text(f"#!/bin/sh\necho >'{place}/ran'\n")
+            (place / "pads").chmod(0o755)
+
+        for command, words, place in (
+                ("./pads", (), base / "a port"),
+                ("sh ./pads", (), base / "a port"),
+                ("./pads", ("--program", "./pads"), base)):
+            (base / "a port/conf").write_text(f'program = "{command}"\n')
+            with subprocess.Popen(
+                    [os.path.join(BIN, "perch-controller"), "--try", "--port",
+                     "p", "--driver", "program", "--config", "a port/conf",
+                     *words], cwd=base, stdin=subprocess.PIPE):
+                until(lambda: list(base.rglob("ran")), 20, "the program runs")
+            expect(list(base.rglob("ran")) == [place / "ran"], files(base))
+            (place / "ran").unlink()
+
+
+def wrong_key_files():
+    """A service whose key file is not that of the list says so."""
+    with folder() as base, contextlib.ExitStack() as stack:
+        first, claim = reserve_ports()
+        stack.enter_context(claim)
+        make(base, f"""network islands
+            node blue 127.0.0.1:{first}
+            evaluator chart 127.0.0.1:{first + 3} on=blue
+            page view 127.0.0.1:{first + 4} on=blue
+            authority""")
+        new_key(base, "wrong")
+
+        def command(service, *words):
+            return [os.path.join(BIN, "perch-" + service), *words, "--config",
+                    base / f"islands/blue/{service}.conf"]
+
+        wrong = "--key", base / "wrong.key"
+        run(*command("node", "init"))
+        code, _, err = run(*command("node", *wrong))
+        expect(code == 2 and "wrong.key: no node of the genesis" in err, err)
+
+        for service, words in ("node", ()), ("evaluator", wrong), ("web", wrong):
+            log = stack.enter_context(open(base / service, "w"))
+            process = subprocess.Popen(command(service, *words), stderr=log)
+            stack.callback(process.wait)
+            stack.callback(process.kill)
+        for service in "evaluator", "web":
+            until(lambda: "correct the setting key" in
+                  (base / service).read_text(), 20, service + " blames its key")
 
 
 def all_or_nothing():
@@ -292,5 +374,6 @@ def in_the_package_folders():
 
 
 if __name__ == "__main__":
-    main(folders_and_keys, refusals, all_or_nothing, interrupted,
+    main(folders_and_keys, refusals, seed_is_not_sent, from_a_pipe,
+         pad_program, wrong_key_files, all_or_nothing, interrupted,
          from_any_directory, in_the_package_folders)

@@ -180,9 +180,10 @@ static void check_endpoints(struct diagnosis *diagnosis)
 		const char *text = diagnosis->config->endpoints[i];
 		if (text == NULL && own[i].size == 0) {
 			doctor_fault(diagnosis,
-				"this key is not in the genesis, so its "
-				"addresses are needed: the settings request, "
-				"publish and listen");
+				"no node of the genesis has this key; correct "
+				"the setting key. Only a node that joins later "
+				"needs the settings request, publish and "
+				"listen");
 			return;
 		}
 
