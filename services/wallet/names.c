@@ -6,6 +6,7 @@
 #include "names.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "contract/policy/policy.h"
@@ -328,22 +329,39 @@ static _Noreturn void refuse_key(const struct wallet *wallet, const char *name)
 	wallet_refuse(wallet, name, "a key is 64 hex digits");
 }
 
-struct perch_key wallet_key(const struct wallet *wallet, const char *name)
+/* Exit because the setting `name` has the form of a key, but is none. */
+static _Noreturn void refuse_point(struct wallet *wallet, const char *name)
+{
+	const char *slip = "";
+
+	if (strcmp(name, "party") == 0) {
+		if (wallet->client == NULL)
+			wallet_open(wallet, NEED_NODES);
+		slip = find_hint(wallet, "unknown_party");
+	}
+
+	fprintf(stderr, "%s: %s: %s%s\n", wallet->program, name,
+		wallet_localize(wallet,
+			"this is no public key; copy it again from "
+			"`perch-wallet key show FILE`, and never the seed of a "
+			"key file"),
+		slip);
+	exit(EXIT_USAGE);
+}
+
+/* A refused transaction is in a block, too. So a secret seed that was copied by
+ * mistake must not be sent. */
+struct perch_key wallet_key(struct wallet *wallet, const char *name)
 {
 	struct perch_key key;
+	struct key point;
 
 	if (perch_unhex(&key, sizeof(key), wallet_text(wallet, name)) !=
 		PERCH_OK)
 		refuse_key(wallet, name);
 
-	/* A refused transaction is in a block, too. So a secret seed that was
-	 * copied by mistake must not be sent. */
-	struct key point;
 	memcpy(point.bytes, key.bytes, KEY_SIZE);
 	if (!key_is_valid(&point))
-		wallet_refuse(wallet, name,
-			"this is no public key; copy it again from "
-			"`perch-wallet key show FILE`, and never the seed of a "
-			"key file");
+		refuse_point(wallet, name);
 	return key;
 }

@@ -126,7 +126,7 @@ _Noreturn void wallet_refuse(
 /* ---- names.c ---- */
 
 /* Read a setting that is a public key. Exit if it is malformed. */
-struct perch_key wallet_key(const struct wallet *wallet, const char *name);
+struct perch_key wallet_key(struct wallet *wallet, const char *name);
 
 /* WINDOWS_UTF16, which has a shorter translation here. */
 #define WALLET_UTF16                                                           \

@@ -7,6 +7,8 @@ import os
 import re
 import sys
 
+from nacl.bindings import crypto_core_ed25519_is_valid_point
+
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run  # noqa: E402
 
@@ -34,8 +36,12 @@ def unknown_names(c, *more):
             "curfw", "--remove")
     refused("alice", "JU1234567890", "lend-aircraft", "JU1234567891",
             "--party", c.key)
-    refused("authority", c.key, "grant-tier", "--tier", "1", "--party",
-            c.key[:-1] + ("0" if c.key[-1] != "0" else "1"))
+
+    # Most slips give no valid key, and then the wallet sends nothing.
+    slip = c.key[:-1] + ("0" if c.key[-1] != "0" else "1")
+    is_sent = crypto_core_ed25519_is_valid_point(bytes.fromhex(slip))
+    says(c, "authority", 1 if is_sent else 2, 'did you mean "%s"?' % c.key,
+         "grant-tier", "--tier", "1", "--party", slip, *more)
 
 
 def controller(c):
