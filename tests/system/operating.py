@@ -37,6 +37,7 @@ def handbook():
             return file.read()
     pages = re.findall(r"^\| \[.*?\]\((.*?)\)", read("README.md"), re.M)
     expect({*pages, "README.md"} == set(os.listdir(HANDBOOK)), pages)
+    pages.remove("containers.md")  # it has another network, and its own test
     return re.sub(r"^```.*?^```", "", "".join(map(read, pages)),
                   flags=re.M | re.S)
 
