@@ -20,7 +20,7 @@
 #   run/test.sh arm64      the unit tests of the controller and of libperch,
 #                          built for arm64 and run by QEMU
 #   run/test.sh container  build the image with Podman, and run the demo and the
-#                          Compose network in it: about six minutes
+#                          Compose network in it: up to 12 minutes
 set -u
 cd "$(dirname "$0")/.." || exit 1
 

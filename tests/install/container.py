@@ -412,6 +412,10 @@ def lose_data():
     in_volume("white", documented("docker compose run")[-2], input=key)
     podman("start", container("white"))
     await_log("white", "this node has to recover")
+
+    # After a wrong `init`, it would first take part, until a peer objects.
+    log = logs(container("white")).rpartition("node: stopping")[2]
+    expect("role:" not in log.partition("has to recover")[0], log)
     await_healthy("white")
 
 
