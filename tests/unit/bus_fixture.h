@@ -24,9 +24,10 @@ enum { DEADLINE_MS = 20000, SERVER = 0, ALICE = 1, BOB = 2, BUSES = 3 };
 static struct {
 	struct keypair pairs[BUSES];
 	struct bus *buses[BUSES];
-	void *context;       /* ZeroMQ context of the hostile peers */
-	bool admits_unknown; /* the request socket accepts unknown keys */
-	char bound[128];     /* address of the server's last socket */
+	void *context;        /* ZeroMQ context of the hostile peers */
+	size_t hostile_count; /* hostile peers that are open */
+	bool admits_unknown;  /* the request socket accepts unknown keys */
+	char bound[128];      /* address of the server's last socket */
 } fixture;
 
 static bool admits(
@@ -64,6 +65,9 @@ static void tear_down(void)
 {
 	for (size_t i = 0; i < BUSES; i++)
 		bus_close(&fixture.buses[i]);
+	/* A failed test leaves hostile peers open, and libzmq would wait for
+	 * them forever. */
+	assert_int_equal(fixture.hostile_count, 0);
 	zmq_ctx_term(fixture.context);
 }
 

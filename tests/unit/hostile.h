@@ -25,6 +25,7 @@ UNUSED static struct hostile hostile_open(int type, size_t who)
 	char name[48];
 	int zero = 0;
 
+	fixture.hostile_count++;
 	zmq_setsockopt(out.socket, ZMQ_LINGER, &zero, sizeof(zero));
 	snprintf(name, sizeof(name), "inproc://watch-%u", names++);
 	zmq_socket_monitor(out.socket, name, ZMQ_EVENT_ALL);
@@ -49,6 +50,7 @@ UNUSED static void hostile_close(struct hostile *hostile)
 	zmq_socket_monitor(hostile->socket, NULL, 0);
 	zmq_close(hostile->monitor);
 	zmq_close(hostile->socket);
+	fixture.hostile_count--;
 }
 
 UNUSED static bool hostile_saw(struct hostile *hostile, unsigned events)
