@@ -90,6 +90,9 @@ struct bus_socket {
 	enum bus_link link_reported; /* last state that bus_wait reported */
 	/* When to reconnect, unless the link is up. Servers: INT64_MAX. */
 	time_ms retry_at;
+	/* From then on, a failed handshake has the server's name resolved
+	 * again. */
+	time_ms renew_at;
 	bool is_unresolved; /* the server's name is being resolved */
 	bool has_address;   /* the server's host has an address */
 	struct key server;

@@ -37,6 +37,10 @@ enum {
 	LOST_ATTEMPTS = 3,
 	RESOLVER_MS = 20, /* pause between two looks at an unresolved name */
 	TIME_STAMP = 12,  /* bytes of this option of TCP */
+	/* TCP and the handshake together get so many times a name's patience.
+	 * That is less than libperch waits, or it would never get past a
+	 * program that accepts a connection and says nothing. */
+	HANDSHAKE_PATIENCES = 4,
 };
 
 void link_close(struct bus_socket *socket)
@@ -90,6 +94,16 @@ static void begin_turn(struct bus_socket *socket, bool begins_round)
 	socket->turn_at = socket->tried_at + name->patience_ms;
 }
 
+/* Add time for the handshake, because TCP has connected. */
+static void extend_turn(struct bus_socket *socket)
+{
+	const struct server_name *name = find_choice(socket);
+
+	if (name != NULL && socket->turn_at != INT64_MAX)
+		socket->turn_at = socket->tried_at +
+				  HANDSHAKE_PATIENCES * name->patience_ms;
+}
+
 /* Give up socket->address. The last one of a round keeps its time: this is the
  * pause between two rounds. */
 static void end_turn(struct bus_socket *socket)
@@ -120,6 +134,7 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 		socket->unread = (struct unread){0};
 		socket->connected_at = clock_monotonic();
 		socket->retry_at = socket->connected_at + LINK_RETRY_MS;
+		extend_turn(socket);
 		/* Until this attempt has a result, the last one counts. */
 		if (socket->link == BUS_LINK_DOWN)
 			socket->link = BUS_LINK_SHAKING;
@@ -138,8 +153,6 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 		break;
 	case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL: /* libzmq tries again */
 		socket->link = broken_handshake(socket, value);
-		if (socket->link == BUS_LINK_FULL)
-			keep_address(socket);
 		pause = LINK_RETRY_MS;
 		break;
 	case ZMQ_EVENT_DISCONNECTED:
@@ -164,10 +177,16 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 		return;
 	}
 
-	if (socket->link != BUS_LINK_DOWN)
-		end_turn(socket);
 	socket->connected_at = 0;
 	socket->retry_at = clock_monotonic() + pause;
+	if (socket->link == BUS_LINK_DOWN)
+		return;
+
+	end_turn(socket);
+	/* Each attempt postpones retry_at, but the server may have moved. */
+	if (endpoint_has_name(&socket->endpoint) &&
+		socket->retry_at > socket->renew_at)
+		socket->retry_at = socket->renew_at;
 }
 
 void link_update(struct bus_socket *socket)
@@ -241,6 +260,7 @@ enum err link_open(struct bus_socket *socket)
 	if (!renew(socket))
 		return ERR_IO;
 	if (endpoint_has_name(&socket->endpoint)) {
+		socket->renew_at = clock_monotonic() + LINK_RETRY_MS;
 		names_ask(&socket->bus->names, socket->endpoint.name);
 		connect_by_name(socket);
 	} else {
@@ -283,18 +303,12 @@ void link_limit(struct bus_socket *socket)
 		(void)link_reconnect(socket); /* without a file: try later */
 }
 
-/* Return when to try the next address. A handshake is never interrupted. */
-static time_ms turn_due_at(const struct bus_socket *socket)
-{
-	return socket->connected_at == 0 ? socket->turn_at : INT64_MAX;
-}
-
 time_ms link_due_at(const struct bus_socket *socket, time_ms now)
 {
 	if (socket->link == BUS_LINK_UP)
 		return INT64_MAX;
 	time_ms at =
-		socket->is_unresolved ? now + RESOLVER_MS : turn_due_at(socket);
+		socket->is_unresolved ? now + RESOLVER_MS : socket->turn_at;
 	return at < socket->retry_at ? at : socket->retry_at;
 }
 
@@ -304,7 +318,7 @@ void link_retry(struct bus_socket *socket, time_ms now)
 		connect_by_name(socket);
 	if (socket->link == BUS_LINK_UP)
 		return;
-	if (now >= turn_due_at(socket))
+	if (now >= socket->turn_at)
 		try_next_address(socket, now);
 	if (now < socket->retry_at)
 		return;

@@ -116,5 +116,6 @@ void name_note_failure(
 	struct server_name *name, struct ip address, time_ms waited_ms)
 {
 	name->first = name_next(name, address);
-	set_patience(name, 2 * waited_ms);
+	if (2 * waited_ms > name->patience_ms)
+		set_patience(name, 2 * waited_ms);
 }

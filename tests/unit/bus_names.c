@@ -243,6 +243,74 @@ TEST(another_server_has_an_address)
 	assert_remembered(addresses);
 }
 
+/* Listen at 127.0.0.2 and the server's port, as another program. */
+static int listen_beside(void)
+{
+	int fd = ip_bind(ip_of("127.0.0.2"), bound_port(), SOCK_STREAM);
+
+	assert_int_equal(listen(fd, 16), 0);
+	return fd;
+}
+
+/* The kernel resets a connection that is closed with unread bytes. Return true
+ * if there was one. */
+static bool reset_next(int listener)
+{
+	int fd = accept(listener, NULL, NULL);
+	char byte;
+
+	if (fd < 0)
+		return false;
+	(void)recv(fd, &byte, 1, MSG_PEEK);
+	close(fd);
+	return true;
+}
+
+/* A full server resets connections. So does a forwarder without a target. */
+TEST(an_address_resets_connections)
+{
+	static const char *const addresses[] = {"127.0.0.2", "127.0.0.1", NULL};
+
+	bind_server(BUS_REQUEST_SERVER);
+	int other = listen_beside();
+	struct bus_socket *client = connect_several(addresses);
+
+	UNTIL((reset_next(other), is_up(client)));
+	assert_remembered(addresses);
+	close(other);
+}
+
+/* libperch drops a socket before libzmq gives up its handshake. */
+TEST(an_address_never_shakes_hands)
+{
+	static const char *const addresses[] = {"127.0.0.2", "127.0.0.1", NULL};
+
+	bind_server(BUS_REQUEST_SERVER);
+	int other = listen_beside();
+	time_ms begun = clock_monotonic();
+	struct bus_socket *client = connect_several(addresses);
+
+	UNTIL(ip_equal(client->address, ip_loopback_v4));
+	assert_in_range(clock_monotonic() - begun, 0, HANDSHAKE_MS - 1);
+	assert_remembered(addresses);
+	UNTIL(is_up(client));
+	close(other);
+}
+
+/* libzmq tries again and again at the old address. */
+TEST(another_program_gets_the_old_address)
+{
+	bind_server(BUS_REQUEST_SERVER);
+	int other = listen_beside();
+
+	address = INADDR_LOOPBACK + 1;
+	struct bus_socket *client = connect_host("server.example");
+	UNTIL(reset_next(other));
+	address = INADDR_LOOPBACK;
+	UNTIL((client->renew_at = 0, reset_next(other), is_up(client)));
+	close(other);
+}
+
 /* A server starts late, and later comes back at another address of its name. */
 TEST(turns_go_on)
 {
@@ -283,5 +351,9 @@ TEST(patience_grows)
 	assert_true(ip_equal(name_first(&name), ip_of("192.0.2.1")));
 
 	name_note_success(&name, ip_of("192.0.2.1"), 600);
+	assert_int_equal(name.patience_ms, 1200);
+
+	/* Another program that is near takes no time from the server. */
+	name_note_failure(&name, ip_of("2001:db8::1"), 5);
 	assert_int_equal(name.patience_ms, 1200);
 }
