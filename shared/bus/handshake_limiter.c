@@ -1,6 +1,16 @@
 /* bus/handshake_limiter.c -- see handshake_limiter.h. */
 #include "bus/handshake_limiter.h"
 
+#include "base/check.h"
+
+enum {
+	PROVIDER = -1, /* the level above IP_SITE: a /32 */
+	PROVIDER_BYTES = 32 / 8,
+	/* A provider with more than this part of the places loses one first.
+	 * Registries give out up to a /29, which is eight of them. */
+	PROVIDER_SHARE = 16,
+};
+
 static bool is_known(const struct handshake_limiter *limiter, struct ip subnet)
 {
 	for (size_t i = 0; i < HANDSHAKE_ADDRESSES_MAX; i++) {
@@ -107,11 +117,63 @@ void handshake_limiter_let_in(struct handshake_limiter *limiter,
 	limiter->known[at].at = now;
 }
 
-static bool is_in_same(const struct handshake *a, const struct handshake *b,
-	enum ip_level level)
+/* ---- choose a connection that loses its place ---- */
+
+/* Connections of a list that can still be chosen. */
+struct shortlist {
+	size_t count;
+	const struct handshake *items[HANDSHAKE_CHOICE_MAX];
+};
+
+static struct ip network_of(const struct handshake *handshake, int level)
 {
-	return ip_equal(
-		ip_network(a->address, level), ip_network(b->address, level));
+	struct ip ip = ip_network(handshake->address,
+		level == PROVIDER ? IP_SITE : (enum ip_level)level);
+
+	if (level == PROVIDER && !ip_is_v4(ip))
+		memset(ip.bytes + PROVIDER_BYTES, 0,
+			sizeof(ip.bytes) - PROVIDER_BYTES);
+	return ip;
+}
+
+/* Keep only the connections in the network of `chosen`. */
+static void narrow(
+	struct shortlist *shortlist, const struct handshake *chosen, int level)
+{
+	const struct ip network = network_of(chosen, level);
+	size_t kept = 0;
+
+	for (size_t i = 0; i < shortlist->count; i++) {
+		if (ip_equal(network_of(shortlist->items[i], level), network))
+			shortlist->items[kept++] = shortlist->items[i];
+	}
+	shortlist->count = kept;
+}
+
+/* Return the newest connection of the networks that have the most. Set `most`
+ * to that number. */
+static const struct handshake *find_fullest(
+	const struct shortlist *shortlist, int level, size_t *most)
+{
+	struct ip networks[HANDSHAKE_CHOICE_MAX];
+	const struct handshake *found = shortlist->items[0];
+
+	for (size_t i = 0; i < shortlist->count; i++)
+		networks[i] = network_of(shortlist->items[i], level);
+
+	*most = 0;
+	for (size_t i = 0; i < shortlist->count; i++) {
+		size_t same = 0;
+		for (size_t j = 0; j < shortlist->count; j++)
+			same += ip_equal(networks[i], networks[j]);
+		if (same > *most ||
+			(same == *most &&
+				shortlist->items[i]->since > found->since)) {
+			*most = same;
+			found = shortlist->items[i];
+		}
+	}
+	return found;
 }
 
 /* True if the network of `a` must lose a place rather than that of `b`. */
@@ -125,30 +187,52 @@ static bool goes_first(const struct handshake *a, const struct handshake *b,
 
 size_t handshake_limiter_choose(const struct handshake *list, size_t count)
 {
-	size_t known = 0, first = 0;
+	struct shortlist shortlist = {0};
+	size_t known = 0, most;
 
+	CHECK(count > 0 && count <= HANDSHAKE_CHOICE_MAX);
 	for (size_t i = 0; i < count; i++)
 		known += list[i].is_known;
-	const bool from_known = 2 * known > count;
-	while (list[first].is_known != from_known)
-		first++;
+	for (size_t i = 0; i < count; i++) {
+		if (list[i].is_known == (2 * known > count))
+			shortlist.items[shortlist.count++] = &list[i];
+	}
+
+	/* A provider has too many /48 for the table, so each seems new. */
+	const struct handshake *first =
+		find_fullest(&shortlist, PROVIDER, &most);
+	if (most > count / PROVIDER_SHARE && !ip_is_v4(first->address))
+		narrow(&shortlist, first, PROVIDER);
 
 	/* Each level chooses within the network that the wider one chose. */
 	for (enum ip_level level = IP_SITE; level <= IP_SUBNET; level++) {
-		for (size_t i = 0; i < count; i++) {
-			if (list[i].is_known == from_known &&
-				goes_first(&list[i], &list[first], level) &&
-				(level == IP_SITE ||
-					is_in_same(&list[i], &list[first],
-						level - 1)))
-				first = i;
+		for (size_t i = 0; i < shortlist.count; i++) {
+			if (goes_first(shortlist.items[i], first, level))
+				first = shortlist.items[i];
 		}
+		narrow(&shortlist, first, (int)level);
 	}
 
-	for (size_t i = 0; i < count; i++) {
-		if (list[i].since < list[first].since &&
-			is_in_same(&list[i], &list[first], IP_SUBNET))
-			first = i;
+	for (size_t i = 0; i < shortlist.count; i++) {
+		if (shortlist.items[i]->since < first->since)
+			first = shortlist.items[i];
 	}
-	return first;
+	return (size_t)(first - list);
+}
+
+size_t handshake_limiter_choose_admitted(
+	const struct handshake *list, size_t count)
+{
+	struct shortlist shortlist = {0};
+	const struct handshake *first = list;
+	size_t most;
+
+	CHECK(count > 0 && count <= HANDSHAKE_CHOICE_MAX);
+	for (size_t i = 0; i < count; i++)
+		shortlist.items[shortlist.count++] = &list[i];
+	for (int level = PROVIDER; level <= IP_SUBNET; level++) {
+		first = find_fullest(&shortlist, level, &most);
+		narrow(&shortlist, first, level);
+	}
+	return (size_t)(first - list);
 }

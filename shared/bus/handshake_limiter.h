@@ -36,6 +36,7 @@ enum {
 	/* The number of recent connections halves in this time, which is as
 	 * long as a handshake may take. */
 	HANDSHAKE_HALVED_MS = 10000,
+	HANDSHAKE_CHOICE_MAX = 128 + 1, /* connections to choose one from */
 };
 
 /* A connection whose handshake has not ended. */
@@ -77,8 +78,14 @@ void handshake_limiter_let_in(struct handshake_limiter *limiter,
 	struct ip address, const struct key *key, time_ms now);
 /* Choose the one of `count` > 0 connections that must go when there is one too
  * many: the oldest of the address that has connected most often. With IPv6, the
- * /48 is chosen first, then the /56 in it, then the /64. Known addresses lose
+ * /48 is chosen first, then the /56 in it, then the /64; and all of them in the
+ * fullest /32, if that has over a sixteenth of the places. Known addresses lose
  * none as long as they have at most half of the places. */
 size_t handshake_limiter_choose(const struct handshake *list, size_t count);
+/* The same for connections whose handshake has ended: the newest of the address
+ * that has the most. With IPv6, the /32 is chosen first, then the /48, the /56
+ * and the /64. Between equals, the newest connection goes. */
+size_t handshake_limiter_choose_admitted(
+	const struct handshake *list, size_t count);
 
 #endif

@@ -351,26 +351,60 @@ uint32_t proxy_client_id(const char *address)
 	return ntohl(in.s_addr) & 0xffffff;
 }
 
+static bool has_place_for_key(const struct proxy *proxy, const struct key *key)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
+		const struct client *client = &proxy->clients[i];
+		count += client->id != 0 && client->standing == ENROLLED &&
+			 key_equal(&client->key, key);
+	}
+	return count < PROXY_PER_KEY_MAX;
+}
+
+/* Find a place for a client without an enrolled key. If none is free, take one
+ * from an address that has at least two more than this client's. */
+static bool find_unknown_place(struct proxy *proxy, const struct client *fresh)
+{
+	struct client *others[PROXY_UNKNOWN_MAX];
+	struct handshake handshakes[PROXY_UNKNOWN_MAX + 1];
+	size_t count = 0;
+
+	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
+		struct client *client = &proxy->clients[i];
+		if (client->id == 0 || client->standing != UNKNOWN)
+			continue;
+		CHECK(count < PROXY_UNKNOWN_MAX);
+		handshakes[count] = client->handshake;
+		others[count++] = client;
+	}
+	if (count < PROXY_UNKNOWN_MAX)
+		return true;
+
+	handshakes[count] = fresh->handshake;
+	handshakes[count].since = INT64_MAX; /* the newest loses a tie */
+	size_t chosen =
+		handshake_limiter_choose_admitted(handshakes, count + 1);
+	if (chosen == count)
+		return false;
+	client_disconnect(proxy, others[chosen],
+		"is cut: clients without an enrolled key need a place, and it, "
+		"or its IPv6 network, has the most of them");
+	return true;
+}
+
 enum err proxy_admit(struct proxy *proxy, uint32_t id, const struct key *key)
 {
 	const int unsent_max = UNSENT_UNKNOWN;
-	size_t others = 0;
 	enum err err = ERR_OK;
 
 	lock(proxy);
 	struct client *client = client_find(proxy, id);
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
-		const struct client *other = &proxy->clients[i];
-		if (other->id == 0 || other->standing == PENDING)
-			continue;
-		others += key == NULL ? other->standing == UNKNOWN
-				      : other->standing == ENROLLED &&
-						key_equal(&other->key, key);
-	}
 	if (client == NULL || client->standing != PENDING) {
 		err = ERR_NOT_FOUND;
-	} else if (others >= (size_t)(key == NULL ? PROXY_UNKNOWN_MAX
-						  : PROXY_PER_KEY_MAX)) {
+	} else if (key == NULL ? !find_unknown_place(proxy, client)
+			       : !has_place_for_key(proxy, key)) {
 		err = ERR_FULL;
 		client->reset_at = clock_monotonic() + REFUSED_MS;
 	} else {

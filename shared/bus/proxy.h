@@ -67,8 +67,9 @@ uint32_t proxy_client_id(const char *address);
 size_t proxy_client_index(uint32_t id); /* index of the client's slot */
 /* Set the key that CURVE has authenticated for a connection (NULL: it is not
  * enrolled). ERR_NOT_FOUND: there is no such connection. ERR_FULL: too many
- * connections have this key, or have no enrolled key. Then the proxy resets
- * this one a second later, and the client tries again. */
+ * connections have this key, or have no enrolled key and no other address has
+ * more than its share of those. Then the proxy resets this one a second later,
+ * and the client tries again. */
 MUST_CHECK enum err proxy_admit(
 	struct proxy *proxy, uint32_t id, const struct key *key);
 bool proxy_is_connected(struct proxy *proxy, uint32_t id);

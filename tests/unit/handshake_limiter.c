@@ -204,6 +204,48 @@ TEST(a_known_address_in_a_network_that_floods)
 	flood(32768, v6(1, 0x8000, 2));
 }
 
+/* A stranger with a /32 or a /29 never comes from the same /48 again. */
+TEST(a_flood_from_a_provider)
+{
+	struct handshake list[PLACES + 1];
+
+	for (unsigned providers = 1; providers <= 8; providers *= 8) {
+		list[0] = (struct handshake){v4(1), false, {1, 1, 1}, 1};
+		for (unsigned i = 1; i <= PLACES; i++) {
+			list[i] = (struct handshake){
+				v6((uint8_t)i, 0, 1), false, {1, 1, 1}, 1 + i};
+			list[i].address.bytes[3] += (uint8_t)(i % providers);
+		}
+		assert_int_not_equal(
+			handshake_limiter_choose(list, PLACES + 1), 0);
+	}
+}
+
+/* The last connection of each list is the new one. */
+TEST(admitted_connections)
+{
+	const struct {
+		struct ip addresses[4];
+		size_t goes;
+	} cases[] = {
+		{{v4(1), v4(2), v4(3), v4(4)}, 3},
+		{{v4(1), v4(1), v4(2), v4(2)}, 3},
+		{{v4(1), v4(1), v4(2), v4(3)}, 1},
+		{{v6(1, 0, 1), v6(2, 0, 1), v4(1), v4(2)}, 1},
+		{{v6(1, 0, 1), v6(1, 0x100, 1), v6(2, 0, 1), v6(3, 0, 1)}, 1},
+		{{v6(1, 0, 1), v6(1, 0, 2), v6(1, 1, 1), v6(1, 2, 1)}, 1},
+	};
+	struct handshake list[4];
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		for (size_t j = 0; j < 4; j++)
+			list[j] = (struct handshake){
+				cases[i].addresses[j], .since = (time_ms)j};
+		assert_int_equal(handshake_limiter_choose_admitted(list, 4),
+			cases[i].goes);
+	}
+}
+
 TEST(one_site_does_not_fill_the_log)
 {
 	struct handshake_failures failures = {0};

@@ -259,6 +259,34 @@ TEST(connection_limits)
 	}
 }
 
+/* Anonymous clients from one address do not keep out those from another. */
+TEST(anonymous_places_are_shared)
+{
+	static struct hostile hostile[PROXY_UNKNOWN_MAX];
+	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+	char from[ENDPOINT_SIZE];
+
+	fixture.admits_unknown = true;
+	snprintf(from, sizeof(from), "tcp://127.0.0.2:0;127.0.0.1%s",
+		strrchr(fixture.bound, ':'));
+	for (size_t i = 0; i < PROXY_UNKNOWN_MAX; i++) {
+		hostile[i] = hostile_open(ZMQ_DEALER, BOB);
+		zmq_connect(hostile[i].socket, from);
+		UNTIL(hostile_saw(&hostile[i], IS_UP));
+	}
+
+	struct bus_socket *bob = connect_client(BOB, BUS_REQUEST_CLIENT);
+	round_trip(server, bob, NULL);
+	/* The client that has lost its place does not get it back. */
+	size_t next = 0;
+	UNTIL(hostile_saw(&hostile[next++ % PROXY_UNKNOWN_MAX],
+		ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL));
+	round_trip(server, bob, NULL);
+	assert_int_equal(bus_link_count(bob), 1);
+	for (size_t i = 0; i < PROXY_UNKNOWN_MAX; i++)
+		hostile_close(&hostile[i]);
+}
+
 /* Open a TCP connection from this address of the machine. */
 static int connect_silently(const struct sockaddr_in *to, in_addr_t from)
 {
@@ -355,7 +383,7 @@ TEST(heartbeats_are_forgiven)
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
 	struct bus_socket *bob = connect_client(BOB, BUS_REQUEST_CLIENT);
 	struct proxy *proxy = fixture.buses[SERVER]->proxy;
-	size_t seconds = 0;
+	size_t seconds = 0, paused = 0;
 
 	fixture.admits_unknown = true;
 	round_trip(server, bob, NULL);
@@ -365,10 +393,11 @@ TEST(heartbeats_are_forgiven)
 	while (client_find(proxy, id) != NULL) {
 		client->forwarded += a_second;
 		client_tick(proxy, client, 0);
-		assert_false(client->paused);
+		paused += client->paused;
 		seconds++;
 	}
 	pthread_mutex_unlock(&proxy->lock);
+	assert_int_equal(paused, 0);
 	assert_in_range(seconds, 3600, 2 * 3600);
 	UNTIL(!is_up(bob));
 	round_trip(server, bob, NULL);
