@@ -13,6 +13,7 @@
 #include "client/host.h"
 #include "client/internal.h"
 #include "clock/clock.h"
+#include "inet/endpoint.h"
 #include "ledger/envelope.h"
 
 /* libzmq needs that many to connect. */
@@ -102,14 +103,16 @@ void conn_retry_reset(struct conn *conn, time_ms now)
 
 void conn_open(struct perch *client, struct conn *conn)
 {
-	enum err err;
+	struct endpoint endpoint;
 
 	if (conn->state == PERCH_CONNECTING || conn->state == PERCH_UP)
 		return;
-	err = bus_connect(client->bus, &conn->request_socket,
+	enum err err = bus_connect(client->bus, &conn->request_socket,
 		BUS_REQUEST_CLIENT, conn->node.request, &conn->key);
 	if (err != ERR_OK) {
-		conn_fail(client, conn, err, NULL);
+		conn_fail(client, conn, err,
+			endpoint_parse(&endpoint, view_text(conn->node.request),
+				ENDPOINT_CONNECT));
 		return;
 	}
 	conn->state = PERCH_CONNECTING;

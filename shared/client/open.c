@@ -38,16 +38,18 @@ static enum err config_check(const struct perch_config *config, char *why)
 	return ERR_CONFIG;
 }
 
+/* The ledger accepts any endpoint. So one that cannot be used fails only the
+ * connection to its node. */
 static enum err node_check(const struct perch_node *node, char *why)
 {
 	struct key key = write_key(&node->key);
 
 	if (memchr(node->name, '\0', sizeof(node->name)) == NULL ||
 		memchr(node->request, '\0', sizeof(node->request)) == NULL ||
-		memchr(node->publish, '\0', sizeof(node->publish)) == NULL ||
-		node->request[0] == '\0') {
+		memchr(node->publish, '\0', sizeof(node->publish)) == NULL) {
 		snprintf(why, PERCH_WHY_MAX,
-			"a node has no name or no request endpoint");
+			"the name or an endpoint of a node does not end with "
+			"NUL");
 		return ERR_CONFIG;
 	}
 	if (key_is_valid(&key))

@@ -70,6 +70,26 @@ TEST(two_joined)
 	assert_memory_equal(&network->nodes[4].key, &last.key, KEY_SIZE);
 }
 
+/* The ledger takes any text as an endpoint, also none. The evaluator and the
+ * page open a second client with the members that their first one has found. */
+TEST(a_member_without_an_address)
+{
+	static struct perch_network network;
+	struct perch_config config = {
+		.network = &network, .links_max = PERCH_NODES_MAX};
+	struct perch_node_info info;
+	struct perch *second;
+	char why[PERCH_WHY_MAX];
+
+	let_two_join();
+	network = *until_settled();
+	assert_string_equal(network.nodes[4].request, "");
+	assert_int_equal(perch_open(&second, &config, why), PERCH_OK);
+	assert_true(perch_node_at(second, 4, &info));
+	assert_non_null(strstr(info.why, "tcp://HOST:PORT"));
+	perch_close(&second);
+}
+
 /* The authority gives the first voter five votes. A certificate from before
  * then still needs two of three votes. */
 TEST(another_weight)
