@@ -179,9 +179,11 @@ class Client(Identity):
                 "network": self.network, "key": self.key})
             self.hello_s = ANSWER_S
         request, answered = os.urandom(8), None
+        frames = [request, self.envelope(rule, pack(rule, **fields))]
         for socket in self.links[key]:
-            socket.send_multipart(
-                [request, self.envelope(rule, pack(rule, **fields))])
+            # After a refused handshake, a send would wait for ever.
+            with contextlib.suppress(zmq.Again):
+                socket.send_multipart(frames, zmq.DONTWAIT)
         end = time.monotonic() + (
             self.hello_s if rule == "hello" else ANSWER_S)
         while answered != request:
