@@ -82,7 +82,9 @@ struct ip ip_network(struct ip ip, enum ip_level level)
 	static const size_t kept[IP_LEVELS] = {
 		[IP_SITE] = 48 / 8, [IP_HOME] = 56 / 8, [IP_SUBNET] = 64 / 8};
 
-	if (ip_is_v4(ip) || memcmp(ip.bytes, nat64, V4_AT) == 0)
+	/* No other machine may pass as this one, which has privileges. */
+	if (ip_is_v4(ip) || (memcmp(ip.bytes, nat64, V4_AT) == 0 &&
+				    ip.bytes[V4_AT] != IN_LOOPBACKNET))
 		return from_v4(ip.bytes + V4_AT);
 	if (ip_is_loopback(ip))
 		return ip_loopback_v4;
