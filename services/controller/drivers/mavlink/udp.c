@@ -4,79 +4,78 @@
 
 #include <string.h>
 
-/* Room for the local address of a datagram (RFC 3542, section 6). */
-struct udp_control {
-	_Alignas(struct cmsghdr) char bytes[CMSG_SPACE(
-		sizeof(struct in6_pktinfo))];
-};
-
 void udp_prepare(int fd)
 {
 	const int yes = 1;
 
-	/* A socket of IPv4 refuses the option, and does not need it. */
-	(void)setsockopt(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO, &yes, sizeof(yes));
+	/* A socket of IPv6 reports the addresses of both families. */
+	if (setsockopt(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO, &yes, sizeof(yes)) !=
+		0)
+		(void)setsockopt(fd, IPPROTO_IP, IP_PKTINFO, &yes, sizeof(yes));
 }
 
-/* Return the called address, unless it cannot be a source. An IPv4 address may
- * be that of a broadcast. */
-static struct in6_addr called_address(struct msghdr *message)
+/* The routes choose the interface of an answer, not the way that the datagram
+ * came. Only a link-local address needs its own interface. */
+static void clear_interface(struct cmsghdr *header)
 {
-	const struct cmsghdr *header = CMSG_FIRSTHDR(message);
-	struct in6_pktinfo info;
+	struct in6_pktinfo v6;
+	struct in_pktinfo v4;
 
-	if (header == NULL || header->cmsg_level != IPPROTO_IPV6 ||
-		header->cmsg_type != IPV6_PKTINFO)
-		return in6addr_any;
-	memcpy(&info, CMSG_DATA(header), sizeof(info));
-	if (IN6_IS_ADDR_MULTICAST(&info.ipi6_addr) ||
-		IN6_IS_ADDR_V4MAPPED(&info.ipi6_addr))
-		return in6addr_any;
-	return info.ipi6_addr;
+	if (header->cmsg_level == IPPROTO_IP) {
+		memcpy(&v4, CMSG_DATA(header), sizeof(v4));
+		v4.ipi_ifindex = 0;
+		memcpy(CMSG_DATA(header), &v4, sizeof(v4));
+	} else {
+		memcpy(&v6, CMSG_DATA(header), sizeof(v6));
+		if (!IN6_IS_ADDR_LINKLOCAL(&v6.ipi6_addr))
+			v6.ipi6_ifindex = 0;
+		/* With ip_nonlocal_bind, the kernel would send from there. */
+		if (IN6_IS_ADDR_MULTICAST(&v6.ipi6_addr))
+			v6.ipi6_addr = in6addr_any;
+		memcpy(CMSG_DATA(header), &v6, sizeof(v6));
+	}
 }
 
 ssize_t udp_receive(
 	int fd, uint8_t *out, size_t size_max, struct udp_route *from)
 {
-	union socket_address remote = {.v6 = {0}};
-	struct udp_control control;
+	struct udp_route route = {.fd = fd};
 	struct iovec part = {out, size_max};
-	struct msghdr message = {.msg_name = &remote,
-		.msg_namelen = sizeof(remote),
+	struct msghdr message = {.msg_name = &route.remote,
+		.msg_namelen = sizeof(route.remote),
 		.msg_iov = &part,
 		.msg_iovlen = 1,
-		.msg_control = &control,
-		.msg_controllen = sizeof(control)};
+		.msg_control = &route.local,
+		.msg_controllen = sizeof(route.local)};
 	ssize_t size = recvmsg(fd, &message, MSG_DONTWAIT);
 
-	if (size >= 0)
-		*from = (struct udp_route){
-			fd, remote, called_address(&message)};
+	if (size < 0)
+		return size;
+	route.local_size = message.msg_controllen;
+	if (route.local_size > 0)
+		clear_interface((struct cmsghdr *)&route.local);
+	*from = route;
 	return size;
 }
 
 void udp_send(const struct udp_route *to, struct view bytes)
 {
-	const struct in6_pktinfo info = {.ipi6_addr = to->local};
-	union socket_address remote = to->remote;
-	struct udp_control control = {{0}};
+	struct udp_route route = *to;
 	struct iovec part = {(void *)bytes.data, bytes.size};
-	struct msghdr message = {
-		.msg_name = &remote, .msg_iov = &part, .msg_iovlen = 1};
+	struct msghdr message = {.msg_name = &route.remote,
+		.msg_iov = &part,
+		.msg_iovlen = 1,
+		.msg_control = &route.local,
+		.msg_controllen = route.local_size};
 
-	if (remote.any.sa_family == AF_UNSPEC)
+	if (route.remote.any.sa_family == AF_UNSPEC)
 		return;
-	message.msg_namelen = socket_address_size(&remote.any);
+	message.msg_namelen = socket_address_size(&route.remote.any);
+	if (sendmsg(route.fd, &message, MSG_DONTWAIT) >= 0)
+		return;
 
-	if (!IN6_IS_ADDR_UNSPECIFIED(&to->local)) {
-		struct cmsghdr *header = (struct cmsghdr *)&control;
-
-		header->cmsg_level = IPPROTO_IPV6;
-		header->cmsg_type = IPV6_PKTINFO;
-		header->cmsg_len = CMSG_LEN(sizeof(info));
-		memcpy(CMSG_DATA(header), &info, sizeof(info));
-		message.msg_control = &control;
-		message.msg_controllen = sizeof(control);
-	}
-	(void)!sendmsg(to->fd, &message, MSG_DONTWAIT);
+	/* The called address is gone, or it is that of a broadcast. A go-around
+	 * must leave all the same, so the kernel chooses the source. */
+	message.msg_controllen = 0;
+	(void)!sendmsg(route.fd, &message, MSG_DONTWAIT);
 }

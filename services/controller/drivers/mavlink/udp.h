@@ -2,7 +2,8 @@
  *
  * A machine with IPv6 usually has several addresses, and the kernel prefers a
  * temporary one as the source. An aircraft's connected socket or firewall drops
- * an answer from there. So each answer leaves from the address that was called.
+ * an answer from there. So each answer leaves from the address that was called,
+ * as long as this machine has it.
  */
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_UDP_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_UDP_H
@@ -13,7 +14,12 @@
 struct udp_route {
 	int fd;
 	union socket_address remote;
-	struct in6_addr local; /* all zero: the kernel chooses */
+	/* The called address, as the kernel reports it (RFC 3542, ip(7)). */
+	struct udp_control {
+		_Alignas(struct cmsghdr) char bytes[CMSG_SPACE(
+			sizeof(struct in6_pktinfo))];
+	} local;
+	size_t local_size;
 };
 
 /* Call this once for a socket, before udp_receive. */
