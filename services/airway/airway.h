@@ -14,6 +14,7 @@
 #include "mqtt/broker.h"
 #include "monitor/monitor.h"
 #include "po/po.h"
+#include "service/listener.h"
 #include "wire/aircraft_id.h"
 #include "token.h"
 #include "scheduler.h"
@@ -87,6 +88,7 @@ struct airway {
 	const char *telemetry_topic; /* may have a level + for a port's id */
 	cJSON *weather;              /* the last measurements, by dronePortId */
 	struct scheduler scheduler;
+	struct service_listener listener;
 	struct MHD_Daemon *daemon;
 	bool has_answers;         /* libmicrohttpd has to run to send them */
 	struct guest *guests;     /* all connections, the newest first */

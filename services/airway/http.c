@@ -483,7 +483,7 @@ static void on_end(void *context, struct MHD_Connection *connection,
 
 /* ---- the server ---- */
 
-void http_open(struct airway *airway, int fd)
+void http_open(struct airway *airway)
 {
 	/* The second half is for connections that are ending. */
 	size_t limit = 2 * UNKNOWN_CONNECTIONS_MAX +
@@ -491,14 +491,26 @@ void http_open(struct airway *airway, int fd)
 
 	airway->daemon = MHD_start_daemon(
 		MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
-		on_request, airway, MHD_OPTION_LISTEN_SOCKET, fd,
-		MHD_OPTION_NOTIFY_COMPLETED, on_end, airway,
-		MHD_OPTION_NOTIFY_CONNECTION, on_connection, airway,
+		on_request, airway, MHD_OPTION_LISTEN_SOCKET,
+		airway->listener.fds[0], MHD_OPTION_NOTIFY_COMPLETED, on_end,
+		airway, MHD_OPTION_NOTIFY_CONNECTION, on_connection, airway,
 		MHD_OPTION_CONNECTION_LIMIT, (unsigned)limit,
 		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S,
 		MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)MEMORY_MAX,
 		MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1, MHD_OPTION_END);
 	CHECK(airway->daemon != NULL);
+}
+
+static void accept_others(struct airway *airway)
+{
+	for (size_t i = 1; i < airway->listener.count; i++) {
+		union socket_address from;
+		int fd = listener_accept(airway->listener.fds[i], &from);
+
+		if (fd >= 0)
+			MHD_add_connection(airway->daemon, fd, &from.any,
+				socket_address_size(&from.any));
+	}
 }
 
 /* libmicrohttpd cannot stop while connections are suspended. */
@@ -578,6 +590,7 @@ static void step_due_calls(struct airway *airway)
 void http_run(struct airway *airway)
 {
 	step_due_calls(airway);
+	accept_others(airway);
 
 	/* One answer takes two rounds. A third one is left to the main loop. */
 	for (int i = 0; i == 0 || (i == 1 && http_timeout(airway) == 0); i++) {

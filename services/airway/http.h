@@ -4,8 +4,8 @@
 
 #include "airway.h"
 
-/* Serve the clients of a socket that listens. http_close closes it. */
-void http_open(struct airway *airway, int fd);
+/* Serve the clients of airway->listener. */
+void http_open(struct airway *airway);
 void http_close(struct airway *airway);
 int http_fd(const struct airway *airway);
 time_ms http_timeout(const struct airway *airway);

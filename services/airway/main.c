@@ -12,7 +12,6 @@
 #include "config/genesis.h"
 #include "mqtt/telemetry.h"
 #include "monitor/node_names.h"
-#include "service/listener.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
@@ -332,6 +331,7 @@ static void wake_on(int signal_fd)
 		int err = epoll_ctl(all, EPOLL_CTL_ADD, fds[i], &event);
 		CHECK(err == 0);
 	}
+	listener_watch_others(&airway.listener, all);
 	perch_wake_on(airway.monitor.client, all);
 }
 
@@ -418,13 +418,12 @@ int main(int argc, char **argv)
 	if (!db_open(&airway, options_text(&options, "data"), why))
 		end_with(why);
 
-	struct service_listener listener =
-		listener_open_tcp(&options, "listen");
-	http_open(&airway, listener.fds[0]);
+	airway.listener = listener_open(&options, "listen", SOCK_STREAM);
+	http_open(&airway);
 
 	wake_on(signal_fd);
 	log_info("airway", "the service is at http://%s/asset/api/droneport",
-		listener.address);
+		airway.listener.address);
 	systemd_ready();
 	run(signal_fd);
 

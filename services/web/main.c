@@ -8,7 +8,6 @@
 #include "clock/clock.h"
 #include "config/genesis.h"
 #include "crypto/crypto.h"
-#include "service/listener.h"
 #include "monitor/admission.h"
 #include "service/log.h"
 #include "service/options.h"
@@ -225,12 +224,12 @@ int main(int argc, char **argv)
 		return EXIT_USAGE;
 	}
 
-	struct service_listener listener =
-		listener_open_tcp(&options, "listen");
-	server_open(&web, listener.fds[0]);
+	web.listener = listener_open(&options, "listen", SOCK_STREAM);
+	server_open(&web);
 	int wake_fd = signals_join(signal_fd, server_fd(&web));
+	listener_watch_others(&web.listener, wake_fd);
 	perch_wake_on(web.monitor.client, wake_fd);
-	log_info("web", "the page is at http://%s/", listener.address);
+	log_info("web", "the page is at http://%s/", web.listener.address);
 	systemd_ready();
 	run(signal_fd, wake_fd);
 

@@ -260,12 +260,13 @@ static void set_patience(int fd)
 	CHECK(err == 0);
 }
 
-void server_open(struct web *web, int fd)
+void server_open(struct web *web)
 {
-	set_patience(fd);
+	for (size_t i = 0; i < web->listener.count; i++)
+		set_patience(web->listener.fds[i]);
 	web->daemon = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME,
-		0, NULL, NULL, on_request, web, MHD_OPTION_LISTEN_SOCKET, fd,
-		MHD_OPTION_NOTIFY_COMPLETED, on_end, web,
+		0, NULL, NULL, on_request, web, MHD_OPTION_LISTEN_SOCKET,
+		web->listener.fds[0], MHD_OPTION_NOTIFY_COMPLETED, on_end, web,
 		MHD_OPTION_NOTIFY_CONNECTION, visitors_notify, web,
 		MHD_OPTION_CONNECTION_LIMIT, (unsigned)VISITORS_MAX,
 		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S,
@@ -302,6 +303,15 @@ time_ms server_timeout(const struct web *web)
 
 void server_run(struct web *web)
 {
+	for (size_t i = 1; i < web->listener.count; i++) {
+		union socket_address from;
+		int fd = listener_accept(web->listener.fds[i], &from);
+
+		if (fd >= 0)
+			MHD_add_connection(web->daemon, fd, &from.any,
+				socket_address_size(&from.any));
+	}
+
 	enum MHD_Result ran = MHD_run(web->daemon);
 	CHECK(ran == MHD_YES);
 }

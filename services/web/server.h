@@ -4,8 +4,8 @@
 
 #include "web.h"
 
-/* Serve the clients of a socket that listens. server_close closes it. */
-void server_open(struct web *web, int fd);
+/* Serve the clients of web->listener. */
+void server_open(struct web *web);
 void server_close(struct web *web);
 /* Return a descriptor that is readable when server_run has to be called. */
 int server_fd(const struct web *web);

@@ -13,6 +13,7 @@
 #include "inet/ip.h"
 #include "monitor/describe.h"
 #include "monitor/monitor.h"
+#include "service/listener.h"
 
 enum {
 	STREAMS_MAX = 500,      /* readers of the event stream */
@@ -97,6 +98,7 @@ struct web {
 	struct replay replay;
 	struct perch_network network; /* for the clients of archive.c */
 	const uint8_t *seed;
+	struct service_listener listener;
 	struct MHD_Daemon *daemon;
 	/* visitors.c */
 	struct visitor *visitors[VISITORS_MAX];

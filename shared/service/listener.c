@@ -4,13 +4,21 @@
 #include <errno.h>
 #include <netdb.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "po/po.h"
 #include "service/log.h"
 #include "service/translate.h"
+
+/* These two faults can pass by themselves. */
+static const char no_name[] = N_("no address was found for this name; correct "
+				 "it, or give an address");
+static const char no_address[] = N_("this machine does not have this address; "
+				    "give one of its own, or [::] for all");
 
 struct bind_list {
 	struct ip ips[LISTENER_SOCKETS_MAX];
@@ -38,8 +46,7 @@ static const char *look_up(struct bind_list *out, const struct endpoint *at)
 		return NULL;
 	}
 	if (getaddrinfo(at->name, NULL, &hints, &found) != 0)
-		return N_("no address was found for this name; correct it, or "
-			  "give an address");
+		return no_name;
 
 	for (struct addrinfo *one = found; one != NULL; one = one->ai_next) {
 		struct ip ip = socket_address_ip(one->ai_addr);
@@ -96,14 +103,43 @@ static _Noreturn void refuse(
 
 	snprintf(text, sizeof(text), "\"%.100s\": %s",
 		options_text(options, name), translate_text(why));
-	options_refuse(options, name, text);
+	if (why != no_name && why != no_address)
+		options_refuse(options, name, text);
+	fprintf(stderr, "%s: %s: %s\n", options->program, name, text);
+	exit(EXIT_FAILURE);
 }
 
-static struct service_listener open_sockets(const struct options *options,
-	const char *name, int type, size_t count_max)
+/* Bind an address that this machine lacks. IPv6 often comes seconds after IPv4
+ * when a machine starts, and the socket works from then on. */
+static void bind_ahead(
+	struct service_listener *listener, struct endpoint at, int type)
+{
+	const union socket_address address = socket_address_of(at.ip, at.port);
+	const int yes = 1;
+	char text[ENDPOINT_SIZE];
+	int fd = socket(
+		address.any.sa_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+
+	if (fd < 0)
+		return;
+	log_warn("listen",
+		"this machine does not have %s at present; if it never will, "
+		"give one of its addresses in place of the name",
+		endpoint_print_bare(text, &at));
+	setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &yes, sizeof(yes));
+	if (type == SOCK_STREAM)
+		setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
+	if (bind(fd, &address.any, socket_address_size(&address.any)) == 0)
+		add(listener, fd);
+	else
+		close(fd);
+}
+
+struct service_listener listener_open(
+	const struct options *options, const char *name, int type)
 {
 	struct service_listener listener = {0};
-	struct bind_list list = {0};
+	struct bind_list list = {0}, lacking = {0};
 	struct endpoint at;
 	const char *why = endpoint_parse_bare(
 		&at, view_text(options_text(options, name)), ENDPOINT_LISTEN);
@@ -111,35 +147,26 @@ static struct service_listener open_sockets(const struct options *options,
 	if (why != NULL || (why = look_up(&list, &at)) != NULL)
 		refuse(options, name, why);
 
-	for (size_t i = 0; i < list.count && listener.count < count_max; i++) {
+	for (size_t i = 0; i < list.count; i++) {
 		int fd = ip_bind(list.ips[i], at.port, type);
 
 		if (fd >= 0)
 			add(&listener, fd);
 		else if (errno != EADDRNOTAVAIL && errno != EAFNOSUPPORT)
 			refuse(options, name, explain(errno));
+		else if (!ip_is_loopback(list.ips[i]))
+			lacking.ips[lacking.count++] = list.ips[i];
 	}
 	if (listener.count == 0)
-		refuse(options, name,
-			N_("this machine does not have this address; give one "
-			   "of its own, or [::] for all"));
-	return listener;
-}
+		refuse(options, name, no_address);
+	for (size_t i = 0; i < lacking.count; i++)
+		bind_ahead(
+			&listener, endpoint_of(lacking.ips[i], at.port), type);
 
-struct service_listener listener_open_udp(
-	const struct options *options, const char *name)
-{
-	return open_sockets(options, name, SOCK_DGRAM, LISTENER_SOCKETS_MAX);
-}
-
-struct service_listener listener_open_tcp(
-	const struct options *options, const char *name)
-{
-	struct service_listener listener =
-		open_sockets(options, name, SOCK_STREAM, 1);
-
-	if (listen(listener.fds[0], SOMAXCONN) != 0)
-		refuse(options, name, explain(errno));
+	for (size_t i = 0; type == SOCK_STREAM && i < listener.count; i++) {
+		if (listen(listener.fds[i], SOMAXCONN) != 0)
+			refuse(options, name, explain(errno));
+	}
 	return listener;
 }
 
@@ -147,4 +174,23 @@ void listener_close(struct service_listener *listener)
 {
 	while (listener->count > 0)
 		close(listener->fds[--listener->count]);
+}
+
+void listener_watch_others(
+	const struct service_listener *listener, int epoll_fd)
+{
+	struct epoll_event event = {.events = EPOLLIN};
+
+	for (size_t i = 1; i < listener->count; i++) {
+		int err = epoll_ctl(
+			epoll_fd, EPOLL_CTL_ADD, listener->fds[i], &event);
+		CHECK(err == 0);
+	}
+}
+
+int listener_accept(int fd, union socket_address *from)
+{
+	socklen_t size = sizeof(*from);
+
+	return accept4(fd, &from->any, &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
 }

@@ -20,14 +20,20 @@ struct service_listener {
 	char address[ENDPOINT_SIZE];
 };
 
-/* Open a UDP socket at each address of the setting's host that this machine
- * has. A failure ends the program, like any wrong setting. */
-struct service_listener listener_open_udp(
-	const struct options *options, const char *name);
-/* The same for one TCP socket, at the first of these addresses. One is enough,
- * because a client of TCP notices a refusal, and tries the next address. */
-struct service_listener listener_open_tcp(
-	const struct options *options, const char *name);
+/* Open a socket of this type (SOCK_STREAM, SOCK_DGRAM) at each address of the
+ * setting's host. A failure ends the program, like any wrong setting. But the
+ * exit code is 1 if the name is not found, or this machine has none of its
+ * addresses: the network may be starting, so systemd must try again. */
+struct service_listener listener_open(
+	const struct options *options, const char *name, int type);
 void listener_close(struct service_listener *listener);
+
+/* libmicrohttpd accepts clients at one socket only, so a server gives it the
+ * first one, and hands it the clients of the others. This function adds those
+ * others to an epoll set. */
+void listener_watch_others(
+	const struct service_listener *listener, int epoll_fd);
+/* Return the connection of a client that waits at a socket, or -1. */
+int listener_accept(int fd, union socket_address *from);
 
 #endif

@@ -11,11 +11,13 @@ import json
 import os
 import re
 import resource
+import select
 import shutil
 import socket
 import subprocess
 import sys
 import tempfile
+import threading
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import airways  # noqa: E402
@@ -24,11 +26,14 @@ import pyclient  # noqa: E402,F401: it finds the client in Python
 from cluster import BIN, ROOT, Cluster, Failed, expect  # noqa: E402
 from cluster import needs, needs_etcd, npm, run, until  # noqa: E402
 import perch  # noqa: E402
+import zmq  # noqa: E402
 
 HOSTS = """127.0.0.1 localhost both only4
 ::1 localhost both only6
 ::1 only6
-2001:db9::1 both elsewhere
+2001:db9::1 elsewhere
+127.0.0.1 late
+2001:db9::2 late
 """
 FILES = "PERCH_TEST_FILES"
 IP_FREEBIND = 15  # Python has no name for it
@@ -36,6 +41,8 @@ CONTROLLER = os.path.join(BIN, "perch-controller")
 STREAMS_MAX = 500  # of perch-web
 # EXTENDED_SYS_STATE of system 1, as node-mavlink writes it
 STATE = bytes.fromhex("fe02080101f50002b62b")
+# The greeting of a server of ZeroMQ that does not encrypt (ZMTP 3.0)
+NO_CURVE = (b"\xff" + bytes(8) + b"\x7f\3\0NULL").ljust(64, b"\0")
 
 
 def set_up():
@@ -113,7 +120,8 @@ def page_listens(c):
             ("[::]", "127.0.0.1", ["127.0.0.1", "::1", "2001:db8::7"]),
             ("0.0.0.0", "127.0.0.1", ["127.0.0.1"]),
             ("only4", "127.0.0.1", ["127.0.0.1"]),
-            ("only6", "[::1]", ["::1"]), ("both", "[::1]", ["::1"])):
+            ("only6", "[::1]", ["::1"]),
+            ("localhost", "[::1]", ["::1", "127.0.0.1"])):
         port, logged = start_web(c, host)
         expect(logged == shown, (host, logged))
         for address in "127.0.0.1", "::1", "2001:db8::7":
@@ -127,14 +135,18 @@ def page_listens(c):
 
 
 def wrong_addresses(c):
+    """An address or a name may be missing only while the machine starts. So the
+    exit code is not 2, after which systemd would give the service up."""
     with socket.create_server(("::1", 0), family=socket.AF_INET6) as other:
-        for listen, fix in (("::1:8080", "brackets"),
-                            ("[2001:db9::1]:8080", "does not have"),
-                            ("elsewhere:8080", "does not have"),
-                            ("both:%d" % other.getsockname()[1], "in use")):
+        for listen, wanted, fix in (
+                ("::1:8080", 2, "brackets"),
+                ("[2001:db9::1]:8080", 1, "does not have"),
+                ("elsewhere:8080", 1, "does not have"),
+                ("nowhere.invalid:8080", 1, "no address was found"),
+                ("both:%d" % other.getsockname()[1], 2, "in use")):
             code, _, err = run(os.path.join(BIN, "perch-web"), "--config",
                                c.conf("observer"), "--listen", listen)
-            expect(code == 2 and listen in err and fix in err, (code, err))
+            expect(code == wanted and listen in err and fix in err, (code, err))
 
 
 def reader(stack, port, source):
@@ -169,15 +181,17 @@ def networks_share_the_page(c):
 
 
 def port_service_listens(c):
-    port = c.free_ports(1)
     service = airways.Service(c)
     service.stop()
-    c.start("airway", *service.command, "--listen", "[::]:%d" % port)
-    for host in "::1", "127.0.0.1":
-        until(lambda: status_of(host, port, "/awshealth/check.html") == 200, 20,
-              "a healthy service at " + host)
-        expect(status_of(host, port, "/asset/api/droneport/info/list") == 401,
-               "a call without a token")
+    for listen in "[::]", "localhost":
+        port = c.free_ports(1)
+        c.start("airway", *service.command, "--listen", "%s:%d" % (listen, port))
+        for host in "::1", "127.0.0.1":
+            until(lambda: status_of(host, port, "/awshealth/check.html") == 200,
+                  20, "a healthy service at " + host)
+            expect(status_of(host, port, "/asset/api/droneport/info/list") ==
+                   401, "a call without a token")
+        c.stop("airway")
 
 
 def servers():
@@ -223,6 +237,10 @@ def aircraft(source, target):
     return link
 
 
+def change_address(verb, address):
+    hosts.check("ip", "address", verb, address + "/128", "dev", "lo")
+
+
 def is_answered(link):
     with contextlib.suppress(BlockingIOError, ConnectionRefusedError):
         link.send(STATE)
@@ -234,13 +252,15 @@ def mavlink():
     for host, source, target in (
             ("[::]", "2001:db8::5", "2001:db8::8"),
             ("[::]", "fe80::1%lo", "fe80::1%lo"),
-            ("[::]", "127.0.0.1", "127.0.0.1"), ("only6", "::1", "::1"),
+            ("[::]", "2001:db8::5", "fe80::1%lo"),
+            ("[::]", "127.0.0.1", "127.0.0.2"), ("only6", "::1", "::1"),
+            ("0.0.0.0", "127.0.0.1", "127.0.0.2"),
             ("both", "::1", "::1"), ("both", "127.0.0.1", "127.0.0.1")):
         with mavlink_at(host) as log, aircraft(source, target) as link:
             until(lambda: is_answered(link), 10, "an answer of %s to %s" % (
                 host, source))
-            expect(("no signature is required" in log()) == (host == "[::]"),
-                   log())
+            expect(("no signature is required" in log()) == (
+                host in ("[::]", "0.0.0.0")), log())
 
     with mavlink_at("[::]") as log, aircraft("2001:db8::5", "::1") as link, (
             aircraft("2001:db8::6", "::1")) as neighbour:
@@ -251,6 +271,25 @@ def mavlink():
         line = until(is_disputed, 10, "a warning")[0]
         expect("[2001:db8::5]:14555" in line and "[2001:db8::6]:14555" in line,
                line)
+
+
+def mavlink_address_changes():
+    """An address of the controller's name comes after its start. And an
+    aircraft still gets messages when the address that it called is gone: one
+    of them may be a go-around."""
+    with mavlink_at("late") as log:
+        until(lambda: "does not have [2001:db9::2]" in log(), 10, "a warning")
+        change_address("add", "2001:db9::2")
+        with aircraft("2001:db8::5", "2001:db9::2") as link:
+            until(lambda: is_answered(link), 10, "an answer at the new address")
+
+    with mavlink_at("[::]"):
+        with aircraft("2001:db8::5", "2001:db9::2") as link:
+            until(lambda: is_answered(link), 10, "an answer")
+        change_address("delete", "2001:db9::2")
+        with socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) as link:
+            link.bind(("2001:db8::5", 14555))
+            expect(select.select([link], [], [], 10)[0], "another heartbeat")
 
 
 # ---- MQTT and etcd ----
@@ -349,6 +388,43 @@ def python():
                "one socket stays")
 
 
+class SlowClient(perch.Client):
+    """A client that goes on only when its handshake over IPv6 has failed."""
+
+    def connect(self, link, endpoint, server, ipv6=True):
+        super().connect(link, endpoint, server, ipv6)
+        link.sndtimeo = 10000  # fail, and do not hang
+        until(lambda: not ipv6 or not link.poll(0, zmq.POLLOUT), 20,
+              "libzmq gives the server up")
+        return link
+
+
+@contextlib.contextmanager
+def beside_a_stranger():
+    """Yield the cluster.json of a node with a name. At the name's IPv6 address,
+    another server has the node's port."""
+    def greet():
+        with contextlib.suppress(OSError), stranger.accept()[0] as link:
+            link.sendall(NO_CURVE)
+            while link.recv(100):
+                pass
+
+    with Cluster(nodes=1) as c, socket.socket(socket.AF_INET6) as stranger:
+        node = c.json["nodes"][0]
+        stranger.bind(("::1", int(node["request"].rpartition(":")[2])))
+        stranger.listen()
+        threading.Thread(target=greet, daemon=True).start()
+        node["request"] = node["request"].replace("127.0.0.1", "both")
+        with open(file("cluster.json"), "w") as out:
+            json.dump(c.json, out)
+        yield file("cluster.json")
+
+
+def python_passes_a_stranger():
+    with beside_a_stranger() as path:
+        expect("height" in SlowClient(path).ask("head"), "a head")
+
+
 def javascript():
     for path in descriptions():
         code, out, err = run("node", "--input-type=module", "-e", """
@@ -359,10 +435,26 @@ def javascript():
             client.close();""" % (file("schemas/javascript/perch.mjs"), path))
         expect(code == 0 and out == "3 1\n", out + err)
 
+    with beside_a_stranger() as path:
+        code, out, err = run("node", "--input-type=module", "-e", """
+            import { Client } from "%s";
+            const client = new (class extends Client { // like SlowClient
+                connect(...words) {
+                    const socket = super.connect(...words);
+                    while (socket.ipv6 && socket.writable);
+                    return socket;
+                }
+            })("%s");
+            await Promise.all([1, 2, 3].map(() => client.ask("head")));
+            client.close();
+            console.log("done");""" % (file("schemas/javascript/perch.mjs"), path))
+        expect(code == 0 and out == "done\n", out + err)
+
 
 if __name__ == "__main__":
     if FILES not in os.environ:
         sys.exit(run_with_files())
     if hosts.INSIDE in os.environ:
         set_up()
-    hosts.main(servers, mavlink, python, apart=[mqtt, etcd, javascript])
+    hosts.main(servers, mavlink, mavlink_address_changes, python,
+               python_passes_a_stranger, apart=[mqtt, etcd, javascript])

@@ -440,7 +440,8 @@ static void read_key(struct mav *mav, const struct driver_setup *setup)
 /* Open the sockets of the setting mavlink-listen. */
 static void listen_on(struct mav *mav, const struct driver_setup *setup)
 {
-	mav->listener = listener_open_udp(setup->options, "mavlink-listen");
+	mav->listener =
+		listener_open(setup->options, "mavlink-listen", SOCK_DGRAM);
 	for (size_t i = 0; i < mav->listener.count; i++)
 		udp_prepare(mav->listener.fds[i]);
 
