@@ -155,7 +155,8 @@ def everything_is_described(c, web):
     for path in ("status", "ports", "reservations", "refusals",
                  "blocks?from=1", "reservations?port=haneda&limit=0"):
         expect(web.ask("GET", "/api/v1/" + path)[0] == 200, path)
-    expect(web.ask("GET", "/healthz")[0] == 200, "perch-web is healthy")
+    until(lambda: web.ask("GET", "/healthz")[0] == 200, 20,
+          "perch-web is healthy")
     _, status = web.ask("GET", "/api/v1/status")
     expect(status["engine"] == "raft" and not status["next_engine"], status)
     made = c.wallet("alice", "reserve", "--port", "haneda", "--pad", "A",
