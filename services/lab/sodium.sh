@@ -50,6 +50,7 @@ cp source/builds/msvc/version.h include/sodium
 	$from/crypto_generichash/blake2b/ref/generichash_blake2b.c \
 	$from/crypto_hash/sha256/cp/hash_sha256_cp.c \
 	$from/crypto_hash/sha512/cp/hash_sha512_cp.c \
+	$from/crypto_scalarmult/ed25519/ref10/scalarmult_ed25519_ref10.c \
 	$from/crypto_sign/crypto_sign.c \
 	$from/crypto_sign/ed25519/ref10/keypair.c \
 	$from/crypto_sign/ed25519/ref10/open.c \

@@ -24,16 +24,10 @@ enum {
 		     SIGNED_BODY_MAX,
 };
 
-/* Add the group order L to S, the second half of a signature. S + L is the same
- * signature in another encoding, which must be refused. */
-static void add_group_order(uint8_t s[32])
-{
-	static const uint8_t order[32] = {0xed, 0xd3, 0xf5, 0x5c, 0x1a, 0x63,
-		0x12, 0x58, 0xd6, 0x9c, 0xf7, 0xa2, 0xde, 0xf9, 0xde,
-		0x14, [31] = 0x10};
-
-	sodium_add(s, order, 32);
-}
+/* L, least significant byte first. */
+static const uint8_t group_order[32] = {0xed, 0xd3, 0xf5, 0x5c, 0x1a, 0x63,
+	0x12, 0x58, 0xd6, 0x9c, 0xf7, 0xa2, 0xde, 0xf9, 0xde,
+	0x14, [31] = 0x10};
 
 /* Test the cases on which verifiers are known to differ. */
 void crypto_start(void)
@@ -49,7 +43,8 @@ void crypto_start(void)
 	signature_make(&signature, &pair, "test", &network, body);
 	CHECK(signature_check(&signature, &pair.key, "test", &network, body) ==
 		ERR_OK);
-	add_group_order(signature.bytes + 32);
+	/* S + L is the same signature in another encoding. */
+	sodium_add(signature.bytes + 32, group_order, sizeof(group_order));
 	CHECK(signature_check(&signature, &pair.key, "test", &network, body) !=
 		ERR_OK);
 	/* A signature (R, S) with R = key A = the neutral element and S = 0
@@ -115,9 +110,19 @@ void keypair_from_seed(struct keypair *out, const uint8_t seed[32])
 	CHECK(crypto_sign_seed_keypair(out->key.bytes, out->secret, seed) == 0);
 }
 
+/* The ledger's verdict must not depend on the release of a library. So this
+ * checks the definition: P has the order L if (L - 1) * P is -P. */
 bool key_is_valid(const struct key *key)
 {
-	return crypto_core_ed25519_is_valid_point(key->bytes) == 1;
+	uint8_t factor[32], product[KEY_SIZE];
+
+	memcpy(factor, group_order, sizeof(factor));
+	factor[0]--;
+	if (crypto_scalarmult_ed25519_noclamp(product, factor, key->bytes) != 0)
+		return false;
+
+	product[31] ^= 0x80; /* the highest bit is the sign of x */
+	return memcmp(product, key->bytes, KEY_SIZE) == 0;
 }
 
 enum err curve_from_key(uint8_t out[32], const struct key *key)

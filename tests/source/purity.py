@@ -26,6 +26,7 @@ ALLOWED = {layer: STRING | COMPILER for layer in repo.PURE}
 # selects the fastest code.)
 ALLOWED["crypto"] = ALLOWED["crypto"] | {
     "crypto_(generichash|hash_sha256|core_ed25519|sign_ed25519)\\w*",
+    "crypto_scalarmult_ed25519_noclamp",
     "crypto_sign_(detached|verify_detached|seed_keypair)",
     "lib25519_sign_ed25519_open",
     "sodium_(init|add|memcmp|memzero|is_zero|increment)",
