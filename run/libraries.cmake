@@ -8,26 +8,69 @@ string(REPLACE ":" ";" prefixes "$ENV{PKG_CONFIG_PATH}")
 list(TRANSFORM prefixes REPLACE "/(lib|lib64|share)(/[^/]*-linux-[^/]*)?/pkgconfig/?$" "")
 list(APPEND CMAKE_PREFIX_PATH ${prefixes})
 
+# A new prefix can hide headers that an earlier run has found. They would not
+# fit their libraries any more, so search for all again.
+string(REPLACE ":" ";" prefixes "$ENV{CMAKE_PREFIX_PATH}")
+list(APPEND prefixes ${CMAKE_PREFIX_PATH})
+foreach(prefix ${prefixes})
+	if(DEFINED PERCH_PREFIXES AND NOT prefix IN_LIST PERCH_PREFIXES)
+		set(has_new_prefix ON)
+	endif()
+endforeach()
+set(PERCH_PREFIXES "${prefixes}" CACHE INTERNAL "the prefixes of the last run")
+
+# Some libraries have a lowest version: its name, and a condition on the header.
+set(lowest_ZeroMQ 4.3 "ZMQ_VERSION >= 40300")
+set(lowest_libsodium 1.0.18
+	"SODIUM_LIBRARY_VERSION_MAJOR * 100 + SODIUM_LIBRARY_VERSION_MINOR >= 1003")
+set(lowest_libmicrohttpd 0.9.75 "MHD_VERSION >= 0x00097500")
+set(lowest_SQLite 3.37 "SQLITE_VERSION_NUMBER >= 3037000")
+set(lowest_libmosquitto 2.0 "LIBMOSQUITTO_MAJOR >= 2")
+set(lowest_cJSON 1.7.13
+	"CJSON_VERSION_MAJOR * 10000 + CJSON_VERSION_MINOR * 100 + CJSON_VERSION_PATCH >= 10713")
+set(lowest_libcurl 7.68 "LIBCURL_VERSION_NUM >= 0x074400")
+
+function(forget id)
+	foreach(result INCLUDE_DIR LIBRARY IS_USABLE)
+		unset(${id}_${result} CACHE)
+	endforeach()
+endfunction()
+
 # library(NAME DEBIAN_PACKAGE HEADER FILE...): look for a library, whose file
-# has one of these names.
+# has one of these names. The cache keeps only a usable library, so the next run
+# finds one that has been installed or upgraded.
 function(library name package header)
 	string(TOUPPER ${name} id)
-	foreach(variable ${id}_INCLUDE_DIR ${id}_LIBRARY)
-		if(NOT EXISTS "${${variable}}") # removed since the last run
-			unset(${variable} CACHE)
-		endif()
-	endforeach()
+	if(${id}_IS_USABLE AND (has_new_prefix OR NOT EXISTS "${${id}_LIBRARY}" OR
+		NOT EXISTS "${${id}_INCLUDE_DIR}/${header}"))
+		forget(${id})
+	endif()
 	find_path(${id}_INCLUDE_DIR ${header})
 	find_library(${id}_LIBRARY NAMES ${ARGN} NAMES_PER_DIR)
 
-	if(${id}_INCLUDE_DIR AND ${id}_LIBRARY)
+	list(POP_FRONT lowest_${name} version condition)
+	if(NOT ${id}_IS_USABLE AND EXISTS "${${id}_INCLUDE_DIR}/${header}" AND
+		EXISTS "${${id}_LIBRARY}")
+		set(${id}_IS_USABLE ON CACHE INTERNAL "")
+		if(version)
+			set(CMAKE_REQUIRED_INCLUDES ${${id}_INCLUDE_DIR})
+			holds(${id}_IS_USABLE "${condition}" "#include <${header}>")
+		endif()
+	endif()
+
+	if(${id}_IS_USABLE)
 		add_library(Library::${name} UNKNOWN IMPORTED)
 		set_target_properties(Library::${name} PROPERTIES
 			IMPORTED_LOCATION ${${id}_LIBRARY}
 			INTERFACE_INCLUDE_DIRECTORIES ${${id}_INCLUDE_DIR})
-	else()
-		set(lack_${name} "${name} (Debian: ${package})" PARENT_SCOPE)
+		return()
 	endif()
+	set(need ${name})
+	if(version)
+		string(APPEND need " ${version} or later")
+	endif()
+	set(lack_${name} "${need} (Debian: ${package})" PARENT_SCOPE)
+	forget(${id})
 endfunction()
 
 library(ZeroMQ libzmq3-dev zmq.h zmq)

@@ -82,6 +82,8 @@ static bool publish_context_open(struct bus_context *context)
 
 enum err bus_open(struct bus **out, const struct keypair *pair)
 {
+	CHECK(zmq_has("curve")); /* libzmq can be built without encryption */
+
 	struct bus *bus = calloc(1, sizeof(*bus));
 	CHECK(bus != NULL);
 	curve_from_keypair(&bus->curve, pair);

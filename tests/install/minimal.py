@@ -95,6 +95,37 @@ def cmake_names_what_is_missing():
            "\n".join(lines))
 
 
+def cmake_follows_the_libraries():
+    """The page's library is too old, upgraded, hidden by another prefix, and
+    removed."""
+    def install(prefix, version):
+        for name, text in (
+                ("include/microhttpd.h", f"#define MHD_VERSION {version}\n"),
+                ("lib/libmicrohttpd.so", "")):
+            (prefix / name).parent.mkdir(parents=True, exist_ok=True)
+            (prefix / name).write_text(text)
+
+    def places():
+        return re.findall(r"^LIBMICROHTTPD_\w+:\w*PATH=(.*)/(?:include|lib/.*)$",
+                          (BUILD / "CMakeCache.txt").read_text(), re.M)
+
+    without = "perch-web): needs libmicrohttpd 0.9.75 or later"
+    install(PREFIX, "0x00097200")
+    expect(without in configure(), "an old library counts")
+    install(PREFIX, "0x01000100")
+    expect(without not in configure(), "an upgrade is not noticed")
+
+    other = Path(PLACE.name, "other")
+    install(other, "0x01000100")
+    configure(f"-DCMAKE_PREFIX_PATH={other};{PREFIX}")
+    expect(places() == [str(other)] * 2, f"it uses {places()}")
+
+    # The folder stays, because it has other headers.
+    (other / "include/microhttpd.h").unlink()
+    (PREFIX / "include/microhttpd.h").unlink()
+    expect(without in configure(), "a removed header is not noticed")
+
+
 def programs_need_only_the_prefix():
     forbid_other_headers()
     output("cmake", "--build", BUILD, "-j2", "--target", "perch", *PROGRAMS)
@@ -140,5 +171,6 @@ def programs_reserve():
 if __name__ == "__main__":
     with PLACE:
         cmake_names_what_is_missing()
+        cmake_follows_the_libraries()
         programs_need_only_the_prefix()
         programs_reserve()
