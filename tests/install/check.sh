@@ -15,34 +15,41 @@ fail() {
 	exit 1
 }
 
-cmake --install "$build" --prefix "$dir" --component perch >/dev/null
-cmake --install "$build" --prefix "$dir" --component programs >/dev/null
+# A packager chooses the folders, and may name them with absolute paths.
+for component in perch programs; do
+	DESTDIR=$dir cmake --install "$build" --component $component >/dev/null
+done
+folder_of() {
+	dirname "$(find "$dir" -name "$1")"
+}
+bin=$(folder_of perch-node) lib=$(folder_of libperch.so)
+headers=$(folder_of client.h)
+
 for name in node wallet evaluator observer controller; do
-	"$dir/bin/perch-$name" --version >/dev/null ||
+	"$bin/perch-$name" --version >/dev/null ||
 		fail "perch-$name does not run where it was installed"
 done
-PKG_CONFIG_PATH=$dir/lib/pkgconfig
+PKG_CONFIG_PATH=$lib/pkgconfig
 export PKG_CONFIG_PATH
 
-# CFLAGS and pkg-config's output are lists of words, so they are not quoted.
-# shellcheck disable=SC2046,SC2086
+# pkg-config escapes the spaces of a path, and CFLAGS is a list of words.
+eval "set -- $(pkg-config --cflags --libs perch)"
+# shellcheck disable=SC2086
 $cc $flags -std=c11 -Wall -Wextra -Wpedantic \
-	"$source/schemas/examples/libperch.c" \
-	$(pkg-config --cflags --libs perch) -o "$dir/example"
+	"$source/schemas/examples/libperch.c" "$@" -o "$dir/example"
 
 # Every public header compiles alone in C.
-for header in "$dir"/include/perch/*.h; do
+for header in "$headers"/*.h; do
 	echo "#include <perch/${header##*/}>" >"$dir/alone.c"
-	# shellcheck disable=SC2046
-	$cc -std=c11 -fsyntax-only $(pkg-config --cflags perch) "$dir/alone.c" ||
+	$cc -std=c11 -fsyntax-only -I"${headers%/perch}" "$dir/alone.c" ||
 		fail "${header##*/} does not stand alone"
 done
 
-others=$(nm -D --defined-only "$dir/lib/libperch.so" |
+others=$(nm -D --defined-only "$lib/libperch.so" |
 	awk '$3 !~ /^perch_/ { print $3 }')
 [ -z "$others" ] || fail "it shows other names than perch_*: $others"
 
-LD_LIBRARY_PATH=$dir/lib
+LD_LIBRARY_PATH=$lib
 export LD_LIBRARY_PATH
 rc=0
 "$dir/example" "$dir/none.zpl" "$dir/none.key" haneda a 2>"$dir/errors" || rc=$?

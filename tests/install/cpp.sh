@@ -10,5 +10,7 @@ command -v c++ >/dev/null || {
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
-cmake --install "$1" --prefix "$dir" --component perch >/dev/null
-echo '#include <perch/client.h>' | c++ -fsyntax-only -I"$dir/include" -x c++ -
+DESTDIR=$dir cmake --install "$1" --component perch >/dev/null
+header=$(find "$dir" -name client.h)
+echo '#include <perch/client.h>' |
+	c++ -fsyntax-only -I"${header%/perch/client.h}" -x c++ -
