@@ -233,8 +233,9 @@ const struct page_file page_files[] = {
 ${rows}\t{0},
 };
 " @ONLY)
+	# Optimisation at link time can part the table from the assembler's labels.
 	set_source_files_properties(${GEN}/page_files.c PROPERTIES
-		OBJECT_DEPENDS "${ARGN}")
+		OBJECT_DEPENDS "${ARGN}" COMPILE_OPTIONS -fno-lto)
 	target_sources(perch_web PRIVATE ${GEN}/page_files.c)
 endfunction()
 file(GLOB page CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/web/page/*.*)

@@ -14,6 +14,12 @@ if(CMAKE_C_COMPILER_ID STREQUAL "Clang")
 		-Wno-string-concatenation)
 endif()
 
+# Some tests replace a function with --wrap, which optimisation at link time
+# defeats. The flags of Ubuntu's and Fedora's packages keep the ordinary code.
+if(CMAKE_C_FLAGS MATCHES "-ffat-lto-objects")
+	add_link_options(-fno-lto)
+endif()
+
 # The tests in Python need the modules that run/setup.sh has looked for, so they
 # use the same Python.
 execute_process(COMMAND ${CMAKE_SOURCE_DIR}/run/python.sh ERROR_QUIET
