@@ -7,6 +7,7 @@
 #include "hostile.h"
 
 #include "bus/proxy_state.h"
+#include "bus/throttle.h"
 
 AROUND_EACH(set_up, tear_down);
 
@@ -171,42 +172,66 @@ TEST(clients_that_do_not_read_are_cut)
 	hostile_close(&subscriber);
 }
 
-/* After a request that took much time, a client's next requests have to wait.
- * Meanwhile, another client is served at once. This applies to a client with an
- * enrolled key (ALICE) and to one without (BOB). */
-TEST(expensive_client_waits)
+/* Charge the sender of the last request as if that had taken so long. */
+static void charge(struct bus_socket *server, uint64_t cost_us)
 {
-	static const uint64_t costs_us[] = {[ALICE] = 300000, [BOB] = 150000};
-	const time_ms wait = 900;
+	server->received_at = clock_monotonic_us() - cost_us;
+	bus_charge(server, 0);
+}
+
+/* Only bus_wait passes the time here, so it must end when a request is due. */
+static void await_request(struct bus_socket *server, const char *text)
+{
+	struct bus_message message;
+	bool ready;
+
+	while (bus_receive(server, &message) != ERR_OK)
+		assert_true(bus_wait(fixture.buses[SERVER], &server, &ready, 1,
+			-1, NULL, DEADLINE_MS));
+	assert_true(frame_is(&message, 0, text));
+}
+
+/* After a request that took much time, a client's next requests have to wait.
+ * Meanwhile, another client is served. `cost_us` earns a wait of a second. */
+static void assert_only_one_waits(size_t who, uint64_t cost_us)
+{
+	const size_t other = ALICE + BOB - who;
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
 	struct bus_socket *clients[BUSES] = {
 		[ALICE] = connect_client(ALICE, BUS_REQUEST_CLIENT),
 		[BOB] = connect_client(BOB, BUS_REQUEST_CLIENT)};
 	const struct key *keys[BUSES] = {[ALICE] = &fixture.pairs[ALICE].key};
 	struct bus_message message;
-	bool ready = false;
 
 	fixture.admits_unknown = true;
-	for (size_t who = ALICE; who <= BOB; who++) {
-		size_t other = ALICE + BOB - who;
-		round_trip(server, clients[other], keys[other]);
-		round_trip(server, clients[who], keys[who]);
-		time_ms before = clock_monotonic();
-		server->received_at = clock_monotonic_us() - costs_us[who];
-		bus_charge(server, 0);
-		assert_int_equal(send_text(clients[who], "one"), ERR_OK);
-		assert_int_equal(send_text(clients[who], "two"), ERR_OK);
-		for (size_t i = 0; i < 2; i++)
-			round_trip(server, clients[other], keys[other]);
+	round_trip(server, clients[other], keys[other]);
+	round_trip(server, clients[who], keys[who]);
 
-		assert_true(bus_wait(fixture.buses[SERVER], &server, &ready, 1,
-			-1, NULL, DEADLINE_MS));
-		UNTIL(bus_receive(server, &message) == ERR_OK);
-		assert_true(frame_is(&message, 0, "one"));
-		assert_true(clock_monotonic() - before >= wait);
-		UNTIL(bus_receive(server, &message) == ERR_OK);
-		assert_true(frame_is(&message, 0, "two"));
-	}
+	time_ms before = clock_monotonic();
+	charge(server, cost_us);
+	assert_int_equal(send_text(clients[who], "one"), ERR_OK);
+	assert_int_equal(send_text(clients[who], "two"), ERR_OK);
+	await_request(server, "one");
+	assert_true(clock_monotonic() - before >= 900);
+	await_request(server, "two");
+
+	/* This wait outlasts the test, however busy the machine is. */
+	charge(server, 3600 * cost_us);
+	assert_int_equal(send_text(clients[who], "three"), ERR_OK);
+	UNTIL(bus_receive(server, &message) != ERR_OK &&
+		throttle_next_at(server->throttle) != UINT64_MAX);
+	for (size_t i = 0; i < 2; i++)
+		round_trip(server, clients[other], keys[other]);
+}
+
+TEST(expensive_enrolled_client_waits)
+{
+	assert_only_one_waits(ALICE, 300000);
+}
+
+TEST(expensive_unknown_client_waits)
+{
+	assert_only_one_waits(BOB, 150000);
 }
 
 /* Each key has a limited number of connections, and so have all clients without
