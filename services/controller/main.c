@@ -278,7 +278,8 @@ static struct perch *open_client(void)
 }
 
 /* Open the health file, and date it back to 1970: a controller that has just
- * started does not follow the ledger yet. Return -1 if there is none. */
+ * started does not follow the ledger yet. Return -1 if there is none. A full or
+ * read-only disk fails the health check, but must not close the port. */
 static int open_health_file(void)
 {
 	const char *path = options_text(&options, "health-file");
@@ -286,9 +287,13 @@ static int open_health_file(void)
 
 	if (path == NULL)
 		return -1;
-	int fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
+	int fd = open(path,
+		O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
 	if (fd < 0 || futimens(fd, never) != 0)
-		options_refuse(&options, "health-file", strerror(errno));
+		log_warn("health-file",
+			"cannot write %s (%s), so the health check fails; name "
+			"a file in /dev/shm, and restart",
+			path, strerror(errno));
 	return fd;
 }
 

@@ -318,6 +318,13 @@ def cut_off():
         until(lambda: os.path.exists(health) and os.stat(health).st_mtime, 30,
               "a healthy controller")
 
+        # A controller works without its health file.
+        c.set_conf("naha", 'health-file = "/proc/health"')
+        c.script("restart", "naha")
+        until(lambda: "cannot write /proc/health" in c.log("naha"), 30,
+              "a warning")
+        c.wait_rows("naha", event="synced", synced=True, count=2)
+
         for name in ("the_blue_sky", "white_noise"):
             c.script("kill", name)
         c.wait_rows("naha", event="synced", synced=False)
@@ -327,7 +334,7 @@ def cut_off():
         c.wait_rows("naha", event="submitted", op="landed")
         for name in ("the_blue_sky", "white_noise"):
             c.script("restart", name)
-        c.wait_rows("naha", event="synced", synced=True, count=2)
+        c.wait_rows("naha", event="synced", synced=True, count=3)
         c.wait_rows("naha", 60, event="final", op="landed")
         alice = signer.Signer(c, "alice")
         landing = alice.reserve("naha", "A", 1, 200, "JA05", 2)
