@@ -26,10 +26,10 @@ export function onDemo(onText) {
 export function run(command, a = "", b = "") {
   queue = queue.then(async () => {
     clearTimeout(timer);
-    tell(say("working", [command, a, b].join(" ")), false);
+    tell(say("working", [command, a, b].join(" ").trim()), false);
     await control(token, command, {a, b});
     // The nodes notice a cut link only when nothing comes over it any more.
-    tell(say("done", [command, a, b].join(" ")), false);
+    tell(say("done", [command, a, b].join(" ").trim()), false);
     timer = setTimeout(() => tell("", false), NOTICE_MS);
   }).catch((error) => tell(error.message, true));
 }
