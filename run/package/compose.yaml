@@ -5,10 +5,9 @@
 #   docker compose -f run/package/compose.yaml up -d
 name: perch
 
-# The two shared volumes have no secret. member.sh explains the first start.
-x-shared:
-  - &public-keys public-keys:/public-keys
-  - &network network:/network:ro
+# Each volume has one writer, so no member can pass its key off as another's. The
+# shared volumes have no secret. member.sh explains the first start.
+x-network: &network network:/network:ro
 
 x-member: &member
   image: localhost/perch
@@ -18,6 +17,9 @@ x-member: &member
   cap_drop: [ALL]
   security_opt: [no-new-privileges]
   restart: unless-stopped
+  logging: # Docker's default has no limit
+    driver: json-file
+    options: {max-size: 20m, max-file: "3"}
   healthcheck:
     test: [CMD, perch-member, check]
     interval: 10s
@@ -45,43 +47,54 @@ services:
         port haneda pads=A,B at=35.5494,139.7798 driver=sim
         page page 0.0.0.0:8080
         operator alice
-    volumes: ["authority:/var/lib/perch", *public-keys, "network:/network"]
+    volumes:
+      - authority:/var/lib/perch
+      - authority-offer:/offer
+      - network:/network
+      - authority-offer:/offers/city:ro
+      - blue-offer:/offers/blue:ro
+      - white-offer:/offers/white:ro
+      - sky-offer:/offers/sky:ro
+      - evaluator-offer:/offers/evaluator:ro
+      - haneda-offer:/offers/haneda:ro
+      - page-offer:/offers/page:ro
+      - alice-offer:/offers/alice:ro
 
   blue:
     <<: *member
     environment: {PERCH_MEMBER: node blue}
-    volumes: ["blue:/var/lib/perch", *public-keys, *network]
+    volumes: ["blue:/var/lib/perch", "blue-offer:/offer", *network]
 
   white:
     <<: *member
     environment: {PERCH_MEMBER: node white}
-    volumes: ["white:/var/lib/perch", *public-keys, *network]
+    volumes: ["white:/var/lib/perch", "white-offer:/offer", *network]
 
   sky:
     <<: *member
     environment: {PERCH_MEMBER: node sky}
-    volumes: ["sky:/var/lib/perch", *public-keys, *network]
+    volumes: ["sky:/var/lib/perch", "sky-offer:/offer", *network]
 
   evaluator:
     <<: *member
     environment: {PERCH_MEMBER: evaluator evaluator}
-    volumes: ["evaluator:/var/lib/perch", *public-keys, *network]
+    volumes: ["evaluator:/var/lib/perch", "evaluator-offer:/offer", *network]
 
   haneda:
     <<: *member
     environment: {PERCH_MEMBER: port haneda}
-    volumes: ["haneda:/var/lib/perch", *public-keys, *network]
+    volumes: ["haneda:/var/lib/perch", "haneda-offer:/offer", *network]
 
   page:
     <<: *member
     environment: {PERCH_MEMBER: page page}
-    volumes: ["page:/var/lib/perch", *public-keys, *network]
+    volumes: ["page:/var/lib/perch", "page-offer:/offer", *network]
     ports: ["127.0.0.1:${PERCH_PAGE_PORT:-8080}:8080"]
 
   alice:
     <<: *member
     environment: {PERCH_MEMBER: operator alice}
-    volumes: ["alice:/var/lib/perch", *public-keys, *network]
+    volumes: ["alice:/var/lib/perch", "alice-offer:/offer", *network]
 
 volumes:
   authority:
@@ -92,5 +105,12 @@ volumes:
   haneda:
   page:
   alice:
-  public-keys:
+  authority-offer:
+  blue-offer:
+  white-offer:
+  sky-offer:
+  evaluator-offer:
+  haneda-offer:
+  page-offer:
+  alice-offer:
   network:

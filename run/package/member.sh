@@ -8,14 +8,16 @@
 # PERCH_MEMBER has the member's kind and name, like "node blue". The authority
 # also gets PERCH_NETWORK, the list for perch-wallet new-network.
 #
-# A member makes its key in its own volume, and offers the public key in
-# /public-keys. When all are there, the authority writes the genesis and the
-# settings to /network. Two rules make each start safe, also after a crash:
+# A member makes its key in its own volume, and offers the public key in /offer,
+# which the authority reads as /offers/NAME. When all offers are there, the
+# authority writes the genesis and the settings to /network. Two rules make each
+# start safe, also after a crash:
 #
-# - A key has the name unused.key until the member is ready to use it. Only such
-#   a key gets `perch-node init`, so no node forgets a vote and votes again.
-# - A member withdraws its offer before it takes the genesis. So no second
-#   genesis can be written, whichever volumes are lost.
+# - A key has the name unused.key, and is on offer, until the member is ready to
+#   use it. Only such a key gets `perch-node init`. The two marks are in two
+#   volumes, so a volume that was rolled back does not get it again.
+# - A member withdraws its offer before it runs. So no second genesis can be
+#   written while one member has its volume.
 set -eu
 cd /var/lib/perch
 kind=${PERCH_MEMBER%% *} name=${PERCH_MEMBER##* }
@@ -29,28 +31,37 @@ made=/network/files
 health=/dev/shm/controller.health
 guide=run/docs/operating/containers.md#a-volume-is-lost
 
-# await PATH TEXT: wait until a file exists.
+# await PATH TEXT: wait until a file exists, or the genesis.
 await() {
-	[ -e "$1" ] || echo "$name waits for $2. If that lasts, see $guide"
-	until [ -e "$1" ]; do sleep 0.2; done
+	[ -e "$1" ] || [ -e $made ] ||
+		echo "$name waits for $2. If that lasts, see $guide"
+	until [ -e "$1" ] || [ -e $made ]; do sleep 0.2; done
 }
 
 public_key() {
 	sed -n 's/^public //p' "$1"
 }
 
+# has_key FILE KEY: succeed if the file has the public key of this key file.
+has_key() {
+	grep -qs "$(public_key "$2")" "$1"
+}
+
 offer_key() {
-	[ -e unused.key ] || perch-wallet key new --out unused.key
-	perch-wallet key show --key unused.key >"/public-keys/$name.draft"
-	mv "/public-keys/$name.draft" "/public-keys/$name"
+	perch-wallet key show --key unused.key >/offer/draft
+	sync -f /offer
+	mv /offer/draft /offer/key
+	sync -f /offer
 }
 
 write_network() {
 	echo "$PERCH_NETWORK" | sed 's/#.*//' | awk 'NF && $1 != "network" {
-		$0 = $0 " key=/public-keys/" $2 } { print }' >network.list
-	sed -n 's|.* key=/public-keys/||p' network.list | while read -r other; do
-		await "/public-keys/$other" "the key of $other"
+		$0 = $0 " key=/offers/" $2 "/key" } { print }' >network.list
+	sed -n 's|.* key=/offers/||p' network.list | while read -r offer; do
+		await "/offers/$offer" "the key of ${offer%/key}"
 	done
+	[ ! -e $made ] || return 0 # from a backup
+
 	perch-wallet new-network network.list --out $made >/dev/null
 	echo "$name has written the genesis"
 }
@@ -59,14 +70,13 @@ write_network() {
 # The settings come last, because they mark the copy as complete.
 take_settings() {
 	await $made "the genesis"
-	rm -f "/public-keys/$name"
-	sync -f /public-keys $made
+	sync -f $made
 	cp "$made/$name/genesis.zpl" .
 	cp "$made/$name/$file.conf" draft.conf
 
-	if ! grep -q "$(public_key "$1")" genesis.zpl; then
-		echo "the genesis has another key for $name, whose volume was" \
-			"lost. The authority must enrol $(public_key "$1"): see $guide"
+	if ! has_key genesis.zpl "$1"; then
+		echo "the genesis has another key for $name. The authority" \
+			"must enrol $(public_key "$1"), if it has not: see $guide"
 		[ "$kind" != node ] || printf '%s = "tcp://*:%d"\n' \
 			request 7001 publish 7002 listen 7003 >>draft.conf
 	fi
@@ -75,20 +85,27 @@ take_settings() {
 }
 
 join() {
-	offer_key
-	[ "$kind" != authority ] || [ -e $made ] || write_network
+	[ -e unused.key ] || perch-wallet key new --out unused.key
+	[ -e $made ] || offer_key
+	[ "$kind" != authority ] || write_network
 	take_settings unused.key
-	if [ "$kind" = node ] && grep -q "$(public_key unused.key)" genesis.zpl; then
+	if [ "$kind" = node ] && has_key /offer/key unused.key &&
+		has_key genesis.zpl unused.key; then
 		perch-node init --config node.conf --key unused.key
 	fi
 
+	rm -f /offer/key
+	sync -f /offer
 	mv unused.key "$file.key"
 	sync -f .
 }
 
 run() {
 	[ -e "$file.key" ] || join
-	[ -e "$file.conf" ] || take_settings "$file.key" # a key from a backup
+	if [ ! -e "$file.conf" ]; then # the key is from a backup
+		rm -f /offer/key
+		take_settings "$file.key"
+	fi
 
 	case $kind in
 	node | evaluator | page) exec "perch-$file" --config "$file.conf" ;;

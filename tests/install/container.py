@@ -158,6 +158,16 @@ def size():
     expect(added <= ADDED_BYTES_MAX, "the image is too large")
 
 
+def parts():
+    """The image has the files that the programs load only when they need them.
+    """
+    podman("run", "--rm", "--network", "none", IMAGE, "python3", "-c",
+           "import ctypes, ssl, zoneinfo\n"
+           "ctypes.CDLL('libcurl.so.4')\n"
+           "zoneinfo.ZoneInfo('Asia/Tokyo')\n"
+           "assert ssl.create_default_context().get_ca_certs()")
+
+
 # ---- the demo ----
 
 @contextlib.contextmanager
@@ -213,10 +223,11 @@ def expect_page(port, token):
 
 
 def demo():
-    """The host publishes the page at another port number."""
+    """The demo runs in the background, and is published at another port."""
     with demo_command(inside=8080) as (command, port):
-        do(*("-d" if word == "-it" else word for word in command
-             if word != "--rm"))
+        background = {"-it": "-d", "--log-driver": "--log-opt",
+                      "none": "max-size=20m"}
+        do(*(background.get(word, word) for word in command if word != "--rm"))
         expect_page(port, await_demo())
         expect_confined("perch")
         expect(podman("port", "perch").endswith("-> 127.0.0.1:%d" % port),
@@ -362,15 +373,18 @@ def interrupted_first_start():
 
 
 def expect_own_keys():
-    seeds = set()
+    """No member reads another's key, or writes to another's volume."""
+    seeds, written = set(), []
     for member in MEMBERS:
         expect_confined(container(member))
-        places = [mount["Destination"]
-                  for mount in inspect(container(member), "Mounts")]
+        mounts = inspect(container(member), "Mounts")
+        written += [mount["Name"] for mount in mounts if mount["RW"]]
+        places = [mount["Destination"] for mount in mounts]
         found = inside(member, "grep", "-rh", "^seed ", *places).splitlines()
         expect(len(found) == 1, "%s reads %d keys" % (member, len(found)))
         seeds.update(found)
     expect(len(seeds) == len(MEMBERS), "two members have one key")
+    expect(len(set(written)) == len(written), "two writers: %s" % written)
 
 
 def expect_real_checks():
@@ -405,18 +419,20 @@ def replace_image():
         podman("tag", old, IMAGE)
 
 
-def lose_data():
-    """A node that has only its key left recovers before it votes again."""
-    key = inside("white", "cat", "node.key")
-    podman("stop", container("white"))
-    in_volume("white", documented("docker compose run")[-2], input=key)
-    podman("start", container("white"))
-    await_log("white", "this node has to recover")
+def lose_data(node, key_file):
+    """A node that has only its key left recovers before it votes again. With
+    unused.key, its volume was rolled back to the first start."""
+    key = inside(node, "cat", "node.key")
+    podman("stop", container(node))
+    script = documented("docker compose run --rm -T")[-2]
+    in_volume(node, script.replace("node.key", key_file), input=key)
+    podman("start", container(node))
+    await_log(node, "this node has to recover")
 
     # After a wrong `init`, it would first take part, until a peer objects.
-    log = logs(container("white")).rpartition("node: stopping")[2]
+    log = logs(container(node)).rpartition("node: stopping")[2]
     expect("role:" not in log.partition("has to recover")[0], log)
-    await_healthy("white")
+    await_healthy(node)
 
 
 def lose_key():
@@ -440,7 +456,13 @@ def lose_key():
 
 def lose_genesis(genesis):
     """No second genesis is written, even without the authority's volume and
-    the shared one."""
+    the shared one. The guide's commands bring the first one back."""
+    def guide(beginning, **more):
+        words = documented("docker compose exec -T authority " + beginning)
+        return podman("exec", "-i", container("authority"), *words[5:-1],
+                      **more)
+
+    backup = guide("tar", input="")
     compose("down")
     podman("volume", "rm", "perch_authority", "perch_network")
     compose("up", "-d")
@@ -448,6 +470,10 @@ def lose_genesis(genesis):
     await_healthy(*NODES, "alice")
     expect(not inside("blue", "ls", "/network"), "a second genesis")
     expect(inside("blue", "cat", "genesis.zpl") == genesis, "a new genesis")
+
+    guide("sh", input=backup)
+    await_log("authority", "the genesis has another key")
+    expect(inside("authority", "cat", "genesis.zpl") == genesis, "no genesis")
 
 
 def network():
@@ -469,7 +495,8 @@ def network():
         replace_image()
         expect_kept(reservations)
 
-        lose_data()
+        lose_data("white", "node.key")
+        lose_data("blue", "unused.key")
         lose_key()
         reservations.append(reserve(3))
         lose_genesis(genesis)
@@ -510,4 +537,4 @@ def build_and_test():
 if __name__ == "__main__":
     if "PERCH_BUILT" not in os.environ:
         sys.exit(build_and_test())
-    main(size, demo, demo_in_a_terminal, network)
+    main(size, parts, demo, demo_in_a_terminal, network)
