@@ -430,7 +430,7 @@ def lose_data(node, key_file):
     await_log(node, "this node has to recover")
 
     # After a wrong `init`, it would first take part, until a peer objects.
-    log = logs(container(node)).rpartition("node: stopping")[2]
+    log = logs(container(node)).rpartition("answers on tcp")[2]
     expect("role:" not in log.partition("has to recover")[0], log)
     await_healthy(node)
 
