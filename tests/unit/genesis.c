@@ -506,5 +506,5 @@ TEST(random_bytes_do_no_harm)
 	}
 	/* Some changed files stay valid: names and comments may contain
 	 * anything. */
-	assert_true(accepted > 10 && accepted < TRIES / 3 * 2);
+	assert_in_range(accepted, TRIES / 300 + 1, TRIES / 3 * 2);
 }
