@@ -293,6 +293,10 @@ set_tests_properties(attack_denial_of_service attack_beside_attackers
 # These wait longest.
 set_tests_properties(system_clocks system_controller system_docks system_forks
 	system_lost_disk system_mining system_tour PROPERTIES COST 200)
+# Miners get only idle time. These tests would start late, beside the long
+# calculations, which leave none for a minute.
+set_tests_properties(system_page system_replaced system_report
+	system_two_chains PROPERTIES COST 150)
 
 # One of the eleven example clients shows when the protocol has left them behind.
 add_test(NAME examples_python
