@@ -3,6 +3,10 @@
  * next[] has two uses: it links the records of one hash chain, and it links the
  * free records. One bit marks the free ones, so a walk over all records needs
  * no separate list of those in use.
+ *
+ * The buckets grow by linear hashing (Litwin 1980): a record that makes the
+ * table larger than ever splits one bucket in two. So memory follows use, and
+ * no call rehashes more than one chain.
  */
 #include "base/table.h"
 
@@ -18,21 +22,28 @@
 
 __extension__ typedef unsigned __int128 wide;
 
-static uint32_t bucket_count_of(uint32_t capacity)
+static uint32_t first_bucket_count(uint32_t capacity)
 {
 	uint32_t count = 1;
 
-	while (count < capacity)
+	while (count < capacity && count < TABLE_BUCKETS_FIRST)
 		count *= 2;
 	return count;
+}
+
+static size_t buckets_bytes(uint32_t capacity)
+{
+	uint32_t first = first_bucket_count(capacity);
+
+	return (capacity > first ? capacity : first) * sizeof(uint32_t);
 }
 
 size_t table_bytes(size_t record_size, uint32_t capacity)
 {
 	/* Each of the table's three arrays may need up to 63 bytes to be
 	 * aligned. */
-	return bucket_count_of(capacity) * sizeof(uint32_t) +
-	       capacity * sizeof(uint32_t) + capacity * record_size + 3 * 64;
+	return buckets_bytes(capacity) + capacity * sizeof(uint32_t) +
+	       capacity * record_size + 3 * 64;
 }
 
 void table_init(struct table *table, struct arena *arena, size_t key_size,
@@ -40,7 +51,7 @@ void table_init(struct table *table, struct arena *arena, size_t key_size,
 {
 	CHECK(capacity > 0 && capacity < FREE_LAST);
 	CHECK(key_size > 0 && key_size <= record_size);
-	uint32_t buckets = bucket_count_of(capacity);
+	uint32_t buckets = first_bucket_count(capacity);
 
 	*table = (struct table){
 		.arena = arena,
@@ -49,7 +60,7 @@ void table_init(struct table *table, struct arena *arena, size_t key_size,
 		.capacity = capacity,
 		.free_first = FREE_LAST,
 		.bucket_count = buckets,
-		.buckets = arena_take(arena, buckets * sizeof(uint32_t)),
+		.buckets = arena_take(arena, buckets_bytes(capacity)),
 		.next = arena_take(arena, capacity * sizeof(uint32_t)),
 		.records = arena_take(arena, capacity * record_size),
 	};
@@ -84,7 +95,7 @@ static uint64_t fold(uint64_t a, uint64_t b)
 
 /* Without the table's secret, a client cannot choose keys that collide. Nothing
  * but the speed depends on the hash. */
-static uint32_t *bucket_of(const struct table *table, const void *key)
+static uint32_t hash_of(const struct table *table, const void *key)
 {
 	const uint8_t *bytes = key;
 	size_t size = table->key_size;
@@ -100,8 +111,22 @@ static uint32_t *bucket_of(const struct table *table, const void *key)
 		memcpy(&word, bytes, size);
 	else
 		memcpy(&word, bytes + size - sizeof(word), sizeof(word));
-	hash = fold(hash ^ word, table->secret);
-	return &table->buckets[hash & (table->bucket_count - 1)];
+	return (uint32_t)fold(hash ^ word, table->secret);
+}
+
+/* Return the largest power of two that is at most the number of buckets. Bucket
+ * i is split into itself and bucket i + this number. */
+static uint32_t split_bit(const struct table *table)
+{
+	return 0x80000000u >> __builtin_clz(table->bucket_count);
+}
+
+static uint32_t *bucket_of(const struct table *table, const void *key)
+{
+	uint32_t bit = split_bit(table);
+	uint32_t at = hash_of(table, key) & (2 * bit - 1);
+
+	return &table->buckets[at < table->bucket_count ? at : at - bit];
 }
 
 static void set_u32(struct table *table, uint32_t *at, uint32_t value)
@@ -122,11 +147,11 @@ static uint32_t find_from(
 	return TABLE_NONE;
 }
 
-/* Save the number of records and the list of free ones. */
+/* Save the numbers of records and buckets, and the list of free records. */
 static void touch_counts(struct table *table)
 {
 	arena_touch(table->arena, &table->count,
-		offsetof(struct table, bucket_count) -
+		offsetof(struct table, buckets) -
 			offsetof(struct table, count));
 }
 
@@ -140,6 +165,26 @@ static void link_record(struct table *table, uint32_t index, uint32_t *bucket)
 {
 	set_u32(table, &table->next[index], *bucket);
 	set_u32(table, bucket, index);
+}
+
+/* Add a bucket, and move its records there. The caller has saved the counts. */
+static void split_bucket(struct table *table)
+{
+	uint32_t bit = split_bit(table);
+	uint32_t *link = &table->buckets[table->bucket_count - bit];
+	uint32_t *added = &table->buckets[table->bucket_count++];
+
+	*added = TABLE_NONE;
+	while (*link != TABLE_NONE) {
+		uint32_t index = *link;
+
+		if ((hash_of(table, record_at(table, index)) & bit) == 0) {
+			link = &table->next[index];
+			continue;
+		}
+		set_u32(table, link, table->next[index]);
+		link_record(table, index, added);
+	}
 }
 
 uint32_t table_put(struct table *table, const void *key)
@@ -163,6 +208,8 @@ uint32_t table_put(struct table *table, const void *key)
 	memset(record_at(table, index), 0, table->record_size);
 	memcpy(record_at(table, index), key, table->key_size);
 	link_record(table, index, bucket);
+	if (table->count > table->bucket_count)
+		split_bucket(table);
 	return index;
 }
 
@@ -214,4 +261,11 @@ uint32_t table_next(const struct table *table, uint32_t from)
 			return index;
 	}
 	return TABLE_NONE;
+}
+
+void table_parts(const struct table *table, struct view out[TABLE_PARTS])
+{
+	out[0] = view_of(table->buckets, buckets_bytes(table->capacity));
+	out[1] = view_of(table->next, table->capacity * sizeof(uint32_t));
+	out[2] = view_of(table->records, table->capacity * table->record_size);
 }

@@ -4,6 +4,9 @@
  * record never moves, so its index is valid until it is removed. The table
  * calls arena_touch for each of its own changes, so a rollback undoes them.
  * Callers must call table_touch before they change a record's fields.
+ *
+ * A table writes only to as much memory as its largest count has needed: the
+ * record, and 8 bytes beside it. The rest of its capacity is address space.
  */
 #ifndef PERCH_BASE_TABLE_H
 #define PERCH_BASE_TABLE_H
@@ -14,6 +17,14 @@
 
 #define TABLE_NONE UINT32_MAX
 
+enum {
+	/* A table begins with up to so many buckets. A split writes to the
+	 * journal as the secret decides. A simulation must repeat exactly, so
+	 * its tables are no larger than this. */
+	TABLE_BUCKETS_FIRST = 16384,
+	TABLE_PARTS = 3,
+};
+
 struct table {
 	struct arena *arena;
 	size_t key_size;
@@ -22,7 +33,7 @@ struct table {
 	uint32_t count;
 	uint32_t free_first;   /* head of the list of free records */
 	uint32_t used_max;     /* records from this index on were never used */
-	uint32_t bucket_count; /* a power of two, >= capacity */
+	uint32_t bucket_count; /* in use; at least `count` */
 	uint32_t *buckets;
 	uint32_t *next; /* next record of the hash chain, or next free one */
 	uint8_t *records;
@@ -56,5 +67,8 @@ void table_touch(struct table *table, uint32_t index);
 /* Return the first used index at or after `from`, or TABLE_NONE. A walk in
  * index order is deterministic, but not sorted by key. */
 uint32_t table_next(const struct table *table, uint32_t from);
+
+/* Write the table's arrays to `out`. Each one fills from its start. */
+void table_parts(const struct table *table, struct view out[TABLE_PARTS]);
 
 #endif

@@ -150,6 +150,70 @@ TEST(random_against_model)
 	fixture_free(&f);
 }
 
+static void assert_holds(const struct table *table, uint32_t count)
+{
+	uint8_t key[20];
+
+	assert_int_equal(table->count, count);
+	for (uint32_t i = 0; i < count + 300; i++) {
+		key_of(key, i);
+		assert_int_equal(
+			table_find(table, key), i < count ? i : TABLE_NONE);
+	}
+}
+
+static void fill_to(struct table *table, uint32_t count)
+{
+	uint8_t key[20];
+
+	while (table->count < count) {
+		key_of(key, table->count);
+		assert_int_not_equal(table_put(table, key), TABLE_NONE);
+	}
+}
+
+/* Buckets are split, also across a power of two, and a rollback joins them. */
+TEST(grows_and_rolls_back)
+{
+	enum { FIRST = TABLE_BUCKETS_FIRST, LARGE = 4 * FIRST + 77 };
+	const uint32_t counts[] = {
+		FIRST - 100, 2 * FIRST - 100, 3 * FIRST, LARGE - 200};
+	struct fixture f;
+
+	fixture_init(&f, LARGE);
+	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
+		fill_to(f.table, counts[i]);
+		arena_mark mark = arena_now(&f.arena);
+		fill_to(f.table, counts[i] + 200);
+		assert_holds(f.table, counts[i] + 200);
+		assert_int_equal(f.table->bucket_count, counts[i] + 200);
+		arena_rollback(&f.arena, mark);
+		assert_holds(f.table, counts[i]);
+	}
+	fixture_free(&f);
+}
+
+/* The table neither needs zeroed memory, nor writes beyond its use. */
+TEST(memory_follows_use)
+{
+	enum { LARGE = 1 << 18, USED = 20000, OLD = 0xa5 };
+	struct fixture f;
+	size_t written = 0;
+
+	fixture_init(&f, LARGE);
+	memset(f.memory, OLD, f.arena.size);
+	f.arena.used = 0;
+	f.table = arena_take(&f.arena, sizeof(struct table));
+	table_init(f.table, &f.arena, 20, sizeof(struct record), LARGE);
+	fill_to(f.table, USED);
+	assert_holds(f.table, USED);
+	for (size_t i = 0; i < f.arena.size; i++)
+		written += f.arena.memory[i] != OLD;
+	assert_true(written <=
+		    sizeof(struct table) + USED * (sizeof(struct record) + 8));
+	fixture_free(&f);
+}
+
 static void put_twice(void *table)
 {
 	uint8_t key[20] = {1};
