@@ -1,4 +1,4 @@
-/* service/memory.c -- large pieces of memory, in huge pages if possible. */
+/* service/memory.c -- large pieces of memory, which cost only what is used. */
 #include "service/memory.h"
 
 #include <sys/mman.h>
@@ -6,18 +6,31 @@
 
 #include "base/check.h"
 
-/* A ledger's tables are read at random places. With pages of 4 KiB, the
- * processor has to look up nearly every address. With pages of 2 MiB, a
- * reservation in a large ledger takes a quarter less time. */
+enum { HUGE_PAGE_BYTES = 2 << 20 };
+
 void *memory_new(size_t size)
 {
 	void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE,
 		MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 
 	CHECK(memory != MAP_FAILED);
-	/* An error means that the kernel has no huge pages. */
-	(void)madvise(memory, size, MADV_HUGEPAGE);
+	/* Some systems use huge pages unasked, and one written byte then costs
+	 * 2 MiB. An error means that the kernel has none. */
+	(void)madvise(memory, size, MADV_NOHUGEPAGE);
 	return memory;
+}
+
+/* A ledger's tables are read at random places. With pages of 4 KiB, the
+ * processor has to look up nearly every address. With pages of 2 MiB, a
+ * reservation in a large ledger takes a quarter less time. */
+void memory_expect_dense(struct view array)
+{
+	uintptr_t page = HUGE_PAGE_BYTES;
+	uintptr_t from = ((uintptr_t)array.data + 2 * page - 1) / page * page;
+	uintptr_t to = ((uintptr_t)array.data + array.size) / page * page;
+
+	if (from < to)
+		(void)madvise((void *)from, to - from, MADV_HUGEPAGE);
 }
 
 void memory_release(struct view bytes)
