@@ -5,17 +5,19 @@
  * The genesis names its ports p0, p1 ... and their pads a, b ... The
  * transactions reserve one window after another. With --conflicts, every third
  * reservation asks for a window that is taken. --live limits the live
- * reservations, because a ledger refuses more than 65,536. At the limit, the
- * program cancels the oldest ones or, with --fill, ends.
+ * reservations. At the limit, the program cancels the oldest ones or, with
+ * --fill, ends. SIGUSR1 ends it, too.
  *
- * With --wallets, the transactions come from as many wallets in turn. Each has
- * its own key (the files KEY, KEY.1, KEY.2 ...) and its own connection. A node
- * takes about 400 transactions a second of one wallet.
+ * With --wallets, as many wallets share the pending transactions evenly. Each
+ * has its own key (the files KEY, KEY.1, KEY.2 ...) and its own connection.
+ * Each transaction is one call of perch_submit, so libperch decides which of
+ * them share a signature.
  *
- * Prints one JSON line. Refused transactions do not count as throughput or in
- * the latencies. They are counted by refusal code.
+ * Prints one JSON line. Refused transactions are counted by refusal code. They
+ * count in `max_ms`, but not as throughput or in the percentiles.
  */
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,7 +33,9 @@
 enum {
 	LATENCIES_MAX = 4000000,
 	PENDING_MAX = 16384,
-	LIVE_MAX = 65536, /* maximum of live reservations in a ledger */
+	LIVE_MAX = 1 << 22,
+	PORTS_MAX = 16384,
+	SCATTER = 104729, /* a prime, so the factor of no number of pads */
 	/* Windows start within this many minutes. A ledger accepts windows up
 	 * to 43,200 minutes ahead. */
 	MINUTES_MAX = 40000,
@@ -51,6 +55,8 @@ static struct setting settings[] = {
 	{"ports", "N", "ports of the genesis (20)", "20"},
 	{"pads", "N", "pads of each port (4)", "4"},
 	{"conflicts", NULL, "every third window is taken"},
+	{"scatter", NULL,
+		"reserve at distant ports in turn, not at neighbours"},
 	{"prove", NULL, "verify the signatures of each block, as wallets do"},
 	{"node", "NAME", "ask only this node"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
@@ -64,12 +70,23 @@ static struct setting settings[] = {
 static struct {
 	const char *name;
 	unsigned pending_max, ports, pads, ops, live, wallets;
-	bool conflicts, fill, proves;
+	bool conflicts, fill, proves, scatters;
 	double rate, seconds;
 } options;
 
-struct pending_tx {
+static volatile sig_atomic_t must_end;
+
+struct wallet {
 	struct perch *client;
+	unsigned pending_count;
+	/* Its live reservations, oldest first, in a ring of options.live. With
+	 * --fill, none is cancelled, so there is no ring. */
+	struct perch_id *live;
+	size_t live_first, live_count;
+};
+
+struct pending_tx {
+	struct wallet *wallet;
 	uint64_t request;
 	uint64_t sent_us;
 	bool cancels;
@@ -90,27 +107,23 @@ struct counts {
 	/* `partly`: transactions with some operations refused. `refused`: with
 	 * all operations refused. */
 	uint64_t partly, refused;
-	uint64_t lost; /* transactions without a receipt */
+	uint64_t longest_us; /* longest time until any answer */
+	uint64_t lost;       /* transactions without a receipt */
 	uint64_t ops_granted, ops_cancelled, ops_refused;
 	uint64_t refused_by[UINT8_MAX + 1]; /* refused operations, by code */
 	size_t failure_count;
 	struct failure failures[FAILURES_MAX];
 };
 
-struct live_reservation {
-	struct perch_id id;
-	struct perch *client; /* only its wallet can cancel it */
-};
-
 struct load {
-	struct perch *clients[WALLETS_MAX];
+	struct wallet wallets[WALLETS_MAX];
+	struct wallet *reading; /* has had the last event, and may have more */
+	unsigned turn;          /* index of the wallet that has sent last */
 	uint64_t next_window;
 	int64_t epoch; /* start time of the first window */
 	struct pending_tx pending[PENDING_MAX]; /* oldest first */
 	size_t pending_count;
-	/* The live reservations, oldest first, in a ring. */
-	struct live_reservation live[LIVE_MAX];
-	size_t live_first, live_count;
+	size_t live_count;  /* live reservations of all wallets */
 	size_t pending_ops; /* number of operations in pending transactions */
 	struct counts counts;
 	uint32_t *latencies; /* time from the call to "final", in us */
@@ -123,7 +136,8 @@ static void window(const struct load *load, uint64_t number, char port[16],
 	char pad[4], int64_t *start)
 {
 	unsigned pads = options.ports * options.pads;
-	unsigned pad_index = (unsigned)(number % pads);
+	unsigned pad_index =
+		(unsigned)(number * (options.scatters ? SCATTER : 1) % pads);
 	snprintf(port, 16, "p%u", pad_index / options.pads);
 	snprintf(pad, 4, "%c", (char)('a' + pad_index % options.pads));
 	*start = load->epoch + (int64_t)(number / pads) * 60000;
@@ -166,13 +180,15 @@ static void write_reserves(struct load *load, struct perch_tx *tx)
 	}
 }
 
-static void write_cancels(struct load *load, struct perch_tx *tx)
+static void write_cancels(
+	struct load *load, struct wallet *wallet, struct perch_tx *tx)
 {
 	for (unsigned i = 0; i < options.ops; i++) {
 		enum perch_err err =
-			perch_tx_cancel(tx, &load->live[load->live_first].id);
+			perch_tx_cancel(tx, &wallet->live[wallet->live_first]);
 		CHECK(err == PERCH_OK);
-		load->live_first = (load->live_first + 1) % LIVE_MAX;
+		wallet->live_first = (wallet->live_first + 1) % options.live;
+		wallet->live_count--;
 		load->live_count--;
 	}
 }
@@ -188,17 +204,27 @@ static bool has_room(const struct load *load)
 static bool may_send(const struct load *load)
 {
 	return load->pending_count < options.pending_max &&
-	       (has_room(load) ||
-		       (!options.fill && load->live_count >= options.ops));
+	       (has_room(load) || !options.fill);
 }
 
-static void send_one(struct load *load)
+/* Return the next wallet that has less than its part of the pending
+ * transactions. */
+static struct wallet *next_wallet(struct load *load)
+{
+	do
+		load->turn = (load->turn + 1) % options.wallets;
+	while (load->wallets[load->turn].pending_count * options.wallets >=
+		options.pending_max);
+	return &load->wallets[load->turn];
+}
+
+static void send_one(struct load *load, struct wallet *wallet)
 {
 	static struct perch_tx tx = {.mode = PERCH_EACH};
 	struct pending_tx *pending = &load->pending[load->pending_count++];
 	*pending = (struct pending_tx){
-		.client = load->clients[load->counts.sent % options.wallets],
-		.cancels = !has_room(load),
+		.wallet = wallet,
+		.cancels = !has_room(load) && wallet->live_count >= options.ops,
 		.ops = options.ops,
 	};
 
@@ -206,17 +232,16 @@ static void send_one(struct load *load)
 	tx.id = perch_id_random();
 	tx.valid_until = 0;
 	tx.op_count = 0;
-	if (pending->cancels) {
-		pending->client = load->live[load->live_first].client;
-		write_cancels(load, &tx);
-	} else {
+	if (pending->cancels)
+		write_cancels(load, wallet, &tx);
+	else
 		write_reserves(load, &tx);
-	}
 
 	pending->sent_us = clock_monotonic_us();
 	enum perch_err err = perch_submit(
-		pending->client, &tx, PERCH_FINAL, &pending->request);
+		wallet->client, &tx, PERCH_FINAL, &pending->request);
 	CHECK(err == PERCH_OK);
+	wallet->pending_count++;
 	load->pending_ops += pending->ops;
 	load->counts.sent++;
 }
@@ -239,6 +264,17 @@ static void count_failure(
 	at->count++;
 }
 
+static void add_live(
+	struct load *load, struct wallet *wallet, const struct perch_id *id)
+{
+	load->live_count++;
+	if (options.fill)
+		return;
+	CHECK(wallet->live_count < options.live);
+	wallet->live[(wallet->live_first + wallet->live_count++) %
+		     options.live] = *id;
+}
+
 /* Count the results of a transaction's operations. Return how many were
  * granted. */
 static unsigned count_ops(struct load *load, const struct pending_tx *pending,
@@ -257,12 +293,8 @@ static unsigned count_ops(struct load *load, const struct pending_tx *pending,
 			continue;
 		}
 		granted++;
-		if (pending->cancels)
-			continue;
-		CHECK(load->live_count < LIVE_MAX);
-		load->live[(load->live_first + load->live_count++) % LIVE_MAX] =
-			(struct live_reservation){
-				outcome->reservation, pending->client};
+		if (!pending->cancels)
+			add_live(load, pending->wallet, &outcome->reservation);
 	}
 
 	counts->ops_refused += pending->ops - granted;
@@ -273,14 +305,14 @@ static unsigned count_ops(struct load *load, const struct pending_tx *pending,
 	return granted;
 }
 
-static void on_tx_status(struct load *load, const struct perch *client,
+static void on_tx_status(struct load *load, struct wallet *wallet,
 	const struct perch_event *event)
 {
 	struct counts *counts = &load->counts;
 	size_t i = 0;
 
 	while (i < load->pending_count &&
-		(load->pending[i].client != client ||
+		(load->pending[i].wallet != wallet ||
 			load->pending[i].request != event->request))
 		i++;
 	if (i == load->pending_count)
@@ -290,7 +322,10 @@ static void on_tx_status(struct load *load, const struct perch *client,
 	uint64_t took = clock_monotonic_us() - pending.sent_us;
 	memmove(load->pending + i, load->pending + i + 1,
 		(--load->pending_count - i) * sizeof(pending));
+	wallet->pending_count--;
 	load->pending_ops -= pending.ops;
+	if (took > counts->longest_us)
+		counts->longest_us = took;
 
 	const struct perch_tx_status *tx_status = event->tx_status;
 	if (event->type != PERCH_EVENT_TX_STATUS ||
@@ -341,11 +376,10 @@ static void report(struct load *load, double seconds)
 	size_t count = load->latency_count;
 
 	qsort(load->latencies, count, sizeof(load->latencies[0]), by_value);
-	double ms[3] = {0};
+	double ms[3] = {0, 0, (double)counts->longest_us / 1000};
 	if (count > 0) {
 		ms[0] = load->latencies[count / 2] / 1000.0;
 		ms[1] = load->latencies[count * 99 / 100] / 1000.0;
-		ms[2] = load->latencies[count - 1] / 1000.0;
 	}
 
 	printf("{\"name\":\"%s\",\"seconds\":%.2f,\"sent\":%" PRIu64
@@ -370,29 +404,39 @@ static void report(struct load *load, double seconds)
 
 /* Handle a wallet's next event. False: none came within wait_ms. */
 static bool receive_from(
-	struct load *load, struct perch *client, int64_t wait_ms)
+	struct load *load, struct wallet *wallet, int64_t wait_ms)
 {
 	struct perch_event event;
-	if (!perch_next(client, &event, wait_ms))
+	if (!perch_next(wallet->client, &event, wait_ms))
 		return false;
 	if (event.request != 0)
-		on_tx_status(load, client, &event);
+		on_tx_status(load, wallet, &event);
+	if (options.pending_max > options.wallets)
+		load->reading = wallet;
 	return true;
 }
 
 /* Wait for an answer. To ask each wallet again and again would take a quarter
  * of the machine from the nodes. Answers mostly come in the order of the
  * requests, so ask the other wallets only if the oldest request takes long. An
- * answer that is noticed late makes the result worse, never better. */
+ * answer that is noticed late makes the result worse, never better.
+ *
+ * A wallet with several requests is asked until it has no more answers, as by a
+ * program of its own. libperch holds back its next requests until then. */
 static void receive(struct load *load)
 {
-	struct perch *oldest = load->pending_count > 0 ? load->pending[0].client
-						       : load->clients[0];
+	if (load->reading != NULL && receive_from(load, load->reading, 0))
+		return;
+	load->reading = NULL;
+
+	struct wallet *oldest = load->pending_count > 0
+					? load->pending[0].wallet
+					: &load->wallets[0];
 	if (receive_from(load, oldest, options.rate > 0 ? 1 : OLDEST_MS))
 		return;
 	for (size_t i = load->pending_count; options.wallets > 1 && i-- > 0;) {
-		if (i < load->pending_count)
-			receive_from(load, load->pending[i].client, 0);
+		if (receive_from(load, load->pending[i].wallet, 0))
+			return;
 	}
 }
 
@@ -409,10 +453,11 @@ static void run(struct load *load)
 						 1
 				       : UINT64_MAX;
 
-		if (options.fill && !has_room(load))
+		if (now < end &&
+			(must_end || (options.fill && !has_room(load))))
 			end = now;
 		while (now < end && may_send(load) && load->counts.sent < due) {
-			send_one(load);
+			send_one(load, next_wallet(load));
 			now = clock_monotonic_us();
 		}
 
@@ -428,16 +473,15 @@ static void run(struct load *load)
 }
 
 /* Send transactions that are not measured, so that all links are up. */
-static void warm_up(struct load *load, unsigned count)
+static void warm_up(struct load *load, struct wallet *wallet, unsigned count)
 {
 	struct perch_event event;
 	for (unsigned i = 0; i < count; i++) {
-		send_one(load);
-		struct perch *client = load->pending[0].client;
+		send_one(load, wallet);
 		do
-			CHECK(perch_next(client, &event, 20000));
+			CHECK(perch_next(wallet->client, &event, 20000));
 		while (event.type != PERCH_EVENT_TX_STATUS);
-		on_tx_status(load, client, &event);
+		on_tx_status(load, wallet, &event);
 	}
 }
 
@@ -446,24 +490,22 @@ static void read_options(const struct options *given)
 	options.name = options_text(given, "name");
 	options.pending_max =
 		(unsigned)options_number(given, "flight", 1, PENDING_MAX);
-	options.ports = (unsigned)options_number(given, "ports", 1, 1000);
+	options.ports = (unsigned)options_number(given, "ports", 1, PORTS_MAX);
 	options.pads = (unsigned)options_number(given, "pads", 1, 16);
 	options.ops = (unsigned)options_number(given, "ops", 1, PERCH_OPS_MAX);
 
-	/* --live must allow two transactions. Otherwise, there could be no room
-	 * for a new one, and too few live reservations to cancel. */
-	options.live = (unsigned)options_number(
-		given, "live", 2 * options.ops, LIVE_MAX);
 	options.conflicts = options_flag(given, "conflicts");
 	options.fill = options_flag(given, "fill");
 
 	options.wallets =
 		(unsigned)options_number(given, "wallets", 1, WALLETS_MAX);
-	/* Some of a transaction's reservations may be refused, so the next
-	 * ones to cancel together can be those of two wallets. */
-	if (options.wallets > 1 && options.ops > 1 && !options.fill)
-		options_refuse(given, "wallets", "needs --fill or --ops 1");
+	/* A wallet cancels only its own reservations. So one that has none
+	 * reserves beyond --live, and its ring needs room for these. */
+	unsigned txs_min = options.fill ? 1 : options.pending_max + 1;
+	options.live = (unsigned)options_number(
+		given, "live", txs_min * options.ops, LIVE_MAX);
 
+	options.scatters = options_flag(given, "scatter");
 	options.proves = options_flag(given, "prove");
 	options.rate = strtod(options_text(given, "rate"), NULL);
 	options.seconds = strtod(options_text(given, "seconds"), NULL);
@@ -498,17 +540,30 @@ static bool open_wallets(struct load *load, const char *key,
 	};
 
 	for (unsigned i = 0; i < options.wallets; i++) {
+		struct wallet *wallet = &load->wallets[i];
 		char path[PERCH_PATH_MAX];
+
 		snprintf(path, sizeof(path), i > 0 ? "%s.%u" : "%s", key, i);
 		if (perch_key_read(path, NULL, seed, why) != PERCH_OK ||
-			perch_open(&load->clients[i], &config, why) != PERCH_OK)
+			perch_open(&wallet->client, &config, why) != PERCH_OK)
 			return false;
-		warm_up(load, options.wallets > 1 ? 1 : 20);
+		if (!options.fill) {
+			wallet->live =
+				calloc(options.live, sizeof(*wallet->live));
+			CHECK(wallet->live != NULL);
+		}
+		warm_up(load, wallet, options.wallets > 1 ? 1 : 20);
 	}
 
 	load->counts = (struct counts){.sent = 0};
 	load->latency_count = 0;
 	return true;
+}
+
+static void on_signal(int number)
+{
+	(void)number;
+	must_end = 1;
 }
 
 int main(int argc, char **argv)
@@ -547,11 +602,14 @@ int main(int argc, char **argv)
 		return 2;
 	}
 
+	sigaction(SIGUSR1, &(struct sigaction){.sa_handler = on_signal}, NULL);
 	fprintf(stderr, "perch-load: connected, measuring\n");
 	run(&load);
 
-	for (unsigned i = 0; i < options.wallets; i++)
-		perch_close(&load.clients[i]);
+	for (unsigned i = 0; i < options.wallets; i++) {
+		perch_close(&load.wallets[i].client);
+		free(load.wallets[i].live);
+	}
 	free(load.latencies);
 	return load.counts.lost > 0;
 }
