@@ -1,7 +1,7 @@
 # Build the programs of run/bench.sh and run/compare.sh.
 
 # Programs that measure the machine, or load a cluster.
-set(files bench/limits bench/load bench/subscribe compare/replay)
+set(files bench/fill bench/limits bench/load bench/subscribe compare/replay)
 if(HAS_OPENSSL)
 	list(APPEND files bench/mining)
 endif()
@@ -11,9 +11,12 @@ foreach(file ${files})
 	target_link_libraries(perch-${name} perch_client perch_service)
 	add_dependencies(programs perch-${name})
 endforeach()
-target_sources(perch-load PRIVATE ${CMAKE_SOURCE_DIR}/run/bench/one_context.c)
-target_link_options(perch-load PRIVATE
-	-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
+foreach(program perch-fill perch-load)
+	target_sources(${program} PRIVATE
+		${CMAKE_SOURCE_DIR}/run/bench/one_context.c)
+	target_link_options(${program} PRIVATE
+		-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
+endforeach()
 
 # The contract without a network: what a block costs, and a city's day.
 add_executable(perch-bench-contract

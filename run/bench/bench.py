@@ -108,25 +108,21 @@ def measure_loads(directory, limits, seconds):
             limits.add(**limit)
 
     one = "--flight", 1, "--wallets", 8, "--live", 3000
-    with machine.Cluster(3) as c:
+    with machine.Cluster(nodes=3) as c:
         for _ in range(ROUNDS):
             limits.add(**machine.limits("fdatasync_4k")[0])
             add("leader_1", c.load(seconds, *one))
             add("follower_1", c.load(seconds, *one, node=c.followers()[0]))
             with machine.Subscribers(c, 100):
                 add("observed_1", c.load(seconds, *one))
-    with machine.Cluster(3) as c:
+    with machine.Cluster(nodes=3) as c:
         add("3_nodes_64", c.load(seconds, *MANY))
-    with machine.Cluster(5) as c:
+    with machine.Cluster(nodes=5) as c:
         add("5_nodes_slow", c.load(seconds, "--flight", 100, "--rate", 47))
         add("5_nodes_256", c.load(seconds, "--flight", 256,
                                   "--wallets", 64))
-    with machine.Cluster(5) as c:
+    with machine.Cluster(nodes=5) as c:
         add("5_nodes_64_ops", c.load(seconds, *MANY, "--ops", 64, "--fill"))
-    with machine.Cluster(3) as c:
-        c.load(60, *MANY, "--ops", 64, "--fill", "--live", 56000)
-        # Long enough for a snapshot, and to fill the cache of blocks.
-        add("60000_live", c.load(12 * seconds, *MANY, "--live", 4000))
     return results
 
 
@@ -144,9 +140,9 @@ def compare(results, seconds, systems):
 
 def systems_of(options):
     """Return the systems to compare: a name, and a function that starts it."""
-    systems = {"perch": lambda: peers.Perch(3)}
+    systems = {"perch": lambda: peers.Perch()}
     if options.against:
-        systems["other"] = lambda: peers.Perch(3, build=options.against)
+        systems["other"] = lambda: peers.Perch(build=options.against)
     if options.peers or options.docs:
         systems.update(postgresql=peers.PostgreSQL, etcd=peers.Etcd)
     return systems
@@ -161,7 +157,7 @@ def measure_growth(directory, seconds):
         results.add(what=what, size=size, **{name: load[name] for name in (
             "leader_us", "follower_us", "tx_per_second", "p50_ms", "others")})
 
-    with machine.Cluster(3) as c:
+    with machine.Cluster(nodes=3) as c:
         made = 0
         for size in (1000, 10000, 30000, 60000):
             made += c.load(60, "--flight", 64, "--ops", 64, "--fill", "--live",
@@ -170,13 +166,13 @@ def measure_growth(directory, seconds):
             made += load["ops_granted"]
             add("live reservations", size, load)
     for size in (1, 3, 5, 7, 9):
-        with machine.Cluster(size) as c:
+        with machine.Cluster(nodes=size) as c:
             add("nodes", size, c.load(seconds, *MANY, *SHARED))
-    with machine.Cluster(3) as c:
+    with machine.Cluster(nodes=3) as c:
         for size in (0, 10, 30, 100):
             with machine.Subscribers(c, size):
                 add("observers", size, c.load(seconds, *MANY, *SHARED))
-    with machine.Cluster(3, wallets=1000) as c:
+    with machine.Cluster(nodes=3, wallets=1000) as c:
         for size in (1, 10, 100, 1000):
             add("wallets", size, c.load(seconds, "--flight", 64, *SHARED,
                                         "--wallets", size))

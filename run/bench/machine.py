@@ -1,25 +1,30 @@
 """run/bench/machine.py -- runs Perch's nodes and its load for the benchmarks,
 and measures processor time.
 
-    with machine.Cluster(3) as cluster:
+    with machine.Cluster(nodes=3) as cluster:
         result = cluster.load("--flight", 64, node=cluster.leader)
 """
 import concurrent.futures
 import contextlib
+import itertools
 import json
 import os
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
 import time
+
+import genesis
 
 sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "..", "tests", "support"))
 from cluster import BIN, ROOT, reserve_ports  # noqa: E402
 
 TICKS = os.sysconf("SC_CLK_TCK")
-START_S = 60  # timeout for the start of a cluster
+START_S = 300  # timeout for the start of a cluster
+QUIET = 0.05  # share of a CPU that idle nodes may use
 
 
 def program(name):
@@ -66,11 +71,44 @@ def cpu_s(pid):
     return (int(fields[11]) + int(fields[12])) / TICKS
 
 
-def own_mb(pid):
-    """Return the memory of a process, without the files that it maps."""
+def memory_mb(pid, field):
+    """Return a field of /proc/PID/status, such as VmRSS, in 10^6 bytes."""
     with open("/proc/%d/status" % pid) as file:
         return next(int(line.split()[1]) * 1024 / 1e6 for line in file
-                    if line.startswith("RssAnon:"))
+                    if line.startswith(field + ":"))
+
+
+class Meter:
+    """Measures the processor time of groups of processes, from its creation to
+    stop(). `groups` has a list of process ids for each name."""
+
+    def __init__(self, groups):
+        self.groups = groups
+        self.before = self.read()
+        self.machine_before = machine_s()
+        self.begin = time.time()
+
+    def read(self):
+        return {name: sum(map(cpu_s, pids))
+                for name, pids in self.groups.items()}
+
+    def stop(self):
+        """Set `used`, the seconds of each group, and `others`, the share of the
+        CPUs that other programs took."""
+        self.end = time.time()
+        machine = machine_s() - self.machine_before
+        self.used = {name: now - self.before[name]
+                     for name, now in self.read().items()}
+        self.others = max(0, machine - sum(self.used.values())) / (
+            self.end - self.begin) / os.cpu_count()
+
+    def costs(self, requests):
+        """Return the processor time of a request in microseconds: at the group
+        "client", and at the busiest of the others."""
+        each = {name: 1e6 * used / max(1, requests)
+                for name, used in self.used.items()}
+        return {"client_us": each.pop("client"),
+                "busiest_us": max(each.values()), "others": self.others}
 
 
 @contextlib.contextmanager
@@ -111,12 +149,14 @@ def busy_limit(name):
 
 
 class Running:
-    """Processes with a temporary directory, and with the ports from first_port
-    on. They run from start() until the end of `with`."""
+    """Processes with a directory, and with the ports from first_port on. They
+    run from start() until the end of `with`. Without `directory`, a temporary
+    one is made and deleted."""
 
-    def __init__(self):
+    def __init__(self, directory=None):
         self.first_port, self.reserved = reserve_ports()
-        self.dir = tempfile.mkdtemp(prefix="perch-bench-")
+        self.is_kept = directory is not None
+        self.dir = directory or tempfile.mkdtemp(prefix="perch-bench-")
 
     def __enter__(self):
         try:
@@ -128,97 +168,177 @@ class Running:
 
     def __exit__(self, *_):
         stop(self.running())
-        shutil.rmtree(self.dir, ignore_errors=True)
+        if not self.is_kept:
+            shutil.rmtree(self.dir, ignore_errors=True)
         self.reserved.close()
 
-    def path(self, name):
-        return os.path.join(self.dir, name)
+    def path(self, *names):
+        return os.path.join(self.dir, *names)
 
 
 class Cluster(Running):
-    """Nodes with an empty ledger. `build`: the directory of perch-node."""
+    """Nodes with an empty ledger. `build` is the directory of all programs that
+    talk to them, and `options` are those of each node. The other arguments are
+    the fields of genesis.Network."""
 
-    def __init__(self, nodes, wallets=64, engine="raft", max_faulty=0,
-                 build=BIN):
-        super().__init__()
-        self.program = os.path.join(build, "perch-node")
-        self.engine = engine
+    def __init__(self, build=BIN, directory=None, options=(), **network):
+        super().__init__(directory)
+        self.build = build
+        self.options = options
+        self.network = genesis.Network(**network)
+        self.ports = self.network.ports
         self.nodes = {}
-        self.seed = 0
+        self.helpers = []  # other processes that end with the nodes
+        self.next_window = 0
         self.leader = None
-        self.settings = nodes, wallets, max_faulty, engine
 
     def running(self):
-        return self.nodes.values()
+        return [*self.nodes.values(), *self.helpers]
+
+    def command(self, name, *words):
+        return [os.path.join(self.build, name), *map(str, words), "--genesis",
+                self.path("genesis.zpl")]
+
+    def server(self, program_name, name, *words):
+        """Return the command of a program with its own key and directory."""
+        return self.command(program_name, *words, "--key",
+                            self.path(name + ".key"), "--data", self.path(name))
+
+    def spawn(self, name, command):
+        with open(self.path(name + ".log"), "a") as log:
+            return subprocess.Popen(command, stdout=log, stderr=log,
+                                    stdin=subprocess.DEVNULL)
+
+    def log(self, name):
+        with open(self.path(name + ".log")) as file:
+            return file.read()
+
+    def start_node(self, name, *options):
+        self.nodes[name] = self.spawn(name, self.server(
+            "perch-node", name, *self.options, *options))
 
     def start(self):
-        names = output(sys.executable, os.path.join(
-            ROOT, "run", "bench", "genesis.py"), self.dir, self.first_port,
-            *self.settings).split()
-        for name in names:
-            options = ["--genesis", self.path("genesis.zpl"), "--key",
-                       self.path(name + ".key"), "--data", self.path(name)]
-            output(self.program, "init", *options)
-            with open(self.path(name + ".log"), "w") as log:
-                self.nodes[name] = subprocess.Popen(
-                    [self.program, *options], stdout=log, stderr=log,
-                    stdin=subprocess.DEVNULL)
+        for name in genesis.write(self.dir, self.first_port, self.network):
+            output(*self.server("perch-node", name, "init"))
+            self.start_node(name)
+
+    def status(self):
+        """Return what perch-observer says about each node that is up. The
+        benchmark ends if a node has ended."""
+        for name, process in self.nodes.items():
+            if process.poll() is not None:
+                sys.exit("run/bench.sh: %s has ended with %d:\n%s" % (
+                    name, process.returncode, self.log(name)[-2000:]))
+        done = subprocess.run(
+            self.command("perch-observer", "--status", "--json"), check=False,
+            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        nodes = json.loads(done.stdout)["nodes"] if done.stdout else []
+        return {node["name"]: node for node in nodes if node["up"]}
 
     def find_leader(self):
-        done = subprocess.run(
-            [program("perch-observer"), "--genesis", self.path("genesis.zpl"),
-             "--status", "--json"], check=False, stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL)
-        if done.returncode:
-            return False
-        nodes = json.loads(done.stdout)["nodes"]
-        leaders = [n["name"] for n in nodes if n["role"] == "leader"]
-        if self.engine == "bft":  # all nodes are equal
-            leaders = [nodes[0]["name"]]
+        nodes = self.status()
+        leaders = [name for name in nodes if nodes[name]["role"] == "leader"]
+        if self.network.engine == "bft":  # all nodes are equal
+            leaders = list(nodes)[:1]
         self.leader = leaders[0] if len(leaders) == 1 else None
-        return self.leader and all(n["up"] for n in nodes)
+        return self.leader and nodes.keys() >= self.nodes.keys()
+
+    def wait_for_leader(self):
+        until(self.find_leader, "a leader, and every node up")
 
     def followers(self):
         return [name for name in self.nodes if name != self.leader]
 
-    def load(self, seconds, *options, node=None):
-        """Run perch-load. Return its result, with the processor time of a
-        transaction at the leader and at a follower, in microseconds. `others`
-        is the share of the CPUs that other programs used meanwhile, and
-        `node_mb` the memory of the largest node afterwards.
+    def is_quiet(self):
+        meter = Meter({"all": [process.pid for process in self.running()]})
+        time.sleep(0.5)
+        meter.stop()
+        return meter.used["all"] <= QUIET * (meter.end - meter.begin)
+
+    def settle(self):
+        """Wait until the nodes have finished their work in the background,
+        which would slow down the next measurement."""
+        until(self.is_quiet, "idle nodes")
+
+    def fill(self, *options, ports=None):
+        """Run perch-fill. `ports`: register ports until there are so many."""
+        self.wait_for_leader()
+        first, self.ports = self.ports, ports or self.ports
+        output(os.path.join(self.build, "perch-fill"), "--network", self.dir,
+               "--wallets", self.network.wallets, "--first-port", first,
+               "--ports", self.ports, *options)
+
+    def load(self, seconds, *options, node=None, meanwhile=None):
+        """Run perch-load. Return its result, with the fields of Meter.costs and
+        the processor time of a transaction at the leader and at a follower.
 
         Each load reserves other windows than those before it, and asks the
-        leader unless `node` is given."""
-        until(self.find_leader, "a leader, and every node up")
-        self.seed += 100000
-        with subprocess.Popen(
-                [program("perch-load"), "--genesis", self.path("genesis.zpl"),
-                 "--key", self.path("load.key"), "--seconds", str(seconds),
-                 "--seed", str(self.seed), "--node", node or self.leader,
-                 *map(str, options)], text=True, stdout=subprocess.PIPE,
-                stderr=subprocess.PIPE) as process:
+        leader unless `node` is given. If there is a function `meanwhile`, the
+        load ends when it returns."""
+        self.wait_for_leader()
+        command = self.command(
+            "perch-load", "--key", self.path("load.key"), "--seconds", seconds,
+            "--ports", self.ports, "--seed", self.next_window, "--node",
+            node or self.leader, *options)
+        with subprocess.Popen(command, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.PIPE) as process:
             try:
                 line = process.stderr.readline()
                 if "measuring" not in line:
                     sys.exit("run/bench.sh: " + line)
-                processes = {**self.nodes, "load": process}
-                before = {name: cpu_s(p.pid) for name, p in processes.items()}
-                begin, machine = time.monotonic(), machine_s()
+                meter = Meter({name: [p.pid] for name, p in {
+                    **self.nodes, "client": process}.items()})
+                if meanwhile:
+                    meanwhile()
+                    process.send_signal(signal.SIGUSR1)
                 result = json.loads(process.stdout.readline())
-                lasted = time.monotonic() - begin
-                machine = machine_s() - machine
-                used = {name: cpu_s(p.pid) - before[name]
-                        for name, p in processes.items()}
+                meter.stop()
             finally:
                 process.kill()
+
+        # The first window of a load depends on the clock, so leave an hour free.
+        self.next_window += (result["ops_granted"] + result["ops_refused"]
+                             + 60 * self.ports * len(genesis.PADS) + 10000)
         count = max(1, result["sent"] - result["lost"])
-        followers = [used[name] for name in self.followers()]
-        return {**result, "leader_us": 1e6 * used[self.leader] / count,
+        followers = [meter.used[name] for name in self.followers()
+                     if name in meter.used]
+        return {**result, **meter.costs(count),
+                "leader_us": 1e6 * meter.used[self.leader] / count,
                 "follower_us": 1e6 * sum(followers) / count / max(
-                    1, len(followers)),
-                "node_mb": max(own_mb(p.pid) for p in self.nodes.values()),
-                "others": max(0, machine - sum(used.values())) / lasted
-                / os.cpu_count()}
+                    1, len(followers))}
+
+
+class Distant(Cluster):
+    """Nodes whose messages to each other take `delay_ms` in each direction.
+    Clients have no delay."""
+
+    def __init__(self, delay_ms, **network):
+        super().__init__(options=("--discover", "command"), **network)
+        self.delay_ms = delay_ms
+        self.names = genesis.NAMES[:self.network.nodes]
+        pairs = list(itertools.permutations(self.names, 2))
+        # The relay's address for each pair, after the nodes' own ports.
+        self.links = {pair: "127.0.0.1:%d" % port for port, pair in enumerate(
+            pairs, self.first_port + 3 * len(self.names))}
+
+    def start(self):
+        with open(self.path("links"), "w") as file:
+            for (one, other), address in self.links.items():
+                peer = genesis.endpoints(
+                    self.first_port, self.names.index(other))["peer"]
+                print(one, other, address, peer[len("tcp://"):], file=file)
+        with open(self.path("rules"), "w") as file:
+            print(1, file=file)
+            for one, other in itertools.combinations(self.names, 2):
+                print("delay", one, other, self.delay_ms, file=file)
+        self.helpers.append(
+            self.spawn("relay", [program("perch-relay"), self.dir]))
+        super().start()
+
+    def start_node(self, name, *options):
+        super().start_node(name, *options, *(
+            "--peer=%s=tcp://%s" % (other, address)
+            for (one, other), address in self.links.items() if one == name))
 
 
 class Subscribers:

@@ -11,6 +11,9 @@ Benchmark = collections.namedtuple(
     "Benchmark", "arguments text command target", defaults=[None])
 
 BENCHMARKS = {
+    "fill": Benchmark(
+        "DIR [OPTION...]", "write a country's ledger, for other experiments",
+        ["fill.py"]),
     "clearance": Benchmark(
         "[SAMPLES [SECONDS]]", "time until a clearance is final",
         ["clearance.py"]),

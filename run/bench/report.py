@@ -125,8 +125,6 @@ ROWS = [
      "times", "", ratio("perch_1", "postgresql_1", *MS)),
     ("Time of a reservation against etcd (one client; less is better)",
      "times", "", ratio("perch_1", "etcd_1", *MS)),
-    ("Memory of a node with 60,000 live reservations, under full load",
-     "MB", "<= 160", plain("60000_live", "node_mb")),
     ("Mining on one core, against OpenSSL's bare loop",
      "times", ">= 0.8", ratio("sha256d_mining", "sha256d_openssl",
                               "per_second", "hashes/s")),

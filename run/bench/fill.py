@@ -1,0 +1,48 @@
+#!/usr/bin/python3
+"""run/bench/fill.py -- fills a new network with ports and flights, stops its
+nodes, and keeps their directories.
+
+genesis.py names the keys, and fill.c describes the flights.
+"""
+import argparse
+import os
+import shlex
+
+import genesis
+import machine
+
+
+def main():
+    parser = argparse.ArgumentParser(prog="run/bench.sh fill",
+                                     description=__doc__.split("-- ")[1])
+    parser.add_argument("directory", metavar="DIR", help="a new directory")
+    for name, default, text in (
+            ("nodes", 1, "voters"), ("ports", 1000, "ports with 4 pads"),
+            ("reservations", 100000, "live reservations"),
+            ("operators", 0, "operators without reservations, beside 64 with"),
+            ("ballast", 0, "refused transactions of 29 kB, to grow the log")):
+        parser.add_argument("--" + name, type=int, default=default, metavar="N",
+                            help="%s (%d)" % (text, default))
+    parser.add_argument("--node-options", default="", metavar="WORDS",
+                        help="such as '--keep-blocks 500'")
+    options = parser.parse_args()
+    if os.path.exists(options.directory):
+        parser.error("%s exists; name a new directory" % options.directory)
+    os.makedirs(options.directory)
+
+    is_large = (options.ports > 1024 or options.reservations > 1000000
+                or options.operators > 4000)
+    with machine.Cluster(directory=os.path.abspath(options.directory),
+                         options=shlex.split(options.node_options),
+                         nodes=options.nodes, ports=min(20, options.ports),
+                         limits=genesis.LIMITS_MAX if is_large else None) as cluster:
+        cluster.fill("--reservations", options.reservations, "--operators",
+                     options.operators, "--ballast", options.ballast,
+                     ports=options.ports)
+        cluster.settle()
+        print("These commands start the nodes again:")
+        for process in cluster.nodes.values():
+            print(shlex.join(process.args))
+
+
+main()
