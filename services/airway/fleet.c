@@ -79,8 +79,8 @@ void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context)
 	for (size_t i = 0; i < record.aircraft_count; i++)
 		visit(context, own, record.aircraft[i]);
 
-	for (uint32_t rank = 0; rank < state_party_count(state); rank++) {
-		struct key owner = state_party_key(state, rank);
+	for (uint32_t i = 0; i < state_party_count(state); i++) {
+		struct key owner = state_party_key(state, i);
 
 		state_registered(state, &owner, &record);
 		for (size_t i = 0; i < record.loans_count; i++) {

@@ -284,7 +284,7 @@ static bool violation_in_parties(
 	uint32_t at = table_next(&state->reservations, 0);
 
 	for (uint32_t i = 0; i < state->parties.count; i++)
-		used += state_party_at(state, state->party_order[i])->live;
+		used += state_party_at(state, i)->live;
 	for (; at != TABLE_NONE;
 		at = table_next(&state->reservations, at + 1)) {
 		const struct reservation *self = reservation_at(state, at);

@@ -31,6 +31,7 @@
 #include "contract/state/aircraft.h"
 #include "contract/state/location.h"
 #include "contract/state/party.h"
+#include "contract/state/port.h"
 #include "contract/state/record.h"
 
 static struct hash bucket_hash(
@@ -79,7 +80,7 @@ static struct hash ports_root(struct state *state)
 
 	for (uint32_t from = 0; tree_next_marked(&state->ports_tree, from, &at);
 		from = at + 1) {
-		struct port *port = port_ranked(state, at);
+		struct port *port = &state->ports[at];
 		uint8_t record[RECORD_PORT_BYTES_MAX];
 
 		for (uint32_t next = 0;
@@ -124,13 +125,13 @@ static struct hash party_leaf(const struct state *state, uint32_t index)
 
 static struct hash parties_root(struct state *state)
 {
-	uint32_t rank;
+	uint32_t at;
 
 	for (uint32_t from = 0;
-		tree_next_marked(&state->parties_tree, from, &rank);
-		from = rank + 1) {
-		struct hash leaf = party_leaf(state, state->party_order[rank]);
-		tree_set(&state->parties_tree, rank, &leaf);
+		tree_next_marked(&state->parties_tree, from, &at);
+		from = at + 1) {
+		struct hash leaf = party_leaf(state, at);
+		tree_set(&state->parties_tree, at, &leaf);
 	}
 	return tree_root(&state->parties_tree);
 }
@@ -144,7 +145,7 @@ static struct hash waiting_root(struct state *state)
 	for (uint32_t from = 0;
 		tree_next_marked(&state->waiting_tree, from, &at);
 		from = at + 1) {
-		const struct port *port = port_ranked(state, at);
+		const struct port *port = &state->ports[at];
 		struct hash leaf = {{0}};
 		struct hasher hasher;
 		uint32_t count = 0;
@@ -238,9 +239,9 @@ struct hash state_root(struct state *state)
 void state_proof(struct state *state, size_t port, struct proof *out,
 	uint8_t record[RECORD_PORT_BYTES_MAX])
 {
-	CHECK(port < state->port_count);
+	uint32_t number = port_number(state, port);
 	struct hash ports = ports_root(state);
-	struct port *at = port_ranked(state, (uint32_t)port);
+	struct port *at = &state->ports[number];
 	(void)ports; /* ports_root was called to update the trees */
 
 	out->port = encode_port(at, record);
@@ -248,9 +249,8 @@ void state_proof(struct state *state, size_t port, struct proof *out,
 	out->buckets_count = LIVE_BUCKETS;
 	for (uint32_t i = 0; i < LIVE_BUCKETS; i++)
 		out->buckets[i] = tree_leaf(&at->live, i);
-	out->index = port;
+	out->index = number;
 	out->count = state->port_count;
-	out->path_count =
-		tree_path(&state->ports_tree, (uint32_t)port, out->path);
+	out->path_count = tree_path(&state->ports_tree, number, out->path);
 	out->rest = state_rest(state);
 }

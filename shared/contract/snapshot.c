@@ -122,8 +122,8 @@ static uint8_t *save_registered(const struct state *state, uint8_t *at)
 		struct record_registered record;
 		struct record_loose_ends loose_ends;
 
-		record_of_registered(state, state->party_order[i], &record);
-		record_of_loose_ends(state, state->party_order[i], &loose_ends);
+		record_of_registered(state, i, &record);
+		record_of_loose_ends(state, i, &loose_ends);
 		at = SAVE(record_registered, at, &record);
 		at = SAVE(record_loose_ends, at, &loose_ends);
 	}
@@ -136,7 +136,7 @@ static uint8_t *save_policies(const struct state *state, uint8_t *at)
 
 	for (uint32_t i = 0; i < state->parties.count; i++) {
 		struct record_described record;
-		record_of_described(state, state->party_order[i], &record);
+		record_of_described(state, i, &record);
 		at = SAVE(record_described, at, &record);
 	}
 
@@ -144,11 +144,10 @@ static uint8_t *save_policies(const struct state *state, uint8_t *at)
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		struct policy_record record;
 		struct record_usage usage;
-		if (!state_policy_at(state, i, &record))
+		if (!record_of_policy(state, i, &record))
 			continue;
 
-		record_of_usage(
-			state, &port_ranked(state, i)->policy->usage, &usage);
+		record_of_usage(state, &state->ports[i].policy->usage, &usage);
 		at = SAVE(policy_record, at, &record);
 		at = SAVE(record_usage, at, &usage);
 	}
@@ -195,14 +194,13 @@ static uint8_t *save_fixed(const struct state *state, uint8_t *at)
 {
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		struct record_port record;
-		record_of_port(port_ranked(state, i), &record);
+		record_of_port(&state->ports[i], &record);
 		at = SAVE(record_port, at, &record);
 	}
 
 	for (uint32_t i = 0; i < state->parties.count; i++) {
 		struct record_party record;
-		record_of_party(
-			state_party_at(state, state->party_order[i]), &record);
+		record_of_party(state_party_at(state, i), &record);
 		at = SAVE(record_party, at, &record);
 	}
 
@@ -289,8 +287,7 @@ static struct view next_record(struct view *rest)
 /* Decode the next record, of type `rule`. */
 #define LOAD(rule, rest, record) rule##_decode(record, next_record(rest))
 
-/* Load the ports in order of name, then the parties and nodes in order of key.
- * Refuse another order, because a state has only one valid snapshot. */
+/* Load the ports and the parties by number, then the nodes in order of key. */
 static enum err load_fixed(struct state *state,
 	const struct snapshot_head *head, struct view *rest)
 {
@@ -301,8 +298,6 @@ static enum err load_fixed(struct state *state,
 		err = LOAD(record_port, rest, &record);
 		if (err == ERR_OK)
 			err = state_add_port(state, &record);
-		if (err == ERR_OK && state->port_order[i] != i)
-			err = ERR_ENCODING;
 	}
 
 	for (uint64_t i = 0; err == ERR_OK && i < head->parties; i++) {
@@ -310,8 +305,6 @@ static enum err load_fixed(struct state *state,
 		err = LOAD(record_party, rest, &record);
 		if (err == ERR_OK)
 			err = state_add_party(state, &record);
-		if (err == ERR_OK && state->party_order[i] != i)
-			err = ERR_ENCODING;
 	}
 
 	for (uint64_t i = 0; err == ERR_OK && i < head->nodes; i++) {
@@ -368,7 +361,7 @@ static enum err load_registered(struct state *state, struct view *rest)
 	enum err err = ERR_OK;
 
 	for (uint32_t i = 0; err == ERR_OK && i < state->parties.count; i++) {
-		uint32_t party = state->party_order[i];
+		uint32_t party = i;
 		struct record_registered record;
 		struct record_loose_ends loose_ends;
 
@@ -386,15 +379,13 @@ static enum err load_registered(struct state *state, struct view *rest)
 static enum err load_policies(struct state *state, struct view *rest)
 {
 	struct snapshot_policies head;
-	size_t rank = 0;
 	enum err err = ERR_OK;
 
 	for (uint32_t i = 0; err == ERR_OK && i < state->parties.count; i++) {
 		struct record_described record;
 		err = LOAD(record_described, rest, &record);
 		if (err == ERR_OK)
-			err = state_add_described(
-				state, state->party_order[i], &record);
+			err = state_add_described(state, i, &record);
 	}
 
 	if (err == ERR_OK)
@@ -406,7 +397,7 @@ static enum err load_policies(struct state *state, struct view *rest)
 		if (err == ERR_OK)
 			err = LOAD(record_usage, rest, &usage);
 		if (err == ERR_OK)
-			err = state_add_policy(state, &rank, &record, &usage);
+			err = state_add_policy(state, &record, &usage);
 	}
 	return err;
 }
@@ -578,7 +569,7 @@ static enum err check_live(const struct state *state, struct view rest)
 		err = LOAD(record_port, &rest, &port);
 	for (uint64_t i = 0; err == ERR_OK && i < head.parties; i++) {
 		err = LOAD(record_party, &rest, &record);
-		uint32_t index = state->party_order[i];
+		uint32_t index = (uint32_t)i;
 
 		if (err == ERR_OK &&
 			record.live != state_party_at(state, index)->live)

@@ -167,8 +167,8 @@ bool state_party(const struct state *state, const struct key *key,
  * could have the same one. */
 uint32_t state_keys_version(const struct state *state);
 uint32_t state_party_count(const struct state *state);
-/* Return the party key at `rank` in sorted order, [0, state_party_count). */
-struct key state_party_key(const struct state *state, uint32_t rank);
+/* Parties are numbered in order of registration: [0, state_party_count). */
+struct key state_party_key(const struct state *state, uint32_t number);
 /* Return the party that an aircraft belongs to: the one that registered it, or
  * else one that has a live reservation for it. False: there is none. */
 bool state_aircraft_party(const struct state *state, struct view serial,
@@ -191,7 +191,7 @@ void state_registered(const struct state *state, const struct key *key,
 	struct record_registered *out);
 bool state_node(const struct state *state, const struct key *key,
 	struct record_node *out);
-/* Ports are numbered in order of name: [0, state_port_count). */
+/* Queries count ports in order of name: [0, state_port_count). */
 size_t state_port_count(const struct state *state);
 void state_port_at(
 	const struct state *state, size_t index, struct record_port *out);

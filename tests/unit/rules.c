@@ -3,7 +3,7 @@
  */
 #include "ledger_ops.h"
 
-#include "contract/state/layout.h"
+#include "contract/state/port.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

@@ -104,9 +104,7 @@ size_t loose_ends_bytes(const struct state *state)
 	enum { HEADS = 1 + 2 * 3 }; /* those of the record and its lists */
 	size_t count = 0;
 
-	for (uint32_t i = 0; i < state->parties.count; i++) {
-		uint32_t party = state->party_order[i];
-
+	for (uint32_t party = 0; party < state->parties.count; party++) {
 		count += list_of(state, party, LOOSE_DEPARTURE)->count +
 			 list_of(state, party, LOOSE_LANDING)->count;
 	}

@@ -25,8 +25,7 @@ uint32_t authority_key_count(const struct state *state)
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < state->parties.count; i++)
-		count += state_party_at(state, state->party_order[i])->role ==
-			 ROLE_AUTHORITY;
+		count += state_party_at(state, i)->role == ROLE_AUTHORITY;
 	return count;
 }
 

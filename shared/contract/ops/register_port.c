@@ -9,29 +9,21 @@
 #include "contract/state/fill.h"
 #include "contract/state/name.h"
 #include "contract/state/party.h"
+#include "contract/state/port.h"
 #include "gen/operations.h"
-
-static bool controls_another(const struct state *state, const struct key *key)
-{
-	for (uint32_t i = 0; i < state->port_count; i++) {
-		if (key_equal(&state->ports[i].controller, key))
-			return true;
-	}
-	return false;
-}
 
 static enum refusal may_register(
 	const struct state *state, const struct op_register_port *op)
 {
 	uint32_t party = table_find(&state->parties, &op->controller);
-	size_t index;
+	uint32_t index;
 
 	if (party == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;
 	if (state_party_at(state, party)->role != ROLE_CONTROLLER)
 		return REFUSAL_NOT_CONTROLLER;
-	if (state_port_find(state, op->name, &index) ||
-		controls_another(state, &op->controller))
+	if (port_find(state, op->name, &index) ||
+		table_find(&state->controllers, &op->controller) != TABLE_NONE)
 		return REFUSAL_EXISTS;
 	return REFUSAL_GRANTED;
 }

@@ -22,12 +22,7 @@ static void mark_reservations(struct state *state, uint32_t party)
 		index = table_next(&state->reservations, index + 1)) {
 		const struct reservation *at = reservation_at(state, index);
 
-		if (at->party != party)
-			continue;
-		if (at->state == RESERVATION_WAITLISTED)
-			tree_mark(&state->waiting_tree,
-				state->ports[at->port].rank);
-		else
+		if (at->party == party)
 			mark_reservation(state, at);
 	}
 }
@@ -35,6 +30,14 @@ static void mark_reservations(struct state *state, uint32_t party)
 static void replace_controller(
 	struct state *state, const struct op_replace_key *op)
 {
+	uint32_t index = table_find(&state->controllers, &op->party);
+
+	if (index == TABLE_NONE)
+		return;
+	table_remove(&state->controllers, index);
+	if (table_find(&state->controllers, &op->by) == TABLE_NONE)
+		table_put(&state->controllers, &op->by);
+
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		struct port *port = &state->ports[i];
 
@@ -51,7 +54,7 @@ static void mark_policies(struct state *state)
 {
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		if (state->ports[i].has_policy)
-			tree_mark(&state->policies_tree, state->ports[i].rank);
+			mark_policy(state, i);
 	}
 }
 

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/port.h"
 
@@ -38,7 +39,7 @@ struct policy *policy_edit(struct state *state, uint32_t port)
 	struct port *self = &state->ports[port];
 	struct policy *policy = self->policy;
 
-	tree_mark(&state->policies_tree, self->rank);
+	mark_policy(state, port);
 	if (self->has_policy)
 		return policy;
 

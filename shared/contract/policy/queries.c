@@ -32,7 +32,7 @@ static void begin_calendar(
 {
 	CHECK(port < state->port_count);
 	struct application anybody = {
-		.window.port = state->port_order[port], .party = TABLE_NONE};
+		.window.port = port_number(state, port), .party = TABLE_NONE};
 
 	policy_check_begin(check, state, &anybody);
 	forget(check, ~(uint32_t)FIELDS_CALENDAR);
@@ -216,7 +216,7 @@ static void begin_price(struct policy_check *check, const struct state *state,
 {
 	CHECK(question->port < state->port_count);
 	const struct application application = {
-		.window = {.port = state->port_order[question->port],
+		.window = {.port = port_number(state, question->port),
 			.pad = (uint8_t)question->pad,
 			.start = question->window.from,
 			.end = question->window.until},
@@ -328,7 +328,7 @@ enum err state_try_rule(const struct state *state,
 	struct tried_rule rule;
 	struct record_reservation found;
 	uint64_t cursor = query->next;
-	size_t work = 0;
+	size_t work = 0, rank;
 	uint32_t port;
 
 	if (!port_find(state, query->port, &port) ||
@@ -340,10 +340,10 @@ enum err state_try_rule(const struct state *state,
 		    &rule.opening, &fault, false))
 		return ERR_ENCODING;
 
+	CHECK(state_port_find(state, query->port, &rank));
 	out->checked = out->next = out->reservations_count = 0;
 	while (out->next == 0 &&
-		state_timetable_next(
-			state, state->ports[port].rank, 0, &cursor, &found)) {
+		state_timetable_next(state, rank, 0, &cursor, &found)) {
 		if (would_refuse(state, &rule, &found.id, &work))
 			out->reservations[out->reservations_count++] = found;
 		out->checked++;

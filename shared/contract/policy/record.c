@@ -8,6 +8,7 @@
 #include "contract/policy/clauses.h"
 #include "contract/policy/policy.h"
 #include "contract/state/party.h"
+#include "contract/state/port.h"
 
 static size_t record_of_list(
 	const struct port *port, enum expression_use use, struct clause *out)
@@ -43,10 +44,10 @@ static size_t record_of_holidays(const struct holidays *list, uint64_t *out)
 	return list->count;
 }
 
-bool state_policy_at(
-	const struct state *state, size_t port, struct policy_record *out)
+bool record_of_policy(
+	const struct state *state, uint32_t port, struct policy_record *out)
 {
-	const struct port *self = port_ranked(state, (uint32_t)port);
+	const struct port *self = &state->ports[port];
 	const struct policy *policy = self->policy;
 	*out = (struct policy_record){
 		.port = name_view(&self->name), .offset = OFFSET_UTC};
@@ -77,6 +78,12 @@ bool state_policy_at(
 	return true;
 }
 
+bool state_policy_at(
+	const struct state *state, size_t port, struct policy_record *out)
+{
+	return record_of_policy(state, port_number(state, port), out);
+}
+
 struct local_date state_local_date(
 	const struct state *state, size_t port, time_ms at)
 {
@@ -105,15 +112,14 @@ void record_of_usage(const struct state *state, const struct usage *usage,
 		};
 }
 
-static struct hash policy_leaf(const struct state *state, uint32_t rank)
+static struct hash policy_leaf(const struct state *state, uint32_t port)
 {
 	uint8_t bytes[POLICY_RECORD_BYTES_MAX + RECORD_USAGE_BYTES_MAX];
 	struct policy_record record;
 	struct record_usage usage;
-	if (!state_policy_at(state, rank, &record))
+	if (!record_of_policy(state, port, &record))
 		return (struct hash){{0}};
-	record_of_usage(
-		state, &port_ranked(state, rank)->policy->usage, &usage);
+	record_of_usage(state, &state->ports[port].policy->usage, &usage);
 	size_t size = policy_record_encode(bytes, sizeof(bytes), &record);
 	size_t more =
 		record_usage_encode(bytes + size, sizeof(bytes) - size, &usage);
@@ -200,15 +206,14 @@ static bool add_usage(const struct state *state, struct usage *usage,
 	return true;
 }
 
-enum err state_add_policy(struct state *state, size_t *rank,
+enum err state_add_policy(struct state *state,
 	const struct policy_record *record, const struct record_usage *usage)
 {
-	size_t found;
-	if (!state_port_find(state, record->port, &found) || found < *rank)
+	uint32_t port;
+	if (!port_find(state, record->port, &port) ||
+		state->ports[port].has_policy)
 		return ERR_ENCODING;
 
-	*rank = found + 1;
-	uint32_t port = state->port_order[found];
 	struct policy *policy = policy_edit(state, port);
 
 	bool has_time =

@@ -13,9 +13,12 @@
 struct hash policies_root(struct state *state);
 void record_of_usage(const struct state *state, const struct usage *usage,
 	struct record_usage *out);
-/* Load the policy of a port whose rank is at least *rank, and set that to the
- * next one. ERR_ENCODING: the contract makes no such policy. */
-MUST_CHECK enum err state_add_policy(struct state *state, size_t *rank,
+/* False: the port with this number has no policy. */
+bool record_of_policy(
+	const struct state *state, uint32_t port, struct policy_record *out);
+/* Load the policy of a port. ERR_ENCODING: the port has one already, or the
+ * contract makes no such policy. */
+MUST_CHECK enum err state_add_policy(struct state *state,
 	const struct policy_record *record, const struct record_usage *usage);
 
 #endif

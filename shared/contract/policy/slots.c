@@ -211,7 +211,7 @@ size_t contract_free_slots(const struct state *state, size_t port,
 {
 	struct view name = name_view(&port_ranked(state, (uint32_t)port)->name);
 	struct application anybody = {
-		.window.port = state->port_order[port],
+		.window.port = port_number(state, port),
 		.party = TABLE_NONE,
 		.self = TABLE_NONE,
 	};

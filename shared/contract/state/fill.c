@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/location.h"
+#include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/node.h"
 #include "contract/state/pad.h"
@@ -64,7 +65,8 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(limits->ports_max * port) +
 	       aligned(tree_bytes(limits->ports_max)) +
 	       aligned(table_bytes(sizeof(struct party), limits->parties_max)) +
-	       2 * aligned(limits->parties_max * sizeof(uint32_t)) +
+	       aligned(table_bytes(sizeof(struct name), limits->ports_max)) +
+	       aligned(table_bytes(sizeof(struct key), limits->ports_max)) +
 	       aligned(tree_bytes(limits->parties_max)) +
 	       aligned(table_bytes(sizeof(struct registration),
 		       limits->parties_max * AIRCRAFT_MAX)) +
@@ -133,8 +135,14 @@ void state_clear(struct state *state)
 	state->ports =
 		arena_take(arena, limits.ports_max * sizeof(struct port));
 	memset(state->ports, 0, limits.ports_max * sizeof(struct port));
+	table_init(&state->port_names, arena, sizeof(struct name),
+		sizeof(struct name), limits.ports_max);
+	table_init(&state->controllers, arena, sizeof(struct key),
+		sizeof(struct key), limits.ports_max);
 	state->port_order =
-		arena_take(arena, limits.ports_max * sizeof(uint32_t));
+		arena_take(arena, sizeof(struct port_order) +
+					  limits.ports_max * sizeof(uint32_t));
+	state->port_order->count = 0;
 	state->freed =
 		arena_take(arena, limits.ports_max * sizeof(struct freed));
 	state->port_parts =
@@ -143,10 +151,6 @@ void state_clear(struct state *state)
 
 	table_init(&state->parties, arena, sizeof(struct key),
 		sizeof(struct party), limits.parties_max);
-	state->party_order =
-		arena_take(arena, limits.parties_max * sizeof(uint32_t));
-	state->party_rank =
-		arena_take(arena, limits.parties_max * sizeof(uint32_t));
 	table_init(&state->registrations, arena, sizeof(struct name),
 		sizeof(struct registration), limits.parties_max * AIRCRAFT_MAX);
 
@@ -228,7 +232,7 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 	return ERR_OK;
 }
 
-/* Fill the next port, except for its rank (position in order of name). */
+/* Fill the port that gets the next number. */
 static enum err fill_port(struct state *state, const struct record_port *record)
 {
 	struct port *port = &state->ports[state->port_count];
@@ -254,62 +258,20 @@ static enum err fill_port(struct state *state, const struct record_port *record)
 
 enum err state_add_port(struct state *state, const struct record_port *record)
 {
-	uint32_t index = state->port_count, rank = index, existing;
+	uint32_t index = state->port_count, existing;
 
 	if (index == state->limits.ports_max)
 		return ERR_FULL;
 	if (port_find(state, record->name, &existing))
 		return ERR_CONFIG;
-	while (rank > 0 &&
-		view_order(name_view(&port_ranked(state, rank - 1)->name),
-			record->name) > 0)
-		rank--;
-	arena_touch(state->arena, &state->ports[index], sizeof(struct port));
+	/* A rollback needs none of the port's bytes: it had no number. */
 	enum err err = fill_port(state, record);
 	if (err != ERR_OK)
 		return err;
-	arena_touch(state->arena, &state->port_order[rank],
-		(index + 1 - rank) * sizeof(uint32_t));
-	for (uint32_t at = index; at > rank; at--) {
-		state->port_order[at] = state->port_order[at - 1];
-		set_u32(state, &state->ports[state->port_order[at]].rank, at);
-	}
-	state->port_order[rank] = index;
-	state->ports[index].rank = rank;
-	set_u32(state, &state->port_count, index + 1);
-	tree_grow(&state->ports_tree);
-	tree_grow(&state->waiting_tree);
-	tree_grow(&state->locations_tree);
-	tree_grow(&state->policies_tree);
+
+	port_enter(state, &state->ports[index]);
+	mark_new_port(state, index);
 	return ERR_OK;
-}
-
-/* Move an entry of party_order, whose key is new, to its sorted position. */
-static void place_party(struct state *state, uint32_t at)
-{
-	uint32_t *order = state->party_order;
-	uint32_t count = state->parties.count, index = order[at];
-	const struct key *key = &state_party_at(state, index)->key;
-
-	arena_touch(state->arena, order, count * sizeof(uint32_t));
-	while (at > 0 && memcmp(state_party_at(state, order[at - 1]), key,
-				 KEY_SIZE) > 0) {
-		order[at] = order[at - 1];
-		at--;
-	}
-	while (at + 1 < count && memcmp(state_party_at(state, order[at + 1]),
-					 key, KEY_SIZE) < 0) {
-		order[at] = order[at + 1];
-		at++;
-	}
-	order[at] = index;
-	for (uint32_t rank = 0; rank < count; rank++) {
-		if (rank == at || state->party_rank[order[rank]] != rank) {
-			set_u32(state, &state->party_rank[order[rank]], rank);
-			tree_mark(&state->parties_tree, rank);
-		}
-	}
-	state->keys_version++;
 }
 
 enum err state_add_party(struct state *state, const struct record_party *record)
@@ -329,9 +291,9 @@ enum err state_add_party(struct state *state, const struct record_party *record)
 	party->tier = (uint8_t)record->tier;
 	party->emergencies = (uint32_t)record->emergencies;
 	party->aircraft = TABLE_NONE;
-	set_u32(state, &state->party_order[count], index);
-	tree_grow(&state->parties_tree);
-	place_party(state, count);
+	CHECK(index == count);
+	mark_new_party(state, index);
+	state->keys_version++;
 	return ERR_OK;
 }
 
@@ -339,7 +301,8 @@ void state_replace_key(
 	struct state *state, uint32_t index, const struct key *key)
 {
 	table_change_key(&state->parties, index, key);
-	place_party(state, state->party_rank[index]);
+	mark_party(state, index);
+	state->keys_version++;
 }
 
 enum err state_add_node(struct state *state, const struct record_node *record)

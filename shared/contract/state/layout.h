@@ -4,7 +4,9 @@
  * Structs here are compact and of fixed size. The records of contract.cddl are
  * made from them for hashing, queries and snapshots. Call arena_touch before
  * any change, so that it can be rolled back. No result may depend on a table's
- * indexes, because they differ on a node that started from a snapshot.
+ * indexes, because they differ on a node that started from a snapshot. Only the
+ * indexes of ports and parties are equal on all nodes: these are their numbers,
+ * in order of registration.
  */
 #ifndef PERCH_CONTRACT_STATE_LAYOUT_H
 #define PERCH_CONTRACT_STATE_LAYOUT_H
@@ -77,7 +79,6 @@ struct port {
 	time_ms lead, before, after, duration, hold, no_show;
 	bool is_located, has_policy;
 	uint32_t latitude, longitude; /* as in record_location */
-	uint32_t rank; /* position in order of name, also in ports_tree */
 	uint8_t pad_count, group_count;
 	struct pad pads[PADS_MAX];
 	struct group groups[PADS_MAX];
@@ -146,17 +147,17 @@ struct state {
 	time_ms time;
 
 	uint32_t port_count;
-	struct port *ports;   /* unsorted; a new port is added at the end */
-	uint32_t *port_order; /* indexes of ports, in order of name */
-	uint8_t *port_parts;  /* each port's rings, buckets, tree, policy */
+	struct port *ports;       /* by number */
+	struct table port_names;  /* of struct name; an index is a number */
+	struct table controllers; /* of struct key: all that control a port */
+	struct port_order *port_order; /* see port.c */
+	uint8_t *port_parts; /* each port's rings, buckets, tree, policy */
 	struct tree ports_tree;
 	struct tree locations_tree;
 	uint32_t policy_count; /* number of ports that have a policy */
 	struct tree policies_tree;
 
 	struct table parties;
-	uint32_t *party_order; /* indexes of parties, in order of key */
-	uint32_t *party_rank;  /* each party's position in order of key */
 	struct tree parties_tree;
 	uint32_t keys_version; /* grows when a key changes; never rolled back */
 	struct table registrations; /* aircraft (aircraft.h) */
@@ -209,13 +210,6 @@ static inline void work_add(const struct state *state, size_t steps)
 static inline struct view name_view(const struct name *name)
 {
 	return view_of(name->text, name->size);
-}
-
-/* Return the port at this position in order of name. */
-static inline struct port *port_ranked(const struct state *state, uint32_t rank)
-{
-	CHECK(rank < state->port_count);
-	return &state->ports[state->port_order[rank]];
 }
 
 static inline void set_u32(struct state *state, uint32_t *at, uint32_t value)

@@ -5,6 +5,8 @@
 #include "contract/state/location.h"
 
 #include "base/check.h"
+#include "contract/state/mark.h"
+#include "contract/state/port.h"
 
 void location_set(struct state *state, uint32_t port, uint64_t latitude,
 	uint64_t longitude)
@@ -18,13 +20,13 @@ void location_set(struct state *state, uint32_t port, uint64_t latitude,
 	}
 	set_u32(state, &self->latitude, (uint32_t)latitude);
 	set_u32(state, &self->longitude, (uint32_t)longitude);
-	tree_mark(&state->locations_tree, self->rank);
+	mark_location(state, port);
 }
 
-bool state_location_at(
-	const struct state *state, size_t index, struct record_location *out)
+bool record_of_location(
+	const struct state *state, uint32_t number, struct record_location *out)
 {
-	const struct port *port = port_ranked(state, (uint32_t)index);
+	const struct port *port = &state->ports[number];
 
 	*out = (struct record_location){
 		.port = name_view(&port->name),
@@ -32,6 +34,12 @@ bool state_location_at(
 		.longitude = port->longitude,
 	};
 	return port->is_located;
+}
+
+bool state_location_at(
+	const struct state *state, size_t index, struct record_location *out)
+{
+	return record_of_location(state, port_number(state, index), out);
 }
 
 struct hash locations_root(struct state *state)
@@ -45,7 +53,7 @@ struct hash locations_root(struct state *state)
 		uint8_t bytes[RECORD_LOCATION_BYTES_MAX];
 		struct hash leaf = {{0}};
 
-		if (state_location_at(state, at, &record)) {
+		if (record_of_location(state, at, &record)) {
 			size_t size = record_location_encode(
 				bytes, sizeof(bytes), &record);
 			CHECK(size > 0);
@@ -77,8 +85,8 @@ enum err state_add_locations(
 		if (!state_port_find(state, location->port, &rank) ||
 			rank < next)
 			return ERR_ENCODING;
-		location_set(state, state->port_order[rank], location->latitude,
-			location->longitude);
+		location_set(state, port_number(state, rank),
+			location->latitude, location->longitude);
 		next = rank + 1;
 	}
 	return ERR_OK;

@@ -9,7 +9,10 @@
 
 void location_set(struct state *state, uint32_t port, uint64_t latitude,
 	uint64_t longitude);
-/* Return the Merkle root over the locations of all ports, in order of name. The
+/* False: the port with this number has no location. */
+bool record_of_location(const struct state *state, uint32_t number,
+	struct record_location *out);
+/* Return the Merkle root over the locations of all ports, by number. The
  * leaf of a port without a location is zero. */
 struct hash locations_root(struct state *state);
 void record_of_locations(

@@ -3,20 +3,50 @@
  */
 #include "contract/state/mark.h"
 
+void mark_new_port(struct state *state, uint32_t port)
+{
+	tree_grow(&state->ports_tree);
+	tree_grow(&state->waiting_tree);
+	tree_grow(&state->locations_tree);
+	tree_grow(&state->policies_tree);
+	mark_port(state, port);
+}
+
+void mark_new_party(struct state *state, uint32_t party)
+{
+	tree_grow(&state->parties_tree);
+	mark_party(state, party);
+}
+
+void mark_location(struct state *state, uint32_t port)
+{
+	tree_mark(&state->locations_tree, port);
+}
+
+void mark_policy(struct state *state, uint32_t port)
+{
+	tree_mark(&state->policies_tree, port);
+}
+
 void mark_port(struct state *state, uint32_t port)
 {
-	tree_mark(&state->ports_tree, state->ports[port].rank);
+	tree_mark(&state->ports_tree, port);
 }
 
 void mark_party(struct state *state, uint32_t party)
 {
-	tree_mark(&state->parties_tree, state->party_rank[party]);
+	tree_mark(&state->parties_tree, party);
 }
 
 void mark_reservation(
 	struct state *state, const struct reservation *reservation)
 {
 	struct port *port = &state->ports[reservation->port];
+
+	if (reservation->state == RESERVATION_WAITLISTED) {
+		tree_mark(&state->waiting_tree, reservation->port);
+		return;
+	}
 
 	/* The state root will hash all reservations of its bucket. */
 	size_t live = 0;

@@ -8,10 +8,17 @@
 
 #include "contract/state/layout.h"
 
-/* Mark the hash of a port's or party's record as out of date. */
+/* Add the leaves of the port or party with the next number, all marked. */
+void mark_new_port(struct state *state, uint32_t port);
+void mark_new_party(struct state *state, uint32_t party);
+
+/* Mark the hash of a record as out of date. The argument is the number of its
+ * port or party. */
+void mark_location(struct state *state, uint32_t port);
+void mark_policy(struct state *state, uint32_t port);
 void mark_port(struct state *state, uint32_t port);
 void mark_party(struct state *state, uint32_t party);
-/* Mark the hash of the reservation's bucket as out of date. */
+/* Mark the hash of a live or waitlisted reservation as out of date. */
 void mark_reservation(
 	struct state *state, const struct reservation *reservation);
 

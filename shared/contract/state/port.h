@@ -8,7 +8,23 @@
 
 #include "contract/state/layout.h"
 
-/* Find a port's index by its name. False: there is none. */
+/* The numbers of the ports, in order of name. */
+struct port_order {
+	uint32_t count;
+	uint32_t numbers[];
+};
+
+/* Give a port the next number, and enter its name and its controller. */
+void port_enter(struct state *state, const struct port *port);
+/* Return the number of the port at this position in order of name. */
+uint32_t port_number(const struct state *state, size_t rank);
+
+static inline struct port *port_ranked(const struct state *state, size_t rank)
+{
+	return &state->ports[port_number(state, rank)];
+}
+
+/* Find a port's number by its name. False: there is none. */
 bool port_find(const struct state *state, struct view name, uint32_t *index);
 
 /* Find a pad by name, and set out->port and out->pad. Refusal: UNKNOWN_PAD. */

@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "contract/state/node.h"
 #include "contract/state/party.h"
+#include "contract/state/port.h"
 #include "contract/state/record.h"
 #include "contract/state/timetable.h"
 
@@ -60,10 +61,9 @@ uint32_t state_party_count(const struct state *state)
 	return state->parties.count;
 }
 
-struct key state_party_key(const struct state *state, uint32_t rank)
+struct key state_party_key(const struct state *state, uint32_t number)
 {
-	CHECK(rank < state->parties.count);
-	return state_party_at(state, state->party_order[rank])->key;
+	return state_party_at(state, number)->key;
 }
 
 bool state_party(const struct state *state, const struct key *key,

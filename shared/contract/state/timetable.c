@@ -343,7 +343,7 @@ static void update_waiting_count(struct state *state, struct group *group,
 
 	group->waiting_count += one; /* saved for a rollback by the callers */
 	set_u32(state, &state->waiting_count, state->waiting_count + one);
-	tree_mark(&state->waiting_tree, state->ports[self->port].rank);
+	mark_reservation(state, self);
 }
 
 static void touch_waiting(struct state *state, struct group *group)

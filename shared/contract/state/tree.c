@@ -68,8 +68,10 @@ void tree_grow(struct tree *tree)
 	CHECK(tree->count < tree->capacity);
 	arena_touch(tree->arena, &tree->count, sizeof(tree->count));
 	tree->count++;
-	memset(tree->marks, MARKED, tree->count);
-	arena_touch(tree->arena, tree->marks, tree->count);
+	tree_mark(tree, tree->count - 1);
+	/* After a rollback, this leaf is the last one again. */
+	if (tree->count > 1)
+		tree_mark(tree, tree->count - 2);
 }
 
 void tree_mark(struct tree *tree, uint32_t leaf)
@@ -132,9 +134,10 @@ struct hash tree_root(struct tree *tree)
 
 	if (tree->count == 0)
 		return merkle_root(NULL, 0);
-	for (uint32_t width = tree->count; width > 1;) {
-		raise_level(tree, level, level + width, width);
-		level += width;
+	for (uint32_t width = tree->count, room = tree->capacity; width > 1;) {
+		raise_level(tree, level, level + room, width);
+		level += room;
+		room = (room + 1) / 2;
 		width = (width + 1) / 2;
 	}
 	tree->marks[0] = 0;
@@ -154,10 +157,11 @@ size_t tree_path(const struct tree *tree, uint32_t leaf,
 	size_t length = 0;
 
 	CHECK(leaf < tree->count);
-	for (uint32_t width = tree->count; width > 1;) {
+	for (uint32_t width = tree->count, room = tree->capacity; width > 1;) {
 		if ((leaf ^ 1) < width)
 			path[length++] = level[leaf ^ 1];
-		level += width;
+		level += room;
+		room = (room + 1) / 2;
 		width = (width + 1) / 2;
 		leaf /= 2;
 	}

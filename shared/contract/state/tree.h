@@ -30,7 +30,7 @@ void tree_init(struct tree *tree, struct arena *arena, uint32_t capacity,
 
 void tree_init_at(struct tree *tree, struct arena *arena, uint8_t *memory,
 	uint32_t capacity, uint32_t count);
-/* Add a leaf. Mark all leaves, because the new one may move the others. */
+/* Add a marked leaf at the end. */
 void tree_grow(struct tree *tree);
 
 void tree_mark(struct tree *tree, uint32_t leaf);
