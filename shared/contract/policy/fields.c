@@ -128,14 +128,18 @@ static void fill_weather(struct policy_check *check)
 
 /* ---- other reservations ---- */
 
-/* Return the positions among these whose reservations start in a period. */
+/* The places [first, end) in a pad group. */
+struct places {
+	uint32_t first, end;
+};
+
+/* Return the places of the reservations that start in a period. */
 static struct places places_in(struct policy_check *check,
-	const struct group *group, struct places within, struct period period)
+	const struct group *group, struct period period)
 {
-	within.first = group_place_in(check->state, group, within, period.from);
-	within.end = group_place_in(check->state, group, within, period.until);
 	check->work += 2 * SEARCH_WORK;
-	return within;
+	return (struct places){group_place(check->state, group, period.from),
+		group_place(check->state, group, period.until)};
 }
 
 /* Movements in an hour or a day: at the port, and on the application's pad. */
@@ -175,10 +179,14 @@ static void movements_add(struct policy_check *check, struct movements *count,
 	count->on_pad += places.end - places.first;
 	if (check->port->group_count == check->port->pad_count)
 		return; /* the group has no other pad */
-	for (uint32_t place = places.first; place < places.end; place++)
-		count->on_pad -= reservation_at(check->state,
-					 group_at(check->state, group, place))
-					 ->pad != window->pad;
+
+	struct group_reader reader = {.group = group, .place = places.first};
+	for (; reader.place < places.end; group_skip(&reader)) {
+		uint32_t index = group_peek(check->state, &reader)->index;
+
+		count->on_pad -=
+			reservation_at(check->state, index)->pad != window->pad;
+	}
 	check->work += places.end - places.first;
 }
 
@@ -190,18 +198,14 @@ static void fill_counts(struct policy_check *check)
 		check, &policy->usage.hour, local_hour(&policy->local, start));
 	struct movements day = movements_begin(
 		check, &policy->usage.day, local_day(&policy->local, start));
-	/* Only a change of the clock lets an hour reach out of its day. */
-	bool is_inside = day.period.from <= hour.period.from &&
-			 hour.period.until <= day.period.until;
 
 	for (size_t i = 0; i < check->port->group_count; i++) {
 		const struct group *group = &check->port->groups[i];
-		struct places all = {0, group->count};
-		struct places of_day = places_in(check, group, all, day.period);
-		movements_add(check, &day, group, of_day);
+
+		movements_add(check, &day, group,
+			places_in(check, group, day.period));
 		movements_add(check, &hour, group,
-			places_in(check, group, is_inside ? of_day : all,
-				hour.period));
+			places_in(check, group, hour.period));
 	}
 
 	put(check, FIELD_PER_HOUR, hour.at_port);
@@ -210,12 +214,18 @@ static void fill_counts(struct policy_check *check)
 	put(check, FIELD_PAD_PER_DAY, day.on_pad);
 }
 
+/* True if the entry is another reservation of the application's operator. */
+static bool is_other_own(
+	const struct application *asked, const struct group_entry *entry)
+{
+	return entry->party == asked->party && entry->index != asked->self;
+}
+
 /* Count the application, and the operator's other reservations at the port that
  * start in a period. */
 static int64_t own_count(struct policy_check *check, struct period period)
 {
 	const struct application *asked = &check->application;
-	uint32_t mask = check->state->ring_size - 1;
 	int64_t count = 1;
 
 	if (asked->party == TABLE_NONE)
@@ -223,16 +233,13 @@ static int64_t own_count(struct policy_check *check, struct period period)
 
 	for (size_t i = 0; i < check->port->group_count; i++) {
 		const struct group *group = &check->port->groups[i];
-		struct places places = places_in(
-			check, group, (struct places){0, group->count}, period);
+		struct places places = places_in(check, group, period);
+		struct group_reader reader = {
+			.group = group, .place = places.first};
 
-		for (uint32_t at = places.first; at < places.end; at++) {
-			uint32_t entry =
-				group->ring[(group->first + at) & mask];
-
-			count += entry / RING_INDEXES == asked->party &&
-				 entry % RING_INDEXES != asked->self;
-		}
+		for (; reader.place < places.end; group_skip(&reader))
+			count += is_other_own(
+				asked, group_peek(check->state, &reader));
 		check->work += (places.end - places.first) / 4;
 	}
 	return count;
@@ -272,38 +279,24 @@ static void fill_gap(struct policy_check *check)
 	put(check, FIELD_GAP, gap / LOCAL_MINUTE_MS);
 }
 
-/* Add up the operator's other reservations among these entries of a ring. */
-static time_ms time_in_entries(const struct policy_check *check,
-	const uint32_t *entries, uint32_t count)
-{
-	uint32_t first = check->application.party * RING_INDEXES;
-	time_ms sum = 0;
-#pragma GCC unroll 8
-	for (uint32_t i = 0; i < count; i++) {
-		uint32_t index = entries[i] - first;
-		if (index < RING_INDEXES && index != check->application.self) {
-			const struct reservation *at =
-				reservation_at(check->state, index);
-			sum += at->end - at->start;
-		}
-	}
-	return sum;
-}
-
 /* Add up the operator's other reservations in a pad group that start in a week.
  * Waitlisted ones count, as they do for the quota. */
 static time_ms time_in_group(struct policy_check *check,
 	const struct group *group, struct period week)
 {
 	const struct application *asked = &check->application;
-	struct places places =
-		places_in(check, group, (struct places){0, group->count}, week);
-	uint32_t size = check->state->ring_size,
-		 count = places.end - places.first;
-	uint32_t first = (group->first + places.first) & (size - 1);
-	uint32_t before_end = count < size - first ? count : size - first;
-	time_ms sum = time_in_entries(check, group->ring + first, before_end) +
-		      time_in_entries(check, group->ring, count - before_end);
+	struct places places = places_in(check, group, week);
+	struct group_reader reader = {.group = group, .place = places.first};
+	time_ms sum = 0;
+
+	for (; reader.place < places.end; group_skip(&reader)) {
+		const struct group_entry *entry =
+			group_peek(check->state, &reader);
+
+		if (is_other_own(asked, entry))
+			sum += reservation_at(check->state, entry->index)->end -
+			       entry->start;
+	}
 
 	for (uint32_t i = 0; i < group->waiting_count; i++) {
 		const struct reservation *at =
@@ -314,7 +307,7 @@ static time_ms time_in_group(struct policy_check *check,
 			sum += at->end - at->start;
 	}
 
-	check->work += count / 4;
+	check->work += (places.end - places.first) / 4;
 	return sum;
 }
 

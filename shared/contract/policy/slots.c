@@ -26,7 +26,7 @@ enum {
 /* The search for free windows on one pad, along its group's reservations. */
 struct walk {
 	bool over;
-	uint32_t place;
+	struct group_reader reader;
 	uint32_t visited;
 	size_t work, work_max;
 	time_ms at; /* start of the next window to try */
@@ -34,19 +34,18 @@ struct walk {
 
 /* Move walk->at past every reservation that leaves no room for the window. */
 static void walk_group(const struct state *state, const struct port *port,
-	const struct group *group, time_ms duration, struct walk *walk)
+	time_ms duration, struct walk *walk)
 {
 	time_ms gap = port->before + port->after;
+	const struct group_entry *next;
 
-	while (walk->place < group->count) {
-		const struct reservation *next = reservation_at(
-			state, group_at(state, group, walk->place));
+	while ((next = group_peek(state, &walk->reader)) != NULL &&
+		next->start < walk->at + duration + gap) {
+		time_ms end = reservation_at(state, next->index)->end;
 
-		if (next->start >= walk->at + duration + gap)
-			return;
-		if (next->end + gap > walk->at)
-			walk->at = next->end + gap;
-		walk->place++;
+		if (end + gap > walk->at)
+			walk->at = end + gap;
+		group_skip(&walk->reader);
 		if (++walk->visited == SEARCH_MAX) {
 			walk->over = true;
 			return;
@@ -57,19 +56,32 @@ static void walk_group(const struct state *state, const struct port *port,
 static void walk_to_free(const struct state *state, const struct port *port,
 	const struct pad *pad, time_ms duration, struct walk *walk)
 {
-	const struct group *group = &port->groups[pad->group];
-
-	walk_group(state, port, group, duration, walk);
+	walk_group(state, port, duration, walk);
 	for (size_t i = 0; i < CLOSURES_MAX && !walk->over; i++) {
 		time_ms end =
 			pad_closed_until(pad, walk->at, walk->at + duration);
 		if (end == 0)
 			break;
 		walk->at = end;
-		walk_group(state, port, group, duration, walk);
+		walk_group(state, port, duration, walk);
 	}
 	if (walk->at + duration - state->time > HORIZON_MS)
 		walk->over = true;
+}
+
+/* Let the walk go on at a time. */
+static void walk_from(const struct policy_check *check, uint8_t pad, time_ms at,
+	struct walk *walk)
+{
+	const struct port *port = check->port;
+	const struct group *group = &port->groups[port->pads[pad].group];
+
+	walk->at = at;
+	walk->reader = (struct group_reader){
+		.group = group,
+		.place = group_search_start(
+			check->state, group, at, port->before + port->after),
+	};
 }
 
 /* True if the port has hours or a rule that decide about windows. */
@@ -110,10 +122,7 @@ static void walk_next(
 		if (walk->over)
 			return;
 
-		walk->at = next;
-		walk->place = group_search_start(state,
-			&port->groups[port->pads[pad].group], next,
-			port->before + port->after);
+		walk_from(check, pad, next, walk);
 		walk_to_free(state, port, &port->pads[pad], duration, walk);
 	}
 }
@@ -121,12 +130,9 @@ static void walk_next(
 static void walk_begin(struct policy_check *check, uint8_t pad, time_ms start,
 	struct walk *walk)
 {
-	const struct port *port = check->port;
-	time_ms soonest = check->state->time + port->lead;
-	walk->at = start > soonest ? start : soonest;
-	walk->place = group_search_start(check->state,
-		&port->groups[port->pads[pad].group], walk->at,
-		port->before + port->after);
+	time_ms soonest = check->state->time + check->port->lead;
+
+	walk_from(check, pad, start > soonest ? start : soonest, walk);
 	walk_next(check, pad, walk);
 }
 

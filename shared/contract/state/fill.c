@@ -13,6 +13,7 @@
 #include "contract/state/party.h"
 #include "contract/state/policy_layout.h"
 #include "contract/state/port.h"
+#include "contract/state/group.h"
 
 const struct state_limits state_limits_default = {
 	.ports_max = 1024,
@@ -32,33 +33,23 @@ const struct state_limits state_limits_small = {
 	.replay_cache_max = 16384,
 };
 
-static uint32_t ring_size(const struct state_limits *limits)
-{
-	uint32_t size = 1;
-
-	while (size < limits->group_max)
-		size *= 2;
-	return size;
-}
-
 static size_t aligned(size_t size)
 {
 	return (size + 63) / 64 * 64;
 }
 
-/* Size of a port's rings, buckets, hash tree and policy, outside struct port.
+/* Size of a port's buckets, hash tree and policy, outside struct port.
  */
-static size_t port_part_bytes(const struct state_limits *limits)
+static size_t port_part_bytes(void)
 {
-	return aligned(PADS_MAX * ring_size(limits) * sizeof(uint32_t) +
-		       LIVE_BUCKETS * sizeof(uint32_t) +
+	return aligned(LIVE_BUCKETS * sizeof(uint32_t) +
 		       tree_bytes(LIVE_BUCKETS)) +
 	       aligned(sizeof(struct policy));
 }
 
 size_t state_bytes(const struct state_limits *limits)
 {
-	size_t port = sizeof(struct port) + port_part_bytes(limits) +
+	size_t port = sizeof(struct port) + port_part_bytes() +
 		      sizeof(uint32_t) + sizeof(struct freed);
 
 	return aligned(sizeof(struct state)) +
@@ -75,6 +66,7 @@ size_t state_bytes(const struct state_limits *limits)
 		       sizeof(struct reservation), limits->reservations_max)) +
 	       aligned(table_bytes(
 		       sizeof(struct aircraft), limits->reservations_max)) +
+	       aligned(group_nodes_max(limits) * sizeof(struct group_node)) +
 	       aligned(limits->reservations_max * sizeof(struct deadline)) +
 	       aligned(limits->reservations_max * sizeof(struct stored_terms)) +
 	       3 * aligned(tree_bytes(limits->ports_max)) +
@@ -85,24 +77,19 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(tree_bytes(REPLAY_SLOTS)) + 16 * 64;
 }
 
-/* Set up a port's rings, buckets and hash tree. Their memory may have old
+/* Set up a port's buckets and hash tree. Their memory may have old
  * content, from a block that was reverted. */
 static void lay_out_port(struct state *state, struct port *port)
 {
-	size_t ring = state->ring_size * sizeof(uint32_t);
 	size_t index = (size_t)(port - state->ports);
-	uint8_t *part =
-		state->port_parts + index * port_part_bytes(&state->limits);
-	uint8_t *buckets = part + PADS_MAX * ring;
+	uint8_t *part = state->port_parts + index * port_part_bytes();
 
-	for (size_t i = 0; i < PADS_MAX; i++)
-		port->groups[i].ring = (uint32_t *)(void *)(part + i * ring);
-	port->buckets = (uint32_t *)(void *)buckets;
+	port->buckets = (uint32_t *)(void *)part;
 	memset(port->buckets, 0xff, LIVE_BUCKETS * sizeof(uint32_t));
 	tree_init_at(&port->live, state->arena,
-		buckets + LIVE_BUCKETS * sizeof(uint32_t), LIVE_BUCKETS,
+		part + LIVE_BUCKETS * sizeof(uint32_t), LIVE_BUCKETS,
 		LIVE_BUCKETS);
-	port->policy = (void *)(part + port_part_bytes(&state->limits) -
+	port->policy = (void *)(part + port_part_bytes() -
 				aligned(sizeof(struct policy)));
 }
 
@@ -128,7 +115,6 @@ void state_clear(struct state *state)
 	state->network = network;
 	state->max_faulty = max_faulty;
 	state->chain = chain;
-	state->ring_size = ring_size(&limits);
 	state->keys_version = version + 1;
 	state->protocol.version = 1;
 	state->approvals_needed = 1;
@@ -147,7 +133,7 @@ void state_clear(struct state *state)
 		arena_take(arena, limits.ports_max * sizeof(struct freed));
 	state->port_parts =
 
-		arena_take(arena, limits.ports_max * port_part_bytes(&limits));
+		arena_take(arena, limits.ports_max * port_part_bytes());
 
 	table_init(&state->parties, arena, sizeof(struct key),
 		sizeof(struct party), limits.parties_max);
@@ -163,6 +149,9 @@ void state_clear(struct state *state)
 		arena, limits.reservations_max * sizeof(struct stored_terms));
 	table_init(&state->aircraft, arena, sizeof(struct name),
 		sizeof(struct aircraft), limits.reservations_max);
+	state->group_nodes = arena_take(
+		arena, group_nodes_max(&limits) * sizeof(struct group_node));
+	state->group_node_free = TABLE_NONE;
 	state->deadlines = arena_take(
 		arena, limits.reservations_max * sizeof(struct deadline));
 
@@ -363,7 +352,6 @@ enum err state_init(struct state **out, struct arena *arena,
 	struct state *state = arena_take(arena, sizeof(*state));
 
 	CHECK(limits->parties_max <= TREE_LEAVES_MAX);
-	CHECK(limits->reservations_max <= RING_INDEXES);
 	CHECK(limits->ports_max <= TREE_LEAVES_MAX);
 	state->arena = arena;
 	state->arena_from = from;

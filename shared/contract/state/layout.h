@@ -54,21 +54,35 @@ struct pad {
 	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
 };
 
-/* An entry of a ring is a reservation's index, plus RING_INDEXES times its
- * party. So a search for a party's reservations need not load the others. */
-enum { RING_INDEXES = 1 << 20 };
+/* In a leaf of a pad group's tree, an entry stands for a reservation, so that a
+ * search need not load that. In a branch, it stands for a child (group.c). */
+struct group_entry {
+	time_ms start;
+	uint32_t index; /* of the reservation, or of the child */
+	union {
+		uint32_t party; /* the reservation's operator */
+		uint32_t below; /* count of reservations below the child */
+	};
+};
+
+enum { GROUP_NODE_ENTRIES = 31 }; /* a node has 512 bytes */
+
+struct group_node {
+	uint32_t count;
+	uint32_t next_free;
+	bool is_leaf;
+	struct group_entry entries[GROUP_NODE_ENTRIES];
+};
 
 /* Pads that share one approach. Their live reservations are in order of start,
  * and no two start together. They do not overlap, so they are in order of end
- * as well, except for contingent ones (irregular flights). A ring holds them,
- * so that the oldest one can leave without moving the rest. */
+ * as well, except for contingent ones (irregular flights). */
 struct group {
 	struct name name;
-	uint32_t first;
+	uint32_t root; /* index in state->group_nodes, unless count is 0 */
 	uint32_t count;
 	uint32_t cleared; /* the reservation with a clearance, or TABLE_NONE */
 	uint32_t contingent;
-	uint32_t *ring; /* see RING_INDEXES; in order of start */
 	uint32_t waiting_count;
 	uint32_t waiting[WAITING_MAX]; /* waiting list, in order of service */
 };
@@ -142,7 +156,6 @@ struct state {
 	struct hash network;
 	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
 	uint8_t chain;       /* number of the first engine */
-	uint32_t ring_size;  /* entries in a pad group's ring: a power of two */
 	uint64_t height;
 	time_ms time;
 
@@ -151,7 +164,7 @@ struct state {
 	struct table port_names;  /* of struct name; an index is a number */
 	struct table controllers; /* of struct key: all that control a port */
 	struct port_order *port_order; /* see port.c */
-	uint8_t *port_parts; /* each port's rings, buckets, tree, policy */
+	uint8_t *port_parts; /* each port's buckets, tree, policy */
 	struct tree ports_tree;
 	struct tree locations_tree;
 	uint32_t policy_count; /* number of ports that have a policy */
@@ -179,6 +192,9 @@ struct state {
 	struct table reservations;
 	struct stored_terms *terms; /* one for each entry of that table */
 	struct table aircraft;
+	struct group_node *group_nodes;
+	uint32_t group_nodes_used; /* nodes from this one on were never used */
+	uint32_t group_node_free;  /* the first free one, or TABLE_NONE */
 	uint32_t deadline_count;
 	struct deadline *deadlines; /* binary heap, earliest deadline first */
 

@@ -34,24 +34,11 @@ uint32_t reservation_half(
 
 /* ---- pad groups ---- */
 
-static uint32_t *ring_slot(
-	const struct state *state, const struct group *group, uint32_t place)
+static struct group_entry entry_of(
+	uint32_t index, const struct reservation *self)
 {
-	return &group->ring[(group->first + place) & (state->ring_size - 1)];
-}
-
-static uint32_t ring_entry(const struct state *state, uint32_t index)
-{
-	_Static_assert(TREE_LEAVES_MAX - 1 <= UINT32_MAX / RING_INDEXES,
-		"each party fits");
-	return index + RING_INDEXES * reservation_at(state, index)->party;
-}
-
-uint32_t group_at(
-	const struct state *state, const struct group *group, uint32_t place)
-{
-	CHECK(place < group->count);
-	return *ring_slot(state, group, place) % RING_INDEXES;
+	return (struct group_entry){
+		.start = self->start, .index = index, .party = self->party};
 }
 
 uint32_t group_search_start(const struct state *state,
@@ -78,52 +65,31 @@ uint32_t group_search_start(const struct state *state,
 	return place;
 }
 
-uint32_t group_place(
-	const struct state *state, const struct group *group, time_ms start)
-{
-	return group_place_in(
-		state, group, (struct places){0, group->count}, start);
-}
-
-uint32_t group_place_in(const struct state *state, const struct group *group,
-	struct places within, time_ms start)
-{
-	const struct reservation *all =
-		(const void *)state->reservations.records;
-	uint32_t low = within.first, high = within.end;
-	while (low < high) {
-		uint32_t middle = (low + high) / 2;
-		if (all[*ring_slot(state, group, middle) % RING_INDEXES].start <
-			start)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
-}
-
 /*~ This function enforces "one pad, one aircraft". The reservations of a pad
  * group are in order of start and do not overlap, so only the neighbours of a
- * window can be in its way. A binary search of about ten steps finds them, so
+ * window can be in its way. A search in the group's tree finds them, so
  * there is no need to scan all reservations of a day.
  */
 size_t window_conflicts(const struct state *state, const struct window *window,
 	uint32_t without, uint32_t *out, size_t max)
 {
 	const struct port *port = &state->ports[window->port];
-	const struct group *at = group_of(state, window->port, window->pad);
 	time_ms gap = port->before + port->after;
-	uint32_t place = group_search_start(state, at, window->start, gap);
+	struct group_reader reader = {
+		.group = group_of(state, window->port, window->pad)};
 	size_t count = 0;
 
-	for (; place < at->count && count < max; place++) {
-		uint32_t index = group_at(state, at, place);
-		const struct reservation *one = reservation_at(state, index);
+	reader.place =
+		group_search_start(state, reader.group, window->start, gap);
+	for (; count < max; group_skip(&reader)) {
+		const struct group_entry *next = group_peek(state, &reader);
 
-		if (one->start >= window->end + gap)
+		if (next == NULL || next->start >= window->end + gap)
 			break;
-		if (index != without && one->end + gap > window->start)
-			out[count++] = index;
+		if (next->index != without &&
+			reservation_at(state, next->index)->end + gap >
+				window->start)
+			out[count++] = next->index;
 	}
 	return count;
 }
@@ -132,99 +98,6 @@ bool reservation_has_room(const struct state *state, uint32_t port, uint8_t pad)
 {
 	return state->reservations.count < state->limits.reservations_max &&
 	       group_of(state, port, pad)->count < state->limits.group_max;
-}
-
-/* Move `count` entries of the ring to the next lower or higher places. The ring
- * can end within the old places or within the new ones, so this takes up to
- * three steps. They begin at the end from which no entry is overwritten before
- * it is copied. */
-static void ring_shift(struct state *state, struct group *group, uint32_t from,
-	uint32_t to, uint32_t count)
-{
-	while (count > 0) {
-		uint32_t last = to < from ? 0 : count - 1;
-		uint32_t *source = ring_slot(state, group, from + last);
-		uint32_t *target = ring_slot(state, group, to + last);
-		uint32_t a = (uint32_t)(source - group->ring);
-		uint32_t b = (uint32_t)(target - group->ring), step;
-
-		if (to < from) {
-			step = state->ring_size - (a > b ? a : b);
-			step = step < count ? step : count;
-			memmove(target, source, step * sizeof(uint32_t));
-			from += step;
-			to += step;
-		} else {
-			step = 1 + (a < b ? a : b);
-			step = step < count ? step : count;
-			memmove(target + 1 - step, source + 1 - step,
-				step * sizeof(uint32_t));
-		}
-		count -= step;
-	}
-}
-
-static void touch_places(
-	struct state *state, struct group *group, uint32_t from, uint32_t count)
-{
-	uint32_t size = state->ring_size;
-	uint32_t at = (group->first + from) & (size - 1);
-	uint32_t whole = count < size - at ? count : size - at;
-
-	arena_touch(state->arena, &group->ring[at], whole * sizeof(uint32_t));
-	arena_touch(
-		state->arena, group->ring, (count - whole) * sizeof(uint32_t));
-}
-
-/* Save a pad group's counts and the start of its ring for a rollback. The
- * ring's entries are saved by touch_places. */
-static void touch_group(struct state *state, struct group *group)
-{
-	arena_touch(state->arena, &group->first,
-		offsetof(struct group, ring) - offsetof(struct group, first));
-}
-
-/* Insert a reservation into its pad group, in order of start. Only the shorter
- * side of the ring moves: a quarter of the entries on average. */
-static void group_insert(
-	struct state *state, struct group *group, uint32_t index)
-{
-	uint32_t place =
-		group_place(state, group, reservation_at(state, index)->start);
-
-	CHECK(group->count < state->limits.group_max);
-	touch_group(state, group);
-	if (place < group->count / 2) {
-		group->first--;
-		touch_places(state, group, 0, place + 1);
-		ring_shift(state, group, 1, 0, place);
-	} else {
-		touch_places(state, group, place, group->count + 1 - place);
-		ring_shift(
-			state, group, place, place + 1, group->count - place);
-	}
-	group->count++;
-	*ring_slot(state, group, place) = ring_entry(state, index);
-}
-
-static void group_remove(
-	struct state *state, struct group *group, uint32_t index)
-{
-	uint32_t place =
-		group_place(state, group, reservation_at(state, index)->start);
-
-	CHECK(group_at(state, group, place) == index);
-	touch_group(state, group);
-	if (place < group->count / 2) {
-		touch_places(state, group, 0, place + 1);
-		ring_shift(state, group, 0, 1, place);
-		group->first++;
-	} else {
-		touch_places(state, group, place, group->count - place);
-		ring_shift(state, group, place + 1, place,
-			group->count - 1 - place);
-	}
-	group->count--;
 }
 
 /* ---- reservations of an aircraft ---- */
@@ -423,40 +296,87 @@ void timetable_count_out(struct state *state, uint32_t index)
 
 /* ---- assigning reservations to changed pad groups ---- */
 
-static void empty_groups(struct state *state, struct port *port)
+/* Return the reader whose next entry starts first, or NULL after the last. */
+static struct group_reader *earliest_of(
+	const struct state *state, struct group_reader *readers, size_t count)
 {
+	struct group_reader *best = NULL;
+
+	for (size_t i = 0; i < count; i++) {
+		const struct group_entry *next = group_peek(state, &readers[i]);
+
+		if (next != NULL &&
+			(best == NULL || next->start < best->next->start))
+			best = &readers[i];
+	}
+	return best;
+}
+
+/* Merge the live reservations of a port's former groups into its new ones. */
+static enum refusal regroup_live(
+	struct state *state, const struct group *former, size_t count)
+{
+	struct group_reader readers[PADS_MAX], *reader;
+
+	for (size_t i = 0; i < count; i++)
+		readers[i] = (struct group_reader){.group = &former[i]};
+	while ((reader = earliest_of(state, readers, count)) != NULL) {
+		struct group_entry entry = *reader->next;
+		const struct reservation *self =
+			reservation_at(state, entry.index);
+		struct group *group = group_of(state, self->port, self->pad);
+		bool is_cleared = self->state == RESERVATION_CLEARED;
+
+		if (group->count == state->limits.group_max)
+			return REFUSAL_FULL;
+		if (is_cleared && group->cleared != TABLE_NONE)
+			return REFUSAL_PAD_BUSY;
+		group_insert_new(state, group, entry);
+		if (is_cleared)
+			group->cleared = entry.index;
+		group->contingent += self->state == RESERVATION_CONTINGENT;
+		group_skip(reader);
+	}
+	return REFUSAL_GRANTED;
+}
+
+static enum refusal regroup_waiting(
+	struct state *state, const struct group *former)
+{
+	set_u32(state, &state->waiting_count,
+		state->waiting_count - former->waiting_count);
+	for (uint32_t i = 0; i < former->waiting_count; i++) {
+		const struct reservation *self =
+			reservation_at(state, former->waiting[i]);
+
+		if (group_of(state, self->port, self->pad)->waiting_count ==
+			WAITING_MAX)
+			return REFUSAL_WAITLIST_FULL;
+		waiting_insert(state, former->waiting[i]);
+	}
+	return REFUSAL_GRANTED;
+}
+
+static enum refusal regroup(struct state *state, struct port *port)
+{
+	struct group former[PADS_MAX];
+	size_t count = 0;
+
 	for (size_t i = 0; i < PADS_MAX; i++) {
 		struct group *group = &port->groups[i];
 
-		arena_touch(state->arena, group->ring,
-			state->ring_size * sizeof(uint32_t));
-		group->first = group->count = group->contingent = 0;
-		group->cleared = TABLE_NONE;
-		set_u32(state, &state->waiting_count,
-			state->waiting_count - group->waiting_count);
-		group->waiting_count = 0;
+		if (group->count + group->waiting_count > 0)
+			former[count++] = *group;
+		*group = (struct group){
+			.name = group->name, .cleared = TABLE_NONE};
 	}
-}
 
-/* Insert a reservation into a pad group. The caller has saved the group and its
- * whole ring of reservations for a rollback. */
-static enum refusal group_try_insert(
-	struct state *state, struct group *group, uint32_t index)
-{
-	const struct reservation *self = reservation_at(state, index);
-	uint32_t place = group_place(state, group, self->start);
-
-	if (group->count == state->limits.group_max)
-		return REFUSAL_FULL;
-	if (self->state == RESERVATION_CLEARED && group->cleared != TABLE_NONE)
-		return REFUSAL_PAD_BUSY;
-	ring_shift(state, group, place, place + 1, group->count - place);
-	group->count++;
-	*ring_slot(state, group, place) = ring_entry(state, index);
-	if (self->state == RESERVATION_CLEARED)
-		group->cleared = index;
-	group->contingent += self->state == RESERVATION_CONTINGENT;
-	return REFUSAL_GRANTED;
+	enum refusal code = regroup_live(state, former, count);
+	for (size_t i = 0; i < count && code == REFUSAL_GRANTED; i++) {
+		group_free(state, &former[i]);
+		code = regroup_waiting(state, &former[i]);
+	}
+	return code;
 }
 
 /* Return the first reservation that overlaps an earlier one, or TABLE_NONE.
@@ -486,26 +406,10 @@ enum refusal reservation_regroup(
 	struct state *state, uint32_t port, uint32_t *conflict)
 {
 	struct port *at = &state->ports[port];
-	uint32_t index = table_next(&state->reservations, 0);
+	enum refusal code = regroup(state, at);
 
-	empty_groups(state, at);
-	for (; index != TABLE_NONE;
-		index = table_next(&state->reservations, index + 1)) {
-		const struct reservation *self = reservation_at(state, index);
-		enum refusal code = REFUSAL_GRANTED;
-
-		if (self->port != port)
-			continue;
-		struct group *group = group_of(state, port, self->pad);
-		if (self->state != RESERVATION_WAITLISTED)
-			code = group_try_insert(state, group, index);
-		else if (group->waiting_count == WAITING_MAX)
-			code = REFUSAL_WAITLIST_FULL;
-		else
-			waiting_insert(state, index);
-		if (code != REFUSAL_GRANTED)
-			return code;
-	}
+	if (code != REFUSAL_GRANTED)
+		return code;
 	for (size_t i = 0; i < at->group_count; i++) {
 		*conflict = find_overlap(
 			state, &at->groups[i], at->before + at->after);
@@ -526,7 +430,8 @@ void timetable_add(
 		return;
 	}
 
-	group_insert(state, group_of(state, self->port, self->pad), index);
+	group_insert(state, group_of(state, self->port, self->pad),
+		entry_of(index, self));
 	aircraft_insert(state, index);
 	uint32_t *link = bucket_link(state, self->port, &self->id);
 	self->bucket_next = *link;
@@ -544,7 +449,8 @@ void timetable_remove(
 	}
 
 	timetable_count_out(state, index);
-	group_remove(state, group_of(state, self->port, self->pad), index);
+	group_remove(state, group_of(state, self->port, self->pad),
+		entry_of(index, self));
 	aircraft_remove(state, self);
 	uint32_t *link = bucket_link(state, self->port, &self->id);
 	CHECK(*link == index);

@@ -7,7 +7,7 @@
 #ifndef PERCH_CONTRACT_STATE_TIMETABLE_H
 #define PERCH_CONTRACT_STATE_TIMETABLE_H
 
-#include "contract/state/layout.h"
+#include "contract/state/group.h"
 
 uint32_t reservation_find(const struct state *state, const struct id *id);
 /* True if the pad's group and the state have room for one more reservation. */
@@ -17,7 +17,7 @@ bool reservation_has_room(
  * groups or buffers have changed. The caller has saved the whole port with
  * arena_touch. SLOT_TAKEN: *conflict now overlaps another reservation.
  * PAD_BUSY: a group would have two clearances. FULL, WAITLIST_FULL: a group is
- * full. */
+ * full. After a refusal, the caller must roll back. */
 enum refusal reservation_regroup(
 	struct state *state, uint32_t port, uint32_t *conflict);
 
@@ -53,21 +53,6 @@ static inline struct group *group_of(
  * service. */
 void waiting_sort_in(const struct state *state, uint32_t *list, size_t count,
 	uint32_t index);
-uint32_t group_at(
-	const struct state *state, const struct group *group, uint32_t place);
-/* Return the position of the group's first reservation that starts at or after
- * `start`. */
-uint32_t group_place(
-	const struct state *state, const struct group *group, time_ms start);
-
-/* The positions [first, end) in a pad group. */
-struct places {
-	uint32_t first, end;
-};
-
-/* The same as group_place, but search only these positions. */
-uint32_t group_place_in(const struct state *state, const struct group *group,
-	struct places within, time_ms start);
 
 /* Return the position of the group's first reservation that can end after
  * `start` - `gap`. */
