@@ -15,6 +15,7 @@
 #include "contract/state/freed.h"
 #include "contract/state/mark.h"
 #include "contract/state/timetable.h"
+#include "contract/state/stored_terms.h"
 
 static void renew_deadline(struct state *state, uint32_t index)
 {
@@ -142,6 +143,17 @@ void reservation_set_window(struct state *state, uint32_t index,
 	transitions_add(state, self, from, cause);
 }
 
+/* Remove a reservation from the tables. The caller has saved it for an undo. */
+static void discard(struct state *state, uint32_t index)
+{
+	struct reservation *self = reservation_at(state, index);
+
+	if (self->has_terms)
+		stored_terms_remove(state, index);
+	self->has_terms = false;
+	table_remove(&state->reservations, index);
+}
+
 void reservation_end(struct state *state, uint32_t index,
 	enum reservation_state to, const struct cause *cause)
 {
@@ -156,7 +168,7 @@ void reservation_end(struct state *state, uint32_t index,
 	self->version++;
 	transitions_add(state, self, from, cause);
 	usage_count(state, self);
-	table_remove(&state->reservations, index);
+	discard(state, index);
 }
 
 /* ---- requests for a clearance ---- */

@@ -73,14 +73,13 @@ enum refusal deal_refuse_unknown(struct op_context *context,
 
 void deal_report(struct op_context *context, uint32_t index, uint64_t price)
 {
-	const struct record_terms *terms = &context->state->terms[index].record;
+	struct record_terms terms = terms_of(context->state, index);
 
-	context->has_price = reservation_at(context->state, index)->has_terms &&
-			     terms->rate_count > 0;
+	context->has_price = terms.rate_count > 0;
 	if (!context->has_price)
 		return;
 	context->price = price;
-	context->currency = terms->rate[0].currency;
+	context->currency = terms.rate[0].currency;
 }
 
 void deal_close(struct state *state, uint32_t index, const struct deal *deal,

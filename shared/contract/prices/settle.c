@@ -164,8 +164,11 @@ static bool half_is_overdue(
 {
 	uint32_t half = reservation_half(state, reservation_at(state, index));
 
-	return half != TABLE_NONE && reservation_at(state, half)->has_terms &&
-	       is_overdue(&state->terms[half].record, now);
+	if (half == TABLE_NONE)
+		return false;
+
+	struct record_terms terms = terms_of(state, half);
+	return is_overdue(&terms, now);
 }
 
 /* Settle a window that was not used because of a port or the authority.

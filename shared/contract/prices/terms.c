@@ -6,11 +6,10 @@
  */
 #include "contract/prices/terms.h"
 
-#include <string.h>
-
 #include "contract/state/itinerary.h"
 #include "contract/state/mark.h"
 #include "contract/state/timetable.h"
+#include "contract/state/stored_terms.h"
 
 enum {
 	ANSWER_MS = 5 * 60 * 1000, /* a port's time to answer a request */
@@ -20,36 +19,19 @@ enum {
 
 struct record_terms terms_of(const struct state *state, uint32_t index)
 {
-	return reservation_at(state, index)->has_terms
-		       ? state->terms[index].record
-		       : (struct record_terms){.rate_count = 0};
+	struct record_terms terms = {.rate_count = 0};
+
+	if (reservation_at(state, index)->has_terms)
+		stored_terms_get(state, index, &terms);
+	return terms;
 }
 
 void terms_store(
 	struct state *state, uint32_t index, const struct record_terms *terms)
 {
 	struct reservation *self = reservation_at(state, index);
-	struct stored_terms *stored = &state->terms[index];
-	struct stored_terms copy = {.record = *terms};
-	struct record_rate *rates[] = {
-		copy.record.rate, copy.record.alternate, copy.record.booking};
-	const size_t counts[] = {terms->rate_count, terms->alternate_count,
-		terms->booking_count};
 
-	for (size_t i = 0; i < 3; i++) {
-		struct view *currency = &rates[i]->currency;
-
-		if (counts[i] == 0)
-			*rates[i] = (struct record_rate){.price = 0};
-		CHECK(currency->size <= sizeof(copy.currencies[i]));
-		if (currency->size > 0)
-			memcpy(copy.currencies[i], currency->data,
-				currency->size);
-		currency->data = stored->currencies[i];
-	}
-
-	arena_touch(state->arena, stored, sizeof(*stored));
-	*stored = copy;
+	stored_terms_put(state, index, terms);
 	if (!self->has_terms)
 		table_touch(&state->reservations, index);
 	self->has_terms = true;
@@ -117,17 +99,17 @@ static bool can_be_cleared(
 static bool is_pending(const struct state *state, uint32_t index)
 {
 	return has_terms(state, index) &&
-	       (time_ms)state->terms[index].record.overdue > state->time;
+	       (time_ms)stored_terms_at(state, index)->overdue > state->time;
 }
 
 /* One report can void many requests, so this saves only 16 bytes for an undo.
  */
 void terms_note_void(struct state *state, uint32_t index)
 {
-	struct record_terms *terms = &state->terms[index].record;
-
 	if (!is_pending(state, index))
 		return;
+
+	struct stored_terms *terms = stored_terms_at(state, index);
 	arena_touch(state->arena, &terms->asked, sizeof(terms->asked));
 	arena_touch(state->arena, &terms->overdue, sizeof(terms->overdue));
 	terms->asked = terms->overdue = 0;
@@ -220,7 +202,7 @@ void terms_note_backing(struct state *state, uint32_t index)
 
 void terms_note_claim(struct state *state, uint32_t index)
 {
-	if (!has_terms(state, index) || state->terms[index].record.claimed != 0)
+	if (!has_terms(state, index) || terms_of(state, index).claimed != 0)
 		return;
 
 	struct record_terms terms = terms_of(state, index);
@@ -239,7 +221,7 @@ void terms_note_gone(struct state *state, uint32_t index, time_ms time)
 	/* One report can be about many reservations, and the undo journal must
 	 * hold a whole block. So only the first one counts, and saves 8 bytes.
 	 */
-	uint64_t *gone = &state->terms[index].record.gone;
+	uint64_t *gone = &stored_terms_at(state, index)->gone;
 	if (*gone != 0)
 		return;
 	arena_touch(state->arena, gone, sizeof(*gone));

@@ -53,7 +53,7 @@ struct reservation {
 	uint8_t movement;
 	bool paired : 1;
 	bool is_private : 1; /* has confidential details */
-	bool has_terms : 1;  /* state->terms has them at its index */
+	bool has_terms : 1;  /* state->terms has them */
 
 	struct id pair; /* the flight's other reservation, if paired */
 	uint64_t height;
@@ -71,10 +71,30 @@ struct reservation {
 };
 _Static_assert(sizeof(struct reservation) == 192, "three lines of a cache");
 
-/* The terms of a reservation. The record's texts point into `currencies`. */
+enum {
+	TERMS_RATES = 3,
+	TERMS_FIRST_BYTES = 82,
+	TERMS_PIECE_BYTES = 56,
+	TERMS_PIECES_MAX = 8,
+};
+
+/* The terms of a reservation (stored_terms.c). */
 struct stored_terms {
-	struct record_terms record;
-	uint8_t currencies[3][RECORD_RATE_CURRENCY_BYTES_MAX];
+	uint32_t reservation; /* its index */
+	uint16_t size;        /* of all packed bytes */
+	uint8_t currencies[TERMS_RATES][RECORD_RATE_CURRENCY_BYTES_MAX];
+	uint8_t bytes[TERMS_FIRST_BYTES];
+	/* One report can change these in many reservations, so each can be
+	 * saved alone for an undo. */
+	uint64_t asked, overdue, gone;
+};
+
+/* Further packed bytes of these terms. */
+struct terms_piece {
+	struct terms_piece_key {
+		uint32_t reservation, number;
+	} key;
+	uint8_t bytes[TERMS_PIECE_BYTES];
 };
 
 /* An entry in the heap of deadlines: the time, and the reservation's index. */

@@ -68,7 +68,10 @@ size_t state_bytes(const struct state_limits *limits)
 		       sizeof(struct aircraft), limits->reservations_max)) +
 	       aligned(group_nodes_max(limits) * sizeof(struct group_node)) +
 	       aligned(limits->reservations_max * sizeof(struct deadline)) +
-	       aligned(limits->reservations_max * sizeof(struct stored_terms)) +
+	       aligned(table_bytes(
+		       sizeof(struct stored_terms), limits->reservations_max)) +
+	       aligned(table_bytes(sizeof(struct terms_piece),
+		       limits->reservations_max * TERMS_PIECES_MAX)) +
 	       3 * aligned(tree_bytes(limits->ports_max)) +
 	       aligned(table_bytes(
 		       sizeof(struct executed_tx), limits->replay_cache_max)) +
@@ -145,8 +148,11 @@ void state_clear(struct state *state)
 
 	table_init(&state->reservations, arena, sizeof(struct id),
 		sizeof(struct reservation), limits.reservations_max);
-	state->terms = arena_take(
-		arena, limits.reservations_max * sizeof(struct stored_terms));
+	table_init(&state->terms, arena, sizeof(uint32_t),
+		sizeof(struct stored_terms), limits.reservations_max);
+	table_init(&state->terms_pieces, arena, sizeof(struct terms_piece_key),
+		sizeof(struct terms_piece),
+		limits.reservations_max * TERMS_PIECES_MAX);
 	table_init(&state->aircraft, arena, sizeof(struct name),
 		sizeof(struct aircraft), limits.reservations_max);
 	state->group_nodes = arena_take(

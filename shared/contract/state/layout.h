@@ -190,7 +190,7 @@ struct state {
 	struct approval approvals[APPROVALS_WAITING_MAX];
 
 	struct table reservations;
-	struct stored_terms *terms; /* one for each entry of that table */
+	struct table terms, terms_pieces;
 	struct table aircraft;
 	struct group_node *group_nodes;
 	uint32_t group_nodes_used; /* nodes from this one on were never used */
@@ -244,6 +244,15 @@ static inline struct reservation *reservation_at(
 	work_add(state, WORK_VISIT);
 	return (struct reservation *)(void *)state->reservations.records +
 	       index;
+}
+
+/* Return the index of a reservation that lies in the state. */
+static inline uint32_t reservation_index(
+	const struct state *state, const struct reservation *self)
+{
+	const void *first = state->reservations.records;
+
+	return (uint32_t)(self - (const struct reservation *)first);
 }
 
 static inline bool cause_is_by(const struct cause *cause, uint32_t party)

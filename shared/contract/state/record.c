@@ -6,6 +6,7 @@
 #include "contract/state/record.h"
 
 #include "contract/state/party.h"
+#include "contract/state/stored_terms.h"
 
 void record_of_reservation(const struct state *state,
 	const struct reservation *reservation, struct record_reservation *out)
@@ -41,11 +42,8 @@ void record_of_reservation(const struct state *state,
 	};
 	if (reservation->has_terms) {
 		out->terms_count = 1;
-		out->terms[0] =
-			state->terms[reservation -
-				     (const struct reservation *)(const void *)
-					     state->reservations.records]
-				.record;
+		stored_terms_get(state, reservation_index(state, reservation),
+			out->terms);
 	}
 	if (other != NULL) {
 		const struct pad *pad =
