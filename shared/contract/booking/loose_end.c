@@ -9,10 +9,28 @@
 #include "contract/state/name.h"
 #include "contract/state/party.h"
 
-static struct loose_ends *list_of(
+static const struct loose_ends *list_of(
 	const struct state *state, uint32_t party, enum loose_end_kind kind)
 {
-	return &state_party_at(state, party)->loose_ends[kind];
+	static const struct loose_ends empty;
+	uint32_t first = state_party_at(state, party)->loose_ends;
+
+	return first == TABLE_NONE ? &empty : &state->loose_ends[first + kind];
+}
+
+/* The same, for a change. A party gets its lists when it first needs one. */
+static struct loose_ends *own_list(
+	struct state *state, uint32_t party, enum loose_end_kind kind)
+{
+	uint32_t *first = &state_party_at(state, party)->loose_ends;
+
+	if (*first == TABLE_NONE) {
+		set_u32(state, first, state->loose_ends_used);
+		set_u32(state, &state->loose_ends_used, *first + LOOSE_KINDS);
+		for (uint32_t i = 0; i < LOOSE_KINDS; i++)
+			state->loose_ends[*first + i].count = 0;
+	}
+	return &state->loose_ends[*first + kind];
 }
 
 static bool matches(const struct loose_end *end, const struct reservation *of,
@@ -22,12 +40,15 @@ static bool matches(const struct loose_end *end, const struct reservation *of,
 	       view_equal(name_view(&end->aircraft), name_view(&of->aircraft));
 }
 
-static void begin_change(
-	struct state *state, struct loose_ends *list, uint32_t party)
+static struct loose_ends *begin_change(
+	struct state *state, uint32_t party, enum loose_end_kind kind)
 {
+	struct loose_ends *list = own_list(state, party, kind);
+
 	arena_touch(state->arena, list, sizeof(*list));
 	mark_party(state, party);
 	work_add(state, WORK_CHANGE);
+	return list;
 }
 
 static void remove_at(struct loose_ends *list, uint32_t at)
@@ -40,12 +61,10 @@ static void remove_at(struct loose_ends *list, uint32_t at)
 void loose_end_add(struct state *state, enum loose_end_kind kind,
 	const struct reservation *of, time_ms time)
 {
-	struct loose_ends *list = list_of(state, of->party, kind);
-
 	if (of->aircraft.size == 0)
 		return;
 
-	begin_change(state, list, of->party);
+	struct loose_ends *list = begin_change(state, of->party, kind);
 	if (list->count == LOOSE_ENDS_MAX)
 		remove_at(list, 0);
 	list->items[list->count++] = (struct loose_end){of->aircraft, time};
@@ -66,12 +85,10 @@ bool loose_end_exists(const struct state *state, enum loose_end_kind kind,
 void loose_end_drop(struct state *state, enum loose_end_kind kind,
 	const struct reservation *of, time_ms from, time_ms to)
 {
-	struct loose_ends *list = list_of(state, of->party, kind);
-
 	if (!loose_end_exists(state, kind, of, from, to))
 		return;
 
-	begin_change(state, list, of->party);
+	struct loose_ends *list = begin_change(state, of->party, kind);
 	for (uint32_t i = list->count; i-- > 0;) {
 		if (matches(&list->items[i], of, from, to))
 			remove_at(list, i);
@@ -125,8 +142,11 @@ static void read_list(struct loose_ends *list,
 void state_set_loose_ends(struct state *state, uint32_t party,
 	const struct record_loose_ends *record)
 {
-	read_list(list_of(state, party, LOOSE_DEPARTURE), record->departures,
+	if (record->departures_count + record->landings_count == 0)
+		return;
+
+	read_list(own_list(state, party, LOOSE_DEPARTURE), record->departures,
 		record->departures_count);
-	read_list(list_of(state, party, LOOSE_LANDING), record->landings,
+	read_list(own_list(state, party, LOOSE_LANDING), record->landings,
 		record->landings_count);
 }

@@ -125,7 +125,9 @@ struct party {
 	uint8_t tier;
 	uint32_t quota, live, emergencies;
 	uint32_t aircraft; /* the first one that it registered, or TABLE_NONE */
-	struct loose_ends loose_ends[LOOSE_KINDS];
+	/* Index of its first list in state->loose_ends, or TABLE_NONE until it
+	 * has needed one. */
+	uint32_t loose_ends;
 };
 
 /* Pad groups of a port whose waiting lists are to be served. */
@@ -173,6 +175,8 @@ struct state {
 	struct table parties;
 	struct tree parties_tree;
 	uint32_t keys_version; /* grows when a key changes; never rolled back */
+	struct loose_ends *loose_ends; /* LOOSE_KINDS lists for a party */
+	uint32_t loose_ends_used;
 	struct table registrations; /* aircraft (aircraft.h) */
 	uint32_t described_count;   /* registrations with a class and a mass */
 
