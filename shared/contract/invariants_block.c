@@ -9,7 +9,6 @@
 #include "contract/booking/transitions.h"
 #include "contract/invariants.h"
 #include "contract/state/aircraft.h"
-#include "contract/state/name.h"
 #include "contract/state/pad.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
@@ -389,22 +388,21 @@ static bool violation_in_new(
 static bool has_flight(
 	const struct state *state, const struct record_reservation *record)
 {
-	struct reservation own = {
-		.party = table_find(&state->parties, &record->operator_key)};
+	uint32_t party = table_find(&state->parties, &record->operator_key);
 	uint32_t at = aircraft_first(state, record->aircraft);
 
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
 
-		if (one->party == own.party &&
+		if (one->party == party &&
 			(one->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0)
 			return true;
 	}
 
-	name_set(&own.aircraft, record->aircraft);
-	return own.party != TABLE_NONE &&
-	       loose_end_exists(state, LOOSE_DEPARTURE, &own, 0, INT64_MAX);
+	return party != TABLE_NONE &&
+	       loose_end_exists_for(state, LOOSE_DEPARTURE, party,
+		       record->aircraft, 0, INT64_MAX);
 }
 
 /* True if a transition can be the landing of an aircraft that had left with

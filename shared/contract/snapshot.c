@@ -418,18 +418,6 @@ static bool load_alternate(const struct state *state,
 	return true;
 }
 
-static bool load_commitment(
-	const struct record_reservation *record, struct reservation *draft)
-{
-	if (record->commitment.size == 0)
-		return true;
-	if (record->commitment.size != HASH_SIZE)
-		return false;
-	memcpy(&draft->commitment, record->commitment.data, HASH_SIZE);
-	draft->is_private = true;
-	return true;
-}
-
 static bool is_live(uint64_t state)
 {
 	return state >= RESERVATION_HELD && state <= RESERVATION_CONTINGENT;
@@ -477,7 +465,8 @@ static enum err load_reservation(struct state *state,
 			REFUSAL_GRANTED ||
 		(draft.paired && record->pair.size != ID_SIZE) ||
 		!load_alternate(state, record, &draft) ||
-		!load_commitment(record, &draft) ||
+		(record->commitment.size != 0 &&
+			record->commitment.size != HASH_SIZE) ||
 		reservation_find(state, &draft.id) != TABLE_NONE)
 		return ERR_ENCODING;
 	draft.port = where.port;
@@ -488,10 +477,10 @@ static enum err load_reservation(struct state *state,
 				state->limits.reservations_max
 		    : !reservation_has_room(state, draft.port, draft.pad))
 		return ERR_FULL;
-	name_set(&draft.aircraft, record->aircraft);
 	if (draft.paired)
 		memcpy(&draft.pair, record->pair.data, ID_SIZE);
-	uint32_t index = reservation_insert(state, &draft);
+	uint32_t index = reservation_insert(
+		state, &draft, record->aircraft, record->commitment);
 	if (record->terms_count > 0)
 		terms_store(state, index, record->terms);
 	return ERR_OK;

@@ -429,10 +429,12 @@ TEST(blocks_of_a_landing_that_is_used_at_once)
 	struct stage *s = stage_open();
 	struct state *state = s->fixture.memory.state;
 	struct reservation left = {
-		.party = table_find(&state->parties, &keys_of(ALICE)->key)};
+		.party = table_find(&state->parties, &keys_of(ALICE)->key),
+		.aircraft = aircraft_retain(state, view_text("X1")),
+	};
 
-	name_set(&left.aircraft, view_text("X1"));
 	loose_end_add(state, LOOSE_DEPARTURE, &left, s->now);
+	aircraft_release(state, left.aircraft);
 	aircraft_register(state, view_text("X1"),
 		table_find(&state->parties, &keys_of(BOB)->key));
 

@@ -124,7 +124,7 @@ static void add_arrival(time_ms begin, int i)
 
 	assert_true(port_find(state, view_text("port_7"), &arrival.port));
 	memcpy(&arrival.id, &i, sizeof(i));
-	reservation_insert(state, &arrival);
+	reservation_insert(state, &arrival, view_of(NULL, 0), view_of(NULL, 0));
 }
 
 /* Read the timetable of port_7, and let `added` more aircraft depart after each

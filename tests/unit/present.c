@@ -171,7 +171,8 @@ TEST(proof_and_timetable)
 		next.id.bytes[0]++;
 		next.start += MINUTE;
 		next.end += MINUTE;
-		reservation_insert(state, &next);
+		reservation_insert(
+			state, &next, view_of(NULL, 0), view_of(NULL, 0));
 	} while (result == PORT_READ_PARTIAL);
 	assert_int_equal(result, PORT_READ_PROVED);
 }

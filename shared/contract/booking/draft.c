@@ -14,7 +14,6 @@
 #include "contract/policy/enforce.h"
 #include "contract/prices/quote.h"
 #include "contract/prices/rate.h"
-#include "contract/state/name.h"
 #include "contract/state/timetable.h"
 
 struct id reservation_id_of(
@@ -110,22 +109,17 @@ static uint32_t insert_draft(
 		waiting_make_place(context->state, &draft->window,
 			context->party, &context->cause);
 
-	name_set(&made.aircraft, draft->aircraft);
-
 	if (made.state == RESERVATION_HELD)
 		made.until = context->now + draft->hold < made.end
 				     ? context->now + draft->hold
 				     : made.end;
-	if (draft->commitment.size > 0) {
-		memcpy(&made.commitment, draft->commitment.data, HASH_SIZE);
-		made.is_private = true;
-	}
 	if (draft->pair != NULL) {
 		made.pair = *draft->pair;
 		made.paired = true;
 	}
 
-	return reservation_insert(context->state, &made);
+	return reservation_insert(
+		context->state, &made, draft->aircraft, draft->commitment);
 }
 
 /* True if the draft is the only landing place of an aircraft in the air, within

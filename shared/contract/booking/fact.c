@@ -56,7 +56,7 @@ enum refusal fact_find_reservation(const struct op_context *context,
 	const struct reservation *self = reservation_at(state, index);
 	if (self->state == RESERVATION_WAITLISTED || !is_due(state, self) ||
 		self->port != out->where.port || self->pad != out->where.pad ||
-		!view_equal(aircraft, name_view(&self->aircraft)))
+		!view_equal(aircraft, reservation_aircraft(state, self)))
 		return REFUSAL_GRANTED;
 	out->index = index;
 	out->cleared = self->state == RESERVATION_CLEARED &&

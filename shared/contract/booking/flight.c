@@ -7,7 +7,6 @@
 #include "contract/prices/terms.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/mark.h"
-#include "contract/state/name.h"
 #include "contract/state/timetable.h"
 
 /* How long after a take-off without a landing its aircraft counts as flying. */
@@ -115,7 +114,7 @@ static bool has_landing_place(
 	const struct state *state, const struct reservation *self)
 {
 	return flight_has_landing_place(
-		state, name_view(&self->aircraft), self->party);
+		state, reservation_aircraft(state, self), self->party);
 }
 
 void flight_note_departure(struct state *state, uint32_t departure)
@@ -133,10 +132,7 @@ void flight_note_departure(struct state *state, uint32_t departure)
 static bool has_left(const struct state *state, struct view serial,
 	uint32_t party, time_ms time)
 {
-	struct reservation landing = {.party = party};
-
-	name_set(&landing.aircraft, serial);
-	return loose_end_exists(state, LOOSE_DEPARTURE, &landing,
+	return loose_end_exists_for(state, LOOSE_DEPARTURE, party, serial,
 		time - ENDURANCE_MS, INT64_MAX);
 }
 
@@ -190,7 +186,7 @@ void flight_drop_guess(struct state *state, uint32_t landing)
 void flight_end_guesses(struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
-	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+	uint32_t at = aircraft_first(state, reservation_aircraft(state, self));
 
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
@@ -209,7 +205,7 @@ static void guess_landing(
 {
 	const struct reservation *self = reservation_at(state, index);
 
-	if (!has_left(state, name_view(&self->aircraft), self->party,
+	if (!has_left(state, reservation_aircraft(state, self), self->party,
 		    self->start))
 		return;
 

@@ -8,6 +8,7 @@
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/party.h"
+#include "contract/state/timetable.h"
 
 static const struct loose_ends *list_of(
 	const struct state *state, uint32_t party, enum loose_end_kind kind)
@@ -33,11 +34,11 @@ static struct loose_ends *own_list(
 	return &state->loose_ends[*first + kind];
 }
 
-static bool matches(const struct loose_end *end, const struct reservation *of,
+static bool matches(const struct loose_end *end, struct view aircraft,
 	time_ms from, time_ms to)
 {
 	return end->time >= from && end->time <= to &&
-	       view_equal(name_view(&end->aircraft), name_view(&of->aircraft));
+	       view_equal(name_view(&end->aircraft), aircraft);
 }
 
 static struct loose_ends *begin_change(
@@ -61,25 +62,34 @@ static void remove_at(struct loose_ends *list, uint32_t at)
 void loose_end_add(struct state *state, enum loose_end_kind kind,
 	const struct reservation *of, time_ms time)
 {
-	if (of->aircraft.size == 0)
+	if (of->aircraft == TABLE_NONE)
 		return;
 
 	struct loose_ends *list = begin_change(state, of->party, kind);
 	if (list->count == LOOSE_ENDS_MAX)
 		remove_at(list, 0);
-	list->items[list->count++] = (struct loose_end){of->aircraft, time};
+	struct loose_end *added = &list->items[list->count++];
+	name_set(&added->aircraft, reservation_aircraft(state, of));
+	added->time = time;
+}
+
+bool loose_end_exists_for(const struct state *state, enum loose_end_kind kind,
+	uint32_t party, struct view aircraft, time_ms from, time_ms to)
+{
+	const struct loose_ends *list = list_of(state, party, kind);
+
+	for (uint32_t i = 0; i < list->count; i++) {
+		if (matches(&list->items[i], aircraft, from, to))
+			return true;
+	}
+	return false;
 }
 
 bool loose_end_exists(const struct state *state, enum loose_end_kind kind,
 	const struct reservation *of, time_ms from, time_ms to)
 {
-	const struct loose_ends *list = list_of(state, of->party, kind);
-
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (matches(&list->items[i], of, from, to))
-			return true;
-	}
-	return false;
+	return loose_end_exists_for(state, kind, of->party,
+		reservation_aircraft(state, of), from, to);
 }
 
 void loose_end_drop(struct state *state, enum loose_end_kind kind,
@@ -90,7 +100,8 @@ void loose_end_drop(struct state *state, enum loose_end_kind kind,
 
 	struct loose_ends *list = begin_change(state, of->party, kind);
 	for (uint32_t i = list->count; i-- > 0;) {
-		if (matches(&list->items[i], of, from, to))
+		if (matches(&list->items[i], reservation_aircraft(state, of),
+			    from, to))
 			remove_at(list, i);
 	}
 }

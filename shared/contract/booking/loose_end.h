@@ -18,6 +18,9 @@ void loose_end_add(struct state *state, enum loose_end_kind kind,
 /* True if its party and aircraft have an entry in [from, to]. */
 bool loose_end_exists(const struct state *state, enum loose_end_kind kind,
 	const struct reservation *of, time_ms from, time_ms to);
+/* The same, without a reservation. */
+bool loose_end_exists_for(const struct state *state, enum loose_end_kind kind,
+	uint32_t party, struct view aircraft, time_ms from, time_ms to);
 /* Forget the entries of its party and aircraft in [from, to]. */
 void loose_end_drop(struct state *state, enum loose_end_kind kind,
 	const struct reservation *of, time_ms from, time_ms to);

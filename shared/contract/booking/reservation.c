@@ -5,6 +5,8 @@
  */
 #include "contract/booking/reservation.h"
 
+#include <string.h>
+
 #include "base/check.h"
 #include "contract/booking/deadline.h"
 #include "contract/booking/quota.h"
@@ -47,15 +49,32 @@ static void detach(struct state *state, uint32_t index)
 
 /* ---- changing a reservation ---- */
 
-uint32_t reservation_insert(
-	struct state *state, const struct reservation *draft)
+static void put_commitment(
+	struct state *state, uint32_t index, struct view hash)
+{
+	struct commitment *stored = table_at(
+		&state->commitments, table_put(&state->commitments, &index));
+
+	CHECK(hash.size == HASH_SIZE);
+	memcpy(&stored->hash, hash.data, HASH_SIZE);
+}
+
+uint32_t reservation_insert(struct state *state,
+	const struct reservation *draft, struct view serial,
+	struct view commitment)
 {
 	uint32_t index = table_put(&state->reservations, &draft->id);
 
 	CHECK(index != TABLE_NONE);
 	/* No arena_touch is needed: table_put has saved the old bytes for a
 	 * rollback. */
-	*reservation_at(state, index) = *draft;
+	struct reservation *self = reservation_at(state, index);
+	*self = *draft;
+	self->aircraft = aircraft_retain(state, serial);
+	self->is_private = commitment.size > 0;
+	if (self->is_private)
+		put_commitment(state, index, commitment);
+
 	attach(state, index);
 	quota_count(state, draft, true);
 	return index;
@@ -150,7 +169,11 @@ static void discard(struct state *state, uint32_t index)
 
 	if (self->has_terms)
 		stored_terms_remove(state, index);
-	self->has_terms = false;
+	if (self->is_private)
+		table_remove(&state->commitments,
+			table_find(&state->commitments, &index));
+	self->has_terms = self->is_private = false;
+	aircraft_release(state, self->aircraft);
 	table_remove(&state->reservations, index);
 }
 

@@ -8,11 +8,13 @@
 
 #include "contract/state/layout.h"
 
-/* Store a new reservation and return its index. `draft` has all fields but the
- * links to other reservations. There must be room in the tables, and the id
- * must be unused. */
-uint32_t reservation_insert(
-	struct state *state, const struct reservation *draft);
+/* Store a new reservation and return its index. `draft` has all fields but
+ * `aircraft`, `is_private` and the links to other reservations. The serial
+ * number may be empty. The commitment is empty, or has HASH_SIZE bytes. There
+ * must be room in the tables, and the id must be unused. */
+uint32_t reservation_insert(struct state *state,
+	const struct reservation *draft, struct view serial,
+	struct view commitment);
 /* Change fields other than the pad, the start and the aircraft: call
  * reservation_begin_edit, write to its result, call reservation_end_edit.
  * `from` is the state before the change. If `cause` is NULL, the state must be

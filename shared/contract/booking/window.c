@@ -44,8 +44,8 @@ static struct view public_operator(const struct state *state, uint32_t index)
 	const struct reservation *one = reservation_at(state, index);
 	static const uint8_t zeros[LABEL_ZEROS];
 
-	if (one->is_private &&
-		memcmp(&one->commitment, zeros, sizeof(zeros)) != 0)
+	if (one->is_private && memcmp(reservation_commitment(state, one).data,
+				       zeros, sizeof(zeros)) != 0)
 		return view_of(NULL, 0);
 	return name_view(&state_party_at(state, one->party)->name);
 }

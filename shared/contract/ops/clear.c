@@ -96,7 +96,8 @@ static enum refusal check_measured(const struct op_context *context,
 						  : REFUSAL_PAD_BUSY;
 	if (op->pad_state == PAD_EMPTY)
 		return REFUSAL_PAD_STALE;
-	return view_equal(op->on_pad, name_view(&self->aircraft))
+	return view_equal(
+		       op->on_pad, reservation_aircraft(context->state, self))
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_PAD_BUSY;
 }
@@ -118,8 +119,8 @@ static enum refusal check_pad(const struct state *state,
 	for (uint32_t i = 0; i < group->count; i++) {
 		const struct reservation *other =
 			reservation_at(state, group_at(state, group, i));
-		bool same = view_equal(name_view(&other->aircraft),
-			name_view(&self->aircraft));
+		bool same = view_equal(reservation_aircraft(state, other),
+			reservation_aircraft(state, self));
 
 		if (other->pad == self->pad && reservation_on_pad(other)) {
 			occupants++;
@@ -152,8 +153,8 @@ static bool is_overstayed(
 
 		if (other->pad == landing->pad && reservation_on_pad(other) &&
 			other->end <= state->time &&
-			!view_equal(name_view(&other->aircraft),
-				name_view(&landing->aircraft)))
+			!view_equal(reservation_aircraft(state, other),
+				reservation_aircraft(state, landing)))
 			return true;
 	}
 	return false;
@@ -239,7 +240,7 @@ static void grant(
 	struct detail_clearance detail = {
 		.port = name_view(&port->name),
 		.pad = name_view(&port->pads[self->pad].name),
-		.aircraft = name_view(&self->aircraft),
+		.aircraft = reservation_aircraft(state, self),
 		.operator_key = state_party_at(state, self->party)->key,
 		.movement = self->movement,
 		.nonce = self->nonce,
@@ -285,8 +286,8 @@ enum refusal op_clear_apply(
 	/* On this pad, the aircraft has been paid for since this window began.
 	 */
 	struct window window = window_of(self);
-	terms_note_seen(state, name_view(&self->aircraft), &window, self->start,
-		context->now);
+	terms_note_seen(state, reservation_aircraft(state, self), &window,
+		self->start, context->now);
 	terms_note_clearance(state, index, until);
 
 	if (op->movement == MOVEMENT_DEPARTURE)

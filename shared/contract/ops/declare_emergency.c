@@ -51,8 +51,8 @@ static bool can_move(
 static void end_others(const struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
-	const struct name *aircraft = &reservation_at(state, index)->aircraft;
-	uint32_t at = aircraft_first(state, name_view(aircraft));
+	const struct reservation *self = reservation_at(state, index);
+	uint32_t at = aircraft_first(state, reservation_aircraft(state, self));
 
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {

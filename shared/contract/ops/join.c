@@ -35,11 +35,11 @@ static enum refusal check_aircraft(
 {
 	const struct reservation *self = reservation_at(state, index);
 	const struct reservation *other = reservation_at(state, half);
-	struct view serial = name_view(&other->aircraft);
+	struct view serial = reservation_aircraft(state, other);
 	struct window window = window_of(self);
 
-	if (self->aircraft.size > 0)
-		return view_equal(name_view(&self->aircraft), serial)
+	if (self->aircraft != TABLE_NONE)
+		return view_equal(reservation_aircraft(state, self), serial)
 			       ? window_check_partner(state, serial,
 					 self->party, &window, half)
 			       : REFUSAL_AIRCRAFT;
@@ -89,9 +89,10 @@ enum refusal op_join_apply(struct op_context *context, const struct op_join *op)
 	uint32_t departure = in_order ? first : second;
 	uint32_t landing = in_order ? second : first;
 
-	uint32_t named = reservation_at(state, departure)->aircraft.size > 0
-				 ? departure
-				 : landing;
+	uint32_t named =
+		reservation_at(state, departure)->aircraft != TABLE_NONE
+			? departure
+			: landing;
 	uint32_t other = named == departure ? landing : departure;
 
 	enum refusal code = may_join(context, reservation_at(state, first));
@@ -105,9 +106,10 @@ enum refusal op_join_apply(struct op_context *context, const struct op_join *op)
 	if (code != REFUSAL_GRANTED)
 		return code;
 
-	if (reservation_at(state, other)->aircraft.size == 0)
+	if (reservation_at(state, other)->aircraft == TABLE_NONE)
 		reservation_set_aircraft(state, other,
-			name_view(&reservation_at(state, named)->aircraft));
+			reservation_aircraft(
+				state, reservation_at(state, named)));
 	terms_note_void(state, landing);
 	flight_pair(state, departure, landing);
 	set_movement(context, departure, MOVEMENT_DEPARTURE);

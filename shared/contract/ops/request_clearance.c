@@ -50,7 +50,7 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 	const struct reservation *self, struct view aircraft)
 {
 	uint32_t half = reservation_half(state, self);
-	struct view own = name_view(&self->aircraft);
+	struct view own = reservation_aircraft(state, self);
 
 	if (own.size > 0 ? aircraft.size > 0 && !view_equal(aircraft, own)
 			 : aircraft.size == 0)
@@ -90,7 +90,7 @@ enum refusal op_request_clearance_apply(
 	if (code != REFUSAL_GRANTED)
 		return code;
 
-	if (self->aircraft.size == 0) {
+	if (self->aircraft == TABLE_NONE) {
 		name_aircraft(state, index, op->aircraft);
 		if (!self->paired)
 			flight_strand_new(state, index);

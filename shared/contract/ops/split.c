@@ -40,7 +40,7 @@ enum refusal op_split_apply(
 		return REFUSAL_STATE;
 
 	/* An aircraft's reservations may overlap only as a flight. */
-	if (self->aircraft.size > 0 && self->start < other->end &&
+	if (self->aircraft != TABLE_NONE && self->start < other->end &&
 		other->start < self->end)
 		return REFUSAL_AIRCRAFT_BUSY;
 

@@ -11,6 +11,7 @@
 
 #include "contract/policy/calendar.h"
 #include "contract/policy/fields.h"
+#include "contract/state/timetable.h"
 
 /* Limit of one price, so that the sum of all is an `amount` (policy.cddl). */
 #define PRICE_MAX INT64_C(100000000000)
@@ -27,7 +28,7 @@ struct application application_of(
 		.window = *window,
 		.party = self->party,
 		.self = index,
-		.aircraft = name_view(&self->aircraft),
+		.aircraft = reservation_aircraft(state, self),
 		.movement = self->movement,
 		.tier = self->tier,
 	};

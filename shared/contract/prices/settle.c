@@ -63,7 +63,7 @@ static struct due first_line(const struct state *state, uint32_t index,
 
 	copy_text(line.port, name_view(&port->name));
 	copy_text(line.pad, name_view(&port->pads[window->pad].name));
-	copy_text(line.aircraft, name_view(&self->aircraft));
+	copy_text(line.aircraft, reservation_aircraft(state, self));
 	copy_text(line.currency, terms->rate[0].currency);
 	return line;
 }

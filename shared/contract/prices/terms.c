@@ -69,8 +69,8 @@ static bool blocks_itself(
 		if (one->pad == self->pad && one->party == self->party &&
 			reservation_on_pad(one) &&
 			(self->movement == MOVEMENT_ARRIVAL ||
-				!view_equal(name_view(&one->aircraft),
-					name_view(&self->aircraft))))
+				!view_equal(reservation_aircraft(state, one),
+					reservation_aircraft(state, self))))
 			return true;
 	}
 	return false;

@@ -47,29 +47,32 @@ struct reservation {
 	uint32_t port, party; /* indexes of the port and the operator */
 	uint32_t version;
 	uint32_t heap_index; /* position in heap of deadlines, or TABLE_NONE */
-	uint32_t aircraft_index; /* index in state->aircraft, or TABLE_NONE */
+	uint32_t aircraft;   /* index in state->aircraft, or TABLE_NONE */
 	uint8_t pad;
 	uint8_t state; /* enum reservation_state */
 	uint8_t movement;
 	bool paired : 1;
-	bool is_private : 1; /* has confidential details */
+	bool is_private : 1; /* state->commitments has one for it */
 	bool has_terms : 1;  /* state->terms has them */
 
 	struct id pair; /* the flight's other reservation, if paired */
 	uint64_t height;
+	time_ms until, asked;
+	uint64_t nonce;
 	uint32_t aircraft_before;
-	struct name aircraft;
+	uint32_t alternate_port; /* port's index; TABLE_NONE: no alternate */
+	uint32_t place; /* position in the block: 64 * tx index + op index */
 	uint8_t tier;
 	uint8_t flags;
 	uint8_t alternate_pad;
-
-	struct hash commitment;
-	time_ms until, asked;
-	uint64_t nonce;
-	uint32_t alternate_port; /* port's index; TABLE_NONE: no alternate */
-	uint32_t place; /* position in the block: 64 * tx index + op index */
 };
-_Static_assert(sizeof(struct reservation) == 192, "three lines of a cache");
+_Static_assert(sizeof(struct reservation) == 128, "two lines of a cache");
+
+/* The commitment to a reservation's confidential details. */
+struct commitment {
+	uint32_t reservation; /* its index */
+	struct hash hash;
+};
 
 enum {
 	TERMS_RATES = 3,
@@ -103,10 +106,11 @@ struct deadline {
 	uint32_t index;
 };
 
-/* An aircraft with live reservations. */
+/* An aircraft that live or waitlisted reservations name. */
 struct aircraft {
 	struct name serial;
-	uint32_t first;
+	uint32_t count; /* of these reservations */
+	uint32_t first; /* the first live one, or TABLE_NONE */
 };
 
 /* The last pause in which the ledger made no block (pause.c). Times are 0 if

@@ -68,6 +68,8 @@ size_t state_bytes(const struct state_limits *limits)
 		       sizeof(struct reservation), limits->reservations_max)) +
 	       aligned(table_bytes(
 		       sizeof(struct aircraft), limits->reservations_max)) +
+	       aligned(table_bytes(
+		       sizeof(struct commitment), limits->reservations_max)) +
 	       aligned(group_nodes_max(limits) * sizeof(struct group_node)) +
 	       aligned(limits->reservations_max * sizeof(struct deadline)) +
 	       aligned(table_bytes(
@@ -152,6 +154,8 @@ void state_clear(struct state *state)
 
 	table_init(&state->reservations, arena, sizeof(struct id),
 		sizeof(struct reservation), limits.reservations_max);
+	table_init(&state->commitments, arena, sizeof(uint32_t),
+		sizeof(struct commitment), limits.reservations_max);
 	table_init(&state->terms, arena, sizeof(uint32_t),
 		sizeof(struct stored_terms), limits.reservations_max);
 	table_init(&state->terms_pieces, arena, sizeof(struct terms_piece_key),

@@ -24,7 +24,7 @@ static bool is_before(const struct reservation *a, const struct reservation *b)
 uint32_t itinerary_neighbour(
 	const struct state *state, const struct reservation *self, bool after)
 {
-	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+	uint32_t at = aircraft_first(state, reservation_aircraft(state, self));
 	uint32_t best = TABLE_NONE;
 
 	for (; at != TABLE_NONE;

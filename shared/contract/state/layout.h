@@ -194,7 +194,7 @@ struct state {
 	struct approval approvals[APPROVALS_WAITING_MAX];
 
 	struct table reservations;
-	struct table terms, terms_pieces;
+	struct table commitments, terms, terms_pieces;
 	struct table aircraft;
 	struct group_node *group_nodes;
 	uint32_t group_nodes_used; /* nodes from this one on were never used */

@@ -7,6 +7,7 @@
 
 #include "contract/state/party.h"
 #include "contract/state/stored_terms.h"
+#include "contract/state/timetable.h"
 
 void record_of_reservation(const struct state *state,
 	const struct reservation *reservation, struct record_reservation *out)
@@ -24,7 +25,7 @@ void record_of_reservation(const struct state *state,
 		.start = (uint64_t)reservation->start,
 		.end = (uint64_t)reservation->end,
 		.operator_key = party->key,
-		.aircraft = name_view(&reservation->aircraft),
+		.aircraft = reservation_aircraft(state, reservation),
 		.state = reservation->state,
 		.version = reservation->version,
 		.pair = view_of(reservation->pair.bytes,
@@ -37,8 +38,7 @@ void record_of_reservation(const struct state *state,
 		.asked = (uint64_t)reservation->asked,
 		.tier = reservation->tier,
 		.flags = reservation->flags,
-		.commitment = view_of(reservation->commitment.bytes,
-			reservation->is_private ? HASH_SIZE : 0),
+		.commitment = reservation_commitment(state, reservation),
 	};
 	if (reservation->has_terms) {
 		out->terms_count = 1;

@@ -32,6 +32,18 @@ uint32_t reservation_half(
 		       : TABLE_NONE;
 }
 
+struct view reservation_commitment(
+	const struct state *state, const struct reservation *self)
+{
+	if (!self->is_private)
+		return view_of(NULL, 0);
+
+	uint32_t index = reservation_index(state, self);
+	const struct commitment *found = table_at(
+		&state->commitments, table_find(&state->commitments, &index));
+	return view_of(found->hash.bytes, HASH_SIZE);
+}
+
 /* ---- pad groups ---- */
 
 static struct group_entry entry_of(
@@ -117,52 +129,68 @@ uint32_t aircraft_first(const struct state *state, struct view aircraft)
 	return found->first;
 }
 
+uint32_t aircraft_retain(struct state *state, struct view serial)
+{
+	struct name name;
+
+	if (serial.size == 0)
+		return TABLE_NONE;
+	name_set(&name, serial);
+	uint32_t index = table_find(&state->aircraft, &name);
+
+	if (index == TABLE_NONE)
+		index = table_put(&state->aircraft, &name);
+	struct aircraft *aircraft = table_at(&state->aircraft, index);
+	if (aircraft->count == 0)
+		aircraft->first = TABLE_NONE;
+	set_u32(state, &aircraft->count, aircraft->count + 1);
+	return index;
+}
+
+void aircraft_release(struct state *state, uint32_t index)
+{
+	if (index == TABLE_NONE)
+		return;
+	struct aircraft *aircraft = table_at(&state->aircraft, index);
+
+	set_u32(state, &aircraft->count, aircraft->count - 1);
+	if (aircraft->count == 0)
+		table_remove(&state->aircraft, index);
+}
+
 static void aircraft_insert(struct state *state, uint32_t index)
 {
 	struct reservation *self = reservation_at(state, index);
 
-	self->aircraft_index = TABLE_NONE;
-	if (self->aircraft.size == 0)
+	if (self->aircraft == TABLE_NONE)
 		return;
-	uint32_t aircraft_index = table_find(&state->aircraft, &self->aircraft);
-	uint32_t first = TABLE_NONE;
+	struct aircraft *aircraft = table_at(&state->aircraft, self->aircraft);
 
-	if (aircraft_index == TABLE_NONE) {
-		aircraft_index = table_put(&state->aircraft, &self->aircraft);
-		CHECK(aircraft_index != TABLE_NONE);
-	} else {
-		const struct aircraft *found =
-			table_at(&state->aircraft, aircraft_index);
-		first = found->first;
-		set_u32(state, &reservation_at(state, first)->aircraft_before,
-			index);
-	}
-	struct aircraft *aircraft = table_at(&state->aircraft, aircraft_index);
-	set_u32(state, &aircraft->first, index);
-	self->aircraft_index = aircraft_index;
-	self->aircraft_next = first;
+	self->aircraft_next = aircraft->first;
 	self->aircraft_before = TABLE_NONE;
+	if (aircraft->first != TABLE_NONE)
+		set_u32(state,
+			&reservation_at(state, aircraft->first)
+				 ->aircraft_before,
+			index);
+	set_u32(state, &aircraft->first, index);
 }
 
 static void aircraft_remove(struct state *state, const struct reservation *self)
 {
-	if (self->aircraft_index == TABLE_NONE)
+	if (self->aircraft == TABLE_NONE)
 		return;
+	struct aircraft *aircraft = table_at(&state->aircraft, self->aircraft);
 	uint32_t before = self->aircraft_before, next = self->aircraft_next;
 
 	if (next != TABLE_NONE)
 		set_u32(state, &reservation_at(state, next)->aircraft_before,
 			before);
-	if (before != TABLE_NONE) {
+	if (before != TABLE_NONE)
 		set_u32(state, &reservation_at(state, before)->aircraft_next,
 			next);
-	} else if (next != TABLE_NONE) {
-		struct aircraft *aircraft =
-			table_at(&state->aircraft, self->aircraft_index);
+	else
 		set_u32(state, &aircraft->first, next);
-	} else {
-		table_remove(&state->aircraft, self->aircraft_index);
-	}
 }
 
 void reservation_set_aircraft(
@@ -171,8 +199,9 @@ void reservation_set_aircraft(
 	struct reservation *self = reservation_at(state, index);
 
 	aircraft_remove(state, self);
+	aircraft_release(state, self->aircraft);
 	table_touch(&state->reservations, index);
-	name_set(&self->aircraft, aircraft);
+	self->aircraft = aircraft_retain(state, aircraft);
 	aircraft_insert(state, index);
 }
 
@@ -425,7 +454,6 @@ void timetable_add(
 	struct state *state, uint32_t index, struct reservation *self)
 {
 	if (self->state == RESERVATION_WAITLISTED) {
-		self->aircraft_index = TABLE_NONE;
 		waiting_insert(state, index);
 		return;
 	}

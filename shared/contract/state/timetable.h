@@ -34,8 +34,29 @@ static inline bool reservation_on_pad(const struct reservation *self)
 uint32_t reservation_half(
 	const struct state *state, const struct reservation *reservation);
 
-/* Return the first reservation of an aircraft, or TABLE_NONE. aircraft_next
- * leads to the next one. */
+/* Return the serial number of a reservation's aircraft; empty if it names none.
+ * That of an ended reservation can be read until another one is named. */
+static inline struct view reservation_aircraft(
+	const struct state *state, const struct reservation *self)
+{
+	const struct aircraft *all = (const void *)state->aircraft.records;
+
+	return self->aircraft == TABLE_NONE
+		       ? view_of(NULL, 0)
+		       : name_view(&all[self->aircraft].serial);
+}
+
+/* Return the commitment of a reservation in the state; empty if it has none. */
+struct view reservation_commitment(
+	const struct state *state, const struct reservation *self);
+
+/* Count a reservation that names an aircraft, and return the value for its
+ * member `aircraft`. An empty serial number gives TABLE_NONE. */
+uint32_t aircraft_retain(struct state *state, struct view serial);
+/* Undo that. The reservation is in no index. */
+void aircraft_release(struct state *state, uint32_t aircraft);
+/* Return the first live reservation of an aircraft, or TABLE_NONE.
+ * aircraft_next leads to the next one. */
 uint32_t aircraft_first(const struct state *state, struct view aircraft);
 /* Name the aircraft of a reservation that had none. */
 void reservation_set_aircraft(
