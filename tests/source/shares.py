@@ -30,6 +30,8 @@ OWN = {
     "SIGNERS_MAX", "STEPS", "VERIFIER_THREADS",
     "BODY_STORE_SLOTS", "CERTIFY_SIGNERS_MAX", "REPLICA_EFFECTS_MAX", "OWN_VOTES_MAX",
     "SAVES_BLOCKS_MAX", "LISTENER_SOCKETS_MAX", "IP_LEVELS",
+    # A node of a tree, which is split when it is full.
+    "GROUP_NODE_ENTRIES",
     # Each member has its own places.
     "ANSWERED_MAX", "DROPPED_MAX",
     # The newest entry replaces the oldest one.

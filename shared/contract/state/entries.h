@@ -84,7 +84,7 @@ enum {
 /* The terms of a reservation (stored_terms.c). */
 struct stored_terms {
 	uint32_t reservation; /* its index */
-	uint16_t size;        /* of all packed bytes */
+	uint16_t size;        /* count of all packed bytes */
 	uint8_t currencies[TERMS_RATES][RECORD_RATE_CURRENCY_BYTES_MAX];
 	uint8_t bytes[TERMS_FIRST_BYTES];
 	/* One report can change these in many reservations, so each can be
@@ -109,7 +109,7 @@ struct deadline {
 /* An aircraft that live or waitlisted reservations name. */
 struct aircraft {
 	struct name serial;
-	uint32_t count; /* of these reservations */
+	uint32_t count; /* number of these reservations */
 	uint32_t first; /* the first live one, or TABLE_NONE */
 };
 

@@ -25,7 +25,7 @@ uint32_t group_at(
  * two members, and zero the others. The group must not change meanwhile. */
 struct group_reader {
 	const struct group *group;
-	uint32_t place; /* of the next entry */
+	uint32_t place; /* the next entry's */
 	const struct group_entry *next, *end;
 };
 

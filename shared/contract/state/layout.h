@@ -54,11 +54,11 @@ struct pad {
 	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
 };
 
-/* In a leaf of a pad group's tree, an entry stands for a reservation, so that a
- * search need not load that. In a branch, it stands for a child (group.c). */
+/* An entry of a pad group's tree (group.c). That of a leaf stands for a
+ * reservation, which a search need not load. That of a branch names a child. */
 struct group_entry {
 	time_ms start;
-	uint32_t index; /* of the reservation, or of the child */
+	uint32_t index; /* the reservation's, or the child's */
 	union {
 		uint32_t party; /* the reservation's operator */
 		uint32_t below; /* count of reservations below the child */
@@ -166,7 +166,7 @@ struct state {
 	struct table port_names;  /* of struct name; an index is a number */
 	struct table controllers; /* of struct key: all that control a port */
 	struct port_order *port_order; /* see port.c */
-	uint8_t *port_parts; /* each port's buckets, tree, policy */
+	uint8_t *port_parts;           /* each port's buckets, tree, policy */
 	struct tree ports_tree;
 	struct tree locations_tree;
 	uint32_t policy_count; /* number of ports that have a policy */
