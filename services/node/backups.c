@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 
 #include "clock/clock.h"
@@ -258,6 +259,8 @@ int backups_make(
 	static struct survey survey; /* too large for the stack */
 	int worst = EXIT_SUCCESS;
 
+	/* The node goes first, for the processor and for the disk. */
+	(void)setpriority(PRIO_PROCESS, 0, 19);
 	survey_open(&survey, config);
 	mkdir(to, 0700);
 	for (size_t i = 0; i < config->count; i++) {

@@ -13,6 +13,20 @@
 
 enum { PART = 1 << 20 };
 
+/* Write a part to the disk now, and drop it from the cache. Otherwise the whole
+ * file goes there at once, and a sync of the node's log waits behind it. */
+static int write_through(int file, size_t size, off_t at)
+{
+	unsigned how = SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+
+	/* This call takes an error of the disk away from the later fsync. */
+	if (sync_file_range(file, at, (off_t)size, how) != 0 &&
+		errno != ENOSYS && errno != EINVAL)
+		return errno;
+	(void)posix_fadvise(file, at, (off_t)size, POSIX_FADV_DONTNEED);
+	return 0;
+}
+
 /* Write a part of a file. If the part is all zeros, leave a hole. */
 static int copy_part(int to, const uint8_t *part, size_t size, off_t at)
 {
@@ -24,7 +38,7 @@ static int copy_part(int to, const uint8_t *part, size_t size, off_t at)
 	written = pwrite(to, part, size, at);
 	if (written < 0)
 		return errno;
-	return (size_t)written == size ? 0 : ENOSPC;
+	return (size_t)written == size ? write_through(to, size, at) : ENOSPC;
 }
 
 static int copy_parts(int from, int to)
@@ -107,19 +121,18 @@ int files_each(int listed, bool (*wants)(const char *name),
 	int (*act)(const struct folders *folders, const char *name),
 	const struct folders *folders)
 {
-	int fd = openat(listed, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	DIR *stream = fd < 0 ? NULL : fdopendir(fd);
-	const struct dirent *entry;
-	int error = stream == NULL ? errno : 0;
+	/* List first. A segment that the node begins during a long copy must
+	 * not be copied: the copy of the one before it lacks its end. */
+	struct dirent **entries = NULL;
+	int count = scandirat(listed, ".", &entries, NULL, NULL);
+	int error = count < 0 ? errno : 0;
 
-	while (error == 0 && (entry = readdir(stream)) != NULL) {
-		if (wants(entry->d_name))
-			error = act(folders, entry->d_name);
+	for (int i = 0; i < count; i++) {
+		if (error == 0 && wants(entries[i]->d_name))
+			error = act(folders, entries[i]->d_name);
+		free(entries[i]);
 	}
-	if (stream != NULL)
-		closedir(stream);
-	else if (fd >= 0)
-		close(fd);
+	free(entries);
 	return error;
 }
 
