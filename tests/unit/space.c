@@ -77,7 +77,7 @@ TEST(old_blocks_are_deleted)
 	const struct block_log *log = bench.io->log;
 	uint64_t bytes = block_log_bytes(log);
 	time_ms until = clock_monotonic() + DEADLINE_MS;
-	until_final(BLOCKS + 1);
+	until_final(BLOCKS + 2); /* with the block that a new leader adds */
 	assert_true(bytes >= 4 * SMALL_SEGMENT);
 
 	make_states(BLOCKS / 2, BLOCKS);

@@ -17,6 +17,7 @@ enum {
 	 * which the node refuses transactions. */
 	SPARE_PERCENT = 5,
 	CHECK_MS = 1000,
+	DELETE_MS = 250, /* time between two files that are deleted */
 	WARN_MS = 600000,
 };
 
@@ -179,8 +180,26 @@ static bool delete_blocks(struct io *io, uint64_t height)
 			(unsigned long long)height);
 	}
 
-	worker_submit(io->log_writer, log_job_compact(height));
+	io->space.delete_to = height;
 	return true;
+}
+
+/* Let the log's writer delete one file. It writes no block meanwhile, so it
+ * must not get a thousand files at once, as after a change of keep-gb. */
+static void delete_file(struct io *io, time_ms now)
+{
+	struct space *space = &io->space;
+
+	if (space->delete_to == 0 || now < space->delete_at)
+		return;
+	space->delete_at = now + DELETE_MS;
+
+	uint64_t bytes = block_log_bytes(io->log);
+	uint64_t end = block_log_surplus(io->log, bytes > 0 ? bytes - 1 : 0);
+	if (end > block_log_base(io->log) && end <= space->delete_to)
+		worker_submit(io->log_writer, log_job_compact(end));
+	else
+		space->delete_to = 0;
 }
 
 /* The index keeps two snapshots. Let the engine's log begin after the older
@@ -284,6 +303,7 @@ static void check_tight(struct io *io, int used_percent, time_ms now)
  * order are still written. */
 void io_space_work(struct io *io, time_ms now)
 {
+	delete_file(io, now);
 	if (io->config.disk_percent == 0 || now < io->space.check_at)
 		return;
 	io->space.check_at = now + CHECK_MS;

@@ -27,6 +27,8 @@ struct space {
 	/* Delete the oldest blocks when the log has more bytes. 0: never, or as
 	 * config.keep_blocks says. */
 	uint64_t log_max;
+	uint64_t delete_to; /* blocks up to here are being deleted; 0: none */
+	time_ms delete_at;  /* when the next file may go */
 	bool keeps_records; /* the last 24 months may exceed log_max */
 	bool has_warned;    /* that the log is near log_max */
 	bool is_tight; /* young blocks are deleted soon: wallets are limited */
@@ -44,7 +46,8 @@ void io_space_start(struct io *io);
 /* Return up to which height blocks are too many for that space, but at most
  * `height`. */
 uint64_t io_space_surplus(struct io *io, uint64_t height);
-/* Check once a second whether the disk is nearly full. */
+/* Delete old blocks, one file at a time. Check once a second whether the disk
+ * is nearly full. */
 void io_space_work(struct io *io, time_ms now);
 /* True if this node does not take this transaction now. Otherwise a single
  * party could make it delete the records of all others within a day. */
