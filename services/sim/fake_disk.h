@@ -396,6 +396,11 @@ static void fake_shut(void *context)
 	(void)context;
 }
 
+static void fake_uncache(void *context, int file, uint64_t size)
+{
+	(void)context, (void)file, (void)size;
+}
+
 static inline struct disk fake_disk_of(struct fake_disk *fake)
 {
 	static const struct disk_ops ops = {
@@ -406,6 +411,7 @@ static inline struct disk fake_disk_of(struct fake_disk *fake)
 		.reserve = fake_reserve,
 		.size = fake_size,
 		.sync = fake_sync,
+		.uncache = fake_uncache,
 		.identity = fake_identity,
 		.rename = fake_rename,
 		.remove = fake_remove,

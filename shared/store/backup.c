@@ -360,10 +360,35 @@ static bool have_same_block(
  * block has the hash of its parent, so they share all earlier ones, too. */
 static uint64_t find_common(const struct backup *backup, uint64_t top)
 {
-	while (top > block_log_base(backup->last_log) &&
-		!have_same_block(backup->last_log, backup->log, top))
-		top--;
-	return top;
+	uint64_t low = block_log_base(backup->last_log);
+
+	if (top <= low || have_same_block(backup->last_log, backup->log, top))
+		return top;
+	while (top - low > 1) {
+		uint64_t middle = low + (top - low) / 2;
+
+		if (have_same_block(backup->last_log, backup->log, middle))
+			low = middle;
+		else
+			top = middle;
+	}
+	return low;
+}
+
+/* Open the log of the last backup. Verify all its blocks only if the draft
+ * lacks its last one: else the draft, which is verified, has them all. */
+static enum err open_last_log(struct backup *backup, char why[BACKUP_WHY])
+{
+	uint64_t bad;
+	enum err err = block_log_open_linked(
+		&backup->last_log, backup->to, false, &bad, why);
+
+	if (err != ERR_OK || have_same_block(backup->last_log, backup->log,
+				     block_log_tip(backup->last_log)))
+		return err;
+	block_log_close(&backup->last_log);
+	return block_log_open_linked(
+		&backup->last_log, backup->to, true, &bad, why);
 }
 
 /* A backup must not follow its node everywhere. The node may have been given
@@ -374,10 +399,9 @@ static uint64_t find_common(const struct backup *backup, uint64_t top)
 static enum err compare(struct backup *backup, char why[BACKUP_WHY])
 {
 	const struct vote_data *last = &backup->last_vote;
-	uint64_t bad, held = last->acked, tip = block_log_tip(backup->log);
+	uint64_t held = last->acked, tip = block_log_tip(backup->log);
 	bool is_restored = last->restored.round != backup->vote.restored.round;
-	enum err err = block_log_open_linked(
-		&backup->last_log, backup->to, false, &bad, why);
+	enum err err = open_last_log(backup, why);
 
 	if (err != ERR_OK && err != ERR_DAMAGED)
 		return err;

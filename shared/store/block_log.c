@@ -65,10 +65,24 @@ void block_log_add_segment(struct block_log *log, const struct segment *segment)
 	log->segments[log->segment_count++] = *segment;
 }
 
+size_t block_log_find_segment(const struct block_log *log, uint64_t height)
+{
+	size_t low = 0;
+	size_t high = log->segment_count;
+
+	while (high - low > 1) {
+		size_t middle = low + (high - low) / 2;
+
+		if (log->segments[middle].first <= height)
+			low = middle;
+		else
+			high = middle;
+	}
+	return low;
+}
+
 void block_log_free(struct block_log *log)
 {
-	for (size_t i = 0; i < log->segment_count; i++)
-		segment_free(&log->segments[i]);
 	free(log->segments);
 	if (log->file >= 0)
 		log->disk.ops->close(log->disk.context, log->file);
@@ -173,7 +187,10 @@ void block_log_append(struct block_log *log, uint64_t height, struct view block)
 		failed(log, "write", error);
 	memcpy(log->link, head.sum, RECORD_LINK);
 	block_log_lock(log);
-	segment_add(segment, span);
+	log->hints[height % LOG_HINTS] =
+		(struct log_hint){height, segment->used};
+	segment->used = end;
+	segment->count++;
 	log->tip = height;
 	block_log_unlock(log);
 }
@@ -207,38 +224,57 @@ void block_log_remove_segments(
 		error = log->disk.ops->sync_names(log->disk.context);
 	if (error)
 		failed(log, "removing segments", error);
-	for (size_t i = 0; i < count; i++)
-		segment_free(&segments[i]);
 }
 
-/* Open the last segment for appending, and read the checksum of its last
- * record. */
-static void reopen_last(struct block_log *log)
+/* Open a segment for appending, let it end with the block at `height`, and read
+ * the checksum of that block. */
+static void reopen(
+	struct block_log *log, struct segment *segment, uint64_t height)
 {
-	struct segment *segment = last_segment(log);
-	uint8_t bytes[RECORD_HEAD];
+	struct segment_walk walk = {.disk = &log->disk, .rules = log->rules};
+	struct segment kept = *segment;
 	struct record_head head;
 	char name[DISK_NAME_MAX];
-	int error;
+	uint32_t offset = 0;
 
-	if (log->file >= 0)
-		log->disk.ops->close(log->disk.context, log->file);
-	log->file = -1;
-	memset(log->link, 0, sizeof(log->link));
-	if (!segment)
-		return;
 	segment_name(name, segment);
-	log->file = log->disk.ops->open(log->disk.context, name, false);
-	if (log->file < 0)
-		failed(log, "open", log->file);
+	walk.file = log->disk.ops->open(log->disk.context, name, false);
+	if (walk.file < 0)
+		disk_failed(&log->disk, "open", name, walk.file);
+	if (segment_walk_head(&walk, &kept, false)) {
+		segment->size = kept.size;
+		offset = segment_seek(&walk, segment, height, &head);
+	}
+	if (offset == 0)
+		disk_failed(&log->disk, "read", name, -EBADMSG);
+
+	segment->used = offset + record_span(head.size);
+	segment->count = height - segment->first + 1;
+	log->file = walk.file;
 	log->zeroed = segment->used;
-	error = disk_read(&log->disk, log->file, bytes, sizeof(bytes),
-		segment->offsets[segment->count - 1]);
-	if (!error && !record_read_head(&head, bytes, log->vote_file.data.salt))
-		error = -EBADMSG;
-	if (error)
-		failed(log, "read", error);
 	memcpy(log->link, head.sum, RECORD_LINK);
+}
+
+/* Let the readers see a log of the blocks (base, height], which ends with
+ * `last` in its first `kept` segments. */
+static void publish_cut(struct block_log *log, uint64_t base, uint64_t height,
+	size_t kept, const struct segment *last)
+{
+	block_log_lock(log);
+	log->segment_count = kept;
+	if (kept > 0)
+		log->segments[kept - 1] = *last;
+	log->base = base;
+	log->tip = height;
+	log->removals++;
+	log->rules.cut = height;
+	log->rules.generation = log->vote_file.data.generation;
+	if (log->unverified > height)
+		log->unverified = height;
+	if (log->damaged > height)
+		log->damaged = 0;
+	memset(log->hints, 0, sizeof(log->hints));
+	block_log_unlock(log);
 }
 
 /*~ A power failure must not undo half of a truncation: no removed block may
@@ -253,12 +289,9 @@ static void reopen_last(struct block_log *log)
 void block_log_cut(struct block_log *log, uint64_t base, uint64_t height)
 {
 	struct vote_data *data = &log->vote_file.data;
-	struct segment *gone;
-	struct segment *segment;
-	size_t kept = log->segment_count;
-	size_t gone_count;
-	uint32_t end = 0;
-	int error;
+	struct segment last = {.used = 0};
+	size_t count = log->segment_count;
+	size_t kept = 0;
 
 	data->generation++;
 	data->cut = height;
@@ -266,36 +299,35 @@ void block_log_cut(struct block_log *log, uint64_t base, uint64_t height)
 	data->acked = height;
 	vote_file_save(&log->vote_file);
 
-	block_log_lock(log);
-	while (kept > 0 &&
-		(height == base || log->segments[kept - 1].first > height))
-		kept--;
-	gone = log->segments + kept;
-	gone_count = log->segment_count - kept;
-	log->segment_count = kept;
-	segment = last_segment(log);
-	if (segment) {
-		uint32_t count = (uint32_t)(height - segment->first + 1);
+	if (log->file >= 0)
+		log->disk.ops->close(log->disk.context, log->file);
+	log->file = -1;
+	memset(log->link, 0, sizeof(log->link));
 
-		end = segment->used;
-		segment->used = segment_end(segment, count - 1);
-		segment->count = count;
+	uint32_t end = 0;
+	if (height > base) {
+		block_log_lock(log);
+		kept = block_log_find_segment(log, height) + 1;
+		last = log->segments[kept - 1];
+		block_log_unlock(log);
+		end = last.used;
+		reopen(log, &last, height);
+		if (end == 0)
+			end = last.size;
 	}
-	log->base = base;
-	log->tip = height;
-	log->removals++;
-	block_log_unlock(log);
+	publish_cut(log, base, height, kept, &last);
 
-	reopen_last(log);
-	if (segment && end > segment->used) {
-		error = disk_write_zeros(&log->disk, log->file,
-			end - segment->used, segment->used);
+	if (end > last.used) {
+		int error = disk_write_zeros(
+			&log->disk, log->file, end - last.used, last.used);
+
 		if (error)
 			failed(log, "write", error);
 		sync_file(log);
 	}
-	if (gone_count)
-		block_log_remove_segments(log, gone, gone_count);
+	if (kept < count)
+		block_log_remove_segments(
+			log, log->segments + kept, count - kept);
 	log->synced = height;
 }
 
@@ -379,8 +411,8 @@ void block_log_compact(struct block_log *log, uint64_t height)
 	vote_file_save(&log->vote_file);
 	gone = malloc(count * sizeof(*gone));
 	CHECK(gone);
-	memcpy(gone, log->segments, count * sizeof(*gone));
 	block_log_lock(log);
+	memcpy(gone, log->segments, count * sizeof(*gone));
 	log->segment_count -= count;
 	memmove(log->segments, log->segments + count,
 		log->segment_count * sizeof(*log->segments));

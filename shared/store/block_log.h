@@ -26,12 +26,12 @@ enum {
 
 struct block_log;
 
-/* Open or create DIR/log. This verifies all blocks in the last segment, and
- * only the record heads in all other segments. A torn last block is removed if
- * the node never acknowledged it. ERR_IN_USE: another process has the log open;
- * ERR_DAMAGED: the block at height *first_bad is damaged or missing, or the
- * vote file is (*first_bad is 0), so call block_log_repair; ERR_IO. `why` gets
- * the cause and the fix. */
+/* Open or create DIR/log. This lists the segments, and verifies only the end of
+ * the last one; block_log_verify.h does the rest. A torn last block is removed
+ * if the node never acknowledged it. ERR_IN_USE: another process has the log
+ * open; ERR_DAMAGED: the block at height *first_bad is damaged or missing, or
+ * the vote file is (*first_bad is 0), so call block_log_repair; ERR_IO. `why`
+ * gets the cause and the fix. */
 MUST_CHECK enum err block_log_open(struct block_log **out,
 	const char *directory, uint64_t *first_bad, char why[200]);
 /* The same, but verify the blocks in all segments. */
@@ -88,7 +88,8 @@ size_t block_log_load_vote(
 
 /* Copy the block at `height` to `out` (LOG_BLOCK_MAX bytes, undefined after an
  * error), and verify its checksum. ERR_NOT_FOUND, ERR_DAMAGED, ERR_IO (no file
- * descriptor is left). Any thread may call this at any time. */
+ * descriptor is left). Damage can hide intact blocks of the same file, too. Any
+ * thread may call this at any time. */
 MUST_CHECK enum err block_log_read(
 	struct block_log *log, uint64_t height, uint8_t *out, size_t *size);
 
@@ -142,8 +143,9 @@ void block_log_settle_backup(struct block_log *log);
 /* Return from which backup all nodes were restored; round 0: none. */
 struct restored block_log_restored(const struct block_log *log);
 
-/* Repair the log after ERR_DAMAGED. Keep the valid blocks below first_bad, so
- * that the node can fetch the rest from its peers, and set block_log_lost_tip.
+/* Repair the log after ERR_DAMAGED. Keep the blocks below first_bad, or below
+ * earlier damage in its segment, so that the node can fetch the rest from its
+ * peers, and set block_log_lost_tip.
  * If the vote file is unusable, remove all blocks and set
  * block_log_must_recover. */
 MUST_CHECK enum err block_log_repair(

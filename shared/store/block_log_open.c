@@ -1,7 +1,11 @@
 /* store/block_log_open.c -- verify the log when a process opens it, and repair
  * it.
  *
- * No segment is changed before the whole log is verified. An invalid last
+ * A start must not grow with the log. So it reads the names of the segments,
+ * and the last one from its last acknowledged block on. Older blocks are
+ * verified when they are read, and in the background (block_log_verify.h).
+ *
+ * No segment is changed before the log's end is verified. An invalid last
  * record is removed only if the node cannot have acknowledged it: no later
  * record reports it as durable, the vote file (vote_file.h) does not record it
  * as acknowledged, and it is torn (one of its sectors still ends in zeros). Any
@@ -28,7 +32,7 @@ struct opening {
 	struct segment *stale; /* segments to remove */
 	size_t stale_count;
 	uint32_t dirty; /* last segment: end of the bytes that are not zeros */
-	bool whole;     /* verify the blocks of all segments */
+	bool whole;     /* verify every block of the segments that are read */
 	bool linked;    /* write to no file */
 	/* Height, cause and errno of the first problem: */
 	uint64_t bad;
@@ -186,10 +190,30 @@ static enum err check_tail(struct opening *opening, struct segment_walk *walk,
 	return ERR_DAMAGED;
 }
 
+/* Let the walk continue with the last acknowledged block, if it is found in
+ * this segment. All earlier blocks were durable, so none of them is torn. */
+static void skip_acknowledged(const struct opening *opening,
+	struct segment_walk *walk, struct segment *segment)
+{
+	uint64_t acked = opening->log->vote_file.data.acked;
+	struct segment unread = *segment;
+	struct record_head head;
+
+	unread.used = 0;
+	uint32_t offset = acked > segment->first
+				  ? segment_seek(walk, &unread, acked, &head)
+				  : 0;
+	if (offset == 0)
+		return;
+	segment->used = offset;
+	segment->count = acked - segment->first;
+	memcpy(walk->link, head.link, RECORD_LINK);
+}
+
 /* Read one segment. Keep the last one open, because blocks are appended to
  * it. */
 static enum err walk_segment(struct opening *opening, struct segment_walk *walk,
-	struct segment *segment, bool last)
+	struct segment *segment, bool first, bool last)
 {
 	struct block_log *log = opening->log;
 	const struct disk *disk = &log->disk;
@@ -203,17 +227,22 @@ static enum err walk_segment(struct opening *opening, struct segment_walk *walk,
 	walk->file = disk->ops->open(disk->context, name, false);
 	if (walk->file < 0)
 		return io_error(opening, walk->file);
-	if (!segment_walk_head(walk, segment, log->segment_count > 0)) {
+	if (!segment_walk_head(walk, segment, !first)) {
 		err = damaged(opening, next,
 			"the head of its file does not match its checksum");
 		goto out;
 	}
-	segment_walk_records(walk, segment, last || opening->whole);
+	if (!opening->whole)
+		skip_acknowledged(opening, walk, segment);
+	while (segment_walk_record(walk, segment))
+		continue;
 	block_log_add_segment(log, segment);
 	log->tip += segment->count;
 	if (last)
 		err = check_tail(opening, walk, segment);
 out:
+	if (!last)
+		disk->ops->uncache(disk->context, walk->file, segment->size);
 	if (last && !err)
 		log->file = walk->file;
 	else
@@ -221,8 +250,27 @@ out:
 	return err;
 }
 
-/* Read all segments, up to the end of the log or the first damage. */
-static enum err walk_segments(struct opening *opening)
+/* Add the first `count` segments to the log, by their names alone. */
+static enum err add_unread(struct opening *opening, size_t count)
+{
+	struct block_log *log = opening->log;
+
+	if (count > 0 && opening->found[0].first != log->base + 1)
+		return damaged(opening, log->base + 1, "it is missing");
+	for (size_t i = 0; i < count; i++) {
+		struct segment segment = opening->found[i];
+
+		segment.count = opening->found[i + 1].first - segment.first;
+		segment.used = 0;
+		block_log_add_segment(log, &segment);
+		log->tip += segment.count;
+	}
+	return ERR_OK;
+}
+
+/* Read the segments from the index `from` on, up to the end of the log or the
+ * first damage. */
+static enum err walk_segments(struct opening *opening, size_t from)
 {
 	struct block_log *log = opening->log;
 	const struct vote_data *data = &log->vote_file.data;
@@ -231,14 +279,24 @@ static enum err walk_segments(struct opening *opening)
 		.rules = {data->salt, data->cut, data->generation},
 		.window = malloc(SEGMENT_WINDOW),
 	};
-	enum err err = ERR_OK;
 
 	CHECK(walk.window);
+	if (log->file >= 0)
+		log->disk.ops->close(log->disk.context, log->file);
+	log->file = -1;
+	log->segment_count = 0;
+	log->rules = walk.rules;
 	log->base = data->base;
 	log->tip = data->base;
-	for (size_t i = 0; i < opening->found_count && !err; i++)
+
+	enum err err = add_unread(opening, from);
+	for (size_t i = from; i < opening->found_count && !err; i++)
 		err = walk_segment(opening, &walk, &opening->found[i],
-			i + 1 == opening->found_count);
+			i == from, i + 1 == opening->found_count);
+	for (size_t i = 0; i < from && from < log->segment_count; i++)
+		log->segments[i].size = log->segments[from].size;
+
+	log->unverified = log->tip;
 	memcpy(log->link, walk.link, RECORD_LINK);
 	free(walk.window);
 	if (!err && log->tip < data->acked)
@@ -264,7 +322,7 @@ static void clean_last_segment(
 	log->zeroed = last->used;
 }
 
-/* Remove old segments and a torn record that a crash has left. The whole log is
+/* Remove old segments and a torn record that a crash has left. The log's end is
  * verified by now. */
 static void tidy(struct opening *opening)
 {
@@ -358,7 +416,9 @@ static enum err open_on(struct block_log **out, const struct disk *disk,
 		err = load_vote_file(&opening);
 	if (!err) {
 		split_stale(&opening);
-		err = walk_segments(&opening);
+		size_t count = opening.found_count;
+		err = walk_segments(
+			&opening, opening.whole || count == 0 ? 0 : count - 1);
 	}
 	if (!err && opening.linked)
 		err = tidy_linked(&opening);
@@ -562,6 +622,31 @@ static void cut_damage(struct opening *opening, uint64_t keep)
 			"repairing");
 }
 
+/* Verify the blocks from the segment with `first_bad` on, or from an earlier
+ * one if that has no block to keep. Set *keep to the height of the last block
+ * before any damage. Older segments stay unread: a repair is part of a start.
+ */
+static enum err walk_from_damage(
+	struct opening *opening, uint64_t first_bad, uint64_t *keep)
+{
+	size_t from = 0;
+
+	while (from + 1 < opening->found_count &&
+		opening->found[from + 1].first <= first_bad)
+		from++;
+
+	for (;; from--) {
+		enum err err = walk_segments(opening, from);
+
+		*keep = opening->log->tip;
+		if (first_bad > 0 && first_bad <= *keep)
+			*keep = first_bad - 1;
+		if (from == 0 || err == ERR_IO ||
+			*keep >= opening->found[from].first)
+			return err;
+	}
+}
+
 enum err block_log_repair_on(
 	const struct disk *disk, uint64_t first_bad, char why[200])
 {
@@ -578,10 +663,7 @@ enum err block_log_repair_on(
 		uint64_t keep;
 
 		split_stale(&opening);
-		err = walk_segments(&opening);
-		keep = opening.log->tip;
-		if (first_bad > 0 && first_bad <= keep)
-			keep = first_bad - 1;
+		err = walk_from_damage(&opening, first_bad, &keep);
 		if (err == ERR_DAMAGED || keep < opening.log->tip) {
 			cut_damage(&opening, keep);
 			err = ERR_OK;

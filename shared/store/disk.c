@@ -70,6 +70,12 @@ static int real_sync(void *context, int file)
 	return fdatasync(file) == 0 ? 0 : -errno;
 }
 
+static void real_uncache(void *context, int file, uint64_t size)
+{
+	(void)context;
+	(void)posix_fadvise(file, 0, (off_t)size, POSIX_FADV_DONTNEED);
+}
+
 /* Return the file's creation time in ns, or its inode number if the file system
  * stores no creation time. An inode number is the second choice, because it is
  * reused after its file is removed. */
@@ -177,6 +183,7 @@ enum err disk_open(
 		.reserve = real_reserve,
 		.size = real_size,
 		.sync = real_sync,
+		.uncache = real_uncache,
 		.identity = real_identity,
 		.rename = real_rename,
 		.remove = real_remove,
@@ -259,6 +266,7 @@ enum err disk_open_to_read(
 		.reserve = skip_reserve,
 		.size = real_size,
 		.sync = skip_sync,
+		.uncache = real_uncache,
 		.identity = real_identity,
 		.rename = skip_rename,
 		.remove = skip_remove,

@@ -43,6 +43,8 @@ struct disk_ops {
 	int64_t (*size)(void *context, int file);
 	/* Make the file's bytes and its size durable. */
 	int (*sync)(void *context, int file);
+	/* Let the system drop the file's first `size` bytes from its cache. */
+	void (*uncache)(void *context, int file, uint64_t size);
 	/* Return a number that differs between a file and a copy of it; 0:
 	 * unknown. */
 	uint64_t (*identity)(void *context, int file);

@@ -20,7 +20,8 @@ enum {
 	AT_GENERATION = 16,
 	AT_LINK = 24,
 	AT_SALT = 32,
-	HEADS_AT_ONCE = 1 << 14, /* bytes to read if only heads are needed */
+	PROBE_BYTES = 1 << 14, /* a search reads so much at once */
+	ESTIMATES_MAX = 6,     /* then a search halves its range */
 };
 
 void segment_name(char out[DISK_NAME_MAX], const struct segment *segment)
@@ -31,7 +32,7 @@ void segment_name(char out[DISK_NAME_MAX], const struct segment *segment)
 
 bool segment_parse_name(struct segment *out, const char *name)
 {
-	struct segment parsed = {.used = SEGMENT_HEAD};
+	struct segment parsed = {.used = 0};
 	char again[DISK_NAME_MAX];
 	char *end;
 
@@ -86,36 +87,6 @@ int segment_make(struct segment *segment, const struct disk *disk,
 	return file;
 }
 
-uint32_t segment_end(const struct segment *segment, uint32_t i)
-{
-	CHECK(i < segment->count);
-	return i + 1 < segment->count ? segment->offsets[i + 1] : segment->used;
-}
-
-void segment_add(struct segment *segment, uint32_t span)
-{
-	CHECK(span <= segment->size - segment->used);
-	if (segment->count == segment->capacity) {
-		uint32_t capacity =
-			segment->capacity ? 2 * segment->capacity : 256;
-
-		segment->offsets =
-			realloc(segment->offsets, capacity * sizeof(uint32_t));
-		CHECK(segment->offsets);
-		segment->capacity = capacity;
-	}
-	segment->offsets[segment->count++] = segment->used;
-	segment->used += span;
-}
-
-void segment_free(struct segment *segment)
-{
-	free(segment->offsets);
-	segment->offsets = NULL;
-	segment->count = 0;
-	segment->capacity = 0;
-}
-
 /* Return `need` bytes of the file at `offset`, or NULL if they cannot be read.
  * `limit` is the size of the file. `want` is how many bytes to read if the
  * needed ones are not in walk->window yet. */
@@ -127,7 +98,7 @@ static const uint8_t *window(struct segment_walk *walk, uint32_t limit,
 	if (offset >= walk->window_at &&
 		offset + need <= walk->window_at + walk->window_size)
 		return walk->window + (offset - walk->window_at);
-	if (need > limit - offset)
+	if (offset > limit || need > limit - offset)
 		return NULL;
 	size = want > need ? want : need;
 	if (size > limit - offset)
@@ -168,7 +139,35 @@ bool segment_walk_head(
 	memcpy(walk->link, head + AT_LINK, RECORD_LINK);
 	segment->size = size;
 	segment->used = SEGMENT_HEAD;
+	segment->count = 0;
 	return true;
+}
+
+bool segment_precedes(
+	const struct segment_walk *walk, const struct segment *next)
+{
+	const struct disk *disk = walk->disk;
+	struct segment_walk onward = *walk;
+	struct segment segment = *next;
+	char name[DISK_NAME_MAX];
+
+	segment_name(name, next);
+	onward.file = disk->ops->open(disk->context, name, false);
+	/* A lack of file descriptors says nothing about the file. */
+	if (onward.file < 0)
+		return onward.file == -EMFILE || onward.file == -ENFILE;
+
+	bool follows = segment_walk_head(&onward, &segment, true);
+	disk->ops->close(disk->context, onward.file);
+	return follows;
+}
+
+bool segment_rules_allow(
+	const struct segment_rules *rules, const struct record_head *head)
+{
+	return head->height > rules->cut
+		       ? head->generation == rules->generation
+		       : head->generation <= rules->generation;
 }
 
 /* True if this is the head of the record at `height`, it follows the last valid
@@ -176,44 +175,120 @@ bool segment_walk_head(
 static bool head_follows(const struct segment_walk *walk,
 	const struct record_head *head, uint64_t height)
 {
-	if (head->height != height ||
-		memcmp(head->link, walk->link, RECORD_LINK) != 0)
-		return false;
-	if (height > walk->rules.cut)
-		return head->generation == walk->rules.generation;
-	return head->generation <= walk->rules.generation;
+	return head->height == height &&
+	       memcmp(head->link, walk->link, RECORD_LINK) == 0 &&
+	       segment_rules_allow(&walk->rules, head);
 }
 
-void segment_walk_records(
-	struct segment_walk *walk, struct segment *segment, bool whole)
+bool segment_walk_record(struct segment_walk *walk, struct segment *segment)
 {
-	uint32_t want = whole ? SEGMENT_WINDOW : HEADS_AT_ONCE;
+	const uint8_t *at = window(walk, segment->size, segment->used,
+		RECORD_HEAD, SEGMENT_WINDOW);
+	struct record_head head;
 
-	for (;;) {
-		const uint8_t *at = window(
-			walk, segment->size, segment->used, RECORD_HEAD, want);
-		struct record_head head;
-		uint32_t span;
+	if (!at || !record_read_head(&head, at, walk->rules.salt) ||
+		!head_follows(walk, &head, segment->first + segment->count))
+		return false;
 
-		if (!at || !record_read_head(&head, at, walk->rules.salt))
-			return;
-		span = record_span(head.size);
-		if (!head_follows(
-			    walk, &head, segment->first + segment->count) ||
-			span > segment->size - segment->used)
-			return;
-		if (whole) {
-			at = window(
-				walk, segment->size, segment->used, span, want);
-			if (!at || !record_is_valid(at, walk->rules.salt,
-					   at + RECORD_HEAD,
-					   at + RECORD_HEAD + head.size))
-				return;
-		}
-		memcpy(walk->link, head.sum, RECORD_LINK);
-		segment_add(segment, span);
-	}
+	uint32_t span = record_span(head.size);
+	at = window(walk, segment->size, segment->used, span, SEGMENT_WINDOW);
+	if (!at || !record_is_valid(at, walk->rules.salt, at + RECORD_HEAD,
+			   at + RECORD_HEAD + head.size))
+		return false;
+
+	memcpy(walk->link, head.sum, RECORD_LINK);
+	segment->used += span;
+	segment->count++;
+	return true;
 }
+
+/* ---- searching for a record ---- */
+
+/* The wanted record begins in [from, to). The records there have heights in
+ * [low, high). */
+struct search_range {
+	uint32_t from, to;
+	uint64_t low, high;
+};
+
+/* Return the offset of the first valid head in [from, to); 0: none. Look across
+ * one damaged record, but no further: a file can end in 64 MiB of zeros. */
+static uint32_t find_head(struct segment_walk *walk, uint32_t limit,
+	uint32_t from, uint32_t to, struct record_head *out)
+{
+	if (to - from > 2 * RECORD_SPAN_MAX)
+		to = from + 2 * RECORD_SPAN_MAX;
+
+	for (uint32_t at = from; at < to; at += RECORD_ALIGN) {
+		const uint8_t *bytes =
+			window(walk, limit, at, RECORD_HEAD, PROBE_BYTES);
+
+		if (!bytes)
+			return 0;
+		if (record_read_head(out, bytes, walk->rules.salt))
+			return at;
+	}
+	return 0;
+}
+
+/* Return where to read next: in the middle of the range, or a little before the
+ * place that the record has if all records are of one size. */
+static uint32_t choose_probe(
+	const struct search_range *range, uint64_t height, bool estimates)
+{
+	uint64_t bytes = range->to - range->from, skip = bytes / 2;
+
+	if (height == range->low || bytes <= PROBE_BYTES)
+		return range->from;
+	if (estimates && height < range->high &&
+		range->high - range->low <= UINT32_MAX) {
+		skip = bytes * (height - range->low) /
+		       (range->high - range->low);
+		skip = skip > PROBE_BYTES / 2 ? skip - PROBE_BYTES / 2 : 0;
+	}
+	return range->from + (uint32_t)(skip - skip % RECORD_ALIGN);
+}
+
+/* The records are sorted and aligned, so a segment needs no table of offsets.
+ * No block can contain a valid head, because its author lacks the log's salt.
+ */
+uint32_t segment_seek(const struct segment_walk *walk,
+	const struct segment *segment, uint64_t height, struct record_head *out)
+{
+	uint8_t buffer[PROBE_BYTES];
+	struct segment_walk probe = *walk;
+	uint32_t end = segment->used ? segment->used : segment->size;
+	struct search_range range = {SEGMENT_HEAD, end, segment->first,
+		segment->first + segment->count};
+	unsigned probes = 0;
+
+	probe.window = buffer;
+	probe.window_at = probe.window_size = 0;
+	while (range.from < range.to) {
+		uint32_t from = range.from;
+
+		/* Use up the bytes that were read, before reading others. */
+		if (from - probe.window_at >= probe.window_size)
+			from = choose_probe(
+				&range, height, probes++ < ESTIMATES_MAX);
+
+		uint32_t at = find_head(&probe, end, from, range.to, out);
+		if (at == 0) {
+			range.to = from;
+		} else if (out->height > height) {
+			range.to = from;
+			range.high = out->height;
+		} else if (out->height < height) {
+			range.from = at + record_span(out->size);
+			range.low = out->height + 1;
+		} else {
+			return record_span(out->size) <= end - at ? at : 0;
+		}
+	}
+	return 0;
+}
+
+/* ---- the end of the last segment ---- */
 
 /* Classify the invalid record at segment->used: was it ever complete? */
 static enum segment_tail classify_record(

@@ -21,11 +21,11 @@ struct segment {
 	uint64_t first; /* height of the first record */
 	/* The log's generation when the file was created. */
 	uint64_t generation;
+	uint64_t count; /* number of records */
+	/* End of the last record; 0: the file was not read yet, and `size` is
+	 * that of the log's last segment. */
+	uint32_t used;
 	uint32_t size;
-	uint32_t used;     /* end of the last record in the file */
-	uint32_t count;    /* number of records */
-	uint32_t capacity; /* allocated entries of `offsets` */
-	uint32_t *offsets;
 };
 
 void segment_name(char out[DISK_NAME_MAX], const struct segment *segment);
@@ -38,12 +38,6 @@ bool segment_parse_name(struct segment *out, const char *name);
 int segment_make(struct segment *segment, const struct disk *disk,
 	const uint8_t link[RECORD_LINK], const uint8_t salt[RECORD_SALT]);
 
-/* Return the offset at which record i ends. */
-uint32_t segment_end(const struct segment *segment, uint32_t i);
-/* Add a record of `span` bytes, written at the offset `used`, to `offsets`. */
-void segment_add(struct segment *segment, uint32_t span);
-void segment_free(struct segment *segment);
-
 /* Conditions for a valid record: it has this salt, and above the height `cut`
  * also this generation. */
 struct segment_rules {
@@ -51,6 +45,10 @@ struct segment_rules {
 	uint64_t cut;
 	uint64_t generation;
 };
+
+/* False if a truncation has removed the record with this head. */
+bool segment_rules_allow(
+	const struct segment_rules *rules, const struct record_head *head);
 
 /* State while a segment is read. */
 struct segment_walk {
@@ -68,10 +66,20 @@ enum { SEGMENT_WINDOW = 1 << 18 };
  * follow the last record that was read (walk->link). */
 bool segment_walk_head(
 	struct segment_walk *walk, struct segment *segment, bool check_link);
-/* Read all valid records, and list them in `segment`. If `whole` is true,
- * verify their blocks, too. */
-void segment_walk_records(
-	struct segment_walk *walk, struct segment *segment, bool whole);
+/* Verify the record at segment->used, and add it to `segment`. Return false if
+ * it is invalid, or does not follow the last one. */
+bool segment_walk_record(struct segment_walk *walk, struct segment *segment);
+/* True if the file of `next` continues the record that was read last
+ * (walk->link). */
+bool segment_precedes(
+	const struct segment_walk *walk, const struct segment *next);
+
+/* Find the head of the record at `height` with a few reads, and return its
+ * offset. 0: it is missing, or damage in the file hides it. segment->count may
+ * be 0 if it is unknown. This does not use walk->window. */
+uint32_t segment_seek(const struct segment_walk *walk,
+	const struct segment *segment, uint64_t height,
+	struct record_head *out);
 
 /* Content of the file after the last valid record. */
 enum segment_tail {

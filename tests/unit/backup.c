@@ -616,7 +616,13 @@ TEST(a_damaged_backup)
 	char path[PATH_SIZE];
 	struct block_log *log = start(5, 5);
 
+	/* The new copy has all blocks, so the damaged log need not stay. */
 	damage(to, IN_HEAD);
+	must_copy(1, 5);
+	assert_int_equal(made.aside, 0);
+
+	path_of(path, to, "log/0000000000000005-00000001.log");
+	assert_int_equal(truncate(path, IN_BLOCK), 0);
 	must_copy(1, 5);
 	assert_int_equal(made.aside, 1);
 

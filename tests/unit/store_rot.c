@@ -7,6 +7,7 @@
 
 #include "base/integers.h"
 #include "log_model.h"
+#include "store/block_log_verify.h"
 #include "store/record.h"
 
 /* A disk with a log of a few segments, and the model of its content. */
@@ -132,6 +133,28 @@ static uint64_t first_damaged(
 	return first;
 }
 
+/* Run a pass of the background verification. Return the lowest height that it
+ * reports, or 0. */
+static uint64_t first_unsound(struct block_log *log)
+{
+	struct log_verification *verification;
+	uint64_t first = 0;
+
+	assert_int_equal(block_log_unverified(log),
+		block_log_tip(log) - block_log_base(log));
+	while ((verification = block_log_verify_begin(log)) != NULL) {
+		while (!block_log_verify_is_done(verification))
+			block_log_verify_step(verification, 5000);
+
+		uint64_t bad = block_log_verify_end(log, &verification);
+		assert_true(bad <= block_log_damaged(log));
+		if (bad > 0)
+			first = bad;
+	}
+	assert_int_equal(block_log_unverified(log), 0);
+	return first;
+}
+
 /* Repair the log, check its other blocks, and append the lost ones again. */
 static void repair_log(
 	const struct specimen *specimen, struct fake_disk *fake, uint64_t bad)
@@ -151,6 +174,7 @@ static void repair_log(
 		assert_true(block_log_lost_tip(log) >=
 			    (specimen->clean ? model->tip : tip + 1));
 	assert_int_equal(first_damaged(model, log), 0);
+	assert_int_equal(first_unsound(log), 0);
 	if (block_log_base(log) != model->base)
 		block_log_reset(log, model->base);
 	while (block_log_tip(log) < model->tip) {
@@ -200,11 +224,16 @@ static void check_damage(const struct specimen *specimen, struct random *random,
 	assert_int_equal(block_log_tip(log), model->tip);
 	assert_int_equal(block_log_base(log), model->base);
 	assert_true(model_record_fits(model, log));
-	uint64_t bad = first_damaged(model, log);
+	/* The background finds all that a reader finds. A start repairs what
+	 * it cannot read. */
+	uint64_t bad = first_unsound(log);
+	uint64_t unread = first_damaged(model, log);
+	assert_true(bad > 0 || unread == 0);
+	assert_true(unread <= block_log_damaged(log));
 	block_log_close(&log);
 	if (bad) {
 		tally->at_read++;
-		repair_log(specimen, fake, bad);
+		repair_log(specimen, fake, unread ? unread : bad);
 	} else {
 		/* Only damage to the file `vote` can have no effect, because it
 		 * stores its data twice. */
@@ -247,7 +276,7 @@ TEST(rot_is_reported_and_repaired)
 		      "at open, %u at reading, %u did no harm\n",
 		tally.changed, tally.at_open, tally.at_read, tally.harmless);
 	assert_true(tally.changed >= 1000);
-	assert_true(tally.at_open >= 500 && tally.at_read > 0);
+	assert_true(tally.at_open >= 500 && tally.at_read >= 400);
 }
 
 /* ---- damage after a power cut, when the stored log end is outdated ---- */
@@ -288,6 +317,23 @@ static void assert_bad(struct fake_disk *fake, uint64_t height)
 
 	assert_int_equal(try_open(&log, fake), ERR_DAMAGED);
 	assert_int_equal(open_bad, height);
+}
+
+/* Check that the log opens, but returns no block at the height `unread`, and
+ * that the background reports the height `bad`. */
+static void assert_bad_later(
+	struct fake_disk *fake, uint64_t unread, uint64_t bad)
+{
+	static uint8_t block[LOG_BLOCK_MAX];
+	struct block_log *log = must_open(fake);
+	size_t size;
+
+	assert_int_equal(block_log_damaged(log), 0);
+	assert_int_equal(
+		block_log_read(log, unread, block, &size), ERR_DAMAGED);
+	assert_int_equal(block_log_damaged(log), unread);
+	assert_int_equal(first_unsound(log), bad);
+	block_log_close(&log);
 }
 
 /* Check that the log opens and ends at this height. */
@@ -357,9 +403,11 @@ TEST(an_old_copy_of_a_file_is_named)
 	 * truncation. The log reports it as damaged. */
 	memcpy(segment_file(fake)->now + 64 + 4 * record_span(9000),
 		copy.now + 64 + 4 * record_span(9000), record_span(9000));
-	assert_bad(fake, 5);
+	assert_bad_later(fake, 5, 5);
+	/* All records of the old file are valid, but the next file does not
+	 * continue them. */
 	*segment_file(fake) = copy;
-	assert_bad(fake, 8);
+	assert_bad_later(fake, 4, 8);
 	fake_disk_free(fake);
 }
 
@@ -382,6 +430,7 @@ static void try_to_use(struct fake_disk *fake)
 		if (block_log_read(log, block_log_base(log) + i, out, &size) ==
 			ERR_OK)
 			assert_true(size <= LOG_BLOCK_MAX);
+	(void)first_unsound(log);
 	if (block_log_tip(log) < UINT64_MAX / 2) {
 		block_log_append(
 			log, block_log_tip(log) + 1, view_text("next"));
