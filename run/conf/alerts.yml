@@ -96,6 +96,16 @@ groups:
             Free some space; the node continues by itself.
           handbook: run/docs/operating/monitor.md#monitor-the-network
 
+      - alert: PerchBlockDamaged
+        expr: perch_node_damaged_height > 0
+        labels: {severity: page}
+        annotations:
+          summary: "A block on the disk of {{ $labels.node }} is damaged"
+          description: >-
+            The node goes on, but its disk may be failing, and it cannot be
+            backed up. Check the disk, and replace the file of the block.
+          handbook: run/docs/operating/recover.md#an-old-block-is-damaged
+
       - alert: PerchUnwatched
         expr: >-
           absent(perch_voters)

@@ -279,6 +279,8 @@ enum {
 	NODE_CLOCK,
 	NODE_DISK_FREE,
 	NODE_DISK_FULL,
+	NODE_LOG_UNVERIFIED,
+	NODE_LOG_DAMAGED,
 	NODE_FAMILIES
 };
 
@@ -305,6 +307,11 @@ static const struct family node_families[NODE_FAMILIES] = {
 	[NODE_DISK_FULL] = {"perch_node_disk_full", "gauge",
 		"1: the disk is so full that the node refuses new "
 		"transactions."},
+	[NODE_LOG_UNVERIFIED] = {"perch_node_unverified_blocks", "gauge",
+		"Old blocks whose checksums the node still has to verify."},
+	[NODE_LOG_DAMAGED] = {"perch_node_damaged_height", "gauge",
+		"Height of a block that is damaged on the node's disk; 0: "
+		"none."},
 };
 
 static struct measured measure_node(
@@ -332,6 +339,10 @@ static struct measured measure_node(
 	out.values[NODE_DISK_FULL] =
 		(double)observed_chain_number(chain, "disk_full");
 	out.values[NODE_DISK_FREE] = number_of(chain, "disk_free", 1);
+	out.values[NODE_LOG_UNVERIFIED] =
+		(double)observed_chain_number(chain, "log_unverified");
+	out.values[NODE_LOG_DAMAGED] =
+		(double)observed_chain_number(chain, "log_damaged");
 	return out;
 }
 

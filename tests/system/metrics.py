@@ -167,6 +167,7 @@ def fire_alerts(healthy, one_lost, two_lost):
             ("perch_contradictions_total{}", 1, "PerchContradiction"),
             ("perch_node_double_signings" + node, 1, "PerchDoubleSigning"),
             ("perch_node_disk_full" + node, 1, "PerchDiskFull"),
+            ("perch_node_damaged_height" + node, 7, "PerchBlockDamaged"),
             ("perch_ledger_ahead_seconds{}", 32400, "PerchTimeAhead"),
             ("perch_replay_cache_full_ratio{}", 0.6, "PerchReplayCacheFull"),
             ("perch_state_age_seconds{}", 90, "PerchUnwatched")):

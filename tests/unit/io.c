@@ -69,6 +69,43 @@ TEST(rot_in_an_old_segment_is_cut)
 	block_log_close(&log);
 }
 
+/* Damage that a start does not read is found in the background. The node goes
+ * on, gives the block to nobody, and offers its state to peers that lack it. */
+TEST(rot_is_found_in_the_background)
+{
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	size_t size;
+
+	make_ledger();
+	make_segments_small();
+	assert_int_equal(open_io(), ERR_OK);
+	block_log_set_recovered(bench.io->log);
+	io_close(&bench.io);
+
+	start_io();
+	until_final(BLOCKS + 2);
+	flip_in_first_segment();
+	struct block_log *log = bench.io->log;
+	bench.io->snapshot_height = BLOCKS;
+	bench.io->scrub.step_at = 0;
+	assert_int_equal(replica_log_base(bench.io->replica), 0);
+	while (block_log_unverified(log) > 0) {
+		assert_true(clock_monotonic() < until);
+		work();
+	}
+
+	uint64_t bad = block_log_damaged(log);
+	assert_in_range(bad, 2, BLOCKS / 2);
+	assert_int_equal(block_log_read(log, bad, bytes, &size), ERR_DAMAGED);
+	assert_int_equal(block_log_read(log, bad + 1, bytes, &size), ERR_OK);
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS);
+
+	assert_int_equal(
+		io_submit(bench.io, NULL, small_signed_tx(900), 1), ERR_OK);
+	until_final(BLOCKS + 3);
+}
+
 /* Write a block that does not replay. Node 0 is the I/O loop's own. */
 static void write_invalid_block(int proposer)
 {

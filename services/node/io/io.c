@@ -199,6 +199,7 @@ void io_flush(struct io *io)
 	io_replay_cache_work(io, time);
 	io_slash_work(io, time);
 	io_space_work(io, time);
+	io_scrub_work(io, time);
 
 	take_later(io);
 	if (time >= io->index_commit_at)
@@ -235,5 +236,7 @@ time_ms io_timeout(const struct io *io)
 		at = share_due;
 	if (io_fetch_at(io) < at)
 		at = io_fetch_at(io);
+	if (io_scrub_at(io) < at)
+		at = io_scrub_at(io);
 	return at <= now ? 0 : at - now;
 }

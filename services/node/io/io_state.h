@@ -11,6 +11,7 @@
 #include "log_writer.h"
 #include "node/peers/members.h"
 #include "report.h"
+#include "scrub.h"
 #include "space.h"
 #include "io.h"
 #include "service/verifier.h"
@@ -92,6 +93,7 @@ struct io {
 	uint64_t snapshot_height;  /* newest durable snapshot */
 	uint64_t certified_height; /* highest block with a certificate */
 	struct space space;
+	struct scrub scrub;
 	time_ms clock_at;             /* next check of the clock */
 	enum clock_fault clock_fault; /* at the last check */
 	struct clock_guard clock_guard;

@@ -390,6 +390,7 @@ static void start_workers(struct io *io)
 	log_writer_start(&io->log_writer, bus, io->log);
 	verifier_start(&io->verifier, bus);
 	indexer_start(&io->index_worker, bus, &io->indexer);
+	io_scrub_start(io);
 	io_mine_start(io);
 }
 
@@ -478,6 +479,7 @@ void io_close(struct io **closed)
 	miner_stop(&io->miner);
 	etcd_stop(&io->etcd);
 	verifier_stop(&io->verifier);
+	io_scrub_stop(io);
 	worker_stop(&io->log_writer, free);
 	worker_stop(&io->index_worker, free);
 

@@ -359,6 +359,9 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 	put_number(status, "disk_full", chain->io->space.is_low);
 	put_number(status, "log_bytes", block_log_bytes(chain->io->log));
 	put_number(status, "log_bytes_max", chain->io->space.log_max);
+	put_number(
+		status, "log_unverified", block_log_unverified(chain->io->log));
+	put_number(status, "log_damaged", block_log_damaged(chain->io->log));
 
 	put_protocol(chain, status);
 	put_engines(chain, status);
