@@ -296,6 +296,13 @@ static int fake_reserve(void *context, int file, uint64_t size)
 	return 0;
 }
 
+/* A file here is smaller than any that the store shrinks. */
+static int fake_shrink(void *context, int file, uint64_t size)
+{
+	(void)context, (void)file, (void)size;
+	return -EINVAL;
+}
+
 static int64_t fake_size(void *context, int file)
 {
 	const struct fake_disk *fake = context;
@@ -409,6 +416,7 @@ static inline struct disk fake_disk_of(struct fake_disk *fake)
 		.read = fake_read,
 		.write = fake_write,
 		.reserve = fake_reserve,
+		.shrink = fake_shrink,
 		.size = fake_size,
 		.sync = fake_sync,
 		.uncache = fake_uncache,

@@ -56,6 +56,18 @@ static int real_reserve(void *context, int file, uint64_t size)
 	return -posix_fallocate(file, 0, (off_t)size);
 }
 
+static int real_shrink(void *context, int file, uint64_t size)
+{
+	struct stat status;
+
+	(void)context;
+	if (fstat(file, &status) != 0)
+		return -errno;
+	if (status.st_nlink > 1)
+		return -EMLINK;
+	return ftruncate(file, (off_t)size) == 0 ? 0 : -errno;
+}
+
 static int64_t real_size(void *context, int file)
 {
 	struct stat status;
@@ -181,6 +193,7 @@ enum err disk_open(
 		.read = real_read,
 		.write = real_write,
 		.reserve = real_reserve,
+		.shrink = real_shrink,
 		.size = real_size,
 		.sync = real_sync,
 		.uncache = real_uncache,
@@ -225,7 +238,7 @@ static ssize_t skip_write(
 	return (ssize_t)size;
 }
 
-static int skip_reserve(void *context, int file, uint64_t size)
+static int skip_resize(void *context, int file, uint64_t size)
 {
 	(void)context, (void)file, (void)size;
 	return 0;
@@ -263,7 +276,8 @@ enum err disk_open_to_read(
 		.close = real_close,
 		.read = real_read,
 		.write = skip_write,
-		.reserve = skip_reserve,
+		.reserve = skip_resize,
+		.shrink = skip_resize,
 		.size = real_size,
 		.sync = skip_sync,
 		.uncache = real_uncache,

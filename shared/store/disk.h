@@ -40,6 +40,9 @@ struct disk_ops {
 	/* Extend the file to `size` bytes and reserve the space. New bytes read
 	 * as zeros. */
 	int (*reserve)(void *context, int file, uint64_t size);
+	/* Cut the file to `size` bytes. -EMLINK: it has a second name, for
+	 * example in a backup, and stays as it is. */
+	int (*shrink)(void *context, int file, uint64_t size);
 	int64_t (*size)(void *context, int file);
 	/* Make the file's bytes and its size durable. */
 	int (*sync)(void *context, int file);
