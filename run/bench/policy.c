@@ -246,7 +246,7 @@ static void fill_ports(void)
 	struct arena arena;
 	struct state *state;
 
-	limits.ports_max = limits.parties_max = PORTS;
+	limits.ports_max = PORTS;
 	size_t size = state_bytes(&limits) + 64;
 	arena_init(&arena, calloc(1, size), size, journal, sizeof(journal));
 	genesis.party_count = 1;

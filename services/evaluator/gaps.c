@@ -20,7 +20,7 @@
 
 enum {
 	GAP_KEY_BYTES = 9,
-	MARKS_MAX = 1 << 20, /* each of the two kinds has so many numbers */
+	MARKS_MAX = 1 << 23, /* each of the two kinds has so many numbers */
 	GAP_NUMBERS = 6,
 	GAP_BYTES = 8 * GAP_NUMBERS + HASH_SIZE,
 };

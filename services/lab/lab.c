@@ -20,7 +20,8 @@ enum {
  * limits, a node has 7 MB. */
 static const struct state_limits state_limits = {
 	.ports_max = SIM_PORTS,
-	.parties_max = 16,
+	.parties_max = 24,
+	.operators_max = 8,
 	.nodes_max = 8,
 	.reservations_max = 128,
 	.group_max = 32,

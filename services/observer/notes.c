@@ -46,6 +46,7 @@ static const char *action_of(const struct perch_op *op)
 		[PERCH_OP_EXTEND] = "extended",
 		[PERCH_OP_SET_LOCATION] = "located a port",
 		[PERCH_OP_SET_WEIGHT] = "set the weight of a voter",
+		[PERCH_OP_SET_LIMITS] = "raised the limits of the network",
 		[PERCH_OP_SLASH] = "slashed a voter that signed twice",
 		[PERCH_OP_SIGNAL_ENGINES] =
 			"reported the engines that it can run",

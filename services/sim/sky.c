@@ -24,7 +24,8 @@ enum {
 
 static const struct state_limits day_limits = {
 	.ports_max = ALL_PORTS,
-	.parties_max = 16,
+	.parties_max = 24,
+	.operators_max = 8,
 	.nodes_max = SIM_NODES_MAX,
 	.reservations_max = 256,
 	.group_max = 64,

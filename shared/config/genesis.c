@@ -14,6 +14,7 @@
 #include "config/duration.h"
 #include "config/engine_names.h"
 #include "config/zpl.h"
+#include "contract/limits.h"
 #include "inet/endpoint.h"
 #include "ledger/block.h"
 #include "po/po.h"
@@ -297,6 +298,33 @@ static bool read_pow_item(
 	return true;
 }
 
+/* Read an item of the optional section `limits`. */
+static bool read_limit(struct genesis_reader *reader, zconfig_t *item, void *to)
+{
+	struct record_limits *limits = to;
+	const struct {
+		const char *name;
+		uint64_t *to, max;
+	} kinds[] = {
+		{"reservations", &limits->reservations, LIMIT_RESERVATIONS_MAX},
+		{"ports", &limits->ports, LIMIT_PORTS_MAX},
+		{"operators", &limits->operators, LIMIT_OPERATORS_MAX},
+	};
+	const char *name = zconfig_name(item), *text = value_of(item);
+	uint64_t value = is_number(text, 7) ? strtoull(text, NULL, 10) : 0;
+
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		if (streq(name, kinds[i].name) && value >= 1 &&
+			value <= kinds[i].max) {
+			*kinds[i].to = value;
+			return true;
+		}
+	}
+	return refuse(reader,
+		"expected reservations = 1 to 4194304, ports = 1 to 16384, "
+		"operators = 1 to 16384");
+}
+
 static bool add_party(struct genesis_reader *reader, zconfig_t *entry,
 	const struct record_party *party)
 {
@@ -308,7 +336,9 @@ static bool add_party(struct genesis_reader *reader, zconfig_t *entry,
 				"role");
 	}
 	if (out->party_count == GENESIS_PARTIES_MAX)
-		return refuse(reader, "too many parties");
+		return refuse(reader, "a genesis has at most 1024 keys; add "
+				      "the others later, "
+				      "with perch-wallet register-party");
 	struct record_party *added = &out->parties[out->party_count++];
 	*added = *party;
 	added->up = 1;
@@ -453,7 +483,9 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 {
 	struct genesis *out = reader->out;
 	if (out->port_count == GENESIS_PORTS_MAX)
-		return refuse(reader, "too many ports");
+		return refuse(reader, "a genesis has at most 1024 ports; add "
+				      "the others later, "
+				      "with perch-wallet register-port");
 
 	struct record_port *port = &out->ports[out->port_count++];
 	port->duration = 5 * 60 * 1000;
@@ -526,8 +558,8 @@ static bool read_entry(
 	if (streq(section, "observers"))
 		return read_party(reader, entry, ROLE_OBSERVER);
 	return refuse(reader,
-		"expected perch, chains, pow, authority, nodes, ports, "
-		"operators, observers");
+		"expected perch, chains, limits, pow, authority, nodes, "
+		"ports, operators, observers");
 }
 
 static bool read_section(
@@ -539,6 +571,8 @@ static bool read_section(
 		return read_perch(reader, section);
 	if (streq(name, "pow"))
 		return read_items(reader, section, read_pow_item, &out->pow);
+	if (streq(name, "limits"))
+		return read_items(reader, section, read_limit, &out->limits);
 	if (zconfig_child(section) == NULL)
 		return refuse(reader, "an unknown or empty section");
 	return read_items(reader, section, read_entry, name);
@@ -558,6 +592,21 @@ static bool check_max_faulty(struct genesis_reader *reader)
 			  "add nodes, or lower it"));
 }
 
+static bool check_limits(struct genesis_reader *reader)
+{
+	const struct genesis *out = reader->out;
+	size_t operators = 0;
+
+	for (size_t i = 0; i < out->party_count; i++)
+		operators += out->parties[i].role == ROLE_OPERATOR;
+	if (out->port_count > out->limits.ports)
+		return refuse_below(reader, "limits/ports",
+			"the genesis has more ports; raise this limit");
+	return operators <= out->limits.operators ||
+	       refuse_below(reader, "limits/operators",
+		       "the genesis has more operators; raise this limit");
+}
+
 static bool read_all(struct genesis_reader *reader, zconfig_t *root)
 {
 	struct genesis *out = reader->out;
@@ -573,7 +622,7 @@ static bool read_all(struct genesis_reader *reader, zconfig_t *root)
 	if (out->pow.half_life_ms == 0)
 		out->pow.half_life_ms =
 			POW_HALF_LIFE_INTERVALS * out->pow.interval_ms;
-	return check_max_faulty(reader);
+	return check_max_faulty(reader) && check_limits(reader);
 }
 
 /* Read and free the tree of a genesis. */
@@ -586,6 +635,11 @@ static enum err read_tree(
 		.interval_ms = POW_INTERVAL_MS_DEFAULT,
 		.bits = POW_BITS_DEFAULT,
 		.depth = POW_DEPTH_DEFAULT,
+	};
+	out->limits = (struct record_limits){
+		.reservations = LIMIT_RESERVATIONS_DEFAULT,
+		.ports = LIMIT_PORTS_DEFAULT,
+		.operators = LIMIT_OPERATORS_DEFAULT,
 	};
 	bool good = read_all(&reader, *root);
 	zconfig_destroy(root);

@@ -26,6 +26,8 @@ struct genesis {
 	bool observers_anyone;
 	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
 	struct pow_rules pow;
+	/* All 0, which no file gives: the capacities of the state. */
+	struct record_limits limits;
 	size_t chain_count, port_count, party_count, node_count;
 	struct genesis_chain chains[GENESIS_CHAINS_MAX];
 	struct record_port ports[GENESIS_PORTS_MAX];

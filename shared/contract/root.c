@@ -10,7 +10,8 @@
  *                  root over the ports' locations ||
  *                  root over the ports' policies || height || time ||
  *                  replay_swept || record_protocol || record_approvals ||
- *                  record_weights || record_engines || record_pause)
+ *                  record_weights || record_engines || record_pause ||
+ *                  record_limits)
  *
  * This structure gives the timetable of one port a short proof, and after a
  * change of a reservation, only its bucket and the two paths above it are
@@ -33,6 +34,7 @@
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/record.h"
+#include "contract/state/room.h"
 
 static struct hash bucket_hash(
 	const struct state *state, const struct port *port, uint32_t bucket)
@@ -226,6 +228,7 @@ struct hash state_rest(struct state *state)
 	ADD_RECORD(&hasher, state, weights, RECORD_WEIGHTS_BYTES_MAX);
 	ADD_RECORD(&hasher, state, engines, RECORD_ENGINES_BYTES_MAX);
 	ADD_RECORD(&hasher, state, pause, RECORD_PAUSE_BYTES_MAX);
+	ADD_RECORD(&hasher, state, limits, RECORD_LIMITS_BYTES_MAX);
 	return hash_end(&hasher);
 }
 

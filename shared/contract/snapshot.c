@@ -26,6 +26,7 @@
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/record.h"
+#include "contract/state/room.h"
 #include "contract/state/timetable.h"
 #include "gen/snapshot.h"
 
@@ -54,6 +55,7 @@ size_t state_save_bytes(const struct state *state)
 	       RECORD_LOCATIONS_BYTES_MAX + SIZE_BYTES +
 	       RECORD_WEIGHTS_BYTES_MAX + SIZE_BYTES +
 	       RECORD_ENGINES_BYTES_MAX + SIZE_BYTES + RECORD_PAUSE_BYTES_MAX +
+	       SIZE_BYTES + RECORD_LIMITS_BYTES_MAX +
 	       state->parties.count * 3 * SIZE_BYTES + registered_bytes(state) +
 	       loose_ends_bytes(state) + SIZE_BYTES +
 	       SNAPSHOT_POLICIES_BYTES_MAX + policies_bytes(state) +
@@ -221,6 +223,7 @@ static uint8_t *save_singles(const struct state *state, uint8_t *at)
 	struct record_weights weights;
 	struct record_engines engines;
 	struct record_pause pause;
+	struct record_limits limits;
 
 	record_of_protocol(state, &protocol);
 	record_of_approvals(state, &approvals);
@@ -228,13 +231,15 @@ static uint8_t *save_singles(const struct state *state, uint8_t *at)
 	record_of_weights(state, &weights);
 	record_of_engines(state, &engines);
 	record_of_pause(state, &pause);
+	record_of_limits(state, &limits);
 
 	at = SAVE(record_protocol, at, &protocol);
 	at = SAVE(record_approvals, at, &approvals);
 	at = SAVE(record_locations, at, &locations);
 	at = SAVE(record_weights, at, &weights);
 	at = SAVE(record_engines, at, &engines);
-	return SAVE(record_pause, at, &pause);
+	at = SAVE(record_pause, at, &pause);
+	return SAVE(record_limits, at, &limits);
 }
 
 size_t state_save(const struct state *state, uint8_t *out)
@@ -328,6 +333,7 @@ static enum err load_singles(struct state *state, struct view *rest)
 	struct record_weights weights;
 	struct record_engines engines;
 	struct record_pause pause;
+	struct record_limits limits;
 
 	enum err err = LOAD(record_protocol, rest, &protocol);
 	if (err == ERR_OK)
@@ -340,6 +346,8 @@ static enum err load_singles(struct state *state, struct view *rest)
 		err = LOAD(record_engines, rest, &engines);
 	if (err == ERR_OK)
 		err = LOAD(record_pause, rest, &pause);
+	if (err == ERR_OK)
+		err = LOAD(record_limits, rest, &limits);
 
 	if (err == ERR_OK)
 		err = state_add_protocol(state, &protocol);
@@ -351,6 +359,8 @@ static enum err load_singles(struct state *state, struct view *rest)
 		err = state_add_weights(state, &weights);
 	if (err == ERR_OK)
 		err = state_add_engines(state, &engines);
+	if (err == ERR_OK)
+		err = state_set_limits(state, &limits);
 	if (err == ERR_OK)
 		state_add_pause(state, &pause);
 	return err;

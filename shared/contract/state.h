@@ -67,11 +67,11 @@ enum party_role {
  * each party, so nobody can take the room of others. */
 enum { AIRCRAFT_MAX = RECORD_REGISTERED_AIRCRAFT_MAX }; /* 256 */
 
-/* Capacities of a state. Every node of a network must use the same ones,
- * because an operation is refused when a table is full. */
+/* Capacities of a state: its address space, and the highest limits that its
+ * network can have (limits.h). All nodes of a network use the same ones. */
 struct state_limits {
 	uint32_t ports_max;
-	uint32_t parties_max;
+	uint32_t parties_max, operators_max; /* all roles, and one of them */
 	uint32_t nodes_max;
 	uint32_t reservations_max; /* live or waitlisted reservations */
 	uint32_t group_max;        /* live reservations of one pad group */
@@ -103,8 +103,8 @@ struct engine_plan {
 struct state; /* opaque; stored in the caller's arena */
 
 size_t state_bytes(const struct state_limits *limits);
-/* Create the state of height 0 in the arena. `limits` is copied. ERR_FULL;
- * ERR_CONFIG: the genesis names a port, pad or key twice. */
+/* Create the state of height 0 in the arena. `limits` is copied. ERR_FULL: they
+ * are below the genesis's. ERR_CONFIG: it names a port, pad or key twice. */
 MUST_CHECK enum err state_init(struct state **out, struct arena *arena,
 	const struct state_limits *limits, const struct genesis *genesis);
 

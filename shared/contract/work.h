@@ -14,7 +14,7 @@
 #ifndef PERCH_CONTRACT_WORK_H
 #define PERCH_CONTRACT_WORK_H
 
-#include "contract/state.h"
+#include "contract/limits.h"
 
 /* The work of a transaction, in steps of about 5 ns. A port's rules count their
  * own steps (policy/application.h). */
@@ -36,7 +36,7 @@ enum {
 	/* A node that catches up executes old blocks much faster than they were
 	 * made. This limits what their parties owe then. */
 	WORK_WAIT_MS_MAX = 2000,
-	WORK_ACCOUNTS_MAX = 4096 + 16, /* for all parties and nodes */
+	WORK_ACCOUNTS_MAX = LIMIT_PARTIES_MAX + 16, /* and the nodes */
 };
 
 /* Zeroed memory is a valid value. */

@@ -390,6 +390,7 @@ TEST(full)
 
 	limits.reservations_max = 1;
 	limits.parties_max = 9 + NODES;
+	limits.operators_max = 4;
 	limits.ports_max = 3;
 	limits.nodes_max = NODES;
 	ledger_restart(&limits);
@@ -402,13 +403,14 @@ TEST(full)
 		0);
 	assert_int_equal(
 		register_party(AUTHORITY, &other.key, "other", ROLE_OPERATOR),
-		REFUSAL_FULL);
+		REFUSAL_LIMIT);
 	assert_int_equal(register_party(AUTHORITY, &node_keys(0)->key, "node",
 				 ROLE_OPERATOR),
 		REFUSAL_EXISTS);
 
 	assert_int_equal(register_port("east", &tower.key), REFUSAL_EXISTS);
-	assert_int_equal(register_port("new", &tower.key), REFUSAL_FULL);
+	assert_int_equal(register_port("new", &tower.key), REFUSAL_LIMIT);
+	assert_int_equal(set_limits(AUTHORITY, 2, 0, 0), REFUSAL_BAD_LIMIT);
 	assert_int_equal(set_node(9, 1), REFUSAL_FULL);
 	f->member_free = false;
 	add_set_node(new_tx(AUTHORITY, TX_MODE_ALL), 9, "node", 1);

@@ -30,7 +30,8 @@ static const enum refusal frequent[] = {REFUSAL_ROLE,
 
 static const struct state_limits limits = {
 	.ports_max = 8,
-	.parties_max = 16,
+	.parties_max = 24,
+	.operators_max = 8,
 	.nodes_max = 16,
 	.reservations_max = RESERVATIONS_MAX,
 	.group_max = 7,

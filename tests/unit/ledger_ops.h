@@ -67,6 +67,15 @@ UNUSED static uint64_t replace_key(
 	return replace_as(AUTHORITY, party, by);
 }
 
+UNUSED static uint64_t set_limits(
+	enum who who, uint64_t reservations, uint64_t ports, uint64_t operators)
+{
+	struct op_set_limits op = {reservations, ports, operators};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_limits, &op);
+	return submit_op();
+}
+
 UNUSED static uint64_t set_approvals(enum who who, uint64_t needed)
 {
 	struct op_set_approvals op = {.needed = needed};

@@ -28,7 +28,8 @@ enum {
 
 static const struct state_limits limits = {
 	.ports_max = 8,
-	.parties_max = 16,
+	.parties_max = 24,
+	.operators_max = 8,
 	.nodes_max = 16,
 	.reservations_max = LIVE_MAX,
 	.group_max = 1024,

@@ -1,5 +1,5 @@
 /* sim/naive/governance.c -- the naive contract (naive.h): the authority's
- * operations on parties, weights and engines.
+ * operations on parties, limits, weights and engines.
  */
 #include "governance.h"
 
@@ -35,6 +35,29 @@ enum refusal naive_grant_tier(
 	if (party == NULL)
 		return REFUSAL_UNKNOWN_PARTY;
 	party->tier = op.tier;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_set_limits(
+	struct naive *naive, const struct naive_context *context)
+{
+	const struct record_limits *now = &naive->allowed;
+	struct op_set_limits op;
+
+	if (op_set_limits_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct record_limits next = {
+		op.reservations ? op.reservations : now->reservations,
+		op.ports ? op.ports : now->ports,
+		op.operators ? op.operators : now->operators,
+	};
+	if (next.reservations < now->reservations || next.ports < now->ports ||
+		next.operators < now->operators ||
+		next.reservations > naive->limits->reservations_max ||
+		next.ports > naive->limits->ports_max ||
+		next.operators > naive->limits->operators_max)
+		return REFUSAL_BAD_LIMIT;
+	naive->allowed = next;
 	return REFUSAL_GRANTED;
 }
 

@@ -25,6 +25,11 @@ void naive_start(struct naive *naive, const struct genesis *genesis,
 	memset(naive, 0, offsetof(struct naive, list));
 	naive->genesis = genesis;
 	naive->limits = limits;
+	naive->allowed = genesis->limits;
+	if (genesis->limits.reservations == 0)
+		naive->allowed =
+			(struct record_limits){limits->reservations_max,
+				limits->ports_max, limits->operators_max};
 	naive->now = genesis->time;
 	CHECK(genesis->party_count <= NAIVE_PARTIES);
 	CHECK(genesis->port_count <= NAIVE_PORTS);
@@ -156,6 +161,7 @@ static const struct {
 	[OP_OPEN_PAD] = {naive_open_pad, CONTROLLER | AUTHORITY},
 	[OP_EXTEND] = {naive_extend, OPERATOR},
 	[OP_SET_LOCATION] = {naive_set_location, CONTROLLER | AUTHORITY},
+	[OP_SET_LIMITS] = {naive_set_limits, AUTHORITY},
 	[OP_SET_WEIGHT] = {naive_set_weight, AUTHORITY},
 	[OP_SLASH] = {naive_slash, NODE},
 	[OP_SIGNAL_ENGINES] = {naive_signal_engines, NODE},

@@ -50,6 +50,7 @@ struct naive_entry {
 struct naive {
 	const struct genesis *genesis;
 	const struct state_limits *limits;
+	struct record_limits allowed; /* the network's own limits */
 	time_ms now;
 	uint64_t height;
 	struct record_party parties[NAIVE_PARTIES];

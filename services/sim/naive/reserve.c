@@ -28,6 +28,18 @@ static struct id id_of(const struct naive_context *context, size_t index)
 
 /* ---- new reservations ---- */
 
+/* The last 32nd of the limit is divided equally among the operators. */
+static bool has_place(const struct naive *naive, const struct key *party)
+{
+	uint64_t free = naive->allowed.reservations - naive->count;
+	uint64_t kept = naive->allowed.reservations / 32, operators = 0;
+
+	for (size_t i = 0; i < naive->genesis->party_count; i++)
+		operators += naive->parties[i].role == ROLE_OPERATOR;
+	return free > kept ||
+	       (free > 0 && naive_used(naive, party) * operators < kept);
+}
+
 static enum refusal may_make(struct naive *naive,
 	const struct naive_context *context, const struct naive_entry *entry)
 {
@@ -43,7 +55,7 @@ static enum refusal may_make(struct naive *naive,
 	if (naive_busy(
 		    naive, entry, &window, entry->paired ? &entry->pair : NULL))
 		return REFUSAL_AIRCRAFT_BUSY;
-	if (naive->count >= naive->limits->reservations_max ||
+	if (!has_place(naive, &context->tx->wallet) ||
 		naive_group_full(naive, &window))
 		return REFUSAL_FULL;
 	if (entry->state == RESERVATION_WAITLISTED &&

@@ -139,6 +139,7 @@ const WORDS = {
   set_local_time: ["sets the local time of", "現地時刻設定"],
   report_weather: ["reports the weather at", "天候報告"],
   set_approvals: ["sets how many keys must agree", "必要な鍵の数を変更"],
+  set_limits: ["raises the limits of the network", "ネットワークの上限を引き上げ"],
   withdraw: ["withdraws an approval", "同意の撤回"],
   lend_aircraft: ["lends or takes back an aircraft", "機体の貸出・返却"],
   describe_aircraft: ["describes an aircraft", "機体情報登録"],

@@ -14,6 +14,7 @@
 #include "contract/policy/enforce.h"
 #include "contract/prices/quote.h"
 #include "contract/prices/rate.h"
+#include "contract/state/room.h"
 #include "contract/state/timetable.h"
 
 struct id reservation_id_of(
@@ -68,7 +69,9 @@ enum refusal window_may_reserve(
 		code = window_check_aircraft(state, &application, draft->pair);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	if (!reservation_has_room(state, draft->window.port, draft->window.pad))
+	if (!room_for_reservation(state, context->party) ||
+		!reservation_has_room(
+			state, draft->window.port, draft->window.pad))
 		return REFUSAL_FULL;
 	if (draft->waits &&
 		!waiting_has_place(state, &draft->window, context->party))

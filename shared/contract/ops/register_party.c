@@ -7,6 +7,7 @@
 #include "contract/state/fill.h"
 #include "contract/state/name.h"
 #include "contract/state/read.h"
+#include "contract/state/room.h"
 #include "gen/operations.h"
 
 static bool is_role(uint64_t role)
@@ -25,6 +26,8 @@ enum refusal op_register_party_apply(
 		return REFUSAL_MALFORMED;
 	if (key_is_used(state, &op->party))
 		return REFUSAL_EXISTS;
+	if (!room_for_party(state, op->role))
+		return REFUSAL_LIMIT;
 	struct record_party record = {
 		.key = op->party,
 		.name = op->name,

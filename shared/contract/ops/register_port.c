@@ -10,6 +10,7 @@
 #include "contract/state/name.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
+#include "contract/state/room.h"
 #include "gen/operations.h"
 
 static enum refusal may_register(
@@ -60,6 +61,8 @@ enum refusal op_register_port_apply(
 	enum refusal code = may_register(state, op);
 	if (code != REFUSAL_GRANTED)
 		return code;
+	if (!room_for_port(state))
+		return REFUSAL_LIMIT;
 	struct record_port record = {
 		.name = op->name,
 		.controller = op->controller,

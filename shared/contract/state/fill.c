@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/limits.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/location.h"
 #include "contract/state/mark.h"
@@ -14,19 +15,22 @@
 #include "contract/state/policy_layout.h"
 #include "contract/state/port.h"
 #include "contract/state/group.h"
+#include "contract/state/room.h"
 
 const struct state_limits state_limits_default = {
-	.ports_max = 1024,
-	.parties_max = 4096,
+	.ports_max = LIMIT_PORTS_MAX,
+	.parties_max = LIMIT_PARTIES_MAX,
+	.operators_max = LIMIT_OPERATORS_MAX,
 	.nodes_max = 16,
-	.reservations_max = 65536,
+	.reservations_max = LIMIT_RESERVATIONS_MAX,
 	.group_max = 2048,
 	.replay_cache_max = 1 << 20,
 };
 
 const struct state_limits state_limits_small = {
 	.ports_max = 16,
-	.parties_max = 64,
+	.parties_max = 96,
+	.operators_max = 64,
 	.nodes_max = 16,
 	.reservations_max = 1024,
 	.group_max = 128,
@@ -100,6 +104,15 @@ static void lay_out_port(struct state *state, struct port *port)
 				aligned(sizeof(struct policy)));
 }
 
+static struct record_limits highest_limits(const struct state_limits *limits)
+{
+	return (struct record_limits){
+		.reservations = limits->reservations_max,
+		.ports = limits->ports_max,
+		.operators = limits->operators_max,
+	};
+}
+
 /* The memory may hold an older state. So neither this function nor a table
  * reads bytes that it has not written. */
 void state_clear(struct state *state)
@@ -119,6 +132,7 @@ void state_clear(struct state *state)
 	state->arena = arena;
 	state->arena_from = from;
 	state->limits = limits;
+	state->network_limits = highest_limits(&limits);
 	state->network = network;
 	state->max_faulty = max_faulty;
 	state->chain = chain;
@@ -127,7 +141,6 @@ void state_clear(struct state *state)
 	state->approvals_needed = 1;
 	state->ports =
 		arena_take(arena, limits.ports_max * sizeof(struct port));
-	memset(state->ports, 0, limits.ports_max * sizeof(struct port));
 	table_init(&state->port_names, arena, sizeof(struct name),
 		sizeof(struct name), limits.ports_max);
 	table_init(&state->controllers, arena, sizeof(struct key),
@@ -263,7 +276,7 @@ enum err state_add_port(struct state *state, const struct record_port *record)
 {
 	uint32_t index = state->port_count, existing;
 
-	if (index == state->limits.ports_max)
+	if (!room_for_port(state))
 		return ERR_FULL;
 	if (port_find(state, record->name, &existing))
 		return ERR_CONFIG;
@@ -281,10 +294,13 @@ enum err state_add_party(struct state *state, const struct record_party *record)
 {
 	uint32_t count = state->parties.count;
 
-	if (count == state->limits.parties_max)
+	if (!room_for_party(state, record->role))
 		return ERR_FULL;
 	if (table_find(&state->parties, &record->key) != TABLE_NONE)
 		return ERR_CONFIG;
+	if (record->role == ROLE_OPERATOR)
+		set_u32(state, &state->operator_count,
+			state->operator_count + 1);
 	uint32_t index = table_put(&state->parties, &record->key);
 	struct party *party = state_party_at(state, index);
 	name_set(&party->name, record->name);
@@ -333,6 +349,8 @@ enum err state_fill(struct state *state, const struct genesis *genesis)
 	enum err err = ERR_OK;
 
 	state_clear(state);
+	if (genesis->limits.reservations != 0)
+		err = state_set_limits(state, &genesis->limits);
 	state->time = genesis->time;
 	state->replay_swept = (uint64_t)genesis->time / REPLAY_SLOT_MS;
 	for (size_t i = 0; err == ERR_OK && i < genesis->port_count; i++) {
@@ -367,6 +385,7 @@ enum err state_init(struct state **out, struct arena *arena,
 
 	CHECK(limits->parties_max <= TREE_LEAVES_MAX);
 	CHECK(limits->ports_max <= TREE_LEAVES_MAX);
+	CHECK(limits->operators_max <= limits->parties_max);
 	state->arena = arena;
 	state->arena_from = from;
 	state->limits = *limits;

@@ -155,6 +155,7 @@ struct state {
 	struct arena *arena;
 	size_t arena_from; /* offset of this state in the arena */
 	struct state_limits limits;
+	struct record_limits network_limits; /* never above `limits` */
 	struct hash network;
 	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
 	uint8_t chain;       /* number of the first engine */
@@ -173,6 +174,7 @@ struct state {
 	struct tree policies_tree;
 
 	struct table parties;
+	uint32_t operator_count;
 	struct tree parties_tree;
 	uint32_t keys_version; /* grows when a key changes; never rolled back */
 	struct loose_ends *loose_ends; /* LOOSE_KINDS lists for a party */

@@ -10,7 +10,7 @@
 #include "base/arena.h"
 #include "crypto/merkle.h"
 
-enum { TREE_LEAVES_MAX = 4096 };
+enum { TREE_LEAVES_MAX = 65536 };
 
 /* This struct must be in the arena, so that a rollback restores it. */
 struct tree {

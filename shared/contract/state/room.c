@@ -1,0 +1,76 @@
+/* contract/state/room.c -- see room.h and contract/limits.h. */
+#include "contract/state/room.h"
+
+#include "contract/limits.h"
+#include "contract/state/party.h"
+
+enum { KEPT_ONE_IN = 32 }; /* places that are kept for small operators */
+
+struct record_limits limits_in_force(const struct state *state)
+{
+	return state->network_limits;
+}
+
+struct record_limits limits_taken(const struct state *state)
+{
+	return (struct record_limits){
+		.reservations = state->reservations.count,
+		.ports = state->port_count,
+		.operators = state->operator_count,
+	};
+}
+
+bool room_for_port(const struct state *state)
+{
+	return state->port_count < state->network_limits.ports;
+}
+
+/* Other parties never take the places to which the operators' limit can grow.
+ */
+bool room_for_party(const struct state *state, uint64_t role)
+{
+	if (role == ROLE_OPERATOR)
+		return state->operator_count < state->network_limits.operators;
+	return state->parties.count - state->operator_count <
+	       state->limits.parties_max - state->limits.operators_max;
+}
+
+/* Quotas do not protect the table, because their sum can be far above its
+ * limit. So its last places are divided equally among the operators. One that
+ * has less than its part finds room, whatever all others do together. A
+ * reservation counts at least one pad-hour, so these measure the part. */
+bool room_for_reservation(const struct state *state, uint32_t party)
+{
+	uint64_t limit = state->network_limits.reservations;
+	uint64_t kept = limit / KEPT_ONE_IN;
+	uint64_t hours = state_party_at(state, party)->live;
+
+	if (state->reservations.count < limit - kept)
+		return true;
+	return state->reservations.count < limit &&
+	       hours * state->operator_count < kept;
+}
+
+void record_of_limits(const struct state *state, struct record_limits *out)
+{
+	*out = state->network_limits;
+}
+
+enum err state_set_limits(
+	struct state *state, const struct record_limits *record)
+{
+	struct record_limits taken = limits_taken(state);
+
+	if (record->reservations > state->limits.reservations_max ||
+		record->ports > state->limits.ports_max ||
+		record->operators > state->limits.operators_max)
+		return ERR_FULL;
+	if (record->reservations < taken.reservations ||
+		record->ports < taken.ports ||
+		record->operators < taken.operators)
+		return ERR_FULL;
+
+	arena_touch(state->arena, &state->network_limits, sizeof(*record));
+	state->network_limits = *record;
+	return ERR_OK;
+}

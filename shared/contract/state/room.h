@@ -1,0 +1,21 @@
+/* contract/state/room.h -- whether the network's limits leave room for more.
+ *
+ * For shared/contract only; contract/limits.h explains the limits.
+ */
+#ifndef PERCH_CONTRACT_STATE_ROOM_H
+#define PERCH_CONTRACT_STATE_ROOM_H
+
+#include "contract/state/layout.h"
+
+bool room_for_port(const struct state *state);
+bool room_for_party(const struct state *state, uint64_t role);
+/* True if this operator may have one more reservation. */
+bool room_for_reservation(const struct state *state, uint32_t party);
+
+void record_of_limits(const struct state *state, struct record_limits *out);
+/* Set the limits, from a genesis, an operation or a snapshot. ERR_FULL: one is
+ * above the state's capacity, or below what the state holds. */
+MUST_CHECK enum err state_set_limits(
+	struct state *state, const struct record_limits *record);
+
+#endif
