@@ -306,19 +306,16 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 		.cause = {.transitions = transitions, .tx_index = tx_index},
 		.member_free = member_free,
 	};
-	struct executed_tx_key key = {tx->body.wallet, tx->body.id};
-	uint32_t executed_index = table_find(&state->replay_cache, &key);
+	const struct executed_tx *executed =
+		replay_cache_find(state, &tx->body.wallet, &tx->body.id);
 
 	state->rules_work = 0;
 	state->work = WORK_OP * tx->body.ops_count;
 	receipt->tx = tx->hash;
 	receipt->ops_count = 0;
 	receipt->code = REFUSAL_REPLAY;
-	if (executed_index != TABLE_NONE) {
-		const struct executed_tx *executed =
-			table_at(&state->replay_cache, executed_index);
+	if (executed != NULL)
 		return !hash_equal(&executed->tx, &tx->hash);
-	}
 
 	receipt->code = record_executed(state, tx, tx_index);
 	if (receipt->code == REFUSAL_GRANTED)

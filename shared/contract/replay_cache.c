@@ -20,13 +20,13 @@
 #include "contract/booking/pause.h"
 #include "contract/state/record.h"
 
-struct hash replay_slot_chain(
+static struct hash slot_chain(const struct state *state,
 	const struct hash *before, const struct executed_tx *executed)
 {
 	uint8_t bytes[HASH_SIZE + RECORD_EXECUTED_TX_BYTES_MAX];
 	struct record_executed_tx record;
 
-	record_of_executed_tx(executed, &record);
+	record_of_executed_tx(state, executed, &record);
 	memcpy(bytes, before, HASH_SIZE);
 	size_t size = record_executed_tx_encode(
 		bytes + HASH_SIZE, RECORD_EXECUTED_TX_BYTES_MAX, &record);
@@ -57,8 +57,9 @@ static uint32_t count_sent(const struct state *state, const struct key *wallet)
 					     ->count;
 }
 
-static void change_sent(
-	struct state *state, const struct key *wallet, bool more)
+/* Count one more transaction of a wallet. Return its index among the senders.
+ */
+static uint32_t count_more(struct state *state, const struct key *wallet)
 {
 	uint32_t index = table_find(&state->senders, wallet);
 
@@ -66,22 +67,38 @@ static void change_sent(
 		index = table_put(&state->senders, wallet);
 	CHECK(index != TABLE_NONE);
 	struct sender *sender = table_at(&state->senders, index);
-	set_u32(state, &sender->count,
-		more ? sender->count + 1 : sender->count - 1);
+	set_u32(state, &sender->count, sender->count + 1);
+	return index;
+}
+
+static void count_less(struct state *state, uint32_t index)
+{
+	struct sender *sender = table_at(&state->senders, index);
+
+	set_u32(state, &sender->count, sender->count - 1);
 	if (sender->count == 0)
 		table_remove(&state->senders, index);
+}
+
+const struct executed_tx *replay_cache_find(const struct state *state,
+	const struct key *wallet, const struct id *id)
+{
+	/* No entry has the sender TABLE_NONE. */
+	struct executed_tx_key key = {table_find(&state->senders, wallet), *id};
+	uint32_t index = table_find(&state->replay_cache, &key);
+
+	return index == TABLE_NONE ? NULL : executed_at(state, index);
 }
 
 bool state_executed_tx(const struct state *state, const struct key *wallet,
 	const struct id *id, struct record_executed_tx *out)
 {
-	struct executed_tx_key key = {*wallet, *id};
-	uint32_t index = table_find(&state->replay_cache, &key);
+	const struct executed_tx *executed =
+		replay_cache_find(state, wallet, id);
 
-	if (index == TABLE_NONE)
-		return false;
-	record_of_executed_tx(table_at(&state->replay_cache, index), out);
-	return true;
+	if (executed != NULL)
+		record_of_executed_tx(state, executed, out);
+	return executed != NULL;
 }
 
 bool state_share_is_used(
@@ -117,21 +134,21 @@ struct replay_cache_use state_replay_cache_use(const struct state *state)
 bool replay_cache_put(
 	struct state *state, const struct record_executed_tx *record)
 {
-	struct executed_tx_key key = {record->wallet, record->id};
-
-	if (state->replay_cache.count >= state->limits.replay_cache_max)
+	if (state->replay_cache.count >= state->limits.replay_cache_max ||
+		record->height >> 48 != 0)
 		return false;
+
+	struct executed_tx_key key = {
+		count_more(state, &record->wallet), record->id};
 	uint32_t index = table_put(&state->replay_cache, &key);
 	CHECK(index != TABLE_NONE);
 	/* No arena_touch is needed: table_put has saved the old bytes for a
 	 * rollback. */
 	struct executed_tx *executed = executed_at(state, index);
 	executed->tx = record->tx;
-	executed->height = record->height;
+	executed->place = record->height << 16 | record->index;
 	executed->valid_until = (time_ms)record->valid_until;
-	executed->index = (uint16_t)record->index;
 	executed->next = TABLE_NONE;
-	change_sent(state, &record->wallet, true);
 
 	uint32_t place = slot_of(executed->valid_until);
 	struct replay_slot *slot = &state->replay_slots[place];
@@ -142,7 +159,7 @@ bool replay_cache_put(
 		set_u32(state, &executed_at(state, slot->last)->next, index);
 	slot->last = index;
 	slot->count++;
-	slot->tip = replay_slot_chain(&slot->tip, executed);
+	slot->tip = slot_chain(state, &slot->tip, executed);
 	tree_mark(&state->replay_tree, place);
 	return true;
 }
@@ -179,8 +196,8 @@ static uint32_t sweep_slot(struct state *state, uint32_t place, uint32_t most)
 		uint32_t next = executed->next;
 
 		if (!whole)
-			slot->base = replay_slot_chain(&slot->base, executed);
-		change_sent(state, &executed->key.wallet, false);
+			slot->base = slot_chain(state, &slot->base, executed);
+		count_less(state, executed->key.sender);
 		table_remove(&state->replay_cache, slot->first);
 		slot->first = next;
 	}

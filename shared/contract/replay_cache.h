@@ -8,12 +8,14 @@
 
 #include "contract/state/layout.h"
 
-/* Store an executed transaction, whose key is new (CHECK). False: no room. */
+/* Return an executed transaction, or NULL. */
+const struct executed_tx *replay_cache_find(const struct state *state,
+	const struct key *wallet, const struct id *id);
+/* Store an executed transaction, whose key is new (CHECK). False: there is no
+ * room, or its height has more than 48 bits, which no ledger reaches. */
 bool replay_cache_put(
 	struct state *state, const struct record_executed_tx *record);
 /* Drop transactions that have expired, at most REPLAY_DROPS_MAX. */
 void replay_cache_sweep(struct state *state);
-struct hash replay_slot_chain(
-	const struct hash *before, const struct executed_tx *executed);
 
 #endif

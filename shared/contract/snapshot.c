@@ -175,7 +175,7 @@ static uint8_t *save_replay_cache(const struct state *state, uint8_t *at)
 				table_at(&state->replay_cache, index);
 			struct record_executed_tx record;
 
-			record_of_executed_tx(executed, &record);
+			record_of_executed_tx(state, executed, &record);
 			at = SAVE(record_executed_tx, at, &record);
 			index = executed->next;
 		}
@@ -544,10 +544,10 @@ static enum err load_slot(
 		err = LOAD(record_executed_tx, rest, &record);
 		if (err != ERR_OK)
 			return err;
-		struct executed_tx_key key = {record.wallet, record.id};
 		if (record.valid_until / REPLAY_SLOT_MS % REPLAY_SLOTS !=
 				head.place ||
-			table_find(&state->replay_cache, &key) != TABLE_NONE)
+			replay_cache_find(state, &record.wallet, &record.id) !=
+				NULL)
 			return ERR_ENCODING;
 		if (!replay_cache_put(state, &record))
 			return ERR_FULL;

@@ -108,9 +108,7 @@ TEST(base_is_covered)
 	submit_empty(2, until);
 	assert_int_equal(slot->count, 2);
 	struct hash root = state_root(state);
-	const struct executed_tx *first =
-		table_at(&state->replay_cache, slot->first);
-	slot->base = replay_slot_chain(&slot->base, first);
+	slot->base.bytes[0] ^= 1;
 	tree_mark(&state->replay_tree, slot_index);
 	struct hash other = state_root(state);
 	assert_false(hash_equal(&root, &other));

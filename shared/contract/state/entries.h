@@ -142,7 +142,7 @@ struct approval {
 
 /* Key of an executed transaction. */
 struct executed_tx_key {
-	struct key wallet;
+	uint32_t sender; /* index of its wallet in state->senders */
 	struct id id;
 };
 
@@ -154,12 +154,12 @@ struct sender {
 
 struct executed_tx {
 	struct executed_tx_key key;
-	struct hash tx;
-	uint64_t height;
-	time_ms valid_until;
 	uint32_t next; /* index of the next entry in the same replay_slot */
-	uint16_t index;
+	struct hash tx;
+	uint64_t place; /* height << 16 | index in that block */
+	time_ms valid_until;
 };
+_Static_assert(sizeof(struct executed_tx) == 72, "a ledger holds millions");
 
 enum { ADDRESS_BYTES_MAX = 128 };
 

@@ -24,7 +24,8 @@ const struct state_limits state_limits_default = {
 	.nodes_max = 16,
 	.reservations_max = LIMIT_RESERVATIONS_MAX,
 	.group_max = 2048,
-	.replay_cache_max = 1 << 20,
+	/* One wallet may fill half: 35,000 a second, each valid for 60 s. */
+	.replay_cache_max = 1 << 22,
 };
 
 const struct state_limits state_limits_small = {

@@ -126,15 +126,18 @@ void record_of_node(const struct contract_node *node, struct record_node *out)
 	};
 }
 
-void record_of_executed_tx(
+void record_of_executed_tx(const struct state *state,
 	const struct executed_tx *executed, struct record_executed_tx *out)
 {
+	const struct sender *sender =
+		table_at(&state->senders, executed->key.sender);
+
 	*out = (struct record_executed_tx){
-		.wallet = executed->key.wallet,
+		.wallet = sender->wallet,
 		.id = executed->key.id,
 		.tx = executed->tx,
-		.height = executed->height,
-		.index = executed->index,
+		.height = executed->place >> 16,
+		.index = executed->place & UINT16_MAX,
 		.valid_until = (uint64_t)executed->valid_until,
 	};
 }
