@@ -391,13 +391,19 @@ TEST(full)
 	limits.reservations_max = 1;
 	limits.parties_max = 9 + NODES;
 	limits.operators_max = 4;
-	limits.ports_max = 3;
+	limits.ports_max = 4;
+	f->genesis->limits = (struct record_limits){1, 3, 4};
 	limits.nodes_max = NODES;
 	ledger_restart(&limits);
 
 	assert_int_equal(register_party(AUTHORITY, &keys_of(BOB)->key, "bob",
 				 ROLE_OPERATOR),
 		REFUSAL_EXISTS);
+	f->memory.state->effort = EFFORT_MAX;
+	assert_int_equal(register_party(AUTHORITY, &tower.key, "tower2",
+				 ROLE_CONTROLLER),
+		REFUSAL_FULL);
+	next_block(1);
 	assert_int_equal(register_party(AUTHORITY, &tower.key, "tower2",
 				 ROLE_CONTROLLER),
 		0);
@@ -411,6 +417,10 @@ TEST(full)
 	assert_int_equal(register_port("east", &tower.key), REFUSAL_EXISTS);
 	assert_int_equal(register_port("new", &tower.key), REFUSAL_LIMIT);
 	assert_int_equal(set_limits(AUTHORITY, 2, 0, 0), REFUSAL_BAD_LIMIT);
+	assert_int_equal(set_limits(AUTHORITY, 0, 4, 0), 0);
+	f->memory.state->effort = EFFORT_MAX;
+	assert_int_equal(register_port("new", &tower.key), REFUSAL_FULL);
+	next_block(1);
 	assert_int_equal(set_node(9, 1), REFUSAL_FULL);
 	f->member_free = false;
 	add_set_node(new_tx(AUTHORITY, TX_MODE_ALL), 9, "node", 1);

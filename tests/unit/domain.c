@@ -77,6 +77,7 @@ static struct test_run *test_run_new(uint64_t seed)
 	}
 	t->genesis->locations[1] = (struct record_location){
 		.port = t->genesis->ports[1].name, .latitude = 1};
+	t->genesis->limits = (struct record_limits){33, 5, 5};
 	t->genesis->parties[1].quota = 12;
 	t->genesis->parties[1].tier = 2;
 	for (int i = NODES; i < VOTERS; i++) {

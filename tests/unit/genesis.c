@@ -415,6 +415,37 @@ TEST(a_key_of_small_order_is_refused)
 	genesis_free(&genesis);
 }
 
+/* Load the valid genesis with these lines in its section `limits`. */
+static enum err load_limits(const char *lines, char why[GENESIS_WHY])
+{
+	char pattern[TEXT_MAX];
+
+	snprintf(pattern, sizeof(pattern), "%slimits\n%s", good, lines);
+	enum err err = load_pattern(pattern, why);
+	genesis_free(&genesis);
+	return err;
+}
+
+TEST(limits)
+{
+	static const char *const wrong[] = {"    reservations = 4194305\n",
+		"    ports = 16385\n", "    operators = 0\n",
+		"    ports = many\n", "    pads = 5\n"};
+	char why[GENESIS_WHY] = "";
+
+	assert_int_equal(load_limits("    ports = 16384\n", why), ERR_OK);
+	assert_int_equal(genesis.limits.reservations, 1048576);
+	assert_int_equal(genesis.limits.ports, 16384);
+	assert_int_equal(genesis.limits.operators, 4096);
+
+	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+		assert_int_equal(load_limits(wrong[i], why), ERR_CONFIG);
+		assert_non_null(strstr(why, "ports = 1 to 16384"));
+	}
+	assert_int_equal(load_limits("    operators = 1\n", why), ERR_CONFIG);
+	assert_non_null(strstr(why, "limits/operators: the genesis has more"));
+}
+
 TEST(other_ways_to_write_it)
 {
 	char pattern[TEXT_MAX];

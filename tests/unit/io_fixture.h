@@ -59,6 +59,8 @@ UNUSED static void set_up(void)
 	memset(&bench, 0, sizeof(bench));
 	bench.genesis = genesis_new();
 	bench.genesis->node_count = 1;
+	/* Tests make blocks for this node with a small state. */
+	bench.genesis->limits = (struct record_limits){1024, 16, 64};
 	bench.engine = engine_find("raft");
 	make_top();
 	assert_int_equal(block_log_init(top, bench.why), ERR_OK);

@@ -407,6 +407,16 @@ TEST(cancel)
 	assert_int_equal(state_deadline(f->memory.state), INT64_MAX);
 }
 
+TEST(limit)
+{
+	f->genesis->limits = (struct record_limits){100, 3, 4};
+	ledger_restart(&state_limits_small);
+	assert_int_equal(register_party(AUTHORITY, &keys_of(UNKNOWN_KEY)->key,
+				 "fifth", ROLE_OPERATOR),
+		REFUSAL_LIMIT);
+	assert_int_equal(set_limits(AUTHORITY, 99, 0, 0), REFUSAL_BAD_LIMIT);
+}
+
 TEST(full)
 {
 	struct state_limits limits = state_limits_small;

@@ -6,10 +6,11 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/limits.h"
 #include "gen/table.h"
 #include "random_policy.h"
 
-enum { MINUTE_MS = 60 * 1000, NUMBERS = 32, TEXTS = 9 };
+enum { MINUTE_MS = 60 * 1000, NUMBERS = 35, TEXTS = 9 };
 
 struct sample {
 	const struct op_source *source;
@@ -82,6 +83,14 @@ static void choose_numbers(struct sample *s)
 	add_number(s, "latitude", draw(s, 2000000000));
 	add_number(s, "longitude", draw(s, 4000000000));
 	add_number(s, "weight", draw(s, 5));
+
+	/* A limit stays, falls by one, or grows a little. */
+	struct record_limits limits = limits_in_force(s->source->state);
+	add_number(s, "reservations", limits.reservations + draw(s, 3) - 1);
+	add_number(s, "ports", draw(s, 2) * (limits.ports + draw(s, 3) - 1));
+	add_number(
+		s, "operators", draw(s, 2) * (limits.operators + draw(s, 2)));
+
 	add_number(s, "engine", draw(s, 5));
 	add_number(s, "engines", 15);
 	add_number(s, "mass", draw(s, 9) * 1000);
