@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "contract/chain.h"
+#include "service/memory.h"
 
 enum { JOURNAL = 64 << 20, POOL_TXS = 1000, POOL_BYTES = 1 << 20 };
 
@@ -23,15 +24,15 @@ static inline void ledger_open(
 	struct ledger_copy *ledger, const struct genesis *genesis)
 {
 	size_t size = state_bytes(&state_limits_default);
-	/* Use calloc: pages that are never used then take no memory. */
-	void *memory = calloc(1, size + 64), *journal = malloc(JOURNAL);
+	void *memory = memory_new(size + 64), *journal = malloc(JOURNAL);
 	void *chain = calloc(1, chain_bytes());
 
-	CHECK(memory != NULL && journal != NULL && chain != NULL);
+	CHECK(journal != NULL && chain != NULL);
 	arena_init(&ledger->arena, memory, size + 64, journal, JOURNAL);
 	enum err err = state_init(
 		&ledger->state, &ledger->arena, &state_limits_default, genesis);
 	CHECK(err == ERR_OK);
+	memory_expect_state(ledger->state);
 	ledger->chain = chain_init(chain, ledger->state, genesis, 0);
 }
 

@@ -248,7 +248,7 @@ static void fill_ports(void)
 
 	limits.ports_max = PORTS;
 	size_t size = state_bytes(&limits) + 64;
-	arena_init(&arena, calloc(1, size), size, journal, sizeof(journal));
+	arena_init(&arena, memory_new(size), size, journal, sizeof(journal));
 	genesis.party_count = 1;
 	genesis.parties[0] = genesis.parties[OPERATORS];
 	CHECK(state_init(&state, &arena, &limits, &genesis) == ERR_OK);

@@ -33,7 +33,7 @@ struct table {
 	uint32_t count;
 	uint32_t free_first;   /* head of the list of free records */
 	uint32_t used_max;     /* records from this index on were never used */
-	uint32_t bucket_count; /* in use; at least `count` */
+	uint32_t bucket_count; /* those in use: at least `count` */
 	uint32_t *buckets;
 	uint32_t *next; /* next record of the hash chain, or next free one */
 	uint8_t *records;

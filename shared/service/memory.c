@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "contract/dense.h"
 
 enum { HUGE_PAGE_BYTES = 2 << 20 };
 
@@ -31,6 +32,15 @@ void memory_expect_dense(struct view array)
 
 	if (from < to)
 		(void)madvise((void *)from, to - from, MADV_HUGEPAGE);
+}
+
+void memory_expect_state(const struct state *state)
+{
+	struct view parts[DENSE_PARTS_MAX];
+	size_t count = state_dense_parts(state, parts);
+
+	for (size_t i = 0; i < count; i++)
+		memory_expect_dense(parts[i]);
 }
 
 void memory_release(struct view bytes)

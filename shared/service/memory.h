@@ -4,12 +4,16 @@
 
 #include "base/view.h"
 
+struct state;
+
 /* Return `size` bytes of zeroed memory. The system provides a small page when
  * it is first used. */
 void *memory_new(size_t size);
 /* Ask for huge pages for an array in such memory that fills from its start. Its
  * first 2 to 4 MiB keep small pages, so a short array costs no more. */
 void memory_expect_dense(struct view array);
+/* Do that for the large arrays of a state. */
+void memory_expect_state(const struct state *state);
 /* Free memory of this size. NULL is allowed. */
 void memory_free(void *memory, size_t size);
 /* Give the pages of these bytes back to the system. The bytes must be from

@@ -38,10 +38,13 @@ enum err replay_open(
 		&replay->arena, memory, state_size(), journal, JOURNAL_BYTES);
 	enum err err =
 		state_init(&replay->state, &replay->arena, limits, genesis);
-	if (err == ERR_OK)
-		replay->chain = chain_init(journal + JOURNAL_BYTES,
-			replay->state, genesis, (uint8_t)chain);
-	return err;
+	if (err != ERR_OK)
+		return err;
+
+	memory_expect_state(replay->state);
+	replay->chain = chain_init(journal + JOURNAL_BYTES, replay->state,
+		genesis, (uint8_t)chain);
+	return ERR_OK;
 }
 
 void replay_close(struct replay *replay)

@@ -16,6 +16,7 @@
 #include "contract/chain.h"
 #include "contract/proof.h"
 #include "gen/table.h"
+#include "service/memory.h"
 
 #define UNUSED __attribute__((unused))
 
@@ -179,9 +180,8 @@ UNUSED static void state_memory_open(struct state_memory *memory,
 {
 	size_t size = state_bytes(limits);
 
-	memory->bytes = calloc(1, size);
+	memory->bytes = memory_new(size);
 	memory->journal = malloc(journal_bytes);
-	assert_non_null(memory->bytes);
 	assert_non_null(memory->journal);
 	arena_init(&memory->arena, memory->bytes, size, memory->journal,
 		journal_bytes);
@@ -192,7 +192,7 @@ UNUSED static void state_memory_open(struct state_memory *memory,
 
 UNUSED static void state_memory_close(struct state_memory *memory)
 {
-	free(memory->bytes);
+	memory_free(memory->bytes, memory->arena.size);
 	free(memory->journal);
 }
 

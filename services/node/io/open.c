@@ -114,6 +114,8 @@ static enum err open_replica(struct io *io, char why[300])
 	if (err != ERR_OK)
 		snprintf(why, 300, "the genesis cannot be used: %s",
 			err_text(err));
+	else
+		memory_expect_state(chain_state(replica_chain(io->replica)));
 	return err;
 }
 

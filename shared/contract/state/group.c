@@ -18,7 +18,7 @@
 #include <string.h>
 
 enum {
-	ENTRIES_MIN = 10, /* in each node but a root */
+	ENTRIES_MIN = 10, /* each node but a root has so many */
 	SHARE_MIN = 4, /* free entries for which sharing is worth its copies */
 };
 

@@ -1,0 +1,33 @@
+/* contract/dense.c -- lists the arrays of a state that fill from their start.
+ */
+#include "contract/dense.h"
+
+#include "contract/state/group.h"
+
+size_t state_dense_parts(
+	const struct state *state, struct view out[DENSE_PARTS_MAX])
+{
+	const struct state_limits *limits = &state->limits;
+	const struct view arrays[] = {
+		view_of(state->ports, limits->ports_max * sizeof(struct port)),
+		view_of(state->group_nodes,
+			group_nodes_max(limits) * sizeof(struct group_node)),
+		view_of(state->deadlines,
+			limits->reservations_max * sizeof(struct deadline)),
+	};
+	const struct table *tables[] = {&state->reservations, &state->aircraft,
+		&state->commitments, &state->terms, &state->terms_pieces,
+		&state->registrations, &state->replay_cache};
+	enum {
+		ARRAYS = sizeof(arrays) / sizeof(arrays[0]),
+		TABLES = sizeof(tables) / sizeof(tables[0]),
+	};
+	_Static_assert(ARRAYS + TABLES * TABLE_PARTS <= DENSE_PARTS_MAX,
+		"all parts fit");
+
+	for (size_t i = 0; i < ARRAYS; i++)
+		out[i] = arrays[i];
+	for (size_t i = 0; i < TABLES; i++)
+		table_parts(tables[i], &out[ARRAYS + i * TABLE_PARTS]);
+	return ARRAYS + TABLES * TABLE_PARTS;
+}
