@@ -19,18 +19,29 @@ const struct clause_limits clause_limits[CLAUSE_LISTS] = {
 _Static_assert(POLICY_ANSWER_BYTES_MAX < 65000,
 	"a policy fits into a frame, and into a record of a snapshot");
 
+/* Rules and prices take turns, so that the first ones of both lie together.
+ * Hours get the last slots. */
 static void empty_lists(struct policy *policy)
 {
+	struct clause_list *rules = &policy->lists[EXPRESSION_RULE];
+	struct clause_list *prices = &policy->lists[EXPRESSION_PRICE];
+	struct clause_list *hours = &policy->lists[EXPRESSION_HOURS];
 	uint8_t slot = 0;
 
 	for (size_t use = 0; use < CLAUSE_LISTS; use++) {
-		struct clause_list *list = &policy->lists[use];
 		const uint8_t *stored = clause_limits[use].stored;
 
-		list->max = (uint8_t)(stored[0] + stored[1]);
-		for (size_t i = 0; i < list->max; i++)
-			list->slots[i] = slot++;
+		policy->lists[use].max = (uint8_t)(stored[0] + stored[1]);
 	}
+
+	for (size_t i = 0; i < CLAUSE_LIST_MAX; i++) {
+		if (i < rules->max)
+			rules->slots[i] = slot++;
+		if (i < prices->max)
+			prices->slots[i] = slot++;
+	}
+	for (size_t i = 0; i < hours->max; i++)
+		hours->slots[i] = slot++;
 	CHECK(slot == PORT_CLAUSES_MAX);
 }
 
@@ -48,8 +59,9 @@ struct policy *policy_edit(struct state *state, uint32_t port)
 	set_u32(state, &state->policy_count, state->policy_count + 1);
 
 	/* A rollback needs none of these bytes: the port had no policy. */
-	memset(policy, 0, offsetof(struct policy, clauses));
-	memset(&policy->usage, 0, offsetof(struct usage, users));
+	size_t first = offsetof(struct policy, usage.user_count);
+	memset((uint8_t *)policy + first, 0,
+		offsetof(struct policy, clauses) - first);
 	empty_lists(policy);
 	return policy;
 }

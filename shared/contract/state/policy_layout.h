@@ -55,16 +55,19 @@ struct pad_tally {
  * them. No new reservation starts in the past, so only the present hour, day
  * and week are kept. */
 struct usage {
-	struct pad_tally hour, day;
-	time_ms week; /* start of the week */
-	uint32_t user_count;
 	struct week_user {
 		uint32_t party;
 		time_ms time;
 	} users[WEEK_USERS_MAX];
+	uint32_t user_count;
+	time_ms week; /* start of the week */
+	struct pad_tally hour, day;
 };
 
+/* Every policy writes to the bytes from usage.user_count to its first clauses.
+ * They lie together, so that a rule and a price take only two pages. */
 struct policy {
+	struct usage usage;
 	uint32_t fields; /* all fields that its clauses read */
 	struct clause_list lists[CLAUSE_LISTS]; /* by enum expression_use */
 	struct local_time local;
@@ -74,7 +77,6 @@ struct policy {
 	struct holidays holidays[2]; /* by `by_authority` */
 	struct port_clause clauses[PORT_CLAUSES_MAX];
 	struct opening_hours openings[PORT_HOURS_MAX];
-	struct usage usage;
 };
 
 static inline const struct port_clause *policy_clause(
