@@ -76,9 +76,9 @@ struct commitment {
 
 enum {
 	TERMS_RATES = 3,
-	TERMS_FIRST_BYTES = 82,
+	TERMS_FIRST_BYTES = 98,
 	TERMS_PIECE_BYTES = 56,
-	TERMS_PIECES_MAX = 8,
+	TERMS_PIECES_MAX = 7,
 };
 
 /* The terms of a reservation (stored_terms.c). */
