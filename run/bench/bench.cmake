@@ -21,9 +21,9 @@ endforeach()
 # The contract without a network: what a block costs, and a city's day.
 add_executable(perch-bench-contract
 	${CMAKE_SOURCE_DIR}/run/bench/contract.c)
-target_link_libraries(perch-bench-contract perch_contract)
+target_link_libraries(perch-bench-contract perch_service)
 add_executable(perch-bench-policy ${CMAKE_SOURCE_DIR}/run/bench/policy.c)
-target_link_libraries(perch-bench-policy perch_contract)
+target_link_libraries(perch-bench-policy perch_service)
 if(HAS_TESTS) # for perch_support
 	add_executable(perch-bench-day
 		${CMAKE_SOURCE_DIR}/run/bench/day.c
