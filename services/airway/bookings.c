@@ -280,8 +280,9 @@ void bookings_keep_ended(
 {
 	const struct transitions *transitions = &airway->replay.transitions;
 
-	for (size_t i = 0; i < transitions->count; i++) {
-		const struct transition *transition = &transitions->items[i];
+	for (size_t i = 0; i < transitions_stored(transitions); i++) {
+		const struct transition *transition =
+			transitions_at(transitions, i);
 		if (transition->to >= RESERVATION_RELEASED &&
 			!is_added(&transition->record) &&
 			company_of(airway, &transition->record.operator_key) !=
@@ -289,8 +290,9 @@ void bookings_keep_ended(
 			keep_ended(airway, transition, block);
 	}
 
-	for (size_t i = 0; i < transitions->count; i++) {
-		const struct transition *transition = &transitions->items[i];
+	for (size_t i = 0; i < transitions_stored(transitions); i++) {
+		const struct transition *transition =
+			transitions_at(transitions, i);
 		if (transition->to >= RESERVATION_RELEASED &&
 			is_added(&transition->record))
 			keep_added(&transition->record);

@@ -72,10 +72,13 @@ void groups_follow(const struct airway *airway)
 {
 	const struct transitions *transitions = &airway->replay.transitions;
 	uint64_t height = state_height(ledger_state(airway));
-	bool is_whole = indexed_height == height - 1 && transitions->lost == 0;
+	bool is_whole = indexed_height == height - 1 &&
+			transitions->lost <= transitions->more_max;
 
-	for (size_t i = 0; is_whole && i < transitions->count; i++) {
-		const struct transition *transition = &transitions->items[i];
+	for (size_t i = 0; is_whole && i < transitions_stored(transitions);
+		i++) {
+		const struct transition *transition =
+			transitions_at(transitions, i);
 		bool is_live = transition->to < RESERVATION_RELEASED;
 		if (transition->from == RESERVATION_NONE || !is_live)
 			is_whole =

@@ -380,7 +380,7 @@ static int on_column(
 static int on_row_id(sqlite3_vtab_cursor *base, sqlite3_int64 *out)
 {
 	const struct state_cursor *cursor = (struct state_cursor *)base;
-	*out = (sqlite3_int64)(cursor->position << 10 ^ cursor->index);
+	*out = (sqlite3_int64)(cursor->position << 16 ^ cursor->index);
 	return SQLITE_OK;
 }
 

@@ -21,9 +21,6 @@
 /* Blocks between two commits of the archive, which keeps all that changes
  * between them in memory. */
 enum { SAVE_BLOCKS = 1000 };
-/* The archive takes so many changes of one block: each live reservation can
- * change twice. Otherwise a party could hide others' changes behind its own. */
-enum { ARCHIVED_TRANSITIONS_MAX = TRANSITIONS_MAX + (1 << 17) };
 
 struct copy; /* defined in timetable.c */
 
@@ -65,7 +62,6 @@ struct evaluator {
 	struct verifier verifier;
 	struct verify_job *next_job; /* signatures to verify next */
 	struct block block_body;
-	struct transition *more_transitions; /* for `replay`; never freed */
 	time_ms save_at;       /* when the history is stored next */
 	uint64_t saved_height; /* height of the last stored state */
 };

@@ -9,9 +9,6 @@
 
 #include "base/check.h"
 #include "service/log.h"
-#include "service/memory.h"
-
-enum { MORE_TRANSITIONS_MAX = ARCHIVED_TRANSITIONS_MAX - TRANSITIONS_MAX };
 
 enum err execute_load(struct evaluator *evaluator, uint64_t name)
 {
@@ -23,8 +20,6 @@ enum err execute_load(struct evaluator *evaluator, uint64_t name)
 	enum err err = replay_open(
 		replay, evaluator->genesis, evaluator->chain_number);
 	CHECK(err == ERR_OK); /* execute_open has used this genesis */
-	replay->transitions.more = evaluator->more_transitions;
-	replay->transitions.more_max = MORE_TRANSITIONS_MAX;
 
 	if (!archive_get_state(evaluator->archive, name, &head,
 		    &evaluator->genesis->network, &snapshot))
@@ -79,9 +74,6 @@ enum err execute_open(struct evaluator *evaluator, char *why)
 		return err;
 	}
 
-	if (evaluator->more_transitions == NULL)
-		evaluator->more_transitions = memory_new(
-			MORE_TRANSITIONS_MAX * sizeof(struct transition));
 	return restore(evaluator, why);
 }
 
@@ -125,16 +117,6 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 		&evaluator->replay.transitions, body->txs);
 }
 
-/* Return the number of changes that the last block adds to the history. */
-static size_t count_transitions(const struct evaluator *evaluator)
-{
-	const struct transitions *transitions = &evaluator->replay.transitions;
-
-	return transitions->count + (transitions->lost < transitions->more_max
-						    ? transitions->lost
-						    : transitions->more_max);
-}
-
 /* Archive the block that was just executed. Its changes get the sequence
  * numbers from `first` on. */
 static void archive_block(
@@ -143,12 +125,10 @@ static void archive_block(
 	const struct replay *replay = &evaluator->replay;
 
 	archive_receipts(evaluator, bytes);
-	for (size_t i = 0; i < count_transitions(evaluator); i++) {
+	for (size_t i = 0;
+		i < transitions_stored(&evaluator->replay.transitions); i++) {
 		const struct transition *transition =
-			i < TRANSITIONS_MAX
-				? &replay->transitions.items[i]
-				: &replay->transitions
-					   .more[i - TRANSITIONS_MAX];
+			transitions_at(&replay->transitions, i);
 
 		archive_put_transition(evaluator->archive, first + i,
 			&replay->head.header, transition);
@@ -175,7 +155,8 @@ bool execute_block(struct evaluator *evaluator, struct view bytes)
 	if (block.header.height > archive_height(evaluator->archive))
 		archive_block(evaluator, bytes,
 			archive_advance(evaluator->archive, block.header.height,
-				count_transitions(evaluator)));
+				transitions_stored(
+					&evaluator->replay.transitions)));
 	return true;
 }
 
@@ -188,7 +169,7 @@ bool execute_missed(
 	signatures_submit(evaluator, &block);
 
 	archive_block(evaluator, bytes, *sequence);
-	*sequence += count_transitions(evaluator);
+	*sequence += transitions_stored(&evaluator->replay.transitions);
 	return true;
 }
 

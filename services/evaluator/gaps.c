@@ -200,7 +200,7 @@ void gaps_add(struct archive *archive, const struct replay *before,
 {
 	struct chain_tip last = chain_tip(after->chain);
 	uint64_t room = (last.height - chain_tip(before->chain).height) *
-			ARCHIVED_TRANSITIONS_MAX;
+			REPLAY_TRANSITIONS_MAX;
 	struct archived_gap gap = {
 		.blocks = {.last = last.height, .until = (uint64_t)last.time},
 		.hash = last.hash,

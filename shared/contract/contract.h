@@ -62,6 +62,12 @@ struct transitions {
 	struct due dues[DUES_MAX];
 };
 
+/* Return the number of changes that are stored, with those in `more`, and one
+ * of them. */
+size_t transitions_stored(const struct transitions *transitions);
+const struct transition *transitions_at(
+	const struct transitions *transitions, size_t index);
+
 /* A mark lets `transitions`, which may be NULL, be rolled back with the state.
  */
 struct transitions_mark {

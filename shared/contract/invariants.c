@@ -249,23 +249,43 @@ static bool times_overlap(
 
 /* Only the reservations of one operator must not overlap. Others may have some
  * for an aircraft that was registered while it was in the air with them. */
-bool violation_in_aircraft(
+static bool overlaps_any(const struct state *state,
+	const struct reservation *self, uint32_t first)
+{
+	for (uint32_t at = first; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *other = reservation_at(state, at);
+
+		if (other != self && self->party == other->party &&
+			times_overlap(self, other))
+			return true;
+	}
+	return false;
+}
+
+bool violation_in_booking(const struct state *state,
+	const struct record_reservation *record, struct violation *found)
+{
+	uint32_t index = reservation_find(state, &record->id);
+	struct record_reservation live;
+
+	if (!state_reservation(state, &record->id, &live) ||
+		live.state == RESERVATION_WAITLISTED)
+		return false;
+	return overlaps_any(state, reservation_at(state, index),
+		       aircraft_first(state, live.aircraft)) &&
+	       violation_report(found, 14, &record->id);
+}
+
+static bool violation_in_aircraft(
 	const struct state *state, uint32_t first, struct violation *found)
 {
 	for (uint32_t at = first; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *self = reservation_at(state, at);
-		uint32_t next = self->aircraft_next;
 
-		while (next != TABLE_NONE) {
-			const struct reservation *other =
-				reservation_at(state, next);
-
-			next = other->aircraft_next;
-			if (times_overlap(self, other) &&
-				self->party == other->party)
-				return violation_report(found, 14, &self->id);
-		}
+		if (overlaps_any(state, self, self->aircraft_next))
+			return violation_report(found, 14, &self->id);
 	}
 	return false;
 }

@@ -77,11 +77,11 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 
 /* Write the violated rule to `found`, and return true. */
 bool violation_report(struct violation *found, int rule, const struct id *id);
-/* Check all reservations of a port (`port`: its index in state->ports), or of
- * an aircraft (`first`: the index of its first reservation). */
+/* Check all reservations of a port (`port`: its index in state->ports). */
 bool violation_in_port(
 	const struct state *state, uint32_t port, struct violation *found);
-bool violation_in_aircraft(
-	const struct state *state, uint32_t first, struct violation *found);
+/* Check a reservation, if it is live, against the others of its aircraft. */
+bool violation_in_booking(const struct state *state,
+	const struct record_reservation *record, struct violation *found);
 
 #endif

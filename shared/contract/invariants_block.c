@@ -505,9 +505,9 @@ static bool violation_in_changed(const struct block_check *check)
 {
 	uint64_t checked_ports[1 + UINT16_MAX / 64] = {0};
 
-	for (size_t i = 0; i < check->transitions->count; i++) {
+	for (size_t i = 0; i < transitions_stored(check->transitions); i++) {
 		const struct record_reservation *record =
-			&check->transitions->items[i].record;
+			&transitions_at(check->transitions, i)->record;
 		uint32_t port;
 
 		if (!port_find(check->state, record->port, &port))
@@ -516,12 +516,10 @@ static bool violation_in_changed(const struct block_check *check)
 			violation_in_port(check->state, port, check->found))
 			return true;
 		checked_ports[port / 64] |= UINT64_C(1) << port % 64;
-		if (violation_in_aircraft(check->state,
-			    aircraft_first(check->state, record->aircraft),
-			    check->found))
+		if (violation_in_booking(check->state, record, check->found))
 			return true;
 	}
-	return check->transitions->lost > 0 &&
+	return check->transitions->lost > check->transitions->more_max &&
 	       violation_in_state(check->state, check->found);
 }
 

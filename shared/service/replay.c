@@ -8,7 +8,10 @@
 #include "base/hex.h"
 #include "service/memory.h"
 
-enum { JOURNAL_BYTES = CHAIN_JOURNAL_BYTES_MIN };
+enum {
+	JOURNAL_BYTES = CHAIN_JOURNAL_BYTES_MIN,
+	MORE_MAX = REPLAY_TRANSITIONS_MAX - TRANSITIONS_MAX,
+};
 
 /* Round up to a size after which any type is aligned. */
 static size_t aligned(size_t size)
@@ -34,6 +37,9 @@ enum err replay_open(
 	uint8_t *journal = memory + state_size();
 	replay->genesis = genesis;
 	replay->memory = memory;
+	replay->transitions.more =
+		memory_new(MORE_MAX * sizeof(struct transition));
+	replay->transitions.more_max = MORE_MAX;
 	arena_init(
 		&replay->arena, memory, state_size(), journal, JOURNAL_BYTES);
 	enum err err =
@@ -50,6 +56,8 @@ enum err replay_open(
 void replay_close(struct replay *replay)
 {
 	memory_free(replay->memory, memory_size());
+	memory_free(
+		replay->transitions.more, MORE_MAX * sizeof(struct transition));
 	memset(replay, 0, sizeof(*replay));
 }
 
@@ -88,6 +96,10 @@ static enum err execute(struct replay *replay, const struct block_ref *block)
 	if (!state_node(replay->state, &block->header.proposer, &proposer) ||
 		proposer.role != 2)
 		return ERR_ROLE;
+	memory_release(view_of(replay->transitions.more,
+		(transitions_stored(&replay->transitions) -
+			replay->transitions.count) *
+			sizeof(struct transition)));
 	replay->transitions.count = replay->transitions.lost = 0;
 	enum err err =
 		chain_connect(replay->chain, block, &replay->transitions);

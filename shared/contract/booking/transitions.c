@@ -110,6 +110,22 @@ void transitions_add(const struct state *state, const struct reservation *after,
 	CHECK(at <= transition->storage + sizeof(transition->storage));
 }
 
+size_t transitions_stored(const struct transitions *transitions)
+{
+	return transitions->count + (transitions->lost < transitions->more_max
+						    ? transitions->lost
+						    : transitions->more_max);
+}
+
+const struct transition *transitions_at(
+	const struct transitions *transitions, size_t index)
+{
+	CHECK(index < transitions_stored(transitions));
+	return index < TRANSITIONS_MAX
+		       ? &transitions->items[index]
+		       : &transitions->more[index - TRANSITIONS_MAX];
+}
+
 struct transitions_mark transitions_now(const struct transitions *transitions)
 {
 	if (transitions == NULL)
