@@ -132,7 +132,7 @@ class Day:
             link.ask("history_query", reservation=b"", wallet=h(b""), port="",
                      after=0)
         if name == EVALUATOR:
-            as_of = link.ask("ports_query", skip=0)[1]["as_of"]
+            as_of = link.ask("ports_query", skip=0, prefix="")[1]["as_of"]
             return as_of["height"], as_of["hash"], as_of["state_root"]
         head = link.ask("head_query", chain=0, fresh=0)[1]
         return head["final_height"], head["final_hash"], head["state_root"]

@@ -6,9 +6,11 @@
 
 #include <string.h>
 
+#include "client/convert.h"
 #include "clock/clock.h"
 #include "contract/policy/policy.h"
 #include "ledger/trial.h"
+#include "service/known_names.h"
 #include "wire/aircraft_id.h"
 
 enum {
@@ -96,8 +98,10 @@ static enum err on_history(struct evaluator *evaluator,
 		name = archive_prefix(prefix, 'r', asked->reservation);
 	else if (asked->wallet.size == KEY_SIZE)
 		name = archive_prefix(prefix, 'w', asked->wallet);
-	else if (asked->port.size == 0)
+	else if (asked->reservation.size + asked->wallet.size > 0)
 		return ERR_LENGTH;
+	else if (asked->port.size == 0)
+		name = ARCHIVE_ALL;
 	else if (!state_port_find(
 			 evaluator->newest->state, asked->port, &index))
 		return ERR_NOT_FOUND;
@@ -183,40 +187,89 @@ static enum err on_proof(struct evaluator *evaluator, const struct query *query,
 	return ERR_OK;
 }
 
+/* Compare the beginning of a name with a prefix, like memcmp. */
+static int compare_prefix(struct view name, struct view prefix)
+{
+	size_t size = name.size < prefix.size ? name.size : prefix.size;
+	int order = size == 0 ? 0 : memcmp(name.data, prefix.data, size);
+
+	return order != 0 ? order : -(size < prefix.size);
+}
+
+/* Return the position of the first port whose name is not below `prefix`. */
+static size_t first_port(const struct state *state, struct view prefix)
+{
+	size_t low = 0, high = state_port_count(state);
+	struct record_port port;
+
+	while (low < high) {
+		size_t middle = (low + high) / 2;
+
+		state_port_at(state, middle, &port);
+		if (compare_prefix(port.name, prefix) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+/* Find the ports that a query asks for, `count_max` at most. */
+static void find_ports(struct ports *found, const struct state *state,
+	const struct ports_query *asked, size_t count_max)
+{
+	struct record_port port;
+
+	found->ports_count = found->locations_count = found->more = 0;
+	for (size_t at = first_port(state, asked->prefix) + asked->skip;
+		at < state_port_count(state); at++) {
+		state_port_at(state, at, &port);
+		if (compare_prefix(port.name, asked->prefix) != 0)
+			return;
+		if (found->ports_count == count_max) {
+			found->more = 1;
+			return;
+		}
+
+		found->ports[found->ports_count++] = port;
+		found->locations_count += state_location_at(
+			state, at, &found->locations[found->locations_count]);
+	}
+}
+
 static enum err on_ports(struct evaluator *evaluator, const struct query *query,
 	struct wire_writer *out)
 {
 	struct ports found = {.as_of = as_of_newest(evaluator)};
 	const struct wire_writer empty = *out;
-	const struct state *state = evaluator->newest->state;
-	size_t count = state_port_count(state), skip = query->ports.skip;
-	size_t left = skip < count ? count - skip : 0;
 
-	found.ports_count = left < PORTS_PORTS_MAX ? left : PORTS_PORTS_MAX;
-	for (size_t i = 0; i < found.ports_count; i++)
-		state_port_at(state, skip + i, &found.ports[i]);
-
-	for (;;) {
-		found.more = found.ports_count < left;
+	/* Halve the number of ports until they fit into one message. */
+	for (size_t count = PORTS_PORTS_MAX;; count /= 2) {
+		find_ports(
+			&found, evaluator->newest->state, &query->ports, count);
 		ports_write(out, &found);
 		if (!out->failed)
 			return ERR_OK;
-		/* Halve the number of ports until they fit into one message. */
-		found.ports_count /= 2;
 		*out = empty;
 	}
 }
 
-static enum err on_locations(struct evaluator *evaluator,
-	const struct query *query, struct wire_writer *out)
+static enum err on_names(struct evaluator *evaluator, const struct query *query,
+	struct wire_writer *out)
 {
-	(void)query;
-	struct locations found = {.as_of = as_of_newest(evaluator)};
-	const struct state *state = evaluator->newest->state;
-	for (size_t i = 0; i < state_port_count(state); i++)
-		found.ports_count += state_location_at(
-			state, i, &found.ports[found.ports_count]);
-	locations_write(out, &found);
+	struct name_hints found = {.as_of = as_of_newest(evaluator)};
+	char typed[NEAREST_NAME_MAX + 1];
+	struct nearest nearest = {.typed = typed};
+
+	convert_text(typed, sizeof(typed), query->names.typed);
+	known_names_offer(&nearest, evaluator->newest->state, &query->names);
+
+	if (nearest.is_known)
+		found.names[found.names_count++].text = view_text(typed);
+	for (size_t i = 0; !nearest.is_known && i < nearest.count; i++)
+		found.names[found.names_count++].text =
+			view_text(nearest.names[i].text);
+	name_hints_write(out, &found);
 	return ERR_OK;
 }
 
@@ -320,7 +373,7 @@ static const struct {
 	{MESSAGE_SIMULATE_QUERY, MESSAGE_SIMULATE, on_simulate},
 	{MESSAGE_PROOF_QUERY, MESSAGE_PROOF, on_proof},
 	{MESSAGE_PORTS_QUERY, MESSAGE_PORTS, on_ports},
-	{MESSAGE_LOCATIONS_QUERY, MESSAGE_LOCATIONS, on_locations},
+	{MESSAGE_NAMES_QUERY, MESSAGE_NAME_HINTS, on_names},
 	{MESSAGE_AIRCRAFT_QUERY, MESSAGE_AIRCRAFT_OWNER, on_aircraft},
 	{MESSAGE_POLICY_QUERY, MESSAGE_POLICY_ANSWER, on_policy},
 	{MESSAGE_WEEK_QUERY, MESSAGE_WEEK, on_week},
@@ -337,7 +390,7 @@ static const char *wrong_query(const struct query *query, enum err err)
 	if (query->type == MESSAGE_INQUIRE_QUERY && err == ERR_TIME)
 		return "the end is not after the start; correct the window";
 	if (query->type == MESSAGE_HISTORY_QUERY && err == ERR_LENGTH)
-		return "name a reservation, a wallet or a port";
+		return "a reservation has 16 bytes, and a wallet 32";
 	if (query->type == MESSAGE_FLIGHT_LOG_QUERY && err == ERR_LENGTH)
 		return "name a wallet, an aircraft or a port";
 	if (query->type == MESSAGE_STATEMENT_QUERY && err == ERR_LENGTH)

@@ -61,6 +61,7 @@ size_t archive_find(const struct archive *archive, struct view prefix,
 /* Make a prefix for archive_find. kind is 'r' for a reservation, 'w' for a
  * wallet, or 'p' for a port. */
 enum { ARCHIVE_PREFIX_MAX = 33 };
+#define ARCHIVE_ALL view_text("e") /* the prefix of all entries */
 struct view archive_prefix(
 	uint8_t out[ARCHIVE_PREFIX_MAX], char kind, struct view name);
 /* Read and write single entries. A key begins with a letter for its kind, other

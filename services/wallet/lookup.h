@@ -11,7 +11,8 @@ int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found);
 
 /* Reads the state changes of a reservation, a wallet or a port from the
- * evaluator, oldest first. Set only one of the first three members. */
+ * evaluator, oldest first. Set one of the first three members, or none for the
+ * changes of the whole ledger. */
 struct history_reader {
 	const struct perch_id *reservation;
 	const struct perch_key *wallet;

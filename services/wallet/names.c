@@ -9,14 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "contract/policy/policy.h"
+#include "client/host.h"
 #include "crypto/crypto.h"
-#include "service/nearest.h"
-
-/* A port and a pad that the user has typed. Either may be "". */
-struct typed_place {
-	struct nearest port, pad;
-};
+#include "service/known_names.h"
+#include "wire/wire.h"
 
 static char hint[NEAREST_TEXT_SIZE + 160];
 
@@ -49,8 +45,7 @@ static bool write_hint(const struct wallet *wallet,
 {
 	char text[NEAREST_TEXT_SIZE];
 
-	if (nearest->typed[0] == '\0' ||
-		nearest_text(text, nearest, wallet->japanese)[0] == '\0')
+	if (nearest_text(text, nearest, wallet->japanese)[0] == '\0')
 		return false;
 	snprintf(hint, sizeof(hint),
 		wallet_localize(wallet, ". The %s \"%.64s\" is unknown%s"),
@@ -58,90 +53,69 @@ static bool write_hint(const struct wallet *wallet,
 	return true;
 }
 
-/* ---- ports and pads ---- */
-
-/* Offer the evaluator's ports. Return false if it does not answer. */
-static bool ask_evaluator(
-	const struct wallet *wallet, struct typed_place *place)
+/* Offer the names of the evaluator's answer. Return false if there is none. */
+static bool ask_evaluator(const struct wallet *wallet, struct nearest *nearest,
+	const struct names_query *query)
 {
 	struct perch_event event;
 	uint64_t request;
-	unsigned count = 0;
 
-	do {
-		if (perch_ports_after(wallet->client, count, &request) !=
-				PERCH_OK ||
-			perch_wait(wallet->client, request, &event) !=
-				PERCH_OK ||
-			event.type != PERCH_EVENT_PORTS)
-			return false;
+	if (!wallet->has_evaluator ||
+		perch_ask_names(wallet->client, query, &request) != PERCH_OK ||
+		perch_wait(wallet->client, request, &event) != PERCH_OK ||
+		event.type != PERCH_EVENT_NAMES)
+		return false;
 
-		for (size_t i = 0; i < event.ports->ports_count; i++, count++) {
-			const struct perch_port *port = &event.ports->ports[i];
-			bool is_typed =
-				strcmp(port->name, place->port.typed) == 0;
+	for (size_t i = 0; i < event.names->names_count; i++) {
+		struct view name = view_text(event.names->names[i].text);
 
-			nearest_offer(&place->port, view_text(port->name));
-			for (size_t j = 0; is_typed && j < port->pads_count;
-				j++)
-				nearest_offer(&place->pad,
-					view_text(port->pads[j].name));
-		}
-	} while (event.ports->more && event.ports->ports_count > 0 &&
-		 count < state_limits_default.ports_max);
+		if (text_is_plain(name))
+			nearest_offer(nearest, name);
+	}
 	return true;
 }
 
-static void ask_nodes(const struct wallet *wallet, struct typed_place *place)
+/* Search for a typed name, and write the hint if it is unknown. `kind`: the
+ * word for it in the hint. Return true if there is a hint. */
+static bool hint_name(const struct wallet *wallet, const char *name,
+	const char *kind, struct names_query query)
 {
-	const struct state *state = names_state(wallet);
-	struct record_port port;
-	size_t index;
+	struct nearest nearest = {
+		.typed = name, .only_slips = query.kind == NAME_OF_KEY};
 
-	if (state == NULL)
-		return;
-	for (size_t i = 0; i < state_port_count(state); i++) {
-		state_port_at(state, i, &port);
-		nearest_offer(&place->port, port.name);
-	}
-
-	if (!state_port_find(state, view_text(place->port.typed), &index))
-		return;
-	state_port_at(state, index, &port);
-	for (size_t i = 0; i < port.pads_count; i++)
-		nearest_offer(&place->pad, port.pads[i].name);
+	if (name[0] == '\0')
+		return false;
+	query.typed = view_of(name, strnlen(name, NEAREST_NAME_MAX));
+	if (!ask_evaluator(wallet, &nearest, &query) &&
+		names_state(wallet) != NULL)
+		known_names_offer(&nearest, names_state(wallet), &query);
+	return write_hint(wallet, &nearest, kind);
 }
+
+/* ---- ports and pads ---- */
 
 static bool hint_place(
 	const struct wallet *wallet, const char *port, const char *pad)
 {
-	struct typed_place place = {{.typed = port}, {.typed = pad}};
+	struct names_query ports = {NAME_OF_PORT};
+	struct names_query pads = {NAME_OF_PAD, .port = view_text(port)};
 
-	if (port[0] == '\0')
-		return false;
-	if (!wallet->has_evaluator || !ask_evaluator(wallet, &place))
-		ask_nodes(wallet, &place);
-	return write_hint(wallet, &place.port, N_("port")) ||
-	       write_hint(wallet, &place.pad, N_("pad"));
+	return port[0] != '\0' &&
+	       (hint_name(wallet, port, N_("port"), ports) ||
+		       hint_name(wallet, pad, N_("pad"), pads));
 }
 
 /* Look for --pad at the port of the reservation that the command changes. */
 static bool hint_own_pad(const struct wallet *wallet)
 {
-	struct record_reservation reservation;
-	char port[PERCH_NAME_MAX + 1];
 	struct id id;
+	struct names_query query = {
+		NAME_OF_PAD, .reservation = view_of(&id, sizeof(id))};
 
-	if (typed(wallet, "pad")[0] == '\0' ||
-		typed(wallet, "port")[0] != '\0' ||
-		perch_unhex(&id, sizeof(id), typed_word(wallet, "ID", "")) !=
-			PERCH_OK ||
-		names_state(wallet) == NULL ||
-		!state_reservation(names_state(wallet), &id, &reservation))
-		return false;
-	snprintf(port, sizeof(port), "%.*s", (int)reservation.port.size,
-		(const char *)reservation.port.data);
-	return hint_place(wallet, port, typed(wallet, "pad"));
+	return typed(wallet, "port")[0] == '\0' &&
+	       perch_unhex(&id, sizeof(id), typed_word(wallet, "ID", "")) ==
+		       PERCH_OK &&
+	       hint_name(wallet, typed(wallet, "pad"), N_("pad"), query);
 }
 
 static bool hint_places(const struct wallet *wallet)
@@ -176,61 +150,31 @@ static bool hint_places(const struct wallet *wallet)
 
 static bool hint_clause(const struct wallet *wallet)
 {
-	static struct policy_record policy; /* too large for the stack */
-	const struct state *state = names_state(wallet);
-	struct nearest nearest = {.typed = typed(wallet, "name")};
 	bool is_price = strcmp(wallet->command->name, "set-price") == 0;
-	size_t port;
+	struct names_query query = {is_price ? NAME_OF_PRICE : NAME_OF_RULE,
+		.port = view_text(typed(wallet, "port"))};
 
-	if (state == NULL ||
-		!state_port_find(
-			state, view_text(typed(wallet, "port")), &port) ||
-		!state_policy_at(state, port, &policy))
-		return false;
-
-	for (size_t i = 0; is_price && i < policy.prices_count; i++)
-		nearest_offer(&nearest, policy.prices[i].name);
-	for (size_t i = 0; !is_price && i < policy.rules_count; i++)
-		nearest_offer(&nearest, policy.rules[i].name);
-	return is_price ? write_hint(wallet, &nearest, N_("price"))
-			: write_hint(wallet, &nearest, N_("rule"));
+	return hint_name(wallet, typed(wallet, "name"),
+		is_price ? N_("price") : N_("rule"), query);
 }
 
-/* A key is only suggested after a slip: any other one is somebody else's. */
 static bool hint_party(const struct wallet *wallet)
 {
-	const struct state *state = names_state(wallet);
-	struct nearest nearest = {.typed = typed(wallet, "party")};
-	char hex[2 * KEY_SIZE + 1];
-
-	for (uint32_t i = 0; state != NULL && i < state_party_count(state);
-		i++) {
-		struct key key = state_party_key(state, i);
-
-		nearest_offer(
-			&nearest, view_text(perch_hex(hex, &key, sizeof(key))));
-	}
-	return nearest_is_close(&nearest) &&
-	       write_hint(wallet, &nearest, N_("key"));
+	return hint_name(wallet, typed(wallet, "party"), N_("key"),
+		(struct names_query){NAME_OF_KEY});
 }
 
 /* Only the wallet's own aircraft are suggested. */
 static bool hint_aircraft(const struct wallet *wallet)
 {
-	static struct record_registered own; /* too large for the stack */
 	const char *serial = typed_word(wallet, "SERIAL", NULL);
 	struct perch_key self = perch_self(wallet->client);
-	struct key key;
+	struct names_query query = {
+		NAME_OF_AIRCRAFT, .party = view_of(&self, sizeof(self))};
 
-	if (serial == NULL || names_state(wallet) == NULL)
-		return false;
-	memcpy(&key, &self, sizeof(key));
-	state_registered(names_state(wallet), &key, &own);
-
-	struct nearest nearest = {.typed = wallet_aircraft(wallet, serial)};
-	for (size_t i = 0; i < own.aircraft_count; i++)
-		nearest_offer(&nearest, own.aircraft[i]);
-	return write_hint(wallet, &nearest, N_("aircraft"));
+	return serial != NULL &&
+	       hint_name(wallet, wallet_aircraft(wallet, serial),
+		       N_("aircraft"), query);
 }
 
 /* ---- messages ---- */

@@ -21,7 +21,8 @@ void names_check_filter(const struct wallet *wallet);
 /* Return the genesis, or NULL if it cannot be read. */
 const struct genesis *names_genesis(const struct wallet *wallet);
 /* Return the newest state of the ledger that the nodes give within NAMES_MS, at
- * least that of the genesis. NULL: the genesis cannot be read. */
+ * least that of the genesis. NULL: the genesis cannot be read, or the ledger is
+ * large. */
 enum { NAMES_MS = 2000 };
 const struct state *names_state(const struct wallet *wallet);
 

@@ -1,10 +1,14 @@
 /* wallet/names_state.c -- get the ledger's state from the nodes, which answer
- * no query for names. This happens once at most, after a refusal.
+ * no query for names. This happens once at most, after a refusal, and only if
+ * no evaluator answers.
  */
 #include "names.h"
 
 #include "config/genesis.h"
 #include "monitor/state_download.h"
+
+/* A hint is not worth the download of a larger state. */
+enum { STATE_BYTES_MAX = 4 << 20 };
 
 const struct genesis *names_genesis(const struct wallet *wallet)
 {
@@ -30,8 +34,9 @@ static bool next_event(
 	       event->type != PERCH_EVENT_FAILED;
 }
 
-/* Load the nodes' newest snapshot. A young ledger has none. */
-static void load_snapshot(
+/* Load the nodes' newest snapshot. A young ledger has none. Return false if
+ * it is too large. */
+static bool load_snapshot(
 	struct perch *client, struct replay *replay, int64_t until)
 {
 	struct state_download download = {0};
@@ -41,7 +46,10 @@ static void load_snapshot(
 
 	while (err == ERR_OK && chain_tip(replay->chain).height == 0 &&
 		next_event(client, &event, until)) {
-		if (event.type == PERCH_EVENT_STATE)
+		if (event.type == PERCH_EVENT_STATE &&
+			event.state->total > STATE_BYTES_MAX)
+			err = ERR_FULL;
+		else if (event.type == PERCH_EVENT_STATE)
 			err = state_download_take(&download, client,
 				event.state, &replay->genesis->network);
 		if (event.type == PERCH_EVENT_CERTIFICATE)
@@ -50,6 +58,7 @@ static void load_snapshot(
 				replay);
 	}
 	state_download_drop(&download);
+	return err != ERR_FULL;
 }
 
 /* Execute the blocks up to `height`. Return false if one is invalid. */
@@ -92,7 +101,8 @@ static const struct state *fetch_state(const struct wallet *wallet)
 		return replay.state;
 
 	uint64_t height = event.head->final_height;
-	load_snapshot(wallet->client, &replay, until);
+	if (!load_snapshot(wallet->client, &replay, until))
+		return NULL;
 	return execute_blocks(wallet->client, &replay, height, until)
 		       ? replay.state
 		       : NULL;

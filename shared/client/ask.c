@@ -329,19 +329,22 @@ enum perch_err perch_prove_port(
 
 enum perch_err perch_ports(struct perch *client, uint64_t *request)
 {
-	return perch_ports_after(client, 0, request);
+	return perch_ports_after(client, NULL, 0, request);
 }
 
-enum perch_err perch_ports_after(
-	struct perch *client, unsigned skip, uint64_t *request)
+enum perch_err perch_ports_after(struct perch *client, const char *prefix,
+	unsigned skip, uint64_t *request)
 {
-	return ASK(EVALUATOR, PORTS_QUERY, PORTS, ports_query, .skip = skip);
+	return ASK(EVALUATOR, PORTS_QUERY, PORTS, ports_query, .skip = skip,
+		.prefix = text_or_empty(prefix));
 }
 
-enum perch_err perch_locations(struct perch *client, uint64_t *request)
+enum perch_err perch_ask_names(struct perch *client,
+	const struct names_query *query, uint64_t *request)
 {
-	return ASK(EVALUATOR, LOCATIONS_QUERY, LOCATIONS, locations_query,
-		.zero = 0);
+	return ASK(EVALUATOR, NAMES_QUERY, NAME_HINTS, names_query,
+		.kind = query->kind, .typed = query->typed, .port = query->port,
+		.reservation = query->reservation, .party = query->party);
 }
 
 enum perch_err perch_aircraft(

@@ -30,6 +30,12 @@ int perch_node_named(const struct perch_network *network, const char *name);
 enum perch_err perch_ask_peers_of(
 	struct perch *client, size_t node, uint64_t *request);
 
+/* Ask the evaluator for the names that are nearest to a typed one:
+ * PERCH_EVENT_NAMES. */
+struct names_query;
+enum perch_err perch_ask_names(struct perch *client,
+	const struct names_query *query, uint64_t *request);
+
 /* Like perch_follow, from the block after this one. The time of this block
  * lets the stream notice that the nodes have replaced it and older ones:
  * PERCH_ERR_RESTORED. */

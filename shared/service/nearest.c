@@ -13,15 +13,17 @@ enum {
 };
 
 /* Return how many letters must change to turn the typed word into the name.
- * Capitals count as small letters. */
-static size_t distance(const char *typed, const char *name)
+ * Capitals count as small letters. A result above `most` may be too low: the
+ * search ends early, because a country has thousands of names. */
+static size_t distance(const char *typed, const char *name, size_t most)
 {
-	size_t row[NEAREST_NAME_MAX + 1], size = strlen(name);
+	size_t row[NEAREST_NAME_MAX + 1], size = strlen(name), least = 0;
 
 	for (size_t j = 0; j <= size; j++)
 		row[j] = j;
-	for (size_t i = 0; typed[i] != '\0'; i++) {
+	for (size_t i = 0; typed[i] != '\0' && least <= most; i++) {
 		size_t corner = row[0]++;
+		least = row[0];
 		for (size_t j = 1; j <= size; j++) {
 			size_t above = row[j];
 			size_t best =
@@ -34,6 +36,7 @@ static size_t distance(const char *typed, const char *name)
 				best = row[j - 1] + 1;
 			corner = above;
 			row[j] = best;
+			least = best < least ? best : least;
 		}
 	}
 
@@ -46,12 +49,18 @@ void nearest_offer(struct nearest *nearest, struct view name)
 {
 	struct nearest_name offered = {0};
 	size_t place = 0;
+	size_t most = nearest->count == NEAREST_MAX
+			      ? nearest->names[NEAREST_MAX - 1].distance
+		      : nearest->only_slips ? CLOSE_MAX
+					    : SIZE_MAX;
 
 	if (name.size == 0 || name.size > NEAREST_NAME_MAX)
 		return;
 	memcpy(offered.text, name.data, name.size);
-	offered.distance = distance(nearest->typed, offered.text);
+	offered.distance = distance(nearest->typed, offered.text, most);
 	nearest->is_known |= strcmp(nearest->typed, offered.text) == 0;
+	if (offered.distance > most)
+		return;
 
 	for (; place < nearest->count &&
 		nearest->names[place].distance <= offered.distance;

@@ -20,7 +20,8 @@ enum {
 
 struct nearest {
 	const char *typed;
-	bool is_known; /* the typed name itself was offered */
+	bool only_slips; /* ignore names that differ in more than a slip does */
+	bool is_known;   /* the typed name itself was offered */
 	size_t count;
 	struct nearest_name {
 		size_t distance;

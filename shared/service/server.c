@@ -148,8 +148,8 @@ enum err query_decode(struct query *query)
 		return proof_query_decode(&query->proof, body);
 	case MESSAGE_PORTS_QUERY:
 		return ports_query_decode(&query->ports, body);
-	case MESSAGE_LOCATIONS_QUERY:
-		return locations_query_decode(&query->locations, body);
+	case MESSAGE_NAMES_QUERY:
+		return names_query_decode(&query->names, body);
 	case MESSAGE_AIRCRAFT_QUERY:
 		return aircraft_query_decode(&query->aircraft, body);
 	case MESSAGE_POLICY_QUERY:

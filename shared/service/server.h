@@ -60,7 +60,7 @@ struct query {
 		struct simulate_query simulate;
 		struct proof_query proof;
 		struct ports_query ports;
-		struct locations_query locations;
+		struct names_query names;
 		struct aircraft_query aircraft;
 		struct policy_query policy;
 		struct week_query week;

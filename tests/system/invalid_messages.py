@@ -71,8 +71,8 @@ def wrong_bytes(c, alice):
                    float_is)
     expect_refused("length", lambda: evaluator.ask(
         "timetable_query", port="x" * 40), "`port` has 40 bytes, not 1 to 32")
-    expect_refused("length", lambda: evaluator.ask("history_query"),
-                   "name a reservation")
+    expect_refused("length", lambda: evaluator.ask("history_query", wallet=b"x"),
+                   "a wallet 32")
     expect_refused("time", lambda: evaluator.ask("inquire_query", port="naha"),
                    "the end is not after the start")
 

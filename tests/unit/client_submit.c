@@ -529,11 +529,8 @@ TEST(evaluator)
 	assert_int_equal(perch_ports(net.client, &request), PERCH_OK);
 	await(PERCH_EVENT_PORTS);
 	assert_int_equal(net.event.ports->ports[0].pads_count, 2);
-
-	assert_int_equal(perch_locations(net.client, &request), PERCH_OK);
-	await(PERCH_EVENT_LOCATIONS);
-	assert_string_equal(net.event.locations->ports[0].port, "haneda");
-	assert_true(net.event.locations->ports[0].latitude == 35.5494);
+	assert_string_equal(net.event.ports->locations[0].port, "haneda");
+	assert_true(net.event.ports->locations[0].latitude == 35.5494);
 
 	assert_int_equal(perch_aircraft(net.client, "X1", &request), PERCH_OK);
 	await(PERCH_EVENT_AIRCRAFT);
@@ -561,7 +558,7 @@ TEST(evaluator)
 	assert_string_equal(net.event.failure->code, "unknown_pad");
 	/* The evaluator does not know this query. */
 	net.evaluator.refusal = "type";
-	assert_int_equal(perch_locations(net.client, &again), PERCH_OK);
+	assert_int_equal(perch_ports(net.client, &again), PERCH_OK);
 	await(PERCH_EVENT_FAILED);
 	assert_int_equal(net.event.err, PERCH_ERR_TYPE);
 }

@@ -587,5 +587,11 @@ TEST(history_is_read_before_it_is_durable)
 	assert_int_equal(
 		read_all(archive, 'p', view_text("east")), 1 + 3 + 4 + 6);
 	assert_int_equal(read_all(archive, 'p', view_text("west")), 2 + 5);
+
+	struct history_entry all[8];
+	bool more;
+	assert_int_equal(
+		archive_find(archive, ARCHIVE_ALL, 1, all, 8, &more), 5);
+	assert_int_equal(all[4].sequence, 6);
 	test_run_free(t);
 }

@@ -9,6 +9,7 @@
 #include "client/port_reader.h"
 #include "contract/booking/reservation.h"
 #include "contract/state/port.h"
+#include "service/known_names.h"
 
 enum { PORTS = 300, ARRIVALS = 200, GREEDY = 100 };
 
@@ -92,7 +93,7 @@ TEST(ports)
 
 	do {
 		enum perch_err err = perch_ports_after(
-			net.client, (unsigned)count, &request);
+			net.client, NULL, (unsigned)count, &request);
 		assert_int_equal(err, PERCH_OK);
 		await_answer(request);
 		for (size_t i = 0; i < net.event.ports->ports_count; i++) {
@@ -106,6 +107,69 @@ TEST(ports)
 	} while (net.event.ports->more);
 	assert_int_equal(count, scene.genesis->port_count);
 	assert_true(pages > 1);
+}
+
+/* Return the names of the ports that an answer has, with a + if more follow. */
+static const char *find_ports(const char *prefix, unsigned skip)
+{
+	static char text[8192];
+	size_t size = 0;
+	uint64_t request;
+
+	assert_int_equal(perch_ports_after(net.client, prefix, skip, &request),
+		PERCH_OK);
+	await_answer(request);
+	for (size_t i = 0; i < net.event.ports->ports_count; i++)
+		size += (size_t)snprintf(text + size, sizeof(text) - size,
+			"%s ", net.event.ports->ports[i].name);
+	snprintf(text + size, sizeof(text) - size, "%s",
+		net.event.ports->more ? "+" : "");
+	return text;
+}
+
+TEST(ports_with_a_prefix)
+{
+	assert_string_equal(
+		find_ports("port_29", 8), "port_297 port_298 port_299 ");
+	assert_string_equal(find_ports("port_99", 0), "port_99 ");
+	assert_string_equal(find_ports("ea", 0), "east ");
+	assert_string_equal(find_ports("easter", 0), "");
+	assert_string_equal(find_ports("zzz", 0), "");
+	assert_non_null(strchr(find_ports("port_1", 0), '+'));
+}
+
+/* Return the name that the evaluator suggests first, or "". */
+static const char *suggest(
+	enum name_kind kind, const char *typed, const char *port)
+{
+	struct names_query query = {kind, view_text(typed), view_text(port)};
+	uint64_t request;
+
+	assert_int_equal(
+		perch_ask_names(net.client, &query, &request), PERCH_OK);
+	await_answer(request);
+	return net.event.names->names_count == 0
+		       ? ""
+		       : net.event.names->names[0].text;
+}
+
+TEST(nearest_names)
+{
+	char key[2 * KEY_SIZE + 1], typed[2 * KEY_SIZE + 1];
+
+	assert_string_equal(suggest(NAME_OF_PORT, "prot_299", ""), "port_299");
+	assert_string_equal(suggest(NAME_OF_PORT, "port_29", ""), "port_29");
+	assert_string_equal(
+		suggest(NAME_OF_PAD, "a_pad_with_a_lung_name_k", "port_7"),
+		"a_pad_with_a_long_name_k");
+	assert_string_equal(suggest(NAME_OF_PAD, "a", "nowhere"), "");
+
+	perch_hex(key, &keys_of(ALICE)->key, KEY_SIZE);
+	memcpy(typed, key, sizeof(key));
+	memcpy(typed, "xxx", 3);
+	assert_string_equal(suggest(NAME_OF_KEY, typed, ""), key);
+	typed[40] = 'x';
+	assert_string_equal(suggest(NAME_OF_KEY, typed, ""), "");
 }
 
 /* Let aircraft number i fly to port_7. It arrives i minutes after `begin`. */

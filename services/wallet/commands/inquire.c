@@ -16,6 +16,8 @@
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port, instead of PORT"},
+	{"prefix", "TEXT",
+		"without PORT: list only the ports whose names begin so"},
 	{"pad", "NAME", "show only this pad"},
 	{"from", "TIME",
 		"show which pads are free from this time on: +10m or "
@@ -71,27 +73,11 @@ static void print_pad(const struct wallet *wallet, const char *port,
 		output_line("%s %s", port, pad->name);
 }
 
-/* Read the ports' locations. */
-static int read_locations(struct wallet *wallet, struct perch_locations *out)
+static void write_location(
+	struct json *json, const struct perch_ports *page, const char *port)
 {
-	struct perch_event event;
-	uint64_t request;
-
-	if (perch_locations(wallet->client, &request) != PERCH_OK ||
-		!wallet_wait(wallet, request, &event))
-		return EXIT_UNKNOWN;
-	if (event.type == PERCH_EVENT_LOCATIONS)
-		*out = *event.locations;
-	return event.type == PERCH_EVENT_FAILED
-		       ? wallet_print_failure(wallet, &event)
-		       : EXIT_GRANTED;
-}
-
-static void write_location(struct json *json,
-	const struct perch_locations *locations, const char *port)
-{
-	for (size_t i = 0; i < locations->ports_count; i++) {
-		const struct perch_location *at = &locations->ports[i];
+	for (size_t i = 0; i < page->locations_count; i++) {
+		const struct perch_location *at = &page->locations[i];
 
 		if (strcmp(at->port, port) != 0)
 			continue;
@@ -101,11 +87,11 @@ static void write_location(struct json *json,
 }
 
 static void print_port(const struct wallet *wallet, struct json *json,
-	const struct perch_port *port, const struct perch_locations *locations)
+	const struct perch_port *port, const struct perch_ports *page)
 {
 	json_object(json, NULL);
 	json_text(json, "name", port->name);
-	write_location(json, locations, port->name);
+	write_location(json, page, port->name);
 	json_array(json, "pads");
 	for (size_t i = 0; i < port->pads_count; i++) {
 		json_text(json, NULL, port->pads[i].name);
@@ -118,22 +104,18 @@ static void print_port(const struct wallet *wallet, struct json *json,
 
 static int print_ports(struct wallet *wallet)
 {
-	static struct perch_locations locations;
+	const char *prefix = wallet_text(wallet, "prefix");
 	struct perch_as_of as_of = {0};
 	struct json json = wallet_json();
 	unsigned count = 0;
-	int code = wallet->json ? read_locations(wallet, &locations)
-				: EXIT_GRANTED;
 
-	if (code != EXIT_GRANTED)
-		return code;
 	for (bool more = true; more;) {
 		struct perch_event event;
 		uint64_t request = 0;
-		enum perch_err err =
-			perch_ports_after(wallet->client, count, &request);
+		enum perch_err err = perch_ports_after(
+			wallet->client, prefix, count, &request);
+		int code = await_answer(wallet, err, request, &event);
 
-		code = await_answer(wallet, err, request, &event);
 		if (code != EXIT_GRANTED)
 			return code;
 		if (count == 0) {
@@ -143,7 +125,7 @@ static int print_ports(struct wallet *wallet)
 		}
 		for (size_t i = 0; i < event.ports->ports_count; i++)
 			print_port(wallet, &json, &event.ports->ports[i],
-				&locations);
+				event.ports);
 		count += (unsigned)event.ports->ports_count;
 		more = event.ports->more && event.ports->ports_count > 0;
 	}

@@ -89,16 +89,15 @@ static int check_reset(
 
 /* ---- lost changes ---- */
 
-/* Find the sequence number of a port's last state change up to this height.
+/* Find the sequence number of the last state change up to this height.
  * Heights ascend with sequence numbers, so this is a binary search. */
-static bool find_last(struct wallet *wallet, const char *port, uint64_t height,
-	uint64_t *last)
+static bool find_last(struct wallet *wallet, uint64_t height, uint64_t *last)
 {
 	uint64_t low = 0, high = UINT64_C(1) << SEQUENCE_BITS;
 
 	while (low < high) {
 		uint64_t middle = low + (high - low) / 2;
-		struct history_reader history = {.port = port, .after = middle};
+		struct history_reader history = {.after = middle};
 		const struct perch_transition *transition =
 			history_next(wallet, &history);
 
@@ -113,65 +112,34 @@ static bool find_last(struct wallet *wallet, const char *port, uint64_t height,
 	return true;
 }
 
-static bool list_port(struct wallet *wallet, const char *port, uint64_t height)
-{
-	struct history_reader history = {.port = port};
-	const struct perch_transition *transition;
-
-	if (!find_last(wallet, port, height, &history.after))
-		return false;
-	while ((transition = history_next(wallet, &history)) != NULL)
-		wallet_print_transition(wallet, transition);
-	return history.event.type == PERCH_EVENT_HISTORY;
-}
-
-/* Read the ports after the first `skip` ones. */
-static bool read_ports(
-	struct wallet *wallet, unsigned skip, struct perch_ports *out)
-{
-	struct perch_event event;
-	uint64_t request;
-
-	if (perch_ports_after(wallet->client, skip, &request) != PERCH_OK ||
-		!wallet_wait(wallet, request, &event) ||
-		event.type != PERCH_EVENT_PORTS)
-		return false;
-	*out = *event.ports;
-	return true;
-}
-
 /* Print the changes after this height, which the reset loses. Read them from
  * the evaluator: it can have blocks that no node has any more. Return false if
  * there is no evaluator, or no answer. */
 static bool list_lost(struct wallet *wallet, uint64_t height)
 {
-	static struct perch_ports ports;
-	unsigned count = 0;
+	struct history_reader history = {0};
 
-	if (!wallet->has_evaluator || !read_ports(wallet, 0, &ports))
+	if (!wallet->has_evaluator ||
+		!find_last(wallet, height, &history.after))
 		return false;
-	if (ports.as_of.height <= height) {
-		if (!wallet->json)
-			puts(wallet_localize(wallet,
-				"The evaluator has no later block, either."));
-		return true;
-	}
-	if (!wallet->json)
+	const struct perch_transition *transition =
+		history_next(wallet, &history);
+	if (history.event.type != PERCH_EVENT_HISTORY)
+		return false;
+
+	uint64_t newest = history.event.history->as_of.height;
+	if (!wallet->json && newest <= height)
+		puts(wallet_localize(
+			wallet, "The evaluator has no later block, either."));
+	else if (!wallet->json)
 		printf(wallet_localize(wallet,
 			       "The evaluator has blocks up to %" PRIu64
 			       ". What changed in them:\n"),
-			ports.as_of.height);
-	for (;;) {
-		for (size_t i = 0; i < ports.ports_count; i++) {
-			if (!list_port(wallet, ports.ports[i].name, height))
-				return false;
-		}
-		count += (unsigned)ports.ports_count;
-		if (!ports.more || ports.ports_count == 0)
-			return true;
-		if (!read_ports(wallet, count, &ports))
-			return false;
-	}
+			newest);
+
+	for (; transition != NULL; transition = history_next(wallet, &history))
+		wallet_print_transition(wallet, transition);
+	return history.event.type == PERCH_EVENT_HISTORY;
 }
 
 static void print_plan(struct wallet *wallet, const char *name,

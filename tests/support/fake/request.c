@@ -481,29 +481,19 @@ static void on_history(
 static void on_ports(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
-	static struct ports ports;
+	static struct ports ports = {
+		.locations_count = 1,
+		.locations = {{.latitude = 1255494000,
+			.longitude = 3197798000}},
+	};
 
 	(void)request;
 	ports.as_of.height = fake->chain->count;
 	ports.ports_count = 1;
 	ports.ports[0] = port;
+	ports.locations[0].port = port.name;
 	fake_answer(fake, to, MESSAGE_PORTS,
 		view_of(body, ports_encode(body, sizeof(body), &ports)));
-}
-
-static void on_locations(
-	struct fake *fake, const struct bus_message *to, struct view request)
-{
-	static struct locations locations = {
-		.ports_count = 1,
-		.ports = {{.latitude = 1255494000, .longitude = 3197798000}},
-	};
-
-	(void)request;
-	locations.ports[0].port = port.name;
-	fake_answer(fake, to, MESSAGE_LOCATIONS,
-		view_of(body,
-			locations_encode(body, sizeof(body), &locations)));
 }
 
 static void on_aircraft(
@@ -578,7 +568,6 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_TIMETABLE_QUERY, .answer = on_timetable},
 		{MESSAGE_HISTORY_QUERY, .answer = on_history},
 		{MESSAGE_PORTS_QUERY, .answer = on_ports},
-		{MESSAGE_LOCATIONS_QUERY, .answer = on_locations},
 		{MESSAGE_AIRCRAFT_QUERY, .answer = on_aircraft},
 		{MESSAGE_POLICY_QUERY, .answer = on_policy},
 		{MESSAGE_QUOTE_QUERY, .answer = on_quote},

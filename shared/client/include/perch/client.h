@@ -231,12 +231,12 @@ enum perch_err perch_simulate(
 /* Ask for a proof of a port's reservations, for perch_proof_check. */
 enum perch_err perch_prove_port(
 	struct perch *client, const char *port, uint64_t *request);
-/* Ask for the network's ports. more: ask again, and skip those you have. */
+/* Ask for the network's ports and their locations, or for those whose names
+ * begin with `prefix` (NULL: all). more: ask again, and skip those you have. */
 enum perch_err perch_ports(struct perch *client, uint64_t *request);
-enum perch_err perch_ports_after(
-	struct perch *client, unsigned skip, uint64_t *request);
-/* Ask for the ports' locations, or whose an aircraft is. */
-enum perch_err perch_locations(struct perch *client, uint64_t *request);
+enum perch_err perch_ports_after(struct perch *client, const char *prefix,
+	unsigned skip, uint64_t *request);
+/* Ask whose an aircraft is. */
 enum perch_err perch_aircraft(
 	struct perch *client, const char *aircraft, uint64_t *request);
 

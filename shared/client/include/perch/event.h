@@ -68,7 +68,7 @@ enum perch_event_type {
 	PERCH_EVENT_SIMULATE, /* event.tx_status: a result, no status */
 	PERCH_EVENT_PROOF,
 	PERCH_EVENT_PORTS,
-	PERCH_EVENT_LOCATIONS,
+	PERCH_EVENT_NAMES,
 	PERCH_EVENT_AIRCRAFT,
 	PERCH_EVENT_POLICY, /* this one and the next five: perch/policy.h */
 	PERCH_EVENT_WEEK,
@@ -110,7 +110,7 @@ struct perch_event {
 		const struct perch_flight_log *flight_log;
 		const struct perch_proof *proof;
 		const struct perch_ports *ports;
-		const struct perch_locations *locations;
+		const struct perch_name_hints *names;
 		const struct perch_aircraft_owner *owner;
 		const struct perch_policy_answer *policy;
 		const struct perch_week *week;
