@@ -79,8 +79,8 @@ void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context)
 	for (size_t i = 0; i < record.aircraft_count; i++)
 		visit(context, own, record.aircraft[i]);
 
-	for (uint32_t i = 0; i < state_party_count(state); i++) {
-		struct key owner = state_party_key(state, i);
+	for (uint32_t at = 0; at < state_party_count(state); at++) {
+		struct key owner = state_party_key(state, at);
 
 		state_registered(state, &owner, &record);
 		for (size_t i = 0; i < record.loans_count; i++) {
