@@ -139,6 +139,9 @@ foreach(file ${unit_tests})
 	endforeach()
 endforeach()
 
+# These tests set the time, and count the signatures that are verified.
+target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)
+
 # Tests of multi-threaded code, for run/test.sh tsan.
 foreach(name bus bus_hostile bus_identity client_stream client_watch client_link
 	io finder proxy index index_hurt links log miner search store_real
@@ -162,7 +165,7 @@ set(tests_of_controller autopilots controller controller_facts controller_refusa
 	orders pads program senders)
 set(tests_of_evaluator archive evaluator lists present statements)
 set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
-	publish io search serve space tx_queue waiters)
+	joined publish io search serve space tx_queue waiters)
 set(tests_of_observer observer_model observer_render observer_report)
 set(tests_of_wallet hours qr)
 set(tests_of_web control web_feed)

@@ -126,6 +126,7 @@ int node_run(struct node *node, int signal_fd)
 				node->halted = node->restart = true;
 		}
 
+		server_flush(&node->server);
 		if (now >= sweep_at) {
 			server_log_refused(node->bus);
 			sweep_at = now + SWEEP_MS;

@@ -263,8 +263,7 @@ static enum err execute(struct chain *chain, const struct tx_view *tx,
 	size_t size = receipt_encode(encoded, RECEIPT_BYTES_MAX, &receipt);
 	CHECK(size > 0);
 	if (chain->shares != NULL)
-		work_charge(chain->shares, chain->state, &tx->body.wallet,
-			tx_is_emergency(tx), tx->bytes.size + size);
+		work_charge(chain->shares, chain->state, tx, size);
 	*out = view_of(encoded, size);
 	return ERR_OK;
 }

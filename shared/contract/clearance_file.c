@@ -145,7 +145,7 @@ static bool path_leads_to(const struct hash *root, struct view item,
 	return sides >> length == 0 && hash_equal(&at, root);
 }
 
-static size_t path_of(struct hash path[CLEARANCE_FILE_TX_PATH_MAX],
+static size_t path_of(struct hash path[CLEARANCE_FILE_RECEIPT_PATH_MAX],
 	const struct view *items, size_t count, size_t index)
 {
 	struct hash leaves[BLOCK_TXS_MAX], whole[MERKLE_PATH_MAX];
@@ -153,7 +153,7 @@ static size_t path_of(struct hash path[CLEARANCE_FILE_TX_PATH_MAX],
 	for (size_t i = 0; i < count; i++)
 		leaves[i] = merkle_leaf(items[i]);
 	size_t length = merkle_path(whole, leaves, count, index);
-	CHECK(length <= CLEARANCE_FILE_TX_PATH_MAX);
+	CHECK(length <= CLEARANCE_FILE_RECEIPT_PATH_MAX);
 	memcpy(path, whole, length * sizeof(*path));
 	return length;
 }
@@ -221,8 +221,6 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 		.signatures_count = certificate->signatures_count,
 		.round = statement.round,
 	};
-	file.tx_path_count =
-		path_of(file.tx_path, block.txs, block.txs_count, index);
 	file.receipt_path_count = path_of(
 		file.receipt_path, block.receipts, block.receipts_count, index);
 	memcpy(file.signatures, certificate->signatures,
@@ -269,11 +267,8 @@ enum err clearance_file_open(struct clearance_contents *out, struct view bytes,
 		err = check_header(&contents, &file, network, signers);
 	if (err != ERR_OK)
 		return err;
-	if (!path_leads_to(&contents.block.header.tx_root, file.tx,
-		    file.tx_path, file.tx_path_count, file.sides) ||
-		!path_leads_to(&contents.block.header.receipt_root,
-			file.receipt, file.receipt_path,
-			file.receipt_path_count, file.sides))
+	if (!path_leads_to(&contents.block.header.receipt_root, file.receipt,
+		    file.receipt_path, file.receipt_path_count, file.sides))
 		return ERR_ROOT;
 	contents.reservation = file.reservation;
 	err = read_item(&contents, file.tx, file.receipt);

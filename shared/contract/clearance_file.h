@@ -1,8 +1,9 @@
 /* contract/clearance_file.h -- a file that proves a clearance offline.
  *
- * The file has the operation and its receipt, the Merkle paths from both to a
- * block's header, and the nodes' signatures under the header. Nothing in it can
- * be changed: every byte is hashed or signed, and the encoding is canonical.
+ * The file has a signed transaction, the receipt with its hash, the Merkle path
+ * from the receipt to a block's header, and the nodes' signatures under the
+ * header. Nothing in it can be changed: every byte is hashed or signed, and the
+ * encoding is canonical.
  */
 #ifndef PERCH_CONTRACT_CLEARANCE_FILE_H
 #define PERCH_CONTRACT_CLEARANCE_FILE_H

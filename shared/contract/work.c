@@ -1,6 +1,8 @@
 /* contract/work.c -- see work.h. */
 #include "contract/work.h"
 
+#include <string.h>
+
 #include "contract/state/node.h"
 
 static size_t account_of(const struct state *state, const struct key *wallet)
@@ -25,15 +27,31 @@ static int64_t used_until(
 	return until < latest ? until : latest;
 }
 
-void work_charge(struct work_shares *shares, const struct state *state,
-	const struct key *wallet, bool is_emergency, size_t bytes)
+/* Return the work of a transaction's signature, unless the account has just
+ * paid for it. The end of a signature depends on a hash of the signed bytes, so
+ * a wallet cannot make two that end alike. */
+static size_t signature_steps(
+	struct work_account *account, const struct tx_view *tx)
 {
-	struct work_account *account =
-		&shares->accounts[account_of(state, wallet)][is_emergency];
+	const uint8_t *end =
+		tx->signature.bytes + SIGNATURE_SIZE - sizeof(account->paid);
+	bool is_paid = tx->path.size > 0 &&
+		       memcmp(account->paid, end, sizeof(account->paid)) == 0;
+
+	memcpy(account->paid, end, sizeof(account->paid));
+	return is_paid ? 0 : WORK_SIGNATURE;
+}
+
+void work_charge(struct work_shares *shares, const struct state *state,
+	const struct tx_view *tx, size_t receipt_size)
+{
+	struct work_account *account = &shares->accounts[account_of(
+		state, &tx->body.wallet)][tx_is_emergency(tx)];
 	/* After each evaluation of a rule, the search for the next moment at
 	 * which its value changes takes as long again. */
-	size_t steps = WORK_TX + WORK_BYTE * bytes + state->work +
-		       2 * state->rules_work;
+	size_t steps = WORK_TX + signature_steps(account, tx) +
+		       WORK_BYTE * (tx->bytes.size + receipt_size) +
+		       state->work + 2 * state->rules_work;
 	int64_t work_us = (int64_t)(steps * WORK_STEP_NS / 1000);
 
 	account->whole_until = used_until(

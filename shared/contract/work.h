@@ -15,19 +15,20 @@
 #define PERCH_CONTRACT_WORK_H
 
 #include "contract/limits.h"
+#include "ledger/block.h"
 
 /* The work of a transaction, in steps of about 5 ns. A port's rules count their
  * own steps (policy/application.h). */
 enum {
 	WORK_STEP_NS = 5,
-	WORK_TX = 8000, /* its signature, and hashing a party or a policy */
-	WORK_BYTE = 2,  /* the transaction and its receipt */
+	WORK_TX = 800, /* opening it, and hashing a party or a policy */
+	WORK_BYTE = 2, /* the transaction and its receipt */
 	WORK_OP = 200,
 	WORK_VISIT = 1,       /* reading one reservation or aircraft */
 	WORK_CHANGE = 400,    /* hashing the path above a changed reservation */
 	WORK_RECORD = 40,     /* hashing one reservation */
 	WORK_COMPILE = 48000, /* expression_check, in its worst case */
-	WORK_SIGNATURE = 8000, /* one more, inside an operation */
+	WORK_SIGNATURE = 7200, /* verifying one */
 };
 
 enum {
@@ -45,13 +46,15 @@ struct work_shares {
 	/* Until when a party has used up its share, and half of it, in us. */
 	struct work_account {
 		int64_t whole_until, half_until;
+		/* The end of the signature that it has paid for last. */
+		uint8_t paid[16];
 	} accounts[WORK_ACCOUNTS_MAX][2]; /* [1]: for emergencies */
 };
 
-/* Charge a wallet for the transaction that `state` has just executed. `bytes`:
- * its size and that of its receipt. */
+/* Charge a wallet for the transaction that `state` has just executed. Joined
+ * transactions that follow each other pay for their signature once. */
 void work_charge(struct work_shares *shares, const struct state *state,
-	const struct key *wallet, bool is_emergency, size_t bytes);
+	const struct tx_view *tx, size_t receipt_size);
 
 /* Return the time from which a block may have the wallet's next transaction. */
 time_ms work_free_at(const struct work_shares *shares,

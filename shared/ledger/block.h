@@ -26,11 +26,12 @@ struct tx_view {
 	struct tx body;
 	struct view signed_bytes; /* body as it was signed */
 	struct signature signature;
+	struct view path; /* empty, unless it is joined (joined.h) */
 };
 
 /* Decode a transaction and check everything but its signature. Errors:
  * ERR_ENCODING, ERR_LENGTH, ERR_VERSION, ERR_TYPE; ERR_SIGNATURE: there is
- * none; ERR_KEY: the wallet is not the sender. */
+ * none, or its path is malformed; ERR_KEY: the wallet is not the sender. */
 MUST_CHECK enum err tx_open(struct tx_view *out, struct view bytes);
 /* Open a transaction that tx_open has accepted before (CHECK), with the hash
  * that it had then. */

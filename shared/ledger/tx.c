@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "ledger/envelope.h"
+#include "ledger/joined.h"
 #include "wire/explain.h"
 #include "wire/wire.h"
 
@@ -28,7 +29,11 @@ static enum err decode(struct tx_view *tx, struct view bytes)
 		return ERR_VERSION;
 	if (envelope.type != MESSAGE_TX)
 		return ERR_TYPE;
-	if (envelope.signature.size != SIGNATURE_SIZE)
+	if (envelope.signature.size < SIGNATURE_SIZE)
+		return ERR_SIGNATURE;
+	tx->path = view_of(envelope.signature.data + SIGNATURE_SIZE,
+		envelope.signature.size - SIGNATURE_SIZE);
+	if (tx->path.size > 0 && !joined_path_is_valid(tx->path))
 		return ERR_SIGNATURE;
 	err = tx_decode(&tx->body, envelope.body);
 	if (err != ERR_OK)
@@ -116,8 +121,31 @@ bool tx_ops_are_canonical(const struct tx_view *tx)
 
 enum err tx_verify(const struct tx_view *tx, const struct hash *network)
 {
-	return signature_check(&tx->signature, &tx->body.wallet,
-		message_name(MESSAGE_TX), network, tx->signed_bytes);
+	if (tx->path.size == 0)
+		return signature_check(&tx->signature, &tx->body.wallet,
+			message_name(MESSAGE_TX), network, tx->signed_bytes);
+
+	struct seal seal = seal_of(tx);
+	return seal_verify(&seal, network);
+}
+
+enum err tx_verify_once(struct seals *seals, const struct tx_view *tx,
+	const struct hash *network)
+{
+	if (tx->path.size == 0)
+		return tx_verify(tx, network);
+
+	struct seal seal = seal_of(tx);
+	for (size_t i = seals->count; i-- > 0;) {
+		if (seal_equal(&seal, &seals->valid[i]))
+			return ERR_OK;
+	}
+
+	enum err err = seal_verify(&seal, network);
+	CHECK(seals->count < BLOCK_TXS_MAX);
+	if (err == ERR_OK)
+		seals->valid[seals->count++] = seal;
+	return err;
 }
 
 size_t tx_sign(uint8_t *out, const struct tx *body, const struct keypair *pair,

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "contract/governance/node_change.h"
+#include "ledger/joined.h"
 #include "replica/replica_state.h"
 
 void ledger_begin_step(struct replica *replica)
@@ -402,12 +403,15 @@ static enum err check_signatures(
 	struct replica *replica, const struct engine_block *block)
 {
 	const struct hash *network = &replica->config.genesis->network;
+	struct seals seals;
 	enum err err = block_decode(&replica->body, block->ref.bytes);
+
+	seals.count = 0;
 	for (size_t i = 0; err == ERR_OK && i < replica->body.txs_count; i++) {
 		struct tx_view tx;
 		err = tx_open(&tx, replica->body.txs[i]);
 		if (err == ERR_OK && !mempool_contains(replica->pool.txs, &tx))
-			err = tx_verify(&tx, network);
+			err = tx_verify_once(&seals, &tx, network);
 	}
 	return err;
 }

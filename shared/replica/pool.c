@@ -1,6 +1,7 @@
 /* replica/pool.c -- the way of a transaction until it is in a block. */
 #include "replica/pool.h"
 
+#include "ledger/joined.h"
 #include "replica/replica_state.h"
 
 enum {
@@ -225,20 +226,25 @@ void pool_note_block(
 /* True if the signature of a reverted block's transaction is valid. A mined
  * block was verified before it was executed. A leader's block is verified
  * meanwhile, and may be reverted because a signature is invalid. */
-static bool is_signed(const struct replica *replica, const struct tx_view *tx)
+static bool is_signed(const struct replica *replica, struct seals *seals,
+	const struct tx_view *tx)
 {
 	return replica->host.ops->mines ||
-	       tx_verify(tx, &replica->config.genesis->network) == ERR_OK;
+	       tx_verify_once(seals, tx, &replica->config.genesis->network) ==
+		       ERR_OK;
 }
 
 void pool_return_block(struct replica *replica, const struct block *body)
 {
+	struct seals seals;
+
+	seals.count = 0;
 	for (size_t i = 0; i < body->txs_count; i++) {
 		struct tx_view tx;
 		/* If the pool is full, the transaction is lost here. Its wallet
 		 * learns that when it queries the id. */
 		if (tx_open(&tx, body->txs[i]) == ERR_OK &&
-			is_signed(replica, &tx))
+			is_signed(replica, &seals, &tx))
 			(void)pool_add(replica, &tx, true);
 	}
 }

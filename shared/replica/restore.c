@@ -2,6 +2,7 @@
 #include "replica/restore.h"
 
 #include "base/check.h"
+#include "ledger/joined.h"
 #include "replica/replica_state.h"
 
 static struct restore_verdict verdict(
@@ -113,7 +114,9 @@ static enum err verify_signatures(struct replica *replica, struct view bytes)
 {
 	const struct hash *network = &replica->config.genesis->network;
 	struct block_ref block;
+	struct seals seals;
 
+	seals.count = 0;
 	enum err err = block_open(&block, bytes, network);
 	if (err == ERR_OK)
 		err = block_verify(&block, network);
@@ -124,7 +127,7 @@ static enum err verify_signatures(struct replica *replica, struct view bytes)
 		struct tx_view tx;
 		err = tx_open(&tx, replica->body.txs[i]);
 		if (err == ERR_OK)
-			err = tx_verify(&tx, network);
+			err = tx_verify_once(&seals, &tx, network);
 	}
 	return err;
 }

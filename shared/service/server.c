@@ -9,29 +9,103 @@
 
 enum { BUSY_MS = 50 }; /* retry delay that a busy server suggests */
 
-void server_answer(struct server *server, const struct origin *origin,
-	enum message_type type, size_t body_size)
+static void send_envelope(struct server *server, const struct origin *origin,
+	struct view envelope)
 {
-	uint8_t bytes[BUS_FRAME_MAX];
 	struct bus_message to = {.route_size = origin->route_size};
-
-	CHECK(body_size > 0);
-	memcpy(to.route, origin->route, origin->route_size);
-	size_t size = envelope_build(bytes, sizeof(bytes), type,
-		view_of(server->body, body_size), server->self,
-		server->network);
-	CHECK(size > 0);
-
 	struct view frames[2] = {
 		view_of(origin->request, sizeof(origin->request)),
-		view_of(bytes, size),
+		envelope,
 	};
+
+	memcpy(to.route, origin->route, origin->route_size);
 	/* If the client is gone or stalled, the answer is lost. The client can
 	 * send its request again. */
 	enum err err = bus_answer(server->socket, &to, frames, 2);
 	if (err != ERR_OK)
 		log_debug("request", "an answer was not taken: %s",
 			err_name(err));
+}
+
+static bool same_client(const struct origin *a, const struct origin *b)
+{
+	return a->client == b->client &&
+	       view_equal(view_of(a->route, a->route_size),
+		       view_of(b->route, b->route_size));
+}
+
+/* Send the held answer number `first`, with later ones for the same client. */
+static void send_bundle(struct server *server, size_t first)
+{
+	struct held_answers *held = &server->held;
+	const struct origin *origin = &held->answers[first].origin;
+	uint8_t body[ENVELOPE_BODY_BYTES_MAX], bytes[BUS_FRAME_MAX];
+	struct bundle bundle = {.items_count = 0};
+
+	for (size_t i = first;
+		i < held->count && bundle.items_count < BUNDLE_ITEMS_MAX; i++) {
+		struct held_answer *answer = &held->answers[i];
+		if (answer->envelope.size == 0 ||
+			!same_client(&answer->origin, origin))
+			continue;
+		bundle.items[bundle.items_count++] = (struct bundled){
+			.request = view_of(answer->origin.request,
+				sizeof(answer->origin.request)),
+			.envelope = answer->envelope,
+		};
+		answer->envelope.size = 0;
+	}
+
+	size_t size = bundle_encode(body, sizeof(body), &bundle);
+	CHECK(size > 0);
+	size = envelope_build(bytes, sizeof(bytes), MESSAGE_BUNDLE,
+		view_of(body, size), server->self, server->network);
+	CHECK(size > 0);
+	send_envelope(server, origin, view_of(bytes, size));
+}
+
+void server_flush(struct server *server)
+{
+	struct held_answers *held = &server->held;
+
+	for (size_t i = 0; i < held->count; i++) {
+		if (held->answers[i].envelope.size > 0)
+			send_bundle(server, i);
+	}
+	held->count = held->used = 0;
+}
+
+static void hold(struct server *server, const struct origin *origin,
+	struct view envelope)
+{
+	struct held_answers *held = &server->held;
+
+	if (held->count == BLOCK_TXS_MAX ||
+		envelope.size > sizeof(held->bytes) - held->used)
+		server_flush(server);
+
+	uint8_t *at = held->bytes + held->used;
+	memcpy(at, envelope.data, envelope.size);
+	held->used += envelope.size;
+	held->answers[held->count++] =
+		(struct held_answer){*origin, view_of(at, envelope.size)};
+}
+
+void server_answer(struct server *server, const struct origin *origin,
+	enum message_type type, size_t body_size)
+{
+	uint8_t bytes[BUS_FRAME_MAX];
+
+	CHECK(body_size > 0);
+	size_t size = envelope_build(bytes, sizeof(bytes), type,
+		view_of(server->body, body_size), server->self,
+		server->network);
+	CHECK(size > 0);
+
+	if (origin->is_bundled && size <= sizeof(server->held.bytes))
+		hold(server, origin, view_of(bytes, size));
+	else
+		send_envelope(server, origin, view_of(bytes, size));
 }
 
 static void refuse(struct server *server, const struct origin *origin,
@@ -168,44 +242,107 @@ enum err query_decode(struct query *query)
 	return ERR_TYPE;
 }
 
+struct service {
+	enum err (*serve)(void *context, struct query *query);
+	void *context;
+};
+
+/* Serve one request of a bundle. Return what it costs elsewhere, in us. */
+static uint64_t serve_bundled(struct server *server,
+	const struct service *service, struct query *query, struct view frame)
+{
+	struct envelope envelope;
+	enum err err = envelope_open_unverified(&envelope, frame);
+
+	query->cost_us = 0;
+	if (err == ERR_OK && envelope.type != MESSAGE_SUBMIT)
+		err = ERR_TYPE;
+	if (err == ERR_OK) {
+		query->type = envelope.type;
+		query->body = envelope.body;
+		err = service->serve(service->context, query);
+	}
+	if (err != ERR_OK)
+		refuse_frame(server, &query->origin, err, frame);
+	return query->cost_us;
+}
+
+/* Clients without an enrolled key take turns in one small share. So such a
+ * client gets one request served for each message. */
+static enum err serve_bundle(struct server *server,
+	const struct service *service, struct query *query, bool is_enrolled)
+{
+	struct bundle bundle;
+	uint64_t cost_us = 0;
+	enum err err = bundle_decode(&bundle, query->body);
+
+	if (err != ERR_OK)
+		return err;
+	query->origin.is_bundled = true;
+	for (size_t i = 0; i < bundle.items_count; i++) {
+		memcpy(query->origin.request, bundle.items[i].request.data,
+			sizeof(query->origin.request));
+		if (i == 0 || is_enrolled)
+			cost_us += serve_bundled(server, service, query,
+				bundle.items[i].envelope);
+		else
+			server_refuse(server, &query->origin, ERR_BUSY);
+	}
+	query->cost_us = cost_us;
+	return ERR_OK;
+}
+
+static void serve_message(struct server *server, const struct service *service,
+	const struct bus_message *message)
+{
+	struct query query;
+	struct origin *origin = &query.origin;
+	struct envelope envelope;
+
+	query.cost_us = 0;
+	memcpy(origin->route, message->route, message->route_size);
+	origin->route_size = message->route_size;
+	origin->client = message->client;
+	origin->is_bundled = false;
+	query.sender =
+		message->has_sender ? message->sender : (struct key){{0}};
+	memcpy(origin->request, message->frames[0].data,
+		sizeof(origin->request));
+
+	enum err err =
+		envelope_open(&envelope, message->frames[1], server->network);
+	if (err == ERR_OK) {
+		query.type = envelope.type;
+		query.body = envelope.body;
+		if (query.type == MESSAGE_HELLO)
+			err = serve_hello(server, &query);
+		else if (query.type == MESSAGE_BUNDLE)
+			err = serve_bundle(
+				server, service, &query, message->has_sender);
+		else
+			err = service->serve(service->context, &query);
+	}
+
+	if (err != ERR_OK)
+		refuse_frame(server, origin, err, message->frames[1]);
+	server_flush(server);
+	bus_charge(server->socket, query.cost_us);
+}
+
 bool server_work(struct server *server, size_t requests_max,
 	enum err (*serve)(void *context, struct query *query), void *context)
 {
+	const struct service service = {serve, context};
 	struct bus_message message;
-	for (size_t i = 0; i < requests_max; i++) {
-		struct query query;
-		struct origin *origin = &query.origin;
-		struct envelope envelope;
 
+	for (size_t i = 0; i < requests_max; i++) {
 		enum err err = bus_receive(server->socket, &message);
 		if (err == ERR_TIMEOUT)
 			return false;
-		if (err != ERR_OK || message.frame_count != 2 ||
-			message.frames[0].size != sizeof(origin->request))
-			continue; /* malformed message: no answer is possible */
-
-		query.cost_us = 0;
-		memcpy(origin->route, message.route, message.route_size);
-		origin->route_size = message.route_size;
-		origin->client = message.client;
-		query.sender =
-			message.has_sender ? message.sender : (struct key){{0}};
-		memcpy(origin->request, message.frames[0].data,
-			sizeof(origin->request));
-
-		err = envelope_open(
-			&envelope, message.frames[1], server->network);
-		if (err == ERR_OK) {
-			query.type = envelope.type;
-			query.body = envelope.body;
-			err = query.type == MESSAGE_HELLO
-				      ? serve_hello(server, &query)
-				      : serve(context, &query);
-		}
-
-		if (err != ERR_OK)
-			refuse_frame(server, origin, err, message.frames[1]);
-		bus_charge(server->socket, query.cost_us);
+		/* A malformed message has no id that an answer could name. */
+		if (err == ERR_OK && message.frame_count == 2 &&
+			message.frames[0].size == REQUEST_ID_SIZE)
+			serve_message(server, &service, &message);
 	}
 	return true;
 }

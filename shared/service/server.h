@@ -11,22 +11,38 @@
 #include "gen/vote.h"
 #include "gen/policy.h"
 #include "gen/request.h"
+#include "ledger/block.h"
 #include "ledger/envelope.h"
 
-struct server {
-	struct bus_socket *socket; /* a BUS_REQUEST_SERVER */
-	const struct keypair *self;
-	const struct hash *network;
-	/* The service encodes an answer here, and then calls server_answer. */
-	uint8_t body[ENVELOPE_BODY_BYTES_MAX];
-};
+enum { REQUEST_ID_SIZE = 8 };
 
 /* The client and the request that an answer belongs to. */
 struct origin {
 	uint8_t route[64];
 	size_t route_size;
 	uint32_t client; /* number of the connection: see struct bus_message */
-	uint8_t request[8];
+	uint8_t request[REQUEST_ID_SIZE];
+	bool is_bundled; /* the request came in a bundle */
+};
+
+/* Answers to bundled requests, until server_flush. */
+struct held_answers {
+	size_t count, used;
+	struct held_answer {
+		struct origin origin;
+		struct view envelope; /* a part of `bytes`; empty: sent */
+	} answers[BLOCK_TXS_MAX];
+	uint8_t bytes[BLOCK_BYTES_MAX]; /* fits in one bundle */
+};
+
+/* Zero this struct, and set its first three members. */
+struct server {
+	struct bus_socket *socket; /* a BUS_REQUEST_SERVER */
+	const struct keypair *self;
+	const struct hash *network;
+	/* The service encodes an answer here, and then calls server_answer. */
+	uint8_t body[ENVELOPE_BODY_BYTES_MAX];
+	struct held_answers held;
 };
 
 struct query {
@@ -80,9 +96,13 @@ MUST_CHECK enum err query_decode(struct query *query);
 bool server_work(struct server *server, size_t requests_max,
 	enum err (*serve)(void *context, struct query *query), void *context);
 
-/* Send an answer, whose body_size bytes are in server->body. */
+/* Send an answer, whose body_size bytes are in server->body. An answer to a
+ * bundled request waits for server_flush. */
 void server_answer(struct server *server, const struct origin *origin,
 	enum message_type type, size_t body_size);
+/* Send the answers that wait: those for one client together. server_work does
+ * this, too. A service that answers `submit` later calls it before it waits. */
+void server_flush(struct server *server);
 void server_refuse(
 	struct server *server, const struct origin *origin, enum err err);
 /* Refuse a request, and ask the client to retry after retry_ms; 0: do not say

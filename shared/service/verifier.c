@@ -6,18 +6,29 @@
 
 #include "base/check.h"
 
+static bool is_valid(const struct verify_item *item, const struct hash *network)
+{
+	if (item->first != NULL)
+		return item->first->valid;
+	if (item->is_block)
+		return block_verify(&item->block, network) == ERR_OK;
+	return tx_verify(&item->tx, network) == ERR_OK;
+}
+
 void verify_job_run(struct verify_job *job)
 {
 	for (size_t i = 0; i < job->count; i++) {
 		struct verify_item *item = &job->items[i];
-		if (item->valid)
-			continue;
-		enum err err =
-			item->is_block
-				? block_verify(&item->block, &job->network)
-				: tx_verify(&item->tx, &job->network);
-		item->valid = err == ERR_OK;
+		item->valid = item->valid || is_valid(item, &job->network);
 	}
+}
+
+size_t verify_job_signatures(const struct verify_job *job)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < job->count; i++)
+		count += !job->items[i].valid && job->items[i].first == NULL;
+	return count;
 }
 
 static void run(void *context, void *const *jobs, size_t count)
@@ -73,16 +84,37 @@ struct verify_job *verify_job_new(const struct hash *network, uint64_t task)
 	return job;
 }
 
+bool verify_job_has_room(
+	const struct verify_job *job, size_t items, size_t bytes)
+{
+	return items <= VERIFY_ITEMS_MAX - job->count &&
+	       bytes <= sizeof(job->bytes) - job->used;
+}
+
 /* Return a cleared item if the job has room for it and `size` more bytes, else
  * NULL. */
 static struct verify_item *take(struct verify_job *job, size_t size)
 {
-	if (job->count == VERIFY_ITEMS_MAX ||
-		size > sizeof(job->bytes) - job->used)
+	if (!verify_job_has_room(job, 1, size))
 		return NULL;
 	struct verify_item *item = &job->items[job->count];
 	memset(item, 0, offsetof(struct verify_item, tx));
 	return item;
+}
+
+/* Count the item that `take` has returned, whose transaction is open now. */
+static void add_tx(struct verify_job *job, struct verify_item *item)
+{
+	item->seal = seal_of(&item->tx);
+	for (size_t i = job->count; item->tx.path.size > 0 && i-- > 0;) {
+		const struct verify_item *other = &job->items[i];
+		if (other->is_block || !seal_equal(&other->seal, &item->seal))
+			continue;
+		item->first = other->first != NULL ? other->first : other;
+		break;
+	}
+	job->used += item->tx.bytes.size;
+	job->count++;
 }
 
 enum err verify_job_add_tx(
@@ -98,8 +130,7 @@ enum err verify_job_add_tx(
 		return err;
 	item->token = token;
 	item->local = local;
-	job->used += bytes.size;
-	job->count++;
+	add_tx(job, item);
 	return ERR_OK;
 }
 
@@ -107,13 +138,11 @@ struct verify_item *verify_job_add_opened(
 	struct verify_job *job, struct view bytes, const struct hash *hash)
 {
 	struct verify_item *item = take(job, bytes.size);
-	if (item == NULL)
-		return NULL;
+	CHECK(item != NULL);
 	uint8_t *to = job->bytes + job->used;
 	memcpy(to, bytes.data, bytes.size);
 	tx_open_again(&item->tx, view_of(to, bytes.size), hash);
-	job->used += bytes.size;
-	job->count++;
+	add_tx(job, item);
 	return item;
 }
 
@@ -136,25 +165,21 @@ enum err verify_job_add_block(
 	return ERR_OK;
 }
 
-/* Return the slot of a hash in the table of verified transactions. A new hash
- * replaces the old one in its slot. */
-static size_t slot_of(const struct hash *hash)
+/* Return the slot of a seal. A new seal replaces the old one in its slot. */
+static size_t slot_of(const struct verified *verified, const struct seal *seal)
 {
-	uint32_t index;
-	memcpy(&index, hash->bytes, sizeof(index));
-	return index % VERIFIED_MAX;
+	uint64_t number;
+	memcpy(&number, seal->hash.bytes, sizeof(number));
+	return (size_t)(number * (verified->secret | 1) >>
+			(64 - VERIFIED_BITS));
 }
 
-void verified_add(struct verified *verified, const struct tx_view *tx)
+void verified_add(struct verified *verified, const struct seal *seal)
 {
-	verified->txs[slot_of(&tx->hash)] =
-		(struct verified_tx){tx->hash, tx->signature};
+	verified->seals[slot_of(verified, seal)] = *seal;
 }
 
-bool verified_has(const struct verified *verified, const struct tx_view *tx)
+bool verified_has(const struct verified *verified, const struct seal *seal)
 {
-	const struct verified_tx *found = &verified->txs[slot_of(&tx->hash)];
-	return hash_equal(&found->hash, &tx->hash) &&
-	       memcmp(&found->signature, &tx->signature,
-		       sizeof(tx->signature)) == 0;
+	return seal_equal(&verified->seals[slot_of(verified, seal)], seal);
 }

@@ -2,12 +2,13 @@
  *
  * Signatures are most of a transaction's cost, so two threads verify them. Jobs
  * go to the threads in turn and are taken back in turn, which keeps their
- * order. A table of verified transactions saves verifying the same bytes twice.
+ * order. Joined transactions of one job need one verification together, also
+ * if it fails. A table of valid seals saves verifying one again in a later job.
  */
 #ifndef PERCH_SERVICE_VERIFIER_H
 #define PERCH_SERVICE_VERIFIER_H
 
-#include "ledger/block.h"
+#include "ledger/joined.h"
 #include "service/worker.h"
 
 enum { VERIFY_ITEMS_MAX = 128, VERIFY_BYTES_MAX = 128 * 1024 };
@@ -19,8 +20,11 @@ struct verify_item {
 	bool valid;     /* the signature is valid; if set, it is not verified */
 	bool local;     /* transaction from a client of this node */
 	uint64_t token; /* the client request's token; 0: none */
-	struct key member;      /* the node that forwarded it, if not `local` */
+	struct key member; /* the node that forwarded it, if not `local` */
+	/* The job's first transaction with the same seal; NULL: this one. */
+	const struct verify_item *first;
 	struct tx_view tx;      /* transaction; points into the job's bytes */
+	struct seal seal;       /* that of `tx` */
 	struct block_ref block; /* the block, if is_block is true */
 };
 
@@ -42,12 +46,17 @@ struct verify_job *verify_job_new(const struct hash *network, uint64_t task);
 MUST_CHECK enum err verify_job_add_tx(
 	struct verify_job *job, struct view bytes, uint64_t token, bool local);
 /* The same for a transaction that tx_open has accepted before, with the hash
- * that it had then. Return the new item, with zeros in its other fields; NULL:
- * the job is full. */
+ * that it had then. Return the new item, with zeros in the sender's fields. The
+ * job must have room (CHECK). */
 struct verify_item *verify_job_add_opened(
 	struct verify_job *job, struct view bytes, const struct hash *hash);
 MUST_CHECK enum err verify_job_add_block(
 	struct verify_job *job, const struct block_ref *block);
+/* True if the job can take so many more items with so many bytes in all. */
+bool verify_job_has_room(
+	const struct verify_job *job, size_t items, size_t bytes);
+/* Return how many signatures verify_job_run has to verify. */
+size_t verify_job_signatures(const struct verify_job *job);
 /* Verify a job in the calling thread. For one or two signatures this is cheaper
  * than waking a worker. */
 void verify_job_run(struct verify_job *job);
@@ -68,18 +77,16 @@ size_t verifier_load(const struct verifier *verifier);
 /* Return the oldest pending job, or NULL if it is not finished. */
 struct verify_job *verifier_take(struct verifier *verifier);
 
-/* ---- recently verified transactions ---- */
+/* ---- recently verified seals ---- */
 
-enum { VERIFIED_MAX = 1 << 16 };
-/* The hash covers the wallet and everything that it has signed. */
-struct verified_tx {
-	struct hash hash;
-	struct signature signature;
-};
+enum { VERIFIED_BITS = 16 };
+/* Zero this struct, and set `secret` to a random number. So a wallet cannot
+ * choose seals that displace each other, or those of another wallet. */
 struct verified {
-	struct verified_tx txs[VERIFIED_MAX];
+	uint64_t secret;
+	struct seal seals[1 << VERIFIED_BITS];
 };
-void verified_add(struct verified *verified, const struct tx_view *tx);
-bool verified_has(const struct verified *verified, const struct tx_view *tx);
+void verified_add(struct verified *verified, const struct seal *seal);
+bool verified_has(const struct verified *verified, const struct seal *seal);
 
 #endif

@@ -34,15 +34,21 @@ class Alice:
         self.retry_delays = set()  # of the answers `busy`, in milliseconds
         self.stop = threading.Event()
 
-    def submission(self, number):
+    def signed(self, number):
+        """Return the id, the body and the envelope of a transaction."""
         start = pyclient.now_ms() + 3600000 + 1000 * number
-        _, _, tx = self.identity.tx([("op_reserve", {
+        return self.identity.tx([("op_reserve", {
             "port": "naha", "pad": "A", "start": start, "end": start + 300000,
             "aircraft": "", "pair": 0, "movement": 0, "wait": 0, "tier": 0,
             "alternate_port": "", "alternate_pad": "", "commitment": b"",
             "sealed": b""})])
+
+    def submission(self, tx):
         return self.identity.envelope("submit", pyclient.pack(
             "submit", chain=0, tx=tx, wait=RECEIVED))
+
+    def messages(self):
+        return [self.submission(self.signed(i)[2]) for i in range(TRANSACTIONS)]
 
     def count_answer(self, envelope):
         name, _, body = pyclient.open_envelope(self.identity.network, envelope)
@@ -55,25 +61,41 @@ class Alice:
     def flood(self):
         """Submit the same transactions again and again. Each is valid, and the
         node has to check each time whether it is on disk."""
-        envelopes = [self.submission(i) for i in range(TRANSACTIONS)]
+        envelopes = self.messages()
         socket, sent = self.link.socket, 0
         while not self.stop.is_set():
             try:
                 for _ in range(ROUND):
                     socket.send_multipart([sent.to_bytes(8, "big"), envelopes[
-                        sent % TRANSACTIONS]], zmq.DONTWAIT)
+                        sent % len(envelopes)]], zmq.DONTWAIT)
                     sent += 1
             except zmq.Again:
                 pass
             while socket.poll(0):
-                self.count_answer(socket.recv_multipart()[1])
+                for envelope in pyclient.answers_in(
+                        *socket.recv_multipart()).values():
+                    self.count_answer(envelope)
         self.context.destroy(0)
 
 
-def operator_floods():
+class JoiningAlice(Alice):
+    """She sends 16 transactions with each signature and message."""
+
+    def messages(self):
+        return [self.bundle(first) for first in range(0, TRANSACTIONS, 16)]
+
+    def bundle(self, first):
+        txs = self.identity.join(
+            [self.signed(first + i)[1] for i in range(16)])
+        return self.identity.envelope("bundle", pyclient.pack("bundle", items=[
+            {"request": i.to_bytes(8, "big"), "envelope": self.submission(tx)}
+            for i, tx in enumerate(txs)]))
+
+
+def operator_floods(flooder=Alice):
     with Cluster(nodes=3) as c:
         before = processes(c.dir + "/conf/")
-        alice = Alice(c, c.json["nodes"][0])
+        alice = flooder(c, c.json["nodes"][0])
         flood = threading.Thread(target=alice.flood)
         flood.start()
         try:
@@ -95,5 +117,9 @@ def operator_floods():
         expect(0 not in alice.retry_delays, "busy, but not until when")
 
 
+def operator_floods_with_joined_transactions():
+    operator_floods(JoiningAlice)
+
+
 if __name__ == "__main__":
-    main(operator_floods)
+    main(operator_floods, operator_floods_with_joined_transactions)

@@ -15,7 +15,7 @@
 #include "gen/request.h"
 #include "gen/table.h"
 #include "lab/link.h"
-#include "ledger/block.h"
+#include "ledger/joined.h"
 #include "support/wire_any.h"
 #include "wire/explain.h"
 #include "wire/wire.h"
@@ -113,6 +113,9 @@ static void fuzz_open(struct view bytes)
 		CHECK(decode(schema_find("envelope"), bytes) == ERR_OK);
 		CHECK(decode(schema_find("tx"), tx.signed_bytes) == ERR_OK);
 		CHECK(tx_verify(&tx, &network) != ERR_OK);
+		/* Only a path leads away from the transaction's hash. */
+		struct seal seal = seal_of(&tx);
+		CHECK(hash_equal(&seal.hash, &tx.hash) == (tx.path.size == 0));
 	}
 	/* Use the network id that the block itself names. */
 	if (block_header_of(bytes, &header))

@@ -369,9 +369,29 @@ def clearance_example(out, network, nodes, txs, receipts, reservation, label,
 
     out.vector("clearance_file", label, {
         "version": 1, "reservation": reservation, "header": header,
-        "sides": sides(2, 3), "tx": txs[2], "tx_path": path(txs),
+        "sides": sides(2, 3), "tx": txs[2],
         "receipt": receipts[2], "receipt_path": path(receipts),
         "signatures": signatures, "round": number})
+
+
+def joined_example(out, network):
+    out.note("Three joined transactions of the key with the seed 07 ... 07.")
+    wallet = nacl.signing.SigningKey(bytes([7]) * 32)
+    key = wallet.verify_key.encode()
+    bodies = [out.pack("tx", {
+        "id": bytes([number]) * 16, "wallet": key,
+        "valid_until": START + 60000, "mode": 0, "ops": [{
+            "kind": out.rules["op_cancel"].op,
+            "body": out.pack("op_cancel", out.make(
+                out.rules["op_cancel"], "least"))}]}) for number in range(3)]
+    hashes = [blake2b(body) for body in bodies]
+    root = out.value("joined_root", merkle_top(hashes))
+    signature = wallet.sign(signed(network, "joined", root)).signature
+    for index, body in enumerate(bodies):
+        out.vector("envelope", "joined_%d" % index, {
+            "version": 1, "type": out.rules["tx"].message, "sender": key,
+            "body": body, "signature": signature + bytes([sides(index, 3)]) +
+            b"".join(merkle_path(hashes, index))})
 
 
 def roots(out):
@@ -392,6 +412,7 @@ def build():
     network, node = example(out)
     proof_example(out, network, node)
     certificate_example(out, network)
+    joined_example(out, network)
     roots(out)
     out.note("The least and the greatest of every rule (sizes kept short).")
     for name, rule in out.rules.items():

@@ -79,6 +79,11 @@ def unpack(rule, data):
 
 
 def verify(name, network, key, body, signature):
+    if name == "tx" and len(signature) > 64:
+        must(len(signature) in (97, 129, 161, 193), "a malformed path")
+        path = [signature[i:i + 32] for i in range(65, len(signature), 32)]
+        name, body = "joined", climb_sides(h(body), path, signature[64])
+        signature = signature[:64]
     try:
         nacl.signing.VerifyKey(key).verify(
             signed_bytes(name, network, body), signature)
@@ -97,6 +102,15 @@ def open_envelope(network, data):
     else:
         must(envelope["signature"] == b"", "a superfluous signature")
     return name, envelope["sender"], envelope["body"]
+
+
+def answers_in(request, data):
+    """Return the envelopes of a message by their request ids."""
+    envelope = unpack("envelope", data)
+    if NAMES[envelope["type"]] != "bundle":
+        return {request: data}
+    return {item["request"]: item["envelope"]
+            for item in unpack("bundle", envelope["body"])["items"]}
 
 
 class Identity(messages.Identity):
@@ -121,6 +135,21 @@ class Identity(messages.Identity):
                           "body": pack(rule, **fields)}
                          for rule, fields in operations])
         return tx_id, body, self.envelope("tx", body)
+
+    def join(self, bodies):
+        """Sign 2, 4, 8 or 16 bodies together. Return their envelopes."""
+        levels = [[h(body) for body in bodies]]
+        while len(levels[-1]) > 1:
+            levels.append([h(b"\1", *pair) for pair in zip(
+                levels[-1][::2], levels[-1][1::2])])
+        signature = self.secret.sign(signed_bytes(
+            "joined", self.network, levels.pop()[0])).signature
+        return [pack("envelope", version=1, type=RULES["tx"]["message"],
+                     sender=self.key, body=body,
+                     signature=signature + bytes([index]) + b"".join(
+                         level[index >> i ^ 1]
+                         for i, level in enumerate(levels)))
+                for index, body in enumerate(bodies)]
 
     def reservation_id(self, tx_id, index):
         return h(b"perch/reservation", self.key, tx_id, bytes([index]))[:16]
@@ -149,11 +178,19 @@ class Link:
             [request, self.identity.envelope(name, body)])
         return request
 
+    def send_bundle(self, envelopes):
+        """Return the id of each request."""
+        requests = [os.urandom(8) for _ in envelopes]
+        self.socket.send_multipart([requests[0], self.identity.envelope(
+            "bundle", pack("bundle", items=[
+                {"request": request, "envelope": envelope}
+                for request, envelope in zip(requests, envelopes)]))])
+        return requests
+
     def receive(self, request):
         while request not in self.waiting:
             must(self.socket.poll(PATIENCE_MS), "no answer")
-            answered, envelope = self.socket.recv_multipart()
-            self.waiting[answered] = envelope
+            self.waiting.update(answers_in(*self.socket.recv_multipart()))
         name, sender, body = open_envelope(
             self.identity.network, self.waiting.pop(request))
         must(sender == self.server, "an answer of somebody else")
@@ -232,8 +269,7 @@ def check_certificate(network, certificate):
     return set(signers), statement
 
 
-def climb_sides(item, path, sides):
-    r = h(b"\0", item)
+def climb_sides(r, path, sides):
     for i, p in enumerate(path):
         r = h(b"\1", p, r) if sides >> i & 1 else h(b"\1", r, p)
     must(sides >> len(path) == 0, "sides beyond the path")
@@ -251,9 +287,8 @@ def check_clearance(network, signers, needed, data):
     found, _ = check_certificate(network, {
         "statement": statement, "signatures": file["signatures"]})
     must(len(found & signers) >= needed, "too few signers")
-    for item, root in (("tx", "tx_root"), ("receipt", "receipt_root")):
-        must(climb_sides(file[item], file[item + "_path"], file["sides"]) ==
-             header[root], root)
+    must(climb_sides(h(b"\0", file["receipt"]), file["receipt_path"],
+                     file["sides"]) == header["receipt_root"], "receipt_root")
     envelope = unpack("envelope", file["tx"])
     verify("tx", network, envelope["sender"], envelope["body"],
            envelope["signature"])

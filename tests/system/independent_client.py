@@ -267,6 +267,41 @@ def check_timetable(world):
          "the timetable is not what the state root says")
 
 
+def check_joined(world, number):
+    """Send joined transactions in a bundle to a node. Each gets its own result,
+    and the granted ones are in one block. Signed alone, each is the same."""
+    link, alice = world.link(number), world.alice
+    first = 200 + 40 * number
+    bodies = [alice.tx([world.reserve(first + minutes)], valid_ms=valid_ms)[1]
+              for minutes, valid_ms in (
+                  (0, MINUTE), (0, MINUTE), (10, -MINUTE), (10, MINUTE),
+                  (20, MINUTE), (20, MINUTE), (30, MINUTE), (30, MINUTE))]
+    txs = alice.join(bodies)
+    txs[6] = txs[6][:-1] + bytes([txs[6][-1] ^ 1])
+    txs[7] = txs[7][:-1]
+    requests = link.send_bundle([alice.envelope("submit", pyclient.pack(
+        "submit", chain=0, tx=tx, wait=2)) for tx in txs] + [
+            alice.envelope("status_query", pyclient.pack("status_query"))])
+
+    for index, code in ((2, "expired"), (6, "signature"), (7, "encoding"),
+                        (8, "type")):
+        expect_refused(code, lambda i=index: link.receive(requests[i]))
+    replies = {i: link.receive(requests[i])[1] for i in (0, 1, 3, 4, 5)}
+    receipts = [unpack("receipt", r["receipt"]) for r in replies.values()]
+    must([r["ops"][0]["code"] == 0 for r in receipts] ==
+         [True, False, True, True, False], "receipts: %s" % receipts)
+    must(len({r["block"] for r in replies.values()}) == 1, "several blocks")
+
+    _, again = link.ask("submit", chain=0, wait=2,
+                        tx=alice.envelope("tx", bodies[3]))
+    must(again["block"] == replies[3]["block"] and
+         again["receipt"] == replies[3]["receipt"], "sent again: %s" % again)
+    _, blocks = link.ask("blocks_query", chain=0, blocks_max=1,
+                         **{"from": again["height"]})
+    tx = unpack("block", blocks["blocks"][0])["txs"][again["index"]]
+    must(pyclient.open_envelope(world.network, tx)[2] == bodies[3], "its place")
+
+
 def an_independent_client(running):
     running.wait_leader()
     world = World(running)
@@ -274,6 +309,7 @@ def an_independent_client(running):
     check_chain(world, height)
     for number in range(len(world.nodes)):
         check_proposers(world, world.link(number))
+        check_joined(world, number)
     check_refusals(world)
     check_waiting(world)
     check_topics(world)

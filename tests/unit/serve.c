@@ -33,6 +33,11 @@ void server_refuse_because(struct server *server, const struct origin *origin,
 	server_refuse(server, origin, err);
 }
 
+void server_flush(struct server *server)
+{
+	(void)server;
+}
+
 bool server_work(struct server *server, size_t requests_max,
 	enum err (*serve)(void *context, struct query *query), void *context)
 {

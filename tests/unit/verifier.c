@@ -85,21 +85,23 @@ TEST(stop)
 		verifier_submit(&bench.verifier, job_of(i));
 }
 
-/* A transaction counts as verified only with the signature that was valid for
- * it. */
+/* A transaction counts as verified only with the wallet and the signature that
+ * were valid for it. */
 TEST(verified)
 {
 	struct verified *verified = calloc(1, sizeof(*verified));
-	struct tx_view one = {.hash = {{1}}, .signature = {{2}}};
-	struct tx_view content = one, signature = one;
+	struct seal one = {.hash = {{1}}, .signature = {{2}}};
+	struct seal content = one, wallet = one, signature = one;
 
 	assert_non_null(verified);
 	content.hash.bytes[HASH_SIZE - 1] ^= 1;
+	wallet.wallet.bytes[KEY_SIZE - 1] ^= 1;
 	signature.signature.bytes[SIGNATURE_SIZE - 1] ^= 1;
 	assert_false(verified_has(verified, &one));
 	verified_add(verified, &one);
 	assert_true(verified_has(verified, &one));
 	assert_false(verified_has(verified, &content));
+	assert_false(verified_has(verified, &wallet));
 	assert_false(verified_has(verified, &signature));
 	free(verified);
 }

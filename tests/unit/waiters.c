@@ -86,6 +86,11 @@ void server_answer(struct server *server, const struct origin *origin,
 	fail_msg("message %d was not asked for", type);
 }
 
+void server_flush(struct server *server)
+{
+	(void)server;
+}
+
 static struct node *fixture;
 
 static void set_up(void)

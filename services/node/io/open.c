@@ -435,6 +435,7 @@ enum err io_open(struct io **out, const struct io_config *config, char why[300])
 	io->index_commit_at = INT64_MAX;
 	io->unverified = tx_queue_new();
 	io->verified = memory_new(sizeof(*io->verified));
+	io->verified->secret = clock_random();
 	io->relay = calloc(1, sizeof(*io->relay));
 	CHECK(io->relay != NULL);
 

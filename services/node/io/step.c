@@ -61,7 +61,7 @@ static void on_tx_verified(struct io *io, const struct verify_item *item)
 		space_limits(&io->space, &item->tx, now)) {
 		err = ERR_BUSY;
 	} else if (item->valid) {
-		verified_add(io->verified, &item->tx);
+		verified_add(io->verified, &item->seal);
 		struct replica_event event = {
 			.type = REPLICA_EVENT_SUBMIT,
 			.submit.tx = &item->tx,
@@ -94,7 +94,7 @@ static void on_save_verified(struct io *io, const struct verify_job *job)
 		if (!item->valid)
 			io->has_invalid = true;
 		else if (!item->is_block)
-			verified_add(io->verified, &item->tx);
+			verified_add(io->verified, &item->seal);
 	}
 
 	if (!job->is_last)

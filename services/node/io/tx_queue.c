@@ -15,11 +15,22 @@ struct queued_tx {
 	bool local;
 	uint64_t token;
 	uint32_t next_free;
+	uint32_t next_joined; /* the next one with this seal, or TABLE_NONE */
+};
+
+/* The transactions that came last, if they are joined and still here. */
+struct newest_txs {
+	size_t count, bytes; /* count 0: there are none */
+	uint32_t last;
+	struct key sender;
+	struct seal seal;
 };
 
 struct tx_queue {
 	struct fair_queue *order;
 	uint32_t count, free_first;
+	struct newest_txs newest;
+	uint64_t joined;
 	struct queued_tx txs[TX_QUEUE_MAX];
 };
 
@@ -45,6 +56,28 @@ void tx_queue_free(struct tx_queue **queue)
 	*queue = NULL;
 }
 
+/* Link a new transaction to the one before it, if they share a signature. */
+static void link_joined(struct tx_queue *queue, const struct key *sender,
+	const struct tx_view *tx, uint32_t index)
+{
+	struct newest_txs *newest = &queue->newest;
+	struct seal seal = seal_of(tx);
+
+	if (tx->path.size > 0 && newest->count > 0 &&
+		newest->count < JOINED_MAX &&
+		newest->bytes + tx->bytes.size <= VERIFY_BYTES_MAX &&
+		key_equal(&newest->sender, sender) &&
+		seal_equal(&newest->seal, &seal)) {
+		queue->txs[newest->last].next_joined = index;
+		queue->joined++;
+	} else {
+		*newest = (struct newest_txs){.sender = *sender, .seal = seal};
+	}
+	newest->count++;
+	newest->bytes += tx->bytes.size;
+	newest->last = index;
+}
+
 enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 	const struct key *member, const struct tx_view *tx, uint64_t token)
 {
@@ -63,6 +96,7 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 		.hash = tx->hash,
 		.local = member == NULL,
 		.token = token,
+		.next_joined = TABLE_NONE,
 	};
 	CHECK(queued->bytes != NULL);
 	memcpy(queued->bytes, tx->bytes.data, tx->bytes.size);
@@ -70,12 +104,18 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 		queued->member = *member;
 
 	fair_queue_add(queue->order, sender, index, tx->bytes.size);
+	link_joined(queue, sender, tx, index);
 	return ERR_OK;
 }
 
 size_t tx_queue_count(const struct tx_queue *queue)
 {
 	return queue->count;
+}
+
+uint64_t tx_queue_joined(const struct tx_queue *queue)
+{
+	return queue->joined;
 }
 
 static void drop(struct tx_queue *queue, uint32_t index)
@@ -87,22 +127,43 @@ static void drop(struct tx_queue *queue, uint32_t index)
 	queued->next_free = queue->free_first;
 	queue->free_first = index;
 	queue->count--;
+	if (index == queue->newest.last)
+		queue->newest.count = 0;
+}
+
+/* Move a transaction and those that are linked to it. False: the job has no
+ * room for all of them. */
+static bool take_joined(
+	struct tx_queue *queue, struct verify_job *job, uint32_t first)
+{
+	size_t count = 0, bytes = 0;
+	for (uint32_t i = first; i != TABLE_NONE;
+		i = queue->txs[i].next_joined) {
+		count++;
+		bytes += queue->txs[i].size;
+	}
+	if (!verify_job_has_room(job, count, bytes))
+		return false;
+
+	for (uint32_t i = first, next; i != TABLE_NONE; i = next) {
+		const struct queued_tx *queued = &queue->txs[i];
+		struct verify_item *item = verify_job_add_opened(job,
+			view_of(queued->bytes, queued->size), &queued->hash);
+		item->token = queued->token;
+		item->local = queued->local;
+		item->member = queued->member;
+		next = queued->next_joined;
+		drop(queue, i);
+	}
+	return true;
 }
 
 void tx_queue_take(struct tx_queue *queue, struct verify_job *job, size_t max)
 {
-	struct fair_queue_walk walk = fair_queue_first(queue->order);
-	uint32_t index;
-	while (max-- > 0 &&
-		(index = fair_queue_next(queue->order, &walk)) != TABLE_NONE) {
-		const struct queued_tx *queued = &queue->txs[index];
-		struct verify_item *item = verify_job_add_opened(job,
-			view_of(queued->bytes, queued->size), &queued->hash);
-		if (item == NULL)
+	while (job->count < max && queue->count > 0) {
+		struct fair_queue_walk walk = fair_queue_first(queue->order);
+		if (!take_joined(
+			    queue, job, fair_queue_next(queue->order, &walk)))
 			return;
-		item->token = queued->token;
-		item->local = queued->local;
-		item->member = queued->member;
-		drop(queue, index);
 	}
 }

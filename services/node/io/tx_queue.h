@@ -5,6 +5,10 @@
  * sender may have as many transactions here as are still free: one alone fills
  * half of the queue, and there is always room for another one (Choudhury and
  * Hahne, "Dynamic queue length thresholds", 1998).
+ *
+ * Joined transactions that come one after the other leave the queue together,
+ * so that one job verifies their signature, and one block can have them all.
+ * Each of them uses up a turn.
  */
 #ifndef PERCH_NODE_IO_TX_QUEUE_H
 #define PERCH_NODE_IO_TX_QUEUE_H
@@ -26,7 +30,10 @@ MUST_CHECK enum err tx_queue_put(struct tx_queue *queue,
 	const struct key *sender, const struct key *member,
 	const struct tx_view *tx, uint64_t token);
 size_t tx_queue_count(const struct tx_queue *queue);
-/* Move the next transactions to a job, `max` at most. */
+/* Return how many transactions so far needed no verification of their own,
+ * because they were joined to the one before. */
+uint64_t tx_queue_joined(const struct tx_queue *queue);
+/* Move the next transactions to a job, until it has `max` or is full. */
 void tx_queue_take(struct tx_queue *queue, struct verify_job *job, size_t max);
 
 #endif

@@ -21,7 +21,8 @@ enum {
 static void start_job(struct io *io, struct verify_job *job)
 {
 	struct verify_job **end = &io->verified_jobs;
-	if (job->count > INLINE_MAX || verifier_load(&io->verifier) > 0) {
+	if (verify_job_signatures(job) > INLINE_MAX ||
+		verifier_load(&io->verifier) > 0) {
 		verifier_submit(&io->verifier, job);
 		return;
 	}
@@ -31,15 +32,15 @@ static void start_job(struct io *io, struct verify_job *job)
 	*end = job;
 }
 
-/* Add a block's transaction to the job. If the same bytes were verified before,
- * mark them as valid. */
+/* Add a block's transaction to the job. If its seal was verified before,
+ * mark it as valid. */
 static enum err add_tx(struct io *io, struct verify_job *job, struct view tx)
 {
 	enum err err = verify_job_add_tx(job, tx, 0, false);
 	if (err != ERR_OK)
 		return err;
 	struct verify_item *item = &job->items[job->count - 1];
-	item->valid = verified_has(io->verified, &item->tx);
+	item->valid = verified_has(io->verified, &item->seal);
 	return ERR_OK;
 }
 
@@ -83,7 +84,7 @@ void io_verify_queued(struct io *io)
 		tx_queue_take(io->unverified, job, TXS_IN_JOB_MAX);
 		for (size_t i = 0; i < job->count; i++)
 			job->items[i].valid =
-				verified_has(io->verified, &job->items[i].tx);
+				verified_has(io->verified, &job->items[i].seal);
 		io->txs_at_verifier += job->count;
 		start_job(io, job);
 	}

@@ -5,9 +5,11 @@
 
 #include <string.h>
 
+#include "base/check.h"
 #include "clock/clock.h"
 
-enum { NEXT_PAUSE_MS = 50, SUBMISSION_US = 400 };
+enum { NEXT_PAUSE_MS = 50, SUBMISSION_US = 400, JOINED_US = 10 };
+enum { OP_FRAME_BYTES = 4 }; /* encoding around the body of an operation */
 
 static enum err serve_head(struct node_chain *chain, const struct query *query)
 {
@@ -281,6 +283,20 @@ static uint64_t submission_us(const struct query *query)
 		       : SUBMISSION_US + query->submit.tx.size / 2;
 }
 
+/* Return the cost of a transaction that is verified with the one before it, and
+ * travels with it. Its operations cost as much as they would in that one. */
+static uint64_t joined_us(const struct query *query)
+{
+	struct tx_view tx;
+	uint64_t cost = JOINED_US;
+	enum err err = tx_open(&tx, query->submit.tx);
+
+	CHECK(err == ERR_OK);
+	for (size_t i = 0; i < tx.body.ops_count; i++)
+		cost += (OP_FRAME_BYTES + tx.body.ops[i].body.size) / 2;
+	return cost;
+}
+
 static enum err serve(void *context, struct query *query)
 {
 	struct node *node = context;
@@ -303,8 +319,14 @@ static enum err serve(void *context, struct query *query)
 			chain = find_chain(node, query->chain);
 		if (query->type == MESSAGE_SUBMIT)
 			query->cost_us = submission_us(query);
-		return chain == NULL ? ERR_CHAIN
-				     : handlers[i].serve(chain, query);
+		if (chain == NULL)
+			return ERR_CHAIN;
+
+		uint64_t joined = tx_queue_joined(chain->io->unverified);
+		err = handlers[i].serve(chain, query);
+		if (tx_queue_joined(chain->io->unverified) > joined)
+			query->cost_us = joined_us(query);
+		return err;
 	}
 	return ERR_TYPE;
 }

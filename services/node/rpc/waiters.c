@@ -372,6 +372,7 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 		if (status >= waiter->wait)
 			answer_step(node, waiter, block, i, status);
 	}
+	server_flush(&node->server);
 }
 
 void waiters_sweep(struct node_chain *chain, time_ms block_time)
