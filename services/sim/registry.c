@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "grow.h"
+#include "ledger/joined.h"
 #include "world.h"
 
 /* Keep the bytes of a signed transaction until the end of the run. */
@@ -32,6 +33,33 @@ static struct id new_id(struct sim_world *world, uint32_t index)
 	return id;
 }
 
+/* Sign every second transaction as a joined one. The hashes of earlier ones
+ * fill its tree. So a node gets it without the others of its group, as after a
+ * lost message. */
+static size_t sign(const struct sim_world *world, uint8_t out[TX_BYTES_MAX],
+	const struct tx *body, const struct keypair *pair)
+{
+	static uint8_t bytes[TX_BYTES_MAX];
+	const struct hash *network = &world->setup->genesis->network;
+	const struct clients *clients = &world->clients;
+	size_t count = clients->tx_count % JOINED_MAX + 1;
+	struct hash hashes[JOINED_MAX];
+	struct joined joined;
+
+	if (count % 2 == 1)
+		return tx_sign(out, body, pair, network);
+
+	struct view encoded =
+		view_of(bytes, tx_encode(bytes, sizeof(bytes), body));
+	size_t place = clients->tx_count / JOINED_MAX % count;
+	for (size_t i = 0; i < count; i++)
+		hashes[i] = i == place
+				    ? hash_bytes(encoded)
+				    : clients->txs[i % (count - 1)]->view.hash;
+	joined_sign(&joined, hashes, count, pair, network);
+	return joined_write(out, TX_BYTES_MAX, &joined, place, encoded);
+}
+
 struct sim_tx *registry_sign(struct sim_world *world,
 	const struct keypair *pair, uint32_t owner, struct tx *body,
 	struct sim_tx *same_id)
@@ -41,8 +69,7 @@ struct sim_tx *registry_sign(struct sim_world *world,
 	uint32_t index = (uint32_t)clients->tx_count;
 	body->wallet = pair->key;
 	body->id = same_id ? same_id->view.body.id : new_id(world, index);
-	size_t size =
-		tx_sign(bytes, body, pair, &world->setup->genesis->network);
+	size_t size = sign(world, bytes, body, pair);
 	CHECK(size > 0);
 	struct sim_tx *tx = keep_tx(world, view_of(bytes, size), owner);
 	tx->index = index;
