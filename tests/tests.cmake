@@ -140,6 +140,7 @@ foreach(file ${unit_tests})
 endforeach()
 
 # These tests set the time, and count the signatures that are verified.
+target_link_options(unit_joining PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)
 
 # Tests of multi-threaded code, for run/test.sh tsan.

@@ -6,7 +6,6 @@
 
 #include "client/host.h"
 #include "client/internal.h"
-#include "client/leader.h"
 #include "clock/clock.h"
 #include "ledger/trial.h"
 #include "wire/aircraft_id.h"
@@ -76,13 +75,13 @@ static enum perch_err ask(struct perch *client, int target, uint8_t query_type,
 /* ---- transactions ---- */
 
 static void tx_body(
-	const struct perch *client, struct perch_tx *from, struct tx *out)
+	const struct key *wallet, struct perch_tx *from, struct tx *out)
 {
 	if (from->valid_until == 0)
 		from->valid_until = clock_wall() + PERCH_VALID_MS;
 	memset(out, 0, sizeof(*out));
 	memcpy(&out->id, &from->id, sizeof(out->id));
-	out->wallet = client->pair.key;
+	out->wallet = *wallet;
 	out->valid_until = (uint64_t)from->valid_until;
 	out->mode = from->mode == PERCH_ALL ? 0 : 1;
 	out->ops_count = from->op_count;
@@ -101,7 +100,7 @@ static enum perch_err sign_for(struct perch *client, const struct hash *network,
 
 	if (tx->op_count < 1 || tx->op_count > PERCH_OPS_MAX)
 		return PERCH_ERR_LENGTH;
-	tx_body(client, tx, &body);
+	tx_body(&client->pair.key, tx, &body);
 	signed_size = tx_sign(out, &body, &client->pair, network);
 	if (signed_size == 0)
 		return PERCH_ERR_LENGTH;
@@ -129,50 +128,92 @@ static void note_reset(struct perch *client, const struct tx *tx)
 	}
 }
 
+/* Create the request for a transaction, but do not send it. */
+static enum err submit_new(struct perch *client, struct request **out,
+	const struct tx *tx, const struct hash *hash, enum perch_status wait)
+{
+	if (client->net.node_count == 0 || wait < PERCH_RECEIVED ||
+		wait > PERCH_FINAL)
+		return ERR_CONFIG;
+	if (wait == PERCH_ORDERED && !watch_has_room(client))
+		return ERR_FULL;
+	enum err err = request_new_tx(client, out);
+	if (err != ERR_OK)
+		return err;
+
+	note_reset(client, tx);
+	(*out)->tx = (struct request_tx){
+		.wallet = tx->wallet,
+		.id = tx->id,
+		.has_content = true,
+		.hash = *hash,
+		.op_count = tx->ops_count,
+		.valid_until = tx->valid_until,
+		.wait = wait,
+	};
+	return ERR_OK;
+}
+
 enum perch_err perch_submit_signed(struct perch *client, const uint8_t *bytes,
 	size_t size, enum perch_status wait, uint64_t *request)
 {
 	struct request *pending;
 	struct tx_view tx;
-	enum err err;
+	enum err err = tx_open(&tx, view_of(bytes, size));
 
-	if (client->net.node_count == 0 || wait == PERCH_UNKNOWN)
-		return PERCH_ERR_CONFIG;
-	if (wait == PERCH_ORDERED && !watch_has_room(client))
-		return PERCH_ERR_FULL;
-	err = tx_open(&tx, view_of(bytes, size));
 	if (err == ERR_OK)
-		err = ask_new(client, ANY_NODE, &pending, MESSAGE_SUBMIT,
-			MESSAGE_TX_STATUS,
-			ENCODE(client, submit, .chain = client->chain,
-				.tx = view_of(bytes, size),
-				.wait = (uint64_t)wait - 1));
+		err = submit_new(client, &pending, &tx.body, &tx.hash, wait);
 	if (err != ERR_OK)
 		return (enum perch_err)err;
-	note_reset(client, &tx.body);
-	pending->tx.wallet = tx.body.wallet;
-	pending->tx.id = tx.body.id;
-	pending->tx.has_content = true;
-	pending->tx.hash = tx.hash;
-	pending->tx.op_count = tx.body.ops_count;
-	pending->tx.valid_until = tx.body.valid_until;
-	pending->tx.wait = wait;
 	*request = pending->number;
-	conns_send(client, pending, clock_monotonic());
-	leader_search(client, clock_monotonic());
+	joining_send_signed(client, pending, tx.bytes, clock_monotonic());
+	return PERCH_OK;
+}
+
+static enum perch_err submit_alone(struct perch *client,
+	const struct keypair *pair, const struct tx *body,
+	enum perch_status wait, uint64_t *request)
+{
+	uint8_t bytes[TX_BYTES_MAX];
+	size_t size = tx_sign(bytes, body, pair, &client->network);
+
+	if (size == 0)
+		return PERCH_ERR_LENGTH;
+	return perch_submit_signed(client, bytes, size, wait, request);
+}
+
+enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
+	struct perch_tx *tx, enum perch_status wait, uint64_t *request)
+{
+	time_ms now = clock_monotonic();
+	struct request *pending;
+	struct tx body;
+
+	if (tx->op_count < 1 || tx->op_count > PERCH_OPS_MAX)
+		return PERCH_ERR_LENGTH;
+	tx_body(&pair->key, tx, &body);
+	struct view bytes = joining_encode(client, &body, now);
+	if (bytes.size == 0)
+		return submit_alone(client, pair, &body, wait, request);
+
+	struct hash hash = hash_bytes(bytes);
+	enum err err = submit_new(client, &pending, &body, &hash, wait);
+	if (err != ERR_OK)
+		return (enum perch_err)err;
+	*request = pending->number;
+	joining_add(client, pending, pair, now);
 	return PERCH_OK;
 }
 
 enum perch_err perch_submit(struct perch *client, struct perch_tx *tx,
 	enum perch_status wait, uint64_t *request)
 {
-	uint8_t bytes[PERCH_TX_BYTES_MAX];
-	size_t size;
-	enum perch_err err = perch_sign(client, tx, bytes, &size);
+	return perch_submit_as(client, &client->pair, tx, wait, request);
+}
 
-	if (err != PERCH_OK)
-		return err;
-	return perch_submit_signed(client, bytes, size, wait, request);
+void perch_flush(struct perch *client)
+{
+	joining_flush(client, clock_monotonic());
 }
 
 enum perch_err perch_ask_tx(struct perch *client,
@@ -192,6 +233,7 @@ enum perch_err perch_ask_tx(struct perch *client,
 	if (err != ERR_OK)
 		return (enum perch_err)err;
 	pending->tx = tx;
+	perch_flush(client); /* the transaction may wait here */
 	return ask_send(client, pending, request);
 }
 

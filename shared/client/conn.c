@@ -76,23 +76,6 @@ void conn_distrust(
 	conn_fail(client, conn, err, why);
 }
 
-void perch_change_key(struct perch *client, const struct keypair *pair)
-{
-	client->pair = *pair;
-	bus_set_identity(client->bus, pair);
-
-	for (size_t i = 0; i < client->conn_count; i++) {
-		struct conn *conn = &client->conns[i];
-
-		if (conn->state == PERCH_IDLE)
-			continue;
-		conn->backoff = CLIENT_BACKOFF_MIN_MS;
-		conn_fail(client, conn, ERR_UNREACHABLE,
-			"the client connects with another key");
-		conn_open(client, conn);
-	}
-}
-
 void conn_retry_reset(struct conn *conn, time_ms now)
 {
 	if (conn->err != ERR_RESET)
@@ -514,32 +497,9 @@ static time_ms patience(const struct perch *client,
 	       2 * conn->round_trip;
 }
 
-void conns_send(struct perch *client, struct request *request, time_ms now)
+void conn_note_sent(struct perch *client, struct conn *conn,
+	struct request *request, time_ms now)
 {
-	struct conn *conn = conn_choose(client, request, now);
-	struct view frames[2];
-	enum err err;
-
-	if (conn == NULL && request->checking) {
-		request_cancel_check(client, request);
-		conn = conn_choose(client, request, now);
-	}
-	if (conn == NULL)
-		return;
-	frames[0] = view_of(&request->id, sizeof(request->id));
-	frames[1] = view_of(request->query.frame, request->query.frame_size);
-	err = bus_send(conn->request_socket, frames, 2);
-	if (err == ERR_BUSY) {
-		request->not_before = now + 1;
-		requests_check_by(client, request->not_before);
-		return;
-	}
-	if (err != ERR_OK) {
-		conn_fail(client, conn, ERR_UNREACHABLE,
-			"the connection was lost");
-		requests_check_by(client, now);
-		return;
-	}
 	request->node = conn->index;
 	if (conn->index < (int)client->net.node_count)
 		request->tried |= UINT64_C(1) << conn->index;
@@ -549,6 +509,74 @@ void conns_send(struct perch *client, struct request *request, time_ms now)
 	conn->in_flight++;
 	requests_check_by(client, request->patience_until);
 	requests_check_by(client, request->deadline);
+}
+
+static struct view frame_of(const struct request *request)
+{
+	return view_of(request->query.frame, request->query.frame_size);
+}
+
+/* Encode a bundle of requests in client->scratch. */
+static struct view bundle_of(
+	struct perch *client, struct request *const *requests, size_t count)
+{
+	uint8_t body[ENVELOPE_BODY_BYTES_MAX];
+	struct bundle bundle = {.items_count = count};
+
+	CHECK(count <= BUNDLE_ITEMS_MAX);
+	for (size_t i = 0; i < count; i++)
+		bundle.items[i] = (struct bundled){
+			view_of(&requests[i]->id, sizeof(requests[i]->id)),
+			frame_of(requests[i]),
+		};
+
+	size_t size = bundle_encode(body, sizeof(body), &bundle);
+	CHECK(size > 0);
+	size = envelope_build(client->scratch, BUS_FRAME_MAX, MESSAGE_BUNDLE,
+		view_of(body, size), &client->pair, &client->network);
+	CHECK(size > 0);
+	return view_of(client->scratch, size);
+}
+
+void conns_send_together(struct perch *client, struct request *const *requests,
+	size_t count, time_ms now)
+{
+	struct request *first = requests[0];
+	struct conn *conn = conn_choose(client, first, now);
+	struct view frames[2];
+
+	if (conn == NULL && first->checking) {
+		request_cancel_check(client, first);
+		conn = conn_choose(client, first, now);
+	}
+	if (conn == NULL)
+		return;
+
+	frames[0] = view_of(&first->id, sizeof(first->id));
+	frames[1] = count == 1 ? frame_of(first)
+			       : bundle_of(client, requests, count);
+	enum err err = bus_send(conn->request_socket, frames, 2);
+	if (err != ERR_OK && err != ERR_BUSY) {
+		conn_fail(client, conn, ERR_UNREACHABLE,
+			"the connection was lost");
+		requests_check_by(client, now);
+		return;
+	}
+
+	for (size_t i = 0; i < count; i++) {
+		requests[i]->tried = first->tried;
+		if (err == ERR_OK) {
+			conn_note_sent(client, conn, requests[i], now);
+			continue;
+		}
+		requests[i]->not_before = now + 1;
+		requests_check_by(client, now + 1);
+	}
+}
+
+void conns_send(struct perch *client, struct request *request, time_ms now)
+{
+	conns_send_together(client, &request, 1, now);
 }
 
 time_ms conns_next_after(struct perch *client, uint64_t tried, bool opens)

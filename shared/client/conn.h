@@ -83,6 +83,12 @@ const char *conn_why(const struct conn *conn);
 void conns_forget_leader(struct perch *client, unsigned txs_before_search);
 /* Send a request over the best connection that is up, if there is one. */
 void conns_send(struct perch *client, struct request *request, time_ms now);
+/* The same for up to JOINED_MAX transactions, in one message. */
+void conns_send_together(struct perch *client, struct request *const *requests,
+	size_t count, time_ms now);
+/* Let a request wait for this node's answer, because it was sent there. */
+void conn_note_sent(struct perch *client, struct conn *conn,
+	struct request *request, time_ms now);
 /* Return after how many milliseconds to ask a node whose bit is not in `tried`:
  * 0 if one is connected, more if one soon may be, -1 if there is none. `opens`:
  * connect to one more node if necessary. */

@@ -19,6 +19,12 @@ void perch_wake_on_socket(struct perch *client, struct bus_socket *socket);
  * Subscriptions keep the old key, so this is for perch_follow_lazily. */
 void perch_change_key(struct perch *client, const struct keypair *pair);
 
+/* Like perch_submit, for another wallet than the client's own. `pair` must stay
+ * valid until the answer. Each wallet's transactions wait only for each other.
+ */
+enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
+	struct perch_tx *tx, enum perch_status wait, uint64_t *request);
+
 /* Parse the address of an evaluator, KEY@tcp://host:port. Return NULL, or the
  * cause and the fix, which po.h can translate. */
 const char *perch_evaluator_parse(struct perch_node *out, const char *text);

@@ -5,7 +5,7 @@
  * the same bytes can be sent again, to the same node or to another. There is no
  * queue of events: perch_next finds the next event in the state of the
  * connections (struct conn), the requests (struct request) and the stream
- * (struct stream).
+ * (struct stream). Only the answers of one message wait in struct inbox.
  */
 #ifndef PERCH_CLIENT_INTERNAL_H
 #define PERCH_CLIENT_INTERNAL_H
@@ -13,6 +13,8 @@
 #include "bus/bus.h"
 #include "client/conn.h"
 #include "client/convert.h"
+#include "client/inbox.h"
+#include "client/joining.h"
 #include "client/members.h"
 #include "client/request.h"
 #include "client/stream.h"
@@ -108,6 +110,14 @@ struct perch {
 	time_ms waited_at; /* when the last wait for messages ended */
 	size_t check_from;
 	size_t read_next; /* index of the conn that is read first */
+
+	struct joining joining;
+	struct inbox inbox;
+	/* The newest request that fetches a block as a proof, and how many
+	 * others wait for the same answer. */
+	uint64_t fetch_request;
+	size_t fetch_sharers;
+	size_t sharers; /* all requests that wait for another one's answer */
 
 	struct stream stream;
 

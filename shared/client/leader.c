@@ -16,7 +16,7 @@
 #include "client/renumber.h"
 
 enum {
-	/* Transactions between two queries. An old leader forwards them, so the
+	/* Submissions between two queries. An old leader forwards them, so the
 	 * client notices a change late, but loses little time. */
 	SEARCH_TXS = 32,
 	/* Role in the status of a node that takes turns to make blocks. */

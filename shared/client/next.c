@@ -9,6 +9,8 @@
 #include "client/host.h"
 #include "client/internal.h"
 #include "client/leader.h"
+#include "client/prove.h"
+#include "client/renumber.h"
 #include "client/retry.h"
 #include "client/topic.h"
 #include "clock/clock.h"
@@ -100,6 +102,50 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 	return event->type != PERCH_EVENT_NONE;
 }
 
+static enum err reply_open(const struct perch *client, const struct conn *conn,
+	struct envelope *out, struct view bytes)
+{
+	enum err err = envelope_open(out, bytes, &client->network);
+
+	if (err == ERR_OK && !key_equal(&out->sender, &conn->key))
+		return ERR_KEY;
+	return err;
+}
+
+static void reply_reject(struct perch *client, struct conn *conn, enum err err)
+{
+	conn_distrust(client, conn, err,
+		"what it sends makes no sense; the next node is asked");
+}
+
+/* Handle the inbox's answers until one gives an event. If their node has failed
+ * or left meanwhile, its requests have moved to others. */
+static bool inbox_read(
+	struct perch *client, struct perch_event *event, time_ms now)
+{
+	struct inbox *inbox = &client->inbox;
+
+	while (inbox_has_more(inbox)) {
+		const struct inbox_answer *answer =
+			&inbox->answers[inbox->taken++];
+		int node = node_index_of(client, &inbox->sender);
+		struct envelope envelope;
+
+		if (node < 0 || client->conns[node].state != PERCH_UP)
+			continue;
+
+		struct conn *conn = &client->conns[node];
+		enum err err =
+			reply_open(client, conn, &envelope, answer->envelope);
+		if (err != ERR_OK)
+			reply_reject(client, conn, err);
+		else if (reply_handle(client, conn, answer->request, &envelope,
+				 event, now))
+			return true;
+	}
+	return false;
+}
+
 static bool reply_read(struct perch *client, struct conn *conn,
 	const struct bus_message *message, struct perch_event *event,
 	time_ms now)
@@ -110,22 +156,26 @@ static bool reply_read(struct perch *client, struct conn *conn,
 
 	conn->received_at = now;
 	err = message->frame_count == 2 && message->frames[0].size == sizeof(id)
-		      ? envelope_open(
-				&envelope, message->frames[1], &client->network)
+		      ? reply_open(client, conn, &envelope, message->frames[1])
 		      : ERR_LENGTH;
-	if (err == ERR_OK && !key_equal(&envelope.sender, &conn->key))
-		err = ERR_KEY;
+	if (err == ERR_OK && envelope.type == MESSAGE_BUNDLE)
+		err = inbox_open_bundle(
+			&client->inbox, &conn->key, envelope.body);
 	if (err != ERR_OK) {
-		conn_distrust(client, conn, err,
-			"what it sends makes no sense; the next node is asked");
+		reply_reject(client, conn, err);
 		return false;
 	}
+	if (envelope.type == MESSAGE_BUNDLE)
+		return inbox_read(client, event, now);
+
 	memcpy(&id, message->frames[0].data, sizeof(id));
 	if (conn->state == PERCH_CONNECTING) {
 		if (id == conn->hello_id)
 			conn_on_hello(client, conn, &envelope, now);
 		return false;
 	}
+	if (prove_share_answer(client, conn, id, message->frames[1]))
+		return inbox_read(client, event, now);
 	return reply_handle(client, conn, id, &envelope, event, now);
 }
 
@@ -142,6 +192,8 @@ static bool receive_event(
 {
 	struct bus_message message;
 
+	if (inbox_read(client, event, now))
+		return true;
 	for (size_t i = 0; i < client->conn_count; i++) {
 		size_t index = (client->read_next + i) % client->conn_count;
 		struct conn *conn = &client->conns[index];
@@ -188,6 +240,7 @@ static bool wait_for_more(struct perch *client, time_ms now, time_ms until)
 	at = earliest(at, stream_deadline(client));
 	at = earliest(at, watch_deadline(client));
 	at = earliest(at, members_deadline(client));
+	at = earliest(at, joining_deadline(client));
 	for (size_t i = 0; i < client->conn_count; i++) {
 		struct conn *conn = &client->conns[i];
 
@@ -227,14 +280,18 @@ bool perch_next(
 		conns_tick(client, now);
 		members_tick(client, now);
 		watch_check_due(client, now);
+		joining_tick(client, now);
 		if (due_event(client, event) ||
 			requests_tick(client, event, now) ||
 			stream_tick(client, event, now) ||
 			receive_event(client, event, now))
 			return true;
 		client->stream.join_until = 0;
-		if (waited && now >= until)
+		if (waited && now >= until) {
+			/* The user may not call again for a long time. */
+			joining_flush(client, now);
 			return false;
+		}
 		if (wait_for_more(client, now, until)) {
 			event->type = PERCH_EVENT_WAKE;
 			return true;

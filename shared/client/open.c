@@ -159,6 +159,7 @@ void perch_close(struct perch **closed)
 	}
 	bus_close(&client->bus);
 	members_end(client);
+	joining_free(&client->joining);
 	free(client->requests);
 	free(client->watched);
 	free(client->stream.buffer);
@@ -207,6 +208,24 @@ struct perch_key perch_self(const struct perch *client)
 
 	convert_key(&key, &client->pair.key);
 	return key;
+}
+
+void perch_change_key(struct perch *client, const struct keypair *pair)
+{
+	perch_flush(client);
+	client->pair = *pair;
+	bus_set_identity(client->bus, pair);
+
+	for (size_t i = 0; i < client->conn_count; i++) {
+		struct conn *conn = &client->conns[i];
+
+		if (conn->state == PERCH_IDLE)
+			continue;
+		conn->backoff = CLIENT_BACKOFF_MIN_MS;
+		conn_fail(client, conn, ERR_UNREACHABLE,
+			"the client connects with another key");
+		conn_open(client, conn);
+	}
 }
 
 void perch_set_timeout(struct perch *client, int64_t timeout_ms)

@@ -55,6 +55,67 @@ static enum err check_signatures(struct perch *client,
 	return err;
 }
 
+/* Ask for the block of a request, unless another one has just asked the same
+ * node for it. Joined transactions are mostly in one block. */
+static void fetch_block(
+	struct perch *client, struct request *request, uint64_t height)
+{
+	const struct request *other =
+		request_find(client, client->fetch_request);
+	time_ms now = clock_monotonic();
+
+	if (other != NULL && other->node == request->pin &&
+		other->tx.tx_status.height == height &&
+		1 + client->fetch_sharers < INBOX_ANSWERS_MAX) {
+		request->shared_id = other->id;
+		client->fetch_sharers++;
+		client->sharers++;
+		conn_note_sent(
+			client, &client->conns[other->node], request, now);
+		return;
+	}
+	client->fetch_request = request->id;
+	client->fetch_sharers = 0;
+	conns_send(client, request, now);
+}
+
+bool prove_share_answer(struct perch *client, const struct conn *conn,
+	uint64_t id, struct view envelope)
+{
+	struct inbox *inbox = &client->inbox;
+
+	for (unsigned i = 0, seen = 0; seen < client->sharers; i++) {
+		const struct request *request = &client->requests[i];
+
+		seen += request->shared_id != 0;
+		if (request->shared_id == 0 || request->shared_id != id)
+			continue;
+		if (!inbox_has_more(inbox)) {
+			envelope = inbox_start(inbox, &conn->key, envelope);
+			inbox_add(inbox, id, envelope);
+		}
+		inbox_add(inbox, request->id, envelope);
+	}
+	return inbox_has_more(inbox);
+}
+
+/* Like block_check, but hash a block that several requests share only once. */
+static enum err check_shared_block(
+	struct perch *client, struct block_ref *out, struct view bytes)
+{
+	struct view *whole = &client->inbox.whole_block;
+	enum err err;
+
+	if (bytes.data == whole->data && bytes.size == whole->size) {
+		err = block_open(out, bytes, &client->network);
+		return err == ERR_OK ? block_decode(client->block, bytes) : err;
+	}
+	err = block_check(client, out, client->block, bytes);
+	if (err == ERR_OK && inbox_has_more(&client->inbox))
+		*whole = bytes;
+	return err;
+}
+
 /*~ A wallet acts on the word "final", so libperch does not trust a single node
  * for it. With config.prove the client fetches the block that the node names.
  * It looks for its transaction there, and verifies that a quorum of the voters
@@ -71,7 +132,7 @@ enum err prove_start(struct perch *client, struct request *request,
 
 	if (err != ERR_OK)
 		return err;
-	conns_send(client, request, clock_monotonic());
+	fetch_block(client, request, tx_status->height);
 
 	/* If the block cannot be requested, the first query is repeated. */
 	if (!request->checking)
@@ -88,7 +149,7 @@ enum err prove_finish(struct perch *client, const struct request *request,
 	struct block_ref ref;
 	struct block *block = client->block;
 	struct tx_view tx;
-	enum err err = block_check(client, &ref, block, certified->block);
+	enum err err = check_shared_block(client, &ref, certified->block);
 
 	if (err == ERR_OK)
 		err = check_signatures(client, &ref, certified);

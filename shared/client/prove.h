@@ -11,6 +11,10 @@ MUST_CHECK enum err block_check(const struct perch *client,
 /* Store a node's report that a transaction is final, and ask for the block. */
 MUST_CHECK enum err prove_start(struct perch *client, struct request *request,
 	const struct tx_status *tx_status);
+/* If other requests wait for the answer to the request `id`, put it into the
+ * empty inbox for all of them, and return true. */
+bool prove_share_answer(struct perch *client, const struct conn *conn,
+	uint64_t id, struct view envelope);
 /* Check the stored report about a transaction against its block, which a quorum
  * of the known voters must have signed. */
 MUST_CHECK enum err prove_finish(struct perch *client,

@@ -63,38 +63,71 @@ void requests_check_by(struct perch *client, time_ms at)
 	client->check_at = earliest(client->check_at, at);
 }
 
-enum err request_new(struct perch *client, struct request **out,
-	enum request_purpose purpose, uint8_t query_type, uint8_t answer_type,
-	struct view body)
+/* Take an entry of the table for a query. */
+static enum err request_add(struct perch *client, struct request **out,
+	enum request_purpose purpose, const struct encoded_query *query)
 {
-	time_ms now = clock_monotonic();
 	struct request *request;
-	enum err err;
 
-	if (body.size == 0)
-		return ERR_LENGTH;
 	if (purpose == REQUEST_USER &&
 		client->in_flight >= client->requests_max)
 		return ERR_FULL;
 	request = find_free_entry(client);
 	if (request == NULL)
 		return ERR_FULL;
+
 	memset(request, 0, sizeof(*request));
-	err = query_encode(
-		client, &request->query, query_type, answer_type, body);
-	if (err != ERR_OK)
-		return err;
+	request->query = *query;
 	request->id =
 		request_new_id(client, (unsigned)(request - client->requests));
 	request->number = request->id;
 	request->purpose = purpose;
 	request->node = -1;
-	request->deadline = now + client->timeout_ms;
+	request->deadline = clock_monotonic() + client->timeout_ms;
 	requests_check_by(client, request->deadline);
 	if (purpose == REQUEST_USER)
 		client->in_flight++;
 	*out = request;
 	return ERR_OK;
+}
+
+enum err request_new(struct perch *client, struct request **out,
+	enum request_purpose purpose, uint8_t query_type, uint8_t answer_type,
+	struct view body)
+{
+	struct encoded_query query;
+	enum err err;
+
+	if (body.size == 0)
+		return ERR_LENGTH;
+	err = query_encode(client, &query, query_type, answer_type, body);
+	if (err != ERR_OK)
+		return err;
+	err = request_add(client, out, purpose, &query);
+	if (err != ERR_OK)
+		free(query.frame);
+	return err;
+}
+
+enum err request_new_tx(struct perch *client, struct request **out)
+{
+	static const struct encoded_query query = {
+		.type = MESSAGE_SUBMIT,
+		.answer_type = MESSAGE_TX_STATUS,
+	};
+
+	return request_add(client, out, REQUEST_USER, &query);
+}
+
+void request_set_body(
+	struct perch *client, struct request *request, struct view body)
+{
+	struct encoded_query *query = &request->query;
+
+	CHECK(query->frame == NULL && body.size > 0);
+	enum err err = query_encode(
+		client, query, query->type, query->answer_type, body);
+	CHECK(err == ERR_OK);
 }
 
 enum err request_start_check(struct perch *client, struct request *request,
@@ -139,6 +172,8 @@ void request_cancel_check(struct perch *client, struct request *request)
 	free((void *)request->kept.data);
 	request->query = request->first;
 	request->checking = false;
+	client->sharers -= request->shared_id != 0;
+	request->shared_id = 0;
 	request->pinned = false;
 	request->id =
 		request_new_id(client, (unsigned)(request - client->requests));
@@ -178,6 +213,8 @@ void request_end(struct perch *client, struct request *request)
 	request_detach(client, request);
 	if (request->purpose == REQUEST_USER)
 		client->in_flight--;
+	if (request->lane != NULL && request->lane->group == request->group)
+		request->lane->unanswered--;
 	free(request->query.frame);
 	memset(request, 0, sizeof(*request));
 }

@@ -8,6 +8,7 @@
 
 struct perch;
 struct conn;
+struct joining_lane;
 
 enum request_purpose {
 	REQUEST_USER,    /* a request of the user */
@@ -41,7 +42,7 @@ struct request_tx {
 struct encoded_query {
 	uint8_t type, answer_type;
 	bool evaluator; /* only the evaluator can answer */
-	uint8_t *frame; /* the encoded query; owned */
+	uint8_t *frame; /* the encoded query, or NULL; owned */
 	size_t frame_size;
 };
 
@@ -62,11 +63,14 @@ struct request {
 	unsigned sent;    /* number of times that the request was sent */
 	unsigned in_vain; /* the same for nodes that have refused hello */
 	uint8_t last_refusal; /* enum err: last temporary refusal; or 0 */
-	uint64_t height;      /* height of the requested certificate; or 0 */
+	uint64_t group; /* equal for transactions with one signature; or 0 */
+	struct joining_lane *lane; /* that of its wallet, or NULL */
+	uint64_t height; /* height of the requested certificate; or 0 */
 	/* While `query` checks the answer to an earlier query: */
 	bool checking;
 	struct encoded_query first; /* the earlier query */
-	struct view kept; /* part of the earlier answer, to compare; owned */
+	struct view kept;   /* part of the earlier answer, to compare; owned */
+	uint64_t shared_id; /* the request whose answer it shares, or 0 */
 	time_ms sent_at;
 	/* Earliest time to send the request. INT64_MAX: first ask the nodes for
 	 * changes of members, because an answer had an unknown signer. */
@@ -91,6 +95,11 @@ uint64_t request_new_id(struct perch *client, unsigned index);
 MUST_CHECK enum err request_new(struct perch *client, struct request **out,
 	enum request_purpose purpose, uint8_t query_type, uint8_t answer_type,
 	struct view body);
+/* Like request_new, for a user's transaction that is not signed yet. Nothing is
+ * sent until request_set_body has given it a `submit`. */
+MUST_CHECK enum err request_new_tx(struct perch *client, struct request **out);
+void request_set_body(
+	struct perch *client, struct request *request, struct view body);
 /* Return the request with this id, or NULL if it has ended. */
 struct request *request_find(struct perch *client, uint64_t id);
 /* Withdraw a request from its node. Send it again at not_before or later. */

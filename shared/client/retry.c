@@ -93,9 +93,42 @@ static void request_overdue(
 		request_requeue(client, request, now);
 }
 
-static bool request_tick(struct perch *client, struct request *request,
-	struct perch_event *event, time_ms now)
+/* Requests that are due. Joined transactions are sent again together, so that
+ * the next node, too, verifies and charges their signature once. */
+struct due_requests {
+	size_t count;
+	struct request *requests[JOINED_MAX];
+};
+
+static void send_due(
+	struct perch *client, struct due_requests *due, time_ms now)
 {
+	if (due->count > 0)
+		conns_send_together(client, due->requests, due->count, now);
+	due->count = 0;
+}
+
+static bool is_joined(const struct request *a, const struct request *b)
+{
+	return a->group != 0 && a->group == b->group && a->tried == b->tried &&
+	       !a->checking && !b->checking;
+}
+
+static void add_due(struct perch *client, struct due_requests *due,
+	struct request *request, time_ms now)
+{
+	if (due->count > 0 && !is_joined(due->requests[0], request))
+		send_due(client, due, now);
+	due->requests[due->count++] = request;
+}
+
+static bool request_tick(struct perch *client, struct request *request,
+	struct due_requests *due, struct perch_event *event, time_ms now)
+{
+	if (request->query.frame == NULL) { /* the transaction is unsigned */
+		requests_check_by(client, request->deadline);
+		return false;
+	}
 	if (now >= request->deadline ||
 		(request->sent == request->in_vain &&
 			conns_all_reject(client, request)))
@@ -103,7 +136,7 @@ static bool request_tick(struct perch *client, struct request *request,
 	if (request->node >= 0 && now >= request->patience_until)
 		request_overdue(client, request, now);
 	if (request->node < 0 && now >= request->not_before)
-		conns_send(client, request, now);
+		add_due(client, due, request, now);
 	if (request->node >= 0)
 		requests_check_by(client, request->patience_until);
 	else if (request->not_before > now)
@@ -114,20 +147,26 @@ static bool request_tick(struct perch *client, struct request *request,
 
 bool requests_tick(struct perch *client, struct perch_event *event, time_ms now)
 {
+	struct due_requests due;
+	bool filled = false;
+
 	if (now < client->check_at && client->check_from == 0)
 		return false;
 	if (client->check_from == 0)
 		client->check_at = INT64_MAX;
-	while (client->check_from < client->table_size) {
+
+	due.count = 0;
+	while (!filled && client->check_from < client->table_size) {
 		struct request *request =
 			&client->requests[client->check_from++];
 
-		if (request->id != 0 &&
-			request_tick(client, request, event, now))
-			return true;
+		filled = request->id != 0 &&
+			 request_tick(client, request, &due, event, now);
 	}
-	client->check_from = 0;
-	return false;
+	send_due(client, &due, now);
+	if (!filled)
+		client->check_from = 0;
+	return filled;
 }
 
 /* True if a refusal is temporary, so that the request should be sent again. */

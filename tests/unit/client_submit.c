@@ -168,7 +168,7 @@ TEST(many_in_flight)
 		assert_true(is_expected);
 		answers++;
 	}
-	assert_int_equal(net.chain.count, MANY);
+	assert_int_equal(requests_of(MESSAGE_SUBMIT), MANY);
 	assert_int_equal(
 		perch_submit(net.client, &tx, PERCH_FINAL, &requests[0]),
 		PERCH_OK);

@@ -61,7 +61,8 @@ static size_t receipt_make(
 	return size;
 }
 
-void fake_chain_add(struct fake_chain *chain, struct view bytes)
+void fake_chain_add_all(
+	struct fake_chain *chain, const struct view *txs, size_t count)
 {
 	struct header header = {
 		.version = 1,
@@ -74,22 +75,18 @@ void fake_chain_add(struct fake_chain *chain, struct view bytes)
 		.engine = view_of("\x91\x01", 2),
 	};
 	static struct block block;
+	static uint8_t receipts[BUNDLE_ITEMS_MAX][1024];
 	uint8_t header_bytes[HEADER_BYTES_MAX];
 	struct tx_view tx;
 
-	CHECK(chain->count <= FAKE_BLOCKS_MAX);
+	CHECK(chain->count <= FAKE_BLOCKS_MAX && count <= BUNDLE_ITEMS_MAX);
 	memset(&block, 0, sizeof(block));
-	if (bytes.size > 0) {
-		enum err err = tx_open(&tx, bytes);
+	for (size_t i = 0; i < count; i++) {
+		enum err err = tx_open(&tx, txs[i]);
 		CHECK(err == ERR_OK);
-		chain->blocks[chain->count].wallet = tx.body.wallet;
-		chain->blocks[chain->count].id = tx.body.id;
-		chain->blocks[chain->count].receipt_size = receipt_make(
-			chain, &tx, chain->blocks[chain->count].receipt);
-		block.txs_count = block.receipts_count = 1;
-		block.txs[0] = bytes;
-		block.receipts[0] = view_of(chain->blocks[chain->count].receipt,
-			chain->blocks[chain->count].receipt_size);
+		block.txs[block.txs_count++] = txs[i];
+		block.receipts[block.receipts_count++] = view_of(
+			receipts[i], receipt_make(chain, &tx, receipts[i]));
 	}
 	header.tx_root = block_items_root(block.txs, block.txs_count);
 	header.receipt_root =
@@ -106,6 +103,11 @@ void fake_chain_add(struct fake_chain *chain, struct view bytes)
 	chain->blocks[chain->count].size = block_encode(
 		chain->blocks[chain->count].bytes, BLOCK_BYTES_MAX, &block);
 	CHECK(chain->blocks[chain->count].size > 0);
+}
+
+void fake_chain_add(struct fake_chain *chain, struct view tx)
+{
+	fake_chain_add_all(chain, &tx, tx.size > 0);
 }
 
 void fake_chain_undo(struct fake_chain *chain)

@@ -111,6 +111,44 @@ static void step_one(struct fake *fake, const struct bus_message *message)
 		fake_answer_request(fake, message, &envelope);
 }
 
+/* Serve the requests of a bundle, and answer them in one. */
+static void step_bundle(
+	struct fake *fake, const struct bus_message *message, struct view body)
+{
+	static uint8_t bytes[BUS_FRAME_MAX];
+	struct bundle bundle, answers = {.items_count = 0};
+
+	CHECK(bundle_decode(&bundle, body) == ERR_OK);
+	fake->request_counts[MESSAGE_BUNDLE]++;
+	if (!fake->mute && fake->refusal == NULL)
+		fake_order_bundle(fake, &bundle);
+
+	fake->answers = &answers;
+	for (size_t i = 0; i < bundle.items_count; i++) {
+		struct bus_message item = *message;
+
+		item.frames[0] = bundle.items[i].request;
+		item.frames[1] = bundle.items[i].envelope;
+		step_one(fake, &item);
+	}
+	fake->answers = NULL;
+	if (answers.items_count > 0)
+		fake_answer(fake, message, MESSAGE_BUNDLE,
+			view_of(bytes,
+				bundle_encode(bytes, sizeof(bytes), &answers)));
+}
+
+static void step_message(struct fake *fake, const struct bus_message *message)
+{
+	struct envelope envelope;
+
+	if (envelope_open_unverified(&envelope, message->frames[1]) == ERR_OK &&
+		envelope.type == MESSAGE_BUNDLE)
+		step_bundle(fake, message, envelope.body);
+	else
+		step_one(fake, message);
+}
+
 void fake_step(struct fake *fake, time_ms timeout_ms)
 {
 	struct bus_socket *sockets[] = {fake->request};
@@ -119,7 +157,7 @@ void fake_step(struct fake *fake, time_ms timeout_ms)
 
 	bus_wait(fake->bus, sockets, ready, 1, -1, &unused, timeout_ms);
 	while (bus_receive(fake->request, &message) == ERR_OK)
-		step_one(fake, &message);
+		step_message(fake, &message);
 }
 
 /* ---- published messages ---- */

@@ -50,10 +50,6 @@ struct fake_chain {
 		uint8_t *bytes;
 		size_t size;
 		struct hash hash;
-		struct key wallet; /* key that signed the transaction */
-		struct id id;
-		uint8_t receipt[1024];
-		size_t receipt_size;
 	} blocks[FAKE_BLOCKS_MAX + 1]; /* index: height, from 1 on */
 	uint64_t time;                 /* the newest block has this time */
 	uint64_t later_ms;             /* added to the time of each new block */
@@ -74,6 +70,8 @@ void fake_chain_start(struct fake_chain *chain, uint8_t seed);
 void fake_chain_free(struct fake_chain *chain);
 /* Add a block with this transaction or, if its size is 0, with none. */
 void fake_chain_add(struct fake_chain *chain, struct view tx);
+void fake_chain_add_all(
+	struct fake_chain *chain, const struct view *txs, size_t count);
 /* Add a block that makes the node with the seed FAKE_JOINED + `number` a
  * voter. */
 void fake_chain_join(struct fake_chain *chain, uint8_t number);
@@ -126,6 +124,10 @@ struct fake {
 	uint64_t lag;
 	uint64_t boot, counters[5];
 	unsigned request_counts[FAKE_TYPES]; /* number of requests, by type */
+	/* While the node serves a bundle: the answers so far, and their room.
+	 */
+	struct bundle *answers;
+	uint8_t answer_bytes[BUNDLE_ITEMS_MAX][2048];
 	bool drops_published; /* published messages are counted, not sent */
 };
 

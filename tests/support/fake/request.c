@@ -25,6 +25,16 @@ void fake_answer(struct fake *fake, const struct bus_message *to,
 	if (fake->lie == FAKE_GARBAGE && type != MESSAGE_HELLO)
 		frame[0] ^= 0x10;
 	frames[1] = view_of(frame, size);
+	if (fake->answers != NULL) {
+		size_t i = fake->answers->items_count++;
+
+		CHECK(i < BUNDLE_ITEMS_MAX &&
+			size <= sizeof(fake->answer_bytes[i]));
+		memcpy(fake->answer_bytes[i], frame, size);
+		fake->answers->items[i] = (struct bundled){
+			frames[0], view_of(fake->answer_bytes[i], size)};
+		return;
+	}
 	if (bus_answer(fake->request, to, frames, 2) != ERR_OK)
 		return; /* the client has disconnected */
 }
@@ -52,23 +62,41 @@ enum { SHOWN_MAX = 4096 }; /* size limit of a forged block */
 
 static uint8_t body[BUS_FRAME_MAX];
 
-/* Return the height of the block with this transaction, or 0. */
-static uint64_t find(const struct fake_chain *chain, const struct key *wallet,
-	const struct id *id)
+struct place {
+	uint64_t height; /* 0: no block has the transaction */
+	size_t index;
+	struct view receipt;
+};
+
+static struct place find(const struct fake_chain *chain,
+	const struct key *wallet, const struct id *id)
 {
-	for (uint64_t i = 1; i <= chain->count; i++) {
-		if (key_equal(&chain->blocks[i].wallet, wallet) &&
-			id_equal(&chain->blocks[i].id, id))
-			return i;
+	static struct block block;
+
+	for (uint64_t height = 1; height <= chain->count; height++) {
+		CHECK(block_decode(&block,
+			      view_of(chain->blocks[height].bytes,
+				      chain->blocks[height].size)) == ERR_OK);
+		for (size_t i = 0; i < block.txs_count; i++) {
+			struct key its_wallet;
+			struct id its_id;
+
+			tx_read_id(&its_wallet, &its_id, block.txs[i]);
+			if (key_equal(&its_wallet, wallet) &&
+				id_equal(&its_id, id))
+				return (struct place){
+					height, i, block.receipts[i]};
+		}
 	}
-	return 0;
+	return (struct place){0};
 }
 
 static void answer_tx_status(struct fake *fake, const struct bus_message *to,
 	const struct key *wallet, const struct id *id)
 {
 	const struct fake_chain *chain = fake->chain;
-	uint64_t height = fake->lacks_txs ? 0 : find(chain, wallet, id);
+	struct place place = find(chain, wallet, id);
+	uint64_t height = fake->lacks_txs ? 0 : place.height;
 	static uint8_t receipt[1024];
 	struct tx_status tx_status = {
 		.wallet = *wallet,
@@ -91,9 +119,9 @@ static void answer_tx_status(struct fake *fake, const struct bus_message *to,
 					   : TX_FINAL;
 		tx_status.height = height;
 		tx_status.block = chain->blocks[height].hash;
-		memcpy(receipt, chain->blocks[height].receipt, sizeof(receipt));
-		tx_status.receipt =
-			view_of(receipt, chain->blocks[height].receipt_size);
+		tx_status.index = place.index;
+		memcpy(receipt, place.receipt.data, place.receipt.size);
+		tx_status.receipt = view_of(receipt, place.receipt.size);
 		/* Change the last byte of the reservation's id. */
 		if (fake->lie == FAKE_RECEIPT)
 			receipt[tx_status.receipt.size - 3] ^= 1;
@@ -119,9 +147,30 @@ static void on_submit(
 	CHECK(err == ERR_OK);
 	err = tx_verify(&tx, &fake->chain->network);
 	CHECK(err == ERR_OK);
-	if (find(fake->chain, &tx.body.wallet, &tx.body.id) == 0)
+	if (find(fake->chain, &tx.body.wallet, &tx.body.id).height == 0)
 		fake_chain_add(fake->chain, submit.tx);
 	answer_tx_status(fake, to, &tx.body.wallet, &tx.body.id);
+}
+
+void fake_order_bundle(struct fake *fake, const struct bundle *bundle)
+{
+	struct view txs[BUNDLE_ITEMS_MAX];
+	size_t count = 0;
+
+	for (size_t i = 0; i < bundle->items_count; i++) {
+		struct envelope envelope;
+		struct submit submit;
+		struct tx_view tx;
+
+		CHECK(envelope_open_unverified(
+			      &envelope, bundle->items[i].envelope) == ERR_OK);
+		CHECK(submit_decode(&submit, envelope.body) == ERR_OK);
+		CHECK(tx_open(&tx, submit.tx) == ERR_OK);
+		if (find(fake->chain, &tx.body.wallet, &tx.body.id).height == 0)
+			txs[count++] = submit.tx;
+	}
+	if (count > 0)
+		fake_chain_add_all(fake->chain, txs, count);
 }
 
 /* Return a block as this fake shows it: correct, or changed by its lie. */

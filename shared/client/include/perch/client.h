@@ -166,9 +166,13 @@ void perch_set_timeout(struct perch *client, int64_t timeout_ms);
  * `wait`. tx->valid_until is set if it was 0. After the answer PERCH_ORDERED
  * the client watches the transaction until it is final: if its block is
  * reverted, you get PERCH_EVENT_REVERTED, and a new PERCH_EVENT_TX_STATUS
- * later. PERCH_ERR_FULL: too many open requests and watched transactions. */
+ * later. PERCH_ERR_FULL: too many open requests and watched transactions.
+ * While the last transaction is unanswered, the next bookings wait to share one
+ * signature. perch_next sends them within 10 ms, and before it returns false.
+ * If you will not call it soon, call perch_flush. Clearances never wait. */
 enum perch_err perch_submit(struct perch *client, struct perch_tx *tx,
 	enum perch_status wait, uint64_t *request);
+void perch_flush(struct perch *client);
 /* Sign a transaction, and write it to `out` (PERCH_TX_BYTES_MAX bytes) instead
  * of sending it. Any client can submit it until tx->valid_until, even twice. */
 enum { PERCH_TX_BYTES_MAX = 40000 };

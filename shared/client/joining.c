@@ -1,0 +1,238 @@
+/* client/joining.c -- see joining.h. */
+#include "client/joining.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "client/internal.h"
+#include "client/leader.h"
+#include "clock/clock.h"
+#include "ledger/envelope.h"
+
+/* A transaction that has less time left does not wait. */
+enum { TIME_LEFT_MS_MIN = 100 * JOINING_WAIT_MS };
+
+/* ---- which transactions wait, and for how long ---- */
+
+/* True for an operator's bookings. All else may concern an aircraft that is
+ * about to move, or is rare. */
+static bool may_wait(const struct op *op)
+{
+	static const uint8_t kinds[] = {OP_RESERVE, OP_CONFIRM, OP_AMEND,
+		OP_CANCEL, OP_JOIN, OP_SPLIT, OP_REGISTER_AIRCRAFT,
+		OP_DESCRIBE_AIRCRAFT};
+
+	for (size_t i = 0; i < sizeof(kinds); i++) {
+		if (op->kind == kinds[i])
+			return true;
+	}
+	return false;
+}
+
+static bool may_be_joined(const struct perch *client, const struct tx *tx)
+{
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		if (!may_wait(&tx->ops[i]))
+			return false;
+	}
+	return client->timeout_ms >= TIME_LEFT_MS_MIN &&
+	       tx->valid_until >= (uint64_t)clock_wall() + TIME_LEFT_MS_MIN;
+}
+
+/* Return until when it is likely that more transactions follow. */
+static time_ms wait_until(
+	const struct perch *client, const struct joining_lane *lane)
+{
+	if (inbox_has_more(&client->inbox))
+		return INT64_MAX;
+	return lane->unanswered > 0 ? lane->sent_at + JOINING_WAIT_MS : 0;
+}
+
+static time_ms leave_at(
+	const struct perch *client, const struct joining_lane *lane)
+{
+	if (lane->count == 0)
+		return INT64_MAX;
+	return earliest(
+		wait_until(client, lane), lane->since + JOINING_WAIT_MS);
+}
+
+time_ms joining_deadline(const struct perch *client)
+{
+	time_ms at = INT64_MAX;
+
+	for (size_t i = 0; i < client->joining.lane_count; i++)
+		at = earliest(at, leave_at(client, &client->joining.lanes[i]));
+	return at;
+}
+
+/* ---- a lane for each wallet ---- */
+
+static struct joining_lane *lane_find(
+	struct joining *joining, const struct key *wallet)
+{
+	for (size_t i = 0; i < joining->lane_count; i++) {
+		if (key_equal(&joining->lanes[i].wallet, wallet))
+			return &joining->lanes[i];
+	}
+	return NULL;
+}
+
+/* Give a wallet a new lane, or an idle one. NULL: all are in use. */
+static struct joining_lane *lane_take(
+	struct joining *joining, const struct key *wallet, time_ms now)
+{
+	struct joining_lane *lane = NULL;
+
+	if (joining->lane_count < JOINING_LANES_MAX)
+		lane = &joining->lanes[joining->lane_count++];
+	for (size_t i = 0; lane == NULL && i < JOINING_LANES_MAX; i++) {
+		if (joining->lanes[i].count == 0 &&
+			now >= joining->lanes[i].sent_at + JOINING_WAIT_MS)
+			lane = &joining->lanes[i];
+	}
+	if (lane != NULL)
+		lane->wallet = *wallet;
+	return lane;
+}
+
+void joining_free(struct joining *joining)
+{
+	for (size_t i = 0; i < joining->lane_count; i++)
+		free(joining->lanes[i].bodies);
+}
+
+/* ---- signing and sending ---- */
+
+static void set_submission(
+	struct perch *client, struct request *request, struct view envelope)
+{
+	CHECK(envelope.size > 0);
+	request_set_body(client, request,
+		ENCODE(client, submit, .chain = client->chain, .tx = envelope,
+			.wait = (uint64_t)request->tx.wait - 1));
+}
+
+/* Send the transactions that have one signature. `lane` may be NULL. */
+static void send_group(struct perch *client, struct joining_lane *lane,
+	struct request *const *requests, size_t count, time_ms now)
+{
+	uint64_t group = ++client->joining.groups;
+
+	for (size_t i = 0; i < count; i++) {
+		requests[i]->group = group;
+		requests[i]->lane = lane;
+	}
+	if (lane != NULL) {
+		lane->group = group;
+		lane->unanswered = count;
+		lane->sent_at = now;
+	}
+	conns_send_together(client, requests, count, now);
+	leader_search(client, now);
+}
+
+static void sign_alone(struct perch *client, const struct joining_lane *lane)
+{
+	uint8_t bytes[2 * JOINING_BODY_BYTES_MAX];
+	size_t size = envelope_build(bytes, sizeof(bytes), MESSAGE_TX,
+		view_of(lane->bodies[0], lane->sizes[0]), lane->pair,
+		&client->network);
+
+	set_submission(client, lane->requests[0], view_of(bytes, size));
+}
+
+static void sign_together(struct perch *client, const struct joining_lane *lane)
+{
+	uint8_t bytes[2 * JOINING_BODY_BYTES_MAX];
+	struct hash hashes[JOINED_MAX];
+	struct joined joined;
+
+	for (size_t i = 0; i < lane->count; i++)
+		hashes[i] = lane->requests[i]->tx.hash;
+	joined_sign(&joined, hashes, lane->count, lane->pair, &client->network);
+
+	for (size_t i = 0; i < lane->count; i++) {
+		size_t size = joined_write(bytes, sizeof(bytes), &joined, i,
+			view_of(lane->bodies[i], lane->sizes[i]));
+
+		set_submission(client, lane->requests[i], view_of(bytes, size));
+	}
+}
+
+static void lane_flush(
+	struct perch *client, struct joining_lane *lane, time_ms now)
+{
+	if (lane->count == 0)
+		return;
+	if (lane->count == 1)
+		sign_alone(client, lane);
+	else
+		sign_together(client, lane);
+	send_group(client, lane, lane->requests, lane->count, now);
+	lane->count = 0;
+}
+
+void joining_flush(struct perch *client, time_ms now)
+{
+	for (size_t i = 0; i < client->joining.lane_count; i++)
+		lane_flush(client, &client->joining.lanes[i], now);
+}
+
+void joining_tick(struct perch *client, time_ms now)
+{
+	for (size_t i = 0; i < client->joining.lane_count; i++) {
+		struct joining_lane *lane = &client->joining.lanes[i];
+
+		if (now >= leave_at(client, lane))
+			lane_flush(client, lane, now);
+	}
+}
+
+/* ---- new transactions ---- */
+
+struct view joining_encode(
+	struct perch *client, const struct tx *tx, time_ms now)
+{
+	struct joining_lane *lane = lane_find(&client->joining, &tx->wallet);
+
+	if (lane == NULL ||
+		(lane->count == 0 && now >= wait_until(client, lane)) ||
+		!may_be_joined(client, tx))
+		return view_of(NULL, 0);
+	if (lane->bodies == NULL)
+		lane->bodies = malloc(JOINED_MAX * sizeof(*lane->bodies));
+	CHECK(lane->bodies != NULL);
+
+	uint8_t *body = lane->bodies[lane->count];
+	lane->sizes[lane->count] = tx_encode(body, JOINING_BODY_BYTES_MAX, tx);
+	return view_of(body, lane->sizes[lane->count]);
+}
+
+void joining_add(struct perch *client, struct request *request,
+	const struct keypair *pair, time_ms now)
+{
+	struct joining_lane *lane = lane_find(&client->joining, &pair->key);
+
+	if (lane->count == 0)
+		lane->since = now;
+	lane->pair = pair;
+	lane->requests[lane->count++] = request;
+	if (lane->count == JOINED_MAX)
+		lane_flush(client, lane, now);
+	joining_tick(client, now);
+}
+
+void joining_send_signed(struct perch *client, struct request *request,
+	struct view envelope, time_ms now)
+{
+	const struct key *wallet = &request->tx.wallet;
+	struct joining_lane *lane = lane_find(&client->joining, wallet);
+
+	if (lane != NULL)
+		lane_flush(client, lane, now);
+	else
+		lane = lane_take(&client->joining, wallet, now);
+	set_submission(client, request, envelope);
+	send_group(client, lane, &request, 1, now);
+}
