@@ -347,7 +347,7 @@ if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot clearance base45
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
-		opening_hours roster endpoint)
+		opening_hours roster endpoint snapshot_steps)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

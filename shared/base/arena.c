@@ -161,3 +161,63 @@ void arena_keep(struct arena *arena, arena_mark mark)
 	memcpy(arena->journal, arena->journal + at, size);
 	arena->journal_origin = mark;
 }
+
+/* Exchange `size` bytes at `bytes` with those of the ring at a position. */
+static void ring_swap(
+	struct arena *arena, arena_mark mark, void *bytes, size_t size)
+{
+	uint8_t *other = bytes;
+
+	while (size > 0) {
+		size_t at = place_of(arena, mark), step = sizeof(uint64_t);
+		uint8_t *own = arena->journal + at, old[sizeof(uint64_t)];
+
+		if (size >= step && arena->journal_size - at >= step) {
+			memcpy(old, own, step);
+			memcpy(own, other, step);
+			memcpy(other, old, step);
+		} else {
+			step = 1;
+			old[0] = *own;
+			*own = *other;
+			*other = old[0];
+		}
+		mark += step;
+		other += step;
+		size -= step;
+	}
+}
+
+/* Each record exchanges its bytes with the arena, so the journal then has the
+ * new bytes. It also gets the trailer of the record after it, because the way
+ * back must know a record's size before it can find the record's end. */
+struct arena_past arena_look_back(struct arena *arena, arena_mark mark)
+{
+	uint64_t trailer = 0;
+
+	CHECK(arena_can_rollback(arena, mark));
+	for (arena_mark at = arena->journal_head; at > mark;) {
+		at -= sizeof(trailer);
+		ring_swap(arena, at, &trailer, sizeof(trailer));
+		size_t size = trailer & ((1u << SIZE_BITS) - 1);
+		CHECK(at >= mark + size);
+		at -= size;
+		ring_swap(arena, at, arena->memory + (trailer >> SIZE_BITS),
+			size);
+	}
+	return (struct arena_past){mark, trailer};
+}
+
+void arena_return(struct arena *arena, struct arena_past past)
+{
+	uint64_t trailer = past.trailer;
+
+	for (arena_mark at = past.mark; at < arena->journal_head;) {
+		size_t size = trailer & ((1u << SIZE_BITS) - 1);
+
+		ring_swap(arena, at, arena->memory + (trailer >> SIZE_BITS),
+			size);
+		ring_swap(arena, at + size, &trailer, sizeof(trailer));
+		at += size + sizeof(trailer);
+	}
+}

@@ -52,4 +52,13 @@ void arena_rollback(struct arena *arena, arena_mark mark);
  * as much of it with memory as can be rolled back. */
 void arena_keep(struct arena *arena, arena_mark mark);
 
+/* Show the arena as it was at `mark`, like arena_rollback, but only to read it.
+ * arena_return brings all changes back. Call nothing else in between. */
+struct arena_past {
+	arena_mark mark;
+	uint64_t trailer;
+};
+struct arena_past arena_look_back(struct arena *arena, arena_mark mark);
+void arena_return(struct arena *arena, struct arena_past past);
+
 #endif

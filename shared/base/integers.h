@@ -45,6 +45,12 @@ static inline void big_put32(uint8_t *out, uint32_t value)
 		out[i] = (uint8_t)(value >> (24 - 8 * i));
 }
 
+static inline uint32_t big_get32(const uint8_t *in)
+{
+	return (uint32_t)in[0] << 24 | (uint32_t)in[1] << 16 |
+	       (uint32_t)in[2] << 8 | in[3];
+}
+
 static inline void big_put64(uint8_t *out, uint64_t value)
 {
 	for (int i = 0; i < 8; i++)

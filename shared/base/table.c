@@ -242,6 +242,11 @@ void table_remove(struct table *table, uint32_t index)
 	table->count--;
 }
 
+bool table_has(const struct table *table, uint32_t index)
+{
+	return is_live(table, index);
+}
+
 void *table_at(const struct table *table, uint32_t index)
 {
 	CHECK(is_live(table, index));

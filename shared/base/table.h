@@ -60,6 +60,8 @@ void table_remove(struct table *table, uint32_t index);
  * the table (CHECK). */
 void table_change_key(struct table *table, uint32_t index, const void *key);
 
+/* True if a record has this index. */
+bool table_has(const struct table *table, uint32_t index);
 /* Return the record. Call table_touch before changing it. */
 void *table_at(const struct table *table, uint32_t index);
 void table_touch(struct table *table, uint32_t index);

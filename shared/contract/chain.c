@@ -10,6 +10,7 @@
 
 #include "base/check.h"
 #include "contract/governance/weight.h"
+#include "contract/snapshot.h"
 #include "gen/table.h"
 #include "ledger/envelope.h"
 
@@ -124,6 +125,21 @@ static void undo(struct chain *chain, uint64_t height)
 
 	arena_rollback(state_arena(chain->state), point->at);
 	chain->tip = point->before;
+	snapshot_after_revert(chain->state);
+}
+
+/* Make the block that was just executed the tip. */
+static void advance(struct chain *chain, const struct block_ref *block)
+{
+	const struct header *header = &block->header;
+
+	snapshot_after_block(
+		chain->state, undo_point_at(chain, header->height)->at);
+	chain->tip = (struct chain_tip){
+		.height = header->height,
+		.hash = block->hash,
+		.time = (time_ms)header->time,
+	};
 }
 
 bool chain_time_floor(const struct chain *chain, uint64_t height,
@@ -406,11 +422,7 @@ void chain_build(struct chain *chain, struct mempool *pool,
 	CHECK(size > 0);
 	enum err err = block_open(block, view_of(out, size), network);
 	CHECK(err == ERR_OK);
-	chain->tip = (struct chain_tip){
-		.height = header.height,
-		.hash = block->hash,
-		.time = time,
-	};
+	advance(chain, block);
 }
 
 bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
@@ -501,10 +513,6 @@ enum err chain_connect(struct chain *chain, const struct block_ref *block,
 		transitions_rollback(transitions, listed);
 		return err;
 	}
-	chain->tip = (struct chain_tip){
-		.height = block->header.height,
-		.hash = block->hash,
-		.time = time,
-	};
+	advance(chain, block);
 	return ERR_OK;
 }

@@ -18,6 +18,7 @@
 
 #include "base/check.h"
 #include "contract/booking/pause.h"
+#include "contract/state/changes.h"
 #include "contract/state/record.h"
 
 static struct hash slot_chain(const struct state *state,
@@ -188,6 +189,7 @@ static uint32_t sweep_slot(struct state *state, uint32_t place, uint32_t most)
 	if (ended == 0)
 		return 0;
 	bool whole = ended == slot->count;
+	changes_note(state, UNIT_SLOT, place);
 	arena_touch(state->arena, slot, sizeof(*slot));
 	tree_mark(&state->replay_tree, place);
 	for (uint32_t i = 0; i < ended; i++) {

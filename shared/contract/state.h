@@ -242,7 +242,7 @@ struct proof;
 void state_proof(struct state *state, size_t port, struct proof *out,
 	uint8_t record[RECORD_PORT_BYTES_MAX]);
 
-/* ---- snapshots: canonical bytes, verified by their state root ---- */
+/* ---- whole snapshots in memory; snapshot.h does the same in steps ---- */
 /* Return an upper bound for the size of a snapshot of this state. */
 size_t state_save_bytes(const struct state *state);
 /* Write a snapshot to `out`, which has state_save_bytes. Returns the size. */

@@ -1,10 +1,12 @@
-/* tests/fuzz/execute.c -- two fuzz targets: a rollback reverts all that a
- * script executed, and a state can be loaded from its snapshot, but not from a
- * changed snapshot.
+/* tests/fuzz/execute.c -- fuzz targets: a rollback reverts all that a script
+ * executed; a state can be loaded from its snapshot, but not from a changed
+ * snapshot; and a snapshot is not disturbed by the blocks that follow it.
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/snapshot.h"
 #include "fuzz/script.h"
 #include "fuzz/targets.h"
 
@@ -102,5 +104,66 @@ void fuzz_snapshot(struct view bytes)
 		CHECK(state_save(loaded, again) == size);
 		CHECK(memcmp(snapshot, again, size) == 0);
 	}
+	savepoint_restore(state, &start);
+}
+
+/* Run a piece of a script as a block. Its first byte decides whether the block
+ * stays, is reverted, or was only a trial. */
+static void run_block(struct script *script, struct view bytes)
+{
+	struct arena *arena = state_arena(script->state);
+	arena_mark mark = arena_now(arena);
+	uint8_t way = bytes.data[0] % 8;
+
+	script_run(script, bytes);
+	struct hash after = script_fingerprint(script->state);
+	if (way != 0)
+		snapshot_after_block(script->state, mark);
+	struct hash again = script_fingerprint(script->state);
+	CHECK(hash_equal(&after, &again));
+	if (way <= 1)
+		arena_rollback(arena, mark);
+}
+
+void fuzz_snapshot_steps(struct view bytes)
+{
+	enum { BLOCK_BYTES = 24 };
+	static struct script script;
+	static struct snapshot_writer *writer;
+	static uint8_t snapshot[SNAPSHOT_MAX];
+	struct state *state = script_state(0), *loaded = script_state(1);
+	struct savepoint start = savepoint_take(state);
+	size_t size = 0, at = bytes.size / 2;
+
+	if (writer == NULL)
+		writer = snapshot_writer_init(
+			calloc(1, snapshot_writer_bytes(&state_limits_small)),
+			state);
+	script_start(&script, state);
+	script_run(&script, view_of(bytes.data, at));
+	struct hash root = state_root(state);
+	struct hash before = script_fingerprint(state);
+
+	snapshot_begin(writer);
+	while (snapshot_status(writer) == SNAPSHOT_WRITING) {
+		if (at + BLOCK_BYTES <= bytes.size)
+			run_block(
+				&script, view_of(bytes.data + at, BLOCK_BYTES));
+		at += BLOCK_BYTES;
+		snapshot_step(writer, 1 + bytes.size % 8 * 40);
+
+		struct view piece = snapshot_take(writer);
+		CHECK(size + piece.size <= SNAPSHOT_MAX);
+		memcpy(snapshot + size, piece.data, piece.size);
+		size += piece.size;
+	}
+	CHECK(snapshot_status(writer) == SNAPSHOT_COMPLETE);
+	snapshot_abandon(writer);
+
+	enum err err = state_load(
+		loaded, script_genesis(), view_of(snapshot, size), &root);
+	CHECK(err == ERR_OK);
+	struct hash after = script_fingerprint(loaded);
+	CHECK(hash_equal(&before, &after));
 	savepoint_restore(state, &start);
 }

@@ -253,6 +253,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"open", fuzz_open},
 	{"execute", fuzz_execute},
 	{"snapshot", fuzz_snapshot},
+	{"snapshot_steps", fuzz_snapshot_steps},
 	{"airway_request", fuzz_airway_request},
 	{"airway_token", fuzz_airway_token},
 	{"clearance", fuzz_clearance},

@@ -171,6 +171,36 @@ TEST(changes_across_the_end_stay_in_place)
 	assert_int_equal(bytes[0], 0);
 }
 
+/* The changes overlap, have odd sizes, and go round the journal's end. */
+TEST(looks_back)
+{
+	static struct fixture f, before, after;
+	struct random random;
+
+	fixture_init(&f);
+	random_seed(&random, 1);
+	uint8_t *bytes = arena_take(&f.arena, 128);
+	for (int round = 0; round < 500; round++) {
+		arena_mark mark = arena_now(&f.arena);
+
+		before = f;
+		for (uint64_t i = random_below(&random, 12); i > 0; i--) {
+			uint8_t *at = bytes + random_below(&random, 64);
+			size_t size = 1 + random_below(&random, 64);
+
+			arena_touch(&f.arena, at, size);
+			while (size-- > 0)
+				at[size] = (uint8_t)random_below(&random, 256);
+		}
+
+		after = f;
+		struct arena_past past = arena_look_back(&f.arena, mark);
+		assert_memory_equal(f.memory, before.memory, MEMORY);
+		arena_return(&f.arena, past);
+		assert_memory_equal(&f, &after, sizeof(f));
+	}
+}
+
 TEST(drops_oldest)
 {
 	struct fixture f;

@@ -307,92 +307,20 @@ TEST(timetable)
 	state_pair_free(p);
 }
 
-/* Return the offset of record number `index` in a snapshot. A record begins
- * with its size, in 2 bytes. */
-static size_t record_at(const uint8_t *bytes, size_t index)
-{
-	size_t at = 0;
-
-	for (size_t i = 0; i < index; i++)
-		at += 2 + ((size_t)bytes[at] << 8 | bytes[at + 1]);
-	return at;
-}
-
-/* Return the number of the first record of a snapshot that is a reservation. */
-static size_t first_reservation(const uint8_t *bytes)
-{
-	struct record_reservation record;
-
-	for (size_t i = 0;; i++) {
-		size_t at = record_at(bytes, i) + 2;
-		struct view one =
-			view_of(bytes + at, record_at(bytes, i + 1) - at);
-
-		if (record_reservation_decode(&record, one) == ERR_OK)
-			return i;
-	}
-}
-
-/* A snapshot with its records in another order is refused, although the state
- * root is the same. */
-TEST(order)
-{
-	struct state_pair *p = state_pair_new("order");
-	size_t size;
-
-	for (int i = 0; i < 40; i++)
-		step(p, 1);
-	struct hash root = state_root(p->one.state);
-	uint8_t *good = save(p->one.state, &size);
-	uint8_t *bad = malloc(size);
-	size_t first = first_reservation(good);
-	for (size_t i = 0; i < 10; i++) {
-		size_t a = record_at(good, first + i);
-		size_t b = record_at(good, first + i + 1);
-		size_t end = record_at(good, first + i + 2);
-
-		memcpy(bad, good, size);
-		memcpy(bad + a, good + b, end - b);
-		memcpy(bad + a + (end - b), good + a, b - a);
-		assert_int_equal(state_load(p->two.state, p->genesis,
-					 view_of(bad, size), &root),
-			ERR_ENCODING);
-	}
-	free(good);
-	free(bad);
-	state_pair_free(p);
-}
-
-/* A state whose ports have locations has only one valid snapshot, too. */
 TEST(locations)
 {
-	struct record_locations locations = {
-		.ports_count = 2,
-		.ports = {{view_text("east"), 5, 6},
-			{view_text("north"), 7, 8}},
-	};
-	size_t size, again_size;
+	struct record_location location;
+	struct state_memory copy;
 
 	ledger_open();
-	struct state *state = f->memory.state;
-	assert_int_equal(state_add_locations(state, &locations), ERR_OK);
-	struct hash root = state_root(state);
-	uint8_t *bytes = save(state, &size);
-	assert_int_equal(
-		state_load(state, f->genesis, view_of(bytes, size), &root),
-		ERR_OK);
-	uint8_t *again = save(state, &again_size);
-	assert_int_equal(size, again_size);
-	assert_memory_equal(bytes, again, size);
-
-	locations.ports[0].port = view_text("north");
-	assert_int_equal(state_add_locations(state, &locations), ERR_ENCODING);
-	locations.ports[0].port = view_text("west");
-	assert_int_equal(state_add_locations(state, &locations), ERR_ENCODING);
-	locations.ports[0].port = view_text("south");
-	assert_int_equal(state_add_locations(state, &locations), ERR_ENCODING);
-	free(bytes);
-	free(again);
+	location_set(f->memory.state, 0, 5, 6);
+	location_set(f->memory.state, 2, 0, 0);
+	ledger_copy(&copy);
+	size_t count = 0;
+	for (size_t i = 0; i < state_port_count(copy.state); i++)
+		count += state_location_at(copy.state, i, &location);
+	assert_int_equal(count, 2);
+	state_memory_close(&copy);
 	ledger_close();
 }
 

@@ -221,6 +221,8 @@ struct state {
 	uint64_t replay_swept;
 	struct replay_slot replay_slots[REPLAY_SLOTS];
 	struct tree replay_tree;
+
+	struct changes *changes; /* changes.h; NULL: no snapshot is begun */
 };
 
 /* Count work of the present transaction. The counter is no part of the ledger,
@@ -256,9 +258,11 @@ static inline struct reservation *reservation_at(
 static inline uint32_t reservation_index(
 	const struct state *state, const struct reservation *self)
 {
-	const void *first = state->reservations.records;
+	size_t offset =
+		(uintptr_t)self - (uintptr_t)state->reservations.records;
 
-	return (uint32_t)(self - (const struct reservation *)first);
+	CHECK(offset / sizeof(*self) < state->reservations.used_max);
+	return (uint32_t)(offset / sizeof(*self));
 }
 
 static inline bool cause_is_by(const struct cause *cause, uint32_t party)

@@ -63,31 +63,3 @@ struct hash locations_root(struct state *state)
 	}
 	return tree_root(&state->locations_tree);
 }
-
-void record_of_locations(
-	const struct state *state, struct record_locations *out)
-{
-	out->ports_count = 0;
-	for (uint32_t i = 0; i < state->port_count; i++)
-		out->ports_count += state_location_at(
-			state, i, &out->ports[out->ports_count]);
-}
-
-enum err state_add_locations(
-	struct state *state, const struct record_locations *record)
-{
-	size_t next = 0;
-
-	for (size_t i = 0; i < record->ports_count; i++) {
-		const struct record_location *location = &record->ports[i];
-		size_t rank;
-
-		if (!state_port_find(state, location->port, &rank) ||
-			rank < next)
-			return ERR_ENCODING;
-		location_set(state, port_number(state, rank),
-			location->latitude, location->longitude);
-		next = rank + 1;
-	}
-	return ERR_OK;
-}

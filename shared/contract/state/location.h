@@ -15,11 +15,5 @@ bool record_of_location(const struct state *state, uint32_t number,
 /* Return the Merkle root over the locations of all ports, by number. The
  * leaf of a port without a location is zero. */
 struct hash locations_root(struct state *state);
-void record_of_locations(
-	const struct state *state, struct record_locations *out);
-/* Load the locations of a snapshot, after all its ports. ERR_ENCODING: a port
- * is unknown, or they are not in order of name. */
-MUST_CHECK enum err state_add_locations(
-	struct state *state, const struct record_locations *record);
 
 #endif

@@ -1,7 +1,9 @@
 /* contract/state/mark.c -- marks the parts of the state root that must be
- * hashed again.
+ * hashed again, and that a snapshot must save before they are lost.
  */
 #include "contract/state/mark.h"
+
+#include "contract/state/changes.h"
 
 void mark_new_port(struct state *state, uint32_t port)
 {
@@ -21,21 +23,26 @@ void mark_new_party(struct state *state, uint32_t party)
 void mark_location(struct state *state, uint32_t port)
 {
 	tree_mark(&state->locations_tree, port);
+	changes_note(state, UNIT_PORT, port);
 }
 
 void mark_policy(struct state *state, uint32_t port)
 {
 	tree_mark(&state->policies_tree, port);
+	changes_note(state, UNIT_POLICY, port);
 }
 
 void mark_port(struct state *state, uint32_t port)
 {
 	tree_mark(&state->ports_tree, port);
+	changes_note(state, UNIT_PORT, port);
 }
 
 void mark_party(struct state *state, uint32_t party)
 {
 	tree_mark(&state->parties_tree, party);
+	changes_note(state, UNIT_PARTY, party);
+	changes_note(state, UNIT_FLEET, party);
 }
 
 void mark_reservation(
@@ -43,6 +50,8 @@ void mark_reservation(
 {
 	struct port *port = &state->ports[reservation->port];
 
+	changes_note(
+		state, UNIT_RESERVATION, reservation_index(state, reservation));
 	if (reservation->state == RESERVATION_WAITLISTED) {
 		tree_mark(&state->waiting_tree, reservation->port);
 		return;
