@@ -5,8 +5,7 @@ Each request is a transaction: if the window's key does not exist, create it.
 etcdctl starts a process for each request, and the JSON gateway of etcd costs
 more time than the transaction, so neither would be fair. This client speaks
 gRPC itself, which is HTTP/2 with protobuf messages. It needs about 25 us of
-processor time for a request. All requests share one connection, like those of
-perch-load.
+processor time for a request. All requests share one connection.
 """
 import socket
 import struct
@@ -42,12 +41,12 @@ def request(stream, key):
         DATA, END_STREAM, stream, b"\0" + struct.pack(">I", len(body)) + body)
 
 
-def window(number):
+def window(number, pads):
     """Return the key of the window that request `number` asks for."""
     if number % 3 == 2:
         number -= 1
-    return b"p%d/%c/%d" % (number % 80 // 4, 97 + number % 4,
-                           2000000000 + number // 80 * 60)
+    return b"p%d/%c/%d" % (number % pads // 4, 97 + number % 4,
+                           2000000000 + number // pads * 60)
 
 
 def frames(connection):
@@ -74,7 +73,7 @@ def is_granted(body):
     return body[7 + body[6]:9 + body[6]] == GRANTED
 
 
-def load(port, seconds, clients, prefix):
+def load(port, seconds, clients, prefix, pads):
     """Keep `clients` requests under way. Return the duration in seconds, the
     number of answers, and the times of those that granted a window, in
     microseconds."""
@@ -90,7 +89,7 @@ def load(port, seconds, clients, prefix):
     def send_next():
         nonlocal number
         stream = 2 * number + 1
-        out.append(request(stream, prefix + window(number)))
+        out.append(request(stream, prefix + window(number, pads)))
         sent[stream] = time.monotonic()
         number += 1
 

@@ -13,6 +13,7 @@ import machine
 
 
 def main():
+    machine.end_on_signals()
     parser = argparse.ArgumentParser(prog="run/bench.sh fill",
                                      description=__doc__.split("-- ")[1])
     parser.add_argument("directory", metavar="DIR", help="a new directory")
@@ -30,12 +31,10 @@ def main():
         parser.error("%s exists; name a new directory" % options.directory)
     os.makedirs(options.directory)
 
-    is_large = (options.ports > 1024 or options.reservations > 1000000
-                or options.operators > 4000)
     with machine.Cluster(directory=os.path.abspath(options.directory),
                          options=shlex.split(options.node_options),
                          nodes=options.nodes, ports=min(20, options.ports),
-                         limits=genesis.LIMITS_MAX if is_large else None) as cluster:
+                         limits=genesis.LIMITS_MAX) as cluster:
         cluster.fill("--reservations", options.reservations, "--operators",
                      options.operators, "--ballast", options.ballast,
                      ports=options.ports)

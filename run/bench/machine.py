@@ -23,7 +23,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
 from cluster import BIN, ROOT, reserve_ports  # noqa: E402
 
 TICKS = os.sysconf("SC_CLK_TCK")
-START_S = 300  # timeout for the start of a cluster
+PATIENCE_S = 300
 QUIET = 0.05  # share of a CPU that idle nodes may use
 
 
@@ -31,25 +31,45 @@ def program(name):
     return os.path.join(BIN, name)
 
 
-def output(*command):
-    """Run a command, and return what it prints. If it fails, the benchmark
-    ends with its error message."""
+def output(*command, check=True):
+    """Run a command, and return what it prints. If it fails and `check` is set,
+    the benchmark ends with its error message."""
     done = subprocess.run([str(word) for word in command], text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                           check=False)
-    if done.returncode:
+    if done.returncode and check:
         sys.exit("run/bench.sh: %s ends with %d: %s%s" % (
             " ".join(map(str, command)), done.returncode, done.stdout[-2000:],
             done.stderr[-2000:]))
     return done.stdout
 
 
-def until(condition, text):
-    end = time.monotonic() + START_S
+def until(condition, text, pause_s=0.05):
+    end = time.monotonic() + PATIENCE_S
     while not condition():
         if time.monotonic() > end:
-            sys.exit("run/bench.sh: not within %d s: %s" % (START_S, text))
-        time.sleep(0.05)
+            sys.exit("run/bench.sh: not within %d s: %s" % (PATIENCE_S, text))
+        time.sleep(pause_s)
+
+
+def check_alive(process, log_path):
+    """End the benchmark with the last lines of a process that has ended."""
+    if process.poll() is not None:
+        with open(log_path) as file:
+            sys.exit("run/bench.sh: the program of %s has ended with %d:\n%s"
+                     % (log_path, process.returncode, file.read()[-2000:]))
+
+
+def end_on_signals():
+    """Leave all `with` blocks at a signal, so that no process stays behind."""
+    signals = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
+
+    def end(number, _):
+        for other in signals:  # let nothing disturb the clean-up
+            signal.signal(other, signal.SIG_IGN)
+        sys.exit(128 + number)
+    for number in signals:
+        signal.signal(number, end)
 
 
 def stop(processes):
@@ -66,9 +86,7 @@ def stop(processes):
 
 def cpu_s(pid):
     """Return the processor time of a process, in seconds."""
-    with open("/proc/%d/stat" % pid) as file:
-        fields = file.read().rsplit(") ", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / TICKS
+    return time.clock_gettime(~pid << 3 | 2)  # as clock_getcpuclockid(3)
 
 
 def memory_mb(pid, field):
@@ -83,22 +101,27 @@ class Meter:
     stop(). `groups` has a list of process ids for each name."""
 
     def __init__(self, groups):
-        self.groups = groups
-        self.before = self.read()
+        self.before = {name: self.read(pids) for name, pids in groups.items()}
         self.machine_before = machine_s()
         self.begin = time.time()
 
-    def read(self):
-        return {name: sum(map(cpu_s, pids))
-                for name, pids in self.groups.items()}
+    @staticmethod
+    def read(pids):
+        """Return the time of each process that still exists."""
+        times = {}
+        for pid in pids:
+            with contextlib.suppress(OSError):
+                times[pid] = cpu_s(pid)
+        return times
 
     def stop(self):
         """Set `used`, the seconds of each group, and `others`, the share of the
         CPUs that other programs took."""
         self.end = time.time()
         machine = machine_s() - self.machine_before
-        self.used = {name: now - self.before[name]
-                     for name, now in self.read().items()}
+        self.used = {
+            name: sum(now - before[pid] for pid, now in self.read(before).items())
+            for name, before in self.before.items()}
         self.others = max(0, machine - sum(self.used.values())) / (
             self.end - self.begin) / os.cpu_count()
 
@@ -226,13 +249,10 @@ class Cluster(Running):
         """Return what perch-observer says about each node that is up. The
         benchmark ends if a node has ended."""
         for name, process in self.nodes.items():
-            if process.poll() is not None:
-                sys.exit("run/bench.sh: %s has ended with %d:\n%s" % (
-                    name, process.returncode, self.log(name)[-2000:]))
-        done = subprocess.run(
-            self.command("perch-observer", "--status", "--json"), check=False,
-            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-        nodes = json.loads(done.stdout)["nodes"] if done.stdout else []
+            check_alive(process, self.path(name + ".log"))
+        text = output(*self.command("perch-observer", "--status", "--json"),
+                      check=False)
+        nodes = json.loads(text)["nodes"] if text else []
         return {node["name"]: node for node in nodes if node["up"]}
 
     def find_leader(self):
@@ -271,6 +291,7 @@ class Cluster(Running):
     def load(self, seconds, *options, node=None, meanwhile=None):
         """Run perch-load. Return its result, with the fields of Meter.costs and
         the processor time of a transaction at the leader and at a follower.
+        `per_second` counts all answers, also refusals.
 
         Each load reserves other windows than those before it, and asks the
         leader unless `node` is given. If there is a function `meanwhile`, the
@@ -291,7 +312,8 @@ class Cluster(Running):
                 if meanwhile:
                     meanwhile()
                     process.send_signal(signal.SIGUSR1)
-                result = json.loads(process.stdout.readline())
+                result = json.loads(process.stdout.readline()
+                                    or sys.exit(process.stderr.read()))
                 meter.stop()
             finally:
                 process.kill()
@@ -303,6 +325,8 @@ class Cluster(Running):
         followers = [meter.used[name] for name in self.followers()
                      if name in meter.used]
         return {**result, **meter.costs(count),
+                "conflicts": "--conflicts" in options,
+                "per_second": count / result["seconds"],
                 "leader_us": 1e6 * meter.used[self.leader] / count,
                 "follower_us": 1e6 * sum(followers) / count / max(
                     1, len(followers))}

@@ -11,6 +11,9 @@ Benchmark = collections.namedtuple(
     "Benchmark", "arguments text command target", defaults=[None])
 
 BENCHMARKS = {
+    "country": Benchmark(
+        "[PART...] [OPTION...]", "10,000 ports with 2 million reservations",
+        ["country.py"]),
     "fill": Benchmark(
         "DIR [OPTION...]", "write a country's ledger, for other experiments",
         ["fill.py"]),
@@ -45,6 +48,8 @@ BENCHMARKS = {
         "[HOURS [DIR]]", "real programs catch up with that day",
         ["day.py"], "perch-bench-day"),
 }
+# These benchmarks explain their options themselves.
+WITH_HELP = {"country", "fill"}
 
 
 def help_text():

@@ -6,61 +6,92 @@ the disks of two machines at least, here of two processes. All processes listen
 on loopback and keep their files in a temporary directory, like Perch's nodes.
 Neither system signs or encrypts anything.
 
+All systems count alike. Throughput and processor time count every answer, also
+a refusal. The time of a request is the median of the granted ones. Connecting
+is not measured. Each client asks the leader or the primary.
+
 PostgreSQL has one synchronous standby and an exclusion constraint; pgbench is
 the client. etcd has three members, and takes a window's key only if it is free
 (etcd_client.py). As root, all of them run as `nobody`, because PostgreSQL
 refuses to run as root.
 """
+import collections
 import glob
 import json
 import os
 import pwd
-import re
+import shutil
 import signal
 import statistics
 import subprocess
 import sys
+import time
 import urllib.request
 
 import etcd_client
-from machine import Cluster, Running, output, until
+import genesis
+from machine import Cluster, Meter, Running, output, until
+
+# A pad of Perch holds 2,048 reservations, so a long run needs many pads.
+PORTS = 100
+PADS = PORTS * len(genesis.PADS)
+POSTGRESQL = "/usr/lib/postgresql/*/bin"
+WARM_UP_S = 0.5
 
 TABLE = """
 CREATE EXTENSION btree_gist;
 CREATE TABLE reservation (pad int, slot tstzrange, operator text,
     EXCLUDE USING gist (pad WITH =, slot WITH &&));
 """
-# Every client counts its own requests in `n`. `window` and the pads are those
-# of perch-load.
-RESERVE = r"""
+# Every client counts its own requests in `n`. The windows and the pads are
+# those of perch-load.
+WINDOW = r"""
 \set n :n + 1
 \set window CASE WHEN :n % 3 = 2 THEN :n - 1 ELSE :n END * :clients + :client_id
-\set start 2000000000 + :window / 80 * 60
-INSERT INTO reservation VALUES (:window % 80,
-    tstzrange(to_timestamp(:start), to_timestamp(:start + 30)), 'load')
-    ON CONFLICT DO NOTHING;
+\set pad{i} :window % {pads}
+\set start{i} 2000000000 + :window / {pads} * 60
 """
+ROW = ("(:pad{i}, tstzrange(to_timestamp(:start{i}),"
+       " to_timestamp(:start{i} + 30)), 'load')")
 
 
-def result(per_second, p50_ms, granted, answered):
-    """Return the throughput, which includes refusals, and the median time of
-    the granted requests."""
+def are_installed():
+    return bool(glob.glob(POSTGRESQL + "/pgbench") and shutil.which("etcd"))
+
+
+def check_share(granted, answered):
     if not 0.6 < granted / max(1, answered) < 0.7:
         sys.exit("run/bench.sh: %d of %d requests were granted, not two thirds"
                  % (granted, answered))
-    return {"tx_per_second": per_second, "p50_ms": p50_ms}
 
 
 class Perch(Cluster):
-    def reserve(self, seconds, clients):
-        # A node limits the transactions of one wallet. A single client that
-        # waits for each answer can be faster, so it uses several in turn.
-        load = self.load(seconds, "--flight", clients, "--wallets",
-                         max(clients, 8), "--conflicts")
-        answered = load["granted"] + load["refused"]
-        return {"follower_us": load["follower_us"],
-                **result(answered / load["seconds"], load["p50_ms"],
-                         load["granted"], answered)}
+    # A node limits the transactions of one wallet. A single client that waits
+    # for each answer can be faster, so it uses several wallets in turn.
+    JOBS = {
+        "1": ("--flight", 1, "--wallets", 8),
+        "64": ("--flight", 64, "--wallets", 64),
+        "companies": ("--flight", 64, "--wallets", 8),
+        "proving": ("--flight", 64, "--wallets", 8, "--prove"),
+    }
+    LIVE_MAX = 800000
+
+    def __init__(self, **settings):
+        super().__init__(nodes=3, ports=PORTS, **settings)
+
+    def reserve(self, seconds, job):
+        load = self.load(seconds, *self.JOBS[job], "--conflicts", "--fill",
+                         "--live", self.LIVE_MAX)
+        check_share(load["granted"], load["sent"])
+        del load["name"]
+        return load
+
+
+class OtherPerch(Perch):
+    """Another build, with its own perch-load. It may hold only 65,536 live
+    reservations."""
+    JOBS = {job: Perch.JOBS[job] for job in ("1", "64")}
+    LIVE_MAX = 32000
 
 
 class Peer(Running):
@@ -94,8 +125,11 @@ class Peer(Running):
 
 
 class PostgreSQL(Peer):
+    # Clients, and the requests in each statement.
+    JOBS = {"1": (1, 1), "64": (64, 1), "batches": (8, 8)}
+
     def start(self):
-        self.bin = max(glob.glob("/usr/lib/postgresql/*/bin"))
+        self.bin = max(glob.glob(POSTGRESQL))
         self.port, second = self.first_port, self.first_port + 1
         self.run(self.bin + "/initdb", "-D", "primary", "-U", "perch", "-A",
                  "trust", "--no-locale", "-E", "UTF8", "--no-sync")
@@ -112,7 +146,6 @@ class PostgreSQL(Peer):
         self.postgres("standby")
         # This ends when the standby has it, too.
         self.sql(TABLE)
-        self.write("reserve.sql", RESERVE)
 
     def __exit__(self, *_):
         # SIGTERM would wait for the clients, and so for the standby.
@@ -130,35 +163,76 @@ class PostgreSQL(Peer):
         return self.run(self.bin + "/psql", "-q", "-v", "ON_ERROR_STOP=1",
                         *self.server(), "-d", "postgres", "-c", text)
 
-    def reserve(self, seconds, clients):
-        """Send as many requests as take about `seconds`. With a duration,
-        pgbench would count the time for its connections, too."""
-        self.sql("TRUNCATE reservation")
-        out = self.run(
-            self.bin + "/pgbench", "-n", "-M", "prepared", "-c", clients, "-j",
-            min(clients, os.cpu_count()), "-t",
-            seconds * max(100, 500 // clients), "-D", "n=0", "-D",
-            "clients=%d" % clients, "-f", "reserve.sql", "-l",
-            "--log-prefix=log%d" % clients, *self.server(), "postgres")
-        counts, granted = {}, []
-        for path in glob.glob(self.path("log%d.*" % clients)):
+    @staticmethod
+    def children(process):
+        with open("/proc/{0}/task/{0}/children".format(process.pid)) as file:
+            return [int(pid) for pid in file.read().split()]
+
+    def pgbench(self, seconds, job):
+        """Run pgbench. Return the meter of `seconds` in the middle of its run,
+        when all clients are connected and warm."""
+        clients, rows = self.JOBS[job]
+        self.write(job + ".sql", "".join(
+            WINDOW.format(i=i, pads=PADS) for i in range(rows))
+            + "INSERT INTO reservation VALUES %s ON CONFLICT DO NOTHING;\n"
+            % ", ".join(ROW.format(i=i) for i in range(rows)))
+        primary, standby = self.processes
+        self.spawn("pgbench", self.bin + "/pgbench", "-n", "-M", "prepared",
+                   "-c", str(clients), "-j", str(min(clients, os.cpu_count())),
+                   "-T", str(seconds + 1), "-D", "n=0", "-D",
+                   "clients=%d" % clients, "-f", job + ".sql", "-l",
+                   "--log-prefix=log" + job, *self.server(), "postgres")
+        client = self.processes[-1]
+
+        time.sleep(WARM_UP_S)
+        meter = Meter({"client": [client.pid], **{
+            name: [server.pid, *self.children(server)] for name, server in (
+                ("primary", primary), ("standby", standby))}})
+        time.sleep(seconds)
+        meter.stop()
+        if client.poll() is not None or client.wait() != 0:
+            with open(self.path("pgbench.log")) as file:
+                sys.exit("run/bench.sh: pgbench has failed: " + file.read())
+        self.processes.remove(client)
+        return meter
+
+    def statements(self, job):
+        """Yield for each statement of pgbench: how many of its requests were
+        granted, its duration in microseconds, and the time of its end."""
+        rows, counts = self.JOBS[job][1], collections.Counter()
+        for path in glob.glob(self.path("log%s.*" % job)):
             with open(path) as file:
                 for line in file:
-                    client, _, took_us = line.split()[:3]
-                    counts[client] = counts.get(client, 0) + 1
-                    if counts[client] % 3 != 2:
-                        granted.append(int(took_us))
-        rows = int(self.sql(
+                    client, _, took_us, _, second, us = map(int, line.split())
+                    first = counts[client] + 1
+                    counts[client] += rows
+                    yield (sum(n % 3 != 2 for n in range(first, first + rows)),
+                           took_us, second + us / 1e6)
+
+    def reserve(self, seconds, job):
+        self.sql("TRUNCATE reservation")
+        meter = self.pgbench(seconds, job)
+        statements = list(self.statements(job))
+        expected = sum(granted for granted, _, _ in statements)
+        found = int(self.sql(
             "COPY (SELECT count(*) FROM reservation) TO STDOUT"))
-        if rows != len(granted):
+        if found != expected:
             sys.exit("run/bench.sh: PostgreSQL has %d reservations, not %d" % (
-                rows, len(granted)))
-        return result(float(re.search(r"^tps = (\S+)", out, re.M).group(1)),
-                      statistics.median(granted) / 1000, rows,
-                      sum(counts.values()))
+                found, expected))
+
+        measured = [(granted, took_us) for granted, took_us, end in statements
+                    if meter.begin <= end < meter.end]
+        answered = len(measured) * self.JOBS[job][1]
+        check_share(sum(granted for granted, _ in measured), answered)
+        return {"per_second": answered / (meter.end - meter.begin),
+                "p50_ms": statistics.median(
+                    took_us for granted, took_us in measured if granted) / 1000,
+                **meter.costs(answered)}
 
 
 class Etcd(Peer):
+    JOBS = {"1": 1, "64": 64}  # requests under way
+
     def start(self):
         ports = range(self.first_port, self.first_port + 6)
         self.clients = ["http://127.0.0.1:%d" % port for port in ports[:3]]
@@ -188,8 +262,13 @@ class Etcd(Peer):
                 return True
         return False
 
-    def reserve(self, seconds, clients):
+    def reserve(self, seconds, job):
+        meter = Meter({"client": [os.getpid()], **{
+            member.pid: [member.pid] for member in self.processes}})
         lasted, answered, granted = etcd_client.load(
-            self.port, seconds, clients, b"%d/" % clients)
-        return result(answered / lasted, statistics.median(granted) / 1000,
-                      len(granted), answered)
+            self.port, seconds, self.JOBS[job], job.encode() + b"/", PADS)
+        meter.stop()
+        check_share(len(granted), answered)
+        return {"per_second": answered / lasted,
+                "p50_ms": statistics.median(granted) / 1000,
+                **meter.costs(answered)}

@@ -4,9 +4,10 @@ run/docs/internals/performance.md.
 The four panels have one scale. The colours have enough contrast on white and on
 black.
 """
-import json
 import math
 import os
+
+from results import lines
 
 PANELS = ["live reservations", "nodes", "observers", "wallets"]
 SERIES = [("leader_us", "leader", "#2f81f7"),
@@ -18,14 +19,6 @@ path { fill: none; stroke-width: 2 }
 .grid { stroke: #6e7781; stroke-opacity: .3; stroke-width: 1 }
 @media (prefers-color-scheme: dark) { text { fill: #9ea7b3 } }
 </style>"""
-
-
-def lines(path):
-    """Return the objects of a file of JSON lines; none if it does not exist."""
-    if not os.path.exists(path):
-        return []
-    with open(path) as file:
-        return [json.loads(line) for line in file]
 
 
 def label(x, y, words, anchor="middle", more=""):

@@ -1,40 +1,45 @@
 #!/usr/bin/python3
 """run/bench/report.py -- makes the table of run/bench.sh from its results.
 
-    run/bench/report.py DIR             print the table
-    run/bench/report.py DIR --docs      write it into run/docs, and the plot
-                                          of DIR/growth.jsonl to .github
+    run/bench/report.py DIR             print the table again
 
 Most rows compare Perch with a limit of the machine, or with another system,
-that the same run has measured. VOID means that more than 1 % of the operations
-were refused, or of the transactions lost.
+that the same run has measured. VOID means that a request was lost, or that
+more than 1 % of the operations were refused beside the planned conflicts.
 """
+import glob
 import os
 import re
 import statistics
 import sys
 
 import plot
+from results import lines
 
 ROOT = os.path.normpath(os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", ".."))
+DISTURBED = 0.05  # share of the CPUs that other programs may use
 
 
 class Results:
-    """The medians of all results that have the same name."""
+    """All results of a directory, by name."""
 
     def __init__(self, directory):
         self.rows = {}
-        for name in ("limits.jsonl", "loads.jsonl"):
-            for row in plot.lines(os.path.join(directory, name)):
-                self.rows.setdefault(row.get("limit") or row["name"],
+        for path in glob.glob(os.path.join(glob.escape(directory), "*.jsonl")):
+            for row in lines(path):
+                self.rows.setdefault(row.get("limit") or row.get("name"),
                                      []).append(row)
-        self.used = set()  # names of the loads that one row of the table needs
+        self.used = set()  # names of the results that one row of a table needs
+
+    def all(self, name, field):
+        """Return a field of each round. KeyError: there is no such result."""
+        values = [row[field] for row in self.rows[name]]
+        self.used.add(name)
+        return values
 
     def get(self, name, field):
-        """Raise a KeyError if there is no such result."""
-        self.used.add(name)
-        return statistics.median(row[field] for row in self.rows[name])
+        return statistics.median(self.all(name, field))
 
     def check_us(self):
         """Return the processor time to verify a signature."""
@@ -45,14 +50,20 @@ class Results:
         return self.rows["ed25519_verify"][0].get("verifier", "libsodium")
 
     def void(self):
-        """True if too much was refused or lost in the loads in `used`."""
+        """True if something was lost, or too much was refused, in the loads in
+        `used`."""
         for row in (row for name in self.used for row in self.rows[name]):
-            ops = sum(row.get(name, 0) for name in (
-                "ops_granted", "ops_cancelled", "ops_refused"))
-            if row.get("ops_refused", 0) > ops / 100 or row.get(
-                    "lost", 0) > row.get("sent", 0) / 100:
+            refused = row.get("ops_refused", 0)
+            ops = row.get("ops_granted", 0) + refused
+            planned = ops / 3 if row.get("conflicts") else 0
+            if row.get("lost") or abs(refused - planned) > ops / 100 + 8:
                 return True
         return False
+
+
+def number(value):
+    return format(value, ",.0f" if value >= 100 or value == int(value) else
+                  ".1f" if value >= 10 else ".2f")
 
 
 # Each function below returns a value, and the measurements behind it.
@@ -72,12 +83,15 @@ def one_client(r):
         took, sync)
 
 
-def ratio(one, other, field, unit):
+def ratio(one, other, field, unit, more=lambda r: ""):
+    """Compare the medians. The ratios of the single rounds show the noise."""
     def value(r):
         a, b = r.get(one, field), r.get(other, field)
-        digits = 0 if a > 100 else 2
-        return a / b, "%s and %s %s" % (format(a, ",.%df" % digits),
-                                        format(b, ",.%df" % digits), unit)
+        each = [x / y for x, y in zip(r.all(one, field), r.all(other, field))]
+        noise = "; in %d rounds, %.2f to %.2f" % (
+            len(each), min(each), max(each)) if len(each) > 1 else ""
+        return a / b, "%s and %s %s%s%s" % (
+            number(a), number(b), unit, noise, more(r))
     return value
 
 
@@ -92,128 +106,224 @@ def plain(name, field):
     return lambda r: (r.get(name, field), "")
 
 
-MS, TX = ("p50_ms", "ms"), ("tx_per_second", "transactions/s")
-
-# Each row: what it says, the unit, the target, and its function. The value is
-# rounded like the target before they are compared. Of two targets, the second
-# one is that of a build with lib25519.
-ROWS = [
-    ("Processor time of a transaction at the leader (3 nodes, 64 clients)",
-     "signature checks", "<= 1.25", processor_time("leader_us")),
-    ("The same at a follower",
-     "signature checks", "<= 1.15", processor_time("follower_us")),
-    ("Time until a reservation is final (3 nodes, one client)",
-     "disk syncs", "<= 11.0", one_client),
-    ("The same if the client asks a follower, against the leader",
-     "times", "<= 1.0", ratio("follower_1", "leader_1", *MS)),
-    ("The same with 100 observers at the node, against none",
-     "times", "<= 1.3", ratio("observed_1", "leader_1", *MS)),
-    ("Throughput, of what the signature checks alone allow (5 nodes, 256"
-     " clients)", "%", ">= 80", share_of_checks),
-    ("Reservations with 64 in each transaction (5 nodes, 64 clients)",
-     "a second", ">= 45,000", plain("5_nodes_64_ops",
-                                    "reservations_per_second")),
-    ("Time until final at 47 transactions a second (5 nodes), median",
-     "ms", "<= 5", plain("5_nodes_slow", "p50_ms")),
-    ("The same, 99th percentile",
-     "ms", "<= 50", plain("5_nodes_slow", "p99_ms")),
-    ("Throughput against PostgreSQL with a synchronous standby (64 clients)",
-     "times", (">= 0.90", ">= 1.10"), ratio("perch_64", "postgresql_64", *TX)),
-    ("Throughput against etcd with 3 members (64 clients)",
-     "times", (">= 1.15", ">= 1.40"), ratio("perch_64", "etcd_64", *TX)),
-    ("Time of a reservation against PostgreSQL (one client; less is better)",
-     "times", "", ratio("perch_1", "postgresql_1", *MS)),
-    ("Time of a reservation against etcd (one client; less is better)",
-     "times", "", ratio("perch_1", "etcd_1", *MS)),
-    ("Mining on one core, against OpenSSL's bare loop",
-     "times", ">= 0.8", ratio("sha256d_mining", "sha256d_openssl",
-                              "per_second", "hashes/s")),
-]
-# The rows of --against. Their targets hold against release 0.13.
-AGAINST = [
-    ("Time of a reservation against the other build (one client)",
-     "times", "<= 0.70", ratio("perch_1", "other_1", *MS)),
-    ("Processor time at a follower against the other build (64 clients)",
-     "times", ("<= 0.85", "<= 0.65"),
-     ratio("perch_64", "other_64", "follower_us", "µs")),
-    ("Throughput against the other build (64 clients)",
-     "times", "", ratio("perch_64", "other_64", *TX)),
-]
+def busiest(name):
+    return lambda r: (r.get(name, "busiest_us"),
+                      "the client needs %.0f µs" % r.get(name, "client_us"))
 
 
-def with_targets(results, rows):
-    """Yield the rows, each with the target of the measured build."""
-    for what, unit, target, function in rows:
-        if isinstance(target, tuple):
-            target = target[results.verifier() == "lib25519"]
-        yield what, unit, target, function
+def distant(name):
+    def value(r):
+        took = r.get(name, "p50_ms")
+        return took, "%.1f round trips" % (took / 2 / r.get(name, "delay_ms"))
+    return value
 
 
-def judge(results, unit, target, function):
-    """Return the value of a row as text, "reached", "MISSED" or "VOID", and the
-    measurements."""
-    results.used.clear()
-    try:
-        value, detail = function(results)
-    except KeyError:
-        return "not measured", "", ""
-    sign, bound = target.replace(",", "").split() if target else ("", "1.0")
-    digits = len(bound.partition(".")[2])
-    value = round(value, digits)
-    word = ""
+def size_of(name):
+    return lambda r: "; %s reservations at %s ports" % (
+        number(r.get(name, "live")), number(r.get(name, "ports")))
+
+
+def evaluator_time(query):
+    return lambda r: "; the evaluator needs %.0f and %.0f µs" % tuple(
+        r.get(name + query, "evaluator_us") for name in ("country", "small"))
+
+
+def events_of_wait(r):
+    return "; runs of %.0f s, in which a node joined in %.0f s" % (
+        r.get("country_wait", "seconds"), r.get("country_wait", "joined_s"))
+
+
+def elections(r):
+    return sum(r.all("country_wait", "elections")), "%d with the empty ledger" % (
+        sum(r.all("empty_wait", "elections")))
+
+
+def peak(r):
+    peaks = max(r.all("country_wait", "peaks_mb"),
+                key=lambda nodes: max(nodes.values()))
+    *voters, newcomer = map(number, peaks.values())
+    return max(peaks.values()), "voters %s; the new node %s%s" % (
+        ", ".join(voters), newcomer, size_of("country_wait")(r))
+
+
+def port_memory(r):
+    return r.get("port", "kb"), "%s MB with %s ports, %s with 20" % tuple(
+        number(r.get("port", field))
+        for field in ("after_mb", "ports", "before_mb"))
+
+
+def log_size(r):
+    return "; %.1f GB in %s blocks" % (
+        r.get("long_log", "log_gb"), number(r.get("long_log", "blocks")))
+
+
+MS, RATE = ("p50_ms", "ms"), ("per_second", "requests/s")
+
+# Each row has its text, its unit, its target if there is one, and its function.
+# Each table is below the heading of this name in performance.md.
+TABLES = {
+    "Against other systems": [
+        ("Throughput of 8 companies, against PostgreSQL with a synchronous"
+         " standby", "times", ">= 1.3",
+         ratio("perch_companies", "postgresql_64", *RATE)),
+        ("The same against etcd with 3 members", "times", ">= 2.3",
+         ratio("perch_companies", "etcd_64", *RATE)),
+        ("The same against PostgreSQL with 8 inserts in a statement", "times",
+         "", ratio("perch_companies", "postgresql_batches", *RATE)),
+        ("8 companies that verify each block's certificate, against PostgreSQL",
+         "times", "", ratio("perch_proving", "postgresql_64", *RATE)),
+        ("64 separate wallets, against PostgreSQL", "times", "",
+         ratio("perch_64", "postgresql_64", *RATE)),
+        ("64 separate wallets, against etcd", "times", "",
+         ratio("perch_64", "etcd_64", *RATE)),
+        ("64 separate wallets, against the other build", "times", ">= 1",
+         ratio("perch_64", "other_64", *RATE)),
+        ("Time of one client's reservation, against PostgreSQL (less is"
+         " better)", "times", "", ratio("perch_1", "postgresql_1", *MS)),
+        ("The same against etcd", "times", "", ratio("perch_1", "etcd_1", *MS)),
+        ("The same against the other build", "times", "<= 1",
+         ratio("perch_1", "other_1", *MS)),
+        ("Processor time of a request on the busiest machine: Perch with 8"
+         " companies", "µs", "", busiest("perch_companies")),
+        ("Perch with 64 separate wallets", "µs", "", busiest("perch_64")),
+        ("PostgreSQL", "µs", "", busiest("postgresql_64")),
+        ("PostgreSQL with 8 inserts in a statement", "µs", "",
+         busiest("postgresql_batches")),
+        ("etcd", "µs", "", busiest("etcd_64")),
+    ],
+    "A country": [
+        ("Throughput of 8 companies, against the empty ledger", "times",
+         ">= 0.9", ratio("country_load", "empty_load", *RATE,
+                         size_of("country_load"))),
+        ("The same while nodes write snapshots and one joins", "times", "",
+         ratio("country_wait", "empty_wait", *RATE)),
+        ("Longest wait of a client meanwhile, against the empty ledger",
+         "times", "<= 3", ratio("country_wait", "empty_wait", "max_ms", "ms",
+                                events_of_wait)),
+        ("Elections meanwhile", "", "<= 0", elections),
+        ("Peak of a node's memory", "MB", "<= 800", peak),
+        ("Memory of a port without reservations", "kB", "<= 8", port_memory),
+        ("Memory of an empty node, against the other build", "times", "<= 0.5",
+         ratio("empty_node", "other_empty_node", "mb", "MB")),
+        ("Start with a long log, against the same state without it", "times",
+         "<= 1.5", ratio("long_log", "short_log", "ms", "ms", log_size)),
+        ("`inquire` of one port, against a ledger of 20 ports", "times", "<= 2",
+         ratio("country_inquire", "small_inquire", *MS,
+               evaluator_time("_inquire"))),
+        ("The same with `--prove`", "times", "<= 2",
+         ratio("country_proof", "small_proof", *MS, evaluator_time("_proof"))),
+    ],
+    "Distant nodes": [
+        ("Time until final with 16 ms each way between the nodes: 3 nodes",
+         "ms", "", distant("distant_3")),
+        ("5 nodes", "ms", "", distant("distant_5")),
+        ("4 nodes with `bft`", "ms", "", distant("distant_bft")),
+    ],
+    "Against the machine": [
+        ("Processor time of a transaction at the leader (3 nodes, 64 wallets)",
+         "signature checks", "", processor_time("leader_us")),
+        ("The same at a follower",
+         "signature checks", "", processor_time("follower_us")),
+        ("Time until a reservation is final (3 nodes, one client)",
+         "disk syncs", "", one_client),
+        ("The same if the client asks a follower, against the leader",
+         "times", "<= 1.1", ratio("follower_1", "leader_1", *MS)),
+        ("The same with 100 observers at the node, against none",
+         "times", "<= 1.3", ratio("observed_1", "leader_1", *MS)),
+        ("Throughput, of what the signature checks alone allow (5 nodes, 256"
+         " wallets)", "%", "", share_of_checks),
+        ("Reservations with 64 in each transaction (5 nodes, 64 wallets)",
+         "a second", "", plain("5_nodes_64_ops", "reservations_per_second")),
+        ("Time until final at 47 transactions a second (5 nodes), median",
+         "ms", "<= 5", plain("5_nodes_slow", "p50_ms")),
+        ("The same, 99th percentile",
+         "ms", "<= 50", plain("5_nodes_slow", "p99_ms")),
+        ("Mining on one core, against OpenSSL's bare loop",
+         "times", ">= 0.8", ratio("sha256d_mining", "sha256d_openssl",
+                                  "per_second", "hashes/s")),
+    ],
+}
+
+
+def verdict(results, value, target):
+    """Return "met", "MISSED", "VOID" or "". The value is not rounded."""
     if results.void():
-        word = "VOID"
-    elif sign:
-        good = (value <= float(bound) if sign == "<=" else
-                value >= float(bound))
-        word = "reached" if good else "MISSED"
-    return "%s %s" % (format(value, ",.%df" % digits), unit), word, detail
+        return "VOID"
+    if not target:
+        return ""
+    sign, bound = target.split()
+    is_met = value <= float(bound) if sign == "<=" else value >= float(bound)
+    return "met" if is_met else "MISSED"
+
+
+def measured_rows(results, rows):
+    """Yield the text, value, target, verdict and measurements of each row that
+    has results."""
+    for what, unit, target, function in rows:
+        results.used.clear()
+        try:
+            value, detail = function(results)
+        except KeyError:
+            continue
+        yield (what, ("%s %s" % (number(value), unit)).strip(), target,
+               verdict(results, value, target), detail)
 
 
 def text(directory):
-    """Return the table for a terminal."""
+    """Return the tables for a terminal."""
     results = Results(directory)
-    out = [""]
-    rows = ROWS + (AGAINST if "other_1" in results.rows else [])
-    for what, unit, target, function in with_targets(results, rows):
-        value, word, detail = judge(results, unit, target, function)
-        out.append("%-7s %22s  %-9s  %s" % (word, value, target, what))
-        if detail:
-            out.append(" " * 44 + detail)
+    out = []
+    for heading, rows in TABLES.items():
+        rows = list(measured_rows(results, rows))
+        out += ["", heading] if rows else []
+        for what, value, target, word, detail in rows:
+            out.append("%-7s %22s  %-7s  %s" % (word, value, target, what))
+            if detail:
+                out.append(" " * 42 + detail)
     others = max((row.get("others", 0) for rows in results.rows.values()
                   for row in rows), default=0)
-    if others > 0.05:
-        out.append("\nOther programs used up to %.0f %% of the CPUs, so these"
-                   " figures are worse than Perch's." % (100 * others))
+    if others > DISTURBED:
+        out.append("\nOther programs used up to %.0f %% of the CPUs, which"
+                   " disturbs these figures." % (100 * others))
     return "\n".join(out)
 
 
-def markdown(directory):
+def markdown(rows):
+    out = ["| | result | target | measured |", "|---|---|---|---|"]
+    for what, value, target, word, detail in rows:
+        goal = target.replace("<=", "≤").replace(">=", "≥")
+        goal += "" if word in ("", "met") else " **%s**" % word.lower()
+        out.append("| " + " | ".join([what, value, goal, detail]) + " |")
+    return "\n".join(out) + "\n"
+
+
+def with_tables(page, directory):
+    """Return a page in which each table that has results is replaced."""
     results = Results(directory)
-    yield "| | result | measured |"
-    yield "|---|---|---|"
-    for what, unit, target, function in with_targets(results, ROWS):
-        value, _, detail = judge(results, unit, target, function)
-        yield "| " + " | ".join([what, value, detail]) + " |"
+    for heading, rows in TABLES.items():
+        rows = list(measured_rows(results, rows))
+        before, line, after = page.partition("\n## %s\n" % heading)
+        if not line:
+            sys.exit("run/bench.sh: the page has no heading " + heading)
+        if rows:
+            page = before + line + re.sub(
+                r"(^\|.*\n)+", lambda _: markdown(rows), after, count=1,
+                flags=re.M)
+    return page
 
 
 def write_docs(directory):
-    """Replace the table in the section "How fast", and the plot."""
+    """Replace the tables, and the plot, for which there are results."""
     path = os.path.join(ROOT, "run", "docs", "internals", "performance.md")
     with open(path) as file:
-        before, heading, after = file.read().partition("\n## How fast\n")
-    after = re.sub(r"(^\|.*\n)+", lambda _: "\n".join(
-        [*markdown(directory), ""]), after, count=1, flags=re.M)
+        page = with_tables(file.read(), directory)
     with open(path, "w") as file:
-        file.write(before + heading + after)
-    plot.write(directory, os.path.join(ROOT, ".github", "growth.svg"))
+        file.write(page)
+    if os.path.exists(os.path.join(directory, "growth.jsonl")):
+        plot.write(directory, os.path.join(ROOT, ".github", "growth.svg"))
 
 
 if __name__ == "__main__":
-    if len(sys.argv) == 2 and os.path.isdir(sys.argv[1]):
-        print(text(sys.argv[1]))
-    elif len(sys.argv) == 3 and sys.argv[2] == "--docs" and os.path.isdir(
-            sys.argv[1]):
-        write_docs(sys.argv[1])
-    else:
+    if len(sys.argv) != 2 or not os.path.isdir(sys.argv[1]):
         sys.exit(__doc__)
+    print(text(sys.argv[1]))

@@ -1,0 +1,69 @@
+#!/usr/bin/env python3
+"""tests/system/bench.py -- run/bench.sh measures each row of its tables, here
+with tiny sizes. The figures do not count, because other tests run meanwhile.
+"""
+import json
+import os
+import sys
+import tempfile
+
+sys.path.insert(0, sys.path[0] + "/../support")
+sys.path.insert(0, sys.path[0] + "/../../run/bench")
+from cluster import BIN, ROOT, expect, main, run, why_no_etcd  # noqa: E402
+import peers  # noqa: E402
+import report  # noqa: E402
+
+
+def rows_of(directory, heading):
+    return list(report.measured_rows(report.Results(directory),
+                                     report.TABLES[heading]))
+
+
+def measure(headings, *arguments):
+    """Run the benchmark. Return the texts of the rows that it has left out."""
+    with tempfile.TemporaryDirectory() as directory:
+        code, out, err = run(
+            sys.executable, ROOT + "/run/bench/bench.py", *arguments,
+            "--seconds", 1, "--rounds", 1, "--against", BIN, "--out", directory,
+            seconds=300, env={**os.environ, "PERCH_BIN": BIN})
+        expect(code == 0 and "VOID" not in out, out + err[-3000:])
+    return [row[0] for heading in headings for row in report.TABLES[heading]
+            if row[0] not in out]
+
+
+def verdicts_of(companies, **more):
+    """Judge a run in which PostgreSQL has answered 1,000 requests a second."""
+    load = {"name": "perch_companies", "conflicts": True, "ops_granted": 2000,
+            "ops_refused": 1000, **more}
+    rows = [{"name": "postgresql_64", "per_second": 1000},
+            *({**load, "per_second": rate} for rate in companies)]
+    with tempfile.TemporaryDirectory() as directory:
+        with open(directory + "/compare.jsonl", "w") as file:
+            file.writelines(json.dumps(row) + "\n" for row in rows)
+        with open(ROOT + "/run/docs/internals/performance.md") as file:
+            page = report.with_tables(file.read(), directory)
+        (_, value, _, word, _), = rows_of(directory, "Against other systems")
+    expect("| %s | ≥ 1.3" % value in page, page)
+    return word
+
+
+def a_target_is_met_by_the_unrounded_median():
+    for word, wanted in (
+            (verdicts_of([1300]), "met"), (verdicts_of([1299]), "MISSED"),
+            (verdicts_of([1000, 1200, 9000]), "MISSED"),
+            (verdicts_of([2000], lost=1), "VOID"),
+            (verdicts_of([2000], ops_refused=1200), "VOID")):
+        expect(word == wanted, "%s in place of %s" % (word, wanted))
+
+
+def the_systems_are_compared():
+    has_peers = peers.are_installed() and not why_no_etcd()
+    missing = measure(["Against other systems", "Distant nodes"], "--only",
+                      "compare", "--only", "distance", "--no-real-time",
+                      *["--peers"] * has_peers)
+    expect(all(not has_peers and ("PostgreSQL" in text or "etcd" in text)
+               for text in missing), "not measured: %s" % missing)
+
+
+if __name__ == "__main__":
+    main(a_target_is_met_by_the_unrounded_median, the_systems_are_compared)
