@@ -29,6 +29,7 @@ enum {
 	 * block's checksum. Small blocks make that cheap. */
 	TABLE_BLOCK_BYTES = 1024,
 	COMMIT_KEY_BYTES = 9,
+	OTHER_FILES = 10, /* LevelDB counts so many open files beside tables */
 };
 
 struct database {
@@ -211,6 +212,9 @@ static void make_options(struct database *database)
 	leveldb_options_set_block_size(database->options, TABLE_BLOCK_BYTES);
 	leveldb_options_set_compression(
 		database->options, leveldb_no_compression);
+	if (database->kind->open_tables_max > 0)
+		leveldb_options_set_max_open_files(database->options,
+			database->kind->open_tables_max + OTHER_FILES);
 	database->read = leveldb_readoptions_create();
 	leveldb_readoptions_set_verify_checksums(database->read, 1);
 	database->sync = leveldb_writeoptions_create();
@@ -261,8 +265,9 @@ static bool has_whole_tables(const struct database *database)
 	char *list = leveldb_property_value(database->db, "leveldb.sstables");
 	bool are_whole = true;
 
-	/* The line of a table is like " 17:2048['first key' .. 'last key']". */
-	for (const char *line = list; line; line = strchr(line + 1, '\n')) {
+	/* The line of a table is like " 17:2048['first key' .. 'last key']".
+	 * Cut the lines apart, because sscanf measures its whole input. */
+	for (char *rest = list, *line; (line = strsep(&rest, "\n")) != NULL;) {
 		unsigned long long number, size;
 		struct stat status;
 		char name[32];

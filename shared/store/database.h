@@ -18,13 +18,15 @@ enum { DATABASE_META = 'm', DATABASE_COMMIT = 'n' };
 
 struct database;
 
-/* One use of a database. The last three texts end its messages. */
+/* One use of a database. The three texts `if_` end its messages. */
 struct database_kind {
 	const char *name;       /* its folder in the data directory */
 	const char *format;     /* changes with the format of any record */
 	const char *if_found;   /* the fix for damage that a read has found */
 	const char *if_refused; /* the fix for a database that does not open */
 	const char *if_dropped; /* the source of commits that were dropped */
+	/* An open table costs 100 kB to 2 MB of resident memory. 0: 1,000. */
+	int open_tables_max;
 };
 
 /* Open or create the database in `directory`, and lock it. `verify`: read every

@@ -24,6 +24,8 @@ static const struct database_kind database_kind = {
 	.if_found = "the next start removes it, and the log rebuilds it",
 	.if_refused = "remove it: the log rebuilds it",
 	.if_dropped = "the log gives the blocks again",
+	/* Only questions about old transactions read many tables. */
+	.open_tables_max = 64,
 };
 
 enum {
