@@ -2,6 +2,7 @@
  * the commands on its data directory, such as `backup`.
  */
 #include <errno.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -592,6 +593,12 @@ int main(int argc, char **argv)
 	/* restart_process() changes the process name to "exe". Set the usual
 	 * name, so that the process can be found. */
 	(void)prctl(PR_SET_NAME, program_invocation_short_name);
+
+	/* By itself, malloc raises both limits to the largest piece that was
+	 * freed. Then calloc touches every page of a large table, and the heap
+	 * of each thread keeps that much. */
+	mallopt(M_MMAP_THRESHOLD, 1 << 20);
+	mallopt(M_TRIM_THRESHOLD, 4 << 20);
 
 	crypto_start();
 	int fd = signals_open();

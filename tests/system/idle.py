@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
-"""tests/system/idle.py -- the programs of an idle network sleep."""
+"""tests/system/idle.py -- the programs of an idle network sleep, and its
+nodes are small.
+"""
 import sys
 import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import Cluster, expect, main  # noqa: E402
+from cluster import SANITIZED, Cluster, expect, main, memory_kb  # noqa: E402
 
 # Wake-ups a second of the main thread: about twice the usual number.
 NODE_MAX, CLIENT_MAX = 20, 10
 WINDOW_S = 2
+NODE_KB_MAX = 40000  # resident at the peak, with the libraries
 
 
 def sleeps(pid):
@@ -37,6 +40,16 @@ def wakes_rarely(c):
     expect(False, "too many wake-ups: " + ", ".join(limits))
 
 
+def is_small(c):
+    for hour in range(1, 6):
+        c.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from",
+                 "+%dh" % hour)
+    sizes = [memory_kb(c.pid(node["name"]), "VmHWM")
+             for node in c.json["nodes"]]
+    print(sizes, "kB")
+    expect(SANITIZED or max(sizes) <= NODE_KB_MAX, "a node is too large")
+
+
 if __name__ == "__main__":
     with Cluster(nodes=3, controllers="sim", web=True) as cluster:
-        main(wakes_rarely, arguments=[cluster])
+        main(wakes_rarely, is_small, arguments=[cluster])

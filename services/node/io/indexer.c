@@ -170,9 +170,5 @@ void indexer_commit(struct indexer *indexer)
 void indexer_start(
 	struct worker **out, struct bus *bus, struct indexer *indexer)
 {
-	/* By itself, malloc raises both limits up to the size of a snapshot.
-	 * Then it keeps that much in the heap of each thread. */
-	mallopt(M_MMAP_THRESHOLD, 1 << 20);
-	mallopt(M_TRIM_THRESHOLD, 4 << 20);
 	worker_start(out, bus, run, indexer);
 }

@@ -43,6 +43,7 @@ struct waiter {
 struct waiters {
 	struct waiter slots[WAITERS_MAX];
 	uint32_t free_first;
+	uint32_t touched;    /* the slots from here on take no memory yet */
 	size_t disk_waiters; /* submissions that have to wait for the disk */
 	struct fair_queue *disk; /* their slots, by sender */
 	void *tree;              /* waiters by key, for tsearch(3) */
@@ -54,8 +55,6 @@ struct waiters *waiters_new(void)
 	void *disk = calloc(1, fair_queue_bytes(WAITERS_MAX));
 	CHECK(waiters != NULL && disk != NULL);
 	waiters->disk = fair_queue_init(disk, WAITERS_MAX);
-	for (uint32_t i = 0; i < WAITERS_MAX; i++)
-		waiters->slots[i].next = i + 1;
 	return waiters;
 }
 
@@ -106,7 +105,9 @@ static uint64_t take_slot(
 		(wait == TX_RECEIVED && is_disk_busy(waiters, sender)))
 		return 0;
 	uint32_t slot = waiters->free_first;
-	waiters->free_first = waiters->slots[slot].next;
+	waiters->free_first = slot < waiters->touched
+				      ? waiters->slots[slot].next
+				      : ++waiters->touched;
 	memset(&waiters->slots[slot], 0, sizeof(waiters->slots[slot]));
 	waiters->slots[slot].used = true;
 	waiters->slots[slot].since = clock_monotonic_us();
@@ -378,7 +379,8 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 void waiters_sweep(struct node_chain *chain, time_ms block_time)
 {
 	struct node *node = chain->node;
-	for (size_t i = 0; i < WAITERS_MAX && node->waiters->tree != NULL;
+	for (size_t i = 0;
+		i < node->waiters->touched && node->waiters->tree != NULL;
 		i++) {
 		struct waiter *waiter = &node->waiters->slots[i];
 		struct replica_tx_status tx_status;
