@@ -81,7 +81,7 @@ TEST(old_blocks_are_deleted)
 	assert_true(bytes >= 4 * SMALL_SEGMENT);
 
 	make_states(BLOCKS / 2, BLOCKS);
-	while (block_log_base(log) == 0) {
+	while (bench.io->space.delete_to != 0) {
 		assert_true(clock_monotonic() < until);
 		work();
 	}
