@@ -53,6 +53,16 @@ groups:
             is used. The logs of the nodes name the party.
           handbook: run/docs/operating/monitor.md#monitor-the-network
 
+      - alert: PerchLimitNear
+        expr: perch_limit_taken / perch_limit >= 0.8
+        labels: {severity: page}
+        annotations:
+          summary: "The network is near its limit of {{ $labels.of }}"
+          description: >-
+            {{ $value | humanizePercentage }} are taken. The authority can
+            raise the limit: perch-wallet set-limits --{{ $labels.of }} N.
+          handbook: run/docs/operating/configure.md#let-the-network-hold-more
+
       - alert: PerchNoSpareNode
         expr: perch_voters_up == perch_voters_needed and perch_voters > perch_voters_needed
         for: 15m

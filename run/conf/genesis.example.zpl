@@ -9,6 +9,10 @@ perch
     observers = anyone
 chains
     main = raft
+limits
+    reservations = 1048576
+    ports = 1024
+    operators = 4096
 pow
     interval = 2s
     bits = 1e010000

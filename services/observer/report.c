@@ -13,6 +13,7 @@
 #include "monitor/engine.h"
 #include "monitor/model_update.h"
 #include "monitor/replay_cache.h"
+#include "service/limit_use.h"
 
 enum {
 	REPORT_BYTES = 256 << 10,
@@ -301,6 +302,57 @@ static bool report_replay_cache(const struct model *model)
 	return percent == 0;
 }
 
+/* Return the chain of the running node that is furthest, or NULL. */
+static const struct observed_chain *furthest_chain(const struct model *model)
+{
+	const struct observed_chain *best = NULL;
+
+	for (size_t i = 0; i < model->node_count; i++) {
+		const struct observed_node *node = &model->nodes[i];
+		const struct observed_chain *chain =
+			&node->chains[model->chain];
+
+		if (node->liveness == LIVENESS_UP && node->invented == 0 &&
+			chain->is_reported &&
+			(best == NULL ||
+				chain->final_height > best->final_height))
+			best = chain;
+	}
+	return best;
+}
+
+/* Warn of limits that are near, and of nodes that are too small for them. The
+ * network works all the same, so the exit code stays. */
+static void report_limits(const struct model *model)
+{
+	const struct observed_chain *chain = furthest_chain(model);
+	char text[LIMIT_TEXT_SIZE];
+
+	for (size_t i = 0; chain != NULL && i < LIMIT_KINDS; i++) {
+		const struct limit_kind *kind = &limit_kinds[i];
+		struct limit_use use = {kind,
+			observed_chain_number(chain, kind->name),
+			observed_chain_number(chain, kind->limit_name)};
+
+		if (limit_is_near(use))
+			fprintf(stderr, "perch-observer: %s\n",
+				limit_text(text, use));
+	}
+
+	for (size_t i = 0; i < model->node_count; i++) {
+		const struct observed_node *node = &model->nodes[i];
+
+		if (node->liveness == LIVENESS_UP &&
+			observed_chain_number(&node->chains[model->chain],
+				"memory_short") > 0)
+			fprintf(stderr,
+				"perch-observer: %s has too little memory for "
+				"the network's limits; its log says how much "
+				"it needs\n",
+				node->name);
+	}
+}
+
 /* Wait up to 1 s for the network's current list of nodes. Return false if a
  * signal ends the wait. */
 static bool await_members(struct monitor *monitor)
@@ -421,6 +473,7 @@ int report_status(struct observer *observer, bool as_json)
 	good &= report_lost_packets(model);
 	good &= report_impossible(model);
 	good &= report_replay_cache(model);
+	report_limits(model);
 	return good && quorum.up >= quorum.needed &&
 			       !monitor_is_leaderless(monitor, 0)
 		       ? 0

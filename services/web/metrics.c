@@ -16,6 +16,7 @@
 #include "ledger/block.h"
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
+#include "service/limit_use.h"
 #include "http.h"
 
 /* An election takes less than LEADER_MS. */
@@ -488,6 +489,27 @@ static void put_network(FILE *out, const struct web *web)
 		state_age(web));
 }
 
+static void put_limits(FILE *out, const struct state *state)
+{
+	static const struct family limit = {"perch_limit", "gauge",
+		"How many reservations, ports or operators the network may "
+		"have."};
+	static const struct family taken = {
+		"perch_limit_taken", "gauge", "How many of them it has."};
+
+	put_family(out, &limit);
+	for (size_t i = 0; i < LIMIT_KINDS; i++)
+		put_sample(out, limit.name,
+			(double)limit_use_of(state, i).limit, "of",
+			limit_kinds[i].name, NULL);
+
+	put_family(out, &taken);
+	for (size_t i = 0; i < LIMIT_KINDS; i++)
+		put_sample(out, taken.name,
+			(double)limit_use_of(state, i).taken, "of",
+			limit_kinds[i].name, NULL);
+}
+
 static void put_forks(FILE *out, const struct model *model)
 {
 	static const struct family forks = {"perch_forks_total", "counter",
@@ -555,6 +577,7 @@ void serve_metrics(struct exchange *exchange)
 	put_network(out, web);
 	put_nodes(out, web);
 	put_forks(out, &web->monitor.model);
+	put_limits(out, web->replay.state);
 	put_codes(out, &transactions, chain, metrics->transactions);
 	put_codes(out, &operations, chain, metrics->operations);
 	put_final_times(out, metrics, chain);

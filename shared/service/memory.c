@@ -1,20 +1,47 @@
 /* service/memory.c -- large pieces of memory, which cost only what is used. */
 #include "service/memory.h"
 
+#include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "contract/dense.h"
+#include "service/log.h"
 
 enum { HUGE_PAGE_BYTES = 2 << 20 };
+
+/* No program can work without its state, and only its administrator can make
+ * room. Other threads may run, so the handlers of exit() must not. */
+static _Noreturn void end_without_room(size_t size)
+{
+	struct rlimit space = {0}, data = {0};
+
+	(void)getrlimit(RLIMIT_AS, &space);
+	(void)getrlimit(RLIMIT_DATA, &data);
+	log_error("memory",
+		"cannot reserve %zu MB of address space, of which only the "
+		"used part needs memory. %s",
+		size / 1000000,
+		space.rlim_cur != RLIM_INFINITY ||
+				data.rlim_cur != RLIM_INFINITY
+			? "Remove the limit of this process: ulimit -v and -d, "
+			  "or LimitAS and LimitDATA of systemd. MemoryMax "
+			  "limits the memory that is used"
+			: "Let the kernel overcommit: sysctl "
+			  "vm.overcommit_memory=0");
+	log_flush();
+	_exit(EXIT_FAILURE);
+}
 
 void *memory_new(size_t size)
 {
 	void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE,
 		MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 
-	CHECK(memory != MAP_FAILED);
+	if (memory == MAP_FAILED)
+		end_without_room(size);
 	/* Some systems use huge pages unasked, and one written byte then costs
 	 * 2 MiB. An error means that the kernel has none. */
 	(void)madvise(memory, size, MADV_NOHUGEPAGE);

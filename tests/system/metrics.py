@@ -170,6 +170,7 @@ def fire_alerts(healthy, one_lost, two_lost):
             ("perch_node_damaged_height" + node, 7, "PerchBlockDamaged"),
             ("perch_ledger_ahead_seconds{}", 32400, "PerchTimeAhead"),
             ("perch_replay_cache_full_ratio{}", 0.6, "PerchReplayCacheFull"),
+            ('perch_limit_taken{of="ports"}', 820, "PerchLimitNear"),
             ("perch_state_age_seconds{}", 90, "PerchUnwatched")):
         expect(healthy[key] < value, key)
         cases.append(({**healthy, key: value}, True, alert))

@@ -9,6 +9,7 @@
 #include "ledger/block.h"
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
+#include "service/limit_use.h"
 
 enum {
 	ANSWER_MS = 5000,   /* longest wait for the nodes' answers */
@@ -164,6 +165,35 @@ static void check_replay_cache(struct diagnosis *diagnosis)
 	if (replay_cache_is_full(most))
 		doctor_fault(diagnosis, "%s",
 			replay_cache_text(text, (unsigned)most));
+}
+
+/* Check that the network is not near a limit, and that this node has the memory
+ * for them. */
+static void check_limits(struct diagnosis *diagnosis, size_t self)
+{
+	char text[LIMIT_TEXT_SIZE];
+
+	if (!diagnosis->runs || diagnosis->answers[self].chains_count == 0)
+		return;
+	const struct perch_chain_status *chain =
+		diagnosis->answers[self].chains;
+	for (size_t i = 0; i < LIMIT_KINDS; i++) {
+		const struct limit_kind *kind = &limit_kinds[i];
+		struct limit_use use = {kind,
+			perch_status_number(chain, kind->name),
+			perch_status_number(chain, kind->limit_name)};
+
+		if (limit_is_near(use))
+			doctor_fault(diagnosis, "%s", limit_text(text, use));
+	}
+
+	uint64_t lacking = perch_status_number(chain, "memory_short");
+	if (lacking > 0)
+		doctor_fault(diagnosis,
+			"this node lacks %llu MB of memory for the network's "
+			"limits. Give it more before the ledger fills, and "
+			"restart it",
+			(unsigned long long)(lacking + 999999) / 1000000);
 }
 
 /* Compare a chain of this node with the same chain of the other nodes. */
@@ -401,4 +431,5 @@ void doctor_check_nodes(struct diagnosis *diagnosis, size_t self)
 	check_clock(diagnosis, self);
 	check_time(diagnosis);
 	check_replay_cache(diagnosis);
+	check_limits(diagnosis, self);
 }

@@ -197,6 +197,7 @@ void io_flush(struct io *io)
 	io_protocol_work(io, time);
 	io_distance_work(io, time);
 	io_replay_cache_work(io, time);
+	io_limits_work(io, time);
 	io_slash_work(io, time);
 	io_space_work(io, time);
 	io_scrub_work(io, time);

@@ -14,7 +14,9 @@
 #include "clock/clock.h"
 #include "gen/table.h"
 #include "monitor/replay_cache.h"
+#include "service/limit_use.h"
 #include "service/log.h"
+#include "service/machine.h"
 #include "service/options.h"
 #include "config/engine_names.h"
 
@@ -271,6 +273,54 @@ void io_replay_cache_work(struct io *io, time_ms now)
 		"perch-wallet set-party",
 		(unsigned long long)reports->replay_cache_percent,
 		use.most_count, use.count, name);
+}
+
+/* ---- the limits of the network ---- */
+
+static void check_machine(struct io *io)
+{
+	struct reports *reports = &io->reports;
+	struct record_limits limits = limits_in_force(io_ledger(io));
+	uint64_t needed = machine_memory_needed(limits);
+
+	if (needed == reports->memory_needed)
+		return;
+	uint64_t memory = machine_memory("");
+	reports->memory_needed = needed;
+	reports->memory_short = needed > memory ? needed - memory : 0;
+
+	if (reports->memory_short > 0)
+		log_warn("memory",
+			"this machine is too small for the network's limits: "
+			"%llu reservations and %llu ports need about %llu MB, "
+			"and this node may use %llu MB. Give it more memory "
+			"before the ledger fills, or the system will kill it",
+			(unsigned long long)limits.reservations,
+			(unsigned long long)limits.ports,
+			(unsigned long long)needed / 1000000,
+			(unsigned long long)memory / 1000000);
+}
+
+void io_limits_work(struct io *io, time_ms now)
+{
+	struct reports *reports = &io->reports;
+	char text[LIMIT_TEXT_SIZE];
+
+	if (now < reports->limits_at)
+		return;
+	reports->limits_at = now + CHECK_MS;
+	check_machine(io);
+
+	if (now < reports->limits_warn_at)
+		return;
+	for (size_t i = 0; i < LIMIT_KINDS; i++) {
+		struct limit_use use = limit_use_of(io_ledger(io), i);
+
+		if (!limit_is_near(use))
+			continue;
+		log_warn("limits", "%s", limit_text(text, use));
+		reports->limits_warn_at = now + WARN_MS;
+	}
 }
 
 /* ---- voters that have signed twice ---- */

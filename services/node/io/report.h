@@ -29,6 +29,10 @@ struct reports {
 	time_ms kept_at;          /* next look at the executed transactions */
 	time_ms replay_cache_warn_at;  /* next warning that the cache fills */
 	uint64_t replay_cache_percent; /* used part of that cache */
+	time_ms limits_at;             /* next look at the limits */
+	time_ms limits_warn_at;        /* next warning that one is near */
+	uint64_t memory_needed;        /* for the limits when last checked */
+	uint64_t memory_short;         /* bytes of it that the machine lacks */
 	time_ms engines_at;            /* when to report the engines again */
 	time_ms etcd_warn_at;          /* next error that there is no etcd */
 	struct epoch epoch;            /* the engine that was logged */
@@ -46,6 +50,9 @@ void io_distance_work(struct io *io, time_ms now);
 /* Warn if the ledger's replay cache fills, and name the party
  * that sends most. */
 void io_replay_cache_work(struct io *io, time_ms now);
+/* Warn if the network is near one of its limits, and if this machine has too
+ * little memory for them: at the start, and when they are raised. */
+void io_limits_work(struct io *io, time_ms now);
 /* With the engine `bft`, take the weight of a voter that has signed twice. */
 void io_slash(struct io *io, const struct replica_effect *effect);
 void io_slash_work(struct io *io, time_ms now);

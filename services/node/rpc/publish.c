@@ -17,6 +17,7 @@
 #include "base/integers.h"
 #include "clock/clock.h"
 #include "gen/topic.h"
+#include "service/limit_use.h"
 #include "service/log.h"
 
 enum topic { TOPIC_BLOCK, TOPIC_TX, TOPIC_SLOT, TOPIC_CHAIN, TOPIC_STATUS };
@@ -320,6 +321,17 @@ static void put_engines(struct node_chain *chain, struct chain_status *status)
 		state_node_engines(state, &chain->node->self->key));
 }
 
+static void put_limits(struct node_chain *chain, struct chain_status *status)
+{
+	for (size_t i = 0; i < LIMIT_KINDS; i++) {
+		struct limit_use use = limit_use_of(io_ledger(chain->io), i);
+
+		put_number(status, use.kind->name, use.taken);
+		put_number(status, use.kind->limit_name, use.limit);
+	}
+	put_number(status, "memory_short", chain->io->reports.memory_short);
+}
+
 static void put_chain(struct node_chain *chain, struct chain_status *status)
 {
 	static const char *const latency_names[STEPS] = {
@@ -363,6 +375,7 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 		status, "log_unverified", block_log_unverified(chain->io->log));
 	put_number(status, "log_damaged", block_log_damaged(chain->io->log));
 
+	put_limits(chain, status);
 	put_protocol(chain, status);
 	put_engines(chain, status);
 	put_number(status, "contradiction", chain->io->contradiction);
