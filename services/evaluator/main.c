@@ -191,6 +191,7 @@ static void on_event(
 static int run(struct evaluator *evaluator, int signal_fd)
 {
 	struct archived_gap gap = {0};
+	bool has_keys_left = false;
 	struct perch_event event;
 
 	while (gaps_next(evaluator->archive, gap.blocks.last, &gap))
@@ -204,14 +205,16 @@ static int run(struct evaluator *evaluator, int signal_fd)
 			bus_wait(evaluator->bus, NULL, NULL, 0, -1, NULL,
 				SIGNATURES_MS);
 		else if (perch_next(evaluator->client, &event,
-				 present_wait(evaluator, SAVE_MS)))
+				 has_keys_left
+					 ? 0
+					 : present_wait(evaluator, SAVE_MS)))
 			on_event(evaluator, &event);
 
 		present_work(evaluator);
 		check_nodes(evaluator);
 		answer_requests(evaluator);
-		parties_add_keys(&evaluator->parties, evaluator->bus,
-			evaluator->newest->state);
+		has_keys_left = parties_add_keys(&evaluator->parties,
+			evaluator->bus, evaluator->newest->state);
 
 		time_ms now = clock_monotonic();
 		if (now >= evaluator->save_at) {
@@ -287,6 +290,7 @@ int main(int argc, char **argv)
 	free(evaluator.next_job);
 	present_close(&evaluator);
 	timetable_close(&evaluator);
+	parties_free(&evaluator.parties);
 	perch_close(&evaluator.client);
 	archive_close(&evaluator.archive);
 	return code;

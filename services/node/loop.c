@@ -98,15 +98,16 @@ int node_run(struct node *node, int signal_fd)
 	bool stop = false, more = true;
 	time_ms sweep_at = 0, leave_at = INT64_MAX;
 
-	for (size_t i = 0; i < node->chain_count; i++)
-		io_start(node->chains[i].io);
+	/* This can take seconds, so it comes before the engines' timers run. */
 	while (add_party_keys(node))
 		continue;
+	for (size_t i = 0; i < node->chain_count; i++)
+		io_start(node->chains[i].io);
 
 	while (!node->halted && clock_monotonic() < leave_at) {
 		bool signalled = wait(node, signal_fd, more ? 0 : ROUND_MS_MAX);
 		more = work(node);
-		add_party_keys(node);
+		more |= add_party_keys(node);
 
 		time_ms now = clock_monotonic();
 		publish_status(node, now);

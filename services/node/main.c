@@ -631,6 +631,7 @@ int main(int argc, char **argv)
 	finder_close(&node.finder);
 	bus_close(&node.bus);
 	waiters_free(&node.waiters);
+	parties_free(&node.parties);
 
 	if (node.restart)
 		restart_process(argv);
