@@ -34,7 +34,7 @@ static const struct state_limits limits = {
 	.operators_max = 8,
 	.nodes_max = 16,
 	.reservations_max = RESERVATIONS_MAX,
-	.group_max = 7,
+	.group_max = 8,
 	.replay_cache_max = 4096,
 };
 

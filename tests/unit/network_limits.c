@@ -173,3 +173,23 @@ TEST(a_full_ledger_lets_aircraft_land)
 	assert_int_equal(emergency(ALICE, &flight.arrival, "west", "b"), 0);
 	assert_true(view_equal(grant_detail().port, view_text("west")));
 }
+
+/* A group has 128 places. Shares apply from 112 on, and the last 4 are kept. */
+TEST(nobody_fills_a_pad_group)
+{
+	struct flight_plan flight = take_off();
+
+	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 999, 1), 0);
+	assert_int_equal(set_party(AUTHORITY, &keys_of(DOWN)->key, 999, 1), 0);
+	assert_int_equal(reserve_all(ALICE, "east", "c"), 112);
+	assert_int_equal(reserve_all(BOB, "east", "c"), 6);
+	assert_int_equal(reserve_all(DOWN, "east", "c"), 3);
+
+	time_ms at = f->now + 20 * HOUR;
+	assert_int_equal(reserve(BOB, "east", "a", at, at + 1000), 0);
+	struct id id = granted_id();
+	assert_int_equal(amend(BOB, &id, 1, "c", at, at + 1000), REFUSAL_FULL);
+
+	assert_int_equal(emergency(ALICE, &flight.arrival, "east", "c"), 0);
+	assert_true(view_equal(grant_detail().port, view_text("east")));
+}

@@ -1,6 +1,6 @@
 /* tests/unit/parties.c -- the bus gets each key of the ledger, and only once.
  */
-#include "bus/bus_state.h"
+#include "bus/internal.h"
 #include "contract/state/fill.h"
 #include "ledger_fixture.h"
 #include "service/parties.h"
@@ -18,7 +18,7 @@ static void open_all(void)
 	limits.operators_max = 2 * COUNT;
 	limits.parties_max = 3 * COUNT;
 	ledger_restart(&limits);
-	assert_int_equal(bus_open(&bus), ERR_OK);
+	assert_int_equal(bus_open(&bus, keys_of(ALICE)), ERR_OK);
 }
 
 static void close_all(void)

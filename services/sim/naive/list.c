@@ -123,8 +123,9 @@ bool naive_controls(const struct naive *naive,
 		&naive->genesis->ports[port].controller, &context->tx->wallet);
 }
 
-bool naive_group_full(
-	const struct naive *naive, const struct naive_window *window)
+/* Count the reservations of a party in a pad group; NULL: those of all. */
+static size_t count_in_group(const struct naive *naive,
+	const struct naive_window *window, const struct key *party)
 {
 	size_t count = 0;
 
@@ -134,9 +135,26 @@ bool naive_group_full(
 		count +=
 			at->state != RESERVATION_WAITLISTED &&
 			at->port == window->port &&
+			(party == NULL || key_equal(&at->owner, party)) &&
 			naive_same_group(naive, at->port, at->pad, window->pad);
 	}
-	return count >= naive->limits->group_max;
+	return count;
+}
+
+bool naive_group_full(
+	const struct naive *naive, const struct naive_window *window)
+{
+	return count_in_group(naive, window, NULL) >= naive->limits->group_max;
+}
+
+bool naive_group_takes(const struct naive *naive,
+	const struct naive_window *window, const struct key *party)
+{
+	size_t max = naive->limits->group_max;
+	size_t free = max - count_in_group(naive, window, NULL);
+
+	return free > max / 8 ||
+	       free > max / 32 + count_in_group(naive, window, party);
 }
 
 uint64_t naive_hours(time_ms start, time_ms end)

@@ -22,6 +22,9 @@ struct naive_entry naive_moved(
 	const struct naive_entry *entry, const struct naive_window *to);
 bool naive_group_full(
 	const struct naive *naive, const struct naive_window *window);
+/* True if a party may book one more window in this pad group. */
+bool naive_group_takes(const struct naive *naive,
+	const struct naive_window *window, const struct key *party);
 bool naive_same_group(
 	const struct naive *naive, size_t port, size_t a, size_t b);
 /* True if the aircraft is on the pad. */

@@ -56,7 +56,7 @@ static enum refusal may_make(struct naive *naive,
 		    naive, entry, &window, entry->paired ? &entry->pair : NULL))
 		return REFUSAL_AIRCRAFT_BUSY;
 	if (!has_place(naive, &context->tx->wallet) ||
-		naive_group_full(naive, &window))
+		!naive_group_takes(naive, &window, &context->tx->wallet))
 		return REFUSAL_FULL;
 	if (entry->state == RESERVATION_WAITLISTED &&
 		naive_list_is_full(naive, entry) &&
@@ -320,7 +320,7 @@ static enum refusal amend_to(struct naive *naive, struct naive_entry *self,
 	if (breaks_flight(&amended, naive_pair(naive, self)))
 		return REFUSAL_PAIR_TIME;
 	if (!naive_same_group(naive, self->port, self->pad, to.pad) &&
-		naive_group_full(naive, &to))
+		!naive_group_takes(naive, &to, &self->owner))
 		return REFUSAL_FULL;
 
 	code = naive_decide(naive, &amended, NAIVE_RESERVE, to.start);

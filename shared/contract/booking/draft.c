@@ -70,8 +70,9 @@ enum refusal window_may_reserve(
 	if (code != REFUSAL_GRANTED)
 		return code;
 	if (!room_for_reservation(state, context->party) ||
-		!reservation_has_room(
-			state, draft->window.port, draft->window.pad))
+		!room_in_group(state,
+			group_of(state, draft->window.port, draft->window.pad),
+			context->party))
 		return REFUSAL_FULL;
 	if (draft->waits &&
 		!waiting_has_place(state, &draft->window, context->party))

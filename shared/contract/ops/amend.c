@@ -14,6 +14,7 @@
 #include "contract/state/freed.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/port.h"
+#include "contract/state/room.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
@@ -188,8 +189,8 @@ enum refusal op_amend_apply(
 		code = REFUSAL_PAIR_TIME;
 	if (code == REFUSAL_GRANTED &&
 		port->pads[window.pad].group != port->pads[self->pad].group &&
-		port->groups[port->pads[window.pad].group].count >=
-			state->limits.group_max)
+		!room_in_group(state, group_of(state, window.port, window.pad),
+			self->party))
 		code = REFUSAL_FULL;
 	if (code == REFUSAL_GRANTED)
 		code = policy_enforce(context, &application);

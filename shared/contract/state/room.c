@@ -2,9 +2,14 @@
 #include "contract/state/room.h"
 
 #include "contract/limits.h"
+#include "contract/state/group.h"
 #include "contract/state/party.h"
 
-enum { KEPT_ONE_IN = 32 }; /* places that are kept for small operators */
+enum {
+	KEPT_ONE_IN =
+		32, /* the last places of the ledger, and of a pad group */
+	SHARED_ONE_IN = 8, /* the places of a group for which shares apply */
+};
 
 struct record_limits limits_in_force(const struct state *state)
 {
@@ -49,6 +54,33 @@ bool room_for_reservation(const struct state *state, uint32_t party)
 		return true;
 	return state->reservations.count < limit &&
 	       hours * state->operator_count < kept;
+}
+
+static uint32_t count_own(
+	const struct state *state, const struct group *group, uint32_t party)
+{
+	struct group_reader reader = {.group = group};
+	uint32_t count = 0;
+
+	for (; reader.place < group->count; group_skip(&reader))
+		count += group_peek(state, &reader)->party == party;
+	work_add(state, group->count / 4);
+	return count;
+}
+
+/* No booking gets the last places of a group: they are for emergencies,
+ * go-arounds and diversions. Before these, in a group that is nearly full, an
+ * operator may have as many places as are free. */
+bool room_in_group(
+	const struct state *state, const struct group *group, uint32_t party)
+{
+	uint32_t max = state->limits.group_max;
+	uint32_t bookable = max - max / KEPT_ONE_IN;
+
+	if (group->count < max - max / SHARED_ONE_IN)
+		return true;
+	return group->count < bookable &&
+	       count_own(state, group, party) < bookable - group->count;
 }
 
 void record_of_limits(const struct state *state, struct record_limits *out)

@@ -11,6 +11,9 @@ bool room_for_port(const struct state *state);
 bool room_for_party(const struct state *state, uint64_t role);
 /* True if this operator may have one more reservation. */
 bool room_for_reservation(const struct state *state, uint32_t party);
+/* True if this operator may book one more window in a pad group. */
+bool room_in_group(
+	const struct state *state, const struct group *group, uint32_t party);
 
 void record_of_limits(const struct state *state, struct record_limits *out);
 /* Set the limits, from a genesis, an operation or a snapshot. ERR_FULL: one is
