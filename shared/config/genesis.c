@@ -338,7 +338,7 @@ static bool add_party(struct genesis_reader *reader, zconfig_t *entry,
 	if (out->party_count == GENESIS_PARTIES_MAX)
 		return refuse(reader, "a genesis has at most 1024 keys; add "
 				      "the others later, "
-				      "with perch-wallet register-party");
+				      "with perch-wallet register");
 	struct record_party *added = &out->parties[out->party_count++];
 	*added = *party;
 	added->up = 1;
@@ -485,7 +485,7 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 	if (out->port_count == GENESIS_PORTS_MAX)
 		return refuse(reader, "a genesis has at most 1024 ports; add "
 				      "the others later, "
-				      "with perch-wallet register-port");
+				      "with perch-wallet register port");
 
 	struct record_port *port = &out->ports[out->port_count++];
 	port->duration = 5 * 60 * 1000;

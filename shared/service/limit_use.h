@@ -27,7 +27,7 @@ struct limit_use {
 struct limit_use limit_use_of(const struct state *state, size_t kind);
 /* True if 80 % or more are taken. */
 bool limit_is_near(struct limit_use use);
-/* Write the warning and its cure to `room`. Return `room`. */
+/* Write the warning and its fix to `room`. Return `room`. */
 const char *limit_text(char room[LIMIT_TEXT_SIZE], struct limit_use use);
 
 #endif

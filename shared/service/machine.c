@@ -1,9 +1,9 @@
 /* service/machine.c -- see machine.h, and cgroups(7) for the files. */
 #include "service/machine.h"
 
-#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -25,12 +25,16 @@ uint64_t machine_memory_needed(struct record_limits limits)
 static void lower_by_file(uint64_t *least, const char *path)
 {
 	FILE *file = fopen(path, "re");
-	uint64_t bytes;
+	char text[32], *end;
 
 	if (file == NULL)
 		return;
-	if (fscanf(file, "%" SCNu64, &bytes) == 1 && bytes < *least)
-		*least = bytes;
+	if (fgets(text, sizeof(text), file) != NULL) {
+		uint64_t bytes = strtoull(text, &end, 10);
+
+		if (end != text && *end == '\n' && bytes < *least)
+			*least = bytes;
+	}
 	fclose(file);
 }
 

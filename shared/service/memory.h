@@ -8,7 +8,7 @@ struct state;
 
 /* Return `size` bytes of zeroed memory. The system provides a small page when
  * it is first used. If it refuses the address space, the program logs the cause
- * and the cure, and ends with the exit code 1. */
+ * and the fix, and ends with the exit code 1. */
 void *memory_new(size_t size);
 /* Ask for huge pages for an array in such memory that fills from its start. Its
  * first 2 to 4 MiB keep small pages, so a short array costs no more. */

@@ -1,88 +1,105 @@
 #!/usr/bin/env python3
-"""tests/system/limits.py -- a disk that becomes full.
-
-No acknowledged transaction is lost, and each refusal contains its reason.
+"""tests/system/limits.py -- a network reaches the limits of its genesis, all
+programs warn, and the authority raises them. A node says when its machine is
+too small.
 """
 import os
 import shutil
-import subprocess
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import Cluster, expect, main, run, skip, until  # noqa: E402
+from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+
+NODE = os.path.join(BIN, "perch-node")
+# Runs a command that sees a control group with 600 MB.
+SMALL = ("unshare", "-rm", "sh", "-ec", """
+    mount -t tmpfs none /sys/fs/cgroup; mkdir /sys/fs/cgroup/memory
+    echo 600000000 | tee /sys/fs/cgroup/memory.max \
+        >/sys/fs/cgroup/memory/memory.limit_in_bytes; exec "$@" """, "sh")
 
 
-def disk_limit():
-    """A node whose disk has reached its limit refuses new transactions,
-    and says why."""
-    with Cluster(nodes=3) as c:
-        made = c.wallet("alice", "reserve", "--port", "naha", "--pad", "A")
-        for node in c.json["nodes"]:
-            c.set_conf(node["name"], "disk-limit = 1")
-        c.script("restart", "all")
+def begin_again(c, node, lines):
+    """Start the network anew, with more lines in its genesis."""
+    c.script("down")
+    with open(c.json["genesis"], "a") as file:
+        file.write(lines)
+    for name in (node, "evaluator"):
+        shutil.rmtree(os.path.join(c.dir, "data", name))
+    c.run_node(node, "init")
+    os.remove(os.path.join(c.dir, "cluster.json"))
+    c.up()
+
+
+def warnings_of_status(c):
+    code, _, err = run(os.path.join(BIN, "perch-observer"), "--status",
+                       "--genesis", c.json["genesis"])
+    expect(code == 0, err)
+    return err
+
+
+def reserve(c, hours, code=0):
+    return c.wallet("alice", "reserve", "--port", "naha", "--pad", "A",
+                    "--from", "+%dh" % hours, code=code)
+
+
+def reaches_and_raises():
+    with Cluster(nodes=1) as c:
+        node = c.json["nodes"][0]["name"]
+        begin_again(c, node, "limits\n    reservations = 5\n"
+                    "    operators = 2\n")
+        fix = "perch-wallet set-limits --operators 4"
+        until(lambda: fix in c.log(node), 20, "the node warns")
+        expect(fix in c.try_node(node, "doctor")[1], "the doctor warns")
+        expect(fix in warnings_of_status(c), "the observer warns")
+
+        enrol = ("register", "operator", "--party", c.new_wallet("carol"), "--name",
+                 "carol")
+        expect(c.wallet("authority", *enrol, code=1)["code"] == "limit", enrol)
+        for hours in range(1, 6):
+            reserve(c, hours)
+        expect(reserve(c, 6, code=1)["code"] == "full", "five are the limit")
+
+        for wallet, number, code in (("alice", 9, "role"),
+                                     ("authority", 4, "bad_limit")):
+            row = c.wallet(wallet, "set-limits", "--reservations", number,
+                           code=1)
+            expect(row["code"] == code, row)
+        c.wallet("authority", "set-limits", "--reservations", 100,
+                 "--operators", 10)
+        c.wallet("authority", *enrol)
+        reserve(c, 6)
+
+        row = c.wallet("carol", "limits")
+        expect(row["reservations"] == {"taken": 6, "limit": 100, "near": False}
+               and row["operators"]["taken"] == 3
+               and row["ports"]["limit"] == 1024, row)
+        expect("limit" not in warnings_of_status(c), "the warning has ended")
+
+
+def small_machine():
+    with Cluster(nodes=1) as c:
+        node = c.json["nodes"][0]["name"]
+        command = (NODE, "--config", c.conf(node))
+        c.script("kill", node)
+        code, _, err = run("prlimit", "--as=1000000000", *command)
+        if "Sanitizer" not in err:  # it needs far more address space itself
+            expect(code == 1 and "ulimit -v" in err, (code, err))
+
+        if run(*SMALL, "true")[0] != 0:
+            print("no namespaces: the control group is not tried")
+            return
+        c.start("small", *SMALL, *command)
         c.wait_leader()
-        until(lambda: all("nothing new is taken" in c.log(n["name"])
-                          for n in c.json["nodes"]), 20,
-              "a word about each disk")
-        row = c.wallet("alice", "reserve", "--port", "naha", "--pad", "A",
-                       "--from", "+2h", "--timeout", "8s", code=3)
-        expect(row["code"] == "disk_full" and "make room" in row["text"], row)
-        row = c.wallet("alice", "status", made["id"])
-        expect(row["status"] == "final", row)
+        expect(c.wallet("alice", "limits")["small_nodes"] == [], "600 MB do")
+        c.wallet("authority", "set-limits", "--reservations", 4194304)
+        until(lambda: "too small" in c.log("small"), 20, "the node warns")
+        expect(c.wallet("alice", "limits")["small_nodes"] == [node], node)
+        expect("too little memory" in warnings_of_status(c), "no warning")
 
-
-def disk_full():
-    """A node without any disk space stops by itself. With new space, it catches
-    up with the others. The small disk is mounted in a user namespace, which
-    needs no root."""
-    inside = ["unshare", "--map-root-user", "--mount"]
-    if run(*inside, "true")[0]:
-        skip("this system allows no user namespace")
-    code, out, err = run(*inside, sys.executable, os.path.abspath(__file__),
-                         "--mount", seconds=180)
-    expect(code == 0, out + err)
-
-
-def small_disk():
-    with Cluster(nodes=3, traffic=5) as c:
-        leader = c.wait_leader()
-        name = next(n["name"] for n in c.json["nodes"]
-                    if n["name"] != leader)
-        c.script("stop", name)
-        data = os.path.join(c.dir, "data", name)
-        shutil.move(data, data + ".was")
-        os.mkdir(data)
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs",
-                        data], check=True)
-        try:
-            subprocess.run(["cp", "-a", data + ".was/.", data], check=True)
-            full_disk(c, name, data)
-        finally:
-            c.try_script("stop", name)
-            subprocess.run(["umount", data], check=True)
-
-
-def full_disk(c, name, data):
-    c.script("restart", name)
-    c.wait_agreement(names=[name])
-    with open(os.path.join(data, "filler"), "wb") as file:
-        try:
-            while True:
-                file.write(bytes(1 << 16))
-                file.flush()
-        except OSError:
-            pass
-    until(lambda: not c.node(name)["up"], 60, "a full disk stops it")
-    expect("make room" in c.log(name), c.log(name)[-1500:])
-    os.remove(os.path.join(data, "filler"))
-    c.script("restart", name)
-    c.script("stop", "traffic")
-    c.wait_agreement()
+        c.stop("small")
+        c.start("again", *SMALL, *command)
+        until(lambda: "too small" in c.log("again"), 20, "it warns at once")
 
 
 if __name__ == "__main__":
-    if sys.argv[1:2] == ["--mount"]:
-        sys.argv.pop()
-        main(small_disk)
-    else:
-        main(disk_limit, apart=[disk_full])
+    main(reaches_and_raises, small_machine)

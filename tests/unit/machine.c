@@ -1,34 +1,22 @@
 /* tests/unit/machine.c -- the memory that a process may use, and the warning
  * that a limit of the network is near.
  */
-#include "service/machine.h"
+#include "unit.h"
 
 #include <sys/stat.h>
 
+#include "directory.h"
 #include "service/limit_use.h"
-#include "unit.h"
+#include "service/machine.h"
 
-static char root[40];
+AROUND_EACH(make_top, remove_top);
 
-static void open_root(void)
-{
-	snprintf(root, sizeof(root), "/tmp/perch-machine-XXXXXX");
-	assert_non_null(mkdtemp(root));
-}
-
-static void close_root(void)
-{
-	remove_tree(root);
-}
-
-AROUND_EACH(open_root, close_root);
-
-/* Write a file below `root`, with the folders that it needs. */
+/* Write a file below `top`, with the folders that it needs. */
 static void put(const char *name, const char *text)
 {
-	char path[200];
+	char path[2 * PATH_SIZE];
 
-	snprintf(path, sizeof(path), "%s/%s", root, name);
+	snprintf(path, sizeof(path), "%s/%s", top, name);
 	for (char *at = path + 1; (at = strchr(at, '/')) != NULL; *at++ = '/') {
 		*at = '\0';
 		(void)mkdir(path, 0700);
@@ -41,17 +29,17 @@ static void put(const char *name, const char *text)
 
 TEST(the_lowest_limit_of_the_groups_counts)
 {
-	uint64_t all = machine_memory(root);
+	uint64_t all = machine_memory(top);
 
 	assert_true(all > 100000000);
 	put("proc/self/cgroup", "0::/a.slice/b.service\n");
 	put("sys/fs/cgroup/a.slice/b.service/memory.max", "max\n");
-	assert_int_equal(machine_memory(root), all);
+	assert_int_equal(machine_memory(top), all);
 
 	put("sys/fs/cgroup/a.slice/b.service/memory.max", "9000\n");
-	assert_int_equal(machine_memory(root), 9000);
+	assert_int_equal(machine_memory(top), 9000);
 	put("sys/fs/cgroup/a.slice/memory.max", "8000\n");
-	assert_int_equal(machine_memory(root), 8000);
+	assert_int_equal(machine_memory(top), 8000);
 }
 
 /* A container sees its own group as the top one. */
@@ -59,11 +47,11 @@ TEST(containers)
 {
 	put("proc/self/cgroup", "0::/\n");
 	put("sys/fs/cgroup/memory.max", "7000\n");
-	assert_int_equal(machine_memory(root), 7000);
+	assert_int_equal(machine_memory(top), 7000);
 
 	put("proc/self/cgroup", "5:cpu:/other\n4:memory:/docker/1f\n");
 	put("sys/fs/cgroup/memory/memory.limit_in_bytes", "6000\n");
-	assert_int_equal(machine_memory(root), 6000);
+	assert_int_equal(machine_memory(top), 6000);
 }
 
 TEST(a_limit_is_near_from_80_percent_on)

@@ -11,59 +11,62 @@
 
 enum { STATUS_MS = 2000 };
 
-struct survey {
+struct limits_report {
 	bool has_answer;
-	uint64_t height; /* of the node that is furthest; `uses` are its own */
+	uint64_t height; /* the furthest node's, which has reported `uses` */
 	struct limit_use uses[LIMIT_KINDS];
 	uint64_t memory_short[PERCH_NODES_MAX]; /* bytes */
 };
 
-static void ask_node(struct wallet *wallet, size_t node, struct survey *survey)
+static void ask_node(
+	struct wallet *wallet, size_t node, struct limits_report *report)
 {
 	const struct perch_chain_status *chain = lookup_status(wallet, node);
 
 	if (chain == NULL)
 		return;
-	survey->memory_short[node] = perch_status_number(chain, "memory_short");
-	if (survey->has_answer && chain->height <= survey->height)
+	report->memory_short[node] = perch_status_number(chain, "memory_short");
+	if (report->has_answer && chain->height <= report->height)
 		return;
 
-	survey->has_answer = true;
-	survey->height = chain->height;
+	report->has_answer = true;
+	report->height = chain->height;
 	for (size_t i = 0; i < LIMIT_KINDS; i++) {
 		const struct limit_kind *kind = &limit_kinds[i];
 
-		survey->uses[i] = (struct limit_use){kind,
+		report->uses[i] = (struct limit_use){kind,
 			perch_status_number(chain, kind->name),
 			perch_status_number(chain, kind->limit_name)};
 	}
 }
 
-static void print_json(const struct wallet *wallet, const struct survey *survey)
+static void print_json(
+	const struct wallet *wallet, const struct limits_report *report)
 {
 	struct json json = wallet_json();
 
 	for (size_t i = 0; i < LIMIT_KINDS; i++) {
 		json_object(&json, limit_kinds[i].name);
-		json_number(&json, "taken", (int64_t)survey->uses[i].taken);
-		json_number(&json, "limit", (int64_t)survey->uses[i].limit);
-		json_bool(&json, "near", limit_is_near(survey->uses[i]));
+		json_number(&json, "taken", (int64_t)report->uses[i].taken);
+		json_number(&json, "limit", (int64_t)report->uses[i].limit);
+		json_bool(&json, "near", limit_is_near(report->uses[i]));
 		json_end(&json);
 	}
 
 	json_array(&json, "small_nodes");
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
-		if (survey->memory_short[i] > 0)
+		if (report->memory_short[i] > 0)
 			json_text(&json, NULL, wallet->network->nodes[i].name);
 	}
 	json_end(&json);
 	wallet_json_print(&json);
 }
 
-static void print_text(const struct wallet *wallet, const struct survey *survey)
+static void print_text(
+	const struct wallet *wallet, const struct limits_report *report)
 {
 	for (size_t i = 0; i < LIMIT_KINDS; i++) {
-		struct limit_use use = survey->uses[i];
+		struct limit_use use = report->uses[i];
 
 		printf("%-12s %7llu / %llu\n", use.kind->name,
 			(unsigned long long)use.taken,
@@ -80,7 +83,7 @@ static void print_text(const struct wallet *wallet, const struct survey *survey)
 	}
 
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
-		if (survey->memory_short[i] > 0)
+		if (report->memory_short[i] > 0)
 			printf(wallet_localize(wallet,
 				       "%s has too little memory for these "
 				       "limits; its log says how much it "
@@ -91,7 +94,7 @@ static void print_text(const struct wallet *wallet, const struct survey *survey)
 
 static int run_command(struct wallet *wallet)
 {
-	struct survey survey = {0};
+	struct limits_report report = {0};
 	struct perch_event event;
 
 	wallet_open(wallet, NEED_NODES | NEED_EVERY_NODE);
@@ -101,16 +104,16 @@ static int run_command(struct wallet *wallet)
 
 	perch_set_timeout(wallet->client, STATUS_MS);
 	for (size_t i = 0; i < wallet->network->node_count; i++)
-		ask_node(wallet, i, &survey);
+		ask_node(wallet, i, &report);
 
-	if (!survey.has_answer)
+	if (!report.has_answer)
 		code = wallet_print_error(wallet, EXIT_UNKNOWN, "timeout",
 			wallet_localize(wallet, "no node has sent its status "
 						"in time; try again"));
 	else if (wallet->json)
-		print_json(wallet, &survey);
+		print_json(wallet, &report);
 	else
-		print_text(wallet, &survey);
+		print_text(wallet, &report);
 	return wallet_close(wallet, code);
 }
 
