@@ -406,7 +406,8 @@ static bool add_entry(struct roster *roster, const struct roster_entry *entry)
 				ENGINE_MEMBERS_MAX))
 		return roster_refuse(roster,
 			TEXT(roster, "a genesis has at most %d nodes and %d "
-				     "parties; remove some"),
+				     "parties; remove some, and add parties "
+				     "later with `perch-wallet register`"),
 			ENGINE_MEMBERS_MAX, GENESIS_PARTIES_MAX);
 	for (size_t i = 0; i < roster->count; i++) {
 		if (!check_pair(roster, entry, &roster->parties[i]))
