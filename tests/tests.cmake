@@ -160,7 +160,7 @@ endforeach()
 # Tests of one service's files. If a test defines a function that these files
 # call, the linker uses the test's function.
 set(tests_of_airway scheduler)
-set(tests_of_controller autopilots controller controller_facts controller_refusal
+set(tests_of_controller autopilots concern controller controller_facts controller_refusal
 	controller_flight controller_weather
 	fleet interlock mavlink dji dji_reports iso5491 mqtt
 	orders pads program senders)

@@ -18,6 +18,8 @@
 #include "contract/contract.h"
 #include "contract/refusal.h"
 #include "controller/core/query.h"
+#include "client/block_reader.h"
+#include "controller/core/concern.h"
 #include "print.h"
 #include "service/nearest.h"
 #include "service/process.h"
@@ -33,20 +35,21 @@ enum {
 	OUTDATED_MS = 3000, /* time limit for using an outdated timetable */
 };
 
-/* Mark the timetable as outdated, so that it is read again soon. */
-static void mark_outdated(struct loop *loop)
-{
-	if (!loop->timetable_outdated)
-		loop->outdated_since = clock_wall();
-	loop->timetable_outdated = true;
-}
-
 /* Return the newest final height that this controller knows. */
 static uint64_t newest_height(const struct loop *loop)
 {
 	return loop->core.height > loop->followed_height
 		       ? loop->core.height
 		       : loop->followed_height;
+}
+
+/* Mark the timetable as outdated, so that it is read again soon. */
+static void mark_outdated(struct loop *loop)
+{
+	if (!loop->timetable_outdated)
+		loop->outdated_since = clock_wall();
+	loop->timetable_outdated = true;
+	loop->changed_height = newest_height(loop);
 }
 
 /* ---- carrying out the core's actions (core.h) ---- */
@@ -318,13 +321,8 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 
 	if (outcome->code != 0)
 		return;
-	/* An operation that changes a departure at another port may also change
-	 * the linked landing at this port. */
-	if (op->kind >= PERCH_OP_CLEAR ||
-		strcmp(op->port, loop->core.config.port) == 0 ||
-		strcmp(outcome->port, loop->core.config.port) == 0 ||
-		op->kind == PERCH_OP_CANCEL || op->kind == PERCH_OP_CONFIRM ||
-		op->kind == PERCH_OP_REQUEST_CLEARANCE)
+	if (op_concerns(
+		    &loop->port_reader, !loop->timetable_outdated, op, outcome))
 		mark_outdated(loop);
 	if (op->kind == PERCH_OP_REQUEST_CLEARANCE) {
 		event.type = CORE_REQUEST;
@@ -343,17 +341,14 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 
 static void on_block(struct loop *loop, const struct perch_block *block)
 {
-	struct perch_block_tx tx;
+	static struct block_reader reader; /* too large for the stack */
 	struct perch_op op;
 	struct perch_outcome outcome;
 
 	loop->followed_height = block->height;
-	for (size_t i = 0; perch_block_tx_at(block, i, &tx); i++) {
-		for (size_t j = 0; j < tx.op_count; j++) {
-			if (perch_block_op_at(block, i, j, &op, &outcome))
-				read_op(loop, block, &op, &outcome);
-		}
-	}
+	block_reader_start(&reader, block);
+	while (block_reader_next(&reader, &op, &outcome))
+		read_op(loop, block, &op, &outcome);
 	on_synced(loop);
 }
 
@@ -411,7 +406,8 @@ static void on_timetable(struct loop *loop)
 		loop->outdated_since = loop->read_at;
 		loop->evaluator_fault = NULL;
 	}
-	if (proof->height >= newest_height(loop))
+	if (proof->height >= loop->changed_height &&
+		proof->height >= loop->core.height)
 		loop->timetable_outdated = false;
 	if (loop->has_driver &&
 		proof->port.pads_count != loop->core.port.pads_count) {

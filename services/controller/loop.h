@@ -24,6 +24,7 @@ struct loop {
 	uint64_t head_request;
 	int64_t head_asked, next_head, next_timetable, outdated_since;
 	bool timetable_outdated;
+	uint64_t changed_height; /* a timetable below it is outdated */
 	/* when the timetable was last requested, and the newest height then */
 	int64_t read_at;
 	uint64_t read_height;

@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "client/block_reader.h"
 #include "client/internal.h"
 
 /* Decode the transaction and the receipt at this index of a block. */
@@ -41,25 +42,62 @@ bool perch_block_tx_at(const struct perch_block *block, size_t index,
 	return true;
 }
 
+static bool read_op(const struct tx *tx, const struct receipt *receipt,
+	size_t index, struct perch_op *out, struct perch_outcome *outcome)
+{
+	memset(out, 0, sizeof(*out));
+	op_expand(out, &tx->ops[index]);
+	if (out->kind == PERCH_OP_CLOSE_PAD) {
+		out->start = out->from;
+		out->end = out->until;
+	}
+	if (index < receipt->ops_count)
+		return convert_outcome(outcome, &receipt->ops[index]) == ERR_OK;
+	memset(outcome, 0, sizeof(*outcome));
+	outcome->code = (unsigned)receipt->code;
+	return true;
+}
+
 bool perch_block_op_at(const struct perch_block *block, size_t tx_index,
 	size_t op_index, struct perch_op *out, struct perch_outcome *outcome)
 {
 	struct tx_view tx;
 	struct receipt receipt;
 
-	if (!item_at(block, tx_index, &tx, &receipt) ||
-		op_index >= tx.body.ops_count)
-		return false;
-	memset(out, 0, sizeof(*out));
-	op_expand(out, &tx.body.ops[op_index]);
-	if (out->kind == PERCH_OP_CLOSE_PAD) {
-		out->start = out->from;
-		out->end = out->until;
+	return item_at(block, tx_index, &tx, &receipt) &&
+	       op_index < tx.body.ops_count &&
+	       read_op(&tx.body, &receipt, op_index, out, outcome);
+}
+
+void block_reader_start(
+	struct block_reader *reader, const struct perch_block *block)
+{
+	struct block *body = &reader->block;
+
+	if (block_decode(body, view_of(block->bytes, block->size)) != ERR_OK ||
+		body->receipts_count != body->txs_count)
+		body->txs_count = 0;
+	reader->next_tx = reader->next_op = reader->tx.body.ops_count = 0;
+}
+
+bool block_reader_next(struct block_reader *reader, struct perch_op *out,
+	struct perch_outcome *outcome)
+{
+	const struct block *body = &reader->block;
+
+	for (;;) {
+		while (reader->next_op < reader->tx.body.ops_count) {
+			if (read_op(&reader->tx.body, &reader->receipt,
+				    reader->next_op++, out, outcome))
+				return true;
+		}
+
+		size_t index = reader->next_tx++;
+		if (index >= body->txs_count ||
+			tx_open(&reader->tx, body->txs[index]) != ERR_OK ||
+			receipt_decode(&reader->receipt,
+				body->receipts[index]) != ERR_OK)
+			return false;
+		reader->next_op = 0;
 	}
-	if (op_index < receipt.ops_count)
-		return convert_outcome(outcome, &receipt.ops[op_index]) ==
-		       ERR_OK;
-	memset(outcome, 0, sizeof(*outcome));
-	outcome->code = (unsigned)receipt.code;
-	return true;
 }

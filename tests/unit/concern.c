@@ -1,0 +1,70 @@
+/* tests/unit/concern.c -- a controller reads its timetable again after the
+ * flights of its own port, and not after those of the whole country.
+ */
+#include "unit.h"
+
+#include "controller/core/concern.h"
+
+enum { OWN = 1, OTHER_HALF, FOREIGN };
+
+static struct port_reader timetable;
+
+static void set_up(void)
+{
+	timetable.port = "naha";
+	timetable.is_proved = true;
+	timetable.count = 1;
+	timetable.list[0] = (struct perch_reservation){.id = {{OWN}},
+		.has_pair = true,
+		.pair = {{OTHER_HALF}},
+		.aircraft = "JU1"};
+}
+
+AROUND_EACH(set_up, NULL);
+
+static bool concerns(struct perch_op op, struct perch_outcome outcome)
+{
+	return op_concerns(&timetable, true, &op, &outcome);
+}
+
+TEST(only_flights_of_this_port_concern_it)
+{
+	static const unsigned kinds[] = {PERCH_OP_CANCEL, PERCH_OP_CONFIRM,
+		PERCH_OP_REQUEST_CLEARANCE, PERCH_OP_CLEAR, PERCH_OP_REVOKE,
+		PERCH_OP_DEPARTED, PERCH_OP_LANDED, PERCH_OP_VACATED};
+	const struct perch_outcome granted = {0};
+
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+		struct perch_op op = {.kind = kinds[i], .port = "haneda"};
+
+		for (uint8_t id = OWN; id <= FOREIGN; id++) {
+			op.reservation.bytes[0] = id;
+			assert_int_equal(concerns(op, granted), id != FOREIGN);
+		}
+		assert_true(
+			concerns(op, (struct perch_outcome){.port = "naha"}));
+		assert_true(concerns(
+			op, (struct perch_outcome){.aircraft = "JU1"}));
+		assert_true(
+			concerns(op, (struct perch_outcome){.incursion = 1}));
+	}
+}
+
+TEST(a_closure_elsewhere_may_divert_a_flight_here)
+{
+	assert_true(concerns(
+		(struct perch_op){.kind = PERCH_OP_CLOSE_PAD, .port = "haneda"},
+		(struct perch_outcome){0}));
+}
+
+/* The operation may name a reservation that the timetable still lacks. */
+TEST(an_old_timetable_rules_nothing_out)
+{
+	struct perch_op op = {
+		.kind = PERCH_OP_CANCEL, .reservation = {{FOREIGN}}};
+	struct perch_outcome granted = {0};
+
+	assert_true(op_concerns(&timetable, false, &op, &granted));
+	timetable.is_proved = false;
+	assert_true(op_concerns(&timetable, true, &op, &granted));
+}
