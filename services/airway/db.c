@@ -20,7 +20,7 @@ enum { STEPS_MAX = 50000, ROW_STEPS_MAX = 400 };
  * a reservation when it ends: then the note gets the columns of live(), from
  * `state` on. `lost`: its company has neither ended it nor sent a DELETE since.
  * An attempt is a transaction whose outcome is not known yet. groups.c keeps
- * `members`, aircraft.c `claims`, and quotes.c `quotes`. */
+ * `members`, fleet.c `loans`, aircraft.c `claims`, and quotes.c `quotes`. */
 static const char schema[] =
 	"PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
 	"PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE;"
@@ -48,6 +48,9 @@ static const char schema[] =
 	" tx TEXT, until, PRIMARY KEY (grouped, company, tx)) WITHOUT ROWID;"
 	"CREATE TEMP TABLE members (grouped TEXT, company TEXT, id TEXT,"
 	" PRIMARY KEY (grouped, company, id)) WITHOUT ROWID;"
+	"CREATE TEMP TABLE loans (serial TEXT PRIMARY KEY, company TEXT)"
+	" WITHOUT ROWID;"
+	"CREATE INDEX temp.of_hirer ON loans (company);"
 	"CREATE TABLE IF NOT EXISTS ports (dronePortId TEXT PRIMARY KEY,"
 	" dronePortName, address, manufacturer, serialNumber,"
 	" portType, visDronePortCompanyId, storedAircraftId, lat, lon, alt,"

@@ -10,6 +10,7 @@
 #include "service/log.h"
 #include "bookings.h"
 #include "call.h"
+#include "fleet.h"
 #include "groups.h"
 #include "ledger.h"
 #include "list.h"
@@ -267,6 +268,7 @@ void dispatch_event(struct airway *airway, const struct perch_event *event)
 			event->block->height == height;
 	if (is_block) {
 		groups_follow(airway);
+		fleet_follow(airway, event->block);
 		bookings_keep_ended(airway, event->block);
 	}
 

@@ -3,6 +3,7 @@
 #include "fleet.h"
 
 #include "base/check.h"
+#include "client/block_reader.h"
 #include "client/convert.h"
 #include "contract/policy/policy.h"
 #include "call.h"
@@ -69,26 +70,126 @@ bool fleet_was_asked(const struct api_call *call, struct view serial,
 	return false;
 }
 
+/* ---- loans ---- */
+
+/* The table `loans` has the aircraft that the companies have hired at this
+ * height. It follows the blocks, or else is built anew from the state. */
+static uint64_t loans_height = UINT64_MAX, loans_enrolled;
+
+/* Return a bit for each company whose key is on the ledger. A key that replaces
+ * another one takes over its loans. */
+static uint64_t find_enrolled(const struct airway *airway)
+{
+	struct record_party party;
+	uint64_t bits = 0;
+
+	for (size_t i = 0; i < airway->company_count; i++)
+		bits |= (uint64_t)state_party(ledger_state(airway),
+				&airway->companies[i].pair.key, &party)
+			<< i;
+	return bits;
+}
+
+/* Return the company that has hired an aircraft, or NULL. */
+static const struct company *find_hirer(const struct airway *airway,
+	struct view serial, struct record_party *owner)
+{
+	const struct state *state = ledger_state(airway);
+	bool is_registered;
+
+	if (!state_aircraft_party(state, serial, owner, &is_registered) ||
+		!is_registered)
+		return NULL;
+	for (size_t i = 0; i < airway->company_count; i++) {
+		const struct key *key = &airway->companies[i].pair.key;
+
+		if (!key_equal(key, &owner->key) &&
+			state_aircraft_is_usable(state, serial, key))
+			return &airway->companies[i];
+	}
+	return NULL;
+}
+
+static bool index_loan(const struct airway *airway, struct view serial)
+{
+	struct record_party owner;
+	const struct company *hirer = find_hirer(airway, serial, &owner);
+	char text[PERCH_NAME_MAX + 1];
+	cJSON *values = cJSON_CreateObject();
+
+	convert_text(text, sizeof(text), serial);
+	cJSON_AddStringToObject(values, "serial", text);
+	cJSON_AddStringToObject(
+		values, "company", hirer == NULL ? NULL : hirer->id);
+	bool has_run = db_run(
+		hirer == NULL ? "DELETE FROM loans WHERE serial = :serial"
+			      : "REPLACE INTO loans VALUES (:serial, :company)",
+		values);
+	cJSON_Delete(values);
+	return has_run;
+}
+
+static void index_loans(const struct airway *airway)
+{
+	static struct record_registered record;
+	const struct state *state = ledger_state(airway);
+	bool is_whole = db_run("DELETE FROM loans", NULL);
+
+	for (uint32_t i = 0; i < state_party_count(state); i++) {
+		struct key owner = state_party_key(state, i);
+
+		state_registered(state, &owner, &record);
+		for (size_t k = 0; k < record.loans_count; k++) {
+			if (company_of(airway, &record.loans[k].hirer) != NULL)
+				is_whole &= index_loan(
+					airway, record.loans[k].aircraft);
+		}
+	}
+	loans_enrolled = find_enrolled(airway);
+	loans_height = is_whole ? state_height(state) : UINT64_MAX;
+}
+
+void fleet_follow(const struct airway *airway, const struct perch_block *block)
+{
+	static struct block_reader reader; /* too large for the stack */
+	bool is_whole = loans_height == block->height - 1 &&
+			loans_enrolled == find_enrolled(airway);
+	struct perch_outcome outcome;
+	struct perch_op op;
+
+	block_reader_start(&reader, block);
+	while (is_whole && block_reader_next(&reader, &op, &outcome)) {
+		if (op.kind == PERCH_OP_LEND_AIRCRAFT ||
+			op.kind == PERCH_OP_REGISTER_AIRCRAFT)
+			is_whole = index_loan(airway, view_text(op.aircraft));
+	}
+	loans_height = is_whole ? block->height : UINT64_MAX;
+}
+
 void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context)
 {
 	static struct record_registered record;
 	const struct state *state = ledger_state(call->airway);
 	const struct key *own = &call->company->pair.key;
+	struct record_party owner;
+	const cJSON *loan;
 
 	state_registered(state, own, &record);
 	for (size_t i = 0; i < record.aircraft_count; i++)
 		visit(context, own, record.aircraft[i]);
 
-	for (uint32_t at = 0; at < state_party_count(state); at++) {
-		struct key owner = state_party_key(state, at);
+	if (loans_height != state_height(state))
+		index_loans(call->airway);
+	cJSON *loans =
+		db_rows("SELECT serial FROM loans WHERE company = :company",
+			call->values);
+	cJSON_ArrayForEach (loan, loans) {
+		struct view serial = view_text(field_text(loan, "serial"));
 
-		state_registered(state, &owner, &record);
-		for (size_t i = 0; i < record.loans_count; i++) {
-			if (key_equal(&record.loans[i].hirer, own))
-				visit(context, &owner,
-					record.loans[i].aircraft);
-		}
+		if (find_hirer(call->airway, serial, &owner) == call->company)
+			visit(context, &owner.key, serial);
 	}
+	cJSON_Delete(loans);
 }
 
 /* ---- the calls ---- */

@@ -15,6 +15,8 @@ typedef void fleet_fn(
 /* Call `visit` for each registered aircraft that the call's company owns or has
  * hired. The owner may be any operator of the ledger. */
 void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context);
+/* Update the index of hired aircraft after a block. */
+void fleet_follow(const struct airway *airway, const struct perch_block *block);
 
 /* Note that the company has asked whether an aircraft is free in this time. */
 void fleet_note_question(

@@ -1,7 +1,7 @@
 /* airway/groups.c -- find the live reservations of a group.
  *
- * The index is a table in memory. It follows the blocks, and is built anew from
- * the state if it has missed one.
+ * The index is a table in memory, for this service's companies only. It follows
+ * the blocks, and is built anew from the state if it has missed one.
  */
 #include "groups.h"
 
@@ -21,8 +21,7 @@ static bool index_under(const char *key, const struct company *company,
 	char text[UUID_SIZE];
 	cJSON *values = cJSON_CreateObject();
 	cJSON_AddStringToObject(values, "grouped", key);
-	cJSON_AddStringToObject(
-		values, "company", company == NULL ? "" : company->id);
+	cJSON_AddStringToObject(values, "company", company->id);
 	cJSON_AddStringToObject(values, "id", uuid_write(text, &record->id));
 
 	bool has_run =
@@ -42,11 +41,11 @@ static bool index_one(const struct airway *airway,
 		company_of(airway, &record->operator_key);
 	char key[sizeof(COMPANY_KEY) + OPERATOR_ID_MAX];
 
+	if (company == NULL)
+		return true;
 	if (group_name(key, record) != NULL &&
 		!index_under(key, company, record, is_live))
 		return false;
-	if (company == NULL)
-		return true;
 	snprintf(key, sizeof(key), COMPANY_KEY "%s", company->id);
 	return index_under(key, company, record, is_live);
 }
@@ -57,10 +56,9 @@ static bool index_all(const struct airway *airway)
 	struct record_reservation record;
 	bool is_whole = db_run("DELETE FROM members", NULL);
 
-	for (size_t port = 0; port < state_port_count(state); port++) {
-		uint64_t cursor = 0;
-		while (is_whole &&
-			state_timetable_next(state, port, 0, &cursor, &record))
+	for (uint32_t cursor = 0;
+		is_whole && state_reservation_next(state, &cursor, &record);) {
+		if (record.state != RESERVATION_WAITLISTED)
 			is_whole = index_one(airway, &record, true);
 	}
 

@@ -19,7 +19,10 @@
 
 enum {
 	ROWS_MAX = 10000, /* limits an answer without pages */
-	STEP_ROWS = 64,   /* take about half a millisecond */
+	/* A list reads so many rows at most. That takes some seconds, and is
+	 * enough for the pads of all ports. */
+	READ_ROWS_MAX = 300000,
+	STEP_ROWS = 64, /* take about half a millisecond */
 	SQL_MAX = 8192,
 };
 
@@ -29,7 +32,7 @@ struct open_list {
 	/* The first column says if a row passes the filter. NULL: all rows are
 	 * copied. */
 	sqlite3_stmt *source;
-	int64_t steps, total;
+	int64_t steps, read, total;
 	sqlite3 *copy;
 	sqlite3_stmt *insert, *sorted;
 	int64_t position, first, end; /* the answer has the rows [first, end) */
@@ -181,6 +184,7 @@ static int copy_rows(struct open_list *list)
 	int code = SQLITE_ROW;
 	for (int i = 0; i < STEP_ROWS && code == SQLITE_ROW; i++)
 		code = copy_row(list);
+	list->read += STEP_ROWS;
 
 	int steps = db_take_steps(list->source);
 	db_check_steps(list->source, steps, 0);
@@ -261,6 +265,12 @@ void list_go_on(struct api_call *call)
 			TEXT(call, "the list has more than %d elements; add a "
 				   "filter, or ask for pages"),
 			ROWS_MAX);
+	else if (list->source != NULL && list->read > READ_ROWS_MAX)
+		call_refuse(call, MHD_HTTP_BAD_REQUEST,
+			TEXT(call,
+				"the list would search more than %d elements; "
+				"name a port, a company or a shorter time"),
+			READ_ROWS_MAX);
 	else if (code == SQLITE_ROW)
 		call_queue(call);
 	else if (code == SQLITE_DONE)
