@@ -30,14 +30,16 @@
 	" coalesce(l.aircraft, n.aircraft) AS aircraft," \
 	" l.serial, l.company, l.grouped, n.route, n.created, n.changed" \
 	" FROM " live_from " AS l LEFT JOIN notes AS n ON n.id = l.id" \
-	" WHERE " live " AND NOT is_hidden" \
+	" WHERE " live " AND is_hidden IS NOT 1" \
 	" UNION ALL SELECT id, n.pad, start, stop, state, usage, aircraft," \
 	" serial, company, grouped, route, created, changed FROM " ended_from \
-	" AS n WHERE " ended " AND NOT EXISTS (SELECT 1 FROM live(n.id))"
+	" AS n " ended " AND NOT EXISTS (SELECT 1 FROM live(n.id))"
 
 /* Without :company, the call is for open data, which has all companies. */
 #define OWN(column) \
 	"CASE WHEN company = coalesce(:company, company) THEN " column " END"
+
+#define ITS_PAD "pads(coalesce(b.pad, ''))"
 
 #define ROWS(source) \
 	"SELECT id AS dronePortReservationId, b.pad AS dronePortId," \
@@ -54,9 +56,9 @@
 	" coalesce(dronePortName, b.pad) AS dronePortName," \
 	" visDronePortCompanyId," \
 	" coalesce(state BETWEEN 1 AND 6, 0) AS reservationActiveFlag," \
-	" (SELECT closed_from FROM pads(b.pad) WHERE closed_until > :now)" \
+	" (SELECT closed_from FROM " ITS_PAD " WHERE closed_until > :now)" \
 	" AS inactiveTimeFrom," \
-	" (SELECT nullif(closed_until, 4102444800000) FROM pads(b.pad)" \
+	" (SELECT nullif(closed_until, 4102444800000) FROM " ITS_PAD \
 	" WHERE closed_until > :now) AS inactiveTimeTo" \
 	" FROM (" source ") AS b LEFT JOIN ports ON dronePortId = b.pad"
 
@@ -92,16 +94,19 @@
 	.order = "reservationTimeFrom, dronePortId, dronePortReservationId", \
 }
 
-/* CROSS JOIN makes SQLite read its left side first. */
+/* A pad without reservations gives a row of nulls, so a turn can end among
+ * thousands of them. */
 #define NAMED_PADS \
-	"(SELECT pad FROM pads(:dronePortId) LEFT JOIN ports" \
-	" ON dronePortId = pad WHERE :dronePortName IS NULL" \
-	" OR instr(coalesce(dronePortName, pad), :dronePortName) LIMIT -1)" \
-	" AS p CROSS JOIN "
+	"(SELECT iif(:dronePortName IS NULL" \
+	" OR instr(coalesce(dronePortName, pad), :dronePortName), pad, NULL)" \
+	" AS named FROM pads(:dronePortId) LEFT JOIN ports" \
+	" ON dronePortId = pad LIMIT -1) AS p LEFT JOIN "
 #define AT_PADS LISTING(SOURCE( \
-	NAMED_PADS "live(p.pad, coalesce(:timeFrom, 0)," \
+	NAMED_PADS "live(p.named, coalesce(:timeFrom, 0)," \
 	" coalesce(:timeTo, 4102444800000))", "1", \
-	NAMED_PADS "notes", "n.pad = p.pad" ENDED))
+	NAMED_PADS "notes", "ON n.pad = p.named" ENDED " WHERE 1"))
+
+/* CROSS JOIN makes SQLite read its left side first. */
 #define IS_OWN " AND coalesce(:company = :reserveProviderId, 1)"
 #define MEMBERS "members AS m CROSS JOIN live(m.id)"
 
@@ -112,25 +117,26 @@ static const struct {
 } listings[] = {
 	{"groupReservationId", LISTING(SOURCE(
 		MEMBERS, "m.grouped = :groupReservationId",
-		"notes", "grouped = :groupReservationId AND state != 9"))},
+		"notes", "WHERE grouped = :groupReservationId AND state != 9"))},
 	{"routeReservationId", LISTING(SOURCE(
 		"notes AS m CROSS JOIN live(m.id)",
 		"m.route = :routeReservationId",
-		"notes", "route = :routeReservationId" ENDED))},
+		"notes", "WHERE route = :routeReservationId" ENDED))},
 	{"aircraftId", LISTING(SOURCE(
 		"live('" AIRCRAFT_KEY "' || :aircraftId)", "1",
-		"notes", "aircraft = :aircraftId" ENDED))},
+		"notes", "WHERE aircraft = :aircraftId" ENDED))},
 	{"dronePortId", AT_PADS},
 	{"timeTo", AT_PADS},
 	{"reserveProviderId", LISTING(SOURCE(
 		MEMBERS, "m.grouped = '" COMPANY_KEY "' || :reserveProviderId"
-		IS_OWN, "notes", "company = :reserveProviderId" IS_OWN ENDED))},
+		IS_OWN,
+		"notes", "WHERE company = :reserveProviderId" IS_OWN ENDED))},
 	{NULL, AT_PADS},
 };
 
 static const char one_booking[] =
 	"SELECT " COLUMNS " FROM ("
-	ROWS(SOURCE("live(:id)", "1", "notes", "id = :id")) ")"
+	ROWS(SOURCE("live(:id)", "1", "notes", "WHERE id = :id")) ")"
 	" WHERE dronePortReservationId = :id";
 /* clang-format on */
 

@@ -32,7 +32,8 @@ struct open_list {
 	/* The first column says if a row passes the filter. NULL: all rows are
 	 * copied. */
 	sqlite3_stmt *source;
-	int64_t steps, read, total;
+	int64_t steps, total;
+	int64_t read, empty; /* rows of `source`, and those of nulls */
 	sqlite3 *copy;
 	sqlite3_stmt *insert, *sorted;
 	int64_t position, first, end; /* the answer has the rows [first, end) */
@@ -167,7 +168,12 @@ void list_close(struct api_call *call)
 static int copy_row(struct open_list *list)
 {
 	int code = sqlite3_step(list->source);
-	if (code != SQLITE_ROW || !sqlite3_column_int(list->source, 0))
+	if (code != SQLITE_ROW)
+		return code;
+
+	bool is_empty = sqlite3_column_type(list->source, 1) == SQLITE_NULL;
+	*(is_empty ? &list->empty : &list->read) += 1;
+	if (is_empty || !sqlite3_column_int(list->source, 0))
 		return code;
 
 	for (int i = 1; i < sqlite3_column_count(list->source); i++)
@@ -184,7 +190,6 @@ static int copy_rows(struct open_list *list)
 	int code = SQLITE_ROW;
 	for (int i = 0; i < STEP_ROWS && code == SQLITE_ROW; i++)
 		code = copy_row(list);
-	list->read += STEP_ROWS;
 
 	int steps = db_take_steps(list->source);
 	db_check_steps(list->source, steps, 0);
@@ -192,7 +197,9 @@ static int copy_rows(struct open_list *list)
 	if (code != SQLITE_DONE)
 		return code;
 
-	db_check_steps(list->source, list->steps, list->total);
+	db_check_steps(list->source, list->steps,
+		list->empty + (list->listing->has_no_index ? list->read
+							   : list->total));
 	db_release(&list->source);
 	list->first = (list->page - 1) * list->per_page;
 	list->end = list->page == 0 ? ROWS_MAX : list->first + list->per_page;

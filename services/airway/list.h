@@ -5,7 +5,10 @@
 #include "airway.h"
 
 struct listing {
-	const char *rows; /* SQL */
+	/* SQL. A row whose first column is null is left out: it stands for a
+	 * place that was searched in vain. */
+	const char *rows;
+	bool has_no_index; /* all rows are read, whatever the filter is */
 	/* The rows that fail this condition are left out; NULL: none. Unlike a
 	 * WHERE in `rows`, it lets a turn end among them. */
 	const char *filter;

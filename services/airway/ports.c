@@ -58,6 +58,7 @@ static const struct listing listing = {
 		CONTAINS("manufacturer") CONTAINS("serialNumber")
 		CONTAINS("supportDroneType")
 		ONE_OF("portType") ONE_OF("activeStatus"),
+	.has_no_index = true,
 	.key = "dronePortId",
 	.columns = "*",
 	.order = "dronePortId",
