@@ -196,7 +196,7 @@ static void write_closure(struct perch_tx *tx, const struct api_call *call,
 }
 
 static void submit(struct api_call *call, const struct named_pad *named,
-	const struct perch_tx *tx)
+	struct perch_tx *tx)
 {
 	const struct airway *airway = call->airway;
 	const char *id = field_text(call->values, "dronePortId");

@@ -573,14 +573,16 @@ static void refuse_overdue(struct airway *airway, size_t account, uint64_t now)
 	}
 }
 
-/* Each company takes one step. Then the nodes' answers are read again. */
+/* Each company takes one turn. Then the nodes' answers are read again. */
 static void step_due_calls(struct airway *airway)
 {
 	for (size_t i = 0; i < airway->scheduler.count; i++) {
 		uint64_t now = clock_monotonic_us();
-		struct scheduler_ticket *due =
-			scheduler_due(&airway->scheduler, i, now);
-		if (due != NULL)
+		size_t left = scheduler_turn_calls(&airway->scheduler, i, now);
+		struct scheduler_ticket *due;
+
+		while (left-- > 0 && (due = scheduler_due(&airway->scheduler, i,
+					      now)) != NULL)
 			step_call((struct api_call *)due);
 		if (i != SCHEDULER_UNKNOWN)
 			refuse_overdue(airway, i, now);

@@ -21,10 +21,12 @@
 
 enum {
 	VALID_MS_MIN = 10000, /* the nodes' clocks may be ahead of this one */
-	/* A request to the nodes costs its company this much, and a transaction
-	 * 1 us more for each byte. That is more than a node charges. */
+	/* A company pays what a node charges to this service's key: for a
+	 * question, for a signature, and for each transaction under it, with
+	 * 1 us more for two bytes. */
 	QUESTION_US = 300,
-	SUBMISSION_US = 500,
+	SIGNATURE_US = 400,
+	TRANSACTION_US = 30,
 };
 
 const struct state *ledger_state(const struct airway *airway)
@@ -85,34 +87,42 @@ time_ms ledger_valid_until(const struct airway *airway)
 					      : VALID_MS_MIN);
 }
 
-/* One client sends for all companies, so the transaction is signed here. */
-void ledger_submit(struct api_call *call, const struct keypair *signer,
-	const struct perch_tx *tx)
+/* Encode a transaction as libperch does. The result is valid until the next
+ * call. Its hash is that of the transaction, whichever signature it gets. */
+static struct view encode(const struct perch_tx *tx, const struct key *wallet)
 {
 	static uint8_t bytes[PERCH_TX_BYTES_MAX];
-	struct airway *airway = call->airway;
-	struct tx_view signed_tx;
 	struct tx body = {
 		.id = write_id(&tx->id),
-		.wallet = signer->key,
-		.valid_until = (uint64_t)ledger_valid_until(airway),
+		.wallet = *wallet,
+		.valid_until = (uint64_t)tx->valid_until,
 		.mode = TX_MODE_ALL,
 		.ops_count = tx->op_count,
 	};
 
+	CHECK(tx->mode == PERCH_ALL);
 	for (size_t i = 0; i < tx->op_count; i++) {
 		body.ops[i].kind = tx->ops[i].kind;
 		body.ops[i].body = view_of(tx->ops[i].body, tx->ops[i].size);
 	}
+	return view_of(bytes, tx_encode(bytes, sizeof(bytes), &body));
+}
 
-	size_t size = tx_sign(
-		bytes, &body, signer, &airway->monitor.genesis->network);
-	enum err opened = tx_open(&signed_tx, view_of(bytes, size));
-	CHECK(opened == ERR_OK);
+/* One client sends for all companies. It joins those transactions of a company
+ * that are under way together. */
+void ledger_submit(struct api_call *call, const struct keypair *signer,
+	struct perch_tx *tx)
+{
+	struct perch *client = call->airway->monitor.client;
 
-	call_charge(call, SUBMISSION_US + size);
-	enum perch_err err = perch_submit_signed(airway->monitor.client, bytes,
-		size, PERCH_FINAL, &call->request);
+	tx->valid_until = ledger_valid_until(call->airway);
+	struct view body = encode(tx, &signer->key);
+	enum perch_err err = perch_submit_as(
+		client, signer, tx, PERCH_FINAL, &call->request);
+
+	call_charge(
+		call, TRANSACTION_US + body.size / 2 +
+			      (perch_has_joined(client) ? 0 : SIGNATURE_US));
 	if (err != PERCH_OK) {
 		ledger_give_up(call, err, perch_err_text(err));
 		return;
@@ -122,7 +132,7 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 	call->is_granted = false;
 	call->refusal.code = 0;
 	call->wallet = signer->key;
-	call->tx_id = body.id;
-	call->tx_hash = signed_tx.hash;
+	call->tx_id = write_id(&tx->id);
+	call->tx_hash = hash_bytes(body);
 	start_wait(call);
 }

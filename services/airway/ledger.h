@@ -10,7 +10,7 @@ const struct state *ledger_state(const struct airway *airway);
 bool ledger_is_fresh(struct api_call *call);
 /* Sign and send a transaction. The call waits for its final block. */
 void ledger_submit(struct api_call *call, const struct keypair *signer,
-	const struct perch_tx *tx);
+	struct perch_tx *tx);
 /* Return when a transaction that is signed now expires. */
 time_ms ledger_valid_until(const struct airway *airway);
 /* Refuse a call because the ledger has not answered it, and log why. */

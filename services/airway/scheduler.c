@@ -13,10 +13,25 @@ void scheduler_start(struct scheduler *scheduler, struct scheduler_ticket *out,
 		.account = account, .arrival = scheduler->arrivals++};
 }
 
+/* True if no other company has called lately. */
+static bool is_alone(
+	const struct scheduler *scheduler, size_t account, uint64_t now)
+{
+	for (size_t i = SCHEDULER_UNKNOWN + 1; i < scheduler->count; i++) {
+		const struct scheduler_account *other = &scheduler->accounts[i];
+
+		if (i != account &&
+			(other->queue != NULL ||
+				other->used_until + SCHEDULER_LATELY_US > now))
+			return false;
+	}
+	return account != SCHEDULER_UNKNOWN;
+}
+
 bool scheduler_admit(struct scheduler *scheduler,
 	struct scheduler_ticket *ticket, uint64_t now)
 {
-	const struct scheduler_account *account =
+	struct scheduler_account *account =
 		&scheduler->accounts[ticket->account];
 
 	CHECK(!ticket->is_queued);
@@ -25,6 +40,9 @@ bool scheduler_admit(struct scheduler *scheduler,
 			account->queue->arrival > ticket->arrival))
 		return true;
 
+	if (account->used_until > now &&
+		is_alone(scheduler, ticket->account, now))
+		account->rests_until = account->used_until + SCHEDULER_REST_US;
 	scheduler_enqueue(scheduler, ticket, now);
 	return false;
 }
@@ -53,7 +71,6 @@ static uint64_t share_of(const struct scheduler *scheduler,
 	const struct scheduler_ticket *queue =
 		scheduler->accounts[ticket->account].queue;
 	uint64_t busy = 1;
-	bool is_alone = true;
 
 	if (ticket->account == SCHEDULER_UNKNOWN)
 		return SCHEDULER_UNKNOWN_SHARE;
@@ -63,12 +80,9 @@ static uint64_t share_of(const struct scheduler *scheduler,
 		if (i == ticket->account)
 			continue;
 		busy += other->queue != NULL || other->used_until > now;
-		if (other->queue != NULL ||
-			other->used_until + SCHEDULER_LATELY_US > now)
-			is_alone = false;
 	}
 
-	if (is_alone)
+	if (is_alone(scheduler, ticket->account, now))
 		return ticket->is_local ? 1 : SCHEDULER_SHARE;
 	if (queue == NULL || (queue == ticket && ticket->next == NULL))
 		return SCHEDULER_SHARE;
@@ -102,11 +116,30 @@ void scheduler_remove(
 	ticket->is_queued = false;
 }
 
+static uint64_t turn_at(const struct scheduler_account *account)
+{
+	return account->used_until > account->rests_until
+		       ? account->used_until
+		       : account->rests_until;
+}
+
+size_t scheduler_turn_calls(
+	const struct scheduler *scheduler, size_t account, uint64_t now)
+{
+	const struct scheduler_ticket *first =
+		scheduler->accounts[account].queue;
+
+	return first != NULL && !first->is_local &&
+			       is_alone(scheduler, account, now)
+		       ? SCHEDULER_TURN_CALLS
+		       : 1;
+}
+
 struct scheduler_ticket *scheduler_due(
 	const struct scheduler *scheduler, size_t account, uint64_t now)
 {
 	const struct scheduler_account *at = &scheduler->accounts[account];
-	return at->used_until <= now ? at->queue : NULL;
+	return turn_at(at) <= now ? at->queue : NULL;
 }
 
 uint64_t scheduler_next_at(const struct scheduler *scheduler)
@@ -114,8 +147,8 @@ uint64_t scheduler_next_at(const struct scheduler *scheduler)
 	uint64_t next = UINT64_MAX;
 	for (size_t i = 0; i < scheduler->count; i++) {
 		const struct scheduler_account *at = &scheduler->accounts[i];
-		if (at->queue != NULL && at->used_until < next)
-			next = at->used_until;
+		if (at->queue != NULL && turn_at(at) < next)
+			next = turn_at(at);
 	}
 	return next;
 }

@@ -7,7 +7,9 @@
  * now and then: its call waits for one step of another call at most.
  *
  * A company that is alone may use all of this thread for a list. But it gets no
- * more of the nodes: a newcomer would wait behind the transactions sent.
+ * more of the nodes: a newcomer would wait behind the transactions sent. When
+ * it has used up its share, it rests until it can pay for several calls. These
+ * share a signature, so each costs less.
  *
  * Times are microseconds of the monotonic clock, which the caller reads.
  */
@@ -30,6 +32,8 @@ enum {
 	 * part of its share at most. */
 	SCHEDULER_BUSY_MIN = 4,
 	SCHEDULER_LATELY_US = 10000000,
+	SCHEDULER_REST_US = 30000,
+	SCHEDULER_TURN_CALLS = 16, /* one signature covers so many */
 	/* A longer step means that the process was stopped. */
 	SCHEDULER_COST_US_MAX = 500000,
 };
@@ -46,6 +50,7 @@ struct scheduler_ticket {
 
 struct scheduler_account {
 	uint64_t used_until; /* the account has used its share up to then */
+	uint64_t rests_until;
 	struct scheduler_ticket *queue;
 };
 
@@ -71,6 +76,9 @@ void scheduler_remove(
 
 /* Return the queued call whose turn has come in this account, or NULL. */
 struct scheduler_ticket *scheduler_due(
+	const struct scheduler *scheduler, size_t account, uint64_t now);
+/* Return how many queued calls of this account may go on in one turn. */
+size_t scheduler_turn_calls(
 	const struct scheduler *scheduler, size_t account, uint64_t now);
 /* Return when the next turn comes. UINT64_MAX: no call is queued. */
 uint64_t scheduler_next_at(const struct scheduler *scheduler);

@@ -24,6 +24,9 @@ void perch_change_key(struct perch *client, const struct keypair *pair);
  */
 enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
 	struct perch_tx *tx, enum perch_status wait, uint64_t *request);
+/* True if the transaction that was submitted last shares the signature of an
+ * earlier one. */
+bool perch_has_joined(const struct perch *client);
 
 /* Parse the address of an evaluator, KEY@tcp://host:port. Return NULL, or the
  * cause and the fix, which po.h can translate. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "client/host.h"
 #include "client/internal.h"
 #include "client/leader.h"
 #include "clock/clock.h"
@@ -214,6 +215,7 @@ void joining_add(struct perch *client, struct request *request,
 {
 	struct joining_lane *lane = lane_find(&client->joining, &pair->key);
 
+	client->joining.has_joined = lane->count > 0;
 	if (lane->count == 0)
 		lane->since = now;
 	lane->pair = pair;
@@ -229,10 +231,16 @@ void joining_send_signed(struct perch *client, struct request *request,
 	const struct key *wallet = &request->tx.wallet;
 	struct joining_lane *lane = lane_find(&client->joining, wallet);
 
+	client->joining.has_joined = false;
 	if (lane != NULL)
 		lane_flush(client, lane, now);
 	else
 		lane = lane_take(&client->joining, wallet, now);
 	set_submission(client, request, envelope);
 	send_group(client, lane, &request, 1, now);
+}
+
+bool perch_has_joined(const struct perch *client)
+{
+	return client->joining.has_joined;
 }

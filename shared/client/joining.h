@@ -44,6 +44,7 @@ struct joining_lane {
 
 struct joining {
 	uint64_t groups; /* number of signatures so far */
+	bool has_joined; /* see perch_has_joined */
 	size_t lane_count;
 	struct joining_lane lanes[JOINING_LANES_MAX];
 };

@@ -106,6 +106,19 @@ TEST(a_company_gets_more_when_it_is_alone)
 	assert_in_range(percent(ALICE), 22, 25);
 }
 
+TEST(a_company_that_is_alone_gets_its_turns_together)
+{
+	flood(ALICE, 500);
+	now = scheduler_next_at(&scheduler);
+	assert_int_equal(scheduler_turn_calls(&scheduler, ALICE, now),
+		SCHEDULER_TURN_CALLS);
+	assert_true(scheduler.accounts[ALICE].used_until + SCHEDULER_REST_US <=
+		    now);
+
+	flood(BOB, 500);
+	assert_int_equal(scheduler_turn_calls(&scheduler, ALICE, now), 1);
+}
+
 /* Take the turns of one long list, which has to queue after each. */
 static void write_list(uint64_t time)
 {
