@@ -110,7 +110,7 @@ static enum err on_history(struct evaluator *evaluator,
 
 	/* The archive lacks blocks. But wallets ask for the history of the key
 	 * 0, which nobody has, to learn the evaluator's height. */
-	if (evaluator->newest != &evaluator->replay &&
+	if (!archive_is_ready(evaluator) &&
 		!view_equal(asked->wallet, view_of(&nobody, sizeof(nobody))))
 		return ERR_BEHIND;
 

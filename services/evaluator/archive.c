@@ -20,14 +20,12 @@
 #include "service/log.h"
 #include "store/directory.h"
 #include "store/draft.h"
+#include "store/snapshot_file.h"
 
 enum {
 	DAMAGED_MAX = 99, /* number of damaged archives that are kept */
 	KEY_BYTES_MAX = ARCHIVE_PREFIX_MAX + 8,
-	LISTS = 3, /* an entry is in so many lists */
-	CHUNK_BYTES = 1 << 20,
-	SNAPSHOT_CHUNKS_MAX = 512,
-	STATE_KEY_MAX = 64,
+	LISTS = 3,        /* an entry is in so many lists */
 	FORMAT_OTHER = 2, /* for format_refusal: not the first format */
 };
 
@@ -44,6 +42,7 @@ struct archive {
 	struct directory directory;
 	struct database *database;
 	struct draft *draft;
+	struct disk snapshots;
 	uint64_t sequence; /* number of the newest entry */
 	uint64_t height;   /* height of the last archived block */
 };
@@ -113,54 +112,9 @@ size_t archive_find(const struct archive *archive, struct view prefix,
 	}
 }
 
-/* Write the key of a part of a stored state. Return `out`. */
-static const char *state_key(
-	char out[STATE_KEY_MAX], uint64_t name, const char *part)
+const struct disk *archive_snapshots(const struct archive *archive)
 {
-	snprintf(out, STATE_KEY_MAX, "snapshot %llu %s",
-		(unsigned long long)name, part);
-	return out;
-}
-
-static struct view chunk_key(char out[STATE_KEY_MAX], uint64_t name, unsigned i)
-{
-	char part[16];
-	snprintf(part, sizeof(part), "%08u", i);
-	return view_text(state_key(out, name, part));
-}
-
-bool archive_get_state(const struct archive *archive, uint64_t name,
-	struct block_ref *head, const struct hash *network, struct view *bytes)
-{
-	char key[STATE_KEY_MAX];
-	uint64_t total = get_number(archive, state_key(key, name, "size"));
-	struct view header =
-		archive_get(archive, view_text(state_key(key, name, "header")));
-	struct view signature = archive_get(
-		archive, view_text(state_key(key, name, "signature")));
-	size_t got = 0;
-
-	if (total == 0 || signature.size != SIGNATURE_SIZE ||
-		block_open_header(head, header, (const void *)signature.data,
-			network) != ERR_OK)
-		return false;
-
-	uint8_t *all = malloc(total);
-	CHECK(all != NULL);
-
-	for (unsigned i = 0; got < total; i++) {
-		struct view chunk =
-			archive_get(archive, chunk_key(key, name, i));
-		if (chunk.size == 0 || chunk.size > total - got) {
-			free(all);
-			return false;
-		}
-		memcpy(all + got, chunk.data, chunk.size);
-		got += chunk.size;
-	}
-
-	*bytes = view_of(all, total);
-	return true;
+	return &archive->snapshots;
 }
 
 /* ---- opening the archive ---- */
@@ -233,11 +187,15 @@ enum err archive_open(struct archive **out, const char *directory, char *why)
 	CHECK(archive != NULL);
 	archive->directory = locked;
 	err = open_database(archive, directory, why);
+	if (err == ERR_OK)
+		err = disk_open(&archive->snapshots, directory,
+			SNAPSHOT_DIRECTORY, why);
 	if (err != ERR_OK) {
 		archive_close(&archive);
 		return err;
 	}
 
+	snapshot_file_sweep(&archive->snapshots);
 	archive->draft = draft_new(archive->database);
 	archive->sequence = get_number(archive, "sequence");
 	archive->height = get_number(archive, "height");
@@ -251,6 +209,8 @@ void archive_close(struct archive **closed)
 	*closed = NULL;
 	if (archive == NULL)
 		return;
+	if (archive->snapshots.ops != NULL)
+		archive->snapshots.ops->shut(archive->snapshots.context);
 	draft_free(&archive->draft);
 	database_close(&archive->database);
 	directory_unlock(&archive->directory);
@@ -344,48 +304,6 @@ uint64_t archive_advance(
 uint64_t archive_height(const struct archive *archive)
 {
 	return archive->height;
-}
-
-void archive_remove_state(struct archive *archive, uint64_t name)
-{
-	static const char *const parts[] = {"size", "header", "signature"};
-	char key[STATE_KEY_MAX];
-	uint64_t size = get_number(archive, state_key(key, name, "size"));
-
-	for (unsigned i = 0; (uint64_t)i * CHUNK_BYTES < size; i++)
-		archive_remove(archive, chunk_key(key, name, i));
-	for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
-		archive_remove(
-			archive, view_text(state_key(key, name, parts[i])));
-}
-
-void archive_put_state(
-	struct archive *archive, uint64_t name, const struct replay *replay)
-{
-	const struct block_ref *head = &replay->head;
-	uint8_t *bytes = malloc(state_save_bytes(replay->state));
-	char key[STATE_KEY_MAX];
-
-	CHECK(bytes != NULL);
-	size_t total = state_save(replay->state, bytes);
-	CHECK(total <= (size_t)CHUNK_BYTES * SNAPSHOT_CHUNKS_MAX);
-
-	archive_remove_state(archive, name);
-	archive_put(archive, view_text(state_key(key, name, "header")),
-		head->header_bytes);
-	archive_put(archive, view_text(state_key(key, name, "signature")),
-		view_of(&head->signature, sizeof(head->signature)));
-	put_number(archive, state_key(key, name, "size"), total);
-
-	for (unsigned i = 0; (size_t)i * CHUNK_BYTES < total; i++) {
-		size_t at = (size_t)i * CHUNK_BYTES;
-		size_t size =
-			total - at < CHUNK_BYTES ? total - at : CHUNK_BYTES;
-
-		archive_put(archive, chunk_key(key, name, i),
-			view_of(bytes + at, size));
-	}
-	free(bytes);
 }
 
 bool archive_is_due(const struct archive *archive)

@@ -1,11 +1,10 @@
-/* evaluator/archive.h -- the history of all reservations, and the states from
- * which a restart continues.
- */
+/* evaluator/archive.h -- the history of all reservations. */
 #ifndef PERCH_EVALUATOR_ARCHIVE_H
 #define PERCH_EVALUATOR_ARCHIVE_H
 
 #include "gen/request.h"
 #include "service/replay.h"
+#include "store/disk.h"
 
 enum { WHY_MAX = 300 };
 
@@ -42,16 +41,8 @@ enum { ARCHIVE_DUE_BYTES = 16 << 20 };
 bool archive_is_due(const struct archive *archive);
 /* Write all changes to disk before returning, all at once. */
 void archive_commit(struct archive *archive);
-/* A stored state has a number as its name: ARCHIVE_NEWEST, or the last height
- * of the gap that follows it. */
-enum { ARCHIVE_NEWEST = 0 };
-void archive_put_state(
-	struct archive *archive, uint64_t name, const struct replay *replay);
-void archive_remove_state(struct archive *archive, uint64_t name);
-/* Read a stored state. Return false if there is none. The caller frees `bytes`.
- * `head` points into the archive, and is valid until the next write. */
-bool archive_get_state(const struct archive *archive, uint64_t name,
-	struct block_ref *head, const struct hash *network, struct view *bytes);
+/* Return the directory of the snapshots (stored.h). */
+const struct disk *archive_snapshots(const struct archive *archive);
 /* Find history entries after a sequence number, oldest first. `prefix` selects
  * a reservation, a wallet or a port. Entries that are not durable yet are
  * included, so this never waits for the disk. Entries in `out` are valid until

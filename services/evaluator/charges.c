@@ -303,7 +303,7 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 	if (!of_wallet &&
 		!state_port_find(evaluator->newest->state, asked->port, &port))
 		return ERR_NOT_FOUND;
-	if (evaluator->newest != &evaluator->replay)
+	if (!archive_is_ready(evaluator))
 		return ERR_BEHIND;
 
 	charges_list(evaluator->archive, evaluator->replay.state, asked, &found,

@@ -17,6 +17,7 @@
 #include "service/parties.h"
 #include "service/server.h"
 #include "service/verifier.h"
+#include "stored.h"
 
 /* Blocks between two commits of the archive, which keeps all that changes
  * between them in memory. */
@@ -39,6 +40,25 @@ struct present {
 	struct lacked_block lacked;
 };
 
+struct archived_gap {
+	struct history_gap blocks; /* first > last: the gap is filled */
+	struct hash hash;          /* a quorum has signed its last block */
+	uint64_t sequence;         /* for the first change in the gap */
+	uint64_t marks; /* first sequence number of the gap's marks */
+	uint64_t stale; /* bits of the kinds of marks that are not right yet */
+};
+
+/* The work on the marks of a gap (gaps.c). */
+struct marking {
+	bool is_needed; /* some marks are stale, so the history must not be read
+			 */
+	struct archived_gap gap;
+	bool is_cleared;       /* the old marks of this kind are removed */
+	uint64_t count;        /* marks removed so far, and then marks made */
+	uint32_t cursor;       /* position in the state */
+	struct replay *before; /* the state before the gap, or NULL */
+};
+
 struct evaluator {
 	struct parties parties;
 	const struct keypair *self;
@@ -47,7 +67,9 @@ struct evaluator {
 	struct bus *bus; /* owned by the member `client` */
 	struct server server;
 	struct replay replay; /* state after the last archived block */
-	bool follows;         /* `client` follows the blocks after those */
+	struct saver saver;   /* for `replay` */
+	struct marking marking;
+	bool follows; /* `client` follows the blocks after those */
 	struct present present;
 	struct replay *newest; /* state from which queries are answered */
 	unsigned chain_number; /* chain to execute */
@@ -63,7 +85,7 @@ struct evaluator {
 	struct verify_job *next_job; /* signatures to verify next */
 	struct block block_body;
 	time_ms save_at;       /* when the history is stored next */
-	uint64_t saved_height; /* height of the last stored state */
+	uint64_t saved_height; /* height of the last commit */
 };
 
 /* ---- execute.c: execution of blocks ---- */
@@ -75,9 +97,17 @@ bool execute_block(struct evaluator *evaluator, struct view bytes);
  * *sequence on, which advances. Return false after an alarm. */
 bool execute_missed(
 	struct evaluator *evaluator, struct view bytes, uint64_t *sequence);
-/* Let `replay` have the stored state of this name, or else that of the
- * genesis. Errors: see replay_restore. */
-MUST_CHECK enum err execute_load(struct evaluator *evaluator, uint64_t name);
+/* Let `replay` have the stored state of this name, which is that after the
+ * block `height`. Errors: see stored_load. */
+MUST_CHECK enum err execute_load(
+	struct evaluator *evaluator, uint64_t name, uint64_t height);
+/* Let `replay` have the state of the genesis. */
+void execute_reset(struct evaluator *evaluator);
+/* The caller has put a later state into `replay`. Let the archive go on from
+ * there, after a gap that follows the block `before`. False: the state cannot
+ * be stored, and `replay` is that of the archive again. */
+bool execute_skip(struct evaluator *evaluator, struct chain_tip before);
+void execute_close(struct evaluator *evaluator);
 /* Execute the next block of the present state. */
 void execute_newest(struct evaluator *evaluator, struct view bytes);
 /* Raise an alarm: the nodes have replaced final blocks that this replay has. A
@@ -88,7 +118,7 @@ void execute_restored(struct evaluator *evaluator, const struct replay *replay);
 void execute_follow(struct perch *client, const struct replay *replay);
 /* Wait for the signatures, so that an alarm comes soon. Every SAVE_BLOCKS
  * blocks, if the archive is due, and always if `last` is true, write the
- * history and the state to disk. A restart continues from there. Nothing is
+ * history to disk. A restart continues from there. Nothing is
  * written after an alarm: the restart finds the invalid block again. */
 void execute_save(struct evaluator *evaluator, bool last);
 
@@ -114,23 +144,24 @@ bool signatures_are_behind(struct evaluator *evaluator);
 bool signatures_wait(struct evaluator *evaluator);
 
 /* ---- gaps.c: blocks that the archive lacks ---- */
-struct archived_gap {
-	struct history_gap blocks;
-	struct hash hash;  /* a quorum has signed its last block */
-	uint64_t sequence; /* for the first change in the gap */
-	uint64_t marks;    /* first sequence number of the gap's marks */
-};
-/* Let the archive go on after the state `after`, without the blocks between
+/* Let the archive go on after the block `after`, without the blocks between
  * `before` and it. */
-void gaps_add(struct archive *archive, const struct replay *before,
-	const struct replay *after);
+void gaps_add(struct archive *archive, struct chain_tip before,
+	struct chain_tip after);
 /* Read the oldest gap that ends above this height. False: there is none. */
 bool gaps_next(const struct archive *archive, uint64_t height,
 	struct archived_gap *out);
-/* Let a gap begin after the last block of this replay, or remove it if that was
- * its last block. */
+/* Let a gap begin after this block. */
 void gaps_narrow(struct archive *archive, struct archived_gap *gap,
-	const struct replay *replay);
+	struct chain_tip tip);
+/* After a start, gaps_add or gaps_narrow: find out if marks are stale. */
+void gaps_check_marks(struct evaluator *evaluator);
+/* While marking.is_needed: write or remove some marks, which takes some
+ * milliseconds, and remove a gap that is filled. After gaps_add, `replay` must
+ * stay as it is until all is done. */
+void gaps_mark(struct evaluator *evaluator);
+/* True if the history may be read: it is of the state that answers queries. */
+bool archive_is_ready(const struct evaluator *evaluator);
 /* Write the gaps for an answer, and return their number. */
 size_t gaps_list(const struct archive *archive,
 	struct history_gap out[HISTORY_GAPS_MAX]);

@@ -10,30 +10,60 @@
 #include "base/check.h"
 #include "service/log.h"
 
-enum err execute_load(struct evaluator *evaluator, uint64_t name)
+void execute_close(struct evaluator *evaluator)
 {
-	struct replay *replay = &evaluator->replay;
-	struct block_ref head;
-	struct view snapshot;
+	if (evaluator->marking.before != NULL)
+		replay_close(evaluator->marking.before);
+	free(evaluator->marking.before);
+	evaluator->marking = (struct marking){0};
+	saver_close(&evaluator->saver);
+	replay_close(&evaluator->replay);
+}
 
-	replay_close(replay);
-	enum err err = replay_open(
-		replay, evaluator->genesis, evaluator->chain_number);
+void execute_reset(struct evaluator *evaluator)
+{
+	execute_close(evaluator);
+	enum err err = replay_open(&evaluator->replay, evaluator->genesis,
+		evaluator->chain_number);
 	CHECK(err == ERR_OK); /* execute_open has used this genesis */
+}
 
-	if (!archive_get_state(evaluator->archive, name, &head,
-		    &evaluator->genesis->network, &snapshot))
-		return ERR_OK;
-
-	err = replay_restore(replay, &head, snapshot);
-	free((void *)snapshot.data);
-	archive_release(evaluator->archive);
+enum err execute_load(
+	struct evaluator *evaluator, uint64_t name, uint64_t height)
+{
+	execute_reset(evaluator);
+	enum err err = stored_load(&evaluator->replay, &evaluator->saver,
+		evaluator->archive, name, height);
+	saver_open(&evaluator->saver, evaluator->archive, &evaluator->replay,
+		name);
 	return err;
+}
+
+bool execute_skip(struct evaluator *evaluator, struct chain_tip before)
+{
+	struct archive *archive = evaluator->archive;
+	struct chain_tip after = chain_tip(evaluator->replay.chain);
+
+	saver_open(
+		&evaluator->saver, archive, &evaluator->replay, STORED_NEWEST);
+	if (!saver_skip(&evaluator->saver)) {
+		enum err err =
+			execute_load(evaluator, STORED_NEWEST, before.height);
+		CHECK(err == ERR_OK);
+		return false;
+	}
+
+	gaps_add(archive, before, after);
+	archive_commit(archive);
+	evaluator->saved_height = after.height;
+	gaps_check_marks(evaluator);
+	return true;
 }
 
 static enum err restore(struct evaluator *evaluator, char *why)
 {
-	enum err err = execute_load(evaluator, ARCHIVE_NEWEST);
+	enum err err = execute_load(
+		evaluator, STORED_NEWEST, archive_height(evaluator->archive));
 	if (err != ERR_OK) {
 		bool moved = err != ERR_VERSION &&
 			     archive_mark_damaged(evaluator->archive);
@@ -47,6 +77,7 @@ static enum err restore(struct evaluator *evaluator, char *why)
 		return err;
 	}
 
+	gaps_check_marks(evaluator);
 	evaluator->saved_height = chain_tip(evaluator->replay.chain).height;
 	if (evaluator->saved_height == 0)
 		return ERR_OK;
@@ -124,6 +155,7 @@ static void archive_block(
 {
 	const struct replay *replay = &evaluator->replay;
 
+	saver_add_block(&evaluator->saver, bytes);
 	archive_receipts(evaluator, bytes);
 	for (size_t i = 0;
 		i < transitions_stored(&evaluator->replay.transitions); i++) {
@@ -151,12 +183,9 @@ bool execute_block(struct evaluator *evaluator, struct view bytes)
 	signatures_submit(evaluator, &block);
 	evaluator->is_stalled = false;
 
-	/* The archive is ahead if its state could not be read. */
-	if (block.header.height > archive_height(evaluator->archive))
-		archive_block(evaluator, bytes,
-			archive_advance(evaluator->archive, block.header.height,
-				transitions_stored(
-					&evaluator->replay.transitions)));
+	archive_block(evaluator, bytes,
+		archive_advance(evaluator->archive, block.header.height,
+			transitions_stored(&evaluator->replay.transitions)));
 	return true;
 }
 
@@ -212,9 +241,14 @@ void execute_save(struct evaluator *evaluator, bool last)
 	bool is_due = last || since >= SAVE_BLOCKS ||
 		      archive_is_due(evaluator->archive);
 
-	if (!signatures_wait(evaluator) || since == 0 || !is_due)
+	if (!signatures_wait(evaluator))
 		return;
-	archive_put_state(evaluator->archive, ARCHIVE_NEWEST, replay);
+	is_due = is_due && since > 0;
+	if (is_due)
+		saver_begin_if_due(&evaluator->saver);
+	(void)saver_step(&evaluator->saver); /* enough for a small state */
+	if (!saver_finish(&evaluator->saver) && !is_due)
+		return;
 	archive_commit(evaluator->archive);
 	evaluator->saved_height = height;
 }

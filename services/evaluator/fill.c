@@ -22,6 +22,8 @@
 #include "store/log_format.h"
 
 enum { NODES_MS = 10000, SIGNATURES_MS = 5 };
+/* Progress can be stored after every so many blocks. */
+enum { STOP_BLOCKS = SAVE_BLOCKS / 20 };
 
 struct opened_backup {
 	const char *directory;
@@ -34,7 +36,7 @@ struct filling {
 	struct opened_backup *backups; /* the newest one first */
 	size_t count;
 	struct archived_gap gap;
-	struct hash *stops;   /* the hash of every SAVE_BLOCKS-th block */
+	struct hash *stops;   /* the hash of every STOP_BLOCKS-th block */
 	struct chain_tip tip; /* the last block that was read */
 	bool follows;         /* the nodes send the blocks after `tip` */
 	uint8_t bytes[LOG_BLOCK_MAX];
@@ -216,8 +218,8 @@ static bool check_blocks(struct filling *self)
 	while (self->tip.height < self->gap.blocks.last) {
 		if (!read_block(self, &bytes))
 			return false;
-		if (self->tip.height % SAVE_BLOCKS == 0)
-			self->stops[self->tip.height / SAVE_BLOCKS] =
+		if (self->tip.height % STOP_BLOCKS == 0)
+			self->stops[self->tip.height / STOP_BLOCKS] =
 				self->tip.hash;
 	}
 	return true;
@@ -229,7 +231,7 @@ static bool save(struct filling *self)
 
 	if (self->tip.height < self->gap.blocks.last &&
 		!hash_equal(&self->tip.hash,
-			&self->stops[self->tip.height / SAVE_BLOCKS])) {
+			&self->stops[self->tip.height / STOP_BLOCKS])) {
 		log_error("fill",
 			"a backup has changed while it was read; copy it to a "
 			"disk that nobody else writes to, and name that copy");
@@ -238,12 +240,42 @@ static bool save(struct filling *self)
 
 	if (!signatures_wait(evaluator))
 		return false;
-	gaps_narrow(evaluator->archive, &self->gap, &evaluator->replay);
+	if (self->gap.sequence > self->gap.marks) {
+		log_error("fill",
+			"the gap has more changes than the history has numbers "
+			"for it; start a second evaluator with a new data "
+			"directory, and fill that one");
+		return false;
+	}
+
+	if (self->tip.height < self->gap.blocks.last)
+		saver_begin_if_due(&evaluator->saver);
+	while (saver_step(&evaluator->saver))
+		continue;
+	(void)saver_finish(&evaluator->saver);
+	gaps_narrow(evaluator->archive, &self->gap,
+		chain_tip(evaluator->replay.chain));
 	archive_commit(evaluator->archive);
 	log_info("fill", "the gap is filled up to block %llu of %llu",
 		(unsigned long long)self->tip.height,
 		(unsigned long long)self->gap.blocks.last);
 	return true;
+}
+
+static bool is_save_due(const struct filling *self)
+{
+	uint64_t height = self->tip.height;
+
+	return height == self->gap.blocks.last || height % SAVE_BLOCKS == 0 ||
+	       (height % STOP_BLOCKS == 0 &&
+		       archive_is_due(self->evaluator->archive));
+}
+
+static void mark_all(struct evaluator *evaluator)
+{
+	gaps_check_marks(evaluator);
+	while (evaluator->marking.is_needed)
+		gaps_mark(evaluator);
 }
 
 static bool execute_blocks(struct filling *self)
@@ -261,21 +293,22 @@ static bool execute_blocks(struct filling *self)
 			!execute_missed(evaluator, bytes, &gap->sequence))
 			return false;
 
-		if ((self->tip.height == gap->blocks.last ||
-			    self->tip.height % SAVE_BLOCKS == 0) &&
-			!save(self))
+		if (is_save_due(self) && !save(self))
 			return false;
 	}
+
+	mark_all(evaluator);
+	stored_sweep(evaluator->archive);
 	return true;
 }
 
 static bool load_state(struct filling *self)
 {
 	struct evaluator *evaluator = self->evaluator;
-	enum err err = execute_load(evaluator, self->gap.blocks.last);
+	enum err err = execute_load(
+		evaluator, self->gap.blocks.last, self->gap.blocks.first - 1);
 
-	if (err == ERR_OK && chain_tip(evaluator->replay.chain).height + 1 ==
-				     self->gap.blocks.first)
+	if (err == ERR_OK)
 		return true;
 	log_error("fill",
 		"the archive's state before block %llu is damaged; start a "
@@ -289,6 +322,7 @@ static bool fill_each(struct filling *self)
 	struct archive *archive = self->evaluator->archive;
 	bool is_whole = true;
 
+	mark_all(self->evaluator);
 	/* The backups may fit a later gap, even if they do not fit this one. */
 	while (gaps_next(archive, self->gap.blocks.last, &self->gap)) {
 		if (!load_state(self) || !check_blocks(self))
@@ -307,7 +341,7 @@ bool fill_gaps(struct evaluator *evaluator, const char *const *directories,
 		.evaluator = evaluator,
 		.backups = calloc(count, sizeof(*self.backups)),
 		.count = count,
-		.stops = calloc(height / SAVE_BLOCKS + 1, sizeof(*self.stops)),
+		.stops = calloc(height / STOP_BLOCKS + 1, sizeof(*self.stops)),
 	};
 
 	CHECK(self.backups != NULL && self.stops != NULL);

@@ -355,7 +355,7 @@ static enum err open_reader(struct log_reader *reader,
 	} else {
 		return ERR_NOT_FOUND;
 	}
-	return evaluator->newest == &evaluator->replay ? ERR_OK : ERR_BEHIND;
+	return archive_is_ready(evaluator) ? ERR_OK : ERR_BEHIND;
 }
 
 enum err flights_answer(struct evaluator *evaluator, const struct query *query,

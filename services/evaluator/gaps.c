@@ -7,10 +7,13 @@
  *
  * Until then, marks stand in the history in place of those changes. First come
  * the reservations that have ended in the gap, with a change to the state 0,
- * unknown. Then come those that are live after it.
+ * unknown. Then come those that are live after it. There can be millions, so
+ * they are written in steps, with many commits. The gap notes which kinds are
+ * stale, and after a crash their work begins again.
  */
 #include "evaluator.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
@@ -20,10 +23,17 @@
 
 enum {
 	GAP_KEY_BYTES = 9,
-	MARKS_MAX = 1 << 23, /* each of the two kinds has so many numbers */
-	GAP_NUMBERS = 6,
+	GAP_NUMBERS = 7,
 	GAP_BYTES = 8 * GAP_NUMBERS + HASH_SIZE,
+	MARKS_MAX = 1 << 23, /* each of the two kinds has so many numbers */
+	MARKS_STEP = 128,
+	/* A gap has so many numbers for each block: 8 for each operation. It
+	 * has MARKS_MAX more, for the reservations that were live before it. */
+	BLOCK_CHANGES = 8 * BLOCK_TXS_MAX * TX_OPS_MAX,
 };
+
+/* The bits of archived_gap.stale. */
+enum { MARKS_ENDED = 1, MARKS_LIVE = 2 };
 
 static struct view gap_key(uint8_t out[GAP_KEY_BYTES], uint64_t last)
 {
@@ -36,7 +46,7 @@ static void put_gap(struct archive *archive, const struct archived_gap *gap)
 {
 	const uint64_t numbers[GAP_NUMBERS] = {gap->blocks.first,
 		gap->blocks.last, gap->blocks.from, gap->blocks.until,
-		gap->sequence, gap->marks};
+		gap->sequence, gap->marks, gap->stale};
 	uint8_t key[GAP_KEY_BYTES], bytes[GAP_BYTES];
 
 	for (size_t i = 0; i < GAP_NUMBERS; i++)
@@ -51,7 +61,7 @@ bool gaps_next(const struct archive *archive, uint64_t height,
 {
 	uint64_t *const numbers[GAP_NUMBERS] = {&out->blocks.first,
 		&out->blocks.last, &out->blocks.from, &out->blocks.until,
-		&out->sequence, &out->marks};
+		&out->sequence, &out->marks, &out->stale};
 	uint8_t from[GAP_KEY_BYTES];
 	struct view key = archive_next_key(archive, gap_key(from, height + 1));
 
@@ -93,6 +103,8 @@ void gaps_log(const struct archived_gap *gap)
 {
 	char from[32] = "the beginning", until[32];
 
+	if (gap->blocks.first > gap->blocks.last)
+		return;
 	if (gap->blocks.first > 1)
 		utc_format(from, (time_ms)gap->blocks.from);
 	log_each(LOG_LEVEL_WARN, "gap",
@@ -118,24 +130,37 @@ static void put_mark(struct archive *archive, const struct archived_gap *gap,
 	flights_add_transition(archive, state, sequence, transition, NULL);
 }
 
-static void remove_marks(struct archive *archive, uint64_t first)
+/* Remove one mark of the numbers from `first` on. False: none is left. */
+static bool remove_mark(
+	struct archive *archive, struct marking *marking, uint64_t first)
 {
-	for (uint64_t at = first; archive_remove_transition(archive, at); at++)
-		flights_remove_transition(archive, at);
+	struct history_entry entry;
+	bool more;
+
+	if (archive_find(archive, ARCHIVE_ALL, first + marking->count - 1,
+		    &entry, 1, &more) == 0 ||
+		entry.sequence >= first + MARKS_MAX)
+		return false;
+	archive_remove_transition(archive, entry.sequence);
+	flights_remove_transition(archive, entry.sequence);
+	marking->count = entry.sequence + 1 - first;
+	return true;
 }
 
-static void mark_live(struct archive *archive, const struct archived_gap *gap,
+/* Mark the next reservation of the state after the gap. False: none is left. */
+static bool mark_live(struct archive *archive, struct marking *marking,
 	const struct state *after)
 {
-	uint64_t sequence = gap->marks + MARKS_MAX;
+	const struct archived_gap *gap = &marking->gap;
 	struct transition transition = {0};
-	uint32_t cursor = 0;
 
-	while (state_reservation_next(after, &cursor, &transition.record)) {
-		transition.from = transition.to =
-			(uint8_t)transition.record.state;
-		put_mark(archive, gap, after, sequence++, &transition);
-	}
+	if (!state_reservation_next(
+		    after, &marking->cursor, &transition.record))
+		return false;
+	transition.from = transition.to = (uint8_t)transition.record.state;
+	put_mark(archive, gap, after, gap->marks + MARKS_MAX + marking->count++,
+		&transition);
+	return true;
 }
 
 /* True if mark_live has marked this reservation. An id can be used again, so
@@ -154,63 +179,154 @@ static bool outlives(const struct archive *archive,
 	       next.reservation.height == record->height;
 }
 
-static void mark_ended(struct archive *archive, const struct archived_gap *gap,
-	const struct state *before)
+/* Mark the next reservation of the state before the gap, if it has ended there.
+ * False: none is left. */
+static bool mark_ended(struct archive *archive, struct marking *marking)
 {
-	uint64_t sequence = gap->marks;
+	const struct archived_gap *gap = &marking->gap;
+	const struct state *before = marking->before->state;
 	struct transition transition = {.to = RESERVATION_NONE};
-	uint32_t cursor = 0;
 
-	while (state_reservation_next(before, &cursor, &transition.record)) {
-		if (outlives(archive, gap, &transition.record))
-			continue;
-		transition.from = (uint8_t)transition.record.state;
-		transition.record.state = RESERVATION_NONE;
-		put_mark(archive, gap, before, sequence++, &transition);
+	if (!state_reservation_next(
+		    before, &marking->cursor, &transition.record))
+		return false;
+	if (outlives(archive, gap, &transition.record))
+		return true;
+	transition.from = (uint8_t)transition.record.state;
+	transition.record.state = RESERVATION_NONE;
+	put_mark(archive, gap, before, gap->marks + marking->count++,
+		&transition);
+	return true;
+}
+
+/* Return false if the state before the gap does not load. */
+static bool load_before(struct evaluator *evaluator)
+{
+	const struct history_gap *blocks = &evaluator->marking.gap.blocks;
+	struct replay *before = calloc(1, sizeof(*before));
+
+	CHECK(before != NULL);
+	evaluator->marking.before = before;
+	enum err err = replay_open(
+		before, evaluator->genesis, evaluator->chain_number);
+	if (err == ERR_OK)
+		err = stored_load(before, NULL, evaluator->archive,
+			blocks->last, blocks->first - 1);
+	if (err != ERR_OK)
+		log_error("gap",
+			"the state before block %llu does not load (%s), so "
+			"the "
+			"history lacks the ends of its reservations; start a "
+			"second evaluator with a new data directory, and fill "
+			"that one",
+			(unsigned long long)blocks->first, err_name(err));
+	return err == ERR_OK;
+}
+
+/* Remove or make one mark of this kind. Return false if all are right. */
+static bool mark_one(struct evaluator *evaluator, unsigned kind)
+{
+	struct marking *marking = &evaluator->marking;
+	const struct archived_gap *gap = &marking->gap;
+	struct archive *archive = evaluator->archive;
+
+	if (!marking->is_cleared) {
+		if (remove_mark(archive, marking,
+			    gap->marks + (kind == MARKS_LIVE ? MARKS_MAX : 0)))
+			return true;
+		marking->is_cleared = true;
+		marking->count = 0;
+		return gap->blocks.first <= gap->blocks.last &&
+		       (kind == MARKS_LIVE || load_before(evaluator));
 	}
+	return kind == MARKS_LIVE
+		       ? mark_live(archive, marking, evaluator->replay.state)
+		       : mark_ended(archive, marking);
+}
+
+void gaps_check_marks(struct evaluator *evaluator)
+{
+	struct marking *marking = &evaluator->marking;
+
+	if (marking->before != NULL)
+		replay_close(marking->before);
+	free(marking->before);
+	*marking = (struct marking){0};
+
+	while (!marking->is_needed &&
+		gaps_next(evaluator->archive, marking->gap.blocks.last,
+			&marking->gap))
+		marking->is_needed = marking->gap.stale != 0;
+}
+
+/* Store that the marks of this kind are right. */
+static void end_kind(
+	struct archive *archive, struct archived_gap *gap, unsigned kind)
+{
+	uint8_t key[GAP_KEY_BYTES];
+
+	gap->stale &= ~(uint64_t)kind;
+	put_gap(archive, gap);
+	if (gap->stale == 0 && gap->blocks.first > gap->blocks.last) {
+		stored_remove(archive, gap->blocks.last, gap->blocks.last);
+		archive_remove(archive, gap_key(key, gap->blocks.last));
+	}
+	archive_commit(archive);
+}
+
+void gaps_mark(struct evaluator *evaluator)
+{
+	struct archived_gap *gap = &evaluator->marking.gap;
+	unsigned kind =
+		(gap->stale & MARKS_LIVE) != 0 ? MARKS_LIVE : MARKS_ENDED;
+
+	for (int i = 0; i < MARKS_STEP; i++) {
+		if (!mark_one(evaluator, kind)) {
+			end_kind(evaluator->archive, gap, kind);
+			gaps_check_marks(evaluator);
+			return;
+		}
+	}
+
+	archive_release(evaluator->archive);
+	if (archive_is_due(evaluator->archive))
+		archive_commit(evaluator->archive);
+}
+
+bool archive_is_ready(const struct evaluator *evaluator)
+{
+	return evaluator->newest == &evaluator->replay &&
+	       !evaluator->marking.is_needed;
 }
 
 /* ---- making and narrowing a gap ---- */
 
-void gaps_narrow(struct archive *archive, struct archived_gap *gap,
-	const struct replay *replay)
+void gaps_narrow(
+	struct archive *archive, struct archived_gap *gap, struct chain_tip tip)
 {
-	struct chain_tip tip = chain_tip(replay->chain);
-	uint8_t key[GAP_KEY_BYTES];
-
-	remove_marks(archive, gap->marks);
 	gap->blocks.first = tip.height + 1;
 	gap->blocks.from = tip.height == 0 ? 0 : (uint64_t)tip.time;
-
-	if (tip.height == gap->blocks.last) {
-		remove_marks(archive, gap->marks + MARKS_MAX);
-		archive_remove_state(archive, gap->blocks.last);
-		archive_remove(archive, gap_key(key, gap->blocks.last));
-		return;
-	}
-
-	mark_ended(archive, gap, replay->state);
-	if (tip.height > 0)
-		archive_put_state(archive, gap->blocks.last, replay);
+	gap->stale |= MARKS_ENDED;
+	if (tip.height == gap->blocks.last)
+		gap->stale |= MARKS_LIVE;
 	put_gap(archive, gap);
 }
 
-void gaps_add(struct archive *archive, const struct replay *before,
-	const struct replay *after)
+void gaps_add(struct archive *archive, struct chain_tip before,
+	struct chain_tip after)
 {
-	struct chain_tip last = chain_tip(after->chain);
-	uint64_t room = (last.height - chain_tip(before->chain).height) *
-			REPLAY_TRANSITIONS_MAX;
+	uint64_t room =
+		(after.height - before.height) * BLOCK_CHANGES + MARKS_MAX;
 	struct archived_gap gap = {
-		.blocks = {.last = last.height, .until = (uint64_t)last.time},
-		.hash = last.hash,
+		.blocks = {.last = after.height, .until = (uint64_t)after.time},
+		.hash = after.hash,
 		.sequence = archive_advance(
-			archive, last.height, room + 2 * MARKS_MAX),
+			archive, after.height, room + 2 * MARKS_MAX),
+		.stale = MARKS_LIVE,
 	};
 
 	CHECK(state_limits_default.reservations_max < MARKS_MAX);
 	gap.marks = gap.sequence + room;
-	mark_live(archive, &gap, after->state);
 	gaps_narrow(archive, &gap, before);
 	gaps_log(&gap);
 }

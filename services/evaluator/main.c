@@ -188,11 +188,31 @@ static void on_event(
 		log_members(perch_network_of(evaluator->client));
 }
 
+/* Take one step of the archive's work, or wait for one. */
+static void follow(struct evaluator *evaluator, time_ms wait_ms)
+{
+	bool is_saving = saver_step(&evaluator->saver);
+	struct perch_event event;
+
+	if (evaluator->marking.is_needed) {
+		gaps_mark(evaluator);
+		bus_wait(evaluator->bus, NULL, NULL, 0, -1, NULL, 0);
+	} else if (signatures_are_behind(evaluator)) {
+		bus_wait(
+			evaluator->bus, NULL, NULL, 0, -1, NULL, SIGNATURES_MS);
+	} else if (perch_next(evaluator->client, &event,
+			   present_wait(evaluator, is_saving ? 0 : wait_ms))) {
+		on_event(evaluator, &event);
+	}
+
+	if (archive_is_due(evaluator->archive))
+		execute_save(evaluator, false);
+}
+
 static int run(struct evaluator *evaluator, int signal_fd)
 {
 	struct archived_gap gap = {0};
 	bool has_keys_left = false;
-	struct perch_event event;
 
 	while (gaps_next(evaluator->archive, gap.blocks.last, &gap))
 		gaps_log(&gap);
@@ -201,15 +221,7 @@ static int run(struct evaluator *evaluator, int signal_fd)
 	present_open(evaluator);
 	perch_wake_on(evaluator->client, signal_fd);
 	while (signals_take(signal_fd) == 0) {
-		if (signatures_are_behind(evaluator))
-			bus_wait(evaluator->bus, NULL, NULL, 0, -1, NULL,
-				SIGNATURES_MS);
-		else if (perch_next(evaluator->client, &event,
-				 has_keys_left
-					 ? 0
-					 : present_wait(evaluator, SAVE_MS)))
-			on_event(evaluator, &event);
-
+		follow(evaluator, has_keys_left ? 0 : SAVE_MS);
 		present_work(evaluator);
 		check_nodes(evaluator);
 		answer_requests(evaluator);
@@ -290,6 +302,7 @@ int main(int argc, char **argv)
 	free(evaluator.next_job);
 	present_close(&evaluator);
 	timetable_close(&evaluator);
+	execute_close(&evaluator);
 	parties_free(&evaluator.parties);
 	perch_close(&evaluator.client);
 	archive_close(&evaluator.archive);

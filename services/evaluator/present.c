@@ -230,25 +230,16 @@ static void connect(struct evaluator *evaluator)
 static void skip_blocks(struct evaluator *evaluator)
 {
 	const struct state_download *download = &evaluator->present.download;
-	struct replay *after = calloc(1, sizeof(*after));
+	struct chain_tip before = chain_tip(evaluator->replay.chain);
 
-	CHECK(after != NULL);
-	enum err err =
-		replay_open(after, evaluator->genesis, evaluator->chain_number);
-	if (err == ERR_OK)
-		err = replay_restore(after, &download->head,
-			view_of(download->bytes, download->total));
+	execute_save(evaluator, true);
+	execute_reset(evaluator);
+	enum err err = replay_restore(&evaluator->replay, &download->head,
+		view_of(download->bytes, download->total));
 	CHECK(err == ERR_OK); /* the present state was loaded from it, too */
+	if (!execute_skip(evaluator, before))
+		return;
 
-	gaps_add(evaluator->archive, &evaluator->replay, after);
-	archive_put_state(evaluator->archive, ARCHIVE_NEWEST, after);
-	archive_commit(evaluator->archive);
-	replay_close(after);
-	free(after);
-
-	err = execute_load(evaluator, ARCHIVE_NEWEST);
-	CHECK(err == ERR_OK);
-	evaluator->saved_height = evaluator->present.since;
 	evaluator->is_stalled = false;
 	execute_follow(evaluator->client, &evaluator->replay);
 }
@@ -304,7 +295,7 @@ void present_work(struct evaluator *evaluator)
 	if (!evaluator->follows)
 		start_archive(evaluator);
 
-	if (present->since == 0)
+	if (present->since == 0 || evaluator->marking.is_needed)
 		return;
 	if (height_of(&evaluator->replay) >= height_of(&present->replay)) {
 		log_info("state", "the history is complete%s",

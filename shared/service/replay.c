@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/hex.h"
+#include "contract/snapshot.h"
 #include "service/memory.h"
 
 enum {
@@ -72,22 +73,60 @@ static void set_head(struct replay *replay, const struct block_ref *block)
 	CHECK(err == ERR_OK);
 }
 
-enum err replay_restore(struct replay *replay, const struct block_ref *head,
-	struct view snapshot)
+/* The state is now that after this block. */
+static void continue_after(struct replay *replay, const struct block_ref *head)
 {
 	struct chain_tip tip = {
 		.height = head->header.height,
 		.hash = head->hash,
 		.time = (time_ms)head->header.time,
 	};
-	enum err err = state_load(replay->state, replay->genesis, snapshot,
-		&head->header.state_root);
-	if (err != ERR_OK)
-		return err;
+
 	chain_reset(replay->chain, tip);
 	memset(&replay->recent, 0, sizeof(replay->recent));
 	set_head(replay, head);
-	return ERR_OK;
+}
+
+enum err replay_restore(struct replay *replay, const struct block_ref *head,
+	struct view snapshot)
+{
+	enum err err = state_load(replay->state, replay->genesis, snapshot,
+		&head->header.state_root);
+
+	if (err == ERR_OK)
+		continue_after(replay, head);
+	return err;
+}
+
+enum err replay_restore_from(struct replay *replay,
+	const struct block_ref *head, uint64_t size,
+	enum err (*read)(const void *context, uint8_t *out, size_t size,
+		uint64_t offset),
+	const void *context)
+{
+	uint8_t room[SNAPSHOT_READ_MIN];
+	struct snapshot_loader loader;
+	enum err err = ERR_BUSY;
+
+	snapshot_load_begin(&loader, replay->state, replay->genesis, size,
+		&head->header.state_root);
+	while (err == ERR_BUSY) {
+		uint64_t left = size - loader.offset;
+		size_t part = left < sizeof(room) ? (size_t)left : sizeof(room);
+
+		enum err failure = read(context, room, part, loader.offset);
+		if (failure != ERR_OK) {
+			/* An empty snapshot fails, and leaves the genesis. */
+			err = replay_restore(replay, head, view_of(room, 0));
+			CHECK(err != ERR_OK);
+			return failure;
+		}
+		err = snapshot_load_step(&loader, view_of(room, part));
+	}
+
+	if (err == ERR_OK)
+		continue_after(replay, head);
+	return err;
 }
 
 static enum err execute(struct replay *replay, const struct block_ref *block)

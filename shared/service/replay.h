@@ -37,6 +37,13 @@ void replay_close(struct replay *replay);
  * state_load. */
 MUST_CHECK enum err replay_restore(struct replay *replay,
 	const struct block_ref *head, struct view snapshot);
+/* The same for a snapshot of `size` bytes that is not in memory. `read` copies
+ * exactly `size` bytes of it, or returns an error. */
+MUST_CHECK enum err replay_restore_from(struct replay *replay,
+	const struct block_ref *head, uint64_t size,
+	enum err (*read)(const void *context, uint8_t *out, size_t size,
+		uint64_t offset),
+	const void *context);
 /* Open and execute the next final block. alarm: empty, or a text about what is
  * wrong. After an error, the replay cannot continue: the block is invalid, or
  * this release does not support its protocol version (ERR_VERSION). ERR_OK with

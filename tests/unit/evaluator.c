@@ -17,7 +17,7 @@
 #include "evaluator/evaluator.h"
 #include "store/block_log.h"
 
-enum { BLOCKS = 200, MANY = 7 };
+enum { BLOCKS = 200, MANY = 7, LARGE_BLOCKS = 100 };
 
 struct test_run {
 	struct genesis *genesis;
@@ -60,6 +60,7 @@ static void test_run_free(struct test_run *t)
 	verifier_stop(&t->evaluator.verifier);
 	free(t->evaluator.next_job);
 	bus_close(&t->evaluator.bus);
+	execute_close(&t->evaluator);
 	archive_close(&t->evaluator.archive);
 	directory_remove(t->directory);
 	chain_fixture_close(&t->maker);
@@ -99,17 +100,55 @@ static bool execute(struct test_run *t, bool forged)
 	return execute_block(&t->evaluator, block.bytes);
 }
 
-/* Return the height of the state from which a restart continues; 0: none. */
-static uint64_t snapshot_height(struct test_run *t)
+/* Make a block with 64 reservations, and return it. */
+static struct view make_many(struct test_run *t)
 {
-	struct block_ref head;
-	struct view snapshot;
+	static const char *const pads[][2] = {
+		{"east", "a"}, {"east", "c"}, {"west", "a"}, {"west", "b"}};
 
-	if (!archive_get_state(t->evaluator.archive, ARCHIVE_NEWEST, &head,
-		    &t->genesis->network, &snapshot))
-		return 0;
-	free((void *)snapshot.data);
-	return head.header.height;
+	start_tx(&t->builder, ALICE, ++t->number, T0 + MINUTE, TX_MODE_EACH);
+	for (size_t i = 0; i < 64; i++) {
+		time_ms at = T0 + HOUR +
+			     (time_ms)(t->number * 16 + i / 4) * 10 * MINUTE;
+
+		add_reserve(&t->builder, pads[i % 4][0], pads[i % 4][1], at,
+			at + MINUTE, "", 0, MOVEMENT_ANY);
+	}
+	assert_int_equal(
+		pool_put(&t->maker, &t->builder, ALICE, t->genesis), ERR_OK);
+	return build(&t->maker, T0 + (time_ms)t->number, true).bytes;
+}
+
+static void reserve_many(struct test_run *t)
+{
+	assert_true(execute_block(&t->evaluator, make_many(t)));
+}
+
+/* Start an evaluator with this data again. */
+static enum err restart(struct test_run *t)
+{
+	struct evaluator *evaluator = &t->evaluator;
+	char why[WHY_MAX];
+
+	execute_close(evaluator);
+	archive_close(&evaluator->archive);
+	enum err err = archive_open(&evaluator->archive, t->data, why);
+	assert_int_equal(err, ERR_OK);
+	return execute_open(evaluator, why);
+}
+
+/* Return the height from which a restart continues. */
+static uint64_t restart_height(struct test_run *t)
+{
+	assert_int_equal(restart(t), ERR_OK);
+	return chain_tip(t->evaluator.replay.chain).height;
+}
+
+/* Return the height of the newest snapshot; 0: none. */
+static uint64_t file_height(const struct test_run *t)
+{
+	return snapshot_file_newest(
+		archive_snapshots(t->evaluator.archive), UINT64_MAX);
 }
 
 TEST(signed)
@@ -121,7 +160,7 @@ TEST(signed)
 	assert_true(signatures_wait(&t->evaluator));
 	assert_int_equal(t->evaluator.alarm, ERR_OK);
 	execute_save(&t->evaluator, true);
-	assert_int_equal(snapshot_height(t), BLOCKS);
+	assert_int_equal(restart_height(t), BLOCKS);
 	test_run_free(t);
 }
 
@@ -134,16 +173,16 @@ TEST(many_changes_are_stored_early)
 
 	assert_true(execute(t, false));
 	execute_save(&t->evaluator, false);
-	assert_int_equal(snapshot_height(t), 0);
+	assert_int_equal(t->evaluator.saved_height, 0);
 
 	archive_put(t->evaluator.archive, view_text("x"),
 		view_of(changes, sizeof(changes)));
 	execute_save(&t->evaluator, false);
-	assert_int_equal(snapshot_height(t), 1);
+	assert_int_equal(t->evaluator.saved_height, 1);
 
 	assert_true(execute(t, false));
 	execute_save(&t->evaluator, false);
-	assert_int_equal(snapshot_height(t), 1);
+	assert_int_equal(t->evaluator.saved_height, 1);
 	test_run_free(t);
 }
 
@@ -156,13 +195,12 @@ TEST(forged)
 	for (int i = 0; i < 3; i++)
 		assert_true(execute(t, false));
 	execute_save(&t->evaluator, true);
-	assert_int_equal(snapshot_height(t), 3);
 	for (int i = 0; i < BLOCKS; i++)
 		execute(t, i == BLOCKS / 2);
 	assert_false(signatures_wait(&t->evaluator));
 	assert_int_equal(t->evaluator.alarm, ERR_ROOT);
 	execute_save(&t->evaluator, true);
-	assert_int_equal(snapshot_height(t), 3);
+	assert_int_equal(restart_height(t), 3);
 	test_run_free(t);
 }
 
@@ -189,21 +227,53 @@ TEST(no_state_is_stored_after_an_alarm)
 	assert_true(execute(t, false));
 	t->evaluator.alarm = ERR_ROOT;
 	execute_save(&t->evaluator, true);
-	assert_int_equal(snapshot_height(t), 1);
+	assert_int_equal(restart_height(t), 1);
 	test_run_free(t);
 }
 
-/* Start an evaluator with this data again. */
-static enum err restart(struct test_run *t)
+/* Let the state have so many reservations that its snapshot takes some steps.
+ */
+static struct test_run *large_run_new(void)
 {
-	struct evaluator *evaluator = &t->evaluator;
-	char why[WHY_MAX];
+	struct genesis *genesis = genesis_new();
 
-	archive_close(&evaluator->archive);
-	replay_close(&evaluator->replay);
-	enum err err = archive_open(&evaluator->archive, t->data, why);
-	assert_int_equal(err, ERR_OK);
-	return execute_open(evaluator, why);
+	genesis->parties[0].quota = 100000;
+	struct test_run *t = test_run_of(genesis);
+	while (t->number < LARGE_BLOCKS)
+		reserve_many(t);
+	return t;
+}
+
+TEST(blocks_go_on_while_a_snapshot_is_written)
+{
+	struct test_run *t = large_run_new();
+	struct evaluator *evaluator = &t->evaluator;
+
+	/* A crash in the middle leaves the blocks since the genesis. */
+	execute_save(evaluator, true);
+	assert_int_equal(file_height(t), 0);
+	assert_int_equal(restart_height(t), LARGE_BLOCKS);
+
+	reserve_many(t);
+	execute_save(evaluator, true);
+	do
+		reserve_many(t);
+	while (saver_step(&evaluator->saver));
+	execute_save(evaluator, false);
+	assert_int_equal(file_height(t), LARGE_BLOCKS + 1);
+	assert_int_equal(restart_height(t), t->number);
+	assert_int_equal(
+		archive_get(evaluator->archive, view_of("b\0\0\0\0\0\0\0\1", 9))
+			.size,
+		0);
+
+	/* A few blocks are not worth another snapshot. */
+	reserve_many(t);
+	execute_save(evaluator, true);
+	assert_false(saver_step(&evaluator->saver));
+	assert_int_equal(restart_height(t), t->number);
+	assert_int_equal(file_height(t), LARGE_BLOCKS + 1);
+	test_run_free(t);
 }
 
 /* ---- gaps ---- */
@@ -232,15 +302,38 @@ static void miss(struct test_run *t, const char *backup, int count,
 	block_log_close(&log);
 }
 
+/* Let the evaluator go on after this block, with a gap that has no marks yet.
+ */
+static void skip_to_block(struct test_run *t, struct view bytes)
+{
+	struct evaluator *evaluator = &t->evaluator;
+	struct chain_tip before = chain_tip(evaluator->replay.chain);
+	uint8_t *state = malloc(state_save_bytes(t->maker.memory.state));
+	size_t size = state_save(t->maker.memory.state, state);
+	struct block_ref head;
+
+	assert_int_equal(
+		block_open(&head, bytes, &t->genesis->network), ERR_OK);
+	execute_save(evaluator, true);
+	execute_reset(evaluator);
+	assert_int_equal(
+		replay_restore(&evaluator->replay, &head, view_of(state, size)),
+		ERR_OK);
+	assert_true(execute_skip(evaluator, before));
+	free(state);
+}
+
+static void mark_all(struct test_run *t)
+{
+	while (!archive_is_ready(&t->evaluator))
+		gaps_mark(&t->evaluator);
+}
+
 /* Let the evaluator go on after the last block of a backup, with a gap. */
 static void skip_to(struct test_run *t, const char *backup)
 {
 	static uint8_t bytes[LOG_BLOCK_MAX];
-	struct evaluator *evaluator = &t->evaluator;
-	struct replay *after = calloc(1, sizeof(*after));
-	uint8_t *state = malloc(state_save_bytes(t->maker.memory.state));
 	struct block_log *log;
-	struct block_ref head;
 	uint64_t bad;
 	size_t size;
 	char why[200];
@@ -249,23 +342,40 @@ static void skip_to(struct test_run *t, const char *backup)
 	assert_int_equal(
 		block_log_read(log, block_log_tip(log), bytes, &size), ERR_OK);
 	block_log_close(&log);
-	assert_int_equal(
-		block_open(&head, view_of(bytes, size), &t->genesis->network),
-		ERR_OK);
+	skip_to_block(t, view_of(bytes, size));
+	mark_all(t);
+}
 
-	size = state_save(t->maker.memory.state, state);
-	assert_int_equal(replay_open(after, t->genesis, 0), ERR_OK);
-	assert_int_equal(
-		replay_restore(after, &head, view_of(state, size)), ERR_OK);
-	assert_true(signatures_wait(evaluator));
-	gaps_add(evaluator->archive, &evaluator->replay, after);
-	archive_put_state(evaluator->archive, ARCHIVE_NEWEST, after);
-	archive_commit(evaluator->archive);
-	assert_int_equal(execute_load(evaluator, ARCHIVE_NEWEST), ERR_OK);
+static size_t count_entries(const struct test_run *t)
+{
+	struct history_entry entry = {0};
+	size_t count = 0;
+	bool more;
 
-	replay_close(after);
-	free(after);
-	free(state);
+	while (archive_find(t->evaluator.archive, ARCHIVE_ALL, entry.sequence,
+		       &entry, 1, &more) == 1)
+		count++;
+	return count;
+}
+
+TEST(a_crash_among_the_marks_of_a_gap_leaves_each_once)
+{
+	struct test_run *t = large_run_new();
+	size_t before = count_entries(t);
+
+	make_many(t);
+	skip_to_block(t, make_many(t));
+	for (int i = 0; i < 5; i++)
+		gaps_mark(&t->evaluator);
+	archive_commit(t->evaluator.archive);
+	assert_true(count_entries(t) > before);
+
+	assert_int_equal(restart_height(t), t->number);
+	assert_false(archive_is_ready(&t->evaluator));
+	mark_all(t);
+	assert_int_equal(count_entries(t),
+		before + state_live_count(t->maker.memory.state));
+	test_run_free(t);
 }
 
 /* Check the heights of the gaps, such as "1-2 5-9 ". */
@@ -558,11 +668,7 @@ TEST(a_damaged_state_is_made_again)
 	execute_save(&t->evaluator, true);
 	assert_int_equal(restart(t), ERR_OK);
 	assert_int_equal(t->evaluator.saved_height, 1);
-	archive_put(t->evaluator.archive, view_text("snapshot 0 size"),
-		view_of("\0\0\0\0\0\0\0\7", 8));
-	archive_put(t->evaluator.archive, view_text("snapshot 0 00000000"),
-		view_text("damaged"));
-	archive_commit(t->evaluator.archive);
+	snapshot_file_remove(archive_snapshots(t->evaluator.archive), 1);
 	assert_int_not_equal(restart(t), ERR_OK);
 	t->evaluator.saved_height = 0;
 	assert_int_equal(restart(t), ERR_OK);

@@ -64,7 +64,7 @@ static void setup(void)
 static void teardown(void)
 {
 	timetable_close(&scene.evaluator);
-	replay_close(&scene.evaluator.replay);
+	execute_close(&scene.evaluator);
 	archive_close(&scene.evaluator.archive);
 	bus_close(&scene.evaluator.bus);
 	directory_remove(scene.directory);

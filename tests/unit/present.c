@@ -97,7 +97,7 @@ static void teardown(void)
 {
 	present_close(&scene.evaluator);
 	timetable_close(&scene.evaluator);
-	replay_close(&scene.evaluator.replay);
+	execute_close(&scene.evaluator);
 	archive_close(&scene.evaluator.archive);
 	bus_close(&scene.evaluator.bus);
 	directory_remove(scene.directory);
