@@ -3,6 +3,7 @@
  *
  * The last test compares the codes that occurred with the schema.
  */
+#include "contract/booking/window.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
 #include "policy_ops.h"
@@ -734,6 +735,47 @@ TEST(policies)
 	assert_int_equal(request_clearance(ALICE, id, 1), 0);
 	assert_int_equal(
 		clear(TOWER, id, MOVEMENT_DEPARTURE), REFUSAL_PORT_RULE);
+}
+
+/* An aircraft has as many reservations as it may, and is in the air without a
+ * landing. */
+TEST(a_full_aircraft)
+{
+	struct state_limits limits = state_limits_small;
+	time_ms at = f->now + 24 * HOUR;
+	struct id named;
+
+	limits.reservations_max = limits.group_max = 2 * AIRCRAFT_LIVE_MAX;
+	f->genesis->parties[0].quota = limits.reservations_max;
+	ledger_restart(&limits);
+	struct op_reserve op = reserve_op("east", "a", f->now, f->now + MINUTE);
+	op.aircraft = view_text("X1");
+	op.movement = MOVEMENT_DEPARTURE;
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	struct id departure = granted_id();
+	assert_int_equal(departed(TOWER, "east", "a", &departure, "X1"), 0);
+
+	for (int i = 0; i <= AIRCRAFT_LIVE_MAX; i++, at += MINUTE) {
+		op.start = (uint64_t)at;
+		op.end = op.start + 1000;
+		if (i == AIRCRAFT_LIVE_MAX)
+			named = granted_id();
+		assert_int_equal(reserve_as(ALICE, &op),
+			i < AIRCRAFT_LIVE_MAX ? 0 : REFUSAL_FULL);
+	}
+	assert_int_equal(reserve(ALICE, "west", "b", at, at + 1000), 0);
+	struct id unnamed = granted_id();
+	assert_int_equal(join(ALICE, &named, &unnamed), REFUSAL_FULL);
+	struct op_request_clearance request = {
+		.reservation = unnamed, .nonce = 1, .aircraft = op.aircraft};
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &request);
+	assert_int_equal(submit_op(), REFUSAL_FULL);
+
+	op.start = (uint64_t)(f->now + 10 * MINUTE);
+	op.end = op.start + 1000;
+	op.movement = MOVEMENT_ARRIVAL;
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	assert_int_equal(amend(ALICE, &named, 1, "c", at, at + 1000), 0);
 }
 
 /* Return how many refusal codes the schema declares for an operation. */

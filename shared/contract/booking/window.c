@@ -130,13 +130,29 @@ enum refusal window_check_partner(const struct state *state, struct view serial,
 	return REFUSAL_GRANTED;
 }
 
+/* True if the aircraft's limit applies. It keeps no reservation from changing,
+ * and no aircraft in the air from landing. */
+static bool is_limited(
+	const struct state *state, const struct application *application)
+{
+	if (application->self != TABLE_NONE) {
+		const struct reservation *self =
+			reservation_at(state, application->self);
+
+		if (self->aircraft != TABLE_NONE &&
+			self->state != RESERVATION_WAITLISTED)
+			return false;
+	}
+	return !flight_needs_landing(state, application);
+}
+
 enum refusal window_check_aircraft(const struct state *state,
 	const struct application *application, const struct id *pair)
 {
 	const struct window *window = &application->window;
 	uint32_t party = application->party, without = application->self;
 	struct view serial = application->aircraft;
-	uint32_t index = aircraft_first(state, serial);
+	uint32_t index = aircraft_first(state, serial), own = 0;
 
 	if (index == TABLE_NONE)
 		return REFUSAL_GRANTED;
@@ -147,8 +163,11 @@ enum refusal window_check_aircraft(const struct state *state,
 			index != without && at->party == party &&
 			(pair == NULL || !id_equal(&at->id, pair)))
 			return REFUSAL_AIRCRAFT_BUSY;
+		own += at->party == party;
 		index = at->aircraft_next;
 	}
+	if (own >= AIRCRAFT_LIVE_MAX && is_limited(state, application))
+		return REFUSAL_FULL;
 
 	if (aircraft_hirer(state, serial) == TABLE_NONE)
 		return REFUSAL_GRANTED;

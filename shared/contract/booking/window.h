@@ -10,6 +10,10 @@
 
 #include "contract/policy/application.h"
 
+/* Live reservations of one operator for one aircraft: 68 flights a day for 30
+ * days. Most operations read all of them. */
+enum { AIRCRAFT_LIVE_MAX = 4096 };
+
 /* Count one expensive step. False: this block has reached EFFORT_MAX, or this
  * transaction TX_WORK_MAX. */
 bool effort_spend(struct state *state);
@@ -38,7 +42,7 @@ enum refusal window_check_partner(const struct state *state, struct view serial,
 /* The same, but no plan of the other party keeps an aircraft in the air. Refuse
  * also if this party has reserved for the aircraft in this window. The
  * application's own reservation and `pair` (the flight's other half, or NULL)
- * do not count. */
+ * do not count. REFUSAL_FULL: the party has AIRCRAFT_LIVE_MAX others for it. */
 enum refusal window_check_aircraft(const struct state *state,
 	const struct application *application, const struct id *pair);
 /* Return REFUSAL_AIRCRAFT_TAKEN if the aircraft is another party's. But an
