@@ -297,20 +297,12 @@ const struct schema_rule *schema_find(const char *name)
 
 const struct schema_rule *schema_of_message(uint8_t type)
 {
-	for (size_t i = 0; i < SCHEMA_RULES; i++) {
-		if (type != 0 && schema_rules[i].message == type)
-			return &schema_rules[i];
-	}
-	return NULL;
+	return by_message[type];
 }
 
 const struct schema_rule *schema_of_op(uint8_t number)
 {
-	for (size_t i = 0; i < SCHEMA_RULES; i++) {
-		if (number != 0 && schema_rules[i].op == number)
-			return &schema_rules[i];
-	}
-	return NULL;
+	return by_op[number];
 }
 
 const char *message_name(uint8_t type)
@@ -379,6 +371,11 @@ def c_table(rules, schemas):
                        len(r.fields), r.required - r.short,
                        "SIZE_MAX" if r.open else len(r.fields), r.name,
                        r.name))
+    for kind in ("message", "op"):
+        body += ["};", "",
+                 "static const struct schema_rule *const by_%s[256] = {" % kind]
+        body += ["\t[%d] = &schema_rules[%d]," % (getattr(r, kind), index[r.name])
+                 for r in rules if getattr(r, kind)]
     body += ["};", TABLE_C]
     return {"table.h": TABLE_H % (numbers("message", "MESSAGE_"), numbers(
         "op", ""), max(r.op for r in rules), len(rules)), "table.c": "\n".join(body)}

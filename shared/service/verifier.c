@@ -102,10 +102,9 @@ static struct verify_item *take(struct verify_job *job, size_t size)
 	return item;
 }
 
-/* Count the item that `take` has returned, whose transaction is open now. */
+/* Count the item that `take` has returned, and that has its seal now. */
 static void add_tx(struct verify_job *job, struct verify_item *item)
 {
-	item->seal = seal_of(&item->tx);
 	for (size_t i = job->count; item->tx.path.size > 0 && i-- > 0;) {
 		const struct verify_item *other = &job->items[i];
 		if (other->is_block || !seal_equal(&other->seal, &item->seal))
@@ -130,18 +129,20 @@ enum err verify_job_add_tx(
 		return err;
 	item->token = token;
 	item->local = local;
+	item->seal = seal_of(&item->tx);
 	add_tx(job, item);
 	return ERR_OK;
 }
 
-struct verify_item *verify_job_add_opened(
-	struct verify_job *job, struct view bytes, const struct hash *hash)
+struct verify_item *verify_job_add_opened(struct verify_job *job,
+	struct view bytes, const struct hash *hash, const struct seal *seal)
 {
 	struct verify_item *item = take(job, bytes.size);
 	CHECK(item != NULL);
 	uint8_t *to = job->bytes + job->used;
 	memcpy(to, bytes.data, bytes.size);
 	tx_open_again(&item->tx, view_of(to, bytes.size), hash);
+	item->seal = *seal;
 	add_tx(job, item);
 	return item;
 }

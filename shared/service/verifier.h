@@ -46,10 +46,10 @@ struct verify_job *verify_job_new(const struct hash *network, uint64_t task);
 MUST_CHECK enum err verify_job_add_tx(
 	struct verify_job *job, struct view bytes, uint64_t token, bool local);
 /* The same for a transaction that tx_open has accepted before, with the hash
- * that it had then. Return the new item, with zeros in the sender's fields. The
- * job must have room (CHECK). */
-struct verify_item *verify_job_add_opened(
-	struct verify_job *job, struct view bytes, const struct hash *hash);
+ * and the seal that it had then. Return the new item, with zeros in the
+ * sender's fields. The job must have room (CHECK). */
+struct verify_item *verify_job_add_opened(struct verify_job *job,
+	struct view bytes, const struct hash *hash, const struct seal *seal);
 MUST_CHECK enum err verify_job_add_block(
 	struct verify_job *job, const struct block_ref *block);
 /* True if the job can take so many more items with so many bytes in all. */

@@ -320,7 +320,7 @@ static void dispatch(struct io *io, const struct replica_effect *effect)
 		report(io, effect);
 		return;
 	case REPLICA_EFFECT_SIGN:
-		return; /* io_flush lets the replica sign */
+		return; /* io_sign lets the replica sign */
 	}
 }
 

@@ -188,9 +188,7 @@ void io_flush(struct io *io)
 	io_take_verified(io);
 	io_step(io, &(struct replica_event){.type = REPLICA_EVENT_FLUSH});
 	links_flush(io->links);
-	while (replica_wants_to_sign(io->replica))
-		io_step(io,
-			&(struct replica_event){.type = REPLICA_EVENT_SIGN});
+	io_sign(io);
 
 	io_peers_work(io, time);
 	io_members_work(io, time);

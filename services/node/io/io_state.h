@@ -197,6 +197,8 @@ enum err io_step(struct io *io, const struct replica_event *event);
 void io_on_verified(struct io *io, struct verify_job *job);
 /* Process those that were verified without a worker. */
 void io_take_verified(struct io *io);
+/* Let the replica sign the blocks that it has put off. */
+void io_sign(struct io *io);
 
 /* ---- receive.c ---- */
 

@@ -96,6 +96,10 @@ static void receive_signature(struct io *io, struct peer *peer,
 		vote.statement.height > peer->last_signed.statement.height)
 		peer->last_signed = vote;
 
+	/* With this node's own signature, a certificate needs one verification
+	 * less. */
+	io_sign(io);
+
 	struct replica_event event = {
 		.type = type == MESSAGE_PRECOMMIT ? REPLICA_EVENT_PRECOMMIT
 						  : REPLICA_EVENT_PREVOTE,

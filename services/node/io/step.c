@@ -133,3 +133,10 @@ enum err io_step(struct io *io, const struct replica_event *event)
 	io_take_verified(io);
 	return err;
 }
+
+void io_sign(struct io *io)
+{
+	while (replica_wants_to_sign(io->replica))
+		io_step(io,
+			&(struct replica_event){.type = REPLICA_EVENT_SIGN});
+}

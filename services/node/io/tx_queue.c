@@ -11,6 +11,7 @@ struct queued_tx {
 	uint8_t *bytes;
 	size_t size;
 	struct hash hash;
+	struct seal seal;
 	struct key member;
 	bool local;
 	uint64_t token;
@@ -18,12 +19,11 @@ struct queued_tx {
 	uint32_t next_joined; /* the next one with this seal, or TABLE_NONE */
 };
 
-/* The transactions that came last, if they are joined and still here. */
+/* The transactions that came last, while they are here. */
 struct newest_txs {
 	size_t count, bytes; /* count 0: there are none */
 	uint32_t last;
 	struct key sender;
-	struct seal seal;
 };
 
 struct tx_queue {
@@ -61,17 +61,17 @@ static void link_joined(struct tx_queue *queue, const struct key *sender,
 	const struct tx_view *tx, uint32_t index)
 {
 	struct newest_txs *newest = &queue->newest;
-	struct seal seal = seal_of(tx);
 
 	if (tx->path.size > 0 && newest->count > 0 &&
 		newest->count < JOINED_MAX &&
 		newest->bytes + tx->bytes.size <= VERIFY_BYTES_MAX &&
 		key_equal(&newest->sender, sender) &&
-		seal_equal(&newest->seal, &seal)) {
+		seal_equal(&queue->txs[newest->last].seal,
+			&queue->txs[index].seal)) {
 		queue->txs[newest->last].next_joined = index;
 		queue->joined++;
 	} else {
-		*newest = (struct newest_txs){.sender = *sender, .seal = seal};
+		*newest = (struct newest_txs){.sender = *sender};
 	}
 	newest->count++;
 	newest->bytes += tx->bytes.size;
@@ -94,6 +94,7 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 		.bytes = malloc(tx->bytes.size),
 		.size = tx->bytes.size,
 		.hash = tx->hash,
+		.seal = seal_of(tx),
 		.local = member == NULL,
 		.token = token,
 		.next_joined = TABLE_NONE,
@@ -148,7 +149,8 @@ static bool take_joined(
 	for (uint32_t i = first, next; i != TABLE_NONE; i = next) {
 		const struct queued_tx *queued = &queue->txs[i];
 		struct verify_item *item = verify_job_add_opened(job,
-			view_of(queued->bytes, queued->size), &queued->hash);
+			view_of(queued->bytes, queued->size), &queued->hash,
+			&queued->seal);
 		item->token = queued->token;
 		item->local = queued->local;
 		item->member = queued->member;

@@ -9,7 +9,8 @@
 #include "clock/clock.h"
 
 enum { NEXT_PAUSE_MS = 50, SUBMISSION_US = 400, JOINED_US = 10 };
-enum { OP_FRAME_BYTES = 4 }; /* encoding around the body of an operation */
+/* Least bytes of a transaction's body before its operations. */
+enum { TX_HEAD_BYTES = 56 };
 
 static enum err serve_head(struct node_chain *chain, const struct query *query)
 {
@@ -287,14 +288,11 @@ static uint64_t submission_us(const struct query *query)
  * travels with it. Its operations cost as much as they would in that one. */
 static uint64_t joined_us(const struct query *query)
 {
-	struct tx_view tx;
-	uint64_t cost = JOINED_US;
-	enum err err = tx_open(&tx, query->submit.tx);
+	struct envelope envelope;
+	enum err err = envelope_decode(&envelope, query->submit.tx);
 
-	CHECK(err == ERR_OK);
-	for (size_t i = 0; i < tx.body.ops_count; i++)
-		cost += (OP_FRAME_BYTES + tx.body.ops[i].body.size) / 2;
-	return cost;
+	CHECK(err == ERR_OK && envelope.body.size >= TX_HEAD_BYTES);
+	return JOINED_US + (envelope.body.size - TX_HEAD_BYTES) / 2;
 }
 
 static enum err serve(void *context, struct query *query)
