@@ -46,7 +46,13 @@ static time_ms wait_until(
 {
 	if (inbox_has_more(&client->inbox))
 		return INT64_MAX;
-	return lane->unanswered > 0 ? lane->sent_at + JOINING_WAIT_MS : 0;
+
+	/* More answers may have arrived. So groups that have drifted apart
+	 * become one again. */
+	time_ms since = lane->under_way > 0 ? client->joining.answered_at : 0;
+	if (lane->unanswered > 0 && lane->sent_at > since)
+		since = lane->sent_at;
+	return since > 0 ? since + JOINING_WAIT_MS : 0;
 }
 
 static time_ms leave_at(
@@ -126,6 +132,7 @@ static void send_group(struct perch *client, struct joining_lane *lane,
 	}
 	if (lane != NULL) {
 		lane->group = group;
+		lane->under_way += count;
 		lane->unanswered = count;
 		lane->sent_at = now;
 	}

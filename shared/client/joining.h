@@ -1,8 +1,8 @@
 /* client/joining.h -- transactions that wait to share a signature.
  *
  * A transaction waits only if others are likely to follow: the one before it is
- * unanswered, as in Nagle's algorithm (RFC 896), or the user is taking answers
- * that came together, and may submit a new transaction for each. So a lone
+ * unanswered, as in Nagle's algorithm (RFC 896), or the user is taking answers,
+ * and may submit a new transaction for each. So a lone
  * transaction leaves at once, and groups grow with the load.
  */
 #ifndef PERCH_CLIENT_JOINING_H
@@ -30,6 +30,8 @@ struct joining_lane {
 	struct key wallet;
 	const struct keypair *pair; /* valid while transactions wait */
 
+	size_t under_way; /* all that were signed, and are unanswered */
+
 	/* Those that were signed last. Older ones hold up nothing. */
 	uint64_t group; /* see request.group */
 	size_t unanswered;
@@ -45,6 +47,9 @@ struct joining_lane {
 struct joining {
 	uint64_t groups; /* number of signatures so far */
 	bool has_joined; /* see perch_has_joined */
+	/* When perch_next returned the outcome of a transaction; 0: it has
+	 * found no more events since. */
+	time_ms answered_at;
 	size_t lane_count;
 	struct joining_lane lanes[JOINING_LANES_MAX];
 };

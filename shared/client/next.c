@@ -284,8 +284,13 @@ bool perch_next(
 		if (due_event(client, event) ||
 			requests_tick(client, event, now) ||
 			stream_tick(client, event, now) ||
-			receive_event(client, event, now))
+			receive_event(client, event, now)) {
+			if (event->type == PERCH_EVENT_TX_STATUS)
+				client->joining.answered_at = now;
 			return true;
+		}
+		client->joining.answered_at = 0;
+		joining_tick(client, now);
 		client->stream.join_until = 0;
 		if (waited && now >= until) {
 			/* The user may not call again for a long time. */

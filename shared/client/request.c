@@ -213,8 +213,11 @@ void request_end(struct perch *client, struct request *request)
 	request_detach(client, request);
 	if (request->purpose == REQUEST_USER)
 		client->in_flight--;
-	if (request->lane != NULL && request->lane->group == request->group)
-		request->lane->unanswered--;
+	if (request->lane != NULL) {
+		request->lane->under_way--;
+		request->lane->unanswered -=
+			request->lane->group == request->group;
+	}
 	free(request->query.frame);
 	memset(request, 0, sizeof(*request));
 }

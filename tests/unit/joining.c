@@ -206,7 +206,22 @@ TEST(none_waits_long_behind_one_that_is_stuck)
 	/* The newest one is answered, so the stuck ones hold up nothing. */
 	take_granted(1);
 	submit();
+	fake_network_step(&net);
 	assert_int_equal(sent(), 3);
+}
+
+/* On a slow machine, one and seven have left separately. */
+TEST(a_request_waits_for_answers_that_may_have_arrived)
+{
+	start_quiet();
+	for (int i = 0; i < 8; i++)
+		submit();
+	perch_flush(net.client);
+	stopped_at += 5 * JOINING_WAIT_MS;
+
+	take_granted(1);
+	submit();
+	assert_int_equal(sent(), 7);
 }
 
 TEST(none_stays_when_the_user_may_not_come_back)
