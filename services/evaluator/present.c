@@ -100,16 +100,16 @@ static void on_no_state(struct evaluator *evaluator)
 }
 
 static void on_chunk(
-	struct evaluator *evaluator, const struct perch_state_chunk *chunk)
+	struct evaluator *evaluator, const struct perch_event *event)
 {
 	struct present *present = &evaluator->present;
-	if (present->download.bytes == NULL &&
-		chunk->height <= height_of(&evaluator->replay)) {
+	if (!state_download_has_begun(&present->download) &&
+		event->state->height <= height_of(&evaluator->replay)) {
 		on_no_state(evaluator);
 		return;
 	}
 	enum err err = state_download_take(&present->download, present->client,
-		chunk, &evaluator->genesis->network);
+		event, &evaluator->genesis->network);
 	if (err != ERR_OK)
 		fail(present, err_text(err));
 }
@@ -158,7 +158,7 @@ static void on_failure(struct evaluator *evaluator, enum perch_err err)
 {
 	struct present *present = &evaluator->present;
 	uint64_t request;
-	if (present->since > 0 || present->download.bytes != NULL)
+	if (present->since > 0 || state_download_has_begun(&present->download))
 		fail(present, perch_err_text(err));
 	else if (err == PERCH_ERR_NOT_FOUND)
 		on_no_state(evaluator); /* the ledger is short */
@@ -180,7 +180,7 @@ static void on_event(
 		 event->err == PERCH_ERR_NOT_FOUND)
 		download_again(evaluator);
 	else if (event->type == PERCH_EVENT_STATE)
-		on_chunk(evaluator, event->state);
+		on_chunk(evaluator, event);
 	else if (event->type == PERCH_EVENT_CERTIFICATE)
 		on_certificate(evaluator, event->certificate);
 	else if (event->type == PERCH_EVENT_HEAD)
@@ -234,8 +234,7 @@ static void skip_blocks(struct evaluator *evaluator)
 
 	execute_save(evaluator, true);
 	execute_reset(evaluator);
-	enum err err = replay_restore(&evaluator->replay, &download->head,
-		view_of(download->bytes, download->total));
+	enum err err = state_download_restore(download, &evaluator->replay);
 	CHECK(err == ERR_OK); /* the present state was loaded from it, too */
 	if (!execute_skip(evaluator, before))
 		return;

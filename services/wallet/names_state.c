@@ -50,8 +50,8 @@ static bool load_snapshot(
 			event.state->total > STATE_BYTES_MAX)
 			err = ERR_FULL;
 		else if (event.type == PERCH_EVENT_STATE)
-			err = state_download_take(&download, client,
-				event.state, &replay->genesis->network);
+			err = state_download_take(&download, client, &event,
+				&replay->genesis->network);
 		if (event.type == PERCH_EVENT_CERTIFICATE)
 			err = state_download_load(&download,
 				perch_network_of(client), event.certificate,

@@ -297,6 +297,13 @@ enum perch_err perch_ask_state(struct perch *client, uint64_t height,
 		.chain = client->chain, .height = height, .offset = offset);
 }
 
+enum perch_err perch_ask_state_of(struct perch *client, size_t node,
+	uint64_t height, uint64_t offset, uint64_t *request)
+{
+	return ASK(target_node(node), STATE_QUERY, STATE_CHUNK, state_query,
+		.chain = client->chain, .height = height, .offset = offset);
+}
+
 /* ---- queries to the evaluator ---- */
 
 static struct view text_or_empty(const char *text)

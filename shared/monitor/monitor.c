@@ -144,11 +144,10 @@ static void on_no_state(struct monitor *monitor, enum perch_err err)
 	}
 }
 
-static void on_state(
-	struct monitor *monitor, const struct perch_state_chunk *chunk)
+static void on_state(struct monitor *monitor, const struct perch_event *event)
 {
 	enum err err = state_download_take(&monitor->download, monitor->client,
-		chunk, &monitor->genesis->network);
+		event, &monitor->genesis->network);
 	monitor->ask_at = clock_monotonic() +
 			  (err == ERR_OK ? STATE_PATIENCE_MS : STATE_AGAIN_MS);
 }
@@ -425,7 +424,7 @@ void monitor_event(struct monitor *monitor, const struct perch_event *event)
 	else if (event->type == PERCH_EVENT_EVIDENCE)
 		evidence_event(monitor, event);
 	else if (event->type == PERCH_EVENT_STATE)
-		on_state(monitor, event->state);
+		on_state(monitor, event);
 	else if (event->type == PERCH_EVENT_CERTIFICATE)
 		on_certificate(monitor, event->certificate);
 	else if (event->type == PERCH_EVENT_FAILED &&

@@ -3,7 +3,9 @@
  *
  * To execute a long ledger from its first block takes minutes or hours. The
  * downloaded state replaces that. It is used only if a quorum has signed its
- * block.
+ * block. Two nodes' snapshots can differ in their bytes, so all come from the
+ * node that sends the first ones. They wait in a file without a name, in
+ *$TMPDIR or /var/tmp.
  *
  *	perch_ask_state(client, 0, 0, &request);
  *	PERCH_EVENT_STATE:       state_download_take(...)
@@ -17,22 +19,28 @@
 
 /* Zeros: no chunk has arrived yet. */
 struct state_download {
-	size_t total, chunk, asked, got; /* sizes in bytes */
-	uint8_t *bytes;                  /* owned */
-	struct block_ref head;           /* borrows from `header` */
+	uint64_t total, chunk, asked, got; /* sizes in bytes */
+	int node;                          /* index of the sender */
+	int file;                          /* owned */
+	struct block_ref head;             /* borrows from `header` */
 	uint8_t header[BLOCK_HEADER_BYTES_MAX];
 };
 
+bool state_download_has_begun(const struct state_download *download);
 void state_download_drop(struct state_download *download);
-/* Store a chunk, and ask for more ones or, at the end, for the certificate of
- * the state's block. After an error, the download cannot continue. */
+/* Store the chunk of a PERCH_EVENT_STATE, and ask for more ones or, at the end,
+ * for the certificate of the state's block. After an error, the download cannot
+ * continue. */
 MUST_CHECK enum err state_download_take(struct state_download *download,
-	struct perch *client, const struct perch_state_chunk *chunk,
+	struct perch *client, const struct perch_event *event,
 	const struct hash *network);
 /* Let the replay continue from the downloaded state. The certificate, from any
  * node, must prove that a quorum has signed the state's block. */
 MUST_CHECK enum err state_download_load(const struct state_download *download,
 	const struct perch_network *network,
 	const struct perch_certificate *certificate, struct replay *replay);
+/* Load a state that state_download_load has accepted into another replay. */
+MUST_CHECK enum err state_download_restore(
+	const struct state_download *download, struct replay *replay);
 
 #endif

@@ -186,6 +186,13 @@ enum perch_err perch_ask_state(struct perch *client, uint64_t height,
 	return PERCH_ERR_CONFIG;
 }
 
+enum perch_err perch_ask_state_of(struct perch *client, size_t node,
+	uint64_t height, uint64_t offset, uint64_t *request)
+{
+	(void)node;
+	return perch_ask_state(client, height, offset, request);
+}
+
 enum perch_err perch_ask_certificate(
 	struct perch *client, uint64_t height, uint64_t *request)
 {

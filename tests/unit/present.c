@@ -211,7 +211,7 @@ TEST(incomplete_state)
 
 	certify_state();
 	offer_part(HEIGHT, 0, 100);
-	while (present->download.bytes == NULL)
+	while (!state_download_has_begun(&present->download))
 		step();
 	offer_part(HEIGHT, 100, 0);
 	until_present();
