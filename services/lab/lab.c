@@ -37,7 +37,6 @@ static const struct replica_limits limits = {
 	.mempool_txs_max = 256,
 	.mempool_bytes_max = 128 << 10,
 	.certify_heights = 64,
-	.snapshot_bytes_max = 64,
 };
 
 /* ---- the beginning ---- */

@@ -42,6 +42,8 @@ static bool work(struct node *node)
 	for (size_t i = 0; i < node->chain_count; i++) {
 		struct node_chain *chain = &node->chains[i];
 		io_flush(chain->io);
+		while (io_load(chain->io))
+			refuse_requests(node);
 		more = more ||
 		       (chain->reads_unasked > 0 && chain->read_task == 0);
 	}

@@ -138,6 +138,8 @@ void node_set_callbacks(struct node_chain *chain, struct io_config *config);
 /* ---- serve.c: answers to clients ---- */
 /* Serve at most REQUESTS_ROUND requests. Return true if more may be waiting. */
 bool serve_requests(struct node *node);
+/* Send the clients to other nodes, without a look at the ledger. */
+void refuse_requests(struct node *node);
 /* Answer the queries whose block is final now, or whose time is over. */
 void answer_next(struct node_chain *chain, time_ms now);
 

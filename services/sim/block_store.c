@@ -96,10 +96,6 @@ struct sim_block *block_store_put(struct block_store *store,
 const struct sim_snapshot *block_store_put_state(struct block_store *store,
 	const struct sim_block *block, struct view bytes)
 {
-	for (struct sim_snapshot *at = store->snapshots; at; at = at->next) {
-		if (at->block == block)
-			return view_equal(at->bytes, bytes) ? at : NULL;
-	}
 	struct sim_snapshot *state = block_store_alloc(store, sizeof(*state));
 	state->block = block;
 	state->bytes = block_store_copy(store, bytes);

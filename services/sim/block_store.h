@@ -30,6 +30,13 @@ struct sim_snapshot {
 	struct sim_snapshot *next;
 };
 
+static inline struct view sim_snapshot_from(
+	const struct sim_snapshot *snapshot, uint64_t offset)
+{
+	return view_of(snapshot->bytes.data + offset,
+		snapshot->bytes.size - (size_t)offset);
+}
+
 struct block_store {
 	struct store_chunk *chunks; /* all memory, newest first */
 	uint64_t count;
@@ -53,8 +60,7 @@ struct sim_block *block_store_unlisted(struct block_store *store,
 const struct sim_block *block_store_find(
 	const struct block_store *store, const struct hash *hash);
 
-/* Return the store's copy of the state after a block, or NULL if the store has
- * other bytes for this state. */
+/* Return the store's copy of a snapshot of the state after a block. */
 const struct sim_snapshot *block_store_put_state(struct block_store *store,
 	const struct sim_block *block, struct view bytes);
 

@@ -1,6 +1,7 @@
 /* sim/node.c -- a node's clocks, plans and packets, and its crash. */
 #include "node.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "pages.h"
@@ -17,6 +18,7 @@ void node_clear(struct sim_world *world, struct sim_node *node, uint32_t number)
 		.self = &world->setup->nodes[number],
 		.memory = node->memory,
 		.memory_size = node->memory_size,
+		.parts = node->parts,
 		.disk = node->disk,
 	};
 }
@@ -24,6 +26,7 @@ void node_clear(struct sim_world *world, struct sim_node *node, uint32_t number)
 void node_free(struct sim_node *node)
 {
 	disk_free(&node->disk);
+	free(node->parts);
 	pages_free(node->memory, node->memory_size);
 	memset(node, 0, sizeof(*node));
 }

@@ -77,9 +77,6 @@ struct sim_node {
 	time_ms engines_at;     /* when to report the engines again */
 	uint64_t final;         /* last final height reported since the start */
 	uint64_t durable_final; /* final height in the node's index on disk */
-	/* While a fetched state is installed: the previous final height.
-	 * Otherwise UINT64_MAX. */
-	uint64_t revert_floor;
 	struct engine_status status;
 	uint64_t since; /* last block before the epoch of its engine */
 	struct restored restored;
@@ -87,6 +84,10 @@ struct sim_node {
 	/* Newest certificates on disk: of a final block, and of the first
 	 * voting round. */
 	struct view certificate, justified;
+	/* The parts of the snapshot that is being written. */
+	uint8_t *parts;
+	size_t parts_size;
+	bool slice_planned;
 	/* The snapshot that is being fetched. */
 	uint64_t fetch_task, fetch_height;
 	struct key fetch_from;

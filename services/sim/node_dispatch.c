@@ -3,15 +3,18 @@
 #include "node_dispatch.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "consensus/pow/target.h"
 #include "node_answer.h"
+#include "pages.h"
 #include "registry.h"
+#include "replica/trial.h"
 #include "world.h"
 
-enum { SINGLE_SYNCS_MAX = 64 };
+enum { SINGLE_SYNCS_MAX = 64, SLICE_PAUSE_US_MAX = 10000 };
 
 /* Return a block to send, from the replica's memory or the log. */
 static const struct sim_block *attached(struct sim_world *world,
@@ -234,14 +237,44 @@ static void on_reverted(struct sim_world *world, struct sim_node *node,
 {
 	world->totals.reverts++;
 	world_note(world, node, NOTE_REVERTED, effect->height, 0, 0);
-	uint64_t floor = node->final < node->revert_floor ? node->final
-							  : node->revert_floor;
-	if (effect->height < floor)
+	if (effect->height < node->final)
 		world_fail(world, RESULT_WRONG,
 			"node %u undoes above %llu, which is below its final "
 			"%llu",
 			node->number, (unsigned long long)effect->height,
-			(unsigned long long)floor);
+			(unsigned long long)node->final);
+}
+
+void node_write_part(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	size_t size = (size_t)effect->offset + effect->bytes.size;
+
+	(void)world;
+	CHECK(effect->offset == 0 || effect->offset == node->parts_size);
+	node->parts = realloc(node->parts, size);
+	CHECK(node->parts != NULL);
+	memcpy(node->parts + effect->offset, effect->bytes.data,
+		effect->bytes.size);
+	node->parts_size = size;
+}
+
+enum err node_try_snapshot(struct sim_world *world,
+	const struct sim_snapshot *snapshot, struct epoch *epoch)
+{
+	size_t size = trial_bytes(&world->limits);
+	void *memory = pages_new(size);
+	struct state_trial trial = {.state = NULL};
+
+	enum err err = trial_begin(&trial, memory, &world->limits,
+		world->setup->genesis, &snapshot->block->ref.header,
+		snapshot->bytes.size);
+	while (err == ERR_BUSY)
+		err = trial_step(&trial,
+			sim_snapshot_from(snapshot, trial.loader.offset));
+	pages_free(memory, size);
+	*epoch = trial.epoch;
+	return err;
 }
 
 static void on_snapshot(struct sim_world *world, struct sim_node *node,
@@ -249,17 +282,22 @@ static void on_snapshot(struct sim_world *world, struct sim_node *node,
 {
 	const struct sim_block *block =
 		block_store_find(&world->store, &effect->block.hash);
+	struct epoch epoch;
+
 	/* An earlier REPLICA_EFFECT_NEW_TIP has stored the block. */
 	CHECK(block);
-	const struct sim_snapshot *state =
-		block_store_put_state(&world->store, block, effect->bytes);
-	world_note(world, node, NOTE_SNAPSHOT, effect->height,
-		effect->bytes.size, 0);
-	if (!state) {
+	const struct sim_snapshot *state = block_store_put_state(
+		&world->store, block, view_of(node->parts, node->parts_size));
+	world_note(world, node, NOTE_SNAPSHOT, effect->height, node->parts_size,
+		0);
+
+	enum err err = node_try_snapshot(world, state, &epoch);
+	if (err != ERR_OK) {
 		world_fail(world, RESULT_WRONG,
-			"node %u: its snapshot at height %llu differs from "
-			"another node's",
-			node->number, (unsigned long long)effect->height);
+			"node %u: its snapshot at height %llu is not the state "
+			"there: %s",
+			node->number, (unsigned long long)effect->height,
+			err_name(err));
 		return;
 	}
 	world->totals.snapshots++;
@@ -347,8 +385,6 @@ static void on_reset(struct sim_world *world, struct sim_node *node,
 {
 	if (!bug_is_planted(world, BUG_KEEP_LOG))
 		disk_reset(&node->disk, effect->height);
-	/* The next effects can revert blocks above the old final height. */
-	node->revert_floor = node->final;
 	node->final = effect->height;
 }
 
@@ -508,6 +544,7 @@ static void (*const dispatch[])(struct sim_world *world, struct sim_node *node,
 	[REPLICA_EFFECT_NEW_TIP] = on_new_tip,
 	[REPLICA_EFFECT_REVERTED] = on_reverted,
 	[REPLICA_EFFECT_FINAL] = on_final,
+	[REPLICA_EFFECT_SNAPSHOT_PART] = node_write_part,
 	[REPLICA_EFFECT_SNAPSHOT] = on_snapshot,
 	[REPLICA_EFFECT_READ_DONE] = node_read_done,
 	[REPLICA_EFFECT_MEMBERS] = on_members,
@@ -567,6 +604,15 @@ void node_dispatch(struct sim_world *world, struct sim_node *node)
 		if (!effects->more)
 			break;
 		replica_step(node->replica, &go_on, effects);
+	}
+	if (replica_is_loading(node->replica))
+		return;
+
+	if (replica_wants_to_snapshot(node->replica) && !node->slice_planned) {
+		node->slice_planned = true;
+		node_plan(world, node,
+			world_between(world, 0, SLICE_PAUSE_US_MAX), PLAN_SLICE,
+			0, NULL);
 	}
 	check_node(world, node);
 }

@@ -7,7 +7,6 @@
 #include "node_client.h"
 #include "node_dispatch.h"
 #include "nonce.h"
-#include "pages.h"
 #include "world.h"
 
 enum { FETCH_AGAIN_US = 200 * 1000 };
@@ -127,15 +126,14 @@ static void on_ask_state(struct sim_world *world, struct sim_node *node,
 
 /* True if the replica can use a fetched state, or must find out why it cannot.
  */
-static bool is_accepted(
-	const struct sim_node *node, const struct sim_snapshot *snapshot)
+static bool is_accepted(struct sim_world *world, const struct sim_node *node,
+	const struct sim_snapshot *snapshot)
 {
-	size_t size = replica_check_bytes(node->replica);
-	void *memory = pages_new(size);
-	enum err err = replica_check_snapshot(node->replica,
-		&snapshot->block->ref.header, snapshot->bytes, memory);
-	pages_free(memory, size);
-	return err != ERR_BEHIND;
+	struct epoch epoch;
+
+	return node_try_snapshot(world, snapshot, &epoch) != ERR_OK ||
+	       replica_accepts(
+		       node->replica, &snapshot->block->ref.header, epoch);
 }
 
 /* Write a fetched state to disk. The engine gets the state after the sync. */
@@ -144,7 +142,7 @@ static void on_state(struct sim_world *world, struct sim_node *node,
 {
 	if (replica_fetching(node->replica) != node->fetch_task ||
 		packet->number != node->fetch_height ||
-		!is_accepted(node, packet->state))
+		!is_accepted(world, node, packet->state))
 		return;
 	node->disk.unsaved_snapshot = packet->state;
 	node_plan(world, node, node_disk_us(world, node), PLAN_SNAPSHOT_SAVED,
@@ -172,11 +170,25 @@ static void install_state(struct sim_world *world, struct sim_node *node,
 		.type = REPLICA_EVENT_FETCHED,
 		.fetched.task = task,
 		.fetched.block = &header,
-		.fetched.state = state->bytes,
+		.fetched.size = state->bytes.size,
 	};
 	node_step(world, node, &event);
-	node->revert_floor = UINT64_MAX;
+
+	event.type = REPLICA_EVENT_LOAD;
+	while (replica_is_loading(node->replica) &&
+		world->result == RESULT_PASSED) {
+		event.load = sim_snapshot_from(
+			state, replica_load_offset(node->replica));
+		node_step(world, node, &event);
+	}
 	world->totals.fetches++;
+}
+
+static void on_slice(struct sim_world *world, struct sim_node *node)
+{
+	node->slice_planned = false;
+	node_step(world, node,
+		&(struct replica_event){.type = REPLICA_EVENT_SNAPSHOT});
 }
 
 static void on_snapshot_saved(
@@ -400,6 +412,8 @@ void node_on_plan(
 				.saved.task = plan->value});
 	else if (plan->kind == PLAN_VERIFIED)
 		on_verified(world, node, plan);
+	else if (plan->kind == PLAN_SLICE)
+		on_slice(world, node);
 	else if (plan->kind == PLAN_SNAPSHOT_SAVED)
 		on_snapshot_saved(world, node, plan);
 	else if (plan->kind == PLAN_RECEIVED)

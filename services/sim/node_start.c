@@ -77,7 +77,7 @@ static struct replica *fresh_replica(
 }
 
 /* Return the newest snapshot at or below the log's tip, or NULL. With the whole
- * log, the index has sometimes lost its snapshots. */
+ * log, the node has sometimes lost its snapshots. */
 static const struct sim_snapshot *boot_snapshot(
 	struct sim_world *world, struct sim_node *node)
 {
@@ -118,15 +118,32 @@ static struct restore_verdict restore_snapshot(
 	struct stored_snapshot stored = {
 		.header = block->header_bytes,
 		.signature = block->signature,
-		.state = snapshot->bytes,
+		.size = snapshot->bytes.size,
 		.logged = logged ? &logged->ref.hash : NULL,
 	};
 	struct restore_verdict verdict =
 		replica_restore_snapshot(node->replica, &stored);
+	while (verdict.action == RESTORE_LOAD)
+		verdict = replica_restore_state(node->replica, &stored,
+			sim_snapshot_from(
+				snapshot, replica_load_offset(node->replica)));
 
 	node->final = replica_final(node->replica);
 	check_snapshot(world, node, snapshot->block);
 	return verdict;
+}
+
+/* Before the start, no snapshot ends: its block is not known to be final. */
+static void write_slice(struct sim_world *world, struct sim_node *node)
+{
+	struct replica_event event = {.type = REPLICA_EVENT_SNAPSHOT};
+	struct replica_effects *effects = &world->effects;
+
+	replica_step(node->replica, &event, effects);
+	for (size_t i = 0; i < effects->count; i++) {
+		CHECK(effects->items[i].type == REPLICA_EFFECT_SNAPSHOT_PART);
+		node_write_part(world, node, &effects->items[i]);
+	}
 }
 
 static struct restore_verdict replay(
@@ -144,6 +161,7 @@ static struct restore_verdict replay(
 				: NULL;
 		if (block)
 			disk_list(&node->disk, block);
+		write_slice(world, node);
 	}
 	return verdict;
 }
@@ -196,7 +214,7 @@ void node_start(struct sim_world *world, struct sim_node *node)
 
 	node->build_planned = false;
 	node->fetch_task = 0;
-	node->revert_floor = UINT64_MAX;
+	node->slice_planned = false;
 	node->waiter_count = 0;
 	node->read_count = 0;
 	memset(&node->status, 0, sizeof(node->status));

@@ -16,6 +16,7 @@ enum plan_kind {
 	PLAN_TIMER,          /* a node's timer is due */
 	PLAN_DISK,           /* the oldest sync of a node's disk is done */
 	PLAN_SAVED,          /* planted bug: a write is reported too early */
+	PLAN_SLICE,          /* a node writes a slice of a snapshot */
 	PLAN_SNAPSHOT_SAVED, /* a snapshot of a node is durable */
 	PLAN_RECEIVED,       /* a transaction is on a node's disk */
 	PLAN_BUILD,          /* a node makes a block from its mempool */

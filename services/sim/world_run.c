@@ -96,6 +96,12 @@ static void draw_settings(
 	world->mesh = world_chance(world, 300);
 	world->limits = replica_limits_small;
 	world->limits.snapshot_every = (uint64_t)world_between(world, 4, 40);
+	/* With small slices, blocks, reverts and crashes fall into a snapshot.
+	 */
+	world->limits.snapshot_slice_bytes = (size_t)1
+					     << world_between(world, 8, 15);
+	if (world_chance(world, 200))
+		world->limits.snapshot_cheap_bytes = 0;
 	world->end_us = (int64_t)options->seconds * 1000000;
 
 	if (options->engine->mines) {
@@ -308,6 +314,7 @@ static void run_plan(struct sim_world *world, const struct plan *plan)
 	case PLAN_TIMER:
 	case PLAN_DISK:
 	case PLAN_SAVED:
+	case PLAN_SLICE:
 	case PLAN_SNAPSHOT_SAVED:
 	case PLAN_RECEIVED:
 	case PLAN_BUILD:

@@ -184,38 +184,12 @@ static bool is_lost(const struct replica *replica, const struct epoch *epoch,
 	       rounds_are_lost(&restored, header->height, field.round);
 }
 
-bool catchup_accepts(const struct replica *replica, const struct state *state,
-	const struct header *header)
+/* If this node has missed a change of the engine, it accepts only a state from
+ * after the change. A member could invent a change, and send an old state. */
+bool replica_accepts(const struct replica *replica, const struct header *header,
+	struct epoch epoch)
 {
-	struct epoch epoch = state_epoch(state);
 	return !is_lost(replica, &epoch, header) &&
 	       (replica->catchup.fetch_task == 0 ||
 		       epoch.since > replica->epoch.current.since);
-}
-
-size_t replica_check_bytes(const struct replica *replica)
-{
-	const struct replica_limits *limits = &replica->config.limits;
-	return (state_bytes(limits->state) + 63) / 64 * 64 +
-	       limits->journal_bytes;
-}
-
-/* Load the state into memory of its own, so that the one in use does not
- * change. */
-enum err replica_check_snapshot(const struct replica *replica,
-	const struct header *header, struct view bytes, void *memory)
-{
-	const struct replica_limits *limits = &replica->config.limits;
-	const struct genesis *genesis = replica->config.genesis;
-	size_t size = replica_check_bytes(replica) - limits->journal_bytes;
-	struct arena arena;
-	struct state *state;
-	arena_init(&arena, memory, size, (uint8_t *)memory + size,
-		limits->journal_bytes);
-	enum err err = state_init(&state, &arena, limits->state, genesis);
-	if (err == ERR_OK)
-		err = state_load(state, genesis, bytes, &header->state_root);
-	if (err == ERR_OK && !catchup_accepts(replica, state, header))
-		err = ERR_BEHIND;
-	return err;
 }

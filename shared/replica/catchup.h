@@ -34,10 +34,5 @@ bool catchup_unwrap(
 	struct replica *replica, const struct key *from, struct view *message);
 /* Announce this epoch to the other members, and follow them to a newer one. */
 void catchup_work(struct replica *replica, struct replica_effects *out);
-/* True if a fetched state, with this block, can replace the present one. If
- * this node has missed a change of the engine, it accepts only a state from
- * after the change. A member could invent a change, and send an old state. */
-bool catchup_accepts(const struct replica *replica, const struct state *state,
-	const struct header *header);
 
 #endif

@@ -49,7 +49,10 @@ enum replica_effect_type {
 
 	/* ---- other storage: `bytes` belongs to the block at `height` ---- */
 
-	/* Store a snapshot: the state after `block`. */
+	/* Write these bytes of a snapshot, which continue at `offset`. Offset 0
+	 * begins a new one, in place of any that has not ended. */
+	REPLICA_EFFECT_SNAPSHOT_PART,
+	/* The parts are complete, and `block` is final: keep the snapshot. */
 	REPLICA_EFFECT_SNAPSHOT,
 	/* Store the certificate of `block.hash`; `ok`: that block changes the
 	 * members. Empty `bytes` answers a REPLICA_EVENT_CERTIFY in vain: too
@@ -119,6 +122,7 @@ struct replica_effect {
 	enum replica_effect_type type;
 	uint64_t height;
 	uint64_t task;
+	uint64_t offset;
 	struct key to;
 	struct view message;
 	struct view bytes;

@@ -77,9 +77,16 @@ enum replica_event_type {
 	/* Sign the next block, if replica_wants_to_sign. The caller chooses the
 	 * moment, so that messages can leave first. */
 	REPLICA_EVENT_SIGN,
-	/* The snapshot of a REPLICA_EFFECT_FETCH has passed
-	 * replica_check_snapshot, and is durable. */
+	/* Write a slice of a snapshot, if replica_wants_to_snapshot. The caller
+	 * sets the pace, by its disk and its other work. It may send this
+	 * before REPLICA_EVENT_START, too. */
+	REPLICA_EVENT_SNAPSHOT,
+	/* The snapshot of a REPLICA_EFFECT_FETCH has passed its trial
+	 * (trial.h), and is durable. If it is still wanted, replica_is_loading
+	 * now. */
 	REPLICA_EVENT_FETCHED,
+	/* The next bytes of that snapshot, as for snapshot_load_step. */
+	REPLICA_EVENT_LOAD,
 	/* A durable snapshot replaces the log's blocks up to this height. */
 	REPLICA_EVENT_COMPACTED,
 	/* A nonce for a REPLICA_EFFECT_MINE; one for an older task changes
@@ -147,8 +154,12 @@ struct replica_event {
 		struct {
 			uint64_t task;
 			const struct block_ref *block; /* needs no body */
-			struct view state; /* the state after that block */
+			uint64_t size; /* bytes of the state after that block */
 		} fetched;
+		struct view load;
+		struct {
+			bool gives_up; /* its parts cannot be stored */
+		} snapshot;
 		struct {
 			uint64_t height;
 		} compacted;

@@ -10,7 +10,6 @@
 
 void ledger_begin_step(struct replica *replica)
 {
-	replica->ledger.snapshot.is_lent = false;
 	body_store_sweep(&replica->ledger.body_store);
 }
 
@@ -325,37 +324,12 @@ static struct transitions *clear_transitions(
 	return transitions;
 }
 
-/* Save the state after the block on the tip if a snapshot is due there. */
-static void take_snapshot(
-	struct replica *replica, const struct block_ref *block)
-{
-	uint64_t height = block->header.height;
-	uint64_t every = replica->config.limits.snapshot_every;
-	/* The next engine's log begins after the last block of this one. Nodes
-	 * that lack earlier blocks fetch the state there. */
-	bool is_due = (every != 0 && height % every == 0) ||
-		      state_epoch(replica->ledger.state).since == height;
-
-	if (!is_due || replica->ledger.snapshot.is_lent ||
-		state_save_bytes(replica->ledger.state) >
-			replica->config.limits.snapshot_bytes_max)
-		return;
-
-	replica->ledger.snapshot.size = state_save(
-		replica->ledger.state, replica->ledger.snapshot.bytes);
-	replica->ledger.snapshot.height = height;
-	replica->ledger.snapshot.header_size = block->header_bytes.size;
-	memcpy(replica->ledger.snapshot.header, block->header_bytes.data,
-		block->header_bytes.size);
-	replica->ledger.snapshot.signature = block->signature;
-}
-
 /* Report this block as the new tip. */
 static void note_tip(struct replica *replica, const struct block_ref *block,
 	struct replica_effects *out)
 {
 	uint64_t height = block->header.height;
-	take_snapshot(replica, block);
+	snapshots_after_block(replica, block);
 	struct replica_effect *effect =
 		replica_effects_add(out, REPLICA_EFFECT_NEW_TIP);
 	effect->height = height;
@@ -515,21 +489,48 @@ enum err ledger_replay(
 	CHECK(err == ERR_OK);
 
 	note_change(replica, block, &before);
-	take_snapshot(replica, &block->ref);
+	snapshots_after_block(replica, &block->ref);
 	return ERR_OK;
 }
 
-enum err ledger_install(struct replica *replica, const struct block_ref *block,
-	struct view state)
+/* ---- loading a snapshot ---- */
+
+bool replica_is_loading(const struct replica *replica)
 {
+	return replica->ledger.loading.is_active;
+}
+
+uint64_t replica_load_offset(const struct replica *replica)
+{
+	return replica->ledger.loading.loader.offset;
+}
+
+void ledger_load_begin(
+	struct replica *replica, const struct block_ref *block, uint64_t size)
+{
+	const struct genesis *genesis = replica->config.genesis;
+	struct state_loading *loading = &replica->ledger.loading;
+
+	snapshots_before_load(replica, size);
+	loading->is_active = true;
+	kept_header_set(&loading->block, block, &genesis->network);
+	snapshot_load_begin(&loading->loader, replica->ledger.state, genesis,
+		size, &block->header.state_root);
+}
+
+enum err ledger_load_step(struct replica *replica, struct view bytes)
+{
+	struct state_loading *loading = &replica->ledger.loading;
+	const struct block_ref *block = &loading->block.ref;
 	struct chain_tip tip = {
 		.height = block->header.height,
 		.hash = block->hash,
 		.time = (time_ms)block->header.time,
 	};
 
-	enum err err = state_load(replica->ledger.state,
-		replica->config.genesis, state, &block->header.state_root);
+	CHECK(loading->is_active);
+	enum err err = snapshot_load_step(&loading->loader, bytes);
+	loading->is_active = err == ERR_BUSY;
 	if (err != ERR_OK)
 		return err;
 
@@ -542,7 +543,6 @@ enum err ledger_install(struct replica *replica, const struct block_ref *block,
 	replica->ledger.final_head.tip = tip;
 	replica->ledger.final_head.state_root = block->header.state_root;
 
-	replica->ledger.snapshot.height = 0;
 	replica->ledger.change.height = 0;
 	recovery_revert(replica, 0);
 	return ERR_OK;
@@ -550,14 +550,17 @@ enum err ledger_install(struct replica *replica, const struct block_ref *block,
 
 /* ---- reverting and finalising blocks ---- */
 
-/* Return the transactions of a reverted block to the mempool. */
-static void repool(struct replica *replica, uint64_t height)
+/* Return the transactions of a reverted block to the mempool. Return the
+ * block's size, or 0 if it has left the cache. */
+static size_t repool(struct replica *replica, uint64_t height)
 {
 	struct view bytes;
 
-	if (cache_find(&replica->ledger.cache, height, &bytes) &&
-		block_decode(&replica->body, bytes) == ERR_OK)
+	if (!cache_find(&replica->ledger.cache, height, &bytes))
+		return 0;
+	if (block_decode(&replica->body, bytes) == ERR_OK)
 		pool_return_block(replica, &replica->body);
+	return bytes.size;
 }
 
 /* Put a reverted block in the body store. The block's branch may win later, or
@@ -583,17 +586,17 @@ void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 	if (tip.height <= height)
 		return;
 
+	uint64_t bytes = 0;
 	chain_disconnect(replica->ledger.chain, height);
 	for (uint64_t h = height + 1; h <= tip.height; h++) {
-		repool(replica, h);
+		bytes += repool(replica, h);
 		if (h <= keep_to)
 			keep(replica, h);
 		cache_drop(&replica->ledger.cache, h);
 		drop_transitions(replica, h);
 	}
 
-	if (replica->ledger.snapshot.height > height)
-		replica->ledger.snapshot.height = 0;
+	snapshots_after_revert(replica, height, bytes);
 	if (replica->ledger.change.height > height)
 		replica->ledger.change.height = 0;
 	recovery_revert(replica, height);
@@ -623,29 +626,6 @@ static void finalise_one(struct replica *replica, struct replica_effects *out)
 		effect->transitions = &replica->ledger.transitions[slot];
 }
 
-/* Report the snapshot once its block is final. By then the block's body may
- * have left the cache, so the header was kept with the snapshot. */
-static void finalise_snapshot(
-	struct replica *replica, struct replica_effects *out)
-{
-	uint64_t height = replica->ledger.snapshot.height;
-	if (height == 0 || height > replica->ledger.final)
-		return;
-	struct replica_effect *effect =
-		replica_effects_add(out, REPLICA_EFFECT_SNAPSHOT);
-	effect->height = height;
-	enum err err = block_open_header(&effect->block,
-		view_of(replica->ledger.snapshot.header,
-			replica->ledger.snapshot.header_size),
-		&replica->ledger.snapshot.signature,
-		&replica->config.genesis->network);
-	CHECK(err == ERR_OK);
-	effect->bytes = view_of(
-		replica->ledger.snapshot.bytes, replica->ledger.snapshot.size);
-	replica->ledger.snapshot.height = 0;
-	replica->ledger.snapshot.is_lent = true;
-}
-
 void ledger_finalise(
 	struct replica *replica, uint64_t height, struct replica_effects *out)
 {
@@ -659,6 +639,5 @@ void ledger_finalise(
 			replica->ledger.final == height)
 			finalise_one(replica, out);
 	}
-	finalise_snapshot(replica, out);
 	chain_set_final(replica->ledger.chain, height);
 }

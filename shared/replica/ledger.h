@@ -7,6 +7,7 @@
 #include "replica/body_store.h"
 #include "replica/cache.h"
 #include "replica/replica.h"
+#include "replica/snapshots.h"
 
 /* The changed reservations are kept for at most so many blocks. */
 enum { REPLICA_TRANSITIONS_MAX = 32 };
@@ -24,15 +25,11 @@ struct refused_block {
 	struct hash hash;
 };
 
-/* The state after a block, kept until that block is final. */
-struct pending_snapshot {
-	uint64_t height; /* 0: no snapshot waits */
-	uint8_t *bytes;
-	size_t size;
-	bool is_lent; /* an effect of this step uses `bytes` */
-	size_t header_size;
-	uint8_t header[BLOCK_HEADER_BYTES_MAX];
-	struct signature signature;
+/* A snapshot that is replacing the state. */
+struct state_loading {
+	bool is_active; /* the state is unusable */
+	struct kept_header block;
+	struct snapshot_loader loader;
 };
 
 struct replica_ledger {
@@ -44,7 +41,7 @@ struct replica_ledger {
 	uint64_t nonempty_height; /* newest stored block with transactions */
 	struct member_change change;
 	struct refused_block refused;
-	struct pending_snapshot snapshot;
+	struct state_loading loading;
 
 	struct cache cache;
 	struct body_store body_store; /* blocks of EFFECT_KEEP */
@@ -106,10 +103,12 @@ bool ledger_build(struct replica *replica,
 /* Execute a block of the log at start, and open it. */
 enum err ledger_replay(
 	struct replica *replica, struct engine_block *block, struct view bytes);
-/* Replace the state by a snapshot, whose block becomes the tip and is final.
- * Errors: those of state_load. */
-enum err ledger_install(struct replica *replica, const struct block_ref *block,
-	struct view state);
+/* Begin to replace the state by a snapshot of `size` bytes. */
+void ledger_load_begin(
+	struct replica *replica, const struct block_ref *block, uint64_t size);
+/* `bytes` and the result are those of snapshot_load_step. With ERR_OK, the
+ * snapshot's block has become the tip, and is final. */
+enum err ledger_load_step(struct replica *replica, struct view bytes);
 /* Revert the blocks above `height`, and put those up to `keep_to` in the body
  * store. */
 void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,

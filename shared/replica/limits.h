@@ -26,9 +26,15 @@ struct replica_limits {
 	size_t transitions_blocks;
 	uint32_t mempool_txs_max;
 	size_t mempool_bytes_max;
-	uint64_t snapshot_every; /* blocks between snapshots; 0: no snapshots */
-	size_t certify_heights;  /* signatures are kept for this many heights */
-	size_t snapshot_bytes_max;
+	size_t certify_heights; /* signatures are kept for this many heights */
+	/* A snapshot begins only at a multiple of this height, or at a change
+	 * of the engine. 0: only there. */
+	uint64_t snapshot_every;
+	/* After a snapshot of so many bytes or more, the next one waits for
+	 * blocks with half as many bytes as it has, or up to as many. */
+	size_t snapshot_cheap_bytes;
+	/* About so many bytes are written in one step. 0: no snapshots. */
+	size_t snapshot_slice_bytes;
 };
 extern const struct replica_limits replica_limits_default;
 extern const struct replica_limits replica_limits_small;

@@ -23,7 +23,8 @@ const struct replica_limits replica_limits_default = {
 	.mempool_bytes_max = MEMPOOL_BYTES_MAX,
 	.snapshot_every = 2000,
 	.certify_heights = 192,
-	.snapshot_bytes_max = 256 << 20,
+	.snapshot_cheap_bytes = 1 << 20,
+	.snapshot_slice_bytes = 256 << 10,
 };
 
 const struct replica_limits replica_limits_small = {
@@ -37,7 +38,8 @@ const struct replica_limits replica_limits_small = {
 	.mempool_bytes_max = 256 << 10,
 	.snapshot_every = 16,
 	.certify_heights = 64,
-	.snapshot_bytes_max = 1 << 20,
+	.snapshot_cheap_bytes = 1 << 20,
+	.snapshot_slice_bytes = 256 << 10,
 };
 
 static size_t align(size_t size)
@@ -63,6 +65,13 @@ static size_t pool_bytes(const struct replica_limits *limits)
 	return mempool_bytes(pool_txs_max(limits), pool_bytes_max(limits));
 }
 
+static size_t writer_bytes(const struct replica_limits *limits)
+{
+	return limits->snapshot_slice_bytes > 0
+		       ? snapshot_writer_bytes(limits->state)
+		       : 0;
+}
+
 /* Return the size of the largest engine that can make blocks of this ledger. */
 static size_t engine_bytes(const struct replica_config *config)
 {
@@ -80,7 +89,7 @@ size_t replica_bytes(const struct replica_config *config)
 	return align(sizeof(struct replica)) +
 	       align(state_bytes(limits->state)) +
 	       align(limits->journal_bytes) + align(limits->cache_bytes) +
-	       align(pool_bytes(limits)) + align(limits->snapshot_bytes_max) +
+	       align(pool_bytes(limits)) + align(writer_bytes(limits)) +
 	       align(chain_bytes()) +
 	       2 * align(certify_bytes(limits->certify_heights)) +
 	       align(engine_bytes(config)) +
@@ -125,8 +134,10 @@ enum err replica_init(
 	replica->pool.txs =
 		mempool_init(at, pool_txs_max(limits), pool_bytes_max(limits));
 	at += align(pool_bytes(limits));
-	replica->ledger.snapshot.bytes = at;
-	at += align(limits->snapshot_bytes_max);
+	if (writer_bytes(limits) > 0)
+		replica->snapshots.writer =
+			snapshot_writer_init(at, replica->ledger.state);
+	at += align(writer_bytes(limits));
 
 	replica->ledger.chain = chain_init(at, replica->ledger.state,
 		config->genesis, config->engine->chain);

@@ -5,21 +5,11 @@
 
 enum { BUILD_UNCOMMITTED_MAX = 4 };
 
-/* True if the next block is the last one of its epoch, and this step still uses
- * the memory for the state after it. Then the block waits for the next step. */
-static bool has_no_room(const struct replica *replica)
-{
-	return replica->ledger.snapshot.is_lent &&
-	       state_engine_plan(replica->ledger.state).height ==
-		       chain_tip(replica->ledger.chain).height + 1;
-}
-
 static bool should_build(const struct replica *replica)
 {
 	const struct effect *wanted = &replica->host.job;
 	if (wanted->type != EFFECT_PROPOSE || replica->halted ||
-		replica->tick.clock_unconfirmed || epoch_ends(replica) ||
-		has_no_room(replica))
+		replica->tick.clock_unconfirmed || epoch_ends(replica))
 		return false;
 	if (!ledger_is_voter(replica, &replica->config.self->key))
 		return false; /* this node is no longer a voter */

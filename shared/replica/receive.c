@@ -257,41 +257,42 @@ void receive_invalid_signature(struct replica *replica, uint64_t height,
 
 /* ---- snapshots ---- */
 
-static void install(struct replica *replica, const struct block_ref *block,
-	struct view state, struct replica_effects *out)
-{
-	/* The blocks that are not final are reverted, so their transactions
-	 * return to the mempool. */
-	ledger_revert(replica, replica->ledger.final, 0, out);
-	enum err err = ledger_install(replica, block, state);
-	if (err != ERR_OK) {
-		ledger_halt(replica, err, block, out);
-		return;
-	}
-	tally_note_final(replica);
-
-	if (replica->catchup.fetch_task != 0 || epoch_ends(replica))
-		handover_enter(replica, block->header.engine, out);
-	else
-		host_job_done(
-			replica, &(struct engine_block){.ref = *block}, out);
-	upkeep(replica, out);
-}
-
-/* Handle a REPLICA_EVENT_FETCHED. */
 void receive_snapshot(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out)
 {
-	const struct block_ref *block = event->fetched.block;
-
 	/* If the missing blocks have arrived meanwhile, the engine no longer
 	 * wants the state. */
 	CHECK(event->fetched.task != 0);
 	if (event->fetched.task != replica_fetching(replica))
 		return;
 
+	/* The blocks that are not final are reverted, so their transactions
+	 * return to the mempool. */
+	ledger_revert(replica, replica->ledger.final, 0, out);
+	ledger_load_begin(replica, event->fetched.block, event->fetched.size);
+}
+
+void receive_state(
+	struct replica *replica, struct view bytes, struct replica_effects *out)
+{
+	const struct block_ref *block = &replica->ledger.loading.block.ref;
+
+	enum err err = ledger_load_step(replica, bytes);
+	if (err == ERR_BUSY)
+		return;
+	if (err != ERR_OK) {
+		ledger_halt(replica, err, block, out);
+		return;
+	}
+
 	/* The log is emptied before anything is written to it. */
-	install(replica, block, event->fetched.state, out);
-	replica_effects_add_first(out, REPLICA_EFFECT_RESET)->height =
+	replica_effects_add(out, REPLICA_EFFECT_RESET)->height =
 		block->header.height;
+	tally_note_final(replica);
+	if (replica->catchup.fetch_task != 0 || epoch_ends(replica))
+		handover_enter(replica, block->header.engine, out);
+	else
+		host_job_done(
+			replica, &(struct engine_block){.ref = *block}, out);
+	upkeep(replica, out);
 }

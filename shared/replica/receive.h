@@ -40,10 +40,13 @@ void receive_execute(struct replica *replica, struct replica_effects *out);
  * another leader has replaced the block meanwhile. */
 void receive_invalid_signature(struct replica *replica, uint64_t height,
 	const struct hash *hash, struct replica_effects *out);
-/* Install a fetched state. If the bytes are not the state of that block
- * (ERR_ROOT, ERR_ENCODING, ERR_FULL in a REPLICA_EFFECT_HALT), this node must
- * stop and restart from its log. */
+/* Begin to load a fetched state, if it is still wanted. */
 void receive_snapshot(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out);
+/* Load its next bytes. If they are not the state of that block (ERR_ROOT,
+ * ERR_ENCODING, ERR_FULL in a REPLICA_EFFECT_HALT), this node must stop and
+ * restart from its log. */
+void receive_state(struct replica *replica, struct view bytes,
+	struct replica_effects *out);
 
 #endif

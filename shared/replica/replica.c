@@ -120,7 +120,6 @@ static enum err handle(struct replica *replica,
 	case REPLICA_EVENT_CERTIFY:
 		gather_start(replica, event, out);
 		break;
-
 	case REPLICA_EVENT_RECEIVE:
 		return receive_message(replica, event, out);
 	case REPLICA_EVENT_PREVOTE:
@@ -147,6 +146,12 @@ static enum err handle(struct replica *replica,
 		break;
 	case REPLICA_EVENT_FETCHED:
 		receive_snapshot(replica, event, out);
+		break;
+	case REPLICA_EVENT_LOAD:
+		receive_state(replica, event->load, out);
+		break;
+	case REPLICA_EVENT_SNAPSHOT:
+		snapshots_write(replica, event->snapshot.gives_up);
 		break;
 	case REPLICA_EVENT_MINED:
 		return mining_on_nonce(replica, event, out);
@@ -182,6 +187,8 @@ static void begin_step(
 	bool continues = event->type == REPLICA_EVENT_CONTINUE;
 
 	CHECK(continues || !replica->must_continue);
+	CHECK((event->type == REPLICA_EVENT_LOAD) ==
+		replica_is_loading(replica));
 	if (!continues)
 		replica->tick = event->tick;
 	pool_begin_step(replica);
@@ -204,6 +211,10 @@ enum err replica_step(struct replica *replica,
 		rollback_halt(replica);
 	enum err err = replica->halted ? refuse(replica, event, effects)
 				       : handle(replica, event, effects);
+	snapshots_report(replica, effects);
+	if (replica_is_loading(replica) ||
+		event->type == REPLICA_EVENT_SNAPSHOT)
+		return err;
 
 	/* Anybody can mine an invalid block, so a mined one is verified before
 	 * it is executed. Other blocks are verified last in the list, so that
@@ -247,7 +258,8 @@ bool replica_is_rolled_back(const struct replica *replica)
 bool replica_is_consistent(const struct replica *replica)
 {
 	struct chain_tip tip = chain_tip(replica->ledger.chain);
-	if (!replica->host.is_ready || replica->halted)
+	if (!replica->host.is_ready || replica->halted ||
+		replica_is_loading(replica))
 		return true;
 	struct engine_status status;
 	replica->host.ops->status(replica->host.engine, &status);

@@ -113,6 +113,13 @@ time_ms replica_due(const struct replica *replica);
 time_ms replica_share_due(const struct replica *replica);
 /* True if a REPLICA_EVENT_SIGN would sign a block. */
 bool replica_wants_to_sign(const struct replica *replica);
+/* True if a REPLICA_EVENT_SNAPSHOT would write a slice. */
+bool replica_wants_to_snapshot(const struct replica *replica);
+/* True while a snapshot replaces the state. Then read nothing of the ledger,
+ * and pass no event but REPLICA_EVENT_LOAD, with the snapshot's bytes from
+ * replica_load_offset on. */
+bool replica_is_loading(const struct replica *replica);
+uint64_t replica_load_offset(const struct replica *replica);
 
 /* ---- helpers for dispatching effects; they change nothing ---- */
 
@@ -130,13 +137,11 @@ size_t replica_header_only(uint8_t *out, struct view block);
 
 /* Return the task of the REPLICA_EFFECT_FETCH that is still wanted, or 0. */
 uint64_t replica_fetching(const struct replica *replica);
-size_t replica_check_bytes(const struct replica *replica);
-/* Check that a fetched state is that of this block, and that this node can use
- * it. Call this before anything on disk is replaced. `memory`:
- * replica_check_bytes() zeroed bytes. ERR_BEHIND: the peer has missed a change
- * of the engine. Other errors are those of state_load. */
-MUST_CHECK enum err replica_check_snapshot(const struct replica *replica,
-	const struct header *header, struct view state, void *memory);
+/* True if this node can use a fetched state that has passed its trial
+ * (trial.h). False: the peer has missed a change of the engine, or a restore.
+ */
+bool replica_accepts(const struct replica *replica, const struct header *header,
+	struct epoch epoch);
 
 /* ---- reading the engine ---- */
 

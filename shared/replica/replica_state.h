@@ -20,6 +20,7 @@
 #include "replica/rollback.h"
 #include "replica/saves.h"
 #include "replica/signer.h"
+#include "replica/snapshots.h"
 #include "replica/tally.h"
 
 struct replica {
@@ -33,6 +34,7 @@ struct replica {
 	struct replica_epoch epoch;   /* the engine in charge, and its record */
 	struct replica_pool pool;     /* transactions that wait for a block */
 	struct recovery recovery;     /* the return after a lost disk */
+	struct snapshots snapshots;   /* the one that is being written */
 	struct replica_ledger ledger; /* state, chain and recent blocks */
 	struct rollback rollback;     /* how far this node may have signed */
 	struct vote_tally tally;      /* signatures under blocks */

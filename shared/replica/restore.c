@@ -56,48 +56,58 @@ static struct restore_verdict read_next(struct replica *replica)
 
 /* ---- the snapshot ---- */
 
-/* Load the snapshot, and open its block. ERR_NOT_FOUND: there is none from
- * which the log continues. */
-static enum err load(struct replica *replica, struct block_ref *block,
-	const struct stored_snapshot *snapshot)
+/* Go on although no snapshot is loaded, for the reason `err`. */
+static struct restore_verdict do_without(struct replica *replica, enum err err)
 {
-	if (snapshot == NULL)
-		return ERR_NOT_FOUND;
-	enum err err = block_open_header(block, snapshot->header,
-		&snapshot->signature, &replica->config.genesis->network);
-	if (err != ERR_OK)
-		return err;
+	const struct replica_disk *disk = &replica->config.disk;
 
-	CHECK(block->header.height <= replica->config.disk.tip);
-	if (block->header.height < replica->config.disk.base)
-		return ERR_NOT_FOUND;
-	return ledger_install(replica, block, snapshot->state);
+	if (err == ERR_VERSION)
+		return verdict(RESTORE_BAD_SNAPSHOT, 0, err);
+	if (disk->base > 0)
+		return verdict(RESTORE_CLEAR, disk->base + 1, ERR_DAMAGED);
+	return read_next(replica); /* the log alone is enough */
 }
 
 struct restore_verdict replica_restore_snapshot(
 	struct replica *replica, const struct stored_snapshot *snapshot)
 {
-	const struct replica_disk *disk = &replica->config.disk;
 	struct block_ref block;
 
 	CHECK(!replica->host.is_ready);
-	enum err err = load(replica, &block, snapshot);
-	if (err == ERR_VERSION)
-		return verdict(RESTORE_BAD_SNAPSHOT, 0, err);
-	if (err != ERR_OK && disk->base > 0)
-		return verdict(RESTORE_CLEAR, disk->base + 1, ERR_DAMAGED);
+	if (snapshot == NULL)
+		return do_without(replica, ERR_NOT_FOUND);
+	enum err err = block_open_header(&block, snapshot->header,
+		&snapshot->signature, &replica->config.genesis->network);
 	if (err != ERR_OK)
-		return read_next(replica); /* the log alone is enough */
+		return do_without(replica, err);
+
+	CHECK(block.header.height <= replica->config.disk.tip);
+	if (block.header.height < replica->config.disk.base)
+		return do_without(replica, ERR_NOT_FOUND);
+	ledger_load_begin(replica, &block, snapshot->size);
+	return verdict(RESTORE_LOAD, block.header.height, ERR_OK);
+}
+
+struct restore_verdict replica_restore_state(struct replica *replica,
+	const struct stored_snapshot *snapshot, struct view bytes)
+{
+	const struct block_ref *block = &replica->ledger.loading.block.ref;
+
+	enum err err = ledger_load_step(replica, bytes);
+	if (err == ERR_BUSY)
+		return verdict(RESTORE_LOAD, block->header.height, ERR_OK);
+	if (err != ERR_OK)
+		return do_without(replica, err);
 
 	/* The node crashed after a fetched snapshot became durable, and before
 	 * the log was emptied. So the log has blocks that never became final.
 	 */
 	if (snapshot->logged != NULL &&
-		!hash_equal(snapshot->logged, &block.hash))
-		return verdict(RESTORE_RESET, block.header.height, ERR_PARENT);
+		!hash_equal(snapshot->logged, &block->hash))
+		return verdict(RESTORE_RESET, block->header.height, ERR_PARENT);
 
 	tally_note_final(replica);
-	host_init(replica, block.header.engine, false);
+	host_init(replica, block->header.engine, false);
 	return read_next(replica);
 }
 

@@ -4,12 +4,17 @@
  * returns a verdict, which says what the caller does next:
  *
  *	verdict = replica_restore_snapshot(replica, newest_snapshot);
- *	while (verdict.action == RESTORE_READ)
- *		verdict = replica_restore_block(replica, err, block);
+ *	while (verdict.action == RESTORE_LOAD)
+ *		verdict = replica_restore_state(replica, newest_snapshot,
+ *bytes); while (verdict.action == RESTORE_READ) verdict =
+ *replica_restore_block(replica, err, block);
  *
  * All blocks after the snapshot are executed again. Damaged data is removed if
  * the rest still shows how far this node has acknowledged blocks. The peers
  * then send the removed blocks again.
+ *
+ * A snapshot can become due among these blocks. So send a
+ *REPLICA_EVENT_SNAPSHOT after each, and dispatch its effects.
  */
 #ifndef PERCH_REPLICA_RESTORE_H
 #define PERCH_REPLICA_RESTORE_H
@@ -17,6 +22,10 @@
 #include "replica/replica.h"
 
 enum restore_action {
+	/* Read the snapshot from replica_load_offset on, for
+	 * replica_restore_state. If that fails, begin again with a new replica
+	 * and an older snapshot. */
+	RESTORE_LOAD,
 	/* Read the log's block at `height`, for replica_restore_block. */
 	RESTORE_READ,
 	/* The disk is restored. Record this node as its owner, and send
@@ -51,13 +60,13 @@ enum restore_action {
 struct restore_verdict {
 	enum restore_action action;
 	uint64_t height;
-	enum err err; /* the cause; ERR_OK only with READ and DONE */
+	enum err err; /* the cause; ERR_OK only with LOAD, READ and DONE */
 };
 
 struct stored_snapshot {
 	struct view header;         /* the header of a block */
 	struct signature signature; /* the signature of that header */
-	struct view state;          /* the state after that block */
+	uint64_t size;              /* bytes of the state after that block */
 	/* The hash of the log's block at that height; NULL: none is readable.
 	 */
 	const struct hash *logged;
@@ -68,6 +77,9 @@ struct stored_snapshot {
  * for that snapshot, so the log still has what it acknowledged. */
 MUST_CHECK struct restore_verdict replica_restore_snapshot(
 	struct replica *replica, const struct stored_snapshot *snapshot);
+/* Load the bytes of a RESTORE_LOAD, which are as for snapshot_load_step. */
+MUST_CHECK struct restore_verdict replica_restore_state(struct replica *replica,
+	const struct stored_snapshot *snapshot, struct view bytes);
 /* Execute the block of a RESTORE_READ. `err`: the result of reading it. */
 MUST_CHECK struct restore_verdict replica_restore_block(
 	struct replica *replica, enum err err, struct view bytes);

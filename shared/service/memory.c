@@ -1,6 +1,7 @@
 /* service/memory.c -- large pieces of memory, which cost only what is used. */
 #include "service/memory.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -46,6 +47,20 @@ void *memory_new(size_t size)
 	 * 2 MiB. An error means that the kernel has none. */
 	(void)madvise(memory, size, MADV_NOHUGEPAGE);
 	return memory;
+}
+
+void *memory_new_in_file(const char *path, size_t size)
+{
+	int file = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	void *memory = MAP_FAILED;
+
+	if (file < 0)
+		return NULL;
+	if (unlink(path) == 0 && ftruncate(file, (off_t)size) == 0)
+		memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED,
+			file, 0);
+	close(file);
+	return memory == MAP_FAILED ? NULL : memory;
 }
 
 /* A ledger's tables are read at random places. With pages of 4 KiB, the

@@ -10,6 +10,10 @@ struct state;
  * it is first used. If it refuses the address space, the program logs the cause
  * and the fix, and ends with the exit code 1. */
 void *memory_new(size_t size);
+/* The same, but the system may move the pages to a new file at `path`, which
+ * has no name afterwards. The disk must have room for the pages that are used.
+ * NULL: the file cannot be made. */
+void *memory_new_in_file(const char *path, size_t size);
 /* Ask for huge pages for an array in such memory that fills from its start. Its
  * first 2 to 4 MiB keep small pages, so a short array costs no more. */
 void memory_expect_dense(struct view array);

@@ -1,15 +1,16 @@
 /* store/backup.c -- see backup.h.
  *
- * Copy the index before the log: then the index refers to no block that the
- * copied log lacks. Copy the log's file `vote` before the segments: it contains
- * the height up to which the log must have blocks. If the node truncates its
- * log during the copy, the parts do not match, and everything is copied again.
+ * Copy the index and the snapshot before the log: then they refer to no block
+ * that the copied log lacks. Copy the log's file `vote` before the segments: it
+ * contains the height up to which the log must have blocks. If the node
+ * truncates its log during the copy, the parts do not match, and everything is
+ * copied again.
  *
- * The copy is made in TO/backup.draft, and then takes the place of TO/log and
- * TO/index. So a backup that is interrupted leaves the last one as it was.
- * Files that have not changed since are links to those of the last backup, so
- * nothing here may write to a segment. The last log is removed only if the copy
- * has each of its blocks.
+ * The copy is made in TO/backup.draft, and then takes the place of TO/log,
+ * TO/snapshots and TO/index. So a backup that is interrupted leaves the last
+ * one as it was. Files that have not changed since are links to those of the
+ * last backup, so nothing here may write to a segment. The last log is removed
+ * only if the copy has each of its blocks.
  */
 #include "store/backup.h"
 
@@ -24,11 +25,13 @@
 #include "base/check.h"
 #include "gen/ledger.h"
 #include "store/backup_files.h"
+#include "store/backup_snapshots.h"
 #include "store/block_log.h"
 #include "store/directory.h"
 #include "store/index.h"
 #include "store/log_format.h"
 #include "store/segment.h"
+#include "store/snapshot_file.h"
 #include "store/vote_file.h"
 
 enum { PATH_SIZE = 4096 };
@@ -197,20 +200,30 @@ static enum err join(const struct backup *backup, char why[BACKUP_WHY])
 
 /* ---- making and verifying the draft ---- */
 
-/* True if the copy has a state from which its blocks can be executed: the log
- * starts at the genesis, or the index has a snapshot between the log's base and
- * tip. */
-static bool has_state(struct index *index, const struct block_log *log)
+static int copy_snapshot(const struct backup *backup, uint64_t height)
 {
-	uint8_t header[BLOCK_HEADER_BYTES_MAX], part[1];
-	size_t header_size, size = sizeof(part);
-	struct signature signature;
-	uint64_t height = block_log_tip(log), total;
+	return backup_snapshots_copy(backup->directory, backup->draft,
+		backup->copies_all ? NULL : backup->to, height);
+}
 
-	return block_log_base(log) == 0 ||
-	       (index_find_snapshot(index, &height, header, &header_size,
-			&signature, 0, part, &size, &total) &&
-		       height >= block_log_base(log));
+static enum err check_snapshot(struct backup *backup, char why[BACKUP_WHY])
+{
+	enum err err = backup_snapshots_verify(backup->draft, backup->log);
+
+	/* The newest one can be a fetched state that the node has not used. */
+	if (err == ERR_NOT_FOUND &&
+		copy_snapshot(backup, block_log_tip(backup->log)) == 0)
+		err = backup_snapshots_verify(backup->draft, backup->log);
+	if (err == ERR_OK)
+		return ERR_OK;
+
+	backup->copies_all |= err == ERR_DAMAGED;
+	snprintf(why, BACKUP_WHY,
+		"%.120s/" SNAPSHOT_DIRECTORY " is damaged, or lacks the state "
+		"before the log, so nothing was copied. Restart the node, "
+		"which repairs it",
+		backup->directory);
+	return ERR_DAMAGED;
 }
 
 /* Explain why the draft is damaged at the height `bad`. ERR_DAMAGED: another
@@ -262,14 +275,13 @@ static enum err check(struct backup *backup, char why[BACKUP_WHY])
 		err = index_open_whole(&index, backup->draft, why);
 		backup->copies_all |= err == ERR_DAMAGED;
 	}
-	if (err == ERR_OK && !has_state(index, backup->log))
-		err = ERR_DAMAGED;
 	if (err == ERR_DAMAGED)
 		snprintf(why, BACKUP_WHY,
-			"%.120s/index is damaged, or lacks the state before "
-			"the log, so nothing was copied. Restart the node, "
-			"which repairs it",
+			"%.120s/index is damaged, so nothing was copied. "
+			"Restart the node, which repairs it",
 			backup->directory);
+	if (err == ERR_OK)
+		err = check_snapshot(backup, why);
 
 	if (err == ERR_OK)
 		backup->final = index_applied(index);
@@ -294,11 +306,13 @@ static enum err copy(const struct backup *backup, const struct parts *to,
 	int error = files_copy_index(&index);
 
 	if (error == 0)
+		error = copy_snapshot(backup, UINT64_MAX);
+	if (error == 0)
 		error = copy_log(&log);
 	if (error == 0)
 		return ERR_OK;
 	explain_copy(backup, error, why);
-	/* ENOENT: the node has removed a segment since it was listed. EAGAIN:
+	/* ENOENT: the node has removed a file since it was listed. EAGAIN:
 	 * the node changed its index during each attempt. ERR_DAMAGED makes
 	 * backup_make try again. */
 	return error == ENOENT || error == EAGAIN ? ERR_DAMAGED : ERR_IO;
@@ -531,14 +545,15 @@ static bool is_same_directory(int one, int other)
 	       a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }
 
-/* Open the last backup, if there is one. Refuse any other `log` or `index`,
- * because they would be replaced. */
+/* Open the last backup, if there is one. Refuse any other `log`, `index` or
+ * `snapshots`, because they would be replaced. */
 static enum err open_last(struct backup *backup, char why[BACKUP_WHY])
 {
 	const struct vote_data *vote = &backup->last_vote;
 	const char *to = backup->to;
 
-	if (!has_entry(to, "log") && !has_entry(to, "index"))
+	if (!has_entry(to, "log") && !has_entry(to, "index") &&
+		!has_entry(to, SNAPSHOT_DIRECTORY))
 		return ERR_OK;
 
 	enum err err = has_entry(to, "log/" VOTE)
@@ -546,7 +561,8 @@ static enum err open_last(struct backup *backup, char why[BACKUP_WHY])
 			       : ERR_DAMAGED;
 	if (err == ERR_DAMAGED) {
 		snprintf(why, BACKUP_WHY,
-			"%.120s has a log or an index, but no valid log/" VOTE
+			"%.120s has a log, an index or snapshots, but no valid "
+			"log/" VOTE
 			": it is no backup, or a damaged one. " KEEP_IT,
 			to);
 		return ERR_EXISTS;
@@ -576,10 +592,10 @@ static bool is_file(const char *name)
 
 static void remove_draft(const struct backup *backup)
 {
-	static const char *const names[] = {"log", "index"};
+	static const char *const names[] = {"log", "index", SNAPSHOT_DIRECTORY};
 
-	for (size_t i = 0; i < 2; i++) {
-		char path[PATH_SIZE + 8];
+	for (size_t i = 0; i < 3; i++) {
+		char path[PATH_SIZE + 16];
 		struct folders folders;
 
 		snprintf(path, sizeof(path), "%s/%s", backup->draft, names[i]);
@@ -593,12 +609,12 @@ static void remove_draft(const struct backup *backup)
 	rmdir(backup->draft);
 }
 
-/* Exchange the log or index in the directory `fresh` for the last one, at one
+/* Exchange a part in the directory `fresh` for the last one, at one
  * moment. */
 static enum err replace(const struct backup *backup, const char *fresh,
 	const char *name, char why[BACKUP_WHY])
 {
-	char from[PATH_SIZE + 8], to[PATH_SIZE + 8];
+	char from[PATH_SIZE + 16], to[PATH_SIZE + 16];
 
 	snprintf(from, sizeof(from), "%s/%s", fresh, name);
 	snprintf(to, sizeof(to), "%s/%s", backup->to, name);
@@ -657,6 +673,8 @@ static enum err make(struct backup *backup, struct backup_blocks *out,
 		err = backup->sets_aside
 			      ? set_aside(backup, &blocks.aside, why)
 			      : replace(backup, backup->draft, "log", why);
+	if (err == ERR_OK)
+		err = replace(backup, backup->draft, SNAPSHOT_DIRECTORY, why);
 	if (err == ERR_OK)
 		err = replace(backup, backup->draft, "index", why);
 	if (err == ERR_OK)
@@ -724,15 +742,21 @@ enum err backup_verify(
 		struct index *index = NULL;
 
 		err = index_open_whole(&index, directory, why);
-		if (err == ERR_OK && !has_state(index, log))
-			err = ERR_DAMAGED;
 		if (err == ERR_DAMAGED)
 			snprintf(why, BACKUP_WHY,
-				"%.120s/index is damaged, or lacks the state "
-				"before "
-				"the log. Take another copy",
+				"%.120s/index is damaged. Take another copy",
 				directory);
 		index_close(&index);
+	}
+
+	if (err == ERR_OK && block_log_base(log) > 0 &&
+		backup_snapshots_verify(directory, log) != ERR_OK) {
+		err = ERR_DAMAGED;
+		snprintf(why, BACKUP_WHY,
+			"%.120s/" SNAPSHOT_DIRECTORY
+			" is damaged, or lacks the "
+			"state before the log. Take another copy",
+			directory);
 	}
 
 	if (err == ERR_OK)

@@ -29,11 +29,11 @@ struct backup_blocks {
 	unsigned aside;
 };
 
-/* Copy DIR/log and DIR/index to the directory `to`, which is created if it is
- * missing. now: UTC. After an error, `to` has all its blocks. ERR_EXISTS: the
- * node's blocks cannot be added to what is in `to`; ERR_NOT_FOUND: the node has
- * no log; ERR_IN_USE, ERR_DAMAGED, ERR_VERSION, ERR_IO. `why` gets the cause
- * and the fix. */
+/* Copy DIR/log, DIR/index and the newest snapshot to the directory `to`, which
+ * is created if it is missing. now: UTC. After an error, `to` has all its
+ * blocks. ERR_EXISTS: the node's blocks cannot be added to what is in `to`;
+ * ERR_NOT_FOUND: the node has no log; ERR_IN_USE, ERR_DAMAGED, ERR_VERSION,
+ * ERR_IO. `why` gets the cause and the fix. */
 MUST_CHECK enum err backup_make(struct backup_blocks *out,
 	const char *directory, const char *to, time_ms now,
 	char why[BACKUP_WHY]);

@@ -405,111 +405,6 @@ bool index_next_received(struct index *index, uint64_t *cursor, uint8_t *out,
 	return found;
 }
 
-/* ---- snapshots ---- */
-
-enum {
-	CHUNK_SIZE = 32704,
-	AT_SIGNATURE = 8,
-	AT_HEADER = AT_SIGNATURE + SIGNATURE_SIZE,
-};
-
-/* Chunk 0 has the snapshot's size, signature and header. The snapshot's bytes
- * begin in chunk 1. */
-static struct index_key chunk_key(uint64_t height, uint32_t chunk)
-{
-	uint8_t bytes[12];
-
-	big_put64(bytes, ~height);
-	big_put32(bytes + 8, chunk);
-	return index_key(INDEX_SNAPSHOT, view_of(bytes, sizeof(bytes)));
-}
-
-void index_put_snapshot(struct index *index, uint64_t height,
-	struct view header, const struct signature *signature,
-	struct view bytes)
-{
-	uint8_t whole[AT_HEADER + BLOCK_HEADER_BYTES_MAX];
-	uint32_t chunk = 0;
-
-	CHECK(header.size <= BLOCK_HEADER_BYTES_MAX);
-	big_put64(whole, bytes.size);
-	memcpy(whole + AT_SIGNATURE, signature->bytes, SIGNATURE_SIZE);
-	memcpy(whole + AT_HEADER, header.data, header.size);
-	index_put(index, chunk_key(height, 0),
-		view_of(whole, AT_HEADER + header.size));
-	for (size_t at = 0; at < bytes.size; at += CHUNK_SIZE) {
-		size_t left = bytes.size - at;
-
-		index_put(index, chunk_key(height, ++chunk),
-			view_of(bytes.data + at,
-				left < CHUNK_SIZE ? left : CHUNK_SIZE));
-	}
-	index->unchecked = SURPLUS_MAX;
-}
-
-/* Return the height of the newest snapshot at or below `height`; 0: none. */
-static uint64_t find_newest(struct index *index, uint64_t height)
-{
-	struct index_walk walk = index_walk(index, chunk_key(height, 0));
-	uint64_t found = index_walk_next(&walk) ? ~big_get64(walk.key.data) : 0;
-
-	index_walk_end(&walk);
-	return found;
-}
-
-/* Copy up to `room` bytes of a snapshot, from `offset` on, and set *size.
- * Return false if a chunk is missing. */
-static bool copy_bytes(struct index *index, uint64_t height, uint64_t total,
-	uint64_t offset, uint8_t *out, size_t room, size_t *size)
-{
-	uint8_t chunk[CHUNK_SIZE];
-	size_t done = 0;
-
-	while (done < room && offset + done < total) {
-		uint64_t from = offset + done;
-		size_t skip = (size_t)(from % CHUNK_SIZE);
-		struct index_key key =
-			chunk_key(height, 1 + (uint32_t)(from / CHUNK_SIZE));
-		size_t part;
-
-		if (!index_get(index, key, chunk, &part, sizeof(chunk)) ||
-			part <= skip)
-			return false;
-		part -= skip;
-		if (part > room - done)
-			part = room - done;
-		memcpy(out + done, chunk + skip, part);
-		done += part;
-	}
-	*size = done;
-	return true;
-}
-
-bool index_find_snapshot(struct index *index, uint64_t *height,
-	uint8_t header[BLOCK_HEADER_BYTES_MAX], size_t *header_size,
-	struct signature *signature, uint64_t offset, uint8_t *out,
-	size_t *size, uint64_t *total)
-{
-	uint64_t found =
-		find_newest(index, *height == 0 ? UINT64_MAX : *height);
-	uint8_t whole[AT_HEADER + BLOCK_HEADER_BYTES_MAX];
-	size_t whole_size;
-
-	if (found == 0 ||
-		!index_get(index, chunk_key(found, 0), whole, &whole_size,
-			sizeof(whole)) ||
-		whole_size < AT_HEADER || offset > big_get64(whole) ||
-		!copy_bytes(index, found, big_get64(whole), offset, out, *size,
-			size))
-		return false;
-	*height = found;
-	*total = big_get64(whole);
-	memcpy(signature->bytes, whole + AT_SIGNATURE, SIGNATURE_SIZE);
-	*header_size = whole_size - AT_HEADER;
-	memcpy(header, whole + AT_HEADER, *header_size);
-	return true;
-}
-
 /* ---- peers, proofs, evidence ---- */
 
 void index_put_peer(
@@ -620,19 +515,8 @@ static void remove_rest(struct index *index, struct index_key from, size_t keep)
 	index_walk_end(&walk);
 }
 
-/* Remove all snapshots but the newest two. */
-static void remove_old_snapshots(struct index *index)
-{
-	uint64_t newest = find_newest(index, UINT64_MAX);
-	uint64_t second = newest > 0 ? find_newest(index, newest - 1) : 0;
-
-	if (second > 0)
-		remove_rest(index, chunk_key(second - 1, 0), 0);
-}
-
 static void remove_surplus(struct index *index)
 {
-	remove_old_snapshots(index);
 	remove_rest(index, index_key_of_number(INDEX_SIGNED, 0),
 		INDEX_PRECOMMITS_MAX);
 	remove_rest(index, index_key_of_number(INDEX_CERTIFICATE, 0),

@@ -1,5 +1,5 @@
 /* store/index.h -- a LevelDB database in DIR/index to find transactions,
- * blocks, snapshots, saved peers and received transactions.
+ * blocks, saved peers and received transactions.
  *
  * The index is slightly behind the log. Transactions and blocks can be indexed
  * again from the log; everything else is only here. One thread writes, any
@@ -23,7 +23,6 @@ enum index_kind {
 	INDEX_META = 'm',     /* name -> value, such as the applied height */
 	INDEX_COMMIT = 'n',   /* number of the newest commit -> nothing */
 	INDEX_BLOCK = 't',    /* hash of a tx's or a block's id -> position */
-	INDEX_SNAPSHOT = 's', /* ~height, chunk number -> part of a snapshot */
 	INDEX_PEER = 'p',     /* node's key -> saved address */
 	INDEX_RECEIVED = 'r', /* arrival number -> hash of (wallet, id), tx */
 	INDEX_SIGNED = 'g',   /* ~height -> precommit signed by this node */
@@ -33,6 +32,8 @@ enum index_kind {
 	/* A quorum's prevotes of a mined block (pow/votes.c). Only those
 	 * of the last block are stored, in a record of kind INDEX_META. */
 	INDEX_JUSTIFIED = 'j',
+	/* No record: the extent moves on to the block of a fetched state. */
+	INDEX_SKIP = 's',
 };
 
 /* Open or create DIR/index. ERR_IN_USE: another process has it open;
@@ -62,9 +63,6 @@ void index_put_block(
  * of their transactions, too. This happens bit by bit, while new ones are
  * added. Call it again after index_open. */
 void index_forget(struct index *index, uint64_t height);
-void index_put_snapshot(struct index *index, uint64_t height,
-	struct view header, const struct signature *signature,
-	struct view bytes); /* only the newest two snapshots are kept */
 void index_put_peer(
 	struct index *index, const struct key *key, struct view entry);
 void index_remove_peer(struct index *index, const struct key *key);
@@ -105,13 +103,6 @@ bool index_find_tx(struct index *index, const struct key *wallet,
 	uint16_t *tx_index);
 bool index_find_block(
 	struct index *index, const struct hash *hash, uint64_t *height);
-/* Find the newest snapshot at or below *height (0: the newest of all), and set
- * *height to its height. Copy up to *size bytes of the snapshot to `out`, from
- * `offset` on, and set *size. *total is the size of the whole snapshot. */
-bool index_find_snapshot(struct index *index, uint64_t *height,
-	uint8_t header[BLOCK_HEADER_BYTES_MAX], size_t *header_size,
-	struct signature *signature, uint64_t offset, uint8_t *out,
-	size_t *size, uint64_t *total);
 /* Read the next record of a kind with few records (INDEX_PEER, INDEX_EVIDENCE),
  * or the next received transaction in order of arrival. `cursor` starts at 0.
  * Return false at the end. */

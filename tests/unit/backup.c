@@ -21,6 +21,7 @@
 #include "store/block_log.h"
 #include "store/directory.h"
 #include "store/index.h"
+#include "snapshot_fixture.h"
 
 enum { COPIES = RUNS_OF(10), KEPT = 2, LONGEST = 50 };
 enum { SMALL_SEGMENT = 1 << 17, LARGE_BLOCK = 50000, KILLED = 9 };
@@ -66,18 +67,17 @@ static void append(struct block_log *log)
 }
 
 /* Create the index. Unless `height` is 0, store a snapshot of the ledger at
- * that height in it. */
+ * that height, too. */
 static void make_index(const char *directory, uint64_t height)
 {
-	struct signature signature = {{0}};
 	struct index *index = NULL;
 
 	assert_int_equal(index_open(&index, directory, why), ERR_OK);
-	if (height > 0)
-		index_put_snapshot(index, height, view_text("header"),
-			&signature, view_text("state"));
 	index_commit(index, height);
 	index_close(&index);
+	if (height > 0)
+		store_snapshot(directory, height, view_text("header"),
+			&(struct signature){{0}}, view_text("state"));
 }
 
 /* Check the blocks of a backup: each begins with its height. */
@@ -170,8 +170,8 @@ TEST(missing_parts)
 	assert_int_equal(copy(&tip), ERR_OK);
 	assert_int_equal(tip, 1);
 	/* The log now begins after block 20, so a backup also needs the state
-	 * at that height. The backup fails if the index lacks that state, and
-	 * succeeds if the index has it. */
+	 * at that height. The backup fails if the node lacks that state, and
+	 * succeeds if it has it. */
 	block_log_reset(log, 20);
 	append(log);
 	block_log_close(&log);
@@ -661,6 +661,41 @@ static void damage_table(void)
  */
 TEST(a_damaged_snapshot_is_noticed_and_copied_again)
 {
+	assert_int_equal(block_log_init(from, why), ERR_OK);
+	struct block_log *log = open_small();
+	block_log_reset(log, 4);
+	append_large(log, 6);
+	make_index(from, 4);
+	/* The node has fetched this one, and has not used it. */
+	make_index(from, 9);
+	must_copy(5, 6);
+	assert_true(has_snapshot(to, 4));
+
+	damage_snapshot(to, 4);
+	assert_int_equal(backup_verify(&made, to, why), ERR_DAMAGED);
+	must_copy(5, 6);
+	assert_int_equal(backup_verify(&made, to, why), ERR_OK);
+
+	damage_snapshot(from, 4);
+	damage_snapshot(to, 4);
+	assert_int_equal(backup_make(&made, from, to, NOW, why), ERR_DAMAGED);
+	block_log_close(&log);
+}
+
+TEST(a_backup_has_the_newest_snapshot)
+{
+	struct block_log *log = start(2, 3);
+
+	assert_true(has_snapshot(to, 2));
+	make_index(from, 3);
+	must_copy(1, 3);
+	assert_true(has_snapshot(to, 3) && !has_snapshot(to, 2));
+	block_log_close(&log);
+}
+
+/* Nor can the log rebuild the index then. */
+TEST(a_damaged_index_is_noticed_and_copied_again)
+{
 	static uint8_t state[LARGE_STATE];
 	struct index *index = NULL;
 
@@ -668,9 +703,9 @@ TEST(a_damaged_snapshot_is_noticed_and_copied_again)
 	struct block_log *log = open_small();
 	block_log_reset(log, 4);
 	append_large(log, 6);
+	make_index(from, 4);
 	assert_int_equal(index_open(&index, from, why), ERR_OK);
-	index_put_snapshot(index, 4, view_text("header"),
-		&(struct signature){{0}}, view_of(state, sizeof(state)));
+	index_put_proof(index, INDEX_CHANGE, 4, view_of(state, sizeof(state)));
 	index_commit(index, 4);
 	index_close(&index);
 	/* LevelDB makes a table when it is opened again. */

@@ -15,6 +15,13 @@ enum { HEIGHT = 7, CHUNKS = 4 };
 
 static const struct hash network = {{1}};
 
+static enum err work(struct fetch *fetch, time_ms now)
+{
+	struct view bytes;
+
+	return fetch_work(fetch, &bytes, &fixture.pairs[ALICE], &network, now);
+}
+
 static void start(struct fetch *fetch, struct bus_socket **server, time_ms now)
 {
 	static const struct signers none;
@@ -22,16 +29,10 @@ static void start(struct fetch *fetch, struct bus_socket **server, time_ms now)
 	*server = bind_server(BUS_REQUEST_SERVER);
 	memset(fetch, 0, sizeof(*fetch));
 	enum err err = fetch_start(fetch, fixture.buses[ALICE], fixture.bound,
-		&fixture.pairs[SERVER].key, &none, 1, 1, HEIGHT, now);
+		&fixture.pairs[SERVER].key, &none, 1, HEIGHT, now);
 	assert_int_equal(err, ERR_OK);
 	UNTIL(is_up(fetch->socket));
-	err = fetch_work(fetch, &fixture.pairs[ALICE], &network, now);
-	assert_int_equal(err, ERR_BUSY);
-}
-
-static enum err work(struct fetch *fetch, time_ms now)
-{
-	return fetch_work(fetch, &fixture.pairs[ALICE], &network, now);
+	assert_int_equal(work(fetch, now), ERR_BUSY);
 }
 
 TEST(a_silent_peer_is_given_up)
@@ -90,5 +91,33 @@ TEST(a_slow_peer_is_given_time)
 		UNTIL(work(&fetch, now) == ERR_OK || fetch.got > i);
 	}
 	assert_int_equal(fetch.got, CHUNKS);
+	fetch_stop(&fetch, fixture.buses[ALICE]);
+}
+
+/* Several requests are open. The answers after a lost one do not count. */
+TEST(a_lost_chunk_is_requested_again)
+{
+	struct bus_socket *server;
+	struct fetch fetch;
+	time_ms now = 1000;
+
+	start(&fetch, &server, now);
+	fetch.is_certified = true;
+	fetch.hash = hash_bytes(view_text("header"));
+	answer(server, 0);
+	UNTIL(work(&fetch, now) == ERR_BUSY && fetch.got == 1);
+	assert_int_equal(fetch.asked, CHUNKS);
+
+	answer(server, 2);
+	answer(server, 3);
+	answer(server, 1);
+	UNTIL(work(&fetch, now) == ERR_BUSY && fetch.got > 1);
+	assert_int_equal(fetch.got, 2);
+
+	now += FETCH_TIMEOUT_MS;
+	assert_int_equal(work(&fetch, now), ERR_BUSY);
+	answer(server, 2);
+	answer(server, 3);
+	UNTIL(work(&fetch, now) == ERR_OK || fetch.got == CHUNKS);
 	fetch_stop(&fetch, fixture.buses[ALICE]);
 }

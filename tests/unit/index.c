@@ -15,11 +15,7 @@ TEST(a_new_index_is_empty)
 {
 	struct index *index = must_open();
 	uint64_t cursor = 0;
-	uint64_t height = 0;
-	uint64_t total;
 	uint8_t out[400];
-	struct signature signature;
-	size_t header_size;
 	size_t size = 1;
 
 	assert_int_equal(index_applied(index), 0);
@@ -27,8 +23,6 @@ TEST(a_new_index_is_empty)
 	assert_int_equal(find_block(index, 1), 0);
 	assert_false(index_next(index, INDEX_PEER, &cursor, out, &size, 400));
 	assert_false(index_next_received(index, &cursor, out, &size, 400));
-	assert_false(index_find_snapshot(index, &height, out, &header_size,
-		&signature, 0, out, &size, &total));
 	index_close(&index);
 	assert_null(index);
 	index_close(&index);
@@ -121,62 +115,6 @@ TEST(one_owner_at_a_time)
 	assert_null(other);
 	index_close(&index);
 	assert_int_equal(index_open(&other, "/nowhere/at/all", why), ERR_IO);
-}
-
-/* ---- snapshots ---- */
-
-TEST(the_newest_two_snapshots_stay)
-{
-	struct index *index = must_open();
-
-	for (uint64_t height = 100; height < 112; height++) {
-		put_snapshot(index, height);
-		index_commit(index, height);
-		assert_int_equal(find_snapshot(index, 0, 7001), height);
-		assert_int_equal(find_snapshot(index, height, 65000), height);
-		assert_int_equal(
-			find_snapshot(index, height + 5, 1 << 17), height);
-		if (height > 100)
-			assert_int_equal(
-				find_snapshot(index, height - 1, 50000),
-				height - 1);
-		if (height > 101)
-			assert_int_equal(
-				find_snapshot(index, height - 2, 50000), 0);
-	}
-	/* Put snapshot 111 a second time, and three snapshots in one commit. */
-	put_snapshot(index, 111);
-	put_snapshot(index, 113);
-	put_snapshot(index, 115);
-	index_commit(index, 115);
-	index_close(&index);
-	index = must_open();
-	assert_int_equal(find_snapshot(index, 0, 50000), 115);
-	assert_int_equal(find_snapshot(index, 114, 50000), 113);
-	assert_int_equal(find_snapshot(index, 112, 50000), 0);
-	index_close(&index);
-}
-
-TEST(reading_past_a_snapshot)
-{
-	struct index *index = must_open();
-	uint8_t header[BLOCK_HEADER_BYTES_MAX];
-	uint8_t out[10];
-	struct signature signature;
-	uint64_t height = 0;
-	uint64_t total;
-	size_t header_size;
-	size_t size = sizeof(out);
-
-	put_snapshot(index, 6);
-	index_commit(index, 6);
-	assert_true(index_find_snapshot(index, &height, header, &header_size,
-		&signature, 1, out, &size, &total));
-	assert_int_equal(size, 0);
-	assert_int_equal(total, 1);
-	assert_false(index_find_snapshot(index, &height, header, &header_size,
-		&signature, 2, out, &size, &total));
-	index_close(&index);
 }
 
 /* ---- peers and received transactions ---- */

@@ -52,7 +52,7 @@ static void fill_some(void)
 			index_commit(index, i);
 		}
 	}
-	put_snapshot(index, TXS);
+	put_large(index, TXS);
 	index_commit(index, TXS);
 	index_close(&index);
 }
@@ -82,7 +82,7 @@ static void read_everything(void)
 	for (uint64_t i = 1; i <= TXS; i++)
 		must(find_tx(index, i) == (i <= applied ? i : 0));
 	must(list_received(index, list, 20) == applied / COMMIT_TXS);
-	find_snapshot(index, 0, 30000);
+	find_large(index, TXS);
 	index_close(&index);
 }
 
@@ -242,7 +242,7 @@ static void has_all_but_the_last(void)
 	must(index_open(&index, top, why) == ERR_OK);
 	must(warns == (strstr(why, "dropped") != NULL));
 	must(find_tx(index, TXS) == TXS);
-	must(find_snapshot(index, 0, 30000) == 0);
+	must(!find_large(index, TXS));
 	index_close(&index);
 	read_everything();
 }
@@ -328,7 +328,7 @@ static void commit_without_room(void)
 	must(index_open(&index, top, why) == ERR_OK);
 	signal(SIGXFSZ, SIG_IGN);
 	setrlimit(RLIMIT_FSIZE, &no_room);
-	put_snapshot(index, TXS + 5);
+	put_large(index, TXS + 5);
 	index_commit(index, TXS + 5);
 }
 

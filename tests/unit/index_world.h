@@ -105,62 +105,31 @@ static inline uint64_t find_block(struct index *index, uint64_t number)
 	return index_find_block(index, &hash, &height) ? height : 0;
 }
 
-enum { SNAPSHOT_MAX = 200000 };
+enum { LARGE_RECORD = 130816 };
 
-static inline size_t snapshot_of(uint64_t height, uint8_t out[SNAPSHOT_MAX])
+/* Store a record that spans several blocks of LevelDB's log. */
+static inline void put_large(struct index *index, uint64_t height)
 {
-	static const size_t sizes[] = {1, 32703, 32704, 32705, 130816, 199999};
-	size_t size = sizes[height % 6];
+	static uint8_t bytes[LARGE_RECORD];
 
-	fill(out, size, height);
-	return size;
+	fill(bytes, sizeof(bytes), height);
+	index_put_proof(
+		index, INDEX_CHANGE, height, view_of(bytes, sizeof(bytes)));
 }
 
-static inline void put_snapshot(struct index *index, uint64_t height)
+/* Return true if that record is there, and check its content. */
+static inline bool find_large(struct index *index, uint64_t height)
 {
-	static uint8_t bytes[SNAPSHOT_MAX];
-	uint8_t header[BLOCK_HEADER_BYTES_MAX];
-	struct signature signature;
+	static uint8_t want[LARGE_RECORD], got[LARGE_RECORD];
+	size_t size;
 
-	fill(&signature, sizeof(signature), height);
-	fill(header, sizeof(header), height);
-	index_put_snapshot(index, height, view_of(header, height % 401),
-		&signature, view_of(bytes, snapshot_of(height, bytes)));
-}
-
-/* Read the newest snapshot up to `height` in parts, and check its content. If
- * `height` is 0, read the newest of all. Return its height; 0: none. */
-static inline uint64_t find_snapshot(
-	struct index *index, uint64_t height, size_t part)
-{
-	static uint8_t want[SNAPSHOT_MAX];
-	static uint8_t got[SNAPSHOT_MAX];
-	uint8_t want_header[BLOCK_HEADER_BYTES_MAX];
-	uint8_t header[BLOCK_HEADER_BYTES_MAX];
-	struct signature want_signature;
-	struct signature signature;
-	size_t header_size;
-	uint64_t total = 1;
-	uint64_t at = 0;
-
-	while (at < total) {
-		size_t size = part;
-
-		if (!index_find_snapshot(index, &height, header, &header_size,
-			    &signature, at, got + at, &size, &total))
-			return 0;
-		assert_true(size > 0 && size <= part);
-		at += size;
-	}
-	assert_int_equal(at, total);
-	assert_int_equal(total, snapshot_of(height, want));
-	assert_memory_equal(got, want, total);
-	fill(&want_signature, sizeof(want_signature), height);
-	assert_memory_equal(&signature, &want_signature, sizeof(signature));
-	fill(want_header, sizeof(want_header), height);
-	assert_int_equal(header_size, height % 401);
-	assert_memory_equal(header, want_header, header_size);
-	return height;
+	if (!index_find_proof(
+		    index, INDEX_CHANGE, height, got, &size, sizeof(got)))
+		return false;
+	fill(want, sizeof(want), height);
+	assert_int_equal(size, sizeof(want));
+	assert_memory_equal(got, want, size);
+	return true;
 }
 
 static inline void put_received(struct index *index, uint64_t number)

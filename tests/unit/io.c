@@ -8,6 +8,7 @@
 
 #include "replica/cache.h"
 #include "certificate_builder.h"
+#include "snapshot_fixture.h"
 
 /* Number of directories that this thread has synced. */
 static _Thread_local unsigned directory_syncs;
@@ -258,15 +259,12 @@ TEST(stored_prevotes_are_loaded)
 }
 
 /* A new index gets all blocks of the log, also those that the replica no longer
- * holds in memory. */
+ * holds in memory, and those before the snapshot. */
 TEST(a_new_index_has_every_block)
 {
 	const struct key *alice = &keys_of(ALICE)->key;
 	uint64_t every = CACHE_BLOCKS_MAX + 10, tip = 2 * every - 2;
-	uint64_t height, total;
-	uint8_t header[BLOCK_HEADER_BYTES_MAX], small[1];
-	size_t header_size, size = sizeof(small);
-	struct signature signature;
+	uint64_t height;
 	struct index *index;
 	struct hash hash;
 	uint16_t place;
@@ -296,10 +294,7 @@ TEST(a_new_index_has_every_block)
 		assert_int_equal(height, i);
 	}
 
-	height = 0;
-	assert_true(index_find_snapshot(index, &height, header, &header_size,
-		&signature, 0, small, &size, &total));
-	assert_int_equal(height, every);
+	assert_true(has_snapshot(top, every));
 	index_close(&index);
 }
 
@@ -319,9 +314,7 @@ TEST(the_index_shows_which_blocks_it_lacks)
 	assert_int_equal(extent.since, 1);
 
 	assert_int_equal(io_open_block(bench.io, 2, bytes, &block), ERR_OK);
-	job = index_job_new(INDEX_SNAPSHOT, BLOCKS + 9, view_text("a state"));
-	job->header_size = block.header_bytes.size;
-	memcpy(job->header, block.header_bytes.data, job->header_size);
+	job = index_job_new(INDEX_SKIP, BLOCKS + 9, block.header_bytes);
 	io_index(bench.io, job);
 	io_close(&bench.io);
 
@@ -331,65 +324,6 @@ TEST(the_index_shows_which_blocks_it_lacks)
 	assert_int_equal(extent.since, block.header.time);
 	assert_int_equal(extent.until, block.header.time);
 	index_close(&index);
-}
-
-/* A snapshot in another format is not damaged: the node keeps its blocks, and
- * does not start. */
-TEST(a_snapshot_of_another_release)
-{
-	static uint8_t bytes[1 << 16];
-	uint8_t header[BLOCK_HEADER_BYTES_MAX];
-	size_t header_size, size = sizeof(bytes);
-	uint64_t height = 0, total;
-	struct signature signature;
-	struct index *index;
-
-	bench.keep_blocks = 10;
-	make_ledger();
-	bench.keep_blocks = 0;
-
-	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
-	assert_true(index_find_snapshot(index, &height, header, &header_size,
-		&signature, 0, bytes, &size, &total));
-	assert_int_equal(size, total);
-	bytes[3]--; /* the format, after a size and the head's length */
-	index_put_snapshot(index, height, view_of(header, header_size),
-		&signature, view_of(bytes, size));
-	index_commit(index, index_applied(index));
-	index_close(&index);
-
-	assert_int_equal(open_io(), ERR_VERSION);
-	assert_non_null(strstr(bench.why, "format of another release"));
-	assert_log(BLOCKS + 1, 0);
-}
-
-/* Nodes that lack the blocks before the engine's log fetch a state there, so it
- * must be one of the two that the index keeps. */
-TEST(the_engine_offers_a_state_that_exists)
-{
-	bench.keep_blocks = 10;
-	make_ledger();
-	bench.keep_blocks = 0;
-	start_io();
-
-	const struct replica *replica = bench.io->replica;
-	time_ms until = clock_monotonic() + DEADLINE_MS;
-	assert_int_equal(replica_log_base(replica), BLOCKS);
-
-	for (uint64_t i = 1; i <= 20; i++) {
-		assert_int_equal(io_submit(bench.io, NULL,
-					 small_signed_tx(BLOCKS + i), i),
-			ERR_OK);
-		until_final(bench.final + 1);
-	}
-
-	for (uint64_t height = BLOCKS + 5; height <= BLOCKS + 10; height += 5)
-		io_index(bench.io, index_job_new(INDEX_SNAPSHOT, height,
-					   view_text("a state")));
-	while (replica_log_base(replica) != BLOCKS + 5) {
-		assert_true(clock_monotonic() < until);
-		work();
-	}
 }
 
 /* A client waits until its transaction is stored. It gets the answer even if

@@ -154,6 +154,21 @@ UNUSED static struct view large_signed_tx(uint64_t number)
 	return signed_tx(ALICE);
 }
 
+/* Let the node store a state at this height, which nobody can load. */
+UNUSED static void store_state(uint64_t height)
+{
+	struct block_ref block = {.header_bytes = view_text("header")};
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+
+	io_snapshots_write(
+		bench.io, SOURCE_OWN, height, 0, view_text("a state"));
+	io_snapshots_command(bench.io, SOURCE_OWN, SNAPSHOT_JOB_KEEP, &block);
+	while (bench.io->snapshot_height != height) {
+		assert_true(clock_monotonic() < until);
+		work();
+	}
+}
+
 /* Make a ledger: first the block that a new leader adds, then BLOCKS others. */
 UNUSED static void make_ledger(void)
 {

@@ -160,7 +160,7 @@ TEST(an_invented_change)
 	claim_epoch(2, 1, 1);
 	let_pass(ELECTION_MS);
 	assert_fetches(2, 1);
-	assert_false(catchup_accepts(self.replica, old, &made));
+	assert_false(replica_accepts(self.replica, &made, state_epoch(old)));
 }
 
 /* Nor does the invented change keep node 0 from the state that its leader
@@ -176,7 +176,7 @@ TEST(an_invented_change_and_a_true_state)
 	assert_fetches(2, 1);
 	let_pass(10 * ELECTION_MS);
 	assert_fetches(1, 9);
-	assert_true(catchup_accepts(self.replica, offered, &made));
+	assert_true(replica_accepts(self.replica, &made, state_epoch(offered)));
 }
 
 /* One of two members may be down by now. So node 0 asks them by turns. */
@@ -224,9 +224,9 @@ TEST(a_missed_change)
 	claim_epoch(2, 2, 2);
 	let_pass(ELECTION_MS);
 	assert_fetches(2, 2);
-	assert_false(catchup_accepts(self.replica, state, &made));
+	assert_false(replica_accepts(self.replica, &made, state_epoch(state)));
 	(void)build_as(&self.maker, 1, self.tick.wall + 2, true);
-	assert_true(catchup_accepts(self.replica, state, &made));
+	assert_true(replica_accepts(self.replica, &made, state_epoch(state)));
 }
 
 /* Let leader 1 append the next block, and let the other nodes sign it. */

@@ -105,15 +105,22 @@ static enum restore_action on_snapshot(uint64_t base, uint64_t tip,
 	static uint8_t bytes[1 << 20];
 	struct stored_snapshot snapshot = {block->header_bytes,
 		block->signature,
-		view_of(bytes,
-			state_save(chain_state(self.maker.chain), bytes)),
-		logged};
+		state_save(chain_state(self.maker.chain), bytes), logged};
 
 	free(self.memory);
 	self.disk.base = base;
 	self.disk.tip = tip;
 	init_replica("raft", MINE_NEVER);
-	return replica_restore_snapshot(self.replica, &snapshot).action;
+
+	struct restore_verdict verdict =
+		replica_restore_snapshot(self.replica, &snapshot);
+	while (verdict.action == RESTORE_LOAD) {
+		size_t offset = replica_load_offset(self.replica);
+
+		verdict = replica_restore_state(self.replica, &snapshot,
+			view_of(bytes + offset, snapshot.size - offset));
+	}
+	return verdict.action;
 }
 
 TEST(the_log_must_continue_the_snapshot)

@@ -196,7 +196,7 @@ TEST(damage_is_found)
 	assert_int_equal(snapshot_file_verify(&disk, 1), ERR_OK);
 
 	snapshot_file_name(name, 2);
-	strcpy(fake->names.items[0].text, name);
+	memcpy(fake->names.items[0].text, name, sizeof(name));
 	assert_int_equal(snapshot_file_verify(&disk, 2), ERR_DAMAGED);
 	assert_int_equal(snapshot_file_verify(&disk, 1), ERR_NOT_FOUND);
 	fake_disk_free(fake);

@@ -48,18 +48,10 @@ TEST(a_full_disk_takes_nothing_new)
 		io_submit(bench.io, NULL, large_signed_tx(900), 1), ERR_OK);
 }
 
-/* Let the node store states at these heights, and wait for the second one. */
 static void make_states(uint64_t first, uint64_t second)
 {
-	time_ms until = clock_monotonic() + DEADLINE_MS;
-	io_index(bench.io,
-		index_job_new(INDEX_SNAPSHOT, first, view_text("a state")));
-	io_index(bench.io,
-		index_job_new(INDEX_SNAPSHOT, second, view_text("a state")));
-	while (bench.io->snapshot_height != second) {
-		assert_true(clock_monotonic() < until);
-		work();
-	}
+	store_state(first);
+	store_state(second);
 }
 
 /* A log that is too large loses its oldest blocks, but none after the older of

@@ -9,7 +9,6 @@
 #include "gen/peer.h"
 #include "ledger/envelope.h"
 #include "service/log.h"
-#include "service/memory.h"
 
 /* Find a block to attach to a message, in the replica's memory or in the log. A
  * block from the log, or a header without its body, is copied to room. */
@@ -70,18 +69,6 @@ static void keep(struct io *io, enum index_kind kind,
 	io_index(io, index_job_new(kind, effect->height, effect->bytes));
 }
 
-static void keep_snapshot(struct io *io, const struct replica_effect *effect)
-{
-	struct index_job *job =
-		index_job_new(INDEX_SNAPSHOT, effect->height, effect->bytes);
-	CHECK(effect->block.header_bytes.size <= sizeof(job->header));
-	job->header_size = effect->block.header_bytes.size;
-	memcpy(job->header, effect->block.header_bytes.data, job->header_size);
-	job->signature = effect->block.signature;
-	memory_release(effect->bytes); /* unused until the next snapshot */
-	io_index(io, job);
-}
-
 static void keep_certificate(struct io *io, const struct replica_effect *effect)
 {
 	uint8_t proof[CERTIFIED_BYTES_MAX];
@@ -124,8 +111,12 @@ static void keep_evidence(struct io *io, const struct replica_effect *effect)
 
 static void store(struct io *io, const struct replica_effect *effect)
 {
-	if (effect->type == REPLICA_EFFECT_SNAPSHOT)
-		keep_snapshot(io, effect);
+	if (effect->type == REPLICA_EFFECT_SNAPSHOT_PART)
+		io_snapshots_write(io, SOURCE_OWN, effect->height,
+			effect->offset, effect->bytes);
+	else if (effect->type == REPLICA_EFFECT_SNAPSHOT)
+		io_snapshots_command(
+			io, SOURCE_OWN, SNAPSHOT_JOB_KEEP, &effect->block);
 	else if (effect->type == REPLICA_EFFECT_JUSTIFIED)
 		keep(io, INDEX_JUSTIFIED, effect);
 	else if (io->config.engine->mines)
@@ -303,6 +294,7 @@ static void dispatch(struct io *io, const struct replica_effect *effect)
 	case REPLICA_EFFECT_CONTRADICTION:
 		io_on_contradiction(io, effect);
 		return;
+	case REPLICA_EFFECT_SNAPSHOT_PART:
 	case REPLICA_EFFECT_SNAPSHOT:
 	case REPLICA_EFFECT_JUSTIFIED:
 	case REPLICA_EFFECT_SIGNED:

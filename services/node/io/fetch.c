@@ -1,38 +1,53 @@
-/* node/io/fetch.c -- replace this node's state by a peer's snapshot.
+/* node/io/fetch.c -- get a peer's snapshot, to replace this node's state.
  *
  * The peer may lie. So a quorum of the members must have signed the snapshot's
  * block, and the state must match the state root in that block. Before both are
- * checked, this node changes nothing. Then it stores the snapshot in the index,
- * and after that it empties the log, which continues after the snapshot's
- * block. If the node crashes between these two steps, io_open restores the
- * newest state from which the log continues.
+ * checked, the snapshot is only a draft. Then it gets its name, the replica
+ * loads it (io_load), and after that the log is emptied, to continue after the
+ * snapshot's block. If the node crashes between these steps, io_open restores
+ * the newest state from which the log continues.
  */
 #include "io_state.h"
 
-#include <string.h>
-
-#include "base/check.h"
 #include "clock/clock.h"
 #include "service/log.h"
-#include "service/memory.h"
 
 enum { FETCH_AGAIN_MS = 1000 };
 
 void io_fetch_stop(struct io *io)
 {
-	fetch_stop(&io->fetch, io->config.bus);
+	struct state_fetch *fetched = &io->fetched;
+
+	if (fetched->download.got > 0)
+		io_snapshots_command(
+			io, SOURCE_FETCHED, SNAPSHOT_JOB_DROP, NULL);
+	fetch_stop(&fetched->download, io->config.bus);
+	snapshot_file_close(&fetched->file);
+	fetched->phase = FETCH_IDLE;
+}
+
+static void give_up(struct io *io, enum err err)
+{
+	log_warn("snapshot",
+		"the state at height %llu is not taken: %s. Another member is "
+		"asked",
+		(unsigned long long)io->fetched.download.height, err_text(err));
+	io_fetch_stop(io);
 }
 
 static bool is_wanted(const struct io *io)
 {
 	uint64_t task = io->wanted.task;
-	return task != 0 && replica_fetching(io->replica) == task;
+	return task != 0 && replica_fetching(io->replica) == task &&
+	       !replica_is_halted(io->replica);
 }
 
 static void begin(struct io *io)
 {
 	const struct io_config *config = &io->config;
 	struct wanted_state *wanted = &io->wanted;
+
+	io_fetch_stop(io);
 
 	/* A learner asks its nearest member first. If that fails, it asks the
 	 * member that the engine named, and so on by turns. Other nodes ask
@@ -49,112 +64,145 @@ static void begin(struct io *io)
 		(unsigned long long)wanted->height, peer->name);
 	struct signers signers;
 	io_signers(io, &signers);
-	enum err err = fetch_start(&io->fetch, config->bus, peer->request,
-		&peer->key, &signers, config->engine->chain, wanted->task,
+	enum err err = fetch_start(&io->fetched.download, config->bus,
+		peer->request, &peer->key, &signers, config->engine->chain,
 		wanted->height, clock_monotonic());
-	if (err != ERR_OK)
+	if (err == ERR_OK)
+		io->fetched.phase = FETCH_DOWNLOADING;
+	else
 		log_warn("snapshot", "cannot ask %s: %s", peer->name,
 			err_text(err));
 }
 
-/* Start the download that a REPLICA_EFFECT_FETCH requests. If an earlier
- * snapshot is complete and still being stored, the new download starts after
- * that. */
+/* An engine that loses patience asks again. If it asks for the same, the
+ * download goes on. A complete one is checked in any case, and serves the new
+ * task if the height is the same. */
 void io_fetch_start(struct io *io, const struct replica_effect *effect)
 {
-	const struct fetch *fetch = &io->fetch;
+	enum fetch_phase phase = io->fetched.phase;
+	bool is_same = io->wanted.height == effect->height &&
+		       key_equal(&io->wanted.from, &effect->to);
+
 	io->wanted = (struct wanted_state){
 		.task = effect->task,
 		.height = effect->height,
 		.from = effect->to,
 	};
-	if (!fetch->active || fetch->socket != NULL)
+	if (phase == FETCH_IDLE || (phase == FETCH_DOWNLOADING && !is_same))
 		begin(io);
+}
+
+struct bus_socket *io_fetch_socket(const struct io *io)
+{
+	return io_snapshots_have_room(io) ? io->fetched.download.socket : NULL;
 }
 
 time_ms io_fetch_at(const struct io *io)
 {
-	const struct fetch *fetch = &io->fetch;
-	if (fetch->active)
-		return fetch->socket != NULL ? fetch->deadline : INT64_MAX;
-	return is_wanted(io) ? io->wanted.again_at : INT64_MAX;
+	if (io->fetched.phase == FETCH_IDLE)
+		return is_wanted(io) ? io->wanted.again_at : INT64_MAX;
+	return io_fetch_socket(io) != NULL ? io->fetched.download.deadline
+					   : INT64_MAX;
 }
 
-static enum err check_state(const struct io *io, const struct header *header)
+/* Check what the first chunk says, before anything is written. A false size
+ * costs half of the disk's room at most, and only until the trial. */
+static enum err check_first(struct io *io)
 {
-	const struct fetch *fetch = &io->fetch;
-	size_t size = replica_check_bytes(io->replica);
-	void *memory = memory_new(size);
-	enum err err = replica_check_snapshot(io->replica, header,
-		view_of(fetch->bytes, fetch->total), memory);
-	memory_free(memory, size);
-	return err;
-}
-
-static enum err open_header(const struct io *io, struct block_ref *block)
-{
-	const struct fetch *fetch = &io->fetch;
+	const struct fetch *download = &io->fetched.download;
 	const struct hash *network = &io->config.genesis->network;
+	struct block_ref *block = &io->fetched.block;
+
+	if (download->total > snapshot_room(&io->snapshots.worker.disk) / 2)
+		return ERR_DISK;
 	enum err err = block_open_header(block,
-		view_of(fetch->header, fetch->header_size), &fetch->signature,
-		network);
+		view_of(download->header, download->header_size),
+		&download->signature, network);
 	return err == ERR_OK ? block_verify(block, network) : err;
 }
 
-/* Continue the download. ERR_OK: it is complete, the header is signed, and the
- * state matches the header's root. */
-static enum err work(struct io *io)
+/* Pass the chunks that have arrived to the disk. Return as fetch_work does. */
+static enum err download(struct io *io)
 {
-	struct block_ref block;
-	enum err err = fetch_work(&io->fetch, io->config.self,
-		&io->config.genesis->network, clock_monotonic());
-	if (err == ERR_OK)
-		err = open_header(io, &block);
-	return err == ERR_OK ? check_state(io, &block.header) : err;
+	struct fetch *download = &io->fetched.download;
+	enum err err = ERR_BUSY;
+
+	while (err == ERR_BUSY && io_snapshots_have_room(io)) {
+		uint64_t offset = download->got;
+		struct view bytes;
+
+		err = fetch_work(download, &bytes, io->config.self,
+			&io->config.genesis->network, clock_monotonic());
+		if (bytes.size == 0)
+			break;
+
+		enum err refusal = offset == 0 ? check_first(io) : ERR_OK;
+		if (refusal != ERR_OK)
+			return refusal;
+		io_snapshots_write(
+			io, SOURCE_FETCHED, download->height, offset, bytes);
+	}
+	return err;
 }
 
 void io_fetch_work(struct io *io)
 {
-	struct fetch *fetch = &io->fetch;
+	struct state_fetch *fetched = &io->fetched;
 
 	/* The engine requests a snapshot only once, so restart a failed
 	 * download. */
-	if (!fetch->active && is_wanted(io) &&
-		!replica_is_halted(io->replica) &&
+	if (fetched->phase == FETCH_IDLE && is_wanted(io) &&
 		clock_monotonic() >= io->wanted.again_at)
 		begin(io);
-	if (!fetch->active || fetch->socket == NULL)
-		return;
-
-	enum err err = work(io);
-	if (err == ERR_BUSY)
-		return;
-	if (err != ERR_OK) {
-		log_warn("snapshot",
-			"the state at height %llu is not taken: %s. Another "
-			"member is asked",
-			(unsigned long long)fetch->height, err_text(err));
+	if (fetched->phase == FETCH_DOWNLOADING && !is_wanted(io))
 		io_fetch_stop(io);
-		return;
+
+	enum err err =
+		fetched->phase == FETCH_DOWNLOADING ? download(io) : ERR_BUSY;
+	if (fetched->download.got > 0 && (err == ERR_OK || err == ERR_BUSY) &&
+		io->snapshots.feeds[SOURCE_FETCHED].has_failed)
+		err = ERR_IO;
+
+	if (err == ERR_OK) {
+		bus_drop(io->config.bus, &fetched->download.socket);
+		io_snapshots_command(
+			io, SOURCE_FETCHED, SNAPSHOT_JOB_TRY, &fetched->block);
+		fetched->phase = FETCH_CHECKING;
+	} else if (err != ERR_BUSY) {
+		give_up(io, err);
 	}
-
-	struct index_job *job = index_job_new(INDEX_SNAPSHOT, fetch->height,
-		view_of(fetch->bytes, fetch->total));
-	memcpy(job->header, fetch->header, fetch->header_size);
-	job->header_size = fetch->header_size;
-	job->signature = fetch->signature;
-
-	bus_drop(io->config.bus, &fetch->socket);
-	io_index(io, job);
 }
 
-bool io_fetch_is_done(
-	const struct io *io, uint64_t height, struct block_ref *block)
+bool io_fetch_is_usable(const struct io *io)
 {
-	const struct fetch *fetch = &io->fetch;
-	if (!fetch->active || fetch->socket != NULL || fetch->height != height)
-		return false;
-	enum err err = open_header(io, block);
-	CHECK(err == ERR_OK); /* verified before */
-	return true;
+	const struct state_fetch *fetched = &io->fetched;
+
+	return is_wanted(io) && io->wanted.height == fetched->download.height &&
+	       replica_accepts(
+		       io->replica, &fetched->block.header, fetched->epoch);
+}
+
+void io_fetch_on_job(struct io *io, const struct snapshot_job *job)
+{
+	struct state_fetch *fetched = &io->fetched;
+
+	/* io_fetch_work handles a failure of the disk. */
+	if (fetched->phase != FETCH_CHECKING || job->error != 0 ||
+		job->serial != io->snapshots.feeds[SOURCE_FETCHED].serial)
+		return;
+	if (job->command == SNAPSHOT_JOB_PUBLISH)
+		fetched->phase = FETCH_STORED;
+	if (job->command != SNAPSHOT_JOB_TRY)
+		return;
+
+	fetched->epoch = job->epoch;
+	if (job->err != ERR_OK)
+		give_up(io, job->err);
+	else if (!is_wanted(io))
+		io_fetch_stop(io);
+	else if (!io_fetch_is_usable(io))
+		give_up(io, ERR_BEHIND);
+	else
+		io_snapshots_command(
+			io, SOURCE_FETCHED, SNAPSHOT_JOB_PUBLISH, NULL);
 }

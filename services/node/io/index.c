@@ -46,9 +46,8 @@ static void index_block(struct io *io, uint64_t height, struct view bytes,
 	io_index(io, job);
 }
 
-/* Read the blocks up to height that the index lacks from the log, and pass them
- * to the indexer. After a restart, many blocks become final at once. */
-static void index_from_log(struct io *io, uint64_t height)
+/* After a restart, many blocks become final at once. */
+void io_index_log(struct io *io, uint64_t height)
 {
 	if (io->handled_final >= height)
 		return;
@@ -57,10 +56,12 @@ static void index_from_log(struct io *io, uint64_t height)
 	CHECK(bytes != NULL);
 
 	uint64_t applied = index_applied(io->index);
-	for (uint64_t h = io->handled_final + 1; h <= height; h++) {
+	if (applied < io->handled_final)
+		applied = io->handled_final;
+	for (uint64_t h = applied + 1; h <= height; h++) {
 		size_t size;
 		struct block_ref block;
-		if (h <= applied || io_block(io, h, bytes, &size) != ERR_OK)
+		if (io_block(io, h, bytes, &size) != ERR_OK)
 			continue;
 		enum err err = block_open(&block, view_of(bytes, size),
 			&io->config.genesis->network);
@@ -69,6 +70,7 @@ static void index_from_log(struct io *io, uint64_t height)
 	}
 
 	free(bytes);
+	io->handled_final = height;
 }
 
 void io_finalise(struct io *io, const struct replica_effect *effect)
@@ -76,7 +78,7 @@ void io_finalise(struct io *io, const struct replica_effect *effect)
 	/* The replica has no bytes of an old block: they are only in the
 	 * log. */
 	bool is_old = effect->block.bytes.size == 0;
-	index_from_log(io, is_old ? effect->height : effect->height - 1);
+	io_index_log(io, is_old ? effect->height : effect->height - 1);
 	if (!is_old)
 		index_block(io, effect->height, effect->block.bytes,
 			&effect->block.hash);

@@ -109,13 +109,9 @@ static void put(struct indexer *indexer, const struct index_job *job)
 	case INDEX_BLOCK:
 		put_block(indexer, job);
 		return;
-	case INDEX_SNAPSHOT:
-		index_put_snapshot(indexer->index, job->height,
-			view_of(job->header, job->header_size), &job->signature,
-			bytes);
+	case INDEX_SKIP:
 		if (job->height > indexer->extent.height)
-			extend(indexer, view_of(job->header, job->header_size),
-				job->height, job->height + 1);
+			extend(indexer, bytes, job->height, job->height + 1);
 		return;
 	case INDEX_RECEIVED:
 		put_received(indexer, job);

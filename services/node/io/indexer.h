@@ -13,18 +13,15 @@
 
 /* A record to write, with its content in `bytes`. INDEX_BLOCK: a final block,
  * whose transactions are indexed, too. INDEX_PEER without bytes: remove the
- * peer. INDEX_COMMIT, without bytes: commit the index now. */
+ * peer. INDEX_COMMIT, without bytes: commit the index now. INDEX_SKIP: the
+ * header of a fetched snapshot's block. */
 struct index_job {
 	struct index_job *next; /* next job in the sender's list */
 	enum index_kind command;
 	uint64_t height;
-	uint64_t token;             /* INDEX_RECEIVED: the request's token */
-	struct hash hash;           /* INDEX_BLOCK: the block's hash */
-	struct key key;             /* INDEX_PEER, INDEX_EVIDENCE: node's key */
-	struct signature signature; /* INDEX_SNAPSHOT: signature of its block */
-	size_t header_size;
-	uint8_t header[BLOCK_HEADER_BYTES_MAX]; /* INDEX_SNAPSHOT: header of its
-						   block */
+	uint64_t token;   /* INDEX_RECEIVED: the request's token */
+	struct hash hash; /* INDEX_BLOCK: the block's hash */
+	struct key key;   /* INDEX_PEER, INDEX_EVIDENCE: node's key */
 	size_t size;
 	uint8_t bytes[];
 };

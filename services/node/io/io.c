@@ -47,26 +47,6 @@ static void take_log_jobs(struct io *io)
 		io_step(io, &event);
 }
 
-/* A snapshot is durable now. If it was fetched, it replaces this node's
- * state. */
-static void take_snapshot(struct io *io, uint64_t height)
-{
-	const struct fetch *fetch = &io->fetch;
-	struct block_ref block;
-	io_compact(io, height);
-	take_later(io);
-	if (!io_fetch_is_done(io, height, &block))
-		return;
-	struct replica_event event = {
-		.type = REPLICA_EVENT_FETCHED,
-		.fetched.task = fetch->task,
-		.fetched.block = &block,
-		.fetched.state = view_of(fetch->bytes, fetch->total),
-	};
-	io_step(io, &event);
-	io_fetch_stop(io);
-}
-
 static void take_justified(struct io *io, struct view certificate)
 {
 	struct replica_event event = {
@@ -91,9 +71,7 @@ static void take_index_jobs(struct io *io)
 {
 	struct index_job *job;
 	while ((job = next_indexed(io)) != NULL) {
-		if (job->command == INDEX_SNAPSHOT)
-			take_snapshot(io, job->height);
-		else if (job->command == INDEX_RECEIVED)
+		if (job->command == INDEX_RECEIVED)
 			io->config.on_received(io->config.context, job->token);
 		else if (job->command == INDEX_JUSTIFIED)
 			take_justified(io, view_of(job->bytes, job->size));
@@ -150,6 +128,7 @@ bool io_work(struct io *io)
 		io_take_verified(io);
 	}
 	take_index_jobs(io);
+	io_take_snapshot_jobs(io);
 	take_nonces(io);
 	take_etcd_answer(io);
 
@@ -199,6 +178,7 @@ void io_flush(struct io *io)
 	io_slash_work(io, time);
 	io_space_work(io, time);
 	io_scrub_work(io, time);
+	io_slice_work(io);
 
 	take_later(io);
 	if (time >= io->index_commit_at)
@@ -213,8 +193,8 @@ size_t io_sockets(
 	size_t count = 0;
 	if (io->peer_server != NULL && !replica_is_halted(io->replica))
 		sockets[count++] = io->peer_server;
-	if (io->fetch.socket != NULL)
-		sockets[count++] = io->fetch.socket;
+	if (io_fetch_socket(io) != NULL)
+		sockets[count++] = io_fetch_socket(io);
 	return count;
 }
 
@@ -237,5 +217,7 @@ time_ms io_timeout(const struct io *io)
 		at = io_fetch_at(io);
 	if (io_scrub_at(io) < at)
 		at = io_scrub_at(io);
+	if (io_slice_at(io) < at)
+		at = io_slice_at(io);
 	return at <= now ? 0 : at - now;
 }

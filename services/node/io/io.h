@@ -92,6 +92,11 @@ time_ms io_timeout(const struct io *io);
 /* Process finished jobs, due timers and some messages. True if more wait. */
 bool io_work(struct io *io);
 
+/* Call this after each round. If a fetched snapshot is ready to replace the
+ * state, load a part of it. True: the state is unusable. Then call this again,
+ * and no other function of this header before it returns false. */
+bool io_load(struct io *io);
+
 /* Submit a transaction of a client, whose authenticated key is `client` (zeros:
  * it is not enrolled); on_submit_result is called with `token` and
  * the result. An error is returned at once, without on_submit_result, if the

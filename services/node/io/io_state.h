@@ -12,6 +12,7 @@
 #include "node/peers/members.h"
 #include "report.h"
 #include "scrub.h"
+#include "snapshots.h"
 #include "space.h"
 #include "io.h"
 #include "service/verifier.h"
@@ -39,6 +40,22 @@ struct wanted_state {
 	struct key from;
 	uint32_t tries;
 	time_ms again_at; /* when to restart a failed download */
+};
+
+enum fetch_phase {
+	FETCH_IDLE,
+	FETCH_DOWNLOADING,
+	FETCH_CHECKING, /* the worker tries it, and then gives it its name */
+	FETCH_STORED,   /* io_load takes over */
+};
+
+/* A peer's snapshot on its way to the replica. */
+struct state_fetch {
+	enum fetch_phase phase;
+	struct fetch download;
+	struct block_ref block;    /* borrows from `download` */
+	struct epoch epoch;        /* that of the state, after its trial */
+	struct snapshot_file file; /* open while the replica loads it */
 };
 
 /* The members after all changes that this node can prove. */
@@ -73,7 +90,8 @@ struct io {
 	struct links *links; /* own_links, or those of the first chain */
 	struct links own_links;
 	struct io *second; /* the second chain's I/O loop, or NULL */
-	struct fetch fetch;
+	struct io_snapshots snapshots;
+	struct state_fetch fetched;
 	struct wanted_state wanted;
 	struct replica_effects effects;
 	bool is_stepping; /* `effects` is being filled or dispatched */
@@ -128,6 +146,8 @@ struct view io_signed_before(
 
 /* Pass a record to the indexer, which commits it within INDEX_COMMIT_MS. */
 void io_index(struct io *io, struct index_job *job);
+/* Index the log's final blocks up to `height`, if the index lacks them. */
+void io_index_log(struct io *io, uint64_t height);
 /* Index the blocks that a REPLICA_EFFECT_FINAL makes final. */
 void io_finalise(struct io *io, const struct replica_effect *effect);
 
@@ -164,10 +184,12 @@ void io_fetch_work(struct io *io);
 /* Return the time at which io_fetch_work must run, even if no message
  * arrives. */
 time_ms io_fetch_at(const struct io *io);
-/* True if the snapshot of this height, which is durable now, is the downloaded
- * one. Fill in its block. io_fetch_stop must follow. */
-bool io_fetch_is_done(
-	const struct io *io, uint64_t height, struct block_ref *block);
+/* Return the socket to wait on, or NULL. */
+struct bus_socket *io_fetch_socket(const struct io *io);
+/* Go on after a finished job on the fetched draft. */
+void io_fetch_on_job(struct io *io, const struct snapshot_job *job);
+/* True if the replica wants the state that has passed its trial. */
+bool io_fetch_is_usable(const struct io *io);
 void io_fetch_stop(struct io *io);
 
 /* ---- contradiction.c ---- */
@@ -199,6 +221,14 @@ void io_on_verified(struct io *io, struct verify_job *job);
 void io_take_verified(struct io *io);
 /* Let the replica sign the blocks that it has put off. */
 void io_sign(struct io *io);
+
+/* ---- snapshot_events.c ---- */
+
+void io_take_snapshot_jobs(struct io *io);
+/* Let the replica write a slice of its snapshot, if the time for that, which
+ * io_slice_at returns, has come. */
+void io_slice_work(struct io *io);
+time_ms io_slice_at(const struct io *io);
 
 /* ---- receive.c ---- */
 

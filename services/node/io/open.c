@@ -14,12 +14,13 @@
 #include "base/check.h"
 #include "base/hex.h"
 #include "clock/clock.h"
+#include "contract/snapshot.h"
 #include "replica/restore.h"
 #include "service/log.h"
 #include "service/memory.h"
 
 enum {
-	REPAIRS_MAX = 4,
+	REPAIRS_MAX = 8,
 	NEWEST_WITHIN = 64, /* number of blocks searched for a certificate */
 };
 
@@ -119,61 +120,74 @@ static enum err open_replica(struct io *io, char why[300])
 	return err;
 }
 
-/* Read the newest snapshot at or below *height, and set *height. The caller
- * frees the result, which has the state. NULL: there is no complete one. */
-static uint8_t *read_snapshot(struct io *io, uint64_t *height,
-	uint8_t header[BLOCK_HEADER_BYTES_MAX], struct stored_snapshot *out)
+/* Let the replica load a snapshot. ERR_DAMAGED: it is left half loaded. */
+static enum err load_snapshot(struct io *io, const struct snapshot_file *file,
+	struct restore_verdict *verdict)
 {
-	uint8_t small[1];
-	size_t header_size, size = sizeof(small);
-	uint64_t total;
-
-	if (*height == 0 ||
-		!index_find_snapshot(io->index, height, header, &header_size,
-			&out->signature, 0, small, &size, &total))
-		return NULL;
-
-	uint8_t *bytes = malloc(total);
-	CHECK(bytes != NULL);
-	for (size_t got = 0; got < total; got += size) {
-		size = total - got;
-		if (!index_find_snapshot(io->index, height, header,
-			    &header_size, &out->signature, got, bytes + got,
-			    &size, &total) ||
-			size == 0) {
-			free(bytes);
-			return NULL;
-		}
-	}
-
-	out->header = view_of(header, header_size);
-	out->state = view_of(bytes, total);
-	return bytes;
-}
-
-static struct restore_verdict restore_snapshot(struct io *io)
-{
-	uint8_t header[BLOCK_HEADER_BYTES_MAX], bytes[BLOCK_BYTES_MAX];
-	struct stored_snapshot snapshot = {.logged = NULL};
-	uint64_t height = block_log_tip(io->log);
+	uint8_t room[SNAPSHOT_READ_MIN], block[BLOCK_BYTES_MAX];
+	struct stored_snapshot snapshot = {
+		.header = view_of(file->header, file->header_size),
+		.signature = file->signature,
+		.size = file->size,
+	};
 	struct block_ref logged;
+	struct view bytes;
 
-	uint8_t *state = read_snapshot(io, &height, header, &snapshot);
-	if (state == NULL)
-		return replica_restore_snapshot(io->replica, NULL);
-	if (read_block(io, height, bytes, &logged) == ERR_OK)
+	if (read_block(io, file->height, block, &logged) == ERR_OK)
 		snapshot.logged = &logged.hash;
 
-	struct restore_verdict verdict =
-		replica_restore_snapshot(io->replica, &snapshot);
-	free(state);
-	io->snapshot_height = io->handled_final = replica_final(io->replica);
-	return verdict;
+	*verdict = replica_restore_snapshot(io->replica, &snapshot);
+	while (verdict->action == RESTORE_LOAD) {
+		enum err err = snapshot_file_read(file, &bytes,
+			replica_load_offset(io->replica), room, sizeof(room));
+		if (err != ERR_OK)
+			return ERR_DAMAGED;
+		*verdict = replica_restore_state(io->replica, &snapshot, bytes);
+	}
+
+	io->snapshot_height = replica_final(io->replica);
+	io->snapshots.newest_size = file->size;
+	return ERR_OK;
 }
 
-static struct restore_verdict replay(struct io *io)
+/* Begin with the newest snapshot at or below the log's tip. ERR_DAMAGED: it was
+ * deleted, so the node begins again. ERR_IO. */
+static enum err restore_snapshot(
+	struct io *io, struct restore_verdict *verdict, char why[300])
 {
-	struct restore_verdict verdict = restore_snapshot(io);
+	const struct disk *disk = &io->snapshots.worker.disk;
+	uint64_t height = snapshot_file_newest(disk, block_log_tip(io->log));
+	struct snapshot_file file;
+	char name[DISK_NAME_MAX];
+
+	if (height == 0) {
+		*verdict = replica_restore_snapshot(io->replica, NULL);
+		return ERR_OK;
+	}
+
+	enum err err = snapshot_file_open(&file, disk, height);
+	if (err == ERR_OK) {
+		err = load_snapshot(io, &file, verdict);
+		snapshot_file_close(&file);
+	}
+
+	snapshot_file_name(name, height);
+	if (err != ERR_OK)
+		snprintf(why, 300, "%s/%s %s", disk->where, name,
+			err == ERR_DAMAGED
+				? "is damaged, and is deleted; an older state "
+				  "and the log replace it"
+				: "cannot be opened; check its owner and mode");
+	if (err == ERR_DAMAGED)
+		snapshot_file_remove(disk, height);
+	return err;
+}
+
+static struct restore_verdict replay(
+	struct io *io, struct restore_verdict verdict)
+{
+	static const struct replica_event slice = {
+		.type = REPLICA_EVENT_SNAPSHOT};
 	uint8_t bytes[BLOCK_BYTES_MAX];
 
 	while (verdict.action == RESTORE_READ) {
@@ -182,6 +196,10 @@ static struct restore_verdict replay(struct io *io)
 			block_log_read(io->log, verdict.height, bytes, &size);
 		verdict = replica_restore_block(
 			io->replica, err, view_of(bytes, size));
+
+		replica_step(io->replica, &slice, &io->effects);
+		io_dispatch(io);
+		io_snapshots_wait(io);
 	}
 
 	if (verdict.action == RESTORE_DONE && verdict.height > 0)
@@ -262,6 +280,7 @@ static bool obey(
 	unsigned long long height = verdict->height;
 
 	switch (verdict->action) {
+	case RESTORE_LOAD:
 	case RESTORE_READ:
 	case RESTORE_DONE:
 		if (!key_equal(&owner, self))
@@ -346,6 +365,8 @@ static enum err try_state(struct io *io, bool *repaired, char why[300])
 	enum err err = open_log(io, why);
 	if (err == ERR_OK)
 		err = open_index(io, why);
+	if (err == ERR_OK && io->snapshots.thread == NULL)
+		err = io_snapshots_open(io, why);
 	if (err != ERR_OK)
 		return err;
 
@@ -354,7 +375,13 @@ static enum err try_state(struct io *io, bool *repaired, char why[300])
 	if (err != ERR_OK)
 		return err;
 
-	struct restore_verdict verdict = replay(io);
+	struct restore_verdict verdict;
+	err = restore_snapshot(io, &verdict, why);
+	*repaired = err == ERR_DAMAGED;
+	if (err != ERR_OK)
+		return err;
+
+	verdict = replay(io, verdict);
 	*repaired = obey(io, &verdict, why);
 	return verdict.err;
 }
@@ -371,7 +398,6 @@ static void close_state(struct io *io)
 	io->memory = NULL;
 	io->replica = NULL;
 	io->snapshot_height = 0;
-	io->handled_final = 0;
 }
 
 static enum err open_state(struct io *io, char why[300])
@@ -473,7 +499,8 @@ void io_close(struct io **closed)
 	if (io == NULL)
 		return;
 
-	fetch_stop(&io->fetch, io->config.bus);
+	io_fetch_stop(io);
+	io_snapshots_close(io);
 	CHECK(io->second == NULL);
 	if (io->config.first != NULL)
 		io->config.first->second = NULL;
@@ -589,6 +616,10 @@ static bool predates_reset(struct io *io)
 
 void io_start(struct io *io)
 {
+	/* The index can be older than the snapshot, or new. */
+	io->handled_final = block_log_base(io->log);
+	io_index_log(io, io->snapshot_height);
+
 	if (io->config.first == NULL)
 		io_peers_start(io);
 	io_members_start(io);

@@ -134,7 +134,10 @@ static uint64_t last_without_room(const struct io *io)
 	int most = io->config.disk_percent > 0 ? io->config.disk_percent : 100;
 	int over = disk.used_percent + SPARE_PERCENT - most;
 	uint64_t used = block_log_bytes(io->log);
-	uint64_t excess = over > 0 ? disk.size / 100 * (uint64_t)over : 0;
+	/* The next snapshot is written before an old one is deleted. */
+	int64_t lacking = (int64_t)(disk.size / 100) * over +
+			  (int64_t)io->snapshots.newest_size;
+	uint64_t excess = lacking > 0 ? (uint64_t)lacking : 0;
 
 	return block_log_surplus(io->log, excess < used ? used - excess : 0);
 }
@@ -202,21 +205,16 @@ static void delete_file(struct io *io, time_ms now)
 		space->delete_to = 0;
 }
 
-/* The index keeps two snapshots. Let the engine's log begin after the older
- * one, so that a peer that was offline can still fetch a state and the blocks
- * after it. An engine that has all blocks from the first one on offers no
- * state. Nodes that mine fetch no state, so they keep all blocks. */
-void io_compact(struct io *io, uint64_t newest)
+/* The engine's log begins after the older of two snapshots, so that a peer that
+ * was offline for a short time gets blocks, and needs no state. An engine that
+ * has all blocks from the first one on offers no state. Nodes that mine fetch
+ * no state, so they keep all blocks. */
+bool io_compact(struct io *io, uint64_t before)
 {
-	uint64_t before = io->snapshot_height;
-	io->snapshot_height = newest;
-	if (io->config.engine->mines || before == 0 || before >= newest ||
-		before > replica_final(io->replica))
-		return;
-	if (!delete_blocks(io, before) && replica_log_base(io->replica) == 0)
-		return;
-	io_later(io, (struct replica_event){.type = REPLICA_EVENT_COMPACTED,
-			     .compacted.height = before});
+	if (io->config.engine->mines || before == 0 ||
+		io_snapshots_are_held(io, clock_monotonic()))
+		return false;
+	return delete_blocks(io, before) || replica_log_base(io->replica) != 0;
 }
 
 /* ---- a disk that is nearly full ---- */

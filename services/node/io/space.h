@@ -54,8 +54,8 @@ void io_space_work(struct io *io, time_ms now);
 bool space_limits(struct space *space, const struct tx_view *tx, time_ms now);
 /* Count a new transaction, whose signature is verified, for its wallet. */
 void space_count(struct space *space, const struct tx_view *tx, time_ms now);
-/* Process a snapshot that is durable now: delete old blocks that are too many,
- * and let the engine's log begin after the snapshot before it. */
-void io_compact(struct io *io, uint64_t newest);
+/* A snapshot has become durable after the one at `before`: delete old blocks
+ * that are too many. True: the engine's log is to begin after `before`. */
+bool io_compact(struct io *io, uint64_t before);
 
 #endif

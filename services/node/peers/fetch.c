@@ -1,7 +1,6 @@
 /* node/peers/fetch.c -- request a snapshot's certificate, then its chunks. */
 #include "fetch.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
@@ -17,7 +16,7 @@ static size_t encode_query(const struct fetch *fetch, uint8_t body[64])
 	struct state_query state = {
 		.chain = fetch->chain,
 		.height = fetch->height,
-		.offset = fetch->got,
+		.offset = fetch->asked,
 	};
 	return fetch->is_certified
 		       ? state_query_encode(body, 64, &state)
@@ -25,7 +24,7 @@ static size_t encode_query(const struct fetch *fetch, uint8_t body[64])
 }
 
 static enum err ask(struct fetch *fetch, const struct keypair *self,
-	const struct hash *network, time_ms now)
+	const struct hash *network)
 {
 	uint8_t body[64], bytes[256];
 
@@ -41,7 +40,6 @@ static enum err ask(struct fetch *fetch, const struct keypair *self,
 	CHECK(size > 0);
 
 	fetch->request++;
-	fetch->deadline = now + FETCH_TIMEOUT_MS;
 	struct view frames[2] = {
 		view_of(&fetch->request, sizeof(fetch->request)),
 		view_of(bytes, size),
@@ -53,13 +51,12 @@ void fetch_stop(struct fetch *fetch, struct bus *bus)
 {
 	if (fetch->socket != NULL)
 		bus_drop(bus, &fetch->socket);
-	free(fetch->bytes);
 	memset(fetch, 0, sizeof(*fetch));
 }
 
 enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
 	const struct key *peer, const struct signers *signers, uint8_t chain,
-	uint64_t task, uint64_t height, time_ms now)
+	uint64_t height, time_ms now)
 {
 	fetch_stop(fetch, bus);
 	enum err err = bus_connect(
@@ -67,9 +64,7 @@ enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
 	if (err != ERR_OK)
 		return err;
 
-	fetch->active = true;
 	fetch->signers = *signers;
-	fetch->task = task;
 	fetch->chain = chain;
 	fetch->height = height;
 	fetch->give_up_at = now + FETCH_SILENT_MS;
@@ -101,81 +96,117 @@ static enum err take_certificate(
 	return ERR_BUSY;
 }
 
-static enum err take(struct fetch *fetch, const struct state_chunk *chunk)
+static enum err take_first(struct fetch *fetch, const struct state_chunk *chunk)
 {
-	if (fetch->bytes == NULL) {
-		struct hash hash = hash_bytes(chunk->header);
-		if (!hash_equal(&hash, &fetch->hash))
-			return ERR_ROOT;
-		if (chunk->offset != 0 || chunk->total > FETCH_BYTES_MAX ||
-			chunk->header.size == 0 ||
-			chunk->signature.size != sizeof(fetch->signature))
-			return ERR_LENGTH;
+	struct hash hash = hash_bytes(chunk->header);
 
-		fetch->total = chunk->total;
-		fetch->bytes = malloc(chunk->total + 1);
-		CHECK(fetch->bytes != NULL);
-		memcpy(fetch->header, chunk->header.data, chunk->header.size);
-		fetch->header_size = chunk->header.size;
-		memcpy(&fetch->signature, chunk->signature.data,
-			chunk->signature.size);
-	}
-
-	if (chunk->chain != fetch->chain || chunk->height != fetch->height ||
-		chunk->total != fetch->total || chunk->offset != fetch->got ||
-		chunk->bytes.size == 0 ||
-		chunk->bytes.size > fetch->total - fetch->got)
+	if (!hash_equal(&hash, &fetch->hash))
+		return ERR_ROOT;
+	if (chunk->total > FETCH_BYTES_MAX || chunk->header.size == 0 ||
+		chunk->signature.size != sizeof(fetch->signature))
 		return ERR_LENGTH;
 
-	memcpy(fetch->bytes + fetch->got, chunk->bytes.data, chunk->bytes.size);
+	fetch->total = chunk->total;
+	fetch->chunk = fetch->asked = chunk->bytes.size;
+	memcpy(fetch->header, chunk->header.data, chunk->header.size);
+	fetch->header_size = chunk->header.size;
+	memcpy(&fetch->signature, chunk->signature.data, chunk->signature.size);
+	return ERR_OK;
+}
+
+static enum err take(struct fetch *fetch, struct view *bytes,
+	const struct state_chunk *chunk)
+{
+	/* A request was sent twice, or an earlier answer was lost. */
+	if (chunk->offset != fetch->got)
+		return ERR_BUSY;
+
+	enum err err = fetch->got == 0 ? take_first(fetch, chunk) : ERR_OK;
+	if (err != ERR_OK)
+		return err;
+
+	uint64_t left = fetch->total - fetch->got;
+	if (chunk->chain != fetch->chain || chunk->height != fetch->height ||
+		chunk->total != fetch->total || chunk->bytes.size == 0 ||
+		chunk->bytes.size !=
+			(left < fetch->chunk ? left : fetch->chunk))
+		return ERR_LENGTH;
+
+	*bytes = chunk->bytes;
 	fetch->got += chunk->bytes.size;
 	fetch->deadline = 0;
 	return fetch->got == fetch->total ? ERR_OK : ERR_BUSY;
 }
 
-static enum err answer(struct fetch *fetch, const struct bus_message *message,
-	const struct hash *network)
+static enum err answer(struct fetch *fetch, struct view *bytes,
+	const struct bus_message *message, const struct hash *network)
 {
 	struct envelope envelope;
 	struct state_chunk chunk;
 
-	if (message->frame_count != 2 ||
-		!view_equal(message->frames[0],
-			view_of(&fetch->request, sizeof(fetch->request))))
-		return ERR_BUSY; /* answer to an older request */
-
+	if (message->frame_count != 2)
+		return ERR_LENGTH;
 	enum err err = envelope_open(&envelope, message->frames[1], network);
 	if (err != ERR_OK)
 		return err;
 
-	if (!fetch->is_certified && envelope.type == MESSAGE_CERTIFICATE)
-		return take_certificate(fetch, envelope.body, network);
+	if (envelope.type == MESSAGE_CERTIFICATE)
+		return fetch->is_certified ? ERR_BUSY
+					   : take_certificate(fetch,
+						     envelope.body, network);
 	if (!fetch->is_certified || envelope.type != MESSAGE_STATE_CHUNK)
 		return ERR_NOT_FOUND;
 
 	err = state_chunk_decode(&chunk, envelope.body);
-	return err == ERR_OK ? take(fetch, &chunk) : err;
+	return err == ERR_OK ? take(fetch, bytes, &chunk) : err;
 }
 
-enum err fetch_work(struct fetch *fetch, const struct keypair *self,
-	const struct hash *network, time_ms now)
+/* Keep FETCH_WINDOW requests open, so that a far peer sends without pause. The
+ * first chunk comes alone, because it shows the size of all. */
+static enum err ask_more(struct fetch *fetch, const struct keypair *self,
+	const struct hash *network)
+{
+	if (fetch->got == 0)
+		return ask(fetch, self, network);
+
+	if (fetch->asked < fetch->got)
+		fetch->asked = fetch->got;
+	while (fetch->asked < fetch->total &&
+		fetch->asked < fetch->got + FETCH_WINDOW * fetch->chunk) {
+		enum err err = ask(fetch, self, network);
+		if (err != ERR_OK)
+			return err;
+		fetch->asked += fetch->chunk;
+	}
+	return ERR_OK;
+}
+
+enum err fetch_work(struct fetch *fetch, struct view *bytes,
+	const struct keypair *self, const struct hash *network, time_ms now)
 {
 	struct bus_message message;
 
-	while (bus_receive(fetch->socket, &message) == ERR_OK) {
-		enum err err = answer(fetch, &message, network);
+	*bytes = view_of(NULL, 0);
+	for (size_t i = 0; i < FETCH_WINDOW && bytes->size == 0 &&
+			   bus_receive(fetch->socket, &message) == ERR_OK;
+		i++) {
+		enum err err = answer(fetch, bytes, &message, network);
 		if (err != ERR_BUSY)
 			return err;
 	}
 
 	if (fetch->deadline == 0)
 		fetch->give_up_at = now + FETCH_SILENT_MS;
-	if (now >= fetch->give_up_at)
+	else if (now >= fetch->give_up_at)
 		return ERR_UNREACHABLE;
-	if (now < fetch->deadline)
+	else if (now < fetch->deadline)
 		return ERR_BUSY;
+	else
+		fetch->asked = fetch->got; /* ask again */
 
-	if (ask(fetch, self, network, now) != ERR_OK)
-		fetch->deadline = now + 100; /* not connected yet: retry soon */
+	/* Without a connection, retry soon. */
+	fetch->deadline = now + (ask_more(fetch, self, network) == ERR_OK
+						? FETCH_TIMEOUT_MS
+						: 100);
 	return ERR_BUSY;
 }

@@ -3,6 +3,7 @@
  * The requests use the peer's client port, so a long download never delays the
  * engine's messages. The peer must first send a certificate of the block at
  * that height, signed by a quorum of the members that this node has on record.
+ * Two nodes' snapshots can differ in their bytes, so all come from this peer.
  * The caller must check that the state matches the block's state root.
  */
 #ifndef PERCH_NODE_PEERS_FETCH_H
@@ -14,12 +15,12 @@
 enum {
 	FETCH_TIMEOUT_MS = 5000, /* time until a request is sent again */
 	FETCH_SILENT_MS = 3 * FETCH_TIMEOUT_MS, /* longest wait for a peer */
-	FETCH_BYTES_MAX = 256 << 20,
+	FETCH_WINDOW = 16, /* maximum of requests without an answer */
 };
+/* More than the snapshot of any state has. */
+#define FETCH_BYTES_MAX (UINT64_C(4) << 30)
 
 struct fetch {
-	bool active;
-	uint64_t task; /* the engine's number of this download */
 	uint8_t chain;
 	uint64_t height;
 	struct bus_socket *socket;
@@ -29,8 +30,9 @@ struct fetch {
 	uint64_t request;   /* number of the last request */
 	time_ms deadline;   /* when to send the next request; 0: at once */
 	time_ms give_up_at; /* when to stop if the peer sends nothing new */
-	size_t total, got;
-	uint8_t *bytes;
+	/* Bytes: of the snapshot, of each chunk but the last, that were
+	 * requested, and that have arrived. */
+	uint64_t total, chunk, asked, got;
 	size_t header_size;
 	uint8_t header[BLOCK_HEADER_BYTES_MAX];
 	struct signature signature;
@@ -40,16 +42,17 @@ struct fetch {
  * download is still running, stop it. */
 MUST_CHECK enum err fetch_start(struct fetch *fetch, struct bus *bus,
 	const char *endpoint, const struct key *peer,
-	const struct signers *signers, uint8_t chain, uint64_t task,
-	uint64_t height, time_ms now);
+	const struct signers *signers, uint8_t chain, uint64_t height,
+	time_ms now);
 
-/* Process the answers that have arrived and send the next request. ERR_OK:
- * complete; bytes and header are filled. ERR_BUSY: not complete yet.
+/* Process answers up to the next chunk, and send requests. `bytes` is that
+ * chunk until the next call, or empty; with the first one, header and total are
+ * filled. ERR_OK: that was the last chunk. ERR_BUSY: more are to come.
  * ERR_SIGNERS: too few signers have signed the snapshot's block. ERR_ROOT: the
  * header is of another block. ERR_UNREACHABLE: the peer has sent nothing new
  * for FETCH_SILENT_MS. After any error but ERR_BUSY, call fetch_stop. */
-MUST_CHECK enum err fetch_work(struct fetch *fetch, const struct keypair *self,
-	const struct hash *network, time_ms now);
+MUST_CHECK enum err fetch_work(struct fetch *fetch, struct view *bytes,
+	const struct keypair *self, const struct hash *network, time_ms now);
 void fetch_stop(struct fetch *fetch, struct bus *bus);
 
 #endif

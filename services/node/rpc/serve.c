@@ -212,29 +212,14 @@ static enum err serve_status(
 static enum err serve_state(struct node_chain *chain, const struct query *query)
 {
 	struct server *server = &chain->node->server;
-	uint8_t header[BLOCK_HEADER_BYTES_MAX], bytes[32768];
-	size_t header_size, size = sizeof(bytes);
-	struct signature signature;
-	uint64_t height = query->state.height, total;
+	uint8_t room[SNAPSHOT_PIECE];
+	struct snapshot_file file;
+	struct state_chunk chunk;
 
-	if (!index_find_snapshot(chain->io->index, &height, header,
-		    &header_size, &signature, query->state.offset, bytes, &size,
-		    &total) ||
-		(query->state.height != 0 && query->state.height != height))
-		return ERR_NOT_FOUND;
-
-	struct state_chunk chunk = {
-		.chain = chain->number,
-		.height = height,
-		.total = total,
-		.offset = query->state.offset,
-		.bytes = view_of(bytes, size),
-	};
-	if (query->state.offset == 0) {
-		chunk.header = view_of(header, header_size);
-		chunk.signature = view_of(&signature, sizeof(signature));
-	}
-
+	enum err err = io_snapshots_read(
+		chain->io, &chunk, &file, room, &query->state, &query->sender);
+	if (err != ERR_OK)
+		return err;
 	server_answer(server, &query->origin, MESSAGE_STATE_CHUNK,
 		state_chunk_encode(server->body, sizeof(server->body), &chunk));
 	return ERR_OK;
@@ -327,6 +312,17 @@ static enum err serve(void *context, struct query *query)
 		return err;
 	}
 	return ERR_TYPE;
+}
+
+static enum err refuse(void *context, struct query *query)
+{
+	(void)context, (void)query;
+	return ERR_BEHIND;
+}
+
+void refuse_requests(struct node *node)
+{
+	(void)server_work(&node->server, REQUESTS_ROUND, refuse, NULL);
 }
 
 bool serve_requests(struct node *node)

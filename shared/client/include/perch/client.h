@@ -199,8 +199,7 @@ enum perch_err perch_ask_status(
 /* Ask for a part of a snapshot of the ledger's state. height 0: the newest. */
 enum perch_err perch_ask_state(struct perch *client, uint64_t height,
 	uint64_t offset, uint64_t *request);
-/* The same of one node. Two nodes' snapshots of a height can differ in their
- * bytes, so ask for all later parts where the first one came from. */
+/* The same of one node, for all later parts: two nodes' bytes can differ. */
 enum perch_err perch_ask_state_of(struct perch *client, size_t node,
 	uint64_t height, uint64_t offset, uint64_t *request);
 /* Ask for the certificate of a final block, for perch_certificate_check. If a
