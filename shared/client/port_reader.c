@@ -50,9 +50,9 @@ static bool has_reservation(
 static enum port_read_result on_proof(struct port_reader *reader,
 	struct perch *client, const struct perch_proof *proof)
 {
-	bool is_same = reader->is_proved &&
-		       memcmp(reader->proof.buckets, proof->buckets,
-			       sizeof(proof->buckets)) == 0;
+	bool is_same =
+		reader->is_proved && memcmp(&reader->proof.live, &proof->live,
+					     sizeof(proof->live)) == 0;
 
 	if (strcmp(proof->port.name, reader->port) != 0)
 		return PORT_READ_FALSE;

@@ -172,6 +172,34 @@ enum err prove_finish(struct perch *client, const struct request *request,
 	return ERR_OK;
 }
 
+/* Keep only the replaced keys that this port still hashes. */
+static void export_live(struct perch_live *out, const struct proof *proof)
+{
+	_Static_assert(
+		(int)PERCH_REKEYS_MAX == RECORD_REKEYS_KEYS_MAX, "all fit");
+	memset(out, 0, sizeof(*out));
+	convert_hash(&out->hash, &proof->live);
+	for (size_t i = 0; i < proof->rekeys.keys_count; i++) {
+		const struct record_rekey *at = &proof->rekeys.keys[i];
+
+		if (proof->index < at->from_port)
+			continue;
+		struct perch_rekey *rekey = &out->rekeys[out->rekeys_count++];
+		memcpy(&rekey->former, &at->former, KEY_SIZE);
+		memcpy(&rekey->key, &at->key, KEY_SIZE);
+	}
+}
+
+static void import_live(struct proof *out, const struct perch_live *live)
+{
+	*out = (struct proof){.rekeys.keys_count = live->rekeys_count};
+	memcpy(&out->live, &live->hash, HASH_SIZE);
+	for (size_t i = 0; i < live->rekeys_count; i++) {
+		out->rekeys.keys[i].former = write_key(&live->rekeys[i].former);
+		out->rekeys.keys[i].key = write_key(&live->rekeys[i].key);
+	}
+}
+
 enum err prove_port(struct perch *client, struct view body,
 	struct perch_proof *out, struct vote_statement *block)
 {
@@ -200,7 +228,7 @@ enum err prove_port(struct perch *client, struct view body,
 	convert_hash(&out->hash, &ref.hash);
 	convert_hash(&out->state_root, &ref.header.state_root);
 	record_port_export(&out->port, &port);
-	memcpy(out->buckets, proof->buckets, sizeof(out->buckets));
+	export_live(&out->live, proof);
 	return ERR_OK;
 }
 
@@ -290,17 +318,18 @@ enum perch_err perch_proof_check(const struct perch_proof *proof,
 	const struct perch_reservation *reservations, size_t count)
 {
 	struct record_reservation *records;
-	struct hash buckets[PERCH_BUCKETS];
+	struct proof live;
 
-	if (count > PERCH_PROOF_MAX)
+	if (count > PERCH_PROOF_MAX ||
+		proof->live.rekeys_count > PERCH_REKEYS_MAX)
 		return PERCH_ERR_FULL;
-	memcpy(buckets, proof->buckets, sizeof(buckets));
+	import_live(&live, &proof->live);
 	records = calloc(count + 1, sizeof(*records));
 	CHECK(records != NULL);
 	for (size_t i = 0; i < count; i++)
 		record_of(&records[i], &reservations[i]);
 	qsort(records, count, sizeof(*records), by_id);
-	enum err err = proof_timetable(buckets, records, count);
+	enum err err = proof_timetable(&live, records, count);
 	free(records);
 	return (enum perch_err)(err == ERR_OK ? ERR_OK : ERR_ROOT);
 }

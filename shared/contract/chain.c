@@ -58,6 +58,9 @@ struct chain *chain_init(void *memory, struct state *state,
 	chain->genesis = genesis;
 	chain->number = number;
 	state_set_chain(state, number);
+	/* The hashes of a large genesis must not fill the first block's undo
+	 * journal. */
+	(void)state_root(state);
 	chain_reset(chain, (struct chain_tip){
 				   .height = 0,
 				   .hash = genesis->network,

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "contract/booking/deadline.h"
 #include "contract/booking/pause.h"
+#include "contract/booking/rehash.h"
 #include "contract/booking/time.h"
 #include "contract/booking/waiting.h"
 #include "contract/governance/approvals.h"
@@ -40,6 +41,7 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	protocol_begin(state);
 	pause_begin(state, before);
 	replay_cache_sweep(state);
+	rehash_step(state);
 	for (int i = 0; i < TIME_EFFECTS_MAX && state_deadline(state) <= now;
 		i++)
 		time_apply_deadline(state, deadline_first(state), &cause);

@@ -3,6 +3,7 @@
 #include "contract/dense.h"
 
 #include "contract/state/group.h"
+#include "contract/state/live.h"
 
 size_t state_dense_parts(
 	const struct state *state, struct view out[DENSE_PARTS_MAX])
@@ -12,6 +13,11 @@ size_t state_dense_parts(
 		view_of(state->ports, limits->ports_max * sizeof(struct port)),
 		view_of(state->group_nodes,
 			group_nodes_max(limits) * sizeof(struct group_node)),
+		view_of(state->leaves,
+			limits->reservations_max * sizeof(struct hash)),
+		view_of(state->branches,
+			live_branches_max(limits->reservations_max) *
+				sizeof(struct branch)),
 		view_of(state->deadlines,
 			limits->reservations_max * sizeof(struct deadline)),
 	};

@@ -4,78 +4,62 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/state/layout.h"
+#include "base/integers.h"
+#include "contract/state/live.h"
 
-void proof_add_record(
-	struct hasher *hasher, const struct record_reservation *record)
+struct hash state_root_of(const struct root_parts *parts)
 {
-	uint8_t bytes[RECORD_RESERVATION_BYTES_MAX];
-	size_t size = record_reservation_encode(bytes, sizeof(bytes), record);
+	uint8_t count[sizeof(uint32_t)], rekeys[RECORD_REKEYS_BYTES_MAX];
+	size_t size =
+		record_rekeys_encode(rekeys, sizeof(rekeys), parts->rekeys);
 
 	CHECK(size > 0);
-	hash_add(hasher, view_of(bytes, size));
-}
+	big_put32(count, parts->port_count);
 
-struct hash port_leaf(struct view port, const struct hash *live)
-{
-	uint8_t bytes[RECORD_PORT_BYTES_MAX + HASH_SIZE];
-
-	CHECK(port.size <= RECORD_PORT_BYTES_MAX);
-	memcpy(bytes, port.data, port.size);
-	memcpy(bytes + port.size, live, HASH_SIZE);
-	return merkle_leaf(view_of(bytes, port.size + HASH_SIZE));
-}
-
-struct hash state_root_of(const struct hash *ports, const struct hash *rest)
-{
-	struct view parts[] = {
+	struct view all[] = {
 		view_text("perch/state"),
-		view_of(ports, HASH_SIZE),
-		view_of(rest, HASH_SIZE),
+		view_of(count, sizeof(count)),
+		view_of(&parts->ports, HASH_SIZE),
+		view_of(&parts->live, HASH_SIZE),
+		view_of(&parts->rest, HASH_SIZE),
+		view_of(rekeys, size),
 	};
-	return hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
+	return hash_parts(all, sizeof(all) / sizeof(all[0]));
 }
 
 enum err proof_check(const struct proof *proof, const struct hash *root)
 {
-	struct hash ports;
-
-	if (proof->buckets_count != LIVE_BUCKETS ||
-		proof->port.size > RECORD_PORT_BYTES_MAX)
+	if (proof->port.size > RECORD_PORT_BYTES_MAX)
 		return ERR_LENGTH;
-	struct hash live = merkle_root(proof->buckets, LIVE_BUCKETS);
-	if (!hash_equal(&live, &proof->live))
-		return ERR_ROOT;
-	struct hash leaf = port_leaf(proof->port, &live);
-	enum err err = merkle_root_from_path(&ports, &leaf, proof->index,
-		proof->count, proof->path, proof->path_count);
+
+	struct root_parts parts = {
+		.ports = merkle_leaf(proof->port),
+		.live = proof->live,
+		.rest = proof->rest,
+		.port_count = (uint32_t)proof->count,
+		.rekeys = &proof->rekeys,
+	};
+	enum err err = tree_climb(&parts.ports, proof->index, proof->count,
+		proof->path, proof->path_count);
+	if (err == ERR_OK)
+		err = tree_climb(&parts.live, proof->index, proof->count,
+			proof->live_path, proof->live_path_count);
 	if (err != ERR_OK)
 		return err;
-	struct hash whole = state_root_of(&ports, &proof->rest);
+
+	struct hash whole = state_root_of(&parts);
 	return hash_equal(&whole, root) ? ERR_OK : ERR_ROOT;
 }
 
-enum err proof_timetable(const struct hash buckets[256],
+enum err proof_timetable(const struct proof *proof,
 	const struct record_reservation *records, size_t count)
 {
-	size_t at = 0;
-
 	for (size_t i = 1; i < count; i++) {
 		if (memcmp(&records[i - 1].id, &records[i].id, ID_SIZE) >= 0)
 			return ERR_EXISTS;
 	}
-	for (size_t bucket = 0; bucket < LIVE_BUCKETS; bucket++) {
-		struct hash hash = {{0}};
-		struct hasher hasher;
-		size_t first = at;
 
-		hash_start(&hasher);
-		while (at < count && records[at].id.bytes[0] == bucket)
-			proof_add_record(&hasher, &records[at++]);
-		if (at > first)
-			hash = hash_end(&hasher);
-		if (!hash_equal(&hash, &buckets[bucket]))
-			return ERR_ROOT;
-	}
-	return ERR_OK;
+	struct hash live =
+		live_hash_of(records, count, &proof->rekeys, proof->index);
+	return hash_equal(&live, &proof->live) ? ERR_OK : ERR_ROOT;
 }

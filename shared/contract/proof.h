@@ -1,10 +1,10 @@
 /* contract/proof.h -- verifies what a node reports about a port.
  *
- * A port's live reservations are in 256 buckets, by the first byte of their id.
- * proof_check verifies that the port's record and the buckets' hashes belong to
- * a state root. proof_timetable verifies that a list of reservations belongs to
- * these buckets: none is missing, added or changed. The caller takes the state
- * root from the header of a final block.
+ * proof_check verifies that a port's record and the hash of its live
+ * reservations belong to a state root. proof_timetable verifies that a list of
+ * reservations has that hash: none is missing, added or changed. The caller
+ * takes the state root from the header of a final block. schemas/protocol.md
+ * specifies both.
  */
 #ifndef PERCH_CONTRACT_PROOF_H
 #define PERCH_CONTRACT_PROOF_H
@@ -18,26 +18,24 @@
 #include "gen/request.h"
 #include "gen/snapshot.h"
 
-/* Verify a port's record and bucket hashes, but not the block's header.
- * ERR_ROOT: they do not belong to this state root. ERR_LENGTH: the length of
- * the Merkle path does not match `index` and `count`, or the record or the list
- * of buckets has an impossible length. */
+/* Verify all of a proof but the block's header. ERR_ROOT: it does not belong to
+ * this state root. ERR_LENGTH: a Merkle path does not match `index` and
+ * `count`, or the record has an impossible length. */
 MUST_CHECK enum err proof_check(
 	const struct proof *proof, const struct hash *root);
 
-/* Verify that the records, sorted by id, are exactly the live reservations in
- * these buckets. ERR_ROOT; ERR_EXISTS: they are not sorted, or two have the
- * same id. */
-MUST_CHECK enum err proof_timetable(const struct hash buckets[256],
+/* Verify that the records, sorted by id, are exactly the port's live
+ * reservations. Reads only `live`, `index` and `rekeys` of the proof. ERR_ROOT;
+ * ERR_EXISTS: they are not sorted, or two have the same id. */
+MUST_CHECK enum err proof_timetable(const struct proof *proof,
 	const struct record_reservation *records, size_t count);
 
-/* Add one reservation to a bucket's hash. Call this in order of id. */
-void proof_add_record(
-	struct hasher *hasher, const struct record_reservation *record);
-
-/* Combine the root over the ports with the hash of all else (root.c). */
-struct hash state_root_of(const struct hash *ports, const struct hash *rest);
-/* Hash a port's record, at most RECORD_PORT_BYTES_MAX encoded bytes (CHECK). */
-struct hash port_leaf(struct view port, const struct hash *live);
+/* The parts of a state root (root.c). */
+struct root_parts {
+	struct hash ports, live, rest;
+	uint32_t port_count;
+	const struct record_rekeys *rekeys;
+};
+struct hash state_root_of(const struct root_parts *parts);
 
 #endif

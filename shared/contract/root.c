@@ -1,24 +1,22 @@
 /* contract/root.c -- computes the state root.
  *
- *   state root = H("perch/state" || root over ports || rest)
- *   a port     = leaf(record_port || root over 256 buckets)
- *   a bucket   = H(its live reservations, in order of id), or zero
- *   a party    = leaf(record_party || record_registered || record_described ||
- *                     record_loose_ends)
- *   rest       = H(root over parties || nodes || root over replay slots ||
+ *   state root = H("perch/state" || count of ports || root over the ports ||
+ *                  root over their live reservations || rest || record_rekeys)
+ *   a port     = leaf(record_port); state/live.h has its reservations
+ *   rest       = H(root over parties || root over fleets || nodes ||
+ *                  root over replay slots ||
  *                  root over the waiting lists of each port ||
  *                  root over the ports' locations ||
  *                  root over the ports' policies || height || time ||
- *                  replay_swept || record_protocol || record_approvals ||
- *                  record_weights || record_engines || record_pause ||
- *                  record_limits)
+ *                  replay_swept || count of parties || the single records)
+ *   a party    = leaf(record_party || record_loose_ends)
+ *   a fleet    = leaf(record_registered || record_described), or zero
  *
- * This structure gives the timetable of one port a short proof, and after a
- * change of a reservation, only its bucket and the two paths above it are
- * hashed again.
+ * The roots are those of state/tree.h, with ports and parties by number. A
+ * party's `live` counts as 0, because it follows from the reservations. So a
+ * new reservation changes one path, and no record but its own. Loans, waiting
+ * lists and usage name a party by its number, so a new key changes none.
  */
-#include "contract/root.h"
-
 #include "base/check.h"
 #include "base/integers.h"
 #include "contract/booking/loose_end.h"
@@ -30,40 +28,12 @@
 #include "contract/policy/record.h"
 #include "contract/proof.h"
 #include "contract/state/aircraft.h"
+#include "contract/state/live.h"
 #include "contract/state/location.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/record.h"
 #include "contract/state/room.h"
-
-static struct hash bucket_hash(
-	const struct state *state, const struct port *port, uint32_t bucket)
-{
-	uint32_t index = port->buckets[bucket];
-	struct hash hash = {{0}};
-	struct hasher hasher;
-
-	if (index == TABLE_NONE)
-		return hash;
-	hash_start(&hasher);
-	while (index != TABLE_NONE) {
-		const struct reservation *at = reservation_at(state, index);
-		struct record_reservation record;
-
-		index = at->bucket_next;
-		/* Load the next reservation while this one is hashed. */
-		if (index != TABLE_NONE) {
-			const uint8_t *next =
-				(const void *)reservation_at(state, index);
-
-			for (size_t i = 0; i < sizeof(*at); i += 64)
-				__builtin_prefetch(next + i);
-		}
-		record_of_reservation(state, at, &record);
-		proof_add_record(&hasher, &record);
-	}
-	return hash_end(&hasher);
-}
 
 static struct view encode_port(
 	const struct port *port, uint8_t bytes[RECORD_PORT_BYTES_MAX])
@@ -78,99 +48,112 @@ static struct view encode_port(
 
 static struct hash ports_root(struct state *state)
 {
-	uint32_t at, bucket;
+	uint8_t bytes[RECORD_PORT_BYTES_MAX];
+	uint32_t at;
 
-	for (uint32_t from = 0; tree_next_marked(&state->ports_tree, from, &at);
-		from = at + 1) {
-		struct port *port = &state->ports[at];
-		uint8_t record[RECORD_PORT_BYTES_MAX];
-
-		for (uint32_t next = 0;
-			tree_next_marked(&port->live, next, &bucket);
-			next = bucket + 1) {
-			struct hash hash = bucket_hash(state, port, bucket);
-			tree_set(&port->live, bucket, &hash);
-		}
-		struct hash live = tree_root(&port->live);
-		struct hash leaf = port_leaf(encode_port(port, record), &live);
-		tree_set(&state->ports_tree, at, &leaf);
-	}
+	while (tree_next_marked(&state->ports_tree, &at))
+		tree_set(&state->ports_tree, at,
+			merkle_leaf(encode_port(&state->ports[at], bytes)));
 	return tree_root(&state->ports_tree);
 }
 
-/* Hash a party's record, followed by those of its aircraft. */
-static struct hash party_leaf(const struct state *state, uint32_t index)
+static struct hash live_root(struct state *state)
 {
-	uint8_t bytes[RECORD_PARTY_BYTES_MAX + RECORD_REGISTERED_BYTES_MAX +
-		      RECORD_DESCRIBED_BYTES_MAX + RECORD_LOOSE_ENDS_BYTES_MAX];
+	uint32_t at;
+
+	while (tree_next_marked(&state->live_tree, &at))
+		tree_set(&state->live_tree, at, live_hash(state, at));
+	return tree_root(&state->live_tree);
+}
+
+static struct hash party_leaf(const struct state *state, uint32_t number)
+{
+	uint8_t bytes[RECORD_PARTY_BYTES_MAX + RECORD_LOOSE_ENDS_BYTES_MAX];
 	struct record_party party;
-	struct record_registered registered;
-	struct record_described described;
 	struct record_loose_ends loose_ends;
 
-	record_of_party(state_party_at(state, index), &party);
-	record_of_registered(state, index, &registered);
-	record_of_described(state, index, &described);
-	record_of_loose_ends(state, index, &loose_ends);
+	record_of_party(state_party_at(state, number), &party);
+	party.live = 0;
+	record_of_loose_ends(state, number, &loose_ends);
 
-	size_t first =
-		record_party_encode(bytes, RECORD_PARTY_BYTES_MAX, &party);
-	size_t second = record_registered_encode(
-		bytes + first, RECORD_REGISTERED_BYTES_MAX, &registered);
-	size_t third = record_described_encode(
-		bytes + first + second, RECORD_DESCRIBED_BYTES_MAX, &described);
-	size_t fourth = record_loose_ends_encode(bytes + first + second + third,
-		RECORD_LOOSE_ENDS_BYTES_MAX, &loose_ends);
-	CHECK(first > 0 && second > 0 && third > 0 && fourth > 0);
-	return merkle_leaf(view_of(bytes, first + second + third + fourth));
+	size_t size = record_party_encode(bytes, sizeof(bytes), &party);
+	size_t more = record_loose_ends_encode(
+		bytes + size, sizeof(bytes) - size, &loose_ends);
+	CHECK(size > 0 && more > 0);
+	return merkle_leaf(view_of(bytes, size + more));
 }
 
 static struct hash parties_root(struct state *state)
 {
 	uint32_t at;
 
-	for (uint32_t from = 0;
-		tree_next_marked(&state->parties_tree, from, &at);
-		from = at + 1) {
-		struct hash leaf = party_leaf(state, at);
-		tree_set(&state->parties_tree, at, &leaf);
-	}
+	while (tree_next_marked(&state->parties_tree, &at))
+		tree_set(&state->parties_tree, at, party_leaf(state, at));
 	return tree_root(&state->parties_tree);
 }
 
-/* Return the root over all ports' waiting lists. A leaf is H(a port's lists,
- * group by group), or zero if all are empty. */
+static struct hash fleet_leaf(const struct state *state, uint32_t party)
+{
+	uint8_t bytes[RECORD_REGISTERED_BYTES_MAX + RECORD_DESCRIBED_BYTES_MAX];
+	struct record_registered registered;
+	struct record_described described;
+
+	record_of_registered(state, party, &registered);
+	if (registered.aircraft_count == 0)
+		return (struct hash){{0}};
+	for (size_t i = 0; i < registered.loans_count; i++)
+		party_key_to_number(state, &registered.loans[i].hirer);
+	record_of_described(state, party, &described);
+
+	size_t size =
+		record_registered_encode(bytes, sizeof(bytes), &registered);
+	size_t more = record_described_encode(
+		bytes + size, sizeof(bytes) - size, &described);
+	CHECK(size > 0 && more > 0);
+	return merkle_leaf(view_of(bytes, size + more));
+}
+
+static struct hash fleets_root(struct state *state)
+{
+	uint32_t at;
+
+	while (tree_next_marked(&state->fleets_tree, &at))
+		tree_set(&state->fleets_tree, at, fleet_leaf(state, at));
+	return tree_root(&state->fleets_tree);
+}
+
+/* Return H(the leaves of a port's waiting lists, group by group), or zero if
+ * all are empty. */
+static struct hash waiting_leaf(const struct state *state, uint32_t number)
+{
+	const struct port *port = &state->ports[number];
+	struct hasher hasher;
+	uint32_t count = 0;
+
+	hash_start(&hasher);
+	for (size_t i = 0; i < port->group_count; i++) {
+		const struct group *group = &port->groups[i];
+
+		for (uint32_t k = 0; k < group->waiting_count; k++, count++) {
+			struct record_reservation record;
+
+			record_of_reservation(state,
+				reservation_at(state, group->waiting[k]),
+				&record);
+			party_key_to_number(state, &record.operator_key);
+			struct hash leaf = live_leaf(&record);
+			hash_add(&hasher, view_of(&leaf, HASH_SIZE));
+		}
+	}
+	return count > 0 ? hash_end(&hasher) : (struct hash){{0}};
+}
+
 static struct hash waiting_root(struct state *state)
 {
 	uint32_t at;
 
-	for (uint32_t from = 0;
-		tree_next_marked(&state->waiting_tree, from, &at);
-		from = at + 1) {
-		const struct port *port = &state->ports[at];
-		struct hash leaf = {{0}};
-		struct hasher hasher;
-		uint32_t count = 0;
-
-		hash_start(&hasher);
-		for (size_t i = 0; i < port->group_count; i++) {
-			const struct group *group = &port->groups[i];
-
-			for (uint32_t k = 0; k < group->waiting_count; k++) {
-				struct record_reservation record;
-
-				record_of_reservation(state,
-					reservation_at(
-						state, group->waiting[k]),
-					&record);
-				proof_add_record(&hasher, &record);
-				count++;
-			}
-		}
-		if (count > 0)
-			leaf = hash_end(&hasher);
-		tree_set(&state->waiting_tree, at, &leaf);
-	}
+	while (tree_next_marked(&state->waiting_tree, &at))
+		tree_set(&state->waiting_tree, at, waiting_leaf(state, at));
 	return tree_root(&state->waiting_tree);
 }
 
@@ -178,15 +161,13 @@ static struct hash replay_cache_root(struct state *state)
 {
 	uint32_t place;
 
-	for (uint32_t from = 0;
-		tree_next_marked(&state->replay_tree, from, &place);
-		from = place + 1) {
+	while (tree_next_marked(&state->replay_tree, &place)) {
 		const struct replay_slot *slot = &state->replay_slots[place];
 		struct hash leaf = {{0}};
 
 		if (slot->count > 0)
 			leaf = merkle_node(&slot->base, &slot->tip);
-		tree_set(&state->replay_tree, place, &leaf);
+		tree_set(&state->replay_tree, place, leaf);
 	}
 	return tree_root(&state->replay_tree);
 }
@@ -203,22 +184,24 @@ static struct hash replay_cache_root(struct state *state)
 		hash_add(hasher, view_of(bytes, size));                        \
 	} while (0)
 
-struct hash state_rest(struct state *state)
+static struct hash state_rest(struct state *state)
 {
 	struct hash roots[] = {
 		parties_root(state),
+		fleets_root(state),
 		state->nodes_hash,
 		replay_cache_root(state),
 		waiting_root(state),
 		locations_root(state),
 		policies_root(state),
 	};
-	uint8_t numbers[3 * sizeof(uint64_t)];
+	uint8_t numbers[3 * sizeof(uint64_t) + sizeof(uint32_t)];
 	struct hasher hasher;
 
 	big_put64(numbers, state->height);
 	big_put64(numbers + 8, (uint64_t)state->time);
 	big_put64(numbers + 16, state->replay_swept);
+	big_put32(numbers + 24, state->parties.count);
 
 	hash_start(&hasher);
 	hash_add(&hasher, view_of(roots, sizeof(roots)));
@@ -232,28 +215,36 @@ struct hash state_rest(struct state *state)
 	return hash_end(&hasher);
 }
 
+static struct root_parts parts_of(struct state *state)
+{
+	return (struct root_parts){
+		.ports = ports_root(state),
+		.live = live_root(state),
+		.rest = state_rest(state),
+		.port_count = state->port_count,
+		.rekeys = &state->rekeys,
+	};
+}
+
 struct hash state_root(struct state *state)
 {
-	struct hash ports = ports_root(state), rest = state_rest(state);
+	struct root_parts parts = parts_of(state);
 
-	return state_root_of(&ports, &rest);
+	return state_root_of(&parts);
 }
 
 void state_proof(struct state *state, size_t port, struct proof *out,
 	uint8_t record[RECORD_PORT_BYTES_MAX])
 {
 	uint32_t number = port_number(state, port);
-	struct hash ports = ports_root(state);
-	struct port *at = &state->ports[number];
-	(void)ports; /* ports_root was called to update the trees */
 
-	out->port = encode_port(at, record);
-	out->live = tree_root(&at->live);
-	out->buckets_count = LIVE_BUCKETS;
-	for (uint32_t i = 0; i < LIVE_BUCKETS; i++)
-		out->buckets[i] = tree_leaf(&at->live, i);
+	out->rest = parts_of(state).rest;
+	out->port = encode_port(&state->ports[number], record);
+	out->live = tree_leaf(&state->live_tree, number);
 	out->index = number;
 	out->count = state->port_count;
 	out->path_count = tree_path(&state->ports_tree, number, out->path);
-	out->rest = state_rest(state);
+	out->live_path_count =
+		tree_path(&state->live_tree, number, out->live_path);
+	out->rekeys = state->rekeys;
 }

@@ -29,6 +29,7 @@
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/record.h"
+#include "contract/state/rekey.h"
 #include "contract/state/room.h"
 #include "contract/state/timetable.h"
 #include "gen/snapshot.h"
@@ -128,6 +129,7 @@ static enum err load_singles(struct state *state, struct view *rest)
 	struct record_engines engines;
 	struct record_pause pause;
 	struct record_limits limits;
+	struct record_rekeys rekeys;
 
 	enum err err = LOAD(record_protocol, rest, &protocol);
 	if (err == ERR_OK)
@@ -140,6 +142,8 @@ static enum err load_singles(struct state *state, struct view *rest)
 		err = LOAD(record_pause, rest, &pause);
 	if (err == ERR_OK)
 		err = LOAD(record_limits, rest, &limits);
+	if (err == ERR_OK)
+		err = LOAD(record_rekeys, rest, &rekeys);
 
 	if (err == ERR_OK)
 		err = state_add_protocol(state, &protocol);
@@ -151,6 +155,8 @@ static enum err load_singles(struct state *state, struct view *rest)
 		err = state_add_engines(state, &engines);
 	if (err == ERR_OK)
 		err = state_set_limits(state, &limits);
+	if (err == ERR_OK)
+		err = state_add_rekeys(state, &rekeys);
 	if (err == ERR_OK)
 		state_add_pause(state, &pause);
 	return err;

@@ -37,10 +37,10 @@ enum {
 		     SNAPSHOT_LOCATION_BYTES_MAX,
 	NETWORK_BYTES = KIND_BYTES + SIZE_BYTES + SNAPSHOT_NETWORK_BYTES_MAX +
 			64 * (SIZE_BYTES + RECORD_NODE_BYTES_MAX) +
-			6 * SIZE_BYTES + RECORD_LIMITS_BYTES_MAX +
-			RECORD_PROTOCOL_BYTES_MAX + RECORD_APPROVALS_BYTES_MAX +
-			RECORD_WEIGHTS_BYTES_MAX + RECORD_ENGINES_BYTES_MAX +
-			RECORD_PAUSE_BYTES_MAX,
+			7 * SIZE_BYTES + RECORD_LIMITS_BYTES_MAX +
+			RECORD_REKEYS_BYTES_MAX + RECORD_PROTOCOL_BYTES_MAX +
+			RECORD_APPROVALS_BYTES_MAX + RECORD_WEIGHTS_BYTES_MAX +
+			RECORD_ENGINES_BYTES_MAX + RECORD_PAUSE_BYTES_MAX,
 	FLEET_HEAD_BYTES =
 		KIND_BYTES + 4 * SIZE_BYTES + SNAPSHOT_FLEET_BYTES_MAX,
 	FLEET_BYTES = FLEET_HEAD_BYTES + RECORD_REGISTERED_BYTES_MAX +
@@ -97,17 +97,6 @@ static uint8_t *close_record(uint8_t *at, size_t size)
  * the position of the next one. */
 #define SAVE(rule, at, record)                                                 \
 	close_record(at, rule##_encode(at + SIZE_BYTES, UINT16_MAX, record))
-
-/* Replace a party's key by its number. The party may have had another key when
- * the snapshot began, and the record does not change with that. */
-static void put_number(const struct state *state, struct key *key)
-{
-	uint32_t party = table_find(&state->parties, key);
-
-	CHECK(party != TABLE_NONE);
-	*key = (struct key){{0}};
-	big_put32(key->bytes, party);
-}
 
 static uint8_t *save_head(const struct state *state, uint8_t *at)
 {
@@ -178,7 +167,7 @@ static uint8_t *save_network(const struct state *state, uint8_t *at)
 	SAVE_ONE(engines, state, at);
 	SAVE_ONE(pause, state, at);
 	SAVE_ONE(limits, state, at);
-	return at;
+	return SAVE(record_rekeys, at, &state->rekeys);
 }
 
 static uint8_t *save_fleet(
@@ -196,7 +185,7 @@ static uint8_t *save_fleet(
 		ends.landings_count == 0)
 		return at;
 	for (size_t i = 0; i < registered.loans_count; i++)
-		put_number(state, &registered.loans[i].hirer);
+		party_key_to_number(state, &registered.loans[i].hirer);
 
 	*at++ = UNIT_FLEET;
 	at = SAVE(snapshot_fleet, at, &head);
@@ -215,7 +204,7 @@ static uint8_t *save_policy(
 		return at;
 	record_of_usage(state, &state->ports[port].policy->usage, &usage);
 	for (size_t i = 0; i < usage.in_week_count; i++)
-		put_number(state, &usage.in_week[i].party);
+		party_key_to_number(state, &usage.in_week[i].party);
 
 	*at++ = UNIT_POLICY;
 	at = SAVE(policy_record, at, &record);
@@ -230,7 +219,7 @@ static uint8_t *save_reservation(
 	if (!table_has(&state->reservations, index))
 		return at;
 	record_of_reservation(state, reservation_at(state, index), &record);
-	put_number(state, &record.operator_key);
+	party_key_to_number(state, &record.operator_key);
 	*at++ = UNIT_RESERVATION;
 	return SAVE(record_reservation, at, &record);
 }

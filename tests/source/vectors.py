@@ -63,21 +63,16 @@ def merkle_path(nodes, index):
     return merkle_path(right, index - len(left)) + [merkle_top(left)]
 
 
-def merkle_climb(top, index, count, path):
-    """Return the root that follows from a leaf and its path, as
-    schemas/protocol.md describes it."""
-    node, last = index, count - 1
-    for beside in path:
-        assert last != 0
-        if node % 2 == 1 or node == last:
-            top = blake2b(b"\1", beside, top)
-            while node % 2 == 0 and node != 0:
-                node, last = node // 2, last // 2
-        else:
-            top = blake2b(b"\1", top, beside)
-        node, last = node // 2, last // 2
-    assert last == 0
-    return top
+def state_tree(nodes, index):
+    """Return the root of a tree of the state, and the path of a leaf."""
+    path = []
+    while len(nodes) > 1:
+        nodes = nodes + [bytes(32)] * (-len(nodes) % 4)
+        first = index - index % 4
+        path += [nodes[i] for i in range(first, first + 4) if i != index]
+        nodes = [blake2b(*nodes[i:i + 4]) for i in range(0, len(nodes), 4)]
+        index //= 4
+    return nodes[0], path
 
 
 def merkle_root(items):
@@ -237,9 +232,9 @@ def topic_example(out, network, node, block_hash, block):
 
 
 def proof_example(out, network, node):
-    out.note("Proof of a port: `narita`, index 2 of 5 ports, with three live "
-             "reservations,\ntwo of them in one bucket, in the state of a "
-             "block 2.")
+    out.note("Proof of a port: `narita`, index 2 of 5 ports, with nine live "
+             "reservations,\nin three buckets, in the state of a block 2. It "
+             "still hashes their operator's\nformer key.")
     ports = [{"name": name, "controller": bytes([i]) * 32, "lead": 0,
               "before": 60000, "after": 60000, "duration": 300000,
               "hold": 0, "no_show": 0,
@@ -250,10 +245,11 @@ def proof_example(out, network, node):
                        for pad in ("a", "b2")]}
              for i, name in enumerate((
                  "haneda", "itami", "narita", "sendai", "urayasu"))]
-    buckets = [bytes(32)] * 256
-    content = {}
-    for i, first in enumerate((0x07, 0x07, 0xf0)):
-        data = out.vector("record_reservation", "proof_%d" % i, {
+    rekeys = {"keys": [{"former": bytes([8]) * 32, "key": bytes([9]) * 32,
+                        "from_port": 1}]}
+    buckets = [b""] * 4
+    for i, first in enumerate((7, 7, 9, 0x30, 0x41, 0x42, 0x7f, 0xc0, 0xf0)):
+        record = {
             "id": bytes([first, i] + [0x55] * 14), "port": "narita",
             "pad": "b2", "start": START + i * 900000,
             "end": START + i * 900000 + 300000, "operator_key": bytes([9]) * 32,
@@ -261,21 +257,20 @@ def proof_example(out, network, node):
             "movement": 0, "height": 2, "place": i * 64, "until": 0,
             "nonce": 0, "asked": 0, "tier": 0, "flags": 0,
             "alternate_port": "", "alternate_pad": "", "commitment": b"",
-            "terms": []})
-        content[first] = content.get(first, b"") + data
-    for first, data in content.items():
-        buckets[first] = blake2b(data)
-    live = out.value("proof_live", merkle_top(buckets))
-    idle = merkle_top([bytes(32)] * 256)
-    leaves = [blake2b(b"\0", out.pack("record_port", port),
-                      live if port["name"] == "narita" else idle)
-              for port in ports]
-    for index, leaf in enumerate(leaves):
-        assert merkle_top(leaves) == merkle_climb(
-            leaf, index, len(leaves), merkle_path(leaves, index))
+            "terms": []}
+        out.vector("record_reservation", "proof_%d" % i, record)
+        buckets[first >> 6] += blake2b(b"\0", out.pack(
+            "record_reservation", {**record, "operator_key": bytes([8]) * 32}))
+    live = out.value("proof_live", blake2b(*(
+        blake2b(b"\2", leaves) if leaves else bytes(32) for leaves in buckets)))
+    ports_root, path = state_tree(
+        [blake2b(b"\0", out.pack("record_port", port)) for port in ports], 2)
+    live_root, live_path = state_tree(
+        [live if port["name"] == "narita" else bytes(32) for port in ports], 2)
     rest = blake2b(b"what stands beside the ports")
     root = out.value("proof_state_root", blake2b(
-        b"perch/state", merkle_top(leaves), rest))
+        b"perch/state", len(ports).to_bytes(4, "big"), ports_root, live_root,
+        rest, out.pack("record_rekeys", rekeys)))
     header = out.pack("header", {
         "version": 1, "network": network, "chain": 0, "height": 2,
         "parent": blake2b(b"block 1"), "time": START + 1000,
@@ -286,8 +281,8 @@ def proof_example(out, network, node):
         "header": header,
         "signature": node.sign(signed(network, "block", header)).signature,
         "port": out.vector("record_port", "narita", ports[2]), "live": live,
-        "index": 2, "count": len(ports), "path": merkle_path(leaves, 2),
-        "rest": rest, "buckets": buckets})
+        "index": 2, "count": len(ports), "path": path,
+        "live_path": live_path, "rest": rest, "rekeys": rekeys})
 
 
 def sides(index, count):

@@ -213,17 +213,13 @@ def merkle_root(items):
 
 
 def climb(r, index, count, path):
-    node, last = index, count - 1
-    for p in path:
-        must(last != 0, "the path is too long")
-        if node % 2 == 1 or node == last:
-            r = h(b"\1", p, r)
-            while node % 2 == 0 and node != 0:
-                node, last = node // 2, last // 2
-        else:
-            r = h(b"\1", r, p)
-        node, last = node // 2, last // 2
-    must(last == 0, "the path is too short")
+    """Return the root of a tree of the state, from a leaf and its path."""
+    must(index < count, "there is no such port")
+    while count > 1:
+        must(len(path) >= 3, "the path is too short")
+        r = h(*path[:index % 4], r, *path[index % 4:3])
+        index, count, path = index // 4, (count + 3) // 4, path[3:]
+    must(not path, "the path is too long")
     return r
 
 
@@ -243,19 +239,18 @@ def check_block(network, nodes, data):
 
 
 def check_proof(network, nodes, proof):
-    """Verify a proof. Return (hash, header, record_port, buckets)."""
+    """Verify a proof. Return (hash, header, record_port)."""
     header = unpack("header", proof["header"])
     must(header["proposer"] in nodes, "proposed by an unknown key")
     verify("block", network, header["proposer"], proof["header"],
            proof["signature"])
-    must(len(proof["buckets"]) == 256 and
-         merkle_top(proof["buckets"]) == proof["live"], "live")
-    ports = climb(h(b"\0", proof["port"], proof["live"]), proof["index"],
-                  proof["count"], proof["path"])
-    must(h(b"perch/state", ports, proof["rest"]) == header["state_root"],
-         "state_root")
-    return (h(proof["header"]), header, unpack("record_port", proof["port"]),
-            proof["buckets"])
+    place = proof["index"], proof["count"]
+    ports = climb(h(b"\0", proof["port"]), *place, proof["path"])
+    live = climb(proof["live"], *place, proof["live_path"])
+    must(h(b"perch/state", proof["count"].to_bytes(4, "big"), ports, live,
+           proof["rest"], pack("record_rekeys", **proof["rekeys"]))
+         == header["state_root"], "state_root")
+    return h(proof["header"]), header, unpack("record_port", proof["port"])
 
 
 def check_certificate(network, certificate):
@@ -318,9 +313,27 @@ def base45(data):
     return text
 
 
-def bucket_hashes(reservations):
-    content = [[] for _ in range(256)]
-    for record in sorted(reservations, key=lambda r: r["id"]):
-        content[record["id"][0]].append(
-            pack("record_reservation", **record))
-    return [h(*records) if records else bytes(32) for records in content]
+def set_hash(leaves, depth=0):
+    """Return the hash of a set. `leaves`: (id, leaf), in order of id."""
+    if not leaves:
+        return bytes(32)
+    if len(leaves) <= 7 or depth == 24:
+        return h(b"\2", *(leaf for _, leaf in leaves))
+    parts = [[], [], [], []]
+    for one in leaves:
+        parts[int.from_bytes(one[0], "big") >> 126 - 2 * depth & 3].append(one)
+    return h(*(set_hash(part, depth + 1) for part in parts))
+
+
+def live_hash(proof, reservations):
+    """Return what `live` of a proof must be for these reservations."""
+    leaves = []
+    for record in reservations:
+        key = record["operator_key"]
+        for pair in reversed(proof["rekeys"]["keys"]):
+            if proof["index"] >= pair["from_port"]:
+                key = {pair["key"]: pair["former"],
+                       pair["former"]: pair["key"]}.get(key, key)
+        leaves.append((record["id"], h(b"\0", pack(
+            "record_reservation", **{**record, "operator_key": key}))))
+    return set_hash(sorted(leaves))

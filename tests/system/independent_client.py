@@ -246,7 +246,7 @@ def check_timetable(world):
             _, proof = link.ask("proof_query", port=world.port)
         except Refused:  # the evaluator has no block yet: try again
             return None
-        digest, _, port, buckets = pyclient.check_proof(
+        digest, _, port = pyclient.check_proof(
             world.network, world.keys, proof)
         must(port["name"] == world.port, "another port")
         records, start = {}, 0
@@ -258,12 +258,12 @@ def check_timetable(world):
                 return None  # a new block came in between: try again
             if not page["more"]:
                 # no reservations: the evaluator is behind, so try again
-                return records and (records.values(), buckets)
+                return records and (records.values(), proof)
             start = page["reservations"][-1]["start"]
 
-    records, buckets = cluster.until(
+    records, proof = cluster.until(
         both, 10, "one block with reservations for both answers")
-    must(pyclient.bucket_hashes(records) == buckets,
+    must(pyclient.live_hash(proof, records) == proof["live"],
          "the timetable is not what the state root says")
 
 

@@ -164,18 +164,18 @@ TEST(forged_proofs)
 {
 	struct proof *proof = &scene.proof;
 
-	proof->buckets[17].bytes[3] ^= 1;
+	proof->live.bytes[3] ^= 1;
 	assert_refused(PERCH_ERR_ROOT);
-	proof->buckets[17].bytes[3] ^= 1;
+	proof->live.bytes[3] ^= 1;
 	proof->rest.bytes[0] ^= 1;
 	assert_refused(PERCH_ERR_ROOT);
 	proof->rest.bytes[0] ^= 1;
 	proof->path_count--;
 	assert_refused(PERCH_ERR_LENGTH);
 	proof->path_count++;
-	proof->buckets_count = 255;
+	proof->live_path_count--;
 	assert_refused(PERCH_ERR_LENGTH);
-	proof->buckets_count = 256;
+	proof->live_path_count++;
 	proof->signature.bytes[0] ^= 1;
 	assert_refused(PERCH_ERR_SIGNATURE);
 	proof->signature.bytes[0] ^= 1;

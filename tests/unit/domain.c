@@ -360,7 +360,7 @@ static void check_root(struct test_run *t)
 		state_proof(state, port, &proof, port_bytes);
 		assert_int_equal(proof_check(&proof, &root), ERR_OK);
 		assert_int_equal(
-			proof_timetable(proof.buckets, records, count), ERR_OK);
+			proof_timetable(&proof, records, count), ERR_OK);
 	}
 }
 

@@ -139,6 +139,19 @@ TEST(block)
 	assert_true(hash_equal(&hash, &header.receipt_root));
 }
 
+static struct hash climb(
+	struct hash hash, uint64_t index, const struct hash *path, size_t count)
+{
+	for (size_t next = 0; next < count; index /= 4) {
+		struct hash four[4];
+
+		for (size_t i = 0; i < 4; i++)
+			four[i] = i == index % 4 ? hash : path[next++];
+		hash = hash_bytes(view_of(four, sizeof(four)));
+	}
+	return hash;
+}
+
 /* Compute the state root from a port's record, as schemas/protocol.md
  * explains. */
 TEST(proof)
@@ -146,8 +159,6 @@ TEST(proof)
 	struct vector vector;
 	struct proof proof;
 	struct header header;
-	struct hash leaf, live, ports, root;
-	uint8_t port[RECORD_PORT_BYTES_MAX + HASH_SIZE];
 
 	vectors_find(&vector, "proof", "narita");
 	assert_int_equal(proof_decode(&proof, view_of_vector(&vector)), ERR_OK);
@@ -155,20 +166,20 @@ TEST(proof)
 	assert_int_equal(signature_check(&proof.signature, &header.proposer,
 				 "block", &header.network, proof.header),
 		ERR_OK);
-	assert_int_equal(proof.buckets_count, 256);
-	live = merkle_root(proof.buckets, proof.buckets_count);
-	assert_true(hash_equal(&live, &proof.live));
-	assert_value(live.bytes, HASH_SIZE, "proof_live");
-	memcpy(port, proof.port.data, proof.port.size);
-	memcpy(port + proof.port.size, live.bytes, HASH_SIZE);
-	leaf = merkle_leaf(view_of(port, proof.port.size + HASH_SIZE));
-	assert_int_equal(merkle_root_from_path(&ports, &leaf, proof.index,
-				 proof.count, proof.path, proof.path_count),
-		ERR_OK);
+	assert_value(proof.live.bytes, HASH_SIZE, "proof_live");
+
+	struct hash ports = climb(merkle_leaf(proof.port), proof.index,
+		proof.path, proof.path_count);
+	struct hash live = climb(proof.live, proof.index, proof.live_path,
+		proof.live_path_count);
+	uint8_t count[4] = {0, 0, 0, (uint8_t)proof.count};
+	uint8_t rekeys[RECORD_REKEYS_BYTES_MAX];
 	const struct view parts[] = {view_text("perch/state"),
-		view_of(ports.bytes, HASH_SIZE),
-		view_of(proof.rest.bytes, HASH_SIZE)};
-	root = hash_parts(parts, 3);
+		view_of(count, sizeof(count)), view_of(&ports, HASH_SIZE),
+		view_of(&live, HASH_SIZE), view_of(&proof.rest, HASH_SIZE),
+		view_of(rekeys, record_rekeys_encode(rekeys, sizeof(rekeys),
+					&proof.rekeys))};
+	struct hash root = hash_parts(parts, 6);
 	assert_true(hash_equal(&root, &header.state_root));
 	assert_value(root.bytes, HASH_SIZE, "proof_state_root");
 }

@@ -125,7 +125,7 @@ TEST(ports)
 {
 	begin();
 	add_ports();
-	assert_true(growth("an empty port", PORTS) <= 28000);
+	assert_true(growth("an empty port", PORTS) <= 8000);
 
 	for (uint32_t i = 0; i < PORTS; i++) {
 		next_block(1);
@@ -146,7 +146,7 @@ TEST(reservations)
 	add_ports();
 	(void)growth("an empty port", PORTS);
 	add_reservations(view_of(NULL, 0));
-	assert_true(growth("a reservation with its hashes", LIVE) <= 245);
+	assert_true(growth("a reservation with its hashes", LIVE) <= 240);
 
 	size_t indexed = table_resident(&state->reservations) +
 			 table_resident(&state->aircraft) +

@@ -84,7 +84,7 @@ static enum port_read_result send_proof(void)
 
 	proved = ledger;
 	proof.height = ledger.version;
-	memcpy(&proof.buckets[9], &ledger.version, sizeof(ledger.version));
+	memcpy(&proof.live.hash, &ledger.version, sizeof(ledger.version));
 	snprintf(proof.port.name, sizeof(proof.port.name), "haneda");
 	return port_reader_on_answer(&port_reader, NULL, &event);
 }

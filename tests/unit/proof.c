@@ -10,9 +10,10 @@ enum { RECORDS_MAX = 512 };
 
 TEST(published)
 {
-	static struct vector bytes[5];
+	enum { COUNT = 9 };
+	static struct vector bytes[2 + COUNT];
 	static struct proof proof;
-	struct record_reservation records[3];
+	struct record_reservation records[COUNT];
 	struct hash root;
 
 	vectors_find(&bytes[0], "proof", "narita");
@@ -23,18 +24,18 @@ TEST(published)
 		proof_decode(&proof, view_of(bytes[0].bytes, bytes[0].size)),
 		ERR_OK);
 	assert_int_equal(proof_check(&proof, &root), ERR_OK);
-	for (int i = 0; i < 3; i++) {
+	for (int i = 0; i < COUNT; i++) {
 		char label[24];
 		snprintf(label, sizeof(label), "proof_%d", i);
 		vectors_find(&bytes[2 + i], "record_reservation", label);
 		assert_int_equal(
-			record_reservation_decode(&records[2 - i],
+			record_reservation_decode(&records[i],
 				view_of(bytes[2 + i].bytes, bytes[2 + i].size)),
 			ERR_OK);
 	}
-	sort_by_id(records, 3);
-	assert_int_equal(proof_timetable(proof.buckets, records, 3), ERR_OK);
-	assert_int_equal(proof_timetable(proof.buckets, records, 2), ERR_ROOT);
+	sort_by_id(records, COUNT);
+	assert_int_equal(proof_timetable(&proof, records, COUNT), ERR_OK);
+	assert_int_equal(proof_timetable(&proof, records, COUNT - 1), ERR_ROOT);
 	root.bytes[0] ^= 1;
 	assert_int_equal(proof_check(&proof, &root), ERR_ROOT);
 }
@@ -53,16 +54,15 @@ static size_t timetable(
 }
 
 /* A timetable is rejected if a record is missing, changed or repeated. */
-static void forge_timetable(const struct hash buckets[256],
+static void forge_timetable(const struct proof *proof,
 	struct record_reservation *records, size_t count)
 {
-	assert_int_equal(proof_timetable(buckets, records, count), ERR_OK);
-	assert_int_equal(
-		proof_timetable(buckets, records, count - 1), ERR_ROOT);
+	assert_int_equal(proof_timetable(proof, records, count), ERR_OK);
+	assert_int_equal(proof_timetable(proof, records, count - 1), ERR_ROOT);
 	records[0].end++;
-	assert_int_equal(proof_timetable(buckets, records, count), ERR_ROOT);
+	assert_int_equal(proof_timetable(proof, records, count), ERR_ROOT);
 	records[0] = records[1];
-	assert_int_equal(proof_timetable(buckets, records, count), ERR_EXISTS);
+	assert_int_equal(proof_timetable(proof, records, count), ERR_EXISTS);
 }
 
 static void forge_proof(struct proof *proof, struct hash root)
@@ -70,7 +70,7 @@ static void forge_proof(struct proof *proof, struct hash root)
 	struct proof good = *proof;
 
 	assert_int_equal(proof_check(proof, &root), ERR_OK);
-	proof->buckets[7].bytes[0] ^= 1;
+	proof->live_path[1].bytes[0] ^= 1;
 	assert_int_equal(proof_check(proof, &root), ERR_ROOT);
 	*proof = good;
 	proof->port.size--;
@@ -85,11 +85,17 @@ static void forge_proof(struct proof *proof, struct hash root)
 	proof->path_count++;
 	assert_int_equal(proof_check(proof, &root), ERR_LENGTH);
 	*proof = good;
-	proof->buckets_count--;
+	proof->live_path_count--;
 	assert_int_equal(proof_check(proof, &root), ERR_LENGTH);
 	*proof = good;
 	proof->port.size = RECORD_PORT_BYTES_MAX + 1;
 	assert_int_equal(proof_check(proof, &root), ERR_LENGTH);
+	*proof = good;
+	proof->rekeys.keys_count++;
+	assert_int_equal(proof_check(proof, &root), ERR_ROOT);
+	*proof = good;
+	proof->count++;
+	assert_int_not_equal(proof_check(proof, &root), ERR_OK);
 	*proof = good;
 	proof->index ^= 1;
 	assert_int_not_equal(proof_check(proof, &root), ERR_OK);
@@ -123,7 +129,7 @@ TEST(own)
 		assert_true(count > 10);
 		sum += count;
 		state_proof(f->memory.state, port, &proof, port_bytes);
-		forge_timetable(proof.buckets, records, count);
+		forge_timetable(&proof, records, count);
 		forge_proof(&proof, root);
 	}
 	assert_int_equal(sum, state_live_count(f->memory.state));

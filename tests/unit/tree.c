@@ -19,7 +19,7 @@ struct fixture {
 
 static void fixture_init(struct fixture *f, uint32_t count)
 {
-	size_t size = 128 + tree_bytes(CAPACITY);
+	size_t size = 256 + tree_bytes(CAPACITY);
 
 	f->memory = calloc(1, size);
 	f->journal = malloc(JOURNAL);
@@ -39,11 +39,8 @@ static struct hash refresh(struct fixture *f, uint32_t *set)
 {
 	uint32_t leaf, count = 0;
 
-	for (uint32_t from = 0; tree_next_marked(f->tree, from, &leaf);
-		from = leaf + 1) {
-		tree_set(f->tree, leaf, &f->leaves[leaf]);
-		count++;
-	}
+	for (; tree_next_marked(f->tree, &leaf); count++)
+		tree_set(f->tree, leaf, f->leaves[leaf]);
 	if (set != NULL)
 		*set = count;
 	return tree_root(f->tree);
@@ -57,10 +54,23 @@ static void change(struct fixture *f, struct random *random, uint32_t leaf)
 	tree_mark(f->tree, leaf);
 }
 
+static struct hash root_of(const struct hash *leaves, uint32_t count)
+{
+	struct hash level[CAPACITY + TREE_WIDTH] = {{{0}}};
+
+	memcpy(level, leaves, count * sizeof(level[0]));
+	for (; count > 1; count = (count + 3) / 4) {
+		memset(&level[count], 0, 3 * sizeof(level[0]));
+		for (uint32_t i = 0; 4 * i < count; i++)
+			level[i] = hash_bytes(view_of(&level[4 * i], 128));
+	}
+	return level[0];
+}
+
 static void assert_fresh(struct fixture *f, uint32_t count)
 {
 	struct hash kept = refresh(f, NULL);
-	struct hash anew = merkle_root(f->leaves, count);
+	struct hash anew = root_of(f->leaves, count);
 
 	assert_true(hash_equal(&kept, &anew));
 }
@@ -90,16 +100,19 @@ TEST(every_count)
 			assert_fresh(&f, count);
 		}
 		for (uint32_t i = 0; i < count; i++) {
-			struct hash kept[MERKLE_PATH_MAX];
-			struct hash anew[MERKLE_PATH_MAX];
-			size_t length = tree_path(f.tree, i, kept);
+			struct hash path[TREE_PATH_MAX];
+			size_t length = tree_path(f.tree, i, path);
+			struct hash hash = tree_leaf(f.tree, i);
+			struct hash root = tree_root(f.tree);
 
+			assert_true(hash_equal(&hash, &f.leaves[i]));
 			assert_int_equal(
-				length, merkle_path(anew, f.leaves, count, i));
-			assert_memory_equal(
-				kept, anew, length * sizeof(kept[0]));
-			struct hash leaf = tree_leaf(f.tree, i);
-			assert_true(hash_equal(&leaf, &f.leaves[i]));
+				tree_climb(&hash, count, count, path, length),
+				ERR_LENGTH);
+			assert_int_equal(
+				tree_climb(&hash, i, count, path, length),
+				ERR_OK);
+			assert_true(hash_equal(&hash, &root));
 		}
 		fixture_free(&f);
 	}
@@ -138,5 +151,32 @@ TEST(rollback)
 			assert_fresh(&f, COUNT);
 	}
 	assert_fresh(&f, COUNT);
+	fixture_free(&f);
+}
+
+/* A new leaf marks no other one, and a rollback takes it out of the root. */
+TEST(growth)
+{
+	struct fixture f = {.tree = NULL};
+	struct random random;
+	uint32_t set;
+
+	random_seed(&random, 13);
+	fixture_init(&f, 0);
+	for (uint32_t count = 0; count < CAPACITY; count++) {
+		arena_mark mark = arena_now(&f.arena);
+
+		tree_grow(f.tree);
+		change(&f, &random, count);
+		assert_fresh(&f, count + 1);
+		arena_rollback(&f.arena, mark);
+		assert_fresh(&f, count);
+
+		tree_grow(f.tree);
+		change(&f, &random, count);
+		refresh(&f, &set);
+		assert_int_equal(set, 1);
+		assert_fresh(&f, count + 1);
+	}
 	fixture_free(&f);
 }

@@ -6,7 +6,6 @@
  */
 #include "contract/booking/quota.h"
 
-#include "contract/state/mark.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
@@ -26,7 +25,6 @@ void quota_count(struct state *state, const struct reservation *self, bool more)
 
 	set_u32(state, &party->live,
 		more ? party->live + count : party->live - count);
-	mark_party(state, self->party);
 }
 
 enum refusal quota_check(struct op_context *context,

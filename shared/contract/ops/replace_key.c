@@ -2,30 +2,19 @@
  *
  * This is for a key that was lost or stolen. Reservations refer to their party
  * by its index in the table, so they stay the same. Their records show the key,
- * so their hashes must be recomputed.
+ * so they are hashed again, in this block and the next ones (state/rekey.h).
  */
-#include "contract/state/aircraft.h"
+#include "contract/booking/rehash.h"
 #include "contract/state/fill.h"
 #include "contract/state/mark.h"
+#include "contract/state/party.h"
 #include "contract/state/read.h"
+#include "contract/state/rekey.h"
 #include "gen/operations.h"
 
-/* Visiting all reservations is slow, so it counts as this many of the
+/* A step of hashing is slow, so it counts as this many of the
  * EFFORT_MAX expensive steps that a block may have. */
 enum { EFFORT = 64 };
-
-static void mark_reservations(struct state *state, uint32_t party)
-{
-	uint32_t index = table_next(&state->reservations, 0);
-
-	for (; index != TABLE_NONE;
-		index = table_next(&state->reservations, index + 1)) {
-		const struct reservation *at = reservation_at(state, index);
-
-		if (at->party == party)
-			mark_reservation(state, at);
-	}
-}
 
 static void replace_controller(
 	struct state *state, const struct op_replace_key *op)
@@ -49,15 +38,6 @@ static void replace_controller(
 	}
 }
 
-/* The policy of a port has the keys of the operators that it has counted. */
-static void mark_policies(struct state *state)
-{
-	for (uint32_t i = 0; i < state->port_count; i++) {
-		if (state->ports[i].has_policy)
-			mark_policy(state, i);
-	}
-}
-
 enum refusal op_replace_key_apply(
 	struct op_context *context, const struct op_replace_key *op)
 {
@@ -72,11 +52,13 @@ enum refusal op_replace_key_apply(
 		return REFUSAL_EXISTS;
 	if (state->effort + EFFORT > EFFORT_MAX)
 		return REFUSAL_FULL;
+	if (state_party_at(state, party)->role == ROLE_OPERATOR &&
+		state->port_count > 0 && !rekey_add(state, &op->party, &op->by))
+		return REFUSAL_FULL;
+
 	set_u32(state, &state->effort, state->effort + EFFORT);
 	state_replace_key(state, party, &op->by);
-	mark_reservations(state, party);
-	mark_policies(state);
-	aircraft_mark_lenders(state, party);
 	replace_controller(state, op);
+	rehash_step(state);
 	return REFUSAL_GRANTED;
 }

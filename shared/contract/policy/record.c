@@ -120,6 +120,9 @@ static struct hash policy_leaf(const struct state *state, uint32_t port)
 	if (!record_of_policy(state, port, &record))
 		return (struct hash){{0}};
 	record_of_usage(state, &state->ports[port].policy->usage, &usage);
+	for (size_t i = 0; i < usage.in_week_count; i++)
+		party_key_to_number(state, &usage.in_week[i].party);
+
 	size_t size = policy_record_encode(bytes, sizeof(bytes), &record);
 	size_t more =
 		record_usage_encode(bytes + size, sizeof(bytes) - size, &usage);
@@ -130,12 +133,9 @@ static struct hash policy_leaf(const struct state *state, uint32_t port)
 struct hash policies_root(struct state *state)
 {
 	uint32_t at;
-	for (uint32_t from = 0;
-		tree_next_marked(&state->policies_tree, from, &at);
-		from = at + 1) {
-		struct hash leaf = policy_leaf(state, at);
-		tree_set(&state->policies_tree, at, &leaf);
-	}
+
+	while (tree_next_marked(&state->policies_tree, &at))
+		tree_set(&state->policies_tree, at, policy_leaf(state, at));
 	return tree_root(&state->policies_tree);
 }
 

@@ -125,7 +125,7 @@ static void drop(struct state *state, uint32_t index)
 	if (self->mass != 0)
 		set_u32(state, &state->described_count,
 			state->described_count - 1);
-	mark_party(state, self->party);
+	mark_fleet(state, self->party);
 	table_remove(&state->registrations, index);
 }
 
@@ -158,7 +158,7 @@ void aircraft_register(struct state *state, struct view serial, uint32_t party)
 	self->hirer = TABLE_NONE;
 	self->next = *link;
 	set_u32(state, link, index);
-	mark_party(state, party);
+	mark_fleet(state, party);
 
 	kept.aircraft = serial;
 	if (keeps)
@@ -220,21 +220,7 @@ void aircraft_lend(struct state *state, struct view serial, uint32_t hirer)
 
 	table_touch(&state->registrations, index);
 	self->hirer = hirer;
-	mark_party(state, self->party);
-}
-
-void aircraft_mark_lenders(struct state *state, uint32_t hirer)
-{
-	uint32_t index = table_next(&state->registrations, 0);
-
-	for (; index != TABLE_NONE;
-		index = table_next(&state->registrations, index + 1)) {
-		const struct registration *at =
-			table_at(&state->registrations, index);
-
-		if (at->hirer == hirer)
-			mark_party(state, at->party);
-	}
+	mark_fleet(state, self->party);
 }
 
 /* ---- descriptions ---- */
@@ -251,7 +237,7 @@ void aircraft_describe(
 	self->aircraft_class = (uint8_t)description->aircraft_class;
 	self->mass = (uint32_t)description->mass;
 	self->by_authority = description->by_authority != 0;
-	mark_party(state, self->party);
+	mark_fleet(state, self->party);
 }
 
 static bool description_of(

@@ -46,8 +46,6 @@ uint32_t aircraft_count(const struct state *state, uint32_t party);
 void aircraft_register(struct state *state, struct view serial, uint32_t party);
 /* Lend a registered aircraft to another party. TABLE_NONE: end the loan. */
 void aircraft_lend(struct state *state, struct view serial, uint32_t hirer);
-/* Mark the leaves of the state root that name this party's key as a hirer. */
-void aircraft_mark_lenders(struct state *state, uint32_t hirer);
 /* Set the class and the mass of a registered aircraft. */
 void aircraft_describe(
 	struct state *state, const struct record_description *description);

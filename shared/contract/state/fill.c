@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "contract/limits.h"
 #include "contract/state/aircraft.h"
+#include "contract/state/live.h"
 #include "contract/state/location.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
@@ -43,18 +44,9 @@ static size_t aligned(size_t size)
 	return (size + 63) / 64 * 64;
 }
 
-/* Size of a port's buckets, hash tree and policy, outside struct port.
- */
-static size_t port_part_bytes(void)
-{
-	return aligned(LIVE_BUCKETS * sizeof(uint32_t) +
-		       tree_bytes(LIVE_BUCKETS)) +
-	       aligned(sizeof(struct policy));
-}
-
 size_t state_bytes(const struct state_limits *limits)
 {
-	size_t port = sizeof(struct port) + port_part_bytes() +
+	size_t port = sizeof(struct port) + sizeof(struct policy) +
 		      sizeof(uint32_t) + sizeof(struct freed);
 
 	return aligned(sizeof(struct state)) +
@@ -63,7 +55,7 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(table_bytes(sizeof(struct party), limits->parties_max)) +
 	       aligned(table_bytes(sizeof(struct name), limits->ports_max)) +
 	       aligned(table_bytes(sizeof(struct key), limits->ports_max)) +
-	       aligned(tree_bytes(limits->parties_max)) +
+	       2 * aligned(tree_bytes(limits->parties_max)) +
 	       aligned(limits->parties_max *
 		       sizeof(struct loose_ends[LOOSE_KINDS])) +
 	       aligned(table_bytes(sizeof(struct registration),
@@ -81,7 +73,10 @@ size_t state_bytes(const struct state_limits *limits)
 		       sizeof(struct stored_terms), limits->reservations_max)) +
 	       aligned(table_bytes(sizeof(struct terms_piece),
 		       limits->reservations_max * TERMS_PIECES_MAX)) +
-	       3 * aligned(tree_bytes(limits->ports_max)) +
+	       4 * aligned(tree_bytes(limits->ports_max)) +
+	       aligned(limits->reservations_max * sizeof(struct hash)) +
+	       aligned(live_branches_max(limits->reservations_max) *
+		       sizeof(struct branch)) +
 	       aligned(table_bytes(
 		       sizeof(struct executed_tx), limits->replay_cache_max)) +
 	       aligned(table_bytes(
@@ -89,20 +84,26 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(tree_bytes(REPLAY_SLOTS)) + 16 * 64;
 }
 
-/* Set up a port's buckets and hash tree. Their memory may have old
- * content, from a block that was reverted. */
-static void lay_out_port(struct state *state, struct port *port)
+static void lay_out_hashes(struct state *state)
 {
-	size_t index = (size_t)(port - state->ports);
-	uint8_t *part = state->port_parts + index * port_part_bytes();
+	const struct state_limits *limits = &state->limits;
+	struct arena *arena = state->arena;
 
-	port->buckets = (uint32_t *)(void *)part;
-	memset(port->buckets, 0xff, LIVE_BUCKETS * sizeof(uint32_t));
-	tree_init_at(&port->live, state->arena,
-		part + LIVE_BUCKETS * sizeof(uint32_t), LIVE_BUCKETS,
-		LIVE_BUCKETS);
-	port->policy = (void *)(part + port_part_bytes() -
-				aligned(sizeof(struct policy)));
+	tree_init(&state->replay_tree, arena, REPLAY_SLOTS, REPLAY_SLOTS);
+	tree_init(&state->ports_tree, arena, limits->ports_max, 0);
+	tree_init(&state->live_tree, arena, limits->ports_max, 0);
+	tree_init(&state->waiting_tree, arena, limits->ports_max, 0);
+	tree_init(&state->locations_tree, arena, limits->ports_max, 0);
+	tree_init(&state->policies_tree, arena, limits->ports_max, 0);
+	tree_init(&state->parties_tree, arena, limits->parties_max, 0);
+	tree_init(&state->fleets_tree, arena, limits->parties_max, 0);
+
+	state->leaves = arena_take(
+		arena, limits->reservations_max * sizeof(struct hash));
+	state->branches =
+		arena_take(arena, live_branches_max(limits->reservations_max) *
+					  sizeof(struct branch));
+	state->branch_free = TABLE_NONE;
 }
 
 static struct record_limits highest_limits(const struct state_limits *limits)
@@ -152,9 +153,8 @@ void state_clear(struct state *state)
 	state->port_order->count = 0;
 	state->freed =
 		arena_take(arena, limits.ports_max * sizeof(struct freed));
-	state->port_parts =
-
-		arena_take(arena, limits.ports_max * port_part_bytes());
+	state->policies =
+		arena_take(arena, limits.ports_max * sizeof(struct policy));
 
 	table_init(&state->parties, arena, sizeof(struct key),
 		sizeof(struct party), limits.parties_max);
@@ -188,12 +188,7 @@ void state_clear(struct state *state)
 	table_init(&state->senders, arena, sizeof(struct key),
 		sizeof(struct sender), limits.replay_cache_max);
 
-	tree_init(&state->replay_tree, arena, REPLAY_SLOTS, REPLAY_SLOTS);
-	tree_init(&state->ports_tree, arena, limits.ports_max, 0);
-	tree_init(&state->waiting_tree, arena, limits.ports_max, 0);
-	tree_init(&state->locations_tree, arena, limits.ports_max, 0);
-	tree_init(&state->policies_tree, arena, limits.ports_max, 0);
-	tree_init(&state->parties_tree, arena, limits.parties_max, 0);
+	lay_out_hashes(state);
 }
 
 static bool find_group(
@@ -269,7 +264,8 @@ static enum err fill_port(struct state *state, const struct record_port *record)
 		if (err != ERR_OK)
 			return err;
 	}
-	lay_out_port(state, port);
+	port->live = TABLE_NONE;
+	port->policy = &state->policies[state->port_count];
 	return ERR_OK;
 }
 

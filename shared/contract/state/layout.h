@@ -20,7 +20,6 @@
 
 enum {
 	PADS_MAX = RECORD_PORT_PADS_MAX,
-	LIVE_BUCKETS = 256, /* a port's buckets: one per first byte of an id */
 	/* Executed transactions are in slots, by the time of their expiry. */
 	REPLAY_SLOTS = 256,
 	REPLAY_SLOT_MS = 2000,
@@ -93,11 +92,10 @@ struct port {
 	time_ms lead, before, after, duration, hold, no_show;
 	bool is_located, has_policy;
 	uint32_t latitude, longitude; /* as in record_location */
+	uint32_t live; /* the set of its live reservations (live.h) */
 	uint8_t pad_count, group_count;
 	struct pad pads[PADS_MAX];
 	struct group groups[PADS_MAX];
-	uint32_t *buckets; /* each bucket's first reservation, or TABLE_NONE */
-	struct tree live;  /* Merkle tree over the buckets */
 	struct policy *policy; /* policy_layout.h; valid if has_policy */
 };
 
@@ -163,11 +161,11 @@ struct state {
 	time_ms time;
 
 	uint32_t port_count;
-	struct port *ports;       /* by number */
-	struct table port_names;  /* of struct name; an index is a number */
-	struct table controllers; /* of struct key: all that control a port */
+	struct port *ports;            /* by number */
+	struct table port_names;       /* its indexes are the numbers */
+	struct table controllers;      /* the keys that control a port */
 	struct port_order *port_order; /* see port.c */
-	uint8_t *port_parts;           /* each port's buckets, tree, policy */
+	struct policy *policies;       /* room for each port's */
 	struct tree ports_tree;
 	struct tree locations_tree;
 	uint32_t policy_count; /* number of ports that have a policy */
@@ -176,6 +174,8 @@ struct state {
 	struct table parties;
 	uint32_t operator_count;
 	struct tree parties_tree;
+	struct tree fleets_tree;     /* each party's aircraft */
+	struct record_rekeys rekeys; /* rekey.h */
 	uint32_t keys_version; /* grows when a key changes; never rolled back */
 	struct loose_ends *loose_ends; /* LOOSE_KINDS lists for a party */
 	uint32_t loose_ends_used;
@@ -203,6 +203,13 @@ struct state {
 	uint32_t group_node_free;  /* the first free one, or TABLE_NONE */
 	uint32_t deadline_count;
 	struct deadline *deadlines; /* binary heap, earliest deadline first */
+
+	/* live.h explains these. */
+	struct tree live_tree; /* the hash of each port's set */
+	struct hash *leaves;   /* one for each entry of `reservations` */
+	struct branch *branches;
+	uint32_t branches_used; /* those from this one on were never used */
+	uint32_t branch_free;   /* the first free one as a set, or TABLE_NONE */
 
 	struct tree waiting_tree; /* hashes of the ports' waiting lists */
 	uint32_t waiting_count;

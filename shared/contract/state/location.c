@@ -46,9 +46,7 @@ struct hash locations_root(struct state *state)
 {
 	uint32_t at;
 
-	for (uint32_t from = 0;
-		tree_next_marked(&state->locations_tree, from, &at);
-		from = at + 1) {
+	while (tree_next_marked(&state->locations_tree, &at)) {
 		struct record_location record;
 		uint8_t bytes[RECORD_LOCATION_BYTES_MAX];
 		struct hash leaf = {{0}};
@@ -59,7 +57,7 @@ struct hash locations_root(struct state *state)
 			CHECK(size > 0);
 			leaf = merkle_leaf(view_of(bytes, size));
 		}
-		tree_set(&state->locations_tree, at, &leaf);
+		tree_set(&state->locations_tree, at, leaf);
 	}
 	return tree_root(&state->locations_tree);
 }

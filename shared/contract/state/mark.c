@@ -4,10 +4,12 @@
 #include "contract/state/mark.h"
 
 #include "contract/state/changes.h"
+#include "contract/state/live.h"
 
 void mark_new_port(struct state *state, uint32_t port)
 {
 	tree_grow(&state->ports_tree);
+	tree_grow(&state->live_tree);
 	tree_grow(&state->waiting_tree);
 	tree_grow(&state->locations_tree);
 	tree_grow(&state->policies_tree);
@@ -17,6 +19,7 @@ void mark_new_port(struct state *state, uint32_t port)
 void mark_new_party(struct state *state, uint32_t party)
 {
 	tree_grow(&state->parties_tree);
+	tree_grow(&state->fleets_tree);
 	mark_party(state, party);
 }
 
@@ -45,11 +48,15 @@ void mark_party(struct state *state, uint32_t party)
 	changes_note(state, UNIT_FLEET, party);
 }
 
+void mark_fleet(struct state *state, uint32_t party)
+{
+	tree_mark(&state->fleets_tree, party);
+	mark_party(state, party);
+}
+
 void mark_reservation(
 	struct state *state, const struct reservation *reservation)
 {
-	struct port *port = &state->ports[reservation->port];
-
 	changes_note(
 		state, UNIT_RESERVATION, reservation_index(state, reservation));
 	if (reservation->state == RESERVATION_WAITLISTED) {
@@ -57,12 +64,6 @@ void mark_reservation(
 		return;
 	}
 
-	/* The state root will hash all reservations of its bucket. */
-	size_t live = 0;
-	for (size_t i = 0; i < port->group_count; i++)
-		live += port->groups[i].count;
-	work_add(state, WORK_CHANGE + WORK_RECORD * live / LIVE_BUCKETS);
-
-	tree_mark(&port->live, reservation->id.bytes[0]);
-	mark_port(state, reservation->port);
+	work_add(state, WORK_CHANGE);
+	live_mark(state, reservation);
 }

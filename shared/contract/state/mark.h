@@ -18,6 +18,7 @@ void mark_location(struct state *state, uint32_t port);
 void mark_policy(struct state *state, uint32_t port);
 void mark_port(struct state *state, uint32_t port);
 void mark_party(struct state *state, uint32_t party);
+void mark_fleet(struct state *state, uint32_t party); /* its aircraft */
 /* Mark the hash of a live or waitlisted reservation as out of date. */
 void mark_reservation(
 	struct state *state, const struct reservation *reservation);

@@ -1,6 +1,7 @@
 /* contract/state/party.c -- finds parties, and counts their emergencies. */
 #include "contract/state/party.h"
 
+#include "base/integers.h"
 #include "contract/state/mark.h"
 
 enum refusal party_find_operator(
@@ -24,6 +25,15 @@ bool is_by_authority(const struct op_context *context)
 {
 	return state_party_at(context->state, context->party)->role ==
 	       ROLE_AUTHORITY;
+}
+
+void party_key_to_number(const struct state *state, struct key *key)
+{
+	uint32_t number = table_find(&state->parties, key);
+
+	CHECK(number != TABLE_NONE);
+	*key = (struct key){{0}};
+	big_put32(key->bytes, number);
 }
 
 void party_count_emergency(struct state *state, uint32_t index)

@@ -13,6 +13,10 @@ static inline struct party *state_party_at(
 	return table_at(&state->parties, index);
 }
 
+/* Replace a party's key by its number: 4 bytes, big-endian, and zeros. A record
+ * with numbers stays the same when a key is replaced. */
+void party_key_to_number(const struct state *state, struct key *key);
+
 void party_count_emergency(struct state *state, uint32_t index);
 
 /* Find the operator with this key; TABLE_NONE: the key is empty. Refusals:

@@ -6,6 +6,7 @@
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/record.h"
+#include "contract/state/rekey.h"
 #include "contract/state/timetable.h"
 
 struct arena *state_arena(const struct state *state)
@@ -94,7 +95,7 @@ bool key_is_used(const struct state *state, const struct key *key)
 	struct record_node node;
 
 	return table_find(&state->parties, key) != TABLE_NONE ||
-	       state_node(state, key, &node);
+	       state_node(state, key, &node) || rekey_holds(state, key);
 }
 
 size_t state_node_count(const struct state *state)

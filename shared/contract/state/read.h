@@ -7,7 +7,7 @@
 
 #include "contract/state/layout.h"
 
-/* True if a party or a node has this key. */
+/* True if a party or a node has this key, or a port still hashes with it. */
 bool key_is_used(const struct state *state, const struct key *key);
 
 #endif

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/state/live.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
 
@@ -203,25 +204,6 @@ void reservation_set_aircraft(
 	table_touch(&state->reservations, index);
 	self->aircraft = aircraft_retain(state, aircraft);
 	aircraft_insert(state, index);
-}
-
-/* ---- buckets of the state root ---- */
-
-/* Return the link that points to the bucket's first reservation whose id is not
- * below `id`. */
-static uint32_t *bucket_link(
-	struct state *state, uint32_t port, const struct id *id)
-{
-	uint32_t *link = &state->ports[port].buckets[id->bytes[0]];
-
-	while (*link != TABLE_NONE) {
-		struct reservation *at = reservation_at(state, *link);
-
-		if (memcmp(&at->id, id, sizeof(*id)) >= 0)
-			break;
-		link = &at->bucket_next;
-	}
-	return link;
 }
 
 /* ---- waiting lists ---- */
@@ -461,9 +443,7 @@ void timetable_add(
 	group_insert(state, group_of(state, self->port, self->pad),
 		entry_of(index, self));
 	aircraft_insert(state, index);
-	uint32_t *link = bucket_link(state, self->port, &self->id);
-	self->bucket_next = *link;
-	set_u32(state, link, index);
+	live_insert(state, index);
 	timetable_count_in(state, index);
 	mark_reservation(state, self);
 }
@@ -480,8 +460,6 @@ void timetable_remove(
 	group_remove(state, group_of(state, self->port, self->pad),
 		entry_of(index, self));
 	aircraft_remove(state, self);
-	uint32_t *link = bucket_link(state, self->port, &self->id);
-	CHECK(*link == index);
-	set_u32(state, link, self->bucket_next);
+	live_remove(state, index);
 	mark_reservation(state, self);
 }

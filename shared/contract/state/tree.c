@@ -1,169 +1,176 @@
-/* contract/state/tree.c -- a Merkle tree, with all its levels in one array.
+/* contract/state/tree.c -- a Merkle tree, with an array for each level.
  *
- * Nodes are paired from the left, and a last node without a partner moves up
- * unchanged. This gives the shape of RFC 6962 for any number of leaves.
- *
- * A rollback does not restore hashes, because they would be most of the undo
- * journal. Instead, it marks again each leaf that was marked since: a mark is
- * saved after it is set. So the next root computes the hashes of these leaves.
+ * A change marks its leaf and all nodes above it. So the marked leaves are
+ * found from the root, and a node is hashed once, however many leaves below it
+ * have changed.
  */
 #include "contract/state/tree.h"
 
-#include <stdint.h>
-#include <string.h>
-
 #include "base/check.h"
 
-enum { MARKED = 1 };
-
-static uint32_t node_count(uint32_t leaves)
+/* Return how many nodes a level has, in a tree of `count` leaves. */
+static uint32_t width_of(uint32_t count, uint32_t level)
 {
-	uint32_t sum = leaves;
+	return count == 0 ? 0 : ((count - 1) >> 2 * level) + 1;
+}
 
-	for (uint32_t width = leaves; width > 1;) {
-		width = (width + 1) / 2;
-		sum += width;
-	}
-	return sum;
+/* Return the level of the root. */
+static uint32_t top_of(uint32_t count)
+{
+	uint32_t level = 0;
+
+	while (width_of(count, level) > 1)
+		level++;
+	return level;
 }
 
 size_t tree_bytes(uint32_t capacity)
 {
-	/* `nodes` and `marks` may each skip up to 63 bytes for alignment. */
-	return node_count(capacity) * sizeof(struct hash) + capacity + 2 * 64;
-}
+	size_t sum = 0;
 
-static uint8_t *align(uint8_t *at)
-{
-	return at + (64 - (uintptr_t)at % 64) % 64;
-}
-
-void tree_init_at(struct tree *tree, struct arena *arena, uint8_t *memory,
-	uint32_t capacity, uint32_t count)
-{
-	CHECK(count <= capacity && capacity <= TREE_LEAVES_MAX);
-	uint8_t *nodes = align(memory);
-	uint8_t *marks =
-		align(nodes + node_count(capacity) * sizeof(struct hash));
-
-	*tree = (struct tree){
-		.arena = arena,
-		.count = count,
-		.capacity = capacity,
-		.nodes = (struct hash *)(void *)nodes,
-		.marks = marks,
-	};
-	memset(marks, MARKED, count);
+	/* Each level may skip up to 63 bytes for alignment. */
+	for (uint32_t level = 0; level <= top_of(capacity); level++)
+		sum += width_of(capacity, level) * sizeof(struct hash) + 64;
+	return sum;
 }
 
 void tree_init(struct tree *tree, struct arena *arena, uint32_t capacity,
 	uint32_t count)
 {
-	tree_init_at(tree, arena, arena_take(arena, tree_bytes(capacity)),
-		capacity, count);
+	CHECK(count <= capacity && capacity <= TREE_LEAVES_MAX);
+	*tree = (struct tree){
+		.arena = arena, .count = count, .capacity = capacity};
+	for (uint32_t level = 0; level <= top_of(capacity); level++)
+		tree->levels[level] = arena_take(
+			arena, width_of(capacity, level) * sizeof(struct hash));
+	for (uint32_t leaf = 0; leaf < count; leaf++)
+		tree_mark(tree, leaf);
 }
 
 void tree_grow(struct tree *tree)
 {
 	CHECK(tree->count < tree->capacity);
 	arena_touch(tree->arena, &tree->count, sizeof(tree->count));
-	tree->count++;
-	tree_mark(tree, tree->count - 1);
-	/* After a rollback, this leaf is the last one again. */
-	if (tree->count > 1)
-		tree_mark(tree, tree->count - 2);
+	tree_mark(tree, tree->count++);
 }
 
 void tree_mark(struct tree *tree, uint32_t leaf)
 {
+	uint32_t top = top_of(tree->count);
+
 	CHECK(leaf < tree->count);
-	tree->marks[leaf] = MARKED;
-	arena_touch(tree->arena, &tree->marks[leaf], 1);
+	for (uint32_t level = 0; level <= top; level++)
+		hash_mark(&tree->levels[level][leaf >> 2 * level]);
 }
 
-/* Find the first mark at or after `from`. */
-static bool next_mark(
-	const struct tree *tree, uint32_t from, uint32_t width, uint32_t *out)
+/* Return the nodes of a level that have this parent, and how many they are. */
+static const struct hash *children_of(const struct tree *tree, uint32_t level,
+	uint32_t parent, uint32_t *count)
 {
-	const uint8_t *found =
-		from < width ? memchr(&tree->marks[from], MARKED, width - from)
-			     : NULL;
+	uint32_t left = width_of(tree->count, level) - parent * TREE_WIDTH;
 
-	if (found != NULL)
-		*out = (uint32_t)(found - tree->marks);
-	return found != NULL;
+	*count = left < TREE_WIDTH ? left : TREE_WIDTH;
+	return &tree->levels[level][parent * TREE_WIDTH];
 }
 
-bool tree_next_marked(const struct tree *tree, uint32_t from, uint32_t *leaf)
+static struct hash hash_children(const struct hash *children, uint32_t count)
 {
-	return next_mark(tree, from, tree->count, leaf);
+	if (count == TREE_WIDTH)
+		return tree_node(children);
+
+	struct hash all[TREE_WIDTH] = {{{0}}};
+	memcpy(all, children, count * sizeof(all[0]));
+	return tree_node(all);
 }
 
-void tree_set(struct tree *tree, uint32_t leaf, const struct hash *hash)
+/* Go down to a marked child. If there is none, hash the node and go up. */
+bool tree_next_marked(struct tree *tree, uint32_t *leaf)
 {
-	CHECK(leaf < tree->count);
-	tree->nodes[leaf] = *hash;
-}
+	uint32_t top = top_of(tree->count), level = top, at = 0;
 
-/* Recompute the parents of marked nodes, and move the marks to these parents.
- * A parent's mark is never after those of its children. */
-static void raise_level(struct tree *tree, const struct hash *level,
-	struct hash *above, uint32_t width)
-{
-	uint32_t at;
+	if (tree->count == 0 || !hash_is_marked(tree->levels[top]))
+		return false;
 
-	for (uint32_t from = 0; next_mark(tree, from, width, &at);) {
-		uint32_t left = at & ~1u;
+	while (level > 0) {
+		uint32_t count, i = 0;
+		const struct hash *children =
+			children_of(tree, level - 1, at, &count);
 
-		from = left + 2;
-		tree->marks[left] = 0;
-		if (left + 1 < width) {
-			tree->marks[left + 1] = 0;
-			above[left / 2] =
-				merkle_node(&level[left], &level[left + 1]);
-		} else {
-			above[left / 2] = level[left];
+		while (i < count && !hash_is_marked(&children[i]))
+			i++;
+		if (i < count) {
+			at = at * TREE_WIDTH + i;
+			level--;
+			continue;
 		}
-		tree->marks[left / 2] = MARKED;
+
+		hash_keep(tree->arena, &tree->levels[level][at],
+			hash_children(children, count));
+		if (level++ == top)
+			return false;
+		at /= TREE_WIDTH;
 	}
+	*leaf = at;
+	return true;
 }
 
-struct hash tree_root(struct tree *tree)
+void tree_set(struct tree *tree, uint32_t leaf, struct hash hash)
 {
-	struct hash *level = tree->nodes;
+	CHECK(leaf < tree->count);
+	hash_keep(tree->arena, &tree->levels[0][leaf], hash);
+}
 
+struct hash tree_root(const struct tree *tree)
+{
 	if (tree->count == 0)
-		return merkle_root(NULL, 0);
-	for (uint32_t width = tree->count, room = tree->capacity; width > 1;) {
-		raise_level(tree, level, level + room, width);
-		level += room;
-		room = (room + 1) / 2;
-		width = (width + 1) / 2;
-	}
-	tree->marks[0] = 0;
-	return *level;
+		return (struct hash){{0}};
+
+	const struct hash *root = tree->levels[top_of(tree->count)];
+	CHECK(!hash_is_marked(root));
+	return *root;
 }
 
 struct hash tree_leaf(const struct tree *tree, uint32_t leaf)
 {
-	CHECK(leaf < tree->count);
-	return tree->nodes[leaf];
+	CHECK(leaf < tree->count && !hash_is_marked(&tree->levels[0][leaf]));
+	return tree->levels[0][leaf];
 }
 
-size_t tree_path(const struct tree *tree, uint32_t leaf,
-	struct hash path[MERKLE_PATH_MAX])
+size_t tree_path(
+	const struct tree *tree, uint32_t leaf, struct hash path[TREE_PATH_MAX])
 {
-	const struct hash *level = tree->nodes;
+	uint32_t top = top_of(tree->count);
 	size_t length = 0;
 
-	CHECK(leaf < tree->count);
-	for (uint32_t width = tree->count, room = tree->capacity; width > 1;) {
-		if ((leaf ^ 1) < width)
-			path[length++] = level[leaf ^ 1];
-		level += room;
-		room = (room + 1) / 2;
-		width = (width + 1) / 2;
-		leaf /= 2;
+	CHECK(leaf < tree->count && !hash_is_marked(tree->levels[top]));
+	for (uint32_t level = 0; level < top; level++, leaf /= TREE_WIDTH) {
+		uint32_t count;
+		const struct hash *children =
+			children_of(tree, level, leaf / TREE_WIDTH, &count);
+
+		for (uint32_t i = 0; i < TREE_WIDTH; i++) {
+			if (i != leaf % TREE_WIDTH)
+				path[length++] = i < count ? children[i]
+							   : (struct hash){{0}};
+		}
 	}
 	return length;
+}
+
+enum err tree_climb(struct hash *hash, uint64_t leaf, uint64_t count,
+	const struct hash *path, size_t path_length)
+{
+	if (leaf >= count || count > TREE_LEAVES_MAX ||
+		path_length != (TREE_WIDTH - 1) * top_of((uint32_t)count))
+		return ERR_LENGTH;
+
+	for (size_t next = 0; next < path_length; leaf /= TREE_WIDTH) {
+		struct hash children[TREE_WIDTH];
+
+		for (uint32_t i = 0; i < TREE_WIDTH; i++)
+			children[i] =
+				i == leaf % TREE_WIDTH ? *hash : path[next++];
+		*hash = tree_node(children);
+	}
+	return ERR_OK;
 }

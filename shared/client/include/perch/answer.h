@@ -22,7 +22,18 @@ enum perch_status {
 /* Return the word of a status, such as "final". Never NULL. */
 const char *perch_status_name(enum perch_status status);
 
-enum { PERCH_BUCKETS = 256 };
+enum { PERCH_REKEYS_MAX = 16 };
+
+/* What a list of the port's reservations is compared with. While these bytes
+ * stay the same, so do the reservations. */
+struct perch_live {
+	struct perch_hash hash;
+	/* Operators' keys that were just replaced: the hash has `former`. */
+	uint32_t rekeys_count;
+	struct perch_rekey {
+		struct perch_key former, key;
+	} rekeys[PERCH_REKEYS_MAX];
+};
 
 /* A port's record, proved by the header of a final block that a quorum of the
  * voters has signed. */
@@ -31,7 +42,7 @@ struct perch_proof {
 	int64_t time;
 	struct perch_hash hash, state_root;
 	struct perch_port port;
-	struct perch_hash buckets[PERCH_BUCKETS]; /* hashes of reservations */
+	struct perch_live live;
 };
 
 enum { PERCH_PROOF_MAX = 65536 };
