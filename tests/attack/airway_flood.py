@@ -26,8 +26,8 @@ BURST_S = 0.1  # of services/airway/scheduler.h, times the share
 # For each flood: its status, the answers to wait for, and the least time that
 # each one costs, times the share.
 SHARES = {
-    floods.bookings: (200, 400, 4 * 700e-6),
-    floods.refused_bookings: (409, 400, 4 * 700e-6),
+    floods.bookings: (200, 800, 4 * 240e-6),  # when joined
+    floods.refused_bookings: (409, 800, 4 * 240e-6),  # when joined
     floods.long_bookings: (409, 100, 4 * 2000e-6),
     floods.deletes: (200, 400, 4 * 400e-6),
     floods.small_questions: (200, 1000, 4 * 400e-6),
