@@ -17,7 +17,7 @@ size_t state_dense_parts(
 			limits->reservations_max * sizeof(struct hash)),
 		view_of(state->branches,
 			live_branches_max(limits->reservations_max) *
-				sizeof(struct branch)),
+				sizeof(struct live_branch)),
 		view_of(state->deadlines,
 			limits->reservations_max * sizeof(struct deadline)),
 	};

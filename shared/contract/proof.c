@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "contract/state/live.h"
+#include "contract/state/live_hash.h"
 
 struct hash state_root_of(const struct root_parts *parts)
 {

@@ -28,7 +28,7 @@
 #include "contract/policy/record.h"
 #include "contract/proof.h"
 #include "contract/state/aircraft.h"
-#include "contract/state/live.h"
+#include "contract/state/live_hash.h"
 #include "contract/state/location.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"

@@ -389,24 +389,9 @@ static bool has_idle_base(const struct state *state)
 	return false;
 }
 
-/* True if a party has more hours of reservations than its record can hold. */
-static bool has_excess(const struct state *state)
-{
-	for (uint32_t i = 0; i < state->parties.count; i++) {
-		uint8_t bytes[RECORD_PARTY_BYTES_MAX];
-		struct record_party record;
-
-		record_of_party(state_party_at(state, i), &record);
-		if (record_party_encode(bytes, sizeof(bytes), &record) == 0)
-			return true;
-	}
-	return false;
-}
-
 static enum err check_loaded(const struct snapshot_loader *loader)
 {
-	if (!loader->has_network || has_idle_base(loader->state) ||
-		has_excess(loader->state))
+	if (!loader->has_network || has_idle_base(loader->state))
 		return ERR_ENCODING;
 
 	struct hash root = state_root(loader->state);

@@ -76,7 +76,7 @@ size_t state_bytes(const struct state_limits *limits)
 	       4 * aligned(tree_bytes(limits->ports_max)) +
 	       aligned(limits->reservations_max * sizeof(struct hash)) +
 	       aligned(live_branches_max(limits->reservations_max) *
-		       sizeof(struct branch)) +
+		       sizeof(struct live_branch)) +
 	       aligned(table_bytes(
 		       sizeof(struct executed_tx), limits->replay_cache_max)) +
 	       aligned(table_bytes(
@@ -102,7 +102,7 @@ static void lay_out_hashes(struct state *state)
 		arena, limits->reservations_max * sizeof(struct hash));
 	state->branches =
 		arena_take(arena, live_branches_max(limits->reservations_max) *
-					  sizeof(struct branch));
+					  sizeof(struct live_branch));
 	state->branch_free = TABLE_NONE;
 }
 

@@ -207,7 +207,7 @@ struct state {
 	/* live.h explains these. */
 	struct tree live_tree; /* the hash of each port's set */
 	struct hash *leaves;   /* one for each entry of `reservations` */
-	struct branch *branches;
+	struct live_branch *branches;
 	uint32_t branches_used; /* those from this one on were never used */
 	uint32_t branch_free;   /* the first free one as a set, or TABLE_NONE */
 

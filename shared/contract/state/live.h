@@ -29,11 +29,22 @@ enum {
  * to the others), or SET_BRANCH plus the index of a branch. */
 #define SET_BRANCH 0x80000000u
 
-struct branch {
+struct live_branch {
 	struct hash hashes[TREE_WIDTH];
 	uint32_t sets[TREE_WIDTH];
 	uint32_t count; /* reservations; in a free branch: the next free one */
 };
+
+static inline bool set_is_branch(uint32_t set)
+{
+	return set != TABLE_NONE && set >= SET_BRANCH;
+}
+
+static inline struct live_branch *branch_at(
+	const struct state *state, uint32_t set)
+{
+	return &state->branches[set - SET_BRANCH];
+}
 
 /* Return the most branches that so many reservations can need. */
 static inline size_t live_branches_max(uint32_t reservations)
@@ -53,13 +64,5 @@ void live_insert(struct state *state, uint32_t index);
 void live_remove(struct state *state, uint32_t index);
 /* Mark a reservation's leaf and the hashes above it; for mark.c. */
 void live_mark(struct state *state, const struct reservation *reservation);
-/* Hash again what is marked, and return the hash of the port's set. */
-struct hash live_hash(struct state *state, uint32_t port);
-
-struct hash live_leaf(const struct record_reservation *record);
-/* Compute the same hash from all records of a port, in order of id, which are
- * different. `rekeys` and `port` are as for rekey_hashed. */
-struct hash live_hash_of(const struct record_reservation *records, size_t count,
-	const struct record_rekeys *rekeys, uint64_t port);
 
 #endif

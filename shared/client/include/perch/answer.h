@@ -24,7 +24,7 @@ const char *perch_status_name(enum perch_status status);
 
 enum { PERCH_REKEYS_MAX = 16 };
 
-/* What a list of the port's reservations is compared with. While these bytes
+/* A list of the port's reservations is compared with this. While these bytes
  * stay the same, so do the reservations. */
 struct perch_live {
 	struct perch_hash hash;
