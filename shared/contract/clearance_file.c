@@ -9,7 +9,7 @@
 #include "gen/policy.h"
 #include "gen/table.h"
 
-enum { FILE_VERSION = 1 };
+enum { FILE_VERSION = 2 };
 
 /* ---- reading a clearance or a reservation ---- */
 

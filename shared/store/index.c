@@ -20,7 +20,7 @@
 
 static const struct database_kind database_kind = {
 	.name = "index",
-	.format = "perch-index 6",
+	.format = "perch-index 7",
 	.if_found = "the next start removes it, and the log rebuilds it",
 	.if_refused = "remove it: the log rebuilds it",
 	.if_dropped = "the log gives the blocks again",

@@ -43,10 +43,10 @@ def old_logs(c, name):
     node = "--config", c.conf(name)
     code, out, err = c.try_node(name, "backup", backup)
     expect(code == 3, out + err)  # the node is down
-    replace(backup, "log/*", (b"VOT5", b"VOT1"), (b"SEG5", b"SEG1"))
+    replace(backup, "log/*", (b"VOT6", b"VOT1"), (b"SEG6", b"SEG1"))
     refuses(backup, OLD, "node", "backup", backup, *node)
 
-    replace(data, "log/*", (b"VOT5", b"VOT1"), (b"SEG5", b"SEG1"))
+    replace(data, "log/*", (b"VOT6", b"VOT1"), (b"SEG6", b"SEG1"))
     for words in ([], ["init"], ["restore"], ["rejoin"], ["doctor"],
                   ["backup", c.base + "/new"]):
         refuses(data, OLD, "node", *words, *node)
@@ -54,7 +54,7 @@ def old_logs(c, name):
     # Without the vote file, a log of this release would be emptied.
     (data / "log" / "vote").unlink()
     refuses(data, OLD, "node", *node)
-    replace(data, "log/*", (b"SEG1", b"SEG6"))
+    replace(data, "log/*", (b"SEG1", b"SEG7"))
     refuses(data, "by another release", "node", *node)
 
 
