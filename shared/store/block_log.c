@@ -136,6 +136,7 @@ static void roll(struct block_log *log)
 		.first = log->tip + 1,
 		.generation = log->vote_file.data.generation,
 		.size = log->segment_size,
+		.links = LINKS_INTACT,
 	};
 
 	block_log_sync(log);

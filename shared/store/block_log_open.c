@@ -236,6 +236,7 @@ static enum err walk_segment(struct opening *opening, struct segment_walk *walk,
 		skip_acknowledged(opening, walk, segment);
 	while (segment_walk_record(walk, segment))
 		continue;
+	segment->links = opening->whole ? LINKS_INTACT : LINKS_UNKNOWN;
 	block_log_add_segment(log, segment);
 	log->tip += segment->count;
 	if (last)

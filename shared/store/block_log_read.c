@@ -16,7 +16,7 @@
 /* Position of a block in the log's files, valid until blocks are removed. */
 struct log_position {
 	struct segment segment;
-	struct segment next; /* only if segment.used is 0 */
+	struct segment next; /* first 0: `segment` is the last one */
 	struct segment_rules rules;
 	uint32_t offset; /* 0: unknown */
 	uint64_t removals;
@@ -37,7 +37,7 @@ static bool find_position(
 		.offset = hint->height == height ? hint->offset : 0,
 		.removals = log->removals,
 	};
-	if (out->segment.used == 0)
+	if (index + 1 < log->segment_count)
 		out->next = log->segments[index + 1];
 	return true;
 }
@@ -59,6 +59,16 @@ static void keep_position(struct block_log *log, uint64_t height,
 	if (end < segment->used)
 		log->hints[(height + 1) % LOG_HINTS] =
 			(struct log_hint){height + 1, end};
+}
+
+static void keep_links(struct block_log *log, uint64_t height,
+	const struct log_position *position)
+{
+	struct segment *segment =
+		&log->segments[block_log_find_segment(log, height)];
+
+	if (segment->links == LINKS_UNKNOWN)
+		segment->links = position->segment.links;
 }
 
 /* Find the size and the end of a segment at its first use. Return false unless
@@ -96,9 +106,32 @@ static bool is_replaced(const struct record_head *head,
 	       memcmp(next.link, head->sum, RECORD_LINK) != 0;
 }
 
-static bool read_record(const struct segment_walk *walk,
-	const struct log_position *from, uint64_t height, uint8_t *block,
-	size_t *size)
+/* If the disk has lost the writes after a truncation, the removed records are
+ * still there, with valid checksums. A record cannot be one of these if it has
+ * the generation in which its segment ends. For an older one, all links of the
+ * segment must be intact. That is checked once, and truncations are rare. */
+static bool is_current(struct segment_walk *walk, struct log_position *position,
+	const struct record_head *head)
+{
+	struct segment *segment = &position->segment;
+	const struct segment *next = &position->next;
+	bool is_last = next->first == 0;
+
+	if (head->generation ==
+		(is_last ? walk->rules.generation : next->generation))
+		return true;
+
+	if (segment->links == LINKS_UNKNOWN) {
+		bool is_intact = segment_walk_links(walk, segment) &&
+				 (is_last || segment_precedes(walk, next));
+
+		segment->links = is_intact ? LINKS_INTACT : LINKS_BROKEN;
+	}
+	return segment->links == LINKS_INTACT;
+}
+
+static bool read_record(struct segment_walk *walk, struct log_position *from,
+	uint64_t height, uint8_t *block, size_t *size)
 {
 	const uint8_t *salt = walk->rules.salt;
 	uint8_t bytes[RECORD_HEAD];
@@ -123,7 +156,8 @@ static bool read_record(const struct segment_walk *walk,
 		disk_read(walk->disk, walk->file, after, rest, padding_at) !=
 			0 ||
 		!record_is_valid(bytes, salt, block, after) ||
-		is_replaced(&head, after + padding, salt))
+		is_replaced(&head, after + padding, salt) ||
+		!is_current(walk, from, &head))
 		return false;
 	*size = head.size;
 	return true;
@@ -169,11 +203,14 @@ enum err block_log_read(
 		if (!here)
 			return ERR_NOT_FOUND;
 
+		enum segment_links links = position.segment.links;
 		enum err err =
 			read_block(&log->disk, &position, height, out, size);
 
 		block_log_lock(log);
 		bool changed = log->removals != position.removals;
+		if (!changed && links == LINKS_UNKNOWN)
+			keep_links(log, height, &position);
 		if (!changed && err == ERR_OK)
 			keep_position(log, height, &position, *size);
 		if (!changed && err == ERR_DAMAGED && height > log->damaged)

@@ -108,8 +108,16 @@ uint64_t block_log_verify_end(
 	uint64_t first = self->segment.first, bad = 0;
 
 	block_log_lock(log);
-	if (self->result == ERR_DAMAGED && self->removals == log->removals)
-		bad = first + self->segment.count;
+	if (self->result != ERR_BUSY && self->removals == log->removals) {
+		struct segment *segment =
+			&log->segments[block_log_find_segment(log, first)];
+
+		/* Damage in a block leaves the links intact: a reader decides.
+		 */
+		segment->links =
+			self->result == ERR_OK ? LINKS_INTACT : LINKS_UNKNOWN;
+		bad = self->result == ERR_OK ? 0 : first + self->segment.count;
+	}
 	if (bad > log->damaged)
 		log->damaged = bad;
 	if ((bad > 0 || self->result == ERR_OK) && log->unverified >= first)

@@ -202,6 +202,32 @@ bool segment_walk_record(struct segment_walk *walk, struct segment *segment)
 	return true;
 }
 
+bool segment_walk_links(
+	struct segment_walk *walk, const struct segment *segment)
+{
+	uint8_t buffer[PROBE_BYTES];
+	struct segment_walk heads = *walk;
+	struct segment read = *segment;
+	struct record_head head;
+
+	heads.window = buffer;
+	if (!segment_walk_head(&heads, &read, false))
+		return false;
+
+	for (; read.count < segment->count; read.count++) {
+		const uint8_t *at = window(
+			&heads, read.size, read.used, RECORD_HEAD, PROBE_BYTES);
+
+		if (!at || !record_read_head(&head, at, heads.rules.salt) ||
+			!head_follows(&heads, &head, read.first + read.count))
+			return false;
+		memcpy(heads.link, head.sum, RECORD_LINK);
+		read.used += record_span(head.size);
+	}
+	memcpy(walk->link, heads.link, RECORD_LINK);
+	return true;
+}
+
 /* ---- searching for a record ---- */
 
 /* The wanted record begins in [from, to). The records there have heights in

@@ -17,6 +17,9 @@ enum {
 	SEGMENT_SIZE_MAX = 1 << 30,
 };
 
+/* Whether each record follows the one before, up to the next segment. */
+enum segment_links { LINKS_UNKNOWN, LINKS_INTACT, LINKS_BROKEN };
+
 struct segment {
 	uint64_t first; /* height of the first record */
 	/* The log's generation when the file was created. */
@@ -26,6 +29,7 @@ struct segment {
 	 * that of the log's last segment. */
 	uint32_t used;
 	uint32_t size;
+	enum segment_links links;
 };
 
 void segment_name(char out[DISK_NAME_MAX], const struct segment *segment);
@@ -69,6 +73,10 @@ bool segment_walk_head(
 /* Verify the record at segment->used, and add it to `segment`. Return false if
  * it is invalid, or does not follow the last one. */
 bool segment_walk_record(struct segment_walk *walk, struct segment *segment);
+/* True if the head of each record follows the one before. This sets walk->link
+ * from the last one, and does not use walk->window. */
+bool segment_walk_links(
+	struct segment_walk *walk, const struct segment *segment);
 /* True if the file of `next` continues the record that was read last
  * (walk->link). */
 bool segment_precedes(

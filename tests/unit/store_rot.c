@@ -411,6 +411,62 @@ TEST(an_old_copy_of_a_file_is_named)
 	fake_disk_free(fake);
 }
 
+/* Write blocks 1 to 7, and replace all after the second by others, up to `tip`.
+ * Then let the disk lose the writes to blocks 3 to 5. */
+static void lose_writes(
+	struct fake_disk *fake, struct block_log *log, uint64_t tip)
+{
+	static uint8_t block[9000];
+	static struct fake_file copy;
+	size_t span = record_span(sizeof(block)), at = 64 + 2 * span;
+
+	memset(block, 0, sizeof(block));
+	for (uint64_t height = 1; height <= 7; height++)
+		block_log_append(log, height, view_of(block, sizeof(block)));
+	block_log_sync(log);
+	struct fake_file *file = segment_file(fake);
+	copy = *file;
+
+	block_log_truncate(log, 2);
+	memset(block, 1, sizeof(block));
+	for (uint64_t height = 3; height <= tip; height++)
+		block_log_append(log, height, view_of(block, sizeof(block)));
+	/* The vote file knows only the last truncation. */
+	block_log_truncate(log, tip - 1);
+	memcpy(file->now + at, copy.now + at, 3 * span);
+}
+
+TEST(outdated_records_in_a_row_are_never_read)
+{
+	/* The records are in the last segment, or in an older one. */
+	for (uint64_t tip = 7; tip <= 10; tip += 3) {
+		struct fake_disk *fake = fake_disk_new(10);
+		struct block_log *log = must_open(fake);
+
+		lose_writes(fake, log, tip);
+		block_log_close(&log);
+		for (uint64_t height = 3; height <= 5; height++)
+			assert_bad_later(fake, height, 6);
+		fake_disk_free(fake);
+	}
+}
+
+TEST(outdated_records_are_not_read_after_a_pass_has_found_them)
+{
+	static uint8_t block[LOG_BLOCK_MAX];
+	struct fake_disk *fake = fake_disk_new(11);
+	struct block_log *log = must_open(fake);
+	size_t size;
+
+	lose_writes(fake, log, 10);
+	block_log_verify_again(log);
+	assert_int_equal(first_unsound(log), 6);
+	assert_int_equal(block_log_read(log, 3, block, &size), ERR_DAMAGED);
+	assert_int_equal(block_log_read(log, 6, block, &size), ERR_OK);
+	block_log_close(&log);
+	fake_disk_free(fake);
+}
+
 /* ---- random bytes, and false headers with a valid checksum ---- */
 
 static void try_to_use(struct fake_disk *fake)
