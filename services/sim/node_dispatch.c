@@ -30,8 +30,8 @@ static const struct sim_block *attached(struct sim_world *world,
 	return registry_block(world, &ref);
 }
 
-/* Attach the blocks of an effect to its packet. Return false if one of them is
- * no longer in the log. */
+/* Attach the blocks of an effect to its packet, as far as they fit. Return
+ * false if one of them is no longer in the log. */
 static bool attach(struct sim_world *world, struct sim_node *node,
 	struct packet *packet, const struct replica_effect *effect)
 {
@@ -46,9 +46,10 @@ static bool attach(struct sim_world *world, struct sim_node *node,
 			return false;
 		bytes_used += effect->headers ? REPLICA_HEADER_MAX
 					      : block->ref.bytes.size;
+		if (bytes_used > ENGINE_ATTACH_BYTES_MAX)
+			break;
 		packet->blocks[packet->block_count++] = block;
 	}
-	CHECK(bytes_used <= ENGINE_ATTACH_BYTES_MAX);
 	return true;
 }
 

@@ -57,6 +57,26 @@ TEST(a_silent_proposer_costs_one_timeout)
 	assert_final(0, 12);
 }
 
+TEST(old_blocks_are_sent_many_at_once)
+{
+	const struct member *late = &net->members[0];
+
+	start_all();
+	net->cut[0] = true;
+	want(20);
+	run(10 * ELECTION_MS);
+	/* The others know the size of their newest block only. */
+	for (size_t i = 1; i < MEMBERS; i++)
+		net->members[i].bft.entries.ring_first = 20;
+
+	net->cut[0] = false;
+	for (time_ms ms = 0; ms < 10 * ELECTION_MS && late->tip == 0; ms++)
+		run(1);
+	assert_int_equal(late->tip, ENGINE_ATTACH_MAX);
+	run(ELECTION_MS);
+	assert_all_final(20);
+}
+
 TEST(lost_votes_are_sent_again)
 {
 	start_all();

@@ -32,20 +32,25 @@ static bool attach(struct io *io, const struct replica_effect *effect,
 }
 
 /* Send an engine's message to one member. If a block to attach is no longer
- * stored, nothing is sent: the engine gets no answer and retries. */
+ * stored, nothing is sent: the engine gets no answer and retries. Blocks
+ * beyond ENGINE_ATTACH_BYTES_MAX are left out. */
 static void send_relay(struct io *io, const struct replica_effect *effect)
 {
 	struct relay_buffer *buffer = io->relay;
 	struct relay relay = {
 		.chain = io->config.engine->chain,
 		.message = effect->message,
-		.blocks_count = effect->block_count,
 	};
+	size_t bytes = 0;
 
 	CHECK(effect->block_count <= ENGINE_ATTACH_MAX);
 	for (size_t i = 0; i < effect->block_count; i++) {
 		if (!attach(io, effect, i, buffer->room[i], &relay.blocks[i]))
 			return;
+		bytes += relay.blocks[i].size;
+		if (bytes > ENGINE_ATTACH_BYTES_MAX)
+			break;
+		relay.blocks_count++;
 	}
 
 	size_t size = relay_encode(buffer->body, sizeof(buffer->body), &relay);

@@ -231,6 +231,19 @@ time_ms bft_sync_deadline(const struct bft *b)
 							 : b->state_at;
 }
 
+/* Return how many blocks to attach. The size of old blocks is not stored, so
+ * the node leaves out those that do not fit. One block in each answer would be
+ * less than a busy network makes meanwhile. */
+static uint32_t batch_from(const struct bft *b, uint64_t height)
+{
+	uint32_t size;
+
+	return entries_size(&b->entries, height, &size)
+		       ? entries_batch(&b->entries, height, b->final)
+		       : (uint32_t)min(
+				 ENGINE_ATTACH_MAX, b->final - height + 1);
+}
+
 static void on_get(const struct bft *b, struct effects *out,
 	const struct key *from, uint64_t height)
 {
@@ -250,7 +263,7 @@ static void on_get(const struct bft *b, struct effects *out,
 		return;
 	}
 
-	uint32_t count = entries_batch(&b->entries, height, b->final);
+	uint32_t count = batch_from(b, height);
 	bft_send(out, from, &message);
 	struct effect *effect = &out->items[out->count - 1];
 	effect->send.blocks_from = height;
