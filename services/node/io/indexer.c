@@ -1,7 +1,6 @@
 /* node/io/indexer.c -- write jobs to the index, and commit it. */
 #include "indexer.h"
 
-#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -142,19 +141,13 @@ static void put(struct indexer *indexer, const struct index_job *job)
 static void run(void *context, void *const *jobs, size_t count)
 {
 	struct indexer *indexer = context;
-	bool urgent = false, trims = false;
+	bool urgent = false;
 	for (size_t i = 0; i < count; i++) {
 		put(indexer, jobs[i]);
 		urgent = urgent || index_job_is_urgent(jobs[i]);
-		trims = trims ||
-			((struct index_job *)jobs[i])->command == INDEX_COMMIT;
 	}
 	if (urgent)
 		indexer_commit(indexer);
-	/* A snapshot passes through the heap three times. Without this, malloc
-	 * would keep that memory for ever. */
-	if (trims)
-		malloc_trim(0);
 }
 
 void indexer_commit(struct indexer *indexer)
