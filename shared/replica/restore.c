@@ -63,6 +63,8 @@ static struct restore_verdict do_without(struct replica *replica, enum err err)
 
 	if (err == ERR_VERSION)
 		return verdict(RESTORE_BAD_SNAPSHOT, 0, err);
+	if (err == ERR_NETWORK) /* a wrong genesis must not cost the log */
+		return verdict(RESTORE_BAD_BLOCK, 0, err);
 	if (disk->base > 0)
 		return verdict(RESTORE_CLEAR, disk->base + 1, ERR_DAMAGED);
 	return read_next(replica); /* the log alone is enough */

@@ -171,6 +171,13 @@ static enum err restore_snapshot(
 		snapshot_file_close(&file);
 	}
 
+	/* Valid checksums do not prove that a state loads. The log is given up
+	 * only if no older one can replace it. */
+	if (err == ERR_OK && verdict->action == RESTORE_CLEAR &&
+		snapshot_file_newest(disk, height - 1) >=
+			block_log_base(io->log))
+		err = ERR_DAMAGED;
+
 	snapshot_file_name(name, height);
 	if (err != ERR_OK)
 		snprintf(why, 300, "%s/%s %s", disk->where, name,
