@@ -62,6 +62,29 @@ TEST(the_engine_offers_a_state_that_exists)
 	assert_int_equal(ask(0, 1 << 20, 1), ERR_NOT_FOUND);
 }
 
+TEST(the_newest_state_is_offered_when_many_blocks_follow_it)
+{
+	start_and_grow();
+	store_state(BLOCKS + 5);
+	store_state(BLOCKS + 10);
+	work();
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS + 5);
+
+	bench.io->config.keep_blocks = 2;
+	work();
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS + 10);
+}
+
+TEST(a_damaged_state_is_not_the_newest)
+{
+	start_and_grow();
+	store_state(BLOCKS + 5);
+
+	damage_snapshot(top, BLOCKS + 5);
+	assert_int_equal(ask(BLOCKS + 5, 0, 1), ERR_DAMAGED);
+	WORK_UNTIL(bench.io->snapshot_height == BLOCKS);
+}
+
 TEST(a_state_stays_while_a_member_fetches_it)
 {
 	struct snapshot_hold *hold;
@@ -115,6 +138,59 @@ TEST(a_start_with_a_damaged_snapshot)
 	io_close(&bench.io);
 	start_io();
 	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS);
+}
+
+/* Make a ledger whose log lacks the first blocks, and return its base. */
+static uint64_t make_pruned(void)
+{
+	struct block_log *log;
+	uint64_t bad;
+
+	make_snapshots();
+	make_segments_small();
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	block_log_compact(log, BLOCKS - EVERY);
+	uint64_t base = block_log_base(log);
+	block_log_close(&log);
+	assert_true(base > 0);
+	return base;
+}
+
+TEST(a_snapshot_that_does_not_load_costs_no_block)
+{
+	uint64_t base = make_pruned();
+	struct snapshot_file file;
+	struct disk disk;
+
+	assert_int_equal(
+		disk_open(&disk, top, SNAPSHOT_DIRECTORY, bench.why), ERR_OK);
+	assert_int_equal(snapshot_file_open(&file, &disk, BLOCKS), ERR_OK);
+	uint8_t room[100];
+	struct view start;
+	assert_int_equal(
+		snapshot_file_read(&file, &start, 0, room, sizeof(room)),
+		ERR_OK);
+	snapshot_file_close(&file);
+	disk.ops->shut(disk.context);
+	store_snapshot(top, BLOCKS, view_of(file.header, file.header_size),
+		&file.signature, start);
+
+	assert_int_equal(open_io(), ERR_OK);
+	assert_int_equal(bench.io->snapshot_height, BLOCKS - EVERY);
+	assert_int_equal(block_log_base(bench.io->log), base);
+	assert_int_equal(block_log_tip(bench.io->log), BLOCKS + 1);
+}
+
+TEST(a_wrong_genesis_costs_no_block)
+{
+	make_pruned();
+	bench.genesis->network.bytes[0] ^= 1;
+	assert_int_equal(open_io(), ERR_NETWORK);
+	assert_non_null(strstr(bench.why, "another network"));
+
+	bench.genesis->network.bytes[0] ^= 1;
+	assert_int_equal(open_io(), ERR_OK);
+	assert_int_equal(block_log_tip(bench.io->log), BLOCKS + 1);
 }
 
 static int no_space(void *context, struct disk_space *out)

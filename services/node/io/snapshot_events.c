@@ -70,6 +70,23 @@ static void mend_offer(struct io *io)
 			io, snapshot_file_newest(disk, io->snapshot_height));
 }
 
+/* A large state is saved rarely, so a node that gets the older snapshot would
+ * have very many blocks to execute. Offer the newest one as soon as a peer that
+ * lacks its block is no longer just a little behind. */
+static void renew_offer(struct io *io)
+{
+	uint64_t base = replica_log_base(io->replica);
+	uint64_t every = io->config.keep_blocks > 0
+				 ? io->config.keep_blocks
+				 : replica_limits_default.snapshot_every;
+
+	if (!io->config.engine->mines && base > 0 &&
+		base < io->snapshot_height &&
+		replica_final(io->replica) > io->snapshot_height + 2 * every &&
+		!io_snapshots_are_held(io, clock_monotonic()))
+		move_log_base(io, io->snapshot_height);
+}
+
 static void on_kept(struct io *io, const struct snapshot_job *job)
 {
 	uint64_t before = io->snapshot_height;
@@ -101,6 +118,9 @@ static void on_damaged(struct io *io, uint64_t height)
 		"Check that disk (dmesg, smartctl). A restart makes the "
 		"newest state again",
 		(unsigned long long)height, io->config.directory);
+	if (height == io->snapshot_height)
+		io->snapshot_height = snapshot_file_newest(
+			&io->snapshots.worker.disk, height - 1);
 	mend_offer(io);
 }
 
@@ -118,6 +138,7 @@ void io_take_snapshot_jobs(struct io *io)
 			io_fetch_on_job(io, job);
 		free(job);
 	}
+	renew_offer(io);
 }
 
 /* ---- loading a fetched snapshot ---- */
