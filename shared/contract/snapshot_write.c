@@ -406,6 +406,11 @@ void snapshot_after_block(struct state *state, arena_mark before)
 
 	if (writer == NULL || writer->changes.count == 0)
 		return;
+	if (!arena_can_rollback(state->arena, before)) {
+		fail(writer);
+		return;
+	}
+
 	struct arena_past past = arena_look_back(state->arena, before);
 	save_noted(writer);
 	arena_return(state->arena, past);

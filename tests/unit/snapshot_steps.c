@@ -202,6 +202,24 @@ TEST(another_state_is_loaded)
 	assert_int_equal(snapshot_status(t.writer), SNAPSHOT_IDLE);
 }
 
+/* The old versions are lost then. The chain goes on. */
+TEST(a_block_is_larger_than_the_journal)
+{
+	chain_fixture_close(&t.chain);
+	chain_fixture_open_journal(
+		&t.chain, t.genesis, &state_limits_small, 32 << 10);
+	t.writer = snapshot_writer_init(t.memory, t.chain.memory.state);
+
+	add_block(1, 100);
+	begin();
+	add_block(4 * MINUTE, TXS);
+	assert_int_equal(snapshot_status(t.writer), SNAPSHOT_FAILED);
+
+	begin();
+	finish();
+	load(ERR_OK);
+}
+
 TEST(nobody_takes_the_bytes)
 {
 	for (int i = 0; i < 40; i++)
