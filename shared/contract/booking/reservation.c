@@ -208,7 +208,8 @@ void aircraft_void_requests(
 		/* A port must not escape a request in the window this way. */
 		if (state->time < self->start)
 			terms_note_void(state, at);
-		table_touch(&state->reservations, at);
+		/* One report can void thousands, so save only the field. */
+		arena_touch(state->arena, &self->asked, sizeof(self->asked));
 		self->asked = 0;
 		mark_reservation(state, self);
 	}
