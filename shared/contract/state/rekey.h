@@ -5,7 +5,8 @@
  * that a port's proof covers that. One operator can have a million of them, and
  * no block has the time to hash them all. So a new key is valid at once, but
  * the ports change to it one after the other, in the next blocks (rehash.h).
- * Until then, the state root and each proof have the pair of keys.
+ * Until then, the state root and each proof have the pair of keys, and blocks
+ * follow each other at once, even if they are empty.
  */
 #ifndef PERCH_CONTRACT_STATE_REKEY_H
 #define PERCH_CONTRACT_STATE_REKEY_H
