@@ -139,6 +139,9 @@ foreach(file ${unit_tests})
 	endforeach()
 endforeach()
 
+target_sources(unit_scripts PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c)
+
 # These tests set the time, and count the signatures that are verified.
 target_link_options(unit_joining PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)
@@ -347,7 +350,7 @@ if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot clearance base45
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
-		opening_hours roster endpoint snapshot_steps)
+		opening_hours roster endpoint snapshot_steps twins)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

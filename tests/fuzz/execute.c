@@ -1,6 +1,7 @@
 /* tests/fuzz/execute.c -- fuzz targets: a rollback reverts all that a script
  * executed; a state can be loaded from its snapshot, but not from a changed
- * snapshot; and a snapshot is not disturbed by the blocks that follow it.
+ * snapshot; a snapshot is not disturbed by the blocks that follow it; and a
+ * state from a snapshot executes them in the same way.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -125,45 +126,111 @@ static void run_block(struct script *script, struct view bytes)
 		arena_rollback(arena, mark);
 }
 
+/* ---- snapshots that are written in steps ---- */
+
+static struct snapshot_writer *writer;
+static uint8_t file[SNAPSHOT_MAX];
+static size_t file_size;
+
+static void file_begin(void)
+{
+	if (writer == NULL)
+		writer = snapshot_writer_init(
+			calloc(1, snapshot_writer_bytes(&state_limits_small)),
+			script_state(0));
+	snapshot_begin(writer);
+	file_size = 0;
+}
+
+static void file_step(size_t bytes)
+{
+	snapshot_step(writer, bytes);
+
+	struct view piece = snapshot_take(writer);
+	CHECK(file_size + piece.size <= SNAPSHOT_MAX);
+	memcpy(file + file_size, piece.data, piece.size);
+	file_size += piece.size;
+}
+
+/* Load the complete file into the second state. */
+static void file_load(const struct hash *root)
+{
+	CHECK(snapshot_status(writer) == SNAPSHOT_COMPLETE);
+	snapshot_abandon(writer);
+
+	enum err err = state_load(script_state(1), script_genesis(),
+		view_of(file, file_size), root);
+	CHECK(err == ERR_OK);
+}
+
 void fuzz_snapshot_steps(struct view bytes)
 {
 	enum { BLOCK_BYTES = 24 };
 	static struct script script;
-	static struct snapshot_writer *writer;
-	static uint8_t snapshot[SNAPSHOT_MAX];
-	struct state *state = script_state(0), *loaded = script_state(1);
+	struct state *state = script_state(0);
 	struct savepoint start = savepoint_take(state);
-	size_t size = 0, at = bytes.size / 2;
+	size_t at = bytes.size / 2;
 
-	if (writer == NULL)
-		writer = snapshot_writer_init(
-			calloc(1, snapshot_writer_bytes(&state_limits_small)),
-			state);
 	script_start(&script, state);
 	script_run(&script, view_of(bytes.data, at));
 	struct hash root = state_root(state);
 	struct hash before = script_fingerprint(state);
 
-	snapshot_begin(writer);
+	file_begin();
 	while (snapshot_status(writer) == SNAPSHOT_WRITING) {
 		if (at + BLOCK_BYTES <= bytes.size)
 			run_block(
 				&script, view_of(bytes.data + at, BLOCK_BYTES));
 		at += BLOCK_BYTES;
-		snapshot_step(writer, 1 + bytes.size % 8 * 40);
-
-		struct view piece = snapshot_take(writer);
-		CHECK(size + piece.size <= SNAPSHOT_MAX);
-		memcpy(snapshot + size, piece.data, piece.size);
-		size += piece.size;
+		file_step(1 + bytes.size % 8 * 40);
 	}
-	CHECK(snapshot_status(writer) == SNAPSHOT_COMPLETE);
-	snapshot_abandon(writer);
 
-	enum err err = state_load(
-		loaded, script_genesis(), view_of(snapshot, size), &root);
-	CHECK(err == ERR_OK);
-	struct hash after = script_fingerprint(loaded);
+	file_load(&root);
+	struct hash after = script_fingerprint(script_state(1));
 	CHECK(hash_equal(&before, &after));
+	savepoint_restore(state, &start);
+}
+
+/* Execute a block on the first state, and on a twin that starts from its
+ * snapshot. The whole snapshot is written after the block, so it is false if
+ * the block has changed anything without a note. */
+static void run_twins(struct script *script, struct view bytes)
+{
+	static struct script twin;
+	struct state *state = script->state;
+	struct hash root = state_root(state);
+	arena_mark mark = arena_now(state_arena(state));
+
+	twin = *script;
+	twin.state = script_state(1);
+	file_begin();
+	script_run_block(script, bytes);
+	snapshot_after_block(state, mark);
+	while (snapshot_status(writer) == SNAPSHOT_WRITING)
+		file_step(SNAPSHOT_READ_MIN);
+	file_load(&root);
+
+	script_run_block(&twin, bytes);
+	struct hash own = script_fingerprint(state);
+	struct hash other = script_fingerprint(twin.state);
+	CHECK(hash_equal(&own, &other));
+	CHECK(hash_equal(&script->receipts, &twin.receipts));
+}
+
+void fuzz_twins(struct view bytes)
+{
+	enum { BLOCK_BYTES = 32 };
+	static struct script script;
+	struct state *state = script_state(0);
+	struct savepoint start = savepoint_take(state);
+
+	script_start(&script, state);
+	for (size_t at = 0; at + BLOCK_BYTES <= bytes.size; at += BLOCK_BYTES) {
+		arena_mark mark = arena_now(state_arena(state));
+
+		run_twins(&script, view_of(bytes.data + at, BLOCK_BYTES));
+		if (bytes.data[at + 1] % 8 == 0)
+			arena_rollback(state_arena(state), mark);
+	}
 	savepoint_restore(state, &start);
 }

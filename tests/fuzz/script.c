@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/random.h"
 #include "contract/invariants.h"
+#include "crypto/merkle.h"
 #include "gen/table.h"
 #include "sim/naive/random_op.h"
 
@@ -286,7 +287,10 @@ static void execute(struct script *script)
 	if (!contract_execute(script->state, &tx, script->tx_index,
 		    &script->member_free, &receipt, scratch, NULL))
 		return;
-	CHECK(receipt_encode(encoded, sizeof(encoded), &receipt) > 0);
+	size = receipt_encode(encoded, sizeof(encoded), &receipt);
+	CHECK(size > 0);
+	struct hash hash = hash_bytes(view_of(encoded, size));
+	script->receipts = merkle_node(&script->receipts, &hash);
 	CHECK(receipt.ops_count == 0 || receipt.ops_count == tx.body.ops_count);
 	script->tx_index++;
 	add_reservations(script, &receipt);
@@ -314,6 +318,14 @@ void script_run(struct script *script, struct view bytes)
 			begin_block(script);
 	}
 	execute(script);
+}
+
+void script_run_block(struct script *script, struct view bytes)
+{
+	script->rest = bytes;
+	script->blocks = 0;
+	begin_block(script);
+	script_run(script, script->rest);
 }
 
 struct hash script_fingerprint(struct state *state)

@@ -21,6 +21,7 @@ struct script {
 	bool member_free;
 	uint64_t serial; /* counts transactions: each gets its own id */
 	size_t blocks;
+	struct hash receipts; /* covers all its receipts */
 	/* The last reservations that were made or changed. Later operations of
 	 * the script can refer to them. */
 	size_t reservation_count;
@@ -36,6 +37,8 @@ struct state *script_state(size_t number);
 void script_start(struct script *script, struct state *state);
 /* Run these bytes. The next call continues the script. */
 void script_run(struct script *script, struct view bytes);
+/* The same, but begin a block first, even after SCRIPT_BLOCKS_MAX. */
+void script_run_block(struct script *script, struct view bytes);
 
 /* Return a hash of the state's root and of all timetables. The root is cached,
  * so a change that did not update it shows only in the timetables. */

@@ -28,6 +28,7 @@ void fuzz_differ(struct view bytes);
 void fuzz_execute(struct view bytes);
 void fuzz_snapshot(struct view bytes);
 void fuzz_snapshot_steps(struct view bytes);
+void fuzz_twins(struct view bytes);
 /* airway.c: a field of a request is refused or has one form, and no token is
  * accepted without its signature and claims. */
 void fuzz_airway_request(struct view bytes);
