@@ -31,7 +31,7 @@ OWN = {
     "BODY_STORE_SLOTS", "CERTIFY_SIGNERS_MAX", "REPLICA_EFFECTS_MAX", "OWN_VOTES_MAX",
     "SOURCES", "SAVES_BLOCKS_MAX", "LISTENER_SOCKETS_MAX", "IP_LEVELS",
     # A node of a tree, which is split when it is full.
-    "GROUP_NODE_ENTRIES",
+    "GROUP_NODE_ENTRIES", "TREE_WIDTH",
     # Each member has its own places.
     "ANSWERED_MAX", "DROPPED_MAX",
     # The newest entry replaces the oldest one.
