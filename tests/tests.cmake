@@ -145,6 +145,9 @@ target_sources(unit_scripts PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 # These tests set the time, and count the signatures that are verified.
 target_link_options(unit_joining PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)
+# This one replaces the bus.
+target_link_options(unit_bundles PRIVATE
+	-Wl,--wrap=bus_receive,--wrap=bus_answer,--wrap=bus_charge)
 
 # Tests of multi-threaded code, for run/test.sh tsan.
 foreach(name bus bus_hostile bus_identity client_stream client_watch client_link

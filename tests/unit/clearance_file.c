@@ -9,6 +9,7 @@
 #include "base/base45.h"
 #include "contract/clearance_file.h"
 #include "certificate_builder.h"
+#include "ledger/joined.h"
 #include "support/vectors.h"
 
 enum { RECEIPT_ROOM = 2048 };
@@ -290,6 +291,120 @@ TEST(fits_one_qr_code)
 	add_clear(1, 0, 8);
 	close_block(16);
 	assert_int_equal(make(1), ERR_LENGTH);
+}
+
+/* Add a flight: two reservations in one transaction. */
+static void add_flight(uint64_t number, const char *port)
+{
+	static struct tx_builder builder;
+	struct id ids[2] = {reservation_of(number), reservation_of(number + 1)};
+	uint8_t details[DETAIL_GRANTED_BYTES_MAX];
+	struct op_receipt receipts[2];
+	struct detail_granted detail = {
+		.port = view_text(port),
+		.pad = view_text("north-1"),
+		.start = (uint64_t)(T0 + HOUR),
+		.end = (uint64_t)(T0 + 2 * HOUR),
+		.version = 1,
+		.state = RESERVATION_CONFIRMED,
+	};
+	size_t size = detail_granted_encode(details, sizeof(details), &detail);
+
+	start_tx(&builder, ALICE, number, T0 + MINUTE, TX_MODE_ALL);
+	for (size_t i = 0; i < 2; i++) {
+		add_reserve(&builder, port, "north-1", T0 + HOUR, T0 + 2 * HOUR,
+			"1581F5FHD23456789012", 1, 1 + i);
+		receipts[i] = (struct op_receipt){
+			.reservation = view_of(&ids[i], sizeof(ids[i])),
+			.details = view_of(details, size),
+		};
+	}
+	add(&builder, receipts, 0);
+}
+
+/* Sign the block's first transactions again, with one signature. */
+static void join_first(size_t count)
+{
+	struct hash hashes[JOINED_MAX];
+	struct tx_view txs[JOINED_MAX];
+	struct joined joined;
+
+	for (size_t i = 0; i < count; i++) {
+		assert_int_equal(tx_open(&txs[i], scene.block.txs[i]), ERR_OK);
+		hashes[i] = txs[i].hash;
+	}
+	joined_sign(&joined, hashes, count, keys_of(ALICE),
+		&scene.genesis->network);
+
+	for (size_t i = 0; i < count; i++) {
+		uint8_t bytes[sizeof(scene.txs[i])];
+		size_t size = joined_write(
+			bytes, sizeof(bytes), &joined, i, txs[i].signed_bytes);
+
+		memcpy(scene.txs[i], bytes, size);
+		scene.block.txs[i].size = size;
+	}
+}
+
+/* These are as long as they can be: the signatures, the path of the receipt,
+ * and the path in the joined transaction. */
+TEST(a_joined_flight_fits_one_qr_code)
+{
+	for (uint64_t n = 0; n < JOINED_MAX; n++)
+		add_flight(2 * n, n == 0 ? "a-port-whose-name-has-32-letters"
+					 : "a-name-of-20-letters");
+	join_first(JOINED_MAX);
+	for (uint64_t n = JOINED_MAX; n <= BLOCK_TXS_MAX / 2; n++)
+		add_clear(100 + n, 0, 1);
+	scene.round = 1000;
+	close_block(16);
+	for (int i = 0; i < 16; i++)
+		signers_set(&scene.signers, &node_keys(i)->key, 1);
+	scene.signers.needed = 16;
+
+	struct clearance_contents contents = open_made(7);
+	assert_int_equal(
+		contents.tx.path.size, 1 + JOINED_PATH_MAX * HASH_SIZE);
+	assert_int_equal(contents.movement, MOVEMENT_ARRIVAL);
+	assert_in_range(scene.file_size, 1, 2864);
+
+	/* With the longest names, only a file has room. */
+	contents = open_made(1);
+	assert_int_equal(contents.port.size, 32);
+}
+
+/* Only the hash in the receipt ties a transaction to the block. The file takes
+ * a reservation's operator and aircraft from that transaction. */
+TEST(another_transaction_with_a_valid_signature)
+{
+	static struct tx_builder builder;
+	struct clearance_contents contents;
+	struct clearance_file file;
+	uint8_t bytes[CLEARANCE_FILE_BYTES_MAX];
+
+	add_reserve_tx(1, RESERVATION_CONFIRMED);
+	add_reserve_tx(2, RESERVATION_CONFIRMED);
+	close_block(2);
+	contents = open_made(1);
+	memcpy(bytes, scene.file, scene.file_size);
+	assert_int_equal(
+		clearance_file_decode(&file, view_of(bytes, scene.file_size)),
+		ERR_OK);
+
+	start_tx(&builder, BOB, 1, T0 + MINUTE, 0);
+	add_reserve(&builder, "east", "b", T0 + HOUR, T0 + 2 * HOUR, "JA666P",
+		0, 0);
+	size_t size = tx_sign(builder.signed_bytes, &builder.tx, keys_of(BOB),
+		&scene.genesis->network);
+	struct view others[] = {
+		view_of(builder.signed_bytes, size), scene.block.txs[1]};
+
+	for (size_t i = 0; i < 2; i++) {
+		file.tx = others[i];
+		scene.file_size = clearance_file_encode(
+			scene.file, sizeof(scene.file), &file);
+		assert_int_equal(open_file(&contents), ERR_ROOT);
+	}
 }
 
 TEST(every_changed_byte)

@@ -3,6 +3,7 @@
  */
 #include "tx_builder.h"
 
+#include "contract/work.h"
 #include "crypto/merkle.h"
 #include "ledger/envelope.h"
 #include "node/io/tx_queue.h"
@@ -294,4 +295,40 @@ TEST(joining_brings_no_more_turns)
 	verify_queue(queue, tokens);
 	assert_memory_equal(tokens, expected, sizeof(expected));
 	tx_queue_free(&queue);
+}
+
+/* Return until when Alice has used up her share, after 1,600 transactions from
+ * two groups in turn. */
+static time_ms charged(const struct state *state, const struct group *even,
+	const struct group *odd)
+{
+	struct work_shares *shares = calloc(1, sizeof(*shares));
+
+	assert_non_null(shares);
+	for (size_t i = 0; i < 100 * JOINED_MAX; i++)
+		work_charge(shares, state,
+			&(i % 2 == 0 ? even : odd)->txs[i % JOINED_MAX], 0);
+
+	time_ms until =
+		work_free_at(shares, state, &keys_of(ALICE)->key, false);
+	free(shares);
+	return until;
+}
+
+/* A party pays for a signature whenever it differs from the one before. */
+TEST(a_block_charges_each_change_of_signature)
+{
+	enum { SIGNATURE_US = WORK_SIGNATURE * WORK_STEP_NS / 1000 };
+	enum { MORE_MS = 100 * JOINED_MAX * SIGNATURE_US / 10 / WORK_PERCENT };
+	struct genesis *genesis = genesis_new();
+	struct state_memory memory;
+
+	state_memory_open(&memory, genesis, &state_limits_small, 1 << 20);
+	make(&one, ALICE, 1, JOINED_MAX);
+	make(&other, ALICE, 100, JOINED_MAX);
+	assert_in_range(charged(memory.state, &one, &other) -
+				charged(memory.state, &one, &one),
+		MORE_MS - 2, MORE_MS + 2);
+	state_memory_close(&memory);
+	free(genesis);
 }
