@@ -363,7 +363,7 @@ def clearance_example(out, network, nodes, txs, receipts, reservation, label,
         return merkle_path([blake2b(b"\0", item) for item in items], 2)
 
     out.vector("clearance_file", label, {
-        "version": 1, "reservation": reservation, "header": header,
+        "version": 2, "reservation": reservation, "header": header,
         "sides": sides(2, 3), "tx": txs[2],
         "receipt": receipts[2], "receipt_path": path(receipts),
         "signatures": signatures, "round": number})

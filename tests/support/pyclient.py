@@ -275,7 +275,7 @@ def check_clearance(network, signers, needed, data):
     """Verify a clearance file. Return (rule, details, header)."""
     file = unpack("clearance_file", data)
     header = unpack("header", file["header"])
-    must(file["version"] == 1 and header["network"] == network, "network")
+    must(file["version"] == 2 and header["network"] == network, "network")
     statement = pack("vote_statement", chain=header["chain"],
                      height=header["height"], hash=h(file["header"]),
                      state_root=header["state_root"], round=file["round"])
