@@ -89,10 +89,16 @@ static bool find_changed(const struct monitor *monitor,
 {
 	const struct transitions *transitions =
 		monitor->replay == NULL ? NULL : &monitor->replay->transitions;
-	for (size_t i = 0; transitions != NULL && i < transitions->count; i++) {
-		record_reservation_export(out, &transitions->items[i].record);
-		if (memcmp(&out->id, id, sizeof(*id)) == 0)
+	size_t count =
+		transitions == NULL ? 0 : transitions_stored(transitions);
+
+	for (size_t i = 0; i < count; i++) {
+		const struct record_reservation *record =
+			&transitions_at(transitions, i)->record;
+		if (memcmp(&record->id, id, sizeof(*id)) == 0) {
+			record_reservation_export(out, record);
 			return true;
+		}
 	}
 	return false;
 }
@@ -129,20 +135,27 @@ static void write_policy(
 			outcome->currency);
 }
 
+/* Return the name of a party or node, or else the first digits of its key. */
+static const char *name_of(const struct monitor *monitor,
+	const struct perch_key *key, char room[PERCH_NAME_MAX + 1])
+{
+	const char *name = monitor_name(monitor, key, room);
+	return name != NULL ? name : perch_hex(room, key, 5);
+}
+
 static void note_op(struct monitor *monitor, const struct perch_block *block,
 	const struct perch_block_tx *tx, const struct perch_op *op,
 	const struct perch_outcome *outcome)
 {
 	static const struct perch_id none;
-	struct model *model = &monitor->model;
 	struct perch_reservation old;
 	bool has_slot = outcome->has_slot;
 	const char *port = has_slot ? outcome->port : op->port;
 	const char *pad = has_slot ? outcome->pad : op->pad;
 	int64_t start = has_slot ? outcome->start : op->start;
 	int64_t end = has_slot ? outcome->end : op->end;
-	char room[12], from[12], to[12], where[130] = "", id[33],
-					 also[200] = "";
+	char room[PERCH_NAME_MAX + 1], from[12], to[12], id[33];
+	char where[130] = "", also[200] = "";
 	bool refused = outcome->code != 0;
 	const char *action = action_of(op);
 
@@ -180,8 +193,8 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 		snprintf(where, sizeof(where), " %.8s",
 			perch_hex(id, &op->reservation, 16));
 
-	model_note(model, block->time, refused, "%s %s%s%s%s%s",
-		model_name(model, &tx->wallet, room),
+	model_note(&monitor->model, block->time, refused, "%s %s%s%s%s%s",
+		name_of(monitor, &tx->wallet, room),
 		refused ? "refused:" : action, where, refused ? " " : "",
 		refused ? perch_refusal_name(outcome->code) : "", also);
 }

@@ -61,15 +61,15 @@ static void print_transitions(
 {
 	const struct transitions *transitions =
 		&observer->monitor.replay->transitions;
-	for (size_t i = 0; i < transitions->count; i++) {
+	for (size_t i = 0; i < transitions_stored(transitions); i++) {
 		struct json json = begin("slot");
 		json_text(&json, "chain",
 			model_chain_name(
 				&observer->monitor.model, block->chain));
 		json_number(&json, "height", (int64_t)block->height);
 		json_number(&json, "time", block->time);
-		describe_transition(
-			&json, &observer->monitor, &transitions->items[i]);
+		describe_transition(&json, &observer->monitor,
+			transitions_at(transitions, i));
 		finish(&json);
 	}
 }

@@ -214,13 +214,12 @@ static void draw_row(struct frame *frame, const struct model *model,
 				&first, &last))
 			continue;
 
-		int party = booking->party;
+		const char *name = booking->operator_name;
 		enum style style = booking->reservation.state == PERCH_CONFIRMED
 					   ? PLAIN
 					   : NOTICE;
-		paint(text, styles,
-			party < 0 ? "?" : model->parties[party].name, style,
-			first, last);
+		paint(text, styles, name[0] == '\0' ? "?" : name, style, first,
+			last);
 	}
 
 	struct line_writer line = line_begin(frame);

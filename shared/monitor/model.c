@@ -205,12 +205,12 @@ static void leave_out_port(struct model *model, const char *port)
 	}
 }
 
-void model_add_booking(
+struct booking *model_add_booking(
 	struct model *model, const struct perch_reservation *reservation)
 {
 	if (model->booking_count == MODEL_BOOKINGS_MAX) {
 		leave_out_port(model, reservation->port);
-		return;
+		return NULL;
 	}
 
 	for (size_t i = 0; i < model->row_count; i++) {
@@ -218,11 +218,17 @@ void model_add_booking(
 		if (strcmp(row->port, reservation->port) != 0 ||
 			strcmp(row->pad.name, reservation->pad) != 0)
 			continue;
-		model->bookings[model->booking_count++] = (struct booking){
-			.row = i,
-			.party = model_party(model, &reservation->operator_key),
-			.reservation = *reservation,
-		};
-		return;
+
+		struct booking *booking =
+			&model->bookings[model->booking_count++];
+		int party = model_party(model, &reservation->operator_key);
+		*booking =
+			(struct booking){.row = i, .reservation = *reservation};
+		if (party >= 0)
+			memcpy(booking->operator_name,
+				model->parties[party].name,
+				sizeof(booking->operator_name));
+		return booking;
 	}
+	return NULL;
 }

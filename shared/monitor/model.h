@@ -146,7 +146,7 @@ struct row {
 
 struct booking {
 	size_t row;
-	int party; /* operator: index into model.parties; -1: not in genesis */
+	char operator_name[PERCH_NAME_MAX + 1]; /* empty: not known */
 	struct perch_reservation reservation;
 };
 
@@ -235,7 +235,9 @@ bool same_hash(const struct perch_hash *a, const struct perch_hash *b);
 void model_clear_timetable(struct model *model);
 /* Add a row for each pad of a port, then its bookings, then the next port. */
 void model_add_port(struct model *model, const struct perch_port *port);
-void model_add_booking(
+/* Return the booking, or NULL if it is left out. It has its operator's name
+ * only if the genesis has it. */
+struct booking *model_add_booking(
 	struct model *model, const struct perch_reservation *reservation);
 
 #endif

@@ -18,6 +18,9 @@ enum {
 	STATE_PATIENCE_MS = 10000, /* time limit for the next chunk */
 };
 
+_Static_assert((int)MODEL_PARTIES_MAX >= (int)GENESIS_PARTIES_MAX,
+	"the model has room for the parties of a genesis");
+
 /* ---- open ---- */
 
 static void read_parties(struct model *model, const struct genesis *genesis)
