@@ -55,6 +55,9 @@ const char *events_block(struct web *web, const struct perch_block *block,
 	}
 	if (changes != NULL)
 		json_end(json);
+	/* A block can have a million changes, which no message has room for. */
+	json_number(json, "changes_left_out",
+		changes == NULL ? 0 : (int64_t)changes->lost);
 	json_end(json);
 
 	const char *line = json_line(json);

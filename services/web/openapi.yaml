@@ -16,7 +16,8 @@ info:
 
     To keep a copy without gaps, read `/api/v1/reservations`, and then
     `/api/v1/events?from=H`, with H one more than `as_of.height` of the first
-    answer.
+    answer. Read the reservations again after a block whose `changes_left_out`
+    is not 0.
 paths:
   /api/v1/status:
     get:
@@ -25,15 +26,22 @@ paths:
         "200": {$ref: "#/components/responses/Status"}
   /api/v1/ports:
     get:
-      summary: All ports and their pads
+      summary: Ports and their pads, in order of name
+      parameters:
+        - {name: prefix, in: query, schema: {type: string}, description: only those whose name begins so}
+        - {name: skip, in: query, schema: {type: integer}, description: "leave out so many of them, to continue a long list"}
+        - {name: limit, in: query, schema: {type: integer, maximum: 256}}
       responses:
         "200": {$ref: "#/components/responses/Ports"}
+        "400": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/reservations:
     get:
       summary: Live reservations, for each port in order of start
       parameters:
         - {name: port, in: query, schema: {type: string}, description: "one port; default: all"}
+        - {name: first, in: query, schema: {type: string}, description: "in place of `port`: only this port and those after it, in order of name"}
+        - {name: last, in: query, schema: {type: string}, description: "in place of `port`: only this port and those before it"}
         - {name: from, in: query, schema: {type: integer}, description: "only those that end later; default: now"}
         - {name: to, in: query, schema: {type: integer}, description: only those that start earlier}
         - {name: limit, in: query, schema: {type: integer, maximum: 1000}}
@@ -72,6 +80,8 @@ paths:
         `set_port_rule`, `set_hours`, `set_holidays`, `set_location` or `set_local_time`: ask again after a block that has one.
       parameters:
         - {name: port, in: query, schema: {type: string}, description: "one port; default: all"}
+        - {name: first, in: query, schema: {type: string}, description: "in place of `port`: only this port and those after it, in order of name"}
+        - {name: last, in: query, schema: {type: string}, description: "in place of `port`: only this port and those before it"}
         - {name: from, in: query, schema: {type: integer}, description: "default: now"}
         - {name: to, in: query, schema: {type: integer}, description: "at most 24 hours after `from`, which is the default"}
         - {name: after, in: query, schema: {type: string}, description: "`next` of the answer before, to continue a long list"}
@@ -281,9 +291,12 @@ components:
         application/json:
           schema:
             type: object
-            required: [as_of, ports]
+            required: [as_of, total, found, more, ports]
             properties:
               as_of: {$ref: "#/components/schemas/AsOf"}
+              total: {type: integer, description: all ports of the network}
+              found: {type: integer, description: those whose name begins with `prefix`}
+              more: {type: boolean, description: "true: others follow; ask again with a higher `skip`"}
               ports: {type: array, items: {$ref: "#/components/schemas/Port"}}
     Reservations:
       description: reservations
@@ -634,7 +647,7 @@ components:
             aircraft: {type: string}
     Block:
       type: object
-      required: [chain, height, hash, parent, time, proposer, proposer_name, state_root, txs, granted, refused, transactions, changes]
+      required: [chain, height, hash, parent, time, proposer, proposer_name, state_root, txs, granted, refused, transactions, changes, changes_left_out]
       properties:
         chain: {$ref: "#/components/schemas/Chain"}
         height: {type: integer}
@@ -665,6 +678,7 @@ components:
           nullable: true
           description: "how the block has changed reservations; null: unknown, for a block that is older than the event stream"
           items: {$ref: "#/components/schemas/Change"}
+        changes_left_out: {type: integer, description: "`changes` has the first 2,048; this is the number of the others"}
     Node:
       type: object
       description: a node's report about itself

@@ -134,23 +134,21 @@ static bool read_range(struct exchange *exchange, struct period *out)
 void serve_forbidden(struct exchange *exchange)
 {
 	const struct state *state = exchange->web->replay.state;
-	const char *only = http_parameter(exchange, "port");
-	const char *first =
-		only != NULL ? only : http_parameter(exchange, "after");
+	const char *after = http_parameter(exchange, "after");
 	struct record_port next;
 	struct period range;
-	size_t port = 0;
+	size_t port, end, rest = 0;
 
 	if (!read_range(exchange, &range))
 		return;
 
 	struct json *json = json_start();
 	if (!put_as_of(exchange, json) ||
-		(first != NULL && !find_port(exchange, first, &port)))
+		!select_ports(exchange, &port, &end) ||
+		(after != NULL && !find_port(exchange, after, &rest)))
 		return;
 
-	size_t end = only != NULL ? port + 1 : state_port_count(state);
-	port = put_rules(json, state, range, port, end);
+	port = put_rules(json, state, range, rest > port ? rest : port, end);
 
 	json_bool(json, "more", port < end);
 	if (port < end) {

@@ -18,7 +18,12 @@
 #include "service/nearest.h"
 #include "http.h"
 
-enum { RESERVATIONS_MAX = 1000 };
+enum {
+	/* An answer has so many at most. A port has up to 20 kB of JSON. */
+	ANSWER_PORTS_MAX = 256,
+	RESERVATIONS_MAX = 1000,
+	HINT_PORTS_MAX = 1024, /* a larger network gives no hints for a name */
+};
 
 bool put_as_of(struct exchange *exchange, struct json *json)
 {
@@ -51,17 +56,36 @@ bool find_port(struct exchange *exchange, const char *name, size_t *index)
 	if (state_port_find(state, view_text(name), index))
 		return true;
 
-	/* A stranger's long name would cost time for each port. */
-	for (size_t i = 0;
-		strlen(name) <= NEAREST_NAME_MAX && i < state_port_count(state);
-		i++) {
+	/* A stranger's wrong name costs time for each port. */
+	size_t count = state_port_count(state);
+	bool hints =
+		strlen(name) <= NEAREST_NAME_MAX && count <= HINT_PORTS_MAX;
+	for (size_t i = 0; hints && i < count; i++) {
 		state_port_at(state, i, &port);
 		nearest_offer(&nearest, port.name);
 	}
 	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
-		"no port has this name; /api/v1/ports lists all%s",
+		"no port has this name; /api/v1/ports lists them%s",
 		nearest_text(hint, &nearest, false));
 	return false;
+}
+
+bool select_ports(struct exchange *exchange, size_t *begin, size_t *end)
+{
+	const char *only = http_parameter(exchange, "port");
+	const char *first = only ? only : http_parameter(exchange, "first");
+	const char *last = only ? only : http_parameter(exchange, "last");
+	size_t low = 0, high = 0;
+
+	if ((first != NULL && !find_port(exchange, first, &low)) ||
+		(last != NULL && !find_port(exchange, last, &high)))
+		return false;
+
+	high = last != NULL ? high + 1
+			    : state_port_count(exchange->web->replay.state);
+	*begin = low;
+	*end = high > low ? high : low;
+	return true;
 }
 
 /* ---- status ---- */
@@ -219,16 +243,52 @@ static void put_port(struct json *json, const struct perch_port *port,
 	json_end(json);
 }
 
+/* Return how many ports come before those whose name begins with `prefix`.
+ * with_own: count these, too. */
+static size_t ports_before(
+	const struct state *state, const char *prefix, bool with_own)
+{
+	size_t low = 0, high = state_port_count(state);
+
+	while (low < high) {
+		size_t middle = (low + high) / 2;
+		struct record_port port;
+		char name[PERCH_NAME_MAX + 1];
+
+		state_port_at(state, middle, &port);
+		convert_text(name, sizeof(name), port.name);
+		int order = strncmp(name, prefix, strlen(prefix));
+		if (order < 0 || (order == 0 && with_own))
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
 void serve_ports(struct exchange *exchange)
 {
 	const struct state *state = exchange->web->replay.state;
-	struct json *json = json_start();
+	const char *prefix = http_parameter(exchange, "prefix");
+	uint64_t skip = 0, limit = ANSWER_PORTS_MAX;
 
+	if (!http_number(exchange, "skip", INT32_MAX, &skip) ||
+		!http_number(exchange, "limit", ANSWER_PORTS_MAX, &limit))
+		return;
+
+	struct json *json = json_start();
 	if (!put_as_of(exchange, json))
 		return;
 
+	size_t begin = ports_before(state, prefix ? prefix : "", false);
+	size_t end = ports_before(state, prefix ? prefix : "", true);
+	json_number(json, "total", (int64_t)state_port_count(state));
+	json_number(json, "found", (int64_t)(end - begin));
+	json_bool(json, "more", begin + skip + limit < end);
+
 	json_array(json, "ports");
-	for (size_t i = 0; i < state_port_count(state); i++) {
+	for (size_t i = begin + skip; i < end && i < begin + skip + limit;
+		i++) {
 		struct record_port record;
 		struct record_location location;
 		struct perch_port port;
@@ -290,22 +350,16 @@ static bool put_next(
 	return true;
 }
 
-/* Select one port, or all. If the client continues a list, its parameter
- * `after` is PORT/CURSOR. Return false after an answer with an error. */
-static bool select_ports(struct exchange *exchange, struct selection *selection)
+/* Select the ports. If the client continues a list, its parameter `after` is
+ * PORT/CURSOR. Return false after an answer with an error. */
+static bool select_rest(struct exchange *exchange, struct selection *selection)
 {
 	const struct state *state = exchange->web->replay.state;
-	const char *name = http_parameter(exchange, "port");
 	const char *after = http_parameter(exchange, "after");
 	const char *slash = after == NULL ? NULL : strchr(after, '/');
 
-	selection->end = state_port_count(state);
-	if (name != NULL) {
-		if (!find_port(exchange, name, &selection->port))
-			return false;
-		selection->end = selection->port + 1;
-	}
-
+	if (!select_ports(exchange, &selection->port, &selection->end))
+		return false;
 	if (after == NULL)
 		return true;
 
@@ -319,7 +373,7 @@ static bool select_ports(struct exchange *exchange, struct selection *selection)
 		selection->port < first || selection->port >= selection->end) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
 			"after: expected the `next` of the answer before, and "
-			"the same port");
+			"the same ports");
 		return false;
 	}
 	return true;
@@ -358,7 +412,7 @@ void serve_reservations(struct exchange *exchange)
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) || !select_ports(exchange, &selection))
+	if (!put_as_of(exchange, json) || !select_rest(exchange, &selection))
 		return;
 
 	json_array(json, "reservations");

@@ -12,6 +12,7 @@ import {apply, compact, emptyState} from "./model.js";
 import {drawNetwork, drawScores, split} from "./nodes.js";
 import {followPolicy} from "./policy.js";
 import {drawProposals} from "./proposals.js";
+import {createSearch} from "./search.js";
 import {showBlock, showForbidden, showOperation, showPort, showReservation}
   from "./sheet.js";
 import {summary} from "./summary.js";
@@ -69,6 +70,11 @@ const timeline = createTimeline(find("timeline"), history, () => draw(true));
 const drawChain = createChain(find("chain-picture"),
   (block) => showBlock(shown, block, refusals));
 const drawMap = createMap(find("map-picture"), find("map-note"));
+const drawSearch = createSearch(find("search"), (search) => {
+  timeline.show(null); // the page has no past of other ports
+  find("pads").scrollTop = 0;
+  look(search);
+});
 const explainPads = () =>
   explainTimetable(find("pads"), find("states"), find("pads-note"));
 
@@ -110,6 +116,7 @@ function drawSlowly(state, time) {
   drawNews(find("news"), state, (at) => timeline.show(at));
   drawTraffic(find("traffic"), state, refusals,
     (op) => showOperation(op, refusals));
+  drawSearch(state);
   drawTimetable(find("pads"), state, time,
     {showReservation, showForbidden, showPort});
   explainPads();
@@ -192,7 +199,9 @@ const takePolicy = followPolicy((type, data) => {
   take(type, data);
   draw(true);
 });
-follow((type, data) => {
+const look = follow((type, data) => {
   take(type, data);
   takePolicy(type, data);
+  if (type === "view")
+    draw(true);
 }, takeLink);

@@ -1,9 +1,11 @@
 // The ports on a map, with their pads, clearances, and aircraft on their way.
-// Ports without coordinates are placed on a circle.
+// Ports without coordinates are placed on a circle. A large network has only the
+// ports of the timetable here.
 import {classes, el, fill, set, sizeOf} from "./dom.js";
 import {fit, island, landPath, mercator} from "./geometry.js";
 import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
+import {PORTS_SHOWN} from "./view.js";
 import {countdown, say} from "./words.js";
 
 const PAD = 10; // radius of a pad
@@ -64,7 +66,7 @@ function aircraft(state, places, now) {
         ? (now - flight.time) / (r.start - flight.time)
         : departure?.unreported ? 0 : 0.5;
       const done = Math.max(0.1, Math.min(0.85, part));
-      return {...r, from, to, known: Boolean(flight),
+      return {...r, from, to, known: places.has(flight?.port),
         x: from[0] + done * (to[0] - from[0]),
         y: from[1] + done * (to[1] - from[1])};
     });
@@ -95,6 +97,21 @@ function portShape({name, pads}, place, current, now) {
       padShape(pad, (i - (pads.length - 1) / 2) * 2.5 * PAD, use(pad), now)));
 }
 
+// Return the ports that can be drawn without covering an earlier one.
+function withRoom(ports, places) {
+  const half = ({name, pads}) =>
+    Math.max(pads.length * 1.25 * PAD, name.length * 0.4 * PAD);
+  const covers = (a, b) => {
+    const [ax, ay] = places.get(a.name), [bx, by] = places.get(b.name);
+    return Math.abs(ax - bx) < half(a) + half(b) && Math.abs(ay - by) < EDGE;
+  };
+  return ports.reduce((drawn, port) =>
+    drawn.some((had) => covers(had, port)) ? drawn : [...drawn, port], []);
+}
+
+const dotShape = ({name}, [cx, cy]) =>
+  el("circle", {key: name, class: "dot", cx, cy, r: 3}, el("title", {}, name));
+
 function aircraftShape(flight) {
   const {from: [x1, y1], to: [x2, y2], x, y} = flight;
   const degrees = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI;
@@ -112,16 +129,20 @@ function drawPicture(svg, note, state, {places, path}, now) {
     r.start <= now && now < r.end), (r) => r.port);
   const currentAt = (port) => current.get(port.name) ?? [];
   const flying = aircraft(state, places, now);
+  const isPart = state.view.total > PORTS_SHOWN;
+  const whole = isPart ? withRoom(state.ports, places) : state.ports;
   fill(svg, el("path", {class: "land", d: path}),
-    el("g", {class: "ports"}, state.ports.map((port) =>
+    state.ports.filter((port) => !whole.includes(port))
+      .map((port) => dotShape(port, places.get(port.name))),
+    el("g", {class: "ports"}, whole.map((port) =>
       portShape(port, places.get(port.name), currentAt(port), now))),
     el("g", {class: "aircraft"}, flying.map(aircraftShape)));
 
   const coming = groupBy(flying, (r) => r.port);
   set(svg, {"aria-label": state.ports.map((port) => say("map_text", port.name,
     currentAt(port).filter((r) => r.state === "cleared").length,
-    coming.get(port.name)?.length ?? 0)).join("; ")});
-  fill(note, [flying.length > 0 && say("in_flight"),
+    coming.get(port.name)?.length ?? 0)).join("; ") || say("map")});
+  fill(note, [isPart && say("map_part"), flying.length > 0 && say("in_flight"),
     !state.ports.some(onEarth) && state.ports.length > 0 && say("schematic")]
     .filter(Boolean).join(" "));
 }

@@ -16,14 +16,17 @@ export function emptyState() {
   return {
     at: 0, // arrival of the last event, by this machine's clock
     network: null, // the answer of /api/v1/status without its nodes
-    ports: [],
+    ports: [], // those that are shown
+    // The search that gave them. Reservations start before the horizon.
+    view: {prefix: "", skip: 0, found: 0, total: 0, horizon: Infinity,
+      names: new Set()},
     nodes: new Map(), // by name
     blocks: new Map(), // by short hash: {hash, height, parent, by}
     details: new Map(), // by height: verified blocks
     top: 0, // greatest height of any block
     verified: 0, // height of the newest block that a quorum signed
     verifiedHash: null, // its short hash
-    reservations: new Map(), // live ones by id
+    reservations: new Map(), // live ones of these ports, by id
     flights: new Map(), // by arrival: {port, time} of the departure
     forbidden: new Map(), // by port: its rules that forbid a time soon
     proposals: {needed: 1, proposals: []}, // they wait for more keys
@@ -117,9 +120,12 @@ function markLanding(state, id, fields) {
     state.reservations.set(id, {...landing, ...fields});
 }
 
+const isInView = ({view}, {port, start}) =>
+  view.names.has(port) && start < view.horizon;
+
 function takeChange(state, change, time) {
   const before = state.reservations.get(change.reservation);
-  if (ENDED.has(change.to))
+  if (ENDED.has(change.to) || !isInView(state, change))
     state.reservations.delete(change.reservation);
   else
     state.reservations.set(change.reservation, change);
@@ -133,6 +139,9 @@ function takeChange(state, change, time) {
   if (change.movement === "arrival" && !change.airborne)
     state.flights.delete(change.reservation);
 }
+
+const takeChanges = (state, block) => block.changes?.forEach(
+  (change) => takeChange(state, change, block.time));
 
 // Return a block's operations, newest first, with what the log shows of them.
 function operations(state, block) {
@@ -174,8 +183,18 @@ function takeBlock(state, block) {
   state.verifiedHash = short(block.hash);
   state.traffic = [...operations(state, block), ...state.traffic]
     .slice(0, TRAFFIC_MAX);
-  (block.changes ?? []).forEach(
-    (change) => takeChange(state, change, block.time));
+  takeChanges(state, block);
+}
+
+// Show other ports. blocks: those that the answers were too early for.
+function takeView(state, {ports, reservations, blocks = []}) {
+  state.ports = ports.ports;
+  state.view = {prefix: "", skip: 0, ...ports.search, found: ports.found,
+    total: ports.total, horizon: reservations.horizon ?? Infinity,
+    names: new Set(ports.ports.map((port) => port.name))};
+  state.reservations = new Map(reservations.reservations
+    .filter((r) => isInView(state, r)).map((r) => [r.reservation, r]));
+  blocks.forEach((block) => takeChanges(state, block));
 }
 
 // Replace the forbidden times of one port, or of all (port null).
@@ -258,10 +277,8 @@ function takeStart(state, {status, ports, reservations}) {
     status.height < state.verified)
     Object.assign(state, emptyState());
   state.network = network;
-  state.ports = ports.ports;
+  takeView(state, {ports, reservations});
   state.verified = reservations.as_of.height;
-  state.reservations = new Map(
-    reservations.reservations.map((r) => [r.reservation, r]));
   const had = state.nodes;
   state.nodes = new Map();
   nodes.forEach((node) => {
@@ -280,6 +297,7 @@ export function apply(state, event) {
   state.at = event.at;
   switch (event.type) {
   case "start": return takeStart(state, event.data);
+  case "view": return takeView(state, event.data);
   case "network":
     state.network = event.data;
     return undefined;

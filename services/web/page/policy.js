@@ -1,6 +1,7 @@
 // Keeps the forbidden times and the proposals of a tab up to date. The server
 // sends no events for them: a block shows when they have to be loaded again.
 import {get, wait} from "./api.js";
+import {rangeOf} from "./view.js";
 
 const MINUTE = 60 * 1000;
 const BEFORE_MS = 15 * MINUTE; // the time line and the timetable reach back
@@ -10,10 +11,11 @@ const PAUSE_MS = 1000; // time between two loads
 const PORTS_MAX = 16; // if more ports have changed, all are loaded
 const CROWD_PAUSE_MS = 10000; // time until the next load after that
 
-// Return the rules that forbid a time soon: those of one port, or of all.
-async function getForbidden(port) {
+// Return the rules that forbid a time soon. which: the parameters that select
+// the ports.
+async function getForbidden(which) {
   const from = Date.now() - BEFORE_MS;
-  const query = {from, to: from + BEFORE_MS + AHEAD_MS, ...port && {port}};
+  const query = {from, to: from + BEFORE_MS + AHEAD_MS, ...which};
   const rules = [];
   for (let next = ""; next !== null;) {
     const part = await get("forbidden?" +
@@ -38,6 +40,7 @@ const mayEndProposal = (op) => !OF_OTHERS.includes(op.kind);
 // onEvent(type, data): a `forbidden` or `proposals` event for model.js. Return
 // a function that takes the events of stream.js.
 export function followPolicy(onEvent) {
+  let shown = []; // the ports of the tab
   const ports = new Set(); // their times have changed
   let renewAt = Infinity; // time of the next load of all ports
   let hasNewProposals = false;
@@ -59,8 +62,10 @@ export function followPolicy(onEvent) {
     ports.clear();
     if (isAll)
       renewAt = Date.now() + RENEW_MS;
-    for (const port of changed)
-      onEvent("forbidden", {port, rules: await getForbidden(port)});
+    for (const port of changed) {
+      onEvent("forbidden", {port, rules: shown.length === 0 ? []
+        : await getForbidden(port ? {port} : rangeOf(shown))});
+    }
   }
 
   const isDue = () =>
@@ -87,16 +92,22 @@ export function followPolicy(onEvent) {
   }
 
   function takeTransaction(tx) {
-    tx.ops.filter(changesTimes).forEach((op) => ports.add(op.port));
+    tx.ops.filter(changesTimes)
+      .filter((op) => shown.some((port) => port.name === op.port))
+      .forEach((op) => ports.add(op.port));
     hasNewProposals ||= tx.code === "approvals" ||
       proposals.proposals.length > 0 && tx.ops.some(mayEndProposal);
   }
 
   return (type, data) => {
     if (type === "start" && data.ports.as_of.hash !== "") {
+      shown = data.ports.ports;
       renewAt = 0;
       hasNewProposals = true;
       proposals = {needed: 0, proposals: []}; // the next answer is news
+    } else if (type === "view") {
+      shown = data.ports.ports;
+      renewAt = 0;
     } else if (type === "block") {
       data.transactions.forEach(takeTransaction);
     }

@@ -1,11 +1,13 @@
 // Data from the server for this tab: first the present state, then its events.
 import {get, reason, wait} from "./api.js";
 import * as feed from "./feed.js";
+import {createView} from "./view.js";
 
 const OLD_BLOCKS = 100; // to begin with
 const AGAIN_MS = 1000;
 const SILENT_MS = 15000; // feed.js sends something more often
-const EMPTY = {ports: [], reservations: [], as_of: {height: 0, hash: ""}};
+const EMPTY = {ports: [], total: 0, found: 0, reservations: [],
+  as_of: {height: 0, hash: ""}};
 // The name of the worker that all tabs share. Change it with its messages: an
 // old tab and its worker may be open while the server gets a new release.
 const WORKER = "perch-feed-1";
@@ -23,29 +25,27 @@ function join(onFail) {
   return port1;
 }
 
-// Return all reservations, and the block from which the first answer was read.
-// The events after that block bring the others up to date.
-async function getReservations() {
-  const all = await get("reservations");
-  for (let {next} = all; next;) {
-    const part = await get("reservations?after=" + encodeURIComponent(next));
-    all.reservations.push(...part.reservations);
-    ({next} = part);
-  }
-  return all;
-}
-
-async function loadState() {
+async function loadState(view) {
   const status = await get("status");
   // A new network has nodes, but no final block yet.
-  const [ports, reservations] = status.height === 0 && status.stale
-    ? [EMPTY, EMPTY] : await Promise.all([get("ports"), getReservations()]);
-  return {status, ports, reservations};
+  return {status, ...status.height === 0 && status.stale
+    ? {ports: EMPTY, reservations: EMPTY} : await view.get()};
+}
+
+// Return the last blocks up to a height. If they are large, an answer has room
+// only for the oldest ones: then ask for fewer.
+async function getOldBlocks(height, count) {
+  const data = await get(`blocks?limit=${count}&from=${height + 1 - count}`);
+  const {length} = data.blocks;
+  return length > 0 && length < count
+    ? getOldBlocks(height, Math.ceil(length / 2)) : data;
 }
 
 // on_event(type, data): an event. on_link(text): null while the connection is
-// good, else the reason; "" if the server does not answer.
+// good, else the reason; "" if the server does not answer. Return the
+// function `look` of view.js.
 export function follow(onEvent, onLink) {
+  const view = createView((data) => onEvent("view", data));
   let port = null;
   let loads = 0; // how often the state was loaded
   let height = 0; // of the state; later blocks are events
@@ -61,7 +61,12 @@ export function follow(onEvent, onLink) {
     else if (early)
       early.push([type, data]);
     else if (type !== "block" || data.height > height)
-      onEvent(type, data);
+      pass(type, data);
+  }
+
+  function pass(type, data) {
+    onEvent(type, data);
+    view.take(type, data);
   }
 
   async function load() {
@@ -69,7 +74,7 @@ export function follow(onEvent, onLink) {
     early = [];
     for (let state = null; !state;) {
       try {
-        state = await loadState();
+        state = await loadState(view);
       } catch (error) {
         onLink(reason(error));
         await wait(AGAIN_MS);
@@ -85,12 +90,11 @@ export function follow(onEvent, onLink) {
     const waiting = early;
     early = null;
     height = state.reservations.as_of.height;
-    onEvent("start", state);
+    pass("start", state);
     onLink(null);
     waiting.forEach(take);
     if (height > 0)
-      get("blocks?limit=" + OLD_BLOCKS + "&from=" +
-        Math.max(1, height + 1 - OLD_BLOCKS))
+      getOldBlocks(height, Math.min(height, OLD_BLOCKS))
         .then((data) => onEvent("blocks", data), () => {});
   }
 
@@ -124,4 +128,5 @@ export function follow(onEvent, onLink) {
       enter();
   }, AGAIN_MS);
   show();
+  return view.look;
 }

@@ -141,7 +141,8 @@ export function drawTimetable(root, state, now, sheets, minutes) {
   root.onscroll = () => {
     scrolled = root.scrollTop / root.scrollHeight;
   };
-  fill(root, pads.length === 0 && el("p", {class: "empty"}, say("no_ports")),
+  fill(root, pads.length === 0 && state.view.total === 0 &&
+    el("p", {class: "empty"}, say("no_ports")),
     axisShape(axis, width), pads.map(row));
 }
 
