@@ -145,6 +145,17 @@ static bool is_expired(const struct sim_world *world, const struct sim_tx *tx)
 	       (!tx->promised && until + SKEW_MS <= now);
 }
 
+/* Send transactions that share a signature. Each goes its own way, so blocks
+ * have all of them, some, or one. */
+static void submit_group(struct sim_world *world)
+{
+	struct sim_tx *txs[RANDOM_GROUP_MAX];
+	size_t count = client_random_group(world, txs);
+
+	for (size_t i = 0; i < count; i++)
+		client_submit(world, txs[i]);
+}
+
 void client_on_plan(struct sim_world *world, const struct plan *plan)
 {
 	uint32_t slot = plan->who;
@@ -161,6 +172,8 @@ void client_on_plan(struct sim_world *world, const struct plan *plan)
 		bool read = world_chance(world, 150);
 		begin_request(
 			world, slot, read ? NULL : client_random_tx(world));
+		if (!world->healed && world_chance(world, 50))
+			submit_group(world);
 	}
 }
 

@@ -313,6 +313,31 @@ static struct sim_tx *change_policy(
 		OPERATORS, &tx, NULL);
 }
 
+static void any_draft(struct sim_world *world, struct tx_draft *draft)
+{
+	draft->body = (struct tx){.mode = world_random(world, 2)};
+	size_t ops = world_chance(world, 800) ? 1 : 2;
+	for (size_t i = 0; i < ops; i++)
+		any_op(world, draft);
+	draft->body.valid_until = (uint64_t)valid_until(world);
+}
+
+size_t client_random_group(
+	struct sim_world *world, struct sim_tx *out[RANDOM_GROUP_MAX])
+{
+	struct tx_draft drafts[RANDOM_GROUP_MAX];
+	struct tx *bodies[RANDOM_GROUP_MAX];
+	uint32_t owner = any_operator(world);
+	size_t count = (size_t)world_between(world, 2, RANDOM_GROUP_MAX);
+
+	for (size_t i = 0; i < count; i++) {
+		any_draft(world, &drafts[i]);
+		bodies[i] = &drafts[i].body;
+	}
+	registry_sign_together(world, out, owner, bodies, count);
+	return count;
+}
+
 struct sim_tx *client_random_tx(struct sim_world *world)
 {
 	if (client_must_set_time(world))
@@ -330,13 +355,10 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 			return change_policy(world, node);
 	}
 
-	struct tx_draft draft = {.body = {.mode = world_random(world, 2)}};
+	struct tx_draft draft;
 	uint32_t owner = any_operator(world);
 	const struct keypair *pair = &world->setup->operators[owner];
-	size_t ops = world_chance(world, 800) ? 1 : 2;
-	for (size_t i = 0; i < ops; i++)
-		any_op(world, &draft);
-	draft.body.valid_until = (uint64_t)valid_until(world);
+	any_draft(world, &draft);
 
 	if (world_chance(world, 10)) {
 		owner = OPERATORS;

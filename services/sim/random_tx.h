@@ -9,4 +9,10 @@ bool client_must_set_time(const struct sim_world *world);
 /* Sign a random transaction of a random client. */
 struct sim_tx *client_random_tx(struct sim_world *world);
 
+enum { RANDOM_GROUP_MAX = 5 };
+/* Sign 2 or more random transactions of an operator, which share a signature.
+ * Return their number. */
+size_t client_random_group(
+	struct sim_world *world, struct sim_tx *out[RANDOM_GROUP_MAX]);
+
 #endif

@@ -60,26 +60,63 @@ static size_t sign(const struct sim_world *world, uint8_t out[TX_BYTES_MAX],
 	return joined_write(out, TX_BYTES_MAX, &joined, place, encoded);
 }
 
-struct sim_tx *registry_sign(struct sim_world *world,
-	const struct keypair *pair, uint32_t owner, struct tx *body,
-	struct sim_tx *same_id)
+/* Give a client's signed transaction the next index. */
+static struct sim_tx *add_tx(
+	struct sim_world *world, struct view bytes, uint32_t owner)
 {
 	struct clients *clients = &world->clients;
-	static uint8_t bytes[TX_BYTES_MAX];
-	uint32_t index = (uint32_t)clients->tx_count;
-	body->wallet = pair->key;
-	body->id = same_id ? same_id->view.body.id : new_id(world, index);
-	size_t size = sign(world, bytes, body, pair);
-	CHECK(size > 0);
-	struct sim_tx *tx = keep_tx(world, view_of(bytes, size), owner);
-	tx->index = index;
-	tx->twin = same_id;
-	if (same_id)
-		same_id->twin = tx;
+
+	CHECK(bytes.size > 0);
+	struct sim_tx *tx = keep_tx(world, bytes, owner);
+	tx->index = (uint32_t)clients->tx_count;
 	clients->txs = grow(clients->txs, &clients->tx_room,
 		clients->tx_count + 1, sizeof(*clients->txs));
 	clients->txs[clients->tx_count++] = tx;
 	return tx;
+}
+
+struct sim_tx *registry_sign(struct sim_world *world,
+	const struct keypair *pair, uint32_t owner, struct tx *body,
+	struct sim_tx *same_id)
+{
+	static uint8_t bytes[TX_BYTES_MAX];
+	uint32_t index = (uint32_t)world->clients.tx_count;
+
+	body->wallet = pair->key;
+	body->id = same_id ? same_id->view.body.id : new_id(world, index);
+	size_t size = sign(world, bytes, body, pair);
+	struct sim_tx *tx = add_tx(world, view_of(bytes, size), owner);
+	tx->twin = same_id;
+	if (same_id)
+		same_id->twin = tx;
+	return tx;
+}
+
+void registry_sign_together(struct sim_world *world, struct sim_tx **out,
+	uint32_t owner, struct tx *const *bodies, size_t count)
+{
+	static uint8_t body[TX_BYTES_MAX], bytes[TX_BYTES_MAX];
+	const struct keypair *pair = &world->setup->operators[owner];
+	struct hash hashes[JOINED_MAX];
+	struct joined joined;
+
+	CHECK(count >= 2 && count <= JOINED_MAX);
+	for (size_t i = 0; i < count; i++) {
+		bodies[i]->wallet = pair->key;
+		bodies[i]->id =
+			new_id(world, (uint32_t)(world->clients.tx_count + i));
+		size_t size = tx_encode(body, sizeof(body), bodies[i]);
+		hashes[i] = hash_bytes(view_of(body, size));
+	}
+	joined_sign(
+		&joined, hashes, count, pair, &world->setup->genesis->network);
+
+	for (size_t i = 0; i < count; i++) {
+		size_t size = tx_encode(body, sizeof(body), bodies[i]);
+		size = joined_write(
+			bytes, sizeof(bytes), &joined, i, view_of(body, size));
+		out[i] = add_tx(world, view_of(bytes, size), owner);
+	}
 }
 
 /* Return a transaction that a node signed. Register it if it is new. A node
