@@ -18,7 +18,7 @@ from airways import (API_KEY, COMPANIES, EPOCH, Caller, Service,  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
 
 PADS = ["big"] + ["big." + name for name in "BCDEFGHIJ"]
-ON_PAD, ENDED, DAY = 2016, 30000, 24 * 60
+ON_PAD, ENDED, DAY = 1792, 30000, 24 * 60
 RELEASED, CANCELLED = 8, 9
 
 
