@@ -235,6 +235,10 @@ static int copy_chain(struct survey *survey, size_t index, const char *to)
 	struct backup_blocks blocks;
 	char why[BACKUP_WHY];
 
+	/* The node goes first, for the processor and for the disk. The nodes
+	 * were asked before this, because their answers have a time limit. */
+	(void)setpriority(PRIO_PROCESS, 0, 19);
+
 	/* A node can report a block a moment before its disk has it. */
 	enum err err = backup_make(&blocks, from, to, clock_wall(), why);
 	if (err == ERR_OK && has_newest && blocks.tip < newest.height &&
@@ -259,8 +263,6 @@ int backups_make(
 	static struct survey survey; /* too large for the stack */
 	int worst = EXIT_SUCCESS;
 
-	/* The node goes first, for the processor and for the disk. */
-	(void)setpriority(PRIO_PROCESS, 0, 19);
 	survey_open(&survey, config);
 	mkdir(to, 0700);
 	for (size_t i = 0; i < config->count; i++) {
