@@ -89,6 +89,15 @@ static void resume(struct replica *replica, struct replica_effects *out)
 
 /* ---- one step ---- */
 
+static enum err on_precommit(struct replica *replica,
+	const struct replica_event *event, struct replica_effects *out)
+{
+	if (rollback_detect(replica, event, out))
+		return ERR_OK;
+	return votes_on_precommit(
+		replica, &event->receive.from, event->receive.message, out);
+}
+
 static enum err handle(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out)
 {
@@ -126,10 +135,7 @@ static enum err handle(struct replica *replica,
 		return votes_on_prevote(replica, &event->receive.from,
 			event->receive.message, out);
 	case REPLICA_EVENT_PRECOMMIT:
-		if (rollback_detect(replica, event, out))
-			break;
-		return votes_on_precommit(replica, &event->receive.from,
-			event->receive.message, out);
+		return on_precommit(replica, event, out);
 	case REPLICA_EVENT_QUERY:
 		signer_answer_query(replica, event, out);
 		break;

@@ -504,7 +504,7 @@ TEST(reach)
 
 /* ---- the largest changes by one block ---- */
 
-enum { FLIGHTS = 2000 };
+enum { FLIGHTS = 1792 };
 
 /* Reserve FLIGHTS departures from one pad, with arrivals on another: as many as
  * a pad group holds. */

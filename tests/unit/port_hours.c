@@ -261,10 +261,10 @@ TEST(the_port_cannot_move_from_under_a_rule_of_the_authority)
 		set_local_time(TOWER, "east", 9, 0, 0), REFUSAL_AUTHORITY_RULE);
 
 	assert_false(violation_in_state(f->memory.state, &found));
-	f->memory.state->ports[0].policy->own_location = true;
+	port_ranked(f->memory.state, 0)->policy->own_location = true;
 	assert_true(violation_in_state(f->memory.state, &found));
 	assert_int_equal(found.rule, 22);
-	f->memory.state->ports[0].policy->own_location = false;
+	port_ranked(f->memory.state, 0)->policy->own_location = false;
 }
 
 TEST(a_planned_change_of_the_clock_does_not_move_a_curfew)

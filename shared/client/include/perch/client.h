@@ -167,9 +167,8 @@ void perch_set_timeout(struct perch *client, int64_t timeout_ms);
  * the client watches the transaction until it is final: if its block is
  * reverted, you get PERCH_EVENT_REVERTED, and a new PERCH_EVENT_TX_STATUS
  * later. PERCH_ERR_FULL: too many open requests and watched transactions.
- * While the last transaction is unanswered, the next bookings wait to share one
- * signature. perch_next sends them within 10 ms, and before it returns false.
- * If you will not call it soon, call perch_flush. Clearances never wait. */
+ * While a transaction is unanswered, bookings (not clearances) wait to share a
+ * signature. perch_next sends them within 10 ms, and perch_flush at once. */
 enum perch_err perch_submit(struct perch *client, struct perch_tx *tx,
 	enum perch_status wait, uint64_t *request);
 void perch_flush(struct perch *client);
@@ -238,8 +237,7 @@ enum perch_err perch_simulate(
 /* Ask for a proof of a port's reservations, for perch_proof_check. */
 enum perch_err perch_prove_port(
 	struct perch *client, const char *port, uint64_t *request);
-/* Ask for the network's ports and their locations, or for those whose names
- * begin with `prefix` (NULL: all). more: ask again, and skip those you have. */
+/* Ask for ports and locations. prefix NULL: all. more: skip those you have. */
 enum perch_err perch_ports(struct perch *client, uint64_t *request);
 enum perch_err perch_ports_after(struct perch *client, const char *prefix,
 	unsigned skip, uint64_t *request);
