@@ -142,6 +142,25 @@ import("/view.js").then(({createView}) => {
 """
 
 
+# Each answer has room for one reservation.
+CROWDED = """
+const done = arguments[0], {fetch} = window;
+window.fetch = (path, options) =>
+    fetch(path.replace("reservations?", "reservations?limit=1&"), options);
+import("/view.js").then(({createView}) => createView(({reservations}) => {
+    window.fetch = fetch;
+    done(reservations.reservations.map((r) => r.port));
+}).look({prefix: "town99", skip: 0}));
+"""
+
+
+def crowded_ports_have_the_next_hours(c, view):
+    reserve(c, "town991", "+5h")
+    view.sees("#traffic", "town991 ")
+    expect(view.driver.execute_async_script(CROWDED) ==
+           ["town99", "town990", "town998", "town999"], "only the near ones")
+
+
 def no_change_is_lost(view):
     execute = view.driver.execute_async_script
     expect(execute(LATE_BLOCK) == ["town998"] * 2, "a block during a load")
@@ -158,6 +177,7 @@ def shown():
 def page():
     with shown() as (c, view):
         search_shows_ports(c, view)
+        crowded_ports_have_the_next_hours(c, view)
         no_change_is_lost(view)
         errors = [row for row in view.driver.get_log("browser")
                   if row["level"] == "SEVERE"]
