@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "contract/booking/deadline.h"
+#include "contract/booking/overdue.h"
 #include "contract/booking/pause.h"
 #include "contract/booking/rehash.h"
 #include "contract/booking/time.h"
@@ -18,6 +19,18 @@
 #include "gen/table.h"
 
 /* ---- starting a block ---- */
+
+/* Stop while there is room for the lines of the block's transactions. */
+static void apply_deadlines(struct state *state, const struct cause *cause)
+{
+	for (int i = 0; i < TIME_EFFECTS_MAX && state->lines < DUES_MAX / 8 &&
+			state_deadline(state) <= state->time;
+		i++)
+		time_apply_deadline(state, deadline_first(state), cause);
+
+	arena_touch(state->arena, &state->is_behind, sizeof(state->is_behind));
+	state->is_behind = state_deadline(state) <= state->time;
+}
 
 void contract_begin(struct state *state, uint64_t height, time_ms now,
 	struct transitions *transitions)
@@ -42,10 +55,10 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	pause_begin(state, before);
 	replay_cache_sweep(state);
 	rehash_step(state);
-	for (int i = 0; i < TIME_EFFECTS_MAX && state_deadline(state) <= now;
-		i++)
-		time_apply_deadline(state, deadline_first(state), &cause);
+	apply_deadlines(state, &cause);
 	waiting_serve(state, &cause, false);
+	/* Transactions have their own room, whatever time has done. */
+	set_u32(state, &state->changed, 0);
 }
 
 /* ---- transactions ---- */
@@ -232,7 +245,7 @@ static bool lacks_setting(
 
 /* Store a transaction as executed. EXPIRED: its time limit is past or too far
  * ahead. FULL: the table of transactions, or the wallet's share of it, is
- * full, or the block has little room for lines of statements. */
+ * full, or the block has little room for lines of statements or changes. */
 static enum refusal record_executed(
 	struct state *state, const struct tx_view *tx, uint16_t tx_index)
 {
@@ -248,7 +261,7 @@ static enum refusal record_executed(
 
 	if (until <= state->time || until - state->time > TX_VALID_MS_MAX)
 		return REFUSAL_EXPIRED;
-	if (state->lines > DUES_MAX / 4)
+	if (state->lines > DUES_MAX / 4 || state->changed > CHANGED_MAX)
 		return REFUSAL_FULL;
 	return !state_share_is_used(state, &record.wallet, 0) &&
 			       replay_cache_put(state, &record)
@@ -312,6 +325,7 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 		replay_cache_find(state, &tx->body.wallet, &tx->body.id);
 
 	state->rules_work = 0;
+	state->walked = TABLE_NONE;
 	state->work = WORK_OP * tx->body.ops_count;
 	receipt->tx = tx->hash;
 	receipt->ops_count = 0;
@@ -330,6 +344,7 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 	if (receipt->code != REFUSAL_GRANTED)
 		return true;
 
+	overdue_apply(state, &tx->body, &context.cause);
 	waiting_serve_before(state, &tx->body, &context.cause);
 	run_ops(&context, receipt, scratch);
 

@@ -82,6 +82,8 @@ void transitions_rollback(
  * (CHECK). Changes that time alone causes, such as an expired hold, come first,
  * in order of their deadline. One block makes at most TIME_EFFECTS_MAX of them.
  * The others follow in the next block, which is due at once (state_deadline).
+ * So it is if they have added DUES_MAX / 8 lines of statements. A transaction
+ * does not wait for them: those that concern it are made before it.
  * All changes are added to `transitions`, if that is not NULL.
  */
 enum { TIME_EFFECTS_MAX = 1024 };

@@ -25,6 +25,7 @@ enum {
 	WORK_BYTE = 2, /* the transaction and its receipt */
 	WORK_OP = 200,
 	WORK_VISIT = 1,       /* reading one reservation or aircraft */
+	WORK_LOAD = 60,       /* fetching one from memory, in a list */
 	WORK_CHANGE = 400,    /* hashing the path above a changed reservation */
 	WORK_RECORD = 40,     /* hashing one reservation */
 	WORK_COMPILE = 48000, /* expression_check, in its worst case */

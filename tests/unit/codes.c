@@ -760,6 +760,7 @@ TEST(a_full_aircraft)
 		op.end = op.start + 1000;
 		if (i == AIRCRAFT_LIVE_MAX)
 			named = granted_id();
+		next_block(1);
 		assert_int_equal(reserve_as(ALICE, &op),
 			i < AIRCRAFT_LIVE_MAX ? 0 : REFUSAL_FULL);
 	}

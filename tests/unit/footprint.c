@@ -151,7 +151,7 @@ TEST(reservations)
 	size_t indexed = table_resident(&state->reservations) +
 			 table_resident(&state->aircraft) +
 			 state->group_nodes_used * sizeof(struct group_node) +
-			 state->deadline_count * sizeof(struct deadline);
+			 state->reservations.count * sizeof(struct deadline);
 	printf("without its hashes: %zu bytes\n", indexed / LIVE);
 	assert_true(indexed / LIVE <= 190);
 
@@ -168,6 +168,7 @@ TEST(terms)
 	begin();
 	add_ports();
 	add_reservations(view_of(NULL, 0));
+	next_block(1);
 	assert_int_equal(set_price(TOWER, "east", "p", "3000 + 200 * length"),
 		REFUSAL_GRANTED);
 	assert_int_equal(set_notice(TOWER, "east", 24 * HOUR), REFUSAL_GRANTED);

@@ -157,6 +157,7 @@ TEST(more_keys_and_a_new_port_meanwhile)
 {
 	struct key first = fresh(0), second = fresh(1), bobs = fresh(2);
 
+	next_block(1);
 	assert_int_equal(replace_key(alice, &first), REFUSAL_GRANTED);
 	assert_int_equal(replace_key(bob, &bobs), REFUSAL_GRANTED);
 	assert_int_equal(replace_key(&first, &second), REFUSAL_GRANTED);
@@ -203,6 +204,7 @@ TEST(a_snapshot_in_steps)
 	struct key first = fresh(0), second = fresh(1);
 	size_t size = 0;
 
+	next_block(1);
 	assert_int_equal(replace_key(alice, &first), REFUSAL_GRANTED);
 	struct hash root = state_root(state);
 	snapshot_begin(writer);

@@ -37,8 +37,7 @@ TEST(hold)
 			f->transitions->items[i].to, RESERVATION_EXPIRED);
 }
 
-/* If too many deadlines pass at once, an expired reservation can stay in the
- * ledger for another block. But it can no longer be confirmed. */
+/* An expired hold cannot be confirmed, even if no block has removed it. */
 TEST(hold_backlog)
 {
 	ledger_restart_hold(MINUTE, 0);

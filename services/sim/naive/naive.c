@@ -53,8 +53,7 @@ static struct naive_entry *next_due(struct naive *naive)
 		struct naive_entry *at = &naive->list[i];
 
 		if (naive_deadline(naive, at) <= naive->now &&
-			(first == NULL || naive_deadline(naive, at) <
-						  naive_deadline(naive, first)))
+			(first == NULL || naive_is_sooner(naive, at, first)))
 			first = at;
 	}
 	return first;

@@ -52,6 +52,14 @@ time_ms naive_deadline(
 		       : usual;
 }
 
+bool naive_is_sooner(const struct naive *naive, const struct naive_entry *a,
+	const struct naive_entry *b)
+{
+	if (naive_deadline(naive, a) != naive_deadline(naive, b))
+		return naive_deadline(naive, a) < naive_deadline(naive, b);
+	return usual_deadline(naive, a) < usual_deadline(naive, b);
+}
+
 bool naive_was_hindered_at(
 	const struct naive *naive, const struct naive_entry *entry, time_ms end)
 {

@@ -25,5 +25,9 @@ enum reservation_state naive_last_state(
 void naive_pause(struct naive *naive, time_ms now);
 /* Return when the next block is due. */
 time_ms naive_block_due(const struct naive *naive);
+/* True if time changes `a` before `b`. Those that a pause has put off keep
+ * their order. */
+bool naive_is_sooner(const struct naive *naive, const struct naive_entry *a,
+	const struct naive_entry *b);
 
 #endif

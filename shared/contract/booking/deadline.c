@@ -1,17 +1,21 @@
-/* contract/booking/deadline.c -- when time alone changes a reservation, and a
- * heap of these times.
+/* contract/booking/deadline.c -- when time alone changes a reservation, and
+ * heaps of these times.
  *
- * Reservations that change at the same time are in order of id, not of table
- * index: indexes differ on a node that started from a snapshot. A reservation
- * stores its position in the heap, so that a cancelled one can be removed from
- * the middle. An entry has its own copy of the time, so that a comparison of
- * two entries does not load their reservations.
+ * A heap has a reservation's own deadline, as if the ledger had never paused,
+ * so a pause changes no entry. There are three heaps, and a pause keeps the
+ * order within each (enum deadline_heap). They are leftist heaps (Knuth, TAOCP
+ * 5.2.3): every change, also the union of two, takes O(log n) steps at worst.
+ *
+ * Reservations that change at the same time are in order of their own deadline,
+ * then of id. The table's indexes and the shape of a heap differ on a node that
+ * started from a snapshot.
  */
 #include "contract/booking/deadline.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/state/group.h"
 
 /* How long a reservation is kept after an unused clearance. Perhaps it was
  * used, and the report is late. */
@@ -70,18 +74,25 @@ time_ms reservation_own_deadline(
 	return INT64_MAX;
 }
 
+/* True if the deadline would end the reservation, so that a pause puts it off.
+ */
+static bool is_ended_by_time(const struct reservation *self)
+{
+	return self->state == RESERVATION_HELD ||
+	       self->state == RESERVATION_WAITLISTED ||
+	       (self->state == RESERVATION_CONFIRMED &&
+		       (self->flags & FLAG_AIRBORNE) == 0);
+}
+
 time_ms pause_extend(const struct state *state, const struct reservation *self,
 	time_ms deadline)
 {
 	const struct pause *pause = &state->pause;
 	time_ms grace = pause->end + PAUSE_GRACE_MS;
-	bool is_ended_by_time = self->state == RESERVATION_HELD ||
-				self->state == RESERVATION_WAITLISTED ||
-				(self->state == RESERVATION_CONFIRMED &&
-					(self->flags & FLAG_AIRBORNE) == 0);
 
-	return is_ended_by_time && self->height < pause->height &&
-			       deadline > pause->since && deadline < grace
+	return deadline > pause->since && deadline < grace &&
+			       is_ended_by_time(self) &&
+			       self->height < pause->height
 		       ? grace
 		       : deadline;
 }
@@ -99,100 +110,224 @@ time_ms reservation_hold_until(
 		self->end, state->time + state->ports[self->port].hold);
 }
 
-/* ---- the heap ---- */
+/* ---- one heap ---- */
 
-static bool sooner(const struct state *state, const struct deadline *a,
-	const struct deadline *b)
+enum { RANKS = 256 };
+
+static time_ms time_of(const struct state *state, uint32_t index)
 {
-	if (a->at != b->at)
-		return a->at < b->at;
-	return memcmp(&reservation_at(state, a->index)->id,
-		       &reservation_at(state, b->index)->id,
-		       sizeof(struct id)) < 0;
+	return state->deadlines[index].time_and_rank / RANKS;
 }
 
-static void set(struct state *state, uint32_t place, struct deadline deadline)
+/* Return the number of entries on the way down to the right. */
+static int64_t rank_of(const struct state *state, uint32_t index)
 {
-	arena_touch(state->arena, &state->deadlines[place],
-		sizeof(state->deadlines[place]));
-	state->deadlines[place] = deadline;
-	set_u32(state, &reservation_at(state, deadline.index)->heap_index,
-		place);
+	return index == TABLE_NONE
+		       ? 0
+		       : state->deadlines[index].time_and_rank % RANKS;
 }
 
-/* Put an entry into a free position, and restore the order of the heap. */
-static void settle(struct state *state, uint32_t place, struct deadline self)
+static bool sooner(const struct state *state, uint32_t a, uint32_t b)
 {
-	const struct deadline *heap = state->deadlines;
+	if (time_of(state, a) != time_of(state, b))
+		return time_of(state, a) < time_of(state, b);
+	return memcmp(&reservation_at(state, a)->id,
+		       &reservation_at(state, b)->id, sizeof(struct id)) < 0;
+}
 
-	while (place > 0) {
-		uint32_t above = (place - 1) / 2;
+static void set_parent(struct state *state, uint32_t index, uint32_t parent)
+{
+	if (index != TABLE_NONE)
+		set_u32(state, &reservation_at(state, index)->heap_parent,
+			parent);
+}
 
-		if (!sooner(state, &self, &heap[above]))
-			break;
-		set(state, place, heap[above]);
-		place = above;
+/* Give an entry two children, the one of lower rank on the right. Returns true
+ * if its own rank has changed. */
+static bool set_children(
+	struct state *state, uint32_t index, uint32_t left, uint32_t right)
+{
+	struct deadline *self = &state->deadlines[index];
+	bool swaps = rank_of(state, left) < rank_of(state, right);
+	struct deadline next = {
+		.left = swaps ? right : left, .right = swaps ? left : right};
+	int64_t before = self->time_and_rank;
+
+	next.time_and_rank =
+		time_of(state, index) * RANKS + rank_of(state, next.right) + 1;
+	if (memcmp(self, &next, sizeof(next)) != 0) {
+		arena_touch(state->arena, self, sizeof(*self));
+		*self = next;
 	}
-	for (;;) {
-		uint32_t below = 2 * place + 1;
-
-		if (below >= state->deadline_count)
-			break;
-		if (below + 1 < state->deadline_count &&
-			sooner(state, &heap[below + 1], &heap[below]))
-			below++;
-		if (!sooner(state, &heap[below], &self))
-			break;
-		set(state, place, heap[below]);
-		place = below;
-	}
-	set(state, place, self);
+	return next.time_and_rank != before;
 }
 
-void deadline_put(struct state *state, uint32_t index, time_ms at)
+/* Unite two heaps; TABLE_NONE is an empty one. Returns the root, whose parent
+ * the caller must set. */
+static uint32_t unite(struct state *state, uint32_t a, uint32_t b)
 {
-	CHECK(state->deadline_count < state->limits.reservations_max);
-	set_u32(state, &state->deadline_count, state->deadline_count + 1);
-	settle(state, state->deadline_count - 1,
-		(struct deadline){.at = at, .index = index});
+	uint32_t
+		path[2 * 32]; /* a heap of rank r has 2^r - 1 entries or more */
+	size_t count = 0;
+
+	while (a != TABLE_NONE && b != TABLE_NONE) {
+		uint32_t *first = sooner(state, a, b) ? &a : &b;
+
+		CHECK(count < sizeof(path) / sizeof(path[0]));
+		path[count++] = *first;
+		*first = state->deadlines[*first].right;
+	}
+
+	uint32_t below = a != TABLE_NONE ? a : b;
+	while (count > 0) {
+		uint32_t above = path[--count];
+
+		if (state->deadlines[above].right != below)
+			set_parent(state, below, above);
+		set_children(state, above, state->deadlines[above].left, below);
+		below = above;
+	}
+	return below;
+}
+
+static void set_root(struct state *state, size_t heap, uint32_t root)
+{
+	if (state->heaps[heap] == root)
+		return;
+	set_u32(state, &state->heaps[heap], root);
+	set_parent(state, root, root);
 }
 
 void deadline_remove(struct state *state, uint32_t index)
 {
-	uint32_t place = reservation_at(state, index)->heap_index;
+	const struct deadline *self = &state->deadlines[index];
+	uint32_t parent = reservation_at(state, index)->heap_parent;
 
-	if (place == TABLE_NONE)
+	if (parent == TABLE_NONE)
 		return;
-	struct deadline last = state->deadlines[state->deadline_count - 1];
-	CHECK(state->deadlines[place].index == index);
-	set_u32(state, &reservation_at(state, index)->heap_index, TABLE_NONE);
-	set_u32(state, &state->deadline_count, state->deadline_count - 1);
-	if (last.index != index)
-		settle(state, place, last);
+
+	uint32_t rest = unite(state, self->left, self->right);
+	set_parent(state, index, TABLE_NONE);
+	if (parent == index) {
+		size_t heap = 0;
+
+		while (state->heaps[heap] != index)
+			CHECK(++heap < HEAPS);
+		set_root(state, heap, rest);
+		return;
+	}
+
+	/* The ranks that change rise by one on each step, so they are few. */
+	const struct deadline *above = &state->deadlines[parent];
+	set_parent(state, rest, parent);
+	bool has_changed = set_children(state, parent,
+		above->left == index ? above->right : above->left, rest);
+	while (has_changed &&
+		reservation_at(state, parent)->heap_parent != parent) {
+		parent = reservation_at(state, parent)->heap_parent;
+		above = &state->deadlines[parent];
+		has_changed =
+			set_children(state, parent, above->left, above->right);
+	}
 }
 
-/* Rebuild the heap in place: an entry is read before it is overwritten. */
-void deadline_renew(struct state *state)
+/* ---- all heaps ---- */
+
+static enum deadline_heap heap_of(
+	const struct state *state, const struct reservation *self, time_ms at)
 {
-	uint32_t count = state->deadline_count;
+	const struct pause *pause = &state->pause;
 
-	set_u32(state, &state->deadline_count, 0);
-	for (uint32_t i = 0; i < count; i++) {
-		uint32_t index = state->deadlines[i].index;
+	if (!is_ended_by_time(self))
+		return HEAP_FIXED;
+	return pause->height != 0 && self->height >= pause->height &&
+			       at < pause->end + PAUSE_GRACE_MS
+		       ? HEAP_YOUNG
+		       : HEAP_SPARED;
+}
 
-		deadline_put(state, index,
-			reservation_deadline(
-				state, reservation_at(state, index)));
+void deadline_renew(struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct deadline *entry = &state->deadlines[index];
+	time_ms at = reservation_own_deadline(state, self);
+
+	deadline_remove(state, index);
+	if (at == INT64_MAX)
+		return;
+
+	enum deadline_heap heap = heap_of(state, self, at);
+	CHECK(at >= 0 && at < INT64_MAX / RANKS);
+	arena_touch(state->arena, entry, sizeof(*entry));
+	*entry = (struct deadline){at * RANKS + 1, TABLE_NONE, TABLE_NONE};
+	set_root(state, heap, unite(state, state->heaps[heap], index));
+}
+
+bool deadline_renew_port(struct state *state, const struct port *port)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < port->group_count; i++) {
+		struct group_reader reader = {.group = &port->groups[i]};
+
+		for (; group_peek(state, &reader) != NULL;
+			group_skip(&reader)) {
+			uint32_t index = reader.next->index;
+			const struct reservation *one =
+				reservation_at(state, index);
+
+			if (one->state != RESERVATION_CONFIRMED ||
+				reservation_own_deadline(state, one) ==
+					time_of(state, index))
+				continue;
+			if (++count > PORT_DEADLINES_MAX)
+				return false;
+			deadline_renew(state, index);
+		}
 	}
+	return true;
+}
+
+void deadline_after_pause(struct state *state)
+{
+	set_root(state, HEAP_SPARED,
+		unite(state, state->heaps[HEAP_SPARED],
+			state->heaps[HEAP_YOUNG]));
+	set_root(state, HEAP_YOUNG, TABLE_NONE);
+}
+
+/* Return the reservation that is due first, or TABLE_NONE, and set *due. */
+static uint32_t first_of(const struct state *state, time_ms *due)
+{
+	uint32_t first = TABLE_NONE;
+
+	*due = INT64_MAX;
+	for (size_t heap = 0; heap < HEAPS; heap++) {
+		uint32_t root = state->heaps[heap];
+
+		if (root == TABLE_NONE)
+			continue;
+		time_ms at = pause_extend(state, reservation_at(state, root),
+			time_of(state, root));
+		if (at < *due || (at == *due && sooner(state, root, first))) {
+			first = root;
+			*due = at;
+		}
+	}
+	return first;
 }
 
 uint32_t deadline_first(const struct state *state)
 {
-	return state->deadline_count > 0 ? state->deadlines[0].index
-					 : TABLE_NONE;
+	time_ms due;
+
+	return first_of(state, &due);
 }
 
 time_ms state_deadline(const struct state *state)
 {
-	return state->deadline_count > 0 ? state->deadlines[0].at : INT64_MAX;
+	time_ms due;
+
+	(void)first_of(state, &due);
+	return due;
 }

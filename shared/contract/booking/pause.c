@@ -99,15 +99,15 @@ void pause_begin(struct state *state, time_ms before)
 	if (!is_watched(state) ||
 		(state->time - before <= PAUSE_MS && !is_taken_back))
 		return;
+
+	time_ms first = state_deadline(state);
 	arena_touch(state->arena, &state->pause, sizeof(state->pause));
 	state->pause = next_pause(state, before);
+	deadline_after_pause(state);
 
 	/* An idle time spares nobody. Otherwise an operator could shorten its
 	 * window into the grace, and let it expire instead of paying. */
-	if (is_taken_back ||
-		state_deadline(state) < state->time + PAUSE_GRACE_MS)
-		deadline_renew(state);
-	else
+	if (!is_taken_back && first >= state->time + PAUSE_GRACE_MS)
 		state->pause.height = 0;
 }
 

@@ -9,7 +9,7 @@
 #include "contract/state/layout.h"
 
 /* Call this when a block begins, with the time of the block before. Notice a
- * pause, and compute the deadlines again if it affects them. */
+ * pause, which may put off deadlines. */
 void pause_begin(struct state *state, time_ms before);
 /* True if the last pause could let a reservation expire, free of charge, if its
  * window had this end. */

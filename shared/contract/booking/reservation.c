@@ -19,21 +19,12 @@
 #include "contract/state/timetable.h"
 #include "contract/state/stored_terms.h"
 
-static void renew_deadline(struct state *state, uint32_t index)
-{
-	time_ms at = reservation_deadline(state, reservation_at(state, index));
-
-	deadline_remove(state, index);
-	if (at != INT64_MAX)
-		deadline_put(state, index, at);
-}
-
 static void attach(struct state *state, uint32_t index)
 {
 	struct reservation *self = reservation_at(state, index);
 
-	self->heap_index = TABLE_NONE;
-	renew_deadline(state, index);
+	self->heap_parent = TABLE_NONE;
+	deadline_renew(state, index);
 	timetable_add(state, index, self);
 }
 
@@ -94,7 +85,7 @@ void reservation_end_edit(struct state *state, uint32_t index,
 	struct reservation *self = reservation_at(state, index);
 
 	timetable_count_in(state, index);
-	renew_deadline(state, index);
+	deadline_renew(state, index);
 	mark_reservation(state, self);
 	if (cause == NULL) {
 		CHECK(from == self->state);

@@ -14,6 +14,7 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
+#include "contract/limits.h"
 #include "contract/policy/check.h"
 #include "contract/state/freed.h"
 #include "contract/state/party.h"
@@ -75,24 +76,46 @@ void waiting_make_place(struct state *state, const struct window *window,
 
 /* ---- which lists are to be served ---- */
 
+static void note_party_at(struct state *state, uint32_t party, uint32_t port)
+{
+	const struct port *at = &state->ports[port];
+
+	for (uint8_t i = 0; i < at->group_count; i++) {
+		const struct group *group = &at->groups[i];
+
+		for (uint32_t k = 0; k < group->waiting_count; k++) {
+			const struct reservation *one =
+				reservation_at(state, group->waiting[k]);
+
+			if (one->party == party)
+				waiting_note_pad(state, port, one->pad);
+		}
+	}
+}
+
+/* Note the lists in which a party waits, in order of the ports' numbers. The
+ * order of its own list differs on a node that started from a snapshot. */
 static void note_party(struct state *state, uint32_t party)
 {
-	for (uint32_t port = 0; port < state_port_count(state); port++) {
-		const struct port *at = &state->ports[port];
+	uint32_t at = state_party_at(state, party)->waiting;
 
-		for (uint8_t i = 0; i < at->group_count; i++) {
-			const struct group *group = &at->groups[i];
+	if (at == TABLE_NONE)
+		return;
 
-			work_add(
-				state, WORK_VISIT * (1 + group->waiting_count));
-			for (uint32_t k = 0; k < group->waiting_count; k++) {
-				const struct reservation *one = reservation_at(
-					state, group->waiting[k]);
+	uint64_t ports[LIMIT_PORTS_MAX / 64] = {0};
+	CHECK(state->port_count <= LIMIT_PORTS_MAX);
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		uint32_t port = reservation_at(state, at)->port;
 
-				if (one->party == party)
-					waiting_note_pad(state, port, one->pad);
-			}
-		}
+		work_add(state, WORK_LOAD);
+		ports[port / 64] |= UINT64_C(1) << port % 64;
+	}
+
+	for (uint32_t i = 0; 64 * i < state->port_count; i++) {
+		for (uint64_t bits = ports[i]; bits != 0; bits &= bits - 1)
+			note_party_at(state, party,
+				64 * i + (uint32_t)__builtin_ctzll(bits));
 	}
 }
 

@@ -19,8 +19,7 @@ static enum refusal may_confirm(const struct op_context *context,
 		return REFUSAL_VERSION;
 	if (self->state != RESERVATION_HELD)
 		return REFUSAL_STATE;
-	/* An expired hold still exists only if more than TIME_EFFECTS_MAX
-	 * deadlines were due at the start of this block. */
+	/* Time has removed an expired hold by now (overdue.h). */
 	return context->now < reservation_deadline(context->state, self)
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_EXPIRED;

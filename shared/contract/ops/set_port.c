@@ -130,8 +130,8 @@ enum refusal op_set_port_apply(
 		write_conflict(context, conflict);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	if (no_show != port->no_show)
-		deadline_renew(state);
+	if (no_show != port->no_show && !deadline_renew_port(state, port))
+		return REFUSAL_FULL;
 	for (uint8_t i = 0; i < port->pad_count; i++)
 		waiting_note_pad(state, index, i);
 	mark_port(state, index);

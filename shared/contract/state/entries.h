@@ -42,12 +42,12 @@ enum {
 struct reservation {
 	struct id id;
 	time_ms start, end;
-	uint32_t bucket_next; /* next reservation in the bucket, by id */
-	uint32_t aircraft_next;
-	uint32_t port, party; /* indexes of the port and the operator */
+	uint32_t bucket_next;   /* next reservation in the bucket, by id */
+	uint32_t aircraft_next; /* if waitlisted: its party's next such one */
+	uint32_t port, party;   /* indexes of the port and the operator */
 	uint32_t version;
-	uint32_t heap_index; /* position in heap of deadlines, or TABLE_NONE */
-	uint32_t aircraft;   /* index in state->aircraft, or TABLE_NONE */
+	uint32_t heap_parent; /* a root: itself; TABLE_NONE: no deadline */
+	uint32_t aircraft;    /* index in state->aircraft, or TABLE_NONE */
 	uint8_t pad;
 	uint8_t state; /* enum reservation_state */
 	uint8_t movement;
@@ -100,10 +100,19 @@ struct terms_piece {
 	uint8_t bytes[TERMS_PIECE_BYTES];
 };
 
-/* An entry in the heap of deadlines: the time, and the reservation's index. */
+/* A reservation's entry in a heap of deadlines (deadline.c). */
 struct deadline {
-	time_ms at;
-	uint32_t index;
+	int64_t time_and_rank;
+	uint32_t left, right; /* indexes of reservations, or TABLE_NONE */
+};
+
+enum deadline_heap {
+	HEAP_FIXED, /* no pause puts these off */
+	/* The last pause puts off all of these that are due in it or in its
+	 * grace. */
+	HEAP_SPARED,
+	HEAP_YOUNG, /* made since the last pause, and due in its grace */
+	HEAPS,
 };
 
 /* An aircraft that live or waitlisted reservations name. */

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "contract/limits.h"
 #include "contract/state/aircraft.h"
+#include "contract/state/freed.h"
 #include "contract/state/live.h"
 #include "contract/state/location.h"
 #include "contract/state/mark.h"
@@ -47,7 +48,7 @@ static size_t aligned(size_t size)
 size_t state_bytes(const struct state_limits *limits)
 {
 	size_t port = sizeof(struct port) + sizeof(struct policy) +
-		      sizeof(uint32_t) + sizeof(struct freed);
+		      2 * sizeof(uint32_t) + sizeof(struct freed);
 
 	return aligned(sizeof(struct state)) +
 	       aligned(limits->ports_max * port) +
@@ -81,7 +82,7 @@ size_t state_bytes(const struct state_limits *limits)
 		       sizeof(struct executed_tx), limits->replay_cache_max)) +
 	       aligned(table_bytes(
 		       sizeof(struct sender), limits->replay_cache_max)) +
-	       aligned(tree_bytes(REPLAY_SLOTS)) + 16 * 64;
+	       aligned(tree_bytes(REPLAY_SLOTS)) + 17 * 64;
 }
 
 static void lay_out_hashes(struct state *state)
@@ -153,6 +154,8 @@ void state_clear(struct state *state)
 	state->port_order->count = 0;
 	state->freed =
 		arena_take(arena, limits.ports_max * sizeof(struct freed));
+	state->freed_at =
+		arena_take(arena, limits.ports_max * sizeof(uint32_t));
 	state->policies =
 		arena_take(arena, limits.ports_max * sizeof(struct policy));
 
@@ -180,6 +183,8 @@ void state_clear(struct state *state)
 	state->group_nodes = arena_take(
 		arena, group_nodes_max(&limits) * sizeof(struct group_node));
 	state->group_node_free = TABLE_NONE;
+	for (size_t i = 0; i < HEAPS; i++)
+		state->heaps[i] = TABLE_NONE;
 	state->deadlines = arena_take(
 		arena, limits.reservations_max * sizeof(struct deadline));
 
@@ -306,7 +311,7 @@ enum err state_add_party(struct state *state, const struct record_party *record)
 	party->quota = (uint32_t)record->quota;
 	party->tier = (uint8_t)record->tier;
 	party->emergencies = (uint32_t)record->emergencies;
-	party->aircraft = party->loose_ends = TABLE_NONE;
+	party->aircraft = party->waiting = party->loose_ends = TABLE_NONE;
 	CHECK(index == count);
 	mark_new_party(state, index);
 	state->keys_version++;

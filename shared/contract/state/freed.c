@@ -23,17 +23,17 @@ static bool has_waiting(const struct port *port, uint32_t groups)
 
 static void note(struct state *state, uint32_t port, uint32_t groups)
 {
-	uint32_t at = 0;
+	uint32_t *at = &state->freed_at[port];
 
 	if (state->waiting_count == 0 ||
 		!has_waiting(&state->ports[port], groups))
 		return;
 
-	while (at < state->freed_count && state->freed[at].port != port)
-		at++;
-	if (at == state->freed_count)
-		state->freed[state->freed_count++] = (struct freed){port, 0};
-	state->freed[at].groups |= groups;
+	if (*at >= state->freed_count || state->freed[*at].port != port) {
+		*at = state->freed_count++;
+		state->freed[*at] = (struct freed){port, 0};
+	}
+	state->freed[*at].groups |= groups;
 }
 
 void waiting_note_port(struct state *state, uint32_t port)

@@ -27,7 +27,9 @@ enum {
 	REPLAY_DROPS_MAX = 512,
 	WAITING_MAX = 8,  /* waitlisted reservations per pad group, at most */
 	EFFORT_MAX = 512, /* limit of expensive steps per block */
-
+	/* After so many changes of reservations, a block takes no further
+	 * transaction: it must fit into the undo journal. */
+	CHANGED_MAX = 4096,
 };
 
 /* The bits of an index into pad.closures. */
@@ -122,16 +124,11 @@ struct party {
 	bool up;
 	uint8_t tier;
 	uint32_t quota, live, emergencies;
+	uint32_t waiting;  /* one of its waitlisted ones, or TABLE_NONE */
 	uint32_t aircraft; /* the first one that it registered, or TABLE_NONE */
 	/* Index of its first list in state->loose_ends, or TABLE_NONE until it
 	 * has needed one. */
 	uint32_t loose_ends;
-};
-
-/* Pad groups of a port whose waiting lists are to be served. */
-struct freed {
-	uint32_t port;
-	uint32_t groups; /* one bit for each */
 };
 
 /* Executed transactions whose validity ends in the same interval of
@@ -199,10 +196,10 @@ struct state {
 	struct table commitments, terms, terms_pieces;
 	struct table aircraft;
 	struct group_node *group_nodes;
-	uint32_t group_nodes_used; /* nodes from this one on were never used */
-	uint32_t group_node_free;  /* the first free one, or TABLE_NONE */
-	uint32_t deadline_count;
-	struct deadline *deadlines; /* binary heap, earliest deadline first */
+	uint32_t group_nodes_used;  /* nodes from this one on were never used */
+	uint32_t group_node_free;   /* the first free one, or TABLE_NONE */
+	struct deadline *deadlines; /* one for each entry of `reservations` */
+	uint32_t heaps[HEAPS];      /* their roots, or TABLE_NONE */
 
 	/* live.h explains these. */
 	struct tree live_tree; /* the hash of each port's set */
@@ -214,12 +211,16 @@ struct state {
 	struct tree waiting_tree; /* hashes of the ports' waiting lists */
 	uint32_t waiting_count;
 	uint32_t effort;   /* expensive steps in this block, up to EFFORT_MAX */
+	bool is_behind;    /* this block has left effects of time (overdue.h) */
+	uint32_t changed;  /* changes of live reservations in this block */
+	uint32_t walked;   /* the aircraft that `work` has counted last */
 	uint32_t lines;    /* statement lines in this block, up to DUES_MAX */
 	size_t rules_work; /* application.h; no rollback restores it */
 	size_t work;       /* all other work of this transaction (work.h) */
 	/* Ports with windows freed since waiting lists were served. */
 	uint32_t freed_count;
 	struct freed *freed; /* a port is there once at most */
+	uint32_t *freed_at;  /* for each port, where `freed` may have it */
 
 	struct table replay_cache;
 	struct table senders;

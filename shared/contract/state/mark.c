@@ -65,5 +65,6 @@ void mark_reservation(
 	}
 
 	work_add(state, WORK_CHANGE);
+	set_u32(state, &state->changed, state->changed + 1);
 	live_mark(state, reservation);
 }

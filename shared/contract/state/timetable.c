@@ -12,6 +12,7 @@
 #include "contract/state/live.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
+#include "contract/state/party.h"
 
 uint32_t reservation_find(const struct state *state, const struct id *id)
 {
@@ -127,6 +128,11 @@ uint32_t aircraft_first(const struct state *state, struct view aircraft)
 	if (index == TABLE_NONE)
 		return TABLE_NONE;
 	const struct aircraft *found = table_at(&state->aircraft, index);
+	/* The first walk along its list waits for memory at each step. */
+	if (state->walked != index) {
+		((struct state *)state)->walked = index;
+		work_add(state, WORK_LOAD * (size_t)found->count);
+	}
 	return found->first;
 }
 
@@ -271,6 +277,34 @@ static void waiting_remove(struct state *state, uint32_t index)
 	for (; place + 1 < group->waiting_count; place++)
 		group->waiting[place] = group->waiting[place + 1];
 	update_waiting_count(state, group, self, false);
+}
+
+/* Add a waitlisted reservation to its party's list, which is in no order. */
+static void party_link(
+	struct state *state, uint32_t index, struct reservation *self)
+{
+	uint32_t *first = &state_party_at(state, self->party)->waiting;
+
+	self->aircraft_next = *first;
+	self->aircraft_before = TABLE_NONE;
+	if (*first != TABLE_NONE)
+		set_u32(state, &reservation_at(state, *first)->aircraft_before,
+			index);
+	set_u32(state, first, index);
+}
+
+static void party_unlink(struct state *state, const struct reservation *self)
+{
+	uint32_t before = self->aircraft_before, next = self->aircraft_next;
+
+	if (next != TABLE_NONE)
+		set_u32(state, &reservation_at(state, next)->aircraft_before,
+			before);
+	set_u32(state,
+		before == TABLE_NONE
+			? &state_party_at(state, self->party)->waiting
+			: &reservation_at(state, before)->aircraft_next,
+		next);
 }
 
 /* ---- counts of clearances and aircraft ---- */
@@ -437,6 +471,7 @@ void timetable_add(
 {
 	if (self->state == RESERVATION_WAITLISTED) {
 		waiting_insert(state, index);
+		party_link(state, index, self);
 		return;
 	}
 
@@ -453,6 +488,7 @@ void timetable_remove(
 {
 	if (self->state == RESERVATION_WAITLISTED) {
 		waiting_remove(state, index);
+		party_unlink(state, self);
 		return;
 	}
 

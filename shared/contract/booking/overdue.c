@@ -1,0 +1,323 @@
+/* contract/booking/overdue.c -- see overdue.h. */
+#include "contract/booking/overdue.h"
+
+#include <string.h>
+
+#include "contract/booking/deadline.h"
+#include "contract/booking/time.h"
+#include "contract/state/group.h"
+#include "contract/state/name.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
+#include "gen/table.h"
+
+struct catch_up {
+	struct state *state;
+	const struct cause *cause;
+	uint32_t count; /* effects so far */
+};
+
+/* Return the one of two reservations whose deadline has passed first, or
+ * TABLE_NONE. Either may be TABLE_NONE. */
+static uint32_t first_overdue(const struct state *state, uint32_t a, uint32_t b)
+{
+	time_ms due_a = a == TABLE_NONE ? INT64_MAX
+					: reservation_deadline(state,
+						  reservation_at(state, a));
+	time_ms due_b = b == TABLE_NONE ? INT64_MAX
+					: reservation_deadline(state,
+						  reservation_at(state, b));
+
+	if (due_a > state->time && due_b > state->time)
+		return TABLE_NONE;
+	if (due_a != due_b)
+		return due_a < due_b ? a : b;
+	return memcmp(&reservation_at(state, a)->id,
+		       &reservation_at(state, b)->id, ID_SIZE) < 0
+		       ? a
+		       : b;
+}
+
+/* Bring a reservation and its other half up to date. False: they were. */
+static bool apply_flight(struct catch_up *self, struct id id)
+{
+	struct state *state = self->state;
+	uint32_t before = self->count, index;
+
+	while ((index = reservation_find(state, &id)) != TABLE_NONE) {
+		uint32_t due = first_overdue(state, index,
+			reservation_half(state, reservation_at(state, index)));
+
+		if (due == TABLE_NONE)
+			break;
+		time_apply_deadline(state, due, self->cause);
+		self->count++;
+	}
+	return self->count > before;
+}
+
+static bool has_room(const struct catch_up *self)
+{
+	return self->count < OVERDUE_OTHERS_MAX;
+}
+
+static void apply_aircraft(struct catch_up *self, struct view serial)
+{
+	const struct state *state = self->state;
+
+	while (has_room(self)) {
+		uint32_t due = TABLE_NONE;
+
+		for (uint32_t at = aircraft_first(state, serial);
+			at != TABLE_NONE;
+			at = reservation_at(state, at)->aircraft_next)
+			due = first_overdue(state, due, at);
+		if (due == TABLE_NONE)
+			return;
+		apply_flight(self, reservation_at(state, due)->id);
+	}
+}
+
+/* Return the first reservation in a window's way that starts at *from or later,
+ * or NULL. Then set *from behind its start. */
+static const struct reservation *next_in_way(
+	const struct state *state, const struct window *window, time_ms *from)
+{
+	const struct port *port = &state->ports[window->port];
+	const struct group *group = group_of(state, window->port, window->pad);
+	time_ms gap = port->before + port->after;
+	uint32_t place = *from == INT64_MIN ? group_search_start(state, group,
+						      window->start, gap)
+					    : group_place(state, group, *from);
+
+	if (place == group->count)
+		return NULL;
+
+	const struct reservation *next =
+		reservation_at(state, group_at(state, group, place));
+	work_add(state, WORK_LOAD);
+	*from = next->start + 1;
+	return next->start < window->end + gap ? next : NULL;
+}
+
+static void apply_in_way(struct catch_up *self, struct window window)
+{
+	const struct reservation *next;
+	time_ms from = INT64_MIN;
+
+	while (has_room(self) &&
+		(next = next_in_way(self->state, &window, &from)) != NULL)
+		apply_flight(self, next->id);
+}
+
+static void apply_alternate(struct catch_up *self, const struct reservation *of)
+{
+	if (of->alternate_port != TABLE_NONE)
+		apply_in_way(
+			self, (struct window){of->alternate_port,
+				      of->alternate_pad, of->start, of->end});
+}
+
+/* Those that stay in a window may be displaced to their alternates. The waiting
+ * list comes before a newcomer, so its windows count, too. */
+static void apply_window(struct catch_up *self, struct window window)
+{
+	const struct state *state = self->state;
+	const struct group *group = group_of(state, window.port, window.pad);
+	const struct reservation *next;
+	time_ms from = INT64_MIN;
+
+	apply_in_way(self, window);
+	while (has_room(self) &&
+		(next = next_in_way(state, &window, &from)) != NULL)
+		apply_alternate(self, next);
+
+	for (uint32_t i = 0; i < group->waiting_count && has_room(self);) {
+		next = reservation_at(state, group->waiting[i]);
+		if (apply_flight(self, next->id))
+			continue;
+		apply_in_way(self, window_of(next));
+		i++;
+	}
+}
+
+static void apply_asked(struct catch_up *self, struct view port,
+	struct view pad, uint64_t start, uint64_t end)
+{
+	struct window window = {.start = (time_ms)start, .end = (time_ms)end};
+
+	if (window_find_pad(self->state, port, pad, &window) == REFUSAL_GRANTED)
+		apply_window(self, window);
+}
+
+/* A closure or a report concerns all reservations of a pad. */
+static void apply_pad(struct catch_up *self, struct view port, struct view pad)
+{
+	apply_asked(
+		self, port, pad, 0, (uint64_t)(self->state->time + HORIZON_MS));
+}
+
+/* Returns the reservation, or NULL if there is none any more. */
+static const struct reservation *apply_named(
+	struct catch_up *self, const struct id *id)
+{
+	const struct state *state = self->state;
+	struct name serial;
+
+	apply_flight(self, *id);
+	uint32_t index = reservation_find(state, id);
+	if (index == TABLE_NONE)
+		return NULL;
+
+	/* The view ends with the aircraft's last reservation. */
+	const struct reservation *named = reservation_at(state, index);
+	name_set(&serial, reservation_aircraft(state, named));
+	uint32_t cleared = group_of(state, named->port, named->pad)->cleared;
+	if (cleared != TABLE_NONE)
+		apply_flight(self, reservation_at(state, cleared)->id);
+	apply_aircraft(self, name_view(&serial));
+
+	index = reservation_find(state, id);
+	return index == TABLE_NONE ? NULL : reservation_at(state, index);
+}
+
+/* ---- the concerns of each operation ---- */
+
+static void before_reserve(struct catch_up *self, const struct op_reserve *op)
+{
+	apply_aircraft(self, op->aircraft);
+	apply_asked(self, op->port, op->pad, op->start, op->end);
+}
+
+static void before_reservation(
+	struct catch_up *self, const struct op_reservation *op)
+{
+	const struct state *state = self->state;
+	struct window window = {0};
+
+	if (!port_find(state, op->port, &window.port))
+		return;
+
+	const struct port *port = &state->ports[window.port];
+	window.start = state->time + port->lead;
+	window.end = window.start + port->duration;
+	for (; window.pad < port->pad_count; window.pad++)
+		apply_window(self, window);
+}
+
+static void before_amend(struct catch_up *self, const struct op_amend *op)
+{
+	const struct reservation *named = apply_named(self, &op->reservation);
+
+	if (named != NULL)
+		apply_asked(self,
+			name_view(&self->state->ports[named->port].name),
+			op->pad, op->start, op->end);
+}
+
+static void before_extend(struct catch_up *self, const struct op_extend *op)
+{
+	const struct reservation *named = apply_named(self, &op->reservation);
+
+	if (named == NULL)
+		return;
+
+	struct window window = window_of(named);
+	window.end = (time_ms)op->end;
+	apply_window(self, window);
+}
+
+static void before_go_around(
+	struct catch_up *self, const struct op_go_around *op)
+{
+	apply_named(self, &op->reservation);
+	apply_asked(self, op->port, op->pad, op->start, op->end);
+}
+
+static void before_emergency(
+	struct catch_up *self, const struct op_declare_emergency *op)
+{
+	const struct reservation *named = apply_named(self, &op->reservation);
+	time_ms now = self->state->time;
+
+	if (named != NULL && op->port.size == 0)
+		apply_window(self, (struct window){named->port, named->pad, now,
+					   now + EMERGENCY_MS});
+	apply_asked(self, op->port, op->pad, (uint64_t)now,
+		(uint64_t)(now + EMERGENCY_MS));
+}
+
+static void before_request(
+	struct catch_up *self, const struct op_request_clearance *op)
+{
+	apply_named(self, &op->reservation);
+	apply_aircraft(self, op->aircraft);
+}
+
+static void before_fact(
+	struct catch_up *self, struct view reservation, struct view aircraft)
+{
+	struct id id;
+
+	if (reservation.size == ID_SIZE) {
+		memcpy(&id, reservation.data, ID_SIZE);
+		apply_named(self, &id);
+	}
+	apply_aircraft(self, aircraft);
+}
+
+/* Decode an operation of this kind into `body`, and run the statement. */
+#define ON(KIND, name, statement)                                              \
+	case OP_##KIND: {                                                      \
+		struct op_##name body;                                         \
+		if (op_##name##_decode(&body, op->body) == ERR_OK)             \
+			statement;                                             \
+		break;                                                         \
+	}
+
+static void before_op(struct catch_up *self, const struct op *op)
+{
+	switch (op->kind) {
+		ON(RESERVE, reserve, before_reserve(self, &body));
+		ON(RESERVATION, reservation, before_reservation(self, &body));
+		ON(AMEND, amend, before_amend(self, &body));
+		ON(EXTEND, extend, before_extend(self, &body));
+		ON(GO_AROUND, go_around, before_go_around(self, &body));
+		ON(REQUEST_CLEARANCE, request_clearance,
+			before_request(self, &body));
+		ON(CANCEL, cancel, apply_named(self, &body.reservation));
+		ON(CONFIRM, confirm, apply_named(self, &body.reservation));
+		ON(CLEAR, clear, apply_named(self, &body.reservation));
+		ON(REVOKE, revoke, apply_named(self, &body.reservation));
+		ON(SPLIT, split, apply_named(self, &body.reservation));
+		ON(TERMINATE, terminate, apply_named(self, &body.reservation));
+		ON(DECLARE_EMERGENCY, declare_emergency,
+			before_emergency(self, &body));
+		ON(CLOSE_PAD, close_pad, apply_pad(self, body.port, body.pad));
+		ON(REPORT_UNUSABLE, report_unusable,
+			apply_pad(self, body.port, body.pad));
+		ON(VACATED, vacated, apply_pad(self, body.port, body.pad));
+		ON(JOIN, join,
+			(apply_named(self, &body.first),
+				apply_named(self, &body.second)));
+		ON(DEPARTED, departed,
+			before_fact(self, body.reservation, body.aircraft));
+		ON(LANDED, landed,
+			before_fact(self, body.reservation, body.aircraft));
+		ON(STAYED, stayed,
+			before_fact(self, body.reservation, body.aircraft));
+	default:
+		break;
+	}
+}
+
+void overdue_apply(
+	struct state *state, const struct tx *tx, const struct cause *cause)
+{
+	struct catch_up self = {state, cause, 0};
+
+	if (!state->is_behind)
+		return;
+	for (size_t i = 0; i < tx->ops_count; i++)
+		before_op(&self, &tx->ops[i]);
+}
