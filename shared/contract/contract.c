@@ -20,11 +20,14 @@
 
 /* ---- starting a block ---- */
 
-/* Stop while there is room for the lines of the block's transactions. */
+/* Stop while there is room for the lines of the block's transactions, and in
+ * the undo journal for the waiting lists that get the freed windows. */
 static void apply_deadlines(struct state *state, const struct cause *cause)
 {
-	for (int i = 0; i < TIME_EFFECTS_MAX && state->lines < DUES_MAX / 8 &&
-			state_deadline(state) <= state->time;
+	for (int i = 0;
+		i < TIME_EFFECTS_MAX && state->lines < DUES_MAX / 8 &&
+		state->freed_count < CHANGED_MAX / (PADS_MAX * WAITING_MAX) &&
+		state_deadline(state) <= state->time;
 		i++)
 		time_apply_deadline(state, deadline_first(state), cause);
 

@@ -126,6 +126,33 @@ TEST(a_block_ends_after_many_changes)
 	assert_int_equal(submit_op(), 0);
 }
 
+TEST(a_block_serves_the_lists_of_few_ports)
+{
+	enum { PORTS = 40, SERVED = 32 };
+	struct state_limits limits = state_limits_small;
+	char names[PORTS][8];
+
+	limits.ports_max = 2 * PORTS;
+	for (int i = 0; i < PORTS; i++) {
+		snprintf(names[i], sizeof(names[i]), "x%02d", i);
+		add_port(f->genesis, names[i], "a", 0, 0, 0);
+		f->genesis->ports[f->genesis->port_count - 1].hold = MINUTE;
+	}
+	ledger_restart(&limits);
+	state_set_chain(f->memory.state, CHAIN_POW);
+	time_ms start = f->now + HOUR, end = start + MINUTE;
+	for (int i = 0; i < PORTS; i++) {
+		assert_int_equal(reserve(ALICE, names[i], "a", start, end), 0);
+		assert_int_equal(
+			reserve_wait(ALICE, names[i], "a", start, end), 0);
+	}
+
+	next_block_after_outage(MINUTE);
+	assert_int_equal(f->transitions->count, 2 * SERVED);
+	next_block_after_outage(1);
+	assert_int_equal(f->transitions->count, 2 * (PORTS - SERVED));
+}
+
 /* ---- effects of time that wait ---- */
 
 /* Many holds of Alice expire within a minute. With `pow`, a time without blocks
