@@ -251,6 +251,8 @@ static void reopen(
 
 	segment->used = offset + record_span(head.size);
 	segment->count = height - segment->first + 1;
+	if (segment->links == LINKS_BROKEN) /* the bad link may be gone */
+		segment->links = LINKS_UNKNOWN;
 	log->file = walk.file;
 	log->zeroed = segment->used;
 	memcpy(log->link, head.sum, RECORD_LINK);

@@ -8,6 +8,7 @@
 
 #include "contract/invariants.h"
 #include "contract/policy/application.h"
+#include "contract/state/port.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 
