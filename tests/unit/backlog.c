@@ -252,6 +252,35 @@ TEST(a_lapsed_clearance_blocks_no_other)
 	assert_int_equal(clear(WEST_TOWER, &ids[1], MOVEMENT_ARRIVAL), 0);
 }
 
+/* The outage has cost the take-off its window, so its landing is no no-show.
+ * Both are due when the grace ends, and either id may be the lower one. */
+TEST(a_flight_that_an_outage_has_cost_is_no_no_show)
+{
+	for (int i = 0; i < 6; i++) {
+		restart(2 * CROWD);
+		reserve_many("east", "c", f->now + HOUR, CROWD, "");
+		time_ms now = f->now;
+		struct tx_builder *builder = new_tx(BOB, TX_MODE_ALL);
+		add_reserve(builder, "west", "b", now + 2 * MINUTE,
+			now + 3 * MINUTE, "B1", 1, MOVEMENT_DEPARTURE);
+		add_reserve(builder, "east", "a", now + 4 * MINUTE, now + HOUR,
+			"B1", 1, MOVEMENT_ARRIVAL);
+		assert_int_equal(submit_op(), 0);
+		struct id id = granted_id();
+		assert_int_equal(confirm(BOB, &id, 1), 0);
+
+		next_block_after_outage(4 * MINUTE);
+		next_block(PAUSE_GRACE_MS);
+		assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
+		f->transitions->count = 0;
+		assert_int_equal(cancel(BOB, &id), REFUSAL_UNKNOWN_RESERVATION);
+		assert_int_equal(f->transitions->count, 2);
+		for (size_t k = 0; k < 2; k++)
+			assert_int_equal(f->transitions->items[k].to,
+				RESERVATION_EXPIRED);
+	}
+}
+
 /* ---- work ---- */
 
 TEST(a_long_list_of_an_aircraft_is_charged)
