@@ -55,7 +55,7 @@ static inline size_t live_branches_max(uint32_t reservations)
 /* Return the set that an id belongs to, in a branch below `depth` others. */
 static inline uint32_t live_digit(const struct id *id, uint32_t depth)
 {
-	return id->bytes[depth / 4] >> (6 - 2 * (depth % 4)) & 3u;
+	return (uint32_t)id->bytes[depth / 4] >> (6 - 2 * (depth % 4)) & 3;
 }
 
 /* Add a reservation to its port's set, or take it out. Then call
