@@ -82,8 +82,8 @@ def each_filter_has_an_index(_, service):
     for query, count in (
             (past, 7), ({**past, "dronePortId": "naha"}, 7),
             ({"timeTo": at(10)}, 2 * len(PADS)),
-            ({"dronePortId": "big.C", "timeFrom": at(9000),
-              "timeTo": at(9015)}, 3),
+            ({"dronePortId": "big.C", "timeFrom": at(8000),
+              "timeTo": at(8015)}, 3),
             ({"reserveProviderId": COMPANIES["alice"]}, 0)):
         expect(len(bob.listed(**query)) == count, query)
 

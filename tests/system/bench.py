@@ -4,6 +4,7 @@ with tiny sizes. The figures do not count, because other tests run meanwhile.
 """
 import json
 import os
+import pwd
 import sys
 import tempfile
 
@@ -56,8 +57,16 @@ def a_target_is_met_by_the_unrounded_median():
         expect(word == wanted, "%s in place of %s" % (word, wanted))
 
 
+def has_account():
+    """PostgreSQL does not run as a user without one."""
+    try:
+        return bool(pwd.getpwuid(os.geteuid()))
+    except KeyError:
+        return False
+
+
 def the_systems_are_compared():
-    has_peers = peers.are_installed() and not why_no_etcd()
+    has_peers = peers.are_installed() and not why_no_etcd() and has_account()
     missing = measure(["Against other systems", "Distant nodes"], "--only",
                       "compare", "--only", "distance", "--no-real-time",
                       *["--peers"] * has_peers)
