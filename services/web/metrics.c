@@ -221,10 +221,12 @@ static void put_final_times(
 
 /* ---- the nodes' reports ---- */
 
+enum { VALUES_MAX = 12 };
+
 /* The numbers of a node, or of one of its chains. */
 struct measured {
-	const char *node, *chain; /* chain: NULL for the node itself */
-	double values[10];        /* NAN: not reported */
+	const char *node, *chain;  /* chain: NULL for the node itself */
+	double values[VALUES_MAX]; /* NAN: not reported */
 };
 
 static struct measured measured_start(const char *node, const char *chain)
@@ -284,6 +286,7 @@ enum {
 	NODE_LOG_DAMAGED,
 	NODE_FAMILIES
 };
+_Static_assert((int)NODE_FAMILIES <= VALUES_MAX, "struct measured has room");
 
 static const struct family node_families[NODE_FAMILIES] = {
 	[NODE_UP] = {"perch_node_up", "gauge",
@@ -387,6 +390,7 @@ enum {
 	CHAIN_HASHES,
 	CHAIN_FAMILIES
 };
+_Static_assert((int)CHAIN_FAMILIES <= VALUES_MAX, "struct measured has room");
 
 static const struct family chain_families[CHAIN_FAMILIES] = {
 	[CHAIN_HEIGHT] = {"perch_node_height", "gauge",

@@ -45,10 +45,10 @@ static const uint64_t HEAD_NUMBER = UINT64_MAX;
 static struct hash sum_of(uint64_t height, uint64_t number, struct view bytes)
 {
 	uint8_t place[16];
-	struct view parts[] = {view_of(place, sizeof(place)), bytes};
 
 	big_put64(place, height);
 	big_put64(place + 8, number);
+	struct view parts[] = {view_of(place, sizeof(place)), bytes};
 	return hash_parts(parts, 2);
 }
 
