@@ -108,7 +108,7 @@ static bool hint_place(
 /* Look for --pad at the port of the reservation that the command changes. */
 static bool hint_own_pad(const struct wallet *wallet)
 {
-	struct id id;
+	struct id id = {{0}};
 	struct names_query query = {
 		NAME_OF_PAD, .reservation = view_of(&id, sizeof(id))};
 
