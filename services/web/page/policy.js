@@ -46,11 +46,14 @@ export function followPolicy(onEvent) {
   let hasNewProposals = false;
   let proposals = {needed: 1, proposals: []};
   let isLoading = false;
+  let isAsking = false; // for the proposals
 
   async function loadProposals() {
     hasNewProposals = false;
     const had = JSON.stringify(proposals);
+    isAsking = true;
     const answer = await get("proposals");
+    isAsking = false;
     proposals = {needed: answer.needed, proposals: answer.proposals};
     if (JSON.stringify(proposals) !== had) // history.js keeps each event
       onEvent("proposals", proposals);
@@ -95,8 +98,9 @@ export function followPolicy(onEvent) {
     tx.ops.filter(changesTimes)
       .filter((op) => shown.some((port) => port.name === op.port))
       .forEach((op) => ports.add(op.port));
+    // An answer that is on its way can have a proposal that this one ends.
     hasNewProposals ||= tx.code === "approvals" ||
-      proposals.proposals.length > 0 && tx.ops.some(mayEndProposal);
+      (isAsking || proposals.proposals.length > 0) && tx.ops.some(mayEndProposal);
   }
 
   return (type, data) => {
