@@ -258,6 +258,19 @@ static void reopen(
 	memcpy(log->link, head.sum, RECORD_LINK);
 }
 
+struct segment_rules block_log_rules(const struct block_log *log)
+{
+	const struct vote_data *data = &log->vote_file.data;
+	struct segment_rules rules = {
+		.salt = data->salt,
+		.cut = data->cut,
+		.generation = data->generation,
+	};
+
+	memcpy(rules.cut_link, data->cut_link, RECORD_LINK);
+	return rules;
+}
+
 /* Let the readers see a log of the blocks (base, height], which ends with
  * `last` in its first `kept` segments. */
 static void publish_cut(struct block_log *log, uint64_t base, uint64_t height,
@@ -270,8 +283,7 @@ static void publish_cut(struct block_log *log, uint64_t base, uint64_t height,
 	log->base = base;
 	log->tip = height;
 	log->removals++;
-	log->rules.cut = height;
-	log->rules.generation = log->vote_file.data.generation;
+	log->rules = block_log_rules(log);
 	if (log->unverified > height)
 		log->unverified = height;
 	if (log->damaged > height)
@@ -296,12 +308,6 @@ void block_log_cut(struct block_log *log, uint64_t base, uint64_t height)
 	size_t count = log->segment_count;
 	size_t kept = 0;
 
-	data->generation++;
-	data->cut = height;
-	data->base = base;
-	data->acked = height;
-	vote_file_save(&log->vote_file);
-
 	if (log->file >= 0)
 		log->disk.ops->close(log->disk.context, log->file);
 	log->file = -1;
@@ -318,6 +324,13 @@ void block_log_cut(struct block_log *log, uint64_t base, uint64_t height)
 		if (end == 0)
 			end = last.size;
 	}
+
+	data->generation++;
+	data->cut = height;
+	memcpy(data->cut_link, log->link, RECORD_LINK);
+	data->base = base;
+	data->acked = height;
+	vote_file_save(&log->vote_file);
 	publish_cut(log, base, height, kept, &last);
 
 	if (end > last.used) {

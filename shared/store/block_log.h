@@ -88,8 +88,10 @@ size_t block_log_load_vote(
 
 /* Copy the block at `height` to `out` (LOG_BLOCK_MAX bytes, undefined after an
  * error), and verify its checksum. ERR_NOT_FOUND, ERR_DAMAGED, ERR_IO (no file
- * descriptor is left). Damage can hide intact blocks of the same file, too. Any
- * thread may call this at any time. */
+ * descriptor is left). A block that a truncation has removed is never returned,
+ * whatever the disk brings back. So damage can hide intact blocks, too: those
+ * of its file, and all earlier ones if the file cannot be connected with the
+ * next one across a truncation. Any thread may call this at any time. */
 MUST_CHECK enum err block_log_read(
 	struct block_log *log, uint64_t height, uint8_t *out, size_t *size);
 

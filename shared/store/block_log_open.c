@@ -60,11 +60,12 @@ static int compare_segments(const void *a, const void *b)
 
 	if (x->first != y->first)
 		return x->first < y->first ? -1 : 1;
-	return x->generation < y->generation ? -1
-					     : x->generation > y->generation;
+	return x->generation > y->generation ? -1
+					     : x->generation < y->generation;
 }
 
-/* List the segments by their file names, sorted by height. */
+/* List the segments by their file names, sorted by height. At one height, the
+ * newest comes first. */
 static enum err list_segments(struct opening *opening)
 {
 	const struct disk *disk = &opening->log->disk;
@@ -144,17 +145,23 @@ static enum err load_vote_file(struct opening *opening)
 	return ERR_OK;
 }
 
-/* Find the segments that an interrupted truncation or compaction did not
- * remove, and move them to the list of stale segments. */
+/* Find the segments that a truncation or compaction did not remove, or that the
+ * disk has brought back, and move them to the list of stale segments. A new
+ * segment begins at the log's end, so all older ones from its height on were
+ * removed before. */
 static void split_stale(struct opening *opening)
 {
 	const struct vote_data *data = &opening->log->vote_file.data;
+	uint64_t newest = 0;
 	size_t kept = 0;
 
 	for (size_t i = 0; i < opening->found_count; i++) {
 		const struct segment *segment = &opening->found[i];
 
+		if (segment->generation > newest)
+			newest = segment->generation;
 		if (segment->first <= data->base ||
+			segment->generation < newest ||
 			(segment->first > data->cut &&
 				segment->generation < data->generation))
 			opening->stale[opening->stale_count++] = *segment;
@@ -277,7 +284,7 @@ static enum err walk_segments(struct opening *opening, size_t from)
 	const struct vote_data *data = &log->vote_file.data;
 	struct segment_walk walk = {
 		.disk = &log->disk,
-		.rules = {data->salt, data->cut, data->generation},
+		.rules = block_log_rules(log),
 		.window = malloc(SEGMENT_WINDOW),
 	};
 

@@ -52,6 +52,9 @@ void block_log_add_segment(
  * Call this under the lock. */
 size_t block_log_find_segment(const struct block_log *log, uint64_t height);
 
+/* Return the rules of the log's vote file. */
+struct segment_rules block_log_rules(const struct block_log *log);
+
 /* Remove all blocks outside (base, height]. The vote file (vote_file.h) is
  * saved first, so that blocks left by a crash are recognised as old. */
 void block_log_cut(struct block_log *log, uint64_t base, uint64_t height);

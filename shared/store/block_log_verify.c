@@ -65,10 +65,11 @@ static enum err verify_part(struct log_verification *self, size_t bytes)
 		if (!segment_walk_record(&self->walk, segment))
 			return ERR_DAMAGED;
 	}
-	return self->next.first == 0 ||
-			       segment_precedes(&self->walk, &self->next)
-		       ? ERR_OK
-		       : ERR_DAMAGED;
+	if (self->next.first == 0)
+		return ERR_OK;
+
+	enum err err = segment_precedes(&self->walk, &self->next);
+	return err == ERR_IO ? ERR_BUSY : err;
 }
 
 void block_log_verify_step(struct log_verification *self, size_t bytes)

@@ -8,7 +8,7 @@
 
 #include "base/err.h"
 
-enum { LOG_FORMAT = 6 };
+enum { LOG_FORMAT = 7 };
 
 /* A segment, and each sector of the vote file, begins with three letters and
  * the digit of the version. These are little-endian numbers. */

@@ -143,7 +143,7 @@ bool segment_walk_head(
 	return true;
 }
 
-bool segment_precedes(
+enum err segment_precedes(
 	const struct segment_walk *walk, const struct segment *next)
 {
 	const struct disk *disk = walk->disk;
@@ -155,16 +155,21 @@ bool segment_precedes(
 	onward.file = disk->ops->open(disk->context, name, false);
 	/* A lack of file descriptors says nothing about the file. */
 	if (onward.file < 0)
-		return onward.file == -EMFILE || onward.file == -ENFILE;
+		return onward.file == -EMFILE || onward.file == -ENFILE
+			       ? ERR_IO
+			       : ERR_DAMAGED;
 
 	bool follows = segment_walk_head(&onward, &segment, true);
 	disk->ops->close(disk->context, onward.file);
-	return follows;
+	return follows ? ERR_OK : ERR_DAMAGED;
 }
 
 bool segment_rules_allow(
 	const struct segment_rules *rules, const struct record_head *head)
 {
+	if (head->height == rules->cut &&
+		!bytes_are_zero(rules->cut_link, RECORD_LINK))
+		return memcmp(head->sum, rules->cut_link, RECORD_LINK) == 0;
 	return head->height > rules->cut
 		       ? head->generation == rules->generation
 		       : head->generation <= rules->generation;

@@ -43,11 +43,13 @@ int segment_make(struct segment *segment, const struct disk *disk,
 	const uint8_t link[RECORD_LINK], const uint8_t salt[RECORD_SALT]);
 
 /* Conditions for a valid record: it has this salt, and above the height `cut`
- * also this generation. */
+ * also this generation. At `cut`, its checksum begins with cut_link,
+ * unless that is zeros: the truncation has left no block. */
 struct segment_rules {
 	const uint8_t *salt;
 	uint64_t cut;
 	uint64_t generation;
+	uint8_t cut_link[RECORD_LINK];
 };
 
 /* False if a truncation has removed the record with this head. */
@@ -77,9 +79,9 @@ bool segment_walk_record(struct segment_walk *walk, struct segment *segment);
  * from the last one, and does not use walk->window. */
 bool segment_walk_links(
 	struct segment_walk *walk, const struct segment *segment);
-/* True if the file of `next` continues the record that was read last
- * (walk->link). */
-bool segment_precedes(
+/* Check that the file of `next` continues the record that was read last
+ * (walk->link). ERR_DAMAGED, ERR_IO (no file descriptor is left). */
+MUST_CHECK enum err segment_precedes(
 	const struct segment_walk *walk, const struct segment *next);
 
 /* Find the head of the record at `height` with a few reads, and return its

@@ -37,10 +37,12 @@ enum {
 	AT_BACKUP,
 	AT_RESTORED = AT_BACKUP + 16,
 	AT_BACKUP_FINAL = AT_RESTORED + 16,
+	AT_CUT_LINK = AT_BACKUP_FINAL + 8,
 	AT_CHECK = SECTOR_SIZE - 32,
 };
 
-_Static_assert(AT_BACKUP_FINAL + 8 <= AT_CHECK, "the data fits in a sector");
+_Static_assert(
+	AT_CUT_LINK + RECORD_LINK <= AT_CHECK, "the data fits in a sector");
 
 static void put_restored(uint8_t out[16], const struct restored *restored)
 {
@@ -77,6 +79,7 @@ static void sector_encode(
 	put_restored(out + AT_BACKUP, &data->backup);
 	put_restored(out + AT_RESTORED, &data->restored);
 	little_put64(out + AT_BACKUP_FINAL, data->backup_final);
+	memcpy(out + AT_CUT_LINK, data->cut_link, RECORD_LINK);
 
 	CHECK(crypto_generichash(out + AT_CHECK, 32, out, AT_CHECK, NULL, 0) ==
 		0);
@@ -109,6 +112,7 @@ static bool sector_decode(struct vote_data *out, const uint8_t in[SECTOR_SIZE])
 	if (out->record_size > VOTE_RECORD_MAX)
 		return false;
 	memcpy(&out->owner, in + AT_OWNER, KEY_SIZE);
+	memcpy(out->cut_link, in + AT_CUT_LINK, RECORD_LINK);
 	memcpy(out->salt, in + AT_SALT, RECORD_SALT);
 	memcpy(out->record, in + AT_RECORD, out->record_size);
 	return true;

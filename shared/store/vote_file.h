@@ -24,9 +24,11 @@ enum {
 struct vote_data {
 	uint64_t counter;    /* the newest sector has the highest counter */
 	uint64_t generation; /* increased by every truncation */
-	uint64_t cut;   /* valid blocks above this height have `generation` */
-	uint64_t base;  /* height before the log's first block */
-	uint64_t acked; /* blocks were acknowledged at least up to here */
+	uint64_t cut; /* valid blocks above this height have `generation` */
+	uint8_t cut_link[RECORD_LINK]; /* start of the checksum of block `cut`
+					*/
+	uint64_t base;                 /* height before the log's first block */
+	uint64_t acked;    /* blocks were acknowledged at least up to here */
 	uint64_t lost_tip; /* highest acknowledged block now lost; 0: none */
 	bool must_recover; /* earlier votes and signatures are unknown */
 	bool is_copy;      /* must_recover is set only because this is a copy */

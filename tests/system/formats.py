@@ -43,10 +43,10 @@ def old_logs(c, name):
     node = "--config", c.conf(name)
     code, out, err = c.try_node(name, "backup", backup)
     expect(code == 3, out + err)  # the node is down
-    replace(backup, "log/*", (b"VOT6", b"VOT1"), (b"SEG6", b"SEG1"))
+    replace(backup, "log/*", (b"VOT7", b"VOT1"), (b"SEG7", b"SEG1"))
     refuses(backup, OLD, "node", "backup", backup, *node)
 
-    replace(data, "log/*", (b"VOT6", b"VOT1"), (b"SEG6", b"SEG1"))
+    replace(data, "log/*", (b"VOT7", b"VOT1"), (b"SEG7", b"SEG1"))
     for words in ([], ["init"], ["restore"], ["rejoin"], ["doctor"],
                   ["backup", c.base + "/new"]):
         refuses(data, OLD, "node", *words, *node)

@@ -467,6 +467,103 @@ TEST(outdated_records_are_not_read_after_a_pass_has_found_them)
 	fake_disk_free(fake);
 }
 
+/* ---- a disk that brings back any earlier version of any file ---- */
+
+enum { VERSIONS = 5 };
+
+/* Write some segments, and truncate a part of them, again and again. Keep the
+ * disk from before each truncation, and at the end. */
+static void write_versions(struct fake_disk *disks[VERSIONS],
+	struct log_model *model, struct random *random)
+{
+	static uint8_t block[LOG_BLOCK_MAX];
+	struct fake_disk *live = disks[VERSIONS - 1];
+
+	fake_disk_clear(live);
+	struct block_log *log = must_open(live);
+	memset(model, 0, sizeof(*model));
+	for (size_t round = 0; round < VERSIONS - 1; round++) {
+		uint64_t count = 2 + random_below(random, 12);
+
+		while (count-- > 0) {
+			size_t size = 9000 + random_below(random, 3) * 6000;
+
+			model->content[++model->tip] = random_next(random);
+			memcpy(block, &model->content[model->tip],
+				sizeof(uint64_t));
+			block_log_append(log, model->tip, view_of(block, size));
+		}
+		block_log_sync(log);
+		fake_disk_copy(disks[round], live);
+		model->tip -=
+			random_below(random, model->tip < 12 ? model->tip : 12);
+		block_log_truncate(log, model->tip);
+	}
+	block_log_close(&log);
+}
+
+/* Give a disk some segments of an earlier one, in place of its own. */
+static void bring_back(
+	struct fake_disk *fake, struct fake_disk *old, struct random *random)
+{
+	for (size_t i = 0; i < old->names.count; i++) {
+		const char *name = old->names.items[i].text;
+
+		if (is_vote(old, i) || !random_chance(random, 500))
+			continue;
+		fake->files[fake_open(fake, name, !fake_find(fake, name))] =
+			*file_of(old, i);
+	}
+}
+
+TEST(no_mix_of_old_files_returns_a_removed_block)
+{
+	static uint8_t block[LOG_BLOCK_MAX];
+	static struct log_model model;
+	struct fake_disk *disks[VERSIONS], *fake = fake_disk_new(1);
+	unsigned returned = 0, refused = 0;
+	struct random random;
+
+	random_seed(&random, 14);
+	for (size_t i = 0; i < VERSIONS; i++)
+		disks[i] = fake_disk_new(i);
+
+	for (unsigned i = 0; i < 1000; i++) {
+		struct block_log *log;
+		size_t size;
+
+		if (i % 10 == 0)
+			write_versions(disks, &model, &random);
+		fake_disk_copy(fake, disks[VERSIONS - 1]);
+		for (unsigned k = 0; k <= i % 2; k++)
+			bring_back(fake,
+				disks[random_below(&random, VERSIONS - 1)],
+				&random);
+		if (try_open(&log, fake) != ERR_OK)
+			continue;
+
+		assert_int_equal(block_log_tip(log), model.tip);
+		for (uint64_t height = 1; height <= model.tip; height++) {
+			if (block_log_read(log, height, block, &size) !=
+				ERR_OK) {
+				refused++;
+				continue;
+			}
+			returned++;
+			assert_memory_equal(block, &model.content[height],
+				sizeof(uint64_t));
+		}
+		assert_true(
+			block_log_damaged(log) == 0 || first_unsound(log) > 0);
+		block_log_close(&log);
+	}
+
+	assert_true(returned > 1000 && refused > 1000);
+	for (size_t i = 0; i < VERSIONS; i++)
+		fake_disk_free(disks[i]);
+	fake_disk_free(fake);
+}
+
 /* ---- random bytes, and false headers with a valid checksum ---- */
 
 static void try_to_use(struct fake_disk *fake)
