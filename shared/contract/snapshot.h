@@ -77,9 +77,9 @@ struct snapshot_loader {
 void snapshot_load_begin(struct snapshot_loader *loader, struct state *state,
 	const struct genesis *genesis, uint64_t size, const struct hash *root);
 /* Load some of `bytes`, which begin at loader->offset. They are at least
- * SNAPSHOT_READ_MIN, or all that is left (CHECK). The last step hashes the
- * whole state. ERR_BUSY: another step is needed. Other results are as of
- * state_load.
+ * SNAPSHOT_READ_MIN, or all that is left (CHECK). When none is left, further
+ * steps hash the reservations. ERR_BUSY: another step is needed. Other results
+ * are as of state_load.
  */
 MUST_CHECK enum err snapshot_load_step(
 	struct snapshot_loader *loader, struct view bytes);

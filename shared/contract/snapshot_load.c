@@ -23,6 +23,7 @@
 #include "contract/state/aircraft.h"
 #include "contract/state/changes.h"
 #include "contract/state/fill.h"
+#include "contract/state/live_hash.h"
 #include "contract/state/location.h"
 #include "contract/state/name.h"
 #include "contract/state/node.h"
@@ -34,7 +35,10 @@
 #include "contract/state/timetable.h"
 #include "gen/snapshot.h"
 
-enum { SIZE_BYTES = 2 };
+enum {
+	SIZE_BYTES = 2,
+	STEP_HASHES = 256, /* reservations; a step always finishes a port */
+};
 
 /* ---- the items ---- */
 
@@ -389,9 +393,32 @@ static bool has_idle_base(const struct state *state)
 	return false;
 }
 
+/* Hash the reservations of the next ports. True: none is left. */
+static bool hash_some(struct state *state)
+{
+	uint32_t at, count = 0;
+
+	while (tree_next_marked(&state->live_tree, &at)) {
+		const struct port *port = &state->ports[at];
+
+		if (count >= STEP_HASHES)
+			return false;
+		tree_set(&state->live_tree, at, live_hash(state, at));
+		state_drop_undo(state);
+		for (size_t i = 0; i < port->group_count; i++)
+			count += port->groups[i].count;
+	}
+	return true;
+}
+
+/* ERR_BUSY: more is to be hashed. */
 static enum err check_loaded(const struct snapshot_loader *loader)
 {
-	if (!loader->has_network || has_idle_base(loader->state))
+	if (!loader->has_network)
+		return ERR_ENCODING;
+	if (!hash_some(loader->state))
+		return ERR_BUSY;
+	if (has_idle_base(loader->state))
 		return ERR_ENCODING;
 
 	struct hash root = state_root(loader->state);
@@ -425,11 +452,11 @@ enum err snapshot_load_step(struct snapshot_loader *loader, struct view bytes)
 		state_drop_undo(state); /* or the whole journal gets touched */
 	}
 	loader->offset += bytes.size - rest.size;
-	if (err == ERR_OK && !is_last)
-		return ERR_BUSY;
-
 	if (err == ERR_OK)
-		err = check_loaded(loader);
+		err = is_last ? check_loaded(loader) : ERR_BUSY;
+	if (err == ERR_BUSY)
+		return err;
+
 	if (err != ERR_OK) {
 		enum err again = state_fill(state, loader->genesis);
 		CHECK(again == ERR_OK);
@@ -444,5 +471,8 @@ enum err state_load(struct state *state, const struct genesis *genesis,
 	struct snapshot_loader loader;
 
 	snapshot_load_begin(&loader, state, genesis, bytes.size, root);
-	return snapshot_load_step(&loader, bytes);
+	enum err err = snapshot_load_step(&loader, bytes);
+	while (err == ERR_BUSY)
+		err = snapshot_load_step(&loader, view_of(NULL, 0));
+	return err;
 }

@@ -24,6 +24,7 @@ static struct {
 static void set_up(void)
 {
 	t.genesis = genesis_new();
+	t.genesis->parties[0].quota = 1000; /* alice's */
 	chain_fixture_open(&t.chain, t.genesis, &state_limits_small);
 	t.memory = calloc(1, snapshot_writer_bytes(&state_limits_small));
 	t.writer = snapshot_writer_init(t.memory, t.chain.memory.state);
@@ -157,6 +158,36 @@ TEST(a_step_is_small)
 	}
 	assert_true(steps > 20);
 	load(ERR_OK);
+}
+
+/* The snapshot fits one step, but the first two ports use up its hashes. */
+TEST(reservations_are_hashed_in_steps)
+{
+	static const char *const pads[][2] = {
+		{"west", "b"}, {"east", "a"}, {"east", "c"}, {"north", "a"}};
+
+	for (size_t i = 0; i < 4; i++) {
+		for (time_ms k = 1; k <= 100; k++) {
+			time_ms start = T0 + 10 * k * MINUTE;
+
+			start_tx(&t.builder, ALICE, ++t.number, T0 + MINUTE,
+				TX_MODE_ALL);
+			add_reserve(&t.builder, pads[i][0], pads[i][1], start,
+				start + MINUTE, "", 0, MOVEMENT_ANY);
+			assert_int_equal(pool_put(&t.chain, &t.builder, ALICE,
+						 t.genesis),
+				ERR_OK);
+		}
+		add_block(1, 0);
+	}
+	assert_int_equal(state_live_count(t.chain.memory.state), 400);
+
+	begin();
+	finish();
+	assert_true(t.size < SNAPSHOT_READ_MIN);
+	assert_int_equal(load(ERR_OK), 2);
+	t.root.bytes[0] ^= 1;
+	assert_int_equal(load(ERR_ROOT), 2);
 }
 
 TEST(a_later_block_is_reverted)
