@@ -1,5 +1,5 @@
 /* tests/unit/fetch.c -- the download of a snapshot: a slow peer is given time,
- * and a silent one is given up.
+ * and one that is silent or trickles is given up.
  *
  * The clock of the download is simulated.
  */
@@ -11,9 +11,10 @@
 
 AROUND_EACH(set_up, tear_down);
 
-enum { HEIGHT = 7, CHUNKS = 4 };
+enum { HEIGHT = 7, CHUNKS = 4, PATIENCE_MS = 20000 };
 
 static const struct hash network = {{1}};
+static uint64_t total = CHUNKS; /* bytes that the peer announces */
 
 static enum err work(struct fetch *fetch, time_ms now)
 {
@@ -29,7 +30,7 @@ static void start(struct fetch *fetch, struct bus_socket **server, time_ms now)
 	*server = bind_server(BUS_REQUEST_SERVER);
 	memset(fetch, 0, sizeof(*fetch));
 	enum err err = fetch_start(fetch, fixture.buses[ALICE], fixture.bound,
-		&fixture.pairs[SERVER].key, &none, 1, HEIGHT, now);
+		&fixture.pairs[SERVER].key, &none, 1, HEIGHT, PATIENCE_MS, now);
 	assert_int_equal(err, ERR_OK);
 	UNTIL(is_up(fetch->socket));
 	assert_int_equal(work(fetch, now), ERR_BUSY);
@@ -57,7 +58,7 @@ static void answer(struct bus_socket *server, uint64_t offset)
 	struct state_chunk chunk = {
 		.chain = 1,
 		.height = HEIGHT,
-		.total = CHUNKS,
+		.total = total,
 		.offset = offset,
 		.bytes = view_text("x"),
 	};
@@ -91,6 +92,29 @@ TEST(a_slow_peer_is_given_time)
 		UNTIL(work(&fetch, now) == ERR_OK || fetch.got > i);
 	}
 	assert_int_equal(fetch.got, CHUNKS);
+	fetch_stop(&fetch, fixture.buses[ALICE]);
+}
+
+/* The peer announces a huge snapshot, and is never silent for long. */
+TEST(a_trickling_peer_is_given_up)
+{
+	struct bus_socket *server;
+	struct fetch fetch;
+	time_ms now = 1000;
+	enum err err = ERR_BUSY;
+
+	start(&fetch, &server, now);
+	fetch.is_certified = true;
+	fetch.hash = hash_bytes(view_text("header"));
+	total = FETCH_BYTES_MAX;
+	for (uint64_t i = 0; err == ERR_BUSY && i < 100; i++) {
+		now += 1000;
+		answer(server, i);
+		UNTIL((err = work(&fetch, now)) != ERR_BUSY || fetch.got > i);
+	}
+	total = CHUNKS;
+	assert_int_equal(err, ERR_TIMEOUT);
+	assert_int_equal(now, 1000 + FETCH_LATE_MS + 1000);
 	fetch_stop(&fetch, fixture.buses[ALICE]);
 }
 

@@ -12,7 +12,13 @@
 #include "clock/clock.h"
 #include "service/log.h"
 
-enum { FETCH_AGAIN_MS = 1000 };
+enum {
+	FETCH_AGAIN_MS = 1000,
+	/* A peer that sends slowly is dropped. But this node's own line may be
+	 * the cause, so the next peer gets twice the time, up to 34 hours. */
+	PATIENCE_MS = 120000,
+	DOUBLINGS_MAX = 10,
+};
 
 void io_fetch_stop(struct io *io)
 {
@@ -31,7 +37,10 @@ static void give_up(struct io *io, enum err err)
 	log_warn("snapshot",
 		"the state at height %llu is not taken: %s. Another member is "
 		"asked",
-		(unsigned long long)io->fetched.download.height, err_text(err));
+		(unsigned long long)io->fetched.download.height,
+		err == ERR_TIMEOUT ? "it arrives too slowly" : err_text(err));
+	if (err == ERR_TIMEOUT && io->fetched.late_peers < DOUBLINGS_MAX)
+		io->fetched.late_peers++;
 	io_fetch_stop(io);
 }
 
@@ -42,6 +51,27 @@ static bool is_wanted(const struct io *io)
 	       !replica_is_halted(io->replica);
 }
 
+/* A learner asks its nearest member first. Then the member that the engine
+ * named takes turns with all members: they store snapshots at the same heights.
+ */
+static struct peer *choose_peer(
+	struct links *links, struct wanted_state *wanted)
+{
+	struct peer *named = links_find(links, &wanted->from);
+	struct peer *nearest = links_nearest(links);
+	uint32_t turn = wanted->tries++;
+
+	if (turn == 0)
+		return nearest != NULL && nearest->reached ? nearest : named;
+	if (turn % 2 == 0 || links->count == 0)
+		return named;
+
+	size_t next = turn / 2 % links->count;
+	return links
+		->items[links->items[next] == named ? (next + 1) % links->count
+						    : next];
+}
+
 static void begin(struct io *io)
 {
 	const struct io_config *config = &io->config;
@@ -49,13 +79,7 @@ static void begin(struct io *io)
 
 	io_fetch_stop(io);
 
-	/* A learner asks its nearest member first. If that fails, it asks the
-	 * member that the engine named, and so on by turns. Other nodes ask
-	 * only the named member. */
-	struct peer *peer =
-		wanted->tries++ % 2 == 0 ? links_nearest(io->links) : NULL;
-	if (peer == NULL || !peer->reached)
-		peer = links_find(io->links, &wanted->from);
+	struct peer *peer = choose_peer(io->links, wanted);
 	wanted->again_at = clock_monotonic() + FETCH_AGAIN_MS;
 	if (peer == NULL)
 		return;
@@ -66,7 +90,8 @@ static void begin(struct io *io)
 	io_signers(io, &signers);
 	enum err err = fetch_start(&io->fetched.download, config->bus,
 		peer->request, &peer->key, &signers, config->engine->chain,
-		wanted->height, clock_monotonic());
+		wanted->height, (time_ms)PATIENCE_MS << io->fetched.late_peers,
+		clock_monotonic());
 	if (err == ERR_OK)
 		io->fetched.phase = FETCH_DOWNLOADING;
 	else
@@ -87,6 +112,7 @@ void io_fetch_start(struct io *io, const struct replica_effect *effect)
 		.task = effect->task,
 		.height = effect->height,
 		.from = effect->to,
+		.tries = is_same ? io->wanted.tries : 0,
 	};
 	if (phase == FETCH_IDLE || (phase == FETCH_DOWNLOADING && !is_same))
 		begin(io);

@@ -52,6 +52,7 @@ enum fetch_phase {
 /* A peer's snapshot on its way to the replica. */
 struct state_fetch {
 	enum fetch_phase phase;
+	uint32_t late_peers; /* peers that were too slow since the last load */
 	struct fetch download;
 	struct block_ref block;    /* borrows from `download` */
 	struct epoch epoch;        /* that of the state, after its trial */

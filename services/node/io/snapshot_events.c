@@ -82,7 +82,7 @@ static void renew_offer(struct io *io)
 
 	if (!io->config.engine->mines && base > 0 &&
 		base < io->snapshot_height &&
-		replica_final(io->replica) > io->snapshot_height + 2 * every &&
+		replica_final(io->replica) > io->snapshot_height + every &&
 		!io_snapshots_are_held(io, clock_monotonic()))
 		move_log_base(io, io->snapshot_height);
 }
@@ -165,6 +165,7 @@ static void end_loading(struct io *io)
 	const struct block_ref *block = &io->fetched.block;
 
 	if (replica_final(io->replica) == block->header.height) {
+		io->fetched.late_peers = 0;
 		io->snapshot_height = block->header.height;
 		io->snapshots.newest_size = io->fetched.download.total;
 		io_index(io, index_job_new(INDEX_SKIP, block->header.height,

@@ -56,7 +56,7 @@ void fetch_stop(struct fetch *fetch, struct bus *bus)
 
 enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
 	const struct key *peer, const struct signers *signers, uint8_t chain,
-	uint64_t height, time_ms now)
+	uint64_t height, time_ms patience_ms, time_ms now)
 {
 	fetch_stop(fetch, bus);
 	enum err err = bus_connect(
@@ -68,6 +68,8 @@ enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
 	fetch->chain = chain;
 	fetch->height = height;
 	fetch->give_up_at = now + FETCH_SILENT_MS;
+	fetch->began_at = now;
+	fetch->patience_ms = patience_ms;
 
 	fetch->deadline = now; /* fetch_work asks when the link is up */
 	return ERR_OK;
@@ -181,6 +183,17 @@ static enum err ask_more(struct fetch *fetch, const struct keypair *self,
 	return ERR_OK;
 }
 
+/* The pace is a share of the total, so a false total gains no time. */
+static bool is_late(const struct fetch *fetch, time_ms now)
+{
+	uint64_t earned_ms = fetch->got == 0
+				     ? 0
+				     : (uint64_t)fetch->patience_ms *
+					       fetch->got / fetch->total;
+
+	return now - fetch->began_at > FETCH_LATE_MS + (time_ms)earned_ms;
+}
+
 enum err fetch_work(struct fetch *fetch, struct view *bytes,
 	const struct keypair *self, const struct hash *network, time_ms now)
 {
@@ -195,6 +208,8 @@ enum err fetch_work(struct fetch *fetch, struct view *bytes,
 			return err;
 	}
 
+	if (is_late(fetch, now))
+		return ERR_TIMEOUT;
 	if (fetch->deadline == 0)
 		fetch->give_up_at = now + FETCH_SILENT_MS;
 	else if (now >= fetch->give_up_at)

@@ -15,6 +15,8 @@
 enum {
 	FETCH_TIMEOUT_MS = 5000, /* time until a request is sent again */
 	FETCH_SILENT_MS = 3 * FETCH_TIMEOUT_MS, /* longest wait for a peer */
+	/* The first chunk may take so long, and a peer may be so late. */
+	FETCH_LATE_MS = 2 * FETCH_SILENT_MS,
 	FETCH_WINDOW = 16, /* maximum of requests without an answer */
 };
 /* More than the snapshot of any state has. */
@@ -30,6 +32,7 @@ struct fetch {
 	uint64_t request;   /* number of the last request */
 	time_ms deadline;   /* when to send the next request; 0: at once */
 	time_ms give_up_at; /* when to stop if the peer sends nothing new */
+	time_ms began_at, patience_ms;
 	/* Bytes: of the snapshot, of each chunk but the last, that were
 	 * requested, and that have arrived. */
 	uint64_t total, chunk, asked, got;
@@ -39,18 +42,20 @@ struct fetch {
 };
 
 /* Connect to the peer; fetch_work then requests the certificate. If another
- * download is still running, stop it. */
+ * download is still running, stop it. The peer must keep a pace at which all
+ * bytes take patience_ms, which is below 2^31. */
 MUST_CHECK enum err fetch_start(struct fetch *fetch, struct bus *bus,
 	const char *endpoint, const struct key *peer,
 	const struct signers *signers, uint8_t chain, uint64_t height,
-	time_ms now);
+	time_ms patience_ms, time_ms now);
 
 /* Process answers up to the next chunk, and send requests. `bytes` is that
  * chunk until the next call, or empty; with the first one, header and total are
  * filled. ERR_OK: that was the last chunk. ERR_BUSY: more are to come.
  * ERR_SIGNERS: too few signers have signed the snapshot's block. ERR_ROOT: the
  * header is of another block. ERR_UNREACHABLE: the peer has sent nothing new
- * for FETCH_SILENT_MS. After any error but ERR_BUSY, call fetch_stop. */
+ * for FETCH_SILENT_MS. ERR_TIMEOUT: it is FETCH_LATE_MS behind its pace. After
+ * any error but ERR_BUSY, call fetch_stop. */
 MUST_CHECK enum err fetch_work(struct fetch *fetch, struct view *bytes,
 	const struct keypair *self, const struct hash *network, time_ms now);
 void fetch_stop(struct fetch *fetch, struct bus *bus);
