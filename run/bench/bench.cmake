@@ -18,6 +18,12 @@ foreach(program perch-fill perch-load)
 		-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
 endforeach()
 
+# A node's old blocks, for the benchmark of its start.
+add_executable(perch-history ${CMAKE_SOURCE_DIR}/run/bench/history.c
+	${CMAKE_SOURCE_DIR}/run/bench/writer.c)
+target_link_libraries(perch-history perch_node)
+add_dependencies(programs perch-history)
+
 # The contract without a network: what a block costs, and a city's day.
 add_executable(perch-bench-contract
 	${CMAKE_SOURCE_DIR}/run/bench/contract.c)
@@ -28,6 +34,7 @@ if(HAS_TESTS) # for perch_support
 	add_executable(perch-bench-day
 		${CMAKE_SOURCE_DIR}/run/bench/day.c
 		${CMAKE_SOURCE_DIR}/run/bench/city.c
-		${CMAKE_SOURCE_DIR}/run/bench/city_write.c)
+		${CMAKE_SOURCE_DIR}/run/bench/city_write.c
+		${CMAKE_SOURCE_DIR}/run/bench/writer.c)
 	target_link_libraries(perch-bench-day perch_support perch_node)
 endif()

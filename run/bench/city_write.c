@@ -1,37 +1,20 @@
-/* run/bench/city_write.c -- writes the files of a node after a city's day.
- *
- * The replica of a real node makes the blocks, with the engine `raft` and
- * one voter, so a node finds the log that it would have written itself. But
- * here the disk is not synced after each block.
- */
+/* run/bench/city_write.c -- writes the files of a node after a city's day. */
 #include "city.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
 
 #include "base/check.h"
 #include "base/hex.h"
 #include "config/genesis.h"
 #include "config/keyfile.h"
-#include "replica/replica.h"
-#include "store/block_log.h"
+#include "writer.h"
 
 enum { PATH_SIZE = 4096, SYNC_BLOCKS = 256 };
 
 static const char *const node_names[CITY_NODES] = {
 	"the_leader_node", "the_blue_sky"};
-
-struct writer {
-	struct replica *replica;
-	struct block_log *log;
-	const struct city *city;
-	struct replica_effects effects;
-	struct tick tick;
-	uint64_t written; /* a write that is not reported yet, or 0 */
-};
 
 static void path_of(char out[PATH_SIZE], const char *directory,
 	const char *name, const char *ending)
@@ -119,80 +102,6 @@ static void write_genesis(
 
 /* ---- the node's log of blocks ---- */
 
-static void open_writer(
-	struct writer *writer, const struct city *city, const char *directory)
-{
-	char path[PATH_SIZE], why[200];
-	uint64_t first_bad;
-	struct replica_config config = {
-		.engine = engine_find("raft"),
-		.genesis = &city->genesis,
-		.self = &city->nodes[0],
-		.limits = replica_limits_default,
-		.election_ms = 500,
-		.heartbeat_ms = 100,
-		.skew_ms = 10000,
-	};
-
-	CHECK(config.engine != NULL);
-	writer->city = city;
-	config.limits.snapshot_every = 0;
-	void *memory = mmap(NULL, replica_bytes(&config),
-		PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-	CHECK(memory != MAP_FAILED);
-	enum err err = replica_init(&writer->replica, memory, &config);
-	CHECK(err == ERR_OK);
-	path_of(path, directory, node_names[0], "");
-	mkdir(path, 0700);
-	if (block_log_init(path, why) == ERR_OK &&
-		block_log_open(&writer->log, path, &first_bad, why) == ERR_OK)
-		return;
-	fprintf(stderr, "perch-bench-day: %s\n", why);
-	exit(1);
-}
-
-/* Write the blocks and records of the replica's effects. */
-static void dispatch(struct writer *writer)
-{
-	for (size_t i = 0; i < writer->effects.count; i++) {
-		const struct replica_effect *effect = &writer->effects.items[i];
-
-		CHECK(effect->type != REPLICA_EFFECT_HALT);
-		if (effect->type != REPLICA_EFFECT_SAVE)
-			continue;
-		writer->written = effect->task;
-		for (uint32_t k = 0; k < effect->block_count; k++)
-			block_log_append(writer->log,
-				effect->blocks[k].ref.header.height,
-				effect->blocks[k].ref.bytes);
-		if (effect->message.size > 0)
-			block_log_save_vote(writer->log, effect->message);
-	}
-}
-
-/* Step the replica, until all its writes and signatures are done. */
-static void run(struct writer *writer, enum replica_event_type type)
-{
-	struct replica_event event = {.type = type, .tick = writer->tick};
-
-	for (;;) {
-		replica_step(writer->replica, &event, &writer->effects);
-		dispatch(writer);
-
-		if (writer->effects.more) {
-			event.type = REPLICA_EVENT_CONTINUE;
-		} else if (writer->written != 0) {
-			event.type = REPLICA_EVENT_SAVED;
-			event.saved.task = writer->written;
-			writer->written = 0;
-		} else if (replica_wants_to_sign(writer->replica)) {
-			event.type = REPLICA_EVENT_SIGN;
-		} else {
-			return;
-		}
-	}
-}
-
 static void set_time(struct writer *writer, int64_t second)
 {
 	writer->tick.now = second * 1000;
@@ -204,12 +113,12 @@ static void write_seconds(struct writer *writer, int64_t seconds, uint64_t *txs)
 	struct mempool *pool = replica_mempool(writer->replica);
 
 	set_time(writer, 0);
-	run(writer, REPLICA_EVENT_START);
+	writer_run(writer, REPLICA_EVENT_START);
 	for (int64_t now = 1; now <= seconds; now++) {
 		set_time(writer, now);
 		city_fill(pool, now);
 		*txs += mempool_count(pool);
-		run(writer, REPLICA_EVENT_FLUSH);
+		writer_run(writer, REPLICA_EVENT_FLUSH);
 		CHECK(mempool_count(pool) == 0);
 		if (now % SYNC_BLOCKS == 0)
 			block_log_sync(writer->log);
@@ -222,14 +131,16 @@ void city_write(struct city *city, const char *directory, unsigned first_port,
 	static struct writer writer;
 	struct replica_head head;
 	char hash[2 * HASH_SIZE + 1], root[2 * HASH_SIZE + 1];
+	char path[PATH_SIZE];
 	uint64_t txs = 0;
 
 	for (int i = 0; i < CITY_NODES; i++)
 		write_key(directory, node_names[i], &city->nodes[i]);
 	write_genesis(city, directory, first_port);
-	open_writer(&writer, city, directory);
+	path_of(path, directory, node_names[0], "");
+	writer_open(&writer, path, &city->genesis, &city->nodes[0], 0);
 	write_seconds(&writer, seconds, &txs);
-	block_log_close(&writer.log);
+	writer_close(&writer);
 	replica_final_head(writer.replica, &head);
 	hex_encode(hash, view_of(&head.tip.hash, HASH_SIZE));
 	hex_encode(root, view_of(&head.state_root, HASH_SIZE));

@@ -3,25 +3,29 @@
 reservations, against smaller ones.
 
 The "empty" ledger has the same ports and operators as the country, but only
-the few reservations of the load. The parts are:
+the few reservations of the load. The ports have a price. The parts are:
 
   memory      of a port without reservations; with --against, of an empty node
   inquire     `perch-wallet inquire` of a port, against a ledger of 20 such ports
   throughput  of 8 companies, against the empty ledger
   wait        the longest wait of a client under that load, while each node
-              writes a snapshot and a new node fetches the state; the
-              elections meanwhile, and each node's peak of memory
+              writes a snapshot and a new node fetches the whole state;
+              the elections meanwhile, and each node's peak of memory
+  backup      the longest wait under that load, while the leader is backed up
+  ending      the same while a day's reservations end together
   start       of a node with a long log, against the same ports and
               reservations without it
 """
 import argparse
 import contextlib
 import glob
+import json
 import os
 import re
 import shutil
 import socket
 import statistics
+import sys
 import time
 
 import genesis
@@ -34,14 +38,16 @@ from machine import Cluster, until
 import zmq
 from pyclient import Identity, Link, h
 
-PARTS = ["memory", "inquire", "throughput", "wait", "start"]
+PARTS = ["memory", "inquire", "throughput", "wait", "backup", "ending",
+         "start"]
 SMALL_PORTS = 20
 # Each request is at another port. The load cancels as many reservations as it
 # makes, so that neither ledger grows.
+LOAD_LIVE = 1000
 LOAD = ("--flight", 64, "--wallets", 8, "--conflicts", "--scatter", "--live",
-        1000)
-BALLAST_BYTES = 29000  # of a transaction of perch-fill --ballast, at least
-BALLAST_VALID_S = 15
+        LOAD_LIVE, "--pay")
+DAYS = 30  # of reservations
+BOOKED_PER_S = 5000  # perch-fill is faster than this
 MIDDLE_MINUTE = 14 * 24 * 60
 QUERIES = 20  # in each round
 
@@ -58,7 +64,7 @@ def parse():
             ("log-gb", float, 10, "start: size of the long log"),
             ("keep-blocks", int, 2000, "the nodes' option; a new node fetches"
              " the state only if the old blocks are deleted"),
-            ("waits", int, 3, "wait: rounds")):
+            ("waits", int, 3, "wait, backup, ending: rounds")):
         parser.add_argument("--" + name, type=kind, default=default,
                             metavar="N", help="%s (%s)" % (text, default))
     results.add_options(parser)
@@ -76,7 +82,8 @@ def ledger(ports, reservations, **settings):
     """Run a network that has so many ports and reservations."""
     with Cluster(ports=SMALL_PORTS, limits=genesis.LIMITS_MAX,
                  **settings) as cluster:
-        cluster.fill("--reservations", reservations, ports=ports)
+        cluster.fill("--reservations", reservations, "--prices", ports=ports)
+        cluster.filled_height = final_height(cluster, cluster.leader)
         # Loads reserve amid the flights, not before all of them.
         cluster.next_window = ports * len(genesis.PADS) * MIDDLE_MINUTE
         cluster.settle()
@@ -84,15 +91,30 @@ def ledger(ports, reservations, **settings):
 
 
 def final_height(cluster, name):
-    """Return the height of a node's newest final block; 0: no answer."""
-    node = cluster.status().get(name)
-    return node["chains"][0]["final_height"] if node else 0
+    """Return the height of a node's newest final block."""
+    nodes = {}
+    until(lambda: nodes.update(cluster.status()) or name in nodes,
+          name + " answers")
+    return nodes[name]["chains"][0]["final_height"]
 
 
 def snapshots(cluster, name):
     """Return the heights of a node's complete snapshots."""
     return [int(os.path.basename(path).split(".")[0], 16) for path in glob.glob(
         cluster.path(name, "snapshots", "*.snapshot"))]
+
+
+def saved(cluster, name):
+    return max(snapshots(cluster, name), default=0)
+
+
+def files_of(directory):
+    return [os.path.join(folder, name)
+            for folder, _, names in os.walk(directory) for name in names]
+
+
+def size_gb(directory):
+    return sum(map(os.path.getsize, files_of(directory))) / 1e9
 
 
 # ---- memory ----
@@ -199,19 +221,31 @@ def set_node(cluster, name, role):
         *("--%s=%s" % pair for pair in addresses.items() if role != "none")))
 
 
+def wait_for_offer(cluster, first, keep_blocks):
+    """Wait until each voter has saved a state after the height `first`, and
+    the leader offers that one to new nodes."""
+    until(lambda: all(saved(cluster, name) > first for name in cluster.nodes),
+          "each voter has written a snapshot", pause_s=0.2)
+    # A node deletes the blocks before its last snapshot but one. It offers the
+    # last one when that is --keep-blocks old.
+    until(lambda: len(snapshots(cluster, cluster.leader)) >= 2,
+          "the leader has two snapshots")
+    height = saved(cluster, cluster.leader) + keep_blocks
+    until(lambda: final_height(cluster, cluster.leader) > height,
+          "the leader offers its snapshot", pause_s=1)
+
+
 def join(cluster, name):
     """Add a node, and wait until it has fetched the state and the blocks that
-    were made meanwhile. Return the height of that state."""
+    were made meanwhile. Return facts about that state."""
     def fetched():
         machine.check_alive(cluster.nodes[name], cluster.path(name + ".log"))
         return re.search(r"the state is now that of height (\d+)",
                          cluster.log(name))
 
-    # A node deletes the blocks before its last snapshot but one.
-    until(lambda: len(snapshots(cluster, cluster.leader)) >= 2,
-          "the leader has two snapshots")
+    begin = time.monotonic()
     genesis.new_key(cluster.path(name + ".key"))
-    machine.output(*cluster.server("perch-node", name, "init"))
+    cluster.init_node(name)
     set_node(cluster, name, "learner")
     cluster.start_node(name, *(
         "--%s=%s" % pair for pair in zip(
@@ -219,10 +253,14 @@ def join(cluster, name):
                 cluster.first_port, cluster.network.nodes).values())))
 
     until(fetched, "the new node has fetched the state", pause_s=0.2)
+    facts = {"fetched_s": time.monotonic() - begin,
+             "fetched_height": int(fetched().group(1)),
+             "filled_height": cluster.filled_height}
+
     height = final_height(cluster, cluster.leader)
     until(lambda: final_height(cluster, name) >= height,
           "the new node has caught up", pause_s=1)
-    return int(fetched().group(1))
+    return {**facts, "joined_s": time.monotonic() - begin}
 
 
 def newest_term(cluster):
@@ -230,32 +268,31 @@ def newest_term(cluster):
         r"role: \w+ in term (\d+)", cluster.log(name)))
 
 
-def longest_wait(cluster, newcomer, seconds_min):
-    """Load the network for `seconds_min` at least, and until a node has joined
-    and each voter has saved a state that is newer than the load's start."""
+def load_during(cluster, event, seconds_min=0):
+    """Load the network while event() runs, and for `seconds_min` at least.
+    Return the result of the load, with the facts that event() returns."""
     cluster.wait_for_leader()
-    voters, term = list(cluster.nodes), newest_term(cluster)
-    first = final_height(cluster, cluster.leader)
-    facts = {}
-
-    def saved(name):
-        return max(snapshots(cluster, name), default=0)
+    term, facts = newest_term(cluster), {}
 
     def meanwhile():
-        begin = time.monotonic()
-        facts["fetched_height"] = join(cluster, newcomer)
-        facts["joined_s"] = time.monotonic() - begin
-        until(lambda: min(map(saved, voters)) > first,
-              "each voter has written a snapshot", pause_s=0.2)
-        time.sleep(max(0, begin + seconds_min - time.monotonic()))
+        end = time.monotonic() + seconds_min
+        facts.update(event())
+        time.sleep(max(0, end - time.monotonic()))
 
     load = cluster.load(3600, *LOAD, meanwhile=meanwhile)
-    peaks = {name: machine.memory_mb(process.pid, "VmHWM")
-             for name, process in cluster.nodes.items()}
-    result = {**load, **facts, "first_height": first, "peaks_mb": peaks,
-              "snapshot_heights": [saved(name) for name in voters],
-              "elections": newest_term(cluster) - term}
-    del result["others"]  # the new node counts as another program
+    del load["others"]  # the event counts as another program
+    return {**load, **facts, "elections": newest_term(cluster) - term}
+
+
+def wait_with_newcomer(cluster, newcomer, seconds_min, keep_blocks):
+    def event():
+        wait_for_offer(cluster, final_height(cluster, cluster.leader),
+                       keep_blocks)
+        return join(cluster, newcomer)
+
+    result = load_during(cluster, event, seconds_min)
+    result["peaks_mb"] = {name: machine.memory_mb(process.pid, "VmHWM")
+                          for name, process in cluster.nodes.items()}
 
     machine.stop([cluster.nodes.pop(newcomer)])
     set_node(cluster, newcomer, "none")
@@ -270,16 +307,90 @@ def measure_wait(out, options, ledgers):
     for i in range(options.waits):
         seconds = options.seconds
         for name, cluster in ledgers.items():
-            result = longest_wait(cluster, "newcomer%d" % i, seconds)
+            result = wait_with_newcomer(cluster, "newcomer%d" % i, seconds,
+                                        options.keep_blocks)
             out.add(**{**result, "name": name + "_wait"})
             seconds = result["seconds"]
 
 
+def measure_backup(out, options, ledgers):
+    """Each backup is a first one, and goes to the disk of all nodes."""
+    def back_up(cluster):
+        begin = time.monotonic()
+        machine.output(*cluster.server("perch-node", cluster.leader, "backup",
+                                       cluster.path("backup")))
+        return {"backup_s": time.monotonic() - begin,
+                "backup_gb": size_gb(cluster.path("backup"))}
+
+    for _ in range(options.waits):
+        seconds = options.seconds
+        for name, cluster in ledgers.items():
+            result = load_during(cluster, lambda: back_up(cluster), seconds)
+            out.add(**{**result, "name": name + "_backup"})
+            seconds = result["seconds"]
+            shutil.rmtree(cluster.path("backup"))
+            cluster.settle()
+
+
+def live_count(cluster):
+    return json.loads(machine.output(*cluster.command(
+        "perch-wallet", "limits", "--json")))["reservations"]["taken"]
+
+
+def book_ending(cluster, count):
+    """Book reservations that begin to end soon. Return that time, 3 s before
+    it. A slow machine is too late at first, and needs more time."""
+    for spare_s in 4, 12, 36, 108:
+        at = time.time() + spare_s + count / BOOKED_PER_S
+        try:
+            cluster.fill("--prices", "--ending", count, "--ending-at",
+                         int(1000 * (at - 1)))
+        except SystemExit as failure:
+            if "refused: past" not in str(failure):
+                raise
+        if time.time() < at - 3:
+            time.sleep(max(0, at - 3 - time.time()))
+            return at
+    sys.exit("run/bench.sh: the reservations end before all are booked")
+
+
+def measure_ending(out, options, ledgers):
+    """Nobody uses the reservations, so each one is charged at its end. In the
+    empty ledger nothing ends."""
+    country, count = ledgers["country"], options.reservations // DAYS
+
+    def all_end(before, at):
+        is_late = time.time() > at
+        time.sleep(max(0, at - time.time()))
+        # The load adds some reservations of its own.
+        until(lambda: live_count(country) <= before + 2 * LOAD_LIVE,
+              "the reservations have ended", pause_s=0.5)
+        return {"ended": count, "ended_s": time.time() - at, "is_late": is_late}
+
+    for _ in range(options.waits):
+        before = live_count(country)
+        at = book_ending(country, count)
+        result = load_during(country, lambda: all_end(before, at),
+                             options.seconds)
+        out.add(**{**result, "name": "country_ending"})
+        country.settle()
+        out.add(**{**load_during(ledgers["empty"], dict, result["seconds"]),
+                   "name": "empty_ending"})
+        ledgers["empty"].settle()
+
+
 # ---- start ----
 
-def files_of(directory):
-    return [os.path.join(folder, name)
-            for folder, _, names in os.walk(directory) for name in names]
+class Aged(Cluster):
+    """One node that begins with a log of `log_gb`, and its index."""
+
+    def __init__(self, log_gb, **settings):
+        super().__init__(nodes=1, **settings)
+        self.log_mb = max(1, round(1000 * log_gb))
+
+    def init_node(self, name):
+        machine.output(*self.server("perch-history", name, "--mb", self.log_mb,
+                                    "--operator", self.path("load.key")))
 
 
 def stop_after_snapshot(cluster):
@@ -288,8 +399,7 @@ def stop_after_snapshot(cluster):
     name = cluster.leader
     first = final_height(cluster, name)
     cluster.load(3600, "--wallets", 8, "--live", 8, meanwhile=lambda: until(
-        lambda: max(snapshots(cluster, name), default=0) > first,
-        "a new snapshot", pause_s=0.005))
+        lambda: saved(cluster, name) > first, "a new snapshot", pause_s=0.005))
     machine.stop([cluster.nodes.pop(name)])
 
 
@@ -320,8 +430,8 @@ def time_start(cluster, context):
     result = {"ms": 1000 * (time.monotonic() - begin),
               "cpu_ms": 1000 * machine.cpu_s(cluster.nodes[name].pid),
               "blocks": head["height"] - head["first_height"] + 1,
-              "log_gb": sum(map(os.path.getsize, files_of(
-                  cluster.path(name, "log")))) / 1e9}
+              "log_gb": size_gb(cluster.path(name, "log")),
+              "index_gb": size_gb(cluster.path(name, "index"))}
 
     link.close()
     machine.stop([cluster.nodes.pop(name)])
@@ -331,16 +441,12 @@ def time_start(cluster, context):
 def measure_start(out, options):
     """The state is small, because the time to load a large one would hide that
     of the log."""
-    small = {"ports": SMALL_PORTS, "reservations": 4000, "nodes": 1,
-             "options": ("--keep-gb", 0)}
-    with ledger(**small) as long, ledger(**small) as short, \
-            zmq.Context() as context:
-        long.fill("--ballast", int(options.log_gb * 1e9 / BALLAST_BYTES))
-        expires = time.monotonic() + BALLAST_VALID_S
-        stop_after_snapshot(short)
-        # Until then, the replay cache would make the two states differ.
-        time.sleep(max(0, expires - time.monotonic()))
-        stop_after_snapshot(long)
+    settings = {"ports": SMALL_PORTS, "options": ("--keep-gb", 0)}
+    with Aged(options.log_gb, **settings) as long, \
+            Cluster(nodes=1, **settings) as short, zmq.Context() as context:
+        for cluster in long, short:
+            cluster.fill("--reservations", 4000)
+            stop_after_snapshot(cluster)
 
         for _ in range(options.rounds):
             out.add(name="long_log", **time_start(long, context))
@@ -358,18 +464,19 @@ def measure(directory, options):
     with contextlib.ExitStack() as stack:
         ledgers = {}
         for name, reservations, users in (
-                ("country", options.reservations, PARTS[1:4]),
-                ("empty", 0, PARTS[2:4])):
+                ("country", options.reservations, PARTS[1:6]),
+                ("empty", 0, PARTS[2:6])):
             if set(users) & set(options.parts):
                 ledgers[name] = stack.enter_context(ledger(
                     options.ports, reservations,
                     options=("--keep-blocks", options.keep_blocks)))
         if "inquire" in options.parts:
             measure_inquire(out("inquire"), options, ledgers["country"])
-        if "throughput" in options.parts:
-            measure_throughput(out("throughput"), options, ledgers)
-        if "wait" in options.parts:
-            measure_wait(out("wait"), options, ledgers)
+        for part, function in (
+                ("throughput", measure_throughput), ("wait", measure_wait),
+                ("backup", measure_backup), ("ending", measure_ending)):
+            if part in options.parts:
+                function(out(part), options, ledgers)
 
     if "start" in options.parts:
         measure_start(out("start"), options)

@@ -1,5 +1,5 @@
 /* run/bench/fill.c -- perch-fill: fills a running network with ports,
- * operators, flights and old blocks.
+ * operators and flights.
  *
  * The network has the genesis and the keys of genesis.py. This program uses
  * only libperch, so the nodes write all their files themselves. It ends with
@@ -17,6 +17,7 @@
 #include <perch/client.h>
 
 #include "base/check.h"
+#include "contract/contract.h"
 #include "service/options.h"
 #include "service/process.h"
 
@@ -31,7 +32,7 @@ enum {
 	/* A node searches the whole transaction for the other half of each
 	 * flight, so larger transactions fill no faster. */
 	TX_FLIGHTS = 16,
-	BALLAST_OPS = 60, /* two such transactions fill a block */
+	PRICE_MAX = 1000,
 	PATIENCE_MS = 50000,
 	SCATTER = 7919, /* a prime */
 };
@@ -43,7 +44,9 @@ static struct setting settings[] = {
 	{"ports", "N", "register ports until there are so many (20)", "20"},
 	{"operators", "N", "register so many more, which book nothing", "0"},
 	{"reservations", "N", "book half as many flights", "0"},
-	{"ballast", "N", "log so many refused transactions of 29 kB", "0"},
+	{"prices", NULL, "the new ports have a price; reservations accept it"},
+	{"ending", "N", "book so many windows of a second", "0"},
+	{"ending-at", "MS", "the time at which the first of these begin", "0"},
 	{0},
 };
 
@@ -51,10 +54,10 @@ static struct setting settings[] = {
 struct sender {
 	struct perch *client;
 	uint64_t request; /* 0: none is under way */
-	bool wants_refusal;
 };
 
 static struct perch_tx tx;
+static bool has_prices;
 
 static _Noreturn void fail(const char *what, const char *why)
 {
@@ -107,7 +110,7 @@ static void finish(struct sender *sender)
 		if (code == 0 || strcmp(name, "rolled_back") == 0)
 			code = status->ops[i].code;
 	}
-	if (code != 0 && !sender->wants_refusal)
+	if (code != 0)
 		fail("an operation is refused",
 			perch_refusal_name((uint8_t)code));
 }
@@ -159,13 +162,23 @@ static void add_port(unsigned number)
 	err = perch_tx_set_location(
 		&tx, port.name, 34 + 0.04 * row, 135 + 0.04 * column);
 	CHECK(err == PERCH_OK);
+
+	struct perch_set_price price = {
+		.port = port.name,
+		.name = "base",
+		.formula = "300 + 20 * length",
+		.currency = "JPY",
+	};
+	if (has_prices)
+		err = perch_tx_set_price(&tx, &price);
+	CHECK(err == PERCH_OK);
 }
 
 static void enrol(struct sender *authority, unsigned first_port, unsigned ports,
 	unsigned operators)
 {
 	for (unsigned i = first_port; i < ports; i++) {
-		if (tx.op_count + 3 > PERCH_OPS_MAX)
+		if (tx.op_count + 4 > PERCH_OPS_MAX)
 			send_tx(authority);
 		add_port(i);
 	}
@@ -191,8 +204,8 @@ struct pad_name {
 	char port[16], pad[2];
 };
 
-static struct perch_reserve half_of_flight(struct pad_name *room, uint64_t pad,
-	const char *aircraft, int64_t minute_start)
+static struct perch_reserve window_at(struct pad_name *room, uint64_t pad,
+	const char *aircraft, int64_t start, int64_t length)
 {
 	snprintf(room->port, sizeof(room->port), "p%u", (unsigned)(pad / PADS));
 	snprintf(room->pad, sizeof(room->pad), "%c", (char)('a' + pad % PADS));
@@ -200,8 +213,11 @@ static struct perch_reserve half_of_flight(struct pad_name *room, uint64_t pad,
 		.port = room->port,
 		.pad = room->pad,
 		.aircraft = aircraft,
-		.start = minute_start + MINUTE_MS / 2,
-		.end = minute_start + MINUTE_MS,
+		.start = start,
+		.end = start + length,
+		.price_max = has_prices ? PRICE_MAX : 0,
+		.hourly_max = has_prices ? 60 * PRICE_MAX : 0,
+		.currency = has_prices ? "JPY" : NULL,
 	};
 }
 
@@ -212,16 +228,16 @@ static void add_flight(const struct plan *plan, uint64_t round, uint64_t number)
 	uint64_t choices = (plan->round_minutes - FLIGHT_MINUTES) / 2;
 	uint64_t minute =
 		round * plan->round_minutes + 2 * (pad * SCATTER % choices);
-	int64_t leaves = plan->begin + (int64_t)minute * MINUTE_MS;
+	int64_t leaves =
+		plan->begin + (int64_t)minute * MINUTE_MS + MINUTE_MS / 2;
 	struct pad_name from, to;
 	char aircraft[PERCH_NAME_MAX + 1];
 
 	snprintf(aircraft, sizeof(aircraft), "1581F%015u", (unsigned)number);
 	struct perch_reserve departure =
-		half_of_flight(&from, pad, aircraft, leaves);
-	struct perch_reserve arrival =
-		half_of_flight(&to, (pad + PADS) % plan->pads, aircraft,
-			leaves + FLIGHT_MINUTES * MINUTE_MS);
+		window_at(&from, pad, aircraft, leaves, MINUTE_MS / 2);
+	struct perch_reserve arrival = window_at(&to, (pad + PADS) % plan->pads,
+		aircraft, leaves + FLIGHT_MINUTES * MINUTE_MS, MINUTE_MS / 2);
 	enum perch_err err = perch_tx_pair(&tx, &departure, &arrival);
 	CHECK(err == PERCH_OK);
 }
@@ -248,28 +264,22 @@ static void book(struct plan *plan, struct sender *operators, size_t count)
 	}
 }
 
-/* ---- blocks that leave the state as it is ---- */
-
-static void send_ballast(struct sender *sender)
+/* Book windows that end as closely together as the pads allow: each second, one
+ * on each pad. */
+static void book_ending(uint64_t pads, uint64_t windows, int64_t begin,
+	struct sender *operators, size_t count)
 {
-	static const uint8_t sealed[384];
-	static const struct perch_hash commitment;
-	struct perch_reserve nowhere = {
-		.port = "nowhere",
-		.pad = "a",
-		.commitment = &commitment,
-		.sealed = {sealed, sizeof(sealed)},
-	};
+	for (uint64_t i = 0; i < windows; i++) {
+		struct pad_name room;
+		struct perch_reserve reserve = window_at(&room, i % pads, NULL,
+			begin + (int64_t)(i / pads) * WINDOW_MS_MIN,
+			WINDOW_MS_MIN);
 
-	finish(sender);
-	for (int i = 0; i < BALLAST_OPS; i++) {
-		enum perch_err err = perch_tx_reserve(&tx, &nowhere);
+		enum perch_err err = perch_tx_reserve(&tx, &reserve);
 		CHECK(err == PERCH_OK);
+		if (tx.op_count == PERCH_OPS_MAX || i + 1 == windows)
+			send_tx(&operators[i / PERCH_OPS_MAX % count]);
 	}
-	/* The replay cache holds a transaction until this time. */
-	tx.valid_until = perch_now() + 15000;
-	sender->wants_refusal = true;
-	send_tx(sender);
 }
 
 int main(int argc, char **argv)
@@ -277,7 +287,7 @@ int main(int argc, char **argv)
 	static struct sender authority, operators[WALLETS_MAX];
 	struct options given = {
 		.program = "perch-fill",
-		.doc = "Fill a network with ports, flights and old blocks.",
+		.doc = "Fill a network with ports, operators and flights.",
 		.settings = settings,
 	};
 
@@ -285,10 +295,10 @@ int main(int argc, char **argv)
 	const char *directory = options_text(&given, "network");
 	size_t count = options_number(&given, "wallets", 1, WALLETS_MAX);
 	unsigned ports = (unsigned)options_number(&given, "ports", 2, 1 << 20);
-	uint64_t ballast = options_number(&given, "ballast", 0, UINT32_MAX);
 	struct plan plan = {.pads = (uint64_t)ports * PADS};
 	uint64_t most = 2 * plan.pads * ROUNDS_MAX;
 	plan.flights = options_number(&given, "reservations", 0, most) / 2;
+	has_prices = options_flag(&given, "prices");
 	limits_set();
 
 	perch_tx_start(&tx, PERCH_ALL);
@@ -307,8 +317,9 @@ int main(int argc, char **argv)
 	}
 	if (plan.flights > 0)
 		book(&plan, operators, count);
-	for (uint64_t i = 0; i < ballast; i++)
-		send_ballast(&operators[i % count]);
+	book_ending(plan.pads, options_number(&given, "ending", 0, most),
+		(int64_t)options_number(&given, "ending-at", 0, INT64_MAX),
+		operators, count);
 	for (size_t i = 0; i < count; i++) {
 		finish(&operators[i]);
 		perch_close(&operators[i].client);

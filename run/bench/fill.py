@@ -20,10 +20,11 @@ def main():
     for name, default, text in (
             ("nodes", 1, "voters"), ("ports", 1000, "ports with 4 pads"),
             ("reservations", 100000, "live reservations"),
-            ("operators", 0, "operators without reservations, beside 64 with"),
-            ("ballast", 0, "refused transactions of 29 kB, to grow the log")):
+            ("operators", 0, "operators without reservations, beside 64 with")):
         parser.add_argument("--" + name, type=int, default=default, metavar="N",
                             help="%s (%d)" % (text, default))
+    parser.add_argument("--prices", action="store_true",
+                        help="give the ports a price")
     parser.add_argument("--node-options", default="", metavar="WORDS",
                         help="such as '--keep-blocks 500'")
     options = parser.parse_args()
@@ -36,7 +37,7 @@ def main():
                          nodes=options.nodes, ports=min(20, options.ports),
                          limits=genesis.LIMITS_MAX) as cluster:
         cluster.fill("--reservations", options.reservations, "--operators",
-                     options.operators, "--ballast", options.ballast,
+                     options.operators, *["--prices"] * options.prices,
                      ports=options.ports)
         cluster.settle()
         print("These commands start the nodes again:")

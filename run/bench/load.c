@@ -55,6 +55,7 @@ static struct setting settings[] = {
 	{"ports", "N", "ports of the genesis (20)", "20"},
 	{"pads", "N", "pads of each port (4)", "4"},
 	{"conflicts", NULL, "every third window is taken"},
+	{"pay", NULL, "accept the prices of perch-fill"},
 	{"scatter", NULL,
 		"reserve at distant ports in turn, not at neighbours"},
 	{"prove", NULL, "verify the signatures of each block, as wallets do"},
@@ -69,6 +70,7 @@ static struct setting settings[] = {
 
 static struct {
 	const char *name;
+	bool pays;
 	unsigned pending_max, ports, pads, ops, live, wallets;
 	bool conflicts, fill, proves, scatters;
 	double rate, seconds;
@@ -175,6 +177,11 @@ static void write_reserves(struct load *load, struct perch_tx *tx)
 			.start = start,
 			.end = start + 30000,
 		};
+		if (options.pays) {
+			reserve.price_max = 1000;
+			reserve.hourly_max = 60000;
+			reserve.currency = "JPY";
+		}
 		enum perch_err err = perch_tx_reserve(tx, &reserve);
 		CHECK(err == PERCH_OK);
 	}
@@ -505,6 +512,7 @@ static void read_options(const struct options *given)
 	options.live = (unsigned)options_number(
 		given, "live", txs_min * options.ops, LIVE_MAX);
 
+	options.pays = options_flag(given, "pay");
 	options.scatters = options_flag(given, "scatter");
 	options.proves = options_flag(given, "prove");
 	options.rate = strtod(options_text(given, "rate"), NULL);

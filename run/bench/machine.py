@@ -240,9 +240,12 @@ class Cluster(Running):
         self.nodes[name] = self.spawn(name, self.server(
             "perch-node", name, *self.options, *options))
 
+    def init_node(self, name):
+        output(*self.server("perch-node", name, "init"))
+
     def start(self):
         for name in genesis.write(self.dir, self.first_port, self.network):
-            output(*self.server("perch-node", name, "init"))
+            self.init_node(name)
             self.start_node(name)
 
     def status(self):

@@ -4,10 +4,12 @@
     run/bench/report.py DIR             print the table again
 
 Most rows compare Perch with a limit of the machine, or with another system,
-that the same run has measured. VOID means that a request was lost, or that
-more than 1 % of the operations were refused beside the planned conflicts.
+that the same run has measured. VOID means that a request was lost, that more
+than 1 % of the operations were refused beside the planned conflicts, that a
+load began after its event, or that a new node fetched a half-filled state.
 """
 import glob
+import math
 import os
 import re
 import statistics
@@ -50,13 +52,15 @@ class Results:
         return self.rows["ed25519_verify"][0].get("verifier", "libsodium")
 
     def void(self):
-        """True if something was lost, or too much was refused, in the loads in
-        `used`."""
+        """True if a result in `used` is VOID."""
         for row in (row for name in self.used for row in self.rows[name]):
             refused = row.get("ops_refused", 0)
             ops = row.get("ops_granted", 0) + refused
             planned = ops / 3 if row.get("conflicts") else 0
             if row.get("lost") or abs(refused - planned) > ops / 100 + 8:
+                return True
+            if row.get("is_late") or row.get("fetched_height", 0) < row.get(
+                    "filled_height", 0):
                 return True
         return False
 
@@ -129,13 +133,31 @@ def evaluator_time(query):
 
 
 def events_of_wait(r):
-    return "; runs of %.0f s, in which a node joined in %.0f s" % (
-        r.get("country_wait", "seconds"), r.get("country_wait", "joined_s"))
+    return ("; runs of %.0f s, in which a new node had the whole state after"
+            " %.0f s, and had caught up after %.0f" % tuple(
+                r.get("country_wait", field)
+                for field in ("seconds", "fetched_s", "joined_s")))
+
+
+def backup_size(r):
+    return "; %.1f GB in %.0f s" % (r.get("country_backup", "backup_gb"),
+                                    r.get("country_backup", "backup_s"))
+
+
+def ended(r):
+    return "; %s ended within %.0f s" % (
+        number(r.get("country_ending", "ended")),
+        math.ceil(r.get("country_ending", "ended_s")))
 
 
 def elections(r):
-    return sum(r.all("country_wait", "elections")), "%d with the empty ledger" % (
-        sum(r.all("empty_wait", "elections")))
+    def count(ledger):
+        names = [name for name in (ledger + "_wait", ledger + "_backup",
+                                   ledger + "_ending") if name in r.rows]
+        if not names:
+            raise KeyError(ledger)
+        return sum(sum(r.all(name, "elections")) for name in names)
+    return count("country"), "%d with the empty ledger" % count("empty")
 
 
 def peak(r):
@@ -153,8 +175,9 @@ def port_memory(r):
 
 
 def log_size(r):
-    return "; %.1f GB in %s blocks" % (
-        r.get("long_log", "log_gb"), number(r.get("long_log", "blocks")))
+    return "; %.1f GB in %s blocks, and %.1f GB of index" % (
+        r.get("long_log", "log_gb"), number(r.get("long_log", "blocks")),
+        r.get("long_log", "index_gb"))
 
 
 MS, RATE = ("p50_ms", "ms"), ("per_second", "requests/s")
@@ -200,6 +223,10 @@ TABLES = {
         ("Longest wait of a client meanwhile, against the empty ledger",
          "times", "<= 3", ratio("country_wait", "empty_wait", "max_ms", "ms",
                                 events_of_wait)),
+        ("The same during a backup of the leader", "times", "<= 3",
+         ratio("country_backup", "empty_backup", "max_ms", "ms", backup_size)),
+        ("The same while a day's reservations end together", "times", "<= 3",
+         ratio("country_ending", "empty_ending", "max_ms", "ms", ended)),
         ("Elections meanwhile", "", "<= 0", elections),
         ("Peak of a node's memory", "MB", "<= 800", peak),
         ("Memory of a port without reservations", "kB", "<= 8", port_memory),

@@ -16,9 +16,8 @@
 #include "base/integers.h"
 #include "base/table.h"
 #include "crypto/crypto.h"
-#include "store/database.h"
 
-static const struct database_kind database_kind = {
+const struct database_kind index_database = {
 	.name = "index",
 	.format = "perch-index 7",
 	.if_found = "the next start removes it, and the log rebuilds it",
@@ -586,8 +585,8 @@ static enum err open_index(
 	struct index **out, const char *directory, bool whole, char why[200])
 {
 	struct database *database;
-	enum err err =
-		database_open(&database, &database_kind, directory, whole, why);
+	enum err err = database_open(
+		&database, &index_database, directory, whole, why);
 	if (err)
 		return err == ERR_VERSION ? ERR_DAMAGED : err;
 
@@ -614,7 +613,7 @@ enum err index_open_whole(
 
 enum err index_throw_away(const char *directory, char why[200])
 {
-	return database_destroy(&database_kind, directory, why);
+	return database_destroy(&index_database, directory, why);
 }
 
 void index_close(struct index **closed)

@@ -14,8 +14,11 @@
 #include "base/err.h"
 #include "base/view.h"
 #include "gen/ledger.h"
+#include "store/database.h"
 
 struct index;
+/* For a tool that opens the index with database.h. */
+extern const struct database_kind index_database;
 
 /* Kinds of records, each with the rest of the key -> the value. ~height sorts
  * the newest record first. */

@@ -74,5 +74,23 @@ def the_systems_are_compared():
                for text in missing), "not measured: %s" % missing)
 
 
+def a_small_country_is_measured():
+    missing = measure(["A country"], "country", "--ports", 50, "--reservations",
+                      2000, "--log-gb", 0.01, "--keep-blocks", 100, "--waits", 1)
+    expect(not missing, "not measured: %s" % missing)
+
+
+def a_fetch_of_a_half_filled_state_is_void():
+    for fetched, wanted in ((2000, "VOID"), (4000, "met")):
+        with tempfile.TemporaryDirectory() as directory:
+            with open(directory + "/country-wait.jsonl", "w") as file:
+                json.dump({"name": "country_wait", "filled_height": 3000,
+                           "fetched_height": fetched, "live": 9, "ports": 9,
+                           "peaks_mb": {"voter": 1, "new": 1}}, file)
+            (_, _, _, word, _), = rows_of(directory, "A country")
+        expect(word == wanted, "%s in place of %s" % (word, wanted))
+
+
 if __name__ == "__main__":
-    main(a_target_is_met_by_the_unrounded_median, the_systems_are_compared)
+    main(a_target_is_met_by_the_unrounded_median, the_systems_are_compared,
+         a_small_country_is_measured, a_fetch_of_a_half_filled_state_is_void)
