@@ -8,7 +8,10 @@
 #ifndef PERCH_EVALUATOR_H
 #define PERCH_EVALUATOR_H
 
+#include <sys/queue.h>
+
 #include "archive.h"
+#include "bus/key_map.h"
 #include "client/host.h"
 #include "gen/request.h"
 #include "lacked.h"
@@ -23,7 +26,13 @@
  * between them in memory. */
 enum { SAVE_BLOCKS = 1000 };
 
-struct copy; /* defined in timetable.c */
+/* Timetables that clients read (timetable.c). All zeros: none. */
+struct copies {
+	struct copy *of_client[BUS_CLIENTS_MAX]; /* client % BUS_CLIENTS_MAX */
+	TAILQ_HEAD(, copy) all;                  /* the oldest first */
+	size_t bytes;
+	struct key_map senders; /* the bytes of each key, as a size_t */
+};
 
 /* The newest state, while the archive lacks blocks (present.c). */
 struct present {
@@ -74,8 +83,7 @@ struct evaluator {
 	struct replay *newest; /* state from which queries are answered */
 	unsigned chain_number; /* chain to execute */
 	struct archive *archive;
-	/* Timetables that clients read. Index: client % BUS_CLIENTS_MAX. */
-	struct copy *copies[BUS_CLIENTS_MAX];
+	struct copies copies;
 	/* ERR_ROOT: a block is invalid or needs an upgrade. ERR_RESTORED: the
 	 * nodes have replaced final blocks. Then do nothing more. */
 	enum err alarm;

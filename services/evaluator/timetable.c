@@ -25,6 +25,7 @@ enum {
 };
 
 struct copy {
+	TAILQ_ENTRY(copy) link;
 	uint32_t client; /* number of the connection */
 	struct key sender;
 	time_ms used_at;
@@ -37,48 +38,48 @@ struct copy {
 
 /* ---- storing copies ---- */
 
-static void drop(struct copy **copy)
+static size_t *bytes_of(struct copies *copies, const struct key *sender)
 {
-	free(*copy);
-	*copy = NULL;
+	return key_map_at(&copies->senders, sender->bytes, sizeof(size_t));
 }
 
-static size_t bytes_of(struct copy *const *copies, const struct key *sender)
+static void drop(struct copies *copies, struct copy *copy)
 {
-	size_t sum = 0;
-	for (size_t i = 0; i < BUS_CLIENTS_MAX; i++) {
-		if (copies[i] != NULL &&
-			(sender == NULL ||
-				key_equal(&copies[i]->sender, sender)))
-			sum += copies[i]->room;
-	}
-	return sum;
+	if (copy == NULL)
+		return;
+	copies->of_client[copy->client % BUS_CLIENTS_MAX] = NULL;
+	copies->bytes -= copy->room;
+	*bytes_of(copies, &copy->sender) -= copy->room;
+	TAILQ_REMOVE(&copies->all, copy, link);
+	free(copy);
 }
 
-/* Drop the oldest copy of the key whose copies take the most memory. All
- * clients that are not enrolled count as one. */
-static void make_room(struct copy **copies)
+/* Drop the oldest copy if its time is over, or else the oldest one of the key
+ * whose copies take the most memory. All clients that are not enrolled count as
+ * one. */
+static void make_room(struct copies *copies, time_ms now)
 {
-	struct copy **worst = NULL;
+	struct copy *worst = TAILQ_FIRST(&copies->all), *copy;
 	size_t most = 0;
-	for (size_t i = 0; i < BUS_CLIENTS_MAX; i++) {
-		if (copies[i] == NULL)
-			continue;
-		size_t sum = bytes_of(copies, &copies[i]->sender);
-		if (sum > most || (sum == most && copies[i]->used_at <
-							  (*worst)->used_at)) {
-			worst = &copies[i];
+
+	if (now - worst->used_at > COPY_MS) {
+		drop(copies, worst);
+		return;
+	}
+	TAILQ_FOREACH (copy, &copies->all, link) {
+		size_t sum = *bytes_of(copies, &copy->sender);
+		if (sum > most) {
+			worst = copy;
 			most = sum;
 		}
 	}
-	CHECK(worst != NULL);
-	drop(worst);
+	drop(copies, worst);
 }
 
 static struct copy **place_of(
 	struct evaluator *evaluator, const struct origin *origin)
 {
-	return &evaluator->copies[origin->client % BUS_CLIENTS_MAX];
+	return &evaluator->copies.of_client[origin->client % BUS_CLIENTS_MAX];
 }
 
 /* Return a writer for one more record at the end of the copy. */
@@ -151,14 +152,22 @@ void timetable_copy(struct evaluator *evaluator, const struct query *query,
 	struct copy **place = place_of(evaluator, &query->origin);
 	struct copy *copy =
 		copy_timetable(evaluator->newest->state, port, from);
-	drop(place);
-	while (bytes_of(evaluator->copies, NULL) + copy->room >
-		COPIES_BYTES_MAX)
-		make_room(evaluator->copies);
+	struct copies *copies = &evaluator->copies;
+
 	copy->client = query->origin.client;
 	copy->sender = query->sender;
 	copy->used_at = clock_monotonic();
 	copy->as_of = as_of_newest(evaluator);
+
+	drop(copies, *place);
+	while (copies->bytes > 0 &&
+		copies->bytes + copy->room > COPIES_BYTES_MAX)
+		make_room(copies, copy->used_at);
+	if (copies->bytes == 0)
+		TAILQ_INIT(&copies->all);
+	TAILQ_INSERT_TAIL(&copies->all, copy, link);
+	copies->bytes += copy->room;
+	*bytes_of(copies, &copy->sender) += copy->room;
 	*place = copy;
 }
 
@@ -213,12 +222,15 @@ enum err timetable_answer(struct evaluator *evaluator,
 	if (found.more)
 		copy->next = (time_ms)found.reservations[PAGE_MAX - 1].start;
 	else
-		drop(place);
+		drop(&evaluator->copies, copy);
 	return ERR_OK;
 }
 
 void timetable_close(struct evaluator *evaluator)
 {
-	for (size_t i = 0; i < BUS_CLIENTS_MAX; i++)
-		drop(&evaluator->copies[i]);
+	struct copies *copies = &evaluator->copies;
+
+	while (copies->bytes > 0)
+		drop(copies, TAILQ_FIRST(&copies->all));
+	key_map_free(&copies->senders);
 }

@@ -98,6 +98,8 @@ struct node_chain {
 	/* Queries that wait for a block. Index: client % BUS_CLIENTS_MAX. So
 	 * each connection has a place, and cannot take another one's. */
 	struct next_waiter next_waiters[BUS_CLIENTS_MAX];
+	struct next_waiter *next_list[BUS_CLIENTS_MAX]; /* those in use */
+	size_t next_count;
 	uint64_t next_final; /* final height at the last search for answers */
 	time_ms next_due;   /* time of the next search; INT64_MAX: none waits */
 	time_ms next_pause; /* no answers before this time */

@@ -15,12 +15,15 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 
 #include "base/check.h"
 #include "bus/internal.h"
 
 /* A connection, and whether it is open. */
 struct accepted_client {
+	LIST_ENTRY(accepted_client) link;
+	int fd;
 	bool is_open;
 	bool has_sent; /* a message came, so its handshake has ended */
 	struct handshake handshake;
@@ -33,7 +36,9 @@ struct accepted {
 	bool failed;     /* the last event was a failed handshake */
 	uint64_t update; /* number of calls of accepted_update */
 	size_t count;
-	struct accepted_client *clients; /* index: the file descriptor */
+	struct accepted_client **by_fd; /* `count` pointers, or NULL */
+	/* The descriptors of a few peers lie among those of many clients. */
+	LIST_HEAD(, accepted_client) clients;
 };
 
 void accepted_watch(struct bus_socket *server)
@@ -48,37 +53,56 @@ void accepted_watch(struct bus_socket *server)
 	CHECK(server->accepted != NULL);
 }
 
-void accepted_free(struct accepted *accepted)
-{
-	if (accepted != NULL)
-		free(accepted->clients);
-	free(accepted);
-}
-
 /* Return the client with this descriptor, or NULL. */
 static struct accepted_client *client_of(struct accepted *accepted, int fd)
 {
-	return fd >= 0 && (size_t)fd < accepted->count ? &accepted->clients[fd]
+	return fd >= 0 && (size_t)fd < accepted->count ? accepted->by_fd[fd]
 						       : NULL;
 }
 
-static void make_room(struct accepted *accepted, int fd)
+static void forget(struct accepted *accepted, struct accepted_client *client)
 {
-	size_t count = accepted->count;
-
-	if ((size_t)fd < count)
-		return;
-	accepted->count = 2 * (size_t)fd + 64;
-	accepted->clients = realloc(accepted->clients,
-		accepted->count * sizeof(*accepted->clients));
-	CHECK(accepted->clients != NULL);
-	memset(accepted->clients + count, 0,
-		(accepted->count - count) * sizeof(*accepted->clients));
+	accepted->by_fd[client->fd] = NULL;
+	LIST_REMOVE(client, link);
+	free(client);
 }
 
-static void disconnect(struct accepted_client *client, int fd)
+void accepted_free(struct accepted *accepted)
 {
-	shutdown(fd, SHUT_RDWR);
+	if (accepted == NULL)
+		return;
+	for (size_t fd = 0; fd < accepted->count; fd++)
+		free(accepted->by_fd[fd]);
+	free(accepted->by_fd);
+	free(accepted);
+}
+
+static struct accepted_client *add_client(struct accepted *accepted, int fd)
+{
+	struct accepted_client *client = calloc(1, sizeof(*client));
+	size_t count = accepted->count;
+
+	if ((size_t)fd >= count) {
+		accepted->count = 2 * (size_t)fd + 64;
+		accepted->by_fd = reallocarray(
+			accepted->by_fd, accepted->count, sizeof(client));
+		CHECK(accepted->by_fd != NULL);
+		memset(accepted->by_fd + count, 0,
+			(accepted->count - count) * sizeof(client));
+	}
+	if (accepted->by_fd[fd] != NULL)
+		forget(accepted, accepted->by_fd[fd]);
+
+	CHECK(client != NULL);
+	client->fd = fd;
+	client->update = accepted->update;
+	LIST_INSERT_HEAD(&accepted->clients, client, link);
+	return accepted->by_fd[fd] = client;
+}
+
+static void disconnect(struct accepted_client *client)
+{
+	shutdown(client->fd, SHUT_RDWR);
 	client->is_open = false;
 }
 
@@ -88,22 +112,20 @@ static void disconnect(struct accepted_client *client, int fd)
 static void limit_pending(struct accepted *accepted, time_ms now)
 {
 	struct handshake handshakes[ACCEPTED_PENDING_MAX + 1];
-	int fds[ACCEPTED_PENDING_MAX + 1];
+	struct accepted_client *pending[ACCEPTED_PENDING_MAX + 1], *client;
 	size_t count = 0;
 
-	for (size_t fd = 0; fd < accepted->count; fd++) {
-		const struct accepted_client *client = &accepted->clients[fd];
+	LIST_FOREACH (client, &accepted->clients, link) {
 		if (!client->is_open || client->has_sent ||
 			now >= client->handshake.since + PEER_HANDSHAKE_MS)
 			continue;
 		CHECK(count <= ACCEPTED_PENDING_MAX);
 		handshakes[count] = client->handshake;
-		fds[count++] = (int)fd;
+		pending[count++] = client;
 	}
 	if (count <= ACCEPTED_PENDING_MAX)
 		return;
-	int fd = fds[handshake_limiter_choose(handshakes, count)];
-	disconnect(&accepted->clients[fd], fd);
+	disconnect(pending[handshake_limiter_choose(handshakes, count)]);
 }
 
 /* Store the client's address now: the proxy has it only while the client is
@@ -114,9 +136,7 @@ static void on_accepted(struct bus_socket *server, int fd, time_ms now)
 	union socket_address from;
 	socklen_t size = sizeof(from);
 
-	make_room(accepted, fd);
-	struct accepted_client *client = &accepted->clients[fd];
-	*client = (struct accepted_client){.update = accepted->update};
+	struct accepted_client *client = add_client(accepted, fd);
 	/* The descriptor may be any other socket by now. */
 	if (getpeername(fd, &from.any, &size) != 0 ||
 		(from.any.sa_family != AF_INET &&
@@ -134,7 +154,7 @@ static void on_accepted(struct bus_socket *server, int fd, time_ms now)
 		    client->address, now))
 		limit_pending(accepted, now);
 	else
-		disconnect(client, fd);
+		disconnect(client);
 }
 
 /* ---- events ---- */
@@ -146,11 +166,11 @@ static void on_end(struct bus_socket *server, int fd)
 
 	if (client == NULL)
 		return;
-	client->is_open = false;
 	if (accepted->failed && !ip_is_any(client->address) &&
 		client->update != accepted->update)
 		failures_add(&server->bus->failures, client->address,
 			FAILURE_SERVER_KEY);
+	forget(accepted, client);
 }
 
 void accepted_update(struct bus_socket *server)
@@ -173,9 +193,9 @@ void accepted_update(struct bus_socket *server)
 /* ---- messages ---- */
 
 static void refuse_frames(
-	struct bus_socket *server, struct accepted_client *client, int fd)
+	struct bus_socket *server, struct accepted_client *client)
 {
-	disconnect(client, fd);
+	disconnect(client);
 	failures_add(&server->bus->failures, client->address, FAILURE_FRAMES);
 }
 
@@ -189,18 +209,18 @@ void accepted_received(struct bus_socket *server, int fd, bool has_several)
 	client->has_sent = true;
 	client->unread.is_read = true;
 	if (has_several && client->is_open)
-		refuse_frames(server, client, fd);
+		refuse_frames(server, client);
 }
 
 bool accepted_limit(struct bus_socket *server)
 {
 	struct accepted *accepted = server->accepted;
+	struct accepted_client *client;
 	bool is_long = false;
 
-	for (size_t fd = 0; fd < accepted->count; fd++) {
-		struct accepted_client *client = &accepted->clients[fd];
-		if (client->is_open && unread_look(&client->unread, (int)fd))
-			refuse_frames(server, client, (int)fd);
+	LIST_FOREACH (client, &accepted->clients, link) {
+		if (client->is_open && unread_look(&client->unread, client->fd))
+			refuse_frames(server, client);
 		is_long |= client->is_open && unread_is_long(&client->unread);
 	}
 	return is_long;

@@ -129,6 +129,7 @@ void bus_close(struct bus **bus)
 	names_close(&closed->names);
 	proxy_close(&closed->proxy);
 	key_table_free(&closed->keys);
+	handshake_limiter_free(&closed->limiter);
 	explicit_bzero(&closed->curve, sizeof(closed->curve));
 	free(closed);
 }

@@ -117,7 +117,9 @@ struct bus_traffic bus_link_traffic(const struct bus_socket *socket);
 enum { BUS_FRAME_MAX = 65536, BUS_FRAMES_MAX = 4 };
 
 /* Maximum of connections to the BUS_REQUEST_SERVER and BUS_PUBLISH sockets. */
-enum { BUS_CLIENTS_MAX = 1024 };
+enum { BUS_CLIENTS_MAX = 65536 };
+/* A process whose limit of open files is below this takes fewer. */
+enum { BUS_DESCRIPTORS = 4 * BUS_CLIENTS_MAX };
 
 struct bus_message {
 	/* Authenticated sender. On a server socket: the client, if bus_add_key

@@ -12,6 +12,8 @@ static const char *const texts[] = {
 			   "connected; it tries again",
 	[FAILURE_CONNECTIONS] = "its key has too many connections. Let its "
 				"program keep one",
+	[FAILURE_FULL] = "this server has no place for more connections; "
+			 "raise its LimitNOFILE to 262144, or add a server",
 	[FAILURE_FRAMES] = "it sends messages of many frames, as no node does. "
 			   "If it is a node of this network, replace it",
 };

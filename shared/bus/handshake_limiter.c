@@ -9,16 +9,45 @@ enum {
 	/* A provider with more than this part of the places loses one first.
 	 * Registries give out up to a /29, which is eight of them. */
 	PROVIDER_SHARE = 16,
+	RUSH_TRIES = 16,
 };
+
+/* An address from which a key was let in. */
+struct known_address {
+	struct ip subnet;
+	time_ms at; /* 0: free */
+};
+
+static struct key subnet_key(struct ip subnet)
+{
+	struct key key = {{0}};
+
+	memcpy(key.bytes, subnet.bytes, sizeof(subnet.bytes));
+	return key;
+}
 
 static bool is_known(const struct handshake_limiter *limiter, struct ip subnet)
 {
-	for (size_t i = 0; i < HANDSHAKE_ADDRESSES_MAX; i++) {
-		if (limiter->known[i].at != 0 &&
-			ip_equal(limiter->known[i].subnet, subnet))
-			return true;
-	}
-	return false;
+	struct key key = subnet_key(subnet);
+
+	return key_map_find(&limiter->known, key.bytes) != NULL;
+}
+
+static void count_known(
+	struct handshake_limiter *limiter, struct ip subnet, int change)
+{
+	struct key key = subnet_key(subnet);
+	int *count = key_map_at(&limiter->known, key.bytes, sizeof(*count));
+
+	*count += change;
+	if (*count == 0)
+		key_map_remove(&limiter->known, key.bytes);
+}
+
+void handshake_limiter_free(struct handshake_limiter *limiter)
+{
+	key_map_free(&limiter->keys);
+	key_map_free(&limiter->known);
 }
 
 /* Return the account of a network. A new one replaces the one that has been
@@ -95,26 +124,23 @@ void handshake_limiter_let_in(struct handshake_limiter *limiter,
 	struct ip address, const struct key *key, time_ms now)
 {
 	const struct ip subnet = ip_network(address, IP_SUBNET);
-	size_t same = 0, oldest = 0, own = 0;
+	struct known_address *own = key_map_at(&limiter->keys, key->bytes,
+		HANDSHAKE_PER_KEY_MAX * sizeof(*own));
+	struct known_address *oldest = own;
 
-	for (size_t i = 0; i < HANDSHAKE_ADDRESSES_MAX; i++) {
-		if (limiter->known[i].at < limiter->known[oldest].at)
-			oldest = i;
-		if (limiter->known[i].at == 0 ||
-			!key_equal(&limiter->known[i].key, key))
-			continue;
-		if (ip_equal(limiter->known[i].subnet, subnet)) {
-			limiter->known[i].at = now;
+	for (size_t i = 0; i < HANDSHAKE_PER_KEY_MAX; i++) {
+		if (own[i].at != 0 && ip_equal(own[i].subnet, subnet)) {
+			own[i].at = now;
 			return;
 		}
-		if (same++ == 0 ||
-			limiter->known[i].at < limiter->known[own].at)
-			own = i;
+		if (own[i].at < oldest->at)
+			oldest = &own[i];
 	}
-	size_t at = same == HANDSHAKE_PER_KEY_MAX ? own : oldest;
-	limiter->known[at].key = *key;
-	limiter->known[at].subnet = subnet;
-	limiter->known[at].at = now;
+
+	if (oldest->at != 0)
+		count_known(limiter, oldest->subnet, -1);
+	count_known(limiter, subnet, 1);
+	*oldest = (struct known_address){subnet, now};
 }
 
 /* ---- choose a connection that loses its place ---- */
@@ -218,6 +244,43 @@ size_t handshake_limiter_choose(const struct handshake *list, size_t count)
 			first = shortlist.items[i];
 	}
 	return (size_t)(first - list);
+}
+
+/* True if nothing but its age speaks against `chosen`. */
+static bool is_equal(
+	const struct handshake *chosen, const struct handshake *fresh)
+{
+	if (fresh->is_known && !chosen->is_known)
+		return false;
+
+	/* The flood of its provider may be why it was chosen. */
+	if (!ip_is_v4(chosen->address) &&
+		!ip_equal(network_of(chosen, PROVIDER),
+			network_of(fresh, PROVIDER)))
+		return false;
+
+	/* A client in a rush has tried a few times, with its sockets. */
+	for (enum ip_level level = IP_SITE; level <= IP_SUBNET; level++) {
+		if (chosen->recent[level] > fresh->recent[level] + RUSH_TRIES)
+			return false;
+	}
+	return true;
+}
+
+size_t handshake_limiter_choose_or_wait(
+	const struct handshake *list, size_t count)
+{
+	const struct handshake *fresh = &list[count - 1];
+	const size_t spared = HANDSHAKE_SPARED_OLDEST;
+	size_t chosen = handshake_limiter_choose(list, count);
+
+	CHECK(count > spared);
+	if (chosen < spared && is_equal(&list[chosen], fresh))
+		chosen = spared + handshake_limiter_choose(
+					  list + spared, count - spared);
+
+	bool is_young = fresh->since - list[chosen].since < HANDSHAKE_SPARED_MS;
+	return is_young && is_equal(&list[chosen], fresh) ? count - 1 : chosen;
 }
 
 size_t handshake_limiter_choose_admitted(

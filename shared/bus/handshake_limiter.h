@@ -16,7 +16,7 @@
 
 #include <stdint.h>
 
-#include "base/view.h"
+#include "bus/key_map.h"
 #include "clock/clock.h"
 #include "inet/ip.h"
 
@@ -36,6 +36,10 @@ enum {
 	/* The number of recent connections halves in this time, which is as
 	 * long as a handshake may take. */
 	HANDSHAKE_HALVED_MS = 10000,
+	/* Against an equal connection, a handshake keeps its place for so long,
+	 * and so many of the oldest keep it until their end. */
+	HANDSHAKE_SPARED_MS = 300,
+	HANDSHAKE_SPARED_OLDEST = 32,
 	HANDSHAKE_CHOICE_MAX = 128 + 1, /* connections to choose one from */
 };
 
@@ -63,13 +67,11 @@ struct handshake_limiter {
 	 * address is in the table of IP_SITE only. */
 	struct handshake_rate rates[IP_LEVELS][HANDSHAKE_ADDRESSES_MAX];
 	time_ms all_used_until;
-	struct {
-		struct key key;
-		struct ip subnet;
-		time_ms at; /* 0: free */
-	} known[HANDSHAKE_ADDRESSES_MAX];
+	struct key_map keys;  /* the known addresses of each enrolled key */
+	struct key_map known; /* the number of keys of each known address */
 };
 
+void handshake_limiter_free(struct handshake_limiter *limiter);
 /* Count a new connection. Return false if its address connects too often. */
 bool handshake_limiter_add(struct handshake_limiter *limiter,
 	struct handshake *out, struct ip address, time_ms now);
@@ -82,9 +84,15 @@ void handshake_limiter_let_in(struct handshake_limiter *limiter,
  * fullest /32, if that has over a sixteenth of the places. Known addresses lose
  * none as long as they have at most half of the places. */
 size_t handshake_limiter_choose(const struct handshake *list, size_t count);
-/* The same for connections whose handshake has ended: the newest of the address
- * that has the most. With IPv6, the /32 is chosen first, then the /48, the /56
- * and the /64. Between equals, the newest connection goes. */
+/* The same for a list in order of age, whose last connection is new. If
+ * that one is chosen, it is to wait for a free place. After a server's restart,
+ * thousands of clients come at once. If each took the place of the oldest, no
+ * handshake would have the time to end. */
+size_t handshake_limiter_choose_or_wait(
+	const struct handshake *list, size_t count);
+/* Choose one of the connections whose handshake has ended: the newest of the
+ * address that has the most. With IPv6, the /32 is chosen first, then the /48,
+ * the /56 and the /64. Between equals, the newest connection goes. */
 size_t handshake_limiter_choose_admitted(
 	const struct handshake *list, size_t count);
 

@@ -8,12 +8,11 @@
 #define PERCH_BUS_KEY_TABLE_H
 
 #include "base/err.h"
-#include "base/view.h"
+#include "bus/key_map.h"
 
 /* All zeros: an empty table. */
 struct key_table {
-	void *tree; /* entries by CURVE key, for tsearch(3) */
-	size_t count;
+	struct key_map map;
 };
 
 /* Add a key, unless it is there already. ERR_FULL: there are BUS_KEYS_MAX

@@ -16,6 +16,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -27,10 +28,15 @@ enum {
 	ACCEPTS = 16, /* maximum of clients accepted before other events */
 	TICK_MS = 1000,
 	DEAD_PEER_MS = 10000, /* time until TCP closes a dead connection */
+	PROBE_AFTER_S =
+		30, /* silence until TCP asks whether a client is there */
+	PROBE_EVERY_S = 3,
 	UNSENT_UNKNOWN = 131072,
+	TICK_SLOTS = 1024, /* slots that are ticked while all others wait */
 
-	INDEX_BITS = 10,
-	GENERATION_MAX = (1 << (24 - INDEX_BITS)) - 2,
+	/* A client has its own socket, ours to libzmq, and libzmq's. */
+	CLIENT_DESCRIPTORS = 3,
+	PLACES_MIN = 16,
 };
 
 static void lock(struct proxy *proxy)
@@ -52,34 +58,52 @@ static void wake(struct proxy *proxy)
 
 /* ---- accept new connections ---- */
 
-/* Return a free slot for a client, or NULL. If no slot is free, or too many
- * clients are not authenticated yet, one of those loses its place. That can be
- * the new one. */
-static struct client *free_client_slot(
-	struct proxy *proxy, const struct handshake *handshake)
+/* Return how many clients are admitted. A node stops if it cannot open a file,
+ * so they leave it a quarter of the descriptors. */
+static size_t count_places(void)
 {
-	struct client *pending[PROXY_PENDING_MAX], *free = NULL;
-	struct handshake handshakes[PROXY_PENDING_MAX + 1];
-	size_t count = 0;
+	struct rlimit limit;
 
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
-		struct client *client = &proxy->clients[i];
-		if (client->id == 0) {
-			free = client;
-		} else if (client->standing == PENDING) {
-			CHECK(count < PROXY_PENDING_MAX);
-			handshakes[count] = client->handshake;
-			pending[count++] = client;
-		}
+	CHECK(getrlimit(RLIMIT_NOFILE, &limit) == 0);
+	size_t count = limit.rlim_cur < BUS_DESCRIPTORS
+			       ? limit.rlim_cur / (CLIENT_DESCRIPTORS + 1)
+			       : PROXY_CLIENTS_MAX;
+	return count < PLACES_MIN + PROXY_PENDING_MAX
+		       ? PLACES_MIN
+		       : count - PROXY_PENDING_MAX;
+}
+
+/* Copy the handshakes of a list's clients, and then that of a new one. */
+static void gather(struct client **clients, struct handshake *handshakes,
+	struct client_list *list, const struct handshake *fresh)
+{
+	struct client *client;
+
+	TAILQ_FOREACH (client, &list->clients, link) {
+		*clients++ = client;
+		*handshakes++ = client->handshake;
 	}
-	if (free != NULL && count < PROXY_PENDING_MAX)
-		return free;
-	handshakes[count] = *handshake;
-	size_t chosen = handshake_limiter_choose(handshakes, count + 1);
-	if (chosen == count)
-		return NULL;
-	client_close(proxy, pending[chosen]);
-	return pending[chosen];
+	*handshakes = *fresh;
+}
+
+/* If too many clients are not authenticated yet, one of them may lose its
+ * place. Return the standing of the new one. */
+static enum standing find_pending_place(
+	struct proxy *proxy, const struct handshake *fresh)
+{
+	struct client *others[PROXY_PENDING_MAX];
+	struct handshake handshakes[PROXY_PENDING_MAX + 1];
+
+	if (proxy->lists[PENDING].count < PROXY_PENDING_MAX)
+		return PENDING;
+
+	gather(others, handshakes, &proxy->lists[PENDING], fresh);
+	size_t chosen = handshake_limiter_choose_or_wait(
+		handshakes, PROXY_PENDING_MAX + 1);
+	if (chosen == PROXY_PENDING_MAX)
+		return WAITING;
+	client_close(proxy, others[chosen]);
+	return PENDING;
 }
 
 /* Connect to libzmq from the loopback address 127.x.y.z that encodes this
@@ -112,33 +136,79 @@ static void epoll_add(struct proxy *proxy, int fd, uint64_t data)
 	CHECK(epoll_ctl(proxy->epoll, EPOLL_CTL_ADD, fd, &event) == 0);
 }
 
-static void add_client(struct proxy *proxy, struct client *client, int fd,
-	uint16_t inner, const struct handshake *handshake)
+static void set_client_options(int fd)
 {
-	proxy->generation = proxy->generation % GENERATION_MAX + 1;
-	uint32_t id = proxy->generation << INDEX_BITS |
-		      (uint32_t)(client - proxy->clients);
-	int fds[2] = {fd, connect_inner(id, inner)};
-	int one = 1, timeout = DEAD_PEER_MS;
+	static const struct {
+		int level, name, value;
+	} options[] = {
+		{IPPROTO_TCP, TCP_NODELAY, 1},
+		{IPPROTO_TCP, TCP_USER_TIMEOUT, DEAD_PEER_MS},
+		{IPPROTO_TCP, TCP_KEEPIDLE, PROBE_AFTER_S},
+		{IPPROTO_TCP, TCP_KEEPINTVL, PROBE_EVERY_S},
+		{SOL_SOCKET, SO_KEEPALIVE, 1},
+	};
 
-	if (fds[INNER] < 0) {
+	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
+		setsockopt(fd, options[i].level, options[i].name,
+			&options[i].value, sizeof(int));
+}
+
+/* Connect a WAITING client to libzmq. */
+static void begin_handshake(struct proxy *proxy, struct client *client)
+{
+	struct tally *tally = client_tally(proxy, client);
+
+	client->fds[INNER] = connect_inner(client->id, client->inner);
+	if (client->fds[INNER] < 0) {
+		client_close(proxy, client);
+		return;
+	}
+	client->handshake.since = clock_monotonic();
+	client->reset_at = 0;
+	client_set_standing(proxy, client, PENDING);
+
+	set_client_options(client->fds[CLIENT]);
+	for (enum side side = CLIENT; side <= INNER; side++) {
+		client->watched[side] = EPOLLIN;
+		epoll_add(proxy, client->fds[side],
+			(uint64_t)side << 32 | client->id);
+	}
+	atomic_store(&tally->received, 0);
+	atomic_store(&tally->wake_at, UINT64_MAX);
+	atomic_store(&tally->id, client->id);
+}
+
+/* A client that is refused comes again five times a second, so it is cheaper to
+ * let it wait. It waits in a place that nobody else needs. */
+static void add_client(struct proxy *proxy, int fd, uint16_t inner,
+	const struct handshake *handshake)
+{
+	enum standing standing = find_pending_place(proxy, handshake);
+	bool is_full = proxy->count >= proxy->places + PROXY_PENDING_MAX;
+
+	if (standing == WAITING && is_full) {
 		close(fd);
 		return;
 	}
-	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-	setsockopt(
-		fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout, sizeof(timeout));
-	*client = (struct client){.id = id, .handshake = *handshake};
-	for (enum side side = CLIENT; side <= INNER; side++) {
-		client->fds[side] = fds[side];
-		client->watched[side] = EPOLLIN;
-		epoll_add(proxy, fds[side], (uint64_t)side << 32 | id);
-	}
-	struct tally *tally = client_tally(proxy, client);
-	atomic_store(&tally->received, 0);
-	atomic_store(&tally->wake_at, UINT64_MAX);
-	atomic_store(&tally->id, id);
-	proxy->count++;
+	if (is_full)
+		client_close(
+			proxy, TAILQ_FIRST(&proxy->lists[WAITING].clients));
+
+	struct client *client = client_new(proxy);
+	client->fds[CLIENT] = fd;
+	client->inner = inner;
+	client->handshake = *handshake;
+	client->reset_at = handshake->since + WAITING_MS;
+	if (standing == PENDING)
+		begin_handshake(proxy, client);
+}
+
+static void serve_waiting(struct proxy *proxy)
+{
+	while (proxy->lists[WAITING].count > 0 &&
+		proxy->lists[PENDING].count < PROXY_PENDING_MAX)
+		begin_handshake(
+			proxy, TAILQ_FIRST(&proxy->lists[WAITING].clients));
 }
 
 static const char too_often[] =
@@ -165,29 +235,31 @@ static void accept_clients(struct proxy *proxy, struct listener *listener)
 
 		struct ip address = socket_address_ip(&from.any);
 		struct handshake handshake;
-		struct client *client = NULL;
-		if (handshake_limiter_add(&proxy->limiter, &handshake, address,
-			    clock_monotonic()))
-			client = free_client_slot(proxy, &handshake);
-		else
+		if (!handshake_limiter_add(&proxy->limiter, &handshake, address,
+			    clock_monotonic())) {
 			proxy_add_notice(proxy, address, too_often);
-
-		if (client == NULL)
 			close(fd);
-		else
-			add_client(
-				proxy, client, fd, listener->inner, &handshake);
+		} else {
+			add_client(proxy, fd, listener->inner, &handshake);
+		}
 	}
 }
 
 /* ---- the proxy's thread ---- */
 
+/* Each client is ticked once in TICK_MS. Many clients are ticked in parts. */
 static void tick(struct proxy *proxy, time_ms now)
 {
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
+	size_t parts = proxy->slots_used / TICK_SLOTS + 1;
+	size_t first = proxy->tick_next, end = first + TICK_SLOTS;
+
+	for (size_t i = first; i < end && i < proxy->slots_used; i++) {
 		if (proxy->clients[i].id != 0)
 			client_tick(proxy, &proxy->clients[i], now);
 	}
+	proxy->tick_next = end > proxy->slots_used ? 0 : end;
+	proxy->tick_at = now + TICK_MS / (time_ms)parts;
+
 	for (size_t i = 0; i < PROXY_LISTENERS_MAX; i++) {
 		struct listener *listener = &proxy->listeners[i];
 		if (listener->fd >= 0 && listener->paused)
@@ -204,10 +276,10 @@ static void on_wake(struct proxy *proxy)
 	ssize_t size = read(proxy->wake, &count, sizeof(count));
 
 	CHECK(size == sizeof(count) || errno == EAGAIN);
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
-		struct client *client = &proxy->clients[i];
-		if (client->id != 0 && (client->watched[CLIENT] & EPOLLIN) == 0)
-			client_update_events(proxy, client);
+	for (struct client *client = TAILQ_FIRST(&proxy->held), *next;
+		client != NULL; client = next) {
+		next = TAILQ_NEXT(client, held_link);
+		client_update_events(proxy, client);
 	}
 }
 
@@ -237,19 +309,20 @@ static void *run(void *argument)
 {
 	struct proxy *proxy = argument;
 	struct epoll_event events[EVENTS];
+	int wait_ms = TICK_MS;
 	bool stop = false;
 
 	while (!stop) {
-		int count = epoll_wait(proxy->epoll, events, EVENTS, TICK_MS);
+		int count = epoll_wait(proxy->epoll, events, EVENTS, wait_ms);
 		CHECK(count >= 0 || errno == EINTR);
 		lock(proxy);
 		for (int i = 0; i < count; i++)
 			on_event(proxy, &events[i]);
+		serve_waiting(proxy);
 		time_ms now = clock_monotonic();
-		if (now >= proxy->tick_at) {
-			proxy->tick_at = now + TICK_MS;
+		if (now >= proxy->tick_at)
 			tick(proxy, now);
-		}
+		wait_ms = (int)(proxy->tick_at - now);
 		stop = proxy->closing &&
 		       (proxy->count == 0 || now >= proxy->close_at);
 		unlock(proxy);
@@ -275,6 +348,12 @@ struct proxy *proxy_open(void)
 	}
 	for (size_t i = 0; i < PROXY_LISTENERS_MAX; i++)
 		proxy->listeners[i].fd = -1;
+	for (size_t i = 0; i < STANDINGS; i++)
+		TAILQ_INIT(&proxy->lists[i].clients);
+	TAILQ_INIT(&proxy->free.clients);
+	TAILQ_INIT(&proxy->held);
+	proxy->places = count_places();
+
 	epoll_add(proxy, proxy->wake, (uint64_t)WAKE << 32);
 	CHECK(pthread_mutex_init(&proxy->lock, NULL) == 0);
 	/* Another thread handles signals: the new thread inherits a mask that
@@ -301,10 +380,12 @@ void proxy_close(struct proxy **proxy)
 	unlock(closed);
 	wake(closed);
 	CHECK(pthread_join(closed->thread, NULL) == 0);
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
+	for (size_t i = 0; i < closed->slots_used; i++) {
 		if (closed->clients[i].id != 0)
 			client_close(closed, &closed->clients[i]);
 	}
+	key_map_free(&closed->connections);
+	handshake_limiter_free(&closed->limiter);
 	pthread_mutex_destroy(&closed->lock);
 	close(closed->epoll);
 	close(closed->wake);
@@ -351,38 +432,18 @@ uint32_t proxy_client_id(const char *address)
 	return ntohl(in.s_addr) & 0xffffff;
 }
 
-static bool has_place_for_key(const struct proxy *proxy, const struct key *key)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
-		const struct client *client = &proxy->clients[i];
-		count += client->id != 0 && client->standing == ENROLLED &&
-			 key_equal(&client->key, key);
-	}
-	return count < PROXY_PER_KEY_MAX;
-}
-
 /* Find a place for a client without an enrolled key. If none is free, take one
  * from an address that has at least two more than this client's. */
 static bool find_unknown_place(struct proxy *proxy, const struct client *fresh)
 {
 	struct client *others[PROXY_UNKNOWN_MAX];
 	struct handshake handshakes[PROXY_UNKNOWN_MAX + 1];
-	size_t count = 0;
+	const size_t count = proxy->lists[UNKNOWN].count;
 
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
-		struct client *client = &proxy->clients[i];
-		if (client->id == 0 || client->standing != UNKNOWN)
-			continue;
-		CHECK(count < PROXY_UNKNOWN_MAX);
-		handshakes[count] = client->handshake;
-		others[count++] = client;
-	}
 	if (count < PROXY_UNKNOWN_MAX)
 		return true;
 
-	handshakes[count] = fresh->handshake;
+	gather(others, handshakes, &proxy->lists[UNKNOWN], &fresh->handshake);
 	handshakes[count].since = INT64_MAX; /* the newest loses a tie */
 	size_t chosen =
 		handshake_limiter_choose_admitted(handshakes, count + 1);
@@ -394,21 +455,37 @@ static bool find_unknown_place(struct proxy *proxy, const struct client *fresh)
 	return true;
 }
 
+/* Errors: see proxy_admit. */
+static enum err find_place(
+	struct proxy *proxy, const struct client *client, const struct key *key)
+{
+	const size_t *own =
+		key == NULL ? NULL
+			    : key_map_find(&proxy->connections, key->bytes);
+	size_t admitted =
+		proxy->lists[UNKNOWN].count + proxy->lists[ENROLLED].count;
+	bool has_few =
+		key != NULL && (own == NULL || *own < PROXY_PER_KEY_LEAST);
+
+	if (admitted >= proxy->places - (has_few ? 0 : proxy->places / 8))
+		return ERR_BUSY;
+	if (key == NULL)
+		return find_unknown_place(proxy, client) ? ERR_OK : ERR_FULL;
+	return own == NULL || *own < PROXY_PER_KEY_MAX ? ERR_OK : ERR_FULL;
+}
+
 enum err proxy_admit(struct proxy *proxy, uint32_t id, const struct key *key)
 {
 	const int unsent_max = UNSENT_UNKNOWN;
-	enum err err = ERR_OK;
+	enum err err;
 
 	lock(proxy);
 	struct client *client = client_find(proxy, id);
 	if (client == NULL || client->standing != PENDING) {
 		err = ERR_NOT_FOUND;
-	} else if (key == NULL ? !find_unknown_place(proxy, client)
-			       : !has_place_for_key(proxy, key)) {
-		err = ERR_FULL;
+	} else if ((err = find_place(proxy, client, key)) != ERR_OK) {
 		client->reset_at = clock_monotonic() + REFUSED_MS;
 	} else {
-		client->standing = key == NULL ? UNKNOWN : ENROLLED;
 		if (key != NULL) {
 			client->key = *key;
 			handshake_limiter_let_in(&proxy->limiter,
@@ -418,6 +495,9 @@ enum err proxy_admit(struct proxy *proxy, uint32_t id, const struct key *key)
 			setsockopt(client->fds[CLIENT], SOL_SOCKET, SO_SNDBUF,
 				&unsent_max, sizeof(unsent_max));
 		}
+		/* The answer wakes the proxy, which fills the free place. */
+		client_set_standing(
+			proxy, client, key == NULL ? UNKNOWN : ENROLLED);
 	}
 	unlock(proxy);
 	return err;

@@ -26,6 +26,9 @@ enum {
 	PROXY_PENDING_MAX = 96, /* maximum of unauthenticated connections */
 	PROXY_UNKNOWN_MAX = 128,
 	PROXY_PER_KEY_MAX = 64, /* maximum of connections of one enrolled key */
+	/* The last eighth of the places is for enrolled keys that have fewer
+	 * connections than this. */
+	PROXY_PER_KEY_LEAST = 2,
 
 	/* Limits for the bytes of one connection that wait in libzmq. Without
 	 * an enrolled key: above the largest request; with one: above the
@@ -68,7 +71,8 @@ size_t proxy_client_index(uint32_t id); /* index of the client's slot */
 /* Set the key that CURVE has authenticated for a connection (NULL: it is not
  * enrolled). ERR_NOT_FOUND: there is no such connection. ERR_FULL: too many
  * connections have this key, or have no enrolled key and no other address has
- * more than its share of those. Then the proxy resets this one a second later,
+ * more than its share of those. ERR_BUSY: the server has no place for it. After
+ * these two, the proxy resets this one a second later,
  * and the client tries again. */
 MUST_CHECK enum err proxy_admit(
 	struct proxy *proxy, uint32_t id, const struct key *key);

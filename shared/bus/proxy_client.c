@@ -12,7 +12,10 @@
 #include "clock/clock.h"
 
 enum {
-	SLOW_UNREAD = 131072, /* a client with more unread bytes is slow */
+	GENERATION_MAX = (1 << 24) / PROXY_CLIENTS_MAX - 2,
+	/* A slot rests while so many others are used. So an id comes again only
+	 * after some 30,000 connections, when nothing refers to it any more. */
+	RESTING_SLOTS = 128,
 
 	/* The proxy limits the bytes that a client has sent and the bus has not
 	 * received as messages. Heartbeats (41 bytes a second) are part of no
@@ -52,6 +55,77 @@ void proxy_add_notice(struct proxy *proxy, struct ip address, const char *why)
 struct tally *client_tally(struct proxy *proxy, const struct client *client)
 {
 	return &proxy->tallies[client - proxy->clients];
+}
+
+/* ---- slots and lists ---- */
+
+static void list_add(struct client_list *list, struct client *client)
+{
+	TAILQ_INSERT_TAIL(&list->clients, client, link);
+	list->count++;
+}
+
+static void list_remove(struct client_list *list, struct client *client)
+{
+	TAILQ_REMOVE(&list->clients, client, link);
+	list->count--;
+}
+
+struct client *client_new(struct proxy *proxy)
+{
+	struct client *client = TAILQ_FIRST(&proxy->free.clients);
+
+	if (proxy->free.count <= RESTING_SLOTS &&
+		proxy->slots_used < PROXY_CLIENTS_MAX)
+		client = &proxy->clients[proxy->slots_used++];
+	else
+		list_remove(&proxy->free, client);
+
+	uint32_t generation = client->generation % GENERATION_MAX + 1;
+	*client = (struct client){
+		.id = generation * PROXY_CLIENTS_MAX +
+		      (uint32_t)(client - proxy->clients),
+		.generation = generation,
+		.standing = WAITING,
+		.fds = {-1, -1},
+	};
+	list_add(&proxy->lists[WAITING], client);
+	proxy->count++;
+	return client;
+}
+
+static void count_unread(struct proxy *proxy, struct client *client, size_t now)
+{
+	proxy->unread += now - client->unread;
+	if (client->standing != ENROLLED)
+		proxy->unread_unknown += now - client->unread;
+	client->unread = now;
+}
+
+static size_t *connections_of(struct proxy *proxy, const struct key *key)
+{
+	return key_map_at(&proxy->connections, key->bytes, sizeof(size_t));
+}
+
+void client_set_standing(
+	struct proxy *proxy, struct client *client, enum standing standing)
+{
+	count_unread(proxy, client, 0);
+	list_remove(&proxy->lists[client->standing], client);
+	client->standing = standing;
+	list_add(&proxy->lists[standing], client);
+	count_unread(proxy, client, client->out.used);
+	if (standing == ENROLLED)
+		++*connections_of(proxy, &client->key);
+}
+
+static void set_held(struct proxy *proxy, struct client *client, bool is_held)
+{
+	if (is_held && !client->is_held)
+		TAILQ_INSERT_TAIL(&proxy->held, client, held_link);
+	else if (!is_held && client->is_held)
+		TAILQ_REMOVE(&proxy->held, client, held_link);
+	client->is_held = is_held;
 }
 
 /* ---- the window: bytes that wait in libzmq ---- */
@@ -113,6 +187,13 @@ void client_close(struct proxy *proxy, struct client *client)
 	close_side(client, INNER);
 	flow_free(&client->in);
 	flow_free(&client->out);
+
+	count_unread(proxy, client, 0);
+	set_held(proxy, client, false);
+	if (client->standing == ENROLLED)
+		--*connections_of(proxy, &client->key);
+	list_remove(&proxy->lists[client->standing], client);
+	list_add(&proxy->free, client);
 	client->id = 0;
 	proxy->count--;
 }
@@ -146,6 +227,9 @@ void client_update_events(struct proxy *proxy, struct client *client)
 		client_close(proxy, client);
 		return;
 	}
+
+	count_unread(proxy, client, client->out.used);
+	set_held(proxy, client, !reads);
 	watch(proxy, client, CLIENT,
 		(reads ? (uint32_t)EPOLLIN : 0) |
 			(client->out.used > 0 ? (uint32_t)EPOLLOUT : 0));
@@ -195,32 +279,31 @@ static void on_client(
 	client_update_events(proxy, client);
 }
 
+/* Return the client with the most unread bytes, among those of this standing
+ * and lower ones. */
+static struct client *slowest(struct proxy *proxy, enum standing highest)
+{
+	struct client *most = NULL, *client;
+
+	for (enum standing standing = PENDING; standing <= highest;
+		standing++) {
+		TAILQ_FOREACH (client, &proxy->lists[standing].clients, link)
+			if (most == NULL || client->unread > most->unread)
+				most = client;
+	}
+	return most;
+}
+
 /* Limit the unread bytes of all clients without an enrolled key, and those of
  * all clients. Above a limit, disconnect the client with the most. */
 static void limit_unread(struct proxy *proxy)
 {
-	/* Clients with the most unread bytes: [0] of those without an enrolled
-	 * key, [1] of all. */
-	struct client *most[2] = {NULL, NULL};
-	uint64_t sums[2] = {0, 0};
-
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
-		struct client *client = &proxy->clients[i];
-		for (size_t all = 0; client->id != 0 && all < 2; all++) {
-			if (all == 0 && client->standing == ENROLLED)
-				continue;
-			sums[all] += client->out.used;
-			if (most[all] == NULL ||
-				client->out.used > most[all]->out.used)
-				most[all] = client;
-		}
-	}
-	if (sums[0] > PROXY_UNREAD_ALL_UNKNOWN)
-		client_disconnect(proxy, most[0],
+	if (proxy->unread_unknown > PROXY_UNREAD_ALL_UNKNOWN)
+		client_disconnect(proxy, slowest(proxy, UNKNOWN),
 			"is cut: clients without an enrolled key do not read "
 			"their answers, and it has the most of them");
-	else if (sums[1] > PROXY_UNREAD_ALL)
-		client_disconnect(proxy, most[1],
+	else if (proxy->unread > PROXY_UNREAD_ALL)
+		client_disconnect(proxy, slowest(proxy, ENROLLED),
 			"is cut: many do not read what they asked for, and it "
 			"has the most of it");
 }
@@ -257,10 +340,8 @@ static void on_inner(
 			"is cut: it does not read what it asked for");
 		return;
 	}
-	bool slow = client->out.used > SLOW_UNREAD;
 	client_update_events(proxy, client);
-	if (slow)
-		limit_unread(proxy);
+	limit_unread(proxy);
 }
 
 static void exempt_heartbeats(struct proxy *proxy, struct client *client)
@@ -309,6 +390,9 @@ void client_tick(struct proxy *proxy, struct client *client, time_ms now)
 		reset(proxy, client);
 		return;
 	}
+	if (client->standing == WAITING)
+		return;
+
 	bool is_stalled =
 		client->paused && !client->out.ended &&
 		client->received_at_tick ==

@@ -6,6 +6,7 @@
 #include <arpa/inet.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <sys/queue.h>
 
 #include "bus/flow.h"
 #include "bus/handshake_limiter.h"
@@ -15,6 +16,7 @@ enum {
 	PROXY_READ_SIZE = 65536,
 	LINGER_MS = 1000,  /* time for a client to read its last bytes */
 	REFUSED_MS = 1000, /* time until a client without a place is reset */
+	WAITING_MS = 5000, /* the same for one that waits to shake hands */
 
 	NOTICES_MAX = 16,
 };
@@ -25,11 +27,16 @@ enum {
 enum side { CLIENT, INNER, LISTENER, WAKE };
 
 /* State of a client: not authenticated yet, without an enrolled key, with
- * one. */
-enum standing { PENDING, UNKNOWN, ENROLLED };
+ * one; or it waits for a place among the first, and libzmq has not seen it. */
+enum standing { PENDING, UNKNOWN, ENROLLED, WAITING, STANDINGS };
 
 struct client {
-	uint32_t id; /* 0: the slot is free */
+	uint32_t id;                   /* 0: the slot is free */
+	uint32_t generation;           /* upper bits of the slot's last id */
+	TAILQ_ENTRY(client) link;      /* for its standing, or `free` */
+	TAILQ_ENTRY(client) held_link; /* for `held`, if is_held */
+	bool is_held;
+	size_t unread; /* its part of the proxy's sums of unread bytes */
 	enum standing standing;
 	struct key key;      /* the client's key, if it is ENROLLED */
 	int fds[2];          /* sockets to client and libzmq; -1: closed */
@@ -40,11 +47,17 @@ struct client {
 	uint64_t exempt_since_message; /* exempt bytes since the last message */
 	uint64_t received_at_tick;     /* tally.received at the last tick */
 	struct handshake handshake;
+	uint16_t inner;         /* the port of libzmq that it wants */
 	time_ms ended_at;       /* when libzmq disconnected */
 	time_ms reset_at;       /* when to reset a client without a place */
 	unsigned unused_topics; /* subscriptions to unpublished topics */
 	unsigned stalled_ticks; /* ticks while paused, without a message */
 	bool paused;            /* reading stopped: too many bytes wait */
+};
+
+struct client_list {
+	TAILQ_HEAD(, client) clients;
+	size_t count;
 };
 
 /* Count of the bytes that the bus has received from a client. Atomic, because
@@ -74,7 +87,14 @@ struct proxy {
 	bool closing;
 	time_ms tick_at, close_at;
 	size_t count;
-	uint32_t generation; /* upper bits of the newest client's id */
+	size_t places;     /* maximum of admitted clients */
+	size_t slots_used; /* the slots from here on have never been touched */
+	size_t tick_next;  /* the slot that is ticked next */
+	struct client_list lists[STANDINGS], free;
+	/* Clients whose window is full, until the bus receives their bytes. */
+	TAILQ_HEAD(, client) held;
+	struct key_map connections;    /* a size_t for each enrolled key */
+	size_t unread, unread_unknown; /* bytes that clients have not read */
 	struct listener listeners[PROXY_LISTENERS_MAX];
 	struct client clients[PROXY_CLIENTS_MAX];
 	struct tally tallies[PROXY_CLIENTS_MAX];
@@ -89,6 +109,11 @@ struct proxy {
 /* Return the client with this id, or NULL if it is gone. */
 struct client *client_find(struct proxy *proxy, uint32_t id);
 struct tally *client_tally(struct proxy *proxy, const struct client *client);
+/* Return a slot for a new client, which is WAITING and has its id. */
+struct client *client_new(struct proxy *proxy);
+/* Move a client to another list. Set `key` before, if it becomes ENROLLED. */
+void client_set_standing(
+	struct proxy *proxy, struct client *client, enum standing standing);
 /* Handle epoll events of one of the client's two connections. */
 void client_on_event(struct proxy *proxy, struct client *client, enum side side,
 	uint32_t events);

@@ -57,9 +57,10 @@ struct socket_option {
  * be 500 ms away, in each direction.
  *
  * ZMQ_HEARTBEAT_*: a silent connection ends after IVL + TIMEOUT, or TTL after
- * the other side's last ping. Each ping wakes threads on both sides. So the
- * public servers, with their many connections, ping rarely: a dead client can
- * keep its place for 36 s. They name no TTL, because a client need not ping.
+ * the other side's last ping. libzmq searches all timers of its thread to
+ * cancel one, so the public servers must have none for each of their many
+ * connections: they do not ping, and their clients name no TTL. The proxy lets
+ * TCP find dead clients.
  *
  * ZMQ_IMMEDIATE 1 drops a queue when its connection breaks. libzmq 4.3.4 does
  * that safely only if each message has one frame. So only nodes use it among
@@ -78,9 +79,9 @@ static const struct socket_option settings[] = {
 	{ZMQ_HANDSHAKE_IVL, INT32, {HANDSHAKE_MS, HANDSHAKE_MS,
 		PEER_HANDSHAKE_MS,
 		HANDSHAKE_MS, HANDSHAKE_MS, HANDSHAKE_MS}},
-	{ZMQ_HEARTBEAT_IVL, INT32, {30000, 3500, 3500, 3500, 30000, 3500}},
-	{ZMQ_HEARTBEAT_TIMEOUT, INT32, {6000, 4500, 4500, 4500, 6000, 4500}},
-	{ZMQ_HEARTBEAT_TTL, INT32, {0, 8000, 8000, 8000, 0, 8000}},
+	{ZMQ_HEARTBEAT_IVL, INT32, {0, 3500, 3500, 3500, 0, 3500}},
+	{ZMQ_HEARTBEAT_TIMEOUT, INT32, {NONE, 4500, 4500, 4500, NONE, 4500}},
+	{ZMQ_HEARTBEAT_TTL, INT32, {0, 0, 8000, 8000, 0, 0}},
 	{ZMQ_TCP_MAXRT, INT32, ALL(10000)},
 	{ZMQ_BACKLOG, INT32, SERVERS(512)},
 	{ZAP_ENFORCE_DOMAIN, INT32, SERVERS(1)},

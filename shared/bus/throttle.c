@@ -7,64 +7,71 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 
 #include "base/check.h"
-#include "clock/clock.h"
+#include "bus/key_map.h"
 
-enum {
-	UNKNOWN_CLIENTS = 0,
-	ACCOUNT_BITS = 12,
-	ACCOUNTS = 1 + (1 << ACCOUNT_BITS)
-};
+enum { UNKNOWN_CLIENTS = 0, ACCOUNTS = 1 + BUS_KEYS_MAX };
 
 struct client_queue {
 	uint32_t id; /* the connection's id */
 	struct queued_request *first, *last;
+	TAILQ_ENTRY(client_queue) link; /* while `first` is not NULL */
 };
 
 struct throttle {
-	uint64_t secret; /* random: clients cannot predict their account */
+	struct key_map accounts; /* the number of each key's account */
 	uint64_t used_until[ACCOUNTS], waits_until[ACCOUNTS]; /* us */
 	struct client_queue clients[PROXY_CLIENTS_MAX];
-	size_t last_served, waiting;
+	TAILQ_HEAD(, client_queue) waiting; /* the next turn first */
 };
 
 struct throttle *throttle_new(void)
 {
 	struct throttle *throttle = calloc(1, sizeof(*throttle));
 	CHECK(throttle != NULL);
-	throttle->secret = clock_random() | 1;
+	TAILQ_INIT(&throttle->waiting);
 	return throttle;
 }
 
 static void drop_all(struct throttle *throttle, struct client_queue *client)
 {
+	if (client->first != NULL)
+		TAILQ_REMOVE(&throttle->waiting, client, link);
 	while (client->first != NULL) {
 		struct queued_request *request = client->first;
 		client->first = request->next;
 		for (size_t i = 0; i < request->count; i++)
 			zmq_msg_close(&request->parts[i]);
 		free(request);
-		throttle->waiting--;
 	}
 }
 
 void throttle_free(struct throttle **throttle)
 {
-	for (size_t i = 0; *throttle != NULL && i < PROXY_CLIENTS_MAX; i++)
-		drop_all(*throttle, &(*throttle)->clients[i]);
-	free(*throttle);
+	struct throttle *freed = *throttle;
+
 	*throttle = NULL;
+	if (freed == NULL)
+		return;
+	while (!TAILQ_EMPTY(&freed->waiting))
+		drop_all(freed, TAILQ_FIRST(&freed->waiting));
+	key_map_free(&freed->accounts);
+	free(freed);
 }
 
-size_t throttle_account(const struct throttle *throttle, const struct key *key)
+size_t throttle_account(struct throttle *throttle, const struct key *key)
 {
-	uint64_t number;
-
 	if (key == NULL)
 		return UNKNOWN_CLIENTS;
-	memcpy(&number, key->bytes, sizeof(number));
-	return 1 + (size_t)(number * throttle->secret >> (64 - ACCOUNT_BITS));
+
+	size_t *account =
+		key_map_at(&throttle->accounts, key->bytes, sizeof(*account));
+	if (*account == 0)
+		*account = throttle->accounts.count;
+	CHECK(*account < ACCOUNTS); /* the bus has no more keys */
+	return *account;
 }
 
 void throttle_charge(struct throttle *throttle, size_t account,
@@ -119,26 +126,23 @@ void throttle_put(struct throttle *throttle, uint32_t id, size_t account,
 	if (client->id != id)
 		drop_all(throttle, client);
 	client->id = id;
-	if (client->first == NULL)
+	if (client->first == NULL) {
 		client->first = request;
-	else
+		TAILQ_INSERT_TAIL(&throttle->waiting, client, link);
+	} else {
 		client->last->next = request;
+	}
 	client->last = request;
-	throttle->waiting++;
 }
 
 struct queued_request *throttle_next(struct throttle *throttle, uint32_t *id,
 	struct proxy *proxy, uint64_t now_us)
 {
-	for (size_t i = 0; throttle->waiting > 0 && i < PROXY_CLIENTS_MAX;
-		i++) {
-		throttle->last_served =
-			(throttle->last_served + 1) % PROXY_CLIENTS_MAX;
-		struct client_queue *client =
-			&throttle->clients[throttle->last_served];
-
-		if (client->first != NULL &&
-			!proxy_is_connected(proxy, client->id))
+	for (struct client_queue *client = TAILQ_FIRST(&throttle->waiting),
+				 *next;
+		client != NULL; client = next) {
+		next = TAILQ_NEXT(client, link);
+		if (!proxy_is_connected(proxy, client->id))
 			drop_all(throttle, client);
 		struct queued_request *request = client->first;
 		if (request == NULL ||
@@ -146,7 +150,9 @@ struct queued_request *throttle_next(struct throttle *throttle, uint32_t *id,
 			continue;
 
 		client->first = request->next;
-		throttle->waiting--;
+		TAILQ_REMOVE(&throttle->waiting, client, link);
+		if (client->first != NULL)
+			TAILQ_INSERT_TAIL(&throttle->waiting, client, link);
 		*id = client->id;
 		return request;
 	}
@@ -155,15 +161,12 @@ struct queued_request *throttle_next(struct throttle *throttle, uint32_t *id,
 
 uint64_t throttle_next_at(const struct throttle *throttle)
 {
+	const struct client_queue *client;
 	uint64_t at = UINT64_MAX;
 
-	for (size_t i = 0; throttle->waiting > 0 && i < PROXY_CLIENTS_MAX;
-		i++) {
-		const struct queued_request *request =
-			throttle->clients[i].first;
-		if (request != NULL &&
-			throttle->waits_until[request->account] < at)
-			at = throttle->waits_until[request->account];
+	TAILQ_FOREACH (client, &throttle->waiting, link) {
+		if (throttle->waits_until[client->first->account] < at)
+			at = throttle->waits_until[client->first->account];
 	}
 	return at;
 }

@@ -46,7 +46,7 @@ void throttle_free(struct throttle **throttle);
 
 /* Return the number of the account that is charged for a client's requests. All
  * clients without an enrolled key (`key` NULL) share one account. */
-size_t throttle_account(const struct throttle *throttle, const struct key *key);
+size_t throttle_account(struct throttle *throttle, const struct key *key);
 void throttle_charge(struct throttle *throttle, size_t account,
 	uint64_t cost_us, uint64_t now_us);
 /* If this account has used up its share, let its clients wait for

@@ -63,8 +63,7 @@ static bool read_address(struct ip *out, struct view text)
 }
 
 /* Register an admitted client with the proxy in proxy.h, or, if it is a node,
- * its address. ERR_NOT_FOUND: it did not come through this proxy. ERR_FULL:
- * there are too many clients. */
+ * its address. Errors: see proxy_admit. */
 static enum err register_client(const struct zap_policy *policy,
 	enum bus_kind kind, struct view address, const struct key *key)
 {
@@ -122,10 +121,11 @@ void zap_decide(struct zap_answer *out, const struct view *frames, size_t count,
 	}
 	enum err err = register_client(policy, kind, frames[3], key);
 	if (err != ERR_OK) {
-		out->status = err == ERR_FULL ? "300" : "400";
-		out->text = err != ERR_FULL ? "proxy"
-			    : key == NULL   ? "places"
-					    : "connections";
+		out->status = err == ERR_NOT_FOUND ? "400" : "300";
+		out->text = err == ERR_NOT_FOUND ? "proxy"
+			    : err == ERR_BUSY    ? "full"
+			    : key == NULL        ? "places"
+						 : "connections";
 		return;
 	}
 	out->status = "200";
@@ -189,7 +189,7 @@ static void report_refusal(
 		const char *text;
 		enum failure_reason why;
 	} reported[] = {{"key", FAILURE_CLIENT_KEY}, {"places", FAILURE_PLACES},
-		{"connections", FAILURE_CONNECTIONS}};
+		{"connections", FAILURE_CONNECTIONS}, {"full", FAILURE_FULL}};
 	struct ip ip;
 
 	for (size_t i = 0; i < sizeof(reported) / sizeof(reported[0]); i++) {

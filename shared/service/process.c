@@ -16,17 +16,17 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "bus/bus.h"
 #include "service/log.h"
-
-enum { DESCRIPTORS = 65536 };
 
 void limits_set(void)
 {
 	struct rlimit limit;
 	if (getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
-		limit.rlim_cur < DESCRIPTORS) {
-		limit.rlim_cur = limit.rlim_max < DESCRIPTORS ? limit.rlim_max
-							      : DESCRIPTORS;
+		limit.rlim_cur < BUS_DESCRIPTORS) {
+		limit.rlim_cur = limit.rlim_max < BUS_DESCRIPTORS
+					 ? limit.rlim_max
+					 : BUS_DESCRIPTORS;
 		if (setrlimit(RLIMIT_NOFILE, &limit) != 0)
 			log_warn("limits", "cannot open more files");
 	}

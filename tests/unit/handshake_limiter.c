@@ -14,6 +14,7 @@ static struct handshake handshake;
 
 static void reset(void)
 {
+	handshake_limiter_free(&limiter);
 	limiter = (struct handshake_limiter){0};
 }
 
@@ -129,6 +130,42 @@ TEST(known_addresses)
 	assert_false(handshake.is_known);
 	connects(1000 + 2 * HANDSHAKE_ADDRESSES_MAX - 1, 1);
 	assert_true(handshake.is_known);
+}
+
+/* Each port of a country stays known, however many others there are. */
+TEST(many_known_addresses)
+{
+	for (uint32_t i = 1; i <= 20000; i++) {
+		struct key key = {{0}};
+
+		memcpy(key.bytes, &i, sizeof(i));
+		handshake_limiter_let_in(&limiter, v4(i), &key, i);
+	}
+	connects(1, 20001);
+	assert_true(handshake.is_known);
+}
+
+/* Equal connections do not end each other's handshakes too soon. A flood, and a
+ * stranger before a known address, are not spared. */
+TEST(a_rush_waits)
+{
+	struct handshake list[PLACES + 1];
+
+	for (uint32_t i = 0; i <= PLACES; i++)
+		list[i] = (struct handshake){v4(1 + i), false, {1}, 1 + i};
+	assert_int_equal(
+		handshake_limiter_choose_or_wait(list, PLACES + 1), PLACES);
+
+	list[5].recent[IP_SITE] = 50;
+	assert_int_equal(handshake_limiter_choose_or_wait(list, PLACES + 1), 5);
+	list[5].recent[IP_SITE] = 1;
+	list[PLACES].is_known = true;
+	assert_int_equal(handshake_limiter_choose_or_wait(list, PLACES + 1), 0);
+
+	list[PLACES].is_known = false;
+	list[PLACES].since += HANDSHAKE_SPARED_MS;
+	assert_int_equal(handshake_limiter_choose_or_wait(list, PLACES + 1),
+		HANDSHAKE_SPARED_OLDEST);
 }
 
 /* ---- IPv6 ---- */

@@ -72,7 +72,7 @@ TEST(a_change_costs_one_call)
 	while (add_keys())
 		calls++;
 	assert_true(calls > COUNT / 64);
-	assert_int_equal(bus->keys.count, state_party_count(state));
+	assert_int_equal(bus->keys.map.count, state_party_count(state));
 
 	enrol(COUNT);
 	assert_false(add_keys());

@@ -21,7 +21,7 @@ static struct client client_state(enum standing standing)
 	struct client found = {0};
 
 	pthread_mutex_lock(&proxy->lock);
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
+	for (size_t i = 0; i < proxy->slots_used; i++) {
 		const struct client *client = &proxy->clients[i];
 		if (client->id != 0 && client->standing == standing)
 			found = *client;
@@ -61,7 +61,7 @@ static size_t full_windows(void)
 	size_t full = 0, above = 0;
 
 	pthread_mutex_lock(&proxy->lock);
-	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
+	for (size_t i = 0; i < proxy->slots_used; i++) {
 		const struct client *client = &proxy->clients[i];
 		if (client->id == 0 || client->standing != UNKNOWN)
 			continue;
@@ -284,6 +284,33 @@ TEST(connection_limits)
 	}
 }
 
+/* The last places are for enrolled keys that have few connections. */
+TEST(the_last_places)
+{
+	enum { PLACES = 16, ORDINARY = PLACES - PLACES / 8 };
+	struct hostile bob[ORDINARY + 1];
+	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+
+	fixture.admits_unknown = true;
+	fixture.buses[SERVER]->proxy->places = PLACES;
+	for (size_t i = 0; i <= ORDINARY; i++) {
+		bob[i] = hostile_open(ZMQ_DEALER, BOB);
+		zmq_connect(bob[i].socket, fixture.bound);
+		UNTIL(hostile_saw(&bob[i],
+			i < ORDINARY ? IS_UP
+				     : ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL));
+	}
+	assert_true(is_logged("raise its LimitNOFILE"));
+
+	for (size_t i = 0; i < PROXY_PER_KEY_LEAST; i++)
+		round_trip(server, connect_client(ALICE, BUS_REQUEST_CLIENT),
+			&fixture.pairs[ALICE].key);
+	struct bus_socket *third = connect_client(ALICE, BUS_REQUEST_CLIENT);
+	UNTIL(bus_link_state(third) == BUS_LINK_FULL);
+	for (size_t i = 0; i <= ORDINARY; i++)
+		hostile_close(&bob[i]);
+}
+
 /* Anonymous clients from one address do not keep out those from another. */
 TEST(anonymous_places_are_shared)
 {
@@ -345,7 +372,7 @@ TEST(silent_connections)
 	round_trip(server, alice, &fixture.pairs[ALICE].key);
 	struct proxy *proxy = fixture.buses[SERVER]->proxy;
 	pthread_mutex_lock(&proxy->lock);
-	size_t count = proxy->count;
+	size_t count = proxy->lists[PENDING].count;
 	pthread_mutex_unlock(&proxy->lock);
 	assert_in_range(count, 1, PROXY_PENDING_MAX);
 	/* libzmq has sent its greeting, and the connection is still open. */

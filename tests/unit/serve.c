@@ -62,6 +62,7 @@ static size_t ask_blocks(struct node *node, uint64_t from, uint64_t blocks_max)
 	chain->next_waiters[0].until = 1;
 	chain->next_waiters[0].query.next =
 		(struct next_query){.from = from, .blocks_max = blocks_max};
+	chain->next_list[chain->next_count++] = &chain->next_waiters[0];
 	answer_next(chain, clock_monotonic());
 	return answered.blocks_count;
 }

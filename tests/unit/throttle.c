@@ -41,3 +41,19 @@ TEST(pauses)
 	assert_in_range(bursts, 48, 50);
 	throttle_free(&throttle);
 }
+
+/* No key pays for another one's requests. */
+TEST(each_key_has_its_own_account)
+{
+	struct throttle *throttle = throttle_new();
+	struct key key = {{0}};
+
+	for (size_t round = 0; round < 2; round++) {
+		for (uint32_t i = 1; i <= BUS_KEYS_MAX; i++) {
+			memcpy(key.bytes, &i, sizeof(i));
+			assert_int_equal(throttle_account(throttle, &key), i);
+		}
+	}
+	assert_int_equal(throttle_account(throttle, NULL), 0);
+	throttle_free(&throttle);
+}

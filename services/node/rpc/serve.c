@@ -105,6 +105,8 @@ static enum err serve_next(struct node_chain *chain, const struct query *query)
 	if (waiter->until > 0 && waiter->query.origin.client == client)
 		return ERR_WAITS;
 
+	if (waiter->until == 0)
+		chain->next_list[chain->next_count++] = waiter;
 	*waiter = (struct next_waiter){
 		.until = clock_monotonic() + (time_ms)query->next.wait,
 		.query = *query,
@@ -132,12 +134,13 @@ void answer_next(struct node_chain *chain, time_ms now)
 	chain->next_final = final;
 	chain->next_due = INT64_MAX;
 
-	for (size_t i = 0; i < BUS_CLIENTS_MAX; i++) {
-		struct next_waiter *waiter = &chain->next_waiters[i];
+	size_t count = chain->next_count;
+	chain->next_count = 0;
+	for (size_t i = 0; i < count; i++) {
+		struct next_waiter *waiter = chain->next_list[i];
 		const struct query *query = &waiter->query;
-		if (waiter->until == 0)
-			continue;
 		if (query->next.from > final && now < waiter->until) {
+			chain->next_list[chain->next_count++] = waiter;
 			if (waiter->until < chain->next_due)
 				chain->next_due = waiter->until;
 			continue;
