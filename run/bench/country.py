@@ -100,7 +100,7 @@ def final_height(cluster, name):
 
 def snapshots(cluster, name):
     """Return the heights of a node's complete snapshots."""
-    return [int(os.path.basename(path).split(".")[0], 16) for path in glob.glob(
+    return [int(os.path.basename(path).split(".")[0]) for path in glob.glob(
         cluster.path(name, "snapshots", "*.snapshot"))]
 
 

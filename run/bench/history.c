@@ -1,10 +1,11 @@
 /* run/bench/history.c -- perch-history: gives the only voter of a new network a
  * long log, its index, and a snapshot at its end.
  *
- * A node needs hours for 10 GB of ordinary transactions. So these are large,
- * and refused, but their blocks are valid. The index gets as many records as
- * small transactions would have left. They are invented, and written in the
- * order of their keys, which spares LevelDB the sorting.
+ * A node needs hours for 10 GB of ordinary transactions. So each block has one,
+ * and zeros fill its record. The log's files and checksums are real, but a node
+ * cannot use these blocks. The index gets as many records as ordinary blocks
+ * would have left. They are invented, and written in the order of their keys,
+ * which spares LevelDB the sorting.
  */
 #include <pthread.h>
 #include <stdio.h>
@@ -13,16 +14,15 @@
 
 #include "base/check.h"
 #include "base/integers.h"
+#include "clock/clock.h"
 #include "config/genesis.h"
 #include "config/keyfile.h"
 #include "service/options.h"
 #include "store/index.h"
+#include "store/record.h"
 #include "writer.h"
 
 enum {
-	TX_OPS = 60,
-	BLOCK_TXS = 2,
-	BLOCK_BYTES = 54000, /* at least */
 	BLOCK_MS = 1000,
 	CITY_TX_BYTES = 340, /* the log's, in the benchmark `catch-up` */
 	BATCH_RECORDS = 4096,
@@ -49,29 +49,22 @@ static _Noreturn void fail(const char *why)
 static void add_tx(struct writer *writer, const struct keypair *wallet,
 	const struct hash *network, uint64_t number)
 {
-	static const uint8_t zeros[384];
-	static uint8_t body[1024], bytes[TX_BYTES_MAX];
+	static uint8_t body[256], bytes[TX_BYTES_MAX];
 	struct op_reserve nowhere = {
-		.port = view_text("nowhere"),
-		.pad = view_text("a"),
-		.commitment = view_of(zeros, HASH_SIZE),
-		.sealed = view_of(zeros, sizeof(zeros)),
-	};
+		.port = view_text("nowhere"), .pad = view_text("a")};
 	struct tx tx = {
 		.wallet = wallet->key,
 		.valid_until = (uint64_t)writer->tick.wall + BLOCK_MS,
-		.ops_count = TX_OPS,
+		.ops_count = 1,
 	};
 	struct tx_view view;
 
 	big_put64(tx.id.bytes, number);
 	size_t size = op_reserve_encode(body, sizeof(body), &nowhere);
-	for (size_t i = 0; i < TX_OPS; i++)
-		tx.ops[i] = (struct op){
-			.kind = OP_RESERVE, .body = view_of(body, size)};
+	tx.ops[0] =
+		(struct op){.kind = OP_RESERVE, .body = view_of(body, size)};
 
 	size = tx_sign(bytes, &tx, wallet, network);
-	CHECK(size >= BLOCK_BYTES / BLOCK_TXS);
 	enum err err = tx_open(&view, view_of(bytes, size));
 	if (err == ERR_OK)
 		err = mempool_put(
@@ -79,19 +72,23 @@ static void add_tx(struct writer *writer, const struct keypair *wallet,
 	CHECK(err == ERR_OK);
 }
 
-/* Make blocks from the time of the genesis on, until there is a snapshot. */
+/* Make blocks until there is a snapshot. The last one is nearly of now: a node
+ * with old blocks distrusts its clock. */
 static void write_blocks(struct writer *writer, const struct genesis *genesis,
-	const struct keypair *wallet)
+	const struct keypair *wallet, uint64_t blocks)
 {
 	uint64_t txs = 0;
 
-	writer->tick.wall = genesis->time;
+	writer->padded = blocks - 1;
+	writer->tick.wall = clock_wall() - (time_ms)(blocks + 1) * BLOCK_MS;
+	if (writer->tick.wall < genesis->time)
+		fail("the genesis is too young for so many blocks");
+
 	writer_run(writer, REPLICA_EVENT_START);
 	while (writer->snapshot_height == 0) {
 		writer->tick.now += BLOCK_MS;
 		writer->tick.wall += BLOCK_MS;
-		for (int i = 0; i < BLOCK_TXS; i++)
-			add_tx(writer, wallet, &genesis->network, ++txs);
+		add_tx(writer, wallet, &genesis->network, ++txs);
 		writer_run(writer, REPLICA_EVENT_FLUSH);
 	}
 }
@@ -157,10 +154,14 @@ int main(int argc, char **argv)
 
 	options_read(&given, argc, argv);
 	uint64_t bytes = options_number(&given, "mb", 1, 100000) * 1000000;
+	/* A start reads the free part of the last file. Let that be a new one,
+	 * as in a short log. */
+	uint64_t segments = (bytes + LOG_SEGMENT_SIZE - 1) / LOG_SEGMENT_SIZE;
 	struct index_plan plan = {
 		.directory = options_text(&given, "data"),
 		.records = bytes / CITY_TX_BYTES,
-		.blocks = bytes / BLOCK_BYTES + 1,
+		.blocks = segments *
+			  (LOG_SEGMENT_SIZE / record_span(LOG_BLOCK_MAX)),
 	};
 
 	crypto_start();
@@ -175,7 +176,7 @@ int main(int argc, char **argv)
 	pthread_t indexer;
 	writer_open(&writer, plan.directory, &genesis, &node, plan.blocks);
 	CHECK(pthread_create(&indexer, NULL, write_records, &plan) == 0);
-	write_blocks(&writer, &genesis, &wallet);
+	write_blocks(&writer, &genesis, &wallet, plan.blocks);
 	writer_close(&writer);
 	CHECK(pthread_join(indexer, NULL) == 0);
 	end_index(plan.directory, chain_tip(replica_chain(writer.replica)));

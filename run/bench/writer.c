@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include "base/check.h"
@@ -48,13 +49,24 @@ void writer_close(struct writer *writer)
 	writer->snapshots.ops->shut(writer->snapshots.context);
 }
 
+static void append(struct writer *writer, const struct block_ref *block)
+{
+	static uint8_t room[LOG_BLOCK_MAX];
+	struct view bytes = block->bytes;
+
+	if (block->header.height <= writer->padded) {
+		memcpy(room, bytes.data, bytes.size);
+		memset(room + bytes.size, 0, sizeof(room) - bytes.size);
+		bytes = view_of(room, sizeof(room));
+	}
+	block_log_append(writer->log, block->header.height, bytes);
+}
+
 static void save(struct writer *writer, const struct replica_effect *effect)
 {
 	writer->written = effect->task;
 	for (uint32_t k = 0; k < effect->block_count; k++)
-		block_log_append(writer->log,
-			effect->blocks[k].ref.header.height,
-			effect->blocks[k].ref.bytes);
+		append(writer, &effect->blocks[k].ref);
 	if (effect->message.size > 0)
 		block_log_save_vote(writer->log, effect->message);
 }

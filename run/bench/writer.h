@@ -14,7 +14,9 @@
 struct writer {
 	struct replica *replica;
 	struct block_log *log;
-	struct tick tick;         /* the caller sets the time */
+	struct tick tick; /* the caller sets the time */
+	uint64_t padded;  /* zeros make the blocks up to here LOG_BLOCK_MAX long
+			   */
 	uint64_t snapshot_height; /* the newest one; 0: none */
 
 	struct replica_effects effects;

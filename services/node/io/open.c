@@ -209,7 +209,8 @@ static struct restore_verdict replay(
 		io_snapshots_wait(io);
 	}
 
-	if (verdict.action == RESTORE_DONE && verdict.height > 0)
+	if (verdict.action == RESTORE_DONE &&
+		verdict.height > io->snapshot_height)
 		log_info("store", "replayed blocks %llu to %llu",
 			(unsigned long long)io->snapshot_height + 1,
 			(unsigned long long)verdict.height);
