@@ -20,7 +20,7 @@
 #include "support/vectors.h"
 #include "support/wire_any.h"
 
-enum { INPUTS_MAX = 512, INPUT_MAX = 1 << 17, MUTATIONS = 300 };
+enum { INPUTS_MAX = 1024, INPUT_MAX = 1 << 17, MUTATIONS = 300 };
 
 struct input {
 	char target[64]; /* made for this target, but run by all targets */
