@@ -68,6 +68,29 @@ static void draw_head(
 	}
 }
 
+static bool is_before(
+	const struct observed_party *a, const struct observed_party *b)
+{
+	return a->granted > b->granted || (a->granted == b->granted && a < b);
+}
+
+/* Return the next operator in order of granted operations, or NULL. */
+static const struct observed_party *next_operator(
+	const struct model *model, const struct observed_party *last)
+{
+	const struct observed_party *next = NULL;
+
+	for (size_t i = 0; i < model->party_count; i++) {
+		const struct observed_party *party = &model->parties[i];
+
+		if (party->is_operator &&
+			(last == NULL || is_before(last, party)) &&
+			(next == NULL || is_before(party, next)))
+			next = party;
+	}
+	return next;
+}
+
 static void draw_operators(struct frame *frame, const struct model *model)
 {
 	struct line_writer line = line_begin(frame);
@@ -77,17 +100,16 @@ static void draw_operators(struct frame *frame, const struct model *model)
 		(unsigned long long)model->granted,
 		(unsigned long long)model->refused);
 
-	for (size_t i = 0; i < model->party_count; i++) {
-		const struct observed_party *party = &model->parties[i];
-		if (!party->is_operator)
-			continue;
+	for (size_t i = 0; i < model->party_count; i++)
+		left += model->parties[i].is_operator;
+
+	for (const struct observed_party *party = next_operator(model, NULL);
+		party != NULL; party = next_operator(model, party), left--) {
 		int size = snprintf(NULL, 0, "  %s %llu", party->name,
 			(unsigned long long)party->granted);
-		left += left > 0 ||
-			line.column + (unsigned)size + MORE_COLUMNS >
-				frame->columns;
-		if (left > 0)
-			continue;
+		if (line.column + (unsigned)size + MORE_COLUMNS >
+			frame->columns)
+			break;
 		line_put(&line, PLAIN, "  %s %llu", party->name,
 			(unsigned long long)party->granted);
 	}

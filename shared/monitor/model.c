@@ -60,13 +60,33 @@ const struct observed_node *model_node(
 	return find_node(model->nodes, model->node_count, key);
 }
 
+/* Return the slot of this key, or the free one where it belongs. */
+static size_t party_slot(const struct model *model, const struct perch_key *key)
+{
+	size_t slot =
+		(key->bytes[0] + 256u * key->bytes[1]) % MODEL_PARTY_SLOTS;
+
+	while (model->party_slots[slot] != 0 &&
+		memcmp(&model->parties[model->party_slots[slot] - 1].key, key,
+			sizeof(*key)) != 0)
+		slot = (slot + 1) % MODEL_PARTY_SLOTS;
+	return slot;
+}
+
 int model_party(const struct model *model, const struct perch_key *key)
 {
-	for (size_t i = 0; i < model->party_count; i++) {
-		if (memcmp(&model->parties[i].key, key, sizeof(*key)) == 0)
-			return (int)i;
-	}
-	return -1;
+	return model->party_slots[party_slot(model, key)] - 1;
+}
+
+int model_add_party(struct model *model, const struct observed_party *party)
+{
+	if (model->party_count == MODEL_PARTIES_MAX)
+		return -1;
+
+	model->parties[model->party_count++] = *party;
+	model->party_slots[party_slot(model, &party->key)] =
+		(uint16_t)model->party_count;
+	return (int)model->party_count - 1;
 }
 
 const char *model_name(

@@ -18,7 +18,9 @@ enum {
 	MODEL_NOTES_MAX = 64,
 	MODEL_ROWS_MAX = 512, /* maximum number of pads that are drawn */
 	MODEL_BOOKINGS_MAX = 4096,
-	MODEL_PARTIES_MAX = 1024,
+	/* Those of a genesis, and all operators that can be added. */
+	MODEL_PARTIES_MAX = 1024 + 16384,
+	MODEL_PARTY_SLOTS = 1 << 15,
 	MODEL_RATE_SECONDS = 10,
 	ALARM_SIZE = 400,
 	MODEL_SPAN_MS = 60 * 60 * 1000, /* time that the timetable covers */
@@ -164,6 +166,7 @@ struct model {
 	size_t node_count, party_count, row_count, booking_count;
 	struct observed_node nodes[PERCH_NODES_MAX];
 	struct observed_party parties[MODEL_PARTIES_MAX];
+	uint16_t party_slots[MODEL_PARTY_SLOTS]; /* hash table: index + 1 */
 	struct row rows[MODEL_ROWS_MAX];
 	size_t rows_left_out;
 	struct booking bookings[MODEL_BOOKINGS_MAX];
@@ -208,6 +211,8 @@ const struct observed_node *model_node(
 	const struct model *model, const struct perch_key *key);
 /* Return the index of the party with this key, or -1. */
 int model_party(const struct model *model, const struct perch_key *key);
+/* Add a party with a new key. Return its index, or -1 if there is no room. */
+int model_add_party(struct model *model, const struct observed_party *party);
 /* Return the name of the party or node with this key, or else the key's first
  * digits, written to `room`. */
 const char *model_name(

@@ -23,22 +23,14 @@ _Static_assert((int)MODEL_PARTIES_MAX >= (int)GENESIS_PARTIES_MAX,
 
 /* ---- open ---- */
 
-static void read_parties(struct model *model, const struct genesis *genesis)
+static int add_party(struct model *model, const struct record_party *record)
 {
-	snprintf(model->network, sizeof(model->network), "%s", genesis->name);
-	for (size_t i = 0; i < genesis->party_count; i++) {
-		const struct record_party *from = &genesis->parties[i];
-		struct observed_party *party =
-			&model->parties[model->party_count++];
-		convert_text(party->name, sizeof(party->name), from->name);
-		memcpy(&party->key, &from->key, sizeof(party->key));
-		party->is_operator = from->role == ROLE_OPERATOR;
-	}
-	for (size_t i = 0; i < genesis->port_count; i++) {
-		struct perch_port port;
-		record_port_export(&port, &genesis->ports[i]);
-		model_add_port(model, &port);
-	}
+	struct observed_party party = {
+		.is_operator = record->role == ROLE_OPERATOR};
+
+	convert_printable(party.name, sizeof(party.name), record->name);
+	convert_key(&party.key, &record->key);
+	return model_add_party(model, &party);
 }
 
 static void subscribe(struct monitor *monitor, size_t node)
@@ -88,7 +80,8 @@ enum perch_err monitor_open(struct monitor *monitor,
 		memcpy(monitor->model.chain_names[network.chains[i].number],
 			network.chains[i].name, sizeof(network.chains[i].name));
 	monitor->ask_at = INT64_MAX;
-	read_parties(&monitor->model, genesis);
+	for (size_t i = 0; i < genesis->party_count; i++)
+		add_party(&monitor->model, &genesis->parties[i]);
 	update_nodes(monitor);
 	return PERCH_OK;
 }
@@ -188,7 +181,25 @@ void monitor_follow(struct monitor *monitor, uint64_t from)
 
 /* ---- events about blocks ---- */
 
-void monitor_count_ops(const struct perch_block *block, struct model *model,
+/* Add to a party's total. An operator that the genesis lacks gets one with its
+ * first granted operation. */
+static void add_granted(
+	struct monitor *monitor, const struct key *wallet, size_t count)
+{
+	struct record_party record;
+	struct perch_key key;
+
+	convert_key(&key, wallet);
+	int party = model_party(&monitor->model, &key);
+	if (party < 0 && monitor->replay != NULL &&
+		state_party(monitor->replay->state, wallet, &record) &&
+		record.role == ROLE_OPERATOR)
+		party = add_party(&monitor->model, &record);
+	if (party >= 0)
+		monitor->model.parties[party].granted += count;
+}
+
+void monitor_count_ops(const struct perch_block *block, struct monitor *monitor,
 	size_t *granted, size_t *refused)
 {
 	static struct block decoded;
@@ -202,7 +213,6 @@ void monitor_count_ops(const struct perch_block *block, struct model *model,
 	for (size_t i = 0; i < decoded.txs_count; i++) {
 		struct tx_view tx;
 		struct receipt receipt;
-		struct perch_key key;
 		size_t before = *granted;
 
 		if (tx_open(&tx, decoded.txs[i]) != ERR_OK ||
@@ -214,10 +224,9 @@ void monitor_count_ops(const struct perch_block *block, struct model *model,
 		for (size_t j = 0; j < receipt.ops_count; j++)
 			*(receipt.ops[j].code == 0 ? granted : refused) += 1;
 
-		convert_key(&key, &tx.body.wallet);
-		int party = model == NULL ? -1 : model_party(model, &key);
-		if (party >= 0)
-			model->parties[party].granted += *granted - before;
+		if (monitor != NULL && *granted > before)
+			add_granted(
+				monitor, &tx.body.wallet, *granted - before);
 	}
 }
 
@@ -236,10 +245,9 @@ static void execute(struct monitor *monitor, const struct perch_block *block)
 
 static void on_block(struct monitor *monitor, const struct perch_block *block)
 {
-	monitor_count_ops(
-		block, &monitor->model, &monitor->granted, &monitor->refused);
 	if (monitor->replay != NULL)
 		execute(monitor, block);
+	monitor_count_ops(block, monitor, &monitor->granted, &monitor->refused);
 	model_block(&monitor->model, block, monitor->granted, monitor->refused);
 }
 

@@ -81,8 +81,8 @@ void monitor_tick(struct monitor *monitor);
 time_ms monitor_timeout(const struct monitor *monitor);
 
 /* Count the granted and refused operations of a verified block. Add the granted
- * ones to the totals of their operators in `model`, unless that is NULL. */
-void monitor_count_ops(const struct perch_block *block, struct model *model,
+ * ones to the totals of their operators in `monitor`, unless that is NULL. */
+void monitor_count_ops(const struct perch_block *block, struct monitor *monitor,
 	size_t *granted, size_t *refused);
 
 /* The voters of the network, each counted as often as its weight says. Nothing

@@ -63,13 +63,8 @@ static void setup(void)
 	}
 
 	add_ports(&haneda);
-	for (size_t i = 0; i < 2; i++) {
-		struct observed_party *party =
-			&model.parties[model.party_count++];
-		memcpy(party->name, i == 0 ? "alice" : "bob", 6 - 2 * i);
-		party->is_operator = true;
-		party->key.bytes[0] = (uint8_t)(i + 1);
-	}
+	model_add_party(&model, &(struct observed_party){"alice", {{1}}, true});
+	model_add_party(&model, &(struct observed_party){"bob", {{2}}, true});
 
 	frame.columns = 80;
 	frame.rows = 24;
@@ -606,4 +601,26 @@ TEST(chains_alone_are_alone)
 	assert_int_equal(frame.count, 2 + 2 * 5);
 	assert_false(is_shown("pads"));
 	assert_false(is_shown("granted"));
+}
+
+TEST(the_busiest_of_all_operators_come_first)
+{
+	for (int i = 2; i < MODEL_PARTIES_MAX; i++) {
+		struct observed_party party = {.is_operator = true};
+
+		snprintf(party.name, sizeof(party.name), "op%d", i);
+		party.key.bytes[0] = (uint8_t)i;
+		party.key.bytes[1] = (uint8_t)(i >> 8);
+		party.granted = i == 17000 ? 9 : i == 5000 ? 4 : 0;
+		assert_int_equal(model_add_party(&model, &party), i);
+		assert_int_equal(model_party(&model, &party.key), i);
+	}
+
+	struct observed_party extra = {.key = {{1, 0, 1}}};
+	assert_int_equal(model_add_party(&model, &extra), -1);
+	assert_int_equal(model_party(&model, &extra.key), -1);
+
+	draw(NOW);
+	line_with("op17000 9  op5000 4  alice 0  bob 0");
+	line_with("and 1740");
 }
