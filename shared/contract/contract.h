@@ -41,6 +41,8 @@ struct transition {
 	enum reservation_state from, to;
 	uint8_t cause; /* causing operation; 0: time, or a slot became free */
 	uint16_t tx_index;
+	/* The port of the window before, if that has changed; or empty. */
+	char left_port[33];
 	struct record_reservation record; /* the texts point into `storage` */
 	char storage[256];
 };

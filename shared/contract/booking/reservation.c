@@ -130,6 +130,7 @@ void reservation_set_window(struct state *state, uint32_t index,
 {
 	struct reservation *self = reservation_at(state, index);
 	enum reservation_state from = self->state;
+	struct view left = name_view(&state->ports[self->port].name);
 
 	detach(state, index);
 	quota_count(state, self, false);
@@ -150,7 +151,13 @@ void reservation_set_window(struct state *state, uint32_t index,
 	self->state = (uint8_t)to;
 	self->version++;
 	attach(state, index);
-	transitions_add(state, self, from, cause);
+
+	struct transition *added = transitions_add(state, self, from, cause);
+	if (added != NULL) {
+		CHECK(left.size < sizeof(added->left_port));
+		memcpy(added->left_port, left.data, left.size);
+		added->left_port[left.size] = '\0';
+	}
 }
 
 /* Remove a reservation from the tables. The caller has saved it for an undo. */

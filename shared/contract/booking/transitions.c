@@ -75,17 +75,18 @@ static char *copy_text(char *at, struct view *view)
 	return at + view->size;
 }
 
-void transitions_add(const struct state *state, const struct reservation *after,
-	enum reservation_state from, const struct cause *cause)
+struct transition *transitions_add(const struct state *state,
+	const struct reservation *after, enum reservation_state from,
+	const struct cause *cause)
 {
 	struct transitions *transitions = cause->transitions;
 
 	CHECK(transition_allowed(from, after->state));
 	if (transitions == NULL)
-		return;
+		return NULL;
 	if (transitions->count == TRANSITIONS_MAX &&
 		transitions->lost++ >= transitions->more_max)
-		return;
+		return NULL;
 
 	struct transition *transition =
 		transitions->count < TRANSITIONS_MAX
@@ -95,6 +96,7 @@ void transitions_add(const struct state *state, const struct reservation *after,
 	transition->to = after->state;
 	transition->cause = cause->kind;
 	transition->tx_index = cause->tx_index;
+	transition->left_port[0] = '\0';
 	record_of_reservation(state, after, &transition->record);
 	char *at = transition->storage;
 	at = copy_text(at, &transition->record.port);
@@ -108,6 +110,7 @@ void transitions_add(const struct state *state, const struct reservation *after,
 	at = copy_text(at, &transition->record.terms[0].alternate[0].currency);
 	at = copy_text(at, &transition->record.terms[0].booking[0].currency);
 	CHECK(at <= transition->storage + sizeof(transition->storage));
+	return transition;
 }
 
 size_t transitions_stored(const struct transitions *transitions)

@@ -11,7 +11,9 @@
 bool transition_allowed(enum reservation_state from, enum reservation_state to);
 /* Return a reservation's state after its deadline; NONE: no change. */
 enum reservation_state transition_at_deadline(enum reservation_state from);
-void transitions_add(const struct state *state, const struct reservation *after,
-	enum reservation_state from, const struct cause *cause);
+/* Return the new transition, or NULL if it is not stored. */
+struct transition *transitions_add(const struct state *state,
+	const struct reservation *after, enum reservation_state from,
+	const struct cause *cause);
 
 #endif
