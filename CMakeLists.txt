@@ -242,7 +242,7 @@ file(GLOB page CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/web/page/*.*)
 list(FILTER page EXCLUDE REGEX "README.md")
 if(HAS_WEB)
 	page_files(${page} ${CMAKE_SOURCE_DIR}/services/web/openapi.yaml)
-	target_link_libraries(perch_web PUBLIC Library::libmicrohttpd)
+	target_link_libraries(perch_web PUBLIC Library::libmicrohttpd m)
 endif()
 
 include(services/demo/demo.cmake)

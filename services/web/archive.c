@@ -14,7 +14,7 @@
 #include "events.h"
 #include "http.h"
 
-enum { BLOCKS_MAX = 100, PATIENCE_MS = 10000, ANSWER_BYTES_MAX = 4 << 20 };
+enum { PATIENCE_MS = 10000, ANSWER_BYTES_MAX = 4 << 20 };
 
 /* Append a text to the answer. */
 static void append(struct archive_reader *reader, const char *text, size_t size)
@@ -28,24 +28,47 @@ static void append(struct archive_reader *reader, const char *text, size_t size)
 	reader->size += size;
 }
 
+static const char beginning[] = "{\"blocks\":[";
+
+/* Append a block and a comma. Drop the oldest ones if the reader wants that. */
 static void append_block(struct archive_reader *reader, struct view block)
 {
+	const size_t before = sizeof(beginning) - 1;
+	size_t count = 0, size = 0;
+
 	if (reader->text == NULL)
-		append(reader, "{\"blocks\":[", 11);
-	else
-		append(reader, ",", 1);
+		append(reader, beginning, before);
+
+	while (count < reader->count &&
+		reader->size - before - size + block.size >
+			reader->newest_bytes)
+		size += reader->sizes[count++];
+	if (count > 0) {
+		reader->size -= size;
+		reader->count -= count;
+		memmove(reader->text + before, reader->text + before + size,
+			reader->size - before);
+		memmove(reader->sizes, reader->sizes + count,
+			reader->count * sizeof(*reader->sizes));
+	}
+	if (block.size > reader->newest_bytes)
+		return;
+
+	CHECK(reader->count < ANSWER_BLOCKS_MAX);
+	reader->sizes[reader->count++] = block.size + 1;
 	append(reader, (const char *)block.data, block.size);
+	append(reader, ",", 1);
 }
 
 static void answer(struct archive_reader *reader)
 {
-	static const char none[] = "{\"blocks\":[]}";
 	struct exchange *exchange = reader->exchange;
 
 	if (reader->text == NULL)
-		append(reader, none, sizeof(none) - 1);
-	else
-		append(reader, "]}", 2);
+		append(reader, beginning, sizeof(beginning) - 1);
+	if (reader->count > 0)
+		reader->size--; /* the last comma */
+	append(reader, "]}", 2);
 
 	perch_close(&reader->client);
 	size_t size = reader->size;
@@ -66,11 +89,12 @@ static void answer(struct archive_reader *reader)
 }
 
 /* Answer with the blocks that the feed has, from this number on. */
-static void answer_from_feed(
-	struct exchange *exchange, uint64_t number, uint64_t limit)
+static void answer_from_feed(struct exchange *exchange, uint64_t number,
+	uint64_t limit, uint64_t newest)
 {
 	const struct feed *blocks = &exchange->web->blocks;
-	struct archive_reader reader = {.exchange = exchange};
+	struct archive_reader reader = {
+		.exchange = exchange, .newest_bytes = newest};
 	for (; number < blocks->next && limit > 0 &&
 		reader.size < ANSWER_BYTES_MAX;
 		number++, limit--)
@@ -79,7 +103,7 @@ static void answer_from_feed(
 }
 
 static void start(struct archive_reader *reader, struct exchange *exchange,
-	uint64_t from, uint64_t limit)
+	uint64_t from, uint64_t limit, uint64_t newest)
 {
 	struct web *web = exchange->web;
 	struct perch_network network = *perch_network_of(web->monitor.client);
@@ -102,6 +126,7 @@ static void start(struct archive_reader *reader, struct exchange *exchange,
 	}
 
 	reader->exchange = exchange;
+	reader->newest_bytes = newest;
 	reader->next = from;
 	reader->end = from + limit;
 	reader->until = clock_monotonic() + PATIENCE_MS;
@@ -111,10 +136,12 @@ static void start(struct archive_reader *reader, struct exchange *exchange,
 void serve_blocks(struct exchange *exchange)
 {
 	struct web *web = exchange->web;
-	uint64_t from = 0, limit = BLOCKS_MAX, number;
+	uint64_t from = 0, limit = ANSWER_BLOCKS_MAX, newest = UINT64_MAX,
+		 number;
 
 	if (!http_number(exchange, "from", INT64_MAX, &from) ||
-		!http_number(exchange, "limit", BLOCKS_MAX, &limit))
+		!http_number(exchange, "limit", ANSWER_BLOCKS_MAX, &limit) ||
+		!http_number(exchange, "newest", ANSWER_BYTES_MAX / 4, &newest))
 		return;
 	if (from == 0) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
@@ -124,17 +151,17 @@ void serve_blocks(struct exchange *exchange)
 	}
 
 	if (limit == 0 || from > web->blocks.height) {
-		answer_from_feed(exchange, web->blocks.next, 0);
+		answer_from_feed(exchange, web->blocks.next, 0, newest);
 		return;
 	}
 	if (feed_find(&web->blocks, from, &number)) {
-		answer_from_feed(exchange, number, limit);
+		answer_from_feed(exchange, number, limit, newest);
 		return;
 	}
 
 	for (size_t i = 0; i < ARCHIVE_READERS_MAX; i++) {
 		if (web->readers[i].exchange == NULL) {
-			start(&web->readers[i], exchange, from, limit);
+			start(&web->readers[i], exchange, from, limit, newest);
 			return;
 		}
 	}

@@ -14,6 +14,7 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "monitor/fork.h"
+#include "changes.h"
 #include "http.h"
 #include "proposals.h"
 #include "state.h"
@@ -22,7 +23,6 @@ enum {
 	FLUSH_MS = 100,
 	PROOF_MS = 25,   /* how long news wait for the blocks that they name */
 	QUIET_MS = 1000, /* longest time without a flush, for signs of life */
-	SHORT_HASH = 5,
 };
 
 /* ---- blocks ---- */
@@ -75,11 +75,16 @@ static void take_state(struct web *web, const struct perch_event *event)
 		return;
 	if (event->type == PERCH_EVENT_BLOCK && height == blocks->height + 1) {
 		proposals_take(web, event->block);
-		feed_add(blocks, height, "block",
-			events_block(
-				web, event->block, &web->replay.transitions));
+		changes_take(web, event->block);
+
+		const char *line = events_block(
+			web, event->block, &web->replay.transitions);
+		feed_add(blocks, height, "block", line);
+		brief_take(&web->brief, &web->monitor, event->block, line);
 	} else {
 		feed_restart(blocks, height);
+		brief_restart(&web->brief, height);
+		changes_restart(web, height);
 	}
 	web->is_dirty = true;
 }
@@ -272,6 +277,7 @@ bool events_flush(struct web *web)
 	if (now < flush_due(web))
 		return false;
 
+	brief_flush(&web->brief, &web->monitor);
 	for (size_t i = 0; i < web->monitor.model.node_count; i++)
 		add_news(web, i);
 	add_happenings(web);

@@ -122,6 +122,27 @@ void http_refuse(struct exchange *exchange, unsigned status, const char *name,
 	http_json(exchange, status, json);
 }
 
+bool put_as_of(struct exchange *exchange, struct json *json)
+{
+	struct web *web = exchange->web;
+	struct chain_tip tip = chain_tip(web->replay.chain);
+
+	if (web->monitor.model.is_stale && tip.height == 0) {
+		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
+			"no block has come from the nodes yet; ask again in a "
+			"second");
+		return false;
+	}
+
+	json_object(json, "as_of");
+	json_number(json, "height", (int64_t)tip.height);
+	json_hex(json, "hash", view_of(&tip.hash, sizeof(tip.hash)));
+	json_number(json, "time", tip.time);
+	json_bool(json, "stale", web->monitor.model.is_stale);
+	json_end(json);
+	return true;
+}
+
 /* ---- parameters ---- */
 
 const char *http_parameter(const struct exchange *exchange, const char *name)

@@ -27,6 +27,9 @@ void http_add_header(
  * left. */
 struct json *json_start(void);
 void http_json(struct exchange *exchange, unsigned status, struct json *json);
+/* Add the block from whose state the answer is read. If there is no state yet,
+ * answer with 503 and return false. */
+bool put_as_of(struct exchange *exchange, struct json *json);
 /* Answer with an error: its name, the cause and the fix. */
 void http_refuse(struct exchange *exchange, unsigned status, const char *name,
 	const char *format, ...) __attribute__((format(printf, 4, 5)));

@@ -22,6 +22,7 @@
 
 enum {
 	FEED_BYTES_MAX = 64 << 20,
+	FEED_BRIEF_BYTES_MAX = 1 << 20,
 	FEED_LIVE_BYTES_MAX = 4 << 20,
 	ARCHIVE_MS = 5, /* pause between two looks for old blocks */
 	CONTROL_MS = 50,
@@ -74,6 +75,7 @@ static struct options options = {
 
 static struct web web = {
 	.blocks = {.bytes_max = FEED_BYTES_MAX},
+	.brief = {.feed = {.bytes_max = FEED_BRIEF_BYTES_MAX}},
 	.live = {.bytes_max = FEED_LIVE_BYTES_MAX},
 };
 
@@ -238,6 +240,8 @@ int main(int argc, char **argv)
 	monitor_close(&web.monitor);
 	feed_clear(&web.blocks);
 	feed_clear(&web.live);
+	feed_clear(&web.brief.feed);
+	free(web.changes);
 	free(web.proposed);
 	return 0;
 }

@@ -28,6 +28,7 @@ paths:
     get:
       summary: Ports and their pads, in order of name
       parameters:
+        - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees: only the ports there, in order of distance from its middle"}
         - {name: prefix, in: query, schema: {type: string}, description: only those whose name begins so}
         - {name: skip, in: query, schema: {type: integer}, description: "leave out so many of them, to continue a long list"}
         - {name: limit, in: query, schema: {type: integer, maximum: 256}}
@@ -35,13 +36,71 @@ paths:
         "200": {$ref: "#/components/responses/Ports"}
         "400": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/map:
+    get:
+      summary: How many ports are where, counted in a grid
+      parameters:
+        - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees; default: the smallest one with all ports"}
+        - {name: columns, in: query, schema: {type: integer, maximum: 64}, description: "the grid has between half as many and one more; default: 16"}
+        - {name: rows, in: query, schema: {type: integer, maximum: 64}, description: the same}
+      responses:
+        "200":
+          description: the cells that have a port
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, box, cells]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  box: {type: array, nullable: true, items: {type: number}, description: "null: no port has a location"}
+                  cells:
+                    type: array
+                    items:
+                      type: object
+                      required: [latitude, longitude, count]
+                      properties:
+                        latitude: {type: number, description: mean of its ports}
+                        longitude: {type: number}
+                        count: {type: integer}
+                        name: {type: string, description: of its only port}
+        "400": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/changes:
+    get:
+      summary: The last changes of reservations at some ports, oldest first
+      description: >-
+        A reservation that has moved is listed for the port that it left, too, and
+        whatever its start is.
+      parameters:
+        - {name: port, in: query, required: true, schema: {type: string}, description: "up to 64 names, with commas between them"}
+        - {name: from, in: query, required: true, schema: {type: integer, minimum: 1}, description: height of the first block}
+        - {name: to, in: query, schema: {type: integer}, description: only reservations that start earlier}
+      responses:
+        "200":
+          description: the changes up to the block `as_of`
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, complete, changes]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  complete: {type: boolean, description: "false: they are more than 1,000, or older than the network's last 65,536. The list is empty: read the reservations again"}
+                  changes:
+                    type: array
+                    items:
+                      allOf:
+                        - $ref: "#/components/schemas/Change"
+                        - {type: object, required: [height, time], properties: {height: {type: integer}, time: {type: integer}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/reservations:
     get:
       summary: Live reservations, for each port in order of start
       parameters:
-        - {name: port, in: query, schema: {type: string}, description: "one port; default: all"}
-        - {name: first, in: query, schema: {type: string}, description: "in place of `port`: only this port and those after it, in order of name"}
-        - {name: last, in: query, schema: {type: string}, description: "in place of `port`: only this port and those before it"}
+        - {name: port, in: query, schema: {type: string}, description: "up to 64 names, with commas between them; default: all"}
         - {name: from, in: query, schema: {type: integer}, description: "only those that end later; default: now"}
         - {name: to, in: query, schema: {type: integer}, description: only those that start earlier}
         - {name: limit, in: query, schema: {type: integer, maximum: 1000}}
@@ -79,9 +138,7 @@ paths:
         rule can refuse at other times, too. A port's times change only with a granted
         `set_port_rule`, `set_hours`, `set_holidays`, `set_location` or `set_local_time`: ask again after a block that has one.
       parameters:
-        - {name: port, in: query, schema: {type: string}, description: "one port; default: all"}
-        - {name: first, in: query, schema: {type: string}, description: "in place of `port`: only this port and those after it, in order of name"}
-        - {name: last, in: query, schema: {type: string}, description: "in place of `port`: only this port and those before it"}
+        - {name: port, in: query, schema: {type: string}, description: "up to 64 names, with commas between them; default: all"}
         - {name: from, in: query, schema: {type: integer}, description: "default: now"}
         - {name: to, in: query, schema: {type: integer}, description: "at most 24 hours after `from`, which is the default"}
         - {name: after, in: query, schema: {type: string}, description: "`next` of the answer before, to continue a long list"}
@@ -105,6 +162,7 @@ paths:
       parameters:
         - {name: from, in: query, required: true, schema: {type: integer, minimum: 1}, description: height of the first block}
         - {name: limit, in: query, schema: {type: integer, maximum: 100}}
+        - {name: newest, in: query, schema: {type: integer, maximum: 1048576}, description: "only the newest of these blocks, as far as they fit into so many bytes"}
       responses:
         "200":
           description: the blocks in order
@@ -133,7 +191,19 @@ paths:
         | `node`, `role`, `fork`, `reorganisation`, `engine`, `alarm` | `Happening` | A new connection first repeats the last 64. |
 
         A new connection begins with `status` and `recent` of every node.
+
+        A busy network has megabytes of blocks a second. With `brief`, whole blocks
+        take 50 kB a second at most. In place of the others come, ten times a second:
+
+        | event | data |
+        |---|---|
+        | `skipped` | `height` of the last skipped block, `txs` of all of them, `blocks`: `hash` and `by` of the last 128, and their `parent` |
+        | `block` | that last block, with two transactions at most; `changes` is null |
+
+        A brief stream that cannot continue at `from` begins later. After a gap,
+        read `/api/v1/changes`.
       parameters:
+        - {name: brief, in: query, schema: {type: integer, enum: [0, 1]}}
         - {name: from, in: query, schema: {type: integer}, description: "height of the first block; default: the next one"}
         - {name: Last-Event-ID, in: header, schema: {type: integer}, description: height of the last block that you have}
       responses:
@@ -295,7 +365,7 @@ components:
             properties:
               as_of: {$ref: "#/components/schemas/AsOf"}
               total: {type: integer, description: all ports of the network}
-              found: {type: integer, description: those whose name begins with `prefix`}
+              found: {type: integer, description: those that `prefix` and `box` select}
               more: {type: boolean, description: "true: others follow; ask again with a higher `skip`"}
               ports: {type: array, items: {$ref: "#/components/schemas/Port"}}
     Reservations:
@@ -676,7 +746,7 @@ components:
         changes:
           type: array
           nullable: true
-          description: "how the block has changed reservations; null: unknown, for a block that is older than the event stream"
+          description: "how the block has changed reservations; null: unknown, for a block that is older than the event stream, or shortened"
           items: {$ref: "#/components/schemas/Change"}
         changes_left_out: {type: integer, description: "`changes` has the first 2,048; this is the number of the others"}
     Node:

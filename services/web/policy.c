@@ -10,7 +10,7 @@
 #include "clock/clock.h"
 #include "contract/policy/policy.h"
 #include "http.h"
-#include "state.h"
+#include "ports.h"
 
 enum {
 	RANGE_MS_MAX = 24 * 60 * 60 * 1000,
@@ -79,19 +79,20 @@ static size_t put_rule(struct json *json, const struct policy_record *policy,
 	return i;
 }
 
-/* Add the rules of the ports [port, end) that forbid a time. Return the first
- * port for which the answer has no room, or `end`. */
+/* Add the rules that forbid a time, from `port` on. Return the first port for
+ * which the answer has no room, or the end of the set. */
 static size_t put_rules(struct json *json, const struct state *state,
-	struct period range, size_t port, size_t end)
+	struct period range, const struct port_set *set, size_t port)
 {
 	static struct forbidden times[PORT_TIMES_MAX];
 	struct policy_record policy;
 	size_t ports = 0, total = 0;
 
 	json_array(json, "rules");
-	for (; port < end && ports < ANSWER_PORTS_MAX &&
+	for (port = port_set_next(set, port);
+		port < set->end && ports < ANSWER_PORTS_MAX &&
 		total < ANSWER_TIMES_MAX;
-		port++) {
+		port = port_set_next(set, port + 1)) {
 		if (!state_policy_at(state, port, &policy) ||
 			policy.hours_count + policy.rules_count == 0)
 			continue;
@@ -137,21 +138,21 @@ void serve_forbidden(struct exchange *exchange)
 	const char *after = http_parameter(exchange, "after");
 	struct record_port next;
 	struct period range;
-	size_t port, end, rest = 0;
+	struct port_set set;
+	size_t port = 0;
 
 	if (!read_range(exchange, &range))
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) ||
-		!select_ports(exchange, &port, &end) ||
-		(after != NULL && !find_port(exchange, after, &rest)))
+	if (!put_as_of(exchange, json) || !select_ports(exchange, &set) ||
+		(after != NULL && !find_port(exchange, after, &port)))
 		return;
 
-	port = put_rules(json, state, range, rest > port ? rest : port, end);
+	port = put_rules(json, state, range, &set, port);
 
-	json_bool(json, "more", port < end);
-	if (port < end) {
+	json_bool(json, "more", port < set.end);
+	if (port < set.end) {
 		state_port_at(state, port, &next);
 		json_view(json, "next", next.name);
 	} else {

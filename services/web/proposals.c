@@ -16,7 +16,6 @@
 #include "gen/policy.h"
 #include "service/op_text.h"
 #include "http.h"
-#include "state.h"
 
 /* A transaction whose operations wait, or have waited, for more keys. */
 struct proposed_tx {

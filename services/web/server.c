@@ -20,11 +20,13 @@
 #include "inet/ip.h"
 #include "service/log.h"
 #include "archive.h"
+#include "changes.h"
 #include "demo.h"
 #include "http.h"
 #include "metrics.h"
 #include "page.h"
 #include "policy.h"
+#include "ports.h"
 #include "proposals.h"
 #include "state.h"
 #include "stream.h"
@@ -41,6 +43,8 @@ enum {
 static const struct route routes[] = {
 	{"GET", "/api/v1/status", serve_status},
 	{"GET", "/api/v1/ports", serve_ports},
+	{"GET", "/api/v1/map", serve_map},
+	{"GET", "/api/v1/changes", serve_changes},
 	{"GET", "/api/v1/reservations", serve_reservations},
 	{"GET", "/api/v1/reservations/", serve_reservation},
 	{"GET", "/api/v1/policies/", serve_policy},

@@ -15,78 +15,10 @@
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
 #include "po/po.h"
-#include "service/nearest.h"
 #include "http.h"
+#include "ports.h"
 
-enum {
-	/* An answer has so many at most. A port has up to 20 kB of JSON. */
-	ANSWER_PORTS_MAX = 256,
-	RESERVATIONS_MAX = 1000,
-	HINT_PORTS_MAX = 1024, /* a larger network gives no hints for a name */
-};
-
-bool put_as_of(struct exchange *exchange, struct json *json)
-{
-	struct web *web = exchange->web;
-	struct chain_tip tip = chain_tip(web->replay.chain);
-
-	if (web->monitor.model.is_stale && tip.height == 0) {
-		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
-			"no block has come from the nodes yet; ask again in a "
-			"second");
-		return false;
-	}
-
-	json_object(json, "as_of");
-	json_number(json, "height", (int64_t)tip.height);
-	json_hex(json, "hash", view_of(&tip.hash, sizeof(tip.hash)));
-	json_number(json, "time", tip.time);
-	json_bool(json, "stale", web->monitor.model.is_stale);
-	json_end(json);
-	return true;
-}
-
-bool find_port(struct exchange *exchange, const char *name, size_t *index)
-{
-	const struct state *state = exchange->web->replay.state;
-	struct nearest nearest = {.typed = name};
-	char hint[NEAREST_TEXT_SIZE];
-	struct record_port port;
-
-	if (state_port_find(state, view_text(name), index))
-		return true;
-
-	/* A stranger's wrong name costs time for each port. */
-	size_t count = state_port_count(state);
-	bool hints =
-		strlen(name) <= NEAREST_NAME_MAX && count <= HINT_PORTS_MAX;
-	for (size_t i = 0; hints && i < count; i++) {
-		state_port_at(state, i, &port);
-		nearest_offer(&nearest, port.name);
-	}
-	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
-		"no port has this name; /api/v1/ports lists them%s",
-		nearest_text(hint, &nearest, false));
-	return false;
-}
-
-bool select_ports(struct exchange *exchange, size_t *begin, size_t *end)
-{
-	const char *only = http_parameter(exchange, "port");
-	const char *first = only ? only : http_parameter(exchange, "first");
-	const char *last = only ? only : http_parameter(exchange, "last");
-	size_t low = 0, high = 0;
-
-	if ((first != NULL && !find_port(exchange, first, &low)) ||
-		(last != NULL && !find_port(exchange, last, &high)))
-		return false;
-
-	high = last != NULL ? high + 1
-			    : state_port_count(exchange->web->replay.state);
-	*begin = low;
-	*end = high > low ? high : low;
-	return true;
-}
+enum { RESERVATIONS_MAX = 1000 }; /* an answer has so many at most */
 
 /* ---- status ---- */
 
@@ -187,129 +119,13 @@ void serve_status(struct exchange *exchange)
 	http_json(exchange, MHD_HTTP_OK, json);
 }
 
-/* ---- ports ---- */
-
-static void put_pad(struct json *json, const struct perch_pad *pad)
-{
-	json_object(json, NULL);
-	json_text(json, "name", pad->name);
-	describe_text(json, "group", pad->group);
-	json_bool(json, "open", pad->open);
-	json_bool(json, "blocked", pad->blocked);
-
-	json_array(json, "closures");
-	for (size_t i = 0; i < pad->closures_count; i++) {
-		json_object(json, NULL);
-		json_bool(json, "by_authority", pad->closures[i].by_authority);
-		json_bool(json, "planned", pad->closures[i].planned);
-		json_number(json, "from", pad->closures[i].from);
-		json_number(json, "until", pad->closures[i].until);
-		json_end(json);
-	}
-	json_end(json);
-
-	describe_text(json, "unusable", pad->unusable);
-	json_number(json, "unusable_until", pad->unusable_until);
-	json_number(json, "incursions", pad->incursions);
-	json_end(json);
-}
-
-static void put_port(struct json *json, const struct perch_port *port,
-	const struct record_location *located)
-{
-	struct perch_location location;
-
-	json_object(json, NULL);
-	json_text(json, "name", port->name);
-	json_hex(json, "controller",
-		view_of(&port->controller, sizeof(port->controller)));
-	json_number(json, "lead", port->lead);
-	json_number(json, "before", port->before);
-	json_number(json, "after", port->after);
-	json_number(json, "duration", port->duration);
-	json_number(json, "hold", port->hold);
-	json_number(json, "no_show", port->no_show);
-
-	if (located != NULL) {
-		record_location_export(&location, located);
-		json_degrees(json, "latitude", location.latitude);
-		json_degrees(json, "longitude", location.longitude);
-	}
-
-	json_array(json, "pads");
-	for (size_t i = 0; i < port->pads_count; i++)
-		put_pad(json, &port->pads[i]);
-	json_end(json);
-	json_end(json);
-}
-
-/* Return how many ports come before those whose name begins with `prefix`.
- * with_own: count these, too. */
-static size_t ports_before(
-	const struct state *state, const char *prefix, bool with_own)
-{
-	size_t low = 0, high = state_port_count(state);
-
-	while (low < high) {
-		size_t middle = (low + high) / 2;
-		struct record_port port;
-		char name[PERCH_NAME_MAX + 1];
-
-		state_port_at(state, middle, &port);
-		convert_text(name, sizeof(name), port.name);
-		int order = strncmp(name, prefix, strlen(prefix));
-		if (order < 0 || (order == 0 && with_own))
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
-}
-
-void serve_ports(struct exchange *exchange)
-{
-	const struct state *state = exchange->web->replay.state;
-	const char *prefix = http_parameter(exchange, "prefix");
-	uint64_t skip = 0, limit = ANSWER_PORTS_MAX;
-
-	if (!http_number(exchange, "skip", INT32_MAX, &skip) ||
-		!http_number(exchange, "limit", ANSWER_PORTS_MAX, &limit))
-		return;
-
-	struct json *json = json_start();
-	if (!put_as_of(exchange, json))
-		return;
-
-	size_t begin = ports_before(state, prefix ? prefix : "", false);
-	size_t end = ports_before(state, prefix ? prefix : "", true);
-	json_number(json, "total", (int64_t)state_port_count(state));
-	json_number(json, "found", (int64_t)(end - begin));
-	json_bool(json, "more", begin + skip + limit < end);
-
-	json_array(json, "ports");
-	for (size_t i = begin + skip; i < end && i < begin + skip + limit;
-		i++) {
-		struct record_port record;
-		struct record_location location;
-		struct perch_port port;
-
-		state_port_at(state, i, &record);
-		record_port_export(&port, &record);
-		put_port(json, &port,
-			state_location_at(state, i, &location) ? &location
-							       : NULL);
-	}
-	json_end(json);
-
-	http_json(exchange, MHD_HTTP_OK, json);
-}
-
 /* ---- reservations ---- */
 
 /* The next reservation to add is that of `port` at `cursor`. */
 struct selection {
 	uint64_t from, to, limit, count;
-	size_t port, end;
+	struct port_set ports;
+	size_t port;
 	uint64_t cursor;
 };
 
@@ -332,7 +148,9 @@ static bool put_next(
 	struct record_reservation record;
 	uint64_t cursor = selection->cursor;
 
-	for (; selection->port < selection->end; selection->port++) {
+	for (; selection->port < selection->ports.end;
+		selection->port =
+			port_set_next(&selection->ports, selection->port + 1)) {
 		if (state_timetable_next(state, selection->port,
 			    (time_ms)selection->from, &cursor, &record) &&
 			record.start < selection->to)
@@ -340,7 +158,7 @@ static bool put_next(
 		cursor = selection->cursor = 0;
 	}
 
-	if (selection->port == selection->end ||
+	if (selection->port == selection->ports.end ||
 		selection->count == selection->limit)
 		return false;
 
@@ -358,19 +176,20 @@ static bool select_rest(struct exchange *exchange, struct selection *selection)
 	const char *after = http_parameter(exchange, "after");
 	const char *slash = after == NULL ? NULL : strchr(after, '/');
 
-	if (!select_ports(exchange, &selection->port, &selection->end))
+	if (!select_ports(exchange, &selection->ports))
 		return false;
+	selection->port = port_set_next(&selection->ports, 0);
 	if (after == NULL)
 		return true;
 
-	size_t first = selection->port;
 	char *rest = NULL;
 	if (slash != NULL)
 		selection->cursor = strtoull(slash + 1, &rest, 10);
 	if (slash == NULL || rest == slash + 1 || *rest != '\0' ||
 		!state_port_find(state, view_of(after, (size_t)(slash - after)),
 			&selection->port) ||
-		selection->port < first || selection->port >= selection->end) {
+		port_set_next(&selection->ports, selection->port) !=
+			selection->port) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
 			"after: expected the `next` of the answer before, and "
 			"the same ports");
@@ -385,7 +204,7 @@ static void put_rest(struct json *json, const struct state *state,
 {
 	char next[64];
 	struct record_port port;
-	bool more = selection->port < selection->end;
+	bool more = selection->port < selection->ports.end;
 	if (more) {
 		state_port_at(state, selection->port, &port);
 		snprintf(next, sizeof(next), "%.*s/%llu", (int)port.name.size,

@@ -3,6 +3,7 @@
  * A reader first gets the present state of all nodes. Then it gets every final
  * block without gaps and doubles, and the news of the nodes. A browser that has
  * lost the connection sends the height of its last block (`Last-Event-ID`).
+ * A brief stream has gaps while the network is busy: see brief.h.
  */
 #include "stream.h"
 
@@ -23,6 +24,7 @@ struct event_reader {
 	bool is_suspended;
 	char *greeting; /* owned */
 	size_t greeting_size, greeted;
+	const struct feed *block_feed; /* all blocks, or the brief ones */
 	struct position blocks, live;
 	time_ms sent_at;
 	struct event_reader *previous, *next;
@@ -45,7 +47,8 @@ static int64_t read_feeds(struct event_reader *reader, char *out, size_t size)
 	const struct web *web = reader->web;
 	int64_t blocks = 0, live = 0;
 	if (reader->live.offset == 0)
-		blocks = feed_read(&web->blocks, &reader->blocks, out, size);
+		blocks = feed_read(
+			reader->block_feed, &reader->blocks, out, size);
 	if (blocks < 0)
 		return blocks;
 	if (reader->blocks.offset == 0)
@@ -118,7 +121,8 @@ void streams_wake(struct web *web)
 
 /* Find the first block that the reader wants. Answer with an error if it is not
  * here. */
-static bool find_start(struct exchange *exchange, uint64_t *number)
+static bool find_start(
+	struct exchange *exchange, bool is_brief, uint64_t *number)
 {
 	const struct feed *blocks = &exchange->web->blocks;
 	const char *last = MHD_lookup_connection_value(
@@ -129,6 +133,12 @@ static bool find_start(struct exchange *exchange, uint64_t *number)
 		from = strtoull(last, NULL, 10) + 1;
 	else if (!http_number(exchange, "from", INT64_MAX, &from))
 		return false;
+
+	if (is_brief && from <= blocks->height + 1) {
+		*number = brief_find(
+			&exchange->web->brief, from > 0 ? from : UINT64_MAX);
+		return true;
+	}
 
 	*number = blocks->next;
 	if (from == 0 || feed_find(blocks, from, number))
@@ -151,9 +161,10 @@ static bool find_start(struct exchange *exchange, uint64_t *number)
 void serve_events(struct exchange *exchange)
 {
 	struct web *web = exchange->web;
-	uint64_t number;
+	uint64_t number, brief = 0;
 
-	if (!find_start(exchange, &number))
+	if (!http_number(exchange, "brief", 1, &brief) ||
+		!find_start(exchange, brief == 1, &number))
 		return;
 	if (!visitors_take_reader(web, exchange->visitor)) {
 		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "full",
@@ -169,6 +180,7 @@ void serve_events(struct exchange *exchange)
 		.web = web,
 		.connection = exchange->connection,
 		.greeting = events_greeting(web),
+		.block_feed = brief == 1 ? &web->brief.feed : &web->blocks,
 		.blocks = {.number = number},
 		.live = {.number = web->live.next},
 		.next = web->streams,

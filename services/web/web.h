@@ -8,6 +8,7 @@
 
 #include <microhttpd.h>
 
+#include "brief.h"
 #include "control.h"
 #include "feed.h"
 #include "inet/ip.h"
@@ -25,6 +26,8 @@ enum {
 	ANSWERS_BYTES_MAX = 64 << 20, /* large ones that are being sent */
 	HTTP_STATUS_MAX = 600,
 	FINAL_BUCKETS = 17,
+	SHORT_HASH = 5, /* bytes that name a block in a picture */
+	ANSWER_BLOCKS_MAX = 100,
 };
 
 /* One connection. */
@@ -74,6 +77,9 @@ struct archive_reader {
 	time_ms until;
 	char *text; /* the answer so far, owned */
 	size_t size, room;
+	/* Older blocks make room for newer ones beyond so many bytes. */
+	uint64_t newest_bytes;
+	size_t sizes[ANSWER_BLOCKS_MAX], count; /* blocks in the text */
 };
 
 /* Numbers for metrics.c. */
@@ -105,6 +111,7 @@ struct web {
 	size_t visitor_count;
 	/* events.c */
 	struct feed blocks, live;
+	struct brief brief;
 	bool has_news[PERCH_NODES_MAX], has_status[PERCH_NODES_MAX];
 	uint64_t sent_happenings;
 	unsigned sent_alarms;
@@ -112,6 +119,8 @@ struct web {
 	bool is_dirty;      /* the feeds have messages that no reader has yet */
 	time_ms flush_at;
 	time_ms busy_until; /* more blocks are expected until then */
+	/* changes.c */
+	struct change_ring *changes; /* owned, or NULL */
 	/* stream.c */
 	struct event_reader *streams;
 	size_t stream_count;

@@ -245,15 +245,31 @@ void describe_reservation(struct json *json, const struct monitor *monitor,
 	describe_terms(json, reservation);
 }
 
+void change_of(
+	struct reservation_change *out, const struct transition *transition)
+{
+	out->from = transition->from;
+	out->to = transition->to;
+	out->cause = transition->cause;
+	record_reservation_export(&out->reservation, &transition->record);
+}
+
+void describe_change(struct json *json, const struct monitor *monitor,
+	const struct reservation_change *change)
+{
+	json_text(json, "from", perch_state_name((unsigned)change->from));
+	json_text(json, "to", perch_state_name((unsigned)change->to));
+	json_text(json, "cause", kind_word(change->cause));
+	describe_reservation(json, monitor, &change->reservation);
+}
+
 void describe_transition(struct json *json, const struct monitor *monitor,
 	const struct transition *transition)
 {
-	struct perch_reservation now;
-	record_reservation_export(&now, &transition->record);
-	json_text(json, "from", perch_state_name((unsigned)transition->from));
-	json_text(json, "to", perch_state_name((unsigned)transition->to));
-	json_text(json, "cause", kind_word(transition->cause));
-	describe_reservation(json, monitor, &now);
+	struct reservation_change change;
+
+	change_of(&change, transition);
+	describe_change(json, monitor, &change);
 }
 
 /* ---- nodes ---- */

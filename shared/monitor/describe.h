@@ -29,6 +29,19 @@ void describe_reservation(struct json *json, const struct monitor *monitor,
 /* A change of a reservation by the last block. */
 void describe_transition(struct json *json, const struct monitor *monitor,
 	const struct transition *transition);
+
+/* A transition that borrows nothing. */
+struct reservation_change {
+	enum reservation_state from, to;
+	uint8_t cause;
+	struct perch_reservation reservation;
+};
+
+void change_of(
+	struct reservation_change *out, const struct transition *transition);
+void describe_change(struct json *json, const struct monitor *monitor,
+	const struct reservation_change *change);
+
 void describe_happening(struct json *json, const struct model *model,
 	const struct happening *happening);
 enum { HAPPENING_TEXT_SIZE = 160 };

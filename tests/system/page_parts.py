@@ -36,8 +36,8 @@ function writes(action) {
 
 Promise.all(["dom", "geometry", "map", "model", "words"].map(
     (name) => import(`/${name}.js`))).then(async ([{el, fill, set, sizeOf},
-    {fit, island, landPath, mercator, percentOf, ticks}, {createMap},
-    {emptyState}, {metric}]) => {%s}).then(done, (error) => done(error.stack));
+    {fit, island, landPath, mercator, percentOf, projection, ticks},
+    {createMap}, {emptyState}, {metric}]) => {%s}).then(done, (error) => done(error.stack));
 """
 
 
@@ -179,7 +179,7 @@ def places_fill_the_box(driver):
     def check(places, wanted):
         gives(driver, """
             const points = values.map((place) => mercator(...place));
-            return points.map(fit(points, [[66, 46], [534, 216]], 1e5))
+            return points.map(projection(fit(points, [468, 170], 1e5), [300, 131]))
                 .map((point) => point.map((value) => Number(value.toFixed(3))));
             """, wanted, places)
 
@@ -201,7 +201,7 @@ def land_is_where_it_belongs(driver):
         const pen = document.createElement("canvas").getContext("2d");
         const box = [[0, 0], [4000, 4000]];
         return [300, 1e6].map((zoom) => values.filter((place) => {
-            const project = fit([mercator(...place)], box, zoom);
+            const project = projection({at: mercator(...place), zoom}, [2000, 2000]);
             return pen.isPointInPath(
                 new Path2D(landPath(coast, project, box)), 2000, 2000);
         }));
@@ -212,15 +212,16 @@ def near_ports_are_on_the_map(driver):
     """Ports in one town, and at one place, are in the middle of the picture."""
     for second in [139.79, 35.555], [139.78, 35.55]:
         gives(driver, """
-            fill(root, el("svg", {width: 600, height: 272}), el("p"));
-            const [svg, note] = root.children;
+            fill(root, el("svg", {width: 600, height: 272}), el("div",
+                {class: "tools"}), el("p", {class: "note"}));
+            const [svg] = root.children;
             while (sizeOf(svg).width === 0)
                 await new Promise(requestAnimationFrame);
-            createMap(svg, note)({...emptyState(), ports: values.map(
+            createMap(root).draw({...emptyState(), ports: values.map(
                 ([longitude, latitude], i) =>
                     ({name: "p" + i, longitude, latitude, pads: []}))}, 0);
             return [...svg.querySelectorAll(".ports > g")].map((port) =>
-                Math.hypot(port.getCTM().e - 300, port.getCTM().f - 131) < 25);
+                Math.hypot(port.getCTM().e - 300, port.getCTM().f - 136) < 25);
             """, [True, True], [[139.78, 35.55], second])
 
 

@@ -3,11 +3,17 @@
 more ports than a genesis can name.
 """
 import contextlib
+import http.client
+import json
+import re
 import sys
+import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import Cluster, expect, main, until  # noqa: E402
 from country import OF_GENESIS, PORTS, register  # noqa: E402
+from pyclient import now_ms  # noqa: E402
+from signer import Signer  # noqa: E402
 from web import Web  # noqa: E402
 from web_policy import get  # noqa: E402
 
@@ -24,6 +30,8 @@ def reserve(c, port, start="+20m"):
 def served():
     with Cluster(nodes=1) as c:
         register(c)
+        c.wallet("authority", "set-party", "--party", c.public_key("alice"),
+                 "--quota", "5000")
         for port in "town997", "town999":
             c.wallet("authority", "set-rule", "--port", port, "--name", "works",
                      "--pad", "B", "--when", "tier < 6", "--text", "Repairs")
@@ -54,24 +62,116 @@ def ports_come_in_parts(web):
     web.refuses(400, "GET", "/api/v1/ports?limit=257")
 
 
-def ranges_select_ports(web):
+def lists_select_ports(web):
     def ports(path, field):
         return [item["port"] for item in get(web, path)[field]]
 
     for query, booked, ruled in (
-            ("first=town99&last=town998", ["town99", "town998"], ["town997"]),
-            ("first=town998", ["town998", "town999"], ["town999"]),
-            ("last=town0", ["haneda"], []),
-            ("first=town999&last=town99", [], [])):
-        expect(ports("reservations?" + query, "reservations") == booked, query)
-        expect(ports("forbidden?" + query, "rules") == ruled, query)
-    web.refuses(404, "GET", "/api/v1/reservations?last=nowhere")
+            ("town998,town997,town99", ["town99", "town998"], ["town997"]),
+            ("town999,town998,town999", ["town998", "town999"], ["town999"]),
+            ("haneda", ["haneda"], []),
+            (",".join(TOWNS[:64]), [], [])):
+        expect(ports("reservations?port=" + query, "reservations") == booked, query)
+        expect(ports("forbidden?port=" + query, "rules") == ruled, query)
+    for query in "haneda,nowhere", "haneda,", "haneda" + 99 * "a":
+        web.refuses(404, "GET", "/api/v1/reservations?port=" + query)
+    web.refuses(400, "GET", "/api/v1/reservations?port=" + ",".join(TOWNS[:65]))
+
+
+def places_select_ports(web):
+    """Town i lies at 35 + i / 10,000 degrees north, 135 east."""
+    box = "box=134,35.01005,136,35.02005"
+    near = get(web, "ports?limit=3&box=134,35.00997,136,35.02007")
+    expect([port["name"] for port in near["ports"]] ==
+           ["town150", "town151", "town149"] and near["found"] == 101, near)
+    expect(get(web, "ports?prefix=town11&" + box)["found"] == 10, "name and box")
+
+    for query, count, most in ("", PORTS + OF_GENESIS, 17 * 17), (
+            "rows=8&" + box, 100, 9), ("rows=0&columns=0&" + box, 100, 1):
+        cells = get(web, "map?" + query)["cells"]
+        expect(sum(cell["count"] for cell in cells) == count and
+               len(cells) <= most, cells)
+    cells = get(web, "map?box=135,35.00005,135,35.00025")["cells"]
+    expect([cell["name"] for cell in cells] == ["town1", "town2"], cells)
+
+    for wrong in "1,2,3", "1,2,3,4,", "3,2,1,4", "nan,2,3,4", "1,2,3,91", "":
+        web.refuses(400, "GET", "/api/v1/map?box=" + wrong)
+    web.refuses(400, "GET", "/api/v1/map?rows=65")
+
+
+def changes_have_their_ports(c, web):
+    """A reservation that moves away is a change of the port that it leaves."""
+    def changes(query):
+        got = get(web, "changes?from=%d&%s" % (first, query), row)
+        expect(got["complete"], got)
+        return [(change["port"], change["to"]) for change in got["changes"]]
+
+    first = get(web, "status")["height"] + 1
+    reserve(c, "town2", "+5h")
+    c.wallet("alice", "reserve", "--port", "town1", "--pad", "A", "--from",
+             "+30m", "--for", "5m", "--alternate", "town3/A")
+    row = c.wallet("authority", "close-pad", "--port", "town1", "--pad", "A",
+             "--reason", "works")
+
+    moved = [("town1", "confirmed"), ("town3", "confirmed")]
+    expect(changes("port=town1") == moved, changes("port=town1"))
+    expect(changes("port=town1,town2") == [("town2", "confirmed")] + moved, "order")
+    expect(changes("port=town1,town2&to=1") == moved[1:], "only the move")
+    expect(changes("port=town4") == [], "another port")
+    web.refuses(400, "GET", "/api/v1/changes?from=1")
+
+
+def flood(c, first, count):
+    """Book a slot at each of some towns, in a few blocks that are too large
+    for a brief stream. Return the height of the last one."""
+    alice, start = Signer(c, "alice"), now_ms() + 20 * 60000
+    for low in range(first, first + count, 64):
+        _, reply = alice.link.ask("submit", chain=0, wait=2, tx=alice.identity.tx([
+            ("op_reserve", {"port": "town%d" % i, "pad": "B", "start": start,
+                            "end": start + 60000})
+            for i in range(low, min(low + 64, first + count))])[2])
+    alice.close()
+    return reply["height"]
+
+
+def a_brief_stream_is_bounded(c, web):
+    first = get(web, "status")["height"] + 1
+    began = time.monotonic()
+    link = http.client.HTTPConnection("127.0.0.1", web.port, timeout=60)
+    link.request("GET", "/api/v1/events?brief=1&from=%d" % first)
+    stream, last = link.getresponse(), flood(c, 0, 960)
+
+    heights, txs, size, kind = [], 0, 0, None
+    while heights[-1:] != [last]:
+        line = stream.readline().decode()
+        if line.startswith("event: "):
+            kind = line.split()[1]
+        elif line.startswith("data: ") and kind in ("block", "skipped"):
+            data = json.loads(line[6:])
+            if kind == "skipped":
+                heights += range(data["height"] + 1 - len(data["blocks"]),
+                                 data["height"] + 1)
+            elif data["changes"] is None:
+                continue
+            else:
+                heights.append(data["height"])
+                size += len(line)
+            txs += data["txs"]
+    link.close()
+    expect(heights == list(range(first, last + 1)) and txs == 15, (heights, txs))
+    expect(size <= 50000 * (5 + time.monotonic() - began), size)
+
+    newest = get(web, "blocks?from=%d&newest=120000" % first)["blocks"]
+    expect([block["height"] for block in newest] == [last - 1, last], len(newest))
 
 
 def api():
-    with served() as (_, web):
+    with served() as (c, web):
         ports_come_in_parts(web)
-        ranges_select_ports(web)
+        lists_select_ports(web)
+        places_select_ports(web)
+        changes_have_their_ports(c, web)
+        a_brief_stream_is_bounded(c, web)
 
 
 # ---- the page ----
@@ -105,7 +205,8 @@ def search_shows_ports(c, view):
     has_slots(view, "town99", "town998", "town999")
     until(lambda: view.read("#pads .forbidden") == ["works: Repairs"] * 2, 30,
           "the rules of these ports")
-    expect(len(view.read("#map .dot, #map .name")) == 11, "all are on the map")
+    until(lambda: len(view.read("#map .shown, #map .name")) == 11, 30,
+          "all are on the map")
 
     reserve(c, "town5")
     reserve(c, "town990")
@@ -115,39 +216,90 @@ def search_shows_ports(c, view):
     view.sees("#search output", "ポート 11 件中 1–11 件")
 
 
-# The answers are older than one block that comes while they are loaded. It
-# books a slot at a port that is shown, and one at another port.
-LATE_BLOCK = """
-const done = arguments[0];
-Promise.all([import("/view.js"), import("/model.js")]).then(([views, model]) => {
-    const state = model.emptyState();
-    const view = views.createView((data) => {
-        model.apply(state, {type: "view", data});
-        done([...state.reservations.values()].map((r) => r.port));
-    });
-    view.look({prefix: "town998", skip: 0});
-    view.take("block", {height: 1e9, changes: ["town998", "town5"].map(
-        (port) => ({reservation: port, port, to: "held", start: 1}))});
-});
-"""
+def the_map_chooses_ports(view):
+    """Keys, the wheel, the mouse and two fingers move the map."""
+    from selenium.webdriver import ActionChains, Keys
+    from selenium.webdriver.common.actions.wheel_input import ScrollOrigin
+    driver = view.driver
+    svg = driver.find_element("css selector", "#map svg")
 
-# Only a new load shows what a block has left out.
-CHANGES_LEFT_OUT = """
-const done = arguments[0];
+    def found():
+        text = re.search(r"of ([\d,]+) on the map", view.read("#search output")[0])
+        return int(text[1].replace(",", "")) if text else None
+
+    def first():
+        return int(view.read("#pads .name")[0].split()[0][4:])
+
+    def touch(kind, *gaps):
+        box = driver.execute_script(
+            "return arguments[0].getBoundingClientRect()", svg)
+        driver.execute_cdp_cmd("Input.dispatchTouchEvent", {
+            "type": kind, "touchPoints": [
+                {"id": i, "x": box["x"] + box["width"] / 2 + gap,
+                 "y": box["y"] + box["height"] / 2} for i, gap in enumerate(gaps)]})
+
+    search(view, "town750")
+    view.sees("#search output", "Ports 1–1 of 1")
+    svg.send_keys("++")
+    until(lambda: found() and first() == 750, 30, "the map has the same middle")
+    expect(view.read("#state")[0].startswith("All"), "the page stays live")
+    count = found()
+
+    svg.send_keys(Keys.ARROW_UP)
+    until(lambda: first() > 750, 30, "a key moves north")
+    ActionChains(driver).drag_and_drop_by_offset(svg, 0, -160).perform()
+    until(lambda: first() < 750, 30, "the mouse moves south")
+    expect(not view.read("#sheet[open]"), "a drag is no click")
+
+    ActionChains(driver).scroll_from_origin(
+        ScrollOrigin.from_element(svg), 0, 300).perform()
+    until(lambda: found() > 1.8 * count, 30, "the wheel shows more")
+    touch("touchStart", -20, 20)
+    touch("touchMove", -80, 80)
+    touch("touchEnd")
+    until(lambda: found() < 0.6 * count, 30, "two fingers show less")
+
+    svg.send_keys("0")
+    view.sees("#search output", "Ports 1–32 of 1,507")
+    until(lambda: "1.5k" in view.read("#map .crowd"), 30, "all towns are counted")
+
+
+def no_change_is_lost(c, view):
+    """The page gets the changes of blocks that its stream skips."""
+    search(view, "town95")
+    view.sees("#search output", "Ports 1–11 of 11")
+    flood(c, 0, 960)
+    has_slots(view, *TOWNS[TOWNS.index("town95"):][:11])
+    expect(view.read("#sample:not([hidden])"), "the stream has skipped blocks")
+
+    c.wallet("authority", "close-pad", "--port", "town951", "--pad", "A",
+             "--reason", "works")
+    view.sees("#pads .name", "town951 A closed")
+
+
+# The server has lost the changes of a block. Only a new load shows them.
+CHANGES_LOST = """
+const done = arguments[0], {fetch} = window, events = [];
+window.fetch = (path, options) => !path.includes("changes?")
+    ? fetch(path, options) : Response.json({complete: false, changes: []});
 import("/view.js").then(({createView}) => {
-    const view = createView((data) => done(data.ports.ports.length));
-    view.take("block", {height: 1, changes: [], changes_left_out: 1});
-    setInterval(() => view.take("status", {}), 100);
+    const view = createView((type) => {
+        if (type === "view" && events.push(type) === 2) {
+            window.fetch = fetch;
+            done(true);
+        }
+    });
+    view.look({prefix: "town998"});
+    setInterval(() => view.take("block", {height: 1e9, changes: null}), 100);
 });
 """
-
 
 # Each answer has room for one reservation.
 CROWDED = """
 const done = arguments[0], {fetch} = window;
 window.fetch = (path, options) =>
     fetch(path.replace("reservations?", "reservations?limit=1&"), options);
-import("/view.js").then(({createView}) => createView(({reservations}) => {
+import("/view.js").then(({createView}) => createView((_, {reservations}) => {
     window.fetch = fetch;
     done(reservations.reservations.map((r) => r.port));
 }).look({prefix: "town99", skip: 0}));
@@ -161,12 +313,6 @@ def crowded_ports_have_the_next_hours(c, view):
            ["town99", "town990", "town998", "town999"], "only the near ones")
 
 
-def no_change_is_lost(view):
-    execute = view.driver.execute_async_script
-    expect(execute(LATE_BLOCK) == ["town998"] * 2, "a block during a load")
-    expect(execute(CHANGES_LEFT_OUT) == 32, "the view is loaded again")
-
-
 @contextlib.contextmanager
 def shown():
     from browser import Page, browser  # skips the test without Selenium
@@ -178,7 +324,10 @@ def page():
     with shown() as (c, view):
         search_shows_ports(c, view)
         crowded_ports_have_the_next_hours(c, view)
-        no_change_is_lost(view)
+        view.click("#language")
+        the_map_chooses_ports(view)
+        no_change_is_lost(c, view)
+        expect(view.driver.execute_async_script(CHANGES_LOST), "a new load")
         errors = [row for row in view.driver.get_log("browser")
                   if row["level"] == "SEVERE"]
         expect(errors == [], errors)
@@ -188,6 +337,7 @@ def accessibility():
     from browser import axe
     with axe() as is_accessible, shown() as (_, view):
         view.sees("#search output", "Ports 1–32")
+        view.sees("#map .crowd", "1.5k")
         is_accessible(view)
 
 

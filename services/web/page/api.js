@@ -34,7 +34,9 @@ async function ask(path, options, patience) {
   }
 }
 
-export const get = (path) => ask(path, {}, PATIENCE_MS);
+// query: the parameters, if there are any. A list gets commas.
+export const get = (path, query) =>
+  ask(query ? path + "?" + new URLSearchParams(query) : path, {}, PATIENCE_MS);
 
 export const loadRefusals = () => get("refusals");
 

@@ -44,6 +44,15 @@ function arrange(state) {
   // After the page was opened, some blocks between may still be missing.
   const proved = ancestors(state, state.verifiedHash);
   proved.forEach((hash) => lanes.has(hash) || lanes.set(hash, 0));
+  // A node reports only its last blocks, so a fast chain has gaps. The blocks
+  // below a gap are not lost.
+  const oldest = Math.min(...[...held].map((id) => state.blocks.get(id).height));
+  for (const {hash, height} of held.size > 0 ? state.blocks.values() : []) {
+    if (height > state.verified && height < oldest) {
+      held.add(hash);
+      lanes.set(hash, 0);
+    }
+  }
   const lost = [...state.blocks.values()]
     .filter((block) => !held.has(block.hash) && !proved.has(block.hash))
     .sort((a, b) => b.height - a.height);

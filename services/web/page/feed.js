@@ -9,7 +9,7 @@
 //   link: null while the connection is good, else the reason; "": no answer
 import {get, reason} from "./api.js";
 
-const EVENTS = ["block", "status", "recent", "node", "role", "fork",
+const EVENTS = ["block", "skipped", "status", "recent", "node", "role", "fork",
   "reorganisation", "engine", "alarm"];
 const HAPPENINGS_MAX = 100;
 const AGAIN_MS = 1000;
@@ -39,7 +39,7 @@ function take(type, data) {
     newest = data.height;
   else if (type === "status" || type === "recent")
     nodes.set([type, data.node, data.chain].join(), message);
-  else
+  else if (type !== "skipped")
     happenings = [...happenings, message].slice(-HAPPENINGS_MAX);
   send(message);
   if (isEmpty && type === "block")
@@ -68,7 +68,7 @@ function restart(error) {
 // The browser reconnects by itself, and continues after the last block. If the
 // server cannot continue there, it closes the stream.
 function listen(from) {
-  const own = source = new EventSource("api/v1/events?from=" + from);
+  const own = source = new EventSource("api/v1/events?brief=1&from=" + from);
   for (const type of EVENTS)
     own.addEventListener(type, (event) => take(type, JSON.parse(event.data)));
   own.onopen = () => {

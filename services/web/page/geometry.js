@@ -36,20 +36,35 @@ export function mercator(longitude, latitude) {
     -Math.asinh(Math.tan(north * Math.PI / 180))];
 }
 
-// Return a function that moves points into the middle of a box, and enlarges
-// them until they fill it, but at most by `zoomMax`.
-export function fit(points, [low, high], zoomMax) {
+// Return [longitude, latitude] of a point, or of the nearest one on the earth.
+export const degreesOf = ([x, y]) => [
+  Math.max(-180, Math.min(180, x * 180 / Math.PI)),
+  Math.atan(Math.sinh(-y)) * 180 / Math.PI];
+
+// A camera is {at: the point in the picture's middle, zoom: pixels for the
+// radius of the globe}. Return its function from points to pixels.
+export const projection = ({at, zoom}, middle) => (point) =>
+  [middle[0] + zoom * (point[0] - at[0]), middle[1] + zoom * (point[1] - at[1])];
+
+// Return the point that a camera shows at a pixel.
+export const pointAt = ({at, zoom}, middle, pixel) =>
+  at.map((value, axis) => value + (pixel[axis] - middle[axis]) / zoom);
+
+// Return the camera that has a point at a pixel. It looks at the earth.
+export const cameraWith = (point, zoom, middle, pixel) => ({zoom,
+  at: point.map((value, axis) => Math.max(-Math.PI, Math.min(Math.PI,
+    value - (pixel[axis] - middle[axis]) / zoom)))});
+
+// Return the camera in which points fill a size, with `zoomMax` at most.
+export function fit(points, size, zoomMax) {
   const [x, y] = [0, 1].map((axis) => {
     const values = points.map((point) => point[axis]);
     const least = values.reduce((a, b) => Math.min(a, b));
     const most = values.reduce((a, b) => Math.max(a, b));
-    return {from: (least + most) / 2, to: (low[axis] + high[axis]) / 2,
-      zoom: Math.max(1, high[axis] - low[axis]) / (most - least)};
+    return {at: (least + most) / 2,
+      zoom: Math.max(1, size[axis]) / (most - least)};
   });
-
-  const zoom = Math.min(x.zoom, y.zoom, zoomMax);
-  return (point) =>
-    [x.to + zoom * (point[0] - x.from), y.to + zoom * (point[1] - y.from)];
+  return {at: [x.at, y.at], zoom: Math.min(x.zoom, y.zoom, zoomMax)};
 }
 
 // Return the polygons of an island of coast.json, which has steps in hundredths
@@ -74,22 +89,27 @@ export function island(steps) {
 }
 
 // Return the part of a polygon in which depth(point) is not negative
-// (Sutherland and Hodgman, 1974).
-const cut = (polygon, depth) => polygon.flatMap((to, i) => {
-  const from = polygon.at(i - 1), a = depth(from), b = depth(to);
-  const kept = b < 0 ? [] : [to];
-  if (a < 0 === b < 0)
-    return kept;
-  const crossing = from.map(
-    (value, axis) => value + (to[axis] - value) * a / (a - b));
-  return [crossing, ...kept];
-});
+// (Sutherland and Hodgman, 1974). A map that moves calls this for each frame.
+function cut(polygon, depth) {
+  const kept = [];
+  let from = polygon.at(-1);
+  for (const to of polygon) {
+    const a = depth(from), b = depth(to);
+    if (a < 0 !== b < 0)
+      kept.push(from.map(
+        (value, axis) => value + (to[axis] - value) * a / (a - b)));
+    if (b >= 0)
+      kept.push(to);
+    from = to;
+  }
+  return kept;
+}
 
 const clip = (polygon, [[left, top], [right, bottom]]) =>
-  [([x]) => x - left, ([x]) => right - x,
-    ([, y]) => y - top, ([, y]) => bottom - y].reduce(cut, polygon);
+  [(p) => p[0] - left, (p) => right - p[0],
+    (p) => p[1] - top, (p) => bottom - p[1]].reduce(cut, polygon);
 
-// Return the SVG path of the land inside a box. project: a result of fit().
+// Return the SVG path of the land inside a box. project: a projection().
 export const landPath = (polygons, project, box) => polygons
   .map((polygon) => [box, WORLD.map(project)].reduce(clip, polygon.map(project)))
   .filter((polygon) => polygon.length > 0)

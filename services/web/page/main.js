@@ -8,7 +8,7 @@ import {createHistory} from "./history.js";
 import {drawNews, drawTraffic, newsText} from "./log.js";
 import {createMap} from "./map.js";
 import {setMarks} from "./marks.js";
-import {apply, compact, emptyState} from "./model.js";
+import {apply, compact, emptyState, isBusy, recentRate} from "./model.js";
 import {drawNetwork, drawScores, split} from "./nodes.js";
 import {followPolicy} from "./policy.js";
 import {drawProposals} from "./proposals.js";
@@ -19,10 +19,11 @@ import {summary} from "./summary.js";
 import {follow} from "./stream.js";
 import {createTimeline} from "./timeline.js";
 import {drawTimetable, explainTimetable} from "./timetable.js";
+import {isLarge} from "./view.js";
 import {change, duration, number, say, settings} from "./words.js";
 
 const SLOW_MS = 300; // time between two drawings of texts and timetables
-const RATE_MS = 10000;
+const REST = 10; // after a slow drawing, the page rests so many times as long
 const GROUP_MS = 100; // the server sends news that often: they are one step
 
 const find = (name) => document.getElementById(name);
@@ -31,6 +32,7 @@ const history = createHistory();
 let link = null; // why there is no connection; null: there is one, or it begins
 let sentences = {};
 let shown = live;
+let sought = null; // the search whose answer has not come yet
 let frame = 0, slowAt = 0;
 
 // Return the sentence for a refusal, or for the fault of a `bad_rule`.
@@ -69,24 +71,31 @@ function takeLink(why) {
 const timeline = createTimeline(find("timeline"), history, () => draw(true));
 const drawChain = createChain(find("chain-picture"),
   (block) => showBlock(shown, block, refusals));
-const drawMap = createMap(find("map-picture"), find("map-note"));
-const drawSearch = createSearch(find("search"), (search) => {
-  timeline.show(null); // the page has no past of other ports
-  find("pads").scrollTop = 0;
-  look(search);
-});
+const search = createSearch(find("search"), showPorts);
+const map = createMap(find("map"), {onPick: showPort, onLook(box) {
+  if (!isLarge(live))
+    return;
+  search.clear();
+  showPorts(box ? {box} : {});
+}});
 const explainPads = () =>
   explainTimetable(find("pads"), find("states"), find("pads-note"));
 
-// Return the final transactions a second, in the last ten seconds.
-function recentRate(state) {
-  let count = 0;
-  for (let height = state.verified; ; height--) {
-    const block = state.details.get(height);
-    if (!block || block.at < state.at - RATE_MS)
-      return 1000 * count / RATE_MS;
-    count += block.txs;
+function showPorts(wanted) {
+  timeline.show(null); // the page has no past of other ports
+  find("pads").scrollTop = 0;
+  sought = wanted;
+  look(wanted);
+}
+
+// Move the map to the ports that the viewer has found by name.
+function takeView({ports: {search: answered, ports}}) {
+  if (answered === sought && !sought.box) {
+    if (ports.length > 0)
+      map.show(sought.prefix ? ports : []);
+    sought = null;
   }
+  draw(true);
 }
 
 function engineText({engine, next_engine: next, next_engine_from: from}) {
@@ -116,12 +125,14 @@ function drawSlowly(state, time) {
   drawNews(find("news"), state, (at) => timeline.show(at));
   drawTraffic(find("traffic"), state, refusals,
     (op) => showOperation(op, refusals));
-  drawSearch(state);
+  find("sample").hidden = !isBusy(state);
+  document.querySelector("main").classList.toggle("large", isLarge(state));
+  search.draw(state);
   drawTimetable(find("pads"), state, time,
     {showReservation, showForbidden, showPort});
   explainPads();
   drawProposals(find("proposals"), state, time);
-  drawMap(state, time);
+  map.draw(state, time);
   describeChain(find("chain-picture"), find("chain-text").querySelector("ol"),
     state, (block) => showBlock(state, block, refusals));
   timeline.draw(live.news);
@@ -145,8 +156,9 @@ function drawNow() {
   drawFigures(state);
   drawChain(state);
   if (performance.now() > slowAt) {
-    slowAt = performance.now() + SLOW_MS;
+    const begin = performance.now();
     drawSlowly(state, past ?? Date.now());
+    slowAt = begin + Math.max(SLOW_MS, REST * (performance.now() - begin));
   }
 }
 
@@ -184,6 +196,7 @@ find("utc").onclick = () => {
 };
 find("only-refused").onchange = () => draw(true);
 find("pads").addEventListener("focusin", explainPads);
+find("pads").addEventListener("scroll", () => draw(true));
 find("heal").onclick = () => run("heal");
 find("split").onclick = () => split(live, commands);
 onDemo((text, failed) => {
@@ -203,5 +216,5 @@ const look = follow((type, data) => {
   take(type, data);
   takePolicy(type, data);
   if (type === "view")
-    draw(true);
+    takeView(data);
 }, takeLink);

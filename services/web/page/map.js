@@ -1,16 +1,22 @@
 // The ports on a map, with their pads, clearances, and aircraft on their way.
-// Ports without coordinates are placed on a circle. A large network has only the
-// ports of the timetable here.
+// Ports without coordinates are placed on a circle. In a large network, only the
+// state's ports have pads. The others are dots, or numbers where they are dense.
+import {createCells} from "./cells.js";
 import {classes, el, fill, set, sizeOf} from "./dom.js";
-import {fit, island, landPath, mercator} from "./geometry.js";
+import {cameraWith, degreesOf, fit, island, landPath, mercator, pointAt,
+  projection} from "./geometry.js";
+import {watchGestures} from "./gestures.js";
 import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
-import {PORTS_SHOWN} from "./view.js";
-import {countdown, say} from "./words.js";
+import {isLarge} from "./view.js";
+import {countdown, metric, number, say} from "./words.js";
 
 const PAD = 10; // radius of a pad
 const CLEARANCE_MS = 60 * 1000; // a full ring
 const EDGE = 46;
+const ZOOM_MIN = 30, ZOOM_MAX = 1e7; // the world has 190 pixels; one is 64 cm
+const FLIGHTS_MAX = 100; // aircraft that are drawn
+const REST_MS = 200; // a map that has not moved for so long is looked at
 const RING = PAD + 3; // radius of the ring, which begins at the top
 const RING_PATH = `M0,${-RING}A${RING},${RING} 0 0,1 0,${RING}A${RING},${
   RING} 0 0,1 0,${-RING}`;
@@ -21,31 +27,36 @@ const RANK = ["confirmed", "held", "cleared", "contingent", "overstay",
 const onEarth = (port) => Number.isFinite(port.latitude) &&
   Number.isFinite(port.longitude);
 
-// Return {places: [x, y] of each port by name, path: of the coast or null}.
-function lay(ports, coast, width, height) {
-  const known = ports.filter(onEarth);
-  const places = new Map();
-  const rest = ports.filter((port) => !onEarth(port));
+const pointOf = (port) => mercator(port.longitude, port.latitude);
+const middleOf = ({width, height}) => [width / 2, height / 2];
+
+// Return the camera for some points. The picture is at least 20 km wide at the
+// equator, or 320 km for the only port of a network.
+const cameraFor = (points, {width, height}, isAlone) => fit(points,
+  [width - 2 * EDGE - 40, height - 2 * EDGE - 10], width * (isAlone ? 20 : 320));
+
+// Return [west, south, east, north] of the picture, with a margin in pixels.
+function boxOf(camera, size, margin) {
+  const corner = (pixel) => degreesOf(pointAt(camera, middleOf(size), pixel));
+  return [...corner([-margin, size.height + margin]),
+    ...corner([size.width + margin, -margin])].map((value) => value.toFixed(7));
+}
+
+// Return the pixel of each port, by name. project: null without a camera.
+function lay(ports, project, {width, height}) {
+  const known = project ? ports.filter(onEarth) : [];
+  const places = new Map(
+    known.map((port) => [port.name, project(pointOf(port))]));
+  const rest = ports.filter((port) => !places.has(port.name));
   rest.forEach((port, i) => {
     const turn = 2 * Math.PI * i / rest.length - Math.PI / 2;
-    places.set(port.name, known.length > 0
+    places.set(port.name, project
       ? [EDGE + (i + 0.5) * (width - 2 * EDGE) / rest.length,
         height - EDGE]
       : [width / 2 + (width / 2 - 80) * Math.cos(turn),
         height / 2 + (height / 2 - 50) * Math.sin(turn)]);
   });
-  if (known.length === 0)
-    return {places, path: null};
-
-  // The picture is at least 20 km wide at the equator, or 320 km for one port.
-  const points = known.map((port) => mercator(port.longitude, port.latitude));
-  const project = known.length === 1
-    ? fit(points, [[0, 0], [width, height]], width * 20)
-    : fit(points, [[EDGE + 20, EDGE], [width - EDGE - 20, height - EDGE - 10]],
-      width * 320);
-  known.forEach((port, i) => places.set(port.name, project(points[i])));
-  return {places,
-    path: landPath(coast, project, [[-5, -5], [width + 5, height + 5]])};
+  return places;
 }
 
 // Return the aircraft that may be in the air, with their estimated places. One
@@ -87,30 +98,51 @@ function padShape(pad, x, use, now) {
 }
 
 // current: the port's reservations that concern the present.
-function portShape({name, pads}, place, current, now) {
+function portShape({name, pads}, place, current, now, pick) {
   const use = (pad) => current.filter((r) => r.pad === pad.name)
     .sort((a, b) => RANK.indexOf(b.state) - RANK.indexOf(a.state))[0];
 
-  return el("g", {key: name, transform: `translate(${place})`},
+  return el("g", {key: name, transform: `translate(${place})`,
+    onclick: () => pick(name)},
     el("text", {class: "name", y: PAD + 19}, name),
     pads.map((pad, i) =>
       padShape(pad, (i - (pads.length - 1) / 2) * 2.5 * PAD, use(pad), now)));
 }
 
-// Return the ports that can be drawn without covering an earlier one.
-function withRoom(ports, places) {
+// Return the ports whose pads and names cover no other port. others: the
+// pixels of the dots and numbers.
+function withRoom(ports, places, others) {
   const half = ({name, pads}) =>
     Math.max(pads.length * 1.25 * PAD, name.length * 0.4 * PAD);
-  const covers = (a, b) => {
-    const [ax, ay] = places.get(a.name), [bx, by] = places.get(b.name);
-    return Math.abs(ax - bx) < half(a) + half(b) && Math.abs(ay - by) < EDGE;
+  const covers = (port, [x, y], margin, height) => {
+    const [ownX, ownY] = places.get(port.name);
+    return Math.abs(x - ownX) < half(port) + margin &&
+      Math.abs(y - ownY) < height;
   };
-  return ports.reduce((drawn, port) =>
-    drawn.some((had) => covers(had, port)) ? drawn : [...drawn, port], []);
+  return ports.filter((port) =>
+    !others.some((pixel) => covers(port, pixel, PAD, 3 * PAD)) &&
+    !ports.some((other) => other !== port &&
+      covers(port, places.get(other.name), half(other), EDGE)));
 }
 
-const dotShape = ({name}, [cx, cy]) =>
-  el("circle", {key: name, class: "dot", cx, cy, r: 3}, el("title", {}, name));
+// isShown: the state has the port. pixels: of all ports and numbers; the dot
+// has a name if that covers none of them.
+function dotShape(name, pixel, isShown, pixels, pick) {
+  const hasRoom = !pixels.some((other) => other !== pixel &&
+    Math.abs(other[0] - pixel[0]) < (name.length + 2) * 0.7 * PAD &&
+    Math.abs(other[1] - pixel[1]) < 3 * PAD);
+
+  return el("g", {key: name, class: classes("dot", isShown && "shown"),
+    transform: `translate(${pixel})`, onclick: () => pick(name)},
+  el("title", {}, name), el("circle", {class: "reach", r: PAD + 2}),
+  el("circle", {r: 4}), hasRoom && el("text", {y: 17}, name));
+}
+
+const crowdShape = ({count, pixel}, enlarge) =>
+  el("g", {class: "crowd", transform: `translate(${pixel})`,
+    onclick: () => enlarge(pixel)},
+  el("circle", {r: 7 + 2.5 * Math.log10(count)}),
+  el("text", {y: 3.5}, count < 1000 ? count : metric(count)));
 
 function aircraftShape(flight) {
   const {from: [x1, y1], to: [x2, y2], x, y} = flight;
@@ -123,52 +155,174 @@ function aircraftShape(flight) {
     el("text", {x, y: y - 12}, flight.aircraft ?? flight.operator));
 }
 
-function drawPicture(svg, note, state, {places, path}, now) {
+// scene: {size, project, land, cells}; a cell has its pixel.
+function drawPicture(svg, state, scene, now, {pick, enlarge}) {
   const current = groupBy([...state.reservations.values()].filter((r) =>
     ["cleared", "occupied", "overstay", "contingent"].includes(r.state) ||
     r.start <= now && now < r.end), (r) => r.port);
   const currentAt = (port) => current.get(port.name) ?? [];
+  const places = lay(state.ports, scene.project, scene.size);
   const flying = aircraft(state, places, now);
-  const isPart = state.view.total > PORTS_SHOWN;
-  const whole = isPart ? withRoom(state.ports, places) : state.ports;
-  fill(svg, el("path", {class: "land", d: path}),
-    state.ports.filter((port) => !whole.includes(port))
-      .map((port) => dotShape(port, places.get(port.name))),
+  const others = scene.cells.filter((cell) => !places.has(cell.name));
+  const whole = isLarge(state)
+    ? withRoom(state.ports, places, others.map((cell) => cell.pixel))
+    : state.ports;
+  const pixels = [...places.values(), ...others.map((cell) => cell.pixel)];
+
+  fill(svg, el("path", {class: "land", d: scene.land}),
+    el("g", {}, state.ports.filter((port) => !whole.includes(port))
+      .map(({name}) => dotShape(name, places.get(name), true, pixels, pick))),
+    el("g", {}, others.map((cell) => cell.count > 1 ? crowdShape(cell, enlarge)
+      : dotShape(cell.name, cell.pixel, false, pixels, pick))),
     el("g", {class: "ports"}, whole.map((port) =>
-      portShape(port, places.get(port.name), currentAt(port), now))),
-    el("g", {class: "aircraft"}, flying.map(aircraftShape)));
+      portShape(port, places.get(port.name), currentAt(port), now, pick))),
+    el("g", {class: "aircraft"}, flying.filter((r) =>
+      whole.some((port) => port.name === r.port))
+      .slice(0, FLIGHTS_MAX).map(aircraftShape)));
 
   const coming = groupBy(flying, (r) => r.port);
   set(svg, {"aria-label": state.ports.map((port) => say("map_text", port.name,
     currentAt(port).filter((r) => r.state === "cleared").length,
     coming.get(port.name)?.length ?? 0)).join("; ") || say("map")});
-  fill(note, [isPart && say("map_part"), flying.length > 0 && say("in_flight"),
-    !state.ports.some(onEarth) && state.ports.length > 0 && say("schematic")]
-    .filter(Boolean).join(" "));
+  return flying.length > 0;
 }
 
-export function createMap(svg, note) {
-  let coast = null, layout = null, key = "";
+function drawButtons(root, isOn, enlarge, home) {
+  const button = (word, sign, onclick) => el("button",
+    {"aria-label": say(word), title: say(word), onclick}, sign);
+  fill(root, isOn && [button("zoom_in", "+", () => enlarge(2)),
+    button("zoom_out", "−", () => enlarge(0.5)), button("zoom_all", "⌂", home)]);
+}
 
-  return function draw(state, now) {
-    const {width, height} = sizeOf(svg);
-    if (width === 0)
+let coast = null; // a promise; all maps of a page share it
+
+const loadCoast = () => coast ??= fetch("coast.json")
+  .then((answer) => answer.json())
+  .then((islands) => islands.flatMap(island), () => []);
+
+// root: an element with an `svg`, a `.tools` and a `.note`.
+// onLook(box): the viewer has moved the map to [west, south, east, north].
+// onPick(name): the viewer has clicked a port. Return
+//   draw(state, now)
+//   show(ports): move the map to these ports; none: to all of the network
+export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
+  const svg = root.querySelector("svg");
+  let state = null, now = 0; // of the last drawing
+  let chosen = null; // the viewer's camera; null: it shows all ports
+  let camera = null; // of the last drawing; null: no port has coordinates
+  let bounds = null, cells = []; // a large network's corners, and its ports
+  let islands = null, land = null;
+  let drawnFor = "", askedFor = "", counted = "";
+  let frame = 0, rest = 0;
+
+  function redraw() {
+    frame ||= requestAnimationFrame(() => {
+      frame = 0;
+      draw(state, now);
+    });
+  }
+
+  const askCells = createCells((answer, isAll) => {
+    const {box} = answer;
+    cells = answer.cells;
+    if (isAll)
+      bounds = box ? [mercator(box[0], box[1]), mercator(box[2], box[3])] : [];
+    redraw();
+  });
+
+  function cameraForAll(size) {
+    const points = isLarge(state) ? bounds ?? []
+      : state.ports.filter(onEarth).map(pointOf);
+    return points.length === 0 ? null
+      : cameraFor(points, size, points.length === 1);
+  }
+
+  function look(wanted) {
+    chosen = wanted;
+    camera = wanted ?? cameraForAll(sizeOf(svg));
+    clearTimeout(rest);
+    rest = setTimeout(
+      () => onLook(chosen && boxOf(chosen, sizeOf(svg), 0)), REST_MS);
+    redraw();
+  }
+
+  function move(from, to, factor) {
+    if (!camera)
       return;
+    const middle = middleOf(sizeOf(svg));
+    const zoom = Math.max(ZOOM_MIN, Math.min(ZOOM_MAX, camera.zoom * factor));
+    look(cameraWith(pointAt(camera, middle, from), zoom, middle, to));
+  }
 
-    if (!coast && state.ports.some(onEarth)) {
-      coast = [];
-      fetch("coast.json").then((answer) => answer.json())
-        .then((islands) => {
-          coast = islands.flatMap(island);
-          key = "";
-        }, () => {});
+  const home = () => look(null);
+  const enlarge = (factor, from = middleOf(sizeOf(svg))) =>
+    move(from, middleOf(sizeOf(svg)), factor);
+  watchGestures(svg, {isOn: () => camera !== null, move, home});
+
+  // Load what the camera shows, and compute its coast, if it has moved.
+  function follow(size) {
+    const key = JSON.stringify([camera, size.width, size.height]);
+    const network = [state.network?.network.id, state.view.total].join();
+
+    if (!isLarge(state)) {
+      cells = [];
+    } else if (counted !== network) {
+      counted = network;
+      bounds = null;
+      askedFor = "";
+      askCells(null, size);
+    } else if (camera && bounds && askedFor !== key) {
+      askedFor = key;
+      askCells(boxOf(camera, size, EDGE), size);
     }
 
-    const wanted = [width, height, ...state.ports.map((port) =>
-      [port.name, port.latitude, port.longitude])].join();
-    if (wanted !== key)
-      layout = lay(state.ports, coast, width, height);
-    key = wanted;
-    drawPicture(svg, note, state, layout, now);
-  };
+    if (camera && !islands) {
+      islands = [];
+      loadCoast().then((loaded) => {
+        islands = loaded;
+        drawnFor = "";
+        redraw();
+      });
+    }
+    if (drawnFor !== key)
+      land = camera && landPath(islands, projection(camera, middleOf(size)),
+        [[-5, -5], [size.width + 5, size.height + 5]]);
+    drawnFor = key;
+  }
+
+  function draw(newState, time) {
+    const size = sizeOf(svg);
+    [state, now] = [newState, time];
+    if (size.width === 0)
+      return;
+
+    camera = chosen ?? cameraForAll(size);
+    follow(size);
+    if (isLarge(state) && !bounds)
+      return;
+
+    const project = camera && projection(camera, middleOf(size));
+    const hasFlights = drawPicture(svg, state, {size, project, land,
+      cells: cells.map((cell) => ({...cell, pixel: project(pointOf(cell))}))},
+    now, {pick: onPick, enlarge: (pixel) => enlarge(4, pixel)});
+
+    set(svg, {tabindex: camera && 0, class: camera && "movable",
+      "aria-description": camera && say("map_keys")});
+    drawButtons(root.querySelector(".tools"), camera !== null, enlarge, home);
+    fill(root.querySelector(".note"), [
+      camera && isLarge(state) && say("map_part", number(state.view.total)),
+      hasFlights && say("in_flight"),
+      !camera && state.ports.length > 0 && say("schematic")]
+      .filter(Boolean).join(" "));
+  }
+
+  function show(ports) {
+    const points = ports.filter(onEarth).map(pointOf);
+    clearTimeout(rest);
+    chosen = points.length === 0 ? null : cameraFor(points, sizeOf(svg), false);
+    if (state)
+      redraw();
+  }
+
+  return {draw, show};
 }

@@ -7,6 +7,7 @@ const BLOCKS_MAX = 300; // heights below the newest one that are kept
 const DETAILS_MAX = 300; // verified blocks with their transactions
 const TRAFFIC_MAX = 150;
 const NEWS_MAX = 60;
+const RATE_MS = 10000;
 const ENDED = new Set(["none", "released", "cancelled", "expired", "no_show",
   "preempted", "revoked"]);
 
@@ -17,12 +18,15 @@ export function emptyState() {
     at: 0, // arrival of the last event, by this machine's clock
     network: null, // the answer of /api/v1/status without its nodes
     ports: [], // those that are shown
-    // The search that gave them. Reservations start before the horizon.
-    view: {prefix: "", skip: 0, found: 0, total: 0, horizon: Infinity,
+    // The search that gave them. Reservations start before the horizon, and
+    // have all changes up to the height.
+    view: {search: {}, found: 0, total: 0, horizon: Infinity, height: 0,
       names: new Set()},
     nodes: new Map(), // by name
     blocks: new Map(), // by short hash: {hash, height, parent, by}
     details: new Map(), // by height: verified blocks
+    rates: [], // {at, txs}: final transactions of the last RATE_MS
+    skippedAt: -Infinity, // arrival of the last `skipped` event
     top: 0, // greatest height of any block
     verified: 0, // height of the newest block that a quorum signed
     verifiedHash: null, // its short hash
@@ -130,7 +134,7 @@ function takeChange(state, change, time) {
   else
     state.reservations.set(change.reservation, change);
 
-  if (isTakeOff(change))
+  if (isTakeOff(change) && state.reservations.has(change.pair))
     state.flights.set(change.pair, {port: change.port, time});
   if (isTakeOff(change) || change.unreported && change.cause === "clear")
     markLanding(state, change.pair, {airborne: true, pair: change.reservation});
@@ -140,12 +144,25 @@ function takeChange(state, change, time) {
     state.flights.delete(change.reservation);
 }
 
-const takeChanges = (state, block) => block.changes?.forEach(
-  (change) => takeChange(state, change, block.time));
+export const isWhole = (block) => block.changes && !block.changes_left_out;
+
+// view.js asks for the changes of other blocks than the next whole one.
+function takeBlockChanges(state, block) {
+  if (block.height !== state.view.height + 1 || !isWhole(block))
+    return;
+  block.changes.forEach((change) => takeChange(state, change, block.time));
+  state.view = {...state.view, height: block.height};
+}
+
+function takeChanges(state, {height, changes}) {
+  changes.filter((change) => change.height > state.view.height)
+    .forEach((change) => takeChange(state, change, change.time));
+  state.view = {...state.view, height};
+}
 
 // Return a block's operations, newest first, with what the log shows of them.
 function operations(state, block) {
-  return block.transactions.flatMap((tx) => tx.ops.map((op, i) => ({
+  return block.transactions.slice(-TRAFFIC_MAX).flatMap((tx) => tx.ops.map((op, i) => ({
     ...(block.changes ?? []).find(
       (change) => change.reservation === op.reservation) ??
       state.reservations.get(op.reservation),
@@ -160,7 +177,25 @@ function addFinal(state, block, at) {
   addBlock(state, {hash: short(block.hash), height: block.height,
     parent: short(block.parent), by: block.proposer_name});
   state.details.set(block.height, {...block, at});
-  state.details.delete(block.height - DETAILS_MAX);
+  if (state.details.size > DETAILS_MAX)
+    state.details.delete(Math.min(...state.details.keys()));
+  forgetOldBlocks(state);
+}
+
+function countTransactions(state, txs) {
+  const same = state.rates.find(({at}) => at === state.at);
+  state.rates = [{at: state.at, txs: txs + (same?.txs ?? 0)},
+    ...state.rates.filter((had) => had !== same && had.at > state.at - RATE_MS)];
+}
+
+// A busy network's stream has only the hashes of most blocks. The newest of them
+// follows as a `block` without changes.
+function takeSkipped(state, {height, txs, parent, blocks}) {
+  blocks.forEach(({hash, by}, i) => addBlock(state, {hash, by,
+    height: height - blocks.length + 1 + i,
+    parent: blocks[i - 1]?.hash ?? parent}));
+  countTransactions(state, txs);
+  state.skippedAt = state.at;
 }
 
 // Blocks from before the page was opened. The reservations have their effects.
@@ -183,18 +218,26 @@ function takeBlock(state, block) {
   state.verifiedHash = short(block.hash);
   state.traffic = [...operations(state, block), ...state.traffic]
     .slice(0, TRAFFIC_MAX);
-  takeChanges(state, block);
+  if (block.changes !== null)
+    countTransactions(state, block.txs);
+  takeBlockChanges(state, block);
 }
 
-// Show other ports. blocks: those that the answers were too early for.
-function takeView(state, {ports, reservations, blocks = []}) {
-  state.ports = ports.ports;
-  state.view = {prefix: "", skip: 0, ...ports.search, found: ports.found,
-    total: ports.total, horizon: reservations.horizon ?? Infinity,
-    names: new Set(ports.ports.map((port) => port.name))};
+function takePorts(state, {ports, search = {}, found, total}) {
+  state.ports = ports;
+  state.view = {...state.view, search, found, total,
+    names: new Set(ports.map((port) => port.name))};
+}
+
+// Show other ports.
+function takeView(state, {ports, reservations}) {
+  state.view = {horizon: reservations.horizon ?? Infinity,
+    height: reservations.as_of.height};
+  takePorts(state, ports);
   state.reservations = new Map(reservations.reservations
     .filter((r) => isInView(state, r)).map((r) => [r.reservation, r]));
-  blocks.forEach((block) => takeChanges(state, block));
+  state.flights = new Map([...state.flights].filter(
+    ([arrival]) => state.reservations.has(arrival)));
 }
 
 // Replace the forbidden times of one port, or of all (port null).
@@ -298,6 +341,9 @@ export function apply(state, event) {
   switch (event.type) {
   case "start": return takeStart(state, event.data);
   case "view": return takeView(state, event.data);
+  case "ports": return takePorts(state, event.data);
+  case "changes": return takeChanges(state, event.data);
+  case "skipped": return takeSkipped(state, event.data);
   case "network":
     state.network = event.data;
     return undefined;
@@ -315,6 +361,13 @@ export function apply(state, event) {
 }
 
 // ---- questions ----
+
+// Return the final transactions a second, in the last ten seconds.
+export const recentRate = (state) => 1000 / RATE_MS * state.rates.reduce(
+  (sum, {at, txs}) => at > state.at - RATE_MS ? sum + txs : sum, 0);
+
+// Return whether the stream has skipped blocks in the last ten seconds.
+export const isBusy = (state) => state.skippedAt > state.at - RATE_MS;
 
 // Return the hashes from a block down to the oldest known one.
 export function ancestors(state, hash) {
@@ -357,8 +410,7 @@ export function branches(state) {
 }
 
 // Return a node's trouble as a word of words.js, or null. A node is behind if
-// it does not have a block that has been final for two seconds, or one that is
-// older than all whose details the page has.
+// it does not have a block that has been final for two seconds.
 export function trouble(state, node) {
   if (!node.up)
     return node.since === 0 ? "unseen" : "down";
@@ -368,8 +420,8 @@ export function trouble(state, node) {
     return "alone";
   if (node.numbers.lost_packets)
     return "lossy";
-  const next = state.details.get(node.final + 1);
-  const isBehind = next ? next.at < state.at - 2000
-    : state.details.size > 0 && node.final < state.verified;
+  const isBehind = node.final < state.verified &&
+    [...state.details.values()].some(
+      (block) => block.height > node.final && block.at < state.at - 2000);
   return isBehind ? "behind" : null;
 }

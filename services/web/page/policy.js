@@ -1,7 +1,7 @@
 // Keeps the forbidden times and the proposals of a tab up to date. The server
 // sends no events for them: a block shows when they have to be loaded again.
 import {get, wait} from "./api.js";
-import {rangeOf} from "./view.js";
+import {named} from "./view.js";
 
 const MINUTE = 60 * 1000;
 const BEFORE_MS = 15 * MINUTE; // the time line and the timetable reach back
@@ -18,8 +18,7 @@ async function getForbidden(which) {
   const query = {from, to: from + BEFORE_MS + AHEAD_MS, ...which};
   const rules = [];
   for (let next = ""; next !== null;) {
-    const part = await get("forbidden?" +
-      new URLSearchParams({...query, ...next && {after: next}}));
+    const part = await get("forbidden", {...query, ...next && {after: next}});
     rules.push(...part.rules);
     ({next} = part);
   }
@@ -43,6 +42,8 @@ export function followPolicy(onEvent) {
   let shown = []; // the ports of the tab
   const ports = new Set(); // their times have changed
   let renewAt = Infinity; // time of the next load of all ports
+  let blindAt = Infinity; // the same of everything, after skipped blocks
+  let height = 0; // of the last block
   let hasNewProposals = false;
   let proposals = {needed: 1, proposals: []};
   let isLoading = false;
@@ -67,7 +68,7 @@ export function followPolicy(onEvent) {
       renewAt = Date.now() + RENEW_MS;
     for (const port of changed) {
       onEvent("forbidden", {port, rules: shown.length === 0 ? []
-        : await getForbidden(port ? {port} : rangeOf(shown))});
+        : await getForbidden(port ? {port} : named(shown))});
     }
   }
 
@@ -107,13 +108,23 @@ export function followPolicy(onEvent) {
     if (type === "start" && data.ports.as_of.hash !== "") {
       shown = data.ports.ports;
       renewAt = 0;
+      ({height} = data.reservations.as_of);
       hasNewProposals = true;
       proposals = {needed: 0, proposals: []}; // the next answer is news
     } else if (type === "view") {
       shown = data.ports.ports;
       renewAt = 0;
     } else if (type === "block") {
+      if (data.height !== height + 1 || data.changes === null)
+        blindAt = Math.min(blindAt, Date.now() + CROWD_PAUSE_MS);
+      ({height} = data);
       data.transactions.forEach(takeTransaction);
+    }
+
+    if (Date.now() >= blindAt) {
+      blindAt = Infinity;
+      renewAt = 0;
+      hasNewProposals = true;
     }
     load(); // the nodes' reports come every second, so this renews, too
   };

@@ -224,5 +224,7 @@ export function showBlock(state, block, refusals) {
     facts([["proof", say(isProved ? "proof_yes" : "proof_no")],
       ["time", details && clock(details.time, true)],
       ["hash", details?.hash ?? block.hash + "…"]]),
-    titledList("traffic", rows));
+    titledList("traffic", rows),
+    details?.txs > details?.transactions.length && note(say("some_txs",
+      number(details.transactions.length), number(details.txs))));
 }

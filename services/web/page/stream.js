@@ -4,13 +4,14 @@ import * as feed from "./feed.js";
 import {createView} from "./view.js";
 
 const OLD_BLOCKS = 100; // to begin with
+const OLD_BYTES = 200000; // they may be fewer if they are large
 const AGAIN_MS = 1000;
 const SILENT_MS = 15000; // feed.js sends something more often
 const EMPTY = {ports: [], total: 0, found: 0, reservations: [],
   as_of: {height: 0, hash: ""}};
 // The name of the worker that all tabs share. Change it with its messages: an
 // old tab and its worker may be open while the server gets a new release.
-const WORKER = "perch-feed-1";
+const WORKER = "perch-feed-2";
 
 // Return a port that receives the messages of feed.js: from the worker, or else
 // from this tab. onFail: called if the server does not send the worker's files.
@@ -32,20 +33,14 @@ async function loadState(view) {
     ? {ports: EMPTY, reservations: EMPTY} : await view.get()};
 }
 
-// Return the last blocks up to a height. If they are large, an answer has room
-// only for the oldest ones: then ask for fewer.
-async function getOldBlocks(height, count) {
-  const data = await get(`blocks?limit=${count}&from=${height + 1 - count}`);
-  const {length} = data.blocks;
-  return length > 0 && length < count
-    ? getOldBlocks(height, Math.ceil(length / 2)) : data;
-}
+const getOldBlocks = (height, limit) =>
+  get("blocks", {from: height + 1 - limit, limit, newest: OLD_BYTES});
 
 // on_event(type, data): an event. on_link(text): null while the connection is
 // good, else the reason; "" if the server does not answer. Return the
 // function `look` of view.js.
 export function follow(onEvent, onLink) {
-  const view = createView((data) => onEvent("view", data));
+  const view = createView(onEvent);
   let port = null;
   let loads = 0; // how often the state was loaded
   let height = 0; // of the state; later blocks are events
@@ -60,7 +55,7 @@ export function follow(onEvent, onLink) {
       onLink(data);
     else if (early)
       early.push([type, data]);
-    else if (type !== "block" || data.height > height)
+    else if (!["block", "skipped"].includes(type) || data.height > height)
       pass(type, data);
   }
 

@@ -9,6 +9,12 @@ const MINUTE = 60 * 1000;
 const NARROW = 420; // a narrower picture covers half an hour
 const NAMES = 90, TICK = 45; // widths of the pads' names, and of a time
 
+const ROWS_VISIBLE = 16; // more than pictures.css has room for
+const ROWS_ALL = 64; // with more rows, those stay empty
+const NEAR_ROWS = 8; // that are further than this from the visible ones
+
+const scrolled = new WeakMap(); // by picture: its part above the visible rows
+
 const ON_PAD = ["occupied", "overstay", "contingent"];
 
 // An aircraft can stay on a pad after its time.
@@ -65,8 +71,6 @@ function slotShape(r, {now, percent}, onChoose) {
 
 // ---- forbidden times ----
 
-const NEAR_ROWS = 100; // rows further from the visible ones get no stripes
-let scrolled = 0; // part of the rows that is above the visible ones, 0 to 1
 const cuts = new WeakMap(); // by a port's rules: the parts of each pad
 
 // Return the forbidden times of a pad as parts that do not overlap, each with
@@ -123,9 +127,12 @@ export function drawTimetable(root, state, now, sheets, minutes) {
     r.start < end && endOf(r, now) > begin && r.state !== "waitlisted"),
   (r) => r.port + " " + r.pad);
 
+  const top = (scrolled.get(root) ?? 0) * pads.length;
+
   function row(pad, i) {
     const key = pad.port + " " + pad.name;
-    const isNear = Math.abs(i - scrolled * pads.length) <= NEAR_ROWS;
+    const isNear = pads.length <= ROWS_ALL ||
+      i >= top - NEAR_ROWS && i < top + ROWS_VISIBLE + NEAR_ROWS;
     const forbidden = (isNear ? forbiddenParts(state, pad) : [])
       .filter((part) => part.from < end && part.until > begin);
 
@@ -135,12 +142,11 @@ export function drawTimetable(root, state, now, sheets, minutes) {
       `${key} ${padState(pad, now)}`.trimEnd()),
       el("div", {class: "slots"},
         forbidden.map((part) => forbiddenShape(part, axis, sheets.showForbidden)),
-        shown.get(key)?.map((r) => slotShape(r, axis, sheets.showReservation))));
+        isNear && shown.get(key)?.map(
+          (r) => slotShape(r, axis, sheets.showReservation))));
   }
 
-  root.onscroll = () => {
-    scrolled = root.scrollTop / root.scrollHeight;
-  };
+  root.onscroll = () => scrolled.set(root, root.scrollTop / root.scrollHeight);
   fill(root, pads.length === 0 && state.view.total === 0 &&
     el("p", {class: "empty"}, say("no_ports")),
     axisShape(axis, width), pads.map(row));

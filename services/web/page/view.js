@@ -1,93 +1,153 @@
 // The part of the ledger that a tab has: a few ports, and their reservations.
 // A network can have thousands of ports and millions of reservations.
+//
+// A search is {prefix, box, skip} of /api/v1/ports; each may be missing. Whole
+// blocks keep the reservations up to date. If the stream skips some, the view
+// asks for the changes at its ports.
 import {get, wait} from "./api.js";
+import {isWhole} from "./model.js";
 
 export const PORTS_SHOWN = 32;
 const MINUTE = 60 * 1000;
-const AHEAD_MS = 120 * MINUTE;
-const RENEW_MS = 30 * MINUTE; // the timetable shows the next hour
+const AHEAD_MS = 75 * MINUTE;
+const RENEW_MS = 10 * MINUTE; // the timetable shows the next hour
 const PAUSE_MS = 200; // time between two loads, while somebody types
-const AGAIN_MS = 3000; // the same after a failure, or if changes were left out
+const CHANGES_MS = 500; // time between two questions for changes
+const PORTS_MS = 3000; // the same for the pads, which any block can close
+const AGAIN_MS = 3000; // the same after a failure
+const ITEM_MS = 5; // more time for each reservation of an answer: 120 kB/s
 
-// Return the parameters of a request for these ports, which are neighbours.
-export const rangeOf = (ports) =>
-  ({first: ports[0].name, last: ports.at(-1).name});
+export const isLarge = (state) => state.view.total > PORTS_SHOWN;
 
-const ask = (path, query) => get(path + "?" + new URLSearchParams(query));
+// Return the parameter of a request for these ports.
+export const named = (ports) => ({port: ports.map((port) => port.name)});
 
-// Return the ports' reservations: all if one answer has room for them, or else
-// those that start before `horizon`. `as_of` is the block of the first answer.
-// The events after that block bring the others up to date.
-async function getReservations(ports) {
-  const all = await ask("reservations", rangeOf(ports));
-  if (!all.more)
+const getPorts = async (search) =>
+  ({...await get("ports", {...search, limit: PORTS_SHOWN}), search});
+
+// Return the ports' reservations: all of a small network if one answer has room
+// for them, or else those that start before `horizon`. `as_of` is the block of
+// the first answer. The changes after that block bring the others up to date.
+async function getReservations({ports, total, as_of}) {
+  if (ports.length === 0)
+    return {as_of, reservations: []};
+  const all = total <= PORTS_SHOWN && await get("reservations", named(ports));
+  if (all && !all.more)
     return all;
 
-  const query = {...rangeOf(ports), to: Date.now() + AHEAD_MS};
-  const near = await ask("reservations", query);
+  const query = {...named(ports), to: Date.now() + AHEAD_MS};
+  const near = await get("reservations", query);
   for (let {next} = near; next;) {
-    const part = await ask("reservations", {...query, after: next});
+    const part = await get("reservations", {...query, after: next});
     near.reservations.push(...part.reservations);
     ({next} = part);
   }
   return {...near, horizon: query.to};
 }
 
-// Return {ports, reservations} of a search, which is {prefix, skip}.
 async function getView(search) {
-  const ports = {...await ask("ports", {...search, limit: PORTS_SHOWN}), search};
-  return {ports, reservations: ports.ports.length > 0
-    ? await getReservations(ports.ports)
-    : {as_of: ports.as_of, reservations: []}};
+  const ports = await getPorts(search);
+  return {ports, reservations: await getReservations(ports)};
 }
 
-// onView(data): a `view` event for model.js. Return
+// onEvent(type, data): a `view`, `ports` or `changes` event for model.js. Return
 //   get(): load the view for a `start` event
 //   look(search): show other ports
 //   take(type, data): take the events that model.js gets
-export function createView(onView) {
-  let search = {prefix: "", skip: 0};
-  let renewAt = Infinity;
-  let starts = 0;
-  let blocks = null; // those that came during a load; null: there is no load
+export function createView(onEvent) {
+  let search = {};
+  let shown = null, horizon; // the answer with the ports; see above
+  let height = 0; // the tab has all changes up to this block
+  let newest = 0; // height of the last block that came
+  let renewAt = Infinity, changesAt = 0, portsAt = 0;
+  let reloadAt = 0; // earliest load in place of changes that are too many
+  let starts = 0, isBusy = false;
 
-  async function load() {
-    const own = starts;
-    renewAt = Date.now() + RENEW_MS;
-    const view = await getView(search);
-    const {height} = view.reservations.as_of;
-    if (own === starts)
-      onView({...view, blocks: blocks.filter((block) => block.height > height)});
+  function begin({ports, reservations}) {
+    shown = ports;
+    ({horizon, as_of: {height}} = reservations);
+    renewAt = (ports.search ?? search) === search ? Date.now() + RENEW_MS : 0;
+    reloadAt = Date.now() + AGAIN_MS +
+      ITEM_MS * reservations.reservations.length;
+    changesAt = 0;
+    portsAt = Date.now() + PORTS_MS;
   }
 
-  async function renew() {
-    while (!blocks && Date.now() >= renewAt) {
-      blocks = [];
-      await load().catch(() => {
-        renewAt = Date.now() + AGAIN_MS; // stream.js says what is wrong
-      });
-      await wait(PAUSE_MS);
-      blocks = null;
+  async function loadView(isCurrent) {
+    const view = await getView(search);
+    if (!isCurrent())
+      return;
+    begin(view);
+    onEvent("view", view);
+  }
+
+  async function loadChanges(isCurrent) {
+    const answer = await get("changes", {...named(shown.ports),
+      from: height + 1, ...horizon && {to: horizon}});
+    if (!isCurrent())
+      return;
+
+    changesAt = Date.now() + CHANGES_MS + ITEM_MS * answer.changes.length;
+    if (!answer.complete) {
+      renewAt = Math.min(renewAt, reloadAt);
+      changesAt = Infinity;
+      return;
+    }
+    height = Math.max(height, answer.as_of.height);
+    onEvent("changes", {height, changes: answer.changes});
+  }
+
+  async function loadPorts(isCurrent) {
+    const ports = await getPorts(shown.search ?? search);
+    const text = ({total, found, ports: list}) =>
+      JSON.stringify([total, found, list]);
+    if (!isCurrent())
+      return;
+
+    portsAt = Date.now() + PORTS_MS + text(ports).length / 20; // 20 kB/s
+    if (String(named(ports.ports).port) !== String(named(shown.ports).port))
+      renewAt = 0;
+    else if (text(ports) !== text(shown))
+      onEvent("ports", ports);
+    shown = {...ports, ports: renewAt === 0 ? shown.ports : ports.ports};
+  }
+
+  // Return the load that is due, or null.
+  function next() {
+    const now = Date.now();
+    if (now >= renewAt)
+      return loadView;
+    if (shown?.ports.length > 0 && height < newest && now >= changesAt)
+      return loadChanges;
+    return shown?.as_of.height < newest && now >= portsAt ? loadPorts : null;
+  }
+
+  async function work() {
+    for (let load; !isBusy && (load = next()); isBusy = false) {
+      const own = starts;
+      isBusy = true;
+      await load(() => own === starts).then(() => wait(PAUSE_MS),
+        () => wait(AGAIN_MS)); // stream.js says what is wrong
     }
   }
 
   function take(type, data) {
     if (type === "start") {
       starts++;
-      const isOld = (data.ports.search ?? search) !== search;
-      renewAt = isOld ? 0 : Date.now() + RENEW_MS;
+      begin(data);
+      newest = height;
     } else if (type === "block") {
-      blocks?.push(data);
-      if (data.changes_left_out > 0)
-        renewAt = Math.min(renewAt, Date.now() + AGAIN_MS);
+      newest = data.height;
+      if (newest === height + 1 && isWhole(data))
+        height = newest;
     }
-    renew(); // the nodes' reports come every second
+    work(); // the nodes' reports come every second
   }
 
   function look(wanted) {
     search = wanted;
     renewAt = 0;
-    renew();
+    work();
   }
 
   return {get: () => getView(search), look, take};

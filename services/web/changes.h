@@ -1,0 +1,16 @@
+/* web/changes.h -- the last changes of reservations, by port.
+ *
+ * A viewer of a few ports asks for these, in place of reading every block.
+ */
+#ifndef PERCH_WEB_CHANGES_H
+#define PERCH_WEB_CHANGES_H
+
+#include "web.h"
+
+/* Store the changes of the block that the replay has executed last. */
+void changes_take(struct web *web, const struct perch_block *block);
+/* The state was downloaded: the changes up to this block are unknown. */
+void changes_restart(struct web *web, uint64_t height);
+void serve_changes(struct exchange *exchange);
+
+#endif
