@@ -78,7 +78,22 @@ bool joined_path_is_valid(struct view path)
 	       length <= JOINED_PATH_MAX && path.data[0] >> length == 0;
 }
 
-struct seal seal_of(const struct tx_view *tx)
+static struct hash node_at(struct last_path *last, size_t level,
+	const struct hash *left, const struct hash *right)
+{
+	if (level == last->count)
+		last->count++;
+	else if (hash_equal(left, &last->left[level]) &&
+		 hash_equal(right, &last->right[level]))
+		return last->node[level];
+
+	last->left[level] = *left;
+	last->right[level] = *right;
+	last->node[level] = merkle_node(left, right);
+	return last->node[level];
+}
+
+struct seal seal_of_next(struct last_path *last, const struct tx_view *tx)
 {
 	struct seal seal = {tx->hash, tx->body.wallet, tx->signature};
 
@@ -87,10 +102,17 @@ struct seal seal_of(const struct tx_view *tx)
 
 		memcpy(&sibling, tx->path.data + 1 + i * HASH_SIZE, HASH_SIZE);
 		seal.hash = (tx->path.data[0] >> i & 1) == 1
-				    ? merkle_node(&sibling, &seal.hash)
-				    : merkle_node(&seal.hash, &sibling);
+				    ? node_at(last, i, &sibling, &seal.hash)
+				    : node_at(last, i, &seal.hash, &sibling);
 	}
 	return seal;
+}
+
+struct seal seal_of(const struct tx_view *tx)
+{
+	struct last_path last = {.count = 0};
+
+	return seal_of_next(&last, tx);
 }
 
 bool seal_equal(const struct seal *a, const struct seal *b)

@@ -48,6 +48,15 @@ struct seal {
 	struct signature signature;
 };
 struct seal seal_of(const struct tx_view *tx);
+/* The inner nodes of the path that was hashed last. Start with count = 0. */
+struct last_path {
+	size_t count;
+	struct hash left[JOINED_PATH_MAX], right[JOINED_PATH_MAX];
+	struct hash node[JOINED_PATH_MAX];
+};
+/* Like seal_of, but hash only the nodes that differ from those of `last`. So
+ * the transactions of one tree, in their order, need each node hashed once. */
+struct seal seal_of_next(struct last_path *last, const struct tx_view *tx);
 bool seal_equal(const struct seal *a, const struct seal *b);
 /* Verify the seal of a joined transaction. */
 MUST_CHECK enum err seal_verify(

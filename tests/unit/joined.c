@@ -95,6 +95,28 @@ TEST(each_is_valid_alone)
 	assert_int_equal(tx_verify(&one.txs[0], &elsewhere), ERR_SIGNATURE);
 }
 
+/* Also where only one hash of a path differs from that of the path before. */
+TEST(a_seal_does_not_depend_on_the_one_before)
+{
+	struct last_path last = {.count = 0};
+
+	for (size_t count = 2; count <= JOINED_MAX; count++) {
+		make(&one, ALICE, 1, count);
+		for (size_t i = 0; i < count; i++) {
+			const struct tx_view *tx = &one.txs[i];
+			uint8_t *path =
+				one.bytes[i] + (tx->path.data - tx->bytes.data);
+
+			for (size_t at = 0; at < 2 * tx->path.size; at++) {
+				path[at / 2] ^= 1;
+				struct seal next = seal_of_next(&last, tx);
+				struct seal alone = seal_of(tx);
+				assert_true(seal_equal(&next, &alone));
+			}
+		}
+	}
+}
+
 TEST(the_vectors)
 {
 	static struct vector id, root, envelope;

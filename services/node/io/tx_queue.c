@@ -30,6 +30,7 @@ struct tx_queue {
 	struct fair_queue *order;
 	uint32_t count, free_first;
 	struct newest_txs newest;
+	struct last_path last_path;
 	uint64_t joined;
 	struct queued_tx txs[TX_QUEUE_MAX];
 };
@@ -94,7 +95,7 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 		.bytes = malloc(tx->bytes.size),
 		.size = tx->bytes.size,
 		.hash = tx->hash,
-		.seal = seal_of(tx),
+		.seal = seal_of_next(&queue->last_path, tx),
 		.local = member == NULL,
 		.token = token,
 		.next_joined = TABLE_NONE,
