@@ -81,6 +81,7 @@ struct verify_job *verify_job_new(const struct hash *network, uint64_t task)
 	job->network = *network;
 	job->count = 0;
 	job->used = 0;
+	job->last_path.count = 0;
 	return job;
 }
 
@@ -129,7 +130,7 @@ enum err verify_job_add_tx(
 		return err;
 	item->token = token;
 	item->local = local;
-	item->seal = seal_of(&item->tx);
+	item->seal = seal_of_next(&job->last_path, &item->tx);
 	add_tx(job, item);
 	return ERR_OK;
 }
@@ -172,15 +173,21 @@ static size_t slot_of(const struct verified *verified, const struct seal *seal)
 	uint64_t number;
 	memcpy(&number, seal->hash.bytes, sizeof(number));
 	return (size_t)(number * (verified->secret | 1) >>
-			(64 - VERIFIED_BITS));
+			(64 - VERIFIED_SLOT_BITS));
 }
 
 void verified_add(struct verified *verified, const struct seal *seal)
 {
-	verified->seals[slot_of(verified, seal)] = *seal;
+	if (verified_has(verified, seal))
+		return;
+	verified->places[slot_of(verified, seal)] = verified->next;
+	verified->seals[verified->next] = *seal;
+	verified->next = (uint16_t)((verified->next + 1) % VERIFIED_MAX);
 }
 
 bool verified_has(const struct verified *verified, const struct seal *seal)
 {
-	return seal_equal(&verified->seals[slot_of(verified, seal)], seal);
+	uint16_t place = verified->places[slot_of(verified, seal)];
+
+	return seal_equal(&verified->seals[place], seal);
 }

@@ -35,6 +35,7 @@ struct verify_job {
 	struct hash network;
 	size_t count;
 	size_t used;
+	struct last_path last_path;
 	struct verify_item items[VERIFY_ITEMS_MAX];
 	uint8_t bytes[VERIFY_BYTES_MAX];
 };
@@ -79,12 +80,15 @@ struct verify_job *verifier_take(struct verifier *verifier);
 
 /* ---- recently verified seals ---- */
 
-enum { VERIFIED_BITS = 16 };
-/* Zero this struct, and set `secret` to a random number. So a wallet cannot
- * choose seals that displace each other, or those of another wallet. */
+enum { VERIFIED_MAX = 1 << 14, VERIFIED_SLOT_BITS = 16 };
+/* A ring of the newest seals, and a slot with the place of each. Zero this
+ * struct, and set `secret` to a random number. So a wallet cannot choose seals
+ * that take each other's slot, or that of another wallet's seal. */
 struct verified {
 	uint64_t secret;
-	struct seal seals[1 << VERIFIED_BITS];
+	uint16_t next; /* the place of the next seal */
+	uint16_t places[1 << VERIFIED_SLOT_BITS];
+	struct seal seals[VERIFIED_MAX];
 };
 void verified_add(struct verified *verified, const struct seal *seal);
 bool verified_has(const struct verified *verified, const struct seal *seal);

@@ -105,3 +105,32 @@ TEST(verified)
 	assert_false(verified_has(verified, &signature));
 	free(verified);
 }
+
+static struct seal seal_number(uint64_t number)
+{
+	struct seal seal = {.hash = hash_bytes(view_of(&number, 8))};
+
+	return seal;
+}
+
+/* A seal that comes again and again must not displace the others. */
+TEST(the_newest_seals_are_kept)
+{
+	struct verified *verified = calloc(1, sizeof(*verified));
+	size_t old = 0, kept = 0;
+
+	assert_non_null(verified);
+	for (uint64_t i = 0; i < 2 * VERIFIED_MAX * JOINED_MAX; i++) {
+		struct seal seal = seal_number(i / JOINED_MAX);
+		verified_add(verified, &seal);
+	}
+	for (uint64_t i = 0; i < VERIFIED_MAX; i++) {
+		struct seal early = seal_number(i);
+		struct seal late = seal_number(VERIFIED_MAX + i);
+		old += verified_has(verified, &early);
+		kept += verified_has(verified, &late);
+	}
+	assert_int_equal(old, 0);
+	assert_in_range(kept, VERIFIED_MAX * 85 / 100, VERIFIED_MAX);
+	free(verified);
+}
