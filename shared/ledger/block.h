@@ -40,6 +40,8 @@ void tx_open_again(
 /* Read the wallet and the id of a transaction that tx_open has accepted before
  * (CHECK). This hashes nothing and decodes no operation. */
 void tx_read_id(struct key *wallet, struct id *id, struct view bytes);
+/* Read the hash of its transaction from an executed block's receipt (CHECK). */
+struct hash receipt_read_tx(struct view bytes);
 /* True if no text in the transaction's operations has a hidden character
  * (wire.h). */
 bool tx_is_plain(const struct tx_view *tx);

@@ -83,6 +83,18 @@ void tx_read_id(struct key *wallet, struct id *id, struct view bytes)
 	*wallet = envelope.sender;
 }
 
+struct hash receipt_read_tx(struct view bytes)
+{
+	struct wire_reader reader = wire_reader_of(bytes);
+	struct hash tx;
+
+	/* It is the first of three fields (`receipt` in ledger.cddl). */
+	wire_read_array(&reader, 3);
+	wire_read_fixed(&reader, tx.bytes, HASH_SIZE);
+	CHECK(reader.err == ERR_OK);
+	return tx;
+}
+
 bool tx_is_plain(const struct tx_view *tx)
 {
 	for (size_t i = 0; i < tx->body.ops_count; i++) {

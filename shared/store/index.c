@@ -372,8 +372,10 @@ void index_put_received(struct index *index, const struct key *wallet,
 void index_remove_received(
 	struct index *index, const struct key *wallet, const struct id *id)
 {
-	struct hash key = key_of_tx(wallet, id);
+	if (index->received->count == 0)
+		return;
 
+	struct hash key = key_of_tx(wallet, id);
 	remove_arrival(index, table_find(index->received, key.bytes));
 }
 

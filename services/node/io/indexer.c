@@ -72,13 +72,14 @@ static void put_block(struct indexer *indexer, const struct index_job *job)
 	enum err err = block_decode(&block, view_of(job->bytes, job->size));
 	CHECK(err == ERR_OK); /* an executed block decodes */
 	for (size_t i = 0; i < block.txs_count; i++) {
-		struct tx_view tx;
-		err = tx_open(&tx, block.txs[i]);
-		CHECK(err == ERR_OK);
-		index_put_tx(indexer->index, &tx.body.wallet, &tx.body.id,
-			&tx.hash, job->height, (uint16_t)i);
-		index_remove_received(
-			indexer->index, &tx.body.wallet, &tx.body.id);
+		struct hash tx = receipt_read_tx(block.receipts[i]);
+		struct key wallet;
+		struct id id;
+
+		tx_read_id(&wallet, &id, block.txs[i]);
+		index_put_tx(indexer->index, &wallet, &id, &tx, job->height,
+			(uint16_t)i);
+		index_remove_received(indexer->index, &wallet, &id);
 	}
 
 	index_put_block(indexer->index, &job->hash, job->height);
