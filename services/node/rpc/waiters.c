@@ -10,15 +10,16 @@
  */
 #include "node/node.h"
 
-#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "base/table.h"
 #include "clock/clock.h"
 #include "ledger/fair_queue.h"
 #include "monitor/ahead.h"
 #include "service/log.h"
+#include "service/memory.h"
 #include "wire/explain.h"
 
 struct waiter_key {
@@ -27,10 +28,16 @@ struct waiter_key {
 	uint64_t chain;
 };
 
+/* A submission that waits for a block. */
+struct block_waiter {
+	struct waiter_key key;
+	uint32_t slot;
+};
+
 struct waiter {
-	struct waiter_key key; /* first member: compare_keys reads only this */
+	struct waiter_key key;
 	bool used;
-	bool in_tree; /* waits for a block, so the tree has this waiter */
+	uint32_t for_block; /* its struct block_waiter, or TABLE_NONE */
 	bool was_ordered;
 	uint64_t since; /* arrival, in microseconds */
 	uint32_t next;  /* if the slot is free: index of the next free one */
@@ -46,37 +53,37 @@ struct waiters {
 	uint32_t touched;    /* the slots from here on take no memory yet */
 	size_t disk_waiters; /* submissions that have to wait for the disk */
 	struct fair_queue *disk; /* their slots, by sender */
-	void *tree;              /* waiters by key, for tsearch(3) */
+	struct table *for_block; /* struct block_waiter */
+	struct arena arena;      /* memory of that table */
+	uint8_t journal[1024];   /* undo log of the arena, never read */
 };
 
 struct waiters *waiters_new(void)
 {
 	struct waiters *waiters = calloc(1, sizeof(*waiters));
 	void *disk = calloc(1, fair_queue_bytes(WAITERS_MAX));
+	size_t size = sizeof(struct table) +
+		      table_bytes(sizeof(struct block_waiter), WAITERS_MAX);
+
 	CHECK(waiters != NULL && disk != NULL);
 	waiters->disk = fair_queue_init(disk, WAITERS_MAX);
+	arena_init(&waiters->arena, memory_new(size), size, waiters->journal,
+		sizeof(waiters->journal));
+	waiters->for_block = arena_take(&waiters->arena, sizeof(struct table));
+	table_init(waiters->for_block, &waiters->arena,
+		sizeof(struct waiter_key), sizeof(struct block_waiter),
+		WAITERS_MAX);
 	return waiters;
-}
-
-/* Free nothing when tdestroy frees the tree: the slots own the waiters. */
-static void keep_waiter(void *waiter)
-{
-	(void)waiter;
 }
 
 void waiters_free(struct waiters **waiters)
 {
 	if (*waiters != NULL) {
-		tdestroy((*waiters)->tree, keep_waiter);
+		memory_free((*waiters)->arena.memory, (*waiters)->arena.size);
 		free((*waiters)->disk);
 	}
 	free(*waiters);
 	*waiters = NULL;
-}
-
-static int compare_keys(const void *left, const void *right)
-{
-	return memcmp(left, right, sizeof(struct waiter_key));
 }
 
 static struct waiter *by_token(struct waiters *waiters, uint64_t token)
@@ -110,6 +117,7 @@ static uint64_t take_slot(
 				      : ++waiters->touched;
 	memset(&waiters->slots[slot], 0, sizeof(waiters->slots[slot]));
 	waiters->slots[slot].used = true;
+	waiters->slots[slot].for_block = TABLE_NONE;
 	waiters->slots[slot].since = clock_monotonic_us();
 	waiters->slots[slot].wait = wait;
 	if (wait == TX_RECEIVED) {
@@ -121,8 +129,8 @@ static uint64_t take_slot(
 
 static void free_slot(struct waiters *waiters, struct waiter *waiter)
 {
-	if (waiter->in_tree)
-		tdelete(waiter, &waiters->tree, compare_keys);
+	if (waiter->for_block != TABLE_NONE)
+		table_remove(waiters->for_block, waiter->for_block);
 	waiter->used = false;
 	waiter->next = waiters->free_first;
 	waiters->free_first = (uint32_t)(waiter - waiters->slots);
@@ -135,8 +143,11 @@ static void free_slot(struct waiters *waiters, struct waiter *waiter)
 static struct waiter *by_key(
 	struct waiters *waiters, const struct waiter_key *key)
 {
-	struct waiter **found = tfind(key, &waiters->tree, compare_keys);
-	return found == NULL ? NULL : *found;
+	uint32_t index = table_find(waiters->for_block, key);
+	if (index == TABLE_NONE)
+		return NULL;
+	const struct block_waiter *found = table_at(waiters->for_block, index);
+	return &waiters->slots[found->slot];
 }
 
 static int by_size(const void *left, const void *right)
@@ -183,8 +194,11 @@ static void wait_for_block(struct node *node, struct waiter *waiter)
 	struct waiter *before = by_key(waiters, &waiter->key);
 	if (before != NULL)
 		answer_waiter(node, before);
-	CHECK(tsearch(waiter, &waiters->tree, compare_keys) != NULL);
-	waiter->in_tree = true;
+
+	waiter->for_block = table_put(waiters->for_block, &waiter->key);
+	struct block_waiter *added =
+		table_at(waiters->for_block, waiter->for_block);
+	added->slot = (uint32_t)(waiter - waiters->slots);
 }
 
 /* Submit the same signed bytes to this node's other chains. The client does not
@@ -354,7 +368,7 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 {
 	struct node *node = chain->node;
 
-	if (node->waiters->tree == NULL)
+	if (node->waiters->for_block->count == 0)
 		return;
 
 	enum err err = block_decode(&node->decoded, block->bytes);
@@ -379,12 +393,12 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 void waiters_sweep(struct node_chain *chain, time_ms block_time)
 {
 	struct node *node = chain->node;
-	for (size_t i = 0;
-		i < node->waiters->touched && node->waiters->tree != NULL;
+	for (size_t i = 0; i < node->waiters->touched &&
+			   node->waiters->for_block->count > 0;
 		i++) {
 		struct waiter *waiter = &node->waiters->slots[i];
 		struct replica_tx_status tx_status;
-		if (!waiter->used || !waiter->in_tree ||
+		if (!waiter->used || waiter->for_block == TABLE_NONE ||
 			waiter->chain != chain ||
 			waiter->valid_until > block_time ||
 			find_tx_status(chain, &waiter->key.wallet,
