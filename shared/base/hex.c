@@ -19,24 +19,17 @@ char *hex_encode(char *out, struct view bytes)
 	return out;
 }
 
-/* Return 0 to 15, or 16 if c is no lower-case hex digit. */
+/* Return the value of a hex digit. This needs no branch: the lowest four bits
+ * of 'a' are 1, and only letters have the bit 64. */
 static unsigned digit_value(char c)
 {
-	if (c >= '0' && c <= '9')
-		return (unsigned)(c - '0');
-	if (c >= 'a' && c <= 'f')
-		return (unsigned)(c - 'a') + 10;
-	return 16;
+	return ((unsigned)c & 15) + ((unsigned)c >> 6) * 9;
 }
 
 enum err hex_decode(uint8_t *out, size_t size, const char *text)
 {
-	if (strlen(text) != 2 * size)
+	if (strspn(text, digits) != 2 * size || text[2 * size] != '\0')
 		return ERR_ENCODING;
-	for (size_t i = 0; i < 2 * size; i++) {
-		if (digit_value(text[i]) > 15)
-			return ERR_ENCODING;
-	}
 	for (size_t i = 0; i < size; i++)
 		out[i] = (uint8_t)(digit_value(text[2 * i]) << 4 |
 				   digit_value(text[2 * i + 1]));
