@@ -129,6 +129,7 @@ enum err pool_add(struct replica *replica, const struct tx_view *tx, bool local)
 	enum err err = mempool_put(replica->pool.txs, tx, local);
 
 	replica->pool.txs_added += err == ERR_OK;
+	replica->pool.joined_added += err == ERR_OK && tx->path.size > 0;
 	return err;
 }
 
@@ -249,9 +250,7 @@ void pool_return_block(struct replica *replica, const struct block *body)
 	}
 }
 
-/* Return the time from which a block can have a transaction that waits, as far
- * as the shares of work decide. INT64_MAX: none waits. */
-static time_ms first_tx_at(const struct replica *replica)
+time_ms pool_first_tx_at(const struct replica *replica)
 {
 	struct fair_queue_walk walk = mempool_walk_first(replica->pool.txs);
 	struct mempool_item item;
@@ -268,14 +267,7 @@ static time_ms first_tx_at(const struct replica *replica)
 
 bool pool_has_txs(const struct replica *replica)
 {
-	return first_tx_at(replica) <= replica->tick.now;
-}
-
-time_ms replica_share_due(const struct replica *replica)
-{
-	time_ms at = first_tx_at(replica);
-
-	return at > replica->tick.now ? at : INT64_MAX;
+	return pool_first_tx_at(replica) <= replica->tick.now;
 }
 
 /* ---- a leader that leaves a transaction out ---- */

@@ -27,7 +27,8 @@ struct overdue_tx {
 
 struct replica_pool {
 	struct mempool *txs;
-	uint64_t txs_added; /* transactions added so far */
+	uint64_t txs_added;    /* transactions added so far */
+	uint64_t joined_added; /* those of them that share a signature */
 	struct work_shares shares;
 
 	time_ms forward_at;      /* when to send waiting transactions again */
@@ -62,6 +63,9 @@ void pool_note_block(
 	struct replica *replica, const struct block *body, size_t size);
 /* Take back the transactions of a reverted block. */
 void pool_return_block(struct replica *replica, const struct block *body);
+/* Return the time from which a block can have a transaction that waits, as far
+ * as the shares of work decide. INT64_MAX: none waits. */
+time_ms pool_first_tx_at(const struct replica *replica);
 /* True if the next block can have a transaction that waits. */
 bool pool_has_txs(const struct replica *replica);
 /* Report a leader that leaves out a waiting transaction. True: it still does,

@@ -5,6 +5,87 @@
 
 enum { BUILD_UNCOMMITTED_MAX = 4 };
 
+/* ---- waiting for joined transactions ----
+ *
+ * libperch holds a busy wallet's requests until its last ones are answered, and
+ * then sends them joined. So busy wallets form two convoys, which take turns:
+ * each waits for the other's block. If the leader waits once for those that it
+ * has just answered, they all share one block from then on, with its
+ * signatures, syncs and round trips. A journal's group commit does the same
+ * (max_batch_time in ext4(5)).
+ *
+ * A transaction that was signed alone ends the wait. If the wallets do not come
+ * back in time, the leader tries ever more seldom. */
+
+static uint64_t joined_since(const struct replica *replica)
+{
+	return replica->pool.joined_added - replica->convoy.joined_added;
+}
+
+static bool is_complete(const struct replica *replica)
+{
+	const struct convoy *convoy = &replica->convoy;
+	uint64_t joined = joined_since(replica);
+
+	return joined >= convoy->expected ||
+	       joined < replica->pool.txs_added - convoy->txs_added;
+}
+
+static bool waits_for_convoy(const struct replica *replica)
+{
+	return replica->tick.now < replica->convoy.until &&
+	       !is_complete(replica);
+}
+
+/* Begin the wait if this node's last block has just been committed. */
+static void expect_convoy(struct replica *replica)
+{
+	struct convoy *convoy = &replica->convoy;
+
+	if (convoy->is_committed ||
+		replica->host.status.commit < convoy->height)
+		return;
+	convoy->is_committed = true;
+	convoy->expected = convoy->size + joined_since(replica);
+	if (convoy->size > 0 && replica->tick.now >= convoy->pause_until)
+		convoy->until = replica->tick.now + CONVOY_WAIT_MS;
+}
+
+static void note_built(struct replica *replica, uint64_t height)
+{
+	const struct convoy *last = &replica->convoy;
+	struct convoy next = {
+		.height = height,
+		.txs_added = replica->pool.txs_added,
+		.joined_added = replica->pool.joined_added,
+		/* If leaders take turns, the others have answered most. */
+		.size = height == last->height + 1 ? joined_since(replica) : 0,
+		.pause_ms = last->pause_ms,
+		.pause_until = last->pause_until,
+	};
+
+	if (last->until != 0 && replica->tick.now >= last->until) {
+		next.pause_until = replica->tick.now + last->pause_ms;
+		next.pause_ms = 2 * last->pause_ms + CONVOY_WAIT_MS;
+		if (next.pause_ms > CONVOY_PAUSE_MS_MAX)
+			next.pause_ms = CONVOY_PAUSE_MS_MAX;
+	} else if (last->until != 0 && next.size >= last->expected) {
+		next.pause_ms = 0;
+	}
+	replica->convoy = next;
+}
+
+time_ms replica_block_due(const struct replica *replica)
+{
+	time_ms at = pool_first_tx_at(replica);
+
+	if (at < replica->convoy.until && waits_for_convoy(replica))
+		return replica->convoy.until;
+	return at > replica->tick.now ? at : INT64_MAX;
+}
+
+/* ---- building ---- */
+
 static bool should_build(const struct replica *replica)
 {
 	const struct effect *wanted = &replica->host.job;
@@ -23,18 +104,18 @@ static bool should_build(const struct replica *replica)
 		pending >= BLOCK_TXS_MAX / 4 ||
 		mempool_bytes_used(replica->pool.txs) >= BLOCK_BYTES_MAX / 4;
 
-	if (uncommitted == 0)
-		return pool_has_txs(replica) ||
-		       state_block_due(replica->ledger.state) <=
-			       replica->tick.wall;
-	return are_many && uncommitted < BUILD_UNCOMMITTED_MAX &&
+	if (uncommitted == 0 &&
+		state_block_due(replica->ledger.state) <= replica->tick.wall)
+		return true;
+	return (are_many ? uncommitted < BUILD_UNCOMMITTED_MAX
+			 : uncommitted == 0 && !waits_for_convoy(replica)) &&
 	       pool_has_txs(replica);
 }
 
 /*~ Only one block at a time is uncommitted, until a quarter of a block waits.
  * The transactions that arrive while a majority writes this block to disk make
- * the next block. So batches grow with the load, without a timer, and a single
- * transaction never waits for others to arrive. */
+ * the next block. So batches grow with the load, and a single transaction never
+ * waits for others to arrive. */
 static bool build_block(struct replica *replica, struct engine_block *built,
 	struct replica_effects *out)
 {
@@ -67,8 +148,11 @@ void propose_blocks(struct replica *replica, struct replica_effects *out)
 {
 	struct engine_block built;
 
+	expect_convoy(replica);
 	while (!replica->halted && out->count < REPLICA_EFFECTS_MAX / 2 &&
 		replica->saves.block_count < SAVES_BLOCKS_MAX / 2 &&
-		build_block(replica, &built, out))
+		build_block(replica, &built, out)) {
+		note_built(replica, built.ref.header.height);
 		host_job_done(replica, &built, out);
+	}
 }

@@ -30,7 +30,7 @@
  * Each round of the caller's loop passes what has arrived, then one
  * REPLICA_EVENT_FLUSH, and then REPLICA_EVENT_SIGN while replica_wants_to_sign.
  * The caller sleeps at most until the time of the last REPLICA_EFFECT_TIMER,
- * replica_due or replica_share_due, whichever is first.
+ * replica_due or replica_block_due, whichever is first.
  *
  * The caller needs no rule of consensus. A message that depends on saved data
  * is listed only after the REPLICA_EVENT_SAVED for that data, so disk and
@@ -108,9 +108,10 @@ enum err replica_step(struct replica *replica,
 /* Both return the time, by tick.now, at which the replica needs a
  * REPLICA_EVENT_FLUSH although nothing has arrived. INT64_MAX: never. The first
  * is for asking again for the signatures that clients wait for. The second is
- * for transactions whose wallets have used up their share of work. */
+ * for transactions that no block may have yet: their wallets have used up
+ * their share of work, or the leader expects more (propose.c). */
 time_ms replica_due(const struct replica *replica);
-time_ms replica_share_due(const struct replica *replica);
+time_ms replica_block_due(const struct replica *replica);
 /* True if a REPLICA_EVENT_SIGN would sign a block. */
 bool replica_wants_to_sign(const struct replica *replica);
 /* True if a REPLICA_EVENT_SNAPSHOT would write a slice. */

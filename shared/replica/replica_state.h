@@ -14,6 +14,7 @@
 #include "replica/ledger.h"
 #include "replica/mining.h"
 #include "replica/pool.h"
+#include "replica/propose.h"
 #include "replica/receive.h"
 #include "replica/recovery.h"
 #include "replica/reset.h"
@@ -41,6 +42,7 @@ struct replica {
 	struct engine_host host;      /* the engine, and its open requests */
 	struct catchup catchup;       /* a missed change of the engine */
 	struct voter_reset reset;     /* leading alone */
+	struct convoy convoy;         /* the next block waits for it */
 	struct mining_template mining; /* the block that is being mined */
 	struct receiver receive;       /* blocks of other nodes */
 	struct signer signer;          /* blocks that wait for a signature */

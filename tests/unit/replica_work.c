@@ -62,7 +62,7 @@ TEST(a_share_of_work_comes_back_in_time)
 	time_ms begun = self.tick.now;
 
 	for (uint32_t left = waiting(TOWER); left > 0; left--) {
-		self.tick.now = replica_share_due(self.replica) - 1;
+		self.tick.now = replica_block_due(self.replica) - 1;
 		build_if_due();
 		assert_int_equal(waiting(TOWER), left);
 		self.tick.now++;
@@ -70,7 +70,7 @@ TEST(a_share_of_work_comes_back_in_time)
 		assert_int_equal(waiting(TOWER), left - 1);
 	}
 	assert_in_range(self.tick.now - begun, 1000, 1300);
-	assert_true(replica_share_due(self.replica) == INT64_MAX);
+	assert_true(replica_block_due(self.replica) == INT64_MAX);
 }
 
 TEST(few_costly_transactions_wait)

@@ -210,9 +210,9 @@ time_ms io_timeout(const struct io *io)
 		at = io->index_commit_at;
 	if (replica_due(io->replica) < at)
 		at = replica_due(io->replica);
-	time_ms share_due = replica_share_due(io->replica);
-	if (share_due < at)
-		at = share_due;
+	time_ms block_due = replica_block_due(io->replica);
+	if (block_due < at)
+		at = block_due;
 	if (io_fetch_at(io) < at)
 		at = io_fetch_at(io);
 	if (io_scrub_at(io) < at)
