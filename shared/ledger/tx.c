@@ -88,7 +88,7 @@ struct hash receipt_read_tx(struct view bytes)
 	struct wire_reader reader = wire_reader_of(bytes);
 	struct hash tx;
 
-	/* It is the first of three fields (`receipt` in ledger.cddl). */
+	/* The hash is the first of three fields (`receipt` in ledger.cddl). */
 	wire_read_array(&reader, 3);
 	wire_read_fixed(&reader, tx.bytes, HASH_SIZE);
 	CHECK(reader.err == ERR_OK);
