@@ -81,7 +81,8 @@ struct verify_job *verify_job_new(const struct hash *network, uint64_t task)
 	job->network = *network;
 	job->count = 0;
 	job->used = 0;
-	job->last_path.count = 0;
+	for (size_t i = 0; i < VERIFY_PATHS; i++)
+		job->last_paths[i].count = 0;
 	return job;
 }
 
@@ -130,7 +131,8 @@ enum err verify_job_add_tx(
 		return err;
 	item->token = token;
 	item->local = local;
-	item->seal = seal_of_next(&job->last_path, &item->tx);
+	size_t path = item->tx.signature.bytes[0] % VERIFY_PATHS;
+	item->seal = seal_of_next(&job->last_paths[path], &item->tx);
 	add_tx(job, item);
 	return ERR_OK;
 }

@@ -12,7 +12,7 @@
 #include "service/worker.h"
 
 enum { VERIFY_ITEMS_MAX = 128, VERIFY_BYTES_MAX = 128 * 1024 };
-enum { VERIFIER_THREADS = 2 };
+enum { VERIFIER_THREADS = 2, VERIFY_PATHS = 32 };
 
 /* A signature to verify, and what the job's sender needs with the result. */
 struct verify_item {
@@ -35,7 +35,9 @@ struct verify_job {
 	struct hash network;
 	size_t count;
 	size_t used;
-	struct last_path last_path;
+	/* By a byte of the signature, because the wallets take turns in a
+	 * block. */
+	struct last_path last_paths[VERIFY_PATHS];
 	struct verify_item items[VERIFY_ITEMS_MAX];
 	uint8_t bytes[VERIFY_BYTES_MAX];
 };
