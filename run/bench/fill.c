@@ -28,7 +28,7 @@ enum {
 	FIRST_MINUTE = 6 * 60, /* no reservation ends during a benchmark */
 	MINUTES = 29 * 24 * 60,
 	FLIGHT_MINUTES = 11, /* odd, while take-offs have even minutes */
-	ROUNDS_MAX = 1000,   /* a pad holds 2,048 reservations */
+	ROUNDS_MAX = 1000,
 	/* A node searches the whole transaction for the other half of each
 	 * flight, so larger transactions fill no faster. */
 	TX_FLIGHTS = 16,

@@ -47,7 +47,6 @@ static enum err on_inquire(struct evaluator *evaluator,
 	struct record_port port;
 	struct record_reservation record;
 	size_t index;
-	uint64_t cursor = 0;
 
 	if (asked->end <= asked->start)
 		return ERR_TIME;
@@ -65,6 +64,8 @@ static enum err on_inquire(struct evaluator *evaluator,
 			found.free[found.free_count++] = pad;
 	}
 
+	uint64_t cursor = state_timetable_seek(
+		evaluator->newest->state, index, (time_ms)asked->start);
 	while (state_timetable_next(evaluator->newest->state, index,
 		       (time_ms)asked->start, &cursor, &record) &&
 		record.start < asked->end) {

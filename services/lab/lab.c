@@ -25,6 +25,7 @@ static const struct state_limits state_limits = {
 	.nodes_max = 8,
 	.reservations_max = 128,
 	.group_max = 32,
+	.port_max = 128,
 	.replay_cache_max = 4096,
 };
 static const struct replica_limits limits = {

@@ -29,6 +29,7 @@ static const struct state_limits day_limits = {
 	.nodes_max = SIM_NODES_MAX,
 	.reservations_max = 256,
 	.group_max = 64,
+	.port_max = 256,
 	.replay_cache_max = 2048,
 };
 

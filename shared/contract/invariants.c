@@ -107,8 +107,8 @@ static bool violation_in_reservation(const struct state *state,
 /* ---- checks of one pad group ---- */
 
 /* True if a reservation overlaps an earlier one of its pad group. Only
- * contingent ones (irregular flights) are allowed to overlap. Without them,
- * comparing neighbours is enough. */
+ * contingent ones (irregular flights) are allowed to overlap, so comparing the
+ * neighbours among the others is enough. */
 static bool overlap(const struct state *state, const struct port *port,
 	const struct group *group, uint32_t place)
 {
@@ -116,16 +116,14 @@ static bool overlap(const struct state *state, const struct port *port,
 		reservation_at(state, group_at(state, group, place));
 	time_ms gap = port->before + port->after;
 
+	if (self->state == RESERVATION_CONTINGENT)
+		return false;
 	for (uint32_t i = place; i > 0; i--) {
 		const struct reservation *other =
 			reservation_at(state, group_at(state, group, i - 1));
 
-		if (self->state != RESERVATION_CONTINGENT &&
-			other->state != RESERVATION_CONTINGENT &&
-			self->start < other->end + gap)
-			return true;
-		if (group->contingent == 0)
-			break;
+		if (other->state != RESERVATION_CONTINGENT)
+			return self->start < other->end + gap;
 	}
 	return false;
 }

@@ -19,6 +19,10 @@ enum {
 	LIMIT_PARTIES_MAX = LIMIT_OPERATORS_MAX + LIMIT_PORTS_MAX + 1024,
 };
 
+/* Live reservations of one pad group, and of one port. A pad with 30 movements
+ * an hour has 21,600 in the 30 days that can be booked. */
+enum { GROUP_LIVE_MAX = 32768, PORT_LIVE_MAX = 4 * GROUP_LIVE_MAX };
+
 /* The limits of a genesis that names none. */
 enum {
 	LIMIT_RESERVATIONS_DEFAULT = 1 << 20,

@@ -311,9 +311,8 @@ static enum err add_reservation(
 	draft.pad = where.pad;
 	if (!is_possible(state, &draft))
 		return ERR_ENCODING;
-	if (waiting ? state->reservations.count >=
-				state->limits.reservations_max
-		    : !reservation_has_room(state, draft.port, draft.pad))
+	if (state->reservations.count >= state->limits.reservations_max ||
+		(!waiting && !room_at_pad(state, &where, NULL)))
 		return ERR_FULL;
 	if (draft.paired)
 		memcpy(&draft.pair, record->pair.data, ID_SIZE);

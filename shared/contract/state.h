@@ -73,9 +73,9 @@ struct state_limits {
 	uint32_t ports_max;
 	uint32_t parties_max, operators_max; /* all roles, and one of them */
 	uint32_t nodes_max;
-	uint32_t reservations_max; /* live or waitlisted reservations */
-	uint32_t group_max;        /* live reservations of one pad group */
-	uint32_t replay_cache_max; /* executed txs that have not expired */
+	uint32_t reservations_max;    /* live or waitlisted reservations */
+	uint32_t group_max, port_max; /* live ones of a pad group, of a port */
+	uint32_t replay_cache_max;    /* executed txs that have not expired */
 };
 
 extern const struct state_limits state_limits_default; /* for real nodes */
@@ -209,8 +209,11 @@ void state_node_at(
  * starts at 0. */
 bool state_timetable_next(const struct state *state, size_t port, time_ms from,
 	uint64_t *cursor, struct record_reservation *out);
-/* The same for the live reservations that start at `from` or later, in the
- * group of the port's pad with this index. */
+/* Return a cursor that skips reservations that have ended at `from`. */
+uint64_t state_timetable_seek(
+	const struct state *state, size_t port, time_ms from);
+/* Like state_timetable_next, for the live reservations that start at `from` or
+ * later, in the group of the port's pad with this index. */
 bool state_group_next(const struct state *state, size_t port, size_t pad,
 	time_ms from, uint64_t *cursor, struct record_reservation *out);
 size_t state_live_count(const struct state *state);

@@ -24,7 +24,9 @@ enum {
 	WORK_TX = 800, /* opening it, and hashing a party or a policy */
 	WORK_BYTE = 2, /* the transaction and its receipt */
 	WORK_OP = 200,
-	WORK_VISIT = 1,       /* reading one reservation or aircraft */
+	WORK_VISIT = 1, /* reading one reservation or aircraft */
+	WORK_SCAN =
+		12, /* fetching one of many that do not wait for each other */
 	WORK_LOAD = 60,       /* fetching one from memory, in a list */
 	WORK_CHANGE = 400,    /* hashing the path above a changed reservation */
 	WORK_RECORD = 40,     /* hashing one reservation */

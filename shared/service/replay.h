@@ -11,7 +11,7 @@
 
 enum { REPLAY_ALARM_MAX = 400 };
 /* A replay stores so many changes of one block. Otherwise a party could hide
- * others' changes behind its own. A port has 32,768 reservations at most. */
+ * others' changes behind its own. */
 enum { REPLAY_TRANSITIONS_MAX = 1 << 20 };
 
 struct replay {

@@ -506,8 +506,7 @@ TEST(reach)
 
 enum { FLIGHTS = 1792 };
 
-/* Reserve FLIGHTS departures from one pad, with arrivals on another: as many as
- * a pad group holds. */
+/* Reserve FLIGHTS departures from one pad, with arrivals on another. */
 static void reserve_flights(struct id ids[FLIGHTS])
 {
 	for (uint64_t i = 0; i < FLIGHTS; i++) {

@@ -35,6 +35,7 @@ static const struct state_limits limits = {
 	.nodes_max = 16,
 	.reservations_max = RESERVATIONS_MAX,
 	.group_max = 8,
+	.port_max = 12,
 	.replay_cache_max = 4096,
 };
 

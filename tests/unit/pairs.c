@@ -33,6 +33,7 @@ static const struct state_limits limits = {
 	.nodes_max = 16,
 	.reservations_max = LIVE_MAX,
 	.group_max = 1024,
+	.port_max = 4096,
 	.replay_cache_max = 4096,
 };
 

@@ -189,11 +189,7 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 {
 	struct naive_window to = {self->port, self->pad, 0, 0};
 
-	if (wanted != NULL &&
-		(!naive_group_full(naive, wanted) ||
-			(wanted->port == self->port &&
-				naive_same_group(naive, self->port, self->pad,
-					wanted->pad))))
+	if (wanted != NULL && naive_has_room(naive, self, wanted))
 		to = *wanted;
 	to.start = naive->now;
 	while (start_is_taken(naive, &to))

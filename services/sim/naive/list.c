@@ -123,38 +123,60 @@ bool naive_controls(const struct naive *naive,
 		&naive->genesis->ports[port].controller, &context->tx->wallet);
 }
 
-/* Count the reservations of a party in a pad group; NULL: those of all. */
-static size_t count_in_group(const struct naive *naive,
-	const struct naive_window *window, const struct key *party)
+/* Count the reservations of a party (NULL: of all) in a window's pad group, or
+ * at its whole port. */
+static size_t count_at(const struct naive *naive,
+	const struct naive_window *window, bool at_port,
+	const struct key *party)
 {
 	size_t count = 0;
 
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 
-		count +=
-			at->state != RESERVATION_WAITLISTED &&
-			at->port == window->port &&
-			(party == NULL || key_equal(&at->owner, party)) &&
-			naive_same_group(naive, at->port, at->pad, window->pad);
+		count += at->state != RESERVATION_WAITLISTED &&
+			 at->port == window->port &&
+			 (party == NULL || key_equal(&at->owner, party)) &&
+			 (at_port || naive_same_group(naive, at->port, at->pad,
+					     window->pad));
 	}
 	return count;
 }
 
-bool naive_group_full(
-	const struct naive *naive, const struct naive_window *window)
+bool naive_has_room(const struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *to)
 {
-	return count_in_group(naive, window, NULL) >= naive->limits->group_max;
+	bool stays = entry->state != RESERVATION_WAITLISTED &&
+		     entry->port == to->port;
+
+	if (stays && naive_same_group(naive, to->port, entry->pad, to->pad))
+		return true;
+	return count_at(naive, to, false, NULL) < naive->limits->group_max &&
+	       (stays || count_at(naive, to, true, NULL) <
+				 naive->limits->port_max);
+}
+
+static bool takes(const struct naive *naive, const struct naive_window *window,
+	bool at_port, const struct key *party)
+{
+	size_t max =
+		at_port ? naive->limits->port_max : naive->limits->group_max;
+	size_t free = max - count_at(naive, window, at_port, NULL);
+
+	return free > max / 8 ||
+	       free > max / 32 + count_at(naive, window, at_port, party);
 }
 
 bool naive_group_takes(const struct naive *naive,
 	const struct naive_window *window, const struct key *party)
 {
-	size_t max = naive->limits->group_max;
-	size_t free = max - count_in_group(naive, window, NULL);
+	return takes(naive, window, false, party);
+}
 
-	return free > max / 8 ||
-	       free > max / 32 + count_in_group(naive, window, party);
+bool naive_port_takes(const struct naive *naive,
+	const struct naive_window *window, const struct key *party)
+{
+	return takes(naive, window, true, party);
 }
 
 uint64_t naive_hours(time_ms start, time_ms end)

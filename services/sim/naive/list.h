@@ -20,9 +20,13 @@ bool naive_is_open(
 /* Return a copy of a reservation that has another window. */
 struct naive_entry naive_moved(
 	const struct naive_entry *entry, const struct naive_window *to);
-bool naive_group_full(
-	const struct naive *naive, const struct naive_window *window);
-/* True if a party may book one more window in this pad group. */
+/* True if a window's pad group and port can hold this reservation. */
+bool naive_has_room(const struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *to);
+/* True if a party may book one more window in this pad group, or at its port.
+ */
+bool naive_port_takes(const struct naive *naive,
+	const struct naive_window *window, const struct key *party);
 bool naive_group_takes(const struct naive *naive,
 	const struct naive_window *window, const struct key *party);
 bool naive_same_group(

@@ -56,6 +56,7 @@ static enum refusal may_make(struct naive *naive,
 		    naive, entry, &window, entry->paired ? &entry->pair : NULL))
 		return REFUSAL_AIRCRAFT_BUSY;
 	if (!has_place(naive, &context->tx->wallet) ||
+		!naive_port_takes(naive, &window, &context->tx->wallet) ||
 		!naive_group_takes(naive, &window, &context->tx->wallet))
 		return REFUSAL_FULL;
 	if (entry->state == RESERVATION_WAITLISTED &&

@@ -20,7 +20,7 @@ static bool can_reserve(struct naive *naive, const struct naive_entry *entry,
 	       naive_conflict(naive, window, entry) == NULL &&
 	       naive_may_book(naive, entry) &&
 	       !naive_busy(naive, entry, window, NULL) &&
-	       !naive_group_full(naive, window) &&
+	       naive_has_room(naive, entry, window) &&
 	       naive_permits(naive, entry, NAIVE_RESERVE, entry->start,
 		       entry->end, NULL);
 }

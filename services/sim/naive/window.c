@@ -123,12 +123,9 @@ bool naive_busy(struct naive *naive, const struct naive_entry *entry,
 bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
 	const struct naive_window *to, const struct naive_window *taken)
 {
-	bool stays = entry->port == to->port &&
-		     naive_same_group(naive, to->port, entry->pad, to->pad);
-
 	return to->end > naive->now && naive_is_open(naive, to) &&
 	       (taken == NULL || !windows_collide(naive, to, taken)) &&
-	       (stays || !naive_group_full(naive, to)) &&
+	       naive_has_room(naive, entry, to) &&
 	       naive_conflict(naive, to, entry) == NULL &&
 	       !naive_busy(naive, entry, to, naive_may_overlap(naive, entry));
 }

@@ -16,6 +16,7 @@
 #include "contract/state/aircraft.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
+#include "contract/state/room.h"
 #include "contract/state/timetable.h"
 
 enum { CANCELLED_MAX = 256 };
@@ -36,16 +37,13 @@ bool pad_is_free_for(const struct state *state, uint32_t index,
 	const struct window *to, const struct window *taken)
 {
 	const struct reservation *self = reservation_at(state, index);
-	const struct port *port = &state->ports[to->port];
-	const struct pad *pad = &port->pads[to->pad];
-	bool same_group = self->port == to->port &&
-			  port->pads[self->pad].group == pad->group;
+	const struct pad *pad = &state->ports[to->port].pads[to->pad];
+	struct window from = window_of(self);
 	uint32_t other;
 
 	return to->end > state->time && pad_is_open(pad, to->start, to->end) &&
 	       (taken == NULL || !collides(state, to, taken)) &&
-	       (same_group || port->groups[pad->group].count <
-				      state->limits.group_max) &&
+	       room_at_pad(state, to, &from) &&
 	       window_conflicts(state, to, index, &other, 1) == 0;
 }
 

@@ -70,6 +70,7 @@ enum refusal window_may_reserve(
 	if (code != REFUSAL_GRANTED)
 		return code;
 	if (!room_for_reservation(state, context->party) ||
+		!room_at_port(state, draft->window.port, context->party) ||
 		!room_in_group(state,
 			group_of(state, draft->window.port, draft->window.pad),
 			context->party))

@@ -11,6 +11,10 @@
 #include "contract/state/timetable.h"
 #include "gen/table.h"
 
+/* A walk along a window passes so many reservations at most. Later ones are not
+ * about the present: they can only be expired holds. */
+enum { PASSED_MAX = 2048 };
+
 struct catch_up {
 	struct state *state;
 	const struct cause *cause;
@@ -111,8 +115,10 @@ static void apply_in_way(struct catch_up *self, struct window window)
 	const struct reservation *next;
 	time_ms from = INT64_MIN;
 
-	while (has_room(self) &&
-		(next = next_in_way(self->state, &window, &from)) != NULL)
+	for (size_t i = 0;
+		i < PASSED_MAX && has_room(self) &&
+		(next = next_in_way(self->state, &window, &from)) != NULL;
+		i++)
 		apply_flight(self, next->id);
 }
 
@@ -134,8 +140,9 @@ static void apply_window(struct catch_up *self, struct window window)
 	time_ms from = INT64_MIN;
 
 	apply_in_way(self, window);
-	while (has_room(self) &&
-		(next = next_in_way(state, &window, &from)) != NULL)
+	for (size_t i = 0; i < PASSED_MAX && has_room(self) &&
+			   (next = next_in_way(state, &window, &from)) != NULL;
+		i++)
 		apply_alternate(self, next);
 
 	for (uint32_t i = 0; i < group->waiting_count && has_room(self);) {

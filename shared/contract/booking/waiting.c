@@ -19,6 +19,7 @@
 #include "contract/state/freed.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
+#include "contract/state/room.h"
 #include "contract/state/timetable.h"
 #include "gen/table.h"
 
@@ -156,8 +157,7 @@ static bool can_reserve(
 	       window_check_owner(state, &application) == REFUSAL_GRANTED &&
 	       window_check_aircraft(state, &application, NULL) ==
 		       REFUSAL_GRANTED &&
-	       group_of(state, window->port, window->pad)->count <
-		       state->limits.group_max &&
+	       room_at_pad(state, window, NULL) &&
 	       (!state->ports[window->port].has_policy ||
 		       (state->rules_work < TX_WORK_MAX &&
 			       policy_permits(state, &application)));

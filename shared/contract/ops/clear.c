@@ -102,39 +102,57 @@ static enum refusal check_measured(const struct op_context *context,
 		       : REFUSAL_PAD_BUSY;
 }
 
+static bool has_same_aircraft(const struct state *state,
+	const struct reservation *a, const struct reservation *b)
+{
+	return view_equal(
+		reservation_aircraft(state, a), reservation_aircraft(state, b));
+}
+
+/* A contingent reservation (such as an emergency) blocks the approach for other
+ * aircraft during its window. */
+static bool approach_is_blocked(
+	const struct state *state, const struct reservation *self)
+{
+	time_ms latest = state->time + state->ports[self->port].before;
+	struct group_reader reader = {
+		.group = group_of(state, self->port, self->pad)};
+	const struct group_entry *entry;
+
+	if (reader.group->contingent == 0)
+		return false;
+	for (; (entry = group_peek(state, &reader)) != NULL &&
+		entry->start <= latest;
+		group_skip(&reader)) {
+		const struct reservation *other = scanned_at(state, entry);
+
+		if (other->state == RESERVATION_CONTINGENT &&
+			state->time < other->end &&
+			!has_same_aircraft(state, other, self))
+			return true;
+	}
+	return false;
+}
+
 /* Check what the ledger has recorded about the pad and its approach. */
 static enum refusal check_pad(const struct state *state,
 	const struct reservation *self, uint64_t movement)
 {
 	const struct port *port = &state->ports[self->port];
 	const struct pad *pad = &port->pads[self->pad];
-	const struct group *group = &port->groups[pad->group];
-	uint32_t occupants = 0;
+	struct occupant_walk walk = occupants_of(state, self->port, self->pad);
+	uint32_t index;
 
-	if (pad->blocked || group->cleared != TABLE_NONE ||
-		group_has_departing(port, pad->group, state->time))
+	if (pad->blocked || port->groups[pad->group].cleared != TABLE_NONE ||
+		group_has_departing(port, pad->group, state->time) ||
+		approach_is_blocked(state, self))
 		return REFUSAL_PAD_BUSY;
-	if (pad->occupants == 0 && group->contingent == 0)
-		return REFUSAL_GRANTED;
-	for (uint32_t i = 0; i < group->count; i++) {
-		const struct reservation *other =
-			reservation_at(state, group_at(state, group, i));
-		bool same = view_equal(reservation_aircraft(state, other),
-			reservation_aircraft(state, self));
-
-		if (other->pad == self->pad && reservation_on_pad(other)) {
-			occupants++;
-			if (!same || movement == MOVEMENT_ARRIVAL)
-				return REFUSAL_PAD_BUSY;
-		}
-		/* A contingent reservation (such as an emergency) blocks the
-		 * approach for other aircraft during its window. */
-		if (other->state == RESERVATION_CONTINGENT && !same &&
-			other->start - port->before <= state->time &&
-			state->time < other->end)
+	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
+		if (movement == MOVEMENT_ARRIVAL ||
+			!has_same_aircraft(
+				state, reservation_at(state, index), self))
 			return REFUSAL_PAD_BUSY;
 	}
-	CHECK(occupants == pad->occupants);
 	return REFUSAL_GRANTED;
 }
 
@@ -142,19 +160,15 @@ static enum refusal check_pad(const struct state *state,
 static bool is_overstayed(
 	const struct state *state, const struct reservation *landing)
 {
-	const struct group *group =
-		group_of(state, landing->port, landing->pad);
+	struct occupant_walk walk =
+		occupants_of(state, landing->port, landing->pad);
+	uint32_t index;
 
-	if (state->ports[landing->port].pads[landing->pad].occupants == 0)
-		return false;
-	for (uint32_t i = 0; i < group->count; i++) {
-		const struct reservation *other =
-			reservation_at(state, group_at(state, group, i));
+	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
+		const struct reservation *other = reservation_at(state, index);
 
-		if (other->pad == landing->pad && reservation_on_pad(other) &&
-			other->end <= state->time &&
-			!view_equal(reservation_aircraft(state, other),
-				reservation_aircraft(state, landing)))
+		if (other->end <= state->time &&
+			!has_same_aircraft(state, other, landing))
 			return true;
 	}
 	return false;

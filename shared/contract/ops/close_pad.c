@@ -126,16 +126,18 @@ static size_t find_inside(
 	struct state *state, struct closure *closure, struct id out[CLOSED_MAX])
 {
 	const struct window *window = &closure->window;
-	const struct group *group = group_of(state, window->port, window->pad);
-	uint32_t place = group_search_start(state, group, window->start, 0);
+	struct group_reader reader = {
+		.group = group_of(state, window->port, window->pad)};
+	const struct group_entry *entry;
 	size_t count = 0;
 
-	for (; place < group->count; place++) {
-		const struct reservation *one =
-			reservation_at(state, group_at(state, group, place));
+	reader.place =
+		group_search_start(state, reader.group, window->start, 0);
+	for (; (entry = group_peek(state, &reader)) != NULL &&
+		entry->start < window->end;
+		group_skip(&reader)) {
+		const struct reservation *one = scanned_at(state, entry);
 
-		if (one->start >= window->end)
-			break;
 		if (one->pad != window->pad || one->end <= window->start)
 			continue;
 		if (count < CLOSED_MAX &&

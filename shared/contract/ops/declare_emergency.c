@@ -15,6 +15,7 @@
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
+#include "contract/state/room.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
@@ -82,23 +83,21 @@ static void block_pad(struct op_context *context, uint32_t index)
 	reservation_end_edit(context->state, index, from, &context->cause);
 }
 
-/* Give the aircraft the wanted pad now. If its group is full, it gets the pad
- * that it has reserved. */
+/* Give the aircraft the wanted pad now. If its group or port is full, it gets
+ * the pad that it has reserved. */
 static void take_pad(
 	struct op_context *context, uint32_t index, const struct window *wanted)
 {
 	struct state *state = context->state;
 	struct reservation *self = reservation_at(state, index);
-	const struct group *own = group_of(state, self->port, self->pad);
-	const struct group *group = group_of(state, wanted->port, wanted->pad);
-	bool has_room = group == own || group->count < state->limits.group_max;
-	struct window to = has_room ? *wanted : window_of(self);
+	struct window own = window_of(self);
+	struct window to = room_at_pad(state, wanted, &own) ? *wanted : own;
 
 	/* The aircraft may still use the clearance of this take-off. */
 	if ((self->flags & FLAG_UNREPORTED) != 0 && self->until > context->now)
 		pad_set_departing(state, self->port, self->pad, self->until);
 
-	to.start = free_start(context, has_room ? group : own);
+	to.start = free_start(context, group_of(state, to.port, to.pad));
 	to.end = to.start + EMERGENCY_MS;
 	table_touch(&state->reservations, index);
 	self->flags &= (uint8_t) ~(FLAG_UNREPORTED | FLAG_STRANDED);

@@ -10,22 +10,6 @@
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
-/* Return the first reservation with an aircraft on the pad, or TABLE_NONE. */
-static uint32_t first_on_pad(
-	const struct state *state, const struct window *where)
-{
-	const struct group *group = group_of(state, where->port, where->pad);
-
-	for (uint32_t i = 0; i < group->count; i++) {
-		uint32_t index = group_at(state, group, i);
-		const struct reservation *self = reservation_at(state, index);
-
-		if (self->pad == where->pad && reservation_on_pad(self))
-			return index;
-	}
-	return TABLE_NONE;
-}
-
 static void unblock(struct state *state, const struct window *where)
 {
 	struct pad *pad = &state->ports[where->port].pads[where->pad];
@@ -53,8 +37,11 @@ enum refusal op_vacated_apply(
 	/* A report that frees nothing answers the requests to take off. */
 	if (pad->occupants == 0 && !pad->blocked)
 		terms_note_empty(state, &fact.where, (time_ms)op->time);
-	while (pad->occupants > 0) {
-		uint32_t index = first_on_pad(state, &fact.where);
+
+	struct occupant_walk walk =
+		occupants_of(state, fact.where.port, fact.where.pad);
+	uint32_t index;
+	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
 		const struct reservation *self = reservation_at(state, index);
 
 		fact.id = self->id;

@@ -58,16 +58,13 @@ static bool flight_has_terms(const struct state *state, uint32_t index)
 static bool blocks_itself(
 	const struct state *state, const struct reservation *self)
 {
-	const struct group *group = group_of(state, self->port, self->pad);
+	struct occupant_walk walk = occupants_of(state, self->port, self->pad);
+	uint32_t index;
 
-	if (state->ports[self->port].pads[self->pad].occupants == 0)
-		return false;
-	for (uint32_t i = 0; i < group->count; i++) {
-		const struct reservation *one =
-			reservation_at(state, group_at(state, group, i));
+	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
+		const struct reservation *one = reservation_at(state, index);
 
-		if (one->pad == self->pad && one->party == self->party &&
-			reservation_on_pad(one) &&
+		if (one->party == self->party &&
 			(self->movement == MOVEMENT_ARRIVAL ||
 				!view_equal(reservation_aircraft(state, one),
 					reservation_aircraft(state, self))))

@@ -25,7 +25,8 @@ const struct state_limits state_limits_default = {
 	.operators_max = LIMIT_OPERATORS_MAX,
 	.nodes_max = 16,
 	.reservations_max = LIMIT_RESERVATIONS_MAX,
-	.group_max = 2048,
+	.group_max = GROUP_LIVE_MAX,
+	.port_max = PORT_LIVE_MAX,
 	/* One wallet may fill half: 35,000 a second, each valid for 60 s. */
 	.replay_cache_max = 1 << 22,
 };
@@ -37,6 +38,7 @@ const struct state_limits state_limits_small = {
 	.nodes_max = 16,
 	.reservations_max = 1024,
 	.group_max = 128,
+	.port_max = PORT_LIVE_MAX,
 	.replay_cache_max = 16384,
 };
 
@@ -387,6 +389,7 @@ enum err state_init(struct state **out, struct arena *arena,
 
 	CHECK(limits->parties_max <= TREE_LEAVES_MAX);
 	CHECK(limits->ports_max <= TREE_LEAVES_MAX);
+	CHECK(limits->port_max > 0 && limits->port_max <= PORT_LIVE_MAX);
 	CHECK(limits->operators_max <= limits->parties_max);
 	state->arena = arena;
 	state->arena_from = from;

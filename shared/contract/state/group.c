@@ -24,7 +24,9 @@ enum {
 
 size_t group_nodes_max(const struct state_limits *limits)
 {
-	size_t port = (size_t)PADS_MAX * limits->group_max;
+	size_t port = limits->port_max < limits->reservations_max
+			      ? limits->port_max
+			      : limits->reservations_max;
 	size_t roots = ((size_t)limits->ports_max + 1) * PADS_MAX;
 
 	/* A level has at most a tenth of the entries of the one below. While a
@@ -112,6 +114,21 @@ void group_read_on(const struct state *state, struct group_reader *reader)
 	const struct group_node *leaf = leaf_with(state, reader->group, &place);
 	reader->next = leaf->entries + place;
 	reader->end = leaf->entries + leaf->count;
+}
+
+struct group_reader *group_earliest(
+	const struct state *state, struct group_reader *readers, size_t count)
+{
+	struct group_reader *best = NULL;
+
+	for (size_t i = 0; i < count; i++) {
+		const struct group_entry *next = group_peek(state, &readers[i]);
+
+		if (next != NULL &&
+			(best == NULL || next->start < best->next->start))
+			best = &readers[i];
+	}
+	return best;
 }
 
 /* ---- nodes ---- */

@@ -48,6 +48,10 @@ static inline void group_skip(struct group_reader *reader)
 	reader->place++;
 }
 
+/* Return the reader whose next entry starts first, or NULL after the last. */
+struct group_reader *group_earliest(
+	const struct state *state, struct group_reader *readers, size_t count);
+
 void group_insert(
 	struct state *state, struct group *group, struct group_entry entry);
 /* Remove the entry of a reservation. It is the first one with its start. */

@@ -138,43 +138,64 @@ static bool is_in_timetable(const struct reservation *self, time_ms from)
 	       (self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0;
 }
 
-/* Return the first reservation of a group that is in the timetable and not
- * before the cursor, or NULL. */
-static const struct reservation *group_next(const struct state *state,
-	const struct group *group, time_ms from, uint64_t cursor)
+/* Write the first reservation of these groups that is in the timetable and not
+ * before the cursor. The groups advance together, so that a whole walk passes
+ * each reservation once. */
+static bool next_of(const struct state *state, const struct group *groups,
+	size_t count, time_ms from, uint64_t *cursor,
+	struct record_reservation *out)
 {
-	uint32_t place =
-		group_place(state, group, (time_ms)(cursor / CURSOR_PADS));
+	struct group_reader readers[PADS_MAX], *reader;
+	const struct reservation *best = NULL;
 
-	for (; place < group->count; place++) {
+	for (size_t i = 0; i < count; i++)
+		readers[i] = (struct group_reader){
+			.group = &groups[i],
+			.place = group_place(state, &groups[i],
+				(time_ms)(*cursor / CURSOR_PADS)),
+		};
+
+	while ((reader = group_earliest(state, readers, count)) != NULL &&
+		(best == NULL || reader->next->start == best->start)) {
 		const struct reservation *at =
-			reservation_at(state, group_at(state, group, place));
+			reservation_at(state, reader->next->index);
 
-		if (cursor_of(at) >= cursor && is_in_timetable(at, from))
-			return at;
+		if (cursor_of(at) >= *cursor && is_in_timetable(at, from) &&
+			(best == NULL || at->pad < best->pad))
+			best = at;
+		group_skip(reader);
 	}
-	return NULL;
+	if (best == NULL)
+		return false;
+
+	*cursor = cursor_of(best) + 1;
+	record_of_reservation(state, best, out);
+	return true;
 }
 
 bool state_timetable_next(const struct state *state, size_t port, time_ms from,
 	uint64_t *cursor, struct record_reservation *out)
 {
 	const struct port *at = port_ranked(state, (uint32_t)port);
-	const struct reservation *best = NULL;
+
+	return next_of(state, at->groups, at->group_count, from, cursor, out);
+}
+
+uint64_t state_timetable_seek(
+	const struct state *state, size_t port, time_ms from)
+{
+	const struct port *at = port_ranked(state, (uint32_t)port);
+	time_ms start = from;
 
 	for (size_t i = 0; i < at->group_count; i++) {
-		const struct reservation *next =
-			group_next(state, &at->groups[i], from, *cursor);
+		const struct group *group = &at->groups[i];
+		struct group_reader reader = {.group = group,
+			.place = group_search_start(state, group, from, 0)};
 
-		if (next != NULL &&
-			(best == NULL || cursor_of(next) < cursor_of(best)))
-			best = next;
+		if (group_peek(state, &reader) != NULL)
+			start = earlier_of(start, reader.next->start);
 	}
-	if (best == NULL)
-		return false;
-	*cursor = cursor_of(best) + 1;
-	record_of_reservation(state, best, out);
-	return true;
+	return (uint64_t)start * CURSOR_PADS;
 }
 
 bool state_group_next(const struct state *state, size_t port, size_t pad,
@@ -182,15 +203,11 @@ bool state_group_next(const struct state *state, size_t port, size_t pad,
 {
 	const struct port *at = port_ranked(state, (uint32_t)port);
 	uint64_t first = (uint64_t)from * CURSOR_PADS;
-	const struct reservation *next =
-		group_next(state, &at->groups[at->pads[pad].group], 0,
-			*cursor > first ? *cursor : first);
 
-	if (next == NULL)
-		return false;
-	*cursor = cursor_of(next) + 1;
-	record_of_reservation(state, next, out);
-	return true;
+	if (*cursor < first)
+		*cursor = first;
+	return next_of(
+		state, &at->groups[at->pads[pad].group], 1, 0, cursor, out);
 }
 
 bool state_may_send(const struct state *state, const struct key *wallet)

@@ -4,11 +4,11 @@
 #include "contract/limits.h"
 #include "contract/state/group.h"
 #include "contract/state/party.h"
+#include "contract/state/timetable.h"
 
 enum {
-	KEPT_ONE_IN =
-		32, /* the last places of the ledger, and of a pad group */
-	SHARED_ONE_IN = 8, /* the places of a group for which shares apply */
+	KEPT_ONE_IN = 32, /* the last places of the ledger, a port or a group */
+	SHARED_ONE_IN = 8, /* those of a port or group for which shares apply */
 };
 
 struct record_limits limits_in_force(const struct state *state)
@@ -56,31 +56,74 @@ bool room_for_reservation(const struct state *state, uint32_t party)
 	       hours * state->operator_count < kept;
 }
 
+/* The live reservations of one pad group, or of all groups of a port. */
+struct places {
+	const struct group *groups;
+	size_t group_count;
+	uint32_t taken, max;
+};
+
 static uint32_t count_own(
-	const struct state *state, const struct group *group, uint32_t party)
+	const struct state *state, const struct places *places, uint32_t party)
 {
-	struct group_reader reader = {.group = group};
 	uint32_t count = 0;
 
-	for (; reader.place < group->count; group_skip(&reader))
-		count += group_peek(state, &reader)->party == party;
-	work_add(state, group->count / 4);
+	for (size_t i = 0; i < places->group_count; i++) {
+		struct group_reader reader = {.group = &places->groups[i]};
+
+		for (; reader.place < reader.group->count; group_skip(&reader))
+			count += group_peek(state, &reader)->party == party;
+	}
+	work_add(state, places->taken / 2);
 	return count;
 }
 
-/* No booking gets the last places of a group: they are for emergencies,
- * go-arounds and diversions. Before these, in a group that is nearly full, an
- * operator may have as many places as are free. */
+/* No booking gets the last places: they are for emergencies, go-arounds and
+ * diversions. Before these, when few are left, an operator may have as many
+ * places as are free. It has no more than its pad-hours in the whole ledger. */
+static bool has_share(
+	const struct state *state, struct places places, uint32_t party)
+{
+	uint32_t bookable = places.max - places.max / KEPT_ONE_IN;
+
+	if (places.taken < places.max - places.max / SHARED_ONE_IN)
+		return true;
+	if (places.taken >= bookable)
+		return false;
+
+	uint32_t left = bookable - places.taken;
+	return state_party_at(state, party)->live < left ||
+	       count_own(state, &places, party) < left;
+}
+
 bool room_in_group(
 	const struct state *state, const struct group *group, uint32_t party)
 {
-	uint32_t max = state->limits.group_max;
-	uint32_t bookable = max - max / KEPT_ONE_IN;
+	struct places places = {
+		group, 1, group->count, state->limits.group_max};
 
-	if (group->count < max - max / SHARED_ONE_IN)
-		return true;
-	return group->count < bookable &&
-	       count_own(state, group, party) < bookable - group->count;
+	return has_share(state, places, party);
+}
+
+bool room_at_port(const struct state *state, uint32_t port, uint32_t party)
+{
+	const struct port *at = &state->ports[port];
+	struct places places = {at->groups, at->group_count, at->live_count,
+		state->limits.port_max};
+
+	return has_share(state, places, party);
+}
+
+bool room_at_pad(const struct state *state, const struct window *to,
+	const struct window *from)
+{
+	const struct group *group = group_of(state, to->port, to->pad);
+
+	if (from != NULL && from->port == to->port)
+		return group == group_of(state, from->port, from->pad) ||
+		       group->count < state->limits.group_max;
+	return group->count < state->limits.group_max &&
+	       state->ports[to->port].live_count < state->limits.port_max;
 }
 
 void record_of_limits(const struct state *state, struct record_limits *out)

@@ -55,28 +55,49 @@ static struct group_entry entry_of(
 		.start = self->start, .index = index, .party = self->party};
 }
 
+/* Return the place of the first contingent reservation that ends after a time,
+ * or `limit` if none before that does. Such reservations are about the present,
+ * so they are near the group's beginning. */
+static uint32_t first_contingent(const struct state *state,
+	const struct group *group, time_ms time, uint32_t limit)
+{
+	struct group_reader reader = {.group = group};
+	uint32_t left = group->contingent;
+
+	for (; left > 0 && reader.place < limit; group_skip(&reader)) {
+		const struct reservation *one =
+			scanned_at(state, group_peek(state, &reader));
+
+		if (one->state != RESERVATION_CONTINGENT)
+			continue;
+		if (one->end > time)
+			return reader.place;
+		left--;
+	}
+	return limit;
+}
+
+/* Contingent reservations (irregular flights) can overlap others, so an early
+ * one can end last. All others are in order of end. */
 uint32_t group_search_start(const struct state *state,
 	const struct group *group, time_ms start, time_ms gap)
 {
-	uint32_t place = group_place(state, group, start);
-	time_ms oldest = start - WINDOW_MS_MAX - gap;
+	uint32_t first = group_place(state, group, start);
 
-	/* Contingent reservations (irregular flights) can overlap others, so an
-	 * early one can end last. Search back by the longest window. An
-	 * emergency on the pad can be longer, but then it ends within minutes.
-	 */
-	if (oldest < state->time)
-		oldest = INT64_MIN;
-	while (place > 0) {
+	for (uint32_t place = first; place > 0; place--) {
 		const struct reservation *before = reservation_at(
 			state, group_at(state, group, place - 1));
 
-		if (group->contingent == 0 ? before->end + gap <= start
-					   : before->start < oldest)
-			break;
-		place--;
+		if (before->end + gap > start) {
+			first = place - 1;
+		} else if (before->state != RESERVATION_CONTINGENT) {
+			uint32_t early = first_contingent(
+				state, group, start - gap, place);
+
+			return early < place ? early : first;
+		}
 	}
-	return place;
+	return first;
 }
 
 /*~ This function enforces "one pad, one aircraft". The reservations of a pad
@@ -108,10 +129,25 @@ size_t window_conflicts(const struct state *state, const struct window *window,
 	return count;
 }
 
-bool reservation_has_room(const struct state *state, uint32_t port, uint8_t pad)
+uint32_t occupant_next(const struct state *state, struct occupant_walk *walk)
 {
-	return state->reservations.count < state->limits.reservations_max &&
-	       group_of(state, port, pad)->count < state->limits.group_max;
+	struct group_reader reader = {.group = walk->group};
+
+	if (walk->left == 0)
+		return TABLE_NONE;
+
+	reader.place = group_place(state, walk->group, walk->from);
+	for (;; group_skip(&reader)) {
+		const struct group_entry *entry = group_peek(state, &reader);
+
+		CHECK(entry != NULL);
+		const struct reservation *one = scanned_at(state, entry);
+		if (one->pad == walk->pad && reservation_on_pad(one)) {
+			walk->from = one->start + 1;
+			walk->left--;
+			return entry->index;
+		}
+	}
 }
 
 /* ---- reservations of an aircraft ---- */
@@ -341,22 +377,6 @@ void timetable_count_out(struct state *state, uint32_t index)
 
 /* ---- assigning reservations to changed pad groups ---- */
 
-/* Return the reader whose next entry starts first, or NULL after the last. */
-static struct group_reader *earliest_of(
-	const struct state *state, struct group_reader *readers, size_t count)
-{
-	struct group_reader *best = NULL;
-
-	for (size_t i = 0; i < count; i++) {
-		const struct group_entry *next = group_peek(state, &readers[i]);
-
-		if (next != NULL &&
-			(best == NULL || next->start < best->next->start))
-			best = &readers[i];
-	}
-	return best;
-}
-
 /* Merge the live reservations of a port's former groups into its new ones. */
 static enum refusal regroup_live(
 	struct state *state, const struct group *former, size_t count)
@@ -365,7 +385,7 @@ static enum refusal regroup_live(
 
 	for (size_t i = 0; i < count; i++)
 		readers[i] = (struct group_reader){.group = &former[i]};
-	while ((reader = earliest_of(state, readers, count)) != NULL) {
+	while ((reader = group_earliest(state, readers, count)) != NULL) {
 		struct group_entry entry = *reader->next;
 		const struct reservation *self =
 			reservation_at(state, entry.index);
@@ -475,6 +495,8 @@ void timetable_add(
 		return;
 	}
 
+	uint32_t *count = &state->ports[self->port].live_count;
+	set_u32(state, count, *count + 1);
 	group_insert(state, group_of(state, self->port, self->pad),
 		entry_of(index, self));
 	aircraft_insert(state, index);
@@ -492,6 +514,8 @@ void timetable_remove(
 		return;
 	}
 
+	uint32_t *count = &state->ports[self->port].live_count;
+	set_u32(state, count, *count - 1);
 	timetable_count_out(state, index);
 	group_remove(state, group_of(state, self->port, self->pad),
 		entry_of(index, self));

@@ -10,9 +10,6 @@
 #include "contract/state/group.h"
 
 uint32_t reservation_find(const struct state *state, const struct id *id);
-/* True if the pad's group and the state have room for one more reservation. */
-bool reservation_has_room(
-	const struct state *state, uint32_t port, uint8_t pad);
 /* Assign a port's live reservations to its pad groups again, after its pads,
  * groups or buffers have changed. The caller has saved the whole port with
  * arena_touch. SLOT_TAKEN: *conflict now overlaps another reservation.
@@ -70,13 +67,41 @@ static inline struct group *group_of(
 	return &at->groups[at->pads[pad].group];
 }
 
+/* Return an entry's reservation, in a walk that may pass a whole group. */
+static inline const struct reservation *scanned_at(
+	const struct state *state, const struct group_entry *entry)
+{
+	work_add(state, WORK_SCAN);
+	return reservation_at(state, entry->index);
+}
+
+/* A walk along the reservations whose aircraft is on a pad, in order of start.
+ * It ends at the last one, so it passes none of the later days. The caller may
+ * end the reservation that it has got. */
+struct occupant_walk {
+	const struct group *group;
+	uint8_t pad;
+	uint32_t left;
+	time_ms from;
+};
+
+static inline struct occupant_walk occupants_of(
+	const struct state *state, uint32_t port, uint8_t pad)
+{
+	return (struct occupant_walk){group_of(state, port, pad), pad,
+		state->ports[port].pads[pad].occupants, INT64_MIN};
+}
+
+/* Return the next one, or TABLE_NONE. */
+uint32_t occupant_next(const struct state *state, struct occupant_walk *walk);
+
 /* Add a waitlisted reservation to a list of `count` others, in the order of
  * service. */
 void waiting_sort_in(const struct state *state, uint32_t *list, size_t count,
 	uint32_t index);
 
-/* Return the position of the group's first reservation that can end after
- * `start` - `gap`. */
+/* Return the position of the group's first reservation that ends after
+ * `start` - `gap`, or that starts at `start` or later. */
 uint32_t group_search_start(const struct state *state,
 	const struct group *group, time_ms start, time_ms gap);
 
