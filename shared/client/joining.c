@@ -8,6 +8,7 @@
 #include "client/internal.h"
 #include "client/leader.h"
 #include "clock/clock.h"
+#include "contract/clearance_file.h"
 #include "ledger/envelope.h"
 
 /* A transaction that has less time left does not wait. */
@@ -213,8 +214,14 @@ struct view joining_encode(
 	CHECK(lane->bodies != NULL);
 
 	uint8_t *body = lane->bodies[lane->count];
-	lane->sizes[lane->count] = tx_encode(body, JOINING_BODY_BYTES_MAX, tx);
-	return view_of(body, lane->sizes[lane->count]);
+	size_t size = tx_encode(body, JOINING_BODY_BYTES_MAX, tx);
+
+	/* The path to the signature must not cost a reservation its QR code. */
+	if (clearance_file_joined_bytes(size, tx->ops_count,
+		    client->signers.count) > CLEARANCE_QR_BYTES_MAX)
+		return view_of(NULL, 0);
+	lane->sizes[lane->count] = size;
+	return view_of(body, size);
 }
 
 void joining_add(struct perch *client, struct request *request,

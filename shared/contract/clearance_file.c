@@ -8,6 +8,7 @@
 #include "crypto/merkle.h"
 #include "gen/policy.h"
 #include "gen/table.h"
+#include "ledger/joined.h"
 
 enum { FILE_VERSION = 2 };
 
@@ -231,6 +232,24 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 		return ERR_LENGTH;
 	*size = used;
 	return ERR_OK;
+}
+
+size_t clearance_file_joined_bytes(size_t body_size, size_t ops, size_t voters)
+{
+	enum {
+		/* More than the encoding adds to the items of the file, of the
+		 * transaction and of its receipt; and to those of an operation.
+		 */
+		FRAME_BYTES = 96,
+		OP_FRAME_BYTES = 8,
+		HASHES = CLEARANCE_FILE_RECEIPT_PATH_MAX + JOINED_PATH_MAX + 1,
+		FIXED_BYTES = FRAME_BYTES + ID_SIZE + HEADER_BYTES_MAX +
+			      SIGNATURE_SIZE + HASHES * HASH_SIZE,
+		OP_BYTES = OP_FRAME_BYTES + ID_SIZE + DETAIL_PRICED_BYTES_MAX,
+	};
+
+	return FIXED_BYTES + body_size + ops * OP_BYTES +
+	       voters * COMMIT_SIGNATURE_BYTES_MAX;
 }
 
 /* ---- reading a file ---- */

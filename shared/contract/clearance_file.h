@@ -12,6 +12,10 @@
 #include "gen/contract.h"
 #include "ledger/vote.h"
 
+/* The base45 text of so many bytes has 4,296 letters: a QR code of version 40,
+ * level L. */
+enum { CLEARANCE_QR_BYTES_MAX = 2864 };
+
 /* Content of a clearance file. Texts borrow from the file's bytes. */
 struct clearance_contents {
 	bool is_clearance; /* true: a clearance; false: only a reservation */
@@ -38,6 +42,10 @@ struct clearance_contents {
 MUST_CHECK enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 	size_t *size, struct view block, const struct id *reservation,
 	const struct certificate *certificate);
+
+/* Return the largest size of the file for a booking, if its transaction is
+ * joined with others, and all voters sign. */
+size_t clearance_file_joined_bytes(size_t body_size, size_t ops, size_t voters);
 
 /*
  * Read a clearance file and verify it. ERR_ENCODING, ERR_LENGTH, ERR_VERSION,

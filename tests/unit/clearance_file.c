@@ -368,9 +368,23 @@ TEST(a_joined_flight_fits_one_qr_code)
 	assert_int_equal(contents.movement, MOVEMENT_ARRIVAL);
 	assert_in_range(scene.file_size, 1, 2864);
 
-	/* With the longest names, only a file has room. */
+	/* With the longest names it would not fit, so libperch does not join
+	 * such a flight. Its estimate allows for the largest header and
+	 * details.
+	 */
 	contents = open_made(1);
 	assert_int_equal(contents.port.size, 32);
+	assert_true(scene.file_size > CLEARANCE_QR_BYTES_MAX);
+
+	struct receipt receipt;
+	assert_int_equal(
+		receipt_decode(&receipt, scene.block.receipts[0]), ERR_OK);
+	size_t largest =
+		scene.file_size + HEADER_BYTES_MAX - scene.block.header.size +
+		2 * (DETAIL_PRICED_BYTES_MAX - receipt.ops[0].details.size);
+	size_t estimate = clearance_file_joined_bytes(
+		contents.tx.signed_bytes.size, 2, 16);
+	assert_in_range(estimate, largest + sizeof(uint64_t), largest + 64);
 }
 
 /* Only the hash in the receipt ties a transaction to the block. The file takes

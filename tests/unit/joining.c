@@ -262,6 +262,29 @@ TEST(urgent_ones_never_wait)
 	assert_int_equal(sent(), 2 + 2 * sizeof(kinds));
 }
 
+/* The path to the signature could cost its file the QR code. */
+TEST(a_large_one_is_not_joined)
+{
+	struct perch_reserve reserve = {.port = "haneda",
+		.pad = "a",
+		.start = 1700000600000,
+		.end = 1700000900000};
+
+	start_quiet();
+	submit();
+	perch_tx_start(&tx, PERCH_ALL);
+	for (size_t i = 0; i < 4; i++)
+		assert_int_equal(perch_tx_reserve(&tx, &reserve), PERCH_OK);
+	submit_tx();
+	assert_int_equal(sent(), 1);
+
+	perch_tx_start(&tx, PERCH_ALL);
+	for (size_t i = 0; i < 10; i++)
+		assert_int_equal(perch_tx_reserve(&tx, &reserve), PERCH_OK);
+	submit_tx();
+	assert_int_equal(sent(), 3);
+}
+
 TEST(wallets_do_not_wait_for_each_other)
 {
 	struct keypair pairs[2] = {fake_pair(71), fake_pair(72)};

@@ -14,6 +14,7 @@
 
 #include "base/base45.h"
 #include "base/check.h"
+#include "contract/clearance_file.h"
 
 enum {
 	QUIET = 4, /* white margin in modules, as the standard requires */
@@ -21,8 +22,6 @@ enum {
 	 * a code with 3 than with 4 to 8. */
 	MODULE = 3,
 	LINES_AFTER = 6, /* lines of text below the code, with the prompt */
-	/* The text of so many bytes has 4,296 letters: version 40, level L. */
-	BYTES_MAX = 2864,
 	/* A version (size) that jsQR cannot read, because its table has a wrong
 	 * number. Many web pages use jsQR. */
 	NOT_READ = 23,
@@ -31,10 +30,10 @@ enum {
 /* Return the code, or NULL if it cannot hold so many bytes. */
 static QRcode *encode(const uint8_t *clearance, size_t size)
 {
-	char text[BYTES_MAX / 2 * 3];
+	char text[CLEARANCE_QR_BYTES_MAX / 2 * 3];
 	QRcode *code;
 
-	if (size > BYTES_MAX)
+	if (size > CLEARANCE_QR_BYTES_MAX)
 		return NULL;
 	size_t length = base45_encode(text, view_of(clearance, size));
 	QRinput *input = QRinput_new2(0, QR_ECLEVEL_L);
@@ -194,7 +193,7 @@ int qr_output(const struct wallet *wallet, const char *path,
 			wallet_localize(wallet,
 				"the clearance has %zu bytes, and a QR code "
 				"holds %d; save it as a file: --out FILE"),
-			size, BYTES_MAX);
+			size, CLEARANCE_QR_BYTES_MAX);
 		return print_refusal(wallet, text);
 	}
 	exit_code = path == NULL ? draw_if_it_fits(wallet, code)
