@@ -32,7 +32,7 @@ import etcd_client
 import genesis
 from machine import Cluster, Meter, Running, output, until
 
-# A pad of Perch holds 2,048 reservations, so a long run needs many pads.
+# A pad of Perch holds 31,744 reservations, so a long run needs many pads.
 PORTS = 100
 PADS = PORTS * len(genesis.PADS)
 POSTGRESQL = "/usr/lib/postgresql/*/bin"

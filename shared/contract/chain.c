@@ -314,6 +314,8 @@ static enum tx_outcome add_tx(struct chain *chain,
 		return POSTPONED;
 
 	tx_open_again(&tx, bytes, &item->hash);
+	if (contract_should_wait(chain->state, &tx))
+		return POSTPONED;
 	bool change = changes_nodes(chain, &tx);
 	if (change &&
 		(!template->member_free || body->txs_count > 0 ||

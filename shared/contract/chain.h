@@ -19,10 +19,10 @@ struct chain_tip {
 
 /*
  * Minimum size of the undo journal: it must hold all changes of one block, or
- * an invalid block could not be reverted. With state_limits_default, no block
- * changes more than this.
+ * an invalid block could not be reverted. state/undo.h keeps each block below
+ * this. Only the part that is used takes memory.
  */
-enum { CHAIN_JOURNAL_BYTES_MIN = 16 << 20 };
+enum { CHAIN_JOURNAL_BYTES_MIN = 64 << 20 };
 
 struct chain; /* opaque; the caller provides chain_bytes() zeroed bytes */
 
@@ -65,7 +65,8 @@ struct chain_template {
  *
  * Transactions that can have no effect (executed before, or not valid at this
  * time) are removed from the pool; those in the block stay in the pool, and so
- * do those of a wallet that has used up its share of work. A change of nodes or
+ * do those of a wallet that has used up its share of work, or whose quota may
+ * be full of overdue reservations (contract_should_wait). A change of nodes or
  * of their weights gets a block of its own. A `reset_nodes`, which removes all
  * nodes but one, is taken only if the proposer is the node that stays. `out`
  * holds BLOCK_BYTES_MAX, and `block` borrows from it. Changes of reservations

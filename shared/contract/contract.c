@@ -10,24 +10,32 @@
 #include "contract/booking/pause.h"
 #include "contract/booking/rehash.h"
 #include "contract/booking/time.h"
+#include "contract/booking/tolerance.h"
 #include "contract/booking/waiting.h"
+#include "contract/chain.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
 #include "contract/replay_cache.h"
 #include "contract/state/party.h"
+#include "contract/state/undo.h"
 #include "gen/table.h"
 
+_Static_assert((size_t)UNDO_BLOCK_MAX <= CHAIN_JOURNAL_BYTES_MIN,
+	"each block can be reverted");
+
 /* ---- starting a block ---- */
+
+enum { FREED_PORTS_MAX = 32 };
 
 /* Stop while there is room for the lines of the block's transactions, and in
  * the undo journal for the waiting lists that get the freed windows. */
 static void apply_deadlines(struct state *state, const struct cause *cause)
 {
-	for (int i = 0;
-		i < TIME_EFFECTS_MAX && state->lines < DUES_MAX / 8 &&
-		state->freed_count < CHANGED_MAX / (PADS_MAX * WAITING_MAX) &&
-		state_deadline(state) <= state->time;
+	for (int i = 0; i < TIME_EFFECTS_MAX && state->lines < DUES_MAX / 8 &&
+			state->freed_count < FREED_PORTS_MAX &&
+			state->undo <= UNDO_EFFECTS_MAX &&
+			state_deadline(state) <= state->time;
 		i++)
 		time_apply_deadline(state, deadline_first(state), cause);
 
@@ -54,14 +62,18 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	state->freed_count = 0;
 	set_u32(state, &state->effort, 0);
 	set_u32(state, &state->lines, 0);
+	set_u32(state, &state->rehash_cost, 0);
+	arena_touch(state->arena, &state->undo, sizeof(state->undo));
+	state->undo = 0;
 	protocol_begin(state);
 	pause_begin(state, before);
 	replay_cache_sweep(state);
 	rehash_step(state);
+	tolerance_step(state);
 	apply_deadlines(state, &cause);
 	waiting_serve(state, &cause, false);
 	/* Transactions have their own room, whatever time has done. */
-	set_u32(state, &state->changed, 0);
+	state->undo = 0;
 }
 
 /* ---- transactions ---- */
@@ -120,6 +132,16 @@ static bool waits_for_join(const struct op_context *context)
 	return false;
 }
 
+/* A transaction's first operation may be a fact or an emergency. Then it does
+ * not suffer from the effects of time that were made before it. */
+static bool has_undo_room(const struct op_context *context, const struct op *op)
+{
+	return undo_has_room(context->state) ||
+	       (context->op_index == 0 &&
+		       (op->kind == OP_DECLARE_EMERGENCY ||
+			       op_find(op->kind)->when_suspended));
+}
+
 static enum refusal run_op(struct op_context *context, const struct op *op)
 {
 	const struct op_kind *kind = op_find(op->kind);
@@ -129,6 +151,10 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 		return REFUSAL_MALFORMED;
 	if ((kind->roles >> role & 1) == 0)
 		return REFUSAL_ROLE;
+	if (!has_undo_room(context, op))
+		return REFUSAL_FULL;
+	undo_charge(context->state,
+		role == ROLE_OPERATOR ? UNDO_SMALL_OP : UNDO_OP);
 	context->cause.kind = (uint8_t)op->kind;
 	context->cause.signer = context->party;
 
@@ -141,10 +167,11 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 		freed.kind = 0;
 		waiting_serve(context->state, &freed, true);
 	}
-	if (code != REFUSAL_GRANTED || context->state->lines <= DUES_MAX)
+	if (!undo_is_exceeded(context->state) &&
+		(code != REFUSAL_GRANTED || context->state->lines <= DUES_MAX))
 		return code;
 
-	/* No statement could list all lines of this operation. */
+	/* No block could hold all changes or lines of this operation. */
 	context->details_size = 0;
 	return REFUSAL_FULL;
 }
@@ -264,7 +291,7 @@ static enum refusal record_executed(
 
 	if (until <= state->time || until - state->time > TX_VALID_MS_MAX)
 		return REFUSAL_EXPIRED;
-	if (state->lines > DUES_MAX / 4 || state->changed > CHANGED_MAX)
+	if (state->lines > DUES_MAX / 4 || state->undo > UNDO_TXS_MAX)
 		return REFUSAL_FULL;
 	return !state_share_is_used(state, &record.wallet, 0) &&
 			       replay_cache_put(state, &record)
@@ -311,6 +338,11 @@ static enum refusal check_party(
 	return REFUSAL_GRANTED;
 }
 
+bool contract_should_wait(const struct state *state, const struct tx_view *tx)
+{
+	return overdue_may_refuse(state, &tx->body);
+}
+
 bool contract_execute(struct state *state, const struct tx_view *tx,
 	uint16_t tx_index, bool *member_free, struct receipt *receipt,
 	uint8_t *scratch, struct transitions *transitions)
@@ -337,8 +369,13 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 		return !hash_equal(&executed->tx, &tx->hash);
 
 	receipt->code = record_executed(state, tx, tx_index);
-	if (receipt->code == REFUSAL_GRANTED)
-		receipt->code = check_party(state, context.party, &tx->body);
+	if (receipt->code != REFUSAL_GRANTED)
+		return true;
+
+	/* Only the rollback of a whole transaction takes its charges back. */
+	arena_touch(state->arena, &state->undo, sizeof(state->undo));
+	undo_charge(state, UNDO_SMALL_OP); /* for the replay cache */
+	receipt->code = check_party(state, context.party, &tx->body);
 	if (receipt->code != REFUSAL_GRANTED ||
 		lacks_setting(context, receipt, scratch))
 		return true;
@@ -352,4 +389,9 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 	run_ops(&context, receipt, scratch);
 
 	return true;
+}
+
+uint64_t contract_charged(const struct state *state)
+{
+	return state->undo;
 }

@@ -110,6 +110,14 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 	uint16_t tx_index, bool *member_free, struct receipt *receipt,
 	uint8_t *scratch, struct transitions *transitions);
 
+/* True if a builder should keep this transaction for a later block: effects of
+ * time are still to come that may leave room for it in its quota. */
+bool contract_should_wait(const struct state *state, const struct tx_view *tx);
+
+/* Return the most bytes of the undo journal that this block's transactions can
+ * have used so far. */
+uint64_t contract_charged(const struct state *state);
+
 /* Return the id of the reservation that an operation of a transaction makes. */
 struct id reservation_id_of(
 	const struct key *wallet, const struct id *tx, size_t op_index);

@@ -20,9 +20,11 @@ size_t state_dense_parts(
 				sizeof(struct live_branch)),
 		view_of(state->deadlines,
 			limits->reservations_max * sizeof(struct deadline)),
+		view_of(state->terms,
+			limits->reservations_max * sizeof(struct stored_terms)),
 	};
 	const struct table *tables[] = {&state->reservations, &state->aircraft,
-		&state->commitments, &state->terms, &state->terms_pieces,
+		&state->commitments, &state->terms_pieces,
 		&state->registrations, &state->replay_cache};
 	enum {
 		ARRAYS = sizeof(arrays) / sizeof(arrays[0]),

@@ -21,6 +21,7 @@
 #include "base/integers.h"
 #include "contract/booking/loose_end.h"
 #include "contract/booking/pause.h"
+#include "contract/booking/tolerance.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
@@ -212,6 +213,9 @@ static struct hash state_rest(struct state *state)
 	ADD_RECORD(&hasher, state, engines, RECORD_ENGINES_BYTES_MAX);
 	ADD_RECORD(&hasher, state, pause, RECORD_PAUSE_BYTES_MAX);
 	ADD_RECORD(&hasher, state, limits, RECORD_LIMITS_BYTES_MAX);
+	if (state->tolerance.from != 0)
+		ADD_RECORD(
+			&hasher, state, tolerance, RECORD_TOLERANCE_BYTES_MAX);
 	return hash_end(&hasher);
 }
 

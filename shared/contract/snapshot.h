@@ -16,7 +16,7 @@
 #include "contract/state.h"
 
 enum {
-	SNAPSHOT_FORMAT = 14,
+	SNAPSHOT_FORMAT = 15,
 	SNAPSHOT_ITEM_BYTES_MAX = 96 << 10,
 };
 

@@ -3,6 +3,7 @@
  * A snapshot is not trusted before its state root is the expected one. Until
  * then, false content can waste time but do no other harm.
  */
+#include "contract/booking/tolerance.h"
 #include "contract/snapshot.h"
 
 #include <string.h>
@@ -134,6 +135,7 @@ static enum err load_singles(struct state *state, struct view *rest)
 	struct record_pause pause;
 	struct record_limits limits;
 	struct record_rekeys rekeys;
+	struct record_tolerance tolerance;
 
 	enum err err = LOAD(record_protocol, rest, &protocol);
 	if (err == ERR_OK)
@@ -148,6 +150,8 @@ static enum err load_singles(struct state *state, struct view *rest)
 		err = LOAD(record_limits, rest, &limits);
 	if (err == ERR_OK)
 		err = LOAD(record_rekeys, rest, &rekeys);
+	if (err == ERR_OK)
+		err = LOAD(record_tolerance, rest, &tolerance);
 
 	if (err == ERR_OK)
 		err = state_add_protocol(state, &protocol);
@@ -161,6 +165,8 @@ static enum err load_singles(struct state *state, struct view *rest)
 		err = state_set_limits(state, &limits);
 	if (err == ERR_OK)
 		err = state_add_rekeys(state, &rekeys);
+	if (err == ERR_OK)
+		err = state_add_tolerance(state, &tolerance);
 	if (err == ERR_OK)
 		state_add_pause(state, &pause);
 	return err;

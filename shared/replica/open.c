@@ -14,7 +14,7 @@ enum { REPOOL_BLOCKS = 16 }; /* reverted blocks that the mempool takes back */
 
 const struct replica_limits replica_limits_default = {
 	.state = &state_limits_default,
-	.journal_bytes = 64 << 20,
+	.journal_bytes = CHAIN_JOURNAL_BYTES_MIN,
 	.cache_bytes = 8 << 20,
 	.block_txs_max = BLOCK_TXS_MAX,
 	.block_bytes_max = BLOCK_BYTES_MAX,

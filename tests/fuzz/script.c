@@ -13,7 +13,7 @@
 #include "gen/table.h"
 #include "sim/naive/random_op.h"
 
-enum { JOURNAL_BYTES = 1 << 24, MINUTE_MS = 60 * 1000 };
+enum { JOURNAL_BYTES = 1 << 26, MINUTE_MS = 60 * 1000 };
 
 static uint8_t next(struct script *script)
 {

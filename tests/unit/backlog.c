@@ -2,6 +2,7 @@
  * state is, and no transaction overtakes an effect of time that concerns it.
  */
 #include "contract/booking/deadline.h"
+#include "contract/state/undo.h"
 #include "ledger_ops.h"
 
 enum { SECOND = 1000, CROWD = 2 * TIME_EFFECTS_MAX };
@@ -95,31 +96,16 @@ TEST(a_pause_changes_no_deadline)
 	assert_journal_is_small(16000);
 }
 
-TEST(a_port_moves_few_deadlines)
-{
-	restart(PORT_DEADLINES_MAX);
-	time_ms start = f->now + HOUR;
-	reserve_many("west", "b", start, PORT_DEADLINES_MAX, "");
-
-	uint64_t mark = journal_since(0);
-	assert_int_equal(set_no_show("west", SECOND), 0);
-	assert_int_equal(state_deadline(f->memory.state), start + SECOND);
-	assert_true(journal_since(mark) < JOURNAL_BYTES / 4);
-
-	next_block(1);
-	reserve_many("west", "b", start + 24 * HOUR, 1, "");
-	assert_int_equal(set_no_show("west", 0), REFUSAL_FULL);
-	assert_int_equal(state_deadline(f->memory.state), start + SECOND);
-}
-
 TEST(a_block_ends_after_many_changes)
 {
 	time_ms start = f->now + HOUR;
+	size_t count = 0;
 
-	restart(CHANGED_MAX);
-	for (int i = 0; i <= CHANGED_MAX; i++, start += SECOND)
+	restart(1024);
+	for (; f->memory.state->undo <= UNDO_TXS_MAX; count++, start += SECOND)
 		assert_int_equal(
 			reserve(ALICE, "west", "b", start, start + SECOND), 0);
+	assert_true(count > 2 * BLOCK_TXS_MAX);
 	add_reservation(new_tx(BOB, TX_MODE_ALL), "north");
 	assert_int_equal(submit(), REFUSAL_FULL);
 	next_block(1);

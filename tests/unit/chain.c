@@ -6,6 +6,7 @@
 #include "base/random.h"
 #include "contract/state/fill.h"
 #include "contract/governance/node_change.h"
+#include "contract/state/undo.h"
 #include "gen/policy.h"
 
 static struct genesis *genesis;
@@ -552,7 +553,7 @@ TEST(journal)
 	arena_mark mark = arena_now(&fixture.memory.arena);
 	build(&fixture, T0 + 24 * 30 * HOUR, false);
 	uint64_t by_time = arena_now(&fixture.memory.arena) - mark;
-	assert_int_equal(fixture.transitions->count, TRANSITIONS_MAX);
+	assert_true(fixture.transitions->count > TIME_EFFECTS_MAX);
 	chain_disconnect(fixture.chain, height);
 
 	state_set_chain(fixture.memory.state, CHAIN_RAFT);
@@ -592,16 +593,57 @@ TEST(journal)
 			put(ALICE);
 	}
 	mark = arena_now(&fixture.memory.arena);
-	struct block_ref block = build(&fixture, T0 + 1, false);
+	build(&fixture, T0 + 1, false);
 	uint64_t by_cancel = arena_now(&fixture.memory.arena) - mark;
-	assert_true(block.bytes.size > BLOCK_BYTES_MAX * 9 / 10);
-	assert_true(fixture.transitions->count > TRANSITIONS_MAX / 2);
+	assert_true(fixture.memory.state->undo > UNDO_TXS_MAX);
+	assert_true(by_cancel < fixture.memory.state->undo);
 	printf("journal: %llu bytes by time, %llu by a port, %llu by %zu "
 	       "transitions\n",
 		(unsigned long long)by_time, (unsigned long long)by_port,
 		(unsigned long long)by_cancel,
 		fixture.transitions->count + fixture.transitions->lost);
 	assert_true(by_time + by_cancel < CHAIN_JOURNAL_BYTES_MIN);
+	free(ids);
+	end();
+}
+
+/* Bob's quota is full of slots that have ended, but many others end first. */
+TEST(a_booking_waits_for_overdue_reservations)
+{
+	struct id *ids = calloc(FLIGHTS, sizeof(*ids));
+	time_ms late = T0 + 20 * 24 * HOUR, now = late + 24 * HOUR;
+
+	genesis = genesis_new();
+	genesis->parties[0].quota = 3 * FLIGHTS;
+	genesis->parties[1].quota = 1;
+	chain_fixture_open(&fixture, genesis, &state_limits_default);
+	reserve_flights(ids);
+	start_tx(&builder, BOB, 1, T0 + MINUTE, TX_MODE_ALL);
+	add_reserve(&builder, "east", "a", late, late + MINUTE, "", 0, 0);
+	put(BOB);
+	build(&fixture, T0 + 1, false);
+	assert_int_equal(
+		state_live_count(fixture.memory.state), 2 * FLIGHTS + 1);
+
+	state_set_chain(fixture.memory.state, CHAIN_POW); /* no pauses */
+	for (enum who who = ALICE; who <= BOB; who++) {
+		start_tx(&builder, who, 9999, now + MINUTE, TX_MODE_ALL);
+		add_reserve(&builder, "east", "a", now + (1 + who) * HOUR,
+			now + (1 + who) * HOUR + MINUTE, "", 0, 0);
+		put(who);
+	}
+	build(&fixture, now, false);
+	for (enum who who = ALICE; who <= BOB; who++) {
+		struct record_executed_tx executed;
+
+		assert_int_equal(
+			state_executed_tx(fixture.memory.state,
+				&keys_of(who)->key, &builder.tx.id, &executed),
+			who == ALICE);
+	}
+	while (state_deadline(fixture.memory.state) <= now)
+		build(&fixture, now, false);
+	assert_int_equal(state_live_count(fixture.memory.state), 2);
 	free(ids);
 	end();
 }

@@ -34,7 +34,7 @@ enum who {
 	WHO_COUNT,
 };
 
-enum { NODES = 3, JOURNAL_BYTES = 16 << 20 };
+enum { NODES = 3, JOURNAL_BYTES = 64 << 20 };
 
 #define MINUTE INT64_C(60000)
 #define HOUR (60 * MINUTE)

@@ -575,6 +575,8 @@ TEST(the_history_has_all_changes_of_a_large_block)
 	bool more;
 
 	genesis->parties[0].quota = 3 * FLIGHTS;
+	for (size_t i = 0; i < genesis->port_count; i++)
+		genesis->ports[i].hold = 10000;
 	struct test_run *t = test_run_of(genesis);
 	for (size_t i = 0; i < FLIGHTS; i += 32) {
 		start_tx(&t->builder, ALICE, ++t->number, T0 + MINUTE,
@@ -605,6 +607,9 @@ TEST(the_history_has_all_changes_of_a_large_block)
 			pool_put(&t->maker, &t->builder, ALICE, genesis),
 			ERR_OK);
 	}
+	/* The holds expire: most at the block's beginning, and the others
+	 * before the transactions that name them. */
+	t->number += 10000;
 	execute_pool(t);
 	assert_true(t->maker.transitions->lost > 0);
 

@@ -182,7 +182,16 @@ TEST(terms)
 
 	for (uint32_t i = 0; i < LIVE; i++)
 		terms_store(state, i, &terms);
-	assert_true(growth("terms", LIVE) <= 161);
+	assert_true(growth("terms", LIVE) <= 57);
+
+	/* A window of any length, 30 days ahead, for which any price is signed.
+	 */
+	terms.rate->start += 29 * 24 * HOUR + 1;
+	terms.booked = terms.until = terms.rate->start + HOUR - 12345;
+	terms.rate->price_max = terms.rate->hourly_max = terms.limit =
+		PRICE_ANY;
+	terms_store(state, 0, &terms);
+	assert_int_equal(state->terms_pieces.count, 0);
 
 	terms.alternate_count = 1;
 	terms.alternate[0] = terms.rate[0];

@@ -61,6 +61,7 @@ static void set_up(void)
 		add_a_port();
 	for (uint32_t port = 0; port < PORTS; port++)
 		add_reservations(port);
+	next_block(1);
 	(void)state_root(state);
 }
 AROUND_EACH(set_up, ledger_close);

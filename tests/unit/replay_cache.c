@@ -205,11 +205,13 @@ TEST(time_is_bounded)
 	f->genesis->parties[0].quota = 2 * COUNT;
 	ledger_restart(&limits);
 	state_set_chain(f->memory.state, CHAIN_POW); /* no pauses */
-	for (int i = 0; i < COUNT; i++)
+	for (int i = 0; i < COUNT; i++) {
 		assert_int_equal(
 			reserve(ALICE, "east", "a", f->now + MINUTE + 1000 * i,
 				f->now + MINUTE + 1000 * (i + 1)),
 			REFUSAL_GRANTED);
+		next_block(1);
+	}
 	time_ms first = state_deadline(f->memory.state);
 	next_block_after_outage(24 * HOUR);
 	assert_int_equal(f->transitions->count, TIME_EFFECTS_MAX);

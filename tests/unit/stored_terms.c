@@ -71,6 +71,6 @@ TEST(each_length)
 	terms_store(state, index, &before);
 	assert_true(state->terms_pieces.count > 0);
 	assert_int_equal(cancel(ALICE, &id), REFUSAL_GRANTED);
-	assert_int_equal(state->terms.count + state->terms_pieces.count, 0);
+	assert_int_equal(state->tariffs.count + state->terms_pieces.count, 0);
 	ledger_close();
 }

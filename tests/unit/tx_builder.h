@@ -168,9 +168,14 @@ UNUSED static void execute_tx(struct state *state, struct tx_builder *builder,
 	struct transitions *transitions)
 {
 	struct tx_view view = builder_view(builder);
+	arena_mark mark = arena_now(state_arena(state));
+	uint64_t charged = contract_charged(state);
 
 	result->fresh = contract_execute(state, &view, tx_index, member_free,
 		&result->receipt, result->scratch, transitions);
+	/* No transaction saves more than it is charged for (state/undo.h). */
+	assert_in_range(arena_now(state_arena(state)) - mark, 0,
+		contract_charged(state) - charged);
 }
 
 UNUSED static struct id receipt_id(const struct receipt *receipt, size_t op)

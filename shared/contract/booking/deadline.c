@@ -15,7 +15,8 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/state/group.h"
+#include "contract/state/port.h"
+#include "contract/state/undo.h"
 
 /* How long a reservation is kept after an unused clearance. Perhaps it was
  * used, and the report is late. */
@@ -32,7 +33,7 @@ static time_ms later_of(time_ms a, time_ms b)
 static time_ms no_show_deadline(
 	const struct state *state, const struct reservation *self)
 {
-	time_ms no_show = state->ports[self->port].no_show;
+	time_ms no_show = port_no_show(state, self);
 
 	if (no_show == 0 || (self->flags & (FLAG_AIRBORNE | FLAG_SPARED)) != 0)
 		return self->end;
@@ -190,6 +191,17 @@ static uint32_t unite(struct state *state, uint32_t a, uint32_t b)
 	return below;
 }
 
+/* Charge for changing the entries on some ways down to the right. */
+static void charge(struct state *state, size_t ways)
+{
+	size_t rank_max =
+		(size_t)(32 - __builtin_clz(state->reservations.count | 1));
+
+	undo_charge(state,
+		ways * (rank_max + 1) *
+			(sizeof(struct deadline) + UNDO_TRAILER + UNDO_NUMBER));
+}
+
 static void set_root(struct state *state, size_t heap, uint32_t root)
 {
 	if (state->heaps[heap] == root)
@@ -206,6 +218,7 @@ void deadline_remove(struct state *state, uint32_t index)
 	if (parent == TABLE_NONE)
 		return;
 
+	charge(state, 3);
 	uint32_t rest = unite(state, self->left, self->right);
 	set_parent(state, index, TABLE_NONE);
 	if (parent == index) {
@@ -258,34 +271,10 @@ void deadline_renew(struct state *state, uint32_t index)
 
 	enum deadline_heap heap = heap_of(state, self, at);
 	CHECK(at >= 0 && at < INT64_MAX / RANKS);
+	charge(state, 1);
 	arena_touch(state->arena, entry, sizeof(*entry));
 	*entry = (struct deadline){at * RANKS + 1, TABLE_NONE, TABLE_NONE};
 	set_root(state, heap, unite(state, state->heaps[heap], index));
-}
-
-bool deadline_renew_port(struct state *state, const struct port *port)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < port->group_count; i++) {
-		struct group_reader reader = {.group = &port->groups[i]};
-
-		for (; group_peek(state, &reader) != NULL;
-			group_skip(&reader)) {
-			uint32_t index = reader.next->index;
-			const struct reservation *one =
-				reservation_at(state, index);
-
-			if (one->state != RESERVATION_CONFIRMED ||
-				reservation_own_deadline(state, one) ==
-					time_of(state, index))
-				continue;
-			if (++count > PORT_DEADLINES_MAX)
-				return false;
-			deadline_renew(state, index);
-		}
-	}
-	return true;
 }
 
 void deadline_after_pause(struct state *state)

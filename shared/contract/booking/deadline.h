@@ -10,17 +10,10 @@
 /* A deadline in a pause of the ledger, or so soon after it, is put off. */
 enum { PAUSE_GRACE_MS = 5 * 60 * 1000 };
 
-/* A change of a port moves so many deadlines at most, so that its block fits
- * into the undo journal. */
-enum { PORT_DEADLINES_MAX = 4096 };
-
 /* Enter a reservation's deadline, or move it after a change. */
 void deadline_renew(struct state *state, uint32_t index);
 /* Remove a reservation's deadline, if it has one. */
 void deadline_remove(struct state *state, uint32_t index);
-/* Compute the deadlines at a port again, after its tolerance for late aircraft
- * (no_show) has changed. False: they are too many; roll the state back. */
-bool deadline_renew_port(struct state *state, const struct port *port);
 /* Call this after state->pause has become a new pause. */
 void deadline_after_pause(struct state *state);
 /* Return the reservation with the earliest deadline, or TABLE_NONE. */

@@ -18,6 +18,7 @@
 #include "contract/state/pad.h"
 #include "contract/state/room.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 
 enum { CANCELLED_MAX = 256 };
 
@@ -187,7 +188,8 @@ void aircraft_cancel_others(struct op_context *context, struct view serial)
 		uint32_t index = reservation_find(state, &ids[i]);
 
 		/* Skip one that has ended as the other half of a flight. */
-		if (index != TABLE_NONE && effort_spend(state))
+		if (index != TABLE_NONE && !undo_is_exceeded(state) &&
+			effort_spend(state))
 			flight_end(state, index, RESERVATION_CANCELLED,
 				&context->cause);
 	}

@@ -10,6 +10,7 @@
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 
 enum refusal fact_find_pad(const struct op_context *context, struct view port,
 	struct view pad, struct fact *out)
@@ -81,7 +82,7 @@ void fact_dispute(
 	const struct reservation *first = NULL;
 	bool has_changed = false;
 
-	for (; at != TABLE_NONE;
+	for (; at != TABLE_NONE && !undo_is_exceeded(state);
 		at = reservation_at(state, at)->aircraft_next) {
 		struct reservation *self = reservation_at(state, at);
 		bool changes = ((self->flags & FLAG_DISPUTED) != 0) != landed;

@@ -8,6 +8,7 @@
 #include "contract/state/itinerary.h"
 #include "contract/state/mark.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 
 /* How long after a take-off without a landing its aircraft counts as flying. */
 enum { ENDURANCE_MS = 3 * 3600 * 1000 };
@@ -188,7 +189,7 @@ void flight_end_guesses(struct state *state, uint32_t index)
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t at = aircraft_first(state, reservation_aircraft(state, self));
 
-	for (; at != TABLE_NONE;
+	for (; at != TABLE_NONE && !undo_is_exceeded(state);
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
 

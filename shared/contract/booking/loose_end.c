@@ -9,6 +9,7 @@
 #include "contract/state/name.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 
 static const struct loose_ends *list_of(
 	const struct state *state, uint32_t party, enum loose_end_kind kind)
@@ -46,6 +47,7 @@ static struct loose_ends *begin_change(
 {
 	struct loose_ends *list = own_list(state, party, kind);
 
+	undo_charge(state, sizeof(*list) + 3 * UNDO_NUMBER);
 	arena_touch(state->arena, list, sizeof(*list));
 	mark_party(state, party);
 	work_add(state, WORK_CHANGE);

@@ -4,11 +4,15 @@
 #include <string.h>
 
 #include "contract/booking/deadline.h"
+#include "contract/booking/quota.h"
 #include "contract/booking/time.h"
 #include "contract/state/group.h"
 #include "contract/state/name.h"
+#include "contract/state/party.h"
 #include "contract/state/port.h"
+#include "contract/state/room.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 #include "gen/table.h"
 
 /* A walk along a window passes so many reservations at most. Later ones are not
@@ -54,7 +58,8 @@ static bool apply_flight(struct catch_up *self, struct id id)
 	struct state *state = self->state;
 	uint32_t before = self->count, index;
 
-	while ((index = reservation_find(state, &id)) != TABLE_NONE) {
+	while (undo_has_room(state) &&
+		(index = reservation_find(state, &id)) != TABLE_NONE) {
 		uint32_t due = first_overdue(state, index,
 			reservation_half(state, reservation_at(state, index)));
 
@@ -68,7 +73,7 @@ static bool apply_flight(struct catch_up *self, struct id id)
 
 static bool has_room(const struct catch_up *self)
 {
-	return self->count < OVERDUE_OTHERS_MAX;
+	return self->count < OVERDUE_OTHERS_MAX && undo_has_room(self->state);
 }
 
 static void apply_aircraft(struct catch_up *self, struct view serial)
@@ -333,4 +338,40 @@ void overdue_apply(
 		return;
 	for (size_t i = 0; i < tx->ops_count; i++)
 		before_op(&self, &tx->ops[i]);
+}
+
+/* ---- transactions that had better wait ---- */
+
+/* Return the most that an operation can add to the use of a quota. */
+static uint32_t hours_of(const struct op *op)
+{
+	struct window window = {.end = WINDOW_MS_MAX};
+	struct op_reserve reserve;
+
+	if (op->kind != OP_RESERVE && op->kind != OP_RESERVATION &&
+		op->kind != OP_AMEND && op->kind != OP_EXTEND)
+		return 0;
+	if (op->kind == OP_RESERVE &&
+		op_reserve_decode(&reserve, op->body) == ERR_OK &&
+		reserve.end - reserve.start < WINDOW_MS_MAX)
+		window.end = (time_ms)(reserve.end - reserve.start);
+	return quota_hours(&window);
+}
+
+bool overdue_may_refuse(const struct state *state, const struct tx *tx)
+{
+	uint32_t hours = 0;
+
+	if (!state->is_behind)
+		return false;
+
+	uint32_t index = table_find(&state->parties, &tx->wallet);
+	for (size_t i = 0; i < tx->ops_count; i++)
+		hours += hours_of(&tx->ops[i]);
+	if (hours == 0 || index == TABLE_NONE)
+		return false;
+
+	const struct party *party = state_party_at(state, index);
+	return (party->live > 0 && party->live + hours > party->quota) ||
+	       !room_for_reservation(state, index);
 }

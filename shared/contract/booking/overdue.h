@@ -21,5 +21,8 @@ enum { OVERDUE_OTHERS_MAX = 256 };
  * unless the block has left effects of time for the next one. */
 void overdue_apply(
 	struct state *state, const struct tx *tx, const struct cause *cause);
+/* True if overdue reservations could make the quota or the ledger's limit
+ * refuse this transaction. No index finds those of one operator. */
+bool overdue_may_refuse(const struct state *state, const struct tx *tx);
 
 #endif

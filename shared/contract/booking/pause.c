@@ -44,8 +44,9 @@ time_ms state_block_due(const struct state *state)
 
 	if (state->pause.floor != 0)
 		return INT64_MIN;
-	/* Only blocks make room for more replaced keys (state/rekey.h). */
-	if (state->rekeys.keys_count > 0 && first > state->time)
+	/* Only blocks finish these changes (state/rekey.h, tolerance.h). */
+	if ((state->rekeys.keys_count > 0 || state->tolerance.from != 0) &&
+		first > state->time)
 		return state->time + 1;
 	if (first == INT64_MAX || !is_watched(state))
 		return first;

@@ -11,7 +11,7 @@
 
 enum { HOUR_MS = 60 * 60 * 1000 };
 
-static uint32_t count_of(const struct window *window)
+uint32_t quota_hours(const struct window *window)
 {
 	return (uint32_t)((window->end - window->start + HOUR_MS - 1) /
 			  HOUR_MS);
@@ -21,7 +21,7 @@ void quota_count(struct state *state, const struct reservation *self, bool more)
 {
 	struct party *party = state_party_at(state, self->party);
 	struct window window = window_of(self);
-	uint32_t count = count_of(&window);
+	uint32_t count = quota_hours(&window);
 
 	set_u32(state, &party->live,
 		more ? party->live + count : party->live - count);
@@ -32,11 +32,11 @@ enum refusal quota_check(struct op_context *context,
 {
 	const struct state *state = context->state;
 	const struct party *party = state_party_at(state, context->party);
-	uint32_t count = count_of(window), before = 0;
+	uint32_t count = quota_hours(window), before = 0;
 
 	if (self != NULL) {
 		struct window present = window_of(self);
-		before = count_of(&present);
+		before = quota_hours(&present);
 	}
 	if (count <= before || party->live - before + count <= party->quota)
 		return REFUSAL_GRANTED;

@@ -7,6 +7,9 @@
 
 #include "contract/state/layout.h"
 
+/* Return how much of a quota a window takes. */
+uint32_t quota_hours(const struct window *window);
+
 /* Add a reservation to what its operator uses, or subtract it. Call this before
  * and after each change of a window's length. */
 void quota_count(

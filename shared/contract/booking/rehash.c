@@ -1,12 +1,26 @@
 /* contract/booking/rehash.c -- see rehash.h. */
 #include "contract/booking/rehash.h"
 
+#include "contract/limits.h"
 #include "contract/state/group.h"
+#include "contract/state/live.h"
 #include "contract/state/mark.h"
+#include "contract/state/undo.h"
 
-/* A step ends with the port at which its cost reaches COST_MAX. Passing a
- * reservation of another party costs 1. */
+/* A block's steps end with the port at which their cost reaches COST_MAX.
+ * Passing a reservation of another party costs 1. */
 enum { COST_MAX = 65536, COST_PORT = 64, COST_HASH = 128 };
+
+/* A marked reservation has a path of hashes. But a port has few for each of its
+ * reservations: the leaf, a bucket, and a part of the branches above that. */
+enum {
+	UNDO_PATH = (BRANCH_DEPTH_MAX + 1) * UNDO_HASH,
+	UNDO_EACH = (2 + BRANCH_DEPTH_MAX / (BUCKET_MAX + 1)) * UNDO_HASH,
+	UNDO_LAST_PORT = PORT_LIVE_MAX * UNDO_EACH,
+	UNDO_OTHER_PORTS = COST_MAX / COST_HASH * (UNDO_PATH + UNDO_TREE_PATH),
+};
+_Static_assert(UNDO_LAST_PORT + UNDO_OTHER_PORTS < UNDO_STEP_MAX,
+	"a block's steps fit into the undo journal");
 
 /* Return the party of the oldest pair. Its key may be replaced again. */
 static uint32_t first_party(const struct state *state)
@@ -25,30 +39,34 @@ static uint32_t first_party(const struct state *state)
 static uint32_t mark_all(
 	struct state *state, const struct port *port, uint32_t party)
 {
-	uint32_t cost = COST_PORT;
+	uint32_t marked = 0;
 
 	for (size_t i = 0; i < port->group_count; i++) {
 		struct group_reader reader = {.group = &port->groups[i]};
 		const struct group_entry *entry;
 
-		cost += reader.group->count;
 		for (; (entry = group_peek(state, &reader)) != NULL;
 			group_skip(&reader)) {
 			if (entry->party != party)
 				continue;
-			mark_reservation(
+			mark_operator_key(
 				state, reservation_at(state, entry->index));
-			cost += COST_HASH;
+			marked++;
 		}
 	}
-	return cost;
+
+	uint32_t paths = marked * UNDO_PATH, all = port->live_count * UNDO_EACH;
+	if (marked > 0)
+		undo_charge(
+			state, UNDO_TREE_PATH + (paths < all ? paths : all));
+	return COST_PORT + port->live_count + marked * COST_HASH;
 }
 
 void rehash_step(struct state *state)
 {
 	struct record_rekeys *list = &state->rekeys;
 	struct record_rekey *first = list->keys;
-	uint32_t cost = 0;
+	uint32_t cost = state->rehash_cost;
 
 	if (list->keys_count == 0)
 		return;
@@ -61,4 +79,5 @@ void rehash_step(struct state *state)
 			memmove(first, first + 1,
 				--list->keys_count * sizeof(*first));
 	}
+	set_u32(state, &state->rehash_cost, cost);
 }

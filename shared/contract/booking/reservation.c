@@ -18,6 +18,7 @@
 #include "contract/state/mark.h"
 #include "contract/state/timetable.h"
 #include "contract/state/stored_terms.h"
+#include "contract/state/undo.h"
 
 static void attach(struct state *state, uint32_t index)
 {
@@ -197,7 +198,8 @@ void reservation_end(struct state *state, uint32_t index,
 void aircraft_void_requests(
 	struct state *state, struct view aircraft, uint32_t port)
 {
-	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
+	for (uint32_t at = aircraft_first(state, aircraft);
+		at != TABLE_NONE && !undo_is_exceeded(state);
 		at = reservation_at(state, at)->aircraft_next) {
 		struct reservation *self = reservation_at(state, at);
 

@@ -7,7 +7,7 @@
  * A free window may still be refused to a reservation, by a rule or because its
  * aircraft is busy. Many things can end that. So the list is also served after
  * the usual ones, and before each transaction that asks for a window in its pad
- * group.
+ * group. That also mends a list for which a block had no room (state/undo.h).
  */
 #include "contract/booking/waiting.h"
 
@@ -21,6 +21,7 @@
 #include "contract/state/port.h"
 #include "contract/state/room.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 #include "gen/table.h"
 
 /* ---- each operator's share of a list ---- */
@@ -182,8 +183,8 @@ static size_t merge(const struct state *state, struct freed freed,
 	return count;
 }
 
-static void serve(
-	struct state *state, struct freed freed, const struct cause *cause)
+static void serve(struct state *state, struct freed freed,
+	const struct cause *cause, size_t undo_max)
 {
 	uint32_t waiting[PADS_MAX * WAITING_MAX];
 	size_t count = merge(state, freed, waiting);
@@ -191,7 +192,7 @@ static void serve(
 					    ? RESERVATION_HELD
 					    : RESERVATION_CONFIRMED;
 
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < count && state->undo <= undo_max; i++) {
 		uint32_t index = waiting[i];
 		struct window window = window_of(reservation_at(state, index));
 
@@ -210,14 +211,26 @@ static void renew_limit(struct state *state)
 	state->rules_work = 0;
 }
 
-void waiting_serve(struct state *state, const struct cause *cause, bool in_tx)
+/* Each port has its own limit of work, so that none delays another. */
+static void serve_apart(
+	struct state *state, const struct cause *cause, size_t undo_max)
 {
 	for (uint32_t i = 0; i < state->freed_count; i++) {
-		/* Each port has its own limit, so that none delays another. */
-		if (!in_tx)
-			renew_limit(state);
-		serve(state, state->freed[i], cause);
+		renew_limit(state);
+		serve(state, state->freed[i], cause, undo_max);
 	}
+	state->freed_count = 0;
+}
+
+void waiting_serve(struct state *state, const struct cause *cause, bool in_tx)
+{
+	if (!in_tx) {
+		serve_apart(state, cause, UNDO_BEGIN_MAX);
+		return;
+	}
+
+	for (uint32_t i = 0; i < state->freed_count; i++)
+		serve(state, state->freed[i], cause, UNDO_OPS_MAX);
 	state->freed_count = 0;
 }
 
@@ -288,7 +301,8 @@ void waiting_serve_before(
 			waiting_note_pad(state, asked.port, asked.pad);
 	}
 
-	/* A newcomer must not pass by using up the limit of work. */
-	waiting_serve(state, cause, false);
+	/* A newcomer must not pass by using up the limit of work. If the undo
+	 * journal ends the serving, the newcomer is refused. */
+	serve_apart(state, cause, UNDO_OPS_MAX);
 	renew_limit(state);
 }

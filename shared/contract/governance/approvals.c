@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "contract/state/party.h"
+#include "contract/state/undo.h"
 #include "gen/policy.h"
 #include "gen/table.h"
 
@@ -74,6 +75,7 @@ static bool needs_authority(const struct state *state, const struct tx *tx)
 
 static void touch(struct state *state)
 {
+	undo_charge(state, sizeof(state->approvals) + 2 * UNDO_NUMBER);
 	arena_touch(state->arena, state->approvals, sizeof(state->approvals));
 	arena_touch(state->arena, &state->approval_count,
 		sizeof(state->approval_count));

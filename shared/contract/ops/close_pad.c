@@ -18,6 +18,7 @@
 #include "contract/state/pad.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 #include "gen/operations.h"
 
 #define FOR_EVER INT64_C(4102444800000)
@@ -159,7 +160,7 @@ static void close_window(struct op_context *context, struct closure *closure)
 	for (size_t i = 0; i < count; i++) {
 		uint32_t index = reservation_find(context->state, &inside[i]);
 
-		if (index != TABLE_NONE)
+		if (index != TABLE_NONE && !undo_is_exceeded(context->state))
 			close_one(context, closure, index);
 	}
 }

@@ -17,6 +17,7 @@
 #include "contract/state/port.h"
 #include "contract/state/room.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 #include "gen/operations.h"
 
 /* Return the present time. If another reservation of the pad group has this
@@ -55,7 +56,7 @@ static void end_others(const struct op_context *context, uint32_t index)
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t at = aircraft_first(state, reservation_aircraft(state, self));
 
-	for (; at != TABLE_NONE;
+	for (; at != TABLE_NONE && !undo_is_exceeded(state);
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
 

@@ -6,6 +6,7 @@
 #include "contract/booking/reservation.h"
 #include "contract/prices/terms.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 #include "gen/operations.h"
 
 /* True if the other port of this flight has not reported a take-off. */
@@ -98,7 +99,8 @@ static void release_landings(
 	struct state *state = context->state;
 	uint32_t at;
 
-	while ((at = first_landing(state, fact)) != TABLE_NONE) {
+	while (undo_has_room(state) &&
+		(at = first_landing(state, fact)) != TABLE_NONE) {
 		terms_note_claim(state, at);
 
 		struct reservation *self = reservation_begin_edit(state, at);

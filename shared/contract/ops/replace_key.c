@@ -10,6 +10,7 @@
 #include "contract/state/party.h"
 #include "contract/state/read.h"
 #include "contract/state/rekey.h"
+#include "contract/state/undo.h"
 #include "gen/operations.h"
 
 /* A step of hashing is slow, so it counts as this many of the
@@ -27,11 +28,13 @@ static void replace_controller(
 	if (table_find(&state->controllers, &op->by) == TABLE_NONE)
 		table_put(&state->controllers, &op->by);
 
+	work_add(state, WORK_SCAN * (size_t)state->port_count);
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		struct port *port = &state->ports[i];
 
 		if (!key_equal(&port->controller, &op->party))
 			continue;
+		undo_charge(state, KEY_SIZE + UNDO_TRAILER);
 		arena_touch(state->arena, &port->controller, KEY_SIZE);
 		port->controller = op->by;
 		mark_port(state, i);

@@ -7,7 +7,7 @@
  */
 #include <string.h>
 
-#include "contract/booking/deadline.h"
+#include "contract/booking/tolerance.h"
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
 #include "contract/state/freed.h"
@@ -72,6 +72,8 @@ static void set_groups(struct port *port, const struct name names[PADS_MAX])
 			group++;
 		if (group == port->group_count)
 			port->groups[port->group_count++].name = names[i];
+		if (port->groups[group].count == 0) /* the group may be new */
+			port->groups[group].cleared = TABLE_NONE;
 		port->pads[i].group = group;
 	}
 }
@@ -107,31 +109,67 @@ static void write_conflict(struct op_context *context, uint32_t index)
 	window_write_conflicts(context, &application, true, &index, 1);
 }
 
+/* True if the pads of a port have the groups of its former pads. */
+static bool keeps_groups(const struct port *port, const struct port *former)
+{
+	for (size_t i = 0; i < former->pad_count; i++) {
+		if (port->pads[i].group != former->pads[i].group)
+			return false;
+	}
+	return true;
+}
+
+/* Check that the reservations fit into the changed port. A busy port has many,
+ * so only new groups or longer buffers make this pass them. */
+static enum refusal fit_reservations(
+	struct op_context *context, uint32_t index, const struct port *former)
+{
+	struct state *state = context->state;
+	const struct port *port = &state->ports[index];
+
+	if (!keeps_groups(port, former)) {
+		enum refusal code = reservation_regroup(state, index);
+
+		if (code != REFUSAL_GRANTED)
+			return code;
+	} else if (port->before + port->after <=
+		   former->before + former->after) {
+		return REFUSAL_GRANTED;
+	}
+
+	uint32_t conflict = reservation_find_overlap(state, index);
+	if (conflict == TABLE_NONE)
+		return REFUSAL_GRANTED;
+	write_conflict(context, conflict);
+	return REFUSAL_SLOT_TAKEN;
+}
+
 enum refusal op_set_port_apply(
 	struct op_context *context, const struct op_set_port *op)
 {
 	struct state *state = context->state;
-	uint32_t index, conflict = TABLE_NONE;
+	uint32_t index;
 
 	if (!port_find(state, op->port, &index))
 		return REFUSAL_UNKNOWN_PAD;
-	if (state->effort > 0) /* one set_port per block: it is slow */
+	if (state->effort > 0) /* one set_port per block: it can be slow */
 		return REFUSAL_FULL;
 	set_u32(state, &state->effort, EFFORT_MAX);
+
 	struct port *port = &state->ports[index];
-	time_ms no_show = port->no_show;
+	const struct port former = *port;
 	arena_touch(state->arena, port, sizeof(*port));
 	if (!set_times(port, op))
 		return REFUSAL_MALFORMED;
 	enum refusal code = set_pads(port, op);
 	if (code == REFUSAL_GRANTED)
-		code = reservation_regroup(state, index, &conflict);
-	if (conflict != TABLE_NONE)
-		write_conflict(context, conflict);
+		code = fit_reservations(context, index, &former);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	if (no_show != port->no_show && !deadline_renew_port(state, port))
+	if (port->no_show != former.no_show &&
+		!tolerance_change(state, index, former.no_show))
 		return REFUSAL_FULL;
+
 	for (uint8_t i = 0; i < port->pad_count; i++)
 		waiting_note_pad(state, index, i);
 	mark_port(state, index);

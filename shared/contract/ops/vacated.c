@@ -1,13 +1,15 @@
 /* contract/ops/vacated.c -- `vacated`: the pad was measured empty.
  *
  * Only this operation unblocks a pad after an incursion. An overstay ends with
- * `vacated` or `departed`, never by time alone.
+ * `vacated` or `departed`, never by time alone. If a pad has more aircraft on
+ * record than a block can release, it stays occupied until the next report.
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/reservation.h"
 #include "contract/prices/terms.h"
 #include "contract/state/mark.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 #include "gen/operations.h"
 
 static void unblock(struct state *state, const struct window *where)
@@ -41,7 +43,8 @@ enum refusal op_vacated_apply(
 	struct occupant_walk walk =
 		occupants_of(state, fact.where.port, fact.where.pad);
 	uint32_t index;
-	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
+	while (undo_has_room(state) &&
+		(index = occupant_next(state, &walk)) != TABLE_NONE) {
 		const struct reservation *self = reservation_at(state, index);
 
 		fact.id = self->id;

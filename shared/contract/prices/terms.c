@@ -8,8 +8,10 @@
 
 #include "contract/state/itinerary.h"
 #include "contract/state/mark.h"
+#include "contract/state/port.h"
 #include "contract/state/timetable.h"
 #include "contract/state/stored_terms.h"
+#include "contract/state/undo.h"
 
 enum {
 	ANSWER_MS = 5 * 60 * 1000, /* a port's time to answer a request */
@@ -92,25 +94,16 @@ static bool can_be_cleared(
 	       !blocks_itself(state, self);
 }
 
-/* True if the port still has time to answer a request. */
-static bool is_pending(const struct state *state, uint32_t index)
-{
-	return has_terms(state, index) &&
-	       (time_ms)stored_terms_at(state, index)->overdue > state->time;
-}
-
-/* One report can void many requests, so this saves only 16 bytes for an undo.
- */
 void terms_note_void(struct state *state, uint32_t index)
 {
-	if (!is_pending(state, index))
+	struct record_terms terms = terms_of(state, index);
+
+	/* The port's time to answer may be over, or there is no request. */
+	if ((time_ms)terms.overdue <= state->time)
 		return;
 
-	struct stored_terms *terms = stored_terms_at(state, index);
-	arena_touch(state->arena, &terms->asked, sizeof(terms->asked));
-	arena_touch(state->arena, &terms->overdue, sizeof(terms->overdue));
-	terms->asked = terms->overdue = 0;
-	mark_reservation(state, reservation_at(state, index));
+	terms.asked = terms.overdue = 0;
+	terms_store(state, index, &terms);
 }
 
 void terms_note_empty(
@@ -118,7 +111,7 @@ void terms_note_empty(
 {
 	const struct group *group = group_of(state, where->port, where->pad);
 
-	for (uint32_t i = 0; i < group->count; i++) {
+	for (uint32_t i = 0; i < group->count && undo_has_room(state); i++) {
 		uint32_t index = group_at(state, group, i);
 		const struct reservation *one = reservation_at(state, index);
 
@@ -146,7 +139,7 @@ void terms_note_request(struct state *state, uint32_t index)
 		terms_note_void(state, index);
 
 	time_ms span = self->end - self->start;
-	time_ms no_show = state->ports[self->port].no_show;
+	time_ms no_show = port_no_show(state, self);
 	if (no_show != 0 && no_show < span && !is_in_air)
 		span = no_show;
 	time_ms overdue =
@@ -215,21 +208,18 @@ void terms_note_gone(struct state *state, uint32_t index, time_ms time)
 	if (!self->has_terms || !reservation_on_pad(self) || time < self->start)
 		return;
 
-	/* One report can be about many reservations, and the undo journal must
-	 * hold a whole block. So only the first one counts, and saves 8 bytes.
-	 */
-	uint64_t *gone = &stored_terms_at(state, index)->gone;
-	if (*gone != 0)
+	struct record_terms terms = terms_of(state, index);
+	if (terms.gone != 0) /* only the first report counts */
 		return;
-	arena_touch(state->arena, gone, sizeof(*gone));
-	*gone = (uint64_t)(time < state->time ? time : state->time);
-	mark_reservation(state, self);
+	terms.gone = (uint64_t)earlier_of(time, state->time);
+	terms_store(state, index, &terms);
 }
 
 void terms_note_seen(struct state *state, struct view aircraft,
 	const struct window *where, time_ms time_there, time_ms time)
 {
-	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
+	for (uint32_t at = aircraft_first(state, aircraft);
+		at != TABLE_NONE && !undo_is_exceeded(state);
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
 

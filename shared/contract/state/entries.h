@@ -76,28 +76,54 @@ struct commitment {
 
 enum {
 	TERMS_RATES = 3,
-	TERMS_FIRST_BYTES = 98,
+	TERMS_FIRST_BYTES = 54,
 	TERMS_PIECE_BYTES = 56,
-	TERMS_PIECES_MAX = 7,
+	TERMS_PIECES_MAX = 8,
 };
 
 /* The terms of a reservation (stored_terms.c). */
 struct stored_terms {
-	uint32_t reservation; /* its index */
-	uint16_t size;        /* count of all packed bytes */
-	uint8_t currencies[TERMS_RATES][RECORD_RATE_CURRENCY_BYTES_MAX];
+	uint8_t rates;  /* a bit for each rate that it has */
+	uint8_t pieces; /* count of those that follow these bytes */
 	uint8_t bytes[TERMS_FIRST_BYTES];
-	/* One report can change these in many reservations, so each can be
-	 * saved alone for an undo. */
-	uint64_t asked, overdue, gone;
 };
 
-/* Further packed bytes of these terms. */
+/* The part of a rate that most reservations of a port share. */
+struct stored_tariff {
+	struct tariff_key {
+		uint64_t port, notice;
+		uint8_t currency[RECORD_RATE_CURRENCY_BYTES_MAX];
+		uint64_t currency_size;
+	} key;
+	uint32_t count; /* number of rates that have it */
+};
+
+/* Further packed bytes of terms. */
 struct terms_piece {
 	struct terms_piece_key {
 		uint32_t reservation, number;
 	} key;
 	uint8_t bytes[TERMS_PIECE_BYTES];
+};
+
+/* An entry of a pad group's tree (group.c). That of a leaf stands for a
+ * reservation, which a search need not load. That of a branch names a child. */
+struct group_entry {
+	time_ms start;
+	uint32_t index; /* the reservation's, or the child's */
+	union {
+		uint32_t party; /* the reservation's operator */
+		uint32_t below; /* count of reservations below the child */
+	};
+};
+
+enum { GROUP_NODE_ENTRIES = 31 }; /* a node has 512 bytes */
+
+struct group_node {
+	uint32_t count;
+	uint32_t next_free;
+	bool is_leaf;
+	struct group_entry entries[GROUP_NODE_ENTRIES];
 };
 
 /* A reservation's entry in a heap of deadlines (deadline.c). */

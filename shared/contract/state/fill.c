@@ -47,6 +47,12 @@ static size_t aligned(size_t size)
 	return (size + 63) / 64 * 64;
 }
 
+/* While terms are replaced, the old and the new ones have theirs. */
+static uint32_t tariffs_max(const struct state_limits *limits)
+{
+	return (limits->reservations_max + 1) * TERMS_RATES;
+}
+
 size_t state_bytes(const struct state_limits *limits)
 {
 	size_t port = sizeof(struct port) + sizeof(struct policy) +
@@ -72,8 +78,9 @@ size_t state_bytes(const struct state_limits *limits)
 		       sizeof(struct commitment), limits->reservations_max)) +
 	       aligned(group_nodes_max(limits) * sizeof(struct group_node)) +
 	       aligned(limits->reservations_max * sizeof(struct deadline)) +
+	       aligned(limits->reservations_max * sizeof(struct stored_terms)) +
 	       aligned(table_bytes(
-		       sizeof(struct stored_terms), limits->reservations_max)) +
+		       sizeof(struct stored_tariff), tariffs_max(limits))) +
 	       aligned(table_bytes(sizeof(struct terms_piece),
 		       limits->reservations_max * TERMS_PIECES_MAX)) +
 	       4 * aligned(tree_bytes(limits->ports_max)) +
@@ -85,6 +92,33 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(table_bytes(
 		       sizeof(struct sender), limits->replay_cache_max)) +
 	       aligned(tree_bytes(REPLAY_SLOTS)) + 17 * 64;
+}
+
+static void lay_out_reservations(struct state *state)
+{
+	const struct state_limits *limits = &state->limits;
+	struct arena *arena = state->arena;
+
+	table_init(&state->reservations, arena, sizeof(struct id),
+		sizeof(struct reservation), limits->reservations_max);
+	table_init(&state->commitments, arena, sizeof(uint32_t),
+		sizeof(struct commitment), limits->reservations_max);
+	state->terms = arena_take(
+		arena, limits->reservations_max * sizeof(struct stored_terms));
+	table_init(&state->tariffs, arena, sizeof(struct tariff_key),
+		sizeof(struct stored_tariff), tariffs_max(limits));
+	table_init(&state->terms_pieces, arena, sizeof(struct terms_piece_key),
+		sizeof(struct terms_piece),
+		limits->reservations_max * TERMS_PIECES_MAX);
+	table_init(&state->aircraft, arena, sizeof(struct name),
+		sizeof(struct aircraft), limits->reservations_max);
+	state->group_nodes = arena_take(
+		arena, group_nodes_max(limits) * sizeof(struct group_node));
+	state->group_node_free = TABLE_NONE;
+	for (size_t i = 0; i < HEAPS; i++)
+		state->heaps[i] = TABLE_NONE;
+	state->deadlines = arena_take(
+		arena, limits->reservations_max * sizeof(struct deadline));
 }
 
 static void lay_out_hashes(struct state *state)
@@ -171,24 +205,7 @@ void state_clear(struct state *state)
 	state->nodes = arena_take(
 		arena, limits.nodes_max * sizeof(struct contract_node));
 
-	table_init(&state->reservations, arena, sizeof(struct id),
-		sizeof(struct reservation), limits.reservations_max);
-	table_init(&state->commitments, arena, sizeof(uint32_t),
-		sizeof(struct commitment), limits.reservations_max);
-	table_init(&state->terms, arena, sizeof(uint32_t),
-		sizeof(struct stored_terms), limits.reservations_max);
-	table_init(&state->terms_pieces, arena, sizeof(struct terms_piece_key),
-		sizeof(struct terms_piece),
-		limits.reservations_max * TERMS_PIECES_MAX);
-	table_init(&state->aircraft, arena, sizeof(struct name),
-		sizeof(struct aircraft), limits.reservations_max);
-	state->group_nodes = arena_take(
-		arena, group_nodes_max(&limits) * sizeof(struct group_node));
-	state->group_node_free = TABLE_NONE;
-	for (size_t i = 0; i < HEAPS; i++)
-		state->heaps[i] = TABLE_NONE;
-	state->deadlines = arena_take(
-		arena, limits.reservations_max * sizeof(struct deadline));
+	lay_out_reservations(state);
 
 	table_init(&state->replay_cache, arena, sizeof(struct executed_tx_key),
 		sizeof(struct executed_tx), limits.replay_cache_max);

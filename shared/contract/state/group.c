@@ -13,6 +13,7 @@
  * start in the child is lower, and none in the one before is higher.
  */
 #include "contract/state/group.h"
+#include "contract/state/undo.h"
 
 #include <stddef.h>
 #include <string.h>
@@ -246,6 +247,18 @@ static uint32_t count_of_pair(const struct tree_edit *edit,
 	       child_of(edit, parent, at + 1)->count;
 }
 
+/* On each level, a change saves a new node, a part of its parent, and those of
+ * two neighbours. Each further level needs ENTRIES_MIN times the entries. */
+static void charge(struct state *state, const struct group *group)
+{
+	enum { LEVEL_BYTES = 3 * sizeof(struct group_node) + 16 * UNDO_NUMBER };
+
+	undo_charge(state, LEVEL_BYTES);
+	for (uint32_t least = 2 * ENTRIES_MIN; least <= group->count;
+		least *= ENTRIES_MIN)
+		undo_charge(state, LEVEL_BYTES);
+}
+
 /* ---- inserting ---- */
 
 /* Make room in a full child. Its parent has room for one more. */
@@ -310,12 +323,19 @@ static void insert(const struct tree_edit *edit, struct group *group,
 void group_insert(
 	struct state *state, struct group *group, struct group_entry entry)
 {
+	charge(state, group);
 	insert(&(struct tree_edit){state, false}, group, &entry);
 }
 
 void group_insert_new(
 	struct state *state, struct group *group, struct group_entry entry)
 {
+	/* Its part of the new nodes, and of freeing the former ones. */
+	enum { NODE_BYTES = sizeof(struct group_node) + 4 * UNDO_NUMBER };
+
+	undo_charge(state, group->count == 0
+				   ? NODE_BYTES
+				   : NODE_BYTES / (ENTRIES_MIN - 1) + 1);
 	insert(&(struct tree_edit){state, true}, group, &entry);
 }
 
@@ -346,6 +366,7 @@ void group_remove(
 	struct group_node *root = node_at(state, old_root), *node = root;
 
 	CHECK(place < group->count);
+	charge(state, group);
 	while (!node->is_leaf) {
 		uint32_t inner = place, at = child_with(node, &inner);
 

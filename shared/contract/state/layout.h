@@ -27,9 +27,6 @@ enum {
 	REPLAY_DROPS_MAX = 512,
 	WAITING_MAX = 8,  /* waitlisted reservations per pad group, at most */
 	EFFORT_MAX = 512, /* limit of expensive steps per block */
-	/* After so many changes of reservations, a block takes no further
-	 * transaction: it must fit into the undo journal. */
-	CHANGED_MAX = 4096,
 };
 
 /* The bits of an index into pad.closures. */
@@ -53,26 +50,6 @@ struct pad {
 	time_ms unusable_until; /* the end of the last report; 0: none */
 	uint8_t unusable_size;  /* 0: the report was withdrawn */
 	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
-};
-
-/* An entry of a pad group's tree (group.c). That of a leaf stands for a
- * reservation, which a search need not load. That of a branch names a child. */
-struct group_entry {
-	time_ms start;
-	uint32_t index; /* the reservation's, or the child's */
-	union {
-		uint32_t party; /* the reservation's operator */
-		uint32_t below; /* count of reservations below the child */
-	};
-};
-
-enum { GROUP_NODE_ENTRIES = 31 }; /* a node has 512 bytes */
-
-struct group_node {
-	uint32_t count;
-	uint32_t next_free;
-	bool is_leaf;
-	struct group_entry entries[GROUP_NODE_ENTRIES];
 };
 
 /* Pads that share one approach. Their live reservations are in order of start,
@@ -187,6 +164,7 @@ struct state {
 	struct epoch epoch; /* since 0: the first, of the engine `chain` */
 	struct engine_plan engine_plan;
 	struct pause pause;
+	struct record_tolerance tolerance; /* booking/tolerance.h */
 	/* Number of the authority's keys that must sign (0 means 1), and the
 	 * operations that wait for more signatures, oldest first. */
 	uint32_t approvals_needed;
@@ -194,7 +172,8 @@ struct state {
 	struct approval approvals[APPROVALS_WAITING_MAX];
 
 	struct table reservations;
-	struct table commitments, terms, terms_pieces;
+	struct table commitments, terms_pieces, tariffs;
+	struct stored_terms *terms; /* one for each entry of `reservations` */
 	struct table aircraft;
 	struct group_node *group_nodes;
 	uint32_t group_nodes_used;  /* nodes from this one on were never used */
@@ -211,10 +190,11 @@ struct state {
 
 	struct tree waiting_tree; /* hashes of the ports' waiting lists */
 	uint32_t waiting_count;
-	uint32_t effort;   /* expensive steps in this block, up to EFFORT_MAX */
-	bool is_behind;    /* this block has left effects of time (overdue.h) */
-	uint32_t changed;  /* changes of live reservations in this block */
-	uint32_t walked;   /* the aircraft that `work` has counted last */
+	uint32_t effort; /* expensive steps in this block, up to EFFORT_MAX */
+	bool is_behind;  /* this block has left effects of time (overdue.h) */
+	uint64_t undo;   /* charges of this block (undo.h) */
+	uint32_t rehash_cost; /* this block's (rehash.c) */
+	uint32_t walked;      /* the aircraft that `work` has counted last */
 	uint32_t lines;    /* statement lines in this block, up to DUES_MAX */
 	size_t rules_work; /* application.h; no rollback restores it */
 	size_t work;       /* all other work of this transaction (work.h) */

@@ -5,6 +5,21 @@
 
 #include "contract/state/changes.h"
 #include "contract/state/live.h"
+#include "contract/state/undo.h"
+
+/* A marked reservation may have been saved twice, with the counts that depend
+ * on it. The state root saves each hash on its path. */
+enum {
+	UNDO_RESERVATION = 2 * (sizeof(struct reservation) + UNDO_TRAILER) +
+			   12 * UNDO_NUMBER +
+			   (BRANCH_DEPTH_MAX + 1) * UNDO_HASH + UNDO_TREE_PATH,
+};
+
+static void mark_leaf(struct state *state, struct tree *tree, uint32_t leaf)
+{
+	undo_charge(state, UNDO_TREE_PATH);
+	tree_mark(tree, leaf);
+}
 
 void mark_new_port(struct state *state, uint32_t port)
 {
@@ -25,38 +40,39 @@ void mark_new_party(struct state *state, uint32_t party)
 
 void mark_location(struct state *state, uint32_t port)
 {
-	tree_mark(&state->locations_tree, port);
+	mark_leaf(state, &state->locations_tree, port);
 	changes_note(state, UNIT_PORT, port);
 }
 
 void mark_policy(struct state *state, uint32_t port)
 {
-	tree_mark(&state->policies_tree, port);
+	mark_leaf(state, &state->policies_tree, port);
 	changes_note(state, UNIT_POLICY, port);
 }
 
 void mark_port(struct state *state, uint32_t port)
 {
-	tree_mark(&state->ports_tree, port);
+	mark_leaf(state, &state->ports_tree, port);
 	changes_note(state, UNIT_PORT, port);
 }
 
 void mark_party(struct state *state, uint32_t party)
 {
-	tree_mark(&state->parties_tree, party);
+	mark_leaf(state, &state->parties_tree, party);
 	changes_note(state, UNIT_PARTY, party);
 	changes_note(state, UNIT_FLEET, party);
 }
 
 void mark_fleet(struct state *state, uint32_t party)
 {
-	tree_mark(&state->fleets_tree, party);
+	mark_leaf(state, &state->fleets_tree, party);
 	mark_party(state, party);
 }
 
 void mark_reservation(
 	struct state *state, const struct reservation *reservation)
 {
+	undo_charge(state, UNDO_RESERVATION);
 	changes_note(
 		state, UNIT_RESERVATION, reservation_index(state, reservation));
 	if (reservation->state == RESERVATION_WAITLISTED) {
@@ -65,6 +81,13 @@ void mark_reservation(
 	}
 
 	work_add(state, WORK_CHANGE);
-	set_u32(state, &state->changed, state->changed + 1);
+	live_mark(state, reservation);
+}
+
+/* A snapshot names the operator by its number, so its item stays the same. */
+void mark_operator_key(
+	struct state *state, const struct reservation *reservation)
+{
+	work_add(state, WORK_CHANGE);
 	live_mark(state, reservation);
 }

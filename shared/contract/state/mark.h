@@ -22,5 +22,9 @@ void mark_fleet(struct state *state, uint32_t party); /* its aircraft */
 /* Mark the hash of a live or waitlisted reservation as out of date. */
 void mark_reservation(
 	struct state *state, const struct reservation *reservation);
+/* The same for a live one whose operator has a new key. The caller charges for
+ * the hashes (undo.h). */
+void mark_operator_key(
+	struct state *state, const struct reservation *reservation);
 
 #endif

@@ -24,6 +24,19 @@ static inline struct port *port_ranked(const struct state *state, size_t rank)
 	return &state->ports[port_number(state, rank)];
 }
 
+/* Return how long the port waits for this reservation's aircraft. A new value
+ * may not have reached it yet (booking/tolerance.h). */
+static inline time_ms port_no_show(
+	const struct state *state, const struct reservation *self)
+{
+	const struct record_tolerance *change = &state->tolerance;
+
+	return change->from != 0 && change->port == self->port &&
+			       self->start >= (time_ms)change->from
+		       ? (time_ms)change->former
+		       : state->ports[self->port].no_show;
+}
+
 /* Find a port's number by its name. False: there is none. */
 bool port_find(const struct state *state, struct view name, uint32_t *index);
 

@@ -57,14 +57,14 @@ bool room_for_reservation(const struct state *state, uint32_t party)
 }
 
 /* The live reservations of one pad group, or of all groups of a port. */
-struct places {
+struct stock {
 	const struct group *groups;
 	size_t group_count;
 	uint32_t taken, max;
 };
 
 static uint32_t count_own(
-	const struct state *state, const struct places *places, uint32_t party)
+	const struct state *state, const struct stock *places, uint32_t party)
 {
 	uint32_t count = 0;
 
@@ -82,7 +82,7 @@ static uint32_t count_own(
  * diversions. Before these, when few are left, an operator may have as many
  * places as are free. It has no more than its pad-hours in the whole ledger. */
 static bool has_share(
-	const struct state *state, struct places places, uint32_t party)
+	const struct state *state, struct stock places, uint32_t party)
 {
 	uint32_t bookable = places.max - places.max / KEPT_ONE_IN;
 
@@ -99,8 +99,7 @@ static bool has_share(
 bool room_in_group(
 	const struct state *state, const struct group *group, uint32_t party)
 {
-	struct places places = {
-		group, 1, group->count, state->limits.group_max};
+	struct stock places = {group, 1, group->count, state->limits.group_max};
 
 	return has_share(state, places, party);
 }
@@ -108,7 +107,7 @@ bool room_in_group(
 bool room_at_port(const struct state *state, uint32_t port, uint32_t party)
 {
 	const struct port *at = &state->ports[port];
-	struct places places = {at->groups, at->group_count, at->live_count,
+	struct stock places = {at->groups, at->group_count, at->live_count,
 		state->limits.port_max};
 
 	return has_share(state, places, party);

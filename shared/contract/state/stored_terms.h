@@ -10,14 +10,12 @@
 #include "contract/state/layout.h"
 
 /* Read the terms of a reservation that has some. Their currencies borrow from
- * the state, and keep their addresses for as long as the reservation lives. */
+ * the state, until the reservation ends or gets other rates. */
 void stored_terms_get(
 	const struct state *state, uint32_t index, struct record_terms *out);
-/* Return the stored terms of such a reservation, to read or change one of the
- * times that are not packed. */
-struct stored_terms *stored_terms_at(const struct state *state, uint32_t index);
 
-/* Store a copy of the terms, instead of any earlier ones. */
+/* Store a copy of the terms, instead of any earlier ones. Then the caller
+ * sets the reservation's has_terms. */
 void stored_terms_put(
 	struct state *state, uint32_t index, const struct record_terms *terms);
 /* Remove the terms of a reservation that has some. */

@@ -13,6 +13,7 @@
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/party.h"
+#include "contract/state/undo.h"
 
 uint32_t reservation_find(const struct state *state, const struct id *id)
 {
@@ -387,8 +388,7 @@ static enum refusal regroup_live(
 		readers[i] = (struct group_reader){.group = &former[i]};
 	while ((reader = group_earliest(state, readers, count)) != NULL) {
 		struct group_entry entry = *reader->next;
-		const struct reservation *self =
-			reservation_at(state, entry.index);
+		const struct reservation *self = scanned_at(state, &entry);
 		struct group *group = group_of(state, self->port, self->pad);
 		bool is_cleared = self->state == RESERVATION_CLEARED;
 
@@ -422,8 +422,9 @@ static enum refusal regroup_waiting(
 	return REFUSAL_GRANTED;
 }
 
-static enum refusal regroup(struct state *state, struct port *port)
+enum refusal reservation_regroup(struct state *state, uint32_t number)
 {
+	struct port *port = &state->ports[number];
 	struct group former[PADS_MAX];
 	size_t count = 0;
 
@@ -451,15 +452,17 @@ static uint32_t find_overlap(
 	const struct state *state, const struct group *group, time_ms gap)
 {
 	time_ms free_from = INT64_MIN, before = INT64_MIN;
+	struct group_reader reader = {.group = group};
+	const struct group_entry *entry;
 
-	for (uint32_t i = 0; i < group->count; i++) {
-		uint32_t index = group_at(state, group, i);
-		const struct reservation *self = reservation_at(state, index);
+	for (; (entry = group_peek(state, &reader)) != NULL;
+		group_skip(&reader)) {
+		const struct reservation *self = scanned_at(state, entry);
 		bool contingent = self->state == RESERVATION_CONTINGENT;
 
 		if (self->start == before ||
 			(!contingent && self->start < free_from))
-			return index;
+			return entry->index;
 		before = self->start;
 		if (!contingent)
 			free_from = self->end + gap;
@@ -467,28 +470,33 @@ static uint32_t find_overlap(
 	return TABLE_NONE;
 }
 
-enum refusal reservation_regroup(
-	struct state *state, uint32_t port, uint32_t *conflict)
+uint32_t reservation_find_overlap(const struct state *state, uint32_t port)
 {
-	struct port *at = &state->ports[port];
-	enum refusal code = regroup(state, at);
+	const struct port *at = &state->ports[port];
+	uint32_t found = TABLE_NONE;
 
-	if (code != REFUSAL_GRANTED)
-		return code;
-	for (size_t i = 0; i < at->group_count; i++) {
-		*conflict = find_overlap(
+	for (size_t i = 0; i < at->group_count && found == TABLE_NONE; i++)
+		found = find_overlap(
 			state, &at->groups[i], at->before + at->after);
-		if (*conflict != TABLE_NONE)
-			return REFUSAL_SLOT_TAKEN;
-	}
-	return REFUSAL_GRANTED;
+	return found;
 }
 
 /* ---- entering and leaving all indexes ---- */
 
+enum {
+	/* The records in three tables, links, and a port's counts of usage. */
+	UNDO_ENTRY = 3 * UNDO_TABLE + 512,
+	/* Each level of the port's set may be split, or merged. */
+	UNDO_SPLITS = BRANCH_DEPTH_MAX *
+		      (sizeof(struct live_branch) + 7 * UNDO_NUMBER +
+			      TREE_WIDTH * UNDO_HASH),
+	UNDO_MERGES = BRANCH_DEPTH_MAX * 7 * UNDO_NUMBER,
+};
+
 void timetable_add(
 	struct state *state, uint32_t index, struct reservation *self)
 {
+	undo_charge(state, UNDO_ENTRY);
 	if (self->state == RESERVATION_WAITLISTED) {
 		waiting_insert(state, index);
 		party_link(state, index, self);
@@ -500,6 +508,7 @@ void timetable_add(
 	group_insert(state, group_of(state, self->port, self->pad),
 		entry_of(index, self));
 	aircraft_insert(state, index);
+	undo_charge(state, UNDO_SPLITS);
 	live_insert(state, index);
 	timetable_count_in(state, index);
 	mark_reservation(state, self);
@@ -508,6 +517,7 @@ void timetable_add(
 void timetable_remove(
 	struct state *state, uint32_t index, const struct reservation *self)
 {
+	undo_charge(state, UNDO_ENTRY);
 	if (self->state == RESERVATION_WAITLISTED) {
 		waiting_remove(state, index);
 		party_unlink(state, self);
@@ -520,6 +530,7 @@ void timetable_remove(
 	group_remove(state, group_of(state, self->port, self->pad),
 		entry_of(index, self));
 	aircraft_remove(state, self);
+	undo_charge(state, UNDO_MERGES);
 	live_remove(state, index);
 	mark_reservation(state, self);
 }

@@ -10,13 +10,14 @@
 #include "contract/state/group.h"
 
 uint32_t reservation_find(const struct state *state, const struct id *id);
-/* Assign a port's live reservations to its pad groups again, after its pads,
- * groups or buffers have changed. The caller has saved the whole port with
- * arena_touch. SLOT_TAKEN: *conflict now overlaps another reservation.
- * PAD_BUSY: a group would have two clearances. FULL, WAITLIST_FULL: a group is
- * full. After a refusal, the caller must roll back. */
-enum refusal reservation_regroup(
-	struct state *state, uint32_t port, uint32_t *conflict);
+/* Assign a port's live reservations to its pad groups again, after these have
+ * changed. The caller has saved the whole port with arena_touch. PAD_BUSY: a
+ * group would have two clearances. FULL, WAITLIST_FULL: a group is full. After
+ * a refusal, the caller must roll back. */
+enum refusal reservation_regroup(struct state *state, uint32_t port);
+/* Return the first reservation of a port that overlaps an earlier one of its
+ * group, buffers included, or TABLE_NONE. */
+uint32_t reservation_find_overlap(const struct state *state, uint32_t port);
 
 static inline bool reservation_on_pad(const struct reservation *self)
 {
