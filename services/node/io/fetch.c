@@ -190,6 +190,9 @@ void io_fetch_work(struct io *io)
 		err = ERR_IO;
 
 	if (err == ERR_OK) {
+		log_info("snapshot",
+			"%llu bytes have arrived, and are checked now",
+			(unsigned long long)fetched->download.total);
 		bus_drop(io->config.bus, &fetched->download.socket);
 		io_snapshots_command(
 			io, SOURCE_FETCHED, SNAPSHOT_JOB_TRY, &fetched->block);
