@@ -6,12 +6,16 @@
 #include "base/check.h"
 #include "clock/clock.h"
 
-/* Wait until the indexer has room for a job. Keep its finished jobs for later:
- * handling one may give the replica an event, while its effects are dispatched.
- * Only a job that wrote a block needs no handling. */
-static void wait_for_indexer(struct io *io)
+/* After a node has caught up, thousands of blocks become final at once. They
+ * are in the log, so only a few need to wait in memory. */
+enum { OLD_BLOCKS_MAX = 2 * WORKER_BATCH_MAX };
+
+/* Wait until the indexer has `jobs_max` jobs at most. Keep the finished ones
+ * for later: handling one may give the replica an event, while its effects are
+ * dispatched. Only a job that wrote a block needs no handling. */
+static void wait_for_indexer(struct io *io, size_t jobs_max)
 {
-	while (worker_load(io->index_worker) > WORKER_JOBS_MAX / 2) {
+	while (worker_load(io->index_worker) > jobs_max) {
 		struct index_job *job = worker_take_wait(io->index_worker);
 		struct index_job **end = &io->indexed_jobs;
 		if (job->command == INDEX_BLOCK) {
@@ -40,7 +44,7 @@ void io_index(struct io *io, struct index_job *job)
 static void index_block(struct io *io, uint64_t height, struct view bytes,
 	const struct hash *hash)
 {
-	wait_for_indexer(io);
+	wait_for_indexer(io, WORKER_JOBS_MAX / 2);
 	struct index_job *job = index_job_new(INDEX_BLOCK, height, bytes);
 	job->hash = *hash;
 	io_index(io, job);
@@ -66,6 +70,7 @@ void io_index_log(struct io *io, uint64_t height)
 		enum err err = block_open(&block, view_of(bytes, size),
 			&io->config.genesis->network);
 		CHECK(err == ERR_OK);
+		wait_for_indexer(io, OLD_BLOCKS_MAX);
 		index_block(io, h, block.bytes, &block.hash);
 	}
 
