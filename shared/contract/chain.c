@@ -180,16 +180,23 @@ void chain_disconnect(struct chain *chain, uint64_t height)
 		undo(chain, height + 1);
 }
 
-void chain_set_final(struct chain *chain, uint64_t height)
+void chain_drop_undo(struct chain *chain, uint64_t height)
 {
 	struct arena *arena = state_arena(chain->state);
+
 	CHECK(height <= chain->tip.height);
-	if (height <= chain->base)
-		return;
-	chain->base = height;
-	arena_keep(arena, height == chain->tip.height
-				  ? arena_now(arena)
-				  : undo_point_at(chain, height + 1)->at);
+	if (height > chain->base)
+		arena_keep(
+			arena, height == chain->tip.height
+				       ? arena_now(arena)
+				       : undo_point_at(chain, height + 1)->at);
+}
+
+void chain_set_final(struct chain *chain, uint64_t height)
+{
+	chain_drop_undo(chain, height);
+	if (height > chain->base)
+		chain->base = height;
 }
 
 /* ---- building a block ---- */

@@ -103,6 +103,10 @@ void chain_disconnect(struct chain *chain, uint64_t height);
  * undo history is not needed any more. */
 void chain_set_final(struct chain *chain, uint64_t height);
 
+/* Drop the undo history of the blocks up to `height`, although they are not
+ * final. */
+void chain_drop_undo(struct chain *chain, uint64_t height);
+
 /* Return the lowest height that chain_disconnect can go back to. */
 uint64_t chain_undo_limit(const struct chain *chain);
 

@@ -136,6 +136,17 @@ static void replay(
 	replica->halted = true;
 }
 
+static void revert(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
+{
+	uint64_t height = request->revert.height;
+
+	if (ledger_can_revert(replica, height))
+		ledger_revert(replica, height, request->revert.keep_to, out);
+	else
+		replay(replica, height, out);
+}
+
 static void set_timer(
 	struct replica *replica, time_ms at, struct replica_effects *out)
 {
@@ -166,8 +177,7 @@ static void apply(struct replica *replica, const struct effect *request,
 		finalise(replica, request->finalise.height, out);
 		return;
 	case EFFECT_REVERT:
-		ledger_revert(replica, request->revert.height,
-			request->revert.keep_to, out);
+		revert(replica, request, out);
 		return;
 	case EFFECT_REPLAY:
 		replay(replica, request->replay.height, out);

@@ -8,6 +8,8 @@
 #include "ledger/joined.h"
 #include "replica/replica_state.h"
 
+enum { UNDO_BLOCKS = 8 }; /* see drop_old_undo */
+
 void ledger_begin_step(struct replica *replica)
 {
 	body_store_sweep(&replica->ledger.body_store);
@@ -324,6 +326,19 @@ static struct transitions *clear_transitions(
 	return transitions;
 }
 
+/* A node that catches up, or replays its log, has no certificates of old
+ * blocks. Their undo history would fill the whole journal. So drop it for those
+ * up to `settled`, but for the last few. If a leader has lied about them, the
+ * node replays its log (host.c). */
+static void drop_old_undo(struct replica *replica, uint64_t settled)
+{
+	uint64_t tip = chain_tip(replica->ledger.chain).height;
+	uint64_t height = settled < tip ? settled : tip;
+
+	if (height > UNDO_BLOCKS)
+		chain_drop_undo(replica->ledger.chain, height - UNDO_BLOCKS);
+}
+
 /* Report this block as the new tip. */
 static void note_tip(struct replica *replica, const struct block_ref *block,
 	struct replica_effects *out)
@@ -368,6 +383,7 @@ enum err ledger_connect(struct replica *replica,
 	pool_note_block(replica, &replica->body, block->ref.bytes.size);
 
 	note_tip(replica, &block->ref, out);
+	drop_old_undo(replica, replica->host.status.commit);
 	return ERR_OK;
 }
 
@@ -490,6 +506,8 @@ enum err ledger_replay(
 
 	note_change(replica, block, &before);
 	snapshots_after_block(replica, &block->ref);
+	if (!replica->config.engine->mines)
+		drop_old_undo(replica, replica->config.disk.final_height);
 	return ERR_OK;
 }
 
@@ -575,6 +593,11 @@ static void keep(struct replica *replica, uint64_t height)
 		body_store_put(&replica->ledger.body_store, &block.hash, bytes);
 }
 
+bool ledger_can_revert(const struct replica *replica, uint64_t height)
+{
+	return height >= chain_undo_limit(replica->ledger.chain);
+}
+
 void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 	struct replica_effects *out)
 {
@@ -587,7 +610,8 @@ void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 		return;
 
 	uint64_t bytes = 0;
-	chain_disconnect(replica->ledger.chain, height);
+	if (ledger_can_revert(replica, height))
+		chain_disconnect(replica->ledger.chain, height);
 	for (uint64_t h = height + 1; h <= tip.height; h++) {
 		bytes += repool(replica, h);
 		if (h <= keep_to)

@@ -109,8 +109,10 @@ void ledger_load_begin(
 /* `bytes` and the result are those of snapshot_load_step. With ERR_OK, the
  * snapshot's block has become the tip, and is final. */
 enum err ledger_load_step(struct replica *replica, struct view bytes);
+/* False if the undo history does not reach back to this height. */
+bool ledger_can_revert(const struct replica *replica, uint64_t height);
 /* Revert the blocks above `height`, and put those up to `keep_to` in the body
- * store. */
+ * store. Without their undo history, ledger_load_begin must follow. */
 void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 	struct replica_effects *out);
 void ledger_finalise(
