@@ -266,6 +266,18 @@ static bool is_live(uint64_t state)
 	return state >= RESERVATION_HELD && state <= RESERVATION_CONTINGENT;
 }
 
+/* Reservations of one start share a bucket (live.h). A false snapshot with many
+ * of them would take quadratic time. */
+static bool has_start(
+	const struct state *state, const struct group *group, time_ms start)
+{
+	struct group_reader reader = {
+		.group = group, .place = group_place(state, group, start)};
+
+	return group_peek(state, &reader) != NULL &&
+	       reader.next->start == start;
+}
+
 /* False for a reservation that the contract never makes. It could break other
  * code before the state root is compared. */
 static bool is_possible(
@@ -277,8 +289,10 @@ static bool is_possible(
 		return false;
 	if (draft->state == RESERVATION_WAITLISTED)
 		return group->waiting_count < WAITING_MAX;
-	return is_live(draft->state) && (draft->state != RESERVATION_CLEARED ||
-						group->cleared == TABLE_NONE);
+	return is_live(draft->state) &&
+	       !has_start(state, group, draft->start) &&
+	       (draft->state != RESERVATION_CLEARED ||
+		       group->cleared == TABLE_NONE);
 }
 
 static enum err add_reservation(

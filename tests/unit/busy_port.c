@@ -365,6 +365,52 @@ TEST(a_report_releases_what_the_block_can_hold)
 	assert_in_range(reports, 2, 4);
 }
 
+/* Alice waits for many windows that have become free while she was suspended.
+ */
+TEST(waiting_lists_beyond_the_journal_come_before_a_newcomer)
+{
+	enum { PORTS = 24, COUNT = PORTS * PADS_MAX * WAITING_MAX };
+	struct reservation draft = {
+		.state = RESERVATION_WAITLISTED, .alternate_port = TABLE_NONE};
+	char name[8];
+
+	for (int i = 0; i < PORTS; i++) {
+		snprintf(name, sizeof(name), "x%02d", i);
+		struct record_port port = {
+			.name = view_text(name), .pads_count = PADS_MAX};
+
+		for (size_t k = 0; k < PADS_MAX; k++)
+			port.pads[k] = (struct record_pad){
+				.name = view_of(&"abcdefghijklmnop"[k], 1),
+				.group = view_of(&"abcdefghijklmnop"[k], 1),
+				.open = 1};
+		assert_int_equal(state_add_port(state, &port), ERR_OK);
+	}
+	for (uint32_t i = 0; i < COUNT; i++) {
+		memcpy(&draft.id, hash_bytes(view_of(&i, sizeof(i))).bytes,
+			sizeof(draft.id));
+		draft.port =
+			state->port_count - 1 - i / (PADS_MAX * WAITING_MAX);
+		draft.pad = (uint8_t)(i / WAITING_MAX % PADS_MAX);
+		draft.place = i;
+		draft.start = first + i % WAITING_MAX * HOUR;
+		draft.end = draft.start + MINUTE;
+		reservation_insert(
+			state, &draft, view_of(NULL, 0), view_of(NULL, 0));
+	}
+	next_block(1);
+
+	arena_mark mark = clean_mark();
+	assert_int_equal(
+		set_party(AUTHORITY, &keys_of(ALICE)->key, COUNT, 1), 0);
+	assert_charged("waiting lists", mark);
+	assert_in_range(state_live_count(state), COUNT / 4, COUNT - 128);
+
+	next_block(1);
+	assert_int_equal(reserve(BOB, name, "p", first, first + MINUTE),
+		REFUSAL_SLOT_TAKEN);
+}
+
 static void add_landed(struct tx_builder *builder)
 {
 	struct op_landed op = {.port = view_text("hub"),

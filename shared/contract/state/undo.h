@@ -10,6 +10,9 @@
  * Each loop that changes reservations has a small bound, or ends at one of the
  * sums below. Only the chains of hash tables have no worst case. They count
  * with several times their mean length, which no client can influence.
+ *
+ * The charges do not cover the marks that trials and reverted blocks have left.
+ * The next state root saves 24 bytes for each of them.
  */
 #ifndef PERCH_CONTRACT_STATE_UNDO_H
 #define PERCH_CONTRACT_STATE_UNDO_H
