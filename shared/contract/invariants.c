@@ -128,44 +128,85 @@ static bool overlap(const struct state *state, const struct port *port,
 	return false;
 }
 
-static bool violation_in_group(const struct state *state,
-	const struct port *port, const struct group *group,
-	struct violation *found)
-{
-	unsigned cleared = 0;
+/* A check of some reservations of a port. */
+struct port_check {
+	const struct state *state;
+	const struct port *port;
+	struct violation *found;
+	uint32_t cleared; /* valid clearances in the present group */
+	uint32_t seen, on_pads;
+};
 
-	for (uint32_t i = 0; i < group->count; i++) {
+/* Check the places [first, end) of a group. */
+static bool violation_in_places(struct port_check *check,
+	const struct group *group, uint32_t first, uint32_t end)
+{
+	const struct state *state = check->state;
+
+	for (uint32_t i = first; i < end && i < group->count; i++) {
 		const struct reservation *self =
 			reservation_at(state, group_at(state, group, i));
 
-		cleared += self->state == RESERVATION_CLEARED &&
-			   state->time < self->until;
-		if (cleared > 1)
-			return violation_report(found, 1, &self->id);
-		if (overlap(state, port, group, i))
-			return violation_report(found, 2, &self->id);
-		if (violation_in_reservation(state, self, found))
+		check->seen++;
+		check->on_pads += reservation_on_pad(self);
+		check->cleared += self->state == RESERVATION_CLEARED &&
+				  state->time < self->until;
+		if (check->cleared > 1)
+			return violation_report(check->found, 1, &self->id);
+		if (overlap(state, check->port, group, i))
+			return violation_report(check->found, 2, &self->id);
+		if (violation_in_reservation(state, self, check->found))
 			return true;
 	}
 	return false;
 }
 
+/* A part of a group is its first PART_PLACES, which are about the present, and
+ * as many others, which are different ones at each height. */
+static bool violation_in_group(
+	struct port_check *check, const struct group *group, bool is_whole)
+{
+	enum { PART_PLACES = 64 };
+
+	check->cleared = 0;
+	if (is_whole || group->count <= 2 * PART_PLACES)
+		return violation_in_places(check, group, 0, group->count);
+
+	uint32_t others = (group->count - 1) / PART_PLACES;
+	uint32_t first =
+		(uint32_t)(1 + check->state->height % others) * PART_PLACES;
+	return violation_in_places(check, group, 0, PART_PLACES) ||
+	       violation_in_places(check, group, first, first + PART_PLACES);
+}
+
 /* True if the pads' counts of aircraft do not match the reservations. With a
  * wrong count, a pad in use could be treated as empty. */
-static bool miscounted(const struct state *state, const struct port *port)
+static bool miscounted(const struct port_check *check)
 {
-	uint32_t on_pads = 0, counted = 0;
+	uint32_t counted = 0, live = 0;
 
-	for (size_t i = 0; i < port->pad_count; i++)
-		counted += port->pads[i].occupants;
-	for (size_t i = 0; i < port->group_count; i++) {
-		const struct group *group = &port->groups[i];
+	for (size_t i = 0; i < check->port->pad_count; i++)
+		counted += check->port->pads[i].occupants;
+	for (size_t i = 0; i < check->port->group_count; i++)
+		live += check->port->groups[i].count;
+	return check->seen == live ? check->on_pads != counted
+				   : check->on_pads > counted;
+}
 
-		for (uint32_t k = 0; k < group->count; k++)
-			on_pads += reservation_on_pad(reservation_at(
-				state, group_at(state, group, k)));
-	}
-	return on_pads != counted;
+/* Check a live reservation, and the next one that it must not overlap. */
+static bool violation_around(const struct state *state,
+	const struct reservation *self, struct violation *found)
+{
+	const struct group *group = group_of(state, self->port, self->pad);
+	struct port_check check = {state, &state->ports[self->port], found};
+	uint32_t first = group_place(state, group, self->start),
+		 last = first + 1;
+
+	while (self->state != RESERVATION_CONTINGENT && last < group->count &&
+		reservation_at(state, group_at(state, group, last))->state ==
+			RESERVATION_CONTINGENT)
+		last++;
+	return violation_in_places(&check, group, first, last + 1);
 }
 
 /* True if two clauses of a list must not apply at one time, but do. */
@@ -216,23 +257,24 @@ static bool relies_on_port(const struct policy *policy)
 	return false;
 }
 
-bool violation_in_port(
-	const struct state *state, uint32_t index, struct violation *found)
+bool violation_in_port(const struct state *state, uint32_t index, bool is_whole,
+	struct violation *found)
 {
 	const struct port *port = &state->ports[index];
+	struct port_check check = {state, port, found};
 
 	if (port->has_policy && relies_on_port(port->policy))
 		return violation_report(found, 22, NULL);
 
 	for (size_t i = 0; i < port->group_count; i++) {
-		if (violation_in_group(state, port, &port->groups[i], found))
+		if (violation_in_group(&check, &port->groups[i], is_whole))
 			return true;
 	}
 	for (unsigned use = 0; port->has_policy && use < CLAUSE_LISTS; use++) {
 		if (clauses_clash(port->policy, use))
 			return violation_report(found, 20, NULL);
 	}
-	return miscounted(state, port) && violation_report(found, 11, NULL);
+	return miscounted(&check) && violation_report(found, 11, NULL);
 }
 
 /* ---- checks of aircraft and parties ---- */
@@ -265,13 +307,28 @@ bool violation_in_booking(const struct state *state,
 	const struct record_reservation *record, struct violation *found)
 {
 	uint32_t index = reservation_find(state, &record->id);
-	struct record_reservation live;
+	struct id pair;
 
-	if (!state_reservation(state, &record->id, &live) ||
-		live.state == RESERVATION_WAITLISTED)
+	if (record->pair.size == ID_SIZE) {
+		memcpy(&pair, record->pair.data, ID_SIZE);
+		uint32_t half = reservation_find(state, &pair);
+
+		if (half != TABLE_NONE &&
+			violation_in_reservation(
+				state, reservation_at(state, half), found))
+			return true;
+	}
+	if (index == TABLE_NONE)
 		return false;
-	return overlaps_any(state, reservation_at(state, index),
-		       aircraft_first(state, live.aircraft)) &&
+
+	const struct reservation *self = reservation_at(state, index);
+	if (self->state == RESERVATION_WAITLISTED)
+		return false;
+	if (violation_around(state, self, found))
+		return true;
+	return overlaps_any(state, self,
+		       aircraft_first(
+			       state, reservation_aircraft(state, self))) &&
 	       violation_report(found, 14, &record->id);
 }
 
@@ -317,7 +374,7 @@ bool violation_in_state(const struct state *state, struct violation *found)
 	uint32_t at = table_next(&state->aircraft, 0);
 
 	for (uint32_t i = 0; i < state->port_count; i++) {
-		if (violation_in_port(state, i, found))
+		if (violation_in_port(state, i, true, found))
 			return true;
 	}
 	for (; at != TABLE_NONE; at = table_next(&state->aircraft, at + 1)) {

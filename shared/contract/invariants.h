@@ -77,10 +77,12 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 
 /* Write the violated rule to `found`, and return true. */
 bool violation_report(struct violation *found, int rule, const struct id *id);
-/* Check all reservations of a port (`port`: its index in state->ports). */
-bool violation_in_port(
-	const struct state *state, uint32_t port, struct violation *found);
-/* Check a reservation, if it is live, against the others of its aircraft. */
+/* Check a port (`port`: its index in state->ports). Unless `is_whole`, check
+ * only a part of each large pad group. */
+bool violation_in_port(const struct state *state, uint32_t port, bool is_whole,
+	struct violation *found);
+/* Check a reservation's other half. If it is live, check it against its
+ * neighbours in the pad group, and the others of its aircraft. */
 bool violation_in_booking(const struct state *state,
 	const struct record_reservation *record, struct violation *found);
 

@@ -499,7 +499,7 @@ static bool violation_in_transition(
 	       violation_in_new(check, transition);
 }
 
-/* Check the ports and the aircraft of all reservations that changed. If some
+/* Check all reservations that changed, their aircraft and their ports. If some
  * changes were not stored, check the whole state. */
 static bool violation_in_changed(const struct block_check *check)
 {
@@ -513,7 +513,8 @@ static bool violation_in_changed(const struct block_check *check)
 		if (!port_find(check->state, record->port, &port))
 			return violation_report(check->found, 12, NULL);
 		if ((checked_ports[port / 64] >> port % 64 & 1) == 0 &&
-			violation_in_port(check->state, port, check->found))
+			violation_in_port(
+				check->state, port, false, check->found))
 			return true;
 		checked_ports[port / 64] |= UINT64_C(1) << port % 64;
 		if (violation_in_booking(check->state, record, check->found))

@@ -1,6 +1,7 @@
 /* tests/unit/busy_port.c -- a port can be booked for all 30 days. Usual
  * operations cost no more there, and the largest ones fit into a block.
  */
+#include "contract/invariants.h"
 #include "contract/state/undo.h"
 #include "ledger_ops.h"
 
@@ -203,6 +204,48 @@ TEST(a_movement_passes_no_later_day)
 
 	assert_cheap(vacated(TOWER, "hub", "a"), 0);
 	assert_cheap(clear(TOWER, &next, MOVEMENT_ARRIVAL), 0);
+}
+
+TEST(a_block_checks_its_changes_and_a_part_of_the_others)
+{
+	enum { WRONG = SLOTS / 2, TURNS = SLOTS / 64 };
+	struct record_reservation record;
+	struct violation found;
+	size_t alarms = 0;
+
+	fill(0, first, SLOT, SLOTS);
+	struct reservation *wrong = reservation_at(state, WRONG);
+	wrong->end += SLOT;
+
+	for (uint32_t i = WRONG - 2; i < WRONG + 3; i++) {
+		assert_true(state_reservation(
+			state, &reservation_at(state, i)->id, &record));
+		assert_int_equal(violation_in_booking(state, &record, &found),
+			i == WRONG || i == WRONG + 1);
+	}
+
+	for (size_t i = 0; i < TURNS; i++) {
+		next_block(1);
+		state->work = 0;
+		alarms += violation_in_port(state, wrong->port, false, &found);
+		assert_true(state->work < 1000);
+	}
+	assert_int_equal(alarms, 1);
+	assert_int_equal(found.rule, 2);
+}
+
+TEST(a_snapshot_with_equal_starts_is_not_loaded)
+{
+	fill(0, first, SLOT, 1);
+	fill(0, first, SLOT, 1);
+
+	struct hash root = state_root(state);
+	uint8_t *bytes = malloc(state_save_bytes(state));
+	size_t size = state_save(state, bytes);
+	assert_int_equal(
+		state_load(state, f->genesis, view_of(bytes, size), &root),
+		ERR_ENCODING);
+	free(bytes);
 }
 
 /* ---- the largest changes ---- */
