@@ -23,6 +23,9 @@ enum {
 	FLUSH_MS = 100,
 	PROOF_MS = 25,   /* how long news wait for the blocks that they name */
 	QUIET_MS = 1000, /* longest time without a flush, for signs of life */
+	/* A node's answer has 64 kB of blocks. With a pause after each, this
+	 * program could follow only some thousand transactions a second. */
+	BEHIND_BLOCKS = 16,
 };
 
 /* ---- blocks ---- */
@@ -231,6 +234,9 @@ void events_take(struct web *web, const struct perch_event *event)
 {
 	const struct model *model = &web->monitor.model;
 	take_state(web, event);
+	if (event->type == PERCH_EVENT_BLOCK)
+		web->is_behind = event->block->final_height >
+				 event->block->height + BEHIND_BLOCKS;
 	if (event->type == PERCH_EVENT_HINT_CHAIN)
 		expect_blocks(web);
 	if (event->type == PERCH_EVENT_MEMBERS)
@@ -264,7 +270,7 @@ time_ms events_timeout(const struct web *web)
 time_ms events_pause(const struct web *web)
 {
 	time_ms now = clock_monotonic(), pause = web->flush_at - now;
-	if (pause <= 0 || now >= web->busy_until)
+	if (pause <= 0 || now >= web->busy_until || web->is_behind)
 		return 0;
 	return perch_is_fetching(web->monitor.client) && pause > PROOF_MS
 		       ? PROOF_MS

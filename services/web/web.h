@@ -119,6 +119,7 @@ struct web {
 	bool is_dirty;      /* the feeds have messages that no reader has yet */
 	time_ms flush_at;
 	time_ms busy_until; /* more blocks are expected until then */
+	bool is_behind;     /* many final blocks have still to be fetched */
 	/* changes.c */
 	struct change_ring *changes; /* owned, or NULL */
 	/* stream.c */
