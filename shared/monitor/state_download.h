@@ -5,7 +5,7 @@
  * downloaded state replaces that. It is used only if a quorum has signed its
  * block. Two nodes' snapshots can differ in their bytes, so all come from the
  * node that sends the first ones. They wait in a file without a name, in
- *$TMPDIR or /var/tmp.
+ * /var/tmp or $TMPDIR.
  *
  *	perch_ask_state(client, 0, 0, &request);
  *	PERCH_EVENT_STATE:       state_download_take(...)
