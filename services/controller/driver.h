@@ -117,8 +117,8 @@ struct driver {
 	time_ms (*rest)(const void *self, int *fd);
 	/* Write the pad's state as of the last poll to `out`. */
 	void (*pad_state)(const void *self, size_t pad, struct pad_state *out);
-	/* Receive the port's live reservations, in order of start, as the
-	 * ledger proves them. NULL: the device needs none. */
+	/* Receive the port's first 512 or more live reservations, in order of
+	 * start, as the ledger proves them. NULL: the device needs none. */
 	void (*timetable)(
 		void *self, const struct perch_reservation *list, size_t count);
 	/* Receive the proved landing of the flight that is cleared to take off

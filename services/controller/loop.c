@@ -4,12 +4,17 @@
  * requests for a clearance from them at once. It reads the port's reservations
  * (the timetable) from the evaluator whenever a block may have changed them,
  * and uses them only if they match the ledger's proof.
+ *
+ * The blocks have the traffic of all ports. So while no reservation is near,
+ * the controller dozes: it takes no blocks, and shows with a new proof after
+ * each head that its timetable is current.
  */
 #include "loop.h"
 
 #include <perch/client.h>
 #include <perch/clearance.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -33,6 +38,8 @@ enum {
 	TIMETABLE_MS = 2000,
 	TIMETABLE_SOON_MS = 100,
 	OUTDATED_MS = 3000, /* time limit for using an outdated timetable */
+	DOZE_BLOCKS = 32,
+	DOZE_RULES_MS = 15000,
 };
 
 /* Return the newest final height that this controller knows. */
@@ -333,10 +340,17 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 		event.type = CORE_RULES;
 		event.needs_weather = true; /* until the rules are read */
 		loop->rule_reader.height = block->height;
+		loop->may_lack_rules = false;
 	} else {
 		return;
 	}
 	feed(loop, &event);
+}
+
+static bool may_rest(const struct loop *loop)
+{
+	return loop->has_driver && loop->reported_synced &&
+	       !loop->timetable_outdated && core_may_rest(&loop->core);
 }
 
 static void on_block(struct loop *loop, const struct perch_block *block)
@@ -350,6 +364,13 @@ static void on_block(struct loop *loop, const struct perch_block *block)
 	while (block_reader_next(&reader, &op, &outcome))
 		read_op(loop, block, &op, &outcome);
 	on_synced(loop);
+
+	loop->foreign_blocks = may_rest(loop) ? loop->foreign_blocks + 1 : 0;
+	if (loop->foreign_blocks >= DOZE_BLOCKS) {
+		perch_unfollow(loop->client);
+		loop->follows = false;
+		loop->is_dozing = true;
+	}
 }
 
 static void on_head(struct loop *loop, const struct perch_head *head)
@@ -382,6 +403,28 @@ static size_t count_near(const struct port_reader *reader)
 		reader->list[count].start < until)
 		count++;
 	return count;
+}
+
+/* Go on after the timetable's block. Those before it were skipped, and may have
+ * changed the port's rules. */
+static void follow_after(struct loop *loop, const struct perch_proof *proof)
+{
+	int64_t now = clock_wall();
+
+	loop->is_dozing = loop->is_dozing && may_rest(loop);
+	if (loop->rule_reader.height == 0 &&
+		(!loop->is_dozing ||
+			llabs(now - loop->rules_at) > DOZE_RULES_MS)) {
+		loop->rule_reader.height = proof->height;
+		loop->may_lack_rules = true;
+		loop->rules_at = now;
+	}
+
+	loop->followed_height = proof->height;
+	loop->foreign_blocks = 0;
+	loop->follows = !loop->is_dozing &&
+			perch_follow(loop->client, proof->height + 1,
+				&proof->hash) == PERCH_OK;
 }
 
 /* Pass the timetable to the core. The first time, also open the pad driver and
@@ -425,11 +468,8 @@ static void on_timetable(struct loop *loop)
 		loop->controller->driver->timetable(loop->controller->device,
 			loop->port_reader.list, loop->port_reader.count);
 	feed(loop, &event);
-	if (!loop->follows && proof->height >= loop->followed_height) {
-		loop->follows = perch_follow(loop->client, proof->height + 1,
-					&proof->hash) == PERCH_OK;
-		loop->followed_height = proof->height;
-	}
+	if (!loop->follows && proof->height >= loop->followed_height)
+		follow_after(loop, proof);
 	on_synced(loop);
 }
 
@@ -472,7 +512,10 @@ static void on_answer(struct loop *loop, const struct perch_event *event)
 static void on_rules(struct loop *loop, const struct perch_event *answer)
 {
 	struct core_event event = {.type = CORE_RULES};
-	if (rule_reader_on_answer(&loop->rule_reader, &event, answer))
+
+	if (rule_reader_on_answer(&loop->rule_reader, &event, answer) &&
+		(!loop->may_lack_rules ||
+			event.weather_fields != loop->core.weather.fields))
 		feed(loop, &event);
 	on_synced(loop);
 }
@@ -558,12 +601,6 @@ static void on_tx_status(struct loop *loop, const struct perch_event *from)
 
 /* ---- main loop ---- */
 
-static bool may_rest(const struct loop *loop)
-{
-	return loop->has_driver && loop->reported_synced &&
-	       !loop->timetable_outdated && core_may_rest(&loop->core);
-}
-
 static void send_due_requests(struct loop *loop, int64_t now)
 {
 	if (loop->head_request == 0 && now >= loop->next_head &&
@@ -577,7 +614,13 @@ static void send_due_requests(struct loop *loop, int64_t now)
 	rule_reader_step(
 		&loop->rule_reader, loop->client, loop->core.config.port, now);
 
-	if (loop->timetable_outdated &&
+	if (loop->is_dozing && !may_rest(loop)) {
+		loop->is_dozing = false;
+		mark_outdated(loop);
+	}
+	bool lacks_proof = loop->is_dozing && loop->sync_asked != 0 &&
+			   loop->followed_height < loop->sync_height;
+	if ((loop->timetable_outdated || lacks_proof) &&
 		loop->next_timetable > now + TIMETABLE_SOON_MS)
 		loop->next_timetable = now + TIMETABLE_SOON_MS;
 	if (now >= loop->next_timetable) {

@@ -31,6 +31,11 @@ struct loop {
 	/* progress in reading the final blocks */
 	bool follows; /* false: begin after the next timetable */
 	uint64_t followed_height;
+	unsigned foreign_blocks; /* blocks in a row that have left it at rest */
+	bool is_dozing;          /* proofs are read in place of blocks */
+	bool may_lack_rules;  /* the rules are read because blocks were skipped
+			       */
+	int64_t rules_at;     /* when they were last read for that reason */
 	uint64_t sync_height; /* final height that a majority confirmed */
 	int64_t sync_asked;
 	int64_t poll_at;

@@ -318,6 +318,7 @@ static int run(struct controller *controller)
 	loop.controller = controller;
 	loop.health_fd = open_health_file();
 	loop.port_reader.port = loop.core.config.port;
+	loop.port_reader.first = CORE_RESERVATIONS_MAX;
 	loop.client = open_client();
 	core_start(&loop.core, &config);
 	systemd_ready();

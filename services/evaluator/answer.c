@@ -9,6 +9,7 @@
 #include "client/convert.h"
 #include "clock/clock.h"
 #include "contract/policy/policy.h"
+#include "contract/proof.h"
 #include "ledger/trial.h"
 #include "service/known_names.h"
 #include "wire/aircraft_id.h"
@@ -166,25 +167,57 @@ static enum err on_simulate(struct evaluator *evaluator,
 	return ERR_OK;
 }
 
+/* Prove the port of this name, and set `index` to its position. */
+static enum err prove(struct evaluator *evaluator, struct proof *out,
+	uint8_t port[RECORD_PORT_BYTES_MAX], size_t *index, struct view name)
+{
+	const struct replay *newest = evaluator->newest;
+
+	if (!state_port_find(newest->state, name, index) ||
+		chain_tip(newest->chain).height == 0)
+		return ERR_NOT_FOUND;
+
+	out->header = newest->head.header_bytes;
+	out->signature = newest->head.signature;
+	state_proof(newest->state, *index, out, port);
+	return ERR_OK;
+}
+
 static enum err on_proof(struct evaluator *evaluator, const struct query *query,
 	struct wire_writer *out)
 {
-	struct proof proof = {
-		.header = evaluator->newest->head.header_bytes,
-		.signature = evaluator->newest->head.signature,
-	};
+	struct proof proof;
 	uint8_t port[RECORD_PORT_BYTES_MAX];
 	size_t index;
+	enum err err =
+		prove(evaluator, &proof, port, &index, query->proof.port);
 
-	if (!state_port_find(
-		    evaluator->newest->state, query->proof.port, &index) ||
-		chain_tip(evaluator->newest->chain).height == 0)
-		return ERR_NOT_FOUND;
-
-	state_proof(evaluator->newest->state, index, &proof, port);
+	if (err != ERR_OK)
+		return err;
 	proof_write(out, &proof);
 	/* The client reads the reservations next, which must match. */
-	timetable_copy(evaluator, query, index, 0);
+	timetable_copy(evaluator, query, index, 0, SIZE_MAX);
+	return ERR_OK;
+}
+
+static enum err on_first(struct evaluator *evaluator, const struct query *query,
+	struct wire_writer *out)
+{
+	const struct first_query *asked = &query->first;
+	struct first_proof first;
+	uint8_t port[RECORD_PORT_BYTES_MAX];
+	size_t index;
+	enum err err =
+		prove(evaluator, &first.proof, port, &index, asked->port);
+
+	if (err != ERR_OK)
+		return err;
+	proof_cut_first(evaluator->newest->state,
+		asked->count > 0 ? (uint32_t)asked->count : 1, &first);
+	first_proof_write(out, &first);
+	if (!hash_equal(&asked->known, &first.proof.live))
+		timetable_copy(evaluator, query, index, 0,
+			first.cuts_count > 0 ? first.covered : SIZE_MAX);
 	return ERR_OK;
 }
 
@@ -373,6 +406,7 @@ static const struct {
 	{MESSAGE_FLIGHT_LOG_QUERY, MESSAGE_FLIGHT_LOG, flights_answer},
 	{MESSAGE_SIMULATE_QUERY, MESSAGE_SIMULATE, on_simulate},
 	{MESSAGE_PROOF_QUERY, MESSAGE_PROOF, on_proof},
+	{MESSAGE_FIRST_QUERY, MESSAGE_FIRST_PROOF, on_first},
 	{MESSAGE_PORTS_QUERY, MESSAGE_PORTS, on_ports},
 	{MESSAGE_NAMES_QUERY, MESSAGE_NAME_HINTS, on_names},
 	{MESSAGE_AIRCRAFT_QUERY, MESSAGE_AIRCRAFT_OWNER, on_aircraft},

@@ -235,9 +235,10 @@ void answer_requests(struct evaluator *evaluator);
 
 /* ---- timetable.c: timetables, page by page ---- */
 /* Copy a port's timetable for the client that sent this query. Its next queries
- * for the timetable, the first one from the time `from`, read the copy. */
+ * for the timetable, the first one from the time `from`, read the copy. It has
+ * `count_max` reservations at most. */
 void timetable_copy(struct evaluator *evaluator, const struct query *query,
-	size_t port, time_ms from);
+	size_t port, time_ms from, size_t count_max);
 /* Answer a timetable_query. ERR_NOT_FOUND: there is no such port. */
 MUST_CHECK enum err timetable_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out);

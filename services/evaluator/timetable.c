@@ -20,7 +20,8 @@
 enum {
 	PAGE_MAX = 64, /* number of reservations in an answer */
 	LATE_MAX = PAGE_MAX / 2,
-	COPY_MS = 10000, /* how long a copy waits for the next query */
+	UNPROVED_MAX = 2048, /* reservations in a copy that no proof covers */
+	COPY_MS = 10000,     /* how long a copy waits for the next query */
 	COPIES_BYTES_MAX = 64 << 20,
 };
 
@@ -32,6 +33,7 @@ struct copy {
 	struct as_of as_of;
 	time_ms next; /* `from` of the query that continues here */
 	size_t at;    /* position of the next reservation in `bytes` */
+	bool is_cut;  /* the timetable has more reservations than the copy */
 	size_t size, room;
 	uint8_t bytes[]; /* the record of the port, then the reservations */
 };
@@ -54,6 +56,11 @@ static void drop(struct copies *copies, struct copy *copy)
 	free(copy);
 }
 
+static bool is_over(const struct copy *copy, time_ms now)
+{
+	return now - copy->used_at > COPY_MS;
+}
+
 /* Drop the oldest copy if its time is over, or else the oldest one of the key
  * whose copies take the most memory. All clients that are not enrolled count as
  * one. */
@@ -62,7 +69,7 @@ static void make_room(struct copies *copies, time_ms now)
 	struct copy *worst = TAILQ_FIRST(&copies->all), *copy;
 	size_t most = 0;
 
-	if (now - worst->used_at > COPY_MS) {
+	if (is_over(worst, now)) {
 		drop(copies, worst);
 		return;
 	}
@@ -119,7 +126,7 @@ static size_t count_late(const struct state *state, size_t port, time_ms from)
  * can be late then. So only LATE_MAX of them are copied: otherwise they could
  * fill the answer, and the client would not get on. */
 static struct copy *copy_timetable(
-	const struct state *state, size_t port, time_ms from)
+	const struct state *state, size_t port, time_ms from, size_t count_max)
 {
 	struct copy *copy = calloc(1, sizeof(*copy));
 	struct record_port port_record;
@@ -137,6 +144,9 @@ static struct copy *copy_timetable(
 	while (state_timetable_next(state, port, from, &cursor, &record)) {
 		if ((time_ms)record.end <= from && late-- > LATE_MAX)
 			continue;
+		copy->is_cut = count_max-- == 0;
+		if (copy->is_cut)
+			break;
 		writer = extend(&copy, RECORD_RESERVATION_BYTES_MAX);
 		record_reservation_write(&writer, &record);
 		extended(copy, &writer);
@@ -147,11 +157,11 @@ static struct copy *copy_timetable(
 }
 
 void timetable_copy(struct evaluator *evaluator, const struct query *query,
-	size_t port, time_ms from)
+	size_t port, time_ms from, size_t count_max)
 {
 	struct copy **place = place_of(evaluator, &query->origin);
 	struct copy *copy =
-		copy_timetable(evaluator->newest->state, port, from);
+		copy_timetable(evaluator->newest->state, port, from, count_max);
 	struct copies *copies = &evaluator->copies;
 
 	copy->client = query->origin.client;
@@ -161,7 +171,8 @@ void timetable_copy(struct evaluator *evaluator, const struct query *query,
 
 	drop(copies, *place);
 	while (copies->bytes > 0 &&
-		copies->bytes + copy->room > COPIES_BYTES_MAX)
+		(copies->bytes + copy->room > COPIES_BYTES_MAX ||
+			is_over(TAILQ_FIRST(&copies->all), copy->used_at)))
 		make_room(copies, copy->used_at);
 	if (copies->bytes == 0)
 		TAILQ_INIT(&copies->all);
@@ -180,7 +191,7 @@ static bool continues(const struct copy *copy, const struct query *query)
 	struct record_port port;
 	if (copy == NULL || copy->client != query->origin.client ||
 		copy->next != (time_ms)query->timetable.from ||
-		clock_monotonic() - copy->used_at > COPY_MS)
+		is_over(copy, clock_monotonic()))
 		return false;
 	reader = wire_reader_of(view_of(copy->bytes, copy->size));
 	record_port_read(&reader, &port);
@@ -198,8 +209,8 @@ enum err timetable_answer(struct evaluator *evaluator,
 		if (!state_port_find(evaluator->newest->state,
 			    query->timetable.port, &port))
 			return ERR_NOT_FOUND;
-		timetable_copy(
-			evaluator, query, port, (time_ms)query->timetable.from);
+		timetable_copy(evaluator, query, port,
+			(time_ms)query->timetable.from, UNPROVED_MAX);
 	}
 
 	struct copy *copy = *place;
@@ -214,12 +225,12 @@ enum err timetable_answer(struct evaluator *evaluator,
 			&found.reservations[found.reservations_count++]);
 	CHECK(reader.err == ERR_OK);
 
-	found.more = reader.at < reader.end;
+	found.more = reader.at < reader.end || copy->is_cut;
 	timetable_write(out, &found);
 
 	copy->at = (size_t)(reader.at - copy->bytes);
 	copy->used_at = clock_monotonic();
-	if (found.more)
+	if (reader.at < reader.end)
 		copy->next = (time_ms)found.reservations[PAGE_MAX - 1].start;
 	else
 		drop(&evaluator->copies, copy);

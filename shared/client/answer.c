@@ -197,7 +197,11 @@ static enum err answer_proof(struct perch *client, struct request *request,
 	struct conn *conn, struct view body, struct perch_event *event)
 {
 	struct vote_statement block;
-	enum err err = prove_port(client, body, &client->answer->proof, &block);
+
+	request->wants_first =
+		request->query.answer_type == MESSAGE_FIRST_PROOF;
+	enum err err = prove_port(client, request->wants_first, body,
+		&client->answer->proof, &block);
 
 	if (err != ERR_OK)
 		return err;
@@ -223,8 +227,8 @@ static enum err answer_proof_certified(struct perch *client,
 {
 	struct conn *evaluator = &client->conns[client->net.node_count];
 	struct vote_statement block, signed_block;
-	enum err err = prove_port(
-		client, request->kept, &client->answer->proof, &block);
+	enum err err = prove_port(client, request->wants_first, request->kept,
+		&client->answer->proof, &block);
 
 	if (err == ERR_OK)
 		err = certificate_decode(&client->decoded->certificate, body);
@@ -252,7 +256,8 @@ static enum err answer_proof_certified(struct perch *client,
 enum err answer_read(struct perch *client, struct request *request,
 	struct conn *conn, struct view body, struct perch_event *event)
 {
-	if (request->query.answer_type == MESSAGE_PROOF)
+	if (request->query.answer_type == MESSAGE_PROOF ||
+		request->query.answer_type == MESSAGE_FIRST_PROOF)
 		return answer_proof(client, request, conn, body, event);
 	if (request->checking && !request_is_tx(request))
 		return answer_proof_certified(client, request, body, event);

@@ -376,6 +376,17 @@ enum perch_err perch_prove_port(
 		.port = text_or_empty(port));
 }
 
+enum perch_err perch_prove_first(struct perch *client, const char *port,
+	uint16_t count, const struct perch_hash *known, uint64_t *request)
+{
+	struct hash live = {{0}};
+
+	if (known != NULL)
+		memcpy(&live, known, sizeof(live));
+	return ASK(EVALUATOR, FIRST_QUERY, FIRST_PROOF, first_query,
+		.port = text_or_empty(port), .count = count, .known = live);
+}
+
 enum perch_err perch_ports(struct perch *client, uint64_t *request)
 {
 	return perch_ports_after(client, NULL, 0, request);

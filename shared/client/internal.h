@@ -65,7 +65,7 @@ union decoded {
 	struct block block;
 	struct receipt receipt;
 	struct simulate simulate;
-	struct proof proof;
+	struct first_proof first;
 	struct certificate certificate;
 	struct certified certified;
 	struct evidence evidence;

@@ -26,10 +26,19 @@ void port_reader_request(struct port_reader *reader, struct perch *client)
 	if (reader->needs_no_proof) {
 		reader->count = 0;
 		(void)ask_page(reader, client);
-	} else if (perch_prove_port(client, reader->port, &reader->request) !=
-		   PERCH_OK) {
-		reader->request = 0;
+		return;
 	}
+
+	const struct perch_hash *known =
+		reader->is_proved ? &reader->proof.live.hash : NULL;
+	enum perch_err err =
+		reader->first == 0
+			? perch_prove_port(
+				  client, reader->port, &reader->request)
+			: perch_prove_first(client, reader->port, reader->first,
+				  known, &reader->request);
+	if (err != PERCH_OK)
+		reader->request = 0;
 }
 
 static bool has_reservation(
@@ -54,33 +63,55 @@ static enum port_read_result on_proof(struct port_reader *reader,
 		reader->is_proved && memcmp(&reader->proof.live, &proof->live,
 					     sizeof(proof->live)) == 0;
 
-	if (strcmp(proof->port.name, reader->port) != 0)
+	if (strcmp(proof->port.name, reader->port) != 0 ||
+		(proof->cuts_count > 0 && proof->covered < reader->first))
 		return PORT_READ_FALSE;
+
+	/* A change after the first reservations leaves them as they are. */
 	reader->proof = *proof;
-	reader->is_proved = is_same;
-	if (is_same)
-		return PORT_READ_PROVED; /* the reservations have not changed */
+	reader->is_proved =
+		is_same || (reader->is_proved && proof->cuts_count > 0 &&
+				   perch_proof_check(proof, reader->list,
+					   reader->count) == PERCH_OK);
+	if (reader->is_proved)
+		return PORT_READ_PROVED;
+
 	reader->is_mixed = false;
 	reader->count = 0;
 	return ask_page(reader, client);
 }
 
+/* Return how many reservations the list is to have at most. */
+static size_t count_wanted(const struct port_reader *reader)
+{
+	size_t count =
+		reader->needs_no_proof ? reader->first : reader->proof.covered;
+
+	return count > 0 && count < PERCH_PROOF_MAX ? count : PERCH_PROOF_MAX;
+}
+
 static enum port_read_result on_page(struct port_reader *reader,
 	struct perch *client, const struct perch_timetable *page)
 {
-	size_t before = reader->count;
+	size_t before = reader->count, wanted = count_wanted(reader);
 
 	if (page->as_of.height != reader->proof.height)
 		reader->is_mixed = true;
+	reader->has_more = page->more;
 	for (size_t i = 0; i < page->reservations_count; i++) {
-		if (reader->count < PERCH_PROOF_MAX &&
-			!has_reservation(reader, &page->reservations[i]))
+		if (has_reservation(reader, &page->reservations[i]))
+			continue;
+		if (reader->count < wanted)
 			reader->list[reader->count++] = page->reservations[i];
+		else
+			reader->has_more = true;
 	}
-	if (page->more && reader->count > before)
+	if (page->more && reader->count > before && reader->count < wanted)
 		return ask_page(reader, client);
 	if (reader->needs_no_proof)
 		return PORT_READ_UNPROVED;
+
+	reader->has_more = reader->proof.cuts_count > 0;
 	reader->is_proved = perch_proof_check(&reader->proof, reader->list,
 				    reader->count) == PERCH_OK;
 	if (reader->is_proved)

@@ -22,6 +22,9 @@ struct port_reader {
 	uint64_t request; /* id of the open request; 0: none */
 	const char *port;
 	bool needs_no_proof;
+	/* Read only the first so many reservations, or a few more. 0: all. */
+	uint16_t first;
+	bool has_more; /* the port has later reservations than `list` */
 	struct perch_proof proof;
 	bool is_proved; /* the list matches the ledger's proof */
 	bool is_mixed;  /* a page is of another height than the proof */

@@ -200,14 +200,50 @@ static void import_live(struct proof *out, const struct perch_live *live)
 	}
 }
 
-enum err prove_port(struct perch *client, struct view body,
+static void export_cuts(
+	struct perch_proof *out, const struct first_proof *first)
+{
+	_Static_assert((int)PERCH_CUTS_MAX == FIRST_PROOF_CUTS_MAX, "all fit");
+	out->cuts_count = first->cuts_count;
+	out->covered = first->cuts_count > 0 ? first->covered : 0;
+	for (size_t i = 0; i < first->cuts_count; i++) {
+		const struct proof_cut *cut = &first->cuts[i];
+
+		out->cuts[i].shift = (unsigned)cut->shift;
+		out->cuts[i].later_count = (unsigned)cut->later_count;
+		memcpy(out->cuts[i].later, cut->later,
+			cut->later_count * HASH_SIZE);
+	}
+}
+
+/* Return false if the caller's cuts cannot be those of a proof. */
+static bool import_cuts(struct proof_cut *out, const struct perch_proof *proof)
+{
+	if (proof->cuts_count > PERCH_CUTS_MAX)
+		return false;
+	for (size_t i = 0; i < proof->cuts_count; i++) {
+		const struct perch_cut *cut = &proof->cuts[i];
+
+		if (cut->later_count > PROOF_CUT_LATER_MAX || cut->shift >= 64)
+			return false;
+		out[i].shift = cut->shift;
+		out[i].later_count = cut->later_count;
+		memcpy(out[i].later, cut->later, cut->later_count * HASH_SIZE);
+	}
+	return true;
+}
+
+enum err prove_port(struct perch *client, bool is_first, struct view body,
 	struct perch_proof *out, struct vote_statement *block)
 {
-	struct proof *proof = &client->decoded->proof;
+	struct first_proof *first = &client->decoded->first;
+	struct proof *proof = &first->proof;
 	struct record_port port;
 	struct block_ref ref;
-	enum err err = proof_decode(proof, body);
 
+	first->cuts_count = 0;
+	enum err err = is_first ? first_proof_decode(first, body)
+				: proof_decode(proof, body);
 	if (err == ERR_OK)
 		err = block_open_header(&ref, proof->header, &proof->signature,
 			&client->network);
@@ -229,6 +265,7 @@ enum err prove_port(struct perch *client, struct view body,
 	convert_hash(&out->state_root, &ref.header.state_root);
 	record_port_export(&out->port, &port);
 	export_live(&out->live, proof);
+	export_cuts(out, first);
 	return ERR_OK;
 }
 
@@ -307,29 +344,28 @@ static void record_of(
 			view_of(&in->commitment, sizeof(in->commitment));
 }
 
-static int by_id(const void *a, const void *b)
-{
-	const struct record_reservation *x = a, *y = b;
-
-	return memcmp(&x->id, &y->id, sizeof(x->id));
-}
-
 enum perch_err perch_proof_check(const struct perch_proof *proof,
 	const struct perch_reservation *reservations, size_t count)
 {
 	struct record_reservation *records;
 	struct proof live;
+	struct proof_cut cuts[PERCH_CUTS_MAX];
 
 	if (count > PERCH_PROOF_MAX ||
 		proof->live.rekeys_count > PERCH_REKEYS_MAX)
 		return PERCH_ERR_FULL;
+	if (!import_cuts(cuts, proof) ||
+		(proof->cuts_count > 0 && count != proof->covered))
+		return PERCH_ERR_ROOT;
+
 	import_live(&live, &proof->live);
 	records = calloc(count + 1, sizeof(*records));
 	CHECK(records != NULL);
 	for (size_t i = 0; i < count; i++)
 		record_of(&records[i], &reservations[i]);
-	qsort(records, count, sizeof(*records), by_id);
-	enum err err = proof_timetable(&live, records, count);
+	qsort(records, count, sizeof(*records), proof_order);
+	enum err err =
+		proof_first(&live, cuts, proof->cuts_count, records, count);
 	free(records);
 	return (enum perch_err)(err == ERR_OK ? ERR_OK : ERR_ROOT);
 }

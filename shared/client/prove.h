@@ -21,7 +21,8 @@ MUST_CHECK enum err prove_finish(struct perch *client,
 	const struct request *request, const struct certified *certified);
 /* Decode a proof of a port's reservations, and check it against the block
  * header in it. The caller checks that a quorum has signed `block`. */
-MUST_CHECK enum err prove_port(struct perch *client, struct view body,
-	struct perch_proof *out, struct vote_statement *block);
+MUST_CHECK enum err prove_port(struct perch *client, bool is_first,
+	struct view body, struct perch_proof *out,
+	struct vote_statement *block);
 
 #endif

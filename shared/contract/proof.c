@@ -51,15 +51,36 @@ enum err proof_check(const struct proof *proof, const struct hash *root)
 	return hash_equal(&whole, root) ? ERR_OK : ERR_ROOT;
 }
 
+int proof_order(const void *left, const void *right)
+{
+	const struct record_reservation *a = left, *b = right;
+
+	if (a->start != b->start)
+		return a->start < b->start ? -1 : 1;
+	return memcmp(&a->id, &b->id, ID_SIZE);
+}
+
 enum err proof_timetable(const struct proof *proof,
 	const struct record_reservation *records, size_t count)
 {
+	return proof_first(proof, NULL, 0, records, count);
+}
+
+enum err proof_first(const struct proof *proof, const struct proof_cut *cuts,
+	size_t cut_count, const struct record_reservation *records,
+	size_t count)
+{
 	for (size_t i = 1; i < count; i++) {
-		if (memcmp(&records[i - 1].id, &records[i].id, ID_SIZE) >= 0)
+		if (proof_order(&records[i - 1], &records[i]) >= 0)
 			return ERR_EXISTS;
 	}
 
-	struct hash live =
-		live_hash_of(records, count, &proof->rekeys, proof->index);
+	struct hash live = live_hash_of(records, count, proof, cuts, cut_count);
 	return hash_equal(&live, &proof->live) ? ERR_OK : ERR_ROOT;
+}
+
+void proof_cut_first(
+	const struct state *state, uint32_t count, struct first_proof *out)
+{
+	live_cut(state, (uint32_t)out->proof.index, count, out);
 }

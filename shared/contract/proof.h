@@ -24,11 +24,22 @@
 MUST_CHECK enum err proof_check(
 	const struct proof *proof, const struct hash *root);
 
-/* Verify that the records, sorted by id, are exactly the port's live
+/* Compare two records of reservations by start and id, for qsort. */
+int proof_order(const void *left, const void *right);
+/* Verify that the records, in that order, are exactly the port's live
  * reservations. Reads only `live`, `index` and `rekeys` of the proof. ERR_ROOT;
- * ERR_EXISTS: they are not sorted, or two have the same id. */
+ * ERR_EXISTS: they are not sorted, or one is repeated. */
 MUST_CHECK enum err proof_timetable(const struct proof *proof,
 	const struct record_reservation *records, size_t count);
+/* The same for the port's first reservations, with the cuts of a first_proof:
+ * none that starts up to the last one's start is missing. */
+MUST_CHECK enum err proof_first(const struct proof *proof,
+	const struct proof_cut *cuts, size_t cut_count,
+	const struct record_reservation *records, size_t count);
+/* Write `covered` and `cuts` for at least the first `count` > 0 reservations of
+ * a port, after state_proof has written `proof`. */
+void proof_cut_first(
+	const struct state *state, uint32_t count, struct first_proof *out);
 
 /* The parts of a state root (root.c). */
 struct root_parts {

@@ -220,6 +220,8 @@ enum err query_decode(struct query *query)
 		return simulate_query_decode(&query->simulate, body);
 	case MESSAGE_PROOF_QUERY:
 		return proof_query_decode(&query->proof, body);
+	case MESSAGE_FIRST_QUERY:
+		return first_query_decode(&query->first, body);
 	case MESSAGE_PORTS_QUERY:
 		return ports_query_decode(&query->ports, body);
 	case MESSAGE_NAMES_QUERY:

@@ -75,6 +75,7 @@ struct query {
 		struct flight_log_query flight_log;
 		struct simulate_query simulate;
 		struct proof_query proof;
+		struct first_query first;
 		struct ports_query ports;
 		struct names_query names;
 		struct aircraft_query aircraft;

@@ -233,7 +233,7 @@ def topic_example(out, network, node, block_hash, block):
 
 def proof_example(out, network, node):
     out.note("Proof of a port: `narita`, index 2 of 5 ports, with nine live "
-             "reservations,\nin three buckets, in the state of a block 2. It "
+             "reservations,\nin two buckets, in the state of a block 2. It "
              "still hashes their operator's\nformer key.")
     ports = [{"name": name, "controller": bytes([i]) * 32, "lead": 0,
               "before": 60000, "after": 60000, "duration": 300000,
@@ -259,7 +259,8 @@ def proof_example(out, network, node):
             "alternate_port": "", "alternate_pad": "", "commitment": b"",
             "terms": []}
         out.vector("record_reservation", "proof_%d" % i, record)
-        buckets[first >> 6] += blake2b(b"\0", out.pack(
+        # The highest bits in which the starts differ are 24 and 25.
+        buckets[record["start"] >> 24 & 3] += blake2b(b"\0", out.pack(
             "record_reservation", {**record, "operator_key": bytes([8]) * 32}))
     live = out.value("proof_live", blake2b(*(
         blake2b(b"\2", leaves) if leaves else bytes(32) for leaves in buckets)))

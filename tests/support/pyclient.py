@@ -313,19 +313,24 @@ def base45(data):
     return text
 
 
-def set_hash(leaves, depth=0):
-    """Return the hash of a set. `leaves`: (id, leaf), in order of id."""
-    if not leaves:
+def set_hash(leaves, cuts=()):
+    """Return the hash of a set. `leaves`: (start, id, leaf), in order."""
+    if cuts:
+        shift, later = cuts[0]["shift"], cuts[0]["later"]
+    elif not leaves:
         return bytes(32)
-    if len(leaves) <= 7 or depth == 24:
-        return h(b"\2", *(leaf for _, leaf in leaves))
-    parts = [[], [], [], []]
+    elif len(leaves) <= 7 or leaves[0][0] == leaves[-1][0]:
+        return h(b"\2", *(leaf for _, _, leaf in leaves))
+    else:
+        shift = (leaves[0][0] ^ leaves[-1][0]).bit_length() - 1 & ~1
+        later = []
+    parts = [[] for _ in range(4 - len(later))]
     for one in leaves:
-        parts[int.from_bytes(one[0], "big") >> 126 - 2 * depth & 3].append(one)
-    return h(*(set_hash(part, depth + 1) for part in parts))
+        parts[one[0] >> shift & 3].append(one)
+    return h(*map(set_hash, parts[:-1]), set_hash(parts[-1], cuts[1:]), *later)
 
 
-def live_hash(proof, reservations):
+def live_hash(proof, reservations, cuts=()):
     """Return what `live` of a proof must be for these reservations."""
     leaves = []
     for record in reservations:
@@ -334,6 +339,6 @@ def live_hash(proof, reservations):
             if proof["index"] >= pair["from_port"]:
                 key = {pair["key"]: pair["former"],
                        pair["former"]: pair["key"]}.get(key, key)
-        leaves.append((record["id"], h(b"\0", pack(
+        leaves.append((record["start"], record["id"], h(b"\0", pack(
             "record_reservation", **{**record, "operator_key": key}))))
-    return set_hash(sorted(leaves))
+    return set_hash(sorted(leaves), cuts)

@@ -70,16 +70,11 @@ UNUSED static bool code_is_declared(uint64_t kind, uint64_t code)
 	       (rule != NULL && strstr(rule->refusals, word) != NULL);
 }
 
-/* Compare two records by id, which is the first member of a record. */
-static int compare_ids(const void *a, const void *b)
+/* Sort reservations as proof_timetable requires. */
+UNUSED static void sort_for_proof(
+	struct record_reservation *records, size_t count)
 {
-	return memcmp(a, b, sizeof(struct id));
-}
-
-/* Sort reservations by id, as proof_timetable requires. */
-UNUSED static void sort_by_id(struct record_reservation *records, size_t count)
-{
-	qsort(records, count, sizeof(*records), compare_ids);
+	qsort(records, count, sizeof(*records), proof_order);
 }
 
 UNUSED static void add_port(struct genesis *genesis, const char *name,

@@ -357,7 +357,7 @@ static void check_root(struct test_run *t)
 		while (state_timetable_next(
 			state, port, 0, &cursor, &records[count]))
 			count++;
-		sort_by_id(records, count);
+		sort_for_proof(records, count);
 		state_proof(state, port, &proof, port_bytes);
 		assert_int_equal(proof_check(&proof, &root), ERR_OK);
 		assert_int_equal(

@@ -1,6 +1,6 @@
 /* tests/unit/live.c -- the trie of a port's live reservations, compared with
- * the hash that a client computes from their list. The ids share long prefixes,
- * as those of a hostile snapshot can.
+ * the hash that a client computes from their list. Many start together or
+ * nearly so, and others are far apart.
  */
 #include "ledger_fixture.h"
 
@@ -9,22 +9,25 @@
 #include "contract/state/live_hash.h"
 #include "contract/state/timetable.h"
 
-enum { IDS = 120, ROUNDS = 1500, MARKS = 8 };
+enum { IDS = 120, PADS = 10, ROUNDS = 1500, MARKS = 8 };
 
 static struct state *state;
 static struct random dice;
+static size_t rank, cuts_seen; /* rank: of the port, in order of name */
 static struct id ids[IDS];
+static time_ms starts[IDS];
 
 AROUND_EACH(ledger_open, ledger_close);
 
-/* Two thirds of them are in the two deepest buckets. */
+/* Each pad is a group of its own, so PADS of them start together. */
 static void choose_ids(void)
 {
 	for (size_t i = 0; i < IDS; i++) {
-		size_t at = i % 3 == 0 ? random_below(&dice, 6) : 6;
-
-		ids[i] = (struct id){{[5] = i % 2, [ID_SIZE - 1] = (uint8_t)i}};
-		ids[i].bytes[at] = (uint8_t)random_next(&dice);
+		ids[i] = (struct id){{(uint8_t)random_next(&dice), (uint8_t)i}};
+		starts[i] = i % PADS != 0
+				    ? starts[i - 1]
+				    : (i == 0 ? T0 : starts[i - 1]) +
+					      (1 << random_below(&dice, 28));
 	}
 }
 
@@ -38,8 +41,9 @@ static void change_one(uint64_t percent)
 	struct reservation draft = {
 		.id = ids[i],
 		.state = RESERVATION_CONFIRMED,
-		.start = T0 + (time_ms)(i + 1) * HOUR,
-		.end = T0 + (time_ms)(i + 1) * HOUR + MINUTE,
+		.pad = (uint8_t)(i % PADS),
+		.start = starts[i],
+		.end = starts[i] + 1,
 		.alternate_port = TABLE_NONE,
 	};
 
@@ -53,6 +57,13 @@ static void change_one(uint64_t percent)
 		reservation_end(state, index, RESERVATION_CANCELLED, &cause);
 }
 
+static enum err check(const struct first_proof *first,
+	const struct record_reservation *records, size_t count)
+{
+	return proof_first(
+		&first->proof, first->cuts, first->cuts_count, records, count);
+}
+
 static void compare(void)
 {
 	static struct record_reservation records[IDS];
@@ -60,12 +71,47 @@ static void compare(void)
 
 	for (size_t i = 0; i < IDS; i++)
 		count += state_reservation(state, &ids[i], &records[count]);
-	sort_by_id(records, count);
+	sort_for_proof(records, count);
 
-	(void)state_root(state);
-	struct hash kept = tree_leaf(&state->live_tree, 0);
-	struct hash anew = live_hash_of(records, count, &state->rekeys, 0);
-	assert_true(hash_equal(&kept, &anew));
+	uint8_t port[RECORD_PORT_BYTES_MAX];
+	static struct first_proof first;
+	uint32_t wanted = 1 + (uint32_t)random_below(&dice, count + 2);
+
+	state_proof(state, rank, &first.proof, port);
+	assert_int_equal(proof_timetable(&first.proof, records, count), ERR_OK);
+	proof_cut_first(state, wanted, &first);
+	if (first.cuts_count == 0) {
+		assert_true(count < wanted + PADS);
+		return;
+	}
+
+	/* The cuts prove these records, and neither fewer nor others. */
+	size_t covered = first.covered;
+	assert_in_range(covered, wanted, wanted + PADS - 1);
+	assert_true(covered < count &&
+		    records[covered].start > records[covered - 1].start);
+	assert_int_equal(check(&first, records, covered), ERR_OK);
+	assert_int_equal(check(&first, records, covered - 1), ERR_ROOT);
+	assert_int_equal(check(&first, records, covered + 1), ERR_ROOT);
+	assert_int_equal(check(&first, records + 1, covered - 1), ERR_ROOT);
+	cuts_seen += first.cuts_count;
+}
+
+/* Give the first port PADS groups. */
+static void widen_port(void)
+{
+	struct port *port = &state->ports[0];
+	struct record_port record;
+
+	for (rank = 0; state_port_at(state, rank, &record),
+	    !view_equal(record.name, name_view(&port->name));)
+		rank++;
+	for (uint8_t i = 0; i < PADS; i++) {
+		port->pads[i] = port->pads[0];
+		port->pads[i].group = i;
+		port->groups[i] = port->groups[0];
+	}
+	port->pad_count = port->group_count = PADS;
 }
 
 TEST(changes_and_rollbacks)
@@ -76,6 +122,7 @@ TEST(changes_and_rollbacks)
 	state = f->memory.state;
 	random_seed(&dice, test_seed("live"));
 	choose_ids();
+	widen_port();
 
 	for (int round = 0; round < ROUNDS; round++) {
 		if (count == MARKS)
@@ -91,5 +138,5 @@ TEST(changes_and_rollbacks)
 			arena_rollback(state->arena, marks[count]);
 		}
 	}
-	assert_true(state->branches_used >= BRANCH_DEPTH_MAX);
+	assert_true(cuts_seen > ROUNDS / 4);
 }

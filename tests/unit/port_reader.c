@@ -24,6 +24,7 @@ static struct ledger {
 } ledger, proved;
 
 static int64_t page_from; /* start time of the requested page; -1: a proof */
+static size_t covered;    /* reservations that the next proof covers; 0: all */
 static struct port_reader port_reader;
 
 enum perch_err perch_prove_port(
@@ -34,6 +35,14 @@ enum perch_err perch_prove_port(
 	page_from = -1;
 	*request = 7;
 	return PERCH_OK;
+}
+
+enum perch_err perch_prove_first(struct perch *client, const char *port,
+	uint16_t count, const struct perch_hash *known, uint64_t *request)
+{
+	(void)known;
+	assert_int_equal(count, port_reader.first);
+	return perch_prove_port(client, port, request);
 }
 
 enum perch_err perch_timetable(
@@ -83,6 +92,10 @@ static enum port_read_result send_proof(void)
 	struct perch_event event = {.type = PERCH_EVENT_PROOF, .proof = &proof};
 
 	proved = ledger;
+	if (covered > 0)
+		proved.count = covered;
+	proof.covered = covered;
+	proof.cuts_count = covered > 0;
 	proof.height = ledger.version;
 	memcpy(&proof.live.hash, &ledger.version, sizeof(ledger.version));
 	snprintf(proof.port.name, sizeof(proof.port.name), "haneda");
@@ -161,4 +174,38 @@ TEST(anothers_proof)
 	port_reader.port = "haneda";
 	assert_int_equal(port_reader_on_answer(&port_reader, NULL, &event),
 		PORT_READ_FALSE);
+}
+
+/* A reader of the first reservations asks for no page beyond them, and for none
+ * after a later one has changed. It refuses a proof of too few. */
+TEST(the_first_ones)
+{
+	struct random random;
+
+	random_seed(&random, 3);
+	do
+		change_ledger(&random);
+	while (ledger.count < 4 * PAGE);
+	port_reader.port = "haneda";
+	port_reader.first = PAGE;
+	port_reader.is_proved = port_reader.needs_no_proof = false;
+	port_reader.request = 0;
+
+	covered = PAGE + 2;
+	port_reader_request(&port_reader, NULL);
+	assert_int_equal(send_proof(), PORT_READ_PARTIAL);
+	assert_int_equal(send_page(LIST_MAX), PORT_READ_PARTIAL);
+	assert_int_equal(send_page(LIST_MAX), PORT_READ_PROVED);
+	assert_true(port_reader.count == covered && port_reader.has_more);
+
+	ledger.version++;
+	ledger.count--;
+	assert_int_equal(send_proof(), PORT_READ_PROVED);
+	ledger.version++;
+	ledger.list[0].id.bytes[0]++;
+	assert_int_equal(send_proof(), PORT_READ_PARTIAL);
+
+	covered = PAGE - 1;
+	assert_int_equal(send_proof(), PORT_READ_FALSE);
+	covered = port_reader.first = 0;
 }

@@ -33,7 +33,7 @@ TEST(published)
 				view_of(bytes[2 + i].bytes, bytes[2 + i].size)),
 			ERR_OK);
 	}
-	sort_by_id(records, COUNT);
+	sort_for_proof(records, COUNT);
 	assert_int_equal(proof_timetable(&proof, records, COUNT), ERR_OK);
 	assert_int_equal(proof_timetable(&proof, records, COUNT - 1), ERR_ROOT);
 	root.bytes[0] ^= 1;
@@ -49,7 +49,7 @@ static size_t timetable(
 	while (count < RECORDS_MAX &&
 		state_timetable_next(state, port, 0, &cursor, &out[count]))
 		count++;
-	sort_by_id(out, count);
+	sort_for_proof(out, count);
 	return count;
 }
 

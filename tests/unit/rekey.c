@@ -103,7 +103,7 @@ static void check(const struct key *now, const struct key *other)
 		while (count < LIVE && state_timetable_next(state, port, 0,
 					       &cursor, &records[count]))
 			count++;
-		sort_by_id(records, count);
+		sort_for_proof(records, count);
 		state_proof(state, port, &proof, bytes);
 		assert_int_equal(proof_check(&proof, &root), ERR_OK);
 		assert_int_equal(

@@ -19,6 +19,7 @@ enum {
 	/* A take-off can move without a change of its landing, so the search
 	 * for it is repeated. */
 	OTHER_HALF_REFRESH_MS = 4000,
+	OTHER_HALF_FIRST = 48, /* reservations that are read first: one page */
 };
 
 struct half_search {
@@ -38,6 +39,7 @@ struct other_halves {
 	struct half_search *present; /* or the last one */
 	uint64_t request;            /* for the half's history; 0: none */
 	char port[DRIVER_NAME_SIZE];
+	int64_t start; /* the half's, as the evaluator says */
 	struct port_reader reader;
 };
 

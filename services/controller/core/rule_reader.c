@@ -77,5 +77,9 @@ bool rule_reader_expects_landing(
 			r->start <= now + 2 * WINDOW_MS_MAX)
 			return true;
 	}
-	return false;
+
+	/* One may be among those that were not read. */
+	return timetable->has_more &&
+	       timetable->list[timetable->count - 1].start <=
+		       now + 2 * WINDOW_MS_MAX;
 }

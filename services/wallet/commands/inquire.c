@@ -29,6 +29,8 @@ static const struct setting own[] = {
 	{"prove", NULL,
 		"verify the list of reservations with a proof from the ledger; "
 		"not with --from"},
+	{"all", NULL,
+		"list all reservations of PORT, not only the first 1,000"},
 	{0},
 };
 
@@ -329,7 +331,7 @@ static int print_window(struct wallet *wallet, const char *port, int64_t start)
 
 /* ---- a port's timetable ---- */
 
-enum { TRIES_MAX = 8 };
+enum { TRIES_MAX = 8, LISTED_MAX = 1000 };
 
 /* Read a port's reservations and their proof. Both must be of one height, so
  * read both again if a block became final in between. On success, `event` has
@@ -390,6 +392,7 @@ static int print_timetable(struct wallet *wallet, const char *port)
 
 	reader.port = port;
 	reader.needs_no_proof = !proved;
+	reader.first = options_flag(&wallet->options, "all") ? 0 : LISTED_MAX;
 	code = read_port(wallet, &reader, &event);
 	if (code != EXIT_GRANTED)
 		return code;
@@ -411,6 +414,7 @@ static int print_timetable(struct wallet *wallet, const char *port)
 	json_text(&json, "port", port);
 	wallet_json_as_of(&json, &as_of);
 	json_bool(&json, "proved", proved);
+	json_bool(&json, "more", reader.has_more);
 
 	json_array(&json, "reservations");
 	for (size_t i = 0; i < reader.count; i++) {
@@ -428,6 +432,10 @@ static int print_timetable(struct wallet *wallet, const char *port)
 		return EXIT_GRANTED;
 	}
 
+	if (reader.has_more)
+		printf("%s\n", wallet_localize(wallet,
+				       "the port has later reservations; --all "
+				       "lists them"));
 	if (proved)
 		printf("%s\n",
 			wallet_localize(wallet, "proved: nothing is missing, "

@@ -74,45 +74,88 @@ struct hash live_hash(struct state *state, uint32_t port)
 	return set_hash(state, state->ports[port].live);
 }
 
-/* ---- the same from a list ---- */
-
-static struct hash list_hash(const struct record_reservation *records,
-	size_t count, uint32_t depth, const struct record_rekeys *rekeys,
-	uint64_t port)
+void live_cut(const struct state *state, uint32_t port, uint32_t count,
+	struct first_proof *out)
 {
-	struct hash hashes[TREE_WIDTH];
-	struct hasher hasher;
+	uint32_t set = state->ports[port].live, before = 0;
 
-	if (count == 0)
-		return (struct hash){{0}};
+	out->covered = out->cuts_count = 0;
+	if (count >= live_count(state, set))
+		return;
 
-	if (count <= BUCKET_MAX || depth == BRANCH_DEPTH_MAX) {
-		bucket_start(&hasher);
-		for (size_t i = 0; i < count; i++) {
-			struct record_reservation record = records[i];
-			struct hash leaf = leaf_of(&record, rekeys, port);
+	while (set_is_branch(set)) {
+		const struct live_branch *branch = branch_at(state, set);
+		struct proof_cut *cut = &out->cuts[out->cuts_count++];
+		size_t digit = 0;
 
-			hash_add(&hasher, view_of(&leaf, HASH_SIZE));
-		}
-		return hash_end(&hasher);
+		while (before + live_count(state, branch->sets[digit]) < count)
+			before += live_count(state, branch->sets[digit++]);
+		set = branch->sets[digit];
+
+		*cut = (struct proof_cut){.shift = branch->shift};
+		while (++digit < TREE_WIDTH)
+			cut->later[cut->later_count++] = branch->hashes[digit];
 	}
 
-	size_t end = 0;
-	for (uint32_t digit = 0; digit < TREE_WIDTH; digit++) {
+	out->covered = before + live_count(state, set);
+	if (out->covered == live_count(state, state->ports[port].live))
+		out->covered = out->cuts_count = 0;
+}
+
+/* ---- the same from a list ---- */
+
+static struct hash list_bucket_hash(const struct record_reservation *records,
+	size_t count, const struct proof *proof)
+{
+	struct hasher hasher;
+
+	bucket_start(&hasher);
+	for (size_t i = 0; i < count; i++) {
+		struct record_reservation record = records[i];
+		struct hash leaf =
+			leaf_of(&record, &proof->rekeys, proof->index);
+
+		hash_add(&hasher, view_of(&leaf, HASH_SIZE));
+	}
+	return hash_end(&hasher);
+}
+
+/* Each record is hashed once, and before the hashes of the cuts, whatever these
+ * say. So a result that equals a port's hash proves its first reservations. */
+struct hash live_hash_of(const struct record_reservation *records, size_t count,
+	const struct proof *proof, const struct proof_cut *cuts,
+	size_t cut_count)
+{
+	struct hash hashes[TREE_WIDTH];
+	size_t last = TREE_WIDTH - 1, end = 0;
+	uint32_t shift;
+
+	if (cut_count > 0) {
+		shift = (uint32_t)cuts->shift;
+		last -= cuts->later_count;
+		memcpy(hashes + last + 1, cuts->later,
+			cuts->later_count * HASH_SIZE);
+	} else if (count == 0) {
+		return (struct hash){{0}};
+	} else if (count <= BUCKET_MAX ||
+		   records[0].start == records[count - 1].start) {
+		return list_bucket_hash(records, count, proof);
+	} else {
+		shift = live_shift((time_ms)records[0].start,
+			(time_ms)records[count - 1].start);
+	}
+
+	for (size_t digit = 0; digit < last; digit++) {
 		size_t first = end;
 
 		while (end < count &&
-			live_digit(&records[end].id, depth) == digit)
+			live_digit((time_ms)records[end].start, shift) == digit)
 			end++;
-		hashes[digit] = list_hash(
-			records + first, end - first, depth + 1, rekeys, port);
+		hashes[digit] = live_hash_of(
+			records + first, end - first, proof, NULL, 0);
 	}
-	CHECK(end == count);
+	hashes[last] = live_hash_of(records + end, count - end, proof,
+		cut_count > 0 ? cuts + 1 : NULL,
+		cut_count > 0 ? cut_count - 1 : 0);
 	return tree_node(hashes);
-}
-
-struct hash live_hash_of(const struct record_reservation *records, size_t count,
-	const struct record_rekeys *rekeys, uint64_t port)
-{
-	return list_hash(records, count, 0, rekeys, port);
 }

@@ -583,6 +583,20 @@ static void on_quote(
 			quote_answer_encode(bytes, sizeof(bytes), &answer)));
 }
 
+/* The proof covers all reservations. */
+static void on_first(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct first_proof first = {.covered = 0};
+	uint8_t bytes[FIRST_PROOF_BYTES_MAX];
+
+	(void)request;
+	CHECK(proof_decode(&first.proof, fake->proof) == ERR_OK);
+	fake_answer(fake, to, MESSAGE_FIRST_PROOF,
+		view_of(bytes,
+			first_proof_encode(bytes, sizeof(bytes), &first)));
+}
+
 static void on_tx(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
@@ -621,6 +635,7 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_POLICY_QUERY, .answer = on_policy},
 		{MESSAGE_QUOTE_QUERY, .answer = on_quote},
 		{MESSAGE_CERTIFICATE_QUERY, .answer = on_certificate},
+		{MESSAGE_FIRST_QUERY, .answer = on_first},
 		{MESSAGE_PROOF_QUERY, NULL, MESSAGE_PROOF, fake->proof},
 		{MESSAGE_EVIDENCE_QUERY, NULL, MESSAGE_EVIDENCE,
 			fake->evidence},

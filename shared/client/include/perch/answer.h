@@ -22,7 +22,7 @@ enum perch_status {
 /* Return the word of a status, such as "final". Never NULL. */
 const char *perch_status_name(enum perch_status status);
 
-enum { PERCH_REKEYS_MAX = 16 };
+enum { PERCH_REKEYS_MAX = 16, PERCH_CUTS_MAX = 21 };
 
 /* A list of the port's reservations is compared with this. While these bytes
  * stay the same, so do the reservations. */
@@ -43,12 +43,28 @@ struct perch_proof {
 	struct perch_hash hash, state_root;
 	struct perch_port port;
 	struct perch_live live;
+	/* After perch_prove_first: the proof covers so many reservations, and
+	 * `cuts` stands for the later ones. Both counts are 0 if it covers all.
+	 */
+	size_t covered, cuts_count;
+	struct perch_cut {
+		unsigned shift, later_count;
+		struct perch_hash later[3];
+	} cuts[PERCH_CUTS_MAX];
 };
 
-enum { PERCH_PROOF_MAX = 65536 };
+/* Like perch_prove_port, for the first `count` reservations by start, or a few
+ * more: refuse a proof that covers fewer, unless it covers all. `known`: NULL,
+ * or live.hash of a proof whose reservations you have. */
+struct perch;
+enum perch_err perch_prove_first(struct perch *client, const char *port,
+	uint16_t count, const struct perch_hash *known, uint64_t *request);
+
+enum { PERCH_PROOF_MAX = 131072 };
 /* Return PERCH_OK if the array has exactly the port's live reservations at the
- * proof's height. PERCH_ERR_ROOT: one is missing, added or changed.
- * PERCH_ERR_FULL: `count` is above PERCH_PROOF_MAX. */
+ * proof's height, or the `covered` first ones by start. PERCH_ERR_ROOT: one is
+ * missing, added or changed. PERCH_ERR_FULL: `count` is above PERCH_PROOF_MAX.
+ */
 enum perch_err perch_proof_check(const struct perch_proof *proof,
 	const struct perch_reservation *reservations, size_t count);
 

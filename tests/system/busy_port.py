@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""tests/system/busy_port.py -- a port is booked weeks ahead. Its controller and
+`inquire` read only the first reservations, and the controller of a quiet port
+takes none of these blocks.
+"""
+import os
+import sys
+import time
+
+sys.path.insert(0, sys.path[0] + "/../support")
+import pyclient  # noqa: E402
+import signer  # noqa: E402
+from cluster import Cluster, expect, main, until  # noqa: E402
+
+BOOKED, IN_TX, PADS = 1500, 30, "ABC"
+MINUTE = 60000
+ARRIVAL = 2
+SYNCED_S = 4  # a controller is current for so long
+
+
+def book(alice):
+    """Spread BOOKED reservations over 28 days."""
+    first = signer.now_ms() + 120 * MINUTE
+    step = 28 * 24 * 60 * MINUTE // BOOKED
+    for at in range(0, BOOKED, IN_TX):
+        tx = alice.identity.tx([("op_reserve", {
+            "port": "kansai", "pad": PADS[i % len(PADS)],
+            "start": first + i * step, "end": first + i * step + MINUTE // 2})
+            for i in range(at, at + IN_TX)])[2]
+        _, status = alice.link.ask("submit", chain=0, wait=2, tx=tx)
+        receipt = pyclient.unpack("receipt", status["receipt"])
+        expect(all(op["code"] == 0 for op in receipt["ops"]), receipt)
+
+
+def is_subscribed(c, name):
+    pid = c.pid(name)
+    port = ":%04X" % int(c.json["nodes"][0]["publish"].rsplit(":", 1)[1])
+    with open("/proc/%d/net/tcp" % pid) as file:
+        theirs = {"socket:[%s]" % row[9] for row in map(str.split, file)
+                  if row[2].endswith(port)}
+    return any(os.path.basename(os.path.realpath(fd.path)) in theirs
+               for fd in os.scandir("/proc/%d/fd" % pid))
+
+
+def lands(c, alice, port, aircraft):
+    landing = alice.reserve(port, "A", 1, 280, aircraft, ARRIVAL)
+    until(lambda: alice.request(landing, signer.now_ms()) == "granted", 10,
+          "a request of " + aircraft)
+    c.wait_rows(port, event="order", order="land", aircraft=aircraft)
+
+
+def check_first_proof(c, alice):
+    """A client that knows only the protocol's text verifies such a proof."""
+    evaluator = c.json["evaluator"]
+    link = pyclient.Link(alice.context, alice.identity, evaluator["request"],
+                         bytes.fromhex(evaluator["key"]))
+    _, first = link.ask("first_query", port="kansai", count=20, known=bytes(32))
+    _, page = link.ask("timetable_query", port="kansai", **{"from": 0})
+    link.close()
+
+    proof, records = first["proof"], page["reservations"]
+    expect(20 <= first["covered"] == len(records) < 40 and page["more"], first)
+    for some, is_right in ((records, True), (records[1:], False)):
+        live = pyclient.live_hash(proof, some, first["cuts"])
+        expect((live == proof["live"]) == is_right, "the hash of the first")
+
+
+def only_the_first_are_read():
+    with Cluster(nodes=1, controllers="sim") as c:
+        alice = signer.Signer(c, "alice")
+        until(lambda: c.log_rows("naha", event="synced", synced=True) and
+              is_subscribed(c, "naha"), 20, "naha follows the blocks")
+        book(alice)
+        until(lambda: not is_subscribed(c, "naha"), 20, "naha dozes")
+
+        for words in ((), ("--prove",)):
+            until(lambda: len(c.wallet("alice", "inquire", "kansai", "--all",
+                                       *words)["reservations"]) == BOOKED,
+                  20, "--all lists all")
+            row = c.wallet("alice", "inquire", "kansai", *words)
+            expect(row["more"] and 1000 <= len(row["reservations"]) < 1020,
+                   len(row["reservations"]))
+        check_first_proof(c, alice)
+
+        end = time.monotonic() + 2 * SYNCED_S
+        while time.monotonic() < end:
+            cancelled = alice.reserve("haneda", "A", 9000, 9060, "", 0)
+            alice.do("op_cancel", reservation=cancelled)
+            time.sleep(0.05)
+        until(lambda: not is_subscribed(c, "naha") and
+              c.log_rows("naha", event="synced")[-1]["synced"], 1,
+              "naha is current without blocks")
+
+        lands(c, alice, "naha", "JA01")
+        expect(is_subscribed(c, "naha"), "naha follows the blocks again")
+        lands(c, alice, "kansai", "JA02")
+        alice.close()
+
+
+if __name__ == "__main__":
+    main(only_the_first_are_read)
