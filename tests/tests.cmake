@@ -151,7 +151,7 @@ target_link_options(unit_bundles PRIVATE
 
 # Tests of multi-threaded code, for run/test.sh tsan.
 foreach(name bus bus_hostile bus_identity client_stream client_watch client_link
-	io finder proxy index index_hurt links log miner search store_real
+	draft io finder proxy index index_hurt links log miner search store_real
 	worker zap)
 	set_tests_properties(unit_${name} PROPERTIES LABELS "unit;threads")
 endforeach()

@@ -36,6 +36,8 @@ static const struct database_kind database_kind = {
 		    "blocks. " ARCHIVE_KEPT,
 	.if_refused = "it is made again from the blocks",
 	.if_dropped = "their blocks are executed again",
+	.open_tables_max = 32,
+	.buffer_bytes = 32 << 20,
 };
 
 struct archive {
@@ -44,6 +46,7 @@ struct archive {
 	struct draft *draft;
 	struct disk snapshots;
 	uint64_t sequence; /* number of the newest entry */
+	uint64_t highest;  /* no entry with a higher number was written */
 	uint64_t height;   /* height of the last archived block */
 };
 
@@ -198,6 +201,7 @@ enum err archive_open(struct archive **out, const char *directory, char *why)
 	snapshot_file_sweep(&archive->snapshots);
 	archive->draft = draft_new(archive->database);
 	archive->sequence = get_number(archive, "sequence");
+	archive->highest = archive->sequence;
 	archive->height = get_number(archive, "height");
 	*out = archive;
 	return ERR_OK;
@@ -270,6 +274,9 @@ void archive_put_transition(struct archive *archive, uint64_t sequence,
 	CHECK(size > 0);
 	archive_put(archive, entry_key(key, sequence), view_of(bytes, size));
 
+	if (archive->highest < sequence)
+		archive->highest = sequence;
+
 	list_keys(keys, &entry);
 	for (size_t i = 0; i < LISTS; i++)
 		archive_put(archive, view_of(keys[i], KEY_BYTES_MAX),
@@ -311,9 +318,35 @@ bool archive_is_due(const struct archive *archive)
 	return draft_bytes(archive->draft) >= ARCHIVE_DUE_BYTES;
 }
 
-void archive_commit(struct archive *archive)
+bool archive_is_newest(const struct archive *archive, uint64_t sequence)
+{
+	return sequence >= archive->highest;
+}
+
+static void put_end(struct archive *archive)
 {
 	put_number(archive, "sequence", archive->sequence);
 	put_number(archive, "height", archive->height);
+}
+
+void archive_commit(struct archive *archive)
+{
+	put_end(archive);
 	draft_commit(archive->draft);
+}
+
+void archive_begin_commit(struct archive *archive)
+{
+	put_end(archive);
+	draft_begin_commit(archive->draft);
+}
+
+bool archive_is_committing(const struct archive *archive)
+{
+	return draft_is_committing(archive->draft);
+}
+
+void archive_wait(struct archive *archive)
+{
+	draft_wait(archive->draft);
 }

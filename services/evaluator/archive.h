@@ -33,14 +33,20 @@ uint64_t archive_advance(
 /* Add a change of a reservation in this block to the history. */
 void archive_put_transition(struct archive *archive, uint64_t sequence,
 	const struct header *header, const struct transition *transition);
+/* True if the history has no entry with a higher number. */
+bool archive_is_newest(const struct archive *archive, uint64_t sequence);
 /* Remove an entry of the history. Return false if there is none. */
 bool archive_remove_transition(struct archive *archive, uint64_t sequence);
 /* True if so many changes wait that a commit should not wait for more. They
- * take memory, and no query is answered during their commit. */
-enum { ARCHIVE_DUE_BYTES = 16 << 20 };
+ * take memory. */
+enum { ARCHIVE_DUE_BYTES = 8 << 20 };
 bool archive_is_due(const struct archive *archive);
 /* Write all changes to disk before returning, all at once. */
 void archive_commit(struct archive *archive);
+/* The same in the background. Either waits for a commit that has begun. */
+void archive_begin_commit(struct archive *archive);
+bool archive_is_committing(const struct archive *archive);
+void archive_wait(struct archive *archive);
 /* Return the directory of the snapshots (stored.h). */
 const struct disk *archive_snapshots(const struct archive *archive);
 /* Find history entries after a sequence number, oldest first. `prefix` selects

@@ -126,8 +126,9 @@ void execute_restored(struct evaluator *evaluator, const struct replay *replay);
 void execute_follow(struct perch *client, const struct replay *replay);
 /* Wait for the signatures, so that an alarm comes soon. Every SAVE_BLOCKS
  * blocks, if the archive is due, and always if `last` is true, write the
- * history to disk. A restart continues from there. Nothing is
- * written after an alarm: the restart finds the invalid block again. */
+ * history to disk, in the background unless `last`. A restart continues from
+ * there. Nothing is written after an alarm: the restart finds the invalid block
+ * again. */
 void execute_save(struct evaluator *evaluator, bool last);
 
 /* ---- present.c: the newest state, while the archive lacks blocks ---- */

@@ -241,14 +241,20 @@ void execute_save(struct evaluator *evaluator, bool last)
 	bool is_due = last || since >= SAVE_BLOCKS ||
 		      archive_is_due(evaluator->archive);
 
-	if (!signatures_wait(evaluator))
+	if (!signatures_wait(evaluator) ||
+		(!is_due && archive_is_committing(evaluator->archive)))
 		return;
+
+	/* saver_finish deletes a snapshot that the last commit has replaced. */
+	archive_wait(evaluator->archive);
 	is_due = is_due && since > 0;
 	if (is_due)
 		saver_begin_if_due(&evaluator->saver);
 	(void)saver_step(&evaluator->saver); /* enough for a small state */
 	if (!saver_finish(&evaluator->saver) && !is_due)
 		return;
-	archive_commit(evaluator->archive);
+	archive_begin_commit(evaluator->archive);
+	if (last)
+		archive_wait(evaluator->archive);
 	evaluator->saved_height = height;
 }

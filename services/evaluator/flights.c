@@ -195,9 +195,13 @@ static void put_place(struct archive *archive, enum flight_list list,
 	if (flights_subject(list, record).size == 0)
 		return;
 	struct view key = place_key(bytes, list, record);
-	struct view old = archive_get(archive, key);
-	if (old.size == sizeof(number) && big_get64(old.data) > sequence)
-		return;
+	if (!archive_is_newest(archive, sequence)) {
+		struct view old = archive_get(archive, key);
+
+		if (old.size == sizeof(number) &&
+			big_get64(old.data) > sequence)
+			return;
+	}
 
 	big_put64(number, sequence);
 	archive_put(archive, key, view_of(number, sizeof(number)));

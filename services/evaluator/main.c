@@ -15,7 +15,7 @@
 #include "service/options.h"
 #include "service/process.h"
 
-enum { SAVE_MS = 1000, SIGNATURES_MS = 5, ALARM_CODE = 1 };
+enum { SAVE_MS = 1000, BEHIND_MS = 5, ALARM_CODE = 1 };
 
 static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file, which defines the network", NULL,
@@ -188,25 +188,36 @@ static void on_event(
 		log_members(perch_network_of(evaluator->client));
 }
 
-/* Take one step of the archive's work, or wait for one. */
+/* Commit the archive, unless that would wait for the last commit. */
+static void save(struct evaluator *evaluator)
+{
+	if (!archive_is_committing(evaluator->archive))
+		execute_save(evaluator, false);
+}
+
+/* Take one step of the archive's work, or wait for one. While the disk or the
+ * signatures are behind, execute no block, and answer queries. */
 static void follow(struct evaluator *evaluator, time_ms wait_ms)
 {
+	bool is_full = archive_is_due(evaluator->archive) &&
+		       archive_is_committing(evaluator->archive);
+	bool has_query;
 	bool is_saving = saver_step(&evaluator->saver);
 	struct perch_event event;
 
 	if (evaluator->marking.is_needed) {
 		gaps_mark(evaluator);
 		bus_wait(evaluator->bus, NULL, NULL, 0, -1, NULL, 0);
-	} else if (signatures_are_behind(evaluator)) {
-		bus_wait(
-			evaluator->bus, NULL, NULL, 0, -1, NULL, SIGNATURES_MS);
+	} else if (signatures_are_behind(evaluator) || is_full) {
+		bus_wait(evaluator->bus, &evaluator->server.socket, &has_query,
+			1, -1, NULL, is_saving ? 0 : BEHIND_MS);
 	} else if (perch_next(evaluator->client, &event,
 			   present_wait(evaluator, is_saving ? 0 : wait_ms))) {
 		on_event(evaluator, &event);
 	}
 
 	if (archive_is_due(evaluator->archive))
-		execute_save(evaluator, false);
+		save(evaluator);
 }
 
 static int run(struct evaluator *evaluator, int signal_fd)
@@ -231,7 +242,7 @@ static int run(struct evaluator *evaluator, int signal_fd)
 		time_ms now = clock_monotonic();
 		if (now >= evaluator->save_at) {
 			server_log_refused(evaluator->bus);
-			execute_save(evaluator, false);
+			save(evaluator);
 			if (evaluator->is_stalled &&
 				!evaluator->present.is_needed)
 				present_open(evaluator);

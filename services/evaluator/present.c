@@ -36,7 +36,7 @@ static uint64_t height_of(const struct replay *replay)
 static void set_newest(struct evaluator *evaluator, struct replay *newest)
 {
 	evaluator->newest = newest;
-	evaluator->parties = (struct parties){0};
+	parties_free(&evaluator->parties);
 }
 
 void present_close(struct evaluator *evaluator)

@@ -215,6 +215,9 @@ static void make_options(struct database *database)
 	if (database->kind->open_tables_max > 0)
 		leveldb_options_set_max_open_files(database->options,
 			database->kind->open_tables_max + OTHER_FILES);
+	if (database->kind->buffer_bytes > 0)
+		leveldb_options_set_write_buffer_size(
+			database->options, database->kind->buffer_bytes);
 	database->read = leveldb_readoptions_create();
 	leveldb_readoptions_set_verify_checksums(database->read, 1);
 	database->sync = leveldb_writeoptions_create();

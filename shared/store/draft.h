@@ -25,6 +25,12 @@ void draft_remove(struct draft *draft, struct view key);
 size_t draft_bytes(const struct draft *draft);
 /* Make all changes durable at once. This includes draft_release. */
 void draft_commit(struct draft *draft);
+/* The same in a thread of its own, after draft_wait. Reads and changes go on
+ * meanwhile. */
+void draft_begin_commit(struct draft *draft);
+bool draft_is_committing(const struct draft *draft);
+/* Wait until that commit is durable. This includes draft_release. */
+void draft_wait(struct draft *draft);
 
 /* Return a record's value, which is empty if there is none. It is valid until
  * the next change of this record, or draft_release. */

@@ -64,6 +64,9 @@ TEST(reads_see_changes_and_a_restart_sees_commits)
 			draft_free(&draft);
 			draft = draft_new(database);
 			memcpy(values, committed, KEYS);
+		} else if (choice < 507) {
+			draft_begin_commit(draft);
+			memcpy(committed, values, KEYS);
 		} else if (choice < 520) {
 			draft_release(draft);
 		} else {
