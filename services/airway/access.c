@@ -11,8 +11,6 @@
 #include "identity.h"
 #include "ledger.h"
 
-_Static_assert(COMPANIES_MAX <= 64, "company.may_rescind has a bit for each");
-
 /* ---- users ---- */
 
 static struct company *company_named(struct airway *airway, const char *id)
@@ -51,12 +49,6 @@ const char *access_add_user(struct airway *airway, char *word)
 
 /* ---- rescind ---- */
 
-static uint64_t bit_of(
-	const struct airway *airway, const struct company *company)
-{
-	return UINT64_C(1) << (company - airway->companies);
-}
-
 const char *access_add_rescind(struct airway *airway, char *word)
 {
 	const struct company *company =
@@ -66,7 +58,7 @@ const char *access_add_rescind(struct airway *airway, char *word)
 	if (company == NULL || by == NULL)
 		return "use the form COMPANY=AIRWAY_OPERATOR, with two IDs of "
 		       "--company";
-	by->may_rescind |= bit_of(airway, company);
+	by->may_rescind = by->rescinds[company - airway->companies] = true;
 	return NULL;
 }
 
@@ -74,8 +66,8 @@ bool access_act_for(struct api_call *call, struct company *company)
 {
 	if (company == call->company)
 		return true;
-	if (company == NULL || (call->company->may_rescind &
-				       bit_of(call->airway, company)) == 0)
+	if (company == NULL ||
+		!call->company->rescinds[company - call->airway->companies])
 		return false;
 
 	if (!key_is_in_force(call->airway, &call->company->pair.key)) {
@@ -99,7 +91,7 @@ bool access_act_for(struct api_call *call, struct company *company)
  */
 static bool act_for_holder(struct api_call *call)
 {
-	if (call->company->may_rescind == 0)
+	if (!call->company->may_rescind)
 		return true;
 	if (!call_read_id(call) || !ledger_is_fresh(call))
 		return false;

@@ -20,7 +20,7 @@
 #include "scheduler.h"
 
 enum {
-	COMPANIES_MAX = 64,
+	COMPANIES_MAX = 250, /* libperch has room for all their requests */
 	CONTROLLER_KEYS_MAX = 64,
 	ALIASES_MAX = 1024,
 	USERS_MAX = 4096,
@@ -33,8 +33,11 @@ enum {
 struct company {
 	const char *id; /* operator_id; NULL: the readers of open data */
 	struct keypair pair;
-	uint64_t may_rescind; /* bit n: company n lets it withdraw flights */
-	size_t unread_bytes;  /* answers that it has not taken yet */
+	bool may_rescind; /* some company lets it withdraw flights: */
+	bool rescinds[COMPANIES_MAX];
+	/* Its last list, if that has a next page (list.c); or NULL. */
+	struct open_list *list;
+	size_t unread_bytes; /* answers that it has not taken yet */
 };
 
 /* A token's operator_id that stands for a company. */

@@ -74,20 +74,24 @@ bool fleet_was_asked(const struct api_call *call, struct view serial,
 
 /* The table `loans` has the aircraft that the companies have hired at this
  * height. It follows the blocks, or else is built anew from the state. */
-static uint64_t loans_height = UINT64_MAX, loans_enrolled;
+static uint64_t loans_height = UINT64_MAX;
+static bool is_enrolled[COMPANIES_MAX];
 
-/* Return a bit for each company whose key is on the ledger. A key that replaces
- * another one takes over its loans. */
-static uint64_t find_enrolled(const struct airway *airway)
+/* Note which companies have their keys on the ledger, and return true if that
+ * has changed. A key that replaces another one takes over its loans. */
+static bool note_enrolled(const struct airway *airway)
 {
 	struct record_party party;
-	uint64_t bits = 0;
+	bool has_changed = false;
 
-	for (size_t i = 0; i < airway->company_count; i++)
-		bits |= (uint64_t)state_party(ledger_state(airway),
-				&airway->companies[i].pair.key, &party)
-			<< i;
-	return bits;
+	for (size_t i = 0; i < airway->company_count; i++) {
+		bool was_enrolled = is_enrolled[i];
+
+		is_enrolled[i] = state_party(ledger_state(airway),
+			&airway->companies[i].pair.key, &party);
+		has_changed |= is_enrolled[i] != was_enrolled;
+	}
+	return has_changed;
 }
 
 /* Return the company that has hired an aircraft, or NULL. */
@@ -145,15 +149,15 @@ static void index_loans(const struct airway *airway)
 					airway, record.loans[k].aircraft);
 		}
 	}
-	loans_enrolled = find_enrolled(airway);
+	(void)note_enrolled(airway);
 	loans_height = is_whole ? state_height(state) : UINT64_MAX;
 }
 
 void fleet_follow(const struct airway *airway, const struct perch_block *block)
 {
 	static struct block_reader reader; /* too large for the stack */
-	bool is_whole = loans_height == block->height - 1 &&
-			loans_enrolled == find_enrolled(airway);
+	bool is_whole =
+		loans_height == block->height - 1 && !note_enrolled(airway);
 	struct perch_outcome outcome;
 	struct perch_op op;
 

@@ -383,6 +383,10 @@ static enum MHD_Result queue(struct api_call *call)
 }
 
 /* Return the account that pays for a call whose headers are checked. */
+_Static_assert(
+	SCHEDULER_UNKNOWN + 2 + COMPANIES_MAX <= (int)SCHEDULER_ACCOUNTS_MAX,
+	"each has an account");
+
 static size_t account_of(const struct api_call *call)
 {
 	const struct airway *airway = call->airway;

@@ -5,13 +5,19 @@
  * It copies them into a temporary database, whose index sorts them, and then
  * writes the answer from there. Blocks arrive meanwhile: a long list has each
  * row that exists from its start to its end, and has it once.
+ *
+ * A company keeps the copy of its last list for a while. If it asks for the
+ * next page, the answer goes on there. So all pages together read each row
+ * once, and agree with each other.
  */
 #include "list.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/check.h"
+#include "clock/clock.h"
 #include "service/log.h"
 #include "call.h"
 #include "db.h"
@@ -22,7 +28,9 @@ enum {
 	/* A list reads so many rows at most. That takes some seconds, and is
 	 * enough for the pads of all ports. */
 	READ_ROWS_MAX = 300000,
-	STEP_ROWS = 64, /* take about half a millisecond */
+	STEP_ROWS = 64,      /* take about half a millisecond */
+	KEPT_MS = 10000,     /* how long a copy waits for the next page */
+	KEPT_AGE_MS = 60000, /* the greatest age of its rows */
 	SQL_MAX = 8192,
 };
 
@@ -38,6 +46,8 @@ struct open_list {
 	sqlite3_stmt *insert, *sorted;
 	int64_t position, first, end; /* the answer has the rows [first, end) */
 	sqlite3_str *answer;
+	char *question; /* the call's parameters, less its page */
+	time_ms opened_at, answered_at; /* monotonic */
 };
 
 static const struct field paging[] = {
@@ -120,18 +130,62 @@ static void fail(struct api_call *call, int code)
 	call_fail(call);
 }
 
+static char *question_of(const struct api_call *call)
+{
+	cJSON *values = cJSON_Duplicate(call->values, true);
+
+	cJSON_DeleteItemFromObjectCaseSensitive(values, "page");
+	cJSON_DeleteItemFromObjectCaseSensitive(values, "now");
+	char *text = cJSON_PrintUnformatted(values);
+	CHECK(text != NULL);
+	cJSON_Delete(values);
+	return text;
+}
+
+static void begin_answer(struct api_call *call, struct open_list *list)
+{
+	call->list = list;
+	call->ticket.is_local = true;
+	list->page = field_integer(call->values, "page", 0);
+	list->answer = sqlite3_str_new(NULL);
+	sqlite3_str_appendall(list->answer, "{\"data\":[");
+}
+
+/* Go on with the company's last list. False: the call is not for its next page.
+ */
+static bool reopen_list(struct api_call *call, const struct listing *listing)
+{
+	struct open_list *list = call->company->list;
+
+	if (list == NULL || list->listing != listing ||
+		field_integer(call->values, "page", 0) != list->page + 1)
+		return false;
+
+	char *question = question_of(call);
+	bool is_same = strcmp(question, list->question) == 0;
+	cJSON_free(question);
+	if (!is_same)
+		return false;
+
+	call->company->list = NULL;
+	sqlite3_free(sqlite3_str_finish(list->answer));
+	begin_answer(call, list);
+	list->position = list->first = list->end;
+	list->end += list->per_page;
+	return true;
+}
+
 static void open_list(struct api_call *call, const struct listing *listing)
 {
-	struct open_list *list = call->list = calloc(1, sizeof(*list));
+	struct open_list *list = calloc(1, sizeof(*list));
 	char sql[SQL_MAX];
 
 	CHECK(list != NULL);
-	call->ticket.is_local = true;
+	begin_answer(call, list);
 	list->listing = listing;
-	list->page = field_integer(call->values, "page", 0);
 	list->per_page = field_integer(call->values, "perPage", 0);
-	list->answer = sqlite3_str_new(NULL);
-	sqlite3_str_appendall(list->answer, "{\"data\":[");
+	list->question = question_of(call);
+	list->opened_at = clock_monotonic();
 
 	int size = snprintf(sql, SQL_MAX, "SELECT %s, * FROM (%s)",
 		listing->filter == NULL ? "1" : listing->filter, listing->rows);
@@ -148,9 +202,9 @@ static void open_list(struct api_call *call, const struct listing *listing)
 		fail(call, code);
 }
 
-void list_close(struct api_call *call)
+static void list_free(struct open_list **freed)
 {
-	struct open_list *list = call->list;
+	struct open_list *list = *freed;
 	if (list == NULL)
 		return;
 
@@ -159,8 +213,26 @@ void list_close(struct api_call *call)
 	sqlite3_finalize(list->sorted);
 	sqlite3_close(list->copy);
 	sqlite3_free(sqlite3_str_finish(list->answer));
+	cJSON_free(list->question);
 	free(list);
-	call->list = NULL;
+	*freed = NULL;
+}
+
+void list_close(struct api_call *call)
+{
+	list_free(&call->list);
+}
+
+void lists_expire(struct airway *airway, time_ms now)
+{
+	for (size_t i = 0; i < airway->company_count; i++) {
+		struct open_list **list = &airway->companies[i].list;
+
+		if (*list != NULL &&
+			(now - (*list)->answered_at > KEPT_MS ||
+				now - (*list)->opened_at > KEPT_AGE_MS))
+			list_free(list);
+	}
 }
 
 /* ---- the turns: these return SQLITE_ROW while work is left ---- */
@@ -257,6 +329,13 @@ static void answer(struct api_call *call, struct open_list *list)
 
 	CHECK(sqlite3_str_errcode(list->answer) == SQLITE_OK);
 	call_answer_text(call, sqlite3_str_value(list->answer));
+
+	if (list->page > 0 && list->end < list->total) {
+		list_free(&call->company->list);
+		list->answered_at = clock_monotonic();
+		call->company->list = list;
+		call->list = NULL;
+	}
 }
 
 void list_go_on(struct api_call *call)
@@ -302,7 +381,8 @@ void list_serve(struct api_call *call, const struct listing *listing)
 
 	if (!ledger_is_fresh(call))
 		return;
-	open_list(call, listing);
+	if (!reopen_list(call, listing))
+		open_list(call, listing);
 	if (call->status == 0)
 		list_go_on(call);
 }

@@ -24,5 +24,8 @@ struct listing {
 void list_serve(struct api_call *call, const struct listing *listing);
 void list_go_on(struct api_call *call);
 void list_close(struct api_call *call);
+/* Free the lists whose next page was not asked for in time. Call this once a
+ * second, and with INT64_MAX at the end. */
+void lists_expire(struct airway *airway, time_ms now);
 
 #endif

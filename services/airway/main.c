@@ -22,6 +22,7 @@
 #include "environment.h"
 #include "http.h"
 #include "identity.h"
+#include "list.h"
 
 enum {
 	TICK_MS = 1000,
@@ -148,7 +149,7 @@ static const char *add_company(char *word)
 		return "use the form OPERATOR_ID=alice.key, with an id without "
 		       "spaces";
 	if (airway.company_count == COMPANIES_MAX)
-		return "one service has 64 companies at most; start another "
+		return "one service has 250 companies at most; start another "
 		       "one";
 
 	struct company *company = &airway.companies[airway.company_count];
@@ -355,6 +356,7 @@ static void tick(void)
 	monitor_tick(&airway.monitor);
 	identity_tick(&airway);
 	tokens_refresh(&airway.tokens);
+	lists_expire(&airway, clock_monotonic());
 	db_sync();
 	if (airway.was_fresh)
 		db_purge(clock_wall());
@@ -429,6 +431,7 @@ int main(int argc, char **argv)
 
 	log_info("airway", "stopping");
 	http_close(&airway);
+	lists_expire(&airway, INT64_MAX);
 	db_close();
 	if (airway.broker != NULL)
 		broker_close(&airway.broker);

@@ -21,7 +21,7 @@
 #include <stdint.h>
 
 enum {
-	SCHEDULER_ACCOUNTS_MAX = 128,
+	SCHEDULER_ACCOUNTS_MAX = 256,
 	SCHEDULER_UNKNOWN =
 		0, /* the account of all calls that are not admitted */
 	SCHEDULER_SHARE = 4, /* a company gets one part in so many */

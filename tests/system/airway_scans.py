@@ -92,6 +92,27 @@ def each_filter_has_an_index(_, service):
     expect(page["total"] == len(PADS) * ON_PAD + ENDED + 1, page["total"])
 
 
+def the_next_page_goes_on(_, service):
+    """It comes from the rows of the page before it. Any other page is new."""
+    bob = Caller(service, "bob")
+
+    def page(number, pad="big.D"):
+        got = bob.ok("GET", "/reserve/list", dronePortId=pad, page=number,
+                     perPage=7)
+        return got["total"], [row["reservationTimeFrom"] for row in got["data"]]
+
+    def starts(number):
+        return [at(5 * i) for i in range(7 * number - 7, 7 * number)]
+
+    expect(page(1) == (ON_PAD, starts(1)), "the first page")
+    [made] = bob.book(element("big.D", 22000))
+    for number in (2, 3):
+        expect(page(number) == (ON_PAD, starts(number)), number)
+    expect(page(3) == (ON_PAD + 1, starts(3)), "the same page again")
+    expect(page(4, "big.E") == (ON_PAD, starts(4)), "another list")
+    bob.cancel(made)
+
+
 def is_answered(caller):
     return bool(select.select([caller.link.sock], [], [], 0)[0])
 
@@ -213,6 +234,7 @@ def old_notes_go(_, service):
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
         main(a_flight_in_two_calls, each_filter_has_an_index,
+             the_next_page_goes_on,
              a_long_list_lets_others_pass, a_list_outlives_its_rows,
              a_group_stays_small, many_reservations_of_aircraft, old_notes_go,
              arguments=[cluster, prepare(cluster)])
