@@ -1,16 +1,18 @@
 #!/usr/bin/env python3
-"""tests/system/web_country.py -- perch-web and its page on a ledger with
-more ports than a genesis can name.
+"""tests/system/web_country.py -- perch-web, its page and the observer on a
+ledger with more ports than a genesis can name.
 """
 import contextlib
 import http.client
 import json
+import os
 import re
+import subprocess
 import sys
 import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import Cluster, expect, main, until  # noqa: E402
+from cluster import BIN, Cluster, expect, main, until  # noqa: E402
 from country import OF_GENESIS, PORTS, register  # noqa: E402
 from pyclient import now_ms  # noqa: E402
 from signer import Signer  # noqa: E402
@@ -165,6 +167,29 @@ def a_brief_stream_is_bounded(c, web):
     expect([block["height"] for block in newest] == [last - 1, last], len(newest))
 
 
+def the_observer_counts_a_new_operator(c):
+    c.wallet("authority", "register", "operator", "--name", "newcomer",
+             "--party", c.new_wallet("newcomer"))
+    c.wallet("newcomer", "reserve", "--port", "town7", "--from", "+3h")
+
+    terminal, other = os.openpty()
+    os.set_blocking(terminal, False)
+    shown = bytearray()
+
+    def has_total():
+        with contextlib.suppress(BlockingIOError):
+            shown.extend(os.read(terminal, 1 << 20))
+        return b"  newcomer 1" in shown
+
+    with subprocess.Popen(
+            [os.path.join(BIN, "perch-observer"), "--genesis", c.json["genesis"]],
+            stdin=other, stdout=other, env={**os.environ, "TERM": "xterm"}) as view:
+        try:
+            until(has_total, 60, "the terminal shows the operator's total")
+        finally:
+            view.kill()
+
+
 def api():
     with served() as (c, web):
         ports_come_in_parts(web)
@@ -172,6 +197,7 @@ def api():
         places_select_ports(web)
         changes_have_their_ports(c, web)
         a_brief_stream_is_bounded(c, web)
+        the_observer_counts_a_new_operator(c)
 
 
 # ---- the page ----
