@@ -95,16 +95,21 @@ static void request_overdue(
 
 /* Requests that are due. Joined transactions are sent again together, so that
  * the next node, too, verifies and charges their signature once. */
+enum { DUE_GROUPS_MAX = 64 };
 struct due_requests {
 	size_t count;
-	struct request *requests[JOINED_MAX];
+	struct due_group {
+		size_t count;
+		struct request *requests[JOINED_MAX];
+	} groups[DUE_GROUPS_MAX];
 };
 
 static void send_due(
 	struct perch *client, struct due_requests *due, time_ms now)
 {
-	if (due->count > 0)
-		conns_send_together(client, due->requests, due->count, now);
+	for (size_t i = 0; i < due->count; i++)
+		conns_send_together(client, due->groups[i].requests,
+			due->groups[i].count, now);
 	due->count = 0;
 }
 
@@ -114,12 +119,23 @@ static bool is_joined(const struct request *a, const struct request *b)
 	       !a->checking && !b->checking;
 }
 
+/* The requests of several wallets' groups lie mixed in the table. */
 static void add_due(struct perch *client, struct due_requests *due,
 	struct request *request, time_ms now)
 {
-	if (due->count > 0 && !is_joined(due->requests[0], request))
+	for (size_t i = 0; i < due->count; i++) {
+		struct due_group *group = &due->groups[i];
+
+		if (is_joined(group->requests[0], request)) {
+			group->requests[group->count++] = request;
+			return;
+		}
+	}
+
+	if (due->count == DUE_GROUPS_MAX)
 		send_due(client, due, now);
-	due->requests[due->count++] = request;
+	due->groups[due->count].count = 1;
+	due->groups[due->count++].requests[0] = request;
 }
 
 static bool request_tick(struct perch *client, struct request *request,

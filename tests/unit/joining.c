@@ -347,6 +347,25 @@ TEST(a_group_moves_to_the_next_node_together)
 	assert_int_equal(last_group(), 4);
 }
 
+TEST(mixed_groups_move_together)
+{
+	struct keypair pairs[2] = {fake_pair(71), fake_pair(72)};
+	uint64_t request;
+
+	start_quiet();
+	net.nodes[0].mute = true;
+	for (unsigned i = 0; i < 8; i++) {
+		fake_network_tx(&tx);
+		assert_int_equal(perch_submit_as(net.client, &pairs[i % 2], &tx,
+					 PERCH_FINAL, &request),
+			PERCH_OK);
+	}
+	perch_flush(net.client);
+	stopped_at += 2 * net.config.patience_ms;
+	take_granted(8);
+	assert_int_equal(net.nodes[1].request_counts[MESSAGE_BUNDLE], 2);
+}
+
 /* The first answer of a bundle or of a shared block shows the lie. Then none of
  * the others is believed. */
 TEST(a_lie_about_a_group_is_found)
