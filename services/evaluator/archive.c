@@ -67,6 +67,11 @@ struct view archive_get(const struct archive *archive, struct view key)
 	return draft_get(archive->draft, key);
 }
 
+bool archive_is_changed(const struct archive *archive, struct view key)
+{
+	return draft_is_changed(archive->draft, key);
+}
+
 struct view archive_next_key(const struct archive *archive, struct view from)
 {
 	return draft_next_key(archive->draft, from);

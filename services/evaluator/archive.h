@@ -69,6 +69,8 @@ struct view archive_get(const struct archive *archive, struct view key);
 struct view archive_next_key(const struct archive *archive, struct view from);
 void archive_put(struct archive *archive, struct view key, struct view value);
 void archive_remove(struct archive *archive, struct view key);
+/* True if an entry was written since the last commit. This reads no disk. */
+bool archive_is_changed(const struct archive *archive, struct view key);
 /* Free the memory of all that was read. Like a write, this ends all results. */
 void archive_release(const struct archive *archive);
 

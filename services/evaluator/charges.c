@@ -154,25 +154,31 @@ static void inherit_tx(const struct archive *archive, const struct due *due,
 	}
 }
 
-/* Store a line. A backup can bring an old block after newer ones, and that adds
- * only its transaction. */
+/* Store a line. `agreed`: the operator's own transaction that has caused it, or
+ * NULL. A backup can bring an old block after newer ones, and that adds only
+ * its transaction. */
 static void add_line(struct archive *archive, const struct state *state,
-	const struct due *due, const struct tx *tx)
+	const struct due *due, const struct id *agreed)
 {
 	uint8_t key[CHARGE_KEY_BYTES], bytes[8 + CHARGE_BYTES_MAX];
 	struct view name = line_key(key, due, due->window, due->kind);
 	uint64_t height = state_height(state);
 	struct charge charge;
-	uint64_t changed = read_line(archive, name, &charge);
+
+	/* The disk has no line of a reservation that the newest block has made.
+	 */
+	bool is_new = due->height == height &&
+		      height == archive_height(archive) &&
+		      !archive_is_changed(archive, name);
+	uint64_t changed = is_new ? 0 : read_line(archive, name, &charge);
 
 	if (changed == 0)
 		charge = new_charge(state, due);
-	bool is_agreement = tx != NULL && due->reason == DUE_OPEN &&
-			    key_equal(&tx->wallet, &due->operator_key);
+	bool is_agreement = agreed != NULL;
 	if (is_agreement &&
 		(charge.height == 0 ||
 			(changed <= height && charge.price != due->amount))) {
-		charge.tx = tx->id;
+		charge.tx = *agreed;
 		charge.height = height;
 	}
 	if (charge.height == 0 && !is_agreement)
@@ -191,14 +197,18 @@ static void add_line(struct archive *archive, const struct state *state,
 void charges_add_lines(struct archive *archive, const struct state *state,
 	const struct transitions *transitions, const struct view *txs)
 {
-	struct tx_view tx;
-
 	for (size_t i = 0; i < transitions->due_count; i++) {
 		const struct due *due = &transitions->dues[i];
-		bool has_tx = due->cause != 0 && due->reason == DUE_OPEN &&
-			      tx_open(&tx, txs[due->tx_index]) == ERR_OK;
+		bool has_tx = due->cause != 0 && due->reason == DUE_OPEN;
+		struct key wallet;
+		struct id id;
 
-		add_line(archive, state, due, has_tx ? &tx.body : NULL);
+		if (has_tx)
+			tx_read_id(&wallet, &id, txs[due->tx_index]);
+		add_line(archive, state, due,
+			has_tx && key_equal(&wallet, &due->operator_key)
+				? &id
+				: NULL);
 	}
 
 	if (transitions->dues_lost > 0)

@@ -138,12 +138,20 @@ struct flight_step flights_step(
 /* Find the report by which a transaction has caused a change. A report also
  * changes the other half of a flight, but its time is not that half's. */
 static void find_report(struct flight_step *step, const struct state *state,
-	const struct transition *transition, const struct tx *tx,
-	struct view receipt_bytes)
+	const struct transition *transition, const struct block *body)
 {
+	struct tx_view opened;
+	const struct tx *tx = &opened.body;
 	struct receipt receipt;
 
-	CHECK(receipt_decode(&receipt, receipt_bytes) == ERR_OK);
+	if (transition->cause != OP_DEPARTED &&
+		transition->cause != OP_LANDED &&
+		transition->cause != OP_VACATED)
+		return;
+	CHECK(tx_open(&opened, body->txs[transition->tx_index]) == ERR_OK &&
+		receipt_decode(&receipt,
+			body->receipts[transition->tx_index]) == ERR_OK);
+
 	for (size_t i = 0; i < receipt.ops_count; i++) {
 		struct op_landed report;
 		struct detail_fact fact;
@@ -216,17 +224,16 @@ void flights_add_transition(struct archive *archive, const struct state *state,
 		.offset = offset_at(state, record->port, record->start),
 		.is_mark = body == NULL,
 	};
-	struct tx_view tx;
+	struct key signer;
+	struct id tx;
 
 	find_names(&step, state, record);
 	if (body != NULL && transition->cause != 0) {
-		CHECK(transition->tx_index < body->txs_count &&
-			tx_open(&tx, body->txs[transition->tx_index]) ==
-				ERR_OK);
-		step.tx = view_of(&tx.body.id, ID_SIZE);
-		step.signer = view_of(&tx.body.wallet, KEY_SIZE);
-		find_report(&step, state, transition, &tx.body,
-			body->receipts[transition->tx_index]);
+		CHECK(transition->tx_index < body->txs_count);
+		tx_read_id(&signer, &tx, body->txs[transition->tx_index]);
+		step.tx = view_of(&tx, ID_SIZE);
+		step.signer = view_of(&signer, KEY_SIZE);
+		find_report(&step, state, transition, body);
 	}
 
 	put_step(archive, sequence, &step);

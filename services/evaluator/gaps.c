@@ -290,7 +290,7 @@ void gaps_mark(struct evaluator *evaluator)
 
 	archive_release(evaluator->archive);
 	if (archive_is_due(evaluator->archive))
-		archive_commit(evaluator->archive);
+		archive_begin_commit(evaluator->archive);
 }
 
 bool archive_is_ready(const struct evaluator *evaluator)

@@ -205,7 +205,7 @@ static void follow(struct evaluator *evaluator, time_ms wait_ms)
 	bool is_saving = saver_step(&evaluator->saver);
 	struct perch_event event;
 
-	if (evaluator->marking.is_needed) {
+	if (evaluator->marking.is_needed && !is_full) {
 		gaps_mark(evaluator);
 		bus_wait(evaluator->bus, NULL, NULL, 0, -1, NULL, 0);
 	} else if (signatures_are_behind(evaluator) || is_full) {

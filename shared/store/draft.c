@@ -180,6 +180,13 @@ struct view draft_get(struct draft *draft, struct view key)
 	return view_of(item->value, size);
 }
 
+bool draft_is_changed(struct draft *draft, struct view key)
+{
+	struct item **links[LEVELS];
+
+	return find(&draft->changes, key, links) != NULL;
+}
+
 static bool is_below(const struct database_cursor *cursor, struct view key)
 {
 	return cursor->key.size > 0 && compare(cursor->key, key) < 0;

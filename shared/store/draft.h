@@ -35,6 +35,8 @@ void draft_wait(struct draft *draft);
 /* Return a record's value, which is empty if there is none. It is valid until
  * the next change of this record, or draft_release. */
 struct view draft_get(struct draft *draft, struct view key);
+/* True if a record was changed since the last commit began. */
+bool draft_is_changed(struct draft *draft, struct view key);
 /* Return the first key that is not below `from`, or an empty one. It is valid
  * until the next call of this function, or draft_release. */
 struct view draft_next_key(struct draft *draft, struct view from);

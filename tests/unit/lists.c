@@ -251,7 +251,7 @@ static void copy_for(uint32_t client, uint8_t key)
 
 	assert_true(state_port_find(
 		scene.evaluator.newest->state, view_text("port_7"), &port));
-	timetable_copy(&scene.evaluator, &query, port, 0);
+	timetable_copy(&scene.evaluator, &query, port, 0, SIZE_MAX);
 }
 
 /* The copies for one key fill the memory. Other keys keep theirs. */
@@ -266,11 +266,11 @@ TEST(a_greedy_client)
 	for (uint32_t client = 2; client < GREEDY; client++)
 		copy_for(client, 3);
 	for (int i = 2; i < GREEDY; i++)
-		kept += scene.evaluator.copies[i] != NULL;
+		kept += scene.evaluator.copies.of_client[i] != NULL;
 	assert_in_range(kept, 8, GREEDY - 10);
-	assert_non_null(scene.evaluator.copies[0]);
-	assert_non_null(scene.evaluator.copies[1]);
-	assert_non_null(scene.evaluator.copies[GREEDY - 1]);
+	assert_non_null(scene.evaluator.copies.of_client[0]);
+	assert_non_null(scene.evaluator.copies.of_client[1]);
+	assert_non_null(scene.evaluator.copies.of_client[GREEDY - 1]);
 }
 
 /* Archive a reservation that is made in this block, always with the same id. */
