@@ -145,6 +145,8 @@ static int write_and_submit(struct wallet *wallet)
 					      : wallet_close(wallet, code);
 	if (wallet->client == NULL)
 		wallet_open(wallet, NEED_NODES | NEED_KEY);
+	if (wallet->command->submit != NULL)
+		return wallet->command->submit(wallet, &tx);
 	return wallet->command->has_price ? quotes_submit(wallet, &tx)
 					  : wallet_submit(wallet, &tx);
 }

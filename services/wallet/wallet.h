@@ -70,6 +70,9 @@ struct command {
 	/* True: one granted operation is enough. (Cancelling one half of a pair
 	 * cancels both, so cancelling the other half is refused.) */
 	bool one_is_enough;
+	/* Sends the transaction and prints its result, or is NULL for
+	 * wallet_submit. */
+	int (*submit)(struct wallet *wallet, struct perch_tx *tx);
 	bool has_price; /* `write_tx` books or changes: see quote.h */
 	/* Most commands have `write_tx`, which writes the operations of a
 	 * transaction. If it returns EXIT_GRANTED, the transaction is sent. The

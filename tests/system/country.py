@@ -9,7 +9,7 @@ from nacl.signing import SigningKey
 sys.path.insert(0, sys.path[0] + "/../support")
 from airways import Caller, Service, at, element  # noqa: E402
 from cluster import Cluster, expect, main  # noqa: E402
-from pyclient import unpack  # noqa: E402
+from pyclient import now_ms, unpack  # noqa: E402
 from signer import Signer  # noqa: E402
 
 PORTS, OF_GENESIS, AT_ONCE = 1504, 3, 16
@@ -74,11 +74,30 @@ def the_port_service(c):
            "all pads")
 
 
+def a_busy_pad_is_closed(c):
+    """The closure takes three transactions."""
+    alice, count, first = Signer(c, "alice"), 600, now_ms() + 3600000
+    c.wallet("authority", "set-party", "--party", c.public_key("alice"),
+             "--quota", 2 * count)
+    for at_once in range(0, count, 60):
+        alice.link.ask("submit", chain=0, wait=2, tx=alice.identity.tx([
+            ("op_reserve", {"port": "town7", "pad": "A",
+                            "start": first + 60000 * i,
+                            "end": first + 60000 * (i + 1)})
+            for i in range(at_once, at_once + 60)])[2])
+    alice.close()
+
+    done = c.wallet("authority", "close-pad", "--port", "town7", "--pad", "A",
+                    "--from", "+30m")["receipts"][0]
+    expect((done["ended"], done["left"]) == (count, 0), done)
+
+
 def many_ports():
     with Cluster(nodes=1) as c:
         register(c)
         the_wallet(c)
         the_port_service(c)
+        a_busy_pad_is_closed(c)
 
         c.script("restart", "evaluator")
         expect(c.wallet("alice", "inquire", LAST, "--prove")["reservations"], "")

@@ -248,6 +248,22 @@ TEST(a_snapshot_with_equal_starts_is_not_loaded)
 	free(bytes);
 }
 
+TEST(a_plan_is_repeated_until_the_pad_is_empty)
+{
+	fill(0, first, SLOT, 600);
+
+	time_ms from = f->now + CLOSURE_NOTICE_MS_MIN;
+	for (size_t i = 0; i < 3; i++) {
+		assert_int_equal(close_pad(TOWER, "hub", "a", from, 0, ""), 0);
+		next_block(1);
+	}
+	assert_int_equal(state_live_count(state), 0);
+	assert_int_equal(
+		close_pad(TOWER, "hub", "a", first, 0, ""), REFUSAL_PAD_CLOSED);
+	assert_int_equal(
+		close_pad(TOWER, "hub", "a", from, first, ""), REFUSAL_NOTICE);
+}
+
 /* ---- the largest changes ---- */
 
 static uint64_t set_no_show(const char *port, time_ms no_show)

@@ -75,14 +75,18 @@ enum refusal naive_close_pad(
 	if (context->signer->role != ROLE_AUTHORITY &&
 		!naive_controls(naive, context, window.port))
 		return REFUSAL_NOT_CONTROLLER;
-	if (op.from == 0 ? op.reason.size == 0 : op.from < now + 600000)
-		return REFUSAL_NOTICE;
 	struct record_closure *own =
 		own_closure(naive, context, &window, op.from != 0);
-	if (op.from != 0 && now < own->until)
-		return REFUSAL_PAD_CLOSED;
 	window.start = op.from == 0 ? naive->now : (time_ms)op.from;
 	window.end = op.until == 0 ? 4102444800000 : (time_ms)op.until;
+	bool is_new_plan =
+		op.from != 0 && !(now < own->until && op.from == own->from &&
+					(uint64_t)window.end == own->until);
+	if (op.from == 0 ? op.reason.size == 0
+			 : is_new_plan && op.from < now + 600000)
+		return REFUSAL_NOTICE;
+	if (is_new_plan && now < own->until)
+		return REFUSAL_PAD_CLOSED;
 	if (window.end <= window.start)
 		return REFUSAL_BAD_WINDOW;
 	if (now < own->until && (uint64_t)window.end < own->until)

@@ -6,6 +6,8 @@
  */
 #include "wallet/wallet.h"
 
+enum { AT_ONCE = 256 }; /* reservations that one operation can handle */
+
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"pad", "NAME", "name of the pad", NULL, true},
@@ -37,6 +39,37 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return EXIT_GRANTED;
 }
 
+/* One transaction handles only some reservations of a busy pad. So the same
+ * closure is sent again for as long as that helps. The result has the sums. */
+static int submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	static struct perch_tx_status whole;
+	struct perch_outcome *sum = &whole.ops[0];
+	uint64_t request;
+
+	for (;;) {
+		struct result result = wallet_send(wallet, tx, &request);
+		const struct perch_outcome before = *sum;
+
+		if (result.tx_status == NULL ||
+			result.tx_status->op_count == 0 ||
+			!result.tx_status->ops[0].has_closed)
+			return wallet_finish(wallet, tx, request, &result);
+
+		whole = *result.tx_status;
+		size_t handled = (size_t)sum->ended + sum->diverted;
+		sum->ended += before.ended;
+		sum->diverted += before.diverted;
+		result.tx_status = &whole;
+		if (wallet->is_dry_run || handled == 0 || sum->left == 0 ||
+			handled + sum->left <= AT_ONCE)
+			return wallet_finish(wallet, tx, request, &result);
+
+		tx->id = perch_id_random();
+		tx->valid_until = 0;
+	}
+}
+
 const struct command command_close_pad = {
 	.name = "close-pad",
 	.group = GROUP_CONTROL,
@@ -57,4 +90,5 @@ const struct command command_close_pad = {
 	.settings = own,
 	.granted = NC_("granted", "the pad is closed"),
 	.write_tx = write_tx,
+	.submit = submit,
 };

@@ -8,7 +8,8 @@
  *
  * The port and the authority each have an immediate and a planned closure, and
  * none of the four changes another. A second immediate closure is merged with
- * the first. A second plan is refused until the first is over, or ended.
+ * the first. A second plan is refused until the first is over, or ended. But
+ * the same plan can be repeated, to handle the next reservations.
  */
 #include "contract/booking/divert.h"
 #include "contract/booking/flight.h"
@@ -45,14 +46,18 @@ static enum refusal read_closure(const struct op_context *context,
 		return code;
 	struct pad *pad = &state->ports[out->window.port].pads[out->window.pad];
 	out->stored = &pad->closures[closure_of_signer(context, from != 0)];
+	out->window.start = from == 0 ? now : from;
+	out->window.end = op->until == 0 ? FOR_EVER : (time_ms)op->until;
+	bool has_closure = now < out->stored->until;
+	if (has_closure && from == out->stored->from && from != 0 &&
+		out->window.end == out->stored->until)
+		return REFUSAL_GRANTED;
+
 	if (from == 0 ? op->reason.size == 0
 		      : from < now + CLOSURE_NOTICE_MS_MIN)
 		return REFUSAL_NOTICE;
-	bool has_closure = now < out->stored->until;
 	if (from != 0 && has_closure)
 		return REFUSAL_PAD_CLOSED;
-	out->window.start = from == 0 ? now : from;
-	out->window.end = op->until == 0 ? FOR_EVER : (time_ms)op->until;
 	if (out->window.end <= out->window.start)
 		return REFUSAL_BAD_WINDOW;
 	if (has_closure && out->window.end < out->stored->until)
