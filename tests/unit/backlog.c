@@ -101,7 +101,7 @@ TEST(a_block_ends_after_many_changes)
 	time_ms start = f->now + HOUR;
 	size_t count = 0;
 
-	restart(1024);
+	restart(2048);
 	for (; f->memory.state->undo <= UNDO_TXS_MAX; count++, start += SECOND)
 		assert_int_equal(
 			reserve(ALICE, "west", "b", start, start + SECOND), 0);

@@ -3,7 +3,7 @@
  */
 #include "contract/invariants.h"
 #include "contract/state/undo.h"
-#include "ledger_ops.h"
+#include "policy_ops.h"
 
 #include "contract/booking/deadline.h"
 #include "contract/booking/reservation.h"
@@ -387,6 +387,20 @@ TEST(the_largest_operations_keep_to_their_charges)
 
 /* ---- a block without room ---- */
 
+/* The charges decide which blocks are valid, so all releases of one protocol
+ * version must agree on them. They follow from the sizes of structs. */
+TEST(the_charges_are_part_of_the_protocol)
+{
+	fill(0, first, SLOT, 1000);
+	assert_int_equal(set_price(TOWER, "hub", "p", "1"), 0);
+	struct flight_plan flight = plan_flight(HOUR);
+	assert_int_equal(reserve(BOB, "hub", "a", first - SLOT, first), 0);
+	struct id id = granted_id();
+	assert_int_equal(cancel(BOB, &id), 0);
+	assert_int_equal(cancel(ALICE, &flight.arrival), 0);
+	assert_int_equal(state->undo, 79888);
+}
+
 /* Let an aircraft be on the pad with so many reservations. */
 static void occupy(uint32_t count)
 {
@@ -428,7 +442,7 @@ TEST(a_report_releases_what_the_block_can_hold)
  */
 TEST(waiting_lists_beyond_the_journal_come_before_a_newcomer)
 {
-	enum { PORTS = 24, COUNT = PORTS * PADS_MAX * WAITING_MAX };
+	enum { PORTS = 48, COUNT = PORTS * PADS_MAX * WAITING_MAX };
 	struct reservation draft = {
 		.state = RESERVATION_WAITLISTED, .alternate_port = TABLE_NONE};
 	char name[8];

@@ -12,10 +12,10 @@
 enum { COST_MAX = 65536, COST_PORT = 64, COST_HASH = 128 };
 
 /* A marked reservation has a path of hashes. But a port has few for each of its
- * reservations: the leaf, a bucket, and a part of the branches above that. */
+ * reservations: the leaf, a bucket and a branch at most. */
 enum {
 	UNDO_PATH = (BRANCH_DEPTH_MAX + 1) * UNDO_HASH,
-	UNDO_EACH = (2 + BRANCH_DEPTH_MAX / (BUCKET_MAX + 1)) * UNDO_HASH,
+	UNDO_EACH = 3 * UNDO_HASH,
 	UNDO_LAST_PORT = PORT_LIVE_MAX * UNDO_EACH,
 	UNDO_OTHER_PORTS = COST_MAX / COST_HASH * (UNDO_PATH + UNDO_TREE_PATH),
 };
@@ -39,7 +39,7 @@ static uint32_t first_party(const struct state *state)
 static uint32_t mark_all(
 	struct state *state, const struct port *port, uint32_t party)
 {
-	uint32_t marked = 0;
+	uint32_t marked = 0, count = live_count(state, port->live);
 
 	for (size_t i = 0; i < port->group_count; i++) {
 		struct group_reader reader = {.group = &port->groups[i]};
@@ -55,11 +55,11 @@ static uint32_t mark_all(
 		}
 	}
 
-	uint32_t paths = marked * UNDO_PATH, all = port->live_count * UNDO_EACH;
+	uint32_t paths = marked * UNDO_PATH, all = count * UNDO_EACH;
 	if (marked > 0)
 		undo_charge(
 			state, UNDO_TREE_PATH + (paths < all ? paths : all));
-	return COST_PORT + port->live_count + marked * COST_HASH;
+	return COST_PORT + count + marked * COST_HASH;
 }
 
 void rehash_step(struct state *state)

@@ -72,7 +72,6 @@ struct port {
 	bool is_located, has_policy;
 	uint32_t latitude, longitude; /* as in record_location */
 	uint32_t live; /* the set of its live reservations (live.h) */
-	uint32_t live_count;
 	uint8_t pad_count, group_count;
 	struct pad pads[PADS_MAX];
 	struct group groups[PADS_MAX];

@@ -3,6 +3,7 @@
 
 #include "contract/limits.h"
 #include "contract/state/group.h"
+#include "contract/state/live.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
@@ -107,8 +108,8 @@ bool room_in_group(
 bool room_at_port(const struct state *state, uint32_t port, uint32_t party)
 {
 	const struct port *at = &state->ports[port];
-	struct stock places = {at->groups, at->group_count, at->live_count,
-		state->limits.port_max};
+	struct stock places = {at->groups, at->group_count,
+		live_count(state, at->live), state->limits.port_max};
 
 	return has_share(state, places, party);
 }
@@ -122,7 +123,8 @@ bool room_at_pad(const struct state *state, const struct window *to,
 		return group == group_of(state, from->port, from->pad) ||
 		       group->count < state->limits.group_max;
 	return group->count < state->limits.group_max &&
-	       state->ports[to->port].live_count < state->limits.port_max;
+	       live_count(state, state->ports[to->port].live) <
+		       state->limits.port_max;
 }
 
 void record_of_limits(const struct state *state, struct record_limits *out)

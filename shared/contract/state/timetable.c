@@ -486,11 +486,13 @@ uint32_t reservation_find_overlap(const struct state *state, uint32_t port)
 enum {
 	/* The records in three tables, links, and a port's counts of usage. */
 	UNDO_ENTRY = 3 * UNDO_TABLE + 512,
-	/* Each level of the port's set may be split, or merged. */
-	UNDO_SPLITS = BRANCH_DEPTH_MAX *
-		      (sizeof(struct live_branch) + 7 * UNDO_NUMBER +
-			      TREE_WIDTH * UNDO_HASH),
-	UNDO_MERGES = BRANCH_DEPTH_MAX * 7 * UNDO_NUMBER,
+	/* The counts on a path of the port's set, and two new branches or a
+	 * freed one. */
+	UNDO_PATH = (BRANCH_DEPTH_MAX + 2) * UNDO_NUMBER,
+	UNDO_SPLITS =
+		UNDO_PATH + 2 * (sizeof(struct live_branch) + 7 * UNDO_NUMBER +
+					TREE_WIDTH * UNDO_HASH),
+	UNDO_MERGES = UNDO_PATH + (TREE_WIDTH + 2) * UNDO_NUMBER,
 };
 
 void timetable_add(
@@ -503,8 +505,6 @@ void timetable_add(
 		return;
 	}
 
-	uint32_t *count = &state->ports[self->port].live_count;
-	set_u32(state, count, *count + 1);
 	group_insert(state, group_of(state, self->port, self->pad),
 		entry_of(index, self));
 	aircraft_insert(state, index);
@@ -524,8 +524,6 @@ void timetable_remove(
 		return;
 	}
 
-	uint32_t *count = &state->ports[self->port].live_count;
-	set_u32(state, count, *count - 1);
 	timetable_count_out(state, index);
 	group_remove(state, group_of(state, self->port, self->pad),
 		entry_of(index, self));
