@@ -36,7 +36,8 @@ TEST(a_full_queue_is_sent_in_order)
 		.block.bytes = view_of(bytes, sizeof(bytes))};
 	const uint64_t count = 2 * PUBLICATIONS_MAX + 1, blocks = 10;
 
-	*chain = (struct node_chain){.node = node, .number = 1};
+	chain->node = node;
+	chain->number = 1;
 	effect.block.header.chain = 1;
 	node->self = &fixture.pairs[SERVER];
 	node->genesis = &genesis;

@@ -58,7 +58,9 @@ enum err query_decode(struct query *query)
 static size_t ask_blocks(struct node *node, uint64_t from, uint64_t blocks_max)
 {
 	struct node_chain *chain = &node->chains[0];
-	*chain = (struct node_chain){.node = node, .io = bench.io};
+	chain->node = node;
+	chain->io = bench.io;
+	chain->next_due = chain->next_pause = 0;
 	chain->next_waiters[0].until = 1;
 	chain->next_waiters[0].query.next =
 		(struct next_query){.from = from, .blocks_max = blocks_max};
