@@ -7,10 +7,11 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Peak of a node's resident memory, in bytes. */
+/* Peak of a node's resident memory, in bytes, as `run/bench.sh fill --prices`
+ * shows it. */
 enum {
-	RESERVATION_BYTES = 300, /* with its indexes and hashes */
-	PORT_BYTES = 8000,       /* with its controller */
+	RESERVATION_BYTES = 320, /* with its price, indexes and hashes */
+	PORT_BYTES = 16000,      /* with its controller, a rule and a price */
 	OPERATOR_BYTES = 1000,
 	REST_BYTES = 200000000, /* buffers, and the replay cache under load */
 };
