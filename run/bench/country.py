@@ -64,6 +64,8 @@ def parse():
             ("log-gb", float, 10, "start: size of the long log"),
             ("keep-blocks", int, 2000, "the nodes' option; a new node fetches"
              " the state only if the old blocks are deleted"),
+            ("empty-seconds", int, 3600, "wait: shorten the empty ledger's run"
+             " to this, which can only make the result worse"),
             ("waits", int, 3, "wait, backup, ending: rounds")):
         parser.add_argument("--" + name, type=kind, default=default,
                             metavar="N", help="%s (%s)" % (text, default))
@@ -310,7 +312,7 @@ def measure_wait(out, options, ledgers):
             result = wait_with_newcomer(cluster, "newcomer%d" % i, seconds,
                                         options.keep_blocks)
             out.add(**{**result, "name": name + "_wait"})
-            seconds = result["seconds"]
+            seconds = min(result["seconds"], options.empty_seconds)
 
 
 def measure_backup(out, options, ledgers):
