@@ -90,7 +90,11 @@ static void tariff_release(struct state *state, uint32_t index)
 
 static size_t count_rates(const struct stored_terms *stored)
 {
-	return (size_t)__builtin_popcount(stored->rates);
+	size_t count = 0;
+
+	for (size_t i = 0; i < TERMS_RATES; i++)
+		count += stored->rates >> i & 1;
+	return count;
 }
 
 /* Return the index of the tariff of the `number`th rate that is there. */
