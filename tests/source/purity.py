@@ -18,7 +18,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "support"))
 import repo  # noqa: E402
 
-STRING = {"mem(cpy|cmp|set|move|chr)", "str(len|nlen|cmp|ncmp|chr|rchr)",
+STRING = {"mem(cpy|cmp|set|move|chr)", "str(len|nlen|cmp|ncmp|chr|rchr|spn)",
           "__mem(cpy|set|move)_chk", "(__)?v?snprintf(_chk)?"}
 COMPILER = {"__stack_chk_fail", "_GLOBAL_OFFSET_TABLE_", "abort"}
 ALLOWED = {layer: STRING | COMPILER for layer in repo.PURE}
