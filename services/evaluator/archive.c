@@ -38,6 +38,7 @@ static const struct database_kind database_kind = {
 	.if_dropped = "their blocks are executed again",
 	.open_tables_max = 32,
 	.buffer_bytes = 32 << 20,
+	.block_bytes = 8 << 10,
 };
 
 struct archive {

@@ -209,7 +209,9 @@ static void make_options(struct database *database)
 	database->options = leveldb_options_create();
 	leveldb_options_set_create_if_missing(database->options, 1);
 	leveldb_options_set_filter_policy(database->options, database->filter);
-	leveldb_options_set_block_size(database->options, TABLE_BLOCK_BYTES);
+	leveldb_options_set_block_size(database->options,
+		database->kind->block_bytes > 0 ? database->kind->block_bytes
+						: TABLE_BLOCK_BYTES);
 	leveldb_options_set_compression(
 		database->options, leveldb_no_compression);
 	if (database->kind->open_tables_max > 0)

@@ -30,6 +30,9 @@ struct database_kind {
 	/* LevelDB keeps up to twice so many bytes of changes in memory. With
 	 * more, it merges its tables less often. 0: 4 MiB. */
 	size_t buffer_bytes;
+	/* Each block of a table costs a system call to write, and a checksum at
+	 * each read. 0: 1 KiB, for a database that is read often. */
+	size_t block_bytes;
 };
 
 /* Open or create the database in `directory`, and lock it. `verify`: read every
