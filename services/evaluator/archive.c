@@ -36,7 +36,7 @@ static const struct database_kind database_kind = {
 		    "blocks. " ARCHIVE_KEPT,
 	.if_refused = "it is made again from the blocks",
 	.if_dropped = "their blocks are executed again",
-	.open_tables_max = 32,
+	.open_tables_max = 200,
 	.buffer_bytes = 32 << 20,
 	.block_bytes = 8 << 10,
 };
