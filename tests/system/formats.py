@@ -54,7 +54,7 @@ def old_logs(c, name):
     # Without the vote file, a log of this release would be emptied.
     (data / "log" / "vote").unlink()
     refuses(data, OLD, "node", *node)
-    replace(data, "log/*", (b"SEG1", b"SEG7"))
+    replace(data, "log/*", (b"SEG1", b"SEG9"))
     refuses(data, "by another release", "node", *node)
 
 
