@@ -412,11 +412,10 @@ static void follow_after(struct loop *loop, const struct perch_proof *proof)
 	int64_t now = clock_wall();
 
 	loop->is_dozing = loop->is_dozing && may_rest(loop);
-	if (loop->rule_reader.height == 0 &&
-		(!loop->is_dozing ||
-			llabs(now - loop->rules_at) > DOZE_RULES_MS)) {
+	if (!loop->is_dozing || llabs(now - loop->rules_at) > DOZE_RULES_MS) {
+		if (loop->rule_reader.height == 0)
+			loop->may_lack_rules = true;
 		loop->rule_reader.height = proof->height;
-		loop->may_lack_rules = true;
 		loop->rules_at = now;
 	}
 
