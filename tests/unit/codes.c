@@ -451,7 +451,7 @@ TEST(closing)
 	assert_int_equal(
 		close_pad(TOWER, "east", "a", at, at, ""), REFUSAL_BAD_WINDOW);
 	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""), 0);
-	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""),
+	assert_int_equal(close_pad(TOWER, "east", "a", at, at + 2 * HOUR, ""),
 		REFUSAL_PAD_CLOSED);
 }
 

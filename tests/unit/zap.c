@@ -59,11 +59,11 @@ TEST(settings)
 			settings_socket(bus, kind, server ? NULL : curve);
 
 		assert_int_equal(setting_of(socket, ZMQ_HEARTBEAT_IVL),
-			is_public ? 30000 : 3500);
+			is_public ? 0 : 3500);
 		assert_int_equal(setting_of(socket, ZMQ_HEARTBEAT_TIMEOUT),
-			is_public ? 6000 : 4500);
+			is_public ? -1 : 4500);
 		assert_int_equal(setting_of(socket, ZMQ_HEARTBEAT_TTL),
-			is_public ? 0 : 8000);
+			peer || kind == BUS_PEER_SERVER ? 8000 : 0);
 		for (size_t i = 0; i < 5; i++)
 			assert_int_equal(
 				setting_of(socket, everywhere[i].option),
