@@ -111,7 +111,8 @@ static void on_chunk(
 	enum err err = state_download_take(&present->download, present->client,
 		event, &evaluator->genesis->network);
 	if (err != ERR_OK)
-		fail(present, err_text(err));
+		fail(present, err == ERR_TIMEOUT ? "it arrives too slowly"
+						 : err_text(err));
 }
 
 /* Follow the blocks after the present state. */

@@ -142,6 +142,12 @@ static void on_no_state(struct monitor *monitor, enum perch_err err)
 
 static void on_state(struct monitor *monitor, const struct perch_event *event)
 {
+	/* A node that was given up must not begin the next download with a late
+	 * answer. */
+	if (!state_download_has_begun(&monitor->download) &&
+		event->request != monitor->state_request)
+		return;
+
 	enum err err = state_download_take(&monitor->download, monitor->client,
 		event, &monitor->genesis->network);
 	monitor->ask_at = clock_monotonic() +

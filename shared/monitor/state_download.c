@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "clock/clock.h"
 
 enum {
 	CHUNKS_MAX = 1 << 17, /* nodes send chunks of 32 KiB: 4 GiB in all */
@@ -20,6 +21,7 @@ enum {
 	/* Only the whole state shows whether the node has lied. Until then, it
 	 * takes at most this part of the free disk, or of the memory. */
 	ROOM_PART = 3,
+	DOUBLINGS_MAX = 10, /* the patience grows to 34 hours */
 };
 
 bool state_download_has_begun(const struct state_download *download)
@@ -29,9 +31,13 @@ bool state_download_has_begun(const struct state_download *download)
 
 void state_download_drop(struct state_download *download)
 {
+	unsigned doublings = download->doublings;
+
+	if (download->is_late && doublings < DOUBLINGS_MAX)
+		doublings++;
 	if (state_download_has_begun(download))
 		close(download->file);
-	memset(download, 0, sizeof(*download));
+	*download = (struct state_download){.doublings = doublings};
 }
 
 /* Return a file without a name that has room for `size` bytes, or -1. A program
@@ -90,9 +96,21 @@ static enum err take_first(struct state_download *download,
 	if (download->file < 0)
 		return ERR_DISK;
 	download->node = event->node;
+	download->began_at = clock_monotonic();
 	download->total = chunk->total;
 	download->chunk = download->asked = chunk->bytes.size;
 	return ERR_OK;
+}
+
+/* The pace is a share of the total, so a false total gains no time. */
+static bool is_late(const struct state_download *download)
+{
+	uint64_t patience_ms = (uint64_t)DOWNLOAD_PATIENCE_MS
+			       << download->doublings;
+	uint64_t earned_ms = patience_ms * download->got / download->total;
+
+	return clock_monotonic() - download->began_at >
+	       DOWNLOAD_LATE_MS + (time_ms)earned_ms;
 }
 
 enum err state_download_take(struct state_download *download,
@@ -125,6 +143,10 @@ enum err state_download_take(struct state_download *download,
 	if (download->got >= download->total)
 		return (enum err)perch_ask_certificate(
 			client, chunk->height, &request);
+
+	download->is_late = download->is_late || is_late(download);
+	if (download->is_late)
+		return ERR_TIMEOUT;
 	ask_chunks(download, client);
 	return ERR_OK;
 }

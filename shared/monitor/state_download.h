@@ -17,9 +17,20 @@
 #include "service/replay.h"
 #include <perch/client.h>
 
+enum {
+	/* A node must keep a pace at which all bytes take so long. This
+	 * program's own line may be too slow for that, so after a late node the
+	 * next one gets twice the time. */
+	DOWNLOAD_PATIENCE_MS = 120000,
+	DOWNLOAD_LATE_MS = 30000, /* a node may be so far behind that pace */
+};
+
 /* Zeros: no chunk has arrived yet. */
 struct state_download {
 	uint64_t total, chunk, asked, got; /* sizes in bytes */
+	time_ms began_at;                  /* monotonic */
+	bool is_late;                      /* the sender has lost the pace */
+	unsigned doublings;                /* late nodes; outlasts a drop */
 	int node;                          /* index of the sender */
 	int file;                          /* owned */
 	struct block_ref head;             /* borrows from `header` */
@@ -30,7 +41,7 @@ bool state_download_has_begun(const struct state_download *download);
 void state_download_drop(struct state_download *download);
 /* Store the chunk of a PERCH_EVENT_STATE, and ask for more ones or, at the end,
  * for the certificate of the state's block. After an error, the download cannot
- * continue. */
+ * continue. ERR_TIMEOUT: the node sends too slowly. */
 MUST_CHECK enum err state_download_take(struct state_download *download,
 	struct perch *client, const struct perch_event *event,
 	const struct hash *network);

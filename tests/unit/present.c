@@ -218,6 +218,25 @@ TEST(incomplete_state)
 	assert_int_equal(present->node, 1);
 }
 
+/* The first node sends 100 bytes at a time, and is too slow for the whole. */
+TEST(slow_state)
+{
+	struct present *present = &scene.evaluator.present;
+
+	certify_state();
+	offer_part(HEIGHT, 0, 100);
+	while (!state_download_has_begun(&present->download))
+		step();
+	present->download.began_at -= DOWNLOAD_LATE_MS + DOWNLOAD_PATIENCE_MS;
+	while (present->node == 0) {
+		assert_true(present->download.got < present->download.total);
+		step();
+	}
+	until_present();
+	assert_int_equal(present->node, 1);
+	assert_int_equal(present->download.doublings, 1);
+}
+
 /* The first node claims to have no state that is newer than the archive. */
 TEST(old_state)
 {
