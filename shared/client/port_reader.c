@@ -73,6 +73,8 @@ static enum port_read_result on_proof(struct port_reader *reader,
 		is_same || (reader->is_proved && proof->cuts_count > 0 &&
 				   perch_proof_check(proof, reader->list,
 					   reader->count) == PERCH_OK);
+	if (!is_same)
+		reader->has_more = proof->cuts_count > 0;
 	if (reader->is_proved)
 		return PORT_READ_PROVED;
 

@@ -200,7 +200,9 @@ TEST(the_first_ones)
 
 	ledger.version++;
 	ledger.count--;
+	port_reader.has_more = false; /* as if the later ones were new */
 	assert_int_equal(send_proof(), PORT_READ_PROVED);
+	assert_true(port_reader.has_more);
 	ledger.version++;
 	ledger.list[0].id.bytes[0]++;
 	assert_int_equal(send_proof(), PORT_READ_PARTIAL);
