@@ -75,7 +75,7 @@ void changes_take(struct web *web, const struct perch_block *block)
 	struct change_ring *changes = changes_of(web);
 	size_t count = transitions_stored(transitions);
 
-	if (count > CHANGES_MAX) {
+	if (count > CHANGES_MAX || transitions->lost > transitions->more_max) {
 		changes_restart(web, block->height);
 		return;
 	}
@@ -95,9 +95,14 @@ void changes_take(struct web *web, const struct perch_block *block)
 	}
 }
 
+/* After the nodes were restored, the ring has changes of later heights that are
+ * no part of the ledger any more. */
 void changes_restart(struct web *web, uint64_t height)
 {
-	changes_of(web)->lost_height = height;
+	struct change_ring *changes = changes_of(web);
+
+	changes->lost_height = height;
+	memset(changes->newest, 0, sizeof(changes->newest));
 }
 
 /* ---- answers ---- */
