@@ -267,6 +267,27 @@ static bool is_equal(
 	return true;
 }
 
+static bool is_young(
+	const struct handshake *handshake, const struct handshake *fresh)
+{
+	return fresh->since - handshake->since < HANDSHAKE_SPARED_MS;
+}
+
+/* Choose among the new connection and those that their age does not spare. */
+static size_t choose_unspared(const struct handshake *list, size_t count)
+{
+	const struct handshake *fresh = &list[count - 1];
+	size_t chosen = count - 1;
+
+	for (size_t i = HANDSHAKE_SPARED_OLDEST; !is_young(&list[i], fresh);
+		i++) {
+		if ((fresh->is_known || !list[i].is_known) &&
+			goes_first(&list[i], &list[chosen], IP_SITE))
+			chosen = i;
+	}
+	return chosen;
+}
+
 size_t handshake_limiter_choose_or_wait(
 	const struct handshake *list, size_t count)
 {
@@ -279,8 +300,14 @@ size_t handshake_limiter_choose_or_wait(
 		chosen = spared + handshake_limiter_choose(
 					  list + spared, count - spared);
 
-	bool is_young = fresh->since - list[chosen].since < HANDSHAKE_SPARED_MS;
-	return is_young && is_equal(&list[chosen], fresh) ? count - 1 : chosen;
+	if (!is_young(&list[chosen], fresh) || !is_equal(&list[chosen], fresh))
+		return chosen;
+
+	/* One young connection must not shield a stranger's old ones. But with
+	 * IPv6, the new one is of the provider that was chosen, and may be part
+	 * of its flood. */
+	return ip_is_v4(list[chosen].address) ? choose_unspared(list, count)
+					      : count - 1;
 }
 
 size_t handshake_limiter_choose_admitted(

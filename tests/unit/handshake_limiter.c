@@ -168,6 +168,25 @@ TEST(a_rush_waits)
 		HANDSHAKE_SPARED_OLDEST);
 }
 
+/* A stranger holds all places from a few addresses, and always has a young
+ * connection from the busiest of them. */
+TEST(a_young_one_shields_no_other)
+{
+	struct handshake list[PLACES + 1];
+
+	for (uint32_t i = 0; i < PLACES; i++)
+		list[i] = (struct handshake){v4(1 + i / 8), false, {8}, 1 + i};
+	list[PLACES - 1] = (struct handshake){v4(50), false, {12}, 2000};
+	list[PLACES] = (struct handshake){v4(99), false, {1}, 2100};
+	assert_int_equal(handshake_limiter_choose_or_wait(list, PLACES + 1),
+		HANDSHAKE_SPARED_OLDEST);
+
+	/* The stranger gains nothing by this against those that come seldom. */
+	list[PLACES].recent[IP_SITE] = 9;
+	assert_int_equal(
+		handshake_limiter_choose_or_wait(list, PLACES + 1), PLACES);
+}
+
 /* ---- IPv6 ---- */
 
 TEST(a_subnet_is_one_address)
