@@ -292,6 +292,23 @@ static void begin_overdue(
 	};
 }
 
+/* True if the leader rightly lets this transaction wait for effects of time.
+ * Those may take longer than the timeout, but their blocks follow closely. */
+static bool waits_for_time(
+	const struct replica *replica, const struct mempool_item *item)
+{
+	const struct state *state = replica->ledger.state;
+	struct tx_view tx;
+
+	if (state_deadline(state) > state_time(state) ||
+		replica->tick.now >=
+			replica->pool.block_at + censorship_timeout(replica))
+		return false;
+
+	tx_open_again(&tx, item->bytes, &item->hash);
+	return contract_should_wait(state, &tx);
+}
+
 /* True if the next block may leave this transaction out. The leader's clock may
  * be ahead, so perhaps the transaction is already expired for the leader. Or
  * the wallet has used its share of the executed transactions, or of work. */
@@ -302,7 +319,8 @@ static bool may_be_missing(
 		       replica->tick.wall + replica->config.skew_ms ||
 	       state_share_is_used(replica->ledger.state, &item->wallet, 0) ||
 	       work_is_heavy(&replica->pool.shares, replica->ledger.state,
-		       &item->wallet, item->is_emergency);
+		       &item->wallet, item->is_emergency) ||
+	       waits_for_time(replica, item);
 }
 
 static bool is_left_out(

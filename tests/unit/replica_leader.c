@@ -1,6 +1,8 @@
 /* tests/unit/replica_leader.c -- a replica that follows a leader, and one that
  * leads. Node 0 runs. The test plays node 1, which leads, and node 2.
  */
+#include "contract/booking/reservation.h"
+#include "contract/state/party.h"
 #include "replica_fixture.h"
 
 #include "consensus/raft/raft.h"
@@ -338,6 +340,44 @@ TEST(more_than_its_turns)
 	assert_int_equal(tip_height(), 20);
 	assert_int_equal(bench.reports, 0);
 	assert_true(follows());
+}
+
+/* Let small blocks seem to come, without a change of the state. */
+static void let_blocks_pass(time_ms ms)
+{
+	static const struct block empty;
+
+	for (; ms > 0; ms -= HEARTBEAT_MS) {
+		pool_note_block(self.replica, &empty, 0);
+		let_pass(HEARTBEAT_MS);
+	}
+}
+
+/* Alice's quota is full of reservations that have ended, like many others. */
+TEST(a_booking_that_waits_for_effects_of_time)
+{
+	begin();
+	struct state *state = self.replica->ledger.state;
+	struct reservation over = {
+		.state = RESERVATION_CONFIRMED,
+		.party = table_find(&state->parties, &keys_of(ALICE)->key),
+		.start = state->time - 2 * HOUR,
+		.end = state->time - HOUR,
+		.alternate_port = TABLE_NONE,
+	};
+	reservation_insert(state, &over, view_of(NULL, 0), view_of(NULL, 0));
+	state_party_at(state, over.party)->quota = 1;
+	state->is_behind = true;
+
+	assert_int_equal(append(1, 0), ERR_OK);
+	submit(1);
+	let_blocks_pass(30 * ELECTION_MS);
+	assert_int_equal(bench.reports, 0);
+	assert_true(follows());
+
+	/* That is no excuse for a leader that makes no blocks. */
+	let_pass(12 * ELECTION_MS);
+	assert_int_equal(bench.reports, 1);
 }
 
 /* A node that sends its signature again thereby requests those of the other
