@@ -159,6 +159,47 @@ static enum perch_err write_opening(struct perch_tx *tx, const char *port,
 	return err;
 }
 
+/* True if the pad has a reservation that this closure must move or end. */
+static bool has_left(const struct state *state, const struct named_pad *named,
+	const struct perch_closure *closure, time_ms now)
+{
+	struct view pad = view_text(named->port.pads[named->pad].name);
+	time_ms from = closure->planned ? closure->from : now;
+	struct record_reservation one;
+	uint64_t cursor = 0;
+
+	while (state_group_next(state, named->index, named->pad,
+		       from - WINDOW_MS_MAX, &cursor, &one) &&
+		(time_ms)one.start < closure->until) {
+		if (view_equal(one.pad, pad) && (time_ms)one.end > from &&
+			one.state <= RESERVATION_CONFIRMED &&
+			(one.flags & RECORD_UNREPORTED) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* One operation handles only some reservations of a busy pad. So repeat the
+ * port's closure until it has left none, also one of an earlier call. */
+static void write_again(struct perch_tx *tx, const struct api_call *call,
+	const struct named_pad *named, time_ms until, const char *reason)
+{
+	const struct perch_pad *pad = &named->port.pads[named->pad];
+	time_ms now = clock_wall();
+
+	for (int is_planned = 0; is_planned <= 1; is_planned++) {
+		const struct perch_closure *own =
+			own_closure(pad, is_planned, now);
+
+		if (own != NULL && own->until == until &&
+			has_left(ledger_state(call->airway), named, own, now))
+			CHECK(perch_tx_close_pad(tx, named->port.name,
+				      pad->name, is_planned ? own->from : 0,
+				      until == FOR_EVER ? 0 : until,
+				      reason) == PERCH_OK);
+	}
+}
+
 /* Build the operations that give the pad the closure that the call wants. It
  * replaces the port's own one of the same kind. But a plan never opens a pad:
  * the ledger refuses it while the port's earlier plan is in force. */
@@ -171,16 +212,20 @@ static void write_closure(struct perch_tx *tx, const struct api_call *call,
 	time_ms from = field_integer(call->values, "inactiveTimeFrom", -1);
 	time_ms until = field_integer(call->values, "inactiveTimeTo", FOR_EVER);
 	int64_t status = field_integer(call->values, "activeStatus", 0);
+	const char *reason =
+		status == STATUS_MAINTENANCE ? "maintenance" : "not usable";
 
 	perch_tx_start(tx, PERCH_ALL);
-	if (status == 0 || call->is_granted)
-		return;
 	if (status < STATUS_NOT_USABLE) {
-		CHECK(write_opening(tx, port, pad, now) == PERCH_OK);
+		if (status != 0 && !call->is_granted)
+			CHECK(write_opening(tx, port, pad, now) == PERCH_OK);
 		return;
 	}
-	if (until <= now || has_closure(pad, from, until, now))
+	if (call->is_granted || until <= now ||
+		has_closure(pad, from, until, now)) {
+		write_again(tx, call, named, until, reason);
 		return;
+	}
 
 	bool is_planned = from > now;
 	const struct perch_closure *old = own_closure(pad, is_planned, now);
@@ -190,8 +235,7 @@ static void write_closure(struct perch_tx *tx, const struct api_call *call,
 	if (err == PERCH_OK)
 		err = perch_tx_close_pad(tx, port, pad->name,
 			is_planned ? from : 0, until == FOR_EVER ? 0 : until,
-			status == STATUS_MAINTENANCE ? "maintenance"
-						     : "not usable");
+			reason);
 	CHECK(err == PERCH_OK);
 }
 

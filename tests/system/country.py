@@ -3,12 +3,13 @@
 on a ledger with more ports than a genesis can name.
 """
 import sys
+import time
 
 from nacl.signing import SigningKey
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from airways import Caller, Service, at, element  # noqa: E402
-from cluster import Cluster, expect, main  # noqa: E402
+from airways import EPOCH, Caller, Service, at, element  # noqa: E402
+from cluster import Cluster, expect, main, until  # noqa: E402
 from pyclient import now_ms, unpack  # noqa: E402
 from signer import Signer  # noqa: E402
 
@@ -61,9 +62,9 @@ def the_wallet(c):
     expect(len(c.wallet_rows("alice", "history", "--port", "town999")) == 1, "")
 
 
-def the_port_service(c):
+def the_port_service(c, service):
     """A Caller fails if a turn of a list takes too long."""
-    bob = Caller(Service(c), "bob")
+    bob = Caller(service, "bob")
     made = bob.book(element(LAST + ".B", 20000))
 
     for query in ({"timeFrom": at(20000), "timeTo": at(20005)},
@@ -74,30 +75,49 @@ def the_port_service(c):
            "all pads")
 
 
-def a_busy_pad_is_closed(c):
-    """The closure takes three transactions."""
-    alice, count, first = Signer(c, "alice"), 600, now_ms() + 3600000
+def fill(c, port, count):
+    alice, first = Signer(c, "alice"), now_ms() + 3600000
     c.wallet("authority", "set-party", "--party", c.public_key("alice"),
              "--quota", 2 * count)
     for at_once in range(0, count, 60):
         alice.link.ask("submit", chain=0, wait=2, tx=alice.identity.tx([
-            ("op_reserve", {"port": "town7", "pad": "A",
-                            "start": first + 60000 * i,
-                            "end": first + 60000 * (i + 1)})
+            ("op_reserve", {"port": port, "pad": "A",
+                            "start": first + 1800000 * i,
+                            "end": first + 1800000 * i + 60000})
             for i in range(at_once, at_once + 60)])[2])
     alice.close()
 
+
+def a_busy_pad_is_closed(c, service):
+    """Each closure takes three transactions."""
+    count = 600
+    fill(c, "town7", count)
     done = c.wallet("authority", "close-pad", "--port", "town7", "--pad", "A",
                     "--from", "+30m")["receipts"][0]
     expect((done["ended"], done["left"]) == (count, 0), done)
+
+    def live():
+        found = c.wallet("alice", "inquire", "naha", "--prove")
+        return len(found["reservations"])
+
+    alice, now = Caller(service, "alice"), (time.time() - EPOCH) / 60
+    for minutes in (30, -1):  # a plan, and at once
+        fill(c, "naha", count)
+        until(lambda: live() == count, 10, "the bookings")
+        alice.ok("PUT", "/info", {"dronePortId": "naha", "activeStatus": 3,
+                                  "inactiveTimeFrom": at(now + minutes)})
+        until(lambda: live() == 0, 10, "an empty pad")
+        alice.ok("PUT", "/info", {"dronePortId": "naha", "activeStatus": 2})
 
 
 def many_ports():
     with Cluster(nodes=1) as c:
         register(c)
         the_wallet(c)
-        the_port_service(c)
-        a_busy_pad_is_closed(c)
+        service = Service(c, "airway", "--controller",
+                          c.dir + "/keys/naha.key")
+        the_port_service(c, service)
+        a_busy_pad_is_closed(c, service)
 
         c.script("restart", "evaluator")
         expect(c.wallet("alice", "inquire", LAST, "--prove")["reservations"], "")
