@@ -264,6 +264,47 @@ TEST(a_plan_is_repeated_until_the_pad_is_empty)
 		close_pad(TOWER, "hub", "a", from, first, ""), REFUSAL_NOTICE);
 }
 
+TEST(no_closure_takes_the_turn_of_another)
+{
+	fill(0, first, SLOT, 600);
+	fill(1, first, SLOT, 200);
+
+	for (size_t i = 0; i < 2; i++)
+		assert_int_equal(close_pad(TOWER, "hub", "a", 0, 0, "ice"), 0);
+	assert_int_equal(close_pad(AUTHORITY, "hub", "b", 0, 0, "ice"), 0);
+	assert_int_equal(state_live_count(state), 600 - 2 * 256);
+}
+
+/* Nobody repeats the closure. Bob's flight is beyond what it has handled. */
+TEST(a_flight_that_a_closure_has_left_is_no_no_show)
+{
+	time_ms at = first + 300 * SLOT;
+
+	fill(0, first, SLOT, 256);
+	struct tx_builder *builder = new_tx(BOB, TX_MODE_ALL);
+	add_reserve(builder, "hub", "b", at, at + MINUTE, "B1", 1,
+		MOVEMENT_DEPARTURE);
+	add_reserve(builder, "hub", "a", at + SLOT, at + 2 * SLOT, "B1", 1,
+		MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	struct id take_off = granted_id();
+	assert_int_equal(close_pad(TOWER, "hub", "a", 0, 0, "ice"), 0);
+	assert_int_equal(state_live_count(state), 2);
+
+	state_set_chain(state, CHAIN_POW); /* no pauses */
+	next_block_after_outage(at - f->now);
+	assert_int_equal(request_clearance(BOB, &take_off, 1), 0);
+	assert_int_equal(clear(TOWER, &take_off, MOVEMENT_DEPARTURE),
+		REFUSAL_DESTINATION);
+
+	next_block_after_outage(HOUR);
+	assert_int_equal(state_live_count(state), 0);
+	assert_int_equal(f->transitions->count, 2);
+	for (size_t i = 0; i < 2; i++)
+		assert_int_equal(f->transitions->items[i].record.state,
+			RESERVATION_EXPIRED);
+}
+
 /* ---- the largest changes ---- */
 
 static uint64_t set_no_show(const char *port, time_ms no_show)
@@ -399,6 +440,40 @@ TEST(the_charges_are_part_of_the_protocol)
 	assert_int_equal(cancel(BOB, &id), 0);
 	assert_int_equal(cancel(ALICE, &flight.arrival), 0);
 	assert_int_equal(state->undo, 79888);
+}
+
+/* Others' transactions have used the block's room, and others' flights on the
+ * pad are overdue. */
+TEST(overdue_flights_leave_room_for_an_operation)
+{
+	enum { FLIGHTS = 1024, AT_ONCE = TX_OPS_MAX / 2 };
+
+	for (uint8_t pad = 0; pad < 2; pad++)
+		fill(pad, first + 5 * 24 * HOUR, MINUTE, 10000);
+	for (uint32_t i = 0; i < FLIGHTS;) {
+		struct tx_builder *builder = new_tx(ALICE, TX_MODE_ALL);
+
+		for (uint64_t pair = 1; pair <= AT_ONCE; pair++, i++) {
+			time_ms at = first + (time_ms)i * SLOT;
+
+			add_reserve(builder, "hub", "a", at, at + MINUTE, "",
+				pair, MOVEMENT_DEPARTURE);
+			add_reserve(builder, "hub", "b", at + MINUTE, at + SLOT,
+				"", pair, MOVEMENT_ARRIVAL);
+		}
+		assert_int_equal(submit_op(), 0);
+		next_block(1);
+	}
+
+	state_set_chain(state, CHAIN_POW); /* no pauses */
+	next_block_after_outage(4 * 24 * HOUR);
+	assert_true(state->is_behind);
+	state->undo = UNDO_TXS_MAX;
+	assert_int_equal(
+		close_pad(TOWER, "hub", "a", 0, f->now + HOUR, "ice"), 0);
+	/* Prices and a fuller ledger add less than half. */
+	assert_true((state->undo - UNDO_TXS_MAX) * 3 / 2 <
+		    UNDO_OPS_MAX - UNDO_TXS_MAX);
 }
 
 /* Let an aircraft be on the pad with so many reservations. */

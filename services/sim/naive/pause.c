@@ -60,6 +60,19 @@ bool naive_is_sooner(const struct naive *naive, const struct naive_entry *a,
 	return usual_deadline(naive, a) < usual_deadline(naive, b);
 }
 
+static bool is_closed(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	const struct record_pad *pad = &naive->pads[entry->port][entry->pad];
+
+	for (size_t i = 0; i < 4; i++) {
+		if ((uint64_t)entry->start < pad->closures[i].until &&
+			(uint64_t)entry->end > pad->closures[i].from)
+			return true;
+	}
+	return pad->open == 0;
+}
+
 bool naive_was_hindered_at(
 	const struct naive *naive, const struct naive_entry *entry, time_ms end)
 {
@@ -74,12 +87,15 @@ bool naive_was_hindered_at(
 					    !id_equal(&at->id, &entry->pair)
 				  : i != next)
 			continue;
+		if (is_closed(naive, at))
+			return true;
 		if (at->start < start)
 			start = at->start;
 		if (naive->pads[at->port][at->pad].unusable_until > until)
 			until = naive->pads[at->port][at->pad].unusable_until;
 	}
-	return (time_ms)until > start && (time_ms)until > end - 5 * MINUTE;
+	return is_closed(naive, entry) ||
+	       ((time_ms)until > start && (time_ms)until > end - 5 * MINUTE);
 }
 
 bool naive_was_hindered(

@@ -12,6 +12,7 @@
 #include "contract/booking/reservation.h"
 #include "contract/booking/transitions.h"
 #include "contract/state/itinerary.h"
+#include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 
 /* An operator needs this long to get ready after a pad was unusable. */
@@ -21,6 +22,13 @@ static time_ms unusable_until(
 	const struct state *state, const struct reservation *self)
 {
 	return state->ports[self->port].pads[self->pad].unusable_until;
+}
+
+/* A closure leaves reservations if it has too many for one operation. */
+static bool is_closed(const struct state *state, const struct reservation *self)
+{
+	return !pad_is_open(&state->ports[self->port].pads[self->pad],
+		self->start, self->end);
 }
 
 bool flight_was_hindered(
@@ -35,7 +43,8 @@ bool flight_was_hindered(
 	if (since < at - RECOVERY_MS)
 		since = at - RECOVERY_MS;
 	return unusable_until(state, self) > since ||
-	       unusable_until(state, half) > since;
+	       unusable_until(state, half) > since || is_closed(state, self) ||
+	       is_closed(state, half);
 }
 
 static void spare(struct state *state, uint32_t index)
@@ -63,8 +72,8 @@ bool flight_spare(struct state *state, uint32_t index, time_ms deadline)
 }
 
 /* If a pause took the time in which a reservation could be used, or a pad was
- * unusable, it expires: nobody failed to show up. So does a take-off that its
- * port never reported. */
+ * unusable or closed, it expires: nobody failed to show up. So does a take-off
+ * that its port never reported. */
 static enum reservation_state next_state(
 	const struct state *state, const struct reservation *self)
 {

@@ -12,8 +12,8 @@ void time_apply_deadline(
 	struct state *state, uint32_t index, const struct cause *cause);
 
 /* True if the pad of this reservation, of its other half or of its destination
- * was unusable after the flight's start, and less than 5 minutes before
- * `at`. */
+ * is closed in its window, or was unusable after the flight's start, and less
+ * than 5 minutes before `at`. */
 bool flight_was_hindered(
 	const struct state *state, const struct reservation *self, time_ms at);
 /* Keep a hindered flight to the end of its windows, although the port's no_show

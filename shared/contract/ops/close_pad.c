@@ -120,17 +120,21 @@ static void close_one(
 	closure->detail.diverted++;
 }
 
-/* True if the closure must handle this reservation even in a block that has
- * done much already: nobody may land on a closed pad. */
-static bool is_urgent(const struct reservation *self)
+/* True if the closure handles this reservation even in a block that has done
+ * much already. Nobody may land on a closed pad. And a transaction's first
+ * operation does not depend on what others have sent: its charges end the
+ * block in time (state/undo.h). */
+static bool is_urgent(
+	const struct op_context *context, const struct reservation *self)
 {
-	return self->state == RESERVATION_CLEARED;
+	return self->state == RESERVATION_CLEARED || context->op_index == 0;
 }
 
 /* Find the reservations that overlap the closure, in order of start. */
-static size_t find_inside(
-	struct state *state, struct closure *closure, struct id out[CLOSED_MAX])
+static size_t find_inside(const struct op_context *context,
+	struct closure *closure, struct id out[CLOSED_MAX])
 {
+	struct state *state = context->state;
 	const struct window *window = &closure->window;
 	struct group_reader reader = {
 		.group = group_of(state, window->port, window->pad)};
@@ -147,7 +151,7 @@ static size_t find_inside(
 		if (one->pad != window->pad || one->end <= window->start)
 			continue;
 		if (count < CLOSED_MAX &&
-			(is_urgent(one) || effort_spend(state)))
+			(is_urgent(context, one) || effort_spend(state)))
 			out[count++] = one->id;
 		else
 			closure->detail.left++;
@@ -158,7 +162,7 @@ static size_t find_inside(
 static void close_window(struct op_context *context, struct closure *closure)
 {
 	struct id inside[CLOSED_MAX];
-	size_t count = find_inside(context->state, closure, inside);
+	size_t count = find_inside(context, closure, inside);
 
 	/* Skip a reservation that this loop has ended already, as the other
 	 * half of a flight. */
