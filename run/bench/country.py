@@ -3,7 +3,7 @@
 reservations, against smaller ones.
 
 The "empty" ledger has the same ports and operators as the country, but only
-the few reservations of the load. The ports have a price. The parts are:
+the few reservations of the load. The parts are:
 
   memory      of a port without reservations; with --against, of an empty node
   inquire     `perch-wallet inquire` of a port, against a ledger of 20 such ports
@@ -69,6 +69,8 @@ def parse():
             ("waits", int, 3, "wait, backup, ending: rounds")):
         parser.add_argument("--" + name, type=kind, default=default,
                             metavar="N", help="%s (%s)" % (text, default))
+    parser.add_argument("--prices", action="store_true",
+                        help="give the ports a price")
     results.add_options(parser)
     options = parser.parse_args()
     if not set(options.parts) <= set(PARTS):
@@ -80,11 +82,12 @@ def parse():
 
 
 @contextlib.contextmanager
-def ledger(ports, reservations, **settings):
+def ledger(ports, reservations, prices, **settings):
     """Run a network that has so many ports and reservations."""
     with Cluster(ports=SMALL_PORTS, limits=genesis.LIMITS_MAX,
                  **settings) as cluster:
-        cluster.fill("--reservations", reservations, "--prices", ports=ports)
+        cluster.fill("--reservations", reservations,
+                     *["--prices"] * prices, ports=ports)
         cluster.filled_height = final_height(cluster, cluster.leader)
         # Loads reserve amid the flights, not before all of them.
         cluster.next_window = ports * len(genesis.PADS) * MIDDLE_MINUTE
@@ -190,7 +193,7 @@ def measure_inquire(out, options, country):
     # Whole rounds of flights give each port the same number of reservations.
     step = 2 * len(genesis.PADS)
     each = options.reservations // options.ports // step * step
-    with ledger(SMALL_PORTS, each * SMALL_PORTS) as small, \
+    with ledger(SMALL_PORTS, each * SMALL_PORTS, options.prices) as small, \
             evaluator(small, each) as of_small, \
             evaluator(country, each) as of_country:
         for _ in range(options.rounds):
@@ -339,14 +342,14 @@ def live_count(cluster):
         "perch-wallet", "limits", "--json")))["reservations"]["taken"]
 
 
-def book_ending(cluster, count):
+def book_ending(cluster, count, prices):
     """Book reservations that begin to end soon. Return that time, 3 s before
     it. A slow machine is too late at first, and needs more time."""
     for spare_s in 4, 12, 36, 108:
         at = time.time() + spare_s + count / BOOKED_PER_S
         try:
-            cluster.fill("--prices", "--ending", count, "--ending-at",
-                         int(1000 * (at - 1)))
+            cluster.fill("--ending", count, "--ending-at", int(1000 * (at - 1)),
+                         *["--prices"] * prices)
         except SystemExit as failure:
             if "refused: past" not in str(failure):
                 raise
@@ -371,7 +374,7 @@ def measure_ending(out, options, ledgers):
 
     for _ in range(options.waits):
         before = live_count(country)
-        at = book_ending(country, count)
+        at = book_ending(country, count, options.prices)
         result = load_during(country, lambda: all_end(before, at),
                              options.seconds)
         out.add(**{**result, "name": "country_ending"})
@@ -470,7 +473,7 @@ def measure(directory, options):
                 ("empty", 0, PARTS[2:6])):
             if set(users) & set(options.parts):
                 ledgers[name] = stack.enter_context(ledger(
-                    options.ports, reservations,
+                    options.ports, reservations, options.prices,
                     options=("--keep-blocks", options.keep_blocks)))
         if "inquire" in options.parts:
             measure_inquire(out("inquire"), options, ledgers["country"])

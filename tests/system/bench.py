@@ -76,7 +76,8 @@ def the_systems_are_compared():
 
 def a_small_country_is_measured():
     missing = measure(["A country"], "country", "--ports", 50, "--reservations",
-                      2000, "--log-gb", 0.01, "--keep-blocks", 100, "--waits", 1)
+                      2000, "--log-gb", 0.01, "--keep-blocks", 100, "--waits", 1,
+                      "--prices")
     expect(not missing, "not measured: %s" % missing)
 
 
