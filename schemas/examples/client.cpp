@@ -111,7 +111,7 @@ static void reserve(const vector<string> &arguments)
 	me.socket.connect(arguments[0]);
 
 	auto hello = unpack<int, string, vector<string>, bytes, bytes>(me.ask(HELLO, pack(
-		5, "client.cpp", vector<string>{}, network, me.key)));
+		6, "client.cpp", vector<string>{}, network, me.key)));
 	must(std::get<3>(hello) == network && std::get<4>(hello) == node,
 		"this is another network or node");
 	auto [name, status_key, release] =

@@ -146,7 +146,7 @@ static class Client {
 		Set(CURVE_SECRETKEY, Fill(32, curve => crypto_sign_ed25519_sk_to_curve25519(curve, secret)));
 		zmq_connect(socket, arguments[0]);
 
-		var hello = Ask(HELLO, 5, "client.cs", new object[] { }, network, key);
+		var hello = Ask(HELLO, 6, "client.cs", new object[] { }, network, key);
 		Must(Same(hello[3], network) && Same(hello[4], node), "this is another network or node");
 		var status = Ask(STATUS_QUERY, 0);
 

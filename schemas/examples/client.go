@@ -143,7 +143,7 @@ func main() {
 	set(C.ZMQ_CURVE_SECRETKEY, curveSecret[:32])
 	C.zmq_connect(socket, C.CString(os.Args[1]))
 
-	server := ask(hello, 5, "client.go", array{}, network, []byte(key))
+	server := ask(hello, 6, "client.go", array{}, network, []byte(key))
 	must(server[3] == string(network) && server[4] == string(node),
 		"this is another network or node")
 	status := ask(statusQuery, 0)

@@ -130,7 +130,7 @@ class Client {
 		set(CURVE_SECRETKEY, curveSecret);
 		ZMQ.zmq_connect(socket, arguments[0]);
 
-		ArrayValue hello = ask(HELLO, 5, "client.java", new Object[] {}, network, key);
+		ArrayValue hello = ask(HELLO, 6, "client.java", new Object[] {}, network, key);
 		must(Arrays.equals(bytes(hello.get(3)), network) && Arrays.equals(bytes(hello.get(4)), node),
 			"this is another network or node");
 		ArrayValue status = ask(STATUS_QUERY, 0);

@@ -99,7 +99,7 @@ local function ask(kind, body)
 	return body
 end
 
-local hello = ask(HELLO, fields(uint(5), text "client.lua",
+local hello = ask(HELLO, fields(uint(6), text "client.lua",
 	fields(), bytes(network), bytes(key)))
 must(hello[4] == network and hello[5] == node, "this is another network or node")
 local status = ask(STATUS_QUERY, fields(uint(0)))

@@ -63,7 +63,7 @@ const socket = new Dealer({
 		key.privateKey)) });
 socket.connect(endpoint);
 
-const hello = await ask(HELLO, 5, "client.mjs", [], network,
+const hello = await ask(HELLO, 6, "client.mjs", [], network,
 	key.publicKey);
 must(same(hello[3], network) && same(hello[4], node),
 	"this is another network or node");

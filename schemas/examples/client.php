@@ -70,7 +70,7 @@ foreach ([
 	$socket->setSockOpt($option, $value);
 $socket->connect($endpoint);
 
-$hello = ask(HELLO, fields(msgpack_pack(5), msgpack_pack('client.php'),
+$hello = ask(HELLO, fields(msgpack_pack(6), msgpack_pack('client.php'),
 	msgpack_pack([]), bytes($network), bytes($key)));
 must([$hello[3], $hello[4]] === [$network, $node], 'this is another network or node');
 [$name, , $release] = ask(STATUS_QUERY, msgpack_pack([0]));

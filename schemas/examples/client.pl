@@ -78,7 +78,7 @@ sub ask($type, @fields) {
 	return @body;
 }
 
-my @hello = ask(HELLO, uint(5), text('client.pl'), fields(),
+my @hello = ask(HELLO, uint(6), text('client.pl'), fields(),
 	bytes($network, $key));
 must($hello[3] eq $network && $hello[4] eq $node, 'this is another network or node');
 my ($name, undef, $release) = ask(STATUS_QUERY, uint(0));

@@ -54,7 +54,7 @@ socket.curve_publickey = sodium.crypto_sign_ed25519_pk_to_curve25519(key)
 socket.curve_secretkey = sodium.crypto_sign_ed25519_sk_to_curve25519(secret)
 socket.connect(endpoint)
 
-hello = ask(HELLO, 5, "client.py", [], network, key)
+hello = ask(HELLO, 6, "client.py", [], network, key)
 must(hello[3:5] == [network, node], "this is another network or node")
 name, _, release = ask(STATUS_QUERY, 0)[:3]
 

@@ -64,7 +64,7 @@ def ask(type, *fields)
   body
 end
 
-hello = ask(HELLO, 5, "client.rb", [], network, KEY)
+hello = ask(HELLO, 6, "client.rb", [], network, KEY)
 must(hello[3, 2] == [network, node], "this is another network or node")
 name, _, release = ask(STATUS_QUERY, 0)
 

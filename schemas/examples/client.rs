@@ -133,7 +133,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let client = Client { socket, key };
 
     let hello = client.ask(HELLO,
-        (5, "client.rs", Vec::<&str>::new(), Bytes::new(&network), Bytes::new(&key)))?;
+        (6, "client.rs", Vec::<&str>::new(), Bytes::new(&network), Bytes::new(&key)))?;
     must(hello[3].bytes() == network && hello[4].bytes() == node,
         "this is another network or node")?;
     let status = client.ask(STATUS_QUERY, [0])?;

@@ -147,7 +147,7 @@ export class Client extends Identity {
 			this.links.set(server.key, link);
 			for (const socket of link) // each read ends when its socket is closed
 				this.read(link, socket).catch(() => {});
-			await this.exchange(server, "hello", { wire_version: 5,
+			await this.exchange(server, "hello", { wire_version: 6,
 				release: "perch.mjs", features: [],
 				network: this.network, key: this.key });
 			this.helloMs = ANSWER_MS;

@@ -175,7 +175,7 @@ class Client(Identity):
                              bytes.fromhex(key), ipv6)
                 for ipv6 in ipv6_options(server["request"])]
             self.exchange(server, "hello", {
-                "wire_version": 5, "release": "perch.py", "features": [],
+                "wire_version": 6, "release": "perch.py", "features": [],
                 "network": self.network, "key": self.key})
             self.hello_s = ANSWER_S
         request, answered = os.urandom(8), None

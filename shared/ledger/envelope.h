@@ -12,7 +12,7 @@
 
 enum {
 	/* Programs work together only if their `hello` has this version. */
-	WIRE_VERSION = 5,
+	WIRE_VERSION = 6,
 	/* Envelopes and headers have this one. It changes only with their
 	 * layout, so a program of another protocol can read its refusal. */
 	ENCODING_VERSION = 1,

@@ -20,7 +20,7 @@ import perch_messages as messages  # noqa: E402
 from perch_messages import NAMES, RULES, h, merkle_top  # noqa: E402
 from perch_messages import signed_bytes  # noqa: E402
 
-WIRE_VERSION = 5
+WIRE_VERSION = 6
 PATIENCE_MS = 45000
 PRICE_ANY = 10 ** 12
 
