@@ -88,7 +88,7 @@ void transitions_rollback(
  * does not wait for them: those that concern it are made before it.
  * All changes are added to `transitions`, if that is not NULL.
  */
-enum { TIME_EFFECTS_MAX = 1024 };
+enum { TIME_EFFECTS_MAX = 512 };
 void contract_begin(struct state *state, uint64_t height, time_ms now,
 	struct transitions *transitions);
 
