@@ -3,7 +3,6 @@
 `inquire` read only the first reservations, and the controller of a quiet port
 takes none of these blocks.
 """
-import os
 import sys
 import time
 
@@ -15,6 +14,7 @@ from cluster import Cluster, expect, main, until  # noqa: E402
 BOOKED, IN_TX, PADS = 1500, 30, "ABC"
 MINUTE = 60000
 ARRIVAL = 2
+ESTABLISHED = "01"
 SYNCED_S = 4  # a controller is current for so long
 
 
@@ -32,14 +32,13 @@ def book(alice):
         expect(all(op["code"] == 0 for op in receipt["ops"]), receipt)
 
 
-def is_subscribed(c, name):
-    pid = c.pid(name)
+def a_controller_follows(c):
+    """True if the node has a subscriber beside the evaluator. Only root may see
+    whose socket that is."""
     port = ":%04X" % int(c.json["nodes"][0]["publish"].rsplit(":", 1)[1])
-    with open("/proc/%d/net/tcp" % pid) as file:
-        theirs = {"socket:[%s]" % row[9] for row in map(str.split, file)
-                  if row[2].endswith(port)}
-    return any(os.path.basename(os.path.realpath(fd.path)) in theirs
-               for fd in os.scandir("/proc/%d/fd" % pid))
+    with open("/proc/net/tcp") as file:
+        return sum(row[2].endswith(port) and row[3] == ESTABLISHED
+                   for row in map(str.split, file)) > 1
 
 
 def lands(c, alice, port, aircraft):
@@ -68,10 +67,12 @@ def check_first_proof(c, alice):
 def only_the_first_are_read():
     with Cluster(nodes=1, controllers="sim") as c:
         alice = signer.Signer(c, "alice")
+        for other in "haneda", "kansai":
+            c.script("kill", other)
         until(lambda: c.log_rows("naha", event="synced", synced=True) and
-              is_subscribed(c, "naha"), 20, "naha follows the blocks")
+              a_controller_follows(c), 20, "naha follows the blocks")
         book(alice)
-        until(lambda: not is_subscribed(c, "naha"), 20, "naha dozes")
+        until(lambda: not a_controller_follows(c), 20, "naha dozes")
 
         for words in ((), ("--prove",)):
             until(lambda: len(c.wallet("alice", "inquire", "kansai", "--all",
@@ -87,12 +88,13 @@ def only_the_first_are_read():
             cancelled = alice.reserve("haneda", "A", 9000, 9060, "", 0)
             alice.do("op_cancel", reservation=cancelled)
             time.sleep(0.05)
-        until(lambda: not is_subscribed(c, "naha") and
+        until(lambda: not a_controller_follows(c) and
               c.log_rows("naha", event="synced")[-1]["synced"], 1,
               "naha is current without blocks")
 
         lands(c, alice, "naha", "JA01")
-        expect(is_subscribed(c, "naha"), "naha follows the blocks again")
+        expect(a_controller_follows(c), "naha follows the blocks again")
+        c.script("restart", "kansai")
         lands(c, alice, "kansai", "JA02")
         alice.close()
 
