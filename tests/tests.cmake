@@ -144,6 +144,7 @@ target_sources(unit_scripts PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 
 # These tests set the time, and count the signatures that are verified.
 target_link_options(unit_joining PRIVATE -Wl,--wrap=clock_monotonic)
+target_link_options(unit_lists PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)
 # This one replaces the bus.
 target_link_options(unit_bundles PRIVATE

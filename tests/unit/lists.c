@@ -20,6 +20,16 @@ static struct {
 	char names[PORTS][PERCH_NAME_MAX + 1];
 } scene;
 
+static time_ms stopped_at; /* 0: the clock runs */
+
+time_ms __real_clock_monotonic(void);
+time_ms __wrap_clock_monotonic(void);
+
+time_ms __wrap_clock_monotonic(void)
+{
+	return stopped_at != 0 ? stopped_at : __real_clock_monotonic();
+}
+
 /* Add ports with 16 pads and long names: about 60 of them fill an answer. */
 static void add_large_ports(struct genesis *genesis)
 {
@@ -261,10 +271,14 @@ TEST(a_greedy_client)
 
 	for (int i = 0; i < 8000; i++)
 		add_arrival(clock_wall(), i);
+	/* On a slow machine, the first copies would expire. */
+	stopped_at = clock_monotonic();
 	copy_for(0, 1);
 	copy_for(1, 2);
 	for (uint32_t client = 2; client < GREEDY; client++)
 		copy_for(client, 3);
+	stopped_at = 0;
+
 	for (int i = 2; i < GREEDY; i++)
 		kept += scene.evaluator.copies.of_client[i] != NULL;
 	assert_in_range(kept, 8, GREEDY - 10);
