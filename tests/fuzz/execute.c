@@ -217,28 +217,19 @@ static void run_twins(struct script *script, struct view bytes)
 	CHECK(hash_equal(&script->receipts, &twin.receipts));
 }
 
-/* A twin costs ten times as much as a block. So a long script has twins only
- * for some blocks, up to its last one, whose state is the richest. */
 void fuzz_twins(struct view bytes)
 {
-	enum { BLOCK_BYTES = 32, TWINS_MAX = 8 };
+	enum { BLOCK_BYTES = 32 };
 	static struct script script;
 	struct state *state = script_state(0);
 	struct savepoint start = savepoint_take(state);
-	size_t count = bytes.size / BLOCK_BYTES;
-	size_t every = (count + TWINS_MAX - 1) / TWINS_MAX;
 
 	script_start(&script, state);
-	for (size_t i = 0; i < count; i++) {
-		struct view block =
-			view_of(bytes.data + i * BLOCK_BYTES, BLOCK_BYTES);
+	for (size_t at = 0; at + BLOCK_BYTES <= bytes.size; at += BLOCK_BYTES) {
 		arena_mark mark = arena_now(state_arena(state));
 
-		if ((count - 1 - i) % every == 0)
-			run_twins(&script, block);
-		else
-			script_run_block(&script, block);
-		if (block.data[1] % 8 == 0)
+		run_twins(&script, view_of(bytes.data + at, BLOCK_BYTES));
+		if (bytes.data[at + 1] % 8 == 0)
 			arena_rollback(state_arena(state), mark);
 	}
 	savepoint_restore(state, &start);
