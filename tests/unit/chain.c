@@ -553,7 +553,7 @@ TEST(journal)
 	arena_mark mark = arena_now(&fixture.memory.arena);
 	build(&fixture, T0 + 24 * 30 * HOUR, false);
 	uint64_t by_time = arena_now(&fixture.memory.arena) - mark;
-	assert_true(fixture.transitions->count > TIME_EFFECTS_MAX);
+	assert_int_equal(fixture.transitions->count, 2 * TIME_EFFECTS_MAX);
 	chain_disconnect(fixture.chain, height);
 
 	state_set_chain(fixture.memory.state, CHAIN_RAFT);
