@@ -86,6 +86,21 @@ static enum err answer_certificate(struct perch *client, struct view body)
 	return err;
 }
 
+static enum err answer_certified(struct perch *client, struct request *request,
+	const struct conn *conn, struct view body, struct perch_event *event)
+{
+	struct certified *in = &client->decoded->certified;
+	enum err err = certified_decode(in, body);
+
+	if (err == ERR_OK)
+		err = prove_block(client, request->height, in);
+	if (err != ERR_OK)
+		return err;
+	client->answer->certified = (struct perch_bytes){body.data, body.size};
+	request_report(client, request, conn, PERCH_EVENT_CERTIFIED, event);
+	return ERR_OK;
+}
+
 static enum err read_double_signing(const struct perch *client,
 	struct perch_double_signing *out, const struct double_signing *in)
 {
@@ -266,6 +281,8 @@ enum err answer_read(struct perch *client, struct request *request,
 			client, request, conn, body, event);
 	if (request->query.answer_type == MESSAGE_TX_STATUS)
 		return answer_tx_status(client, request, conn, body, event);
+	if (request->query.answer_type == MESSAGE_CERTIFIED)
+		return answer_certified(client, request, conn, body, event);
 	for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
 		enum err err;
 

@@ -283,6 +283,17 @@ enum perch_err perch_ask_certificate(
 	return err;
 }
 
+enum perch_err perch_ask_certified(
+	struct perch *client, uint64_t height, uint64_t *request)
+{
+	enum perch_err err = ASK(ANY_NODE, CERTIFIED_QUERY, CERTIFIED,
+		certified_query, .chain = client->chain, .height = height);
+
+	if (err == PERCH_OK)
+		request_find(client, *request)->height = height;
+	return err;
+}
+
 enum perch_err perch_ask_evidence(
 	struct perch *client, size_t node, unsigned skip, uint64_t *request)
 {

@@ -45,6 +45,15 @@ struct names_query;
 enum perch_err perch_ask_names(struct perch *client,
 	const struct names_query *query, uint64_t *request);
 
+/* Ask for the message `certified` of a final block, to pass it on to somebody
+ * who verifies it, too: PERCH_EVENT_CERTIFIED. A node whose answer does not
+ * hold is dropped for the next one. */
+enum perch_err perch_ask_certified(
+	struct perch *client, uint64_t height, uint64_t *request);
+/* Return all known changes of the members, in the format of GENESIS.members.
+ * The bytes are valid until the next call of perch_next. */
+struct perch_bytes perch_member_changes(const struct perch *client);
+
 /* Like perch_follow, from the block after this one. The time of this block
  * lets the stream notice that the nodes have replaced it and older ones:
  * PERCH_ERR_RESTORED. */

@@ -55,6 +55,7 @@ union answer {
 	struct perch_tx_status tx_status;
 	struct perch_proof proof;
 	struct perch_certificate certificate;
+	struct perch_bytes certified;
 	struct perch_evidence evidence;
 	struct perch_block block;
 };

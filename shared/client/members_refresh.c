@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/host.h"
 #include "client/internal.h"
 #include "client/renumber.h"
 
@@ -28,6 +29,12 @@ void members_end(struct perch *client)
 	member_changes_free(&client->member_changes);
 	free(client->member_search.bytes);
 	client->member_search.bytes = NULL;
+}
+
+struct perch_bytes perch_member_changes(const struct perch *client)
+{
+	return (struct perch_bytes){
+		client->member_changes.bytes, client->member_changes.size};
 }
 
 /* ---- asking nodes for the next change ---- */

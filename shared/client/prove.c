@@ -172,6 +172,23 @@ enum err prove_finish(struct perch *client, const struct request *request,
 	return ERR_OK;
 }
 
+enum err prove_block(struct perch *client, uint64_t height,
+	const struct certified *certified)
+{
+	struct block_ref ref;
+	enum err err =
+		block_check(client, &ref, client->block, certified->block);
+
+	if (err != ERR_OK)
+		return err;
+	if (ref.header.height != height)
+		return ERR_NOT_FOUND;
+	/* Others will read these very signatures, so verify them also if the
+	 * block is known to be final. */
+	client->certified = (struct hash){{0}};
+	return check_signatures(client, &ref, certified);
+}
+
 /* Keep only the replaced keys that this port still hashes. */
 static void export_live(struct perch_live *out, const struct proof *proof)
 {

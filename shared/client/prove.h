@@ -19,6 +19,10 @@ bool prove_share_answer(struct perch *client, const struct conn *conn,
  * of the known voters must have signed. */
 MUST_CHECK enum err prove_finish(struct perch *client,
 	const struct request *request, const struct certified *certified);
+/* Check that `certified` is the whole block at this height, and that a quorum
+ * of the known voters has signed it. */
+MUST_CHECK enum err prove_block(struct perch *client, uint64_t height,
+	const struct certified *certified);
 /* Decode a proof of a port's reservations, and check it against the block
  * header in it. The caller checks that a quorum has signed `block`. */
 MUST_CHECK enum err prove_port(struct perch *client, bool is_first,

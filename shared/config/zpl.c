@@ -217,8 +217,7 @@ enum err zpl_parse(zconfig_t **out, struct hash *hash, const char *path,
 	return err;
 }
 
-enum err zpl_load(
-	zconfig_t **out, struct hash *hash, const char *path, char *why)
+enum err zpl_read(struct view *out, const char *path, char *why)
 {
 	size_t size;
 	char *bytes = read_bytes(path, &size);
@@ -226,7 +225,18 @@ enum err zpl_load(
 		snprintf(why, ZPL_WHY, "%.120s: %s", path, strerror(errno));
 		return ERR_IO;
 	}
-	enum err err = zpl_parse(out, hash, path, view_of(bytes, size), why);
-	free(bytes);
+	*out = view_of(bytes, size);
+	return ERR_OK;
+}
+
+enum err zpl_load(
+	zconfig_t **out, struct hash *hash, const char *path, char *why)
+{
+	struct view text;
+	enum err err = zpl_read(&text, path, why);
+	if (err != ERR_OK)
+		return err;
+	err = zpl_parse(out, hash, path, text, why);
+	free((void *)text.data);
 	return err;
 }

@@ -20,7 +20,9 @@ enum { ZPL_WHY = 300, ZPL_BYTES_MAX = 16 << 20, ZPL_SIBLINGS_MAX = 4096 };
  * the file, the line or path, and the fix. ERR_IO. */
 MUST_CHECK enum err zpl_load(
 	zconfig_t **out, struct hash *hash, const char *path, char *why);
-/* The same for a text in memory. Messages name it `path`. */
+/* Read a file for zpl_parse. The caller frees out->data. ERR_IO. */
+MUST_CHECK enum err zpl_read(struct view *out, const char *path, char *why);
+/* Like zpl_load, for a text in memory. Messages name it `path`. */
 MUST_CHECK enum err zpl_parse(zconfig_t **out, struct hash *hash,
 	const char *path, struct view text, char *why);
 

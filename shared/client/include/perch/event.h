@@ -88,6 +88,7 @@ enum perch_event_type {
 	PERCH_EVENT_HINT_SLOT,
 	PERCH_EVENT_HINT_CHAIN,
 	PERCH_EVENT_FLIGHT_LOG, /* the answer to perch_ask_flight_log */
+	PERCH_EVENT_CERTIFIED,  /* a block and its certificate, as bytes */
 };
 
 struct perch_event {
@@ -119,6 +120,7 @@ struct perch_event {
 		const struct perch_statement *statement;
 		const struct perch_proposals *proposals;
 		const struct perch_certificate *certificate;
+		const struct perch_bytes *certified;
 		const struct perch_evidence *evidence;
 		const struct perch_block *block;
 		const struct perch_tx_hint *tx_hint;
