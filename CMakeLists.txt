@@ -214,7 +214,7 @@ function(page_files)
 	set(externs "")
 	set(rows "")
 	foreach(file ${ARGN})
-		get_filename_component(name ${file} NAME)
+		string(REGEX REPLACE "^.*/(web/page|web|schemas)/" "" name ${file})
 		string(MAKE_C_IDENTIFIER page_${name} symbol)
 		string(APPEND bytes "\t\"${symbol}: .incbin \\\"${file}\\\"\\n\"\n"
 			"\t\"${symbol}_end: .byte 0\\n\"\n")
@@ -238,10 +238,11 @@ ${rows}\t{0},
 		OBJECT_DEPENDS "${ARGN}" COMPILE_OPTIONS -fno-lto)
 	target_sources(perch_web PRIVATE ${GEN}/page_files.c)
 endfunction()
-file(GLOB page CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/web/page/*.*)
+file(GLOB_RECURSE page CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/web/page/*.*)
 list(FILTER page EXCLUDE REGEX "README.md")
 if(HAS_WEB)
-	page_files(${page} ${CMAKE_SOURCE_DIR}/services/web/openapi.yaml)
+	page_files(${page} ${CMAKE_SOURCE_DIR}/services/web/openapi.yaml
+		${CMAKE_SOURCE_DIR}/schemas/messages.json)
 	target_link_libraries(perch_web PUBLIC Library::libmicrohttpd m)
 endif()
 

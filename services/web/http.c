@@ -7,10 +7,21 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/hex.h"
 
 enum { SMALL_ANSWER = 64 << 10 };
 
 /* ---- answers ---- */
+
+bool http_may_wait(struct exchange *exchange)
+{
+	if (exchange->web->waiting_count < QUESTIONS_MAX)
+		return true;
+	http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
+		"%d other requests wait for the nodes; ask again in a second",
+		QUESTIONS_MAX);
+	return false;
+}
 
 /* Add the exchange to the list of waiting ones. */
 void http_wait(struct exchange *exchange)
@@ -81,6 +92,43 @@ void http_add_header(
 	CHECK(added == MHD_YES);
 }
 
+void http_bytes(struct exchange *exchange, unsigned status, const char *type,
+	struct view bytes)
+{
+	if (!http_has_room(exchange, bytes.size))
+		return;
+	struct MHD_Response *response = MHD_create_response_from_buffer(
+		bytes.size, (void *)bytes.data, MHD_RESPMEM_MUST_COPY);
+	CHECK(response != NULL);
+	http_add_header(response, "Content-Type", type);
+	http_add_header(response, "Cache-Control", "no-store");
+	if (status == MHD_HTTP_SERVICE_UNAVAILABLE)
+		http_add_header(response, "Retry-After", "1");
+	http_answer(exchange, status, response, bytes.size);
+}
+
+void http_constant(struct exchange *exchange, const char *type,
+	struct view bytes, const struct hash *hash)
+{
+	char tag[2 * HASH_SIZE + 3] = "\"";
+	hex_encode(tag + 1, view_of(hash, sizeof(*hash)));
+	memcpy(tag + 1 + 2 * HASH_SIZE, "\"", 2);
+
+	const char *had = MHD_lookup_connection_value(exchange->connection,
+		MHD_HEADER_KIND, MHD_HTTP_HEADER_IF_NONE_MATCH);
+	bool is_same = had != NULL && strcmp(had, tag) == 0;
+	struct MHD_Response *response =
+		MHD_create_response_from_buffer(is_same ? 0 : bytes.size,
+			(void *)bytes.data, MHD_RESPMEM_PERSISTENT);
+	CHECK(response != NULL);
+
+	http_add_header(response, "Content-Type", type);
+	http_add_header(response, "Cache-Control", "no-cache");
+	http_add_header(response, "ETag", tag);
+	http_answer(exchange, is_same ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK,
+		response, 0);
+}
+
 struct json *json_start(void)
 {
 	static char buffer[JSON_BYTES_MAX];
@@ -95,17 +143,7 @@ void http_json(struct exchange *exchange, unsigned status, struct json *json)
 	json_end(json);
 	const char *line = json_line(json);
 	CHECK(line != NULL); /* all answers are limited */
-	size_t size = strlen(line);
-	if (!http_has_room(exchange, size))
-		return;
-	struct MHD_Response *response = MHD_create_response_from_buffer(
-		size, (void *)line, MHD_RESPMEM_MUST_COPY);
-	CHECK(response != NULL);
-	http_add_header(response, "Content-Type", "application/json");
-	http_add_header(response, "Cache-Control", "no-store");
-	if (status == MHD_HTTP_SERVICE_UNAVAILABLE)
-		http_add_header(response, "Retry-After", "1");
-	http_answer(exchange, status, response, size);
+	http_bytes(exchange, status, "application/json", view_text(line));
 }
 
 void http_refuse(struct exchange *exchange, unsigned status, const char *name,
@@ -155,9 +193,14 @@ bool http_number(struct exchange *exchange, const char *name, uint64_t max,
 	uint64_t *out)
 {
 	const char *text = http_parameter(exchange, name);
+	return text == NULL ||
+	       http_parse_number(exchange, name, text, max, out);
+}
+
+bool http_parse_number(struct exchange *exchange, const char *name,
+	const char *text, uint64_t max, uint64_t *out)
+{
 	char *end;
-	if (text == NULL)
-		return true;
 	uint64_t value = strtoull(text, &end, 10);
 	if (text[0] < '0' || text[0] > '9' || *end != '\0' || value > max) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",

@@ -10,6 +10,12 @@ const char *http_parameter(const struct exchange *exchange, const char *name);
  * it is wrong, answer with 400 and return false. */
 bool http_number(struct exchange *exchange, const char *name, uint64_t max,
 	uint64_t *out);
+/* The same for a text from elsewhere in the request. */
+bool http_parse_number(struct exchange *exchange, const char *name,
+	const char *text, uint64_t max, uint64_t *out);
+/* Return true if one more request may wait for the nodes. They limit the
+ * requests of this key, which all viewers share. Otherwise, answer with 503. */
+bool http_may_wait(struct exchange *exchange);
 /* Answer later, with http_answer or http_refuse. */
 void http_wait(struct exchange *exchange);
 /* Return the waiting exchange of a request to libperch, or NULL. */
@@ -23,6 +29,13 @@ void http_answer(struct exchange *exchange, unsigned status,
 bool http_has_room(struct exchange *exchange, size_t size);
 void http_add_header(
 	struct MHD_Response *response, const char *name, const char *value);
+/* Answer with a copy of these bytes. type: their media type. */
+void http_bytes(struct exchange *exchange, unsigned status, const char *type,
+	struct view bytes);
+/* Answer with bytes that stay the same while the program runs, or with 304 if
+ * the client has those with this hash. */
+void http_constant(struct exchange *exchange, const char *type,
+	struct view bytes, const struct hash *hash);
 /* Answer with the JSON that json_start has begun, and which has one open object
  * left. */
 struct json *json_start(void);

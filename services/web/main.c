@@ -7,6 +7,7 @@
 
 #include "clock/clock.h"
 #include "config/genesis.h"
+#include "config/zpl.h"
 #include "crypto/crypto.h"
 #include "monitor/admission.h"
 #include "service/log.h"
@@ -16,6 +17,7 @@
 #include "demo.h"
 #include "events.h"
 #include "metrics.h"
+#include "proofs.h"
 #include "server.h"
 #include "stream.h"
 #include "transactions.h"
@@ -79,6 +81,15 @@ static struct web web = {
 	.live = {.bytes_max = FEED_LIVE_BYTES_MAX},
 };
 
+/* Keep the file's bytes, too: browsers verify blocks against them. */
+static bool load_genesis(struct genesis *genesis, char *why)
+{
+	const char *path = options_text(&options, "genesis");
+
+	return zpl_read(&web.genesis_text, path, why) == ERR_OK &&
+	       genesis_parse(genesis, path, web.genesis_text, why) == ERR_OK;
+}
+
 static bool open_monitor(const struct genesis *genesis, char *why)
 {
 	static uint8_t seed[32];
@@ -137,6 +148,7 @@ static void take_event(const struct perch_event *event)
 	monitor_event(&web.monitor, event);
 	events_take(&web, event);
 	transactions_take(&web, event);
+	proofs_take(&web, event);
 	metrics_take(&web, event);
 	log_event(event);
 }
@@ -219,9 +231,7 @@ int main(int argc, char **argv)
 	if (web.token != NULL && web.control.program == NULL)
 		options_refuse(&options, "token", "it needs --control, too");
 
-	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
-			ERR_OK ||
-		!open_monitor(&genesis, why)) {
+	if (!load_genesis(&genesis, why) || !open_monitor(&genesis, why)) {
 		fprintf(stderr, "perch-web: %s\n", why);
 		return EXIT_USAGE;
 	}

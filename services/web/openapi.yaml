@@ -241,6 +241,33 @@ paths:
         "400": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
         "504": {$ref: "#/components/responses/Error"}
+  /api/v1/genesis:
+    get:
+      summary: The genesis file
+      description: Its hash is the network id, and the `ETag`. Compare that with the id that your authority has published.
+      responses:
+        "200": {description: the file, content: {application/octet-stream: {}}}
+  /api/v1/members:
+    get:
+      summary: All changes of the members since the genesis, with their proofs
+      description: The same bytes as in the file `GENESIS.members` (schemas/protocol.md, section 8). Without a change, there are none.
+      responses:
+        "200": {description: the file, content: {application/octet-stream: {}}}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/certified/{height}:
+    get:
+      summary: A final block with its certificate
+      description: >-
+        The message `certified` (schemas/protocol.md, section 8). With the genesis and the
+        changes of the members, it proves the block's transactions and receipts.
+      parameters:
+        - {name: height, in: path, required: true, schema: {type: integer}}
+      responses:
+        "200": {description: the message, content: {application/octet-stream: {}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+        "504": {$ref: "#/components/responses/Error"}
   /api/v1/refusals:
     get:
       summary: Why an operation can be refused, in English and Japanese

@@ -9,16 +9,20 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "base/hex.h"
 #include "crypto/crypto.h"
 #include "http.h"
 
+/* Return the file at a path. A folder stands for its index.html. */
 static const struct page_file *find(const char *path)
 {
+	size_t size = strlen(path);
+	const char *rest =
+		size == 0 || path[size - 1] == '/' ? "index.html" : "";
+
 	for (const struct page_file *file = page_files; file->name != NULL;
 		file++) {
-		if (strcmp(file->name, path[0] == '\0' ? "index.html" : path) ==
-			0)
+		if (strncmp(file->name, path, size) == 0 &&
+			strcmp(file->name + size, rest) == 0)
 			return file;
 	}
 	return NULL;
@@ -45,7 +49,6 @@ static const char *type_of(const char *name)
 void serve_page(struct exchange *exchange)
 {
 	const struct page_file *file = find(exchange->rest);
-	char tag[2 * HASH_SIZE + 3] = "\"";
 
 	if (file == NULL) {
 		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
@@ -54,25 +57,17 @@ void serve_page(struct exchange *exchange)
 		return;
 	}
 
-	size_t size = (size_t)(file->end - file->begin);
-	struct hash hash = hash_bytes(view_of(file->begin, size));
-	hex_encode(tag + 1, view_of(&hash, sizeof(hash)));
-	memcpy(tag + 1 + 2 * HASH_SIZE, "\"", 2);
+	struct view bytes =
+		view_of(file->begin, (size_t)(file->end - file->begin));
+	struct hash hash = hash_bytes(bytes);
+	http_constant(exchange, type_of(file->name), bytes, &hash);
+}
 
-	const char *had = MHD_lookup_connection_value(exchange->connection,
-		MHD_HEADER_KIND, MHD_HTTP_HEADER_IF_NONE_MATCH);
-	bool is_same = had != NULL && strcmp(had, tag) == 0;
-
-	struct MHD_Response *response =
-		MHD_create_response_from_buffer(is_same ? 0 : size,
-			(void *)file->begin, MHD_RESPMEM_PERSISTENT);
-	CHECK(response != NULL);
-
-	MHD_add_response_header(response, "Content-Type", type_of(file->name));
-	MHD_add_response_header(response, "Cache-Control", "no-cache");
-	MHD_add_response_header(response, "ETag", tag);
-	http_answer(exchange, is_same ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK,
-		response, 0);
+void serve_desk(struct exchange *exchange)
+{
+	http_bytes(exchange, MHD_HTTP_MOVED_PERMANENTLY, "text/plain",
+		view_text("the desk is at desk/\n"));
+	http_add_header(exchange->response, "Location", "desk/");
 }
 
 /* Open PREFIX/share/perch/lab.html for the program PREFIX/bin/perch-web, and

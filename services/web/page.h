@@ -6,7 +6,7 @@
 #define PERCH_WEB_PAGE_H
 
 struct page_file {
-	const char *name; /* like "index.html" */
+	const char *name; /* like "desk/index.html" */
 	const char *begin, *end;
 };
 
@@ -14,6 +14,8 @@ extern const struct page_file page_files[]; /* ends with a NULL name */
 
 struct exchange;
 void serve_page(struct exchange *exchange);
+/* Send a browser from /desk to /desk/, where the links of that page work. */
+void serve_desk(struct exchange *exchange);
 /* Answer with the laboratory, if its file is beside the program. */
 void serve_lab(struct exchange *exchange);
 

@@ -27,6 +27,7 @@
 #include "page.h"
 #include "policy.h"
 #include "ports.h"
+#include "proofs.h"
 #include "proposals.h"
 #include "state.h"
 #include "stream.h"
@@ -52,6 +53,9 @@ static const struct route routes[] = {
 	{"GET", "/api/v1/proposals", serve_proposals},
 	{"GET", "/api/v1/refusals", serve_refusals},
 	{"GET", "/api/v1/blocks", serve_blocks},
+	{"GET", "/api/v1/genesis", serve_genesis},
+	{"GET", "/api/v1/members", serve_members},
+	{"GET", "/api/v1/certified/", serve_certified},
 	{"GET", "/api/v1/events", serve_events},
 	{"GET", "/api/v1/transactions/", serve_transaction},
 	{"POST", "/api/v1/transactions", serve_submit},
@@ -59,6 +63,7 @@ static const struct route routes[] = {
 	{"GET", "/metrics", serve_metrics},
 	{"GET", "/healthz", serve_health},
 	{"GET", "/lab", serve_lab},
+	{"GET", "/desk", serve_desk},
 	{"GET", "/", serve_page},
 };
 

@@ -20,18 +20,6 @@ static void fail(struct exchange *exchange, enum perch_err err)
 		perch_err_text(err));
 }
 
-/* True if one more question may wait for the nodes. They limit the requests of
- * this key, which all viewers share. */
-static bool may_ask(struct exchange *exchange)
-{
-	if (exchange->web->waiting_count < QUESTIONS_MAX)
-		return true;
-	http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
-		"%d other requests wait for the nodes; ask again in a second",
-		QUESTIONS_MAX);
-	return false;
-}
-
 /* Check the signature here, so that nodes receive no forged transactions. */
 static enum perch_err check(const struct exchange *exchange)
 {
@@ -67,7 +55,7 @@ void serve_submit(struct exchange *exchange)
 		return;
 	}
 
-	if (!may_ask(exchange))
+	if (!http_may_wait(exchange))
 		return;
 
 	perch_set_timeout(client, FINAL_MS);
@@ -110,7 +98,7 @@ void serve_transaction(struct exchange *exchange)
 		return;
 	}
 
-	if (!may_ask(exchange))
+	if (!http_may_wait(exchange))
 		return;
 
 	enum perch_err err = perch_ask_tx(exchange->web->monitor.client,

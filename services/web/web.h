@@ -103,6 +103,7 @@ struct web {
 	struct monitor monitor;
 	struct replay replay;
 	struct perch_network network; /* for the clients of archive.c */
+	struct view genesis_text;     /* the bytes of its file */
 	const uint8_t *seed;
 	struct service_listener listener;
 	struct MHD_Daemon *daemon;
