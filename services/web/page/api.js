@@ -1,42 +1,59 @@
 // Requests to the server, and its errors.
 
+const API = new URL("api/v1/", import.meta.url);
 const AGAIN_MS = 1000;
 const BUSY_MAX = 10; // how often a busy server is asked again
 const PATIENCE_MS = 5000; // time until an answer begins
 const SLOW_MS = 60000; // time for the rest of it: a viewer's link may be slow
+const REFUSED = 422; // the status of a transaction that the nodes have refused
 
 export const wait = (ms) => new Promise((done) => setTimeout(done, ms));
 
+// Return an error. code: a word that never changes, like "busy".
+export const failure = (code, text) => Object.assign(new Error(text), {code});
+
+const parse = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
+
 async function load(path, options, patience) {
   const stop = new AbortController();
-  const late = () => stop.abort(new DOMException("", "TimeoutError"));
-  let timer = setTimeout(late, patience);
+  let timer = setTimeout(() => stop.abort(), patience);
   try {
-    const answer = await fetch("api/v1/" + path,
-      {...options, signal: stop.signal});
+    const answer = await fetch(new URL(path, API), {...options, signal: stop.signal});
     clearTimeout(timer);
-    timer = setTimeout(late, SLOW_MS);
-    return {isGood: answer.ok, data: await answer.json()};
+    timer = setTimeout(() => stop.abort(), SLOW_MS);
+    const bytes = new Uint8Array(await answer.arrayBuffer());
+    // An error that is no JSON comes from a proxy that cannot reach the server.
+    return answer.ok ? {bytes} : {status: answer.status, ...parse(bytes)};
+  } catch {
+    throw Object.assign(failure("unreachable", ""), {isUnanswered: true});
   } finally {
     clearTimeout(timer);
   }
 }
 
-// Return the object of the answer. A failure throws the server's explanation.
-async function ask(path, options, patience) {
+// Return the bytes of an answer. path: a URL, or below /api/v1/. A failure throws the
+// server's explanation with its `code`, or an error that `isUnanswered`.
+export async function loadBytes(path, options = {}, patience = PATIENCE_MS) {
   for (let tries = 0; ; tries++) {
-    const {isGood, data} = await load(path, options, patience);
-    if (isGood)
-      return data;
-    if (data.error !== "busy" || tries === BUSY_MAX)
-      throw new Error(data.text);
+    const {status, bytes, error, text} = await load(path, options, patience);
+    if (!status)
+      return bytes;
+    if (error !== "busy" || tries === BUSY_MAX)
+      throw Object.assign(failure(error, text), {isRefusal: status === REFUSED});
     await wait(AGAIN_MS); // another viewer is first
   }
 }
 
-// query: the parameters, if there are any. A list gets commas.
+const ask = async (...request) => parse(await loadBytes(...request));
+
+// Return the object of an answer. query: the parameters, if there are any. A list
+// gets commas.
 export const get = (path, query) =>
-  ask(query ? path + "?" + new URLSearchParams(query) : path, {}, PATIENCE_MS);
+  ask(query ? path + "?" + new URLSearchParams(query) : path);
+
+// The same for a request that has bytes.
+export const post = (path, body, patience) => ask(path, {method: "POST", body,
+  headers: {"Content-Type": "application/octet-stream"}}, patience);
 
 export const loadRefusals = () => get("refusals");
 
@@ -49,5 +66,5 @@ export async function control(token, command, names) {
 }
 
 // Return what the page says about an error: "" if the server does not answer.
-export const reason = (error) => error instanceof TypeError ||
-  error?.name === "TimeoutError" ? "" : error?.message ?? "";
+export const reason = (error) =>
+  error instanceof TypeError ? "" : error?.message ?? "";

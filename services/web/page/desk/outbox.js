@@ -1,0 +1,157 @@
+// Signed transactions, until their outcome is proved.
+//
+// The signed bytes are on the disk before they are sent. After a time-out or a
+// reload, the same bytes are sent again, and take effect once (protocol.md,
+// section 6). The server's answer only names a block: the outcome is read from
+// that block, after its certificate is verified.
+//
+// An entry is {id, wallet, at, note, ops, state, problem, height, receipt}:
+//
+//   sending   no answer yet
+//   waiting   the outcome is unknown. `problem` is the last error, with a `code`
+//   granted   all operations were granted
+//   refused   `receipt` says why
+//   lapsed    its time is over, and the server says that no block has it. No
+//             certificate can prove that
+import {failure, post, wait} from "../api.js";
+import {put, readAll, remove} from "./store.js";
+import {hex, openTx, signTx, unpack, unsignedTx} from "./wire.js";
+
+const PATIENCE_MS = [5000, 10000, 30000, 60000]; // for the first tries, and later
+const PAUSE_MS = [200, 500, 1000, 2000, 5000];
+const WINDOW_MS = 300000; // a block can have a transaction so long before its end
+const KEPT_MS = 24 * 3600000; // then a settled entry is dropped
+
+const step = (list, tries) => list[Math.min(tries, list.length - 1)];
+const isOpen = ({state}) => state === "sending" || state === "waiting";
+
+// True if an answer says that no block has the transaction, or ever will.
+const isMissing = ({status, as_of_time: time, since}, {validUntil}) =>
+  status === "unknown" && time >= validUntil && since > 0 &&
+  since < validUntil - WINDOW_MS;
+
+// Send a transaction once. Return its outcome, or throw why there is none.
+async function submit(ledger, entry, patience) {
+  const answer = await post("transactions", entry.signed, patience);
+  if (isMissing(answer, entry))
+    throw Object.assign(failure("expired", ""), {isRefusal: true});
+  if (answer.status !== "final")
+    throw failure("not_final", "");
+
+  const verifier = await ledger.verifier();
+  const hash = hex(verifier.hash(unpack("envelope", entry.signed).body));
+  const {height, txs} = await ledger.block(answer.height).catch((error) => {
+    throw error.isUnanswered ? error : failure("unproved", error.message);
+  });
+  const receipt = txs.find((tx) => tx.hash === hash)?.receipt;
+  if (!receipt)
+    throw failure("unproved", "the block that the server names lacks it");
+  const isGranted = [receipt, ...receipt.ops].every((one) => one.code === "granted");
+  return {state: isGranted ? "granted" : "refused", height, receipt};
+}
+
+export function openOutbox(ledger) {
+  const entries = new Map(); // by id; an entry is replaced, never changed
+  const running = new Map(); // promises of send(), by wallet and operations
+  const watchers = new Set();
+
+  function report(entry) {
+    entries.set(entry.id, entry);
+    watchers.forEach((watcher) => queueMicrotask(() => watcher(entry)));
+    return entry;
+  }
+
+  // Nothing is lost if this write fails: after a reload, the entry settles again.
+  function settle(entry, outcome) {
+    const settled = {...entry, problem: null, ...outcome};
+    if (!entries.has(entry.id))
+      return settled;
+    put("outbox", settled).catch(() => {});
+    return report(settled);
+  }
+
+  // A refusal by the server ends nothing early: until the transaction's time is
+  // over, a server that lies could still pass it on.
+  async function deliver(entry) {
+    for (let tries = 0; entries.has(entry.id); tries++) {
+      const isOver = Date.now() >= entry.validUntil;
+      try {
+        return settle(entry, await submit(ledger, entry, step(PATIENCE_MS, tries)));
+      } catch ({code, message, isRefusal}) {
+        const problem = {code: typeof code === "string" ? code : "unproved", message};
+        if (isRefusal && isOver)
+          return settle(entry, {state: "lapsed", problem});
+        if (entries.has(entry.id))
+          report({...entry, state: "waiting", problem});
+      }
+      await wait(step(PAUSE_MS, tries));
+    }
+    return {...entry, state: "waiting", problem: {code: "dismissed", message: ""}};
+  }
+
+  // The same operations share one transaction while its outcome is unknown, so a
+  // second click books nothing.
+  function once(wallet, ops, action) {
+    const name = [wallet, ...ops.flatMap((op) => [op.kind, hex(op.body)])].join();
+    if (!running.has(name))
+      running.set(name, action().finally(() => running.delete(name)));
+    return running.get(name);
+  }
+
+  async function resume() {
+    const rows = await readAll("outbox");
+    const id = rows.length > 0 && await ledger.id();
+    for (const row of rows.sort((a, b) => a.at - b.at)) {
+      if (!isOpen(row) && Date.now() - row.at > KEPT_MS)
+        await remove("outbox", row.id);
+      else if (row.network === id && !entries.has(row.id) && isOpen(report(row)))
+        once(row.wallet, unpack("tx", unpack("envelope", row.signed).body).ops,
+          () => deliver(row));
+    }
+  }
+
+  // The server may be down when the page opens.
+  const ready = (async () => {
+    for (let tries = 0; ; tries++) {
+      try {
+        return await resume();
+      } catch (error) {
+        if (error.code === "storage")
+          return;
+        await wait(step(PAUSE_MS, tries));
+      }
+    }
+  })();
+
+  // Sign operations, and return their entry when it is settled or dismissed. An
+  // error means that nothing was sent. note: any data of the caller.
+  async function send(key, ops, {mode = 0, note = null} = {}) {
+    await ready;
+    return once(key.hex, ops, async () => {
+      if (key.network !== await ledger.id())
+        throw failure("network", "the key belongs to another network");
+      const signed = await signTx(key, unsignedTx(key.hex, ops, mode));
+      const entry = {...openTx(signed), network: key.network, at: Date.now(), note,
+        signed, state: "sending", problem: null};
+      await put("outbox", entry);
+      return deliver(report(entry));
+    });
+  }
+
+  return {
+    ready, // a promise: the entries of earlier pages are known
+    send,
+    // Return the entries of a wallet, the oldest first.
+    entries: (wallet) => [...entries.values()].filter((one) => one.wallet === wallet),
+    // Call a function with each new or changed entry. Return one that ends this.
+    watch(watcher) {
+      watchers.add(watcher);
+      return () => watchers.delete(watcher);
+    },
+    // Drop an entry. An open one can still take effect until its time is over.
+    dismiss(id) {
+      entries.delete(id);
+      return remove("outbox", id);
+    },
+  };
+}

@@ -1,0 +1,44 @@
+// The browser's database (IndexedDB), with the tables "keys" and "outbox". All
+// tabs of this address share it. A failure throws an error with the code
+// "storage".
+import {failure} from "../api.js";
+
+const TABLES = {keys: ["network", "hex"], outbox: "id"}; // their primary keys
+
+let database;
+
+function open() {
+  const request = indexedDB.open("perch-desk", 1);
+  request.onupgradeneeded = () => {
+    for (const [table, keyPath] of Object.entries(TABLES))
+      request.result.createObjectStore(table, {keyPath});
+  };
+  return new Promise((done, fail) => {
+    request.onsuccess = () => done(request.result);
+    request.onerror = () => fail(request.error);
+  });
+}
+
+// Run one request, and return its result when the disk has its changes.
+async function run(table, mode, action) {
+  try {
+    database ??= open();
+    const transaction =
+      (await database).transaction(table, mode, {durability: "strict"});
+    const request = action(transaction.objectStore(table));
+    return await new Promise((done, fail) => {
+      transaction.oncomplete = () => done(request.result);
+      transaction.onabort = () => fail(transaction.error);
+    });
+  } catch (error) {
+    database = undefined; // a browser can close it while the page sleeps
+    throw failure("storage", error?.message);
+  }
+}
+
+export const readAll = (table) =>
+  run(table, "readonly", (rows) => rows.getAll());
+export const put = (table, row) =>
+  run(table, "readwrite", (rows) => rows.put(row));
+export const remove = (table, key) =>
+  run(table, "readwrite", (rows) => rows.delete(key));
