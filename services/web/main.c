@@ -16,6 +16,7 @@
 #include "archive.h"
 #include "demo.h"
 #include "events.h"
+#include "flights.h"
 #include "metrics.h"
 #include "proofs.h"
 #include "server.h"
@@ -149,6 +150,7 @@ static void take_event(const struct perch_event *event)
 	events_take(&web, event);
 	transactions_take(&web, event);
 	proofs_take(&web, event);
+	flights_take(&web, event);
 	metrics_take(&web, event);
 	log_event(event);
 }
@@ -236,6 +238,7 @@ int main(int argc, char **argv)
 		return EXIT_USAGE;
 	}
 
+	flights_begin(&web);
 	web.listener = listener_open(&options, "listen", SOCK_STREAM);
 	server_open(&web);
 	int wake_fd = signals_join(signal_fd, server_fd(&web));
@@ -251,6 +254,7 @@ int main(int argc, char **argv)
 	feed_clear(&web.blocks);
 	feed_clear(&web.live);
 	feed_clear(&web.brief.feed);
+	flight_index_free(&web.flights);
 	free(web.changes);
 	free(web.proposed);
 	return 0;

@@ -96,6 +96,58 @@ paths:
         "400": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/flights:
+    get:
+      summary: One operator's reservations, live and recently ended, in order of their last change
+      description: >-
+        Ask again with `after` for the next page, and later for what has changed since: a
+        reservation comes again after each change. The server has the operator's last 512
+        ended ones (fewer with more than 1,024 operators), but none from before its own start.
+      parameters:
+        - {name: operator, in: query, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: its key}
+        - {name: after, in: query, schema: {type: string}, description: "`next` of the answer before"}
+        - {name: limit, in: query, schema: {type: integer, maximum: 500}}
+      responses:
+        "200":
+          description: the next reservations
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, begins, flights, next, more]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  begins: {type: boolean, description: "the list begins here, also if the server cannot continue at `after`: forget what you have"}
+                  flights: {type: array, items: {$ref: "#/components/schemas/Flight"}}
+                  next: {type: string}
+                  more: {type: boolean}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/flights/{id}:
+    get:
+      summary: One reservation, live or recently ended, and how old that knowledge is
+      description: >-
+        Each request makes the server ask a majority of the nodes for their final height, five
+        times a second at most. The next requests show the result, so ask twice a second.
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+      responses:
+        "200":
+          description: the reservation
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, age, now, flight]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  age: {type: integer, nullable: true, description: "the answer includes all blocks that were final so many ms ago; null: not known"}
+                  now: {type: integer, description: the server's clock}
+                  flight: {$ref: "#/components/schemas/Flight"}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/reservations:
     get:
       summary: Live reservations, for each port in order of start
@@ -628,6 +680,32 @@ components:
         stranded: {type: boolean, description: "a take-off whose landing was taken away"}
         unreported: {type: boolean, description: "a take-off that was cleared; its port has not reported whether the aircraft left"}
         terms: {$ref: "#/components/schemas/Terms"}
+    Flight:
+      allOf:
+        - $ref: "#/components/schemas/Reservation"
+        - type: object
+          description: a reservation as it is now, or as it has ended. The server knows no change from before its own start
+          required: [nonce, alternate_port, alternate_pad, change, setback, granted_in, cleared_in, uncleared_in]
+          properties:
+            nonce: {type: integer, description: of the last request for a clearance}
+            alternate_port: {type: string, nullable: true}
+            alternate_pad: {type: string, nullable: true}
+            change: {$ref: "#/components/schemas/FlightChange", description: the last one}
+            setback: {$ref: "#/components/schemas/FlightChange", description: "the last change that took something away, and that the operator has not asked for"}
+            granted_in: {type: integer, description: height of the last block with a receipt that gives it a window}
+            cleared_in: {type: integer, description: "height of the block with its last clearance, or 0"}
+            uncleared_in: {type: integer, description: "height of the last block that refused its port's `clear`, or 0"}
+    FlightChange:
+      type: object
+      nullable: true
+      required: [height, time, from, to, cause, moved]
+      properties:
+        height: {type: integer}
+        time: {type: integer}
+        from: {$ref: "#/components/schemas/State"}
+        to: {$ref: "#/components/schemas/State"}
+        cause: {type: string, description: "an operation, or `time`"}
+        moved: {type: boolean, description: it got another window or pad}
     Terms:
       type: object
       description: what a reservation costs if it is used as booked; run/docs/integrating/policy.md explains it

@@ -22,6 +22,7 @@
 #include "archive.h"
 #include "changes.h"
 #include "demo.h"
+#include "flights.h"
 #include "http.h"
 #include "metrics.h"
 #include "page.h"
@@ -48,6 +49,8 @@ static const struct route routes[] = {
 	{"GET", "/api/v1/changes", serve_changes},
 	{"GET", "/api/v1/reservations", serve_reservations},
 	{"GET", "/api/v1/reservations/", serve_reservation},
+	{"GET", "/api/v1/flights", serve_flights},
+	{"GET", "/api/v1/flights/", serve_flight},
 	{"GET", "/api/v1/policies/", serve_policy},
 	{"GET", "/api/v1/forbidden", serve_forbidden},
 	{"GET", "/api/v1/proposals", serve_proposals},

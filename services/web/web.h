@@ -11,7 +11,9 @@
 #include "brief.h"
 #include "control.h"
 #include "feed.h"
+#include "flight_index.h"
 #include "inet/ip.h"
+#include "majority.h"
 #include "monitor/describe.h"
 #include "monitor/monitor.h"
 #include "service/listener.h"
@@ -123,6 +125,10 @@ struct web {
 	bool is_behind;     /* many final blocks have still to be fetched */
 	/* changes.c */
 	struct change_ring *changes; /* owned, or NULL */
+	/* flights.c */
+	struct flight_index *flights; /* owned */
+	uint64_t flights_height;      /* the last block in the index */
+	struct majority majority;
 	/* stream.c */
 	struct event_reader *streams;
 	size_t stream_count;
