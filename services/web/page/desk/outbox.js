@@ -74,7 +74,7 @@ export function openOutbox(ledger) {
   // over, a server that lies could still pass it on.
   async function deliver(entry) {
     for (let tries = 0; entries.has(entry.id); tries++) {
-      const isOver = Date.now() >= entry.validUntil;
+      const isOver = Date.now() + entry.skew >= entry.validUntil;
       try {
         return settle(entry, await submit(ledger, entry, step(PATIENCE_MS, tries)));
       } catch ({code, message, isRefusal}) {
@@ -124,15 +124,19 @@ export function openOutbox(ledger) {
   })();
 
   // Sign operations, and return their entry when it is settled or dismissed. An
-  // error means that nothing was sent. note: any data of the caller.
-  async function send(key, ops, {mode = 0, note = null} = {}) {
+  // error means that nothing was sent. note: any data of the caller. now: the
+  // server's time, for an emergency on a device with a wrong clock. Nothing else
+  // should use it: with a false time, a server could keep a signature for later.
+  async function send(key, ops, {mode = 0, note = null, now = Date.now()} = {}) {
+    const skew = now - Date.now();
     await ready;
     return once(key.hex, ops, async () => {
       if (key.network !== await ledger.id())
         throw failure("network", "the key belongs to another network");
-      const signed = await signTx(key, unsignedTx(key.hex, ops, mode));
+      const signed =
+        await signTx(key, unsignedTx(key.hex, ops, mode, Date.now() + skew));
       const entry = {...openTx(signed), network: key.network, at: Date.now(), note,
-        signed, state: "sending", problem: null};
+        signed, skew, state: "sending", problem: null};
       await put("outbox", entry);
       return deliver(report(entry));
     });
