@@ -13,6 +13,7 @@
 #include "clock/clock.h"
 #include "events.h"
 #include "http.h"
+#include "shares.h"
 
 enum { PATIENCE_MS = 10000, ANSWER_BYTES_MAX = 4 << 20 };
 
@@ -159,16 +160,14 @@ void serve_blocks(struct exchange *exchange)
 		return;
 	}
 
-	for (size_t i = 0; i < ARCHIVE_READERS_MAX; i++) {
-		if (web->readers[i].exchange == NULL) {
-			start(&web->readers[i], exchange, from, limit, newest);
-			return;
-		}
-	}
+	if (!shares_take(exchange, PLACE_ARCHIVE))
+		return;
 
-	http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
-		"%d other requests read old blocks; ask again in a second",
-		ARCHIVE_READERS_MAX);
+	struct archive_reader *reader = web->readers;
+	while (reader->exchange != NULL)
+		reader++;
+	CHECK(reader < web->readers + ARCHIVE_READERS_MAX);
+	start(reader, exchange, from, limit, newest);
 }
 
 static void fail(struct archive_reader *reader, enum perch_err err)
@@ -216,8 +215,13 @@ static void read_blocks(struct web *web, struct archive_reader *reader)
 void archive_work(struct web *web)
 {
 	for (size_t i = 0; i < ARCHIVE_READERS_MAX; i++) {
-		if (web->readers[i].exchange != NULL)
-			read_blocks(web, &web->readers[i]);
+		struct exchange *exchange = web->readers[i].exchange;
+
+		if (exchange == NULL)
+			continue;
+		uint64_t began_us = clock_monotonic_us();
+		read_blocks(web, &web->readers[i]);
+		shares_charge(exchange, began_us);
 	}
 }
 

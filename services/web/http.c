@@ -8,19 +8,27 @@
 
 #include "base/check.h"
 #include "base/hex.h"
+#include "visitors.h"
 
 enum { SMALL_ANSWER = 64 << 10 };
 
 /* ---- answers ---- */
 
-bool http_may_wait(struct exchange *exchange)
+void http_suspend(struct exchange *exchange)
 {
-	if (exchange->web->waiting_count < QUESTIONS_MAX)
-		return true;
-	http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
-		"%d other requests wait for the nodes; ask again in a second",
-		QUESTIONS_MAX);
-	return false;
+	if (exchange->is_suspended)
+		return;
+	exchange->is_suspended = true;
+	exchange->visitor->kind = VISITOR_WAITS;
+	MHD_suspend_connection(exchange->connection);
+}
+
+static void resume(struct exchange *exchange)
+{
+	exchange->is_suspended = false;
+	if (exchange->visitor->kind == VISITOR_WAITS)
+		exchange->visitor->kind = VISITOR_IDLE;
+	MHD_resume_connection(exchange->connection);
 }
 
 /* Add the exchange to the list of waiting ones. */
@@ -28,13 +36,11 @@ void http_wait(struct exchange *exchange)
 {
 	struct web *web = exchange->web;
 	exchange->waits = true;
-	exchange->visitor->kind = VISITOR_WAITS;
-	web->waiting_count++;
 	exchange->next = web->waiting;
 	if (exchange->next != NULL)
 		exchange->next->previous = exchange;
 	web->waiting = exchange;
-	MHD_suspend_connection(exchange->connection);
+	http_suspend(exchange);
 }
 
 static void end_wait(struct exchange *exchange)
@@ -47,11 +53,7 @@ static void end_wait(struct exchange *exchange)
 		exchange->next->previous = exchange->previous;
 	exchange->previous = exchange->next = NULL;
 	exchange->waits = false;
-	if (exchange->visitor->kind == VISITOR_WAITS)
-		exchange->visitor->kind = VISITOR_IDLE;
-	exchange->web->waiting_count--;
 	exchange->request = 0;
-	MHD_resume_connection(exchange->connection);
 }
 
 struct exchange *http_waiting(const struct web *web, uint64_t request)
@@ -66,18 +68,22 @@ void http_answer(struct exchange *exchange, unsigned status,
 	struct MHD_Response *response, size_t size)
 {
 	CHECK(response != NULL && exchange->response == NULL);
-	exchange->size = size;
+	exchange->visitor->unread = size;
 	exchange->web->answer_bytes += size;
 	exchange->status = status;
 	exchange->response = response;
+
+	accounts_hold(&exchange->web->accounts, &exchange->payer, PLACE_NONE);
 	if (exchange->waits)
 		end_wait(exchange);
+	if (exchange->is_suspended)
+		resume(exchange);
 }
 
 bool http_has_room(struct exchange *exchange, size_t size)
 {
 	if (size <= SMALL_ANSWER ||
-		exchange->web->answer_bytes + size <= ANSWERS_BYTES_MAX)
+		visitors_make_room(exchange->web, exchange->visitor, size))
 		return true;
 	http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
 		"other clients have not read their answers yet; ask again in a "

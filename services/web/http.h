@@ -13,9 +13,9 @@ bool http_number(struct exchange *exchange, const char *name, uint64_t max,
 /* The same for a text from elsewhere in the request. */
 bool http_parse_number(struct exchange *exchange, const char *name,
 	const char *text, uint64_t max, uint64_t *out);
-/* Return true if one more request may wait for the nodes. They limit the
- * requests of this key, which all viewers share. Otherwise, answer with 503. */
-bool http_may_wait(struct exchange *exchange);
+/* Let libmicrohttpd leave the connection alone until the request is answered.
+ */
+void http_suspend(struct exchange *exchange);
 /* Answer later, with http_answer or http_refuse. */
 void http_wait(struct exchange *exchange);
 /* Return the waiting exchange of a request to libperch, or NULL. */
@@ -25,7 +25,8 @@ struct exchange *http_waiting(const struct web *web, uint64_t request);
 void http_answer(struct exchange *exchange, unsigned status,
 	struct MHD_Response *response, size_t size);
 /* Return true if there is memory for an answer of this size. Otherwise, answer
- * with 503. Small answers are always possible. */
+ * with 503. Small answers are always possible. A client that has more unread
+ * answers may lose its connection for this. */
 bool http_has_room(struct exchange *exchange, size_t size);
 void http_add_header(
 	struct MHD_Response *response, const char *name, const char *value);

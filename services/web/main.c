@@ -43,6 +43,10 @@ static struct setting settings[] = {
 		"name under which browsers and other programs reach this "
 		"server, like perch.example.com; addresses and localhost need "
 		"none"},
+	{"proxy", "ADDRESS...",
+		"address of your reverse proxy, like 127.0.0.1; its header "
+		"X-Forwarded-For is trusted, so that each of its clients gets "
+		"a share of this server"},
 	{"key", "FILE",
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
@@ -230,6 +234,10 @@ int main(int argc, char **argv)
 		options_refuse(&options, "host",
 			"use only the name, without http:// and the port; an "
 			"address needs no such setting");
+	if (!proxies_parse(&web.proxies, options_text(&options, "proxy")))
+		options_refuse(&options, "proxy",
+			"use up to 16 addresses like 127.0.0.1 or ::1, without "
+			"a port");
 	if (web.token != NULL && web.control.program == NULL)
 		options_refuse(&options, "token", "it needs --control, too");
 

@@ -14,6 +14,9 @@ info:
     The header `Host` must have an address, `localhost`, or a name in the
     setting `host` of perch-web. Otherwise the answer is 421.
 
+    Each client has a share of the server. Requests above it wait, and any of
+    them can get 503 with the error `busy`: ask again after `Retry-After`.
+
     To keep a copy without gaps, read `/api/v1/reservations`, and then
     `/api/v1/events?from=H`, with H one more than `as_of.height` of the first
     answer. Read the reservations again after a block whose `changes_left_out`

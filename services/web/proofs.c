@@ -8,6 +8,7 @@
 
 #include "client/host.h"
 #include "http.h"
+#include "shares.h"
 
 #define BYTES "application/octet-stream"
 #define HEIGHT_MAX ((UINT64_C(1) << 53) - 1)
@@ -35,7 +36,7 @@ void serve_certified(struct exchange *exchange)
 
 	if (!http_parse_number(
 		    exchange, "height", exchange->rest, HEIGHT_MAX, &height) ||
-		!http_may_wait(exchange))
+		!shares_take(exchange, PLACE_QUESTION))
 		return;
 
 	enum perch_err err = perch_ask_certified(

@@ -30,6 +30,7 @@
 #include "ports.h"
 #include "proofs.h"
 #include "proposals.h"
+#include "shares.h"
 #include "state.h"
 #include "stream.h"
 #include "transactions.h"
@@ -58,13 +59,13 @@ static const struct route routes[] = {
 	{"GET", "/api/v1/blocks", serve_blocks},
 	{"GET", "/api/v1/genesis", serve_genesis},
 	{"GET", "/api/v1/members", serve_members},
-	{"GET", "/api/v1/certified/", serve_certified},
+	{"GET", "/api/v1/certified/", serve_certified, .is_urgent = true},
 	{"GET", "/api/v1/events", serve_events},
 	{"GET", "/api/v1/transactions/", serve_transaction},
-	{"POST", "/api/v1/transactions", serve_submit},
+	{"POST", "/api/v1/transactions", serve_submit, .is_urgent = true},
 	{"POST", "/api/v1/demo/", serve_demo},
 	{"GET", "/metrics", serve_metrics},
-	{"GET", "/healthz", serve_health},
+	{"GET", "/healthz", serve_health, .is_urgent = true},
 	{"GET", "/lab", serve_lab},
 	{"GET", "/desk", serve_desk},
 	{"GET", "/", serve_page},
@@ -167,6 +168,42 @@ static void find_route(
 		other == NULL ? "GET" : other->method);
 }
 
+static enum MHD_Result on_header(void *context, enum MHD_ValueKind kind,
+	const char *name, const char *value)
+{
+	struct view *forwarded = context;
+	(void)kind;
+
+	if (value != NULL && strcasecmp(name, "X-Forwarded-For") == 0)
+		*forwarded = view_text(value);
+	return MHD_YES;
+}
+
+/* Find the client that the request counts for. */
+static void find_payer(struct exchange *exchange)
+{
+	struct web *web = exchange->web;
+	struct ip peer = visitors_peer(exchange->visitor);
+	struct view forwarded = {0};
+	char text[IP_TEXT_SIZE];
+
+	MHD_get_connection_values(
+		exchange->connection, MHD_HEADER_KIND, on_header, &forwarded);
+	struct ip client = proxies_client(&web->proxies, peer, forwarded);
+	visitors_set_client(web, exchange->visitor, client);
+	exchange->payer = payer_of_address(
+		&web->accounts, client, exchange->route->is_urgent);
+
+	if (forwarded.size == 0 || web->has_named_proxy ||
+		proxies_have(&web->proxies, peer))
+		return;
+	web->has_named_proxy = true;
+	log_warn("proxy",
+		"%s forwards requests, and all its clients have one share; if "
+		"it is your proxy, name it with --proxy",
+		ip_print(text, peer));
+}
+
 /* Prepare an exchange. Answer at once if the request is wrong: libmicrohttpd
  * then reads no body. */
 static struct exchange *begin(struct web *web,
@@ -183,6 +220,8 @@ static struct exchange *begin(struct web *web,
 	check_host(exchange);
 	if (exchange->response == NULL)
 		find_route(exchange, method, path);
+	if (exchange->response == NULL)
+		find_payer(exchange);
 
 	if (exchange->response == NULL && strcmp(method, "POST") == 0) {
 		uint64_t size =
@@ -239,7 +278,7 @@ static enum MHD_Result on_request(void *context,
 	}
 
 	if (exchange->response == NULL)
-		exchange->route->serve(exchange);
+		shares_serve(exchange);
 	return exchange->response == NULL ? MHD_YES : queue(exchange);
 }
 
@@ -252,10 +291,10 @@ static void on_end(void *context, struct MHD_Connection *connection,
 	(void)code;
 	if (exchange == NULL)
 		return;
-	CHECK(!exchange->waits);
+	CHECK(!exchange->is_suspended);
 	if (exchange->response != NULL)
 		MHD_destroy_response(exchange->response);
-	exchange->web->answer_bytes -= exchange->size;
+	visitors_drop_answer(exchange->web, exchange->visitor);
 	free(exchange->body);
 	free(exchange);
 }
@@ -274,6 +313,8 @@ static void set_patience(int fd)
 
 void server_open(struct web *web)
 {
+	web->accounts.secret[0] = clock_random();
+	web->accounts.secret[1] = clock_random();
 	for (size_t i = 0; i < web->listener.count; i++)
 		set_patience(web->listener.fds[i]);
 	web->daemon = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME,
@@ -290,6 +331,7 @@ void server_open(struct web *web)
 void server_close(struct web *web)
 {
 	/* libmicrohttpd cannot stop while connections are suspended. */
+	shares_close(web);
 	while (web->waiting != NULL)
 		http_refuse(web->waiting, MHD_HTTP_SERVICE_UNAVAILABLE,
 			"unreachable", "the server stops; ask again later");
@@ -308,9 +350,12 @@ int server_fd(const struct web *web)
 time_ms server_timeout(const struct web *web)
 {
 	MHD_UNSIGNED_LONG_LONG timeout;
-	return MHD_get_timeout(web->daemon, &timeout) == MHD_YES
+	time_ms queue_ms = shares_timeout(web);
+
+	return MHD_get_timeout(web->daemon, &timeout) == MHD_YES &&
+			       (time_ms)timeout < queue_ms
 		       ? (time_ms)timeout
-		       : INT64_MAX;
+		       : queue_ms;
 }
 
 void server_run(struct web *web)
@@ -324,6 +369,8 @@ void server_run(struct web *web)
 				socket_address_size(&from.any));
 	}
 
+	/* A queued request comes before a new one of the same client. */
+	shares_work(web);
 	enum MHD_Result ran = MHD_run(web->daemon);
 	CHECK(ran == MHD_YES);
 }

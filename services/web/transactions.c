@@ -9,6 +9,7 @@
 
 #include "ledger/block.h"
 #include "http.h"
+#include "shares.h"
 
 enum { FINAL_MS = 120000 }; /* a mined block needs minutes until it is final */
 
@@ -20,21 +21,91 @@ static void fail(struct exchange *exchange, enum perch_err err)
 		perch_err_text(err));
 }
 
-/* Check the signature here, so that nodes receive no forged transactions. */
-static enum perch_err check(const struct exchange *exchange)
+/* True for the first post of a transaction that an enrolled wallet has signed,
+ * and that can still get into a block. Anybody can make a new key, or post what
+ * a block shows: that must not use up the share of a wallet. */
+static bool is_new(struct web *web, const struct tx_view *tx)
 {
+	const struct state *state = web->replay.state;
+	struct record_executed_tx executed;
+	uint64_t mark;
+
+	if (!state_may_send(state, &tx->body.wallet) ||
+		(time_ms)tx->body.valid_until <= state_time(state) ||
+		state_executed_tx(
+			state, &tx->body.wallet, &tx->body.id, &executed))
+		return false;
+
+	memcpy(&mark, &tx->hash, sizeof(mark));
+	if (web->posted[mark % POSTED_MAX] == mark)
+		return false;
+	web->posted[mark % POSTED_MAX] = mark;
+	return true;
+}
+
+/* Check the signature here, so that nodes receive no forged transactions. */
+static enum perch_err check(struct exchange *exchange)
+{
+	struct web *web = exchange->web;
 	struct tx_view tx;
 	enum err err =
 		tx_open(&tx, view_of(exchange->body, exchange->body_size));
+
 	if (err == ERR_OK)
-		err = tx_verify(&tx, &exchange->web->monitor.genesis->network);
-	return (enum perch_err)err;
+		err = tx_verify(&tx, &web->monitor.genesis->network);
+	if (err != ERR_OK)
+		return (enum perch_err)err;
+
+	exchange->tx = tx.hash;
+	if (is_new(web, &tx))
+		exchange->payer =
+			payer_of_wallet(&web->accounts, &tx.body.wallet);
+	return PERCH_OK;
+}
+
+/* Return a request that waits for the same step of the same transaction. */
+static const struct exchange *find_twin(const struct exchange *exchange)
+{
+	const struct exchange *other = exchange->web->waiting;
+
+	while (other != NULL && (other->step != exchange->step ||
+					!hash_equal(&other->tx, &exchange->tx)))
+		other = other->next;
+	return other;
+}
+
+/* A node lets only one submission of a transaction wait, and sends the other
+ * one away. So twins share one request. */
+static void submit(struct exchange *exchange)
+{
+	struct perch *client = exchange->web->monitor.client;
+	const struct exchange *twin = find_twin(exchange);
+	enum place_kind place =
+		exchange->payer.is_wallet ? PLACE_SUBMIT : PLACE_QUESTION;
+
+	if (!shares_take(exchange, twin != NULL ? PLACE_POLL : place))
+		return;
+	if (twin != NULL) {
+		exchange->request = twin->request;
+		http_wait(exchange);
+		return;
+	}
+
+	perch_set_timeout(client, FINAL_MS);
+	enum perch_err err =
+		perch_submit_signed(client, exchange->body, exchange->body_size,
+			(enum perch_status)exchange->step, &exchange->request);
+	perch_set_timeout(client, MONITOR_TIMEOUT_MS);
+
+	if (err != PERCH_OK)
+		fail(exchange, err);
+	else
+		http_wait(exchange);
 }
 
 void serve_submit(struct exchange *exchange)
 {
 	static const char *const steps[] = {"", "received", "ordered", "final"};
-	struct perch *client = exchange->web->monitor.client;
 	const char *wait = http_parameter(exchange, "wait");
 	const char *type = MHD_lookup_connection_value(exchange->connection,
 		MHD_HEADER_KIND, MHD_HTTP_HEADER_CONTENT_TYPE);
@@ -55,21 +126,15 @@ void serve_submit(struct exchange *exchange)
 		return;
 	}
 
-	if (!http_may_wait(exchange))
-		return;
-
-	perch_set_timeout(client, FINAL_MS);
-	enum perch_err err = check(exchange);
-	if (err == PERCH_OK)
-		err = perch_submit_signed(client, exchange->body,
-			exchange->body_size, (enum perch_status)step,
-			&exchange->request);
-	perch_set_timeout(client, MONITOR_TIMEOUT_MS);
-
-	if (err != PERCH_OK)
+	/* A request that has waited for a place is checked already. */
+	enum perch_err err = exchange->step == 0 ? check(exchange) : PERCH_OK;
+	if (err != PERCH_OK) {
 		fail(exchange, err);
-	else
-		http_wait(exchange);
+		return;
+	}
+
+	exchange->step = step;
+	submit(exchange);
 }
 
 /* Read `WALLET/ID`, two hexadecimal numbers. */
@@ -98,7 +163,7 @@ void serve_transaction(struct exchange *exchange)
 		return;
 	}
 
-	if (!http_may_wait(exchange))
+	if (!shares_take(exchange, PLACE_QUESTION))
 		return;
 
 	enum perch_err err = perch_ask_tx(exchange->web->monitor.client,
@@ -145,15 +210,8 @@ static void put_tx_status(
 		json_number(json, "since", tx_status->since);
 }
 
-void transactions_take(struct web *web, const struct perch_event *event)
+static void answer(struct exchange *exchange, const struct perch_event *event)
 {
-	struct exchange *exchange =
-		event->type == PERCH_EVENT_TX_STATUS && event->request != 0
-			? http_waiting(web, event->request)
-			: NULL;
-
-	if (exchange == NULL)
-		return;
 	if (event->failure != NULL) {
 		http_refuse(exchange,
 			event->tx_status->refused
@@ -166,4 +224,14 @@ void transactions_take(struct web *web, const struct perch_event *event)
 	struct json *json = json_start();
 	put_tx_status(json, event->tx_status);
 	http_json(exchange, MHD_HTTP_OK, json);
+}
+
+void transactions_take(struct web *web, const struct perch_event *event)
+{
+	struct exchange *exchange;
+
+	if (event->type != PERCH_EVENT_TX_STATUS || event->request == 0)
+		return;
+	while ((exchange = http_waiting(web, event->request)) != NULL)
+		answer(exchange, event);
 }

@@ -17,7 +17,7 @@
 struct visitor_network {
 	struct ip address;
 	unsigned users; /* number of its visitors */
-	unsigned count; /* for most_of */
+	size_t count;   /* for most_of */
 };
 
 static struct visitor_network *take_network(
@@ -40,21 +40,44 @@ static struct visitor_network *take_network(
 	return network;
 }
 
-/* True for a proxy on this machine, which has the readers of many people. It
- * comes from 127.0.0.1 or ::1, which count as one. */
+static void leave_network(struct visitor_network *network)
+{
+	if (--network->users == 0)
+		free(network);
+}
+
+/* True for a proxy on this machine that has not named its client, and so has
+ * the readers of many people. 127.0.0.1 and ::1 count as one. */
 static bool is_proxy(const struct visitor *visitor)
 {
 	return ip_equal(visitor->networks[IP_SUBNET]->address, ip_loopback_v4);
 }
 
-static void count_visitors(struct web *web, enum visitor_kind kind)
+/* These functions say how much of one kind a visitor has. */
+static size_t weigh_idle(const struct visitor *visitor)
+{
+	return visitor->kind == VISITOR_IDLE;
+}
+
+static size_t weigh_reader(const struct visitor *visitor)
+{
+	return visitor->kind == VISITOR_READS && !is_proxy(visitor);
+}
+
+static size_t weigh_unread(const struct visitor *visitor)
+{
+	return visitor->unread;
+}
+
+static void count_visitors(
+	struct web *web, size_t (*weigh)(const struct visitor *visitor))
 {
 	for (size_t level = 0; level < IP_LEVELS; level++) {
 		for (size_t i = 0; i < web->visitor_count; i++)
 			web->visitors[i]->networks[level]->count = 0;
 		for (size_t i = 0; i < web->visitor_count; i++)
 			web->visitors[i]->networks[level]->count +=
-				web->visitors[i]->kind == kind;
+				weigh(web->visitors[i]);
 	}
 }
 
@@ -70,17 +93,17 @@ static bool ends_before(const struct visitor *a, const struct visitor *b)
 	return a->since < b->since;
 }
 
-/* Find the network with the most visitors of this kind. Return its oldest one.
- */
-static struct visitor *most_of(struct web *web, enum visitor_kind kind)
+/* Find the network that has the most of a kind. Return its oldest visitor that
+ * has some. */
+static struct visitor *most_of(
+	struct web *web, size_t (*weigh)(const struct visitor *visitor))
 {
 	struct visitor *found = NULL;
 
-	count_visitors(web, kind);
+	count_visitors(web, weigh);
 	for (size_t i = 0; i < web->visitor_count; i++) {
 		struct visitor *visitor = web->visitors[i];
-		if (visitor->kind != kind ||
-			(kind == VISITOR_READS && is_proxy(visitor)))
+		if (weigh(visitor) == 0)
 			continue;
 		if (found == NULL || ends_before(visitor, found))
 			found = visitor;
@@ -88,9 +111,11 @@ static struct visitor *most_of(struct web *web, enum visitor_kind kind)
 	return found;
 }
 
-/* True if the other one's network has two visitors more than the own one, as
- * most_of has counted them. The widest networks that differ are compared. */
-static bool has_more(const struct visitor *other, const struct visitor *own)
+/* True if the other one's network has more than the own one would have
+ * with `wanted`, as most_of has counted. The widest networks that differ are
+ * compared. */
+static bool has_more(
+	const struct visitor *other, const struct visitor *own, size_t wanted)
 {
 	size_t level = IP_SITE;
 
@@ -98,7 +123,7 @@ static bool has_more(const struct visitor *other, const struct visitor *own)
 		other->networks[level] == own->networks[level])
 		level++;
 	return other->networks[level]->count >
-	       (is_proxy(own) ? 0 : own->networks[level]->count) + 1;
+	       own->networks[level]->count + wanted;
 }
 
 static void end(struct visitor *visitor)
@@ -110,23 +135,28 @@ static void end(struct visitor *visitor)
 	visitor->kind = VISITOR_ENDS;
 }
 
-static void add(struct web *web, struct visitor *visitor)
+struct ip visitors_peer(const struct visitor *visitor)
 {
 	const union MHD_ConnectionInfo *info = MHD_get_connection_info(
 		visitor->connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
+	return socket_address_ip(info->client_addr);
+}
+
+static void add(struct web *web, struct visitor *visitor)
+{
 	size_t used = 1;
 
 	for (size_t i = 0; i < web->visitor_count; i++)
 		used += web->visitors[i]->kind != VISITOR_ENDS;
 	if (used > CONNECTIONS_MAX) {
 		/* If the server works for all others, end the new one. */
-		struct visitor *idle = most_of(web, VISITOR_IDLE);
+		struct visitor *idle = most_of(web, weigh_idle);
 		end(idle != NULL ? idle : visitor);
 	}
 
 	for (enum ip_level level = IP_SITE; level <= IP_SUBNET; level++)
-		visitor->networks[level] = take_network(
-			web, socket_address_ip(info->client_addr), level);
+		visitor->networks[level] =
+			take_network(web, visitors_peer(visitor), level);
 	visitor->since = clock_monotonic();
 	visitor->index = web->visitor_count;
 	CHECK(web->visitor_count < VISITORS_MAX);
@@ -138,10 +168,8 @@ static void drop(struct web *web, struct visitor *visitor)
 	struct visitor *last = web->visitors[--web->visitor_count];
 	last->index = visitor->index;
 	web->visitors[visitor->index] = last;
-	for (size_t level = 0; level < IP_LEVELS; level++) {
-		if (--visitor->networks[level]->users == 0)
-			free(visitor->networks[level]);
-	}
+	for (size_t level = 0; level < IP_LEVELS; level++)
+		leave_network(visitor->networks[level]);
 	free(visitor);
 }
 
@@ -159,14 +187,47 @@ void visitors_notify(void *context, struct MHD_Connection *connection,
 	add(context, visitor);
 }
 
+void visitors_set_client(
+	struct web *web, struct visitor *visitor, struct ip client)
+{
+	for (enum ip_level level = IP_SITE; level <= IP_SUBNET; level++) {
+		struct visitor_network *before = visitor->networks[level];
+
+		if (ip_equal(before->address, ip_network(client, level)))
+			continue;
+		visitor->networks[level] = take_network(web, client, level);
+		leave_network(before);
+	}
+}
+
+void visitors_drop_answer(struct web *web, struct visitor *visitor)
+{
+	web->answer_bytes -= visitor->unread;
+	visitor->unread = 0;
+}
+
+bool visitors_make_room(
+	struct web *web, const struct visitor *visitor, size_t size)
+{
+	while (web->answer_bytes + size > ANSWERS_BYTES_MAX) {
+		struct visitor *other = most_of(web, weigh_unread);
+
+		if (other == NULL || !has_more(other, visitor, size))
+			return false;
+		end(other);
+		visitors_drop_answer(web, other);
+	}
+	return true;
+}
+
 bool visitors_take_reader(struct web *web, struct visitor *visitor)
 {
 	size_t used = 0;
 	for (size_t i = 0; i < web->visitor_count; i++)
 		used += web->visitors[i]->kind == VISITOR_READS;
 	if (used >= STREAMS_MAX) {
-		struct visitor *other = most_of(web, VISITOR_READS);
-		if (other == NULL || !has_more(other, visitor))
+		struct visitor *other = most_of(web, weigh_reader);
+		if (other == NULL || !has_more(other, visitor, 1))
 			return false;
 		end(other);
 	}

@@ -8,6 +8,7 @@
 
 #include <microhttpd.h>
 
+#include "accounts.h"
 #include "brief.h"
 #include "control.h"
 #include "feed.h"
@@ -16,14 +17,14 @@
 #include "majority.h"
 #include "monitor/describe.h"
 #include "monitor/monitor.h"
+#include "proxies.h"
 #include "service/listener.h"
 
 enum {
 	STREAMS_MAX = 500,      /* readers of the event stream */
 	CONNECTIONS_MAX = 1000, /* all connections */
 	VISITORS_MAX = 1100,    /* with those that are being closed */
-	ARCHIVE_READERS_MAX = 4,
-	QUESTIONS_MAX = 64, /* unanswered ones to the nodes */
+	POSTED_MAX = 4096,      /* transactions that are known to have come */
 	JSON_BYTES_MAX = 8 << 20,
 	ANSWERS_BYTES_MAX = 64 << 20, /* large ones that are being sent */
 	HTTP_STATUS_MAX = 600,
@@ -35,10 +36,11 @@ enum {
 /* One connection. */
 struct visitor {
 	struct MHD_Connection *connection;
-	/* The networks of its address; the widest comes first. */
+	/* The networks of its client's address; the widest comes first. */
 	struct visitor_network *networks[IP_LEVELS];
 	size_t index;  /* position in web->visitors */
 	time_ms since; /* beginning of its last request */
+	size_t unread; /* memory of the answer that is being sent */
 	enum visitor_kind {
 		VISITOR_IDLE,  /* its place can be given to another one */
 		VISITOR_WAITS, /* the server works on its answer */
@@ -56,10 +58,14 @@ struct exchange {
 	const char *rest; /* part of the path after route->path */
 	uint8_t *body;    /* PERCH_TX_BYTES_MAX; NULL for GET */
 	size_t body_size;
+	struct payer payer;
+	enum place_kind wanted; /* the place that a queued one waits for */
+	struct hash tx;         /* a posted transaction, once it is verified */
+	unsigned step; /* enum perch_status that it waits for; 0: no `tx` */
+	bool is_suspended;
 	bool waits;                    /* the answer comes later */
 	uint64_t request;              /* number in libperch; 0: none */
 	struct MHD_Response *response; /* NULL: not ready */
-	size_t size;                   /* memory of the answer */
 	unsigned status;
 	struct exchange *previous, *next; /* all that wait */
 };
@@ -67,8 +73,9 @@ struct exchange {
 /* A resource. A path that ends with `/` also matches longer ones. */
 struct route {
 	const char *method, *path;
-	/* Answer, or call http_wait and answer later. */
+	/* Answer, or call shares_take and http_wait, and answer later. */
 	void (*serve)(struct exchange *exchange);
+	bool is_urgent; /* the client's other requests do not delay it */
 };
 
 /* Reads old blocks for one request. */
@@ -135,9 +142,17 @@ struct web {
 	/* server.c */
 	const char *hosts; /* names of this server, separated by spaces */
 	time_ms host_log_at;
+	struct proxies proxies;
+	bool has_named_proxy; /* the log has named one that is not trusted */
+	/* shares.c */
+	struct accounts accounts;
+	struct exchange *queue[QUEUE_MAX]; /* the oldest comes first */
+	size_t queue_count;
+	/* transactions.c: the first bytes of hashes, at a place that they
+	 * choose */
+	uint64_t posted[POSTED_MAX];
 	/* http.c */
 	struct exchange *waiting;
-	size_t waiting_count;
 	size_t answer_bytes; /* memory of all answers */
 	/* archive.c */
 	struct archive_reader readers[ARCHIVE_READERS_MAX];
