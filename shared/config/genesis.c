@@ -27,7 +27,13 @@ struct genesis_reader {
 	char *why;
 	char at[120]; /* current section or entry: "ports/haneda/pads" */
 	struct genesis *out;
+	bool nodes_only; /* skip the ports, the operators and the observers */
 };
+
+static bool streq(const char *a, const char *b)
+{
+	return strcmp(a, b) == 0;
+}
 
 static bool refuse(const struct genesis_reader *reader, const char *cause)
 {
@@ -54,15 +60,16 @@ static bool refuse_below(
 
 /* Call read() for each item below parent, with the item's path in reader->at.
  * Stop after the first error. */
-static bool read_items(struct genesis_reader *reader, zconfig_t *parent,
-	bool (*read)(struct genesis_reader *reader, zconfig_t *item, void *to),
+static bool read_items(struct genesis_reader *reader, const struct zpl *parent,
+	bool (*read)(struct genesis_reader *reader, const struct zpl *item,
+		void *to),
 	void *to)
 {
 	size_t back = strlen(reader->at);
 	bool good = true;
-	for (zconfig_t *item = zconfig_child(parent); good && item != NULL;
-		item = zconfig_next(item)) {
-		enter(reader, zconfig_name(item));
+	for (const struct zpl *item = parent->child; good && item != NULL;
+		item = item->next) {
+		enter(reader, item->name);
 		good = read(reader, item, to);
 		reader->at[back] = '\0';
 	}
@@ -85,12 +92,6 @@ static struct view copy_text(const char *text)
 	char *copy = strdup(text);
 	CHECK(copy != NULL);
 	return view_text(copy);
-}
-
-static const char *value_of(zconfig_t *item)
-{
-	const char *value = zconfig_value(item);
-	return value == NULL ? "" : value;
 }
 
 static bool read_name(
@@ -194,10 +195,10 @@ static bool read_degrees(struct genesis_reader *reader, const char *text,
 /* ---- read the sections of the file ---- */
 
 static bool read_perch_item(
-	struct genesis_reader *reader, zconfig_t *item, void *to)
+	struct genesis_reader *reader, const struct zpl *item, void *to)
 {
 	struct genesis *out = to;
-	const char *name = zconfig_name(item), *text = value_of(item);
+	const char *name = item->name, *text = item->value;
 
 	if (streq(name, "time"))
 		return read_time(reader, text, &out->time);
@@ -218,7 +219,7 @@ static bool read_perch_item(
 	return true;
 }
 
-static bool read_perch(struct genesis_reader *reader, zconfig_t *section)
+static bool read_perch(struct genesis_reader *reader, const struct zpl *section)
 {
 	struct genesis *out = reader->out;
 	if (!read_items(reader, section, read_perch_item, out))
@@ -265,10 +266,10 @@ static bool read_retarget(
 /* Read an item of the optional section `pow` (mining). Its defaults suit a
  * demonstration. */
 static bool read_pow_item(
-	struct genesis_reader *reader, zconfig_t *item, void *to)
+	struct genesis_reader *reader, const struct zpl *item, void *to)
 {
 	struct pow_rules *rules = to;
-	const char *name = zconfig_name(item), *text = value_of(item);
+	const char *name = item->name, *text = item->value;
 	uint64_t duration = 0;
 
 	if (streq(name, "bits"))
@@ -299,7 +300,8 @@ static bool read_pow_item(
 }
 
 /* Read an item of the optional section `limits`. */
-static bool read_limit(struct genesis_reader *reader, zconfig_t *item, void *to)
+static bool read_limit(
+	struct genesis_reader *reader, const struct zpl *item, void *to)
 {
 	struct record_limits *limits = to;
 	const struct {
@@ -310,7 +312,7 @@ static bool read_limit(struct genesis_reader *reader, zconfig_t *item, void *to)
 		{"ports", &limits->ports, LIMIT_PORTS_MAX},
 		{"operators", &limits->operators, LIMIT_OPERATORS_MAX},
 	};
-	const char *name = zconfig_name(item), *text = value_of(item);
+	const char *name = item->name, *text = item->value;
 	uint64_t value = is_number(text, 7) ? strtoull(text, NULL, 10) : 0;
 
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
@@ -325,7 +327,7 @@ static bool read_limit(struct genesis_reader *reader, zconfig_t *item, void *to)
 		"operators = 1 to 16384");
 }
 
-static bool add_party(struct genesis_reader *reader, zconfig_t *entry,
+static bool add_party(struct genesis_reader *reader, const struct zpl *entry,
 	const struct record_party *party)
 {
 	struct genesis *out = reader->out;
@@ -342,14 +344,14 @@ static bool add_party(struct genesis_reader *reader, zconfig_t *entry,
 	struct record_party *added = &out->parties[out->party_count++];
 	*added = *party;
 	added->up = 1;
-	return read_name(reader, zconfig_name(entry), &added->name);
+	return read_name(reader, entry->name, &added->name);
 }
 
 static bool read_party_item(
-	struct genesis_reader *reader, zconfig_t *item, void *to)
+	struct genesis_reader *reader, const struct zpl *item, void *to)
 {
 	struct record_party *party = to;
-	const char *name = zconfig_name(item), *text = value_of(item);
+	const char *name = item->name, *text = item->value;
 	bool is_operator = party->role == ROLE_OPERATOR;
 
 	if (streq(name, "key"))
@@ -367,8 +369,8 @@ static bool read_party_item(
 	return true;
 }
 
-static bool read_party(
-	struct genesis_reader *reader, zconfig_t *entry, enum party_role role)
+static bool read_party(struct genesis_reader *reader, const struct zpl *entry,
+	enum party_role role)
 {
 	struct record_party party = {.role = role,
 		.quota = role == ROLE_OPERATOR ? QUOTA_DEFAULT : 0};
@@ -380,10 +382,10 @@ static bool read_party(
 }
 
 static bool read_node_item(
-	struct genesis_reader *reader, zconfig_t *item, void *to)
+	struct genesis_reader *reader, const struct zpl *item, void *to)
 {
 	struct record_node *node = to;
-	const char *name = zconfig_name(item), *text = value_of(item);
+	const char *name = item->name, *text = item->value;
 
 	if (streq(name, "key"))
 		return read_key(reader, text, &node->key);
@@ -403,14 +405,14 @@ static bool read_node_item(
 	return true;
 }
 
-static bool read_node(struct genesis_reader *reader, zconfig_t *entry)
+static bool read_node(struct genesis_reader *reader, const struct zpl *entry)
 {
 	struct genesis *out = reader->out;
 	if (out->node_count == sizeof(out->nodes) / sizeof(out->nodes[0]))
 		return refuse(reader, "too many nodes");
 	struct record_node *node = &out->nodes[out->node_count++];
 	node->role = 2;
-	if (!read_name(reader, zconfig_name(entry), &node->name) ||
+	if (!read_name(reader, entry->name, &node->name) ||
 		!read_items(reader, entry, read_node_item, node))
 		return false;
 	if (is_missing(&node->key) || node->request.size == 0 ||
@@ -420,7 +422,8 @@ static bool read_node(struct genesis_reader *reader, zconfig_t *entry)
 		&(struct record_party){.key = node->key, .role = ROLE_NODE});
 }
 
-static bool read_pad(struct genesis_reader *reader, zconfig_t *entry, void *to)
+static bool read_pad(
+	struct genesis_reader *reader, const struct zpl *entry, void *to)
 {
 	struct record_port *port = to;
 	if (port->pads_count == 16)
@@ -428,21 +431,20 @@ static bool read_pad(struct genesis_reader *reader, zconfig_t *entry, void *to)
 
 	struct record_pad *pad = &port->pads[port->pads_count++];
 	pad->open = 1;
-	if (!read_name(reader, zconfig_name(entry), &pad->name))
+	if (!read_name(reader, entry->name, &pad->name))
 		return false;
 	pad->group = pad->name;
 
-	zconfig_t *item = zconfig_child(entry);
-	if (item == NULL && *value_of(entry) == '\0')
+	const struct zpl *item = entry->child;
+	if (item == NULL && *entry->value == '\0')
 		return true;
-	if (item == NULL || !streq(zconfig_name(item), "group") ||
-		zconfig_next(item) != NULL)
+	if (item == NULL || !streq(item->name, "group") || item->next != NULL)
 		return refuse(reader, "a pad has at most: group = NAME");
-	return read_name(reader, value_of(item), &pad->group);
+	return read_name(reader, item->value, &pad->group);
 }
 
 static bool read_port_item(
-	struct genesis_reader *reader, zconfig_t *item, void *to)
+	struct genesis_reader *reader, const struct zpl *item, void *to)
 {
 	struct record_port *port = to;
 	const struct {
@@ -456,7 +458,7 @@ static bool read_port_item(
 		{"hold", &port->hold},
 		{"no-show", &port->no_show},
 	};
-	const char *name = zconfig_name(item), *text = value_of(item);
+	const char *name = item->name, *text = item->value;
 	struct record_location *location =
 		&reader->out->locations[reader->out->port_count - 1];
 
@@ -479,7 +481,7 @@ static bool read_port_item(
 		"after, duration, hold, no-show, pads");
 }
 
-static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
+static bool read_port(struct genesis_reader *reader, const struct zpl *entry)
 {
 	struct genesis *out = reader->out;
 	if (out->port_count == GENESIS_PORTS_MAX)
@@ -489,7 +491,7 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 
 	struct record_port *port = &out->ports[out->port_count++];
 	port->duration = 5 * 60 * 1000;
-	if (!read_name(reader, zconfig_name(entry), &port->name) ||
+	if (!read_name(reader, entry->name, &port->name) ||
 		!read_items(reader, entry, read_port_item, port))
 		return false;
 
@@ -498,8 +500,8 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 			reader, "controller and at least one pad are needed");
 	if (port->duration < 1000)
 		return refuse(reader, "duration: a window lasts at least 1s");
-	bool has_latitude = zconfig_locate(entry, "latitude") != NULL;
-	if (has_latitude != (zconfig_locate(entry, "longitude") != NULL))
+	bool has_latitude = zpl_find(entry, "latitude") != NULL;
+	if (has_latitude != (zpl_find(entry, "longitude") != NULL))
 		return refuse(
 			reader, "give latitude and longitude, or neither");
 	if (has_latitude)
@@ -512,11 +514,11 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 
 /* Read `NAME = ENGINE`. A node runs a second chain only to compare raft with
  * mining. */
-static bool read_chain(struct genesis_reader *reader, zconfig_t *entry)
+static bool read_chain(struct genesis_reader *reader, const struct zpl *entry)
 {
 	struct genesis *out = reader->out;
-	const char *name = zconfig_name(entry);
-	unsigned engine = engine_number(value_of(entry));
+	const char *name = entry->name;
+	unsigned engine = engine_number(entry->value);
 
 	if (!is_name(name))
 		return refuse(reader, "a name is 1 to 32 of a-z A-Z 0-9 _ -");
@@ -524,7 +526,7 @@ static bool read_chain(struct genesis_reader *reader, zconfig_t *entry)
 		return refuse(reader,
 			"a chain keeps its name when its engine changes, so "
 			"use no engine's name, but one like main");
-	if (engine == CHAINS || zconfig_child(entry) != NULL)
+	if (engine == CHAINS || entry->child != NULL)
 		return refuse(reader,
 			"expected the chain's first engine: raft, pow, bft or "
 			"etcd");
@@ -543,7 +545,7 @@ static bool read_chain(struct genesis_reader *reader, zconfig_t *entry)
 }
 
 static bool read_entry(
-	struct genesis_reader *reader, zconfig_t *entry, void *section)
+	struct genesis_reader *reader, const struct zpl *entry, void *section)
 {
 	if (streq(section, "chains"))
 		return read_chain(reader, entry);
@@ -563,19 +565,23 @@ static bool read_entry(
 }
 
 static bool read_section(
-	struct genesis_reader *reader, zconfig_t *section, void *to)
+	struct genesis_reader *reader, const struct zpl *section, void *to)
 {
 	struct genesis *out = to;
-	char *name = zconfig_name(section);
+	const char *name = section->name;
+	if (reader->nodes_only &&
+		(streq(name, "ports") || streq(name, "operators") ||
+			streq(name, "observers")))
+		return true;
 	if (streq(name, "perch"))
 		return read_perch(reader, section);
 	if (streq(name, "pow"))
 		return read_items(reader, section, read_pow_item, &out->pow);
 	if (streq(name, "limits"))
 		return read_items(reader, section, read_limit, &out->limits);
-	if (zconfig_child(section) == NULL)
+	if (section->child == NULL)
 		return refuse(reader, "an unknown or empty section");
-	return read_items(reader, section, read_entry, name);
+	return read_items(reader, section, read_entry, (void *)name);
 }
 
 /* The honest voters must be a quorum even if all lying nodes are silent. */
@@ -607,7 +613,7 @@ static bool check_limits(struct genesis_reader *reader)
 		       "the genesis has more operators; raise this limit");
 }
 
-static bool read_all(struct genesis_reader *reader, zconfig_t *root)
+static bool read_all(struct genesis_reader *reader, const struct zpl *root)
 {
 	struct genesis *out = reader->out;
 	if (!read_items(reader, root, read_section, out))
@@ -626,10 +632,9 @@ static bool read_all(struct genesis_reader *reader, zconfig_t *root)
 }
 
 /* Read and free the tree of a genesis. */
-static enum err read_tree(
-	struct genesis *out, const char *path, zconfig_t **root, char *why)
+static enum err read_tree(struct genesis_reader *reader, struct zpl *root)
 {
-	struct genesis_reader reader = {.path = path, .why = why, .out = out};
+	struct genesis *out = reader->out;
 
 	out->pow = (struct pow_rules){
 		.interval_ms = POW_INTERVAL_MS_DEFAULT,
@@ -641,26 +646,43 @@ static enum err read_tree(
 		.ports = LIMIT_PORTS_DEFAULT,
 		.operators = LIMIT_OPERATORS_DEFAULT,
 	};
-	bool good = read_all(&reader, *root);
-	zconfig_destroy(root);
+	bool good = read_all(reader, root);
+	free(root);
 	return good ? ERR_OK : ERR_CONFIG;
 }
 
 enum err genesis_load(struct genesis *out, const char *path, char *why)
 {
-	zconfig_t *root = NULL;
+	struct genesis_reader reader = {.path = path, .why = why, .out = out};
+	struct zpl *root = NULL;
 	memset(out, 0, sizeof(*out));
 	enum err err = zpl_load(&root, &out->network, path, why);
-	return err != ERR_OK ? err : read_tree(out, path, &root, why);
+	return err != ERR_OK ? err : read_tree(&reader, root);
+}
+
+static enum err parse(struct genesis_reader *reader, struct view text)
+{
+	struct genesis *out = reader->out;
+	struct zpl *root = NULL;
+	memset(out, 0, sizeof(*out));
+	enum err err = zpl_parse(
+		&root, &out->network, reader->path, text, reader->why);
+	return err != ERR_OK ? err : read_tree(reader, root);
 }
 
 enum err genesis_parse(
 	struct genesis *out, const char *path, struct view text, char *why)
 {
-	zconfig_t *root = NULL;
-	memset(out, 0, sizeof(*out));
-	enum err err = zpl_parse(&root, &out->network, path, text, why);
-	return err != ERR_OK ? err : read_tree(out, path, &root, why);
+	struct genesis_reader reader = {.path = path, .why = why, .out = out};
+	return parse(&reader, text);
+}
+
+enum err genesis_parse_nodes(
+	struct genesis *out, const char *path, struct view text, char *why)
+{
+	struct genesis_reader reader = {
+		.path = path, .why = why, .out = out, .nodes_only = true};
+	return parse(&reader, text);
 }
 
 static void free_text(struct view *text)

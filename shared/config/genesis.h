@@ -19,6 +19,11 @@ MUST_CHECK enum err genesis_load(
 /* The same for a text in memory. Messages name it `path`. */
 MUST_CHECK enum err genesis_parse(
 	struct genesis *out, const char *path, struct view text, char *why);
+/* The same, but skip the ports, the operators and the observers. A verifier of
+ * certificates needs none of them, and the check of their keys takes nearly all
+ * the time. */
+MUST_CHECK enum err genesis_parse_nodes(
+	struct genesis *out, const char *path, struct view text, char *why);
 
 /* Free the texts of a genesis, also after genesis_load has failed. */
 void genesis_free(struct genesis *genesis);

@@ -1,4 +1,4 @@
-/* config/zpl.c -- check the lines and the tree of a ZPL file. */
+/* config/zpl.c -- read the lines of a ZPL file, and check its tree. */
 #include "config/zpl.h"
 
 #include <errno.h>
@@ -47,40 +47,61 @@ static char *read_bytes(const char *path, size_t *size)
 	return NULL;
 }
 
-/* ---- check the lines ---- */
+/* ---- read the lines ---- */
 
-static const char *after_spaces(const char *text)
+/* A tree that grows line by line. */
+struct zpl_reader {
+	struct zpl *unused; /* room for the next setting */
+	size_t depth; /* the next line may be indented by so many levels */
+	/* For each level up to `depth`: the pointer to set for its next item.
+	 */
+	struct zpl **ends[DEPTH_MAX + 1];
+};
+
+static char *after_spaces(char *text)
 {
 	return text + strspn(text, " ");
 }
 
-static bool is_end(const char *text)
+static bool is_end(char *text)
 {
 	text = after_spaces(text);
 	return *text == '\0' || *text == '#';
 }
 
-/* Check the text after a name: nothing, or " = value". Return the error, or
+/* Read the text after a name: nothing, or " = value". Return the error, or
  * NULL. */
-static const char *check_line_value(const char *text)
+static const char *read_value(const char **out, char *text)
 {
+	char *end;
+
+	*out = "";
 	if (is_end(text))
 		return NULL;
 	text = after_spaces(text);
 	if (*text != '=')
 		return "a name, then perhaps \"= value\", is expected";
 	text = after_spaces(text + 1);
-	if (*text != '"' && *text != '\'')
-		return NULL;
-	text = strchr(text + 1, *text);
-	if (text == NULL)
-		return "a quotation mark is not closed";
-	return is_end(text + 1) ? NULL : "something follows the value";
+
+	if (*text == '"' || *text == '\'') {
+		end = strchr(text + 1, *text);
+		if (end == NULL)
+			return "a quotation mark is not closed";
+		if (!is_end(end + 1))
+			return "something follows the value";
+		text++;
+	} else {
+		end = text + strcspn(text, "#");
+		while (end > text && end[-1] == ' ')
+			end--;
+	}
+	*end = '\0';
+	*out = text;
+	return NULL;
 }
 
-/* Check one line. It may be indented by up to *depth levels; set *depth for the
- * next line. Return the error, or NULL. */
-static const char *check_line(const char *line, size_t *depth)
+/* Add a line's setting to the tree. Return the error, or NULL. */
+static const char *read_line(struct zpl_reader *reader, char *line)
 {
 	if (strlen(line) > LINE_MAX_BYTES)
 		return "a line is at most 500 bytes";
@@ -89,67 +110,72 @@ static const char *check_line(const char *line, size_t *depth)
 			return "tabs and control characters are not allowed; "
 			       "indent by 4 spaces";
 
-	size_t indent = strspn(line, " ");
+	size_t indent = strspn(line, " "), level = indent / INDENT;
 	if (indent % INDENT == 0 && is_end(line))
 		return NULL;
-	if (indent % INDENT != 0 || indent / INDENT > *depth)
+	if (indent % INDENT != 0 || level > reader->depth)
 		return "indent by 4 spaces, one level at a time";
-	if (indent / INDENT >= DEPTH_MAX)
+	if (level >= DEPTH_MAX)
 		return "too deep";
 
-	size_t name = strspn(line + indent, NAME_BYTES);
-	if (name == 0)
+	char *name = line + indent, *end = name + strspn(name, NAME_BYTES);
+	if (end == name)
 		return "a name is of a-z A-Z 0-9 _ -";
-	*depth = indent / INDENT + 1;
-	return check_line_value(line + indent + name);
+	struct zpl *item = reader->unused++;
+	const char *wrong = read_value(&item->value, end);
+	*end = '\0';
+	item->name = name;
+
+	*reader->ends[level] = item;
+	reader->ends[level] = &item->next;
+	reader->ends[level + 1] = &item->child;
+	reader->depth = level + 1;
+	return wrong;
 }
 
-/* Cut the text into lines, and check them. Return the first error, or NULL.
- * `number` is set to the number of the last line that was checked. */
-static const char *check_lines(char *text, size_t *number)
+/* Cut the text into names and values, and put one item for each after `root`.
+ * Return the first error, or NULL. `number` is set to the number of the last
+ * line that was read. */
+static const char *read_lines(struct zpl *root, char *text, size_t *number)
 {
-	size_t depth = 0;
-	*number = 0;
-	while (*text != '\0') {
-		char *end = strchr(text, '\n');
-		if (end != NULL)
-			*end = '\0';
+	struct zpl_reader reader = {.unused = root + 1, .ends = {&root->child}};
+	const char *wrong = NULL;
 
-		(*number)++;
-		const char *wrong = check_line(text, &depth);
-		if (wrong != NULL)
-			return wrong;
-		if (end == NULL)
-			break;
-		text = end + 1;
-	}
-	return NULL;
+	root->name = root->value = "";
+	for (*number = 0; text != NULL && wrong == NULL; (*number)++)
+		wrong = read_line(&reader, strsep(&text, "\n"));
+	return wrong;
 }
 
 /* ---- check the tree of settings ---- */
 
+const struct zpl *zpl_find(const struct zpl *parent, const char *name)
+{
+	const struct zpl *item = parent->child;
+
+	while (item != NULL && strcmp(item->name, name) != 0)
+		item = item->next;
+	return item;
+}
+
 /* Check all settings below `item`. Return the first error, with the setting's
  * path in `path`, or NULL. */
-static const char *check_tree(zconfig_t *item, char path[PATH_BYTES])
+static const char *check_tree(const struct zpl *item, char path[PATH_BYTES])
 {
 	size_t length = strlen(path);
 	size_t count = 0;
 
-	for (zconfig_t *child = zconfig_child(item); child != NULL;
-		child = zconfig_next(child)) {
-		const char *value = zconfig_value(child);
+	for (const struct zpl *child = item->child; child != NULL;
+		child = child->next) {
 		snprintf(path + length, PATH_BYTES - length, "%s%.33s",
-			length == 0 ? "" : "/", zconfig_name(child));
+			length == 0 ? "" : "/", child->name);
 
-		if (zconfig_child(child) != NULL && value != NULL &&
-			*value != '\0')
+		if (child->child != NULL && *child->value != '\0')
 			return "this has settings below it and takes no value";
 		if (++count > ZPL_SIBLINGS_MAX)
 			return "there are too many beside it";
-		for (zconfig_t *other = zconfig_next(child); other != NULL;
-			other = zconfig_next(other))
-			if (streq(zconfig_name(child), zconfig_name(other)))
-				return "this is here twice; remove one";
+		if (zpl_find(item, child->name) != child)
+			return "this is here twice; remove one";
 
 		const char *wrong = check_tree(child, path);
 		if (wrong != NULL)
@@ -170,7 +196,7 @@ static const char *check_encoding(char *bytes, size_t size)
 }
 
 static enum err parse(
-	zconfig_t **out, const char *path, char *bytes, size_t size, char *why)
+	struct zpl *root, const char *path, char *bytes, size_t size, char *why)
 {
 	size_t line;
 	const char *wrong = check_encoding(bytes, size);
@@ -179,14 +205,10 @@ static enum err parse(
 		return ERR_CONFIG;
 	}
 
-	zchunk_t *chunk = zchunk_new(bytes, size);
-	CHECK(chunk != NULL);
-	wrong = check_lines(bytes, &line);
-	zconfig_t *root = wrong == NULL ? zconfig_chunk_load(chunk) : NULL;
-	zchunk_destroy(&chunk);
-	if (root == NULL) {
+	wrong = read_lines(root, bytes, &line);
+	if (wrong != NULL) {
 		snprintf(why, ZPL_WHY, "%.120s: line %zu: %s", path, line,
-			wrong == NULL ? "not ZPL" : wrong);
+			wrong);
 		return ERR_CONFIG;
 	}
 
@@ -194,27 +216,31 @@ static enum err parse(
 	wrong = check_tree(root, at);
 	if (wrong != NULL) {
 		snprintf(why, ZPL_WHY, "%.90s: %s: %s", path, at, wrong);
-		zconfig_destroy(&root);
 		return ERR_CONFIG;
 	}
-
-	*out = root;
 	return ERR_OK;
 }
 
-enum err zpl_parse(zconfig_t **out, struct hash *hash, const char *path,
+enum err zpl_parse(struct zpl **out, struct hash *hash, const char *path,
 	struct view text, char *why)
 {
-	/* The check cuts its text into lines. */
-	char *bytes = calloc(text.size + 1, 1);
-	CHECK(bytes != NULL);
-	memcpy(bytes, text.data, text.size);
+	size_t items = 2; /* the root, and a last line without a newline */
+	for (size_t i = 0; i < text.size; i++)
+		items += text.data[i] == '\n';
 
-	enum err err = parse(out, path, bytes, text.size, why);
-	free(bytes);
-	if (err == ERR_OK)
-		*hash = hash_bytes(text);
-	return err;
+	/* The items point into a copy of the text, which follows them. */
+	struct zpl *root = calloc(items * sizeof(*root) + text.size + 1, 1);
+	CHECK(root != NULL);
+	char *bytes = memcpy(root + items, text.data, text.size);
+
+	enum err err = parse(root, path, bytes, text.size, why);
+	if (err != ERR_OK) {
+		free(root);
+		return err;
+	}
+	*out = root;
+	*hash = hash_bytes(text);
+	return ERR_OK;
 }
 
 enum err zpl_read(struct view *out, const char *path, char *why)
@@ -230,7 +256,7 @@ enum err zpl_read(struct view *out, const char *path, char *why)
 }
 
 enum err zpl_load(
-	zconfig_t **out, struct hash *hash, const char *path, char *why)
+	struct zpl **out, struct hash *hash, const char *path, char *why)
 {
 	struct view text;
 	enum err err = zpl_read(&text, path, why);

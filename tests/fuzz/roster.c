@@ -38,7 +38,7 @@ static bool check_text(const struct roster_entry *entry)
 	char *text, why[ZPL_WHY];
 	size_t size;
 	struct hash id;
-	zconfig_t *root = NULL;
+	struct zpl *root = NULL;
 	FILE *file = open_memstream(&text, &size);
 
 	CHECK(file != NULL);
@@ -52,7 +52,7 @@ static bool check_text(const struct roster_entry *entry)
 	struct view view = view_of(text, size);
 	CHECK(zpl_parse(&root, &id, "", view, why) == ERR_OK ||
 		strstr(why, "/pads/") != NULL);
-	zconfig_destroy(&root);
+	free(root);
 	bool is_good = entry || roster_check_genesis(&roster, view, &id);
 	free(text);
 	return is_good;

@@ -29,7 +29,7 @@ OUTSIDE = {
     "openssl/": ("shared/crypto", "shared/consensus", "services/airway"),
     "leveldb/": ("shared/store",),
     "zmq.h": ("shared/bus", "tests"),
-    "czmq.h": ("shared/config", "shared/service"),
+    "czmq.h": ("shared/service", "tests/unit/zpl.c"),
     "msgpack.h": ("shared/wire",),
     "qrencode.h": ("services/wallet",),
     "png.h": ("services/wallet",),
@@ -48,6 +48,7 @@ BORROWS = {
     "sim": ("services/lab/",),
     "lab": ("services/sim/main.c",),
     "node": ("services/sim/files.c",),
+    "wallet": ("services/check/verifier.c",),
 }
 PRIVATE = re.compile(r"(^|/)(internal|\w+_state|\w*layout)\.h$")
 
