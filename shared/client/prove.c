@@ -20,14 +20,10 @@ enum err block_check(const struct perch *client, struct block_ref *out,
 	struct block *decoded, struct view bytes)
 {
 	struct block_ref ref;
-	enum err err = block_open(&ref, bytes, &client->network);
+	enum err err = block_open_whole(&ref, decoded, bytes, &client->network);
 
-	if (err == ERR_OK)
-		err = block_decode(decoded, bytes);
 	if (err == ERR_OK && ref.header.chain != client->chain)
 		err = ERR_NETWORK;
-	if (err == ERR_OK && !block_is_whole(&ref.header, decoded))
-		err = ERR_ROOT;
 	if (err == ERR_OK)
 		*out = ref;
 	return err;
@@ -40,16 +36,13 @@ static enum err check_signatures(struct perch *client,
 	const struct block_ref *ref, const struct certified *certified)
 {
 	struct vote_statement statement = statement_of(ref);
-	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 
 	if (hash_equal(&client->certified, &ref->hash))
 		return ERR_OK;
 	statement.round = certified->round;
-	size_t size = vote_statement_encode(bytes, sizeof(bytes), &statement);
-	CHECK(size > 0);
-	enum err err = commit_signatures_verify(view_of(bytes, size),
-		certified->signatures, certified->signatures_count,
-		&client->network, &client->signers);
+	enum err err = statement_verify(&statement, certified->signatures,
+		certified->signatures_count, &client->network,
+		&client->signers);
 	if (err == ERR_OK)
 		client->certified = ref->hash;
 	return err;

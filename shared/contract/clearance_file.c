@@ -259,7 +259,6 @@ static enum err check_header(struct clearance_contents *out,
 	const struct signers *signers)
 {
 	static const struct signature none = {{0}};
-	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 	enum err err =
 		block_open_header(&out->block, file->header, &none, network);
 
@@ -267,9 +266,7 @@ static enum err check_header(struct clearance_contents *out,
 		return err;
 	struct vote_statement statement = statement_of(&out->block);
 	statement.round = file->round;
-	size_t size = vote_statement_encode(bytes, sizeof(bytes), &statement);
-	CHECK(size > 0);
-	return commit_signatures_verify(view_of(bytes, size), file->signatures,
+	return statement_verify(&statement, file->signatures,
 		file->signatures_count, network, signers);
 }
 

@@ -87,3 +87,15 @@ bool block_is_possible(uint64_t height, int64_t now)
 {
 	return now >= 0 && height <= (uint64_t)now;
 }
+
+enum err block_open_whole(struct block_ref *out, struct block *body,
+	struct view bytes, const struct hash *network)
+{
+	enum err err = block_open(out, bytes, network);
+
+	if (err == ERR_OK)
+		err = block_decode(body, bytes);
+	if (err == ERR_OK && !block_is_whole(&out->header, body))
+		err = ERR_ROOT;
+	return err;
+}

@@ -89,5 +89,9 @@ struct hash block_items_root(const struct view *items, size_t count);
 /* True if `body` has the transactions and receipts that the header commits to.
  * If a peer needs only the header, the block is sent with an empty body. */
 bool block_is_whole(const struct header *header, const struct block *body);
+/* Open a block, decode it into `body`, and check that it is whole. Errors: see
+ * block_open; ERR_ROOT: it is not whole. */
+MUST_CHECK enum err block_open_whole(struct block_ref *out, struct block *body,
+	struct view bytes, const struct hash *network);
 
 #endif

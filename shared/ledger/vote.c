@@ -233,6 +233,18 @@ enum err commit_signatures_verify(struct view statement,
 	return signers_suffice(signers, weight) ? ERR_OK : ERR_SIGNERS;
 }
 
+enum err statement_verify(const struct vote_statement *statement,
+	const struct commit_signature *signatures, size_t count,
+	const struct hash *network, const struct signers *signers)
+{
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
+	size_t size = vote_statement_encode(bytes, sizeof(bytes), statement);
+
+	CHECK(size > 0);
+	return commit_signatures_verify(
+		view_of(bytes, size), signatures, count, network, signers);
+}
+
 enum err certificate_verify(struct vote_statement *out,
 	const struct certificate *certificate, const struct hash *network,
 	const struct signers *signers)

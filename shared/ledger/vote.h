@@ -95,6 +95,10 @@ MUST_CHECK enum err vote_open(struct signed_vote *out, struct view bytes);
 MUST_CHECK enum err commit_signatures_verify(struct view statement,
 	const struct commit_signature *signatures, size_t count,
 	const struct hash *network, const struct signers *signers);
+/* The same for a statement that is not encoded. */
+MUST_CHECK enum err statement_verify(const struct vote_statement *statement,
+	const struct commit_signature *signatures, size_t count,
+	const struct hash *network, const struct signers *signers);
 
 /* Verify a certificate, and set `out` to the statement that it certifies.
  * Errors: see commit_signatures_verify. */

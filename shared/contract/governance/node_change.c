@@ -2,7 +2,6 @@
  * changes. */
 #include "contract/governance/node_change.h"
 
-#include "base/check.h"
 #include "contract/refusal.h"
 #include "gen/table.h"
 
@@ -65,13 +64,9 @@ enum err node_change_open(
 	enum err err = certified_decode(&certified, bytes);
 
 	if (err == ERR_OK)
-		err = block_open(&ref, certified.block, network);
-	if (err == ERR_OK)
-		err = block_decode(&block, certified.block);
+		err = block_open_whole(&ref, &block, certified.block, network);
 	if (err != ERR_OK)
 		return err;
-	if (!block_is_whole(&ref.header, &block))
-		return ERR_ROOT;
 	if (!node_change_find(&block, &change))
 		return ERR_NOT_FOUND;
 	change.statement = statement_of(&ref);
@@ -87,24 +82,20 @@ enum err node_change_open(
 enum err node_change_verify(const struct node_change *change,
 	const struct hash *network, const struct signers *before)
 {
-	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 	struct signers alone = {
 		.needed = 1,
 		.count = 1,
 		.keys = {change->node.node},
 		.weights = {1},
 	};
-	size_t size =
-		vote_statement_encode(bytes, sizeof(bytes), &change->statement);
 
-	CHECK(size > 0);
 	if (change->node.role == NODE_ALONE) {
 		if (!signers_have(before, &change->node.node))
 			return ERR_SIGNERS;
 		before = &alone;
 	}
-	return commit_signatures_verify(view_of(bytes, size),
-		change->signatures, change->signatures_count, network, before);
+	return statement_verify(&change->statement, change->signatures,
+		change->signatures_count, network, before);
 }
 
 void node_change_apply(struct signers *signers,
