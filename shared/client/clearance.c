@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "client/convert.h"
-#include "client/internal.h"
 #include "client/clearance_text.h"
+#include "client/convert.h"
+#include "client/members.h"
 #include "contract/clearance_file.h"
 #include "po/po.h"
 #include "wire/aircraft_id.h"

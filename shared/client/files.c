@@ -14,34 +14,10 @@ _Static_assert((int)PERCH_WHY_MAX >= (int)GENESIS_WHY &&
 		       (int)PERCH_WHY_MAX >= (int)KEYFILE_WHY,
 	"a caller's room for a cause is the store's");
 
-static void convert_node(struct perch_node *out, const struct record_node *in)
-{
-	convert_text(out->name, sizeof(out->name), in->name);
-	convert_key(&out->key, &in->key);
-	convert_text(out->request, sizeof(out->request), in->request);
-	convert_text(out->publish, sizeof(out->publish), in->publish);
-}
-
-static void convert_chains(struct perch_network *out, const struct genesis *in)
-{
-	_Static_assert((int)PERCH_CHAINS_MAX >= (int)GENESIS_CHAINS_MAX,
-		"a network has room for the chains of its genesis");
-
-	out->chain = in->chains[0].number;
-	out->chain_count = in->chain_count;
-	for (size_t i = 0; i < in->chain_count; i++) {
-		struct perch_chain *chain = &out->chains[i];
-		convert_text(chain->name, sizeof(chain->name),
-			view_text(in->chains[i].name));
-		chain->number = in->chains[i].number;
-	}
-}
-
 enum perch_err perch_genesis_read(
 	const char *path, struct perch_network *out, char *why)
 {
 	struct genesis *genesis = calloc(1, sizeof(*genesis));
-	struct signers signers = {.count = 0};
 	enum err err;
 
 	CHECK(genesis != NULL);
@@ -52,24 +28,10 @@ enum perch_err perch_genesis_read(
 			path);
 		err = ERR_CONFIG;
 	}
-	if (err != ERR_OK)
-		goto out;
-	memset(out, 0, sizeof(*out));
-	memcpy(out->genesis, path, strlen(path) + 1);
-	convert_hash(&out->id, &genesis->network);
-	convert_text(out->name, sizeof(out->name), view_text(genesis->name));
-	out->observers_anyone = genesis->observers_anyone;
-	convert_chains(out, genesis);
-	out->node_count = genesis->node_count;
-	for (size_t i = 0; i < genesis->node_count; i++) {
-		convert_node(&out->nodes[i], &genesis->nodes[i]);
-		if (genesis->nodes[i].role == 2)
-			signers_set(&signers, &genesis->nodes[i].key, 1);
+	if (err == ERR_OK) {
+		members_at_genesis(out, genesis);
+		memcpy(out->genesis, path, strlen(path) + 1);
 	}
-	out->max_faulty = genesis->max_faulty;
-	signers_set_needed(&signers, genesis->max_faulty);
-	members_set_signers(out, &signers);
-out:
 	genesis_free(genesis);
 	free(genesis);
 	return (enum perch_err)err;

@@ -6,7 +6,8 @@
 
 #include <string.h>
 
-#include "client/internal.h"
+#include "client/convert.h"
+#include "contract/state.h"
 
 void members_signers(const struct perch_network *network, struct signers *out)
 {
@@ -27,6 +28,54 @@ void members_set_signers(
 	for (size_t i = 0; i < signers->count; i++)
 		network->weights[i] = signers->weights[i];
 }
+
+/* ---- the members of the genesis ---- */
+
+static void convert_node(struct perch_node *out, const struct record_node *in)
+{
+	convert_text(out->name, sizeof(out->name), in->name);
+	convert_key(&out->key, &in->key);
+	convert_text(out->request, sizeof(out->request), in->request);
+	convert_text(out->publish, sizeof(out->publish), in->publish);
+}
+
+static void convert_chains(struct perch_network *out, const struct genesis *in)
+{
+	_Static_assert((int)PERCH_CHAINS_MAX >= (int)GENESIS_CHAINS_MAX,
+		"a network has room for the chains of its genesis");
+
+	out->chain = in->chains[0].number;
+	out->chain_count = in->chain_count;
+	for (size_t i = 0; i < in->chain_count; i++) {
+		struct perch_chain *chain = &out->chains[i];
+		convert_text(chain->name, sizeof(chain->name),
+			view_text(in->chains[i].name));
+		chain->number = in->chains[i].number;
+	}
+}
+
+void members_at_genesis(struct perch_network *out, const struct genesis *in)
+{
+	struct signers signers = {.count = 0};
+
+	memset(out, 0, sizeof(*out));
+	convert_hash(&out->id, &in->network);
+	convert_text(out->name, sizeof(out->name), view_text(in->name));
+	out->observers_anyone = in->observers_anyone;
+	convert_chains(out, in);
+
+	out->node_count = in->node_count;
+	for (size_t i = 0; i < in->node_count; i++) {
+		convert_node(&out->nodes[i], &in->nodes[i]);
+		if (in->nodes[i].role == NODE_VOTER)
+			signers_set(&signers, &in->nodes[i].key, 1);
+	}
+	out->max_faulty = in->max_faulty;
+	signers_set_needed(&signers, in->max_faulty);
+	members_set_signers(out, &signers);
+}
+
+/* ---- changes ---- */
 
 static void update_nodes(
 	struct perch_network *network, const struct op_set_node *change)
@@ -127,31 +176,40 @@ enum err members_check(const struct perch_network *network, unsigned chain,
 	return err == ERR_OK ? node_change_verify(out, &id, &signers) : err;
 }
 
+enum err members_apply_all(struct perch_network *network, unsigned chain,
+	const struct member_changes *file, struct member_changes *applied)
+{
+	struct view certified;
+	struct node_change change;
+	size_t cursor = 0;
+
+	while (member_changes_next(file, &cursor, &certified)) {
+		enum err err =
+			members_check(network, chain, certified, &change);
+
+		if (err == ERR_PARENT)
+			continue;
+		if (err != ERR_OK)
+			return err;
+		members_apply(network, &change);
+		member_changes_add(applied, certified);
+	}
+	return cursor == file->size ? ERR_OK : ERR_ENCODING;
+}
+
 bool members_load(struct perch_network *network, unsigned chain,
 	struct member_changes *member_changes)
 {
 	uint64_t before = network->changed;
 	char path[MEMBERS_PATH_MAX];
-	enum err err = ERR_OK;
 	struct member_changes file;
-	struct view certified;
-	struct node_change change;
-	size_t cursor = 0;
 
 	if (network->genesis[0] == '\0' ||
 		member_changes_path(path, network->genesis, chain) != ERR_OK)
 		return false;
 	member_changes_read(&file, path);
-	/* After an invalid change, skip the rest of the file: nodes are asked
-	 * for these changes. */
-	while ((err == ERR_OK || err == ERR_PARENT) &&
-		member_changes_next(&file, &cursor, &certified)) {
-		err = members_check(network, chain, certified, &change);
-		if (err != ERR_OK)
-			continue;
-		members_apply(network, &change);
-		member_changes_add(member_changes, certified);
-	}
+	/* Nodes are asked for an invalid change, and for those after it. */
+	members_apply_all(network, chain, &file, member_changes);
 	member_changes_free(&file);
 	return network->changed > before;
 }

@@ -8,6 +8,7 @@
 #include "contract/governance/node_change.h"
 #include <perch/client.h>
 
+struct genesis;
 struct perch;
 struct conn;
 struct request;
@@ -33,6 +34,8 @@ struct member_search {
 
 enum { FORMER_VOTER_MS = 24 * 60 * 60 * 1000 };
 
+/* Set `out` to the network as it begins. It has no path of a genesis file. */
+void members_at_genesis(struct perch_network *out, const struct genesis *in);
 void members_signers(const struct perch_network *network, struct signers *out);
 void members_set_signers(
 	struct perch_network *network, const struct signers *signers);
@@ -44,6 +47,10 @@ MUST_CHECK enum err members_check(const struct perch_network *network,
 	unsigned chain, struct view certified, struct node_change *out);
 void members_apply(
 	struct perch_network *network, const struct node_change *change);
+/* Apply the new changes of a file, and add them to `applied`. Stop at an
+ * invalid one, and return its error: the changes before it stay. */
+enum err members_apply_all(struct perch_network *network, unsigned chain,
+	const struct member_changes *file, struct member_changes *applied);
 /* Apply the changes that are stored in GENESIS.members, and add them to
  * `member_changes`. Return false if none is new. */
 bool members_load(struct perch_network *network, unsigned chain,

@@ -38,7 +38,9 @@ void crypto_start(void)
 	struct signature signature;
 	struct keypair pair;
 
+#ifndef __wasm__ /* no instructions to choose from, and no random numbers */
 	CHECK(sodium_init() >= 0);
+#endif
 	keypair_from_seed(&pair, seed);
 	signature_make(&signature, &pair, "test", &network, body);
 	CHECK(signature_check(&signature, &pair.key, "test", &network, body) ==

@@ -2,21 +2,19 @@
 #include "inet/ip.h"
 
 #include <arpa/inet.h>
-#include <errno.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/check.h"
 
 enum { V4_AT = 12, V4_SIZE = 4 }; /* the place of an IPv4 address in `bytes` */
 
 static const struct ip any_v6, loopback_v6 = {{[15] = 1}};
-static const struct ip any_v4 = {{[10] = 0xff, 0xff}};
+const struct ip ip_any_v4 = {{[10] = 0xff, 0xff}};
 const struct ip ip_loopback_v4 = {{[10] = 0xff, 0xff, 127, 0, 0, 1}};
 
 static struct ip from_v4(const void *bytes)
 {
-	struct ip ip = any_v4;
+	struct ip ip = ip_any_v4;
 
 	memcpy(ip.bytes + V4_AT, bytes, V4_SIZE);
 	return ip;
@@ -25,7 +23,7 @@ static struct ip from_v4(const void *bytes)
 bool ip_parse(struct ip *out, struct view text)
 {
 	char copy[IP_TEXT_SIZE] = "";
-	struct ip ip = any_v4;
+	struct ip ip = ip_any_v4;
 
 	if (text.size == 0 || text.size >= sizeof(copy))
 		return false;
@@ -47,7 +45,7 @@ const char *ip_print(char out[IP_TEXT_SIZE], struct ip ip)
 
 bool ip_is_v4(struct ip ip)
 {
-	return memcmp(ip.bytes, any_v4.bytes, V4_AT) == 0;
+	return memcmp(ip.bytes, ip_any_v4.bytes, V4_AT) == 0;
 }
 
 bool ip_is_loopback(struct ip ip)
@@ -58,7 +56,7 @@ bool ip_is_loopback(struct ip ip)
 
 bool ip_is_any(struct ip ip)
 {
-	return ip_equal(ip, any_v4) || ip_equal(ip, any_v6);
+	return ip_equal(ip, ip_any_v4) || ip_equal(ip, any_v6);
 }
 
 bool ip_is_link_local(struct ip ip)
@@ -92,7 +90,7 @@ struct ip ip_network(struct ip ip, enum ip_level level)
 	return ip;
 }
 
-/* ---- sockets ---- */
+/* ---- addresses of sockets ---- */
 
 union socket_address socket_address_of(struct ip ip, uint16_t port)
 {
@@ -142,74 +140,4 @@ uint16_t socket_address_port(const struct sockaddr *address)
 
 	return ntohs(copy.any.sa_family == AF_INET ? copy.v4.sin_port
 						   : copy.v6.sin6_port);
-}
-
-static int bind_at(struct ip ip, uint16_t port, int type)
-{
-	const union socket_address address = socket_address_of(ip, port);
-	const int yes = 1, no = 0;
-	int fd = socket(
-		address.any.sa_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-
-	if (fd < 0)
-		return -1;
-	/* With UDP, this option would let two programs share a port. */
-	if (type == SOCK_STREAM)
-		setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
-	if (!ip_is_v4(ip))
-		setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof(no));
-	if (bind(fd, &address.any, socket_address_size(&address.any)) == 0)
-		return fd;
-
-	int error = errno;
-	close(fd);
-	errno = error;
-	return -1;
-}
-
-int ip_bind(struct ip ip, uint16_t port, int type)
-{
-	int fd = bind_at(ip, port, type);
-
-	if (fd < 0 && errno == EAFNOSUPPORT && ip_equal(ip, any_v6))
-		return bind_at(any_v4, port, type);
-	return fd;
-}
-
-/* The kernel looks for a route when a UDP socket connects. If we cannot ask it,
- * we claim no fault. */
-static bool lacks_route(struct ip ip)
-{
-	const union socket_address to = socket_address_of(ip, 1);
-	int fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-
-	if (fd < 0)
-		return errno == EAFNOSUPPORT;
-	bool lacks = connect(fd, &to.any, socket_address_size(&to.any)) != 0 &&
-		     (errno == ENETUNREACH || errno == EADDRNOTAVAIL);
-	close(fd);
-	return lacks;
-}
-
-const char *ip_route_fault(const struct ip *addresses, size_t count)
-{
-	size_t v4 = 0;
-
-	CHECK(count > 0);
-	for (size_t i = 0; i < count; i++) {
-		if (!lacks_route(addresses[i]))
-			return NULL;
-		v4 += ip_is_v4(addresses[i]);
-	}
-
-	if (v4 == count)
-		return "it has only IPv4, and this machine has no IPv4 route "
-		       "to it; add one, or give it a name that has an IPv6 "
-		       "address, too";
-	if (v4 == 0)
-		return "it has only IPv6, and this machine has no IPv6 route "
-		       "to it; add one, or give it a name that has an IPv4 "
-		       "address, too";
-	return "this machine has no route to any of its addresses; is the "
-	       "network up?";
 }

@@ -19,6 +19,7 @@ struct ip {
 	uint8_t bytes[16];
 };
 
+extern const struct ip ip_any_v4;      /* 0.0.0.0 */
 extern const struct ip ip_loopback_v4; /* 127.0.0.1 */
 
 enum { IP_TEXT_SIZE = INET6_ADDRSTRLEN };
