@@ -8,13 +8,13 @@
 #include "clearance_file.h"
 
 #include <png.h>
-#include <qrencode.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
 
 #include "base/base45.h"
 #include "base/check.h"
 #include "contract/clearance_file.h"
+#include "qr_code.h"
 
 enum {
 	QUIET = 4, /* white margin in modules, as the standard requires */
@@ -22,34 +22,17 @@ enum {
 	 * a code with 3 than with 4 to 8. */
 	MODULE = 3,
 	LINES_AFTER = 6, /* lines of text below the code, with the prompt */
-	/* A version (size) that jsQR cannot read, because its table has a wrong
-	 * number. Many web pages use jsQR. */
-	NOT_READ = 23,
 };
 
 /* Return the code, or NULL if it cannot hold so many bytes. */
 static QRcode *encode(const uint8_t *clearance, size_t size)
 {
 	char text[CLEARANCE_QR_BYTES_MAX / 2 * 3];
-	QRcode *code;
 
 	if (size > CLEARANCE_QR_BYTES_MAX)
 		return NULL;
 	size_t length = base45_encode(text, view_of(clearance, size));
-	QRinput *input = QRinput_new2(0, QR_ECLEVEL_L);
-	CHECK(input != NULL);
-	CHECK(QRinput_append(input, QR_MODE_AN, (int)length,
-		      (const unsigned char *)text) == 0);
-	code = QRcode_encodeInput(input);
-	CHECK(code != NULL);
-	if (code->version == NOT_READ) {
-		QRcode_free(code);
-		CHECK(QRinput_setVersion(input, NOT_READ + 1) == 0);
-		code = QRcode_encodeInput(input);
-		CHECK(code != NULL);
-	}
-	QRinput_free(input);
-	return code;
+	return qr_code_of(view_of(text, length));
 }
 
 /* Return the width of a code with its margin, in modules. */
