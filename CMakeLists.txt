@@ -248,7 +248,9 @@ endif()
 
 include(services/demo/demo.cmake)
 include(services/sim/sim.cmake)
+include(run/wasm/wasm.cmake)
 include(services/lab/lab.cmake)
+include(services/check/check.cmake)
 include(run/bench/bench.cmake)
 
 # ---- libperch: the client library for wallets and observers ----

@@ -24,7 +24,7 @@ esac
 copy=${1:+$(realpath "$1")}
 cd "$(dirname "$0")/.."
 
-run/setup.sh lab >&2
+run/setup.sh wasm >&2
 build=${PERCH_BUILD:-build/release}
 [ -f "$build/build.ninja" ] ||
 	cmake -S . -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null

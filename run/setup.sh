@@ -17,7 +17,8 @@
 #   run/setup.sh browser    Chromium, which tests the page
 #   run/setup.sh container  Podman and its helpers, for `run/test.sh container`
 #   run/setup.sh package    the tools of run/package.sh
-#   run/setup.sh lab        clang and the other tools that run/lab.sh needs
+#   run/setup.sh wasm       clang and the other tools of run/lab.sh and
+#                           run/verifier.sh
 #   run/setup.sh arm64      all packages, a cross compiler and QEMU; unpack the
 #                           libraries for arm64 into build/arm64/root
 set -eu
@@ -79,11 +80,12 @@ container   program:iptables            iptables               iptables-nft     
 container   program:newuidmap           uidmap                 shadow-utils         shadow
 container   program:slirp4netns         slirp4netns            slirp4netns          slirp4netns
 container   program:mmdebstrap          mmdebstrap             -                    -
-lab         program:clang               clang                  clang                clang
-lab         debian:lld                  lld                    -                    -
-lab         debian:wasi-libc            wasi-libc              -                    -
-lab         debian:compiler-rt          libclang-rt-dev-wasm32 -                    -
-lab         program:esbuild             esbuild                -                    esbuild
+wasm        program:clang               clang                  clang                clang
+wasm        debian:lld                  lld                    -                    -
+wasm        debian:wasi-libc            wasi-libc              -                    -
+wasm        debian:compiler-rt          libclang-rt-dev-wasm32 -                    -
+wasm        program:dpkg-source         dpkg-dev               -                    -
+wasm        program:esbuild             esbuild                -                    esbuild
 arm64       debian:cross-gcc            gcc-aarch64-linux-gnu  -                    -
 arm64       program:qemu-aarch64        qemu-user              qemu-user            qemu-user
 '
@@ -316,7 +318,7 @@ etcd) needs=etcd-server ;;
 docks | browser | container) needs=$word ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
-lab) needs="core lab" wants=$parts extras=speed ;;
+wasm) needs="core wasm" wants=$parts extras=speed ;;
 arm64) needs="core $parts tests arm64" extras=speed ;;
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;

@@ -1,9 +1,10 @@
 /* web/page.c -- the files of the page, which are part of the program, and
- * the laboratory, which is not: it needs another compiler. */
+ * those with WebAssembly, which are not: they need another compiler. */
 #include "page.h"
 
 #include <fcntl.h>
 #include <limits.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -36,6 +37,7 @@ static const char *type_of(const char *name)
 		{".css", "text/css; charset=utf-8"},
 		{".json", "application/json"},
 		{".svg", "image/svg+xml"},
+		{".wasm", "application/wasm"},
 		{".yaml", "application/yaml"},
 	};
 	const char *ending = strrchr(name, '.');
@@ -70,17 +72,17 @@ void serve_desk(struct exchange *exchange)
 	http_add_header(exchange->response, "Location", "desk/");
 }
 
-/* Open PREFIX/share/perch/lab.html for the program PREFIX/bin/perch-web, and
- * return its descriptor, or -1. */
-static int open_lab(uint64_t *size)
+/* Open PREFIX/share/perch/NAME for the program PREFIX/bin/perch-web, and return
+ * its descriptor, or -1. */
+static int open_shared(const char *name, uint64_t *size)
 {
-	static const char lab[] = "/../share/perch/lab.html";
-	char path[PATH_MAX + sizeof(lab)] = "";
+	char program[PATH_MAX + 1] = "", path[2 * PATH_MAX];
 	struct stat status;
 
-	if (readlink("/proc/self/exe", path, PATH_MAX) <= 0)
+	if (readlink("/proc/self/exe", program, PATH_MAX) <= 0)
 		return -1;
-	memcpy(strrchr(path, '/'), lab, sizeof(lab));
+	*strrchr(program, '/') = '\0';
+	snprintf(path, sizeof(path), "%s/../share/perch/%s", program, name);
 
 	int file = open(path, O_RDONLY | O_CLOEXEC);
 	if (file < 0)
@@ -94,25 +96,43 @@ static int open_lab(uint64_t *size)
 	return file;
 }
 
-void serve_lab(struct exchange *exchange)
+/* Serve a file of share/perch, or say which script builds it. */
+static void serve_shared(
+	struct exchange *exchange, const char *name, const char *script)
 {
 	uint64_t size = 0;
-	int file = open_lab(&size);
+	int file = open_shared(name, &size);
 	if (file < 0) {
 		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
-			"perch-web cannot read ../share/perch/lab.html beside "
-			"its program; run/lab.sh builds this file, and no "
-			"restart is needed");
+			"perch-web cannot read ../share/perch/%s beside its "
+			"program; %s builds this file, and no restart is "
+			"needed",
+			name, script);
 		return;
 	}
 
 	struct MHD_Response *response =
 		MHD_create_response_from_fd64(size, file);
 	CHECK(response != NULL);
-	MHD_add_response_header(response, "Content-Type", type_of("lab.html"));
+	MHD_add_response_header(response, "Content-Type", type_of(name));
 	MHD_add_response_header(response, "Cache-Control", "no-cache");
-	/* The file's own policy admits its script, and no request at all. */
+	/* A page's own policy admits its script, and no request at all. */
 	MHD_add_response_header(response, "Content-Security-Policy",
 		"connect-src 'none'; frame-ancestors 'none'");
 	http_answer(exchange, MHD_HTTP_OK, response, 0);
+}
+
+void serve_lab(struct exchange *exchange)
+{
+	serve_shared(exchange, "lab.html", "run/lab.sh");
+}
+
+void serve_checker(struct exchange *exchange)
+{
+	serve_shared(exchange, "check.html", "run/verifier.sh");
+}
+
+void serve_verifier(struct exchange *exchange)
+{
+	serve_shared(exchange, "verifier.wasm", "run/verifier.sh");
 }

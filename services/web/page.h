@@ -18,5 +18,8 @@ void serve_page(struct exchange *exchange);
 void serve_desk(struct exchange *exchange);
 /* Answer with the laboratory, if its file is beside the program. */
 void serve_lab(struct exchange *exchange);
+/* The same for the offline checker, and for the module that the desk uses. */
+void serve_checker(struct exchange *exchange);
+void serve_verifier(struct exchange *exchange);
 
 #endif

@@ -68,6 +68,8 @@ static const struct route routes[] = {
 	{"GET", "/healthz", serve_health, .is_urgent = true},
 	{"GET", "/lab", serve_lab},
 	{"GET", "/desk", serve_desk},
+	{"GET", "/check", serve_checker},
+	{"GET", "/verifier.wasm", serve_verifier},
 	{"GET", "/", serve_page},
 };
 

@@ -26,7 +26,7 @@ def warnings(entry):
 
 
 if __name__ == "__main__":
-    needs("clang", "run/setup.sh lab installs it")
+    needs("clang", "run/setup.sh wasm installs it")
     with open(sys.argv[1] + "/compile_commands.json") as file:
         entries = {entry["file"]: entry for entry in json.load(file)
                    if not entry["file"].startswith(ROOT + "/tests/")}

@@ -1,0 +1,86 @@
+#!/usr/bin/python3
+"""run/wasm/pack.py -- makes one HTML file of a page, which works offline.
+
+usage: run/wasm/pack.py OUT STYLE FILE...
+
+STYLE is the page's style sheet, beside its index.html and main.js. A FILE such as
+lab.wasm takes the place of @LAB@ in index.html, and any other one is a licence.
+The page's policy forbids the browser any network access. The same sources and
+packages give the same bytes.
+"""
+import base64
+import gzip
+import hashlib
+import html
+import os
+import re
+import subprocess
+import sys
+
+ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
+
+
+def read(*path):
+    with open(os.path.join(*path), "rb") as file:
+        return file.read()
+
+
+def encode(data):
+    return base64.b64encode(data).decode()
+
+
+def bundle(page, name):
+    """Return a script or a style sheet with all that it imports. esbuild
+    escapes the tags that would end it early."""
+    return subprocess.run(
+        ["esbuild", name, "--bundle", "--minify", "--charset=utf8",
+         "--log-level=warning", "--log-override:duplicate-object-key=error"],
+        cwd=page, check=True, stdout=subprocess.PIPE).stdout.decode()
+
+
+def policy(script, style):
+    def source(text):
+        return "'sha256-%s'" % encode(hashlib.sha256(text.encode()).digest())
+    return ("default-src 'none'; script-src %s 'wasm-unsafe-eval'; "
+            "style-src %s; img-src data:; base-uri 'none'; form-action 'none'"
+            % (source(script), source(style)))
+
+
+def licences(paths):
+    """Each licence gets the name of its package, or of its file."""
+    texts = [("Perch", read(ROOT, "LICENSE"))] + [
+        (os.path.basename(path.removesuffix("/copyright")), read(path))
+        for path in paths]
+    return "\n".join("==== %s ====\n\n%s" % (name, text.decode())
+                     for name, text in texts)
+
+
+def pack(style_path, files):
+    page, style_name = os.path.split(style_path)
+    script, style = bundle(page, "main.js"), bundle(page, style_name)
+    modules = [path for path in files if path.endswith(".wasm")]
+    notices = licences(path for path in files if path not in modules)
+    parts = {"POLICY": policy(script, style), "SCRIPT": script, "STYLE": style,
+             "ICON": encode(read(ROOT, "services/web/page/icon.svg")),
+             "LICENCES": html.escape(notices, quote=False)}
+    for path in modules:
+        name = os.path.basename(path).removesuffix(".wasm").upper()
+        parts[name] = encode(gzip.compress(read(path), mtime=0))
+    return re.sub(r"@([A-Z]+)@", lambda match: parts[match[1]],
+                  read(page, "index.html").decode())
+
+
+def main():
+    if len(sys.argv) < 4:
+        sys.exit(__doc__.split("\n\n")[1])
+    try:
+        page = pack(sys.argv[2], sys.argv[3:])
+    except (OSError, subprocess.CalledProcessError) as error:
+        sys.exit("run/wasm/pack.py: %s\nThis page needs Debian's esbuild and "
+                 "wasi-libc." % error)
+    with open(sys.argv[1], "wb") as file:
+        file.write(page.encode())
+
+
+if __name__ == "__main__":
+    main()

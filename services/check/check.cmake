@@ -1,0 +1,23 @@
+# Build the verifier and the offline checker: the target `verifier`, which
+# run/verifier.sh makes.
+set(VERIFIER_WASM ${CMAKE_BINARY_DIR}/share/perch/verifier.wasm)
+
+set(verifier_sources
+	base/base45 base/check base/err base/hex base/view base/windows
+	client/clearance client/clearance_text client/convert client/members
+	config/duration config/engine_names config/genesis config/member_changes
+	config/zpl contract/clearance_file contract/governance/node_change
+	contract/governance/protocol contract/refusal crypto/crypto
+	crypto/ed25519 crypto/merkle inet/endpoint inet/ip
+	ledger/block ledger/envelope ledger/joined ledger/tx ledger/vote
+	po/po service/json wire/aircraft_id wire/text wire/wire)
+list(TRANSFORM verifier_sources REPLACE ".+" "${CMAKE_SOURCE_DIR}/shared/\\0.c")
+wasm_module(${VERIFIER_WASM} LIBRARIES libsodium qrencode
+	SOURCES ${verifier_sources} ${GEN_C} ${GEN}/po_japanese.c
+		${CMAKE_SOURCE_DIR}/services/wallet/print/qr_code.c
+		${CMAKE_CURRENT_LIST_DIR}/verifier.c
+	OPTIONS -Wl,--export=malloc,--export=free)
+
+add_custom_target(verifier DEPENDS ${VERIFIER_WASM})
+install(FILES ${VERIFIER_WASM} DESTINATION share/perch COMPONENT programs
+	OPTIONAL)

@@ -1,0 +1,363 @@
+/* check/verifier.c -- the functions that web/page/verifier.js calls.
+ *
+ * This file decides nothing: libperch verifies, and its results become JSON.
+ * Each function returns one object, which is valid until the next call. A
+ * failure is {"error": WORD, "text": SENTENCE}, and bytes are in hex.
+ */
+#include <inttypes.h>
+#include <perch/clearance.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/base45.h"
+#include "base/check.h"
+#include "client/convert.h"
+#include "client/members.h"
+#include "config/genesis.h"
+#include "contract/clearance_file.h"
+#include "po/po.h"
+#include "service/json.h"
+#include "wallet/print/qr_code.h"
+#include "wire/aircraft_id.h"
+
+/* Begin the definition of a function that JavaScript can call. */
+#define EXPORT(name) __attribute__((export_name(#name))) const char *name
+
+/* The longest answer is a QR code of 177 by 177 modules. */
+static char answer[65536];
+static struct json json;
+static struct perch_network network;
+
+/* ---- answers ---- */
+
+static void begin(void)
+{
+	json = json_of(answer, sizeof(answer));
+	json_object(&json, NULL);
+}
+
+static const char *finish(void)
+{
+	json_end(&json);
+	CHECK(json_line(&json) != NULL);
+	return answer;
+}
+
+static const char *fail_with(enum err err, const char *text)
+{
+	begin();
+	json_text(&json, "error", err_name(err));
+	json_text(&json, "text", text);
+	return finish();
+}
+
+static const char *fail(enum err err)
+{
+	return fail_with(err, err_text(err));
+}
+
+static const char *answer_text(struct view text)
+{
+	begin();
+	json_view(&json, "text", text);
+	return finish();
+}
+
+static const char *answer_bytes(struct view bytes)
+{
+	begin();
+	json_hex(&json, "bytes", bytes);
+	return finish();
+}
+
+#define JSON_BYTES(name, value)                                                \
+	json_hex(&json, name, view_of(&(value), sizeof(value)))
+
+static const char *answer_network(void)
+{
+	begin();
+	JSON_BYTES("id", network.id);
+	json_text(&json, "name", network.name);
+	json_number(&json, "chain", network.chain);
+	json_number(&json, "changed", (int64_t)network.changed);
+	json_array(&json, "voters");
+	for (size_t i = 0; i < network.signer_count; i++)
+		JSON_BYTES(NULL, network.signers[i]);
+	json_end(&json);
+	return finish();
+}
+
+static bool is_japanese(const char *language)
+{
+	return strcmp(language, "ja") == 0;
+}
+
+/* ---- the network and its members ---- */
+
+static bool has_chain(const struct genesis *genesis, int chain)
+{
+	for (size_t i = 0; i < genesis->chain_count; i++) {
+		if (genesis->chains[i].number == chain)
+			return true;
+	}
+	return false;
+}
+
+/* chain: its number, or -1 for the first one. */
+EXPORT(set_genesis)(const uint8_t *bytes, size_t size, int chain)
+{
+	static struct genesis genesis;
+	char why[GENESIS_WHY];
+
+	crypto_start();
+	enum err err = genesis_parse_nodes(
+		&genesis, "genesis", view_of(bytes, size), why);
+	bool has_it = chain < 0 || has_chain(&genesis, chain);
+	if (err == ERR_OK && has_it)
+		members_at_genesis(&network, &genesis);
+	genesis_free(&genesis);
+
+	if (err != ERR_OK)
+		return fail_with(err, why);
+	if (!has_it)
+		return fail(ERR_CHAIN);
+	if (chain >= 0)
+		network.chain = (unsigned)chain;
+	return answer_network();
+}
+
+/* Apply a change that a server has sent. One node alone signs a reset, so only
+ * the user can bring it, in a file. */
+EXPORT(apply_change)(const uint8_t *bytes, size_t size)
+{
+	struct node_change change;
+	enum err err = members_check(
+		&network, network.chain, view_of(bytes, size), &change);
+
+	if (err != ERR_OK)
+		return fail(err);
+	if (change.node.role == NODE_ALONE)
+		return fail(ERR_RESET);
+	members_apply(&network, &change);
+	return answer_network();
+}
+
+/* Apply all changes of a file GENESIS.members, or none. */
+EXPORT(apply_members)(uint8_t *bytes, size_t size)
+{
+	struct perch_network changed = network;
+	struct member_changes file = {size, bytes}, applied = {0};
+	enum err err =
+		members_apply_all(&changed, network.chain, &file, &applied);
+
+	member_changes_free(&applied);
+	if (err != ERR_OK)
+		return fail(err);
+	network = changed;
+	return answer_network();
+}
+
+/* ---- blocks ---- */
+
+EXPORT(hash)(const uint8_t *bytes, size_t size)
+{
+	struct hash hash = hash_bytes(view_of(bytes, size));
+
+	return answer_bytes(view_of(&hash, sizeof(hash)));
+}
+
+/* Open a message `certified`, without verifying its signatures. */
+static enum err open_block(struct certified *certified, struct block_ref *block,
+	struct vote_statement *statement, struct view bytes)
+{
+	struct hash id = write_hash(&network.id);
+	struct block body;
+	enum err err = certified_decode(certified, bytes);
+
+	if (err == ERR_OK)
+		err = block_open_whole(block, &body, certified->block, &id);
+	if (err != ERR_OK)
+		return err;
+	*statement = statement_of(block);
+	statement->round = certified->round;
+	return block->header.chain == network.chain ? ERR_OK : ERR_NETWORK;
+}
+
+/* As for a clearance, the voters at the block's height count, too. */
+static enum err verify_block(const struct certified *certified,
+	const struct vote_statement *statement, int64_t now)
+{
+	struct hash id = write_hash(&network.id);
+	struct signers signers;
+
+	members_signers(&network, &signers);
+	enum err err = statement_verify(statement, certified->signatures,
+		certified->signatures_count, &id, &signers);
+	if (err == ERR_SIGNERS &&
+		members_signers_at(&network, statement->height, now, &signers))
+		err = statement_verify(statement, certified->signatures,
+			certified->signatures_count, &id, &signers);
+	return err;
+}
+
+/* The block is in `bytes`, from the answer's `begin` up to its `end`. */
+EXPORT(open_certified)(const uint8_t *bytes, size_t size, int64_t now)
+{
+	struct certified certified;
+	struct block_ref block;
+	struct vote_statement statement;
+	enum err err = open_block(
+		&certified, &block, &statement, view_of(bytes, size));
+
+	if (err == ERR_OK)
+		err = verify_block(&certified, &statement, now);
+	if (err != ERR_OK)
+		return fail(err);
+
+	begin();
+	json_number(&json, "height", (int64_t)block.header.height);
+	json_number(&json, "time", (int64_t)block.header.time);
+	JSON_BYTES("hash", block.hash);
+	json_number(&json, "begin", block.bytes.data - bytes);
+	json_number(&json, "end", block.bytes.data + block.bytes.size - bytes);
+	return finish();
+}
+
+/* ---- clearances ---- */
+
+EXPORT(make_clearance)
+(const uint8_t *bytes, size_t size, const struct id *reservation,
+	size_t id_size)
+{
+	struct certified certified;
+	struct block_ref block;
+	struct vote_statement statement;
+	enum err err = open_block(
+		&certified, &block, &statement, view_of(bytes, size));
+
+	if (err != ERR_OK || id_size != sizeof(*reservation))
+		return fail(err != ERR_OK ? err : ERR_LENGTH);
+
+	uint8_t encoded[VOTE_STATEMENT_BYTES_MAX],
+		file[CLEARANCE_FILE_BYTES_MAX];
+	size_t used =
+		vote_statement_encode(encoded, sizeof(encoded), &statement);
+	struct certificate certificate = {
+		.statement = view_of(encoded, used),
+		.signatures_count = certified.signatures_count,
+	};
+	for (size_t i = 0; i < certified.signatures_count; i++)
+		certificate.signatures[i] = certified.signatures[i];
+
+	err = clearance_file_make(
+		file, &used, block.bytes, reservation, &certificate);
+	return err == ERR_OK ? answer_bytes(view_of(file, used)) : fail(err);
+}
+
+static void write_clearance(const struct perch_clearance *clearance)
+{
+	char nonce[24]; /* a number of JavaScript has only 53 bits */
+
+	json_object(&json, "clearance");
+	json_bool(&json, "is_clearance", clearance->is_clearance);
+	JSON_BYTES("reservation", clearance->reservation);
+	json_text(&json, "port", clearance->port);
+	json_text(&json, "pad", clearance->pad);
+	json_text(&json, "aircraft", clearance->aircraft);
+	JSON_BYTES("operator_key", clearance->operator_key);
+	JSON_BYTES("signed_by", clearance->signed_by);
+
+	json_number(&json, "movement", clearance->movement);
+	json_number(&json, "from", clearance->from);
+	json_number(&json, "until", clearance->until);
+	snprintf(nonce, sizeof(nonce), "%" PRIu64, clearance->nonce);
+	json_text(&json, "nonce", nonce);
+	json_number(&json, "version", clearance->version);
+
+	json_number(&json, "chain", clearance->chain);
+	json_number(&json, "height", (int64_t)clearance->height);
+	json_number(&json, "time", clearance->time);
+	JSON_BYTES("block", clearance->block);
+	json_number(&json, "signer_count", (int64_t)clearance->signer_count);
+	json_end(&json);
+}
+
+EXPORT(check_clearance)
+(const uint8_t *bytes, size_t size, const char *port, const char *pad,
+	const char *aircraft, unsigned movement, int64_t at,
+	bool reservation_will_do, const char *language)
+{
+	struct perch_expected expected = {
+		port, pad, aircraft, movement, at, reservation_will_do};
+	struct perch_clearance clearance;
+	enum perch_verdict verdict = perch_clearance_check(
+		&network, bytes, size, &expected, &clearance);
+
+	begin();
+	json_text(&json, "verdict", perch_verdict_name(verdict));
+	json_text(&json, "text", perch_verdict_text(verdict, language));
+	if (verdict == PERCH_VERDICT_VALID ||
+		verdict >= PERCH_VERDICT_NOT_CLEARANCE)
+		write_clearance(&clearance);
+	else
+		json_null(&json, "clearance");
+	return finish();
+}
+
+EXPORT(clearance_text)(const uint8_t *bytes, size_t size)
+{
+	char text[CLEARANCE_FILE_BYTES_MAX / 2 * 3 + 2];
+
+	if (size > CLEARANCE_FILE_BYTES_MAX)
+		return fail(ERR_LENGTH);
+	return answer_text(
+		view_of(text, base45_encode(text, view_of(bytes, size))));
+}
+
+EXPORT(qr_code)(const uint8_t *text, size_t size)
+{
+	QRcode *code = qr_code_of(view_of(text, size));
+
+	if (code == NULL)
+		return fail_with(ERR_LENGTH, "a QR code holds 1 to 4,296 "
+					     "letters of base45; pass the "
+					     "clearance on as a file");
+	size_t count = (size_t)(code->width * code->width);
+	for (size_t i = 0; i < count; i++)
+		code->data[i] &=
+			1; /* the other bits say what the module is for */
+
+	begin();
+	json_number(&json, "size", code->width);
+	json_hex(&json, "modules", view_of(code->data, count));
+	QRcode_free(code);
+	return finish();
+}
+
+/* ---- texts ---- */
+
+EXPORT(aircraft_id)(const uint8_t *text, size_t size, const char *language)
+{
+	struct aircraft_id id;
+	enum err err = aircraft_id_read(&id, view_of(text, size));
+
+	if (err != ERR_OK)
+		return fail_with(
+			err, aircraft_id_advice(err, is_japanese(language)));
+	return answer_text(view_text(id.text));
+}
+
+EXPORT(sentence_of)(const char *word, const char *language)
+{
+	for (enum refusal code = 0; code <= (int)REFUSAL_LAST; code++) {
+		if (strcmp(word, refusal_name(code)) == 0)
+			return answer_text(
+				view_text(refusal_text(code, language)));
+	}
+	for (enum err err = 0; err <= (int)ERR_LAST; err++) {
+		if (strcmp(word, err_name(err)) == 0)
+			return answer_text(view_text(
+				po_text(is_japanese(language), err_text(err))));
+	}
+	return answer_text(view_text(""));
+}

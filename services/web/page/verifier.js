@@ -1,0 +1,161 @@
+// Perch's own verification in a browser: the calls of verifier.wasm
+// (services/check/verifier.c). No script of a page verifies or hashes.
+//
+// Bytes, ids and keys are Uint8Arrays, and times are milliseconds. A failure
+// throws an Error whose `code` is Perch's word for it, and changes nothing.
+
+const INPUT_BYTES_MAX = 4 << 20; // twice the largest genesis, without comments
+const EBADF = 8;
+// The fields of the module's answers that are bytes, in hex.
+const BYTES = new Set(["id", "hash", "bytes", "modules", "reservation",
+  "operator_key", "signed_by", "block"]);
+
+const encoder = new TextEncoder(), decoder = new TextDecoder();
+const failure = (code, text) => Object.assign(new Error(text), {code});
+
+const unhex = (text) => Uint8Array.from({length: text.length / 2},
+  (_, i) => parseInt(text.slice(2 * i, 2 * i + 2), 16));
+
+function revive(name, value) {
+  if (name === "voters")
+    return value.map(unhex);
+  return BYTES.has(name) ? unhex(value) : value;
+}
+
+function toBytes(given) {
+  const bytes = typeof given === "string" ? encoder.encode(given) : given;
+  if (!(bytes instanceof Uint8Array))
+    throw failure("encoding", "expected a text or a Uint8Array");
+  return bytes;
+}
+
+function toTime(time) {
+  if (!Number.isSafeInteger(Math.floor(time ?? NaN)))
+    throw failure("time", "expected a time in milliseconds");
+  return BigInt(Math.floor(time));
+}
+
+async function bytesOf(wasm) {
+  const given = await wasm;
+  if (!(given instanceof Response))
+    return given;
+  if (!given.ok) {
+    throw failure(given.status === 404 ? "no_verifier" : "unreachable",
+      `verifier.wasm: the server answers ${given.status}`);
+  }
+  return given.arrayBuffer();
+}
+
+// Start a module that needs nothing from its host, and return its exports.
+export async function instantiate(bytes) {
+  const {instance} = await WebAssembly.instantiate(bytes,
+    {wasi_snapshot_preview1: new Proxy({}, {get: () => () => EBADF})});
+  instance.exports._initialize();
+  return instance.exports;
+}
+
+// Return call(name, ...parameters) for a module. Bytes become a pointer and a
+// size, a text becomes a string of C, and undefined becomes NULL.
+function callerOf(module) {
+  // The memory may grow in any call, which invalidates all arrays over it.
+  const memory = (from) => new Uint8Array(module.memory.buffer, from);
+  const copies = [];
+
+  function copy(bytes) {
+    if (bytes.length > INPUT_BYTES_MAX)
+      throw failure("length", `more than ${INPUT_BYTES_MAX} bytes`);
+    const pointer = module.malloc(bytes.length + 1);
+    if (pointer === 0)
+      throw failure("full", "the browser has no more memory for this page");
+    copies.push(pointer);
+    memory(pointer).set(bytes);
+    return pointer;
+  }
+
+  function pass(parameter) {
+    if (parameter instanceof Uint8Array)
+      return [copy(parameter), parameter.length];
+    if (typeof parameter === "string") // a NUL must not cut a name short
+      return copy(encoder.encode(parameter.replaceAll("\0", "\ufffd") + "\0"));
+    return parameter ?? 0;
+  }
+
+  return (name, ...parameters) => {
+    try {
+      const rest = memory(module[name](...parameters.flatMap(pass)));
+      const answer = JSON.parse(
+        decoder.decode(rest.subarray(0, rest.indexOf(0))), revive);
+      if (answer.error)
+        throw failure(answer.error, answer.text);
+      return answer;
+    } finally {
+      copies.splice(0).forEach((pointer) => module.free(pointer));
+    }
+  };
+}
+
+// wasm: the bytes of verifier.wasm, or a promise of its Response. The code
+// "no_verifier" says that the server lacks the file.
+export async function loadVerifier(wasm) {
+  const call = callerOf(await instantiate(await bytesOf(wasm)));
+  const optional = (name) => name == null ? undefined : String(name);
+
+  return {
+    // BLAKE2b-256, the H of protocol.md.
+    hash: (bytes) => call("hash", toBytes(bytes)).bytes,
+
+    // Begin with the voters of a genesis. Until then, nothing is valid. Return
+    // {id, name, chain, voters, changed}. chain: a number; default: the first.
+    setGenesis: (bytes, chain = -1) =>
+      call("set_genesis", toBytes(bytes), Number(chain)),
+
+    // Apply a change of members, and return its height. "parent": it is not
+    // newer than the applied ones. "reset": only applyMembers accepts it.
+    applyChange: (certified) => call("apply_change", toBytes(certified)).changed,
+
+    // Apply a file GENESIS.members that the user trusts: it may have a reset,
+    // which one node alone has signed. Return the same as setGenesis.
+    applyMembers: (file) => call("apply_members", toBytes(file)),
+
+    // Verify the roots and the certificate of a block. "signers": apply the
+    // changes of members, and try again.
+    openCertified(certified, now = Date.now()) {
+      const {begin, end, ...header} =
+        call("open_certified", toBytes(certified), toTime(now));
+      return {...header, block: certified.slice(begin, end)};
+    },
+
+    // Return the clearance file of a reservation. This verifies no signature.
+    makeClearance: (certified, reservation) =>
+      call("make_clearance", toBytes(certified), toBytes(reservation)).bytes,
+
+    // Check a clearance file, or the text of its QR code: perch/clearance.h.
+    // Return {verdict, text, clearance}. The clearance is null unless its
+    // signatures are valid, and its nonce is a text. Only "valid" permits.
+    checkClearance(given, expected = {}, language = "en") {
+      const {at = Date.now(), port, pad, aircraft, movement = 0} = expected;
+      if (![0, 1, 2].includes(movement))
+        throw failure("encoding", "a movement is 0, 1 or 2");
+      const bytes = toBytes(given);
+      return call("check_clearance",
+        bytes.length > INPUT_BYTES_MAX ? new Uint8Array() : bytes,
+        optional(port), optional(pad), optional(aircraft), movement, toTime(at),
+        expected.reservationWillDo ? 1 : 0, String(language));
+    },
+
+    // Return the base45 text of a clearance file.
+    clearanceText: (file) => call("clearance_text", toBytes(file)).text,
+
+    // Return {size, modules} for such a text: size by size bytes, row by row,
+    // 1 for black. A reader needs 4 white modules around them.
+    qrCode: (text) => call("qr_code", toBytes(text)),
+
+    // Return an aircraft's id in the ledger's form.
+    aircraftId: (text, language = "en") =>
+      call("aircraft_id", toBytes(text), String(language)).text,
+
+    // Return the sentence of a refusal or an error; "" for an unknown word.
+    refusalText: (word, language = "en") =>
+      call("sentence_of", String(word), String(language)).text,
+  };
+}
