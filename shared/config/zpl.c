@@ -82,6 +82,8 @@ static const char *read_value(const char **out, char *text)
 	if (*text != '=')
 		return "a name, then perhaps \"= value\", is expected";
 	text = after_spaces(text + 1);
+	if (*text == '#' && text[-1] == ' ') /* czmq takes it for the value */
+		return "a value is missing before the comment";
 
 	if (*text == '"' || *text == '\'') {
 		end = strchr(text + 1, *text);
