@@ -132,10 +132,8 @@ static enum err on_simulate(struct evaluator *evaluator,
 {
 	struct simulate found = {.as_of = as_of_newest(evaluator)};
 	struct tx_view tx;
-	struct receipt receipt;
-	uint8_t scratch[RECEIPT_SCRATCH], bytes[RECEIPT_SCRATCH];
+	uint8_t bytes[RECEIPT_SCRATCH];
 	struct hash network = trial_network(&evaluator->genesis->network);
-	bool member_free = false;
 
 	enum err err = tx_open(&tx, query->simulate.tx);
 	/* A node refuses these, too. */
@@ -148,18 +146,9 @@ static enum err on_simulate(struct evaluator *evaluator,
 	if (err != ERR_OK)
 		return err;
 
-	struct arena *arena = state_arena(evaluator->newest->state);
-	arena_mark mark = arena_now(arena);
-	struct chain_tip tip = chain_tip(evaluator->newest->chain);
-	time_ms now = clock_wall(); /* a ledger at rest has an old time */
-	contract_begin(evaluator->newest->state, tip.height + 1,
-		now > tip.time ? now : tip.time + 1, NULL);
-
-	bool done = contract_execute(evaluator->newest->state, &tx, 0,
-		&member_free, &receipt, scratch, NULL);
-	size_t size = done ? receipt_encode(bytes, sizeof(bytes), &receipt) : 0;
-	arena_rollback(arena, mark);
-
+	/* A ledger at rest has an old time. */
+	time_ms now = replay_next_time(evaluator->newest, clock_wall());
+	size_t size = replay_try(evaluator->newest, &tx, now, bytes);
 	if (size == 0)
 		return ERR_EXISTS;
 	found.receipt = view_of(bytes, size);

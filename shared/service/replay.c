@@ -189,3 +189,30 @@ enum err replay_block(struct replay *replay, struct view bytes,
 			what);
 	return err;
 }
+
+time_ms replay_next_time(const struct replay *replay, time_ms now)
+{
+	time_ms last = state_time(replay->state);
+
+	return now > last ? now : last + 1;
+}
+
+size_t replay_try(struct replay *replay, const struct tx_view *tx, time_ms now,
+	uint8_t receipt[RECEIPT_SCRATCH])
+{
+	struct arena *arena = state_arena(replay->state);
+	arena_mark mark = arena_now(arena);
+	uint8_t scratch[RECEIPT_SCRATCH];
+	struct receipt made;
+	bool member_free = false;
+
+	contract_begin(
+		replay->state, state_height(replay->state) + 1, now, NULL);
+	bool is_new = contract_execute(
+		replay->state, tx, 0, &member_free, &made, scratch, NULL);
+	size_t size =
+		is_new ? receipt_encode(receipt, RECEIPT_SCRATCH, &made) : 0;
+
+	arena_rollback(arena, mark);
+	return size;
+}

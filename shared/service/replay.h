@@ -51,4 +51,13 @@ MUST_CHECK enum err replay_restore_from(struct replay *replay,
 MUST_CHECK enum err replay_block(struct replay *replay, struct view bytes,
 	struct block_ref *block, char alarm[REPLAY_ALARM_MAX]);
 
+/* Return the time that a block would have if it were made at `now`. */
+time_ms replay_next_time(const struct replay *replay, time_ms now);
+/* Execute a transaction in a block of the time `now`, which replay_next_time
+ * has returned, and roll the state back. The signature is not checked. Write
+ * the encoded receipt, and return its size; 0: the ledger has executed this
+ * transaction already. */
+size_t replay_try(struct replay *replay, const struct tx_view *tx, time_ms now,
+	uint8_t receipt[RECEIPT_SCRATCH]);
+
 #endif
