@@ -217,3 +217,16 @@ bool http_parse_number(struct exchange *exchange, const char *name,
 	*out = value;
 	return true;
 }
+
+bool http_has_bytes(struct exchange *exchange)
+{
+	const char *type = MHD_lookup_connection_value(exchange->connection,
+		MHD_HEADER_KIND, MHD_HTTP_HEADER_CONTENT_TYPE);
+
+	if (type != NULL && strcmp(type, "application/octet-stream") == 0)
+		return true;
+	http_refuse(exchange, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE, "type",
+		"send the transaction as it is, with the header "
+		"`Content-Type: application/octet-stream`");
+	return false;
+}

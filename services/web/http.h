@@ -4,6 +4,10 @@
 
 #include "web.h"
 
+/* The latest time of a parameter: the year 2100 ends then. The calendar must
+ * not overflow. */
+#define HTTP_TIME_MAX UINT64_C(4133980800000)
+
 /* Return a parameter of the query, or NULL. */
 const char *http_parameter(const struct exchange *exchange, const char *name);
 /* Read a number from a parameter. If it is missing, `out` keeps its value. If
@@ -16,6 +20,9 @@ bool http_parse_number(struct exchange *exchange, const char *name,
 /* Let libmicrohttpd leave the connection alone until the request is answered.
  */
 void http_suspend(struct exchange *exchange);
+/* Return true if the body has the type of bytes, which a page of another site
+ * cannot send. Otherwise, answer with 415. */
+bool http_has_bytes(struct exchange *exchange);
 /* Answer later, with http_answer or http_refuse. */
 void http_wait(struct exchange *exchange);
 /* Return the waiting exchange of a request to libperch, or NULL. */

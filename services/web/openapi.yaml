@@ -202,6 +202,90 @@ paths:
         "400": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/parties/{key}:
+    get:
+      summary: The party that has a public key, with its ports or aircraft
+      parameters:
+        - {name: key, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}}
+      responses:
+        "200":
+          description: the party
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, key, name, role, up, tier, quota, ports, more, aircraft]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  key: {$ref: "#/components/schemas/Hash"}
+                  name: {type: string}
+                  role: {type: string, enum: [none, operator, controller, authority, observer, node], description: "none: the key is not registered"}
+                  up: {type: boolean, description: "false: the party is suspended"}
+                  tier: {type: integer, description: the highest one with which it may reserve}
+                  quota: {type: integer, description: pad-hours}
+                  ports: {type: array, maxItems: 256, items: {type: string}, description: those that it controls}
+                  more: {type: boolean, description: "true: it controls more ports"}
+                  aircraft: {type: array, items: {type: string}, description: those that it has registered}
+        "400": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/free-slots/{port}:
+    get:
+      summary: The next three free slots of a port
+      description: >-
+        The slots respect buffers, closures, the lead time, and the hours and rules that
+        refuse every request of tier 0. The search is bounded, so it may find fewer.
+      parameters:
+        - {name: port, in: path, required: true, schema: {type: string}}
+        - {name: pad, in: query, schema: {type: string}, description: "default: any; a pad that does not exist has no slots"}
+        - {name: from, in: query, schema: {type: integer}, description: "earliest start; default: now"}
+        - {name: length, in: query, schema: {type: integer}, description: "ms; default: the port's `duration`"}
+      responses:
+        "200":
+          description: the slots in order of start
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, slots]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  slots:
+                    type: array
+                    items: {type: object, required: [pad, start, end], properties: {pad: {type: string}, start: {type: integer}, end: {type: integer}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/simulate:
+    post:
+      summary: The receipt that a transaction would get now, and its prices
+      description: >-
+        The body is an encoded `tx` (section 6 of schemas/protocol.md) without an envelope or a
+        signature. It has up to 16 operations, and its wallet is an operator or a controller.
+        Nothing changes, and the answer is no promise.
+      requestBody:
+        required: true
+        content: {application/octet-stream: {}}
+      responses:
+        "200":
+          description: the result
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, receipt, quotes]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  receipt: {type: string, description: "the encoded `receipt`, in hexadecimal digits"}
+                  quotes:
+                    type: array
+                    description: "what each operation costs, whatever its limits are; null: it has no price"
+                    items: {type: object, nullable: true, required: [port, pad, price, currency, hourly, notice, forfeit]}
+        "400": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"}
+        "409": {$ref: "#/components/responses/Error"}
+        "413": {$ref: "#/components/responses/Error"}
+        "415": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/proposals:
     get:
       summary: Operations that wait for more keys of the authority
@@ -359,10 +443,10 @@ paths:
         "200": {description: Prometheus' text format, content: {text/plain: {}}}
   /api/v1/demo/{command}:
     post:
-      summary: Cut links and stop nodes of a demo cluster
+      summary: Cut links and stop nodes of a demo cluster, or get the key file of one of its parties
       parameters:
-        - {name: command, in: path, required: true, schema: {type: string, enum: [cut, heal, kill, stop, restart]}}
-        - {name: a, in: query, schema: {type: string}, description: "a node, or several with commas between them (not for heal)"}
+        - {name: command, in: path, required: true, schema: {type: string, enum: [cut, heal, key, kill, stop, restart]}}
+        - {name: a, in: query, schema: {type: string}, description: "a node, or several with commas between them (not for heal); key: an operator or a port"}
         - {name: b, in: query, schema: {type: string}, description: "cut: another node; or all, which cuts the nodes off from all others, but not from each other"}
         - {name: X-Perch-Token, in: header, required: true, schema: {type: string}, description: from the address that run/cluster.sh prints}
       responses:

@@ -112,11 +112,9 @@ static size_t put_rules(struct json *json, const struct state *state,
 /* Read `from` and `to`. Return false after an answer with an error. */
 static bool read_range(struct exchange *exchange, struct period *out)
 {
-	/* The year 2100 ends then. The calendar must not overflow. */
-	const uint64_t time_max = UINT64_C(4133980800000);
 	uint64_t from = (uint64_t)clock_wall();
 
-	if (!http_number(exchange, "from", time_max, &from))
+	if (!http_number(exchange, "from", HTTP_TIME_MAX, &from))
 		return false;
 	uint64_t to = from + RANGE_MS_MAX;
 	if (!http_number(exchange, "to", INT64_MAX, &to))

@@ -26,6 +26,7 @@
 #include "http.h"
 #include "metrics.h"
 #include "page.h"
+#include "parties.h"
 #include "policy.h"
 #include "ports.h"
 #include "proofs.h"
@@ -34,6 +35,7 @@
 #include "state.h"
 #include "stream.h"
 #include "transactions.h"
+#include "trial.h"
 #include "visitors.h"
 
 enum {
@@ -53,6 +55,9 @@ static const struct route routes[] = {
 	{"GET", "/api/v1/flights", serve_flights},
 	{"GET", "/api/v1/flights/", serve_flight},
 	{"GET", "/api/v1/policies/", serve_policy},
+	{"GET", "/api/v1/parties/", serve_party},
+	{"GET", "/api/v1/free-slots/", serve_free_slots},
+	{"POST", "/api/v1/simulate", serve_simulate},
 	{"GET", "/api/v1/forbidden", serve_forbidden},
 	{"GET", "/api/v1/proposals", serve_proposals},
 	{"GET", "/api/v1/refusals", serve_refusals},

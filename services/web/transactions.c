@@ -107,16 +107,10 @@ void serve_submit(struct exchange *exchange)
 {
 	static const char *const steps[] = {"", "received", "ordered", "final"};
 	const char *wait = http_parameter(exchange, "wait");
-	const char *type = MHD_lookup_connection_value(exchange->connection,
-		MHD_HEADER_KIND, MHD_HTTP_HEADER_CONTENT_TYPE);
 	unsigned step = PERCH_FINAL;
 
-	if (type == NULL || strcmp(type, "application/octet-stream") != 0) {
-		http_refuse(exchange, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE, "type",
-			"send the signed transaction as it is, with the header "
-			"`Content-Type: application/octet-stream`");
+	if (!http_has_bytes(exchange))
 		return;
-	}
 
 	while (wait != NULL && step > 0 && strcmp(wait, steps[step]) != 0)
 		step--;
