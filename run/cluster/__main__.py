@@ -31,6 +31,9 @@ def dispatch(options: Options) -> int:
     if options.command == "status":
         from status import status
         return status(options)
+    if options.command == "key":
+        from lookup import print_key
+        return print_key(options)
     from change import change, down
     return down(options) if options.command == "down" else change(options)
 

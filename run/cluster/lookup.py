@@ -3,8 +3,8 @@ nodes for their state."""
 import os
 from pathlib import Path
 
-from console import Failure, UsageError
-from layout import MARK, Cluster, dir_option, load
+from console import Failure, UsageError, show
+from layout import MARK, OPERATORS, PADS, Cluster, dir_option, load
 from options import Options
 from processes import STOP_S, proc
 from programs import BIN, Command, ask
@@ -54,6 +54,17 @@ def open_cluster(directory: Path, options: Options) -> Cluster:
     if cluster := load(directory, options):
         return cluster
     raise no_cluster(directory)
+
+
+def print_key(options: Options) -> int:
+    """Print the key file of an operator or a port. The page of a demo runs this
+    command, so it never prints the key of a node or of the authority."""
+    cluster = open_cluster(find_directory(options), options)
+    parties = (*OPERATORS, *PADS)
+    if options.words[0] not in parties:
+        raise UsageError(f"key needs one of {', '.join(parties)}")
+    show(cluster.key(options.words[0]).read_text().rstrip())
+    return 0
 
 
 def observer(cluster: Cluster) -> Command:

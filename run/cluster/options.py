@@ -133,6 +133,9 @@ def check_words(options: Options) -> None:
     elif command == "delay":
         if len(words) != 3:
             raise UsageError("delay needs two names and milliseconds")
+    elif command == "key":
+        if len(words) != 1:
+            raise UsageError("key needs the name of one operator or port")
     elif command == "heal":
         if words:
             raise UsageError("heal takes no name: it heals everything")

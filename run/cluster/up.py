@@ -228,6 +228,7 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
     if options.web:
         page = setting(cluster, "observer", "page")
         say(f"  {page}   the same in the browser")
+        say(f"  {page.replace('/#', '/desk/#demo=')}   book a flight there")
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
     say(f"  {typed('perch-wallet')} reserve --port haneda --pad A --from "

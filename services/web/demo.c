@@ -1,4 +1,5 @@
-/* web/demo.c -- let the viewer of a demo cluster cut links and stop nodes.
+/* web/demo.c -- let the viewer of a demo cluster cut links, stop nodes, and
+ * have the key of one of its parties. perch-web only passes that key on.
  *
  * Only a demo has a program for that, and a token, which is in the address that
  * run/cluster.sh prints. The request has the token in a header, which no page
@@ -22,6 +23,7 @@ static const struct {
 } commands[] = {
 	{"cut", 2},
 	{"heal", 0},
+	{"key", 1},
 	{"kill", 1},
 	{"stop", 1},
 	{"restart", 1},
@@ -91,7 +93,8 @@ void serve_demo(struct exchange *exchange)
 			"address that run/cluster.sh has printed");
 	else if (names < 0)
 		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
-			"the commands are cut, heal, kill, stop and restart");
+			"the commands are cut, heal, key, kill, stop and "
+			"restart");
 	else if ((names > 0 && count == 0) || (names > 1 && !is_name(b)))
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
 			"a%s: name a node, or use all; a takes up to %d names",
