@@ -9,6 +9,10 @@ let tell = () => {};
 let timer = null;
 let queue = Promise.resolve(); // the server runs one command at a time
 
+// The desk needs the token, too: with it, the viewer gets a party's key.
+export const deskAddress = "desk/" +
+  (token && "#" + new URLSearchParams({demo: token}));
+
 let allowed = false;
 // Allow commands only while the page shows the present.
 export const allowDemo = (network, isLive) => {

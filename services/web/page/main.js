@@ -2,7 +2,7 @@
 // that the time line shows.
 import {loadRefusals} from "./api.js";
 import {createChain, describeChain} from "./chain.js";
-import {allowDemo, commands, isDemo, onDemo, run} from "./demo.js";
+import {allowDemo, commands, deskAddress, isDemo, onDemo, run} from "./demo.js";
 import {onResize} from "./dom.js";
 import {createHistory} from "./history.js";
 import {drawNews, drawTraffic, newsText} from "./log.js";
@@ -194,6 +194,7 @@ find("utc").onclick = () => {
   change("utc", !settings.utc);
   translate();
 };
+find("desk").href = deskAddress;
 find("only-refused").onchange = () => draw(true);
 find("pads").addEventListener("focusin", explainPads);
 find("pads").addEventListener("scroll", () => draw(true));

@@ -196,7 +196,7 @@ function drawButtons(root, isOn, enlarge, home) {
 
 let coast = null; // a promise; all maps of a page share it
 
-const loadCoast = () => coast ??= fetch("coast.json")
+const loadCoast = () => coast ??= fetch(new URL("coast.json", import.meta.url))
   .then((answer) => answer.json())
   .then((islands) => islands.flatMap(island), () => []);
 

@@ -17,13 +17,55 @@ const WORKER = "perch-feed-2";
 // from this tab. onFail: called if the server does not send the worker's files.
 function join(onFail) {
   if (window.SharedWorker) {
-    const worker = new SharedWorker("feed.js", {type: "module", name: WORKER});
+    const worker = new SharedWorker(new URL("feed.js", import.meta.url),
+      {type: "module", name: WORKER});
     worker.onerror = onFail;
     return worker.port;
   }
   const {port1, port2} = new MessageChannel();
   feed.join(port2);
   return port1;
+}
+
+// Receive the messages of feed.js as long as the page is open: onMessage(type,
+// data). onLink(""): the worker does not start. onLeave(): this stream has ended.
+export function listen(onMessage, onLink, onLeave = () => {}) {
+  let port = null;
+  let heardAt = 0;
+
+  function leave() {
+    onLeave();
+    port?.postMessage("leave");
+    port?.close();
+    port = null;
+  }
+
+  function enter() {
+    leave();
+    heardAt = Date.now();
+    const own = port = join(() => {
+      if (own !== port)
+        return;
+      heardAt = 0; // try again soon
+      onLink("");
+    });
+    port.onmessage = (event) => {
+      heardAt = Date.now();
+      onMessage(...event.data);
+    };
+  }
+
+  addEventListener("pagehide", leave);
+  addEventListener("pageshow", (event) => event.persisted && enter());
+  const isShared = Boolean(window.SharedWorker);
+  const show = () => isShared || !document.hidden ? enter() : leave();
+  if (!isShared) // each tab has its own stream, but only while it is visible
+    document.addEventListener("visibilitychange", show);
+  setInterval(() => {
+    if (port && Date.now() > heardAt + SILENT_MS)
+      enter();
+  }, AGAIN_MS);
+  show();
 }
 
 async function loadState(view) {
@@ -41,14 +83,11 @@ const getOldBlocks = (height, limit) =>
 // function `look` of view.js.
 export function follow(onEvent, onLink) {
   const view = createView(onEvent);
-  let port = null;
   let loads = 0; // how often the state was loaded
   let height = 0; // of the state; later blocks are events
   let early = null; // events that came while the state is loaded, or null
-  let heardAt = 0;
 
-  function take([type, data]) {
-    heardAt = Date.now();
+  function take(type, data) {
     if (type === "start")
       load();
     else if (type === "link" && !(early && data === null))
@@ -87,41 +126,12 @@ export function follow(onEvent, onLink) {
     height = state.reservations.as_of.height;
     pass("start", state);
     onLink(null);
-    waiting.forEach(take);
+    waiting.forEach((message) => take(...message));
     if (height > 0)
       getOldBlocks(height, Math.min(height, OLD_BLOCKS))
         .then((data) => onEvent("blocks", data), () => {});
   }
 
-  function leave() {
-    loads++;
-    port?.postMessage("leave");
-    port?.close();
-    port = null;
-  }
-
-  function enter() {
-    leave();
-    heardAt = Date.now();
-    const own = port = join(() => {
-      if (own !== port)
-        return;
-      heardAt = 0; // try again soon
-      onLink("");
-    });
-    port.onmessage = (event) => take(event.data);
-  }
-
-  addEventListener("pagehide", leave);
-  addEventListener("pageshow", (event) => event.persisted && enter());
-  const isShared = Boolean(window.SharedWorker);
-  const show = () => isShared || !document.hidden ? enter() : leave();
-  if (!isShared) // each tab has its own stream, but only while it is visible
-    document.addEventListener("visibilitychange", show);
-  setInterval(() => {
-    if (port && Date.now() > heardAt + SILENT_MS)
-      enter();
-  }, AGAIN_MS);
-  show();
+  listen(take, onLink, () => loads++);
   return view.look;
 }

@@ -270,6 +270,7 @@ const WORDS = {
   utc: ["UTC", "UTC"],
   keys: ["Space: pause. ← →: step. L: live.",
     "スペース: 一時停止。← →: 1つ移動。L: ライブ。"],
+  to_desk: ["Book a flight", "フライトを予約"],
   skip: ["Skip to the chain", "チェーンへ移動"],
   about: ["Drone ports of different companies share this ledger of "
     + "reservations. Each box is a block of it, in the colour of the "

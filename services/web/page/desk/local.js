@@ -1,0 +1,81 @@
+// Times on a port's own clock, lengths and money, as people read them.
+//
+// The offsets come from the ledger, as for the port's hours and prices. The
+// browser's zone is never used: a dispatcher may be far from the port.
+import {get} from "../api.js";
+import {dayAt, number, say} from "../words.js";
+
+export const MINUTE = 60 * 1000;
+export const HOUR = 60 * MINUTE;
+export const DAY = 24 * HOUR;
+const TIME_MAX = 25e13; // the ledger admits later times than a Date can write
+const FRESH_MS = MINUTE;
+
+// Return the clock of a policy. Offsets are minutes east of UTC.
+export function clockFrom({offset: first, changes}) {
+  const offset = (ms) => changes.findLast(({at}) => at <= ms)?.offset ?? first;
+  const face = (ms) =>
+    new Date(Math.min(ms, TIME_MAX) + offset(ms) * MINUTE).toISOString();
+  const date = (ms) => face(ms).slice(0, 10);
+  const time = (ms) => face(ms).slice(11, ms % MINUTE < 1000 ? 16 : 19);
+  const day = (ms) => dayAt(Math.min(ms, TIME_MAX), offset(ms));
+
+  function zone(ms) {
+    const size = Math.abs(offset(ms));
+    const minutes = size % 60 ? ":" + String(size % 60).padStart(2, "0") : "";
+    return size === 0 ? "UTC"
+      : `UTC${offset(ms) < 0 ? "−" : "+"}${Math.floor(size / 60)}${minutes}`;
+  }
+
+  // Return the first moment at which the clock shows this. For a time that the
+  // clock skips, return a moment after the gap.
+  function at(dateText, timeText) {
+    const shown = Date.parse(`${dateText}T${timeText}Z`);
+    const [before, after] =
+      [-DAY, DAY].map((shift) => shown - offset(shown + shift) * MINUTE);
+    return [before, after].find((ms) => ms + offset(ms) * MINUTE === shown) ??
+      before;
+  }
+
+  function dayOf(ms) {
+    const next = new Date(Date.parse(date(ms)) + DAY).toISOString().slice(0, 10);
+    return {from: at(date(ms), "00:00"), until: at(next, "00:00")};
+  }
+
+  const moment = (ms) => `${day(ms)}, ${time(ms)} (${zone(ms)})`;
+  const span = (start, end) =>
+    date(start) === date(end) && offset(start) === offset(end)
+      ? `${day(start)}, ${time(start)}–${time(end)} (${zone(start)})`
+      : `${moment(start)} – ${moment(end)}`;
+
+  return {offset, date, time, day, zone, at, dayOf, moment, span};
+}
+
+const UTC = clockFrom({offset: 0, changes: []});
+const clocks = new Map(); // by port
+const loads = new Map(); // by port: {promise, at}
+
+// Return a port's clock at once: that of UTC, until it is loaded.
+export const clockOf = (port) => clocks.get(port) ?? UTC;
+
+// Return a promise of a port's clock. A minute later, it is loaded again.
+export function loadClock(port) {
+  if (!(Date.now() < loads.get(port)?.at + FRESH_MS)) {
+    const promise = get("policies/" + encodeURIComponent(port)).then(
+      (policy) => clocks.set(port, clockFrom(policy)).get(port));
+    loads.set(port, {promise, at: Date.now()});
+    promise.catch(() => loads.delete(port));
+  }
+  return loads.get(port).promise;
+}
+
+export const amount = (value, currency) => `${number(value)} ${currency}`.trim();
+
+// Return a length like "1 h 30 min".
+export function length(ms) {
+  const parts = [["desk_hours", Math.floor(ms / HOUR)],
+    ["desk_minutes", Math.floor(ms % HOUR / MINUTE)],
+    ["desk_seconds", ms % MINUTE / 1000]].filter(([, count]) => count > 0);
+  return parts.map(([word, count]) => say(word, number(count))).join(" ") ||
+    say("desk_minutes", 0);
+}

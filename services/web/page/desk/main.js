@@ -1,0 +1,216 @@
+// The frame of the booking desk: the party of this tab, the views of its role,
+// the language, and the state of the connection.
+import {wait} from "../api.js";
+import {el, fill, set} from "../dom.js";
+import {change, say, settings} from "../words.js";
+import {createKeyring, loadParty} from "./keyring.js";
+import {listKeys} from "./keys.js";
+import {openLedger} from "./ledger.js";
+import {followLink} from "./link.js";
+import {createNotices} from "./notices.js";
+import {openOutbox} from "./outbox.js";
+import {createPending} from "./pending.js";
+import "./shell_words.js";
+
+const AGAIN_MS = 1000;
+// The views of each role. The first one is its home.
+const VIEWS = {
+  operator: {
+    book: async () => (await import("./book.js")).createBook,
+    flights: async () => (await import("./flights.js")).createFlights,
+    pilot: async () => (await import("./pilot.js")).createPilot,
+  },
+  controller: {
+    port: async () => (await import("./port.js")).createPort,
+  },
+};
+
+const find = (name) => document.getElementById(name);
+const main = document.querySelector("main");
+const events = new EventTarget();
+const views = new Map(); // by name: {root, show, hide}
+let current = null; // the name of the view that is shown
+let problem = null; // the word for what is wrong with the connection
+let verifier = null;
+
+// ---- what a tab keeps across a reload ----
+
+function recall(storage, name) {
+  try {
+    return window[storage].getItem(name);
+  } catch {
+    return null;
+  }
+}
+
+function keep(storage, name, value) {
+  try {
+    window[storage].setItem(name, value);
+  } catch {
+    // keys.js says that this browser stores nothing.
+  }
+}
+
+// Return the token of a demo, or null. It leaves the address, which people share.
+function takeToken() {
+  const given = new URLSearchParams(location.hash.slice(1)).get("demo");
+  if (given) {
+    keep("localStorage", "demo", given);
+    history.replaceState(null, "", location.pathname);
+  }
+  return given ?? recall("localStorage", "demo");
+}
+
+// ---- the desk, as views see it ----
+
+const token = takeToken();
+const ledger = openLedger();
+const desk = {
+  party: null, // never changes once it is set: another party reloads the tab
+  ledger,
+  outbox: openOutbox(ledger),
+  pending: null,
+  isDemo: Boolean(token),
+  isOnline: true,
+  notify: createNotices(find("notices")),
+  // type: "link", "change" or "block" of link.js
+  on: (type, take) => events.addEventListener(type, ({detail}) => take(detail)),
+  go(name, parameters = {}) {
+    const query = String(new URLSearchParams(parameters));
+    location.hash = name + (query && "?" + query);
+  },
+  // Return the sentence for the word of a refusal.
+  refusal(word) {
+    const text = verifier?.refusalText(word, settings.language) || word;
+    return text[0].toUpperCase() + text.slice(1);
+  },
+};
+
+// ---- views ----
+
+function addView(name, create) {
+  const root = Object.assign(document.createElement("div"),
+    {id: "view-" + name, className: "view", hidden: true});
+  main.insertBefore(root, find("notices"));
+  views.set(name, {root, ...create(root, desk)});
+}
+
+function drawFrame() {
+  const {party} = desk;
+  const tabs = [...views.keys()].filter((name) => name !== "keys");
+
+  document.title = [current && say("tab_" + current), party?.name, "Perch"]
+    .filter(Boolean).join(" – ");
+  set(find("tabs"), {"aria-label": say("desk_views")});
+  fill(find("tabs"), tabs.map((name) => el("a", {key: name, href: "#" + name,
+    "aria-current": name === current ? "page" : null}, say("tab_" + name))));
+  set(find("party"),
+    {hidden: !party, "aria-label": party && say("desk_party", party.name)});
+  fill(find("party"), party?.name);
+  fill(find("link"),
+    problem && el("p", {key: "problem", class: "message bad"},
+      el("strong", {}, say("desk_offline")), " ", say(problem)),
+    party && !party.up && el("p", {class: "message warn"},
+      say("desk_suspended", party.name)));
+}
+
+// Show the view that the address names, or else the party's home.
+function route() {
+  const [name, query] = location.hash.slice(1).split("?");
+  const old = views.get(current);
+  current = views.has(name) ? name : [...views.keys()][desk.party ? 1 : 0];
+  const view = views.get(current);
+
+  if (old) {
+    old.hide();
+    old.root.hidden = old !== view;
+  }
+  view.root.hidden = false;
+  view.show(Object.fromEntries(new URLSearchParams(query)));
+  drawFrame();
+  if (old !== view && old?.root.contains(document.activeElement))
+    main.focus();
+}
+
+function translate() {
+  const isJapanese = settings.language === "ja";
+  document.documentElement.lang = settings.language;
+  for (const element of document.querySelectorAll("[data-say]"))
+    element.textContent = say(element.dataset.say);
+  find("language").textContent = isJapanese ? "English" : "日本語";
+  find("language").lang = isJapanese ? "en" : "ja";
+  desk.pending?.draw();
+}
+
+// ---- the party ----
+
+const hasViews = (party) => Object.hasOwn(VIEWS, party.role);
+
+// Return the result of an action, as soon as the server answers.
+async function insist(action) {
+  for (;; await wait(AGAIN_MS)) {
+    try {
+      return await action();
+    } catch (error) {
+      if (error.code === "storage")
+        return null; // the view of the keys says so
+    }
+  }
+}
+
+async function begin(party) {
+  desk.party = party;
+  const creators = await Promise.all(Object.entries(VIEWS[party.role])
+    .map(async ([name, load]) => [name, await load().catch(() => null)]));
+  desk.pending = createPending(find("outbox"), desk);
+  creators.forEach(([name, create]) => create && addView(name, create));
+  route();
+
+  // A large genesis takes time. Read it now, before the user signs.
+  verifier = await insist(ledger.verifier);
+  desk.pending.draw();
+}
+
+function choose(party) {
+  keep("sessionStorage", "party", party?.hex ?? "");
+  if (location.hash === "#keys")
+    history.replaceState(null, "", location.pathname);
+  if (desk.party)
+    location.reload();
+  else
+    begin(party);
+}
+
+// Return the party that this tab had, or that of the browser's only key. A new
+// tab of a demo asks, so that two tabs are easily two parties.
+async function findParty() {
+  const keys = await listKeys(ledger);
+  const hex = recall("sessionStorage", "party");
+  const key = keys.find((one) => one.hex === hex) ??
+    (keys.length === 1 && !token ? keys[0] : null);
+  return key && loadParty(key);
+}
+
+// ---- the start ----
+
+followLink((type, detail) => {
+  if (type === "link") {
+    problem = detail;
+    desk.isOnline = problem === null;
+    drawFrame();
+  }
+  events.dispatchEvent(new CustomEvent(type, {detail}));
+});
+find("network").href = "../" + (token ? "#" + encodeURIComponent(token) : "");
+find("language").onclick = () => {
+  change("language", settings.language === "ja" ? "en" : "ja");
+  translate();
+  if (current)
+    route();
+};
+addEventListener("hashchange", () => current && route());
+addView("keys", (root) => createKeyring(root, desk, {token, hasViews, choose}));
+translate();
+
+insist(findParty).then((party) =>
+  party && hasViews(party) ? begin(party) : route());

@@ -1,0 +1,34 @@
+// Short news in a corner of the page. A screen reader says them aloud.
+import {classes, el, fill} from "../dom.js";
+import {say} from "../words.js";
+
+const NOTICE_MS = 8000;
+const NOTICES_MAX = 4;
+
+// Return notify(text, mood). mood: "good" and "warn" go by themselves, and "bad"
+// stays until the user closes it.
+export function createNotices(root) {
+  let notices = [];
+  let count = 0;
+
+  const draw = () => fill(root, notices.map((notice) =>
+    el("div", {key: notice.key, class: classes("message", notice.mood)},
+      el("p", {}, notice.text),
+      el("button", {"aria-label": say("close"), onclick: () => close(notice)},
+        "✕"))));
+
+  function close(notice) {
+    notices = notices.filter((other) => other !== notice);
+    draw();
+  }
+
+  return (text, mood = "good") => {
+    const notice = {key: count++, text, mood};
+    notices = [...notices.filter((other) => other.text !== text), notice];
+    if (notices.length > NOTICES_MAX)
+      close(notices.find((other) => other.mood !== "bad") ?? notices[0]);
+    if (mood !== "bad")
+      setTimeout(() => close(notice), NOTICE_MS);
+    draw();
+  };
+}

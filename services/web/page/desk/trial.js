@@ -1,0 +1,12 @@
+// Ask the server what a transaction would get now. The answer has no proof: it
+// helps to choose, and is never shown as an outcome.
+import {post} from "../api.js";
+import {openReceipt, unhex, unsignedTx} from "./wire.js";
+
+// Return {receipt, quotes}. Each operation has a quote or null, whatever its
+// limits are.
+export async function simulate(desk, ops, mode = 0) {
+  const {receipt, quotes} =
+    await post("simulate", unsignedTx(desk.party.hex, ops, mode));
+  return {receipt: openReceipt(unhex(receipt)), quotes};
+}

@@ -1,0 +1,133 @@
+"""tests/support/desk.py -- the booking desk in Chromium, for tests.
+
+    with Cluster(web=True) as c, browser() as driver:
+        desk = Desk(driver, c, "alice")
+        desk.press("button.sign")
+
+With PERCH_SHOTS=DIR, check_looks() also writes its screenshots there.
+"""
+import base64
+import contextlib
+import os
+
+from browser import Page, address
+from cluster import expect, until
+from selenium.common.exceptions import WebDriverException
+
+# Width, dark, language. Each value of one meets each value of the others.
+LOOKS = [(390, False, "en"), (390, True, "ja"), (1920, True, "en"),
+         (1920, False, "ja")]
+ENTER = """
+const [selector, value] = arguments;
+const field = document.querySelector(selector);
+field.value = value;
+for (const type of ["input", "change"])
+    field.dispatchEvent(new Event(type, {bubbles: true}));
+"""
+
+
+def desk_address(c):
+    """Return the address of the desk, with the token of the demo."""
+    return address(c).replace("/#", "/desk/#demo=")
+
+
+class Desk(Page):
+    """One tab. party: alice, bob or a port; None: nobody yet."""
+
+    def __init__(self, driver, c, party=None, new_tab=False, at=None):
+        if new_tab:
+            driver.switch_to.new_window("tab")
+        self.tab = driver.current_window_handle
+        driver.get("about:blank")
+        super().__init__(driver, at or desk_address(c))
+        if party:
+            self.become(party)
+
+    def front(self):
+        self.driver.switch_to.window(self.tab)
+        return self
+
+    def run(self, script, *arguments):
+        return self.driver.execute_script(script, *arguments)
+
+    def has(self, selector, seconds=20):
+        until(lambda: self.read(selector), seconds, "the page has " + selector)
+
+    def become(self, party):
+        self.has(".view:not([hidden])")
+        if self.read("#party") == [party]:
+            return
+        self.go("keys")
+        self.press('[data-party="%s"]' % party)
+        until(lambda: self.read("#party") == [party] and
+              self.read("#view-keys[hidden]"), 20, "the tab is " + party)
+
+    def go(self, view):
+        """Show a view, like "flights" or "pilot?reservation=..."."""
+        self.run("location.hash = arguments[0]", view)
+        self.has("#view-%s:not([hidden])" % view.partition("?")[0])
+
+    def reload(self):
+        self.driver.refresh()
+        self.has(".view:not([hidden])")
+
+    def press(self, selector, seconds=20):
+        """Click with the mouse, as soon as the element can be used."""
+        def click():
+            with contextlib.suppress(WebDriverException):
+                for element in self.driver.find_elements(
+                        "css selector", ":is(%s):not(:disabled, "
+                        "[aria-disabled=true])" % selector):
+                    if element.is_displayed():
+                        element.click()
+                        return True
+            return False
+        until(click, seconds, "a click on " + selector)
+
+    def enter(self, selector, value):
+        """Give a field a value, as if the user had typed it and left."""
+        self.has(selector)
+        self.run(ENTER, selector, value)
+
+    def look(self, width=1280, dark=False, language="en"):
+        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
+            "width": width, "height": 844 if width < 700 else 900,
+            "deviceScaleFactor": 1, "mobile": False})
+        self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [
+            {"name": "prefers-color-scheme",
+             "value": "dark" if dark else "light"}]})
+        if self.run("return document.documentElement.lang") != language:
+            self.click("#language")
+        self.driver.execute_async_script(
+            "requestAnimationFrame(() => requestAnimationFrame(arguments[0]))")
+
+    def screenshot(self, path):
+        """Write a PNG of the whole page."""
+        width, height = self.run("return [innerWidth, Math.max(innerHeight, "
+                                 "document.documentElement.scrollHeight)]")
+        shot = self.driver.execute_cdp_cmd("Page.captureScreenshot", {
+            "captureBeyondViewport": True, "clip": {
+                "x": 0, "y": 0, "width": width, "height": height, "scale": 1}})
+        with open(path, "wb") as file:
+            file.write(base64.b64decode(shot["data"]))
+
+    def check_looks(self, is_accessible, name):
+        """Check the page with axe() in each look. It must not scroll sideways.
+        """
+        for width, dark, language in LOOKS:
+            self.look(width, dark, language)
+            if shots := os.environ.get("PERCH_SHOTS"):
+                self.screenshot("%s/%s-%d-%s.png" % (shots, name, width,
+                                                     language))
+            expect(self.run("const page = document.documentElement;"
+                            "return page.scrollWidth <= page.clientWidth"),
+                   "%s is wider than %d pixels" % (name, width))
+            is_accessible(self)
+        self.look()
+
+    def check_console(self):
+        """Fail on an error of a script, or a violation of the
+        Content-Security-Policy. The page handles failed requests itself."""
+        found = [line["message"] for line in self.driver.get_log("browser")
+                 if line["level"] == "SEVERE" and line["source"] != "network"]
+        expect(found == [], found)
