@@ -254,6 +254,7 @@ static enum MHD_Result queue(struct exchange *exchange)
 		NULL)
 		http_add_header(response, "Content-Security-Policy",
 			"default-src 'self'; img-src 'self' data:; "
+			"script-src 'self' 'wasm-unsafe-eval'; "
 			"frame-ancestors 'none'");
 	enum MHD_Result queued = MHD_queue_response(
 		exchange->connection, exchange->status, response);

@@ -11,6 +11,7 @@ import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
 import {createPending} from "./pending.js";
 import "./shell_words.js";
+import {errorText} from "./signing.js";
 
 const AGAIN_MS = 1000;
 // The views of each role. The first one is its home.
@@ -31,6 +32,7 @@ const events = new EventTarget();
 const views = new Map(); // by name: {root, show, hide}
 let current = null; // the name of the view that is shown
 let problem = null; // the word for what is wrong with the connection
+let failure = null; // the error that keeps the desk from starting
 let verifier = null;
 
 // ---- what a tab keeps across a reload ----
@@ -110,6 +112,7 @@ function drawFrame() {
   fill(find("link"),
     problem && el("p", {key: "problem", class: "message bad"},
       el("strong", {}, say("desk_offline")), " ", say(problem)),
+    failure && !problem && el("p", {class: "message bad"}, errorText(failure)),
     party && !party.up && el("p", {class: "message warn"},
       say("desk_suspended", party.name)));
 }
@@ -146,14 +149,17 @@ function translate() {
 
 const hasViews = (party) => Object.hasOwn(VIEWS, party.role);
 
-// Return the result of an action, as soon as the server answers.
+// Return the result of an action. Until it works, show why it fails.
 async function insist(action) {
   for (;; await wait(AGAIN_MS)) {
     try {
-      return await action();
+      const result = await action();
+      failure = null;
+      return result;
     } catch (error) {
-      if (error.code === "storage")
-        return null; // the view of the keys says so
+      failure = error;
+    } finally {
+      drawFrame();
     }
   }
 }
