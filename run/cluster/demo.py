@@ -9,12 +9,35 @@ from pathlib import Path
 
 import processes
 import signals
-from console import Failure, say
+from console import Failure, complain, say
 from layout import Cluster, load, locked
 from lookup import observer
 from options import Options
-from programs import spawn
+from programs import BIN, NO_STDERR, capture, spawn
 from up import build, lack, prepare, print_next_steps, start_all
+
+
+# Settings of the ports, so that the booking desk has some to show. Each port has
+# a pad that is always open, because a demo runs at any hour.
+POLICIES = (
+    ("kansai", "set-local-time", "--zone", "+09:00"),
+    ("haneda", "set-local-time", "--zone", "+09:00"),
+    ("naha", "set-local-time", "--zone", "+09:00"),
+    ("kansai", "set-hours", "--pad", "C", "--open", "07:00-21:00"),
+    ("kansai", "set-price", "--name", "base", "--currency", "JPY", "--price",
+     "500 + 20 * minutes"),
+)
+
+
+def set_policies(cluster: Cluster) -> None:
+    """Give the ports of a new demo their settings. It runs without them, too."""
+    for port, command, *words in POLICIES:
+        code, _ = capture([BIN / "perch-wallet", command, "--port", port, *words,
+                           "--wait", "received", "--config",
+                           cluster.wallet(port)], NO_STDERR)
+        if code != 0:
+            complain(f"perch-wallet {command} has failed for {port}; the demo "
+                     "goes on without it")
 
 
 def temporary_directory() -> str:
@@ -77,11 +100,14 @@ def demo(options: Options) -> int:
             cleanup.callback(shutil.rmtree, options.dir, ignore_errors=True)
         build()
         add_defaults(options)
+        is_new = load(Path(options.dir), options) is None
 
         with contextlib.ExitStack() as locks:
             cluster = prepare(options, locks)
             cleanup.callback(finish, cluster)
             start_all(cluster)
+        if is_new:
+            set_policies(cluster)
 
         say(f"ready: in {cluster.dir}; Ctrl-C stops everything")
         print_next_steps(cluster, options)

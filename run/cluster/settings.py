@@ -123,7 +123,9 @@ def write_settings(cluster: Cluster, options: Options) -> None:
         write(cluster.wallet(name), *wallet(cluster, name), "chain = main")
     if options.traffic:
         write(cluster.conf("traffic"), *wallet(cluster, "alice"),
-              f"rate = {options.traffic}", f'other = "{cluster.key("bob")}"')
+              f"rate = {options.traffic}", f'other = "{cluster.key("bob")}"',
+              # The visitor of a demo wants to fly soon.
+              f"skip = {2 if options.command == 'demo' else 0}")
 
     docks = None
     if options.controllers not in ("", "sim"):

@@ -32,6 +32,7 @@ static struct setting settings[] = {
 		"agree to a port's price, and to its hourly rate, up to this "
 		"(10000)",
 		"10000"},
+	{"skip", "N", "leave the next N slots of each pad to others (0)", "0"},
 	{"seed", "N", "seed of the random numbers (1)", "1"},
 	{0},
 };
@@ -70,6 +71,7 @@ static void make_reservation(struct traffic *traffic, struct perch_tx *tx)
 	index = random_below(&traffic->random, port.pads_count);
 	reserve.pad = port.pads[index].name;
 	slot = (perch_now() + port.lead) / port.duration + 1 +
+	       (int64_t)options_number(&options, "skip", 0, AHEAD_SLOTS) +
 	       (int64_t)random_below(&traffic->random, AHEAD_SLOTS);
 	reserve.start = slot * port.duration;
 	reserve.end = reserve.start + port.duration - port.before - port.after;

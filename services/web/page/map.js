@@ -170,6 +170,8 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
   const pixels = [...places.values(), ...others.map((cell) => cell.pixel)];
 
   fill(svg, el("path", {class: "land", d: scene.land}),
+    state.route && el("polyline", {class: "route",
+      points: state.route.map((name) => places.get(name)).join(" ")}),
     el("g", {}, state.ports.filter((port) => !whole.includes(port))
       .map(({name}) => dotShape(name, places.get(name), true, pixels, pick))),
     el("g", {}, others.map((cell) => cell.count > 1 ? crowdShape(cell, enlarge)
@@ -203,7 +205,7 @@ const loadCoast = () => coast ??= fetch(new URL("coast.json", import.meta.url))
 // root: an element with an `svg`, a `.tools` and a `.note`.
 // onLook(box): the viewer has moved the map to [west, south, east, north].
 // onPick(name): the viewer has clicked a port. Return
-//   draw(state, now)
+//   draw(state, now): a line joins the ports that state.route names, if any
 //   show(ports): move the map to these ports; none: to all of the network
 export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
   const svg = root.querySelector("svg");

@@ -7,6 +7,7 @@ import {createKeyring, loadParty} from "./keyring.js";
 import {listKeys} from "./keys.js";
 import {openLedger} from "./ledger.js";
 import {followLink} from "./link.js";
+import {recall, remember} from "./memory.js";
 import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
 import {createPending} from "./pending.js";
@@ -35,29 +36,11 @@ let problem = null; // the word for what is wrong with the connection
 let failure = null; // the error that keeps the desk from starting
 let verifier = null;
 
-// ---- what a tab keeps across a reload ----
-
-function recall(storage, name) {
-  try {
-    return window[storage].getItem(name);
-  } catch {
-    return null;
-  }
-}
-
-function keep(storage, name, value) {
-  try {
-    window[storage].setItem(name, value);
-  } catch {
-    // keys.js says that this browser stores nothing.
-  }
-}
-
 // Return the token of a demo, or null. It leaves the address, which people share.
 function takeToken() {
   const given = new URLSearchParams(location.hash.slice(1)).get("demo");
   if (given) {
-    keep("localStorage", "demo", given);
+    remember("localStorage", "demo", given);
     history.replaceState(null, "", location.pathname);
   }
   return given ?? recall("localStorage", "demo");
@@ -178,7 +161,7 @@ async function begin(party) {
 }
 
 function choose(party) {
-  keep("sessionStorage", "party", party?.hex ?? "");
+  remember("sessionStorage", "party", party?.hex ?? "");
   if (location.hash === "#keys")
     history.replaceState(null, "", location.pathname);
   if (desk.party)

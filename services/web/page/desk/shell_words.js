@@ -97,6 +97,10 @@ addWords({
   error_unproved: ["The server's answer has no valid proof, so the desk does not "
     + "believe it.",
   "サーバーの応答に有効な証明がないため、信用できません。"],
+  error_no_verifier: ["This server lacks the module that verifies blocks. Ask who "
+    + "runs it: run/verifier.sh builds the module.",
+  "このサーバーにはブロックを検証するモジュールがありません。"
+    + "運営者に run/verifier.sh の実行を依頼してください。"],
   error_not_final: ["It is not final yet.", "まだ確定していません。"],
   // signing
   sign_title: ["You sign this", "署名する内容"],

@@ -58,7 +58,8 @@ export const sentencesShape = (ops) => el("div", {class: "sentences"},
 
 // Return the sentence for an error of api.js, keys.js or outbox.js.
 export function errorText({code, message}) {
-  const word = "error_" + code;
+  const word = "error_" +
+    (message?.includes("run/verifier.sh") ? "no_verifier" : code);
   return say(word) === word ? message : say(word);
 }
 

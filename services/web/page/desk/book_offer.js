@@ -1,0 +1,143 @@
+// The offer for a wish: its price, what is in its way, the button that signs it,
+// and its outcome.
+//
+// An offer never gets dearer or moves to another pad while the user reads it. If
+// the ledger changes, the obstacle appears beside it, with a button for the next.
+import {el} from "../dom.js";
+import {say} from "../words.js";
+import {bookedShape, obstacleShape, totalText} from "./book_outcome.js";
+import {avoid, check, obstacleOf, plan} from "./book_plan.js";
+import {clockOf} from "./local.js";
+import {createSigner, errorText, outcomeText} from "./signing.js";
+
+const LATE_MS = 5000; // the soonest offer is renewed so long before it is too late
+
+const limitsOf = ({quotes}) => String(quotes.map(
+  ({price, hourly, notice, currency}) => [price, hourly, notice, currency]));
+
+// loadWish(): a promise of the user's wish, or of null if it is not complete.
+// redraw(): the view draws itself again. onBooked(): the outcome is drawn.
+// again(): the user wants to book once more. Return
+//   ask(): find an offer for the wish
+//   watch(): look whether the offer still holds
+//   legs(): those of the offer, or none
+//   shape(), isBusy()
+export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
+  const signer = createSigner(desk, redraw);
+  let wish = null;
+  // {offer, obstacle, next, booked, lapsed, error}; each may be missing. `next` is
+  // the offer that avoids an obstacle which has come later, or null.
+  let shown = {};
+  let turn = 0; // an answer for an earlier turn is dropped
+  let isAsking = false, isWatching = false;
+
+  async function replace(find) {
+    const own = ++turn;
+    isAsking = true;
+    redraw();
+    const found = await find().catch((error) => ({error}));
+    if (own !== turn)
+      return;
+    shown = found;
+    isAsking = false;
+    redraw();
+  }
+
+  const ask = () => replace(async () => {
+    const own = turn, wanted = await loadWish();
+    if (own === turn)
+      wish = wanted;
+    return wanted ? plan(desk, wanted) : {};
+  });
+
+  // Return what to show after a look at the present state.
+  async function review() {
+    const {offer} = shown;
+    const isLate = wish.start === null && offer.legs.some(({start}, i) =>
+      start < Date.now() + wish.stops[i].port.lead + LATE_MS);
+    const obstacle = isLate ? {code: "past", leg: offer.legs[0]}
+      : await check(desk, offer);
+    if (!obstacle)
+      return "next" in shown ? {offer} : shown;
+
+    const next = await avoid(desk, wish, offer, obstacle);
+    return isLate && next && limitsOf(next) === limitsOf(offer)
+      ? {offer: next} : {offer, obstacle, next};
+  }
+
+  async function watch() {
+    if (isAsking || isWatching || signer.isBusy())
+      return;
+    if (shown.error)
+      ask();
+    if (!shown.offer)
+      return;
+
+    const [own, before] = [turn, shown];
+    isWatching = true;
+    const found = await review().catch(() => before);
+    isWatching = false;
+    if (own === turn && shown === before && !signer.isBusy()) {
+      shown = found;
+      redraw();
+    }
+  }
+
+  function settle(offer, entry) {
+    if (entry.state === "refused") {
+      const obstacle = {...obstacleOf(offer, entry.receipt), height: entry.height};
+      shown = {offer, obstacle};
+      replace(async () => ({obstacle,
+        offer: await avoid(desk, wish, offer, obstacle).catch(() => null)}));
+      return;
+    }
+
+    turn++;
+    isAsking = false;
+    shown = entry.state === "granted" ? {booked: entry} : {lapsed: entry};
+    redraw();
+    if (shown.booked)
+      onBooked();
+  }
+
+  function nextShape({next, obstacle}) {
+    const {port, start} = next.legs[0];
+    return el("button", {id: "next", onclick({currentTarget}) {
+      const card = currentTarget.closest("section");
+      shown = {offer: next};
+      redraw();
+      card.querySelector(".sign").focus();
+    }}, obstacle.code === "price" ? say("book_show_price")
+      : say("book_show_next", clockOf(port).time(start)));
+  }
+
+  function offerShape({offer, obstacle, next}) {
+    const label = !obstacle || next !== undefined ? "book_sign"
+      : obstacle.code === "price" ? "book_sign_price" : "book_sign_next";
+    return [
+      el("p", {key: "total", class: "bar total"},
+        el("span", {}, say("price")), el("b", {}, totalText(offer.quotes))),
+      signer.shape(offer.ops, {label: say(label), isStale: isAsking,
+        onSettled: (entry) => settle(offer, entry)})];
+  }
+
+  function statusShape({offer, obstacle, next, lapsed, error}) {
+    if (lapsed)
+      return el("div", {class: "message bad stack"},
+        el("p", {}, outcomeText(lapsed, desk)),
+        el("button", {onclick: again}, say("book_again")));
+    if (error)
+      return el("p", {class: "message bad"}, errorText(error));
+    if (obstacle)
+      return obstacleShape(obstacle, desk, next && nextShape(shown));
+    return !offer && el("p", {class: "empty"}, say(isAsking ? "book_searching"
+      : wish ? "book_nothing" : "book_incomplete"));
+  }
+
+  const shape = () => shown.booked ? bookedShape(shown.booked, desk, again)
+    : [el("div", {key: "status", role: "status"}, statusShape(shown)),
+      shown.offer && offerShape(shown)];
+
+  return {ask, watch, shape, legs: () => shown.offer?.legs ?? [],
+    isBusy: signer.isBusy};
+}

@@ -1,0 +1,172 @@
+#!/usr/bin/env python3
+"""tests/system/desk.py -- the booking desk in a browser: its keys, and the
+dispatcher's view. Exit code 77 (skipped) without Selenium.
+"""
+import json
+import sys
+import time
+import urllib.error
+import urllib.request
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from browser import address, axe, browser  # noqa: E402
+from cluster import Cluster, expect, main, until  # noqa: E402
+from desk import Desk  # noqa: E402
+from selenium.webdriver import ActionChains, Keys  # noqa: E402
+
+HOSTILE = "<img src=x onerror=alert(1)>"
+TOMORROW = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 33 * 3600))
+
+
+def ask(c, path, token=None):
+    """Return the status and the object of an answer. With a token, POST."""
+    request = urllib.request.Request(
+        address(c).split("#")[0] + "api/v1/" + path,
+        None if token is None else b"", {"X-Perch-Token": token or ""})
+    try:
+        with urllib.request.urlopen(request, timeout=60) as answer:
+            return answer.status, json.load(answer)
+    except urllib.error.HTTPError as error:
+        return error.code, json.load(error)
+
+
+def has_reservations(c, count):
+    until(lambda: len(ask(c, "reservations")[1]["reservations"]) == count, 10,
+          "the ledger has %d reservations" % count)
+
+
+def set_policies(c):
+    for port in "haneda", "kansai":
+        c.wallet(port, "set-local-time", "--port", port, "--zone", "+09:00")
+    c.wallet("kansai", "set-hours", "--port", "kansai", "--pad", "C", "--open",
+             "07:00-21:00", "--text", HOSTILE)
+    set_price(c, 500)
+
+
+def set_price(c, price):
+    c.wallet("kansai", "set-price", "--port", "kansai", "--name", "base",
+             "--currency", "JPY", "--price", str(price))
+
+
+def only_a_demo_gives_keys(c):
+    token = address(c).split("#")[1]
+    expect(ask(c, "demo/key?a=alice", "wrong")[0] == 403, "a wrong token")
+    for name in "authority", "the_leader_node", "../keys/alice":
+        status, answer = ask(c, "demo/key?a=" + name, token)
+        expect(status == 409 and "seed" not in answer["text"], answer)
+
+
+def three_clicks_book_a_flight(c, desk):
+    """From the demo's address. The last click is a double one."""
+    desk.press("#desk")
+    desk.press("[data-party=alice]")
+    desk.sees("#offer .sentences", "You pay at most 500 JPY")
+    desk.sees("#offer .sentences", "(UTC+9)")
+    ActionChains(desk.driver).double_click(
+        desk.driver.find_element("css selector", "#offer .sign")).perform()
+    desk.sees("#booked", "Reserved")
+    desk.sees("#booked", "500 JPY")
+    has_reservations(c, 2)
+
+
+def wish(desk, time_text):
+    desk.has("#day-1 .lane")
+    desk.run("document.querySelector('#date').value = arguments[0];"
+             "document.querySelector('#time').value = arguments[1];"
+             "document.querySelector('#time').dispatchEvent("
+             "new Event('change'))", TOMORROW, time_text)
+
+
+def a_rule_says_why(desk):
+    """The rule's text is a stranger's."""
+    desk.press("#again")
+    wish(desk, "05:00")
+    desk.enter("#day-1 select", "C")
+    desk.sees("#obstacle", HOSTILE)
+    desk.sees("#day-1 .reasons", "00:00–07:00 " + HOSTILE)
+    desk.sees("#offer .sentences", "07:00–07:05")
+    expect(not desk.read("main img"), "the text stays text")
+
+
+def the_next_free_time_is_one_click(c, desk):
+    wish(desk, "10:00")
+    desk.sees("#offer .sentences", "10:02–10:07")
+    c.wallet("bob", "reserve", "--port", "kansai", "--pad", "C", "--from",
+             TOMORROW + "T10:00:00+09:00", "--for", "30m")
+    desk.sees("#obstacle", "bob has kansai, pad C")
+    desk.sees("#offer .sentences", "10:02–10:07")  # it has not moved by itself
+    desk.press("#offer .sign")
+    desk.sees("#obstacle", "Refused in block")
+    desk.sees("#offer .sentences", "10:30–10:35")
+    desk.press("#offer .sign")
+    desk.sees("#booked", "10:28–10:33")
+    has_reservations(c, 5)
+
+
+def a_new_price_is_not_signed_unseen(c, desk):
+    desk.press("#again")
+    wish(desk, "12:00")
+    desk.sees("#offer .sentences", "12:02–12:07")
+    set_price(c, 900)
+    desk.sees("#obstacle", "900 JPY")
+    desk.sees("#offer .sentences", "at most 500 JPY")
+    desk.press("#next")
+    desk.sees("#offer .sentences", "at most 900 JPY")
+
+
+def keys_alone_book_a_slot(c, desk):
+    def press(selector):
+        for _ in range(100):
+            if desk.run("return document.activeElement.matches(arguments[0])",
+                        selector):
+                return ActionChains(desk.driver).send_keys(Keys.ENTER).perform()
+            ActionChains(desk.driver).send_keys(Keys.TAB).perform()
+        return expect(False, "Tab reaches " + selector)
+
+    desk.reload()
+    desk.has("[data-port=naha]")
+    press("#book_slot")
+    press("[data-port=naha]")
+    desk.sees("#offer .sentences", "Use naha, pad A")
+    press("#offer .sign")
+    desk.sees("#booked h3:focus", "Reserved")
+    has_reservations(c, 6)
+
+
+def a_new_key_waits_for_the_authority(c, desk, is_accessible):
+    desk.go("keys")
+    desk.press("#make-key")
+    desk.sees("#view-keys", "not registered")
+    desk.check_looks(is_accessible, "keys")
+    key = desk.read("[data-key]:has(.badge.warn) code")[0]
+    row = '[data-key="%s"]' % key
+    c.wallet("authority", "register", "operator", "--name", "carol", "--party",
+             key)
+    desk.sees(row, "carol")
+    desk.press(row + " .forget")
+    desk.sees(row, "cannot be got back")
+    desk.press(row + " .danger")
+    until(lambda: not desk.read(row), 10, "the key is gone")
+
+
+def test():
+    with axe() as is_accessible, Cluster(nodes=3, web=True) as c, \
+            browser() as driver:
+        set_policies(c)
+        only_a_demo_gives_keys(c)
+        desk = Desk(driver, c, at=address(c))
+        three_clicks_book_a_flight(c, desk)
+        desk.check_looks(is_accessible, "booked")
+        a_rule_says_why(desk)
+        desk.check_looks(is_accessible, "book")
+        the_next_free_time_is_one_click(c, desk)
+        a_new_price_is_not_signed_unseen(c, desk)
+        keys_alone_book_a_slot(c, desk)
+        a_new_key_waits_for_the_authority(c, desk, is_accessible)
+        c.script("stop", "web")
+        desk.sees("#link", "No connection")
+        desk.check_console()
+
+
+if __name__ == "__main__":
+    main(test)
