@@ -25,7 +25,7 @@ POLICIES = (
     ("naha", "set-local-time", "--zone", "+09:00"),
     ("kansai", "set-hours", "--pad", "C", "--open", "07:00-21:00"),
     ("kansai", "set-price", "--name", "base", "--currency", "JPY", "--price",
-     "500 + 20 * minutes"),
+     "500 + 20 * length"),
 )
 
 

@@ -56,6 +56,59 @@ def only_a_demo_gives_keys(c):
         expect(status == 409 and "seed" not in answer["text"], answer)
 
 
+def wrong_questions_are_refused(c):
+    expect(ask(c, "parties/" + c.public_key("naha"))[1]["ports"] == ["naha"],
+           "a controller has its port")
+    for path, status in ("parties/12", 400), ("free-slots/nowhere", 404), (
+            "free-slots/naha?from=" + 18 * "9", 400):
+        expect(ask(c, path)[0] == status, path)
+    expect(ask(c, "simulate", "")[0] == 415, "a form of another site")
+
+
+TRIALS = """
+const [wallets, done] = arguments;
+Promise.all([import("/desk/trial.js"), import("/desk/wire.js")])
+    .then(([{simulate}, {operation}]) => {
+        const start = Date.now() + 5 * 86400000;
+        const op = operation("reserve",
+            {port: "naha", pad: "A", start, end: start + 60000});
+        return Promise.all(wallets.map(([hex, count]) =>
+            simulate({party: {hex}}, Array(count).fill(op)).then(
+                ({receipt}) => receipt.ops.at(-1).code, ({code}) => code)));
+    }).then(done);
+"""
+
+
+def a_trial_changes_nothing(c, desk):
+    alice = c.public_key("alice")
+    got = desk.driver.execute_async_script(TRIALS, [
+        [alice, 1], [alice, 1], [alice, 2], [alice, 17],
+        [c.public_key("authority"), 1]])
+    expect(got == ["granted", "granted", "slot_taken", "length", "role"], got)
+
+
+CLOCK = """
+const done = arguments[0];
+import("/desk/local.js").then(({clockFrom}) => {
+    const clock = clockFrom({offset: 60, changes: [
+        {at: Date.parse("2027-03-28T01:00Z"), offset: 120},
+        {at: Date.parse("2027-10-31T01:00Z"), offset: 60}]});
+    const hours = (date) => {
+        const {from, until} = clock.dayOf(clock.at(date, "12:00"));
+        return (until - from) / 3600000;
+    };
+    done([hours("2027-03-28"), hours("2027-10-31"),
+        clock.time(clock.at("2027-03-28", "02:30")),
+        clock.zone(clock.at("2027-10-31", "02:30"))]);
+});
+"""
+
+
+def the_clock_has_summer_time(desk):
+    got = desk.driver.execute_async_script(CLOCK)
+    expect(got == [23, 25, "03:30", "UTC+2"], got)
+
+
 def three_clicks_book_a_flight(c, desk):
     """From the demo's address. The last click is a double one."""
     desk.press("#desk")
@@ -154,14 +207,17 @@ def test():
             browser() as driver:
         set_policies(c)
         only_a_demo_gives_keys(c)
+        wrong_questions_are_refused(c)
         desk = Desk(driver, c, at=address(c))
         three_clicks_book_a_flight(c, desk)
-        desk.check_looks(is_accessible, "booked")
+        a_trial_changes_nothing(c, desk)
+        the_clock_has_summer_time(desk)
         a_rule_says_why(desk)
         desk.check_looks(is_accessible, "book")
         the_next_free_time_is_one_click(c, desk)
         a_new_price_is_not_signed_unseen(c, desk)
         keys_alone_book_a_slot(c, desk)
+        desk.check_looks(is_accessible, "booked")
         a_new_key_waits_for_the_authority(c, desk, is_accessible)
         c.script("stop", "web")
         desk.sees("#link", "No connection")

@@ -7,6 +7,8 @@ import {hasState, outcomeText} from "./signing.js";
 function detailTexts({leg, details}, desk) {
   switch (details?.type) {
   case "slot_taken":
+    if (details.conflicts.length === 0)
+      return [desk.refusal("slot_taken")];
     return details.conflicts.map(({operator_name: name, pad, start, end}) =>
       say(name === desk.party.name ? "book_conflict_own" : "book_conflict",
         name || say("book_somebody"), leg.port, pad,
@@ -32,7 +34,7 @@ export const obstacleShape = (obstacle, desk, action) => el("div",
   el("strong", {}, obstacle.height
     ? say("book_refused", number(obstacle.height)) : say("book_impossible")),
   detailTexts(obstacle, desk).map((text) => el("p", {}, text)),
-  el("p", {class: "note"}, desk.refusal(obstacle.code)), action);
+  !obstacle.details && el("p", {}, desk.refusal(obstacle.code)), action);
 
 // Return the sums of some prices, one for each currency.
 export function totalText(prices) {
