@@ -136,7 +136,7 @@ def a_rule_says_why(desk):
     wish(desk, "05:00")
     desk.enter("#day-1 select", "C")
     desk.sees("#obstacle", HOSTILE)
-    desk.sees("#day-1 .reasons", "00:00–07:00 " + HOSTILE)
+    desk.sees("#day-1 .reasons", "Not 00:00–07:00: " + HOSTILE)
     desk.sees("#offer .sentences", "07:00–07:05")
     expect(not desk.read("main img"), "the text stays text")
 

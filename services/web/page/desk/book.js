@@ -231,6 +231,13 @@ export function createBook(root, desk) {
     loadDays();
   }
 
+  // The outcome can replace the button between the clicks of a double click.
+  find("#offer").addEventListener("click", (event) => {
+    if (event.detail > 1) {
+      event.preventDefault();
+      event.stopPropagation();
+    }
+  }, {capture: true});
   desk.on("link", draw);
   desk.on("change", () => {
     hasChanged = true;

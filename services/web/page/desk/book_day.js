@@ -134,7 +134,7 @@ function reasonsShape(clock, day, pads) {
   const reasons = new Map();
   for (const {pad, blocks} of pads) {
     for (const block of blocks.filter(({kind}) => kind === "forbidden")) {
-      const text = `${timesText(clock, day, block)} ${block.text}`;
+      const text = say("book_reason", timesText(clock, day, block), block.text);
       reasons.set(text, new Set(reasons.get(text)).add(pad.name));
     }
   }

@@ -20,13 +20,13 @@ const limitsOf = ({quotes}) => String(quotes.map(
 // again(): the user wants to book once more. Return
 //   ask(): find an offer for the wish
 //   watch(): look whether the offer still holds
-//   legs(): those of the offer, or none
+//   legs(): those of the offer or of the booking, or none
 //   shape(), isBusy()
 export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
   const signer = createSigner(desk, redraw);
   let wish = null;
-  // {offer, obstacle, next, booked, lapsed, error}; each may be missing. `next` is
-  // the offer that avoids an obstacle which has come later, or null.
+  // {offer, obstacle, next, booked, legs, lapsed, error}; each may be missing.
+  // `next` is the offer that avoids an obstacle which has come later, or null.
   let shown = {};
   let turn = 0; // an answer for an earlier turn is dropped
   let isAsking = false, isWatching = false;
@@ -94,7 +94,8 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
 
     turn++;
     isAsking = false;
-    shown = entry.state === "granted" ? {booked: entry} : {lapsed: entry};
+    shown = entry.state === "granted" ? {booked: entry, legs: offer.legs}
+      : {lapsed: entry};
     redraw();
     if (shown.booked)
       onBooked();
@@ -138,6 +139,6 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
     : [el("div", {key: "status", role: "status"}, statusShape(shown)),
       shown.offer && offerShape(shown)];
 
-  return {ask, watch, shape, legs: () => shown.offer?.legs ?? [],
+  return {ask, watch, shape, legs: () => shown.offer?.legs ?? shown.legs ?? [],
     isBusy: signer.isBusy};
 }

@@ -30,6 +30,7 @@ addWords({
   book_picture: ["The times of the pads at {0}. A list follows.",
     "{0} の各パッドの予定です。続いて一覧があります。"],
   book_free_times: ["Free times at {0}", "{0} の空き時間"],
+  book_reason: ["Not {0}: {1}", "{0} は予約不可: {1}"],
   book_none_free: ["No time is free.", "空きはありません。"],
   book_free: ["free", "空き"],
   book_taken: ["taken", "予約済み"],

@@ -92,13 +92,13 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
 export function createSigner(desk, redraw) {
   let signed = null; // the operations that are on their way
 
-  async function sign(ops, {mode, note, onSettled}) {
+  async function sign(ops, {mode, note, now, onSettled}) {
     const address = location.hash;
     let entry = null;
     signed = ops;
     redraw();
     try {
-      entry = await desk.outbox.send(desk.party.key, ops, {mode, note});
+      entry = await desk.outbox.send(desk.party.key, ops, {mode, note, now: now?.()});
     } catch (error) {
       desk.notify(say("sign_unsent", errorText(error)), "bad");
     }
@@ -112,7 +112,8 @@ export function createSigner(desk, redraw) {
       desk.pending.settle(entry, address === location.hash);
   }
 
-  // options: {label, mode, note, onSettled(entry), danger, isStale}. A dangerous
+  // options: {label, mode, note, now(), onSettled(entry), danger, isStale};
+  // outbox.js explains the mode, the note and the time. A dangerous
   // button is red, and works also while the connection seems lost: an emergency
   // must be tried. A stale offer is about to be replaced, and cannot be signed.
   function shape(offered, options) {
