@@ -175,7 +175,7 @@ set(tests_of_evaluator archive evaluator lists present statements)
 set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
 	joined publish io io_snapshots search serve space tx_queue waiters)
 set(tests_of_observer observer_model observer_render observer_report)
-set(tests_of_wallet hours qr)
+set(tests_of_wallet qr)
 set(tests_of_web control web_feed web_shares)
 foreach(service airway controller evaluator node observer wallet web)
 	foreach(name ${tests_of_${service}})

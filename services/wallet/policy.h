@@ -7,12 +7,10 @@
 #include <perch/policy.h>
 
 #include "contract/policy/policy.h"
+#include "service/hours_spelling.h"
 #include "lookup.h"
 
 /* ---- policy.c: setting a rule or a price ---- */
-
-/* Room for a text that is too long, so that its end can be marked. */
-enum { POLICY_TEXT_SIZE = 2 * EXPRESSION_BYTES_MAX };
 
 /* The settings that `set-rule`, `set-price` and `set-hours` share, as far as
  * they are read. */
@@ -68,11 +66,8 @@ const char *policy_format_offset(char out[16], unsigned offset);
 int policy_submit(struct wallet *wallet, const struct clause_change *change,
 	struct perch_tx *tx);
 
-/* ---- opening hours: spelling.c, commands/set_hours.c, print/week.c ---- */
+/* ---- opening hours: commands/set_hours.c, print/week.c ---- */
 
-/* Write hours like "daily 9:00-12:00 13:00-17:00" in OpenStreetMap's notation,
- * as far as their words have one meaning. Return `out`. */
-const char *hours_spell(char out[POLICY_TEXT_SIZE], const char *hours);
 /* Set, try or remove hours by the settings of `set-hours`, which `set-rule`
  * has, too. Return the exit code. */
 int hours_run(struct wallet *wallet);

@@ -1,11 +1,11 @@
-/* tests/unit/hours.c -- the wallet turns common spellings of opening hours into
- * OpenStreetMap's notation, and guesses nothing.
+/* tests/unit/hours.c -- common spellings of opening hours become
+ * OpenStreetMap's notation, and nothing is guessed.
  */
 #include "unit.h"
 
 #include <string.h>
 
-#include "wallet/policy.h"
+#include "service/hours_spelling.h"
 
 TEST(common_spellings)
 {

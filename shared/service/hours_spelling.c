@@ -1,10 +1,5 @@
-/* wallet/spelling.c -- turns common spellings of opening hours into the
- * notation of OpenStreetMap.
- *
- * It replaces only words and signs that have one meaning. All else stays, so
- * that the ledger's parser marks it.
- */
-#include "policy.h"
+/* service/hours_spelling.c -- see hours_spelling.h. */
+#include "service/hours_spelling.h"
 
 #include <stdio.h>
 #include <string.h>
