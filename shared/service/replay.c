@@ -197,22 +197,38 @@ time_ms replay_next_time(const struct replay *replay, time_ms now)
 	return now > last ? now : last + 1;
 }
 
-size_t replay_try(struct replay *replay, const struct tx_view *tx, time_ms now,
+arena_mark replay_try_begin(struct replay *replay, time_ms now)
+{
+	arena_mark mark = arena_now(state_arena(replay->state));
+
+	contract_begin(
+		replay->state, state_height(replay->state) + 1, now, NULL);
+	return mark;
+}
+
+size_t replay_try_execute(struct replay *replay, const struct tx_view *tx,
 	uint8_t receipt[RECEIPT_SCRATCH])
 {
-	struct arena *arena = state_arena(replay->state);
-	arena_mark mark = arena_now(arena);
 	uint8_t scratch[RECEIPT_SCRATCH];
 	struct receipt made;
 	bool member_free = false;
 
-	contract_begin(
-		replay->state, state_height(replay->state) + 1, now, NULL);
 	bool is_new = contract_execute(
 		replay->state, tx, 0, &member_free, &made, scratch, NULL);
-	size_t size =
-		is_new ? receipt_encode(receipt, RECEIPT_SCRATCH, &made) : 0;
+	return is_new ? receipt_encode(receipt, RECEIPT_SCRATCH, &made) : 0;
+}
 
-	arena_rollback(arena, mark);
+void replay_try_end(struct replay *replay, arena_mark mark)
+{
+	arena_rollback(state_arena(replay->state), mark);
+}
+
+size_t replay_try(struct replay *replay, const struct tx_view *tx, time_ms now,
+	uint8_t receipt[RECEIPT_SCRATCH])
+{
+	arena_mark mark = replay_try_begin(replay, now);
+	size_t size = replay_try_execute(replay, tx, receipt);
+
+	replay_try_end(replay, mark);
 	return size;
 }
