@@ -17,6 +17,9 @@ enum { WEATHER_MS_MAX = 60 * 60 * 1000 };
 /* Write a port's policy. False: it has none, and `out` has an empty one. */
 bool state_policy_at(
 	const struct state *state, size_t port, struct policy_record *out);
+/* Return the port's clock, which is UTC unless it was set. */
+const struct local_time *state_local_time(
+	const struct state *state, size_t port);
 /* Return the date that the port's clock shows at a moment. */
 struct local_date state_local_date(
 	const struct state *state, size_t port, time_ms at);
@@ -65,5 +68,9 @@ void state_week(
  */
 MUST_CHECK enum err state_try_rule(const struct state *state,
 	const struct rule_trial_query *query, struct rule_trial *out);
+/* True if the hours of its port would refuse this live reservation (CHECK), as
+ * in a rule_trial. Adds steps of about 5 ns to *work. */
+bool state_is_outside_hours(
+	const struct state *state, const struct id *id, size_t *work);
 
 #endif

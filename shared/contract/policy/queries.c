@@ -281,27 +281,21 @@ time_ms state_price_next_change(
 
 /* ---- trials ---- */
 
-/* A rule or hours that are not set. */
-struct tried_rule {
-	struct port_clause clause;
-	struct opening_hours opening;
-};
-
-/* True if the rule would refuse this reservation. Adds to *work. */
+/* True if the rule would refuse this reservation. `openings`: the compiled
+ * hours that the rule refers to. Adds to *work. */
 static bool would_refuse(const struct state *state,
-	const struct tried_rule *tried, const struct id *id, size_t *work)
+	const struct port_clause *rule, const struct opening_hours *openings,
+	uint32_t index, size_t *work)
 {
-	const struct port_clause *rule = &tried->clause;
 	/* The ledger does not keep these as they were at the request. */
 	const uint32_t lost = FIELD_BIT(LEAD) | FIELDS_WEATHER;
-	uint32_t index = reservation_find(state, id);
 	struct window window = window_of(reservation_at(state, index));
 	struct application application = application_of(state, index, &window);
 	struct policy_check check;
 	time_ms until;
 
 	policy_check_begin(&check, state, &application);
-	check.openings = &tried->opening;
+	check.openings = openings;
 	policy_check_fill(&check, rule->expression.fields, window.start);
 	forget(&check, lost);
 
@@ -325,26 +319,28 @@ enum err state_try_rule(const struct state *state,
 		.until = query->until,
 	};
 	struct text_fault fault;
-	struct tried_rule rule;
+	struct port_clause rule;
+	struct opening_hours opening;
 	struct record_reservation found;
 	uint64_t cursor = query->next;
 	size_t work = 0, rank;
 	uint32_t port;
 
 	if (!port_find(state, query->port, &port) ||
-		port_clause_read(state, port, &record, &rule.clause) !=
+		port_clause_read(state, port, &record, &rule) !=
 			REFUSAL_GRANTED)
 		return ERR_NOT_FOUND;
-	if (!port_clause_parse(&rule.clause,
+	if (!port_clause_parse(&rule,
 		    query->is_hours ? EXPRESSION_HOURS : EXPRESSION_RULE,
-		    &rule.opening, &fault, false))
+		    &opening, &fault, false))
 		return ERR_ENCODING;
 
 	CHECK(state_port_find(state, query->port, &rank));
 	out->checked = out->next = out->reservations_count = 0;
 	while (out->next == 0 &&
 		state_timetable_next(state, rank, 0, &cursor, &found)) {
-		if (would_refuse(state, &rule, &found.id, &work))
+		if (would_refuse(state, &rule, &opening,
+			    reservation_find(state, &found.id), &work))
 			out->reservations[out->reservations_count++] = found;
 		out->checked++;
 		work += 16 * state->ports[port].group_count;
@@ -353,4 +349,26 @@ enum err state_try_rule(const struct state *state,
 			out->next = cursor;
 	}
 	return ERR_OK;
+}
+
+bool state_is_outside_hours(
+	const struct state *state, const struct id *id, size_t *work)
+{
+	uint32_t index = reservation_find(state, id);
+
+	CHECK(index != TABLE_NONE);
+	const struct port *port =
+		&state->ports[window_of(reservation_at(state, index)).port];
+	const struct policy *policy = port->policy;
+
+	*work += 16 * port->group_count;
+	for (size_t i = 0;
+		port->has_policy && i < policy->lists[EXPRESSION_HOURS].count;
+		i++) {
+		if (would_refuse(state,
+			    policy_clause(policy, EXPRESSION_HOURS, i),
+			    policy->openings, index, work))
+			return true;
+	}
+	return false;
 }

@@ -84,13 +84,18 @@ bool state_policy_at(
 	return record_of_policy(state, port_number(state, port), out);
 }
 
-struct local_date state_local_date(
-	const struct state *state, size_t port, time_ms at)
+const struct local_time *state_local_time(
+	const struct state *state, size_t port)
 {
 	static const struct local_time utc;
 	const struct port *self = port_ranked(state, (uint32_t)port);
-	return local_date_at(
-		self->has_policy ? &self->policy->local : &utc, at);
+	return self->has_policy ? &self->policy->local : &utc;
+}
+
+struct local_date state_local_date(
+	const struct state *state, size_t port, time_ms at)
+{
+	return local_date_at(state_local_time(state, port), at);
 }
 
 void record_of_usage(const struct state *state, const struct usage *usage,
