@@ -27,6 +27,7 @@ struct stored_change {
 struct change_ring {
 	uint64_t count;
 	uint64_t lost_height; /* the ring has all changes of later blocks */
+	time_ms lost_time;    /* the time of that block */
 	uint64_t newest[LISTS];
 	struct stored_change ring[CHANGES_MAX];
 };
@@ -57,8 +58,10 @@ static void store(struct change_ring *changes, const struct perch_block *block,
 		&changes->ring[++changes->count % CHANGES_MAX];
 	uint64_t *newest = &changes->newest[list_of(port)];
 
-	if (stored->height > changes->lost_height)
+	if (stored->height > changes->lost_height) {
 		changes->lost_height = stored->height;
+		changes->lost_time = stored->time;
+	}
 
 	*stored = (struct stored_change){.height = block->height,
 		.time = block->time,
@@ -102,7 +105,36 @@ void changes_restart(struct web *web, uint64_t height)
 	struct change_ring *changes = changes_of(web);
 
 	changes->lost_height = height;
+	changes->lost_time = state_time(web->replay.state);
 	memset(changes->newest, 0, sizeof(changes->newest));
+}
+
+time_ms changes_since(struct web *web)
+{
+	return changes_of(web)->lost_time;
+}
+
+const struct reservation_change *changes_next_ended(
+	struct web *web, const char *port, uint64_t *cursor)
+{
+	const struct change_ring *changes = changes_of(web);
+	uint64_t number =
+		*cursor == 0 ? changes->newest[list_of(port)]
+			     : changes->ring[*cursor % CHANGES_MAX].previous;
+
+	while (number > 0 && changes->count - number < CHANGES_MAX) {
+		const struct stored_change *stored =
+			&changes->ring[number % CHANGES_MAX];
+
+		if (stored->change.to >= RESERVATION_RELEASED &&
+			strcmp(stored->port, port) == 0 &&
+			strcmp(stored->change.reservation.port, port) == 0) {
+			*cursor = number;
+			return &stored->change;
+		}
+		number = stored->previous;
+	}
+	return NULL;
 }
 
 /* ---- answers ---- */

@@ -11,6 +11,13 @@
 void changes_take(struct web *web, const struct perch_block *block);
 /* The state was downloaded: the changes up to this block are unknown. */
 void changes_restart(struct web *web, uint64_t height);
+/* Return the block time after which all changes are stored; 0: all ever. */
+time_ms changes_since(struct web *web);
+/* Return the next stored change that has ended a reservation of this port,
+ * newest first, or NULL. `cursor` starts at 0. Both last until the next block.
+ */
+const struct reservation_change *changes_next_ended(
+	struct web *web, const char *port, uint64_t *cursor);
 void serve_changes(struct exchange *exchange);
 
 #endif

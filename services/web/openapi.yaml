@@ -286,6 +286,89 @@ paths:
         "413": {$ref: "#/components/responses/Error"}
         "415": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/days/{port}:
+    get:
+      summary: The movements of one local day at a port, with those that have ended
+      description: An answer has 200 at most, in order of start and id. A reservation that waits for a slot is no movement.
+      parameters:
+        - {name: port, in: path, required: true, schema: {type: string}}
+        - {name: at, in: query, schema: {type: integer}, description: "any time of the day; default: now"}
+        - {name: pad, in: query, schema: {type: string}, description: "default: all"}
+        - {name: ended, in: query, schema: {type: integer}, description: "0: only live reservations"}
+        - {name: start, in: query, schema: {type: integer}, description: "of `next` in the answer before"}
+        - {name: id, in: query, schema: {type: string}, description: the same}
+      responses:
+        "200":
+          description: the day
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, port, unfinished, from, until, ended_since, movements, next]
+                properties:
+                  port: {$ref: "#/components/schemas/Port"}
+                  unfinished:
+                    type: array
+                    description: closures in which reservations may be left; send the same `close_pad` again
+                    items: {type: object, required: [pad, by_authority, planned]}
+                  ended_since: {type: integer, description: reservations that ended until this time may be missing}
+                  movements: {type: array, items: {$ref: "#/components/schemas/Reservation"}}
+                  next: {type: object, nullable: true, required: [start, id]}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/previews/{port}:
+    parameters:
+      - {name: port, in: path, required: true, schema: {type: string}}
+      - {name: pad, in: query, schema: {type: string}, description: "default: the first one"}
+      - {name: from, in: query, schema: {type: integer}, description: "a time of the first day; default, and at the earliest: now"}
+      - {name: length, in: query, schema: {type: integer}, description: "ms of the slot that is priced; default: the port's duration"}
+      - {name: movement, in: query, schema: {type: integer}, description: "1: a take-off; 2, the default: a landing"}
+    get:
+      summary: Seven days of a pad, hour by hour, with their prices
+      responses:
+        "200":
+          description: the week
+          content:
+            application/json:
+              schema: {type: object, required: [as_of, before], properties: {before: {$ref: "#/components/schemas/Week"}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+    post:
+      summary: The same before and after a transaction, and the reservations that it concerns
+      description: >-
+        The body is that of /api/v1/simulate, and nothing changes. A single `close_pad` of this pad is repeated, as its
+        owner will do. With `set_hours` or `set_holidays`, the port's reservations outside its hours are listed; they stay.
+      requestBody:
+        required: true
+        content: {application/octet-stream: {}}
+      responses:
+        "200":
+          description: the preview
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, before, after, receipt, affected, complete]
+                properties:
+                  before: {$ref: "#/components/schemas/Week"}
+                  after: {$ref: "#/components/schemas/Week"}
+                  receipt: {type: string, description: "in hexadecimal digits; empty: the ledger has executed this transaction"}
+                  spelled: {type: string, description: "the hours of a first `set_hours` without their condition, as the wallet writes them"}
+                  complete: {type: boolean, description: "false: later reservations were not tried; the list has 1,000 at most"}
+                  affected:
+                    type: array
+                    items:
+                      allOf:
+                        - $ref: "#/components/schemas/Reservation"
+                        - {required: [effect], properties: {effect: {enum: [stays, outside, revoked, diverted, contingent]}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "413": {$ref: "#/components/responses/Error"}
+        "415": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/proposals:
     get:
       summary: Operations that wait for more keys of the authority
@@ -793,6 +876,28 @@ components:
         to: {$ref: "#/components/schemas/State"}
         cause: {type: string, description: "an operation, or `time`"}
         moved: {type: boolean, description: it got another window or pad}
+    Week:
+      type: object
+      required: [policy, lacking_year, days]
+      properties:
+        policy: {type: object, description: "as in /api/v1/policies, without `week`"}
+        days:
+          type: array
+          items:
+            required: [from, until, hours]
+            properties:
+              hours:
+                type: array
+                description: of the port's clock; they end early where `until` of the policy's week does
+                items:
+                  required: [from, until, open, price]
+                  properties:
+                    open: {type: array, description: "by hours, rules and closures, for tier 0", items: {required: [from, until]}}
+                    price:
+                      type: object
+                      nullable: true
+                      description: "of a slot at the first open minute. null: closed, or no value. varies: a later start may cost another amount"
+                      required: [amount, currency, varies]
     Terms:
       type: object
       description: what a reservation costs if it is used as booked; run/docs/integrating/policy.md explains it

@@ -86,6 +86,23 @@ size_t port_set_next(const struct port_set *set, size_t from)
 	return next;
 }
 
+bool select_pad(struct exchange *exchange, const struct record_port *port,
+	size_t *index)
+{
+	const char *name = http_parameter(exchange, "pad");
+
+	if (name == NULL)
+		return true;
+
+	for (*index = 0; *index < port->pads_count; ++*index) {
+		if (view_equal(port->pads[*index].name, view_text(name)))
+			return true;
+	}
+	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		"the port has no pad of this name; /api/v1/ports lists them");
+	return false;
+}
+
 /* ---- places ---- */
 
 /* A part of the earth, in degrees. It does not cross the 180th meridian. */
@@ -184,10 +201,10 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 	json_end(json);
 }
 
-static void put_port(struct json *json, const struct perch_port *port,
-	const struct perch_location *place)
+static void put_port(struct json *json, const char *name,
+	const struct perch_port *port, const struct perch_location *place)
 {
-	json_object(json, NULL);
+	json_object(json, name);
 	json_text(json, "name", port->name);
 	json_hex(json, "controller",
 		view_of(&port->controller, sizeof(port->controller)));
@@ -271,8 +288,8 @@ static size_t match_box(const struct state *state, const struct box *box,
 	return count;
 }
 
-static void put_port_at(
-	struct json *json, const struct state *state, size_t index)
+void put_port_at(struct json *json, const char *name, const struct state *state,
+	size_t index)
 {
 	struct record_port record;
 	struct perch_location place;
@@ -280,7 +297,8 @@ static void put_port_at(
 
 	state_port_at(state, index, &record);
 	record_port_export(&port, &record);
-	put_port(json, &port, locate(state, index, &place) ? &place : NULL);
+	put_port(json, name, &port,
+		locate(state, index, &place) ? &place : NULL);
 }
 
 void serve_ports(struct exchange *exchange)
@@ -314,7 +332,7 @@ void serve_ports(struct exchange *exchange)
 
 	json_array(json, "ports");
 	for (size_t i = skip; i < found && i < skip + limit; i++)
-		put_port_at(json, state,
+		put_port_at(json, NULL, state,
 			matches != NULL ? matches[i].port : begin + i);
 	json_end(json);
 

@@ -21,6 +21,13 @@ bool find_port(struct exchange *exchange, const char *name, size_t *index);
 bool select_ports(struct exchange *exchange, struct port_set *out);
 /* Return the set's first port from this position on, or set->end. */
 size_t port_set_next(const struct port_set *set, size_t from);
+/* Find the position of the pad of the parameter `pad`. Without it, `index`
+ * keeps its value. Return false after an answer with an error. */
+bool select_pad(struct exchange *exchange, const struct record_port *port,
+	size_t *index);
+/* Add a port as an object. */
+void put_port_at(struct json *json, const char *name, const struct state *state,
+	size_t index);
 void serve_ports(struct exchange *exchange);
 void serve_map(struct exchange *exchange);
 

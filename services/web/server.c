@@ -21,6 +21,7 @@
 #include "service/log.h"
 #include "archive.h"
 #include "changes.h"
+#include "day.h"
 #include "demo.h"
 #include "flights.h"
 #include "http.h"
@@ -29,6 +30,7 @@
 #include "parties.h"
 #include "policy.h"
 #include "ports.h"
+#include "preview.h"
 #include "proofs.h"
 #include "proposals.h"
 #include "shares.h"
@@ -58,6 +60,9 @@ static const struct route routes[] = {
 	{"GET", "/api/v1/parties/", serve_party},
 	{"GET", "/api/v1/free-slots/", serve_free_slots},
 	{"POST", "/api/v1/simulate", serve_simulate},
+	{"GET", "/api/v1/days/", serve_day},
+	{"GET", "/api/v1/previews/", serve_preview},
+	{"POST", "/api/v1/previews/", serve_preview},
 	{"GET", "/api/v1/forbidden", serve_forbidden},
 	{"GET", "/api/v1/proposals", serve_proposals},
 	{"GET", "/api/v1/refusals", serve_refusals},

@@ -15,9 +15,7 @@ enum { TRIAL_OPS_MAX = 16, ANSWER_SLOTS_MAX = 3 };
 
 /* ---- transactions ---- */
 
-/* Read the body, a `tx` without an envelope. Return false after an answer with
- * an error. */
-static bool read_tx(struct exchange *exchange, struct tx_view *out)
+bool trial_read(struct exchange *exchange, struct tx_view *out)
 {
 	struct view body = view_of(exchange->body, exchange->body_size);
 	struct record_party party;
@@ -75,7 +73,7 @@ void serve_simulate(struct exchange *exchange)
 
 	struct json *json = json_start();
 	if (!http_has_bytes(exchange) || !put_as_of(exchange, json) ||
-		!read_tx(exchange, &tx))
+		!trial_read(exchange, &tx))
 		return;
 
 	size_t size = replay_try(replay, &tx, now, receipt);

@@ -4,6 +4,9 @@
 
 #include "web.h"
 
+/* Read the body: a `tx` of an operator or a controller, without an envelope.
+ * Return false after an answer with an error. */
+bool trial_read(struct exchange *exchange, struct tx_view *out);
 void serve_simulate(struct exchange *exchange);
 void serve_free_slots(struct exchange *exchange);
 
