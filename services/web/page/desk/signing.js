@@ -70,6 +70,12 @@ export const causeOf = (receipt) => [receipt, ...receipt.ops]
 // True if an operation of a receipt has made a reservation with this state.
 export const hasState = ({details}, state) => states[details?.state] === state;
 
+const CLOSED_AT_ONCE = 256; // reservations that one `close_pad` handles
+
+// True if the details of a granted `close_pad` show that it has handled all.
+export const isWholeClosure = ({ended, diverted, left}) =>
+  left === 0 || ended + diverted + left <= CLOSED_AT_ONCE;
+
 export function outcomeText({state, problem, ops, receipt, height}, desk) {
   if (state === "waiting")
     return say("outcome_waiting", errorText(problem));
@@ -77,6 +83,8 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
     return say("outcome_refused", desk.refusal(causeOf(receipt)));
   if (state !== "granted")
     return say("outcome_" + state);
+  if (ops[0].name === "close_pad" && !isWholeClosure(receipt.ops[0].details))
+    return say("port_outcome_half", number(height));
 
   const areAll = (wanted) => ops.every(({name}) => name === "reserve") &&
     receipt.ops.every((op) => hasState(op, wanted));

@@ -1,0 +1,106 @@
+// The movements of one day at a port, by pad.
+import {classes, el} from "../../dom.js";
+import {groupBy} from "../../lists.js";
+import {say} from "../../words.js";
+import {clockOf} from "../local.js";
+import {field, operatorText, stateText} from "./parts.js";
+
+const MOODS = {cleared: "good", occupied: "good", held: "warn", overstay: "bad",
+  contingent: "bad"};
+const ENDED = ["released", "cancelled", "expired", "no_show", "preempted", "revoked"];
+
+function rowShape(one, day, clock) {
+  // A window may begin on the day before, or end on the next.
+  const time = (at) => at < day.from || at > day.until
+    ? `${clock.day(at)} ${clock.time(at)}` : clock.time(at);
+  const hasEnded = ENDED.includes(one.state);
+
+  return el("tr", {key: one.reservation, "data-state": one.state,
+    class: classes(hasEnded && "ended")},
+  el("td", {}, `${time(one.start)}–${time(one.end)}`,
+    el("small", {}, say("port_movement_" + one.movement))),
+  el("td", {}, operatorText(one), el("small", {}, one.aircraft)),
+  el("td", {}, el("span", {class: classes("badge", MOODS[one.state])}, stateText(one)),
+    !hasEnded && one.airborne && el("small", {}, say("port_airborne"))));
+}
+
+function tableShape(day, clock) {
+  const byPad = groupBy(day.movements, ({pad}) => pad);
+  if (byPad.size === 0)
+    return el("p", {class: "empty"}, say("port_no_movements"));
+
+  return el("table", {class: "table movements"},
+    el("thead", {}, el("tr", {}, ["port_time", "port_operator", "port_state"]
+      .map((word) => el("th", {scope: "col"}, say(word))))),
+    day.port.pads.filter(({name}) => byPad.has(name)).map(({name}) =>
+      el("tbody", {key: name, "data-pad": name},
+        el("tr", {}, el("th", {scope: "rowgroup", colspan: 3}, say("port_pad", name))),
+        byPad.get(name).map((one) => rowShape(one, day, clock)))));
+}
+
+export function createMovements(port, redraw) {
+  let at = null; // a time of the day; null: today, also after midnight
+  let filter = {pad: "", ended: 1};
+  let pages = []; // where each page after the first begins
+  let edition = 0; // a new one resets the field of the date
+
+  function select(change) {
+    pages = [];
+    change();
+    redraw();
+  }
+
+  const turn = (name, time) => el("button", {type: "button", key: name,
+    "data-turn": name, onclick: () => select(() => {
+      at = time;
+      edition++;
+    })}, say("port_" + name));
+
+  const tools = (day, clock) => el("div", {class: "row tools"},
+    field("port_date", el("input", {type: "date", name: "date", min: "2000-01-01",
+      key: `${edition} ${at === null && day.from}`, max: "2099-12-31",
+      value: clock.date(at ?? day.from),
+      onchange: ({target}) => target.value && target.validity.valid &&
+        select(() => at = clock.at(target.value, "12:00"))})),
+    turn("day_before", clock.dayOf(at ?? day.from).from - 1), turn("today", null),
+    turn("day_after", clock.dayOf(at ?? day.from).until),
+    field("port_pads", el("select", {name: "shown",
+      oninput: ({target}) => select(() => filter = {...filter, pad: target.value})},
+    el("option", {value: ""}, say("port_all")),
+    day.port.pads.map(({name}) =>
+      el("option", {value: name, selected: name === filter.pad}, name)))),
+    el("label", {class: "check"}, el("input", {type: "checkbox", name: "ended",
+      checked: filter.ended === 1, onchange: ({target}) =>
+        select(() => filter = {...filter, ended: Number(target.checked)})}),
+    say("port_with_ended")));
+
+  function pager(day, isCurrent) {
+    const button = (name, next) => el("button", {type: "button", "data-page": name,
+      "aria-disabled": !next, onclick() {
+        pages = next && isCurrent ? next : pages;
+        redraw();
+      }}, say("port_" + name));
+    return (day.next || pages.length > 0) && el("div", {class: "row pager"},
+      el("p", {class: "note"}, say("port_paged", pages.length + 1)),
+      button("earlier", pages.length > 0 && pages.slice(0, -1)),
+      button("later", day.next && [...pages, day.next]));
+  }
+
+  return {
+    // Return the parameters for /api/v1/days.
+    query: () => ({...at !== null && {at}, ...filter.pad && {pad: filter.pad},
+      ended: filter.ended, ...pages.at(-1)}),
+
+    shape(day, isCurrent) {
+      const clock = clockOf(port);
+      return el("section", {key: "movements", id: "port-movements", class: "stack"},
+        el("h3", {}, say("port_movements", clock.day(day.from), clock.zone(day.from))),
+        tools(day, clock),
+        filter.ended === 1 && day.ended_since > day.from &&
+          el("p", {class: "message warn gap"},
+            say("port_ended_since", clock.moment(day.ended_since))),
+        pager(day, isCurrent),
+        el("div", {"aria-busy": !isCurrent}, tableShape(day, clock)));
+    },
+  };
+}

@@ -1,0 +1,83 @@
+// Fields and messages that the parts of the owner's view share.
+import {el} from "../../dom.js";
+import {say} from "../../words.js";
+
+export const byteCount = (text) => new TextEncoder().encode(text).length;
+
+// Return what a form says in place of operations: a sentence, and the name of
+// the field that it is about.
+export const problem = (field, word, ...values) =>
+  ({problem: {field, text: say(word, ...values)}});
+
+export const message = (mood, ...content) =>
+  el("div", {class: `message stack ${mood}`}, content);
+
+export const errorText = (error) => error.isUnanswered ? say("error_unreachable")
+  : error.code === "encoding" ? say("port_hidden") : error.message;
+
+export const field = (word, control) =>
+  el("label", {class: "field", key: word}, el("span", {}, say(word)), control);
+
+// Return functions that describe inputs for the values of an object. wrong: the
+// name of the field that the element #port-problem is about.
+export function bind(values, redraw, wrong) {
+  const common = (name, read) => ({name,
+    "aria-invalid": name === wrong ? true : null,
+    "aria-describedby": name === wrong ? "port-problem" : null,
+    oninput({target}) {
+      values[name] = read(target);
+      redraw();
+    }});
+  const typed = (name) => ({...common(name, (input) => input.value),
+    autocomplete: "off", autocapitalize: "off", spellcheck: "false"});
+
+  return {
+    text: (name, more) => el("input", {...typed(name), value: values[name], ...more}),
+    area: (name) => el("textarea", {...typed(name), rows: 3}, values[name]),
+    // options: [value, text] of each.
+    select: (name, options, more) =>
+      el("select", {...common(name, (select) => select.value), ...more},
+        options.map(([value, text]) => el("option",
+          {key: value, value, selected: value === values[name]}, text))),
+    // The value is 0 for an empty field, and NaN for an incomplete one. A browser
+    // reports no input while a date is incomplete.
+    moment(name, clock) {
+      const time = values[name];
+      const attributes = common(name, ({value, validity}) =>
+        validity.badInput ? NaN : value ? clock.at(...value.split("T")) : 0);
+      const check = (event) => event.target.value || attributes.oninput(event);
+      return el("input", {...attributes, onkeyup: check, onblur: check,
+        type: "datetime-local", max: "2099-12-31T23:59",
+        value: time > 0 ? `${clock.date(time)}T${clock.time(time)}` : ""});
+    },
+  };
+}
+
+// Return the problem of a form's `from` and `until`, or null.
+export function periodProblem({from, until}) {
+  const isWrong = (time) => !(time >= 0 && time < Date.UTC(2100, 0));
+  if (isWrong(from) || isWrong(until))
+    return problem(isWrong(from) ? "from" : "until", "port_bad_moment");
+  if (until !== 0 && until <= Math.max(from, Date.now()))
+    return problem("until", "port_bad_until");
+  return null;
+}
+
+export const problemShape = (found) => el("p",
+  {id: "port-problem", class: found ? "message warn" : "unseen", role: "status"},
+  found?.text);
+
+// Buttons of which one is pressed. options: [value, word] of each. off: the value
+// that cannot be chosen.
+export const choice = (word, options, chosen, onChoice, off) =>
+  el("div", {class: "choice", role: "group", "aria-label": say(word), key: word},
+    options.map(([value, text]) => el("button", {type: "button", key: value,
+      "data-choice": value, "aria-pressed": value === chosen, disabled: value === off,
+      onclick: () => onChoice(value)}, say(text))));
+
+export const form = (key, ...content) => el("form",
+  {key, class: "stack", novalidate: true, onsubmit: (event) => event.preventDefault()},
+  content);
+
+export const stateText = ({state}) => say("port_state_" + state);
+export const operatorText = ({operator, wallet}) => operator ?? wallet.slice(0, 8);

@@ -1,0 +1,193 @@
+// The hours, prices and holidays of a port, and the coming week before and after
+// a change of them.
+import {el} from "../../dom.js";
+import {ownerWords, say} from "../../words.js";
+import {length} from "../local.js";
+import {createSigner, outcomeText} from "../signing.js";
+import {draftFields, draftOf, hoursText, newDraft, readDraft, rewrite} from "./drafts.js";
+import {bind, errorText, field, form, message, problemShape} from "./parts.js";
+import {affectedShape, createPreview, namesakeSentences, refusalShape} from "./preview.js";
+import {hoursSentences, listText, periodText, priceSentences, whereText} from "./sentences.js";
+import {weekShape} from "./week.js";
+
+const SLOT_MINUTES = [1, 5, 10, 15, 30, 60, 120];
+const SOON_MS = 3 * 86400000; // a later change is shown with the week of its start
+
+const paragraphs = (texts) => texts.map((text) => el("p", {}, text));
+
+// view: as in pads.js.
+export function createPolicy(view) {
+  const {desk, port, redraw} = view;
+  const signer = createSigner(desk, redraw);
+  const preview = createPreview(desk, port, redraw);
+  const slot = {pad: "", length: "", movement: "2"}; // whose prices the week shows
+  let draft = null;
+  let report = null; // {mood, texts()}: the outcome of the last draft
+  let present = null; // the last week without a change
+
+  function begin(next) {
+    if (signer.isBusy())
+      return;
+    draft = next;
+    report = null;
+    view.focus("#port-draft h3");
+  }
+
+  function end(outcome) {
+    draft = null;
+    report = outcome;
+    view.focus(outcome ? "#port-set" : "#port-settings h3");
+  }
+
+  function onSettled(entry) {
+    const [{name, fields}] = entry.ops;
+    const isRemoval = (fields.hours ?? fields.formula) === "";
+    if (entry.state !== "granted") {
+      report = {mood: "bad", texts: () => [outcomeText(entry, desk)]};
+      view.focus("#port-set");
+      return;
+    }
+    end({mood: "good", texts: () => [say(isRemoval ? "port_done_remove" : "port_done_" + name),
+      ...namesakeSentences(port, entry.receipt.ops[0].details)]});
+  }
+
+  // ---- what the port has ----
+
+  const button = (name, word, make) => view.mayChange && el("button",
+    {type: "button", key: name, "data-draft": name, onclick: () => begin(make())},
+    say(word));
+
+  function clauseShape(kind, clause) {
+    const text = {hours: hoursText(clause), price: clause.formula, rule: clause.when}[kind];
+    const from = clause.from > Date.now() ? clause.from : 0;
+    const words = kind === "hours" ? hoursSentences(text)
+      : kind === "price" ? priceSentences(text, clause.currency) : [ownerWords(clause)];
+
+    return el("li", {class: "stack", "data-clause": clause.name,
+      key: [clause.name, clause.pad, clause.from, clause.by_authority].join()},
+    el("p", {}, el("b", {}, clause.name), " ", el("span", {class: "note"},
+      listText([whereText({...clause, port}), periodText({...clause, port, from})]))),
+    words.length > 0 && el("p", {}, words.join(" ")),
+    el("code", {}, text, kind === "price" && ` (${clause.currency})`),
+    clause.by_authority ? el("p", {class: "note"}, say("port_of_authority"))
+      : kind !== "rule" && el("div", {class: "row"},
+        button("edit", "port_edit", () => draftOf(kind, clause)),
+        button("remove", "port_remove", () => draftOf(kind, clause, true))));
+  }
+
+  function listShape(kind, all, policy) {
+    const clauses = all.filter(({until}) => until === 0 || until > Date.now());
+    return (kind !== "rule" || clauses.length > 0) &&
+      el("div", {key: kind, "data-kind": kind, class: "stack"},
+        el("div", {class: "bar"}, el("h4", {}, say("port_list_" + kind)), kind !== "rule" &&
+          button("new", "port_new_" + kind, () => newDraft(kind, policy))),
+        clauses.length === 0 ? el("p", {class: "empty"}, say("port_no_" + kind))
+          : el("ul", {class: "rows"}, clauses.map((clause) => clauseShape(kind, clause))));
+  }
+
+  const settingsShape = (policy) => el("section", {id: "port-settings", key: "settings",
+    class: "stack"},
+  el("h3", {tabindex: -1}, say("port_settings")),
+  listShape("hours", policy.hours, policy),
+  listShape("price", policy.prices, policy),
+  el("div", {"data-kind": "holidays", class: "stack"},
+    el("div", {class: "bar"}, el("h4", {}, say("port_list_holidays")),
+      button("new", "port_new_holidays", () => newDraft("holidays", policy))),
+    el("p", {class: "note"}, listText(policy.holidays) || say("port_no_holidays")),
+    policy.authority_holidays.length > 0 && el("p", {class: "note"},
+      say("port_authority_holidays", listText(policy.authority_holidays)))),
+  listShape("rule", policy.rules, policy));
+
+  // ---- a change ----
+
+  const draftShape = (pads, found) => el("section", {id: "port-draft", key: "draft"},
+    form(draft.key,
+      el("div", {class: "bar"},
+        el("h3", {tabindex: -1},
+          say(`port_title_${draft.removes ? "no_" : ""}${draft.kind}`, draft.name)),
+        el("button", {type: "button", class: "dismiss", "aria-disabled": signer.isBusy(),
+          onclick: () => signer.isBusy() || end(null)}, say("port_cancel"))),
+      el("fieldset", {class: "stack", disabled: signer.isBusy()},
+        draftFields(draft, {...view, pads, wrong: found?.field}))));
+
+  // The wallet reads more spellings than the ledger. The server offers the same
+  // one, and it goes into the field, where the owner sees it.
+  function spellingShape({code, op, spelled}) {
+    const [typed, ...condition] = op.fields.hours?.split(" if ") ?? [];
+    const text = [spelled, ...condition].join(" if ");
+    return code === "bad_rule" && spelled && spelled !== typed &&
+      el("button", {type: "button", class: "spelled", onclick() {
+        rewrite(draft, text);
+        view.focus("#port-draft h3");
+      }}, say("port_spelled", text));
+  }
+
+  function signShape(ops, {data, error, isCurrent}) {
+    const sign = () => signer.shape(ops, {onSettled, danger: draft.removes,
+      label: say(draft.removes ? "port_do_remove" : "port_do_" + draft.kind)});
+    if (signer.isBusy())
+      return sign();
+    if (!isCurrent)
+      return el("p", {class: "note"}, say("port_previewing"));
+    if (error)
+      return message("bad", say("port_no_preview", errorText(error)));
+    if (data.code !== "granted")
+      return null;
+
+    const namesakes = namesakeSentences(port, data.details);
+    return [
+      namesakes.length > 0 &&
+        el("div", {class: "namesakes message stack warn"}, paragraphs(namesakes)),
+      draft.kind === "price" ? el("p", {class: "affected"}, say("port_prices_stay"))
+        : affectedShape(data, "port_none_outside"),
+      sign(),
+    ];
+  }
+
+  function slotShape(pads, duration) {
+    const inputs = bind(slot, redraw);
+    const lengths = [...new Set([duration, ...SLOT_MINUTES.map((each) => 60000 * each)])];
+    return el("div", {class: "row"},
+      field("port_for_pad", inputs.select("pad", pads.map((name) => [name, name]),
+        {key: draft?.pad, disabled: Boolean(draft?.pad)})),
+      field("port_slot", inputs.select("length", lengths.sort((a, b) => a - b)
+        .map((ms) => [String(ms), length(ms)]))),
+      field("port_movement", inputs.select("movement",
+        [["2", say("port_movement_arrival")], ["1", say("port_movement_departure")]])));
+  }
+
+  function shape({pads: all, duration}) {
+    const pads = all.map(({name}) => name);
+    const {ops = null, problem: found} = draft ? readDraft(port, draft) : {};
+    slot.pad = draft?.pad || slot.pad || pads[0];
+    slot.length ||= String(duration);
+
+    const answer = preview.get(ops,
+      {...slot, ...ops && draft.from > Date.now() + SOON_MS && {from: draft.from}});
+    const {data, error, isCurrent} = answer;
+    const isRefused = ops && isCurrent && data && data.code !== "granted";
+    present = data?.before ?? present;
+    if (!present)
+      return error ? message("bad", errorText(error)) : null;
+
+    return el("div", {key: "policy", class: "columns"},
+      el("div", {class: "stack"},
+        el("div", {id: "port-set", role: "status", tabindex: -1,
+          class: report ? "message stack " + report.mood : "unseen"},
+        paragraphs(report?.texts() ?? [])),
+        !present.policy.has_local_time && message("warn", say("port_no_clock", port)),
+        draft ? draftShape(pads, found) : settingsShape(present.policy),
+        el("div", {id: "port-fault", role: "status", class: isRefused ? null : "unseen"},
+          isRefused && refusalShape(desk, data, spellingShape(data))),
+        problemShape(found)),
+      el("section", {id: "port-week", class: "stack"},
+        el("h3", {}, say(ops ? "port_week_after" : "port_week")),
+        slotShape(pads, duration),
+        el("div", {class: "stack", "aria-busy": !isCurrent},
+          weekShape(present, data?.after ?? present)),
+        el("div", {class: "stack"}, ops ? signShape(ops, answer)
+          : error && message("bad", errorText(error)))));
+  }
+
+  return {shape, stop: preview.stop, renew: () => signer.isBusy() || preview.renew()};
+}

@@ -1,0 +1,98 @@
+// The coming week as a table: a column for each day, and a row for each hour of
+// the port's clock. Neighbouring rows that say the same are one.
+import {classes, el} from "../../dom.js";
+import {number, say} from "../../words.js";
+import {clockFrom} from "../local.js";
+
+const NO_HOUR = {lines: [], kind: "none"}; // it is past, or the clock skips it
+
+// Return the lines of an hour. The server leaves out hours that it cannot know.
+function linesOf(hour, clock, withCurrency) {
+  if (!hour)
+    return ["?"];
+  if (hour.open.length === 0)
+    return [say("week_closed")];
+
+  const edge = (time) =>
+    time === hour.from || time === hour.until ? "" : clock.time(time);
+  const times = hour.open.map(({from, until}) => `${edge(from)}–${edge(until)}`)
+    .filter((text) => text !== "–");
+  const {amount, currency, varies} = hour.price ?? {};
+  const price = !hour.price ? say("port_week_depends")
+    : !currency && amount === 0 && !varies ? say("port_week_open")
+      : number(amount) + (withCurrency ? " " + currency : "") + (varies ? "*" : "");
+  return [...times, price];
+}
+
+// Return the cells of a day by the name of their row, and the cell for other rows.
+// "01:00+" is that hour again, after the clock is set back.
+function cellsOf(before, after, clock, withCurrency) {
+  const cells = new Map();
+  (after.hours.length > before.hours.length ? after : before).hours
+    .forEach(({from, until}, i) => {
+      const time = clock.time(from);
+      const [old, lines] = [before, after]
+        .map(({hours}) => linesOf(hours[i], clock, withCurrency));
+      cells.set(cells.has(time) ? time + "+" : time,
+        until <= Date.now() ? NO_HOUR : {lines,
+          old: String(old) === String(lines) ? null : old,
+          kind: after.hours[i]?.open.length > 0 ? "open" : "shut"});
+    });
+  const isKnown = after.hours.at(-1)?.until === after.until;
+  return {cells, other: isKnown ? NO_HOUR : {lines: ["?"], kind: "shut"}};
+}
+
+function rowsOf(days) {
+  const names = new Set(days.flatMap(({cells}) => [...cells.keys()]));
+  const rows = [];
+  for (const name of [...names].sort()) {
+    const cells = days.map((day) => day.cells.get(name) ?? day.other);
+    const last = rows.at(-1), isAgain = name.endsWith("+");
+    const isSame = last && !last.isAgain && !isAgain &&
+      JSON.stringify(last.cells) === JSON.stringify(cells);
+    if (!isSame)
+      rows.push({from: name.slice(0, 5), isAgain, cells});
+  }
+  return rows.map((row, i) => ({...row,
+    until: rows.slice(i + 1).find(({isAgain}) => !isAgain)?.from ?? "24:00"}));
+}
+
+const lineShapes = (lines) => lines.map((line) => el("span", {}, line, " "));
+
+const cellShape = ({lines, old, kind}) =>
+  el("td", {class: classes(kind, old && "changed")}, old ? [
+    el("del", {}, el("span", {class: "unseen"}, say("port_week_now")), lineShapes(old)),
+    el("ins", {}, el("span", {class: "unseen"}, say("port_week_then")), lineShapes(lines)),
+  ] : lineShapes(lines));
+
+// before, after: weeks of /api/v1/previews.
+export function weekShape(before, after) {
+  const clock = clockFrom(before.policy);
+  const hours = [before, after].flatMap(({days}) => days).flatMap((day) => day.hours);
+  const prices = hours.filter(({open}) => open.length > 0).map(({price}) => price);
+  const currencies = [...new Set(prices.map((price) => price?.currency))].filter(Boolean);
+  const rows = rowsOf(before.days.map((day, i) =>
+    cellsOf(day, after.days[i], clock, currencies.length > 1)));
+  const zones = new Set([before.days[0].from, before.days.at(-1).until - 1]
+    .map((time) => clock.zone(time)));
+
+  return [
+    el("table", {class: "hours"},
+      el("caption", {class: "note"}, say("port_week_zone", [...zones].join(" → ")),
+        currencies.length === 1 && " " + say("port_week_currency", currencies[0])),
+      el("thead", {}, el("tr", {}, el("th", {scope: "col"}, say("port_time")),
+        before.days.map(({from}) => el("th", {scope: "col"}, clock.day(from))))),
+      el("tbody", {}, rows.map(({from, until, isAgain, cells}) => el("tr", {},
+        el("th", {scope: "row"},
+          isAgain ? say("port_week_again", from) : `${from}–${until}`),
+        cells.map(cellShape))))),
+    el("p", {class: "note"}, [
+      rows.some(({cells}) => cells.some(({old}) => old)) && say("port_week_changed"),
+      prices.some((price) => price?.varies) && say("port_week_varies"),
+      prices.includes(null) && say("port_week_depends_note"),
+      say("port_week_tier"),
+    ].filter(Boolean).join(" ")),
+    after.lacking_year > 0 &&
+      el("p", {class: "message warn"}, say("port_lacking_year", after.lacking_year)),
+  ];
+}
