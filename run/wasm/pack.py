@@ -34,6 +34,7 @@ def bundle(page, name):
     escapes the tags that would end it early."""
     return subprocess.run(
         ["esbuild", name, "--bundle", "--minify", "--charset=utf8",
+         "--define:import.meta.url=document.baseURI",
          "--log-level=warning", "--log-override:duplicate-object-key=error"],
         cwd=page, check=True, stdout=subprocess.PIPE).stdout.decode()
 
