@@ -1,5 +1,10 @@
 /* web/page.c -- the files of the page, which are part of the program, and
- * those with WebAssembly, which are not: they need another compiler. */
+ * those with WebAssembly, which are not: they need another compiler.
+ *
+ * Each script of this origin can sign with the desk's keys. So each file has a
+ * Content-Security-Policy that admits only our own scripts, and no text can
+ * become markup (trusted types). server.c lets no other answer run anything.
+ */
 #include "page.h"
 
 #include <fcntl.h>
@@ -12,6 +17,25 @@
 #include "base/check.h"
 #include "crypto/crypto.h"
 #include "http.h"
+
+/* No other site may show a signing button in a frame. */
+#define EVERY_POLICY                                                           \
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "        \
+	"require-trusted-types-for 'script'; "
+
+/* For the page and the desk. A worker gets the policy of its script's answer.
+ * stream.js makes the trusted type "worker". */
+static const char page_policy[] = EVERY_POLICY
+	"trusted-types worker; default-src 'none'; "
+	"script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; "
+	"style-src 'self'; img-src 'self' data:; connect-src 'self'";
+
+/* A packed file has a policy of its own, with the hash of its script. Both
+ * apply. The checker needs the origin, for the camera and its stored genesis.
+ * The laboratory runs anybody's engine, so its sandbox takes the origin away.
+ */
+#define PACKED_POLICY EVERY_POLICY "trusted-types 'none'; connect-src 'none'"
+#define LAB_POLICY PACKED_POLICY "; sandbox allow-scripts allow-forms"
 
 /* Return the file at a path. A folder stands for its index.html. */
 static const struct page_file *find(const char *path)
@@ -63,6 +87,12 @@ void serve_page(struct exchange *exchange)
 		view_of(file->begin, (size_t)(file->end - file->begin));
 	struct hash hash = hash_bytes(bytes);
 	http_constant(exchange, type_of(file->name), bytes, &hash);
+	http_add_header(
+		exchange->response, "Content-Security-Policy", page_policy);
+	/* A site that has opened the desk must not change its view between the
+	 * reading and the click. */
+	http_add_header(exchange->response, "Cross-Origin-Opener-Policy",
+		"same-origin");
 }
 
 void serve_desk(struct exchange *exchange)
@@ -97,8 +127,8 @@ static int open_shared(const char *name, uint64_t *size)
 }
 
 /* Serve a file of share/perch, or say which script builds it. */
-static void serve_shared(
-	struct exchange *exchange, const char *name, const char *script)
+static void serve_shared(struct exchange *exchange, const char *name,
+	const char *script, const char *policy)
 {
 	uint64_t size = 0;
 	int file = open_shared(name, &size);
@@ -114,25 +144,23 @@ static void serve_shared(
 	struct MHD_Response *response =
 		MHD_create_response_from_fd64(size, file);
 	CHECK(response != NULL);
-	MHD_add_response_header(response, "Content-Type", type_of(name));
-	MHD_add_response_header(response, "Cache-Control", "no-cache");
-	/* A page's own policy admits its script, and no request at all. */
-	MHD_add_response_header(response, "Content-Security-Policy",
-		"connect-src 'none'; frame-ancestors 'none'");
+	http_add_header(response, "Content-Type", type_of(name));
+	http_add_header(response, "Cache-Control", "no-cache");
+	http_add_header(response, "Content-Security-Policy", policy);
 	http_answer(exchange, MHD_HTTP_OK, response, 0);
 }
 
 void serve_lab(struct exchange *exchange)
 {
-	serve_shared(exchange, "lab.html", "run/lab.sh");
+	serve_shared(exchange, "lab.html", "run/lab.sh", LAB_POLICY);
 }
 
 void serve_checker(struct exchange *exchange)
 {
-	serve_shared(exchange, "check.html", "run/verifier.sh");
+	serve_shared(exchange, "check.html", "run/verifier.sh", PACKED_POLICY);
 }
 
 void serve_verifier(struct exchange *exchange)
 {
-	serve_shared(exchange, "verifier.wasm", "run/verifier.sh");
+	serve_shared(exchange, "verifier.wasm", "run/verifier.sh", page_policy);
 }

@@ -6,6 +6,8 @@
  *   makes browsers ask first.
  * - A name of another site can be made to point to this server (DNS rebinding).
  *   So it only answers requests for an address or a name of its own.
+ * - Data hold the texts of strangers. A browser must not guess that they are a
+ *   page or a script, and shows them in a sandbox. page.c has the exceptions.
  */
 #include "server.h"
 
@@ -258,9 +260,7 @@ static enum MHD_Result queue(struct exchange *exchange)
 	if (MHD_get_response_header(response, "Content-Security-Policy") ==
 		NULL)
 		http_add_header(response, "Content-Security-Policy",
-			"default-src 'self'; img-src 'self' data:; "
-			"script-src 'self' 'wasm-unsafe-eval'; "
-			"frame-ancestors 'none'");
+			"default-src 'none'; frame-ancestors 'none'; sandbox");
 	enum MHD_Result queued = MHD_queue_response(
 		exchange->connection, exchange->status, response);
 	MHD_destroy_response(response);

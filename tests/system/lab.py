@@ -266,11 +266,20 @@ def accessibility(lab):
 
 
 def is_served(lab):
-    """The file also runs under the policy of perch-web."""
+    """The file also runs under the policy of perch-web, which keeps it from the
+    desk's keys."""
     with Cluster(nodes=1, web=True) as c:
         served = Lab(lab.driver, address(c).split("#")[0].rstrip("/") +
                      "/lab#engine=bft&at=9000000")
         served.sees("#clock", "0:09.000")
+        expect(lab.driver.execute_script("return origin") == "null", "sandbox")
+        served.press("#language")
+        served.press("#copy")
+        served.press("dialog[open] form button")
+        until(lambda: not served.read("dialog[open]"), 20, "the sheet closes")
+        served.press("#play")
+        until(lambda: "at=9000000" not in lab.driver.current_url, 60,
+              "the address follows the run")
 
 
 def no_errors(lab):

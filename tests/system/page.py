@@ -128,7 +128,8 @@ def tabs_share_a_stream(page):
 WITHOUT_WORKER = """
 const {SharedWorker} = window;
 window.SharedWorker = function (url, options) {
-    return new SharedWorker("missing.js", {...options, name: "missing"});
+    // The running worker of this name has another type, so this one fails.
+    return new SharedWorker(url, {...options, type: "classic"});
 };
 import("/stream.js").then(({follow}) => follow(() => {}, (text) => {
     window.links.push(text);

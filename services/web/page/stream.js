@@ -12,12 +12,19 @@ const EMPTY = {ports: [], total: 0, found: 0, reservations: [],
 // The name of the worker that all tabs share. Change it with its messages: an
 // old tab and its worker may be open while the server gets a new release.
 const WORKER = "perch-feed-2";
+// The server's policy admits one maker of script addresses. This one takes its
+// name, and makes a single address.
+const feedScript = {
+  createScriptURL: () => new URL("feed.js", import.meta.url).href,
+};
+const scripts = window.trustedTypes?.createPolicy("worker", feedScript) ??
+  feedScript;
 
 // Return a port that receives the messages of feed.js: from the worker, or else
 // from this tab. onFail: called if the server does not send the worker's files.
 function join(onFail) {
   if (window.SharedWorker) {
-    const worker = new SharedWorker(new URL("feed.js", import.meta.url),
+    const worker = new SharedWorker(scripts.createScriptURL(""),
       {type: "module", name: WORKER});
     worker.onerror = onFail;
     return worker.port;
