@@ -4,22 +4,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "contract/contract.h"
-#include "contract/policy/local_time.h"
-
 enum {
 	GAPS_MAX = sizeof(((struct perch_history *)0)->gaps) /
 		   sizeof(struct perch_gap),
 	GAP_TEXT_MAX = 256,
 };
-
-/* A window is reserved up to HORIZON_MS before it starts, and can last into the
- * next day. A local day is less than a day apart from that of UTC. */
-bool gap_matters(const struct perch_gap *gap, int64_t from, int64_t until)
-{
-	return gap->until >= from - HORIZON_MS - LOCAL_DAY_MS &&
-	       gap->from < until + 2 * LOCAL_DAY_MS;
-}
 
 static const char *describe(const struct wallet *wallet, char out[GAP_TEXT_MAX],
 	const struct perch_gap *gap)
@@ -55,13 +44,13 @@ int gaps_print_error(const struct wallet *wallet, const char *why,
 }
 
 int gaps_check(const struct wallet *wallet, const struct perch_gap *gaps,
-	size_t count, int64_t from, int64_t until)
+	size_t count, struct listed_days days)
 {
 	struct perch_gap found[GAPS_MAX];
 	size_t found_count = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		if (gap_matters(&gaps[i], from, until))
+		if (gap_matters(&gaps[i], days))
 			found[found_count++] = gaps[i];
 	}
 

@@ -234,11 +234,6 @@ const char *wallet_format_slot(
  * one whose end is unknown. */
 const char *wallet_state_name(unsigned state);
 
-/* ---- print/flight_log.c ---- */
-
-/* Print a text as a cell of CSV (RFC 4180), and a comma. */
-void wallet_print_cell(const char *text);
-
 /* ---- print/print.c ---- */
 
 /* Print a result as one JSON object (--json) or as sentences. Return

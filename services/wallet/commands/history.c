@@ -5,8 +5,9 @@
 
 #include <stdio.h>
 
-#include "wallet/print/flight_log.h"
+#include "monitor/flight_log.h"
 #include "wallet/gaps.h"
+#include "wallet/policy.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "list the changes at this port"},
@@ -62,6 +63,42 @@ static int print_transitions(
 	return code;
 }
 
+static void read_days(const struct wallet *wallet,
+	struct flight_log_reader *log, const char *from, const char *to)
+{
+	enum flight_log_fault fault = flight_log_set_days(log, from, to);
+
+	if (fault == FLIGHT_LOG_NO_DAY)
+		wallet_refuse(wallet, "--from --to",
+			"the last day is before the first one");
+	if (fault != FLIGHT_LOG_OK)
+		wallet_refuse(wallet,
+			fault == FLIGHT_LOG_BAD_FROM ? "--from" : "--to",
+			"a date is like 2027-01-31");
+}
+
+static int print_log(struct wallet *wallet, struct flight_log_reader *log)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	do {
+		int code = policy_await(wallet,
+			flight_log_ask(log, wallet->client, &request), &request,
+			&event);
+		if (code != EXIT_GRANTED)
+			return code;
+	} while (flight_log_take(log, event.flight_log, stdout));
+
+	if (fflush(stdout) != 0 || ferror(stdout))
+		return wallet_print_error(wallet, EXIT_UNKNOWN, "io",
+			wallet_localize(wallet,
+				"the log is not written completely; make room "
+				"on the disk, and try again"));
+	return gaps_check(wallet, event.flight_log->gaps,
+		event.flight_log->gaps_count, log->days);
+}
+
 /* Return an option of the command line. A config file can have one of the same
  * name for another command. */
 static const char *given(const struct wallet *wallet, const char *name)
@@ -73,12 +110,11 @@ static const char *given(const struct wallet *wallet, const char *name)
 
 static int run_command(struct wallet *wallet)
 {
-	struct flight_log_request log = {
+	struct flight_log_reader log = {
 		.aircraft = wallet_aircraft(wallet, given(wallet, "aircraft")),
 		.port = wallet_text(wallet, "port"),
-		.from = given(wallet, "from"),
-		.to = given(wallet, "to"),
 	};
+	const char *from = given(wallet, "from"), *to = given(wallet, "to");
 	bool is_log = options_flag(&wallet->options, "csv");
 	bool has_id = wallet->options.arg_count == 1;
 	struct perch_key key;
@@ -99,10 +135,10 @@ static int run_command(struct wallet *wallet)
 	if (is_log && (has_id || wallet->json))
 		wallet_refuse(wallet, has_id ? "ID --csv" : "--csv --json",
 			"give one of the two");
-	if (!is_log &&
-		(log.aircraft != NULL || log.from != NULL || log.to != NULL))
+	if (!is_log && (log.aircraft != NULL || from != NULL || to != NULL))
 		wallet_refuse(wallet, "--aircraft --from --to",
 			"these select from the flight log; add --csv");
+	read_days(wallet, &log, from, to);
 
 	wallet_open(wallet,
 		NEED_EVALUATOR | (subjects == 0 ? (unsigned)NEED_KEY : 0));
@@ -113,7 +149,7 @@ static int run_command(struct wallet *wallet)
 	}
 
 	return wallet_close(wallet,
-		is_log ? flight_log_print(wallet, &log)
+		is_log ? print_log(wallet, &log)
 		       : print_transitions(wallet,
 				 (struct history_reader){has_id ? &id : NULL,
 					 log.wallet, log.port}));

@@ -14,12 +14,9 @@
 #include "base/check.h"
 #include "config/duration.h"
 #include "contract/prices/due.h"
-#include "wallet/gaps.h"
+#include "monitor/statement.h"
 #include "service/output.h"
-
-#define MONTH_MS (INT64_C(31) * 24 * 60 * 60 * 1000)
-
-enum { KEYS_MAX = 64 }; /* keys that one operator has had */
+#include "wallet/gaps.h"
 
 static const struct setting own[] = {
 	{"month", "MONTH",
@@ -32,9 +29,6 @@ static const struct setting own[] = {
 	{"csv", NULL, "print the lines as CSV (RFC 4180), without the sums"},
 	{0},
 };
-
-enum payment { PAYMENT_DUE, PAYMENT_OPEN, PAYMENT_VOID, PAYMENT_UNKNOWN };
-static const char *const payments[] = {"due", "open", "void", "unknown"};
 
 /* The sum for a port or an operator, or for all (`name` empty), in a currency.
  */
@@ -53,67 +47,6 @@ struct statement_run {
 	size_t count;
 	struct subtotal *sums;
 };
-
-static enum payment payment_of(const struct perch_charge *charge)
-{
-	if (charge->state == RESERVATION_NONE)
-		return PAYMENT_UNKNOWN;
-	if (charge->reason == DUE_OPEN)
-		return PAYMENT_OPEN;
-	return charge->price > 0 ? PAYMENT_DUE : PAYMENT_VOID;
-}
-
-/* A reservation can leave a window, and live on in another one. */
-static const char *state_of(const struct perch_charge *charge)
-{
-	if (charge->reason == DUE_NOT_CLEARED &&
-		charge->state == RESERVATION_NO_SHOW)
-		return "uncleared";
-	if (charge->reason == DUE_PORT_ALONE && charge->until <= charge->from)
-		return "early";
-	return charge->reason != DUE_OPEN &&
-			       charge->state < RESERVATION_RELEASED
-		       ? "moved"
-		       : wallet_state_name(charge->state);
-}
-
-static const char *kind_of(const struct perch_charge *charge)
-{
-	static const char *const words[] = {[DUE_BOOKED] = "booked",
-		[DUE_GO_AROUND] = "go_around",
-		[DUE_ALTERNATE] = "alternate",
-		[DUE_EXTENSION] = "extension",
-		[DUE_OVERSTAY] = "overstay"};
-
-	return charge->kind < sizeof(words) / sizeof(*words)
-		       ? words[charge->kind]
-		       : "unknown";
-}
-
-static const char *reason_of(const struct perch_charge *charge)
-{
-	static const char *const words[] = {[DUE_OPEN] = "open",
-		[DUE_USED] = "used",
-		[DUE_NO_SHOW] = "no_show",
-		[DUE_GIVEN_BACK] = "given_back",
-		[DUE_PORT_ALONE] = "port_alone",
-		[DUE_ASKED_LATE] = "asked_late",
-		[DUE_IN_TIME] = "in_time",
-		[DUE_TAKEN_AWAY] = "taken_away",
-		[DUE_NOT_CLEARED] = "not_cleared",
-		[DUE_EXPIRED] = "expired"};
-
-	return charge->reason < sizeof(words) / sizeof(*words)
-		       ? words[charge->reason]
-		       : "unknown";
-}
-
-static int64_t blocked_seconds(const struct perch_charge *charge)
-{
-	return charge->until > charge->from
-		       ? (charge->until - charge->from + 999) / 1000
-		       : 0;
-}
 
 /* ---- sums ---- */
 
@@ -138,15 +71,15 @@ static void add_to(struct statement_run *run, const char *name,
 		memcpy(sum->currency, charge->currency, sizeof(sum->currency));
 	}
 
-	sum->amounts[payment_of(charge)] += charge->price;
+	sum->amounts[charge_payment(charge)] += charge->price;
 }
 
 static void add_up(struct statement_run *run, const struct perch_charge *charge)
 {
 	static const struct perch_key nobody;
 
-	run->has_unknown |= payment_of(charge) == PAYMENT_UNKNOWN;
-	if (payment_of(charge) > PAYMENT_OPEN)
+	run->has_unknown |= charge_payment(charge) == PAYMENT_UNKNOWN;
+	if (charge_payment(charge) > PAYMENT_OPEN)
 		return;
 	if (run->port != NULL)
 		add_to(run,
@@ -217,37 +150,6 @@ static void print_sums(
 
 /* ---- lines ---- */
 
-/* Format a time as the port's clock shows it, like the statement's month. */
-static const char *format_local(char out[32], int64_t time, unsigned offset)
-{
-	return offset_format(out, time, (int)offset - PERCH_OFFSET_UTC);
-}
-
-static void print_csv(const struct perch_charge *charge)
-{
-	char start[32], end[32], id[33], key[65], tx[33];
-
-	printf("%s,%s,",
-		format_local(start, charge->start, charge->start_offset),
-		format_local(end, charge->end, charge->end_offset));
-	wallet_print_cell(charge->port);
-	wallet_print_cell(charge->pad);
-	wallet_print_cell(charge->operator_name);
-	wallet_print_cell(charge->aircraft);
-	printf("%s,%s,%" PRIu64 ",", state_of(charge),
-		payments[payment_of(charge)], charge->price);
-	wallet_print_cell(charge->currency);
-
-	printf("%s,%s,%s,%" PRIu64 ",",
-		perch_hex(
-			id, &charge->reservation, sizeof(charge->reservation)),
-		perch_hex(key, &charge->operator_key,
-			sizeof(charge->operator_key)),
-		perch_hex(tx, &charge->tx, sizeof(charge->tx)), charge->height);
-	printf("%s,%s,%" PRId64 ",%" PRIu64 "\r\n", kind_of(charge),
-		reason_of(charge), blocked_seconds(charge), charge->limit);
-}
-
 static void print_json(const struct perch_charge *charge)
 {
 	struct json json = wallet_json();
@@ -256,20 +158,20 @@ static void print_json(const struct perch_charge *charge)
 	json_number(&json, "start", charge->start);
 	json_number(&json, "end", charge->end);
 	json_text(&json, "local_start",
-		format_local(when, charge->start, charge->start_offset));
+		charge_format_time(when, charge->start, charge->start_offset));
 	json_text(&json, "local_end",
-		format_local(when, charge->end, charge->end_offset));
+		charge_format_time(when, charge->end, charge->end_offset));
 	json_text(&json, "port", charge->port);
 	json_text(&json, "pad", charge->pad);
 	json_text(&json, "operator_name", charge->operator_name);
 	json_text(&json, "aircraft", charge->aircraft);
-	json_text(&json, "state", state_of(charge));
-	json_text(&json, "payment", payments[payment_of(charge)]);
+	json_text(&json, "state", charge_state(charge));
+	json_text(&json, "payment", charge_payment_name(charge));
 	json_number(&json, "price", (int64_t)charge->price);
 	json_text(&json, "currency", charge->currency);
 
-	json_text(&json, "kind", kind_of(charge));
-	json_text(&json, "reason", reason_of(charge));
+	json_text(&json, "kind", charge_kind(charge));
+	json_text(&json, "reason", charge_reason(charge));
 	json_number(&json, "from", charge->from);
 	json_number(&json, "until", charge->until);
 	json_number(&json, "signed", (int64_t)charge->limit);
@@ -289,107 +191,51 @@ static void print_charge(
 	const struct statement_run *run, const struct perch_charge *charge)
 {
 	char when[32], blocked[32], tx[33];
-	if (run->csv)
-		print_csv(charge);
-	else if (run->wallet->json)
+	if (run->wallet->json)
 		print_json(charge);
 	else
 		output_line("%s  %s/%s  %s  %-9s %8s  %-11s %-4s %8" PRIu64
 			    " %s  %s",
-			format_local(when, charge->start, charge->start_offset),
+			charge_format_time(
+				when, charge->start, charge->start_offset),
 			charge->port, charge->pad, charge->operator_name,
-			kind_of(charge),
-			duration_format(
-				blocked, 1000 * blocked_seconds(charge)),
-			charge->reason == DUE_OPEN ? state_of(charge)
-						   : reason_of(charge),
-			payments[payment_of(charge)], charge->price,
+			charge_kind(charge),
+			duration_format(blocked, 1000 * charge_seconds(charge)),
+			charge->reason == DUE_OPEN ? charge_state(charge)
+						   : charge_reason(charge),
+			charge_payment_name(charge), charge->price,
 			charge->currency,
 			perch_hex(tx, &charge->tx, sizeof(charge->tx)));
 }
 
 /* ---- the command ---- */
 
-/* Return --month like 202701, and the time at which it begins in UTC. */
-static unsigned read_month(const struct wallet *wallet, time_ms *begins)
+static int print_statement(
+	struct statement_run *run, struct statement_reader *reader)
 {
-	const char *text = wallet_text(wallet, "month");
-	char first[32];
-	snprintf(first, sizeof(first), "%s-01T00:00:00Z", text);
-	if (strlen(text) != strlen("2027-01") ||
-		utc_parse(first, begins) != ERR_OK)
-		wallet_refuse(wallet, "--month", "a month is like 2027-01");
-	return (unsigned)(strtoul(text, NULL, 10) * 100 +
-			  strtoul(text + 5, NULL, 10));
-}
+	const struct perch_statement *last;
 
-/* Print the lines of one key, or of the port. `last`: the last answer. */
-static int print_lines(struct statement_run *run, const struct perch_key *key,
-	unsigned month, const struct perch_statement **last)
-{
-	uint8_t place[40];
-	struct perch_bytes next = {place, 0};
-
-	for (;;) {
+	do {
 		struct perch_event event;
 		uint64_t request;
 		int code = policy_await(run->wallet,
-			perch_ask_statement(run->wallet->client, key, run->port,
-				month, next, &request),
+			statement_ask(reader, run->wallet->client, &request),
 			&request, &event);
 		if (code != EXIT_GRANTED)
 			return code;
 
-		const struct perch_statement *part = event.statement;
-		if (run->csv && *last == NULL)
-			fputs("start,end,port,pad,operator_name,aircraft,state,"
-			      "payment,price,currency,reservation,operator,"
-			      "transaction,height,kind,reason,seconds,"
-			      "signed\r\n",
-				stdout);
-		*last = part;
-
-		for (size_t i = 0; i < part->charges_count; i++) {
-			print_charge(run, &part->charges[i]);
-			add_up(run, &part->charges[i]);
+		last = event.statement;
+		for (size_t i = 0; i < last->charges_count; i++) {
+			if (!run->csv)
+				print_charge(run, &last->charges[i]);
+			add_up(run, &last->charges[i]);
 		}
-
-		if (part->next.size != sizeof(place) ||
-			(next.size > 0 &&
-				memcmp(part->next.data, place, next.size) <= 0))
-			return EXIT_GRANTED;
-		next.size = sizeof(place);
-		memcpy(place, part->next.data, next.size);
-	}
-}
-
-/* An operator also owes what it has signed with its former keys. */
-static int print_statement(struct statement_run *run, struct perch_key key,
-	unsigned month, time_ms begins)
-{
-	struct perch_key seen[KEYS_MAX];
-	const struct perch_statement *last = NULL;
-
-	for (size_t count = 0; count < KEYS_MAX; key = last->former) {
-		size_t i = 0;
-		while (i < count && memcmp(&seen[i], &key, sizeof(key)) != 0)
-			i++;
-		if (i < count)
-			break; /* an old key was taken again */
-		seen[count++] = key;
-
-		int code = print_lines(
-			run, run->port == NULL ? &key : NULL, month, &last);
-		if (code != EXIT_GRANTED)
-			return code;
-		if (!last->has_former)
-			break;
-	}
+	} while (statement_take(reader, last, run->csv ? stdout : NULL));
 
 	if (!run->csv)
 		print_sums(run, last);
-	int code = gaps_check(run->wallet, last->gaps, last->gaps_count, begins,
-		begins + MONTH_MS);
+	int code = gaps_check(
+		run->wallet, last->gaps, last->gaps_count, reader->days);
 	if (code != EXIT_GRANTED || !run->has_unknown)
 		return code;
 	return wallet_print_error(run->wallet, EXIT_UNKNOWN, "unknown_lines",
@@ -404,12 +250,13 @@ static int run_command(struct wallet *wallet)
 	struct statement_run run = {wallet, wallet_text(wallet, "port"),
 		options_flag(&wallet->options, "csv")};
 	bool has_wallet = wallet_text(wallet, "wallet") != NULL;
-	struct perch_key key = has_wallet ? wallet_key(wallet, "wallet")
-					  : (struct perch_key){{0}};
+	struct statement_reader reader = {.port = run.port};
 	bool is_own = !has_wallet && run.port == NULL;
-	time_ms begins;
-	unsigned month = read_month(wallet, &begins);
 
+	if (has_wallet)
+		reader.keys[0] = wallet_key(wallet, "wallet");
+	if (!statement_set_month(&reader, wallet_text(wallet, "month")))
+		wallet_refuse(wallet, "--month", "a month is like 2027-01");
 	if ((has_wallet && run.port != NULL) || (run.csv && wallet->json))
 		wallet_refuse(wallet,
 			run.csv && wallet->json ? "--csv --json"
@@ -419,9 +266,9 @@ static int run_command(struct wallet *wallet)
 	wallet_open(wallet, NEED_EVALUATOR | (is_own ? NEED_KEY : 0u));
 	wallet_await_evaluator(wallet);
 	if (is_own)
-		key = perch_self(wallet->client);
+		reader.keys[0] = perch_self(wallet->client);
 
-	int code = print_statement(&run, key, month, begins);
+	int code = print_statement(&run, &reader);
 	free(run.sums);
 	return wallet_close(wallet, code);
 }

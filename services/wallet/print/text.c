@@ -7,6 +7,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "monitor/listing.h"
+
 const char *wallet_localize(const struct wallet *wallet, const char *text)
 {
 	return po_text(wallet->japanese, text);
@@ -73,5 +75,5 @@ const char *wallet_format_slot(
 
 const char *wallet_state_name(unsigned state)
 {
-	return state == 0 ? "unknown" : perch_state_name(state);
+	return listing_state_name(state);
 }
