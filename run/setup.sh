@@ -58,6 +58,7 @@ tests       module:jwt                  python3-jwt            python3-jwt      
 tests       module:cryptography         python3-cryptography   python3-cryptography python-cryptography
 tests       module:paho.mqtt            python3-paho-mqtt      python3-paho-mqtt    python-paho-mqtt
 tests       module:yaml                 python3-yaml           python3-pyyaml       python-yaml
+tests       module:icalendar            python3-icalendar      python3-icalendar    python-icalendar
 tests       module:jsonschema           python3-jsonschema     python3-jsonschema   python-jsonschema
 tests       program:openssl             openssl                openssl              openssl
 tests       zone:Asia/Tokyo             tzdata                 tzdata               tzdata

@@ -176,7 +176,7 @@ set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
 	joined publish io io_snapshots search serve space tx_queue waiters)
 set(tests_of_observer observer_model observer_render observer_report)
 set(tests_of_wallet qr)
-set(tests_of_web control web_feed web_shares)
+set(tests_of_web control web_feed web_ical web_shares)
 foreach(service airway controller evaluator node observer wallet web)
 	foreach(name ${tests_of_${service}})
 		target_link_libraries(unit_${name} perch_${service})

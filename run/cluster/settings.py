@@ -21,11 +21,14 @@ def identity(cluster: Cluster, name: str) -> list[str]:
     return [f'genesis = "{cluster.genesis}"', f'key = "{cluster.key(name)}"']
 
 
+def evaluator(cluster: Cluster) -> str:
+    key = public_key(cluster, "evaluator")
+    return f'evaluator = "{key}@{address(cluster.evaluator_port)}"'
+
+
 def client(cluster: Cluster, name: str) -> list[str]:
     """Return the settings of a client that signs with the key of `name`."""
-    evaluator = (public_key(cluster, "evaluator") + "@"
-                 + address(cluster.evaluator_port))
-    return [*identity(cluster, name), f'evaluator = "{evaluator}"']
+    return [*identity(cluster, name), evaluator(cluster)]
 
 
 def wallet(cluster: Cluster, name: str) -> list[str]:
@@ -80,7 +83,8 @@ def write_views(cluster: Cluster, options: Options) -> None:
     if options.web:
         listen = options.listen or f"127.0.0.1:{cluster.web_port}"
         token = os.urandom(8).hex()
-        write(cluster.conf("web"), genesis, f'listen = "{listen}"',
+        write(cluster.conf("web"), genesis, evaluator(cluster),
+              f'listen = "{listen}"',
               f'control = "{control}"', f"token = {token}", mode=0o600)
         host, port = page_address(cluster)
         page = [f'page = "http://{host}:{port}/#{token}"']

@@ -82,8 +82,8 @@ const struct roster_entry *roster_evaluator(
 {
 	const struct roster_entry *found = NULL;
 
-	/* Nodes, evaluators and pages read the blocks themselves. */
-	if (entry->endpoint.port != 0)
+	/* Nodes and evaluators read the blocks themselves. */
+	if (entry->kind == ROSTER_NODE || entry->kind == ROSTER_EVALUATOR)
 		return NULL;
 
 	for (size_t i = 0; i < roster->count; i++) {

@@ -198,9 +198,8 @@ void roster_write_settings(FILE *file, const struct roster *roster,
 			entry->endpoint.port);
 		if (endpoint_has_name(&entry->endpoint))
 			fprintf(file, "host = %s\n", entry->host);
-	} else {
-		write_evaluator(file, roster, entry);
 	}
+	write_evaluator(file, roster, entry);
 
 	if (entry->kind == ROSTER_PORT) {
 		fprintf(file, "port = %s\ndata = ./controller\n", entry->name);

@@ -17,7 +17,7 @@ static const unsigned places_max[PLACES] = {
 	[PLACE_SUBMIT] = SUBMITS_MAX,
 	[PLACE_POLL] = POLLS_MAX,
 	[PLACE_ARCHIVE] = ARCHIVE_READERS_MAX,
-	[PLACE_EXPORT] = EXPORTS_MAX,
+	[PLACE_DOWNLOAD] = DOWNLOADS_MAX,
 };
 
 static uint64_t later(uint64_t a, uint64_t b)

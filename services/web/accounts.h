@@ -19,7 +19,7 @@ enum place_kind {
 	PLACE_SUBMIT,   /* the same, for an enrolled wallet's new transaction */
 	PLACE_POLL,     /* the answer to another request */
 	PLACE_ARCHIVE,  /* old blocks */
-	PLACE_EXPORT,   /* a long list from the evaluator */
+	PLACE_DOWNLOAD, /* a long list from the evaluator */
 	PLACES,
 };
 
@@ -30,7 +30,7 @@ enum {
 	SUBMITS_MAX = 128,
 	POLLS_MAX = 96,
 	ARCHIVE_READERS_MAX = 4,
-	EXPORTS_MAX = 4,
+	DOWNLOADS_MAX = 4,
 
 	ACCOUNTS_MAX = 16384,
 	ACCOUNT_SHARE = 8,         /* a client gets one part in so many */

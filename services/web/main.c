@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "client/host.h"
 #include "clock/clock.h"
 #include "config/genesis.h"
 #include "config/zpl.h"
@@ -15,6 +16,7 @@
 #include "service/process.h"
 #include "archive.h"
 #include "demo.h"
+#include "downloads.h"
 #include "events.h"
 #include "flights.h"
 #include "metrics.h"
@@ -50,6 +52,9 @@ static struct setting settings[] = {
 	{"key", "FILE",
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
+	{"evaluator", "KEY@ADDRESS",
+		"evaluator, like KEY@tcp://127.0.0.1:7100; needed for "
+		"statements and flight logs"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"control", "FILE",
 		"program that cuts links and stops nodes of a demo cluster"},
@@ -93,6 +98,19 @@ static bool load_genesis(struct genesis *genesis, char *why)
 
 	return zpl_read(&web.genesis_text, path, why) == ERR_OK &&
 	       genesis_parse(genesis, path, web.genesis_text, why) == ERR_OK;
+}
+
+static void read_evaluator(void)
+{
+	static struct perch_node evaluator;
+	const char *text = options_text(&options, "evaluator");
+
+	if (text == NULL)
+		return;
+	const char *fault = perch_evaluator_parse(&evaluator, text);
+	if (fault != NULL)
+		options_refuse(&options, "evaluator", fault);
+	web.monitor.evaluator = &evaluator;
 }
 
 static bool open_monitor(const struct genesis *genesis, char *why)
@@ -155,6 +173,7 @@ static void take_event(const struct perch_event *event)
 	transactions_take(&web, event);
 	proofs_take(&web, event);
 	flights_take(&web, event);
+	downloads_take(&web, event);
 	metrics_take(&web, event);
 	log_event(event);
 }
@@ -168,7 +187,8 @@ static time_ms next_timeout(void)
 		wait_ms = http_ms;
 	if (wait_ms > tick_ms)
 		wait_ms = tick_ms;
-	if (archive_is_busy(&web) && wait_ms > ARCHIVE_MS)
+	if ((archive_is_busy(&web) || downloads_are_busy(&web)) &&
+		wait_ms > ARCHIVE_MS)
 		wait_ms = ARCHIVE_MS;
 	if (web.controller != NULL && wait_ms > CONTROL_MS)
 		wait_ms = CONTROL_MS;
@@ -209,6 +229,7 @@ static void run(int signal_fd, int wake_fd)
 
 		monitor_tick(&web.monitor);
 		archive_work(&web);
+		downloads_work(&web);
 		demo_work(&web);
 		if (events_flush(&web))
 			streams_wake(&web);
@@ -234,6 +255,7 @@ int main(int argc, char **argv)
 		options_refuse(&options, "host",
 			"use only the name, without http:// and the port; an "
 			"address needs no such setting");
+	read_evaluator();
 	if (!proxies_parse(&web.proxies, options_text(&options, "proxy")))
 		options_refuse(&options, "proxy",
 			"use up to 16 addresses like 127.0.0.1 or ::1, without "
@@ -257,6 +279,7 @@ int main(int argc, char **argv)
 	run(signal_fd, wake_fd);
 
 	log_info("web", "stopping");
+	downloads_close(&web);
 	server_close(&web);
 	monitor_close(&web.monitor);
 	feed_clear(&web.blocks);

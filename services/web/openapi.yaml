@@ -399,6 +399,62 @@ paths:
         "410": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
         "504": {$ref: "#/components/responses/Error"}
+  /api/v1/statement.csv:
+    get:
+      summary: The prices of a month, as `perch-wallet statement --csv` prints them
+      description: |
+        The lines come from the evaluator, and are not verified. Each names the
+        transaction that proves it. Give one of `operator` and `port`.
+      parameters:
+        - {name: month, in: query, required: true, schema: {type: string}, description: "like 2027-01, in the local time of each port"}
+        - {name: operator, in: query, schema: {type: string}, description: its present key}
+        - {name: port, in: query, schema: {type: string}}
+        - {name: partial, in: query, schema: {type: integer, maximum: 1}, description: "1: send the file although the evaluator lacks blocks; its name then ends with -partial.csv"}
+      responses: &download
+        "200":
+          description: the whole file (RFC 4180), with Content-Length; 24 MiB at most
+          content:
+            text/csv:
+              schema: {type: string}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "409": {$ref: "#/components/responses/Error"} # old_blocks, too_long
+        "501": {$ref: "#/components/responses/Error"} # no_evaluator
+        "503": {$ref: "#/components/responses/Error"}
+        "504": {$ref: "#/components/responses/Error"}
+  /api/v1/flight-log.csv:
+    get:
+      summary: A flight log, as `perch-wallet history --csv` prints it
+      description: As for the statement. Give one of `operator`, `port` and `aircraft`.
+      parameters:
+        - {name: operator, in: query, schema: {type: string}, description: its present key}
+        - {name: port, in: query, schema: {type: string}}
+        - {name: aircraft, in: query, schema: {type: string}}
+        - {name: from, in: query, schema: {type: string}, description: "the first day, like 2027-01-01, in the local time of each port"}
+        - {name: to, in: query, schema: {type: string}, description: the last day}
+        - {name: partial, in: query, schema: {type: integer, maximum: 1}, description: as for the statement}
+      responses: *download
+  /api/v1/calendar.ics:
+    get:
+      summary: An operator's reservations, as a calendar to subscribe to (RFC 5545)
+      description: |
+        One event for each reservation, in UTC. An event keeps its UID, and its
+        SEQUENCE grows with each change. A reservation that ends without being
+        used, such as a cancelled or a displaced one, is left out, so subscribers
+        delete it. The used ones stay as long as `/api/v1/flights` has them.
+      parameters:
+        - {name: operator, in: query, required: true, schema: {type: string}, description: its present key}
+        - {name: lang, in: query, schema: {type: string, enum: [en, ja]}}
+      responses:
+        "200":
+          description: all events; 5,000 at most
+          content:
+            text/calendar:
+              schema: {type: string}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "409": {$ref: "#/components/responses/Error"} # too_long
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/events:
     get:
       summary: Final blocks as they come, and news of the nodes

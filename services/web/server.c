@@ -22,9 +22,11 @@
 #include "inet/ip.h"
 #include "service/log.h"
 #include "archive.h"
+#include "calendar.h"
 #include "changes.h"
 #include "day.h"
 #include "demo.h"
+#include "downloads.h"
 #include "flights.h"
 #include "http.h"
 #include "metrics.h"
@@ -72,6 +74,9 @@ static const struct route routes[] = {
 	{"GET", "/api/v1/genesis", serve_genesis},
 	{"GET", "/api/v1/members", serve_members},
 	{"GET", "/api/v1/certified/", serve_certified, .is_urgent = true},
+	{"GET", "/api/v1/statement.csv", serve_statement},
+	{"GET", "/api/v1/flight-log.csv", serve_flight_log},
+	{"GET", "/api/v1/calendar.ics", serve_calendar},
 	{"GET", "/api/v1/events", serve_events},
 	{"GET", "/api/v1/transactions/", serve_transaction},
 	{"POST", "/api/v1/transactions", serve_submit, .is_urgent = true},

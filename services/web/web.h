@@ -156,6 +156,8 @@ struct web {
 	size_t answer_bytes; /* memory of all answers */
 	/* archive.c */
 	struct archive_reader readers[ARCHIVE_READERS_MAX];
+	/* downloads.c */
+	struct download *downloads[DOWNLOADS_MAX]; /* owned, or NULL */
 	/* proposals.c */
 	struct proposed_tx *proposed; /* PROPOSALS_WAITING_MAX, or NULL */
 	/* demo.c */

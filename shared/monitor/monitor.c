@@ -60,6 +60,7 @@ enum perch_err monitor_open(struct monitor *monitor,
 	enum perch_err err = perch_genesis_read(path, &network, why);
 	struct perch_config config = {
 		.network = &network,
+		.evaluator = monitor->evaluator,
 		.seed = seed,
 		.links_max = monitor->only_follows ? 0 : PERCH_NODES_MAX,
 		.timeout_ms = MONITOR_TIMEOUT_MS,
@@ -424,7 +425,7 @@ void monitor_event(struct monitor *monitor, const struct perch_event *event)
 	if (event->request != 0 && monitor->unanswered > 0)
 		monitor->unanswered--;
 
-	if (event->type == PERCH_EVENT_NODE)
+	if (event->type == PERCH_EVENT_NODE && event->node != PERCH_EVALUATOR)
 		on_node(monitor, event->node);
 	else if (event->type == PERCH_EVENT_MEMBERS)
 		on_members(monitor);

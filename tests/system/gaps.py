@@ -106,6 +106,22 @@ def check_gap(c, ended, kept, first):
     flight_log(c, "alice", "--to", "2020-01-01")
 
 
+def check_downloads(c):
+    """perch-web sends a file that may lack lines only on request."""
+    address = "127.0.0.1:%d" % c.free_ports(1)
+    c.start("web", os.path.join(BIN, "perch-web"), "--config",
+            c.wallet_conf("alice"), "--listen", address)
+    until(lambda: get("http://%s/healthz" % address)[0] == 200, 30, "web")
+    for name in "flight-log.csv?", time.strftime("statement.csv?month=%Y-%m&",
+                                                 time.gmtime()):
+        url = "http://%s/api/v1/%sport=naha" % (address, name)
+        expect(get(url)[0] == 409, url)
+        with urllib.request.urlopen(url + "&partial=1") as answer:
+            expect(answer.headers.get_filename().endswith("-partial.csv") and
+                   b"unknown," in answer.read(), url)
+    c.stop("web")
+
+
 def refuse_backups(c, short, whole):
     with Cluster(nodes=1) as other:
         for hours in range(1, 9):
@@ -164,6 +180,7 @@ def an_evaluator_was_off():
 
         c.script("restart", "evaluator")
         check_gap(c, ended, kept, first)
+        check_downloads(c)
         c.wallet("alice", "cancel", late)
         c.wallet("alice", "amend", changed, "--from", "+10h")
         c.wallet_rows("alice", "history")

@@ -356,6 +356,9 @@ def run_network(place):
             expect(code == 0, out + err)
         until(lambda: answers(f"http://127.0.0.1:{first + 4}/healthz"), 20,
               "the page follows the node")
+        until(lambda: answers(f"http://127.0.0.1:{first + 4}/api/v1/"
+                              "flight-log.csv?port=haneda"), 60,
+              "the page has its evaluator")
         expect(all(one.poll() is None for one in started), "a service ended")
         expect(not files(base / "elsewhere"), files(base / "elsewhere"))
 
