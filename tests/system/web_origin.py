@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """tests/system/web_origin.py -- each script of perch-web's origin can use the
-desk's keys, so a real browser must run none but ours. Exit code 77 (skipped)
-without Selenium.
+desk's keys, so a real browser must run none but ours. It also books through the
+handbook's proxy with TLS. Exit code 77 (skipped) without Selenium, or nginx.
 """
 import functools
 import http.server
+import os
 import pathlib
+import re
+import shutil
 import sys
 import tempfile
 import threading
@@ -14,7 +17,22 @@ import urllib.request
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from browser import Page, address, browser  # noqa: E402
-from cluster import Cluster, expect, main, until  # noqa: E402
+from cluster import ROOT, Cluster, expect, main, run, skip, until  # noqa: E402
+from desk import Desk  # noqa: E402
+
+NAME = "perch.example.com"
+NGINX = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
+NGINX_FRAME = """
+daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+http {
+    access_log off; client_body_temp_path tmp; proxy_temp_path tmp;
+    fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;
+    %s
+}"""
+FIRST_EVENT = """
+const source = new EventSource("/api/v1/events");
+source.addEventListener("status", () => arguments[0](source.close()));
+"""
 
 # Try harmless things, and collect the directives that refuse them.
 TRY = """
@@ -138,5 +156,50 @@ def web_origin():
                  "http://127.0.0.1:%d/" % other.server_port)
 
 
+def start_proxy(c, folder):
+    """Follow the handbook, with free ports and our own certificate. Return the
+    port with TLS."""
+    text = pathlib.Path(ROOT, "run/docs/operating/web.md").read_text()
+    blocks = dict(re.findall(r"^```(\w+)\n(.*?)^```", text, re.M | re.S))
+    for line in blocks["ini"].splitlines():
+        c.set_conf("web", line)
+    c.script("restart", "web")
+
+    code, _, err = run("openssl", "req", "-x509", "-newkey", "rsa:2048",
+                       "-nodes", "-subj", "/CN=" + NAME, "-keyout", "perch.key",
+                       "-out", "perch.pem", cwd=folder)
+    expect(code == 0, err)
+
+    port, server = c.free_ports(1), blocks["nginx"]
+    for pattern, ours in ((r"listen \[::\].*", ""),
+                          ("listen 443", "listen 127.0.0.1:%d" % port),
+                          ("/etc/ssl/(private/)?", ""),
+                          ("http://127.0.0.1:8080", address(c).split("/#")[0])):
+        server = re.sub(pattern, ours, server)
+    pathlib.Path(folder, "nginx.conf").write_text(NGINX_FRAME % server)
+    c.start("nginx", NGINX, "-p", folder, "-c", "nginx.conf")
+    return port
+
+
+def behind_nginx():
+    if NGINX is None:
+        skip("there is no nginx; install Debian's nginx-light")
+    with tempfile.TemporaryDirectory(prefix="perch-test-") as folder, \
+            Cluster(nodes=1, web=True) as c, \
+            browser("--ignore-certificate-errors", "--no-proxy-server",
+                    "--host-resolver-rules=MAP %s 127.0.0.1" % NAME) as driver:
+        port = start_proxy(c, folder)
+        desk = Desk(driver, c, "alice", at="https://%s:%d/desk/#demo=%s" % (
+            NAME, port, address(c).split("#")[1]))
+        desk.press("#offer .sign", 60)
+        desk.sees("#booked", "Reserved", 60)
+
+        driver.execute_async_script(FIRST_EVENT)
+        expect(headers_of(address(c).split("#")[0] + "api/v1/events")[
+            "X-Accel-Buffering"] == "no", "nginx may hold events back")
+        expect("--proxy" not in c.log("web"), "perch-web distrusts the proxy")
+        desk.check_console()
+
+
 if __name__ == "__main__":
-    main(web_origin)
+    main(web_origin, apart=[behind_nginx])
