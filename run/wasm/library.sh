@@ -39,7 +39,7 @@ fetch() {
 # The linker drops all functions that Perch does not call.
 libsodium() {
 	from=source/src/libsodium
-	cp source/debian/copyright .
+	cat source/debian/copyright >>copyright
 	cp -r $from/include/* include
 	cp source/builds/msvc/version.h include/sodium
 	"$@" -c -O2 -w -Iinclude/sodium -DCONFIGURED=1 -DNATIVE_LITTLE_ENDIAN \
@@ -62,7 +62,7 @@ libsodium() {
 }
 
 qrencode() {
-	sed '/\*\//q' source/qrencode.h >copyright
+	sed '/\*\//q' source/qrencode.h >>copyright
 	cp source/qrencode.h include
 	"$@" -c -Os -w -DSTATIC_IN_RELEASE=static -DMAJOR_VERSION=0 \
 		-DMINOR_VERSION=0 -DMICRO_VERSION=0 -DVERSION='""' \
@@ -70,14 +70,38 @@ qrencode() {
 		source/qrencode.c source/qrinput.c source/qrspec.c source/rsecc.c
 }
 
+# Only the reader of QR codes, without the other kinds of barcodes.
+#
+# ZBar guesses the version of a code from the size of each corner, and gives up
+# if the guesses differ. Those of a clearance differ as soon as the camera is 15
+# degrees to the side (findings/zbar-askew.sh). With more slack, it reads at 30.
+zbar() {
+	from=source/zbar
+	changed='/* changed for Perch, December 2026 */'
+	sed -i -e "s|^\(#define QR_SMALL_VERSION_SLACK\) *(1)|\1 (10) $changed|" \
+		-e "s|^\(#define QR_LARGE_VERSION_SLACK\) *(3)|\1 (20) $changed|" \
+		$from/qrcode/qrdec.c
+	cat source/debian/copyright source/LICENSE.md >>copyright
+	cp source/include/zbar.h include
+	: >config.h
+	"$@" -c -O2 -w -I. -Iinclude -I$from -DENABLE_QRCODE=1 -DNO_STATS -DNDEBUG \
+		-DHAVE_ERRNO_H -DHAVE_INTTYPES_H -DHAVE_SYS_TIME_H \
+		-DZBAR_VERSION_MAJOR=0 -DZBAR_VERSION_MINOR=0 -DZBAR_VERSION_PATCH=0 \
+		$from/decoder.c $from/decoder/qr_finder.c $from/error.c $from/image.c \
+		$from/img_scanner.c $from/qrcode/*.c $from/refcnt.c $from/scanner.c \
+		$from/symbol.c
+}
+
 # Not every mirror has the sources of security updates.
 [ -d source ] || fetch '^$' || fetch security || {
 	cat apt.log >&2 || :
 	echo "run/wasm/library.sh: cannot download the source package $name. Check" \
-		"that apt reaches Debian, or unpack $name as $PWD/source" >&2
+		"that apt reaches Debian, or unpack that package as $PWD/source" >&2
 	exit 1
 }
 rm -rf include ./*.o
 mkdir include
+find . -maxdepth 1 -name "${name}_*" -printf 'Built from %f\n' | sort >copyright
+echo >>copyright
 "$name" "$@"
 "$@" -nostdlib -Wl,--relocatable -o library.o ./*.o

@@ -5,6 +5,7 @@ usage: run/wasm/pack.py OUT STYLE FILE...
 
 STYLE is the page's style sheet, beside its index.html and main.js. A FILE such as
 lab.wasm takes the place of @LAB@ in index.html, and any other one is a licence.
+The licences also go into a text file: that of lab.html is lab.licences.
 The page's policy forbids the browser any network access. The same sources and
 packages give the same bytes.
 """
@@ -56,11 +57,9 @@ def licences(paths):
                      for name, text in texts)
 
 
-def pack(style_path, files):
+def pack(style_path, modules, notices):
     page, style_name = os.path.split(style_path)
     script, style = bundle(page, "main.js"), bundle(page, style_name)
-    modules = [path for path in files if path.endswith(".wasm")]
-    notices = licences(path for path in files if path not in modules)
     parts = {"POLICY": policy(script, style), "SCRIPT": script, "STYLE": style,
              "ICON": encode(read(ROOT, "services/web/page/icon.svg")),
              "LICENCES": html.escape(notices, quote=False)}
@@ -74,13 +73,18 @@ def pack(style_path, files):
 def main():
     if len(sys.argv) < 4:
         sys.exit(__doc__.split("\n\n")[1])
+    out, style, *files = sys.argv[1:]
+    modules = [path for path in files if path.endswith(".wasm")]
     try:
-        page = pack(sys.argv[2], sys.argv[3:])
+        notices = licences(path for path in files if path not in modules)
+        page = pack(style, modules, notices)
     except (OSError, subprocess.CalledProcessError) as error:
         sys.exit("run/wasm/pack.py: %s\nThis page needs Debian's esbuild and "
                  "wasi-libc." % error)
-    with open(sys.argv[1], "wb") as file:
-        file.write(page.encode())
+    for path, text in ((out.removesuffix("html") + "licences", notices),
+                       (out, page)):
+        with open(path, "wb") as file:
+            file.write(text.encode())
 
 
 if __name__ == "__main__":

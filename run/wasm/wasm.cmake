@@ -81,8 +81,9 @@ function(wasm_page file style)
 	add_custom_command(OUTPUT ${file}
 		COMMAND ${CMAKE_COMMAND} -E make_directory ${folder}
 		COMMAND ${Python3_EXECUTABLE} ${WASM_TOOLS}/pack.py ${file} ${style}
-			${the_MODULES} ${notices} /usr/share/doc/wasi-libc/copyright
-			${the_LICENCES}
-		DEPENDS ${the_MODULES} ${WASM_TOOLS}/pack.py ${sources}
+			${the_MODULES} ${the_LICENCES} ${notices}
+			/usr/share/doc/wasi-libc/copyright
+		DEPENDS ${the_MODULES} ${the_LICENCES} ${WASM_TOOLS}/pack.py
+			${WASM_TOOLS}/unpack.js ${sources}
 		COMMENT ${name})
 endfunction()

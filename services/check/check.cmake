@@ -1,6 +1,7 @@
 # Build the verifier and the offline checker: the target `verifier`, which
 # run/verifier.sh makes.
 set(VERIFIER_WASM ${CMAKE_BINARY_DIR}/share/perch/verifier.wasm)
+set(CHECK_HTML ${CMAKE_BINARY_DIR}/share/perch/check.html)
 
 set(verifier_sources
 	base/base45 base/check base/err base/hex base/view base/windows
@@ -18,6 +19,20 @@ wasm_module(${VERIFIER_WASM} LIBRARIES libsodium qrencode
 		${CMAKE_CURRENT_LIST_DIR}/verifier.c
 	OPTIONS -Wl,--export=malloc,--export=free)
 
-add_custom_target(verifier DEPENDS ${VERIFIER_WASM})
-install(FILES ${VERIFIER_WASM} DESTINATION share/perch COMPONENT programs
-	OPTIONAL)
+wasm_module(${WASM}/reader.wasm LIBRARIES zbar
+	SOURCES ${CMAKE_CURRENT_LIST_DIR}/reader.c
+		${CMAKE_SOURCE_DIR}/shared/base/check.c)
+wasm_page(${CHECK_HTML} ${CMAKE_CURRENT_LIST_DIR}/page/check.css
+	MODULES ${VERIFIER_WASM} ${WASM}/reader.wasm
+	LIBRARIES libsodium qrencode zbar
+	LICENCES ${CMAKE_CURRENT_LIST_DIR}/NOTICE)
+
+add_custom_target(verifier DEPENDS ${VERIFIER_WASM} ${CHECK_HTML})
+install(FILES ${VERIFIER_WASM} ${CHECK_HTML} DESTINATION share/perch
+	COMPONENT programs OPTIONAL)
+if(HAS_WEB)
+	install(CODE "if(NOT EXISTS \"${VERIFIER_WASM}\")
+		message(\"The booking desk will not work: it lacks its verifier. Run \"
+			\"PERCH_BUILD=${CMAKE_BINARY_DIR} run/verifier.sh, and install again.\")
+		endif()" COMPONENT programs)
+endif()

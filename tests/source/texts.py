@@ -37,6 +37,7 @@ def check(root):
     yield from scripts(root)
     web = yield from page(root, "services/web/page/", set())
     yield from page(root, "services/lab/page/", web)
+    yield from page(root, "services/check/page/", web)
 
 
 def changelog(root):

@@ -27,8 +27,8 @@ MINUTE = 60000
 class World:
     """A cluster as alice's key sees it: the nodes' keys, and links to them."""
 
-    def __init__(self, running):
-        self.running = running
+    def __init__(self, running, chain=0):
+        self.running, self.chain = running, chain
         self.network = bytes.fromhex(running.json["network"])
         self.names = [node["name"] for node in running.json["nodes"]]
         self.keys = {node["name"]: bytes.fromhex(node["key"])
@@ -265,7 +265,7 @@ def submit(world, who, *operations):
     node = world.running.json["nodes"][0]
     link = Link(world.context, who, node["request"],
                 world.keys[node["name"]])
-    _, reply = link.ask("submit", chain=0, tx=tx, wait=2)
+    _, reply = link.ask("submit", chain=world.chain, tx=tx, wait=2)
     return unpack("receipt", reply["receipt"])["ops"]
 
 

@@ -1,11 +1,12 @@
 // The laboratory: connects the player with the pictures, the controls and the
 // page's address.
+import {unpackModule} from "../../../run/wasm/unpack.js";
 import {createBench} from "./bench.js";
 import {createCommands, createHands} from "./hands.js";
 import {SECOND, formatLink, isLink, newRun, parseLink} from "./link.js";
 import {createPlayer} from "./player.js";
 import {showFull, showLink} from "./sheets.js";
-import {compile, createSimulator} from "./simulator.js";
+import {createSimulator} from "./simulator.js";
 import {createStory} from "./story.js";
 import {createTimeline} from "./timeline.js";
 import {change, onResize, say, setMarks, settings} from "./web.js";
@@ -114,6 +115,6 @@ find("afresh").onclick = () => {
   location.reload();
 };
 translate();
-compile()
+unpackModule("wasm")
   .then((module) => Promise.all([0, 1].map(() => createSimulator(module))))
   .then(start, (error) => fail("old_browser", error));

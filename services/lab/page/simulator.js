@@ -4,15 +4,6 @@ const LINK_BYTES = 16384;
 const EBADF = 8;
 const decoder = new TextDecoder();
 
-// Compile the module that pack.py has put into the page.
-export async function compile() {
-  const packed = Uint8Array.from(
-    atob(document.getElementById("wasm").textContent), (c) => c.charCodeAt(0));
-  const bytes = new Blob([packed]).stream()
-    .pipeThrough(new DecompressionStream("gzip"));
-  return WebAssembly.compile(await new Response(bytes).arrayBuffer());
-}
-
 // Return {engines(), view(link), next(link)}. They throw an Error if the link
 // is bad, or the module traps. After a trap, the instance is useless.
 export async function createSimulator(module) {

@@ -47,8 +47,9 @@ async function bytesOf(wasm) {
 }
 
 // Start a module that needs nothing from its host, and return its exports.
-export async function instantiate(bytes) {
-  const {instance} = await WebAssembly.instantiate(bytes,
+export async function instantiate(wasm) {
+  const instance = await WebAssembly.instantiate(
+    wasm instanceof WebAssembly.Module ? wasm : await WebAssembly.compile(wasm),
     {wasi_snapshot_preview1: new Proxy({}, {get: () => () => EBADF})});
   instance.exports._initialize();
   return instance.exports;
@@ -94,8 +95,8 @@ function callerOf(module) {
   };
 }
 
-// wasm: the bytes of verifier.wasm, or a promise of its Response. The code
-// "no_verifier" says that the server lacks the file.
+// wasm: verifier.wasm as bytes, a Module or a Response, or a promise of one. The
+// code "no_verifier" says that the server lacks the file.
 export async function loadVerifier(wasm) {
   const call = callerOf(await instantiate(await bytesOf(wasm)));
   const optional = (name) => name == null ? undefined : String(name);
