@@ -7,7 +7,7 @@
 #
 # usage:
 #   run/test.sh            the short run: five minutes at most on two cores
-#   run/test.sh all        then the laboratory (run/lab.sh), all other tests,
+#   run/test.sh all        then run/lab.sh, run/verifier.sh, all other tests,
 #                          and those that can show memory errors again with the
 #                          address and undefined behaviour sanitizers: about 20
 #                          minutes in all
@@ -106,7 +106,9 @@ short) try release -LE rest ;;
 all)
 	build_ahead
 	try release -LE rest
-	PERCH_BUILD=build/release run/lab.sh >/dev/null || bad="$bad lab"
+	for part in lab verifier; do
+		PERCH_BUILD=build/release run/$part.sh >/dev/null || bad="$bad $part"
+	done
 	try release -L rest -LE sanitized
 	wait
 	try asan -LE "source|long"

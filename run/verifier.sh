@@ -26,9 +26,13 @@ cd "$(dirname "$0")/.."
 
 run/setup.sh wasm >&2
 build=${PERCH_BUILD:-build/release}
-[ -f "$build/build.ninja" ] ||
+[ -f "$build/CMakeCache.txt" ] ||
 	cmake -S . -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null
-ninja -C "$build" --quiet verifier >&2
+if [ -f "$build/build.ninja" ]; then
+	ninja -C "$build" --quiet verifier
+else
+	cmake --build "$build" -j "$(nproc)" --target verifier
+fi >&2
 file=$(realpath "$build/share/perch/check.html")
 [ -z "$copy" ] || cp "$file" "$copy"
 echo "Open in a browser: file://$file"

@@ -98,7 +98,7 @@ def demo(options: Options) -> int:
         if not options.dir:
             options.dir = temporary_directory()
             cleanup.callback(shutil.rmtree, options.dir, ignore_errors=True)
-        build()
+        build(programs=True, verifier=True)
         add_defaults(options)
         is_new = load(Path(options.dir), options) is None
 

@@ -21,18 +21,31 @@ from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
 from settings import write_settings
 
 DEFAULT_NODES = 5
+VERIFIER = BIN.resolve().parent / "share/perch/verifier.wasm"
 
 
-def build() -> None:
-    """Install and build what a cluster needs, unless PERCH_BIN names programs.
+def build(programs: bool, verifier: bool) -> None:
+    """Install and build these parts, unless PERCH_BIN names programs. All
+    packages come first, so that nobody waits for a question for the password.
     """
+    def step(title: str, *command: str | Path) -> bool:
+        say(title)
+        return run(command, STDOUT_TO_STDERR)  # it prints cause and fix
+
     if os.environ.get("PERCH_BIN"):
         return
-    for script, purpose in (("setup", "the libraries and tools that Perch needs"),
-                            ("build", "into build/release")):
-        say(f"{script}: {purpose}")
-        if not run([ROOT / f"run/{script}.sh", "programs"], STDOUT_TO_STDERR):
-            raise SystemExit(1)  # the script has printed cause and fix
+    setup = ROOT / "run/setup.sh"
+    if programs and not step("setup: the libraries and tools that Perch needs",
+                             setup, "programs"):
+        raise SystemExit(1)
+    verifier = verifier and step("setup: the tools for the booking desk",
+                                 setup, "wasm")
+    if programs and not step("build: into build/release",
+                             ROOT / "run/build.sh", "programs"):
+        raise SystemExit(1)
+    if verifier and not lack("perch-web", "PERCH_WEB"):
+        step("build: the booking desk's verifier, and the offline checker",
+             "ninja", "-C", BIN.parent, "--quiet", "verifier")
 
 
 def lack(program: str, option: str) -> str | None:
@@ -228,7 +241,12 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
     if options.web:
         page = setting(cluster, "observer", "page")
         say(f"  {page}   the same in the browser")
-        say(f"  {page.replace('/#', '/desk/#demo=')}   book a flight there")
+        site, _, token = page.partition("#")
+        if VERIFIER.is_file():
+            say(f"  {site}desk/#demo={token}   book a flight there")
+            say(f"  {site}check   check its clearance, also offline")
+        else:
+            say("  no booking desk yet: run/verifier.sh builds what it lacks")
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
     say(f"  {typed('perch-wallet')} reserve --port haneda --pad A --from "
@@ -239,8 +257,8 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
 
 
 def up(options: Options) -> int:
-    if not os.access(BIN / "perch-node", os.X_OK):
-        build()
+    build(programs=not os.access(BIN / "perch-node", os.X_OK),
+          verifier=options.web and not VERIFIER.is_file())
 
     with contextlib.ExitStack() as locks:
         cluster = prepare(options, locks)

@@ -26,7 +26,8 @@ import lines
 ROOT = os.path.normpath(os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", ".."))
 SCRIPT = os.path.join(ROOT, "run", "cluster.sh")
-BIN = os.environ.get("PERCH_BIN") or os.path.join(
+# With PERCH_BIN, run/cluster.sh installs and builds nothing.
+BIN = os.environ["PERCH_BIN"] = os.environ.get("PERCH_BIN") or os.path.join(
     ROOT, "build", "release", "bin")
 LONG = bool(os.environ.get("PERCH_LONG"))
 SANITIZED = os.environ.get("PERCH_BUILD_TYPE") in ("Asan", "Tsan")

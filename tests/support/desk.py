@@ -11,8 +11,11 @@ import contextlib
 import os
 
 from browser import Page, address
-from cluster import expect, until
+from cluster import BIN, expect, skip, until
 from selenium.common.exceptions import WebDriverException
+
+if not os.path.exists(BIN + "/../share/perch/verifier.wasm"):
+    skip("there is no verifier; run/verifier.sh builds it")
 
 # Width, dark, language. Each value of one meets each value of the others.
 LOOKS = [(390, False, "en"), (390, True, "ja"), (1920, True, "en"),
