@@ -208,6 +208,8 @@ def expect_page(port, token):
     kill = ("/api/v1/demo/kill?a=white_noise", "POST")
     for got, wanted in (
             (request(port, "/"), 200),
+            (request(port, "/verifier.wasm"), 200),
+            (request(port, "/check"), 200),
             (request(port, "/", Host="localhost:%d" % port), 200),
             (request(port, "/", Host="evil.example:%d" % port), 421),
             (request(port, *kill), 403),
