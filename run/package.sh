@@ -21,6 +21,12 @@ fail() {
 	exit 2
 }
 
+# pages BUILD: build all that runs in a browser.
+pages() {
+	PERCH_BUILD=$1 run/lab.sh >/dev/null
+	PERCH_BUILD=$1 run/verifier.sh >/dev/null
+}
+
 native=$(dpkg --print-architecture)
 arch=$native
 if [ "${1:-}" = --arch ]; then
@@ -38,12 +44,12 @@ esac
 if [ "$arch" = "$native" ]; then
 	run/setup.sh package
 	[ $# = 1 ] || run/build.sh programs
-	[ $# = 1 ] || PERCH_BUILD=build/release run/lab.sh >/dev/null
+	[ $# = 1 ] || pages build/release
 	PERCH_BUILD=$(realpath "${1:-build/release}")
 	PERCH_SYSROOT="" emulator=""
 else
 	run/build.sh arm64
-	PERCH_BUILD=build/arm64 run/lab.sh >/dev/null
+	pages build/arm64
 	PERCH_BUILD=$PWD/build/arm64
 	PERCH_SYSROOT=$PERCH_BUILD/root emulator=qemu-aarch64
 	export QEMU_LD_PREFIX="$PERCH_SYSROOT"
@@ -56,6 +62,8 @@ left_out=$(sed -n 's/^PERCH_LEFT_OUT:INTERNAL=//p' "$PERCH_BUILD/CMakeCache.txt"
 	sed 's/;\{0,1\}PERCH_TESTS//;s/;/, /g')
 [ -z "$left_out" ] ||
 	fail "a package has all parts, but $PERCH_BUILD lacks $left_out; cmake $PERCH_BUILD says why"
+[ -f "$PERCH_BUILD/share/perch/check.html" ] ||
+	fail "the booking desk needs its verifier: PERCH_BUILD=$PERCH_BUILD run/verifier.sh"
 place=$PERCH_BUILD/package
 debian=$place/perch/debian
 
@@ -91,12 +99,9 @@ rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__
 mkdir "$debian/docs"
 find run/docs schemas/*.md -name '*.md' -exec cp --parents -t "$debian/docs" {} +
 cp services/airway/openapi.yaml "$debian/airway.yaml"
-cp LICENSE "$debian/copyright"
-if [ -f "$PERCH_BUILD/share/perch/lab.html" ]; then
-	echo usr/share/perch >>"$debian/perch.install"
-	cat /usr/share/doc/libsodium-dev/copyright \
-		/usr/share/doc/wasi-libc/copyright >>"$debian/copyright"
-fi
+cp "$PERCH_BUILD/share/perch/check.licences" "$debian/copyright"
+tar -czf "$place/perch_${version}_lgpl-sources.tar.gz" -C "$PERCH_BUILD/wasm" \
+	qrencode/source zbar/source
 cp run/CHANGELOG.md "$place/perch" # dh_installchangelogs finds it there
 manuals
 cat >"$debian/changelog" <<END
@@ -113,4 +118,4 @@ DEB_BUILD_OPTIONS=noautodbgsym dpkg-buildpackage --build=binary --no-sign \
 	exit 1
 }
 rm -r "$place/perch"
-ls "$place"/*.deb
+ls "$place"/*.deb "$place"/*.tar.gz

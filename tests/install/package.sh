@@ -9,6 +9,10 @@ command -v dh >/dev/null && command -v help2man >/dev/null || {
 	exit 77
 }
 build=$1
+[ -f "$build/share/perch/check.html" ] || {
+	echo "skipped: there is no verifier; run/verifier.sh builds it"
+	exit 77
+}
 source=$(cd "$(dirname "$0")/../.." && pwd)
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
@@ -45,9 +49,15 @@ for page in run/docs/operating/recover.md schemas/protocol.md; do
 	[ -f "$root/usr/share/doc/perch/$page" ] || fail "it lacks $page"
 done
 
-lab=share/perch/lab.html
-[ ! -f "$build/$lab" ] || cmp -s "$build/$lab" "$root/usr/$lab" ||
-	fail "the laboratory is not where perch-web looks for it"
+diff -r -x '*.licences' "$build/share/perch" "$root/usr/share/perch" ||
+	fail "the pages are not where perch-web looks for them"
+for notice in "Apache License" "GNU LESSER GENERAL" "Kentaro Fukuchi" \
+	"Jeff Brown" "Frank Denis" "Built from zbar_"; do
+	grep -q "$notice" "$root/usr/share/doc/perch/copyright" ||
+		fail "its copyright file lacks '$notice'"
+done
+tar -tf "$build"/package/perch_*_lgpl-sources.tar.gz qrencode/source/qrencode.c \
+	zbar/source/zbar/scanner.c >/dev/null || fail "sources are missing"
 
 depends=$(dpkg-deb -f "$build"/package/perch_*.deb Depends)
 for library in libzmq5 libsodium23 libleveldb1d libmicrohttpd12 \
