@@ -1,15 +1,22 @@
 #!/bin/sh
 # Run a client of any language against the faults of a network: nodes that are
-# down, behind, restarted or false, and messages that get lost.
+# down, behind, restarted or lying, and messages that get lost.
 #
 # usage:
-#   run/conformance.sh COMMAND...
-#   run/conformance.sh schemas/observers/observer.py
+#   run/conformance.sh [--books] COMMAND...
+#   run/conformance.sh venv/bin/python schemas/observers/observer.py
 #   run/conformance.sh node my_client.mjs
 #
-# The command gets one more argument: the path of a cluster.json. For each final
+# The command gets one more argument: the path of a genesis. For each final
 # block, from height 1 on, it prints a line "HEIGHT HASH" to standard output at
 # once, in order, without a gap, and for ever.
+#
+# With --books, it may also get these arguments, and then prints one line. Times
+# are milliseconds. tests/support/booker.py is such a client.
+#   GENESIS reserve KEY_FILE PORT PAD START END
+#       "reserved ID" or "refused WORD"
+#   GENESIS inquire KEY@ENDPOINT PORT START END
+#       "reservations ID..."; nothing if this evaluator's answer is false
 #
 # Each case starts the command again, and takes some seconds. All cases run with
 # each consensus engine, at the same time, which takes two to three minutes. The
@@ -21,6 +28,8 @@ usage() {
 	sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' "$root/run/conformance.sh"
 	exit "$1"
 }
+books=
+[ "${1:-}" != --books ] || { books=$1 && shift; }
 case ${1:-} in
 --help | -h) usage 0 ;;
 "" | -*) usage 2 >&2 ;;
@@ -35,4 +44,4 @@ if [ ! -x "${PERCH_BIN:-$root/build/release/bin}/perch-relay" ]; then
 	"$root/run/build.sh" programs >&2
 fi
 python=$("$root/run/python.sh")
-exec "$python" "$root/tests/system/conformance.py" --client "$@"
+exec "$python" "$root/tests/system/conformance.py" --client ${books:+"$books"} "$@"

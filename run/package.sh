@@ -94,7 +94,9 @@ rm -rf "$place"
 mkdir -p "$debian"
 cp -r run/package/* run/conf schemas \
 	services/controller/drivers/program/pads.py "$debian"
-rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__
+rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__ \
+	"$debian"/schemas/python/*/__pycache__ "$debian"/schemas/python/build \
+	"$debian"/schemas/python/*.egg-info
 # Documents keep their paths, by which error messages name them.
 mkdir "$debian/docs"
 find run/docs schemas/*.md -name '*.md' -exec cp --parents -t "$debian/docs" {} +

@@ -54,6 +54,11 @@ tests       header:cmocka.h             libcmocka-dev          libcmocka-devel  
 tests       module:zmq                  python3-zmq            python3-zmq          python-pyzmq
 tests       module:msgpack              python3-msgpack        python3-msgpack      python-msgpack
 tests       module:nacl                 python3-nacl           python3-pynacl       python-pynacl
+tests       module:ensurepip            python3-venv           python3              python
+tests       module:pip                  python3-pip            python3-pip          python-pip
+tests       module:setuptools           python3-setuptools     python3-setuptools   python-setuptools
+tests       module:wheel                python3-wheel          python3-wheel        python-wheel
+tests       module:mypy                 python3-mypy           python3-mypy         mypy
 tests       module:jwt                  python3-jwt            python3-jwt          python-pyjwt
 tests       module:cryptography         python3-cryptography   python3-cryptography python-cryptography
 tests       module:paho.mqtt            python3-paho-mqtt      python3-paho-mqtt    python-paho-mqtt

@@ -7,6 +7,7 @@ it were its turn to make one. After a while, it also signs two different votes
 in each round. With the engine `bft`, this costs its vote.
 """
 import os
+import pathlib
 import signal
 import subprocess
 import sys
@@ -18,8 +19,12 @@ ROOT = os.path.normpath(os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", ".."))
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(ROOT, "schemas", "python"))
-import perch  # noqa: E402
-from perch_messages import h, merkle_top, pack, signed_bytes  # noqa: E402
+from perch import NoAnswer  # noqa: E402
+from perch.genesis import read_genesis  # noqa: E402
+from perch.keys import Identity, h, read_seed, signed_bytes  # noqa: E402
+from perch.links import Links  # noqa: E402
+from perch.messages import ENGINES, pack  # noqa: E402
+from perch.proofs import merkle_top  # noqa: E402
 
 PAUSE_S = 0.05
 BLOCKS_ONLY_S = 1  # then it also votes
@@ -61,27 +66,29 @@ LIES = {"raft": (lead, [0]), "pow": (mine, [0]),
         "bft": (propose, [1, 2, 3]), "etcd": (lead, [0])}
 
 
-class Byzantine(perch.Client):
+class Byzantine(Identity):
     def __init__(self, directory, name):
-        super().__init__(os.path.join(directory, "cluster.json"),
-                         os.path.join(directory, "keys", name + ".key"))
-        self.claim, self.rounds = LIES[self.cluster["engine"]]
-        self.others = [node for node in self.nodes if node["name"] != name]
+        genesis = read_genesis(pathlib.Path(directory, "genesis.zpl"))
+        super().__init__(genesis.network, read_seed(
+            pathlib.Path(directory, "keys", name + ".key")))
+        self.links = Links(self, genesis.chain)
+        self.claim, self.rounds = LIES[ENGINES[genesis.chain]]
+        self.others = [node for node in genesis.nodes if node.name != name]
         addresses = [self.address(node) for node in self.others]
         subprocess.run([os.path.join(ROOT, "run", "cluster.sh"), "kill", name,
                         "--dir", directory], check=True,
                        stdout=subprocess.DEVNULL)
         self.sockets = [
-            self.connect(self.context.socket(zmq.DEALER), address,
-                         bytes.fromhex(node["key"]))
+            self.connect(zmq.Context.instance().socket(zmq.DEALER), address,
+                         node.key)
             for node, address in zip(self.others, addresses)]
         self.votes_at = time.monotonic() + BLOCKS_ONLY_S
 
     def address(self, node):
         """Return where a node receives the messages of other nodes."""
-        peers = self.exchange(node, "peers_query", {})["peers"]
+        peers = self.links.ask(node, "peers_query")["peers"]
         return next(peer["peer"] for peer in peers
-                    if peer["key"].hex() == node["key"])
+                    if peer["key"] == node.key)
 
     def sign(self, name, body):
         return self.secret.sign(
@@ -115,8 +122,8 @@ class Byzantine(perch.Client):
     def lie(self):
         for node, socket in zip(self.others, self.sockets):
             try:
-                status = self.exchange(node, "status_query", {})
-            except TimeoutError:
+                status = self.links.ask(node, "status_query")
+            except NoAnswer:
                 continue  # the node is busy
             chain = status["chains"][0]
             for number in self.rounds:

@@ -25,7 +25,9 @@ import catalog  # noqa: E402
 GEN = os.path.join(ROOT, "schemas", "gen.py")
 PUBLIC = os.path.join(ROOT, "schemas", "public.py")
 PROTOCOL = os.path.join(ROOT, "schemas", "protocol.md")
-MESSAGES = os.path.join(ROOT, "schemas", "messages.json")
+# Each package has a copy, so that its folder can be installed alone.
+MESSAGES = [os.path.join("schemas", folder, "messages.json")
+            for folder in ("", "python/perch", "javascript")]
 VECTORS = os.path.join(ROOT, "schemas", "vectors.txt")
 JAPANESE = os.path.join(ROOT, "shared", "po", "ja.po")
 REFUSALS = os.path.join(ROOT, "shared", "contract", "refusals.def")
@@ -221,16 +223,20 @@ def protocol():
 def check_messages(write):
     """Check the table that clients in other languages load."""
     text = ('{\n"refusals": %s,\n"states": %s,\n"rules": %s,\n'
-            '"engines": %s\n}\n') % (
+            '"engines": %s,\n"sentences": %s\n}\n') % (
         json.dumps([word for _, word, *_ in refusals()]),
-        json.dumps(states()), made_by_gen("--json"), json.dumps(engines()))
-    if write:
-        with open(MESSAGES, "w", encoding="utf-8") as file:
-            file.write(text)
-    with open(MESSAGES, encoding="utf-8") as file:
-        problems = [] if file.read() == text else [
-            "schemas/messages.json is old; run "
-            "tests/source/schemas.py --write"]
+        json.dumps(states()), made_by_gen("--json"), json.dumps(engines()),
+        json.dumps({word: english for _, word, _, english, _ in refusals()},
+                   indent=0))
+    problems = []
+    for path in MESSAGES:
+        if write:
+            with open(os.path.join(ROOT, path), "w", encoding="utf-8") as file:
+                file.write(text)
+        with open(os.path.join(ROOT, path), encoding="utf-8") as file:
+            if file.read() != text:
+                problems.append(
+                    path + " is old; run tests/source/schemas.py --write")
     return problems + check_details(json.loads(text)["rules"])
 
 

@@ -1,93 +1,90 @@
 // support/client.mjs -- the part of tests/system/clients.py in JavaScript.
 //
-// usage: node client.mjs PERCH.MJS CLUSTER_DIRECTORY
+// usage: node client.mjs CLUSTER_DIRECTORY
 import assert from "node:assert/strict";
-import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { Client, aircraftId } from "perch-client";
+import { readGenesis } from "./node_modules/perch-client/genesis.mjs";
 
-const [perch, directory] = process.argv.slice(2);
-const { Client, aircraftId } = await import(perch);
-const client = new Client(`${directory}/cluster.json`,
-	`${directory}/keys/bob.key`);
-const path = `${directory}/javascript.tx`;
+const directory = process.argv[2], file = `${directory}/javascript.tx`;
+const json = (name) => JSON.parse(readFileSync(`${directory}/${name}.json`));
+const { genesis, evaluator } = json("cluster");
+const client = new Client(genesis, { key: `${directory}/keys/bob.key`,
+	evaluator: `${evaluator.key}@${evaluator.request}` });
+const now = Date.now(), at = (minutes) => new Date(now + 60000 * minutes);
+const errorOf = (call) => call.then(() => assert.fail("no error"), (error) => error);
+
+// The reader of the genesis agrees with the nodes.
+const { nodes, voters } = readGenesis(genesis);
+assert.deepEqual(nodes.map(({ name, key, request }) => [name, key.toString("hex"),
+	request, voters.includes(key.toString("hex"))]).sort(), json("nodes").sort());
 
 // Many requests wait at the same time, and each gets its own answer.
 const ports = ["haneda", "naha", "kansai"];
-await Promise.all(Array.from({ length: 60 }, async (_, i) => {
-	const { port } = await client.ask("timetable", { port: ports[i % 3] });
-	assert.equal(port.name, ports[i % 3]);
+await Promise.all(Array.from({ length: 12 }, async (_, i) => {
+	const port = ports[i % 3];
+	assert.equal((await client.ask("timetable", { port })).port.name, port);
+	const found = await client.inquire({ port, start: at(0), end: at(1500) });
+	assert.equal(found.reservations.length, [0, 1, 70][i % 3]);
 }));
 
 // Each spelling names an aircraft that alice has registered.
-for (const row of JSON.parse(readFileSync(`${directory}/ids.json`))) {
+for (const row of json("ids")) {
 	for (const aircraft of row) {
 		assert.equal(aircraftId(aircraft), row.at(-1));
 		assert.equal((await client.ask("aircraft", { aircraft })).name, "alice");
 	}
-	const [{ code }] = await client.submit(path,
-		["register_aircraft", { aircraft: row[0], party: client.key }]);
-	assert.equal(code, "aircraft_taken");
-	rmSync(path);
+	await assert.rejects(client.submit([["register_aircraft", { aircraft: row[0],
+		party: Buffer.from(client.key, "hex") }]]), { code: "aircraft_taken" });
 }
 
-// A wrong value is named before the file is written. Then the corrected
-// program can use the same file.
-const flight = { port: "haneda", pad: "B", start: Date.now() + 600000,
-	end: Date.now() + 660000 };
-for (const [wrong, text] of [
-	[{ start: flight.start + 0.5 }, /^start: .*not an integer/],
-	[{ start: NaN }, /^start: the number NaN, not an integer/],
-	[{ start: BigInt(flight.start) }, /^start: the bigint .*not an integer/],
-	[{ start: null }, /^start: .*not an integer/],
+// A wrong value is named before the file is written.
+const slot = { port: "haneda", pad: "B", start: at(10), end: at(11) };
+for (const [wrong, message] of [
+	[{ start: now }, /^start: .*not a valid Date/],
+	[{ start: new Date(NaN) }, /^start: .*not a valid Date/],
 	[{ port: "x".repeat(33) }, /^port: 33 bytes, not 1 to 32/],
 	[{ port: "\ud800" }, /^port: "\\ud800" has half a character/],
-	[{ commitment: "a0" }, /^commitment: the string a0, not a Uint8Array/],
 	[{ aircraft: "J\u041001" }, /^aircraft: .*not 1 to 32 letters/],
+	[{ priceMax: { amount: 0.5, currency: "JPY" } }, /not an integer/],
+	[{ priceMax: { amount: 10 ** 12, currency: "JPY" } }, /must be below/],
+	[{ file: "" }, /not a path/],
 	[{ prot: "naha" }, /^no field prot/]])
-	await assert.rejects(
-		client.submit(path, ["reserve", { ...flight, ...wrong }]),
-		{ message: text });
-await assert.rejects(client.submit(path, ["dive", {}]), /no message op_dive/);
-await assert.rejects(client.submit(path, "reserve", flight), /\[name, fields\]/);
-for (const wrong of [undefined, null, ""])
-	await assert.rejects(client.submit(wrong, ["reserve", flight]),
-		{ message: /^not the path of a transaction's file/ });
-for (const junk of ["", "junk", "\0"]) {
-	writeFileSync(path, junk);
-	await assert.rejects(client.submit(path),
-		/javascript\.tx has no valid transaction/);
-}
-rmSync(path);
-await assert.rejects(client.submit(directory, ["reserve", flight]),
-	/has no valid transaction \(EISDIR/);
-for (const folder of [directory, "."])
-	assert.deepEqual(readdirSync(folder).filter(
-		(name) => /^(javascript|undefined|null)/.test(name)), []);
+	await assert.rejects(client.reserve({ ...slot, file, ...wrong }), { message });
+await assert.rejects(client.submit([["dive", {}]], { file }), /no message op_dive/);
+await assert.rejects(client.submit(["reserve", {}], { file }), /\[name, fields\]/);
+assert(!existsSync(file));
 
-// Several callers that use the same file send one transaction, and each one
-// waits until it is final.
-const results = await Promise.all(Array.from({ length: 10 },
-	() => client.submit(path, ["reserve", flight])));
-for (const [{ code, reservation }] of results) {
-	assert.equal(code, "granted");
-	assert.deepEqual(reservation, results[0][0].reservation);
-}
+// Several callers that use the same file send one transaction.
+const results = await Promise.all(Array.from({ length: 5 },
+	() => client.reserve({ ...slot, file })));
+const [{ reservation }] = await client.resume(file);
+for (const each of results) assert.deepEqual(each, reservation);
+await assert.rejects(client.reserve({ ...slot, pad: "A", file }),
+	/has another transaction/);
+writeFileSync(file, "junk");
+await assert.rejects(client.resume(file), /has no valid transaction/);
+const taken = await errorOf(client.reserve(slot));
+assert.deepEqual([taken.code, taken.conflicts[0].id, taken.free.length > 0],
+	["slot_taken", reservation.id, true]);
+
+const flight = await client.fly({ aircraft: "JA78",
+	departure: { port: "haneda", pad: "A", start: at(100) },
+	arrival: { port: "kansai", pad: "A", start: at(160) } });
+const window = { port: "kansai", start: at(160), end: at(161) };
+const busy = await client.inquire(window);
+assert.deepEqual([busy.reservations, busy.free.includes("A")],
+	[[flight.arrival], false]);
+await client.cancel(flight.departure);
+assert((await client.inquire(window)).free.includes("A"));
 
 // clients.py has given naha a rule and a price.
-const reserve = async (minutes, limits) => (await client.submit(
-	`${path}.${minutes}.${limits?.price_max}`,
-	["reserve", { ...flight, ...limits, port: "naha", pad: "A",
-		end: flight.start + 60000 * minutes }]))[0];
-const { code, details } = await reserve(6);
-assert.deepEqual([code, details.rule, details.text, details.text_ja],
-	["port_rule", "short", "Too long", "長すぎます"]);
-const { code: refusal, details: quote } = await reserve(5);
-assert.deepEqual([refusal, quote.price], ["price", 100]);
-const agreed = await reserve(5, { price_max: quote.price,
-	hourly_max: quote.hourly, currency: quote.currency });
-assert.deepEqual([agreed.code, agreed.details.price], ["granted", 100]);
-const { policy } = await client.ask("policy", { port: "naha" });
-assert.equal(policy.prices[0].expression, "20 * length");
-const [described] = await client.submit(`${path}.aircraft`, ["describe_aircraft",
-	{ aircraft: "JA99", aircraft_class: 1, mass: 900 }]);
-assert.equal(described.code, "unregistered");
+const reserve = (minutes, priceMax) => client.reserve(
+	{ port: "naha", pad: "A", start: at(10), end: at(10 + minutes), priceMax });
+const { code, details } = await errorOf(reserve(6));
+assert.deepEqual([code, details.rule, details.text_ja],
+	["port_rule", "short", "長すぎます"]);
+const { quote } = await errorOf(reserve(5));
+await assert.rejects(reserve(5, { ...quote, amount: 99 }), { code: "price" });
+assert.equal((await reserve(5, quote)).price, 100);
 client.close();

@@ -1,7 +1,7 @@
 """tests/support/pyclient.py -- sends anything, with any key, and checks every
 byte of the answers.
 
-It encodes, signs and connects with the module of schemas/python. The checks of
+It encodes, signs and connects with the package of schemas/python. The checks of
 proofs follow schemas/protocol.md, section 8.
 """
 import os
@@ -16,9 +16,10 @@ import zmq
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)),
                                 "..", "..", "schemas", "python"))
-import perch_messages as messages  # noqa: E402
-from perch_messages import NAMES, RULES, h, merkle_top  # noqa: E402
-from perch_messages import signed_bytes  # noqa: E402
+from perch import keys, messages  # noqa: E402
+from perch.keys import h, signed_bytes  # noqa: E402
+from perch.messages import NAMES, RULES  # noqa: E402
+from perch.proofs import merkle_top  # noqa: E402
 
 WIRE_VERSION = 6
 PATIENCE_MS = 45000
@@ -113,7 +114,7 @@ def answers_in(request, data):
             for item in unpack("bundle", envelope["body"])["items"]}
 
 
-class Identity(messages.Identity):
+class Identity(keys.Identity):
     def hello(self, wire_version=WIRE_VERSION):
         """Return the envelope with which a node greets another one."""
         return self.envelope("hello", pack(
@@ -238,18 +239,21 @@ def check_block(network, nodes, data):
     return h(block["header"]), header, block
 
 
+def state_root(proof):
+    place = proof["index"], proof["count"]
+    return h(b"perch/state", proof["count"].to_bytes(4, "big"),
+             climb(h(b"\0", proof["port"]), *place, proof["path"]),
+             climb(proof["live"], *place, proof["live_path"]),
+             proof["rest"], pack("record_rekeys", **proof["rekeys"]))
+
+
 def check_proof(network, nodes, proof):
     """Verify a proof. Return (hash, header, record_port)."""
     header = unpack("header", proof["header"])
     must(header["proposer"] in nodes, "proposed by an unknown key")
     verify("block", network, header["proposer"], proof["header"],
            proof["signature"])
-    place = proof["index"], proof["count"]
-    ports = climb(h(b"\0", proof["port"]), *place, proof["path"])
-    live = climb(proof["live"], *place, proof["live_path"])
-    must(h(b"perch/state", proof["count"].to_bytes(4, "big"), ports, live,
-           proof["rest"], pack("record_rekeys", **proof["rekeys"]))
-         == header["state_root"], "state_root")
+    must(state_root(proof) == header["state_root"], "state_root")
     return h(proof["header"]), header, unpack("record_port", proof["port"])
 
 

@@ -1,108 +1,177 @@
 #!/usr/bin/env python3
-"""tests/system/clients.py -- the clients in Python and JavaScript reserve a pad
-with another engine than the usual one. With PERCH_LONG=1, with each engine.
+"""tests/system/clients.py -- the calls of the packages in Python and JavaScript,
+their types, and their readers of a genesis. With PERCH_LONG=1, with each engine.
 
 They also answer many callers at the same time, and name a wrong argument before
-they write a transaction's file. And they set and read a port's rules and prices.
+they write a transaction's file. conformance.py tests them against lies.
 """
 import concurrent.futures
 import json
 import os
+import pathlib
 import re
 import shutil
+import subprocess
 import sys
-import tempfile
-import time
 import unittest.mock
+from datetime import datetime, timedelta, timezone
+from functools import partial
 
 sys.path.insert(0, sys.path[0] + "/../support")
+import packages  # noqa: E402
 import pyclient  # noqa: E402,F401: it finds the client in Python
-from cluster import ENGINES, LONG, ROOT, Cluster  # noqa: E402
-from cluster import expect, main, npm, run  # noqa: E402
+from cluster import BIN, ENGINES, LONG, ROOT, Cluster  # noqa: E402
+from cluster import expect, main, run, until  # noqa: E402
+from packages import succeed  # noqa: E402
 import perch  # noqa: E402
 
 PORTS = ["haneda", "naha", "kansai"]
+MINUTE = timedelta(minutes=1)
+MEMBERS = ".members.2"  # of the chain of the engine `bft`
 
 
-def refused(words, client, path, *operations):
-    """The client must refuse operations with these words."""
+def client_of(c, name):
+    return perch.Client(
+        c.json["genesis"], os.path.join(c.dir, "keys", name + ".key"),
+        evaluator="{key}@{request}".format(**c.json["evaluator"]))
+
+
+def fails(words, call, *arguments, **more):
+    """The call must raise an error with these words. Return the error."""
     try:
-        text = "no error"
-        client.submit(path, *operations)
-    except (OSError, TypeError, ValueError) as error:
-        text = str(error)
-    expect(words in text, "%s, not %s" % (text, words))
+        call(*arguments, **more)
+    except (OSError, TypeError, ValueError, perch.Refused) as error:
+        expect(words in str(error), "%s, not %s" % (error, words))
+        return error
+    return expect(False, "no error, but %s is expected" % words)
 
 
-def python(c):
-    client = perch.Client(os.path.join(c.dir, "cluster.json"),
-                          os.path.join(c.dir, "keys", "alice.key"))
-    path, start = os.path.join(c.dir, "python.tx"), time.time() * 1000 + 600000
-    flight = {"port": "haneda", "pad": "A", "start": int(start),
-              "end": int(start) + 60000}
-    with concurrent.futures.ThreadPoolExecutor(6) as threads:
+def soon(minutes):
+    return datetime.now(timezone.utc).replace(microsecond=0) + minutes * MINUTE
+
+
+def reword_genesis(c):
+    """Write the genesis in unusual ways, and begin the ledger again. A client
+    that reads it differently lacks a node, or counts other voters."""
+    c.script("stop", "all")
+    path = pathlib.Path(c.json["genesis"])
+    text = path.read_bytes()
+    for old, new, count in (
+            (rb'request = "(.*)"', rb"request=\1# unquoted", 1),
+            (rb'request = "(.*)"', rb"request  =  '\1'  # \377 \205", 1),
+            (rb" key = (\w+)", rb" key = \1  \n#  role = learner\n\n    ", 0),
+            (rb"(?m)^nodes$", rb"nodes =# none", 1),
+            (rb"(?s)(.*\n)( +peer = [^\n]*)", rb'\1\2\n        role = "learner"', 1),
+            (rb"\n+\Z", b"", 1)):
+        text, found = re.subn(old, new, text, count=count)
+        expect(found, "the genesis lacks %s" % old)
+    path.write_bytes(text)
+    c.json["network"] = pyclient.h(text).hex()
+    shutil.rmtree(os.path.join(c.dir, "data"))
+    os.mkdir(os.path.join(c.dir, "data"))
+    for node in c.json["nodes"]:
+        c.run_node(node["name"], "init")
+    c.script("restart", "all")
+
+
+def members_agree(c):
+    """The reader in Python must agree with the nodes. Write what they say, for
+    the one in JavaScript."""
+    peers = client_of(c, "alice").ask("peers")["peers"]
+    nodes = sorted([each["name"], each["key"].hex(), each["request"],
+                    each["role"] == 2] for each in peers)
+    read = perch.genesis.read_genesis(pathlib.Path(c.json["genesis"]))
+    expect(nodes == sorted([each.name, each.key.hex(), each.request,
+                            each.key in read.voters] for each in read.nodes)
+           and len(read.voters) == len(nodes) - 1, (nodes, read))
+    pathlib.Path(c.dir, "nodes.json").write_text(json.dumps(nodes))
+
+
+def wrong_arguments(c):
+    client, path = client_of(c, "alice"), pathlib.Path(c.dir, "python.tx")
+    slot = {"port": "haneda", "pad": "A", "start": soon(10), "end": MINUTE}
+    reserve = partial(client.reserve, **slot, file=path)
+    for wrong, words in (
+            ({"start": datetime.now()}, "has no time zone"),
+            ({"start": 5}, "start: 5, not a datetime"),
+            ({"end": -MINUTE}, "the end is not after the start"),
+            ({"port": "x" * 33}, "port: 33 bytes, not 1 to 32"),
+            ({"port": "\ud800"}, "port: '\\ud800' has half a character"),
+            ({"price_max": perch.Price(0.5, "JPY")}, "price_max: the float"),
+            ({"price_max": perch.Price(10 ** 12, "JPY")}, "must be below"),
+            ({"file": ""}, "is empty"), ({"file": c.dir}, "Is a directory")):
+        fails(words, reserve, **wrong)
+    fails("no message op_dive", client.submit, ("dive", {}), file=path)
+    fails("no field prot", client.submit, ("reserve", {"prot": ""}), file=path)
+    fails("(name, fields)", client.submit, "reserve", {}, file=path)
+    keyless = perch.Client(c.json["genesis"])
+    fails("key file", keyless.reserve, **slot)
+    fails("needs an evaluator", keyless.inquire, "naha", soon(1), MINUTE)
+    fails("genesis file", perch.Client, os.path.join(c.dir, "cluster.json"))
+    expect(not path.exists(), "a file with a wrong transaction")
+
+    # Several threads that use the same file send one transaction.
+    with concurrent.futures.ThreadPoolExecutor(4) as threads:
+        made, = set(threads.map(lambda _: reserve(), range(4)))
         found = threads.map(lambda port: client.ask(
             "timetable", port=port)["port"]["name"], 10 * PORTS)
         expect(list(found) == 10 * PORTS, "an answer to another thread")
-    for wrong, words in (
-            ({"start": start}, "start: the float 1"),
-            ({"start": True}, "start: the bool True, not an integer"),
-            ({"port": "x" * 33}, "port: 33 bytes, not 1 to 32"),
-            ({"port": "\ud800"}, "port: '\\ud800' has half a character"),
-            ({"commitment": "a0"}, "commitment: the str 'a0', not bytes"),
-            ({"prot": "naha"}, "no field prot")):
-        refused(words, client, path, ("reserve", {**flight, **wrong}))
-    refused("no message op_dive", client, path, ("dive", {}))
-    refused("(name, fields)", client, path, "reserve", flight)
-    refused("tx: 7", client, path, *64 * [("set_port", {
-        "port": "haneda", "pads": 16 * [{"name": 32 * "x", "group": 32 * "x"}]})])
-    refused("not NoneType", client, None, ("reserve", flight))
-    refused("is empty", client, "", ("reserve", flight))
-    refused("Is a directory: '%s'" % c.dir, client, c.dir, ("reserve", flight))
-    for junk in b"", b"junk", b"\0":
-        with open(path, "wb") as file:
-            file.write(junk)
-        refused(path + " has no valid transaction", client, path)
-    os.remove(path)
-    expect(not [name for name in os.listdir(c.dir) if "python" in name],
-           "a file with a wrong transaction")
-    # Several threads that use the same file send one transaction, and each one
-    # waits until it is final.
-    with concurrent.futures.ThreadPoolExecutor(4) as threads:
-        done = list(threads.map(lambda _: client.submit(
-            path, ("reserve", flight))[0], range(4)))
-    expect({op["code"] for op in done} == {"granted"}, done)
-    expect(len({op["reservation"] for op in done}) == 1, done)
+    expect(client_of(c, "alice").resume(path)[0].reservation == made, made)
+    fails("has another transaction", reserve, pad="B")
+    for junk in b"", b"junk", path.read_bytes()[:-8] + bytes(8):
+        path.write_bytes(junk)
+        fails(str(path), client.resume, path)
+
+
+def bookings(c):
+    """It leaves more reservations at kansai than one page has."""
+    alice, bob, start = client_of(c, "alice"), client_of(c, "bob"), soon(600)
+    flight = alice.fly("ja-77", ("haneda", "A", start),
+                       ("kansai", "A", start + 60 * MINUTE))
+    expect(flight.arrival.end == start + 65 * MINUTE, flight)
+    found = bob.inquire("haneda", start, MINUTE)
+    expect(found.reservations == [flight.departure] and "A" not in found.free
+           and "B" in found.free, found)
+    taken = fails("another reservation holds", bob.reserve, "haneda", "A", start,
+                  MINUTE)
+    expect((taken.conflicts[0].operator, bool(taken.free)) == ("alice", True),
+           taken.details)
+    alice.cancel(flight.arrival)
+    expect("A" in bob.inquire("haneda", start, MINUTE).free, "not cancelled")
+    fails("not_found", bob.inquire, "nowhere", start, MINUTE)
+
+    for first in 0, 35:
+        alice.submit(*(("reserve", {"port": "kansai", "pad": "A", **(
+            perch.values.window_of(start + 7 * i * MINUTE, MINUTE))})
+            for i in range(first, first + 35)))
+    found = bob.inquire("kansai", start, timedelta(days=1))
+    expect(len(found.reservations) == 70, len(found.reservations))
 
 
 def policy(c):
     """The client in JavaScript meets this rule and this price, too."""
-    client, naha = (perch.Client(
-        os.path.join(c.dir, "cluster.json"),
-        os.path.join(c.dir, "keys", name + ".key")) for name in ("alice", "naha"))
-
-    def do(who, op, **fields):
-        return who.submit(os.path.join(c.dir, os.urandom(8).hex()),
-                          (op, {"port": "naha", **fields}))[0]["details"]
-    rule = {"name": "short", "text": "Too long", "text_ja": "長すぎます"}
-    wrong = do(naha, "set_port_rule", when="lenght > 5", **rule)
+    client, naha = client_of(c, "alice"), client_of(c, "naha")
+    rule = {"port": "naha", "name": "short", "text": "Too long",
+            "text_ja": "長すぎます"}
+    wrong = fails("bad_rule", naha.submit,
+                  ("set_port_rule", {**rule, "when": "lenght > 5"})).details
     expect((wrong["fault"], wrong["size"]) == ("unknown_field", 6), wrong)
-    do(naha, "set_port_rule", when="length > 5", **rule)
-    do(naha, "set_price", name="fee", formula="20 * length", currency="JPY")
-    start = int(time.time() * 1000) + 3600000
-    long = do(client, "reserve", pad="A", start=start, end=start + 360000)
+    naha.submit(("set_port_rule", {**rule, "when": "length > 5"}))
+    naha.submit(("set_price", {"port": "naha", "name": "fee",
+                               "formula": "20 * length", "currency": "JPY"}))
+
+    start = soon(60)
+    reserve = partial(client.reserve, "naha", "A", start)
+    long = fails("port_rule", reserve, 6 * MINUTE).details
     expect((long["rule"], long["text_ja"]) == ("short", "長すぎます"), long)
-    slot = {"pad": "A", "start": start, "end": start + 300000}
-    quote = do(client, "reserve", **slot)
-    expect((quote["price"], quote["hourly"]) == (100, 1200) and
-           "state" not in quote, quote)
-    made = do(client, "reserve", **slot, price_max=quote["price"],
-              hourly_max=quote["hourly"], currency=quote["currency"])
-    expect((made["state"], made["price"]) == (2, 100), made)
-    rules = client.ask("policy", port="naha")["policy"]["rules"]
-    expect(rules[0]["expression"] == "length > 5", rules)
-    month = int(time.strftime("%Y%m", time.gmtime(start / 1000)))
-    charges = client.ask("statement", port="naha", month=month)["charges"]
+    quote = fails("price", reserve, 5 * MINUTE).quote
+    expect((quote.amount, quote.hourly) == (100, 1200), quote)
+    fails("price", reserve, 5 * MINUTE, price_max=perch.Price(99, "JPY", 1200))
+    made = reserve(5 * MINUTE, price_max=quote)
+    expect((made.state, made.price) == ("confirmed", 100), made)
+    expect(client.inquire("naha", start, MINUTE).reservations == [made], made)
+    charges = client.ask("statement", port="naha",
+                         month=int(start.strftime("%Y%m")))["charges"]
     expect([each["price"] for each in charges] == [100], charges)
 
 
@@ -117,9 +186,7 @@ def aircraft_ids(c):
     with open(os.path.join(c.dir, "ids.json"), "w") as file:
         json.dump(rows, file)
 
-    bob = perch.Client(os.path.join(c.dir, "cluster.json"),
-                       os.path.join(c.dir, "keys", "bob.key"))
-    path = os.path.join(c.dir, "twin.tx")
+    bob = client_of(c, "bob")
     for *twins, canonical in rows:
         c.wallet("alice", "register-aircraft", twins[-1])
         for twin in twins:
@@ -127,14 +194,12 @@ def aircraft_ids(c):
             owner = c.wallet("bob", "inquire", "--aircraft", twin)
             expect((owner["aircraft"], owner["name"]) == (canonical, "alice"),
                    owner)
-        result, = bob.submit(path, ("register_aircraft", {
-            "aircraft": twins[0], "party": bob.key}))
-        expect(result["code"] == "aircraft_taken", result)
-        os.remove(path)
-    refused("not 1 to 32 letters", bob, path,
-            ("register_aircraft", {"aircraft": "J\u041001"}))
+        fails("aircraft_taken", bob.submit, ("register_aircraft", {
+            "aircraft": twins[0], "party": bytes.fromhex(bob.key)}))
+    fails("not 1 to 32 letters", bob.submit,
+          ("register_aircraft", {"aircraft": "J\u041001"}))
 
-    with unittest.mock.patch("perch.with_ids", lambda rule, fields: fields):
+    with unittest.mock.patch("perch.client.with_ids", lambda _, fields: fields):
         expect(bob.ask("aircraft", aircraft="ja-01xy")["name"] == "alice",
                "the evaluator does not convert")
         try:
@@ -144,34 +209,91 @@ def aircraft_ids(c):
         expect(False, "no id, but %s" % answer)
 
 
-def clusters():
+def books(c, booker, genesis, minutes):
+    start = int(soon(minutes).timestamp()) * 1000
+    out = succeed(*booker, genesis, "reserve",
+                  os.path.join(c.dir, "keys", "bob.key"), "haneda", "A", start,
+                  start + 60000)
+    expect(out.startswith("reserved "), out)
+
+
+def members_change(c, booker):
+    """One of three voters gets enough weight to sign alone. Then it is lost,
+    and the authority resets the network to another one."""
+    heavy, stays, *others = (node["name"] for node in c.json["nodes"])
+    genesis = shutil.copy(c.json["genesis"], c.base)
+    c.wallet("authority", "set-weight", heavy, "4")
+    c.script("kill", *others)
+    books(c, booker, genesis, 2000)
+    expect(os.path.exists(genesis + MEMBERS), "the change is not stored")
+
+    c.wait_agreement(names=[heavy, stays])
+    c.script("kill", heavy)
+    until(lambda: run(
+        os.path.join(BIN, "perch-wallet"), "reset-nodes", "--name", stays, "--yes",
+        "--timeout", "60s", "--config", c.wallet_conf("authority"))[0] == 0,
+        30, "the reset")
+    shutil.copy(c.json["genesis"] + MEMBERS, genesis + MEMBERS)
+    books(c, booker, genesis, 2100)
+
+
+def example_of(installed, language, name):
+    """Write the example of a package's README into the project."""
+    text = pathlib.Path(ROOT, "schemas", language, "README.md").read_text()
+    path = pathlib.Path(installed.folder, name)
+    path.write_text(text.split("```" + language)[1].split("```")[0])
+    return path
+
+
+def example_runs(c, installed, example):
+    """The example books, cancels, and then prints blocks for ever."""
+    shutil.copy(c.json["genesis"], installed.folder)
+    shutil.copy(os.path.join(c.dir, "keys", "alice.key"), installed.folder)
+    with subprocess.Popen([installed.program, example], cwd=installed.folder,
+                          env={**os.environ, "PYTHONUNBUFFERED": "1"},
+                          stdout=subprocess.PIPE, text=True) as process:
+        line = process.stdout.readline()
+        process.kill()
+    expect(re.fullmatch("1 [0-9a-f]{64}\n", line), "the example prints " + line)
+
+
+def clusters(booker):
     for engine in ENGINES if LONG else ["bft"]:
-        yield Cluster(engine=engine, **ENGINES[engine])
-
-
-def each_engine():
-    for each in clusters():
-        with each as c:
-            python(c)
+        with Cluster(engine=engine, **ENGINES[engine]) as c:
+            reword_genesis(c)
+            members_agree(c)
+            bookings(c)
             policy(c)
             aircraft_ids(c)
+            yield c
+            if engine == "bft":
+                members_change(c, booker)
+
+
+def python():
+    succeed(sys.executable, "-m", "mypy", "--cache-dir", os.devnull, "perch",
+            cwd=os.path.join(ROOT, "schemas", "python"))
+    with packages.python() as installed:
+        succeed(installed.program, "-c", "import importlib.resources as r; "
+                "assert (r.files('perch') / 'py.typed').is_file()")
+        for c in clusters(installed.command("tests/support/booker.py")):
+            wrong_arguments(c)
+            example_runs(c, installed,
+                         example_of(installed, "python", "example.py"))
 
 
 def javascript():
-    """client.mjs expects the port's rules and the aircraft of these steps."""
-    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
-        schemas = shutil.copytree(os.path.join(ROOT, "schemas"),
-                                  os.path.join(where, "schemas"))
-        npm(os.path.join(schemas, "javascript"), [])
-        for each in clusters():
-            with each as c:
-                policy(c)
-                aircraft_ids(c)
-                code, out, err = run(
-                    "node", os.path.join(ROOT, "tests/support/client.mjs"),
-                    os.path.join(schemas, "javascript", "perch.mjs"), c.dir)
-                expect(code == 0, out + err)
+    """client.mjs expects what the steps in Python leave in the ledger."""
+    with packages.javascript("--install-links", "typescript@5") as installed:
+        script = installed.command("tests/support/client.mjs")
+        example = example_of(installed, "javascript", "example.mts")
+        succeed("node", "node_modules/typescript/bin/tsc", "--strict", "--module",
+                "node16", "--target", "es2022", "--skipDefaultLibCheck", example,
+                cwd=installed.folder)
+        for c in clusters(installed.command("tests/support/booker.mjs")):
+            succeed(*script, c.dir)
+            example_runs(c, installed, example.with_suffix(".mjs"))
 
 
 if __name__ == "__main__":
-    main(each_engine, apart=[javascript])
+    main(python, apart=[javascript])

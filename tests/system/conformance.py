@@ -1,13 +1,16 @@
 #!/usr/bin/env python3
 """tests/system/conformance.py -- runs a client of any language against the
-faults of a network, for run/conformance.sh.
+faults and lies of a network, for run/conformance.sh.
 
-Without `--client COMMAND`, it tests the observers of schemas/observers: with
-the engine `raft`, or with PERCH_LONG=1, with each engine.
+Without `--client COMMAND`, it tests the packages in Python and JavaScript: with
+the engine `bft`, or with PERCH_LONG=1, with each engine.
+
+The network has five voters, of which one may lie. At each address of the genesis
+stands a gate with the node's key, and the node itself listens elsewhere. To show
+signatures that a liar could have collected, the test uses the others' keys, too.
 """
 import concurrent.futures
 import contextlib
-import json
 import os
 import shutil
 import subprocess
@@ -18,101 +21,35 @@ import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import cluster  # noqa: E402
+import lies  # noqa: E402
+import packages  # noqa: E402
+import pyclient  # noqa: E402
 import zmq  # noqa: E402
-from cluster import BIN, ENGINES, LONG, ROOT  # noqa: E402
-from cluster import Failed, expect, until  # noqa: E402
-from lines import Lines  # noqa: E402
-from member import Member  # noqa: E402
-from pyclient import NAMES, pack, unpack  # noqa: E402
+from cluster import ENGINES, LONG, Failed, expect, until  # noqa: E402
+from gate import Conduct, Gate  # noqa: E402
+from lying_evaluator import LyingEvaluator  # noqa: E402
+from pyclient import h, identity_of, pack, unpack  # noqa: E402
 
-LIMIT_S = 30  # for the client, to print the blocks that it lacks
-SCHEMAS = os.path.join(ROOT, "schemas")
-
-
-class Gate(Member):
-    """Stands between clients and a node, and has the node's key. It can lose
-    the news of blocks, and change or refuse blocks."""
-
-    def __init__(self, c, name, host="127.0.0.1"):
-        super().__init__(c, name)
-        port = c.free_ports(2)
-        self.row = {**self.nodes[name], "request": "tcp://%s:%d" % (host, port),
-                    "publish": "tcp://%s:%d" % (host, port + 1)}
-        self.loses = self.changes = self.refuses = False
-        self.lost = self.changed = self.refused = 0
-        self.stopping = threading.Event()
-        self.thread = threading.Thread(target=self.forward)
-
-    def __enter__(self):
-        self.thread.start()
-        return self
-
-    def __exit__(self, *_):
-        self.stopping.set()
-        self.thread.join()
-
-    def forward(self):
-        node, routes = self.nodes[self.name], {}
-        key = bytes.fromhex(node["key"])
-        clients = self.bind(zmq.ROUTER, self.row["request"])
-        readers = self.bind(zmq.PUB, self.row["publish"])
-        server = self.identity.connect(
-            self.context, zmq.DEALER, node["request"], key)
-        topics = self.identity.connect(
-            self.context, zmq.SUB, node["publish"], key)
-        topics.subscribe("")
-        while not self.stopping.is_set():
-            ready = zmq.select([clients, server, topics], [], [], 0.1)[0]
-            if clients in ready:
-                route, request, envelope = clients.recv_multipart()
-                routes[request] = route
-                server.send_multipart([request, envelope])
-            if server in ready:
-                request, envelope = server.recv_multipart()
-                clients.send_multipart(
-                    [routes[request], request, self.answer(envelope)])
-            if topics in ready:
-                frames = topics.recv_multipart()
-                if self.loses and frames[0] != b"status":
-                    self.lost += frames[0] == b"block"
-                else:
-                    readers.send_multipart(frames)
-        self.context.destroy(0)
-
-    def answer(self, envelope):
-        """Refuse to send blocks, or change the time of each one."""
-        fields = unpack("envelope", envelope)
-        if NAMES[fields["type"]] != "blocks":
-            return envelope
-        if self.refuses:
-            self.refused += 1
-            return self.identity.envelope("refused", pack(
-                "refused", code="not_found", text="deleted"))
-        if not self.changes:
-            return envelope
-        answer = unpack("blocks", fields["body"])
-        for i, data in enumerate(answer["blocks"]):
-            block = unpack("block", data)
-            header = unpack("header", block["header"])
-            header["time"] += 1
-            block["header"] = pack("header", **header)
-            answer["blocks"][i] = pack("block", **block)
-            self.changed += 1
-        return self.identity.envelope("blocks", pack("blocks", **answer))
+LIMIT_S = 30  # for the client, to print what it lacks
+HAS_IPV6 = cluster.has_ipv6()
+SLOT_TAKEN = 1
 
 
 class Client:
-    """The client that is tested. `changes` replace parts of cluster.json."""
+    """A run of the client that is tested, with a copy of the genesis alone.
+    `words` are the arguments after it, and `more` is added to the genesis."""
 
-    def __init__(self, world, **changes):
+    def __init__(self, world, *words, more=""):
         self.world, self.lines = world, []
-        path = os.path.join(world.c.base, "client.json")
-        with open(path, "w", encoding="utf-8") as file:
-            json.dump({**world.c.json, **changes}, file)
-        with open(path + ".log", "w", encoding="utf-8") as self.log:
+        folder = tempfile.mkdtemp(dir=world.c.base)
+        genesis = shutil.copy(world.c.json["genesis"], folder)
+        with open(genesis, "a", encoding="utf-8") as file:
+            file.write(more)
+        with open(folder + "/log", "w", encoding="utf-8") as self.log:
             self.process = subprocess.Popen(
-                [*world.command, path], stdout=subprocess.PIPE,
-                stderr=self.log, text=True)
+                [*(world.booker if words else world.observer), genesis,
+                 *map(str, words)],
+                stdout=subprocess.PIPE, stderr=self.log, text=True)
         self.reader = threading.Thread(target=self.read, daemon=True)
 
     def read(self):
@@ -128,54 +65,109 @@ class Client:
         self.process.kill()
         self.process.wait()
         self.reader.join()
-        self.world.account = "printed %d blocks" % len(self.lines)
-        if code is not None:
+        self.world.account = "printed %d lines" % len(self.lines)
+        if code:
             with open(self.log.name, encoding="utf-8") as file:
                 self.world.account += ", and ended with exit code %d:\n%s" % (
                     code, "".join("      | " + row for row in file))
 
-    def check(self):
-        """Each line must have the next block: no gap, none twice, none false."""
-        blocks = self.world.blocks()
-        for i, line in enumerate(list(self.lines)):
-            right = blocks[i] if i < len(blocks) else "%d %s" % (
-                i + 1, line.split(" ")[-1])
-            expect(line == right, "printed '%.90s', not '%s'" % (line, right))
+    def wait(self, count):
+        """Wait for so many lines, or for the client's end."""
+        end = time.monotonic() + LIMIT_S
+        while len(self.lines) < count and self.reader.is_alive():
+            expect(time.monotonic() < end, "printed only %d of %d lines in %d s"
+                   % (len(self.lines), count, LIMIT_S))
+            time.sleep(cluster.POLL_S)
+        return list(self.lines)
 
     def reach(self, height):
-        """The client must print all blocks up to this height."""
-        end = time.monotonic() + LIMIT_S
-        while len(self.lines) < height:
-            self.check()
-            expect(self.process.poll() is None,
-                   "ended after block %d of %d" % (len(self.lines), height))
-            expect(time.monotonic() < end, "printed nothing for %d s after "
-                   "block %d of %d" % (LIMIT_S, len(self.lines), height))
-            time.sleep(cluster.POLL_S)
-        self.check()
-
-    def end_or_print(self):
-        """The client must end, or print true blocks."""
-        end = time.monotonic() + LIMIT_S
-        while self.process.poll() is None and not self.lines:
-            expect(time.monotonic() < end,
-                   "did not end, and printed nothing for %d s" % LIMIT_S)
-            time.sleep(cluster.POLL_S)
-        self.check()
+        """The client must print all blocks up to this height: no gap, none
+        twice, none false."""
+        for count in 1, height:
+            lines = self.wait(count)
+            for i, (line, block) in enumerate(zip(lines, self.world.blocks()), 1):
+                right = "%d %s" % (i, h(unpack("block", block)["header"]).hex())
+                expect(line == right, "printed '%.90s', not '%s'" % (line, right))
+        expect(len(lines) >= height,
+               "ended after block %d of %d" % (len(lines), height))
 
 
 class World:
-    """A cluster with all its blocks, and the command of the client."""
+    """A cluster behind gates, and the commands of the client."""
 
-    def __init__(self, c, watched, command):
-        self.c, self.watched, self.command = c, watched, command
-        self.nodes, self.minutes = c.json["nodes"], 0
-        self.first = self.nodes[0]["name"]
+    def __init__(self, c, observer, booker):
+        self.c, self.observer, self.booker = c, observer, booker
         self.account = "did not start"  # of the client's last run
+        self.names = [node["name"] for node in c.json["nodes"]]
+        self.keys = [identity_of(c, name) for name in self.names]
+        self.chain = pyclient.messages.ENGINES.index(c.json["engine"])
+        self.context, self.gates, self.known = zmq.Context(), [], []
+        self.honest = Conduct()
+        self.start = pyclient.now_ms() // 1000 * 1000 + 3600000
+
+    def __enter__(self):
+        c = self.c
+        c.script("kill", *self.names)
+        fronts = [dict(node) for node in c.json["nodes"]]
+        for node in c.json["nodes"]:
+            for port, kind in enumerate(("request", "publish"), c.free_ports(2)):
+                node[kind] = "tcp://127.0.0.1:%d" % port
+                c.set_conf(node["name"], '%s = "%s"' % (kind, node[kind]))
+        try:
+            for front in fronts:
+                self.gates.append(Gate(c, front["name"], front).start())
+            c.script("restart", *self.names)
+            self.link = self.connect(c.json["nodes"][1])
+            self.add(2)
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_):
+        for gate in self.gates:
+            gate.stop()
+        self.context.destroy(0)
+
+    def connect(self, server):
+        return pyclient.Link(self.context, identity_of(self.c, "bob"),
+                             server["request"], bytes.fromhex(server["key"]))
+
+    def ask(self, name, **fields):
+        """Ask an honest node, until it can answer."""
+        def answer():
+            try:
+                return self.link.ask(name, chain=self.chain, **fields)[1]
+            except pyclient.Refused as refused:
+                expect(refused.code in ("behind", "busy", "signers", "timeout"),
+                       "was not tested: %s" % refused)
+                return None
+        return until(answer, 30, name)
 
     def blocks(self):
-        return ["%(height)d %(hash)s" % row
-                for _, row in list(self.watched.rows)]
+        while more := self.ask("blocks_query", from_=len(self.known) + 1,
+                               blocks_max=256)["blocks"]:
+            self.known += more
+        return self.known
+
+    def true_proof(self, height):
+        return self.ask("certified_query", height=height)
+
+    def do(self, wallet, rule, **fields):
+        """Return the height and the result of an operation."""
+        tx = identity_of(self.c, wallet).tx([(rule, fields)])[2]
+        status = self.ask("submit", tx=tx, wait=2)
+        return status["height"], unpack("receipt", status["receipt"])["ops"][0]
+
+    def free_slot(self, port="haneda"):
+        self.start += 600000
+        return {"port": port, "pad": "A", "start": self.start,
+                "end": self.start + 60000}
+
+    def add(self, count):
+        """Make blocks. Return the height of the last one."""
+        return [self.do("alice", "op_reserve", **self.free_slot())[0]
+                for _ in range(count)][-1]
 
     @contextlib.contextmanager
     def fault(self, *command, fix):
@@ -186,53 +178,78 @@ class World:
         finally:
             self.c.script(*fix)
 
-    def without_first(self):
-        return self.fault("kill", self.first, fix=["restart", self.first])
+    @contextlib.contextmanager
+    def conduct(self, first, others, count=1):
+        """Give the first `count` gates one conduct, and the rest another."""
+        for i, gate in enumerate(self.gates):
+            gate.conduct = first if i < count else others
+        try:
+            yield
+        finally:
+            for gate in self.gates:
+                gate.conduct = self.honest
 
-    def add(self, count):
-        """Make blocks. Return the height of the last one."""
-        for _ in range(count):
-            self.minutes += 10
-            height = self.c.wallet(
-                "alice", "reserve", "--port", "haneda", "--pad", "A", "--from",
-                "+%dm" % self.minutes, "--for", "5m")["height"]
-        until(lambda: len(self.blocks()) >= height, 20, "block %d" % height)
-        return height
+    def lying(self, lie, count=1):
+        return self.conduct(lie, lies.Waits(lie), count)
+
+    def only(self, gate):
+        """All other gates say that their nodes are behind."""
+        stack = contextlib.ExitStack()
+        stack.enter_context(self.lying(Conduct(), count=0))
+        gate.conduct = self.honest
+        return stack
+
+    def withstands(self, lie, count=1):
+        """The client must print the true blocks."""
+        with self.lying(lie, count), Client(self) as client:
+            client.reach(len(self.blocks()))
+
+    def forged(self, signers, rounds=None):
+        """Return a false block 1, with these signatures."""
+        return lies.certified(lies.invented(self.keys[0], self.blocks()[0]),
+                              signers, rounds)
 
 
 # ---- cases: the first line says what happens, the second what is expected, and
 # the third where schemas/protocol.md explains it ----
 
 def first_node_down(world):
-    """The first node in cluster.json does not run.
+    """The first node of the genesis does not answer.
     It takes another node after some seconds.
     section 5, 3: send a request again if no answer comes."""
-    with world.without_first(), Client(world) as client:
-        client.reach(world.add(2))
+    world.gates[0].stop()
+    try:
+        with Client(world) as client:
+            client.reach(world.add(2))
+    finally:
+        world.gates[0].start()
 
 
 def wrong_key(world):
-    """The first node has another key than cluster.json says.
-    It does not trust this node, and takes another one.
+    """A server with another key has the address of the first node.
+    It sends this server no request, and takes another node.
     section 3: the key of a node authenticates the connection to it."""
-    first = {**world.nodes[0], "key": world.c.public_key("bob")}
-    with Client(world, nodes=[first, *world.nodes[1:]]) as client:
-        client.reach(world.add(1))
+    true = world.gates[0]
+    true.stop()
+    false = Gate(world.c, true.name, true.front, key_of="bob").start()
+    try:
+        with Client(world) as client:
+            client.reach(world.add(1))
+        expect(not false.upstream, "sent a request to the false server")
+    finally:
+        false.stop()
+        true.start()
 
 
 def last_block_message_lost(world):
     """All news of the last block before a quiet time is lost.
     It asks for the block, because `status` has a greater final_height.
     section 7: to follow the ledger without a gap."""
-    with Gate(world.c, world.first) as gate, Client(
-            world, nodes=[gate.row, *world.nodes[1:]]) as client:
+    loses = lies.Loses()
+    with Client(world) as client:
         client.reach(world.add(1))
-        client.reach(world.add(1))
-        gate.loses = True
-        height = world.add(1)
-        until(lambda: gate.lost, 20, "a lost message")
-        gate.loses = False
-        client.reach(height)
+        with world.conduct(loses, loses):
+            client.reach(world.add(1))
 
 
 def node_behind(world):
@@ -241,100 +258,486 @@ def node_behind(world):
     section 7: to follow the ledger without a gap."""
     with Client(world) as client:
         client.reach(world.add(1))
-        with world.fault("cut", world.first, "all", fix=["heal"]):
+        with world.fault("cut", world.names[0], "all", fix=["heal"]):
             client.reach(world.add(2))
 
 
 def node_restarts(world):
-    """The only node in cluster.json is killed, misses blocks, and starts again.
+    """The only node that sends blocks is killed, misses some, and starts again.
     It connects again, and prints the blocks that it missed.
     section 7: another boot id means that messages were lost."""
-    with Client(world, nodes=world.nodes[:1]) as client:
+    gate = world.gates[0]
+    with Client(world) as client:
         client.reach(world.add(1))
-        with world.without_first():
-            world.add(2)
-        client.reach(world.add(1))
-
-
-def changed_blocks(world):
-    """The first node sends blocks whose headers were changed.
-    It prints none of them. It may end, or take another node.
-    section 8: the signature of a block."""
-    with Gate(world.c, world.first) as gate:
-        gate.changes = gate.loses = True
-        with Client(world, nodes=[gate.row, *world.nodes[1:]]) as client:
-            client.end_or_print()
-        expect(gate.changed, "it did not ask the first node for blocks")
+        with world.only(gate):
+            gate.stop()
+            with world.fault("kill", gate.name, fix=["restart", gate.name]):
+                try:
+                    world.add(2)
+                finally:
+                    gate.start()
+            client.reach(world.add(1))
 
 
 def deleted_blocks(world):
     """The first node has deleted the old blocks, and refuses to send them.
     It takes another node.
     section 9: what to do after `not_found`."""
-    with Gate(world.c, world.first) as gate:
-        gate.refuses = True
-        with Client(world, nodes=[gate.row, *world.nodes[1:]]) as client:
-            client.reach(world.add(1))
-        expect(gate.refused, "it did not ask the first node for blocks")
+    world.withstands(lies.HasDeleted())
 
 
 def another_network(world):
-    """cluster.json has the id of another network.
+    """The genesis has one more line, so it defines another network.
     It prints no block, and ends.
     section 5, 1: the exchange of `hello`."""
-    with Client(world, network="00" * 32) as client:
-        client.end_or_print()
-        expect(not client.lines, "printed a block of another network")
+    with Client(world, more="# another network\n") as client:
+        expect(not client.wait(1), "printed a block of another network")
 
 
-def only_ipv6(world):
-    """The only node in cluster.json has an IPv6 address.
-    It connects, and prints the blocks.
-    section 3: set `IPV6` to 1."""
-    with Gate(world.c, world.first, "[::1]") as gate, Client(
-            world, nodes=[gate.row]) as client:
+def held_back(world):
+    """A node says that it is up to date, and that there are no blocks.
+    It asks another node, too.
+    section 5: following the blocks with one socket."""
+    world.withstands(lies.HoldsBack())
+
+
+def garbled_blocks(world):
+    """A node sends bytes that are no block.
+    It takes another node.
+    section 2: encoding."""
+    world.withstands(lies.Garbles())
+
+
+def signed_alone(world):
+    """A node invents a block, and certifies it with its own signature alone.
+    It prints only true blocks, from another node.
+    section 8: certificates."""
+    world.withstands(lies.Forges(world.forged(world.keys[:1])))
+
+
+def too_few_signers(world):
+    """Three of five voters have signed a false block. One may lie, so four must.
+    It prints only true blocks, from another node.
+    section 8: certificates, M."""
+    world.withstands(lies.Forges(world.forged(world.keys[:3])))
+
+
+def repeated_signer(world):
+    """A false block has one voter's signature four times.
+    It prints only true blocks, from another node.
+    section 8: certificates, step 2."""
+    world.withstands(lies.Forges(world.forged(4 * world.keys[:1])))
+
+
+def foreign_signers(world):
+    """A false block has the signatures of one voter, and of four other keys.
+    It prints only true blocks, from another node.
+    section 8: certificates, step 4."""
+    others = [identity_of(world.c, name)
+              for name in ("alice", "bob", "authority", "evaluator")]
+    world.withstands(lies.Forges(world.forged(world.keys[:1] + others)))
+
+
+def different_rounds(world):
+    """Four voters have signed a false block, but in two different rounds.
+    It prints only true blocks, from another node.
+    section 8: certificates, step 3."""
+    world.withstands(lies.Forges(world.forged(world.keys[:4], [1, 1, 2, 2])))
+
+
+def signed_elsewhere(world):
+    """All voters have signed a false block, but for another network.
+    It prints only true blocks, from another node.
+    section 4: a signature is valid for one network only."""
+    world.withstands(lies.Forges(world.forged([
+        pyclient.Identity(bytes(32), world.c.seed(name)) for name in world.names])))
+
+
+def block_left_out(world):
+    """A node sends the true block 2 in place of block 1.
+    It prints all blocks in order, from another node.
+    section 8: each block has the next height."""
+    world.withstands(lies.Shifts(world.blocks()[1]))
+
+
+def old_block(world):
+    """A node sends the true block 1 again, in place of block 2.
+    It prints each block once, from another node.
+    section 8: each block has the next height."""
+    world.withstands(lies.Shifts(world.blocks()[0]))
+
+
+def certificate_of_another_block(world):
+    """A node sends a false block with the certificate of the true one.
+    It prints only true blocks, from another node.
+    section 8: certificates, step 1."""
+    true, false = world.true_proof(1), world.forged([])["block"]
+    world.withstands(lies.Forges({**true, "block": false}, signed=true["block"]))
+
+
+def false_parent(world):
+    """A node sends a false block, and after it a true one with its certificate.
+    It prints only true blocks, from another node.
+    section 8: a certificate proves the blocks below only through `parent`."""
+    true = world.true_proof(2)
+    world.withstands(lies.Forges(
+        true, blocks=[world.forged([])["block"], true["block"]]))
+
+
+def false_change(world, rule, **fields):
+    """Return the content of a block with one granted operation."""
+    tx = identity_of(world.c, "authority").tx([(rule, fields)])[2]
+    return {"txs": [tx], "receipts": [lies.receipt(tx)]}
+
+
+def false_removal(world):
+    """After this change, three signatures would be enough."""
+    return false_change(world, "op_set_node", node=world.keys[4].key,
+                        name=world.names[4], role=0)
+
+
+def signed_by_first(world, content):
+    return lies.certified(
+        lies.invented(world.keys[0], world.blocks()[0], **content), world.keys[:1])
+
+
+def withstands_change(world, change, signer_count):
+    """Two nodes send a change, and a false block that it would make valid."""
+    world.withstands(lies.Forges(world.forged(world.keys[:signer_count]),
+                                 change=change), count=2)
+
+
+def invented_change(world):
+    """Two nodes send a change of the members that only one voter has signed.
+    It keeps the true members, and prints only true blocks.
+    section 8: the signers may change, step 2."""
+    withstands_change(world, signed_by_first(world, false_removal(world)), 3)
+
+
+def change_with_wrong_roots(world):
+    """Two nodes put a change of the members under a true, certified header.
+    It keeps the true members, and prints only true blocks.
+    section 8: the signers may change, step 2."""
+    true = world.true_proof(1)
+    withstands_change(world, {**true, "block": lies.with_content(
+        true["block"], **false_removal(world))}, 3)
+
+
+def invented_reset(world):
+    """Two nodes say that the authority has reset the network to one of them.
+    It keeps the true members, and prints only true blocks.
+    section 8: one change has no such proof."""
+    withstands_change(world, signed_by_first(world, false_change(
+        world, "op_reset_nodes", node=world.keys[0].key)), 1)
+
+
+def set_node(world, name, role, **endpoints):
+    height, result = world.do(
+        "authority", "op_set_node", node=identity_of(world.c, name).key,
+        name=name, role=role, **endpoints)
+    expect(result["code"] == 0, "was not tested: set_node gives %s" % result)
+    return height
+
+
+def real_change(world):
+    """The authority removes a voter. From then on, three signatures are enough.
+    It follows the change while it runs, and also when it starts from block 1.
+    section 8: the signers may change."""
+    world.honest = lies.Sparing([each.key for each in world.keys[:4]], 3)
+    with Client(world) as client:
         client.reach(world.add(1))
+        world.removal = set_node(world, world.names[4], 0)
+        with world.conduct(world.honest, world.honest):
+            client.reach(world.add(2))
+    with Client(world) as client:
         client.reach(world.add(1))
 
 
-HAS_IPV6 = cluster.has_ipv6()
-CASES = (first_node_down, wrong_key, last_block_message_lost, node_behind,
-         node_restarts, changed_blocks, deleted_blocks, another_network,
-         *([only_ipv6] if HAS_IPV6 else []))
+def new_address(world):
+    """The only node that sends blocks has got a new address (IPv6, if possible).
+    It learns the address from the change, and connects.
+    section 3: set `IPV6` to 1; section 8: the signers may change, step 3."""
+    old = world.gates[2]
+    front = {kind: old.front[kind].replace(
+        "127.0.0.1", "[::1]" if HAS_IPV6 else "127.0.0.2")
+        for kind in ("request", "publish")}
+    world.gates.append(Gate(world.c, old.name, front).start())
+    peers = world.link.ask("peers_query")[1]["peers"]
+    set_node(world, old.name, 2, **front, peer=next(
+        each["peer"] for each in peers if each["name"] == old.name))
+    with world.only(world.gates[-1]), Client(world) as client:
+        client.reach(world.add(1))
 
 
-def conforms(command, engine):
-    """Run all cases with a client. Return a summary, and True if it passes
-    them."""
-    bad = 0
-    with cluster.Cluster(engine=engine, chaos=True,
-                         **ENGINES[engine]) as c, Lines(
-            os.path.join(BIN, "perch-observer"), "--config",
-            c.conf("observer"), "--follow", "block", "--from", "1") as watched:
-        world = World(c, watched, command)
-        for number, case in enumerate(CASES, 1):
-            done, expected, section = (
-                line.strip() for line in case.__doc__.split("\n"))
-            begin, result = time.monotonic(), "passed"
-            try:
-                case(world)
-            except Failed as failure:
-                result, bad = "FAILED: the client %s" % failure, bad + 1
-            print("%d. %s\n   Expected: %s\n   Explained in schemas/protocol.md, "
-                  "%s\n   The client %s\n   %s (engine %s, %.1f s)\n" % (
-                      number, done, expected, section, world.account.rstrip(),
-                      result, engine, time.monotonic() - begin), flush=True)
+def former_voter(world):
+    """A false block has the signatures of two voters, and of the removed one.
+    It prints only true blocks, from another node.
+    section 8: the key of a former voter proves nothing."""
+    world.withstands(lies.Forges(world.forged(world.keys[:2] + world.keys[4:])))
+
+
+def reaches_beside(world, lie):
+    with world.conduct(lie, world.honest), Client(world) as client:
+        client.reach(world.add(1))
+
+
+def withheld_change(world):
+    """A node says that the members have never changed.
+    It asks another node, too, and follows the changes.
+    section 8: a lying node can leave a change out."""
+    reaches_beside(world, lies.Withholds(world.honest))
+
+
+def skipped_change(world):
+    """A node leaves the first change of the members out, and sends the second.
+    It asks another node, too, and takes the earlier change.
+    section 8: a lying node can leave a change out."""
+    second = world.ask("change_query", after=world.removal)["block"]
+    reaches_beside(world, lies.Withholds(
+        world.honest, lies.certified(second, world.keys[:4])))
+
+
+def replayed_change(world):
+    """A node sends the first change of the members again, as the next one.
+    It applies each change once, and goes on.
+    section 8: the signers may change, step 4."""
+    first = world.ask("change_query", after=0)["block"]
+    reaches_beside(world, lies.Replays(
+        world.honest, lies.certified(first, world.keys[:4])))
+
+
+# ---- cases of a client that books ----
+
+def books(world, lie, is_taken):
+    """The client must print what the ledger has."""
+    slot = world.free_slot()
+    if is_taken:
+        world.do("bob", "op_reserve", **slot)
+    with world.lying(lie), Client(
+            world, "reserve", os.path.join(world.c.dir, "keys", "alice.key"),
+            *slot.values()) as client:
+        printed = client.wait(1)
+
+    right = "refused slot_taken"
+    if not is_taken:
+        _, result = world.do("bob", "op_reserve", **slot)
+        expect(result["code"] == SLOT_TAKEN,
+               "printed %s, and has not reserved the slot" % printed)
+        right = "reserved " + unpack("detail_slot_taken", result["details"])[
+            "conflicts"][0]["reservation"].hex()
+    expect(printed == [right], "printed %s, not '%s'" % (printed, right))
+
+
+def says_final(world, code):
+    first = world.blocks()[0]
+    return lies.SaysFinal(code, lambda tx, receipt: lies.certified(
+        lies.invented(world.keys[0], first, [tx], [receipt]), world.keys[:1]))
+
+
+def false_final(world):
+    """A node says "final" and "granted" for a taken slot, with a block of its own.
+    It sends the transaction to another node, and prints the refusal.
+    section 8: certificates."""
+    books(world, says_final(world, 0), is_taken=True)
+
+
+def false_slot_taken(world):
+    """A node says "final" and "slot_taken" for a free slot, with a block of its own.
+    It sends the transaction to another node, and prints the reservation.
+    section 8: certificates."""
+    books(world, says_final(world, SLOT_TAKEN), is_taken=False)
+
+
+def false_receipt(world):
+    """A node changes a refusal into "granted", under the true, certified header.
+    It prints the refusal, from another node.
+    section 8: Merkle roots."""
+    books(world, lies.ChangesReceipt(), is_taken=True)
+
+
+def another_receipt(world):
+    """A node says "granted", and shows a true block with another transaction.
+    It sends the transaction to another node, and prints the refusal.
+    section 6, 5: `tx` of the receipt must be your transaction's hash."""
+    true = world.true_proof(world.add(1))
+    books(world, lies.SaysFinal(0, lambda *_: true), is_taken=True)
+
+
+def lost_answer(world):
+    """A node passes a transaction on, and does not answer.
+    It sends the same bytes to another node, and prints the one reservation.
+    section 6: one effect only."""
+    books(world, lies.FallsSilent(), is_taken=False)
+
+
+def false_refusal(world):
+    """A node passes a transaction on, and says that it has refused it.
+    It asks other nodes, and prints the reservation.
+    section 6: unknown outcome."""
+    books(world, lies.Denies("role"), is_taken=False)
+
+
+def false_absence(world):
+    """A node passes a transaction on, and says that no block will ever have it.
+    It asks other nodes, and prints the reservation.
+    section 6: unknown outcome."""
+    books(world, lies.Denies(), is_taken=False)
+
+
+# ---- cases of a client that inquires ----
+
+def inquires(world, lie, may_end=True):
+    """The client must print the one reservation of a window."""
+    slot = world.free_slot("kansai")
+    _, result = world.do("bob", "op_reserve", **slot)
+    with LyingEvaluator(world.c, lie) as evaluator, Client(
+            world, "inquire", evaluator.option[1], "kansai", slot["start"],
+            slot["end"]) as client:
+        printed = client.wait(1)
+    right = "reservations " + result["reservation"].hex()
+    expect(printed == [right] or may_end and not printed and evaluator.heard,
+           "printed %s, not '%s'" % (printed, right))
+
+
+def hide(_, fields):
+    if "reservations" in fields:
+        fields.update(reservations=[], more=0)
+
+
+def proof_in(name, fields):
+    return {"proof": fields, "first_proof": fields.get("proof")}.get(name)
+
+
+def true_answers(world, port):
+    """Return the evaluator's present answers about a port, by name."""
+    link = world.connect(world.c.json["evaluator"])
+    height = len(world.blocks())
+    until(lambda: link.ask("ports_query")[1]["as_of"]["height"] >= height, 20,
+          "the evaluator has all blocks")
+    answers = dict([link.ask("proof_query", port=port),
+                    link.ask("timetable_query", port=port)])
+    link.close()
+    return {**answers, "first_proof": {
+        "proof": answers["proof"], "covered": 0, "cuts": []}}
+
+
+def honest_evaluator(world):
+    """The evaluator tells the truth.
+    It prints the reservation.
+    section 8: the proof of a port."""
+    inquires(world, lambda *_: None, may_end=False)
+
+
+def hidden_reservation(world):
+    """The evaluator leaves a port's reservations out.
+    It ends without an answer.
+    section 8: the proof of a port, step 7."""
+    inquires(world, hide)
+
+
+def false_proof(world, has_header=False):
+    """The evaluator leaves a port's reservations out, and adjusts their hash.
+    It ends without an answer.
+    section 8: the proof of a port, step 4."""
+    def lie(name, fields):
+        hide(name, fields)
+        if proof := proof_in(name, fields):
+            proof["live"] = bytes(32)
+            if has_header:
+                proof["header"] = pack("header", **{
+                    **unpack("header", proof["header"]),
+                    "proposer": world.keys[0].key,
+                    "state_root": pyclient.state_root(proof)})
+                proof["signature"] = lies.signature(
+                    world.keys[0], "block", proof["header"])
+    inquires(world, lie)
+
+
+def false_state(world):
+    """The evaluator invents a state without reservations, and one node signs it.
+    It ends without an answer.
+    section 8: the proof of a port, step 1."""
+    false_proof(world, has_header=True)
+
+
+def another_port(world):
+    """The evaluator sends the true proof and timetable of another port.
+    It ends without an answer.
+    section 8: the proof of a port."""
+    answers = {}
+
+    def lie(name, fields):
+        if name in ("proof", "first_proof"):
+            answers.update(true_answers(world, "naha"))
+        fields.update(answers.get(name, {}))
+    inquires(world, lie)
+
+
+def old_proof(world):
+    """At first, the evaluator sends a true proof from before the reservation.
+    It asks the nodes for the final height, and waits for it or ends.
+    section 8: the proof of a port, step 8."""
+    old, proofs = true_answers(world, "kansai"), []
+
+    def lie(name, fields):
+        if proof_in(name, fields):
+            proofs.append(name)
+        if len(proofs) <= 2:
+            fields.update(old.get(name, {}))
+    inquires(world, lie)
+
+
+READING = (first_node_down, wrong_key, last_block_message_lost, node_behind,
+           node_restarts, deleted_blocks, another_network, held_back,
+           garbled_blocks, signed_alone, too_few_signers, repeated_signer,
+           foreign_signers, different_rounds, signed_elsewhere, block_left_out,
+           old_block, certificate_of_another_block, false_parent, invented_change,
+           change_with_wrong_roots, invented_reset)
+BOOKING = (false_final, false_slot_taken, false_receipt, another_receipt,
+           lost_answer, false_refusal, false_absence, honest_evaluator,
+           hidden_reservation, false_proof, false_state, another_port, old_proof)
+# Each of these needs the ones before it.
+CHANGING = (real_change, new_address, former_voter, withheld_change,
+            skipped_change, replayed_change)
+
+
+def run_case(world, number, case):
+    """Print the report of a case. Return True if the client has passed."""
+    done, expected, section = (line.strip() for line in case.__doc__.split("\n"))
+    begin, result = time.monotonic(), "passed"
+    try:
+        case(world)
+    except Failed as failure:
+        result = "FAILED: the client %s" % failure
+    print("%d. %s\n   Expected: %s\n   Explained in schemas/protocol.md, %s\n"
+          "   The client %s\n   %s (engine %s, %.1f s)\n" % (
+              number, done, expected, section, world.account.rstrip(), result,
+              world.c.json["engine"], time.monotonic() - begin), flush=True)
+    return result == "passed"
+
+
+def new_cluster(engine):
+    return cluster.Cluster(**{**ENGINES[engine], "nodes": 5}, engine=engine,
+                           max_faulty=1, chaos=True)
+
+
+def conforms(observer, booker, engine):
+    """Run all cases. Return a summary, and True if the client passes them."""
+    cases = READING + (BOOKING if booker else ()) + CHANGING
+    with new_cluster(engine) as c, World(c, observer, booker) as world:
+        passed = [run_case(world, *each) for each in enumerate(cases, 1)]
     return "%s, engine %s: %d of %d cases passed" % (
-        " ".join(command), engine, len(CASES) - bad, len(CASES)), not bad
+        " ".join(observer), engine, sum(passed), len(cases)), all(passed)
 
 
-def all_conform(command, engines):
+def all_conform(observer, booker, engines):
     """Run all cases with each engine, at the same time. Return True
     if all pass."""
     no_etcd = cluster.why_no_etcd()
     usable = [name for name in engines if name != "etcd" or not no_etcd]
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        results = list(pool.map(lambda name: conforms(command, name), usable))
+        results = list(pool.map(
+            lambda name: conforms(observer, booker, name), usable))
 
     for summary, _ in results:
         print(summary)
@@ -342,29 +745,32 @@ def all_conform(command, engines):
         print("engine etcd: not tried:", no_etcd)
     if not HAS_IPV6:
         print("IPv6: not tried; this machine lacks the address ::1")
+    if not booker:
+        print("reserving and inquiring: not tried; see --books")
     return all(good for _, good in results)
 
 
-def observer_conforms(*command):
+def package_conforms(installed, ending):
     if LONG:
         cluster.needs_etcd()
-    expect(all_conform(list(command), ENGINES if LONG else ["raft"]),
-           "see above")
+    expect(all_conform(installed.command("schemas/observers/observer" + ending),
+                       installed.command("tests/support/booker" + ending),
+                       ENGINES if LONG else ["bft"]), "see above")
 
 
 def python():
-    observer_conforms(os.path.join(SCHEMAS, "observers", "observer.py"))
+    with packages.python() as installed:
+        package_conforms(installed, ".py")
 
 
 def javascript():
-    """Test observer.mjs, with the packages that package.json names."""
-    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
-        copy = shutil.copytree(SCHEMAS, os.path.join(where, "schemas"))
-        cluster.npm(os.path.join(copy, "javascript"), [])
-        observer_conforms("node", os.path.join(copy, "observers/observer.mjs"))
+    with packages.javascript() as installed:
+        package_conforms(installed, ".mjs")
 
 
 if __name__ == "__main__":
     if sys.argv[1:2] == ["--client"]:
-        sys.exit(0 if all_conform(sys.argv[2:], ENGINES) else 1)
+        is_booker = sys.argv[2] == "--books"
+        command = sys.argv[2 + is_booker:]
+        sys.exit(0 if all_conform(command, is_booker and command, ENGINES) else 1)
     cluster.main(python, apart=[javascript])

@@ -49,7 +49,7 @@ def connect(context, party, number, kind, endpoint, key):
     socket = Socket(context, kind)
     socket.reconnect_ivl_max = 5000  # as in libperch
     source = "tcp://127.1.%d.%d:0;" % (number // 250, 1 + number % 250)
-    pyclient.messages.Identity.connect(
+    pyclient.keys.Identity.connect(
         party, socket, source + endpoint[len("tcp://"):], bytes.fromhex(key),
         ipv6=False)
     if kind == zmq.SUB:

@@ -25,7 +25,7 @@ import hosts  # noqa: E402
 import pyclient  # noqa: E402,F401: it finds the client in Python
 from cluster import BIN, ROOT, Cluster, Failed, expect  # noqa: E402
 from cluster import needs, needs_etcd, npm, run, until  # noqa: E402
-import perch  # noqa: E402
+import perch.links  # noqa: E402
 import zmq  # noqa: E402
 
 HOSTS = """127.0.0.1 localhost both only4
@@ -362,8 +362,8 @@ def etcd():
 # ---- clients ----
 
 def descriptions():
-    """Yield a cluster.json for each way to name a node that has one kind of
-    address. The node has a block."""
+    """Yield the description of a node that has one kind of address, for each
+    way to name it. The node has a block."""
     with Cluster(nodes=1) as c:
         reserve(c, 10)
         node = c.json["nodes"][0]
@@ -380,15 +380,25 @@ def descriptions():
                 yield file("cluster.json")
 
 
+def links_of(path, kind=pyclient.keys.Identity):
+    """Return the connections of a client in Python, and the described node. A
+    genesis cannot name it: another address would make another network."""
+    with open(path) as description:
+        network = json.load(description)
+    node = network["nodes"][0]
+    return (perch.links.Links(
+        kind(bytes.fromhex(network["network"]), os.urandom(32)), 0),
+        perch.genesis.Server("", bytes.fromhex(node["key"]), node["request"]))
+
+
 def python():
     for path in descriptions():
-        client = perch.Client(path)
-        expect(client.ask("head")["height"] >= 1, "a block")
-        expect([len(link) for link in client.links.values()] == [1],
-               "one socket stays")
+        links, node = links_of(path)
+        expect(links.ask(node, "head_query")["height"] >= 1, "a block")
+        expect(len(links.sockets[node]) == 1, "one socket stays")
 
 
-class SlowClient(perch.Client):
+class SlowIdentity(pyclient.keys.Identity):
     """A client that goes on only when its handshake over IPv6 has failed."""
 
     def connect(self, link, endpoint, server, ipv6=True):
@@ -401,7 +411,7 @@ class SlowClient(perch.Client):
 
 @contextlib.contextmanager
 def beside_a_stranger():
-    """Yield the cluster.json of a node with a name. At the name's IPv6 address,
+    """Yield the description of a node with a name. At the name's IPv6 address,
     another server has the node's port."""
     def greet():
         with contextlib.suppress(OSError), stranger.accept()[0] as link:
@@ -422,33 +432,42 @@ def beside_a_stranger():
 
 def python_passes_a_stranger():
     with beside_a_stranger() as path:
-        expect("height" in SlowClient(path).ask("head"), "a head")
+        links, node = links_of(path, SlowIdentity)
+        expect("height" in links.ask(node, "head_query"), "a head")
+
+
+# The same in JavaScript. It prints the number of sockets that stay.
+ASK = """
+const [folder, path, speed] = process.argv.slice(1);
+const { Identity } = await import(`${folder}/keys.mjs`);
+const { Links } = await import(`${folder}/links.mjs`);
+const { network, nodes: [{ key, request }] } = JSON.parse(
+    (await import("node:fs")).readFileSync(path));
+const sockets = [];
+const links = new Links(new (class extends Identity {
+    connect(...words) {
+        const socket = super.connect(...words);
+        while (speed === "slow" && socket.ipv6 && socket.writable);
+        sockets.push(socket);
+        return socket;
+    }
+})(Buffer.from(network, "hex"), Buffer.alloc(32, 7)), 0);
+await Promise.all([1, 2, 3].map(() => links.ask(
+    { key: Buffer.from(key, "hex"), request }, "head_query", "head", {})));
+console.log(sockets.filter((socket) => !socket.closed).length);
+links.close();"""
 
 
 def javascript():
-    for path in descriptions():
-        code, out, err = run("node", "--input-type=module", "-e", """
-            import { Client } from "%s";
-            const client = new Client("%s");
-            const all = await Promise.all([1, 2, 3].map(() => client.ask("head")));
-            console.log(all.length, [...client.links.values()][0].size);
-            client.close();""" % (file("schemas/javascript/perch.mjs"), path))
-        expect(code == 0 and out == "3 1\n", out + err)
+    def asks(path, speed):
+        code, out, err = run("node", "--input-type=module", "-e", ASK,
+                             file("schemas/javascript"), path, speed)
+        expect(code == 0 and out == "1\n", out + err)
 
+    for path in descriptions():
+        asks(path, "quick")
     with beside_a_stranger() as path:
-        code, out, err = run("node", "--input-type=module", "-e", """
-            import { Client } from "%s";
-            const client = new (class extends Client { // like SlowClient
-                connect(...words) {
-                    const socket = super.connect(...words);
-                    while (socket.ipv6 && socket.writable);
-                    return socket;
-                }
-            })("%s");
-            await Promise.all([1, 2, 3].map(() => client.ask("head")));
-            client.close();
-            console.log("done");""" % (file("schemas/javascript/perch.mjs"), path))
-        expect(code == 0 and out == "done\n", out + err)
+        asks(path, "slow")
 
 
 if __name__ == "__main__":

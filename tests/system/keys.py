@@ -52,16 +52,14 @@ class Silent(Joiner):
 CLIENT = """
 import sys
 sys.path.insert(0, "%s/schemas/python")
-import perch
+import datetime, perch
 folder, name = sys.argv[1:]
-client = perch.Client(folder + "/cluster.json", folder + "/keys/%%s.key" %% name)
-with open(folder + "/genesis.zpl", "rb") as file:
-    client.network = perch.h(file.read())
+files = folder + "/genesis.zpl", folder + "/keys/%%s.key" %% name
 try:
-    client.request("head_query", {}, 0)
-except TimeoutError as error:
+    perch.Client(*files, timeout=datetime.timedelta(0)).ask("head")
+except perch.NoAnswer as error:
     print(error, flush=True)
-print(client.ask("head"), flush=True)
+print(perch.Client(*files).ask("head"), flush=True)
 """ % ROOT
 
 

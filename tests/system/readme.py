@@ -16,6 +16,7 @@ import sys
 import tempfile
 
 sys.path.insert(0, sys.path[0] + "/../support")
+import packages  # noqa: E402
 from cluster import BIN, PATIENCE, ROOT, SCRIPT  # noqa: E402
 from cluster import expect, main, processes, reserve_ports  # noqa: E402
 from cluster import run, until  # noqa: E402
@@ -59,7 +60,7 @@ def execute(command, shown, language):
     return it."""
     env = {**os.environ, "PATH": BIN + ":" + os.environ["PATH"],
            "LANG": language, "LC_ALL": "", "LC_MESSAGES": "", "TZ": "UTC",
-           "PYTHONDONTWRITEBYTECODE": "1"}
+           "PYTHONDONTWRITEBYTECODE": "1", **packages.PIP_OFFLINE}
     is_endless = "Ctrl-C" in command
     with tempfile.NamedTemporaryFile("r", encoding="utf-8") as output, \
             subprocess.Popen(["sh", "-c", command], cwd=ROOT, env=env,
@@ -103,6 +104,11 @@ def follow(path, language, program_count, skipped=()):
                 continue
             command = " ".join(ids.get(w, w) for w in command.split(" "))
             command = command.replace("/usr/bin/python3", sys.executable)
+            if "pip install" in command:  # without PyPI, and not in the source
+                command = command.replace(
+                    "python3 -m venv", sys.executable +
+                    " -m venv --system-site-packages").replace(
+                    "./schemas/python", packages.copy_package("python", base))
             if command.startswith("run/cluster.sh") and "--dir" not in command:
                 command += " --dir " + folder  # other tests run clusters, too
 

@@ -1,0 +1,142 @@
+// The calls of a client. index.d.ts describes them.
+import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { NoAnswer } from "./errors.mjs";
+import { Evaluator } from "./evaluator.mjs";
+import { parseEvaluator, readGenesis } from "./genesis.mjs";
+import { Identity, readSeed } from "./keys.mjs";
+import { Links } from "./links.mjs";
+import { check, hex, must, parseHex, rules, withIds } from "./messages.mjs";
+import { Network } from "./network.mjs";
+import { blockOf } from "./proofs.mjs";
+import { encodeOperations, openSigned, settle, sign } from "./transactions.mjs";
+import { limitsOf, msOf, optionsOf, windowOf } from "./values.mjs";
+
+const DEPARTURE = 1, ARRIVAL = 2; // movements
+const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
+
+export class Client {
+	#identity;
+	#links;
+	#network;
+	#evaluator;
+	#canSign;
+	#timeoutMs;
+
+	constructor(path, options = {}) {
+		const { key, evaluator, timeoutMs = 60000 } = optionsOf(
+			"options", options, "key", "evaluator", "timeoutMs");
+		const genesis = readGenesis(path);
+		must(timeoutMs >= 0, `timeoutMs: ${timeoutMs}, not a number from 0 on`);
+		this.#timeoutMs = Number(timeoutMs);
+		this.#canSign = key !== undefined;
+		this.#identity = new Identity(genesis.network,
+			this.#canSign ? readSeed(key) : randomBytes(32));
+		this.#links = new Links(this.#identity, genesis.chain);
+		this.#network = new Network(genesis, this.#links);
+		if (evaluator !== undefined)
+			this.#evaluator = new Evaluator(this.#network, parseEvaluator(evaluator));
+	}
+
+	get key() {
+		return hex(this.#identity.key);
+	}
+
+	close() {
+		this.#links.close();
+	}
+
+	// ---- calls that sign ----
+
+	async reserve(slot) {
+		const { port, pad, start, end, aircraft = "", priceMax, file } = optionsOf(
+			"the slot", slot, "port", "pad", "start", "end", "aircraft", "priceMax",
+			"file");
+		const [made] = await this.submit([["reserve", { port, pad, aircraft,
+			...windowOf(start, end), ...limitsOf(priceMax) }]], { file });
+		return made.reservation;
+	}
+
+	async fly(flight) {
+		const { aircraft, slotMs = 300000, file } = optionsOf("the flight", flight,
+			"aircraft", "departure", "arrival", "slotMs", "file");
+		const half = (name, movement) => {
+			const { port, pad, start, priceMax } = optionsOf(
+				name, flight[name], "port", "pad", "start", "priceMax");
+			const end = new Date(msOf("start", start) + slotMs);
+			return ["reserve", { port, pad, aircraft, pair: 1, movement,
+				...windowOf(start, end), ...limitsOf(priceMax) }];
+		};
+
+		const [first, second] = await this.submit(
+			[half("departure", DEPARTURE), half("arrival", ARRIVAL)], { file });
+		return { departure: first.reservation, arrival: second.reservation };
+	}
+
+	async cancel(reservation, options) {
+		const id = parseHex("reservation", reservation?.id ?? reservation, 16);
+		await this.submit([["cancel", { reservation: id }]], options);
+	}
+
+	async submit(operations, options = {}) {
+		const ops = encodeOperations(operations);
+		const { file } = optionsOf("options", options, "file");
+		must(this.#canSign, "this is signed; give Client the wallet's key file " +
+			"(perch-wallet key new)");
+		must(file === undefined || (typeof file === "string" && file !== ""),
+			`file: ${JSON.stringify(file)}, not a path`);
+		return settle(this.#network, sign(this.#identity, ops, file),
+			this.#deadline());
+	}
+
+	async resume(transaction) {
+		const { network } = this.#identity;
+		const signed = transaction instanceof Uint8Array ?
+			openSigned(network, transaction, "the argument") :
+			openSigned(network, readFileSync(transaction), transaction);
+		return settle(this.#network, signed, this.#deadline());
+	}
+
+	// ---- calls that read ----
+
+	async inquire(options) {
+		const { port, start, end } = optionsOf(
+			"the window", options, "port", "start", "end");
+		const window = windowOf(start, end);
+		check("inquire_query", { port, ...window });
+		return this.#needEvaluator().inquire(port, window, this.#deadline());
+	}
+
+	async *blocks(from = {}) {
+		const { height = 1, parent } = optionsOf("from", from, "height", "parent");
+		check("next_query", { from: height });
+		must(height >= 1, "height: the first block has the height 1");
+		const before = parent === undefined ? null : parseHex("parent", parent, 32);
+		try {
+			for await (const block of this.#network.blocks(height, before))
+				yield blockOf(block);
+		} catch (error) {
+			if (!(error instanceof NoAnswer && this.#links.isClosed)) throw error;
+		}
+	}
+
+	async ask(name, given = {}) {
+		const rule = `${name}_query`, fields = withIds(rule, given);
+		check(rule, fields);
+		if (rules[rule].message >= EVALUATOR_FROM)
+			return this.#needEvaluator().ask(rule, fields, this.#deadline());
+		return this.#network.first(
+			(node) => this.#links.ask(node, rule, null, fields), this.#deadline());
+	}
+
+	#deadline() {
+		return performance.now() + this.#timeoutMs;
+	}
+
+	#needEvaluator() {
+		must(this.#evaluator, "this needs an evaluator, and a genesis has no " +
+			"address of one; give Client { evaluator: \"KEY@tcp://host:port\" }, " +
+			"as in the wallet's settings");
+		return this.#evaluator;
+	}
+}

@@ -1,0 +1,148 @@
+// Ask an evaluator, and prove a port's reservations (schemas/protocol.md,
+// section 8).
+import { setTimeout as sleep } from "node:timers/promises";
+import { NoAnswer, Refused, Unproved, verify } from "./errors.mjs";
+import { decode, hex, same, sentence } from "./messages.mjs";
+import { PAUSE_MS, isFalse } from "./network.mjs";
+import { liveHash, openHeader, stateRoot } from "./proofs.mjs";
+import { reservationOf } from "./values.mjs";
+
+// Pads of one group exclude each other, and so do the port's buffers.
+function isFree(port, pad, reservations, { start, end }) {
+	const group = port.pads.filter((each) => each.group === pad.group).map(
+		(each) => each.name);
+	const gap = port.before + port.after;
+	const isClosed = !pad.open || pad.closures.some(
+		(each) => each.from < end && start < each.until);
+	return !isClosed && !reservations.some((each) => group.includes(each.pad) &&
+		each.start < end + gap && start < each.end + gap);
+}
+
+export class Evaluator {
+	#reading = Promise.resolve();
+
+	constructor(network, server) {
+		this.network = network;
+		this.server = server;
+	}
+
+	#ask(rule, expected, fields) {
+		return this.network.links.ask(this.server, rule, expected, fields);
+	}
+
+	// There is one evaluator, so a false answer ends the call.
+	async #retry(question, deadline) {
+		for (;;) {
+			try {
+				return await question();
+			} catch (error) {
+				if (isFalse(error))
+					throw new Unproved(`the evaluator sent ${error.message}; tell its ` +
+						"owner, and use another one");
+				if (!(error instanceof NoAnswer)) throw error;
+				if (this.network.isOver(deadline))
+					throw new NoAnswer(`the evaluator: ${error.message}`);
+			}
+			this.network.links.allowSlowLinks([this.server]);
+			await sleep(PAUSE_MS);
+		}
+	}
+
+	// Return an answer without a proof.
+	ask(rule, fields, deadline) {
+		const { height } = this.network;
+		return this.#retry(async () => {
+			const answer = await this.#ask(rule, null, fields);
+			if (answer.as_of?.height < height)
+				throw new NoAnswer(`it lacks block ${height}`);
+			return answer;
+		}, deadline);
+	}
+
+	async inquire(name, window, deadline) {
+		const least = await this.network.finalHeight(deadline);
+		if (least === 0) { // no block can prove the state of the genesis
+			const pads = this.network.genesis.pads.get(name);
+			if (!pads) throw new Refused("not_found", sentence("unknown_pad"));
+			return { free: [...pads], reservations: [], height: 0 };
+		}
+
+		const { height, port, records } = await this.#retry(
+			() => this.#inTurn(() => this.#readPort(name, least, deadline)), deadline);
+		return {
+			free: port.pads.filter((pad) => isFree(port, pad, records, window)).map(
+				(pad) => pad.name),
+			reservations: records.filter(({ start, end }) =>
+				start < window.end && window.start < end).map(reservationOf),
+			height,
+		};
+	}
+
+	// The evaluator keeps one copy of a timetable for each connection.
+	#inTurn(read) {
+		const result = this.#reading.then(read);
+		this.#reading = result.catch(() => {});
+		return result;
+	}
+
+	// Return the height, the record and all live reservations of a port, proved by
+	// a block that is not below `least`.
+	async #readPort(name, least, deadline) {
+		const proof = await this.#askProof(name, least);
+		const header = openHeader(this.network.genesis, proof.header);
+		const port = decode("record_port", proof.port), { height } = header;
+		verify(port.name === name, "the proof of another port");
+		verify(same(stateRoot(proof), header.state_root),
+			"a proof that does not match its block");
+		if (height < least) throw new NoAnswer(`it lacks block ${least}`);
+
+		const records = await this.#readTimetable(name, height, deadline);
+		verify(same(liveHash(proof, records), proof.live),
+			"reservations that do not match their proof");
+		await this.#confirm(header, deadline);
+		return { height, port, records };
+	}
+
+	// Check that the voters have signed a header.
+	async #confirm({ height, hash }, deadline) {
+		const statement = await this.network.first(
+			(node) => this.network.certifiedStatement(node, height), deadline,
+		).catch((error) => { // the caller would read a refusal as "no such port"
+			throw error instanceof Refused ?
+				new NoAnswer(`no node has its block ${height}`) : error;
+		});
+		verify(same(statement.hash, hash), "a block that the voters have not signed");
+	}
+
+	async #askProof(name, least) {
+		try {
+			return await this.#ask("proof_query", "proof", { port: name });
+		} catch (error) {
+			if (!(error instanceof Refused)) throw error;
+			// An evaluator that is behind lacks new ports, and at first all.
+			const { as_of, ports } = await this.#ask("ports_query", "ports",
+				{ prefix: name });
+			if (as_of.height < least || ports.some((port) => port.name === name))
+				throw new NoAnswer("it has no proof of this port yet");
+			throw error;
+		}
+	}
+
+	// Pages overlap. The evaluator serves them from a copy that it made for the
+	// last proof on this connection.
+	async #readTimetable(port, height, deadline) {
+		const records = new Map();
+		for (let from = 0; !this.network.isOver(deadline);) {
+			const page = await this.#ask("timetable_query", "timetable", { port, from });
+			if (page.as_of.height !== height)
+				throw new NoAnswer("its timetable is of another block than its proof");
+			const count = records.size;
+			for (const each of page.reservations) records.set(hex(each.id), each);
+			if (!page.more || records.size === count)
+				return [...records.values()].sort(
+					(a, b) => a.start - b.start || Buffer.compare(a.id, b.id));
+			from = page.reservations.at(-1).start;
+		}
+		throw new NoAnswer("it is behind, or its timetable does not end");
+	}
+}

@@ -1,0 +1,187 @@
+// Ids, keys and hashes are hex digits, as perch-wallet prints them.
+
+/** The fields of a message of schemas/messages.md. Its times are milliseconds. */
+export type Fields = Record<string, any>;
+
+/** A port's quote, or the most that you agree to pay, in whole units of `currency`. */
+export interface Price {
+	/** For the slot. */
+	amount: number;
+	currency: string;
+	/** For each hour of overstay. */
+	hourly?: number;
+	/** Cancelling is free until so long before the start. */
+	noticeMs?: number;
+}
+
+export interface Slot {
+	pad: string;
+	start: Date;
+	end: Date;
+}
+
+/** A reservation that is in the way. */
+export interface Conflict extends Slot {
+	id: string;
+	/** A name, or empty if the reservation is confidential. */
+	operator: string;
+}
+
+export interface Reservation extends Slot {
+	id: string;
+	port: string;
+	/** A word of `states`. Only "confirmed" is firm: "held" ends unless you confirm it. */
+	state: string;
+	/** A key. */
+	operator: string;
+	/** For the slot, in `currency`. */
+	price: number;
+	currency: string;
+}
+
+export interface Flight {
+	departure: Reservation;
+	arrival: Reservation;
+}
+
+/** A port in a window, after the block `height`. */
+export interface Inquiry {
+	/** Pads that are open, with no reservation in the way. The port's hours and rules can still refuse them. */
+	free: string[];
+	/** Without those on the waiting list. */
+	reservations: Reservation[];
+	height: number;
+}
+
+/** An operation and its result. */
+export interface Operation {
+	name: string;
+	fields: Fields;
+	/** "granted", or the word of a refusal. */
+	code: string;
+	details: Fields;
+	/** The reservation that it has made, changed or cancelled. */
+	reservationId: string;
+	/** The reservation that it has made. */
+	reservation: Reservation | null;
+}
+
+export interface Transaction {
+	id: string;
+	hash: string;
+	wallet: string;
+	/** If this is not "granted", no operation ran, and each has this code. */
+	code: string;
+	operations: Operation[];
+}
+
+export interface Block {
+	height: number;
+	hash: string;
+	parent: string;
+	time: Date;
+	proposer: string;
+	transactions: Transaction[];
+}
+
+export interface Signing {
+	/** The signed bytes are stored here before they are sent. If the file exists, its bytes are sent again, and take effect only once. */
+	file?: string;
+}
+
+export interface Place {
+	port: string;
+	pad: string;
+	start: Date;
+	/** Without it, the slot must cost nothing. */
+	priceMax?: Price | null;
+}
+
+/**
+ * Calls that sign resolve when a certified block has the transaction. They throw
+ * Refused if it has no effect, and OutcomeUnknown if that is not known in time.
+ * Many calls can wait at the same time.
+ */
+export class Client {
+	constructor(genesis: string, options?: {
+		/** The file of the key that signs. Without one, you can only read. */
+		key?: string;
+		/** KEY@tcp://host:port, for inquire(). A genesis has no such address. */
+		evaluator?: string;
+		/** Then a call throws NoAnswer; a minute by default. blocks() waits for ever. */
+		timeoutMs?: number;
+	});
+
+	/** The public key of this client. */
+	readonly key: string;
+
+	/** Reserve a pad. */
+	reserve(slot: Place & Signing & { end: Date; aircraft?: string }): Promise<Reservation>;
+
+	/** Reserve a take-off and a landing: both, or neither. Each lasts `slotMs`, 5 minutes by default. */
+	fly(flight: Signing & { aircraft: string; departure: Place; arrival: Place; slotMs?: number }): Promise<Flight>;
+
+	/** Cancel a reservation, and the other half of its flight. */
+	cancel(reservation: Reservation | string, options?: Signing): Promise<void>;
+
+	/** Sign any operations of schemas/messages.md, as [NAME, fields] for op_NAME. All take effect, or none. */
+	submit(operations: [string, Fields][], options?: Signing): Promise<Operation[]>;
+
+	/** Send a transaction again, and return its outcome. Give its file, or `transaction` of an OutcomeUnknown. */
+	resume(transaction: string | Uint8Array): Promise<Operation[]>;
+
+	/**
+	 * Return a port's free pads and reservations in a window. The answer is proved, and includes all that was final before this call.
+	 * Only Refused ("not_found": there is no such port) is the evaluator's word.
+	 */
+	inquire(window: { port: string; start: Date; end: Date }): Promise<Inquiry>;
+
+	/** Yield all certified blocks from a height on, in order, for ever. `parent` is the hash of the block before, if you have read that. */
+	blocks(from?: { height?: number; parent?: string }): AsyncGenerator<Block, void>;
+
+	/** Send the request NAME_query of schemas/messages.md. The answer is one server's word: this call verifies nothing. */
+	ask(name: string, fields?: Fields): Promise<Fields>;
+
+	/** Close the connections, which keep Node.js running. blocks() ends, and other calls throw NoAnswer. */
+	close(): void;
+}
+
+/** The base of the errors below. A wrong argument is a TypeError or a RangeError. */
+export class PerchError extends Error {}
+
+/** The network has refused. A refused transaction has had no effect. */
+export class Refused extends PerchError {
+	/** A word of schemas/messages.md, such as "slot_taken". */
+	code: string;
+	/** The cause and the fix, as a sentence. */
+	text: string;
+	/** The position of the refused operation, from 0. */
+	operation: number | null;
+	conflicts: Conflict[];
+	/** The next free slots. */
+	free: Slot[];
+	/** With the code "price": the price that the port asks. */
+	quote: Required<Price> | null;
+	/** All details of the receipt, such as a port's rule. */
+	details: Fields;
+}
+
+/** No answer was proved in time. The message has each server's problem. */
+export class NoAnswer extends PerchError {}
+
+/** A transaction may have taken effect, or may still do so. Do not book again: pass `transaction`, or its file, to resume(). */
+export class OutcomeUnknown extends NoAnswer {
+	transaction: Uint8Array;
+}
+
+/** A server's answer is malformed, or contradicts its proof. */
+export class Unproved extends PerchError {}
+
+/** A certified block does not follow the block before: the nodes were restored from a backup, or reset. */
+export class OtherHistory extends PerchError {}
+
+/** Convert an aircraft's id to the ledger's form. */
+export function aircraftId(text: string): string;
+
+/** The states of a reservation, by number. */
+export const states: readonly string[];

@@ -1,0 +1,18 @@
+"""perch/__init__.py -- a client of a Perch network that trusts no single node.
+
+    for block in perch.Client("genesis.zpl").blocks():
+        print(block.height, block.hash)
+
+Perch's run/docs/integrating/clients.md explains it.
+"""
+from .client import Client
+from .errors import (NoAnswer, OtherHistory, OutcomeUnknown, PerchError,
+                     Refused, Unproved)
+from .messages import STATES, aircraft_id
+from .values import (Block, Conflict, Flight, Inquiry, Operation, Price,
+                     Reservation, Slot, Transaction)
+
+__all__ = [
+    "Block", "Client", "Conflict", "Flight", "Inquiry", "NoAnswer", "Operation",
+    "OtherHistory", "OutcomeUnknown", "PerchError", "Price", "Refused",
+    "Reservation", "STATES", "Slot", "Transaction", "Unproved", "aircraft_id"]

@@ -1,0 +1,173 @@
+"""perch/client.py -- the calls of a client."""
+import os
+import pathlib
+import re
+import time
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+from typing import Any
+
+from .evaluator import Evaluator
+from .genesis import parse_evaluator, read_genesis
+from .keys import Identity, read_seed
+from .links import Links
+from .messages import RULES, Fields, check, must, with_ids
+from .network import Network
+from .proofs import block_of
+from .transactions import Signed, encode_operations, settle, sign
+from .values import (Block, Flight, Inquiry, Operation, Price, Reservation,
+                     limits_of, window_of)
+
+Path = str | os.PathLike[str]
+DEPARTURE, ARRIVAL = 1, 2  # movements
+EVALUATOR_FROM = 40  # messages with lower numbers are for nodes
+
+
+class Client:
+    """A client of the network that `genesis` defines. Threads can share it.
+
+    key        the file of the key that signs; without one, you can only read
+    evaluator  KEY@tcp://host:port, for inquire(); a genesis has no such address
+    timeout    then a call raises NoAnswer; blocks() waits for ever
+
+    Calls that sign return when a certified block has the transaction. They raise
+    Refused if it has no effect, and OutcomeUnknown if that is not known in time.
+    With `file`, they store the signed bytes there before they send them. If that
+    file exists, they send its bytes again, and these take effect only once.
+    """
+
+    def __init__(self, genesis: Path, key: Path | None = None, *,
+                 evaluator: str | None = None,
+                 timeout: timedelta = timedelta(minutes=1)) -> None:
+        read = read_genesis(pathlib.Path(genesis))
+        self._can_sign, self._timeout_s = key is not None, timeout.total_seconds()
+        self._identity = Identity(read.network, os.urandom(32) if key is None
+                                  else read_seed(pathlib.Path(key)))
+        self._links = Links(self._identity, read.chain)
+        self._network = Network(read, self._links)
+        self._evaluator = None if evaluator is None else Evaluator(
+            self._network, parse_evaluator(evaluator))
+
+    @property
+    def key(self) -> str:
+        """The public key of this client."""
+        return self._identity.key.hex()
+
+    def close(self) -> None:
+        """Close this thread's connections. Others end with their threads."""
+        self._links.sockets.close_all()
+
+    def __enter__(self) -> "Client":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    # ---- calls that sign ----
+
+    def reserve(self, port: str, pad: str, start: datetime,
+                end: datetime | timedelta, *, aircraft: str = "",
+                price_max: Price | None = None,
+                file: Path | None = None) -> Reservation:
+        """Reserve a pad. Without `price_max`, the slot must cost nothing."""
+        made, = self.submit(("reserve", {
+            "port": port, "pad": pad, **window_of(start, end),
+            "aircraft": aircraft, **limits_of(price_max)}), file=file)
+        assert made.reservation
+        return made.reservation
+
+    def fly(self, aircraft: str, departure: tuple[str, str, datetime],
+            arrival: tuple[str, str, datetime], *,
+            slot: timedelta = timedelta(minutes=5),
+            departure_price_max: Price | None = None,
+            arrival_price_max: Price | None = None,
+            file: Path | None = None) -> Flight:
+        """Reserve a take-off and a landing: both, or neither. Each is (port,
+        pad, start), and lasts `slot`."""
+        first, second = self.submit(*(("reserve", {
+            "port": port, "pad": pad, **window_of(start, slot),
+            "aircraft": aircraft, "pair": 1, "movement": movement,
+            **limits_of(price_max),
+        }) for (port, pad, start), movement, price_max in (
+            (departure, DEPARTURE, departure_price_max),
+            (arrival, ARRIVAL, arrival_price_max))), file=file)
+        assert first.reservation and second.reservation
+        return Flight(first.reservation, second.reservation)
+
+    def cancel(self, reservation: Reservation | str, *,
+               file: Path | None = None) -> None:
+        """Cancel a reservation, and the other half of its flight."""
+        digits = (reservation.id if isinstance(reservation, Reservation)
+                  else reservation)
+        self.submit(("cancel", {"reservation": parse_hex(
+            "reservation", digits, 16)}), file=file)
+
+    def submit(self, *operations: tuple[str, Fields],
+               file: Path | None = None) -> list[Operation]:
+        """Sign any operations of schemas/messages.md, as (NAME, fields) for
+        op_NAME. All take effect, or none."""
+        must(self._can_sign, "this is signed; give Client the wallet's key file "
+             "(perch-wallet key new)")
+        must(file != "", "the path of the transaction's file is empty")
+        signed = sign(self._identity, encode_operations(operations),
+                      None if file is None else pathlib.Path(file))
+        return settle(self._network, signed, self._deadline())
+
+    def resume(self, transaction: Path | bytes) -> list[Operation]:
+        """Send a transaction again, and return its outcome. Give its file, or
+        `transaction` of an OutcomeUnknown."""
+        network = self._identity.network
+        signed = (Signed(network, transaction, "the argument")
+                  if isinstance(transaction, bytes) else
+                  Signed(network, pathlib.Path(transaction).read_bytes(),
+                         transaction))
+        return settle(self._network, signed, self._deadline())
+
+    # ---- calls that read ----
+
+    def inquire(self, port: str, start: datetime,
+                end: datetime | timedelta) -> Inquiry:
+        """Return a port's free pads and reservations in a window. The answer is
+        proved, and includes all that was final before this call. Only Refused
+        ("not_found": there is no such port) is the evaluator's word."""
+        window = window_of(start, end)
+        check("inquire_query", {"port": port, **window})
+        return self._need_evaluator().inquire(
+            port, window["start"], window["end"], self._deadline())
+
+    def blocks(self, height: int = 1,
+               parent: str | None = None) -> Iterator[Block]:
+        """Yield all certified blocks from a height on, in order, for ever.
+        `parent` is the hash of the block before, if you have read that."""
+        check("next_query", {"from": height})
+        must(height >= 1, "height: the first block has the height 1")
+        before = None if parent is None else parse_hex("parent", parent, 32)
+        return map(block_of, self._network.blocks(height, before))
+
+    def ask(self, name: str, /, **fields: Any) -> Fields:
+        """Send the request NAME_query of schemas/messages.md. The answer is one
+        server's word: this call verifies nothing."""
+        rule = name + "_query"
+        fields = with_ids(rule, fields)
+        check(rule, fields)
+        if RULES[rule]["message"] >= EVALUATOR_FROM:
+            return self._need_evaluator().ask(rule, fields, self._deadline())
+        return self._network.first(
+            lambda node: self._links.ask(node, rule, **fields), self._deadline())
+
+    def _deadline(self) -> float:
+        return time.monotonic() + self._timeout_s
+
+    def _need_evaluator(self) -> Evaluator:
+        if self._evaluator is None:
+            raise ValueError("this needs an evaluator, and a genesis has no "
+                             'address of one; give Client evaluator="KEY@tcp://'
+                             'host:port", as in the wallet\'s settings')
+        return self._evaluator
+
+
+def parse_hex(name: str, digits: str, size: int) -> bytes:
+    must(isinstance(digits, str) and re.fullmatch(
+        "[0-9a-fA-F]{%d}" % (2 * size), digits),
+        f"{name}: {digits!r:.80}, not {2 * size} hex digits")
+    return bytes.fromhex(digits)

@@ -1,0 +1,63 @@
+"""perch/errors.py -- the errors of a client. A wrong argument is a TypeError or
+a ValueError."""
+from .messages import Fields
+from .values import Conflict, Price, Slot, conflict_of, quote_of, slot_of
+
+
+class PerchError(Exception):
+    """The base of the errors below."""
+
+
+class Refused(PerchError):
+    """The network has refused. A refused transaction has had no effect.
+
+    code       a word of schemas/messages.md, such as "slot_taken"
+    text       the cause and the fix, as a sentence
+    operation  the position of the refused operation, from 0; otherwise None
+    conflicts  reservations that are in the way
+    free       the next free slots
+    quote      with the code "price": the price that the port asks
+    details    all details of the receipt, such as a port's rule
+    """
+
+    def __init__(self, code: str, text: str, details: Fields | None = None,
+                 operation: int | None = None) -> None:
+        super().__init__(code, text)
+        self.code, self.text, self.operation = code, text, operation
+        self.details = details or {}
+        self.conflicts: list[Conflict] = [
+            conflict_of(each) for each in self.details.get("conflicts", [])]
+        self.free: list[Slot] = [
+            slot_of(each) for each in self.details.get("free", [])]
+        self.quote: Price | None = (
+            quote_of(self.details) if "hourly" in self.details else None)
+
+    def __str__(self) -> str:
+        return f"{self.code}: {self.text}"
+
+
+class NoAnswer(PerchError, TimeoutError):
+    """No answer was proved in time. The text has each server's problem."""
+
+
+class OutcomeUnknown(NoAnswer):
+    """A transaction may have taken effect, or may still do so. Do not book
+    again: pass `transaction`, or its file, to Client.resume."""
+
+    def __init__(self, text: str, transaction: bytes = b"") -> None:
+        super().__init__(text)
+        self.transaction = transaction
+
+
+class Unproved(PerchError):
+    """A server's answer is malformed, or contradicts its proof."""
+
+
+class OtherHistory(PerchError):
+    """A certified block does not follow the block before: the nodes were
+    restored from a backup, or reset."""
+
+
+def verify(condition: object, text: str) -> None:
+    if not condition:
+        raise Unproved(text)

@@ -1,0 +1,134 @@
+"""perch/evaluator.py -- asks an evaluator, and proves a port's reservations
+(schemas/protocol.md, section 8)."""
+import time
+from collections.abc import Callable
+from typing import TypeVar
+
+from .errors import NoAnswer, Refused, Unproved, verify
+from .genesis import Server
+from .messages import Fields, Malformed, decode, sentence
+from .network import PAUSE_S, Network
+from .proofs import live_hash, open_header, state_root
+from .values import Inquiry, reservation_of
+
+T = TypeVar("T")
+
+
+def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int,
+            end: int) -> bool:
+    """Pads of one group exclude each other, and so do the port's buffers."""
+    group = {each["name"] for each in port["pads"]
+             if each["group"] == pad["group"]}
+    gap = port["before"] + port["after"]
+    is_closed = not pad["open"] or any(
+        each["from"] < end and start < each["until"] for each in pad["closures"])
+    return not is_closed and not any(
+        each["pad"] in group and each["start"] < end + gap and
+        start < each["end"] + gap for each in reservations)
+
+
+class Evaluator:
+    def __init__(self, network: Network, server: Server) -> None:
+        self.network, self.links, self.server = network, network.links, server
+
+    def retry(self, question: Callable[[], T], deadline: float) -> T:
+        """There is one evaluator, so a false answer ends the call."""
+        while True:
+            try:
+                return question()
+            except (Unproved, Malformed) as error:
+                raise Unproved(f"the evaluator sent {error}; tell its owner, "
+                               "and use another one") from None
+            except NoAnswer as error:
+                if time.monotonic() > deadline:
+                    raise NoAnswer(f"the evaluator: {error}") from None
+            if self.server not in self.links.sockets:
+                self.links.allow_slow_links()
+            time.sleep(PAUSE_S)
+
+    def ask(self, rule: str, fields: Fields, deadline: float) -> Fields:
+        """Return an answer without a proof."""
+        height = self.network.height
+
+        def question() -> Fields:
+            answer = self.links.ask(self.server, rule, **fields)
+            if "as_of" in answer and answer["as_of"]["height"] < height:
+                raise NoAnswer(f"it lacks block {height}")
+            return answer
+        return self.retry(question, deadline)
+
+    def inquire(self, name: str, start: int, end: int,
+                deadline: float) -> Inquiry:
+        least = self.network.final_height(deadline)
+        if least == 0:  # no block can prove the state of the genesis
+            if name not in self.network.genesis.pads:
+                raise Refused("not_found", sentence("unknown_pad"))
+            return Inquiry(list(self.network.genesis.pads[name]), [], 0)
+
+        height, port, records = self.retry(
+            lambda: self.read_port(name, least, deadline), deadline)
+        return Inquiry(
+            [pad["name"] for pad in port["pads"]
+             if is_free(port, pad, records, start, end)],
+            [reservation_of(each) for each in records
+             if each["start"] < end and start < each["end"]], height)
+
+    def read_port(self, name: str, least: int,
+                  deadline: float) -> tuple[int, Fields, list[Fields]]:
+        """Return the height, the record and all live reservations of a port,
+        proved by a block that is not below `least`."""
+        proof = self.ask_proof(name, least)
+        header = open_header(self.network.genesis, proof["header"])
+        port = decode("record_port", proof["port"])
+        verify(port["name"] == name, "the proof of another port")
+        verify(state_root(proof) == header["state_root"],
+               "a proof that does not match its block")
+        if header["height"] < least:
+            raise NoAnswer(f"it lacks block {least}")
+
+        records = self.read_timetable(name, header["height"], deadline)
+        verify(live_hash(proof, records) == proof["live"],
+               "reservations that do not match their proof")
+        self.confirm(header, deadline)
+        return header["height"], port, records
+
+    def confirm(self, header: Fields, deadline: float) -> None:
+        """Check that the voters have signed a header."""
+        network, height = self.network, header["height"]
+        try:
+            statement = network.first(
+                lambda node: network.certified_statement(node, height), deadline)
+        except Refused as refused:  # the caller would read "no such port"
+            raise NoAnswer(f"no node has its block {height}") from refused
+        verify(statement["hash"] == header["hash"],
+               "a block that the voters have not signed")
+
+    def ask_proof(self, name: str, least: int) -> Fields:
+        try:
+            return self.links.ask(self.server, "proof_query", "proof", port=name)
+        except Refused:
+            # An evaluator that is behind lacks new ports, and at first all.
+            ports = self.links.ask(self.server, "ports_query", "ports", prefix=name)
+            if ports["as_of"]["height"] < least or any(
+                    port["name"] == name for port in ports["ports"]):
+                raise NoAnswer("it has no proof of this port yet") from None
+            raise
+
+    def read_timetable(self, name: str, height: int,
+                       deadline: float) -> list[Fields]:
+        """Pages overlap. The evaluator serves them from a copy that it made for
+        the last proof on this connection."""
+        records: dict[bytes, Fields] = {}
+        start = 0
+        while time.monotonic() <= deadline:
+            page = self.links.ask(self.server, "timetable_query", "timetable",
+                                  port=name, from_=start)
+            if page["as_of"]["height"] != height:
+                raise NoAnswer("its timetable is of another block than its proof")
+            count = len(records)
+            records.update((each["id"], each) for each in page["reservations"])
+            if not page["more"] or len(records) == count:
+                return sorted(records.values(),
+                              key=lambda each: (each["start"], each["id"]))
+            start = page["reservations"][-1]["start"]
+        raise NoAnswer("it is behind, or its timetable does not end")

@@ -1,0 +1,185 @@
+"""perch/messages.py -- encodes and decodes messages (schemas/protocol.md,
+section 2).
+
+A message is a dictionary here. On the wire it is an array, without names.
+"""
+import json
+import re
+from importlib import resources
+from typing import Any
+
+import msgpack
+
+Fields = dict[str, Any]
+
+TABLES = json.loads((resources.files("perch") / "messages.json").read_bytes())
+RULES: dict[str, Fields] = TABLES["rules"]
+ENGINES: list[str] = TABLES["engines"]
+STATES: list[str] = TABLES["states"]
+NAMES = {rule["message"]: name for name, rule in RULES.items()
+         if "message" in rule}
+OPERATIONS = {rule["op"]: name for name, rule in RULES.items() if "op" in rule}
+# Details differ in their number of fields, or in whether the first is an array.
+DETAILS = {(len(types), not isinstance(types[0], str)): name
+           for name, rule in RULES.items() if name.startswith("detail_")
+           for types in [list(rule["fields"].values())]}
+EMPTY = {"uint": 0, "text": "", "bytes": b""}
+TYPES: dict[Any, tuple[Any, str, str]] = {
+    "uint": (int, "an integer: see int()", ""),
+    "text": (str, "a str", " bytes"),
+    "bytes": (bytes, "bytes: see bytes.fromhex()", " bytes"),
+    list: ((list, tuple), "a list", " fields"),
+    dict: (dict, "a dict", " fields")}
+
+
+def must(condition: object, text: str) -> None:
+    if not condition:
+        raise ValueError(text)
+
+
+def aircraft_id(text: str) -> str:
+    """Convert an aircraft's id to the ledger's form (protocol.md, section 2)."""
+    narrow = re.sub("[\uff01-\uff5e]", lambda c: chr(ord(c[0]) - 0xfee0), text)
+    bare = re.sub("[-._ \0\t-\r\xa0\u2010-\u2015\u2212\u3000\u30fc]", "", narrow)
+    must(not text or re.fullmatch("[0-9A-Za-z]{1,32}", bare),
+         "aircraft: %.60r, not 1 to 32 letters A to Z and digits" % text)
+
+    bare = re.sub("^JA(?=JU.{10}$)", "", bare.upper())
+    serial = bare.replace("O", "0").replace("I", "1")
+    return serial if len(bare) > 5 and serial[4] == "%X" % (
+        len(bare) - 5) else bare
+
+
+def with_ids(rule: str, fields: Fields) -> Fields:
+    """Convert the aircraft's id in an operation or a query. A controller's
+    report keeps a text that is no id, because it must be sent."""
+    fields = dict(fields)
+    for name in fields.keys() & {"aircraft", "on_pad"}:
+        try:
+            if isinstance(fields[name], str):
+                fields[name] = aircraft_id(fields[name])
+        except ValueError:
+            if "reports_aircraft" not in RULES.get(rule, {}):
+                raise
+    return fields
+
+
+def plain(fields: Fields) -> Fields:
+    """`from` is a word of Python, so callers write from_."""
+    return {name.rstrip("_"): value for name, value in fields.items()}
+
+
+def empty(kind: Any) -> Any:
+    return EMPTY[kind] if isinstance(kind, str) else []
+
+
+# ---- types and sizes ----
+
+def check(rule: str, fields: Fields) -> None:
+    """Raise an error that names a field with a wrong type or size."""
+    must(rule in RULES, "schemas/messages.md has no message " + rule)
+    check_value(rule, RULES[rule]["fields"], RULES[rule]["limits"],
+                plain(fields))
+
+
+def refuse_unknown(kind: Fields, value: Fields) -> None:
+    for name in value.keys() - kind.keys():
+        raise TypeError("no field %s, only %s" % (name, ", ".join(kind)))
+
+
+def check_value(name: str, kind: Any, limits: Any, value: Any) -> None:
+    wanted, word, unit = TYPES[kind if isinstance(kind, str) else type(kind)]
+    if not isinstance(value, wanted) or isinstance(value, bool):
+        raise TypeError("%s: the %s %.60r, not %s" % (
+            name, type(value).__name__, value, word))
+    if isinstance(kind, dict):
+        refuse_unknown(kind, value)
+        for each, of in kind.items():
+            check_value(each, of, limits[each], value.get(each, empty(of)))
+        return
+
+    if kind == "text" and re.search("[\ud800-\udfff]", value):
+        raise ValueError("%s: %.60r has half a character (a lone surrogate)" % (
+            name, value))
+    size = value if kind == "uint" else len(
+        value.encode() if kind == "text" else value)
+    least, most = limits[:2]
+    if not least <= size <= most:
+        raise ValueError("%s: %d%s, not %s" % (
+            name, size, unit, most if least == most else f"{least} to {most}"))
+    if isinstance(kind, list):
+        for each in value:
+            check_value(name, kind[0], limits[2], each)
+
+
+# ---- encoding ----
+
+def to_array(kind: Any, value: Any) -> Any:
+    if isinstance(kind, list):
+        return [to_array(kind[0], each) for each in value]
+    if isinstance(kind, str):
+        return value
+    refuse_unknown(kind, value)
+    return [to_array(of, value.get(name, empty(of)))
+            for name, of in kind.items()]
+
+
+def pack(rule: str, /, **fields: Any) -> bytes:
+    """Encode a message. Fields that are left out are 0 or empty."""
+    array = to_array(RULES[rule]["fields"], plain(fields))
+    if "short" in RULES[rule] and array[-1] == 0:
+        array.pop()
+    return bytes(msgpack.packb(array))
+
+
+# ---- decoding ----
+
+def to_dict(kind: Any, value: Any) -> Any:
+    """An earlier release leaves the newest fields out: they are 0 or empty. The
+    same is true for the last field of a short rule."""
+    if isinstance(kind, str):
+        return value
+    must(isinstance(value, list), "an array is expected")
+    if isinstance(kind, list):
+        return [to_dict(kind[0], each) for each in value]
+    return {name: to_dict(of, value[i] if i < len(value) else empty(of))
+            for i, (name, of) in enumerate(kind.items())}
+
+
+def unpack(rule: str, data: bytes) -> Fields:
+    """Decode a message, without a check of its fields."""
+    fields: Fields = to_dict(RULES[rule]["fields"], msgpack.unpackb(data))
+    return fields
+
+
+class Malformed(ValueError):
+    """Bytes are not the message that they should be."""
+
+
+def decode(rule: str, data: bytes) -> Fields:
+    """Decode a message of another party. Each field of the result has the type
+    and the size of its rule."""
+    try:
+        fields = unpack(rule, data)
+        check(rule, fields)
+    except (ValueError, TypeError, OverflowError, RecursionError) as error:
+        raise Malformed(f"a malformed {rule} ({error})") from error
+    return fields
+
+
+def refusal(code: int) -> str:
+    """Return the word of a refusal. A later release can have more of them."""
+    words: list[str] = TABLES["refusals"]
+    return words[code] if code < len(words) else "unknown"
+
+
+def sentence(word: str) -> str:
+    sentences: dict[str, str] = TABLES["sentences"]
+    return sentences.get(word, "this client lacks the reason; update it")
+
+
+def open_details(data: bytes) -> Fields:
+    """Decode the details in the result of an operation. Those of a later
+    release are empty."""
+    rule = len(data) > 1 and DETAILS.get((data[0] & 15, data[1] >> 4 == 9))
+    return unpack(rule, data) if rule else {}

@@ -1,0 +1,235 @@
+"""perch/network.py -- asks the nodes of a network, and believes only what its
+voters have signed.
+
+A question is a function that asks one node, and checks its answer. If that
+fails, the next node gets the question. A refusal has no proof, so it counts only
+if a quorum of the voters gives the same one.
+"""
+import logging
+import math
+import threading
+import time
+from collections.abc import Callable, Iterator
+from typing import TypeVar
+
+from .errors import NoAnswer, OtherHistory, Refused, Unproved, verify
+from .genesis import Genesis, Server
+from .links import Links
+from .members import (Members, TooFewSigners, change_in, first_members,
+                      load_changes, members_path, statement_of, store_changes)
+from .messages import Fields, Malformed, decode
+from .proofs import open_block
+
+T = TypeVar("T")
+PAUSE_S = 0.1  # after all nodes were asked in vain
+AVOID_S = 30  # a node that has failed is asked last for so long
+SEARCH_S = 60  # between searches for changes of the members
+WAIT_MS = 1000  # a node waits so long for the next block
+LATE_MS = 10000  # a node may have held back a block of this age
+
+log = logging.getLogger("perch")
+
+
+class Network:
+    """Each `deadline` is a value of time.monotonic()."""
+
+    def __init__(self, genesis: Genesis, links: Links) -> None:
+        self.genesis, self.links = genesis, links
+        self.members = load_changes(first_members(genesis))
+        self.height = 0  # of the newest block that was proved
+        self.search_at = -math.inf
+        self.has_seen_change = False  # then the search asks every node
+        self.turn = 0  # position of the node that is asked first
+        self.avoided: dict[bytes, float] = {}  # until when, by key
+        self.lock = threading.Lock()
+
+    # ---- one node after another ----
+
+    def in_order(self) -> list[Server]:
+        nodes, now = list(self.members.nodes.values()), time.monotonic()
+        first = self.turn % len(nodes)
+        return sorted(nodes[first:] + nodes[:first],
+                      key=lambda node: max(now, self.avoided.get(node.key, now)))
+
+    def avoid(self, node: Server, error: Exception) -> None:
+        now = time.monotonic()
+        if (isinstance(error, (Unproved, Malformed)) and
+                not isinstance(error, TooFewSigners) and
+                self.avoided.get(node.key, now) <= now):
+            log.warning("the node %s sent %s", node.name, error)
+        self.avoided[node.key] = now + AVOID_S
+
+    def survey(self, question: Callable[[Server], T], deadline: float,
+               prepare: Callable[[], None]) -> Iterator[tuple[list[T], bool]]:
+        """Ask all nodes in turn, in rounds, until the caller has enough. After
+        each node, yield the round's answers, and whether the round is over.
+        `prepare` runs before each round."""
+        problems: dict[str, object] = {}
+        while True:
+            prepare()
+            answers: list[T] = []
+            refusals: dict[bytes, Refused] = {}
+            nodes = self.in_order()
+            for node in nodes:
+                try:
+                    answers.append(question(node))
+                    problems[node.name] = "it answers, but too few others agree"
+                except (NoAnswer, Refused, Unproved, Malformed) as error:
+                    problems[node.name] = error
+                    self.avoid(node, error)
+                    if isinstance(error, Refused):
+                        refusals[node.key] = error
+                yield answers, node is nodes[-1]
+                if node is nodes[-1]:
+                    self.raise_agreed(refusals)
+                if time.monotonic() > deadline:
+                    raise NoAnswer("; ".join(
+                        f"{name}: {why}" for name, why in problems.items()))
+
+            if not self.links.sockets:
+                self.links.allow_slow_links()
+            time.sleep(PAUSE_S)
+
+    def raise_agreed(self, refusals: dict[bytes, Refused]) -> None:
+        for refusal in refusals.values():
+            if self.members.is_quorum(key for key, other in refusals.items()
+                                      if other.code == refusal.code):
+                raise refusal
+
+    def first(self, question: Callable[[Server], T], deadline: float) -> T:
+        """Return the first answer that passes the question's checks."""
+        return next(answers[0] for answers, _ in self.survey(
+            question, deadline, lambda: self.follow(deadline)) if answers)
+
+    def are_enough(self, count: int, is_over: bool) -> bool:
+        """True if so many nodes can vouch that there is nothing newer. Even
+        where no node may lie, a second one is asked if it is up."""
+        return self.members.include_honest(count) and (count > 1 or is_over)
+
+    # ---- changes of the members ----
+
+    def follow(self, deadline: float) -> None:
+        """Apply all changes of the members, if a search is due."""
+        if time.monotonic() < self.search_at and not self.has_seen_change:
+            return
+        while changed := self.next_change(deadline):
+            self.adopt(load_changes(changed))
+            try:
+                store_changes(self.members)
+            except OSError as error:
+                log.warning("%s cannot be written (%s). Let this program write "
+                            "it: the nodes of the genesis may be gone one day",
+                            members_path(self.genesis), error.strerror)
+        self.search_at = time.monotonic() + SEARCH_S
+        self.has_seen_change = False
+
+    def adopt(self, members: Members) -> None:
+        with self.lock:
+            if members.height > self.members.height:
+                self.members = members
+
+    def next_change(self, deadline: float) -> Members | None:
+        """No node can invent a change, but one can hide it, or send the one
+        after it. So take the earliest that several nodes send."""
+        known = self.members
+
+        def ask(node: Server) -> Members | None:
+            try:
+                return known.after(self.links.ask(
+                    node, "change_query", "certified", after=known.height))
+            except Refused as refused:
+                if refused.code != "not_found":
+                    raise
+                return None
+
+        # The user may copy the file with a reset at any time.
+        for answers, is_over in self.survey(
+                ask, deadline, lambda: self.adopt(load_changes(self.members))):
+            shown = [each for each in answers if each]
+            if self.members is not known:
+                return self.members
+            if shown and self.are_enough(len(shown), is_over):
+                return min(shown, key=lambda each: each.height)
+            if not shown and self.are_enough(len(answers), is_over) and (
+                    is_over or not self.has_seen_change):
+                break
+        return None
+
+    # ---- certificates ----
+
+    def verify(self, height: int, statement: bytes,
+               signatures: list[Fields]) -> None:
+        try:
+            self.members.verify(statement, signatures)
+        except TooFewSigners:
+            self.has_seen_change = True
+            raise
+        with self.lock:
+            self.height = max(self.height, height)
+
+    def certified_statement(self, node: Server, height: int) -> Fields:
+        """Return the voters' statement about the block at a height."""
+        certificate = self.links.ask(node, "certificate_query", "certificate",
+                                     height=height)
+        statement = decode("vote_statement", certificate["statement"])
+        verify((statement["chain"], statement["height"]) ==
+               (self.genesis.chain, height), "the certificate of another block")
+        self.verify(height, certificate["statement"], certificate["signatures"])
+        return statement
+
+    def certified_block(self, node: Server, height: int) -> Fields:
+        certified = self.links.ask(node, "certified_query", "certified",
+                                   height=height)
+        block = open_block(self.genesis, certified["block"])
+        self.verify(block["height"], statement_of(block, certified["round"]),
+                    certified["signatures"])
+        return block
+
+    def final_height(self, deadline: float) -> int:
+        """Return a height that includes all that was final before this call."""
+        def ask(node: Server) -> None:
+            head = self.links.ask(node, "head_query", "head", fresh=1)
+            if head["final_height"] > self.height:
+                self.certified_statement(node, head["final_height"])
+
+        return next(self.height for answers, is_over in self.survey(
+            ask, deadline, lambda: self.follow(deadline))
+            if self.are_enough(len(answers), is_over))
+
+    # ---- blocks ----
+
+    def next_blocks(self, node: Server, height: int) -> list[Fields]:
+        """Return some blocks from a height on. Each has the hash of the one
+        before, so the certificate of the last one proves all."""
+        answer = self.links.ask(node, "next_query", "blocks", from_=height,
+                                blocks_max=256, wait=WAIT_MS)
+        blocks = [open_block(self.genesis, data) for data in answer["blocks"]]
+        if not blocks:  # a node that is cut off from the others refuses this
+            self.links.ask(node, "head_query", "head", fresh=1)
+            return []
+
+        verify(blocks[0]["height"] == height and all(
+            block["parent"] == before["hash"]
+            for before, block in zip(blocks, blocks[1:])),
+            "blocks that do not follow each other")
+        statement = self.certified_statement(node, blocks[-1]["height"])
+        verify(statement["hash"] == blocks[-1]["hash"],
+               "a block that the voters have not signed")
+        return blocks
+
+    def blocks(self, height: int, parent: bytes | None) -> Iterator[Fields]:
+        while True:
+            blocks = self.first(lambda node: self.next_blocks(node, height),
+                                math.inf)
+            if not blocks or blocks[-1]["time"] < 1000 * time.time() - LATE_MS:
+                self.turn += 1  # so no node can hold blocks back
+
+            for block in blocks:
+                if parent not in (None, block["parent"]):
+                    raise OtherHistory(
+                        f"block {height} does not follow the block that you "
+                        "have; read the blocks again from an earlier height")
+                if block["height"] > self.members.height and change_in(block):
+                    self.has_seen_change = True
+                height, parent = height + 1, block["hash"]
+                yield block

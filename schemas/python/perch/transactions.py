@@ -1,0 +1,153 @@
+"""perch/transactions.py -- signs transactions, and finds their outcome
+(schemas/protocol.md, section 6).
+
+A caller that gets Refused may book again. So that needs a certified receipt, or
+the word of a quorum that the transaction is in no block and cannot get into
+one. In all other cases the outcome is unknown.
+"""
+import os
+import pathlib
+import time
+from collections.abc import Sequence
+
+from .errors import NoAnswer, OutcomeUnknown, Refused, Unproved, verify
+from .files import write_durably
+from .genesis import Server
+from .keys import Identity, h, has_signed, signed_bytes
+from .messages import (RULES, Fields, Malformed, check, decode, must, pack,
+                       sentence, with_ids)
+from .network import Network
+from .proofs import transaction_of
+from .values import Operation, Transaction
+
+VALID_MS = 60000  # a new transaction can get into a block for so long
+VALID_MAX_MS = 300000  # no block has a transaction longer before its valid_until
+UNKNOWN, FINAL = 0, 3  # of tx_status
+WAIT_FINAL = 2  # of submit
+# Refusals of the transaction itself. Others are about the node that gives them.
+REJECTIONS = ("encoding", "expired", "key", "length", "replay", "role",
+              "signature", "text", "version")
+
+
+class Denied(Refused):
+    """A node is certain that a transaction has no effect, now or later."""
+
+
+def encode_operations(operations: Sequence[tuple[str, Fields]]) -> list[Fields]:
+    ops = []
+    for each in operations:
+        must(isinstance(each, (tuple, list)) and len(each) == 2 and
+             isinstance(each[1], dict),
+             f"an operation is (name, fields), not {each!r:.60}")
+        rule = "op_" + each[0]
+        fields = with_ids(rule, each[1])
+        check(rule, fields)
+        ops.append({"kind": RULES[rule]["op"], "body": pack(rule, **fields)})
+    return ops
+
+
+class Signed:
+    """A signed transaction. `source` names it in errors."""
+
+    def __init__(self, network: bytes, data: bytes, source: object) -> None:
+        try:
+            envelope = decode("envelope", data)
+            self.tx = decode("tx", envelope["body"])
+        except Malformed as error:
+            raise ValueError(f"{source} has no valid transaction, but {error}; "
+                             "restore it") from None
+        # Nodes would refuse a damaged copy, although a block has the original.
+        must(len(envelope["signature"]) == 64 and has_signed(
+            self.tx["wallet"], envelope["signature"],
+            signed_bytes("tx", network, envelope["body"])),
+            f"{source} is damaged, or is for another network")
+        self.data, self.hash = data, h(envelope["body"]).hex()
+
+
+def sign(identity: Identity, ops: list[Fields],
+         file: pathlib.Path | None) -> Signed:
+    """Sign operations. If the file exists, return its transaction instead."""
+    tx: Fields = {"id": os.urandom(16), "wallet": identity.key, "ops": ops,
+                  "valid_until": int(1000 * time.time()) + VALID_MS}
+    check("tx", tx)
+    data = identity.envelope("tx", pack("tx", **tx))
+    check("submit", {"tx": data})
+    if file is None:
+        return Signed(identity.network, data, "the transaction")
+
+    if not file.exists():
+        write_durably(file, data, replace=False)
+    signed = Signed(identity.network, file.read_bytes(), file)
+    must((signed.tx["wallet"], signed.tx["ops"]) == (identity.key, ops),
+         f"{file} has another transaction; resume() returns its outcome, and a "
+         "new one needs another file")
+    return signed
+
+
+def ask_status(network: Network, node: Server, signed: Signed) -> Fields:
+    """Submit a transaction to a node. Return its status, or raise Denied."""
+    def submit() -> Fields:
+        return network.links.ask(node, "submit", "tx_status", tx=signed.data,
+                                 wait=WAIT_FINAL)
+
+    try:
+        status, refusal = submit(), Refused("expired", sentence("expired"))
+    except Refused:
+        # A node that is behind may lack the wallet's key. It refuses this query.
+        network.links.ask(node, "head_query", "head", fresh=1)
+        try:
+            return submit()
+        except Refused as again:
+            refusal = again
+        status = network.links.ask(node, "tx_query", "tx_status",
+                                   wallet=signed.tx["wallet"], id=signed.tx["id"])
+    if status["status"] != UNKNOWN:
+        return status
+
+    valid_until = signed.tx["valid_until"]
+    if refusal.code not in REJECTIONS:
+        raise refusal
+    if not 0 < status["since"] < valid_until - VALID_MAX_MS:
+        raise NoAnswer("it lacks old blocks that may have the transaction")
+    if refusal.code == "expired" and status["as_of_time"] < valid_until:
+        raise NoAnswer(f"{refusal} (only a later block can confirm this)")
+    raise Denied(refusal.code, refusal.text)
+
+
+def ask_outcome(network: Network, node: Server, signed: Signed) -> Transaction:
+    try:
+        status = ask_status(network, node, signed)
+        if status["status"] != FINAL:
+            raise NoAnswer("the transaction is not final yet")
+        block = network.certified_block(node, status["height"])
+    except Denied:
+        raise
+    except Refused as refused:  # this says nothing about the transaction
+        raise NoAnswer(str(refused)) from refused
+
+    index = status["index"]
+    if index >= min(len(block["txs"]), len(block["receipts"])):
+        raise Unproved("a block without the transaction")
+    found = transaction_of(block["txs"][index], block["receipts"][index])
+    verify(found.hash == signed.hash, "the receipt of another transaction")
+    return found
+
+
+def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]:
+    """Send a transaction until it is final. Return its granted operations."""
+    try:
+        final = network.first(lambda node: ask_outcome(network, node, signed),
+                              deadline)
+    except Denied as denied:
+        raise Refused(denied.code, denied.text) from None
+    except (NoAnswer, Refused) as error:
+        raise OutcomeUnknown("the outcome is not known yet, so do not book "
+                             f"again: call resume(). {error}",
+                             signed.data) from None
+
+    if final.code != "granted":
+        raise Refused(final.code, sentence(final.code))
+    for i, op in enumerate(final.operations):
+        if op.code not in ("granted", "rolled_back"):
+            raise Refused(op.code, sentence(op.code), op.details, i)
+    return final.operations
