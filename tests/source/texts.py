@@ -3,8 +3,9 @@
 shell scripts.
 
 Every file begins with its purpose. The top folder contains agreed names only.
-The changelog begins with the release that is built. A web page defines each of
-its texts once, and has each text that it asks for by name.
+The changelog begins with the release that is built, and the clients' packages
+have its version. A web page defines each of its texts once, and has each text
+that it asks for by name.
 """
 import os
 import re
@@ -33,16 +34,24 @@ def check(root):
         for ending, begin in FIRST.items():
             if path.endswith(ending):
                 yield from first(root, path, begin)
-    yield from changelog(root)
+    built = re.search(r"^project\(.* VERSION (\S+)", repo.read(
+        root, "CMakeLists.txt"), re.M).group(1)
+    yield from changelog(root, built)
+    yield from packages(root, built)
     yield from scripts(root)
     web = yield from page(root, "services/web/page/", set())
     yield from page(root, "services/lab/page/", web)
     yield from page(root, "services/check/page/", web)
 
 
-def changelog(root):
-    built = re.search(r"^project\(.* VERSION (\S+)", repo.read(
-        root, "CMakeLists.txt"), re.M).group(1)
+def packages(root, built):
+    for path, form in (("schemas/python/setup.cfg", "\nversion = %s\n"),
+                       ("schemas/javascript/package.json", '"version": "%s"')):
+        if form % built not in repo.read(root, path):
+            yield path, 1, "give this package the release's version, %s" % built
+
+
+def changelog(root, built):
     path = "run/CHANGELOG.md"
     for line, row in repo.lines(repo.read(root, path)):
         if row.startswith("## "):
