@@ -537,7 +537,8 @@ paths:
       summary: A final block with its certificate
       description: >-
         The message `certified` (schemas/protocol.md, section 8). With the genesis and the
-        changes of the members, it proves the block's transactions and receipts.
+        changes of the members, it proves the block's transactions and receipts. 404: no node
+        that answers has the block, or this server has neither seen it nor answered with its height.
       parameters:
         - {name: height, in: path, required: true, schema: {type: integer}}
       responses:

@@ -10,7 +10,7 @@ void serve_genesis(struct exchange *exchange);
 void serve_members(struct exchange *exchange);
 /* Answer with a final block and its certificate: the message `certified`. */
 void serve_certified(struct exchange *exchange);
-/* Answer the request that waits for this event, if there is one. */
+/* Take each event. Answer the request that waits for it, if there is one. */
 void proofs_take(struct web *web, const struct perch_event *event);
 
 #endif

@@ -156,6 +156,8 @@ struct web {
 	size_t answer_bytes; /* memory of all answers */
 	/* archive.c */
 	struct archive_reader readers[ARCHIVE_READERS_MAX];
+	/* proofs.c */
+	uint64_t answered_height; /* newest block of a final transaction */
 	/* downloads.c */
 	struct download *downloads[DOWNLOADS_MAX]; /* owned, or NULL */
 	/* proposals.c */
