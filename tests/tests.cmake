@@ -324,6 +324,8 @@ add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/tests/fuzz/ed25519.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/aircraft_id.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/endpoint.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/forwarded.c
+	${CMAKE_SOURCE_DIR}/services/web/proxies.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/expression.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/opening_hours.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/roster.c
@@ -354,7 +356,7 @@ if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot clearance base45
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
-		opening_hours roster endpoint snapshot_steps twins)
+		opening_hours roster endpoint forwarded snapshot_steps twins)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")
