@@ -272,7 +272,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, receipt, quotes]
+                required: [as_of, receipt, quotes, fees]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf"}
                   receipt: {type: string, description: "the encoded `receipt`, in hexadecimal digits"}
@@ -280,6 +280,10 @@ paths:
                     type: array
                     description: "what each operation costs, whatever its limits are; null: it has no price"
                     items: {type: object, nullable: true, required: [port, pad, price, currency, hourly, notice, forfeit]}
+                  fees:
+                    type: array
+                    description: what the wallet still pays for the windows that it cancels, moves or shortens
+                    items: {type: object, required: [port, amount, currency]}
         "400": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"}

@@ -101,8 +101,8 @@ static void close_again(struct preview *self, struct detail_closed closed)
 			closed.ended + closed.diverted > 0;
 		i++) {
 		self->tx.body.id.bytes[0]++;
-		size_t size =
-			replay_try_execute(self->replay, &self->tx, receipt);
+		size_t size = replay_try_execute(
+			self->replay, &self->tx, receipt, NULL);
 		if (!read_closed(view_of(receipt, size), &closed))
 			return;
 	}
@@ -222,8 +222,8 @@ static void execute(struct preview *self)
 	if (closes)
 		list_pad(self, op.from == 0 ? now : (time_ms)op.from);
 
-	self->receipt_size =
-		replay_try_execute(self->replay, &self->tx, self->receipt);
+	self->receipt_size = replay_try_execute(
+		self->replay, &self->tx, self->receipt, NULL);
 	if (closes && read_closed(view_of(self->receipt, self->receipt_size),
 			      &closed)) {
 		close_again(self, closed);

@@ -64,9 +64,31 @@ static void put_quotes(struct json *json, const struct state *state,
 	json_end(json);
 }
 
+/* Add what the wallet pays for the windows that its operations give up. */
+static void put_fees(struct json *json, const struct transitions *transitions,
+	const struct key *wallet)
+{
+	json_array(json, "fees");
+	for (size_t i = 0; i < transitions->due_count; i++) {
+		const struct due *line = &transitions->dues[i];
+
+		if (line->reason == DUE_OPEN || line->amount == 0 ||
+			line->cause == 0 ||
+			!key_equal(&line->operator_key, wallet))
+			continue;
+		json_object(json, NULL);
+		json_text(json, "port", line->port);
+		json_number(json, "amount", (int64_t)line->amount);
+		json_text(json, "currency", line->currency);
+		json_end(json);
+	}
+	json_end(json);
+}
+
 void serve_simulate(struct exchange *exchange)
 {
 	static uint8_t receipt[RECEIPT_SCRATCH];
+	static struct transitions transitions;
 	struct replay *replay = &exchange->web->replay;
 	time_ms now = replay_next_time(replay, clock_wall());
 	struct tx_view tx;
@@ -76,7 +98,10 @@ void serve_simulate(struct exchange *exchange)
 		!trial_read(exchange, &tx))
 		return;
 
-	size_t size = replay_try(replay, &tx, now, receipt);
+	transitions_rollback(&transitions, (struct transitions_mark){0});
+	arena_mark mark = replay_try_begin(replay, now);
+	size_t size = replay_try_execute(replay, &tx, receipt, &transitions);
+	replay_try_end(replay, mark);
 	if (size == 0) {
 		http_refuse(exchange, MHD_HTTP_CONFLICT, "exists",
 			"the ledger has executed this transaction already; ask "
@@ -86,6 +111,7 @@ void serve_simulate(struct exchange *exchange)
 
 	json_hex(json, "receipt", view_of(receipt, size));
 	put_quotes(json, replay->state, &tx.body, now);
+	put_fees(json, &transitions, &tx.body.wallet);
 	http_json(exchange, MHD_HTTP_OK, json);
 }
 

@@ -207,14 +207,14 @@ arena_mark replay_try_begin(struct replay *replay, time_ms now)
 }
 
 size_t replay_try_execute(struct replay *replay, const struct tx_view *tx,
-	uint8_t receipt[RECEIPT_SCRATCH])
+	uint8_t receipt[RECEIPT_SCRATCH], struct transitions *transitions)
 {
 	uint8_t scratch[RECEIPT_SCRATCH];
 	struct receipt made;
 	bool member_free = false;
 
-	bool is_new = contract_execute(
-		replay->state, tx, 0, &member_free, &made, scratch, NULL);
+	bool is_new = contract_execute(replay->state, tx, 0, &member_free,
+		&made, scratch, transitions);
 	return is_new ? receipt_encode(receipt, RECEIPT_SCRATCH, &made) : 0;
 }
 
@@ -227,7 +227,7 @@ size_t replay_try(struct replay *replay, const struct tx_view *tx, time_ms now,
 	uint8_t receipt[RECEIPT_SCRATCH])
 {
 	arena_mark mark = replay_try_begin(replay, now);
-	size_t size = replay_try_execute(replay, tx, receipt);
+	size_t size = replay_try_execute(replay, tx, receipt, NULL);
 
 	replay_try_end(replay, mark);
 	return size;

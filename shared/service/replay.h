@@ -60,10 +60,11 @@ time_ms replay_next_time(const struct replay *replay, time_ms now);
 size_t replay_try(struct replay *replay, const struct tx_view *tx, time_ms now,
 	uint8_t receipt[RECEIPT_SCRATCH]);
 /* The same in steps, between which the caller can read the state. The block can
- * have several transactions. */
+ * have several transactions. Their changes and lines of statements are added to
+ * `transitions`, if that is not NULL. */
 arena_mark replay_try_begin(struct replay *replay, time_ms now);
 size_t replay_try_execute(struct replay *replay, const struct tx_view *tx,
-	uint8_t receipt[RECEIPT_SCRATCH]);
+	uint8_t receipt[RECEIPT_SCRATCH], struct transitions *transitions);
 void replay_try_end(struct replay *replay, arena_mark mark);
 
 #endif
