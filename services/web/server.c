@@ -59,7 +59,7 @@ static const struct route routes[] = {
 	{"GET", "/api/v1/reservations", serve_reservations},
 	{"GET", "/api/v1/reservations/", serve_reservation},
 	{"GET", "/api/v1/flights", serve_flights},
-	{"GET", "/api/v1/flights/", serve_flight},
+	{"GET", "/api/v1/flights/", serve_flight, .is_urgent = true},
 	{"GET", "/api/v1/policies/", serve_policy},
 	{"GET", "/api/v1/parties/", serve_party},
 	{"GET", "/api/v1/free-slots/", serve_free_slots},
