@@ -98,6 +98,9 @@ def write_controllers(cluster: Cluster, options: Options,
     sim = ["driver = sim", f'sim-world = "{cluster.dir}/world"',
            f"sim-speed = {options.speed}",
            f'sim-faults = "{options.faults}"' if options.faults else ""]
+    if options.command == "demo":
+        # The desk's aircraft (JU...) leave a visitor time to check a clearance.
+        sim += ["clearance = 2m", "sim-late = JU"]
     for port in PADS:
         write(cluster.conf(port), f"port = {port}", *client(cluster, port),
               *(docks.driver_settings(port) if docks else sim))

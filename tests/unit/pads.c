@@ -365,6 +365,37 @@ TEST(random_faults)
 	assert_int_equal(seen.broken_off, 1);
 }
 
+TEST(a_late_drone_starts_at_the_end_of_its_clearance)
+{
+	static struct world world;
+	struct movement late = {.aircraft = "JU01", .until = 100 * SECOND};
+	struct movement other = {.aircraft = "JA01", .until = 100 * SECOND};
+	struct pad_state seen[2];
+
+	world_start(&world, 1, WORLD_SPEED_MAX);
+	memcpy(world.late, "JU", 2);
+	int pads[] = {
+		world_pad(&world, "naha", "A"), world_pad(&world, "naha", "B")};
+	for (int i = 0; i < 2; i++) {
+		const struct movement *movement = i == 0 ? &late : &other;
+
+		assert_int_equal(
+			world_prepare(&world, pads[i], movement, 0), ERR_OK);
+		world_clear(&world, pads[i], movement);
+	}
+
+	for (time_ms now = 0; now < late.until; now += SECOND) {
+		world_step(&world, now);
+		world_pad_state(&world, pads[0], now, &seen[0]);
+		world_pad_state(&world, pads[1], now, &seen[1]);
+		if (now == 80 * SECOND) {
+			assert_int_equal(seen[0].is, PAD_OCCUPIED);
+			assert_int_equal(seen[1].is, PAD_EMPTY);
+		}
+	}
+	assert_int_equal(seen[0].is, PAD_EMPTY);
+}
+
 /* Clear a drone to land, and check that it does. */
 static void lands_in(struct world *world, int pad, const char *name, time_ms at)
 {

@@ -51,6 +51,10 @@ static const struct setting settings[] = {
 	{"sim-faults", "LIST",
 		"sim: random faults of a new world, per 1000 movements, like "
 		"goaround=100,lost=5,overstay=20 (default: none)"},
+	{"sim-late", "TEXT",
+		"sim: in a new world, drones whose id begins with TEXT use a "
+		"clearance only in its last seconds (default: none)",
+		""},
 	{0},
 };
 
@@ -70,7 +74,8 @@ static bool is_sane(const struct world_image *image)
 
 	if (memcmp(image->magic, magic, sizeof(magic)) != 0 ||
 		world->pad_count > WORLD_PADS_MAX ||
-		world->drone_count > WORLD_DRONES_MAX || world->speed == 0)
+		world->drone_count > WORLD_DRONES_MAX || world->speed == 0 ||
+		memchr(world->late, 0, sizeof(world->late)) == NULL)
 		return false;
 	for (uint32_t i = 0; i < world->pad_count; i++) {
 		const struct world_pad *pad = &world->pads[i];
@@ -156,6 +161,8 @@ static void begin_world(struct sim *sim, const struct driver_setup *setup)
 		memcpy(&sim->image, magic, sizeof(magic)); /* sets .magic */
 		world_start(&sim->image.world, seed, (unsigned)speed);
 		read_faults(setup, &sim->image.world);
+		snprintf(sim->image.world.late, sizeof(sim->image.world.late),
+			"%s", options_text(setup->options, "sim-late"));
 		if (pwrite(sim->fd, &sim->image, sizeof(sim->image), 0) !=
 			(ssize_t)sizeof(sim->image))
 			options_refuse(

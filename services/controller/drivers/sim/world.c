@@ -14,7 +14,8 @@ enum {
 	STAY_MS = 60000,
 	OVERSTAY_TIMES = 30,
 	LOST_MS = 120000,
-	STEPS_MAX = 64, /* maximum phase changes of a drone per world_step() */
+	LATE_MS = 15000, /* at any speed: the last part of a clearance */
+	STEPS_MAX = 64,  /* maximum phase changes of a drone per world_step() */
 };
 
 void world_start(struct world *world, uint64_t seed, unsigned speed)
@@ -174,6 +175,13 @@ static void set_phase(
 	drone->until = until;
 }
 
+static bool is_late(const struct world *world, const char *name)
+{
+	size_t size = strlen(world->late);
+
+	return size > 0 && strncmp(name, world->late, size) == 0;
+}
+
 /* Return true, and use up the clearance, if the drone is cleared for this
  * movement now. */
 static bool use_clearance(struct world *world, int pad, const char *name,
@@ -183,6 +191,8 @@ static bool use_clearance(struct world *world, int pad, const char *name,
 
 	if (p->closed || at >= p->cleared_until ||
 		p->is_arrival != is_arrival || strcmp(p->cleared, name) != 0)
+		return false;
+	if (is_late(world, name) && at < p->cleared_until - LATE_MS)
 		return false;
 	p->cleared_until = 0;
 	return true;

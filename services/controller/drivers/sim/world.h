@@ -62,6 +62,9 @@ struct world {
 	struct random random;
 	uint32_t speed;
 	uint32_t permille[FAULTS]; /* chance of each fault per movement */
+	/* Drones whose name begins with this text use a clearance only in its
+	 * last seconds, so that a person can look at it. Empty: none. */
+	char late[DRIVER_NAME_SIZE];
 	uint32_t pad_count, drone_count, intruders;
 	struct world_pad pads[WORLD_PADS_MAX];
 	struct drone drones[WORLD_DRONES_MAX];
