@@ -13,6 +13,7 @@ import os
 from browser import Page, address
 from cluster import BIN, expect, skip, until
 from selenium.common.exceptions import WebDriverException
+from selenium.webdriver import ActionChains, Keys
 
 if not os.path.exists(BIN + "/../share/perch/verifier.wasm"):
     skip("there is no verifier; run/verifier.sh builds it")
@@ -86,6 +87,20 @@ class Desk(Page):
                         return True
             return False
         until(click, seconds, "a click on " + selector)
+
+    def keys(self, *keys):
+        ActionChains(self.driver).send_keys(*keys).perform()
+
+    def tab_to(self, selector, *keys):
+        """Reach an element with the Tab key, and type there: by default Enter.
+        """
+        self.has(":is(%s):not([aria-disabled=true])" % selector)
+        for _ in range(100):
+            if self.run("return document.activeElement.matches(arguments[0])",
+                        selector):
+                return self.keys(*keys or [Keys.ENTER])
+            self.keys(Keys.TAB)
+        return expect(False, "Tab reaches " + selector)
 
     def enter(self, selector, value):
         """Give a field a value, as if the user had typed it and left."""

@@ -64,7 +64,7 @@ export function bookedShape(entry, desk, again) {
     el("p", {class: "note"}, outcomeText(entry, desk)),
     el("div", {class: "row"},
       isFirm && el("a", {class: "button primary",
-        href: "#pilot?reservation=" + ops[0].reservation}, say("book_to_pilot")),
+        href: "#pilot?reservation=" + ops.at(-1).reservation}, say("book_to_pilot")),
       el("a", {class: classes("button", !isFirm && "primary"), href: "#flights"},
         say("tab_flights")),
       el("button", {id: "again", onclick: again}, say("book_again"))));

@@ -3,6 +3,8 @@
 import {wait} from "../api.js";
 import {el, fill, set} from "../dom.js";
 import {change, say, settings} from "../words.js";
+import {createBook} from "./book.js";
+import {createFlights} from "./flights.js";
 import {createKeyring, loadParty} from "./keyring.js";
 import {listKeys} from "./keys.js";
 import {openLedger} from "./ledger.js";
@@ -11,20 +13,16 @@ import {recall, remember} from "./memory.js";
 import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
 import {createPending} from "./pending.js";
+import {createPilot} from "./pilot.js";
+import {createPort} from "./port.js";
 import "./shell_words.js";
 import {errorText} from "./signing.js";
 
 const AGAIN_MS = 1000;
 // The views of each role. The first one is its home.
 const VIEWS = {
-  operator: {
-    book: async () => (await import("./book.js")).createBook,
-    flights: async () => (await import("./flights.js")).createFlights,
-    pilot: async () => (await import("./pilot.js")).createPilot,
-  },
-  controller: {
-    port: async () => (await import("./port.js")).createPort,
-  },
+  operator: {book: createBook, flights: createFlights, pilot: createPilot},
+  controller: {port: createPort},
 };
 
 const find = (name) => document.getElementById(name);
@@ -151,10 +149,8 @@ async function insist(action) {
 
 async function begin(party) {
   desk.party = party;
-  const creators = await Promise.all(Object.entries(VIEWS[party.role])
-    .map(async ([name, load]) => [name, await load().catch(() => null)]));
   desk.pending = createPending(find("outbox"), desk);
-  creators.forEach(([name, create]) => create && addView(name, create));
+  Object.entries(VIEWS[party.role]).forEach((view) => addView(...view));
   route();
 
   // A large genesis takes time. Read it now, before the user signs.

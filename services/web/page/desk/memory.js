@@ -1,9 +1,11 @@
 // Small texts that outlast a reload. storage: "localStorage" for all tabs, or
 // "sessionStorage" for this one. A browser may refuse both: keys.js says so.
 
+const unsaved = new Map(); // these last until the page is closed
+
 export function recall(storage, name) {
   try {
-    return window[storage].getItem(name);
+    return unsaved.get(storage + name) ?? window[storage].getItem(name);
   } catch {
     return null;
   }
@@ -12,7 +14,8 @@ export function recall(storage, name) {
 export function remember(storage, name, text) {
   try {
     window[storage].setItem(name, text);
+    unsaved.delete(storage + name);
   } catch {
-    // The choice lasts until the page is closed.
+    unsaved.set(storage + name, text);
   }
 }

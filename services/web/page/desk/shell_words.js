@@ -13,6 +13,9 @@ addWords({
   tab_pilot: ["Pilot", "操縦者"],
   tab_port: ["My port", "ポート管理"],
   tab_keys: ["Keys", "鍵"],
+  desk_copied: ["Copied.", "コピーしました。"],
+  desk_not_copied: ["The browser does not let the desk copy.",
+    "ブラウザーがコピーを許可しません。"],
   desk_offline: ["No connection.", "接続がありません。"],
   desk_no_server: ["The server does not answer. What you see may be old. The "
     + "desk tries again.",

@@ -100,10 +100,11 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
 export function createSigner(desk, redraw) {
   let signed = null; // the operations that are on their way
 
-  async function sign(ops, {mode, note, now, onSettled}) {
+  async function sign(ops, {mode, note, now, onSign, onSettled}) {
     const address = location.hash;
     let entry = null;
     signed = ops;
+    onSign?.();
     redraw();
     try {
       entry = await desk.outbox.send(desk.party.key, ops, {mode, note, now: now?.()});
@@ -120,8 +121,8 @@ export function createSigner(desk, redraw) {
       desk.pending.settle(entry, address === location.hash);
   }
 
-  // options: {label, mode, note, now(), onSettled(entry), danger, isStale};
-  // outbox.js explains the mode, the note and the time. A dangerous
+  // options: {label, mode, note, now(), onSign(), onSettled(entry), danger,
+  // isStale}; outbox.js explains the mode, the note and the time. A dangerous
   // button is red, and works also while the connection seems lost: an emergency
   // must be tried. A stale offer is about to be replaced, and cannot be signed.
   function shape(offered, options) {

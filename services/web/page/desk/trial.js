@@ -3,10 +3,10 @@
 import {post} from "../api.js";
 import {openReceipt, unhex, unsignedTx} from "./wire.js";
 
-// Return {receipt, quotes}. Each operation has a quote or null, whatever its
-// limits are.
+// Return {receipt, quotes, fees}. Each operation has a quote or null, whatever its
+// limits are. The fees are for windows that the operations give up.
 export async function simulate(desk, ops, mode = 0) {
-  const {receipt, quotes} =
+  const {receipt, quotes, fees} =
     await post("simulate", unsignedTx(desk.party.hex, ops, mode));
-  return {receipt: openReceipt(unhex(receipt)), quotes};
+  return {receipt: openReceipt(unhex(receipt)), quotes, fees};
 }

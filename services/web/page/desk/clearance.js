@@ -1,0 +1,316 @@
+// Decide whether an aircraft is cleared at this moment. In any doubt, it is not.
+//
+// "Cleared" needs all of these:
+// - This browser's latest request is granted in a verified block.
+// - The verifier accepts a clearance file for that request, from no earlier block.
+// - The request is not over: see endRequest().
+// - The clearance has not ended by any clock: this device's, the server's, or that
+//   of the request's block plus all time since the request was sent. The last one
+//   can only be ahead of the ledger's, whatever the server says.
+// - Less than 3 seconds ago, a majority of the nodes confirmed the server's state,
+//   in which the clearance is neither used nor revoked. No certificate proves that.
+import {get, loadBytes, wait} from "../api.js";
+import {outcomesOf} from "./flight_list.js";
+import {DAY} from "./local.js";
+import {recall, remember} from "./memory.js";
+import {causeOf} from "./signing.js";
+import {hex, unhex} from "./wire.js";
+
+const FRESH_MS = 2800; // with the view's own period, less than 3 seconds
+const ASK_MS = 400; // between an answer and the next question
+const FIRST_ANSWERS = 4; // by then, a healthy network has confirmed the server
+const CLOCK_MS = 5000; // so far may this device's clock be from the server's
+const SILENT_MS = 8000; // a controller answers sooner
+const PADS_MS = 2000; // between two looks at the pads, while a request is open
+const NONCES_MAX = 1e12; // so far may a server advance a nonce
+const MOVEMENTS = {departure: 1, arrival: 2};
+
+// ---- time ----
+
+// The steady clock can stand still while a device sleeps, and the other one can be
+// set back. So the longer of their two times counts.
+const moment = () =>
+  ({wall: Date.now(), steady: performance.timeOrigin + performance.now()});
+const steadySince = (then) => moment().steady - then.steady;
+const since = (then) => Math.max(Date.now() - then.wall, steadySince(then));
+
+// ---- this browser's requests ----
+
+// The latest request for each reservation: {nonce, sent, state, code, height, time,
+// isOver}. `state` is that of its entry in the outbox. `code`, `height` and `time`
+// come with the verified block. All tabs share them.
+const requests = () => JSON.parse(recall("localStorage", "requests")) ?? {};
+const requestOf = (id) => requests()[id];
+
+function storeRequest(id, request) {
+  const recent = Object.entries(requests()).filter(([, {sent}]) => since(sent) < DAY);
+  remember("localStorage", "requests",
+    JSON.stringify({...Object.fromEntries(recent), [id]: request}));
+}
+
+// Let the latest request clear nothing any more, whatever the server says later.
+// Its clearance has ended, or the pilot has signed a go-around or an emergency.
+export function endRequest(id) {
+  const request = requestOf(id);
+  if (request && !request.isOver)
+    storeRequest(id, {...request, isOver: true});
+}
+
+const hasFailed = ({state}) => state === "refused" || state === "lapsed";
+
+// True if a row says that a request is neither open nor has a clearance in force.
+const isPast = (row, {nonce}) =>
+  row.nonce === nonce && row.state !== "cleared" && row.asked === 0;
+
+// Note the requests that the outbox sends, also after a reload, and the ends that
+// the list of flights reports.
+export function watchRequests(desk, list) {
+  async function take(entry) {
+    const [{name, fields}] = entry.ops;
+    if (entry.wallet !== desk.party.hex || name !== "request_clearance")
+      return;
+    const id = hex(fields.reservation), {nonce} = fields, {state, height} = entry;
+    const isLatest = () => requestOf(id)?.nonce === nonce;
+    if (!requestOf(id) || requestOf(id).nonce < nonce)
+      storeRequest(id, {nonce, state: "sending", sent: {...moment(), wall: entry.at}});
+
+    const time = state === "granted" && (await desk.ledger.block(height)).time;
+    if (isLatest()) {
+      storeRequest(id, {...requestOf(id), state, height, time,
+        code: entry.receipt && causeOf(entry.receipt)});
+    }
+  }
+
+  const note = (entry) => take(entry).catch(() => wait(PADS_MS).then(() => note(entry)));
+  desk.outbox.watch(note);
+  desk.outbox.ready.then(() => desk.outbox.entries(desk.party.hex).forEach(note));
+  list.watch(() => {
+    for (const [id, request] of Object.entries(requests())) {
+      const row = !request.isOver && list.rowOf(id);
+      if (row && isPast(row, request))
+        endRequest(id);
+    }
+  });
+}
+
+// Return a nonce above all earlier ones. A server that lies must not use them up.
+export function nextNonce(row) {
+  const own = Math.max(Date.now(), (requestOf(row.reservation)?.nonce ?? 0) + 1);
+  return row.nonce >= own && row.nonce < own + NONCES_MAX ? row.nonce + 1 : own;
+}
+
+// ---- proofs ----
+
+// Return {file, clearance} if a block has the clearance for this request, or null.
+async function prove(desk, row, request) {
+  const [verifier, {certified, time}] =
+    await Promise.all([desk.ledger.verifier(), desk.ledger.block(row.cleared_in)]);
+  const file = verifier.makeClearance(certified, unhex(row.reservation));
+  const {verdict, clearance} = verifier.checkClearance(file, {at: time, port: row.port,
+    pad: row.pad, aircraft: row.aircraft, movement: MOVEMENTS[row.movement]});
+
+  const isOwn = verdict === "valid" && clearance.is_clearance &&
+    clearance.movement === MOVEMENTS[row.movement] && clearance.aircraft === row.aircraft &&
+    hex(clearance.reservation) === row.reservation &&
+    hex(clearance.operator_key) === desk.party.hex &&
+    clearance.nonce === String(request.nonce) && clearance.height >= request.height;
+  return isOwn ? {file, clearance} : null;
+}
+
+// Return the outcome of the port's last `clear` for this request, if it was refused.
+async function findRefusal(desk, row) {
+  const {txs} = await desk.ledger.block(row.uncleared_in);
+  return txs.flatMap(outcomesOf).findLast(({name, fields, code}) => name === "clear" &&
+    hex(fields.reservation) === row.reservation && fields.nonce === row.nonce &&
+    code !== "granted") ?? null;
+}
+
+// Return a function of a key and an action. It returns the action's result for the
+// latest key: undefined while it runs, and null for a while after it has failed.
+function latest(changed) {
+  let known = {};
+  return (key, action) => {
+    if (known.key !== key) {
+      const own = known = {key};
+      action().catch(() => {
+        setTimeout(() => own.key = null, PADS_MS);
+        return null;
+      }).then((result) => {
+        own.result = result;
+        changed();
+      });
+    }
+    return known.result;
+  };
+}
+
+// ---- why no clearance comes ----
+
+function padTrouble({port, pad: name}, ports, now) {
+  const pad = ports.find((one) => one.name === port)?.pads.find((one) => one.name === name);
+  if (!pad)
+    return null;
+  const isClosed = !pad.open ||
+    pad.closures.some(({from, until}) => from <= now && (until === 0 || now < until));
+  const reason = pad.unusable && now < pad.unusable_until ? "unusable"
+    : pad.blocked ? "blocked" : isClosed && "closed";
+  return reason && {reason, port, pad: name, text: pad.unusable};
+}
+
+// Explain an open request. other: the flight's other half, if it is live.
+function whyWaiting({row, other, ports, refusal, now}) {
+  const pads = row.movement === "departure" && other ? [row, other] : [row];
+  const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
+  if (now < row.start)
+    return {reason: "early", left: row.start - now};
+  if (row.movement === "arrival" && other && !row.airborne)
+    return {reason: "not_left"};
+  if (trouble)
+    return trouble;
+  if (refusal)
+    return {reason: "port_refused", refusal};
+  return {reason: now - Math.max(row.asked, row.start) > SILENT_MS ? "silent" : "asked"};
+}
+
+// Explain a confirmed reservation without an open request.
+function whyUnasked({change, nonce}, request) {
+  if (request?.state === "refused")
+    return {reason: "refused", code: request.code};
+  if (change?.from === "cleared" && !change.moved)
+    return {reason: change.cause === "revoke" ? "revoked" : "expired"};
+  return {reason: nonce > 0 ? "ask_again" : "unasked"};
+}
+
+// ---- one reservation ----
+
+// Follow a reservation until stop(). changed(): the verdict may be another one. It
+// also changes with time alone. Return
+//   verdict(other)  {reason, ...}. Only the reason "cleared" permits the movement;
+//                   it comes with {file, clearance, left}: the ms that remain
+//   mayAsk()        the reservation is confirmed, and has no open request of ours
+//   row()           the server's last word, however old, or undefined
+//   now()           the best guess of the ledger's time
+export function followClearance(desk, id, changed) {
+  const proofOf = latest(changed), refusalOf = latest(changed);
+  let heard = null; // the last answer: {flight, age, now, sent, came}
+  let isVoid = false; // the page has slept since then
+  let answers = 0; // since the last sleep; the first ones only start a confirmation
+  let missing = false, isStopped = false;
+  let ports = [], portsAt = -Infinity;
+
+  async function ask() {
+    const sent = moment();
+    const answer = JSON.parse(new TextDecoder().decode(
+      await loadBytes("flights/" + id, {}, FRESH_MS)));
+    const {flight: row, now} = answer, request = requestOf(id);
+    if (row.reservation !== id || !Number.isSafeInteger(now))
+      return;
+    [heard, isVoid, missing] = [{...answer, sent, came: moment()}, document.hidden, false];
+    answers++;
+    if (request && isPast(row, request))
+      endRequest(id);
+  }
+
+  async function poll() {
+    while (!isStopped) {
+      if (!document.hidden)
+        await ask().catch(({code}) => missing = code === "not_found");
+      changed();
+      await wait(ASK_MS);
+    }
+  }
+
+  function sleep() {
+    [isVoid, answers] = [true, 0];
+    changed();
+  }
+
+  // The server's clock shows a time between these two.
+  const earliest = () => heard.now + steadySince(heard.came);
+  const newest = () => heard.now + since(heard.sent);
+  const clockError = () => Math.max(Date.now() - heard.now - steadySince(heard.sent), 0) ||
+    Math.min(Date.now() - earliest(), 0);
+
+  function whyUnsure() {
+    if (missing)
+      return {reason: "unknown"};
+    if (!heard || isVoid || !navigator.onLine || since(heard.sent) >= FRESH_MS)
+      return {reason: "unheard"};
+    if (Math.abs(clockError()) > CLOCK_MS)
+      return {reason: "clock", error: clockError()};
+    if (heard.flight.wallet !== desk.party.hex)
+      return {reason: "not_own"};
+    const isFresh = desk.isOnline && Number.isFinite(heard.age) &&
+      Math.max(heard.age, 0) + since(heard.sent) < FRESH_MS;
+    return !isFresh && {reason: answers <= FIRST_ANSWERS ? "unconfirmed" : "cut_off"};
+  }
+
+  function judgeCleared(row, request) {
+    if (request?.nonce !== row.nonce)
+      return {reason: "other_request"};
+    if (request.isOver)
+      return {reason: "over"};
+    if (request.state !== "granted")
+      return {reason: "checking"};
+    const key = [row.cleared_in, row.nonce, row.port, row.pad, row.aircraft, row.movement];
+    const proof = proofOf(key.join(), () => prove(desk, row, request));
+    if (!proof)
+      return {reason: proof === undefined ? "checking" : "unproved"};
+
+    const left = proof.clearance.until -
+      Math.max(Date.now(), newest(), request.time + since(request.sent));
+    if (left > 0)
+      return {reason: "cleared", ...proof, left};
+    endRequest(id);
+    return {reason: "over"};
+  }
+
+  function judgeWaiting(row, other) {
+    if (performance.now() - portsAt > PADS_MS) {
+      portsAt = performance.now();
+      get("ports", {port: [row.port, other?.port ?? row.port]})
+        .then((answer) => ({ports} = answer), () => ports = []);
+    }
+    const refusal = row.uncleared_in > 0 &&
+      refusalOf(`${row.uncleared_in} ${row.nonce}`, () => findRefusal(desk, row));
+    return whyWaiting({row, other, ports, refusal, now: earliest()});
+  }
+
+  function verdict(other) {
+    const unsure = whyUnsure();
+    if (unsure)
+      return unsure;
+    const {flight: row} = heard, request = requestOf(id);
+    if (row.state === "cleared")
+      return judgeCleared(row, request);
+    if (row.state !== "confirmed")
+      return {reason: "state"};
+    if (request?.nonce > row.nonce && !hasFailed(request) && !request.isOver)
+      return {reason: "sending"};
+    if (row.asked === 0)
+      return whyUnasked(row, request);
+    if (row.nonce !== request?.nonce)
+      return {reason: "other_asked"};
+    return request.isOver ? {reason: "ask_again"} : judgeWaiting(row, other);
+  }
+
+  function mayAsk() {
+    const row = heard?.flight, request = requestOf(id);
+    return row?.state === "confirmed" && row.wallet === desk.party.hex && (!request ||
+      request.isOver || request.nonce < row.nonce || hasFailed(request));
+  }
+
+  const listening = new AbortController(), {signal} = listening;
+  for (const type of ["visibilitychange", "freeze"])
+    document.addEventListener(type, sleep, {signal});
+  for (const type of ["pagehide", "offline"])
+    addEventListener(type, sleep, {signal});
+  wait(0).then(poll);
+
+  return {verdict, mayAsk, row: () => heard?.flight,
+    now: () => heard && Math.abs(clockError()) > CLOCK_MS ? Math.round(earliest()) : Date.now(),
+    stop() {
+      isStopped = true;
+      listening.abort();
+    }};
+}

@@ -1,0 +1,263 @@
+// The form that moves, shortens, confirms or cancels one flight. A trial shows
+// the price or the obstacle before anything is signed.
+import {el} from "../dom.js";
+import {get} from "../api.js";
+import {ownerWords, say} from "../words.js";
+import {flightList, isLive} from "./flight_list.js";
+import {amount, clockOf, DAY, length, MINUTE} from "./local.js";
+import {addSentences, causeOf, createSigner, errorText, limitSentences, outcomeText}
+  from "./signing.js";
+import {simulate} from "./trial.js";
+import {hex, operation, unhex} from "./wire.js";
+
+const TRIAL_MS = 5000; // a fee grows with time, so a trial is repeated
+const ANY = 1e12; // as a highest price: any. Only trials have it
+const NO_LIMITS = {price_max: ANY, hourly_max: ANY, alternate_price_max: ANY,
+  alternate_hourly_max: ANY, notice_max: 30 * DAY};
+
+// ---- words for the operations ----
+
+export const shortId = (id) => id.slice(0, 8);
+
+export const legText = ({movement, port, pad, start, end}) => say("flights_leg",
+  say("flights_" + movement), port, pad, clockOf(port).span(start, end));
+
+export function addChangeSentences(desk) {
+  const list = flightList(desk);
+  const legsOf = (bytes) => list.flightOf(hex(bytes))?.legs ?? [];
+
+  function amend({reservation, pad, start, end, ...limits}) {
+    const id = hex(reservation);
+    const {movement = "any", port = ""} =
+      legsOf(reservation).find((leg) => leg.reservation === id) ?? {};
+    return [legText({movement, port, pad, start, end}),
+      say("flights_sign_amend", shortId(id)), ...limitSentences(limits)];
+  }
+
+  const naming = (word, {reservation}) => [say(word, shortId(hex(reservation))),
+    ...legsOf(reservation).map((leg) => say("flights_sentence", legText(leg)))];
+  addSentences({amend,
+    cancel: (op) => [...naming("flights_sign_cancel", op), say("flights_sign_fee")],
+    confirm: (op) => naming("flights_sign_confirm", op),
+    split: () => [say("flights_sign_split")], join: () => [say("flights_sign_join")]});
+}
+
+// ---- operations ----
+
+const limitsOf = (quote) => ({price_max: quote.price, hourly_max: quote.hourly,
+  currency: quote.currency, notice_max: quote.notice,
+  alternate_price_max: quote.alternate_price, alternate_currency: quote.alternate_currency,
+  alternate_hourly_max: quote.alternate_hourly});
+
+const amendStep = (leg, {pad, start, end}, version = leg.version) => ({name: "amend", leg,
+  fields: {reservation: unhex(leg.reservation), version, pad, start, end}});
+
+// The ledger checks a flight after each operation. So the half moves first that
+// leaves room for the other. A landing may be a day after its take-off at most: for
+// a longer way, the flight is split meanwhile.
+function moveSteps(legs, shift, pads) {
+  const isFar = legs.length === 2 &&
+    legs[1].start + Math.abs(shift) > legs[0].end + DAY;
+  const steps = legs.map((leg, i) => (shift !== 0 || pads[i] !== leg.pad) &&
+    amendStep(leg, {pad: pads[i], start: leg.start + shift, end: leg.end + shift},
+      leg.version + isFar)).filter(Boolean);
+  if (shift > 0)
+    steps.reverse();
+  if (!isFar)
+    return steps;
+
+  const [first, second] = legs.map((leg) => unhex(leg.reservation));
+  return [{name: "split", fields: {reservation: first}}, ...steps,
+    {name: "join", fields: {first, second}}];
+}
+
+// Return the operations that a form asks for: {name, fields, leg}.
+function stepsOf({action, date, time, pads, minutes}, legs) {
+  const reservation = unhex(legs[0].reservation);
+  if (action === "cancel")
+    return [{name: "cancel", fields: {reservation}}];
+  if (action === "confirm")
+    return [{name: "confirm", fields: {reservation, version: legs[0].version}}];
+  if (action === "shorten") {
+    return legs.map((leg, i) => [leg, leg.start + Math.round(minutes[i] * MINUTE)])
+      .filter(([leg, end]) => end > leg.start && end < leg.end)
+      .map(([leg, end]) => amendStep(leg, {...leg, end}));
+  }
+
+  const clock = clockOf(legs[0].port);
+  const shift = date && time ? clock.at(date, time) - legs[0].start : NaN;
+  return legs[0].start + shift > 0
+    ? moveSteps(legs, Math.abs(shift) < 1000 ? 0 : shift, pads) : [];
+}
+
+const encode = (steps, limits) => steps.map(({name, fields}, i) =>
+  operation(name, name === "amend" ? {...fields, ...limits(i)} : fields));
+
+// Return {ops, receipt, fees} of a trial. Without operations, first find the limits
+// for them. They stay null if the ledger refuses the steps at any price.
+async function tryOut(desk, steps, ops) {
+  if (ops)
+    return {...await simulate(desk, ops), ops};
+  const found = await simulate(desk, encode(steps, () => NO_LIMITS));
+  // A quote does not know the operations before it, but a receipt does.
+  return {...found, ops: causeOf(found.receipt) ? null : encode(steps, (i) =>
+    limitsOf({...found.quotes[i], price: found.receipt.ops[i].details.price ?? 0}))};
+}
+
+// Return the actions that the ledger can grant for a flight, as far as its rows tell.
+export function actionsOf({legs}) {
+  const live = legs.filter(isLive);
+  const all = (...wanted) => live.length > 0 && live.every((leg) => wanted.includes(leg.state));
+  const isGrounded = live.every((leg) => !leg.airborne && !leg.unreported);
+  return [all("held") && "confirm",
+    all("held", "confirmed") && (isGrounded || live.length === 1) && "move",
+    all("held", "confirmed", "occupied") && isGrounded && "shorten",
+    all("held", "confirmed", "waitlisted") && (isGrounded || live[0].disputed) && "cancel",
+  ].filter(Boolean);
+}
+
+// ---- the form ----
+
+const field = (label, input) => el("label", {class: "field"}, el("span", {}, label), input);
+
+function feeText(action, fees) {
+  const due = fees.filter((fee) => fee.amount > 0)
+    .map((fee) => `${amount(fee.amount, fee.currency)} (${fee.port})`).join(" + ");
+  if (action === "cancel")
+    return due ? say("flights_fee", due) : say("flights_no_fee");
+  return due && say("flights_forfeit", due);
+}
+
+// redraw(): the view draws itself again. onDone(entry): the change is granted.
+// Return {shape(flight), close()}.
+export function openChange(desk, flight, action, {redraw, onDone}) {
+  const first = flight.legs.filter(isLive), clock = clockOf(first[0].port);
+  const form = {action, date: clock.date(first[0].start), time: clock.time(first[0].start),
+    pads: first.map((leg) => leg.pad),
+    minutes: first.map((leg) => (leg.end - leg.start) / MINUTE)};
+  const signer = createSigner(desk, redraw);
+  const padNames = new Map(); // by port
+  let wanted = ""; // names the steps of the last drawing
+  let trial = null; // {name, steps, ops, receipt, fees} or {name, ops, error}
+  let refused = null; // {name, steps, receipt}: the ledger's own answer
+  let timer = 0, turn = 0;
+
+  // A repeated trial keeps its operations: no price rises while the user reads it.
+  async function run(name, steps, ops = null) {
+    const own = ++turn;
+    clearTimeout(timer);
+    const answer = await tryOut(desk, steps, ops).catch((error) => ({ops, error}));
+    if (own !== turn || name !== wanted)
+      return;
+    timer = setTimeout(() => run(name, steps, answer.ops), TRIAL_MS);
+    if (!signer.isBusy())
+      trial = {name, steps, ...answer};
+    redraw();
+  }
+
+  const input = (name, attributes, store) => el("input", {name, ...attributes,
+    oninput({target}) {
+      store(target.value);
+      redraw();
+    }});
+
+  // The inputs keep what the user types. A new key gives them the form's values.
+  let filled = 0;
+  function takeSlot(step, {pad, start}) {
+    const at = first[0].start + start - first.find(
+      (leg) => leg.reservation === step.leg.reservation).start;
+    const rounded = Math.ceil(at / 1000) * 1000;
+    form.pads = first.map((leg, i) =>
+      leg.reservation === step.leg.reservation ? pad : form.pads[i]);
+    Object.assign(form, {date: clock.date(rounded), time: clock.time(rounded)});
+    filled++;
+    redraw();
+  }
+
+  const moveFields = (legs) => [
+    field(say("flights_date"), input("date", {type: "date", value: form.date},
+      (value) => form.date = value)),
+    field(say("flights_time", legs[0].port, clock.zone(legs[0].start)),
+      input("time", {type: "time", value: form.time}, (value) => form.time = value)),
+    legs.map((leg, i) => field(say("flights_pad", leg.port),
+      el("select", {name: "pad" + i, onchange({target}) {
+        form.pads[i] = target.value;
+        redraw();
+      }}, (padNames.get(leg.port) ?? [leg.pad]).map((pad) =>
+        el("option", {key: pad, selected: pad === form.pads[i]}, pad)))))];
+
+  const shortenFields = (legs) => legs.map((leg, i) => field(
+    say("flights_minutes", leg.port, length(leg.end - leg.start)),
+    input("minutes" + i, {type: "number", min: 1, step: "any", value: form.minutes[i],
+      max: (leg.end - leg.start) / MINUTE}, (value) => form.minutes[i] = Number(value))));
+
+  function refusalShape({name, steps, receipt}) {
+    const code = causeOf(receipt), at = receipt.ops.findIndex((op) => op.code === code);
+    const details = receipt.ops[at]?.details, port = steps[at]?.leg?.port;
+    const span = ({start, end}) => clockOf(port).span(start, end);
+    const [slot] = action === "move" && details?.free || [];
+    return el("div", {key: "refusal", class: "refusal message bad stack"},
+      el("p", {}, details?.type === "port_rule"
+        ? `${details.port}: ${ownerWords(details)}` : desk.refusal(code)),
+      details?.conflicts?.map((other) => el("p", {}, say("flights_in_way",
+        other.operator_name || say("flights_somebody"), other.pad, span(other)))),
+      code === "price" && el("p", {}, el("button", {class: "reprice",
+        onclick: () => run(name, steps)}, say("flights_new_price"))),
+      slot && el("p", {}, el("button", {class: "free", onclick: () => takeSlot(steps[at], slot)},
+        say("flights_next_free", port, slot.pad, span(slot)))));
+  }
+
+  function offerShape({name, steps, ops, fees}) {
+    const fee = feeText(action, fees);
+    return [fee && el("p", {key: "fee", class: "fee message warn"}, fee),
+      signer.shape(ops, {label: say("flights_do_" + action), danger: action === "cancel",
+        isStale: name !== wanted,
+        onSettled(entry) {
+          if (entry.state === "granted")
+            return onDone(entry);
+          refused = {name, steps, ...entry};
+          return run(name, steps, ops);
+        }})];
+  }
+
+  function answerShape(steps) {
+    if (signer.isBusy())
+      return offerShape(trial);
+    if (steps.length === 0)
+      return el("p", {class: "note"}, say("flights_choose_" + action));
+    if (!trial)
+      return el("p", {class: "note"}, say("flights_trying"));
+    if (trial.error)
+      return el("p", {class: "message bad"}, errorText(trial.error));
+    return [refused?.name === wanted && el("p", {key: "outcome", class: "message bad"},
+      say("flights_unchanged"), " ", outcomeText(refused, desk)),
+    causeOf(trial.receipt) ? refusalShape(trial) : offerShape(trial)];
+  }
+
+  function shape({legs: all}) {
+    const legs = all.filter(isLive), steps = stepsOf(form, legs);
+    const name = JSON.stringify(steps.map(({fields}) => fields));
+    if (name !== wanted) {
+      wanted = name;
+      if (steps.length > 0)
+        run(name, steps);
+    }
+    return el("div", {key: action, class: "change stack", role: "group", tabindex: -1,
+      "aria-label": say("flights_" + action)},
+    ["move", "shorten"].includes(action) && el("div", {key: filled, class: "row"},
+      action === "move" ? moveFields(legs) : shortenFields(legs)),
+    el("div", {key: "answer", class: "stack", "aria-live": "polite"}, answerShape(steps)));
+  }
+
+  if (action === "move") {
+    get("ports", {port: first.map((leg) => leg.port)}).then(({ports}) => {
+      ports.forEach(({name, pads}) => padNames.set(name, pads.map((pad) => pad.name)));
+      redraw();
+    }, () => {}); // then only the present pads can be chosen
+  }
+
+  return {shape, isBusy: signer.isBusy, close() {
+    wanted = null;
+    clearTimeout(timer);
+  }};
+}
