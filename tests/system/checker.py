@@ -108,7 +108,8 @@ class Scene:
         self.present = self.write("present.zpl", self.genesis.read_bytes())
 
     def download_members(self):
-        with urllib.request.urlopen(self.site + "api/v1/members") as answer:
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with direct.open(self.site + "api/v1/members") as answer:
             self.members = self.write("present.zpl.members.%d" % BFT,
                                       answer.read())
         with self.members.open("rb") as file:
