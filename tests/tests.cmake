@@ -142,6 +142,9 @@ endforeach()
 target_sources(unit_scripts PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c)
 
+target_sources(unit_web_preview PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/preview.c)
+
 # These tests set the time, and count the signatures that are verified.
 target_link_options(unit_joining PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_lists PRIVATE -Wl,--wrap=clock_monotonic)
@@ -176,7 +179,7 @@ set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
 	joined publish io io_snapshots search serve space tx_queue waiters)
 set(tests_of_observer observer_model observer_render observer_report)
 set(tests_of_wallet qr)
-set(tests_of_web control web_feed web_ical web_shares)
+set(tests_of_web control web_feed web_ical web_preview web_shares)
 foreach(service airway controller evaluator node observer wallet web)
 	foreach(name ${tests_of_${service}})
 		target_link_libraries(unit_${name} perch_${service})
@@ -325,9 +328,9 @@ add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/tests/fuzz/aircraft_id.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/endpoint.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/forwarded.c
-	${CMAKE_SOURCE_DIR}/services/web/proxies.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/expression.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/opening_hours.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/preview.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/roster.c
 	${CMAKE_SOURCE_DIR}/services/wallet/roster.c
 	${CMAKE_SOURCE_DIR}/services/wallet/roster_texts.c
@@ -338,7 +341,8 @@ add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/tests/fuzz/etcd.c
 	${CMAKE_SOURCE_DIR}/services/lab/link.c)
 target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
-	perch_memory_broker perch_node perch_airway Library::msgpack-c)
+	perch_memory_broker perch_node perch_airway perch_web
+	Library::msgpack-c)
 target_compile_definitions(perch_fuzz PRIVATE
 	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
 add_executable(fuzz_replay ${CMAKE_SOURCE_DIR}/tests/fuzz/replay.c)
@@ -346,7 +350,7 @@ target_link_libraries(fuzz_replay perch_fuzz)
 target_compile_definitions(fuzz_replay PRIVATE
 	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
 set(left_out ${PERCH_LEFT_OUT})
-list(FILTER left_out INCLUDE REGEX "AIRWAY|MQTT|ETCD")
+list(FILTER left_out INCLUDE REGEX "WEB|AIRWAY|MQTT|ETCD")
 if(left_out)
 	set_target_properties(fuzz_replay PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
@@ -356,7 +360,8 @@ if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot clearance base45
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
-		opening_hours roster endpoint forwarded snapshot_steps twins)
+		opening_hours roster endpoint forwarded snapshot_steps twins
+		preview)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

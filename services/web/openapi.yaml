@@ -342,8 +342,9 @@ paths:
     post:
       summary: The same before and after a transaction, and the reservations that it concerns
       description: >-
-        The body is that of /api/v1/simulate, and nothing changes. A single `close_pad` of this pad is repeated, as its
-        owner will do. With `set_hours` or `set_holidays`, the port's reservations outside its hours are listed; they stay.
+        The body is that of /api/v1/simulate, with one `close_pad`, `open_pad`, `set_hours`, `set_price` or `set_holidays`.
+        Nothing changes. A `close_pad` of this pad is repeated, as its owner will do.
+        With `set_hours` or `set_holidays`, the port's reservations outside its hours are listed; they stay.
       requestBody:
         required: true
         content: {application/octet-stream: {}}
@@ -359,7 +360,7 @@ paths:
                   before: {$ref: "#/components/schemas/Week"}
                   after: {$ref: "#/components/schemas/Week"}
                   receipt: {type: string, description: "in hexadecimal digits; empty: the ledger has executed this transaction"}
-                  spelled: {type: string, description: "the hours of a first `set_hours` without their condition, as the wallet writes them"}
+                  spelled: {type: string, description: "the hours of a `set_hours` without their condition, as the wallet writes them"}
                   complete: {type: boolean, description: "false: later reservations were not tried; the list has 1,000 at most"}
                   affected:
                     type: array

@@ -51,13 +51,13 @@ struct preview {
 
 /* ---- a closure ---- */
 
-/* True if the transaction only closes the pad of the preview. */
+/* True if the transaction closes the pad of the preview. */
 static bool closes_pad(const struct preview *self, struct op_close_pad *out)
 {
-	const struct tx *tx = &self->tx.body;
+	const struct op *op = &self->tx.body.ops[0];
 
-	return tx->ops_count == 1 && tx->ops[0].kind == OP_CLOSE_PAD &&
-	       op_close_pad_decode(out, tx->ops[0].body) == ERR_OK &&
+	return op->kind == OP_CLOSE_PAD &&
+	       op_close_pad_decode(out, op->body) == ERR_OK &&
 	       view_equal(out->port, self->port.name) &&
 	       view_equal(out->pad, self->port.pads[self->slot.pad].name);
 }
@@ -160,16 +160,6 @@ static void read_effects(struct preview *self, struct record_closure closure)
 
 /* ---- hours ---- */
 
-static bool changes_hours(const struct tx *tx)
-{
-	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (tx->ops[i].kind == OP_SET_HOURS ||
-			tx->ops[i].kind == OP_SET_HOLIDAYS)
-			return true;
-	}
-	return false;
-}
-
 static void list_outside(struct preview *self)
 {
 	const struct state *state = self->replay->state;
@@ -191,8 +181,7 @@ static void list_outside(struct preview *self)
 	}
 }
 
-/* Add the hours of the first operation as `perch-wallet set-hours` would sign
- * them. */
+/* Add an operation's hours as `perch-wallet set-hours` would sign them. */
 static void put_spelled(struct json *json, const struct op *op)
 {
 	char typed[POLICY_TEXT_SIZE], spelled[POLICY_TEXT_SIZE];
@@ -207,12 +196,13 @@ static void put_spelled(struct json *json, const struct op *op)
 	json_text(json, "spelled", hours_spell(spelled, typed));
 }
 
-/* ---- the request ---- */
+/* ---- the preview ---- */
 
 /* Execute the transaction, and find the reservations that it concerns. */
 static void execute(struct preview *self)
 {
 	time_ms now = state_time(self->replay->state);
+	uint64_t kind = self->tx.body.ops[0].kind;
 	struct op_close_pad op;
 	struct detail_closed closed;
 	bool closes = closes_pad(self, &op);
@@ -232,12 +222,12 @@ static void execute(struct preview *self)
 	}
 
 	self->affected.count = 0;
-	if (changes_hours(&self->tx.body))
+	if (kind == OP_SET_HOURS || kind == OP_SET_HOLIDAYS)
 		list_outside(self);
 }
 
 /* Add the reservations as they are without the trial. */
-static void put_affected(struct json *json, const struct web *web,
+static void put_affected(struct json *json, const struct monitor *monitor,
 	const struct affected *affected)
 {
 	static const char *const effects[] = {
@@ -247,70 +237,111 @@ static void put_affected(struct json *json, const struct web *web,
 
 	json_array(json, "affected");
 	for (size_t i = 0; i < affected->count; i++) {
-		if (!state_reservation(
-			    web->replay.state, &affected->items[i].id, &record))
+		if (!state_reservation(monitor->replay->state,
+			    &affected->items[i].id, &record))
 			continue; /* the trial has made it */
 		record_reservation_export(&reservation, &record);
 		json_object(json, NULL);
 		json_text(json, "effect", effects[affected->items[i].effect]);
-		describe_reservation(json, &web->monitor, &reservation);
+		describe_reservation(json, monitor, &reservation);
 		json_end(json);
 	}
 	json_end(json);
 	json_bool(json, "complete", affected->is_complete);
 }
 
+bool preview_admits(const struct tx *tx)
+{
+	uint64_t kind = tx->ops[0].kind;
+
+	return tx->ops_count == 1 &&
+	       (kind == OP_CLOSE_PAD || kind == OP_OPEN_PAD ||
+		       kind == OP_SET_HOURS || kind == OP_SET_PRICE ||
+		       kind == OP_SET_HOLIDAYS);
+}
+
+void put_preview(struct json *json, const struct monitor *monitor,
+	const struct price_question *slot, const struct tx_view *tx,
+	time_ms now)
+{
+	static struct preview self;
+	struct replay *replay = monitor->replay;
+	arena_mark mark = replay_try_begin(replay, now);
+
+	put_week(json, "before", replay->state, slot);
+	if (tx == NULL) {
+		replay_try_end(replay, mark);
+		return;
+	}
+
+	CHECK(preview_admits(&tx->body));
+	self.replay = replay;
+	self.slot = *slot;
+	self.tx = *tx;
+	state_port_at(replay->state, slot->port, &self.port);
+	execute(&self);
+	put_week(json, "after", replay->state, slot);
+	replay_try_end(replay, mark);
+
+	json_hex(json, "receipt", view_of(self.receipt, self.receipt_size));
+	put_spelled(json, &tx->body.ops[0]);
+	put_affected(json, monitor, &self.affected);
+}
+
+/* ---- the request ---- */
+
 /* Read the port, and the slot whose prices are shown. Return false after an
  * answer with an error. */
-static bool read_slot(struct exchange *exchange, struct preview *self)
+static bool read_slot(
+	struct exchange *exchange, time_ms now, struct price_question *out)
 {
-	struct price_question *slot = &self->slot;
+	struct record_port port;
 
-	*slot = (struct price_question){.aircraft = view_text("")};
-	if (!find_port(exchange, exchange->rest, &slot->port))
+	*out = (struct price_question){.aircraft = view_text("")};
+	if (!find_port(exchange, exchange->rest, &out->port))
 		return false;
-	state_port_at(self->replay->state, slot->port, &self->port);
+	state_port_at(exchange->web->replay.state, out->port, &port);
 
-	uint64_t now = (uint64_t)clock_wall(), from = now;
-	uint64_t length = self->port.duration, movement = MOVEMENT_ARRIVAL;
-	if (!select_pad(exchange, &self->port, &slot->pad) ||
+	uint64_t from = 0, length = port.duration, movement = MOVEMENT_ARRIVAL;
+	if (!select_pad(exchange, &port, &out->pad) ||
 		!http_number(exchange, "from", HTTP_TIME_MAX, &from) ||
 		!http_number(exchange, "length", WINDOW_MS_MAX, &length) ||
 		!http_number(exchange, "movement", MOVEMENT_ARRIVAL, &movement))
 		return false;
 
-	from = from > now ? from : now;
-	slot->window = (struct period){(time_ms)from, (time_ms)(from + length)};
-	slot->movement = (uint8_t)movement;
+	time_ms start = (time_ms)from > now ? (time_ms)from : now;
+	out->window = (struct period){start, start + (time_ms)length};
+	out->movement = (uint8_t)movement;
 	return true;
+}
+
+/* Read the body. Return false after an answer with an error. */
+static bool read_change(struct exchange *exchange, struct tx_view *out)
+{
+	if (!http_has_bytes(exchange) || !trial_read(exchange, out))
+		return false;
+	if (preview_admits(&out->body))
+		return true;
+
+	http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
+		"a preview takes one close_pad, open_pad, set_hours, set_price "
+		"or set_holidays; /api/v1/simulate takes others");
+	return false;
 }
 
 void serve_preview(struct exchange *exchange)
 {
-	static struct preview self;
-	struct replay *replay = self.replay = &exchange->web->replay;
+	struct web *web = exchange->web;
+	time_ms now = replay_next_time(&web->replay, clock_wall());
 	bool has_change = exchange->body != NULL;
+	struct price_question slot;
+	struct tx_view tx;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) || !read_slot(exchange, &self) ||
-		(has_change && (!http_has_bytes(exchange) ||
-				       !trial_read(exchange, &self.tx))))
+	if (!put_as_of(exchange, json) || !read_slot(exchange, now, &slot) ||
+		(has_change && !read_change(exchange, &tx)))
 		return;
 
-	arena_mark mark = replay_try_begin(
-		replay, replay_next_time(replay, clock_wall()));
-	put_week(json, "before", replay->state, &self.slot);
-	if (has_change) {
-		execute(&self);
-		put_week(json, "after", replay->state, &self.slot);
-	}
-	replay_try_end(replay, mark);
-
-	if (has_change) {
-		json_hex(json, "receipt",
-			view_of(self.receipt, self.receipt_size));
-		put_spelled(json, &self.tx.body.ops[0]);
-		put_affected(json, exchange->web, &self.affected);
-	}
+	put_preview(json, &web->monitor, &slot, has_change ? &tx : NULL, now);
 	http_json(exchange, MHD_HTTP_OK, json);
 }
