@@ -2,6 +2,7 @@
 """tests/system/desk_port.py -- the port owner's view of the desk, in a browser:
 what its previews show is what the ledger then does.
 """
+import random
 import sys
 import time
 
@@ -9,24 +10,56 @@ sys.path.insert(0, sys.path[0] + "/../support")
 from browser import axe, browser  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
 from desk import Desk  # noqa: E402
-from pyclient import unpack  # noqa: E402
+from pyclient import identity_of, unpack  # noqa: E402
 from selenium.webdriver import ActionChains, Keys  # noqa: E402
 from signer import CODES, Signer  # noqa: E402
 from web import RAW, Web  # noqa: E402
 
 MINUTE, HOUR, DAY = 60000, 3600000, 86400000
-# The port's clock is near noon now, so no day ends during the test. It goes
-# back at 02:00 of the third day, and forward at 01:00 of the fifth.
+# The ports' clocks are near noon now, so no day ends during the test. That of
+# haneda goes back at 02:00 of the third day, and forward at 01:00 of the fifth.
 NOW = int(time.time()) * 1000
 OFFSET = (12 - NOW % DAY // HOUR) * HOUR
 TODAY = NOW - (NOW + OFFSET) % DAY
 BACK, FORWARD = TODAY + 2 * DAY + 2 * HOUR, TODAY + 4 * DAY + 2 * HOUR
+WEEKDAYS = ["Mo", "Tu", "We", "Th", "Fr", "Sa", "Su"]
 MARKUP = "<img src=x onerror=alert(1)>"
 # Rows of [its hours, the new text of each day].
 WEEK = """return [...document.querySelectorAll(".hours tbody tr")].map((row) =>
     [...row.cells].map((cell) => [...(cell.querySelector("ins") ?? cell)
         .childNodes].filter((node) => node.className !== "unseen")
         .map((node) => node.textContent).join("").trim()))"""
+NOTATION = """const [texts, done] = arguments;
+import("./port/notation.js").then(({readHours, writeHours}) => done(texts
+    .map(readHours).map((form) => form && {...form, text: writeHours(form)})))"""
+# The server holds transactions back, says that pad C is closed, and gives
+# another price than the port has.
+LIES = """const honest = fetch;
+window.holds = true;
+window.fetch = async (url, options) => {
+  if (url.pathname.endsWith("/transactions") && window.holds)
+    return Response.json({status: "final", height: 1});
+  const answer = await honest(url, options);
+  if (!/days|previews/.test(url.pathname) || !answer.ok)
+    return answer;
+  const lie = await answer.json();
+  if (lie.port && window.holds)
+    lie.port.pads[2].closures = [{from: 1, until: 4e12}];
+  for (const price of lie.before?.policy.prices ?? [])
+    Object.assign(price, {formula: "1 + 2 * length", until: 4e12});
+  window.lied = Boolean(window.holds);
+  return Response.json(lie);
+}"""
+
+
+def date_of(day):
+    """Return the ports' date, so many days from today."""
+    return time.strftime("%F", time.gmtime((NOW + OFFSET + day * DAY) // 1000))
+
+
+def body_of(c, who, *ops):
+    """Return an unsigned transaction."""
+    return identity_of(c, who).tx(list(ops))[1]
 
 
 def reserve(c, who, port, starts, **more):
@@ -51,6 +84,10 @@ def draft(desk, kind, action="new"):
     desk.press('[data-kind=%s] [data-draft=%s]' % (kind, action))
 
 
+def type_keys(desk, *keys):
+    ActionChains(desk.driver).send_keys(*keys).perform()
+
+
 def sign(desk, words):
     desk.sees(".sentences", words)
     desk.press("button.sign")
@@ -65,13 +102,18 @@ def shown_at(week, start):
                     "again" not in name and name[:5] <= hour < name[6:]))
 
 
-def preview_is_what_the_ledger_does(c, web, desk, is_accessible):
-    owner = Signer(c, "haneda")
+def clocks_are_set(c, *_):
     offset = 720 + OFFSET // MINUTE
-    expect(owner.do("op_set_local_time", port="haneda", offset=offset, changes=[
-        {"at": BACK, "offset": offset - 60}, {"at": FORWARD, "offset": offset}
-    ])[0] == "granted", "the clock is set")
-    owner.close()
+    changes = [{"at": BACK, "offset": offset - 60},
+               {"at": FORWARD, "offset": offset}]
+    for port in ("haneda", "kansai", "naha"):
+        owner = Signer(c, port)
+        expect(owner.do("op_set_local_time", port=port, offset=offset,
+                        changes=changes * (port == "haneda"))[0] == "granted", port)
+        owner.close()
+
+
+def preview_is_what_the_ledger_does(c, web, desk, is_accessible):
     reserve(c, "bob", "haneda", [TODAY + DAY + hour * HOUR + 10 * MINUTE
                                  for hour in (10, 19)], pad="B")
     c.wallet("haneda", "set-price", "--port", "haneda", "--name", "night",
@@ -84,7 +126,7 @@ def preview_is_what_the_ledger_does(c, web, desk, is_accessible):
     desk.enter("[name=base]", "300")
     desk.enter("[name=rate]", "20")
     desk.enter("[name=minutes]", "15")
-    sign(desk, "Each 15 min of a slot, or part of it, costs 20 JPY")
+    sign(desk, "20 JPY for each 15 min")
     desk.sees("#port-set", "The price is set")
 
     draft(desk, "hours")
@@ -100,8 +142,9 @@ def preview_is_what_the_ledger_does(c, web, desk, is_accessible):
     desk.enter("#port-week [name=length]", str(5 * MINUTE))
     desk.sees(".sentences", "22:00 to 02:00 of the next day")
     desk.sees("[data-effect=outside]", "19:10–19:15")
+    desk.has(".sign[aria-disabled=false]")
     desk.check_looks(is_accessible, "port-hours")
-    desk.has(".sentences")
+    desk.has(".sign[aria-disabled=false]")
     week = desk.run(WEEK)
     sign(desk, "Mo-Fr 09:30-17:00,22:00-02:00, Sa-Su 22:00-02:00")
     desk.sees("#port-set", "The hours are set")
@@ -110,7 +153,7 @@ def preview_is_what_the_ledger_does(c, web, desk, is_accessible):
               for hour in range(TODAY + DAY, TODAY + 7 * DAY, HOUR)]
     for start, receipt in zip(starts, reserve(c, "alice", "haneda", starts)):
         text, code = shown_at(week, start), CODES[receipt["code"]]
-        if text == "closed" or text.startswith("09:30–") and start % HOUR == 0:
+        if text == "closed" or text.startswith("09:30–10:00") and start % HOUR == 0:
             expect(code == "port_rule", (start - TODAY, text, code))
         else:
             expect(code == "granted" and int(text.split()[-1]) == unpack(
@@ -140,7 +183,7 @@ def wallet_and_desk_share_hours(c, web, desk, is_accessible):
     desk.sees("#port-set", "no longer applies")
 
     draft(desk, "holidays")
-    today = time.strftime("%F", time.gmtime((NOW + OFFSET) // 1000))
+    today = date_of(0)
     desk.enter("[name=dates]", "2027-02-30")
     desk.sees("#port-problem", "is no date")
     desk.enter("[name=dates]", today)
@@ -152,48 +195,115 @@ def wallet_and_desk_share_hours(c, web, desk, is_accessible):
     desk.sees("[data-kind=hours]", "always open")
 
 
+def random_hours(chance):
+    def days():
+        return ",".join("-".join(chance.sample(WEEKDAYS, chance.randint(1, 2)))
+                        for _ in range(chance.randint(1, 2)))
+
+    def spans():
+        return "off" if chance.random() < 0.15 else ",".join(
+            "%02d:00-%02d:00" % (chance.randrange(24), chance.randrange(25))
+            for _ in range(chance.randint(1, 2)))
+
+    text = chance.choice(["", days() + " ", days() + " "]) + spans()
+    for _ in range(chance.randrange(3)):
+        text += chance.choice(["; ", ", "]) + days() + " " + spans()
+    return text + chance.choice(["", "", "; PH off", "; PH " + spans()])
+
+
+def hours_of_form(form):
+    """Return the open hours of days 1 to 6, of which the last is a holiday."""
+    found = set()
+    for day in range(7):
+        name = WEEKDAYS[time.strptime(date_of(day), "%Y-%m-%d").tm_wday]
+        if day == 6 and form["holidays"] != "same":
+            name, found = "PH", {hour for hour in found if hour < 6 * 24}
+        for period in form["periods"]:
+            start, end = int(period["from"][:2]), int(period["until"][:2])
+            if name in period["days"]:
+                found |= {24 * day + hour for hour in
+                          range(start, end + 24 * (end <= start))}
+    return {hour for hour in found if 24 <= hour < 7 * 24}
+
+
+def sentences_mean_what_the_ledger_reads(c, web, desk, _, count=40):
+    """The form and the sentences come from the page's reading of a text."""
+    def hours_of_ledger(text):
+        week = web.ask("POST", "/api/v1/previews/naha", body_of(c, "naha", (
+            "op_set_hours", {"port": "naha", "name": "hours", "pad": "", "hours": text,
+                             "text": "x", "text_ja": "", "from": 0, "until": 0})),
+                       RAW)[1]["after"]
+        # The ledger refuses hours that never open.
+        return set() if not week["policy"]["hours"] else {
+            (hour["from"] - TODAY) // HOUR for day in week["days"][1:]
+            for hour in day["hours"] if hour["open"]}
+
+    # Hours that name holidays need one in each year that they meet.
+    owner = Signer(c, "naha")
+    owner.do("op_set_holidays", port="naha", removed=[], added=[
+        int(date_of(day).replace("-", "")) for day in (-300, -20, 6, 300)])
+    owner.close()
+    until(lambda: web.ask("GET", "/api/v1/policies/naha")[1]["holidays"], 20,
+          "perch-web has the holidays")
+
+    chance = random.Random(1)
+    texts = [random_hours(chance) for _ in range(count)]
+    read = [(text, form) for text, form in zip(
+        texts, desk.driver.execute_async_script(NOTATION, texts)) if form]
+    expect(len(read) > count / 3, "the page reads many of the texts")
+    for text, form in read:
+        for spelling in (text, form["text"]):
+            expect(hours_of_ledger(spelling) == hours_of_form(form),
+                   (text, spelling, form))
+
+
 def busy_pad_is_closed_wholly(c, web, desk, is_accessible):
-    starts = [NOW + DAY + i * 5 * MINUTE for i in range(602)]
+    starts = [TODAY + DAY + (1 + 5 * i) * MINUTE for i in range(602)]
     reserve(c, "alice", "kansai", starts[:600])
     reserve(c, "bob", "kansai", starts[600:], alternate_port="kansai",
             alternate_pad="B")
-    desk.go("port?port=kansai")
-    desk.sees("#port-right", "does not control kansai")
-    expect(not desk.read("[data-task]"), "another port's pads have no buttons")
     desk.become("kansai")
 
     desk.has("[data-task=close]")
     desk.run("document.querySelector('[data-task=close]').focus()")
-    ActionChains(desk.driver).send_keys(Keys.ENTER).perform()
-    desk.sees("#port-problem", "needs a reason")
-    for _ in range(20):
-        if desk.run("return document.activeElement.name") != "reason":
-            ActionChains(desk.driver).send_keys(Keys.TAB).perform()
-    ActionChains(desk.driver).send_keys(MARKUP).perform()
+    type_keys(desk, Keys.ENTER)
     desk.sees(".operators", "alice: 600 × revoked")
     desk.sees(".operators", "bob: 2 × moves to its alternate")
+    expect(not desk.read("button.sign"), "a closure at once needs a reason")
+    type_keys(desk, MARKUP)
     desk.sees(".sentences", MARKUP)
     expect(len(live(web, "kansai")) == 602, "a preview changes nothing")
-    ActionChains(desk.driver).send_keys(Keys.TAB, Keys.TAB, Keys.ENTER).perform()
+    until(lambda: type_keys(desk, Keys.TAB) or desk.read(".sign:focus"), 20,
+          "the keyboard reaches the button")
+    type_keys(desk, Keys.ENTER)
     desk.sees("#port-report", "flights: 600. Moved, or now an emergency: 2.")
     until(lambda: [one["pad"] for one in live(web, "kansai")] == ["B", "B"], 10,
           "only bob's are left")
 
-    date = time.strftime("%F", time.gmtime((NOW + 2 * DAY) // 1000))
-    desk.enter("[name=date]", date)
+    desk.enter("[name=date]", date_of(2))
     until(lambda: len(desk.read("[data-state=revoked]")) == 200, 20, "a page")
     desk.press("[data-page=later]")
-    until(lambda: len(desk.read("[data-state=revoked]")) ==
-          288 - 200 + (NOW % (5 * MINUTE) > 0), 20, "the rest of the day")
+    until(lambda: len(desk.read("[data-state=revoked]")) == 1 + 288 - 200, 20,
+          "the rest of the day, with the slot that began the day before")
     desk.press("[data-turn=today]")
-    reserve(c, "bob", "kansai", [int(time.time()) * 1000 + 2 * MINUTE], pad="C",
-            aircraft="JU1234567890")
-    if (time.time() + 180) % 86400 > 240:  # else it is not today in UTC
-        desk.sees(".movements [data-pad=C]", "JU1234567890")
+    reserve(c, "bob", "kansai", [TODAY + 18 * HOUR], pad="C", aircraft="JU1234567890")
+    desk.sees(".movements [data-pad=C]", "18:00–18:05")
+    desk.press("[data-pad=C] [data-task=close]")
+    desk.sees("[data-effect=revoked]", "bob, JU1234567890")
+    desk.press("[data-hours='1']")
+    desk.sees(".affected", "No reservation")
+    desk.enter("[name=reason]", "zero\u200bwidth")
+    desk.sees("#port-problem", "invisible")
+    desk.enter("[name=reason]", "ice")
+    desk.press("[data-choice=planned]")
+    desk.enter("[name=from]", date_of(0) + "T17:30")
+    desk.press("[data-hours='3']")
+    desk.sees(".sentences", ", 20:30 (")
+    desk.sees("[data-effect=revoked]", "18:00–18:05")
     desk.check_looks(is_accessible, "port-day")
     desk.press("[data-task=open]")
     sign(desk, "End the port's immediate closure of pad A")
-    desk.sees("#port-pads [data-pad=A] .badge", "open")
+    desk.sees("#port-pads [data-pad=A] .badge", "in service")
 
 
 def half_a_closure_is_not_closed(c, web, desk, _):
@@ -204,21 +314,46 @@ def half_a_closure_is_not_closed(c, web, desk, _):
     owner.close()
     desk.sees("#port-pads [data-pad=A] .badge", "closure unfinished")
     desk.press("[data-task=finish]")
-    desk.sees(".operators", "alice: 4 × revoked")
+    until(lambda: len(desk.read("[data-effect=revoked]")) == 4, 20, "four are left")
     desk.press("button.sign")
     desk.sees("#port-report", "flights: 4.")
     desk.has("[data-task=unplan]")
     until(lambda: not desk.read(".half"), 20, "the closure is finished")
-    desk.become("alice")
-    desk.run("location.hash = 'port?port=kansai'")
-    desk.sees("#notices", "Only a port's own key")
+
+
+def lies_are_neither_signed_unseen_nor_repeated(c, web, desk, _):
+    c.wallet("kansai", "set-price", "--port", "kansai", "--name", "base",
+             "--currency", "JPY", "--price", "500 + 20 * length")
+    desk.run(LIES)
+    desk.press("[data-pad=C] [data-task=close]")
+    desk.enter("[name=reason]", "ice")
+    sign(desk, "Close pad C")
+    desk.has("#outbox [data-state=waiting]")
+    desk.run("window.lied = false")
+    desk.press("[data-turn=day_after]")
+    desk.sees("#port-movements [aria-busy=false]", "alice")
+    expect(desk.run("return window.lied"), "the server has lied")
+    expect(desk.read("#port-pads [data-pad=C] .badge") == ["change not verified yet"]
+           and desk.read("#port-report") == [""], "nothing says closed")
+    desk.run("window.holds = false")
+    desk.sees("#port-report", "Closed: pad C")
+
+    desk.press("[data-choice=policy]")
+    draft(desk, "price", "edit")
+    desk.enter("[name=base]", "700")
+    desk.sees(".sentences", "until 2096-10-0")
+    sign(desk, "costs 700 JPY. The slot costs 2 JPY for each 1 min")
+    desk.sees("#port-set", "The price is set")
+    until(lambda: ("700 + 2 * length", 4 * 10 ** 12) in [
+        (price["formula"], price["until"]) for price in
+        web.ask("GET", "/api/v1/policies/kansai")[1]["prices"]], 20,
+          "the ledger has what the sentences said")
 
 
 def answers_are_described(c, web, *_):
-    owner = Signer(c, "kansai")
-    body = owner.identity.tx([("op_close_pad", {
-        "port": "kansai", "pad": "B", "from": 0, "until": 0, "reason": "x"})])[1]
-    owner.close()
+    close = ("op_close_pad", {
+        "port": "kansai", "pad": "B", "from": 0, "until": 0, "reason": "x"})
+    body = body_of(c, "kansai", close)
     _, preview = web.ask("POST", "/api/v1/previews/kansai?pad=B", body, RAW)
     expect([one["effect"] for one in preview["affected"]] == ["revoked"] * 2,
            preview["affected"])
@@ -231,6 +366,8 @@ def answers_are_described(c, web, *_):
                          (400, "previews/haneda?movement=3")):
         web.refuses(status, "GET", "/api/v1/" + path)
     web.refuses(400, "POST", "/api/v1/previews/kansai", body[:-1], RAW)
+    web.refuses(400, "POST", "/api/v1/previews/kansai",
+                body_of(c, "kansai", close, close), RAW)
     web.refuses(415, "POST", "/api/v1/previews/kansai", body)
 
 
@@ -240,7 +377,9 @@ def no_script_has_failed(c, web, desk, _):
 
 if __name__ == "__main__":
     with axe() as check, Cluster(web=True) as cluster, browser() as driver:
-        main(preview_is_what_the_ledger_does, wallet_and_desk_share_hours,
+        main(clocks_are_set, preview_is_what_the_ledger_does,
+             wallet_and_desk_share_hours, sentences_mean_what_the_ledger_reads,
              busy_pad_is_closed_wholly, half_a_closure_is_not_closed,
-             answers_are_described, no_script_has_failed,
+             lies_are_neither_signed_unseen_nor_repeated, answers_are_described,
+             no_script_has_failed,
              arguments=(cluster, Web(cluster), Desk(driver, cluster), check))

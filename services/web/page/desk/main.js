@@ -105,8 +105,6 @@ function route() {
   current = views.has(name) ? name : [...views.keys()][desk.party ? 1 : 0];
   const view = views.get(current);
 
-  if (name === "port" && desk.party?.role === "operator")
-    desk.notify(say("desk_no_owner", desk.party.name), "warn");
   if (old) {
     old.hide();
     old.root.hidden = old !== view;

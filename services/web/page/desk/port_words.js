@@ -5,10 +5,6 @@ addWords({
   port_tabs: ["Parts of the port's view", "ポート画面の切り替え"],
   port_tab_day: ["Day and pads", "発着とパッド"],
   port_tab_policy: ["Hours and prices", "運用時間と料金"],
-  port_not_yours: ["You can only look: the key of {0} does not control {1}. Its own key " +
-    "can change it here. The authority uses perch-wallet, where more of its keys may have to approve.",
-  "閲覧のみです。{0} の鍵は {1} の管理者ではありません。変更にはそのポートの鍵が必要です。" +
-    "管理機関は perch-wallet を使います(複数の鍵の承認が必要な場合があります)。"],
   port_none: ["The key of {0} controls no port. Ask the authority.",
     "{0} の鍵が管理するポートはありません。管理機関にお問い合わせください。"],
   port_old: ["What you see may be old.", "表示は古い可能性があります。"],
@@ -81,7 +77,8 @@ addWords({
 
   // pads
   port_pads: ["Pads", "パッド"],
-  port_pad_open: ["open", "使用可"],
+  port_pad_open: ["in service", "使用可"],
+  port_pad_unsettled: ["change not verified yet", "変更は未確認"],
   port_pad_half: ["closure unfinished", "閉鎖処理が未完了"],
   port_closure: ["The port's closure: {0}.", "ポートによる閉鎖: {0}。"],
   port_closure_authority: ["The authority's closure, which only it can end: {0}.",
@@ -98,8 +95,10 @@ addWords({
   port_when_now: ["At once", "今すぐ"],
   port_when_planned: ["Later", "日時を指定"],
   port_close_from: ["From (the port's time)", "開始(現地時刻)"],
-  port_close_until: ["Until (empty: until you open it)", "終了(空欄: 再開するまで)"],
-  port_reason: ["Reason", "理由"],
+  port_close_until: ["Until (the port's time; empty: no end)", "終了(現地時刻。空欄: 無期限)"],
+  port_for: ["For {0}", "{0}"],
+  port_for_ever: ["No end", "無期限"],
+  port_reason: ["Reason, which anybody can read", "理由(公開されます)"],
   port_needs_from: ["Give the start, at least 10 minutes from now.",
     "10分以上先の開始日時を入力してください。"],
   port_needs_reason: ["A closure at once needs a reason.", "今すぐ閉鎖するには理由が必要です。"],
@@ -110,10 +109,10 @@ addWords({
   port_bad_until: ["The end is past, or not after the start. Give a later one.",
     "終了が過去か、開始以前です。より後の日時にしてください。"],
   port_sign_close: ["Close {0} {1}.", "{0} を閉鎖します({1})。"],
-  port_sign_reason: ["Reason: “{0}”", "理由: 「{0}」"],
-  port_sign_close_effect: ["Reservations in that time move to their alternates, or end. " +
+  port_sign_reason: ["Reason: “{0}”.", "理由: 「{0}」。"],
+  port_sign_close_effect: ["Reservations in that time move to their alternates, or end for good. " +
     "With more than 256, the desk signs this again until all are done.",
-  "期間内の予約は代替パッドへ移るか、取り消されます。256件を超える場合は、" +
+  "期間内の予約は代替パッドへ移るか、取り消されます(再開しても戻りません)。256件を超える場合は、" +
     "すべて終わるまで同じ内容に繰り返し署名します。"],
   port_sign_open: ["End the port's immediate closure of {0}.", "{0} の即時閉鎖を解除します。"],
   port_sign_unplan: ["End the port's planned closure of {0}.", "{0} の計画閉鎖を解除します。"],
@@ -191,7 +190,7 @@ addWords({
   port_week_after: ["The week with this change", "変更後の1週間"],
   port_slot: ["Price for a slot of", "料金を計算する長さ"],
   port_movement: ["Movement", "離着陸"],
-  port_week_zone: ["The port's time ({0}).", "現地時刻({0})。"],
+  port_week_zone: ["From {0}, in the port's time ({1}).", "{0} から。現地時刻({1})。"],
   port_week_currency: ["Prices in {0}.", "料金の単位は {0}。"],
   port_week_open: ["open", "運用"],
   port_week_depends: ["open†", "運用†"],
@@ -235,7 +234,7 @@ addWords({
   port_closed_always: ["Always closed.", "終日休止。"],
   port_closed_otherwise: ["Closed at all other times.", "それ以外は休止。"],
   port_price_base: ["Each take-off or landing costs {0}.", "離陸・着陸1回につき {0}。"],
-  port_price_rate: ["Each {1} of a slot, or part of it, costs {0}.",
+  port_price_rate: ["The slot costs {0} for each {1} that has begun.",
     "予約時間 {1} ごと(端数切り上げ)に {0}。"],
 
   // the forms

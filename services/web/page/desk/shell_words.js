@@ -69,8 +69,6 @@ addWords({
   "このブラウザーには別のネットワークの鍵があります({0}個)。以前ここで使っていた場合は、"
     + "サーバーのネットワークが変わっています。運営者に確認してください。"],
   keys_network: ["Network {0}, with the id {1}", "ネットワーク {0}、ID {1}"],
-  desk_no_owner: ["{0} is an operator. Only a port's own key opens its view.",
-    "{0} は運航者です。ポートの画面はそのポートの鍵でのみ開けます。"],
   role_none: ["not registered", "未登録"],
   role_operator: ["operator", "運航者"],
   role_controller: ["port", "ポート"],

@@ -6,8 +6,9 @@ import {clockOf, length} from "../local.js";
 import {operation} from "../wire.js";
 import {DAYS, EVENTS, HOLIDAY, dateNumber, isDate, readHours, readPrice, readTime,
   writeHours, writePrice} from "./notation.js";
-import {bind, byteCount, choice, field, periodProblem, problem} from "./parts.js";
-import {dayName} from "./sentences.js";
+import {bind, byteCount, choice, field, hasHidden, oneLine, periodProblem,
+  problem} from "./parts.js";
+import {dayName, laterStart} from "./sentences.js";
 
 // The limits of schemas/policy.cddl.
 const EXPRESSION_BYTES = 512, DATES_MAX = 64;
@@ -16,7 +17,6 @@ const UNIT_MINUTES = [1, 5, 10, 15, 30, 60];
 
 let lastKey = 0;
 const keyed = (values) => ({...values, key: ++lastKey});
-const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 
 // ---- beginning a draft ----
 
@@ -47,7 +47,7 @@ export function draftOf(kind, clause, removes = false) {
   const ownWords = (part) =>
     clause[part] === usualWords(part, expression) ? "" : clause[part] ?? "";
   return keyed({kind, removes, isOld: true, name, pad, until, currency,
-    from: clause.from > Date.now() ? clause.from : 0,
+    from: laterStart(clause),
     text: ownWords("text"), text_ja: ownWords("text_ja"),
     ...expressionPart(kind, expression)});
 }
@@ -152,7 +152,9 @@ export function readDraft(port, draft) {
   if (wrong || draft.removes)
     return wrong ?? {ops: [operation("set_" + kind, common)]};
 
-  const read = readExpression(draft);
+  const hidden = ["text", "text_ja", ...draft.mode === "expert" ? ["expression"] : []]
+    .find((part) => hasHidden(oneLine(draft[part])));
+  const read = hidden ? problem(hidden, "port_hidden") : readExpression(draft);
   return read.problem ? read
     : (kind === "hours" ? hoursOps : priceOps)(common, draft, read.expression);
 }
@@ -177,7 +179,7 @@ function periodShape(draft, period, i, {redraw, focus, wrong}) {
     el("div", {class: "row"},
       field("port_opens", inputs.text("from", {list: "port-times", size: 8})),
       field("port_closes", inputs.text("until", {list: "port-times", size: 8})),
-      el("button", {type: "button", class: "drop", onclick() {
+      draft.periods.length > 1 && el("button", {type: "button", class: "drop", onclick() {
         draft.periods = draft.periods.filter((other) => other !== period);
         focus("#port-add-period");
       }}, say("port_drop_period", i + 1))));

@@ -1,9 +1,8 @@
-// The movements of one day at a port, by pad.
+// The movements of one day at a port, in order of time.
 import {classes, el} from "../../dom.js";
-import {groupBy} from "../../lists.js";
 import {say} from "../../words.js";
 import {clockOf} from "../local.js";
-import {field, operatorText, stateText} from "./parts.js";
+import {field, operatorText} from "./parts.js";
 
 const MOODS = {cleared: "good", occupied: "good", held: "warn", overstay: "bad",
   contingent: "bad"};
@@ -15,28 +14,23 @@ function rowShape(one, day, clock) {
     ? `${clock.day(at)} ${clock.time(at)}` : clock.time(at);
   const hasEnded = ENDED.includes(one.state);
 
-  return el("tr", {key: one.reservation, "data-state": one.state,
+  return el("tr", {key: one.reservation, "data-state": one.state, "data-pad": one.pad,
     class: classes(hasEnded && "ended")},
   el("td", {}, `${time(one.start)}–${time(one.end)}`,
     el("small", {}, say("port_movement_" + one.movement))),
+  el("td", {}, one.pad),
   el("td", {}, operatorText(one), el("small", {}, one.aircraft)),
-  el("td", {}, el("span", {class: classes("badge", MOODS[one.state])}, stateText(one)),
+  el("td", {}, el("span", {class: classes("badge", MOODS[one.state])},
+    say("port_state_" + one.state)),
     !hasEnded && one.airborne && el("small", {}, say("port_airborne"))));
 }
 
-function tableShape(day, clock) {
-  const byPad = groupBy(day.movements, ({pad}) => pad);
-  if (byPad.size === 0)
-    return el("p", {class: "empty"}, say("port_no_movements"));
-
-  return el("table", {class: "table movements"},
-    el("thead", {}, el("tr", {}, ["port_time", "port_operator", "port_state"]
+const tableShape = (day, clock) => day.movements.length === 0
+  ? el("p", {class: "empty"}, say("port_no_movements"))
+  : el("table", {class: "table movements"},
+    el("thead", {}, el("tr", {}, ["port_time", "port_for_pad", "port_operator", "port_state"]
       .map((word) => el("th", {scope: "col"}, say(word))))),
-    day.port.pads.filter(({name}) => byPad.has(name)).map(({name}) =>
-      el("tbody", {key: name, "data-pad": name},
-        el("tr", {}, el("th", {scope: "rowgroup", colspan: 3}, say("port_pad", name))),
-        byPad.get(name).map((one) => rowShape(one, day, clock)))));
-}
+    el("tbody", {}, day.movements.map((one) => rowShape(one, day, clock))));
 
 export function createMovements(port, redraw) {
   let at = null; // a time of the day; null: today, also after midnight
@@ -50,11 +44,11 @@ export function createMovements(port, redraw) {
     redraw();
   }
 
-  const turn = (name, time) => el("button", {type: "button", key: name,
-    "data-turn": name, onclick: () => select(() => {
+  const turn = (name, time, sign) => el("button", {type: "button", "data-turn": name,
+    "aria-label": sign && say("port_" + name), onclick: () => select(() => {
       at = time;
       edition++;
-    })}, say("port_" + name));
+    })}, sign ?? say("port_" + name));
 
   const tools = (day, clock) => el("div", {class: "row tools"},
     field("port_date", el("input", {type: "date", name: "date", min: "2000-01-01",
@@ -62,8 +56,8 @@ export function createMovements(port, redraw) {
       value: clock.date(at ?? day.from),
       onchange: ({target}) => target.value && target.validity.valid &&
         select(() => at = clock.at(target.value, "12:00"))})),
-    turn("day_before", clock.dayOf(at ?? day.from).from - 1), turn("today", null),
-    turn("day_after", clock.dayOf(at ?? day.from).until),
+    el("div", {class: "choice"}, turn("day_before", clock.dayOf(at ?? day.from).from - 1, "←"),
+      turn("today", null), turn("day_after", clock.dayOf(at ?? day.from).until, "→")),
     field("port_pads", el("select", {name: "shown",
       oninput: ({target}) => select(() => filter = {...filter, pad: target.value})},
     el("option", {value: ""}, say("port_all")),

@@ -1,15 +1,19 @@
 // The pads of a port: their closures, and the forms that close and open one.
 import {el} from "../../dom.js";
 import {number, say} from "../../words.js";
-import {clockOf} from "../local.js";
+import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {createSigner, isWholeClosure, outcomeText} from "../signing.js";
 import {operation} from "../wire.js";
-import {bind, byteCount, choice, errorText, field, form, message, periodProblem,
-  problem, problemShape} from "./parts.js";
+import {bind, byteCount, choice, errorText, field, form, hasHidden, message, oneLine,
+  periodProblem, problem, problemShape} from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
 
 const REASON_BYTES = 64;
+const USUAL_HOURS = [1, 3, 24];
+const QUARTER = 15 * MINUTE; // more than the notice that a planned closure needs
+
+const roundUp = (time, unit) => Math.ceil(time / unit) * unit;
 
 // One transaction handles only some reservations of a busy pad. So the same
 // closure is signed again for as long as that helps, as `perch-wallet close-pad`
@@ -27,29 +31,37 @@ async function finishClosure(first, sendAgain, onProgress) {
   return sum;
 }
 
-// Return {ops}, or {problem}.
-function readTask(port, task) {
-  const {pad, reason} = task, isPlanned = task.when === "planned";
-  const period = {from: isPlanned ? task.from : 0, until: task.until};
-  if (task.kind === "open")
-    return {ops: [operation("open_pad", {port, pad, planned: Number(isPlanned)})]};
-
-  if (isPlanned && period.from === 0)
-    return problem("from", "port_needs_from");
-  if (!isPlanned && !reason.trim())
-    return problem("reason", "port_needs_reason");
-  if (byteCount(reason.trim()) > REASON_BYTES)
-    return problem("reason", "port_long_reason");
-  return periodProblem(period) ??
-    {ops: [operation("close_pad", {port, pad, ...period, reason: reason.trim()})]};
+function reasonProblem(reason, isPlanned) {
+  if (!isPlanned && !reason)
+    return problem(null, "port_needs_reason");
+  if (hasHidden(reason))
+    return problem("reason", "port_hidden");
+  return byteCount(reason) > REASON_BYTES ? problem("reason", "port_long_reason") : null;
 }
 
-// view: {desk, port, mayChange, redraw, focus, renew}
+// Return {tried, ops, problem}: the operations for the preview, and those to sign.
+// The reason changes no effect, so the preview need not wait for it.
+function readTask(port, task) {
+  const {pad} = task, reason = oneLine(task.reason), isPlanned = task.when === "planned";
+  if (task.kind === "open") {
+    const ops = [operation("open_pad", {port, pad, planned: Number(isPlanned)})];
+    return {tried: ops, ops};
+  }
+
+  const period = {from: isPlanned ? task.from : 0, until: task.until};
+  const close = (why) => [operation("close_pad", {port, pad, ...period, reason: why})];
+  if (isPlanned && period.from === 0)
+    return problem("from", "port_needs_from");
+  return periodProblem(period) ??
+    {tried: close("?"), ...reasonProblem(reason, isPlanned) ?? {ops: close(reason)}};
+}
+
+// view: {desk, port, redraw, focus, renew}
 export function createPads(view) {
   const {desk, port, redraw} = view;
   const signer = createSigner(desk, redraw);
   const preview = createPreview(desk, port, redraw);
-  let task = null; // {kind, pad, when, from, until, reason}
+  let task = null; // {kind, pad, when, from, until, reason, edition}
   let report = null; // {mood, text()}: the outcome of the last task
   let isFinishing = false;
 
@@ -58,10 +70,11 @@ export function createPads(view) {
   function begin(next) {
     if (isBusy())
       return;
-    task = {when: "now", from: 0, until: 0, reason: "", ...next};
+    task = {when: "now", from: roundUp(Date.now() + QUARTER, QUARTER), until: 0,
+      reason: "", edition: 0, ...next};
     report = null;
     preview.stop();
-    view.focus("#port-task h3");
+    view.focus(task.kind === "close" ? "#port-task [name=reason]" : "#port-task h4");
   }
 
   function end(outcome) {
@@ -101,7 +114,7 @@ export function createPads(view) {
 
   // ---- the list ----
 
-  const button = (name, next) => view.mayChange && el("button", {type: "button",
+  const button = (name, next) => el("button", {type: "button",
     key: name, "data-task": name, "aria-disabled": isBusy(), onclick: () => begin(next)},
   say("port_task_" + name, next.pad));
 
@@ -115,22 +128,35 @@ export function createPads(view) {
       el("p", {}, say(isOthers ? "port_closure_authority" : "port_closure",
         periodText({port, from, until})),
       isHalf && el("b", {class: "half"}, " ", say("port_unfinished"))),
-      !isOthers && isHalf && button("finish", {kind: "close", pad, when, from,
+      !isOthers && isHalf && button("finish", {kind: "close", pad, when, ...planned && {from},
         until: until < FOR_EVER ? until : 0}),
       !isOthers && button(from > Date.now() && planned ? "unplan" : "open",
         {kind: "open", pad, when}));
   }
 
-  function padShape(pad, day) {
+  // True while no verified block says what became of a transaction about the pad.
+  const isUnsettled = (pad) => desk.outbox.entries(desk.party.hex).some(
+    ({state, ops: [{name, fields}]}) => (state === "sending" || state === "waiting") &&
+      name.endsWith("_pad") && fields.port === port && fields.pad === pad);
+
+  // Return [mood, word].
+  function padState(pad, closures, day) {
+    if (isUnsettled(pad.name))
+      return ["warn", "port_pad_unsettled"];
+    if (day.unfinished.some((one) => one.pad === pad.name))
+      return ["bad", "port_pad_half"];
     // An immediate closure has begun, also if this device's clock is slow.
-    const closures = pad.closures.filter(({until}) => until > Date.now());
-    const isClosed = !pad.open ||
-      closures.some(({planned, from}) => !planned || from <= Date.now());
-    const [mood, word] = day.unfinished.some((one) => one.pad === pad.name)
-      ? ["bad", "port_pad_half"] : isClosed ? ["bad", "closed"]
-        : pad.blocked ? ["bad", "blocked"]
-          : pad.unusable_until > Date.now() ? ["warn", "unusable"]
-            : ["good", "port_pad_open"];
+    if (!pad.open || closures.some(({planned, from}) => !planned || from <= Date.now()))
+      return ["bad", "closed"];
+    if (pad.blocked)
+      return ["bad", "blocked"];
+    return pad.unusable_until > Date.now() ? ["warn", "unusable"] : ["good", "port_pad_open"];
+  }
+
+  function padShape(pad, day) {
+    const closures = isUnsettled(pad.name) ? []
+      : pad.closures.filter(({until}) => until > Date.now());
+    const [mood, word] = padState(pad, closures, day);
 
     return el("li", {key: pad.name, "data-pad": pad.name, class: "stack"},
       el("div", {class: "bar"},
@@ -138,68 +164,73 @@ export function createPads(view) {
           el("span", {class: "badge " + mood}, say(word))),
         !pad.open && button("open", {kind: "open", pad: pad.name}),
         button("close", {kind: "close", pad: pad.name})),
-      closures.map((closure) => closureShape(pad.name, closure, day)));
+      closures.map((closure) => closureShape(pad.name, closure, day)),
+      task?.pad === pad.name && taskShape());
   }
 
   // ---- the form ----
 
+  // hours 0: no end.
+  const lengthButton = (hours) => el("button", {type: "button", "data-hours": hours,
+    onclick() {
+      const start = task.when === "planned" && task.from || roundUp(Date.now(), MINUTE);
+      task.until = hours && start + hours * HOUR;
+      task.edition++;
+      redraw();
+    }}, hours ? say("port_for", length(hours * HOUR)) : say("port_for_ever"));
+
   function closeFields(wrong) {
     const inputs = bind(task, redraw, wrong), clock = clockOf(port);
     return [
-      choice("port_when", [["now", "port_when_now"], ["planned", "port_when_planned"]],
-        task.when, (when) => {
-          task.when = when;
-          redraw();
-        }),
-      el("div", {class: "row"},
-        task.when === "planned" && field("port_close_from", inputs.moment("from", clock)),
-        field("port_close_until", inputs.moment("until", clock))),
       field("port_reason", inputs.text("reason")),
+      el("div", {class: "row", key: "from"},
+        choice("port_when", [["now", "port_when_now"], ["planned", "port_when_planned"]],
+          task.when, (when) => {
+            task.when = when;
+            redraw();
+          }),
+        task.when === "planned" && field("port_close_from", inputs.moment("from", clock))),
+      field("port_close_until", inputs.moment("until", clock, task.edition)),
+      el("div", {class: "choice"}, [...USUAL_HOURS, 0].map(lengthButton)),
     ];
   }
 
-  function signShape(ops) {
-    const {data, error, isCurrent} = preview.get(ops, {pad: task.pad});
-    const isClosure = task.kind === "close";
-    const sign = () => signer.shape(ops, {danger: isClosure,
-      label: say(isClosure ? "port_do_close" : "port_do_open", task.pad),
-      onSettled: (entry) => onSettled(entry, ops)});
-
-    if (signer.isBusy())
-      return sign();
-    if (!isCurrent)
-      return el("p", {class: "note"}, say("port_previewing"));
-    // Ice on a pad does not wait for a preview.
-    if (error)
-      return [message("warn", say("port_no_preview", errorText(error))),
-        error.code !== "encoding" && sign()];
-    if (data.code !== "granted")
-      return refusalShape(desk, data);
-    return [isClosure && affectedShape(data, "port_none_in_closure"), sign()];
+  // Ice on a pad does not wait for a preview that has failed.
+  function trialShape(tried, ops) {
+    const {data, error, isCurrent} = preview.get(tried, {pad: task.pad});
+    const isClosure = task.kind === "close", isRefused = data && data.code !== "granted";
+    return [
+      el("div", {key: "preview", "aria-busy": !isCurrent},
+        error ? message("warn", say("port_no_preview", errorText(error)))
+          : isRefused ? refusalShape(desk, data)
+            : !data ? el("p", {class: "note"}, say("port_previewing"))
+              : isClosure && affectedShape(data, "port_none_in_closure")),
+      ops && !isRefused && signer.shape(ops, {danger: isClosure, isStale: !isCurrent,
+        label: say(isClosure ? "port_do_close" : "port_do_open", task.pad),
+        onSettled: (entry) => onSettled(entry, ops)}),
+    ];
   }
 
   function taskShape() {
-    const {ops, problem: found} = readTask(port, task);
-    return el("section", {id: "port-task", key: `${task.kind} ${task.pad}`}, form("task",
+    const {tried, ops, problem: found} = readTask(port, task);
+    return el("div", {id: "port-task", key: "task " + task.kind}, form("task",
       el("div", {class: "bar"},
-        el("h3", {tabindex: -1}, say("port_title_" + task.kind, task.pad)),
+        el("h4", {tabindex: -1}, say("port_title_" + task.kind, task.pad)),
         el("button", {type: "button", class: "dismiss", "aria-disabled": isBusy(),
           onclick: () => isBusy() || end(null)}, say("port_cancel"))),
       task.kind === "close" && el("fieldset", {class: "stack", disabled: isBusy()},
         closeFields(found?.field)),
-      problemShape(found),
-      el("div", {class: "stack"}, ops && !isFinishing && signShape(ops))));
+      tried && !isFinishing && trialShape(tried, ops),
+      problemShape(found)));
   }
 
   return {
     renew: () => isBusy() || preview.renew(),
     stop: preview.stop,
-    shape: (day) => el("div", {key: "pads", class: "stack"},
-      el("section", {id: "port-pads", class: "stack"},
-        el("h3", {}, say("port_pads")),
-        el("p", {id: "port-report", role: "status", tabindex: -1,
-          class: report ? "message " + report.mood : "unseen"}, report?.text()),
-        el("ul", {class: "rows"}, day.port.pads.map((pad) => padShape(pad, day)))),
-      task && taskShape()),
+    shape: (day) => el("section", {key: "pads", id: "port-pads", class: "stack"},
+      el("h3", {}, say("port_pads")),
+      el("p", {id: "port-report", role: "status", tabindex: -1,
+        class: report ? "message " + report.mood : "unseen"}, report?.text()),
+      el("ul", {class: "rows"}, day.port.pads.map((pad) => padShape(pad, day)))),
   };
 }

@@ -4,6 +4,12 @@ import {say} from "../../words.js";
 
 export const byteCount = (text) => new TextEncoder().encode(text).length;
 
+export const oneLine = (text) => text.trim().replace(/\s+/g, " ");
+
+// The ledger takes no text with one of these (shared/wire/text.c).
+export const hasHidden = (text) =>
+  /[\p{Cc}\p{Default_Ignorable_Code_Point}\ufff9-\ufffb]/u.test(text);
+
 // Return what a form says in place of operations: a sentence, and the name of
 // the field that it is about.
 export const problem = (field, word, ...values) =>
@@ -12,8 +18,8 @@ export const problem = (field, word, ...values) =>
 export const message = (mood, ...content) =>
   el("div", {class: `message stack ${mood}`}, content);
 
-export const errorText = (error) => error.isUnanswered ? say("error_unreachable")
-  : error.code === "encoding" ? say("port_hidden") : error.message;
+export const errorText = (error) =>
+  error.isUnanswered ? say("error_unreachable") : error.message;
 
 export const field = (word, control) =>
   el("label", {class: "field", key: word}, el("span", {}, say(word)), control);
@@ -40,13 +46,14 @@ export function bind(values, redraw, wrong) {
         options.map(([value, text]) => el("option",
           {key: value, value, selected: value === values[name]}, text))),
     // The value is 0 for an empty field, and NaN for an incomplete one. A browser
-    // reports no input while a date is incomplete.
-    moment(name, clock) {
+    // reports no input while a date is incomplete. A field shows a value that the
+    // user has not typed only if it gets a new key.
+    moment(name, clock, key) {
       const time = values[name];
       const attributes = common(name, ({value, validity}) =>
         validity.badInput ? NaN : value ? clock.at(...value.split("T")) : 0);
       const check = (event) => event.target.value || attributes.oninput(event);
-      return el("input", {...attributes, onkeyup: check, onblur: check,
+      return el("input", {...attributes, key, onkeyup: check, onblur: check,
         type: "datetime-local", max: "2099-12-31T23:59",
         value: time > 0 ? `${clock.date(time)}T${clock.time(time)}` : ""});
     },
@@ -79,5 +86,4 @@ export const form = (key, ...content) => el("form",
   {key, class: "stack", novalidate: true, onsubmit: (event) => event.preventDefault()},
   content);
 
-export const stateText = ({state}) => say("port_state_" + state);
 export const operatorText = ({operator, wallet}) => operator ?? wallet.slice(0, 8);

@@ -2,16 +2,17 @@
 // a change of them.
 import {el} from "../../dom.js";
 import {ownerWords, say} from "../../words.js";
-import {length} from "../local.js";
+import {DAY, MINUTE, length} from "../local.js";
 import {createSigner, outcomeText} from "../signing.js";
 import {draftFields, draftOf, hoursText, newDraft, readDraft, rewrite} from "./drafts.js";
 import {bind, errorText, field, form, message, problemShape} from "./parts.js";
 import {affectedShape, createPreview, namesakeSentences, refusalShape} from "./preview.js";
-import {hoursSentences, listText, periodText, priceSentences, whereText} from "./sentences.js";
+import {hoursSentences, laterStart, listText, periodText, priceSentences,
+  whereText} from "./sentences.js";
 import {weekShape} from "./week.js";
 
 const SLOT_MINUTES = [1, 5, 10, 15, 30, 60, 120];
-const SOON_MS = 3 * 86400000; // a later change is shown with the week of its start
+const SOON_MS = 3 * DAY; // a later change is shown with the week of its start
 
 const paragraphs = (texts) => texts.map((text) => el("p", {}, text));
 
@@ -53,13 +54,13 @@ export function createPolicy(view) {
 
   // ---- what the port has ----
 
-  const button = (name, word, make) => view.mayChange && el("button",
+  const button = (name, word, make) => el("button",
     {type: "button", key: name, "data-draft": name, onclick: () => begin(make())},
     say(word));
 
   function clauseShape(kind, clause) {
     const text = {hours: hoursText(clause), price: clause.formula, rule: clause.when}[kind];
-    const from = clause.from > Date.now() ? clause.from : 0;
+    const from = laterStart(clause);
     const words = kind === "hours" ? hoursSentences(text)
       : kind === "price" ? priceSentences(text, clause.currency) : [ownerWords(clause)];
 
@@ -122,31 +123,31 @@ export function createPolicy(view) {
       }}, say("port_spelled", text));
   }
 
+  // The last verdict stays while the next one loads, so that nothing jumps.
   function signShape(ops, {data, error, isCurrent}) {
-    const sign = () => signer.shape(ops, {onSettled, danger: draft.removes,
+    const sign = signer.shape(ops, {onSettled, danger: draft.removes, isStale: !isCurrent,
       label: say(draft.removes ? "port_do_remove" : "port_do_" + draft.kind)});
     if (signer.isBusy())
-      return sign();
-    if (!isCurrent)
-      return el("p", {class: "note"}, say("port_previewing"));
+      return sign;
     if (error)
       return message("bad", say("port_no_preview", errorText(error)));
-    if (data.code !== "granted")
-      return null;
+    if (data?.code !== "granted")
+      return !isCurrent && el("p", {class: "note"}, say("port_previewing"));
 
     const namesakes = namesakeSentences(port, data.details);
     return [
-      namesakes.length > 0 &&
-        el("div", {class: "namesakes message stack warn"}, paragraphs(namesakes)),
-      draft.kind === "price" ? el("p", {class: "affected"}, say("port_prices_stay"))
-        : affectedShape(data, "port_none_outside"),
-      sign(),
+      el("div", {class: "stack", "aria-busy": !isCurrent},
+        namesakes.length > 0 &&
+          el("div", {class: "namesakes message stack warn"}, paragraphs(namesakes)),
+        draft.kind === "price" ? el("p", {class: "affected"}, say("port_prices_stay"))
+          : affectedShape(data, "port_none_outside")),
+      sign,
     ];
   }
 
   function slotShape(pads, duration) {
     const inputs = bind(slot, redraw);
-    const lengths = [...new Set([duration, ...SLOT_MINUTES.map((each) => 60000 * each)])];
+    const lengths = [...new Set([duration, ...SLOT_MINUTES.map((each) => MINUTE * each)])];
     return el("div", {class: "row"},
       field("port_for_pad", inputs.select("pad", pads.map((name) => [name, name]),
         {key: draft?.pad, disabled: Boolean(draft?.pad)})),

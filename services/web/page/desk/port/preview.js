@@ -9,17 +9,18 @@ import {causeOf} from "../signing.js";
 import {hex, openOperation, openReceipt, unhex, unsignedTx} from "../wire.js";
 import {createLoader} from "./loader.js";
 import {message, operatorText} from "./parts.js";
-import {listText, periodText, whereText} from "./sentences.js";
+import {laterStart, listText, periodText, whereText} from "./sentences.js";
 
 const PAUSE_MS = 3000;
 const LISTED_MAX = 50;
+const UNFOLDED_MAX = 8; // a longer list is folded, below its sums
 
 // The ledger's sentences for these name options of the wallet.
 const OWN_WORDS = ["pad_closed", "other_closure", "notice", "no_holidays",
   "other_hours", "currency", "too_many_rules", "unknown_rule", "holiday_date"];
 
 async function load(desk, port, ops, query) {
-  const path = "previews/" + port;
+  const path = "previews/" + encodeURIComponent(port);
   if (!ops)
     return get(path, query);
 
@@ -74,7 +75,7 @@ export function namesakeSentences(port, details) {
     ...details.namesakes.map((old) => say(
       ["port_replaced", "port_stays", "port_beside"][old.effect],
       `${old.expression} ${old.currency}`.trim(), whereText({...old, port}),
-      periodText({...old, port}))),
+      periodText({...old, port, from: laterStart(old)}))),
     ...others > 0 ? [say("port_namesakes_more", others)] : [],
   ];
 }
@@ -82,27 +83,29 @@ export function namesakeSentences(port, details) {
 const effectText = ({effect, pair}) =>
   say(effect === "revoked" && pair ? "port_effect_flight" : "port_effect_" + effect);
 
-function reservationShape(one) {
-  return el("li", {key: one.reservation, "data-effect": one.effect},
-    listText([clockOf(one.port).span(one.start, one.end), say("port_pad", one.pad),
-      operatorText(one), one.aircraft].filter(Boolean)), ": ",
-    el("b", {}, effectText(one)));
+const reservationsShape = (list) => el("ul", {class: "rows"}, list.map((one) =>
+  el("li", {key: one.reservation, "data-effect": one.effect},
+    listText([operatorText(one), one.aircraft].filter(Boolean)), ": ",
+    el("b", {}, effectText(one)),
+    el("small", {}, listText([clockOf(one.port).span(one.start, one.end),
+      say("port_pad", one.pad)])))));
+
+function sumsShape(affected) {
+  const counts = (own) => listText([...groupBy(own, effectText)]
+    .map(([text, all]) => say("port_count", number(all.length), text)));
+  return [
+    el("ul", {class: "operators"}, [...groupBy(affected, operatorText)].map(([name, own]) =>
+      el("li", {key: name}, el("b", {}, name), ": ", counts(own)))),
+    el("details", {}, el("summary", {},
+      say(affected.length > LISTED_MAX ? "port_list_first" : "port_list", LISTED_MAX)),
+    reservationsShape(affected.slice(0, LISTED_MAX))),
+  ];
 }
 
 // Say whose reservations a change concerns. none: the word if there are none.
-export function affectedShape({affected, complete}, none) {
-  const byOperator = [...groupBy(affected, operatorText)];
-  const counts = (own) => listText([...groupBy(own, effectText)]
-    .map(([text, all]) => say("port_count", number(all.length), text)));
-
-  if (affected.length === 0 && complete)
-    return el("p", {class: "affected"}, say(none));
-  return el("div", {class: "affected message stack warn"},
-    el("p", {}, el("b", {}, say("port_affected", number(affected.length)))),
-    el("ul", {class: "operators"}, byOperator.map(([name, own]) =>
-      el("li", {key: name}, el("b", {}, name), ": ", counts(own)))),
-    !complete && el("p", {}, say("port_affected_more")),
-    el("details", {}, el("summary", {},
-      say(affected.length > LISTED_MAX ? "port_list_first" : "port_list", LISTED_MAX)),
-    el("ul", {class: "rows"}, affected.slice(0, LISTED_MAX).map(reservationShape))));
-}
+export const affectedShape = ({affected, complete}, none) =>
+  affected.length === 0 && complete ? el("p", {class: "affected"}, say(none))
+    : el("div", {class: "affected message stack warn"},
+      el("p", {}, el("b", {}, say("port_affected", number(affected.length)))),
+      !complete && el("p", {}, say("port_affected_more")),
+      affected.length > UNFOLDED_MAX ? sumsShape(affected) : reservationsShape(affected));

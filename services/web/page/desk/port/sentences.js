@@ -1,22 +1,27 @@
 // The words for what a port's owner signs. They are made from the decoded bytes,
 // and leave no field out.
 import {say} from "../../words.js";
-import {amount, clockOf, length} from "../local.js";
+import {DAY, amount, clockOf, length} from "../local.js";
 import {addSentences} from "../signing.js";
 import {EVENTS, HOLIDAY, dateText, endsNextDay, groupsOf, readHours, readPrice,
   runsOf, spansOn} from "./notation.js";
 
 export const FOR_EVER = 4102444800000; // the end of a closure that has none
+const NEAR_MS = 100 * DAY; // a time that is further away is named with its year
 
 export const listText = (texts) => texts.join(say("port_comma"));
 export const dayName = (day) => say("port_day_" + day);
 export const whereText = ({port, pad}) =>
   pad ? say("port_one_pad", port, pad) : say("port_all_pads", port);
 
+// Return the start of a setting, or 0 if it has begun.
+export const laterStart = ({from}) => from > Date.now() ? from : 0;
+
 // from 0: at once. until 0: no end.
 export function periodText({port, from, until}) {
-  const clock = clockOf(port); // a setting can last for years, so name them
-  const moment = (time) => `${clock.date(time)} ${clock.time(time)} (${clock.zone(time)})`;
+  const clock = clockOf(port);
+  const moment = (time) => Math.abs(time - Date.now()) < NEAR_MS ? clock.moment(time)
+    : `${clock.date(time)} ${clock.time(time)} (${clock.zone(time)})`;
   const start = from ? say("port_from", moment(from)) : say("port_from_now");
   return until && until < FOR_EVER ? say("port_until", start, moment(until))
     : say("port_no_end", start);

@@ -3,8 +3,11 @@
 import {classes, el} from "../../dom.js";
 import {number, say} from "../../words.js";
 import {clockFrom} from "../local.js";
+import {DAYS} from "./notation.js";
+import {dayName} from "./sentences.js";
 
-const NO_HOUR = {lines: [], kind: "none"}; // it is past, or the clock skips it
+const NO_HOUR = {lines: [], kind: "none"}; // the clock skips it
+const PAST = {lines: [], kind: "past"};
 
 // Return the lines of an hour. The server leaves out hours that it cannot know.
 function linesOf(hour, clock, withCurrency) {
@@ -13,10 +16,8 @@ function linesOf(hour, clock, withCurrency) {
   if (hour.open.length === 0)
     return [say("week_closed")];
 
-  const edge = (time) =>
-    time === hour.from || time === hour.until ? "" : clock.time(time);
-  const times = hour.open.map(({from, until}) => `${edge(from)}–${edge(until)}`)
-    .filter((text) => text !== "–");
+  const times = hour.open.filter(({from, until}) => from > hour.from || until < hour.until)
+    .map(({from, until}) => `${clock.time(from)}–${clock.time(until)}`);
   const {amount, currency, varies} = hour.price ?? {};
   const price = !hour.price ? say("port_week_depends")
     : !currency && amount === 0 && !varies ? say("port_week_open")
@@ -34,7 +35,7 @@ function cellsOf(before, after, clock, withCurrency) {
       const [old, lines] = [before, after]
         .map(({hours}) => linesOf(hours[i], clock, withCurrency));
       cells.set(cells.has(time) ? time + "+" : time,
-        until <= Date.now() ? NO_HOUR : {lines,
+        until <= Date.now() ? PAST : {lines,
           old: String(old) === String(lines) ? null : old,
           kind: after.hours[i]?.open.length > 0 ? "open" : "shut"});
     });
@@ -48,9 +49,11 @@ function rowsOf(days) {
   for (const name of [...names].sort()) {
     const cells = days.map((day) => day.cells.get(name) ?? day.other);
     const last = rows.at(-1), isAgain = name.endsWith("+");
-    const isSame = last && !last.isAgain && !isAgain &&
-      JSON.stringify(last.cells) === JSON.stringify(cells);
-    if (!isSame)
+    const isSame = last && !last.isAgain && !isAgain && last.cells.every((cell, i) =>
+      cell === PAST || JSON.stringify(cell) === JSON.stringify(cells[i]));
+    if (isSame)
+      last.cells = cells;
+    else
       rows.push({from: name.slice(0, 5), isAgain, cells});
   }
   return rows.map((row, i) => ({...row,
@@ -65,6 +68,10 @@ const cellShape = ({lines, old, kind}) =>
     el("ins", {}, el("span", {class: "unseen"}, say("port_week_then")), lineShapes(lines)),
   ] : lineShapes(lines));
 
+// A phone has room only for the weekday and the day of the month.
+const dayShape = (date) => el("th", {scope: "col"},
+  lineShapes([dayName(DAYS.at(date.getUTCDay() - 1)), date.getUTCDate()]));
+
 // before, after: weeks of /api/v1/previews.
 export function weekShape(before, after) {
   const clock = clockFrom(before.policy);
@@ -78,10 +85,11 @@ export function weekShape(before, after) {
 
   return [
     el("table", {class: "hours"},
-      el("caption", {class: "note"}, say("port_week_zone", [...zones].join(" → ")),
+      el("caption", {class: "note"},
+        say("port_week_zone", clock.day(before.days[0].from), [...zones].join(" → ")),
         currencies.length === 1 && " " + say("port_week_currency", currencies[0])),
       el("thead", {}, el("tr", {}, el("th", {scope: "col"}, say("port_time")),
-        before.days.map(({from}) => el("th", {scope: "col"}, clock.day(from))))),
+        before.days.map(({from}) => dayShape(new Date(clock.date(from)))))),
       el("tbody", {}, rows.map(({from, until, isAgain, cells}) => el("tr", {},
         el("th", {scope: "row"},
           isAgain ? say("port_week_again", from) : `${from}–${until}`),
