@@ -107,18 +107,26 @@ def check_gap(c, ended, kept, first):
 
 
 def check_downloads(c):
-    """perch-web sends a file that may lack lines only on request."""
+    """perch-web sends a file that may lack lines only on request. It has no
+    proof of a deleted block."""
     address = "127.0.0.1:%d" % c.free_ports(1)
     c.start("web", os.path.join(BIN, "perch-web"), "--config",
             c.wallet_conf("alice"), "--listen", address)
     until(lambda: get("http://%s/healthz" % address)[0] == 200, 30, "web")
-    for name in "flight-log.csv?", time.strftime("statement.csv?month=%Y-%m&",
-                                                 time.gmtime()):
+
+    def partial(name):
         url = "http://%s/api/v1/%sport=naha" % (address, name)
         expect(get(url)[0] == 409, url)
         with urllib.request.urlopen(url + "&partial=1") as answer:
-            expect(answer.headers.get_filename().endswith("-partial.csv") and
-                   b"unknown," in answer.read(), url)
+            expect(answer.headers.get_filename().endswith("-partial.csv"), url)
+            return answer.read()
+
+    expect(b"unknown," in partial("flight-log.csv?"), "the flight log")
+    # The reservation that has ended in the gap starts between these hours.
+    expect(any(b"unknown," in partial(time.strftime(
+        "statement.csv?month=%Y-%m&", time.gmtime(c.began + 3600 * hours)))
+        for hours in (1, 3)), "the statement")
+    expect(get("http://%s/api/v1/certified/1" % address)[0] == 404, "block 1")
     c.stop("web")
 
 
