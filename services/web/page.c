@@ -32,7 +32,7 @@ static const char page_policy[] = EVERY_POLICY
 
 /* A packed file has a policy of its own, with the hash of its script. Both
  * apply. The checker needs the origin, for the camera and its stored genesis.
- * The laboratory runs anybody's engine, so its sandbox takes the origin away.
+ * The laboratory needs none and opens strangers' links, so it gets a sandbox.
  */
 #define PACKED_POLICY EVERY_POLICY "trusted-types 'none'; connect-src 'none'"
 #define LAB_POLICY PACKED_POLICY "; sandbox allow-scripts allow-forms"
