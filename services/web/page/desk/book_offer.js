@@ -109,7 +109,8 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
       redraw();
       card.querySelector(".sign").focus();
     }}, obstacle.code === "price" ? say("book_show_price")
-      : say("book_show_next", clockOf(port).time(start)));
+      : say("book_show_next", clockOf(port).time(start),
+        next.legs.map(({pad}) => pad).join(" → ")));
   }
 
   function offerShape({offer, obstacle, next}) {

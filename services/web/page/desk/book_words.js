@@ -52,7 +52,7 @@ addWords({
   book_sign: ["Sign and book", "署名して予約"],
   book_sign_next: ["Sign and book this next free time", "次の空き時間で署名して予約"],
   book_sign_price: ["Sign and book at this price", "この料金で署名して予約"],
-  book_show_next: ["Take the next free time: {0}", "次の空き時間にする: {0}"],
+  book_show_next: ["Take the next free slot: {0}, pad {1}", "次の空き枠にする: {0}、パッド {1}"],
   book_show_price: ["Take the new price", "新しい料金にする"],
   // obstacles
   book_impossible: ["Not possible as you wish", "ご希望の内容では予約できません"],
