@@ -100,7 +100,15 @@ static void keep_live(struct day_page *page, time_ms now)
 	}
 }
 
-/* A reservation that was only waited for is no movement. */
+/* A reservation is no movement if its operator has only waited for it, or has
+ * given it up. */
+static bool was_movement(const struct reservation_change *change)
+{
+	return change->from != RESERVATION_WAITLISTED &&
+	       change->to != RESERVATION_CANCELLED &&
+	       change->to != RESERVATION_EXPIRED;
+}
+
 static void keep_ended(struct day_page *page, struct web *web, const char *port)
 {
 	const struct reservation_change *change;
@@ -112,8 +120,7 @@ static void keep_ended(struct day_page *page, struct web *web, const char *port)
 			{(uint64_t)ended->start}, ended};
 
 		memcpy(&movement.place.id, &ended->id, sizeof(ended->id));
-		if (change->from != RESERVATION_WAITLISTED &&
-			ended->start < page->day.until &&
+		if (was_movement(change) && ended->start < page->day.until &&
 			ended->end > page->day.from)
 			keep(page, view_text(ended->pad), &movement);
 	}

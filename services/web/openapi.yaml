@@ -293,7 +293,7 @@ paths:
   /api/v1/days/{port}:
     get:
       summary: The movements of one local day at a port, with those that have ended
-      description: An answer has 200 at most, in order of start and id. A reservation that waits for a slot is no movement.
+      description: An answer has 200 at most, in order of start and id. A reservation that waits for a slot, was cancelled or has expired is no movement.
       parameters:
         - {name: port, in: path, required: true, schema: {type: string}}
         - {name: at, in: query, schema: {type: integer}, description: "any time of the day; default: now"}

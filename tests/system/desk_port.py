@@ -2,6 +2,7 @@
 """tests/system/desk_port.py -- the port owner's view of the desk, in a browser:
 what its previews show is what the ledger then does.
 """
+import os
 import random
 import sys
 import time
@@ -286,8 +287,11 @@ def busy_pad_is_closed_wholly(c, web, desk, is_accessible):
     until(lambda: len(desk.read("[data-state=revoked]")) == 1 + 288 - 200, 20,
           "the rest of the day, with the slot that began the day before")
     desk.press("[data-turn=today]")
+    (gone,) = reserve(c, "bob", "kansai", [TODAY + 19 * HOUR], pad="C")
+    c.wallet("bob", "cancel", gone["reservation"].hex())
     reserve(c, "bob", "kansai", [TODAY + 18 * HOUR], pad="C", aircraft="JU1234567890")
     desk.sees(".movements [data-pad=C]", "18:00–18:05")
+    expect(len(desk.read(".movements tbody tr")) == 1, "a cancelled one is no movement")
     desk.press("[data-pad=C] [data-task=close]")
     desk.sees("[data-effect=revoked]", "bob, JU1234567890")
     desk.press("[data-hours='1']")
@@ -350,6 +354,23 @@ def lies_are_neither_signed_unseen_nor_repeated(c, web, desk, _):
           "the ledger has what the sentences said")
 
 
+def statement_is_the_ports(c, web, desk, _):
+    folder = os.path.join(c.base, "files")
+    desk.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {
+        "behavior": "allow", "downloadPath": folder})
+    desk.become("haneda")
+    desk.go("port")
+    # The month of the day after tomorrow has slots with a price.
+    month = date_of(2)[:7]
+    path = os.path.join(folder, "statement-haneda-%s.csv" % month)
+    desk.enter(".files select", month)
+    desk.press("#statement")
+    until(lambda: os.path.exists(path) and os.path.getsize(path), 20, "a statement")
+    with open(path, encoding="utf-8") as file:
+        text = file.read()
+    expect("alice" in text and "JPY" in text and "kansai" not in text, text[:500])
+
+
 def answers_are_described(c, web, *_):
     close = ("op_close_pad", {
         "port": "kansai", "pad": "B", "from": 0, "until": 0, "reason": "x"})
@@ -380,6 +401,6 @@ if __name__ == "__main__":
         main(clocks_are_set, preview_is_what_the_ledger_does,
              wallet_and_desk_share_hours, sentences_mean_what_the_ledger_reads,
              busy_pad_is_closed_wholly, half_a_closure_is_not_closed,
-             lies_are_neither_signed_unseen_nor_repeated, answers_are_described,
-             no_script_has_failed,
+             lies_are_neither_signed_unseen_nor_repeated, statement_is_the_ports,
+             answers_are_described, no_script_has_failed,
              arguments=(cluster, Web(cluster), Desk(driver, cluster), check))

@@ -1,7 +1,11 @@
 // Give the user a file, or a text to paste.
+import {loadBytes} from "../api.js";
+import {el} from "../dom.js";
 import {say} from "../words.js";
+import {errorText} from "./signing.js";
 
 const KEPT_MS = 60000; // time for the browser to write a file
+const SAVE_MS = 60000; // time for the server to make one
 
 export function saveFile(name, bytes) {
   const href = URL.createObjectURL(new Blob([bytes]));
@@ -11,3 +15,43 @@ export function saveFile(name, bytes) {
 
 export const copyText = (desk, text) => navigator.clipboard.writeText(text).then(
   () => desk.notify(say("desk_copied")), () => desk.notify(say("desk_not_copied"), "warn"));
+
+// Return a function that describes the buttons for a statement and a flight log.
+// whose: {operator} or {port}, as the server takes them.
+export function createReports(desk, whose, redraw) {
+  // A statement has the slots of its month, so the next one has lines already.
+  const months = Array.from({length: 14}, (_, i) => new Date(Date.UTC(
+    new Date().getUTCFullYear(), new Date().getUTCMonth() + 1 - i)).toISOString().slice(0, 7));
+  let month = months[1];
+  let failed = null; // {error, path, query, name}
+
+  async function load(path, query, name) {
+    failed = null;
+    try {
+      const address = `${path}.csv?${new URLSearchParams({...whose, ...query})}`;
+      saveFile(name + ".csv", await loadBytes(address, {}, SAVE_MS));
+    } catch (error) {
+      failed = {error, path, query, name};
+    }
+    redraw();
+  }
+
+  const failureShape = ({error, path, query, name}) =>
+    el("div", {class: "message bad stack"}, el("p", {}, errorText(error)),
+      error.code === "old_blocks" && el("p", {}, el("button", {
+        onclick: () => load(path, {...query, partial: 1}, name + "-partial"),
+      }, say("files_partial"))));
+
+  return () => [
+    el("div", {class: "row"},
+      el("label", {class: "field"}, el("span", {}, say("files_month")),
+        el("select", {onchange: ({target}) => month = target.value},
+          months.map((one) => el("option", {selected: one === month}, one)))),
+      el("button", {id: "statement", onclick: () =>
+        load("statement", {month}, `statement-${desk.party.name}-${month}`),
+      }, say("files_statement")),
+      el("button", {id: "flight-log", onclick: () =>
+        load("flight-log", {}, "flight-log-" + desk.party.name)}, say("files_log"))),
+    el("div", {role: "alert"}, failed && failureShape(failed)),
+  ];
+}

@@ -1,9 +1,8 @@
 // The view "My flights": each flight or single slot with its state, and the
 // operator's files.
-import {loadBytes} from "../api.js";
 import {classes, el, fill} from "../dom.js";
 import {number, say, settings} from "../words.js";
-import {copyText, saveFile} from "./files.js";
+import {copyText, createReports} from "./files.js";
 import {actionsOf, addChangeSentences, openChange, shortId} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import "./flights_words.js";
@@ -12,7 +11,6 @@ import {hitLeg, routeOf, setbackText, watchSetbacks} from "./setbacks.js";
 import {errorText} from "./signing.js";
 
 const PAGE = {live: 20, ended: 5}; // so many flights are shown, and then added
-const SAVE_MS = 60000; // time for the server to write a file
 const MOODS = {confirmed: "good", held: "warn", waitlisted: "warn", unverified: "warn",
   overstay: "bad", contingent: "bad", preempted: "bad", revoked: "bad", no_show: "bad",
   expired: "bad"};
@@ -71,41 +69,11 @@ function createFiles(desk, redraw) {
   const operator = desk.party.hex;
   const feed = () => new URL(`../api/v1/calendar.ics?operator=${operator}` +
     (settings.language === "ja" ? "&lang=ja" : ""), import.meta.url).href;
-  // A statement has the slots of its month, so the next one has lines already.
-  const months = Array.from({length: 14}, (_, i) => new Date(Date.UTC(
-    new Date().getUTCFullYear(), new Date().getUTCMonth() + 1 - i)).toISOString().slice(0, 7));
-  let month = months[1];
-  let failed = null; // {error, path, query, name}
-
-  async function load(path, query, name) {
-    failed = null;
-    try {
-      const address = `${path}.csv?${new URLSearchParams({operator, ...query})}`;
-      saveFile(name + ".csv", await loadBytes(address, {}, SAVE_MS));
-    } catch (error) {
-      failed = {error, path, query, name};
-    }
-    redraw();
-  }
-
-  const failureShape = ({error, path, query, name}) =>
-    el("div", {class: "message bad stack"}, el("p", {}, errorText(error)),
-      error.code === "old_blocks" && el("p", {}, el("button", {
-        onclick: () => load(path, {...query, partial: 1}, name + "-partial"),
-      }, say("flights_partial"))));
+  const reportsShape = createReports(desk, {operator}, redraw);
 
   return () => el("section", {key: "files", class: "files stack"},
     el("h2", {}, say("flights_files")),
-    el("div", {class: "row"},
-      el("label", {class: "field"}, el("span", {}, say("flights_month")),
-        el("select", {onchange: ({target}) => month = target.value},
-          months.map((one) => el("option", {selected: one === month}, one)))),
-      el("button", {id: "statement", onclick: () =>
-        load("statement", {month}, `statement-${desk.party.name}-${month}`),
-      }, say("flights_statement")),
-      el("button", {id: "flight-log", onclick: () =>
-        load("flight-log", {}, "flight-log-" + desk.party.name)}, say("flights_log"))),
-    el("div", {role: "alert"}, failed && failureShape(failed)),
+    reportsShape(),
     el("div", {class: "row"},
       el("label", {class: "field feed"}, el("span", {}, say("flights_feed")),
         el("input", {readonly: true, value: feed(), onfocus: ({target}) => target.select()})),

@@ -133,11 +133,6 @@ addWords({
   flights_next_free: ["Next free at {0}: pad {1}, {2}", "{0} の次の空き: パッド {1}、{2}"],
   // files
   flights_files: ["Files and calendar", "ファイルとカレンダー"],
-  flights_month: ["Month", "月"],
-  flights_statement: ["Statement (CSV)", "利用明細(CSV)"],
-  flights_log: ["Flight log (CSV)", "飛行記録(CSV)"],
-  flights_partial: ["Download it although lines may be missing",
-    "行が欠けている可能性を承知でダウンロード"],
   flights_feed: ["Subscribe to this address in your calendar",
     "このアドレスをカレンダーに登録してください"],
   flights_copy: ["Copy", "コピー"],

@@ -3,6 +3,7 @@
 import {get} from "../api.js";
 import {el, fill} from "../dom.js";
 import {say} from "../words.js";
+import {createReports} from "./files.js";
 import {MINUTE, loadClock} from "./local.js";
 import {createLoader} from "./port/loader.js";
 import {createMovements} from "./port/movements.js";
@@ -23,6 +24,7 @@ export function createPort(root, desk) {
   }};
   const movements = createMovements(port, redraw);
   const pads = createPads(view), policy = createPolicy(view);
+  const reportsShape = createReports(desk, {port}, redraw);
   const parts = [loader, pads, policy];
   let tab = null; // null: the view is hidden. A closure still goes on.
   let day = null; // the last answer
@@ -44,8 +46,10 @@ export function createPort(root, desk) {
       el("div", {class: error ? null : "unseen", role: "alert"},
         error && message("bad", errorText(error), day && " " + say("port_old"))),
       day && (tab === "policy" ? policy.shape(day.port)
-        : el("div", {key: "day", class: "columns day"}, pads.shape(day),
-          movements.shape(day, isCurrent))));
+        : el("div", {key: "day", class: "columns daily"}, pads.shape(day),
+          movements.shape(day, isCurrent),
+          el("section", {class: "files stack"}, el("h3", {}, say("port_files")),
+            reportsShape()))));
   }
 
   function redraw() {

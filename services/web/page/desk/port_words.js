@@ -60,18 +60,17 @@ addWords({
   port_state_overstay: ["overstays", "超過使用"],
   port_state_contingent: ["emergency", "緊急"],
   port_state_released: ["done", "完了"],
-  port_state_cancelled: ["cancelled", "取消済み"],
-  port_state_expired: ["expired", "期限切れ"],
   port_state_no_show: ["no-show", "不使用"],
   port_state_preempted: ["displaced", "優先便により取消"],
   port_state_revoked: ["revoked", "強制取消"],
   port_no_movements: ["No movements.", "発着はありません。"],
   port_ended_since: ["Reservations that ended before {0} may be missing: this server " +
-    "keeps only its last changes. The flight log has all (perch-wallet history).",
+    "keeps only its last changes. The flight log has all.",
   "{0} より前に終了した予約は表示されないことがあります。このサーバーは最近の変更だけを" +
-    "保持します。すべての記録は飛行記録(perch-wallet history)にあります。"],
+    "保持します。すべての記録は飛行記録にあります。"],
   port_paged: ["A busy day: this is page {0}, in order of time.",
     "発着が多いため、時刻順に分けています({0}ページ目)。"],
+  port_files: ["Files", "ファイル"],
   port_earlier: ["Earlier", "前へ"],
   port_later: ["Later", "次へ"],
 

@@ -69,6 +69,11 @@ addWords({
   "このブラウザーには別のネットワークの鍵があります({0}個)。以前ここで使っていた場合は、"
     + "サーバーのネットワークが変わっています。運営者に確認してください。"],
   keys_network: ["Network {0}, with the id {1}", "ネットワーク {0}、ID {1}"],
+  files_month: ["Month", "月"],
+  files_statement: ["Statement (CSV)", "利用明細(CSV)"],
+  files_log: ["Flight log (CSV)", "飛行記録(CSV)"],
+  files_partial: ["Download it although lines may be missing",
+    "行が欠けている可能性を承知でダウンロード"],
   role_none: ["not registered", "未登録"],
   role_operator: ["operator", "運航者"],
   role_controller: ["port", "ポート"],

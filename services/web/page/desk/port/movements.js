@@ -6,7 +6,7 @@ import {field, operatorText} from "./parts.js";
 
 const MOODS = {cleared: "good", occupied: "good", held: "warn", overstay: "bad",
   contingent: "bad"};
-const ENDED = ["released", "cancelled", "expired", "no_show", "preempted", "revoked"];
+const ENDED = ["released", "no_show", "preempted", "revoked"];
 
 function rowShape(one, day, clock) {
   // A window may begin on the day before, or end on the next.
