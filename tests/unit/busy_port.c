@@ -3,7 +3,7 @@
  */
 #include "contract/invariants.h"
 #include "contract/state/undo.h"
-#include "policy_ops.h"
+#include "terms_fixture.h"
 
 #include "contract/booking/deadline.h"
 #include "contract/booking/reservation.h"
@@ -303,6 +303,42 @@ TEST(a_flight_that_a_closure_has_left_is_no_no_show)
 	for (size_t i = 0; i < 2; i++)
 		assert_int_equal(f->transitions->items[i].record.state,
 			RESERVATION_EXPIRED);
+}
+
+/* Bob cancels by one half, and then by the other one. */
+TEST(a_flight_that_a_closure_has_left_is_cancelled_for_nothing)
+{
+	struct id halves[2][2];
+
+	fill(0, first, SLOT, 256);
+	assert_int_equal(set_price(TOWER, "hub", "p", "100"), 0);
+	assert_int_equal(set_notice(TOWER, "hub", DAY), 0);
+	for (size_t i = 0; i < 2; i++) {
+		time_ms at = first + (time_ms)(300 + 10 * i) * SLOT;
+		struct op_reserve ops[2] = {
+			reserve_op("hub", "b", at, at + MINUTE),
+			reserve_op("hub", "a", at + SLOT, at + 2 * SLOT)};
+		struct tx_builder *builder = new_tx(BOB, TX_MODE_ALL);
+
+		for (size_t half = 0; half < 2; half++) {
+			ops[half].aircraft = view_text("B1");
+			ops[half].pair = 1;
+			ops[half].movement = MOVEMENT_DEPARTURE + half;
+			ADD_OP(builder, op_reserve, &ops[half]);
+		}
+		assert_int_equal(submit_op(), 0);
+		for (size_t half = 0; half < 2; half++)
+			memcpy(&halves[i][half],
+				f->result.receipt.ops[half].reservation.data,
+				sizeof(struct id));
+	}
+	assert_int_equal(close_pad(TOWER, "hub", "a", 0, 0, "ice"), 0);
+	assert_int_equal(state_live_count(state), 4);
+
+	for (size_t i = 0; i < 2; i++) {
+		assert_int_equal(cancel(BOB, &halves[i][i]), 0);
+		assert_int_equal(bill(&halves[i][0]) + bill(&halves[i][1]), 0);
+	}
 }
 
 /* ---- the largest changes ---- */

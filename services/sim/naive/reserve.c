@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "bill.h"
 #include "change.h"
 #include "decide.h"
 #include "flight.h"
@@ -481,6 +482,14 @@ enum refusal naive_cancel(
 		return REFUSAL_AIRBORNE;
 	if (half != NULL && !can_cancel(half))
 		return REFUSAL_STATE;
+	for (size_t i = 0; half != NULL && i < 2; i++) {
+		struct naive_entry *one = i == 0 ? self : half;
+		struct naive_window window = {
+			one->port, one->pad, one->start, one->end};
+
+		if (!naive_is_open(naive, &window))
+			naive_note_hindrance(naive, one);
+	}
 	if (!is_own)
 		naive_strand(naive, self);
 	naive_end_flight(naive, self);

@@ -7,6 +7,8 @@
 #include "contract/booking/landing.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/transitions.h"
+#include "contract/prices/terms.h"
+#include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
@@ -39,6 +41,19 @@ static enum refusal may_cancel(const struct op_context *context,
 		       : REFUSAL_STATE;
 }
 
+/* A closure can leave a flight on its pad (close_pad.c). That flight cannot
+ * take off, so it pays for neither half, as if the closure had ended it. */
+static void excuse_if_closed(struct state *state, uint32_t index, uint32_t half)
+{
+	const struct reservation *self = reservation_at(state, index);
+	unsigned flags = self->flags | reservation_at(state, half)->flags;
+
+	if ((flags & FLAG_AIRBORNE) == 0 &&
+		!pad_is_open(&state->ports[self->port].pads[self->pad],
+			self->start, self->end))
+		terms_note_hindrance(state, index);
+}
+
 enum refusal op_cancel_apply(
 	struct op_context *context, const struct op_cancel *op)
 {
@@ -53,6 +68,11 @@ enum refusal op_cancel_apply(
 	enum refusal code = may_cancel(context, self, half);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	if (half != TABLE_NONE) {
+		excuse_if_closed(state, index, half);
+		excuse_if_closed(state, half, index);
+	}
 
 	const struct reservation ended = *self;
 	if (self->party != context->party)
