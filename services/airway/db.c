@@ -349,8 +349,7 @@ bool db_open(struct airway *airway, const char *directory, char *why)
 	sqlite3_busy_timeout(db, BUSY_MS);
 	int version = code == SQLITE_OK ? read_version() : 0;
 	if (version != 0 && version != SCHEMA_VERSION) {
-		snprintf(why, PERCH_WHY_MAX, "%.120s %s", path,
-			format_refusal((unsigned)version));
+		snprintf(why, PERCH_WHY_MAX, "%.120s " FORMAT_REFUSAL, path);
 		db_close();
 		return false;
 	}

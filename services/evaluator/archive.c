@@ -25,8 +25,7 @@
 enum {
 	DAMAGED_MAX = 99, /* number of damaged archives that are kept */
 	KEY_BYTES_MAX = ARCHIVE_PREFIX_MAX + 8,
-	LISTS = 3,        /* an entry is in so many lists */
-	FORMAT_OTHER = 2, /* for format_refusal: not the first format */
+	LISTS = 3, /* an entry is in so many lists */
 };
 
 static const struct database_kind database_kind = {
@@ -153,17 +152,6 @@ static bool move_aside(const struct archive *archive)
 static enum err open_database(
 	struct archive *archive, const char *directory, char *why)
 {
-	if (faccessat(archive->directory.fd, "data.mdb", F_OK, 0) == 0) {
-		snprintf(why, WHY_MAX,
-			"%.100s/data.mdb is the archive of an earlier release, "
-			"which this one cannot read: move it away. A new one "
-			"is "
-			"made from the nodes' blocks, and --fill adds older "
-			"ones",
-			directory);
-		return ERR_VERSION;
-	}
-
 	enum err err = database_open(
 		&archive->database, &database_kind, directory, false, why);
 	if (err == ERR_DAMAGED && move_aside(archive)) {
@@ -178,8 +166,7 @@ static enum err open_database(
 			"damaged-N; move it away",
 			directory);
 	else if (err == ERR_VERSION)
-		snprintf(why, WHY_MAX, "%.85s %s", directory,
-			format_refusal(FORMAT_OTHER));
+		snprintf(why, WHY_MAX, "%.85s " FORMAT_REFUSAL, directory);
 	else if (err == ERR_OK && why[0] != '\0')
 		log_warn("archive", "%s", why);
 	return err;

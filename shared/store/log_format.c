@@ -63,6 +63,6 @@ enum err log_format_check(const char *directory, char why[200])
 
 	if (found == 0 || found == LOG_FORMAT)
 		return ERR_OK;
-	snprintf(why, 200, "%.85s %s", directory, format_refusal(found));
+	snprintf(why, 200, "%.85s " FORMAT_REFUSAL, directory);
 	return ERR_VERSION;
 }

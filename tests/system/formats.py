@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tests/system/formats.py -- data, peers and clients of Perch 0.16 or earlier
+"""tests/system/formats.py -- data, peers and clients with unknown versions
 are refused, and the data stays as it is.
 
 The test makes such data from its own: it sets the versions in the files to 1.
@@ -14,7 +14,7 @@ from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 from member import Member  # noqa: E402
 from pyclient import Refused, identity_of, pack  # noqa: E402
 
-OLD = "was written by Perch 0.16 or earlier"
+OLD = "was written by another release"
 FINAL = 3
 
 
@@ -55,20 +55,16 @@ def old_logs(c, name):
     (data / "log" / "vote").unlink()
     refuses(data, OLD, "node", *node)
     replace(data, "log/*", (b"SEG1", b"SEG9"))
-    refuses(data, "by another release", "node", *node)
+    refuses(data, OLD, "node", *node)
 
 
 def old_data():
     with Cluster(nodes=1, airway=True) as c:
         name = c.json["nodes"][0]["name"]
-        archive = pathlib.Path(c.dir, "data", "evaluator")
         c.wallet("alice", "inquire", "--port", "haneda")
         c.script("stop", "all")
 
         old_logs(c, name)
-        (archive / "data.mdb").write_bytes(b"old")
-        refuses(archive, "of an earlier release",
-                "evaluator", "--config", c.conf("evaluator"))
 
         airway = pathlib.Path(c.dir, "data", "airway")
         with contextlib.closing(sqlite3.connect(airway / "airway.sqlite")) as db:
@@ -95,9 +91,9 @@ def old_programs():
         member = Member(c, old)
         try:
             member.link(name).ask(
-                "hello", wire_version=1, release="0.16.0", features=["since"],
+                "hello", wire_version=1, release="other", features=["since"],
                 network=member.identity.network, key=member.identity.key)
-            expect(False, "a client of 0.16 is accepted")
+            expect(False, "another wire version is accepted")
         except Refused as refused:
             expect(refused.code == "version", refused)
 

@@ -198,7 +198,7 @@ TEST(a_file_of_an_earlier_release_is_refused)
 	fclose(file);
 
 	assert_int_equal(try_open(bench), ERR_VERSION);
-	assert_non_null(strstr(bench->why, "Perch 0.16 or earlier"));
+	assert_non_null(strstr(bench->why, "by another release"));
 	finish(bench);
 }
 

@@ -97,7 +97,7 @@ static enum err load(struct orders *orders, char *why)
 	if (version != 0 && memcmp(file.bytes, magic, sizeof(magic)) != 0) {
 		snprintf(why, ORDERS_WHY,
 			"%s %s, when nothing moves on any pad of this port",
-			orders->path, format_refusal(version));
+			orders->path, FORMAT_REFUSAL);
 		return ERR_VERSION;
 	}
 
