@@ -174,7 +174,8 @@ static const char file_settings[] =
 	"mqtt-password "
 	"mqtt-telemetry mqtt-user no-outside-ports node other owner pad pads "
 	"page "
-	"passphrase-file peer port port-id program publish request rescind "
+	"passphrase-file peer port port-id program proxy publish request "
+	"rescind "
 	"sim-faults sim-seed sim-speed sim-world skew stay tier timeout to "
 	"token topology user wait weather-span ";
 
