@@ -323,8 +323,8 @@ import("/view.js").then(({createView}) => {
 # Each answer has room for one reservation.
 CROWDED = """
 const done = arguments[0], {fetch} = window;
-window.fetch = (path, options) =>
-    fetch(path.replace("reservations?", "reservations?limit=1&"), options);
+window.fetch = (url, options) =>
+    fetch(url.href.replace("reservations?", "reservations?limit=1&"), options);
 import("/view.js").then(({createView}) => createView((_, {reservations}) => {
     window.fetch = fetch;
     done(reservations.reservations.map((r) => r.port));
