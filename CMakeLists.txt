@@ -211,14 +211,13 @@ endif()
 # The files of the web page are part of perch-web.
 function(page_files)
 	set(bytes "")
-	set(externs "")
 	set(rows "")
 	foreach(file ${ARGN})
 		string(REGEX REPLACE "^.*/(web/page|web|schemas)/" "" name ${file})
 		string(MAKE_C_IDENTIFIER page_${name} symbol)
-		string(APPEND bytes "\t\"${symbol}: .incbin \\\"${file}\\\"\\n\"\n"
-			"\t\"${symbol}_end: .byte 0\\n\"\n")
-		string(APPEND externs
+		string(APPEND bytes "__asm__(\".section .rodata\\n\"\n"
+			"\t\"${symbol}: .incbin \\\"${file}\\\"\\n\"\n"
+			"\t\"${symbol}_end: .byte 0\\n.previous\\n\");\n"
 			"extern const char ${symbol}[], ${symbol}_end[];\n")
 		string(APPEND rows
 			"\t{\"${name}\", ${symbol}, ${symbol}_end},\n")
@@ -226,9 +225,7 @@ function(page_files)
 	file(CONFIGURE OUTPUT ${GEN}/page_files.c CONTENT
 "#include \"${CMAKE_SOURCE_DIR}/services/web/page.h\"
 
-__asm__(\".section .rodata\\n\"
-${bytes}\t\".previous\\n\");
-${externs}
+${bytes}
 const struct page_file page_files[] = {
 ${rows}\t{0},
 };
