@@ -1,6 +1,6 @@
 // The view of the keys: make one, import one, forget one, and choose the one with
 // which this tab signs. In a demo, it also offers the keys of the demo's parties.
-import {control, get} from "../api.js";
+import {control, failure, get} from "../api.js";
 import {el, fill} from "../dom.js";
 import {say} from "../words.js";
 import {countOtherKeys, forgetKey, importKey, listKeys, makeKey} from "./keys.js";
@@ -64,6 +64,15 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     input.value = "";
   }
 
+  const trust = (file) => act(async () => {
+    await desk.ledger.trustMembers(new Uint8Array(await file.arrayBuffer()))
+      .catch((error) => {
+        throw error.isUnanswered || error.code === "storage" ? error
+          : failure("members_file", error.message);
+      });
+    location.reload();
+  });
+
   const forget = (party) => act(async () => {
     await forgetKey(party.key);
     if (party.hex === desk.party?.hex)
@@ -117,8 +126,15 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
         {"data-party": name, class: kind === "operators" ? "primary" : null,
           onclick: () => borrow(name)}, name)))]));
 
+  const resetShape = () => el("section", {key: "reset", class: "stack"},
+    el("h2", {}, say("keys_reset")), el("p", {}, say("keys_reset_note")),
+    el("label", {class: "field"}, el("span", {}, "GENESIS.members"),
+      el("input", {id: "members", type: "file",
+        onchange: ({target}) => target.files[0] && trust(target.files[0])})));
+
   const draw = () => fill(root,
     problem && el("p", {class: "message bad", role: "alert"}, errorText(problem)),
+    desk.ledger.isReset() && resetShape(),
     token && demoShape(),
     el("section", {key: "own", class: "stack"},
       el("h2", {}, say("keys_title")), el("p", {}, say("keys_note")),
@@ -126,9 +142,9 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       el("div", {key: "new", class: "row"},
         el("button", {id: "make-key", onclick: () => add(() => makeKey(desk.ledger))},
           say("keys_make")),
-        el("button", {onclick: () => root.querySelector("input").click()},
+        el("button", {onclick: () => root.querySelector("#key-file").click()},
           say("keys_import")),
-        el("input", {type: "file", hidden: true,
+        el("input", {id: "key-file", type: "file", hidden: true,
           onchange: ({target}) => read(target)})),
       others > 0 && el("p", {key: "others", class: "note"},
         say("keys_others", others)),

@@ -3,6 +3,7 @@
 // genesis, and against each change of the voters since then.
 import {failure, loadBytes} from "../api.js";
 import {loadVerifier} from "../verifier.js";
+import {put, readAll} from "./store.js";
 import {hex, openReceipt, openTx, unpack, unpackEach} from "./wire.js";
 
 const VERIFIER = new URL("../verifier.wasm", import.meta.url);
@@ -29,8 +30,8 @@ function openBlock(verifier, certified) {
 
 export function openLedger() {
   const blocks = new Map(); // promises by height, the oldest request first
-  let changes = 0; // applied changes of the members
   let membersAt = -Infinity;
+  let isReset = false; // the server shows a reset that the user has not confirmed
 
   const module = once(async () => loadVerifier(await loadBytes(VERIFIER)));
   const genesis = once(() => loadBytes("genesis"));
@@ -41,20 +42,44 @@ export function openLedger() {
     return hex(verifier.hash(bytes));
   });
 
+  const begin = once(async () => {
+    const [known, verifier] = await Promise.all([id(), module()]);
+    const {name} = verifier.setGenesis(await genesis());
+    const trusted = (await readAll("members")).find((row) => row.network === known);
+    if (trusted)
+      verifier.applyMembers(trusted.file);
+    return {id: known, name};
+  });
+
   async function followMembers() {
     const verifier = await module();
-    for (const change of unpackEach(await loadBytes("members")).slice(changes)) {
-      verifier.applyChange(change);
-      changes++;
+    for (const change of unpackEach(await loadBytes("members"))) {
+      try {
+        verifier.applyChange(change);
+      } catch (error) {
+        isReset = error.code === "reset";
+        if (error.code !== "parent") // it is applied already
+          throw error;
+      }
     }
     membersAt = Date.now();
   }
 
+  // One node alone signs a reset, so only a file from the user can confirm it.
+  async function trustMembers(file) {
+    const {id: known} = await begin();
+    // A verifier of its own shows that the file is valid from its first change on.
+    const fresh = await loadVerifier(await loadBytes(VERIFIER));
+    fresh.setGenesis(await genesis());
+    if (!(fresh.applyMembers(file).changed > 0))
+      throw failure("encoding", "the file has no change of the members");
+    await put("members", {network: known, file});
+  }
+
   const network = once(async () => {
-    const known = await id();
-    const {name} = (await module()).setGenesis(await genesis());
+    const names = await begin();
     await followMembers();
-    return {id: known, name};
+    return names;
   });
 
   const verifier = () => network().then(module);
@@ -91,11 +116,12 @@ export function openLedger() {
     return blocks.get(height);
   }
 
-  // All four return promises.
+  // These return promises:
   //   id()           the network id, hexadecimal
   //   network()      {id, name}
   //   verifier()     the verifier, with the genesis and the present voters
   //   block(height)  {height, time, certified, txs}. A transaction has the fields
   //                  of openTx(), its `hash`, and the `receipt` of openReceipt()
-  return {id, network, verifier, block};
+  //   trustMembers(file)  keep a file GENESIS.members for the next load of the page
+  return {id, network, verifier, block, trustMembers, isReset: () => isReset};
 }

@@ -41,7 +41,8 @@ async function submit(ledger, entry, patience) {
   const verifier = await ledger.verifier();
   const hash = hex(verifier.hash(unpack("envelope", entry.signed).body));
   const {height, txs} = await ledger.block(answer.height).catch((error) => {
-    throw error.isUnanswered ? error : failure("unproved", error.message);
+    throw error.isUnanswered || error.code === "reset" ? error
+      : failure("unproved", error.message);
   });
   const receipt = txs.find((tx) => tx.hash === hash)?.receipt;
   if (!receipt)

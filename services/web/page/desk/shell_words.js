@@ -68,6 +68,13 @@ addWords({
     + "used them here, the server has changed its network: ask who runs it.",
   "このブラウザーには別のネットワークの鍵があります({0}個)。以前ここで使っていた場合は、"
     + "サーバーのネットワークが変わっています。運営者に確認してください。"],
+  keys_reset: ["Confirm the reset", "リセットを確認する"],
+  keys_reset_note: ["After a loss of most nodes, the authority can go on with a "
+    + "single one. No signature can prove that. Get this file from the authority "
+    + "itself, not from this server: its nodes then decide what is cleared.",
+  "大半のノードを失った場合、管理機関は1台のノードで運用を続けられますが、署名では証明"
+    + "できません。このファイルは、このサーバーではなく管理機関から直接入手してください。"
+    + "以後は、そこに記されたノードが許可を決定します。"],
   keys_network: ["Network {0}, with the id {1}", "ネットワーク {0}、ID {1}"],
   files_month: ["Month", "月"],
   files_statement: ["Statement (CSV)", "利用明細(CSV)"],
@@ -109,6 +116,14 @@ addWords({
     + "runs it: run/verifier.sh builds the module.",
   "このサーバーにはブロックを検証するモジュールがありません。"
     + "運営者に run/verifier.sh の実行を依頼してください。"],
+  error_reset: ["The server says that the network was reset. The desk verifies "
+    + "nothing until you confirm that, in the view of your keys.",
+  "サーバーはネットワークがリセットされたと応答しています。鍵の画面で確認するまで、"
+    + "検証はできません。"],
+  error_members_file: ["This is no file GENESIS.members of this network, or it is "
+    + "damaged. Ask the authority for it.",
+  "このネットワークの GENESIS.members ではないか、破損しています。"
+    + "管理機関に依頼してください。"],
   error_not_final: ["It is not final yet.", "まだ確定していません。"],
   // signing
   sign_title: ["You sign this", "署名する内容"],

@@ -1,9 +1,9 @@
-// The browser's database (IndexedDB), with the tables "keys" and "outbox". All
-// tabs of this address share it. A failure throws an error with the code
-// "storage".
+// The browser's database (IndexedDB), which all tabs of this address share. A
+// failure throws an error with the code "storage".
 import {failure} from "../api.js";
 
-const TABLES = {keys: ["network", "hex"], outbox: "id"}; // their primary keys
+// The tables, with their primary keys.
+const TABLES = {keys: ["network", "hex"], outbox: "id", members: "network"};
 
 let database;
 
