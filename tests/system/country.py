@@ -18,7 +18,7 @@ CONTROLLER = 2
 LAST = "town%d" % (PORTS - 1)
 
 
-def register(c):
+def register(c, count=PORTS):
     authority = Signer(c, "authority")
     pads = [{"name": name, "group": name} for name in "AB"]
 
@@ -29,8 +29,8 @@ def register(c):
         expect(not any(part["code"] for part in [receipt, *receipt["ops"]]),
                receipt)
 
-    do([("op_set_limits", {"ports": 2048})])
-    for first in range(0, PORTS, AT_ONCE):
+    do([("op_set_limits", {"ports": count + 544})])
+    for first in range(0, count, AT_ONCE):
         do([op for i in range(first, first + AT_ONCE)
             for keeper in [bytes(SigningKey.generate().verify_key)] for op in (
             ("op_register_party", {"party": keeper, "name": "town%d" % i,
