@@ -288,7 +288,7 @@ set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
 # (crash, engines, members), and one makes a fork (reverted).
 set_tests_properties(system_readme
 	system_bft system_crash system_engines system_lab_links
-	system_members system_operating system_policy system_session system_reverted attack_false_timetable
+	system_members system_operating system_policy system_releases system_session system_reverted attack_false_timetable
 	PROPERTIES LABELS "system;long")
 set_tests_properties(system_healthy system_hours system_invalid_messages system_power_cut
 	system_new_network system_settings system_submit attack_lying_member attack_single_signature

@@ -6,7 +6,7 @@ target_include_directories(perch_client PUBLIC
 
 add_library(perch SHARED $<TARGET_OBJECTS:perch_client>)
 add_dependencies(programs perch)
-# Before release 1.0, each release may change the structs of libperch.
+# Callers allocate the structs of libperch, and a minor release may add fields.
 set_target_properties(perch PROPERTIES LINKER_LANGUAGE C
 	VERSION ${PROJECT_VERSION}
 	SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})

@@ -19,7 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
 import repo  # noqa: E402
 
 INDEX = "run/docs/README.md"
-CHANGELOG = "run/CHANGELOG.md"  # it names the files of earlier releases
+CHANGELOG = "run/CHANGELOG.md"  # it may name files of earlier releases
 ELSEWHERE = {CHANGELOG, "schemas/protocol.md", "schemas/messages.md"}
 README_LINES_MAX = 30
 TOP = "services", "shared", "schemas", "tests", "run", "findings"

@@ -52,7 +52,7 @@ BAD_OPENING = re.compile(
     re.I)
 TEXTS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js", ".md", ".txt",
          ".html", "run")
-PICTURES = (".png", ".gif", ".jpg", ".webp")
+BINARY = (".png", ".gif", ".jpg", ".webp", ".xz")
 
 
 # Retired words, in lower case, and the ones to write. No file or file name has
@@ -192,7 +192,7 @@ def retired_words(path, text):
 
 def check(root):
     for path in repo.files(root):
-        if path not in MAY_BE_OLD and not path.endswith(PICTURES):
+        if path not in MAY_BE_OLD and not path.endswith(BINARY):
             yield from retired_words(path, repo.read(root, path))
 
     call = r"(?<![\w.>])(%s)\s*\((?!\w+, SIG_IGN\))"
