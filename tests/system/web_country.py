@@ -306,8 +306,8 @@ def no_change_is_lost(c, view):
 # The server has lost the changes of a block. Only a new load shows them.
 CHANGES_LOST = """
 const done = arguments[0], {fetch} = window, events = [];
-window.fetch = (path, options) => !path.includes("changes?")
-    ? fetch(path, options) : Response.json({complete: false, changes: []});
+window.fetch = (url, options) => !url.href.includes("changes?")
+    ? fetch(url, options) : Response.json({complete: false, changes: []});
 import("/view.js").then(({createView}) => {
     const view = createView((type) => {
         if (type === "view" && events.push(type) === 2) {
