@@ -18,7 +18,7 @@ try {
 		console.log("reservations", ...reservations.map((each) => each.id));
 	}
 } catch (error) {
-	if (!(error instanceof Refused)) throw error;
+	if (verb !== "reserve" || !(error instanceof Refused)) throw error;
 	console.log("refused", error.code);
 } finally {
 	client.close();
