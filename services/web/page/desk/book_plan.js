@@ -17,13 +17,12 @@ import {simulate} from "./trial.js";
 import {operation} from "./wire.js";
 
 const READING_MS = 20000; // time to read and sign the soonest offer
+const DEMO_STEP_MS = 15000; // between soonest starts: a visitor wants to fly now
 const QUESTIONS_MAX = 40; // for slots that fit together
 const TRIALS_MAX = 8; // of such slots, which the ledger can still refuse
 const FREE = {price: 0, hourly: 0, notice: 0, currency: ""};
 // Another time can end these refusals.
 const OF_TIME = ["slot_taken", "pad_closed", "past", "port_rule", "aircraft_busy"];
-
-const wholeMinute = (ms) => Math.ceil(ms / MINUTE) * MINUTE;
 
 // Return a stop's window. A round trip must leave the pad before it lands.
 function windowOf({stops, travel, length}, i, start) {
@@ -87,14 +86,15 @@ async function tryLegs(desk, legs, aircraft) {
 // stops. The offer is null if the search finds none.
 async function search(desk, wish, from) {
   const leads = wish.stops.map(({port}, i) => port.lead - i * wish.travel);
-  let start = wholeMinute(
-    Math.max(from, Date.now() + Math.max(...leads) + READING_MS));
+  const step = desk.isDemo && wish.start === null ? DEMO_STEP_MS : MINUTE;
+  const roundUp = (ms) => Math.ceil(ms / step) * step;
+  let start = roundUp(Math.max(from, Date.now() + Math.max(...leads) + READING_MS));
   let obstacle = null, trials = 0;
 
   for (let i = 0; i < QUESTIONS_MAX && trials < TRIALS_MAX && start; i++) {
     const {legs, earliest} = await legsAt(wish, start);
     if (earliest !== start) {
-      start = wholeMinute(earliest);
+      start = roundUp(earliest);
       continue;
     }
 
@@ -106,7 +106,7 @@ async function search(desk, wish, from) {
       break;
     // Only the ledger's answer knows the rules for this party and this aircraft.
     const delay = obstacle.details?.free?.[0]?.start - obstacle.leg.start;
-    start = wholeMinute(start + (delay > 0 ? delay : legs.at(-1).end - start));
+    start = roundUp(start + (delay > 0 ? delay : legs.at(-1).end - start));
     trials++;
   }
   return {offer: null, obstacle};
