@@ -27,7 +27,7 @@ CLEARANCE_MS = 290000
 
 # It runs before the page's scripts, and again after a reload.
 #   fault.row          fields that replace those of the pilot's row
-#   fault.unlisted     a reservation that the list of flights lacks
+#   fault.list         the same for the list, by reservation; null drops a row
 #   fault.lost         POST /transactions loses its "request" or its "answer"
 #   fault.wall, steady ms that are added to the device's clocks
 #   sent               the last transaction
@@ -43,11 +43,12 @@ const [wall, steady, load] = [Date.now, performance.now, fetch];
 Date.now = () => wall() + (fault.wall ?? 0);
 performance.now = () => steady.call(performance) + (fault.steady ?? 0);
 window.fetch = async (address, options) => {
-    const {row, lost, unlisted} = fault, isSent = /transactions$/.test(address);
-    if (unlisted && /flights\\?/.test(address)) {
+    const {row, lost, list} = fault, isSent = /transactions$/.test(address);
+    if (list && /flights\\?/.test(address)) {
         const all = await (await load(address.href.split("&after")[0])).json();
-        return Response.json({...all, flights: all.flights.filter(
-            ({reservation}) => reservation !== unlisted)});
+        return Response.json({...all, flights: all.flights
+            .filter((one) => list[one.reservation] !== null)
+            .map((one) => ({...one, ...list[one.reservation]}))});
     }
     const answer = isSent && lost === "request" || await load(address, options);
     if (isSent)
@@ -96,6 +97,15 @@ class Tab(Desk):
     def fault(self, **fault):
         self.run("sessionStorage.fault = JSON.stringify(fault = arguments[0])",
                  fault)
+
+    def lists(self, changes):
+        """Let the server change its list, and the page ask for it."""
+        self.fault(list=changes)
+        self.run("document.dispatchEvent(new Event('visibilitychange'))")
+
+    def reload_without_fault(self):
+        self.run("sessionStorage.removeItem('fault')")
+        self.reload()
 
     def get(self, path):
         return self.driver.execute_async_script(
@@ -198,6 +208,8 @@ def a_flight_is_moved(c, tab):
     tab.enter(".change [name=time]", "12:30")
     tab.sees(".refusal", "In the way: bob")
     tab.looks("move-refused")
+    tab.press(".change .free")
+    tab.sees(".change .sentences", "13:00–13:20")
     tab.enter(".change [name=time]", "14:00")
     tab.sees(".change .sentences", "14:30–14:50")
     tab.sees(".change .sentences", "at most 200 JPY")
@@ -232,6 +244,27 @@ def keys_alone_shorten_it(tab, landing):
     expect(tab.row(landing)["terms"]["price"] == 200, tab.row(landing))
 
 
+def only_a_block_says_reserved(tab, first, landing):
+    row = tab.row(landing)
+    cancelled = {"state": "cancelled"}
+    for changes, state in (({landing: {"end": row["end"] + 60000}}, "unverified"),
+                           ({first: cancelled, landing: cancelled}, "ended"),
+                           ({}, "confirmed")):
+        tab.lists(changes)
+        tab.has(".flight[data-state=%s]" % state)
+    tab.fault()
+
+
+def a_held_slot_is_confirmed(c, tab):
+    c.wallet("authority", "set-port", "--name", "naha", "--hold", "10m")
+    c.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from",
+             at("10:00"))
+    c.wallet("authority", "set-port", "--name", "naha", "--hold", "0s")
+    tab.press("[data-state=held] [name=confirm]")
+    tab.press(".change .sign")
+    tab.sees(".flight[data-state=confirmed]", "naha, pad A")
+
+
 def the_fee_is_shown_and_paid(c, tab):
     """The page is reloaded between the click and the answer."""
     tab.press("[name=cancel]")
@@ -248,8 +281,7 @@ def the_fee_is_shown_and_paid(c, tab):
     tab.press(".change .sign")
     tab.has("#outbox [data-state=waiting]")
     tab.has(flight + "[data-state=confirmed]")
-    tab.fault()
-    tab.reload()
+    tab.reload_without_fault()
     tab.has("#outbox [data-state=granted]")
     tab.has(flight + "[data-state=cancelled]")
     tab.press("#outbox button")
@@ -301,15 +333,15 @@ def book_soon(c, aircraft, pad):
 
 
 def a_reload_keeps_the_request(tab, first):
-    """The node gets the request, and the page no answer."""
+    """The node gets the request, and the page no answer. The device has
+    slept before, so the page's steady clock is behind."""
     tab.press('[data-flight="%s"] .fly' % first)
     tab.shows("unasked", "Not cleared")
     tab.looks("pilot-unasked")
-    tab.fault(lost="answer")
+    tab.fault(lost="answer", steady=-7200000)
     tab.tab_to("#request .sign")
     row = tab.asked(first)
-    tab.fault()
-    tab.reload()
+    tab.reload_without_fault()
     tab.press("#outbox [data-state=granted] button")
     expect(not tab.run("return reasons.has('cleared')"), "nobody has answered")
     cleared = tab.clear(row)
@@ -328,7 +360,6 @@ def the_wallet_accepts_all_three_forms(c, tab):
         return tab.driver.execute_async_script(
             READ_QR, tab.driver.get_screenshot_as_base64())
 
-    npm(c.base, ["jsqr"])
     with open(c.base + "/node_modules/jsqr/dist/jsQR.js") as file:
         tab.run(file.read())
     tab.look(390, dark=True)
@@ -392,8 +423,7 @@ def doubt_is_not_cleared(c, tab):
         expect(sleeps(event) == "unheard", event)
     tab.fault(wall=-60000)
     tab.shows("clock", "Not cleared")
-    tab.fault()
-    tab.reload()
+    tab.reload_without_fault()
     tab.shows("cleared")
     expect(tab.run("return [...reasons].find(Boolean)") == "unheard",
            "a new page begins with doubt")
@@ -446,10 +476,9 @@ def slow_clocks_prolong_nothing(tab, cleared):
     """Time passes, but the device's and the server's clock agree on none."""
     tab.fault(steady=CLEARANCE_MS)
     tab.shows("over")
-    with tab.never_cleared():
-        tab.fault()
-        tab.reload()
-        tab.shows("over")
+    tab.reload_without_fault()
+    tab.shows("over")
+    expect(not tab.run("return reasons.has('cleared')"), "after a reload")
     tab.do("haneda", "op_revoke", cleared["reservation"])
     tab.clear(tab.ask(cleared["reservation"]))
     tab.shows("cleared")
@@ -464,11 +493,10 @@ def an_emergency_needs_no_right_clock(tab, first, landing):
            aircraft="JA07", time=now_ms())
     tab.has(".halves [name=arrival][aria-pressed=true]")
     expect(not tab.read(".cleared"), "the take-off's clearance is used")
-    tab.fault(unlisted=first)
-    tab.run("document.dispatchEvent(new Event('visibilitychange'))")
+    tab.lists({first: None})
     until(lambda: len(tab.read(".halves button")) == 1, 30, "the list is new")
 
-    tab.fault(unlisted=first, wall=-600000)
+    tab.fault(list={first: None}, wall=-600000)
     tab.shows("clock")
     tab.tab_to("[name=emergency]")
     tab.has("dialog .back:focus")
@@ -510,11 +538,14 @@ def desk_flights():
             c.wallet(port, "set-local-time", "--port", port, "--zone", "+09:00")
             c.wallet("authority", "set-port", "--name", port, "--no-show", "20m")
         set_price(c, "10 * length")
+        npm(c.base, ["jsqr"])
         tab = Tab(driver, c, is_accessible)
 
-        _, landing = a_flight_is_moved(c, tab)
+        first, landing = a_flight_is_moved(c, tab)
         keys_alone_shorten_it(tab, landing)
+        only_a_block_says_reserved(tab, first, landing)
         cancelled = the_fee_is_shown_and_paid(c, tab)
+        a_held_slot_is_confirmed(c, tab)
         setbacks_are_told(c, tab)
         files_are_saved(tab, cancelled)
 

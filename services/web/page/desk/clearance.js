@@ -28,10 +28,10 @@ const MOVEMENTS = {departure: 1, arrival: 2};
 // ---- time ----
 
 // The steady clock can stand still while a device sleeps, and the other one can be
-// set back. So the longer of their two times counts.
-const moment = () =>
-  ({wall: Date.now(), steady: performance.timeOrigin + performance.now()});
-const steadySince = (then) => moment().steady - then.steady;
+// set back. So the longer of their two times counts. Each page has its own steady one.
+const PAGE = Math.random();
+const moment = () => ({wall: Date.now(), steady: performance.now(), page: PAGE});
+const steadySince = (then) => then.page === PAGE ? performance.now() - then.steady : 0;
 const since = (then) => Math.max(Date.now() - then.wall, steadySince(then));
 
 // ---- this browser's requests ----

@@ -152,7 +152,7 @@ export function createPilot(root, desk) {
           "aria-invalid": problem !== null, oninput: ({target}) => aircraft = target.value})),
       problem && el("p", {class: "note"}, problem),
       signers.request.shape(ops, {label: say("pilot_ask_" + row.movement),
-        isStale: !row.aircraft && !named}));
+        isStale: !row.aircraft && !named, onSign: () => done = null}));
   }
 
   function codeShape({file, clearance}) {
