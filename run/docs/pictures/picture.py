@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""run/docs/pictures/picture.py -- makes the pictures of README.md: screens of real
+"""run/docs/pictures/picture.py -- makes the pictures of start.md: screens of real
 clusters.
 
     picture.py [SECONDS]    run the demonstration in tmux, kill the leader after

@@ -1,0 +1,67 @@
+#!/usr/bin/python3
+"""run/docs/pictures/booking.py -- writes .github/desk.png: alice books a flight in the
+demo, and her pilot gets its clearance on a phone. It needs run/setup.sh browser.
+"""
+import os
+import re
+import subprocess
+import sys
+import tempfile
+
+ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../..")
+sys.path.insert(0, ROOT + "/tests/support")
+from browser import browser  # noqa: E402
+from desk import Desk  # noqa: E402
+
+HEIGHT = 900
+SIDE_BY_SIDE = """
+document.body.style.cssText = "margin: 0; display: flex; gap: 24px";
+const pictures = arguments[0].map((png) =>
+    Object.assign(new Image, {src: "data:image/png;base64," + png}));
+pictures.forEach((picture) => picture.style.outline = "1px solid #bbb");
+document.body.append(...pictures);
+Promise.all(pictures.map((picture) => picture.decode())).then(arguments[1]);
+"""
+
+
+def resize(driver, width):
+    driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
+        "width": width, "height": HEIGHT, "deviceScaleFactor": 1, "mobile": False})
+
+
+def photograph(driver, address):
+    desk = Desk(driver, None, "alice", at=address)
+    driver.execute_cdp_cmd("Emulation.setScrollbarsHidden", {"hidden": True})
+    resize(driver, 1200)
+    desk.has("#offer .sign:not([aria-disabled=true])")
+    booking = driver.get_screenshot_as_base64()
+
+    desk.press("#offer .sign")
+    desk.press("#booked .primary")
+    desk.press("#request .sign")
+    resize(driver, 390)
+    desk.has(".qr", 120)
+    clearance = driver.get_screenshot_as_base64()
+
+    driver.get("about:blank")
+    resize(driver, 1200 + 24 + 390)
+    driver.execute_async_script(SIDE_BY_SIDE, [booking, clearance])
+    driver.save_screenshot(ROOT + "/.github/desk.png")
+
+
+def main():
+    with tempfile.TemporaryDirectory() as base, subprocess.Popen(
+            [ROOT + "/run/cluster.sh", "--dir", base + "/demo"], text=True,
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as demo:
+        try:
+            found = (re.search(r"http\S+/desk/\S+", line) for line in demo.stdout)
+            address = next(filter(None, found))[0]
+            with browser() as driver:
+                photograph(driver, address)
+        finally:
+            demo.terminate()
+            demo.communicate()
+
+
+if __name__ == "__main__":
+    main()
