@@ -529,6 +529,19 @@ def a_go_around_ends_the_clearance_at_once(tab):
     tab.fault()
     tab.sees("#done", "Go around.")
     expect(tab.row(slot, airborne=True)["change"]["cause"] == "go_around", slot)
+    return slot
+
+
+def an_emergency_is_valid_after_a_sleep(c, tab, slot):
+    """The steady clock has missed 10 minutes, and no answer has come since."""
+    with stopped(c, "web"):
+        tab.shows("unheard")
+        tab.fault(steady=-600000)
+        tab.press("[name=emergency]")
+        tab.press("dialog .sign")
+    tab.sees("#done", "The emergency is on the ledger. You have haneda, pad A")
+    tab.row(slot, state="contingent")
+    tab.reload_without_fault()
 
 
 def desk_flights():
@@ -558,7 +571,8 @@ def desk_flights():
         cleared = no_other_clearance_will_do(tab, cleared, landing)
         slow_clocks_prolong_nothing(tab, cleared)
         an_emergency_needs_no_right_clock(tab, first, landing)
-        a_go_around_ends_the_clearance_at_once(tab)
+        slot = a_go_around_ends_the_clearance_at_once(tab)
+        an_emergency_is_valid_after_a_sleep(c, tab, slot)
         expect(not tab.read("main img"), "texts stay texts")
         tab.check_console()
 

@@ -307,8 +307,11 @@ export function followClearance(desk, id, changed) {
     addEventListener(type, sleep, {signal});
   wait(0).then(poll);
 
-  return {verdict, mayAsk, row: () => heard?.flight,
-    now: () => heard && Math.abs(clockError()) > CLOCK_MS ? Math.round(earliest()) : Date.now(),
+  // A sleep since the last answer looks like a wrong clock, and must count.
+  const now = () => heard && Math.abs(clockError()) > CLOCK_MS
+    ? Math.round(heard.now + since(heard.came)) : Date.now();
+
+  return {verdict, mayAsk, now, row: () => heard?.flight,
     stop() {
       isStopped = true;
       listening.abort();
