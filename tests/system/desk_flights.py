@@ -30,6 +30,8 @@ CLEARANCE_MS = 290000
 #   fault.list         the same for the list, by reservation; null drops a row
 #   fault.lost         POST /transactions loses its "request" or its "answer"
 #   fault.wall, steady ms that are added to the device's clocks
+#   fault.full         the disk takes nothing
+#   database           the page's connection to its IndexedDB
 #   sent               the last transaction
 #   reasons            all that the pilot's view has shown
 FAULTS = """
@@ -42,6 +44,13 @@ new MutationObserver(() => reasons.add(
 const [wall, steady, load] = [Date.now, performance.now, fetch];
 Date.now = () => wall() + (fault.wall ?? 0);
 performance.now = () => steady.call(performance) + (fault.steady ?? 0);
+const {transaction} = IDBDatabase.prototype;
+IDBDatabase.prototype.transaction = function (table, mode, options) {
+    window.database = this;
+    if (fault.full && mode === "readwrite")
+        throw new DOMException("full", "QuotaExceededError");
+    return transaction.call(this, table, mode, options);
+};
 window.fetch = async (address, options) => {
     const {row, lost, list} = fault, isSent = /transactions$/.test(address);
     if (list && /flights\\?/.test(address)) {
@@ -515,6 +524,7 @@ def a_go_around_ends_the_clearance_at_once(tab):
     slot = tab.signers["alice"].reserve("haneda", "A", 2, 900, "", 2).hex()
     tab.go("pilot?reservation=" + slot)
     tab.tab_to("[name=aircraft]", "JA09")
+    tab.run("database.close()")  # as a browser does while a page sleeps
     tab.clear(tab.ask(slot))
     tab.shows("cleared", "Cleared to landJA09")
 
@@ -533,10 +543,11 @@ def a_go_around_ends_the_clearance_at_once(tab):
 
 
 def an_emergency_is_valid_after_a_sleep(c, tab, slot):
-    """The steady clock has missed 10 minutes, and no answer has come since."""
+    """The steady clock has missed 10 minutes, and no answer has come since.
+    The disk is full."""
     with stopped(c, "web"):
         tab.shows("unheard")
-        tab.fault(steady=-600000)
+        tab.fault(steady=-600000, full=True)
         tab.press("[name=emergency]")
         tab.press("dialog .sign")
     tab.sees("#done", "The emergency is on the ledger. You have haneda, pad A")

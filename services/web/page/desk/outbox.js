@@ -128,7 +128,8 @@ export function openOutbox(ledger) {
   // error means that nothing was sent. note: any data of the caller. now: the
   // server's time, for an emergency on a device with a wrong clock. Nothing else
   // should use it: with a false time, a server could keep a signature for later.
-  async function send(key, ops, {mode = 0, note = null, now = Date.now()} = {}) {
+  // isUrgent: send it even if the disk is slow or full.
+  async function send(key, ops, {mode = 0, note = null, now = Date.now(), isUrgent} = {}) {
     const skew = now - Date.now();
     await ready;
     return once(key.hex, ops, async () => {
@@ -138,7 +139,11 @@ export function openOutbox(ledger) {
         await signTx(key, unsignedTx(key.hex, ops, mode, Date.now() + skew));
       const entry = {...openTx(signed), network: key.network, at: Date.now(), note,
         signed, skew, state: "sending", problem: null};
-      await put("outbox", entry);
+      const stored = put("outbox", entry);
+      if (isUrgent)
+        stored.catch(() => {});
+      else
+        await stored;
       return deliver(report(entry));
     });
   }

@@ -200,7 +200,7 @@ export function createPilot(root, desk) {
     return el("dialog", {key: "dialog", class: "urgent", "aria-label": say("pilot_" + name),
       onclose: ({target}) => target.open || confirm(null)},
     name && [signers[name].shape(actionOps(name, landing), {danger: true,
-      label: say("pilot_do_" + name), now: followed.now,
+      label: say("pilot_do_" + name), now: followed.now, isUrgent: true,
       onSign() {
         [followed.id, ...legs.map((leg) => leg.reservation)].forEach(endRequest);
         signedAt = performance.now();

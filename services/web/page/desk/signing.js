@@ -100,14 +100,15 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
 export function createSigner(desk, redraw) {
   let signed = null; // the operations that are on their way
 
-  async function sign(ops, {mode, note, now, onSign, onSettled}) {
+  async function sign(ops, {mode, note, now, isUrgent, onSign, onSettled}) {
     const address = location.hash;
     let entry = null;
     signed = ops;
     onSign?.();
     redraw();
     try {
-      entry = await desk.outbox.send(desk.party.key, ops, {mode, note, now: now?.()});
+      entry = await desk.outbox.send(desk.party.key, ops,
+        {mode, note, isUrgent, now: now?.()});
     } catch (error) {
       desk.notify(say("sign_unsent", errorText(error)), "bad");
     }
@@ -121,10 +122,10 @@ export function createSigner(desk, redraw) {
       desk.pending.settle(entry, address === location.hash);
   }
 
-  // options: {label, mode, note, now(), onSign(), onSettled(entry), danger,
-  // isStale}; outbox.js explains the mode, the note and the time. A dangerous
-  // button is red, and works also while the connection seems lost: an emergency
-  // must be tried. A stale offer is about to be replaced, and cannot be signed.
+  // options: {mode, note, now(), isUrgent, label, onSign(), onSettled(entry),
+  // danger, isStale}; outbox.js explains the first four. A dangerous button is
+  // red, and works also while the connection seems lost: an emergency must be
+  // tried. A stale offer is about to be replaced, and cannot be signed.
   function shape(offered, options) {
     const ops = signed ?? offered;
     const opened = ops.map(openOperation);

@@ -20,7 +20,7 @@ function open() {
 }
 
 // Run one request, and return its result when the disk has its changes.
-async function run(table, mode, action) {
+async function attempt(table, mode, action) {
   try {
     database ??= open();
     const transaction =
@@ -31,10 +31,13 @@ async function run(table, mode, action) {
       transaction.onabort = () => fail(transaction.error);
     });
   } catch (error) {
-    database = undefined; // a browser can close it while the page sleeps
+    database = undefined;
     throw failure("storage", error?.message);
   }
 }
+
+// A browser can close the database while the page sleeps. A second try opens it.
+const run = (...request) => attempt(...request).catch(() => attempt(...request));
 
 export const readAll = (table) =>
   run(table, "readonly", (rows) => rows.getAll());
