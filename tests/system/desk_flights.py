@@ -555,6 +555,22 @@ def an_emergency_is_valid_after_a_sleep(c, tab, slot):
     tab.reload_without_fault()
 
 
+def a_late_answer_stays_with_its_flight(tab, landing):
+    """The pilot turns to another flight while an emergency is on its way."""
+    tab.fault(lost="request")
+    for button in "[name=emergency]", "dialog .sign", "dialog .back":
+        tab.press(button)
+    tab.go("pilot?reservation=" + landing)
+    tab.sees(".halves", "kansai")
+    tab.press("[name=emergency]")
+    tab.sees("dialog .sentences", landing[:8])
+    tab.fault()
+    tab.sees("#outbox [data-state=granted]", "haneda, pad A")
+    expect(tab.read("#done") == [""], tab.read("#done"))
+    tab.press("dialog .sign")
+    tab.sees("#done", "You have kansai, pad A")
+
+
 def desk_flights():
     with axe() as is_accessible, Cluster(nodes=3, web=True) as c, \
             browser() as driver:
@@ -584,6 +600,7 @@ def desk_flights():
         an_emergency_needs_no_right_clock(tab, first, landing)
         slot = a_go_around_ends_the_clearance_at_once(tab)
         an_emergency_is_valid_after_a_sleep(c, tab, slot)
+        a_late_answer_stays_with_its_flight(tab, landing)
         expect(not tab.read("main img"), "texts stay texts")
         tab.check_console()
 

@@ -96,15 +96,24 @@ const nextLeg = ({legs}) => legs.find((leg) => isLive(leg) &&
 
 export function createPilot(root, desk) {
   const list = flightList(desk);
-  const signers = Object.fromEntries(["request", "around", "emergency"]
-    .map((name) => [name, createSigner(desk, draw)]));
+  const visits = new Map(); // by the reservation of an address
   const codes = new WeakMap(); // by file: its QR code, or null if it is too large
   let given = null; // the reservation of the address; "": none; null: the view is hidden
   let chosen = null; // the half that the pilot has picked, if any
   let followed = null; // {id, ...followClearance()}
   let asking = null; // the action that waits for its confirmation
-  let done = null; // the entry of the last go-around or emergency
+  let visit = null; // that of the present address, or null
   let aircraft = "", timer = 0, signedAt = 0, verifier = null, awake = null;
+
+  // Each address has its own signers, and `done`: the entry of its last go-around or
+  // emergency. So a late answer neither blocks another flight, nor appears there.
+  function visitOf(id) {
+    if (!visits.has(id)) {
+      visits.set(id, {done: null, signers: Object.fromEntries(
+        ["request", "around", "emergency"].map((name) => [name, createSigner(desk, draw)]))});
+    }
+    return visits.get(id);
+  }
 
   function follow(id) {
     if (followed?.id === id)
@@ -151,8 +160,8 @@ export function createPilot(root, desk) {
           value: aircraft,
           "aria-invalid": problem !== null, oninput: ({target}) => aircraft = target.value})),
       problem && el("p", {class: "note"}, problem),
-      signers.request.shape(ops, {label: say("pilot_ask_" + row.movement),
-        isStale: !row.aircraft && !named, onSign: () => done = null}));
+      visit.signers.request.shape(ops, {label: say("pilot_ask_" + row.movement),
+        isStale: !row.aircraft && !named, onSign: () => visit.done = null}));
   }
 
   function codeShape({file, clearance}) {
@@ -197,22 +206,23 @@ export function createPilot(root, desk) {
 
   function dialogShape(legs) {
     const name = asking, landing = legs.findLast(isLive);
+    const own = visit, signer = own.signers[name];
     return el("dialog", {key: "dialog", class: "urgent", "aria-label": say("pilot_" + name),
       onclose: ({target}) => target.open || confirm(null)},
-    name && [signers[name].shape(actionOps(name, landing), {danger: true,
+    name && [signer.shape(actionOps(name, landing), {danger: true,
       label: say("pilot_do_" + name), now: followed.now, isUrgent: true,
       onSign() {
         [followed.id, ...legs.map((leg) => leg.reservation)].forEach(endRequest);
         signedAt = performance.now();
       },
       onSettled(entry) {
-        done = entry;
+        own.done = entry;
         if (entry.state === "granted")
           loadClock(entry.receipt.ops[0].details.port).catch(() => {});
-        if (given && asking === name)
+        if (own === visit && asking === name)
           confirm(null);
       }}),
-    signers[name].isBusy() && performance.now() > signedAt + UNSENT_MS &&
+    signer.isBusy() && performance.now() > signedAt + UNSENT_MS &&
       el("p", {class: "message bad", role: "alert"}, say("pilot_unsent")),
     el("button", {key: "back", class: "back", autofocus: true, onclick: () => confirm(null)},
       say("pilot_back"))]);
@@ -236,7 +246,7 @@ export function createPilot(root, desk) {
     const row = followed.row(), legs = flight?.legs ?? (row ? [row] : []);
     const other = legs.find((leg) => leg.reservation !== followed.id && isLive(leg));
     const verdict = followed.verdict(other);
-    const mayAsk = followed.mayAsk();
+    const mayAsk = followed.mayAsk(), {done} = visit;
     list.needClocks(legs);
 
     fill(root, el("div", {key: "flight", class: "columns"},
@@ -286,6 +296,7 @@ export function createPilot(root, desk) {
   return {
     show({reservation = ""}) {
       given = /^[0-9a-f]{32}$/.test(reservation) ? reservation : "";
+      visit = visitOf(given);
       desk.ledger.verifier().then((loaded) => verifier = loaded, () => {});
       timer = given && setInterval(draw, DRAW_MS);
       stayAwake();
@@ -294,7 +305,8 @@ export function createPilot(root, desk) {
     hide() {
       clearInterval(timer);
       follow(null);
-      given = chosen = asking = done = null;
+      visit.done = null;
+      given = chosen = asking = visit = null;
       aircraft = "";
       stayAwake();
       fill(root);
