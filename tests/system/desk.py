@@ -167,6 +167,17 @@ def a_new_price_is_not_signed_unseen(c, desk):
     desk.sees("#offer .sentences", "at most 900 JPY")
 
 
+def a_click_signs_what_it_began_on(desk):
+    """The press leaves a field, and so brings a new offer before the release."""
+    field, button = (desk.driver.find_element("css selector", selector)
+                     for selector in ("#book_length", "#offer .sign"))
+    field.send_keys("0")
+    ActionChains(desk.driver).click_and_hold(button).perform()
+    desk.sees("#offer .sentences", "12:02–12:52")
+    ActionChains(desk.driver).release(button).perform()
+    expect(desk.read("#offer .sign:not([aria-disabled=true])"), "it is signed")
+
+
 def keys_alone_book_a_slot(c, desk):
     def press(selector):
         for _ in range(100):
@@ -216,6 +227,7 @@ def test():
         desk.check_looks(is_accessible, "book")
         the_next_free_time_is_one_click(c, desk)
         a_new_price_is_not_signed_unseen(c, desk)
+        a_click_signs_what_it_began_on(desk)
         keys_alone_book_a_slot(c, desk)
         desk.check_looks(is_accessible, "booked")
         a_new_key_waits_for_the_authority(c, desk, is_accessible)

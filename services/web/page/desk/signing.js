@@ -94,11 +94,22 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
 
 // ---- the button ----
 
+const wordsAbove = (button) => button.previousSibling.textContent;
+
 // redraw(): the view draws itself again. Return
 //   shape(ops, options): the words and the button, for the view's drawing
 //   isBusy(): a transaction of this signer is not settled yet
 export function createSigner(desk, redraw) {
   let signed = null; // the operations that are on their way
+  let pressed = null; // the words at the beginning of a click
+
+  // A press on the button leaves a field, and its new value can bring another offer
+  // before the release. Such a click signs nothing.
+  function hasChanged({currentTarget, detail}) {
+    const before = pressed;
+    pressed = null;
+    return detail > 0 && before !== null && before !== wordsAbove(currentTarget);
+  }
 
   async function sign(ops, {mode, note, now, isUrgent, onSign, onSettled}) {
     const address = location.hash;
@@ -140,8 +151,11 @@ export function createSigner(desk, redraw) {
       el("button", {type: "button", "aria-disabled": !isPossible,
         class: classes("sign", options.danger ? "danger" : "primary"),
         onkeydown: (event) => !(event.repeat && event.key === "Enter"),
+        onpointerdown({currentTarget}) {
+          pressed = options.isUrgent ? null : wordsAbove(currentTarget);
+        },
         onclick(event) {
-          if (isPossible && !signed && event.detail <= 1)
+          if (!hasChanged(event) && isPossible && !signed && event.detail <= 1)
             sign(ops, options);
         }}, signed ? say("sign_busy") : options.label));
   }
