@@ -5,6 +5,7 @@ booking desk, in a browser. Exit code 77 (skipped) without Selenium.
 The test is the ports' controller, so each clearance lasts as long as it wants.
 A script in the page plays the server that lies, and the clocks that are wrong.
 """
+import calendar
 import contextlib
 import json
 import os
@@ -272,6 +273,20 @@ def a_held_slot_is_confirmed(c, tab):
     tab.press("[data-state=held] [name=confirm]")
     tab.press(".change .sign")
     tab.sees(".flight[data-state=confirmed]", "naha, pad A")
+
+
+def the_form_moves_nothing_by_itself(tab):
+    """The slot is in an hour that naha's clock shows for the second time."""
+    change = 1000 * calendar.timegm(time.strptime(DAY + " 00:30", "%Y-%m-%d %H:%M"))
+    code = tab.signers["naha"].do("op_set_local_time", port="naha", offset=720 + 600,
+                                  changes=[{"at": change, "offset": 720 + 540}])[0]
+    expect(code == "granted", code)
+    tab.reload()
+    slot = ".flight:has(.legs li:only-child)"
+    tab.sees(slot, "10:00–10:05 (UTC+9)")
+    tab.press(slot + " [name=move]")
+    tab.sees(".change .note", "Choose")
+    tab.press(slot + " [name=move]")
 
 
 def the_fee_is_shown_and_paid(c, tab):
@@ -586,6 +601,7 @@ def desk_flights():
         only_a_block_says_reserved(tab, first, landing)
         cancelled = the_fee_is_shown_and_paid(c, tab)
         a_held_slot_is_confirmed(c, tab)
+        the_form_moves_nothing_by_itself(tab)
         setbacks_are_told(c, tab)
         files_are_saved(tab, cancelled)
 

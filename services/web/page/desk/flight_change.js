@@ -84,10 +84,11 @@ function stepsOf({action, date, time, pads, minutes}, legs) {
       .map(([leg, end]) => amendStep(leg, {...leg, end}));
   }
 
-  const clock = clockOf(legs[0].port);
-  const shift = date && time ? clock.at(date, time) - legs[0].start : NaN;
-  return legs[0].start + shift > 0
-    ? moveSteps(legs, Math.abs(shift) < 1000 ? 0 : shift, pads) : [];
+  // When summer time ends, a clock shows an hour twice.
+  const clock = clockOf(legs[0].port), {start} = legs[0];
+  const isSame = date === clock.date(start) && time === clock.time(start);
+  const wanted = isSame ? start : clock.at(date, time);
+  return wanted > 0 ? moveSteps(legs, wanted - start, pads) : [];
 }
 
 const encode = (steps, limits) => steps.map(({name, fields}, i) =>
