@@ -431,6 +431,18 @@ def invented_reset(world):
         world, "op_reset_nodes", node=world.keys[0].key)), 1)
 
 
+def garbled_change(world):
+    """A node sends a change of the members whose receipt makes no sense.
+    It asks another node, and prints the true blocks.
+    section 8: the signers may change, steps 2 and 3."""
+    content = false_change(world, "op_reserve", **world.free_slot())
+    for details in b"", b"\x93\xc1":
+        content["receipts"] = [
+            pack("receipt", tx=bytes(32), ops=[{"details": details}])]
+        world.withstands(lies.Forges(world.forged(world.keys[:1]),
+                                     change=signed_by_first(world, content)))
+
+
 def set_node(world, name, role, **endpoints):
     height, result = world.do(
         "authority", "op_set_node", node=identity_of(world.c, name).key,
@@ -692,7 +704,7 @@ READING = (first_node_down, wrong_key, last_block_message_lost, node_behind,
            garbled_blocks, signed_alone, too_few_signers, repeated_signer,
            foreign_signers, different_rounds, signed_elsewhere, block_left_out,
            old_block, certificate_of_another_block, false_parent, invented_change,
-           change_with_wrong_roots, invented_reset)
+           change_with_wrong_roots, invented_reset, garbled_change)
 BOOKING = (false_final, false_slot_taken, false_receipt, another_receipt,
            lost_answer, false_refusal, false_absence, honest_evaluator,
            hidden_reservation, false_proof, false_state, another_port, old_proof)

@@ -182,4 +182,4 @@ def open_details(data: bytes) -> Fields:
     """Decode the details in the result of an operation. Those of a later
     release are empty."""
     rule = len(data) > 1 and DETAILS.get((data[0] & 15, data[1] >> 4 == 9))
-    return unpack(rule, data) if rule else {}
+    return decode(rule, data) if rule else {}

@@ -53,9 +53,12 @@ def operation_of(wallet: bytes, op: Fields, result: Fields) -> Operation:
         name, fields = "unknown", {}
 
     code, details = refusal(result["code"]), open_details(result["details"])
+    is_new = code == "granted" and name in ("reserve", "reservation")
+    verify(not is_new or "displaced" in details,  # only a grant has this field
+           "a granted reservation without its details")
     reservation = reservation_of({
         **details, "id": result["reservation"], "operator_key": wallet
-    }) if code == "granted" and name in ("reserve", "reservation") else None
+    }) if is_new else None
     return Operation(name, fields, code, details, result["reservation"].hex(),
                      reservation)
 
