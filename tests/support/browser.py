@@ -68,8 +68,8 @@ class Page:
             "new MouseEvent('click', {bubbles: true}))", selector)
 
     def sees(self, selector, text, seconds=30):
-        until(lambda: any(text in found for found in self.read(selector)),
-              seconds, "%s has %r: %s" % (selector, text, self.read(selector)))
+        until(lambda: any(text in found for found in self.read(selector)), seconds,
+              "%s has %r; at first: %s" % (selector, text, self.read(selector)))
 
 
 @contextlib.contextmanager

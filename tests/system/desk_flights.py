@@ -540,6 +540,7 @@ def a_go_around_ends_the_clearance_at_once(tab):
     tab.go("pilot?reservation=" + slot)
     tab.tab_to("[name=aircraft]", "JA09")
     tab.run("database.close()")  # as a browser does while a page sleeps
+    expect("JA09" in tab.read("#request .sentences")[0], "no key is left unsigned")
     tab.clear(tab.ask(slot))
     tab.shows("cleared", "Cleared to landJA09")
 

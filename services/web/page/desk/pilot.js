@@ -157,8 +157,10 @@ export function createPilot(root, desk) {
     return el("section", {key: "request", id: "request", class: "stack"},
       !row.aircraft && el("label", {class: "field"}, el("span", {}, say("pilot_aircraft")),
         el("input", {name: "aircraft", autocapitalize: "characters", autocomplete: "off",
-          value: aircraft,
-          "aria-invalid": problem !== null, oninput: ({target}) => aircraft = target.value})),
+          value: aircraft, "aria-invalid": problem !== null, oninput({target}) {
+            aircraft = target.value;
+            draw();
+          }})),
       problem && el("p", {class: "note"}, problem),
       visit.signers.request.shape(ops, {label: say("pilot_ask_" + row.movement),
         isStale: !row.aircraft && !named, onSign: () => visit.done = null}));
