@@ -6,11 +6,10 @@
  *   'c' name number                       a line, and its last change's block
  *   'W' operator month start name number  the list for an operator's statement
  *   'P' port month start name number      the list for a port's statement
- *   'k' key                               the key that this one has replaced
  *
  * An id can be used again after its reservation has ended. So the name of a
  * reservation is its id and the height that made it. The number has the line's
- * window and kind.
+ * window and kind. The value in a list is the height that has added the line.
  */
 #include "evaluator.h"
 
@@ -20,6 +19,7 @@
 #include "base/integers.h"
 #include "contract/policy/policy.h"
 #include "service/log.h"
+#include "tenures.h"
 
 enum {
 	NAME_KEY_BYTES = 1 + ID_SIZE + 8,
@@ -54,8 +54,8 @@ static uint64_t read_line(
 }
 
 /* Write the first MONTH_BYTES of a list's keys. */
-static void write_month(uint8_t out[LIST_KEY_BYTES], char kind,
-	struct view name, uint64_t month)
+static void write_month(
+	uint8_t out[MONTH_BYTES], char kind, struct view name, uint64_t month)
 {
 	archive_prefix(out, kind, name);
 	big_put32(out + ARCHIVE_PREFIX_MAX, (uint32_t)month);
@@ -63,25 +63,21 @@ static void write_month(uint8_t out[LIST_KEY_BYTES], char kind,
 
 /* Add a charge to both lists. */
 static void list(struct archive *archive, const uint8_t key[CHARGE_KEY_BYTES],
-	const struct charge *charge)
+	const struct charge *charge, uint64_t height)
 {
 	struct view names[] = {
 		view_of(&charge->operator_key, KEY_SIZE), charge->port};
-	uint8_t listed[LIST_KEY_BYTES];
+	uint8_t listed[LIST_KEY_BYTES], value[8];
 
+	big_put64(value, height);
 	for (size_t i = 0; i < 2; i++) {
 		write_month(listed, (char)(i == 0 ? 'W' : 'P'), names[i],
 			charge->month);
 		big_put64(listed + MONTH_BYTES, charge->start);
 		memcpy(listed + MONTH_BYTES + 8, key + 1, CHARGE_KEY_BYTES - 1);
 		archive_put(archive, view_of(listed, sizeof(listed)),
-			view_text("1"));
+			view_of(value, sizeof(value)));
 	}
-}
-
-static struct view former_key(uint8_t out[ARCHIVE_PREFIX_MAX], struct view key)
-{
-	return archive_prefix(out, 'k', key);
 }
 
 /* ---- reading blocks ---- */
@@ -191,7 +187,7 @@ static void add_line(struct archive *archive, const struct state *state,
 	CHECK(size > 0);
 	archive_put(archive, name, view_of(bytes, 8 + size));
 	if (changed == 0)
-		list(archive, key, &charge);
+		list(archive, key, &charge, height);
 }
 
 void charges_add_lines(struct archive *archive, const struct state *state,
@@ -218,19 +214,6 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 			"prices",
 			(unsigned long long)state_height(state),
 			transitions->dues_lost);
-}
-
-void charges_add_op(struct archive *archive, const struct op *op,
-	const struct op_receipt *receipt)
-{
-	uint8_t key[ARCHIVE_PREFIX_MAX];
-	struct op_replace_key change;
-
-	if (receipt->code == REFUSAL_GRANTED && op->kind == OP_REPLACE_KEY &&
-		op_replace_key_decode(&change, op->body) == ERR_OK)
-		archive_put(archive,
-			former_key(key, view_of(&change.by, KEY_SIZE)),
-			view_of(&change.party, KEY_SIZE));
 }
 
 /* ---- statements ---- */
@@ -261,40 +244,95 @@ static bool read_listed(const struct archive *archive,
 	return true;
 }
 
+/* The lists of one statement: a port's, or one for each key of an operator. */
+struct lists {
+	size_t count;
+	struct tenure tenures[TENURES_MAX];
+	uint8_t months[TENURES_MAX][MONTH_BYTES];
+};
+
+static void find_lists(struct lists *out, const struct archive *archive,
+	const struct state *state, const struct statement_query *asked)
+{
+	if (asked->wallet.size != KEY_SIZE) {
+		*out = (struct lists){1, {{.last = UINT64_MAX}}};
+		write_month(out->months[0], 'P', asked->port, asked->month);
+		return;
+	}
+
+	out->count = tenures_find(archive, state, asked->wallet, out->tenures);
+	for (size_t i = 0; i < out->count; i++)
+		write_month(out->months[i], 'W',
+			view_of(&out->tenures[i].key, KEY_SIZE), asked->month);
+}
+
+/* Find the first place of all lists that is not below `from`. False: there is
+ * none. is_own is false if another operator had the key then. */
+static bool next_place(const struct archive *archive, const struct lists *lists,
+	struct view from, uint8_t place[PLACE_BYTES], bool *is_own)
+{
+	uint8_t key[LIST_KEY_BYTES + 1];
+	bool is_found = false;
+
+	for (size_t i = 0; i < lists->count; i++) {
+		memcpy(key, lists->months[i], MONTH_BYTES);
+		memcpy(key + MONTH_BYTES, from.data, from.size);
+		struct view next = archive_next_key(
+			archive, view_of(key, MONTH_BYTES + from.size));
+		if (next.size != LIST_KEY_BYTES ||
+			memcmp(next.data, key, MONTH_BYTES) != 0)
+			continue;
+
+		memcpy(key, next.data, LIST_KEY_BYTES);
+		int order =
+			is_found ? memcmp(key + MONTH_BYTES, place, PLACE_BYTES)
+				 : -1;
+		if (order > 0)
+			continue;
+		struct view value =
+			archive_get(archive, view_of(key, LIST_KEY_BYTES));
+		CHECK(value.size == 8);
+		uint64_t height = big_get64(value.data);
+
+		/* An operator can have had one key twice. */
+		*is_own = (order == 0 && *is_own) ||
+			  (height >= lists->tenures[i].first &&
+				  height <= lists->tenures[i].last);
+		memcpy(place, key + MONTH_BYTES, PLACE_BYTES);
+		is_found = true;
+	}
+	return is_found;
+}
+
 void charges_list(const struct archive *archive, const struct state *state,
 	const struct statement_query *asked, struct statement *out,
 	uint8_t room[CHARGES_NEXT_BYTES])
 {
-	uint8_t key[LIST_KEY_BYTES + 1] = {0};
-	size_t size = MONTH_BYTES + asked->next.size;
-	bool of_wallet = asked->wallet.size == KEY_SIZE;
+	struct lists lists;
+	uint8_t from[PLACE_BYTES + 1] = {0};
+	size_t size = asked->next.size;
+	bool is_own = false;
 
+	find_lists(&lists, archive, state, asked);
+	if (size > 0)
+		memcpy(from, asked->next.data, size);
 	out->charges_count = out->next.size = 0;
-	if (of_wallet)
-		out->former =
-			archive_get(archive, former_key(key, asked->wallet));
 
-	write_month(key, of_wallet ? 'W' : 'P',
-		of_wallet ? asked->wallet : asked->port, asked->month);
-	if (asked->next.size > 0)
-		memcpy(key + MONTH_BYTES, asked->next.data, asked->next.size);
-
-	/* A key and a zero is the lowest key after it. */
-	for (size_t read = 0;; read++, size = sizeof(key)) {
-		struct view next =
-			archive_next_key(archive, view_of(key, size));
-		if (next.size != LIST_KEY_BYTES ||
-			memcmp(next.data, key, MONTH_BYTES) != 0)
-			break;
-		memcpy(key, next.data, next.size);
+	for (size_t read = 0;
+		next_place(archive, &lists, view_of(from, size), room, &is_own);
+		read++) {
 		if (out->charges_count == STATEMENT_CHARGES_MAX ||
 			read == CHARGES_READ_MAX) {
-			memcpy(room, key + MONTH_BYTES, PLACE_BYTES);
 			out->next = view_of(room, PLACE_BYTES);
 			break;
 		}
-		out->charges_count += read_listed(archive, state,
-			key + MONTH_BYTES, &out->charges[out->charges_count]);
+		if (is_own)
+			out->charges_count += read_listed(archive, state, room,
+				&out->charges[out->charges_count]);
+
+		/* A place and a zero is the lowest one after it. */
+		memcpy(from, room, PLACE_BYTES);
+		size = sizeof(from);
 	}
 }
 

@@ -207,9 +207,6 @@ MUST_CHECK enum err flights_answer(struct evaluator *evaluator,
  * transactions. */
 void charges_add_lines(struct archive *archive, const struct state *state,
 	const struct transitions *transitions, const struct view *txs);
-/* Archive it if an operation has replaced a key. */
-void charges_add_op(struct archive *archive, const struct op *op,
-	const struct op_receipt *receipt);
 /* Write the part of a statement that a query asks for. Its `next` is kept in
  * `room`. It reads at most CHARGES_READ_MAX lines, and may leave all out. */
 enum { CHARGES_NEXT_BYTES = 40, CHARGES_READ_MAX = 1024 };

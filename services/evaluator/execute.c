@@ -136,12 +136,9 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 		if (receipt.code == REFUSAL_APPROVALS)
 			proposals_add(
 				evaluator->archive, &tx.body, body->txs[i]);
-		for (size_t k = 0; k < receipt.ops_count; k++) {
-			charges_add_op(evaluator->archive, &tx.body.ops[k],
-				&receipt.ops[k]);
+		for (size_t k = 0; k < receipt.ops_count; k++)
 			flights_add_op(evaluator->archive, &evaluator->replay,
 				&tx.body, i, k, &receipt.ops[k]);
-		}
 	}
 
 	charges_add_lines(evaluator->archive, evaluator->replay.state,

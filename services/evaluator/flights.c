@@ -6,11 +6,10 @@
 #include "base/check.h"
 #include "base/integers.h"
 #include "contract/policy/policy.h"
+#include "tenures.h"
 
 enum {
 	STEP_KEY_BYTES = 9,
-	CHANGE_KEY_BYTES = ARCHIVE_PREFIX_MAX + 8,
-	OPS_OF_BLOCK = BLOCK_TXS_MAX * TX_OPS_MAX,
 	/* A step is two flags, two numbers, and four texts with a size each. */
 	STEP_HEAD_BYTES = 2 + 8 + 8,
 	STEP_VIEWS = 4,
@@ -248,46 +247,6 @@ void flights_remove_transition(struct archive *archive, uint64_t sequence)
 	archive_remove(archive, step_key(key, sequence));
 }
 
-/* ---- replaced keys ---- */
-
-static struct view change_key(
-	uint8_t out[CHANGE_KEY_BYTES], const struct key *key, uint64_t number)
-{
-	archive_prefix(out, 'K', view_of(key, KEY_SIZE));
-	big_put64(out + ARCHIVE_PREFIX_MAX, ~number);
-	return view_of(out, CHANGE_KEY_BYTES);
-}
-
-static void put_change(struct archive *archive, const struct key *key,
-	uint64_t number, bool is_new, const struct key *other)
-{
-	uint8_t bytes[CHANGE_KEY_BYTES], value[1 + KEY_SIZE] = {is_new};
-
-	memcpy(value + 1, other, KEY_SIZE);
-	archive_put(archive, change_key(bytes, key, number),
-		view_of(value, sizeof(value)));
-}
-
-bool flights_key_change(const struct archive *archive, const struct key *key,
-	uint64_t before, struct key_change *out)
-{
-	uint8_t from[CHANGE_KEY_BYTES];
-	struct view next =
-		archive_next_key(archive, change_key(from, key, before - 1));
-
-	if (next.size != sizeof(from) ||
-		memcmp(next.data, from, ARCHIVE_PREFIX_MAX) != 0)
-		return false;
-	uint64_t number = ~big_get64(next.data + ARCHIVE_PREFIX_MAX);
-	struct view value = archive_get(archive, next);
-	CHECK(value.size == 1 + KEY_SIZE);
-
-	*out = (struct key_change){
-		number, number / OPS_OF_BLOCK, value.data[0]};
-	memcpy(&out->other, value.data + 1, KEY_SIZE);
-	return true;
-}
-
 /* ---- operations ---- */
 
 /* Find who flies an aircraft now: the operator of its first reservation if that
@@ -374,8 +333,7 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 
 	if (op->kind == OP_REPLACE_KEY &&
 		op_replace_key_decode(&change, op->body) == ERR_OK) {
-		put_change(archive, &change.party, number, false, &change.by);
-		put_change(archive, &change.by, number, true, &change.party);
+		tenures_add(archive, &change, number);
 	} else if (read_report(replay->state, op, &report) &&
 		   detail_fact_decode(&fact, receipt->details) == ERR_OK &&
 		   fact.incursion && fact.state == RESERVATION_NONE) {

@@ -5,7 +5,6 @@
  *
  *   'S' sequence                the step: what an entry of the history lacks
  *   'L' kind subject place      the lists of operators, aircraft and ports
- *   'K' key ~number             the key has replaced another, or was replaced
  *
  * A place is a window's start, the reservation's id and the height that made
  * it. Its value is the number of the last entry that has this window. A
@@ -42,17 +41,5 @@ struct flight_step {
 };
 struct flight_step flights_step(
 	const struct archive *archive, uint64_t sequence);
-
-/* A replacement of a party's key, as one of the two keys has it. */
-struct key_change {
-	uint64_t number; /* the place of the operation in the ledger */
-	uint64_t height;
-	bool is_new; /* true: this key has replaced `other` */
-	struct key other;
-};
-/* Find a key's last change before the operation `before`. False: it has none.
- */
-bool flights_key_change(const struct archive *archive, const struct key *key,
-	uint64_t before, struct key_change *out);
 
 #endif

@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "base/integers.h"
+#include "tenures.h"
 
 enum {
-	FORMER_KEYS_MAX = 64, /* keys that one operator has had */
-	PLACES_MAX = 1024,    /* places that one answer reads */
+	PLACES_MAX = 1024, /* places that one answer reads */
 	/* An answer ends with the line that reads more entries than this. Each
 	 * line reads the whole history of its id, which can be used again. */
 	ENTRIES_READ_MAX = 2048,
@@ -28,7 +28,7 @@ struct log_reader {
 	const struct state *state;
 	enum flight_list kind;
 	size_t count, entries_read;
-	struct log_list lists[FORMER_KEYS_MAX];
+	struct log_list lists[TENURES_MAX];
 };
 
 /* ---- the lists of a log ---- */
@@ -42,42 +42,18 @@ static struct log_list *add_list(struct log_reader *reader, struct view subject)
 	return list;
 }
 
-/* Follow a key that nobody has any more to the one that has its place. */
-static struct key newest_key(const struct log_reader *reader, struct key key)
-{
-	struct record_party party;
-	struct key_change change;
-
-	for (size_t i = 0; i < FORMER_KEYS_MAX &&
-			   !state_party(reader->state, &key, &party) &&
-			   flights_key_change(reader->archive, &key, UINT64_MAX,
-				   &change) &&
-			   !change.is_new;
-		i++)
-		key = change.other;
-	return key;
-}
-
-/* Add the lists of all keys of an operator. A key that was replaced can later
- * be given to another party, whose flights are not in this log. */
 static void add_keys(struct log_reader *reader, struct view wallet)
 {
-	struct key_change change = {
-		.number = UINT64_MAX, .height = UINT64_MAX, .is_new = true};
+	struct tenure tenures[TENURES_MAX];
+	size_t count =
+		tenures_find(reader->archive, reader->state, wallet, tenures);
 
-	memcpy(&change.other, wallet.data, KEY_SIZE);
-	change.other = newest_key(reader, change.other);
-
-	while (change.is_new && reader->count < FORMER_KEYS_MAX) {
-		struct key key = change.other;
+	for (size_t i = 0; i < count; i++) {
 		struct log_list *list =
-			add_list(reader, view_of(&key, KEY_SIZE));
+			add_list(reader, view_of(&tenures[i].key, KEY_SIZE));
 
-		list->last = change.height;
-		if (!flights_key_change(
-			    reader->archive, &key, change.number, &change))
-			return;
-		list->first = change.height;
+		list->first = tenures[i].first;
+		list->last = tenures[i].last;
 	}
 }
 

@@ -309,7 +309,7 @@ static bool read_subject(struct download *download)
 /* Point the readers to the subject, which must not move any more. */
 static void set_subject(struct download *download)
 {
-	download->statement.keys[0] = download->operator_key;
+	download->statement.wallet = download->operator_key;
 	download->statement.port = download->log.port = download->port;
 	if (download->aircraft.text[0] != '\0')
 		download->log.aircraft = download->aircraft.text;

@@ -140,35 +140,17 @@ enum perch_err statement_ask(const struct statement_reader *reader,
 	struct perch *client, uint64_t *request)
 {
 	return perch_ask_statement(client,
-		reader->port == NULL ? &reader->keys[reader->key_index] : NULL,
-		reader->port, reader->month, listing_next(&reader->place),
-		request);
-}
-
-/* An operator also owes what it has signed with its former keys. */
-static bool take_former(
-	struct statement_reader *reader, const struct perch_key *former)
-{
-	for (size_t i = 0; i <= reader->key_index; i++) {
-		if (memcmp(&reader->keys[i], former, sizeof(*former)) == 0)
-			return false; /* an old key was taken again */
-	}
-	if (reader->key_index + 1 == STATEMENT_KEYS_MAX)
-		return false;
-
-	reader->keys[++reader->key_index] = *former;
-	reader->place.size = 0;
-	return true;
+		reader->port == NULL ? &reader->wallet : NULL, reader->port,
+		reader->month, listing_next(&reader->place), request);
 }
 
 bool statement_take(struct statement_reader *reader,
 	const struct perch_statement *part, FILE *out)
 {
-	if (out != NULL && reader->key_index == 0 && reader->place.size == 0)
+	if (out != NULL && reader->place.size == 0)
 		fputs(header, out);
 	for (size_t i = 0; out != NULL && i < part->charges_count; i++)
 		write_line(out, &part->charges[i]);
 
-	return listing_advance(&reader->place, part->next, PLACE_SIZE) ||
-	       (part->has_former && take_former(reader, &part->former));
+	return listing_advance(&reader->place, part->next, PLACE_SIZE);
 }

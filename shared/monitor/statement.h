@@ -14,13 +14,10 @@
 #include "base/err.h"
 #include "monitor/listing.h"
 
-enum { STATEMENT_KEYS_MAX = 64 }; /* keys that one operator has had */
-
-/* Zero this struct, set `port` or keys[0], and call statement_set_month. */
+/* Zero this struct, set `port` or `wallet`, and call statement_set_month. */
 struct statement_reader {
 	const char *port; /* borrowed; NULL: the statement of an operator */
-	struct perch_key keys[STATEMENT_KEYS_MAX]; /* the newest comes first */
-	size_t key_index;
+	struct perch_key wallet;
 	unsigned month; /* like 202701 */
 	struct listed_days days;
 	struct listing_place place;

@@ -187,6 +187,7 @@ def prices(c):
     c.wallet("authority", "replace-key", "--party", c.public_key("bob"), "--by",
              c.new_wallet("bobby"))
     expect("total: 0 JPY due, 400 JPY open" in text(c, "bobby", *month), "bob")
+    an_old_key_takes_no_debts_along(c, noon, month)
     cells = {row["reservation"]: row for row in csv.DictReader(
         text(c, "alice", *month, "--csv").splitlines())}
     expect(cells[ids[0]]["aircraft"] == "JA01" and
@@ -196,6 +197,36 @@ def prices(c):
     reserve(c, "kansai", noon + datetime.timedelta(hours=1), "--pad", "B")
     c.wallet(*price, "--remove")
     expect(",1,'-A1," in text(c, "alice", *month, "--csv"), "a formula")
+
+
+def an_old_key_takes_no_debts_along(c, noon, month):
+    """Another operator gets bob's first key, and then bob gets it back."""
+    def owes(wallet, amount):
+        until(lambda: "total: 0 JPY due, %d JPY open" % amount in text(
+            c, wallet, *month), 20, "%s owes %d" % (wallet, amount))
+
+    def book(wallet, hours):
+        return reserve(c, "kansai", noon + datetime.timedelta(hours=hours),
+                       "--pad", "C", who=wallet)["receipts"][0]["price"]
+
+    def replace(old, new):
+        c.wallet("authority", "replace-key", "--party", c.public_key(old),
+                 "--by", new)
+
+    price = ("kansai", "set-price", "--port", "kansai", "--name", "base")
+    c.wallet(*price, "--price", "7", "--currency", "JPY")
+    bobs = 400 + book("bobby", 2)
+    c.wallet("authority", "register", "operator", "--name", "carol", "--party",
+             c.public_key("bob"))
+    carols = book("bob", 3)
+    owes("bob", carols)
+    owes("bobby", bobs)
+
+    replace("bob", c.new_wallet("carol"))
+    replace("bobby", c.public_key("bob"))
+    owes("bob", bobs + book("bob", 4))
+    owes("carol", carols)
+    c.wallet(*price, "--remove")
 
 
 def examples(c):

@@ -254,7 +254,7 @@ static int run_command(struct wallet *wallet)
 	bool is_own = !has_wallet && run.port == NULL;
 
 	if (has_wallet)
-		reader.keys[0] = wallet_key(wallet, "wallet");
+		reader.wallet = wallet_key(wallet, "wallet");
 	if (!statement_set_month(&reader, wallet_text(wallet, "month")))
 		wallet_refuse(wallet, "--month", "a month is like 2027-01");
 	if ((has_wallet && run.port != NULL) || (run.csv && wallet->json))
@@ -266,7 +266,7 @@ static int run_command(struct wallet *wallet)
 	wallet_open(wallet, NEED_EVALUATOR | (is_own ? NEED_KEY : 0u));
 	wallet_await_evaluator(wallet);
 	if (is_own)
-		reader.keys[0] = perch_self(wallet->client);
+		reader.wallet = perch_self(wallet->client);
 
 	int code = print_statement(&run, &reader);
 	free(run.sums);
