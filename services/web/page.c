@@ -160,7 +160,18 @@ void serve_checker(struct exchange *exchange)
 	serve_shared(exchange, "check.html", "run/verifier.sh", PACKED_POLICY);
 }
 
+/* The desk trusts only the first chain: a server must not choose which one
+ * counts. Without its verifier, it signs nothing. */
 void serve_verifier(struct exchange *exchange)
 {
+	const struct monitor *monitor = &exchange->web->monitor;
+
+	if (monitor->chain != monitor->genesis->chains[0].number) {
+		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+			"the desk works only on the first chain of the "
+			"genesis; "
+			"start perch-web without --chain");
+		return;
+	}
 	serve_shared(exchange, "verifier.wasm", "run/verifier.sh", page_policy);
 }

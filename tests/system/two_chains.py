@@ -7,6 +7,8 @@ chains.
 """
 import os
 import sys
+import urllib.error
+import urllib.request
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
@@ -55,6 +57,8 @@ def both_chains():
             expect(row["height"] == seen[some], row)
         comes_back(c, made)
         an_evaluator_keeps_its_chain(c)
+        if os.path.exists(os.path.join(BIN, "perch-web")):
+            the_desk_keeps_to_the_first_chain(c)
 
 
 def an_evaluator_keeps_its_chain(c):
@@ -67,6 +71,24 @@ def an_evaluator_keeps_its_chain(c):
     c.script("restart", "evaluator")
     until(lambda: "goes on from height" in c.log("evaluator"), 30,
           "its state is kept")
+
+
+def the_desk_keeps_to_the_first_chain(c):
+    """It could book on the other one, but never say so."""
+    def answer():
+        try:
+            urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+                "http://%s/verifier.wasm" % address, timeout=30).close()
+        except urllib.error.HTTPError as refusal:
+            return refusal.read()
+        except OSError:
+            return None
+        return b"the file"
+
+    address = "127.0.0.1:%d" % c.free_ports(1)
+    c.start("web", os.path.join(BIN, "perch-web"), "--genesis", c.json["genesis"],
+            "--listen", address, "--chain", "side")
+    expect(b"without --chain" in until(answer, 20, "perch-web answers"), "a desk")
 
 
 def comes_back(c, made):
