@@ -262,6 +262,15 @@ def only_a_block_says_reserved(tab, first, landing):
                            ({}, "confirmed")):
         tab.lists(changes)
         tab.has(".flight[data-state=%s]" % state)
+
+    tab.press("[name=cancel]")
+    tab.sees(".change .sentences", "Cancel reservation")
+    expect("No block proves" not in tab.read(".change .sentences")[0], "a doubt")
+    tab.lists({first: {"state": "waitlisted", "pad": "B"}})
+    tab.sees(".change .sentences", "No block proves that this is that reservation")
+    tab.press("[name=cancel]")
+    tab.lists({})
+    tab.has(".flight[data-state=confirmed]")
     tab.fault()
 
 

@@ -26,16 +26,24 @@ export function addChangeSentences(desk) {
   const list = flightList(desk);
   const legsOf = (bytes) => list.flightOf(hex(bytes))?.legs ?? [];
 
+  // An operation names only an id. A server could list another flight under it.
+  function doubt(bytes) {
+    const legs = legsOf(bytes);
+    return legs.some((leg) => isLive(leg) && !list.proofOf(leg, {legs})) &&
+      say("flights_sign_unproved");
+  }
+
   function amend({reservation, pad, start, end, ...limits}) {
     const id = hex(reservation);
     const {movement = "any", port = ""} =
       legsOf(reservation).find((leg) => leg.reservation === id) ?? {};
     return [legText({movement, port, pad, start, end}),
-      say("flights_sign_amend", shortId(id)), ...limitSentences(limits)];
+      say("flights_sign_amend", shortId(id)), doubt(reservation), ...limitSentences(limits)];
   }
 
   const naming = (word, {reservation}) => [say(word, shortId(hex(reservation))),
-    ...legsOf(reservation).map((leg) => say("flights_sentence", legText(leg)))];
+    ...legsOf(reservation).map((leg) => say("flights_sentence", legText(leg))),
+    doubt(reservation)];
   addSentences({amend,
     cancel: (op) => [...naming("flights_sign_cancel", op), say("flights_sign_fee")],
     confirm: (op) => naming("flights_sign_confirm", op),

@@ -108,6 +108,8 @@ addWords({
   flights_unchanged: ["The flight is as before.", "フライトは変更されていません。"],
   flights_sign_amend: ["This replaces the time and pad of reservation {0}.",
     "予約 {0} の時刻とパッドをこの内容に変更します。"],
+  flights_sign_unproved: ["No block proves that this is that reservation: compare its id.",
+    "この予約の内容を証明するブロックがありません。予約 ID を確認してください。"],
   flights_sign_cancel: ["Cancel reservation {0}, and its other half if it is a flight",
     "予約 {0} をキャンセル(フライトの場合は離陸と着陸の両方)"],
   flights_sign_confirm: ["Confirm reservation {0}, and its other half if it is a flight",
