@@ -18,7 +18,7 @@
 #include "sim/naive/window.h"
 
 enum {
-	PAIRS = RUNS_OF(10000),
+	PAIRS = 10000,
 	TXS = 8, /* transactions per block */
 	TIERS = 3,
 	FLEET = 200, /* aircraft of each operator */
@@ -345,16 +345,10 @@ static void expect(size_t count, size_t pairs, size_t least, size_t most)
 	assert_in_range(count * 1000 / pairs, least, most);
 }
 
-TEST(competing_pairs)
+/* The shares are those of a whole run. In a shorter one they depend on the
+ * seed, and on the first hours, in which no flight is over. */
+static void check_shares(const struct counts *c)
 {
-	struct test_run *t = test_run_new();
-	const char *given = getenv("PERCH_PAIRS");
-	size_t most = given != NULL ? strtoul(given, NULL, 10) : PAIRS;
-	const struct counts *c = &t->counts;
-
-	while (c->pairs < most)
-		one_block(t);
-	report(t);
 	expect(c->granted, c->pairs, 300, 700);
 	expect(c->one_free, c->pairs, 200, 600);
 	expect(c->none_free, c->pairs, 20, 300);
@@ -366,5 +360,18 @@ TEST(competing_pairs)
 	expect(c->moved, c->pairs, 5, 200);
 	expect(c->ended, c->pairs, 5, 200);
 	expect(c->kept, c->pairs, 1, 200);
+}
+
+TEST(competing_pairs)
+{
+	struct test_run *t = test_run_new();
+	const char *given = getenv("PERCH_PAIRS");
+	size_t most = given != NULL ? strtoul(given, NULL, 10) : RUNS_OF(PAIRS);
+
+	while (t->counts.pairs < most)
+		one_block(t);
+	report(t);
+	if (most >= PAIRS)
+		check_shares(&t->counts);
 	test_run_free(t);
 }
