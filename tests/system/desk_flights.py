@@ -86,6 +86,21 @@ createImageBitmap(new Blob([Uint8Array.from(atob(png), (c) => c.charCodeAt(0))])
             {inversionAttempts: "dontInvert"})?.data);
     });
 """
+# Scroll through the page. Return the classes of the elements under the notices.
+COVERED = """
+const found = new Set();
+for (let y = 0; y < document.body.scrollHeight; y += 20) {
+    scrollTo(0, y);
+    const over = document.querySelector("#notices .bad").getBoundingClientRect();
+    for (const element of document.querySelectorAll(arguments[0])) {
+        const {top, bottom, left, right} = element.getBoundingClientRect();
+        if (top < over.bottom && over.top < bottom &&
+            left < over.right && over.left < right)
+            found.add(element.classList.value);
+    }
+}
+return [...found];
+"""
 
 
 class Tab(Desk):
@@ -431,10 +446,20 @@ def renew(tab, row):
     tab.shows("revoked", "Not cleared")
     expect(not tab.read(".qr, #copy, #save"), "the code is gone")
     tab.sees("#notices .bad", "is revoked. Do not use it")
-    tab.close_notices()
     row = tab.clear(tab.ask(row["reservation"]))
     tab.shows("cleared")
+    tab.has(".qr")
+    notices_cover_nothing(tab)
+    tab.close_notices()
     return row
+
+
+def notices_cover_nothing(tab):
+    """A bad one stays until it is closed, and a pilot has no time for that."""
+    for width in 390, 1280:
+        tab.look(width)
+        found = tab.run(COVERED, "#verdict, .urgent button, .qr")
+        expect(found == [], "at %d pixels, a notice covers %s" % (width, found))
 
 
 def doubt_is_not_cleared(c, tab):

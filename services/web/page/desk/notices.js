@@ -1,4 +1,4 @@
-// Short news in a corner of the page. A screen reader says them aloud.
+// Short news at the foot of the page. A screen reader says them aloud.
 import {classes, el, fill} from "../dom.js";
 import {say} from "../words.js";
 
