@@ -168,8 +168,7 @@ void serve_verifier(struct exchange *exchange)
 
 	if (monitor->chain != monitor->genesis->chains[0].number) {
 		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
-			"the desk works only on the first chain of the "
-			"genesis; "
+			"the desk works only on the genesis's first chain; "
 			"start perch-web without --chain");
 		return;
 	}
