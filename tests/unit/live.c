@@ -31,12 +31,10 @@ static void choose_ids(void)
 	}
 }
 
-/* Add, change or end a reservation. `percent` of them are to be live. */
-static void change_one(uint64_t percent)
+/* Add or change a reservation if it is wanted, or else end it. */
+static void change(size_t i, bool is_wanted)
 {
-	size_t i = random_below(&dice, IDS);
 	uint32_t index = reservation_find(state, &ids[i]);
-	bool is_wanted = random_below(&dice, 100) < percent;
 	struct cause cause = {.transitions = NULL};
 	struct reservation draft = {
 		.id = ids[i],
@@ -57,6 +55,14 @@ static void change_one(uint64_t percent)
 		reservation_end(state, index, RESERVATION_CANCELLED, &cause);
 }
 
+/* Change any reservation. `percent` of them are to be live. */
+static void change_one(uint64_t percent)
+{
+	size_t i = random_below(&dice, IDS);
+
+	change(i, random_below(&dice, 100) < percent);
+}
+
 static enum err check(const struct first_proof *first,
 	const struct record_reservation *records, size_t count)
 {
@@ -64,7 +70,8 @@ static enum err check(const struct first_proof *first,
 		&first->proof, first->cuts, first->cuts_count, records, count);
 }
 
-static void compare(void)
+/* Verify the proof of all reservations, and that of the first `wanted`. */
+static void compare(uint32_t wanted)
 {
 	static struct record_reservation records[IDS];
 	size_t count = 0;
@@ -75,7 +82,6 @@ static void compare(void)
 
 	uint8_t port[RECORD_PORT_BYTES_MAX];
 	static struct first_proof first;
-	uint32_t wanted = 1 + (uint32_t)random_below(&dice, count + 2);
 
 	state_proof(state, rank, &first.proof, port);
 	assert_int_equal(proof_timetable(&first.proof, records, count), ERR_OK);
@@ -131,12 +137,35 @@ TEST(changes_and_rollbacks)
 		for (uint64_t k = random_below(&dice, 40); k > 0; k--)
 			change_one(round / 50 % 2 == 0 ? 80 : 4);
 
+		uint64_t wanted_max = state_live_count(state) + 2;
 		if (random_chance(&dice, 500))
-			compare();
+			compare(1 + (uint32_t)random_below(&dice, wanted_max));
 		if (random_chance(&dice, 300)) {
 			count = random_below(&dice, count);
 			arena_rollback(state->arena, marks[count]);
 		}
 	}
 	assert_true(cuts_seen > ROUNDS / 4);
+}
+
+/* Eight reservations are close, and two are far after them. When the nearer of
+ * the two ends, the branch above the eight goes. A rollback brings it back. */
+TEST(a_rollback_leaves_no_mark_in_a_proof)
+{
+	static const time_ms offsets[] = {0, 1, 2, 3, 4, 5, 6, 7, 256, 4096};
+
+	state = f->memory.state;
+	widen_port();
+	for (uint8_t i = 0; i < sizeof(offsets) / sizeof(offsets[0]); i++) {
+		ids[i] = (struct id){{1, i}};
+		starts[i] = (T0 | 0xffff) + 1 + offsets[i];
+		change(i, true);
+	}
+	compare(1);
+
+	arena_mark mark = arena_now(state->arena);
+	change(8, false);
+	change(7, true);
+	arena_rollback(state->arena, mark);
+	compare(1);
 }

@@ -155,8 +155,12 @@ static void merge(struct state *state, uint32_t *link)
 
 	for (size_t i = 0; i < TREE_WIDTH; i++) {
 		set_u32(state, link, branch->sets[i]);
-		if (set_is_branch(*link))
+		if (set_is_branch(*link)) {
+			/* A rollback brings this branch back, above the marks
+			 * that its set has got meanwhile. */
+			hash_mark(&branch->hashes[i]);
 			break;
+		}
 		while (*link != TABLE_NONE)
 			link = &reservation_at(state, *link)->bucket_next;
 	}

@@ -26,7 +26,8 @@ enum {
  * Nobody can find an input with such a hash. */
 enum { MARK_BYTES = 16 };
 
-/* A mark is not in the undo journal, because one mark too many does no harm. */
+/* A mark is not in the undo journal, because one mark too many does no harm.
+ * But all hashes above it must be marked too, or it would get into a proof. */
 static inline void hash_mark(struct hash *kept)
 {
 	memset(kept->bytes, 0xff, MARK_BYTES);
