@@ -161,6 +161,20 @@ def preview_is_what_the_ledger_does(c, web, desk, is_accessible):
                 "detail_priced", receipt["details"])["price"], (start, text))
 
 
+def a_day_names_each_offset(c, web, desk, _):
+    """Also on the day when the clock goes back."""
+    desk.press("[data-choice=day]")
+    desk.tab_to("[name=date]", Keys.ARROW_UP)
+    expect(desk.read("[name=date]:focus"), "the date's field keeps the focus")
+
+    reserve(c, "bob", "haneda", [BACK + 10 * MINUTE], pad="B")
+    desk.enter("[name=date]", date_of(2))
+    hours = (OFFSET - HOUR) // HOUR
+    zone = ("UTC%+d" % hours).replace("+0", "").replace("-", "−")
+    desk.sees(".movements [data-pad=B]", "01:10–01:15 (%s)" % zone)
+    desk.press("[data-choice=policy]")
+
+
 def wallet_and_desk_share_hours(c, web, desk, is_accessible):
     c.wallet("haneda", "set-hours", "--port", "haneda", "--text", MARKUP,
              "--open", "mon-fri 8:30-12:00 13:00-18:00; wed 8:30-12:00")
@@ -399,8 +413,10 @@ def no_script_has_failed(c, web, desk, _):
 if __name__ == "__main__":
     with axe() as check, Cluster(web=True) as cluster, browser() as driver:
         main(clocks_are_set, preview_is_what_the_ledger_does,
-             wallet_and_desk_share_hours, sentences_mean_what_the_ledger_reads,
-             busy_pad_is_closed_wholly, half_a_closure_is_not_closed,
-             lies_are_neither_signed_unseen_nor_repeated, statement_is_the_ports,
+             a_day_names_each_offset, wallet_and_desk_share_hours,
+             sentences_mean_what_the_ledger_reads, busy_pad_is_closed_wholly,
+             half_a_closure_is_not_closed,
+             lies_are_neither_signed_unseen_nor_repeated,
+             statement_is_the_ports,
              answers_are_described, no_script_has_failed,
              arguments=(cluster, Web(cluster), Desk(driver, cluster), check))

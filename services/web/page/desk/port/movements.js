@@ -9,14 +9,15 @@ const MOODS = {cleared: "good", occupied: "good", held: "warn", overstay: "bad",
 const ENDED = ["released", "no_show", "preempted", "revoked"];
 
 function rowShape(one, day, clock) {
-  // A window may begin on the day before, or end on the next.
-  const time = (at) => at < day.from || at > day.until
-    ? `${clock.day(at)} ${clock.time(at)}` : clock.time(at);
+  // The heading has the date and the offset. A window that has others names its own.
+  const isPlain = [one.start, one.end].every((at) =>
+    at >= day.from && at <= day.until && clock.offset(at) === clock.offset(day.from));
   const hasEnded = ENDED.includes(one.state);
 
   return el("tr", {key: one.reservation, "data-state": one.state, "data-pad": one.pad,
     class: classes(hasEnded && "ended")},
-  el("td", {}, `${time(one.start)}–${time(one.end)}`,
+  el("td", {}, isPlain ? `${clock.time(one.start)}–${clock.time(one.end)}`
+    : clock.span(one.start, one.end),
     el("small", {}, say("port_movement_" + one.movement))),
   el("td", {}, one.pad),
   el("td", {}, operatorText(one), el("small", {}, one.aircraft)),
@@ -52,8 +53,7 @@ export function createMovements(port, redraw) {
 
   const tools = (day, clock) => el("div", {class: "row tools"},
     field("port_date", el("input", {type: "date", name: "date", min: "2000-01-01",
-      key: `${edition} ${at === null && day.from}`, max: "2099-12-31",
-      value: clock.date(at ?? day.from),
+      key: edition, max: "2099-12-31", value: clock.date(at ?? day.from),
       onchange: ({target}) => target.value && target.validity.valid &&
         select(() => at = clock.at(target.value, "12:00"))})),
     el("div", {class: "choice"}, turn("day_before", clock.dayOf(at ?? day.from).from - 1, "←"),
