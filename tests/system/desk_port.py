@@ -30,6 +30,19 @@ WEEK = """return [...document.querySelectorAll(".hours tbody tr")].map((row) =>
     [...row.cells].map((cell) => [...(cell.querySelector("ins") ?? cell)
         .childNodes].filter((node) => node.className !== "unseen")
         .map((node) => node.textContent).join("").trim()))"""
+# The first new text of the table, as the browser has broken it into lines.
+LINES = """const lines = new Map(), range = new Range();
+const texts = document.createTreeWalker(
+    document.querySelector(".hours ins").lastChild, NodeFilter.SHOW_TEXT);
+for (let text; text = texts.nextNode();) {
+    [...text.data.trim()].forEach((letter, i) => {
+        range.setStart(text, i);
+        range.setEnd(text, i + 1);
+        const {top} = range.getBoundingClientRect();
+        lines.set(top, (lines.get(top) ?? "") + letter);
+    });
+}
+return [...lines.values()]"""
 NOTATION = """const [texts, done] = arguments;
 import("./port/notation.js").then(({readHours, writeHours}) => done(texts
     .map(readHours).map((form) => form && {...form, text: writeHours(form)})))"""
@@ -303,11 +316,11 @@ def busy_pad_is_closed_wholly(c, web, desk, is_accessible):
     desk.press("[data-turn=today]")
     (gone,) = reserve(c, "bob", "kansai", [TODAY + 19 * HOUR], pad="C")
     c.wallet("bob", "cancel", gone["reservation"].hex())
-    reserve(c, "bob", "kansai", [TODAY + 18 * HOUR], pad="C", aircraft="JU1234567890")
+    reserve(c, "bob", "kansai", [TODAY + 18 * HOUR], pad="C", aircraft="JU123456890")
     desk.sees(".movements [data-pad=C]", "18:00–18:05")
     expect(len(desk.read(".movements tbody tr")) == 1, "a cancelled one is no movement")
     desk.press("[data-pad=C] [data-task=close]")
-    desk.sees("[data-effect=revoked]", "bob, JU1234567890")
+    desk.sees("[data-effect=revoked]", "bob, JU123456890")
     desk.press("[data-hours='1']")
     desk.sees(".affected", "No reservation")
     desk.enter("[name=reason]", "zero\u200bwidth")
@@ -368,6 +381,29 @@ def lies_are_neither_signed_unseen_nor_repeated(c, web, desk, _):
           "the ledger has what the sentences said")
 
 
+def a_plan_without_a_currency_is_edited(c, web, desk, _):
+    c.wallet("naha", "set-price", "--port", "naha", "--name", "base", "--price",
+             "300", "--from", date_of(1))
+    desk.become("naha")
+    desk.go("port?tab=policy")
+    draft(desk, "price", "edit")
+    desk.enter("[name=base]", "123456")
+    desk.sees(".sentences", "costs 123,456. As a formula: 123456")
+    desk.sees(".hours ins", "123,456")
+    desk.look(390)
+    lines = desk.run(LINES)
+    expect(lines in (["123,456"], ["123,", "456"]), lines)
+    desk.look()
+
+    desk.enter("[name=from]", date_of(3) + "T00:00")
+    desk.sees(".namesakes", "A later start does not put off the plan")
+    sign(desk, "123,456")
+    desk.sees("#port-set", "The price is set")
+    until(lambda: [price["formula"] for price in web.ask(
+        "GET", "/api/v1/policies/naha")[1]["prices"]] == ["300", "123456"], 20,
+          "the first plan stays until the second one")
+
+
 def statement_is_the_ports(c, web, desk, _):
     folder = os.path.join(c.base, "files")
     desk.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {
@@ -417,6 +453,6 @@ if __name__ == "__main__":
              sentences_mean_what_the_ledger_reads, busy_pad_is_closed_wholly,
              half_a_closure_is_not_closed,
              lies_are_neither_signed_unseen_nor_repeated,
-             statement_is_the_ports,
+             a_plan_without_a_currency_is_edited, statement_is_the_ports,
              answers_are_described, no_script_has_failed,
              arguments=(cluster, Web(cluster), Desk(driver, cluster), check))

@@ -181,6 +181,8 @@ addWords({
   port_stays: ["“{0}” stays for {1}, {2}. The new one does not apply then.",
     "「{0}」は残り、その間は新しい設定が適用されません({1}、{2})。"],
   port_beside: ["“{0}” applies, too, to {1}, {2}.", "「{0}」も併せて適用されます({1}、{2})。"],
+  port_not_put_off: ["A later start does not put off the plan that you edit: until then, it " +
+    "applies as before.", "開始を遅らせても、編集中の予定は延期されません。それまでは元の予定が適用されます。"],
   port_namesakes_more: ["Others of this name that are concerned: {0}.",
     "他に同名の設定{0}件が影響を受けます。"],
 
@@ -314,6 +316,7 @@ addWords({
     "運用時間「{0}」を削除します({1}、{2})。"],
   port_sign_price: ["Set the price “{0}” for {1}, {2}.", "料金「{0}」を設定します({1}、{2})。"],
   port_sign_formula: ["As a formula, in {1}: {0}", "計算式({1}): {0}"],
+  port_sign_unnamed: ["As a formula: {0}", "計算式: {0}"],
   port_sign_no_price: ["Remove the price “{0}” for {1}, {2}.", "料金「{0}」を削除します({1}、{2})。"],
   port_sign_holidays: ["Add holidays of {0}: {1}.", "{0} の祝休日に追加します: {1}。"],
   port_sign_no_holidays: ["Remove holidays of {0}: {1}.", "{0} の祝休日から削除します: {1}。"],

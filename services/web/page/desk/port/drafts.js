@@ -47,7 +47,8 @@ export function draftOf(kind, clause, removes = false) {
   const ownWords = (part) =>
     clause[part] === usualWords(part, expression) ? "" : clause[part] ?? "";
   return keyed({kind, removes, isOld: true, name, pad, until, currency,
-    from: laterStart(clause),
+    from: laterStart(clause), plannedFrom: laterStart(clause),
+    isUnnamed: currency === "",
     text: ownWords("text"), text_ja: ownWords("text_ja"),
     ...expressionPart(kind, expression)});
 }
@@ -133,9 +134,11 @@ function hoursOps(common, draft, hours) {
   return {ops: [operation("set_hours", {...common, hours, ...words})]};
 }
 
+// The ledger reads no currency as that of the other prices, so only those without
+// one may leave it out.
 function priceOps(common, draft, formula) {
   const currency = draft.currency.trim();
-  return /^[\w-]{1,8}$/.test(currency)
+  return /^[\w-]{1,8}$/.test(currency) || draft.isUnnamed && currency === ""
     ? {ops: [operation("set_price", {...common, formula, currency})]}
     : problem("currency", "port_bad_currency");
 }

@@ -69,7 +69,7 @@ export function createPolicy(view) {
     el("p", {}, el("b", {}, clause.name), " ", el("span", {class: "note"},
       listText([whereText({...clause, port}), periodText({...clause, port, from})]))),
     words.length > 0 && el("p", {}, words.join(" ")),
-    el("code", {}, text, kind === "price" && ` (${clause.currency})`),
+    el("code", {}, text, clause.currency && ` (${clause.currency})`),
     clause.by_authority ? el("p", {class: "note"}, say("port_of_authority"))
       : kind !== "rule" && el("div", {class: "row"},
         button("edit", "port_edit", () => draftOf(kind, clause)),
@@ -134,7 +134,10 @@ export function createPolicy(view) {
     if (data?.code !== "granted")
       return !isCurrent && el("p", {class: "note"}, say("port_previewing"));
 
-    const namesakes = namesakeSentences(port, data.details);
+    // An operation changes nothing before its start, so no receipt names that part.
+    const isPutOff = !draft.removes && draft.plannedFrom > 0 && draft.from > draft.plannedFrom;
+    const namesakes = [...isPutOff ? [say("port_not_put_off")] : [],
+      ...namesakeSentences(port, data.details)];
     return [
       el("div", {class: "stack", "aria-busy": !isCurrent},
         namesakes.length > 0 &&

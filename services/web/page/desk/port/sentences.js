@@ -92,7 +92,7 @@ addSentences({
     : [
       say("port_sign_price", op.name, whereText(op), periodText(op)),
       ...priceSentences(op.formula, op.currency),
-      say("port_sign_formula", op.formula, op.currency),
+      say(op.currency ? "port_sign_formula" : "port_sign_unnamed", op.formula, op.currency),
     ],
   set_holidays: ({port, added, removed}) => [
     ...datesSentence("port_sign_holidays", port, added),

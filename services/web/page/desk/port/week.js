@@ -60,7 +60,9 @@ function rowsOf(days) {
     until: rows.slice(i + 1).find(({isAgain}) => !isAgain)?.from ?? "24:00"}));
 }
 
-const lineShapes = (lines) => lines.map((line) => el("span", {}, line, " "));
+// A long price breaks only after a comma: "123,45" above "6" would be another one.
+const lineShapes = (lines) => lines.map((line) => el("span", {},
+  String(line).split(",").map((part, i) => [i > 0 && [",", el("wbr")], part]), " "));
 
 const cellShape = ({lines, old, kind}) =>
   el("td", {class: classes(kind, old && "changed")}, old ? [
