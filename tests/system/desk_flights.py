@@ -299,7 +299,7 @@ def a_held_slot_is_confirmed(c, tab):
     tab.sees(".flight[data-state=confirmed]", "naha, pad A")
 
 
-def the_form_moves_nothing_by_itself(tab):
+def the_form_moves_nothing_by_itself(c, tab):
     """The slot is in an hour that naha's clock shows for the second time."""
     change = 1000 * calendar.timegm(time.strptime(DAY + " 00:30", "%Y-%m-%d %H:%M"))
     code = tab.signers["naha"].do("op_set_local_time", port="naha", offset=720 + 600,
@@ -310,6 +310,14 @@ def the_form_moves_nothing_by_itself(tab):
     tab.sees(slot, "10:00–10:05 (UTC+9)")
     tab.press(slot + " [name=move]")
     tab.sees(".change .note", "Choose")
+
+    # So is the next free one.
+    c.wallet("bob", "reserve", "--port", "naha", "--pad", "A", "--from",
+             DAY + "T10:20:00+10:00", "--for", "20m")
+    tab.enter(".change [name=time]", "10:20")
+    tab.sees(".change .free", "09:40–09:45 (UTC+9)")
+    tab.press(".change .free")
+    tab.sees(".change .sentences", "09:40–09:45 (UTC+9)")
     tab.press(slot + " [name=move]")
 
 
@@ -636,7 +644,7 @@ def desk_flights():
         only_a_block_says_reserved(tab, first, landing)
         cancelled = the_fee_is_shown_and_paid(c, tab)
         a_held_slot_is_confirmed(c, tab)
-        the_form_moves_nothing_by_itself(tab)
+        the_form_moves_nothing_by_itself(c, tab)
         setbacks_are_told(c, tab)
         files_are_saved(tab, cancelled)
 

@@ -80,7 +80,7 @@ function moveSteps(legs, shift, pads) {
 }
 
 // Return the operations that a form asks for: {name, fields, leg}.
-function stepsOf({action, date, time, pads, minutes}, legs) {
+function stepsOf({action, start, pads, minutes}, legs) {
   const reservation = unhex(legs[0].reservation);
   if (action === "cancel")
     return [{name: "cancel", fields: {reservation}}];
@@ -91,12 +91,7 @@ function stepsOf({action, date, time, pads, minutes}, legs) {
       .filter(([leg, end]) => end > leg.start && end < leg.end)
       .map(([leg, end]) => amendStep(leg, {...leg, end}));
   }
-
-  // When summer time ends, a clock shows an hour twice.
-  const clock = clockOf(legs[0].port), {start} = legs[0];
-  const isSame = date === clock.date(start) && time === clock.time(start);
-  const wanted = isSame ? start : clock.at(date, time);
-  return wanted > 0 ? moveSteps(legs, wanted - start, pads) : [];
+  return start > 0 ? moveSteps(legs, start - legs[0].start, pads) : [];
 }
 
 const encode = (steps, limits) => steps.map(({name, fields}, i) =>
@@ -141,8 +136,10 @@ function feeText(action, fees) {
 // Return {shape(flight), close()}.
 export function openChange(desk, flight, action, {redraw, onDone}) {
   const first = flight.legs.filter(isLive), clock = clockOf(first[0].port);
-  const form = {action, date: clock.date(first[0].start), time: clock.time(first[0].start),
-    pads: first.map((leg) => leg.pad),
+  // When summer time ends, a clock shows an hour twice. So the form keeps the start
+  // itself, and reads it from its date and time only when the user changes them.
+  const startFields = (start) => ({start, date: clock.date(start), time: clock.time(start)});
+  const form = {action, ...startFields(first[0].start), pads: first.map((leg) => leg.pad),
     minutes: first.map((leg) => (leg.end - leg.start) / MINUTE)};
   const signer = createSigner(desk, redraw);
   const padNames = new Map(); // by port
@@ -175,19 +172,23 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
   function takeSlot(step, {pad, start}) {
     const at = first[0].start + start - first.find(
       (leg) => leg.reservation === step.leg.reservation).start;
-    const rounded = Math.ceil(at / 1000) * 1000;
     form.pads = first.map((leg, i) =>
       leg.reservation === step.leg.reservation ? pad : form.pads[i]);
-    Object.assign(form, {date: clock.date(rounded), time: clock.time(rounded)});
+    Object.assign(form, startFields(Math.ceil(at / 1000) * 1000));
     filled++;
     redraw();
   }
 
+  const startInput = (name) => input(name, {type: name, value: form[name]}, (value) => {
+    const old = startFields(first[0].start);
+    form[name] = value;
+    form.start = form.date === old.date && form.time === old.time ? old.start
+      : clock.at(form.date, form.time);
+  });
+
   const moveFields = (legs) => [
-    field(say("flights_date"), input("date", {type: "date", value: form.date},
-      (value) => form.date = value)),
-    field(say("flights_time", legs[0].port, clock.zone(legs[0].start)),
-      input("time", {type: "time", value: form.time}, (value) => form.time = value)),
+    field(say("flights_date"), startInput("date")),
+    field(say("flights_time", legs[0].port, clock.zone(legs[0].start)), startInput("time")),
     legs.map((leg, i) => field(say("flights_pad", leg.port),
       el("select", {name: "pad" + i, onchange({target}) {
         form.pads[i] = target.value;
