@@ -580,9 +580,13 @@ def a_go_around_ends_the_clearance_at_once(tab):
     """Also if the server keeps it from the ledger. The slot has no aircraft."""
     slot = tab.signers["alice"].reserve("haneda", "A", 2, 900, "", 2).hex()
     tab.go("pilot?reservation=" + slot)
-    tab.tab_to("[name=aircraft]", "JA09")
+    tab.tab_to("[name=aircraft]", "JA0")
+    # No timer of the page can run within one script.
+    expect("JA09" in tab.run(
+        "document.execCommand('insertText', false, '9');"
+        "return document.querySelector('#request .sentences').textContent"),
+        "no key is left unsigned")
     tab.run("database.close()")  # as a browser does while a page sleeps
-    expect("JA09" in tab.read("#request .sentences")[0], "no key is left unsigned")
     tab.clear(tab.ask(slot))
     tab.shows("cleared", "Cleared to landJA09")
 
