@@ -177,7 +177,7 @@ export class OutcomeUnknown extends NoAnswer {
 /** A server's answer is malformed, or contradicts its proof. */
 export class Unproved extends PerchError {}
 
-/** A certified block does not follow the block before: the nodes were restored from a backup, or reset. */
+/** The nodes have certified a block in place of one that was read: they were restored from a backup, or reset. */
 export class OtherHistory extends PerchError {}
 
 /** Convert an aircraft's id to the ledger's form. */

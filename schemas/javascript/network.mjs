@@ -4,8 +4,7 @@
 // fails, the next node gets the question. A refusal has no proof, so it counts
 // only if a quorum of the voters gives the same one.
 import { setTimeout as sleep } from "node:timers/promises";
-import { NoAnswer, OtherHistory, PerchError, Refused, Unproved, verify }
-	from "./errors.mjs";
+import { NoAnswer, OtherHistory, Refused, Unproved, verify } from "./errors.mjs";
 import { Members, TooFewSigners, changeIn, loadChanges, membersPath,
 	statementOf, storeChanges } from "./members.mjs";
 import { Malformed, decode, hex, same } from "./messages.mjs";
@@ -19,6 +18,9 @@ const LATE_MS = 10000; // a node may have held back a block of this age
 
 export const isFalse = (error) =>
 	error instanceof Unproved || error instanceof Malformed;
+
+const otherHistory = (height) => new OtherHistory(`block ${height} of the nodes ` +
+	"is not the one that you have; read the blocks again from an earlier height");
 
 const warn = (text) => process.emitWarning(text, "PerchWarning");
 
@@ -71,7 +73,8 @@ export class Network {
 					answers.push(await question(node));
 					problems.set(node.name, "it answers, but too few others agree");
 				} catch (error) {
-					if (!(error instanceof PerchError) && !isFalse(error)) throw error;
+					if (!(error instanceof NoAnswer || error instanceof Refused) &&
+						!isFalse(error)) throw error;
 					problems.set(node.name, error.message);
 					this.#avoid(node, error);
 					if (error instanceof Refused) refusals.set(hex(node.key), error);
@@ -202,14 +205,34 @@ export class Network {
 
 	// ---- blocks ----
 
-	// Return some blocks from a height on. Each has the hash of the one before, so
+	// A reader of blocks is at a place {height, parent, latest}: the next block, its
+	// parent or null, and the highest time of those that were read, or 0.
+
+	// Throw OtherHistory if the last block of a node is in place of one that was
+	// read. Each block is later than its parent, unless the authority has corrected
+	// a time that was ahead of all clocks.
+	async #checkEnd(node, { height, parent, latest }) {
+		// A node that is cut off from the others refuses this.
+		const head = await this.links.ask(node, "head_query", "head", { fresh: 1 });
+		if (!parent || same(parent, head.final_hash) || head.final_height === 0 ||
+			head.final_height >= height) return;
+
+		const last = await this.certifiedBlock(node, head.final_height);
+		verify(last.height === head.final_height, "another block");
+		if (last.height === height - 1 ? !same(last.hash, parent) :
+			latest > 0 && latest < last.time && last.time <= Date.now())
+			throw otherHistory(last.height);
+	}
+
+	// Return some blocks from a place on. Each has the hash of the one before, so
 	// the certificate of the last one proves all.
-	async #nextBlocks(node, height) {
+	async #nextBlocks(node, place) {
+		const { height } = place;
 		const answer = await this.links.ask(node, "next_query", "blocks",
 			{ from: height, blocks_max: 256, wait: WAIT_MS });
 		const blocks = answer.blocks.map((data) => openBlock(this.genesis, data));
-		if (blocks.length === 0) { // a node that is cut off from the others refuses this
-			await this.links.ask(node, "head_query", "head", { fresh: 1 });
+		if (blocks.length === 0) {
+			await this.#checkEnd(node, place);
 			return [];
 		}
 
@@ -223,19 +246,19 @@ export class Network {
 	}
 
 	async *blocks(height, parent) {
-		for (;;) {
+		for (let place = { height, parent, latest: 0 }; ;) {
 			const blocks = await this.first(
-				(node) => this.#nextBlocks(node, height), Infinity);
+				(node) => this.#nextBlocks(node, place), Infinity);
 			if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
 				this.#turn++; // so no node can hold blocks back
 
 			for (const block of blocks) {
-				if (parent && !same(parent, block.parent))
-					throw new OtherHistory(`block ${height} does not follow the block ` +
-						"that you have; read the blocks again from an earlier height");
+				if (place.parent && !same(place.parent, block.parent))
+					throw otherHistory(place.height - 1);
 				if (block.height > this.members.height && changeIn(block))
 					this.#hasSeenChange = true;
-				[height, parent] = [height + 1, block.hash];
+				place = { height: place.height + 1, parent: block.hash,
+					latest: Math.max(place.latest, block.time) };
 				yield block;
 			}
 		}

@@ -217,6 +217,31 @@ def books(c, booker, genesis, minutes):
     expect(out.startswith("reserved "), out)
 
 
+def a_restore_is_noticed(c, booker):
+    """An observer has read more blocks than the restored nodes have. The first
+    new one ends it, long before the chain is as high again."""
+    def reserve(hours):
+        return c.wallet("bob", "reserve", "--port", "haneda", "--pad", "B",
+                        "--from", "+%dh" % hours)["height"]
+
+    names, backup = [node["name"] for node in c.json["nodes"]], c.base + "/backup"
+    c.wait_agreement()
+    c.run_node(names[0], "backup", backup)
+    lost = max(reserve(hours) for hours in range(50, 58))
+    c.start("reader", *booker, c.json["genesis"])
+    until(lambda: "\n%d " % lost in c.log("reader"), 30, "it has the last block")
+
+    c.script("kill", *names)
+    for name in names:
+        data = os.path.join(c.dir, "data", name)
+        shutil.rmtree(data)
+        shutil.copytree(backup, data)
+        c.run_node(name, "restore")
+    c.script("restart", *names)
+    expect(reserve(50) < lost, "the chain is lower")
+    until(lambda: "OtherHistory" in c.log("reader"), 30, "the observer ends")
+
+
 def members_change(c, booker):
     """One of three voters gets enough weight to sign alone. Then it is lost,
     and the authority resets the network to another one."""
@@ -267,6 +292,7 @@ def clusters(booker):
             aircraft_ids(c)
             yield c
             if engine == "bft":
+                a_restore_is_noticed(c, booker)
                 members_change(c, booker)
 
 

@@ -54,7 +54,7 @@ class Unproved(PerchError):
 
 
 class OtherHistory(PerchError):
-    """A certified block does not follow the block before: the nodes were
+    """The nodes have certified a block in place of one that was read: they were
     restored from a backup, or reset."""
 
 

@@ -10,7 +10,7 @@ import math
 import threading
 import time
 from collections.abc import Callable, Iterator
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 from .errors import NoAnswer, OtherHistory, Refused, Unproved, verify
 from .genesis import Genesis, Server
@@ -28,6 +28,18 @@ WAIT_MS = 1000  # a node waits so long for the next block
 LATE_MS = 10000  # a node may have held back a block of this age
 
 log = logging.getLogger("perch")
+
+
+class Place(NamedTuple):
+    """Where a reader of blocks is."""
+    height: int  # of the next block
+    parent: bytes | None  # its parent, if that is known
+    latest: int  # the highest time of those that were read; 0: none
+
+
+def other_history(height: int) -> OtherHistory:
+    return OtherHistory(f"block {height} of the nodes is not the one that you have; "
+                        "read the blocks again from an earlier height")
 
 
 class Network:
@@ -198,17 +210,33 @@ class Network:
 
     # ---- blocks ----
 
-    def next_blocks(self, node: Server, height: int) -> list[Fields]:
-        """Return some blocks from a height on. Each has the hash of the one
+    def check_end(self, node: Server, place: Place) -> None:
+        """Raise OtherHistory if the last block of a node is in place of one
+        that was read. Each block is later than its parent, unless the authority
+        has corrected a time that was ahead of all clocks."""
+        # A node that is cut off from the others refuses this.
+        head = self.links.ask(node, "head_query", "head", fresh=1)
+        if (place.parent in (None, head["final_hash"]) or
+                not 0 < head["final_height"] < place.height):
+            return
+
+        last = self.certified_block(node, head["final_height"])
+        verify(last["height"] == head["final_height"], "another block")
+        if (last["hash"] != place.parent if last["height"] == place.height - 1
+                else 0 < place.latest < last["time"] <= 1000 * time.time()):
+            raise other_history(last["height"])
+
+    def next_blocks(self, node: Server, place: Place) -> list[Fields]:
+        """Return some blocks from a place on. Each has the hash of the one
         before, so the certificate of the last one proves all."""
-        answer = self.links.ask(node, "next_query", "blocks", from_=height,
+        answer = self.links.ask(node, "next_query", "blocks", from_=place.height,
                                 blocks_max=256, wait=WAIT_MS)
         blocks = [open_block(self.genesis, data) for data in answer["blocks"]]
-        if not blocks:  # a node that is cut off from the others refuses this
-            self.links.ask(node, "head_query", "head", fresh=1)
+        if not blocks:
+            self.check_end(node, place)
             return []
 
-        verify(blocks[0]["height"] == height and all(
+        verify(blocks[0]["height"] == place.height and all(
             block["parent"] == before["hash"]
             for before, block in zip(blocks, blocks[1:])),
             "blocks that do not follow each other")
@@ -218,18 +246,18 @@ class Network:
         return blocks
 
     def blocks(self, height: int, parent: bytes | None) -> Iterator[Fields]:
+        place = Place(height, parent, 0)
         while True:
-            blocks = self.first(lambda node: self.next_blocks(node, height),
+            blocks = self.first(lambda node: self.next_blocks(node, place),
                                 math.inf)
             if not blocks or blocks[-1]["time"] < 1000 * time.time() - LATE_MS:
                 self.turn += 1  # so no node can hold blocks back
 
             for block in blocks:
-                if parent not in (None, block["parent"]):
-                    raise OtherHistory(
-                        f"block {height} does not follow the block that you "
-                        "have; read the blocks again from an earlier height")
+                if place.parent not in (None, block["parent"]):
+                    raise other_history(place.height - 1)
                 if block["height"] > self.members.height and change_in(block):
                     self.has_seen_change = True
-                height, parent = height + 1, block["hash"]
+                place = Place(place.height + 1, block["hash"],
+                              max(place.latest, block["time"]))
                 yield block
