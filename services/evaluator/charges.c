@@ -9,7 +9,7 @@
  *
  * An id can be used again after its reservation has ended. So the name of a
  * reservation is its id and the height that made it. The number has the line's
- * window and kind. The value in a list is the height that has added the line.
+ * window and kind. An operator is its number (operators.h).
  */
 #include "evaluator.h"
 
@@ -19,7 +19,7 @@
 #include "base/integers.h"
 #include "contract/policy/policy.h"
 #include "service/log.h"
-#include "tenures.h"
+#include "operators.h"
 
 enum {
 	NAME_KEY_BYTES = 1 + ID_SIZE + 8,
@@ -63,35 +63,33 @@ static void write_month(
 
 /* Add a charge to both lists. */
 static void list(struct archive *archive, const uint8_t key[CHARGE_KEY_BYTES],
-	const struct charge *charge, uint64_t height)
+	const struct charge *charge, uint32_t party)
 {
-	struct view names[] = {
-		view_of(&charge->operator_key, KEY_SIZE), charge->port};
-	uint8_t listed[LIST_KEY_BYTES], value[8];
+	struct operator_number number;
+	struct view names[] = {operators_subject(&number, party), charge->port};
+	uint8_t listed[LIST_KEY_BYTES];
 
-	big_put64(value, height);
 	for (size_t i = 0; i < 2; i++) {
 		write_month(listed, (char)(i == 0 ? 'W' : 'P'), names[i],
 			charge->month);
 		big_put64(listed + MONTH_BYTES, charge->start);
 		memcpy(listed + MONTH_BYTES + 8, key + 1, CHARGE_KEY_BYTES - 1);
 		archive_put(archive, view_of(listed, sizeof(listed)),
-			view_of(value, sizeof(value)));
+			view_text("1"));
 	}
 }
 
 /* ---- reading blocks ---- */
 
 /* Return the parts of a line that never change. So it stays in its month, also
- * if the port sets another local time. */
+ * if the port sets another local time. Only the key does: it is the one that
+ * has signed the line's transaction. */
 static struct charge new_charge(
 	const struct state *state, const struct due *due)
 {
-	struct record_party party = {.name = view_text("")};
 	size_t port;
 
 	CHECK(state_port_find(state, view_text(due->port), &port));
-	(void)state_party(state, &due->operator_key, &party);
 	struct local_date date = state_local_date(state, port, due->start);
 
 	return (struct charge){
@@ -102,7 +100,7 @@ static struct charge new_charge(
 		.start_offset = date.offset,
 		.month = (uint64_t)(date.year * 100 + date.month),
 		.operator_key = due->operator_key,
-		.operator_name = party.name,
+		.operator_name = operators_record(state, due->party).name,
 		.currency = view_text(due->currency),
 		.kind = due->kind,
 	};
@@ -144,6 +142,7 @@ static void inherit_tx(const struct archive *archive, const struct due *due,
 			memcmp(next.data, key, sizeof(key) - 1) != 0 ||
 			read_line(archive, next, &earlier) == 0)
 			continue;
+		charge->operator_key = earlier.operator_key;
 		charge->tx = earlier.tx;
 		charge->height = earlier.height;
 		return;
@@ -174,6 +173,7 @@ static void add_line(struct archive *archive, const struct state *state,
 	if (is_agreement &&
 		(charge.height == 0 ||
 			(changed <= height && charge.price != due->amount))) {
+		charge.operator_key = due->operator_key;
 		charge.tx = *agreed;
 		charge.height = height;
 	}
@@ -187,7 +187,7 @@ static void add_line(struct archive *archive, const struct state *state,
 	CHECK(size > 0);
 	archive_put(archive, name, view_of(bytes, 8 + size));
 	if (changed == 0)
-		list(archive, key, &charge, height);
+		list(archive, key, &charge, due->party);
 }
 
 void charges_add_lines(struct archive *archive, const struct state *state,
@@ -244,91 +244,53 @@ static bool read_listed(const struct archive *archive,
 	return true;
 }
 
-/* The lists of one statement: a port's, or one for each key of an operator. */
-struct lists {
-	size_t count;
-	struct tenure tenures[TENURES_MAX];
-	uint8_t months[TENURES_MAX][MONTH_BYTES];
-};
-
-static void find_lists(struct lists *out, const struct archive *archive,
-	const struct state *state, const struct statement_query *asked)
-{
-	if (asked->wallet.size != KEY_SIZE) {
-		*out = (struct lists){1, {{.last = UINT64_MAX}}};
-		write_month(out->months[0], 'P', asked->port, asked->month);
-		return;
-	}
-
-	out->count = tenures_find(archive, state, asked->wallet, out->tenures);
-	for (size_t i = 0; i < out->count; i++)
-		write_month(out->months[i], 'W',
-			view_of(&out->tenures[i].key, KEY_SIZE), asked->month);
-}
-
-/* Find the first place of all lists that is not below `from`. False: there is
- * none. is_own is false if another operator had the key then. */
-static bool next_place(const struct archive *archive, const struct lists *lists,
-	struct view from, uint8_t place[PLACE_BYTES], bool *is_own)
+/* Find the first place of a month's list that is not below `from`. False: there
+ * is none. */
+static bool next_place(const struct archive *archive,
+	const uint8_t month[MONTH_BYTES], struct view from,
+	uint8_t place[PLACE_BYTES])
 {
 	uint8_t key[LIST_KEY_BYTES + 1];
-	bool is_found = false;
 
-	for (size_t i = 0; i < lists->count; i++) {
-		memcpy(key, lists->months[i], MONTH_BYTES);
-		memcpy(key + MONTH_BYTES, from.data, from.size);
-		struct view next = archive_next_key(
-			archive, view_of(key, MONTH_BYTES + from.size));
-		if (next.size != LIST_KEY_BYTES ||
-			memcmp(next.data, key, MONTH_BYTES) != 0)
-			continue;
+	memcpy(key, month, MONTH_BYTES);
+	memcpy(key + MONTH_BYTES, from.data, from.size);
+	struct view next = archive_next_key(
+		archive, view_of(key, MONTH_BYTES + from.size));
+	if (next.size != LIST_KEY_BYTES ||
+		memcmp(next.data, month, MONTH_BYTES) != 0)
+		return false;
 
-		memcpy(key, next.data, LIST_KEY_BYTES);
-		int order =
-			is_found ? memcmp(key + MONTH_BYTES, place, PLACE_BYTES)
-				 : -1;
-		if (order > 0)
-			continue;
-		struct view value =
-			archive_get(archive, view_of(key, LIST_KEY_BYTES));
-		CHECK(value.size == 8);
-		uint64_t height = big_get64(value.data);
-
-		/* An operator can have had one key twice. */
-		*is_own = (order == 0 && *is_own) ||
-			  (height >= lists->tenures[i].first &&
-				  height <= lists->tenures[i].last);
-		memcpy(place, key + MONTH_BYTES, PLACE_BYTES);
-		is_found = true;
-	}
-	return is_found;
+	memcpy(place, next.data + MONTH_BYTES, PLACE_BYTES);
+	return true;
 }
 
 void charges_list(const struct archive *archive, const struct state *state,
 	const struct statement_query *asked, struct statement *out,
 	uint8_t room[CHARGES_NEXT_BYTES])
 {
-	struct lists lists;
-	uint8_t from[PLACE_BYTES + 1] = {0};
+	struct operator_number number;
+	uint8_t month[MONTH_BYTES], from[PLACE_BYTES + 1] = {0};
 	size_t size = asked->next.size;
-	bool is_own = false;
 
-	find_lists(&lists, archive, state, asked);
+	if (asked->wallet.size == KEY_SIZE)
+		write_month(month, 'W',
+			operators_find(&number, archive, state, asked->wallet),
+			asked->month);
+	else
+		write_month(month, 'P', asked->port, asked->month);
 	if (size > 0)
 		memcpy(from, asked->next.data, size);
 	out->charges_count = out->next.size = 0;
 
 	for (size_t read = 0;
-		next_place(archive, &lists, view_of(from, size), room, &is_own);
-		read++) {
+		next_place(archive, month, view_of(from, size), room); read++) {
 		if (out->charges_count == STATEMENT_CHARGES_MAX ||
 			read == CHARGES_READ_MAX) {
 			out->next = view_of(room, PLACE_BYTES);
 			break;
 		}
-		if (is_own)
-			out->charges_count += read_listed(archive, state, room,
-				&out->charges[out->charges_count]);
+		out->charges_count += read_listed(archive, state, room,
+			&out->charges[out->charges_count]);
 
 		/* A place and a zero is the lowest one after it. */
 		memcpy(from, room, PLACE_BYTES);

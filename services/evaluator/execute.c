@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "service/log.h"
+#include "operators.h"
 
 void execute_close(struct evaluator *evaluator)
 {
@@ -122,6 +123,22 @@ static bool run(struct evaluator *evaluator, struct replay *replay,
 	return false;
 }
 
+static void archive_op(struct evaluator *evaluator, const struct tx *tx,
+	size_t tx_index, size_t op_index, const struct op_receipt *receipt)
+{
+	const struct op *op = &tx->ops[op_index];
+
+	if (receipt->code != REFUSAL_GRANTED)
+		return;
+	if (op->kind == OP_REPLACE_KEY)
+		operators_add_replacement(evaluator->archive,
+			evaluator->replay.state, &evaluator->block_body,
+			tx_index, op_index, op);
+	else
+		flights_add_op(evaluator->archive, &evaluator->replay, tx,
+			tx_index, op_index, receipt);
+}
+
 /* Archive the prices and the proposals of the block that was just executed. */
 static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 {
@@ -137,8 +154,7 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 			proposals_add(
 				evaluator->archive, &tx.body, body->txs[i]);
 		for (size_t k = 0; k < receipt.ops_count; k++)
-			flights_add_op(evaluator->archive, &evaluator->replay,
-				&tx.body, i, k, &receipt.ops[k]);
+			archive_op(evaluator, &tx.body, i, k, &receipt.ops[k]);
 	}
 
 	charges_add_lines(evaluator->archive, evaluator->replay.state,

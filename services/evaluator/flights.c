@@ -6,9 +6,10 @@
 #include "base/check.h"
 #include "base/integers.h"
 #include "contract/policy/policy.h"
-#include "tenures.h"
+#include "operators.h"
 
 enum {
+	OPS_OF_BLOCK = BLOCK_TXS_MAX * TX_OPS_MAX,
 	STEP_KEY_BYTES = 9,
 	/* A step is two flags, two numbers, and four texts with a size each. */
 	STEP_HEAD_BYTES = 2 + 8 + 8,
@@ -23,20 +24,13 @@ void flights_list_key(uint8_t out[FLIGHT_KEY_BYTES], enum flight_list list,
 	archive_prefix(out + 1, (char)list, subject);
 }
 
-struct view flights_subject(
-	enum flight_list list, const struct record_reservation *record)
-{
-	if (list == FLIGHTS_OF_OPERATOR)
-		return view_of(&record->operator_key, KEY_SIZE);
-	return list == FLIGHTS_OF_AIRCRAFT ? record->aircraft : record->port;
-}
-
 static struct view place_key(uint8_t out[FLIGHT_KEY_BYTES],
-	enum flight_list list, const struct record_reservation *record)
+	enum flight_list list, struct view subject,
+	const struct record_reservation *record)
 {
 	uint8_t *place = out + FLIGHT_LIST_BYTES;
 
-	flights_list_key(out, list, flights_subject(list, record));
+	flights_list_key(out, list, subject);
 	big_put64(place, record->start);
 	memcpy(place + 8, &record->id, ID_SIZE);
 	big_put64(place + 8 + ID_SIZE, record->height);
@@ -179,13 +173,13 @@ static void find_report(struct flight_step *step, const struct state *state,
 }
 
 static void find_names(struct flight_step *step, const struct state *state,
-	const struct record_reservation *record)
+	const struct transition *transition)
 {
-	struct record_party party, owner;
+	const struct record_reservation *record = &transition->record;
+	struct record_party party = operators_record(state, transition->party);
+	struct record_party owner;
 	bool is_registered;
 
-	if (!state_party(state, &record->operator_key, &party))
-		return;
 	step->operator_name = party.name;
 	if (record->aircraft.size > 0 &&
 		state_aircraft_party(
@@ -195,13 +189,14 @@ static void find_names(struct flight_step *step, const struct state *state,
 }
 
 static void put_place(struct archive *archive, enum flight_list list,
-	const struct record_reservation *record, uint64_t sequence)
+	struct view subject, const struct record_reservation *record,
+	uint64_t sequence)
 {
 	uint8_t bytes[FLIGHT_KEY_BYTES], number[8];
 
-	if (flights_subject(list, record).size == 0)
+	if (subject.size == 0)
 		return;
-	struct view key = place_key(bytes, list, record);
+	struct view key = place_key(bytes, list, subject, record);
 	if (!archive_is_newest(archive, sequence)) {
 		struct view old = archive_get(archive, key);
 
@@ -223,10 +218,11 @@ void flights_add_transition(struct archive *archive, const struct state *state,
 		.offset = offset_at(state, record->port, record->start),
 		.is_mark = body == NULL,
 	};
+	struct operator_number number;
 	struct key signer;
 	struct id tx;
 
-	find_names(&step, state, record);
+	find_names(&step, state, transition);
 	if (body != NULL && transition->cause != 0) {
 		CHECK(transition->tx_index < body->txs_count);
 		tx_read_id(&signer, &tx, body->txs[transition->tx_index]);
@@ -236,9 +232,12 @@ void flights_add_transition(struct archive *archive, const struct state *state,
 	}
 
 	put_step(archive, sequence, &step);
-	put_place(archive, FLIGHTS_OF_OPERATOR, record, sequence);
-	put_place(archive, FLIGHTS_OF_AIRCRAFT, record, sequence);
-	put_place(archive, FLIGHTS_OF_PORT, record, sequence);
+	put_place(archive, FLIGHTS_OF_OPERATOR,
+		operators_subject(&number, transition->party), record,
+		sequence);
+	put_place(archive, FLIGHTS_OF_AIRCRAFT, record->aircraft, record,
+		sequence);
+	put_place(archive, FLIGHTS_OF_PORT, record->port, record, sequence);
 }
 
 void flights_remove_transition(struct archive *archive, uint64_t sequence)
@@ -276,10 +275,8 @@ static void add_incursion(struct archive *archive, const struct state *state,
 	const struct tx *tx, uint64_t number, bool is_landing,
 	const struct op_landed *report)
 {
-	struct record_reservation place = {.port = report->port,
-		.aircraft = report->aircraft,
-		.start = report->time,
-		.height = number};
+	struct record_reservation place = {
+		.start = report->time, .height = number};
 	struct logged_flight line = {
 		.movement = is_landing ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
 		.aircraft = report->aircraft,
@@ -295,11 +292,14 @@ static void add_incursion(struct archive *archive, const struct state *state,
 		.height = state_height(state),
 	};
 	uint8_t key[FLIGHT_KEY_BYTES], bytes[LOGGED_FLIGHT_BYTES_MAX];
+	struct operator_number room;
+	struct view subject = {0};
 	struct record_party party;
 
 	if (report->aircraft.size > 0 &&
 		find_operator(state, report->aircraft, &party)) {
-		place.operator_key = party.key;
+		subject = operators_subject(
+			&room, operators_number(state, &party.key));
 		line.operator_key = view_of(&party.key, KEY_SIZE);
 		line.operator_name = party.name;
 	}
@@ -308,13 +308,17 @@ static void add_incursion(struct archive *archive, const struct state *state,
 		bytes, logged_flight_encode(bytes, sizeof(bytes), &line));
 
 	CHECK(value.size > 0);
-	archive_put(archive, place_key(key, FLIGHTS_OF_PORT, &place), value);
+	archive_put(archive,
+		place_key(key, FLIGHTS_OF_PORT, report->port, &place), value);
 	if (report->aircraft.size > 0)
 		archive_put(archive,
-			place_key(key, FLIGHTS_OF_AIRCRAFT, &place), value);
-	if (line.operator_key.size > 0)
+			place_key(key, FLIGHTS_OF_AIRCRAFT, report->aircraft,
+				&place),
+			value);
+	if (subject.size > 0)
 		archive_put(archive,
-			place_key(key, FLIGHTS_OF_OPERATOR, &place), value);
+			place_key(key, FLIGHTS_OF_OPERATOR, subject, &place),
+			value);
 }
 
 void flights_add_op(struct archive *archive, const struct replay *replay,
@@ -324,19 +328,12 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 	const struct op *op = &tx->ops[op_index];
 	uint64_t number = state_height(replay->state) * OPS_OF_BLOCK +
 			  tx_index * TX_OPS_MAX + op_index;
-	struct op_replace_key change;
 	struct op_landed report;
 	struct detail_fact fact;
 
-	if (receipt->code != REFUSAL_GRANTED)
-		return;
-
-	if (op->kind == OP_REPLACE_KEY &&
-		op_replace_key_decode(&change, op->body) == ERR_OK) {
-		tenures_add(archive, &change, number);
-	} else if (read_report(replay->state, op, &report) &&
-		   detail_fact_decode(&fact, receipt->details) == ERR_OK &&
-		   fact.incursion && fact.state == RESERVATION_NONE) {
+	if (read_report(replay->state, op, &report) &&
+		detail_fact_decode(&fact, receipt->details) == ERR_OK &&
+		fact.incursion && fact.state == RESERVATION_NONE) {
 		report.aircraft = fact.aircraft; /* the ledger's form of it */
 		add_incursion(archive, replay->state, tx, number,
 			op->kind == OP_LANDED, &report);

@@ -6,10 +6,11 @@
  *   'S' sequence                the step: what an entry of the history lacks
  *   'L' kind subject place      the lists of operators, aircraft and ports
  *
- * A place is a window's start, the reservation's id and the height that made
- * it. Its value is the number of the last entry that has this window. A
- * movement without a reservation has its whole line there instead. A
- * reservation keeps its former places, and readers skip them.
+ * An operator is its number (operators.h). A place is a window's start, the
+ * reservation's id and the height that made it. Its value is the number of the
+ * last entry that has this window. A movement without a reservation has its
+ * whole line there instead. A reservation keeps its former places, and readers
+ * skip them.
  */
 #ifndef PERCH_EVALUATOR_FLIGHTS_H
 #define PERCH_EVALUATOR_FLIGHTS_H
@@ -27,9 +28,6 @@ enum flight_list { FLIGHTS_OF_OPERATOR, FLIGHTS_OF_AIRCRAFT, FLIGHTS_OF_PORT };
 /* Write the first FLIGHT_LIST_BYTES of a list's keys. */
 void flights_list_key(uint8_t out[FLIGHT_KEY_BYTES], enum flight_list list,
 	struct view subject);
-/* Return a reservation's operator, aircraft or port. */
-struct view flights_subject(
-	enum flight_list list, const struct record_reservation *record);
 
 /* Views borrow from the archive until its next write. */
 struct flight_step {

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/integers.h"
-#include "tenures.h"
+#include "operators.h"
 
 enum {
 	PLACES_MAX = 1024, /* places that one answer reads */
@@ -16,73 +16,28 @@ enum {
 	ENTRIES_ROUND = 16,
 };
 
-/* One list of the log. An operator has one for each of its keys, and the
- * heights between which the key was its own. */
-struct log_list {
-	uint8_t key[FLIGHT_KEY_BYTES];
-	uint64_t first, last;
-};
-
 struct log_reader {
 	const struct archive *archive;
 	const struct state *state;
 	enum flight_list kind;
-	size_t count, entries_read;
-	struct log_list lists[TENURES_MAX];
+	uint8_t key[FLIGHT_KEY_BYTES]; /* the list, and the last place */
+	size_t entries_read;
 };
 
-/* ---- the lists of a log ---- */
-
-static struct log_list *add_list(struct log_reader *reader, struct view subject)
-{
-	struct log_list *list = &reader->lists[reader->count++];
-
-	flights_list_key(list->key, reader->kind, subject);
-	list->last = UINT64_MAX;
-	return list;
-}
-
-static void add_keys(struct log_reader *reader, struct view wallet)
-{
-	struct tenure tenures[TENURES_MAX];
-	size_t count =
-		tenures_find(reader->archive, reader->state, wallet, tenures);
-
-	for (size_t i = 0; i < count; i++) {
-		struct log_list *list =
-			add_list(reader, view_of(&tenures[i].key, KEY_SIZE));
-
-		list->first = tenures[i].first;
-		list->last = tenures[i].last;
-	}
-}
-
-/* Find the first place of all lists that is not below `place`, and write it
- * there. NULL: there is none. */
-static struct log_list *next_place(
+/* Find the first place of the list that is not below `place`, and write it
+ * there. False: there is none. */
+static bool next_place(
 	struct log_reader *reader, uint8_t place[FLIGHT_PLACE_BYTES])
 {
-	uint8_t least[FLIGHT_PLACE_BYTES];
-	struct log_list *found = NULL;
+	memcpy(reader->key + FLIGHT_LIST_BYTES, place, FLIGHT_PLACE_BYTES);
+	struct view next = archive_next_key(
+		reader->archive, view_of(reader->key, FLIGHT_KEY_BYTES));
+	if (next.size != FLIGHT_KEY_BYTES ||
+		memcmp(next.data, reader->key, FLIGHT_LIST_BYTES) != 0)
+		return false;
 
-	for (size_t i = 0; i < reader->count; i++) {
-		struct log_list *list = &reader->lists[i];
-
-		memcpy(list->key + FLIGHT_LIST_BYTES, place, sizeof(least));
-		struct view next = archive_next_key(
-			reader->archive, view_of(list->key, FLIGHT_KEY_BYTES));
-		if (next.size != FLIGHT_KEY_BYTES ||
-			memcmp(next.data, list->key, FLIGHT_LIST_BYTES) != 0 ||
-			(found != NULL && memcmp(next.data + FLIGHT_LIST_BYTES,
-						  least, sizeof(least)) >= 0))
-			continue;
-		memcpy(least, next.data + FLIGHT_LIST_BYTES, sizeof(least));
-		found = list;
-	}
-
-	if (found != NULL)
-		memcpy(place, least, sizeof(least));
-	return found;
+	memcpy(place, next.data + FLIGHT_LIST_BYTES, FLIGHT_PLACE_BYTES);
+	return true;
 }
 
 /* ---- a line ---- */
@@ -193,41 +148,25 @@ static void add_step(struct logged_flight *line,
 		line->lender_name = step->lender_name;
 }
 
-/* True if an entry has a place in this list, or in another list of its
- * operator. A flight that was diverted stays in the list of its first port. */
-static bool is_listed(const struct log_reader *reader,
-	const struct log_list *list, const struct history_entry *entry)
-{
-	uint8_t key[FLIGHT_KEY_BYTES];
-
-	flights_list_key(key, reader->kind,
-		flights_subject(reader->kind, &entry->reservation));
-	return reader->kind == FLIGHTS_OF_OPERATOR ||
-	       memcmp(key, list->key, FLIGHT_LIST_BYTES) == 0;
-}
-
-/* True if the entry was made while the key that it names was the operator's. */
-static bool is_own(
+/* True if an entry has a place in this list. A reservation keeps its operator.
+ * A flight that was diverted stays in the list of its first port. */
+static bool is_listed(
 	const struct log_reader *reader, const struct history_entry *entry)
 {
+	const struct record_reservation *record = &entry->reservation;
 	uint8_t key[FLIGHT_KEY_BYTES];
 
+	if (reader->kind == FLIGHTS_OF_OPERATOR)
+		return true;
 	flights_list_key(key, reader->kind,
-		flights_subject(reader->kind, &entry->reservation));
-	for (size_t i = 0; i < reader->count; i++) {
-		const struct log_list *list = &reader->lists[i];
-
-		if (memcmp(key, list->key, FLIGHT_LIST_BYTES) == 0 &&
-			entry->height >= list->first &&
-			entry->height <= list->last)
-			return true;
-	}
-	return false;
+		reader->kind == FLIGHTS_OF_PORT ? record->port
+						: record->aircraft);
+	return memcmp(key, reader->key, FLIGHT_LIST_BYTES) == 0;
 }
 
 /* Make the line of the reservation at a place. False: the reservation has moved
- * to another place, or is another operator's. */
-static bool make_line(struct log_reader *reader, const struct log_list *list,
+ * to another place. */
+static bool make_line(struct log_reader *reader,
 	const uint8_t place[FLIGHT_PLACE_BYTES], struct logged_flight *line,
 	struct line_bytes *bytes)
 {
@@ -255,11 +194,11 @@ static bool make_line(struct log_reader *reader, const struct log_list *list,
 			add_events(line, entry);
 			add_window(line, bytes, entry);
 			add_step(line, entry, &step);
-			if (!is_listed(reader, list, entry))
+			if (!is_listed(reader, entry))
 				continue;
 			line->listed = entry->reservation.start;
 			line->offset = step.offset;
-			belongs = is_own(reader, entry);
+			belongs = true;
 		}
 	}
 	if (!belongs || line->listed != big_get64(place))
@@ -279,8 +218,7 @@ static bool make_line(struct log_reader *reader, const struct log_list *list,
 /* True if the entry after a place's last one shows that the reservation has
  * moved. This spares reading a long history once for each of its windows. */
 static bool has_moved(const struct log_reader *reader,
-	const struct log_list *list, const uint8_t place[FLIGHT_PLACE_BYTES],
-	uint64_t last)
+	const uint8_t place[FLIGHT_PLACE_BYTES], uint64_t last)
 {
 	uint8_t prefix[ARCHIVE_PREFIX_MAX];
 	struct history_entry next;
@@ -291,23 +229,21 @@ static bool has_moved(const struct log_reader *reader,
 		       last, &next, 1, &more) == 1 &&
 	       next.reservation.height == big_get64(place + 8 + ID_SIZE) &&
 	       next.reservation.start != big_get64(place) &&
-	       is_listed(reader, list, &next);
+	       is_listed(reader, &next);
 }
 
-static bool read_place(struct log_reader *reader, struct log_list *list,
+static bool read_place(struct log_reader *reader,
 	const uint8_t place[FLIGHT_PLACE_BYTES], struct logged_flight *line,
 	struct line_bytes *bytes)
 {
-	memcpy(list->key + FLIGHT_LIST_BYTES, place, FLIGHT_PLACE_BYTES);
+	memcpy(reader->key + FLIGHT_LIST_BYTES, place, FLIGHT_PLACE_BYTES);
 	struct view value = archive_get(
-		reader->archive, view_of(list->key, FLIGHT_KEY_BYTES));
+		reader->archive, view_of(reader->key, FLIGHT_KEY_BYTES));
 
 	if (value.size != sizeof(uint64_t))
-		return logged_flight_decode(line, value) == ERR_OK &&
-		       line->height >= list->first &&
-		       line->height <= list->last;
-	return !has_moved(reader, list, place, big_get64(value.data)) &&
-	       make_line(reader, list, place, line, bytes);
+		return logged_flight_decode(line, value) == ERR_OK;
+	return !has_moved(reader, place, big_get64(value.data)) &&
+	       make_line(reader, place, line, bytes);
 }
 
 /* ---- the answer ---- */
@@ -315,22 +251,27 @@ static bool read_place(struct log_reader *reader, struct log_list *list,
 static enum err open_reader(struct log_reader *reader,
 	const struct evaluator *evaluator, const struct flight_log_query *asked)
 {
+	struct operator_number number;
+	struct view subject;
 	size_t port;
 
 	if (asked->wallet.size == KEY_SIZE) {
 		reader->kind = FLIGHTS_OF_OPERATOR;
-		add_keys(reader, asked->wallet);
+		subject = operators_find(
+			&number, reader->archive, reader->state, asked->wallet);
 	} else if (asked->aircraft.size > 0) {
 		reader->kind = FLIGHTS_OF_AIRCRAFT;
-		add_list(reader, asked->aircraft);
+		subject = asked->aircraft;
 	} else if (asked->port.size == 0) {
 		return ERR_LENGTH;
 	} else if (state_port_find(reader->state, asked->port, &port)) {
 		reader->kind = FLIGHTS_OF_PORT;
-		add_list(reader, asked->port);
+		subject = asked->port;
 	} else {
 		return ERR_NOT_FOUND;
 	}
+
+	flights_list_key(reader->key, reader->kind, subject);
 	return archive_is_ready(evaluator) ? ERR_OK : ERR_BEHIND;
 }
 
@@ -344,7 +285,6 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 	struct line_bytes bytes[FLIGHT_LOG_FLIGHTS_MAX];
 	uint8_t place[FLIGHT_PLACE_BYTES] = {0};
 	uint8_t *made = place + 8 + ID_SIZE;
-	struct log_list *list;
 
 	enum err err = open_reader(&reader, evaluator, asked);
 	if (err != ERR_OK)
@@ -353,8 +293,8 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 	if (asked->next.size > 0)
 		memcpy(place, asked->next.data, asked->next.size);
 
-	for (size_t read = 0; (list = next_place(&reader, place)) != NULL &&
-			      big_get64(place) < asked->until;
+	for (size_t read = 0;
+		next_place(&reader, place) && big_get64(place) < asked->until;
 		read++) {
 		size_t count = found.flights_count;
 
@@ -363,8 +303,8 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 			found.next = view_of(place, sizeof(place));
 			break;
 		}
-		found.flights_count += read_place(&reader, list, place,
-			&found.flights[count], &bytes[count]);
+		found.flights_count += read_place(
+			&reader, place, &found.flights[count], &bytes[count]);
 		big_put64(made, big_get64(made) + 1);
 	}
 

@@ -20,6 +20,7 @@
 #include "base/integers.h"
 #include "config/duration.h"
 #include "service/log.h"
+#include "operators.h"
 
 enum {
 	GAP_KEY_BYTES = 9,
@@ -121,11 +122,13 @@ void gaps_log(const struct archived_gap *gap)
 
 static void put_mark(struct archive *archive, const struct archived_gap *gap,
 	const struct state *state, uint64_t sequence,
-	const struct transition *transition)
+	struct transition *transition)
 {
 	struct header last = {
 		.height = gap->blocks.last, .time = gap->blocks.until};
 
+	transition->party =
+		operators_number(state, &transition->record.operator_key);
 	archive_put_transition(archive, sequence, &last, transition);
 	flights_add_transition(archive, state, sequence, transition, NULL);
 }
@@ -199,6 +202,21 @@ static bool mark_ended(struct archive *archive, struct marking *marking)
 	return true;
 }
 
+/* A key that was replaced in the gap must still find its operator's lists. */
+static void add_former_keys(
+	struct evaluator *evaluator, const struct state *before)
+{
+	uint32_t holder;
+
+	for (uint32_t party = 0; party < state_party_count(before); party++) {
+		struct key key = state_party_key(before, party);
+
+		if (!state_party_number(evaluator->replay.state, &key, &holder))
+			operators_add_key(evaluator->archive, &key, party,
+				state_height(before));
+	}
+}
+
 /* Return false if the state before the gap does not load. */
 static bool load_before(struct evaluator *evaluator)
 {
@@ -212,7 +230,9 @@ static bool load_before(struct evaluator *evaluator)
 	if (err == ERR_OK)
 		err = stored_load(before, NULL, evaluator->archive,
 			blocks->last, blocks->first - 1);
-	if (err != ERR_OK)
+	if (err == ERR_OK)
+		add_former_keys(evaluator, before->state);
+	else
 		log_error("gap",
 			"the state before block %llu does not load (%s), so "
 			"the "

@@ -41,6 +41,7 @@ struct transition {
 	enum reservation_state from, to;
 	uint8_t cause; /* causing operation; 0: time, or a slot became free */
 	uint16_t tx_index;
+	uint32_t party; /* the operator's number; its key can change */
 	/* The port of the window before, if that has changed; or empty. */
 	char left_port[33];
 	struct record_reservation record; /* the texts point into `storage` */

@@ -169,6 +169,9 @@ uint32_t state_keys_version(const struct state *state);
 uint32_t state_party_count(const struct state *state);
 /* Parties are numbered in order of registration: [0, state_party_count). */
 struct key state_party_key(const struct state *state, uint32_t number);
+/* Find the number of the party that has this key. False: none has it. */
+bool state_party_number(
+	const struct state *state, const struct key *key, uint32_t *out);
 /* Return the party that an aircraft belongs to: the one that registered it, or
  * else one that has a live reservation for it. False: there is none. */
 bool state_aircraft_party(const struct state *state, struct view serial,

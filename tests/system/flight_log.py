@@ -5,11 +5,13 @@ aircraft: its times, its proofs, its pages, and whose flights it has.
 import datetime
 import os
 import sys
+import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import Cluster, expect, main, until  # noqa: E402
 from flight_logs import flight_log  # noqa: E402
 from pyclient import now_ms  # noqa: E402
+from rekeying import replacements, submit_together  # noqa: E402
 from signer import Signer  # noqa: E402
 
 HOUR, DAY = 3600000, 86400000
@@ -200,6 +202,78 @@ def replaced_key(c, live):
     expect(ids(flight_log(c, "bob", "--wallet", new)) == before, "the new key")
 
 
+class Owners:
+    """Two new operators, and the reservations that each of them must pay."""
+    START = now_ms() // DAY * DAY + 5 * DAY + 12 * HOUR
+
+    def __init__(self, c):
+        self.c, self.authority = c, Signer(c, "authority")
+        self.made = {"dave": [], "erin": []}
+        self.wallets = {name: name for name in self.made}
+        self.spare = c.new_wallet("spare")
+        for name in self.made:
+            do(self.authority, "op_register_party", name=name, role=OPERATOR,
+               party=bytes.fromhex(c.new_wallet(name)), quota=100)
+        c.wallet("kansai", "set-price", "--port", "kansai", "--name", "base",
+                 "--currency", "JPY", "--price", "1000")
+
+    def key(self, name):
+        return self.c.public_key(self.wallets[name])
+
+    def booking(self, name):
+        start = self.START + 300000 * sum(map(len, self.made.values()))
+        return Signer(self.c, self.wallets[name]), [("op_reserve", dict(
+            port="kansai", pad="A", start=start, end=start + 60000,
+            price_max=1000, hourly_max=1000, currency="JPY", notice_max=DAY))]
+
+    def replace(self, *pairs):
+        submit_together((self.authority, replacements(*pairs)))
+
+    def check(self, name, key=None):
+        words = "--wallet", key or self.key(name)
+        month = time.strftime("%Y-%m", time.gmtime(self.START // 1000))
+        for lines in flight_log(self.c, "bob", *words), self.c.wallet_rows(
+                "bob", "statement", "--month", month, *words):
+            listed = [(line["reservation"], line["operator_name"])
+                      for line in lines if "reservation" in line]
+            expect(listed == [(made, name) for made in self.made[name]],
+                   (name, self.made, listed))
+
+
+def keys_swapped_in_the_block_of_a_booking(_, owners):
+    def swap():
+        dave, erin = owners.key("dave"), owners.key("erin")
+        (booked, made), (swapped, _) = submit_together(
+            owners.booking("dave"), (owners.authority, replacements(
+                (dave, owners.spare), (erin, dave), (owners.spare, erin))))
+        owners.wallets = dict(zip(owners.wallets,
+                                  reversed(owners.wallets.values())))
+        owners.made["dave" if booked < swapped else "erin"].append(made)
+        return booked < swapped and booked[0] == swapped[0]
+
+    until(swap, 20, "one block has the booking, and then the swap")
+    for name in owners.made:
+        owners.check(name)
+
+
+def many_keys(_, owners):
+    there_and_back = [(owners.key("dave"), owners.spare),
+                      (owners.spare, owners.key("dave"))]
+    for _ in range(9):  # a block takes 8 replacements
+        owners.replace(*4 * there_and_back)
+    owners.check("dave")
+
+
+def a_former_key_stays_with_its_last_holder(c, owners):
+    """Another operator gets the key that has replaced it."""
+    first, third = owners.key("dave"), c.new_wallet("third")
+    owners.replace((first, owners.spare), (owners.spare, third),
+                   (owners.key("erin"), owners.spare))
+    owners.check("dave", first)
+    owners.replace((owners.spare, first), (first, owners.spare))
+    owners.check("erin", first)
+
+
 def flight_logs():
     with Cluster(nodes=1) as c:
         for port, minutes in ("haneda", 540), ("naha", -210):
@@ -209,6 +283,11 @@ def flight_logs():
         diverted_flight_of_a_lent_aircraft(c, alice)
         what_went_wrong(c)
         replaced_key(c, local_days_and_pages(c, alice))
+
+        owners = Owners(c)
+        for test in (keys_swapped_in_the_block_of_a_booking, many_keys,
+                     a_former_key_stays_with_its_last_holder):
+            test(c, owners)
 
 
 if __name__ == "__main__":

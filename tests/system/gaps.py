@@ -35,6 +35,15 @@ def reserve(c, hours, *words):
                         "reservation"]
 
 
+def replace_key(c):
+    """Give alice a new key, and return the former one."""
+    former = c.public_key("alice")
+    c.wallet("authority", "replace-key", "--party", former, "--by",
+             c.new_wallet("alice2"))
+    os.replace(c.dir + "/keys/alice2.key", c.dir + "/keys/alice.key")
+    return former
+
+
 def backup(c, name):
     path = os.path.join(c.base, name)
     c.run_node(c.json["nodes"][0]["name"], "backup", path)
@@ -177,6 +186,7 @@ def an_evaluator_was_off():
         c.wallet("alice", "amend", moved, "--from", "+5h", *second)
         brief, late, changed, _ = (reserve(c, hours, *second)
                                    for hours in (6, 7, 8, 9))
+        former = replace_key(c)
         short = backup(c, "short")
         fill(c, LOG_BYTES + (LOG_BYTES >> 3))
         c.wallet("alice", "cancel", brief, *second)
@@ -188,6 +198,8 @@ def an_evaluator_was_off():
 
         c.script("restart", "evaluator")
         check_gap(c, ended, kept, first)
+        expect(statement(c, "--wallet", former)[1][0] == statement(c)[1][0],
+               "the key that was replaced in the gap")
         check_downloads(c)
         c.wallet("alice", "cancel", late)
         c.wallet("alice", "amend", changed, "--from", "+10h")

@@ -96,6 +96,7 @@ struct transition *transitions_add(const struct state *state,
 	transition->to = after->state;
 	transition->cause = cause->kind;
 	transition->tx_index = cause->tx_index;
+	transition->party = after->party;
 	transition->left_port[0] = '\0';
 	record_of_reservation(state, after, &transition->record);
 	char *at = transition->storage;

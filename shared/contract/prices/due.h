@@ -64,7 +64,8 @@ struct due {
 	uint64_t amount;
 	uint64_t limit; /* the most that the operator has signed for it */
 
-	struct key operator_key;
+	uint32_t party;          /* the operator's number */
+	struct key operator_key; /* its key at this moment */
 	char port[33], pad[33], aircraft[33], currency[9];
 	uint8_t state; /* the reservation's, after this change */
 	uint8_t cause; /* causing operation; 0: time */

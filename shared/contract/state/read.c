@@ -67,6 +67,16 @@ struct key state_party_key(const struct state *state, uint32_t number)
 	return state_party_at(state, number)->key;
 }
 
+bool state_party_number(
+	const struct state *state, const struct key *key, uint32_t *out)
+{
+	uint32_t index = table_find(&state->parties, key);
+
+	if (index != TABLE_NONE)
+		*out = index;
+	return index != TABLE_NONE;
+}
+
 bool state_party(const struct state *state, const struct key *key,
 	struct record_party *out)
 {
