@@ -36,26 +36,20 @@ struct row_entry {
 };
 
 struct row_owner {
-	struct key key;
 	struct row_entry *entries; /* owned */
 	size_t count, room, gaps;
 	uint32_t ended_count, ended_first, ended_last;
 	uint64_t dropped; /* highest number of an ended row that was dropped */
 };
 
-struct owner_key {
-	struct key key;
-	uint32_t owner;
-};
-
 struct flight_index {
 	const struct state *state;
 	uint64_t name;   /* random */
 	uint64_t number; /* the newest change has this one */
-	struct table *rows, *keys;
+	struct table *rows;
 	struct row_owner *owners; /* by number of the party */
-	uint32_t owner_count, keys_version, ended_share;
-	struct arena arena;    /* memory of the tables and the owners */
+	uint32_t owner_count, ended_share;
+	struct arena arena;    /* memory of the table and the owners */
 	uint8_t journal[1024]; /* undo log of the arena, never read */
 };
 
@@ -165,67 +159,34 @@ static void end_row(struct flight_index *index, uint32_t at,
 static struct row_owner *find_owner(
 	const struct flight_index *index, const struct key *key)
 {
-	uint32_t at = table_find(index->keys, key);
+	uint32_t party;
 
-	if (at == TABLE_NONE)
-		return NULL;
-	const struct owner_key *found = table_at(index->keys, at);
-	return &index->owners[found->owner];
+	return state_party_number(index->state, key, &party)
+		       ? &index->owners[party]
+		       : NULL;
 }
 
-/* Follow new parties and replaced keys. Remove all former keys first, because
- * another party may have got one of them. */
+/* Follow new parties. They make each one's share of ended rows smaller. */
 static void renew_owners(struct flight_index *index)
 {
-	const struct state *state = index->state;
-	uint64_t operators = limits_taken(state).operators;
-	uint32_t known = index->owner_count;
+	uint64_t operators = limits_taken(index->state).operators;
 
-	for (uint32_t i = 0; i < known; i++) {
-		const struct key *former = &index->owners[i].key;
-		struct key key = state_party_key(state, i);
-
-		if (!key_equal(&key, former))
-			table_remove(
-				index->keys, table_find(index->keys, former));
-	}
-
-	index->keys_version = state_keys_version(state);
-	index->owner_count = state_party_count(state);
+	index->owner_count = state_party_count(index->state);
 	index->ended_share = operators > ENDED_ALL_MAX / ENDED_OWN_MAX
 				     ? (uint32_t)(ENDED_ALL_MAX / operators)
 				     : ENDED_OWN_MAX;
-
-	for (uint32_t i = 0; i < index->owner_count; i++) {
-		struct row_owner *owner = &index->owners[i];
-		struct key key = state_party_key(state, i);
-
-		keep_share(index, owner);
-		if (i < known && key_equal(&key, &owner->key))
-			continue;
-		struct owner_key *added =
-			table_at(index->keys, table_put(index->keys, &key));
-		added->owner = i;
-		owner->key = key;
-	}
+	for (uint32_t i = 0; i < index->owner_count; i++)
+		keep_share(index, &index->owners[i]);
 }
 
-/* Add a row without an entry. Return TABLE_NONE if the reservation has begun
- * and ended in the block that replaced its operator's key. */
+/* Add a row without an entry. */
 static uint32_t add_row(
-	struct flight_index *index, const struct record_reservation *record)
+	struct flight_index *index, const struct id *id, uint32_t party)
 {
-	struct row_owner *owner = find_owner(index, &record->operator_key);
-	struct record_reservation now;
+	uint32_t at = table_put(index->rows, id);
 
-	if (owner == NULL && state_reservation(index->state, &record->id, &now))
-		owner = find_owner(index, &now.operator_key);
-	if (owner == NULL)
-		return TABLE_NONE;
-
-	uint32_t at = table_put(index->rows, &record->id);
 	CHECK(at != TABLE_NONE);
-	row_at(index, at)->owner = (uint32_t)(owner - index->owners);
+	row_at(index, at)->owner = party;
 	return at;
 }
 
@@ -260,8 +221,8 @@ static void take_change(struct flight_index *index,
 		drop_oldest(index, &index->owners[row_at(index, at)->owner]);
 		at = table_find(index->rows, &record->id);
 	}
-	if (at == TABLE_NONE && (at = add_row(index, record)) == TABLE_NONE)
-		return;
+	if (at == TABLE_NONE)
+		at = add_row(index, &record->id, change->party);
 
 	struct flight_past *past = &row_at(index, at)->past;
 	past->last = (struct flight_change){
@@ -326,7 +287,7 @@ void flight_index_take(struct flight_index *index,
 	struct tx_view tx;
 	size_t opened = SIZE_MAX;
 
-	if (state_keys_version(index->state) != index->keys_version)
+	if (state_party_count(index->state) != index->owner_count)
 		renew_owners(index);
 	block_reader_start(&reader, block);
 
@@ -349,23 +310,14 @@ void flight_index_take(struct flight_index *index,
 
 /* ---- the index ---- */
 
-static struct table *new_table(
-	struct arena *arena, size_t key_size, size_t size, uint32_t capacity)
-{
-	struct table *table = arena_take(arena, sizeof(*table));
-
-	table_init(table, arena, key_size, size, capacity);
-	return table;
-}
-
 struct flight_index *flight_index_new(const struct state *state)
 {
 	struct flight_index *index = calloc(1, sizeof(*index));
 	size_t owners_size = LIMIT_PARTIES_MAX * sizeof(struct row_owner);
 	size_t size = 4 * sizeof(struct table) + owners_size +
-		      table_bytes(sizeof(struct indexed_row), ROWS_MAX) +
-		      table_bytes(sizeof(struct owner_key), LIMIT_PARTIES_MAX);
+		      table_bytes(sizeof(struct indexed_row), ROWS_MAX);
 	struct record_reservation record;
+	uint32_t party;
 
 	CHECK(index != NULL);
 	index->state = state;
@@ -373,15 +325,15 @@ struct flight_index *flight_index_new(const struct state *state)
 	arena_init(&index->arena, memory_new(size), size, index->journal,
 		sizeof(index->journal));
 	index->owners = arena_take(&index->arena, owners_size);
-	index->rows = new_table(&index->arena, sizeof(struct id),
+	index->rows = arena_take(&index->arena, sizeof(*index->rows));
+	table_init(index->rows, &index->arena, sizeof(struct id),
 		sizeof(struct indexed_row), ROWS_MAX);
-	index->keys = new_table(&index->arena, sizeof(struct key),
-		sizeof(struct owner_key), LIMIT_PARTIES_MAX);
 	renew_owners(index);
 
 	for (uint32_t cursor = 0;
 		state_reservation_next(state, &cursor, &record);) {
-		uint32_t at = add_row(index, &record);
+		CHECK(state_party_number(state, &record.operator_key, &party));
+		uint32_t at = add_row(index, &record.id, party);
 
 		row_at(index, at)->past.granted = record.height;
 		relist(index, at);

@@ -7,6 +7,7 @@ import sys
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import Cluster, expect, main, until  # noqa: E402
 from pyclient import now_ms, unpack  # noqa: E402
+from rekeying import replacements, submit_together  # noqa: E402
 from signer import Signer  # noqa: E402
 from web import Web  # noqa: E402
 
@@ -127,6 +128,26 @@ def shares(c, web, alice, bob):
     expect(again.rows == own.rows, again.rows)
 
 
+def swapped_keys(c, web, alice, bob):
+    """A row stays with its operator if another gets the key in that block."""
+    keys = c.public_key("alice"), c.public_key("bob")
+    authority, spare = Signer(c, "authority"), c.new_wallet("spare")
+    swap = replacements((keys[0], spare), (keys[1], keys[0]), (spare, keys[1]))
+    hours = iter(range(100, 700))
+
+    def book_and_swap():
+        (booked, made), (swapped, _) = submit_together(
+            (alice, [slot(next(hours))]), (authority, swap))
+        submit(authority, swap)
+        return booked < swapped and booked[0] == swapped[0] and made
+
+    made = until(book_and_swap, 20, "one block has the booking and the swap")
+    last, = submit(alice, [slot(next(hours))])
+    reader = Reader(web, keys[0])
+    reader.sees(last, state="confirmed")
+    expect(made in reader.rows, "the row is another operator's")
+
+
 def replaced_key(c, web, *_):
     before = Reader(web, c.public_key("alice"))
     before.read()
@@ -174,8 +195,8 @@ def web_flights():
     with Cluster(nodes=3) as c:
         web = Web(c)
         alice, bob = Signer(c, "alice"), Signer(c, "bob")
-        for test in (pages_and_news, clearances, shares, replaced_key,
-                     wrong_requests, restart_and_age):
+        for test in (pages_and_news, clearances, shares, swapped_keys,
+                     replaced_key, wrong_requests, restart_and_age):
             test(c, web, alice, bob)
 
 
