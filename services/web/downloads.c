@@ -118,6 +118,20 @@ static void refuse_gap(struct exchange *exchange, const struct perch_gap *gap)
 		utc_format(until, gap->until));
 }
 
+/* For a silent peer, libperch's texts speak of other nodes and transactions. */
+static void refuse_failure(
+	struct exchange *exchange, const struct perch_event *event)
+{
+	bool is_silent = event->err == PERCH_ERR_TIMEOUT ||
+			 event->err == PERCH_ERR_UNREACHABLE;
+
+	http_refuse(exchange, MHD_HTTP_GATEWAY_TIMEOUT, event->failure->code,
+		"%s",
+		is_silent ? "the evaluator does not answer; see that it runs, "
+			    "and that --evaluator has its key and address"
+			  : event->failure->text);
+}
+
 /* A person who has just booked must find that line. False: the request is
  * refused. */
 static bool wait_for_evaluator(struct download *download, uint64_t height)
@@ -155,8 +169,7 @@ static bool take(struct download *download, const struct perch_event *event)
 	struct exchange *exchange = download->exchange;
 
 	if (event->failure != NULL) {
-		http_refuse(exchange, MHD_HTTP_GATEWAY_TIMEOUT,
-			event->failure->code, "%s", event->failure->text);
+		refuse_failure(exchange, event);
 		return false;
 	}
 

@@ -179,7 +179,8 @@ def a_silent_evaluator(c, port):
     expect(all(made.encode() in answer_of(link)[2] for link in links), made)
 
     c.script("stop", "evaluator")
-    expect(get(port, path)[0] == 504, "a file without an evaluator")
+    status, _, body = get(port, path)
+    expect(status == 504 and b"see that it runs" in body, (status, body))
 
 
 def web_downloads():
