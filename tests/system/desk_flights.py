@@ -576,6 +576,18 @@ def an_emergency_needs_no_right_clock(tab, first, landing):
     tab.shows("state", "Follow the port's orders")
 
 
+def no_other_aircraft_is_started(tab):
+    """The server names a wrong aircraft, so the ledger refuses the request."""
+    slot = tab.signers["alice"].reserve("naha", "A", 7200, 7800, "JA10", 2).hex()
+    tab.fault(row={"aircraft": "JA11"})
+    tab.go("pilot?reservation=" + slot)
+    tab.sees("#request .sentences", "JA11")
+    tab.press("#request .sign")
+    tab.shows("refused", "aircraft")
+    tab.fault()
+    tab.row(slot, asked=0)
+
+
 def a_go_around_ends_the_clearance_at_once(tab):
     """Also if the server keeps it from the ledger. The slot has no aircraft."""
     slot = tab.signers["alice"].reserve("haneda", "A", 2, 900, "", 2).hex()
@@ -661,6 +673,7 @@ def desk_flights():
         cleared = no_other_clearance_will_do(tab, cleared, landing)
         slow_clocks_prolong_nothing(tab, cleared)
         an_emergency_needs_no_right_clock(tab, first, landing)
+        no_other_aircraft_is_started(tab)
         slot = a_go_around_ends_the_clearance_at_once(tab)
         an_emergency_is_valid_after_a_sleep(c, tab, slot)
         a_late_answer_stays_with_its_flight(tab, landing)

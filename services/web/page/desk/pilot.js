@@ -145,10 +145,12 @@ export function createPilot(root, desk) {
         : length(left - left % MINUTE))));
   }
 
+  // The request always names its aircraft, because a controller may start that. So
+  // the ledger refuses it if the server has shown another aircraft's reservation.
   function requestShape(row) {
     let named = "", problem = null;
     try {
-      named = row.aircraft ? "" : aircraft && verifier?.aircraftId(aircraft, settings.language) || "";
+      named = row.aircraft || aircraft && verifier?.aircraftId(aircraft, settings.language) || "";
     } catch (error) {
       problem = error.message;
     }
@@ -163,7 +165,7 @@ export function createPilot(root, desk) {
           }})),
       problem && el("p", {class: "note"}, problem),
       visit.signers.request.shape(ops, {label: say("pilot_ask_" + row.movement),
-        isStale: !row.aircraft && !named, onSign: () => visit.done = null}));
+        isStale: !named, onSign: () => visit.done = null}));
   }
 
   function codeShape({file, clearance}) {
