@@ -412,6 +412,22 @@ TEST(a_take_off_that_is_not_cleared_frees_its_landing)
 	assert_int_equal(bill(&flight.arrival), 500);
 }
 
+/* No port could clear this take-off, so none has failed. */
+TEST(a_take_off_for_the_landing_of_another_is_no_excuse)
+{
+	struct flight_plan flight = plan_flight(MINUTE);
+	struct op_reserve op = reserve_op(
+		"east", "a", flight.lands - 2 * MINUTE, flight.lands - MINUTE);
+
+	op.aircraft = view_text("X1");
+	op.movement = MOVEMENT_DEPARTURE;
+	struct booked made = book_as(&op);
+
+	assert_int_equal(request_clearance(ALICE, &made.id, 1), 0);
+	wait_until(flight.lands + HOUR);
+	assert_int_equal(bill(&made.id), 320);
+}
+
 /* The end of another window is near, so the pause counts as an outage. */
 TEST(an_outage_excuses_no_window_that_is_shortened_after_it)
 {
