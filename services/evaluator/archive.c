@@ -30,7 +30,7 @@ enum {
 
 static const struct database_kind database_kind = {
 	.name = "archive",
-	.format = "perch-archive 7",
+	.format = "perch-archive 8",
 	.if_found = "the next start makes the archive again from the nodes' "
 		    "blocks. " ARCHIVE_KEPT,
 	.if_refused = "it is made again from the blocks",

@@ -84,14 +84,15 @@ def live(c):
              "--from", "+5h", "--until", "+6h", "--reason", "repairs")
     flights = [fly(c, "raft")]
 
-    # A change of the engine also writes a snapshot.
+    # A change of the engine also writes a snapshot. It takes some blocks.
     c.wallet("authority", "set-node", "--name", "white_noise", "--role", "none",
              "--node-key", c.public_key("white_noise"))
     c.wallet("authority", "set-engine", "bft")
+    until(lambda: c.wallet("bob", "reserve", *slot, "+4h", code=1) and
+          c.chains(NODES[0])[0]["numbers"].get("engine") == 2, 60, "bft")
+    flights.append(fly(c, "bft"))
     with c.traffic(200) as watched:  # at this rate, requests share signatures
         wait_finals(watched, 100)
-    until(lambda: c.chains(NODES[0])[0]["numbers"].get("engine") == 2, 20, "bft")
-    flights.append(fly(c, "bft"))
 
     month = time.strftime("%Y-%m", time.gmtime(time.time() + (9 + 4) * 3600))
     return [*flights, ["status", kept["id"], "--json"],
