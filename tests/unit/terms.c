@@ -412,8 +412,9 @@ TEST(a_take_off_that_is_not_cleared_frees_its_landing)
 	assert_int_equal(bill(&flight.arrival), 500);
 }
 
-/* No port could clear this take-off, so none has failed. */
-TEST(a_take_off_for_the_landing_of_another_is_no_excuse)
+/* At the request, the next landing is that of another take-off. But that flight
+ * lapses before the window, so the port could have cleared this one. */
+TEST(an_earlier_flight_spares_no_silent_port)
 {
 	struct flight_plan flight = plan_flight(MINUTE);
 	struct op_reserve op = reserve_op(
@@ -425,7 +426,7 @@ TEST(a_take_off_for_the_landing_of_another_is_no_excuse)
 
 	assert_int_equal(request_clearance(ALICE, &made.id, 1), 0);
 	wait_until(flight.lands + HOUR);
-	assert_int_equal(bill(&made.id), 320);
+	assert_int_equal(bill(&made.id), 0);
 }
 
 /* The end of another window is near, so the pause counts as an outage. */

@@ -184,12 +184,11 @@ void naive_note_void(const struct naive *naive, struct naive_entry *entry)
 static bool is_own_obstacle(
 	struct naive *naive, const struct naive_entry *entry)
 {
-	const struct naive_entry *landing = naive_landing(naive, entry);
+	const struct naive_entry *landing = naive_pair(naive, entry);
 	size_t next = naive_next_landing(naive, entry);
 
-	if (entry->movement == 1 && landing == NULL && next < naive->count &&
-		naive_pair(naive, &naive->list[next]) != NULL)
-		return true;
+	if (landing == NULL && next < naive->count)
+		landing = &naive->list[next];
 	if (entry->movement == 1 && landing != NULL &&
 		landing->state == RESERVATION_HELD)
 		return true;

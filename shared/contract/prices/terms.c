@@ -75,33 +75,23 @@ static bool blocks_itself(
 	return false;
 }
 
-/* True if a take-off's landing is only held, or is that of another take-off. */
-static bool lacks_own_landing(
-	const struct state *state, const struct reservation *self)
-{
-	uint32_t index = flight_destination(state, self);
-
-	if (index == TABLE_NONE)
-		return false;
-
-	const struct reservation *landing = reservation_at(state, index);
-	return landing->state == RESERVATION_HELD ||
-	       (index != reservation_half(state, self) &&
-		       reservation_half(state, landing) != TABLE_NONE);
-}
-
-/* False if the operator has itself made a clearance impossible: by its plan, or
- * by its own aircraft on the pad. */
+/* False if the operator has itself made a clearance impossible: the landing's
+ * take-off is still ahead, the take-off's landing is only held, or its own
+ * aircraft is on the pad. */
 static bool can_be_cleared(
 	const struct state *state, const struct reservation *self)
 {
 	if (self->movement == MOVEMENT_ARRIVAL && self->paired &&
 		(self->flags & FLAG_AIRBORNE) == 0)
 		return false;
-	if (self->movement == MOVEMENT_DEPARTURE &&
-		lacks_own_landing(state, self))
-		return false;
-	return !blocks_itself(state, self);
+
+	uint32_t landing = self->movement == MOVEMENT_DEPARTURE
+				   ? flight_destination(state, self)
+				   : TABLE_NONE;
+	return (landing == TABLE_NONE ||
+		       reservation_at(state, landing)->state !=
+			       RESERVATION_HELD) &&
+	       !blocks_itself(state, self);
 }
 
 void terms_note_void(struct state *state, uint32_t index)
