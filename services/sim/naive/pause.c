@@ -3,6 +3,8 @@
  */
 #include "pause.h"
 
+#include <string.h>
+
 #include "flight.h"
 #include "ops.h"
 #include "units.h"
@@ -57,7 +59,9 @@ bool naive_is_sooner(const struct naive *naive, const struct naive_entry *a,
 {
 	if (naive_deadline(naive, a) != naive_deadline(naive, b))
 		return naive_deadline(naive, a) < naive_deadline(naive, b);
-	return usual_deadline(naive, a) < usual_deadline(naive, b);
+	if (usual_deadline(naive, a) != usual_deadline(naive, b))
+		return usual_deadline(naive, a) < usual_deadline(naive, b);
+	return memcmp(&a->id, &b->id, ID_SIZE) < 0;
 }
 
 static bool is_closed(
