@@ -206,9 +206,9 @@ def charged(c, port, start, minutes, *more):
 def the_price_is_the_ledgers(c, service):
     bob = AirwaySystem(Caller(service, "bob"))
     price = "set-price", "--port", "kansai", "--name"
-    c.wallet("authority", *price, "tax", "--price", "7 * length", "--currency",
-             "JPY", "--from", at(8700))
     midnight = 8000 - (airways.EPOCH // 60 + 8000) % 1440 + 1440
+    c.wallet("authority", *price, "tax", "--price", "7 * length", "--currency",
+             "JPY", "--from", at(midnight + 700))
 
     # The list of ports has a price exactly if a rate can express it.
     for formula, is_rate in (
@@ -224,8 +224,9 @@ def the_price_is_the_ledgers(c, service):
             same(bob.price("kansai", 20, start, start + minutes), wanted)
             if is_rate or minutes == 15:
                 same(amount(rates, start, start + minutes), wanted)
-        same(bob.price("kansai", 20, midnight - 5, midnight + 10),
-             charged(c, "kansai", midnight - 5, 15))
+        for change in midnight, midnight + 700:
+            same(bob.price("kansai", 20, change - 5, change + 10),
+                 charged(c, "kansai", change - 5, 15))
     c.wallet("authority", *price, "tax", "--remove")
 
     # The question names no movement and no aircraft.
