@@ -52,18 +52,16 @@ def flip(path, offset):
 
 
 def rejoin(c, name):
-    """Restart a node, and wait until all have one ledger. When the node reads a
-    damaged record of the index, it aborts: then start it again, as systemd
-    does."""
-    seen = len(c.log(name))
+    """Restart a node, and wait until all have one ledger. When a node reads a
+    damaged record of the index, it aborts, maybe rounds later: then start it
+    again, as systemd does."""
     c.script("restart", name)
 
     def agree():
-        nonlocal seen
-        log = c.log(name)
-        if "start again" in log[seen:]:
-            seen = len(log)
-            c.script("restart", name)
+        for node in c.status()["nodes"]:
+            last_line = c.log(node["name"]).rstrip().rpartition("\n")[2]
+            if not node["up"] and "start again" in last_line:
+                c.script("restart", node["name"])
         return c.agree()
     until(agree, 60, "one ledger on every node")
 
