@@ -9,7 +9,6 @@ Should there be proofs all the same, the network must go on. The test has the
 keys of the nodes, and makes them itself.
 """
 import os
-import shutil
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
@@ -39,16 +38,6 @@ def slash_all(c):
 def reserve(c, hours, **more):
     return c.wallet("bob", "reserve", "--port", "naha", "--pad", "A", "--from",
                     "+%dh" % hours, **more)
-
-
-def restore_all(c, names, backup):
-    c.script("kill", *names)
-    for name in names:
-        data = os.path.join(c.dir, "data", name)
-        shutil.rmtree(data)
-        shutil.copytree(backup, data)
-        c.run_node(name, "restore")
-    c.script("restart", *names)
 
 
 def first_change(signer):
@@ -106,7 +95,7 @@ def old_votes_prove_nothing():
         for hours in range(2, 14):
             highest = reserve(c, hours)["height"]
         certified = certificate(c, height) + certificate(c, highest)
-        restore_all(c, names, backup)
+        c.restore(names, backup)
         again, after = take_weight(c, 4)
         expect(height == again, (height, again))
         signer = Signer(c, names[0], BFT)

@@ -319,6 +319,16 @@ class Cluster:
                  if n["up"] and n["role"] == "leader"]
         return found[0] if len(found) == 1 else None
 
+    def restore(self, names, backup):
+        """Kill these nodes, and start them from copies of one backup."""
+        self.script("kill", *names)
+        for name in names:
+            data = os.path.join(self.dir, "data", name)
+            shutil.rmtree(data)
+            shutil.copytree(backup, data)
+            self.run_node(name, "restore")
+        self.script("restart", *names)
+
     def wait_leader(self, seconds=20, but=None):
         def another():
             name = self.leader()

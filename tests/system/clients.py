@@ -231,13 +231,7 @@ def a_restore_is_noticed(c, booker):
     c.start("reader", *booker, c.json["genesis"])
     until(lambda: "\n%d " % lost in c.log("reader"), 30, "it has the last block")
 
-    c.script("kill", *names)
-    for name in names:
-        data = os.path.join(c.dir, "data", name)
-        shutil.rmtree(data)
-        shutil.copytree(backup, data)
-        c.run_node(name, "restore")
-    c.script("restart", *names)
+    c.restore(names, backup)
     expect(reserve(50) < lost, "the chain is lower")
     until(lambda: "OtherHistory" in c.log("reader"), 30, "the observer ends")
 
