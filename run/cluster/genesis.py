@@ -3,6 +3,7 @@ data, and cluster.json, which describes the cluster to scripts."""
 import hashlib
 import json
 import os
+import re
 import shutil
 import time
 
@@ -43,6 +44,20 @@ def curve_key(cluster: Cluster, name: str) -> str:
     if curve := json_object(output).get("curve"):
         return curve
     raise Failure(f"no key for {name}")
+
+
+def newest_protocol() -> int:
+    """Return the newest protocol version that the programs support. Release
+    1.0 prints none."""
+    _, output = capture([BIN / "perch-wallet", "--version"])
+    found = re.search(r"^protocol version (\d+)$", output, re.M)
+    return int(found[1]) if found else 1
+
+
+def first_protocol(cluster: Cluster) -> int:
+    """Return the protocol version in the genesis of an existing cluster."""
+    found = re.search(r"protocol-version = (\d+)", read(cluster.genesis))
+    return int(found[1]) if found else 1
 
 
 def address(port: int) -> str:
@@ -88,6 +103,7 @@ def genesis(cluster: Cluster, options: Options) -> dict:
         "perch": {"name": "demo",
                   "time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
                   "observers": "anyone",
+                  "protocol-version": options.protocol or newest_protocol(),
                   "max-faulty": options.max_faulty or 0},
         "chains": chains(cluster),
         **(mining if "pow" in chains(cluster).values() else {}),

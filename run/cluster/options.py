@@ -17,6 +17,7 @@ class Options:
     dir: str = ""
     nodes: int | None = None
     max_faulty: int | None = None
+    protocol: int | None = None
     engine: str | None = None
     etcd: str = ""
     topology: str = "star"
@@ -80,6 +81,7 @@ READERS: dict[str, Reader] = {
     "--dir": any_text,
     "--nodes": number(1, 16),
     "--max-faulty": number(0, 5),
+    "--protocol": number(1, 99),
     "--engine": matching("|".join((*ENGINES, "ordered")),
                          "there are raft, pow, bft, etcd and compare"),
     "--etcd": any_text,

@@ -12,7 +12,7 @@ import processes
 import signals
 import tcp
 from console import Failure, UsageError, complain, say, warn
-from genesis import describe, make_cluster
+from genesis import describe, first_protocol, make_cluster, newest_protocol
 from layout import (Cluster, dir_option, load, locked, port_count, read, setting,
                     writing)
 from lookup import answering_nodes
@@ -80,6 +80,9 @@ def plan(directory: Path, options: Options,
     if options.max_faulty and size <= 3 * options.max_faulty:
         raise UsageError(f"--max-faulty {options.max_faulty} needs --nodes "
                          f"{3 * options.max_faulty + 1}")
+    if options.protocol and options.protocol > (newest := newest_protocol()):
+        raise UsageError(f"--protocol {options.protocol}: these programs "
+                         f"support the versions up to {newest}")
     return cluster
 
 
@@ -93,6 +96,10 @@ def check_can_continue(cluster: Cluster, options: Options) -> None:
         raise Failure(f"{cluster.dir} holds a cluster that was made with "
                       "another --max-faulty; use another --dir, or leave "
                       "--max-faulty out")
+    if options.protocol not in (None, first_protocol(cluster)):
+        raise Failure(f"{cluster.dir} holds a cluster that was made with "
+                      f"--protocol {first_protocol(cluster)}; use another "
+                      "--dir, or leave --protocol out")
     if any(processes.find(cluster, name) for name in cluster.everyone()):
         raise Failure(f"{cluster.dir} is up already; first: run/cluster.sh "
                       f"down{dir_option(cluster.dir)}")

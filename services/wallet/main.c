@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/state.h"
 #include "service/nearest.h"
 #include "service/output.h"
 #include "service/process.h"
@@ -98,7 +99,8 @@ static int without_command(int argc, char **argv)
 			return 0;
 		}
 		if (strcmp(argv[i], "--version") == 0) {
-			printf("perch %s\n", PERCH_RELEASE);
+			printf("perch %s\nprotocol version %u\n", PERCH_RELEASE,
+				protocol_supported());
 			return 0;
 		}
 	}

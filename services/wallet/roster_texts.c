@@ -8,6 +8,7 @@
 #include "base/hex.h"
 #include "config/duration.h"
 #include "config/genesis.h"
+#include "contract/state.h"
 #include "po/po.h"
 
 static const char *key_text(
@@ -83,6 +84,9 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 		network->name);
 	if (roster_option(network, "time") == NULL)
 		fprintf(file, "    time = %s\n", utc_format(time_text, now));
+	if (roster_option(network, "protocol-version") == NULL)
+		fprintf(file, "    protocol-version = %u\n",
+			protocol_supported());
 	write_options(file, network);
 	fprintf(file, "chains\n    main = %s\n", engine ? engine : "raft");
 

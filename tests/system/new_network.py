@@ -96,6 +96,16 @@ page view perch.example""".replace("\n", "\r\n"), umask=0)
                "pads are simulated only on request: " + err)
 
 
+def protocol_version():
+    """A new network starts at the newest version, unless its list names one."""
+    newest = int(run(WALLET, "--version")[1].split("protocol version ")[1])
+    for option, version in ("", newest), (" protocol-version=1", 1):
+        with folder() as base:
+            make(base, LIST.replace("islands", "islands" + option))
+            genesis = (base / "islands/genesis.zpl").read_text()
+            expect(f"protocol-version = {version}\n" in genesis, genesis)
+
+
 def mistakes(public, seed):
     """Return wrong lists, each with the start of its message."""
     many = "".join(f"node n{i} h{i}\n" for i in range(16))
@@ -148,6 +158,7 @@ def mistakes(public, seed):
         (LIST.replace(old, new), words) for old, new, words in (
             ("islands", "i max-faulty=1", "1: perch/max-faulty: 1 needs"),
             ("islands", "i engine=bft", "1: the number of Byzantine"),
+            ("islands", "i protocol-version=99", "1: perch/protocol-version"),
             ("islands", "i engine=paxos", "1: engine= has a wrong value"),
             ("chart.example", "localhost", "3: authority (line 4) cannot"),
             ("authority", "", ' a line is missing; add one like "auth'),
@@ -379,4 +390,4 @@ def in_the_package_folders():
 if __name__ == "__main__":
     main(folders_and_keys, refusals, seed_is_not_sent, from_a_pipe,
          pad_program, wrong_key_files, all_or_nothing, interrupted,
-         from_any_directory, in_the_package_folders)
+         from_any_directory, in_the_package_folders, protocol_version)
