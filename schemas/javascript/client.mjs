@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { NoAnswer } from "./errors.mjs";
-import { Evaluator } from "./evaluator.mjs";
-import { parseEvaluator, readGenesis } from "./genesis.mjs";
+import { Evaluators } from "./evaluator.mjs";
+import { parseEvaluators, readGenesis } from "./genesis.mjs";
 import { Identity, readSeed } from "./keys.mjs";
 import { Links } from "./links.mjs";
 import { check, hex, must, parseHex, rules, withIds } from "./messages.mjs";
@@ -35,7 +35,7 @@ export class Client {
 		this.#links = new Links(this.#identity, genesis.chain);
 		this.#network = new Network(genesis, this.#links);
 		if (evaluator !== undefined)
-			this.#evaluator = new Evaluator(this.#network, parseEvaluator(evaluator));
+			this.#evaluator = new Evaluators(this.#network, parseEvaluators(evaluator));
 	}
 
 	get key() {

@@ -7,6 +7,20 @@ import { PAUSE_MS, isFalse } from "./network.mjs";
 import { liveHash, openHeader, stateRoot } from "./proofs.mjs";
 import { reservationOf } from "./values.mjs";
 
+// Other refusals are about the evaluator, such as its alarm.
+const WRONG_QUERY = ["not_found", "exists", "length", "time", "text", "encoding"];
+
+// Return the error for the caller. Throw an error that is no evaluator's fault.
+function failureOf(error) {
+	if (isFalse(error))
+		return new Unproved(`the evaluator sent ${error.message}; tell its owner, ` +
+			"and use another one");
+	if (error instanceof NoAnswer)
+		return new NoAnswer(`the evaluator: ${error.message}`);
+	if (error instanceof Refused) return error;
+	throw error;
+}
+
 // Pads of one group exclude each other, and so do the port's buffers.
 function isFree(port, pad, reservations, { start, end }) {
 	const group = port.pads.filter((each) => each.group === pad.group).map(
@@ -18,41 +32,54 @@ function isFree(port, pad, reservations, { start, end }) {
 		each.start < end + gap && start < each.end + gap);
 }
 
-export class Evaluator {
-	#reading = Promise.resolve();
+// Asks the evaluator that has answered last, and fails over to the others.
+export class Evaluators {
+	#all;
+	#current = 0;
 
-	constructor(network, server) {
+	constructor(network, servers) {
 		this.network = network;
-		this.server = server;
+		this.#all = servers.map((server) => new Evaluator(network, server));
 	}
 
-	#ask(rule, expected, fields) {
-		return this.network.links.ask(this.server, rule, expected, fields);
-	}
-
-	// There is one evaluator, so a false answer ends the call.
+	// Return the first good answer. An evaluator that lies or refuses is not asked
+	// again in this call. A refusal of the query itself stands when each evaluator
+	// has had its turn.
 	async #retry(question, deadline) {
-		for (;;) {
-			try {
-				return await question();
-			} catch (error) {
-				if (isFalse(error))
-					throw new Unproved(`the evaluator sent ${error.message}; tell its ` +
-						"owner, and use another one");
-				if (!(error instanceof NoAnswer)) throw error;
-				if (this.network.isOver(deadline))
-					throw new NoAnswer(`the evaluator: ${error.message}`);
+		const left = new Set([...this.#all.slice(this.#current), ...this.#all]);
+		for (let failure, refusal; ;) {
+			for (const evaluator of left) {
+				try {
+					const answer = await question(evaluator);
+					this.#current = this.#all.indexOf(evaluator);
+					return answer;
+				} catch (error) {
+					failure = failureOf(error);
+					if (!(failure instanceof NoAnswer)) left.delete(evaluator);
+					if (error instanceof Refused && WRONG_QUERY.includes(error.code))
+						refusal = error;
+				}
 			}
-			this.network.links.allowSlowLinks([this.server]);
+
+			if (refusal || left.size === 0 || this.network.isOver(deadline))
+				throw refusal ?? failure;
+			this.network.links.allowSlowLinks([...left].map((each) => each.server));
 			await sleep(PAUSE_MS);
 		}
+	}
+
+	// Return the deadline for one evaluator, so that an endless timetable leaves
+	// time for the others.
+	#share(deadline) {
+		const now = performance.now();
+		return now + (deadline - now) / this.#all.length;
 	}
 
 	// Return an answer without a proof.
 	ask(rule, fields, deadline) {
 		const { height } = this.network;
-		return this.#retry(async () => {
-			const answer = await this.#ask(rule, null, fields);
+		return this.#retry(async ({ server }) => {
+			const answer = await this.network.links.ask(server, rule, null, fields);
 			if (answer.as_of?.height < height)
 				throw new NoAnswer(`it lacks block ${height}`);
 			return answer;
@@ -68,7 +95,7 @@ export class Evaluator {
 		}
 
 		const { height, port, records } = await this.#retry(
-			() => this.#inTurn(() => this.#readPort(name, least, deadline)), deadline);
+			(each) => each.readPort(name, least, this.#share(deadline)), deadline);
 		return {
 			free: port.pads.filter((pad) => isFree(port, pad, records, window)).map(
 				(pad) => pad.name),
@@ -77,10 +104,23 @@ export class Evaluator {
 			height,
 		};
 	}
+}
+
+class Evaluator {
+	#reading = Promise.resolve();
+
+	constructor(network, server) {
+		this.network = network;
+		this.server = server;
+	}
+
+	#ask(rule, expected, fields) {
+		return this.network.links.ask(this.server, rule, expected, fields);
+	}
 
 	// The evaluator keeps one copy of a timetable for each connection.
-	#inTurn(read) {
-		const result = this.#reading.then(read);
+	readPort(name, least, deadline) {
+		const result = this.#reading.then(() => this.#readPort(name, least, deadline));
 		this.#reading = result.catch(() => {});
 		return result;
 	}

@@ -66,8 +66,13 @@ export function readGenesis(path) {
 	}
 }
 
-export function parseEvaluator(text) {
+function parseEvaluator(text) {
 	const [, key, request] = /^(.*?)@(tcp:\/\/.*)$/.exec(text) ?? [];
 	must(request, `evaluator: ${text}, not KEY@tcp://host:port`);
 	return { name: "the evaluator", key: parseKey("evaluator", key), request };
+}
+
+// An array becomes a text with commas, too.
+export function parseEvaluators(given) {
+	return String(given).split(",").map((text) => parseEvaluator(text.trim()));
 }

@@ -106,8 +106,8 @@ export class Client {
 	constructor(genesis: string, options?: {
 		/** The file of the key that signs. Without one, you can only read. */
 		key?: string;
-		/** KEY@tcp://host:port, for inquire(). A genesis has no such address. */
-		evaluator?: string;
+		/** KEY@tcp://host:port, for inquire(). A genesis has no such address. For failover, give an array, or several with commas. */
+		evaluator?: string | string[];
 		/** Then a call throws NoAnswer; a minute by default. blocks() waits for ever. */
 		timeoutMs?: number;
 	});

@@ -3,12 +3,12 @@ import os
 import pathlib
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from .evaluator import Evaluator
-from .genesis import parse_evaluator, read_genesis
+from .evaluator import Evaluators
+from .genesis import parse_evaluators, read_genesis
 from .keys import Identity, read_seed
 from .links import Links
 from .messages import RULES, Fields, check, must, with_ids
@@ -27,7 +27,8 @@ class Client:
     """A client of the network that `genesis` defines. Threads can share it.
 
     key        the file of the key that signs; without one, you can only read
-    evaluator  KEY@tcp://host:port, for inquire(); a genesis has no such address
+    evaluator  KEY@tcp://host:port, for inquire(); a genesis has no such address.
+               For failover, give a list, or several with commas
     timeout    then a call raises NoAnswer; blocks() waits for ever
 
     Calls that sign return when a certified block has the transaction. They raise
@@ -37,7 +38,7 @@ class Client:
     """
 
     def __init__(self, genesis: Path, key: Path | None = None, *,
-                 evaluator: str | None = None,
+                 evaluator: str | Sequence[str] | None = None,
                  timeout: timedelta = timedelta(minutes=1)) -> None:
         read = read_genesis(pathlib.Path(genesis))
         self._can_sign, self._timeout_s = key is not None, timeout.total_seconds()
@@ -45,8 +46,8 @@ class Client:
                                   else read_seed(pathlib.Path(key)))
         self._links = Links(self._identity, read.chain)
         self._network = Network(read, self._links)
-        self._evaluator = None if evaluator is None else Evaluator(
-            self._network, parse_evaluator(evaluator))
+        self._evaluator = None if evaluator is None else Evaluators(
+            self._network, parse_evaluators(evaluator))
 
     @property
     def key(self) -> str:
@@ -158,7 +159,7 @@ class Client:
     def _deadline(self) -> float:
         return time.monotonic() + self._timeout_s
 
-    def _need_evaluator(self) -> Evaluator:
+    def _need_evaluator(self) -> Evaluators:
         if self._evaluator is None:
             raise ValueError("this needs an evaluator, and a genesis has no "
                              'address of one; give Client evaluator="KEY@tcp://'

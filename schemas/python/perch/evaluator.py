@@ -12,6 +12,8 @@ from .proofs import live_hash, open_header, state_root
 from .values import Inquiry, reservation_of
 
 T = TypeVar("T")
+# Other refusals are about the evaluator, such as its alarm.
+WRONG_QUERY = {"not_found", "exists", "length", "time", "text", "encoding"}
 
 
 def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int,
@@ -27,31 +29,56 @@ def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int,
         start < each["end"] + gap for each in reservations)
 
 
-class Evaluator:
-    def __init__(self, network: Network, server: Server) -> None:
-        self.network, self.links, self.server = network, network.links, server
+class Evaluators:
+    """Asks the evaluator that has answered last, and fails over to the others."""
 
-    def retry(self, question: Callable[[], T], deadline: float) -> T:
-        """There is one evaluator, so a false answer ends the call."""
+    def __init__(self, network: Network, servers: list[Server]) -> None:
+        self.network, self.links = network, network.links
+        self.all = [Evaluator(network, server) for server in servers]
+        self.current = 0
+
+    def retry(self, question: Callable[["Evaluator"], T], deadline: float) -> T:
+        """Return the first good answer. An evaluator that lies or refuses is
+        not asked again in this call. A refusal of the query itself stands when
+        each evaluator has had its turn."""
+        left = self.all[self.current:] + self.all[:self.current]
+        refusal: Refused | None = None
+        failure: Exception
         while True:
-            try:
-                return question()
-            except (Unproved, Malformed) as error:
-                raise Unproved(f"the evaluator sent {error}; tell its owner, "
-                               "and use another one") from None
-            except NoAnswer as error:
-                if time.monotonic() > deadline:
-                    raise NoAnswer(f"the evaluator: {error}") from None
-            if self.server not in self.links.sockets:
+            for evaluator in list(left):
+                try:
+                    answer = question(evaluator)
+                    self.current = self.all.index(evaluator)
+                    return answer
+                except (Unproved, Malformed) as error:
+                    failure = Unproved(f"the evaluator sent {error}; tell its "
+                                       "owner, and use another one")
+                    left.remove(evaluator)
+                except Refused as error:
+                    failure = error
+                    refusal = error if error.code in WRONG_QUERY else refusal
+                    left.remove(evaluator)
+                except NoAnswer as error:
+                    failure = NoAnswer(f"the evaluator: {error}")
+
+            if refusal or not left or time.monotonic() > deadline:
+                raise refusal or failure
+            if not any(each.server in self.links.sockets for each in left):
                 self.links.allow_slow_links()
             time.sleep(PAUSE_S)
+
+    def share(self, deadline: float) -> float:
+        """Return the deadline for one evaluator, so that an endless timetable
+        leaves time for the others."""
+        now = time.monotonic()
+        return now + (deadline - now) / len(self.all)
 
     def ask(self, rule: str, fields: Fields, deadline: float) -> Fields:
         """Return an answer without a proof."""
         height = self.network.height
 
-        def question() -> Fields:
-            answer = self.links.ask(self.server, rule, **fields)
+        def question(evaluator: Evaluator) -> Fields:
+            answer = self.links.ask(evaluator.server, rule, **fields)
             if "as_of" in answer and answer["as_of"]["height"] < height:
                 raise NoAnswer(f"it lacks block {height}")
             return answer
@@ -66,12 +93,18 @@ class Evaluator:
             return Inquiry(list(self.network.genesis.pads[name]), [], 0)
 
         height, port, records = self.retry(
-            lambda: self.read_port(name, least, deadline), deadline)
+            lambda each: each.read_port(name, least, self.share(deadline)),
+            deadline)
         return Inquiry(
             [pad["name"] for pad in port["pads"]
              if is_free(port, pad, records, start, end)],
             [reservation_of(each) for each in records
              if each["start"] < end and start < each["end"]], height)
+
+
+class Evaluator:
+    def __init__(self, network: Network, server: Server) -> None:
+        self.network, self.links, self.server = network, network.links, server
 
     def read_port(self, name: str, least: int,
                   deadline: float) -> tuple[int, Fields, list[Fields]]:

@@ -5,6 +5,7 @@ This reads only the settings that a client needs. The nodes check the others.
 """
 import pathlib
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -88,3 +89,9 @@ def parse_evaluator(text: str) -> Server:
     must(request.startswith("tcp://"),
          f"evaluator: {text!r:.200}, not KEY@tcp://host:port")
     return Server("the evaluator", parse_key("evaluator", key), request)
+
+
+def parse_evaluators(given: str | Sequence[str]) -> list[Server]:
+    texts = given.split(",") if isinstance(given, str) else given
+    must(texts, "evaluator: an empty list, not KEY@tcp://host:port")
+    return [parse_evaluator(text.strip()) for text in texts]
