@@ -38,6 +38,8 @@ enum {
 	TIMETABLE_MS = 2000,
 	TIMETABLE_SOON_MS = 100,
 	OUTDATED_MS = 3000, /* time limit for using an outdated timetable */
+	READ_MS = 3000,     /* time for one evaluator to send the timetable */
+	READ_EXTRA_MS_MAX = 60000,
 	DOZE_BLOCKS = 32,
 	DOZE_RULES_MS = 15000,
 };
@@ -492,8 +494,40 @@ static void on_false_timetable(struct loop *loop)
 	mark_outdated(loop);
 }
 
+/* Log a failover. */
+static void note_evaluator(struct loop *loop, unsigned evaluator)
+{
+	struct perch_node_info info;
+
+	if (evaluator != loop->evaluator &&
+		perch_evaluator_at(loop->client, evaluator, &info))
+		print_event(loop, "failover", info.node.request);
+	loop->evaluator = evaluator;
+}
+
+/* An evaluator can send each page just in time, and never finish. Start again
+ * with the next one, and allow more time, because the link may be the cause. */
+static void limit_reading(struct loop *loop)
+{
+	if (loop->port_reader.request == 0 || loop->pages_at == 0 ||
+		clock_monotonic() - loop->pages_at <
+			READ_MS + loop->read_extra_ms ||
+		!perch_switch_evaluator(loop->client))
+		return;
+	loop->port_reader.request = 0;
+	if (loop->read_extra_ms < READ_EXTRA_MS_MAX)
+		loop->read_extra_ms += READ_MS + loop->read_extra_ms;
+}
+
 static void on_answer(struct loop *loop, const struct perch_event *event)
 {
+	if (event->request != loop->port_reader.request)
+		return; /* limit_reading has given it up */
+	if (event->type == PERCH_EVENT_PROOF) {
+		note_evaluator(loop, event->evaluator);
+		loop->pages_at = clock_monotonic();
+	}
+
 	enum port_read_result result =
 		port_reader_on_answer(&loop->port_reader, loop->client, event);
 
@@ -506,6 +540,15 @@ static void on_answer(struct loop *loop, const struct perch_event *event)
 		on_false_timetable(loop);
 	else
 		mark_outdated(loop);
+
+	/* After a failover between two pages, the new evaluator is not at
+	 * fault. */
+	if (result != PORT_READ_PROVED && event->evaluator == loop->evaluator)
+		(void)perch_switch_evaluator(loop->client);
+	if (result == PORT_READ_PROVED &&
+		event->type == PERCH_EVENT_TIMETABLE &&
+		clock_monotonic() - loop->pages_at < READ_MS)
+		loop->read_extra_ms = 0;
 }
 
 static void on_rules(struct loop *loop, const struct perch_event *answer)
@@ -520,14 +563,14 @@ static void on_rules(struct loop *loop, const struct perch_event *answer)
 }
 
 /* If libperch disconnected the evaluator for an invalid proof, report it. */
-static void on_node(struct loop *loop)
+static void on_node(struct loop *loop, const struct perch_event *event)
 {
-	struct perch_node_info info;
-
-	if (perch_node_at(loop->client, PERCH_EVALUATOR, &info) &&
-		info.link == PERCH_DOWN &&
-		(info.err == PERCH_ERR_ROOT || info.err == PERCH_ERR_SIGNATURE))
-		on_false_timetable(loop);
+	if (event->node != PERCH_EVALUATOR ||
+		(event->err != PERCH_ERR_ROOT &&
+			event->err != PERCH_ERR_SIGNATURE))
+		return;
+	note_evaluator(loop, event->evaluator);
+	on_false_timetable(loop);
 }
 
 static void on_certificate(struct loop *loop, const struct perch_event *event)
@@ -622,9 +665,11 @@ static void send_due_requests(struct loop *loop, int64_t now)
 	if ((loop->timetable_outdated || lacks_proof) &&
 		loop->next_timetable > now + TIMETABLE_SOON_MS)
 		loop->next_timetable = now + TIMETABLE_SOON_MS;
+	limit_reading(loop);
 	if (now >= loop->next_timetable) {
 		if (loop->port_reader.request == 0) {
 			loop->read_at = now;
+			loop->pages_at = 0;
 			loop->read_height = newest_height(loop);
 		}
 		port_reader_request(&loop->port_reader, loop->client);
@@ -707,7 +752,7 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 	else if (event->type == PERCH_EVENT_CERTIFICATE)
 		on_certificate(loop, event);
 	else if (event->type == PERCH_EVENT_NODE)
-		on_node(loop);
+		on_node(loop, event);
 	else if (event->type == PERCH_EVENT_MEMBERS)
 		on_members(loop);
 	else if (event->type == PERCH_EVENT_BLOCK)

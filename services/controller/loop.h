@@ -19,6 +19,7 @@ struct loop {
 	bool has_driver; /* the pad driver is open */
 	bool reported_synced;
 	enum perch_err last_failure; /* last error of a timetable request */
+	unsigned evaluator;          /* index of the last one to answer */
 	const char *evaluator_fault; /* last fault reported; NULL: none */
 	/* queries to the nodes and the evaluator, and their times */
 	uint64_t head_request;
@@ -28,6 +29,8 @@ struct loop {
 	/* when the timetable was last requested, and the newest height then */
 	int64_t read_at;
 	uint64_t read_height;
+	time_ms pages_at;      /* when its proof came; 0: not yet */
+	time_ms read_extra_ms; /* more time for its pages, on a slow link */
 	/* progress in reading the final blocks */
 	bool follows; /* false: begin after the next timetable */
 	uint64_t followed_height;

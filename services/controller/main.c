@@ -31,7 +31,8 @@ static const struct setting own[] = {
 		"input"},
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "
-		"b1c4...@tcp://127.0.0.1:7100"},
+		"b1c4...@tcp://127.0.0.1:7100; for failover, several with "
+		"commas"},
 	{"node", "NAME", "name of the node to contact first"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"clearance", "TIME",
@@ -245,15 +246,15 @@ static void prefer(struct perch *client)
 static struct perch *open_client(void)
 {
 	static struct perch_network network;
-	struct perch_node evaluator;
-	struct perch_config config = {.evaluator = &evaluator, .prove = true};
+	struct perch_node evaluators[PERCH_EVALUATORS_MAX];
+	struct perch_config config = {.evaluator = evaluators, .prove = true};
 	struct perch *client;
 	char why[PERCH_WHY_MAX] = "";
 	uint8_t seed[32];
 	enum perch_err err;
 
-	const char *fault =
-		perch_evaluator_parse(&evaluator, require_text("evaluator"));
+	const char *fault = perch_evaluators_parse(
+		evaluators, &config.evaluator_count, require_text("evaluator"));
 	if (fault != NULL)
 		options_refuse(&options, "evaluator", fault);
 	err = perch_genesis_read(require_text("genesis"), &network, why);

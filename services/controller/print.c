@@ -255,7 +255,7 @@ void print_evaluator_fault(
 	struct perch_node_info info = {0};
 	struct json json = begin("warning");
 
-	if (perch_node_at(loop->client, PERCH_EVALUATOR, &info))
+	if (perch_evaluator_at(loop->client, loop->evaluator, &info))
 		perch_hex(key, &info.node.key, sizeof(info.node.key));
 	snprintf(message, sizeof(message), "%s %s@%s: %s",
 		print_localize(loop->controller, "the evaluator"), key,

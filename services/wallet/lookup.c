@@ -45,31 +45,70 @@ int lookup_print_not_found(
 			wallet, "not found, but it may be in missing blocks"));
 }
 
+/* Read the page after the cursor. Return false if there is no answer. */
+static bool read_page(struct wallet *wallet, struct history_reader *history)
+{
+	struct history_cursor *cursor = &history->cursor;
+	struct perch_event *event = &history->event;
+	uint64_t request;
+
+	history->next = 0;
+	for (;;) {
+		*event = (struct perch_event){0};
+		if (perch_history(wallet->client, history->reservation,
+			    history->wallet, history->port, cursor->after,
+			    &request) != PERCH_OK ||
+			!wallet_wait(wallet, request, event) ||
+			event->type != PERCH_EVENT_HISTORY)
+			return false;
+		if (event->evaluator == cursor->evaluator || cursor->after == 0)
+			break;
+		cursor->after = 0;
+		cursor->repeated = cursor->count;
+	}
+
+	cursor->evaluator = event->evaluator;
+	history->since = (int64_t)event->history->since;
+	return true;
+}
+
+/* Move the cursor to a change. Return false if it was read before. */
+static bool advance(
+	struct history_cursor *cursor, const struct perch_transition *to)
+{
+	cursor->after = to->sequence;
+	if (to->height < cursor->height)
+		return false;
+	if (to->height > cursor->height) {
+		cursor->height = to->height;
+		cursor->count = cursor->repeated = 0;
+	}
+
+	if (cursor->repeated > 0) {
+		cursor->repeated--;
+		return false;
+	}
+	cursor->count++;
+	return true;
+}
+
 const struct perch_transition *history_next(
 	struct wallet *wallet, struct history_reader *history)
 {
-	struct perch_event *event = &history->event;
+	const struct perch_event *event = &history->event;
 	const struct perch_transition *transition;
-	uint64_t request;
 
-	if (event->type != PERCH_EVENT_HISTORY ||
-		(history->next == event->history->transitions_count &&
-			event->history->more)) {
-		*event = (struct perch_event){0};
-		history->next = 0;
-		if (perch_history(wallet->client, history->reservation,
-			    history->wallet, history->port, history->after,
-			    &request) != PERCH_OK ||
-			!wallet_wait(wallet, request, event))
+	do {
+		bool needs_page =
+			event->type != PERCH_EVENT_HISTORY ||
+			(history->next == event->history->transitions_count &&
+				event->history->more);
+
+		if ((needs_page && !read_page(wallet, history)) ||
+			history->next == event->history->transitions_count)
 			return NULL;
-	}
-	if (event->type != PERCH_EVENT_HISTORY)
-		return NULL;
-	history->since = (int64_t)event->history->since;
-	if (history->next == event->history->transitions_count)
-		return NULL;
-	transition = &event->history->transitions[history->next++];
-	history->after = transition->sequence;
+		transition = &event->history->transitions[history->next++];
+	} while (!advance(&history->cursor, transition));
 	return transition;
 }
 
@@ -94,15 +133,15 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	while ((transition = history_next(wallet, &history)) != NULL)
 		*out = transition->reservation;
 	code = history_check(wallet, &history);
-	if (code == EXIT_GRANTED && history.after == 0 &&
+	if (code == EXIT_GRANTED && history.cursor.after == 0 &&
 		(found == NULL || history.since != 1))
 		return lookup_print_not_found(wallet, &history);
-	if (code == EXIT_GRANTED && history.after > 0 && out->state == 0)
+	if (code == EXIT_GRANTED && history.cursor.after > 0 && out->state == 0)
 		return lookup_print_unknown(wallet, &history,
 			wallet_localize(wallet, "this reservation has ended, "
 						"and how is unknown"));
 	if (found != NULL)
-		*found = history.after > 0;
+		*found = history.cursor.after > 0;
 	return code;
 }
 

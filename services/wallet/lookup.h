@@ -10,6 +10,16 @@
 int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found);
 
+/* The last change that was read. Each evaluator has its own sequence numbers,
+ * so after a failover the reader finds its place by the height. */
+struct history_cursor {
+	unsigned evaluator;
+	uint64_t after;  /* that evaluator's sequence number */
+	uint64_t height; /* the change's block; 0: nothing was read */
+	size_t count;    /* changes of that block that were read */
+	size_t repeated; /* those that this evaluator has yet to repeat */
+};
+
 /* Reads the state changes of a reservation, a wallet or a port from the
  * evaluator, oldest first. Set one of the first three members, or none for the
  * changes of the whole ledger. */
@@ -17,8 +27,8 @@ struct history_reader {
 	const struct perch_id *reservation;
 	const struct perch_key *wallet;
 	const char *port;
-	uint64_t after; /* sequence number of the last change that was read */
-	int64_t since;  /* the evaluator has no older blocks; 1: it has all */
+	struct history_cursor cursor;
+	int64_t since; /* the evaluator has no older blocks; 1: it has all */
 	struct perch_event event; /* last answer: a history, or a failure */
 	size_t next;              /* index of the next change in `event` */
 };

@@ -141,7 +141,7 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 {
 	static struct perch_network network;
 	struct perch_config config = {.prove = true};
-	struct perch_node evaluator;
+	struct perch_node evaluators[PERCH_EVALUATORS_MAX];
 	uint8_t seed[32];
 	char why[PERCH_WHY_MAX];
 
@@ -163,11 +163,12 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	config.timeout_ms = wallet->timeout_ms;
 
 	if (wallet->has_evaluator) {
-		const char *fault = perch_evaluator_parse(
-			&evaluator, wallet_text(wallet, "evaluator"));
+		const char *fault = perch_evaluators_parse(evaluators,
+			&config.evaluator_count,
+			wallet_text(wallet, "evaluator"));
 		if (fault != NULL)
 			wallet_refuse(wallet, "--evaluator", fault);
-		config.evaluator = &evaluator;
+		config.evaluator = evaluators;
 	}
 
 	if (wallet->has_key) {
@@ -209,12 +210,12 @@ void wallet_await_evaluator(struct wallet *wallet)
 
 	if (wait_ms < CATCH_UP_MS)
 		wait_ms = CATCH_UP_MS;
-	until = perch_now() + wait_ms;
 	perch_set_timeout(wallet->client, wait_ms);
 	if (perch_ask_head(wallet->client, false, &request) == PERCH_OK &&
 		wallet_wait(wallet, request, &event) &&
 		event.type == PERCH_EVENT_HEAD)
 		height = event.head->final_height;
+	until = perch_now() + wait_ms;
 	while (height > 0 && perch_now() < until) {
 		if (perch_history(wallet->client, NULL, &nobody, NULL, 0,
 			    &request) != PERCH_OK ||

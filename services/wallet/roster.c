@@ -490,20 +490,33 @@ static bool clean_line(struct roster *roster, char *line, const char *end)
 
 /* If the nodes are on loopback, all folders are on one machine. Otherwise an
  * evaluator on loopback serves only its own folder. */
-static bool check_evaluators(struct roster *roster)
+static bool can_reach(const struct roster *roster,
+	const struct roster_entry *entry, const struct roster_entry *evaluator)
 {
 	const struct roster_entry *node = roster->parties;
 
 	while (node->kind != ROSTER_NODE)
 		node++;
+	return is_loopback(node) || !is_loopback(evaluator) ||
+	       strcmp(evaluator->machine, entry->machine) == 0;
+}
 
-	for (size_t i = 0; i < roster->count && !is_loopback(node); i++) {
+bool roster_is_spare(const struct roster *roster,
+	const struct roster_entry *entry, const struct roster_entry *other)
+{
+	return other->kind == ROSTER_EVALUATOR &&
+	       other != roster_evaluator(roster, entry) &&
+	       can_reach(roster, entry, other);
+}
+
+static bool check_evaluators(struct roster *roster)
+{
+	for (size_t i = 0; i < roster->count; i++) {
 		const struct roster_entry *entry = &roster->parties[i];
 		const struct roster_entry *asked =
 			roster_evaluator(roster, entry);
 
-		if (asked == NULL || !is_loopback(asked) ||
-			strcmp(asked->machine, entry->machine) == 0)
+		if (asked == NULL || can_reach(roster, entry, asked))
 			continue;
 		roster->line = asked->line;
 		return roster_refuse(roster,

@@ -75,10 +75,13 @@ bool roster_read(
 /* Return the value of an option, or NULL. */
 const char *roster_option(const struct roster_entry *entry, const char *name);
 size_t roster_count(const struct roster *roster, enum roster_kind kind);
-/* Return the evaluator that a party asks: the one on its machine, or else the
- * first one. NULL: there is none, or the party asks none. */
+/* Return the evaluator that a party asks first: the one on its machine, or else
+ * the first one. NULL: there is none, or the party asks none. */
 const struct roster_entry *roster_evaluator(
 	const struct roster *roster, const struct roster_entry *entry);
+/* True if `other` is an evaluator that a party can fail over to. */
+bool roster_is_spare(const struct roster *roster,
+	const struct roster_entry *entry, const struct roster_entry *other);
 /* Return the file that has a party's public key. NULL: the list has the key
  * itself, or none. */
 const char *roster_key_file(const struct roster_entry *entry);

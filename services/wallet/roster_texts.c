@@ -144,16 +144,38 @@ bool roster_check_genesis(
 
 /* ---- the settings ---- */
 
+/* The list must fit into one line of a settings file, which has 500 bytes. That
+ * is enough for five evaluators, or two with the longest host names. */
+enum { EVALUATORS_TEXT_SIZE = 480 };
+
+/* Append an evaluator to a list, if it fits. */
+static void append_evaluator(
+	char list[EVALUATORS_TEXT_SIZE], const struct roster_entry *evaluator)
+{
+	char key[2 * KEY_SIZE + 1];
+	size_t used = strlen(list), room = EVALUATORS_TEXT_SIZE - used;
+
+	if ((size_t)snprintf(list + used, room, "%s%s@tcp://%s:%u",
+		    used > 0 ? "," : "", key_text(key, evaluator),
+		    evaluator->host, evaluator->endpoint.port) >= room)
+		list[used] = '\0';
+}
+
 static void write_evaluator(FILE *file, const struct roster *roster,
 	const struct roster_entry *entry)
 {
-	const struct roster_entry *found = roster_evaluator(roster, entry);
-	char key[2 * KEY_SIZE + 1];
+	const struct roster_entry *first = roster_evaluator(roster, entry);
+	char list[EVALUATORS_TEXT_SIZE] = "";
 
-	if (found != NULL)
-		fprintf(file, "evaluator = \"%s@tcp://%s:%u\"\n",
-			key_text(key, found), found->host,
-			found->endpoint.port);
+	if (first == NULL)
+		return;
+
+	append_evaluator(list, first);
+	for (size_t i = 0; i < roster->count; i++) {
+		if (roster_is_spare(roster, entry, &roster->parties[i]))
+			append_evaluator(list, &roster->parties[i]);
+	}
+	fprintf(file, "evaluator = \"%s\"\n", list);
 }
 
 static void write_driver(FILE *file, const char *driver)

@@ -23,7 +23,8 @@ static const struct setting common[] = {
 	{"node", "NAME", "name of the node to contact first"},
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "
-		"b1c4...@tcp://127.0.0.1:7100"},
+		"b1c4...@tcp://127.0.0.1:7100; for failover, several with "
+		"commas"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"wait", "STEP",
 		"wait until the transaction is received, ordered or final "

@@ -53,8 +53,8 @@ static struct setting settings[] = {
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
 	{"evaluator", "KEY@ADDRESS",
-		"evaluator, like KEY@tcp://127.0.0.1:7100; needed for "
-		"statements and flight logs"},
+		"evaluator, like KEY@tcp://127.0.0.1:7100, or several with "
+		"commas; needed for statements and flight logs"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"control", "FILE",
 		"program that cuts links and stops nodes of a demo cluster"},
@@ -102,15 +102,16 @@ static bool load_genesis(struct genesis *genesis, char *why)
 
 static void read_evaluator(void)
 {
-	static struct perch_node evaluator;
+	static struct perch_node evaluators[PERCH_EVALUATORS_MAX];
 	const char *text = options_text(&options, "evaluator");
 
 	if (text == NULL)
 		return;
-	const char *fault = perch_evaluator_parse(&evaluator, text);
+	const char *fault = perch_evaluators_parse(
+		evaluators, &web.monitor.evaluator_count, text);
 	if (fault != NULL)
 		options_refuse(&options, "evaluator", fault);
-	web.monitor.evaluator = &evaluator;
+	web.monitor.evaluator = evaluators;
 }
 
 static bool open_monitor(const struct genesis *genesis, char *why)

@@ -218,7 +218,8 @@ static enum err answer_proof(struct perch *client, struct request *request,
 	enum err err = prove_port(client, request->wants_first, body,
 		&client->answer->proof, &block);
 
-	if (err != ERR_OK)
+	if (err != ERR_OK ||
+		failover_on_answer(client, request, clock_monotonic()))
 		return err;
 	if (hash_equal(&block.hash, &client->certified)) {
 		request_report(client, request, conn, PERCH_EVENT_PROOF, event);
@@ -240,7 +241,8 @@ static enum err answer_proof(struct perch *client, struct request *request,
 static enum err answer_proof_certified(struct perch *client,
 	struct request *request, struct view body, struct perch_event *event)
 {
-	struct conn *evaluator = &client->conns[client->net.node_count];
+	struct conn *evaluator =
+		conn_of_evaluator(client, request->round.asked);
 	struct vote_statement block, signed_block;
 	enum err err = prove_port(client, request->wants_first, request->kept,
 		&client->answer->proof, &block);
@@ -296,7 +298,8 @@ enum err answer_read(struct perch *client, struct request *request,
 				request->query.answer_type, body);
 		if (err == ERR_OK)
 			err = check_subject(client, request);
-		if (err != ERR_OK)
+		if (err != ERR_OK ||
+			failover_on_answer(client, request, clock_monotonic()))
 			return err;
 		request_report(client, request, conn, answers[i].type, event);
 		return ERR_OK;

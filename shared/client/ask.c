@@ -21,7 +21,7 @@ static int target_node(size_t node)
 static enum err check_target(const struct perch *client, int target)
 {
 	if (target == EVALUATOR)
-		return client->has_evaluator ? ERR_OK : ERR_CONFIG;
+		return client->failover.count > 0 ? ERR_OK : ERR_CONFIG;
 	if (target == ANY_NODE)
 		return client->net.node_count > 0 ? ERR_OK : ERR_CONFIG;
 	return (size_t)target < client->net.node_count ? ERR_OK : ERR_NOT_FOUND;
@@ -346,6 +346,30 @@ enum perch_err perch_history(struct perch *client,
 			reservation == NULL ? 0 : sizeof(*reservation)),
 		.wallet = view_of(wallet, wallet == NULL ? 0 : sizeof(*wallet)),
 		.port = text_or_empty(port), .after = after);
+}
+
+enum perch_err perch_probe_evaluator(
+	struct perch *client, unsigned evaluator, uint64_t *request)
+{
+	static const struct key nobody;
+	struct request *pending;
+
+	if (evaluator >= client->failover.count)
+		return PERCH_ERR_NOT_FOUND;
+	enum err err = ask_new(client, EVALUATOR, &pending,
+		MESSAGE_HISTORY_QUERY, MESSAGE_HISTORY,
+		ENCODE(client, history_query,
+			.wallet = view_of(&nobody, sizeof(nobody))));
+	if (err != ERR_OK)
+		return (enum perch_err)err;
+
+	struct conn *conn = conn_of_evaluator(client, evaluator);
+	pending->pinned = true;
+	pending->pin = conn->index;
+	pending->round.asked = evaluator;
+	if (conn->state == PERCH_IDLE)
+		conn_open(client, conn);
+	return ask_send(client, pending, request);
 }
 
 enum perch_err perch_ask_flight_log(struct perch *client,

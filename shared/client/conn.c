@@ -409,6 +409,92 @@ void conn_on_hello(struct perch *client, struct conn *conn,
 		client->member_search.next_at = now;
 }
 
+/* ---- choosing an evaluator for a query (failover.h) ---- */
+
+struct conn *conn_of_evaluator(struct perch *client, unsigned evaluator)
+{
+	return &client->conns[client->net.node_count + evaluator];
+}
+
+/* Return the first connected evaluator, from the current one on, that has no
+ * bit in `excluded`, or -1. */
+static int find_open(struct perch *client, unsigned excluded)
+{
+	const struct failover *self = &client->failover;
+
+	for (unsigned i = 0; i < self->count; i++) {
+		unsigned at = (self->current + i) % self->count;
+
+		if ((excluded >> at & 1) == 0 &&
+			conn_is_open(conn_of_evaluator(client, at)))
+			return (int)at;
+	}
+	return -1;
+}
+
+static unsigned avoided_bits(struct perch *client, time_ms now)
+{
+	unsigned bits = 0;
+
+	for (unsigned i = 0; i < client->failover.count; i++) {
+		if (now < conn_of_evaluator(client, i)->avoid_until)
+			bits |= 1U << i;
+	}
+	return bits;
+}
+
+/* Connect to an evaluator if it is idle. Return true during the first `wait_ms`
+ * of the first attempt. */
+static bool await_connection(
+	struct perch *client, unsigned evaluator, time_ms wait_ms, time_ms now)
+{
+	struct conn *conn = conn_of_evaluator(client, evaluator);
+
+	if (conn->state == PERCH_IDLE)
+		conn_open(client, conn);
+	if (conn_is_open(conn) || conn->err != ERR_OK ||
+		now >= conn->since + wait_ms)
+		return false;
+	requests_check_by(client, conn->since + wait_ms);
+	return true;
+}
+
+int conns_next_evaluator(
+	struct perch *client, const struct failover_round *round, time_ms now)
+{
+	const struct failover *self = &client->failover;
+	int found =
+		find_open(client, round->failed | avoided_bits(client, now));
+	bool waits = false;
+
+	if (found >= 0 ||
+		await_connection(client, self->current, CLIENT_PREFER_MS, now))
+		return found;
+	for (unsigned i = 0; i < self->count; i++)
+		waits |= await_connection(client, i, client->patience_ms, now);
+	if (waits)
+		return -1;
+
+	found = find_open(client, round->failed);
+	if (found < 0)
+		found = find_open(client, ~(1U << round->best));
+	return found >= 0 ? found : find_open(client, 0);
+}
+
+static struct conn *choose_evaluator(
+	struct perch *client, struct request *request, time_ms now)
+{
+	struct failover_round *round = &request->round;
+	int found = conns_next_evaluator(client, round, now);
+
+	if (found < 0)
+		return NULL;
+	round->asked = (unsigned)found;
+	if (round->failed == 0)
+		client->failover.current = round->asked;
+	return conn_of_evaluator(client, round->asked);
+}
+
 /* ---- choosing a node for a request ---- */
 
 /* Return the connection to the leader if this request should use it, or NULL.
@@ -457,14 +543,13 @@ static struct conn *conn_choose(
 		return NULL;
 	if (request->pinned && request->pin < 0)
 		return NULL; /* the node has left the network */
-	if (request->pinned || request->query.evaluator) {
-		int index = request->query.evaluator
-				    ? (int)client->net.node_count
-				    : request->pin;
-		struct conn *conn = &client->conns[index];
+	if (request->pinned) {
+		struct conn *conn = &client->conns[request->pin];
 
 		return conn_is_open(conn) ? conn : NULL;
 	}
+	if (request->query.evaluator)
+		return choose_evaluator(client, request, now);
 	for (size_t i = 0; i < client->net.node_count; i++) {
 		size_t index = (client->prefer + i) % client->net.node_count;
 		struct conn *conn = &client->conns[index];
@@ -613,14 +698,15 @@ static bool has_rejected_client(const struct conn *conn)
 
 bool conns_all_reject(const struct perch *client, const struct request *request)
 {
-	if (request->query.evaluator)
-		return has_rejected_client(
-			&client->conns[client->net.node_count]);
+	size_t nodes = client->net.node_count;
+	size_t first = request->query.evaluator ? nodes : 0;
+	size_t end = request->query.evaluator ? client->conn_count : nodes;
+
 	if (request->pinned && request->pin < 0)
 		return true;
 	if (request->pinned)
 		return has_rejected_client(&client->conns[request->pin]);
-	for (size_t i = 0; i < client->net.node_count; i++) {
+	for (size_t i = first; i < end; i++) {
 		if (!has_rejected_client(&client->conns[i]))
 			return false;
 	}

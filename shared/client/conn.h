@@ -8,6 +8,7 @@
 
 struct perch;
 struct request;
+struct failover_round;
 
 enum { CONN_TOPICS = 5, NO_LEADER = -1 };
 
@@ -81,6 +82,11 @@ const char *conn_why(const struct conn *conn);
 /* Send transactions to the preferred node again. Ask for the leader after this
  * many more transactions, beside the next one. */
 void conns_forget_leader(struct perch *client, unsigned txs_before_search);
+struct conn *conn_of_evaluator(struct perch *client, unsigned evaluator);
+/* Return the evaluator that a query should go to, or -1 to wait. Connect to
+ * more evaluators if necessary. */
+int conns_next_evaluator(
+	struct perch *client, const struct failover_round *round, time_ms now);
 /* Send a request over the best connection that is up, if there is one. */
 void conns_send(struct perch *client, struct request *request, time_ms now);
 /* The same for up to JOINED_MAX transactions, in one message. */

@@ -28,9 +28,14 @@ enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
  * earlier one. */
 bool perch_has_joined(const struct perch *client);
 
-/* Parse the address of an evaluator, KEY@tcp://host:port. Return NULL, or the
- * cause and the fix, which po.h can translate. */
-const char *perch_evaluator_parse(struct perch_node *out, const char *text);
+/* Parse a list of evaluators, each KEY@tcp://host:port, with commas between
+ * them. Return NULL, or the cause and the fix, which po.h can translate. */
+const char *perch_evaluators_parse(struct perch_node out[PERCH_EVALUATORS_MAX],
+	size_t *count, const char *text);
+/* Ask one evaluator for its height, without failover. The answer is an empty
+ * PERCH_EVENT_HISTORY. */
+enum perch_err perch_probe_evaluator(
+	struct perch *client, unsigned evaluator, uint64_t *request);
 /* Return the index of the node that has this name, or -1. */
 int perch_node_named(const struct perch_network *network, const char *name);
 

@@ -13,6 +13,7 @@
 #include "bus/bus.h"
 #include "client/conn.h"
 #include "client/convert.h"
+#include "client/failover.h"
 #include "client/inbox.h"
 #include "client/joining.h"
 #include "client/members.h"
@@ -31,7 +32,7 @@ enum {
 	CLIENT_REQUESTS_DEFAULT = 1024,
 	CLIENT_REQUESTS_MAX = 32768,
 	CLIENT_CONNS_DEFAULT = 3,
-	CLIENT_CONNS_MAX = PERCH_NODES_MAX + 1, /* nodes and the evaluator */
+	CLIENT_CONNS_MAX = PERCH_NODES_MAX + PERCH_EVALUATORS_MAX,
 	CLIENT_TIMEOUT_MS = 10000,
 	CLIENT_PATIENCE_MS = 2000,
 	CLIENT_REACH_MS = 3000, /* time until a node's machine has answered */
@@ -88,13 +89,13 @@ struct perch {
 	unsigned chain;
 	bool prove;
 	bool follows_lazily; /* the stream subscribes to no node */
-	bool has_evaluator;
+	struct failover failover;
 	unsigned conns_max;
 	time_ms timeout_ms, patience_ms;
 	int wake_fd;
 	struct bus_socket *wake_socket;
 
-	size_t conn_count; /* number of nodes, plus the evaluator */
+	size_t conn_count; /* number of nodes, plus the evaluators */
 	size_t prefer;
 	int leader; /* index of the leading node, or -1: unknown */
 	unsigned txs_before_search; /* see conns_forget_leader */

@@ -43,6 +43,9 @@ static bool due_event(struct perch *client, struct perch_event *event)
 		event->type = PERCH_EVENT_NODE;
 		event->node =
 			i < client->net.node_count ? (int)i : PERCH_EVALUATOR;
+		if (event->node == PERCH_EVALUATOR)
+			event->evaluator =
+				(unsigned)(i - client->net.node_count);
 		event->err = (enum perch_err)conn->err;
 		return true;
 	}
@@ -287,6 +290,7 @@ bool perch_next(
 			receive_event(client, event, now)) {
 			if (event->type == PERCH_EVENT_TX_STATUS)
 				client->joining.answered_at = now;
+			failover_on_event(client, event, now);
 			return true;
 		}
 		client->joining.answered_at = 0;

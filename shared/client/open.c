@@ -26,6 +26,8 @@ static enum err config_check(const struct perch_config *config, char *why)
 	else if (config->network->node_count > 0 &&
 		 config->network->signers_needed == 0)
 		wrong = "no signers are given";
+	else if (config->evaluator_count > PERCH_EVALUATORS_MAX)
+		wrong = "more than 8 evaluators are given";
 	else if (config->requests_max > CLIENT_REQUESTS_MAX)
 		wrong = "requests_max is above 32768";
 	else if (config->network->chain > 7)
@@ -81,18 +83,16 @@ static enum err conns_add(
 
 	for (size_t i = 0; i < net->node_count && err == ERR_OK; i++)
 		err = node_check(&net->nodes[i], why);
-	if (err == ERR_OK && config->evaluator != NULL)
-		err = node_check(config->evaluator, why);
+	for (size_t i = 0; i < client->failover.count && err == ERR_OK; i++)
+		err = node_check(&config->evaluator[i], why);
 	if (err != ERR_OK)
 		return err;
 	members_begin(client);
 	for (size_t i = 0; i < net->node_count; i++)
 		conn_init(client, i, &net->nodes[i]);
 	client->conn_count = net->node_count;
-	if (config->evaluator != NULL) {
-		client->has_evaluator = true;
-		conn_init(client, client->conn_count++, config->evaluator);
-	}
+	for (size_t i = 0; i < client->failover.count; i++)
+		conn_init(client, client->conn_count++, &config->evaluator[i]);
 	return ERR_OK;
 }
 
@@ -117,6 +117,9 @@ static struct perch *client_new(const struct perch_config *config)
 	client->network = write_hash(&client->net.id);
 	client->chain = config->network->chain;
 	client->prove = config->prove;
+	if (config->evaluator != NULL)
+		client->failover.count =
+			or_default((unsigned)config->evaluator_count, 1);
 	client->wake_fd = -1;
 	client->conns_max = or_default(config->links_max, CLIENT_CONNS_DEFAULT);
 	if (client->conns_max <= client->net.max_faulty)
@@ -193,8 +196,8 @@ enum perch_err perch_open(
 		perch_close(&client);
 		return (enum perch_err)err;
 	}
-	if (client->has_evaluator)
-		conn_open(client, &client->conns[client->net.node_count]);
+	if (client->failover.count > 0)
+		conn_open(client, conn_of_evaluator(client, 0));
 	conns_tick(client, clock_monotonic());
 	*out = client;
 	return PERCH_OK;
@@ -244,17 +247,8 @@ const struct perch_network *perch_network_of(const struct perch *client)
 	return &client->net;
 }
 
-bool perch_node_at(
-	const struct perch *client, int index, struct perch_node_info *out)
+static void describe(struct perch_node_info *out, const struct conn *conn)
 {
-	const struct conn *conn;
-
-	if (index == PERCH_EVALUATOR && client->has_evaluator)
-		conn = &client->conns[client->net.node_count];
-	else if (index >= 0 && (size_t)index < client->net.node_count)
-		conn = &client->conns[index];
-	else
-		return false;
 	memset(out, 0, sizeof(*out));
 	out->node = conn->node;
 	out->link = conn->state;
@@ -263,6 +257,26 @@ bool perch_node_at(
 	out->in_flight = conn->in_flight;
 	snprintf(out->why, sizeof(out->why), "%s", conn_why(conn));
 	memcpy(out->release, conn->release, sizeof(out->release));
+}
+
+bool perch_evaluator_at(
+	const struct perch *client, unsigned index, struct perch_node_info *out)
+{
+	if (index >= client->failover.count)
+		return false;
+	describe(out, &client->conns[client->net.node_count + index]);
+	return true;
+}
+
+bool perch_node_at(
+	const struct perch *client, int index, struct perch_node_info *out)
+{
+	if (index == PERCH_EVALUATOR)
+		return perch_evaluator_at(
+			client, client->failover.current, out);
+	if (index < 0 || (size_t)index >= client->net.node_count)
+		return false;
+	describe(out, &client->conns[index]);
 	return true;
 }
 
@@ -276,10 +290,11 @@ void perch_prefer(struct perch *client, size_t index)
 		conn_open(client, &client->conns[index]);
 }
 
-const char *perch_evaluator_parse(struct perch_node *out, const char *text)
+static const char *parse_evaluator(
+	struct perch_node *out, const char *text, size_t size)
 {
 	enum { KEY_DIGITS = 2 * sizeof(struct perch_key) };
-	const char *at = strchr(text, '@');
+	const char *at = memchr(text, '@', size);
 	struct perch_node node = {.name = "evaluator"};
 	struct endpoint endpoint;
 	char key[KEY_DIGITS + 1];
@@ -290,13 +305,32 @@ const char *perch_evaluator_parse(struct perch_node *out, const char *text)
 		return N_("expected its key as 64 hex digits, @, and "
 			  "tcp://host:port");
 
-	const char *why =
-		endpoint_parse(&endpoint, view_text(at + 1), ENDPOINT_CONNECT);
+	const char *why = endpoint_parse(&endpoint,
+		view_of(at + 1, size - KEY_DIGITS - 1), ENDPOINT_CONNECT);
 	if (why != NULL)
 		return why;
 	endpoint_print(node.request, &endpoint);
 	*out = node;
 	return NULL;
+}
+
+const char *perch_evaluators_parse(struct perch_node out[PERCH_EVALUATORS_MAX],
+	size_t *count, const char *text)
+{
+	for (size_t i = 0; i < PERCH_EVALUATORS_MAX; i++) {
+		size_t size = strcspn(text, ",");
+		const char *why = parse_evaluator(&out[i], text, size);
+
+		if (why != NULL)
+			return why;
+		if (text[size] == '\0') {
+			*count = i + 1;
+			return NULL;
+		}
+		text += size + 1;
+		text += strspn(text, " ");
+	}
+	return N_("more than 8 evaluators are given; remove some");
 }
 
 int perch_node_named(const struct perch_network *network, const char *name)

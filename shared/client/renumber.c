@@ -1,7 +1,7 @@
 /* client/renumber.c -- update the indices of nodes after nodes came or went.
  *
  * The connections to a node (struct conn) have the same index as the node in
- * the network, and the evaluator's come last. If the nodes change, everything
+ * the network, and the evaluators' come last. If the nodes change, everything
  * that stores an index gets the new one here.
  */
 #include "client/renumber.h"
@@ -93,10 +93,10 @@ static void index_map_build(const struct perch *client, struct index_map *out)
 	size_t i = 0;
 
 	out->now = clock_monotonic();
-	for (; i < client->conn_count - client->has_evaluator; i++)
+	for (; i < client->conn_count - client->failover.count; i++)
 		out->to[i] = node_index_of(client, &client->conns[i].key);
-	if (client->has_evaluator)
-		out->to[i] = (int)client->net.node_count;
+	for (size_t j = 0; j < client->failover.count; j++)
+		out->to[i + j] = (int)(client->net.node_count + j);
 }
 
 static void move_conns(struct perch *client, const struct index_map *map)
@@ -107,7 +107,7 @@ static void move_conns(struct perch *client, const struct index_map *map)
 	CHECK(old != NULL);
 	memcpy(old, client->conns, sizeof(client->conns));
 	memset(client->conns, 0, sizeof(client->conns));
-	client->conn_count = client->net.node_count + client->has_evaluator;
+	client->conn_count = client->net.node_count + client->failover.count;
 	for (size_t i = 0; i < client->net.node_count; i++)
 		conn_init(client, i, &client->net.nodes[i]);
 	for (size_t i = 0; i < before; i++) {
@@ -119,8 +119,8 @@ static void move_conns(struct perch *client, const struct index_map *map)
 			continue;
 		}
 		conn = &client->conns[map->to[i]];
-		node = i < before - client->has_evaluator ? conn->node
-							  : old[i].node;
+		node = i < before - client->failover.count ? conn->node
+							   : old[i].node;
 		*conn = old[i];
 		conn->index = map->to[i];
 		conn->node = node; /* the node's addresses may be new */

@@ -229,6 +229,7 @@ void request_report(struct perch *client, struct request *request,
 	event->type = type;
 	event->request = request->number;
 	event->node = request->query.evaluator ? PERCH_EVALUATOR : conn->index;
+	event->evaluator = request->round.asked;
 	event->err = PERCH_OK;
 	event->tx_status =
 		&client->answer->tx_status; /* all answers share this memory */
@@ -245,6 +246,7 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 	event->request = request->number;
 	event->node =
 		request->query.evaluator ? PERCH_EVALUATOR : request->node;
+	event->evaluator = request->round.asked;
 	event->err = (enum perch_err)err;
 	client->failure = *failure;
 	event->failure = &client->failure;

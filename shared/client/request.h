@@ -3,6 +3,7 @@
 #ifndef PERCH_CLIENT_REQUEST_H
 #define PERCH_CLIENT_REQUEST_H
 
+#include "client/failover.h"
 #include "gen/request.h"
 #include <perch/client.h>
 
@@ -55,6 +56,7 @@ struct request {
 	uint64_t number; /* the request's first id, which the user gets */
 	enum request_purpose purpose;
 	struct encoded_query query;
+	struct failover_round round;
 	bool pinned; /* only the node with index `pin` may answer */
 	int pin;
 	int node;         /* index of the node that was asked; -1: none yet */

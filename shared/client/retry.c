@@ -61,9 +61,9 @@ static bool request_time_out(struct perch *client, struct request *request,
 			"unreachable", "the node has left the network"};
 	else if (err == ERR_UNREACHABLE)
 		conns_explain_unreachable(client,
-			request->query.evaluator ? client->net.node_count
-			: request->pinned        ? (size_t)request->pin
-						 : client->prefer,
+			request->pinned            ? (size_t)request->pin
+			: request->query.evaluator ? client->net.node_count
+						   : client->prefer,
 			&failure);
 	else
 		explain_timeout(client, request, &failure);
@@ -87,6 +87,8 @@ static void request_overdue(
 			"it does not answer; the next node is asked");
 		return;
 	}
+	if (failover_on_refusal(client, request, ERR_TIMEOUT, now))
+		return;
 	if (request->pinned || request->query.evaluator)
 		request->patience_until = now + client->patience_ms;
 	else
@@ -245,6 +247,8 @@ bool request_on_refusal(struct perch *client, struct request *request,
 	struct perch_failure failure;
 	bool is_deleted;
 
+	if (failover_on_refusal(client, request, err, now))
+		return false;
 	if (err == ERR_BEHIND || err == ERR_EXPIRED)
 		avoid_briefly(conn, now);
 	if (refusal_is_temporary(err)) {

@@ -61,6 +61,7 @@ enum perch_err monitor_open(struct monitor *monitor,
 	struct perch_config config = {
 		.network = &network,
 		.evaluator = monitor->evaluator,
+		.evaluator_count = monitor->evaluator_count,
 		.seed = seed,
 		.links_max = monitor->only_follows ? 0 : PERCH_NODES_MAX,
 		.timeout_ms = MONITOR_TIMEOUT_MS,

@@ -29,10 +29,11 @@ struct monitor {
 	const struct genesis *genesis;
 	struct perch *client;
 	unsigned chain; /* chain whose blocks are followed */
-	/* Set these three before monitor_open, or leave them 0. */
+	/* Set these four before monitor_open, or leave them 0. */
 	bool only_follows;     /* connect to few nodes, without their reports */
 	unsigned requests_max; /* as in struct perch_config */
 	const struct perch_node *evaluator; /* the same */
+	size_t evaluator_count;             /* the same */
 	struct model model;
 	bool subscribes;   /* has subscribed to the nodes' messages */
 	bool answered;     /* some node has answered */

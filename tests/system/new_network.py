@@ -96,6 +96,24 @@ page view perch.example""".replace("\n", "\r\n"), umask=0)
                "pads are simulated only on request: " + err)
 
 
+def lists_of_evaluators():
+    """A party gets its own evaluator first, and none that it cannot reach."""
+    with folder() as base:
+        code, _, err = make(base, """network islands
+node blue blue.example
+evaluator chart chart.example
+evaluator own localhost on=desk
+evaluator spare spare.example
+port haneda pads=A
+operator alice on=desk
+authority""")
+        expect(code == 0, err)
+        for path, own in ("haneda/controller", []), ("desk/alice", ["localhost"]):
+            text = (base / "islands" / (path + ".conf")).read_text()
+            expect(re.findall(r"@tcp://(.*?):", text) ==
+                   [*own, "chart.example", "spare.example"], text)
+
+
 def protocol_version():
     """A new network starts at the newest version, unless its list names one."""
     newest = int(run(WALLET, "--version")[1].split("protocol version ")[1])
@@ -388,6 +406,7 @@ def in_the_package_folders():
 
 
 if __name__ == "__main__":
-    main(folders_and_keys, refusals, seed_is_not_sent, from_a_pipe,
+    main(lists_of_evaluators,
+         folders_and_keys, refusals, seed_is_not_sent, from_a_pipe,
          pad_program, wrong_key_files, all_or_nothing, interrupted,
          from_any_directory, in_the_package_folders, protocol_version)

@@ -153,7 +153,7 @@ static bool read_on(struct other_halves *self, struct perch *client)
 	struct port_reader *reader = &self->reader;
 
 	if (!reader->has_more ||
-		reader->list[reader->count - 1].start >= self->start)
+		reader->list[reader->count - 1].start > self->start)
 		return false;
 	reader->first = reader->first <= UINT16_MAX / 4
 				? (uint16_t)(4 * reader->first)
@@ -190,6 +190,18 @@ static void on_proved(
 	}
 }
 
+static void on_timetable(struct other_halves *self, struct perch *client,
+	const struct perch_event *event, const struct controller *controller)
+{
+	enum port_read_result result =
+		port_reader_on_answer(&self->reader, client, event);
+
+	if (result == PORT_READ_FALSE)
+		(void)perch_switch_evaluator(client);
+	else if (result == PORT_READ_PROVED && !read_on(self, client))
+		on_proved(self, controller);
+}
+
 bool other_halves_on_event(struct other_halves *self, struct perch *client,
 	const struct perch_event *event, const struct controller *controller)
 {
@@ -203,9 +215,7 @@ bool other_halves_on_event(struct other_halves *self, struct perch *client,
 	else if (event->type != PERCH_EVENT_PROOF &&
 		 event->type != PERCH_EVENT_TIMETABLE)
 		self->reader.request = 0;
-	else if (port_reader_on_answer(&self->reader, client, event) ==
-			 PORT_READ_PROVED &&
-		 !read_on(self, client))
-		on_proved(self, controller);
+	else
+		on_timetable(self, client, event, controller);
 	return true;
 }

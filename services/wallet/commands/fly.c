@@ -22,6 +22,7 @@
 enum {
 	POLL_MS = 250,
 	ASK_AGAIN_MS = 3000, /* minimum time between clearance requests */
+	HEAD_MS = 2000,
 	PAIR_TRIES = 8,
 	TRY_AGAIN = -1, /* try_pair returns this to be called again */
 	SOON_MS = 2000, /* minimum time from now to the take-off's window */
@@ -67,8 +68,8 @@ static const struct setting own[] = {
 struct leg {
 	bool is_arrival;
 	struct perch_reservation reservation; /* newest state that was read */
-	uint64_t last_sequence; /* sequence number of the last change */
-	uint64_t nonce;         /* the open clearance request; 0: none */
+	struct history_cursor cursor;
+	uint64_t nonce; /* the open clearance request; 0: none */
 	int64_t ask_at, explain_at;
 	bool was_on_pad, changed;
 	uint64_t cleared_height;
@@ -83,6 +84,7 @@ struct flight {
 	char aircraft[PERCH_NAME_MAX + 1];
 	uint64_t
 		closure_height; /* block of the last closure that was printed */
+	int64_t head_at;        /* when to ask for the final height again */
 	bool interrupted;
 	bool has_emergency; /* an emergency is planned, not yet declared */
 };
@@ -328,7 +330,6 @@ static bool pause_for(struct flight *flight, int64_t how_long)
 static void on_transition(struct flight *flight, struct leg *leg,
 	const struct perch_transition *transition)
 {
-	leg->last_sequence = transition->sequence;
 	leg->reservation = transition->reservation;
 	leg->changed = true;
 	if (transition->to != PERCH_CONFIRMED ||
@@ -351,7 +352,7 @@ static bool read_history(struct flight *flight, struct leg *leg)
 {
 	struct history_reader history = {
 		.reservation = &leg->reservation.id,
-		.after = leg->last_sequence,
+		.cursor = leg->cursor,
 	};
 	const struct perch_transition *transition;
 	struct perch_transition closure = {0};
@@ -361,6 +362,7 @@ static bool read_history(struct flight *flight, struct leg *leg)
 		if (transition->cause == PERCH_OP_CLOSE_PAD)
 			closure = *transition;
 	}
+	leg->cursor = history.cursor;
 
 	if (closure.height > flight->closure_height) {
 		flight->closure_height = closure.height;
@@ -464,7 +466,7 @@ static void write_clearance(struct flight *flight, struct leg *leg)
 /* True if the reservation has ended in blocks that the evaluator lacks. */
 static bool is_unknown(const struct leg *leg)
 {
-	return leg->last_sequence > 0 && leg->reservation.state == 0;
+	return leg->cursor.height > 0 && leg->reservation.state == 0;
 }
 
 static bool is_over(const struct leg *leg)
@@ -472,12 +474,31 @@ static bool is_over(const struct leg *leg)
 	return leg->reservation.state >= PERCH_RELEASED || is_unknown(leg);
 }
 
+/* With the nodes' final height, libperch can leave an evaluator that answers
+ * but no longer follows the ledger. Return false if a signal came. */
+static bool refresh_head(struct flight *flight)
+{
+	struct wallet *wallet = flight->wallet;
+	struct perch_node_info spare;
+	struct perch_event event;
+	uint64_t request;
+
+	if (perch_now() < flight->head_at ||
+		!perch_evaluator_at(wallet->client, 1, &spare))
+		return true;
+	if (perch_ask_head(wallet->client, false, &request) == PERCH_OK &&
+		!wallet_wait(wallet, request, &event))
+		return false;
+	flight->head_at = perch_now() + HEAD_MS;
+	return true;
+}
+
 static int follow(struct flight *flight)
 {
 	struct leg *departure = &flight->legs[0], *arrival = &flight->legs[1];
 
 	while (pause_for(flight, POLL_MS)) {
-		if (!read_history(flight, departure) ||
+		if (!refresh_head(flight) || !read_history(flight, departure) ||
 			!read_history(flight, arrival))
 			continue;
 		write_clearance(flight, departure);

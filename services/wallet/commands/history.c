@@ -47,10 +47,10 @@ static int print_transitions(
 			"a name is 1 to 32 letters, digits, _ or -");
 
 	code = history_check(wallet, &history);
-	if (code == EXIT_GRANTED && history.after == 0 &&
+	if (code == EXIT_GRANTED && history.cursor.after == 0 &&
 		history.reservation != NULL)
 		return lookup_print_not_found(wallet, &history);
-	if (code == EXIT_GRANTED && history.after == 0 && !wallet->json)
+	if (code == EXIT_GRANTED && history.cursor.after == 0 && !wallet->json)
 		puts(history.since == 1
 				? wallet_localize(
 					  wallet, "nothing has happened yet")

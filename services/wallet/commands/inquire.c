@@ -344,7 +344,7 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 	const char *text = wallet_localize(
 		wallet, "blocks come faster than the proof; try again");
 
-	for (int i = 0; i < TRIES_MAX && result == PORT_READ_OUTDATED; i++) {
+	for (int i = 0; i < TRIES_MAX; i++) {
 		port_reader_request(reader, wallet->client);
 		do {
 			enum perch_err err = reader->request == 0
@@ -358,9 +358,14 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 			result = port_reader_on_answer(
 				reader, wallet->client, event);
 		} while (result == PORT_READ_PARTIAL);
+
+		if (result == PORT_READ_PROVED || result == PORT_READ_UNPROVED)
+			return EXIT_GRANTED;
+		if (!perch_switch_evaluator(wallet->client) &&
+			result == PORT_READ_FALSE)
+			break;
 	}
-	if (result == PORT_READ_PROVED || result == PORT_READ_UNPROVED)
-		return EXIT_GRANTED;
+
 	if (result == PORT_READ_FALSE) {
 		code = perch_err_name(PERCH_ERR_ROOT);
 		text = wallet_localize(wallet,

@@ -89,26 +89,33 @@ static int check_reset(
 
 /* ---- lost changes ---- */
 
-/* Find the sequence number of the last state change up to this height.
+/* Set a cursor to the last state change up to this height.
  * Heights ascend with sequence numbers, so this is a binary search. */
-static bool find_last(struct wallet *wallet, uint64_t height, uint64_t *last)
+static bool find_last(
+	struct wallet *wallet, uint64_t height, struct history_cursor *last)
 {
 	uint64_t low = 0, high = UINT64_C(1) << SEQUENCE_BITS;
+	unsigned evaluator = 0;
 
 	while (low < high) {
 		uint64_t middle = low + (high - low) / 2;
-		struct history_reader history = {.after = middle};
+		struct history_reader history = {.cursor = {evaluator, middle}};
 		const struct perch_transition *transition =
 			history_next(wallet, &history);
 
 		if (history.event.type != PERCH_EVENT_HISTORY)
 			return false;
-		if (transition == NULL || transition->height > height)
+		if (history.cursor.evaluator != evaluator) { /* a failover */
+			evaluator = history.cursor.evaluator;
+			low = 0;
+			high = UINT64_C(1) << SEQUENCE_BITS;
+		} else if (transition == NULL || transition->height > height) {
 			high = middle;
-		else
+		} else {
 			low = transition->sequence;
+		}
 	}
-	*last = low;
+	*last = (struct history_cursor){evaluator, low, height + 1};
 	return true;
 }
 
@@ -120,7 +127,7 @@ static bool list_lost(struct wallet *wallet, uint64_t height)
 	struct history_reader history = {0};
 
 	if (!wallet->has_evaluator ||
-		!find_last(wallet, height, &history.after))
+		!find_last(wallet, height, &history.cursor))
 		return false;
 	const struct perch_transition *transition =
 		history_next(wallet, &history);

@@ -27,71 +27,16 @@
 #define PERCH_CLIENT_H
 
 #include <perch/event.h>
+#include <perch/files.h>
 #include <perch/ops.h>
 
 #ifdef __cplusplus
 extern "C" {
 #endif
 
-/* ---- files: a network's genesis, a wallet's key ---- */
-
-/* A chain, as the genesis names it. Most networks have only one. */
-enum { PERCH_CHAINS_MAX = 2 };
-struct perch_chain {
-	char name[PERCH_NAME_MAX + 1];
-	unsigned number; /* messages and events carry this */
-};
-
-/* A network and its nodes: the genesis plus all changes that are known. */
-struct perch_network {
-	struct perch_hash id; /* hash of the genesis */
-	char name[PERCH_NAME_MAX + 1];
-	char genesis[PERCH_PATH_MAX]; /* path of the genesis file, or empty */
-	bool observers_anyone;        /* any key may read, enrolled or not */
-	size_t chain_count;
-	struct perch_chain chains[PERCH_CHAINS_MAX];
-	unsigned chain;   /* number of the chain that a client uses */
-	uint64_t changed; /* height of the last known change of nodes, or 0 */
-	bool settled;     /* nodes confirmed that no later change exists */
-	char unkept[PERCH_WHY_MAX]; /* empty, or why changes were not saved */
-	size_t node_count;
-	struct perch_node nodes[PERCH_NODES_MAX]; /* nodes are asked in order */
-	unsigned max_faulty; /* number of Byzantine voters that are tolerated */
-	size_t signers_needed; /* signatures needed, each with its weight */
-	size_t signer_count;   /* number of voters, which sign certificates */
-	struct perch_key signers[PERCH_NODES_MAX];
-	unsigned weights[PERCH_NODES_MAX]; /* the signers' weights, mostly 1 */
-	size_t change_count; /* latest changes of voters, oldest first */
-	struct perch_voter_change changes[PERCH_CHANGES_MAX];
-};
-
-/* Read a genesis file. `why`: PERCH_WHY_MAX bytes to explain an error. */
-enum perch_err perch_genesis_read(
-	const char *path, struct perch_network *out, char *why);
-/* Use the chain with this name, or with NULL the first one, as after
- * perch_genesis_read. PERCH_ERR_CHAIN: the genesis has no such chain. */
-enum perch_err perch_chain_select(
-	struct perch_network *network, const char *name, char *why);
-/* Return the name of the chain with this number, or "unknown". */
-const char *perch_chain_name(
-	const struct perch_network *network, unsigned number);
-/* Apply the changes of nodes that clients have stored, with proofs, in
- * GENESIS.members. Only checks without a client (perch/clearance.h) need this.
- */
-void perch_members_read(struct perch_network *network);
-/* Read a key file. passphrase: NULL if none. PERCH_ERR_PASSPHRASE: missing or
- * wrong. PERCH_ERR_MODE: other users can read the file. */
-enum perch_err perch_key_read(
-	const char *path, const char *passphrase, uint8_t seed[32], char *why);
-/* Create a key in a new file of mode 0600. passphrase: NULL to leave it
- * unencrypted. PERCH_ERR_EXISTS: an existing file is never overwritten. */
-enum perch_err perch_key_new(const char *path, const char *passphrase,
-	struct perch_key *out, char *why);
-/* Return the public key of a seed. */
-struct perch_key perch_key_of(const uint8_t seed[32]);
-
 /* ---- a client ---- */
 
+enum { PERCH_EVALUATORS_MAX = 8 };
 struct perch_config {
 	const struct perch_network *network; /* needed; perch_open copies it */
 	const struct perch_node *evaluator;  /* NULL: no evaluator is used */
@@ -103,6 +48,10 @@ struct perch_config {
 	/* Report PERCH_FINAL only if a quorum has signed the block. If no node
 	 * has that old block any more, report it with proved == false. */
 	bool prove;
+	/* Length of the array `evaluator`; 0 means 1. The client fails over if
+	 * an evaluator is silent, refuses, sends a false proof, or lacks a
+	 * block that the client has known as final for about a second. */
+	size_t evaluator_count;
 };
 
 struct perch; /* a client */
@@ -148,10 +97,16 @@ struct perch_node_info {
 
 /* Return the network. After PERCH_EVENT_MEMBERS, nodes may have new indices. */
 const struct perch_network *perch_network_of(const struct perch *client);
-/* Describe a node or PERCH_EVALUATOR. Return false if there is none. */
+/* Describe a node or the current evaluator. Return false if there is none. */
 enum { PERCH_EVALUATOR = -1 };
 bool perch_node_at(
 	const struct perch *client, int index, struct perch_node_info *out);
+/* The same for the evaluator with this index in the configuration. */
+bool perch_evaluator_at(const struct perch *client, unsigned index,
+	struct perch_node_info *out);
+/* Send later queries to the next evaluator, for example because
+ * perch_proof_check has failed. Return false if there is no other. */
+bool perch_switch_evaluator(struct perch *client);
 /* Ask this node first from now on. Later transactions go to the leader. */
 void perch_prefer(struct perch *client, size_t index);
 
@@ -220,7 +175,8 @@ enum perch_err perch_inquire(struct perch *client, const char *port,
 enum perch_err perch_timetable(struct perch *client, const char *port,
 	int64_t from, uint64_t *request);
 /* Ask for the history of a reservation, a wallet or a port; the other two are
- * NULL. `after`: the last sequence number that you have, or 0. */
+ * NULL. `after`: the last sequence number that you have, or 0. Each evaluator
+ * has its own numbers: if event.evaluator changes, start again from 0. */
 enum perch_err perch_history(struct perch *client,
 	const struct perch_id *reservation, const struct perch_key *wallet,
 	const char *port, uint64_t after, uint64_t *request);

@@ -1,0 +1,144 @@
+#!/usr/bin/env python3
+"""tests/attack/spare_evaluator.py -- the first evaluator of a list lies or is
+dead. The wallet, the controller and the packages go on with the second.
+"""
+import contextlib
+import os
+import sys
+import time
+
+sys.path.insert(0, sys.path[0] + "/../support")
+import packages  # noqa: E402
+import signer  # noqa: E402
+from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+from lying_evaluator import LyingEvaluator  # noqa: E402
+
+ARRIVAL = 2
+
+
+def hides(name, fields):
+    if name == "timetable":
+        fields.update(reservations=[], more=0)
+
+
+def claims_a_new_block(name, fields):
+    """The wrong list then looks like a race with the ledger."""
+    if name == "timetable":
+        hides(name, fields)
+        fields["as_of"]["height"] += 1
+
+
+def forges(name, fields):
+    if name in ("proof", "first_proof"):
+        fields.get("proof", fields)["live"] = bytes(32)
+
+
+def never_ends(name, fields):
+    """Each page comes in time, with one new reservation."""
+    if name == "timetable":
+        time.sleep(0.5)
+        fields.update(more=1, reservations=[{
+            **fields["reservations"][-1], "id": os.urandom(16)}])
+
+
+@contextlib.contextmanager
+def listed_first(c, lie):
+    """Yield a list of two evaluators. Without a lie, the first is dead."""
+    honest = "%(key)s@%(request)s" % c.json["evaluator"]
+    if lie is None:
+        yield "%s@tcp://127.0.0.1:1,%s" % (c.public_key("evaluator"), honest)
+        return
+    with LyingEvaluator(c, lie) as liar:
+        yield liar.option[1] + "," + honest
+
+
+def inquires(inquire):
+    with Cluster(nodes=1) as c:
+        alice = signer.Signer(c, "alice")
+        booked = alice.reserve("kansai", "A", 900, 960, "", 0).hex()
+        alice.close()
+        for lie in None, hides, claims_a_new_block, forges:
+            with listed_first(c, lie) as evaluators:
+                code, out, err = inquire(c, evaluators)
+            expect(code == 0 and booked in out, (lie, out, err))
+
+
+def wallet():
+    inquires(lambda c, evaluators: c.try_wallet(
+        "alice", "inquire", "kansai", "--prove", "--evaluator", evaluators))
+
+
+def history_goes_on():
+    """The first evaluator has other sequence numbers, as after a gap. It fails
+    after one page, which ends inside a block."""
+    def one_page(name, fields):
+        if name != "history":
+            return
+        if pages:
+            time.sleep(4)
+        elif fields["transitions"]:
+            pages.append(fields)
+            fields.update(more=1, transitions=[
+                {**each, "sequence": each["sequence"] + 1000}
+                for each in fields["transitions"][:2]])
+
+    def history(*words):
+        return [{**row, "sequence": 0}
+                for row in c.wallet_rows("alice", "history", *words)]
+
+    with Cluster(nodes=1) as c:
+        pages, alice = [], signer.Signer(c, "alice")
+        alice.reserve("naha", "A", 900, 960, "", 0)
+        start = signer.now_ms() + 900000
+        alice.link.ask("submit", chain=0, wait=2, tx=alice.identity.tx([
+            ("op_reserve", {"port": "kansai", "pad": pad, "start": start,
+                            "end": start + 60000}) for pad in "ABC"])[2])
+        alice.close()
+
+        right = history()
+        with listed_first(c, one_page) as evaluators:
+            got = history("--evaluator", evaluators)
+        expect(got == right and len(right) == 4, (got, right))
+
+
+def controller():
+    with Cluster(nodes=1, controllers="sim") as c:
+        alice = signer.Signer(c, "alice")
+        c.script("kill", "kansai", "haneda", "naha")
+        for i, (port, pad, lie) in enumerate((
+                ("kansai", "A", hides), ("kansai", "B", claims_a_new_block),
+                ("haneda", "A", forges), ("naha", "A", never_ends))):
+            aircraft = "JA0%d" % i
+            landing = alice.reserve(port, pad, 1, 280, aircraft, ARRIVAL)
+            until(lambda: alice.request(landing, signer.now_ms()) == "granted",
+                  10, "a request")
+            with listed_first(c, lie) as evaluators:
+                c.start(lie.__name__, os.path.join(BIN, "perch-controller"),
+                        "--config", c.conf(port), "--json",
+                        "--evaluator", evaluators)
+                c.wait_rows(lie.__name__, 10, event="order", order="land",
+                            aircraft=aircraft)
+                c.wait_rows(lie.__name__, event="failover")
+                c.stop(lie.__name__)
+        alice.close()
+
+
+def package_inquires(installed, booker):
+    now = signer.now_ms() // 1000 * 1000
+    inquires(lambda c, evaluators: run(
+        *installed.command(booker), c.json["genesis"], "inquire", evaluators,
+        "kansai", now, now + 3600000))
+
+
+def python():
+    with packages.python() as installed:
+        package_inquires(installed, "tests/support/booker.py")
+
+
+def javascript():
+    with packages.javascript() as installed:
+        package_inquires(installed, "tests/support/booker.mjs")
+
+
+if __name__ == "__main__":
+    main(wallet, history_goes_on, controller, apart=[python, javascript])
