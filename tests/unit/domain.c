@@ -52,9 +52,11 @@ struct test_run {
 	struct random random;
 	time_ms now;
 	uint64_t number;
-	bool is_one_port; /* see the test one_port */
-	size_t ops, reverted, epochs, disputed, codes[REFUSAL_LAST + 1],
-		kinds[OP_LAST + 1];
+	/* Write a transaction, and return the party that signs it. */
+	enum who (*write_tx)(struct test_run *t);
+	bool breaks_flights; /* see the test broken_flights */
+	size_t ops, own_ops, reverted, epochs, disputed,
+		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
 };
 
 static uint64_t draw(struct test_run *t, uint64_t bound)
@@ -62,7 +64,8 @@ static uint64_t draw(struct test_run *t, uint64_t bound)
 	return random_below(&t->random, bound);
 }
 
-static struct test_run *test_run_new(uint64_t seed)
+static struct test_run *test_run_new(
+	uint64_t seed, enum who (*write_tx)(struct test_run *t))
 {
 	struct test_run *t = calloc(1, sizeof(*t));
 
@@ -100,6 +103,7 @@ static struct test_run *test_run_new(uint64_t seed)
 	naive_start(&t->naive, t->genesis, &limits);
 	random_seed(&t->random, seed);
 	t->now = T0;
+	t->write_tx = write_tx;
 	return t;
 }
 
@@ -304,7 +308,79 @@ static enum who write_random_tx(struct test_run *t)
 	return who;
 }
 
+/* ---- operations on reservations of their own transaction ---- */
+
+static struct id own_id(const struct tx *tx, size_t op_index)
+{
+	return reservation_id_of(&tx->wallet, &tx->id, op_index);
+}
+
+/* Move the last operation to this place. The id of a reservation depends on
+ * the place of its `reserve`, so correct the ids in all operations. */
+static void move_last_op(struct tx_builder *builder, size_t place)
+{
+	struct tx *tx = &builder->tx;
+	struct op last = tx->ops[tx->ops_count - 1];
+
+	for (size_t i = tx->ops_count - 1; i > place; i--) {
+		struct id before = own_id(tx, i - 1), after = own_id(tx, i);
+
+		tx->ops[i] = tx->ops[i - 1];
+		for (size_t k = 0; k < tx->ops_count; k++) {
+			void *at = memmem(builder->bodies[k],
+				sizeof(builder->bodies[k]), &before, ID_SIZE);
+
+			if (at != NULL)
+				memcpy(at, &after, ID_SIZE);
+		}
+	}
+	tx->ops[place] = last;
+}
+
+static uint64_t some_operator_kind(struct test_run *t)
+{
+	uint64_t kind;
+
+	do {
+		kind = 1 + draw(t, OP_LAST);
+	} while ((op_find(kind)->roles >> ROLE_OPERATOR & 1) == 0);
+	return kind;
+}
+
+/* Insert an operation about a reservation that this transaction makes, at any
+ * later place: also between the two halves of a flight. A dry run makes that
+ * reservation, so that the operation's fields fit it. */
+static void insert_own_op(struct test_run *t)
+{
+	static struct tx_result result;
+	struct state *state = t->fixture.memory.state;
+	size_t count = t->builder.tx.ops_count, target = draw(t, count);
+	struct naive_entry own = {.id = own_id(&t->builder.tx, target)};
+	struct record_reservation made;
+	arena_mark mark = arena_now(state_arena(state));
+	bool member_free = false;
+
+	contract_begin(state, state_height(state) + 1, t->now, NULL);
+	execute_tx(state, &t->builder, 0, &member_free, &result, NULL);
+	if (state_reservation(state, &own.id, &made)) {
+		add_op_on(t, &own, some_operator_kind(t));
+		move_last_op(&t->builder,
+			t->breaks_flights ? target + 1 + draw(t, count - target)
+					  : count);
+		t->own_ops++;
+	}
+	arena_rollback(state_arena(state), mark);
+}
+
 /* ---- building and checking blocks ---- */
+
+static void check_ledger(struct test_run *t)
+{
+	if (t->breaks_flights)
+		check_equal(&t->naive, t->fixture.memory.state);
+	else
+		check_state(&t->naive, t->fixture.memory.state);
+}
 
 static void check_block(struct test_run *t, const struct block_ref *block)
 {
@@ -329,13 +405,14 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 			t->kinds[kind] += code == REFUSAL_GRANTED;
 		}
 	}
-	if (violation_in_block(&t->watch, t->fixture.memory.state, block,
-		    t->fixture.transitions, &found))
+	if (!t->breaks_flights &&
+		violation_in_block(&t->watch, t->fixture.memory.state, block,
+			t->fixture.transitions, &found))
 		fail_msg("must never happen: %s", found.what);
 	if (naive_dues_differ(&t->naive, t->fixture.transitions))
 		fail_msg("in block %llu: %s",
 			(unsigned long long)t->naive.height, t->naive.why);
-	check_state(&t->naive, t->fixture.memory.state);
+	check_ledger(t);
 	for (size_t i = 0; i < t->naive.count; i++)
 		t->disputed += t->naive.list[i].disputed;
 }
@@ -401,7 +478,7 @@ static void load_snapshot(struct test_run *t)
 		state_load(state, t->genesis, view_of(bytes, size), &root),
 		ERR_OK);
 	chain_reset(t->fixture.chain, chain_tip(t->fixture.chain));
-	check_state(&t->naive, state);
+	check_ledger(t);
 	free(bytes);
 }
 
@@ -494,6 +571,63 @@ static enum who write_east_tx(struct test_run *t)
 	return draw(t, 2) ? ALICE : BOB;
 }
 
+/* Return a `reserve` that the contract usually grants. */
+static struct op_reserve likely_reserve(
+	struct test_run *t, enum who who, time_ms start)
+{
+	static const char *const fleets[][4] = {
+		[ALICE] = {"", "X1", "A1", "A2"},
+		[BOB] = {"", "X2", "B1", "B2"},
+	};
+	static const char *const places[][2] = {{"west", "b"}, {"east", "a"},
+		{"east", "c"}, {"north", "a"}, {"wide", "a"}, {"wide", "d"}};
+	const char *const *place = places[draw(t, 6)];
+	struct op_reserve op = some_reserve(t);
+
+	op.port = view_text(place[0]);
+	op.pad = view_text(place[1]);
+	op.start = (uint64_t)start;
+	op.end = op.start + (1 + draw(t, 5)) * 30000;
+	op.aircraft = view_text(fleets[who][draw(t, 4)]);
+	op.tier = who == BOB ? draw(t, 3) : 0;
+	if (op.alternate_port.size > 0) {
+		place = places[draw(t, 6)];
+		op.alternate_port = view_text(place[0]);
+		op.alternate_pad = view_text(place[1]);
+	}
+	return op;
+}
+
+/* Write a transaction that books a flight or a single slot, or that takes the
+ * next step of a reservation. Return the party that signs it. */
+static enum who write_flight_tx(struct test_run *t)
+{
+	enum who who = draw(t, 2) ? ALICE : BOB;
+	struct naive_entry at = some_entry(t);
+
+	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (draw(t, 3 + t->naive.count) >= 3)
+		return add_op_on(t, &at, some_kind(t, &at));
+
+	time_ms start = t->now + (time_ms)draw(t, draw(t, 2) ? 2 : 8) * MINUTE;
+	struct op_reserve first = likely_reserve(t, who, start);
+	struct op_reserve second = likely_reserve(
+		t, who, start + (time_ms)(1 + draw(t, 6)) * MINUTE);
+
+	second.aircraft = first.aircraft;
+	second.tier = first.tier;
+	if (draw(t, 4) != 0) {
+		first.pair = second.pair = 1;
+		first.movement = MOVEMENT_DEPARTURE;
+		second.movement = MOVEMENT_ARRIVAL;
+	} else {
+		t->builder.tx.mode = draw(t, 2);
+	}
+	ADD_OP(&t->builder, op_reserve, &first);
+	ADD_OP(&t->builder, op_reserve, &second);
+	return who;
+}
+
 static void fill_block(struct test_run *t)
 {
 	if (draw(t, 4) == 0)
@@ -505,9 +639,11 @@ static void fill_block(struct test_run *t)
 	if (draw(t, 10) == 0)
 		put_report(t);
 	for (uint64_t i = draw(t, TXS); i > 0; i--) {
-		enum who who =
-			t->is_one_port ? write_east_tx(t) : write_random_tx(t);
+		enum who who = t->write_tx(t);
 		t->builder.tx.wallet = keys_of(who)->key;
+		while (who <= CAROL && t->builder.tx.ops_count < 8 &&
+			draw(t, 2))
+			insert_own_op(t);
 		assert_int_equal(
 			pool_put(&t->fixture, &t->builder, who, t->genesis),
 			ERR_OK);
@@ -543,7 +679,7 @@ static void one_block(struct test_run *t)
 		t->reverted++;
 		struct hash back = root_of(&t->fixture);
 		assert_true(hash_equal(&root, &back));
-		check_state(&t->naive, t->fixture.memory.state);
+		check_ledger(t);
 	}
 	if (draw(t, 10) == 0)
 		check_queries(t);
@@ -567,18 +703,24 @@ static bool lacks_a_case(const struct test_run *t)
 	return t->epochs == 0 || t->disputed == 0;
 }
 
+static size_t ops_wanted(size_t usual)
+{
+	const char *given = getenv("PERCH_OPS");
+
+	return given != NULL ? strtoul(given, NULL, 10) : usual;
+}
+
 TEST(domain)
 {
-	struct test_run *t = test_run_new(test_seed("domain"));
-	const char *given = getenv("PERCH_OPS");
-	size_t most = given != NULL ? strtoul(given, NULL, 10) : OPS;
+	struct test_run *t = test_run_new(test_seed("domain"), write_random_tx);
+	size_t most = ops_wanted(OPS);
 	/* Some operations are granted only in the epoch of a certain engine. */
 	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most))
 		one_block(t);
-	printf("%zu operations, %llu blocks, %zu reverted, %zu epochs, %zu "
-	       "disputed\n",
-		t->ops, (unsigned long long)t->naive.height, t->reverted,
-		t->epochs, t->disputed);
+	printf("%zu operations, %zu on their own transaction, %llu blocks, %zu "
+	       "reverted, %zu epochs, %zu disputed\n",
+		t->ops, t->own_ops, (unsigned long long)t->naive.height,
+		t->reverted, t->epochs, t->disputed);
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++)
 		printf("  %s %zu\n", op_find(kind)->name, t->kinds[kind]);
 	for (int code = 0; code <= REFUSAL_LAST; code++)
@@ -605,8 +747,7 @@ TEST(domain)
  * decide about waiting reservations and extensions, which is rare above. */
 TEST(one_port)
 {
-	struct test_run *t = test_run_new(test_seed("one_port"));
-	t->is_one_port = true;
+	struct test_run *t = test_run_new(test_seed("one_port"), write_east_tx);
 	while (t->ops < OPS / 5)
 		one_block(t);
 	printf("%zu reserved, %zu extended, %zu refused by a rule\n",
@@ -617,6 +758,44 @@ TEST(one_port)
 	test_run_free(t);
 }
 
+/* Run many short ledgers, each with the next seed. An old ledger has so many
+ * closures and rules that it grants few flights. */
+static void run_flights(uint64_t seed, bool breaks_flights)
+{
+	size_t ops = 0, own_ops = 0, granted = 0, landed = 0;
+
+	while (ops < ops_wanted(OPS / 5)) {
+		struct test_run *t = test_run_new(seed++, write_flight_tx);
+
+		t->breaks_flights = breaks_flights;
+		while (t->ops < 1000)
+			one_block(t);
+		ops += t->ops;
+		own_ops += t->own_ops;
+		granted += t->codes[REFUSAL_GRANTED];
+		landed += t->kinds[OP_LANDED];
+		test_run_free(t);
+	}
+
+	printf("%zu operations, %zu granted, %zu on their own transaction, %zu "
+	       "landings\n",
+		ops, granted, own_ops, landed);
+	assert_true(own_ops > 0);
+}
+
+/* Most requests are valid, so many aircraft fly. */
+TEST(flights)
+{
+	run_flights(test_seed("flights"), false);
+}
+
+/* Protocol version 1 grants a flight whose take-off was changed before its
+ * landing was reserved. That breaks invariants, but the ledger must go on. */
+TEST(broken_flights)
+{
+	run_flights(test_seed("broken_flights"), true);
+}
+
 /* The same seed gives the same blocks, with the same state roots, whatever the
  * memory contained before. */
 TEST(deterministic)
@@ -625,7 +804,7 @@ TEST(deterministic)
 	struct hash hashes[2];
 
 	for (int i = 0; i < 2; i++) {
-		struct test_run *t = test_run_new(seed);
+		struct test_run *t = test_run_new(seed, write_random_tx);
 
 		memset(t->fixture.memory.journal, i * 0x55,
 			CHAIN_JOURNAL_BYTES_MIN);

@@ -36,15 +36,20 @@ UNUSED static void check_tx(struct naive *naive, const struct tx_view *tx,
 			(unsigned long long)naive->height, naive->why);
 }
 
+UNUSED static void check_equal(struct naive *naive, const struct state *state)
+{
+	if (!naive_equals(naive, state))
+		fail_msg("after block %llu: %s",
+			(unsigned long long)naive->height, naive->why);
+}
+
 UNUSED static void check_state(struct naive *naive, const struct state *state)
 {
 	struct violation found;
 
 	if (violation_in_state(state, &found))
 		fail_msg("must never happen: %s", found.what);
-	if (!naive_equals(naive, state))
-		fail_msg("after block %llu: %s",
-			(unsigned long long)naive->height, naive->why);
+	check_equal(naive, state);
 }
 
 /* Empty the pool. Transactions that the last block left out are removed,
