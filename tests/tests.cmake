@@ -213,6 +213,23 @@ foreach(file ${traces})
 	set_tests_properties(trace_${name} PROPERTIES LABELS trace)
 endforeach()
 
+# The frozen rules of earlier protocol versions: see tests/corpus/README.md.
+add_executable(corpus_replay ${CMAKE_SOURCE_DIR}/tests/corpus/replay.c
+	${CMAKE_SOURCE_DIR}/tests/corpus/variants.c)
+target_link_libraries(corpus_replay perch_service)
+add_test(NAME corpus COMMAND ${DEBIAN_PYTHON} -B
+	${CMAKE_SOURCE_DIR}/tests/corpus/check.py $<TARGET_FILE:corpus_replay>)
+set_tests_properties(corpus PROPERTIES LABELS corpus)
+add_library(perch_recorder STATIC ${CMAKE_SOURCE_DIR}/tests/corpus/recorder.c)
+target_link_libraries(perch_recorder PUBLIC perch_contract)
+target_link_options(perch_recorder INTERFACE -Wl,--undefined=__wrap_state_init
+	-Wl,--wrap=state_init,--wrap=state_set_chain
+	-Wl,--wrap=contract_begin,--wrap=contract_execute)
+option(PERCH_RECORD "link the corpus's recorder into the unit tests" OFF)
+if(PERCH_RECORD)
+	target_link_libraries(perch_unit PUBLIC perch_recorder)
+endif()
+
 # Install the programs and libperch, and use them.
 string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
 add_test(NAME install_perch COMMAND
