@@ -131,6 +131,14 @@ foreach(file ${unit_tests})
 		add_dependencies(unit_${name} perch-${name})
 	endif()
 	add_unit_test(unit_${name} unit_${name})
+	# Tests of the contract's rules also run with protocol version 1.
+	file(STRINGS ${file} has_ledger REGEX
+		"include .((ledger|terms)_fixture|(flight|ledger|policy)_ops|halves|lives).h")
+	if(has_ledger AND NOT CMAKE_BUILD_TYPE MATCHES "san$" AND
+		NOT name MATCHES "^(busy_port|client_proof|footprint)$")
+		add_unit_test(unit_${name}_version_1 ${CMAKE_COMMAND} -E env
+			PERCH_PROTOCOL=1 $<TARGET_FILE:unit_${name}>)
+	endif()
 	set(tests_in_${name} unit_${name})
 	find_apart(parts ${file} "^TEST_APART\\((.*)\\)$")
 	foreach(part ${parts})
@@ -448,7 +456,7 @@ foreach(lie false_timetable:evaluator:timetable_write
 	target_link_options(perch-${name} PRIVATE -Wl,--wrap=${function})
 endforeach()
 
-# A later release, with a protocol version 2 that only tests have.
+# A later release, with a protocol version that only tests have.
 add_library(perch_later OBJECT ${CMAKE_SOURCE_DIR}/tests/support/later/protocol.c)
 target_link_libraries(perch_later PUBLIC perch_contract)
 target_link_options(perch_later INTERFACE

@@ -16,10 +16,11 @@ from cluster import print_gap, until, wait_finals  # noqa: E402
 
 RATE = 50 if LONG else 15
 RAFT, BFT = 0, 2  # numbers of engines
+LATER = 3  # PROTOCOL_LATER
 
 
 def later_release(c):
-    """Return a directory of programs that support protocol version 2, which
+    """Return a directory of programs that support the protocol version that
     tests/support/later/protocol.c defines."""
     where = os.path.join(c.base, "later")
     os.mkdir(where)
@@ -35,13 +36,13 @@ def numbers(c, name):
 
 
 def reserve_long(c, day, code=0):
-    """Reserve a window that only version 1 permits."""
+    """Reserve a window that the later version refuses."""
     return c.wallet("bob", "reserve", "--port", "naha", "--pad", "A",
                     "--from", "+%dd" % day, "--for", "13h", code=code)
 
 
 def upgrade(c, *more, code=0):
-    return c.wallet("authority", "upgrade", "--protocol-version", "2", *more, code=code)
+    return c.wallet("authority", "upgrade", "--protocol-version", LATER, *more, code=code)
 
 
 def rolling():
@@ -61,8 +62,8 @@ def rolling():
                 wait_finals(watched, RATE)
             made = reserve_long(c, 20)
             upgrade(c)
-            until(lambda: all(numbers(c, name)["protocol_version"] == 2
-                              for name in names), 30, "version 2 holds")
+            until(lambda: all(numbers(c, name)["protocol_version"] == LATER
+                              for name in names), 30, "the later version holds")
             wait_finals(watched, RATE)
         rows = finals(watched)
         print_gap(watched)
@@ -77,7 +78,7 @@ def rolling():
         last = c.wallet("bob", "cancel", made["receipts"][0]["reservation"])
         c.wait_agreement()
         until(lambda: c.wallet("bob", "inquire", "naha")["as_of"]["height"] >=
-              last["height"], 20, "the evaluator follows version 2")
+              last["height"], 20, "the evaluator follows it")
 
 
 def left_behind():
@@ -94,7 +95,7 @@ def left_behind():
         planned = upgrade(c, "--height", height + 20)["height"]
         fourth.stop()
         fourth.start()
-        until(lambda: "knows 1. This node stops then" in fourth.log(), 20,
+        until(lambda: f"knows {LATER - 1}. This node stops then" in fourth.log(), 20,
               "it warns")
         for minute in range(10, 10 + height + 20 - planned):
             last = c.wallet("alice", "reserve", "--port", "naha", "--pad", "A",

@@ -129,3 +129,46 @@ TEST(a_block_has_room_for_a_limited_effort)
 	assert_int_equal(register_port(keys[changes % 2]), 0);
 	assert_int_equal(reserve_soon(ALICE, "south"), REFUSAL_HORIZON);
 }
+
+/* Begin a transaction with a flight's take-off, and return that one's id. */
+static struct id begin_with_take_off(void)
+{
+	ledger_restart(&state_limits_small);
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
+		f->now + MINUTE, "", 1, MOVEMENT_DEPARTURE);
+	return reservation_id_of(&f->builder.tx.wallet, &f->builder.tx.id, 0);
+}
+
+static uint64_t end_with_landing(void)
+{
+	add_reserve(&f->builder, "west", "b", f->now + HOUR, f->now + 2 * HOUR,
+		"", 1, MOVEMENT_ARRIVAL);
+	submit_op();
+	return f->result.receipt.ops[2].code;
+}
+
+TEST(a_take_off_is_unchanged_until_its_landing_is_reserved)
+{
+	uint64_t code = test_protocol() == 1 ? 0 : REFUSAL_PAIR_TIME;
+
+	struct id id = begin_with_take_off();
+	add_cancel(&f->builder, &id);
+	assert_int_equal(end_with_landing(), code);
+
+	id = begin_with_take_off();
+	add_amend(
+		&f->builder, &id, 1, "a", f->now + DAY, f->now + DAY + MINUTE);
+	assert_int_equal(end_with_landing(), code);
+
+	struct op_request_clearance request = {
+		.reservation = begin_with_take_off(),
+		.nonce = 1,
+		.aircraft = view_text("X1")};
+	ADD_OP(&f->builder, op_request_clearance, &request);
+	assert_int_equal(end_with_landing(), code);
+
+	begin_with_take_off();
+	add_reserve(
+		&f->builder, "east", "c", f->now, f->now + MINUTE, "", 0, 0);
+	assert_int_equal(end_with_landing(), 0);
+}

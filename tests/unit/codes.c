@@ -458,7 +458,7 @@ TEST(closing)
 /* The authority plans upgrades and replaces keys while the network runs. */
 TEST(upgrades_and_keys)
 {
-	enum { NEXT = 2 };
+	enum { NEXT = PROTOCOL_NEWEST + 1 };
 	const struct key *alice = &keys_of(ALICE)->key;
 	struct key fresh = {{1}};
 
@@ -469,7 +469,7 @@ TEST(upgrades_and_keys)
 	assert_int_equal(upgrade(NEXT, 9), REFUSAL_PROTOCOL_VERSION);
 	for (int i = 1; i < NODES; i++)
 		assert_int_equal(signal_version(i, NEXT), 0);
-	assert_int_equal(upgrade(NEXT - 1, 9), REFUSAL_PROTOCOL_VERSION);
+	assert_int_equal(upgrade(test_protocol(), 9), REFUSAL_PROTOCOL_VERSION);
 	assert_int_equal(upgrade(NEXT, f->height), REFUSAL_PAST);
 	assert_int_equal(upgrade(NEXT, 9), 0);
 	assert_int_equal(set_node(9, 2), REFUSAL_PROTOCOL_VERSION);

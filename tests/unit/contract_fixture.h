@@ -15,6 +15,7 @@
 
 #include "contract/chain.h"
 #include "contract/proof.h"
+#include "contract/rule_changes.h"
 #include "gen/table.h"
 #include "service/memory.h"
 
@@ -120,6 +121,16 @@ UNUSED static void add_party(struct genesis *genesis, enum who who,
 	};
 }
 
+/* Return the protocol version of the tests' ledgers: PERCH_PROTOCOL, or the
+ * newest one. */
+UNUSED static uint8_t test_protocol(void)
+{
+	const char *given = getenv("PERCH_PROTOCOL");
+
+	return given != NULL ? (uint8_t)strtoul(given, NULL, 10)
+			     : PROTOCOL_NEWEST;
+}
+
 UNUSED static struct genesis *genesis_new(void)
 {
 	static const char *const names[] = {"one", "two", "three"};
@@ -128,6 +139,7 @@ UNUSED static struct genesis *genesis_new(void)
 	assert_non_null(genesis);
 	memset(&genesis->network, 0x55, sizeof(genesis->network));
 	genesis->time = T0;
+	genesis->protocol_version = test_protocol();
 	add_port(genesis, "west", "Ab", 0, 0, 0);
 	add_port(genesis, "east", "aab", 0, 0, 0);
 	add_port(genesis, "north", "a", 5 * MINUTE, 2 * MINUTE, MINUTE);

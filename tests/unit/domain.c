@@ -55,6 +55,7 @@ struct test_run {
 	/* Write a transaction, and return the party that signs it. */
 	enum who (*write_tx)(struct test_run *t);
 	bool breaks_flights; /* see the test broken_flights */
+	size_t upgrade_from; /* count of operations before an upgrade */
 	size_t ops, own_ops, reverted, epochs, disputed,
 		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
 };
@@ -64,12 +65,13 @@ static uint64_t draw(struct test_run *t, uint64_t bound)
 	return random_below(&t->random, bound);
 }
 
-static struct test_run *test_run_new(
-	uint64_t seed, enum who (*write_tx)(struct test_run *t))
+static struct test_run *test_run_new(uint64_t seed, uint8_t protocol,
+	enum who (*write_tx)(struct test_run *t))
 {
 	struct test_run *t = calloc(1, sizeof(*t));
 
 	t->genesis = genesis_new();
+	t->genesis->protocol_version = protocol;
 	add_port(t->genesis, "wide", "aabc", MINUTE, 0, MINUTE);
 	for (size_t i = 0; i < t->genesis->port_count; i++) {
 		struct record_port *port = &t->genesis->ports[i];
@@ -104,6 +106,7 @@ static struct test_run *test_run_new(
 	random_seed(&t->random, seed);
 	t->now = T0;
 	t->write_tx = write_tx;
+	t->upgrade_from = SIZE_MAX;
 	return t;
 }
 
@@ -348,8 +351,9 @@ static uint64_t some_operator_kind(struct test_run *t)
 }
 
 /* Insert an operation about a reservation that this transaction makes, at any
- * later place: also between the two halves of a flight. A dry run makes that
- * reservation, so that the operation's fields fit it. */
+ * later place: also between the two halves of a flight, unless version 1 would
+ * then break an invariant. A dry run makes that reservation, so that the
+ * operation's fields fit it. */
 static void insert_own_op(struct test_run *t)
 {
 	static struct tx_result result;
@@ -365,8 +369,9 @@ static void insert_own_op(struct test_run *t)
 	if (state_reservation(state, &own.id, &made)) {
 		add_op_on(t, &own, some_operator_kind(t));
 		move_last_op(&t->builder,
-			t->breaks_flights ? target + 1 + draw(t, count - target)
-					  : count);
+			t->breaks_flights || t->naive.protocol.version > 1
+				? target + 1 + draw(t, count - target)
+				: count);
 		t->own_ops++;
 	}
 	arena_rollback(state_arena(state), mark);
@@ -524,6 +529,29 @@ static void put_weight(struct test_run *t)
 		ERR_OK);
 }
 
+/* Let a node signal the newest protocol version, and the authority plan it.
+ * That is refused until all voters have signalled it. */
+static void put_upgrade(struct test_run *t)
+{
+	const struct keypair *node = node_keys((int)draw(t, VOTERS));
+	struct op_signal_version signal = {draw(t, 10) ? PROTOCOL_NEWEST : 1};
+	struct op_upgrade plan = {
+		PROTOCOL_NEWEST, t->naive.height + draw(t, 6)};
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
+	t->builder.tx.wallet = node->key;
+	ADD_OP(&t->builder, op_signal_version, &signal);
+	assert_int_equal(
+		pool_put_signed(&t->fixture, &t->builder, node, t->genesis),
+		ERR_OK);
+
+	start_tx(&t->builder, AUTHORITY, ++t->number, t->now + MINUTE, 0);
+	ADD_OP(&t->builder, op_upgrade, &plan);
+	assert_int_equal(
+		pool_put(&t->fixture, &t->builder, AUTHORITY, t->genesis),
+		ERR_OK);
+}
+
 /* Change the policy of a port. Now and then, a second operation follows, whose
  * refusal can revert the first one. */
 static void put_policy(struct test_run *t)
@@ -630,6 +658,9 @@ static enum who write_flight_tx(struct test_run *t)
 
 static void fill_block(struct test_run *t)
 {
+	if (t->ops >= t->upgrade_from &&
+		t->naive.protocol.version < PROTOCOL_NEWEST)
+		put_upgrade(t);
 	if (draw(t, 4) == 0)
 		put_policy(t);
 	if (draw(t, 50) == 0)
@@ -710,10 +741,14 @@ static size_t ops_wanted(size_t usual)
 	return given != NULL ? strtoul(given, NULL, 10) : usual;
 }
 
+/* The ledger begins with protocol version 1, and is upgraded on its way. */
 TEST(domain)
 {
-	struct test_run *t = test_run_new(test_seed("domain"), write_random_tx);
+	struct test_run *t =
+		test_run_new(test_seed("domain"), 1, write_random_tx);
 	size_t most = ops_wanted(OPS);
+
+	t->upgrade_from = OPS / 3;
 	/* Some operations are granted only in the epoch of a certain engine. */
 	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most))
 		one_block(t);
@@ -736,6 +771,7 @@ TEST(domain)
 				 "to services/sim/naive/naive.c",
 				op->name);
 	}
+	assert_int_equal(t->naive.protocol.version, PROTOCOL_NEWEST);
 	assert_true(t->epochs > 0);
 	assert_true(t->disputed > 0);
 	for (size_t i = 0; i < sizeof(frequent) / sizeof(frequent[0]); i++)
@@ -747,7 +783,8 @@ TEST(domain)
  * decide about waiting reservations and extensions, which is rare above. */
 TEST(one_port)
 {
-	struct test_run *t = test_run_new(test_seed("one_port"), write_east_tx);
+	struct test_run *t = test_run_new(
+		test_seed("one_port"), test_protocol(), write_east_tx);
 	while (t->ops < OPS / 5)
 		one_block(t);
 	printf("%zu reserved, %zu extended, %zu refused by a rule\n",
@@ -765,9 +802,12 @@ static void run_flights(uint64_t seed, bool breaks_flights)
 	size_t ops = 0, own_ops = 0, granted = 0, landed = 0;
 
 	while (ops < ops_wanted(OPS / 5)) {
-		struct test_run *t = test_run_new(seed++, write_flight_tx);
+		struct test_run *t = test_run_new(seed++,
+			breaks_flights ? 1 : test_protocol(), write_flight_tx);
 
 		t->breaks_flights = breaks_flights;
+		if (breaks_flights)
+			t->upgrade_from = 500;
 		while (t->ops < 1000)
 			one_block(t);
 		ops += t->ops;
@@ -790,7 +830,8 @@ TEST(flights)
 }
 
 /* Protocol version 1 grants a flight whose take-off was changed before its
- * landing was reserved. That breaks invariants, but the ledger must go on. */
+ * landing was reserved. That breaks invariants, but the ledger must go on, also
+ * after an upgrade. */
 TEST(broken_flights)
 {
 	run_flights(test_seed("broken_flights"), true);
@@ -804,7 +845,8 @@ TEST(deterministic)
 	struct hash hashes[2];
 
 	for (int i = 0; i < 2; i++) {
-		struct test_run *t = test_run_new(seed, write_random_tx);
+		struct test_run *t =
+			test_run_new(seed, test_protocol(), write_random_tx);
 
 		memset(t->fixture.memory.journal, i * 0x55,
 			CHAIN_JOURNAL_BYTES_MIN);

@@ -338,7 +338,7 @@ static const struct {
 	{"        latitude = 35.5494\n", "", "haneda: give latitude and"},
 	{"protocol-version = 1", "protocol-version = 0",
 		"perch/protocol-version: expected"},
-	{"protocol-version = 1", "protocol-version = 2",
+	{"protocol-version = 1", "protocol-version = 99",
 		"perch/protocol-version: this release lacks"},
 	{"role = learner", "role = leader", "nodes/white/role: expected"},
 	{"tcp://a.example:1\n", "udp://a.example:1\n", "nodes/white/request"},

@@ -1,7 +1,7 @@
 /* tests/unit/later_protocol.c -- the change to a later protocol version.
  *
  * This program is linked with tests/support/later/protocol.c, so it supports
- * version 2.
+ * a version after the newest one.
  */
 #include "support/later/protocol.h"
 #include "ledger_ops.h"
@@ -23,7 +23,7 @@ static uint64_t send_later_op(void)
 	return submit_op();
 }
 
-/* Reserve a window that only version 1 permits, on a day of its own. */
+/* Reserve a window that the later version refuses, on a day of its own. */
 static uint64_t reserve_long(void)
 {
 	time_ms start = f->now + (time_ms)(f->height + 1) * 24 * HOUR;
@@ -37,8 +37,10 @@ static void assert_follows(uint8_t version, uint8_t next)
 {
 	struct state_memory copy;
 
-	assert_int_equal(send_later_op(), version == 1 ? REFUSAL_MALFORMED : 0);
-	assert_int_equal(reserve_long(), version == 1 ? 0 : REFUSAL_BAD_WINDOW);
+	assert_int_equal(send_later_op(),
+		version < PROTOCOL_LATER ? REFUSAL_MALFORMED : 0);
+	assert_int_equal(reserve_long(),
+		version < PROTOCOL_LATER ? 0 : REFUSAL_BAD_WINDOW);
 
 	ledger_copy(&copy);
 	assert_int_equal(state_protocol(copy.state).version, version);
@@ -48,43 +50,43 @@ static void assert_follows(uint8_t version, uint8_t next)
 
 TEST(they_begin_at_the_planned_height)
 {
-	signal_from_all(2);
-	assert_int_equal(upgrade(2, 3), 0);
+	signal_from_all(PROTOCOL_LATER);
+	assert_int_equal(upgrade(PROTOCOL_LATER, 3), 0);
 	next_block(1);
-	assert_follows(1, 2);
+	assert_follows(test_protocol(), PROTOCOL_LATER);
 
 	next_block(1);
-	assert_follows(2, 0);
+	assert_follows(PROTOCOL_LATER, 0);
 	assert_int_equal(upgrade(1, 9), REFUSAL_PROTOCOL_VERSION);
 }
 
 TEST(a_genesis_begins_with_them)
 {
-	f->genesis->protocol_version = 2;
+	f->genesis->protocol_version = PROTOCOL_LATER;
 	ledger_restart(&state_limits_small);
-	assert_follows(2, 0);
+	assert_follows(PROTOCOL_LATER, 0);
 }
 
 /* A voter goes back to an older release, so the planned version never comes
  * into force. */
 TEST(a_voter_is_downgraded)
 {
-	signal_from_all(2);
-	assert_int_equal(upgrade(2, 3), 0);
+	signal_from_all(PROTOCOL_LATER);
+	assert_int_equal(upgrade(PROTOCOL_LATER, 3), 0);
 	assert_int_equal(signal_version(1, 1), 0);
 	next_block(1);
 	next_block(1);
-	assert_follows(1, 0);
+	assert_follows(test_protocol(), 0);
 }
 
 TEST(the_plan_is_cancelled)
 {
-	signal_from_all(2);
-	assert_int_equal(upgrade(2, 3), 0);
+	signal_from_all(PROTOCOL_LATER);
+	assert_int_equal(upgrade(PROTOCOL_LATER, 3), 0);
 	assert_int_equal(upgrade(0, 0), 0);
 	next_block(1);
 	next_block(1);
-	assert_follows(1, 0);
+	assert_follows(test_protocol(), 0);
 }
 
 /* An older release refuses the new operation at once. So must this one, and not
@@ -104,9 +106,9 @@ TEST(names_unready_voters)
 	assert_int_equal(upgrade(1, 9), REFUSAL_PROTOCOL_VERSION);
 	assert_int_equal(f->result.receipt.ops[0].details.size, 0);
 
-	assert_int_equal(signal_version(0, 2), 0);
-	assert_int_equal(signal_version(2, 2), 0);
-	assert_int_equal(upgrade(2, 9), REFUSAL_PROTOCOL_VERSION);
+	assert_int_equal(signal_version(0, PROTOCOL_LATER), 0);
+	assert_int_equal(signal_version(2, PROTOCOL_LATER), 0);
+	assert_int_equal(upgrade(PROTOCOL_LATER, 9), REFUSAL_PROTOCOL_VERSION);
 	assert_int_equal(detail_unready_decode(
 				 &detail, f->result.receipt.ops[0].details),
 		ERR_OK);

@@ -38,6 +38,8 @@ UNUSED static void check_tx(struct naive *naive, const struct tx_view *tx,
 
 UNUSED static void check_equal(struct naive *naive, const struct state *state)
 {
+	assert_int_equal(
+		state_protocol(state).version, naive->protocol.version);
 	if (!naive_equals(naive, state))
 		fail_msg("after block %llu: %s",
 			(unsigned long long)naive->height, naive->why);

@@ -1,5 +1,5 @@
 /* sim/naive/governance.c -- the naive contract (naive.h): the authority's
- * operations on parties, limits, weights and engines.
+ * operations on parties, limits, weights, engines and protocol versions.
  */
 #include "governance.h"
 
@@ -241,4 +241,60 @@ enum refusal naive_set_engine(
 		naive->plan = (struct engine_plan){0, 0};
 	}
 	return REFUSAL_GRANTED;
+}
+
+static bool voters_support(const struct naive *naive, uint64_t version)
+{
+	for (size_t i = 0; i < naive->genesis->node_count; i++) {
+		if (naive->genesis->nodes[i].role == 2 &&
+			naive->versions[i] < version)
+			return false;
+	}
+	return true;
+}
+
+enum refusal naive_signal_version(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_signal_version op;
+
+	if (op_signal_version_decode(&op, context->body) != ERR_OK ||
+		op.version == 0)
+		return REFUSAL_MALFORMED;
+	for (size_t i = 0; i < naive->genesis->node_count; i++) {
+		if (key_equal(&naive->genesis->nodes[i].key,
+			    &context->tx->wallet))
+			naive->versions[i] = op.version;
+	}
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_upgrade(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_upgrade op;
+
+	if (op_upgrade_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	if (op.version == 0)
+		op.height = 0;
+	else if (op.version <= naive->protocol.version ||
+		 !voters_support(naive, op.version))
+		return REFUSAL_PROTOCOL_VERSION;
+	else if (op.height <= naive->height)
+		return REFUSAL_PAST;
+
+	naive->protocol.next = (uint8_t)op.version;
+	naive->protocol.height = op.height;
+	return REFUSAL_GRANTED;
+}
+
+void naive_switch_protocol(struct naive *naive)
+{
+	if (naive->height != naive->protocol.height)
+		return;
+	if (voters_support(naive, naive->protocol.next))
+		naive->protocol.version = naive->protocol.next;
+	naive->protocol.next = 0;
+	naive->protocol.height = 0;
 }

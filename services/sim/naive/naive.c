@@ -31,6 +31,8 @@ void naive_start(struct naive *naive, const struct genesis *genesis,
 			(struct record_limits){limits->reservations_max,
 				limits->ports_max, limits->operators_max};
 	naive->now = genesis->time;
+	naive->protocol.version =
+		genesis->protocol_version > 0 ? genesis->protocol_version : 1;
 	CHECK(genesis->party_count <= NAIVE_PARTIES);
 	CHECK(genesis->port_count <= NAIVE_PORTS);
 	memcpy(naive->parties, genesis->parties,
@@ -111,6 +113,7 @@ void naive_begin(struct naive *naive, time_ms now)
 	if (naive->height == naive->plan.height)
 		naive->plan = (struct engine_plan){0, 0};
 	naive->height++;
+	naive_switch_protocol(naive);
 	naive_pause(naive, now);
 	naive->now = now;
 	naive->weight_changed = false;
@@ -164,6 +167,8 @@ static const struct {
 	[OP_SET_WEIGHT] = {naive_set_weight, AUTHORITY},
 	[OP_SLASH] = {naive_slash, NODE},
 	[OP_SIGNAL_ENGINES] = {naive_signal_engines, NODE},
+	[OP_SIGNAL_VERSION] = {naive_signal_version, NODE},
+	[OP_UPGRADE] = {naive_upgrade, AUTHORITY},
 	[OP_SET_ENGINE] = {naive_set_engine, AUTHORITY},
 	[OP_SET_TIME] = {naive_set_time, AUTHORITY},
 	[OP_LEND_AIRCRAFT] = {naive_lend_aircraft, OPERATOR},

@@ -61,6 +61,8 @@ struct naive {
 	struct epoch epoch;            /* the test sets the first engine */
 	struct engine_plan plan;
 	uint64_t engines[NAIVE_NODES]; /* engines that each node has reported */
+	struct protocol protocol;
+	uint64_t versions[NAIVE_NODES]; /* that each node has signalled */
 	/* The last pause, and the last one of more than 5 minutes. `earliest`:
 	 * after a set_time, the next block's time is later than this. */
 	time_ms pause_since, pause_end, jump_from, jump_end, earliest;

@@ -26,7 +26,7 @@ naive_op_fn naive_go_around, naive_declare_emergency, naive_close_pad,
 	naive_open_pad, naive_set_party, naive_grant_tier, naive_set_location,
 	naive_set_limits, naive_set_weight, naive_slash, naive_signal_engines,
 	naive_set_engine, naive_set_time, naive_register_aircraft,
-	naive_lend_aircraft;
+	naive_lend_aircraft, naive_signal_version, naive_upgrade;
 naive_op_fn naive_set_port_rule, naive_set_price, naive_set_local_time,
 	naive_report_weather, naive_report_unusable, naive_describe_aircraft,
 	naive_set_notice, naive_set_hours, naive_set_holidays;

@@ -248,6 +248,12 @@ enum refusal naive_reserve(
 	if (op.pair != 0 &&
 		(!entry.paired || !is_flight(context, &op, &half, index)))
 		return REFUSAL_PAIR_TIME;
+
+	const struct naive_entry *take_off = naive_find(naive, &entry.pair);
+	if (naive->protocol.version >= 2 && entry.paired && op.movement == 2 &&
+		(take_off == NULL || take_off->version > 1 ||
+			take_off->nonce > 0))
+		return REFUSAL_PAIR_TIME;
 	return decide_and_make(naive, context, &entry, hold, BIDS(op));
 }
 

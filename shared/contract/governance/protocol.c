@@ -6,18 +6,27 @@
  * release supports. The authority plans a later version for a height. The
  * ledger switches to it there if every voter supports it; otherwise the plan is
  * dropped.
- *
- * So far there is only version 1. tests/support/later has a version 2, with
- * which the tests run an upgrade.
  */
 #include "contract/governance/protocol.h"
 
 #include "contract/governance/node_change.h"
+#include "contract/rule_changes.h"
 #include "contract/state/node.h"
 
 uint8_t protocol_supported(void)
 {
-	return 1;
+	return PROTOCOL_NEWEST;
+}
+
+bool rule_active(const struct state *state, enum rule_change rule)
+{
+	static const uint8_t since[] = {
+#define X(name, version, text) [RULE_##name] = version,
+		RULE_CHANGES(X)
+#undef X
+	};
+
+	return state->protocol.version >= since[rule];
 }
 
 const struct contract_node *protocol_unready(

@@ -1,9 +1,8 @@
-/* tests/support/later/protocol.c -- a protocol version 2, for tests
- * only.
+/* tests/support/later/protocol.c -- a later protocol version, for tests only.
  *
- * A program that is linked with this file acts like a later release. Version 2
- * changes one operation and adds one: a window of `reserve` lasts 12 hours at
- * most, and the authority can send OP_LATER, which does nothing.
+ * A program that is linked with this file acts like a later release. Its
+ * version changes one operation and adds one: a window of `reserve` lasts 12
+ * hours at most, and the authority can send OP_LATER, which does nothing.
  */
 #include "protocol.h"
 
@@ -19,14 +18,14 @@ uint8_t __wrap_protocol_supported(void);
 
 uint8_t __wrap_protocol_supported(void)
 {
-	return 2;
+	return PROTOCOL_LATER;
 }
 
 const struct op_kind *__wrap_op_find(uint64_t number)
 {
 	static const struct op_kind later = {
 		.name = "later",
-		.since = 2,
+		.since = PROTOCOL_LATER,
 		.roles = 1u << ROLE_AUTHORITY,
 	};
 
@@ -46,7 +45,8 @@ enum refusal __wrap_op_apply(struct op_context *context, const struct op *op)
 {
 	if (op->kind == OP_LATER)
 		return REFUSAL_GRANTED;
-	if (state_protocol(context->state).version >= 2 && is_too_long(op))
+	if (state_protocol(context->state).version >= PROTOCOL_LATER &&
+		is_too_long(op))
 		return REFUSAL_BAD_WINDOW;
 	return __real_op_apply(context, op);
 }

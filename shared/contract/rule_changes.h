@@ -1,0 +1,32 @@
+/* contract/rule_changes.h -- how each protocol version differs from the one
+ * before it.
+ *
+ * The rules of a released version never change, because old blocks must give
+ * the same state for ever; tests/corpus checks that. So each change has a row
+ * here, and the contract keeps the old behaviour unless rule_active() is true.
+ * A new operation needs no row, but `;@ since` in its schema.
+ */
+#ifndef PERCH_CONTRACT_RULE_CHANGES_H
+#define PERCH_CONTRACT_RULE_CHANGES_H
+
+#include "contract/state.h"
+
+/* Version 1 is that of release 1.0. Version 2 may change until release 1.1. */
+enum { PROTOCOL_NEWEST = 2 };
+
+/* X(name, first version, the rule from that version on) */
+#define RULE_CHANGES(X)                                                        \
+	X(WHOLE_FLIGHT, 2,                                                     \
+		"a flight is refused if its transaction changes the take-off " \
+		"before it reserves the landing")
+
+enum rule_change {
+#define X(name, version, text) RULE_##name,
+	RULE_CHANGES(X)
+#undef X
+};
+
+/* True if the ledger's protocol version has this change. */
+bool rule_active(const struct state *state, enum rule_change rule);
+
+#endif
