@@ -54,7 +54,7 @@ def packages(root, built):
 def changelog(root, built):
     path = "run/CHANGELOG.md"
     for line, row in repo.lines(repo.read(root, path)):
-        if row.startswith("## "):
+        if row.startswith("## ") and row != "## Unreleased":
             if row != "## " + built:
                 yield path, line, "describe what changed in release %s" % built
             return
