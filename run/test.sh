@@ -15,8 +15,9 @@
 #   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
 #   run/test.sh long       more than an hour: each attack for a minute, every
 #                          possible run of the largest clusters in
-#                          unit_*_exhaustive, and 2,000 new simulated clusters
-#                          with a lying node for each engine
+#                          unit_*_exhaustive, 20 million random operations, and
+#                          2,000 new simulated clusters with a lying node for
+#                          each engine
 #   run/test.sh arm64      the unit tests of the controller and of libperch,
 #                          built for arm64 and run by QEMU
 #   run/test.sh container  build the image with Podman, and run the demo and the
@@ -39,6 +40,16 @@ container)
 *) usage 2 >&2 ;;
 esac
 run/setup.sh || exit 1
+
+# Random tests take their seed from the commit, so that a run can be repeated.
+# The long run, and a copy without git, take a new one.
+if [ -z "${PERCH_SEED:-}" ]; then
+	PERCH_SEED=$(date +%s)
+	[ "${1:-}" = long ] || ! commit=$(git rev-parse HEAD 2>/dev/null) ||
+		PERCH_SEED=$((0x$(echo "$commit" | cut -c1-7)))
+fi
+export PERCH_SEED
+echo "== PERCH_SEED=$PERCH_SEED"
 
 bad="" second="" skipped=""
 
@@ -129,6 +140,7 @@ long)
 		"build/release/bin/unit_${engine}_exhaustive" large ||
 			bad="$bad ${engine}_exhaustive"
 	done
+	PERCH_OPS=20000000 build/release/bin/unit_domain flights || bad="$bad flights"
 	simulate
 	;;
 esac

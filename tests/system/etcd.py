@@ -380,6 +380,7 @@ def random_kills():
 
         names = [n["name"] for n in c.json["nodes"]]
         kills = 0
+        random.seed(os.environ.get("PERCH_SEED"))
         with c.traffic(RATE) as watched:
             c.wallet("authority", "set-engine", "etcd")
             until(lambda: {n["chains"][0]["engine"] for n in

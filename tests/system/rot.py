@@ -67,7 +67,7 @@ def rejoin(c, name):
 
 
 def anywhere():
-    seed = random.randrange(1 << 31)
+    seed = int(os.environ.get("PERCH_SEED") or random.randrange(1 << 31))
     random.seed(seed)
     with Cluster(nodes=3, traffic=5) as c:
         for number in range(ROUNDS):
