@@ -36,6 +36,8 @@ void check_clear(struct sim_world *world)
 		check_member(world, node, (uint8_t)genesis->nodes[i].role);
 	}
 	naive_start(&checker->naive, genesis, world->limits.state);
+	for (size_t i = 0; i < NAIVE_NODES; i++)
+		checker->naive.versions[i] = protocol_supported();
 	checker->naive.epoch.engine = world->options->engine->chain;
 }
 
@@ -235,6 +237,8 @@ static bool apply_change(struct sim_world *world, const struct tx_view *tx,
 		return false;
 	if (receipt->ops[0].code != REFUSAL_GRANTED)
 		return receipt->ops[0].code == REFUSAL_MEMBERSHIP ||
+		       (receipt->ops[0].code == REFUSAL_PROTOCOL_VERSION &&
+			       world->checker.naive.protocol.next != 0) ||
 		       receipt->ops[0].code == REFUSAL_UNKNOWN_NODE;
 	check_member(world, world_node_of(world, &change.node),
 		(uint8_t)change.role);
@@ -302,6 +306,13 @@ static const char *execute_tx(
 	if (tx->view.body.ops[0].kind == OP_SIGNAL_ENGINES ||
 		tx->view.body.ops[0].kind == OP_SET_ENGINE)
 		return NULL; /* see copy_engines */
+	/* The naive contract knows only the nodes of the genesis. So it follows
+	 * each upgrade that the ledger grants, and unit_domain compares these
+	 * rules. */
+	if (tx->view.body.ops[0].kind == OP_SIGNAL_VERSION ||
+		(tx->view.body.ops[0].kind == OP_UPGRADE &&
+			receipt.ops[0].code == REFUSAL_PROTOCOL_VERSION))
+		return NULL;
 
 	return naive_run(naive, &tx->view, (uint16_t)index, &receipt)
 		       ? NULL

@@ -74,7 +74,7 @@ struct sim_node {
 	uint64_t timer_stamp;
 	time_ms timer_at;
 	bool build_planned;
-	time_ms engines_at;     /* when to report the engines again */
+	time_ms report_at;      /* when to call node_report_support again */
 	uint64_t final;         /* last final height reported since the start */
 	uint64_t durable_final; /* final height in the node's index on disk */
 	struct engine_status status;

@@ -106,37 +106,59 @@ void node_forwarded(struct sim_world *world, struct sim_node *node,
 		plan_build(world, node);
 }
 
-void node_report_engines(struct sim_world *world, struct sim_node *node)
+/* Write the operation with which a node reports its protocol version or its
+ * engines. False: the ledger needs no report. */
+static bool next_report(const struct sim_node *node, struct op *out,
+	uint8_t bytes[OP_BODY_BYTES_MAX])
 {
 	enum { ENGINES = 1 << CHAIN_RAFT | 1 << CHAIN_BFT | 1 << CHAIN_ETCD };
 	const struct state *state = chain_state(replica_chain(node->replica));
-	struct tick tick = node_tick(world, node);
+	const struct op_signal_engines all = {ENGINES};
+	const struct op_signal_version newest = {protocol_supported()};
 
-	if (world->result != RESULT_PASSED || tick.now < node->engines_at ||
-		state_engine_plan(state).height == 0 ||
-		state_node_engines(state, &node->self->key) == ENGINES ||
-		node->status.sign_above == UINT64_MAX)
+	if (state_engine_plan(state).height != 0 &&
+		state_node_engines(state, &node->self->key) != ENGINES) {
+		out->kind = OP_SIGNAL_ENGINES;
+		out->body = view_of(bytes, op_signal_engines_encode(bytes,
+						   OP_BODY_BYTES_MAX, &all));
+		return true;
+	}
+	if (state_protocol(state).version == newest.version ||
+		state_node_protocol(state, &node->self->key) == newest.version)
+		return false;
+
+	out->kind = OP_SIGNAL_VERSION;
+	out->body = view_of(bytes,
+		op_signal_version_encode(bytes, OP_BODY_BYTES_MAX, &newest));
+	return true;
+}
+
+void node_report_support(struct sim_world *world, struct sim_node *node)
+{
+	uint8_t op_bytes[OP_BODY_BYTES_MAX], bytes[TX_BYTES_MAX];
+	struct tick tick = node_tick(world, node);
+	struct op op;
+
+	if (world->result != RESULT_PASSED || tick.now < node->report_at ||
+		node->status.sign_above == UINT64_MAX ||
+		!next_report(node, &op, op_bytes))
 		return;
 
-	uint8_t op[OP_SIGNAL_ENGINES_BYTES_MAX], bytes[TX_BYTES_MAX];
-	const struct op_signal_engines report = {.engines = ENGINES};
 	struct tx body = {
 		.wallet = node->self->key,
 		.valid_until = (uint64_t)tick.wall + 10000,
 		.ops_count = 1,
-		.ops[0].kind = OP_SIGNAL_ENGINES,
+		.ops[0] = op,
 	};
 	struct tx_view tx;
 
-	body.ops[0].body =
-		view_of(op, op_signal_engines_encode(op, sizeof(op), &report));
 	memcpy(body.id.bytes, &tick.random, sizeof(tick.random));
 	size_t size = tx_sign(
 		bytes, &body, node->self, &world->setup->genesis->network);
 	enum err err = tx_open(&tx, view_of(bytes, size));
 	CHECK(err == ERR_OK);
 
-	node->engines_at = tick.now + 2 * world->election_ms;
+	node->report_at = tick.now + 2 * world->election_ms;
 	struct replica_event event = {
 		.type = REPLICA_EVENT_SUBMIT,
 		.submit.tx = &tx,

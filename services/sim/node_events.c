@@ -26,7 +26,7 @@ static void on_timer(
 	node_begin_step(world, node, &tick,
 		&(struct replica_event){.type = REPLICA_EVENT_TIMER});
 	node_dispatch(world, node);
-	node_report_engines(world, node);
+	node_report_support(world, node);
 }
 
 static void on_disk(struct sim_world *world, struct sim_node *node)

@@ -229,6 +229,22 @@ static struct sim_tx *set_time(struct sim_world *world)
 		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
 }
 
+/* Plan the newest protocol version for one of the next blocks. */
+static struct sim_tx *upgrade(struct sim_world *world)
+{
+	struct tx_draft draft = {.body = {.mode = 0}};
+	struct op_upgrade op = {
+		.version = protocol_supported(),
+		.height =
+			world->checker.final_tip + 3 + world_random(world, 12),
+	};
+
+	ADD_OP(&draft, OP_UPGRADE, op_upgrade, &op);
+	draft.body.valid_until = (uint64_t)valid_until(world);
+	return registry_sign(
+		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
+}
+
 /* Return a flight's reservation at east that a take-off can end, or NULL. Few
  * flights are in the air at a time, because none ever lands. */
 static const struct naive_entry *find_departure(const struct sim_world *world)
@@ -342,6 +358,9 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 {
 	if (client_must_set_time(world))
 		return set_time(world);
+	if (world->checker.naive.protocol.version < protocol_supported() &&
+		world_chance(world, 15))
+		return upgrade(world);
 	struct sim_tx *of_sky =
 		world_chance(world, 500) ? sky_next_tx(world) : NULL;
 	if (of_sky)

@@ -266,7 +266,7 @@ static void require_votes(struct sky *sky)
 /* Check the contract's own invariants, and go on from a snapshot. */
 static void restart(struct sky *sky)
 {
-	struct violation violation;
+	struct violation violation = {0};
 	if (violation_in_state(sky->state, &violation))
 		world_fail(sky->world, RESULT_WRONG, "day: rule %d: %s",
 			violation.rule, violation.what);

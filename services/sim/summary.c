@@ -34,12 +34,12 @@ static void print_summary(const struct sim_options *options,
 	printf("); %" PRIu64 " blocks, %" PRIu64 " transactions, %" PRIu64
 	       " acknowledged, %" PRIu64 " refused, %" PRIu64 " reads; %" PRIu64
 	       " leaders, %" PRIu64 " changes of the engine, %" PRIu64
-	       " of a weight, %" PRIu64 " reverts, %" PRIu64
-	       " snapshots, %" PRIu64 " fetched; ",
+	       " of a weight, %" PRIu64 " upgrades, %" PRIu64
+	       " reverts, %" PRIu64 " snapshots, %" PRIu64 " fetched; ",
 		totals->blocks, totals->txs, totals->acknowledged,
 		totals->refusals, totals->reads, totals->leaders,
-		totals->changes, totals->weights, totals->reverts,
-		totals->snapshots, totals->fetches);
+		totals->changes, totals->weights, totals->upgrades,
+		totals->reverts, totals->snapshots, totals->fetches);
 	printf("%" PRIu64 " take-offs and %" PRIu64
 	       " landings, and in the days %" PRIu64 " and %" PRIu64
 	       " with %" PRIu64 " transactions; slowest end %.1f election "

@@ -52,8 +52,9 @@ struct totals {
 	uint64_t faults[FAULT_KINDS];
 	uint64_t blocks, txs, acknowledged, reads, refusals, snapshots;
 	uint64_t fetches, leaders, reverts;
-	uint64_t changes; /* changes of the engine */
-	uint64_t weights; /* changes of a voter's weight */
+	uint64_t changes;  /* changes of the engine */
+	uint64_t weights;  /* changes of a voter's weight */
+	uint64_t upgrades; /* changes of the protocol version */
 	/* Real movements of aircraft: beside the cluster, and in the day. */
 	uint64_t take_offs[2], landings[2];
 	uint64_t day_txs;

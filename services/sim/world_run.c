@@ -119,6 +119,9 @@ static void draw_settings(
 	world->node_count = voters + others;
 	setup_members(world->setup, voters, learners);
 
+	/* Three of five networks begin with protocol version 1. */
+	world->setup->genesis->protocol_version =
+		world->seed % 5 < 3 ? 1 : protocol_supported();
 	world->setup->genesis->max_faulty = options->byzantine;
 	if (options->byzantine > 0)
 		lie_begin(world, voters);
@@ -386,6 +389,8 @@ static void run_cluster(struct sim_world *world)
 		queue_take(&world->plans, &plan))
 		world_step(world, &plan);
 
+	world->totals.upgrades = world->checker.naive.protocol.version >
+				 world->setup->genesis->protocol_version;
 	sky_follow(world);
 	if (world->result == RESULT_PASSED)
 		check_end(world);
