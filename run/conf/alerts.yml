@@ -74,6 +74,16 @@ groups:
             perch_node_state names them.
           handbook: run/docs/operating/monitor.md#monitor-the-network
 
+      - alert: PerchInvariantBroken
+        expr: increase(perch_invariant_violations_total[1h]) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "A final block has broken an invariant: check the pad that it concerns"
+          description: >-
+            Clearances continue. The log of perch-web names the block, the
+            reservation and its pad. The alert ends after an hour.
+          handbook: run/docs/operating/recover.md#a-broken-invariant
+
       - alert: PerchContradiction
         expr: perch_contradictions_total > 0
         labels: {severity: page}

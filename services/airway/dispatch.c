@@ -56,7 +56,8 @@ void dispatch_call(struct api_call *call)
 {
 	struct record_party party;
 
-	if (call->airway->monitor.model.alarms > 0) {
+	if (monitor_distrusts_ledger(&call->airway->monitor,
+		    call->airway->monitor.replay->genesis->max_faulty)) {
 		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
 			TEXT(call, "the ledger has raised an alarm; ask this "
 				   "service's administrator"));

@@ -115,8 +115,11 @@ static bool run(struct evaluator *evaluator, struct replay *replay,
 {
 	char alarm[REPLAY_ALARM_MAX];
 	enum err err = replay_block(replay, bytes, block, alarm);
-	if (err == ERR_OK && alarm[0] == '\0')
+	if (err == ERR_OK && alarm[0] != '\0')
+		log_error("invariant", "%s", alarm);
+	if (err == ERR_OK)
 		return true;
+
 	log_error(err == ERR_VERSION ? "upgrade" : "alarm",
 		"%s. All queries are refused", alarm);
 	evaluator->alarm = ERR_ROOT;

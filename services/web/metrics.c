@@ -472,9 +472,14 @@ static void put_network(FILE *out, const struct web *web)
 		(double)quorum.needed);
 
 	put_single(out, "perch_contradictions_total", "counter",
-		"Contradictions between final blocks, state roots or the rules "
-		"of the ledger. Always 0 if all is well.",
-		monitor->model.alarms - (double)monitor->evidence_count);
+		"Contradictions between final blocks or state roots. Always 0 "
+		"if all is well.",
+		monitor->model.alarms - (double)monitor->evidence_count -
+			monitor->violations);
+	put_single(out, "perch_invariant_violations_total", "counter",
+		"Final blocks that have broken an invariant of the ledger. "
+		"Always 0 if all is well.",
+		monitor->violations);
 	put_single(out, "perch_ledger_ahead_seconds", "gauge",
 		"How far the ledger's time is ahead of the clock, if "
 		"transactions expire because of it. Always 0 if all is well.",

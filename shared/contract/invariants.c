@@ -22,16 +22,43 @@ const char *invariant_text(int rule)
 	return NULL;
 }
 
+void violation_mute(struct violation *found)
+{
+	found->muted[found->muted_count++ % MUTED_MAX] =
+		hash_bytes(view_text(found->what));
+}
+
+static bool describe(struct violation *found, int rule, struct view subject)
+{
+	found->rule = rule;
+	snprintf(found->what, sizeof(found->what), "%d: %s%s%.*s", rule,
+		invariant_text(rule), subject.size > 0 ? ": " : "",
+		(int)subject.size, (const char *)subject.data);
+
+	/* Without a subject, two violations cannot be told apart. */
+	struct hash hash = hash_bytes(view_text(found->what));
+	for (size_t i = 0; i < found->muted_count && i < MUTED_MAX; i++) {
+		if (subject.size > 0 && hash_equal(&found->muted[i], &hash))
+			return false;
+	}
+	return true;
+}
+
 bool violation_report(struct violation *found, int rule, const struct id *id)
 {
 	char hex[2 * ID_SIZE + 1] = "";
 
+	found->id = id != NULL ? *id : (struct id){{0}};
 	if (id != NULL)
 		hex_encode(hex, view_of(id, ID_SIZE));
-	found->rule = rule;
-	snprintf(found->what, sizeof(found->what), "%d: %s%s%s", rule,
-		invariant_text(rule), id != NULL ? ": " : "", hex);
-	return true;
+	return describe(found, rule, view_text(hex));
+}
+
+static bool report_port(
+	struct violation *found, int rule, const struct port *port)
+{
+	found->id = (struct id){{0}};
+	return describe(found, rule, name_view(&port->name));
 }
 
 /* ---- checks of one reservation ---- */
@@ -151,10 +178,12 @@ static bool violation_in_places(struct port_check *check,
 		check->on_pads += reservation_on_pad(self);
 		check->cleared += self->state == RESERVATION_CLEARED &&
 				  state->time < self->until;
-		if (check->cleared > 1)
-			return violation_report(check->found, 1, &self->id);
-		if (overlap(state, check->port, group, i))
-			return violation_report(check->found, 2, &self->id);
+		if (check->cleared > 1 && self->state == RESERVATION_CLEARED &&
+			violation_report(check->found, 1, &self->id))
+			return true;
+		if (overlap(state, check->port, group, i) &&
+			violation_report(check->found, 2, &self->id))
+			return true;
 		if (violation_in_reservation(state, self, check->found))
 			return true;
 	}
@@ -263,18 +292,20 @@ bool violation_in_port(const struct state *state, uint32_t index, bool is_whole,
 	const struct port *port = &state->ports[index];
 	struct port_check check = {state, port, found};
 
-	if (port->has_policy && relies_on_port(port->policy))
-		return violation_report(found, 22, NULL);
+	if (port->has_policy && relies_on_port(port->policy) &&
+		report_port(found, 22, port))
+		return true;
 
 	for (size_t i = 0; i < port->group_count; i++) {
 		if (violation_in_group(&check, &port->groups[i], is_whole))
 			return true;
 	}
 	for (unsigned use = 0; port->has_policy && use < CLAUSE_LISTS; use++) {
-		if (clauses_clash(port->policy, use))
-			return violation_report(found, 20, NULL);
+		if (clauses_clash(port->policy, use) &&
+			report_port(found, 20, port))
+			return true;
 	}
-	return miscounted(&check) && violation_report(found, 11, NULL);
+	return miscounted(&check) && report_port(found, 11, port);
 }
 
 /* ---- checks of aircraft and parties ---- */

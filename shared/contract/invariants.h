@@ -3,7 +3,8 @@
  * run/docs/internals/contract.md explains the rules. The checks share no code
  * with the guards that prevent a violation. Property tests run them after every
  * operation, the evaluator and the observer after every block. A violation is a
- * bug or the work of a lying node, never bad input.
+ * bug in the rules, which all nodes share. So a reader reports it and
+ * continues.
  */
 #ifndef PERCH_CONTRACT_INVARIANTS_H
 #define PERCH_CONTRACT_INVARIANTS_H
@@ -37,10 +38,19 @@
 	X(21, "more is due than the operator has signed")                      \
 	X(22, "a rule of the authority depends on a setting of the port")
 
+/* The result of a check. Fill it with zeros before the first one. */
+enum { MUTED_MAX = 256 };
 struct violation {
 	int rule;
+	struct id id; /* the reservation or transaction; zero: none */
 	char what[160];
+	size_t muted_count;
+	struct hash muted[MUTED_MAX]; /* a ring: hashes of `what` */
 };
+
+/* Let further checks with `found` skip the violation that it describes. A
+ * lasting violation would repeat in each block, and hide later ones. */
+void violation_mute(struct violation *found);
 
 /* Return a rule's text, such as "one aircraft in two places", or NULL if there
  * is no such rule. */
@@ -75,7 +85,7 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 
 /* ---- shared by invariants.c and invariants_block.c ---- */
 
-/* Write the violated rule to `found`, and return true. */
+/* Write the violated rule to `found`, and return true unless it is muted. */
 bool violation_report(struct violation *found, int rule, const struct id *id);
 /* Check a port (`port`: its index in state->ports). Unless `is_whole`, check
  * only a part of each large pad group. */

@@ -246,9 +246,19 @@ static void execute(struct monitor *monitor, const struct perch_block *block)
 		view_of(block->bytes, block->size), &opened, alarm);
 	if (alarm[0] != '\0')
 		model_alarm(&monitor->model, "%s", alarm);
+	if (alarm[0] != '\0' && err == ERR_OK)
+		monitor->violations++;
 	if (err != ERR_OK)
 		perch_unfollow(monitor->client);
 	monitor->model.is_stale = err != ERR_OK;
+	monitor->has_false_block |= err != ERR_OK;
+}
+
+bool monitor_distrusts_ledger(
+	const struct monitor *monitor, uint32_t max_faulty)
+{
+	return monitor->has_false_block ||
+	       (max_faulty == 0 && monitor->model.alarms > monitor->violations);
 }
 
 static void on_block(struct monitor *monitor, const struct perch_block *block)
@@ -274,6 +284,7 @@ static void on_restored(struct monitor *monitor)
 	memset(model->final_blocks[monitor->chain], 0,
 		sizeof(model->final_blocks[monitor->chain]));
 	model->height = 0;
+	monitor->has_false_block = true;
 
 	if (monitor->replay == NULL) {
 		follow(monitor, 0, NULL);

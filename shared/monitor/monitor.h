@@ -35,9 +35,12 @@ struct monitor {
 	const struct perch_node *evaluator; /* the same */
 	size_t evaluator_count;             /* the same */
 	struct model model;
-	bool subscribes;   /* has subscribed to the nodes' messages */
-	bool answered;     /* some node has answered */
-	size_t unanswered; /* number of requests without an answer */
+	bool subscribes;     /* has subscribed to the nodes' messages */
+	bool answered;       /* some node has answered */
+	size_t unanswered;   /* number of requests without an answer */
+	unsigned violations; /* alarms that only report a broken invariant */
+	/* A quorum has signed an invalid block, or has replaced a final one. */
+	bool has_false_block;
 	/* the last cases of double signing */
 	size_t evidence_count;
 	struct perch_double_signing evidence[EVIDENCE_MAX];
@@ -116,5 +119,11 @@ void links_event(struct monitor *monitor, const struct perch_event *event);
 /* If a node's status counts new double signings, ask the node for evidence. */
 void evidence_status(struct monitor *monitor, size_t node);
 void evidence_event(struct monitor *monitor, const struct perch_event *event);
+
+/* True if an alarm shows that final blocks cannot be trusted. A broken
+ * invariant does not show that. Neither does what one node says or signs, if
+ * the network tolerates `max_faulty` Byzantine nodes. */
+bool monitor_distrusts_ledger(
+	const struct monitor *monitor, uint32_t max_faulty);
 
 #endif

@@ -149,10 +149,28 @@ static enum err execute(struct replay *replay, const struct block_ref *block)
 	return ERR_OK;
 }
 
+static void report_violation(
+	struct replay *replay, char alarm[REPLAY_ALARM_MAX])
+{
+	struct record_reservation record;
+	char fix[160] = "";
+
+	if (state_reservation(replay->state, &replay->violation.id, &record))
+		snprintf(fix, sizeof(fix),
+			" at %.*s/%.*s. Check this reservation with the port, "
+			"and cancel it if it is wrong",
+			(int)record.port.size, (const char *)record.port.data,
+			(int)record.pad.size, (const char *)record.pad.data);
+	snprintf(alarm, REPLAY_ALARM_MAX,
+		"block %llu breaks invariant %s%s. Clearances continue",
+		(unsigned long long)replay->head.header.height,
+		replay->violation.what, fix);
+	violation_mute(&replay->violation);
+}
+
 enum err replay_block(struct replay *replay, struct view bytes,
 	struct block_ref *block, char alarm[REPLAY_ALARM_MAX])
 {
-	struct violation violation;
 	char hash[2 * HASH_SIZE + 1], proposer[2 * KEY_SIZE + 1];
 	const char *what = NULL;
 
@@ -175,8 +193,8 @@ enum err replay_block(struct replay *replay, struct view bytes,
 		what = err == ERR_ROLE ? "its proposer may not propose"
 				       : err_text(err);
 	else if (violation_in_block(&replay->recent, replay->state, block,
-			 &replay->transitions, &violation))
-		what = violation.what;
+			 &replay->transitions, &replay->violation))
+		report_violation(replay, alarm);
 
 	if (what != NULL)
 		snprintf(alarm, REPLAY_ALARM_MAX,

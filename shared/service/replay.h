@@ -25,6 +25,7 @@ struct replay {
 	/* Changes of reservations by the last block. */
 	struct transitions transitions;
 	struct recent_events recent; /* last events, to check invariants */
+	struct violation violation;
 };
 
 /* Start with the state of the genesis, which is borrowed. Errors: see
@@ -47,7 +48,9 @@ MUST_CHECK enum err replay_restore_from(struct replay *replay,
 /* Open and execute the next final block. alarm: empty, or a text about what is
  * wrong. After an error, the replay cannot continue: the block is invalid, or
  * this release does not support its protocol version (ERR_VERSION). ERR_OK with
- * an alarm: the block has broken a safety rule (contract/invariants.h). */
+ * an alarm: the block is valid, but has broken an invariant
+ * (contract/invariants.h). The caller reports that and continues, because
+ * aircraft must still land. */
 MUST_CHECK enum err replay_block(struct replay *replay, struct view bytes,
 	struct block_ref *block, char alarm[REPLAY_ALARM_MAX]);
 

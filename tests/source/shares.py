@@ -36,7 +36,7 @@ OWN = {
     # Each member has its own places.
     "ANSWERED_MAX", "DROPPED_MAX",
     # The newest entry replaces the oldest one.
-    "RECENT_EVENTS_MAX", "RECENT_KEPT", "UNDO_POINTS_MAX", "VERIFIED_MAX",
+    "MUTED_MAX", "RECENT_EVENTS_MAX", "RECENT_KEPT", "UNDO_POINTS_MAX", "VERIFIED_MAX",
     "CACHE_BLOCKS_MAX", "TOKEN_CACHE_MAX",
     # Parts of one message, one block or one job.
     "OPENING_DATES_MAX", "OPENING_RULES_MAX", "OPENING_SPANS_MAX", "SUN_DAYS",

@@ -142,6 +142,8 @@ def moment(samples, used, rising):
     for key, value in samples.items():
         name, labels = key.rstrip("}").split("{")
         step = 1 if rising and name == "perch_state_height" else 0
+        if name == "perch_invariant_violations_total":
+            step = value
         if name in used:
             series.append({
                 "series": '%s{%s}' % (name, ",".join(filter(None, (
@@ -165,6 +167,7 @@ def fire_alerts(healthy, one_lost, two_lost):
              ({}, False, "PerchUnwatched")]
     for key, value, alert in (
             ("perch_contradictions_total{}", 1, "PerchContradiction"),
+            ("perch_invariant_violations_total{}", 1, "PerchInvariantBroken"),
             ("perch_node_double_signings" + node, 1, "PerchDoubleSigning"),
             ("perch_node_disk_full" + node, 1, "PerchDiskFull"),
             ("perch_node_damaged_height" + node, 7, "PerchBlockDamaged"),

@@ -220,7 +220,7 @@ TEST(a_dispute_in_the_air)
 	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
 	assert_int_equal(
 		clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL), 0);
-	struct violation found;
+	struct violation found = {0};
 	assert_false(violation_in_state(f->memory.state, &found));
 }
 

@@ -210,7 +210,7 @@ TEST(a_block_checks_its_changes_and_a_part_of_the_others)
 {
 	enum { WRONG = SLOTS / 2, TURNS = SLOTS / 64 };
 	struct record_reservation record;
-	struct violation found;
+	struct violation found = {0};
 	size_t alarms = 0;
 
 	fill(0, first, SLOT, SLOTS);

@@ -389,7 +389,7 @@ static void check_ledger(struct test_run *t)
 
 static void check_block(struct test_run *t, const struct block_ref *block)
 {
-	struct violation found;
+	struct violation found = {0};
 	struct block body;
 	struct tx_view tx;
 	struct receipt receipt;

@@ -21,7 +21,7 @@ UNUSED static bool flies(const struct id *id)
 /* Check the invariants, and that a snapshot gives the same state root. */
 UNUSED static void assert_sound(void)
 {
-	struct violation found;
+	struct violation found = {0};
 	struct state_memory copy;
 
 	if (violation_in_state(f->memory.state, &found))

@@ -213,7 +213,7 @@ static int violated_rule(struct stage *s)
 /* Check that the unchanged block is valid, and record its events in `watch`. */
 static void accept_block(struct stage *s)
 {
-	struct violation found;
+	struct violation found = {0};
 
 	assert_false(violation_in_block(&s->watch, s->fixture.memory.state,
 		&s->block, s->fixture.transitions, &found));

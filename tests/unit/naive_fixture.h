@@ -47,7 +47,7 @@ UNUSED static void check_equal(struct naive *naive, const struct state *state)
 
 UNUSED static void check_state(struct naive *naive, const struct state *state)
 {
-	struct violation found;
+	struct violation found = {0};
 
 	if (violation_in_state(state, &found))
 		fail_msg("must never happen: %s", found.what);

@@ -321,6 +321,8 @@ TEST(each_case)
 	publish_status(0);
 	take_answers();
 	assert_int_equal(scene.observer.monitor.model.alarms, 2);
+	assert_true(monitor_distrusts_ledger(&scene.observer.monitor, 0));
+	assert_false(monitor_distrusts_ledger(&scene.observer.monitor, 1));
 }
 
 static void set_final_height(size_t node, uint64_t height)

@@ -241,7 +241,7 @@ TEST(a_landing_place_in_the_dark_is_no_window_for_a_take_off)
 
 TEST(the_port_cannot_move_from_under_a_rule_of_the_authority)
 {
-	struct violation found;
+	struct violation found = {0};
 
 	assert_int_equal(set_location(TOWER, "east", 900000000, 0), 0);
 	assert_int_equal(
