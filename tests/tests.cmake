@@ -157,6 +157,8 @@ target_sources(unit_web_preview PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 target_link_options(unit_joining PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_lists PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)
+# This one signs less, for speed.
+target_link_options(unit_domain PRIVATE -Wl,--wrap=signature_make)
 # This one replaces the bus.
 target_link_options(unit_bundles PRIVATE
 	-Wl,--wrap=bus_receive,--wrap=bus_answer,--wrap=bus_charge)

@@ -48,7 +48,7 @@ struct test_run {
 	struct chain_fixture fixture;
 	struct tx_builder builder;
 	struct naive naive, before;
-	struct recent_events watch;
+	struct recent_events watch, watch_before;
 	struct random random;
 	time_ms now;
 	uint64_t number;
@@ -59,6 +59,18 @@ struct test_run {
 	size_t ops, own_ops, reverted, epochs, disputed,
 		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
 };
+
+__typeof__(signature_make) __real_signature_make, __wrap_signature_make;
+
+/* The contract verifies only the votes in a `slash`. Signing transactions and
+ * blocks, too, would take a third of the time. */
+void __wrap_signature_make(struct signature *out, const struct keypair *pair,
+	const char *type, const struct hash *network, struct view body)
+{
+	*out = (struct signature){{0}};
+	if (strcmp(type, message_name(MESSAGE_PRECOMMIT)) == 0)
+		__real_signature_make(out, pair, type, network, body);
+}
 
 static uint64_t draw(struct test_run *t, uint64_t bound)
 {
@@ -683,12 +695,17 @@ static void fill_block(struct test_run *t)
 
 static void one_block(struct test_run *t)
 {
-	struct recent_events watch = t->watch;
+	bool is_reverted = draw(t, 10) == 0;
 	struct hash root = root_of(&t->fixture);
 	time_ms then = t->now;
+	uint64_t epoch = t->naive.epoch.since;
 	uint64_t height = chain_tip(t->fixture.chain).height;
 
-	naive_copy(&t->before, &t->naive);
+	if (is_reverted) {
+		naive_copy(&t->before, &t->naive);
+		t->watch_before = t->watch;
+	}
+
 	/* Set the block's time first: the random operations depend on it. */
 	if (t->naive.earliest != 0)
 		t->now = t->naive.earliest;
@@ -701,11 +718,11 @@ static void one_block(struct test_run *t)
 	struct block_ref block = build(&t->fixture, t->now, true);
 	check_block(t, &block);
 	empty_pool(t->fixture.pool);
-	t->epochs += t->naive.epoch.since != t->before.epoch.since;
-	if (draw(t, 10) == 0) {
+	t->epochs += t->naive.epoch.since != epoch;
+	if (is_reverted) {
 		chain_disconnect(t->fixture.chain, height);
 		naive_copy(&t->naive, &t->before);
-		t->watch = watch;
+		t->watch = t->watch_before;
 		t->now = then;
 		t->reverted++;
 		struct hash back = root_of(&t->fixture);
