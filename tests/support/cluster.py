@@ -409,8 +409,9 @@ class Cluster:
             return file.read()
 
     def log_rows(self, name, **fields):
-        """Return the JSON lines of a log that have these fields."""
-        rows = [json.loads(row) for row in self.log(name).splitlines()
+        """Return the JSON lines of a log that have these fields. The last line
+        may be half written."""
+        rows = [json.loads(row) for row in self.log(name).split("\n")[:-1]
                 if row.startswith("{")]
         return [r for r in rows if all(r.get(k) == fields[k] for k in fields)]
 
