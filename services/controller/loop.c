@@ -40,6 +40,8 @@ enum {
 	OUTDATED_MS = 3000, /* time limit for using an outdated timetable */
 	READ_MS = 3000,     /* time for one evaluator to send the timetable */
 	READ_EXTRA_MS_MAX = 60000,
+	AHEAD_COUNT = 512, /* reservations to read beyond those that are due */
+	DUE_STEP = 64,
 	DOZE_BLOCKS = 32,
 	DOZE_RULES_MS = 15000,
 };
@@ -401,8 +403,7 @@ static size_t count_near(const struct port_reader *reader)
 	int64_t until = clock_wall() + GO_AROUND_MS_MAX;
 	size_t count = 0;
 
-	while (count < reader->count && count < CORE_RESERVATIONS_MAX &&
-		reader->list[count].start < until)
+	while (count < reader->count && reader->list[count].start < until)
 		count++;
 	return count;
 }
@@ -533,6 +534,9 @@ static void on_answer(struct loop *loop, const struct perch_event *event)
 
 	if (result == PORT_READ_PARTIAL)
 		return;
+
+	bool is_too_slow = loop->has_driver && !loop->reported_synced &&
+			   clock_wall() - loop->read_at > OUTDATED_MS;
 	loop->next_timetable = clock_wall() + TIMETABLE_MS;
 	if (result == PORT_READ_PROVED)
 		on_timetable(loop);
@@ -541,9 +545,9 @@ static void on_answer(struct loop *loop, const struct perch_event *event)
 	else
 		mark_outdated(loop);
 
-	/* After a failover between two pages, the new evaluator is not at
-	 * fault. */
-	if (result != PORT_READ_PROVED && event->evaluator == loop->evaluator)
+	/* A failover between two pages is not the new evaluator's fault. */
+	if ((result != PORT_READ_PROVED || is_too_slow) &&
+		event->evaluator == loop->evaluator)
 		(void)perch_switch_evaluator(loop->client);
 	if (result == PORT_READ_PROVED &&
 		event->type == PERCH_EVENT_TIMETABLE &&
@@ -643,6 +647,26 @@ static void on_tx_status(struct loop *loop, const struct perch_event *from)
 
 /* ---- main loop ---- */
 
+/* Read all reservations that are due, and some more for go-arounds. Landings of
+ * aircraft that never came stay in the timetable, so any number can be due. */
+static void begin_reading(struct loop *loop, int64_t now)
+{
+	struct port_reader *reader = &loop->port_reader;
+	size_t due = 0;
+
+	reader->until = now + CORE_PREPARE_MS;
+	while (due < reader->count && reader->list[due].start <= reader->until)
+		due++;
+	/* Another count needs all pages again, so change it in steps. */
+	size_t count = due - due % DUE_STEP + AHEAD_COUNT;
+	reader->first = count <= UINT16_MAX ? (uint16_t)count : 0;
+
+	loop->read_at = now;
+	loop->pages_at = 0;
+	loop->read_height = newest_height(loop);
+	port_reader_request(reader, loop->client);
+}
+
 static void send_due_requests(struct loop *loop, int64_t now)
 {
 	if (loop->head_request == 0 && now >= loop->next_head &&
@@ -667,12 +691,8 @@ static void send_due_requests(struct loop *loop, int64_t now)
 		loop->next_timetable = now + TIMETABLE_SOON_MS;
 	limit_reading(loop);
 	if (now >= loop->next_timetable) {
-		if (loop->port_reader.request == 0) {
-			loop->read_at = now;
-			loop->pages_at = 0;
-			loop->read_height = newest_height(loop);
-		}
-		port_reader_request(&loop->port_reader, loop->client);
+		if (loop->port_reader.request == 0)
+			begin_reading(loop, now);
 		loop->next_timetable = now + TIMETABLE_SOON_MS;
 	}
 }
@@ -719,6 +739,8 @@ static void on_failed(struct loop *loop, const struct perch_event *event)
 		return;
 	loop->port_reader.request = 0;
 	loop->next_timetable = clock_wall() + HEAD_MS;
+	if (event->node != PERCH_EVALUATOR) /* no node has the proof's block */
+		(void)perch_switch_evaluator(loop->client);
 	if (loop->core.has_ledger)
 		mark_outdated(loop);
 	else if (event->failure != NULL && event->err != loop->last_failure)

@@ -295,6 +295,8 @@ static int open_health_file(void)
 			"cannot write %s (%s), so the health check fails; name "
 			"a file in /dev/shm, and restart",
 			path, strerror(errno));
+	else /* a monitor must open the empty file, whatever the umask is */
+		(void)fchmod(fd, 0644);
 	return fd;
 }
 
@@ -319,11 +321,11 @@ static int run(struct controller *controller)
 	loop.controller = controller;
 	loop.health_fd = open_health_file();
 	loop.port_reader.port = loop.core.config.port;
-	loop.port_reader.first = CORE_RESERVATIONS_MAX;
 	loop.client = open_client();
 	core_start(&loop.core, &config);
 	systemd_ready();
 	int code = loop_run(&loop);
+	core_end(&loop.core);
 	perch_close(&loop.client);
 	return code;
 }

@@ -125,7 +125,19 @@ enum port_read_result port_reader_on_answer(struct port_reader *reader,
 	struct perch *client, const struct perch_event *event)
 {
 	reader->request = 0;
-	return event->type == PERCH_EVENT_PROOF
-		       ? on_proof(reader, client, event->proof)
-		       : on_page(reader, client, event->timetable);
+	enum port_read_result result =
+		event->type == PERCH_EVENT_PROOF
+			? on_proof(reader, client, event->proof)
+			: on_page(reader, client, event->timetable);
+	if (result != PORT_READ_PROVED || !reader->has_more ||
+		reader->count == 0 ||
+		reader->list[reader->count - 1].start > reader->until)
+		return result;
+
+	reader->first = reader->count <= UINT16_MAX / 4
+				? (uint16_t)(4 * reader->count)
+				: 0;
+	reader->is_proved = false;
+	port_reader_request(reader, client);
+	return reader->request != 0 ? PORT_READ_PARTIAL : PORT_READ_OUTDATED;
 }

@@ -24,6 +24,9 @@ struct port_reader {
 	bool needs_no_proof;
 	/* Read only the first so many reservations, or a few more. 0: all. */
 	uint16_t first;
+	/* Raise `first` until the proved list has all reservations that start
+	 * by this time. 0: never raise it. */
+	int64_t until;
 	bool has_more; /* the port has later reservations than `list` */
 	struct perch_proof proof;
 	bool is_proved; /* the list matches the ledger's proof */

@@ -8,10 +8,12 @@ import sys
 import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
+import lies  # noqa: E402
 import packages  # noqa: E402
 import signer  # noqa: E402
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 from lying_evaluator import LyingEvaluator  # noqa: E402
+from pyclient import identity_of, pack, unpack  # noqa: E402
 
 ARRIVAL = 2
 
@@ -102,12 +104,22 @@ def history_goes_on():
 
 
 def controller():
+    def invents_a_block(name, fields):
+        """No node can confirm or refute a block of the future."""
+        if name == "first_proof":
+            proof, node = fields["proof"], c.json["nodes"][0]["name"]
+            proof["header"] = pack("header", **{
+                **unpack("header", proof["header"]), "height": 10**6})
+            proof["signature"] = lies.signature(
+                identity_of(c, node), "block", proof["header"])
+
     with Cluster(nodes=1, controllers="sim") as c:
         alice = signer.Signer(c, "alice")
         c.script("kill", "kansai", "haneda", "naha")
         for i, (port, pad, lie) in enumerate((
                 ("kansai", "A", hides), ("kansai", "B", claims_a_new_block),
-                ("haneda", "A", forges), ("naha", "A", never_ends))):
+                ("haneda", "A", forges), ("haneda", "B", invents_a_block),
+                ("naha", "A", never_ends))):
             aircraft = "JA0%d" % i
             landing = alice.reserve(port, pad, 1, 280, aircraft, ARRIVAL)
             until(lambda: alice.request(landing, signer.now_ms()) == "granted",

@@ -9,11 +9,13 @@ import time
 sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import signer  # noqa: E402
-from cluster import Cluster, expect, main, until  # noqa: E402
+from cluster import BIN, Cluster, expect, main, until  # noqa: E402
 
 BOOKED, IN_TX, PADS = 1500, 30, "ABC"
 MINUTE = 60000
-ARRIVAL = 2
+STALE, STALE_PADS = 540, 15
+DEPARTURE, ARRIVAL = 1, 2
+CONTROLLER = 2  # a role
 ESTABLISHED = "01"
 SYNCED_S = 4  # a controller is current for so long
 
@@ -99,5 +101,65 @@ def only_the_first_are_read():
         alice.close()
 
 
+def do_all(who, operations):
+    """Return the reservations of these operations, which must be granted."""
+    status = who.link.ask("submit", chain=0, wait=2,
+                          tx=who.identity.tx(operations)[2])[1]
+    results = pyclient.unpack("receipt", status["receipt"])["ops"]
+    expect(results and all(op["code"] == 0 for op in results), results)
+    return [op["reservation"] for op in results]
+
+
+def register_port(c, name):
+    key, authority = bytes.fromhex(c.new_wallet(name)), signer.Signer(c, "authority")
+    pads = ["A", *("P%d" % i for i in range(STALE_PADS))]
+    do_all(authority, [
+        ("op_register_party", {"party": key, "name": name, "role": CONTROLLER}),
+        ("op_register_port", {
+            "name": name, "controller": key, "duration": 60 * MINUTE,
+            "pads": [{"name": pad, "group": pad} for pad in pads]})])
+    authority.close()
+
+
+def leave_stale_landings(alice, keeper):
+    """Let STALE aircraft take off for the port `busy`, with windows of a second.
+    Return the end of the last window."""
+    start = 0
+    for row in range(STALE // STALE_PADS):
+        start = max(start + 1000, signer.now_ms() + 5000)
+        slots = [{"pad": "P%d" % i, "aircraft": "JA%dX%d" % (row, i)}
+                 for i in range(STALE_PADS)]
+        booked = do_all(alice, [
+            ("op_reserve", {**slot, "port": port, "movement": movement,
+                            "start": at, "end": at + 1000})
+            for port, movement, at in (("origin", DEPARTURE, start),
+                                       ("busy", ARRIVAL, start + 1000))
+            for slot in slots])
+        do_all(keeper, [
+            ("op_departed", {**slot, "port": "origin", "reservation": departure,
+                             "time": signer.now_ms()})
+            for slot, departure in zip(slots, booked)])
+    return start + 2000
+
+
+def all_that_are_due_are_read():
+    """The landings of aircraft that never came lie before the next one."""
+    with Cluster(nodes=1) as c:
+        for name in "origin", "busy":
+            register_port(c, name)
+        alice, keeper = signer.Signer(c, "alice"), signer.Signer(c, "origin")
+
+        end = leave_stale_landings(alice, keeper)
+        until(lambda: signer.now_ms() > end, 60, "their windows are over")
+        c.start("busy", BIN + "/perch-controller", "--config", c.wallet_conf("busy"),
+                "--port", "busy", "--driver", "sim", "--sim-world",
+                c.base + "/world", "--json")
+        lands(c, alice, "busy", "JA01")
+        count = len(c.wallet("alice", "inquire", "busy")["reservations"])
+        expect(count >= STALE, "only %d landings have stayed" % count)
+        alice.close()
+        keeper.close()
+
+
 if __name__ == "__main__":
-    main(only_the_first_are_read)
+    main(only_the_first_are_read, all_that_are_due_are_read)

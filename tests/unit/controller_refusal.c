@@ -257,14 +257,15 @@ TEST(a_report_that_the_ledger_refuses_is_repeated_seldom)
 TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-	const struct pending_submit *pending =
-		&fixture.core.reservations[0].pending;
 	size_t count = 0;
 
 	r->end = fixture.now + 60 * MINUTE;
 	set_pad(PAD_A, "JA01", false);
 	send_ledger();
 	request_clearance(r);
+
+	const struct pending_submit *pending =
+		&fixture.core.reservations[0].pending;
 	for (int i = 0; i < 600; i++) {
 		fixture.actions.count = 0;
 		pass_time(1000);

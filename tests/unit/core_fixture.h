@@ -112,6 +112,7 @@ UNUSED static void restart_core(void)
 		.weather_ms = 2 * MINUTE,
 		.interlock = &fixture.interlock};
 
+	core_end(&fixture.core);
 	core_start(&fixture.core, &config);
 	send_ledger();
 	send_pads();
@@ -123,6 +124,7 @@ UNUSED static void begin(void)
 	static const char *const names[PADS][2] = {
 		{"A", "near"}, {"B", "near"}, {"C", "far"}};
 
+	core_end(&fixture.core);
 	memset(&fixture, 0, sizeof(fixture));
 	fixture.now = BEGIN;
 	snprintf(fixture.port.name, sizeof(fixture.port.name), "haneda");

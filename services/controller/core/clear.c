@@ -201,7 +201,8 @@ static void report_absence(struct core *core,
  * waiting. */
 static void answer_requests(struct core *core, struct core_actions *out)
 {
-	bool tried[CORE_RESERVATIONS_MAX] = {false};
+	for (size_t i = 0; i < core->count; i++)
+		core->reservations[i].is_tried = false;
 
 	for (;;) {
 		struct core_reservation *best = NULL;
@@ -211,14 +212,15 @@ static void answer_requests(struct core *core, struct core_actions *out)
 			struct core_reservation *reservation =
 				&core->reservations[i];
 
-			if (!tried[i] && has_request(core, reservation) &&
+			if (!reservation->is_tried &&
+				has_request(core, reservation) &&
 				(best == NULL ||
 					has_priority(reservation, best)))
 				best = reservation;
 		}
 		if (best == NULL)
 			return;
-		tried[best - core->reservations] = true;
+		best->is_tried = true;
 		obstacle = find_obstacle(core, best);
 		core_report_obstacle(best, best->pad, obstacle, out);
 		if (obstacle == OBSTACLE_NOT_THERE)

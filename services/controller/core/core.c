@@ -3,6 +3,7 @@
 #include "core.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "actions.h"
@@ -21,6 +22,13 @@ void core_start(struct core *core, const struct core_config *config)
 {
 	memset(core, 0, sizeof(*core));
 	core->config = *config;
+}
+
+void core_end(struct core *core)
+{
+	free(core->reservations);
+	core->reservations = NULL;
+	core->count = 0;
 }
 
 bool core_may_rest(const struct core *core)
@@ -126,15 +134,15 @@ static void note_clearance(
  * of each reservation that still exists. */
 static void on_ledger(struct core *core, const struct core_event *event)
 {
-	static const struct core_reservation none;
-	struct core_reservation old[CORE_RESERVATIONS_MAX];
-	size_t old_count = core->count;
+	struct core_reservation *old = core->reservations;
+	size_t old_count = core->count, next = 0;
 	bool is_first = !core->has_ledger;
 
 	if (event->height < core->height)
 		return;
-	CHECK(event->count <= CORE_RESERVATIONS_MAX);
-	memcpy(old, core->reservations, old_count * sizeof(old[0]));
+
+	core->reservations = calloc(event->count + 1, sizeof(*old));
+	CHECK(core->reservations != NULL);
 	core->height = core->read_height = event->height;
 	core->has_ledger = true;
 	core->port = *event->port;
@@ -151,16 +159,23 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		if (pad < 0 || strcmp(r->port, core->config.port) != 0)
 			continue;
 		core->count++;
-		*reservation = none;
+		/* Both lists are sorted, so search after the last match. */
 		for (size_t j = 0; j < old_count; j++) {
-			if (core_same_id(&old[j].ledger.id, &r->id))
-				*reservation = old[j];
+			const struct core_reservation *at =
+				&old[next++ % old_count];
+
+			if (core_same_id(&at->ledger.id, &r->id)) {
+				*reservation = *at;
+				break;
+			}
 		}
 		reservation->ledger = *r;
 		reservation->pad = (size_t)pad;
 		note_clearance(core, reservation);
 		core_permit_emergency(core, reservation, event);
 	}
+	free(old);
+
 	if (is_first)
 		take_over_orders(core);
 }

@@ -24,7 +24,6 @@
 #include "interlock.h"
 
 enum {
-	CORE_RESERVATIONS_MAX = 512,
 	CORE_ACTIONS_MAX = 64,
 	CORE_MEASURED_MS = 4000, /* age limit of measurements; ledger's: 5000 */
 	CORE_UNKNOWN_MS = 5000,  /* time until trouble is reported */
@@ -202,6 +201,7 @@ struct core_reservation {
 	enum core_obstacle reported_obstacle;
 	uint64_t obstacle_nonce;
 	uint64_t absent_nonce; /* the request that an empty pad has answered */
+	bool is_tried;         /* this step has looked at its request */
 	bool dispute_reported;
 	/* An unreported take-off: the latest end that any of its clearances can
 	 * have had before a `revoke`. */
@@ -251,10 +251,11 @@ struct core {
 	struct pending_submit weather_report;
 	struct core_pad pads[PERCH_PADS_MAX];
 	size_t count;
-	struct core_reservation reservations[CORE_RESERVATIONS_MAX];
+	struct core_reservation *reservations; /* owned */
 };
 
 void core_start(struct core *core, const struct core_config *config);
+void core_end(struct core *core);
 /* Process an event. The actions replace the previous content of `out`. */
 void core_step(struct core *core, const struct core_event *event,
 	struct core_actions *out);

@@ -140,27 +140,10 @@ static void on_history(struct other_halves *self, struct perch *client,
 
 	memcpy(self->port, last->reservation.port, sizeof(self->port));
 	self->reader.port = self->port;
-	self->start = last->reservation.start;
+	self->reader.until = last->reservation.start;
 	self->reader.first = OTHER_HALF_FIRST;
 	self->reader.is_proved = false;
 	port_reader_request(&self->reader, client);
-}
-
-/* Read more of a busy port, until the list reaches the half. Return false if it
- * does. */
-static bool read_on(struct other_halves *self, struct perch *client)
-{
-	struct port_reader *reader = &self->reader;
-
-	if (!reader->has_more ||
-		reader->list[reader->count - 1].start > self->start)
-		return false;
-	reader->first = reader->first <= UINT16_MAX / 4
-				? (uint16_t)(4 * reader->first)
-				: 0;
-	reader->is_proved = false;
-	port_reader_request(reader, client);
-	return true;
 }
 
 static void on_proved(
@@ -198,7 +181,7 @@ static void on_timetable(struct other_halves *self, struct perch *client,
 
 	if (result == PORT_READ_FALSE)
 		(void)perch_switch_evaluator(client);
-	else if (result == PORT_READ_PROVED && !read_on(self, client))
+	else if (result == PORT_READ_PROVED)
 		on_proved(self, controller);
 }
 

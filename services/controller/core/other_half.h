@@ -39,7 +39,6 @@ struct other_halves {
 	struct half_search *present; /* or the last one */
 	uint64_t request;            /* for the half's history; 0: none */
 	char port[DRIVER_NAME_SIZE];
-	int64_t start; /* the half's, as the evaluator says */
 	struct port_reader reader;
 };
 
