@@ -139,3 +139,59 @@ groups:
             perch-web does not run, or gets no blocks. Until it does, no other
             alert can come. Start it, and read its log.
           handbook: run/docs/operating/monitor.md#monitor-the-network
+
+      - alert: PerchEvaluatorDown
+        expr: perch_evaluator_current == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The evaluator {{ $labels.evaluator }} does not follow the ledger"
+          description: >-
+            It is down, frozen, behind or has an alarm. A port without another
+            evaluator clears nothing. Read its log, and start it again.
+          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+
+      - alert: PerchLandingWaits
+        expr: perch_landing_wait_seconds > 60
+        labels: {severity: page}
+        annotations:
+          summary: "An aircraft waits in the air for a clearance of {{ $labels.port }}"
+          description: >-
+            Call the port and the pilot. If the port's controller runs, its log
+            says why it does not clear the aircraft.
+          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+
+      - alert: PerchControllerDown
+        expr: >-
+          up{job="perch-controller"} unless on (instance, job)
+          time() - node_textfile_mtime_seconds{file=~".*perch-controller.prom"} < 90
+        for: 30s
+        labels: {severity: page}
+        annotations:
+          summary: "The controller on {{ $labels.instance }} cannot clear any aircraft"
+          description: >-
+            It is down, frozen, or cut off from the nodes or from all its
+            evaluators. Read its log, and start it again.
+          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+
+      - alert: PerchPageDown
+        expr: up{job="perch"} == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The page on {{ $labels.instance }} does not answer"
+          description: >-
+            Its pilots cannot request a clearance. Send them to another page,
+            and start perch-web again.
+          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+
+      - alert: PerchAirwayDown
+        expr: up{job="perch-airway"} == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The port service on {{ $labels.instance }} does not follow the ledger"
+          description: >-
+            perch-airway is down, frozen or cut off from the nodes. Read its
+            log, and start it again.
+          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs

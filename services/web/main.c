@@ -20,6 +20,7 @@
 #include "events.h"
 #include "flights.h"
 #include "metrics.h"
+#include "probes.h"
 #include "proofs.h"
 #include "server.h"
 #include "stream.h"
@@ -175,6 +176,7 @@ static void take_event(const struct perch_event *event)
 	proofs_take(&web, event);
 	flights_take(&web, event);
 	downloads_take(&web, event);
+	probes_take(&web, event);
 	metrics_take(&web, event);
 	log_event(event);
 }
@@ -231,6 +233,7 @@ static void run(int signal_fd, int wake_fd)
 		monitor_tick(&web.monitor);
 		archive_work(&web);
 		downloads_work(&web);
+		probes_work(&web);
 		demo_work(&web);
 		if (events_flush(&web))
 			streams_wake(&web);

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/convert.h"
 #include "clock/clock.h"
 #include "ledger/block.h"
 #include "monitor/ahead.h"
@@ -519,6 +520,63 @@ static void put_limits(FILE *out, const struct state *state)
 			limit_kinds[i].name, NULL);
 }
 
+static void put_evaluators(FILE *out, const struct web *web)
+{
+	static const struct family current = {"perch_evaluator_current",
+		"gauge",
+		"1: the evaluator answers, and has the blocks that were final "
+		"some seconds ago."};
+
+	put_family(out, &current);
+	for (size_t i = 0; i < web->monitor.evaluator_count; i++)
+		put_sample(out, current.name, web->probes[i].is_current,
+			"evaluator", web->monitor.evaluator[i].request, NULL);
+}
+
+/* Return the longest time for which an aircraft in the air has waited for a
+ * port's clearance, inside its window; 0 if none waits. */
+static time_ms landing_wait(const struct state *state, size_t port, time_ms now)
+{
+	struct record_reservation r;
+	uint64_t cursor = state_timetable_seek(state, port, now);
+	time_ms oldest = now;
+
+	while (state_timetable_next(state, port, now, &cursor, &r) &&
+		(time_ms)r.start < now) {
+		time_ms since =
+			(time_ms)(r.asked > r.start ? r.asked : r.start);
+
+		if (r.state == RESERVATION_CONFIRMED && r.asked != 0 &&
+			(r.flags & RECORD_AIRBORNE) != 0 &&
+			(time_ms)r.end > now && since < oldest)
+			oldest = since;
+	}
+	return now - oldest;
+}
+
+static void put_landings(FILE *out, const struct state *state)
+{
+	static const struct family waits = {"perch_landing_wait_seconds",
+		"gauge",
+		"Age of the oldest open request to land, for each port at "
+		"which an aircraft waits in the air."};
+	time_ms now = clock_wall();
+	struct record_port port;
+	char name[PERCH_NAME_MAX + 1];
+
+	put_family(out, &waits);
+	for (size_t i = 0; i < state_port_count(state); i++) {
+		time_ms wait = landing_wait(state, i, now);
+
+		if (wait == 0)
+			continue;
+		state_port_at(state, i, &port);
+		convert_text(name, sizeof(name), port.name);
+		put_sample(out, waits.name, (double)wait / 1000, "port", name,
+			NULL);
+	}
+}
+
 static void put_forks(FILE *out, const struct model *model)
 {
 	static const struct family forks = {"perch_forks_total", "counter",
@@ -587,6 +645,8 @@ void serve_metrics(struct exchange *exchange)
 	put_nodes(out, web);
 	put_forks(out, &web->monitor.model);
 	put_limits(out, web->replay.state);
+	put_evaluators(out, web);
+	put_landings(out, web->replay.state);
 	put_codes(out, &transactions, chain, metrics->transactions);
 	put_codes(out, &operations, chain, metrics->operations);
 	put_final_times(out, metrics, chain);

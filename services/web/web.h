@@ -108,6 +108,14 @@ struct metrics {
 	double final_seconds; /* sum */
 };
 
+struct evaluator_probe {
+	uint64_t request; /* 0: none is open */
+	time_ms next_at;
+	/* this server's height at the last probe, and at the one before */
+	uint64_t own_height, due_height;
+	bool is_current; /* the last answer had due_height */
+};
+
 struct web {
 	struct monitor monitor;
 	struct replay replay;
@@ -166,6 +174,8 @@ struct web {
 	struct control control;
 	const char *token;
 	struct exchange *controller; /* waits for the command */
+	/* probes.c */
+	struct evaluator_probe probes[PERCH_EVALUATORS_MAX];
 	/* metrics.c */
 	struct metrics metrics;
 };

@@ -30,7 +30,7 @@ OWN = {
     "SIGNERS_MAX", "STEPS", "VERIFIER_THREADS",
     "BODY_STORE_SLOTS", "CERTIFY_SIGNERS_MAX", "REPLICA_EFFECTS_MAX", "OWN_VOTES_MAX",
     "SOURCES", "SAVES_BLOCKS_MAX", "LISTENER_SOCKETS_MAX", "IP_LEVELS",
-    "PROXIES_MAX",
+    "PROXIES_MAX", "PERCH_EVALUATORS_MAX",
     # A node of a tree, which is split when it is full.
     "GROUP_NODE_ENTRIES", "TREE_WIDTH",
     # Each member has its own places.

@@ -17,9 +17,24 @@ import urllib.request
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, ROOT, Cluster, expect, main, needs, run  # noqa: E402
 from cluster import until  # noqa: E402
+from signer import Signer, now_ms  # noqa: E402
 
 CONF = os.path.join(ROOT, "run", "conf")
 SAMPLE = re.compile(r"(\w+)(?:\{(.*)\})? (\S+)")
+EVALUATOR = 'perch_evaluator_current{evaluator="%s"}'
+LANDING = 'perch_landing_wait_seconds{port="kansai"}'
+EXPORTER = 'up{job="perch-controller"}'
+HEALTH_FILE = ('node_textfile_mtime_seconds{job="perch-controller",'
+               'file="/dev/shm/perch-controller.prom"}')
+# Samples about the programs that a landing needs, and their alert
+PROGRAMS = [({EVALUATOR % "a": 1, LANDING: 5, EXPORTER: 1, HEALTH_FILE: 19 * 60,
+              "up{}": 1, 'up{job="perch-airway"}': 1}, None),
+            ({EVALUATOR % "a": 1, EVALUATOR % "b": 0}, "PerchEvaluatorDown"),
+            ({LANDING: 70}, "PerchLandingWaits"),
+            ({EXPORTER: 1, HEALTH_FILE: 60}, "PerchControllerDown"),
+            ({EXPORTER: 0}, "PerchControllerDown"),
+            ({"up{}": 0}, "PerchPageDown"),
+            ({'up{job="perch-airway"}': 0}, "PerchAirwayDown")]
 
 
 class Web:
@@ -147,7 +162,8 @@ def moment(samples, used, rising):
         if name in used:
             series.append({
                 "series": '%s{%s}' % (name, ",".join(filter(None, (
-                    labels, 'job="perch"', 'instance="web"')))),
+                    labels, "job=" not in labels and 'job="perch"',
+                    'instance="web"')))),
                 "values": "%f+%dx80" % (value, step)})
     return series
 
@@ -156,7 +172,7 @@ def fire_alerts(healthy, one_lost, two_lost):
     """Each alert must fire when its cause is there, and only then."""
     path = os.path.join(CONF, "alerts.yml")
     with open(path) as file:
-        used = names(file.read())
+        used = names(file.read()) | {"up", "node_textfile_mtime_seconds"}
     node = next(key for key in healthy if key.startswith("perch_node_disk_f"))
     node = node[node.index("{"):]
     waits = {"perch_node_mempool_transactions" + node: 1}
@@ -165,6 +181,7 @@ def fire_alerts(healthy, one_lost, two_lost):
              ({**healthy, **waits}, True, None),
              ({**healthy, **waits}, False, "PerchStuck"),
              ({}, False, "PerchUnwatched")]
+    cases += [({**healthy, **more}, True, alert) for more, alert in PROGRAMS]
     for key, value, alert in (
             ("perch_contradictions_total{}", 1, "PerchContradiction"),
             ("perch_invariant_violations_total{}", 1, "PerchInvariantBroken"),
@@ -227,6 +244,42 @@ def scattered():
         until(web.is_well, 20, "perch-web is healthy again")
 
 
+def landing_without_programs():
+    """One evaluator answers but executes no block, and the other dies. An
+    aircraft in the air asks a port without a controller."""
+    with Cluster(nodes=1) as c:
+        addresses = (c.json["evaluator"]["request"],
+                     "tcp://127.0.0.1:%d" % c.free_ports(1))
+        c.start("old", os.path.join(BIN, "perch-old_timetable"), "--config",
+                c.conf("evaluator"), "--data", c.base + "/old", "--request",
+                addresses[1])
+        web = Web(c, "web", "--evaluator", ",".join(
+            c.public_key("evaluator") + "@" + each for each in addresses))
+
+        def current():
+            return [web.samples().get(EVALUATOR % each) for each in addresses]
+
+        alice, haneda = Signer(c, "alice"), Signer(c, "haneda")
+        departure = alice.reserve("haneda", "A", 1, 60, "JA01", 1)
+        until(lambda: current() == [1, 0], 20, "one evaluator is behind")
+        alice.request(departure, 1)
+        until(lambda: haneda.do(
+            "op_clear", reservation=departure, nonce=1, movement=1, pad_state=2,
+            until=now_ms() + 5000, on_pad="JA01", measured=now_ms())[0] ==
+            "granted", 10, "the take-off is cleared")
+        haneda.do("op_departed", port="haneda", pad="A", reservation=departure,
+                  aircraft="JA01", time=now_ms())
+        landing = alice.reserve("kansai", "A", 1, 280, "JA01", 2)
+        c.script("kill", "evaluator")
+        until(lambda: current() == [0, 0], 20, "the other one is dead")
+
+        expect(LANDING not in web.samples(), "nobody has asked to land")
+        expect(alice.request(landing, 1) == "granted", "the request")
+        until(lambda: 1 < web.samples().get(LANDING, 0) < 60, 10, "it waits")
+        alice.close()
+        haneda.close()
+
+
 def prometheus():
     """Prometheus' own tool checks the format, the conventions for names, the
     dashboard and the alerts."""
@@ -239,4 +292,4 @@ def prometheus():
 
 
 if __name__ == "__main__":
-    main(lose_nodes, scattered, apart=[prometheus])
+    main(lose_nodes, scattered, landing_without_programs, apart=[prometheus])
