@@ -419,15 +419,26 @@ struct failing_run {
 	unsigned steps;
 };
 
+/* The log ignores the result when it removes a draft that is usually missing.
+ * So this call does not count, and never gets the error. */
+static int remove_if_present(void *context, const char *name)
+{
+	return fake_find(context, name) ? fake_remove(context, name) : -ENOENT;
+}
+
 static void run_until_failure(void *argument)
 {
 	const struct failing_run *run = argument;
 	struct random random;
 	struct block_log *log;
+	struct disk disk = fake_disk_of(run->fake);
+	struct disk_ops ops = *disk.ops;
 	uint64_t next = 1;
 
+	ops.remove = remove_if_present;
+	disk.ops = &ops;
 	random_seed(&random, run->seed);
-	if (try_open(&log, run->fake))
+	if (block_log_open_on(&log, &disk, MODEL_SEGMENT, &open_bad, open_why))
 		_exit(1);
 	for (unsigned i = 0; i < run->steps; i++) {
 		run->progress->before = run->progress->current;
@@ -477,9 +488,7 @@ TEST(every_call_that_fails_stops_the_process)
 			assert_int_equal(fake->calls, k);
 			assert_left(fake, progress);
 		} else {
-			/* No abort: the call was the removal of a missing file,
-			 * or there are fewer than k calls. */
-			stopped = fake->calls >= k;
+			assert_true(fake->calls < k);
 		}
 		fake_disk_free(fake);
 	}
