@@ -25,4 +25,21 @@ static inline void add_signature(struct certificate *certificate,
 	list[at].signature = precommit.signature;
 }
 
+/* Return an encoded certificate. It is valid until the next call. */
+static inline struct view signed_certificate(
+	const struct vote_statement *statement, const struct keypair *signers,
+	size_t count, const struct hash *network)
+{
+	static uint8_t out[CERTIFICATE_BYTES_MAX];
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
+	struct certificate certificate = {
+		.statement = view_of(bytes,
+			vote_statement_encode(bytes, sizeof(bytes), statement)),
+	};
+
+	for (size_t i = 0; i < count; i++)
+		add_signature(&certificate, statement, &signers[i], network);
+	return view_of(out, certificate_encode(out, sizeof(out), &certificate));
+}
+
 #endif

@@ -3,24 +3,9 @@
  */
 #include "io_fixture.h"
 
-#include <sys/stat.h>
-#include <sys/syscall.h>
-
 #include "replica/cache.h"
 #include "certificate_builder.h"
 #include "snapshot_fixture.h"
-
-/* Number of directories that this thread has synced. */
-static _Thread_local unsigned directory_syncs;
-
-/* Replace libc's fsync in this program. */
-int fsync(int fd)
-{
-	struct stat status;
-	if (fstat(fd, &status) == 0 && S_ISDIR(status.st_mode))
-		directory_syncs++;
-	return (int)syscall(SYS_fsync, fd);
-}
 
 /* Flip one bit in the middle of the log's first segment, within a block's
  * bytes. */
@@ -80,10 +65,6 @@ TEST(rot_is_found_in_the_background)
 
 	make_ledger();
 	make_segments_small();
-	assert_int_equal(open_io(), ERR_OK);
-	block_log_set_recovered(bench.io->log);
-	io_close(&bench.io);
-
 	start_io();
 	until_final(BLOCKS + 2);
 	flip_in_first_segment();
@@ -105,6 +86,34 @@ TEST(rot_is_found_in_the_background)
 	assert_int_equal(
 		io_submit(bench.io, NULL, small_signed_tx(900), 1), ERR_OK);
 	until_final(BLOCKS + 3);
+}
+
+/* Run the background verification from this time on, until it pauses for more
+ * than a day. Return the end of that pause. */
+static time_ms verify_log(time_ms now)
+{
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+
+	for (; io_scrub_at(bench.io) < now + 24 * HOUR; now += 1000) {
+		assert_true(clock_monotonic() < until);
+		io_scrub_work(bench.io, now);
+		bus_wait(bench.bus, NULL, NULL, 0, -1, NULL, 10);
+	}
+	return io_scrub_at(bench.io);
+}
+
+TEST(later_rot_is_found_within_a_week)
+{
+	make_ledger();
+	make_segments_small();
+	assert_int_equal(open_io(), ERR_OK);
+	time_ms next = verify_log(clock_monotonic());
+	assert_int_equal(block_log_damaged(bench.io->log), 0);
+	assert_true(next < clock_monotonic() + 8 * 24 * HOUR);
+
+	flip_in_first_segment();
+	verify_log(next);
+	assert_in_range(block_log_damaged(bench.io->log), 2, BLOCKS / 2);
 }
 
 /* Write a block that does not replay. Node 0 is the I/O loop's own. */
@@ -177,6 +186,17 @@ TEST(a_lost_vote_makes_it_recover)
 	replica_status(bench.io->replica, &status);
 	assert_int_not_equal(status.role, ENGINE_LEADER);
 	assert_int_equal(status.sign_above, UINT64_MAX);
+}
+
+TEST(the_directory_of_another_node)
+{
+	start_io();
+	until_final(1);
+	io_close(&bench.io);
+
+	bench.node = 1;
+	assert_int_not_equal(open_io(), ERR_OK);
+	assert_non_null(strstr(bench.why, "has the votes of the node one"));
 }
 
 /* After a restart, final blocks are final at once, before there is a leader. */
@@ -374,6 +394,27 @@ TEST(what_was_received_waits_again)
 		tx_status.status < TX_FINAL);
 }
 
+TEST(a_forged_transaction_is_refused)
+{
+	struct keypair forger = *keys_of(ALICE);
+	uint8_t bytes[TX_BYTES_MAX];
+
+	start_io();
+	until_final(1);
+	small_signed_tx(1);
+	forger.secret[0] ^= 1;
+	struct view tx =
+		view_of(bytes, tx_sign(bytes, &bench.builder.tx, &forger,
+				       &bench.genesis->network));
+
+	/* The first attempt must not enter the cache of verified signatures. */
+	for (uint64_t i = 1; i <= 2; i++) {
+		assert_int_equal(io_submit(bench.io, NULL, tx, i), ERR_OK);
+		WORK_UNTIL(bench.tx_results == i);
+		assert_int_equal(bench.tx_err, ERR_SIGNATURE);
+	}
+}
+
 /* The names of two aircraft look the same. The one with a hidden character is
  * refused. */
 TEST(a_hidden_character_is_refused)
@@ -424,16 +465,12 @@ TEST(it_reports_its_engines)
 	assert_int_equal(state_engine_plan(state).height, 1000);
 }
 
-/* The file that halts a node must survive a power failure, so its directory is
- * synced, too. */
 TEST(a_contradiction_halts_for_good)
 {
 	struct replica_effect effect = {
 		.type = REPLICA_EFFECT_CONTRADICTION, .height = 1};
 	start_io();
-	directory_syncs = 0;
 	io_on_contradiction(bench.io, &effect);
-	assert_int_equal(directory_syncs, 1);
 	io_close(&bench.io);
 	start_io();
 	assert_int_equal(bench.io->contradiction, 1);

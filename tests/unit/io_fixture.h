@@ -21,6 +21,8 @@ static struct {
 	struct bus *bus;
 	struct finder finder;
 	struct io *io;
+	int node; /* number of the key with which the node runs */
+	time_ms election_ms;
 	int disk_percent;
 	uint64_t keep_blocks, keep_bytes;
 	struct tx_builder builder;
@@ -62,6 +64,7 @@ UNUSED static void set_up(void)
 	/* Tests make blocks for this node with a small state. */
 	bench.genesis->limits = (struct record_limits){1024, 16, 64};
 	bench.engine = engine_find("raft");
+	bench.election_ms = 20;
 	make_top();
 	assert_int_equal(block_log_init(top, bench.why), ERR_OK);
 	assert_int_equal(bus_open(&bench.bus, node_keys(0)), ERR_OK);
@@ -84,7 +87,7 @@ UNUSED static enum err open_io(void)
 	struct io_config config = {
 		.engine = bench.engine,
 		.genesis = bench.genesis,
-		.self = node_keys(0),
+		.self = node_keys(bench.node),
 		.bus = bench.bus,
 		.directory = top,
 		.genesis_file = "none.zpl",
@@ -93,7 +96,7 @@ UNUSED static enum err open_io(void)
 		.disk_percent = bench.disk_percent,
 		.keep_blocks = bench.keep_blocks,
 		.keep_bytes = bench.keep_bytes,
-		.election_ms = 20,
+		.election_ms = bench.election_ms,
 		.heartbeat_ms = 5,
 		.skew_ms = 10000,
 		.on_effect = on_effect,
@@ -120,6 +123,11 @@ UNUSED static void work(void)
 	io_work(bench.io);
 	io_flush(bench.io);
 }
+
+#define WORK_UNTIL(condition)                                                  \
+	for (time_ms end = clock_monotonic() + DEADLINE_MS; !(condition);      \
+		work())                                                        \
+	assert_true(clock_monotonic() < end)
 
 UNUSED static void until_final(uint64_t height)
 {
@@ -210,6 +218,7 @@ UNUSED static void make_segments_small(void)
 	}
 	size = block_log_load_vote(from, record);
 	block_log_save_vote(to, view_of(record, size));
+	block_log_set_recovered(to);
 	block_log_close(&from);
 	block_log_close(&to);
 	directory_remove(was);

@@ -8,11 +8,6 @@
 
 enum { EVERY = 10 };
 
-#define WORK_UNTIL(condition)                                                  \
-	for (time_ms end = clock_monotonic() + DEADLINE_MS; !(condition);      \
-		work())                                                        \
-	assert_true(clock_monotonic() < end)
-
 /* Make a ledger with snapshots at BLOCKS and EVERY blocks before. */
 static void make_snapshots(void)
 {
@@ -140,6 +135,28 @@ TEST(a_start_with_a_damaged_snapshot)
 	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS);
 }
 
+/* The node crashed after it had stored a fetched snapshot, and before it had
+ * emptied its log. It must not serve the old blocks as final. */
+TEST(a_log_of_another_branch_is_emptied)
+{
+	char log[PATH_SIZE], aside[PATH_SIZE];
+
+	make_ledger();
+	path_of(log, top, "log");
+	assert_int_equal(rename(log, path_of(aside, top, "aside")), 0);
+	assert_int_equal(block_log_init(top, bench.why), ERR_OK);
+	assert_int_equal(index_throw_away(top, bench.why), ERR_OK);
+	bench.final = 0;
+	make_snapshots();
+	directory_remove(log);
+	assert_int_equal(rename(aside, log), 0);
+
+	assert_int_equal(open_io(), ERR_OK);
+	assert_int_equal(replica_final(bench.io->replica), BLOCKS);
+	assert_int_equal(block_log_base(bench.io->log), BLOCKS);
+	assert_int_equal(block_log_tip(bench.io->log), BLOCKS);
+}
+
 /* Make a ledger whose log lacks the first blocks, and return its base. */
 static uint64_t make_pruned(void)
 {
@@ -217,6 +234,7 @@ TEST(blocks_go_on_without_room_for_a_snapshot)
 			ERR_OK);
 		until_final(height);
 		WORK_UNTIL(worker_load(bench.io->snapshots.thread) == 0);
+		assert_int_not_equal(bench.io->snapshot_height, 2);
 		disk->ops = real;
 	}
 	assert_false(has_snapshot(top, 2));

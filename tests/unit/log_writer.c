@@ -54,6 +54,24 @@ static void assert_left(const struct log_model *model, struct fake_disk *fake)
 	fake_disk_free(left);
 }
 
+TEST(a_batch_keeps_its_newest_record)
+{
+	struct fake_disk *fake = fake_disk_new(7);
+	struct block_log *log = must_open(fake);
+	static struct log_model model;
+	void *jobs[SAVES];
+
+	for (size_t i = 0; i < SAVES; i++)
+		jobs[i] = save(&model, 1 + i);
+	log_writer_run(log, jobs, SAVES);
+	assert_left(&model, fake);
+
+	for (size_t i = 0; i < SAVES; i++)
+		free(jobs[i]);
+	block_log_close(&log);
+	fake_disk_free(fake);
+}
+
 TEST(power_cut)
 {
 	struct fake_disk *fake = fake_disk_new(7);

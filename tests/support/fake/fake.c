@@ -19,15 +19,16 @@ static bool admits(
 	return !fake->refuses_all;
 }
 
-void fake_start(struct fake *fake, struct fake_chain *chain, uint8_t seed)
+void fake_start_as(
+	struct fake *fake, struct fake_chain *chain, const struct keypair *pair)
 {
 	enum err err;
 
 	memset(fake, 0, sizeof(*fake));
 	fake->chain = chain;
-	fake->boot = 1000u + seed;
+	fake->boot = 1000;
 	fake->since = 1;
-	fake->pair = fake_pair(seed);
+	fake->pair = *pair;
 	err = bus_open(&fake->bus, &fake->pair);
 	CHECK(err == ERR_OK);
 	bus_set_admission(fake->bus, admits, fake);
@@ -37,6 +38,14 @@ void fake_start(struct fake *fake, struct fake_chain *chain, uint8_t seed)
 	err = bus_bind(fake->bus, &fake->publish, BUS_PUBLISH,
 		"tcp://127.0.0.1:*", fake->publish_at);
 	CHECK(err == ERR_OK);
+}
+
+void fake_start(struct fake *fake, struct fake_chain *chain, uint8_t seed)
+{
+	struct keypair pair = fake_pair(seed);
+
+	fake_start_as(fake, chain, &pair);
+	fake->boot += seed;
 }
 
 void fake_stop(struct fake *fake)

@@ -95,6 +95,9 @@ struct fake {
 	bool mute;              /* the node answers only `hello` requests */
 	bool refuses_all;       /* admits no connection */
 	bool lists_unknown_key; /* claims that `other_pair` is a member */
+	/* If not 0: the node shows the block at this height in place of any
+	 * certified block, and its first transaction in place of any other. */
+	uint64_t substitute;
 	/* Each block up to this height changes the members. */
 	uint64_t last_change;
 	uint64_t hidden_change; /* the node hides the change at this height */
@@ -134,6 +137,8 @@ struct fake {
 /* Start a fake node or evaluator on free local ports. Its key is made from
  * `seed`. The chain must outlive the fake. */
 void fake_start(struct fake *fake, struct fake_chain *chain, uint8_t seed);
+void fake_start_as(struct fake *fake, struct fake_chain *chain,
+	const struct keypair *pair);
 void fake_stop(struct fake *fake);
 /* Answer all requests that have arrived. Wait up to timeout_ms for the
  * first. */

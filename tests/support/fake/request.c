@@ -91,11 +91,23 @@ static struct place find(const struct fake_chain *chain,
 	return (struct place){0};
 }
 
+static struct place first_in(const struct fake_chain *chain, uint64_t height)
+{
+	static struct block block;
+
+	CHECK(block_decode(&block, view_of(chain->blocks[height].bytes,
+					   chain->blocks[height].size)) ==
+		ERR_OK);
+	return (struct place){height, 0, block.receipts[0]};
+}
+
 static void answer_tx_status(struct fake *fake, const struct bus_message *to,
 	const struct key *wallet, const struct id *id)
 {
 	const struct fake_chain *chain = fake->chain;
-	struct place place = find(chain, wallet, id);
+	struct place place = fake->substitute != 0
+				     ? first_in(chain, fake->substitute)
+				     : find(chain, wallet, id);
 	uint64_t height = fake->lacks_txs ? 0 : place.height;
 	static uint8_t receipt[1024];
 	struct tx_status tx_status = {
@@ -312,6 +324,8 @@ static void on_certified(
 		fake_refuse(fake, to, "not_found", "it is gone");
 		return;
 	}
+	if (fake->substitute != 0)
+		query.height = fake->substitute;
 	answer_certified(fake, to, block_shown(fake, query.height, shown));
 }
 
