@@ -116,10 +116,45 @@ TEST(another_weight)
  * applies both changes. */
 TEST(no_change_is_left_out)
 {
+	struct perch_node_info info;
+
 	let_two_join();
 	net.nodes[0].hidden_change = 1;
 	net.network.max_faulty = 1;
+
+	/* The liar answers before another node does. */
+	fake_network_open(&net);
+	time_ms until = clock_monotonic() + 20000;
+	do {
+		assert_true(clock_monotonic() < until);
+		fake_step(&net.nodes[0], 0);
+		perch_next(net.client, &net.event, 1);
+		assert_true(perch_node_at(net.client, 0, &info));
+	} while (net.nodes[0].request_counts[MESSAGE_CHANGE_QUERY] == 0 ||
+		 info.in_flight > 0);
 	assert_int_equal(until_settled()->node_count, 5);
+}
+
+/* The proof that a node has joined stays valid after the node was removed. */
+TEST(an_old_change_is_not_applied_again)
+{
+	static struct perch_network network;
+
+	fake_chain_join(&net.chain, 1);
+	set_changes(1);
+	until_settled();
+	perch_close(&net.client);
+
+	/* The second client stores nothing, so the file has only the join. */
+	net.network.genesis[0] = '\0';
+	fake_chain_change(&net.chain, FAKE_JOINED + 1, 0);
+	set_changes(2);
+	network = *until_settled();
+
+	path_of(network.genesis, top, "genesis.zpl");
+	perch_members_read(&network);
+	assert_int_equal(network.changed, 2);
+	assert_int_equal(network.signer_count, 3);
 }
 
 /* If one lying node is tolerated, one node's list of changes is not enough. The

@@ -13,6 +13,7 @@ static struct {
 	uint8_t port[RECORD_PORT_BYTES_MAX];
 	uint8_t body[PROOF_BYTES_MAX];
 	uint8_t certificate[CERTIFICATE_BYTES_MAX];
+	uint64_t chain;
 	size_t count;
 	struct perch_reservation list[8];
 } scene;
@@ -24,6 +25,7 @@ static void sign_header(const struct keypair *pair)
 	struct header header = {
 		.version = 1,
 		.network = f->genesis->network,
+		.chain = scene.chain,
 		.height = f->height,
 		.time = (uint64_t)f->now,
 		.proposer = pair->key,
@@ -205,6 +207,15 @@ TEST(a_block_of_one_member)
 	}
 	assert_int_equal(seen, 2);
 	assert_int_equal(ask()->type, PERCH_EVENT_PROOF);
+}
+
+/* The same voters sign both chains of a network. */
+TEST(a_proof_of_another_chain)
+{
+	scene.chain = 1;
+	sign_header(node_keys(0));
+	certify();
+	assert_refused(PERCH_ERR_NETWORK);
 }
 
 TEST(forged_lists)
