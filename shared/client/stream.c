@@ -324,6 +324,8 @@ static enum err on_proof(struct perch *client, const struct conn *conn,
 	}
 	if (err != ERR_OK)
 		return err;
+	if (statement.chain != client->chain)
+		return ERR_NETWORK;
 	if (statement.height != stream->last.height)
 		return ERR_NOT_FOUND;
 	if (!stream->located)
