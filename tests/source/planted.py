@@ -18,6 +18,7 @@ sys.path.insert(0, HERE)
 sys.dont_write_bytecode = True
 import calls  # noqa: E402
 import documents  # noqa: E402
+import faults  # noqa: E402
 import format as layout  # noqa: E402
 import layers  # noqa: E402
 import names  # noqa: E402
@@ -138,6 +139,7 @@ PLANTED = [
      "no stop of the tour any more"),
     (tour, "shared/wire/wire.c", "/*~ A stop without its code. */\n",
      "the tour needs the line"),
+    (faults, "shared/store/directory.c", "LOCK_EX LOCK_EX\n", "there 2 times"),
     (layout, C, c("int  x ;\n"), "not as .clang-format"),
 ]
 QUIET = [  # correct files, which must have no finding

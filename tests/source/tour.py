@@ -7,20 +7,16 @@
     tour.py --break   change that line at each stop, and check that the stop's
                       test fails. This needs the release build, and a minute
 """
-import json
 import os
 import re
-import shlex
-import subprocess
 import sys
-import tempfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "support"))
+import mutation  # noqa: E402
 import repo  # noqa: E402
 
 PAGE = "run/docs/internals/architecture.md"
-BUILD = os.path.join(repo.ROOT, "build", "release")
 
 # (file, a line that its claim depends on, a change that breaks the claim, the
 # test that must fail then)
@@ -88,68 +84,7 @@ def check(root):
                    "tests/source/tour.py" % text)
 
 
-def run(command, **options):
-    done = subprocess.run(command, cwd=BUILD, capture_output=True, text=True,
-                          check=False, **options)
-    return done.returncode, done.stdout + done.stderr
-
-
-def must(command):
-    code, output = run(command)
-    if code:
-        sys.exit("tour: %s\n%s" % (shlex.join(command), output))
-    return output
-
-
-def link(target, old, new, folder):
-    """Link a program with the object `new` instead of `old`, into a folder."""
-    line = must(["ninja", "-t", "commands", target]).strip().split("\n")[-1]
-    words = [word for word in shlex.split(line) if word not in (":", "&&")]
-    if old in words:
-        words[words.index(old)] = new
-    else:  # a library has the old one, and the linker takes the first
-        words.insert(words.index("-o"), new)
-    words[words.index("-o") + 1] = os.path.join(folder, target)
-    must(words)
-
-
-def fails(path, text, change, test):
-    """Return True if the test fails when the stop's line is changed."""
-    source = os.path.join(repo.ROOT, path)
-    with open(os.path.join(BUILD, "compile_commands.json"),
-              encoding="utf-8") as file:
-        command = next(entry["command"] for entry in json.load(file)
-                       if entry["file"] == source)
-    words = shlex.split(command)
-    at = words.index("-o")
-    with tempfile.TemporaryDirectory(prefix="perch-tour-") as folder:
-        changed = os.path.join(folder, os.path.basename(path))
-        with open(changed, "w", encoding="utf-8") as file:
-            file.write(repo.read(repo.ROOT, path).replace(text, change))
-        new = os.path.join(folder, "stop.o")
-        must(words[:at] + ["-w", "-iquote", os.path.dirname(source), "-o", new,
-                           "-c", changed])
-        if "/wallet/" in path:  # its test starts the program
-            link("perch-wallet", words[at + 1], new, folder)
-            return run([os.path.join(BUILD, "bin", test)],
-                       env={**os.environ, "PERCH_BIN": folder})[0] != 0
-        link(test, words[at + 1], new, folder)
-        return run([os.path.join(folder, test)])[0] != 0
-
-
-def main():
-    must(["ninja", "perch-wallet"] + sorted({stop[3] for stop in STOPS}))
-    missed = 0
-    for path, text, change, test in STOPS:
-        found = fails(path, text, change, test)
-        missed += not found
-        print("%s: %r -> %r: %s %s" % (
-            path, text, change, test, "fails, as it must" if found else
-            "PASSES: the claim of this stop has no test"), flush=True)
-    sys.exit(1 if missed else 0)
-
-
 if __name__ == "__main__":
     if sys.argv[1:] == ["--break"]:
-        main()
+        mutation.main(STOPS)
     repo.main(check, "tour")
