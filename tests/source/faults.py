@@ -88,6 +88,28 @@ FAULTS = [
     # A snapshot that was not written counts as stored.
     (NODE + "io/snapshot_events.c", "job->error != 0 ||", "",
      "unit_io_snapshots blocks_go_on_without_room_for_a_snapshot"),
+    # The transaction that overflows a job is not verified.
+    (NODE + "io/verify.c",
+     "*job = next_job(io, *job);\n\t\terr = add_tx(io, *job, tx);",
+     "*job = next_job(io, *job);\n\t\terr = ERR_OK;",
+     "unit_io_follower a_forged_transaction_after_a_full_job"),
+    # A forged signature in a block enters the cache.
+    (NODE + "io/step.c", "else if (!item->is_block)", "if (!item->is_block)",
+     "unit_io_follower a_forged_transaction_in_a_block"),
+    # The block of a fetched state needs no signature.
+    (NODE + "io/fetch.c", "block_verify(block, network)", "ERR_OK",
+     "unit_io_follower a_state_of_an_unsigned_block"),
+    # The log is not emptied for a fetched state.
+    (NODE + "io/dispatch.c",
+     "worker_submit(io->log_writer, log_job_reset(height));", "",
+     "unit_io_follower a_true_state_is_loaded"),
+    # A fetched state may fill the disk.
+    (NODE + "io/fetch.c", "return ERR_DISK;", ";",
+     "unit_io_follower a_state_that_would_fill_the_disk"),
+    # A node offers to sign a block that is not final.
+    (NODE + "io/read.c", "height > replica_final(io->replica)", "false",
+     "unit_io_follower true_blocks_are_kept"),
+
     # write_durably does not sync the file.
     (STORE + "directory.c", "fsync(fd) != 0 ||", "",
      "unit_durable a_written_file"),
@@ -184,6 +206,42 @@ FAULTS = [
     # A backup does not verify its old blocks.
     (STORE + "backup.c", "backup->draft, true, &bad",
      "backup->draft, false, &bad", "unit_backup a_backup_adds_to_the_last_one"),
+    # A truncation is not durable.
+    (STORE + "block_log.c", "vote_file_save(&log->vote_file);\n\tpublish_cut",
+     "publish_cut", "unit_store_log power_cuts_lose_nothing_acknowledged"),
+    # The zeros after a truncation are not synced.
+    (STORE + "block_log.c", "\t\tsync_file(log);", "",
+     "unit_store_log power_cuts_lose_nothing_acknowledged"),
+    # Old segments are deleted before the new base is durable.
+    (STORE + "block_log.c", "vote_file_save(&log->vote_file);\n\tgone", "gone",
+     "unit_store_log power_cuts_lose_nothing_acknowledged"),
+    # A cleared log forgets that it had blocks.
+    (STORE + "block_log.c", "mark_tip_lost(log);\n\tblock_log_cut(log, 0",
+     "block_log_cut(log, 0",
+     "unit_store_log a_cleared_log_has_lost_its_blocks"),
+    # An old vote file is used with newer blocks.
+    (STORE + "block_log_open.c", "opening->found[i].generation >\n", "0 >\n",
+     "unit_store_log a_vote_file_from_before_a_truncation"),
+    # Damage before durable blocks counts as a torn write.
+    (STORE + "block_log_open.c", "info.durable >= next", "false",
+     "unit_store_rot a_later_block_is_a_witness"),
+    # A segment need not follow the previous segment.
+    (STORE + "segment.c", "if (check_link &&", "if (false &&",
+     "unit_store_rot an_old_copy_of_a_file_is_named"),
+    # The head of a snapshot needs no checksum.
+    (STORE + "snapshot_file.c",
+     "!has_sum(head, AT_SUM, file->height, HEAD_NUMBER)", "false",
+     "unit_snapshot_file damage_is_found"),
+    # A lost commit of the index is not noticed.
+    (STORE + "database.c", "return count == 1;", "return count >= 1;",
+     "unit_index_hurt flipped_bits_give_no_wrong_answer"),
+    # The name of a backup's snapshot is not synced.
+    (STORE + "backup_snapshots.c", "fsync(folders.to) != 0", "false",
+     "unit_durable a_backup"),
+    # A backup of another node is overwritten.
+    (STORE + "backup.c", "memcmp(last->salt, vote.salt, RECORD_SALT) != 0",
+     "false", "unit_backup a_backup_that_nothing_can_be_added_to"),
+
     # A block without a quorum passes at the second try.
     (CLIENT + "prove.c", "if (err == ERR_OK)\n\t\tclient->certified",
      "client->certified", "unit_client_submit lies"),
@@ -251,6 +309,29 @@ FAULTS = [
      "unit_client_members no_change_is_left_out"),
     # A clearance is valid for another pad.
     (CLIENT + "clearance.c", "differs(expected->pad, actual->pad)", "false",
+     "unit_clearance_file clearance_check"),
+    # A block's body is not compared with its header.
+    (CLIENT + "stream.c", "block_check(client, &ref, client->block, bytes)",
+     "block_open(&ref, bytes, &client->network)", "unit_client_stream lies"),
+    # The stream needs no certificate.
+    (CLIENT + "stream.c", "hash_equal(&client->certified, &ref.hash)", "true",
+     "unit_client_substitutes an_invented_block_with_the_true_certificate"),
+    # A known block is passed on with unverified signatures.
+    (CLIENT + "prove.c", "client->certified = (struct hash){{0}};", "",
+     "unit_client_substitutes a_known_block_with_other_signatures"),
+    # A port's proof needs no quorum.
+    (CLIENT + "answer.c", "certificate_verify(",
+     "vote_statement_decode(&signed_block, "
+     "client->decoded->certificate.statement), (",
+     "unit_client_proof a_certificate_of_one_member"),
+    # The receipt of other content counts for a transaction.
+    (CLIENT + "tx_status.c", "!hash_equal(&receipt->tx, &request->tx.hash)",
+     "false", "unit_client_substitutes the_receipt_of_another_transaction"),
+    # A change of the members may be of another chain.
+    (CLIENT + "members.c", "out->statement.chain != chain", "false",
+     "unit_client_members a_change_on_another_chain"),
+    # A clearance never expires.
+    (CLIENT + "clearance.c", "expected->at < actual->until", "true",
      "unit_clearance_file clearance_check"),
 ]
 

@@ -135,6 +135,26 @@ TEST(no_change_is_left_out)
 	assert_int_equal(until_settled()->node_count, 5);
 }
 
+/* The same voters sign both chains of a network. */
+TEST(a_change_on_another_chain)
+{
+	struct perch_node_info info;
+
+	net.chain.number = 1;
+	fake_chain_join(&net.chain, 1);
+	set_changes(1);
+	fake_network_open(&net);
+
+	time_ms until = clock_monotonic() + 20000;
+	do {
+		assert_true(clock_monotonic() < until);
+		fake_step(&net.nodes[0], 0);
+		perch_next(net.client, &net.event, 1);
+		assert_int_equal(perch_network_of(net.client)->changed, 0);
+		assert_true(perch_node_at(net.client, 0, &info));
+	} while (info.err != PERCH_ERR_NETWORK);
+}
+
 /* The proof that a node has joined stays valid after the node was removed. */
 TEST(an_old_change_is_not_applied_again)
 {

@@ -209,6 +209,20 @@ TEST(a_block_of_one_member)
 	assert_int_equal(ask()->type, PERCH_EVENT_PROOF);
 }
 
+TEST(a_certificate_of_one_member)
+{
+	struct block_ref ref;
+
+	assert_int_equal(block_open_header(&ref, scene.proof.header,
+				 &scene.proof.signature, &f->genesis->network),
+		ERR_OK);
+	struct vote_statement statement = statement_of(&ref);
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].certificate = signed_certificate(&statement,
+			&net.nodes[1].pair, 1, &f->genesis->network);
+	assert_int_equal(ask()->type, PERCH_EVENT_FAILED);
+}
+
 /* The same voters sign both chains of a network. */
 TEST(a_proof_of_another_chain)
 {

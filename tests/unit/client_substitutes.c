@@ -1,8 +1,7 @@
 /* tests/unit/client_substitutes.c -- a node answers with a valid proof of
  * something else: of another transaction, height, chain or block.
  *
- * Every signature here is valid, so only a comparison can find the lie. Node 0
- * lies, and the client must get the truth from another node.
+ * Node 0 lies, and the client must get the truth from another node.
  */
 #include "client_fixture.h"
 
@@ -99,6 +98,25 @@ TEST(a_transaction_on_another_chain)
 	assert_tx_is_found(PERCH_ERR_NETWORK);
 }
 
+/* No block proves an ordered transaction, but its receipt has its hash. */
+TEST(the_receipt_of_another_transaction)
+{
+	struct perch_tx tx;
+	uint64_t request;
+
+	add_tx(&net.chain, WALLET, ID);
+	net.chain.not_final = 2;
+	net.nodes[0].substitute = 1;
+	open_connected();
+	fake_network_tx(&tx);
+	assert_int_equal(perch_submit(net.client, &tx, PERCH_ORDERED, &request),
+		PERCH_OK);
+
+	assert_int_equal(answered(request)->type, PERCH_EVENT_TX_STATUS);
+	assert_int_equal(net.event.tx_status->height, 2);
+	assert_node_err(0, PERCH_ERR_REPLAY);
+}
+
 /* ---- blocks ---- */
 
 static struct view block_at(const struct fake_chain *chain, uint64_t height)
@@ -122,6 +140,23 @@ TEST(a_block_of_another_height)
 		view_of(net.event.certified->data, net.event.certified->size);
 	assert_int_equal(certified_decode(&certified, body), ERR_OK);
 	assert_true(view_equal(certified.block, block_at(&net.chain, 2)));
+}
+
+/* The caller passes the signatures on, so they must be valid each time. */
+TEST(a_known_block_with_other_signatures)
+{
+	uint64_t request;
+
+	add_blocks(&net.chain, 1);
+	open_connected();
+	for (int node = 0; node < 2; node++) {
+		assert_int_equal(
+			perch_ask_certified(net.client, 1, &request), PERCH_OK);
+		assert_int_equal(
+			answered(request)->type, PERCH_EVENT_CERTIFIED);
+		assert_int_equal(net.event.node, node);
+		net.nodes[0].lie = FAKE_SIGNATURE;
+	}
 }
 
 static struct view certificate_of_tip(const struct fake_chain *chain)

@@ -113,63 +113,122 @@ TEST(the_term_survives_a_restart)
 
 /* ---- blocks ---- */
 
-enum forgery { FORGE_NOTHING, FORGE_TX, FORGE_BLOCK };
+/* The signatures of the blocks and of their transactions have numbers, in the
+ * order of the message. There are too many for one job of the verifier. */
+enum {
+	SIGNATURES_IN_BLOCK = VERIFY_ITEMS_MAX / TIP + 2,
+	LAST_BLOCK = (TIP - 1) * SIGNATURES_IN_BLOCK,
+	NO_SIGNATURE = TIP * SIGNATURES_IN_BLOCK,
+};
 
-/* Send TIP blocks in one message. The forged signature is in the last block. */
-static void send_blocks(enum forgery forgery)
+static void put_tx(uint64_t number, bool is_forged)
+{
+	struct keypair alice = *keys_of(ALICE);
+
+	alice.secret[0] ^= is_forged;
+	small_signed_tx(number);
+	assert_int_equal(
+		pool_put_signed(&leader, &bench.builder, &alice, bench.genesis),
+		ERR_OK);
+}
+
+/* Send TIP blocks in one message, and forge the signature with this number.
+ * Return the last transaction. */
+static struct view send_blocks(size_t forged)
 {
 	static uint8_t bytes[TIP][BLOCK_BYTES_MAX];
 	struct relay relay = {.blocks_count = TIP};
+	struct block block;
 
 	start_follower();
 	chain_fixture_open(&leader, bench.genesis, &state_limits_small);
 	for (size_t i = 0; i < TIP; i++) {
-		struct keypair alice = *keys_of(ALICE);
+		size_t first = i * SIGNATURES_IN_BLOCK;
 
-		alice.secret[0] ^= i + 1 == TIP && forgery == FORGE_TX;
-		small_signed_tx(1 + i);
-		assert_int_equal(pool_put_signed(&leader, &bench.builder,
-					 &alice, bench.genesis),
-			ERR_OK);
-
+		for (size_t k = 1; k < SIGNATURES_IN_BLOCK; k++)
+			put_tx(first + k, first + k == forged);
 		struct block_ref ref =
 			build_as(&leader, LEADER, clock_wall(), true);
-		struct block block;
 		assert_int_equal(block_decode(&block, ref.bytes), ERR_OK);
-		assert_int_equal(block.txs_count, 1);
-		block.signature.bytes[0] ^=
-			i + 1 == TIP && forgery == FORGE_BLOCK;
+		assert_int_equal(1 + block.txs_count, SIGNATURES_IN_BLOCK);
+		block.signature.bytes[0] ^= first == forged;
 		relay.blocks[i] = view_of(bytes[i],
 			block_encode(bytes[i], BLOCK_BYTES_MAX, &block));
 	}
 	chain_fixture_close(&leader);
+
 	send_append(relay);
+	assert_int_equal(block_decode(&block, relay.blocks[TIP - 1]), ERR_OK);
+	return block.txs[block.txs_count - 1];
 }
 
+static void assert_tip(uint64_t height)
+{
+	assert_int_equal(status().tip, height);
+	assert_int_equal(block_log_tip(bench.io->log), height);
+}
+
+/* The blocks have no certificate yet, so they are not final. */
 TEST(true_blocks_are_kept)
 {
-	send_blocks(FORGE_NOTHING);
-	assert_int_equal(status().tip, TIP);
-	assert_int_equal(block_log_tip(bench.io->log), TIP);
+	send_blocks(NO_SIGNATURE);
+	assert_tip(TIP);
+	assert_int_equal(io_certify(bench.io, TIP), ERR_BEHIND);
 }
 
 TEST(a_forged_transaction_in_a_block)
 {
-	send_blocks(FORGE_TX);
-	assert_true(status().tip < TIP);
-	assert_true(block_log_tip(bench.io->log) < TIP);
+	struct view forged = send_blocks(NO_SIGNATURE - 1);
+	assert_tip(TIP - 1);
+
+	/* The signature has not entered the cache of verified ones. */
+	assert_int_equal(io_submit(bench.io, NULL, forged, 1), ERR_OK);
+	WORK_UNTIL(bench.tx_results > 0);
+	assert_int_equal(bench.tx_err, ERR_SIGNATURE);
+}
+
+TEST(a_forged_transaction_after_a_full_job)
+{
+	send_blocks(VERIFY_ITEMS_MAX);
+	assert_tip(TIP - 1);
 }
 
 TEST(a_forged_signature_of_a_block)
 {
-	send_blocks(FORGE_BLOCK);
-	assert_true(status().tip < TIP);
-	assert_true(block_log_tip(bench.io->log) < TIP);
+	send_blocks(LAST_BLOCK);
+	assert_tip(TIP - 1);
 }
 
 /* ---- a fetched state ---- */
 
-enum state_lie { TRUE_STATE, ONE_SIGNER, OTHER_BLOCK, OTHER_STATE };
+enum state_lie {
+	TRUE_STATE,
+	ONE_SIGNER,
+	OTHER_BLOCK,
+	OTHER_STATE,
+	UNSIGNED_BLOCK,
+	TOO_LARGE,
+};
+
+static size_t state_size;
+
+/* The state fits on this disk, but takes more than half of its room. */
+static int little_space(void *context, struct disk_space *out)
+{
+	(void)context;
+	*out = (struct disk_space){.free = state_size * 3 / 2};
+	return 0;
+}
+
+static void fill_disk(void)
+{
+	static struct disk_ops ops;
+	struct disk *disk = &bench.io->snapshots.worker.disk;
+
+	ops = *disk->ops;
+	ops.space = little_space;
+	disk->ops = &ops;
+}
 
 static struct view certificate_of(
 	const struct block_ref *block, enum state_lie lie)
@@ -196,6 +255,7 @@ static struct view chunk_of(const struct block_ref *block)
 		.bytes = view_of(state, size),
 	};
 
+	state_size = size;
 	size = state_chunk_encode(body, sizeof(body), &chunk);
 	free(state);
 	assert_true(size > 0);
@@ -207,20 +267,24 @@ static void offer_state(enum state_lie lie)
 {
 	static struct fake_chain chain;
 	static struct fake server;
+	static struct genesis other;
 
 	chain.network = bench.genesis->network;
 	fake_start_as(&server, &chain, node_keys(LEADER));
 	bench.genesis->nodes[LEADER].request = view_text(server.request_at);
 	start_follower();
+	if (lie == TOO_LARGE)
+		fill_disk();
 
 	time_ms now = clock_wall();
-	struct genesis other = *bench.genesis;
 	struct chain_fixture honest;
+	other = *bench.genesis;
 	other.parties[0].quota += lie == OTHER_STATE;
 	chain_fixture_open(&honest, bench.genesis, &state_limits_small);
 	chain_fixture_open(&leader, &other, &state_limits_small);
 	struct block_ref block = build_as(&honest, LEADER, now, true);
 	build_as(&leader, LEADER, now, true);
+	block.signature.bytes[0] ^= lie == UNSIGNED_BLOCK;
 	server.certificate = certificate_of(&block, lie);
 	server.chunk = chunk_of(&block);
 	chain_fixture_close(&leader);
@@ -262,6 +326,8 @@ TEST(a_true_state_is_loaded)
 	offer_state(TRUE_STATE);
 	assert_int_equal(replica_final(bench.io->replica), 1);
 	assert_true(has_snapshot(top, 1));
+	WORK_UNTIL(worker_load(bench.io->log_writer) == 0);
+	assert_int_equal(block_log_base(bench.io->log), 1);
 }
 
 TEST(a_state_without_a_quorum)
@@ -272,6 +338,16 @@ TEST(a_state_without_a_quorum)
 TEST(a_state_of_an_uncertified_block)
 {
 	assert_state_is_refused(OTHER_BLOCK);
+}
+
+TEST(a_state_of_an_unsigned_block)
+{
+	assert_state_is_refused(UNSIGNED_BLOCK);
+}
+
+TEST(a_state_that_would_fill_the_disk)
+{
+	assert_state_is_refused(TOO_LARGE);
 }
 
 TEST(a_state_with_another_root)

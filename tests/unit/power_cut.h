@@ -28,6 +28,7 @@ enum {
 /* A file or a directory, as it was at its last sync. */
 struct synced_file {
 	int fd; /* stays open, so that no other file gets this inode */
+	dev_t device;
 	ino_t inode;
 	bool is_directory;
 	off_t size;
@@ -53,7 +54,8 @@ static struct synced_file *synced_find(int directory, const char *name)
 		return NULL;
 	CHECK(fstat(fd, &status) == 0);
 	for (size_t i = 0; i < synced_count; i++) {
-		if (synced_files[i].inode == status.st_ino) {
+		if (synced_files[i].device == status.st_dev &&
+			synced_files[i].inode == status.st_ino) {
 			close(fd);
 			return &synced_files[i];
 		}
@@ -62,6 +64,7 @@ static struct synced_file *synced_find(int directory, const char *name)
 	CHECK(synced_count < SYNCED_FILES_MAX);
 	struct synced_file *file = &synced_files[synced_count++];
 	file->fd = fd;
+	file->device = status.st_dev;
 	file->inode = status.st_ino;
 	file->is_directory = S_ISDIR(status.st_mode);
 	return file;

@@ -143,6 +143,51 @@ TEST(missing_blocks_are_reported)
 	fake_disk_free(fake);
 }
 
+/* The node must not vote as if it had never acknowledged these blocks. */
+TEST(a_cleared_log_has_lost_its_blocks)
+{
+	struct fake_disk *fake = fake_disk_new(1);
+	struct block_log *log = must_open(fake);
+
+	block_log_append(log, 1, view_text("block"));
+	block_log_sync(log);
+	block_log_clear(log);
+	block_log_close(&log);
+
+	assert_int_equal(try_open(&log, fake), ERR_OK);
+	assert_int_equal(block_log_tip(log), 0);
+	assert_int_equal(block_log_lost_tip(log), 1);
+	block_log_close(&log);
+	fake_disk_free(fake);
+}
+
+/* The disk has lost the last writes to the vote file. The node must recover,
+ * because the file may also lack its last vote. */
+TEST(a_vote_file_from_before_a_truncation)
+{
+	struct fake_disk *fake = fake_disk_new(1);
+	struct block_log *log = must_open(fake);
+	struct fake_file *vote = &fake->files[fake_find(fake, "vote")->file];
+	struct disk disk = fake_disk_of(fake);
+	static struct fake_file old;
+
+	block_log_set_recovered(log);
+	old = *vote;
+	block_log_append(log, 1, view_text("removed"));
+	block_log_truncate(log, 0);
+	block_log_append(log, 1, view_text("block"));
+	block_log_close(&log);
+	*vote = old;
+
+	assert_int_equal(try_open(&log, fake), ERR_DAMAGED);
+	assert_int_equal(
+		block_log_repair_on(&disk, open_bad, open_why), ERR_OK);
+	assert_int_equal(try_open(&log, fake), ERR_OK);
+	assert_true(block_log_must_recover(log));
+	block_log_close(&log);
+	fake_disk_free(fake);
+}
+
 TEST(after_a_reset_the_log_begins_higher)
 {
 	struct fake_disk *fake = fake_disk_new(5);
