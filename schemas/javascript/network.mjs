@@ -205,13 +205,15 @@ export class Network {
 
 	// ---- blocks ----
 
-	// A reader of blocks is at a place {height, parent, latest}: the next block, its
-	// parent or null, and the highest time of those that were read, or 0.
+	// A reader of blocks is at a place {height, parent, latest, restored}: the next
+	// block, its parent or null, the highest time of those that were read, or 0, and
+	// the keys of the nodes whose last block is lower than these, but later.
 
 	// Throw OtherHistory if the last block of a node is in place of one that was
 	// read. Each block is later than its parent, unless the authority has corrected
-	// a time that was ahead of all clocks.
-	async #checkEnd(node, { height, parent, latest }) {
+	// a time that was ahead of all clocks. A lying node can show a block from before
+	// that, so a later time needs several nodes.
+	async #checkEnd(node, { height, parent, latest, restored }) {
 		// A node that is cut off from the others refuses this.
 		const head = await this.links.ask(node, "head_query", "head", { fresh: 1 });
 		if (!parent || same(parent, head.final_hash) || head.final_height === 0 ||
@@ -219,8 +221,10 @@ export class Network {
 
 		const last = await this.certifiedBlock(node, head.final_height);
 		verify(last.height === head.final_height, "another block");
+		if (latest > 0 && latest < last.time && last.time <= Date.now())
+			restored.add(hex(node.key));
 		if (last.height === height - 1 ? !same(last.hash, parent) :
-			latest > 0 && latest < last.time && last.time <= Date.now())
+			this.members.includeHonest(restored.size))
 			throw otherHistory(last.height);
 	}
 
@@ -246,7 +250,7 @@ export class Network {
 	}
 
 	async *blocks(height, parent) {
-		for (let place = { height, parent, latest: 0 }; ;) {
+		for (let place = { height, parent, latest: 0, restored: new Set() }; ;) {
 			const blocks = await this.first(
 				(node) => this.#nextBlocks(node, place), Infinity);
 			if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
@@ -258,7 +262,7 @@ export class Network {
 				if (block.height > this.members.height && changeIn(block))
 					this.#hasSeenChange = true;
 				place = { height: place.height + 1, parent: block.hash,
-					latest: Math.max(place.latest, block.time) };
+					latest: Math.max(place.latest, block.time), restored: new Set() };
 				yield block;
 			}
 		}

@@ -35,6 +35,7 @@ class Place(NamedTuple):
     height: int  # of the next block
     parent: bytes | None  # its parent, if that is known
     latest: int  # the highest time of those that were read; 0: none
+    restored: set[bytes]  # nodes whose last block is lower than these, but later
 
 
 def other_history(height: int) -> OtherHistory:
@@ -213,7 +214,8 @@ class Network:
     def check_end(self, node: Server, place: Place) -> None:
         """Raise OtherHistory if the last block of a node is in place of one
         that was read. Each block is later than its parent, unless the authority
-        has corrected a time that was ahead of all clocks."""
+        has corrected a time that was ahead of all clocks. A lying node can show
+        a block from before that, so a later time needs several nodes."""
         # A node that is cut off from the others refuses this.
         head = self.links.ask(node, "head_query", "head", fresh=1)
         if (place.parent in (None, head["final_hash"]) or
@@ -222,8 +224,10 @@ class Network:
 
         last = self.certified_block(node, head["final_height"])
         verify(last["height"] == head["final_height"], "another block")
+        if 0 < place.latest < last["time"] <= 1000 * time.time():
+            place.restored.add(node.key)
         if (last["hash"] != place.parent if last["height"] == place.height - 1
-                else 0 < place.latest < last["time"] <= 1000 * time.time()):
+                else self.members.include_honest(len(place.restored))):
             raise other_history(last["height"])
 
     def next_blocks(self, node: Server, place: Place) -> list[Fields]:
@@ -246,7 +250,7 @@ class Network:
         return blocks
 
     def blocks(self, height: int, parent: bytes | None) -> Iterator[Fields]:
-        place = Place(height, parent, 0)
+        place = Place(height, parent, 0, set())
         while True:
             blocks = self.first(lambda node: self.next_blocks(node, place),
                                 math.inf)
@@ -259,5 +263,5 @@ class Network:
                 if block["height"] > self.members.height and change_in(block):
                     self.has_seen_change = True
                 place = Place(place.height + 1, block["hash"],
-                              max(place.latest, block["time"]))
+                              max(place.latest, block["time"]), set())
                 yield block
