@@ -83,5 +83,5 @@ TEST(no_block_for_a_clearance)
 {
 	assert_err("clearance 11220000000000000000000000000000 "
 		   "--qr --timeout 1s --config %C",
-		3, "no node has sent the clearance's block");
+		3, "behind");
 }

@@ -11,6 +11,8 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/host.h"
+#include "gen/vote.h"
 
 enum { AGAIN_MS = 100 };
 
@@ -150,44 +152,35 @@ static int print_no_block(struct wallet *wallet, struct perch_event *event)
 	return wallet_print_failure(wallet, event);
 }
 
-/* Copy a block's bytes to *out, which the caller frees. Return their size, or 0
- * and the exit code in *code. */
-static size_t ask_block(struct wallet *wallet, uint64_t height, int64_t until,
-	uint8_t **out, int *code)
+/* Copy the bytes of a certified block to *out, which the caller frees. Return
+ * their size, or 0 and the exit code in *code. */
+static size_t ask_block(
+	struct wallet *wallet, uint64_t height, uint8_t **out, int *code)
 {
-	static const struct perch_failure no_block = {"timeout",
-		"no node has sent the clearance's block in time; try again"};
 	struct perch_event event;
+	struct certified certified;
 	uint64_t request;
-	size_t asked = 0;
 
 	*code = EXIT_UNKNOWN;
-	do {
-		if (perch_ask_blocks(wallet->client, height, 1, &request) !=
-				PERCH_OK ||
-			!wallet_wait(wallet, request, &event))
-			return 0;
-		if (event.type != PERCH_EVENT_BLOCKS) {
-			*code = print_no_block(wallet, &event);
-			return 0;
-		}
-	} while (event.blocks->blocks_count == 0 &&
-		 next_node(wallet, &asked, until));
-	if (event.blocks->blocks_count == 0) {
-		event.err = PERCH_ERR_TIMEOUT;
-		event.failure = &no_block;
-		*code = wallet_print_failure(wallet, &event);
+	if (perch_ask_certified(wallet->client, height, &request) != PERCH_OK ||
+		!wallet_wait(wallet, request, &event))
+		return 0;
+	if (event.type != PERCH_EVENT_CERTIFIED) {
+		*code = print_no_block(wallet, &event);
 		return 0;
 	}
-	size_t size = event.blocks->blocks[0].size;
-	*out = malloc(size);
+
+	enum err err = certified_decode(&certified,
+		view_of(event.certified->data, event.certified->size));
+	CHECK(err == ERR_OK); /* libperch has verified it */
+	*out = malloc(certified.block.size);
 	CHECK(*out != NULL);
-	memcpy(*out, event.blocks->blocks[0].data, size);
-	return size;
+	memcpy(*out, certified.block.data, certified.block.size);
+	return certified.block.size;
 }
 
 static int make_clearance(struct wallet *wallet,
-	const struct clearance_block *block, int64_t until,
+	const struct clearance_block *block,
 	uint8_t clearance[PERCH_CLEARANCE_BYTES_MAX], size_t *size,
 	enum perch_err *err)
 {
@@ -196,7 +189,7 @@ static int make_clearance(struct wallet *wallet,
 	uint8_t *block_bytes = NULL;
 	int code;
 	size_t block_size =
-		ask_block(wallet, block->height, until, &block_bytes, &code);
+		ask_block(wallet, block->height, &block_bytes, &code);
 
 	if (block_size == 0)
 		return code;
@@ -275,8 +268,7 @@ int clearance_write(struct wallet *wallet, uint64_t height,
 		.found = true, .height = height, .reservation = *reservation};
 	enum perch_err err = PERCH_OK;
 	size_t size = 0;
-	int code = make_clearance(wallet, &block,
-		perch_now() + wallet->timeout_ms, clearance, &size, &err);
+	int code = make_clearance(wallet, &block, clearance, &size, &err);
 
 	if (code != EXIT_GRANTED || err != PERCH_OK)
 		return EXIT_UNKNOWN;
@@ -311,7 +303,7 @@ static int run_command(struct wallet *wallet)
 			clearance_print(wallet, PERCH_VERDICT_NOT_GRANTED, NULL,
 				NULL, NULL));
 
-	code = make_clearance(wallet, &block, until, clearance, &size, &err);
+	code = make_clearance(wallet, &block, clearance, &size, &err);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 	if (err == PERCH_ERR_NOT_FOUND)

@@ -319,8 +319,11 @@ static void on_certified(
 	enum err err = certified_query_decode(&query, request);
 
 	CHECK(err == ERR_OK);
-	if (query.height < fake->first_height ||
-		query.height > fake->chain->count) {
+	if (query.height > fake->chain->count) {
+		fake_refuse(fake, to, "behind", "not here yet");
+		return;
+	}
+	if (query.height < fake->first_height) {
 		fake_refuse(fake, to, "not_found", "it is gone");
 		return;
 	}
