@@ -70,7 +70,7 @@ static void ask_head(struct present *present)
 	uint64_t request;
 	perch_prefer(
 		present->client, present->lacked.answers % network->node_count);
-	if (perch_ask_head(present->client, false, &request) == PERCH_OK)
+	if (perch_ask_any_head(present->client, &request) == PERCH_OK)
 		present->ask_at = INT64_MAX;
 }
 

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "client/confirm.h"
 #include "client/missing.h"
 #include "client/prove.h"
 #include "client/tx_status.h"
@@ -37,9 +38,17 @@ static enum err answer_tx_status(struct perch *client, struct request *request,
 		return err == ERR_OK ? prove_start(client, request, &tx_status)
 				     : err;
 	}
-	if (tx_status.status == PERCH_UNKNOWN)
+
+	if (confirm_is_needed(client, request)) {
+		err = tx_status_check(
+			client, request, &tx_status, &client->decoded->receipt);
+		if (err != ERR_OK ||
+			!confirm_tx_status(client, request, conn, &tx_status))
+			return err;
+	} else if (tx_status.status == PERCH_UNKNOWN) {
 		return missing_on_tx_status(
 			client, request, conn, &tx_status, event);
+	}
 	return watch_report(client, request, conn, &tx_status, event);
 }
 
@@ -49,12 +58,20 @@ static enum err answer_proof_of_tx_status(struct perch *client,
 {
 	struct certified *certified = &client->decoded->certified;
 	struct tx_status tx_status = request->tx.tx_status;
+	struct header header;
 	enum err err = certified_decode(certified, body);
 
 	if (err == ERR_OK)
 		err = prove_finish(client, request, certified);
+	if (err == ERR_OK)
+		err = header_decode(&header, client->block->header);
 	if (err != ERR_OK)
 		return err;
+
+	if (confirm_is_needed(client, request)) { /* no later block is proved */
+		tx_status.as_of = header.height;
+		tx_status.as_of_time = header.time;
+	}
 	return tx_status_report(client, request, conn, &tx_status, true, event);
 }
 
@@ -78,6 +95,9 @@ static enum err answer_certificate(struct perch *client, struct view body)
 
 	if (err == ERR_OK)
 		err = vote_statement_decode(&statement, in->statement);
+	if (err == ERR_OK && confirm_count(client) > 1)
+		err = certificate_verify(
+			&statement, in, &client->network, &client->signers);
 	if (err == ERR_OK && statement.chain != client->chain)
 		err = ERR_NETWORK;
 	if (err == ERR_OK)
@@ -155,6 +175,54 @@ static enum err answer_simulate(struct perch *client, struct view body)
 	out->as_of_time = (int64_t)in.as_of.time;
 	out->receipt = (struct perch_bytes){in.receipt.data, in.receipt.size};
 	return convert_receipt(out, receipt);
+}
+
+/* ---- the head of the chain ---- */
+
+/* Report the head in client->answer if enough nodes have confirmed it. */
+static enum err answer_head(struct perch *client, struct request *request,
+	const struct conn *conn, struct perch_event *event)
+{
+	struct perch_head *head = &client->answer->message.head;
+	enum head_verdict verdict = HEAD_CONFIRMED;
+
+	if (confirm_is_needed(client, request) && !request->takes_any_head)
+		verdict = confirm_head(client, request, conn, head);
+	if (verdict == HEAD_CONFIRMED)
+		request_report(client, request, conn, PERCH_EVENT_HEAD, event);
+	if (verdict != HEAD_NEEDS_CERTIFICATE)
+		return ERR_OK;
+
+	enum err err = request_start_check(client, request,
+		MESSAGE_CERTIFICATE_QUERY, MESSAGE_CERTIFICATE,
+		ENCODE(client, certificate_query, .chain = client->chain,
+			.height = head->final_height),
+		view_of(head, sizeof(*head)));
+	if (err == ERR_OK)
+		conns_send(client, request, clock_monotonic());
+	return err;
+}
+
+/* Report the head in request->kept, with the hashes of its certificate. */
+static enum err answer_head_certified(struct perch *client,
+	struct request *request, const struct conn *conn, struct view body,
+	struct perch_event *event)
+{
+	const struct perch_certificate *proved = &client->answer->certificate;
+	struct perch_head head;
+	enum err err = answer_certificate(client, body);
+
+	if (err != ERR_OK)
+		return err;
+	memcpy(&head, request->kept.data, sizeof(head));
+	if (proved->height != head.final_height)
+		return ERR_NOT_FOUND;
+
+	head.hash = head.final_hash = proved->hash;
+	head.state_root = proved->state_root;
+	client->answer->message.head = head;
+	request_report(client, request, conn, PERCH_EVENT_HEAD, event);
+	return ERR_OK;
 }
 
 /* ---- converting an answer to an event ---- */
@@ -276,6 +344,9 @@ enum err answer_read(struct perch *client, struct request *request,
 	if (request->query.answer_type == MESSAGE_PROOF ||
 		request->query.answer_type == MESSAGE_FIRST_PROOF)
 		return answer_proof(client, request, conn, body, event);
+	if (request->checking && request->first.answer_type == MESSAGE_HEAD)
+		return answer_head_certified(
+			client, request, conn, body, event);
 	if (request->checking && !request_is_tx(request))
 		return answer_proof_certified(client, request, body, event);
 	if (request->checking)
@@ -301,6 +372,8 @@ enum err answer_read(struct perch *client, struct request *request,
 		if (err != ERR_OK ||
 			failover_on_answer(client, request, clock_monotonic()))
 			return err;
+		if (answers[i].type == PERCH_EVENT_HEAD)
+			return answer_head(client, request, conn, event);
 		request_report(client, request, conn, answers[i].type, event);
 		return ERR_OK;
 	}

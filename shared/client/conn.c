@@ -76,6 +76,24 @@ void conn_distrust(
 	conn_fail(client, conn, err, why);
 }
 
+void conn_avoid(struct conn *conn, time_ms until)
+{
+	if (conn->avoid_until < until)
+		conn->avoid_until = until;
+}
+
+bool conns_are_quorum(const struct perch *client, uint64_t nodes)
+{
+	size_t weight = 0;
+
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		if (nodes >> i & 1)
+			weight += signers_weight(
+				&client->signers, &client->conns[i].key);
+	}
+	return weight > 0 && weight >= client->signers.needed;
+}
+
 void conn_retry_reset(struct conn *conn, time_ms now)
 {
 	if (conn->err != ERR_RESET)
@@ -99,6 +117,7 @@ void conn_open(struct perch *client, struct conn *conn)
 		return;
 	}
 	conn->state = PERCH_CONNECTING;
+	conn->has_moved = false;
 	conn->hello_at = 0;
 	conn->since = clock_monotonic();
 	conn->hello_id = request_new_id(client, UINT16_MAX);
@@ -586,8 +605,10 @@ void conn_note_sent(struct perch *client, struct conn *conn,
 	struct request *request, time_ms now)
 {
 	request->node = conn->index;
-	if (conn->index < (int)client->net.node_count)
+	if (conn->index < (int)client->net.node_count) {
 		request->tried |= UINT64_C(1) << conn->index;
+		request->asked |= UINT64_C(1) << conn->index;
+	}
 	request->sent++;
 	request->sent_at = now;
 	request->patience_until = now + patience(client, request, conn);

@@ -31,6 +31,7 @@ struct conn {
 	char why[PERCH_WHY_MAX];
 	char release[PERCH_NAME_MAX + 1];
 	struct bus_socket *request_socket;
+	bool has_moved; /* the node has another address than that socket */
 	uint64_t hello_id;
 	time_ms since;    /* time of the last change of state */
 	time_ms retry_at; /* PERCH_DOWN: time to connect again */
@@ -60,6 +61,10 @@ void conn_fail(
  * Retry later, and prefer other nodes for CLIENT_AVOID_MS. */
 void conn_distrust(
 	struct perch *client, struct conn *conn, enum err err, const char *why);
+/* Prefer other nodes until this time, at least. The connection stays. */
+void conn_avoid(struct conn *conn, time_ms until);
+/* True if these nodes, one bit each, are a quorum of the voters. */
+bool conns_are_quorum(const struct perch *client, uint64_t nodes);
 /* Reconnect to a node whose answer was rejected with ERR_RESET. The file
  * GENESIS.members has changed, so the answer may be valid now. */
 void conn_retry_reset(struct conn *conn, time_ms now);

@@ -44,6 +44,10 @@ int perch_node_named(const struct perch_network *network, const char *name);
 enum perch_err perch_ask_peers_of(
 	struct perch *client, size_t node, uint64_t *request);
 
+/* Like perch_ask_head, but report the first answer without confirming it. This
+ * is for a caller that compares the nodes' heads itself. */
+enum perch_err perch_ask_any_head(struct perch *client, uint64_t *request);
+
 /* Ask the evaluator for the names that are nearest to a typed one:
  * PERCH_EVENT_NAMES. */
 struct names_query;

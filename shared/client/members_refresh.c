@@ -174,6 +174,16 @@ static void apply_earliest(struct perch *client)
 	conns_renumber(client);
 }
 
+/* Return false if this node has answered before. It gets the query again while
+ * the others are busy, and must not confirm its own answer. */
+static bool note_answer(struct member_search *search, int node)
+{
+	bool is_first = (search->asked >> node & 1) == 0;
+
+	search->asked |= UINT64_C(1) << node;
+	return is_first;
+}
+
 enum err members_on_answer(struct perch *client, const struct conn *conn,
 	struct view body, time_ms now)
 {
@@ -184,7 +194,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 		members_check(&client->net, client->chain, body, &change);
 
 	search->request_id = 0;
-	search->asked |= UINT64_C(1) << (unsigned)conn->index;
+	bool is_first = note_answer(search, conn->index);
 	if (err == ERR_OK && change.node.role == NODE_ALONE &&
 		!key_equal(&change.node.node, &client->reset_node)) {
 		search->reset_at = now;
@@ -192,7 +202,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	}
 
 	if (err == ERR_OK) {
-		search->shown++;
+		search->shown += is_first;
 		if (search->bytes == NULL ||
 			change.statement.height < search->height) {
 			free(search->bytes);
@@ -228,9 +238,8 @@ void members_on_failure(
 	bool is_over;
 
 	search->request_id = 0;
-	search->unchanged += unchanged;
-	if (node >= 0)
-		search->asked |= UINT64_C(1) << (unsigned)node;
+	if (node >= 0 && note_answer(search, node))
+		search->unchanged += unchanged;
 	is_over = search->shown == 0 && is_enough(client, search->unchanged);
 	if (is_over || !has_unasked_node(client) ||
 		ask(client, -1, now) != ERR_OK)

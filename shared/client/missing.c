@@ -4,7 +4,7 @@
  * deletes them. So its answer says which blocks it has searched, and the client
  * asks the next node. The order of the nodes decides nothing: a node that
  * proves the transaction wins, then one that has searched every block which can
- * have it.
+ * have it. If nodes may lie, confirm.c compares their answers instead.
  */
 #include "client/missing.h"
 
@@ -91,7 +91,6 @@ enum err missing_on_tx_status(struct perch *client, struct request *request,
 bool missing_on_deleted(struct perch *client, struct request *request,
 	const struct conn *conn, struct perch_event *event)
 {
-	request->tx.is_deleted = true;
 	request->tx.denied |= UINT64_C(1) << conn->index;
 	return !ask_next(client, request, conn) &&
 	       missing_report(client, request, event);

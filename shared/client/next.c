@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/answer.h"
+#include "client/confirm.h"
 #include "client/host.h"
 #include "client/internal.h"
 #include "client/leader.h"
@@ -67,6 +68,12 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 		(envelope->type == MESSAGE_REFUSED ||
 			!request_was_sent(pending, conn)))
 		return false; /* another node has the request now */
+
+	/* A faulty node could answer each request just before its timeout. */
+	if (confirm_is_needed(client, pending) &&
+		pending->node == conn->index &&
+		now - pending->sent_at > pending->patience_until - now)
+		conn_avoid(conn, now + CLIENT_BACKOFF_MAX_MS);
 
 	if (envelope->type == MESSAGE_REFUSED) {
 		err = refused_decode(&refused, envelope->body);

@@ -116,14 +116,14 @@ static struct perch *client_new(const struct perch_config *config)
 	client->net = *config->network;
 	client->network = write_hash(&client->net.id);
 	client->chain = config->network->chain;
-	client->prove = config->prove;
+	client->prove = config->prove || config->network->max_faulty > 0;
 	if (config->evaluator != NULL)
 		client->failover.count =
 			or_default((unsigned)config->evaluator_count, 1);
 	client->wake_fd = -1;
 	client->conns_max = or_default(config->links_max, CLIENT_CONNS_DEFAULT);
-	if (client->conns_max <= client->net.max_faulty)
-		client->conns_max = client->net.max_faulty + 1;
+	if (client->conns_max <= 2 * client->net.max_faulty)
+		client->conns_max = 2 * client->net.max_faulty + 1;
 	client->timeout_ms = config->timeout_ms == 0 ? CLIENT_TIMEOUT_MS
 						     : config->timeout_ms;
 	client->patience_ms = config->patience_ms == 0 ? CLIENT_PATIENCE_MS

@@ -58,7 +58,10 @@ static void request_renumber(struct perch *client, struct request *request,
 		request->sent = request->in_vain = 0;
 	request->unverified_node =
 		new_index(map, request->unverified_node - 1) + 1;
-	request->tried = 0;
+	request->tried = request->asked = request->checked = 0;
+	request->delaying = 0;
+	free(request->claims);
+	request->claims = NULL;
 	request->tx.denied = 0;
 	request->tx.certain = 0;
 	request->tx.is_deleted = false;
@@ -68,6 +71,7 @@ static void stream_renumber(struct stream *stream, const struct index_map *map)
 {
 	stream->exhausted = 0;
 	stream->lacking = 0;
+	stream->replacing = 0;
 	stream->publisher = new_index(map, stream->publisher);
 	if (map->to[stream->source] == GONE) {
 		/* The node that sent the stored blocks has left: fetch them
@@ -123,6 +127,8 @@ static void move_conns(struct perch *client, const struct index_map *map)
 							   : old[i].node;
 		*conn = old[i];
 		conn->index = map->to[i];
+		conn->has_moved |=
+			strcmp(node.request, conn->node.request) != 0;
 		conn->node = node; /* the node's addresses may be new */
 	}
 	free(old);

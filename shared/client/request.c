@@ -151,6 +151,8 @@ enum err request_start_check(struct perch *client, struct request *request,
 	request->query = query;
 	request->pinned = !request->first.evaluator;
 	request->pin = request->node;
+	if (request->pinned)
+		request->checked |= UINT64_C(1) << request->pin;
 	client->conns[request->node].in_flight--;
 	request->node = -1;
 	request->id =
@@ -219,6 +221,7 @@ void request_end(struct perch *client, struct request *request)
 			request->lane->group == request->group;
 	}
 	free(request->query.frame);
+	free(request->claims);
 	memset(request, 0, sizeof(*request));
 }
 
@@ -256,11 +259,7 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 		memset(tx_status, 0, sizeof(*tx_status));
 		convert_id(&tx_status->id, &request->tx.id);
 		convert_key(&tx_status->wallet, &request->tx.wallet);
-		tx_status->refused =
-			refused &&
-			(request->sent == 1 ||
-				request->sent == request->expired) &&
-			request->query.type == MESSAGE_SUBMIT;
+		tx_status->refused = refused;
 		event->tx_status = tx_status;
 	}
 	request_end(client, request);
@@ -268,10 +267,14 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 
 bool request_was_sent(const struct request *request, const struct conn *conn)
 {
+	/* A node that has failed to prove its answer must not take the request
+	 * away from the next node again and again. */
+	uint64_t nodes = request->tried & ~request->checked;
+
 	return request->purpose == REQUEST_USER &&
 	       request->query.answer_type == MESSAGE_TX_STATUS &&
 	       !request->query.evaluator && conn->index < PERCH_NODES_MAX &&
-	       (request->tried >> conn->index & 1) != 0;
+	       (nodes >> conn->index & 1) != 0;
 }
 
 void request_assign(

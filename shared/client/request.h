@@ -8,6 +8,7 @@
 #include <perch/client.h>
 
 struct perch;
+struct claims;
 struct conn;
 struct joining_lane;
 
@@ -61,9 +62,18 @@ struct request {
 	int pin;
 	int node;         /* index of the node that was asked; -1: none yet */
 	uint64_t tried;   /* nodes tried (bits); cleared when all were tried */
-	uint32_t expired; /* number of ERR_EXPIRED answers */
-	unsigned sent;    /* number of times that the request was sent */
-	unsigned in_vain; /* the same for nodes that have refused hello */
+	uint64_t asked;   /* nodes (bits) that have ever got the request */
+	uint64_t checked; /* nodes (bits) that were asked to prove an answer */
+	/* Nodes (bits) that have refused temporarily since the last pause, and
+	 * the shortest delay that they asked for. */
+	uint64_t delaying;
+	time_ms delay_ms;
+	struct claims
+		*claims;      /* unproved answers (confirm.c), or NULL; owned */
+	bool takes_any_head;  /* see perch_ask_any_head */
+	uint32_t expired;     /* number of ERR_EXPIRED answers */
+	unsigned sent;        /* number of times that the request was sent */
+	unsigned in_vain;     /* the same for nodes that have refused hello */
 	uint8_t last_refusal; /* enum err: last temporary refusal; or 0 */
 	uint64_t group; /* equal for transactions with one signature; or 0 */
 	struct joining_lane *lane; /* that of its wallet, or NULL */
@@ -133,8 +143,7 @@ void request_report(struct perch *client, struct request *request,
 	const struct conn *conn, enum perch_event_type type,
 	struct perch_event *event);
 /* End a request that was refused or got no answer. For a transaction, report
- * the status PERCH_UNKNOWN, and set tx_status->refused only if `refused` is
- * true and no other node can have accepted the transaction. */
+ * the status PERCH_UNKNOWN, with tx_status->refused set to `refused`. */
 void request_fail(struct perch *client, struct request *request, enum err err,
 	const struct perch_failure *failure, bool refused,
 	struct perch_event *event);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "client/answer.h"
+#include "client/confirm.h"
 #include "client/missing.h"
 
 /* Explain a time-out: report the last temporary refusal, if there was one. */
@@ -23,6 +24,8 @@ static void explain_timeout(const struct perch *client,
 	/* A busy node may have said why. */
 	if (err == ERR_BUSY)
 		*failure = client->refusal;
+	else if (err == ERR_TIMEOUT)
+		confirm_explain(client, request, failure);
 }
 
 /* End a failed request of the client itself. The user gets no event. */
@@ -41,14 +44,26 @@ static void request_fail_own(struct perch *client, struct request *request,
 		stream_on_failure(client, err, now);
 }
 
+/* True if a node may have acted on a request. A lying node can refuse hello,
+ * and still pass on the transaction that followed it. */
+static bool may_have_arrived(
+	const struct perch *client, const struct request *request)
+{
+	if (request->query.type == MESSAGE_SUBMIT &&
+		confirm_is_needed(client, request) &&
+		!conns_all_reject(client, request))
+		return request->sent > 0;
+	return request->sent > request->in_vain;
+}
+
 /* End a request that no node has answered in time, or that all would refuse.
  * Return true if `event` was filled. */
 static bool request_time_out(struct perch *client, struct request *request,
 	struct perch_event *event, time_ms now)
 {
 	struct perch_failure failure = {.code = "timeout"};
-	enum err err = request->sent > request->in_vain ? ERR_TIMEOUT
-							: ERR_UNREACHABLE;
+	enum err err = may_have_arrived(client, request) ? ERR_TIMEOUT
+							 : ERR_UNREACHABLE;
 
 	if (request->purpose != REQUEST_USER) {
 		request_fail_own(client, request, err, now);
@@ -89,6 +104,13 @@ static void request_overdue(
 	}
 	if (failover_on_refusal(client, request, ERR_TIMEOUT, now))
 		return;
+	/* A faulty node may answer all queries, but withhold a proof or drop
+	 * each transaction. */
+	if (confirm_is_needed(client, request)) {
+		conn_avoid(conn, now + CLIENT_AVOID_MS);
+		request_requeue(client, request, now);
+		return;
+	}
 	if (request->pinned || request->query.evaluator)
 		request->patience_until = now + client->patience_ms;
 	else
@@ -207,12 +229,21 @@ static time_ms retry_delay(const struct refused *refused)
 					    : CLIENT_BACKOFF_MAX_MS;
 }
 
-/* Prefer other nodes for some seconds: this one is cut off, was removed, or has
- * a wrong clock. */
-static void avoid_briefly(struct conn *conn, time_ms now)
+/* Return the delay after a temporary refusal. One node must not hold a request
+ * back, so a long delay needs as many nodes as any other claim. */
+static time_ms agreed_delay(const struct perch *client, struct request *request,
+	const struct conn *conn, time_ms delay_ms)
 {
-	if (conn->avoid_until < now + CLIENT_BACKOFF_MAX_MS)
-		conn->avoid_until = now + CLIENT_BACKOFF_MAX_MS;
+	if (request->query.evaluator || (request->pinned && !request->checking))
+		return delay_ms;
+
+	if (request->delaying == 0 || delay_ms < request->delay_ms)
+		request->delay_ms = delay_ms;
+	request->delaying |= UINT64_C(1) << conn->index;
+	if (!confirm_has_honest(client, request->delaying))
+		return earliest(delay_ms, CLIENT_RETRY_MS);
+	request->delaying = 0;
+	return request->delay_ms;
 }
 
 /* Send a refused request to another node, which may have the requested data, or
@@ -239,44 +270,36 @@ static void read_refusal(
 	convert_printable(failure->text, sizeof(failure->text), refused->text);
 }
 
-bool request_on_refusal(struct perch *client, struct request *request,
-	struct conn *conn, const struct refused *refused,
-	struct perch_event *event, time_ms now)
+/* True if a refusal shows that a submitted transaction has no effect: a quorum
+ * rejects the transaction itself, or no other node can have accepted it. */
+static bool has_no_effect(
+	const struct request *request, enum err err, bool is_confirmed)
+{
+	return request->query.type == MESSAGE_SUBMIT &&
+	       ((is_confirmed && err_again(err) == AGAIN_NEVER) ||
+		       request->sent == 1 || request->sent == request->expired);
+}
+
+/* Handle the refusal of a user's request. `is_confirmed`: the other nodes were
+ * asked already. Return true if `event` was filled. */
+static bool user_on_refusal(struct perch *client, struct request *request,
+	const struct conn *conn, const struct refused *refused,
+	bool is_confirmed, struct perch_event *event, time_ms now)
 {
 	enum err err = err_from_name(refused->code, ERR_NOT_FOUND);
 	struct perch_failure failure;
-	bool is_deleted;
-
-	if (failover_on_refusal(client, request, err, now))
-		return false;
-	if (err == ERR_BEHIND || err == ERR_EXPIRED)
-		avoid_briefly(conn, now);
-	if (refusal_is_temporary(err)) {
-		request->last_refusal = (uint8_t)err;
-		if (err == ERR_BUSY)
-			read_refusal(&client->refusal, refused);
-		request_requeue(client, request, now + retry_delay(refused));
-		return false;
-	}
-
-	if (request->purpose == REQUEST_BLOCKS) {
-		request_end(client, request);
-		stream_on_refusal(client, conn, err, now);
-		return false;
-	}
-	if (request->purpose != REQUEST_USER) {
-		request_fail_own(client, request, err, now);
-		return false;
-	}
-
-	is_deleted =
+	bool is_deleted =
 		request_is_tx(request) &&
 		view_equal(refused->code, view_text(err_name(ERR_NOT_FOUND)));
-	if (is_deleted && !request->checking)
-		return missing_on_deleted(client, request, conn, event);
 
-	request->expired += err == ERR_EXPIRED;
-	if (try_another_node(client, request, err, now))
+	if (is_deleted && !request->checking) {
+		request->tx.is_deleted = true;
+		return is_confirmed ? missing_report(client, request, event)
+				    : missing_on_deleted(
+					      client, request, conn, event);
+	}
+
+	if (!is_confirmed && try_another_node(client, request, err, now))
 		return false;
 	if (is_deleted && answer_unproved(client, request, conn, event))
 		return true;
@@ -284,6 +307,75 @@ bool request_on_refusal(struct perch *client, struct request *request,
 		return true;
 
 	read_refusal(&failure, refused);
-	request_fail(client, request, err, &failure, true, event);
+	request_fail(client, request, err, &failure,
+		has_no_effect(request, err, is_confirmed), event);
 	return true;
+}
+
+/* Handle the refusal of a request of the client itself. */
+static void own_on_refusal(struct perch *client, struct request *request,
+	const struct conn *conn, enum err err, time_ms now)
+{
+	if (request->purpose == REQUEST_BLOCKS) {
+		request_end(client, request);
+		stream_on_refusal(client, conn, err, now);
+		return;
+	}
+
+	if (request->purpose == REQUEST_PROOF) {
+		bool may_lie = confirm_count(client) > 1;
+
+		if (!may_lie && try_another_node(client, request, err, now))
+			return;
+		/* The stream reports this error, so one node must not choose
+		 * it. */
+		if (may_lie && request->pinned)
+			err = ERR_SIGNERS;
+	}
+	request_fail_own(client, request, err, now);
+}
+
+bool request_on_refusal(struct perch *client, struct request *request,
+	struct conn *conn, const struct refused *refused,
+	struct perch_event *event, time_ms now)
+{
+	enum err err = err_from_name(refused->code, ERR_NOT_FOUND);
+	bool needs_others = confirm_is_needed(client, request);
+
+	if (failover_on_refusal(client, request, err, now))
+		return false;
+	if (err == ERR_BEHIND && conn->has_moved) {
+		conn_fail(client, conn, err,
+			"it is behind at its old address; the new one is "
+			"tried");
+		return false;
+	}
+
+	/* The node may be cut off or removed, have a wrong clock, or lie. */
+	if (err == ERR_BEHIND || err == ERR_EXPIRED || needs_others)
+		conn_avoid(conn, now + CLIENT_BACKOFF_MAX_MS);
+	if (err == ERR_BEHIND && needs_others &&
+		stream_lacks_proof(client, request, now)) {
+		request_fail_own(client, request, ERR_SIGNERS, now);
+		return false;
+	}
+
+	if (refusal_is_temporary(err)) {
+		request->last_refusal = (uint8_t)err;
+		if (err == ERR_BUSY)
+			read_refusal(&client->refusal, refused);
+		request_requeue(client, request,
+			now + agreed_delay(client, request, conn,
+				      retry_delay(refused)));
+		return false;
+	}
+
+	request->expired += err == ERR_EXPIRED;
+	if (needs_others && !confirm_refusal(client, request, conn, refused))
+		return false;
+	if (request->purpose == REQUEST_USER)
+		return user_on_refusal(client, request, conn, refused,
+			needs_others, event, now);
+	own_on_refusal(client, request, conn, err, now);
+	return false;
 }

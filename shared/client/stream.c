@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/confirm.h"
 #include "client/host.h"
 #include "client/internal.h"
 #include "client/prove.h"
@@ -176,6 +177,16 @@ static bool replaces_delivered(const struct stream *stream, uint64_t height,
 	       time <= clock_wall();
 }
 
+/* True if a certified block at this height can show a restore. After the
+ * authority has corrected the time, a true old block can be later than the
+ * delivered ones. So enough nodes must say that their chains end there. */
+static bool may_show_restore(const struct perch *client, uint64_t height)
+{
+	return height + 1 == client->stream.next ||
+	       confirm_count(client) == 1 ||
+	       confirm_has_honest(client, client->stream.replacing);
+}
+
 /* Deliver a block if it is the next one of the stream. A quorum has signed
  * it. */
 static enum err stream_deliver(
@@ -192,7 +203,8 @@ static enum err stream_deliver(
 	if (err != ERR_OK)
 		return err;
 	if (replaces_delivered(stream, ref.header.height, &ref.hash,
-		    (time_ms)ref.header.time))
+		    (time_ms)ref.header.time) &&
+		may_show_restore(client, ref.header.height))
 		return ERR_RESTORED;
 	/* The block was published and delivered before this answer arrived. */
 	if (ref.header.height >= stream->asked_from &&
@@ -211,6 +223,7 @@ static enum err stream_deliver(
 	stream->err = ERR_OK;
 	stream->members_asked = false;
 	stream->lacking = 0;
+	stream->replacing = 0;
 	block_fill(client, &ref, out);
 	members_on_block(client, ref.header.height, client->block);
 	event->type = PERCH_EVENT_BLOCK;
@@ -229,6 +242,7 @@ static enum err ask(struct perch *client, enum request_purpose purpose,
 	if (err != ERR_OK)
 		return err;
 	client->stream.request_id = request->id;
+	client->stream.asked_at = now;
 	request->tried = client->stream.exhausted;
 	/* Ask only the node that reported the newest height to prove it. */
 	request->pinned = purpose == REQUEST_PROOF && !client->stream.located;
@@ -265,6 +279,8 @@ static void blocks_drop(
 	stream->delivered = 0;
 	stall(client, err, now);
 	conn_distrust(client, &client->conns[stream->source], err, why);
+	if (stream->source == stream->publisher)
+		publisher_next(client, now);
 }
 
 static void blocks_reject(struct perch *client, enum err err, time_ms now)
@@ -337,6 +353,30 @@ static enum err on_proof(struct perch *client, const struct conn *conn,
 	return ERR_OK;
 }
 
+/* Note that a node had no new block. It may be cut off, so ask all other nodes
+ * before asking this one again. */
+static void nothing_new(struct stream *stream, const struct conn *conn)
+{
+	uint64_t bit = UINT64_C(1) << conn->index;
+
+	if (stream->exhausted & bit) /* all other nodes were asked */
+		stream->exhausted = 0;
+	stream->exhausted |= bit;
+}
+
+/* A faulty node could send the true blocks, but more slowly than they are made.
+ * So after old blocks, ask another node for the next ones. */
+static void rotate_if_late(struct perch *client, time_ms now)
+{
+	struct stream *stream = &client->stream;
+
+	if (confirm_count(client) == 1 ||
+		clock_wall() - stream->latest < CLIENT_POLL_MS)
+		return;
+	nothing_new(stream, &client->conns[stream->source]);
+	stream_poll_soon(client, now);
+}
+
 /* Deliver a block of the last answer. Return true if `event` was filled. */
 static bool buffer_deliver(
 	struct perch *client, struct perch_event *event, time_ms now)
@@ -356,6 +396,9 @@ static bool buffer_deliver(
 		if (err != ERR_EXISTS)
 			blocks_reject(client, err, now);
 	}
+
+	if (stream->count > 0)
+		rotate_if_late(client, now);
 	stream->count = 0;
 	stream->delivered = 0;
 	return false;
@@ -566,17 +609,6 @@ enum err stream_on_block(
 	return err;
 }
 
-/* Note that a node had no new block. It may be cut off, so ask all other nodes
- * before asking this one again. */
-static void nothing_new(struct stream *stream, const struct conn *conn)
-{
-	uint64_t bit = UINT64_C(1) << conn->index;
-
-	if (stream->exhausted & bit) /* all other nodes were asked */
-		stream->exhausted = 0;
-	stream->exhausted |= bit;
-}
-
 /* Note whether a node has the last delivered block, even if not as final. */
 static void note_lack(
 	struct stream *stream, const struct conn *conn, uint64_t height)
@@ -590,14 +622,7 @@ static void note_lack(
 
 bool perch_is_rolled_back(const struct perch *client)
 {
-	size_t lacking = 0;
-
-	for (size_t i = 0; i < client->net.node_count; i++) {
-		if (client->stream.lacking >> i & 1)
-			lacking += signers_weight(
-				&client->signers, &client->conns[i].key);
-	}
-	return lacking > 0 && lacking >= client->signers.needed;
+	return conns_are_quorum(client, client->stream.lacking);
 }
 
 static enum err on_head(struct perch *client, const struct conn *conn,
@@ -622,8 +647,11 @@ static enum err on_head(struct perch *client, const struct conn *conn,
 		start_after(stream, 0, &client->network);
 	note_lack(stream, conn, head->height);
 	if (replaces_delivered(stream, head->final_height, &head->final_hash,
-		    (time_ms)head->time))
-		stream->review_from = head->final_height;
+		    (time_ms)head->time)) {
+		stream->replacing |= UINT64_C(1) << conn->index;
+		if (may_show_restore(client, head->final_height))
+			stream->review_from = head->final_height;
+	}
 	if (head->final_height < stream->next)
 		nothing_new(stream, conn);
 	else if (head->final_height > stream->final && stream->final > 0)
@@ -683,6 +711,19 @@ enum err stream_on_answer(struct perch *client, struct conn *conn,
 		return on_proof(client, conn, body, now);
 	}
 	return ERR_TYPE;
+}
+
+bool stream_lacks_proof(
+	const struct perch *client, const struct request *request, time_ms now)
+{
+	const struct stream *stream = &client->stream;
+	const struct conn *source = &client->conns[stream->source];
+
+	return request->purpose == REQUEST_PROOF &&
+	       now - stream->asked_at > client->patience_ms / 2 &&
+	       confirm_has_honest(client, request->asked) &&
+	       ((request->asked >> source->index & 1) != 0 ||
+		       !conn_is_open(source));
 }
 
 void stream_on_failure(struct perch *client, enum err err, time_ms now)

@@ -24,6 +24,8 @@ struct stream {
 	uint64_t request_id;     /* id of the stream's open request, or 0 */
 	uint64_t exhausted;      /* nodes that had nothing new, one bit each */
 	uint64_t lacking;        /* nodes without the last block, likewise */
+	uint64_t replacing;      /* nodes whose head replaces a block */
+	time_ms asked_at;        /* when the open request began */
 	time_ms ask_at;          /* earliest time of the next request */
 	time_ms polled_at;       /* when the final height was last reported */
 	int publisher;           /* node that publishes blocks, or -1 */
@@ -51,6 +53,11 @@ MUST_CHECK enum err stream_on_answer(struct perch *client, struct conn *conn,
 	const struct request *request, struct view body, time_ms now);
 /* Handle a request of the stream that got no answer. */
 void stream_on_failure(struct perch *client, enum err err, time_ms now);
+/* True if `request` asks for the certificate of received blocks, and neither
+ * their sender nor an honest node has sent it in time. Invented blocks would
+ * otherwise stop the stream until the request's timeout. */
+bool stream_lacks_proof(
+	const struct perch *client, const struct request *request, time_ms now);
 /* Handle a node's refusal to send blocks: another node may have them. */
 void stream_on_refusal(struct perch *client, const struct conn *conn,
 	enum err err, time_ms now);

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/confirm.h"
 #include "client/internal.h"
 #include "client/prove.h"
 #include "client/subscription.h"
@@ -144,8 +145,10 @@ static void ask(
 	request->number = watched->request_number;
 	request->tx = watched->tx;
 	/* Ask the node that reported the block, if it is connected: another
-	 * node may be on another branch. */
-	if (client->conns[watched->node].state == PERCH_UP) {
+	 * node may be on another branch. If nodes may lie, several must agree
+	 * instead. */
+	if (!confirm_is_needed(client, request) &&
+		client->conns[watched->node].state == PERCH_UP) {
 		request->pinned = true;
 		request->pin = watched->node;
 	}
@@ -234,6 +237,10 @@ enum err watch_on_answer(struct perch *client, struct request *request,
 			client, request, &tx_status, &client->decoded->receipt);
 	if (err != ERR_OK)
 		return err;
+	if (confirm_is_needed(client, request) &&
+		!confirm_tx_status(client, request, conn, &tx_status))
+		return ERR_OK;
+
 	client->watch_request = 0;
 	CHECK(watched != NULL);     /* watched txs are removed only here */
 	if (client->watch_paused) { /* perch_wait would drop the event */

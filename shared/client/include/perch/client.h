@@ -22,6 +22,10 @@
  * transaction to the next node. This is safe: a transaction takes effect only
  * once. If no node answers in time, its outcome is PERCH_UNKNOWN, and a block
  * can take it until its valid_until. Ask after that, with perch_ask_tx.
+ *
+ * If the network has a max_faulty above 0, a status, refusal or head is proved,
+ * or confirmed by more than max_faulty nodes. Otherwise the request times out.
+ * The client then sets `prove`, and keeps 2 * max_faulty + 1 links or more.
  */
 #ifndef PERCH_CLIENT_H
 #define PERCH_CLIENT_H
@@ -139,7 +143,8 @@ enum perch_err perch_submit_signed(struct perch *client, const uint8_t *bytes,
 enum perch_err perch_ask_tx(struct perch *client,
 	const struct perch_key *wallet, const struct perch_id *id,
 	uint64_t *request);
-/* Ask for the newest block. fresh: a majority of the voters must confirm it. */
+/* Ask for the newest block. fresh: a majority of the voters must confirm it.
+ * If nodes may lie and their heads differ, you get a certified final block. */
 enum perch_err perch_ask_head(
 	struct perch *client, bool fresh, uint64_t *request);
 /* Ask for up to 256 final blocks, unverified: perch_follow verifies them. */
