@@ -445,6 +445,10 @@ endforeach()
 add_executable(open_minutes ${CMAKE_SOURCE_DIR}/tests/support/osm/open_minutes.c)
 target_link_libraries(open_minutes perch_contract)
 
+# system_conformance runs libperch as this program.
+add_executable(perch-booker ${CMAKE_SOURCE_DIR}/tests/support/booker/booker.c)
+target_link_libraries(perch-booker perch_client)
+
 # Lying programs for tests/attack: a service in which tests/attack/NAME.c
 # replaces one function.
 foreach(lie false_timetable:evaluator:timetable_write

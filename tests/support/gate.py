@@ -11,8 +11,8 @@ from pyclient import NAMES, identity_of, keys, pack, unpack
 SILENCE = None, None
 
 
-def refused(code):
-    return "refused", {"code": code, "text": "so says this node"}
+def refused(code, **more):
+    return "refused", {"code": code, "text": "so says this node", **more}
 
 
 def opened(envelope):
@@ -25,6 +25,7 @@ class Conduct:
     """How a gate treats clients. This class is honest. A subclass lies, and
     counts in `told` how often."""
     told = 0
+    times = 1  # honest gates wait until the lie was told so often
 
     def answer(self, name, query):
         """Return (name, fields) to answer a request without the node."""
@@ -49,6 +50,9 @@ class Gate(Member):
         self.evaluator = bytes.fromhex(c.public_key("evaluator"))
         self.upstream = {}  # a socket to the node for each client's connection
         self.spared = set()  # the evaluator's connections
+        # libperch sends requests right after hello, and ignores an answer that
+        # overtakes hello's. These requests wait here, by connection.
+        self.early = {}
         self.thread = None
 
     def start(self):
@@ -89,6 +93,11 @@ class Gate(Member):
 
     def on_request(self, route, request, envelope):
         name, query = opened(envelope)
+        if name == "hello":
+            self.early[route] = []
+        elif route in self.early:
+            self.early[route].append((request, envelope))
+            return
         if name == "hello" and query["key"] == self.evaluator:
             self.spared.add(route)
         if route not in self.spared and (
@@ -110,6 +119,8 @@ class Gate(Member):
             self.send(route, request, *answer)
         else:
             self.clients.send_multipart([route, request, envelope])
+        for frames in self.early.pop(route, []):
+            self.on_request(route, *frames)
 
     def send(self, route, request, name, fields):
         if (name, fields) != SILENCE:

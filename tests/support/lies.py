@@ -5,6 +5,7 @@ from gate import SILENCE, Conduct, refused
 from pyclient import RULES, h, merkle_root, now_ms, pack, signed_bytes, unpack
 
 BLOCK_QUERIES = "blocks_query", "next_query"
+PROOF_QUERIES = "certificate_query", "certified_query"
 
 
 # ---- false blocks and certificates ----
@@ -17,11 +18,12 @@ def header_of(block):
     return unpack("header", unpack("block", block)["header"])
 
 
-def invented(proposer, block, txs=(), receipts=()):
+def invented(proposer, block, txs=(), receipts=(), time=None):
     """Return a block with another content, in place of a true one."""
     header = pack("header", **{
         **header_of(block), "proposer": proposer.key,
-        "time": header_of(block)["time"] + 1, "tx_root": merkle_root(txs),
+        "time": time or header_of(block)["time"] + 1,
+        "tx_root": merkle_root(txs),
         "receipt_root": merkle_root(receipts)})
     return pack("block", header=header, txs=txs, receipts=receipts,
                 signature=signature(proposer, "block", header))
@@ -72,18 +74,20 @@ def tx_status(tx, **fields):
 
 class Waits(Conduct):
     """Says that it is behind until a liar was heard, so that a client cannot
-    miss the lie. It still answers about the members."""
+    miss the lie. It still answers about the members. With `only`, it answers
+    all but the requests of that name."""
 
-    def __init__(self, liar):
-        self.liar = liar
+    def __init__(self, liar, only=None):
+        self.liar, self.only = liar, only
 
     def answer(self, name, query):
-        if not self.liar.told and name not in ("hello", "change_query"):
+        if (self.liar.told < self.liar.times and self.only in (None, name) and
+                name not in ("hello", "change_query")):
             return refused("behind")
         return None
 
     def loses(self, topic):
-        return not self.liar.told
+        return not self.liar.told and not self.only
 
 
 class Sparing(Conduct):
@@ -162,6 +166,22 @@ class Forges(Conduct):
 
     def loses(self, topic):
         return True
+
+
+class EndsAt(Forges):
+    """Says that its chain ends with the block of `proof`."""
+    times = 2
+
+    def answer(self, name, query):
+        if name != "head_query":
+            return super().answer(name, query)
+        self.told += 1
+        header = header_of(self.signed)
+        digest = h(unpack("block", self.signed)["header"])
+        return "head", {
+            "chain": query["chain"], "hash": digest, "final_hash": digest,
+            "height": header["height"], "final_height": header["height"],
+            "time": header["time"], "state_root": header["state_root"]}
 
 
 class Shifts(Conduct):
@@ -289,3 +309,44 @@ class Denies(Conduct):
             return None
         self.told += 1
         return refused(self.code) if self.code else self.never(answer["chain"])
+
+
+class Insists(Denies):
+    """Repeats its refusal while no honest node answers."""
+    times = 4
+
+
+class Keeps(Conduct):
+    """Drops a transaction, and says that it has it on disk."""
+
+    def answer(self, name, query):
+        if name != "submit":
+            return None
+        self.told += 1
+        return tx_status(query["tx"], status=1, chain=query["chain"])
+
+
+# ---- lies about any request ----
+
+class Answers(Conduct):
+    """Gives one answer to all requests with these names, without its node."""
+
+    def __init__(self, names, false):
+        self.names, self.false = names, false
+
+    def answer(self, name, query):
+        if name not in self.names:
+            return None
+        self.told += 1
+        return self.false
+
+
+class Boasts(Conduct):
+    """Says that its chain is longer than it is."""
+
+    def change(self, name, answer):
+        if name != "head":
+            return None
+        self.told += 1
+        return name, {**answer, "height": answer["height"] + 1000,
+                      "final_height": answer["final_height"] + 1000}

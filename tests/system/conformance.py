@@ -2,8 +2,9 @@
 """tests/system/conformance.py -- runs a client of any language against the
 faults and lies of a network, for run/conformance.sh.
 
-Without `--client COMMAND`, it tests the packages in Python and JavaScript: with
-the engine `bft`, or with PERCH_LONG=1, with each engine.
+Without `--client COMMAND`, it tests the packages in Python and JavaScript, and
+libperch: with the engine `bft`, or with PERCH_LONG=1, with each engine. It also
+tests perch-controller, which must clear a take-off during each lie of SUBMITTING.
 
 The network has five voters, of which one may lie. At each address of the genesis
 stands a gate with the node's key, and the node itself listens elsewhere. To show
@@ -22,11 +23,13 @@ import time
 sys.path.insert(0, sys.path[0] + "/../support")
 import cluster  # noqa: E402
 import lies  # noqa: E402
+import msgpack  # noqa: E402
 import packages  # noqa: E402
 import pyclient  # noqa: E402
+import signer  # noqa: E402
 import zmq  # noqa: E402
 from cluster import ENGINES, LONG, Failed, expect, until  # noqa: E402
-from gate import Conduct, Gate  # noqa: E402
+from gate import SILENCE, Conduct, Gate, refused  # noqa: E402
 from lying_evaluator import LyingEvaluator  # noqa: E402
 from pyclient import h, identity_of, pack, unpack  # noqa: E402
 
@@ -138,9 +141,9 @@ class World:
         def answer():
             try:
                 return self.link.ask(name, chain=self.chain, **fields)[1]
-            except pyclient.Refused as refused:
-                expect(refused.code in ("behind", "busy", "signers", "timeout"),
-                       "was not tested: %s" % refused)
+            except pyclient.Refused as refusal:
+                expect(refusal.code in ("behind", "busy", "signers", "timeout"),
+                       "was not tested: %s" % refusal)
                 return None
         return until(answer, 30, name)
 
@@ -204,10 +207,67 @@ class World:
         with self.lying(lie, count), Client(self) as client:
             client.reach(len(self.blocks()))
 
+    def books(self, lie, is_taken):
+        """The client must print what the ledger has."""
+        slot = self.free_slot()
+        if is_taken:
+            self.do("bob", "op_reserve", **slot)
+        with self.lying(lie), Client(
+                self, "reserve", os.path.join(self.c.dir, "keys", "alice.key"),
+                *slot.values()) as client:
+            printed = client.wait(1)
+
+        right = "refused slot_taken"
+        if not is_taken:
+            _, result = self.do("bob", "op_reserve", **slot)
+            expect(result["code"] == SLOT_TAKEN,
+                   "printed %s, and has not reserved the slot" % printed)
+            right = "reserved " + unpack("detail_slot_taken", result["details"])[
+                "conflicts"][0]["reservation"].hex()
+        expect(printed == [right], "printed %s, not '%s'" % (printed, right))
+
     def forged(self, signers, rounds=None):
         """Return a false block 1, with these signatures."""
         return lies.certified(lies.invented(self.keys[0], self.blocks()[0]),
                               signers, rounds)
+
+
+class PortWorld(World):
+    """The client is the controller of haneda. Its transactions are a clearance,
+    and the report of the take-off."""
+
+    def __init__(self, c):
+        super().__init__(c, None, None)
+        self.flights = 0
+        c.script("kill", "haneda", "kansai", "naha")
+
+    def wait_row(self, **fields):
+        self.c.wait_rows("haneda", LIMIT_S / cluster.PATIENCE, **fields)
+
+    def books(self, lie, is_taken):
+        """The controller must clear an aircraft, and believe no refusal."""
+        c, alice = self.c, signer.Signer(self.c, "alice", self.chain)
+        self.flights += 1
+        self.account = "is perch-controller"
+        aircraft, later = "JA%02d" % self.flights, 300 * self.flights
+        before = len(c.log_rows("haneda", event="refused_by_node"))
+
+        with self.conduct(lie, lies.Waits(lie, only="submit")), self.fault(
+                "restart", "haneda", fix=["stop", "haneda"]):
+            departure = alice.reserve("haneda", "A", 1, 120, aircraft, 1)
+            alice.reserve("kansai", "A", later, later + 60, aircraft, 2)
+            self.wait_row(event="pad", aircraft=aircraft)
+            expect(alice.request(departure, 1) == "granted", "was not asked")
+            self.wait_row(event="order", order="depart", aircraft=aircraft)
+            self.wait_row(event="final", op="departed", aircraft=aircraft)
+        alice.close()
+
+        believed = c.log_rows("haneda", event="refused_by_node")[before:]
+        expect(not believed, "printed %s" % believed)
+        states = [row["to"] for row in
+                  c.wallet_rows("alice", "history", departure.hex())]
+        expect("cleared" in states and states[-1] == "released",
+               "ordered a take-off, but the ledger has %s" % states)
 
 
 # ---- cases: the first line says what happens, the second what is expected, and
@@ -384,6 +444,37 @@ def false_parent(world):
         true, blocks=[world.forged([])["block"], true["block"]]))
 
 
+def refused_certificates(world):
+    """A node sends the true blocks, and says that it has no certificates.
+    It takes the certificates from another node.
+    section 9: what to do after `not_found`."""
+    world.withstands(lies.Answers(lies.PROOF_QUERIES, refused("not_found")))
+
+
+def false_restore(world):
+    """A node refuses to send heads and blocks, with the word `restored`.
+    It takes another node.
+    section 9: a refusal is one node's word."""
+    world.withstands(lies.Answers(("head_query", *lies.BLOCK_QUERIES),
+                                  refused("restored")))
+
+
+def late_old_block(world):
+    """A node's chain ends at an old block with a late time, as before `set_time`.
+    It does not conclude that the nodes were restored, and goes on.
+    section 8: certificates."""
+    with Client(world) as client:
+        client.reach(world.add(1))
+        lie = lies.EndsAt(lies.certified(lies.invented(
+            world.keys[0], world.blocks()[0], time=pyclient.now_ms()), world.keys))
+        # A client that only subscribes may never ask for a head.
+        end = time.monotonic() + 10
+        with world.lying(lie):
+            until(lambda: lie.told >= lie.times or time.monotonic() > end, 10,
+                  "the lie")
+        client.reach(world.add(1))
+
+
 def false_change(world, rule, **fields):
     """Return the content of a block with one granted operation."""
     tx = identity_of(world.c, "authority").tx([(rule, fields)])[2]
@@ -520,26 +611,6 @@ def replayed_change(world):
 
 # ---- cases of a client that books ----
 
-def books(world, lie, is_taken):
-    """The client must print what the ledger has."""
-    slot = world.free_slot()
-    if is_taken:
-        world.do("bob", "op_reserve", **slot)
-    with world.lying(lie), Client(
-            world, "reserve", os.path.join(world.c.dir, "keys", "alice.key"),
-            *slot.values()) as client:
-        printed = client.wait(1)
-
-    right = "refused slot_taken"
-    if not is_taken:
-        _, result = world.do("bob", "op_reserve", **slot)
-        expect(result["code"] == SLOT_TAKEN,
-               "printed %s, and has not reserved the slot" % printed)
-        right = "reserved " + unpack("detail_slot_taken", result["details"])[
-            "conflicts"][0]["reservation"].hex()
-    expect(printed == [right], "printed %s, not '%s'" % (printed, right))
-
-
 def says_final(world, code):
     first = world.blocks()[0]
     return lies.SaysFinal(code, lambda tx, receipt: lies.certified(
@@ -550,21 +621,21 @@ def false_final(world):
     """A node says "final" and "granted" for a taken slot, with a block of its own.
     It sends the transaction to another node, and prints the refusal.
     section 8: certificates."""
-    books(world, says_final(world, 0), is_taken=True)
+    world.books(says_final(world, 0), is_taken=True)
 
 
 def false_slot_taken(world):
     """A node says "final" and "slot_taken" for a free slot, with a block of its own.
     It sends the transaction to another node, and prints the reservation.
     section 8: certificates."""
-    books(world, says_final(world, SLOT_TAKEN), is_taken=False)
+    world.books(says_final(world, SLOT_TAKEN), is_taken=False)
 
 
 def false_receipt(world):
     """A node changes a refusal into "granted", under the true, certified header.
     It prints the refusal, from another node.
     section 8: Merkle roots."""
-    books(world, lies.ChangesReceipt(), is_taken=True)
+    world.books(lies.ChangesReceipt(), is_taken=True)
 
 
 def another_receipt(world):
@@ -572,28 +643,92 @@ def another_receipt(world):
     It sends the transaction to another node, and prints the refusal.
     section 6, 5: `tx` of the receipt must be your transaction's hash."""
     true = world.true_proof(world.add(1))
-    books(world, lies.SaysFinal(0, lambda *_: true), is_taken=True)
+    world.books(lies.SaysFinal(0, lambda *_: true), is_taken=True)
 
 
 def lost_answer(world):
     """A node passes a transaction on, and does not answer.
     It sends the same bytes to another node, and prints the one reservation.
     section 6: one effect only."""
-    books(world, lies.FallsSilent(), is_taken=False)
+    world.books(lies.FallsSilent(), is_taken=False)
 
 
 def false_refusal(world):
     """A node passes a transaction on, and says that it has refused it.
     It asks other nodes, and prints the reservation.
     section 6: unknown outcome."""
-    books(world, lies.Denies("role"), is_taken=False)
+    world.books(lies.Denies("role"), is_taken=False)
 
 
 def false_absence(world):
     """A node passes a transaction on, and says that no block will ever have it.
     It asks other nodes, and prints the reservation.
     section 6: unknown outcome."""
-    books(world, lies.Denies(), is_taken=False)
+    world.books(lies.Denies(), is_taken=False)
+
+
+def repeated_refusal(world):
+    """A node says `replay` again and again, while no other node can answer.
+    It counts that node once, waits for the others, and prints the reservation.
+    section 6: unknown outcome."""
+    world.books(lies.Insists("replay"), is_taken=False)
+
+
+def false_expiry(world):
+    """A node passes a transaction on, and says that it has expired.
+    It asks other nodes, and prints the reservation.
+    section 6: unknown outcome."""
+    world.books(lies.Denies("expired"), is_taken=False)
+
+
+def false_pruning(world):
+    """A node drops a transaction, and says that it has deleted its block.
+    It sends the transaction to another node, and prints the reservation.
+    section 9: what to do after `not_found`."""
+    world.books(lies.Answers(["submit"], refused("not_found")), is_taken=False)
+
+
+def false_received(world):
+    """A node drops a transaction, and says "received".
+    It sends the transaction to another node, and prints the reservation.
+    section 6, 5: the status can be lower than the one that you wait for."""
+    world.books(lies.Keeps(), is_taken=False)
+
+
+def censored(world):
+    """A node drops a transaction in silence, and answers all other requests.
+    It sends the transaction to another node, and prints the reservation.
+    section 6: unknown outcome."""
+    world.books(lies.Answers(["submit"], SILENCE), is_taken=False)
+
+
+def false_busy(world):
+    """A node says `busy`, and asks the client to wait for an hour.
+    It asks another node at once, and prints the reservation.
+    section 9: a refusal is one node's word."""
+    world.books(lies.Answers(["submit", "head_query"], refused(
+        "busy", details=msgpack.packb(3600000))), is_taken=False)
+
+
+def refused_proof(world):
+    """A node says "final", and refuses the proof with `role`.
+    It takes the proof from another node, and prints the reservation.
+    section 9: a refusal is one node's word."""
+    world.books(lies.Answers(lies.PROOF_QUERIES, refused("role")), is_taken=False)
+
+
+def withheld_proof(world):
+    """A node says "final", and does not answer the query for the proof.
+    It takes the proof from another node, and prints the reservation.
+    section 5, 3: send a request again if no answer comes."""
+    world.books(lies.Answers(lies.PROOF_QUERIES, SILENCE), is_taken=False)
+
+
+def false_height(world):
+    """A node claims a final height that the network has not reached.
+    It does not wait for that height, and prints the reservation.
+    section 8: certificates."""
+    world.books(lies.Boasts(), is_taken=False)
 
 
 # ---- cases of a client that inquires ----
@@ -704,10 +839,14 @@ READING = (first_node_down, wrong_key, last_block_message_lost, node_behind,
            garbled_blocks, signed_alone, too_few_signers, repeated_signer,
            foreign_signers, different_rounds, signed_elsewhere, block_left_out,
            old_block, certificate_of_another_block, false_parent, invented_change,
-           change_with_wrong_roots, invented_reset, garbled_change)
-BOOKING = (false_final, false_slot_taken, false_receipt, another_receipt,
-           lost_answer, false_refusal, false_absence, honest_evaluator,
-           hidden_reservation, false_proof, false_state, another_port, old_proof)
+           change_with_wrong_roots, invented_reset, garbled_change,
+           refused_certificates, false_restore, late_old_block)
+SUBMITTING = (false_final, false_slot_taken, false_receipt, another_receipt,
+              lost_answer, false_refusal, false_absence, repeated_refusal,
+              false_expiry, false_pruning, false_received, censored, false_busy,
+              refused_proof, withheld_proof, false_height)
+INQUIRING = (honest_evaluator, hidden_reservation, false_proof, false_state,
+             another_port, old_proof)
 # Each of these needs the ones before it.
 CHANGING = (real_change, new_address, former_voter, withheld_change,
             skipped_change, replayed_change)
@@ -728,28 +867,28 @@ def run_case(world, number, case):
     return result == "passed"
 
 
-def new_cluster(engine):
+def new_cluster(engine, **options):
     return cluster.Cluster(**{**ENGINES[engine], "nodes": 5}, engine=engine,
-                           max_faulty=1, chaos=True)
+                           max_faulty=1, chaos=True, **options)
 
 
-def conforms(observer, booker, engine):
+def conforms(observer, booker, engine, booking):
     """Run all cases. Return a summary, and True if the client passes them."""
-    cases = READING + (BOOKING if booker else ()) + CHANGING
+    cases = READING + (booking if booker else ()) + CHANGING
     with new_cluster(engine) as c, World(c, observer, booker) as world:
         passed = [run_case(world, *each) for each in enumerate(cases, 1)]
     return "%s, engine %s: %d of %d cases passed" % (
         " ".join(observer), engine, sum(passed), len(cases)), all(passed)
 
 
-def all_conform(observer, booker, engines):
+def all_conform(observer, booker, engines, booking=SUBMITTING + INQUIRING):
     """Run all cases with each engine, at the same time. Return True
     if all pass."""
     no_etcd = cluster.why_no_etcd()
     usable = [name for name in engines if name != "etcd" or not no_etcd]
     with concurrent.futures.ThreadPoolExecutor() as pool:
         results = list(pool.map(
-            lambda name: conforms(observer, booker, name), usable))
+            lambda name: conforms(observer, booker, name, booking), usable))
 
     for summary, _ in results:
         print(summary)
@@ -780,9 +919,25 @@ def javascript():
         package_conforms(installed, ".mjs")
 
 
+def libperch():
+    """libperch leaves the check of an evaluator's pages to its caller, so
+    INQUIRING does not apply. tests/attack covers those callers."""
+    command = [os.path.join(cluster.BIN, "perch-booker")]
+    expect(all_conform(command, command, ENGINES if LONG else ["bft"],
+                       SUBMITTING), "see above")
+
+
+def controller():
+    """A failed case leaves its aircraft on the pad, so it ends the test."""
+    with new_cluster("bft", controllers="sim", speed=100) as c, \
+            PortWorld(c) as world:
+        expect(all(run_case(world, *each) for each in enumerate(SUBMITTING, 1)),
+               "see above")
+
+
 if __name__ == "__main__":
     if sys.argv[1:2] == ["--client"]:
         is_booker = sys.argv[2] == "--books"
         command = sys.argv[2 + is_booker:]
         sys.exit(0 if all_conform(command, is_booker and command, ENGINES) else 1)
-    cluster.main(python, apart=[javascript])
+    cluster.main(python, apart=[javascript, libperch, controller])
