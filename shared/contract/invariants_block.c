@@ -202,18 +202,20 @@ static bool violation_in_fact(
 
 /* Return a mask of the signer's possible roles; 0: the key is unknown. If this
  * block replaced or removed keys, the state after it may not have the signer's
- * key any more. Then any role is allowed. */
+ * key any more, or have it for another party. Then any role is allowed. */
 static uint64_t roles_of(
 	const struct block_check *check, const struct key *wallet)
 {
 	struct record_party party;
 	struct record_node node;
 
+	if (check->drops_keys)
+		return UINT64_MAX;
 	if (state_party(check->state, wallet, &party))
 		return UINT64_C(1) << party.role;
 	if (state_node(check->state, wallet, &node))
 		return UINT64_C(1) << ROLE_NODE;
-	return check->drops_keys ? UINT64_MAX : 0;
+	return 0;
 }
 
 static bool violation_in_op(struct block_check *check, const struct op *op,
@@ -344,7 +346,7 @@ static bool has_destination(const struct block_check *check, size_t index,
 
 	if (transition->record.pair.size != ID_SIZE ||
 		transition->record.movement != MOVEMENT_DEPARTURE ||
-		check->closes_pads ||
+		check->closes_pads || check->transitions->lost > 0 ||
 		changes_again(check, index + 1, transition->record.pair))
 		return true;
 	memcpy(&id, transition->record.pair.data, ID_SIZE);
@@ -375,9 +377,10 @@ static bool violation_in_new(
 	if (!check->closes_pads && transition->to != RESERVATION_WAITLISTED &&
 		!pad_is_open(pad, (time_ms)record->start, (time_ms)record->end))
 		return violation_report(check->found, 9, &record->id);
+	if (check->drops_keys)
+		return false;
 	if (!state_party(check->state, owner, &party))
-		return !check->drops_keys &&
-		       violation_report(check->found, 12, &record->id);
+		return violation_report(check->found, 12, &record->id);
 	if (!check->exceeds_quotas && party.live > party.quota)
 		return violation_report(check->found, 17, &record->id);
 	return !check->grants_tiers && record->tier > party.tier &&

@@ -270,6 +270,11 @@ static void plant_cleared(
 	uint64_t key;
 
 	EXPECT_RULE(s, landing->state, RESERVATION_HELD, 6);
+	/* A transition that was not stored may have changed the landing. */
+	s->fixture.transitions->lost = 1;
+	EXPECT_RULE(s, landing->state, RESERVATION_CONTINGENT, 0);
+	s->fixture.transitions->lost = 0;
+
 	state->time += 5001; /* the pad's measurement is now older than 5 s */
 	EXPECT_RULE(s, s->block.header.time, (uint64_t)state->time, 3);
 	state->time -= 5001;
@@ -536,5 +541,27 @@ TEST(blocks_of_a_new_key)
 	assert_int_equal(s->fixture.transitions->count, 1);
 	assert_int_equal(violated_rule(s), 0);
 	accept_block(s);
+	stage_close(s);
+}
+
+/* The state after the block knows the signer's key as that of another party. */
+TEST(blocks_of_a_key_that_changes_its_party)
+{
+	struct stage *s = stage_open();
+	struct op_replace_key away = {
+		keys_of(ALICE)->key, keys_of(UNKNOWN_KEY)->key};
+	struct op_replace_key over = {keys_of(OBSERVER)->key, away.party};
+	struct op_reserve op =
+		reserve_op("east", "a", s->now + HOUR, s->now + 2 * HOUR);
+
+	op.tier = 1;
+	ADD_OP(stage_write(s, ALICE), op_reserve, &op);
+	assert_int_equal(
+		pool_put(&s->fixture, &s->builder, ALICE, s->genesis), ERR_OK);
+	ADD_OP(stage_write(s, AUTHORITY), op_replace_key, &away);
+	ADD_OP(&s->builder, op_replace_key, &over);
+	stage_block(s, AUTHORITY);
+	assert_int_equal(stage_party(s, ALICE)->role, ROLE_OBSERVER);
+	assert_int_equal(violated_rule(s), 0);
 	stage_close(s);
 }
