@@ -18,7 +18,10 @@ enum { PROTOCOL_NEWEST = 2 };
 #define RULE_CHANGES(X)                                                        \
 	X(WHOLE_FLIGHT, 2,                                                     \
 		"a flight is refused if its transaction changes the take-off " \
-		"before it reserves the landing")
+		"before it reserves the landing")                              \
+	X(PAIRED_IS_NO_GUESS, 2,                                               \
+		"the landing of a flight stays protected if it gets an "       \
+		"aircraft that has left without a landing before")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

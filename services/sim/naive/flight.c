@@ -195,6 +195,8 @@ bool naive_may_book(struct naive *naive, const struct naive_entry *entry)
 
 bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry)
 {
+	if (entry->paired && naive->protocol.version >= 2)
+		return false;
 	return entry->airborne && has_note(notes_of(naive, naive->left, entry),
 					  entry->aircraft, 0, INT64_MAX);
 }

@@ -70,7 +70,8 @@ static void end_in_time(struct naive *naive, struct naive_entry *entry)
 		naive_strand(naive, entry);
 	if (entry->state == RESERVATION_CONFIRMED && entry->unreported)
 		naive_note_left(naive, entry);
-	if (half == NULL || half->airborne) {
+	if (half == NULL || half->airborne ||
+		half->state == RESERVATION_CLEARED) {
 		naive_end(naive, entry);
 		return;
 	}

@@ -472,10 +472,14 @@ enum refusal naive_cancel(
 		return REFUSAL_NOT_OWNER;
 	bool is_own = context->signer->role != ROLE_AUTHORITY;
 	const struct naive_entry ended = *self;
-	if ((is_own && naive_is_guessed(naive, self)) ||
+	struct naive_entry *half = naive_pair(naive, self);
+	if ((is_own && naive_is_guessed(naive, self) &&
+		    (half == NULL || can_cancel(half))) ||
 		(naive_is_doubtful(naive, self) &&
 			self->state != RESERVATION_CLEARED)) {
 		naive_give_up(naive, self);
+		if (half != NULL)
+			naive_end(naive, naive_find(naive, &ended.pair));
 		naive_guess_again(naive, ended);
 		return REFUSAL_GRANTED;
 	}
@@ -483,7 +487,6 @@ enum refusal naive_cancel(
 		return REFUSAL_STATE;
 	if (self->airborne)
 		return REFUSAL_AIRBORNE;
-	struct naive_entry *half = naive_pair(naive, self);
 	if (half != NULL && half->airborne)
 		return REFUSAL_AIRBORNE;
 	if (half != NULL && !can_cancel(half))

@@ -5,6 +5,7 @@
 #include "contract/booking/reservation.h"
 #include "contract/policy/check.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/mark.h"
 #include "contract/state/timetable.h"
@@ -172,6 +173,8 @@ bool flight_may_be_in_air(const struct reservation *self)
 bool flight_is_guessed(
 	const struct state *state, const struct reservation *landing)
 {
+	if (landing->paired && rule_active(state, RULE_PAIRED_IS_NO_GUESS))
+		return false;
 	return (landing->flags & FLAG_AIRBORNE) != 0 &&
 	       loose_end_exists(state, LOOSE_DEPARTURE, landing, 0, INT64_MAX);
 }

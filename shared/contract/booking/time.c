@@ -119,6 +119,10 @@ void time_apply_deadline(
 		(reservation_at(state, half)->flags & FLAG_AIRBORNE) != 0)
 		return;
 
+	/* Protocol version 1 can take the protection from the landing of a
+	 * cleared take-off. That take-off then ends at its own deadline. */
+	if (reservation_at(state, half)->state == RESERVATION_CLEARED)
+		return;
 	if (reservation_at(state, half)->state != from)
 		to = next_state(state, reservation_at(state, half));
 	CHECK(to >= RESERVATION_RELEASED);

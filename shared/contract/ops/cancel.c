@@ -21,7 +21,14 @@ static enum refusal may_cancel(const struct op_context *context,
 
 	if (self->party != context->party && party->role != ROLE_AUTHORITY)
 		return REFUSAL_NOT_OWNER;
-	if (self->party == context->party && flight_is_guessed(state, self))
+
+	/* Protocol version 1 can take even the landing of a cleared take-off
+	 * for a guess. */
+	bool is_leaving =
+		half != TABLE_NONE &&
+		reservation_at(state, half)->state == RESERVATION_CLEARED;
+	if (self->party == context->party && flight_is_guessed(state, self) &&
+		!is_leaving)
 		return REFUSAL_GRANTED;
 	if (landing_is_doubtful(state, self) &&
 		self->state != RESERVATION_CLEARED)
