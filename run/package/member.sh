@@ -62,7 +62,8 @@ write_network() {
 	done
 	[ ! -e $made ] || return 0 # from a backup
 
-	perch-wallet new-network network.list --out $made >/dev/null
+	perch-wallet new-network network.list --out $made >network.txt
+	sed -n '/^This network has/,/^$/p' network.txt
 	echo "$name has written the genesis"
 }
 

@@ -4,6 +4,7 @@
 #include "roster.h"
 
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -29,7 +30,7 @@ enum { KEY_PIECE_MIN = 16, NAME_BYTES_MAX = 32 };
 const struct roster_role roster_roles[ROSTER_KINDS] = {
 	[ROSTER_NETWORK] = {"network", "perch",
 		.options = " engine= max-faulty= observers= time= "
-			   "protocol-version=",
+			   "approvals= protocol-version=",
 		.example = "network islands"},
 	[ROSTER_AUTHORITY] = {"authority", "authority",
 		.options = PARTY_OPTIONS, .example = "authority city"},
@@ -96,6 +97,36 @@ const struct roster_entry *roster_evaluator(
 			found = other;
 	}
 	return found;
+}
+
+static size_t number_or(
+	const struct roster *roster, const char *name, size_t usual)
+{
+	const char *value = roster_option(&roster->network, name);
+
+	return value != NULL ? strtoul(value, NULL, 10) : usual;
+}
+
+/* The default for two authority keys is one approval: with two, the loss of
+ * either key would prevent every change, also its own replacement. */
+struct roster_trust roster_trust(const struct roster *roster)
+{
+	const char *engine = roster_option(&roster->network, "engine");
+	size_t nodes = roster_count(roster, ROSTER_NODE);
+	size_t keys = roster_count(roster, ROSTER_AUTHORITY);
+	size_t majority = keys < 3 ? 1 : keys / 2 + 1;
+
+	if (engine == NULL)
+		engine = nodes >= 4 ? "bft" : "raft";
+	if (majority > GENESIS_APPROVALS_MAX)
+		majority = GENESIS_APPROVALS_MAX;
+	return (struct roster_trust){
+		.engine = engine,
+		.nodes = nodes,
+		.max_faulty = number_or(roster, "max-faulty", (nodes - 1) / 3),
+		.keys = keys,
+		.approvals = number_or(roster, "approvals", majority),
+	};
 }
 
 /* ---- words ---- */
@@ -555,6 +586,7 @@ static bool check_whole(struct roster *roster)
 
 	roster->line = roster->network.line;
 	return engine == NULL || strcmp(engine, "bft") != 0 ||
+	       roster_trust(roster).max_faulty > 0 ||
 	       roster_option(&roster->network, "max-faulty") != NULL ||
 	       roster_refuse(roster, "%s",
 		       TEXT(roster, "the number of Byzantine nodes that bft "

@@ -12,6 +12,7 @@
 
 #include "contract/genesis.h"
 #include "inet/endpoint.h"
+#include "service/json.h"
 
 enum { ROSTER_BYTES_MAX = 256 << 10, ROSTER_WHY = 600 };
 
@@ -66,6 +67,14 @@ struct roster {
 	struct roster_entry parties[GENESIS_PARTIES_MAX];
 };
 
+/* The settings that decide which faults a network withstands. */
+struct roster_trust {
+	const char *engine;
+	size_t nodes, max_faulty;
+	size_t keys,
+		approvals; /* authority keys: all, and those for a change */
+};
+
 /* ---- roster.c ---- */
 
 /* Read a list. `text` has room for one more byte; it is cut into words, and
@@ -82,6 +91,9 @@ const struct roster_entry *roster_evaluator(
 /* True if `other` is an evaluator that a party can fail over to. */
 bool roster_is_spare(const struct roster *roster,
 	const struct roster_entry *entry, const struct roster_entry *other);
+/* Return the list's values, or else the safest ones for its numbers of nodes
+ * and authority keys. roster_check_genesis validates the list's values. */
+struct roster_trust roster_trust(const struct roster *roster);
 /* Return the file that has a party's public key. NULL: the list has the key
  * itself, or none. */
 const char *roster_key_file(const struct roster_entry *entry);
@@ -102,5 +114,12 @@ bool roster_check_genesis(
 	struct roster *roster, struct view text, struct hash *id);
 void roster_write_settings(FILE *file, const struct roster *roster,
 	const struct roster_entry *entry);
+
+/* ---- roster_faults.c: call these after roster_check_genesis ---- */
+
+/* Write which faults the network withstands, and which it does not. */
+void roster_write_faults(FILE *file, const struct roster *roster);
+/* Add the same to a JSON object, as numbers. */
+void roster_json_faults(struct json *json, const struct roster *roster);
 
 #endif

@@ -43,6 +43,10 @@ static void write_options(FILE *file, const struct roster_entry *entry)
 		const char *value = entry->options[i].value;
 		int first = (int)strcspn(value, ",");
 
+		/* Release 1.0 refuses a genesis that has this setting. */
+		if (strcmp(name, "approvals") == 0 && strcmp(value, "1") == 0)
+			continue;
+
 		if (strcmp(name, "pads") == 0)
 			write_pads(file, value);
 		else if (strcmp(name, "at") == 0)
@@ -74,7 +78,8 @@ static void write_party(FILE *file, const struct roster_entry *entry)
 void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 {
 	const struct roster_entry *network = &roster->network;
-	const char *engine = roster_option(network, "engine"), *section = "";
+	struct roster_trust trust = roster_trust(roster);
+	const char *section = "";
 	char time_text[32];
 
 	fprintf(file,
@@ -87,8 +92,12 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 	if (roster_option(network, "protocol-version") == NULL)
 		fprintf(file, "    protocol-version = %u\n",
 			protocol_supported());
+	if (roster_option(network, "max-faulty") == NULL)
+		fprintf(file, "    max-faulty = %zu\n", trust.max_faulty);
+	if (roster_option(network, "approvals") == NULL && trust.approvals > 1)
+		fprintf(file, "    approvals = %zu\n", trust.approvals);
 	write_options(file, network);
-	fprintf(file, "chains\n    main = %s\n", engine ? engine : "raft");
+	fprintf(file, "chains\n    main = %s\n", trust.engine);
 
 	/* The kinds that share a section are neighbours. */
 	for (enum roster_kind kind = 0; kind < ROSTER_KINDS; kind++) {

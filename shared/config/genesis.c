@@ -203,6 +203,14 @@ static bool read_perch_item(
 	if (streq(name, "time"))
 		return read_time(reader, text, &out->time);
 
+	if (streq(name, "approvals")) {
+		out->approvals =
+			is_number(text, 1) ? (uint32_t)(text[0] - '0') : 0;
+		return (out->approvals >= 1 &&
+			       out->approvals <= GENESIS_APPROVALS_MAX) ||
+		       refuse(reader, "expected 1 to 8");
+	}
+
 	if (streq(name, "name") && is_name(text))
 		snprintf(out->name, sizeof(out->name), "%s", text);
 	else if (streq(name, "observers") && streq(text, "anyone"))
@@ -215,7 +223,7 @@ static bool read_perch_item(
 	else if (!streq(name, "observers") || !streq(text, "enrolled"))
 		return refuse(reader,
 			"expected name, time, observers (anyone or enrolled), "
-			"max-faulty (0 to 5) or protocol-version");
+			"max-faulty, approvals, protocol-version");
 	return true;
 }
 
@@ -598,6 +606,19 @@ static bool check_max_faulty(struct genesis_reader *reader)
 			  "add nodes, or lower it"));
 }
 
+static bool check_approvals(struct genesis_reader *reader)
+{
+	const struct genesis *out = reader->out;
+	size_t keys = 0;
+
+	for (size_t i = 0; i < out->party_count; i++)
+		keys += out->parties[i].role == ROLE_AUTHORITY;
+	return out->approvals <= keys ||
+	       refuse_below(reader, "perch/approvals",
+		       N_("the authority has fewer keys than that; use a "
+			  "smaller number"));
+}
+
 static bool check_limits(struct genesis_reader *reader)
 {
 	const struct genesis *out = reader->out;
@@ -628,7 +649,8 @@ static bool read_all(struct genesis_reader *reader, const struct zpl *root)
 	if (out->pow.half_life_ms == 0)
 		out->pow.half_life_ms =
 			POW_HALF_LIFE_INTERVALS * out->pow.interval_ms;
-	return check_max_faulty(reader) && check_limits(reader);
+	return check_max_faulty(reader) && check_approvals(reader) &&
+	       check_limits(reader);
 }
 
 /* Read and free the tree of a genesis. */

@@ -16,7 +16,7 @@ struct genesis_chain {
 };
 
 enum { GENESIS_PORTS_MAX = 1024, GENESIS_PARTIES_MAX = 1024 };
-enum { GENESIS_CHAINS_MAX = 2 };
+enum { GENESIS_CHAINS_MAX = 2, GENESIS_APPROVALS_MAX = 8 };
 
 struct genesis {
 	struct hash network; /* hash of the canonical genesis: the network id */
@@ -25,6 +25,7 @@ struct genesis {
 	time_ms time; /* block time of height 0 */
 	bool observers_anyone;
 	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
+	uint32_t approvals;  /* authority keys that a change needs; 0 means 1 */
 	struct pow_rules pow;
 	/* All 0, which no file gives: the capacities of the state. */
 	struct record_limits limits;

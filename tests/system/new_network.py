@@ -124,6 +124,36 @@ def protocol_version():
             expect(f"protocol-version = {version}\n" in genesis, genesis)
 
 
+def safe_defaults():
+    """No single node or key is trusted if the list has enough of them."""
+    for nodes, keys, options, engine, faulty, approvals, down in (
+            (3, 2, "", "raft", 0, 1, 1), (4, 3, "", "bft", 1, 2, 1),
+            (6, 4, "engine=bft", "bft", 1, 3, 2), (16, 17, "", "bft", 5, 8, 5),
+            (7, 2, "engine=raft approvals=2", "raft", 2, 2, 2),
+            (5, 3, "max-faulty=0 approvals=1", "bft", 0, 1, 2)):
+        text = "\n".join([f"network islands {options}",
+                          *(f"node n{i} h{i}" for i in range(nodes)),
+                          *(f"authority a{i}" for i in range(keys))])
+        with folder() as base:
+            _, out, err = make(base, text)
+            good, _, bad = out.partition("It does not withstand")
+            expect(f"down: {down} of {nodes}" in good, out + err)
+            expect(("One node that lies" in bad) == (faulty == 0), out)
+            expect(("One misused" in bad) == (approvals == 1), out)
+
+            found = dict(re.findall(r"(\S+) = (.*)", (
+                base / "islands/genesis.zpl").read_text()))
+            expect((found["main"], found["max-faulty"], found.get("approvals"))
+                   == (engine, str(faulty),
+                       str(approvals) if approvals > 1 else None), found)
+
+            _, out, _ = make(base, text, "--json", "--out", "again")
+            expect(json.loads(out)["withstands"] == {
+                "nodes_down": down, "nodes_lying": faulty,
+                "keys_stolen": approvals - 1, "keys_lost": keys - approvals},
+                out)
+
+
 def mistakes(public, seed):
     """Return wrong lists, each with the start of its message."""
     many = "".join(f"node n{i} h{i}\n" for i in range(16))
@@ -177,6 +207,8 @@ def mistakes(public, seed):
             ("islands", "i max-faulty=1", "1: perch/max-faulty: 1 needs"),
             ("islands", "i engine=bft", "1: the number of Byzantine"),
             ("islands", "i protocol-version=99", "1: perch/protocol-version"),
+            ("islands", "i approvals=2", "1: perch/approvals: the authority"),
+            ("islands", "i approvals=0", "1: perch/approvals: expected"),
             ("islands", "i engine=paxos", "1: engine= has a wrong value"),
             ("chart.example", "localhost", "3: authority (line 4) cannot"),
             ("authority", "", ' a line is missing; add one like "auth'),
@@ -409,4 +441,5 @@ if __name__ == "__main__":
     main(lists_of_evaluators,
          folders_and_keys, refusals, seed_is_not_sent, from_a_pipe,
          pad_program, wrong_key_files, all_or_nothing, interrupted,
-         from_any_directory, in_the_package_folders, protocol_version)
+         from_any_directory, in_the_package_folders, protocol_version,
+         safe_defaults)

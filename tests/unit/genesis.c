@@ -289,7 +289,7 @@ static const struct {
 	/* A misnamed setting must not leave the default of 0 in place. */
 	{"max-faulty = 0", "liars = 1",
 		"perch/liars: expected name, time, observers (anyone or "
-		"enrolled), max-faulty (0 to 5)"},
+		"enrolled), max-faulty"},
 	/* wrong chains */
 	{"tokyo = raft", "tokyo = coin", "chains/tokyo: expected the chain's"},
 	{"tokyo = raft", "tokyo", "chains/tokyo: expected the chain's"},

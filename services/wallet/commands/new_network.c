@@ -341,6 +341,8 @@ static void print_steps(const struct new_network *job)
 		printf("\n");
 	}
 
+	roster_write_faults(stdout, roster);
+	printf("\n");
 	printf(wallet_localize(job->wallet,
 		       "On each machine, `b2sum -l 256 genesis.zpl` must print "
 		       "the network id:\n%s\n"),
@@ -354,6 +356,7 @@ static void print_json(const struct new_network *job)
 
 	json_hex(&json, "network", view_of(&job->id, sizeof(job->id)));
 	json_text(&json, "folder", job->folder);
+	roster_json_faults(&json, &job->roster);
 	json_array(&json, "parties");
 	for (size_t i = 0; i < job->roster.count; i++) {
 		const struct roster_entry *entry = &job->roster.parties[i];
@@ -421,7 +424,7 @@ static const char *notes(void)
 	       "  network NAME                once; engine=raft|bft|pow|etcd "
 	       "max-faulty=N\n"
 	       "                              observers=anyone "
-	       "protocol-version=N\n"
+	       "approvals=N protocol-version=N\n"
 	       "  node NAME HOST[:PORT]       on three TCP ports in a row, "
 	       "from 7001\n"
 	       "  evaluator NAME HOST[:PORT]  on 7100; a port needs one\n"
@@ -430,9 +433,11 @@ static const char *notes(void)
 	       "  page NAME [HOST[:PORT]]     perch-web, on 127.0.0.1:8080\n"
 	       "  operator NAME               reserves; quota=N tier=N\n"
 	       "  observer NAME               only reads\n"
-	       "  authority [NAME]            makes all later changes; two can "
-	       "replace each\n"
-	       "                              other's key\n\n"
+	       "  authority [NAME]            makes all later changes; list "
+	       "three or more\n\n"
+	       "With four or more nodes, the defaults are bft and the largest "
+	       "max-faulty. With three or more authority keys, a change needs "
+	       "the approvals of a majority.\n\n"
 	       "HOST is a name or an address; IPv6 with a port is like "
 	       "[2001:db8::1]:7001. Each party also takes:\n\n"
 	       "  key=HEX or key=FILE  its public key, as `perch-wallet key` "
@@ -447,7 +452,8 @@ const struct command command_new_network = {
 	.summary = "write the genesis and each machine's settings",
 	.doc = "Write the genesis of a new network, and a folder with the "
 	       "settings of each machine. Then print what to run on each "
-	       "machine. Nothing is sent, and no file is overwritten.",
+	       "machine, and which faults the network withstands. Nothing is "
+	       "sent, and no file is overwritten.",
 	.words = "LIST",
 	.notes = notes,
 	.examples = "Example: make a key on blue, and put blue.pub beside the "

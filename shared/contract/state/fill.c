@@ -387,6 +387,9 @@ enum err state_fill(struct state *state, const struct genesis *genesis)
 	for (size_t i = 0; err == ERR_OK && i < genesis->node_count; i++)
 		err = state_add_node(state, &genesis->nodes[i]);
 	state->nodes_hash = nodes_hash(state);
+	CHECK(genesis->approvals <= APPROVALS_MAX);
+	if (genesis->approvals != 0)
+		state->approvals_needed = genesis->approvals;
 	if (genesis->protocol_version != 0)
 		state->protocol.version = genesis->protocol_version;
 	state_drop_undo(state);
