@@ -32,6 +32,13 @@ void reset_watch(struct replica *replica, struct replica_effects *out)
 	struct event event = {.type = EVENT_LEAD_ALONE};
 	time_ms wait = replica->config.election_ms;
 
+	/* With bft, a round may time out. The node stays alone until it has
+	 * decided a block. */
+	if (replica->reset.term != 0 &&
+		state_epoch(replica->ledger.state).engine == CHAIN_BFT &&
+		replica->reset.final == replica->ledger.final)
+		replica->reset.term = replica->host.status.term;
+
 	if (!may_reset(replica) || replica->halted) {
 		replica->reset.check_at = 0;
 		return;
@@ -47,6 +54,7 @@ void reset_watch(struct replica *replica, struct replica_effects *out)
 	if (!chain_has_reset_nodes(replica->ledger.chain, replica->pool.txs,
 		    &replica->config.self->key, replica->tick.wall))
 		return;
+	replica->reset.final = replica->ledger.final;
 	host_step(replica, &event, out);
 	replica->reset.term = replica->host.status.term;
 }

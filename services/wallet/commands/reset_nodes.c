@@ -14,6 +14,7 @@
 #include "client/host.h"
 #include "client/members.h"
 
+enum { SIGNING_MS = 4 * 60 * 1000 }; /* nodes accept a validity of 5 minutes */
 enum { STATUS_MS = 2000, SEQUENCE_BITS = 53 };
 
 static const struct setting own[] = {
@@ -199,7 +200,18 @@ static int run_command(struct wallet *wallet)
 	if (perch_tx_reset_nodes(&tx, &wallet->network->nodes[survivor].key) !=
 		PERCH_OK)
 		return wallet_close(wallet, EXIT_USAGE);
-	return wallet_submit(wallet, &tx);
+
+	/* No block can store an approval now. It waits in the node's mempool
+	 * for those of the other keys. */
+	uint64_t request;
+	tx.valid_until = perch_now() + SIGNING_MS;
+	struct result result = wallet_send(wallet, &tx, &request);
+	if (result.exit_code == EXIT_UNKNOWN && !result.not_sent)
+		fputs(wallet_localize(wallet,
+			      "If several keys must agree, the others must run "
+			      "this command within four minutes.\n"),
+			stderr);
+	return wallet_finish(wallet, &tx, request, &result);
 }
 
 const struct command command_reset_nodes = {
@@ -215,7 +227,7 @@ const struct command command_reset_nodes = {
 	       "Afterwards, start new nodes, and add them with set-node. Copy "
 	       "the file GENESIS.members from this machine to all clients, "
 	       "which accept the change only with it. The authority must sign "
-	       "this.",
+	       "this; if several keys must, all within four minutes.",
 	.examples = "  perch-wallet reset-nodes --name sky --config "
 		    "authority.conf\n"
 		    "  perch-wallet reset-nodes --name sky --yes --config "

@@ -12,6 +12,7 @@
 #include "consensus/bft/members.h"
 #include "consensus/bft/send.h"
 #include "consensus/bft/votes.h"
+#include "contract/governance/node_change.h"
 
 /* ---- rounds and steps ---- */
 
@@ -179,6 +180,16 @@ static bool propose(struct bft *b, struct effects *out)
 	return false;
 }
 
+/* True if a block has the authority's order to go on alone, or one key's
+ * approval of it. Each approval needs a block of its own. This node goes on
+ * alone only when it has enough of them (replica/reset.c), and the certificate
+ * of the last block proves the ones before. */
+static bool is_order(const struct engine_block *block)
+{
+	return block->has_change ? block->change.role == MEMBER_ALONE
+				 : node_change_approves_reset(block->ref.bytes);
+}
+
 void bft_on_built_block(
 	struct bft *b, struct effects *out, const struct engine_block *block)
 {
@@ -190,8 +201,7 @@ void bft_on_built_block(
 
 	b->wanted.type = EFFECT_CANCEL_JOB;
 	/* A node that is left alone decides only the authority's order. */
-	bool is_order = block->has_change && block->change.role == MEMBER_ALONE;
-	if ((b->alone && !is_order) || !bft_keep(b, out, block) ||
+	if ((b->alone && !is_order(block)) || !bft_keep(b, out, block) ||
 		!add_proposal(b, &proposal)) {
 		bft_cut(b, out);
 		return;
@@ -325,7 +335,8 @@ static bool prevote(struct bft *b, struct effects *out)
 static bool is_proved(
 	struct bft *b, struct effects *out, const struct bft_round *round)
 {
-	if (round->round == b->first_round)
+	/* A node that goes on alone has no quorum to prove. */
+	if (round->round == b->first_round || b->alone)
 		return true;
 	if (b->proof_asked < round->round) {
 		b->proof_asked = round->round;

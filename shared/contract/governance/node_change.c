@@ -54,6 +54,21 @@ bool node_change_find(const struct block *block, struct node_change *out)
 	return false;
 }
 
+bool node_change_approves_reset(struct view bytes)
+{
+	struct block block;
+	struct receipt receipt;
+	struct tx_view tx;
+
+	return block_decode(&block, bytes) == ERR_OK && block.txs_count == 1 &&
+	       block.receipts_count == 1 &&
+	       tx_open(&tx, block.txs[0]) == ERR_OK &&
+	       receipt_decode(&receipt, block.receipts[0]) == ERR_OK &&
+	       (receipt.code == REFUSAL_APPROVALS ||
+		       receipt.code == REFUSAL_PROPOSALS) &&
+	       tx.body.ops[0].kind == OP_RESET_NODES;
+}
+
 enum err node_change_open(
 	struct node_change *out, struct view bytes, const struct hash *network)
 {

@@ -52,4 +52,8 @@ MUST_CHECK enum err node_change_verify(const struct node_change *change,
 void node_change_apply(struct signers *signers,
 	const struct node_change *change, size_t max_faulty);
 
+/* True if an encoded block has only a `reset_nodes` that waits for more keys of
+ * the authority. */
+bool node_change_approves_reset(struct view bytes);
+
 #endif
