@@ -324,6 +324,7 @@ int lookup_planned_height(struct wallet *wallet, uint64_t *height)
 	struct perch_event event;
 	int code = lookup_head(wallet, true, &event);
 
+	wallet->has_default_height = true;
 	if (code == EXIT_GRANTED)
 		*height = event.head->height + BLOCKS_AHEAD;
 	return code;

@@ -100,9 +100,23 @@ const char *policy_refusal_text(
 
 /* Return the hash that the command's word HASH gives, or exit. */
 struct perch_hash proposal_named(const struct wallet *wallet);
+
+/* ---- agree.c ---- */
+
+/* As wallet_send, for a command with times or a height. If more keys must sign,
+ * replace `tx` by the proposal that all keys get from this command, and send
+ * that. */
+struct result proposal_send(
+	struct wallet *wallet, struct perch_tx *tx, uint64_t *request);
 /* Write the transaction that agrees to a proposal. Return false if it needs a
  * command of its own, or if its operations do not have its hash: the evaluator
  * lacks some, or lies. */
 bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal);
+
+/* ---- commands/close_pad.c ---- */
+
+/* As wallet_submit. If the transaction closes a pad, repeat it until the pad's
+ * reservations are handled. */
+int closure_submit(struct wallet *wallet, struct perch_tx *tx);
 
 #endif

@@ -138,7 +138,7 @@ int policy_submit(struct wallet *wallet, const struct clause_change *change,
 	struct perch_tx *tx)
 {
 	uint64_t request;
-	struct result result = wallet_send(wallet, tx, &request);
+	struct result result = proposal_send(wallet, tx, &request);
 
 	for (int i = 0; i < SETTINGS_MAX; i++) {
 		const struct perch_former *setting =
@@ -147,7 +147,7 @@ int policy_submit(struct wallet *wallet, const struct clause_change *change,
 			break;
 
 		insert_setting(tx, setting);
-		result = wallet_send(wallet, tx, &request);
+		result = proposal_send(wallet, tx, &request);
 	}
 	return wallet_finish(wallet, tx, request, &result);
 }

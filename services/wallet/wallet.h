@@ -30,6 +30,8 @@ struct wallet {
 	bool stays;      /* --stay: after "ordered", wait for "final" */
 	bool is_dry_run; /* --dry-run: ask what would happen, and send nothing
 			  */
+	bool has_default_height; /* the wallet has chosen the height of a plan
+				  */
 	int64_t timeout_ms;
 	const struct perch_network *network; /* owned and updated by `client` */
 	bool has_key;

@@ -8,45 +8,6 @@
 
 #include <string.h>
 
-#include "contract/contract.h"
-
-/* `set_time` needs this signer's time, and `reset_nodes` goes to one node. */
-static bool can_copy(const struct perch_op *op)
-{
-	return op->kind != PERCH_OP_SET_TIME &&
-	       op->kind != PERCH_OP_RESET_NODES &&
-	       op->body.size <= PERCH_OP_BYTES_MAX;
-}
-
-bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal)
-{
-	struct tx plain = {.ops_count = proposal->ops_count};
-
-	perch_tx_start(tx, PERCH_ALL);
-	for (size_t i = 0; i < proposal->ops_count; i++) {
-		const struct perch_op *op = &proposal->ops[i];
-
-		if (!can_copy(op))
-			return false;
-		plain.ops[i] = (struct op){
-			op->kind, view_of(op->body.data, op->body.size)};
-		tx->ops[i].kind = (uint8_t)op->kind;
-		tx->ops[i].size = (uint16_t)op->body.size;
-		memcpy(tx->ops[i].body, op->body.data, op->body.size);
-	}
-	tx->op_count = proposal->ops_count;
-
-	/* Only the hash has the mode. */
-	for (plain.mode = PERCH_ALL; plain.mode <= PERCH_EACH; plain.mode++) {
-		struct hash hash = approval_hash(&plain);
-
-		tx->mode = (enum perch_mode)plain.mode;
-		if (memcmp(&hash, &proposal->hash, sizeof(hash)) == 0)
-			return true;
-	}
-	return false;
-}
-
 struct perch_hash proposal_named(const struct wallet *wallet)
 {
 	struct perch_hash hash;
@@ -100,4 +61,5 @@ const struct command command_approve = {
 	.examples = "  perch-wallet approve 7d1e... --config authority.conf",
 	.granted = N_("enough keys have agreed; the change is made"),
 	.write_tx = write_tx,
+	.submit = closure_submit,
 };

@@ -4,7 +4,10 @@
  * During a closure the ledger grants no new reservation and no clearance for
  * the pad.
  */
-#include "wallet/wallet.h"
+#include "wallet/policy.h"
+
+#include <stdio.h>
+#include <string.h>
 
 enum { AT_ONCE = 256 }; /* reservations that one operation can handle */
 
@@ -39,20 +42,38 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return EXIT_GRANTED;
 }
 
+/* Protocol version 1 needs the approvals again for each repetition. */
+static void explain_rest(
+	const struct wallet *wallet, struct result *result, unsigned left)
+{
+	static char text[600];
+
+	if (left == 0 || strcmp(result->reason, "approvals") != 0)
+		return;
+	snprintf(text, sizeof(text),
+		wallet_localize(wallet,
+			"the pad is closed, but %u reservations are left on "
+			"it. Protocol version 1 handles 256 for each "
+			"agreement: let the other keys repeat the command"),
+		left);
+	result->text = text;
+}
+
 /* One transaction handles only some reservations of a busy pad. So the same
  * closure is sent again for as long as that helps. The result has the sums. */
-static int submit(struct wallet *wallet, struct perch_tx *tx)
+int closure_submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	static struct perch_tx_status whole;
 	struct perch_outcome *sum = &whole.ops[0];
 	uint64_t request;
 
 	for (;;) {
-		struct result result = wallet_send(wallet, tx, &request);
+		struct result result = proposal_send(wallet, tx, &request);
 		const struct perch_outcome before = *sum;
 
+		explain_rest(wallet, &result, before.left);
 		if (result.tx_status == NULL ||
-			result.tx_status->op_count == 0 ||
+			result.tx_status->op_count != 1 ||
 			!result.tx_status->ops[0].has_closed)
 			return wallet_finish(wallet, tx, request, &result);
 
@@ -90,5 +111,5 @@ const struct command command_close_pad = {
 	.settings = own,
 	.granted = NC_("granted", "the pad is closed"),
 	.write_tx = write_tx,
-	.submit = submit,
+	.submit = closure_submit,
 };

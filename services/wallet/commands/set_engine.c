@@ -2,6 +2,7 @@
  * blocks.
  */
 #include "wallet/lookup.h"
+#include "wallet/policy.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -9,6 +10,7 @@
 
 #include "client/host.h"
 #include "config/engine_names.h"
+#include "gen/contract.h"
 #include "ledger/block.h"
 
 static const struct setting own[] = {
@@ -70,6 +72,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (chain != NULL)
 		present = (unsigned)perch_status_number(chain, "engine");
 
+	if (engine == present && height == 0)
+		height = 1; /* ignored, but the same for all keys */
 	int code = height == 0 ? lookup_planned_height(wallet, &height)
 			       : EXIT_GRANTED;
 	if (code != EXIT_GRANTED)
@@ -78,6 +82,20 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return perch_tx_set_engine(tx, engine, height) == PERCH_OK
 		       ? EXIT_GRANTED
 		       : EXIT_USAGE;
+}
+
+/* With several keys, the height can be that of another key's proposal. */
+static int submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	uint64_t request;
+	struct result result = proposal_send(wallet, tx, &request);
+	struct op_set_engine op;
+
+	if (wallet->has_default_height &&
+		op_set_engine_decode(&op,
+			view_of(tx->ops[0].body, tx->ops[0].size)) == ERR_OK)
+		announce(wallet, (unsigned)op.engine, op.height);
+	return wallet_finish(wallet, tx, request, &result);
 }
 
 const struct command command_set_engine = {
@@ -92,10 +110,12 @@ const struct command command_set_engine = {
 	       "change is dropped, and the ledger goes on with the present "
 	       "engine. `perch-observer --status` shows which engine makes the "
 	       "blocks. Give the present engine to cancel a planned change. "
-	       "The authority must sign this; if several keys must sign, give "
-	       "each command the same --at.",
+	       "The authority must sign this. If several keys must sign, the "
+	       "default height leaves them about ten minutes at the present "
+	       "rate of blocks.",
 	.words = "ENGINE",
 	.examples = "  perch-wallet set-engine bft --config authority.conf",
 	.settings = own,
 	.write_tx = write_tx,
+	.submit = submit,
 };

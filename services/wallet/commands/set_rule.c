@@ -58,7 +58,7 @@ static int remove_rule(struct wallet *wallet,
 	uint64_t request;
 
 	wallet->granted = wallet_localize(wallet, "the rule is removed");
-	struct result result = wallet_send(wallet, tx, &request);
+	struct result result = proposal_send(wallet, tx, &request);
 
 	if (result.exit_code == EXIT_REFUSED &&
 		strcmp(result.reason, "unknown_rule") == 0)

@@ -4,6 +4,7 @@
  * `upgrade` first waits until every node's release supports that version.
  */
 #include "wallet/lookup.h"
+#include "wallet/policy.h"
 
 #include <stdio.h>
 
@@ -91,6 +92,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			&wallet->options, "height", 1, INT64_MAX >> 10);
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	code = version == 0 ? EXIT_GRANTED : wait_until_ready(wallet, version);
+	if (version == 0 && height == 0)
+		height = 1; /* ignored, but the same for all keys */
 	if (code == EXIT_GRANTED && height == 0)
 		code = lookup_planned_height(wallet, &height);
 	if (code != EXIT_GRANTED)
@@ -98,6 +101,14 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return perch_tx_upgrade(tx, (unsigned)version, height) == PERCH_OK
 		       ? EXIT_GRANTED
 		       : EXIT_USAGE;
+}
+
+static int submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	uint64_t request;
+	struct result result = proposal_send(wallet, tx, &request);
+
+	return wallet_finish(wallet, tx, request, &result);
 }
 
 const struct command command_upgrade = {
@@ -111,11 +122,13 @@ const struct command command_upgrade = {
 	       "`perch-observer --status --json` shows the current version "
 	       "(protocol_version), and the one that each node supports "
 	       "(protocol_supported). "
-	       "The authority must sign this; if several keys must sign, give "
-	       "each command the same --height.",
+	       "The authority must sign this. If several keys must sign, the "
+	       "default height leaves them about ten minutes at the present "
+	       "rate of blocks.",
 	.examples = "  perch-wallet upgrade --protocol-version 2 "
 		    "--config authority.conf",
 	.settings = own,
 	.granted = N_("the upgrade is planned"),
 	.write_tx = write_tx,
+	.submit = submit,
 };

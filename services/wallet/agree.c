@@ -1,0 +1,333 @@
+/* wallet/agree.c -- let the same command of several authority keys be one
+ * proposal.
+ *
+ * The ledger counts approvals of identical bytes. But `--until +3h` and a
+ * default height depend on the moment of the command. So if the ledger answers
+ * that more keys must sign, the wallet looks for an older proposal that the
+ * same command has made. It then withdraws its own, and signs that one.
+ *
+ * Only values that the user has left to the moment may differ. A port's
+ * controller, and an authority that needs one key, never get here.
+ */
+#include "policy.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "client/host.h"
+#include "contract/contract.h"
+#include "gen/table.h"
+#include "service/op_text.h"
+#include "wire/explain.h"
+#include "wire/wire.h"
+
+enum {
+	PROPOSAL_MS =
+		24 * 60 * 60 * 1000, /* the ledger keeps a proposal so long */
+	SKEW_MS =
+		30000, /* between a signer's clock and the time of its block */
+	ASK_MS = 5000,
+	KEY_BLOCKS = 3,    /* a key proposes, withdraws, and signs */
+	MEASURE_MS = 3000, /* time over which the rate of blocks is measured */
+	SIGNING_MS =
+		10 * 60 *
+		1000, /* time that a default height leaves to the other keys */
+};
+
+/* `set_time` needs this signer's time, and `reset_nodes` goes to one node. */
+static bool can_copy(const struct perch_op *op)
+{
+	return op->kind != PERCH_OP_SET_TIME &&
+	       op->kind != PERCH_OP_RESET_NODES &&
+	       op->body.size <= PERCH_OP_BYTES_MAX;
+}
+
+bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal)
+{
+	struct tx plain = {.ops_count = proposal->ops_count};
+
+	perch_tx_start(tx, PERCH_ALL);
+	for (size_t i = 0; i < proposal->ops_count; i++) {
+		const struct perch_op *op = &proposal->ops[i];
+
+		if (!can_copy(op))
+			return false;
+		plain.ops[i] = (struct op){
+			op->kind, view_of(op->body.data, op->body.size)};
+		tx->ops[i].kind = (uint8_t)op->kind;
+		tx->ops[i].size = (uint16_t)op->body.size;
+		memcpy(tx->ops[i].body, op->body.data, op->body.size);
+	}
+	tx->op_count = proposal->ops_count;
+
+	/* Only the hash has the mode. */
+	for (plain.mode = PERCH_ALL; plain.mode <= PERCH_EACH; plain.mode++) {
+		struct hash hash = approval_hash(&plain);
+
+		tx->mode = (enum perch_mode)plain.mode;
+		if (memcmp(&hash, &proposal->hash, sizeof(hash)) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* ---- compare a proposal with this command ---- */
+
+static bool is_relative(const struct wallet *wallet, const char *option)
+{
+	const struct setting *own = wallet->command->settings;
+
+	while (own != NULL && own->name != NULL &&
+		strcmp(own->name, option) != 0)
+		own++;
+	const char *text = own != NULL && own->name != NULL
+				   ? wallet_text(wallet, option)
+				   : NULL;
+	return text != NULL &&
+	       (text[0] == '+' || text[0] == '-' || strcmp(text, "now") == 0);
+}
+
+struct comparison {
+	const struct wallet *wallet;
+	int64_t proposed_at; /* time of the block that began the proposal */
+	uint64_t height;     /* the block with this wallet's transaction */
+};
+
+/* True if this command gave the value when the proposal was made, and it has
+ * not passed since. */
+static bool was_meant(const struct comparison *with,
+	const struct schema_field *field, uint64_t value)
+{
+	const struct wallet *wallet = with->wallet;
+	int64_t now = perch_now();
+
+	if (strcmp(field->name, "height") == 0)
+		return wallet->has_default_height &&
+		       value >= with->height + KEY_BLOCKS;
+	if (strcmp(field->type, "time") != 0 ||
+		!is_relative(wallet, field->name))
+		return false;
+
+	int64_t offset = wallet_time(wallet, field->name) - now;
+	return llabs((int64_t)value - offset - with->proposed_at) <= SKEW_MS &&
+	       (offset <= SKEW_MS || (int64_t)value > now);
+}
+
+/* All operations with such a time or height have only numbers and texts. */
+static bool is_same_op(const struct comparison *with, uint8_t kind,
+	struct view own, struct view other)
+{
+	const struct schema_rule *rule = schema_of_op(kind);
+	struct wire_reader a = wire_reader_of(own), b = wire_reader_of(other);
+
+	if (view_equal(own, other))
+		return true;
+	if (!schema_accepts(rule, other))
+		return false;
+
+	wire_read_array(&a, rule->field_count);
+	wire_read_array(&b, rule->field_count);
+	for (size_t i = 0; i < rule->field_count; i++) {
+		const struct schema_field *field = &rule->fields[i];
+		bool is_same = false;
+
+		if (field->kind == SCHEMA_TEXT && !field->is_list) {
+			is_same = view_equal(wire_read_text(&a, 0, field->max),
+				wire_read_text(&b, 0, field->max));
+		} else if (field->kind == SCHEMA_UINT && !field->is_list) {
+			uint64_t value = wire_read_uint(&b, field->max);
+
+			is_same = value == wire_read_uint(&a, field->max) ||
+				  was_meant(with, field, value);
+		}
+		if (!is_same)
+			return false;
+	}
+	return true;
+}
+
+static struct view body_of(const struct perch_tx *tx, size_t index)
+{
+	return view_of(tx->ops[index].body, tx->ops[index].size);
+}
+
+static bool is_same_command(const struct comparison *with,
+	const struct perch_tx *own, const struct perch_tx *other)
+{
+	bool is_same =
+		own->mode == other->mode && own->op_count == other->op_count;
+
+	for (size_t i = 0; is_same && i < own->op_count; i++)
+		is_same = own->ops[i].kind == other->ops[i].kind &&
+			  is_same_op(with, own->ops[i].kind, body_of(own, i),
+				  body_of(other, i));
+	return is_same;
+}
+
+static struct perch_hash hash_of(const struct perch_tx *tx)
+{
+	struct tx plain = {.mode = tx->mode, .ops_count = tx->op_count};
+	struct perch_hash out;
+
+	for (size_t i = 0; i < tx->op_count; i++)
+		plain.ops[i] = (struct op){tx->ops[i].kind, body_of(tx, i)};
+	struct hash hash = approval_hash(&plain);
+	memcpy(&out, &hash, sizeof(out));
+	return out;
+}
+
+/* Copy the oldest proposal of the same command, unless that is `own` itself. So
+ * two keys that sign at one moment choose the same. */
+static bool find_older(const struct wallet *wallet, struct perch_tx *out,
+	const struct perch_proposals *all, const struct perch_tx *own,
+	uint64_t height)
+{
+	struct perch_hash hash = hash_of(own);
+
+	for (size_t i = 0; i < all->waiting_count; i++) {
+		const struct perch_proposal *at = &all->waiting[i];
+		struct comparison with = {
+			wallet, at->until - PROPOSAL_MS, height};
+
+		if (memcmp(&at->hash, &hash, sizeof(hash)) == 0)
+			return false;
+		if (proposal_copy(out, at) && is_same_command(&with, own, out))
+			return true;
+	}
+	return false;
+}
+
+/* ---- default heights ---- */
+
+/* Write the same plan for a later block, if the default height would pass
+ * before the other keys have signed. A quiet ledger keeps the near height,
+ * because it would take long to reach a far one. */
+static bool postpone(struct wallet *wallet, struct perch_tx *out,
+	const struct perch_tx *own, uint64_t height, unsigned keys)
+{
+	int64_t until = perch_now() + MEASURE_MS, now;
+	struct perch_event event = {0};
+	struct op_upgrade upgrade;
+	struct op_set_engine engine;
+	uint64_t request;
+
+	while ((now = perch_now()) < until && event.type != PERCH_EVENT_WAKE)
+		perch_next(wallet->client, &event, until - now);
+	if (perch_ask_head(wallet->client, true, &request) != PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_HEAD ||
+		event.head->final_height < height)
+		return false;
+
+	uint64_t blocks = event.head->final_height - height;
+	uint64_t delay = blocks * SIGNING_MS / MEASURE_MS +
+			 (keys > 2 ? keys * KEY_BLOCKS : 0);
+	if (delay == 0)
+		return false;
+
+	perch_tx_start(out, PERCH_ALL);
+	if (own->ops[0].kind == PERCH_OP_UPGRADE) {
+		CHECK(op_upgrade_decode(&upgrade, body_of(own, 0)) == ERR_OK);
+		return perch_tx_upgrade(out, (unsigned)upgrade.version,
+			       upgrade.height + delay) == PERCH_OK;
+	}
+	CHECK(op_set_engine_decode(&engine, body_of(own, 0)) == ERR_OK);
+	return perch_tx_set_engine(out, (unsigned)engine.engine,
+		       engine.height + delay) == PERCH_OK;
+}
+
+/* ---- exchange this key's proposal ---- */
+
+/* Return NULL if no evaluator answers. */
+static const struct perch_proposals *ask_proposals(struct wallet *wallet)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	if (!wallet->has_evaluator)
+		return NULL;
+	wallet_await_evaluator(wallet);
+	perch_set_timeout(wallet->client, ASK_MS);
+	bool is_answered =
+		perch_ask_proposals(wallet->client, &request) == PERCH_OK &&
+		wallet_wait(wallet, request, &event) &&
+		event.type != PERCH_EVENT_FAILED;
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	return is_answered ? event.proposals : NULL;
+}
+
+static bool withdraw(struct wallet *wallet, const struct perch_tx *own)
+{
+	static struct perch_tx tx;
+	struct perch_hash hash = hash_of(own);
+	uint64_t request;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	CHECK(perch_tx_withdraw(&tx, &hash) == PERCH_OK);
+	return wallet_send(wallet, &tx, &request).exit_code == EXIT_GRANTED;
+}
+
+static void print_op(const char *heading, const struct perch_tx *tx)
+{
+	char text[OP_TEXT_SIZE];
+	size_t last = tx->op_count - 1;
+
+	fprintf(stderr, "%s\n  %s\n", heading,
+		op_text(text, tx->ops[last].kind, body_of(tx, last)));
+}
+
+struct result proposal_send(
+	struct wallet *wallet, struct perch_tx *tx, uint64_t *request)
+{
+	static struct perch_tx_status status;
+	static struct perch_tx other;
+	struct result first = wallet_send(wallet, tx, request);
+
+	if (first.tx_status == NULL || wallet->is_dry_run ||
+		!(wallet->has_default_height || is_relative(wallet, "from") ||
+			is_relative(wallet, "until")))
+		return first;
+	bool is_proposed = strcmp(first.reason, "approvals") == 0;
+	if (!is_proposed && strcmp(first.reason, "proposals") != 0)
+		return first;
+
+	/* The next request overwrites the client's copy. */
+	status = *first.tx_status;
+	first.tx_status = &status;
+	const struct perch_proposals *all = ask_proposals(wallet);
+	if (all == NULL) {
+		print_op(wallet_localize(wallet,
+				 "No evaluator lists the proposals. So "
+				 "all keys must give exactly the same "
+				 "times and heights:"),
+			tx);
+		return first;
+	}
+
+	if (find_older(wallet, &other, all, tx, status.height)) {
+		if (is_proposed)
+			(void)withdraw(wallet, tx); /* else it expires */
+		print_op(wallet_localize(wallet,
+				 "The same command was proposed "
+				 "before. This signs that proposal:"),
+			&other);
+		*tx = other;
+		return wallet_send(wallet, tx, request);
+	}
+	if (!is_proposed || !wallet->has_default_height)
+		return first;
+
+	/* The withdrawal fails if the other keys have agreed meanwhile. */
+	if (postpone(wallet, &other, tx, status.height, all->needed) &&
+		withdraw(wallet, tx)) {
+		*tx = other;
+		first = wallet_send(wallet, tx, request);
+	}
+	print_op(wallet_localize(wallet,
+			 "The other keys must sign before the ledger reaches "
+			 "this height. If they need longer, give a later one:"),
+		tx);
+	return first;
+}
