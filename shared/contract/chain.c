@@ -347,6 +347,30 @@ static enum tx_outcome add_tx(struct chain *chain,
 	return change ? ADDED_LAST : ADDED;
 }
 
+/* Add the oldest `reset_nodes` of the authority. It needs a block of its own,
+ * and without a quorum, no block takes the transactions that wait before it. */
+static bool add_reset(struct chain *chain, const struct mempool *pool,
+	const struct chain_template *template, struct transitions *transitions)
+{
+	struct mempool_item item;
+	struct record_party party;
+	struct tx_view tx;
+	struct key survivor;
+	uint64_t cursor = 0;
+
+	while (mempool_next(pool, &cursor, &item)) {
+		if (!state_party(chain->state, &item.wallet, &party) ||
+			party.role != ROLE_AUTHORITY)
+			continue;
+		tx_open_again(&tx, item.bytes, &item.hash);
+		if (is_reset(&tx, &survivor) &&
+			add_tx(chain, &item, template, transitions) ==
+				ADDED_LAST)
+			return true;
+	}
+	return false;
+}
+
 static void add_txs(struct chain *chain, struct mempool *pool,
 	const struct chain_template *template, struct transitions *transitions)
 {
@@ -363,6 +387,10 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 	chain->body.receipts_count = 0;
 	chain->bytes_used = 0;
 	chain->items_used = 0;
+	if (template->may_reset_nodes &&
+		add_reset(chain, pool, template, transitions))
+		return;
+
 	while (outcome != BLOCK_FULL && outcome != ADDED_LAST &&
 		chain->body.txs_count < template->txs_max &&
 		mempool_walk_next(pool, &walk, &item) &&

@@ -133,9 +133,11 @@ static bool build_block(struct replica *replica, struct engine_block *built,
 		.proposer = replica->config.self,
 		.engine = view_of(wanted->job.field, wanted->job.field_size),
 		.member_free = wanted->job.member_free,
+		/* A repeated order must be used up before new nodes join. */
 		.may_reset_nodes =
 			replica->reset.term != 0 &&
-			replica->reset.term == replica->host.status.term,
+			(replica->reset.term == replica->host.status.term ||
+				state_node_count(replica->ledger.state) == 1),
 		.txs_max = replica->config.limits.block_txs_max,
 		.wallet_txs_max = BLOCK_WALLET_TXS_MAX,
 	};
