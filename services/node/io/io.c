@@ -176,6 +176,7 @@ void io_flush(struct io *io)
 	io_replay_cache_work(io, time);
 	io_limits_work(io, time);
 	io_slash_work(io, time);
+	io_signers_work(io, time);
 	io_space_work(io, time);
 	io_scrub_work(io, time);
 	io_slice_work(io);

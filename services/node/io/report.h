@@ -33,10 +33,13 @@ struct reports {
 	time_ms limits_warn_at;        /* next warning that one is near */
 	uint64_t memory_needed;        /* for the limits when last checked */
 	uint64_t memory_short;         /* bytes of it that the machine lacks */
-	time_ms engines_at;            /* when to report the engines again */
-	time_ms etcd_warn_at;          /* next error that there is no etcd */
-	struct epoch epoch;            /* the engine that was logged */
-	struct engine_plan plan;       /* planned change when last checked */
+	time_ms signers_at;            /* next check of who signs */
+	uint64_t signers_height;       /* final height at the last one */
+	uint64_t mute_voters;    /* bit i: node i of the ledger does not */
+	time_ms engines_at;      /* when to report the engines again */
+	time_ms etcd_warn_at;    /* next error that there is no etcd */
+	struct epoch epoch;      /* the engine that was logged */
+	struct engine_plan plan; /* planned change when last checked */
 };
 
 /* If requested, announce on the ledger which protocol version this release
@@ -56,5 +59,8 @@ void io_limits_work(struct io *io, time_ms now);
 /* With the engine `bft`, take the weight of a voter that has signed twice. */
 void io_slash(struct io *io, const struct replica_effect *effect);
 void io_slash_work(struct io *io, time_ms now);
+
+/* Update `mute_voters`, once a second (signers.c). */
+void io_signers_work(struct io *io, time_ms now);
 
 #endif

@@ -92,6 +92,9 @@ struct peer {
 	char fault[33];   /* reason to refuse the peer's last hello, or "" */
 	/* Newest signature from this peer; height 0: none. */
 	struct signed_vote last_signed;
+	uint64_t signs_after;  /* the peer owes signatures above this height
+				  (io/signers.c) */
+	unsigned sign_queries; /* unanswered requests for one */
 	/* Connection on which the peer was sent `hello`; 0: none. */
 	uint32_t greeted_on;
 	/* Transactions to forward to this peer, all of one chain: */

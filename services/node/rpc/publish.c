@@ -359,6 +359,7 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 			latencies_median(&chain->latencies[i]));
 
 	put_number(status, "recovering", engine.sign_above == UINT64_MAX);
+	put_number(status, "mute_voters", chain->io->reports.mute_voters);
 	put_clock(chain, status);
 	put_number(status, "lost_packets",
 		links_lost_packets(chain->io->links, clock_monotonic()));
