@@ -188,7 +188,7 @@ set(tests_of_evaluator archive evaluator lists present statements)
 set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
 	log_writer miner joined publish io io_snapshots search serve space tx_queue
 	waiters)
-set(tests_of_observer observer_model observer_render observer_report)
+set(tests_of_observer observer_model observer_render observer_report progress)
 set(tests_of_wallet qr)
 set(tests_of_web control web_feed web_ical web_preview web_shares)
 foreach(service airway controller evaluator node observer wallet web)
@@ -453,6 +453,7 @@ target_link_libraries(perch-booker perch_client)
 # replaces one function.
 foreach(lie false_timetable:evaluator:timetable_write
 	old_timetable:evaluator:execute_block censor:node:mempool_put
+	mute:node:links_send
 	boaster:node:status_encode short_list:node:replica_init)
 	string(REPLACE ":" ";" lie ${lie})
 	list(GET lie 0 name)

@@ -21,8 +21,7 @@ groups:
       # times pow/interval here.
       - alert: PerchStuck
         expr: >-
-          max by (instance, job) (min_over_time(perch_node_mempool_transactions[2m])) > 0
-          and on (instance, job) changes(perch_state_height[2m]) == 0
+          perch_stalled_seconds > 120
           unless on (instance, job) perch_voters_up < perch_voters_needed
         for: 1m
         labels: {severity: page}
@@ -32,6 +31,18 @@ groups:
             Enough nodes are up, but they do not agree on a new block. Compare
             their clocks, and check the network between them.
           handbook: run/docs/operating/monitor.md#monitor-the-network
+
+      - alert: PerchNodeStuck
+        expr: >-
+          max without (state) (perch_node_state{state=~"behind|mute|recovers"}) == 1
+        for: 10m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.node }} is up, but takes no part"
+          description: >-
+            It stays behind, does not sign, or still recovers. Run perch-node
+            doctor there. Ask perch-observer --may-stop before you stop another.
+          handbook: run/docs/operating/monitor.md#may-i-stop-this-node
 
       - alert: PerchTimeAhead
         expr: perch_ledger_ahead_seconds > 0

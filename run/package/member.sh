@@ -117,9 +117,10 @@ run() {
 
 check() {
 	case $kind in
-	node) # A node that is alone, recovers or has stopped has another role.
-		perch-observer --status --config node.conf |
-			grep -E "^$name +(leader|follower|voter|miner) "
+	node) # For a node without progress, the table has the cause as its role.
+		report=$(perch-observer --status --config node.conf) || true
+		echo "$report" | grep -E "^$name +(leader|follower|voter|miner) " &&
+			! echo "$report" | grep "nothing becomes final"
 		;;
 	evaluator)
 		perch-wallet inquire --config evaluator.conf --timeout 5s \

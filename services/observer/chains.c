@@ -198,7 +198,7 @@ static void draw_state(struct line_writer *line, const struct model *model,
 	const struct observed_node *node, unsigned chain)
 {
 	enum { CANDIDATE = 1, LEARNER = 3 };
-	const char *silent = monitor_why_silent(node);
+	const char *silent = progress_fault(node);
 	if (silent != NULL)
 		line_put(line, BAD, "%s", silent);
 	else if (fork_loses(model, chain, node))

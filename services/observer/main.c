@@ -26,6 +26,9 @@ static struct setting settings[] = {
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"chains", NULL, "show only the chains, without the timetable"},
 	{"status", NULL, "print the state of every node once, and exit"},
+	{"may-stop", "NODE",
+		"print whether the network goes on without this node, and exit "
+		"with 0 if it does"},
 	{"follow", "TOPIC",
 		"print only one kind of event, as JSON lines: block, tx, slot, "
 		"chain or status"},
@@ -46,18 +49,21 @@ static struct options options = {
 	.doc = "Show the chain of every node and the timetable of the pads. "
 	       "Raise an alarm if two nodes have different final blocks at "
 	       "one height, or if a block is invalid.",
-	.examples = "Examples:\n"
-		    "  perch-observer --genesis demo.zpl\n"
-		    "  perch-observer --genesis demo.zpl --chains\n"
-		    "  perch-observer --genesis demo.zpl --status --json\n"
-		    "  perch-observer --genesis demo.zpl --follow block "
-		    "--from 1\n"
-		    "The passphrase of an encrypted key file is read from "
-		    "PERCH_PASSPHRASE.\n"
-		    "Press p to pause the view, and q or Ctrl-C to stop.\n"
-		    "Exit code: 0 all is well, 1 an alarm, 2 wrong usage, 3 no "
-		    "node answered. With\n--status, 1 also means that too few "
-		    "voters are up, or that a clock is wrong.\n",
+	.examples =
+		"Examples:\n"
+		"  perch-observer --genesis demo.zpl\n"
+		"  perch-observer --genesis demo.zpl --chains\n"
+		"  perch-observer --genesis demo.zpl --status --json\n"
+		"  perch-observer --genesis demo.zpl --may-stop blue\n"
+		"  perch-observer --genesis demo.zpl --follow block "
+		"--from 1\n"
+		"The passphrase of an encrypted key file is read from "
+		"PERCH_PASSPHRASE.\n"
+		"Press p to pause the view, and q or Ctrl-C to stop.\n"
+		"Exit code: 0 all is well, 1 an alarm, 2 wrong usage, 3 no "
+		"node answered. With\n--status, 1 also means that too few "
+		"voters are up, that a node or the network\nmakes no progress, "
+		"or that a clock is wrong. With --may-stop, 1 means no.\n",
 	.settings = settings,
 	.has_config = true,
 	.reads_any_file = true,
@@ -288,7 +294,10 @@ int main(int argc, char **argv)
 
 	perch_wake_on(monitor->client, observer.signal_fd);
 	int code;
-	if (options_flag(&options, "status")) {
+	if (options_text(&options, "may-stop") != NULL) {
+		code = report_may_stop(
+			&observer, &options, options_flag(&options, "json"));
+	} else if (options_flag(&options, "status")) {
 		code = report_status(&observer, options_flag(&options, "json"));
 	} else {
 		choose_view(&observer);

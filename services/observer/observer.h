@@ -49,5 +49,9 @@ void print_alarm(struct observer *observer);
 /* ---- report.c: --status ---- */
 /* Query every node once, print their states, and return the exit code. */
 int report_status(struct observer *observer, bool as_json);
+/* Print whether the node of --may-stop may be stopped. Return 0: yes, 1: no, 3:
+ * no node has answered. */
+int report_may_stop(
+	struct observer *observer, const struct options *options, bool as_json);
 
 #endif

@@ -1,5 +1,5 @@
-/* observer/report.c -- `--status`: query every node once, and print a table or
- * JSON.
+/* observer/report.c -- `--status` and `--may-stop`: query every node, and print
+ * the result as text or JSON.
  */
 #include "observer.h"
 
@@ -11,19 +11,18 @@
 #include "monitor/ahead.h"
 #include "monitor/describe.h"
 #include "monitor/engine.h"
-#include "monitor/model_update.h"
+#include "monitor/node_names.h"
 #include "monitor/replay_cache.h"
 #include "service/limit_use.h"
 
-enum {
-	REPORT_BYTES = 256 << 10,
-	MEMBERS_MS = 1000,
-	ANSWER_MS = 1000, /* time limit for the nodes' answers */
-	SLOW_MS = 10000,  /* the same if the link or name server is slow */
-};
+enum { REPORT_BYTES = 256 << 10 };
 
-static void report_json(const struct model *model, struct quorum quorum)
+static void report_json(const struct monitor *monitor, struct quorum quorum)
 {
+	const struct perch_network *network = perch_network_of(monitor->client);
+	const struct model *model = &monitor->model;
+	struct protocol_offer offer = progress_protocol(model, network);
+	char text[PROGRESS_TEXT_SIZE];
 	static char buffer[REPORT_BYTES];
 	struct json json = json_of(buffer, sizeof(buffer));
 
@@ -52,6 +51,9 @@ static void report_json(const struct model *model, struct quorum quorum)
 
 		json_number(&json, "mempool", up ? node->mempool : 0);
 		json_number(&json, "peers", up ? node->peers : 0);
+		describe_text(&json, "fault", up ? progress_fault(node) : NULL);
+		json_bool(&json, "may_stop",
+			progress_may_stop(model, text, network, i));
 		json_end(&json);
 	}
 	json_end(&json);
@@ -60,6 +62,13 @@ static void report_json(const struct model *model, struct quorum quorum)
 	json_number(&json, "signatures_needed", (int64_t)quorum.needed);
 	json_number(&json, "voters", (int64_t)quorum.voters);
 	json_number(&json, "voters_up", (int64_t)quorum.up);
+	json_end(&json);
+
+	json_bool(&json, "stalled", progress_is_stalled(model));
+	json_object(&json, "protocol");
+	json_number(&json, "version", (int64_t)offer.version);
+	json_number(&json, "planned", (int64_t)offer.planned);
+	json_number(&json, "available", (int64_t)offer.available);
 	json_end(&json);
 	json_end(&json);
 
@@ -121,7 +130,7 @@ static void report_table(const struct model *model)
 				&node->chains[chain];
 			struct observed_engine engine =
 				observed_chain_engine(observed_chain, chain);
-			const char *silent = monitor_why_silent(node);
+			const char *silent = progress_fault(node);
 			char hash[11], root[11], rate[12], size[24];
 
 			if (node->liveness != LIVENESS_UP ||
@@ -168,25 +177,33 @@ static bool report_weights(const struct monitor *monitor)
 
 /* Print a line like "Final needs 4 of 5 signatures; 2 voters are missing:
  * nothing becomes final." If votes have weights, it counts votes. Voters that
- * are cut off from the others are missing, too: the table shows them as
- * "alone". */
+ * run without progress are missing, too: the table shows why. */
 static void report_quorum(const struct monitor *monitor, struct quorum quorum)
 {
 	bool is_leaderless = monitor_is_leaderless(monitor, 0);
+	bool is_stalled = progress_is_stalled(&monitor->model);
+	const struct observed_node *fetching =
+		progress_find_fetching(&monitor->model, SIZE_MAX);
 	size_t down = quorum.voters - quorum.up;
 	bool has_weights = report_weights(monitor);
 
 	printf("\nFinal needs %zu of %zu %s; ", quorum.needed, quorum.voters,
 		has_weights ? "votes" : "signatures");
-	if (down == 0)
-		printf("all voters are up");
+	/* Scripts wait for "all voters are up" before they stop the next node.
+	 */
+	if (down == 0 && fetching != NULL)
+		printf("%s still fetches old blocks", fetching->name);
+	else if (down == 0)
+		printf(is_stalled ? "all voters answer" : "all voters are up");
 	else
 		printf("%zu %s%s missing", down, has_weights ? "vote" : "voter",
 			down == 1 ? " is" : "s are");
 
 	if (quorum.up >= quorum.needed && is_leaderless)
 		printf(", but no node leads");
-	printf("%s.\n", quorum.up < quorum.needed || is_leaderless
+	else if (quorum.up >= quorum.needed && is_stalled)
+		printf(", but transactions wait");
+	printf("%s.\n", quorum.up < quorum.needed || is_leaderless || is_stalled
 				? ": nothing becomes final"
 				: "");
 }
@@ -353,87 +370,75 @@ static void report_limits(const struct model *model)
 	}
 }
 
-/* Wait up to 1 s for the network's current list of nodes. Return false if a
- * signal ends the wait. */
-static bool await_members(struct monitor *monitor)
+/* Print which nodes are up without progress, and whether the network is. Return
+ * false if any is. */
+static bool report_progress(const struct model *model)
+{
+	char text[PROGRESS_TEXT_SIZE];
+	bool good = !progress_is_stalled(model);
+
+	if (!good)
+		fprintf(stderr, "perch-observer: " PROGRESS_STALLED_TEXT "\n");
+	for (size_t i = 0; i < model->node_count; i++) {
+		if (!progress_explain(model, text, &model->nodes[i]))
+			continue;
+		fprintf(stderr, "perch-observer: %s\n", text);
+		good = false;
+	}
+	return good;
+}
+
+/* Print which running nodes may be stopped, and a possible upgrade. */
+static void report_advice(const struct monitor *monitor)
 {
 	const struct perch_network *network = perch_network_of(monitor->client);
-	struct perch_event event;
-	time_ms until = clock_monotonic() + MEMBERS_MS, now;
-	while (!network->settled && (now = clock_monotonic()) < until) {
-		if (perch_next(monitor->client, &event, until - now))
-			monitor_event(monitor, &event);
-		if (event.type == PERCH_EVENT_WAKE)
-			return false;
+	const struct model *model = &monitor->model;
+	char text[PROGRESS_TEXT_SIZE];
+	size_t count = 0;
+
+	for (size_t i = 0; i < model->node_count; i++) {
+		if (model->nodes[i].liveness == LIVENESS_UP &&
+			progress_may_stop(model, text, network, i))
+			printf("%s%s",
+				count++ == 0 ? "You may stop one of these "
+					       "nodes now: "
+					     : ", ",
+				model->nodes[i].name);
 	}
-	return true;
+	puts(count > 0 ? "." : "Stop no node now; --may-stop NODE says why.");
+
+	if (progress_explain_protocol(text, progress_protocol(model, network)))
+		puts(text);
 }
 
-/* Ask those of these nodes (one bit each) that have not answered yet. Return
- * false if a signal ends the wait. */
-static bool ask_nodes(struct observer *observer, uint64_t nodes)
+int report_may_stop(
+	struct observer *observer, const struct options *options, bool as_json)
 {
 	struct monitor *monitor = &observer->monitor;
-	struct perch_event event;
+	const struct perch_network *network = perch_network_of(monitor->client);
+	const char *name = options_text(options, "may-stop");
+	char text[PROGRESS_TEXT_SIZE], buffer[2 * PROGRESS_TEXT_SIZE];
 
-	for (size_t i = 0; i < monitor->model.node_count; i++) {
-		uint64_t request;
-		if ((nodes >> i & 1) != 0 &&
-			monitor->model.nodes[i].liveness == LIVENESS_UNKNOWN &&
-			perch_ask_status(monitor->client, i, &request) ==
-				PERCH_OK)
-			monitor->unanswered++;
+	if (!monitor_survey(monitor))
+		return 3;
+	print_alarm(observer);
+	size_t node = node_names_find(options, network, name, false);
+	bool may_stop = progress_may_stop(&monitor->model, text, network, node);
+
+	if (as_json) {
+		struct json json = json_of(buffer, sizeof(buffer));
+
+		json_object(&json, NULL);
+		json_text(&json, "node", name);
+		json_bool(&json, "may_stop", may_stop);
+		json_text(&json, "text", text);
+		json_end(&json);
+		if (json_print(&json, stdout) != ERR_OK)
+			return 3;
+	} else {
+		printf("%s.\n", text);
 	}
-
-	while (monitor->unanswered > 0) {
-		perch_next(monitor->client, &event, -1);
-		if (event.type == PERCH_EVENT_WAKE)
-			return false;
-		if (event.request == 0)
-			continue;
-		monitor_event(monitor, &event);
-		print_alarm(observer);
-	}
-	return true;
-}
-
-/* Return the nodes that may answer if they get more time, one bit each. */
-static uint64_t find_late(const struct monitor *monitor)
-{
-	uint64_t late = 0;
-	if (!monitor->answered && perch_is_reached(monitor->client))
-		return UINT64_MAX;
-	for (size_t i = 0; i < monitor->model.node_count; i++) {
-		if (perch_is_resolving(monitor->client, i))
-			late |= UINT64_C(1) << i;
-	}
-	return late;
-}
-
-static void ask_all_nodes(struct observer *observer)
-{
-	struct monitor *monitor = &observer->monitor;
-	struct perch_node_info info;
-
-	if (!ask_nodes(observer, UINT64_MAX))
-		return;
-
-	uint64_t late = find_late(monitor);
-	if (late != 0) {
-		perch_set_timeout(monitor->client, SLOW_MS);
-		if (!ask_nodes(observer, late))
-			return;
-	}
-
-	for (size_t i = 0; i < monitor->model.node_count; i++) {
-		if (monitor->model.nodes[i].liveness != LIVENESS_UP &&
-			perch_node_at(monitor->client, (int)i, &info))
-			model_link(&monitor->model, i, false,
-				info.link == PERCH_UP ? "does not answer"
-				: info.why[0] != '\0' ? info.why
-						      : "no answer",
-				clock_wall());
-	}
+	return may_stop ? 0 : monitor->answered ? 1 : 3;
 }
 
 int report_status(struct observer *observer, bool as_json)
@@ -441,21 +446,20 @@ int report_status(struct observer *observer, bool as_json)
 	const struct monitor *monitor = &observer->monitor;
 	const struct model *model = &monitor->model;
 
-	perch_set_timeout(monitor->client, ANSWER_MS);
-	ask_all_nodes(observer);
-	if (monitor->answered && await_members(&observer->monitor))
-		ask_all_nodes(observer);
+	(void)monitor_survey(&observer->monitor);
 	print_alarm(observer);
 
 	struct quorum quorum = monitor_quorum(monitor);
 	if (as_json)
-		report_json(model, quorum);
+		report_json(monitor, quorum);
 	else
 		report_table(model);
 	if (!as_json && monitor->answered)
 		report_quorum(monitor, quorum);
 	if (!as_json)
 		report_plans(model);
+	if (!as_json && monitor->answered)
+		report_advice(monitor);
 	fflush(stdout);
 
 	if (model->alarms > 0)
@@ -470,6 +474,7 @@ int report_status(struct observer *observer, bool as_json)
 	}
 
 	bool good = report_clocks(model);
+	good &= report_progress(model);
 	good &= report_lost_packets(model);
 	good &= report_impossible(model);
 	good &= report_replay_cache(model);

@@ -356,14 +356,15 @@ static void put_states(FILE *out, const struct model *model)
 {
 	static const struct family state = {"perch_node_state", "gauge",
 		"1 for the present state: leader, follower, candidate, "
-		"learner, miner, voter, alone, recovers, stopped or down."};
+		"learner, miner, voter, alone, recovers, behind, mute, stopped "
+		"or down."};
 	static const struct family info = {
 		"perch_node_info", "gauge", "1, with the node's release."};
 
 	put_family(out, &state);
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct observed_node *node = &model->nodes[i];
-		const char *silent = monitor_why_silent(node);
+		const char *silent = progress_fault(node);
 		put_sample(out, state.name, 1, "node", node->name, "state",
 			node->liveness != LIVENESS_UP ? "down"
 			: silent != NULL              ? silent
@@ -466,12 +467,17 @@ static void put_network(FILE *out, const struct web *web)
 	put_single(out, "perch_voters", "gauge", "Nodes that may vote.",
 		(double)quorum.voters);
 	put_single(out, "perch_voters_up", "gauge",
-		"Voters that are up and sign blocks.", (double)quorum.up);
+		"Voters that are up, keep up, and sign blocks.",
+		(double)quorum.up);
 	put_single(out, "perch_voters_needed", "gauge",
 		"Signatures that a final block needs. With fewer voters, "
 		"nothing new becomes final.",
 		(double)quorum.needed);
 
+	put_single(out, "perch_stalled_seconds", "gauge",
+		"Time for which transactions have waited at more than "
+		"max-faulty voters without a new final block.",
+		(double)monitor->model.stalled_ms / 1000);
 	put_single(out, "perch_contradictions_total", "counter",
 		"Contradictions between final blocks or state roots. Always 0 "
 		"if all is well.",
@@ -689,10 +695,13 @@ void serve_health(struct exchange *exchange)
 	bool has_quorum = quorum.up >= quorum.needed;
 	bool is_leaderless =
 		has_quorum && monitor_is_leaderless(&web->monitor, LEADER_MS);
+	bool is_stalled = has_quorum && !is_leaderless &&
+			  progress_is_stalled(&web->monitor.model);
 	int64_t ahead = model_ahead(&web->monitor.model, clock_wall());
 	unsigned percent = model_replay_cache_full(&web->monitor.model);
 
-	if (age <= FRESH_S && has_quorum && !is_leaderless && ahead == 0) {
+	if (age <= FRESH_S && has_quorum && !is_leaderless && !is_stalled &&
+		ahead == 0) {
 		json_text(json, "status", "ok");
 		/* One operator that sends too much must not make a load
 		 * balancer drop the page of all. */
@@ -730,6 +739,8 @@ void serve_health(struct exchange *exchange)
 		put_reason(json, "leader",
 			"no node leads, so nothing becomes final; check the "
 			"network between the nodes, and their clocks");
+	if (is_stalled)
+		put_reason(json, "stalled", PROGRESS_STALLED_TEXT);
 	if (ahead > 0)
 		put_reason(json, "time", "%s", ahead_text(text, ahead));
 

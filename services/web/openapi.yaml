@@ -574,8 +574,8 @@ paths:
       summary: Can perch-web serve the present state?
       description: >-
         For load balancers and readiness probes. perch-web is healthy if its state
-        lacks no final block for more than 10 seconds, enough voters are up for
-        the next one, and the ledger's time is not far ahead of the clock.
+        lacks no final block for more than 10 seconds, enough voters keep up for
+        the next one, no transactions have waited 5 seconds for it, and the ledger's time is not far ahead of the clock.
         `warnings` names what is wrong, but stops nothing yet. A restart of perch-web fixes neither, so a liveness probe
         should read `/metrics` instead.
       responses:
@@ -633,7 +633,7 @@ components:
                   type: object
                   required: [error, text]
                   properties:
-                    error: {type: string, enum: [behind, quorum, leader, time]}
+                    error: {type: string, enum: [behind, quorum, leader, stalled, time]}
                     text: {type: string, description: "the cause, then the fix"}
     Status:
       description: the network and its nodes

@@ -42,7 +42,7 @@ void describe_node(struct json *json, const struct web *web,
 	json_text(json, "node", node->name);
 	json_hex(json, "key", view_of(&node->key, sizeof(node->key)));
 	json_bool(json, "up", up);
-	describe_text(json, "why", up ? monitor_why_silent(node) : node->why);
+	describe_text(json, "why", up ? progress_fault(node) : node->why);
 	json_number(json, "since", node->since);
 	json_text(json, "release", node->release);
 

@@ -95,15 +95,17 @@ static bool are_linked(const struct model *model, size_t a, size_t b)
 	       (sees_b && (model->nodes[b].links >> a & 1) != 0);
 }
 
-/* True if this machine does not reach a node, but a running node does. */
-static bool is_hidden(const struct model *model, size_t index)
+/* True if this machine does not reach a node, but more than `max_faulty`
+ * running nodes do. */
+static bool is_hidden(
+	const struct model *model, size_t index, size_t max_faulty)
 {
-	for (size_t i = 0; i < model->node_count; i++) {
-		if (model->nodes[index].liveness != LIVENESS_UP &&
-			are_linked(model, i, index))
-			return true;
-	}
-	return false;
+	size_t count = 0;
+	if (model->nodes[index].liveness == LIVENESS_UP)
+		return false;
+	for (size_t i = 0; i < model->node_count; i++)
+		count += are_linked(model, i, index);
+	return count > max_faulty;
 }
 
 /* Return the nodes that a node reaches, also through others, one bit each. */
@@ -130,7 +132,8 @@ static void update_alone(struct monitor *monitor)
 	const struct perch_network *network = perch_network_of(monitor->client);
 	for (size_t i = 0; i < model->node_count; i++) {
 		uint64_t group = find_group(model, i);
-		model->nodes[i].is_hidden = is_hidden(model, i);
+		model->nodes[i].is_hidden =
+			is_hidden(model, i, network->max_faulty);
 
 		size_t votes = 0;
 		bool is_voter = false;

@@ -77,6 +77,13 @@ struct observed_node {
 	uint64_t links; /* bit i: connected to nodes[i] */
 	bool is_alone;  /* a voter that reaches too few others for a quorum */
 	bool is_hidden; /* down for this machine, but not for a running node */
+	/* Progress (progress.h). The node must reach the final height `target`,
+	 * which the network had at the monotonic time `target_at`. */
+	uint64_t target;
+	int64_t target_at;
+	bool has_kept_up; /* reached a target in time */
+	bool is_behind;   /* missed the last target */
+	bool is_mute;     /* the other voters get no signatures from it */
 	int64_t uptime;
 	int64_t status_at; /* monotonic time of the node's last status */
 	uint64_t score;    /* verified final blocks that it proposed */
@@ -179,6 +186,11 @@ struct model {
 	struct observed_engine engines[CHAINS];
 	uint64_t happening_count;
 	struct happening happenings[MODEL_HAPPENINGS_MAX];
+	/* The final height that enough voters report, the monotonic time since
+	 * which transactions have waited at that height (0: none wait), and for
+	 * how long. */
+	uint64_t confirmed;
+	int64_t waiting_since, stalled_ms;
 	unsigned alarms;
 	char alarm[ALARM_SIZE]; /* text of the last alarm */
 	/* totals of the verified blocks so far */

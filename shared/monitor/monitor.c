@@ -357,6 +357,8 @@ static void on_status(struct monitor *monitor, size_t node,
 	model->nodes[node].status_at = clock_monotonic();
 	monitor->answered = true;
 	model_status(model, node, status, clock_wall());
+	progress_update(model, perch_network_of(monitor->client), node,
+		clock_monotonic());
 	/* Blocks that did not come may not exist: the network can be quiet. One
 	 * node that lacks them, too, does not show that. */
 	uint64_t height = monitor->replay == NULL
@@ -466,19 +468,6 @@ void monitor_event(struct monitor *monitor, const struct perch_event *event)
 
 /* ---- questions about the network ---- */
 
-const char *monitor_why_silent(const struct observed_node *node)
-{
-	for (unsigned chain = 0; chain < CHAINS; chain++) {
-		const struct observed_chain *observed_chain =
-			&node->chains[chain];
-		if (observed_chain_number(observed_chain, "contradiction") != 0)
-			return "stopped";
-		if (observed_chain_number(observed_chain, "recovering") != 0)
-			return "recovers";
-	}
-	return node->is_alone ? "alone" : NULL;
-}
-
 bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long)
 {
 	const struct observed_engine *engine =
@@ -502,7 +491,7 @@ struct quorum monitor_quorum(const struct monitor *monitor)
 		quorum.voters += network->weights[i];
 		if (node != NULL &&
 			(node->liveness == LIVENESS_UP || node->is_hidden) &&
-			monitor_why_silent(node) == NULL)
+			progress_fault(node) == NULL)
 			quorum.up += network->weights[i];
 	}
 	return quorum;

@@ -18,6 +18,7 @@
 #define PERCH_MONITOR_MONITOR_H
 
 #include "monitor/model.h"
+#include "monitor/progress.h"
 #include "monitor/state_download.h"
 
 enum {
@@ -101,9 +102,6 @@ struct quorum monitor_quorum(const struct monitor *monitor);
 /* Return the highest final height that a running node reports. Ignore it if too
  * few voters have that block: they must have signed it. */
 uint64_t monitor_final_height(const struct monitor *monitor);
-/* Return why the votes of a running node do not count, or NULL if they do:
- * "stopped", "recovers", or "alone" if it reaches too few other voters. */
-const char *monitor_why_silent(const struct observed_node *node);
 /* True if the engine has a leader and no node has led for `how_long` ms. Then
  * nothing becomes final. */
 bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long);
@@ -111,6 +109,12 @@ bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long);
 /* Return the name of the party or node with this key, or NULL. */
 const char *monitor_name(const struct monitor *monitor,
 	const struct perch_key *key, char room[PERCH_NAME_MAX + 1]);
+
+/* ---- survey.c: for programs that ask once ---- */
+/* Ask all nodes for their status, and again until it is clear whether they make
+ * progress. That takes up to 6 s more if they do not. Return false if a signal
+ * ends the wait. */
+bool monitor_survey(struct monitor *monitor);
 
 /* ---- links.c: which nodes reach each other ---- */
 void links_event(struct monitor *monitor, const struct perch_event *event);

@@ -178,11 +178,14 @@ def fire_alerts(healthy, one_lost, two_lost):
     waits = {"perch_node_mempool_transactions" + node: 1}
     cases = [(healthy, True, None), (one_lost, True, "PerchNoSpareNode"),
              (two_lost, False, "PerchStopped"),
-             ({**healthy, **waits}, True, None),
-             ({**healthy, **waits}, False, "PerchStuck"),
+             ({**healthy, **waits}, False, None),  # one node may lie
              ({}, False, "PerchUnwatched")]
     cases += [({**healthy, **more}, True, alert) for more, alert in PROGRAMS]
+    for state in "behind", "mute", "recovers":
+        key = 'perch_node_state%s,state="%s"}' % (node[:-1], state)
+        cases.append(({**healthy, key: 1}, True, "PerchNodeStuck"))
     for key, value, alert in (
+            ("perch_stalled_seconds{}", 130, "PerchStuck"),
             ("perch_contradictions_total{}", 1, "PerchContradiction"),
             ("perch_invariant_violations_total{}", 1, "PerchInvariantBroken"),
             ("perch_node_double_signings" + node, 1, "PerchDoubleSigning"),

@@ -162,6 +162,14 @@ enum perch_err perch_open(
 	return PERCH_ERR_CONFIG;
 }
 
+int perch_node_named(const struct perch_network *network, const char *name)
+{
+	(void)network;
+	(void)name;
+	fail();
+	return -1;
+}
+
 void perch_close(struct perch **client)
 {
 	(void)client;

@@ -227,6 +227,8 @@ static void check_network(struct diagnosis *diagnosis)
 	if (self < diagnosis->network->node_count)
 		doctor_check_links(diagnosis, self);
 	doctor_check_leader(diagnosis);
+	if (diagnosis->runs)
+		doctor_check_progress(diagnosis);
 }
 
 int doctor(const struct doctor_config *config)

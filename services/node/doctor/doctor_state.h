@@ -38,6 +38,9 @@ void doctor_good(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void doctor_fault(struct diagnosis *diagnosis, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
+/* Print advice, which is neither good nor a fault. */
+void doctor_note(const char *text);
+
 /* Open a TCP connection to tcp://HOST:PORT, and close it. Of the addresses of a
  * name, the one that comes furthest counts. */
 struct doctor_attempt doctor_connect(const char *endpoint);
@@ -66,5 +69,11 @@ void doctor_check_leader(struct diagnosis *diagnosis);
 
 /* Check the links between this node and the others, which consensus uses. */
 void doctor_check_links(struct diagnosis *diagnosis, size_t self);
+
+/* ---- progress.c ---- */
+
+/* Report nodes without progress, whether this one may be stopped, and a
+ * possible upgrade. */
+void doctor_check_progress(struct diagnosis *diagnosis);
 
 #endif

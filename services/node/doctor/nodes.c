@@ -6,16 +6,14 @@
 #include <string.h>
 
 #include "clock/clock.h"
-#include "ledger/block.h"
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
 #include "service/limit_use.h"
 
 enum {
-	ANSWER_MS = 5000,   /* longest wait for the nodes' answers */
-	MEMBERS_MS = 1000,  /* longest wait for the current list of members */
-	BEHIND_BLOCKS = 20, /* blocks by which a healthy node may lag behind */
-	FOLLOWER = 0,       /* roles in a status: request.cddl */
+	ANSWER_MS = 5000,  /* longest wait for the nodes' answers */
+	MEMBERS_MS = 1000, /* longest wait for the current list of members */
+	FOLLOWER = 0,      /* roles in a status: request.cddl */
 	CANDIDATE = 1,
 	LEADER = 2,
 };
@@ -196,24 +194,11 @@ static void check_limits(struct diagnosis *diagnosis, size_t self)
 			(unsigned long long)(lacking + 999999) / 1000000);
 }
 
-/* Compare a chain of this node with the same chain of the other nodes. */
-static void check_chain(struct diagnosis *diagnosis, size_t self,
-	const struct perch_chain_status *own)
+/* Report what stops a chain of this node, now or later. */
+static void check_chain(
+	struct diagnosis *diagnosis, const struct perch_chain_status *own)
 {
-	uint64_t best = 0, next = perch_status_number(own, "protocol_next");
-
-	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
-		const struct perch_node_status *other = &diagnosis->answers[i];
-		for (size_t j = 0; diagnosis->answered[i] && i != self &&
-				   j < other->chains_count;
-			j++) {
-			if (other->chains[j].chain == own->chain &&
-				block_is_possible(other->chains[j].final_height,
-					clock_wall()) &&
-				other->chains[j].final_height > best)
-				best = other->chains[j].final_height;
-		}
-	}
+	uint64_t next = perch_status_number(own, "protocol_next");
 
 	if (next > perch_status_number(own, "protocol_supported"))
 		doctor_fault(diagnosis,
@@ -230,16 +215,6 @@ static void check_chain(struct diagnosis *diagnosis, size_t self,
 			"how to find out who is right",
 			(unsigned long long)perch_status_number(
 				own, "contradiction"));
-	else if (own->final_height + BEHIND_BLOCKS < best)
-		doctor_fault(diagnosis,
-			"the last final block of this node is %llu, that of "
-			"the others %llu. It copies them; if the number "
-			"stays, read its log",
-			(unsigned long long)own->final_height,
-			(unsigned long long)best);
-	else
-		doctor_good("the last final block of this node is %llu",
-			(unsigned long long)own->final_height);
 }
 
 static void check_self(struct diagnosis *diagnosis, size_t self)
@@ -254,8 +229,7 @@ static void check_self(struct diagnosis *diagnosis, size_t self)
 		return;
 	}
 	for (size_t i = 0; i < diagnosis->answers[self].chains_count; i++)
-		check_chain(
-			diagnosis, self, &diagnosis->answers[self].chains[i]);
+		check_chain(diagnosis, &diagnosis->answers[self].chains[i]);
 }
 
 static void check_others(struct diagnosis *diagnosis, size_t self)

@@ -26,6 +26,11 @@ void doctor_good(const char *format, ...)
 	va_end(arguments);
 }
 
+void doctor_note(const char *text)
+{
+	printf("note   %s\n", text);
+}
+
 void doctor_fault(struct diagnosis *diagnosis, const char *format, ...)
 {
 	va_list arguments;

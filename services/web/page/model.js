@@ -415,7 +415,8 @@ export function trouble(state, node) {
   if (!node.up)
     return node.since === 0 ? "unseen" : "down";
   if (node.why)
-    return ["alone", "recovers"].includes(node.why) ? node.why : "stopped";
+    return ["alone", "recovers", "behind", "mute"].includes(node.why)
+      ? node.why : "stopped";
   if (node.links.length === 0 && state.nodes.size > 1)
     return "alone";
   if (node.numbers.lost_packets)

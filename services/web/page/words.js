@@ -67,6 +67,7 @@ const WORDS = {
   unseen: ["no answer yet", "応答待ち"],
   stopped: ["stopped: its chain contradicts the others",
     "停止: 他のノードと矛盾するチェーン"],
+  mute: ["does not sign", "署名していません"],
   recovers: ["recovers", "復旧中"],
   alone: ["cut off from the others", "他のノードから切り離されています"],
   lossy: ["loses large packets to another node",
