@@ -57,6 +57,13 @@ def steps(text):
     return found
 
 
+def needs_second_key(words):
+    """True for a change that the handbook shows for one key only, as its index
+    explains."""
+    return ("authority.conf" in words
+            and words[1] not in ("limits", "reset-nodes"))
+
+
 class Machines:
     def __init__(self):
         self.base = tempfile.mkdtemp(prefix="perch-test-")
@@ -113,6 +120,9 @@ class Machines:
         node.send_signal(signal.SIGINT)
         expect(node.wait(PATIENCE * 20) == 0, "it ends with an error")
 
+    def shell(self, where, command):
+        return run("bash", "-c", self.real(command), cwd=where, env=self.env)
+
     def do(self, machine, command, expected):
         where = os.path.join(self.base, machine)
         os.makedirs(where, exist_ok=True)
@@ -132,8 +142,14 @@ class Machines:
                 until(lambda: self.nodes[machine].poll() == 0, 20,
                       "the node ends by itself")
                 del self.nodes[machine]
-            code, out, err = run("bash", "-c", self.real(command), cwd=where,
-                                 env=self.env)
+            if needs_second_key(words):
+                _, out, err = self.shell(where, command.replace(
+                    "authority.conf", "second.conf"))
+                expect("refused: approvals" in out, out + err)
+            code, out, err = self.shell(where, command)
+            if expected == ["outcome unknown: ..."]:
+                expect(code == 3 and "outcome unknown" in err, out + err)
+                return
             if "set-time" in words and "no_jump" in out:
                 return  # no clock was wrong here
             expect(code == int(expected[:1] != [] and
