@@ -21,7 +21,10 @@ enum { PROTOCOL_NEWEST = 2 };
 		"before it reserves the landing")                              \
 	X(PAIRED_IS_NO_GUESS, 2,                                               \
 		"the landing of a flight stays protected if it gets an "       \
-		"aircraft that has left without a landing before")
+		"aircraft that has left without a landing before")             \
+	X(CLOSURE_CONTINUES, 2,                                                \
+		"one key of the authority may repeat its closure of a pad, "   \
+		"to handle more reservations")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

@@ -10,7 +10,11 @@
 
 #include <string.h>
 
+#include "contract/booking/window.h"
+#include "contract/rule_changes.h"
+#include "contract/state/pad.h"
 #include "contract/state/party.h"
+#include "contract/state/port.h"
 #include "contract/state/undo.h"
 #include "gen/policy.h"
 #include "gen/table.h"
@@ -174,13 +178,43 @@ bool approval_withdraw(
 	return true;
 }
 
+/* True if the transaction only repeats a closure to which the authority has
+ * agreed. That closes nothing more: it handles the next reservations of a busy
+ * pad (ops/close_pad.c). */
+static bool continues_closure(const struct op_context *context)
+{
+	const struct state *state = context->state;
+	const struct tx *tx = &context->tx->body;
+	struct op_close_pad op;
+	struct window window;
+
+	if (!rule_active(state, RULE_CLOSURE_CONTINUES) || tx->ops_count != 1 ||
+		tx->ops[0].kind != OP_CLOSE_PAD ||
+		op_close_pad_decode(&op, tx->ops[0].body) != ERR_OK ||
+		window_find_pad(state, op.port, op.pad, &window) !=
+			REFUSAL_GRANTED)
+		return false;
+
+	const struct pad *pad = &state->ports[window.port].pads[window.pad];
+	struct pad_closure agreed =
+		pad->closures[closure_of_signer(context, op.from != 0)];
+	time_ms until = op.until == 0 ? CLOSED_FOR_EVER : (time_ms)op.until;
+
+	if (context->now >= agreed.until)
+		return false;
+	if (op.from == 0)
+		return agreed.from <= context->now && until <= agreed.until;
+	return (time_ms)op.from == agreed.from && until == agreed.until;
+}
+
 bool approvals_apply(const struct op_context *context)
 {
 	const struct state *state = context->state;
 
 	return state->approvals_needed > 1 && context->party != TABLE_NONE &&
 	       state_party_at(state, context->party)->role == ROLE_AUTHORITY &&
-	       needs_authority(state, &context->tx->body);
+	       needs_authority(state, &context->tx->body) &&
+	       !continues_closure(context);
 }
 
 enum refusal approvals_check(const struct op_context *context)

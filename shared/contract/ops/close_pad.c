@@ -22,8 +22,6 @@
 #include "contract/state/undo.h"
 #include "gen/operations.h"
 
-#define FOR_EVER INT64_C(4102444800000)
-
 enum { CLOSED_MAX = 256 };
 
 struct closure {
@@ -47,7 +45,7 @@ static enum refusal read_closure(const struct op_context *context,
 	struct pad *pad = &state->ports[out->window.port].pads[out->window.pad];
 	out->stored = &pad->closures[closure_of_signer(context, from != 0)];
 	out->window.start = from == 0 ? now : from;
-	out->window.end = op->until == 0 ? FOR_EVER : (time_ms)op->until;
+	out->window.end = op->until == 0 ? CLOSED_FOR_EVER : (time_ms)op->until;
 	bool has_closure = now < out->stored->until;
 	if (has_closure && from == out->stored->from && from != 0 &&
 		out->window.end == out->stored->until)

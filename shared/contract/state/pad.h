@@ -11,6 +11,9 @@ size_t closure_index(bool by_authority, bool is_planned);
 /* Return the index of the signer's own closure. */
 size_t closure_of_signer(const struct op_context *context, bool is_planned);
 
+/* The end of a closure that lasts until `open_pad`: the year 2100. */
+#define CLOSED_FOR_EVER INT64_C(4102444800000)
+
 /* Return the end of a closure that overlaps [from, until), or 0. */
 time_ms pad_closed_until(const struct pad *pad, time_ms from, time_ms until);
 /* True if the pad is open, with no closure, in the whole of [from, until). */
