@@ -320,7 +320,7 @@ FAULTS = [
     (CLIENT + "prove.c", "client->certified = (struct hash){{0}};", "",
      "unit_client_substitutes a_known_block_with_other_signatures"),
     # A port's proof needs no quorum.
-    (CLIENT + "answer.c", "certificate_verify(",
+    (CLIENT + "answer.c", "certificate_verify(&signed_block,",
      "vote_statement_decode(&signed_block, "
      "client->decoded->certificate.statement), (",
      "unit_client_proof a_certificate_of_one_member"),
