@@ -26,8 +26,8 @@ SCHEMAS = "common ledger terms contract snapshot request policy".split()
 
 TESTS = """aircraft airborne boundaries closures codes disputes emergencies epochs
     flight ledger_changes loans loose_ends network_limits operation pauses policy
-    policy_state port_hours quota refusal rekey replay_cache rules settings terms
-    terms_hostile waiting weights""".split()
+    policy_state port_hours quota rare_cases refusal rekey replay_cache rules
+    settings terms terms_hostile waiting weights""".split()
 # For each ledger of these tests: the most lines, and the most with variants.
 LARGE_TESTS = {"backlog": (9000, 0), "busy_port": (9000, 0), "domain": (2500, 15),
                "statements": (3000, 100)}
