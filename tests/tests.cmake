@@ -154,6 +154,11 @@ target_sources(unit_web_preview PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/preview.c)
 
 # These tests set the time, and count the signatures that are verified.
+target_sources(unit_sim_margin PRIVATE
+	$<FILTER:$<TARGET_OBJECTS:perch-sim>,EXCLUDE,/sim/main[.]c>)
+target_link_libraries(unit_sim_margin perch_node perch_naive m)
+target_link_options(unit_sim_margin PRIVATE
+	$<TARGET_PROPERTY:perch-sim,LINK_OPTIONS>)
 target_link_options(unit_joining PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_lists PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)

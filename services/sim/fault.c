@@ -504,7 +504,7 @@ static size_t choose_healthy(
 	 * signed the other branch. */
 	bool whole = world->fault.member_changes > 0 || world->lies.count > 0 ||
 		     world->options->engine->mines ||
-		     fault_is_pending(world, world->fault.weight_change) ||
+		     fault_members_may_change(world) ||
 		     fault_incomplete_voters(world) > 0 ||
 		     world_chance(world, 500);
 

@@ -51,8 +51,6 @@ struct fault_state {
 	int64_t ahead_us; /* by how much all wall clocks are ahead now */
 	int64_t late_us;  /* for how long the network was switched off */
 	uint64_t member_changes;
-	const struct sim_tx *member_change; /* last change of the members */
-	const struct sim_tx *weight_change; /* last change of a weight */
 	uint64_t count;
 };
 

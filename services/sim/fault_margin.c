@@ -2,6 +2,7 @@
  */
 #include "fault_margin.h"
 
+#include "gen/table.h"
 #include "world.h"
 
 /* True if the node lacks a block that it signed and that can still become
@@ -30,15 +31,30 @@ static bool lacks_blocks(
 	       (world->options->engine->mines && lacks_signed(world, node));
 }
 
-bool fault_is_pending(
+static bool is_pending(
 	const struct sim_world *world, const struct sim_tx *change)
 {
 	/* After the clocks were ahead, the authority sets the ledger's time
 	 * back. A change that had expired by then is valid again. */
 	time_ms now = world->checker.naive.now, wall = world_wall(world);
-	return change && !change->final &&
-	       (time_ms)change->view.body.valid_until >
-		       (wall < now ? wall : now);
+	return !change->final && (time_ms)change->view.body.valid_until >
+					 (wall < now ? wall : now);
+}
+
+bool fault_members_may_change(const struct sim_world *world)
+{
+	const struct key *authority = &world->setup->authority.key;
+
+	for (size_t i = 0; i < world->clients.tx_count; i++) {
+		const struct sim_tx *tx = world->clients.txs[i];
+		uint64_t kind = tx->view.body.ops[0].kind;
+
+		if ((kind == OP_SET_NODE || kind == OP_SET_WEIGHT) &&
+			key_equal(&tx->view.body.wallet, authority) &&
+			is_pending(world, tx))
+			return true;
+	}
+	return false;
 }
 
 size_t fault_incomplete_voters(const struct sim_world *world)
@@ -104,9 +120,7 @@ size_t fault_spare_votes(const struct sim_world *world)
 
 bool fault_may_lose(const struct sim_world *world, const struct sim_node *node)
 {
-	return !lacks_blocks(world, node) &&
-	       !fault_is_pending(world, world->fault.member_change) &&
-	       !fault_is_pending(world, world->fault.weight_change) &&
+	return !lacks_blocks(world, node) && !fault_members_may_change(world) &&
 	       incomplete_votes(world) + fault_votes_of(world, node->number) <=
 		       fault_spare_votes(world);
 }

@@ -5,9 +5,9 @@
 
 #include "world.h"
 
-/* True if this transaction can still change the members or their weights. */
-bool fault_is_pending(
-	const struct sim_world *world, const struct sim_tx *change);
+/* True if any change of a member or a weight can still become final. Changes
+ * overtake each other, so an earlier one may follow the last one. */
+bool fault_members_may_change(const struct sim_world *world);
 /* Return the number of voters that lack blocks which they acknowledged. */
 size_t fault_incomplete_voters(const struct sim_world *world);
 /* Return the weight of a voter as a part of fault_spare_votes. One without a

@@ -9,8 +9,7 @@
 #include "world.h"
 
 /* Let the authority send one operation, until it is final. */
-static struct sim_tx *submit(
-	struct sim_world *world, enum op_number kind, struct view op)
+static void submit(struct sim_world *world, enum op_number kind, struct view op)
 {
 	struct tx body = {
 		.valid_until = (uint64_t)(world_wall(world) + 10000),
@@ -21,7 +20,6 @@ static struct sim_tx *submit(
 		world, &world->setup->authority, OPERATORS, &body, NULL);
 
 	client_submit(world, tx);
-	return tx;
 }
 
 /* True if no voter may leave. With a Byzantine node, four voters must remain,
@@ -62,9 +60,8 @@ static bool change_weight(struct sim_world *world)
 		.weight = weight,
 	};
 	uint8_t body[OP_SET_WEIGHT_BYTES_MAX];
-	struct sim_tx *tx = submit(world, OP_SET_WEIGHT,
+	submit(world, OP_SET_WEIGHT,
 		view_of(body, op_set_weight_encode(body, sizeof(body), &op)));
-	world->fault.weight_change = tx;
 	return true;
 }
 
@@ -75,8 +72,7 @@ bool fault_change_members(struct sim_world *world)
 	/* With weights, two changes together could break a rule that each of
 	 * them keeps. */
 	if (checker->engine == CHAIN_BFT) {
-		if (fault_is_pending(world, world->fault.member_change) ||
-			fault_is_pending(world, world->fault.weight_change))
+		if (fault_members_may_change(world))
 			return false;
 		if (world_chance(world, 600))
 			return change_weight(world);
@@ -106,10 +102,9 @@ bool fault_change_members(struct sim_world *world)
 		.role = role,
 	};
 	uint8_t body[OP_SET_NODE_BYTES_MAX];
-	struct sim_tx *tx = submit(world, OP_SET_NODE,
+	submit(world, OP_SET_NODE,
 		view_of(body, op_set_node_encode(body, sizeof(body), &op)));
 	world->fault.member_changes++;
-	world->fault.member_change = tx;
 
 	if (role > 0 && !node->up && node->gone) {
 		node->gone = false;
