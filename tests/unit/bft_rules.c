@@ -589,6 +589,69 @@ TEST(a_repaired_log_and_a_byzantine_node)
 	assert_int_equal(m->final, 0);
 }
 
+/* ---- answers that have room for only one block ---- */
+
+/* Let the others be far ahead, and answer each request for blocks with one
+ * block of this chain, for some seconds. */
+static void serve_singly(const uint8_t *chain, uint8_t count)
+{
+	for (int i = 0; i < 30; i++) {
+		net->count = 0;
+		for (size_t from = 1; from < MEMBERS; from++)
+			report(from, 20, 1, BFT_PROPOSE);
+		member_timer(m, m->now + HEARTBEAT_MS);
+
+		for (size_t from = 1; from < MEMBERS; from++) {
+			uint64_t height = m->bft.peers[from].asked_height;
+			struct bft_message answer = {
+				.kind = BFT_BLOCKS, .height = height};
+
+			if (height > 0 && height <= count)
+				member_receive(m, from, &answer,
+					&chain[height - 1], 1);
+			finish_writes(m);
+		}
+	}
+}
+
+static void extend_chain(uint8_t *chain, size_t from, size_t count, uint8_t tag)
+{
+	for (size_t i = from; i < count; i++)
+		chain[i] = make_block(chain[i - 1], tag);
+}
+
+TEST(a_member_catches_up_one_block_at_a_time)
+{
+	uint8_t chain[4] = {a};
+
+	extend_chain(chain, 1, 4, 1);
+	serve_singly(chain, 4);
+	assert_int_equal(m->tip, 4);
+}
+
+TEST(false_blocks_are_replaced_although_the_first_answer_agrees)
+{
+	uint8_t chain[5] = {a};
+
+	extend_chain(chain, 1, 4, 2);
+	for (size_t from = 1; from < MEMBERS; from++)
+		report(from, 20, 1, BFT_PROPOSE);
+	send_blocks(3, chain, 4);
+	assert_int_equal(m->tip, 4);
+
+	extend_chain(chain, 2, 5, 1);
+	serve_singly(chain, 5);
+	assert_int_equal(m->tip, 5);
+	assert_int_equal(m->chain[5], chain[4]);
+}
+
+TEST(a_single_false_block_is_replaced)
+{
+	serve_singly(&b, 1);
+	serve_singly(&a, 1);
+	assert_int_equal(m->chain[1], a);
+}
+
 /* ---- bad input ---- */
 
 static struct bft before;

@@ -189,11 +189,12 @@ struct bft {
 	 * If the members have changed, only such nodes may be left. */
 	struct key newcomer;
 	uint64_t newcomer_height, newcomer_asked; /* as in struct bft_peer */
-	time_ms state_at;  /* when to send this node's state again */
-	time_ms ask_at;    /* when to ask for missing blocks again */
-	size_t ask_turn;   /* changes the peer that is asked */
-	bool has_conflict; /* blocks of two peers do not fit together */
-	time_ms final_at;  /* when this node's final height last grew */
+	time_ms state_at; /* when to send this node's state again */
+	time_ms ask_at;   /* when to ask for missing blocks again */
+	size_t ask_turn;  /* changes the peer that is asked */
+	/* The height to request next, after the last answer; 0: none. */
+	uint64_t ask_from;
+	time_ms final_at; /* when this node's final height last grew */
 	struct reads reads;
 };
 

@@ -144,16 +144,29 @@ static void on_state(struct bft *b, struct effects *out, size_t from,
 
 /* ---- a node that is behind ---- */
 
+/* Return the height from which to request blocks. An answer may have room for
+ * only one block, so each request continues the last answer. Without an answer,
+ * a single block above the final one may be a proposal that has lost. */
+static uint64_t first_wanted(const struct bft *b)
+{
+	if (b->ask_from > b->final && b->ask_from <= b->entries.tip + 1)
+		return b->ask_from;
+	return b->entries.tip > b->final + 1 ? b->entries.tip + 1
+					     : b->final + 1;
+}
+
 /* Ask one peer for what is missing. Ask another one the next time. */
 static void ask(struct bft *b, struct effects *out)
 {
 	uint32_t ahead = bft_members_above(b, b->final + 1);
 	struct bft_message message = {
 		.kind = BFT_GET,
-		.height = b->entries.tip > b->final + 1 && !b->has_conflict
-				  ? b->entries.tip + 1
-				  : b->final + 1,
+		.height = first_wanted(b),
 	};
+
+	/* If no block follows that single one, it may be false. */
+	if (b->entries.tip <= b->final + 1)
+		b->ask_from = 0;
 
 	if (!bft_is_behind(b)) {
 		message.kind = BFT_WANT;
@@ -313,11 +326,13 @@ static void on_blocks(struct bft *b, struct effects *out,
 		entries_hash(&b->entries, height + first, &hash) &&
 		hash_equal(&hash, &blocks[first].ref.hash))
 		first++;
-	b->has_conflict = false;
-	if (first == count)
+	b->ask_from = height + count;
+	if (first == count) {
+		b->ask_at = b->now + 2 * BFT_SERVE_MS;
 		return;
+	}
 
-	if (height == b->final + 1 && height + first <= b->entries.tip) {
+	if (height > b->final && height + first <= b->entries.tip) {
 		bft_cut(b, out); /* other blocks came from a peer before */
 		first = 0;
 	}
@@ -328,7 +343,7 @@ static void on_blocks(struct bft *b, struct effects *out,
 	if (!hash_equal(&hash, &blocks[first].ref.header.parent)) {
 		/* One of two peers lies. Ask the next one for all blocks that
 		 * are not proved. */
-		b->has_conflict = true;
+		b->ask_from = b->final + 1;
 		return;
 	}
 
