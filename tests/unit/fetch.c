@@ -5,6 +5,7 @@
  */
 #include "bus_fixture.h"
 
+#include "certificate_builder.h"
 #include "gen/request.h"
 #include "ledger/envelope.h"
 #include "node/peers/fetch.h"
@@ -144,4 +145,93 @@ TEST(a_lost_chunk_is_requested_again)
 	answer(server, 3);
 	UNTIL(work(&fetch, now) == ERR_OK || fetch.got == CHUNKS);
 	fetch_stop(&fetch, fixture.buses[ALICE]);
+}
+
+/* ---- a snapshot whose block has no certificate ---- */
+
+/* Answer the next request, which must be of the type `asked`. */
+static enum err reply(struct fetch *fetch, struct bus_socket *server,
+	enum message_type asked, enum message_type type, struct view body)
+{
+	uint8_t bytes[2048];
+	struct bus_message message;
+	struct envelope request;
+	uint64_t number = fetch->request;
+	enum err err;
+
+	UNTIL(bus_receive(server, &message) == ERR_OK);
+	assert_int_equal(
+		envelope_open(&request, message.frames[1], &network), ERR_OK);
+	assert_int_equal(request.type, asked);
+
+	size_t size = envelope_build(bytes, sizeof(bytes), type, body,
+		&fixture.pairs[SERVER], &network);
+	struct view frames[] = {message.frames[0], view_of(bytes, size)};
+	assert_int_equal(bus_answer(server, &message, frames, 2), ERR_OK);
+	UNTIL((err = work(fetch, 1000)) != ERR_BUSY || fetch->request > number);
+	return err;
+}
+
+/* Send two later headers, and the certificate of the second one. The header at
+ * `forged` is not the one that the voters have built on or signed. */
+static enum err prove_by_headers(size_t forged)
+{
+	uint8_t room[2][BLOCK_HEADER_BYTES_MAX], body[1500];
+	struct headers headers = {.headers_count = 2};
+	struct vote_statement last = {
+		.chain = 1, .height = HEIGHT, .hash = {{7}}};
+	struct bus_socket *server;
+	struct fetch fetch;
+
+	for (size_t i = 0; i < 2; i++) {
+		struct header header = {.version = 1,
+			.height = ++last.height,
+			.parent = last.hash,
+			.engine = view_text("x")};
+
+		headers.headers[i].header = view_of(room[i],
+			header_encode(room[i], sizeof(room[i]), &header));
+		last.hash = hash_bytes(headers.headers[i].header);
+		last.hash.bytes[0] ^= i == forged;
+	}
+
+	start(&fetch, &server, 1000);
+	signers_set(&fetch.signers, &fixture.pairs[SERVER].key, 1);
+	fetch.signers.needed = 1;
+	assert_int_equal(reply(&fetch, server, MESSAGE_CERTIFICATE_QUERY,
+				 MESSAGE_REFUSED, view_text("no")),
+		ERR_BUSY);
+	enum err err = reply(&fetch, server, MESSAGE_HEADERS_QUERY,
+		MESSAGE_HEADERS,
+		view_of(body, headers_encode(body, sizeof(body), &headers)));
+
+	struct certificate certificate = {
+		.statement = view_of(room[0], vote_statement_encode(room[0],
+						      sizeof(room[0]), &last))};
+	add_signature(&certificate, &last, &fixture.pairs[SERVER], &network);
+	if (err == ERR_BUSY)
+		err = reply(&fetch, server, MESSAGE_CERTIFICATE_QUERY,
+			MESSAGE_CERTIFICATE,
+			view_of(body, certificate_encode(body, sizeof(body),
+					      &certificate)));
+
+	assert_int_equal(fetch.is_certified, err == ERR_BUSY);
+	assert_true(hash_equal(&fetch.hash, &(struct hash){{7}}));
+	fetch_stop(&fetch, fixture.buses[ALICE]);
+	return err;
+}
+
+TEST(a_later_certificate_proves_a_snapshot)
+{
+	assert_int_equal(prove_by_headers(SIZE_MAX), ERR_BUSY);
+}
+
+TEST(headers_that_are_no_chain_prove_nothing)
+{
+	assert_int_equal(prove_by_headers(0), ERR_PARENT);
+}
+
+TEST(the_certificate_of_another_block_proves_nothing)
+{
+	assert_int_equal(prove_by_headers(1), ERR_ROOT);
 }

@@ -38,6 +38,27 @@ const struct state *io_ledger(const struct io *io)
 
 /* ---- certificates ---- */
 
+/* A log that begins after a snapshot lacks that snapshot's block, but peers
+ * need its certificate. The snapshot's file has the header. */
+static enum err snapshot_statement(
+	struct io *io, uint64_t height, struct vote_statement *out)
+{
+	struct snapshot_file file;
+	struct block_ref block;
+
+	enum err err =
+		snapshot_file_open(&file, &io->snapshots.worker.disk, height);
+	if (err != ERR_OK)
+		return err;
+
+	err = block_open_header(&block, view_of(file.header, file.header_size),
+		&file.signature, &io->config.genesis->network);
+	if (err == ERR_OK)
+		*out = statement_of(&block);
+	snapshot_file_close(&file);
+	return err;
+}
+
 enum err io_statement(
 	struct io *io, uint64_t height, struct vote_statement *out)
 {
@@ -50,6 +71,8 @@ enum err io_statement(
 	enum err err = io_open_block(io, height, bytes, &block);
 	if (err == ERR_OK)
 		*out = statement_of(&block);
+	else if (snapshot_statement(io, height, out) == ERR_OK)
+		return ERR_OK;
 	return err;
 }
 

@@ -7,19 +7,35 @@
 #include "gen/request.h"
 #include "ledger/envelope.h"
 
+static enum message_type query_type(const struct fetch *fetch)
+{
+	if (fetch->is_certified)
+		return MESSAGE_STATE_QUERY;
+	return fetch->needs_headers ? MESSAGE_HEADERS_QUERY
+				    : MESSAGE_CERTIFICATE_QUERY;
+}
+
 static size_t encode_query(const struct fetch *fetch, uint8_t body[64])
 {
 	struct certificate_query certificate = {
 		.chain = fetch->chain,
-		.height = fetch->height,
+		.height = fetch->proof_height,
+	};
+	struct headers_query headers = {
+		.chain = fetch->chain,
+		.from = fetch->proof_height + 1,
+		.headers_max = FETCH_HEADERS,
 	};
 	struct state_query state = {
 		.chain = fetch->chain,
 		.height = fetch->height,
 		.offset = fetch->asked,
 	};
-	return fetch->is_certified
-		       ? state_query_encode(body, 64, &state)
+
+	if (fetch->is_certified)
+		return state_query_encode(body, 64, &state);
+	return fetch->needs_headers
+		       ? headers_query_encode(body, 64, &headers)
 		       : certificate_query_encode(body, 64, &certificate);
 }
 
@@ -33,9 +49,7 @@ static enum err ask(struct fetch *fetch, const struct keypair *self,
 
 	size_t size = encode_query(fetch, body);
 	CHECK(size > 0);
-	size = envelope_build(bytes, sizeof(bytes),
-		fetch->is_certified ? MESSAGE_STATE_QUERY
-				    : MESSAGE_CERTIFICATE_QUERY,
+	size = envelope_build(bytes, sizeof(bytes), query_type(fetch),
 		view_of(body, size), self, network);
 	CHECK(size > 0);
 
@@ -66,7 +80,7 @@ enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
 
 	fetch->signers = *signers;
 	fetch->chain = chain;
-	fetch->height = height;
+	fetch->height = fetch->proof_height = height;
 	fetch->give_up_at = now + FETCH_SILENT_MS;
 	fetch->began_at = now;
 	fetch->patience_ms = patience_ms;
@@ -89,11 +103,59 @@ static enum err take_certificate(
 		return err;
 
 	if (statement.chain != fetch->chain ||
-		statement.height != fetch->height)
+		statement.height != fetch->proof_height)
 		return ERR_NOT_FOUND;
 
-	fetch->hash = statement.hash;
+	if (fetch->proof_height == fetch->height)
+		fetch->hash = statement.hash;
+	else if (!hash_equal(&statement.hash, &fetch->proof_hash))
+		return ERR_ROOT;
 	fetch->is_certified = true;
+	fetch->deadline = 0;
+	return ERR_BUSY;
+}
+
+/* Follow the headers after proof_height, and ask for the last one's
+ * certificate.
+ */
+static enum err take_headers(struct fetch *fetch, struct view body)
+{
+	struct headers headers;
+	struct header header;
+
+	if (headers_decode(&headers, body) != ERR_OK ||
+		headers.headers_count == 0)
+		return ERR_NOT_FOUND;
+
+	for (size_t i = 0; i < headers.headers_count; i++) {
+		struct view bytes = headers.headers[i].header;
+
+		if (header_decode(&header, bytes) != ERR_OK)
+			return ERR_ENCODING;
+		if (fetch->proof_height == fetch->height)
+			fetch->hash = header.parent;
+		else if (!hash_equal(&header.parent, &fetch->proof_hash))
+			return ERR_PARENT;
+		fetch->proof_height++;
+		fetch->proof_hash = hash_bytes(bytes);
+	}
+
+	fetch->needs_headers = false;
+	fetch->deadline = 0;
+	return ERR_BUSY;
+}
+
+static enum err take_proof(struct fetch *fetch, const struct envelope *envelope,
+	const struct hash *network)
+{
+	if (envelope->type == MESSAGE_CERTIFICATE)
+		return take_certificate(fetch, envelope->body, network);
+	if (envelope->type == MESSAGE_HEADERS)
+		return take_headers(fetch, envelope->body);
+	if (fetch->needs_headers)
+		return ERR_NOT_FOUND;
+
+	fetch->needs_headers = true;
 	fetch->deadline = 0;
 	return ERR_BUSY;
 }
@@ -152,11 +214,11 @@ static enum err answer(struct fetch *fetch, struct view *bytes,
 	if (err != ERR_OK)
 		return err;
 
+	if (!fetch->is_certified)
+		return take_proof(fetch, &envelope, network);
 	if (envelope.type == MESSAGE_CERTIFICATE)
-		return fetch->is_certified ? ERR_BUSY
-					   : take_certificate(fetch,
-						     envelope.body, network);
-	if (!fetch->is_certified || envelope.type != MESSAGE_STATE_CHUNK)
+		return ERR_BUSY; /* the request was sent twice */
+	if (envelope.type != MESSAGE_STATE_CHUNK)
 		return ERR_NOT_FOUND;
 
 	err = state_chunk_decode(&chunk, envelope.body);

@@ -3,6 +3,8 @@
  * The requests use the peer's client port, so a long download never delays the
  * engine's messages. The peer must first send a certificate of the block at
  * that height, signed by a quorum of the members that this node has on record.
+ * If the peer has none, the certificate of a later block will do, with the
+ * headers that lead to it: the voters may be unable to sign an old block.
  * Two nodes' snapshots can differ in their bytes, so all come from this peer.
  * The caller must check that the state matches the block's state root.
  */
@@ -17,7 +19,8 @@ enum {
 	FETCH_SILENT_MS = 3 * FETCH_TIMEOUT_MS, /* longest wait for a peer */
 	/* The first chunk may take so long, and a peer may be so late. */
 	FETCH_LATE_MS = 2 * FETCH_SILENT_MS,
-	FETCH_WINDOW = 16, /* maximum of requests without an answer */
+	FETCH_HEADERS = 128, /* maximum of headers in one answer */
+	FETCH_WINDOW = 16,   /* maximum of requests without an answer */
 };
 /* More than the snapshot of any state has. */
 #define FETCH_BYTES_MAX (UINT64_C(4) << 30)
@@ -28,7 +31,12 @@ struct fetch {
 	struct bus_socket *socket;
 	struct signers signers; /* members that may sign the certificate */
 	bool is_certified;
-	struct hash hash;   /* hash of the certified block */
+	bool needs_headers; /* the peer has no certificate at proof_height */
+	/* The block whose certificate is requested. If it is above `height`,
+	 * its headers lead from `hash` to proof_hash. */
+	uint64_t proof_height;
+	struct hash proof_hash;
+	struct hash hash;   /* hash of the snapshot's block */
 	uint64_t request;   /* number of the last request */
 	time_ms deadline;   /* when to send the next request; 0: at once */
 	time_ms give_up_at; /* when to stop if the peer sends nothing new */
