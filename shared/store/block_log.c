@@ -444,6 +444,12 @@ void block_log_reset(struct block_log *log, uint64_t height)
 	block_log_cut(log, height, height);
 }
 
+void block_log_begin(struct block_log *log, uint64_t base)
+{
+	if (log->segment_count == 0 && log->base == base)
+		roll(log);
+}
+
 void block_log_clear(struct block_log *log)
 {
 	mark_tip_lost(log);

@@ -106,6 +106,9 @@ void block_log_compact(struct block_log *log, uint64_t height);
 /* Remove all blocks, because a snapshot at `height` replaces them. The next
  * append is at `height` + 1. */
 void block_log_reset(struct block_log *log, uint64_t height);
+/* If the log has this base and no segment, create an empty one. A prefix
+ * (log_prefix.h) needs a segment after it. */
+void block_log_begin(struct block_log *log, uint64_t base);
 
 /* Remove all blocks, because the state at the log's base is lost. The next
  * append is at height 1, and block_log_lost_tip returns the old tip. */

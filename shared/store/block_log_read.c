@@ -109,6 +109,7 @@ static enum err measure(
 		return ERR_DAMAGED;
 	segment.used = offset + record_span(last.size);
 	memcpy(walk->link, last.sum, RECORD_LINK);
+	walk->generation = last.generation;
 
 	enum err err = segment_precedes(walk, &position->next);
 	if (err == ERR_OK)

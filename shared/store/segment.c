@@ -49,14 +49,11 @@ bool segment_parse_name(struct segment *out, const char *name)
 	return true;
 }
 
-int segment_make(struct segment *segment, const struct disk *disk,
-	const uint8_t link[RECORD_LINK], const uint8_t salt[RECORD_SALT])
+void segment_encode_head(uint8_t head[SEGMENT_HEAD],
+	const struct segment *segment, const uint8_t link[RECORD_LINK],
+	const uint8_t salt[RECORD_SALT])
 {
-	uint8_t head[SEGMENT_HEAD] = {0};
-	char name[DISK_NAME_MAX];
-	int error;
-	int file;
-
+	memset(head, 0, SEGMENT_HEAD);
 	little_put32(head + AT_MAGIC, SEGMENT_MAGIC);
 	little_put32(head + AT_SIZE, segment->size);
 	little_put64(head + AT_FIRST, segment->first);
@@ -64,6 +61,17 @@ int segment_make(struct segment *segment, const struct disk *disk,
 	memcpy(head + AT_LINK, link, RECORD_LINK);
 	memcpy(head + AT_SALT, salt, RECORD_SALT);
 	head_set_checksum(head, salt);
+}
+
+int segment_make(struct segment *segment, const struct disk *disk,
+	const uint8_t link[RECORD_LINK], const uint8_t salt[RECORD_SALT])
+{
+	uint8_t head[SEGMENT_HEAD];
+	char name[DISK_NAME_MAX];
+	int error;
+	int file;
+
+	segment_encode_head(head, segment, link, salt);
 	segment_name(name, segment);
 	/* Remove the file that an interrupted call may have left. */
 	(void)disk->ops->remove(disk->context, NAME_NEW);
@@ -118,6 +126,17 @@ static const uint8_t *window(struct segment_walk *walk, uint32_t limit,
 	return walk->window;
 }
 
+/* True if a segment with this link follows the record that was read last. A
+ * segment that once began the log has a link of zeros. Only a prefix
+ * (log_prefix.h) has records of the same generation before such a segment. */
+static bool segment_follows(const struct segment_walk *walk,
+	const struct segment *segment, const uint8_t link[RECORD_LINK])
+{
+	return memcmp(link, walk->link, RECORD_LINK) == 0 ||
+	       (bytes_are_zero(link, RECORD_LINK) &&
+		       walk->generation == segment->generation);
+}
+
 bool segment_walk_head(
 	struct segment_walk *walk, struct segment *segment, bool check_link)
 {
@@ -134,7 +153,7 @@ bool segment_walk_head(
 		little_get64(head + AT_GENERATION) != segment->generation ||
 		size < SEGMENT_SIZE_MIN || size > SEGMENT_SIZE_MAX)
 		return false;
-	if (check_link && memcmp(head + AT_LINK, walk->link, RECORD_LINK) != 0)
+	if (check_link && !segment_follows(walk, segment, head + AT_LINK))
 		return false;
 	memcpy(walk->link, head + AT_LINK, RECORD_LINK);
 	segment->size = size;
@@ -202,6 +221,7 @@ bool segment_walk_record(struct segment_walk *walk, struct segment *segment)
 		return false;
 
 	memcpy(walk->link, head.sum, RECORD_LINK);
+	walk->generation = head.generation;
 	segment->used += span;
 	segment->count++;
 	return true;
@@ -227,9 +247,11 @@ bool segment_walk_links(
 			!head_follows(&heads, &head, read.first + read.count))
 			return false;
 		memcpy(heads.link, head.sum, RECORD_LINK);
+		heads.generation = head.generation;
 		read.used += record_span(head.size);
 	}
 	memcpy(walk->link, heads.link, RECORD_LINK);
+	walk->generation = heads.generation;
 	return true;
 }
 

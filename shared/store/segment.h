@@ -37,6 +37,10 @@ void segment_name(char out[DISK_NAME_MAX], const struct segment *segment);
  * name of a segment. */
 bool segment_parse_name(struct segment *out, const char *name);
 
+/* Encode the head of a segment's file. `link`: see segment_make. */
+void segment_encode_head(uint8_t head[SEGMENT_HEAD],
+	const struct segment *segment, const uint8_t link[RECORD_LINK],
+	const uint8_t salt[RECORD_SALT]);
 /* Create a new empty segment, durably, and set segment->used. `link` is the
  * start of the last checksum before this segment. Return the file number. */
 int segment_make(struct segment *segment, const struct disk *disk,
@@ -62,6 +66,7 @@ struct segment_walk {
 	int file;
 	struct segment_rules rules;
 	uint8_t link[RECORD_LINK]; /* start of the last record's checksum */
+	uint64_t generation;       /* of the last record */
 	uint8_t *window;           /* part of the file: SEGMENT_WINDOW bytes */
 	uint32_t window_at, window_size;
 };

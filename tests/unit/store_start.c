@@ -8,6 +8,7 @@
 #include "base/random.h"
 #include "directory.h"
 #include "store/block_log_verify.h"
+#include "store/log_prefix.h"
 
 enum { SEGMENT = 1 << 20, BLOCKS = 60000 };
 
@@ -207,5 +208,113 @@ TEST(verification_goes_in_steps_beside_the_writer)
 	block_log_verify_again(log);
 	assert_int_equal(block_log_unverified(log),
 		block_log_tip(log) - block_log_base(log));
+	block_log_close(&log);
+}
+
+/* ---- older blocks before a log that began after a snapshot ---- */
+
+enum { SKIPPED = 9000 };
+
+static struct block_log *open_skipped(void)
+{
+	struct block_log *log = open_log();
+
+	block_log_reset(log, SKIPPED);
+	append_up_to(log, SKIPPED + 10);
+	return log;
+}
+
+static struct log_prefix *make_prefix(struct block_log *log)
+{
+	uint64_t height = block_log_base(log);
+	struct log_prefix *prefix = log_prefix_new(log, height);
+
+	assert_non_null(prefix);
+	while (!log_prefix_is_full(prefix))
+		assert_int_equal(log_prefix_add(prefix, block_at(height--)), 0);
+	assert_int_equal(log_prefix_finish(prefix), 0);
+	return prefix;
+}
+
+static void prepend_all(struct block_log *log)
+{
+	while (block_log_base(log) > 0) {
+		struct log_prefix *prefix = make_prefix(log);
+
+		append_up_to(log, block_log_tip(log) + 1);
+		block_log_truncate(log, block_log_tip(log) - 1);
+		block_log_prepend(log, prefix);
+		log_prefix_free(&prefix);
+		assert_block(log, block_log_base(log) + 1);
+	}
+}
+
+TEST(prefixes_make_a_log_whole)
+{
+	struct block_log *log = open_skipped();
+	struct log_verification *part;
+	uint64_t bad;
+
+	prepend_all(log);
+	assert_true(block_log_bytes(log) >= 4 * SEGMENT);
+	block_log_close(&log);
+
+	log = open_log();
+	for (uint64_t height = 1; height <= block_log_tip(log); height++)
+		assert_block(log, height);
+	while ((part = block_log_verify_begin(log)) != NULL) {
+		block_log_verify_step(part, SEGMENT);
+		assert_int_equal(block_log_verify_end(log, &part), 0);
+	}
+	block_log_close(&log);
+
+	assert_int_equal(block_log_open_whole(&log, top, &bad, why), ERR_OK);
+	block_log_close(&log);
+}
+
+TEST(a_prefix_is_dropped_if_the_log_has_begun_anew)
+{
+	struct block_log *log = open_skipped();
+	struct log_prefix *prefix = make_prefix(log);
+
+	block_log_reset(log, SKIPPED + 20);
+	append_up_to(log, SKIPPED + 21);
+	block_log_prepend(log, prefix);
+	log_prefix_free(&prefix);
+	assert_int_equal(block_log_base(log), SKIPPED + 20);
+	block_log_close(&log);
+}
+
+TEST(a_log_without_blocks_gets_prefixes_and_goes_on)
+{
+	struct block_log *log = open_log();
+	uint64_t bad;
+
+	block_log_reset(log, SKIPPED);
+	block_log_begin(log, SKIPPED);
+	struct log_prefix *prefix = make_prefix(log);
+	block_log_prepend(log, prefix);
+	log_prefix_free(&prefix);
+	block_log_close(&log);
+
+	log = open_log();
+	assert_block(log, SKIPPED);
+	prepend_all(log);
+	append_up_to(log, SKIPPED + 3000);
+	block_log_close(&log);
+
+	assert_int_equal(block_log_open_whole(&log, top, &bad, why), ERR_OK);
+	assert_block(log, 1);
+	assert_block(log, SKIPPED + 1);
+	block_log_close(&log);
+}
+
+TEST(pruned_blocks_get_no_prefix)
+{
+	struct block_log *log = open_log();
+
+	block_log_compact(log, SKIPPED);
+	assert_true(block_log_base(log) > 0);
+	assert_null(log_prefix_new(log, block_log_base(log)));
 	block_log_close(&log);
 }
