@@ -192,7 +192,7 @@ set(tests_of_controller autopilots concern controller controller_facts controlle
 set(tests_of_evaluator archive evaluator lists present statements)
 set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
 	log_writer miner joined publish io io_snapshots search serve space tx_queue
-	waiters)
+	old_blocks waiters)
 set(tests_of_observer observer_model observer_render observer_report progress)
 set(tests_of_wallet qr)
 set(tests_of_web control web_feed web_ical web_preview web_shares)

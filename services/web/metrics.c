@@ -284,6 +284,7 @@ enum {
 	NODE_DISK_FREE,
 	NODE_DISK_FULL,
 	NODE_LOG_UNVERIFIED,
+	NODE_LOG_MISSING,
 	NODE_LOG_DAMAGED,
 	NODE_FAMILIES
 };
@@ -314,6 +315,8 @@ static const struct family node_families[NODE_FAMILIES] = {
 		"transactions."},
 	[NODE_LOG_UNVERIFIED] = {"perch_node_unverified_blocks", "gauge",
 		"Old blocks whose checksums the node still has to verify."},
+	[NODE_LOG_MISSING] = {"perch_node_missing_blocks", "gauge",
+		"Old blocks that the node still has to fetch from its peers."},
 	[NODE_LOG_DAMAGED] = {"perch_node_damaged_height", "gauge",
 		"Height of a block that is damaged on the node's disk; 0: "
 		"none."},
@@ -346,6 +349,8 @@ static struct measured measure_node(
 	out.values[NODE_DISK_FREE] = number_of(chain, "disk_free", 1);
 	out.values[NODE_LOG_UNVERIFIED] =
 		(double)observed_chain_number(chain, "log_unverified");
+	out.values[NODE_LOG_MISSING] =
+		(double)observed_chain_number(chain, "log_missing");
 	out.values[NODE_LOG_DAMAGED] =
 		(double)observed_chain_number(chain, "log_damaged");
 	return out;

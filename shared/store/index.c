@@ -556,6 +556,25 @@ uint64_t index_applied(struct index *index)
 	return big_get64(height);
 }
 
+void index_put_skipped(struct index *index, uint64_t height)
+{
+	uint8_t value[8];
+
+	big_put64(value, height);
+	index_put(index, index_key(INDEX_META, view_text("skipped")),
+		view_of(value, sizeof(value)));
+}
+
+uint64_t index_skipped(struct index *index)
+{
+	uint8_t height[8] = {0};
+	size_t size;
+
+	(void)index_get(index, index_key(INDEX_META, view_text("skipped")),
+		height, &size, sizeof(height));
+	return big_get64(height);
+}
+
 void index_put_extent(struct index *index, const struct index_extent *extent)
 {
 	uint8_t value[24];

@@ -37,6 +37,8 @@ enum index_kind {
 	INDEX_JUSTIFIED = 'j',
 	/* No record: the extent moves on to the block of a fetched state. */
 	INDEX_SKIP = 's',
+	/* No record: index some skipped blocks, which the log has got since. */
+	INDEX_OLD = 'o',
 };
 
 /* Open or create DIR/index. ERR_IN_USE: another process has it open;
@@ -96,9 +98,12 @@ struct index_extent {
 	uint64_t until;
 };
 void index_put_extent(struct index *index, const struct index_extent *extent);
+/* Store that the blocks up to `height` are not indexed. */
+void index_put_skipped(struct index *index, uint64_t height);
 
 /* Reads return only committed data. Any thread may call them. */
 uint64_t index_applied(struct index *index);
+uint64_t index_skipped(struct index *index);
 /* Return false if the index is new, and has no extent yet. */
 bool index_find_extent(struct index *index, struct index_extent *out);
 bool index_find_tx(struct index *index, const struct key *wallet,

@@ -66,7 +66,7 @@ struct segment_walk {
 	int file;
 	struct segment_rules rules;
 	uint8_t link[RECORD_LINK]; /* start of the last record's checksum */
-	uint64_t generation;       /* of the last record */
+	uint64_t generation;       /* the last record's generation */
 	uint8_t *window;           /* part of the file: SEGMENT_WINDOW bytes */
 	uint32_t window_at, window_size;
 };

@@ -94,7 +94,7 @@ def heights(c, web):
 def a_node_lacks_old_blocks(c, web):
     """The others prove them. Without those, the answer is an error."""
     late, *others = [node["name"] for node in c.json["nodes"]]
-    for name in others:
+    for name in late, *others:
         c.set_conf(name, "keep-blocks = %d" % KEPT)
     c.script("stop", late)
     for name in others:

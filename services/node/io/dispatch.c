@@ -216,6 +216,7 @@ static void on_recovered(struct io *io, uint64_t height)
 static void on_reset(struct io *io, uint64_t height)
 {
 	worker_submit(io->log_writer, log_job_reset(height));
+	io->pending_resets++;
 	io->handled_final = height;
 	io->members_changed = true;
 	log_info("snapshot", "the state is now that of height %llu",

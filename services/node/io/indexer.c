@@ -8,6 +8,9 @@
 #include "gen/ledger.h"
 #include "store/block_log.h"
 
+/* Limits of one INDEX_OLD, for which urgent jobs have to wait. */
+enum { OLD_BLOCKS_MAX = 128, OLD_TXS_MAX = 1024 };
+
 struct index_job *index_job_new(
 	enum index_kind command, uint64_t height, struct view bytes)
 {
@@ -32,8 +35,10 @@ static void extend(struct indexer *indexer, struct view header_bytes,
 	struct header header;
 	enum err err = header_decode(&header, header_bytes);
 	CHECK(err == ERR_OK); /* decoded before */
-	if (extent->height + 1 < first)
+	if (extent->height + 1 < first) {
 		extent->since = first > height ? header.time : header.time - 1;
+		indexer->skipped = first - 1;
+	}
 	extent->height = height;
 	extent->until = header.time;
 }
@@ -56,7 +61,9 @@ static void forget(struct indexer *indexer)
 		header_decode(&header, block.header) != ERR_OK)
 		return;
 
-	if (extent->since < header.time - 1)
+	if (indexer->skipped < base)
+		indexer->skipped = base;
+	if (base > 0 && extent->since < header.time - 1)
 		extent->since = header.time - 1;
 	indexer->deleted = base;
 	index_forget(indexer->index, base);
@@ -87,6 +94,68 @@ static void put_block(struct indexer *indexer, const struct index_job *job)
 	forget(indexer);
 }
 
+/* An id can be used again after its transaction has expired. The index keeps
+ * the later transaction. */
+static void put_old_txs(
+	struct index *index, const struct block *block, uint64_t height)
+{
+	for (size_t i = 0; i < block->txs_count; i++) {
+		struct hash tx;
+		struct key wallet;
+		struct id id;
+		uint64_t found;
+		uint16_t place;
+
+		tx_read_id(&wallet, &id, block->txs[i]);
+		if (index_find_tx(index, &wallet, &id, &tx, &found, &place) &&
+			found >= height)
+			continue;
+		tx = receipt_read_tx(block->receipts[i]);
+		index_put_tx(index, &wallet, &id, &tx, height, (uint16_t)i);
+	}
+}
+
+static bool read_old(struct indexer *indexer, uint64_t height,
+	uint8_t bytes[BLOCK_BYTES_MAX], struct block *out)
+{
+	size_t size;
+
+	return block_log_read(indexer->log, height, bytes, &size) == ERR_OK &&
+	       block_decode(out, view_of(bytes, size)) == ERR_OK;
+}
+
+/* Index the newest of the skipped blocks, and let the extent begin with them.
+ */
+static void put_old_blocks(struct indexer *indexer)
+{
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	struct block block;
+	struct header header;
+
+	forget(indexer);
+	indexer_commit(indexer); /* put_old_txs finds only committed records */
+
+	uint64_t last = indexer->skipped, base = last, since = 0;
+	for (size_t txs = 0; txs < OLD_TXS_MAX && last - base < OLD_BLOCKS_MAX;
+		txs += block.txs_count) {
+		if (!read_old(indexer, base, bytes, &block) ||
+			header_decode(&header, block.header) != ERR_OK)
+			break;
+		since = --base == 0 ? 1 : header.time - 1;
+	}
+
+	for (uint64_t height = base + 1; height <= last; height++) {
+		if (!read_old(indexer, height, bytes, &block))
+			return;
+		struct hash hash = hash_bytes(block.header);
+		put_old_txs(indexer->index, &block, height);
+		index_put_block(indexer->index, &hash, height);
+	}
+	indexer->skipped = base;
+	if (base < last)
+		indexer->extent.since = since;
+}
+
 static void put_received(struct indexer *indexer, const struct index_job *job)
 {
 	struct view tx = view_of(job->bytes, job->size);
@@ -112,6 +181,9 @@ static void put(struct indexer *indexer, const struct index_job *job)
 	case INDEX_SKIP:
 		if (job->height > indexer->extent.height)
 			extend(indexer, bytes, job->height, job->height + 1);
+		return;
+	case INDEX_OLD:
+		put_old_blocks(indexer);
 		return;
 	case INDEX_RECEIVED:
 		put_received(indexer, job);
@@ -154,6 +226,7 @@ static void run(void *context, void *const *jobs, size_t count)
 void indexer_commit(struct indexer *indexer)
 {
 	index_put_extent(indexer->index, &indexer->extent);
+	index_put_skipped(indexer->index, indexer->skipped);
 	index_commit(indexer->index, indexer->extent.height);
 }
 

@@ -30,6 +30,7 @@ struct indexer {
 	struct index *index;
 	struct block_log *log;
 	uint64_t deleted; /* the log has deleted the blocks up to here */
+	uint64_t skipped; /* the blocks up to here are not indexed */
 	struct index_extent extent; /* `height`: of the last block written */
 };
 

@@ -41,6 +41,9 @@ static void take_log_jobs(struct io *io)
 	while ((job = worker_take(io->log_writer)) != NULL) {
 		if (job->task != 0)
 			event.saved.task = job->task;
+		io->pending_resets -= job->cut == block_log_reset;
+		if (job->prefix != NULL)
+			io_backfill_on_prepended(io);
 		free(job);
 	}
 	if (event.saved.task != 0)
@@ -75,6 +78,8 @@ static void take_index_jobs(struct io *io)
 			io->config.on_received(io->config.context, job->token);
 		else if (job->command == INDEX_JUSTIFIED)
 			take_justified(io, view_of(job->bytes, job->size));
+		else if (job->command == INDEX_OLD)
+			io_backfill_on_indexed(io, job->height);
 		free(job);
 	}
 }
@@ -179,6 +184,8 @@ void io_flush(struct io *io)
 	io_signers_work(io, time);
 	io_space_work(io, time);
 	io_scrub_work(io, time);
+	io_backfill_work(io, time);
+	io_ancestors_work(io, time);
 	io_slice_work(io);
 
 	take_later(io);
@@ -196,6 +203,12 @@ size_t io_sockets(
 		sockets[count++] = io->peer_server;
 	if (io_fetch_socket(io) != NULL)
 		sockets[count++] = io_fetch_socket(io);
+	if (replica_is_halted(io->replica))
+		return count;
+	if (io->backfill.call.is_open)
+		sockets[count++] = io->backfill.call.socket;
+	if (io->ancestors.call.is_open)
+		sockets[count++] = io->ancestors.call.socket;
 	return count;
 }
 
@@ -218,6 +231,10 @@ time_ms io_timeout(const struct io *io)
 		at = io_fetch_at(io);
 	if (io_scrub_at(io) < at)
 		at = io_scrub_at(io);
+	if (call_due(&io->backfill.call) < at)
+		at = call_due(&io->backfill.call);
+	if (call_due(&io->ancestors.call) < at)
+		at = call_due(&io->ancestors.call);
 	if (io_slice_at(io) < at)
 		at = io_slice_at(io);
 	return at <= now ? 0 : at - now;

@@ -84,7 +84,7 @@ void io_start(struct io *io);
 
 /* Fill in the sockets to wait on and return how many there are. io_timeout
  * returns how long to wait at most, in ms. */
-enum { IO_SOCKETS_MAX = 2 };
+enum { IO_SOCKETS_MAX = 4 };
 size_t io_sockets(
 	const struct io *io, struct bus_socket *sockets[IO_SOCKETS_MAX]);
 time_ms io_timeout(const struct io *io);

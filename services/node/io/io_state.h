@@ -7,6 +7,8 @@
 #include "replica/replica.h"
 #include "node/peers/fetch.h"
 #include "gen/common.h"
+#include "ancestors.h"
+#include "backfill.h"
 #include "indexer.h"
 #include "log_writer.h"
 #include "node/peers/members.h"
@@ -76,6 +78,7 @@ struct io {
 	void *memory;
 	size_t memory_size;
 	struct block_log *log;
+	size_t pending_resets; /* jobs of log_job_reset that are not done */
 	struct index *index;
 	struct indexer indexer;
 	struct worker *log_writer, *index_worker;
@@ -113,6 +116,8 @@ struct io {
 	uint64_t certified_height; /* highest block with a certificate */
 	struct space space;
 	struct scrub scrub;
+	struct backfill backfill;
+	struct ancestors ancestors;
 	time_ms clock_at;             /* next check of the clock */
 	enum clock_fault clock_fault; /* at the last check */
 	struct clock_guard clock_guard;
@@ -134,8 +139,8 @@ struct io {
 /* Let the replica process this event in the next round. */
 void io_later(struct io *io, struct replica_event event);
 /* Fill in the statement that a signature of this final block covers.
- * ERR_BEHIND: the block is not final here. ERR_NOT_FOUND: the log no longer has
- * it. */
+ * ERR_BEHIND: the block is not final here. ERR_NOT_FOUND: neither the log nor a
+ * snapshot has it. */
 MUST_CHECK enum err io_statement(
 	struct io *io, uint64_t height, struct vote_statement *out);
 

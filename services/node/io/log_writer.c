@@ -39,6 +39,8 @@ void log_writer_run(struct block_log *log, void *const *jobs, size_t count)
 		const struct log_job *job = jobs[i];
 		if (job->cut != NULL)
 			job->cut(log, job->height);
+		if (job->prefix != NULL)
+			block_log_prepend(log, job->prefix);
 		append(log, job);
 		appended = appended || job->block_count > 0;
 		recovered = recovered || job->recovered;
@@ -134,6 +136,19 @@ struct log_job *log_job_reset(uint64_t height)
 struct log_job *log_job_compact(uint64_t height)
 {
 	return new_cut(block_log_compact, height);
+}
+
+struct log_job *log_job_begin(uint64_t base)
+{
+	return new_cut(block_log_begin, base);
+}
+
+struct log_job *log_job_prepend(const struct log_prefix *prefix)
+{
+	struct log_job *job = new_cut(NULL, 0);
+
+	job->prefix = prefix;
+	return job;
 }
 
 struct log_job *log_job_recovered(void)

@@ -9,13 +9,14 @@
 
 #include "consensus/engine.h"
 #include "service/worker.h"
-#include "store/block_log.h"
+#include "store/log_prefix.h"
 
 /* One of the functions below makes a job. Its other fields are zero. */
 struct log_job {
 	void (*cut)(struct block_log *log, uint64_t height);
 	uint64_t height; /* the argument of `cut` */
 	bool recovered;
+	const struct log_prefix *prefix;
 
 	uint64_t task; /* the number of a REPLICA_EFFECT_SAVE */
 	size_t record_size;
@@ -48,6 +49,10 @@ struct log_job *log_job_discard(uint64_t height);
 struct log_job *log_job_reset(uint64_t height);
 /* Delete the old log files with blocks up to `height`. */
 struct log_job *log_job_compact(uint64_t height);
+/* Create the first file of a log that continues after `base`. */
+struct log_job *log_job_begin(uint64_t base);
+/* Add older blocks. The prefix is borrowed until the job is returned. */
+struct log_job *log_job_prepend(const struct log_prefix *prefix);
 /* Store that this node has recovered and may vote. */
 struct log_job *log_job_recovered(void);
 

@@ -67,8 +67,13 @@ static void open_indexer(struct io *io)
 	indexer->index = io->index;
 	indexer->log = io->log;
 	indexer->deleted = 0;
-	if (index_find_extent(io->index, extent))
+	uint64_t skipped = index_skipped(io->index);
+	indexer->skipped = skipped > base ? skipped : base;
+	if (index_find_extent(io->index, extent)) {
+		if (skipped < base)
+			indexer_commit(indexer);
 		return;
+	}
 
 	*extent = (struct index_extent){.since = 1};
 	if (base > 0)
@@ -427,6 +432,7 @@ static void start_workers(struct io *io)
 	verifier_start(&io->verifier, bus);
 	indexer_start(&io->index_worker, bus, &io->indexer);
 	io_scrub_start(io);
+	log_prefix_sweep(io->log);
 	io_mine_start(io);
 }
 
@@ -520,6 +526,8 @@ void io_close(struct io **closed)
 	io_scrub_stop(io);
 	worker_stop(&io->log_writer, free);
 	worker_stop(&io->index_worker, free);
+	io_backfill_stop(io);
+	io_ancestors_stop(io);
 
 	while (io->verified_jobs != NULL) {
 		struct verify_job *job = io->verified_jobs;

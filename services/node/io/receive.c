@@ -137,7 +137,8 @@ void io_on_query(struct io *io, const struct key *from, uint64_t height)
 {
 	struct vote_statement statement;
 	uint8_t before[PRECOMMIT_BYTES_MAX];
-	bool is_known = find_statement(io, height, &statement) == ERR_OK;
+	bool is_known = find_statement(io, height, &statement) == ERR_OK ||
+			io_ancestor_statement(io, from, height, &statement);
 	struct replica_event event = {
 		.type = REPLICA_EVENT_QUERY,
 		.query.from = *from,

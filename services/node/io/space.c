@@ -170,6 +170,26 @@ uint64_t io_space_surplus(struct io *io, uint64_t height)
 	return io->space.keeps_records ? spare_records(io, height) : height;
 }
 
+/* Old blocks never fill the disk so far that the node refuses transactions.
+ * While a file is fetched, it takes twice its size. */
+bool io_space_wants_older(struct io *io)
+{
+	const struct space *space = &io->space;
+	struct disk_space disk = block_log_disk_space(io->log);
+	int most = io->config.disk_percent > 0 ? io->config.disk_percent : 100;
+	uint64_t base = block_log_base(io->log);
+
+	if (io->config.keep_blocks > 0 || space->has_pruned ||
+		disk.free < 4 * (uint64_t)LOG_SEGMENT_SIZE ||
+		disk.used_percent + SPARE_PERCENT >= most)
+		return false;
+	if (space->log_max == 0 ||
+		block_log_bytes(io->log) + LOG_SEGMENT_SIZE <= space->log_max)
+		return true;
+	return space->keeps_records && !space->is_tight &&
+	       last_older(io, RECORDS_MS, base + 1) == base;
+}
+
 /* Delete the blocks that are too many, but none after the state at `height`.
  * Return false if there are none. */
 static bool delete_blocks(struct io *io, uint64_t height)
@@ -183,6 +203,7 @@ static bool delete_blocks(struct io *io, uint64_t height)
 			(unsigned long long)height);
 	}
 
+	io->space.has_pruned = true;
 	io->space.delete_to = height;
 	return true;
 }

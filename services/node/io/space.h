@@ -30,6 +30,7 @@ struct space {
 	uint64_t delete_to; /* blocks up to here are being deleted; 0: none */
 	time_ms delete_at;  /* when the next file may go */
 	bool keeps_records; /* the last 24 months may exceed log_max */
+	bool has_pruned;    /* since the start */
 	bool has_warned;    /* that the log is near log_max */
 	bool is_tight; /* young blocks are deleted soon: wallets are limited */
 	time_ms warn_at; /* the next warning about a wallet */
@@ -46,6 +47,9 @@ void io_space_start(struct io *io);
 /* Return up to which height blocks are too many for that space, but at most
  * `height`. */
 uint64_t io_space_surplus(struct io *io, uint64_t height);
+/* True if this node would keep one more file of blocks before its oldest one.
+ */
+bool io_space_wants_older(struct io *io);
 /* Delete old blocks, one file at a time. Check once a second whether the disk
  * is nearly full. */
 void io_space_work(struct io *io, time_ms now);

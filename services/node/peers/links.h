@@ -90,6 +90,9 @@ struct peer {
 	uint64_t dropped; /* messages dropped: not connected, or queue full */
 	bool is_accepted; /* its last hello had this protocol and network */
 	char fault[33];   /* reason to refuse the peer's last hello, or "" */
+	/* This peer lacks the blocks up to here; and when to ask it again. */
+	uint64_t lacks_height;
+	time_ms lacks_until;
 	/* Newest signature from this peer; height 0: none. */
 	struct signed_vote last_signed;
 	uint64_t signs_after;  /* the peer owes signatures above this height

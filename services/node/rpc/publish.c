@@ -374,6 +374,7 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 	put_number(status, "log_bytes_max", chain->io->space.log_max);
 	put_number(
 		status, "log_unverified", block_log_unverified(chain->io->log));
+	put_number(status, "log_missing", chain->io->backfill.missing);
 	put_number(status, "log_damaged", block_log_damaged(chain->io->log));
 
 	put_limits(chain, status);
