@@ -31,6 +31,8 @@
 	X(NO_FORWARD, "no-forward",                                            \
 		"transactions are never brought to the leader")                \
 	X(NO_STATE, "no-state", "nobody gives a snapshot out")                 \
+	X(STATE_NEEDS_BLOCK, "state-needs-block",                              \
+		"a node gives a snapshot out only if its log has that block")  \
 	X(KEEP_LOG, "keep-log",                                                \
 		"the old log stays when a fetched state takes over")           \
 	X(LOST_TIMER, "lost-timer", "a requested timer never fires")           \

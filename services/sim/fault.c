@@ -9,6 +9,7 @@
 #include "node_dispatch.h"
 #include "node_events.h"
 #include "node_start.h"
+#include "random_tx.h"
 #include "world.h"
 
 static const char *const names[FAULT_KINDS] = {
@@ -326,6 +327,49 @@ static bool do_lose(struct sim_world *world, struct sim_node *node)
 	return true;
 }
 
+/* Crash a node, and fill the next blocks, so that a message has room for only
+ * one of them. The simulated disks have room for a few such bursts. */
+static bool do_large(struct sim_world *world, struct sim_node *node)
+{
+	enum { BURSTS_MAX = 2, BURST_TXS = 5 };
+
+	if (!do_crash(world, node))
+		return false;
+	if (world->fault.bursts == BURSTS_MAX)
+		return true;
+
+	world->fault.bursts++;
+	for (int i = 0; i < BURST_TXS; i++)
+		client_submit(world, client_large_tx(world));
+	return true;
+}
+
+/* Give a node an empty disk as soon as the node before it has recovered, as the
+ * handbook says. Then go on with the next node. */
+static void renew_disk(struct sim_world *world, struct sim_node *node)
+{
+	if (fault_incomplete_voters(world) == 0 &&
+		(node->gone || fault_may_lose(world, node))) {
+		if (!node->gone) {
+			fault_lose_disk(world, node, false);
+			node_start(world, node);
+		}
+		world->fault.old_disks--;
+		node = &world->nodes[(node->number + 1) % world->node_count];
+	}
+	if (world->fault.old_disks > 0)
+		mend_later(world, FAULT_RENEW, node, 4 * election_us(world));
+}
+
+static bool do_renew(struct sim_world *world, struct sim_node *node)
+{
+	if (world->fault.old_disks > 0 || !fault_may_lose(world, node))
+		return false;
+	world->fault.old_disks = world->node_count;
+	renew_disk(world, node);
+	return true;
+}
+
 static bool inject(
 	struct sim_world *world, struct sim_node *node, enum sim_fault kind)
 {
@@ -378,6 +422,10 @@ static bool inject(
 	case FAULT_ENGINE:
 		fault_change_engine(world);
 		return true;
+	case FAULT_LARGE:
+		return do_large(world, node);
+	case FAULT_RENEW:
+		return do_renew(world, node);
 	case FAULT_KINDS:
 		break;
 	}
@@ -477,6 +525,8 @@ void fault_on_plan(struct sim_world *world, const struct plan *plan)
 		mend_links(world, (enum sim_fault)plan->value);
 		if (plan->value == FAULT_DISK)
 			node->disk.slow_us = 0;
+		if (plan->value == FAULT_RENEW)
+			renew_disk(world, node);
 		if (plan->value == FAULT_HOURS)
 			world->fault.ahead_us = 0;
 	} else if (plan->incarnation == node->incarnation && node->up &&

@@ -29,7 +29,9 @@
 	X(COMPACT, "compact")                                                  \
 	X(TRANSFER, "transfer") /* the leader hands over its role */           \
 	X(MEMBER, "member") /* a member joins, leaves or changes its role */   \
-	X(ENGINE, "engine") /* another engine makes the next blocks */
+	X(ENGINE, "engine") /* another engine makes the next blocks */         \
+	X(LARGE, "large")   /* a node misses blocks of the largest size */     \
+	X(RENEW, "renew")   /* all nodes get empty disks, in turn */
 
 enum sim_fault {
 #define X(name, word) FAULT_##name,
@@ -51,6 +53,8 @@ struct fault_state {
 	int64_t ahead_us; /* by how much all wall clocks are ahead now */
 	int64_t late_us;  /* for how long the network was switched off */
 	uint64_t member_changes;
+	unsigned bursts;  /* bursts of large transactions so far */
+	size_t old_disks; /* disks that are still to be renewed */
 	uint64_t count;
 };
 

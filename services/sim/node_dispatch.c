@@ -228,6 +228,8 @@ static void on_new_tip(struct sim_world *world, struct sim_node *node,
 	if (!block)
 		return;
 	disk_list(&node->disk, block);
+	if (block->ref.bytes.size > world->totals.block_bytes_max)
+		world->totals.block_bytes_max = block->ref.bytes.size;
 	world_note(world, node, NOTE_ORDERED, effect->height, block->number, 0);
 	if (bug_is_planted(world, BUG_ACK_ORDERED))
 		node_answer_final(world, node, block);

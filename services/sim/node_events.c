@@ -117,6 +117,9 @@ static void on_ask_state(struct sim_world *world, struct sim_node *node,
 		disk_snapshot(&node->disk, packet->number);
 	if (!snapshot || bug_is_planted(world, BUG_NO_STATE))
 		return;
+	if (bug_is_planted(world, BUG_STATE_NEEDS_BLOCK) &&
+		!disk_written(&node->disk, packet->number))
+		return;
 	struct packet *answer = packet_new(
 		&world->net, PACKET_STATE, node->number, packet->from);
 	answer->number = packet->number;

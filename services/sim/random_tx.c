@@ -354,6 +354,33 @@ size_t client_random_group(
 	return count;
 }
 
+struct sim_tx *client_large_tx(struct sim_world *world)
+{
+	static const uint8_t zeros[384];
+	uint8_t bytes[OP_RESERVE_BYTES_MAX];
+	uint32_t owner = any_operator(world);
+	struct op_reserve op = {
+		.port = port_name(0),
+		.pad = any_pad(world, 0),
+		.aircraft = view_text(""),
+		.commitment = view_of(zeros, HASH_SIZE),
+		.sealed = view_of(zeros, sizeof(zeros)),
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
+	};
+	struct tx tx = {.valid_until = (uint64_t)valid_until(world)};
+
+	any_window(world, &op.start, &op.end);
+	size_t size = op_reserve_encode(bytes, sizeof(bytes), &op);
+	CHECK(size > 0);
+
+	tx.ops_count = (size_t)world_between(world, 56, 64);
+	for (size_t i = 0; i < tx.ops_count; i++)
+		tx.ops[i] = (struct op){OP_RESERVE, view_of(bytes, size)};
+	return registry_sign(
+		world, &world->setup->operators[owner], owner, &tx, NULL);
+}
+
 struct sim_tx *client_random_tx(struct sim_world *world)
 {
 	if (client_must_set_time(world))

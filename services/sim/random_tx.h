@@ -14,5 +14,7 @@ enum { RANDOM_GROUP_MAX = 5 };
  * Return their number. */
 size_t client_random_group(
 	struct sim_world *world, struct sim_tx *out[RANDOM_GROUP_MAX]);
+/* Return a transaction that fills about half a block. */
+struct sim_tx *client_large_tx(struct sim_world *world);
 
 #endif

@@ -53,9 +53,14 @@ void totals_add(struct totals *to, const struct totals *from)
 	uint64_t settle = to->settle_percent > from->settle_percent
 				  ? to->settle_percent
 				  : from->settle_percent;
+	uint64_t bytes = to->block_bytes_max > from->block_bytes_max
+				 ? to->block_bytes_max
+				 : from->block_bytes_max;
+
 	for (size_t i = 0; i < sizeof(*to) / sizeof(*sum); i++)
 		sum[i] += more[i];
 	to->settle_percent = settle;
+	to->block_bytes_max = bytes;
 }
 
 /* Run the same seed again. Return false if its trace is different. */

@@ -40,6 +40,7 @@ static void print_summary(const struct sim_options *options,
 		totals->refusals, totals->reads, totals->leaders,
 		totals->changes, totals->weights, totals->upgrades,
 		totals->reverts, totals->snapshots, totals->fetches);
+	printf("largest block %" PRIu64 " bytes; ", totals->block_bytes_max);
 	printf("%" PRIu64 " take-offs and %" PRIu64
 	       " landings, and in the days %" PRIu64 " and %" PRIu64
 	       " with %" PRIu64 " transactions; slowest end %.1f election "

@@ -24,7 +24,7 @@ foreach(engine ${engines})
 endforeach()
 sim_test(study "long;rest" --engine pow --nodes 100)
 # A search for a planted bug ends with the first seed that finds it.
-sim_test(planted_raft "long;rest" --plant-all --seed 938 --seeds 200)
+sim_test(planted_raft "long;rest" --plant-all --seed 1060 --seeds 200)
 sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)
 sim_test(planted_byzantine "long;rest" --plant-all --byzantine 1 --seed 712 --seeds 200)
 

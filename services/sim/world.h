@@ -58,6 +58,7 @@ struct totals {
 	/* Real movements of aircraft: beside the cluster, and in the day. */
 	uint64_t take_offs[2], landings[2];
 	uint64_t day_txs;
+	uint64_t block_bytes_max; /* size of the largest block */
 	/* Longest time from the last fault to the end of a run, in percent of
 	 * the longest election timeout (2 * election_ms). */
 	uint64_t settle_percent;

@@ -233,9 +233,12 @@ static const char *unsettled(const struct sim_world *world, uint32_t *who)
 	for (size_t i = 0; i < world->node_count; i++) {
 		const struct sim_node *node = &world->nodes[i];
 		*who = (uint32_t)i;
-		if (node->healthy && is_member(world, node) &&
-			node->final < checker->final_tip)
+		if (!node->healthy || !is_member(world, node))
+			continue;
+		if (node->final < checker->final_tip)
 			return "a node is behind";
+		if (node->disk.written.must_recover)
+			return "a node has not recovered";
 	}
 	return NULL;
 }
