@@ -47,6 +47,15 @@ static time_ms latest_time(const struct replica *replica)
 	return replica->tick.wall > now ? replica->tick.wall : now;
 }
 
+/* True if a block can have the announcement now. If a clock was hours ahead
+ * when it was signed, it would be valid only hours later. */
+static bool is_announced(const struct replica *replica)
+{
+	time_ms left = replica->recovery.until - latest_time(replica);
+
+	return left >= 0 && left <= TX_VALID_MS_MAX;
+}
+
 static void announce(struct replica *replica, struct replica_effects *out)
 {
 	struct recovery *recovery = &replica->recovery;
@@ -88,8 +97,7 @@ bool recovery_work(struct replica *replica, struct replica_effects *out)
 			replica->ledger.state, self, &recovery->id, &executed))
 		recovery->height = executed.height;
 	if (recovery->height == 0) {
-		if (recovery->until < latest_time(replica) &&
-			is_member(replica, self))
+		if (!is_announced(replica) && is_member(replica, self))
 			announce(replica, out);
 		return false;
 	}

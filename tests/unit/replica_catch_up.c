@@ -126,3 +126,18 @@ TEST(a_snapshot_replaces_blocks_that_cannot_be_reverted)
 	dispatch();
 	assert_int_equal(replica_final(self.replica), block.header.height);
 }
+
+/* No block takes a transaction that is valid for hours. */
+TEST(a_return_is_announced_again_after_the_clock_was_ahead)
+{
+	self.disk.must_recover = true;
+	open_replica("raft", MINE_NEVER);
+	self.tick.wall += 9 * HOUR;
+	start_replica();
+	assert_true(self.replica->recovery.until > self.tick.wall);
+
+	self.tick.wall -= 9 * HOUR;
+	append(TERM, next_block(), 0);
+	assert_in_range(self.replica->recovery.until, self.tick.wall,
+		self.tick.wall + TX_VALID_MS_MAX);
+}
