@@ -517,7 +517,9 @@ static void on_fault(struct sim_world *world, struct sim_node *node,
 	const struct sim_node *accused = world_node_of(world, &effect->to);
 
 	if (effect->fault == ENGINE_FAULT_ETCD && world->etcd.can_lose) {
-		etcd_on_advice(world, effect);
+		/* A Byzantine node may name a block that it gives to nobody. */
+		if (!is_byzantine(world, node->number))
+			etcd_on_advice(world, effect);
 		return;
 	}
 
