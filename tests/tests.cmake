@@ -394,7 +394,7 @@ if(PERCH_FUZZ)
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
 		opening_hours roster endpoint forwarded snapshot_steps twins
-		preview)
+		preview evaluators)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

@@ -1,9 +1,13 @@
-/* tests/fuzz/endpoint.c -- the fuzz target of the parser of endpoints. */
+/* tests/fuzz/endpoint.c -- the fuzz targets of the parsers of endpoints, and of
+ * lists of evaluators. */
 #include "inet/endpoint.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "base/hex.h"
+#include "client/host.h"
 #include "fuzz/targets.h"
 
 static void check_text(struct view text, enum endpoint_use use)
@@ -43,4 +47,53 @@ void fuzz_endpoint(struct view bytes)
 	}
 	check_text(bytes, ENDPOINT_CONNECT);
 	check_text(bytes, ENDPOINT_LISTEN);
+}
+
+static void check_evaluators(const char *text)
+{
+	struct perch_node list[PERCH_EVALUATORS_MAX];
+	struct perch_node again[PERCH_EVALUATORS_MAX];
+	size_t count = 0, commas = 0;
+
+	const char *why = perch_evaluators_parse(list, &count, text);
+	if (why != NULL) {
+		CHECK(why[0] != '\0' && count == 0);
+		return;
+	}
+
+	for (const char *at = text; *at != '\0'; at++)
+		commas += *at == ',';
+	CHECK(count == commas + 1 && count <= PERCH_EVALUATORS_MAX);
+
+	for (const struct perch_node *at = list; at <= list + commas; at++) {
+		char key[2 * sizeof(at->key) + 1];
+		char printed[sizeof(key) + sizeof(at->request)];
+
+		hex_encode(key, view_of(&at->key, sizeof(at->key)));
+		snprintf(printed, sizeof(printed), "%s@%s", key, at->request);
+		CHECK(perch_evaluators_parse(again, &count, printed) == NULL);
+		CHECK(memcmp(&again->key, &at->key, sizeof(at->key)) == 0);
+		CHECK(strcmp(again->request, at->request) == 0);
+	}
+}
+
+void fuzz_evaluators(struct view bytes)
+{
+	static const char *const hosts[4] = {"a-B", "192.0.2.1", "[::1]", "c"};
+	char text[2048] = "";
+
+	for (size_t i = 0; i < bytes.size && i + 1 < sizeof(text); i++)
+		text[i] = (char)bytes.data[i];
+	check_evaluators(text);
+
+	/* Few random bytes are a list, so also map each one to an evaluator. */
+	size_t size = 0;
+	for (size_t i = 0; i < bytes.size && i <= PERCH_EVALUATORS_MAX; i++) {
+		unsigned byte = bytes.data[i];
+
+		size += (size_t)snprintf(text + size, sizeof(text) - size,
+			"%s%064x@tcp://%s:%u", i > 0 ? ", " : "", byte,
+			hosts[byte % 4], byte);
+	}
+	check_evaluators(text);
 }

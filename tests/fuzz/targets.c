@@ -270,6 +270,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"roster", fuzz_roster},
 	{"aircraft_id", fuzz_aircraft_id},
 	{"endpoint", fuzz_endpoint},
+	{"evaluators", fuzz_evaluators},
 	{"forwarded", fuzz_forwarded},
 	{"op_text", fuzz_op_text},
 	{"lab_link", fuzz_lab_link},

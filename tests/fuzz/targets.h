@@ -38,6 +38,7 @@ void fuzz_aircraft_id(struct view bytes);
 /* endpoint.c: a text is refused, or is printed in a form that means the same.
  */
 void fuzz_endpoint(struct view bytes);
+void fuzz_evaluators(struct view bytes);
 /* forwarded.c: no text of a client changes the address that it counts for. */
 void fuzz_forwarded(struct view bytes);
 /* connect.c: only the block that was built can be connected, and only a known
