@@ -1,6 +1,6 @@
-# A network of three nodes, an evaluator, a port's controller and the page, with
-# a wallet for Alice and one for the authority. Each has its own container, key
-# and volume. run/docs/operating/containers.md explains it.
+# A network of three nodes, two evaluators, a port's controller and the page,
+# with a wallet for Alice and one for the authority. Each has its own container,
+# key and volume. run/docs/operating/containers.md explains it.
 #
 #   docker compose -f run/package/compose.yaml up -d
 name: perch
@@ -44,6 +44,7 @@ services:
         node white white
         node sky sky
         evaluator evaluator evaluator
+        evaluator spare spare
         port haneda pads=A,B at=35.5494,139.7798 driver=sim
         page page 0.0.0.0:8080
         operator alice
@@ -56,6 +57,7 @@ services:
       - white-offer:/offers/white:ro
       - sky-offer:/offers/sky:ro
       - evaluator-offer:/offers/evaluator:ro
+      - spare-offer:/offers/spare:ro
       - haneda-offer:/offers/haneda:ro
       - page-offer:/offers/page:ro
       - alice-offer:/offers/alice:ro
@@ -80,6 +82,11 @@ services:
     environment: {PERCH_MEMBER: evaluator evaluator}
     volumes: ["evaluator:/var/lib/perch", "evaluator-offer:/offer", *network]
 
+  spare:
+    <<: *member
+    environment: {PERCH_MEMBER: evaluator spare}
+    volumes: ["spare:/var/lib/perch", "spare-offer:/offer", *network]
+
   haneda:
     <<: *member
     environment: {PERCH_MEMBER: port haneda}
@@ -102,6 +109,7 @@ volumes:
   white:
   sky:
   evaluator:
+  spare:
   haneda:
   page:
   alice:
@@ -110,6 +118,7 @@ volumes:
   white-offer:
   sky-offer:
   evaluator-offer:
+  spare-offer:
   haneda-offer:
   page-offer:
   alice-offer:

@@ -37,7 +37,7 @@ IMAGE = "localhost/perch"
 ADDED_BYTES_MAX = 100_000_000
 LIMITS = ["nofile=4096:4096", "nproc=4096:4096"]
 NODES = ("blue", "white", "sky")
-MEMBERS = (*NODES, "evaluator", "haneda", "page", "alice", "authority")
+MEMBERS = (*NODES, "evaluator", "spare", "haneda", "page", "alice", "authority")
 
 
 def do(*command, **more):
