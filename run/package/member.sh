@@ -71,6 +71,12 @@ write_network() {
 # The settings come last, because they mark the copy as complete.
 take_settings() {
 	await $made "the genesis"
+	if [ ! -e "$made/$name" ]; then # an exit would restart it for ever
+		echo "this network began without $name, so $name does" \
+			"nothing; remove this service from compose.yaml"
+		exec sleep infinity
+	fi
+
 	sync -f $made
 	cp "$made/$name/genesis.zpl" .
 	cp "$made/$name/$file.conf" draft.conf
