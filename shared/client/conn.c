@@ -19,6 +19,9 @@
 /* libzmq needs that many to connect. */
 enum { HANDSHAKE_ROUND_TRIPS = 5 };
 
+/* A connection may carry this many more answers than requests. */
+enum { SURPLUS_ANSWERS_MAX = 64 };
+
 void conn_init(
 	struct perch *client, size_t index, const struct perch_node *node)
 {
@@ -119,6 +122,7 @@ void conn_open(struct perch *client, struct conn *conn)
 	conn->state = PERCH_CONNECTING;
 	conn->has_moved = false;
 	conn->hello_at = 0;
+	conn->answers_left = SURPLUS_ANSWERS_MAX;
 	conn->since = clock_monotonic();
 	conn->hello_id = request_new_id(client, UINT16_MAX);
 }
@@ -613,6 +617,9 @@ void conn_note_sent(struct perch *client, struct conn *conn,
 	request->sent_at = now;
 	request->patience_until = now + patience(client, request, conn);
 	conn->in_flight++;
+	/* Bundles leave some of this unused, which must not add up for days. */
+	if (conn->answers_left < 2 * client->table_size + SURPLUS_ANSWERS_MAX)
+		conn->answers_left++;
 	requests_check_by(client, request->patience_until);
 	requests_check_by(client, request->deadline);
 }

@@ -39,6 +39,7 @@ struct conn {
 	time_ms avoid_until; /* prefer other nodes until this time */
 	time_ms received_at; /* time of the last answer from the node */
 	unsigned in_flight;
+	unsigned answers_left; /* messages that the node may still send */
 	/* messages that the node publishes */
 	struct bus_socket *publish_socket;
 	unsigned topics;      /* PERCH_TOPIC_* that the user wants */

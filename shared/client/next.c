@@ -21,6 +21,10 @@
  * that sends without a pause would keep the others from being read. */
 enum { EMPTY_MS = 5 };
 
+/* After this many published messages of one node, the other nodes, the timers
+ * and the caller get their turn. A node can publish faster than we verify. */
+enum { PUBLISHED_PER_TURN = 64 };
+
 static void event_clear(struct perch_event *event)
 {
 	memset(event, 0, sizeof(*event));
@@ -196,39 +200,68 @@ static bool may_have_message(const struct perch *client,
 	       (!bus_is_empty(socket) || now >= client->waited_at + EMPTY_MS);
 }
 
+/* Read a node's answers until one gives an event. Their queue has no limit
+ * (bus/settings.c), so disconnect a node that sends them without a request. */
+static bool receive_answer(struct perch *client, struct conn *conn,
+	struct perch_event *event, time_ms now)
+{
+	struct bus_message message;
+
+	while (may_have_message(client, conn->request_socket, now)) {
+		enum err err = bus_receive(conn->request_socket, &message);
+
+		if (err == ERR_LENGTH)
+			conn_distrust(
+				client, conn, err, "it sends too many frames");
+		if (err != ERR_OK)
+			return false;
+
+		if (conn->answers_left == 0) {
+			conn_distrust(client, conn, ERR_FULL,
+				"it sends more answers than it got requests; "
+				"the next node is asked");
+			return false;
+		}
+		conn->answers_left--;
+		if (reply_read(client, conn, &message, event, now))
+			return true;
+	}
+	return false;
+}
+
+/* Read a node's published messages until one gives an event. */
+static bool receive_published(struct perch *client, struct conn *conn,
+	struct perch_event *event, time_ms now)
+{
+	struct bus_message message;
+
+	for (unsigned i = 0;
+		i < PUBLISHED_PER_TURN &&
+		may_have_message(client, conn->publish_socket, now);
+		i++) {
+		enum err err = bus_receive(conn->publish_socket, &message);
+
+		if (err == ERR_TIMEOUT)
+			return false;
+		if (err == ERR_OK &&
+			topic_read(client, conn, &message, event, now))
+			return true;
+	}
+	return false;
+}
+
 /* Read received messages, node after node, until one gives an event. */
 static bool receive_event(
 	struct perch *client, struct perch_event *event, time_ms now)
 {
-	struct bus_message message;
-
 	if (inbox_read(client, event, now))
 		return true;
 	for (size_t i = 0; i < client->conn_count; i++) {
 		size_t index = (client->read_next + i) % client->conn_count;
 		struct conn *conn = &client->conns[index];
-		enum err err = ERR_OK;
-		bool filled = false;
 
-		while (!filled && err == ERR_OK &&
-			may_have_message(client, conn->request_socket, now)) {
-			err = bus_receive(conn->request_socket, &message);
-			if (err == ERR_OK)
-				filled = reply_read(
-					client, conn, &message, event, now);
-		}
-		if (err == ERR_LENGTH)
-			conn_distrust(client, conn, ERR_LENGTH,
-				"it sends too many frames");
-		err = ERR_OK;
-		while (!filled && err != ERR_TIMEOUT &&
-			may_have_message(client, conn->publish_socket, now)) {
-			err = bus_receive(conn->publish_socket, &message);
-			if (err == ERR_OK)
-				filled = topic_read(
-					client, conn, &message, event, now);
-		}
-		if (filled) {
+		if (receive_answer(client, conn, event, now) ||
+			receive_published(client, conn, event, now)) {
 			client->read_next = index + 1;
 			return true;
 		}
