@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/host.h"
 #include "client/tx_status.h"
 #include "clock/clock.h"
 
@@ -44,9 +45,27 @@ unsigned confirm_count(const struct perch *client)
 		       : net->max_faulty + 1;
 }
 
+/* Return the voters among these nodes. max_faulty does not limit the number of
+ * learners that lie. */
+static uint64_t voters_of(const struct perch *client, uint64_t nodes)
+{
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		if (!signers_have(&client->signers, &client->conns[i].key))
+			nodes &= ~(UINT64_C(1) << i);
+	}
+	return nodes;
+}
+
 bool confirm_has_honest(const struct perch *client, uint64_t nodes)
 {
-	return count_of(nodes) >= confirm_count(client);
+	if (client->net.max_faulty == 0)
+		return nodes != 0;
+	return count_of(voters_of(client, nodes)) >= confirm_count(client);
+}
+
+bool perch_has_honest(const struct perch *client, uint64_t nodes)
+{
+	return confirm_has_honest(client, nodes);
 }
 
 bool confirm_is_needed(
@@ -76,7 +95,7 @@ static uint64_t nodes_claiming(const struct claims *claims,
 	return nodes;
 }
 
-/* Record a node's claim. Return all nodes that claim the same. */
+/* Record a node's claim. Return all voters that claim the same. */
 static uint64_t record(const struct perch *client, struct request *request,
 	const struct conn *conn, const struct node_claim *claim)
 {
@@ -89,7 +108,8 @@ static uint64_t record(const struct perch *client, struct request *request,
 
 	request->claims->nodes |= UINT64_C(1) << conn->index;
 	request->claims->by_node[conn->index] = *claim;
-	return nodes_claiming(request->claims, claim->type, &claim->digest);
+	return voters_of(client,
+		nodes_claiming(request->claims, claim->type, &claim->digest));
 }
 
 /* Return those of `nodes` whose value is at most `limit`. */
@@ -290,6 +310,7 @@ enum head_verdict confirm_head(struct perch *client, struct request *request,
 
 	/* A busy chain grows between two answers. The median of 2 * max_faulty
 	 * + 1 values lies between those of two honest nodes. */
+	all = voters_of(client, all);
 	uint64_t height = nth_lowest(claims, all, CLAIM_HEIGHT, needed);
 	if (height == 0 || (count_of(all) < 2 * needed - 1 &&
 				   count_of(all) < client->net.signer_count)) {

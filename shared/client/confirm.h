@@ -12,7 +12,8 @@
 /* Return how many nodes include an honest one: max_faulty + 1, or the number of
  * voters if a reset has left fewer. */
 unsigned confirm_count(const struct perch *client);
-/* True if these nodes, one bit each, include an honest one. */
+/* True if these nodes, one bit each, include an honest one. If nodes may lie,
+ * only voters count. */
 bool confirm_has_honest(const struct perch *client, uint64_t nodes);
 /* True if one node's word does not answer this request. False with max_faulty
  * 0, and for requests to the evaluator or to one particular node. */

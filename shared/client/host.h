@@ -44,6 +44,9 @@ int perch_node_named(const struct perch_network *network, const char *name);
 enum perch_err perch_ask_peers_of(
 	struct perch *client, size_t node, uint64_t *request);
 
+/* True if these nodes, one bit for each index, include an honest one. */
+bool perch_has_honest(const struct perch *client, uint64_t nodes);
+
 /* Like perch_ask_head, but report the first answer without confirming it. This
  * is for a caller that compares the nodes' heads itself. */
 enum perch_err perch_ask_any_head(struct perch *client, uint64_t *request);

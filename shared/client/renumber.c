@@ -72,6 +72,7 @@ static void stream_renumber(struct stream *stream, const struct index_map *map)
 	stream->exhausted = 0;
 	stream->lacking = 0;
 	stream->replacing = 0;
+	stream->locating = 0;
 	stream->publisher = new_index(map, stream->publisher);
 	if (map->to[stream->source] == GONE) {
 		/* The node that sent the stored blocks has left: fetch them

@@ -4,7 +4,7 @@
  * and fetches all missing blocks by height. So it has no gap, however many
  * published messages are lost. A block is delivered when it is the next one,
  * whether it was published or fetched. A stream that starts at the newest
- * height needs a node's proof of that height.
+ * height needs proofs of it, from more than max_faulty nodes.
  *
  * A block names its parent's hash. So a quorum's signatures under the last
  * block of an answer prove all of them, and no block is delivered before that.
@@ -85,16 +85,29 @@ enum perch_err perch_follow_after(struct perch *client, uint64_t height,
 	return err;
 }
 
-/* Start the stream after the block with this height and hash. */
-static void start_after(
-	struct stream *stream, uint64_t height, const struct hash *hash)
+/* Take the newest block of a node. A lying node can show an old block, so start
+ * after the highest block of enough nodes to include an honest one. */
+static void locate(struct perch *client, const struct conn *conn,
+	uint64_t height, const struct hash *hash, time_ms now)
 {
-	stream->located = true;
-	stream->next = height + 1;
-	stream->has_parent = true;
-	stream->parent = *hash;
-	stream->exhausted = 0;
+	struct stream *stream = &client->stream;
+	uint64_t bit = UINT64_C(1) << conn->index;
+
+	if (height >= stream->next) {
+		stream->next = height + 1;
+		stream->has_parent = true;
+		stream->parent = *hash;
+	}
 	stream->members_asked = false;
+	if ((stream->locating & bit) != 0) /* no other node has answered */
+		stream->ask_at = now + CLIENT_BACKOFF_MIN_MS;
+
+	stream->locating |= bit;
+	stream->located = confirm_has_honest(client, stream->locating);
+	if (stream->located)
+		stream->exhausted = 0;
+	else /* connect to another node, if necessary */
+		(void)conns_next_after(client, stream->locating, true);
 }
 
 /* ---- choosing the node that publishes blocks ---- */
@@ -345,7 +358,7 @@ static enum err on_proof(struct perch *client, const struct conn *conn,
 	if (statement.height != stream->last.height)
 		return ERR_NOT_FOUND;
 	if (!stream->located)
-		start_after(stream, statement.height, &statement.hash);
+		locate(client, conn, statement.height, &statement.hash, now);
 	else if (!statement_same_block(&statement, &stream->last))
 		blocks_reject(client, ERR_PARENT, now);
 	else
@@ -644,7 +657,11 @@ static enum err on_head(struct perch *client, const struct conn *conn,
 		return ask_proof(client, now);
 	}
 	if (!stream->located)
-		start_after(stream, 0, &client->network);
+		locate(client, conn, 0, &client->network, now);
+	if (!stream->located) {
+		nothing_new(stream, conn);
+		return ERR_OK;
+	}
 	note_lack(stream, conn, head->height);
 	if (replaces_delivered(stream, head->final_height, &head->final_hash,
 		    (time_ms)head->time)) {

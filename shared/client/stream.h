@@ -25,6 +25,7 @@ struct stream {
 	uint64_t exhausted;      /* nodes that had nothing new, one bit each */
 	uint64_t lacking;        /* nodes without the last block, likewise */
 	uint64_t replacing;      /* nodes whose head replaces a block */
+	uint64_t locating;       /* nodes that have proved where to start */
 	time_ms asked_at;        /* when the open request began */
 	time_ms ask_at;          /* earliest time of the next request */
 	time_ms polled_at;       /* when the final height was last reported */

@@ -305,3 +305,84 @@ TEST(restored_needs_two)
 	await(PERCH_EVENT_STALLED);
 	assert_int_equal(net.event.err, PERCH_ERR_RESTORED);
 }
+
+/* The liar says that the chain is empty, and then that it ends at block 1. */
+TEST(a_stream_from_now_skips_old_blocks)
+{
+	liar->chain = &own;
+	add_blocks(&net.chain, 3);
+	open_connected();
+	for (int i = 0; i < 2; i++) {
+		unsigned asked =
+			net.nodes[1].request_counts[MESSAGE_HEAD_QUERY];
+
+		assert_int_equal(perch_follow(net.client, 0, NULL), PERCH_OK);
+		until_asked(1, MESSAGE_HEAD_QUERY, asked + 1);
+		add_blocks(&net.chain, 1);
+		await(PERCH_EVENT_BLOCK);
+		assert_int_equal(net.event.block->height, net.chain.count);
+		add_blocks(&own, 1);
+	}
+}
+
+/* max_faulty counts voters. The liar's company also runs node 1, a learner. */
+TEST(a_learner_confirms_nothing)
+{
+	net.learners = 1 << 1;
+	liar->refusal = net.nodes[1].refusal = "role";
+	open_connected();
+	assert_int_equal(perch_ask_peers(net.client, &request), PERCH_OK);
+	assert_int_equal(answered(request)->type, PERCH_EVENT_PEERS);
+
+	liar->refusal = net.nodes[1].refusal = NULL;
+	liar->chain = net.nodes[1].chain = &own;
+	add_blocks(&net.chain, 3);
+	assert_int_equal(perch_ask_head(net.client, true, &request), PERCH_OK);
+	assert_head(3);
+}
+
+/* The liar sends two answers to each request. */
+TEST(surplus_answers_end_the_connection)
+{
+	struct perch_node_info info = {.link = PERCH_UP};
+
+	liar->impersonates = &net.evaluator;
+	open_connected();
+	perch_set_timeout(net.client, 1000);
+	for (int i = 0; i < 200 && info.link == PERCH_UP; i++) {
+		assert_int_equal(
+			perch_ask_status(net.client, 0, &request), PERCH_OK);
+		answered(request);
+		assert_true(perch_node_at(net.client, 0, &info));
+	}
+	assert_int_equal(info.err, PERCH_ERR_FULL);
+}
+
+/* The liar publishes many messages that give no event, and then a hint. The
+ * caller must not wait until all of them are read. */
+TEST(a_flood_does_not_block_the_caller)
+{
+	time_ms until = clock_monotonic() + 30000;
+	struct keypair pair = liar->pair;
+
+	open_connected();
+	assert_int_equal(perch_subscribe(net.client, 0,
+				 PERCH_TOPIC_STATUS | PERCH_TOPIC_CHAIN),
+		PERCH_OK);
+	while (net.event.type != PERCH_EVENT_HINT_CHAIN) {
+		assert_true(clock_monotonic() < until);
+		fake_publish_chain(liar, 1, 1, &own.tip);
+		fake_network_step(&net);
+	}
+
+	liar->pair = own.other_pair;
+	for (int i = 0; i < 400; i++)
+		fake_publish_status(liar);
+	liar->pair = pair;
+	fake_publish_status(liar);
+	fake_step(&net.evaluator, 100); /* let a queue build up */
+
+	while (perch_next(net.client, &net.event, 0))
+		assert_int_not_equal(net.event.type, PERCH_EVENT_HINT_STATUS);
+	await(PERCH_EVENT_HINT_STATUS);
+}

@@ -58,12 +58,14 @@ void fake_network_open(struct fake_network *net)
 	struct perch_network *network = &net->network;
 	char why[PERCH_WHY_MAX];
 
-	network->signer_count = network->node_count;
-	network->signers_needed = network->node_count / 2 + 1;
+	network->signer_count = 0;
 	for (size_t i = 0; i < network->node_count; i++) {
-		network->signers[i] = network->nodes[i].key;
-		network->weights[i] = 1;
+		if (i < FAKE_NODES && (net->learners >> i & 1) != 0)
+			continue;
+		network->signers[network->signer_count] = network->nodes[i].key;
+		network->weights[network->signer_count++] = 1;
 	}
+	network->signers_needed = network->signer_count / 2 + 1;
 	enum perch_err err = perch_open(&net->client, &net->config, why);
 
 	CHECK(err == PERCH_OK);

@@ -16,6 +16,7 @@ struct fake_network {
 	struct perch_network network;
 	struct perch_node config_evaluator;
 	struct perch_config config; /* set this before fake_network_open */
+	unsigned learners; /* likewise: nodes (bits) that do not vote */
 	struct perch *client;
 	struct perch_event event; /* newest event of `client` */
 };
