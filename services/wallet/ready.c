@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "client/convert.h"
+#include "client/host.h"
 #include "client/members.h"
 
 enum { RETRY_MS = 300, REASON_SIZE = 300 };
@@ -77,30 +78,47 @@ static bool find_reason(const struct wallet *wallet,
 	return true;
 }
 
-/* Query another node each time, in case one lies or is cut off. */
+/* Query another node each time, in case one lies or is cut off. A false "ready"
+ * could stop the network, so enough nodes must agree to include an honest one.
+ */
 int ready_wait(struct wallet *wallet, const struct perch_peer *update,
 	const unsigned *weight, const struct perch_peers **peers)
 {
 	int64_t until = perch_now() + wallet->timeout_ms;
 	char reason[REASON_SIZE];
 	struct perch_event event;
-	uint64_t request;
+	uint64_t request, agreeing = 0, changed = wallet->network->changed;
 
+	snprintf(reason, sizeof(reason), "%s",
+		wallet_localize(wallet,
+			"too few voters confirm that the network can go on "
+			"after this change; start the others first"));
 	for (size_t asked = 1;; asked++) {
 		if (perch_ask_peers(wallet->client, &request) != PERCH_OK ||
 			!wallet_wait(wallet, request, &event))
 			return EXIT_UNKNOWN;
 		if (event.type != PERCH_EVENT_PEERS)
 			return wallet_print_failure(wallet, &event);
-		if (!find_reason(wallet, event.peers, update, weight, reason)) {
+
+		if (changed != wallet->network->changed)
+			agreeing = 0; /* the nodes have new indices */
+		changed = wallet->network->changed;
+
+		uint64_t bit = UINT64_C(1) << event.node, before = agreeing;
+		agreeing &= ~bit;
+		if (!find_reason(wallet, event.peers, update, weight, reason))
+			agreeing |= bit;
+		if (perch_has_honest(wallet->client, agreeing)) {
 			*peers = event.peers;
 			return EXIT_GRANTED;
 		}
+
 		if (perch_now() >= until)
 			return wallet_print_error(
 				wallet, EXIT_REFUSED, "not_ready", reason);
 		perch_prefer(
 			wallet->client, asked % wallet->network->node_count);
-		perch_next(wallet->client, &event, RETRY_MS);
+		if (agreeing <= before)
+			perch_next(wallet->client, &event, RETRY_MS);
 	}
 }

@@ -3,7 +3,8 @@
  * Each node reports its last final block. The node with the highest one must
  * have the blocks that the other nodes reported. Final blocks are never
  * reverted, so a different block means that the history has split or that a
- * node lies.
+ * node lies. If the network tolerates lying nodes, both blocks need a
+ * certificate.
  */
 #include "lookup.h"
 
@@ -16,6 +17,7 @@
 enum { STATUS_MS = 1000 };
 
 struct final_head {
+	bool has_answered;
 	uint64_t height; /* 0: no final block, or no answer */
 	struct perch_hash hash;
 };
@@ -30,6 +32,7 @@ static void store_head(const struct wallet *wallet,
 			&event->status->chains[i];
 		if (chain->chain != wallet->network->chain)
 			continue;
+		out[event->node].has_answered = true;
 		out[event->node].height = chain->final_height;
 		out[event->node].hash = chain->final_hash;
 	}
@@ -58,7 +61,7 @@ static bool ask_all(struct wallet *wallet, struct final_head *out)
 static bool has_answer(const struct final_head *heads)
 {
 	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
-		if (heads[i].height > 0)
+		if (heads[i].has_answered)
 			return true;
 	}
 	return false;
@@ -87,6 +90,36 @@ static bool differs(
 	return block_open(&block, bytes, &network) == ERR_OK &&
 	       block.header.height == head->height &&
 	       memcmp(&block.hash, &head->hash, sizeof(block.hash)) != 0;
+}
+
+/* Get the hash of a node's block from its certificate, which libperch verifies.
+ * Return false if none came. */
+static bool ask_certified_hash(struct wallet *wallet, struct perch_hash *out,
+	size_t node, uint64_t height)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	perch_prefer(wallet->client, node);
+	if (perch_ask_certificate(wallet->client, height, &request) !=
+			PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_CERTIFICATE)
+		return false;
+	*out = event.certificate->hash;
+	return true;
+}
+
+/* True if no node may lie, or if two nodes prove different blocks. */
+static bool is_credible(
+	struct wallet *wallet, size_t one, size_t other, uint64_t height)
+{
+	struct perch_hash first, second;
+
+	return wallet->network->max_faulty == 0 ||
+	       (ask_certified_hash(wallet, &first, one, height) &&
+		       ask_certified_hash(wallet, &second, other, height) &&
+		       memcmp(&first, &second, sizeof(first)) != 0);
 }
 
 static int print_split(
@@ -130,8 +163,9 @@ int split_check(struct wallet *wallet)
 				    sizeof(heads[i].hash)) == 0;
 		if (heads[i].height == 0 || same)
 			continue;
-		if (heads[i].height == heads[highest].height ||
-			differs(wallet, highest, &heads[i]))
+		if ((heads[i].height == heads[highest].height ||
+			    differs(wallet, highest, &heads[i])) &&
+			is_credible(wallet, i, highest, heads[i].height))
 			code = print_split(wallet, i, highest, heads[i].height);
 	}
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
