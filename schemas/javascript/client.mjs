@@ -125,6 +125,8 @@ export class Client {
 		check(rule, fields);
 		if (rules[rule].message >= EVALUATOR_FROM)
 			return this.#needEvaluator().ask(rule, fields, this.#deadline());
+		if (name === "tx" && this.#network.genesis.maxFaulty > 0)
+			return this.#network.confirmedStatus(fields, this.#deadline());
 		return this.#network.first(
 			(node) => this.#links.ask(node, rule, null, fields), this.#deadline());
 	}

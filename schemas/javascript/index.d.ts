@@ -139,7 +139,7 @@ export class Client {
 	/** Yield all certified blocks from a height on, in order, for ever. `parent` is the hash of the block before, if you have read that. */
 	blocks(from?: { height?: number; parent?: string }): AsyncGenerator<Block, void>;
 
-	/** Send the request NAME_query of schemas/messages.md. The answer is one server's word: this call verifies nothing. */
+	/** Send the request NAME_query of schemas/messages.md. The answer is one server's word, and is not verified. Only "tx" is confirmed, by more than max-faulty voters. */
 	ask(name: string, fields?: Fields): Promise<Fields>;
 
 	/** Close the connections, which keep Node.js running. blocks() ends, and other calls throw NoAnswer. */

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { NoAnswer, OtherHistory, Refused, Unproved, verify } from "./errors.mjs";
 import { Members, TooFewSigners, changeIn, loadChanges, membersPath,
 	statementOf, storeChanges } from "./members.mjs";
-import { Malformed, decode, hex, same } from "./messages.mjs";
+import { Malformed, decode, hex, pack, same } from "./messages.mjs";
 import { openBlock } from "./proofs.mjs";
 
 export const PAUSE_MS = 100; // after all nodes were asked in vain
@@ -108,6 +108,34 @@ export class Network {
 	// node may lie, a second one is asked if it is up.
 	#areEnough(count, isOver) {
 		return this.members.includeHonest(count) && (count > 1 || isOver);
+	}
+
+	// Return the answer to a tx_query on which more than max-faulty voters agree,
+	// with the span of blocks that all of them have searched.
+	async confirmedStatus(query, deadline) {
+		const claims = new Map();
+		const outcome = (status) =>
+			pack("tx_status", { ...status, as_of: 0, as_of_time: 0, since: 0 });
+		const ask = async (node) => {
+			const status = await this.links.ask(node, "tx_query", "tx_status", query);
+			const voters = this.members.weights;
+			claims.set(hex(node.key), status);
+			const equal = [...claims].filter(([key, each]) =>
+				voters.has(key) && same(outcome(each), outcome(status)));
+			if (equal.length < Math.min(this.genesis.maxFaulty + 1, voters.size))
+				return null;
+
+			const all = (name) => equal.map(([, each]) => Number(each[name]));
+			return {
+				...status,
+				as_of: Math.min(...all("as_of")),
+				as_of_time: Math.min(...all("as_of_time")),
+				since: all("since").includes(0) ? 0 : Math.max(...all("since")),
+			};
+		};
+		for await (const [answers] of this.#survey(
+			ask, deadline, () => this.#follow(deadline)))
+			if (answers.at(-1)) return answers.at(-1);
 	}
 
 	// ---- changes of the members ----

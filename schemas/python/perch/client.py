@@ -147,12 +147,15 @@ class Client:
 
     def ask(self, name: str, /, **fields: Any) -> Fields:
         """Send the request NAME_query of schemas/messages.md. The answer is one
-        server's word: this call verifies nothing."""
+        server's word, and is not verified. Only "tx" is confirmed, by more than
+        max-faulty voters."""
         rule = name + "_query"
         fields = with_ids(rule, fields)
         check(rule, fields)
         if RULES[rule]["message"] >= EVALUATOR_FROM:
             return self._need_evaluator().ask(rule, fields, self._deadline())
+        if name == "tx" and self._network.genesis.max_faulty > 0:
+            return self._network.confirmed_status(fields, self._deadline())
         return self._network.first(
             lambda node: self._links.ask(node, rule, **fields), self._deadline())
 

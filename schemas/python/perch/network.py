@@ -119,6 +119,30 @@ class Network:
         where no node may lie, a second one is asked if it is up."""
         return self.members.include_honest(count) and (count > 1 or is_over)
 
+    def confirmed_status(self, query: Fields, deadline: float) -> Fields:
+        """Return the answer to a tx_query on which more than max-faulty voters
+        agree, with the span of blocks that all of them have searched."""
+        claims: dict[bytes, Fields] = {}
+
+        def ask(node: Server) -> Fields | None:
+            status = claims[node.key] = self.links.ask(
+                node, "tx_query", "tx_status", **query)
+            span = {"as_of": 0, "as_of_time": 0, "since": 0}
+            voters = self.members.weights
+            equal = [each for key, each in claims.items()
+                     if key in voters and each | span == status | span]
+            if len(equal) < min(self.genesis.max_faulty + 1, len(voters)):
+                return None
+
+            span = {name: min(each[name] for each in equal) for name in span}
+            if span["since"] > 0:
+                span["since"] = max(each["since"] for each in equal)
+            return status | span
+
+        return next(status for answers, _ in self.survey(
+            ask, deadline, lambda: self.follow(deadline))
+            for status in answers if status)
+
     # ---- changes of the members ----
 
     def follow(self, deadline: float) -> None:
