@@ -350,3 +350,30 @@ class Boasts(Conduct):
         self.told += 1
         return name, {**answer, "height": answer["height"] + 1000,
                       "final_height": answer["final_height"] + 1000}
+
+
+class SaysAllUp(Conduct):
+    """Says that all nodes are up."""
+
+    def change(self, name, answer):
+        if name != "peers":
+            return None
+        self.told += 1
+        return name, {"peers": [{**each, "up": 1} for each in answer["peers"]]}
+
+
+class Splits(Conduct):
+    """Says in its status that its last final block is the first one of another
+    history, and shows this certificate for it."""
+
+    def __init__(self, certificate):
+        self.certificate = certificate
+
+    def change(self, name, answer):
+        if name == "certificate":
+            return name, self.certificate
+        if name != "status":
+            return None
+        return name, {**answer, "chains": [
+            {**each, "final_height": 1, "final_hash": bytes(32)}
+            for each in answer["chains"]]}

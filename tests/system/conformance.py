@@ -4,7 +4,7 @@ faults and lies of a network, for run/conformance.sh.
 
 Without `--client COMMAND`, it tests the packages in Python and JavaScript, and
 libperch: with the engine `bft`, or with PERCH_LONG=1, with each engine. It also
-tests perch-controller, which must clear a take-off during each lie of SUBMITTING.
+tests perch-controller, which must clear a landing during each lie of SUBMITTING.
 
 The network has five voters, of which one may lie. At each address of the genesis
 stands a gate with the node's key, and the node itself listens elsewhere. To show
@@ -233,41 +233,54 @@ class World:
 
 
 class PortWorld(World):
-    """The client is the controller of haneda. Its transactions are a clearance,
-    and the report of the take-off."""
+    """The clients are the controllers of haneda and kansai. Their transactions
+    are the clearances and the reports of a flight."""
 
     def __init__(self, c):
         super().__init__(c, None, None)
         self.flights = 0
         c.script("kill", "haneda", "kansai", "naha")
 
-    def wait_row(self, **fields):
-        self.c.wait_rows("haneda", LIMIT_S / cluster.PATIENCE, **fields)
+    def wait_row(self, port, **fields):
+        self.c.wait_rows(port, LIMIT_S / cluster.PATIENCE, **fields)
+
+    @contextlib.contextmanager
+    def controller(self, port, lie):
+        """Start a controller, which has no reason to avoid the liar yet. It
+        must believe no refusal."""
+        before = len(self.c.log_rows(port, event="refused_by_node"))
+        lie.told = 0
+        with self.conduct(lie, lies.Waits(lie, only="submit")), self.fault(
+                "restart", port, fix=["stop", port]):
+            yield
+        believed = self.c.log_rows(port, event="refused_by_node")[before:]
+        expect(not believed, "printed %s" % believed)
+
+    def clears(self, lie, aircraft, port, order, last_op):
+        """The port's controller must give an order, and release the pad."""
+        alice = signer.Signer(self.c, "alice", self.chain)
+        with self.controller(port, lie), contextlib.closing(alice):
+            reservation = alice.reserve(
+                port, "A", 1, 200, aircraft, 1 if order == "depart" else 2)
+            if order == "depart":
+                self.wait_row(port, event="pad", aircraft=aircraft)
+            expect(alice.request(reservation, 1) == "granted", "was not asked")
+            self.wait_row(port, event="order", order=order, aircraft=aircraft)
+            self.wait_row(port, event="final", op=last_op, aircraft=aircraft)
+
+        states = [row["to"] for row in
+                  self.c.wallet_rows("alice", "history", reservation.hex())]
+        expect("cleared" in states and states[-1] == "released",
+               "ordered '%s', but the ledger has %s" % (order, states))
 
     def books(self, lie, is_taken):
-        """The controller must clear an aircraft, and believe no refusal."""
-        c, alice = self.c, signer.Signer(self.c, "alice", self.chain)
+        """Land an aircraft. To save time, only each fourth takes off before."""
         self.flights += 1
         self.account = "is perch-controller"
-        aircraft, later = "JA%02d" % self.flights, 300 * self.flights
-        before = len(c.log_rows("haneda", event="refused_by_node"))
-
-        with self.conduct(lie, lies.Waits(lie, only="submit")), self.fault(
-                "restart", "haneda", fix=["stop", "haneda"]):
-            departure = alice.reserve("haneda", "A", 1, 120, aircraft, 1)
-            alice.reserve("kansai", "A", later, later + 60, aircraft, 2)
-            self.wait_row(event="pad", aircraft=aircraft)
-            expect(alice.request(departure, 1) == "granted", "was not asked")
-            self.wait_row(event="order", order="depart", aircraft=aircraft)
-            self.wait_row(event="final", op="departed", aircraft=aircraft)
-        alice.close()
-
-        believed = c.log_rows("haneda", event="refused_by_node")[before:]
-        expect(not believed, "printed %s" % believed)
-        states = [row["to"] for row in
-                  c.wallet_rows("alice", "history", departure.hex())]
-        expect("cleared" in states and states[-1] == "released",
-               "ordered a take-off, but the ledger has %s" % states)
+        aircraft = "JA%02d" % self.flights
+        if LONG or self.flights % 4 == 1:
+            self.clears(lie, aircraft, "haneda", "depart", "departed")
+        self.clears(lie, aircraft, "kansai", "land", "vacated")
 
 
 # ---- cases: the first line says what happens, the second what is expected, and
@@ -731,6 +744,63 @@ def false_height(world):
     world.books(lies.Boasts(), is_taken=False)
 
 
+# ---- cases of calls that only Perch's own clients have ----
+
+def denied_booking(world):
+    """A node answers ask("tx") for a booking with "no block has it".
+    It asks other nodes, and prints the status 3: final.
+    section 6: unknown outcome."""
+    tx = identity_of(world.c, "alice").tx([("op_reserve", world.free_slot())])[2]
+    true = world.ask("submit", tx=tx, wait=2)
+    world.c.wait_agreement()
+    lie = lies.Answers(["tx_query"], lies.tx_status(tx, chain=world.chain, since=1))
+    with world.lying(lie), Client(
+            world, "status", true["wallet"].hex(), true["id"].hex()) as client:
+        printed = client.wait(1)
+    expect(printed == ["status 3"], "printed %s" % printed)
+
+
+def false_split(world):
+    """A node reports another final block: alone, and then with a quorum's keys.
+    It prints the status of a booking, and then that the history has split.
+    section 8: certificates."""
+    world.account = "is perch-wallet"
+    booked = world.do("alice", "op_reserve", **world.free_slot())[1]["reservation"]
+    true = world.ask("certificate_query", height=1)
+    statement = pack("vote_statement", **{
+        **unpack("vote_statement", true["statement"]), "hash": bytes(32)})
+
+    def code(signers):
+        lie = lies.Splits({"statement": statement, "signatures": [
+            {"signer": key.key,
+             "signature": lies.signature(key, "precommit", statement)}
+            for key in sorted(signers, key=lambda key: key.key)]})
+        with world.conduct(lie, world.honest):
+            return world.c.try_json("alice", "status", booked.hex())[1]["code"]
+
+    expect(code(world.keys[:1]) != "split", "believed one node's split")
+    until(lambda: code(world.keys) == "split", 30, "a proved split is reported")
+
+
+def false_readiness(world):
+    """A node says that two dead voters are up, and one is to get its vote back.
+    It asks other nodes, and does not send a change that stops the network.
+    section 5: `peers` is one node's word."""
+    c, dead, lie = world.c, world.names[-1], lies.SaysAllUp()
+    world.account = "is perch-wallet"
+    c.wallet("authority", "set-weight", dead, "0")
+    c.script("kill", *world.names[-2:])
+    for node in c.json["nodes"][:-2]:
+        with contextlib.closing(world.connect(node)) as link:
+            until(lambda: sum(not each["up"] for each in link.ask(
+                "peers_query")[1]["peers"]) == 2, 30, "the dead nodes are missed")
+
+    with world.lying(lie):
+        _, row = c.try_json("authority", "set-weight", dead, "1", "--timeout", "5s")
+    expect(row["code"] in ("not_ready", "timeout"), "printed %s" % row)
+    world.add(1)
+
+
 # ---- cases of a client that inquires ----
 
 def inquires(world, lie, may_end=True):
@@ -906,7 +976,8 @@ def package_conforms(installed, ending):
         cluster.needs_etcd()
     expect(all_conform(installed.command("schemas/observers/observer" + ending),
                        installed.command("tests/support/booker" + ending),
-                       ENGINES if LONG else ["bft"]), "see above")
+                       ENGINES if LONG else ["bft"],
+                       (*SUBMITTING, *INQUIRING, denied_booking)), "see above")
 
 
 def python():
@@ -931,8 +1002,8 @@ def controller():
     """A failed case leaves its aircraft on the pad, so it ends the test."""
     with new_cluster("bft", controllers="sim", speed=100) as c, \
             PortWorld(c) as world:
-        expect(all(run_case(world, *each) for each in enumerate(SUBMITTING, 1)),
-               "see above")
+        expect(all(run_case(world, *each) for each in enumerate(
+            (*SUBMITTING, false_split, false_readiness), 1)), "see above")
 
 
 if __name__ == "__main__":
