@@ -164,6 +164,9 @@ target_link_options(unit_lists PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)
 # This one signs less, for speed.
 target_link_options(unit_domain PRIVATE -Wl,--wrap=signature_make)
+# This one plays the evaluators.
+target_link_options(unit_other_half PRIVATE
+	-Wl,--wrap=perch_history,--wrap=perch_switch_evaluator)
 # This one replaces the bus.
 target_link_options(unit_bundles PRIVATE
 	-Wl,--wrap=bus_receive,--wrap=bus_answer,--wrap=bus_charge)
@@ -188,7 +191,7 @@ set(tests_of_airway scheduler)
 set(tests_of_controller autopilots concern controller controller_facts controller_refusal
 	controller_flight controller_weather
 	fleet interlock mavlink dji dji_reports iso5491 mqtt
-	orders pads program senders)
+	orders other_half pads program senders)
 set(tests_of_evaluator archive evaluator lists present statements)
 set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
 	log_writer miner joined publish io io_snapshots search serve space tx_queue

@@ -60,6 +60,8 @@ static void find_landings(struct other_halves *self, const struct core *core)
 			&core->reservations[i].ledger;
 		struct half_search wanted = {.pad = core->reservations[i].pad,
 			.is_origin = true,
+			.may_be_over = (r->flags & PERCH_AIRBORNE) != 0 ||
+				       r->state != PERCH_CONFIRMED,
 			.id = r->pair,
 			.stamp = (uint64_t)r->version << 32 | r->flags,
 			.height = core->read_height,
@@ -121,7 +123,13 @@ void other_halves_step(struct other_halves *self, struct perch *client,
 	 */
 	search->due_at = core->now + (search->is_origin ? CORE_RETRY_MS
 							: CORE_RETRY_MS / 4);
+	if (!search->may_be_over && search->tries++ == OTHER_HALF_TRIES) {
+		(void)perch_switch_evaluator(client);
+		search->tries = 1;
+	}
+
 	self->present = search;
+	self->pages = 0;
 	ask_history(self, client, 0);
 }
 
@@ -130,7 +138,7 @@ static void on_history(struct other_halves *self, struct perch *client,
 {
 	const struct perch_transition *last;
 
-	if (history->transitions_count == 0)
+	if (history->transitions_count == 0 || ++self->pages > OTHER_HALF_PAGES)
 		return;
 	last = &history->transitions[history->transitions_count - 1];
 	if (history->more) {
@@ -161,6 +169,7 @@ static void on_proved(
 
 		if (!same_id(&half->id, &search->id))
 			continue;
+		search->tries = 0;
 		if (search->is_origin) {
 			search->height = self->reader.proof.height;
 			search->due_at += OTHER_HALF_REFRESH_MS - CORE_RETRY_MS;

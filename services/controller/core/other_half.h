@@ -20,6 +20,10 @@ enum {
 	 * for it is repeated. */
 	OTHER_HALF_REFRESH_MS = 4000,
 	OTHER_HALF_FIRST = 48, /* reservations that are read first: one page */
+	/* A history has no proof, so an evaluator could hide a half. The next
+	 * evaluator is asked after this many searches without a result. */
+	OTHER_HALF_TRIES = 3,
+	OTHER_HALF_PAGES = 64, /* a search ends after so much history */
 };
 
 struct half_search {
@@ -30,6 +34,8 @@ struct half_search {
 	uint64_t height; /* a block that has the port's own half as it is */
 	int64_t until;   /* end of the search; 0: none is needed */
 	int64_t due_at;
+	bool may_be_over; /* the half is a take-off that may have happened */
+	unsigned tries;   /* since the last result or failover */
 };
 
 /* One search runs at a time. */
@@ -38,6 +44,7 @@ struct other_halves {
 	struct half_search searches[2 * PERCH_PADS_MAX];
 	struct half_search *present; /* or the last one */
 	uint64_t request;            /* for the half's history; 0: none */
+	unsigned pages;              /* read of that history */
 	char port[DRIVER_NAME_SIZE];
 	struct port_reader reader;
 };
