@@ -324,6 +324,8 @@ static enum tx_outcome add_tx(struct chain *chain,
 	if (contract_should_wait(chain->state, &tx))
 		return POSTPONED;
 	bool change = changes_nodes(chain, &tx);
+	if (change && item->valid_until <= state_time(chain->state))
+		return REJECTED;
 	if (change &&
 		(!template->member_free || body->txs_count > 0 ||
 			(is_reset(&tx, &survivor) &&
@@ -347,25 +349,32 @@ static enum tx_outcome add_tx(struct chain *chain,
 	return change ? ADDED_LAST : ADDED;
 }
 
-/* Add the oldest `reset_nodes` of the authority. It needs a block of its own,
+/* Find the next `reset_nodes` of the authority. The keys take turns, so that
+ * one key cannot delay the approvals of the others until they expire. */
+static bool next_reset(const struct chain *chain, const struct mempool *pool,
+	struct fair_queue_walk *walk, struct mempool_item *item)
+{
+	struct record_party party;
+
+	while (mempool_walk_next(pool, walk, item)) {
+		if (item->has_reset &&
+			state_party(chain->state, &item->wallet, &party) &&
+			party.role == ROLE_AUTHORITY)
+			return true;
+	}
+	return false;
+}
+
+/* Add a `reset_nodes` of the authority. It needs a block of its own,
  * and without a quorum, no block takes the transactions that wait before it. */
 static bool add_reset(struct chain *chain, const struct mempool *pool,
 	const struct chain_template *template, struct transitions *transitions)
 {
+	struct fair_queue_walk walk = mempool_walk_first(pool);
 	struct mempool_item item;
-	struct record_party party;
-	struct tx_view tx;
-	struct key survivor;
-	uint64_t cursor = 0;
 
-	while (mempool_next(pool, &cursor, &item)) {
-		if (!state_party(chain->state, &item.wallet, &party) ||
-			party.role != ROLE_AUTHORITY)
-			continue;
-		tx_open_again(&tx, item.bytes, &item.hash);
-		if (is_reset(&tx, &survivor) &&
-			add_tx(chain, &item, template, transitions) ==
-				ADDED_LAST)
+	while (next_reset(chain, pool, &walk, &item)) {
+		if (add_tx(chain, &item, template, transitions) == ADDED_LAST)
 			return true;
 	}
 	return false;
@@ -472,7 +481,7 @@ bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
 	struct receipt receipt;
 	struct tx_view tx;
 	struct key survivor;
-	uint64_t cursor = 0;
+	struct fair_queue_walk walk = mempool_walk_first(pool);
 	uint16_t tx_index = 0;
 	bool member_free = true;
 
@@ -480,7 +489,7 @@ bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
 		return false;
 	begin(chain, next_time(chain, now), NULL);
 	while (member_free && tx_index < BLOCK_TXS_MAX &&
-		mempool_next(pool, &cursor, &item)) {
+		next_reset(chain, pool, &walk, &item)) {
 		tx_open_again(&tx, item.bytes, &item.hash);
 		if (is_reset(&tx, &survivor) && key_equal(&survivor, node))
 			(void)contract_execute(chain->state, &tx, tx_index++,
@@ -488,6 +497,27 @@ bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
 	}
 	undo(chain, chain->tip.height + 1);
 	return !member_free;
+}
+
+bool chain_reset_lacks_keys(
+	const struct chain *chain, const struct mempool *pool)
+{
+	struct fair_queue_walk walk = mempool_walk_first(pool);
+	struct mempool_item item;
+	struct approval signers = {.count = 0};
+
+	while (signers.count < chain->state->approvals_needed) {
+		uint32_t at = 0;
+
+		if (!next_reset(chain, pool, &walk, &item))
+			return true;
+		while (at < signers.count &&
+			!key_equal(&signers.keys[at], &item.wallet))
+			at++;
+		if (at == signers.count)
+			signers.keys[signers.count++] = item.wallet;
+	}
+	return false;
 }
 
 /* ---- connecting a block ---- */

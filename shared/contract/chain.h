@@ -81,6 +81,9 @@ void chain_build(struct chain *chain, struct mempool *pool,
  * executes it in a trial block, and reverts that. */
 bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
 	const struct key *node, time_ms now);
+/* True if fewer keys than must agree have a `reset_nodes` in the pool. */
+bool chain_reset_lacks_keys(
+	const struct chain *chain, const struct mempool *pool);
 
 /*
  * Execute a block on the tip. The caller has verified all signatures. On an

@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "gen/table.h"
 
 /* The key of the hash table. A client can choose ids with equal hashes, but a
  * bucket has at most txs_max entries, and each needs a valid signature. */
@@ -32,6 +33,7 @@ struct mempool_entry {
 	uint32_t slot;
 	bool local;
 	bool is_emergency;
+	bool has_reset;
 };
 
 /* An element of the queue. Sequence numbers ascend along the queue and are
@@ -124,6 +126,15 @@ static void close_gaps(struct mempool *pool)
 	pool->bytes_end = bytes_end;
 }
 
+static bool has_reset(const struct tx_view *tx)
+{
+	for (size_t i = 0; i < tx->body.ops_count; i++) {
+		if (tx->body.ops[i].kind == OP_RESET_NODES)
+			return true;
+	}
+	return false;
+}
+
 enum err mempool_put(struct mempool *pool, const struct tx_view *tx, bool local)
 {
 	const struct tx *body = &tx->body;
@@ -157,6 +168,7 @@ enum err mempool_put(struct mempool *pool, const struct tx_view *tx, bool local)
 		.slot = pool->end,
 		.local = local,
 		.is_emergency = tx_is_emergency(tx),
+		.has_reset = has_reset(tx),
 	};
 	fair_queue_add(pool->order, &body->wallet, index, tx->bytes.size);
 	pool->queue[pool->end++] = (struct mempool_slot){
@@ -251,6 +263,7 @@ static struct mempool_item item_of(
 		.valid_until = entry->valid_until,
 		.local = entry->local,
 		.is_emergency = entry->is_emergency,
+		.has_reset = entry->has_reset,
 	};
 }
 

@@ -270,6 +270,20 @@ bool pool_has_txs(const struct replica *replica)
 	return pool_first_tx_at(replica) <= replica->tick.now;
 }
 
+bool replica_mempool_is_idle(const struct replica *replica)
+{
+	struct mempool_item item;
+	uint64_t cursor = 0;
+
+	while (mempool_next(replica->pool.txs, &cursor, &item)) {
+		if (!item.has_reset && item.valid_until > replica->tick.wall &&
+			!state_share_is_used(
+				replica->ledger.state, &item.wallet, 0))
+			return false;
+	}
+	return mempool_count(replica->pool.txs) > 0;
+}
+
 /* ---- a leader that leaves a transaction out ---- */
 
 /* Return how long a transaction waits before this node suspects the leader. A
@@ -346,13 +360,22 @@ static void report(struct replica *replica, const struct mempool_item *item,
 }
 
 /* Find the transaction that has waited longest, among those that the next block
- * must have. */
+ * must have. No elected leader takes a reset, so only an agreed reset may count
+ * against the leader. */
 static bool find_oldest(
 	const struct replica *replica, struct mempool_item *oldest)
 {
 	uint64_t cursor = 0;
+	bool lacks_keys = false;
+
 	while (mempool_next(replica->pool.txs, &cursor, oldest)) {
-		if (!may_be_missing(replica, oldest))
+		if ((oldest->has_reset && lacks_keys) ||
+			may_be_missing(replica, oldest))
+			continue;
+		lacks_keys = oldest->has_reset &&
+			     chain_reset_lacks_keys(
+				     replica->ledger.chain, replica->pool.txs);
+		if (!lacks_keys)
 			return true;
 	}
 	return false;

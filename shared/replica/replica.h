@@ -167,6 +167,9 @@ bool replica_is_consistent(const struct replica *replica);
 const struct chain *replica_chain(const struct replica *replica);
 /* Return the waiting transactions. Only tests and benchmarks change them. */
 struct mempool *replica_mempool(struct replica *replica);
+/* True if the mempool has only transactions for which a healthy network makes
+ * no block: expired ones, resets, and those beyond their wallet's share. */
+bool replica_mempool_is_idle(const struct replica *replica);
 /* Return the height of the newest final block. */
 uint64_t replica_final(const struct replica *replica);
 

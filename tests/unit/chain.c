@@ -122,14 +122,18 @@ TEST(reset_nodes)
 	end();
 }
 
-/* If two approvals are needed, two keys of the authority must sign
- * `reset_nodes`. Each key's transaction gets a block of its own. */
-TEST(reset_nodes_by_two)
+static void put_reset(enum who who, uint64_t number)
 {
-	const enum who authorities[] = {AUTHORITY, AUTHORITY_2};
-	const struct key *survivor = &node_keys(1)->key;
+	struct op_reset_nodes op = {.node = node_keys(1)->key};
+
+	start_tx(&builder, who, number, T0 + MINUTE, TX_MODE_ALL);
+	ADD_OP(&builder, op_reset_nodes, &op);
+	put(who);
+}
+
+static void begin_with_two_keys(void)
+{
 	struct op_set_approvals both = {.needed = 2};
-	struct op_reset_nodes op = {.node = *survivor};
 
 	genesis = genesis_new();
 	add_party(genesis, AUTHORITY_2, "second", ROLE_AUTHORITY, 0, true);
@@ -138,12 +142,45 @@ TEST(reset_nodes_by_two)
 	ADD_OP(&builder, op_set_approvals, &both);
 	put(AUTHORITY);
 	build_as(&fixture, 1, T0 + 1, true);
+}
+
+/* With bft, each such block takes seconds, and the approvals would expire. */
+TEST(one_key_delays_no_reset)
+{
+	begin_with_two_keys();
+	for (uint64_t number = 2; number < 20; number++)
+		put_reset(AUTHORITY, number);
+	put_reset(AUTHORITY_2, 1);
+	build_as(&fixture, 1, T0 + 2, true);
+	build_as(&fixture, 1, T0 + 3, true);
+	assert_int_equal(state_node_count(fixture.memory.state), 1);
+	end();
+}
+
+TEST(an_expired_reset_leaves_the_pool)
+{
+	begin_with_two_keys();
+	put_reset(AUTHORITY, 2);
+	fixture.has_quorum = true;
+	build(&fixture, T0 + 2, true);
+	assert_int_equal(mempool_count(fixture.pool), 1);
+	build(&fixture, T0 + 2 * MINUTE, true);
+	assert_int_equal(mempool_count(fixture.pool), 0);
+	end();
+}
+
+/* If two approvals are needed, two keys of the authority must sign
+ * `reset_nodes`. Each key's transaction gets a block of its own. */
+TEST(reset_nodes_by_two)
+{
+	const enum who authorities[] = {AUTHORITY, AUTHORITY_2};
+	const struct key *survivor = &node_keys(1)->key;
+
+	begin_with_two_keys();
 	for (size_t i = 0; i < 2; i++) {
 		assert_false(chain_has_reset_nodes(
 			fixture.chain, fixture.pool, survivor, T0 + 2));
-		start_tx(&builder, authorities[i], 2, T0 + MINUTE, TX_MODE_ALL);
-		ADD_OP(&builder, op_reset_nodes, &op);
-		put(authorities[i]);
+		put_reset(authorities[i], 2);
 	}
 	assert_true(chain_has_reset_nodes(
 		fixture.chain, fixture.pool, survivor, T0 + 2));
