@@ -166,7 +166,8 @@ static bool has_work(
 
 		count += votes_of(network, node) > 0 &&
 			 progress_fault(node) == NULL &&
-			 (node->mempool > 0 ||
+			 ((node->mempool > 0 &&
+				  number_of(model, i, "mempool_idle") == 0) ||
 				 (!is_mined(model) &&
 					 chain->height > chain->final_height));
 	}
@@ -259,8 +260,8 @@ static size_t count_reliable(const struct model *model,
 }
 
 /* True if the other voters can form a quorum. That needs one that has a leader
- * now, a right clock, and links to enough others. With bft, each voter of a
- * quorum needs such links. */
+ * now or mines, a right clock, and links to enough others. With bft, each voter
+ * of a quorum needs such links. */
 static bool can_agree(const struct model *model,
 	const struct perch_network *network, size_t stopped)
 {
@@ -275,7 +276,9 @@ static bool can_agree(const struct model *model,
 			continue;
 		linked |= self;
 		if (number_of(model, i, "clock_wrong") == 0 &&
-			(model->nodes[i].has_leader || is_mined(model)))
+			number_of(model, i, "clock_unconfirmed") == 0 &&
+			(is_mined(model) ? number_of(model, i, "miners") > 0
+					 : model->nodes[i].has_leader))
 			leaders |= self;
 	}
 	return count_reliable(model, network, stopped, leaders) > 0 &&
@@ -337,10 +340,11 @@ bool progress_may_stop(const struct model *model, char text[PROGRESS_TEXT_SIZE],
 	} else if (progress_is_stalled(model)) {
 		add(text, PROGRESS_STALLED_TEXT);
 	} else if (!can_agree(model, network, node)) {
-		add(text, "the other voters lack a leader or links to each "
-			  "other, or their "
-			  "clocks are wrong. Run perch-node doctor on their "
-			  "machines");
+		add(text,
+			"the other voters lack %s or links to each other, or "
+			"their clocks are wrong or unconfirmed. Run perch-node "
+			"doctor on their machines",
+			is_mined(model) ? "a miner" : "a leader");
 	} else if (fetching != NULL) {
 		add(text,
 			"%s still fetches old blocks, and this node may have "

@@ -168,6 +168,34 @@ TEST(the_others_need_a_leader)
 	assert_false(may_stop(A));
 }
 
+TEST(the_others_need_a_confirmed_clock)
+{
+	for (size_t i = B; i < NODES; i++)
+		set(i, "clock_unconfirmed", 1);
+	assert_false(may_stop(A));
+	assert_true(may_stop(B));
+}
+
+TEST(the_others_need_a_miner)
+{
+	set(A, "miners", 1);
+	model.chain = CHAIN_POW;
+	for (size_t i = 0; i < NODES; i++)
+		model.nodes[i].chains[CHAIN_POW] = model.nodes[i].chains[0];
+	assert_false(may_stop(A));
+	assert_true(may_stop(B));
+}
+
+TEST(transactions_that_need_no_block)
+{
+	for (size_t i = 0; i < NODES; i++) {
+		model.nodes[i].mempool = 1;
+		set(i, "mempool_idle", 1);
+	}
+	stay(5, 5, 5, 5);
+	assert_true(may_stop(A));
+}
+
 TEST(votes_have_weights)
 {
 	network.weights[A] = 2;

@@ -360,6 +360,7 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 
 	put_number(status, "recovering", engine.sign_above == UINT64_MAX);
 	put_number(status, "mute_voters", chain->io->reports.mute_voters);
+	put_number(status, "mempool_idle", replica_mempool_is_idle(replica));
 	put_clock(chain, status);
 	put_number(status, "lost_packets",
 		links_lost_packets(chain->io->links, clock_monotonic()));
