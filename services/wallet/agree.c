@@ -19,21 +19,26 @@
 #include "client/host.h"
 #include "contract/contract.h"
 #include "gen/table.h"
+#include "ledger/block.h"
 #include "service/op_text.h"
 #include "wire/explain.h"
 #include "wire/wire.h"
 
 enum {
-	PROPOSAL_MS =
-		24 * 60 * 60 * 1000, /* the ledger keeps a proposal so long */
-	SKEW_MS =
-		30000, /* between a signer's clock and the time of its block */
+	/* The ledger keeps a proposal so long. */
+	PROPOSAL_MS = 24 * 60 * 60 * 1000,
+	/* A relative time is signed at most this much earlier than typed. */
+	JOIN_MS = 30 * 60 * 1000,
+	SKEW_MS = 30000, /* between a signer's clock and its block's time */
 	ASK_MS = 5000,
 	KEY_BLOCKS = 3,    /* a key proposes, withdraws, and signs */
 	MEASURE_MS = 3000, /* time over which the rate of blocks is measured */
-	SIGNING_MS =
-		10 * 60 *
-		1000, /* time that a default height leaves to the other keys */
+	/* Time that a default height leaves to the other keys. */
+	SIGNING_MS = 10 * 60 * 1000,
+	QUIET_BLOCKS = 4, /* with fewer in that time, the near height lasts */
+	/* Another key's estimate of blocks may exceed this one's so much. */
+	ESTIMATE_FACTOR = 10,
+	ESTIMATE_SLACK = 1000,
 };
 
 /* `set_time` needs this signer's time, and `reset_nodes` goes to one node. */
@@ -92,11 +97,14 @@ static bool is_relative(const struct wallet *wallet, const char *option)
 struct comparison {
 	const struct wallet *wallet;
 	int64_t proposed_at; /* time of the block that began the proposal */
-	uint64_t height;     /* the block with this wallet's transaction */
+	uint64_t height;     /* the ledger's newest block */
+	uint64_t blocks;     /* estimate_blocks */
+	bool is_unbounded;   /* accept any height and age; never for signing */
 };
 
 /* True if this command gave the value when the proposal was made, and it has
- * not passed since. */
+ * not passed since. The proposer and the evaluator may lie, so the value must
+ * also be near this wallet's own. */
 static bool was_meant(const struct comparison *with,
 	const struct schema_field *field, uint64_t value)
 {
@@ -105,14 +113,23 @@ static bool was_meant(const struct comparison *with,
 
 	if (strcmp(field->name, "height") == 0)
 		return wallet->has_default_height &&
-		       value >= with->height + KEY_BLOCKS;
+		       (with->is_unbounded ||
+			       (value >= with->height + KEY_BLOCKS &&
+				       value - with->height <=
+					       ESTIMATE_SLACK +
+						       ESTIMATE_FACTOR *
+							       with->blocks));
 	if (strcmp(field->type, "time") != 0 ||
 		!is_relative(wallet, field->name))
 		return false;
 
 	int64_t offset = wallet_time(wallet, field->name) - now;
-	return llabs((int64_t)value - offset - with->proposed_at) <= SKEW_MS &&
-	       (offset <= SKEW_MS || (int64_t)value > now);
+	int64_t typed_at = (int64_t)value - offset;
+	bool is_near = typed_at >= now - JOIN_MS && typed_at <= now + SKEW_MS &&
+		       (offset <= SKEW_MS || (int64_t)value > now);
+
+	return llabs(typed_at - with->proposed_at) <= SKEW_MS &&
+	       (is_near || with->is_unbounded);
 }
 
 /* All operations with such a time or height have only numbers and texts. */
@@ -180,17 +197,15 @@ static struct perch_hash hash_of(const struct perch_tx *tx)
 
 /* Copy the oldest proposal of the same command, unless that is `own` itself. So
  * two keys that sign at one moment choose the same. */
-static bool find_older(const struct wallet *wallet, struct perch_tx *out,
-	const struct perch_proposals *all, const struct perch_tx *own,
-	uint64_t height)
+static bool find_older(struct comparison with, struct perch_tx *out,
+	const struct perch_proposals *all, const struct perch_tx *own)
 {
 	struct perch_hash hash = hash_of(own);
 
 	for (size_t i = 0; i < all->waiting_count; i++) {
 		const struct perch_proposal *at = &all->waiting[i];
-		struct comparison with = {
-			wallet, at->until - PROPOSAL_MS, height};
 
+		with.proposed_at = at->until - PROPOSAL_MS;
 		if (memcmp(&at->hash, &hash, sizeof(hash)) == 0)
 			return false;
 		if (proposal_copy(out, at) && is_same_command(&with, own, out))
@@ -201,29 +216,64 @@ static bool find_older(const struct wallet *wallet, struct perch_tx *out,
 
 /* ---- default heights ---- */
 
-/* Write the same plan for a later block, if the default height would pass
- * before the other keys have signed. A quiet ledger keeps the near height,
- * because it would take long to reach a far one. */
-static bool postpone(struct wallet *wallet, struct perch_tx *out,
-	const struct perch_tx *own, uint64_t height, unsigned keys)
+/* True if this block is younger than SIGNING_MS. */
+static bool is_recent(struct wallet *wallet, uint64_t height)
+{
+	struct perch_event event;
+	struct block_ref block;
+	struct hash network;
+	uint64_t request;
+
+	if (perch_ask_blocks(wallet->client, height, 1, &request) != PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_BLOCKS ||
+		event.blocks->blocks_count == 0)
+		return false;
+
+	const struct perch_bytes *bytes = &event.blocks->blocks[0];
+	memcpy(&network, &wallet->network->id, sizeof(network));
+	return block_open(&block, view_of(bytes->data, bytes->size),
+		       &network) == ERR_OK &&
+	       (int64_t)block.header.time > perch_now() - SIGNING_MS;
+}
+
+/* Estimate the number of blocks in the next SIGNING_MS: as many as in the last,
+ * rounded up, or more if traffic has just begun. Update the ledger's `height`.
+ */
+static uint64_t estimate_blocks(struct wallet *wallet, uint64_t *height)
 {
 	int64_t until = perch_now() + MEASURE_MS, now;
 	struct perch_event event = {0};
-	struct op_upgrade upgrade;
-	struct op_set_engine engine;
-	uint64_t request;
+	uint64_t request, past = 0, first = *height;
+
+	for (uint64_t back = QUIET_BLOCKS;
+		back < first && is_recent(wallet, first - back); back *= 2)
+		past = 2 * back;
 
 	while ((now = perch_now()) < until && event.type != PERCH_EVENT_WAKE)
 		perch_next(wallet->client, &event, until - now);
 	if (perch_ask_head(wallet->client, true, &request) != PERCH_OK ||
 		!wallet_wait(wallet, request, &event) ||
 		event.type != PERCH_EVENT_HEAD ||
-		event.head->final_height < height)
-		return false;
+		event.head->final_height <= first)
+		return past;
 
-	uint64_t blocks = event.head->final_height - height;
-	uint64_t delay = blocks * SIGNING_MS / MEASURE_MS +
-			 (keys > 2 ? keys * KEY_BLOCKS : 0);
+	/* A single block shows no rate. */
+	*height = event.head->final_height;
+	uint64_t present = (*height - first - 1) * SIGNING_MS / MEASURE_MS;
+	return present > past ? present : past;
+}
+
+/* Write the same plan for a later block, if the default height would pass
+ * before the other keys have signed. A quiet ledger keeps the near height,
+ * because it would take long to reach a far one. */
+static bool postpone(struct perch_tx *out, const struct perch_tx *own,
+	uint64_t blocks, unsigned keys)
+{
+	uint64_t delay = blocks + (keys > 2 ? keys * KEY_BLOCKS : 0);
+	struct op_upgrade upgrade;
+	struct op_set_engine engine;
+
 	if (delay == 0)
 		return false;
 
@@ -296,6 +346,9 @@ struct result proposal_send(
 	/* The next request overwrites the client's copy. */
 	status = *first.tx_status;
 	first.tx_status = &status;
+	struct comparison with = {.wallet = wallet, .height = status.height};
+	if (wallet->has_default_height && wallet->has_evaluator)
+		with.blocks = estimate_blocks(wallet, &with.height);
 	const struct perch_proposals *all = ask_proposals(wallet);
 	if (all == NULL) {
 		print_op(wallet_localize(wallet,
@@ -306,7 +359,7 @@ struct result proposal_send(
 		return first;
 	}
 
-	if (find_older(wallet, &other, all, tx, status.height)) {
+	if (find_older(with, &other, all, tx)) {
 		if (is_proposed)
 			(void)withdraw(wallet, tx); /* else it expires */
 		print_op(wallet_localize(wallet,
@@ -316,11 +369,19 @@ struct result proposal_send(
 		*tx = other;
 		return wallet_send(wallet, tx, request);
 	}
+
+	with.is_unbounded = true;
+	if (find_older(with, &other, all, tx))
+		print_op(wallet_localize(wallet,
+				 "This earlier proposal is not signed: it is "
+				 "too old, or too far ahead. Its keys can "
+				 "withdraw it, and repeat their command:"),
+			&other);
 	if (!is_proposed || !wallet->has_default_height)
 		return first;
 
 	/* The withdrawal fails if the other keys have agreed meanwhile. */
-	if (postpone(wallet, &other, tx, status.height, all->needed) &&
+	if (postpone(&other, tx, with.blocks, all->needed) &&
 		withdraw(wallet, tx)) {
 		*tx = other;
 		first = wallet_send(wallet, tx, request);

@@ -7,6 +7,7 @@ import os
 import shutil
 import sys
 import time
+from datetime import timedelta
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import Cluster, expect, main, until  # noqa: E402
@@ -79,6 +80,36 @@ def default_heights():
             propose(c, "authority", "set-engine", "bft")
             c.wallet("second", "set-engine", "bft")
         expect(not waiting(c), waiting(c))
+
+
+def steady_traffic():
+    """Blocks come too seldom to be seen during the command. And one key cannot
+    put a plan off by proposing it first."""
+    with network(nodes=1) as c:
+        propose(c, "third", "set-engine", "bft", "--at", "1000000000")
+        for hour in range(1, 21):
+            c.wallet("alice", "reserve", *slot(hour))
+            if hour == 10:
+                code, _, err = c.try_wallet("authority", "set-engine", "bft")
+                expect(code == 1 and "too far ahead" in err, err)
+        c.wallet("second", "set-engine", "bft")
+        expect(len(waiting(c)) == 1, waiting(c))
+
+
+def reset_of_one_key():
+    """A healthy network keeps its leader, and is not reported as stalled."""
+    with network(nodes=3) as c:
+        c.wallet("alice", "reserve", *slot(1))
+        node = c.json["nodes"][0]
+        with perch.Client(c.json["genesis"], c.dir + "/keys/authority.key",
+                          timeout=timedelta(seconds=10)) as key:
+            with contextlib.suppress(perch.OutcomeUnknown):
+                key.submit(("reset_nodes",
+                            dict(node=bytes.fromhex(node["key"]))))
+        expect(any(row["mempool"] for row in c.status()["nodes"]), c.status())
+        for row in c.json["nodes"]:
+            expect("leaves out" not in c.log(row["name"]), row["name"])
+        until(lambda: c.node(node["name"])["may_stop"], 10, "no stall")
 
 
 def fill(c, pad, count):
@@ -154,4 +185,5 @@ def lost_quorum():
 
 
 if __name__ == "__main__":
-    main(relative_times, default_heights, busy_pads, version_one, lost_quorum)
+    main(relative_times, default_heights, steady_traffic, reset_of_one_key,
+         busy_pads, version_one, lost_quorum)
