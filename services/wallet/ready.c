@@ -8,7 +8,7 @@
 #include "client/host.h"
 #include "client/members.h"
 
-enum { RETRY_MS = 300, REASON_SIZE = 300 };
+enum { RETRY_MS = 300, STATUS_MS = 2000, REASON_SIZE = 300 };
 
 /* Return true if enough voters stay up. Otherwise write the reason. */
 static bool has_enough_votes(const struct wallet *wallet,
@@ -42,7 +42,8 @@ static bool has_enough_votes(const struct wallet *wallet,
 		wallet_localize(wallet,
 			"it would stop the network: voters with %zu of "
 			"%zu votes would be up, and %zu are needed; "
-			"start the others first"),
+			"start the others first, or see in `perch-observer "
+			"--status` which are behind or mute"),
 		up, all, later.needed);
 	return false;
 }
@@ -78,12 +79,70 @@ static bool find_reason(const struct wallet *wallet,
 	return true;
 }
 
+struct readiness {
+	struct perch_peers peers; /* `up`: connected, and makes progress */
+	/* Each node's final height when it was first asked. The height stays,
+	 * so that a distant node can reach it on a busy ledger. */
+	uint64_t targets[PERCH_NODES_MAX];
+	uint64_t silent; /* nodes that give this wallet no status, one bit each
+			  */
+};
+
+/* True if a node reports that it lacks this final block, or has stopped. A node
+ * that is hidden from this wallet is judged only by the others. */
+static bool is_stuck(struct wallet *wallet, struct readiness *survey,
+	const struct perch_key *key, uint64_t height)
+{
+	for (size_t i = 0; i < wallet->network->node_count; i++) {
+		if ((survey->silent >> i & 1) != 0 ||
+			memcmp(&wallet->network->nodes[i].key, key, KEY_SIZE) !=
+				0)
+			continue;
+
+		const struct perch_chain_status *status =
+			lookup_status(wallet, i);
+		if (status != NULL)
+			return status->final_height < height ||
+			       perch_status_number(status, "contradiction") !=
+				       0;
+		survey->silent |= UINT64_C(1) << i;
+	}
+	return false;
+}
+
+/* Copy a node's list of peers. Those that do not sign for that node, or stay
+ * behind it, count as down. */
+static void measure_progress(struct wallet *wallet, struct readiness *survey,
+	const struct perch_event *answer)
+{
+	uint64_t *target = &survey->targets[answer->node], mute = 0;
+
+	survey->peers = *answer->peers;
+	perch_set_timeout(wallet->client, STATUS_MS);
+	const struct perch_chain_status *status =
+		lookup_status(wallet, (size_t)answer->node);
+	if (status != NULL) {
+		mute = perch_status_number(status, "mute_voters");
+		*target = *target == 0 ? status->final_height : *target;
+	}
+
+	/* The list and `mute_voters` both have the ledger's order. */
+	for (size_t i = 0; i < survey->peers.peers_count; i++) {
+		struct perch_peer *peer = &survey->peers.peers[i];
+
+		peer->up = peer->up && (mute >> i & 1) == 0 &&
+			   !is_stuck(wallet, survey, &peer->key, *target);
+	}
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+}
+
 /* Query another node each time, in case one lies or is cut off. A false "ready"
  * could stop the network, so enough nodes must agree to include an honest one.
  */
 int ready_wait(struct wallet *wallet, const struct perch_peer *update,
 	const unsigned *weight, const struct perch_peers **peers)
 {
+	static struct readiness survey; /* the caller reads its peers */
 	int64_t until = perch_now() + wallet->timeout_ms;
 	char reason[REASON_SIZE];
 	struct perch_event event;
@@ -106,10 +165,11 @@ int ready_wait(struct wallet *wallet, const struct perch_peer *update,
 
 		uint64_t bit = UINT64_C(1) << event.node, before = agreeing;
 		agreeing &= ~bit;
-		if (!find_reason(wallet, event.peers, update, weight, reason))
+		measure_progress(wallet, &survey, &event);
+		if (!find_reason(wallet, &survey.peers, update, weight, reason))
 			agreeing |= bit;
 		if (perch_has_honest(wallet->client, agreeing)) {
-			*peers = event.peers;
+			*peers = &survey.peers;
 			return EXIT_GRANTED;
 		}
 

@@ -41,6 +41,10 @@ def a_mute_voter():
         expect(code == 1 and "no signatures" in out and "Do not stop" in out,
                out)
 
+        row = c.wallet("authority", "set-weight", mute, "2", "--timeout", "5s",
+                       code=1)
+        expect("would stop the network" in str(row), row)
+
         c.script("stop", other)
         until(lambda: "nothing becomes final" in observe(c, "--status")[1], 20,
               "three nodes answer, but only two sign")

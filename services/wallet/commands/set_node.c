@@ -138,7 +138,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	read_endpoint(wallet, "publish", update.publish);
 	read_endpoint(wallet, "peer", update.peer);
 	write_change(wallet, tx, &update); /* this call only checks the name */
-	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	check_endpoints(wallet, &update);
 	code = ready_wait(wallet, &update, NULL, &peers);
 	if (code != EXIT_GRANTED)

@@ -23,7 +23,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	unsigned weight = read_weight(wallet);
 
-	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	size_t at = wallet_node(wallet, wallet->options.args[0]);
 	const struct perch_peer update = {
 		.key = wallet->network->nodes[at].key,
