@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/governance/approvals.h"
 #include "contract/governance/weight.h"
 #include "contract/snapshot.h"
 #include "gen/table.h"
@@ -350,7 +351,7 @@ static enum tx_outcome add_tx(struct chain *chain,
 }
 
 /* Find the next `reset_nodes` of the authority. The keys take turns, so that
- * one key cannot delay the approvals of the others until they expire. */
+ * one key cannot fill a trial block. */
 static bool next_reset(const struct chain *chain, const struct mempool *pool,
 	struct fair_queue_walk *walk, struct mempool_item *item)
 {
@@ -365,6 +366,27 @@ static bool next_reset(const struct chain *chain, const struct mempool *pool,
 	return false;
 }
 
+/* True if a trial shows that this reset takes effect, or adds an approval. With
+ * other resets, one key could delay the approvals until they expire. */
+static bool advances_reset(struct chain *chain, const struct mempool_item *item)
+{
+	struct arena *arena = state_arena(chain->state);
+	arena_mark mark = arena_now(arena);
+	struct receipt receipt;
+	struct tx_view tx;
+	bool member_free = true;
+
+	tx_open_again(&tx, item->bytes, &item->hash);
+	bool is_new = tx.body.ops_count == 1 &&
+		      !approval_is_stored(chain->state, &tx.body);
+
+	(void)contract_execute(chain->state, &tx, 0, &member_free, &receipt,
+		chain->scratch, NULL);
+	is_new = is_new && approval_is_stored(chain->state, &tx.body);
+	arena_rollback(arena, mark);
+	return is_new || !member_free;
+}
+
 /* Add a `reset_nodes` of the authority. It needs a block of its own,
  * and without a quorum, no block takes the transactions that wait before it. */
 static bool add_reset(struct chain *chain, const struct mempool *pool,
@@ -374,7 +396,11 @@ static bool add_reset(struct chain *chain, const struct mempool *pool,
 	struct mempool_item item;
 
 	while (next_reset(chain, pool, &walk, &item)) {
-		if (add_tx(chain, &item, template, transitions) == ADDED_LAST)
+		/* After the reset, repeated orders are used up. */
+		if ((state_node_count(chain->state) == 1 ||
+			    advances_reset(chain, &item)) &&
+			add_tx(chain, &item, template, transitions) ==
+				ADDED_LAST)
 			return true;
 	}
 	return false;

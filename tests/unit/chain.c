@@ -150,6 +150,13 @@ TEST(one_key_delays_no_reset)
 	begin_with_two_keys();
 	for (uint64_t number = 2; number < 20; number++)
 		put_reset(AUTHORITY, number);
+	/* The second key has tried other commands, so its turn is late. */
+	for (uint64_t number = 2; number < 6; number++) {
+		start_tx(&builder, AUTHORITY_2, number, T0 + MINUTE,
+			TX_MODE_ALL);
+		add_reservation(&builder, "east");
+		put(AUTHORITY_2);
+	}
 	put_reset(AUTHORITY_2, 1);
 	build_as(&fixture, 1, T0 + 2, true);
 	build_as(&fixture, 1, T0 + 3, true);

@@ -157,6 +157,16 @@ static uint32_t find(const struct state *state, const struct hash *ops)
 	return place;
 }
 
+bool approval_is_stored(const struct state *state, const struct tx *tx)
+{
+	struct hash ops = approval_hash(tx);
+	uint32_t place = find(state, &ops);
+
+	return place < state->approval_count &&
+	       state->approvals[place].until > state->time &&
+	       has_signed(&state->approvals[place], &tx->wallet);
+}
+
 bool approval_withdraw(
 	struct state *state, const struct hash *ops, const struct key *signer)
 {

@@ -17,6 +17,8 @@ enum refusal approvals_check(const struct op_context *context);
 /* Remove a key from a pending approval. False: that has no such key. */
 bool approval_withdraw(
 	struct state *state, const struct hash *ops, const struct key *signer);
+/* True if the ledger has this signer's approval of these operations. */
+bool approval_is_stored(const struct state *state, const struct tx *tx);
 /* Return how many keys the authority has. */
 uint32_t authority_key_count(const struct state *state);
 
