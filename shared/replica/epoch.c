@@ -146,7 +146,11 @@ bool epoch_load_record(struct replica *replica, struct view *out)
 	}
 
 	/* A fetched state has skipped the end of that epoch. */
-	if (replica->epoch.current.since > 0 && writer->is_ordered_outside)
+	bool may_be_deceived = writer->leads &&
+			       replica->config.genesis->max_faulty > 0 &&
+			       head.epoch.since < replica->epoch.current.since;
+	if (replica->epoch.current.since > 0 &&
+		(writer->is_ordered_outside || may_be_deceived))
 		epoch_note_lost(replica, writer->signed_height(record));
 	return false;
 }

@@ -10,7 +10,7 @@ AROUND_EACH(set_up, tear_down);
 
 enum { TERM = 7, BLOCKS = 40 }; /* TERM: that of the blocks of build_as */
 
-static struct replica_effect replay, fetch; /* the last ones */
+static struct replica_effect replay, fetch, precommit; /* the last ones */
 
 static void record_effect(const struct replica_effect *effect)
 {
@@ -18,6 +18,8 @@ static void record_effect(const struct replica_effect *effect)
 		replay = *effect;
 	if (effect->type == REPLICA_EFFECT_FETCH)
 		fetch = *effect;
+	if (effect->type == REPLICA_EFFECT_SIGNED)
+		precommit = *effect;
 }
 
 static void receive(struct raft_message message, const struct view *block)
@@ -93,12 +95,10 @@ TEST(a_revert_beyond_the_history_replays_the_log)
 }
 
 /* The leader has deleted the next blocks meanwhile. */
-TEST(a_snapshot_replaces_blocks_that_cannot_be_reverted)
+static void skip_to_snapshot(void)
 {
 	static uint8_t saved[1 << 20];
 
-	catch_up(2 * BLOCKS);
-	assert_true(undo_limit() > 0);
 	for (int i = 0; i < 5; i++)
 		next_block();
 
@@ -125,6 +125,51 @@ TEST(a_snapshot_replaces_blocks_that_cannot_be_reverted)
 	step((struct replica_event){.type = REPLICA_EVENT_LOAD, .load = bytes});
 	dispatch();
 	assert_int_equal(replica_final(self.replica), block.header.height);
+}
+
+TEST(a_snapshot_replaces_blocks_that_cannot_be_reverted)
+{
+	catch_up(2 * BLOCKS);
+	assert_true(undo_limit() > 0);
+	skip_to_snapshot();
+}
+
+/* True if the node signs a final block for a peer that asks. */
+static bool signs_on_request(uint64_t height)
+{
+	struct vote_statement statement = {.height = height, .hash = {{1}}};
+
+	precommit.height = 0;
+	step((struct replica_event){.type = REPLICA_EVENT_QUERY,
+		.query = {.from = node_keys(1)->key,
+			.height = height,
+			.statement = &statement}});
+	dispatch();
+	return precommit.height == height;
+}
+
+/* A lying leader may have given the other nodes another block. A signature of
+ * that one would be evidence against this node. */
+TEST(a_snapshot_does_not_release_signed_heights)
+{
+	self.genesis->max_faulty = 1;
+	catch_up(BLOCKS);
+	assert_int_equal(self.replica->host.status.promised, BLOCKS);
+
+	skip_to_snapshot();
+	assert_false(signs_on_request(BLOCKS));
+	assert_true(signs_on_request(BLOCKS + 1));
+}
+
+TEST(nor_does_a_snapshot_of_a_later_engine)
+{
+	struct view record;
+
+	self.genesis->max_faulty = 1;
+	catch_up(BLOCKS);
+	self.replica->epoch.current.since = BLOCKS + 5;
+	assert_false(epoch_load_record(self.replica, &record));
+	assert_true(epoch_signed_another(self.replica, BLOCKS));
 }
 
 /* No block takes a transaction that is valid for hours. */

@@ -103,6 +103,10 @@ static void on_start(struct raft *r, struct effects *out, struct view record)
 		r->promise_dirty = true;
 	}
 
+	/* The node may have crashed just after it fetched a snapshot. */
+	if (r->promised < r->final)
+		raft_skip_promised(r);
+
 	r->lost_term = record.size > 0 ? r->log_term : RAFT_TERM_MAX;
 	if (r->entries.tip_term > r->log_term)
 		r->record_dirty = true; /* store the log's new term on disk */

@@ -366,6 +366,9 @@ void raft_on_fetched_state(
 		raft_become_follower(
 			r, out, term > r->term ? term : r->term, NULL);
 
+	if (r->promised > r->certified)
+		raft_skip_promised(r);
+
 	uint64_t height = ref->header.height;
 	entries_init(&r->entries, height, &ref->hash, term);
 	raft_members_set(r, height, event->job_done.members,

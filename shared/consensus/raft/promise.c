@@ -65,6 +65,14 @@ static bool promise(struct raft *r)
 	return true;
 }
 
+void raft_skip_promised(struct raft *r)
+{
+	if (r->trusts_commit || r->promised <= r->sign_above)
+		return;
+	r->sign_above = r->promised;
+	r->promise_dirty = true;
+}
+
 static void sign(const struct raft *r, struct effects *out, uint64_t height)
 {
 	struct hash hash;

@@ -5,6 +5,10 @@
 
 #include "consensus/raft/raft.h"
 
+/* A snapshot has replaced the promised blocks, and other ones may be final at
+ * their heights. Sign none there, even if this node fetches them later. */
+void raft_skip_promised(struct raft *r);
+
 /* Request this node's signature of the block that it promised to sign, once the
  * promise is durable or need not be, and again at each heartbeat until the
  * block is final. */
