@@ -591,6 +591,16 @@ TEST(a_repaired_log_and_a_byzantine_node)
 
 /* ---- answers that have room for only one block ---- */
 
+static void answer_singly(size_t from, const uint8_t *chain, uint8_t count)
+{
+	uint64_t height = m->bft.peers[from].asked_height;
+	struct bft_message answer = {.kind = BFT_BLOCKS, .height = height};
+
+	if (height > 0 && height <= count)
+		member_receive(m, from, &answer, &chain[height - 1], 1);
+	finish_writes(m);
+}
+
 /* Let the others be far ahead, and answer each request for blocks with one
  * block of this chain, for some seconds. */
 static void serve_singly(const uint8_t *chain, uint8_t count)
@@ -601,16 +611,8 @@ static void serve_singly(const uint8_t *chain, uint8_t count)
 			report(from, 20, 1, BFT_PROPOSE);
 		member_timer(m, m->now + HEARTBEAT_MS);
 
-		for (size_t from = 1; from < MEMBERS; from++) {
-			uint64_t height = m->bft.peers[from].asked_height;
-			struct bft_message answer = {
-				.kind = BFT_BLOCKS, .height = height};
-
-			if (height > 0 && height <= count)
-				member_receive(m, from, &answer,
-					&chain[height - 1], 1);
-			finish_writes(m);
-		}
+		for (size_t from = 1; from < MEMBERS; from++)
+			answer_singly(from, chain, count);
 	}
 }
 
@@ -650,6 +652,26 @@ TEST(a_single_false_block_is_replaced)
 	serve_singly(&b, 1);
 	serve_singly(&a, 1);
 	assert_int_equal(m->chain[1], a);
+}
+
+/* Member 3 answers each request with a block of another chain. */
+TEST(a_lying_member_does_not_prevent_catching_up)
+{
+	enum { COUNT = 12 };
+	uint8_t chain[COUNT] = {a}, other[COUNT] = {b};
+
+	extend_chain(chain, 1, COUNT, 1);
+	extend_chain(other, 1, COUNT, 2);
+	for (int i = 0; i < 300 && m->chain[COUNT] != chain[COUNT - 1]; i++) {
+		net->count = 0;
+		for (size_t from = 1; from < MEMBERS; from++)
+			report(from, 20, 1, BFT_PROPOSE);
+		member_timer(m, m->now + HEARTBEAT_MS);
+		for (size_t from = 1; from < MEMBERS; from++)
+			answer_singly(from, from == 3 ? other : chain, COUNT);
+	}
+	assert_int_equal(m->chain[COUNT], chain[COUNT - 1]);
+	assert_int_equal(m->replay_to, 0);
 }
 
 /* ---- bad input ---- */

@@ -194,6 +194,10 @@ struct bft {
 	size_t ask_turn;  /* changes the peer that is asked */
 	/* The height to request next, after the last answer; 0: none. */
 	uint64_t ask_from;
+	/* Once answers have conflicted, one peer is asked for a whole turn. */
+	bool has_conflict; /* this turn had one */
+	time_ms turn_ms;   /* 0: each request goes to the next peer */
+	time_ms turn_until;
 	time_ms final_at; /* when this node's final height last grew */
 	struct reads reads;
 };

@@ -155,7 +155,24 @@ static uint64_t first_wanted(const struct bft *b)
 					     : b->final + 1;
 }
 
-/* Ask one peer for what is missing. Ask another one the next time. */
+/* Only the newest block has a proof, so each answer of a lying peer can undo
+ * what the others have sent. After a conflict, peers therefore take turns,
+ * which grow until an honest one can send all blocks. */
+static void begin_turn(struct bft *b)
+{
+	if (b->has_conflict && b->turn_ms < 256 * b->election_ms)
+		b->turn_ms = 2 * (b->turn_ms > 0 ? b->turn_ms : b->election_ms);
+	b->has_conflict = false;
+	if (b->turn_ms == 0)
+		return;
+
+	b->turn_until = b->now + b->turn_ms;
+	b->newcomer_asked = 0;
+	for (size_t i = 0; i < b->member_count; i++)
+		b->peers[i].asked_height = 0;
+}
+
+/* Ask one peer for what is missing. Ask another one when its turn is over. */
 static void ask(struct bft *b, struct effects *out)
 {
 	uint32_t ahead = bft_members_above(b, b->final + 1);
@@ -181,8 +198,12 @@ static void ask(struct bft *b, struct effects *out)
 		return;
 	}
 
-	for (size_t i = 0; i < b->member_count; i++) {
-		size_t to = ++b->ask_turn % b->member_count;
+	if (b->now >= b->turn_until) {
+		begin_turn(b);
+		b->ask_turn++;
+	}
+	for (size_t i = 0; i < b->member_count; i++, b->ask_turn++) {
+		size_t to = b->ask_turn % b->member_count;
 		if (to == b->self_at || (ahead != 0 && (ahead >> to & 1) == 0))
 			continue;
 		if (message.kind == BFT_GET)
@@ -225,6 +246,10 @@ void bft_sync(struct bft *b, struct effects *out)
 {
 	watch_restore(b, out);
 	bft_repeat_state(b, out);
+	if (!bft_is_behind(b)) {
+		b->has_conflict = false;
+		b->turn_ms = b->turn_until = 0;
+	}
 
 	/* A vote of a peer may arrive before the votes that it is based on. So
 	 * wait a little before asking. */
@@ -333,6 +358,12 @@ static void on_blocks(struct bft *b, struct effects *out,
 	}
 
 	if (height > b->final && height + first <= b->entries.tip) {
+		/* A cut can cost a restart, so a late answer causes none. */
+		if (height > b->final + 1 && b->turn_ms == 0) {
+			b->has_conflict = true;
+			b->ask_from = height;
+			return;
+		}
 		bft_cut(b, out); /* other blocks came from a peer before */
 		first = 0;
 	}
@@ -343,6 +374,7 @@ static void on_blocks(struct bft *b, struct effects *out,
 	if (!hash_equal(&hash, &blocks[first].ref.header.parent)) {
 		/* One of two peers lies. Ask the next one for all blocks that
 		 * are not proved. */
+		b->has_conflict = true;
 		b->ask_from = b->final + 1;
 		return;
 	}
