@@ -191,7 +191,10 @@ int log_prefix_finish(struct log_prefix *prefix)
 	struct segment *segment = &prefix->segment;
 
 	CHECK(segment->count > 0);
-	segment->size = prefix->log->segment_size;
+	/* A peer decides how short a prefix is, so reserve no more. */
+	segment->size = segment->used + record_span(LOG_BLOCK_MAX);
+	if (segment->size > prefix->log->segment_size)
+		segment->size = prefix->log->segment_size;
 	int file = disk->ops->open(disk->context, DRAFT_NAME, true);
 	if (file < 0)
 		return file;

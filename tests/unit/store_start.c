@@ -256,7 +256,7 @@ TEST(prefixes_make_a_log_whole)
 	uint64_t bad;
 
 	prepend_all(log);
-	assert_true(block_log_bytes(log) >= 4 * SEGMENT);
+	assert_true(block_log_bytes(log) > 3 * SEGMENT);
 	block_log_close(&log);
 
 	log = open_log();
@@ -269,6 +269,27 @@ TEST(prefixes_make_a_log_whole)
 	block_log_close(&log);
 
 	assert_int_equal(block_log_open_whole(&log, top, &bad, why), ERR_OK);
+	block_log_close(&log);
+}
+
+/* Otherwise a member that gives out one block at a time could fill the disk. */
+TEST(a_short_prefix_takes_little_space)
+{
+	struct block_log *log = open_skipped();
+	struct log_prefix *prefix = log_prefix_new(log, SKIPPED);
+	uint64_t bad;
+
+	assert_int_equal(log_prefix_add(prefix, block_at(SKIPPED)), 0);
+	assert_int_equal(log_prefix_finish(prefix), 0);
+	block_log_prepend(log, prefix);
+	log_prefix_free(&prefix);
+	assert_true(block_log_bytes(log) < SEGMENT + SEGMENT / 8);
+
+	block_log_truncate(log, SKIPPED);
+	append_up_to(log, SKIPPED + 3000);
+	block_log_close(&log);
+	assert_int_equal(block_log_open_whole(&log, top, &bad, why), ERR_OK);
+	assert_block(log, SKIPPED);
 	block_log_close(&log);
 }
 
