@@ -157,6 +157,19 @@ TEST(a_log_of_another_branch_is_emptied)
 	assert_int_equal(block_log_tip(bench.io->log), BLOCKS);
 }
 
+/* The same without a crash: the log's writer has not emptied the log yet. */
+TEST(blocks_that_a_snapshot_replaces_are_not_signed)
+{
+	struct vote_statement statement;
+
+	make_snapshots();
+	start_io();
+	assert_int_equal(io_statement(bench.io, 2, &statement), ERR_OK);
+	bench.io->pending_resets = 1;
+	assert_int_equal(io_statement(bench.io, 2, &statement), ERR_NOT_FOUND);
+	assert_int_equal(io_statement(bench.io, BLOCKS, &statement), ERR_OK);
+}
+
 /* Make a ledger whose log lacks the first blocks, and return its base. */
 static uint64_t make_pruned(void)
 {
@@ -269,4 +282,30 @@ TEST(a_snapshot_of_another_release)
 	assert_int_equal(open_io(), ERR_VERSION);
 	assert_non_null(strstr(bench.why, "format of another release"));
 	assert_true(has_snapshot(top, BLOCKS));
+}
+
+/* A member that is down may have the older blocks, but may never return. */
+TEST(fetched_blocks_are_stored_although_the_rest_does_not_come)
+{
+	static uint8_t bytes[BLOCK_BYTES_MAX];
+	struct block_log *log;
+	uint64_t bad;
+	size_t size;
+
+	bench.genesis->node_count = 2;
+	bench.genesis->nodes[1].role = MEMBER_LEARNER;
+	make_snapshots();
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	assert_int_equal(block_log_read(log, BLOCKS, bytes, &size), ERR_OK);
+	block_log_reset(log, BLOCKS);
+	block_log_close(&log);
+
+	start_io();
+	struct backfill *fill = &bench.io->backfill;
+	WORK_UNTIL(fill->batch != NULL);
+	fill->batch->blocks[fill->batch->count++] = view_of(bytes, size);
+	backfill_store(fill->batch);
+	assert_int_equal(fill->batch->err, ERR_OK);
+	fill->finish_at -= MINUTE;
+	WORK_UNTIL(io_first_height(bench.io) == BLOCKS);
 }

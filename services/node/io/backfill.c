@@ -120,6 +120,7 @@ static bool begin_prefix(struct io *io)
 	fill->batch->prefix = prefix;
 	fill->batch->height = fill->base;
 	fill->batch->hash = hash;
+	fill->finish_at = clock_monotonic() + AGAIN_MS;
 	return true;
 }
 
@@ -205,14 +206,18 @@ static void check(struct io *io, uint64_t base, time_ms now)
 		return;
 	}
 
-	const struct peer *peer = next_peer(io, now);
-	if (peer != NULL) {
-		ask_head(io, peer, now);
-	} else if (fill->batch->height < base &&
-		   !may_exist(io->links, fill->batch->height)) {
+	/* Store what has arrived, also if a member withholds the rest. */
+	if (fill->batch->height < base &&
+		(now >= fill->finish_at ||
+			!may_exist(io->links, fill->batch->height))) {
 		fill->batch->count = 0;
 		submit(io);
+		return;
 	}
+
+	const struct peer *peer = next_peer(io, now);
+	if (peer != NULL)
+		ask_head(io, peer, now);
 }
 
 static void give_up(struct io *io, enum err err, time_ms now)
@@ -347,6 +352,7 @@ static void on_stored(struct io *io, time_ms now)
 		worker_submit(io->log_writer, log_job_prepend(batch->prefix));
 		fill->phase = BACKFILL_PREPENDING;
 	} else {
+		fill->finish_at = now + AGAIN_MS;
 		begin_batch(io, now);
 	}
 }

@@ -49,7 +49,8 @@ struct backfill {
 	time_ms check_at;             /* the end of BACKFILL_IDLE */
 	uint64_t base;                /* the log's base when the prefix began */
 	struct backfill_batch *batch; /* NULL: there is no prefix */
-	struct worker *worker;        /* NULL: not needed so far */
+	time_ms finish_at;     /* without more blocks, the prefix ends then */
+	struct worker *worker; /* NULL: not needed so far */
 
 	struct peer_call call;
 	size_t turn;         /* index of the next peer */

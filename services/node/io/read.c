@@ -8,8 +8,14 @@
 enum err io_block(struct io *io, uint64_t height, uint8_t *out, size_t *size)
 {
 	struct view bytes;
+
+	/* Until its writer has emptied it, the log has the blocks that a
+	 * fetched snapshot replaces. Their heights are final now, but they may
+	 * be false. */
 	if (!replica_block(io->replica, height, &bytes))
-		return block_log_read(io->log, height, out, size);
+		return io->pending_resets > 0
+			       ? ERR_NOT_FOUND
+			       : block_log_read(io->log, height, out, size);
 	memcpy(out, bytes.data, bytes.size);
 	*size = bytes.size;
 	return ERR_OK;
