@@ -29,6 +29,10 @@ static struct setting settings[] = {
 	{"may-stop", "NODE",
 		"print whether the network goes on without this node, and exit "
 		"with 0 if it does"},
+	{"keep-disk", NULL,
+		"with --may-stop: the node keeps its blocks, so do not wait "
+		"for "
+		"nodes that fetch old ones"},
 	{"follow", "TOPIC",
 		"print only one kind of event, as JSON lines: block, tx, slot, "
 		"chain or status"},

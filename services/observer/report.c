@@ -53,7 +53,7 @@ static void report_json(const struct monitor *monitor, struct quorum quorum)
 		json_number(&json, "peers", up ? node->peers : 0);
 		describe_text(&json, "fault", up ? progress_fault(node) : NULL);
 		json_bool(&json, "may_stop",
-			progress_may_stop(model, text, network, i));
+			progress_may_stop(model, text, network, i, false));
 		json_end(&json);
 	}
 	json_end(&json);
@@ -398,7 +398,7 @@ static void report_advice(const struct monitor *monitor)
 
 	for (size_t i = 0; i < model->node_count; i++) {
 		if (model->nodes[i].liveness == LIVENESS_UP &&
-			progress_may_stop(model, text, network, i))
+			progress_may_stop(model, text, network, i, false))
 			printf("%s%s",
 				count++ == 0 ? "You may stop one of these "
 					       "nodes now: "
@@ -423,7 +423,8 @@ int report_may_stop(
 		return 3;
 	print_alarm(observer);
 	size_t node = node_names_find(options, network, name, false);
-	bool may_stop = progress_may_stop(&monitor->model, text, network, node);
+	bool may_stop = progress_may_stop(&monitor->model, text, network, node,
+		options_flag(options, "keep-disk"));
 
 	if (as_json) {
 		struct json json = json_of(buffer, sizeof(buffer));

@@ -320,7 +320,7 @@ const struct observed_node *progress_find_fetching(
 }
 
 bool progress_may_stop(const struct model *model, char text[PROGRESS_TEXT_SIZE],
-	const struct perch_network *network, size_t node)
+	const struct perch_network *network, size_t node, bool keeps_disk)
 {
 	const char *name = model->nodes[node].name;
 	size_t votes = count_reliable(model, network, node, UINT64_MAX);
@@ -345,11 +345,11 @@ bool progress_may_stop(const struct model *model, char text[PROGRESS_TEXT_SIZE],
 			"their clocks are wrong or unconfirmed. Run perch-node "
 			"doctor on their machines",
 			is_mined(model) ? "a miner" : "a leader");
-	} else if (fetching != NULL) {
+	} else if (fetching != NULL && !keeps_disk) {
 		add(text,
 			"%s still fetches old blocks, and this node may have "
-			"the only copy. A restart does no harm, but keep its "
-			"disk",
+			"the only copy. If you keep its disk or a backup, ask "
+			"perch-observer --may-stop with --keep-disk",
 			fetching->name);
 	} else {
 		snprintf(text, PROGRESS_TEXT_SIZE,

@@ -51,9 +51,10 @@ const struct observed_node *progress_find_fetching(
 	const struct model *model, size_t except);
 /* True if blocks go on to become final without this node, and no other node
  * waits for old blocks. Write the answer with its reason, without a full stop.
- * A voter that does not answer this machine does not count. */
+ * A voter that does not answer this machine does not count. `keeps_disk`: the
+ * node's blocks are not erased, so others may still wait for them. */
 bool progress_may_stop(const struct model *model, char text[PROGRESS_TEXT_SIZE],
-	const struct perch_network *network, size_t node);
+	const struct perch_network *network, size_t node, bool keeps_disk);
 
 /* Protocol versions; 0: none. */
 struct protocol_offer {

@@ -45,7 +45,7 @@ static void set(size_t node, const char *name, uint64_t value)
 
 static bool may_stop(size_t node)
 {
-	return progress_may_stop(&model, text, &network, node);
+	return progress_may_stop(&model, text, &network, node, false);
 }
 
 static void setup(void)
@@ -148,7 +148,9 @@ TEST(recovery_and_old_blocks)
 	set(D, "log_missing", 3);
 	assert_false(may_stop(A));
 	assert_non_null(strstr(text, "d still fetches"));
+	assert_true(progress_may_stop(&model, text, &network, A, true));
 	set(D, "recovering", 1);
+	assert_false(progress_may_stop(&model, text, &network, A, true));
 	assert_false(may_stop(A));
 	assert_non_null(strstr(text, "d (recovers)"));
 	assert_true(may_stop(D));

@@ -38,7 +38,7 @@ static void advise(
 	for (size_t i = 0; i < model->node_count; i++) {
 		if (!doctor_is_self(diagnosis, &model->nodes[i].key))
 			continue;
-		(void)progress_may_stop(model, text, network, i);
+		(void)progress_may_stop(model, text, network, i, false);
 		doctor_note(text);
 	}
 	if (progress_explain_protocol(text, progress_protocol(model, network)))
