@@ -35,8 +35,8 @@ static void on_origin(
 	fail();
 }
 
-/* Search for a landing's take-off, and always get this history. Return the
- * number of failovers. */
+/* Search for the take-offs of two pads' landings, and always get this history.
+ * Return the number of failovers: a second one would undo the first. */
 static unsigned search_with(const struct perch_history *history, uint8_t flags)
 {
 	static const struct driver driver = {.origin = on_origin};
@@ -48,6 +48,7 @@ static unsigned search_with(const struct perch_history *history, uint8_t flags)
 			.state = PERCH_CONFIRMED,
 			.end = 60000},
 	};
+	static struct core_reservation landings[2];
 	static struct other_halves halves;
 	struct perch_event event = {
 		.type = PERCH_EVENT_HISTORY, .history = history};
@@ -55,11 +56,13 @@ static unsigned search_with(const struct perch_history *history, uint8_t flags)
 	memset(halves.searches, 0, sizeof(halves.searches));
 	queries = failovers = 0;
 	landing.ledger.flags = flags;
-	core.reservations = &landing;
-	core.count = 1;
+	landings[0] = landings[1] = landing;
+	landings[1].pad = 1;
+	core.reservations = landings;
+	core.count = 2;
 
-	for (int i = 0; i <= OTHER_HALF_TRIES; i++) {
-		core.now = i * CORE_RETRY_MS;
+	for (int i = 0; i < 2 * (OTHER_HALF_TRIES + 1); i++) {
+		core.now = i / 2 * CORE_RETRY_MS;
 		other_halves_step(&halves, NULL, &core, &controller);
 		while ((event.request = halves.request) != 0) {
 			assert_in_range(queries, 1, 1000);

@@ -106,6 +106,15 @@ static void ask_history(
 		self->request = 0;
 }
 
+/* All searches count anew, or the next one would leave the new evaluator for
+ * the failures of the old one. */
+static void fail_over(struct other_halves *self, struct perch *client)
+{
+	(void)perch_switch_evaluator(client);
+	for (size_t i = 0; i < 2 * PERCH_PADS_MAX; i++)
+		self->searches[i].tries = 0;
+}
+
 void other_halves_step(struct other_halves *self, struct perch *client,
 	const struct core *core, const struct controller *controller)
 {
@@ -124,7 +133,7 @@ void other_halves_step(struct other_halves *self, struct perch *client,
 	search->due_at = core->now + (search->is_origin ? CORE_RETRY_MS
 							: CORE_RETRY_MS / 4);
 	if (!search->may_be_over && search->tries++ == OTHER_HALF_TRIES) {
-		(void)perch_switch_evaluator(client);
+		fail_over(self, client);
 		search->tries = 1;
 	}
 
@@ -189,7 +198,7 @@ static void on_timetable(struct other_halves *self, struct perch *client,
 		port_reader_on_answer(&self->reader, client, event);
 
 	if (result == PORT_READ_FALSE)
-		(void)perch_switch_evaluator(client);
+		fail_over(self, client);
 	else if (result == PORT_READ_PROVED)
 		on_proved(self, controller);
 }
