@@ -34,6 +34,9 @@ static void offer_state(void)
 		scene.head = build(&scene.maker, T0 + i, true);
 		fake_chain_add(&net.chain, (struct view){0});
 	}
+	/* Otherwise, the nodes' heads would contradict this state. */
+	net.chain.tip = scene.head.hash;
+
 	size_t size = state_save(state, bytes);
 	struct state_chunk chunk = {
 		.height = HEIGHT,
