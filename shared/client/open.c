@@ -285,6 +285,7 @@ void perch_prefer(struct perch *client, size_t index)
 	if (index >= client->net.node_count)
 		return;
 	client->prefer = index;
+	client->conns[index].avoid_until = 0;
 	conns_forget_leader(client, 1);
 	if (client->conns[index].state == PERCH_IDLE)
 		conn_open(client, &client->conns[index]);

@@ -386,3 +386,16 @@ TEST(a_flood_does_not_block_the_caller)
 		assert_int_not_equal(net.event.type, PERCH_EVENT_HINT_STATUS);
 	await(PERCH_EVENT_HINT_STATUS);
 }
+
+/* An evaluator asks each node in turn whether it has an old block. */
+TEST(a_preferred_node_is_asked_although_it_has_refused)
+{
+	liar->refusal = "role";
+	fake_network_open(&net);
+	assert_int_equal(submit(PERCH_FINAL)->status, PERCH_FINAL);
+
+	liar->refusal = NULL;
+	perch_prefer(net.client, 0);
+	assert_int_equal(perch_ask_any_head(net.client, &request), PERCH_OK);
+	assert_int_equal(answered(request)->node, 0);
+}
