@@ -274,7 +274,11 @@ static void put_number(
 {
 	if (value == 0)
 		return;
-	CHECK(status->numbers_count < CHAIN_STATUS_NUMBERS_MAX);
+
+	/* A full list loses its first number: a statistic, not an alarm. */
+	if (status->numbers_count == CHAIN_STATUS_NUMBERS_MAX)
+		memmove(status->numbers, status->numbers + 1,
+			--status->numbers_count * sizeof(status->numbers[0]));
 	status->numbers[status->numbers_count++] = (struct named_number){
 		.name = view_text(name),
 		.value = value < NUMBER_MAX ? value : NUMBER_MAX,
