@@ -192,16 +192,16 @@ static void ask(struct bft *b, struct effects *out)
 		ahead = 0;
 	}
 
+	if (b->now >= b->turn_until) {
+		begin_turn(b);
+		b->ask_turn++;
+	}
 	if (bft_is_behind(b) && ahead == 0) {
 		b->newcomer_asked = message.height;
 		bft_send(out, &b->newcomer, &message);
 		return;
 	}
 
-	if (b->now >= b->turn_until) {
-		begin_turn(b);
-		b->ask_turn++;
-	}
 	for (size_t i = 0; i < b->member_count; i++, b->ask_turn++) {
 		size_t to = b->ask_turn % b->member_count;
 		if (to == b->self_at || (ahead != 0 && (ahead >> to & 1) == 0))
