@@ -22,6 +22,9 @@ enum { PROTOCOL_NEWEST = 2 };
 	X(PAIRED_IS_NO_GUESS, 2,                                               \
 		"the landing of a flight stays protected if it gets an "       \
 		"aircraft that has left without a landing before")             \
+	X(UNMATCHED_IS_INCURSION, 2,                                           \
+		"a movement is an incursion if its reservation cannot record " \
+		"it, even if that had a clearance")                            \
 	X(CLOSURE_CONTINUES, 2,                                                \
 		"one key of the authority may repeat its closure of a pad, "   \
 		"to handle more reservations")

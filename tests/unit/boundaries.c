@@ -172,3 +172,28 @@ TEST(a_take_off_is_unchanged_until_its_landing_is_reserved)
 		&f->builder, "east", "c", f->now, f->now + MINUTE, "", 0, 0);
 	assert_int_equal(end_with_landing(), 0);
 }
+
+/* The landing's take-off has not left, so the reservation cannot be on the pad.
+ */
+TEST(a_late_report_of_a_joined_landing_blocks_the_pad)
+{
+	time_ms start = f->now + MINUTE;
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now,
+		start + HOUR, "", 0, MOVEMENT_DEPARTURE);
+	add_reserve(&f->builder, "east", "a", start, start + HOUR, "X1", 0,
+		MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	struct id take_off = granted_id(),
+		  landing = receipt_id(&f->result.receipt, 1);
+
+	next_block(MINUTE);
+	assert_int_equal(request_clearance(ALICE, &landing, 1), 0);
+	assert_int_equal(clear(TOWER, &landing, MOVEMENT_ARRIVAL), 0);
+	next_block(2 * MINUTE);
+	assert_int_equal(join(ALICE, &take_off, &landing), 0);
+
+	assert_int_equal(
+		landed_at(start + 1, TOWER, "east", "a", &landing, "X1"), 0);
+	assert_int_equal(pad_at("east", 0).blocked, test_protocol() > 1);
+}

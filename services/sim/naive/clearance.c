@@ -427,6 +427,17 @@ static void dispute(
 	}
 }
 
+/* No reservation has recorded this movement, so a clearance does not cover it.
+ */
+static void note_unmatched(struct naive *naive, const struct naive_fact *fact)
+{
+	if (naive->protocol.version < 2 ||
+		!(fact->is_cleared || fact->was_cleared))
+		return;
+	naive->pads[fact->port][fact->pad].blocked = 1;
+	naive->pads[fact->port][fact->pad].incursions++;
+}
+
 enum refusal naive_departed(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -461,6 +472,8 @@ enum refusal naive_departed(
 				naive_set(half, RESERVATION_CONTINGENT);
 		}
 		naive_release(naive, self);
+	} else {
+		note_unmatched(naive, &fact);
 	}
 	if (naive->now - fact.time < 60000)
 		naive->pads[fact.port][fact.pad].departing_until = 0;
@@ -500,6 +513,8 @@ enum refusal naive_landed(
 		bring_down(self);
 		self->on_pad = true;
 		naive_note_claim(naive, self);
+	} else {
+		note_unmatched(naive, &fact);
 	}
 
 	for (size_t i = 0; i < naive->count; i++) {

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "contract/booking/transitions.h"
+#include "contract/rule_changes.h"
 #include "contract/state/mark.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
@@ -114,9 +115,15 @@ static struct pad *pad_of(
 	return &context->state->ports[fact->where.port].pads[fact->where.pad];
 }
 
-void fact_record_incursion(struct op_context *context, struct fact *fact)
+void fact_check_incursion(
+	struct op_context *context, struct fact *fact, bool is_matched)
 {
 	struct pad *pad = pad_of(context, fact);
+
+	if ((fact->cleared || fact->was_cleared) &&
+		(is_matched || !rule_active(context->state,
+				       RULE_UNMATCHED_IS_INCURSION)))
+		return;
 
 	arena_touch(context->state->arena, pad, sizeof(*pad));
 	pad->blocked = true;

@@ -46,8 +46,10 @@ enum refusal fact_find_reservation(const struct op_context *context,
  * any more (it has departed). Put one of those into the receipt. */
 void fact_dispute(
 	struct op_context *context, const struct fact *fact, bool landed);
-/* Record an incursion (a movement without a clearance), and block the pad. */
-void fact_record_incursion(struct op_context *context, struct fact *fact);
+/* Record an incursion and block the pad, unless the movement had a clearance.
+ * `is_matched`: the named reservation records this movement. */
+void fact_check_incursion(
+	struct op_context *context, struct fact *fact, bool is_matched);
 /* Write the details for the receipt. `state` is the reservation's new state, or
  * NONE if the fact changed no reservation. */
 void fact_write_details(struct op_context *context, const struct fact *fact,

@@ -76,8 +76,7 @@ enum refusal op_departed_apply(
 			op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	if (!fact.cleared && !fact.was_cleared)
-		fact_record_incursion(context, &fact);
+	fact_check_incursion(context, &fact, is_departure(context, fact.index));
 	terms_note_seen(state, op->aircraft, &fact.where, (time_ms)op->time,
 		(time_ms)op->time);
 	if (is_departure(context, fact.index)) {

@@ -150,8 +150,7 @@ enum refusal op_landed_apply(
 		land_uncleared(context, &fact);
 		became = RESERVATION_CONTINGENT;
 	}
-	if (!fact.cleared && !fact.was_cleared)
-		fact_record_incursion(context, &fact);
+	fact_check_incursion(context, &fact, became != RESERVATION_NONE);
 
 	/* After an older landing, the aircraft may have left again. */
 	if (is_news)
