@@ -340,6 +340,8 @@ set_tests_properties(attack_forged_state attack_hoarder attack_impossible_report
 # runs beside them.
 set_tests_properties(attack_denial_of_service attack_beside_attackers
 	PROPERTIES RUN_SERIAL ON)
+# One process makes 4,500 handshakes. Beside other tests, it may never finish.
+set_tests_properties(system_connections PROPERTIES RUN_SERIAL ON)
 # These wait longest.
 set_tests_properties(system_clocks system_controller system_docks system_forks
 	system_lost_disk system_mining system_tour PROPERTIES COST 200)
