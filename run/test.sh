@@ -9,7 +9,7 @@
 #   run/test.sh            the short run: five minutes at most on two cores
 #   run/test.sh all        then run/lab.sh, run/verifier.sh, all other tests,
 #                          and those that can show memory errors again with the
-#                          address and undefined behaviour sanitizers: about 20
+#                          address and undefined behaviour sanitizers: 20 to 30
 #                          minutes in all
 #   run/test.sh asan       these two sanitizers only, also the longest tests
 #   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
