@@ -315,12 +315,14 @@ static bool is_from_node(const struct state *state, const struct tx *tx)
 	return state_node(state, &tx->wallet, &node);
 }
 
-/* True if a suspended party may send this operation. */
-static bool is_for_suspended(uint64_t kind)
+/* True if a suspended party may send this operation. One of a later protocol
+ * version is unknown, as it is to a release that lacks it. */
+static bool is_for_suspended(const struct state *state, uint64_t kind)
 {
 	const struct op_kind *found = op_find(kind);
 
-	return found != NULL && found->when_suspended;
+	return found != NULL && found->when_suspended &&
+	       found->since <= state->protocol.version;
 }
 
 /* Check that the signer is allowed to act now. Refusals: ROLE, SUSPENDED. */
@@ -332,7 +334,7 @@ static enum refusal check_party(
 	if (state_party_at(state, party)->up)
 		return REFUSAL_GRANTED;
 	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (!is_for_suspended(tx->ops[i].kind))
+		if (!is_for_suspended(state, tx->ops[i].kind))
 			return REFUSAL_SUSPENDED;
 	}
 	return REFUSAL_GRANTED;

@@ -479,6 +479,7 @@ static bool violation_in_transition(
 	if (transition->to >= RESERVATION_RELEASED &&
 		(record->flags & RECORD_AIRBORNE) != 0 &&
 		transition->cause != OP_TERMINATE &&
+		transition->cause != OP_END_FLIGHT &&
 		!may_end_in_flight(check, transition))
 		return violation_report(check->found, 8, id);
 	if (transition->to == RESERVATION_PREEMPTED &&

@@ -27,7 +27,20 @@ enum { PROTOCOL_NEWEST = 2 };
 		"it, even if that had a clearance")                            \
 	X(CLOSURE_CONTINUES, 2,                                                \
 		"one key of the authority may repeat its closure of a pad, "   \
-		"to handle more reservations")
+		"to handle more reservations")                                 \
+	X(ONE_LEG_AT_A_TIME, 2,                                                \
+		"a flight keeps its aircraft busy from take-off to landing")   \
+	X(SEEN_TO_LEAVE, 2,                                                    \
+		"an aircraft that leaves without a clearance begins its next " \
+		"leg")                                                         \
+	X(EARLY_ARRIVAL, 2,                                                    \
+		"an early request to land lets a free window begin now")       \
+	X(OWN_PAD, 2,                                                          \
+		"an aircraft never blocks its own take-off, and is parked "    \
+		"while it waits for it")                                       \
+	X(LANDING_LOST, 2,                                                     \
+		"a request to take off is refused if its landing was taken "   \
+		"away")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

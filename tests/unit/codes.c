@@ -34,6 +34,8 @@ TEST(role_and_form)
 			       : op->roles >> ROLE_AUTHORITY & 1 ? AUTHORITY
 								 : TOWER;
 
+		if (op->since > test_protocol())
+			continue;
 		write_empty(OBSERVER, kind);
 		assert_int_equal(submit_op(), REFUSAL_ROLE);
 		write_empty(who, kind);
@@ -162,6 +164,43 @@ TEST(flights)
 	assert_int_equal(terminate(AUTHORITY, &id), REFUSAL_STATE);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
 	assert_int_equal(request_clearance(ALICE, &id, 1), REFUSAL_SUSPENDED);
+}
+
+TEST(days)
+{
+	if (test_protocol() < 2)
+		skip();
+	assert_int_equal(abort_take_off(ALICE, &nothing, 0),
+		REFUSAL_UNKNOWN_RESERVATION);
+	assert_int_equal(
+		leave_early(ALICE, &nothing), REFUSAL_UNKNOWN_RESERVATION);
+	assert_int_equal(
+		end_flight(ALICE, &nothing), REFUSAL_UNKNOWN_RESERVATION);
+	assert_int_equal(parked(TOWER, "east", "z", "X1"), REFUSAL_UNKNOWN_PAD);
+	assert_int_equal(
+		parked(TOWER, "west", "b", "X1"), REFUSAL_NOT_CONTROLLER);
+	assert_int_equal(parked(TOWER, "east", "a", "X1"), REFUSAL_STATE);
+
+	struct id id = fly_west().arrival;
+	assert_int_equal(abort_take_off(BOB, &id, 0), REFUSAL_NOT_OWNER);
+	assert_int_equal(leave_early(BOB, &id), REFUSAL_NOT_OWNER);
+	assert_int_equal(end_flight(BOB, &id), REFUSAL_NOT_OWNER);
+	assert_int_equal(abort_take_off(ALICE, &id, 0), REFUSAL_STATE);
+	assert_int_equal(leave_early(ALICE, &id), REFUSAL_STATE);
+	assert_int_equal(end_flight(ALICE, &id), REFUSAL_STATE);
+
+	struct flight_plan back = plan_return(5 * MINUTE);
+	assert_int_equal(reserve(BOB, "east", "a", f->now, back.lands), 0);
+	assert_int_equal(
+		leave_early(ALICE, &back.departure), REFUSAL_DESTINATION);
+	assert_int_equal(departed(WEST_TOWER, "west", "b", &id, "X1"), 0);
+	assert_int_equal(
+		abort_take_off(ALICE, &back.arrival, 0), REFUSAL_AIRBORNE);
+
+	id = lone_take_off();
+	assert_int_equal(leave_early(ALICE, &id), REFUSAL_TOO_EARLY);
+	assert_int_equal(
+		request_clearance(ALICE, &id, 1), REFUSAL_LANDING_LOST);
 }
 
 TEST(windows)
@@ -804,7 +843,9 @@ TEST(table)
 
 			if (code == REFUSAL_ROLLED_BACK)
 				continue;
-			if (declared && !refused_with[kind][code])
+			if (declared && !refused_with[kind][code] &&
+				op_find(kind)->since <= test_protocol() &&
+				code <= last_refusal())
 				fail_msg("no test has %s refused: %s", name,
 					refusal_name((enum refusal)code));
 			if (!declared && refused_with[kind][code])

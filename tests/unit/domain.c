@@ -13,6 +13,8 @@
 #include "base/random.h"
 #include "sim/naive/random_policy.h"
 #include "sim/naive/bill.h"
+#include "sim/naive/flight.h"
+#include "sim/naive/list.h"
 #include "sim/naive/policy_check.h"
 
 enum { OPS = 90000, TXS = 8, RESERVATIONS_MAX = 40, VOTERS = 7 };
@@ -226,6 +228,10 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 
 	if (cleared && draw(t, 4) == 0)
 		return draw(t, 2) ? OP_REVOKE : OP_GO_AROUND;
+	if (naive_is_on_pad(at) && draw(t, 3) == 0)
+		return draw(t, 2) ? OP_PARKED : OP_DEPARTED;
+	if (at->airborne && draw(t, 12) == 0)
+		return draw(t, 2) ? OP_END_FLIGHT : OP_ABORT_TAKE_OFF;
 	if (kind != OP_RESERVE && draw(t, 3))
 		return kind;
 	do {
@@ -638,6 +644,31 @@ static struct op_reserve likely_reserve(
 	return op;
 }
 
+/* Book the next leg of an aircraft on a pad, or let it leave early. */
+static enum who write_next_leg(
+	struct test_run *t, const struct naive_entry *stay)
+{
+	const struct record_port *port = &t->genesis->ports[stay->port];
+	struct naive_entry *next = naive_next_plan(&t->naive, stay);
+	time_ms start = stay->end + (time_ms)(port->before + port->after +
+					      draw(t, 2) * MINUTE);
+
+	if (next != NULL)
+		return add_op_on(t, next, OP_LEAVE_EARLY);
+
+	struct op_reserve up = likely_reserve(t, ALICE, start);
+	struct op_reserve down = likely_reserve(t, ALICE, start + 4 * MINUTE);
+	up.port = port->name;
+	up.pad = port->pads[stay->pad].name;
+	up.aircraft = down.aircraft = view_text(stay->aircraft);
+	up.pair = down.pair = draw(t, 4) != 0;
+	up.movement = MOVEMENT_DEPARTURE;
+	down.movement = MOVEMENT_ARRIVAL;
+	ADD_OP(&t->builder, op_reserve, &up);
+	ADD_OP(&t->builder, op_reserve, &down);
+	return owner_of(stay);
+}
+
 /* Write a transaction that books a flight or a single slot, or that takes the
  * next step of a reservation. Return the party that signs it. */
 static enum who write_flight_tx(struct test_run *t)
@@ -646,6 +677,8 @@ static enum who write_flight_tx(struct test_run *t)
 	struct naive_entry at = some_entry(t);
 
 	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (naive_is_on_pad(&at) && draw(t, 4) != 0)
+		return write_next_leg(t, &at);
 	if (draw(t, 3 + t->naive.count) >= 3)
 		return add_op_on(t, &at, some_kind(t, &at));
 

@@ -11,6 +11,12 @@
 
 enum { PAD_UNKNOWN, PAD_EMPTY, PAD_OCCUPIED };
 
+/* Return the highest refusal code of the protocol version under test. */
+UNUSED static int last_refusal(void)
+{
+	return test_protocol() == 1 ? REFUSAL_BAD_LIMIT : REFUSAL_LAST;
+}
+
 struct flight_plan {
 	struct id departure, arrival;
 	time_ms leaves, lands; /* starts of the two windows */
@@ -201,6 +207,41 @@ UNUSED static uint64_t vacated(enum who who, const char *port, const char *pad)
 	return submit_op();
 }
 
+UNUSED static uint64_t abort_take_off(
+	enum who who, const struct id *id, uint64_t nonce)
+{
+	struct op_abort_take_off op = {*id, nonce};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_abort_take_off, &op);
+	return submit_op();
+}
+
+UNUSED static uint64_t leave_early(enum who who, const struct id *id)
+{
+	struct op_leave_early op = {*id};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_leave_early, &op);
+	return submit_op();
+}
+
+UNUSED static uint64_t end_flight(enum who who, const struct id *id)
+{
+	struct op_end_flight op = {*id};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_end_flight, &op);
+	return submit_op();
+}
+
+UNUSED static uint64_t parked(
+	enum who who, const char *port, const char *pad, const char *aircraft)
+{
+	struct op_parked op = {
+		view_text(port), view_text(pad), view_text(aircraft)};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_parked, &op);
+	return submit_op();
+}
+
 /* Return a reservation's state; RESERVATION_NONE: it has ended. */
 UNUSED static uint64_t state_of(const struct id *id)
 {
@@ -241,6 +282,47 @@ UNUSED static struct flight_plan take_off(void)
 	assert_int_equal(
 		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
 	return flight;
+}
+
+/* Return a flight that has just landed as planned. */
+UNUSED static struct flight_plan fly_west(void)
+{
+	struct flight_plan flight = take_off();
+
+	next_block(10 * MINUTE);
+	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
+	assert_int_equal(
+		clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL), 0);
+	assert_int_equal(
+		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);
+	return flight;
+}
+
+/* Plan the way back, from west/b to east/a. */
+UNUSED static struct flight_plan plan_return(time_ms from)
+{
+	struct flight_plan back = {
+		.leaves = f->now + from, .lands = f->now + from + 10 * MINUTE};
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
+
+	add_reserve(tx, "west", "b", back.leaves, back.leaves + 5 * MINUTE,
+		"X1", 1, MOVEMENT_DEPARTURE);
+	add_reserve(tx, "east", "a", back.lands, back.lands + 5 * MINUTE, "X1",
+		1, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), REFUSAL_GRANTED);
+	back.departure = receipt_id(&f->result.receipt, 0);
+	back.arrival = receipt_id(&f->result.receipt, 1);
+	return back;
+}
+
+/* Return a take-off whose landing the authority has cancelled. */
+UNUSED static struct id lone_take_off(void)
+{
+	struct flight_plan flight = plan_flight(5 * HOUR);
+
+	assert_int_equal(split(ALICE, &flight.arrival), 0);
+	assert_int_equal(cancel(AUTHORITY, &flight.arrival), 0);
+	return flight.departure;
 }
 
 #endif

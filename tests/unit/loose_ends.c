@@ -353,13 +353,28 @@ static void lose_landing(void)
 	assert_sound();
 }
 
+/* From version 2 on, the request is refused, so its sender learns why. */
+static uint64_t no_landing(void)
+{
+	return test_protocol() < 2 ? REFUSAL_DESTINATION : REFUSAL_LANDING_LOST;
+}
+
+/* Return the refusal of the request, or else that of the clearance. */
+static uint64_t try_take_off(const struct id *id)
+{
+	struct op_request_clearance op = {*id, 1, view_text("X1")};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
+	uint64_t code = submit_op();
+	return code != 0 ? code : clear(TOWER, id, MOVEMENT_DEPARTURE);
+}
+
 static uint64_t take_off_in_an_hour(void)
 {
 	struct id id = book_half("east", "a", f->now + HOUR, 1);
 
 	next_block(HOUR);
-	assert_int_equal(request_clearance(ALICE, &id, 1), 0);
-	return clear(TOWER, &id, MOVEMENT_DEPARTURE);
+	return try_take_off(&id);
 }
 
 TEST(a_landing_that_was_lost_first_stops_its_take_off)
@@ -368,7 +383,7 @@ TEST(a_landing_that_was_lost_first_stops_its_take_off)
 	book_half("west", "b", f->now + 5 * HOUR, 2);
 	lose_landing();
 
-	assert_int_equal(take_off_in_an_hour(), REFUSAL_DESTINATION);
+	assert_int_equal(take_off_in_an_hour(), no_landing());
 }
 
 TEST(unless_another_one_was_booked)
@@ -393,9 +408,7 @@ TEST(it_stops_a_take_off_whose_request_names_the_aircraft)
 
 	lose_landing();
 	next_block(HOUR);
-	request_for_x1(&id);
-	assert_int_equal(
-		clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSAL_DESTINATION);
+	assert_int_equal(try_take_off(&id), no_landing());
 }
 
 TEST(a_take_off_from_the_waiting_list_is_checked_when_it_is_served)
@@ -425,9 +438,8 @@ TEST(a_take_off_from_the_waiting_list_is_checked_when_it_is_served)
 		assert_sound();
 
 		next_block(HOUR);
-		assert_int_equal(request_clearance(ALICE, &id, 1), 0);
-		assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE),
-			is_replaced ? 0 : REFUSAL_DESTINATION);
+		assert_int_equal(
+			try_take_off(&id), is_replaced ? 0 : no_landing());
 	}
 }
 

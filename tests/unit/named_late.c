@@ -52,6 +52,8 @@ TEST(the_landing_of_a_flight_is_no_guess)
 
 	assert_int_equal(
 		departed(TOWER, "east", "a", &flight.departure, ""), 0);
+	/* Bob's slot keeps the request from moving the landing forward. */
+	assert_int_equal(reserve(BOB, "west", "b", f->now, f->now + MINUTE), 0);
 	name_landing(&flight);
 	book_half("east", "c", f->now, MOVEMENT_ARRIVAL);
 

@@ -201,11 +201,11 @@ TEST(replaced_keys_wait_in_a_bounded_list)
 static void launch_flights(time_ms start)
 {
 	new_tx(ALICE, TX_MODE_ALL);
-	for (uint64_t i = 1; i <= TX_OPS_MAX / 2; i++, start += SECOND) {
+	for (uint64_t i = 1; i <= TX_OPS_MAX / 2; i++, start += 2 * SECOND) {
 		add_reserve(&f->builder, "east", "a", start, start + SECOND,
-			"X1", i, MOVEMENT_DEPARTURE);
-		add_reserve(&f->builder, "west", "b", start + HOUR,
-			start + HOUR + SECOND, "X1", i, MOVEMENT_ARRIVAL);
+			"X1", 0, MOVEMENT_DEPARTURE);
+		add_reserve(&f->builder, "west", "b", start + SECOND,
+			start + 2 * SECOND, "X1", 0, MOVEMENT_ARRIVAL);
 	}
 	GRANTED(submit_op());
 
@@ -232,7 +232,7 @@ TEST(a_full_undo_journal_refuses_further_operations)
 	for (time_ms i = 0; i < 12; i++) {
 		if (i == 6)
 			next_block(1);
-		launch_flights(f->now + i * MINUTE);
+		launch_flights(f->now + i * 70 * SECOND);
 	}
 
 	new_tx(TOWER, TX_MODE_EACH);

@@ -658,9 +658,20 @@ TEST(policies)
 	refuse_policies();
 }
 
+TEST(take_off_is_not_ready)
+{
+	if (test_protocol() < 2)
+		skip();
+
+	struct id id = lone_take_off();
+	assert_int_equal(leave_early(ALICE, &id), REFUSAL_TOO_EARLY);
+	assert_int_equal(
+		request_clearance(ALICE, &id, 1), REFUSAL_LANDING_LOST);
+}
+
 TEST(all_reproduced)
 {
-	for (int code = REFUSAL_GRANTED; code <= REFUSAL_LAST; code++) {
+	for (int code = REFUSAL_GRANTED; code <= last_refusal(); code++) {
 		if (!reproduced[code])
 			fail_msg("no test reproduces %s", refusal_name(code));
 	}

@@ -416,6 +416,9 @@ TEST(a_take_off_that_is_not_cleared_frees_its_landing)
  * lapses before the window, so the port could have cleared this one. */
 TEST(an_earlier_flight_spares_no_silent_port)
 {
+	if (test_protocol() > 1)
+		skip(); /* a take-off within another flight is refused */
+
 	struct flight_plan flight = plan_flight(MINUTE);
 	struct op_reserve op = reserve_op(
 		"east", "a", flight.lands - 2 * MINUTE, flight.lands - MINUTE);

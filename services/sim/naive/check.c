@@ -59,6 +59,7 @@ static bool is_as_granted(struct naive *naive, const struct op_receipt *receipt,
 		       naive, "granted state", at->state, detail->state) &&
 	       !naive_differs(naive, "granted until",
 		       at->state == RESERVATION_CONFIRMED ||
+				       at->state == RESERVATION_OCCUPIED ||
 				       at->state == RESERVATION_CONTINGENT
 			       ? 0
 			       : (uint64_t)at->until,

@@ -6,6 +6,7 @@
 #include "aircraft.h"
 #include "bill.h"
 #include "change.h"
+#include "day.h"
 #include "decide.h"
 #include "flight.h"
 #include "gen/table.h"
@@ -50,6 +51,13 @@ static enum refusal may_name(
 							: REFUSAL_GRANTED;
 }
 
+static bool has_lost_landing(
+	const struct naive *naive, const struct naive_entry *self)
+{
+	return naive->protocol.version >= 2 && self->movement == 1 &&
+	       self->stranded;
+}
+
 enum refusal naive_request_clearance(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -90,12 +98,20 @@ enum refusal naive_request_clearance(
 		if (code != REFUSAL_GRANTED)
 			return code;
 
+		struct naive_entry named = *self;
+		memcpy(named.aircraft, aircraft, sizeof(aircraft));
+		naive_strand_new(naive, &named);
+		if (has_lost_landing(naive, &named))
+			return REFUSAL_LANDING_LOST;
 		if (half != NULL)
 			memcpy(half->aircraft, aircraft, sizeof(aircraft));
 		memcpy(self->aircraft, aircraft, sizeof(aircraft));
 		naive_strand_new(naive, self);
 		naive_adopt(naive, self);
 	}
+	if (has_lost_landing(naive, self))
+		return REFUSAL_LANDING_LOST;
+	naive_arrive_early(naive, self);
 	naive_note_request(naive, self);
 	self->nonce = op.nonce;
 	self->asked = naive->now;
@@ -108,12 +124,14 @@ static bool is_busy(const struct naive *naive, const struct naive_entry *self,
 	uint64_t movement)
 {
 	time_ms before = (time_ms)naive->genesis->ports[self->port].before;
+	bool is_own = naive->protocol.version >= 2 && movement == 1;
 
-	if (naive->pads[self->port][self->pad].blocked)
+	if (naive->pads[self->port][self->pad].blocked && !is_own)
 		return true;
 	for (size_t i = 0; i < naive->genesis->ports[self->port].pads_count;
 		i++) {
 		if (naive_same_group(naive, self->port, i, self->pad) &&
+			!(is_own && i == self->pad) &&
 			(uint64_t)naive->now <
 				naive->pads[self->port][i].departing_until)
 			return true;
@@ -139,8 +157,8 @@ static bool is_busy(const struct naive *naive, const struct naive_entry *self,
 }
 
 /* True if the port of a landing has no reason to refuse it, but the weather. */
-static bool is_ready(
-	struct naive *naive, const struct naive_entry *landing, time_ms until)
+static bool is_ready(struct naive *naive, const struct naive_entry *up,
+	const struct naive_entry *landing, time_ms until)
 {
 	struct naive_window window = {
 		landing->port, landing->pad, landing->start, landing->end};
@@ -152,13 +170,18 @@ static bool is_ready(
 
 		if (at->port == landing->port && at->pad == landing->pad &&
 			naive_is_on_pad(at) && at->end <= naive->now &&
+			(at->state != RESERVATION_OCCUPIED || at->until == 0 ||
+				at->until > landing->start) &&
 			strcmp(at->aircraft, landing->aircraft) != 0)
 			return false;
 	}
 	return landing->state == RESERVATION_CONFIRMED &&
 	       naive_is_open(naive, &window) &&
 	       !naive_is_unusable(naive, landing) &&
-	       !naive->pads[landing->port][landing->pad].blocked &&
+	       (!naive->pads[landing->port][landing->pad].blocked ||
+		       (naive->protocol.version >= 2 &&
+			       up->port == landing->port &&
+			       up->pad == landing->pad)) &&
 	       controller != NULL && controller->up &&
 	       naive_deadline(naive, landing) > until;
 }
@@ -188,7 +211,7 @@ static enum refusal take_off(
 			return REFUSAL_DESTINATION;
 	}
 	if (self->stranded ||
-		(landing != NULL && !is_ready(naive, landing, until)))
+		(landing != NULL && !is_ready(naive, self, landing, until)))
 		return REFUSAL_DESTINATION;
 	if (landing != NULL && !weather_permits(naive, landing, 2, until))
 		return REFUSAL_PORT_RULE;
@@ -341,6 +364,7 @@ struct naive_fact {
 	struct naive_entry *self;
 	time_ms time;
 	bool is_cleared;
+	bool is_over;     /* the named reservation has ended */
 	bool is_repeated; /* its reservation is over, or on the pad
 			   */
 	bool was_cleared; /* at its time, but not when it was reported */
@@ -385,6 +409,7 @@ static enum refusal begin_fact(struct naive *naive,
 		return REFUSAL_MALFORMED;
 	memcpy(&id, op.reservation.data, op.reservation.size);
 	struct naive_entry *self = naive_find(naive, &id);
+	fact->is_over = op.reservation.size > 0 && self == NULL;
 	fact->is_repeated = op.reservation.size > 0 &&
 			    (self == NULL || naive_is_on_pad(self));
 	if (self != NULL &&
@@ -438,6 +463,32 @@ static void note_unmatched(struct naive *naive, const struct naive_fact *fact)
 	naive->pads[fact->port][fact->pad].incursions++;
 }
 
+/* End the reservation with which an aircraft has left, and protect its landing.
+ */
+static void leave(struct naive *naive, struct naive_entry *self, time_ms time)
+{
+	bool has_flown_on =
+		self->state == RESERVATION_CONTINGENT && !self->on_pad;
+	struct naive_entry *half = has_flown_on ? naive_pair(naive, self)
+						: naive_landing(naive, self);
+
+	if (half == NULL && !has_flown_on)
+		naive_note_left(naive, self);
+	if (half != NULL) {
+		if (self->nonce == 0)
+			naive_note_claim(naive, half);
+		else
+			half->terms.backed |= half->terms.was_priced;
+		naive_forget_left(naive, half);
+		half->airborne = true;
+		if (half->asked <= time)
+			half->asked = 0;
+		if (half->state == RESERVATION_HELD)
+			naive_set(half, RESERVATION_CONTINGENT);
+	}
+	naive_release(naive, self);
+}
+
 enum refusal naive_departed(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -448,33 +499,29 @@ enum refusal naive_departed(
 		return code;
 	note_seen(naive, fact.aircraft, fact.port, fact.pad, fact.time,
 		fact.time);
-	struct naive_entry *self = fact.self;
-	if (self != NULL && (naive_is_on_pad(self) ||
-				    (self->movement != 2 && !self->airborne))) {
-		bool has_flown_on =
-			self->state == RESERVATION_CONTINGENT && !self->on_pad;
-		struct naive_entry *half = has_flown_on
-						   ? naive_pair(naive, self)
-						   : naive_landing(naive, self);
+	const struct naive_entry *self = fact.self;
+	bool is_stay = self != NULL && naive_is_on_pad(self);
+	bool is_named = is_stay || (self != NULL && self->movement != 2 &&
+					   !self->airborne);
+	const struct naive_entry named =
+		is_named ? *self : (struct naive_entry){0};
+	struct naive_entry *leg = NULL;
 
-		if (half == NULL && !has_flown_on)
-			naive_note_left(naive, self);
-		if (half != NULL) {
-			if (self->nonce == 0)
-				naive_note_claim(naive, half);
-			else
-				half->terms.backed |= half->terms.was_priced;
-			naive_forget_left(naive, half);
-			half->airborne = true;
-			if (half->asked <= fact.time)
-				half->asked = 0;
-			if (half->state == RESERVATION_HELD)
-				naive_set(half, RESERVATION_CONTINGENT);
-		}
-		naive_release(naive, self);
-	} else {
+	if (is_stay ||
+		(!is_named && !fact.is_over && naive->now - fact.time < 60000))
+		leg = naive_next_take_off(
+			naive, fact.aircraft, fact.port, fact.pad);
+	if (leg != NULL)
+		leave(naive, leg, fact.time);
+	if (!is_named)
 		note_unmatched(naive, &fact);
-	}
+	else if (leg != NULL)
+		naive_release(naive, naive_find(naive, &named.id));
+	else
+		leave(naive, fact.self, fact.time);
+	if (is_stay && leg == NULL && naive->protocol.version >= 2)
+		naive_guess_again(naive, named);
+
 	if (naive->now - fact.time < 60000)
 		naive->pads[fact.port][fact.pad].departing_until = 0;
 	dispute(naive, &fact, false);

@@ -214,8 +214,7 @@ void naive_end_guesses(struct naive *naive, const struct naive_entry *self)
 	naive_forget_left(naive, self);
 }
 
-/* Return the aircraft's first plan after `self`, or NULL. */
-static struct naive_entry *next_plan(
+struct naive_entry *naive_next_plan(
 	struct naive *naive, const struct naive_entry *self)
 {
 	struct naive_entry *first = NULL;
@@ -234,7 +233,7 @@ static struct naive_entry *next_plan(
  */
 static void guess(struct naive *naive, struct naive_entry *self)
 {
-	struct naive_entry *next = next_plan(naive, self);
+	struct naive_entry *next = naive_next_plan(naive, self);
 
 	for (size_t i = 0; i < naive->count; i++) {
 		if (is_planned_with(self, &naive->list[i]) &&
@@ -294,7 +293,7 @@ void naive_adopt(struct naive *naive, struct naive_entry *landing)
 void naive_guess_again(struct naive *naive, struct naive_entry ended)
 {
 	ended.start = -1;
-	struct naive_entry *first = next_plan(naive, &ended);
+	struct naive_entry *first = naive_next_plan(naive, &ended);
 
 	if (first != NULL)
 		naive_adopt(naive, first);
@@ -303,7 +302,7 @@ void naive_guess_again(struct naive *naive, struct naive_entry ended)
 void naive_strand_new(struct naive *naive, struct naive_entry *made)
 {
 	struct naive_notes *lost = notes_of(naive, naive->lost, made);
-	const struct naive_entry *next = next_plan(naive, made);
+	const struct naive_entry *next = naive_next_plan(naive, made);
 
 	if (!made->paired && made->movement != 2)
 		made->stranded = has_note(lost, made->aircraft, made->start + 1,

@@ -43,6 +43,9 @@ bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry);
 /* Give a new or just confirmed reservation to an unreported take-off that leads
  * to it. */
 void naive_adopt(struct naive *naive, struct naive_entry *landing);
+/* Return the aircraft's first plan after `self`, or NULL. */
+struct naive_entry *naive_next_plan(
+	struct naive *naive, const struct naive_entry *self);
 /* Make two reservations a pair. */
 void naive_link(struct naive_entry *a, struct naive_entry *b);
 /* End a clearance now. */

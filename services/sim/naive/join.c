@@ -49,6 +49,10 @@ enum refusal naive_join(
 
 	struct naive_entry renamed = *other;
 	memcpy(renamed.aircraft, named->aircraft, sizeof(renamed.aircraft));
+	renamed.paired = true;
+	renamed.pair = named->id;
+	if (naive_in_other_leg(naive, &renamed))
+		return REFUSAL_AIRCRAFT_BUSY;
 	if (gets_name ? naive_busy(naive, &renamed, &window, &named->id)
 		      : naive_partner_is_busy(naive, named->aircraft,
 				&other->owner, &window, named))

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "change.h"
 #include "check.h"
+#include "day.h"
 #include "decide.h"
 #include "differs.h"
 #include "flight.h"
@@ -93,10 +94,12 @@ static void expire(struct naive *naive, struct naive_entry *entry)
 			naive_pair(naive, entry)->spared = true;
 		return;
 	}
+	if (entry->state == RESERVATION_OCCUPIED) {
+		naive_outlast(naive, entry);
+		return;
+	}
 	if (entry->state == RESERVATION_CLEARED)
 		naive_set(entry, RESERVATION_CONFIRMED);
-	else if (entry->state == RESERVATION_OCCUPIED)
-		naive_set(entry, RESERVATION_OVERSTAY);
 	else if (entry->airborne)
 		naive_set(entry, RESERVATION_CONTINGENT);
 	else {
@@ -139,6 +142,7 @@ static const struct {
 	naive_op_fn *apply;
 	unsigned roles;      /* roles that may sign the operation */
 	bool when_suspended; /* a suspended party may sign this operation */
+	uint8_t since;       /* its first protocol version; 0: the first */
 } kinds[OP_LAST + 1] = {
 	[OP_RESERVE] = {naive_reserve, OPERATOR},
 	[OP_AMEND] = {naive_amend, OPERATOR},
@@ -147,6 +151,10 @@ static const struct {
 	[OP_REQUEST_CLEARANCE] = {naive_request_clearance, OPERATOR, true},
 	[OP_STAYED] = {naive_stayed, CONTROLLER, true},
 	[OP_JOIN] = {naive_join, OPERATOR},
+	[OP_ABORT_TAKE_OFF] = {naive_abort_take_off, OPERATOR, true, 2},
+	[OP_LEAVE_EARLY] = {naive_leave_early, OPERATOR, false, 2},
+	[OP_END_FLIGHT] = {naive_landed_elsewhere, OPERATOR, true, 2},
+	[OP_PARKED] = {naive_parked, CONTROLLER, false, 2},
 	[OP_SPLIT] = {naive_split, OPERATOR},
 	[OP_TERMINATE] = {naive_terminate, AUTHORITY},
 	[OP_CLEAR] = {naive_clear, CONTROLLER},
@@ -191,8 +199,14 @@ bool naive_has(uint64_t kind)
 	return kind <= OP_LAST && kinds[kind].apply != NULL;
 }
 
+static bool is_in_force(const struct naive *naive, uint64_t kind)
+{
+	return naive_has(kind) && kinds[kind].since <= naive->protocol.version;
+}
+
 /* Return the refusal code of the whole transaction, not of its operations. */
-static enum refusal check_signer(const struct naive_context *context)
+static enum refusal check_signer(
+	const struct naive *naive, const struct naive_context *context)
 {
 	const struct tx *tx = context->tx;
 
@@ -201,8 +215,8 @@ static enum refusal check_signer(const struct naive_context *context)
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		uint64_t kind = tx->ops[i].kind;
 
-		if (!context->signer->up &&
-			!(naive_has(kind) && kinds[kind].when_suspended))
+		if (!context->signer->up && !(is_in_force(naive, kind) &&
+						    kinds[kind].when_suspended))
 			return REFUSAL_SUSPENDED;
 	}
 	return REFUSAL_GRANTED;
@@ -213,7 +227,7 @@ static enum refusal run_op(
 {
 	uint64_t kind = context->tx->ops[context->index].kind;
 
-	if (!naive_has(kind))
+	if (!is_in_force(naive, kind))
 		return REFUSAL_MALFORMED;
 	if ((kinds[kind].roles >> context->signer->role & 1) == 0)
 		return REFUSAL_ROLE;
@@ -223,7 +237,10 @@ static enum refusal run_op(
 	naive->kind = kind;
 	naive->actor = context->tx->wallet;
 	naive->is_bidding = false;
-	return kinds[kind].apply(naive, context);
+
+	enum refusal code = kinds[kind].apply(naive, context);
+	naive->other_half.end = 0;
+	return code;
 }
 
 bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
@@ -236,7 +253,7 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 		.tx_index = tx_index,
 		.signer = naive_party(naive, &tx->body.wallet),
 	};
-	enum refusal code = check_signer(&context);
+	enum refusal code = check_signer(naive, &context);
 	size_t count = code == REFUSAL_GRANTED ? tx->body.ops_count : 0;
 
 	if (naive_differs(naive, "transaction", 1,

@@ -93,6 +93,9 @@ struct naive {
 	 * Its pad is NAIVE_PADS if the request was for any pad of the port. */
 	struct naive_window wanted;
 	struct naive_entry request; /* the reservation that wanted it */
+	/* The window that the transaction gives the other half of the present
+	 * operation's flight; `end` 0: none. */
+	struct naive_window other_half;
 	enum naive_occasion occasion;
 	bool is_later_op; /* not the first one of its transaction */
 	struct naive_verdict verdict;

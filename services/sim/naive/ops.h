@@ -22,6 +22,8 @@ naive_op_fn naive_reserve, naive_amend, naive_extend, naive_cancel,
 naive_op_fn naive_request_clearance, naive_clear, naive_revoke, naive_departed,
 	naive_landed, naive_vacated, naive_stayed, naive_join, naive_split,
 	naive_terminate;
+naive_op_fn naive_abort_take_off, naive_leave_early, naive_landed_elsewhere,
+	naive_parked;
 naive_op_fn naive_go_around, naive_declare_emergency, naive_close_pad,
 	naive_open_pad, naive_set_party, naive_grant_tier, naive_set_location,
 	naive_set_limits, naive_set_weight, naive_slash, naive_signal_engines,

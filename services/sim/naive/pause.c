@@ -27,6 +27,8 @@ static time_ms usual_deadline(
 	if (entry->state == RESERVATION_CONTINGENT &&
 		(entry->airborne || entry->on_pad))
 		return INT64_MAX;
+	if (entry->state == RESERVATION_OCCUPIED && entry->until > entry->end)
+		return entry->until;
 	time_ms end = entry->end;
 	if (entry->state == RESERVATION_CONFIRMED && !entry->airborne &&
 		!entry->spared && no_show > 0 && entry->start + no_show < end)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "aircraft.h"
 #include "base/check.h"
 #include "calendar.h"
 #include "decide.h"
@@ -275,6 +276,15 @@ bool naive_slots_differ(
 				1))
 			return true;
 	}
+
+	/* The offers skip the aircraft's other legs; tests/unit/day.c has their
+	 * times. */
+	size_t own, others;
+	naive_count_users(naive, naive->request.aircraft, &naive->request.owner,
+		&own, &others);
+	if (naive->protocol.version >= 2 &&
+		naive->request.aircraft[0] != '\0' && own > 0)
+		return false;
 	return soonest_differs(
 		naive, count > 0 ? (time_ms)slots[0].start : INT64_MAX);
 }

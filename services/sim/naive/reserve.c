@@ -213,6 +213,8 @@ enum refusal naive_reserve(
 	if (op.pair != 0 && other_half(context, &op, &half, &index)) {
 		entry.paired = true;
 		entry.pair = id_of(context, index);
+		naive->other_half.start = (time_ms)half.start;
+		naive->other_half.end = (time_ms)half.end;
 		if (naive_pad(naive, half.port, half.pad, &other) &&
 			(time_ms)naive->genesis->ports[other.port].hold > hold)
 			hold = (time_ms)naive->genesis->ports[other.port].hold;
@@ -348,6 +350,24 @@ static enum refusal amend_to(struct naive *naive, struct naive_entry *self,
 	return REFUSAL_GRANTED;
 }
 
+/* Note the window that the transaction gives the other half next. */
+static void look_ahead(struct naive *naive, const struct naive_context *context,
+	const struct naive_entry *self)
+{
+	const struct tx *tx = context->tx;
+	struct op_amend op;
+
+	for (size_t i = tx->ops_count - 1; i > context->index; i--) {
+		if (tx->mode == TX_MODE_ALL && self->paired &&
+			tx->ops[i].kind == OP_AMEND &&
+			op_amend_decode(&op, tx->ops[i].body) == ERR_OK &&
+			id_equal(&op.reservation, &self->pair)) {
+			naive->other_half.start = (time_ms)op.start;
+			naive->other_half.end = (time_ms)op.end;
+		}
+	}
+}
+
 enum refusal naive_amend(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -390,6 +410,7 @@ enum refusal naive_amend(
 		return REFUSAL_STATE;
 	if (!has_pad)
 		return REFUSAL_UNKNOWN_PAD;
+	look_ahead(naive, context, self);
 	return is_rest ? end_earlier(naive, self, &to)
 		       : amend_to(naive, self, to, BIDS(op));
 }

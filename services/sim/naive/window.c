@@ -89,6 +89,47 @@ bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
 	return false;
 }
 
+bool naive_in_other_leg(struct naive *naive, const struct naive_entry *entry)
+{
+	const struct naive_entry *half =
+		entry->paired ? naive_find(naive, &entry->pair) : NULL;
+	struct naive_window all = naive->other_half;
+
+	if (all.end == 0 && half != NULL && half->state <= RESERVATION_CLEARED)
+		all = (struct naive_window){0, 0, half->start, half->end};
+
+	bool is_flight = all.end != 0;
+	if (naive->protocol.version < 2 || entry->aircraft[0] == '\0' ||
+		(!is_flight && naive_needs_landing(naive, entry)))
+		return false;
+	if (!is_flight || entry->start < all.start)
+		all.start = entry->start;
+	if (entry->end > all.end)
+		all.end = entry->end;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+		bool flies = at->airborne && !at->disputed;
+
+		if (at == half || at->state == RESERVATION_WAITLISTED ||
+			(entry->version != 0 &&
+				id_equal(&at->id, &entry->id)) ||
+			!key_equal(&at->owner, &entry->owner) ||
+			strcmp(at->aircraft, entry->aircraft) != 0 ||
+			at->end <= all.start ||
+			(is_flight && !flies &&
+				at->state > RESERVATION_CLEARED))
+			continue;
+
+		const struct naive_entry *up = naive_pair(naive, at);
+		if (up == NULL || at->movement != 2 || at->airborne)
+			up = at;
+		if (up->start < all.end || (is_flight && flies && at->paired))
+			return true;
+	}
+	return false;
+}
+
 bool naive_busy(struct naive *naive, const struct naive_entry *entry,
 	const struct naive_window *window, const struct id *pair)
 {
@@ -113,6 +154,16 @@ bool naive_busy(struct naive *naive, const struct naive_entry *entry,
 	const struct naive_entry *half = pair != NULL
 						 ? naive_find(naive, pair)
 						 : naive_pair(naive, entry);
+	const struct naive_entry *old = naive_find(naive, &entry->id);
+	bool is_same_time = entry->version != 0 && old != NULL &&
+			    old->aircraft[0] != '\0' &&
+			    old->state != RESERVATION_WAITLISTED &&
+			    old->start == window->start &&
+			    old->end == window->end;
+
+	if (!entry->airborne && !is_same_time &&
+		naive_in_other_leg(naive, &moved))
+		return true;
 	return !entry->airborne &&
 	       (half != NULL || !naive_needs_landing(naive, &moved)) &&
 	       naive_partner_is_busy(naive, aircraft, owner, window, half);

@@ -21,6 +21,9 @@ struct naive_entry *naive_conflict(struct naive *naive,
 bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
 	const struct key *owner, const struct naive_window *window,
 	const struct naive_entry *half);
+/* True if this reservation, or its flight, needs the aircraft during another
+ * leg. */
+bool naive_in_other_leg(struct naive *naive, const struct naive_entry *entry);
 /* True if the operator has another reservation for the entry's aircraft, except
  * `pair`, at the time of the window. */
 bool naive_busy(struct naive *naive, const struct naive_entry *entry,

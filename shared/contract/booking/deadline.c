@@ -54,8 +54,8 @@ time_ms reservation_own_deadline(
 	case RESERVATION_CONFIRMED: /* until: of a clearance that has lapsed */
 		return later_of(no_show_deadline(state, self),
 			self->until == 0 ? 0 : self->until + REPORT_MS);
-	case RESERVATION_OCCUPIED:
-		return self->end;
+	case RESERVATION_OCCUPIED: /* until: it is parked (stay.h) */
+		return later_of(self->end, self->until);
 	case RESERVATION_CONTINGENT:
 		return (self->flags & (FLAG_AIRBORNE | FLAG_ON_PAD)) == 0
 			       ? self->end

@@ -51,6 +51,8 @@ struct application window_application(
 		.aircraft = draft->aircraft,
 		.movement = draft->movement,
 		.tier = draft->tier,
+		.pair = draft->pair,
+		.pair_time = draft->pair_time,
 		/* The traffic is known when the window becomes free. */
 		.skipped = draft->waits ? FIELDS_TRAFFIC : 0,
 	};

@@ -18,7 +18,8 @@ struct window_draft {
 	struct id id;
 	struct window window;
 	struct view aircraft;
-	const struct id *pair; /* id of the flight's other half, or NULL */
+	const struct id *pair;   /* id of the flight's other half, or NULL */
+	struct period pair_time; /* its window */
 	uint8_t movement;
 	uint8_t tier;
 	bool waits;

@@ -11,9 +11,6 @@
 #include "contract/state/timetable.h"
 #include "contract/state/undo.h"
 
-/* How long after a take-off without a landing its aircraft counts as flying. */
-enum { ENDURANCE_MS = 3 * 3600 * 1000 };
-
 /* True if no take-off has led to this landing, or was joined with it. */
 static bool is_unclaimed(const struct reservation *landing)
 {

@@ -10,7 +10,11 @@
 
 #include "contract/policy/application.h"
 
-/* The same, unless that is the landing of another take-off. */
+/* How long after a take-off without a landing its aircraft counts as flying. */
+enum { ENDURANCE_MS = 3 * 3600 * 1000 };
+
+/* Return flight_destination(), unless that is the landing of another take-off.
+ */
 uint32_t flight_landing(const struct state *state, uint32_t departure);
 /* Make two reservations the halves of a flight. */
 void flight_pair(struct state *state, uint32_t departure, uint32_t landing);

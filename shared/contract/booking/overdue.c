@@ -295,6 +295,11 @@ static void before_fact(
 
 static void before_op(struct catch_up *self, const struct op *op)
 {
+	const struct op_kind *kind = op_find(op->kind);
+
+	if (kind == NULL || kind->since > self->state->protocol.version)
+		return;
+
 	switch (op->kind) {
 		ON(RESERVE, reserve, before_reserve(self, &body));
 		ON(RESERVATION, reservation, before_reservation(self, &body));
@@ -307,6 +312,12 @@ static void before_op(struct catch_up *self, const struct op *op)
 		ON(CONFIRM, confirm, apply_named(self, &body.reservation));
 		ON(CLEAR, clear, apply_named(self, &body.reservation));
 		ON(REVOKE, revoke, apply_named(self, &body.reservation));
+		ON(ABORT_TAKE_OFF, abort_take_off,
+			apply_named(self, &body.reservation));
+		ON(LEAVE_EARLY, leave_early,
+			apply_named(self, &body.reservation));
+		ON(END_FLIGHT, end_flight,
+			apply_named(self, &body.reservation));
 		ON(SPLIT, split, apply_named(self, &body.reservation));
 		ON(TERMINATE, terminate, apply_named(self, &body.reservation));
 		ON(DECLARE_EMERGENCY, declare_emergency,

@@ -10,7 +10,9 @@
 #include "contract/booking/deadline.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/stay.h"
 #include "contract/booking/transitions.h"
+#include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
@@ -104,6 +106,10 @@ void time_apply_deadline(
 	CHECK(to != RESERVATION_NONE);
 	if (flight_spare(state, index, reservation_own_deadline(state, self)))
 		return;
+	if (to == RESERVATION_OVERSTAY && rule_active(state, RULE_OWN_PAD)) {
+		stay_outlast(state, index, cause);
+		return;
+	}
 	if (to < RESERVATION_RELEASED) {
 		reservation_lapse(state, index, to, cause);
 		return;

@@ -5,7 +5,9 @@
 
 #include "base/check.h"
 #include "contract/booking/flight.h"
+#include "contract/policy/check.h"
 #include "contract/policy/slots.h"
+#include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
@@ -146,6 +148,29 @@ static bool is_limited(
 	return !flight_needs_landing(state, application);
 }
 
+bool window_is_in_other_leg(
+	const struct state *state, const struct application *application)
+{
+	if (!rule_active(state, RULE_ONE_LEG_AT_A_TIME))
+		return false;
+
+	struct itinerary_leg leg = application_leg(state, application);
+	return itinerary_busy_until(state, &leg) != 0 &&
+	       (leg.is_flight || !flight_needs_landing(state, application));
+}
+
+/* True if the order of the legs cannot refuse this: an aircraft in the air must
+ * land, and another pad at the same time changes no leg. */
+static bool keeps_its_leg(
+	const struct reservation *self, const struct window *window)
+{
+	return (self->flags & FLAG_AIRBORNE) != 0 ||
+	       (self->aircraft != TABLE_NONE &&
+		       self->state != RESERVATION_WAITLISTED &&
+		       self->start == window->start &&
+		       self->end == window->end);
+}
+
 enum refusal window_check_aircraft(const struct state *state,
 	const struct application *application, const struct id *pair)
 {
@@ -166,6 +191,10 @@ enum refusal window_check_aircraft(const struct state *state,
 		own += at->party == party;
 		index = at->aircraft_next;
 	}
+	if (window_is_in_other_leg(state, application) &&
+		(without == TABLE_NONE ||
+			!keeps_its_leg(reservation_at(state, without), window)))
+		return REFUSAL_AIRCRAFT_BUSY;
 	if (own >= AIRCRAFT_LIVE_MAX && is_limited(state, application))
 		return REFUSAL_FULL;
 
@@ -214,8 +243,9 @@ void window_write_grant(struct op_context *context, uint32_t index)
 	struct record_reservation record;
 
 	record_of_reservation(context->state, at, &record);
-	/* Its `until` is that of an earlier clearance. */
+	/* Its `until` is that of an earlier clearance, or of its parking. */
 	bool has_lapsed = record.state == RESERVATION_CONFIRMED ||
+			  record.state == RESERVATION_OCCUPIED ||
 			  record.state == RESERVATION_CONTINGENT;
 	struct detail_granted detail = {
 		.port = record.port,

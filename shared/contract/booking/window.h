@@ -45,6 +45,10 @@ enum refusal window_check_partner(const struct state *state, struct view serial,
  * do not count. REFUSAL_FULL: the party has AIRCRAFT_LIVE_MAX others for it. */
 enum refusal window_check_aircraft(const struct state *state,
 	const struct application *application, const struct id *pair);
+/* True if the application would put its aircraft on two legs at once.
+ * window_check_aircraft includes this. */
+bool window_is_in_other_leg(
+	const struct state *state, const struct application *application);
 /* Return REFUSAL_AIRCRAFT_TAKEN if the aircraft is another party's. But an
  * operator can lose one that is in the air, and then still gets an arrival. */
 enum refusal window_check_owner(

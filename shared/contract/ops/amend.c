@@ -17,6 +17,7 @@
 #include "contract/state/room.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
+#include "gen/table.h"
 
 /* True if the flight's take-off and landing are a flight apart after the
  * reservation `self` moves to `window`. */
@@ -144,6 +145,27 @@ static enum refusal end_earlier(
 	return REFUSAL_GRANTED;
 }
 
+/* Return the window that a later `amend` of this transaction gives the other
+ * half, or {0, 0}. So a whole flight can move past another one. */
+static struct period planned_half(
+	const struct op_context *context, const struct reservation *self)
+{
+	const struct tx *tx = &context->tx->body;
+	struct op_amend later;
+
+	if (!self->paired || tx->mode != TX_MODE_ALL)
+		return (struct period){0, 0};
+
+	for (size_t i = context->op_index + 1; i < tx->ops_count; i++) {
+		if (tx->ops[i].kind == OP_AMEND &&
+			op_amend_decode(&later, tx->ops[i].body) == ERR_OK &&
+			id_equal(&later.reservation, &self->pair))
+			return (struct period){
+				(time_ms)later.start, (time_ms)later.end};
+	}
+	return (struct period){0, 0};
+}
+
 enum refusal op_amend_apply(
 	struct op_context *context, const struct op_amend *op)
 {
@@ -171,6 +193,7 @@ enum refusal op_amend_apply(
 		!flight_is_guessed(state, self))
 		code = REFUSAL_AIRBORNE;
 	struct application application = application_of(state, index, &window);
+	application.pair_time = planned_half(context, self);
 	if (code == REFUSAL_GRANTED)
 		code = window_check_free(context, &application);
 	if (code == REFUSAL_GRANTED)

@@ -10,6 +10,7 @@
 #include "contract/booking/reservation.h"
 #include "contract/policy/enforce.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
@@ -143,8 +144,15 @@ static enum refusal check_pad(const struct state *state,
 	struct occupant_walk walk = occupants_of(state, self->port, self->pad);
 	uint32_t index;
 
-	if (pad->blocked || port->groups[pad->group].cleared != TABLE_NONE ||
-		group_has_departing(port, pad->group, state->time) ||
+	/* The measurement has shown that this aircraft is the one on the pad.
+	 * So neither its incursion nor an aborted take-off there is in its way.
+	 */
+	bool is_own = movement == MOVEMENT_DEPARTURE &&
+		      rule_active(state, RULE_OWN_PAD);
+	if ((pad->blocked && !is_own) ||
+		port->groups[pad->group].cleared != TABLE_NONE ||
+		group_has_departing(
+			port, pad->group, state->time, is_own ? pad : NULL) ||
 		approach_is_blocked(state, self))
 		return REFUSAL_PAD_BUSY;
 	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
@@ -156,7 +164,8 @@ static enum refusal check_pad(const struct state *state,
 	return REFUSAL_GRANTED;
 }
 
-/* True if another aircraft has outstayed its window on the landing's pad. */
+/* True if another aircraft has outstayed its window on the landing's pad, and
+ * is not parked for a take-off before that landing. */
 static bool is_overstayed(
 	const struct state *state, const struct reservation *landing)
 {
@@ -167,7 +176,10 @@ static bool is_overstayed(
 	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
 		const struct reservation *other = reservation_at(state, index);
 
-		if (other->end <= state->time &&
+		bool leaves_before = other->state == RESERVATION_OCCUPIED &&
+				     other->until != 0 &&
+				     other->until <= landing->start;
+		if (other->end <= state->time && !leaves_before &&
 			!has_same_aircraft(state, other, landing))
 			return true;
 	}
@@ -177,14 +189,21 @@ static bool is_overstayed(
 /* True if the landing's port could clear it, as far as that is known now. The
  * reservation must not lapse before the take-off's clearance ends. */
 static bool can_land(const struct state *state,
-	const struct reservation *landing, time_ms until)
+	const struct reservation *departure, const struct reservation *landing,
+	time_ms until)
 {
 	const struct pad *pad = &state->ports[landing->port].pads[landing->pad];
+	/* A round trip frees its own pad, which check_window has found usable.
+	 */
+	bool is_own = rule_active(state, RULE_OWN_PAD) &&
+		      departure->port == landing->port &&
+		      departure->pad == landing->pad;
 
 	return landing->state == RESERVATION_CONFIRMED &&
 	       reservation_deadline(state, landing) > until &&
 	       pad_is_open(pad, landing->start, landing->end) &&
-	       pad_is_in_service(state, landing->port, landing->pad) &&
+	       (is_own ||
+		       pad_is_in_service(state, landing->port, landing->pad)) &&
 	       !is_overstayed(state, landing);
 }
 
@@ -217,7 +236,7 @@ static enum refusal check_destination(
 	uint32_t owner =
 		reservation_half(state, reservation_at(state, landing));
 	if ((owner != TABLE_NONE && owner != index) ||
-		!can_land(state, reservation_at(state, landing), until))
+		!can_land(state, self, reservation_at(state, landing), until))
 		return REFUSAL_DESTINATION;
 	return check_weather(context, landing, MOVEMENT_ARRIVAL, until);
 }

@@ -6,7 +6,10 @@
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/stay.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
+#include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
@@ -63,6 +66,66 @@ static void depart(
 		flight_begin(state, landing, time, &context->cause);
 }
 
+/* True if the report shows an aircraft that leaves without a take-off: it names
+ * the aircraft's stay, or is fresh and names a reservation that it cannot use,
+ * or none. One that names an ended reservation is a repetition. */
+static bool is_unplanned(const struct op_context *context,
+	const struct op_departed *op, const struct fact *fact)
+{
+	const struct state *state = context->state;
+
+	if (is_departure(context, fact->index))
+		return reservation_on_pad(reservation_at(state, fact->index));
+	return fact->is_fresh &&
+	       (op->reservation.size == 0 ||
+		       reservation_find(state, &fact->id) != TABLE_NONE);
+}
+
+/* Return the take-off with which such an aircraft has begun its next leg, or
+ * TABLE_NONE. A port can be wrong about which aircraft has left, so its word
+ * reaches far ahead only if the aircraft has landed on this pad. */
+static uint32_t next_take_off(
+	const struct state *state, const struct fact *fact)
+{
+	uint32_t next = itinerary_next_leg(state, fact->aircraft);
+
+	if (next == TABLE_NONE)
+		return TABLE_NONE;
+
+	const struct reservation *self = reservation_at(state, next);
+	time_ms reach =
+		stay_find(state, fact->aircraft, &fact->where) != TABLE_NONE
+			? ENDURANCE_MS
+			: EMERGENCY_MS;
+	return self->movement == MOVEMENT_DEPARTURE &&
+			       (self->flags & FLAG_UNREPORTED) == 0 &&
+			       self->port == fact->where.port &&
+			       self->start <= state->time + reach
+		       ? next
+		       : TABLE_NONE;
+}
+
+/* An aircraft that was seen to leave is in the air, cleared or not. */
+static void depart_unplanned(
+	struct op_context *context, const struct fact *fact, time_ms time)
+{
+	struct state *state = context->state;
+	const struct fact leg = {.index = next_take_off(state, fact)};
+
+	if (leg.index != TABLE_NONE)
+		depart(context, &leg, time);
+	if (!is_departure(context, fact->index))
+		return;
+
+	const struct reservation stay = *reservation_at(state, fact->index);
+	if (leg.index != TABLE_NONE) {
+		release(context, fact);
+		return;
+	}
+	depart(context, fact, time);
+	flight_guess_again(state, &stay, &context->cause);
+}
+
 enum refusal op_departed_apply(
 	struct op_context *context, const struct op_departed *op)
 {
@@ -79,10 +142,14 @@ enum refusal op_departed_apply(
 	fact_check_incursion(context, &fact, is_departure(context, fact.index));
 	terms_note_seen(state, op->aircraft, &fact.where, (time_ms)op->time,
 		(time_ms)op->time);
-	if (is_departure(context, fact.index)) {
-		depart(context, &fact, (time_ms)op->time);
+	if (is_departure(context, fact.index))
 		became = RESERVATION_RELEASED;
-	}
+	if (rule_active(state, RULE_SEEN_TO_LEAVE) &&
+		is_unplanned(context, op, &fact))
+		depart_unplanned(context, &fact, (time_ms)op->time);
+	else if (became == RESERVATION_RELEASED)
+		depart(context, &fact, (time_ms)op->time);
+
 	if (fact.is_fresh)
 		pad_set_departing(state, fact.where.port, fact.where.pad, 0);
 	fact_dispute(context, &fact, false);

@@ -38,17 +38,21 @@ static enum refusal check_aircraft(
 	struct view serial = reservation_aircraft(state, other);
 	struct window window = window_of(self);
 
-	if (self->aircraft != TABLE_NONE)
-		return view_equal(reservation_aircraft(state, self), serial)
-			       ? window_check_partner(state, serial,
-					 self->party, &window, half)
-			       : REFUSAL_AIRCRAFT;
-	if (!aircraft_is_usable(state, serial, self->party))
+	if (self->aircraft != TABLE_NONE &&
+		!view_equal(reservation_aircraft(state, self), serial))
+		return REFUSAL_AIRCRAFT;
+	if (self->aircraft == TABLE_NONE &&
+		!aircraft_is_usable(state, serial, self->party))
 		return REFUSAL_AIRCRAFT_TAKEN;
 
 	struct application application = application_of(state, index, &window);
 	application.aircraft = serial;
-	return window_check_aircraft(state, &application, &other->id);
+	application.pair = &other->id;
+	if (self->aircraft == TABLE_NONE)
+		return window_check_aircraft(state, &application, &other->id);
+	if (window_is_in_other_leg(state, &application))
+		return REFUSAL_AIRCRAFT_BUSY;
+	return window_check_partner(state, serial, self->party, &window, half);
 }
 
 static enum refusal check_flight(

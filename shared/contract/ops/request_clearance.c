@@ -5,12 +5,15 @@
  * So a clearance never answers a request from before the aircraft's last
  * movement.
  */
+#include "contract/booking/early.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/mark.h"
+#include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
@@ -67,6 +70,30 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 		       : code;
 }
 
+/* True if an aircraft has departed, and asks to land on an empty pad before its
+ * window. */
+static bool arrives_early(
+	const struct state *state, const struct reservation *self)
+{
+	return rule_active(state, RULE_EARLY_ARRIVAL) &&
+	       state->time < self->start &&
+	       (self->flags & (FLAG_AIRBORNE | FLAG_DISPUTED)) ==
+		       FLAG_AIRBORNE &&
+	       reservation_half(state, self) == TABLE_NONE &&
+	       state->ports[self->port].pads[self->pad].occupants == 0 &&
+	       pad_is_in_service(state, self->port, self->pad);
+}
+
+/* The window then serves only to land: no take-off may come earlier than its
+ * pilot expects. */
+static void land_early(struct op_context *context, uint32_t index)
+{
+	struct reservation *self = reservation_at(context->state, index);
+
+	if (early_begin(context, index, context->now, self->end))
+		self->movement = MOVEMENT_ARRIVAL;
+}
+
 enum refusal op_request_clearance_apply(
 	struct op_context *context, const struct op_request_clearance *op)
 {
@@ -96,6 +123,13 @@ enum refusal op_request_clearance_apply(
 			flight_strand_new(state, index);
 		flight_adopt(state, index, &context->cause);
 	}
+
+	if (rule_active(state, RULE_LANDING_LOST) &&
+		self->movement == MOVEMENT_DEPARTURE &&
+		(self->flags & FLAG_STRANDED) != 0)
+		return REFUSAL_LANDING_LOST;
+	if (arrives_early(state, self))
+		land_early(context, index);
 
 	terms_note_request(state, index);
 	table_touch(&state->reservations, index);

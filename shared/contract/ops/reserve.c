@@ -196,6 +196,8 @@ enum refusal op_reserve_apply(
 		is_pair = is_flight(context, op, &half, index);
 		pair = window_reservation_id(context->tx, index);
 		draft.pair = &pair;
+		draft.pair_time =
+			(struct period){(time_ms)half.start, (time_ms)half.end};
 		extend_hold(context->state, &half, &draft);
 	}
 

@@ -26,6 +26,9 @@ struct application {
 	uint32_t self;  /* the reservation that it changes, or TABLE_NONE */
 	struct view aircraft;
 	uint8_t movement, tier;
+	const struct id *pair; /* the flight's other half, or NULL */
+	/* The window that this transaction gives that half; {0, 0}: none. */
+	struct period pair_time;
 	/* Sets of fields. A rule is left out if it reads one of `skipped`, or
 	 * none of `needed` (0: any). Rules about the weather are left out
 	 * unless that is needed. */

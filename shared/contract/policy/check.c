@@ -31,6 +31,36 @@ struct application application_of(
 		.aircraft = reservation_aircraft(state, self),
 		.movement = self->movement,
 		.tier = self->tier,
+		.pair = self->paired ? &self->pair : NULL,
+	};
+}
+
+struct itinerary_leg application_leg(
+	const struct state *state, const struct application *application)
+{
+	const struct window *own = &application->window;
+	struct period other = application->pair_time;
+	uint32_t half = application->pair == NULL
+				? TABLE_NONE
+				: reservation_find(state, application->pair);
+
+	if (other.until == 0 && half != TABLE_NONE) {
+		const struct reservation *one = reservation_at(state, half);
+
+		if (one->state <= RESERVATION_CLEARED)
+			other = (struct period){one->start, one->end};
+	}
+
+	bool is_flight = other.until != 0;
+	return (struct itinerary_leg){
+		.aircraft = application->aircraft,
+		.party = application->party,
+		.self = application->self,
+		.pair = application->pair,
+		.is_flight = is_flight,
+		.from = is_flight ? earlier_of(own->start, other.from)
+				  : own->start,
+		.until = own->end > other.until ? own->end : other.until,
 	};
 }
 

@@ -10,10 +10,14 @@
 
 #include "contract/policy/application.h"
 #include "contract/policy/policy.h"
+#include "contract/state/itinerary.h"
 
 /* Return the application that moves a reservation to a window. */
 struct application application_of(
 	const struct state *state, uint32_t index, const struct window *window);
+/* Return the leg of the aircraft that an application would make. */
+struct itinerary_leg application_leg(
+	const struct state *state, const struct application *application);
 /* True if no rule of the port refuses the application. */
 bool policy_permits(struct state *state, const struct application *application);
 

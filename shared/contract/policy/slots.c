@@ -2,9 +2,10 @@
  * wallet.
  *
  * The wallet can reserve each of these windows without a change: buffers,
- * closure, lead time, horizon and the port's rules are respected. Windows on
- * the same pad leave room for each other. The search visits a bounded number of
- * reservations, so a full pad costs no more than a free one.
+ * closure, lead time, horizon, the port's rules and the aircraft's other legs
+ * are respected. Windows on the same pad leave room for each other. The search
+ * visits a bounded number of reservations, so a full pad costs no more than a
+ * free one.
  */
 #include "contract/policy/slots.h"
 
@@ -12,12 +13,14 @@
 
 #include "contract/policy/check.h"
 #include "contract/policy/fields.h"
+#include "contract/rule_changes.h"
 #include "contract/state/pad.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
 
 enum {
 	SEARCH_MAX = 256, /* reservations that the search passes on one pad */
+	LEG_VISITS = 8,   /* passing a leg of the aircraft counts as so many */
 	/* Work for the port's rules. The pads of a search have equal shares of
 	 * it. The other half is for what the transaction changes. */
 	RULES_WORK_MAX = TX_WORK_MAX / 2,
@@ -99,7 +102,7 @@ static bool has_rules(const struct port *port)
 }
 
 /* Move the walk to the next free window that the port's rules permit. */
-static void walk_next(
+static void walk_to_permitted(
 	struct policy_check *check, uint8_t pad, struct walk *walk)
 {
 	const struct state *state = check->state;
@@ -127,21 +130,60 @@ static void walk_next(
 	}
 }
 
-static void walk_begin(struct policy_check *check, uint8_t pad, time_ms start,
-	struct walk *walk)
-{
-	time_ms soonest = check->state->time + check->port->lead;
-
-	walk_from(check, pad, start > soonest ? start : soonest, walk);
-	walk_next(check, pad, walk);
-}
-
 /* The windows that a search finds, one after the other. */
 struct slot_search {
 	struct policy_check check;
+	struct itinerary_leg leg; /* at the wanted start */
+	time_ms wanted;
 	struct walk walks[PADS_MAX];
 	uint8_t last; /* pad of the last window, or PAD_ANY */
 };
+
+/* Return the earliest start from `start` on that no leg in its way excludes, or
+ * INT64_MAX. A later take-off moves its landing with it. A later landing keeps
+ * its take-off, so it cannot pass another leg. */
+static time_ms after_legs(const struct slot_search *search, time_ms start)
+{
+	struct itinerary_leg leg = search->leg;
+	bool is_landing = leg.is_flight && search->check.application.movement ==
+						   MOVEMENT_ARRIVAL;
+
+	leg.until += start - search->wanted;
+	if (!is_landing)
+		leg.from = start;
+
+	time_ms busy = itinerary_busy_until(search->check.state, &leg);
+	return busy == 0 ? start : is_landing ? INT64_MAX : busy;
+}
+
+/* Move a pad's walk to the next window that can be offered. */
+static void walk_next(struct slot_search *search, uint8_t pad)
+{
+	struct walk *walk = &search->walks[pad];
+	time_ms next;
+
+	walk_to_permitted(&search->check, pad, walk);
+	while (!walk->over &&
+		(next = after_legs(search, walk->at)) != walk->at) {
+		walk->visited += LEG_VISITS;
+		walk->over = next == INT64_MAX || walk->visited >= SEARCH_MAX;
+		if (walk->over)
+			return;
+		walk_from(&search->check, pad, next, walk);
+		walk_to_permitted(&search->check, pad, walk);
+	}
+}
+
+static void walk_begin(struct slot_search *search, uint8_t pad)
+{
+	const struct policy_check *check = &search->check;
+	time_ms soonest = check->state->time + check->port->lead;
+
+	walk_from(check, pad,
+		search->wanted > soonest ? search->wanted : soonest,
+		&search->walks[pad]);
+	walk_next(search, pad);
+}
 
 static void search_begin(struct slot_search *search, const struct state *state,
 	const struct application *application, bool on_any_pad, size_t work_max)
@@ -151,6 +193,10 @@ static void search_begin(struct slot_search *search, const struct state *state,
 
 	policy_check_begin(&search->check, state, application);
 	search->last = PAD_ANY;
+	search->wanted = window->start;
+	search->leg = rule_active(state, RULE_ONE_LEG_AT_A_TIME)
+			      ? application_leg(state, application)
+			      : (struct itinerary_leg){0};
 
 	for (uint8_t i = 0; i < port->pad_count; i++) {
 		search->walks[i] = (struct walk){
@@ -160,8 +206,7 @@ static void search_begin(struct slot_search *search, const struct state *state,
 				work_max / (on_any_pad ? port->pad_count : 1u),
 		};
 		if (!search->walks[i].over)
-			walk_begin(&search->check, i, window->start,
-				&search->walks[i]);
+			walk_begin(search, i);
 	}
 }
 
@@ -175,7 +220,7 @@ static bool search_next(struct slot_search *search, struct slot *out)
 
 	if (search->last != PAD_ANY) {
 		walks[search->last].at += duration + port->before + port->after;
-		walk_next(&search->check, search->last, &walks[search->last]);
+		walk_next(search, search->last);
 	}
 
 	for (uint8_t i = 0; i < port->pad_count; i++) {

@@ -119,6 +119,12 @@ void deal_relocate(struct state *state, uint32_t index,
 		cause->bid->added = deal.price;
 }
 
+void deal_advance(struct state *state, uint32_t index,
+	const struct window *window, const struct cause *cause)
+{
+	deal_relocate(state, index, window, RESERVATION_CONFIRMED, cause);
+}
+
 /* ---- without an operation ---- */
 
 static const struct bid any[2] = {

@@ -42,6 +42,24 @@ uint32_t itinerary_neighbour(
 	return best;
 }
 
+uint32_t itinerary_next_leg(const struct state *state, struct view aircraft)
+{
+	const struct reservation *one;
+	uint32_t first = TABLE_NONE;
+
+	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
+		at = one->aircraft_next) {
+		one = reservation_at(state, at);
+		if ((one->flags & FLAG_AIRBORNE) != 0)
+			return TABLE_NONE;
+		if (one->state <= RESERVATION_CLEARED &&
+			(first == TABLE_NONE ||
+				is_before(one, reservation_at(state, first))))
+			first = at;
+	}
+	return first;
+}
+
 bool itinerary_is_flight(
 	const struct reservation *departure, const struct reservation *landing)
 {
@@ -79,4 +97,46 @@ const struct id *flight_may_overlap(
 			 ((self->flags | other->flags) & FLAG_PRESUMED) == 0;
 	return is_joined || other->state == RESERVATION_CONTINGENT ? &self->pair
 								   : NULL;
+}
+
+/* Return from when a reservation keeps its aircraft from a leg. A landing
+ * stands for its whole flight. INT64_MAX: it does not. */
+static time_ms busy_from(const struct state *state,
+	const struct reservation *one, const struct itinerary_leg *leg)
+{
+	bool is_in_air =
+		(one->flags & (FLAG_AIRBORNE | FLAG_DISPUTED)) == FLAG_AIRBORNE;
+
+	if (leg->is_flight && is_in_air && one->paired)
+		return INT64_MIN;
+	/* The aircraft has arrived, so the rest of that window is no leg. */
+	if (leg->is_flight && !is_in_air && one->state > RESERVATION_CLEARED)
+		return INT64_MAX;
+	/* An aircraft in the air may book another place to land. */
+	if (one->movement != MOVEMENT_ARRIVAL ||
+		(one->flags & FLAG_AIRBORNE) != 0)
+		return one->start;
+
+	uint32_t half = reservation_half(state, one);
+	return half == TABLE_NONE ? one->start
+				  : reservation_at(state, half)->start;
+}
+
+time_ms itinerary_busy_until(
+	const struct state *state, const struct itinerary_leg *leg)
+{
+	const struct reservation *one;
+	time_ms until = 0;
+
+	for (uint32_t at = aircraft_first(state, leg->aircraft);
+		at != TABLE_NONE; at = one->aircraft_next) {
+		one = reservation_at(state, at);
+		if (one->party != leg->party || at == leg->self ||
+			one->end <= leg->from ||
+			(leg->pair != NULL && id_equal(&one->id, leg->pair)))
+			continue;
+		if (one->end > until && busy_from(state, one, leg) < leg->until)
+			until = one->end;
+	}
+	return until;
 }

@@ -67,10 +67,11 @@ void pad_set_departing(
 	mark_port(state, port);
 }
 
-bool group_has_departing(const struct port *port, uint8_t group, time_ms now)
+bool group_has_departing(const struct port *port, uint8_t group, time_ms now,
+	const struct pad *except)
 {
 	for (size_t i = 0; i < port->pad_count; i++) {
-		if (port->pads[i].group == group &&
+		if (port->pads[i].group == group && &port->pads[i] != except &&
 			now < port->pads[i].departing_until)
 			return true;
 	}

@@ -24,11 +24,14 @@ bool pad_is_unusable(const struct pad *pad, time_ms now);
  * nor blocked, and its controller is not suspended. */
 bool pad_is_in_service(const struct state *state, uint32_t port, uint8_t pad);
 
-/* Keep the approach of a pad for a take-off whose reservation has moved away.
- * `until`: the end of its clearance, or 0 when the take-off is reported. */
+/* Keep the approach of a pad for a take-off whose reservation has moved away,
+ * or that was aborted. `until`: the end of its clearance, or 0 when the
+ * take-off is reported. */
 void pad_set_departing(
 	struct state *state, uint32_t port, uint8_t pad, time_ms until);
-/* True if such a take-off can happen in this pad group. */
-bool group_has_departing(const struct port *port, uint8_t group, time_ms now);
+/* True if such a take-off can happen in this pad group, on another pad than
+ * `except`, which may be NULL. */
+bool group_has_departing(const struct port *port, uint8_t group, time_ms now,
+	const struct pad *except);
 
 #endif

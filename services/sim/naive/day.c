@@ -1,0 +1,273 @@
+/* sim/naive/day.c -- see day.h. Also the operations abort_take_off,
+ * leave_early, end_flight and parked.
+ */
+#include "day.h"
+
+#include <string.h>
+
+#include "bill.h"
+#include "change.h"
+#include "decide.h"
+#include "flight.h"
+#include "gen/table.h"
+#include "list.h"
+#include "terms.h"
+#include "units.h"
+#include "window.h"
+#include "wire/aircraft_id.h"
+
+static bool is_for(const struct naive_entry *entry, struct view aircraft)
+{
+	struct aircraft_id id;
+
+	return aircraft.size > 0 && view_equal(view_text(entry->aircraft),
+					    aircraft_id_or_text(&id, aircraft));
+}
+
+static time_ms buffers_of(const struct naive *naive, size_t port)
+{
+	const struct record_port *record = &naive->genesis->ports[port];
+
+	return (time_ms)(record->before + record->after);
+}
+
+static struct naive_entry *find_stay(
+	struct naive *naive, struct view aircraft, size_t port, size_t pad)
+{
+	struct naive_entry *last = NULL;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (naive_is_on_pad(at) && at->port == port && at->pad == pad &&
+			is_for(at, aircraft) &&
+			(last == NULL || at->start > last->start))
+			last = at;
+	}
+	return last;
+}
+
+void naive_outlast(struct naive *naive, struct naive_entry *stay)
+{
+	const struct naive_entry *next = naive_next_plan(naive, stay);
+
+	naive_set(stay, RESERVATION_OVERSTAY);
+	if (naive->protocol.version >= 2 && next != NULL &&
+		next->movement != 2 && next->port == stay->port &&
+		next->pad == stay->pad &&
+		next->start - stay->end <= buffers_of(naive, stay->port) &&
+		next->end > naive->now) {
+		stay->state = RESERVATION_OCCUPIED;
+		stay->until = next->end;
+	}
+}
+
+struct naive_entry *naive_next_take_off(
+	struct naive *naive, struct view aircraft, size_t port, size_t pad)
+{
+	struct naive_entry *first = NULL;
+	bool has_landed = find_stay(naive, aircraft, port, pad) != NULL;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (!is_for(at, aircraft))
+			continue;
+		if (at->airborne)
+			return NULL;
+		if (at->state <= RESERVATION_CLEARED &&
+			(first == NULL || at->start < first->start ||
+				(at->start == first->start &&
+					memcmp(&at->id, &first->id, ID_SIZE) <
+						0)))
+			first = at;
+	}
+	if (naive->protocol.version < 2 || first == NULL ||
+		first->movement != 1 || first->unreported ||
+		first->port != port ||
+		first->start - naive->now >
+			(has_landed ? 3 * HOUR : 15 * MINUTE))
+		return NULL;
+	return first;
+}
+
+static bool begin_earlier(struct naive *naive, struct naive_entry *self,
+	time_ms ahead, time_ms end)
+{
+	struct naive_window to = {
+		self->port, self->pad, self->start - ahead, end};
+
+	if (self->state != RESERVATION_CONFIRMED || ahead <= 0 ||
+		ahead > HOUR || to.end - to.start > DAY ||
+		!naive_may_last(naive, self, to.end - to.start) ||
+		!naive_can_move(naive, self, &to, NULL) ||
+		!naive_may_move(naive, self, &to))
+		return false;
+	naive_pay_move(naive, self, &to);
+	naive_move(naive, self, &to, RESERVATION_CONFIRMED);
+	return true;
+}
+
+void naive_arrive_early(struct naive *naive, struct naive_entry *self)
+{
+	const struct record_party *controller = naive_party(
+		naive, &naive->genesis->ports[self->port].controller);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (naive_is_on_pad(at) && at->port == self->port &&
+			at->pad == self->pad)
+			return;
+	}
+	if (naive->protocol.version >= 2 && self->airborne && !self->disputed &&
+		naive_pair(naive, self) == NULL && controller != NULL &&
+		controller->up && !naive_is_unusable(naive, self) &&
+		!naive->pads[self->port][self->pad].blocked &&
+		begin_earlier(naive, self, self->start - naive->now, self->end))
+		self->movement = 2;
+}
+
+/* The caller undoes the changes of a refusal. */
+static enum refusal move_forward(struct naive *naive, struct naive_entry *self)
+{
+	struct naive_entry *stay = find_stay(
+		naive, view_text(self->aircraft), self->port, self->pad);
+	struct naive_entry *landing = naive_landing(naive, self);
+	struct naive_entry earliest = *self;
+	time_ms gap = buffers_of(naive, self->port), start = naive->now;
+
+	earliest.start = -1;
+	if (stay == NULL || !key_equal(&stay->owner, &self->owner) ||
+		naive_next_plan(naive, &earliest) != self)
+		return REFUSAL_TOO_EARLY;
+
+	if (start <= stay->start + gap)
+		start = stay->start + gap + 1;
+	if (stay->end + gap > start) {
+		stay->end = start - gap;
+		stay->version++;
+	}
+
+	time_ms ahead = self->start - start;
+	if (!begin_earlier(naive, self, ahead, self->end - ahead))
+		return REFUSAL_TOO_EARLY;
+	if (landing != NULL &&
+		!begin_earlier(naive, landing, ahead, landing->end))
+		return REFUSAL_DESTINATION;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_leave_early(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_leave_early op;
+
+	if (op_leave_early_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&self->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+
+	if (self->state != RESERVATION_CONFIRMED || self->movement == 2 ||
+		self->airborne)
+		return REFUSAL_STATE;
+	if (self->start <= naive->now || self->unreported)
+		return REFUSAL_GRANTED;
+
+	static struct naive before;
+	naive_copy(&before, naive);
+	enum refusal code = move_forward(naive, self);
+	if (code != REFUSAL_GRANTED)
+		naive_copy(naive, &before);
+	return code;
+}
+
+enum refusal naive_abort_take_off(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_abort_take_off op;
+
+	if (op_abort_take_off_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&self->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+
+	if (self->movement != 1 && self->paired &&
+		naive_find(naive, &self->pair) != NULL)
+		self = naive_find(naive, &self->pair);
+	if (self->movement == 2)
+		return self->airborne ? REFUSAL_AIRBORNE : REFUSAL_STATE;
+	if (naive_is_on_pad(self) || self->state == RESERVATION_WAITLISTED)
+		return REFUSAL_STATE;
+
+	naive_note_void(naive, self);
+	if (self->unreported && self->until > naive->now) {
+		naive->pads[self->port][self->pad].departing_until =
+			(uint64_t)self->until;
+		self->until = naive->now;
+	}
+	if (self->state == RESERVATION_CLEARED)
+		self->state = RESERVATION_CONFIRMED;
+	if (op.nonce > self->nonce)
+		self->nonce = op.nonce;
+	self->asked = 0;
+	self->version++;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_landed_elsewhere(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_end_flight op;
+
+	if (op_end_flight_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&self->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+
+	const struct naive_entry *half = naive_pair(naive, self);
+	if (half != NULL && half->state == RESERVATION_CLEARED)
+		return REFUSAL_STATE;
+	if (self->airborne ||
+		(self->state == RESERVATION_CLEARED && self->movement == 2))
+		self = naive_fly_on(naive, self);
+	else if (self->state != RESERVATION_CONTINGENT || self->on_pad ||
+		 self->unreported || half != NULL)
+		return REFUSAL_STATE;
+	naive_give_up(naive, self);
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_parked(
+	struct naive *naive, const struct naive_context *context)
+{
+	const time_ms year_2100 = INT64_C(4102444800000);
+	struct naive_window where;
+	struct op_parked op;
+
+	if (op_parked_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	if (!naive_pad(naive, op.port, op.pad, &where))
+		return REFUSAL_UNKNOWN_PAD;
+	if (!naive_controls(naive, context, where.port))
+		return REFUSAL_NOT_CONTROLLER;
+
+	struct naive_entry *stay =
+		find_stay(naive, op.aircraft, where.port, where.pad);
+	if (stay == NULL)
+		return REFUSAL_STATE;
+	if (stay->state == RESERVATION_OVERSTAY)
+		stay->state = RESERVATION_OCCUPIED;
+	stay->version += stay->until != year_2100;
+	stay->until = year_2100;
+	return REFUSAL_GRANTED;
+}

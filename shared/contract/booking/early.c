@@ -1,0 +1,33 @@
+/* contract/booking/early.c -- lets a window begin earlier. */
+#include "contract/booking/early.h"
+
+#include "contract/booking/divert.h"
+#include "contract/booking/quota.h"
+#include "contract/booking/reservation.h"
+#include "contract/prices/quote.h"
+#include "contract/state/timetable.h"
+
+/* The added time is paid, so a request for the wrong flight must not add much.
+ */
+enum { EARLY_MS = 60 * 60 * 1000 };
+
+bool early_begin(
+	struct op_context *context, uint32_t index, time_ms start, time_ms end)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	const struct window to = {self->port, self->pad, start, end};
+	bool has_quota = quota_check(context, self, &to) == REFUSAL_GRANTED;
+
+	context->details_size = 0; /* no receipt has those of the quota */
+	if (self->state != RESERVATION_CONFIRMED || !has_quota ||
+		self->start - start > EARLY_MS || end - start > WINDOW_MS_MAX ||
+		!can_divert_to(state, index, &to, NULL) ||
+		!rules_permit_diversion(state, index, &to, false))
+		return false;
+
+	deal_advance(state, index, &to, &context->cause);
+	reservation_set_window(
+		state, index, &to, RESERVATION_CONFIRMED, &context->cause);
+	return true;
+}

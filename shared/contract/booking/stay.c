@@ -1,0 +1,58 @@
+/* contract/booking/stay.c -- an aircraft on a pad, between two legs. */
+#include "contract/booking/stay.h"
+
+#include "contract/booking/reservation.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/timetable.h"
+
+uint32_t stay_find(const struct state *state, struct view aircraft,
+	const struct window *where)
+{
+	struct occupant_walk walk =
+		occupants_of(state, where->port, where->pad);
+	uint32_t at, last = TABLE_NONE;
+
+	while (aircraft.size > 0 &&
+		(at = occupant_next(state, &walk)) != TABLE_NONE) {
+		if (view_equal(aircraft, reservation_aircraft(state,
+						 reservation_at(state, at))))
+			last = at;
+	}
+	return last;
+}
+
+void stay_park(struct state *state, uint32_t stay, time_ms until,
+	const struct cause *cause)
+{
+	struct reservation *self = reservation_begin_edit(state, stay);
+	enum reservation_state from = self->state;
+
+	/* A contingent stay may overlap others, so it keeps its state. */
+	if (from == RESERVATION_OVERSTAY)
+		self->state = RESERVATION_OCCUPIED;
+	self->until = until;
+	reservation_end_edit(state, stay, from, cause);
+}
+
+static bool waits_for(const struct state *state, const struct reservation *stay,
+	const struct reservation *next)
+{
+	const struct port *port = &state->ports[stay->port];
+
+	return next->movement != MOVEMENT_ARRIVAL && next->port == stay->port &&
+	       next->pad == stay->pad &&
+	       next->start <= stay->end + port->before + port->after &&
+	       state->time < next->end;
+}
+
+void stay_outlast(struct state *state, uint32_t stay, const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, stay);
+	uint32_t next = itinerary_neighbour(state, self, true);
+
+	if (next != TABLE_NONE &&
+		waits_for(state, self, reservation_at(state, next)))
+		stay_park(state, stay, reservation_at(state, next)->end, cause);
+	else
+		reservation_set_state(state, stay, RESERVATION_OVERSTAY, cause);
+}

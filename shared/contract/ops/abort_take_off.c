@@ -1,0 +1,65 @@
+/* contract/ops/abort_take_off.c -- `abort_take_off`: the pilot says stop.
+ *
+ * Before the clearance, this is certain: no clearance can follow. After it, the
+ * aircraft may be starting. So the take-off remains unreported, and its landing
+ * protected, until the port reports `stayed` or `departed`.
+ */
+#include "contract/booking/reservation.h"
+#include "contract/prices/terms.h"
+#include "contract/state/pad.h"
+#include "contract/state/timetable.h"
+#include "gen/operations.h"
+
+static void stop(struct op_context *context, uint32_t index, uint64_t nonce)
+{
+	struct state *state = context->state;
+
+	terms_note_void(state, index);
+
+	struct reservation *self = reservation_begin_edit(state, index);
+	enum reservation_state from = self->state;
+	if (from == RESERVATION_CLEARED)
+		self->state = RESERVATION_CONFIRMED;
+	/* An operator's word does not free the approach for others. */
+	if ((self->flags & FLAG_UNREPORTED) != 0 &&
+		self->until > context->now) {
+		pad_set_departing(state, self->port, self->pad, self->until);
+		self->until = context->now;
+	}
+	self->asked = 0;
+	if (self->nonce < nonce)
+		self->nonce = nonce;
+	reservation_end_edit(state, index, from, &context->cause);
+}
+
+enum refusal op_abort_take_off_apply(
+	struct op_context *context, const struct op_abort_take_off *op)
+{
+	struct state *state = context->state;
+	uint32_t index = reservation_find(state, &op->reservation);
+
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	const struct reservation *self = reservation_at(state, index);
+	if (self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+
+	/* After an emergency, only the landing still names its take-off. */
+	uint32_t half = self->paired ? reservation_find(state, &self->pair)
+				     : TABLE_NONE;
+	if (half != TABLE_NONE && self->movement != MOVEMENT_DEPARTURE) {
+		index = half;
+		self = reservation_at(state, half);
+	}
+	if ((self->flags & FLAG_AIRBORNE) != 0 &&
+		self->movement == MOVEMENT_ARRIVAL)
+		return REFUSAL_AIRBORNE;
+	if (self->movement == MOVEMENT_ARRIVAL || reservation_on_pad(self) ||
+		self->state == RESERVATION_WAITLISTED)
+		return REFUSAL_STATE;
+
+	stop(context, index, op->nonce);
+	context->reservation = self->id;
+	context->has_reservation = true;
+	return REFUSAL_GRANTED;
+}

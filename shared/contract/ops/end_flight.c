@@ -1,0 +1,53 @@
+/* contract/ops/end_flight.c -- `end_flight`: the aircraft has landed elsewhere.
+ *
+ * No port sees a landing in a field, so the operator's word counts. It decides
+ * only about the operator's own aircraft, and frees no pad on which one stands.
+ */
+#include "contract/booking/flight.h"
+#include "contract/booking/landing.h"
+#include "contract/state/timetable.h"
+#include "gen/operations.h"
+
+static bool is_expected(const struct reservation *self)
+{
+	return (self->flags & FLAG_AIRBORNE) != 0 ||
+	       (self->state == RESERVATION_CLEARED &&
+		       self->movement == MOVEMENT_ARRIVAL);
+}
+
+/* True if the window is left over after a landing on another pad of its port.
+ */
+static bool is_left_over(const struct reservation *self)
+{
+	return self->state == RESERVATION_CONTINGENT &&
+	       (self->flags & (FLAG_ON_PAD | FLAG_UNREPORTED)) == 0;
+}
+
+enum refusal op_end_flight_apply(
+	struct op_context *context, const struct op_end_flight *op)
+{
+	struct state *state = context->state;
+	uint32_t index = reservation_find(state, &op->reservation);
+
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	const struct reservation *self = reservation_at(state, index);
+	if (self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+
+	uint32_t half = reservation_half(state, self);
+	if (half != TABLE_NONE &&
+		reservation_at(state, half)->state == RESERVATION_CLEARED)
+		return REFUSAL_STATE;
+	if (is_expected(self))
+		flight_leave_departure(state, index, &context->cause);
+	else if (!is_left_over(self) || half != TABLE_NONE)
+		return REFUSAL_STATE;
+
+	if (self->state == RESERVATION_CLEARED)
+		flight_withdraw_clearance(state, index, &context->cause);
+	landing_end(state, index, RESERVATION_CANCELLED, &context->cause);
+	context->reservation = op->reservation;
+	context->has_reservation = true;
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,29 @@
+/* contract/ops/parked.c -- `parked`: an aircraft rests in its home dock.
+ *
+ * The port says this, because only the port loses the price of an overstay. The
+ * pad remains occupied for everybody else.
+ */
+#include "contract/booking/fact.h"
+#include "contract/booking/stay.h"
+#include "contract/state/pad.h"
+#include "gen/operations.h"
+
+enum refusal op_parked_apply(
+	struct op_context *context, const struct op_parked *op)
+{
+	struct state *state = context->state;
+	struct fact fact;
+	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
+
+	if (code != REFUSAL_GRANTED)
+		return code;
+	uint32_t stay = stay_find(state, op->aircraft, &fact.where);
+	if (stay == TABLE_NONE)
+		return REFUSAL_STATE;
+
+	if (reservation_at(state, stay)->until != CLOSED_FOR_EVER)
+		stay_park(state, stay, CLOSED_FOR_EVER, &context->cause);
+	context->reservation = reservation_at(state, stay)->id;
+	context->has_reservation = true;
+	return REFUSAL_GRANTED;
+}

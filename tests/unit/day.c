@@ -1,0 +1,371 @@
+/* tests/unit/day.c -- an aircraft's whole day: several legs, early movements,
+ * aborts, and the ways out when a flight does not go as planned.
+ */
+#include "ledger_ops.h"
+
+AROUND_EACH(ledger_open, ledger_close);
+
+static void needs_version_2(void)
+{
+	if (test_protocol() < 2)
+		skip();
+}
+
+static struct record_reservation record_of(const struct id *id)
+{
+	struct record_reservation record;
+
+	assert_true(state_reservation(f->memory.state, id, &record));
+	return record;
+}
+
+static uint64_t ask_and_clear(
+	enum who port, const struct id *id, uint64_t movement)
+{
+	assert_int_equal(
+		request_clearance(ALICE, id, record_of(id).nonce + 1), 0);
+	return clear(port, id, movement);
+}
+
+/* Return the code of the operation that has made a transaction fail, or 0. */
+static uint64_t submit_both(void)
+{
+	uint64_t code = submit_op();
+
+	return code == REFUSAL_ROLLED_BACK ? f->result.receipt.ops[1].code
+					   : code;
+}
+
+/* Book a round trip of X1 from east/c, with windows of a minute. */
+static uint64_t book_hop(time_ms leaves, time_ms lands, uint64_t pair)
+{
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
+
+	add_reserve(tx, "east", "c", leaves, leaves + MINUTE, "X1", pair,
+		MOVEMENT_DEPARTURE);
+	add_reserve(tx, "east", "c", lands, lands + MINUTE, "X1", pair,
+		MOVEMENT_ARRIVAL);
+	return submit_both();
+}
+
+/* Release 1.0 knows none of the new operations, and must get equal receipts. */
+TEST(unknown_in_version_1)
+{
+	if (test_protocol() > 1)
+		skip();
+
+	struct flight_plan flight = begin_flight();
+	assert_int_equal(
+		abort_take_off(ALICE, &flight.departure, 0), REFUSAL_MALFORMED);
+	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
+	write_empty(ALICE, OP_ABORT_TAKE_OFF);
+	assert_int_equal(submit(), REFUSAL_SUSPENDED);
+}
+
+/* ---- the pilot says stop ---- */
+
+TEST(abort_before_clearance)
+{
+	needs_version_2();
+	struct flight_plan flight = plan_flight(0);
+	const struct id *up = &flight.departure;
+
+	assert_int_equal(request_clearance(ALICE, up, 1), 0);
+	assert_int_equal(abort_take_off(ALICE, up, 0), 0);
+	assert_int_equal(clear(TOWER, up, MOVEMENT_DEPARTURE), REFUSAL_NONCE);
+
+	/* The abort overtakes a request from a dead spot. */
+	assert_int_equal(abort_take_off(ALICE, &flight.arrival, 2), 0);
+	assert_int_equal(request_clearance(ALICE, up, 2), REFUSAL_NONCE);
+	assert_int_equal(ask_and_clear(TOWER, up, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(abort_after_clearance)
+{
+	needs_version_2();
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(abort_take_off(ALICE, &flight.departure, 0), 0);
+	assert_int_equal(state_of(&flight.departure), RESERVATION_CONFIRMED);
+	assert_int_equal(cancel(ALICE, &flight.arrival), REFUSAL_AIRBORNE);
+	assert_int_equal(pad_at("east", 0).departing_until, f->now + MINUTE);
+
+	next_block(5000);
+	stay(&flight);
+	assert_int_equal(record_of(&flight.arrival).flags, 0);
+	assert_int_equal(
+		ask_and_clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(abort_comes_too_late)
+{
+	needs_version_2();
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(abort_take_off(ALICE, &flight.departure, 0), 0);
+	next_block(1000);
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
+	next_block(10 * MINUTE);
+	assert_int_equal(
+		ask_and_clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL),
+		0);
+}
+
+TEST(abort_after_emergency)
+{
+	needs_version_2();
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(emergency(ALICE, &flight.departure, NULL, NULL), 0);
+	assert_int_equal(abort_take_off(ALICE, &flight.arrival, 0), 0);
+	assert_int_equal(record_of(&flight.departure).until, f->now);
+}
+
+/* ---- one leg at a time ---- */
+
+TEST(flight_within_flight)
+{
+	time_ms at = plan_flight(HOUR).leaves;
+
+	assert_int_equal(book_hop(at + 6 * MINUTE, at + 8 * MINUTE, 1),
+		test_protocol() < 2 ? 0 : REFUSAL_AIRCRAFT_BUSY);
+}
+
+TEST(each_operation_keeps_legs_apart)
+{
+	needs_version_2();
+	const uint64_t busy = REFUSAL_AIRCRAFT_BUSY;
+	struct flight_plan flight = plan_flight(HOUR);
+	time_ms before = flight.leaves - MINUTE,
+		after = flight.lands + 5 * MINUTE,
+		between = flight.lands - 2 * MINUTE;
+
+	assert_int_equal(book_hop(before, after, 1), busy);
+	assert_int_equal(book_hop(before, after, 0), 0);
+	struct id up = granted_id(), down = receipt_id(&f->result.receipt, 1);
+	assert_int_equal(join(ALICE, &up, &down), busy);
+	assert_int_equal(
+		amend(ALICE, &up, 1, "c", between, between + MINUTE), busy);
+	assert_int_equal(amend(ALICE, &flight.arrival, 1, "b", after + HOUR,
+				 after + 2 * HOUR),
+		busy);
+
+	assert_int_equal(
+		reserve(ALICE, "east", "c", between, between + MINUTE), 0);
+	struct op_request_clearance names = {granted_id(), 1, view_text("X1")};
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &names);
+	assert_int_equal(submit_op(), busy);
+}
+
+TEST(no_flight_while_in_the_air)
+{
+	needs_version_2();
+	take_off();
+	assert_int_equal(
+		book_hop(f->now, f->now + MINUTE, 1), REFUSAL_AIRCRAFT_BUSY);
+
+	struct op_reserve diversion =
+		reserve_op("east", "c", f->now, f->now + MINUTE);
+	diversion.aircraft = view_text("X1");
+	diversion.movement = MOVEMENT_ARRIVAL;
+	assert_int_equal(reserve_as(ALICE, &diversion), 0);
+}
+
+TEST(flight_moves_past_another)
+{
+	struct flight_plan first = plan_flight(HOUR);
+	uint64_t at = (uint64_t)plan_flight(2 * HOUR).leaves + HOUR;
+	struct op_amend up = {
+		first.departure, 1, view_text("a"), at, at + MINUTE};
+	struct op_amend down = {
+		first.arrival, 1, view_text("b"), at + MINUTE, at + HOUR};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_amend, &down);
+	ADD_OP(&f->builder, op_amend, &up);
+	assert_int_equal(submit_both(), 0);
+}
+
+TEST(offers_skip_other_legs)
+{
+	needs_version_2();
+	struct flight_plan flight = plan_flight(HOUR);
+	struct detail_slot_taken taken;
+
+	/* The next free take-off is before that flight, but its landing is not.
+	 */
+	assert_int_equal(
+		reserve(BOB, "east", "c", f->now, flight.leaves - 2 * MINUTE),
+		0);
+	assert_int_equal(
+		book_hop(f->now, f->now + 7 * MINUTE, 1), REFUSAL_SLOT_TAKEN);
+	assert_int_equal(detail_slot_taken_decode(
+				 &taken, f->result.receipt.ops[0].details),
+		ERR_OK);
+	time_ms offered = (time_ms)taken.free[0].start;
+	assert_int_equal(offered, flight.lands + 5 * MINUTE);
+	assert_int_equal(book_hop(offered, offered + 7 * MINUTE, 1), 0);
+}
+
+/* ---- ahead of the plan ---- */
+
+TEST(seen_to_leave)
+{
+	struct flight_plan out = fly_west(), back = plan_return(HOUR),
+			   later = plan_return(2 * HOUR);
+
+	/* The report comes twice. */
+	for (int i = 0; i < 2; i++)
+		assert_int_equal(
+			departed(WEST_TOWER, "west", "b", &out.arrival, "X1"),
+			0);
+	assert_int_equal(fact_detail().incursion, 1);
+	assert_int_equal(record_of(&later.arrival).flags, 0);
+
+	next_block(HOUR + 6 * MINUTE);
+	assert_int_equal(emergency(ALICE, &back.arrival, NULL, NULL),
+		test_protocol() < 2 ? REFUSAL_UNKNOWN_RESERVATION : 0);
+}
+
+TEST(seen_to_leave_for_a_single_landing)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west(), back = plan_return(HOUR);
+
+	assert_int_equal(split(ALICE, &back.departure), 0);
+	assert_int_equal(cancel(ALICE, &back.departure), 0);
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	assert_int_equal(record_of(&back.arrival).flags, RECORD_AIRBORNE);
+}
+
+TEST(a_wrong_report_takes_no_flight)
+{
+	needs_version_2();
+	struct flight_plan flight = plan_flight(20 * MINUTE);
+
+	assert_int_equal(departed(TOWER, "east", "c", NULL, "X1"), 0);
+	next_block(10 * MINUTE);
+	assert_int_equal(departed(WEST_TOWER, "west", "b", NULL, "X1"), 0);
+	assert_int_equal(
+		departed_at(f->now - HOUR, TOWER, "east", "c", NULL, "X1"), 0);
+	assert_int_equal(state_of(&flight.departure), RESERVATION_CONFIRMED);
+
+	assert_int_equal(departed(TOWER, "east", "c", NULL, "X1"), 0);
+	assert_int_equal(record_of(&flight.arrival).flags, RECORD_AIRBORNE);
+}
+
+TEST(cleared_to_leave_early)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west(), back = plan_return(5 * MINUTE);
+
+	next_block(8000);
+	assert_int_equal(
+		ask_and_clear(WEST_TOWER, &back.departure, MOVEMENT_DEPARTURE),
+		REFUSAL_WINDOW);
+	assert_int_equal(leave_early(ALICE, &back.departure), 0);
+	assert_int_equal(record_of(&back.arrival).start, f->now + 10 * MINUTE);
+	assert_int_equal(record_of(&back.arrival).end, back.lands + 5 * MINUTE);
+
+	next_block(1000);
+	assert_int_equal(state_of(&out.arrival), RESERVATION_OCCUPIED);
+	assert_int_equal(
+		ask_and_clear(WEST_TOWER, &back.departure, MOVEMENT_DEPARTURE),
+		0);
+}
+
+TEST(early_arrival)
+{
+	struct flight_plan flight = take_off();
+
+	next_block(2 * MINUTE);
+	assert_int_equal(
+		reserve(BOB, "west", "b", flight.lands - MINUTE, flight.lands),
+		0);
+	struct id other = granted_id();
+	assert_int_equal(
+		ask_and_clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL),
+		REFUSAL_WINDOW);
+
+	assert_int_equal(cancel(BOB, &other), 0);
+	assert_int_equal(
+		ask_and_clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL),
+		test_protocol() < 2 ? REFUSAL_WINDOW : 0);
+}
+
+/* ---- no dead ends ---- */
+
+TEST(leaves_the_pad_that_it_blocks)
+{
+	assert_int_equal(landed(TOWER, "east", "c", NULL, "X1"), 0);
+	assert_int_equal(book_hop(f->now, f->now + 5 * MINUTE, 1), 0);
+	struct id up = granted_id();
+
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE),
+		test_protocol() < 2 ? REFUSAL_PAD_BUSY : 0);
+	assert_true(pad_at("east", 2).blocked);
+}
+
+TEST(parked_until_its_take_off)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+
+	plan_return(5 * MINUTE);
+	next_block(6 * MINUTE);
+	assert_int_equal(state_of(&out.arrival), RESERVATION_OCCUPIED);
+	next_block(5 * MINUTE);
+	assert_int_equal(state_of(&out.arrival), RESERVATION_OVERSTAY);
+}
+
+TEST(parked_at_home)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+
+	next_block(6 * MINUTE);
+	assert_int_equal(parked(WEST_TOWER, "west", "b", "X1"), 0);
+	next_block(12 * HOUR);
+	assert_int_equal(state_of(&out.arrival), RESERVATION_OCCUPIED);
+
+	/* No other aircraft is sent there. */
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
+	add_reserve(tx, "east", "a", f->now, f->now + MINUTE, "X2", 1,
+		MOVEMENT_DEPARTURE);
+	add_reserve(tx, "west", "b", f->now + MINUTE, f->now + HOUR, "X2", 1,
+		MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_both(), 0);
+	struct id up = granted_id();
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE),
+		REFUSAL_DESTINATION);
+}
+
+TEST(lands_in_a_field)
+{
+	needs_version_2();
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(end_flight(ALICE, &flight.arrival), REFUSAL_STATE);
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
+	assert_int_equal(end_flight(ALICE, &flight.arrival), 0);
+
+	flight = plan_flight(0);
+	assert_int_equal(
+		ask_and_clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(lost_landing_is_replaced)
+{
+	needs_version_2();
+	struct id up = lone_take_off();
+
+	next_block(5 * HOUR);
+	assert_int_equal(
+		request_clearance(ALICE, &up, 1), REFUSAL_LANDING_LOST);
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now + HOUR,
+		f->now + 2 * HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE), 0);
+}
