@@ -294,6 +294,20 @@ TEST(early_arrival)
 		test_protocol() < 2 ? REFUSAL_WINDOW : 0);
 }
 
+TEST(hours_ahead_of_its_plan)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west(), back = plan_return(2 * HOUR);
+
+	assert_int_equal(
+		leave_early(ALICE, &back.departure), REFUSAL_TOO_EARLY);
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	next_block(10 * MINUTE);
+	assert_int_equal(
+		ask_and_clear(TOWER, &back.arrival, MOVEMENT_ARRIVAL), 0);
+}
+
 /* ---- no dead ends ---- */
 
 TEST(leaves_the_pad_that_it_blocks)

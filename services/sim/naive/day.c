@@ -98,7 +98,7 @@ static bool begin_earlier(struct naive *naive, struct naive_entry *self,
 		self->port, self->pad, self->start - ahead, end};
 
 	if (self->state != RESERVATION_CONFIRMED || ahead <= 0 ||
-		ahead > HOUR || to.end - to.start > DAY ||
+		to.end - to.start > DAY ||
 		!naive_may_last(naive, self, to.end - to.start) ||
 		!naive_can_move(naive, self, &to, NULL) ||
 		!naive_may_move(naive, self, &to))
@@ -150,7 +150,8 @@ static enum refusal move_forward(struct naive *naive, struct naive_entry *self)
 	}
 
 	time_ms ahead = self->start - start;
-	if (!begin_earlier(naive, self, ahead, self->end - ahead))
+	if (ahead > HOUR ||
+		!begin_earlier(naive, self, ahead, self->end - ahead))
 		return REFUSAL_TOO_EARLY;
 	if (landing != NULL &&
 		!begin_earlier(naive, landing, ahead, landing->end))

@@ -7,10 +7,6 @@
 #include "contract/prices/quote.h"
 #include "contract/state/timetable.h"
 
-/* The added time is paid, so a request for the wrong flight must not add much.
- */
-enum { EARLY_MS = 60 * 60 * 1000 };
-
 bool early_begin(
 	struct op_context *context, uint32_t index, time_ms start, time_ms end)
 {
@@ -21,7 +17,7 @@ bool early_begin(
 
 	context->details_size = 0; /* no receipt has those of the quota */
 	if (self->state != RESERVATION_CONFIRMED || !has_quota ||
-		self->start - start > EARLY_MS || end - start > WINDOW_MS_MAX ||
+		end - start > WINDOW_MS_MAX ||
 		!can_divert_to(state, index, &to, NULL) ||
 		!rules_permit_diversion(state, index, &to, false))
 		return false;

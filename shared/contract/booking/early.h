@@ -10,7 +10,7 @@
 
 /* Give a confirmed reservation of the signer the window [start, end) on its
  * pad. No lead time applies, and nobody is displaced. False, and nothing has
- * changed: it is over an hour earlier, or the pad, the aircraft's other legs,
+ * changed: it is longer than a day, or the pad, the aircraft's other legs,
  * the quota or a rule of the port do not permit it. */
 bool early_begin(
 	struct op_context *context, uint32_t index, time_ms start, time_ms end);

@@ -14,6 +14,9 @@
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
+/* The added time is paid, so naming the wrong flight must not add much. */
+enum { EARLY_MS = 60 * 60 * 1000 };
+
 /* End the window of a stay as early as a take-off needs. Returns when that can
  * start: now, or after the port's buffers. */
 static time_ms end_stay(struct op_context *context, uint32_t stay)
@@ -49,8 +52,9 @@ static enum refusal move_forward(struct op_context *context, uint32_t index)
 		return REFUSAL_TOO_EARLY;
 
 	time_ms ahead = planned.start - end_stay(context, stay);
-	if (ahead <= 0 || !early_begin(context, index, planned.start - ahead,
-				  planned.end - ahead))
+	if (ahead <= 0 || ahead > EARLY_MS ||
+		!early_begin(context, index, planned.start - ahead,
+			planned.end - ahead))
 		return REFUSAL_TOO_EARLY;
 	if (landing == TABLE_NONE)
 		return REFUSAL_GRANTED;
