@@ -5,6 +5,7 @@
  * protected, until the port reports `stayed` or `departed`.
  */
 #include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
 #include "contract/prices/terms.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
@@ -61,5 +62,10 @@ enum refusal op_abort_take_off_apply(
 	stop(context, index, op->nonce);
 	context->reservation = self->id;
 	context->has_reservation = true;
+
+	/* These details prove to the pilot that the aircraft stays. */
+	if (self->state != RESERVATION_CONTINGENT &&
+		(self->flags & (FLAG_UNREPORTED | FLAG_AIRBORNE)) == 0)
+		window_write_grant(context, index);
 	return REFUSAL_GRANTED;
 }
