@@ -47,7 +47,7 @@ struct hash receipt_read_tx(struct view bytes);
 bool tx_is_plain(const struct tx_view *tx);
 /* True if each operation of a known kind has its canonical encoding. */
 bool tx_ops_are_canonical(const struct tx_view *tx);
-/* True if the transaction only declares emergencies. */
+/* True if the transaction only declares emergencies or aborts take-offs. */
 bool tx_is_emergency(const struct tx_view *tx);
 MUST_CHECK enum err tx_verify(
 	const struct tx_view *tx, const struct hash *network);

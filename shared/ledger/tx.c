@@ -112,7 +112,8 @@ bool tx_is_plain(const struct tx_view *tx)
 bool tx_is_emergency(const struct tx_view *tx)
 {
 	for (size_t i = 0; i < tx->body.ops_count; i++) {
-		if (tx->body.ops[i].kind != OP_DECLARE_EMERGENCY)
+		if (tx->body.ops[i].kind != OP_DECLARE_EMERGENCY &&
+			tx->body.ops[i].kind != OP_ABORT_TAKE_OFF)
 			return false;
 	}
 	return tx->body.ops_count > 0;
