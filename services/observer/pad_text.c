@@ -1,7 +1,8 @@
 /* observer/pad_text.c -- choose what to show of a pad's state.
  *
- * An aircraft on the pad or a contingent (irregular) reservation comes first,
- * then a clearance, then whether the pad is blocked or closed.
+ * An overstay or a contingent (irregular) reservation comes first, then a
+ * clearance, an open request and an aircraft on the pad, then whether the pad
+ * is blocked or closed. A request does not hide that, since it waits for it.
  */
 #include "pad_text.h"
 
@@ -18,13 +19,17 @@ static enum style reservation_text(const struct perch_reservation *r,
 
 	switch (r->state) {
 	case PERCH_CONFIRMED:
-		if ((r->flags & PERCH_DISPUTED) == 0)
+		if ((r->flags & PERCH_DISPUTED) == 0 && r->asked == 0)
 			return PLAIN;
-		snprintf(out, PAD_TEXT_COLUMNS, "%.*s elsewhere?", SERIAL_MAX,
-			name);
+		snprintf(out, PAD_TEXT_COLUMNS, "%.*s %s", SERIAL_MAX, name,
+			(r->flags & PERCH_DISPUTED) != 0 ? "elsewhere?"
+			: r->movement == PERCH_ARRIVAL   ? "asks to land"
+			: r->movement == PERCH_DEPARTURE ? "asks to start"
+							 : "asks to move");
 		return NOTICE;
 	case PERCH_OCCUPIED:
-		snprintf(out, PAD_TEXT_COLUMNS, "%.*s on it", SERIAL_MAX, name);
+		snprintf(out, PAD_TEXT_COLUMNS, "%.*s %s", SERIAL_MAX, name,
+			r->until != 0 ? "parked" : "on it");
 		return PLAIN;
 	case PERCH_OVERSTAY:
 		snprintf(out, PAD_TEXT_COLUMNS, "%.*s overstays", SERIAL_MAX,
@@ -50,13 +55,20 @@ static enum style reservation_text(const struct perch_reservation *r,
 
 static int priority(unsigned state)
 {
-	return state == PERCH_CLEARED || state == PERCH_CONFIRMED ? 1 : 2;
+	return state == PERCH_OCCUPIED    ? 1
+	       : state == PERCH_CONFIRMED ? 2
+	       : state == PERCH_CLEARED   ? 3
+					  : 4;
 }
 
 enum style pad_text(const struct model *model, size_t row, int64_t now,
 	char out[PAD_TEXT_COLUMNS])
 {
 	const struct perch_pad *pad = &model->rows[row].pad;
+	const struct perch_closure *closure =
+		perch_pad_closure(pad, now, now + 1);
+	bool is_usable = !pad->blocked && closure == NULL &&
+			 perch_pad_unusable(pad, now) == NULL;
 	enum style style = PLAIN;
 	int best = 0;
 	char room[12];
@@ -68,6 +80,9 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 		char text[PAD_TEXT_COLUMNS] = "";
 
 		if (model->bookings[i].row != row || priority(r->state) <= best)
+			continue;
+		if (!is_usable && r->state == PERCH_CONFIRMED &&
+			(r->flags & PERCH_DISPUTED) == 0)
 			continue;
 		enum style found = reservation_text(r, now, text);
 		if (text[0] == '\0')
@@ -85,9 +100,7 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 		return BAD;
 	}
 
-	const struct perch_closure *closure =
-		perch_pad_closure(pad, now, now + 1);
-	if (closure == NULL && perch_pad_unusable(pad, now) == NULL)
+	if (is_usable)
 		return PLAIN;
 	if (closure == NULL)
 		snprintf(out, PAD_TEXT_COLUMNS, "unusable");

@@ -210,6 +210,11 @@ bool describe_tx(struct json *json, const struct monitor *monitor,
 
 /* ---- reservations ---- */
 
+bool describe_is_parked(const struct perch_reservation *reservation)
+{
+	return reservation->state == PERCH_OCCUPIED && reservation->until != 0;
+}
+
 void describe_reservation(struct json *json, const struct monitor *monitor,
 	const struct perch_reservation *reservation)
 {
@@ -237,6 +242,7 @@ void describe_reservation(struct json *json, const struct monitor *monitor,
 	json_number(json, "asked", reservation->asked);
 	json_bool(json, "airborne", reservation->flags & PERCH_AIRBORNE);
 	json_bool(json, "on_pad", reservation->flags & PERCH_ON_PAD);
+	json_bool(json, "parked", describe_is_parked(reservation));
 	json_bool(json, "disputed", reservation->flags & PERCH_DISPUTED);
 	json_bool(json, "presumed", reservation->flags & PERCH_PRESUMED);
 	json_bool(json, "delayed", reservation->flags & PERCH_DELAYED);

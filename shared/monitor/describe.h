@@ -70,4 +70,7 @@ void describe_quote(
 void describe_terms(
 	struct json *json, const struct perch_reservation *reservation);
 
+/* True if the aircraft may rest on its pad beyond the window. */
+bool describe_is_parked(const struct perch_reservation *reservation);
+
 #endif
