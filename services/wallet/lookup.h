@@ -48,6 +48,11 @@ int history_check(
 int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, bool *found);
 
+/* Connect, and read the reservation that an argument names. Exit unless its
+ * aircraft is on the pad. Returns as lookup_reservation does. */
+int lookup_stay(struct wallet *wallet, const char *argument,
+	struct perch_reservation *out);
+
 /* If a pad's closure has caused this state change, print its reason. Print
  * nothing if no node has the block any more. */
 void lookup_print_closure(

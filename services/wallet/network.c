@@ -191,7 +191,11 @@ bool wallet_wait(
 {
 	enum perch_err err = perch_wait(wallet->client, request, event);
 
-	CHECK(err == PERCH_OK || err == PERCH_ERR_TIMEOUT);
+	/* After a signal, the interrupted request is still under way. */
+	if (err == PERCH_ERR_IN_USE)
+		*event = (struct perch_event){.type = PERCH_EVENT_WAKE};
+	else
+		CHECK(err == PERCH_OK || err == PERCH_ERR_TIMEOUT);
 	return err == PERCH_OK;
 }
 

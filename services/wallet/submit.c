@@ -14,8 +14,6 @@ enum {
 	DECIDE_MS = 10000, /* nodes that come back make a block in this time */
 	STAY_MS = 60 * 60 * 1000,
 	NODE_VALID_MS = 5 * 60 * 1000, /* longest validity that nodes accept */
-	VALID_MS_MAX =
-		4 * 60 * 1000, /* less than that, because clocks differ */
 };
 
 /* If --timeout is longer than a transaction's default validity (60 s), keep the
@@ -27,8 +25,8 @@ static void extend_validity(const struct wallet *wallet, struct perch_tx *tx)
 
 	if (tx->valid_until != 0 || valid <= PERCH_VALID_MS)
 		return;
-	if (valid > VALID_MS_MAX)
-		valid = VALID_MS_MAX;
+	if (valid > WALLET_VALID_MS_MAX)
+		valid = WALLET_VALID_MS_MAX;
 	tx->valid_until = perch_now() + valid;
 }
 
@@ -255,6 +253,12 @@ struct result wallet_send(
 		wallet_localize(wallet, "interrupted; it may have been sent"));
 }
 
+bool wallet_needs_version_2(const struct result *result)
+{
+	return result->exit_code == EXIT_REFUSED &&
+	       strcmp(result->reason, "malformed") == 0;
+}
+
 int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 	struct result *result)
 {
@@ -262,6 +266,10 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 
 	if (wallet->command->one_is_enough && result->tx_status != NULL)
 		accept_any(wallet, result);
+	if (wallet->command->in_version_1 != NULL &&
+		wallet_needs_version_2(result))
+		result->text =
+			wallet_localize(wallet, wallet->command->in_version_1);
 	code = wallet_print_result(wallet, result);
 	fflush(stdout);
 	if (wallet->stays && result->tx_status != NULL &&

@@ -12,6 +12,7 @@
 #include "po/po.h"
 #include "service/json.h"
 #include "service/options.h"
+#include "wallet/print/text.h"
 
 /* EXIT_USAGE (2) is defined in service/options.h. */
 enum { EXIT_GRANTED = 0, EXIT_REFUSED = 1, EXIT_UNKNOWN = 3 };
@@ -69,6 +70,9 @@ struct command {
 	const struct setting *settings;
 	/* Sentence to print when the transaction is granted. */
 	const char *granted;
+	/* For a command with an operation of protocol version 2: the text of
+	 * its refusal by a ledger of version 1. */
+	const char *in_version_1;
 	/* True: one granted operation is enough. (Cancelling one half of a pair
 	 * cancels both, so cancelling the other half is refused.) */
 	bool one_is_enough;
@@ -183,6 +187,15 @@ const char *wallet_passphrase(const struct wallet *wallet);
 
 /* ---- submit.c ---- */
 
+/* Less than the longest validity that nodes accept, because clocks differ. */
+enum { WALLET_VALID_MS_MAX = 4 * 60 * 1000 };
+
+/* Whether a take-off may start its aircraft. */
+struct start_verdict {
+	const char *text; /* translated; NULL: there is no verdict */
+	bool may_start;
+};
+
 struct result {
 	struct perch_id id;
 	enum perch_status status;
@@ -195,7 +208,10 @@ struct result {
 	bool not_sent; /* no node was reached, so none has the transaction */
 	/* The quote that each operation has signed (quote.h), or NULL. */
 	const struct perch_outcome *quotes;
+	struct start_verdict start;
 };
+/* True if the ledger has refused an operation as unknown to its version. */
+bool wallet_needs_version_2(const struct result *result);
 /* Sign and send a transaction, and wait for the status wallet->wait; in a dry
  * run, simulate it. The result
  * is valid until the next request. `request`: number of this request. */
@@ -208,33 +224,6 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 	struct result *result);
 /* Send a transaction, print the result and disconnect. Return the exit code. */
 int wallet_submit(struct wallet *wallet, struct perch_tx *tx);
-
-/* ---- print/text.c ---- */
-
-/* Reason in a result: the answer may be in old blocks, which are missing.
- * libperch has the same word in a failure. */
-#define OLD_BLOCKS "old_blocks"
-
-/* Return a text in the user's language (po/po.h). */
-__attribute__((format_arg(2))) const char *wallet_localize(
-	const struct wallet *wallet, const char *text);
-/* Return the user's language for libperch: "en" or "ja". */
-const char *wallet_language(const struct wallet *wallet);
-/* Return the sentence for a libperch error, in English if there is no Japanese
- * one. */
-const char *wallet_err_text(const struct wallet *wallet, enum perch_err err);
-/* Return the sentence for a failed request, in the user's language. */
-const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
-	const struct perch_failure *failure);
-/* Format a time as "2026-01-31 17:30:00 JST (08:30:00Z)". Return `out`. */
-const char *wallet_format_time(char out[64], int64_t time);
-/* Format a slot as its pad, start and end. Return `out`. */
-const char *wallet_format_slot(
-	char out[160], const char *pad, int64_t start, int64_t end);
-
-/* Return the name of a reservation's state. The evaluator has the state 0 for
- * one whose end is unknown. */
-const char *wallet_state_name(unsigned state);
 
 /* ---- print/print.c ---- */
 
@@ -269,7 +258,11 @@ void wallet_json_reservation(struct json *json, const char *name,
 	const struct perch_reservation *reservation);
 void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 	const struct perch_outcome *outcome);
+void wallet_json_start(struct json *json, const struct start_verdict *start);
 void wallet_json_as_of(struct json *json, const struct perch_as_of *as_of);
+/* Return the sentence for a reservation with an open request. */
+const char *wallet_open_request_text(
+	const struct wallet *wallet, const struct perch_reservation *r);
 void wallet_print_reservation(
 	const struct wallet *wallet, const struct perch_reservation *r);
 /* Print a state change of a reservation: one JSON object, or two text lines. */

@@ -502,6 +502,24 @@ TEST(interrupted)
 	assert_has(fixture.err, "perch-wallet status ");
 }
 
+TEST(request_without_answer_warns_and_expires_soon)
+{
+	for (int i = 0; i < FAKE_NODES; i++)
+		fixture.net.nodes[i].mute = true;
+	pid_t child = start("request-clearance 00112233445566778899aabbccddeeff"
+			    " --timeout 3m --json --config %C");
+	while (fixture.net.nodes[0].request_counts[MESSAGE_SUBMIT] == 0)
+		fake_network_step(&fixture.net);
+	assert_int_equal(kill(child, SIGINT), 0);
+	assert_int_equal(finish(child), 3);
+
+	assert_has(fixture.out, "\"may_start\":true");
+	const char *field = strstr(fixture.out, "valid_until");
+	assert_non_null(field);
+	assert_true(strtoll(strchr(field, ':') + 1, NULL, 10) <=
+		    perch_now() + 10000);
+}
+
 /* ---- other commands ---- */
 
 /* A core file would contain the private key. */

@@ -4,12 +4,14 @@
  * `fly` reserves a take-off and a landing as a pair. It requests each clearance
  * when the reservation's window has begun, and again if the clearance was
  * revoked or has expired. It follows the flight in the history of both
- * reservations, which has only final state changes.
+ * reservations, which has only final state changes. After an abort it asks for
+ * no other take-off, and a signal aborts a take-off that it has requested.
  */
 #include "wallet/lookup.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
+#include "wallet/take_off.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -69,7 +71,8 @@ struct leg {
 	bool is_arrival;
 	struct perch_reservation reservation; /* newest state that was read */
 	struct history_cursor cursor;
-	uint64_t nonce; /* the open clearance request; 0: none */
+	uint64_t nonce;      /* the open clearance request; 0: none */
+	uint64_t sent_nonce; /* the last one that was signed; 0: none */
 	int64_t ask_at, explain_at;
 	bool was_on_pad, changed;
 	uint64_t cleared_height;
@@ -85,7 +88,9 @@ struct flight {
 	uint64_t
 		closure_height; /* block of the last closure that was printed */
 	int64_t head_at;        /* when to ask for the final height again */
-	bool interrupted;
+	int64_t began;
+	bool interrupted, is_aborted;
+	struct start_verdict start;
 	bool has_emergency; /* an emergency is planned, not yet declared */
 };
 
@@ -138,6 +143,8 @@ static void print_step(
 static int print_end(const struct flight *flight, int code, const char *word)
 {
 	const struct wallet *wallet = flight->wallet;
+	const struct perch_id *id = &flight->legs[0].reservation.id;
+	char hex[2 * sizeof(*id) + 1];
 	struct json json;
 
 	if (!wallet->json) {
@@ -149,6 +156,11 @@ static int print_end(const struct flight *flight, int code, const char *word)
 					  wallet, "the flight has ended")
 				: wallet_localize(
 					  wallet, "the outcome is not known"));
+		if (flight->start.text != NULL) {
+			puts(flight->start.text);
+			printf("  %s %s\n", wallet_localize(wallet, "take-off"),
+				perch_hex(hex, id, sizeof(*id)));
+		}
 		return code;
 	}
 	json = wallet_json();
@@ -158,6 +170,7 @@ static int print_end(const struct flight *flight, int code, const char *word)
 				       : "unknown");
 	json_text(&json, "code", word);
 	json_text(&json, "aircraft", flight->aircraft);
+	wallet_json_start(&json, &flight->start);
 	wallet_json_print(&json);
 	return code;
 }
@@ -343,6 +356,8 @@ static void on_transition(struct flight *flight, struct leg *leg,
 		leg->was_on_pad = true;
 	if (transition->to == PERCH_CLEARED)
 		leg->cleared_height = transition->height;
+	if (transition->cause == PERCH_OP_ABORT_TAKE_OFF)
+		flight->is_aborted = true;
 	print_step(flight, leg, NULL);
 }
 
@@ -384,6 +399,20 @@ static bool has_left(const struct flight *flight)
 	       perch_now() >= r->until + UNREPORTED_MS;
 }
 
+/* An abort refuses the nonces up to its own time. Those of a take-off count
+ * from the flight's beginning, so none can undo an abort that was not read yet.
+ */
+static uint64_t next_nonce(const struct flight *flight, const struct leg *leg)
+{
+	uint64_t last = leg->sent_nonce > leg->reservation.nonce
+				? leg->sent_nonce
+				: leg->reservation.nonce;
+	uint64_t least =
+		(uint64_t)(leg->is_arrival ? perch_now() : flight->began);
+
+	return last < least ? least : last + 1;
+}
+
 /* Request a clearance if the reservation's window has begun and no request is
  * open. Do not request a landing before the aircraft has taken off. */
 static void request_clearance(struct flight *flight, struct leg *leg)
@@ -396,16 +425,20 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 
 	if (leg->reservation.state != PERCH_CONFIRMED || leg->nonce != 0 ||
 		now < leg->reservation.start || now >= leg->reservation.end ||
-		now < leg->ask_at || (leg->is_arrival && !has_left(flight)))
+		now < leg->ask_at ||
+		(leg->is_arrival ? !has_left(flight) : flight->is_aborted))
 		return;
 	leg->ask_at = leg->explain_at = now + ASK_AGAIN_MS;
 	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_request_clearance(
-		    &tx, &leg->reservation.id, (uint64_t)now, NULL) != PERCH_OK)
+	tx.valid_until = now + (leg->is_arrival ? PERCH_VALID_MS
+						: PERCH_REQUEST_VALID_MS);
+	leg->sent_nonce = next_nonce(flight, leg);
+	if (perch_tx_request_clearance(&tx, &leg->reservation.id,
+		    leg->sent_nonce, NULL) != PERCH_OK)
 		return;
 	result = wallet_send(wallet, &tx, &request);
 	if (result.exit_code == EXIT_GRANTED) {
-		leg->nonce = (uint64_t)now;
+		leg->nonce = leg->sent_nonce;
 		leg->uncleared = (struct uncleared){result.tx_status->height};
 		print_step(flight, leg, wallet_localize(wallet, "requested"));
 		return;
@@ -493,6 +526,29 @@ static bool refresh_head(struct flight *flight)
 	return true;
 }
 
+/* True if an abort has kept the aircraft on its pad. If it came too late, the
+ * aircraft still needs its clearance to land. */
+static bool has_stayed(const struct flight *flight)
+{
+	const struct perch_reservation *r = &flight->legs[0].reservation;
+
+	return flight->is_aborted && r->state == PERCH_CONFIRMED &&
+	       (r->flags & PERCH_UNREPORTED) == 0 &&
+	       r->nonce >= flight->legs[0].sent_nonce && r->asked == 0;
+}
+
+/* Nobody would ask for the landing of an aircraft that starts after the exit.
+ */
+static int end_by_signal(struct flight *flight)
+{
+	const struct leg *departure = &flight->legs[0];
+
+	if (departure->sent_nonce != 0 && !is_over(departure))
+		flight->start = take_off_abort_at_exit(
+			flight->wallet, &departure->reservation.id);
+	return print_end(flight, EXIT_UNKNOWN, "interrupted");
+}
+
 static int follow(struct flight *flight)
 {
 	struct leg *departure = &flight->legs[0], *arrival = &flight->legs[1];
@@ -505,6 +561,8 @@ static int follow(struct flight *flight)
 		write_clearance(flight, arrival);
 		if (is_over(arrival))
 			break;
+		if (has_stayed(flight))
+			return print_end(flight, EXIT_REFUSED, "aborted");
 		declare_emergency(flight);
 		request_clearance(flight, departure);
 		request_clearance(flight, arrival);
@@ -512,7 +570,7 @@ static int follow(struct flight *flight)
 		explain_wait(flight, arrival);
 	}
 	if (flight->interrupted)
-		return print_end(flight, EXIT_UNKNOWN, "interrupted");
+		return end_by_signal(flight);
 	if (is_unknown(arrival))
 		return print_end(flight, EXIT_UNKNOWN, OLD_BLOCKS);
 	if (arrival->reservation.state == PERCH_RELEASED && arrival->was_on_pad)
@@ -542,6 +600,7 @@ static int fly(struct flight *flight)
 {
 	int code;
 
+	flight->began = perch_now();
 	flight->legs[1].is_arrival = true;
 	name_aircraft(flight);
 	code = choose_ports(flight);
@@ -576,8 +635,8 @@ static int run_command(struct wallet *wallet)
 			.wallet = wallet, .quotes = quotes_read(wallet)};
 		code = fly(&flight);
 	} while (options_flag(&wallet->options, "again") &&
-		 !flight.interrupted && !flight.quotes.was_refused &&
-		 pause_for(&flight, SOON_MS));
+		 !flight.interrupted && !flight.is_aborted &&
+		 !flight.quotes.was_refused && pause_for(&flight, SOON_MS));
 	return wallet_close(wallet, code);
 }
 
@@ -587,7 +646,7 @@ const struct command command_fly = {
 	.summary = "do a whole flight, from reserving to leaving the pad",
 	.doc = "Do a whole flight: reserve a take-off and a landing, request "
 	       "each clearance, and follow the flight until the pad is empty "
-	       "again.",
+	       "again. Ctrl-C aborts a take-off that was requested.",
 	.examples = "  perch-wallet fly --from haneda --to kansai --config "
 		    "alice.conf\n"
 		    "  perch-wallet fly --clearance-out landing.clearance "

@@ -9,18 +9,57 @@ static const struct setting own[] = {
 	{"aircraft", "SERIAL",
 		"serial number of the aircraft; needed if the reservation has "
 		"none, but refused for a pair"},
+	{"now", NULL,
+		"take off before the window: move the flight forward to now, "
+		"if the aircraft has landed on this pad"},
+	{"valid", "TIME",
+		"the request expires if no block has it by then, up to 4m; "
+		"raise it only for a landing (default: 10s)"},
 	{0},
 };
 
-static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+/* Only the command line counts: a config file would apply to each take-off. */
+static int64_t read_validity(const struct wallet *wallet)
+{
+	if (!options_was_given(&wallet->options, "valid"))
+		return PERCH_REQUEST_VALID_MS;
+
+	int64_t valid = wallet_duration(wallet, "valid");
+	if (valid <= 0 || valid > WALLET_VALID_MS_MAX)
+		wallet_refuse(
+			wallet, "--valid", "longer than 0s, and up to 4m");
+	return valid;
+}
+
+static int run_command(struct wallet *wallet)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	const char *aircraft =
+		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
+	int64_t valid = read_validity(wallet);
+	struct perch_tx tx;
+	uint64_t request;
 
-	if (perch_tx_request_clearance(tx, &id, (uint64_t)perch_now(),
-		    wallet_aircraft(wallet, wallet_text(wallet, "aircraft"))) !=
-		PERCH_OK)
+	perch_tx_start(&tx, PERCH_ALL);
+	if ((options_flag(&wallet->options, "now") &&
+		    perch_tx_leave_early(&tx, &id) != PERCH_OK) ||
+		perch_tx_request_clearance(
+			&tx, &id, (uint64_t)perch_now(), aircraft) != PERCH_OK)
 		return EXIT_USAGE;
-	return EXIT_GRANTED;
+
+	wallet_open(
+		wallet, NEED_NODES | NEED_KEY); /* may ask for a passphrase */
+	tx.valid_until = perch_now() + valid;
+	struct result result = wallet_send(wallet, &tx, &request);
+
+	if (result.exit_code == EXIT_UNKNOWN && !result.not_sent)
+		result.start = (struct start_verdict){
+			.text = wallet_localize(wallet,
+				"The request may be open. If it is for a "
+				"take-off, the aircraft may start: stay clear, "
+				"or use `perch-wallet abort`."),
+			.may_start = true};
+	return wallet_finish(wallet, &tx, request, &result);
 }
 
 const struct command command_request_clearance = {
@@ -28,13 +67,17 @@ const struct command command_request_clearance = {
 	.group = GROUP_FLY,
 	.summary = "ask for a clearance to take off or land",
 	.doc = "Ask the port's controller for a clearance to take off or "
-	       "land. The answer comes later: see `perch-wallet history ID`. "
-	       "That also shows a rule of the port that refuses the clearance "
-	       "in this weather.",
+	       "land. The request stays open after this command has ended, so "
+	       "the aircraft may start at any time in its window; "
+	       "`perch-wallet abort ID` stops that. "
+	       "`perch-wallet status ID` shows the answer, or why there is "
+	       "none.",
 	.words = "ID",
 	.examples =
 		"  perch-wallet request-clearance 5f0c... --config alice.conf",
 	.settings = own,
 	.granted = N_("asked; the controller answers"),
-	.write_tx = write_tx,
+	.in_version_1 = N_("protocol version 1 has no --now; `amend` the "
+			   "flight, or wait for its window"),
+	.run = run_command,
 };

@@ -141,7 +141,9 @@ void wallet_json_reservation(
 	json_number(json, "version", r->version);
 	json_number(json, "until", r->until);
 	json_number(json, "tier", r->tier);
+	json_number(json, "asked", r->asked);
 
+	json_bool(json, "parked", describe_is_parked(r));
 	json_bool(json, "airborne", (r->flags & PERCH_AIRBORNE) != 0);
 	json_bool(json, "disputed", (r->flags & PERCH_DISPUTED) != 0);
 	json_bool(json, "presumed", (r->flags & PERCH_PRESUMED) != 0);
@@ -156,6 +158,14 @@ void wallet_json_reservation(
 		json_hex(json, "commitment",
 			view_of(&r->commitment, sizeof(r->commitment)));
 	json_end(json);
+}
+
+void wallet_json_start(struct json *json, const struct start_verdict *start)
+{
+	if (start->text == NULL)
+		return;
+	json_bool(json, "may_start", start->may_start);
+	json_text(json, "advice", start->text);
 }
 
 void wallet_json_as_of(struct json *json, const struct perch_as_of *as_of)
@@ -200,6 +210,7 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 		wallet_json_outcome(wallet, &json, &tx_status->ops[i]);
 	json_end(&json);
 	quote_json_signed(&json, result);
+	wallet_json_start(&json, &result->start);
 	if (wallet->is_dry_run)
 		json_bool(&json, "dry_run", true);
 	if (result->valid_until > 0)
@@ -387,15 +398,16 @@ int wallet_print_result(const struct wallet *wallet, const struct result *plain)
 
 	if (wallet->json)
 		return print_json(wallet, result);
-	if (result->tx_status != NULL) {
+	if (result->tx_status != NULL)
 		print_receipt(wallet, result);
-		return result->exit_code;
-	}
-	if (result->exit_code == EXIT_REFUSED)
+	else if (result->exit_code == EXIT_REFUSED)
 		printf("%s: %s: %s\n", wallet_localize(wallet, "refused"),
 			result->reason, result->text);
 	else
 		print_unknown(wallet, result);
+
+	if (result->start.text != NULL)
+		puts(result->start.text);
 	return result->exit_code;
 }
 
@@ -529,6 +541,16 @@ int wallet_print_not_found(const struct wallet *wallet, const char *text)
 		wallet_localize(wallet, text));
 }
 
+const char *wallet_open_request_text(
+	const struct wallet *wallet, const struct perch_reservation *r)
+{
+	return r->movement == PERCH_ARRIVAL
+		       ? wallet_localize(wallet, "a request to land is open")
+		       : wallet_localize(wallet,
+				 "a request is open: the aircraft may "
+				 "start, stay clear");
+}
+
 void wallet_print_reservation(
 	const struct wallet *wallet, const struct perch_reservation *r)
 {
@@ -540,6 +562,12 @@ void wallet_print_reservation(
 		wallet_state_name(r->state), r->aircraft[0] == '\0' ? "" : "  ",
 		r->aircraft);
 	quote_print_terms(wallet, r);
+	if (describe_is_parked(r))
+		output_line("    %s",
+			wallet_localize(wallet, "the aircraft is parked"));
+	if (r->state == PERCH_CONFIRMED && r->asked != 0)
+		output_line("    %s", wallet_open_request_text(wallet, r));
+
 	if ((r->flags & PERCH_DISPUTED) != 0)
 		output_line("    %s",
 			wallet_localize(wallet,

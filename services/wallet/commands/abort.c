@@ -1,0 +1,41 @@
+/* wallet/commands/abort.c -- `abort`: stop a take-off.
+ *
+ * Somebody may walk up to the aircraft after this command. So only a final
+ * receipt can make it say that the aircraft will not start.
+ */
+#include "wallet/take_off.h"
+
+static int run_command(struct wallet *wallet)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	struct perch_tx tx;
+	uint64_t request;
+
+	wallet->wait = PERCH_FINAL;
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	take_off_write_abort(&tx, &id);
+
+	struct result result = wallet_send(wallet, &tx, &request);
+	result.start = take_off_after_abort(wallet, &result);
+	return wallet_finish(wallet, &tx, request, &result);
+}
+
+const struct command command_abort = {
+	.name = "abort",
+	.group = GROUP_FLY,
+	.summary = "stop a take-off, before or after its clearance",
+	.doc = "Stop a take-off: close its request, and withdraw its "
+	       "clearance. The slot stays. ID is the id of either half of the "
+	       "flight. After a clearance, the aircraft may still start until "
+	       "the port has measured it on its pad. The last line says "
+	       "whether it may (with --json: may_start); the exit code says "
+	       "only whether the abort was granted. Repeat the command to ask "
+	       "again. It always waits for a final block. With protocol "
+	       "version 1, use `cancel` before the clearance, and the port's "
+	       "`revoke` after it.",
+	.words = "ID",
+	.examples = "  perch-wallet abort 5f0c... --config alice.conf",
+	.granted = N_("aborted; the slot stays"),
+	.in_version_1 = N_("protocol version 1 has no abort"),
+	.run = run_command,
+};

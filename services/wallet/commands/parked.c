@@ -1,0 +1,32 @@
+/* wallet/commands/parked.c -- `parked`: let an aircraft rest on its pad. */
+#include "wallet/lookup.h"
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_reservation stay;
+	int code = lookup_stay(wallet, wallet->options.args[0], &stay);
+
+	if (code != EXIT_GRANTED)
+		return code;
+	return perch_tx_parked(tx, stay.port, stay.pad, stay.aircraft) ==
+			       PERCH_OK
+		       ? EXIT_GRANTED
+		       : EXIT_USAGE;
+}
+
+const struct command command_parked = {
+	.name = "parked",
+	.group = GROUP_CONTROL,
+	.summary = "report that an aircraft is at home on its pad",
+	.doc = "Report that an aircraft is at home on the pad on which it has "
+	       "landed. Its reservation lasts until it leaves, and is no "
+	       "overstay. No other aircraft is cleared for the pad meanwhile. "
+	       "ID is the id of the landing. The port's controller must sign "
+	       "this.",
+	.words = "ID",
+	.examples = "  perch-wallet parked 5f0c... --config haneda.conf",
+	.granted = N_("reported"),
+	.in_version_1 = N_("protocol version 1 has no parking; the operator "
+			   "can `extend` the landing"),
+	.write_tx = write_tx,
+};

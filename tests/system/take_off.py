@@ -1,0 +1,134 @@
+#!/usr/bin/env python3
+"""tests/system/take_off.py -- requests and aborts take-offs, and ends stays and
+flights by hand. The test signs for the ports, so nothing moves by itself.
+"""
+import os
+import sys
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+from signer import Signer, now_ms  # noqa: E402
+
+
+def sign(c, who, operation, code="granted", **fields):
+    signer = Signer(c, who)
+    got = signer.do("op_" + operation, **fields)[0]
+    signer.close()
+    expect(got == code, "%s: %s, not %s" % (operation, got, code))
+
+
+def text_of(c, *words):
+    return run(os.path.join(BIN, "perch-wallet"), *words, "--config",
+               c.wallet_conf("alice"))[1]
+
+
+def row_of(c, port, reservation):
+    return next(row for row in c.wallet("alice", "inquire", port)["reservations"]
+                if row["reservation"] == reservation)
+
+
+def book(c, port, pad, start, aircraft, movement):
+    """Reserve 5 minutes, from `start` seconds on."""
+    return Signer(c, "alice").reserve(
+        port, pad, start, start + 300, aircraft, movement).hex()
+
+
+def fly(c, aircraft, port="haneda"):
+    return c.lines("alice", "fly", "--from", port, "--to", "kansai",
+                   "--aircraft", aircraft, "--depart", "now")
+
+
+def wait_request(flying, leg="departure"):
+    """Return the reservation and the nonce of a request of `fly`."""
+    row = until(lambda: next((row for _, row in list(flying.rows) if (
+        row.get("leg"), row.get("step")) == (leg, "requested")), None), 30, "a request")
+    return row["reservation"], row["nonce"]
+
+
+def clear(c, row, nonce, code="granted", who=None, **other):
+    sign(c, who or row["port"], "clear", code, **{
+        "reservation": bytes.fromhex(row["reservation"]), "nonce": nonce,
+        "movement": 1, "until": now_ms() + 60000, "pad_state": 2,
+        "measured": now_ms() + 4000, "on_pad": row["aircraft"], **other})
+
+
+def report(c, fact, row):
+    sign(c, row["port"], fact, port=row["port"], pad=row["pad"], time=now_ms(),
+         reservation=bytes.fromhex(row["reservation"]), aircraft=row["aircraft"])
+
+
+def ctrl_c_closes_request(c):
+    with fly(c, "JA1") as flying:
+        row, nonce = wait_request(flying)
+        expect("may start" in text_of(c, "inquire", "haneda"), "an open request")
+        expect(flying.stop() == 3, flying.rows)
+    clear(c, row, nonce, "nonce")
+    expect(flying.rows[-1][1]["may_start"] is False, flying.rows)
+    c.wallet("alice", "cancel", row["reservation"])
+
+
+def abort_after_clearance(c):
+    with fly(c, "JA2") as flying:
+        row, nonce = wait_request(flying)
+        clear(c, row, nonce)
+        expect(c.wallet("bob", "abort", row["pair"], code=1)["may_start"], "bob")
+        expect("Stay clear" in text_of(c, "abort", row["pair"]), "no warning")
+        c.wallet("haneda", "stayed", row["reservation"])
+        until(lambda: flying.rows[-1][1].get("code") == "aborted", 20, "fly ends")
+    expect(row_of(c, "haneda", row["reservation"])["asked"] == 0, "asked again")
+    expect(not c.wallet("alice", "abort", row["pair"])["may_start"], "it stays")
+    c.wallet("alice", "cancel", row["reservation"])
+
+
+def abort_too_late(c):
+    with fly(c, "JA3", "naha") as flying:
+        row, nonce = wait_request(flying)
+        clear(c, row, nonce)
+        c.wallet("alice", "abort", row["pair"])
+        report(c, "departed", row)
+        late = c.wallet("alice", "abort", row["pair"], code=1)
+        expect(late["may_start"] and "in the air" in late["advice"], late)
+        c.wallet("alice", "end-flight", row["pair"])
+        until(lambda: flying.rows[-1][1].get("code") == "cancelled", 20,
+              "fly follows the aircraft to the end")
+
+
+def stay(c):
+    row = row_of(c, "kansai", landing := book(c, "kansai", "A", 1, "JA4", 2))
+    take_off = book(c, "kansai", "A", 900, "JA4", 1)
+    for wrong in ([landing], [], [landing, "--pad", "A"]):
+        expect(c.try_wallet("kansai", "vacated", *wrong)[0] == 2, wrong)
+    sign(c, "alice", "request_clearance", reservation=bytes.fromhex(landing), nonce=1)
+    until(lambda: now_ms() > row["start"], 5, "the window")
+    clear(c, row, 1, movement=2, pad_state=1, on_pad="")
+    c.wallet("kansai", "landed", landing)
+    c.wallet("kansai", "parked", landing)
+    expect(row_of(c, "kansai", landing)["parked"], "parked")
+
+    c.wallet("alice", "request-clearance", take_off, "--now")
+    moved = row_of(c, "kansai", take_off)
+    expect(moved["asked"] and moved["start"] < now_ms() + 300000, moved)
+    c.wallet("kansai", "vacated", landing)
+    expect(c.wallet("alice", "status", landing)["code"] == "released", "vacated")
+    c.wallet("kansai", "vacated", "--port", "kansai", "--pad", "B")
+
+
+def version_2():
+    with Cluster(nodes=1) as c:
+        ctrl_c_closes_request(c)
+        abort_after_clearance(c)
+        abort_too_late(c)
+        stay(c)
+
+
+def version_1():
+    with Cluster(nodes=1, protocol=1) as c:
+        with fly(c, "JA1") as flying:
+            row, _ = wait_request(flying)
+        for said in (flying.rows[-1][1],
+                     c.wallet("alice", "abort", row["reservation"], code=1)):
+            expect(said["may_start"] and "cancel" in said["advice"], said)
+
+
+if __name__ == "__main__":
+    main(version_2, version_1)
