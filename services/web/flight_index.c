@@ -20,6 +20,9 @@
 
 enum { ROWS_MAX = LIMIT_RESERVATIONS_MAX + 2 * ENDED_ALL_MAX };
 
+/* A device can begin to move so long after the end of its clearance. */
+enum { ORDER_MS = 60000 };
+
 struct indexed_row {
 	struct id id;
 	uint32_t owner;      /* number of the party */
@@ -237,6 +240,12 @@ static void take_change(struct flight_index *index,
 		    signer != NULL && key_equal(signer, &record->operator_key)))
 		past->setback = past->last;
 
+	if (change->cause == OP_DEPARTED || change->cause == OP_STAYED)
+		past->may_start_until = 0;
+	else if (change->to == RESERVATION_CLEARED &&
+		 (record->flags & RECORD_UNREPORTED) != 0)
+		past->may_start_until = (time_ms)record->until + ORDER_MS;
+
 	relist(index, at);
 	if (change->to >= RESERVATION_RELEASED)
 		end_row(index, at, record);
@@ -260,6 +269,8 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 
 	uint32_t at = table_find(index->rows, &id);
 	struct flight_past *past = &row_at(index, at)->past;
+	if (op->kind == PERCH_OP_REQUEST_CLEARANCE)
+		past->asked = height;
 	if (!is_clear && outcome->has_slot)
 		past->granted = height;
 	else if (is_clear && outcome->code == 0)
@@ -276,6 +287,19 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 	at = table_find(index->rows, record.pair.data);
 	if (at != TABLE_NONE && row_at(index, at)->ended == NULL)
 		relist(index, at);
+}
+
+/* A movement closes its aircraft's requests without a transition. */
+static void take_movement(struct flight_index *index, const char *aircraft)
+{
+	struct record_reservation record;
+	uint64_t cursor = 0;
+
+	while (state_aircraft_booking_next(
+		index->state, view_text(aircraft), &cursor, &record)) {
+		if (record.nonce != 0 && record.asked == 0)
+			relist(index, table_find(index->rows, &record.id));
+	}
 }
 
 void flight_index_take(struct flight_index *index,
@@ -304,8 +328,12 @@ void flight_index_take(struct flight_index *index,
 			change->cause != 0 ? &tx.body.wallet : NULL);
 	}
 
-	while (block_reader_next(&reader, &op, &outcome))
+	while (block_reader_next(&reader, &op, &outcome)) {
 		take_outcome(index, block->height, &op, &outcome);
+		if (outcome.code == 0 && (op.kind == PERCH_OP_DEPARTED ||
+						 op.kind == PERCH_OP_LANDED))
+			take_movement(index, op.aircraft);
+	}
 }
 
 /* ---- the index ---- */

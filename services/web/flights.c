@@ -11,7 +11,7 @@
 #include "clock/clock.h"
 #include "http.h"
 
-enum { ANSWER_ROWS_MAX = 500 };
+enum { ANSWER_ROWS_MAX = 500, TAKE_OFFS_MAX = 16 };
 
 void flights_begin(struct web *web)
 {
@@ -74,6 +74,8 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 	json_number(json, "granted_in", (int64_t)row->past.granted);
 	json_number(json, "cleared_in", (int64_t)row->past.cleared);
 	json_number(json, "uncleared_in", (int64_t)row->past.uncleared);
+	json_number(json, "asked_in", (int64_t)row->past.asked);
+	json_number(json, "may_start_until", row->past.may_start_until);
 	json_end(json);
 }
 
@@ -145,6 +147,39 @@ void serve_flights(struct exchange *exchange)
 
 /* ---- one reservation, for its pilot ---- */
 
+static bool may_start(const struct flight_row *row, time_ms now)
+{
+	const struct perch_reservation *self = &row->reservation;
+
+	return (self->asked != 0 && self->movement != PERCH_ARRIVAL) ||
+	       (self->flags & PERCH_UNREPORTED) != 0 ||
+	       now < row->past.may_start_until;
+}
+
+/* List the live reservations for which a port may start this aircraft. */
+static void put_take_offs(
+	struct json *json, const struct web *web, const char *aircraft)
+{
+	struct record_reservation record;
+	struct flight_row row;
+	time_ms now = clock_wall();
+	uint64_t cursor = 0;
+	size_t count = 0;
+
+	json_array(json, "take_offs");
+	while (count < TAKE_OFFS_MAX &&
+		state_aircraft_booking_next(web->replay.state,
+			view_text(aircraft), &cursor, &record)) {
+		if (record.nonce != 0 &&
+			flight_index_find(web->flights, &record.id, &row) &&
+			may_start(&row, now)) {
+			put_row(json, NULL, web, &row);
+			count++;
+		}
+	}
+	json_end(json);
+}
+
 void serve_flight(struct exchange *exchange)
 {
 	struct web *web = exchange->web;
@@ -173,6 +208,9 @@ void serve_flight(struct exchange *exchange)
 	else
 		json_number(json, "age", age);
 	json_number(json, "now", clock_wall());
+	json_number(
+		json, "protocol", state_protocol(web->replay.state).version);
 	put_row(json, "flight", web, &row);
+	put_take_offs(json, web, row.reservation.aircraft);
 	http_json(exchange, MHD_HTTP_OK, json);
 }

@@ -142,12 +142,17 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, age, now, flight]
+                required: [as_of, age, now, protocol, flight, take_offs]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf"}
                   age: {type: integer, nullable: true, description: "the answer includes all blocks that were final so many ms ago; null: not known"}
                   now: {type: integer, description: the server's clock}
+                  protocol: {type: integer, description: the protocol version in force}
                   flight: {$ref: "#/components/schemas/Flight"}
+                  take_offs:
+                    type: array
+                    description: up to 16 live reservations for which a port may start this aircraft, because a request is open or a cleared take-off is not reported yet
+                    items: {$ref: "#/components/schemas/Flight"}
         "400": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
@@ -918,7 +923,7 @@ components:
         - $ref: "#/components/schemas/Reservation"
         - type: object
           description: a reservation as it is now, or as it has ended. The server knows no change from before its own start
-          required: [nonce, alternate_port, alternate_pad, change, setback, granted_in, cleared_in, uncleared_in]
+          required: [nonce, alternate_port, alternate_pad, change, setback, granted_in, cleared_in, uncleared_in, asked_in, may_start_until]
           properties:
             nonce: {type: integer, description: of the last request for a clearance}
             alternate_port: {type: string, nullable: true}
@@ -928,6 +933,8 @@ components:
             granted_in: {type: integer, description: height of the last block with a receipt that gives it a window}
             cleared_in: {type: integer, description: "height of the block with its last clearance, or 0"}
             uncleared_in: {type: integer, description: "height of the last block that refused its port's `clear`, or 0"}
+            asked_in: {type: integer, description: "height of the block with its last request for a clearance, or 0"}
+            may_start_until: {type: integer, description: "until then, the pad may obey an order to take off, even if the reservation has ended. 0: no take-off was cleared, or the port has reported its outcome"}
     FlightChange:
       type: object
       nullable: true
