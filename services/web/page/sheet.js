@@ -6,7 +6,7 @@ import {percentOf} from "./geometry.js";
 import {pairs} from "./lists.js";
 import {ancestors} from "./model.js";
 import {clock, dateAt, dayAt, kindText, money, number, ownerWords, ruleText,
-  say, span} from "./words.js";
+  say, span, stateText} from "./words.js";
 
 const CONFLICTS_MAX = 3; // the ledger names the first ones only
 
@@ -94,7 +94,7 @@ export function showOperation(op, refusals) {
 
 export function showReservation(r) {
   open(`${r.port} ${r.pad}, ${span(r.start, r.end)}`,
-    facts([["state", say(r.state)], ["operator", r.operator],
+    facts([["state", stateText(r)], ["operator", r.operator],
       ["aircraft", r.aircraft], ["in_doubt", r.disputed && say("disputed")],
       ...termRows("price", r.terms)]));
 }

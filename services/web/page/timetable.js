@@ -2,7 +2,7 @@
 import {classes, el, fill, sizeOf} from "./dom.js";
 import {percentOf, ticks} from "./geometry.js";
 import {groupBy, pairs} from "./lists.js";
-import {clock, countdown, ruleText, say, settings, span} from "./words.js";
+import {clock, countdown, isParked, ruleText, say, settings, span, stateText} from "./words.js";
 
 const BEFORE_MS = 4 * 60 * 1000;
 const MINUTE = 60 * 1000;
@@ -26,10 +26,10 @@ const who = (r) => r.aircraft || r.operator || say("confidential");
 function slotText(r, now) {
   if (r.state === "cleared")
     return `${who(r)} ${countdown(r.until - now)}`;
-  return who(r);
+  return isParked(r) ? `${who(r)} ${stateText(r)}` : who(r);
 }
 
-const describe = (r, now) => [r.port, r.pad, span(r.start, r.end), say(r.state),
+const describe = (r, now) => [r.port, r.pad, span(r.start, r.end), stateText(r),
   who(r), r.state === "cleared" ? countdown(r.until - now) : "",
   r.disputed ? say("disputed") : ""]
   .filter(Boolean).join(", ");

@@ -126,6 +126,11 @@ const WORDS = {
   clear: ["gives clearance:", "離着陸許可"],
   revoke: ["revokes the clearance:", "許可取消"],
   departed: ["reports a take-off:", "離陸"],
+  stayed: ["reports that it did not take off:", "離陸せず"],
+  abort_take_off: ["aborts the take-off:", "離陸中止"],
+  leave_early: ["leaves early:", "出発繰り上げ"],
+  end_flight: ["ends the flight elsewhere:", "場外着陸による飛行終了"],
+  parked: ["reports a parked aircraft:", "駐機報告"],
   landed: ["reports a landing:", "着陸"],
   vacated: ["reports the pad empty:", "パッド解放"],
   go_around: ["reports a go-around:", "着陸復行"],
@@ -227,6 +232,7 @@ const WORDS = {
   confirmed: ["reserved", "予約済み"],
   cleared: ["cleared", "許可済み"],
   occupied: ["on the pad", "使用中"],
+  is_parked: ["parked", "駐機中"],
   overstay: ["overstays", "超過使用"],
   contingent: ["emergency", "緊急"],
   in_doubt: ["In doubt", "確認が必要"],
@@ -318,6 +324,11 @@ export function say(word, ...values) {
 export const kindText = (op) => say(op.expression !== "" ? op.kind
   : {set_price: "remove_price", set_hours: "remove_hours"}[op.kind] ??
     "remove_rule");
+
+// A parked aircraft rests at home or waits for its next leg, and does not overstay.
+export const isParked = ({state, until}) => state === "occupied" && until > 0;
+
+export const stateText = (r) => say(isParked(r) ? "is_parked" : r.state);
 
 // Return the words of a rule's owner, who need not have written Japanese ones.
 export const ownerWords = (rule) => rule.is_price ? say("no_price")
