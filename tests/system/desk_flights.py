@@ -35,12 +35,15 @@ CLEARANCE_MS = 290000
 #   database           the page's connection to its IndexedDB
 #   sent               the last transaction
 #   reasons            all that the pilot's view has shown
+#   wasRed             the pilot's view has been red
 FAULTS = """
 window.fault = JSON.parse(sessionStorage.fault ?? "{}");
 window.reasons = new Set();
-new MutationObserver(() => reasons.add(
-    document.querySelector("#verdict")?.dataset.reason)).observe(
-    document, {subtree: true, childList: true, attributes: true});
+window.wasRed = false;
+new MutationObserver(() => {
+    reasons.add(document.querySelector("#verdict")?.dataset.reason);
+    wasRed ||= document.querySelector("#verdict.red") !== null;
+}).observe(document, {subtree: true, childList: true, attributes: true});
 
 const [wall, steady, load] = [Date.now, performance.now, fetch];
 Date.now = () => wall() + (fault.wall ?? 0);
@@ -110,7 +113,7 @@ class Tab(Desk):
         self.c, self.is_accessible = c, is_accessible
         self.files = os.path.join(c.base, "files")
         self.signers = {name: Signer(c, name) for name in (
-            "alice", "bob", "haneda", "naha")}
+            "alice", "bob", "haneda", "kansai", "naha")}
         driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument",
                                {"source": "if (location.host) {%s}" % FAULTS})
         driver.execute_cdp_cmd("Browser.setDownloadBehavior", {
@@ -395,6 +398,7 @@ def a_reload_keeps_the_request(tab, first):
     tab.shows("unasked", "Not cleared")
     tab.looks("pilot-unasked")
     tab.fault(lost="answer", steady=-7200000)
+    tab.reload()
     tab.tab_to("#request .sign")
     row = tab.asked(first)
     tab.reload_without_fault()
@@ -451,7 +455,7 @@ def stopped(c, *names):
 def renew(tab, row):
     """Return a new clearance, so that a slow machine has time for each step."""
     tab.do(row["port"], "op_revoke", row["reservation"])
-    tab.shows("revoked", "Not cleared")
+    tab.shows("revoked", "Stay clear")
     expect(not tab.read(".qr, #copy, #save"), "the code is gone")
     tab.sees("#notices .bad", "is revoked. Do not use it")
     row = tab.clear(tab.ask(row["reservation"]))
@@ -479,16 +483,16 @@ def doubt_is_not_cleared(c, tab):
             "%s; return reason()" % event), 30, "cleared")
 
     with stopped(c, "web"):
-        tab.shows("unheard", "Not cleared")
+        tab.shows("unheard", "Stay clear")
     tab.shows("cleared")
     with stopped(c, *(node["name"] for node in c.json["nodes"][1:])):
-        tab.shows("cut_off", "Not cleared")
+        tab.shows("cut_off", "Stay clear")
     tab.shows("cleared")
     for event in ("document.dispatchEvent(new Event('visibilitychange'))",
                   "dispatchEvent(new Event('offline'))"):
         expect(sleeps(event) == "unheard", event)
     tab.fault(wall=-60000)
-    tab.shows("clock", "Not cleared")
+    tab.shows("clock", "Stay clear")
     tab.reload_without_fault()
     tab.shows("cleared")
     expect(tab.run("return [...reasons].find(Boolean)") == "unheard",

@@ -14,12 +14,12 @@ import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {causeOf} from "./signing.js";
+import {canTakeOff, CLOCK_MS, noteTakeOff, possibleStarts, signedTakeOffs} from "./start.js";
 import {hex, unhex} from "./wire.js";
 
 const FRESH_MS = 2800; // with the view's own period, less than 3 seconds
 const ASK_MS = 400; // between an answer and the next question
 const FIRST_ANSWERS = 4; // by then, a healthy network has confirmed the server
-const CLOCK_MS = 5000; // so far may this device's clock be from the server's
 const SILENT_MS = 8000; // a controller answers sooner
 const PADS_MS = 2000; // between two looks at the pads, while a request is open
 const NONCES_MAX = 1e12; // so far may a server advance a nonce
@@ -49,11 +49,24 @@ function storeRequest(id, request) {
 }
 
 // Let the latest request clear nothing any more, whatever the server says later.
-// Its clearance has ended, or the pilot has signed a go-around or an emergency.
+// Its clearance has ended, or the pilot has signed an action that ends it.
 export function endRequest(id) {
   const request = requestOf(id);
   if (request && !request.isOver)
     storeRequest(id, {...request, isOver: true});
+}
+
+const requestIn = ({ops}) => ops.find(({name}) => name === "request_clearance")?.fields;
+
+// End the latest request, and stop sending it: it must not overtake the abort when
+// the connection returns. It may have arrived already, so start.js still counts it.
+export function withdrawRequest(desk, id) {
+  endRequest(id);
+  for (const entry of desk.outbox.entries(desk.party.hex)) {
+    if (!entry.receipt && requestIn(entry) && hex(requestIn(entry).reservation) === id)
+      desk.outbox.dismiss(entry.id).catch(() => {});
+  }
+  desk.pending.draw();
 }
 
 const hasFailed = ({state}) => state === "refused" || state === "lapsed";
@@ -66,10 +79,14 @@ const isPast = (row, {nonce}) =>
 // the list of flights reports.
 export function watchRequests(desk, list) {
   async function take(entry) {
-    const [{name, fields}] = entry.ops;
-    if (entry.wallet !== desk.party.hex || name !== "request_clearance")
+    const fields = requestIn(entry);
+    if (entry.wallet !== desk.party.hex || !fields)
       return;
-    const id = hex(fields.reservation), {nonce} = fields, {state, height} = entry;
+    const id = hex(fields.reservation), {nonce, aircraft} = fields;
+    const {state, height, validUntil} = entry;
+    if (entry.note !== "landing")
+      noteTakeOff({id: entry.id, reservation: id, aircraft, nonce, validUntil, height});
+
     const isLatest = () => requestOf(id)?.nonce === nonce;
     if (!requestOf(id) || requestOf(id).nonce < nonce)
       storeRequest(id, {nonce, state: "sending", sent: {...moment(), wall: entry.at}});
@@ -94,8 +111,8 @@ export function watchRequests(desk, list) {
 }
 
 // Return a nonce above all earlier ones. A server that lies must not use them up.
-export function nextNonce(row) {
-  const own = Math.max(Date.now(), (requestOf(row.reservation)?.nonce ?? 0) + 1);
+export function nextNonce(row, now = Date.now()) {
+  const own = Math.max(now, (requestOf(row.reservation)?.nonce ?? 0) + 1);
   return row.nonce >= own && row.nonce < own + NONCES_MAX ? row.nonce + 1 : own;
 }
 
@@ -158,11 +175,15 @@ function padTrouble({port, pad: name}, ports, now) {
 }
 
 // Explain an open request. other: the flight's other half, if it is live.
-function whyWaiting({row, other, ports, refusal, now}) {
+function whyWaiting({row, other, ports, refusal, now, protocol}) {
   const pads = row.movement === "departure" && other ? [row, other] : [row];
   const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
-  if (now < row.start)
-    return {reason: "early", left: row.start - now};
+  if (row.stranded)
+    return {reason: "stranded"};
+  if (now < row.start) {
+    return {reason: protocol > 1 && row.airborne && !other ? "not_free" : "early",
+      left: row.start - now};
+  }
   if (row.movement === "arrival" && other && !row.airborne)
     return {reason: "not_left"};
   if (trouble)
@@ -172,13 +193,32 @@ function whyWaiting({row, other, ports, refusal, now}) {
   return {reason: now - Math.max(row.asked, row.start) > SILENT_MS ? "silent" : "asked"};
 }
 
+// Explain why the ledger's last request for a reservation is no longer open.
+function whyClosed({change, asked_in: asked, cleared_in: cleared}) {
+  const cause = change?.height >= asked && change.cause;
+  if (cause === "abort_take_off")
+    return "aborted";
+  if (cause === "stayed")
+    return "stayed";
+  if (cause && change.from === "cleared" && !change.moved)
+    return cause === "revoke" ? "revoked" : "expired";
+  if (asked === 0 || cleared >= asked)
+    return "ask_again";
+  if (change?.height > asked && cause !== "departed")
+    return change.moved ? "moved" : "changed";
+  return "voided";
+}
+
 // Explain a confirmed reservation without an open request.
-function whyUnasked({change, nonce}, request) {
-  if (request?.state === "refused")
+function whyUnasked(row, request) {
+  const isNewest = request?.height
+    ? request.height >= Math.max(row.asked_in, row.change?.height ?? 0)
+    : request?.nonce > row.nonce;
+  if (isNewest && request.state === "refused")
     return {reason: "refused", code: request.code};
-  if (change?.from === "cleared" && !change.moved)
-    return {reason: change.cause === "revoke" ? "revoked" : "expired"};
-  return {reason: nonce > 0 ? "ask_again" : "unasked"};
+  if (isNewest && request.state === "lapsed")
+    return {reason: "lapsed"};
+  return {reason: row.nonce > 0 ? whyClosed(row) : "unasked"};
 }
 
 // ---- one reservation ----
@@ -187,15 +227,19 @@ function whyUnasked({change, nonce}, request) {
 // also changes with time alone. Return
 //   verdict(other)  {reason, ...}. Only the reason "cleared" permits the movement;
 //                   it comes with {file, clearance, left}: the ms that remain
+//   starts(legs)    possibleStarts() of the last answer, however old
+//   isFresh()       that answer is recent and confirmed, so it can exclude a start
+//   protocol()      the ledger's protocol version, or undefined
 //   mayAsk()        the reservation is confirmed, and has no open request of ours
 //   row()           the server's last word, however old, or undefined
 //   now()           the best guess of the ledger's time
+//   earlierNow()    the earlier one of this device's time and the server's
 export function followClearance(desk, id, changed) {
   const proofOf = latest(changed), refusalOf = latest(changed);
   let heard = null; // the last answer: {flight, age, now, sent, came}
   let isVoid = false; // the page has slept since then
   let answers = 0; // since the last sleep; the first ones only start a confirmation
-  let missing = false, isStopped = false;
+  let missing = false, isStopped = false, hasOutbox = false;
   let ports = [], portsAt = -Infinity;
 
   async function ask() {
@@ -231,18 +275,20 @@ export function followClearance(desk, id, changed) {
   const clockError = () => Math.max(Date.now() - heard.now - steadySince(heard.sent), 0) ||
     Math.min(Date.now() - earliest(), 0);
 
+  const isHeard = () => heard && !isVoid && navigator.onLine && since(heard.sent) < FRESH_MS;
+  const isFresh = () => Boolean(!missing && hasOutbox && isHeard() && desk.isOnline &&
+    Number.isFinite(heard.age) && Math.max(heard.age, 0) + since(heard.sent) < FRESH_MS);
+
   function whyUnsure() {
     if (missing)
       return {reason: "unknown"};
-    if (!heard || isVoid || !navigator.onLine || since(heard.sent) >= FRESH_MS)
+    if (!isHeard())
       return {reason: "unheard"};
     if (Math.abs(clockError()) > CLOCK_MS)
       return {reason: "clock", error: clockError()};
     if (heard.flight.wallet !== desk.party.hex)
       return {reason: "not_own"};
-    const isFresh = desk.isOnline && Number.isFinite(heard.age) &&
-      Math.max(heard.age, 0) + since(heard.sent) < FRESH_MS;
-    return !isFresh && {reason: answers <= FIRST_ANSWERS ? "unconfirmed" : "cut_off"};
+    return !isFresh() && {reason: answers <= FIRST_ANSWERS ? "unconfirmed" : "cut_off"};
   }
 
   function judgeCleared(row, request) {
@@ -273,8 +319,12 @@ export function followClearance(desk, id, changed) {
     }
     const refusal = row.uncleared_in > 0 &&
       refusalOf(`${row.uncleared_in} ${row.nonce}`, () => findRefusal(desk, row));
-    return whyWaiting({row, other, ports, refusal, now: earliest()});
+    return whyWaiting({row, other, ports, refusal, now: earliest(), protocol: heard.protocol});
   }
+
+  const starts = (legs) => heard ? possibleStarts(heard, legs, signedTakeOffs()) : [];
+  const isUnsettled = () =>
+    starts([]).some(({reservation, stage}) => reservation === id && stage === "signed");
 
   function verdict(other) {
     const unsure = whyUnsure();
@@ -286,12 +336,12 @@ export function followClearance(desk, id, changed) {
     if (row.state !== "confirmed")
       return {reason: "state"};
     if (request?.nonce > row.nonce && !hasFailed(request) && !request.isOver)
-      return {reason: "sending"};
+      return {reason: canTakeOff(row) && !isUnsettled() ? "lapsed" : "sending"};
     if (row.asked === 0)
-      return whyUnasked(row, request);
+      return isUnsettled() ? {reason: "in_doubt"} : whyUnasked(row, request);
     if (row.nonce !== request?.nonce)
       return {reason: "other_asked"};
-    return request.isOver ? {reason: "ask_again"} : judgeWaiting(row, other);
+    return request.isOver ? {reason: "still_open"} : judgeWaiting(row, other);
   }
 
   function mayAsk() {
@@ -306,12 +356,15 @@ export function followClearance(desk, id, changed) {
   for (const type of ["pagehide", "offline"])
     addEventListener(type, sleep, {signal});
   wait(0).then(poll);
+  desk.outbox.ready.then(() => hasOutbox = true);
 
   // A sleep since the last answer looks like a wrong clock, and must count.
   const now = () => heard && Math.abs(clockError()) > CLOCK_MS
     ? Math.round(heard.now + since(heard.came)) : Date.now();
 
-  return {verdict, mayAsk, now, row: () => heard?.flight,
+  return {verdict, mayAsk, starts, isFresh, now, row: () => heard?.flight,
+    protocol: () => heard?.protocol,
+    earlierNow: () => Math.min(Date.now(), heard.now + since(heard.came)),
     stop() {
       isStopped = true;
       listening.abort();

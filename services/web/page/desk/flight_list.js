@@ -9,6 +9,7 @@ import {states} from "./wire.js";
 const ROWS_MAX = 20000;
 const AGAIN_MS = 2000; // after a failure
 const ENDED = states.slice(states.indexOf("released"));
+const ENDING = ["cancel", "end_flight"]; // they end a reservation as cancelled
 const PRICED = ["reserve", "reservation", "amend"]; // their receipt has the whole price
 
 export const isLive = (row) => !ENDED.includes(row.state);
@@ -62,7 +63,7 @@ function findGrant({txs}, wallet, row) {
 
 function findCancel({txs}, ids) {
   return txs.flatMap(outcomesOf).some(({name, code, reservation}) =>
-    name === "cancel" && code === "granted" && ids.includes(reservation))
+    ENDING.includes(name) && code === "granted" && ids.includes(reservation))
     ? {state: "cancelled"} : null;
 }
 

@@ -1,7 +1,7 @@
 // The view "My flights": each flight or single slot with its state, and the
 // operator's files.
 import {classes, el, fill} from "../dom.js";
-import {number, say, settings} from "../words.js";
+import {isParked, number, say, settings} from "../words.js";
 import {copyText, createReports} from "./files.js";
 import {actionsOf, addChangeSentences, openChange, shortId} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
@@ -9,6 +9,7 @@ import "./flights_words.js";
 import {amount, clockOf} from "./local.js";
 import {hitLeg, routeOf, setbackText, watchSetbacks} from "./setbacks.js";
 import {errorText} from "./signing.js";
+import {canTakeOff} from "./start.js";
 
 const PAGE = {live: 20, ended: 5}; // so many flights are shown, and then added
 const MOODS = {confirmed: "good", held: "warn", waitlisted: "warn", unverified: "warn",
@@ -23,7 +24,7 @@ function stateOf(flight, list) {
   const live = flight.legs.filter(isLive), leg = live.at(-1) ?? flight.legs.at(-1);
   if (live.length > 0 && leg.state !== "confirmed" && leg.state !== "cleared" &&
     leg.state !== "held")
-    return leg.state;
+    return isParked(leg) ? "parked" : leg.state;
   if (live.some((one) => one.airborne || one.unreported || one.state === "cleared"))
     return "under_way";
   if (live.length === 0 && leg.state !== "cancelled")
@@ -61,6 +62,14 @@ function remarkOf(flight, state) {
   if (flight.legs[0].state === "held")
     return el("p", {class: "message warn"}, say("flights_hold", clockOf(port).moment(until)));
   return state === "unverified" && el("p", {class: "note"}, say("flights_why_unverified"));
+}
+
+// A dispatcher must see what can start an aircraft, whichever device has asked.
+function requestShape(leg) {
+  const word = leg.asked > 0 ? canTakeOff(leg) && !leg.airborne ? "asked_start" : "asked_land"
+    : leg.unreported && "unreported";
+  return isLive(leg) && word && el("p", {key: leg.reservation, class: "message warn request"},
+    say("flights_" + word, clockOf(leg.port).moment(leg.asked)));
 }
 
 // ---- files ----
@@ -126,7 +135,7 @@ export function createFlights(root, desk) {
           el("small", {}, [legs[0].aircraft, shortId(id)].filter(Boolean).join(" · "))),
         el("span", {class: classes("badge", MOODS[state])}, say("flights_is_" + state))),
       el("ul", {class: "legs"}, legs.map((leg) => legShape(leg, flight, list))),
-      remarkOf(flight, state),
+      remarkOf(flight, state), legs.map(requestShape),
       legs.some(isLive) && el("div", {key: "actions", class: "choice"},
         el("a", {class: "button fly", href: pilotAddress(flight)}, say("flights_fly")),
         actions.map((action) => el("button", {key: action, name: action,

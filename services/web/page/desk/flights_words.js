@@ -23,16 +23,23 @@ addWords({
   flights_free: ["free", "無料"],
   flights_unproved: ["{0} (not verified)", "{0}(未検証)"],
   flights_why_unverified: ["The server lists this, but has no block that proves "
-    + "this time and pad. That is usual after a waiting list, a diversion or a "
+    + "this time and pad. That is usual after a waiting list, a diversion, an early start or a "
     + "new key, and for old blocks.",
   "サーバーの一覧にはありますが、この時刻とパッドを証明するブロックがありません。"
-    + "キャンセル待ちからの繰り上げ、代替地への変更、鍵の交換の後や、古いブロックでは"
+    + "キャンセル待ちからの繰り上げ、代替地への変更、早発、鍵の交換の後や、古いブロックでは"
     + "通常のことです。"],
   flights_hold: ["Confirm it before {0}, or it ends.", "{0} までに確定しないと失効します。"],
   flights_stranded: ["The landing after this take-off was taken away. Book "
     + "another one before you fly.",
   "この離陸に続く着陸が取り消されました。飛行の前に別の着陸を予約してください。"],
+  flights_asked_start: ["A request to take off is open since {0}. The aircraft may start.",
+    "{0} から離陸許可を要求中です。機体が始動するおそれがあります。"],
+  flights_asked_land: ["A request to land is open since {0}.", "{0} から着陸許可を要求中です。"],
+  flights_unreported: ["The port has not reported the outcome of the take-off. The aircraft "
+    + "may start, or be in the air.",
+  "ポートは離陸の結果をまだ報告していません。機体は始動するか、飛行中の可能性があります。"],
   // states
+  flights_is_parked: ["parked", "駐機中"],
   flights_is_checking: ["verifying…", "検証中…"],
   flights_is_unverified: ["not verified", "未検証"],
   flights_is_confirmed: ["reserved", "予約済み"],

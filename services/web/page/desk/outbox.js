@@ -76,6 +76,8 @@ export function openOutbox(ledger) {
   async function deliver(entry) {
     for (let tries = 0; entries.has(entry.id); tries++) {
       const isOver = Date.now() + entry.skew >= entry.validUntil;
+      if (entry.isUrgent && !isOver)
+        tries = Math.min(tries, 1);
       try {
         return settle(entry, await submit(ledger, entry, step(PATIENCE_MS, tries)));
       } catch ({code, message, isRefusal}) {
@@ -127,18 +129,19 @@ export function openOutbox(ledger) {
   // Sign operations, and return their entry when it is settled or dismissed. An
   // error means that nothing was sent. note: any data of the caller. now: the
   // server's time, for an emergency on a device with a wrong clock. Nothing else
-  // should use it: with a false time, a server could keep a signature for later.
-  // isUrgent: send it even if the disk is slow or full.
-  async function send(key, ops, {mode = 0, note = null, now = Date.now(), isUrgent} = {}) {
+  // should use a later time than the device's: with a false time, a server could
+  // keep a signature for later. validMs: the transaction expires so long after `now`.
+  // isUrgent: send it even if the disk is slow or full, and retry without back-off.
+  async function send(key, ops,
+    {mode = 0, note = null, now = Date.now(), validMs, isUrgent} = {}) {
     const skew = now - Date.now();
     await ready;
     return once(key.hex, ops, async () => {
       if (key.network !== await ledger.id())
         throw failure("network", "the key belongs to another network");
-      const signed =
-        await signTx(key, unsignedTx(key.hex, ops, mode, Date.now() + skew));
+      const signed = await signTx(key, unsignedTx(key.hex, ops, mode, now, validMs));
       const entry = {...openTx(signed), network: key.network, at: Date.now(), note,
-        signed, skew, state: "sending", problem: null};
+        signed, skew, isUrgent, state: "sending", problem: null};
       const stored = put("outbox", entry);
       if (isUrgent)
         stored.catch(() => {});

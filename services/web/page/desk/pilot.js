@@ -1,56 +1,47 @@
 // The pilot's view: ask for a clearance, and see whether there is one. clearance.js
-// decides that. Go-around and emergency need no answer of the server to be signed.
+// decides that, and start.js whether the aircraft may start. Abort, go-around and
+// emergency need no answer of the server to be signed.
 import {classes, el, fill} from "../dom.js";
-import {countdown, ownerWords, say, settings} from "../words.js";
-import {endRequest, followClearance, nextNonce, watchRequests} from "./clearance.js";
+import {countdown, isParked, ownerWords, say, settings} from "../words.js";
+import {followClearance, nextNonce, watchRequests, withdrawRequest} from "./clearance.js";
 import {copyText, saveFile} from "./files.js";
-import {legText, shortId} from "./flight_change.js";
-import {flightList, isLive, outcomesOf, pilotAddress} from "./flight_list.js";
+import {legText} from "./flight_change.js";
+import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {clockOf, HOUR, length, loadClock, MINUTE} from "./local.js";
+import {actionOps, actionText, addPilotSentences, cancellable, grantsOf, takeOffsOf}
+  from "./pilot_actions.js";
 import "./pilot_words.js";
-import {routeOf} from "./setbacks.js";
-import {addSentences, createSigner, outcomeText} from "./signing.js";
-import {hex, operation, states, unhex} from "./wire.js";
+import {routeOf, setbackText} from "./setbacks.js";
+import {createSigner, errorText} from "./signing.js";
+import {canTakeOff} from "./start.js";
+import {operation, unhex} from "./wire.js";
 
 const DRAW_MS = 100;
 const CHOICES_MAX = 20;
 const LATE_MS = 10000; // no movement should begin in a clearance's last seconds
 const UNSENT_MS = 2000; // then the pilot should not rely on the ledger
-const AROUND = {after: MINUTE / 2, length: 5 * MINUTE}; // the window of a go-around
+const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
+const EARLY_MS = HOUR; // the ledger moves a take-off forward by so much at most
+const EACH = 1; // the mode of a transaction whose operations are independent
+const SIGNERS = ["request", "leave", "around", "emergency", "stop", "end"];
 const QUIET = 4; // white modules around a QR code
 const QR_PIXELS_MAX = 560;
 
 // ---- words ----
 
-function addPilotSentences(list) {
-  const legOf = (id) => list.flightOf(id)?.legs.find((leg) => leg.reservation === id);
-  const place = (bytes) => {
-    const id = hex(bytes), leg = legOf(id);
-    return say("pilot_sign_for", shortId(id), leg ? say("flights_sentence", legText(leg)) : "");
-  };
-
-  addSentences({
-    request_clearance: ({reservation, aircraft}) => [say("pilot_sign_request"),
-      place(reservation), aircraft !== "" && say("sign_aircraft", aircraft),
-      say("pilot_sign_open")],
-    declare_emergency: ({reservation, port, pad}) => [say("pilot_sign_emergency"),
-      port === "" ? say("pilot_sign_own_pad") : say("pilot_sign_pad", port, pad),
-      place(reservation)],
-    go_around: ({reservation, port, pad, start, end, price_max, hourly_max}) => [
-      say("pilot_sign_around"),
-      port !== "" && say("pilot_sign_window", port, pad, clockOf(port).span(start, end)),
-      say("pilot_sign_fallback"), price_max + hourly_max === 0 && say("pilot_sign_no_more"),
-      say("pilot_sign_for", shortId(hex(reservation)), "")],
-  });
-}
-
 function reasonText(desk, verdict, row) {
   const {reason, port, pad, text, code, error, refusal} = verdict;
   if (reason === "state") {
-    const word = isLive(row) || row.state === "released" ? row.state : "ended";
+    if (!isLive(row) && row.setback?.to === row.state)
+      return setbackText(row);
+    const word = isParked(row) ? "parked"
+      : isLive(row) || row.state === "released" ? row.state : "ended";
     return say("pilot_is_" + word, row.port, row.pad, clockOf(row.port).time(row.end));
   }
+  if (reason === "refused" && code === "destination")
+    return say("pilot_why_no_early_landing");
   const values = {
+    not_free: () => [clockOf(row.port).moment(row.start)],
     clock: () => [length(Math.round(Math.abs(error) / 1000) * 1000)],
     early: () => [clockOf(row.port).moment(row.start)],
     refused: () => [desk.refusal(code)],
@@ -60,14 +51,16 @@ function reasonText(desk, verdict, row) {
   return say("pilot_why_" + reason, ...values);
 }
 
-// Say what the ledger has made of a go-around or an emergency.
-function actionText(desk, entry) {
-  if (entry.state !== "granted")
-    return outcomeText(entry, desk);
-  const [{name, details: {port, pad, start, end, state}}] = outcomesOf(entry);
-  const word = name === "declare_emergency" ? "emergency"
-    : states[state] === "contingent" ? "no_window" : "around";
-  return say("pilot_done_" + word, port, pad, clockOf(port).span(start, end));
+// Explain a possible start, unless the verdict's reason does that.
+function startText({id, legs, starts}, {reason}) {
+  const has = (stage) => starts.some((one) => one.stage === stage);
+  const other = starts.find((one) => one.reservation !== id && one.port &&
+    (one.stage === "asked" || legs.every((leg) => leg.reservation !== one.reservation)));
+  if (other)
+    return say("pilot_start_other", legText(other));
+  if (has("cleared"))
+    return reason !== "checking" && say("pilot_start_cleared");
+  return has("signed") && !["sending", "in_doubt"].includes(reason) && say("pilot_start_signed");
 }
 
 // ---- the QR code ----
@@ -94,6 +87,12 @@ function qrShape({size, path}, room) {
 const nextLeg = ({legs}) => legs.find((leg) => isLive(leg) &&
   (leg.state !== "contingent" || leg === legs.at(-1))) ?? legs.at(-1);
 
+const isOnPad = (row) => isLive(row) &&
+  (row.on_pad || row.state === "occupied" || row.state === "overstay");
+
+const isFlying = (row) => Boolean(row) && isLive(row) &&
+  (row.airborne || row.state === "cleared" && !canTakeOff(row));
+
 export function createPilot(root, desk) {
   const list = flightList(desk);
   const visits = new Map(); // by the reservation of an address
@@ -105,12 +104,13 @@ export function createPilot(root, desk) {
   let visit = null; // that of the present address, or null
   let aircraft = "", timer = 0, signedAt = 0, verifier = null, awake = null;
 
-  // Each address has its own signers, and `done`: the entry of its last go-around or
-  // emergency. So a late answer neither blocks another flight, nor appears there.
+  // Each address has its own signers, `aborts`: the times of the taps without an
+  // answer, `askedAt`: that of the last request to take off, and `done`: the entry of its
+  // last action. So a late answer neither blocks another flight, nor appears there.
   function visitOf(id) {
     if (!visits.has(id)) {
-      visits.set(id, {done: null, signers: Object.fromEntries(
-        ["request", "around", "emergency"].map((name) => [name, createSigner(desk, draw)]))});
+      visits.set(id, {done: null, aborts: [], signers: Object.fromEntries(
+        SIGNERS.map((name) => [name, createSigner(desk, draw)]))});
     }
     return visits.get(id);
   }
@@ -129,33 +129,67 @@ export function createPilot(root, desk) {
       ? navigator.wakeLock?.request("screen").catch(() => null) : null;
   }
 
-  function verdictShape(verdict, row) {
+  // Return {mayStart, title, remark} of a verdict other than "cleared". A pilot who
+  // is about to land must read "not cleared" first.
+  function warningOf(situation, verdict, row) {
+    const {starts, mayStart} = situation;
+    if (isFlying(row) && starts.every(({stage}) => stage !== "cleared"))
+      return {mayStart, title: "not_cleared", remark: say(mayStart ? "pilot_if_down" : "pilot_in_air")};
+    return mayStart ? {mayStart, title: "may_start", remark: startText(situation, verdict)}
+      : {mayStart, title: "not_cleared", remark: say("pilot_no_start")};
+  }
+
+  function verdictShape(verdict, row, {mayStart, title, remark}) {
     const {clearance, left} = verdict, isCleared = verdict.reason === "cleared";
     const clock = isCleared && clockOf(clearance.port);
     return el("section", {key: "verdict", id: "verdict", "data-reason": verdict.reason,
-      class: classes("verdict", isCleared && "cleared")},
+      class: classes("verdict", isCleared ? "cleared" : mayStart ? "amber" : "red")},
     el("div", {role: "alert"},
-      el("h2", {}, say(isCleared ? "pilot_cleared_" + clearance.movement : "pilot_not_cleared")),
+      el("h2", {}, say(isCleared ? "pilot_cleared_" + clearance.movement : "pilot_" + title)),
       el("p", {}, isCleared ? say("pilot_clearance", clearance.aircraft, clearance.port,
         clearance.pad, clock.time(clearance.until), clock.zone(clearance.until))
         : reasonText(desk, verdict, row)),
+      !isCleared && remark && el("p", {class: "remark"}, remark),
       isCleared && left < LATE_MS && el("p", {}, say("pilot_late"))),
     left > 0 && el("p", {class: "left", role: "timer"},
       isCleared ? countdown(left) : say("pilot_begins", left < HOUR ? countdown(left)
         : length(left - left % MINUTE))));
   }
 
+  const aircraftFlights = ({aircraft: id}) =>
+    (list.flights ?? []).filter(({legs}) => id && legs[0].aircraft === id);
+
+  // True if the aircraft holds the pad of a take-off that begins soon.
+  const mayLeaveEarly = (row, {protocol, now}) => protocol > 1 && row?.state === "confirmed" &&
+    canTakeOff(row) && !row.airborne && now < row.start && row.start - now < EARLY_MS &&
+    aircraftFlights(row).some(({legs}) =>
+      legs.some((leg) => isOnPad(leg) && leg.port === row.port && leg.pad === row.pad));
+
+  // A request to take off expires by the earlier of two clocks, so neither a fast
+  // device nor a server that lies can prolong it. With a wrong clock, the page could
+  // not show the clearance, so it starts no aircraft.
+  function signRequestShape(name, row, named, label, verdict) {
+    const reservation = unhex(row.reservation), isTakeOff = canTakeOff(row) && !row.airborne;
+    const ops = [...name === "leave" ? [operation("leave_early", {reservation})] : [],
+      operation("request_clearance", {reservation, nonce: nextNonce(row), aircraft: named})];
+    return visit.signers[name].shape(ops, {label,
+      onSign: () => Object.assign(visit,
+        {done: null, askedAt: isTakeOff ? performance.now() : NaN}),
+      isStale: !named || isTakeOff && (verdict.reason === "clock" || visit.aborts.length > 0),
+      note: canTakeOff(row) ? null : "landing",
+      ...isTakeOff && {now: followed.earlierNow, validMs: TAKE_OFF_VALID_MS}});
+  }
+
   // The request always names its aircraft, because a controller may start that. So
   // the ledger refuses it if the server has shown another aircraft's reservation.
-  function requestShape(row) {
+  function requestShape(row, verdict, {protocol, now}) {
     let named = "", problem = null;
     try {
       named = row.aircraft || aircraft && verifier?.aircraftId(aircraft, settings.language) || "";
     } catch (error) {
       problem = error.message;
     }
-    const ops = [operation("request_clearance",
-      {reservation: unhex(row.reservation), nonce: nextNonce(row), aircraft: named})];
+    const isEarly = protocol > 1 && row.airborne && now < row.start;
     return el("section", {key: "request", id: "request", class: "stack"},
       !row.aircraft && el("label", {class: "field"}, el("span", {}, say("pilot_aircraft")),
         el("input", {name: "aircraft", autocapitalize: "characters", autocomplete: "off",
@@ -164,8 +198,28 @@ export function createPilot(root, desk) {
             draw();
           }})),
       problem && el("p", {class: "note"}, problem),
-      visit.signers.request.shape(ops, {label: say("pilot_ask_" + row.movement),
-        isStale: !named, onSign: () => visit.done = null}));
+      isEarly && el("p", {class: "message warn"}, say("pilot_land_early")),
+      signRequestShape("request", row, named,
+        say("pilot_ask_" + (isEarly ? "early" : row.movement)), verdict));
+  }
+
+  // Describe what the pilot can do next, while the aircraft is not cleared.
+  function stepsShape(row, verdict, situation) {
+    const {legs, protocol} = situation, landing = legs.findLast(isLive);
+    const mayEnd = protocol > 1 && isFlying(landing) &&
+      legs.every((leg) => leg.state !== "cleared" || leg === landing);
+    const next = row && isOnPad(row) && aircraftFlights(row).find(({legs: [first]}) =>
+      isLive(first) && canTakeOff(first) && first.start > row.start);
+
+    // "Leave now" is first, so it cannot slide under a finger that has just asked.
+    return el("div", {key: "steps", class: "stack"},
+      mayLeaveEarly(row, situation) && el("section", {key: "leave", id: "leave"},
+        signRequestShape("leave", row, row.aircraft, say("pilot_leave"), verdict)),
+      (followed.mayAsk() || verdict.reason === "not_free") &&
+        requestShape(row, verdict, situation),
+      next && el("a", {id: "next-leg", class: "button", href: pilotAddress(next)},
+        say("pilot_next_leg", routeOf(next.legs))),
+      mayEnd && el("button", {name: "end", onclick: () => confirm("end")}, say("pilot_end")));
   }
 
   function codeShape({file, clearance}) {
@@ -188,14 +242,48 @@ export function createPilot(root, desk) {
         el("a", {class: "button", href: "../check", target: "_blank"}, say("pilot_check"))));
   }
 
-  // landing: the row of the flight's last live half, if the server has sent one.
-  function actionOps(name, landing) {
-    const reservation = unhex(landing?.reservation ?? followed.id);
-    if (name === "emergency")
-      return [operation("declare_emergency", {reservation})];
-    const start = Math.ceil((followed.now() + AROUND.after) / AROUND.after) * AROUND.after;
-    return [operation("go_around", {reservation, ...landing &&
-      {port: landing.port, pad: landing.pad, start, end: start + AROUND.length}})];
+  const withdraw = (rows) => rows.forEach((one) => withdrawRequest(desk, one.reservation));
+
+  // An abort has no signer, because nothing may disable it. Another tap sends a new
+  // transaction if the last one is overdue.
+  async function abort(situation) {
+    const own = visit, at = performance.now();
+    if (at - own.aborts.at(-1) < UNSENT_MS)
+      return;
+    const sent = desk.outbox.send(desk.party.key, actionOps("abort", situation),
+      {mode: EACH, now: followed.now(), isUrgent: true});
+    own.aborts.push(at);
+    own.done = null;
+    withdraw(takeOffsOf(situation));
+    draw();
+
+    try {
+      own.done = await sent;
+      desk.pending.settle(own.done, own === visit);
+    } catch (error) {
+      desk.notify(say("sign_unsent", errorText(error)), "bad");
+    }
+    own.aborts = own.aborts.filter((time) => time !== at);
+  }
+
+  // The button stays after an abort, so a second tap cannot hit "Ask to take off".
+  function abortShape(situation) {
+    const hasAbort = situation.protocol > 1, name = hasAbort ? "abort" : "stop";
+    return (hasAbort ? takeOffsOf : cancellable)(situation).length > 0 &&
+      el("button", {key: name, name, class: "abort",
+        onclick: () => hasAbort ? abort(situation) : confirm(name)}, say("pilot_" + name));
+  }
+
+  function doneShape({done, aborts}, {legs, starts}) {
+    // The ledger grants an abort until the port has reported the take-off.
+    const hasLeft = done?.ops[0].name === "abort_take_off" && starts.length === 0 &&
+      legs[0]?.state === "released" && isFlying(followed.row());
+    const isOverdue = performance.now() > aborts[0] + UNSENT_MS;
+    const [isBad, text] = hasLeft ? [true, say("pilot_abort_left")]
+      : done ? [grantsOf(done).length === 0, actionText(desk, done)]
+        : [isOverdue, aborts.length > 0 && say(isOverdue ? "pilot_unsent" : "pilot_aborting")];
+    return el("div", {key: "done", id: "done", role: "alert"},
+      text && el("p", {class: classes("message", isBad ? "bad" : "warn")}, text));
   }
 
   function confirm(name) {
@@ -208,21 +296,24 @@ export function createPilot(root, desk) {
       dialog.showModal();
   }
 
-  function dialogShape(legs) {
-    const name = asking, landing = legs.findLast(isLive);
+  function dialogShape(situation) {
+    const name = asking, {id, legs, protocol} = situation;
+    const ops = name && actionOps(name, situation);
     const own = visit, signer = own.signers[name];
     return el("dialog", {key: "dialog", class: "urgent", "aria-label": say("pilot_" + name),
       onclose: ({target}) => target.open || confirm(null)},
-    name && [signer.shape(actionOps(name, landing), {danger: true,
+    name && [protocol === 1 && ops.length > 1 &&
+      el("p", {key: "why", class: "message warn"}, say("pilot_no_abort")),
+    signer.shape(ops, {danger: true, mode: EACH,
       label: say("pilot_do_" + name), now: followed.now, isUrgent: true,
       onSign() {
-        [followed.id, ...legs.map((leg) => leg.reservation)].forEach(endRequest);
+        withdraw([{reservation: id}, ...legs, ...takeOffsOf(situation)]);
         signedAt = performance.now();
       },
       onSettled(entry) {
         own.done = entry;
-        if (entry.state === "granted")
-          loadClock(entry.receipt.ops[0].details.port).catch(() => {});
+        for (const {details} of grantsOf(entry).filter((op) => op.details?.port))
+          loadClock(details.port).catch(() => {});
         if (own === visit && asking === name)
           confirm(null);
       }}),
@@ -250,19 +341,26 @@ export function createPilot(root, desk) {
     const row = followed.row(), legs = flight?.legs ?? (row ? [row] : []);
     const other = legs.find((leg) => leg.reservation !== followed.id && isLive(leg));
     const verdict = followed.verdict(other);
-    const mayAsk = followed.mayAsk(), {done} = visit;
-    list.needClocks(legs);
+    // A request counts from the tap on, while it is still being signed and stored.
+    const isAsking = performance.now() - visit.askedAt < TAKE_OFF_VALID_MS &&
+      (visit.signers.request.isBusy() || visit.signers.leave.isBusy());
+    const starts = followed.starts(legs);
+    const mayStart = !followed.isFresh() || starts.length > 0 || isAsking;
+    // Without an answer, try the abort: version 1 only refuses it.
+    const situation = {id: followed.id, legs, starts, mayStart,
+      protocol: followed.protocol() ?? 2, now: followed.now()};
+    list.needClocks([...legs, ...starts.filter(({port}) => port)]);
 
     fill(root, el("div", {key: "flight", class: "columns"},
-      el("div", {class: "stack"}, legsShape({legs}), verdictShape(verdict, row),
-        el("div", {key: "urgent", class: "urgent"}, ["around", "emergency"].map((name) =>
-          el("button", {name, class: "danger", onclick: () => confirm(name)},
-            say("pilot_" + name)))),
-        el("div", {key: "done", id: "done", role: "alert"}, done && el("p", {
-          class: classes("message", done.state === "granted" ? "warn" : "bad"),
-        }, actionText(desk, done)))),
-      verdict.reason === "cleared" ? codeShape(verdict) : mayAsk && requestShape(row)),
-    dialogShape(legs));
+      el("div", {class: "stack"}, legsShape({legs}),
+        verdictShape(verdict, row, warningOf(situation, verdict, row)),
+        el("div", {key: "urgent", class: "urgent"}, abortShape(situation),
+          ["around", "emergency"].map((name) =>
+            el("button", {key: name, name, class: "danger", onclick: () => confirm(name)},
+              say("pilot_" + name)))),
+        doneShape(visit, situation)),
+      verdict.reason === "cleared" ? codeShape(verdict) : stepsShape(row, verdict, situation)),
+    dialogShape(situation));
   }
 
   function drawChoices() {
@@ -279,7 +377,7 @@ export function createPilot(root, desk) {
             el("span", {}, legText(nextLeg(flight)))))))));
   }
 
-  // A drawing that fails must not leave an old "cleared" on the screen.
+  // A drawing that fails must not leave an old verdict on the screen.
   function draw() {
     try {
       if (given)
@@ -287,7 +385,7 @@ export function createPilot(root, desk) {
       else if (given === "")
         drawChoices();
     } catch (error) {
-      fill(root, verdictShape({reason: "unproved"}));
+      fill(root, verdictShape({reason: "unproved"}, null, {mayStart: true, title: "may_start"}));
       throw error;
     }
   }

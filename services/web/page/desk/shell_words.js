@@ -168,6 +168,8 @@ addWords({
   outcome_held: ["Held in block {0}. Confirm it in time, or it ends.",
     "ブロック {0} で仮予約されました。期限までに確定しないと失効します。"],
   outcome_refused: ["Refused: {0}", "拒否されました: {0}"],
+  outcome_part_granted: ["{0}: granted.", "{0}: 承認されました。"],
+  outcome_part_refused: ["{0}: refused ({1}).", "{0}: 拒否されました({1})。"],
   outcome_lapsed: ["Its time is over, and the server says that no block has it. "
     + "That has no proof: check before you sign it again.",
   "有効期限が過ぎました。サーバーによれば、どのブロックにも入っていません。"

@@ -79,6 +79,12 @@ export const isWholeClosure = ({ended, diverted, left}) =>
 export function outcomeText({state, problem, ops, receipt, height}, desk) {
   if (state === "waiting")
     return say("outcome_waiting", errorText(problem));
+  if (state === "refused" && receipt.ops.some(({code}) => code === "granted")) {
+    return ops.map(({name, fields}, i) => say(
+      receipt.ops[i].code === "granted" ? "outcome_part_granted" : "outcome_part_refused",
+      describers.get(name)?.(fields, ops)[0] ?? name, desk.refusal(receipt.ops[i].code)))
+      .join(" ");
+  }
   if (state === "refused")
     return say("outcome_refused", desk.refusal(causeOf(receipt)));
   if (state !== "granted")
@@ -111,7 +117,7 @@ export function createSigner(desk, redraw) {
     return detail > 0 && before !== null && before !== wordsAbove(currentTarget);
   }
 
-  async function sign(ops, {mode, note, now, isUrgent, onSign, onSettled}) {
+  async function sign(ops, {mode, note, now, validMs, isUrgent, onSign, onSettled}) {
     const address = location.hash;
     let entry = null;
     signed = ops;
@@ -119,7 +125,7 @@ export function createSigner(desk, redraw) {
     redraw();
     try {
       entry = await desk.outbox.send(desk.party.key, ops,
-        {mode, note, isUrgent, now: now?.()});
+        {mode, note, validMs, isUrgent, now: now?.()});
     } catch (error) {
       desk.notify(say("sign_unsent", errorText(error)), "bad");
     }
@@ -133,8 +139,8 @@ export function createSigner(desk, redraw) {
       desk.pending.settle(entry, address === location.hash);
   }
 
-  // options: {mode, note, now(), isUrgent, label, onSign(), onSettled(entry),
-  // danger, isStale}; outbox.js explains the first four. A dangerous button is
+  // options: {mode, note, now(), validMs, isUrgent, label, onSign(), onSettled(entry),
+  // danger, isStale}; outbox.js explains the first five. A dangerous button is
   // red, and works also while the connection seems lost: an emergency must be
   // tried. A stale offer is about to be replaced, and cannot be signed.
   function shape(offered, options) {

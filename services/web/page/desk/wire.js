@@ -205,9 +205,9 @@ export function openReceipt(bytes) {
 }
 
 // Encode a `tx` with a new id. mode: 0 all operations or none, 1 each by itself.
-export const unsignedTx = (wallet, ops, mode = 0, now = Date.now()) => pack("tx", {
-  id: crypto.getRandomValues(new Uint8Array(16)), wallet: unhex(wallet),
-  valid_until: Math.round(now) + VALID_MS, mode, ops});
+export const unsignedTx = (wallet, ops, mode = 0, now = Date.now(), validMs = VALID_MS) =>
+  pack("tx", {id: crypto.getRandomValues(new Uint8Array(16)), wallet: unhex(wallet),
+    valid_until: Math.round(now) + validMs, mode, ops});
 
 // Return a transaction in its envelope, as nodes store it (protocol.md, section
 // 4). key: of keys.js.

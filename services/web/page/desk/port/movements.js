@@ -1,12 +1,18 @@
 // The movements of one day at a port, in order of time.
 import {classes, el} from "../../dom.js";
-import {say} from "../../words.js";
+import {isParked, say} from "../../words.js";
 import {clockOf} from "../local.js";
 import {field, operatorText} from "./parts.js";
 
 const MOODS = {cleared: "good", occupied: "good", held: "warn", overstay: "bad",
   contingent: "bad"};
 const ENDED = ["released", "no_show", "preempted", "revoked"];
+
+function requestShape({asked, movement, airborne, unreported}, clock) {
+  const word = asked > 0 ? movement === "arrival" || airborne ? "asked_land" : "asked_start"
+    : unreported && "may_start";
+  return word && el("small", {class: "request"}, say("port_" + word, clock.time(asked)));
+}
 
 function rowShape(one, day, clock) {
   // The heading has the date and the offset. A window that has others names its own.
@@ -22,7 +28,8 @@ function rowShape(one, day, clock) {
   el("td", {}, one.pad),
   el("td", {}, operatorText(one), el("small", {}, one.aircraft)),
   el("td", {}, el("span", {class: classes("badge", MOODS[one.state])},
-    say("port_state_" + one.state)),
+    say("port_state_" + (isParked(one) ? "parked" : one.state))),
+    !hasEnded && requestShape(one, clock),
     !hasEnded && one.airborne && el("small", {}, say("port_airborne"))));
 }
 

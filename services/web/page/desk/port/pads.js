@@ -1,4 +1,5 @@
-// The pads of a port: their closures, and the forms that close and open one.
+// The pads of a port: their closures, and the forms that close one, open it, and
+// report it empty.
 import {el} from "../../dom.js";
 import {number, say} from "../../words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
@@ -10,6 +11,7 @@ import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
 
 const REASON_BYTES = 64;
+const VACATED_VALID_MS = 30000; // a late report could end the next aircraft's stay
 const USUAL_HOURS = [1, 3, 24];
 const QUARTER = 15 * MINUTE; // more than the notice that a planned closure needs
 
@@ -43,6 +45,8 @@ function reasonProblem(reason, isPlanned) {
 // The reason changes no effect, so the preview need not wait for it.
 function readTask(port, task) {
   const {pad} = task, reason = oneLine(task.reason), isPlanned = task.when === "planned";
+  if (task.kind === "vacate")
+    return {ops: [operation("vacated", {port, pad, time: Date.now()})]};
   if (task.kind === "open") {
     const ops = [operation("open_pad", {port, pad, planned: Number(isPlanned)})];
     return {tried: ops, ops};
@@ -97,6 +101,8 @@ export function createPads(view) {
     const [{name, fields}] = entry.ops, where = () => whereText(fields);
     if (entry.state !== "granted")
       return end({mood: "bad", text: () => outcomeText(entry, desk)});
+    if (name === "vacated")
+      return end({mood: "good", text: () => say("port_vacated", where())});
     if (name === "open_pad")
       return end({mood: "good", text: () => say("port_opened", where())});
 
@@ -163,7 +169,8 @@ export function createPads(view) {
         el("p", {}, el("b", {}, say("port_pad", pad.name)), " ",
           el("span", {class: "badge " + mood}, say(word))),
         !pad.open && button("open", {kind: "open", pad: pad.name}),
-        button("close", {kind: "close", pad: pad.name})),
+        button("close", {kind: "close", pad: pad.name}),
+        button("vacate", {kind: "vacate", pad: pad.name})),
       closures.map((closure) => closureShape(pad.name, closure, day)),
       task?.pad === pad.name && taskShape());
   }
@@ -221,6 +228,8 @@ export function createPads(view) {
       task.kind === "close" && el("fieldset", {class: "stack", disabled: isBusy()},
         closeFields(found?.field)),
       tried && !isFinishing && trialShape(tried, ops),
+      task.kind === "vacate" && signer.shape(ops, {label: say("port_do_vacate", task.pad),
+        validMs: VACATED_VALID_MS, onSettled}),
       problemShape(found)));
   }
 

@@ -76,6 +76,7 @@ addSentences({
     ...op.reason ? [say("port_sign_reason", op.reason)] : [],
     say("port_sign_close_effect"),
   ],
+  vacated: (op) => [say("port_sign_vacated", whereText(op)), say("port_sign_vacated_effect")],
   open_pad: (op) =>
     [say(op.planned ? "port_sign_unplan" : "port_sign_open", whereText(op))],
   set_hours: (op) => op.hours === ""
