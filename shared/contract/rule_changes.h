@@ -36,8 +36,8 @@ enum { PROTOCOL_NEWEST = 2 };
 	X(EARLY_ARRIVAL, 2,                                                    \
 		"an early request to land lets a free window begin now")       \
 	X(OWN_PAD, 2,                                                          \
-		"an aircraft never blocks its own take-off, and is parked "    \
-		"while it waits for it")                                       \
+		"an aircraft never blocks its own take-off, and keeps its "    \
+		"pad while it waits for it")                                   \
 	X(LANDING_LOST, 2,                                                     \
 		"a request to take off is refused if its landing was taken "   \
 		"away")

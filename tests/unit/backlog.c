@@ -190,6 +190,26 @@ TEST(the_waiting_list_gets_an_expired_hold)
 	assert_int_equal(state_of(&waiting), RESERVATION_HELD);
 }
 
+TEST(an_expired_hold_delays_no_early_arrival)
+{
+	if (test_protocol() < 2)
+		skip();
+
+	crowd();
+	struct flight_plan flight = plan_return(0);
+	assert_int_equal(confirm(ALICE, &flight.departure, 1), 0);
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &flight.departure, "X1"), 0);
+	assert_int_equal(
+		reserve(BOB, "east", "a", flight.lands - MINUTE, flight.lands),
+		0);
+	struct id held = granted_id();
+
+	fall_behind(&held, RESERVATION_HELD);
+	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
+	assert_int_equal(clear(TOWER, &flight.arrival, MOVEMENT_ARRIVAL), 0);
+}
+
 static struct id miss_slot(void)
 {
 	crowd();

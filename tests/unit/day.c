@@ -48,6 +48,16 @@ static uint64_t book_hop(time_ms leaves, time_ms lands, uint64_t pair)
 	return submit_both();
 }
 
+/* Book five minutes for X1 that are no half of a flight. */
+static struct id book_single(enum who who, const char *port, const char *pad,
+	time_ms from, uint64_t movement)
+{
+	add_reserve(new_tx(who, TX_MODE_ALL), port, pad, f->now + from,
+		f->now + from + 5 * MINUTE, "X1", 0, movement);
+	assert_int_equal(submit_op(), 0);
+	return granted_id();
+}
+
 /* Release 1.0 knows none of the new operations, and must get equal receipts. */
 TEST(unknown_in_version_1)
 {
@@ -207,6 +217,32 @@ TEST(offers_skip_other_legs)
 	assert_int_equal(book_hop(offered, offered + 7 * MINUTE, 1), 0);
 }
 
+/* Each leg that an offer skips costs a pass along the aircraft's list. */
+TEST(offers_have_a_limit_of_work)
+{
+	needs_version_2();
+	struct detail_slot_taken first, last;
+
+	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 999, 1), 0);
+	assert_int_equal(reserve(BOB, "east", "c", f->now, f->now + HOUR), 0);
+	for (time_ms i = 0; i < 25; i++)
+		plan_flight(HOUR + i * 15 * MINUTE);
+
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_EACH);
+	for (int i = 0; i < 32; i++)
+		add_reserve(tx, "east", "c", f->now, f->now + MINUTE, "X1", 0,
+			MOVEMENT_DEPARTURE);
+	assert_int_equal(submit_op(), REFUSAL_SLOT_TAKEN);
+
+	const struct op_receipt *ops = f->result.receipt.ops;
+	assert_int_equal(
+		detail_slot_taken_decode(&first, ops[0].details), ERR_OK);
+	assert_int_equal(
+		detail_slot_taken_decode(&last, ops[31].details), ERR_OK);
+	assert_true(first.free_count > 0);
+	assert_int_equal(last.free_count, 0);
+}
+
 /* ---- ahead of the plan ---- */
 
 TEST(seen_to_leave)
@@ -237,6 +273,86 @@ TEST(seen_to_leave_for_a_single_landing)
 	assert_int_equal(
 		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
 	assert_int_equal(record_of(&back.arrival).flags, RECORD_AIRBORNE);
+}
+
+TEST(seen_to_leave_with_slots_for_any_movement)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+	struct id up = book_single(ALICE, "west", "b", HOUR, MOVEMENT_ANY);
+	struct id down =
+		book_single(ALICE, "east", "a", 2 * HOUR, MOVEMENT_ANY);
+
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	assert_int_equal(state_of(&up), RESERVATION_NONE);
+	assert_int_equal(record_of(&down).flags, RECORD_AIRBORNE);
+}
+
+TEST(its_last_slot_is_its_landing)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+	struct id down = book_single(ALICE, "west", "b", HOUR, MOVEMENT_ANY);
+
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	assert_int_equal(record_of(&down).flags, RECORD_AIRBORNE);
+}
+
+TEST(seen_to_leave_another_pad)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west(), back = plan_return(HOUR),
+			   next = plan_flight(2 * HOUR);
+
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	next_block(10 * MINUTE);
+	assert_int_equal(landed(TOWER, "east", "c", &back.arrival, "X1"), 0);
+	assert_int_equal(departed(TOWER, "east", "c", NULL, "X1"), 0);
+	assert_int_equal(record_of(&next.arrival).flags, RECORD_AIRBORNE);
+}
+
+TEST(emergency_long_before_its_next_leg)
+{
+	struct flight_plan out = fly_west(), back = plan_return(4 * HOUR);
+
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	assert_int_equal(state_of(&back.departure), RESERVATION_CONFIRMED);
+	assert_int_equal(emergency(ALICE, &back.arrival, NULL, NULL),
+		test_protocol() < 2 ? REFUSAL_GROUNDED : 0);
+}
+
+TEST(emergency_before_its_first_leg)
+{
+	needs_version_2();
+	struct flight_plan first = plan_flight(HOUR),
+			   second = plan_flight(2 * HOUR);
+
+	assert_int_equal(departed(TOWER, "east", "a", NULL, "X1"), 0);
+	assert_int_equal(emergency(ALICE, &first.departure, NULL, NULL), 0);
+	assert_int_equal(emergency(ALICE, &second.arrival, NULL, NULL),
+		REFUSAL_GROUNDED);
+}
+
+TEST(owner_leaves_before_the_hirers_flight)
+{
+	needs_version_2();
+	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
+	assert_int_equal(lend_aircraft(ALICE, "X1", BOB), 0);
+	struct flight_plan out = fly_west();
+	struct id hired =
+		book_single(BOB, "west", "b", HOUR, MOVEMENT_DEPARTURE);
+
+	assert_int_equal(leave_early(BOB, &hired), REFUSAL_TOO_EARLY);
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	assert_int_equal(state_of(&hired), RESERVATION_CONFIRMED);
+
+	struct id down = book_single(ALICE, "east", "a", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(record_of(&down).flags, RECORD_AIRBORNE);
 }
 
 TEST(a_wrong_report_takes_no_flight)
@@ -333,6 +449,34 @@ TEST(parked_until_its_take_off)
 	assert_int_equal(state_of(&out.arrival), RESERVATION_OVERSTAY);
 }
 
+TEST(parking_ends_without_the_take_off)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+	struct id up =
+		book_single(ALICE, "west", "b", 5 * MINUTE, MOVEMENT_DEPARTURE);
+
+	assert_int_equal(extend(ALICE, &up, f->now + 3 * HOUR), 0);
+	next_block(6 * MINUTE);
+	assert_int_equal(cancel(ALICE, &up), 0);
+	next_block(15 * MINUTE);
+	assert_int_equal(state_of(&out.arrival), RESERVATION_OVERSTAY);
+}
+
+TEST(go_around_keeps_the_turnaround)
+{
+	struct flight_plan out = take_off(), back = plan_return(HOUR);
+
+	assert_int_equal(extend(ALICE, &out.arrival, back.leaves), 0);
+	next_block(10 * MINUTE);
+	assert_int_equal(go_around(WEST_TOWER, &out.arrival, "west", "b",
+				 f->now + MINUTE, f->now + 5 * MINUTE),
+		0);
+	assert_int_equal(record_of(&out.arrival).start, f->now + MINUTE);
+	assert_int_equal(record_of(&out.arrival).end,
+		test_protocol() < 2 ? f->now + 5 * MINUTE : back.leaves);
+}
+
 TEST(parked_at_home)
 {
 	needs_version_2();
@@ -368,6 +512,32 @@ TEST(lands_in_a_field)
 	flight = plan_flight(0);
 	assert_int_equal(
 		ask_and_clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(no_end_while_it_may_start)
+{
+	needs_version_2();
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL), 0);
+	assert_int_equal(end_flight(ALICE, &flight.arrival), REFUSAL_STATE);
+	assert_int_equal(abort_take_off(ALICE, &flight.arrival, 0), 0);
+	assert_int_equal(end_flight(ALICE, &flight.arrival), 0);
+}
+
+TEST(starts_after_its_flight_was_ended)
+{
+	needs_version_2();
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(abort_take_off(ALICE, &flight.departure, 0), 0);
+	assert_int_equal(end_flight(ALICE, &flight.arrival), 0);
+	next_block(1000);
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
+
+	struct id down = book_single(ALICE, "west", "b", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(record_of(&down).flags, RECORD_AIRBORNE);
 }
 
 TEST(lost_landing_is_replaced)

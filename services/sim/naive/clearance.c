@@ -472,7 +472,9 @@ static void leave(struct naive *naive, struct naive_entry *self, time_ms time)
 	struct naive_entry *half = has_flown_on ? naive_pair(naive, self)
 						: naive_landing(naive, self);
 
-	if (half == NULL && !has_flown_on)
+	if (half == NULL &&
+		(!has_flown_on || (naive->protocol.version >= 2 &&
+					  naive->now - time < 60000)))
 		naive_note_left(naive, self);
 	if (half != NULL) {
 		if (self->nonce == 0)
@@ -509,8 +511,12 @@ enum refusal naive_departed(
 
 	if (is_stay ||
 		(!is_named && !fact.is_over && naive->now - fact.time < 60000))
-		leg = naive_next_take_off(
-			naive, fact.aircraft, fact.port, fact.pad);
+		leg = naive_next_take_off(naive, fact.aircraft, fact.port);
+	if (leg != NULL && leg->start - naive->now > 15 * 60000 &&
+		!naive_has_landed_for(naive, leg)) {
+		naive_note_left(naive, leg);
+		leg = NULL;
+	}
 	if (leg != NULL)
 		leave(naive, leg, fact.time);
 	if (!is_named)

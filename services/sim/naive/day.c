@@ -47,26 +47,55 @@ static struct naive_entry *find_stay(
 	return last;
 }
 
+const struct naive_entry *naive_turnaround(
+	struct naive *naive, const struct naive_entry *landing)
+{
+	const struct naive_entry *next = naive_next_plan(naive, landing);
+
+	if (naive->protocol.version >= 2 && next != NULL &&
+		next->movement != 2 && next->port == landing->port &&
+		next->pad == landing->pad &&
+		next->start - landing->end <=
+			buffers_of(naive, landing->port) &&
+		next->end > naive->now)
+		return next;
+	return NULL;
+}
+
 void naive_outlast(struct naive *naive, struct naive_entry *stay)
 {
-	const struct naive_entry *next = naive_next_plan(naive, stay);
+	const struct naive_entry *next = naive_turnaround(naive, stay);
 
 	naive_set(stay, RESERVATION_OVERSTAY);
-	if (naive->protocol.version >= 2 && next != NULL &&
-		next->movement != 2 && next->port == stay->port &&
-		next->pad == stay->pad &&
-		next->start - stay->end <= buffers_of(naive, stay->port) &&
-		next->end > naive->now) {
-		stay->state = RESERVATION_OCCUPIED;
+	if (next == NULL)
+		return;
+
+	stay->state = RESERVATION_OCCUPIED;
+	stay->until = naive->now + 15 * MINUTE;
+	if (stay->until > next->end)
 		stay->until = next->end;
+}
+
+bool naive_has_landed_for(
+	const struct naive *naive, const struct naive_entry *take_off)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (strcmp(at->aircraft, take_off->aircraft) == 0 &&
+			key_equal(&at->owner, &take_off->owner) &&
+			at->port == take_off->port && at->movement != 1 &&
+			(naive_is_on_pad(at) ||
+				at->state == RESERVATION_CONTINGENT))
+			return true;
 	}
+	return false;
 }
 
 struct naive_entry *naive_next_take_off(
-	struct naive *naive, struct view aircraft, size_t port, size_t pad)
+	struct naive *naive, struct view aircraft, size_t port)
 {
 	struct naive_entry *first = NULL;
-	bool has_landed = find_stay(naive, aircraft, port, pad) != NULL;
 
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
@@ -83,10 +112,10 @@ struct naive_entry *naive_next_take_off(
 			first = at;
 	}
 	if (naive->protocol.version < 2 || first == NULL ||
-		first->movement != 1 || first->unreported ||
-		first->port != port ||
-		first->start - naive->now >
-			(has_landed ? 3 * HOUR : 15 * MINUTE))
+		first->movement == 2 ||
+		(first->movement == 0 && naive_landing(naive, first) == NULL) ||
+		first->unreported || first->port != port ||
+		first->start - naive->now > 3 * HOUR)
 		return NULL;
 	return first;
 }
@@ -236,7 +265,9 @@ enum refusal naive_landed_elsewhere(
 		return REFUSAL_NOT_OWNER;
 
 	const struct naive_entry *half = naive_pair(naive, self);
-	if (half != NULL && half->state == RESERVATION_CLEARED)
+	const struct naive_entry *up =
+		self->paired ? naive_find(naive, &self->pair) : NULL;
+	if (up != NULL && up->unreported && up->until > naive->now)
 		return REFUSAL_STATE;
 	if (self->airborne ||
 		(self->state == RESERVATION_CLEARED && self->movement == 2))

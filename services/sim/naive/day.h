@@ -11,9 +11,14 @@ void naive_outlast(struct naive *naive, struct naive_entry *stay);
 /* Let a landing's window begin now, if its request is early and that is free.
  */
 void naive_arrive_early(struct naive *naive, struct naive_entry *self);
-/* Return the take-off that an aircraft uses up if it leaves this pad, or NULL.
- */
+/* Return the take-off with which an aircraft may have left a port, or NULL. */
 struct naive_entry *naive_next_take_off(
-	struct naive *naive, struct view aircraft, size_t port, size_t pad);
+	struct naive *naive, struct view aircraft, size_t port);
+/* True if the operator of a take-off has landed its aircraft at that port. */
+bool naive_has_landed_for(
+	const struct naive *naive, const struct naive_entry *take_off);
+/* Return the take-off up to which a landing holds its pad, or NULL. */
+const struct naive_entry *naive_turnaround(
+	struct naive *naive, const struct naive_entry *landing);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "bill.h"
 #include "change.h"
+#include "day.h"
 #include "decide.h"
 #include "flight.h"
 #include "gen/table.h"
@@ -104,8 +105,16 @@ static bool go_to_window(struct naive *naive,
 		!rules_let_go_around(naive, context, self, &to))
 		return false;
 
+	bool only_lands = is_exempt(naive, self, &to);
+	struct naive_window rest = {self->port, self->pad, to.start, self->end};
+	if (to.port == rest.port && to.pad == rest.pad &&
+		to.start >= self->start && to.end < rest.end &&
+		naive_turnaround(naive, self) != NULL &&
+		naive_can_move(naive, self, &rest, NULL))
+		to = rest;
+
 	naive_pay_move(naive, self, &to);
-	if (is_exempt(naive, self, &to))
+	if (only_lands)
 		self->movement = 2;
 	naive_move(naive, self, &to,
 		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED);
@@ -222,7 +231,10 @@ enum refusal naive_declare_emergency(
 	if (op.port.size > 0 && !naive_pad(naive, op.port, op.pad, &wanted))
 		return REFUSAL_UNKNOWN_PAD;
 	struct naive_entry *half = naive_pair(naive, self);
-	if (!can_move(naive, self) && (half == NULL || !can_move(naive, half)))
+	if (!can_move(naive, self) &&
+		(half == NULL || !can_move(naive, half)) &&
+		(naive->protocol.version < 2 ||
+			!naive_lacks_landing(naive, self)))
 		return REFUSAL_GROUNDED;
 	self = naive_fly_on(
 		naive, half != NULL && self->movement == 1 ? half : self);

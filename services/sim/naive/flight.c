@@ -170,6 +170,12 @@ static bool has_left(struct naive *naive, const char *aircraft,
 		time - DAY / 8, INT64_MAX);
 }
 
+bool naive_lacks_landing(struct naive *naive, const struct naive_entry *entry)
+{
+	return !naive_is_expected(naive, entry) &&
+	       has_left(naive, entry->aircraft, &entry->owner, naive->now);
+}
+
 bool naive_needs_landing(struct naive *naive, const struct naive_entry *entry)
 {
 	bool is_unreported = false;

@@ -46,6 +46,8 @@ void naive_adopt(struct naive *naive, struct naive_entry *landing);
 /* Return the aircraft's first plan after `self`, or NULL. */
 struct naive_entry *naive_next_plan(
 	struct naive *naive, const struct naive_entry *self);
+/* True if the entry's aircraft has left, and has no landing place. */
+bool naive_lacks_landing(struct naive *naive, const struct naive_entry *entry);
 /* Make two reservations a pair. */
 void naive_link(struct naive_entry *a, struct naive_entry *b);
 /* End a clearance now. */

@@ -135,6 +135,14 @@ static bool has_left(const struct state *state, struct view serial,
 		time - ENDURANCE_MS, INT64_MAX);
 }
 
+bool flight_lacks_landing(
+	const struct state *state, const struct reservation *self)
+{
+	return has_left(state, reservation_aircraft(state, self), self->party,
+		       state->time) &&
+	       !has_landing_place(state, self);
+}
+
 bool flight_needs_landing(
 	const struct state *state, const struct application *application)
 {

@@ -34,6 +34,9 @@ void flight_begin(struct state *state, uint32_t landing, time_ms since,
 /* Remember that the aircraft of this take-off has left, or may have, unless it
  * has a landing place. */
 void flight_note_departure(struct state *state, uint32_t departure);
+/* True if this reservation's aircraft has left, and has no landing place. */
+bool flight_lacks_landing(
+	const struct state *state, const struct reservation *self);
 /* True if this can be the landing of an aircraft that has none: it has left,
  * or its take-off is cleared and unreported. */
 bool flight_needs_landing(

@@ -4,8 +4,10 @@
 #include <string.h>
 
 #include "contract/booking/deadline.h"
+#include "contract/booking/flight.h"
 #include "contract/booking/quota.h"
 #include "contract/booking/time.h"
+#include "contract/rule_changes.h"
 #include "contract/state/group.h"
 #include "contract/state/name.h"
 #include "contract/state/party.h"
@@ -265,10 +267,33 @@ static void before_emergency(
 		(uint64_t)(now + EMERGENCY_MS));
 }
 
+/* A window can begin now (early.h), so all of that time is asked for. */
+static void apply_early(struct catch_up *self, const struct reservation *of)
+{
+	if (of != NULL && self->state->time < of->start &&
+		rule_active(self->state, RULE_EARLY_ARRIVAL))
+		apply_window(self, (struct window){of->port, of->pad,
+					   self->state->time, of->start});
+}
+
+static void before_leave_early(
+	struct catch_up *self, const struct op_leave_early *op)
+{
+	const struct state *state = self->state;
+
+	apply_early(self, apply_named(self, &op->reservation));
+
+	uint32_t index = reservation_find(state, &op->reservation);
+	uint32_t landing =
+		index == TABLE_NONE ? TABLE_NONE : flight_landing(state, index);
+	if (landing != TABLE_NONE)
+		apply_early(self, reservation_at(state, landing));
+}
+
 static void before_request(
 	struct catch_up *self, const struct op_request_clearance *op)
 {
-	apply_named(self, &op->reservation);
+	apply_early(self, apply_named(self, &op->reservation));
 	apply_aircraft(self, op->aircraft);
 }
 
@@ -314,8 +339,7 @@ static void before_op(struct catch_up *self, const struct op *op)
 		ON(REVOKE, revoke, apply_named(self, &body.reservation));
 		ON(ABORT_TAKE_OFF, abort_take_off,
 			apply_named(self, &body.reservation));
-		ON(LEAVE_EARLY, leave_early,
-			apply_named(self, &body.reservation));
+		ON(LEAVE_EARLY, leave_early, before_leave_early(self, &body));
 		ON(END_FLIGHT, end_flight,
 			apply_named(self, &body.reservation));
 		ON(SPLIT, split, apply_named(self, &body.reservation));

@@ -5,6 +5,10 @@
 #include "contract/state/itinerary.h"
 #include "contract/state/timetable.h"
 
+/* The ledger parks an aircraft for so long at a time, because its take-off can
+ * be cancelled or moved meanwhile. */
+enum { PARKING_MS = 15 * 60 * 1000 };
+
 uint32_t stay_find(const struct state *state, struct view aircraft,
 	const struct window *where)
 {
@@ -45,14 +49,27 @@ static bool waits_for(const struct state *state, const struct reservation *stay,
 	       state->time < next->end;
 }
 
+const struct reservation *stay_take_off(
+	const struct state *state, const struct reservation *landing)
+{
+	uint32_t index = itinerary_neighbour(state, landing, true);
+
+	if (index == TABLE_NONE)
+		return NULL;
+
+	const struct reservation *next = reservation_at(state, index);
+	return waits_for(state, landing, next) ? next : NULL;
+}
+
 void stay_outlast(struct state *state, uint32_t stay, const struct cause *cause)
 {
-	const struct reservation *self = reservation_at(state, stay);
-	uint32_t next = itinerary_neighbour(state, self, true);
+	const struct reservation *next =
+		stay_take_off(state, reservation_at(state, stay));
+	time_ms latest = state->time + PARKING_MS;
 
-	if (next != TABLE_NONE &&
-		waits_for(state, self, reservation_at(state, next)))
-		stay_park(state, stay, reservation_at(state, next)->end, cause);
+	if (next != NULL)
+		stay_park(state, stay, next->end < latest ? next->end : latest,
+			cause);
 	else
 		reservation_set_state(state, stay, RESERVATION_OVERSTAY, cause);
 }

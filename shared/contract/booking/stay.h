@@ -16,9 +16,12 @@ uint32_t stay_find(const struct state *state, struct view aircraft,
 /* Park an aircraft until a time; CLOSED_FOR_EVER: until it leaves. */
 void stay_park(struct state *state, uint32_t stay, time_ms until,
 	const struct cause *cause);
-/* Apply the deadline of an OCCUPIED stay. The aircraft is parked if its own
- * take-off follows on this pad with only the buffers between. Otherwise it
- * overstays. */
+/* Return the aircraft's take-off that follows a landing on its pad, with only
+ * the buffers between, or NULL. */
+const struct reservation *stay_take_off(
+	const struct state *state, const struct reservation *landing);
+/* Apply the deadline of an OCCUPIED stay. The aircraft is parked if it has such
+ * a take-off. Otherwise it overstays. */
 void stay_outlast(
 	struct state *state, uint32_t stay, const struct cause *cause);
 

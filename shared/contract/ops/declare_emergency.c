@@ -12,6 +12,7 @@
 #include "contract/booking/window.h"
 #include "contract/prices/quote.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
@@ -41,6 +42,9 @@ static time_ms free_start(
 static bool can_move(
 	const struct op_context *context, const struct reservation *self)
 {
+	if (rule_active(context->state, RULE_SEEN_TO_LEAVE) &&
+		flight_lacks_landing(context->state, self))
+		return true;
 	return reservation_on_pad(self) || (self->flags & FLAG_AIRBORNE) != 0 ||
 	       (self->state != RESERVATION_HELD &&
 		       context->now < self->until + EMERGENCY_MS);

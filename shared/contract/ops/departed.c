@@ -6,7 +6,6 @@
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
-#include "contract/booking/stay.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
@@ -56,7 +55,11 @@ static void depart(
 	uint32_t landing = has_flown_on ? reservation_half(state, self)
 					: flight_landing(state, fact->index);
 
-	if (landing == TABLE_NONE && !has_flown_on)
+	/* A late report can be about a flight that has landed since. */
+	bool is_in_air =
+		!has_flown_on ||
+		(fact->is_fresh && rule_active(state, RULE_SEEN_TO_LEAVE));
+	if (landing == TABLE_NONE && is_in_air)
 		flight_note_departure(state, fact->index);
 	if (landing != TABLE_NONE)
 		(self->nonce != 0 ? terms_note_backing : terms_note_claim)(
@@ -81,9 +84,8 @@ static bool is_unplanned(const struct op_context *context,
 		       reservation_find(state, &fact->id) != TABLE_NONE);
 }
 
-/* Return the take-off with which such an aircraft has begun its next leg, or
- * TABLE_NONE. A port can be wrong about which aircraft has left, so its word
- * reaches far ahead only if the aircraft has landed on this pad. */
+/* Return the take-off with which such an aircraft may have begun its next leg,
+ * or TABLE_NONE. A slot for any movement is a take-off if a landing follows. */
 static uint32_t next_take_off(
 	const struct state *state, const struct fact *fact)
 {
@@ -93,16 +95,33 @@ static uint32_t next_take_off(
 		return TABLE_NONE;
 
 	const struct reservation *self = reservation_at(state, next);
-	time_ms reach =
-		stay_find(state, fact->aircraft, &fact->where) != TABLE_NONE
-			? ENDURANCE_MS
-			: EMERGENCY_MS;
-	return self->movement == MOVEMENT_DEPARTURE &&
-			       (self->flags & FLAG_UNREPORTED) == 0 &&
+	bool is_take_off = self->movement == MOVEMENT_DEPARTURE ||
+			   (self->movement == MOVEMENT_ANY &&
+				   flight_landing(state, next) != TABLE_NONE);
+	return is_take_off && (self->flags & FLAG_UNREPORTED) == 0 &&
 			       self->port == fact->where.port &&
-			       self->start <= state->time + reach
+			       self->start <= state->time + ENDURANCE_MS
 		       ? next
 		       : TABLE_NONE;
+}
+
+/* True if the report uses up this take-off. A port can be wrong about which
+ * aircraft has left, and cannot tell its owner from its hirer. So the take-off
+ * must be near, unless its operator has landed the aircraft at this port. */
+static bool uses_up(const struct state *state, uint32_t take_off)
+{
+	const struct reservation *self = reservation_at(state, take_off), *one;
+
+	for (uint32_t at = aircraft_first(
+		     state, reservation_aircraft(state, self));
+		at != TABLE_NONE; at = one->aircraft_next) {
+		one = reservation_at(state, at);
+		if (one->party == self->party && one->port == self->port &&
+			one->state > RESERVATION_CLEARED &&
+			one->movement != MOVEMENT_DEPARTURE)
+			return true;
+	}
+	return self->start <= state->time + EMERGENCY_MS;
 }
 
 /* An aircraft that was seen to leave is in the air, cleared or not. */
@@ -111,14 +130,17 @@ static void depart_unplanned(
 {
 	struct state *state = context->state;
 	const struct fact leg = {.index = next_take_off(state, fact)};
+	bool is_used = leg.index != TABLE_NONE && uses_up(state, leg.index);
 
-	if (leg.index != TABLE_NONE)
+	if (is_used)
 		depart(context, &leg, time);
+	else if (leg.index != TABLE_NONE)
+		flight_note_departure(state, leg.index);
 	if (!is_departure(context, fact->index))
 		return;
 
 	const struct reservation stay = *reservation_at(state, fact->index);
-	if (leg.index != TABLE_NONE) {
+	if (is_used) {
 		release(context, fact);
 		return;
 	}

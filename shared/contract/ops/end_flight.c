@@ -23,6 +23,24 @@ static bool is_left_over(const struct reservation *self)
 	       (self->flags & (FLAG_ON_PAD | FLAG_UNREPORTED)) == 0;
 }
 
+/* True if the take-off has a valid clearance. After an emergency or a
+ * go-around, it is contingent, and only the landing still names the other half.
+ */
+static bool may_start(
+	const struct state *state, const struct reservation *landing)
+{
+	uint32_t index = landing->paired
+				 ? reservation_find(state, &landing->pair)
+				 : TABLE_NONE;
+
+	if (index == TABLE_NONE)
+		return false;
+
+	const struct reservation *take_off = reservation_at(state, index);
+	return (take_off->flags & FLAG_UNREPORTED) != 0 &&
+	       state->time < take_off->until;
+}
+
 enum refusal op_end_flight_apply(
 	struct op_context *context, const struct op_end_flight *op)
 {
@@ -36,8 +54,7 @@ enum refusal op_end_flight_apply(
 		return REFUSAL_NOT_OWNER;
 
 	uint32_t half = reservation_half(state, self);
-	if (half != TABLE_NONE &&
-		reservation_at(state, half)->state == RESERVATION_CLEARED)
+	if (may_start(state, self))
 		return REFUSAL_STATE;
 	if (is_expected(self))
 		flight_leave_departure(state, index, &context->cause);

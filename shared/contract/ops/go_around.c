@@ -5,16 +5,19 @@
  * overlap others. So the aircraft always keeps a place to land.
  *
  * No quota applies, so the new window is short and soon. It counts one
- * pad-hour, which is the least that the old one counted.
+ * pad-hour, which is the least that the old one counted. Only a turnaround
+ * keeps the rest of its window.
  */
 #include "contract/booking/divert.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/stay.h"
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
 #include "contract/prices/quote.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/mark.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
@@ -74,6 +77,22 @@ static bool must_land(const struct op_context *context, uint32_t index,
 	       to->port == self->port && to->end <= context->now + EMERGENCY_MS;
 }
 
+/* Let a new window within the old one keep the old end, if that holds the pad
+ * up to the aircraft's next take-off. */
+static void keep_turnaround(
+	const struct state *state, uint32_t index, struct window *to)
+{
+	const struct reservation *self = reservation_at(state, index);
+	const struct window rest = {
+		self->port, self->pad, to->start, self->end};
+
+	if (rule_active(state, RULE_OWN_PAD) && to->port == self->port &&
+		to->pad == self->pad && to->start >= self->start &&
+		to->end < self->end && stay_take_off(state, self) != NULL &&
+		can_divert_to(state, index, &rest, NULL))
+		*to = rest;
+}
+
 /* Move the reservation to the window that the operation names. False: it names
  * none, the window is not free, or a rule of the port refuses it. */
 static bool take_window(struct op_context *context, uint32_t index,
@@ -110,6 +129,7 @@ static bool take_window(struct op_context *context, uint32_t index,
 
 	enum reservation_state next =
 		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED;
+	keep_turnaround(state, index, &to);
 	deal_relocate(state, index, &to, next, &context->cause);
 
 	/* A take-off in an exempt window would escape hours and daylight. */

@@ -20,9 +20,11 @@
 
 enum {
 	SEARCH_MAX = 256, /* reservations that the search passes on one pad */
-	LEG_VISITS = 8,   /* passing a leg of the aircraft counts as so many */
-	/* Work for the port's rules. The pads of a search have equal shares of
-	 * it. The other half is for what the transaction changes. */
+	LEG_WORK =
+		2, /* comparing a window with a reservation of the aircraft */
+	/* Work for the port's rules and the aircraft's legs. The pads of a
+	 * search have equal shares of it. The other half is for what the
+	 * transaction changes. */
 	RULES_WORK_MAX = TX_WORK_MAX / 2,
 };
 
@@ -134,6 +136,7 @@ static void walk_to_permitted(
 struct slot_search {
 	struct policy_check check;
 	struct itinerary_leg leg; /* at the wanted start */
+	size_t legs_work;         /* cost of one pass along the legs */
 	time_ms wanted;
 	struct walk walks[PADS_MAX];
 	uint8_t last; /* pad of the last window, or PAD_ANY */
@@ -160,13 +163,19 @@ static time_ms after_legs(const struct slot_search *search, time_ms start)
 static void walk_next(struct slot_search *search, uint8_t pad)
 {
 	struct walk *walk = &search->walks[pad];
-	time_ms next;
 
 	walk_to_permitted(&search->check, pad, walk);
-	while (!walk->over &&
-		(next = after_legs(search, walk->at)) != walk->at) {
-		walk->visited += LEG_VISITS;
-		walk->over = next == INT64_MAX || walk->visited >= SEARCH_MAX;
+	while (!walk->over && search->legs_work > 0) {
+		walk->over = walk->work >= walk->work_max;
+		if (walk->over)
+			return;
+		walk->work += search->legs_work;
+		search->check.work += search->legs_work;
+
+		time_ms next = after_legs(search, walk->at);
+		if (next == walk->at)
+			return;
+		walk->over = next == INT64_MAX;
 		if (walk->over)
 			return;
 		walk_from(&search->check, pad, next, walk);
@@ -197,6 +206,10 @@ static void search_begin(struct slot_search *search, const struct state *state,
 	search->leg = rule_active(state, RULE_ONE_LEG_AT_A_TIME)
 			      ? application_leg(state, application)
 			      : (struct itinerary_leg){0};
+	search->legs_work = 0;
+	for (uint32_t at = aircraft_first(state, search->leg.aircraft);
+		at != TABLE_NONE; at = reservation_at(state, at)->aircraft_next)
+		search->legs_work += LEG_WORK;
 
 	for (uint8_t i = 0; i < port->pad_count; i++) {
 		search->walks[i] = (struct walk){

@@ -117,6 +117,12 @@ static time_ms busy_from(const struct state *state,
 		(one->flags & FLAG_AIRBORNE) != 0)
 		return one->start;
 
+	/* The take-off of so late a landing is after the leg, too. */
+	if (!one->paired ||
+		one->start >= leg->until + WINDOW_MS_MAX + PAIR_FLIGHT_MS_MAX)
+		return one->start;
+
+	work_add(state, WORK_SCAN);
 	uint32_t half = reservation_half(state, one);
 	return half == TABLE_NONE ? one->start
 				  : reservation_at(state, half)->start;
