@@ -538,6 +538,21 @@ TEST(goes_around_to_what_is_free)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 }
 
+TEST(goes_around_to_its_own_pad)
+{
+	begin();
+	struct perch_reservation *r =
+		add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	fixture.now = r->end;
+	fixture.actions.count = 0;
+	pass_time(CORE_STRANDED_MS + 1000);
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
+}
+
 /* An aircraft in the air gets another window if its pad is taken or its time is
  * over. If no window was free, the controller tries again. */
 TEST(a_taken_pad_gives_another_window)

@@ -292,7 +292,10 @@ void core_find_window(const struct core *core,
 			(core->pads[i].state.is_bound && i != reservation->pad))
 			continue;
 		start = first_free(core, i, reservation, from, length);
-		if (start >= best ||
+		/* Its own pad wins a tie, because its next leg starts there. */
+		bool is_own = i == reservation->pad &&
+			      core->pads[i].state.is == PAD_EMPTY;
+		if (start > best || (start == best && !is_own) ||
 			perch_pad_closure(pad, start, start + length) != NULL)
 			continue;
 		best = start;
