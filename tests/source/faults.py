@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """tests/source/faults.py -- one-line faults that the unit tests must find, in
-the node's I/O, the store and libperch's proofs.
+the node's I/O, the store, libperch's proofs and the contract.
 
     faults.py                  the code still has the line of each fault
     faults.py --break [PATH]   plant each fault, or those in the files below
@@ -16,6 +16,7 @@ import mutation  # noqa: E402
 import repo  # noqa: E402
 
 NODE, STORE, CLIENT = "services/node/", "shared/store/", "shared/client/"
+CONTRACT = "shared/contract/"
 
 # (file, a text that it has once, the faulty text, the test that must fail then)
 FAULTS = [
@@ -333,6 +334,30 @@ FAULTS = [
     # A clearance never expires.
     (CLIENT + "clearance.c", "expected->at < actual->until", "true",
      "unit_clearance_file clearance_check"),
+    # An abort leaves the request open.
+    (CONTRACT + "ops/abort_take_off.c", "self->asked = 0;", "",
+     "unit_day abort_before_clearance"),
+    # A second abort lets a delayed request through.
+    (CONTRACT + "ops/abort_take_off.c", "self->nonce < nonce", "true",
+     "unit_day abort_never_lowers_the_nonce"),
+    # An aircraft that leaves early loses its landing.
+    (CONTRACT + "ops/departed.c", "depart(context, &leg, time);", ";",
+     "unit_day seen_to_leave"),
+    # An owner's departure uses up the hirer's flight.
+    (CONTRACT + "ops/departed.c", "one->party == self->party", "true",
+     "unit_day owner_leaves_before_the_hirers_flight"),
+    # An operator frees the pad on which its aircraft stands.
+    (CONTRACT + "ops/end_flight.c", "FLAG_ON_PAD | ", "",
+     "unit_day no_end_on_a_pad"),
+    # An aircraft that may start loses its landing.
+    (CONTRACT + "ops/end_flight.c", "may_start(state, self)", "false",
+     "unit_day no_end_while_it_may_start"),
+    # An early window needs no quota.
+    (CONTRACT + "booking/early.c", "!has_quota", "false",
+     "unit_day early_arrival_needs_quota_and_rules"),
+    # Half a flight moves past another one.
+    (CONTRACT + "ops/amend.c", "tx->mode != TX_MODE_ALL", "false",
+     "unit_day half_a_flight_does_not_pass_another"),
 ]
 
 

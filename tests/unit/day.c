@@ -1,7 +1,7 @@
 /* tests/unit/day.c -- an aircraft's whole day: several legs, early movements,
  * aborts, and the ways out when a flight does not go as planned.
  */
-#include "ledger_ops.h"
+#include "policy_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 
@@ -88,6 +88,16 @@ TEST(abort_before_clearance)
 	assert_int_equal(abort_take_off(ALICE, &flight.arrival, 2), 0);
 	assert_int_equal(request_clearance(ALICE, up, 2), REFUSAL_NONCE);
 	assert_int_equal(ask_and_clear(TOWER, up, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(abort_never_lowers_the_nonce)
+{
+	needs_version_2();
+	struct id up = plan_flight(0).departure;
+
+	assert_int_equal(abort_take_off(ALICE, &up, 5), 0);
+	assert_int_equal(abort_take_off(ALICE, &up, 0), 0);
+	assert_int_equal(request_clearance(ALICE, &up, 5), REFUSAL_NONCE);
 }
 
 TEST(abort_after_clearance)
@@ -194,6 +204,65 @@ TEST(flight_moves_past_another)
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_amend, &down);
 	ADD_OP(&f->builder, op_amend, &up);
 	assert_int_equal(submit_both(), 0);
+}
+
+/* The second half may be refused in the mode `each`. */
+TEST(half_a_flight_does_not_pass_another)
+{
+	needs_version_2();
+	struct flight_plan first = plan_flight(HOUR);
+	uint64_t at = (uint64_t)plan_flight(2 * HOUR).leaves + HOUR;
+	struct op_amend up = {
+		first.departure, 9, view_text("a"), at, at + MINUTE};
+	struct op_amend down = {
+		first.arrival, 1, view_text("b"), at + MINUTE, at + HOUR};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_EACH), op_amend, &down);
+	ADD_OP(&f->builder, op_amend, &up);
+	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
+}
+
+TEST(late_landing_within_the_next_leg)
+{
+	needs_version_2();
+	struct flight_plan out = take_off(), back = plan_return(15 * MINUTE);
+
+	assert_int_equal(
+		amend(ALICE, &out.arrival, record_of(&out.arrival).version, "b",
+			back.lands - MINUTE, back.lands),
+		0);
+}
+
+TEST(new_landing_within_the_next_leg)
+{
+	needs_version_2();
+	plan_flight(20 * MINUTE);
+	assert_int_equal(departed(TOWER, "east", "a", NULL, "X1"), 0);
+	book_single(ALICE, "east", "c", 25 * MINUTE, MOVEMENT_ARRIVAL);
+}
+
+TEST(new_flight_after_turning_back)
+{
+	needs_version_2();
+	take_off();
+	assert_int_equal(landed(TOWER, "east", "c", NULL, "X1"), 0);
+	assert_int_equal(book_hop(f->now, f->now + MINUTE, 1), 0);
+}
+
+TEST(no_offer_lands_after_another_leg)
+{
+	needs_version_2();
+	struct flight_plan flight = plan_flight(HOUR);
+	struct detail_slot_taken taken;
+
+	assert_int_equal(
+		reserve(BOB, "east", "c", f->now + MINUTE, flight.leaves), 0);
+	assert_int_equal(
+		book_hop(f->now, f->now + 7 * MINUTE, 1), REFUSAL_SLOT_TAKEN);
+	assert_int_equal(detail_slot_taken_decode(
+				 &taken, f->result.receipt.ops[1].details),
+		ERR_OK);
+	assert_int_equal(taken.free_count, 0);
 }
 
 TEST(offers_skip_other_legs)
@@ -337,6 +406,17 @@ TEST(emergency_before_its_first_leg)
 		REFUSAL_GROUNDED);
 }
 
+TEST(emergency_takes_no_second_landing)
+{
+	needs_version_2();
+	struct flight_plan next = plan_flight(HOUR);
+
+	assert_int_equal(departed(TOWER, "east", "a", NULL, "X1"), 0);
+	book_single(ALICE, "east", "c", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(
+		emergency(ALICE, &next.arrival, NULL, NULL), REFUSAL_GROUNDED);
+}
+
 TEST(owner_leaves_before_the_hirers_flight)
 {
 	needs_version_2();
@@ -369,6 +449,54 @@ TEST(a_wrong_report_takes_no_flight)
 
 	assert_int_equal(departed(TOWER, "east", "c", NULL, "X1"), 0);
 	assert_int_equal(record_of(&flight.arrival).flags, RECORD_AIRBORNE);
+}
+
+TEST(a_wrong_report_while_it_stays_elsewhere)
+{
+	needs_version_2();
+	fly_west();
+	struct flight_plan next = plan_flight(HOUR);
+
+	assert_int_equal(departed(TOWER, "east", "a", NULL, "X1"), 0);
+	assert_int_equal(state_of(&next.departure), RESERVATION_CONFIRMED);
+}
+
+TEST(a_wrong_report_while_it_flies)
+{
+	needs_version_2();
+	struct flight_plan out = take_off(), back = plan_return(15 * MINUTE);
+
+	assert_int_equal(emergency(ALICE, &out.arrival, NULL, NULL), 0);
+	assert_int_equal(departed(WEST_TOWER, "west", "b", NULL, "X1"), 0);
+	assert_int_equal(state_of(&back.departure), RESERVATION_CONFIRMED);
+}
+
+TEST(leaves_early_after_the_buffers)
+{
+	needs_version_2();
+	struct op_set_port west = unchanged_port("west");
+
+	west.after = MINUTE;
+	assert_int_equal(set_port(&west), 0);
+	fly_west();
+	struct flight_plan back = plan_return(10 * MINUTE),
+			   later = plan_return(HOUR);
+
+	assert_int_equal(
+		leave_early(ALICE, &later.departure), REFUSAL_TOO_EARLY);
+	assert_int_equal(leave_early(ALICE, &back.departure), 0);
+	assert_int_equal(record_of(&back.departure).start, f->now + MINUTE + 1);
+}
+
+TEST(only_the_next_leg_leaves_early)
+{
+	needs_version_2();
+	fly_west();
+	plan_return(20 * MINUTE);
+	struct id up =
+		book_single(ALICE, "west", "b", HOUR, MOVEMENT_DEPARTURE);
+
+	assert_int_equal(leave_early(ALICE, &up), REFUSAL_TOO_EARLY);
 }
 
 TEST(cleared_to_leave_early)
@@ -410,6 +538,66 @@ TEST(early_arrival)
 		test_protocol() < 2 ? REFUSAL_WINDOW : 0);
 }
 
+/* Ask to land. True if the window then begins now. */
+static bool begins_now(const struct id *landing)
+{
+	assert_int_equal(
+		request_clearance(ALICE, landing, record_of(landing).nonce + 1),
+		0);
+	return (time_ms)record_of(landing).start == f->now;
+}
+
+TEST(early_arrival_needs_a_certain_flight_and_pad)
+{
+	needs_version_2();
+	struct flight_plan flight = begin_flight();
+
+	assert_false(begins_now(&flight.arrival));
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
+	assert_int_equal(landed(TOWER, "east", "c", NULL, "X1"), 0);
+	assert_false(begins_now(&flight.arrival));
+
+	assert_int_equal(departed(TOWER, "east", "c", NULL, "X1"), 0);
+	assert_int_equal(landed(WEST_TOWER, "west", "b", NULL, "X2"), 0);
+	assert_false(begins_now(&flight.arrival));
+	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
+	assert_true(begins_now(&flight.arrival));
+}
+
+TEST(early_arrival_needs_quota_and_rules)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+	struct id down =
+		book_single(ALICE, "east", "a", 2 * HOUR, MOVEMENT_ANY);
+
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 1, 1), 0);
+	assert_false(begins_now(&down));
+
+	next_block(90 * MINUTE);
+	assert_int_equal(set_rule(TOWER, "east", "short", "length > 20"), 0);
+	assert_false(begins_now(&down));
+
+	next_block(20 * MINUTE);
+	assert_true(begins_now(&down));
+	assert_int_equal(record_of(&down).movement, MOVEMENT_ARRIVAL);
+}
+
+TEST(no_early_arrival_on_an_occupied_pad)
+{
+	needs_version_2();
+	fly_west();
+	next_block(6 * MINUTE);
+
+	struct flight_plan next = plan_flight(0);
+	assert_int_equal(
+		departed(TOWER, "east", "a", &next.departure, "X1"), 0);
+	assert_false(begins_now(&next.arrival));
+}
+
 TEST(hours_ahead_of_its_plan)
 {
 	needs_version_2();
@@ -435,6 +623,55 @@ TEST(leaves_the_pad_that_it_blocks)
 	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE),
 		test_protocol() < 2 ? REFUSAL_PAD_BUSY : 0);
 	assert_true(pad_at("east", 2).blocked);
+}
+
+TEST(no_landing_on_a_blocked_pad)
+{
+	needs_version_2();
+	struct id down = book_single(ALICE, "east", "c", 0, MOVEMENT_ARRIVAL);
+
+	assert_int_equal(landed(TOWER, "east", "c", NULL, "X2"), 0);
+	assert_int_equal(ask_and_clear(TOWER, &down, MOVEMENT_ARRIVAL),
+		REFUSAL_PAD_BUSY);
+}
+
+TEST(no_hop_to_another_blocked_pad)
+{
+	needs_version_2();
+	struct id up = book_single(ALICE, "east", "a", 0, MOVEMENT_DEPARTURE);
+
+	book_single(ALICE, "east", "c", HOUR, MOVEMENT_ARRIVAL);
+	assert_int_equal(landed(TOWER, "east", "c", NULL, "X2"), 0);
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE),
+		REFUSAL_DESTINATION);
+}
+
+TEST(not_parked_in_time_that_it_has_not_booked)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+
+	plan_return(5 * MINUTE + 1);
+	next_block(6 * MINUTE);
+	assert_int_equal(state_of(&out.arrival), RESERVATION_OVERSTAY);
+}
+
+TEST(another_takes_off_while_it_is_parked)
+{
+	needs_version_2();
+	fly_west();
+	plan_return(5 * MINUTE);
+	next_block(6 * MINUTE);
+
+	struct tx_builder *tx = new_tx(BOB, TX_MODE_ALL);
+	add_reserve(tx, "east", "c", f->now, f->now + MINUTE, "X2", 1,
+		MOVEMENT_DEPARTURE);
+	add_reserve(tx, "west", "b", f->now + 4 * MINUTE, f->now + HOUR, "X2",
+		1, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_both(), 0);
+	struct id up = granted_id();
+	assert_int_equal(request_clearance(BOB, &up, 1), 0);
+	assert_int_equal(clear(TOWER, &up, MOVEMENT_DEPARTURE), 0);
 }
 
 TEST(parked_until_its_take_off)
@@ -477,6 +714,44 @@ TEST(go_around_keeps_the_turnaround)
 		test_protocol() < 2 ? f->now + 5 * MINUTE : back.leaves);
 }
 
+TEST(go_around_takes_no_new_time_for_a_turnaround)
+{
+	needs_version_2();
+	struct flight_plan out = take_off(), back = plan_return(HOUR);
+
+	assert_int_equal(extend(ALICE, &out.arrival, back.leaves), 0);
+	assert_int_equal(go_around(ALICE, &out.arrival, "west", "b", f->now,
+				 f->now + MINUTE),
+		0);
+	assert_int_equal(record_of(&out.arrival).end, f->now + MINUTE);
+}
+
+TEST(go_around_to_another_pad)
+{
+	needs_version_2();
+	struct flight_plan back = plan_return(0), next = plan_flight(HOUR);
+
+	assert_int_equal(extend(ALICE, &back.arrival, next.leaves), 0);
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &back.departure, "X1"), 0);
+	assert_int_equal(go_around(TOWER, &back.arrival, "east", "c",
+				 back.lands, back.lands + MINUTE),
+		0);
+	assert_int_equal(record_of(&back.arrival).end, back.lands + MINUTE);
+}
+
+TEST(not_parked_for_a_take_off_from_another_pad)
+{
+	needs_version_2();
+	struct id down = book_single(ALICE, "east", "a", 0, MOVEMENT_ARRIVAL);
+
+	book_single(ALICE, "east", "c", 5 * MINUTE, MOVEMENT_DEPARTURE);
+	assert_int_equal(ask_and_clear(TOWER, &down, MOVEMENT_ARRIVAL), 0);
+	assert_int_equal(landed(TOWER, "east", "a", &down, "X1"), 0);
+	next_block(6 * MINUTE);
+	assert_int_equal(state_of(&down), RESERVATION_OVERSTAY);
+}
+
 TEST(parked_at_home)
 {
 	needs_version_2();
@@ -514,6 +789,29 @@ TEST(lands_in_a_field)
 		ask_and_clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
 }
 
+TEST(no_end_on_a_pad)
+{
+	needs_version_2();
+	struct flight_plan flight = take_off();
+
+	assert_int_equal(
+		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);
+	assert_int_equal(end_flight(ALICE, &flight.arrival), REFUSAL_STATE);
+	assert_int_equal(parked(WEST_TOWER, "west", "b", "X1"), 0);
+	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
+}
+
+TEST(ends_the_window_on_the_pad_that_it_missed)
+{
+	needs_version_2();
+	struct flight_plan back = plan_return(0);
+
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &back.departure, "X1"), 0);
+	assert_int_equal(landed(TOWER, "east", "c", NULL, "X1"), 0);
+	assert_int_equal(end_flight(ALICE, &back.arrival), 0);
+}
+
 TEST(no_end_while_it_may_start)
 {
 	needs_version_2();
@@ -521,6 +819,7 @@ TEST(no_end_while_it_may_start)
 
 	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL), 0);
 	assert_int_equal(end_flight(ALICE, &flight.arrival), REFUSAL_STATE);
+	assert_int_equal(end_flight(ALICE, &flight.departure), REFUSAL_STATE);
 	assert_int_equal(abort_take_off(ALICE, &flight.arrival, 0), 0);
 	assert_int_equal(end_flight(ALICE, &flight.arrival), 0);
 }
