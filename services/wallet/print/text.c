@@ -1,6 +1,8 @@
 /* wallet/print/text.c -- sentences in the user's language, and times and states
  * as texts.
  */
+#include "wallet/print/text.h"
+
 #include "wallet/wallet.h"
 
 #include <stdio.h>
