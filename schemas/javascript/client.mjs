@@ -1,6 +1,7 @@
 // The calls of a client. index.d.ts describes them.
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { requestStatus } from "./clearances.mjs";
 import { NoAnswer } from "./errors.mjs";
 import { Evaluators } from "./evaluator.mjs";
 import { parseEvaluators, readGenesis } from "./genesis.mjs";
@@ -14,6 +15,8 @@ import { limitsOf, msOf, optionsOf, windowOf } from "./values.mjs";
 
 const DEPARTURE = 1, ARRIVAL = 2; // movements
 const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
+
+const idOf = (reservation) => parseHex("reservation", reservation?.id ?? reservation, 16);
 
 export class Client {
 	#identity;
@@ -74,18 +77,47 @@ export class Client {
 	}
 
 	async cancel(reservation, options) {
-		const id = parseHex("reservation", reservation?.id ?? reservation, 16);
-		await this.submit([["cancel", { reservation: id }]], options);
+		await this.submit([["cancel", { reservation: idOf(reservation) }]], options);
+	}
+
+	async requestClearance(reservation, options = {}) {
+		const { now, aircraft = "", validMs } = optionsOf(
+			"options", options, "now", "aircraft", "validMs");
+		const named = { reservation: idOf(reservation) };
+		await this.submit([...now ? [["leave_early", named]] : [],
+			["request_clearance", { ...named, nonce: Date.now(), aircraft }]], { validMs });
+	}
+
+	async abort(reservation) {
+		const [{ details }] = await this.submit(
+			[["abort_take_off", { reservation: idOf(reservation), nonce: Date.now() }]]);
+		return { mayStart: details.state === undefined };
+	}
+
+	async endFlight(landing) {
+		await this.submit([["end_flight", { reservation: idOf(landing) }]]);
+	}
+
+	async vacated(place) {
+		const { port, pad } = optionsOf("the pad", place, "port", "pad");
+		await this.submit([["vacated", { port, pad, time: Date.now() }]]);
+	}
+
+	async parked(place) {
+		await this.submit(
+			[["parked", optionsOf("the pad", place, "port", "pad", "aircraft")]]);
 	}
 
 	async submit(operations, options = {}) {
 		const ops = encodeOperations(operations);
-		const { file } = optionsOf("options", options, "file");
+		const { file, validMs } = optionsOf("options", options, "file", "validMs");
+		must(validMs === undefined || (validMs > 0 && validMs <= 240000),
+			`validMs: ${validMs}, not above 0 and up to 4 minutes`);
 		must(this.#canSign, "this is signed; give Client the wallet's key file " +
 			"(perch-wallet key new)");
 		must(file === undefined || (typeof file === "string" && file !== ""),
 			`file: ${JSON.stringify(file)}, not a path`);
-		return settle(this.#network, sign(this.#identity, ops, file),
+		return settle(this.#network, sign(this.#identity, ops, file, validMs),
 			this.#deadline());
 	}
 
@@ -105,6 +137,10 @@ export class Client {
 		const window = windowOf(start, end);
 		check("inquire_query", { port, ...window });
 		return this.#needEvaluator().inquire(port, window, this.#deadline());
+	}
+
+	async requestStatus(reservation) {
+		return requestStatus(this.#needEvaluator(), idOf(reservation), this.#deadline());
 	}
 
 	async *blocks(from = {}) {

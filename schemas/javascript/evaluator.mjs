@@ -86,6 +86,18 @@ export class Evaluators {
 		}, deadline);
 	}
 
+	port(name, least, deadline) {
+		return this.#retry(
+			(each) => each.readPort(name, least, this.#share(deadline)), deadline);
+	}
+
+	// Return the changes of a reservation, at least one, without a proof.
+	history(id, deadline) {
+		const { height } = this.network;
+		return this.#retry(
+			(each) => each.readHistory(id, height, this.#share(deadline)), deadline);
+	}
+
 	async inquire(name, window, deadline) {
 		const least = await this.network.finalHeight(deadline);
 		if (least === 0) { // no block can prove the state of the genesis
@@ -94,8 +106,7 @@ export class Evaluators {
 			return { free: [...pads], reservations: [], height: 0 };
 		}
 
-		const { height, port, records } = await this.#retry(
-			(each) => each.readPort(name, least, this.#share(deadline)), deadline);
+		const { height, port, records } = await this.port(name, least, deadline);
 		return {
 			free: port.pads.filter((pad) => isFree(port, pad, records, window)).map(
 				(pad) => pad.name),
@@ -116,6 +127,19 @@ class Evaluator {
 
 	#ask(rule, expected, fields) {
 		return this.network.links.ask(this.server, rule, expected, fields);
+	}
+
+	async readHistory(reservation, least, deadline) {
+		for (const entries = []; !this.network.isOver(deadline);) {
+			const page = await this.#ask("history_query", "history",
+				{ reservation, after: entries.at(-1)?.sequence ?? 0 });
+			if (page.as_of.height < least) throw new NoAnswer(`it lacks block ${least}`);
+			entries.push(...page.transitions);
+			if (entries.length === 0)
+				throw new Refused("not_found", "the evaluator has no such reservation");
+			if (!page.more) return entries;
+		}
+		throw new NoAnswer("its history does not end");
 	}
 
 	// The evaluator keeps one copy of a timetable for each connection.

@@ -37,6 +37,26 @@ export interface Reservation extends Slot {
 	/** For the slot, in `currency`. */
 	price: number;
 	currency: string;
+	/** The time of an open request for a clearance. */
+	asked?: Date | null;
+	/** The aircraft may rest on the pad beyond the window. */
+	parked?: boolean;
+}
+
+/** The last request for a clearance. It never permits a movement. */
+export interface RequestStatus {
+	state: "none" | "open" | "closed";
+	/**
+	 * Open: "waiting", or the ledger's refusal of the port's `clear`.
+	 * Closed: "cleared", "aborted", "moved", "movement", "contingent" or "ended".
+	 */
+	code: string;
+	text: string;
+}
+
+export interface Validity {
+	/** The transaction expires if no block has it by then: by default a minute, or 10 s with a request for a clearance. Up to 4 minutes. */
+	validMs?: number;
 }
 
 export interface Flight {
@@ -124,8 +144,33 @@ export class Client {
 	/** Cancel a reservation, and the other half of its flight. */
 	cancel(reservation: Reservation | string, options?: Signing): Promise<void>;
 
+	/**
+	 * Ask the port for a clearance to take off or land. The request stays open until the port answers: see requestStatus() and abort().
+	 * With `now`, an aircraft that has landed on the pad leaves before its window. `aircraft` is for a reservation without one.
+	 * Raise `validMs` only for a landing.
+	 */
+	requestClearance(reservation: Reservation | string, options?: Validity & { now?: boolean; aircraft?: string }): Promise<void>;
+
+	/** Return what became of the last request for a clearance. An open request and its refusal are proved; the rest is the evaluator's word. */
+	requestStatus(reservation: Reservation | string): Promise<RequestStatus>;
+
+	/**
+	 * Stop a take-off, before or after its clearance, and keep its slot. Give either half of the flight. After any error, the aircraft may start.
+	 * `mayStart`: it was cleared, and the port has not yet measured that the aircraft stays. Stay clear, and abort again to ask.
+	 */
+	abort(reservation: Reservation | string): Promise<{ mayStart: boolean }>;
+
+	/** Give up the landing of an aircraft that is on the ground elsewhere. */
+	endFlight(landing: Reservation | string): Promise<void>;
+
+	/** Report, with the port's key, that you see this pad empty now. */
+	vacated(place: { port: string; pad: string }): Promise<void>;
+
+	/** Report, with the port's key, that an aircraft is at home on this pad. */
+	parked(place: { port: string; pad: string; aircraft: string }): Promise<void>;
+
 	/** Sign any operations of schemas/messages.md, as [NAME, fields] for op_NAME. All take effect, or none. */
-	submit(operations: [string, Fields][], options?: Signing): Promise<Operation[]>;
+	submit(operations: [string, Fields][], options?: Signing & Validity): Promise<Operation[]>;
 
 	/** Send a transaction again, and return its outcome. Give its file, or `transaction` of an OutcomeUnknown. */
 	resume(transaction: string | Uint8Array): Promise<Operation[]>;

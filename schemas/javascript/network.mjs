@@ -258,7 +258,7 @@ export class Network {
 
 	// Return some blocks from a place on. Each has the hash of the one before, so
 	// the certificate of the last one proves all.
-	async #nextBlocks(node, place) {
+	async nextBlocks(node, place) {
 		const { height } = place;
 		const answer = await this.links.ask(node, "next_query", "blocks",
 			{ from: height, blocks_max: 256, wait: WAIT_MS });
@@ -280,7 +280,7 @@ export class Network {
 	async *blocks(height, parent) {
 		for (let place = { height, parent, latest: 0, restored: new Set() }; ;) {
 			const blocks = await this.first(
-				(node) => this.#nextBlocks(node, place), Infinity);
+				(node) => this.nextBlocks(node, place), Infinity);
 			if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
 				this.#turn++; // so no node can hold blocks back
 

@@ -14,12 +14,20 @@ import { check, decode, hex, must, pack, rules, same, sentence, withIds }
 import { transactionOf } from "./proofs.mjs";
 
 const VALID_MS = 60000; // a new transaction can get into a block for so long
+const REQUEST_VALID_MS = 10000; // a late request for a clearance must not start an aircraft
 const VALID_MAX_MS = 300000; // no block has a transaction longer before its valid_until
 const UNKNOWN = 0, FINAL = 3; // of tx_status
 const WAIT_FINAL = 2; // of submit
 // Refusals of the transaction itself. Others are about the node that gives them.
 const REJECTIONS = ["encoding", "expired", "key", "length", "replay", "role",
 	"signature", "text", "version"];
+const IN_VERSION_1 = {
+	abort_take_off: "the aircraft may start: stay clear, and call cancel(). If " +
+		"that is refused, ask the port to revoke the clearance",
+	leave_early: "amend the flight, or wait for its window",
+	end_flight: "cancel the landing an hour after its window",
+	parked: "the operator can extend the landing",
+};
 
 // A node is certain that a transaction has no effect, now or later.
 class Denied extends Refused {}
@@ -52,10 +60,25 @@ export function openSigned(network, data, source) {
 	return { data, tx, hash: hex(h(envelope.body)) };
 }
 
+const hasOperation = (ops, name) => ops.some(({ kind }) => kind === rules[`op_${name}`].op);
+
+// Return what to do while the outcome of these operations is unknown.
+function adviceFor(ops) {
+	if (hasOperation(ops, "request_clearance"))
+		return "the aircraft may start: stay clear, and call abort() or resume()";
+	if (hasOperation(ops, "abort_take_off"))
+		return "the aircraft may start: stay clear, and call abort() again";
+	return "do not book again: call resume()";
+}
+
+const textOf = (name, code) => code === "malformed" && IN_VERSION_1[name] ?
+	`protocol version 1 has no ${name}; ${IN_VERSION_1[name]}` : sentence(code);
+
 // Sign operations. If the file exists, return its transaction instead.
-export function sign(identity, ops, file) {
+export function sign(identity, ops, file, validMs) {
+	validMs ??= hasOperation(ops, "request_clearance") ? REQUEST_VALID_MS : VALID_MS;
 	const tx = { id: randomBytes(16), wallet: identity.key, ops,
-		valid_until: Date.now() + VALID_MS };
+		valid_until: Date.now() + validMs };
 	check("tx", tx);
 	const data = identity.envelope("tx", pack("tx", tx));
 	check("submit", { tx: data });
@@ -126,14 +149,14 @@ export async function settle(network, signed, deadline) {
 	).catch((error) => {
 		if (error instanceof Denied) throw new Refused(error.code, error.text);
 		if (!(error instanceof PerchError)) throw error;
-		throw new OutcomeUnknown("the outcome is not known yet, so do not book " +
-			`again: call resume(). ${error.message}`, signed.data);
+		throw new OutcomeUnknown("the outcome is not known yet, so " +
+			`${adviceFor(signed.tx.ops)}. ${error.message}`, signed.data);
 	});
 
 	if (final.code !== "granted")
 		throw new Refused(final.code, sentence(final.code));
-	for (const [i, { code, details }] of final.operations.entries())
+	for (const [i, { name, code, details }] of final.operations.entries())
 		if (code !== "granted" && code !== "rolled_back")
-			throw new Refused(code, sentence(code), details, i);
+			throw new Refused(code, textOf(name, code), details, i);
 	return final.operations;
 }

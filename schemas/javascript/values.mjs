@@ -53,5 +53,7 @@ export function reservationOf(record) {
 	const { price = 0, currency = "" } = record.terms?.[0]?.rate[0] ?? record;
 	return { id: hex(record.id), port: record.port, ...slotOf(record),
 		state: states[record.state] ?? "unknown",
-		operator: hex(record.operator_key), price, currency };
+		operator: hex(record.operator_key), price, currency,
+		asked: record.asked ? new Date(record.asked) : null,
+		parked: states[record.state] === "occupied" && record.until !== 0 };
 }

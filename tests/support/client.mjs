@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { Client, aircraftId } from "perch-client";
 import { readGenesis } from "./node_modules/perch-client/genesis.mjs";
+import { decode } from "./node_modules/perch-client/messages.mjs";
 
 const directory = process.argv[2], file = `${directory}/javascript.tx`;
 const json = (name) => JSON.parse(readFileSync(`${directory}/${name}.json`));
@@ -75,7 +76,30 @@ const window = { port: "kansai", start: at(160), end: at(161) };
 const busy = await client.inquire(window);
 assert.deepEqual([busy.reservations, busy.free.includes("A")],
 	[[flight.arrival], false]);
+
+// A request is open until it is aborted, and shows the refusal of the port's `clear`.
+const haneda = new Client(genesis, { key: `${directory}/keys/haneda.key` });
+const reason = async () => (await client.requestStatus(flight.departure)).code;
+const request = { reservation: Buffer.from(flight.departure.id, "hex"), nonce: 1 };
+await client.submit([["request_clearance", request]], { file: `${file}.request` });
+assert(decode("tx", decode("envelope", readFileSync(`${file}.request`)).body)
+	.valid_until <= Date.now() + 10000);
+assert.equal(await reason(), "waiting");
+await errorOf(haneda.submit([["clear", { ...request, movement: 1 }]]));
+assert.equal(await reason(), "window");
+assert.deepEqual(await client.abort(flight.arrival), { mayStart: false });
+assert.equal(await reason(), "aborted");
+await assert.rejects(client.requestClearance(flight.departure, { now: true }),
+	{ code: "too_early" });
+await assert.rejects(client.endFlight(flight.arrival), { code: "state" });
+await assert.rejects(haneda.parked({ port: "haneda", pad: "A", aircraft: "JA78" }),
+	{ code: "state" });
+await haneda.vacated({ port: "haneda", pad: "A" });
+haneda.close();
+
+await client.requestClearance(flight.departure);
 await client.cancel(flight.departure);
+assert.equal(await reason(), "ended");
 assert((await client.inquire(window)).free.includes("A"));
 
 // clients.py has given naha a rule and a price.

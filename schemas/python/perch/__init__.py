@@ -9,10 +9,11 @@ from .client import Client
 from .errors import (NoAnswer, OtherHistory, OutcomeUnknown, PerchError,
                      Refused, Unproved)
 from .messages import STATES, aircraft_id
-from .values import (Block, Conflict, Flight, Inquiry, Operation, Price,
-                     Reservation, Slot, Transaction)
+from .values import (Abort, Block, Conflict, Flight, Inquiry, Operation, Price,
+                     RequestStatus, Reservation, Slot, Transaction)
 
 __all__ = [
-    "Block", "Client", "Conflict", "Flight", "Inquiry", "NoAnswer", "Operation",
-    "OtherHistory", "OutcomeUnknown", "PerchError", "Price", "Refused",
-    "Reservation", "STATES", "Slot", "Transaction", "Unproved", "aircraft_id"]
+    "Abort", "Block", "Client", "Conflict", "Flight", "Inquiry", "NoAnswer",
+    "Operation", "OtherHistory", "OutcomeUnknown", "PerchError", "Price",
+    "Refused", "RequestStatus", "Reservation", "STATES", "Slot", "Transaction",
+    "Unproved", "aircraft_id"]

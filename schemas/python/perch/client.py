@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
+from .clearances import request_status
 from .evaluator import Evaluators
 from .genesis import parse_evaluators, read_genesis
 from .keys import Identity, read_seed
@@ -15,8 +16,8 @@ from .messages import RULES, Fields, check, must, with_ids
 from .network import Network
 from .proofs import block_of
 from .transactions import Signed, encode_operations, settle, sign
-from .values import (Block, Flight, Inquiry, Operation, Price, Reservation,
-                     limits_of, window_of)
+from .values import (MILLISECOND, Abort, Block, Flight, Inquiry, Operation, Price,
+                     RequestStatus, Reservation, limits_of, window_of)
 
 Path = str | os.PathLike[str]
 DEPARTURE, ARRIVAL = 1, 2  # movements
@@ -98,20 +99,53 @@ class Client:
     def cancel(self, reservation: Reservation | str, *,
                file: Path | None = None) -> None:
         """Cancel a reservation, and the other half of its flight."""
-        digits = (reservation.id if isinstance(reservation, Reservation)
-                  else reservation)
-        self.submit(("cancel", {"reservation": parse_hex(
-            "reservation", digits, 16)}), file=file)
+        self.submit(("cancel", {"reservation": id_of(reservation)}), file=file)
 
-    def submit(self, *operations: tuple[str, Fields],
-               file: Path | None = None) -> list[Operation]:
+    def request_clearance(self, reservation: Reservation | str, *,
+                          now: bool = False, aircraft: str = "",
+                          valid: timedelta | None = None) -> None:
+        """Ask the port for a clearance to take off or land. The request stays
+        open until the port answers: see request_status() and abort(). With `now`,
+        an aircraft that has landed on the pad leaves before its window. `aircraft`
+        is for a reservation without one. Raise `valid` (see submit) only for a
+        landing."""
+        named = {"reservation": id_of(reservation)}
+        request = {**named, "nonce": now_ms(), "aircraft": aircraft}
+        self.submit(*([("leave_early", named)] if now else []),
+                    ("request_clearance", request), valid=valid)
+
+    def abort(self, reservation: Reservation | str) -> Abort:
+        """Stop a take-off, before or after its clearance, and keep its slot. Give
+        either half of the flight. After any error, the aircraft may start."""
+        done, = self.submit(("abort_take_off", {
+            "reservation": id_of(reservation), "nonce": now_ms()}))
+        return Abort(may_start="state" not in done.details)
+
+    def end_flight(self, landing: Reservation | str) -> None:
+        """Give up the landing of an aircraft that is on the ground elsewhere."""
+        self.submit(("end_flight", {"reservation": id_of(landing)}))
+
+    def vacated(self, port: str, pad: str) -> None:
+        """Report, with the port's key, that you see this pad empty now."""
+        self.submit(("vacated", {"port": port, "pad": pad, "time": now_ms()}))
+
+    def parked(self, port: str, pad: str, aircraft: str) -> None:
+        """Report, with the port's key, that an aircraft is at home on this pad."""
+        self.submit(("parked", {"port": port, "pad": pad, "aircraft": aircraft}))
+
+    def submit(self, *operations: tuple[str, Fields], file: Path | None = None,
+               valid: timedelta | None = None) -> list[Operation]:
         """Sign any operations of schemas/messages.md, as (NAME, fields) for
-        op_NAME. All take effect, or none."""
+        op_NAME. All take effect, or none. They expire if no block has them after
+        `valid`: by default a minute, or 10 s with a request for a clearance."""
+        must(valid is None or timedelta(0) < valid <= timedelta(minutes=4),
+             f"valid: {valid}, not above 0 and up to 4 minutes")
         must(self._can_sign, "this is signed; give Client the wallet's key file "
              "(perch-wallet key new)")
         must(file != "", "the path of the transaction's file is empty")
         signed = sign(self._identity, encode_operations(operations),
-                      None if file is None else pathlib.Path(file))
+                      None if file is None else pathlib.Path(file),
+                      None if valid is None else valid // MILLISECOND)
         return settle(self._network, signed, self._deadline())
 
     def resume(self, transaction: Path | bytes) -> list[Operation]:
@@ -135,6 +169,12 @@ class Client:
         check("inquire_query", {"port": port, **window})
         return self._need_evaluator().inquire(
             port, window["start"], window["end"], self._deadline())
+
+    def request_status(self, reservation: Reservation | str) -> RequestStatus:
+        """Return what became of the last request for a clearance. An open request
+        and its refusal are proved; the rest is the evaluator's word."""
+        return request_status(self._need_evaluator(), id_of(reservation),
+                              self._deadline())
 
     def blocks(self, height: int = 1,
                parent: str | None = None) -> Iterator[Block]:
@@ -168,6 +208,15 @@ class Client:
                              'address of one; give Client evaluator="KEY@tcp://'
                              'host:port", as in the wallet\'s settings')
         return self._evaluator
+
+
+def now_ms() -> int:
+    return int(1000 * time.time())
+
+
+def id_of(reservation: Reservation | str) -> bytes:
+    digits = reservation.id if isinstance(reservation, Reservation) else reservation
+    return parse_hex("reservation", digits, 16)
 
 
 def parse_hex(name: str, digits: str, size: int) -> bytes:

@@ -84,6 +84,18 @@ class Evaluators:
             return answer
         return self.retry(question, deadline)
 
+    def port(self, name: str, least: int,
+             deadline: float) -> tuple[int, Fields, list[Fields]]:
+        return self.retry(
+            lambda each: each.read_port(name, least, self.share(deadline)),
+            deadline)
+
+    def history(self, reservation: bytes, deadline: float) -> list[Fields]:
+        """Return the changes of a reservation, at least one, without a proof."""
+        height = self.network.height
+        return self.retry(lambda each: each.read_history(
+            reservation, height, self.share(deadline)), deadline)
+
     def inquire(self, name: str, start: int, end: int,
                 deadline: float) -> Inquiry:
         least = self.network.final_height(deadline)
@@ -92,9 +104,7 @@ class Evaluators:
                 raise Refused("not_found", sentence("unknown_pad"))
             return Inquiry(list(self.network.genesis.pads[name]), [], 0)
 
-        height, port, records = self.retry(
-            lambda each: each.read_port(name, least, self.share(deadline)),
-            deadline)
+        height, port, records = self.port(name, least, deadline)
         return Inquiry(
             [pad["name"] for pad in port["pads"]
              if is_free(port, pad, records, start, end)],
@@ -124,6 +134,22 @@ class Evaluator:
                "reservations that do not match their proof")
         self.confirm(header, deadline)
         return header["height"], port, records
+
+    def read_history(self, reservation: bytes, least: int,
+                     deadline: float) -> list[Fields]:
+        entries: list[Fields] = []
+        while time.monotonic() <= deadline:
+            page = self.links.ask(
+                self.server, "history_query", "history", reservation=reservation,
+                after=entries[-1]["sequence"] if entries else 0)
+            if page["as_of"]["height"] < least:
+                raise NoAnswer(f"it lacks block {least}")
+            entries += page["transitions"]
+            if not entries:
+                raise Refused("not_found", "the evaluator has no such reservation")
+            if not page["more"]:
+                return entries
+        raise NoAnswer("its history does not end")
 
     def confirm(self, header: Fields, deadline: float) -> None:
         """Check that the voters have signed a header."""

@@ -16,17 +16,24 @@ from .genesis import Server
 from .keys import Identity, h, has_signed, signed_bytes
 from .messages import (RULES, Fields, Malformed, check, decode, must, pack,
                        sentence, with_ids)
-from .network import Network
+from .network import Network, log
 from .proofs import transaction_of
 from .values import Operation, Transaction
 
 VALID_MS = 60000  # a new transaction can get into a block for so long
+REQUEST_VALID_MS = 10000  # a late request for a clearance must not start an aircraft
 VALID_MAX_MS = 300000  # no block has a transaction longer before its valid_until
 UNKNOWN, FINAL = 0, 3  # of tx_status
 WAIT_FINAL = 2  # of submit
 # Refusals of the transaction itself. Others are about the node that gives them.
 REJECTIONS = ("encoding", "expired", "key", "length", "replay", "role",
               "signature", "text", "version")
+IN_VERSION_1 = {
+    "abort_take_off": "the aircraft may start: stay clear, and call cancel(). If "
+                      "that is refused, ask the port to revoke the clearance",
+    "leave_early": "amend the flight, or wait for its window",
+    "end_flight": "cancel the landing an hour after its window",
+    "parked": "the operator can extend the landing"}
 
 
 class Denied(Refused):
@@ -64,11 +71,27 @@ class Signed:
         self.data, self.hash = data, h(envelope["body"]).hex()
 
 
-def sign(identity: Identity, ops: list[Fields],
-         file: pathlib.Path | None) -> Signed:
+def has_operation(ops: list[Fields], name: str) -> bool:
+    return any(op["kind"] == RULES["op_" + name]["op"] for op in ops)
+
+
+def advice_for(ops: list[Fields]) -> str:
+    """Return what to do while the outcome of these operations is unknown."""
+    if has_operation(ops, "request_clearance"):
+        return "the aircraft may start: stay clear, and call abort() or resume()"
+    if has_operation(ops, "abort_take_off"):
+        return "the aircraft may start: stay clear, and call abort() again"
+    return "do not book again: call resume()"
+
+
+def sign(identity: Identity, ops: list[Fields], file: pathlib.Path | None,
+         valid_ms: int | None = None) -> Signed:
     """Sign operations. If the file exists, return its transaction instead."""
+    if valid_ms is None:
+        valid_ms = (REQUEST_VALID_MS if has_operation(ops, "request_clearance")
+                    else VALID_MS)
     tx: Fields = {"id": os.urandom(16), "wallet": identity.key, "ops": ops,
-                  "valid_until": int(1000 * time.time()) + VALID_MS}
+                  "valid_until": int(1000 * time.time()) + valid_ms}
     check("tx", tx)
     data = identity.envelope("tx", pack("tx", **tx))
     check("submit", {"tx": data})
@@ -141,13 +164,20 @@ def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]
     except Denied as denied:
         raise Refused(denied.code, denied.text) from None
     except (NoAnswer, Refused) as error:
-        raise OutcomeUnknown("the outcome is not known yet, so do not book "
-                             f"again: call resume(). {error}",
+        raise OutcomeUnknown("the outcome is not known yet, so "
+                             f"{advice_for(signed.tx['ops'])}. {error}",
                              signed.data) from None
+    except KeyboardInterrupt:
+        if has_operation(signed.tx["ops"], "request_clearance"):
+            log.warning("the request may be open, so the aircraft may start: "
+                        "stay clear, or call abort()")
+        raise
 
     if final.code != "granted":
         raise Refused(final.code, sentence(final.code))
     for i, op in enumerate(final.operations):
         if op.code not in ("granted", "rolled_back"):
-            raise Refused(op.code, sentence(op.code), op.details, i)
+            fix = IN_VERSION_1.get(op.name) if op.code == "malformed" else None
+            raise Refused(op.code, f"protocol version 1 has no {op.name}; {fix}"
+                          if fix else sentence(op.code), op.details, i)
     return final.operations

@@ -44,13 +44,37 @@ class Conflict(Slot):
 class Reservation(Slot):
     """`state` is a word of STATES. Only "confirmed" is firm: a reservation that
     is "held" ends unless you confirm it. `operator` is a key. `price` is for
-    the slot, in `currency`."""
+    the slot, in `currency`. `asked` is the time of an open request for a
+    clearance. A `parked` aircraft may rest on the pad beyond the window."""
     id: str
     port: str
     state: str
     operator: str
     price: int
     currency: str
+    asked: datetime | None = None
+    parked: bool = False
+
+
+@dataclass(frozen=True)
+class Abort:
+    """If `may_start`, the take-off was cleared, and the port has not yet
+    measured that the aircraft stays. Stay clear, and abort again to ask."""
+    may_start: bool
+
+
+@dataclass(frozen=True)
+class RequestStatus:
+    """The last request for a clearance. It never permits a movement.
+
+    state   code
+    none    "none"
+    open    "waiting", or the ledger's refusal of the port's `clear`
+    closed  "cleared", "aborted", "moved", "movement", "contingent" or "ended"
+    """
+    state: str
+    code: str
+    text: str
 
 
 class Flight(NamedTuple):
@@ -164,4 +188,6 @@ def reservation_of(record: Fields) -> Reservation:
         **vars(slot_of(record)), id=record["id"].hex(), port=record["port"],
         state=STATES[state] if state < len(STATES) else "unknown",
         operator=record["operator_key"].hex(), price=priced.get("price", 0),
-        currency=priced.get("currency", ""))
+        currency=priced.get("currency", ""),
+        asked=time_of(record["asked"]) if record.get("asked") else None,
+        parked=state == STATES.index("occupied") and record["until"] != 0)
