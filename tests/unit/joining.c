@@ -244,7 +244,8 @@ TEST(none_stays_when_the_user_may_not_come_back)
 TEST(urgent_ones_never_wait)
 {
 	static const uint8_t kinds[] = {OP_DECLARE_EMERGENCY, OP_GO_AROUND,
-		OP_REQUEST_CLEARANCE, OP_EXTEND, OP_CLEAR, OP_LANDED};
+		OP_REQUEST_CLEARANCE, OP_EXTEND, OP_CLEAR, OP_LANDED,
+		OP_ABORT_TAKE_OFF};
 
 	start_quiet();
 	submit();
@@ -254,6 +255,8 @@ TEST(urgent_ones_never_wait)
 		tx.ops[0].kind = kinds[i];
 		submit_tx();
 		assert_int_equal(sent(), 3 + 2 * i);
+		assert_int_equal(tx.valid_until <= perch_now() + 10000,
+			kinds[i] == OP_REQUEST_CLEARANCE);
 	}
 
 	fake_network_tx(&tx);

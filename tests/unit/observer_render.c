@@ -362,6 +362,28 @@ TEST(pads_show_who_is_on_them)
 	assert_false(is_shown("lands"));
 }
 
+TEST(a_request_comes_before_a_parked_aircraft)
+{
+	struct perch_reservation stay = {.port = "haneda",
+		.pad = "A",
+		.aircraft = "JA1",
+		.state = PERCH_OCCUPIED,
+		.until = NOW + 60000};
+	struct perch_reservation take_off = stay;
+
+	setup();
+	model_add_booking(&model, &stay);
+	draw(NOW);
+	assert_true(is_shown("JA1 parked"));
+
+	take_off.state = PERCH_CONFIRMED;
+	take_off.movement = PERCH_DEPARTURE;
+	take_off.asked = NOW;
+	model_add_booking(&model, &take_off);
+	draw(NOW);
+	assert_true(is_shown("JA1 asks to start"));
+}
+
 TEST(bookings_stand_at_their_minutes)
 {
 	struct perch_reservation booking = {.port = "haneda",
