@@ -60,14 +60,22 @@ void lookup_print_closure(
 
 /* ---- uncleared.c: why a clearance does not come ---- */
 
-/* Searches the blocks for a `clear` of one reservation that a rule refused. */
+enum { UNCLEARED_TEXT_SIZE = 600 };
+
+/* Searches the blocks for a refused `clear` of one reservation. */
 struct uncleared {
 	uint64_t height; /* the next block to read; 0: one of the last ones */
-	char text[600];  /* the refusal that was printed last */
+	char text[UNCLEARED_TEXT_SIZE]; /* the reason that was found last */
+	struct perch_outcome outcome;   /* its code, and its rule if any */
 };
-/* Print why a pad of the flight is unusable, or else the last such refusal,
- * unless it is the same as before. Print nothing if a node or the evaluator
- * does not answer. */
+/* Find why a pad of the flight cannot be used, or else the last refusal since
+ * the request. Return false if there is no reason, the same as before, or no
+ * answer. */
+bool uncleared_find(struct wallet *wallet, struct uncleared *search,
+	const struct perch_reservation *reservation);
+void uncleared_print_text(const struct wallet *wallet, const char *text,
+	const struct perch_reservation *r);
+/* Print the reason that uncleared_find finds, also as JSON. */
 void uncleared_print(struct wallet *wallet, struct uncleared *search,
 	const struct perch_reservation *reservation);
 

@@ -1,5 +1,5 @@
 /* wallet/uncleared.c -- tells an operator why its clearance does not come: a
- * pad is unusable, or a rule of the port has refused it.
+ * pad is unusable, or the ledger has refused it.
  *
  * The refusal is the receipt of the controller's `clear`. It changes no state,
  * so the evaluator's history lacks it, and only the blocks have it.
@@ -9,19 +9,29 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "contract/refusal.h"
 #include "monitor/describe.h"
 #include "wire/wire.h"
 
 enum {
 	READ_MS = 2000, /* time limit for reading the blocks */
 	BLOCKS_BACK = 512,
-	/* A controller tries again after 20 s, while the rule is the only
+	/* A controller tries again within 20 s, unless it has another
 	 * obstacle. So an older refusal is not the reason any more. */
 	REFUSAL_MS = 30000,
 };
 
-/* Store the outcome of the block's last `clear` of this reservation, if a rule
- * has decided about it. */
+/* Anybody can send a `clear`, but only that of the port gets these results. */
+static bool is_answer(unsigned code)
+{
+	return code == REFUSAL_GRANTED || code == REFUSAL_STATE ||
+	       code == REFUSAL_WINDOW || code == REFUSAL_PAD_CLOSED ||
+	       code == REFUSAL_PAD_UNUSABLE || code == REFUSAL_PAD_STALE ||
+	       code == REFUSAL_PAD_BUSY || code == REFUSAL_PORT_RULE ||
+	       code == REFUSAL_DESTINATION;
+}
+
+/* Store the outcome of the block's last `clear` of this reservation. */
 static void find_clear(struct perch_outcome *out,
 	const struct perch_block *block, const struct perch_id *id)
 {
@@ -31,7 +41,7 @@ static void find_clear(struct perch_outcome *out,
 		for (size_t j = 0;
 			perch_block_op_at(block, i, j, &op, &outcome); j++) {
 			if (op.kind == PERCH_OP_CLEAR &&
-				(outcome.code == 0 || outcome.has_rule) &&
+				is_answer(outcome.code) &&
 				memcmp(&op.reservation, id, sizeof(*id)) == 0)
 				*out = outcome;
 		}
@@ -39,7 +49,7 @@ static void find_clear(struct perch_outcome *out,
 }
 
 static void read_blocks(struct wallet *wallet, struct perch_outcome *out,
-	struct uncleared *search, const struct perch_id *id)
+	struct uncleared *search, const struct perch_reservation *r)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -69,8 +79,8 @@ static void read_blocks(struct wallet *wallet, struct perch_outcome *out,
 		if (event.type != PERCH_EVENT_BLOCK)
 			continue;
 		search->height = event.block->height + 1;
-		if (event.block->time >= since)
-			find_clear(out, event.block, id);
+		if (event.block->time >= since && event.block->time >= r->asked)
+			find_clear(out, event.block, &r->id);
 	}
 
 	perch_unfollow(wallet->client);
@@ -87,11 +97,21 @@ static void print_refusal(const struct wallet *wallet, const char *text,
 		json = wallet_json();
 		json_text(&json, "not_cleared", id);
 		json_text(&json, "text", text);
+		json_text(&json, "refusal", perch_refusal_name(outcome->code));
 		describe_policy_outcome(&json, outcome);
 		wallet_json_print(&json);
 		return;
 	}
 
+	uncleared_print_text(wallet, text, r);
+}
+
+void uncleared_print_text(const struct wallet *wallet, const char *text,
+	const struct perch_reservation *r)
+{
+	char id[2 * sizeof(r->id) + 1];
+
+	perch_hex(id, &r->id, sizeof(r->id));
 	printf(wallet_localize(wallet,
 		       "not cleared yet: %s\n  The port tries again while the "
 		       "request is open.\n"),
@@ -148,31 +168,31 @@ static bool explain_destination(struct wallet *wallet,
 	       explain_pad(wallet, &landing, out, size);
 }
 
-/* Write which rule has refused the clearance. For a take-off, that can be one
- * of its destination. False: none has. */
-static bool explain_rule(struct wallet *wallet, struct uncleared *search,
+/* Write why the ledger has refused the clearance. For a take-off, a rule can be
+ * one of its destination. False: it has not. */
+static bool explain_refusal(struct wallet *wallet, struct uncleared *search,
 	const struct perch_reservation *r, struct perch_outcome *outcome,
 	char *out)
 {
-	bool is_landing = r->movement == PERCH_ARRIVAL;
+	read_blocks(wallet, outcome, search, r);
+	if (!outcome->has_rule) {
+		snprintf(out, sizeof(search->text), "%s: %s",
+			perch_refusal_name(outcome->code),
+			perch_refusal_text(
+				outcome->code, wallet_language(wallet)));
+		return outcome->code != REFUSAL_GRANTED;
+	}
 
-	if (is_landing && !lookup_has_rules(wallet, r->port))
-		return false;
-	read_blocks(wallet, outcome, search, &r->id);
-
-	/* A landing may have moved to its alternate since the refusal. */
-	bool is_here = strcmp(outcome->port, r->port) == 0;
-	if (!outcome->has_rule || (is_landing && !is_here))
-		return false;
 	snprintf(out, sizeof(search->text), "%s%s",
-		is_here ? ""
+		strcmp(outcome->port, r->port) == 0
+			? ""
 			: wallet_localize(wallet,
 				  "the destination would refuse the landing: "),
 		policy_refusal_text(wallet, outcome));
 	return true;
 }
 
-void uncleared_print(struct wallet *wallet, struct uncleared *search,
+bool uncleared_find(struct wallet *wallet, struct uncleared *search,
 	const struct perch_reservation *reservation)
 {
 	struct perch_outcome outcome = {0};
@@ -181,15 +201,26 @@ void uncleared_print(struct wallet *wallet, struct uncleared *search,
 	if (reservation->state != PERCH_CONFIRMED ||
 		perch_now() < reservation->start ||
 		perch_now() >= reservation->end)
-		return;
+		return false;
 
-	if (!explain_pad(wallet, reservation, text, sizeof(text)) &&
-		!explain_destination(wallet, reservation, text, sizeof(text)) &&
-		!explain_rule(wallet, search, reservation, &outcome, text))
-		return;
+	if (explain_pad(wallet, reservation, text, sizeof(text)))
+		outcome.code = REFUSAL_PAD_UNUSABLE;
+	else if (explain_destination(wallet, reservation, text, sizeof(text)))
+		outcome.code = REFUSAL_DESTINATION;
+	else if (!explain_refusal(wallet, search, reservation, &outcome, text))
+		return false;
 
 	text_make_plain(text);
-	if (strcmp(text, search->text) != 0)
-		print_refusal(wallet, text, &outcome, reservation);
+	bool is_new = strcmp(text, search->text) != 0;
 	memcpy(search->text, text, sizeof(text));
+	search->outcome = outcome;
+	return is_new;
+}
+
+void uncleared_print(struct wallet *wallet, struct uncleared *search,
+	const struct perch_reservation *reservation)
+{
+	if (uncleared_find(wallet, search, reservation))
+		print_refusal(
+			wallet, search->text, &search->outcome, reservation);
 }

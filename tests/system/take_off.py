@@ -3,11 +3,28 @@
 flights by hand. The test signs for the ports, so nothing moves by itself.
 """
 import os
+import signal
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 from signer import Signer, now_ms  # noqa: E402
+import perch  # noqa: E402
+from perch.messages import decode  # noqa: E402
+
+
+def client_of(c, name):
+    return perch.Client(
+        c.json["genesis"], os.path.join(c.dir, "keys", name + ".key"),
+        evaluator="{key}@{request}".format(**c.json["evaluator"]))
+
+
+def expect_request(c, reservation, *expected):
+    """The wallet and the package agree on the state and the code."""
+    with client_of(c, "alice") as client:
+        python = vars(client.request_status(reservation))
+    for said in python, c.wallet("alice", "status", reservation)["request"]:
+        expect((said["state"], said["code"]) == expected, (said, expected))
 
 
 def sign(c, who, operation, code="granted", **fields):
@@ -38,10 +55,10 @@ def fly(c, aircraft, port="haneda"):
                    "--aircraft", aircraft, "--depart", "now")
 
 
-def wait_request(flying, leg="departure"):
+def wait_request(flying):
     """Return the reservation and the nonce of a request of `fly`."""
-    row = until(lambda: next((row for _, row in list(flying.rows) if (
-        row.get("leg"), row.get("step")) == (leg, "requested")), None), 30, "a request")
+    row = until(lambda: next((row for _, row in list(flying.rows) if
+                              row.get("step") == "requested"), None), 30, "a request")
     return row["reservation"], row["nonce"]
 
 
@@ -57,12 +74,14 @@ def report(c, fact, row):
          reservation=bytes.fromhex(row["reservation"]), aircraft=row["aircraft"])
 
 
-def ctrl_c_closes_request(c):
+def signal_closes_request(c, number):
     with fly(c, "JA1") as flying:
         row, nonce = wait_request(flying)
         expect("may start" in text_of(c, "inquire", "haneda"), "an open request")
-        expect(flying.stop() == 3, flying.rows)
+        flying.process.send_signal(number)
+        expect(flying.process.wait(60) == 3, flying.rows)
     clear(c, row, nonce, "nonce")
+    expect_request(c, row["reservation"], "closed", "aborted")
     expect(flying.rows[-1][1]["may_start"] is False, flying.rows)
     c.wallet("alice", "cancel", row["reservation"])
 
@@ -71,12 +90,15 @@ def abort_after_clearance(c):
     with fly(c, "JA2") as flying:
         row, nonce = wait_request(flying)
         clear(c, row, nonce)
+        expect_request(c, row["reservation"], "closed", "cleared")
         expect(c.wallet("bob", "abort", row["pair"], code=1)["may_start"], "bob")
         expect("Stay clear" in text_of(c, "abort", row["pair"]), "no warning")
+        expect(client_of(c, "alice").abort(row["pair"]).may_start, "Python")
         c.wallet("haneda", "stayed", row["reservation"])
         until(lambda: flying.rows[-1][1].get("code") == "aborted", 20, "fly ends")
     expect(row_of(c, "haneda", row["reservation"])["asked"] == 0, "asked again")
     expect(not c.wallet("alice", "abort", row["pair"])["may_start"], "it stays")
+    expect(not client_of(c, "alice").abort(row["pair"]).may_start, "Python")
     c.wallet("alice", "cancel", row["reservation"])
 
 
@@ -104,6 +126,7 @@ def stay(c):
     c.wallet("kansai", "landed", landing)
     c.wallet("kansai", "parked", landing)
     expect(row_of(c, "kansai", landing)["parked"], "parked")
+    client_of(c, "kansai").parked("kansai", "A", "JA4")
 
     c.wallet("alice", "request-clearance", take_off, "--now")
     moved = row_of(c, "kansai", take_off)
@@ -113,12 +136,46 @@ def stay(c):
     c.wallet("kansai", "vacated", "--port", "kansai", "--pad", "B")
 
 
+def reasons(c):
+    alice = client_of(c, "alice")
+    row = row_of(c, "naha", take_off := book(c, "naha", "A", 1, "JA5", 1))
+    expect_request(c, take_off, "none", "none")
+    alice.submit(("request_clearance", {"reservation": bytes.fromhex(take_off),
+                                        "nonce": 1}), file=c.dir + "/request.tx")
+    with open(c.dir + "/request.tx", "rb") as file:
+        signed = decode("tx", decode("envelope", file.read())["body"])
+    expect(signed["valid_until"] <= now_ms() + 10000, signed)
+
+    until(lambda: now_ms() > row["start"], 5, "the window")
+    clear(c, row, 1, "pad_busy", on_pad="JA6")
+    clear(c, row, 1, "not_controller", who="haneda")
+    expect_request(c, take_off, "open", "pad_busy")
+    for words in ["status"], ["history"], ["clearance", "--out", c.dir + "/file"]:
+        text = text_of(c, *words, take_off)
+        expect("may start" in text and "pad_busy" in text, text)
+
+    alice.request_clearance(take_off)
+    expect_request(c, take_off, "open", "waiting")
+    c.wallet("alice", "amend", take_off, "--from", "+5h")
+    expect_request(c, take_off, "closed", "moved")
+    alice.request_clearance(take_off)
+    report(c, "landed", {**row, "reservation": ""})
+    expect_request(c, take_off, "closed", "movement")
+    alice.request_clearance(take_off)
+    alice.cancel(take_off)
+    expect_request(c, take_off, "closed", "ended")
+    client_of(c, "naha").vacated("naha", "A")
+
+
 def version_2():
+    signal.signal(signal.SIGHUP, signal.default_int_handler)  # undo nohup
     with Cluster(nodes=1) as c:
-        ctrl_c_closes_request(c)
+        signal_closes_request(c, signal.SIGINT)
+        signal_closes_request(c, signal.SIGHUP)
         abort_after_clearance(c)
         abort_too_late(c)
         stay(c)
+        reasons(c)
 
 
 def version_1():
@@ -128,6 +185,11 @@ def version_1():
         for said in (flying.rows[-1][1],
                      c.wallet("alice", "abort", row["reservation"], code=1)):
             expect(said["may_start"] and "cancel" in said["advice"], said)
+        try:
+            expect(False, client_of(c, "alice").abort(row["reservation"]))
+        except perch.Refused as refused:
+            expect("cancel()" in refused.text, refused)
+        reasons(c)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
  *
  * Before writing the file, the wallet checks it like `verify`.
  */
-#include "wallet/lookup.h"
+#include "wallet/request_status.h"
 #include "wallet/print/clearance_file.h"
 
 #include <stdio.h>
@@ -297,7 +297,7 @@ static int run_command(struct wallet *wallet)
 		return wallet_close(wallet, code);
 
 	if (!wallet->json)
-		uncleared_print(wallet, &(struct uncleared){0}, &block.last);
+		request_status_print(wallet, &block.last);
 	if (!block.found)
 		return wallet_close(wallet,
 			clearance_print(wallet, PERCH_VERDICT_NOT_GRANTED, NULL,

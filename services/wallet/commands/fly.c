@@ -11,11 +11,14 @@
 #include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
+#include "wallet/request_status.h"
 #include "wallet/take_off.h"
 
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "clock/clock.h"
 #include "service/log.h"
@@ -449,15 +452,20 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 			result.text);
 }
 
-/* If a request stays open, print the rule that refuses it. */
+/* If a request has no answer, print why. A movement closes a request without an
+ * entry in the history, and the flight then needs a new one. */
 static void explain_wait(struct flight *flight, struct leg *leg)
 {
-	struct perch_reservation reservation = leg->reservation;
+	struct perch_reservation live = leg->reservation;
 	if (leg->nonce == 0 || perch_now() < leg->explain_at)
 		return;
-	if (leg->is_arrival) /* a landing is requested in the air */
-		reservation.flags |= PERCH_AIRBORNE;
-	uncleared_print(flight->wallet, &leg->uncleared, &reservation);
+
+	if (request_status_refresh(flight->wallet, &live) &&
+		live.nonce == leg->nonce && live.state == PERCH_CONFIRMED &&
+		live.asked == 0)
+		leg->nonce = 0;
+	else
+		uncleared_print(flight->wallet, &leg->uncleared, &live);
 	leg->explain_at = perch_now() + ASK_AGAIN_MS;
 }
 
@@ -617,6 +625,25 @@ static int fly(struct flight *flight)
 	return print_end(flight, code, "not_reserved");
 }
 
+static void on_hangup(int number)
+{
+	sigaction(number, &(struct sigaction){.sa_handler = SIG_IGN}, NULL);
+	kill(getpid(), SIGTERM);
+}
+
+/* A closed terminal aborts the take-off as Ctrl-C does, except under nohup. */
+static void catch_hangup(void)
+{
+	struct sigaction action;
+
+	if (sigaction(SIGHUP, NULL, &action) == 0 &&
+		action.sa_handler != SIG_IGN)
+		sigaction(SIGHUP,
+			&(struct sigaction){.sa_handler = on_hangup,
+				.sa_flags = SA_RESTART},
+			NULL);
+}
+
 static int run_command(struct wallet *wallet)
 {
 	const char *path = wallet_text(wallet, "clearance-out");
@@ -626,6 +653,8 @@ static int run_command(struct wallet *wallet)
 	if (path != NULL)
 		clearance_check_path(wallet, path);
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	catch_hangup();
+
 	/* An aircraft in the air cannot wait until somebody reads. */
 	log_start(LOG_LEVEL_INFO, false);
 	output_in_background(wallet->json);

@@ -1,7 +1,7 @@
 /* wallet/commands/history.c -- `history`: print every state change of a
  * reservation, a wallet or a port, oldest first, or print a flight log.
  */
-#include "wallet/lookup.h"
+#include "wallet/request_status.h"
 
 #include <stdio.h>
 
@@ -37,10 +37,6 @@ static int print_transitions(
 		if (transition->cause == PERCH_OP_CLOSE_PAD)
 			closure = *transition;
 	}
-	if (history.reservation != NULL && !wallet->json) {
-		lookup_print_closure(wallet, &closure);
-		uncleared_print(wallet, &(struct uncleared){0}, &last);
-	}
 
 	if (history.event.type == PERCH_EVENT_NONE) /* no query was sent */
 		wallet_refuse(wallet, "--port",
@@ -60,6 +56,12 @@ static int print_transitions(
 	if (code == EXIT_GRANTED)
 		gaps_warn(wallet, history.event.history->gaps,
 			history.event.history->gaps_count);
+
+	if (code == EXIT_GRANTED && history.reservation != NULL &&
+		!wallet->json) {
+		lookup_print_closure(wallet, &closure);
+		request_status_print(wallet, &last);
+	}
 	return code;
 }
 

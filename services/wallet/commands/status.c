@@ -1,7 +1,7 @@
 /* wallet/commands/status.c -- `status`: print the outcome of a transaction, or
  * the state of a reservation.
  */
-#include "wallet/lookup.h"
+#include "wallet/request_status.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -13,15 +13,16 @@ static const struct setting own[] = {
 	{0},
 };
 
-static int print_reservation(
-	const struct wallet *wallet, const struct perch_reservation *r)
+static int print_reservation(struct wallet *wallet, struct perch_reservation *r)
 {
+	struct request_status request = request_status_find(wallet, r);
 	struct json json;
 
 	if (!wallet->json) {
 		printf("%s %s\n", wallet_localize(wallet, "reservation:"),
 			perch_state_name(r->state));
 		wallet_print_reservation(wallet, r);
+		request_status_print_reason(wallet, &request, r);
 		return EXIT_GRANTED;
 	}
 	json = wallet_json();
@@ -34,6 +35,7 @@ static int print_reservation(
 	json_array(&json, "receipts");
 	json_end(&json);
 	wallet_json_reservation(&json, "reservation", r);
+	request_status_json(&json, &request);
 	wallet_json_print(&json);
 	return EXIT_GRANTED;
 }
@@ -76,7 +78,8 @@ const struct command command_status = {
 	.group = GROUP_ASK,
 	.summary = "look up a transaction or a reservation",
 	.doc = "Show the outcome of a transaction, or with --evaluator the "
-	       "state of a reservation. The exit code is 1 if two nodes have "
+	       "state of a reservation and of its request for a clearance. The "
+	       "exit code is 1 if two nodes have "
 	       "different final blocks at one height: then no outcome is "
 	       "reliable.",
 	.words = "ID",
