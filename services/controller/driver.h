@@ -73,6 +73,9 @@ struct pad_state {
 	/* The aircraft on the pad can leave without another order: its motors
 	 * run, or its dock has begun a start. */
 	bool may_leave;
+	/* The device shows that no start is permitted or has begun. False if it
+	 * cannot show that: `stayed` then waits until the order has expired. */
+	bool is_idle;
 	/* The aircraft that climbs or descends above the pad, with or without
 	 * an order, and also if the pad is unknown. No other one may move in
 	 * the pad's group. "": none is known; DRIVER_SEVERAL: more than one. */

@@ -210,6 +210,11 @@ static void act(struct loop *loop, const struct core_action *action)
 		(void)controller->driver->close(
 			controller->device, action->pad);
 		break;
+	case ACTION_SHORTEN:
+		interlock_shorten(&controller->orders.interlock, action->pad,
+			action->movement.until);
+		orders_save(&controller->orders);
+		break;
 	case ACTION_DONE:
 		print_tx(loop, "final", action);
 		if (action->tx.kind == CORE_TX_DEPARTED ||
@@ -339,6 +344,9 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 		event.type = CORE_REQUEST;
 	} else if (op->kind == PERCH_OP_REVOKE) {
 		event.type = CORE_REVOKED;
+	} else if (op->kind == PERCH_OP_ABORT_TAKE_OFF) {
+		event.type = CORE_ABORTED;
+		event.id = outcome->reservation; /* `op` may name the landing */
 	} else if (op->kind == PERCH_OP_SET_PORT_RULE &&
 		   strcmp(op->port, loop->core.config.port) == 0) {
 		event.type = CORE_RULES;

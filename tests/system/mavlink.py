@@ -15,7 +15,6 @@ import subprocess
 import sys
 import tempfile
 import threading
-import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, ROOT, expect, main, npm, until  # noqa: E402
@@ -154,11 +153,8 @@ def whole(version, *passphrase, **where):
         expect(arm(craft, REJECTED) == 0, "no reason is generic")
         order(pad, "land A JA01 30s")
         expect(arm(craft, DENIED) == IN_USE, "the pad is another's")
-        begin = time.monotonic()
         order(pad, "depart A JA01 30s")
-        seconds = arm(craft, ACCEPTED)
-        took = time.monotonic() - begin
-        expect(29 - took <= seconds <= 30, (seconds, took))
+        expect(arm(craft, ACCEPTED) == 3, "an abort must take effect soon")
         order(pad, "depart A JA01 500ms")
         begin = len(craft.rows)
         expect(arm(craft, DENIED) == TIMEOUT, "less than a second is over")

@@ -96,6 +96,29 @@ TEST(restarts_during_a_take_off)
 	finish();
 }
 
+TEST(aborted_while_the_controller_is_down)
+{
+	begin(&rig_mavlink);
+	roll_in(A);
+	struct movement departure = {
+		.aircraft = "JA01", .until = rig.now + 20 * SECOND};
+
+	close_driver();
+	open_driver();
+	driver()->resume(rig.device, 0, &departure);
+	assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
+	advance(10 * SECOND);
+	assert_string_equal(rig_autopilot(&rig, A)->text,
+		"perch: not cleared, do not take off");
+	assert_false(read_pad(0).is_idle);
+
+	advance(10 * SECOND);
+	assert_true(read_pad(0).is_idle);
+	assert_int_equal(clear_departure(A, 5 * SECOND), ERR_OK);
+	assert_false(read_pad(0).is_idle);
+	finish();
+}
+
 /* The take-off is the lift-off, long before the aircraft has its height. */
 TEST(a_long_climb)
 {

@@ -285,6 +285,129 @@ TEST(the_ledger_shows_which_take_off_lacks_its_report)
 	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
 }
 
+/* ---- aborts ---- */
+
+static void send_abort(const struct perch_reservation *r, uint64_t height)
+{
+	send_event((struct core_event){
+		.type = CORE_ABORTED, .height = height, .id = r->id});
+}
+
+/* Change the ledger as `abort_take_off` does. */
+static void abort_take_off(struct perch_reservation *r)
+{
+	fixture.port.pads[PAD_A].departing_until = r->until;
+	end_clearance(r);
+}
+
+TEST(an_older_timetable_does_not_undo_an_abort)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	send_abort(r, fixture.height + 2);
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+
+	send_ledger();
+	pass_time(3000);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(a_late_receipt_does_not_undo_an_abort)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	struct core_tx tx = request_clear(r);
+	send_abort(r, fixture.height + 1);
+	grant(&tx, NULL);
+	pass_time(5000);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	clear(r);
+}
+
+TEST(a_controller_that_was_frozen_reads_the_ledger_before_a_start)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	struct core_tx tx = request_clear(r);
+	fixture.now += 20000;
+	send_pads();
+	grant(&tx, NULL);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+
+	send_sync();
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(a_take_off_that_is_contingent_or_over_is_stopped)
+{
+	for (int i = 0; i < 4; i++) {
+		begin_take_off()->state = PERCH_CONTINGENT;
+		fixture.count = (size_t)i % 2;
+		(i < 2 ? send_ledger : restart_core)();
+		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+
+		pass_time(3000);
+		assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	}
+}
+
+TEST(an_idle_device_proves_a_stay_soon_after_an_abort)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.pads[PAD_A].is_bound = true;
+	send_pads();
+	abort_take_off(r);
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNREADY);
+	assert_false(comes_within(CORE_TX_STAYED, 20000));
+
+	fixture.pads[PAD_A].is_idle = true;
+	assert_false(comes_within(CORE_TX_STAYED, CORE_IDLE_MS));
+	assert_true(comes_within(CORE_TX_STAYED, 1000));
+
+	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+	grant(&tx, &(struct perch_outcome){
+			   .has_fact = true, .state = PERCH_CONFIRMED});
+	tx = submitted_tx(CORE_TX_CLEAR);
+	grant(&tx, NULL);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(an_idle_device_proves_nothing_after_a_revoke)
+{
+	end_clearance(begin_take_off());
+	fixture.pads[PAD_A].is_idle = true;
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+}
+
+TEST(an_emergency_that_ends_in_a_field_frees_the_approach)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	r->end = fixture.now + EMERGENCY_MS;
+	send_ledger();
+	pass_time(2000);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_false(has_action(ACTION_SHORTEN, CORE_TX_NONE));
+
+	fixture.count = 0;
+	send_ledger();
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+
+	r = add_reservation(PAD_B, "JA02", PERCH_ARRIVAL);
+	send_ledger();
+	request_clearance(r);
+	assert_false(comes_within(CORE_TX_CLEAR, 2 * MINUTE - 1000));
+	assert_true(comes_within(CORE_TX_CLEAR, 2000));
+}
+
 /* ---- round trips ---- */
 
 static struct perch_reservation *add_return(

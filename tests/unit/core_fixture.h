@@ -50,6 +50,9 @@ UNUSED static void act(const struct core_action *action)
 			action->pad, action->movement.aircraft));
 	if (action->type == ACTION_ABORT)
 		interlock_aborted(&fixture.interlock, action->pad, fixture.now);
+	if (action->type == ACTION_SHORTEN)
+		interlock_shorten(&fixture.interlock, action->pad,
+			action->movement.until);
 	if (action->type == ACTION_CERTIFY && !fixture.no_certificates)
 		send_event((struct core_event){
 			.type = CORE_CERTIFIED, .height = action->height});

@@ -298,6 +298,50 @@ TEST(withdrawn_during_the_start)
 	assert_int_equal(ports.list[KANSAI].task.step, 0);
 }
 
+TEST(a_new_start_after_an_abort)
+{
+	begin(true);
+	clear(HANEDA);
+	WAIT_UNTIL(ports.list[HANEDA].task.has_file);
+	assert_int_equal(driver->abort(sides[HANEDA].device, 0), ERR_OK);
+	advance(STEP_MS);
+	assert_false(pad_of(HANEDA).is_idle);
+	WAIT_UNTIL(pad_of(HANEDA).is_idle);
+
+	advance(10000);
+	take_off();
+	land();
+}
+
+TEST(aborted_before_the_dock_reports_its_task)
+{
+	begin(true);
+	lost = "haneda-A/events";
+	clear(HANEDA);
+	WAIT_UNTIL(ports.list[HANEDA].task.has_file);
+	ports.list[HANEDA].task.since = now + 7000;
+	assert_int_equal(driver->abort(sides[HANEDA].device, 0), ERR_OK);
+	assert_stays();
+}
+
+TEST(aborted_while_the_controller_is_down)
+{
+	begin(true);
+	struct movement movement = clear(HANEDA);
+	WAIT_UNTIL(ports.list[HANEDA].task.has_file);
+	ports.list[HANEDA].task.since = now + 7000;
+
+	kill_side(HANEDA);
+	flight[0].state = PERCH_CONFIRMED;
+	flight[0].flags = PERCH_UNREPORTED;
+	start(HANEDA);
+	forget_sent();
+	driver->resume(sides[HANEDA].device, 0, &movement);
+	advance(6000);
+	assert_true(count_sent("haneda-A/services", "flighttask_stop") > 0);
+	assert_stays();
+}
+
 TEST(a_refused_take_off_frees_the_landing_dock)
 {
 	begin(true);

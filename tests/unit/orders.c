@@ -22,6 +22,7 @@ enum { MINUTE = 60000 };
 struct device {
 	const char *folder;
 	unsigned orders, aborts;
+	bool is_silent;
 	size_t on_disk; /* number of orders in the file at the last call */
 };
 
@@ -57,7 +58,7 @@ static enum err abort_pad(void *self, size_t pad)
 {
 	(void)pad;
 	((struct device *)self)->aborts++;
-	return ERR_OK;
+	return ((struct device *)self)->is_silent ? ERR_UNREACHABLE : ERR_OK;
 }
 
 static const struct driver driver = {.name = "test",
@@ -302,5 +303,25 @@ TEST(somebody_frees_a_pad)
 	assert_int_equal(try_open(bench), ERR_OK);
 	measure(bench, 1, NULL, BEGIN);
 	assert_int_equal(land(bench, 1, "JA02", BEGIN), ERR_OK);
+	finish(bench);
+}
+
+TEST(the_abort_of_a_take_off_is_repeated_until_it_arrives)
+{
+	struct bench *bench = begin();
+	struct movement take_off = {"JA01", false, BEGIN + MINUTE};
+
+	measure(bench, 0, "JA01", BEGIN);
+	assert_int_equal(
+		orders_submit(&bench->orders, 0, &take_off, BEGIN, bench->why),
+		ERR_OK);
+	bench->device.is_silent = true;
+	assert_int_equal(
+		orders_abort(&bench->orders, 0, BEGIN), ERR_UNREACHABLE);
+
+	bench->device.is_silent = false;
+	measure(bench, 0, "JA01", BEGIN + 1000);
+	measure(bench, 0, "JA01", BEGIN + 2000);
+	assert_int_equal(bench->device.aborts, 2);
 	finish(bench);
 }

@@ -84,6 +84,11 @@ static bool is_unready(
 {
 	const struct pad_state *state = &core->pads[reservation->pad].state;
 	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
+
+	/* A dock cannot begin a start while it winds down the last one. The
+	 * landing dock keeps that task until `stayed`. */
+	if (state->is_bound && core_was_aborted(core, reservation))
+		return true;
 	return (state->must_be_ready || (state->is_bound && is_arrival)) &&
 	       (strcmp(state->ready.aircraft, reservation->ledger.aircraft) !=
 			       0 ||
@@ -245,6 +250,9 @@ static void submit_order(struct core *core,
 		core->pads[permit->pad].pending.is_sent ||
 		!core_require_proof(core, reservation, out))
 		return;
+	/* A controller that lags behind the ledger may have missed an abort. */
+	if (!permit->movement.is_arrival && !core_is_synced(core))
+		return;
 	if (interlock_find_blocking(core->config.interlock, permit->pad,
 		    permit->movement.aircraft) != NULL) {
 		core_report_obstacle(
@@ -260,6 +268,8 @@ static void submit_order(struct core *core,
 	action->movement = permit->movement;
 	reservation->ordered_at = core->now;
 	core->pads[permit->pad].has_order = true;
+	core->pads[permit->pad].is_take_off = !permit->movement.is_arrival;
+	core->pads[permit->pad].idle_since = 0;
 	core->pads[permit->pad].ordered_id = reservation->ledger.id;
 }
 

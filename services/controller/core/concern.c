@@ -48,6 +48,8 @@ bool op_concerns(const struct port_reader *timetable, bool is_current,
 	case PERCH_OP_REQUEST_CLEARANCE:
 	case PERCH_OP_CLEAR:
 	case PERCH_OP_REVOKE:
+	case PERCH_OP_ABORT_TAKE_OFF:
+	case PERCH_OP_PARKED:
 	case PERCH_OP_DEPARTED:
 	case PERCH_OP_LANDED:
 	case PERCH_OP_VACATED:

@@ -74,14 +74,27 @@ static const struct movement *find_ordered(
  * permits a movement now. */
 static void take_over_orders(struct core *core)
 {
+	const struct interlock_record *record = &core->config.interlock->record;
+
+	/* core_guard aborts an order whose reservation has ended meanwhile. */
+	for (size_t i = 0; i < record->count; i++) {
+		int pad = core_pad_named(core, record->orders[i].pad);
+
+		if (pad < 0)
+			continue;
+		core->pads[pad].has_order = true;
+		core->pads[pad].is_take_off =
+			!record->orders[i].movement.is_arrival;
+	}
+
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *reservation =
 			&core->reservations[i];
 		const struct perch_reservation *r = &reservation->ledger;
 		struct core_pad *pad = &core->pads[reservation->pad];
 		const struct movement *ordered = find_ordered(core, r);
-		bool may_move = core_is_cleared(core, reservation) ||
-				r->state == PERCH_CONTINGENT;
+		bool may_move =
+			core_permits(core, reservation, pad->is_take_off);
 
 		if (ordered == NULL)
 			continue;
@@ -94,10 +107,8 @@ static void take_over_orders(struct core *core)
 				(r->flags & PERCH_AIRBORNE) != 0))
 			memcpy(pad->landed_aircraft, r->aircraft,
 				sizeof(pad->landed_aircraft));
-		if (pad->has_order && !may_move)
-			continue;
-		pad->has_order = true;
-		pad->ordered_id = r->id;
+		if (may_move || core_find(core, &pad->ordered_id) == NULL)
+			pad->ordered_id = r->id;
 	}
 }
 
@@ -127,6 +138,12 @@ static void note_clearance(
 		reservation->cleared_until = ordered->until + CORE_MARGIN_MS;
 	else
 		reservation->cleared_until = ended + CLEARANCE_MS_MAX;
+}
+
+static void end_clearance(struct core_reservation *reservation)
+{
+	if (reservation->ledger.state == PERCH_CLEARED)
+		reservation->ledger.state = PERCH_CONFIRMED;
 }
 
 /* Store the port and its reservations as just read from the ledger. Ignore
@@ -172,6 +189,8 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		reservation->ledger = *r;
 		reservation->pad = (size_t)pad;
 		note_clearance(core, reservation);
+		if (event->height < reservation->withdrawn_height)
+			end_clearance(reservation);
 		core_permit_emergency(core, reservation, event);
 	}
 	free(old);
@@ -194,12 +213,27 @@ static void on_request(struct core *core, const struct core_event *event)
 			event->aircraft);
 }
 
-static void on_revoked(struct core *core, const struct perch_id *id)
+/* Blocks, timetables and receipts arrive in any order. The height keeps an
+ * older one from restoring the clearance. */
+static void withdraw(const struct core *core,
+	struct core_reservation *reservation, uint64_t height)
 {
-	struct core_reservation *reservation = core_find(core, id);
+	if (reservation == NULL || height <= core->read_height ||
+		height < reservation->permit.height ||
+		height < reservation->withdrawn_height)
+		return;
+	reservation->withdrawn_height = height;
+	end_clearance(reservation);
+}
 
-	if (reservation != NULL && reservation->ledger.state == PERCH_CLEARED)
-		reservation->ledger.state = PERCH_CONFIRMED;
+/* Stop a take-off without waiting for the evaluator. */
+static void on_aborted(struct core *core, const struct core_event *event)
+{
+	struct core_reservation *reservation = core_find(core, &event->id);
+
+	if (reservation != NULL && event->height > core->read_height)
+		reservation->ledger.asked = 0;
+	withdraw(core, reservation, event->height);
 }
 
 /* Update the pad and its reservation after the ledger has recorded a take-off,
@@ -270,7 +304,7 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 			core_permit_clear(core, reservation, event);
 		return;
 	case CORE_TX_REVOKE:
-		on_revoked(core, &tx->reservation);
+		withdraw(core, reservation, event->height);
 		return;
 	case CORE_TX_STAYED:
 		on_stayed(core, pad, reservation, event);
@@ -424,12 +458,23 @@ static void on_tx_status(struct core *core, const struct core_event *event,
 	pending->retry_at = core->now + retry_delay(pending, event->code);
 }
 
+static void note_idle(struct core_pad *pad, const struct pad_state *state)
+{
+	if (state->is != PAD_OCCUPIED || !state->is_idle || state->may_leave ||
+		pad->has_order)
+		pad->idle_since = 0;
+	else if (pad->idle_since == 0 ||
+		 llabs(state->measured - pad->state.measured) > CORE_UNKNOWN_MS)
+		pad->idle_since = state->measured;
+}
+
 static void on_pads(struct core *core, const struct core_event *event)
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct core_pad *pad = &core->pads[i];
 		const struct pad_state *now = &event->states[i];
 
+		note_idle(pad, now);
 		if (!pad->has_flown)
 			pad->flown_at = now->lifted_at != 0 ? now->lifted_at
 							    : now->measured;
@@ -527,7 +572,10 @@ void core_step(struct core *core, const struct core_event *event,
 		on_request(core, event);
 		break;
 	case CORE_REVOKED:
-		on_revoked(core, &event->id);
+		withdraw(core, core_find(core, &event->id), event->height);
+		break;
+	case CORE_ABORTED:
+		on_aborted(core, event);
 		break;
 	case CORE_TX_STATUS:
 		on_tx_status(core, event, out);

@@ -39,6 +39,7 @@ enum {
 	CORE_STRANDED_MS = 10000, /* wait before an emergency flight that cannot
 				     use its pad gets another slot */
 	CORE_ABORT_MS = 2000,    /* after an abort, a take-off may still show */
+	CORE_IDLE_MS = 10000,    /* a device shows a start within this time */
 	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
 				    movement may start */
 	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
@@ -90,6 +91,7 @@ enum core_action_type {
 	ACTION_MOVE,
 	ACTION_ABORT,
 	ACTION_CLOSE,
+	ACTION_SHORTEN,    /* end the order to land at `movement.until` */
 	ACTION_OBSTACLE,   /* report why this reservation is not cleared now */
 	ACTION_UNMEASURED, /* report that rules read weather that is missing */
 	ACTION_REFUSED,    /* report that the ledger refused the transaction */
@@ -120,6 +122,7 @@ enum core_event_type {
 	CORE_LEDGER,    /* the port and its reservations were read */
 	CORE_REQUEST,   /* a clearance was requested in a final block */
 	CORE_REVOKED,   /* a clearance was revoked in a final block */
+	CORE_ABORTED,   /* a take-off was aborted in a final block */
 	CORE_TX_STATUS, /* the result of a transaction */
 	CORE_CERTIFIED, /* a certificate proves that a block is final */
 	CORE_RULES,     /* the port's own rules were read, or have changed */
@@ -186,6 +189,7 @@ struct core_reservation {
 	struct perch_reservation ledger;
 	size_t pad; /* index into port.pads */
 	struct permit permit;
+	uint64_t withdrawn_height; /* block of the last revoke or abort */
 	/* The last transaction about the reservation. */
 	struct pending_submit pending;
 	int64_t prepared_at; /* when the pad was last prepared; 0: never */
@@ -237,6 +241,8 @@ struct core_pad {
 	char landed_aircraft[DRIVER_NAME_SIZE];
 	bool has_order; /* a movement is ordered for reservation `ordered_id` */
 	struct perch_id ordered_id;
+	bool is_take_off;   /* that movement is a take-off */
+	int64_t idle_since; /* first measurement with `is_idle`; 0: none */
 	struct pending_submit pending; /* last transaction about the pad */
 };
 

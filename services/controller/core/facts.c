@@ -41,6 +41,17 @@ struct core_reservation *core_find_unreported(
 	return NULL;
 }
 
+/* Unlike `revoke`, an abort keeps the approach until the clearance's old end.
+ */
+bool core_was_aborted(
+	const struct core *core, const struct core_reservation *departure)
+{
+	const struct perch_reservation *r = &departure->ledger;
+
+	return (r->flags & PERCH_UNREPORTED) != 0 && r->until != 0 &&
+	       r->until < core->pads[departure->pad].ledger.departing_until;
+}
+
 /* True if the take-off's aircraft is measured on its pad now. */
 static bool is_still_there(
 	const struct core *core, const struct core_reservation *departure)
@@ -172,12 +183,20 @@ static void find_landing(
 /* True if the aircraft can still take off. An abort may come too late, so the
  * interlock must have ended the order. That is not enough: the file of orders
  * can be lost, a clock that was ahead for a moment ends an order too early, and
- * a device can be slower than the interlock expects. */
+ * a device can be slower than the interlock expects.
+ *
+ * An idle device shortens the wait, but only after the operator's own abort.
+ * After a `revoke`, a pilot may still rely on the clearance. */
 static bool may_still_leave(
 	const struct core *core, const struct core_reservation *departure)
 {
-	const struct pad_state *state = &core->pads[departure->pad].state;
+	const struct core_pad *p = &core->pads[departure->pad];
+	const struct pad_state *state = &p->state;
 
+	if (core_was_aborted(core, departure) && p->idle_since != 0 &&
+		state->measured >= p->idle_since + CORE_IDLE_MS &&
+		state->measured >= departure->ledger.until + CORE_IDLE_MS)
+		return false;
 	return state->may_leave ||
 	       interlock_may_depart(core->config.interlock, departure->pad) ||
 	       state->measured < departure->cleared_until - CORE_MARGIN_MS +

@@ -22,6 +22,10 @@ bool core_is_mere_object(const struct pad_state *state);
  * lacks the outcome, or NULL. aircraft "": any. */
 struct core_reservation *core_find_unreported(
 	struct core *core, size_t pad, const char *aircraft);
+/* True if the operator has aborted this take-off after its clearance, and the
+ * ledger lacks the outcome. */
+bool core_was_aborted(
+	const struct core *core, const struct core_reservation *departure);
 /* True if the aircraft of this landing may be in the air. The ledger says so
  * from the take-off's clearance on, but the port of a round trip knows more. */
 bool core_may_fly(

@@ -239,21 +239,64 @@ static void guard_known(struct core *core, size_t pad, struct core_actions *out)
 		revoke(core, pad, cleared, out);
 }
 
-/* Abort an ordered movement if its reservation is not cleared any more. */
+/* Abort an ordered movement that its reservation does not permit any more. */
 static void guard_order(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
-	const struct core_reservation *reservation;
+
 	if (!p->has_order)
 		return;
-	reservation = core_find(core, &p->ordered_id);
+
+	const struct core_reservation *reservation =
+		core_find(core, &p->ordered_id);
 	if (reservation != NULL &&
-		(core_is_cleared(core, reservation) ||
-			reservation->ledger.state == PERCH_CONTINGENT))
+		core_permits(core, reservation, p->is_take_off))
 		return;
-	p->has_order = false;
-	if (reservation != NULL && core_occupant(core, pad) != reservation)
-		core_add_action(out, ACTION_ABORT, pad);
+
+	bool is_done = p->is_take_off ? p->has_flown
+				      : reservation != NULL &&
+						core_occupant(core, pad) ==
+							reservation;
+	if (is_done || core_add_action(out, ACTION_ABORT, pad) != NULL)
+		p->has_order = false;
+}
+
+static bool may_land(const struct core *core, const char *aircraft)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *reservation =
+			&core->reservations[i];
+
+		if (strcmp(reservation->ledger.aircraft, aircraft) == 0 &&
+			(core_permits(core, reservation, false) ||
+				core_may_fly(core, reservation)))
+			return true;
+	}
+	return false;
+}
+
+/* The order for an emergency lasts up to 15 minutes. If that flight has ended
+ * elsewhere, it must not block the group for longer than a clearance does. */
+static void guard_approach(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	const struct interlock_record *record = &core->config.interlock->record;
+	int64_t until = core->now + core->config.clearance_ms;
+
+	for (size_t i = 0; i < record->count && core_is_synced(core); i++) {
+		const struct movement *order = &record->orders[i].movement;
+
+		if (!order->is_arrival || order->until <= until ||
+			core_pad_named(core, record->orders[i].pad) !=
+				(int)pad ||
+			may_land(core, order->aircraft))
+			continue;
+
+		struct core_action *action =
+			core_add_action(out, ACTION_SHORTEN, pad);
+		if (action != NULL)
+			action->movement.until = until;
+	}
 }
 
 void core_guard(struct core *core, size_t pad, struct core_actions *out)
@@ -288,4 +331,5 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 			guard_holding(core, &core->reservations[i], out);
 	}
 	guard_order(core, pad, out);
+	guard_approach(core, pad, out);
 }

@@ -240,6 +240,16 @@ bool interlock_order(struct interlock *interlock, size_t pad,
 	return true;
 }
 
+void interlock_shorten(struct interlock *interlock, size_t pad, time_ms until)
+{
+	struct interlock_order *order =
+		find(interlock, interlock->pads[pad].name,
+			&(struct movement){.is_arrival = true});
+
+	if (order != NULL && order->movement.until > until)
+		order->movement.until = until;
+}
+
 bool interlock_remove_orders(struct interlock *interlock, const char *pad)
 {
 	struct interlock_record *record = &interlock->record;

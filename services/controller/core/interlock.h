@@ -73,6 +73,8 @@ enum interlock_end interlock_measured(
 	struct interlock *interlock, size_t pad, const struct pad_state *state);
 /* Process an abort that the device at this pad has accepted. */
 void interlock_aborted(struct interlock *interlock, size_t pad, time_ms now);
+/* Let the pad's aborted order to land end at `until`, if it lasts longer. */
+void interlock_shorten(struct interlock *interlock, size_t pad, time_ms until);
 
 /* Return the aircraft that blocks this one on this pad, or NULL. */
 const char *interlock_find_blocking(

@@ -215,6 +215,7 @@ enum err orders_submit(struct orders *orders, size_t pad,
 	}
 	if ((is_new || orders->is_unsaved) && !save(orders))
 		return disk_error(orders, why);
+	orders->must_abort[pad] = false;
 	return (movement->is_arrival ? orders->driver->clear_arrival
 				     : orders->driver->clear_departure)(
 		orders->device, pad, movement);
@@ -224,6 +225,8 @@ enum err orders_abort(struct orders *orders, size_t pad, time_ms now)
 {
 	enum err err = orders->driver->abort(orders->device, pad);
 
+	orders->must_abort[pad] =
+		err != ERR_OK && interlock_may_depart(&orders->interlock, pad);
 	if (err == ERR_OK)
 		interlock_aborted(&orders->interlock, pad, now);
 	return err;
@@ -240,9 +243,11 @@ void orders_measured(
 	enum interlock_end end =
 		interlock_measured(&orders->interlock, pad, state);
 
+	if (end != INTERLOCK_GOES_ON ||
+		(orders->must_abort[pad] && state->is != PAD_UNKNOWN))
+		(void)orders_abort(orders, pad, state->measured);
 	if (end == INTERLOCK_GOES_ON)
 		return;
-	(void)orders_abort(orders, pad, state->measured);
 	if (end == INTERLOCK_EXPIRED || !state->by_air)
 		(void)save(orders);
 }

@@ -19,6 +19,8 @@ struct orders {
 	struct directory directory;
 	char path[300];  /* path of the file of orders, for messages */
 	bool is_unsaved; /* the last write failed: the file is outdated */
+	/* The abort of the pad's take-off has not reached its device. */
+	bool must_abort[PERCH_PADS_MAX];
 };
 
 /* Lock `folder`/PORT.pads, and continue with the orders that are open there. If
@@ -41,6 +43,8 @@ void orders_save(struct orders *orders);
  * `why` is empty. */
 enum err orders_submit(struct orders *orders, size_t pad,
 	const struct movement *movement, time_ms now, char *why);
+/* Withdraw the pad's order. For a take-off, orders_measured repeats this until
+ * the device has accepted it. */
 enum err orders_abort(struct orders *orders, size_t pad, time_ms now);
 
 /* Remove the orders of a pad. ERR_NOT_FOUND: there are none; ERR_DISK: the

@@ -36,7 +36,8 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 	int pad = core_pad_named(core, clearance->pad);
 	struct perch_reservation *r = &reservation->ledger;
 
-	if (event->height > core->read_height) {
+	if (event->height > core->read_height &&
+		event->height > reservation->withdrawn_height) {
 		r->state = PERCH_CLEARED;
 		r->movement = clearance->movement;
 		r->until = clearance->until;

@@ -92,6 +92,13 @@ bool core_is_cleared(
 	       core->now < reservation->ledger.until;
 }
 
+bool core_permits(const struct core *core,
+	const struct core_reservation *reservation, bool is_take_off)
+{
+	return core_is_cleared(core, reservation) ||
+	       (!is_take_off && reservation->ledger.state == PERCH_CONTINGENT);
+}
+
 struct core_reservation *core_find_cleared(struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {

@@ -29,6 +29,9 @@ struct core_reservation *core_find(
 struct core_reservation *core_occupant(struct core *core, size_t pad);
 bool core_is_cleared(
 	const struct core *core, const struct core_reservation *reservation);
+/* True if an order may go on. Only a landing can do without a clearance. */
+bool core_permits(const struct core *core,
+	const struct core_reservation *reservation, bool is_take_off);
 /* Return the reservation that is cleared on this pad now, or NULL. */
 struct core_reservation *core_find_cleared(struct core *core, size_t pad);
 /* True if the reservation is cleared, or its operator waits for that now. */

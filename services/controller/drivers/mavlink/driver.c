@@ -29,7 +29,9 @@
 enum {
 	DATAGRAMS_MAX = 256, /* most datagrams of one socket in a poll */
 	DATAGRAM_MAX = 2048,
-	SECONDS_MAX = 254, /* largest value of `progress`; 255: unknown */
+	/* PX4 keeps an authorisation until it expires, and then asks again. So
+	   an abort takes effect after this time. */
+	AUTHORISED_MS = 3000,
 };
 
 /* MAVLink's numbers of commands, flags and reasons (common.xml). */
@@ -80,8 +82,7 @@ static void send_auth_result(struct mav *mav, const struct vehicle *to,
 
 	mavlink_put_u16(frame.payload, CMD_ARM_AUTH);
 	frame.payload[2] = (uint8_t)result;
-	frame.payload[3] =
-		(uint8_t)(number > SECONDS_MAX ? SECONDS_MAX : number);
+	frame.payload[3] = (uint8_t)number;
 	mavlink_put_i32(frame.payload + 4, (int32_t)number);
 	frame.payload[8] = to->system;
 	frame.payload[9] = component;
@@ -116,9 +117,12 @@ static void authorise(
 		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
 		mav_send_text(mav, vehicle, "perch: unknown landed state");
 	} else if (same && pad->movement.until - mav->fleet.now >= 1000) {
+		time_ms left = pad->movement.until - mav->fleet.now;
+
 		send_auth_result(mav, vehicle, component, ACCEPTED,
-			(uint32_t)((pad->movement.until - mav->fleet.now) /
-				   1000));
+			(uint32_t)(left < AUTHORISED_MS ? left
+							: AUTHORISED_MS) /
+				1000);
 	} else if (same) {
 		send_auth_result(mav, vehicle, component, DENIED, TIMEOUT);
 		mav_send_text(mav, vehicle, "perch: the clearance is over");
@@ -251,6 +255,13 @@ static void on_heartbeat(
 			vehicle->aircraft);
 	}
 
+	if (link->must_warn && vehicle->reported != UNDEFINED) {
+		link->must_warn = false;
+		if (vehicle->reported == ON_GROUND)
+			mav_send_text(mav, vehicle,
+				"perch: not cleared, do not take off");
+	}
+
 	if (has_armed && vehicle->place == PLACE_PAD &&
 		(!may_depart(mav, vehicle) ||
 			mav->fleet.pads[vehicle->pad].movement.until <
@@ -368,6 +379,7 @@ static void mav_resume(void *self, size_t pad, const struct movement *movement)
 	if (p->is_cleared)
 		return; /* the pad's other order is a landing */
 	p->is_cleared = movement->is_arrival;
+	p->resumed_until = movement->is_arrival ? 0 : movement->until;
 	p->movement = *movement;
 }
 
@@ -377,12 +389,16 @@ static enum err mav_abort(void *self, size_t pad)
 {
 	struct mav *mav = self;
 	struct fleet_pad *p = &mav->fleet.pads[pad];
-	const struct vehicle *vehicle;
+	const struct vehicle *vehicle =
+		fleet_find(&mav->fleet, p->movement.aircraft);
 
+	/* After a restart, the aircraft's address may not be known yet. */
+	if (!p->is_cleared && vehicle != NULL && !vehicle->has_flown &&
+		mav->fleet.now < p->resumed_until)
+		mav_link(mav, vehicle)->must_warn = true;
 	if (!p->is_cleared)
 		return ERR_OK;
 	p->is_cleared = false;
-	vehicle = fleet_find(&mav->fleet, p->movement.aircraft);
 	if (vehicle == NULL)
 		return ERR_UNREACHABLE;
 

@@ -423,6 +423,10 @@ void fleet_pad_state(
 			out->is = PAD_OCCUPIED;
 			out->may_leave = !is_disarmed(fleet, vehicle) ||
 					 vehicle->reported != ON_GROUND;
+			out->is_idle =
+				!out->may_leave &&
+				!fleet->pads[pad].is_cleared &&
+				fleet->now >= fleet->pads[pad].resumed_until;
 			memcpy(out->aircraft, vehicle->aircraft,
 				sizeof(out->aircraft));
 		}

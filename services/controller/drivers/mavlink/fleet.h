@@ -62,6 +62,7 @@ struct fleet_pad {
 	struct movement movement;
 	uint32_t broken_off;
 	time_ms lifted_at, landed_at;
+	time_ms resumed_until; /* end of a take-off of an earlier process */
 	int32_t latitude, longitude;
 };
 

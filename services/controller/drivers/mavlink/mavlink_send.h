@@ -32,6 +32,7 @@ struct vehicle_link {
 	char text[MAVLINK_TEXT_MAX + 1]; /* the last text to the pilot */
 	time_ms text_at;                 /* when it last applied */
 	time_ms uncleared_at; /* when a warning not to land last applied */
+	bool must_warn;       /* a take-off of an earlier process was aborted */
 	/* Each of these is logged once. */
 	bool was_request_refused, was_cut_short, is_ardupilot;
 };

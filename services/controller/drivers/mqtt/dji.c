@@ -330,6 +330,9 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 		out->may_leave = dock->step != DJI_IDLE ||
 				 dock->executed_at != 0 ||
 				 fields[DJI_MODE].value == DJI_AT_WORK;
+		out->is_idle = !out->may_leave && !m->pads[pad].is_permitted &&
+			       !dock->is_undo_unanswered &&
+			       dji_is_final(&dock->progress);
 		name_aircraft(m, dock, out);
 	} else if (fields[DJI_COVER].value == COVER_CLOSED ||
 		   dock->executed_at != 0 ||

@@ -125,7 +125,9 @@ struct dji_dock {
 	time_ms waits_since;         /* a permitted take-off cannot begin yet */
 	time_ms executed_at; /* the aircraft may leave at any time; 0: not */
 	time_ms left_at;     /* when it was last seen to have left */
-	time_ms old_progress_at;          /* the last event before that */
+	bool must_stop; /* an executed task is withdrawn, and not stopped */
+	bool is_undo_unanswered; /* the dock may still have the last task */
+	time_ms old_progress_at; /* the last event before that */
 	char failure[DRIVER_REASON_SIZE]; /* to report when it cannot any more
 					   */
 	/* the landing */

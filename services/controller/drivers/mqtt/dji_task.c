@@ -205,6 +205,7 @@ static void undo(struct mqtt *m, size_t pad)
 	set(data, "flight_ids", cJSON_CreateStringArray(flights, 1));
 	dji_call(m, pad, "flighttask_undo", data);
 	dock->step = DJI_UNDO;
+	dock->must_stop = dock->executed_at != 0;
 }
 
 /* A dock does not undo a task that it executes. DJI describes flighttask_stop
@@ -215,6 +216,8 @@ static void stop(struct mqtt *m, size_t pad)
 	cJSON_AddStringToObject(data, "flight_id", dji_dock(m, pad)->flight);
 	cJSON_AddNumberToObject(data, "reason", 1);
 	dji_call(m, pad, "flighttask_stop", data);
+	dji_dock(m, pad)->step = DJI_UNDO;
+	dji_dock(m, pad)->must_stop = false;
 }
 
 static void fail(struct mqtt *m, size_t pad, const char *reason)
@@ -311,6 +314,7 @@ static void begin(struct mqtt *m, size_t pad)
 	mqtt_uuid(dock->flight, r == NULL ? NULL : &r->id);
 	dji_call(m, pad, "flighttask_prepare", prepare_data(m, pad));
 	dock->step = DJI_PREPARE;
+	dock->must_stop = false;
 }
 
 void dji_task_answered(
@@ -343,10 +347,6 @@ void dji_task_answered(
 		return;
 	if (strcmp(method, "flighttask_undo") != 0)
 		log_warn("dji", "%s at %s: %s", method, dock->serial, text);
-	else if (dock->executed_at != 0 &&
-		 m->pads[pad].state.is == PAD_OCCUPIED &&
-		 !dji_is_final(&dock->progress))
-		stop(m, pad);
 
 	/* Repeat a refused command to hover or to land. */
 	if (dock->step == DJI_IDLE && strncmp(method, "return_", 7) == 0)
@@ -399,19 +399,67 @@ static void follow_aircraft(struct mqtt *m, size_t pad)
 	}
 }
 
-/* Take over a start that an earlier process has commanded. Wait until the
- * controller has had time to permit it again. */
+/* True if the controller may yet repeat the order of an earlier process. */
+static bool may_be_renewed(const struct mqtt *m, size_t pad)
+{
+	const struct perch_reservation *r =
+		mqtt_reservation(m, pad, &m->pads[pad].order);
+
+	return mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS) &&
+	       (!m->has_timetable || (r != NULL && r->state == PERCH_CLEARED));
+}
+
+static const struct perch_reservation *find_unreported(
+	const struct mqtt *m, size_t pad)
+{
+	for (size_t i = m->reservation_count; i-- > 0;) {
+		const struct perch_reservation *r = &m->timetable[i];
+
+		if ((r->flags & PERCH_UNREPORTED) != 0 &&
+			strcmp(r->pad, m->setup.pads[pad]) == 0)
+			return r;
+	}
+	return NULL;
+}
+
+/* True if the dock works, and has reported no task to this process. Its next
+ * report may be the take-off. */
+static bool has_unknown_task(const struct dji_dock *dock)
+{
+	return dock->progress.at == 0 &&
+	       dock->fields[DJI_MODE].value == DJI_AT_WORK;
+}
+
+/* Take over a start that an earlier process has commanded. */
 static void take_over(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
+	bool is_permitted = m->pads[pad].is_permitted;
+
 	if (dock->flight[0] != '\0' || dock->executed_at == 0 ||
-		dji_is_final(&dock->progress) ||
-		(!m->pads[pad].is_permitted &&
-			mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS)))
+		(!is_permitted && may_be_renewed(m, pad)))
 		return;
-	memcpy(dock->flight, dock->progress.flight, sizeof(dock->flight));
+
+	const struct perch_reservation *r = find_unreported(m, pad);
+	if (!dji_is_final(&dock->progress))
+		memcpy(dock->flight, dock->progress.flight,
+			sizeof(dock->flight));
+	else if (!is_permitted && r != NULL && has_unknown_task(dock))
+		mqtt_uuid(dock->flight, &r->id);
+	else
+		return;
 	find_route(m, pad);
 	dock->step = DJI_STARTING;
+}
+
+/* True if the dock goes on with a withdrawn start, whatever it has answered to
+ * flighttask_undo. */
+static bool ignores_undo(const struct dji_dock *dock)
+{
+	return dock->must_stop &&
+	       (has_unknown_task(dock) || (!dji_is_final(&dock->progress) &&
+						  strcmp(dock->progress.flight,
+							  dock->flight) == 0));
 }
 
 static void await_answers(struct mqtt *m, size_t pad)
@@ -464,6 +512,12 @@ void dji_task_step(struct mqtt *m, size_t pad)
 		undo(m, pad);
 	}
 
+	if (p->state.is == PAD_EMPTY)
+		dock->must_stop = false;
+	if (p->state.is == PAD_OCCUPIED && ignores_undo(dock) &&
+		(dock->step == DJI_IDLE || dock->call.own_done))
+		stop(m, pad);
+
 	if (dock->step == DJI_IDLE && may_start && dock->executed_at == 0 &&
 		p->state.is == PAD_OCCUPIED && claim_holds(m, pad))
 		begin(m, pad);
@@ -475,6 +529,7 @@ void dji_task_step(struct mqtt *m, size_t pad)
 		dock->call.since = m->now; /* the dock cannot have answered */
 	if (dock->step == DJI_UNDO &&
 		(dock->call.own_done || !dji_repeat_call(m, pad))) {
+		dock->is_undo_unanswered = !dock->call.own_done;
 		dji_end_call(dock);
 		dock->step = DJI_IDLE;
 	}

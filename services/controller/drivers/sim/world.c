@@ -330,6 +330,8 @@ void world_pad_state(
 		.is = drone != NULL ? PAD_OCCUPIED : PAD_EMPTY,
 		.by_air = p->by_air != 0,
 		.broken_off = p->broken_off,
+		.is_idle = drone != NULL && drone->phase != DRONE_STARTING &&
+			   now >= p->cleared_until,
 		.measured = now,
 	};
 	if (drone != NULL)
