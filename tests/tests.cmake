@@ -189,7 +189,7 @@ endforeach()
 # call, the linker uses the test's function.
 set(tests_of_airway scheduler)
 set(tests_of_controller autopilots concern controller controller_facts controller_refusal
-	controller_flight controller_weather
+	controller_day controller_flight controller_weather
 	fleet interlock mavlink dji dji_reports iso5491 mqtt
 	orders other_half pads program senders)
 set(tests_of_evaluator archive evaluator lists present statements)

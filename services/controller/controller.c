@@ -29,6 +29,7 @@ void controller_open(struct controller *controller)
 	CHECK(controller->device != NULL);
 	controller->orders.driver = controller->driver;
 	controller->orders.device = controller->device;
+	controller->setup.data = &controller->orders.directory;
 	controller->driver->open(
 		controller->device, &controller->setup, clock_wall());
 	resume_movements(controller);

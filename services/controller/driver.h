@@ -24,6 +24,7 @@ enum {
 	DRIVER_NAME_SIZE = PERCH_NAME_MAX + 1,
 	DRIVER_REASON_SIZE = 65,  /* the ledger keeps 64 bytes of a reason */
 	DRIVER_REFUSAL_MS = 3000, /* how long to report a refused order */
+	DRIVER_VACATED_MS = 4000, /* time to notice that an aircraft is off */
 };
 
 #define DRIVER_SEVERAL "several aircraft" /* no id has a space */
@@ -76,6 +77,8 @@ struct pad_state {
 	/* The device shows that no start is permitted or has begun. False if it
 	 * cannot show that: `stayed` then waits until the order has expired. */
 	bool is_idle;
+	bool is_home;    /* the aircraft on the pad belongs there */
+	bool is_vouched; /* the pad is empty only by the staff's report */
 	/* The aircraft that climbs or descends above the pad, with or without
 	 * an order, and also if the pad is unknown. No other one may move in
 	 * the pad's group. "": none is known; DRIVER_SEVERAL: more than one. */
@@ -90,12 +93,15 @@ struct pad_state {
 	struct weather_reading weather[WEATHER_KINDS];
 };
 
+struct directory;
+
 struct driver_setup {
 	const char *port;
 	size_t pad_count;
 	char pads[PERCH_PADS_MAX][DRIVER_NAME_SIZE];
 	const struct options *options; /* all settings of the program */
 	bool japanese;                 /* the language of refusals */
+	const struct directory *data;  /* for core/marks.h; may be NULL */
 };
 
 struct driver {
@@ -132,6 +138,10 @@ struct driver {
 	 * again and again. NULL: the device need not know it. */
 	void (*origin)(void *self, size_t pad,
 		const struct perch_reservation *departure);
+	/* Receive the staff's report that the pad was empty at the time `at`,
+	 * DRIVER_VACATED_MS or more later. NULL: the device has a sensor of its
+	 * own, which no report replaces. */
+	void (*vacated)(void *self, size_t pad, time_ms at);
 	/* The commands below return ERR_UNREACHABLE if the device does not
 	 * answer, and ERR_NOT_FOUND if it does not know the aircraft. Repeating
 	 * a command has no further effect. */

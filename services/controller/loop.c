@@ -25,6 +25,7 @@
 #include "controller/core/query.h"
 #include "client/block_reader.h"
 #include "controller/core/concern.h"
+#include "controller/core/marks.h"
 #include "print.h"
 #include "service/nearest.h"
 #include "service/process.h"
@@ -126,6 +127,8 @@ static enum perch_err add_op(struct perch_tx *tx, const struct loop *loop,
 			core_tx->aircraft, core_tx->time);
 	case CORE_TX_VACATED:
 		return perch_tx_vacated(tx, port, pad, core_tx->time);
+	case CORE_TX_PARKED:
+		return perch_tx_parked(tx, port, pad, core_tx->aircraft);
 	case CORE_TX_WEATHER:
 		return add_weather(tx, port, &core_tx->weather);
 	case CORE_TX_UNUSABLE:
@@ -179,6 +182,8 @@ static void act(struct loop *loop, const struct core_action *action)
 	switch (action->type) {
 	case ACTION_SUBMIT:
 		print_tx(loop, "submitted", action);
+		if (action->tx.kind == CORE_TX_VACATED)
+			loop->vacating[action->pad].own_at = action->tx.time;
 		err = submit(loop, &action->tx);
 		break;
 	case ACTION_RESEND:
@@ -254,6 +259,58 @@ static void feed(struct loop *loop, const struct core_event *event)
 	}
 }
 
+/* ---- the staff's report that a pad is empty ---- */
+
+static struct pad_mark unvacated_mark(const struct loop *loop, size_t pad)
+{
+	return (struct pad_mark){
+		"unvacated", loop->controller->setup.pads[pad], ""};
+}
+
+static void resume_vacating(struct loop *loop, size_t pad)
+{
+	bool is_marked = marks_has(
+		&loop->controller->orders.directory, unvacated_mark(loop, pad));
+
+	loop->vacating[pad] = (struct vacating){
+		.own_at = clock_wall(), .is_marked = is_marked};
+	loop->core.pads[pad].is_unvacated = is_marked;
+}
+
+static void on_vacated(struct loop *loop, const struct perch_block *block,
+	const struct perch_op *op)
+{
+	int pad = core_pad_named(&loop->core, op->pad);
+
+	if (strcmp(op->port, loop->core.config.port) != 0 || pad < 0 ||
+		op->time <= loop->vacating[pad].own_at)
+		return;
+	loop->vacating[pad].staff_at =
+		op->time < block->time ? op->time : block->time;
+	loop->vacating[pad].height = block->height;
+}
+
+/* The driver gets the report after a timetable that shows its effect. */
+static void step_vacating(struct loop *loop, size_t pad)
+{
+	const struct controller *controller = loop->controller;
+	struct vacating *self = &loop->vacating[pad];
+
+	if (self->is_marked != loop->core.pads[pad].is_unvacated) {
+		self->is_marked = !self->is_marked;
+		(void)marks_put(&controller->orders.directory,
+			unvacated_mark(loop, pad), self->is_marked);
+	}
+
+	if (self->staff_at == 0 || loop->core.read_height < self->height ||
+		loop->core.now < self->staff_at + DRIVER_VACATED_MS)
+		return;
+	if (controller->driver->vacated != NULL)
+		controller->driver->vacated(
+			controller->device, pad, self->staff_at);
+	self->staff_at = 0;
+}
+
 /* ---- measuring the pads ---- */
 
 static void measure(struct loop *loop)
@@ -263,6 +320,8 @@ static void measure(struct loop *loop)
 	loop->poll_at = clock_monotonic() + POLL_MS;
 	controller_measure(loop->controller);
 	feed(loop, &event);
+	for (size_t i = 0; i < loop->controller->setup.pad_count; i++)
+		step_vacating(loop, i);
 }
 
 static void open_pads(struct loop *loop)
@@ -278,6 +337,7 @@ static void open_pads(struct loop *loop)
 			sizeof(setup->pads[i]));
 		interlock_add_pad(&controller->orders.interlock,
 			port->pads[i].name, port->pads[i].group);
+		resume_vacating(loop, i);
 	}
 	controller_open(controller);
 }
@@ -340,6 +400,9 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 	if (op_concerns(
 		    &loop->port_reader, !loop->timetable_outdated, op, outcome))
 		mark_outdated(loop);
+	if (op->kind == PERCH_OP_VACATED)
+		on_vacated(loop, block, op);
+
 	if (op->kind == PERCH_OP_REQUEST_CLEARANCE) {
 		event.type = CORE_REQUEST;
 	} else if (op->kind == PERCH_OP_REVOKE) {
@@ -405,14 +468,16 @@ static void check_key(const struct loop *loop)
 }
 
 /* Count the reservations, ordered by start, that can be in the way of a
- * go-around. */
+ * go-around, or whose aircraft may come early or has done so. */
 static size_t count_near(const struct port_reader *reader)
 {
 	int64_t until = clock_wall() + GO_AROUND_MS_MAX;
-	size_t count = 0;
+	size_t count = reader->count;
 
-	while (count < reader->count && reader->list[count].start < until)
-		count++;
+	while (count > 0 && reader->list[count - 1].start >= until &&
+		(reader->list[count - 1].flags &
+			(PERCH_AIRBORNE | PERCH_ON_PAD)) == 0)
+		count--;
 	return count;
 }
 

@@ -12,6 +12,15 @@
 #include "controller/core/other_half.h"
 #include "controller/core/rule_reader.h"
 
+/* The reports that one pad is empty. Staff sign with the controller's key, so
+ * only the time tells their reports from its own. */
+struct vacating {
+	int64_t own_at;   /* no report of a controller has a later time */
+	int64_t staff_at; /* a report that the driver still lacks; 0: none */
+	uint64_t height;  /* the block with that report */
+	bool is_marked;   /* core_pad.is_unvacated, as it is on disk */
+};
+
 struct loop {
 	struct controller *controller;
 	struct perch *client;
@@ -48,6 +57,7 @@ struct loop {
 	struct port_reader port_reader; /* the timetable and its proof */
 	struct rule_reader rule_reader;
 	struct other_halves other_halves;
+	struct vacating vacating[PERCH_PADS_MAX];
 };
 
 /* Run until a signal arrives. Return the exit code. */

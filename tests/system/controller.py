@@ -67,6 +67,10 @@ def request_now(c, alice, reservation):
 
 
 def land_order(c, alice, arrival, aircraft):
+    """Ask when the aircraft is due. An earlier request would be cleared while
+    it is still on its way."""
+    start = window_start(c, arrival)
+    until(lambda: signer.now_ms() >= start, 60, "the landing's window")
     until(lambda: alice.request(arrival, signer.now_ms()) == "granted", 10,
           "a request")
     c.wait_rows("kansai", 60, event="order", order="land", aircraft=aircraft)

@@ -4,6 +4,7 @@
  */
 #include "unit.h"
 
+#include <perch/client.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -132,6 +133,55 @@ TEST(a_long_climb)
 	assert_int_equal(read_pad(0).is, PAD_EMPTY);
 	assert_true(read_pad(0).by_air);
 	assert_int_equal(read_pad(0).lifted_at, lifted_at);
+	finish();
+}
+
+/* ---- aircraft that are switched off ---- */
+
+TEST(the_staff_speak_only_for_a_silent_aircraft)
+{
+	begin(&rig_mavlink);
+	roll_in(A);
+	time_ms before = rig.now;
+	driver()->vacated(rig.device, 0, rig.now);
+	assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
+
+	advance(5 * SECOND);
+	set_silent(true);
+	advance(5 * SECOND);
+	driver()->vacated(rig.device, 0, before);
+	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
+
+	driver()->vacated(rig.device, 0, rig.now);
+	advance(LONG_MS);
+	assert_int_equal(read_pad(0).is, PAD_EMPTY);
+	assert_false(read_pad(0).by_air);
+
+	set_silent(false);
+	wait_for(0, PAD_OCCUPIED);
+	set_silent(true);
+	advance(5 * SECOND);
+	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
+	finish();
+}
+
+TEST(a_flight_to_the_pad_ends_the_staffs_report)
+{
+	struct perch_reservation landing = {
+		.pad = "A", .aircraft = "JA01", .state = PERCH_CONFIRMED};
+
+	begin(&rig_mavlink);
+	set_silent(true);
+	advance(5 * SECOND);
+	driver()->vacated(rig.device, 0, rig.now);
+	driver()->timetable(rig.device, &landing, 1);
+	assert_int_equal(read_pad(0).is, PAD_EMPTY);
+
+	landing.flags = PERCH_AIRBORNE;
+	driver()->timetable(rig.device, &landing, 1);
+	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
+	driver()->vacated(rig.device, 0, rig.now);
+	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
 	finish();
 }
 

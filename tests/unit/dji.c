@@ -4,6 +4,8 @@
  */
 #include "mqtt_fixture.h"
 
+#include "controller/drivers/mqtt/dji_dock.h"
+
 AROUND_EACH(nothing, finish);
 
 TEST(from_dock_to_dock)
@@ -25,6 +27,26 @@ TEST(from_dock_to_dock)
 		count_sent("/events_reply", ""), count_sent("/events", ""));
 	assert_int_equal(ports.list[HANEDA].pairing_at, 0);
 	assert_int_equal(ports.list[KANSAI].pairing_at, 0);
+}
+
+TEST(a_guest_is_not_at_home)
+{
+	begin(true);
+	assert_false(pad_of(HANEDA).is_home);
+
+	for (size_t side = HANEDA; side <= KANSAI; side++) {
+		struct dji *dji = ((struct mqtt *)sides[side].device)->own;
+
+		cJSON_AddStringToObject(
+			cJSON_AddObjectToObject(dji->settings, "homes"), "A",
+			side == HANEDA ? "ja01" : "JA02");
+	}
+	advance(STEP_MS);
+	assert_true(pad_of(HANEDA).is_home);
+
+	take_off();
+	land();
+	assert_false(pad_of(KANSAI).is_home);
 }
 
 TEST(back_to_the_same_dock)

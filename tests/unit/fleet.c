@@ -423,3 +423,22 @@ TEST(a_landing_that_outlasts_its_clearance)
 			pad_is(), i <= DESCENDS ? PAD_OCCUPIED : PAD_UNKNOWN);
 	}
 }
+
+TEST(an_aircraft_that_descends_early_can_still_be_cleared)
+{
+	struct fleet_pad *pad = begin_arrival();
+	struct pad_state state;
+
+	*pad = (struct fleet_pad){
+		.has_position = true, .latitude = 350000000, .longitude = EAST};
+	report_at(pad->latitude, LANDING, 5 * SECOND);
+	assert_int_equal(pad_is(), PAD_UNKNOWN);
+
+	fleet.vehicles[0].booked = 1u << PAD;
+	fleet_pad_state(&fleet, PAD, &state);
+	assert_int_equal(state.is, PAD_EMPTY);
+	assert_string_equal(state.overhead, "JA01");
+
+	report_at(pad->latitude, ON_GROUND, REPORT_MS);
+	assert_int_equal(pad_is(), PAD_UNKNOWN);
+}

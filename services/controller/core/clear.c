@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "actions.h"
+#include "contract/refusal.h"
 #include "facts.h"
 #include "permit.h"
 #include "query.h"
@@ -95,6 +96,20 @@ static bool is_unready(
 		       state->ready.is_arrival != is_arrival);
 }
 
+/* An aircraft does not block its own take-off, except in protocol version 1.
+ * Only the ledger's refusal shows that version. */
+static bool is_blocked(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct pending_submit *last = &reservation->pending;
+
+	if (!core->pads[reservation->pad].ledger.blocked)
+		return false;
+	return movement_of(core, reservation) != PERCH_DEPARTURE ||
+	       measured_obstacle(core, reservation) != OBSTACLE_NONE ||
+	       (last->code == REFUSAL_PAD_BUSY && core->now < last->retry_at);
+}
+
 /* Return why this request is not granted now, or OBSTACLE_NONE. */
 static enum core_obstacle find_obstacle(
 	const struct core *core, const struct core_reservation *reservation)
@@ -113,7 +128,7 @@ static enum core_obstacle find_obstacle(
 		return OBSTACLE_LATE;
 	if (perch_pad_closure(p, core->now, until) != NULL)
 		return OBSTACLE_CLOSED;
-	if (p->blocked)
+	if (is_blocked(core, reservation))
 		return OBSTACLE_BLOCKED;
 	if (r->has_pair && movement_of(core, reservation) == PERCH_ARRIVAL &&
 		!core_may_fly(core, reservation))

@@ -11,6 +11,7 @@
 #include "clear.h"
 #include "contract/contract.h"
 #include "contract/refusal.h"
+#include "contract/state/pad.h"
 #include "facts.h"
 #include "guard.h"
 #include "ledger/block.h"
@@ -248,6 +249,8 @@ static void on_fact(struct core *core, const struct core_tx *tx,
 	pad->has_order = false;
 	if (tx->kind == CORE_TX_DEPARTED)
 		pad->has_flown = false;
+	if (tx->kind != CORE_TX_LANDED && !pad->state.is_vouched)
+		pad->is_unvacated = false;
 	if (outcome == NULL || !outcome->has_fact)
 		return;
 	pad->ledger.blocked = outcome->blocked;
@@ -323,6 +326,10 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 	case CORE_TX_USABLE:
 		core_on_report(core, tx);
 		return;
+	case CORE_TX_PARKED:
+		if (reservation != NULL)
+			reservation->ledger.until = CLOSED_FOR_EVER;
+		return;
 	case CORE_TX_WEATHER:
 	case CORE_TX_NONE:
 		return;
@@ -391,11 +398,17 @@ static void report_elsewhere(const struct core_tx *tx,
 }
 
 /* The trouble at a destination can last for hours, and each refused `clear`
- * takes a block. So wait longer each time. */
-static int64_t retry_delay(const struct pending_submit *pending, unsigned code)
+ * takes a block. So wait longer each time. Protocol version 1 refuses every
+ * take-off from a blocked pad. */
+static int64_t retry_delay(const struct core *core,
+	const struct pending_submit *pending, unsigned code)
 {
 	int64_t longer = (int64_t)pending->attempt * CORE_RETRY_MS;
 
+	if (code == REFUSAL_PAD_BUSY &&
+		core->pads[pending->tx.pad].ledger.blocked)
+		return (int64_t)CORE_RETRY_MS
+		       << (pending->attempt < 3 ? 2 * pending->attempt : 6);
 	if (code != REFUSAL_DESTINATION)
 		return CORE_RETRY_MS;
 	return longer < CORE_RULE_SAME_MS ? longer : CORE_RULE_SAME_MS;
@@ -455,7 +468,11 @@ static void on_tx_status(struct core *core, const struct core_event *event,
 	if (event->code == REFUSAL_PORT_RULE)
 		core_rule_refused(core, pending, event->outcome);
 	pending->attempt++;
-	pending->retry_at = core->now + retry_delay(pending, event->code);
+	pending->retry_at = core->now + retry_delay(core, pending, event->code);
+	pending->code = event->code;
+	if (pending->tx.kind == CORE_TX_PARKED &&
+		event->code != REFUSAL_STATE && !event->is_expired)
+		core->park_at = core->now + CORE_UPGRADE_MS;
 }
 
 static void note_idle(struct core_pad *pad, const struct pad_state *state)
@@ -499,6 +516,9 @@ static void on_pads(struct core *core, const struct core_event *event)
 			continue;
 		}
 		pad->was_measured = true;
+		if (now->is == PAD_EMPTY ||
+			strcmp(now->aircraft, pad->state.aircraft) != 0)
+			pad->is_landing_recorded = false;
 		pad->state = *now;
 		if (now->is == PAD_OCCUPIED && !pad->has_flown)
 			pad->departed_aircraft[0] = '\0';
@@ -595,7 +615,7 @@ const char *core_tx_name(enum core_tx_kind kind)
 {
 	static const char *const names[] = {"none", "clear", "revoke",
 		"go_around", "departed", "stayed", "landed", "vacated",
-		"report_weather", "unusable", "usable"};
+		"report_weather", "unusable", "usable", "parked"};
 
 	return names[kind];
 }

@@ -20,6 +20,7 @@
 #include <perch/client.h>
 
 #include "obstacle.h"
+#include "transaction.h"
 #include "weather.h"
 #include "interlock.h"
 
@@ -43,43 +44,10 @@ enum {
 	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
 				    movement may start */
 	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
+	CORE_UPGRADE_MS = 10 * 60000, /* delay after an unknown operation */
 	CORE_CLEARANCE_MIN = 15000,
 	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
 	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */
-};
-
-/* Operations that the core sends to the ledger. */
-enum core_tx_kind {
-	CORE_TX_NONE,
-	CORE_TX_CLEAR,
-	CORE_TX_REVOKE,
-	CORE_TX_GO_AROUND,
-	CORE_TX_DEPARTED,
-	CORE_TX_STAYED,
-	CORE_TX_LANDED,
-	CORE_TX_VACATED,
-	CORE_TX_WEATHER,
-	CORE_TX_UNUSABLE,
-	CORE_TX_USABLE,
-};
-
-/* A transaction about one event. Its id is a hash of its kind, its pad and
- * other members, so a restarted controller computes the same id again. */
-struct core_tx {
-	enum core_tx_kind kind;
-	struct perch_id id;
-	int64_t valid_until;
-	size_t pad; /* index into port.pads */
-	bool has_reservation;
-	struct perch_id reservation;
-	char aircraft[DRIVER_NAME_SIZE];
-	enum perch_movement movement;
-	uint64_t nonce;
-	int64_t until;          /* end of the clearance */
-	struct pad_state state; /* the pad as measured; unusable: its refusal */
-	int64_t time;           /* when a reported event was measured */
-	struct perch_slot slot; /* a go-around: the new slot, or pad "" */
-	struct core_weather weather; /* alone, or before a `clear` */
 };
 
 enum core_action_type {
@@ -164,15 +132,6 @@ struct core_config {
 	const struct interlock *interlock; /* open orders */
 };
 
-/* The latest transaction about a reservation or a pad, and its retries. */
-struct pending_submit {
-	struct core_tx tx;
-	unsigned attempt;
-	int64_t retry_at; /* earliest time to resend or query the tx */
-	bool is_sent;
-	bool id_was_used; /* an earlier tx has this id: ask for its result */
-};
-
 /* A permitted movement, and the block that permits it. */
 struct permit {
 	unsigned state; /* PERCH_CLEARED, or PERCH_CONTINGENT (emergency) */
@@ -239,6 +198,10 @@ struct core_pad {
 	/* The aircraft that an earlier process has ordered to land here, until
 	 * a measurement shows that it is not on the pad. */
 	char landed_aircraft[DRIVER_NAME_SIZE];
+	bool is_landing_recorded; /* the ledger has had this aircraft's stay */
+	/* The ledger has had something on the pad, and the device has not
+	 * measured it empty since. The caller keeps this across a restart. */
+	bool is_unvacated;
 	bool has_order; /* a movement is ordered for reservation `ordered_id` */
 	struct perch_id ordered_id;
 	bool is_take_off;   /* that movement is a take-off */
@@ -255,6 +218,7 @@ struct core {
 	struct perch_port port;
 	struct weather_watch weather;
 	struct pending_submit weather_report;
+	int64_t park_at; /* no `parked` is sent before this time */
 	struct core_pad pads[PERCH_PADS_MAX];
 	size_t count;
 	struct core_reservation *reservations; /* owned */

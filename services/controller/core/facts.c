@@ -10,6 +10,7 @@
 
 #include "actions.h"
 #include "contract/contract.h"
+#include "contract/state/pad.h"
 #include "query.h"
 
 enum { SHORT_WINDOW_MS = 5 * 60000 }; /* a go-around at a busy port */
@@ -114,23 +115,40 @@ static void submit_fact(struct core *core, size_t pad, enum core_tx_kind kind,
 	core_submit(core, &p->pending, &tx, about, out);
 }
 
-/* Return this aircraft's live reservation for this movement, or NULL. */
+/* True if this landing belongs to a round trip that has not begun. */
+static bool is_later_leg(struct core *core, const struct perch_reservation *r)
+{
+	const struct core_reservation *half =
+		r->has_pair ? core_find(core, &r->pair) : NULL;
+
+	return half != NULL && half->ledger.nonce == 0;
+}
+
+/* Return this aircraft's live reservation for this movement, or NULL. Of
+ * several landings, prefer that of the present flight. */
 static struct core_reservation *find_planned(struct core *core, size_t pad,
 	const char *aircraft, enum perch_movement movement)
 {
-	for (size_t i = 0; i < core->count; i++) {
+	struct core_reservation *first = NULL;
+	bool is_arrival = movement == PERCH_ARRIVAL;
+
+	for (size_t i = 0; i < core->count && aircraft[0] != '\0'; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 		const struct perch_reservation *r = &reservation->ledger;
 
-		if (reservation->pad == pad && aircraft[0] != '\0' &&
-			strcmp(r->aircraft, aircraft) == 0 &&
-			(r->state == PERCH_CONFIRMED ||
-				r->state == PERCH_CLEARED ||
-				r->state == PERCH_CONTINGENT) &&
-			(r->movement == PERCH_ANY || r->movement == movement))
+		if (reservation->pad != pad ||
+			strcmp(r->aircraft, aircraft) != 0 ||
+			(r->state != PERCH_CONFIRMED &&
+				r->state != PERCH_CLEARED &&
+				r->state != PERCH_CONTINGENT) ||
+			(r->movement != PERCH_ANY && r->movement != movement))
+			continue;
+		if (is_arrival && (r->flags & PERCH_AIRBORNE) != 0)
 			return reservation;
+		if (first == NULL && !(is_arrival && is_later_leg(core, r)))
+			first = reservation;
 	}
-	return NULL;
+	return first;
 }
 
 /* True if the ledger has the aircraft on its way here. */
@@ -155,14 +173,21 @@ static bool has_landed_unseen(const struct core *core, const struct core_pad *p,
 static void find_landing(
 	struct core *core, size_t pad, struct core_actions *out)
 {
-	const struct core_pad *p = &core->pads[pad];
+	struct core_pad *p = &core->pads[pad];
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	struct core_reservation *occupant = core_occupant(core, pad);
 	struct core_reservation *planned =
 		find_planned(core, pad, p->state.aircraft, PERCH_ARRIVAL);
 
-	if (occupant != NULL && core_could_be(occupant, p->state.aircraft))
+	if (occupant != NULL && core_could_be(occupant, p->state.aircraft)) {
+		p->is_landing_recorded = true;
 		return;
+	}
+	/* Staff have ended the stay. That is no new landing: core_guard
+	 * contradicts them. */
+	if (p->is_landing_recorded && !is_on_its_way(core, planned))
+		return;
+
 	if (cleared != NULL && core_could_be(cleared, p->state.aircraft)) {
 		if (cleared->ledger.movement != PERCH_ARRIVAL)
 			return;
@@ -228,6 +253,33 @@ static void find_stay(struct core *core, size_t pad, struct core_actions *out)
 	tx.time = p->state.measured;
 	memcpy(tx.aircraft, departure->ledger.aircraft, sizeof(tx.aircraft));
 	core_submit(core, &p->pending, &tx, (uint64_t)tx.time, out);
+}
+
+/* Report that an aircraft rests at home. The ledger parks it by itself until a
+ * take-off that follows at once, and then knows when the pad will be free. */
+static void find_parking(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	const struct pad_state *state = &core->pads[pad].state;
+	struct core_reservation *stay = core_occupant(core, pad);
+
+	if (!state->is_home || state->may_leave || stay == NULL ||
+		stay->ledger.until == CLOSED_FOR_EVER ||
+		strcmp(stay->ledger.aircraft, state->aircraft) != 0 ||
+		core->now < core->park_at || !core_is_synced(core))
+		return;
+
+	const struct core_reservation *next =
+		find_planned(core, pad, state->aircraft, PERCH_DEPARTURE);
+	if (next != NULL && next != stay &&
+		stay->ledger.state == PERCH_OCCUPIED &&
+		next->ledger.start <=
+			stay->ledger.end + core->port.before + core->port.after)
+		return;
+
+	struct core_tx tx = core_tx_of(CORE_TX_PARKED, pad, stay);
+	memcpy(tx.aircraft, state->aircraft, sizeof(tx.aircraft));
+	core_submit(core, &stay->pending, &tx, (uint64_t)core->now, out);
 }
 
 static void find_leaving(
@@ -451,6 +503,7 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	} else if (is_fresh) {
 		find_landing(core, pad, out);
 		find_stay(core, pad, out);
+		find_parking(core, pad, out);
 	}
 	if (is_fresh)
 		find_go_around(core, pad, out);

@@ -299,6 +299,49 @@ static void guard_approach(
 	}
 }
 
+/* True if the object on the pad may be the aircraft of a take-off that is due.
+ */
+static bool is_about_to_leave(const struct core *core, size_t pad)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *reservation =
+			&core->reservations[i];
+		const struct perch_reservation *r = &reservation->ledger;
+
+		if (reservation->pad == pad && r->movement != PERCH_ARRIVAL &&
+			(r->state == PERCH_CONFIRMED ||
+				r->state == PERCH_CLEARED) &&
+			r->start <= core->now + NEAR_MS && core->now < r->end &&
+			core_could_be(
+				reservation, core->pads[pad].state.aircraft))
+			return true;
+	}
+	return false;
+}
+
+/* True if staff have freed the pad on the ledger, but its device still sees
+ * something there. */
+static bool contradicts_staff(struct core *core, size_t pad)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	if (p->state.is == PAD_EMPTY) {
+		p->is_unvacated &= p->state.is_vouched;
+		return false;
+	}
+	if (p->has_flown || p->pending.is_sent)
+		return false;
+	if (core_occupant(core, pad) != NULL || p->ledger.blocked) {
+		p->is_unvacated = true;
+		return false;
+	}
+
+	/* core_facts reports a new landing. */
+	return p->is_unvacated && p->state.is == PAD_OCCUPIED &&
+	       (!p->state.by_air || p->is_landing_recorded) &&
+	       !is_about_to_leave(core, pad);
+}
+
 void core_guard(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -324,6 +367,9 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		   !is_asleep(core, pad)) {
 		trouble = guard_unknown(core, pad, out);
 	}
+	if (contradicts_staff(core, pad) && trouble == NULL)
+		trouble = "reported as empty, but its device sees something on "
+			  "it";
 	core_report_trouble(core, pad, trouble, out);
 
 	for (size_t i = 0; i < core->count; i++) {

@@ -313,6 +313,54 @@ bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle)
 	       fleet->now - vehicle->reported_at > FLEET_SILENT_MS;
 }
 
+void fleet_received(struct fleet *fleet, struct vehicle *vehicle)
+{
+	vehicle->received_at = fleet->now;
+	vehicle->absent = 0;
+}
+
+void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (fleet->now - vehicle->received_at <= FLEET_SILENT_MS ||
+			vehicle->received_at > at + FLEET_SILENT_MS ||
+			(vehicle->booked >> pad & 1) != 0)
+			continue;
+
+		vehicle->absent |= 1u << pad;
+		if (vehicle->place != PLACE_PAD || vehicle->pad != (int)pad)
+			continue;
+
+		/* An aircraft that was switched off here was carried away. With
+		 * running motors, it may have flown to another pad. */
+		if (vehicle->disarmed_at != 0)
+			vehicle->absent = ((1u << fleet->pad_count) - 1) &
+					  ~vehicle->booked;
+		vehicle->place = PLACE_UNKNOWN;
+		vehicle->has_flown = false;
+		fleet->pads[pad].by_air = false;
+	}
+}
+
+/* After a start, each aircraft first gets the time to contradict the staff. */
+static bool is_absent(
+	const struct fleet *fleet, const struct vehicle *vehicle, size_t pad)
+{
+	return (vehicle->absent >> pad & 1) != 0 &&
+	       fleet->now - fleet->opened_at > FLEET_SILENT_MS;
+}
+
+/* True if an aircraft descends to the pad of its own landing. The pad stays
+ * empty, so that it can be cleared; `overhead` keeps others away. */
+static bool awaits_clearance(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return fleet_lands_uncleared(fleet, vehicle) &&
+	       (vehicle->booked >> vehicle->near & 1) != 0;
+}
+
 /* True if the last position of an aircraft on the ground is not at its place.
  * It may have rolled away, or the position is wrong. */
 static bool may_have_rolled(
@@ -336,7 +384,8 @@ static bool may_have_landed(
 		       vehicle->reported == UNDEFINED ||
 		       fleet->now - vehicle->ground_at < FLEET_SETTLE_MS;
 	bool is_stuck = vehicle->landed == LANDING &&
-			cleared_to_land(fleet, vehicle) < 0;
+			cleared_to_land(fleet, vehicle) < 0 &&
+			!awaits_clearance(fleet, vehicle);
 
 	if (vehicle->place != PLACE_AIR || (!touched && !is_stuck))
 		return false;
@@ -375,7 +424,8 @@ static bool name_defect(const struct fleet *fleet,
 		snprintf(text, sizeof(text),
 			po_text(fleet->japanese, "no usable position of %s"),
 			vehicle->aircraft);
-	else if (fleet_lands_uncleared(fleet, vehicle) && vehicle->near == pad)
+	else if (fleet_lands_uncleared(fleet, vehicle) &&
+		 vehicle->near == pad && !awaits_clearance(fleet, vehicle))
 		snprintf(text, sizeof(text),
 			po_text(fleet->japanese,
 				"landing without a clearance: %s"),
@@ -410,6 +460,10 @@ void fleet_pad_state(
 							 : DRIVER_SEVERAL);
 		if (!could_be(fleet, vehicle, (int)pad))
 			continue;
+		if (is_absent(fleet, vehicle, pad)) {
+			out->is_vouched = true;
+			continue;
+		}
 		if (!measured || vehicle->reported_at < out->measured)
 			out->measured = vehicle->reported_at;
 		measured = true;
@@ -421,6 +475,7 @@ void fleet_pad_state(
 			!may_have_rolled(fleet, vehicle);
 		if (vehicle->place == PLACE_PAD && vehicle->pad == (int)pad) {
 			out->is = PAD_OCCUPIED;
+			out->is_home = vehicle->home == (int)pad;
 			out->may_leave = !is_disarmed(fleet, vehicle) ||
 					 vehicle->reported != ON_GROUND;
 			out->is_idle =
@@ -431,7 +486,10 @@ void fleet_pad_state(
 				sizeof(out->aircraft));
 		}
 	}
-	if (!all_located || !measured)
+
+	if (!measured && out->is_vouched)
+		out->measured = fleet->now;
+	else if (!all_located || !measured)
 		out->is = PAD_UNKNOWN;
 }
 

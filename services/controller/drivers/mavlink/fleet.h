@@ -8,6 +8,9 @@
  * state of an aircraft counts after FLEET_SETTLE_MS: at touchdown, some bounce.
  * So does a new place on the ground, because single positions can be far off.
  *
+ * An aircraft that is switched off stays silent. Only the staff can say that it
+ * is not on a pad, and that counts until it sends again.
+ *
  * The take-off is the lift-off. ArduPilot and PX4 report TAKEOFF and LANDING
  * only in the air, and TAKEOFF until they have their height, however long that
  * takes. The pad is empty then, but the aircraft is `overhead` until it has
@@ -55,6 +58,10 @@ struct vehicle {
 	bool is_descending;
 	int descent_pad;
 	time_ms overhead_until[PERCH_PADS_MAX]; /* for each pad */
+	time_ms received_at; /* time of its last message of any kind; 0: none */
+	/* Sets of pads, with one bit for each. */
+	unsigned absent; /* staff have seen them empty during its silence */
+	unsigned booked; /* the ledger has it there, or on its way there */
 };
 
 struct fleet_pad {
@@ -67,7 +74,7 @@ struct fleet_pad {
 };
 
 struct fleet {
-	time_ms now;
+	time_ms now, opened_at;
 	bool japanese; /* the language of reasons */
 	double radius; /* metres within which an aircraft is on a pad */
 	size_t pad_count, vehicle_count;
@@ -84,6 +91,11 @@ void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup);
 void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t landed);
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	int32_t latitude, int32_t longitude);
+
+/* Process any message of an aircraft. It overrules the staff's reports. */
+void fleet_received(struct fleet *fleet, struct vehicle *vehicle);
+/* Process the staff's report that a pad was empty at the time `at`. */
+void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at);
 
 /* True if the position of at least one pad is set. */
 bool fleet_has_positions(const struct fleet *fleet);

@@ -174,7 +174,7 @@ static void try_go_around(struct mav *mav, const struct vehicle *vehicle)
 	link->uncleared_at = mav->fleet.now;
 	if (link->at != 0) {
 		snprintf(text, sizeof(text), "perch: do not land at %s",
-			mav->port);
+			mav->setup.port);
 		mav_send_text(mav, vehicle, text);
 		send_command(mav, vehicle, CMD_GO_AROUND, 0, 0, link->tries);
 	}

@@ -113,7 +113,7 @@ void mqtt_refuse(struct mqtt *m, size_t pad, const char *reason)
 bool mqtt_may_move(const struct perch_reservation *r)
 {
 	return r->state == PERCH_CONFIRMED || r->state == PERCH_CLEARED ||
-	       r->state == PERCH_CONTINGENT;
+	       (r->state == PERCH_CONTINGENT && (r->flags & PERCH_ON_PAD) == 0);
 }
 
 const struct perch_reservation *mqtt_reservation(

@@ -334,6 +334,7 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 			       !dock->is_undo_unanswered &&
 			       dji_is_final(&dock->progress);
 		name_aircraft(m, dock, out);
+		out->is_home = dji_is_home(m, pad, out->aircraft);
 	} else if (fields[DJI_COVER].value == COVER_CLOSED ||
 		   dock->executed_at != 0 ||
 		   mqtt_is_recent(m, dock->left_at, DIALECT_ANSWER_MS) ||

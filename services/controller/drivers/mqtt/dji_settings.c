@@ -59,6 +59,18 @@ static void check_aircraft(const struct driver_setup *setup, const cJSON *item)
 	}
 }
 
+/* Check a field of "homes": a pad, and the id of its aircraft. */
+static void check_home(const struct driver_setup *setup, const cJSON *item)
+{
+	struct aircraft_id id;
+
+	if (driver_pad(setup, item->string) < 0 || !cJSON_IsString(item) ||
+		aircraft_id_read(&id, view_text(item->valuestring)) != ERR_OK)
+		driver_refuse(setup, "dji", item->string,
+			"homes has pads of this port, each with the id of its "
+			"aircraft, like \"A\": \"JA01XY\"");
+}
+
 static void add_dock(struct mqtt *m, const char *serial)
 {
 	struct dji *dji = m->own;
@@ -74,7 +86,7 @@ static void add_dock(struct mqtt *m, const char *serial)
 static void check_fields(const struct driver_setup *setup, const cJSON *json)
 {
 	static const char *const names[] = {
-		"config", "task", "aircraft", "routes", "docks"};
+		"config", "task", "aircraft", "routes", "docks", "homes"};
 	const cJSON *field;
 	cJSON_ArrayForEach (field, json) {
 		bool is_known = false;
@@ -83,7 +95,7 @@ static void check_fields(const struct driver_setup *setup, const cJSON *json)
 		if (!is_known || !cJSON_IsObject(field))
 			driver_refuse(setup, "dji", field->string,
 				"the file has the objects config, task, "
-				"aircraft, routes and docks");
+				"aircraft, routes, docks and homes");
 	}
 }
 
@@ -106,6 +118,8 @@ void dji_read_settings(struct mqtt *m)
 		add_dock(m, cJSON_IsString(item) ? item->valuestring : "");
 	cJSON_ArrayForEach (item, message_at(dji->settings, "aircraft"))
 		check_aircraft(&m->setup, item);
+	cJSON_ArrayForEach (item, message_at(dji->settings, "homes"))
+		check_home(&m->setup, item);
 	cJSON_ArrayForEach (item, message_at(dji->settings, "routes")) {
 		if (message_text(item, "url")[0] == '\0' ||
 			message_text(item, "fingerprint")[0] == '\0')
@@ -140,4 +154,21 @@ struct dji_dock *dji_dock_at(
 	if (own >= 0)
 		return dji_dock(m, (size_t)own);
 	return serial == NULL ? NULL : dji_find(m, serial->valuestring);
+}
+
+/* A dock also pairs with a guest. Without docks of other ports, none can come.
+ */
+bool dji_is_home(const struct mqtt *m, size_t pad, const char *aircraft)
+{
+	const struct dji *dji = m->own;
+	const cJSON *homes = message_at(dji->settings, "homes");
+
+	if (aircraft[0] == '\0')
+		return false;
+	if (homes == NULL)
+		return dji->count == m->setup.pad_count;
+
+	struct aircraft_id own =
+		dji_name(m, message_text(homes, m->setup.pads[pad]));
+	return strcmp(own.text, aircraft) == 0;
 }

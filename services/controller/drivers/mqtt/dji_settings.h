@@ -13,5 +13,7 @@ const cJSON *dji_place(const struct mqtt *m, const char *table,
 /* Return the dock of that place, or NULL. */
 struct dji_dock *dji_dock_at(
 	const struct mqtt *m, const struct perch_reservation *r);
+/* True if the pad's dock is the home of the aircraft with this id. */
+bool dji_is_home(const struct mqtt *m, size_t pad, const char *aircraft);
 
 #endif

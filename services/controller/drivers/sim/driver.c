@@ -336,6 +336,10 @@ static enum err sim_clear(
 
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
+	/* An early arrival is cleared without time for a preparation. */
+	if (movement->is_arrival)
+		(void)world_prepare(
+			&sim->image.world, sim->pads[pad], movement, sim->now);
 	world_clear(&sim->image.world, sim->pads[pad], movement);
 	return unlock_world(sim) ? ERR_OK : ERR_UNREACHABLE;
 }

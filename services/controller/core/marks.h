@@ -1,0 +1,24 @@
+/* controller/core/marks.h -- yes-or-no facts about pads that outlast a restart.
+ *
+ * A mark is an empty file beside the open orders, so it cannot be damaged. Its
+ * name is a hash of a kind, a pad and an aircraft, which may be "". With a
+ * `directory` that is NULL or not open, nothing is kept.
+ */
+#ifndef PERCH_CONTROLLER_CORE_MARKS_H
+#define PERCH_CONTROLLER_CORE_MARKS_H
+
+#include <stdbool.h>
+
+#include "store/directory.h"
+
+struct pad_mark {
+	const char *kind, *pad, *aircraft;
+};
+
+bool marks_has(const struct directory *directory, struct pad_mark mark);
+/* Set or remove a mark durably. If that fails, log the cause and return false.
+ */
+bool marks_put(
+	const struct directory *directory, struct pad_mark mark, bool is_set);
+
+#endif

@@ -1,0 +1,55 @@
+/* controller/core/transaction.h -- the transactions that the core sends. */
+#ifndef PERCH_CONTROLLER_CORE_TRANSACTION_H
+#define PERCH_CONTROLLER_CORE_TRANSACTION_H
+
+#include <perch/client.h>
+
+#include "controller/driver.h"
+#include "weather.h"
+
+/* Operations that the core sends to the ledger. */
+enum core_tx_kind {
+	CORE_TX_NONE,
+	CORE_TX_CLEAR,
+	CORE_TX_REVOKE,
+	CORE_TX_GO_AROUND,
+	CORE_TX_DEPARTED,
+	CORE_TX_STAYED,
+	CORE_TX_LANDED,
+	CORE_TX_VACATED,
+	CORE_TX_WEATHER,
+	CORE_TX_UNUSABLE,
+	CORE_TX_USABLE,
+	CORE_TX_PARKED,
+};
+
+/* A transaction about one event. Its id is a hash of its kind, its pad and
+ * other members, so a restarted controller computes the same id again. */
+struct core_tx {
+	enum core_tx_kind kind;
+	struct perch_id id;
+	int64_t valid_until;
+	size_t pad; /* index into port.pads */
+	bool has_reservation;
+	struct perch_id reservation;
+	char aircraft[DRIVER_NAME_SIZE];
+	enum perch_movement movement;
+	uint64_t nonce;
+	int64_t until;          /* end of the clearance */
+	struct pad_state state; /* the pad as measured; unusable: its refusal */
+	int64_t time;           /* when a reported event was measured */
+	struct perch_slot slot; /* a go-around: the new slot, or pad "" */
+	struct core_weather weather; /* alone, or before a `clear` */
+};
+
+/* The latest transaction about a reservation or a pad, and its retries. */
+struct pending_submit {
+	struct core_tx tx;
+	unsigned attempt;
+	int64_t retry_at; /* earliest time to resend or query the tx */
+	bool is_sent;
+	unsigned code;    /* why the ledger last refused it; 0: it has not */
+	bool id_was_used; /* an earlier tx has this id: ask for its result */
+};
+
+#endif

@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""tests/system/controller_day.py -- a real controller when plans change: an
+aborted take-off, and an aircraft that is switched off and carried away.
+"""
+import contextlib
+import socket
+import struct
+import sys
+import threading
+
+sys.path.insert(0, sys.path[0] + "/../support")
+import signer  # noqa: E402
+from cluster import expect, main, reserve_ports, until  # noqa: E402
+from controller import CLEARED, fault, request_now  # noqa: E402
+from controller import start_cluster, wait_ready, wait_state  # noqa: E402
+
+
+def aborted():
+    """The pilot aborts a cleared take-off, and then flies in the same slot."""
+    with start_cluster(1) as c, contextlib.closing(
+            signer.Signer(c, "alice")) as alice:
+        wait_ready(c, "haneda")
+        fault(c, "haneda", "A", "stuck", "10m")
+        departure = alice.reserve("haneda", "A", 1, 300, "JA01", 1)
+        request_now(c, alice, departure)
+        c.wait_rows("haneda", event="order", order="depart")
+
+        word = alice.do("op_abort_take_off", reservation=departure,
+                        nonce=signer.now_ms())[0]
+        expect(word == "granted", word)
+        c.wait_rows("haneda", event="order", order="abort")
+        fault(c, "haneda", "A", "stuck", "1ms")
+        c.wait_rows("haneda", 45, event="final", op="stayed")
+
+        request_now(c, alice, departure)
+        c.wait_rows("haneda", event="final", op="departed")
+
+
+def mavlink_frame(message, extra, payload):
+    """Return a frame of MAVLink 1 from the autopilot of system 1."""
+    body = bytes([len(payload), 0, 1, 1, message, *payload])
+    crc = 0xFFFF
+    for byte in body + bytes([extra]):
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x8408 if crc & 1 else 0)
+    return b"\xfe" + body + struct.pack("<H", crc)
+
+
+@contextlib.contextmanager
+def switched_on(port):
+    """Let an aircraft report that it is disarmed and on the ground."""
+    frames = (mavlink_frame(0, 50, [0, 0, 0, 0, 2, 3, 0, 3, 3]) +
+              mavlink_frame(245, 130, [0, 1]))
+    off = threading.Event()
+
+    def report():
+        with socket.socket(type=socket.SOCK_DGRAM) as link:
+            while not off.wait(0.3):
+                link.sendto(frames, ("127.0.0.1", port))
+
+    threading.Thread(target=report, daemon=True).start()
+    try:
+        yield
+    finally:
+        off.set()
+
+
+def carried_away():
+    """Staff free a pad whose only sensor is an aircraft that is switched off.
+    Their report outlasts a restart, but not the aircraft's next message."""
+    port, reserved = reserve_ports()
+    with reserved, start_cluster(1) as c:
+        alice, staff = (signer.Signer(c, who) for who in ("alice", "haneda"))
+        c.set_conf("haneda", "driver = mavlink")
+        c.set_conf("haneda", 'mavlink-listen = "127.0.0.1:%d"' % port)
+        c.set_conf("haneda", 'mavlink-vehicles = "1:JA01:A"')
+        c.script("restart", "haneda")
+
+        def wait_pad(state):
+            until(lambda: c.log_rows("haneda", event="pad", pad="A")[-1]["is"]
+                  == state, 30, "pad A is " + state)
+
+        with switched_on(port):
+            c.wait_rows("haneda", event="pad", aircraft="JA01")
+            staff.do("op_landed", port="haneda", pad="A", aircraft="JA01",
+                     reservation=alice.reserve("haneda", "A", 1, 9, "JA01", 2),
+                     time=signer.now_ms())
+            c.wait_rows("haneda", event="final", op="parked")
+        wait_pad("unknown")
+        staff.do("op_vacated", port="haneda", pad="A", time=signer.now_ms())
+        wait_pad("empty")
+
+        empty = {"event": "pad", "pad": "A", "is": "empty"}
+        count = len(c.log_rows("haneda", **empty))
+        c.script("restart", "haneda")
+        c.wait_rows("haneda", count=count + 1, **empty)
+        landing = alice.reserve("haneda", "A", 1, 300, "JA02", 2)
+        request_now(c, alice, landing)
+        wait_state(c, landing, CLEARED)
+
+        with switched_on(port):
+            c.wait_rows("haneda", event="final", op="revoke")
+            c.wait_rows("haneda", event="final", op="unusable",
+                        reason="reported as empty, but its device sees "
+                        "something on it")
+        alice.close()
+        staff.close()
+
+
+if __name__ == "__main__":
+    main(aborted, carried_away)
