@@ -502,6 +502,25 @@ static void follow_after(struct loop *loop, const struct perch_proof *proof)
 				&proof->hash) == PERCH_OK;
 }
 
+/* At a busy port, newer blocks come while the timetable is read. Then it is
+ * outdated again, but only since the reading began. If the evaluator is always
+ * a few blocks behind, an earlier reading counts. */
+static void note_progress(struct loop *loop, uint64_t height)
+{
+	if (height >= loop->read_height) {
+		loop->outdated_since = loop->read_at;
+		loop->evaluator_fault = NULL;
+	}
+	if (height < loop->goal_height)
+		return;
+
+	if (loop->outdated_since < loop->goal_at &&
+		loop->goal_at <= loop->read_at)
+		loop->outdated_since = loop->goal_at;
+	loop->goal_at = loop->read_at;
+	loop->goal_height = loop->read_height;
+}
+
 /* Pass the timetable to the core. The first time, also open the pad driver and
  * start to follow the blocks after the timetable. */
 static void on_timetable(struct loop *loop)
@@ -518,12 +537,7 @@ static void on_timetable(struct loop *loop)
 			&loop->port_reader, clock_wall()),
 	};
 
-	/* At a busy port, newer blocks come while the timetable is read. Then
-	 * it is outdated again, but only since the reading began. */
-	if (proof->height >= loop->read_height) {
-		loop->outdated_since = loop->read_at;
-		loop->evaluator_fault = NULL;
-	}
+	note_progress(loop, proof->height);
 	if (proof->height >= loop->changed_height &&
 		proof->height >= loop->core.height)
 		loop->timetable_outdated = false;

@@ -38,6 +38,9 @@ struct loop {
 	/* when the timetable was last requested, and the newest height then */
 	int64_t read_at;
 	uint64_t read_height;
+	/* the same for an earlier request, until a timetable has that height */
+	int64_t goal_at;
+	uint64_t goal_height;
 	time_ms pages_at;      /* when its proof came; 0: not yet */
 	time_ms read_extra_ms; /* more time for its pages, on a slow link */
 	/* progress in reading the final blocks */
