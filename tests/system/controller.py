@@ -106,7 +106,7 @@ def whole_flight():
         steps = [json.loads(row) for row in text.splitlines()]
         last, aircraft = steps[-1], steps[-1]["aircraft"]
         expect(last["result"] == "granted" and last["code"] == "arrived", last)
-        path = [(s["leg"], s["step"]) for s in steps[:-1]]
+        path = [(s["leg"], s["step"]) for s in steps if "leg" in s]
         expect(path == [
             ("departure", "confirmed"), ("arrival", "confirmed"),
             ("departure", "requested"), ("departure", "cleared"),
