@@ -289,11 +289,43 @@ static bool has_price(struct wallet *wallet, const struct perch_tx *tx)
 	return is_priced;
 }
 
+/* Agree to the price of a turnaround, which ends its transaction, or return why
+ * not. The ledger sends no quote for the landing of an aircraft in the air: it
+ * grants the time at the hourly rate of the booking. */
+static const char *agree_turnaround(
+	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx)
+{
+	size_t last = tx->op_count - 1;
+	struct perch_outcome quote;
+
+	if (last == 0 || last >= QUOTES_MAX ||
+		tx->ops[last].kind != PERCH_OP_EXTEND ||
+		!quote_ask(wallet, tx, last, &quote) || quote.price == 0)
+		return NULL;
+
+	quote = signed_part(PERCH_OP_EXTEND, quote);
+	const char *why = agree(wallet, quotes, last, &quote);
+	if (why == NULL && perch_tx_agree(tx, last, &quote) != PERCH_OK)
+		quotes->agreed[last].has_quote = false;
+	if (why != NULL && !wallet->json && !must_ask(wallet, quotes))
+		quote_print(wallet, stderr, &quote);
+	return why;
+}
+
 struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request)
 {
 	for (size_t i = 0; i < QUOTES_MAX; i++)
 		quotes->agreed[i].has_quote = false;
+
+	const char *refusal = agree_turnaround(wallet, quotes, tx);
+	if (refusal != NULL) {
+		quotes->was_refused = true;
+		*request = 0;
+		return (struct result){.exit_code = EXIT_REFUSED,
+			.reason = perch_refusal_name(REFUSAL_PRICE),
+			.text = refusal};
+	}
 
 	/* Only a receipt has a quote. Without that, `received` would be the
 	 * answer to a transaction that the ledger is sure to refuse. */

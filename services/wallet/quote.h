@@ -21,7 +21,7 @@
 	}
 
 enum {
-	QUOTES_MAX = 2, /* a take-off and a landing */
+	QUOTES_MAX = 3, /* a take-off, a landing and a turnaround */
 	CURRENCY_SIZE = sizeof(((struct perch_outcome *)0)->currency),
 };
 

@@ -6,6 +6,7 @@
  */
 #include "wallet/lookup.h"
 #include "wallet/quote.h"
+#include "wallet/turnaround.h"
 
 #include <string.h>
 
@@ -15,6 +16,7 @@ static const struct setting own[] = {
 		"new start: +20m or 2026-01-31T08:30:00Z (default: the same "
 		"start)"},
 	{"for", "TIME", "new length, like 5m (default: the same length)"},
+	SETTING_CARRIED_AWAY,
 	SETTING_DRY_RUN,
 	SETTINGS_PRICE,
 	{0},
@@ -29,7 +31,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	int64_t duration = wallet_duration(wallet, "for");
 	const char *pad = wallet_text(wallet, "pad");
 
-	if (pad == NULL && start < 0 && duration < 0)
+	if (pad == NULL && start < 0 && duration < 0 &&
+		!options_flag(&wallet->options, "carried-away"))
 		wallet_refuse(wallet, "--from --for --pad",
 			"what shall be different?");
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
@@ -44,15 +47,14 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		start = old.start;
 	if (duration < 0)
 		duration = old.end - old.start;
-	if (perch_tx_amend(tx, &(struct perch_amend){
-				       &id,
-				       old.version,
-				       pad,
-				       start,
-				       start + duration,
-			       }) != PERCH_OK)
+
+	/* Check the settings before anything is planned with them. */
+	struct perch_amend to = {
+		&id, old.version, pad, start, start + duration};
+	if (perch_tx_amend(tx, &to) != PERCH_OK)
 		wallet_refuse(wallet, pad, "not a name of a pad");
-	return EXIT_GRANTED;
+	perch_tx_start(tx, PERCH_ALL);
+	return turnaround_amend(wallet, tx, &old, to);
 }
 
 const struct command command_amend = {
@@ -63,6 +65,8 @@ const struct command command_amend = {
 	       "prices. With --for alone, it keeps its prices, "
 	       "and can end earlier also after it has begun. Time that you "
 	       "give back after the port's notice is still paid. "
+	       "The pad stays booked between two legs, and a landing takes the "
+	       "next take-off to its new pad. "
 	       "If the ledger refuses, the reservation stays as it was. ID is "
 	       "the id of the reservation.",
 	.words = "ID",
@@ -70,6 +74,6 @@ const struct command command_amend = {
 		    "alice.conf",
 	.settings = own,
 	.granted = N_("amended"),
-	.has_price = true,
+	.submit = turnaround_submit,
 	.write_tx = write_tx,
 };

@@ -2,20 +2,43 @@
  * reservations that a transaction made.
  */
 #include "wallet/lookup.h"
+#include "wallet/turnaround.h"
+
+#include <string.h>
+
+#include "contract/contract.h"
+
+/* False if an operation has changed an older reservation, as a turnaround does.
+ */
+static bool is_new(const struct perch_key *wallet,
+	const struct perch_tx_status *tx_status, size_t index)
+{
+	struct key key;
+	struct id id;
+
+	memcpy(&key, wallet, sizeof(key));
+	memcpy(&id, &tx_status->id, sizeof(id));
+	id = reservation_id_of(&key, &id, index);
+	return memcmp(&id, &tx_status->ops[index].reservation, sizeof(id)) == 0;
+}
 
 /* Add a cancel operation for each reservation that a transaction made. Return
  * false if it made none. The operations must be independent (PERCH_EACH):
  * cancelling a take-off also cancels its paired landing, so the second
  * operation is refused, which must not undo the first. */
-static bool cancel_all(
-	struct perch_tx *tx, const struct perch_tx_status *tx_status)
+static bool cancel_all(struct perch_tx *tx, struct perch_id *last,
+	struct perch_key wallet, const struct perch_tx_status *tx_status)
 {
 	for (size_t i = 0; i < tx_status->op_count; i++) {
 		const struct perch_outcome *op = &tx_status->ops[i];
 
-		if (op->code == 0 && op->has_slot && op->has_reservation &&
-			perch_tx_cancel(tx, &op->reservation) != PERCH_OK)
+		if (op->code != 0 || !op->has_slot || !op->has_reservation ||
+			(tx_status->op_count > 1 &&
+				!is_new(&wallet, tx_status, i)))
+			continue;
+		if (perch_tx_cancel(tx, &op->reservation) != PERCH_OK)
 			return false;
+		*last = op->reservation;
 	}
 	return tx->op_count > 0;
 }
@@ -32,12 +55,15 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (code != EXIT_GRANTED)
 		return code;
 	perch_tx_start(tx, PERCH_EACH);
-	if (is_tx && !cancel_all(tx, event.tx_status))
+	if (is_tx && !cancel_all(tx, &id, perch_self(wallet->client),
+			     event.tx_status))
 		return wallet_print_not_found(wallet,
 			"this transaction reserved nothing; see "
 			"`perch-wallet status`");
 	if (!is_tx && perch_tx_cancel(tx, &id) != PERCH_OK)
 		return EXIT_USAGE;
+	if (tx->op_count <= 2)
+		return turnaround_cancel(wallet, tx, &id);
 	return EXIT_GRANTED;
 }
 
@@ -50,7 +76,8 @@ const struct command command_cancel = {
 	       "it. After the clearance of its take-off, an aircraft may be in "
 	       "the air. It keeps its landing place until a port reports that "
 	       "it is on the ground there, or an hour "
-	       "after its window.",
+	       "after its window. A pad that was held for the take-off is "
+	       "given back.",
 	.words = "ID",
 	.examples = "  perch-wallet cancel 5f0c... --config alice.conf",
 	.granted = N_("cancelled"),

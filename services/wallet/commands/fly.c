@@ -13,6 +13,7 @@
 #include "wallet/quote.h"
 #include "wallet/request_status.h"
 #include "wallet/take_off.h"
+#include "wallet/turnaround.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -38,10 +39,18 @@ enum {
 };
 
 static const struct setting own[] = {
-	{"from", "PORT", "port of the take-off (default: a random one)"},
+	{"from", "PORT",
+		"port of the take-off (default: that of the aircraft's last "
+		"landing, or a random one)"},
+	{"pad", "NAME",
+		"pad of the take-off (default: that of the aircraft's last "
+		"landing, or a free one)"},
 	{"to", "PORT",
 		"port of the landing; that of --from for a round trip "
 		"(default: a random other one)"},
+	{"to-pad", "NAME",
+		"pad of the landing (default: that of the aircraft's next "
+		"take-off, or a free one)"},
 	{"aircraft", "SERIAL",
 		"serial number of the aircraft (default: random)"},
 	{"depart", "TIME",
@@ -65,6 +74,7 @@ static const struct setting own[] = {
 	{"clearance-out", "FILE",
 		"file for the newest clearance: first for the take-off, then "
 		"for the landing"},
+	SETTING_CARRIED_AWAY,
 	SETTINGS_PRICE,
 	{0},
 };
@@ -86,6 +96,7 @@ struct flight {
 	struct wallet *wallet;
 	struct leg legs[2];
 	struct quotes quotes;
+	struct stop last; /* the landing before this flight */
 	char ports[2][PERCH_NAME_MAX + 1];
 	char aircraft[PERCH_NAME_MAX + 1];
 	uint64_t
@@ -188,6 +199,8 @@ static int choose_ports(struct flight *flight)
 	struct perch_event event;
 	uint64_t request;
 
+	if (names[0] == NULL && flight->last.exists)
+		names[0] = flight->last.other.port;
 	for (size_t i = 0; i < 2; i++) {
 		if (names[i] != NULL)
 			snprintf(flight->ports[i], sizeof(flight->ports[i]),
@@ -259,45 +272,73 @@ static int try_pair(
 {
 	struct wallet *wallet = flight->wallet;
 	int64_t length = wallet_duration(wallet, "for");
-	char pads[2][PERCH_NAME_MAX + 1];
-	struct perch_reserve halves[2] = {0};
+	struct planned_flight plan = {0};
+	struct perch_reserve *halves = plan.halves;
 	unsigned tier =
 		(unsigned)options_number(&wallet->options, "tier", 0, 7);
 	struct perch_tx tx;
 	struct result result;
 	uint64_t request;
-	bool is_free;
 
 	for (size_t i = 0; i < 2; i++) {
 		halves[i].port = flight->ports[i];
-		halves[i].pad = pads[i];
+		halves[i].pad = wallet_text(wallet, i == 0 ? "pad" : "to-pad");
 		halves[i].start = i == 0 ? depart : arrive;
 		halves[i].end = i == 0 ? take_off_end(flight, depart, arrive)
 				       : arrive + length;
 		halves[i].aircraft = flight->aircraft;
 		halves[i].tier = tier;
-		int code = lookup_pad(wallet, halves[i].port, halves[i].start,
-			halves[i].end, clock_random(), pads[i], &is_free);
-		if (code != EXIT_GRANTED)
-			return code;
-		is_last = is_last || !is_free;
 	}
+	if (wallet_text(wallet, "aircraft") != NULL)
+		turnaround_find(wallet, &plan);
 	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_pair(&tx, &halves[0], &halves[1]) != PERCH_OK)
-		wallet_refuse(wallet, "--from --to --aircraft --for",
-			"names are 1 to 32 letters, digits, _ or -; the times "
-			"are before 2100");
+	int code = turnaround_book(wallet, &tx, &plan);
+	if (code != EXIT_GRANTED)
+		return code;
+
 	result = quotes_send(wallet, &flight->quotes, &tx, &request);
-	if (result.tx_status == NULL || flight->quotes.was_refused)
+	if (turnaround_explain(wallet, &result) || result.tx_status == NULL ||
+		flight->quotes.was_refused)
 		return wallet_print_result(wallet, &result);
-	if (result.tx_status->op_count == 2 &&
-		store_half(&flight->legs[0], &result.tx_status->ops[0]) &&
-		store_half(&flight->legs[1], &result.tx_status->ops[1])) {
-		for (size_t i = 0; i < 2 && !wallet->json; i++)
-			policy_print_price(wallet, &result.tx_status->ops[i]);
+
+	const struct perch_outcome *ops = result.tx_status->ops;
+	if (result.tx_status->op_count == tx.op_count &&
+		store_half(&flight->legs[0], &ops[plan.first_op]) &&
+		store_half(&flight->legs[1], &ops[plan.first_op + 1])) {
+		for (size_t i = plan.first_op; i < tx.op_count && !wallet->json;
+			i++)
+			policy_print_price(wallet, &ops[i]);
 		return EXIT_GRANTED;
 	}
-	return is_last ? wallet_print_result(wallet, &result) : TRY_AGAIN;
+	return is_last || plan.is_full || plan.stops.is_busy
+		       ? wallet_print_result(wallet, &result)
+		       : TRY_AGAIN;
+}
+
+static void find_last_landing(struct flight *flight)
+{
+	struct wallet *wallet = flight->wallet;
+	int64_t start = wallet_time(wallet, "depart");
+	struct stops stops;
+
+	if (wallet_text(wallet, "aircraft") != NULL &&
+		!options_flag(&wallet->options, "carried-away") &&
+		stops_can_ask(wallet) &&
+		stops_find(
+			wallet, &stops, flight->aircraft, start, start, NULL))
+		flight->last = stops.before;
+}
+
+/* An aircraft on its pad leaves after the port's buffers, which begin when the
+ * window of its landing ends. That window can end at `soonest`. */
+static int64_t first_start(const struct stop *last, int64_t soonest)
+{
+	int64_t end = last->other.end < soonest ? last->other.end : soonest;
+
+	return last->exists && last->other.state == PERCH_OCCUPIED &&
+			       end + last->buffers_ms > soonest
+		       ? end + last->buffers_ms
+		       : soonest;
 }
 
 static int reserve_pair(struct flight *flight)
@@ -315,8 +356,9 @@ static int reserve_pair(struct flight *flight)
 	for (int i = 1; code == TRY_AGAIN; i++) {
 		start = wallet_time(wallet, "depart");
 		int64_t begun = perch_now();
-		if (start < begun + soon_ms)
-			start = begun + soon_ms;
+		int64_t first = first_start(&flight->last, begun + soon_ms);
+		if (start < first)
+			start = first;
 		code = try_pair(
 			flight, start, start + flight_ms, i == PAIR_TRIES);
 		/* Over a slow link, the ledger gets the next try later. */
@@ -611,6 +653,7 @@ static int fly(struct flight *flight)
 	flight->began = perch_now();
 	flight->legs[1].is_arrival = true;
 	name_aircraft(flight);
+	find_last_landing(flight);
 	code = choose_ports(flight);
 	if (code == EXIT_GRANTED)
 		code = check_history(flight->wallet);

@@ -2,16 +2,21 @@
  * neither.
  */
 #include "wallet/quote.h"
+#include "wallet/turnaround.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "port of the take-off", NULL, true},
-	{"pad", "NAME", "pad of the take-off", NULL, true},
+	{"pad", "NAME",
+		"pad of the take-off (default: that of the aircraft's last "
+		"landing, or a free one)"},
 	{"from", "TIME",
 		"start of the take-off's window: +10m (default) or "
 		"2026-01-31T08:30:00Z",
 		"+10m"},
 	{"to-port", "NAME", "port of the landing", NULL, true},
-	{"to-pad", "NAME", "pad of the landing", NULL, true},
+	{"to-pad", "NAME",
+		"pad of the landing (default: that of the aircraft's next "
+		"take-off, or a free one)"},
 	{"arrive", "TIME",
 		"start of the landing's window; the earliest is 60s after "
 		"--from",
@@ -27,6 +32,7 @@ static const struct setting own[] = {
 		"priority tier from 0 (default) to 7, as granted by the "
 		"authority; a higher one displaces a lower one",
 		"0"},
+	SETTING_CARRIED_AWAY,
 	SETTING_DRY_RUN,
 	SETTINGS_PRICE,
 	{0},
@@ -54,11 +60,13 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	arrival.alternate_pad = alternate.pad;
 	arrival.start = wallet_time(wallet, "arrive");
 	arrival.end = arrival.start + duration;
-	if (perch_tx_pair(tx, &departure, &arrival) != PERCH_OK)
-		wallet_refuse(wallet, "--port --pad --to-port --to-pad",
-			"names are 1 to 32 letters, digits, _ or -; the times "
-			"are before 2100");
-	return EXIT_GRANTED;
+
+	struct planned_flight flight = {.halves = {departure, arrival}};
+	bool has_pads = departure.pad != NULL && arrival.pad != NULL;
+	wallet_open(wallet,
+		NEED_NODES | NEED_KEY | (has_pads ? 0u : NEED_EVALUATOR));
+	turnaround_find(wallet, &flight);
+	return turnaround_book(wallet, tx, &flight);
 }
 
 const struct command command_pair = {
@@ -67,13 +75,14 @@ const struct command command_pair = {
 	.summary = "reserve a take-off and its landing together",
 	.doc = "Reserve a take-off and its landing together: both are "
 	       "granted, or neither. Cancelling one of them later cancels "
-	       "both.",
+	       "both. A next leg starts on the pad of the aircraft's last "
+	       "landing, and that pad is booked for the time between.",
 	.examples = "  perch-wallet pair --port haneda --pad A --from +10m "
 		    "\\\n"
 		    "      --to-port kansai --to-pad B --arrive +70m \\\n"
 		    "      --aircraft JA01XY --config alice.conf",
 	.settings = own,
 	.granted = N_("both reserved"),
-	.has_price = true,
+	.submit = turnaround_submit,
 	.write_tx = write_tx,
 };

@@ -80,8 +80,11 @@ void quote_print_terms(
 void quote_json_signed(struct json *json, const struct result *result)
 {
 	const struct perch_outcome *quotes = result->quotes;
+	bool has_any = false;
 
-	if (quotes == NULL || (!quotes[0].has_quote && !quotes[1].has_quote))
+	for (size_t i = 0; quotes != NULL && i < QUOTES_MAX; i++)
+		has_any |= quotes[i].has_quote;
+	if (!has_any)
 		return;
 	json_array(json, "signed");
 	for (size_t i = 0; i < QUOTES_MAX; i++) {

@@ -1,0 +1,47 @@
+/* wallet/stops.h -- find an aircraft's stops before and after a flight.
+ *
+ * A stop is the time on the ground between a landing and the next take-off. The
+ * answers are the evaluator's word: they choose what to sign, and prove
+ * nothing.
+ */
+#ifndef PERCH_WALLET_STOPS_H
+#define PERCH_WALLET_STOPS_H
+
+#include "wallet.h"
+
+/* The length of a stop whose next leg is not booked yet. */
+enum { STOP_ASSUMED_MS = 60 * 60 * 1000 };
+
+struct stop {
+	bool exists;
+	/* The landing before the flight, or the take-off after it. It belongs
+	 * to this wallet. */
+	struct perch_reservation other;
+	int64_t buffers_ms, slot_ms; /* settings of its port */
+};
+
+struct stops {
+	struct stop before, after;
+	bool is_busy; /* the aircraft has another leg during this flight */
+};
+
+/* Return true if an evaluator answers within seconds, after waiting until it
+ * has the final blocks. Call this before the functions below. */
+bool stops_can_ask(struct wallet *wallet);
+/* Read a reservation, and print nothing. False: it is unknown. */
+bool stops_reservation(struct wallet *wallet, const struct perch_id *id,
+	struct perch_reservation *out);
+/* Find the stops around a flight in [from, until). `own`: one of its halves,
+ * or NULL if it is not booked yet. False: the evaluator has not answered. */
+bool stops_find(struct wallet *wallet, struct stops *out, const char *aircraft,
+	int64_t from, int64_t until, const struct perch_id *own);
+
+/* Find a pad that is free in [from, until), and has no other aircraft
+ * on it now. Prefer one on which none has just landed by then. False: there is
+ * none, or no answer. */
+bool stops_free_pad(struct wallet *wallet, char out[PERCH_NAME_MAX + 1],
+	const struct perch_reserve *wanted, int64_t from, int64_t until);
+
+bool stops_is_on_pad(const struct perch_reservation *landing);
+
+#endif
