@@ -244,6 +244,9 @@ paths:
         - {name: pad, in: query, schema: {type: string}, description: "default: any; a pad that does not exist has no slots"}
         - {name: from, in: query, schema: {type: integer}, description: "earliest start; default: now"}
         - {name: length, in: query, schema: {type: integer}, description: "ms; default: the port's `duration`"}
+        - {name: aircraft, in: query, schema: {type: string}, description: "skip the times of this aircraft's other legs. Give its id in the ledger's form, and `operator`"}
+        - {name: operator, in: query, schema: {type: string}, description: "with `aircraft`: the key of its operator"}
+        - {name: flight, in: query, schema: {type: integer}, description: "with `aircraft`: the slot is a take-off, and a landing of the same length starts so many ms later"}
       responses:
         "200":
           description: the slots in order of start

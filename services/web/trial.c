@@ -6,12 +6,14 @@
 #include "trial.h"
 
 #include "clock/clock.h"
+#include "contract/busy.h"
 #include "contract/prices/due.h"
+#include "flights.h"
 #include "gen/export.h"
 #include "http.h"
 #include "ports.h"
 
-enum { TRIAL_OPS_MAX = 16, ANSWER_SLOTS_MAX = 3 };
+enum { TRIAL_OPS_MAX = 16, ANSWER_SLOTS_MAX = 3, LEGS_PASSED_MAX = 16 };
 
 /* ---- transactions ---- */
 
@@ -117,13 +119,51 @@ void serve_simulate(struct exchange *exchange)
 
 /* ---- free slots ---- */
 
+static bool read_leg(
+	struct exchange *exchange, struct wanted_leg *out, uint64_t length)
+{
+	const char *aircraft = http_parameter(exchange, "aircraft");
+	uint64_t flight = 0;
+
+	*out = (struct wanted_leg){0};
+	if (aircraft == NULL)
+		return true;
+	if (!flights_operator(exchange, &out->operator_key) ||
+		!http_number(exchange, "flight", HTTP_TIME_MAX, &flight))
+		return false;
+
+	out->aircraft = view_text(aircraft);
+	out->is_flight = flight > 0;
+	out->length_ms = (time_ms)(flight + length);
+	return true;
+}
+
+/* Remove the first slot in which the aircraft is busy, and all later ones.
+ * Return until when it is busy then, or 0. */
+static time_ms drop_busy(const struct state *state,
+	const struct free_slot *slots, size_t *count,
+	const struct wanted_leg *wanted)
+{
+	for (size_t i = 0; i < *count; i++) {
+		time_ms until =
+			contract_busy_until(state, wanted, slots[i].start);
+
+		if (until != 0) {
+			*count = i;
+			return until;
+		}
+	}
+	return 0;
+}
+
 void serve_free_slots(struct exchange *exchange)
 {
 	const struct state *state = exchange->web->replay.state;
 	const char *pad = http_parameter(exchange, "pad");
 	struct free_slot slots[ANSWER_SLOTS_MAX];
 	struct record_port port;
-	size_t index;
+	struct wanted_leg leg;
+	size_t index, count = 0;
 
 	struct json *json = json_start();
 	if (!put_as_of(exchange, json) ||
@@ -133,15 +173,19 @@ void serve_free_slots(struct exchange *exchange)
 	state_port_at(state, index, &port);
 	uint64_t from = 0, length = port.duration;
 	if (!http_number(exchange, "from", HTTP_TIME_MAX, &from) ||
-		!http_number(exchange, "length", HTTP_TIME_MAX, &length))
+		!http_number(exchange, "length", HTTP_TIME_MAX, &length) ||
+		!read_leg(exchange, &leg, length))
 		return;
 
 	/* A ledger at rest has an old time. */
 	uint64_t soonest = (uint64_t)clock_wall() + port.lead;
-	size_t count = contract_free_slots(state, index,
-		view_text(pad == NULL ? "" : pad),
-		(time_ms)(from > soonest ? from : soonest), (time_ms)length,
-		slots, ANSWER_SLOTS_MAX);
+	time_ms start = (time_ms)(from > soonest ? from : soonest);
+	for (int i = 0; i < LEGS_PASSED_MAX && count == 0 && start != 0; i++) {
+		count = contract_free_slots(state, index,
+			view_text(pad == NULL ? "" : pad), start,
+			(time_ms)length, slots, ANSWER_SLOTS_MAX);
+		start = drop_busy(state, slots, &count, &leg);
+	}
 
 	json_array(json, "slots");
 	for (size_t i = 0; i < count; i++) {
