@@ -7,6 +7,7 @@ import {createPorts, loadPort} from "./book_ports.js";
 import "./book_words.js";
 import {MINUTE, clockOf, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
+import {carriedShape} from "./turnaround_view.js";
 
 const TICK_MS = 2000;
 const DAY_MS = 1000; // time between two loads of the days
@@ -22,7 +23,7 @@ function firstForm(desk) {
   return {
     isFlight: last.isFlight ?? true,
     names: last.names ?? [null, null], pads: ["", ""],
-    start: null, length: null,
+    start: null, length: null, isCarried: false, movesStop: null,
     travel: last.travel ??
       (desk.isDemo ? DEMO_TRAVEL_MINUTES : TRAVEL_MINUTES) * MINUTE,
     aircraft: desk.isDemo ? newAircraft()
@@ -60,7 +61,7 @@ export function createBook(root, desk) {
   const names = () => form.names.slice(0, form.isFlight ? 2 : 1);
   const route = () => names().map((name) => ports.get(name));
   const places = createPorts(find("#places"), pick);
-  const offer = createOffer(desk, {loadWish, redraw: draw, onBooked, again});
+  const offer = createOffer(desk, {loadWish, redraw: draw, onBooked, again, moveStop});
 
   // Return the start at a stop: the user's, or else that of the offer.
   const startAt = (i) =>
@@ -118,7 +119,7 @@ export function createBook(root, desk) {
   // ---- the user's choices ----
 
   function edit(changes) {
-    Object.assign(form, changes);
+    Object.assign(form, {movesStop: null}, changes);
     offer.ask();
   }
 
@@ -130,8 +131,13 @@ export function createBook(root, desk) {
     edit({names: replaced(form.names, i, name), pads: replaced(form.pads, i, "")});
   }
 
+  function moveStop({side, row}, pad) {
+    edit({pads: replaced(form.pads, side, pad), movesStop: row.reservation});
+  }
+
   function again() {
-    edit({start: null, ...desk.isDemo && {aircraft: newAircraft()}});
+    edit({start: null, isCarried: false, ...form.movesStop && {pads: ["", ""]},
+      ...desk.isDemo && {aircraft: newAircraft()}});
     find("#stop-0").focus();
   }
 
@@ -217,6 +223,7 @@ export function createBook(root, desk) {
           draw();
         }}, say("book_zoom")))),
     fieldsShape(), advice && el("p", {class: "message bad", role: "alert"}, advice),
+    form.isFlight && carriedShape(form.isCarried, (isCarried) => edit({isCarried})),
     route().map((port, i) => port && stopShape(port, i)), legendShape()];
 
   function draw() {
@@ -227,6 +234,8 @@ export function createBook(root, desk) {
     fill(find("#when"), whenShape());
     for (const control of root.querySelectorAll("[data-value]:not(:focus)"))
       control.value = control.dataset.value;
+    if (form.isFlight)
+      find("[name=carried]").checked = form.isCarried;
     places.draw(route().filter(Boolean));
     loadDays();
   }

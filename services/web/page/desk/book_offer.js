@@ -6,9 +6,10 @@
 import {el} from "../dom.js";
 import {say} from "../words.js";
 import {bookedShape, obstacleShape, totalText} from "./book_outcome.js";
-import {avoid, check, obstacleOf, plan} from "./book_plan.js";
-import {clockOf} from "./local.js";
+import {avoid, check, itineraryOf, obstacleOf, plan} from "./book_plan.js";
+import {amount, clockOf} from "./local.js";
 import {createSigner, errorText, outcomeText} from "./signing.js";
+import {notesShape, stopShape} from "./turnaround_view.js";
 
 const LATE_MS = 5000; // the soonest offer is renewed so long before it is too late
 
@@ -17,15 +18,16 @@ const limitsOf = ({quotes}) => String(quotes.map(
 
 // loadWish(): a promise of the user's wish, or of null if it is not complete.
 // redraw(): the view draws itself again. onBooked(): the outcome is drawn.
-// again(): the user wants to book once more. Return
+// again(): the user wants to book once more. moveStop(stop, pad): the user wants
+// another pad for a stop. Return
 //   ask(): find an offer for the wish
 //   watch(): look whether the offer still holds
 //   legs(): those of the offer or of the booking, or none
 //   shape(), isBusy()
-export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
+export function createOffer(desk, {loadWish, redraw, onBooked, again, moveStop}) {
   const signer = createSigner(desk, redraw);
   let wish = null;
-  // {offer, obstacle, next, booked, legs, lapsed, error}; each may be missing.
+  // {offer, obstacle, next, booked, legs, lapsed, error, itinerary}; each may be missing.
   // `next` is the offer that avoids an obstacle which has come later, or null.
   let shown = {};
   let turn = 0; // an answer for an earlier turn is dropped
@@ -47,7 +49,7 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
     const own = turn, wanted = await loadWish();
     if (own === turn)
       wish = wanted;
-    return wanted ? plan(desk, wanted) : {};
+    return wanted ? {itinerary: itineraryOf(desk, wanted), ...await plan(desk, wanted)} : {};
   });
 
   // Return what to show after a look at the present state.
@@ -56,11 +58,14 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
     const isLate = wish.start === null && offer.legs.some(({start}, i) =>
       start < Date.now() + wish.stops[i].port.lead + LATE_MS);
     const obstacle = isLate ? {code: "past", leg: offer.legs[0]}
-      : await check(desk, offer);
+      : await check(desk, offer) ??
+        (offer.itinerary === itineraryOf(desk, wish) ? null : {code: "itinerary"});
     if (!obstacle)
       return "next" in shown ? {offer} : shown;
 
     const next = await avoid(desk, wish, offer, obstacle);
+    if (obstacle.code === "itinerary" && JSON.stringify(next?.ops) === JSON.stringify(offer.ops))
+      return {offer: next};
     return isLate && next && limitsOf(next) === limitsOf(offer)
       ? {offer: next} : {offer, obstacle, next};
   }
@@ -68,7 +73,8 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
   async function watch() {
     if (isAsking || isWatching || signer.isBusy())
       return;
-    if (shown.error)
+    if (shown.error || shown.offer === null && "itinerary" in shown &&
+      shown.itinerary !== itineraryOf(desk, wish))
       ask();
     if (!shown.offer)
       return;
@@ -94,7 +100,7 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
 
     turn++;
     isAsking = false;
-    shown = entry.state === "granted" ? {booked: entry, legs: offer.legs}
+    shown = entry.state === "granted" ? {booked: entry, legs: offer.legs, steps: offer.steps}
       : {lapsed: entry};
     redraw();
     if (shown.booked)
@@ -116,10 +122,13 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
   function offerShape({offer, obstacle, next}) {
     const label = !obstacle || next !== undefined ? "book_sign"
       : obstacle.code === "price" ? "book_sign_price" : "book_sign_next";
-    return [
+    const forfeits = offer.quotes.filter(({forfeit}) => forfeit > 0)
+      .map(({forfeit, currency}) => amount(forfeit, currency));
+    return [notesShape(offer.notes), forfeits.length > 0 &&
+      el("p", {class: "fee message warn"}, say("flights_forfeit", forfeits.join(" + "))),
       el("p", {key: "total", class: "bar total"},
-        el("span", {}, say("price")), el("b", {}, totalText(offer.quotes))),
-      signer.shape(offer.ops, {label: say(label), isStale: isAsking,
+        el("span", {}, say("price")), el("b", {}, totalText(offer.quotes, offer.steps))),
+      signer.shape(offer.ops, {label: say(label), isStale: isAsking || obstacle?.code === "itinerary",
         onSettled: (entry) => settle(offer, entry)})];
   }
 
@@ -131,12 +140,13 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again}) {
     if (error)
       return el("p", {class: "message bad"}, errorText(error));
     if (obstacle)
-      return obstacleShape(obstacle, desk, next && nextShape(shown));
+      return obstacleShape(obstacle, desk,
+        [obstacle.stop && stopShape(obstacle, moveStop), next && nextShape(shown)]);
     return !offer && el("p", {class: "empty"}, say(isAsking ? "book_searching"
       : wish ? "book_nothing" : "book_incomplete"));
   }
 
-  const shape = () => shown.booked ? bookedShape(shown.booked, desk, again)
+  const shape = () => shown.booked ? bookedShape(shown.booked, shown.steps, desk, again)
     : [el("div", {key: "status", role: "status"}, statusShape(shown)),
       shown.offer && offerShape(shown)];
 

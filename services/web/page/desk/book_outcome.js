@@ -34,22 +34,26 @@ export const obstacleShape = (obstacle, desk, action) => el("div",
   el("strong", {}, obstacle.height
     ? say("book_refused", number(obstacle.height)) : say("book_impossible")),
   detailTexts(obstacle, desk).map((text) => el("p", {}, text)),
-  !obstacle.details && el("p", {}, desk.refusal(obstacle.code)), action);
+  !obstacle.details && obstacle.code !== "aircraft_elsewhere" && el("p", {},
+    obstacle.code === "itinerary" ? say("stop_changed") : desk.refusal(obstacle.code)),
+  action);
 
-// Return the sums of some prices, one for each currency.
-export function totalText(prices) {
+// Return the sums of the steps' prices, one for each currency. A landing that only
+// gives time back was agreed before.
+export function totalText(prices, steps) {
   const sums = new Map();
-  for (const {price, currency} of prices.filter((one) => one.price > 0))
+  for (const {price, currency} of prices.filter((one, i) => one.price > 0 && !steps[i].isReturn))
     sums.set(currency, (sums.get(currency) ?? 0) + price);
   return [...sums].map(([currency, sum]) => amount(sum, currency)).join(" + ") ||
     say("book_no_charge");
 }
 
 // entry: a granted one of outbox.js. Everything here is from its verified block.
-export function bookedShape(entry, desk, again) {
+export function bookedShape(entry, steps, desk, again) {
   const {ops} = entry.receipt;
-  const isFirm = ops.every((op) => hasState(op, "confirmed"));
-  const {aircraft} = entry.ops[0].fields;
+  const made = ops.filter((_, i) => entry.ops[i].name === "reserve");
+  const isFirm = made.every((op) => hasState(op, "confirmed"));
+  const {aircraft} = entry.ops.find(({name}) => name === "reserve").fields;
   const fact = (name, text) => [el("dt", {}, name), el("dd", {}, text)];
 
   return el("div", {key: "booked", id: "booked", class: "stack"},
@@ -57,14 +61,14 @@ export function bookedShape(entry, desk, again) {
       say(isFirm ? "book_reserved" : "book_held")),
     el("dl", {class: "facts"},
       ops.map(({details: {port, pad, start, end}}, i) =>
-        fact(say("book_leg_" + entry.ops[i].fields.movement),
+        fact(say("book_leg_" + (entry.ops[i].fields.movement ?? "stop")),
           [el("b", {}, `${port} ${pad}`), el("br"), clockOf(port).span(start, end)])),
       aircraft && fact(say("aircraft"), aircraft),
-      fact(say("price"), totalText(ops.map(({details}) => details)))),
+      fact(say("price"), totalText(ops.map(({details}) => details), steps))),
     el("p", {class: "note"}, outcomeText(entry, desk)),
     el("div", {class: "row"},
       isFirm && el("a", {class: "button primary",
-        href: "#pilot?reservation=" + ops.at(-1).reservation}, say("book_to_pilot")),
+        href: "#pilot?reservation=" + made.at(-1).reservation}, say("book_to_pilot")),
       el("a", {class: classes("button", !isFirm && "primary"), href: "#flights"},
         say("tab_flights")),
       el("button", {id: "again", onclick: again}, say("book_again"))));

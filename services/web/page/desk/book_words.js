@@ -72,6 +72,7 @@ addWords({
   book_leg_0: ["Slot", "枠"],
   book_leg_1: ["Take-off", "離陸"],
   book_leg_2: ["Landing", "着陸"],
+  book_leg_stop: ["Turnaround", "駐機"],
   book_to_pilot: ["Get the clearance", "許可を受ける"],
   book_again: ["Book another", "続けて予約"],
 });

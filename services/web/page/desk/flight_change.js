@@ -7,13 +7,15 @@ import {flightList, isLive} from "./flight_list.js";
 import {amount, clockOf, DAY, length, MINUTE} from "./local.js";
 import {addSentences, causeOf, createSigner, errorText, limitSentences, outcomeText}
   from "./signing.js";
-import {simulate} from "./trial.js";
+import {limitsOf, simulate} from "./trial.js";
+import {amendStep, arrange, flightsOf, stopAtFault} from "./turnaround.js";
+import {carriedShape, notesShape, padFor, stopShape} from "./turnaround_view.js";
 import {hex, operation, unhex} from "./wire.js";
 
 const TRIAL_MS = 5000; // a fee grows with time, so a trial is repeated
 const ANY = 1e12; // as a highest price: any. Only trials have it
-const NO_LIMITS = {price_max: ANY, hourly_max: ANY, alternate_price_max: ANY,
-  alternate_hourly_max: ANY, notice_max: 30 * DAY};
+const NO_LIMITS = {price: ANY, hourly: ANY, alternate_price: ANY, alternate_hourly: ANY,
+  notice: 30 * DAY, currency: ""};
 
 // ---- words for the operations ----
 
@@ -41,10 +43,16 @@ export function addChangeSentences(desk) {
       say("flights_sign_amend", shortId(id)), doubt(reservation), ...limitSentences(limits)];
   }
 
+  function extend({reservation, end, ...limits}) {
+    const id = hex(reservation), {port = "", pad = "", start = end} = list.rowOf(id) ?? {};
+    return [say("stop_sign", port, pad, clockOf(port).span(start, end)),
+      say("stop_sign_extend", shortId(id)), doubt(reservation), ...limitSentences(limits)];
+  }
+
   const naming = (word, {reservation}) => [say(word, shortId(hex(reservation))),
     ...legsOf(reservation).map((leg) => say("flights_sentence", legText(leg))),
     doubt(reservation)];
-  addSentences({amend,
+  addSentences({amend, extend,
     cancel: (op) => [...naming("flights_sign_cancel", op), say("flights_sign_fee")],
     confirm: (op) => naming("flights_sign_confirm", op),
     split: () => [say("flights_sign_split")], join: () => [say("flights_sign_join")]});
@@ -52,23 +60,16 @@ export function addChangeSentences(desk) {
 
 // ---- operations ----
 
-const limitsOf = (quote) => ({price_max: quote.price, hourly_max: quote.hourly,
-  currency: quote.currency, notice_max: quote.notice,
-  alternate_price_max: quote.alternate_price, alternate_currency: quote.alternate_currency,
-  alternate_hourly_max: quote.alternate_hourly});
-
-const amendStep = (leg, {pad, start, end}, version = leg.version) => ({name: "amend", leg,
-  fields: {reservation: unhex(leg.reservation), version, pad, start, end}});
-
 // The ledger checks a flight after each operation. So the half moves first that
 // leaves room for the other. A landing may be a day after its take-off at most: for
 // a longer way, the flight is split meanwhile.
-function moveSteps(legs, shift, pads) {
+function moveSteps(legs, moved) {
+  const shift = moved[0].start - legs[0].start;
   const isFar = legs.length === 2 &&
     legs[1].start + Math.abs(shift) > legs[0].end + DAY;
-  const steps = legs.map((leg, i) => (shift !== 0 || pads[i] !== leg.pad) &&
-    amendStep(leg, {pad: pads[i], start: leg.start + shift, end: leg.end + shift},
-      leg.version + isFar)).filter(Boolean);
+  const steps = legs.map((leg, i) =>
+    ["pad", "start", "end"].some((name) => moved[i][name] !== leg[name]) &&
+    {...amendStep(leg, moved[i], leg.version + isFar), stop: moved[i].stop}).filter(Boolean);
   if (shift > 0)
     steps.reverse();
   if (!isFar)
@@ -79,11 +80,9 @@ function moveSteps(legs, shift, pads) {
     {name: "join", fields: {first, second}}];
 }
 
-// Return the operations that a form asks for: {name, fields, leg}.
-function stepsOf({action, start, pads, minutes}, legs) {
+// Return the steps that confirm or shorten a flight.
+function stepsOf({action, minutes}, legs) {
   const reservation = unhex(legs[0].reservation);
-  if (action === "cancel")
-    return [{name: "cancel", fields: {reservation}}];
   if (action === "confirm")
     return [{name: "confirm", fields: {reservation, version: legs[0].version}}];
   if (action === "shorten") {
@@ -91,11 +90,29 @@ function stepsOf({action, start, pads, minutes}, legs) {
       .filter(([leg, end]) => end > leg.start && end < leg.end)
       .map(([leg, end]) => amendStep(leg, {...leg, end}));
   }
-  return start > 0 ? moveSteps(legs, start - legs[0].start, pads) : [];
+  return [];
 }
 
-const encode = (steps, limits) => steps.map(({name, fields}, i) =>
-  operation(name, name === "amend" ? {...fields, ...limits(i)} : fields));
+// Return what a form asks for: {steps, stops, notes, obstacle} as in turnaround.js.
+// around: {flights, ports}.
+function planOf(form, old, around) {
+  const shift = form.start - old[0].start;
+  if (form.action === "cancel") {
+    const plan = arrange({...around, old: form.keepsStop ? [] : old, legs: []});
+    return {...plan, steps: [{name: "cancel", fields: {reservation: unhex(old[0].reservation)}},
+      ...plan.first]};
+  }
+  if (form.action !== "move" || !(form.start > 0))
+    return {steps: stepsOf(form, old), stops: [], notes: []};
+
+  const plan = arrange({...around, ...form, old, legs: old.map((leg, i) =>
+    ({...leg, pad: form.pads[i], start: leg.start + shift, end: leg.end + shift}))});
+  return {...plan, steps: plan.obstacle ? []
+    : [...plan.first, ...moveSteps(old, plan.legs), ...plan.last]};
+}
+
+const encode = (steps, quoteAt) => steps.map(({name, fields, leg}, i) =>
+  operation(name, leg ? {...fields, ...limitsOf(name, quoteAt(i))} : fields));
 
 // Return {ops, receipt, fees} of a trial. Without operations, first find the limits
 // for them. They stay null if the ledger refuses the steps at any price.
@@ -103,9 +120,15 @@ async function tryOut(desk, steps, ops) {
   if (ops)
     return {...await simulate(desk, ops), ops};
   const found = await simulate(desk, encode(steps, () => NO_LIMITS));
+  const code = causeOf(found.receipt);
+  if (code) {
+    const step = steps[found.receipt.ops.findIndex((op) => op.code === code)];
+    return {...found, ops: null, step,
+      pad: step?.stop && code === "slot_taken" ? await padFor(step.stop) : null};
+  }
   // A quote does not know the operations before it, but a receipt does.
-  return {...found, ops: causeOf(found.receipt) ? null : encode(steps, (i) =>
-    limitsOf({...found.quotes[i], price: found.receipt.ops[i].details.price ?? 0}))};
+  return {...found, ops: encode(steps, (i) => ({hourly: 0, notice: 0, currency: "",
+    ...found.quotes[i], price: found.receipt.ops[i].details.price ?? 0}))};
 }
 
 // Return the actions that the ledger can grant for a flight, as far as its rows tell.
@@ -140,9 +163,12 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
   // itself, and reads it from its date and time only when the user changes them.
   const startFields = (start) => ({start, date: clock.date(start), time: clock.time(start)});
   const form = {action, ...startFields(first[0].start), pads: first.map((leg) => leg.pad),
-    minutes: first.map((leg) => (leg.end - leg.start) / MINUTE)};
+    minutes: first.map((leg) => (leg.end - leg.start) / MINUTE), isCarried: false};
   const signer = createSigner(desk, redraw);
-  const padNames = new Map(); // by port
+  const ports = new Map(); // by name
+  let hasPorts = false; // the request for them has ended
+  const around = () =>
+    ({ports, flights: flightsOf(flightList(desk), first[0].aircraft, flight.id)});
   let wanted = ""; // names the steps of the last drawing
   let trial = null; // {name, steps, ops, receipt, fees} or {name, ops, error}
   let refused = null; // {name, steps, receipt}: the ledger's own answer
@@ -155,6 +181,8 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     const answer = await tryOut(desk, steps, ops).catch((error) => ({ops, error}));
     if (own !== turn || name !== wanted)
       return;
+    // A closure or a rule can refuse a shorter landing, but no cancellation.
+    form.keepsStop ||= action === "cancel" && answer.step?.isReturn;
     timer = setTimeout(() => run(name, steps, answer.ops), TRIAL_MS);
     if (!signer.isBusy())
       trial = {name, steps, ...answer};
@@ -169,15 +197,26 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
 
   // The inputs keep what the user types. A new key gives them the form's values.
   let filled = 0;
-  function takeSlot(step, {pad, start}) {
-    const at = first[0].start + start - first.find(
-      (leg) => leg.reservation === step.leg.reservation).start;
-    form.pads = first.map((leg, i) =>
-      leg.reservation === step.leg.reservation ? pad : form.pads[i]);
-    Object.assign(form, startFields(Math.ceil(at / 1000) * 1000));
+  function refill(changes) {
+    Object.assign(form, changes);
     filled++;
     redraw();
   }
+
+  // Return the form's values for a free slot of one half, or null if the aircraft's
+  // other flights exclude it.
+  function valuesFor(step, {pad, start}) {
+    const half = first.findIndex((leg) => leg.reservation === step.leg.reservation);
+    if (half < 0)
+      return null;
+    const at = first[0].start + start - first[half].start;
+    const values = {...startFields(Math.ceil(at / 1000) * 1000),
+      pads: form.pads.map((old, i) => i === half ? pad : old)};
+    return planOf({...form, ...values}, first, around()).obstacle ? null : values;
+  }
+
+  const moveStop = ({side, row}, pad) => refill({movesStop: row.reservation,
+    pads: form.pads.map((old, i) => i === side * (first.length - 1) ? pad : old)});
 
   const startInput = (name) => input(name, {type: name, value: form[name]}, (value) => {
     const old = startFields(first[0].start);
@@ -193,7 +232,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
       el("select", {name: "pad" + i, onchange({target}) {
         form.pads[i] = target.value;
         redraw();
-      }}, (padNames.get(leg.port) ?? [leg.pad]).map((pad) =>
+      }}, (ports.get(leg.port)?.pads.map(({name}) => name) ?? [leg.pad]).map((pad) =>
         el("option", {key: pad, selected: pad === form.pads[i]}, pad)))))];
 
   const shortenFields = (legs) => legs.map((leg, i) => field(
@@ -201,11 +240,13 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     input("minutes" + i, {type: "number", min: 1, step: "any", value: form.minutes[i],
       max: (leg.end - leg.start) / MINUTE}, (value) => form.minutes[i] = Number(value))));
 
-  function refusalShape({name, steps, receipt}) {
+  function refusalShape({name, steps, receipt, pad}) {
     const code = causeOf(receipt), at = receipt.ops.findIndex((op) => op.code === code);
     const details = receipt.ops[at]?.details, port = steps[at]?.leg?.port;
     const span = ({start, end}) => clockOf(port).span(start, end);
-    const [slot] = action === "move" && details?.free || [];
+    const stop = stopAtFault(steps[at], code);
+    const slot = action === "move" && !stop &&
+      details?.free?.find((free) => valuesFor(steps[at], free));
     return el("div", {key: "refusal", class: "refusal message bad stack"},
       el("p", {}, details?.type === "port_rule"
         ? `${details.port}: ${ownerWords(details)}` : desk.refusal(code)),
@@ -213,7 +254,9 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
         other.operator_name || say("flights_somebody"), other.pad, span(other)))),
       code === "price" && el("p", {}, el("button", {class: "reprice",
         onclick: () => run(name, steps)}, say("flights_new_price"))),
-      slot && el("p", {}, el("button", {class: "free", onclick: () => takeSlot(steps[at], slot)},
+      stop && stopShape({code, stop, pad}, moveStop),
+      slot && el("p", {}, el("button", {class: "free",
+        onclick: () => refill(valuesFor(steps[at], slot))},
         say("flights_next_free", port, slot.pad, span(slot)))));
   }
 
@@ -230,10 +273,13 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
         }})];
   }
 
-  function answerShape(steps) {
+  function answerShape({steps, notes, obstacle}) {
     if (signer.isBusy())
       return offerShape(trial);
-    if (steps.length === 0)
+    if (obstacle)
+      return el("div", {key: "refusal", class: "refusal message bad stack"}, obstacle.stop
+        ? stopShape(obstacle, moveStop) : el("p", {}, desk.refusal(obstacle.code)));
+    if (steps.length === 0 && hasPorts)
       return el("p", {class: "note"}, say("flights_choose_" + action));
     if (!trial)
       return el("p", {class: "note"}, say("flights_trying"));
@@ -241,11 +287,12 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
       return el("p", {class: "message bad"}, errorText(trial.error));
     return [refused?.name === wanted && el("p", {key: "outcome", class: "message bad"},
       say("flights_unchanged"), " ", outcomeText(refused, desk)),
-    causeOf(trial.receipt) ? refusalShape(trial) : offerShape(trial)];
+    causeOf(trial.receipt) ? refusalShape(trial) : [notesShape(notes), offerShape(trial)]];
   }
 
   function shape({legs: all}) {
-    const legs = all.filter(isLive), steps = stepsOf(form, legs);
+    const legs = all.filter(isLive), plan = planOf(form, legs, around());
+    const steps = hasPorts ? plan.steps : [];
     const name = JSON.stringify(steps.map(({fields}) => fields));
     if (name !== wanted) {
       wanted = name;
@@ -256,15 +303,17 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
       "aria-label": say("flights_" + action)},
     ["move", "shorten"].includes(action) && el("div", {key: filled, class: "row"},
       action === "move" ? moveFields(legs) : shortenFields(legs)),
-    el("div", {key: "answer", class: "stack", "aria-live": "polite"}, answerShape(steps)));
+    plan.stops.length > 0 && carriedShape(form.isCarried, (isCarried) => refill({isCarried})),
+    el("div", {key: "answer", class: "stack", "aria-live": "polite"}, answerShape(plan)));
   }
 
-  if (action === "move") {
-    get("ports", {port: first.map((leg) => leg.port)}).then(({ports}) => {
-      ports.forEach(({name, pads}) => padNames.set(name, pads.map((pad) => pad.name)));
+  // Without the ports, only the present pads can be chosen.
+  get("ports", {port: first.map((leg) => leg.port)})
+    .then((found) => found.ports.forEach((port) => ports.set(port.name, port)), () => {})
+    .then(() => {
+      hasPorts = true;
       redraw();
-    }, () => {}); // then only the present pads can be chosen
-  }
+    });
 
   return {shape, isBusy: signer.isBusy, close() {
     wanted = null;

@@ -144,7 +144,7 @@ function openList(desk) {
       if (op.name === "cancel") {
         own.set(op.reservation,
           {state: "cancelled", change: {height, time: Date.now()}});
-      } else if (op.name === "amend") {
+      } else if (["amend", "extend"].includes(op.name)) {
         const {pad, start, end, version} = op.details;
         own.set(op.reservation, {pad, start, end, version, granted_in: height});
       }
@@ -186,12 +186,16 @@ function openList(desk) {
     }
   }
 
+  const answered = new Promise((resolve) => watchers.add(
+    () => (list.flights || list.problem) && resolve()));
+  const loaded = () => answered.then(() => list.flights ?? Promise.reject(list.problem));
+
   desk.on("change", refresh);
   desk.outbox.watch(takeEntry);
   document.addEventListener("visibilitychange", refresh);
   refresh();
 
-  return Object.assign(list, {proofOf, needClocks,
+  return Object.assign(list, {proofOf, needClocks, loaded,
     watch: (watcher) => watchers.add(watcher),
     rowOf: (id) => rows.get(id),
     flightOf: (id) => list.flights?.find(
@@ -204,5 +208,6 @@ let opened = null;
 //   flights       in order of start; null until the first answer
 //   isComplete    false: the operator has more rows than a page keeps
 //   problem       the error of the last request, or null
+//   loaded()      a promise of `flights`, which fails until an answer has come
 //   watch(fn), rowOf(id), flightOf(id), proofOf(row, flight), needClocks(rows)
 export const flightList = (desk) => opened ??= openList(desk);

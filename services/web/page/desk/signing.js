@@ -92,8 +92,8 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
   if (ops[0].name === "close_pad" && !isWholeClosure(receipt.ops[0].details))
     return say("port_outcome_half", number(height));
 
-  const areAll = (wanted) => ops.every(({name}) => name === "reserve") &&
-    receipt.ops.every((op) => hasState(op, wanted));
+  const made = receipt.ops.filter((_, i) => ops[i].name === "reserve");
+  const areAll = (wanted) => made.length > 0 && made.every((op) => hasState(op, wanted));
   return say(areAll("confirmed") ? "outcome_reserved"
     : areAll("held") ? "outcome_held" : "outcome_granted", number(height));
 }

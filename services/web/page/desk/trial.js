@@ -10,3 +10,13 @@ export async function simulate(desk, ops, mode = 0) {
     await post("simulate", unsignedTx(desk.party.hex, ops, mode));
   return {receipt: openReceipt(unhex(receipt)), quotes, fees};
 }
+
+// Return the price limits with which an operation of this name agrees to a quote.
+export function limitsOf(name, quote) {
+  const price = {price_max: quote.price, currency: quote.currency};
+  const window = {...price, hourly_max: quote.hourly, notice_max: quote.notice};
+  return {extend: price, reserve: window, amend: {...window,
+    alternate_price_max: quote.alternate_price ?? 0,
+    alternate_hourly_max: quote.alternate_hourly ?? 0,
+    alternate_currency: quote.alternate_currency ?? ""}}[name];
+}

@@ -1,0 +1,192 @@
+// Keep an aircraft's legs together. This file has no DOM and no requests.
+//
+// A take-off is on the pad of the landing before it, and that landing lasts until
+// the take-off, less the port's buffers. A stop is this time on the ground.
+//
+//   flights  the aircraft's other flights: lists of live rows (flight_list.js)
+//   leg      {port, pad, start, end, movement}: one half of a flight
+//   step     {name, fields, leg}: an operation without its price limits
+//   stop     {side, row, start, end}: the stop before (side 0) or after (side 1)
+//            the flight, with both windows. `row` is that of the other flight
+import {isLive} from "./flight_list.js";
+import {DAY, HOUR} from "./local.js";
+import {unhex} from "./wire.js";
+
+export const isOnPad = (row) => row.on_pad || ["occupied", "overstay"].includes(row.state);
+const isPlanned = (row) => ["held", "confirmed"].includes(row.state) &&
+  !row.airborne && !row.unreported;
+const isSamePad = (a, b) => a.port === b.port && a.pad === b.pad;
+const lengthOf = ({start, end}) => end - start;
+// An aircraft can land before its window.
+const beginOf = (row) => isOnPad(row) ? Math.min(row.start, Date.now()) : row.start;
+
+export const canMove = ({row}) => isPlanned(row);
+
+// Return the flights of an aircraft, except the one with the id `own`.
+export function flightsOf(list, aircraft, own = null) {
+  const counts = (row) => isLive(row) && aircraft && row.aircraft === aircraft &&
+    (isOnPad(row) || !["waitlisted", "contingent"].includes(row.state));
+  return (list.flights ?? []).filter(({id}) => id !== own)
+    .map(({legs}) => legs.filter(counts)).filter((legs) => legs.length > 0);
+}
+
+// Return [the landing before, the take-off after] a time. Each can be null.
+export function neighboursOf(flights, time) {
+  const rows = flights.flat().sort((a, b) => beginOf(a) - beginOf(b));
+  const before = rows.findLast((row) => beginOf(row) < time);
+  const after = rows.find((row) => beginOf(row) >= time);
+  return [before && (before.movement === "arrival" || isOnPad(before)) ? before : null,
+    after?.movement === "departure" ? after : null];
+}
+
+// Return the earliest end of a reservation before a take-off. A landing keeps a
+// window as long as that of the take-off.
+export const firstEnd = (row, takeOff) => Math.min(row.end,
+  isOnPad(row) ? Date.now()
+    : row.movement === "arrival" ? row.start + lengthOf(takeOff) : Infinity);
+
+// Return until when other flights keep the aircraft from these legs, or 0.
+export const busyUntil = (flights, legs) => Math.max(0, ...flights
+  .filter(([first]) => first.start < legs.at(-1).end || first.airborne && !first.presumed &&
+    !first.disputed && legs.length === 2)
+  .map((rows) => firstEnd(rows.at(-1), legs[0])).filter((end) => end > legs[0].start));
+
+// ---- operations ----
+
+export const amendStep = (leg, {pad, start, end}, version = leg.version) => ({name: "amend",
+  leg, fields: {reservation: unhex(leg.reservation), version, pad, start, end}});
+
+// Return the stop that has caused the refusal of a step, or null. If the slot of
+// its take-off is taken, a later take-off cannot help either.
+export const stopAtFault = (step, code) =>
+  (step?.stop?.isTakeOff ? code === "slot_taken" : code !== "price") && step?.stop || null;
+
+// Return the word for why a landing cannot last until `end`, or null.
+function whyUnheld(row, end) {
+  if (isOnPad(row) && row.until > end + 2 * DAY)
+    return "parked";
+  if (end - row.start > DAY)
+    return "long";
+  if (isOnPad(row))
+    return row.state === "occupied" ? null : "irregular";
+  return row.state === "cleared" || row.airborne && end > Date.now() + HOUR
+    ? "airborne" : null;
+}
+
+const buffersAt = ({ports}, {port}) =>
+  ports.has(port) ? ports.get(port).before + ports.get(port).after : 0;
+
+const isHeld = (change, landing, takeOff) => Boolean(landing && takeOff) &&
+  isSamePad(landing, takeOff) && landing.end + buffersAt(change, landing) >= takeOff.start;
+
+// Return the length of a landing that is no longer held for this take-off.
+const bareLength = ({ports}, landing, takeOff) => Math.min(lengthOf(landing),
+  Math.max(lengthOf(takeOff), ports.get(landing.port)?.duration ?? 0));
+
+// An aircraft on the pad, or on its way there, still needs the time.
+function endWithout(change, landing, takeOff) {
+  const end = isHeld(change, landing, takeOff) && isPlanned(landing)
+    ? landing.start + bareLength(change, landing, takeOff) : 0;
+  return end > Date.now() ? end : landing.end;
+}
+
+function shorten(plan, row, end) {
+  if (end >= row.end)
+    return;
+  plan.first.push({...amendStep(row, {...row, end}), isReturn: true});
+  plan.notes.push({word: "returned", row: {...row, start: end}});
+}
+
+// Return true if the aircraft stays on one pad during a stop. `was`: the leg
+// before the change, if it had this neighbour.
+function stays(plan, change, stop, leg, was) {
+  const {side, row} = stop, isAtPort = row.port === leg.port;
+  plan.stops[side] = stop;
+  if (change.isCarried)
+    return false;
+  if (isSamePad(row, leg) || isAtPort && change.movesStop === row.reservation && canMove(stop))
+    return true;
+
+  // The leg that leads to a later one may be booked next.
+  if (was && !isSamePad(row, was) || side === 1 && !isAtPort)
+    plan.notes.push({word: "apart_" + side, row});
+  else
+    plan.obstacle ??= {code: "aircraft_elsewhere", leg, stop,
+      pad: isAtPort && canMove(stop) ? leg.pad : null};
+  return false;
+}
+
+function arrangeBefore(plan, change, row, {was, follower}) {
+  const [takeOff] = plan.legs, stop = {side: 0, row, start: row.start, end: takeOff.end};
+  const until = Math.max(takeOff.start - buffersAt(change, row), firstEnd(row, takeOff));
+  if (!stays(plan, change, stop, takeOff, was)) {
+    if (isPlanned(row) || row.state === "occupied")
+      shorten(plan, row, Math.min(until, endWithout(change, row, follower)));
+    return;
+  }
+
+  const why = until > row.end ? whyUnheld(row, until) : null;
+  const held = {...row, pad: takeOff.pad, end: why ? row.end : until};
+  if (!why && held.end + buffersAt(change, row) <= takeOff.start)
+    takeOff.stop = {...stop, isTakeOff: true};
+  plan.notes.push({word: why ?? "held_0", row: held});
+  if (held.pad !== row.pad || row.state === "held" && held.end > row.end) {
+    plan[held.end < row.end ? "first" : "last"].push({...amendStep(row, held), stop});
+  } else if (held.end > row.end) {
+    plan.last.push({name: "extend", leg: row, stop,
+      fields: {reservation: unhex(row.reservation), end: held.end}});
+  } else if (row.state !== "contingent") {
+    shorten(plan, row, held.end);
+  }
+}
+
+function arrangeAfter(plan, change, row, was) {
+  const landing = plan.legs.at(-1), until = row.start - buffersAt(change, row);
+  const stop = {side: 1, row, start: landing.start, end: row.end};
+  if (!stays(plan, change, stop, landing, was))
+    return;
+
+  const why = whyUnheld(landing, until);
+  if (!why && until > landing.end)
+    Object.assign(landing, {end: until, stop});
+  plan.notes.push({word: why ?? "held_1", row: landing});
+  if (row.pad !== landing.pad)
+    plan.last.push({...amendStep(row, {...row, pad: landing.pad}), stop});
+}
+
+// Plan the stops of a flight that is booked, moved or cancelled. change:
+//   flights, ports  `ports` is a Map with the flight's ports, by name
+//   old, legs       the flight before and after the change; none: it does not exist
+//   isCarried       people move the aircraft before and after the flight
+//   movesStop       id of a neighbour that may follow the flight to another pad
+// Return {first, legs, last, stops, notes, obstacle}: the steps before and after
+// those of the flight, and its legs with the landing's new end. A step or leg that
+// holds a pad has its `stop`. With an obstacle, nothing may be signed.
+export function arrange(change) {
+  const {flights, old, legs} = change;
+  const around = (halves) => neighboursOf(halves.length > 0 ? flights : [], halves[0]?.start)
+    .map((row, side) => halves.at(-side)?.movement === ["departure", "arrival"][side]
+      ? row : null);
+  const [oldBefore, oldAfter] = around(old), [before, after] = around(legs);
+  const plan = {first: [], legs: legs.map((leg) => ({...leg})), last: [], stops: [],
+    notes: [], obstacle: null};
+
+  if (legs.length > 0 && isHeld(change, old.at(-1), oldAfter))
+    plan.legs.at(-1).end = legs.at(-1).start + bareLength(change, old.at(-1), oldAfter);
+  // Protocol version 1 would grant this. An aircraft in the air must land.
+  const until = legs.length > 0 && !legs[0].airborne && busyUntil(flights, plan.legs);
+  if (until)
+    return {...plan, obstacle: {code: "aircraft_busy", leg: legs[0], until}};
+
+  if (oldBefore && oldBefore !== before)
+    shorten(plan, oldBefore, endWithout(change, oldBefore, old[0]));
+  if (oldAfter && oldAfter !== after)
+    plan.notes.push({word: "orphan", row: oldAfter});
+  if (before) {
+    const was = before === oldBefore ? old[0] : null;
+    arrangeBefore(plan, change, before, {was, follower: was ?? after});
+  }
+  if (after)
+    arrangeAfter(plan, change, after, after === oldAfter ? old.at(-1) : null);
+  return plan;
+}

@@ -1,0 +1,134 @@
+#!/usr/bin/env python3
+"""tests/system/desk_legs.py -- the desk keeps an aircraft's legs together.
+
+The ledger has protocol version 1, which would grant two flights at once.
+"""
+import sys
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from browser import browser  # noqa: E402
+from cluster import Cluster, expect, main, until  # noqa: E402
+from desk import Desk  # noqa: E402
+from legs import DAY, at, book, clock_of, expect_stop, set_kansai  # noqa: E402
+
+GET = """
+const [path, done] = arguments;
+fetch("/api/v1/" + path).then((answer) => answer.json()).then(done);
+"""
+
+
+def shows(desk, selector, *texts):
+    until(lambda: all(text in " ".join(desk.read(selector)) for text in texts),
+          20, "%s has %s" % (selector, texts))
+
+
+def wish(desk, aircraft, origin, goal, clock):
+    desk.go("book")
+    if desk.read("#again"):
+        desk.press("#again")
+    for port in origin, goal:
+        desk.press("button[data-port=%s]" % port)
+    for field, value in (("#aircraft", aircraft), ("#book_travel", "15"),
+                         ("#book_length", "5"), ("#date", DAY), ("#time", clock)):
+        desk.enter(field, value)
+
+
+def sign(desk, *texts):
+    shows(desk, "#offer", *texts)
+    desk.press("#offer .sign")
+    desk.has("#booked h3.good")
+
+
+def change(desk, index, action):
+    desk.go("flights")
+    buttons = "#view-flights [name=%s]" % action
+    until(lambda: len(desk.read(buttons)) > index, 20, "the flight is listed")
+    desk.run("document.querySelectorAll(arguments[0])[arguments[1]].click()",
+             buttons, index)
+
+
+def sign_change(desk, *texts):
+    shows(desk, ".change", *texts)
+    desk.press(".change .sign")
+    until(lambda: not desk.read(".change"), 20, "the change is granted")
+
+
+def no_offer_has_two_flights_at_once(c, desk):
+    wish(desk, "JA1", "naha", "haneda", "10:07")
+    desk.has("#obstacle[data-code=aircraft_busy]")
+    expect(not desk.read("#offer .sign"), desk.read("#offer"))
+
+    slots = desk.driver.execute_async_script(
+        GET, "free-slots/naha?aircraft=JA1&flight=900000&operator=%s&from=%d" % (
+            c.public_key("alice"),
+            desk.run("return Date.parse(arguments[0])", at("09:50"))))["slots"]
+    expect(clock_of(slots[0]["start"]) == "10:20", slots)
+
+
+def the_hold_follows_its_leg(c, desk):
+    wish(desk, "JA1", "kansai", "naha", "11:00")
+    sign(desk, "Turnaround at kansai, pad B", "390", "440")
+    expect_stop(c, "JA1", "B 10:15-10:59", "B 11:00-11:05")
+
+    for clock, end in ("11:30", "11:29"), ("10:40", "10:39"):
+        change(desk, 1, "move")
+        desk.enter(".change [name=time]", "10:07")
+        desk.has(".change .refusal")
+        desk.enter(".change [name=time]", clock)
+        sign_change(desk, end)
+        expect_stop(c, "JA1", "B 10:15-" + end, "B %s-%s5" % (clock, clock[:-1]))
+
+    change(desk, 0, "move")
+    desk.enter(".change [name=time]", "10:05")
+    shows(desk, ".change [name=pad1]", "A")
+    desk.enter(".change [name=pad1]", "A")
+    desk.press(".change .move-stop")
+    sign_change(desk, "kansai, pad A")
+    expect_stop(c, "JA1", "A 10:20-10:39", "A 10:40-10:45")
+
+    change(desk, 1, "cancel")
+    sign_change(desk, "You give back kansai")
+    expect_stop(c, "JA1", "A 10:20-10:25")
+
+
+def a_taken_stop_gets_another_pad(c, desk):
+    c.wallet("bob", "reserve", "--port", "kansai", "--pad", "A", "--from",
+             at("10:40"))
+    for clock in "10:40", "11:00":
+        wish(desk, "JA1", "kansai", "naha", clock)
+        shows(desk, "#obstacle", "bob has", "cannot be held")
+    desk.press("#offer .move-stop")
+    sign(desk, "kansai, pad B, will be held")
+    expect_stop(c, "JA1", "B 10:20-10:59", "B 11:00-11:05")
+
+
+def another_place_needs_the_word(c, desk):
+    wish(desk, "JA1", "kansai", "haneda", "14:00")
+    shows(desk, "#obstacle", "The aircraft lands at naha", "14:00")
+    expect(not desk.read("#offer .sign"), desk.read("#offer"))
+    desk.press("#when [name=carried]")
+    desk.enter("#day-0 select", "B")
+    sign(desk, "14:00")
+
+    # The missing leg lands where the later one starts.
+    wish(desk, "JA1", "naha", "kansai", "12:00")
+    sign(desk, "before this flight: naha", "after this flight: kansai")
+    expect_stop(c, "JA1", "B 10:20-10:59", "B 11:00-11:05", "B 12:15-13:59",
+                "B 14:00-14:05")
+
+
+def test():
+    with Cluster(nodes=1, web=True, protocol=1) as c, browser() as driver:
+        set_kansai(c)
+        book(c, "JA1", "haneda/A 10:00 kansai/B 10:15")
+        desk = Desk(driver, c, "alice")
+        desk.has("#offer .sign")
+        no_offer_has_two_flights_at_once(c, desk)
+        the_hold_follows_its_leg(c, desk)
+        a_taken_stop_gets_another_pad(c, desk)
+        another_place_needs_the_word(c, desk)
+        desk.check_console()
+
+
+if __name__ == "__main__":
+    main(test)
