@@ -7,13 +7,14 @@ import { Evaluators } from "./evaluator.mjs";
 import { parseEvaluators, readGenesis } from "./genesis.mjs";
 import { Identity, readSeed } from "./keys.mjs";
 import { Links } from "./links.mjs";
-import { check, hex, must, parseHex, rules, withIds } from "./messages.mjs";
+import { check, hex, must, parseHex, rules, states, withIds } from "./messages.mjs";
 import { Network } from "./network.mjs";
 import { blockOf } from "./proofs.mjs";
 import { encodeOperations, openSigned, settle, sign } from "./transactions.mjs";
 import { limitsOf, msOf, optionsOf, windowOf } from "./values.mjs";
 
 const DEPARTURE = 1, ARRIVAL = 2; // movements
+const AIRBORNE = 1; // a flag of a reservation
 const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
 
 const idOf = (reservation) => parseHex("reservation", reservation?.id ?? reservation, 16);
@@ -61,8 +62,9 @@ export class Client {
 	}
 
 	async fly(flight) {
-		const { aircraft, slotMs = 300000, file } = optionsOf("the flight", flight,
-			"aircraft", "departure", "arrival", "slotMs", "file");
+		const { aircraft, slotMs = 300000, after, file } = optionsOf("the flight",
+			flight, "aircraft", "departure", "arrival", "slotMs", "after",
+			"turnaroundPriceMax", "file");
 		const half = (name, movement) => {
 			const { port, pad, start, priceMax } = optionsOf(
 				name, flight[name], "port", "pad", "start", "priceMax");
@@ -71,13 +73,17 @@ export class Client {
 				...windowOf(start, end), ...limitsOf(priceMax) }];
 		};
 
-		const [first, second] = await this.submit(
-			[half("departure", DEPARTURE), half("arrival", ARRIVAL)], { file });
+		const halves = [half("departure", DEPARTURE), half("arrival", ARRIVAL)];
+		const hold = after === undefined ? [] : await this.#turnaround(flight);
+		const [first, second] = await this.submit([...halves, ...hold], { file });
 		return { departure: first.reservation, arrival: second.reservation };
 	}
 
-	async cancel(reservation, options) {
-		await this.submit([["cancel", { reservation: idOf(reservation) }]], options);
+	async cancel(reservation, options = {}) {
+		const { after, ...signing } = optionsOf(
+			"options", options, "after", "file", "validMs");
+		await this.submit([["cancel", { reservation: idOf(reservation) }]], signing);
+		if (after !== undefined) await this.#giveBack(after);
 	}
 
 	async requestClearance(reservation, options = {}) {
@@ -165,6 +171,32 @@ export class Client {
 			return this.#network.confirmedStatus(fields, this.#deadline());
 		return this.#network.first(
 			(node) => this.#links.ask(node, rule, null, fields), this.#deadline());
+	}
+
+	// Return the operation that extends a landing up to a take-off.
+	async #turnaround({ after, departure: { port, pad, start }, turnaroundPriceMax }) {
+		const reservation = parseHex("after", after?.id, 16);
+		must(port === after.port && pad === after.pad, "after: the aircraft lands " +
+			`on ${after.port}/${after.pad}, not on ${port}/${pad}; take off there, ` +
+			"or omit `after` if it is carried away");
+		const { price_max = 0, currency = "" } = limitsOf(turnaroundPriceMax);
+
+		const record = (await this.ask("timetable", { port })).port;
+		const end = msOf("start", start) - record.before - record.after;
+		return end <= msOf("after", after.end) ? [] :
+			[["extend", { reservation, end, price_max, currency }]];
+	}
+
+	// Restore the end of a landing, unless its aircraft needs the time.
+	async #giveBack({ id, port, pad, start, end }) {
+		const window = windowOf(start, end);
+		await this.inquire({ port, start, end }); // awaits the hold
+		const { reservations } = await this.ask("inquire", { port, pad, ...window });
+		const record = reservations.find((one) => hex(one.id) === id);
+		if (states[record?.state] === "confirmed" && !(record.flags & AIRBORNE) &&
+			record.start === window.start && record.end > window.end)
+			await this.submit([["amend",
+				{ reservation: record.id, version: record.version, pad, ...window }]]);
 	}
 
 	#deadline() {

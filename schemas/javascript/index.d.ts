@@ -138,11 +138,14 @@ export class Client {
 	/** Reserve a pad. */
 	reserve(slot: Place & Signing & { end: Date; aircraft?: string }): Promise<Reservation>;
 
-	/** Reserve a take-off and a landing: both, or neither. Each lasts `slotMs`, 5 minutes by default. */
-	fly(flight: Signing & { aircraft: string; departure: Place; arrival: Place; slotMs?: number }): Promise<Flight>;
+	/** Reserve a take-off and a landing: both, or neither. Each lasts `slotMs`, 5 minutes by default.
+	 * `after` is the aircraft's last landing: the flight must start on its pad, which is then held until the take-off.
+	 * That needs an evaluator. */
+	fly(flight: Signing & { aircraft: string; departure: Place; arrival: Place; slotMs?: number;
+		after?: Reservation; turnaroundPriceMax?: Place["priceMax"] }): Promise<Flight>;
 
-	/** Cancel a reservation, and the other half of its flight. */
-	cancel(reservation: Reservation | string, options?: Signing): Promise<void>;
+	/** Cancel a reservation, and the other half of its flight. With the `after` of `fly`, a second transaction gives the turnaround back. */
+	cancel(reservation: Reservation | string, options?: Signing & { after?: Reservation }): Promise<void>;
 
 	/**
 	 * Ask the port for a clearance to take off or land. The request stays open until the port answers: see requestStatus() and abort().

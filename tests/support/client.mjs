@@ -76,6 +76,15 @@ const window = { port: "kansai", start: at(160), end: at(161) };
 const busy = await client.inquire(window);
 assert.deepEqual([busy.reservations, busy.free.includes("A")],
 	[[flight.arrival], false]);
+const flyOn = (pad) => client.fly({ aircraft: "JA78", after: flight.arrival,
+	departure: { port: "kansai", pad, start: at(190) },
+	arrival: { port: "haneda", pad: "A", start: at(220) } });
+const stop = { port: "kansai", start: at(180), end: at(181) };
+await assert.rejects(flyOn("B"), /lands on kansai\/A/);
+const next = await flyOn("A");
+assert(!(await client.inquire(stop)).free.includes("A"));
+await client.cancel(next.departure, { after: flight.arrival });
+assert((await client.inquire(stop)).free.includes("A"));
 
 // A request is open until it is aborted, and shows the refusal of the port's `clear`.
 const haneda = new Client(genesis, { key: `${directory}/keys/haneda.key` });

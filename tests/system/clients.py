@@ -123,6 +123,23 @@ def wrong_arguments(c):
         fails(str(path), client.resume, path)
 
 
+def next_leg(c, alice, landing):
+    def fly(pad):
+        return alice.fly("ja-77", ("kansai", pad, landing.start + 30 * MINUTE),
+                         ("haneda", "A", landing.start + 60 * MINUTE),
+                         after=landing, file=c.base + "/next-leg.tx")
+
+    def is_free():
+        return "A" in alice.inquire("kansai", landing.start + 20 * MINUTE,
+                                    MINUTE).free
+
+    fails("lands on kansai/A", fly, "B")
+    flight = fly("A")
+    expect(fly("A") == flight and not is_free(), "the pad is not held")
+    alice.cancel(flight.departure, after=landing)
+    expect(is_free(), "the pad is still held")
+
+
 def bookings(c):
     """It leaves more reservations at kansai than one page has."""
     alice, bob, start = client_of(c, "alice"), client_of(c, "bob"), soon(600)
@@ -136,6 +153,7 @@ def bookings(c):
                   MINUTE)
     expect((taken.conflicts[0].operator, bool(taken.free)) == ("alice", True),
            taken.details)
+    next_leg(c, alice, flight.arrival)
     alice.cancel(flight.arrival)
     expect("A" in bob.inquire("haneda", start, MINUTE).free, "not cancelled")
     fails("not_found", bob.inquire, "nowhere", start, MINUTE)

@@ -12,15 +12,16 @@ from .evaluator import Evaluators
 from .genesis import parse_evaluators, read_genesis
 from .keys import Identity, read_seed
 from .links import Links
-from .messages import RULES, Fields, check, must, with_ids
+from .messages import RULES, STATES, Fields, check, must, with_ids
 from .network import Network
 from .proofs import block_of
 from .transactions import Signed, encode_operations, settle, sign
 from .values import (MILLISECOND, Abort, Block, Flight, Inquiry, Operation, Price,
-                     RequestStatus, Reservation, limits_of, window_of)
+                     RequestStatus, Reservation, limits_of, ms_of, window_of)
 
 Path = str | os.PathLike[str]
 DEPARTURE, ARRIVAL = 1, 2  # movements
+AIRBORNE = 1  # a flag of a reservation
 EVALUATOR_FROM = 40  # messages with lower numbers are for nodes
 
 
@@ -83,23 +84,33 @@ class Client:
             slot: timedelta = timedelta(minutes=5),
             departure_price_max: Price | None = None,
             arrival_price_max: Price | None = None,
+            after: Reservation | None = None,
+            turnaround_price_max: Price | None = None,
             file: Path | None = None) -> Flight:
         """Reserve a take-off and a landing: both, or neither. Each is (port,
-        pad, start), and lasts `slot`."""
-        first, second = self.submit(*(("reserve", {
+        pad, start), and lasts `slot`. `after` is the aircraft's last landing:
+        the flight must start on its pad, which is then held until the take-off.
+        That needs an evaluator."""
+        hold = [] if after is None else self._turnaround(
+            after, departure, turnaround_price_max)
+        first, second, *_ = self.submit(*(("reserve", {
             "port": port, "pad": pad, **window_of(start, slot),
             "aircraft": aircraft, "pair": 1, "movement": movement,
             **limits_of(price_max),
         }) for (port, pad, start), movement, price_max in (
             (departure, DEPARTURE, departure_price_max),
-            (arrival, ARRIVAL, arrival_price_max))), file=file)
+            (arrival, ARRIVAL, arrival_price_max))), *hold, file=file)
         assert first.reservation and second.reservation
         return Flight(first.reservation, second.reservation)
 
     def cancel(self, reservation: Reservation | str, *,
+               after: Reservation | None = None,
                file: Path | None = None) -> None:
-        """Cancel a reservation, and the other half of its flight."""
+        """Cancel a reservation, and the other half of its flight. With the
+        `after` of fly(), a second transaction gives the turnaround back."""
         self.submit(("cancel", {"reservation": id_of(reservation)}), file=file)
+        if after is not None:
+            self._give_back(after)
 
     def request_clearance(self, reservation: Reservation | str, *,
                           now: bool = False, aircraft: str = "",
@@ -198,6 +209,39 @@ class Client:
             return self._network.confirmed_status(fields, self._deadline())
         return self._network.first(
             lambda node: self._links.ask(node, rule, **fields), self._deadline())
+
+    def _turnaround(self, landing: Reservation,
+                    departure: tuple[str, str, datetime],
+                    price_max: Price | None) -> list[tuple[str, Fields]]:
+        """Return the operation that extends a landing up to a take-off."""
+        if not isinstance(landing, Reservation):
+            raise TypeError(f"after: {landing!r:.60}, not a perch.Reservation")
+        port, pad, start = departure
+        must((port, pad) == (landing.port, landing.pad), "after: the aircraft "
+             f"lands on {landing.port}/{landing.pad}, not on {port}/{pad}; take "
+             "off there, or omit `after` if it is carried away")
+        limits = limits_of(price_max or Price(0, ""))
+
+        record = self.ask("timetable", port=port)["port"]
+        end = ms_of("start", start) - record["before"] - record["after"]
+        return [] if end <= ms_of("after", landing.end) else [("extend", {
+            "reservation": parse_hex("after", landing.id, 16), "end": end,
+            "price_max": limits["price_max"], "currency": limits["currency"]})]
+
+    def _give_back(self, landing: Reservation) -> None:
+        """Restore the end of a landing, unless its aircraft needs the time."""
+        window = window_of(landing.start, landing.end)
+        self.inquire(landing.port, landing.start, landing.end)  # awaits the hold
+        for record in self.ask("inquire", port=landing.port, pad=landing.pad,
+                               **window)["reservations"]:
+            if (record["id"].hex() == landing.id and
+                    STATES[record["state"]] == "confirmed" and
+                    not record["flags"] & AIRBORNE and
+                    record["start"] == window["start"] and
+                    record["end"] > window["end"]):
+                self.submit(("amend", {
+                    "reservation": record["id"], "version": record["version"],
+                    "pad": landing.pad, **window}))
 
     def _deadline(self) -> float:
         return time.monotonic() + self._timeout_s
