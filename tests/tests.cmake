@@ -135,7 +135,7 @@ foreach(file ${unit_tests})
 	file(STRINGS ${file} has_ledger REGEX
 		"include .((ledger|terms)_fixture|(flight|ledger|policy)_ops|halves|lives).h")
 	if(has_ledger AND NOT CMAKE_BUILD_TYPE MATCHES "san$" AND
-		NOT name MATCHES "^(busy_port|client_proof|footprint)$")
+		NOT name MATCHES "^(busy_port|client_proof|fees|footprint)$")
 		add_unit_test(unit_${name}_version_1 ${CMAKE_COMMAND} -E env
 			PERCH_PROTOCOL=1 $<TARGET_FILE:unit_${name}>)
 	endif()

@@ -18,6 +18,7 @@
 #include "base/check.h"
 #include "base/integers.h"
 #include "contract/policy/policy.h"
+#include "gen/table.h"
 #include "service/log.h"
 #include "operators.h"
 
@@ -120,8 +121,10 @@ static void update(
 	charge->until = (uint64_t)due->until;
 
 	charge->aircraft = view_text(due->aircraft);
-	charge->price = due->amount;
-	charge->limit = due->limit;
+	/* A reader that knows no disputes must not add one to its sum. */
+	bool is_disputed = due_is_disputed(due->reason);
+	charge->price = is_disputed ? 0 : due->amount;
+	charge->limit = is_disputed ? due->amount : due->limit;
 	charge->state = due->state;
 	charge->reason = due->reason;
 }
@@ -195,7 +198,12 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 {
 	for (size_t i = 0; i < transitions->due_count; i++) {
 		const struct due *due = &transitions->dues[i];
-		bool has_tx = due->cause != 0 && due->reason == DUE_OPEN;
+		/* An earlier start has the prices that the booking has signed.
+		 */
+		bool is_early = due->cause == OP_LEAVE_EARLY ||
+				due->cause == OP_REQUEST_CLEARANCE;
+		bool has_tx =
+			due->cause != 0 && !is_early && due->reason == DUE_OPEN;
 		struct key wallet;
 		struct id id;
 

@@ -149,10 +149,11 @@ static void note_change(
 		op_amend_decode(&amend, op->body) == ERR_OK) {
 		account->left = larger(has_left ? 0 : account->left,
 			amend.price_max + amend.alternate_price_max);
-		account->price = larger(has_left ? 0 : account->price,
+		/* A delay keeps the rate that the booking has signed. */
+		account->price = larger(account->price,
 			larger(amend.price_max, amend.alternate_price_max));
-		account->hourly =
-			larger(amend.hourly_max, amend.alternate_hourly_max);
+		account->hourly = larger(account->hourly,
+			larger(amend.hourly_max, amend.alternate_hourly_max));
 		account->is_changed = true;
 	} else if (op->kind == OP_EXTEND &&
 		   op_extend_decode(&extend, op->body) == ERR_OK) {
@@ -173,7 +174,7 @@ static uint64_t blocked_cost(
 	/* The ledger ends the window of a take-off whose aircraft flies. */
 	now = now < line->end ? now : line->end;
 
-	time_ms until = line->reason == DUE_NO_SHOW
+	time_ms until = line->state == RESERVATION_NO_SHOW
 				? account->end
 				: now + account->tariff.notice;
 	uint64_t sum = account->tariff.base + account->tariff.per_minute;
@@ -200,7 +201,11 @@ static void note_transition(struct sky_account *account, const struct due *line)
 {
 	bool is_own = line->cause == OP_GO_AROUND ||
 		      line->cause == OP_DECLARE_EMERGENCY;
+	bool is_early = line->cause == OP_LEAVE_EARLY ||
+			line->cause == OP_REQUEST_CLEARANCE;
 
+	if (line->reason == DUE_OPEN && is_early && line->kind == DUE_EXTENSION)
+		account->left += hourly_limit(account, line);
 	if (line->reason == DUE_OPEN && is_own) {
 		account->left += hourly_limit(account, line);
 		if (strcmp(line->port, account->port) != 0)
@@ -210,7 +215,8 @@ static void note_transition(struct sky_account *account, const struct due *line)
 }
 
 /* A line of the first window is exact if its operator has ended that, by using
- * it, by staying away or by a `cancel`. Any other one has that as its bound. */
+ * it, by staying away or by a `cancel`; a dispute changes no amount. Any other
+ * one has that as its bound. */
 static void check_line(
 	struct sky *sky, struct sky_account *account, const struct due *line)
 {
@@ -218,6 +224,8 @@ static void check_line(
 			!account->is_changed;
 	bool is_exact =
 		line->reason == DUE_NO_SHOW || line->reason == DUE_USED ||
+		(due_is_disputed(line->reason) &&
+			line->state >= RESERVATION_RELEASED) ||
 		(line->reason == DUE_GIVEN_BACK && line->cause == OP_CANCEL);
 	uint64_t cost = blocked_cost(account, line, state_time(sky->state));
 	uint64_t signed_price = line->kind == DUE_OVERSTAY
@@ -253,6 +261,12 @@ void sky_read_lines(struct sky *sky, const struct transitions *transitions)
 					   &line->reservation)))
 			account->port[0] = '\0';
 
+		/* A closure at one half of a flight makes the other free, too.
+		 */
+		if (line->cause == OP_CANCEL &&
+			transitions->dues[0].reason == DUE_TAKEN_AWAY &&
+			line->amount == 0)
+			account->is_changed = true;
 		if (line->kind != DUE_OVERSTAY && line->kind != DUE_EXTENSION)
 			account->is_open = line->reason == DUE_OPEN;
 		if (line->reason != DUE_OPEN)

@@ -38,6 +38,7 @@ enum { PROTOCOL_NEWEST = 2 };
 	X(OWN_PAD, 2,                                                          \
 		"an aircraft never blocks its own take-off, and keeps its "    \
 		"pad while it waits for it")                                   \
+	X(FOUR_FEE_RULES, 2, "four rules decide what is due (prices/fees.c)")  \
 	X(LANDING_LOST, 2,                                                     \
 		"a request to take off is refused if its landing was taken "   \
 		"away")

@@ -17,9 +17,19 @@ enum { PLACE_SIZE = 40 };
 static const char header[] =
 	"start,end,port,pad,operator_name,aircraft,state,payment,price,"
 	"currency,reservation,operator,transaction,height,kind,reason,seconds,"
-	"signed\r\n";
+	"signed,evidence\r\n";
 
 /* ---- lines ---- */
+
+static bool is_disputed(const struct perch_charge *charge)
+{
+	return due_is_disputed((enum due_reason)charge->reason);
+}
+
+uint64_t charge_amount(const struct perch_charge *charge)
+{
+	return is_disputed(charge) ? charge->limit : charge->price;
+}
 
 enum payment charge_payment(const struct perch_charge *charge)
 {
@@ -27,12 +37,15 @@ enum payment charge_payment(const struct perch_charge *charge)
 		return PAYMENT_UNKNOWN;
 	if (charge->reason == DUE_OPEN)
 		return PAYMENT_OPEN;
-	return charge->price > 0 ? PAYMENT_DUE : PAYMENT_VOID;
+	if (charge_amount(charge) == 0)
+		return PAYMENT_VOID;
+	return is_disputed(charge) ? PAYMENT_DISPUTED : PAYMENT_DUE;
 }
 
 const char *charge_payment_name(const struct perch_charge *charge)
 {
-	static const char *const words[] = {"due", "open", "void", "unknown"};
+	static const char *const words[] = {
+		"due", "open", "disputed", "void", "unknown"};
 	return words[charge_payment(charge)];
 }
 
@@ -74,7 +87,12 @@ const char *charge_reason(const struct perch_charge *charge)
 		[DUE_IN_TIME] = "in_time",
 		[DUE_TAKEN_AWAY] = "taken_away",
 		[DUE_NOT_CLEARED] = "not_cleared",
-		[DUE_EXPIRED] = "expired"};
+		[DUE_EXPIRED] = "expired",
+		[DUE_UNANSWERED] = "unanswered",
+		[DUE_WITHDRAWN] = "withdrawn",
+		[DUE_NO_TAKE_OFF] = "no_take_off",
+		[DUE_UNCONFIRMED] = "unconfirmed",
+		[DUE_INTERRUPTED] = "interrupted"};
 
 	return charge->reason < sizeof(words) / sizeof(*words)
 		       ? words[charge->reason]
@@ -93,9 +111,25 @@ const char *charge_format_time(char out[32], int64_t time, unsigned offset)
 	return offset_format(out, time, (int)offset - PERCH_OFFSET_UTC);
 }
 
+const char *charge_evidence(
+	char out[EVIDENCE_SIZE], const struct perch_charge *charge)
+{
+	char from[32], until[32];
+
+	out[0] = '\0';
+	if (charge_payment(charge) == PAYMENT_DISPUTED)
+		snprintf(out, EVIDENCE_SIZE, "%s %s/%s", charge_reason(charge),
+			charge_format_time(
+				from, charge->from, charge->start_offset),
+			charge_format_time(
+				until, charge->until, charge->end_offset));
+	return out;
+}
+
 static void write_line(FILE *out, const struct perch_charge *charge)
 {
 	char start[32], end[32], id[33], key[65], tx[33];
+	char evidence[EVIDENCE_SIZE];
 
 	fprintf(out, "%s,%s,",
 		charge_format_time(start, charge->start, charge->start_offset),
@@ -105,7 +139,7 @@ static void write_line(FILE *out, const struct perch_charge *charge)
 	csv_cell(out, charge->operator_name);
 	csv_cell(out, charge->aircraft);
 	fprintf(out, "%s,%s,%" PRIu64 ",", charge_state(charge),
-		charge_payment_name(charge), charge->price);
+		charge_payment_name(charge), charge_amount(charge));
 	csv_cell(out, charge->currency);
 
 	fprintf(out, "%s,%s,%s,%" PRIu64 ",",
@@ -114,8 +148,10 @@ static void write_line(FILE *out, const struct perch_charge *charge)
 		perch_hex(key, &charge->operator_key,
 			sizeof(charge->operator_key)),
 		perch_hex(tx, &charge->tx, sizeof(charge->tx)), charge->height);
-	fprintf(out, "%s,%s,%" PRId64 ",%" PRIu64 "\r\n", charge_kind(charge),
-		charge_reason(charge), charge_seconds(charge), charge->limit);
+	fprintf(out, "%s,%s,%" PRId64 ",%" PRIu64 ",%s\r\n",
+		charge_kind(charge), charge_reason(charge),
+		charge_seconds(charge), charge->limit,
+		charge_evidence(evidence, charge));
 }
 
 /* ---- the statement ---- */

@@ -36,7 +36,21 @@ bool statement_take(struct statement_reader *reader,
 
 /* ---- the cells of a line ---- */
 
-enum payment { PAYMENT_DUE, PAYMENT_OPEN, PAYMENT_VOID, PAYMENT_UNKNOWN };
+enum payment {
+	PAYMENT_DUE,
+	PAYMENT_OPEN,
+	PAYMENT_DISPUTED,
+	PAYMENT_VOID,
+	PAYMENT_UNKNOWN
+};
+enum { EVIDENCE_SIZE = 96 };
+
+/* Return the amount that is due, open or disputed. */
+uint64_t charge_amount(const struct perch_charge *charge);
+/* Format a disputed line's reason and the time in doubt, as an interval of ISO
+ * 8601. Any other line gives "". */
+const char *charge_evidence(
+	char out[EVIDENCE_SIZE], const struct perch_charge *charge);
 enum payment charge_payment(const struct perch_charge *charge);
 const char *charge_payment_name(const struct perch_charge *charge);
 const char *charge_state(const struct perch_charge *charge);

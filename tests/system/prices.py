@@ -53,9 +53,13 @@ def slot(hour, port="haneda"):
     return "--port", port, "--pad", "A", "--from", "%sT%02d:00:00Z" % (DAY, hour)
 
 
-def lines_of(c, made):
-    month = datetime.datetime.fromtimestamp(
+def month_of(made):
+    return datetime.datetime.fromtimestamp(
         made["start"] / 1000, datetime.timezone.utc).strftime("%Y-%m")
+
+
+def lines_of(c, made):
+    month = month_of(made)
     return [(row["kind"], row["reason"], row["price"], row["signed"])
             for row in c.wallet_rows("alice", "statement", "--month", month)
             if row.get("reservation") == made["reservation"]]
@@ -221,7 +225,8 @@ def a_limit_holds_for_the_whole_flight(c):
     expect([(each["price"], each["currency"]) for each in row["signed"]] ==
            [(3, "EUR"), (1000, "JPY")], row)
     totals = c.wallet_rows("alice", "statement", "--month", DAY[:7])[-1]["totals"]
-    expect({"currency": "EUR", "due": 0, "open": 303} in totals, totals)
+    expect({"currency": "EUR", "due": 0, "open": 303, "disputed": 0} in totals,
+           totals)
     set_price(c, "haneda", 299)
 
 
@@ -261,8 +266,7 @@ def a_late_cancellation_is_listed(c):
     expect(lines_of(c, made) == [("booked", "given_back", 310, 600)], lines_of(c, made))
 
 
-def a_go_around_is_never_refused(c):
-    """It asks no evaluator. A dearer port gets no more than was signed."""
+def cleared_landing(c):
     alice, tower = Signer(c, "alice"), Signer(c, "haneda")
     c.wallet("haneda", "set-notice", "--port", "haneda", "--notice", 0)
     made, = c.wallet("alice", "reserve", "--port", "haneda", "--pad", "B",
@@ -275,7 +279,34 @@ def a_go_around_is_never_refused(c):
         measured=now_ms())[0] == "granted", 20, "the clearance")
     alice.close()
     tower.close()
+    return made
 
+
+def a_disputed_line_has_its_own_sum(c):
+    made = cleared_landing(c)
+    tower = Signer(c, "haneda")
+    tower.do("op_revoke", reservation=bytes.fromhex(made["reservation"]))
+    tower.close()
+    c.wallet("alice", "cancel", made["reservation"])
+
+    ask = "alice", "statement", "--month", month_of(made)
+    *lines, sums = c.wallet_rows(*ask)
+    line, = [row for row in lines if row["payment"] == "disputed"]
+    expect(line["price"] == 10 and line["evidence"].startswith("withdrawn 2"), line)
+    for payment in "due", "disputed":
+        expect(sum(total[payment] for total in sums["totals"]) ==
+               sum(row["price"] for row in lines if row["payment"] == payment), sums)
+
+    shown = text(c, *ask)
+    expect("and 10 JPY disputed" in shown and line["evidence"] in shown, shown)
+    cells = [(row["payment"], row["price"], row["evidence"]) for row in
+             csv.DictReader(text(c, *ask, "--csv").splitlines()) if row["evidence"]]
+    expect(cells == [("disputed", "10", line["evidence"])], cells)
+
+
+def a_go_around_is_never_refused(c):
+    """It asks no evaluator. A dearer port gets no more than was signed."""
+    made = cleared_landing(c)
     c.in_air = made["reservation"]
     around = "alice", "go-around", made["reservation"], "--pad", "A", "--port"
     set_price(c, "kansai", 10 ** 11)
@@ -314,7 +345,7 @@ if __name__ == "__main__":
              received_is_no_certain_refusal, the_evaluator_cannot_submit_a_trial,
              a_false_quote_is_not_signed, a_limit_holds_for_the_whole_flight,
              an_unknown_line_is_no_success,
-             a_late_cancellation_is_listed,
+             a_late_cancellation_is_listed, a_disputed_line_has_its_own_sum,
              a_go_around_is_never_refused, a_quote_needs_no_evaluator,
              the_traffic_agrees,
              arguments=[cluster])

@@ -40,8 +40,8 @@ struct life {
 	struct id id;
 	char aircraft[16];
 	unsigned movement;
-	time_ms start, end;
-	time_ms until; /* the pad is paid until then */
+	time_ms start, end, booked; /* booked: the start that was priced */
+	time_ms until;              /* the pad is paid until then */
 	bool has_alternate;
 	struct bill alternate;
 	size_t bill_count;
@@ -109,16 +109,20 @@ static void block_until(struct life *life, time_ms time)
 }
 
 /* Count a window that the operator gives back now. If it takes `next` at this
- * port instead, and that has the rest of the time, it pays for this only there.
+ * port instead, it pays for shared time only there. In protocol version 1,
+ * `next` must have all the rest of the time for that.
  */
 static void give_back(struct life *life, const struct period *next)
 {
 	time_ms until = f->now + bill_of(life)->tariff.notice;
 
 	until = until < life->until ? until : life->until;
-	if (next != NULL && next->from < until && until <= next->until)
-		until = next->from;
-	block_until(life, until);
+	bool shares =
+		next != NULL && (test_protocol() > 1 || until <= next->until);
+
+	for (time_ms at = life->start; at < until; at += SECOND)
+		bill_of(life)->seconds +=
+			!shares || at < next->from || at >= next->until;
 }
 
 static void begin_window(struct life *life, struct period window)
@@ -225,6 +229,7 @@ static void open_bill(struct life *life, size_t place, struct period window,
 		(struct bill){place, world.tariffs[place], quote->price};
 	life->alternate = (struct bill){
 		NORTH, world.tariffs[NORTH], quote->alternate_price};
+	life->booked = window.from;
 	begin_window(life, window);
 }
 
@@ -283,19 +288,33 @@ static void book_life(struct life *life, size_t place)
 static void move_life(struct life *life)
 {
 	struct period window = draw_window();
-	size_t place = bill_of(life)->place;
+	struct bill *bill = bill_of(life);
+	size_t place = bill->place;
+	bool is_late =
+		bill->seconds > 0 || f->now + bill->tariff.notice > life->start;
 	struct op_amend op = {life->id, version_of(life),
 		view_text(places[place].pad), (uint64_t)window.from,
 		(uint64_t)window.until};
 
-	if (window.from == life->start)
+	if (window.from == life->start || window.from > life->booked + 6 * HOUR)
 		return;
-	struct detail_quote quote = refused_quote(SIGN(op_amend, &op));
-	AGREE(op, quote);
-	DO(SIGN(op_amend, &op));
+	struct detail_quote quote = {.price = 0};
+	uint64_t code = SIGN(op_amend, &op);
+	if (code != REFUSAL_GRANTED) {
+		quote = refused_quote(code);
+		AGREE(op, quote);
+		code = SIGN(op_amend, &op);
+	}
+	DO(code);
 
+	/* A delay goes on with the same bill. */
 	give_back(life, &window);
-	assert_int_equal(quote.forfeit, amount_of(bill_of(life)));
+	if (test_protocol() > 1 && is_late) {
+		bill->signed_price += quote.price;
+		begin_window(life, window);
+		return;
+	}
+	assert_int_equal(quote.forfeit, amount_of(bill));
 	open_bill(life, place, window, &quote);
 }
 

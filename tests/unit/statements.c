@@ -67,8 +67,10 @@ static void get_clearance(struct life *life)
 /* A flight that took place pays at least for one minute. */
 static void release(struct life *life)
 {
+	uint64_t before = bill_of(life)->seconds;
+
 	give_back(life, NULL);
-	bill_of(life)->seconds += bill_of(life)->seconds == 0;
+	bill_of(life)->seconds += bill_of(life)->seconds == before;
 }
 
 /* Land, and leave the pad early, in time, or hours too late. */
@@ -80,8 +82,17 @@ static void land(struct life *life, bool may_extend)
 	wait_some(life, f->now);
 	if (may_extend && chance(30))
 		extend_life(life);
-	wait_until(draw_time(f->now + SECOND,
-		life->end + (chance(10) ? 6 * HOUR : 20 * MINUTE)));
+	time_ms leaves = draw_time(f->now + SECOND,
+		life->end + (chance(2) ? 6 * HOUR : 10 * MINUTE));
+	while (test_protocol() > 1 && f->now < leaves && life->until < leaves) {
+		time_ms next =
+			(f->now > life->until ? f->now : life->until) + MINUTE;
+
+		wait_until(next < leaves ? next : leaves);
+		DO(stayed_at(f->now, at->tower, at->port, at->pad, &life->id,
+			life->aircraft));
+	}
+	wait_until(leaves);
 	DO(vacated(at->tower, at->port, at->pad));
 
 	release(life);
@@ -190,16 +201,21 @@ static void is_not_cleared(struct life *life)
 	}
 	wait_until(life->start);
 	DO(request_clearance(ALICE, &life->id, 1));
+	if (test_protocol() > 1)
+		is_no_show(life);
 }
 
 static void loses_clearance(struct life *life)
 {
 	get_clearance(life);
 	DO(revoke_clearance(place_of(life)->tower, &life->id));
+	if (test_protocol() > 1)
+		is_no_show(life);
 }
 
 /* The port reports a movement that nobody has asked for, and keeps the pad
- * blocked for hours. That costs no more than a cancellation at its report. */
+ * blocked for hours. In protocol version 1, that costs what a cancellation at
+ * its report would. Later, it is disputed at the price of a use. */
 static void is_claimed(struct life *life)
 {
 	const struct test_port *at = place_of(life);
@@ -211,10 +227,15 @@ static void is_claimed(struct life *life)
 	else
 		DO(departed(at->tower, at->port, at->pad, &life->id,
 			life->aircraft));
-	give_back(life, NULL);
+	if (test_protocol() == 1)
+		give_back(life, NULL);
+	else if (life->movement == MOVEMENT_DEPARTURE)
+		release(life);
 
 	wait_until(draw_time(f->now + SECOND, life->end + 2 * HOUR));
 	DO(vacated(at->tower, at->port, at->pad));
+	if (test_protocol() > 1 && life->movement == MOVEMENT_ARRIVAL)
+		release(life);
 }
 
 /* ---- lives ---- */
@@ -294,6 +315,8 @@ static void check_line(const struct charge *line, bool is_of_port)
 	assert_int_not_equal(line->reason, DUE_OPEN);
 	assert_int_not_equal(line->height, 0);
 	life->listed[is_of_port][place] += line->price;
+	if (due_is_disputed((enum due_reason)line->reason))
+		life->listed[is_of_port][place] += line->limit;
 
 	for (size_t i = 0; i < life->bill_count; i++) {
 		const struct bill *bill = &life->bills[i];

@@ -207,6 +207,9 @@ TEST(a_request_excuses_only_in_due_time)
 		{HOUR - 4000, 0, 6000}, {0, 4 * MINUTE, 400},
 		{0, 5 * MINUTE, 0}};
 
+	if (test_protocol() > 1)
+		skip(); /* such a request makes the line disputed: fees.c */
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct booked made = book_landing(60);
 
@@ -251,7 +254,7 @@ TEST(an_overstay_costs_what_an_extension_would)
 		uint64_t due;
 	} cases[] = {{0, 0, 100}, {3 * MINUTE, 3 * MINUTE, 300},
 		{25 * MINUTE, 25 * MINUTE, 2500}, {12 * MINUTE, HOUR, 1200},
-		{DAY, DAY, 1000 + 4 * 6000}};
+		{5 * HOUR, DAY, 1000 + 4 * 6000}};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct booked made = book_landing(10);
@@ -259,6 +262,7 @@ TEST(an_overstay_costs_what_an_extension_would)
 			(uint64_t)(made.start + cases[i].leaves)};
 
 		land(&made);
+		measure_until(&made.id, made.start + cases[i].leaves);
 		wait_until(made.start + cases[i].reported);
 		ADD_OP(new_tx(WEST_TOWER, TX_MODE_ALL), op_vacated, &op);
 		assert_int_equal(submit_op(), 0);
@@ -278,7 +282,7 @@ TEST(an_overstay_stays_below_the_signed_rate)
 	struct booked made = book_as(&op);
 	land(&made);
 
-	wait_until(made.start + 12 * MINUTE);
+	measure_until(&made.id, made.start + 12 * MINUTE);
 	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
 	assert_int_equal(bill(&made.id), 1200);
 }
@@ -293,7 +297,7 @@ TEST(an_overstay_ends_where_the_next_window_begins)
 	struct booked next = book_as(&op);
 	land(&made);
 
-	wait_until(next.start + 5 * MINUTE);
+	measure_until(&made.id, next.start + 5 * MINUTE);
 	assert_int_equal(request_clearance(ALICE, &next.id, 1), 0);
 	assert_int_equal(clear(WEST_TOWER, &next.id, MOVEMENT_DEPARTURE), 0);
 	assert_int_equal(departed(WEST_TOWER, "west", "b", &next.id, "X1"), 0);
@@ -342,7 +346,8 @@ TEST(a_false_landing_takes_no_free_cancellation_away)
 	wait_until(made.start + DAY);
 	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
 	assert_int_equal(bill(&made.id), 0);
-	assert_int_equal(last_line()->reason, DUE_PORT_ALONE);
+	assert_int_equal(last_line()->reason,
+		test_protocol() > 1 ? DUE_UNCONFIRMED : DUE_PORT_ALONE);
 }
 
 TEST(a_false_take_off_makes_no_landing_due)
@@ -378,7 +383,10 @@ TEST(a_port_cannot_make_a_no_show)
 
 		wait_until(made.start + HOUR);
 		assert_int_equal(bill(&made.id), 0);
-		assert_int_equal(last_line()->reason, DUE_NOT_CLEARED);
+		assert_int_equal(last_line()->reason,
+			test_protocol() == 1 ? DUE_NOT_CLEARED
+			: trick == 1         ? DUE_WITHDRAWN
+					     : DUE_UNANSWERED);
 	}
 }
 

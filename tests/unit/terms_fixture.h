@@ -47,8 +47,8 @@ UNUSED static void wait_until(time_ms time)
 	}
 }
 
-/* Return the sum of a reservation's lines, none of which may be open. */
-UNUSED static uint64_t bill(const struct id *id)
+/* Add up a reservation's disputed lines, or its others. None may be open. */
+static uint64_t sum_of(const struct id *id, bool is_disputed)
 {
 	uint64_t sum = 0;
 
@@ -57,9 +57,31 @@ UNUSED static uint64_t bill(const struct id *id)
 		if (!id_equal(&lines[i].reservation, id))
 			continue;
 		assert_int_not_equal(lines[i].reason, DUE_OPEN);
-		sum += lines[i].amount;
+		if (due_is_disputed(lines[i].reason) == is_disputed)
+			sum += lines[i].amount;
 	}
 	return sum;
+}
+
+UNUSED static uint64_t bill(const struct id *id)
+{
+	return sum_of(id, false);
+}
+
+UNUSED static uint64_t disputed(const struct id *id)
+{
+	return sum_of(id, true);
+}
+
+/* Let west measure X1 on its pad b once a minute, until this time. */
+UNUSED static void measure_until(const struct id *stay, time_ms time)
+{
+	while (f->now < time) {
+		wait_until(f->now + MINUTE < time ? f->now + MINUTE : time);
+		assert_int_equal(
+			stayed_at(f->now, WEST_TOWER, "west", "b", stay, "X1"),
+			0);
+	}
 }
 
 UNUSED static const struct due *last_line(void)

@@ -210,7 +210,7 @@ TEST(an_overstay_begins_no_earlier_than_the_landing)
 	go_unsigned(&made.id, "west", "b", 10);
 	wait_until(made.start + 50 * MINUTE);
 	assert_int_equal(landed(WEST_TOWER, "west", "b", &made.id, "X1"), 0);
-	wait_until(f->now + 2 * MINUTE);
+	measure_until(&made.id, f->now + 2 * MINUTE);
 	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
 	assert_int_equal(bill(&made.id), 1200);
 }

@@ -6,31 +6,12 @@
 #include <string.h>
 
 #include "differs.h"
+#include "fees.h"
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
 #include "rate.h"
 #include "units.h"
-
-void naive_cut(struct naive *naive, struct naive_entry *entry, time_ms until)
-{
-	time_ms from = entry->start;
-
-	if (until < from)
-		until = from;
-	for (size_t i = 0; i < 2; i++) {
-		struct naive_part *part = &entry->terms.parts[i];
-
-		if (until < part->until) {
-			uint64_t cost = naive_cost(naive, entry, from, until);
-
-			part->until = until;
-			if (cost < part->amount)
-				part->amount = cost;
-		}
-		from = part->until;
-	}
-}
 
 /* Bill a window up to this time. */
 static void bill(struct naive *naive, struct naive_entry *entry, time_ms until)
@@ -95,12 +76,14 @@ static time_ms given_back(struct naive *naive, const struct naive_entry *entry,
 bool naive_bill_window(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *next)
 {
-	time_ms until =
-		key_equal(&naive->actor, &entry->owner) ||
-				(entry->airborne && entry->end <= naive->now)
-			? given_back(naive, entry, next, naive->now)
-			: 0;
+	bool is_given = key_equal(&naive->actor, &entry->owner) ||
+			(entry->airborne && entry->end <= naive->now);
 
+	if (is_given && naive->protocol.version >= 2)
+		return naive_fees_give_back(naive, entry, next);
+
+	time_ms until =
+		is_given ? given_back(naive, entry, next, naive->now) : 0;
 	bill(naive, entry, until);
 	return until != 0;
 }
@@ -123,7 +106,7 @@ static void bill_overstay(struct naive *naive, const struct naive_entry *entry)
 	naive->billed += cost < limit ? cost : limit;
 }
 
-void naive_bill_end(struct naive *naive, struct naive_entry *entry)
+static void end_in_version_1(struct naive *naive, struct naive_entry *entry)
 {
 	const struct naive_terms *terms = &entry->terms;
 	bool is_claimed = terms->claimed != 0 && !terms->backed;
@@ -164,7 +147,21 @@ void naive_bill_end(struct naive *naive, struct naive_entry *entry)
 		naive_note_hindrance(naive, half);
 }
 
+void naive_bill_end(struct naive *naive, struct naive_entry *entry)
+{
+	if (naive->protocol.version >= 2)
+		naive_fees_end(naive, entry);
+	else
+		end_in_version_1(naive, entry);
+}
+
 /* ---- events ---- */
+
+bool naive_is_measured(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	return naive->protocol.version >= 2 && naive_is_on_pad(entry);
+}
 
 /* True if the ledger keeps notes for this reservation from now on. */
 static bool takes_notes(struct naive *naive, struct naive_entry *entry)
@@ -177,7 +174,8 @@ static bool takes_notes(struct naive *naive, struct naive_entry *entry)
 
 void naive_note_void(const struct naive *naive, struct naive_entry *entry)
 {
-	if (!port_has_failed(entry, naive->now))
+	if (!port_has_failed(entry, naive->now) &&
+		!naive_is_measured(naive, entry))
 		entry->terms.asked = entry->terms.overdue = 0;
 }
 
@@ -227,6 +225,8 @@ void naive_note_request(struct naive *naive, struct naive_entry *entry)
 	time_ms patience = (last - entry->start) / 2;
 	if (patience > 5 * MINUTE)
 		patience = 5 * MINUTE;
+	if (naive->protocol.version >= 2)
+		patience = 2 * MINUTE;
 	if (from + patience <= last) {
 		entry->terms.asked = naive->now;
 		entry->terms.overdue = from + patience;
@@ -235,7 +235,7 @@ void naive_note_request(struct naive *naive, struct naive_entry *entry)
 
 void naive_note_hindrance(struct naive *naive, struct naive_entry *entry)
 {
-	if (!takes_notes(naive, entry))
+	if (naive_is_measured(naive, entry) || !takes_notes(naive, entry))
 		return;
 	entry->terms.asked = 0;
 	entry->terms.overdue = naive->now;
@@ -250,7 +250,8 @@ void naive_note_claim(const struct naive *naive, struct naive_entry *entry)
 void naive_note_gone(
 	const struct naive *naive, struct naive_entry *entry, time_ms time)
 {
-	if (!naive_is_on_pad(entry) || time < entry->start)
+	if (!naive_is_on_pad(entry) || time < entry->start ||
+		naive_is_measured(naive, entry))
 		return;
 	if (time > naive->now)
 		time = naive->now;
@@ -294,12 +295,16 @@ bool naive_terms_differ(struct naive *naive, const struct naive_entry *entry,
 bool naive_dues_differ(
 	struct naive *naive, const struct transitions *transitions)
 {
-	uint64_t sum = 0;
+	uint64_t sum = 0, disputed = 0;
 
 	for (size_t i = 0; i < transitions->due_count; i++) {
 		if (transitions->dues[i].reason != DUE_OPEN)
 			sum += transitions->dues[i].amount;
+		if (due_is_disputed(transitions->dues[i].reason))
+			disputed += transitions->dues[i].amount;
 	}
 	return naive_differs(
-		naive, "what a block has settled", naive->billed, sum);
+		       naive, "what a block has settled", naive->billed, sum) ||
+	       naive_differs(naive, "what a block has disputed",
+		       naive->contested, disputed);
 }

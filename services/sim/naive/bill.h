@@ -6,12 +6,14 @@
 
 #include "naive.h"
 
-void naive_cut(struct naive *naive, struct naive_entry *entry, time_ms until);
 /* Bill a window that is left for `next`, or for none. False: it is free. */
 bool naive_bill_window(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *next);
 /* Bill a reservation that ends. */
 void naive_bill_end(struct naive *naive, struct naive_entry *entry);
+/* True for a stay whose overstay only measurements can change. */
+bool naive_is_measured(
+	const struct naive *naive, const struct naive_entry *entry);
 void naive_note_request(struct naive *naive, struct naive_entry *entry);
 /* The open request excuses nothing, unless the port has failed already. */
 void naive_note_void(const struct naive *naive, struct naive_entry *entry);

@@ -8,6 +8,7 @@
 #include "change.h"
 #include "day.h"
 #include "decide.h"
+#include "fees.h"
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
@@ -30,11 +31,14 @@ static void note_seen(struct naive *naive, struct view aircraft, size_t port,
 {
 	for (size_t i = 0; i < naive->count && aircraft.size > 0; i++) {
 		struct naive_entry *at = &naive->list[i];
+		bool is_here = at->port == port && at->pad == pad;
 
-		if (has_aircraft(at, aircraft))
-			naive_note_gone(naive, at,
-				at->port == port && at->pad == pad ? time_here
-								   : time);
+		if (!has_aircraft(at, aircraft))
+			continue;
+		if (!is_here && naive_is_measured(naive, at) &&
+			time >= at->start)
+			at->terms.backed = false;
+		naive_note_gone(naive, at, is_here ? time_here : time);
 	}
 }
 
@@ -608,6 +612,8 @@ static void stay(struct naive *naive, struct naive_entry *self)
 		if (half->end <= naive->now &&
 			!naive_was_hindered_at(naive, self, self->end))
 			naive_count_end(naive, self, RESERVATION_NO_SHOW);
+		else if (half->end <= naive->now)
+			naive_count_end(naive, self, RESERVATION_EXPIRED);
 		naive_end(naive, self);
 		naive_release(naive, naive_find(naive, &landing));
 	} else if (rest.end > rest.start && !naive_is_open(naive, &rest)) {
@@ -626,6 +632,8 @@ enum refusal naive_stayed(
 	struct naive_entry *self = fact.self;
 	if (self == NULL && naive->now - fact.time < 60000)
 		dispute(naive, &fact, true);
+	if (self != NULL && naive_is_measured(naive, self))
+		naive_fees_measure(naive, self, fact.time);
 	if (self == NULL || !self->unreported ||
 		self->state == RESERVATION_CLEARED || fact.time < self->until ||
 		fact.time > naive->now + 5000)

@@ -8,10 +8,10 @@
 #include "bill.h"
 #include "change.h"
 #include "decide.h"
+#include "fees.h"
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
-#include "terms.h"
 #include "units.h"
 #include "window.h"
 #include "wire/aircraft_id.h"
@@ -132,7 +132,11 @@ static bool begin_earlier(struct naive *naive, struct naive_entry *self,
 		!naive_can_move(naive, self, &to, NULL) ||
 		!naive_may_move(naive, self, &to))
 		return false;
-	naive_pay_move(naive, self, &to);
+	naive_fees_advance(naive, self,
+		end == self->end ? NULL
+				 : find_stay(naive, view_text(self->aircraft),
+					   self->port, self->pad),
+		&to);
 	naive_move(naive, self, &to, RESERVATION_CONFIRMED);
 	return true;
 }

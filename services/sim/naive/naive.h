@@ -104,7 +104,8 @@ struct naive {
 	struct key actor;
 	bool is_bidding; /* the operator goes around, with `bid` */
 	struct naive_bid bid;
-	uint64_t billed; /* sum of what this block has settled */
+	uint64_t billed;    /* sum of what this block has settled */
+	uint64_t contested; /* the part of that which is disputed */
 	struct naive_site sites[NAIVE_PORTS];
 	char why[200]; /* the first difference from the ledger */
 	size_t count, clause_count, ended_count;

@@ -111,6 +111,7 @@ struct naive_terms {
 	bool was_priced; /* the ledger keeps terms for it */
 	bool backed;
 	time_ms claimed, asked, overdue, gone;
+	time_ms unbilled_until; /* `gone`, less the measured overstay */
 };
 
 #endif

@@ -68,3 +68,23 @@ uint64_t naive_cost(struct naive *naive, const struct naive_entry *entry,
 
 	return high < low ? 0 : naive_lower(high - low, PRICE_ANY);
 }
+
+void naive_cut(struct naive *naive, struct naive_entry *entry, time_ms until)
+{
+	time_ms from = entry->start;
+
+	if (until < from)
+		until = from;
+	for (size_t i = 0; i < 2; i++) {
+		struct naive_part *part = &entry->terms.parts[i];
+
+		if (until < part->until) {
+			uint64_t cost = naive_cost(naive, entry, from, until);
+
+			part->until = until;
+			if (cost < part->amount)
+				part->amount = cost;
+		}
+		from = part->until;
+	}
+}

@@ -14,5 +14,7 @@ uint64_t naive_lower(uint64_t a, uint64_t b);
 uint64_t naive_formulas_total(struct naive *naive,
 	const struct naive_entry *entry, time_ms time, int64_t minutes,
 	uint64_t otherwise);
+/* Let the terms pay for no time after `until`. */
+void naive_cut(struct naive *naive, struct naive_entry *entry, time_ms until);
 
 #endif

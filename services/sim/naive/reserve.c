@@ -464,7 +464,7 @@ enum refusal naive_extend(
 		    self->airborne))
 		return REFUSAL_PRICE;
 
-	if (self->asked == 0)
+	if (self->asked == 0 && !naive_is_measured(naive, self))
 		self->terms.asked = self->terms.overdue = 0;
 	self->end = more.end;
 	self->version++;

@@ -108,7 +108,7 @@ static void begin_window(struct naive_terms *terms, time_ms end, uint64_t price)
 {
 	terms->parts[0] = (struct naive_part){end, price};
 	terms->parts[1] = (struct naive_part){end, 0};
-	terms->asked = terms->overdue = terms->gone = 0;
+	terms->asked = terms->overdue = terms->gone = terms->unbilled_until = 0;
 	terms->was_priced |=
 		terms->rate.agreed.applies || terms->alternate.agreed.applies;
 }
@@ -170,6 +170,64 @@ bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,
 	return true;
 }
 
+/* From version 2 on, shared time is paid in the old window, too, if the new
+ * rate is lower in any way. */
+static bool pays_shared_time(const struct naive *naive,
+	const struct naive_rate *old, const struct naive_rate *new)
+{
+	return naive->protocol.version < 2 ||
+	       (new->agreed.applies && !costs_more(old, new) &&
+		       old->least <= new->least &&
+		       old->notice <= new->notice &&strcmp(old->agreed.currency,
+					      new->agreed.currency) ==
+			       0);
+}
+
+static bool is_delayed(struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *to)
+{
+	const struct naive_rate *rate = &entry->terms.rate;
+	struct naive_entry moved = naive_moved(entry, to);
+	time_ms shift = to->start - rate->start;
+	struct naive_rate taken, agreed;
+
+	if (naive->protocol.version < 2 || !rate->agreed.applies ||
+		shift > 6 * HOUR || shift < -6 * HOUR ||
+		(entry->terms.carried == 0 &&
+			entry->start - naive->now >= rate->notice))
+		return false;
+
+	make_rate(naive, &moved, (struct naive_bid){0}, &taken);
+	moved.pad = rate->pad;
+	moved.start -= shift;
+	moved.end -= shift;
+	make_rate(naive, &moved, (struct naive_bid){0}, &agreed);
+	return !costs_more(&taken, &agreed);
+}
+
+static enum refusal pay_delay(struct naive *naive, struct naive_entry *entry,
+	const struct naive_window *to, struct naive_bid bid)
+{
+	struct naive_entry left = *entry, moved = naive_moved(entry, to);
+	uint64_t billed = naive->billed, contested = naive->contested;
+
+	if (naive_bill_window(naive, &left, to))
+		moved.terms.carried += left.terms.parts[1].until - left.start;
+	uint64_t price = naive_cost(naive, &moved, to->start, to->end);
+	if (price > in_currency(bid, &entry->terms.rate).price) {
+		naive->billed = billed;
+		naive->contested = contested;
+		return REFUSAL_PRICE;
+	}
+
+	entry->terms = moved.terms;
+	entry->terms.claimed = 0;
+	entry->terms.backed = entry->airborne;
+	begin_window(&entry->terms, to->end, price);
+	expect_price(naive, entry, price);
+	return REFUSAL_GRANTED;
+}
+
 enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to, const struct naive_bid bids[2])
 {
@@ -179,8 +237,13 @@ enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 	if (to->pad != entry->pad || to->start != entry->start) {
 		enum refusal code = naive_agree(naive, &moved, bids, false);
 
+		if (code != REFUSAL_PORT_RULE && is_delayed(naive, entry, to))
+			return pay_delay(naive, entry, to, bids[0]);
 		if (code == REFUSAL_GRANTED) {
-			naive_bill_window(naive, entry, to);
+			bool shares = pays_shared_time(
+				naive, &entry->terms.rate, &moved.terms.rate);
+
+			naive_bill_window(naive, entry, shares ? to : NULL);
 			entry->terms = moved.terms;
 			entry->terms.backed =
 				entry->airborne && entry->terms.was_priced;
@@ -275,6 +338,20 @@ static void price_anew(
 	rate->notice = notice < rate->notice ? notice : rate->notice;
 }
 
+/* Return `to`, or NULL if its rate does not pay for time of the old window. */
+static const struct naive_window *sharing(struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *to,
+	const struct naive_rate *agreed)
+{
+	struct naive_entry moved = naive_moved(entry, to);
+
+	if (agreed == NULL) {
+		price_anew(naive, &moved, (struct naive_bid){0});
+		agreed = &moved.terms.rate;
+	}
+	return pays_shared_time(naive, &entry->terms.rate, agreed) ? to : NULL;
+}
+
 void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to)
 {
@@ -287,12 +364,14 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 		return;
 	if (!entry->terms.has_moved)
 		entry->terms.booking = entry->terms.rate;
-	entry->terms.has_moved = true;
 
 	struct naive_entry left = *entry, moved = naive_moved(entry, to);
 	struct naive_terms *terms = &moved.terms;
 	const struct naive_rate *agreed = agreed_for(entry, to, &pad);
-	bool is_paid = naive_bill_window(naive, &left, to);
+	if (agreed != NULL && is_own && takes_dearer_pad(naive, entry, to, pad))
+		agreed = NULL;
+	bool is_paid = naive_bill_window(
+		naive, &left, sharing(naive, entry, to, agreed));
 	uint64_t refund = 0;
 
 	for (int i = 0; i < 2 && !is_own && total(&left) > 0; i++) {
@@ -304,8 +383,6 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 			paid->price_max = 0;
 	}
 
-	if (agreed != NULL && is_own && takes_dearer_pad(naive, entry, to, pad))
-		agreed = NULL;
 	if (agreed == &entry->terms.rate) {
 		refund = total(entry) - total(&left);
 		terms->carried +=
@@ -334,6 +411,7 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	if (terms->claimed != 0 && !terms->backed)
 		limit = 0;
 	begin_window(terms, to->end, naive_lower(limit, price));
+	terms->has_moved = true;
 	terms->backed &= terms->was_priced;
 	entry->terms = *terms;
 

@@ -36,7 +36,7 @@ struct subtotal {
 	char name[PERCH_NAME_MAX + 1],
 		currency[sizeof(((struct perch_charge *)0)->currency)];
 	struct perch_key key; /* two operators can have one name */
-	uint64_t amounts[PAYMENT_OPEN + 1];
+	uint64_t amounts[PAYMENT_DISPUTED + 1];
 };
 
 struct statement_run {
@@ -71,7 +71,7 @@ static void add_to(struct statement_run *run, const char *name,
 		memcpy(sum->currency, charge->currency, sizeof(sum->currency));
 	}
 
-	sum->amounts[charge_payment(charge)] += charge->price;
+	sum->amounts[charge_payment(charge)] += charge_amount(charge);
 }
 
 static void add_up(struct statement_run *run, const struct perch_charge *charge)
@@ -79,7 +79,7 @@ static void add_up(struct statement_run *run, const struct perch_charge *charge)
 	static const struct perch_key nobody;
 
 	run->has_unknown |= charge_payment(charge) == PAYMENT_UNKNOWN;
-	if (charge_payment(charge) > PAYMENT_OPEN)
+	if (charge_payment(charge) > PAYMENT_DISPUTED)
 		return;
 	if (run->port != NULL)
 		add_to(run,
@@ -104,6 +104,7 @@ static void json_sum(const struct statement_run *run, struct json *json,
 	json_text(json, "currency", sum->currency);
 	json_number(json, "due", (int64_t)sum->amounts[PAYMENT_DUE]);
 	json_number(json, "open", (int64_t)sum->amounts[PAYMENT_OPEN]);
+	json_number(json, "disputed", (int64_t)sum->amounts[PAYMENT_DISPUTED]);
 	json_end(json);
 }
 
@@ -116,6 +117,12 @@ static void print_sum(const struct wallet *wallet, const struct subtotal *sum)
 				     : wallet_localize(wallet, "total"),
 		sum->amounts[PAYMENT_DUE], space, sum->currency,
 		sum->amounts[PAYMENT_OPEN], space, sum->currency);
+	if (sum->amounts[PAYMENT_DISPUTED] > 0)
+		printf(wallet_localize(wallet,
+			       "  and %" PRIu64
+			       "%s%s disputed, for the operator and the port "
+			       "to settle\n"),
+			sum->amounts[PAYMENT_DISPUTED], space, sum->currency);
 }
 
 static void print_sums(
@@ -153,7 +160,7 @@ static void print_sums(
 static void print_json(const struct perch_charge *charge)
 {
 	struct json json = wallet_json();
-	char when[32];
+	char when[32], evidence[EVIDENCE_SIZE];
 
 	json_number(&json, "start", charge->start);
 	json_number(&json, "end", charge->end);
@@ -167,7 +174,7 @@ static void print_json(const struct perch_charge *charge)
 	json_text(&json, "aircraft", charge->aircraft);
 	json_text(&json, "state", charge_state(charge));
 	json_text(&json, "payment", charge_payment_name(charge));
-	json_number(&json, "price", (int64_t)charge->price);
+	json_number(&json, "price", (int64_t)charge_amount(charge));
 	json_text(&json, "currency", charge->currency);
 
 	json_text(&json, "kind", charge_kind(charge));
@@ -175,6 +182,8 @@ static void print_json(const struct perch_charge *charge)
 	json_number(&json, "from", charge->from);
 	json_number(&json, "until", charge->until);
 	json_number(&json, "signed", (int64_t)charge->limit);
+	if (charge_payment(charge) == PAYMENT_DISPUTED)
+		json_text(&json, "evidence", charge_evidence(evidence, charge));
 
 	json_hex(&json, "reservation",
 		view_of(&charge->reservation, sizeof(charge->reservation)));
@@ -185,6 +194,18 @@ static void print_json(const struct perch_charge *charge)
 	json_number(&json, "height", (int64_t)charge->height);
 
 	wallet_json_print(&json);
+}
+
+static void print_evidence(
+	const struct wallet *wallet, const struct perch_charge *charge)
+{
+	char evidence[EVIDENCE_SIZE], id[33];
+
+	printf(wallet_localize(wallet,
+		       "    evidence: %s; see `perch-wallet history %s`\n"),
+		charge_evidence(evidence, charge),
+		perch_hex(
+			id, &charge->reservation, sizeof(charge->reservation)));
 }
 
 static void print_charge(
@@ -203,9 +224,11 @@ static void print_charge(
 			duration_format(blocked, 1000 * charge_seconds(charge)),
 			charge->reason == DUE_OPEN ? charge_state(charge)
 						   : charge_reason(charge),
-			charge_payment_name(charge), charge->price,
+			charge_payment_name(charge), charge_amount(charge),
 			charge->currency,
 			perch_hex(tx, &charge->tx, sizeof(charge->tx)));
+	if (!run->wallet->json && charge_payment(charge) == PAYMENT_DISPUTED)
+		print_evidence(run->wallet, charge);
 }
 
 /* ---- the command ---- */
@@ -283,7 +306,9 @@ const struct command command_statement = {
 	       "extension or an overstay, also "
 	       "after a go-around and at the alternate. It is `open` until the "
 	       "window is over, then `due`, "
-	       "or `void` if it costs nothing. Times are those of the port's "
+	       "or `void` if it costs nothing. A line that the ledger cannot "
+	       "judge is `disputed`, with its evidence and its own sum. "
+	       "Times are those of the port's "
 	       "clock. Each line ends with the "
 	       "transaction in which the operator has agreed to its price; "
 	       "`perch-wallet status ID --wallet KEY` proves it.",

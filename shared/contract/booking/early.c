@@ -4,6 +4,7 @@
 #include "contract/booking/divert.h"
 #include "contract/booking/quota.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/stay.h"
 #include "contract/prices/quote.h"
 #include "contract/state/timetable.h"
 
@@ -22,7 +23,13 @@ bool early_begin(
 		!rules_permit_diversion(state, index, &to, false))
 		return false;
 
-	deal_advance(state, index, &to, &context->cause);
+	/* A landing keeps its end. */
+	uint32_t stay =
+		end < self->end
+			? stay_find(
+				  state, reservation_aircraft(state, self), &to)
+			: TABLE_NONE;
+	deal_advance(state, index, stay, &to, &context->cause);
 	reservation_set_window(
 		state, index, &to, RESERVATION_CONFIRMED, &context->cause);
 	return true;

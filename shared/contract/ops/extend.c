@@ -80,7 +80,7 @@ static enum refusal agree(
 		return deal_refuse(context, &deal, &whole);
 
 	/* An excuse covers the added time only while a request is open. */
-	if (self->asked == 0)
+	if (self->asked == 0 && !terms_count_overstay(state, index))
 		deal.terms.asked = deal.terms.overdue = 0;
 
 	uint64_t before = terms_of(state, index).added;

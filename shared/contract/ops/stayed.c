@@ -8,6 +8,8 @@
 #include "contract/booking/fact.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/time.h"
+#include "contract/prices/fees.h"
+#include "contract/prices/terms.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
@@ -112,6 +114,9 @@ enum refusal op_stayed_apply(
 	if (fact.index == TABLE_NONE) {
 		if (fact.is_fresh)
 			fact_dispute(context, &fact, true);
+	} else if (terms_count_overstay(context->state, fact.index)) {
+		fees_note_presence(context->state, fact.index, measured);
+		became = reservation_at(context->state, fact.index)->state;
 	} else if (proves_stay(context,
 			   reservation_at(context->state, fact.index),
 			   measured)) {

@@ -9,6 +9,11 @@
 #include "contract/prices/rate.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
+
+/* A window that moves further from its booked start is a new booking. Otherwise
+ * the fee of a missed flight would pay for that of the next day. */
+enum { DELAY_MS_MAX = 6 * 60 * 60 * 1000 };
 
 static uint64_t amount_sum(uint64_t a, uint64_t b)
 {
@@ -182,6 +187,82 @@ static void leave(const struct state *state, uint32_t index,
 	out->terms.window = out->left.window + out->leaves;
 }
 
+/* Return a window's rate by the present prices. A price without a value counts
+ * as none, because it must not keep the aircraft in the air. */
+static size_t present_rate(const struct state *state, uint32_t index,
+	const struct window *window, time_ms now, struct record_rate *out)
+{
+	struct application application = application_of(state, index, window);
+	size_t count;
+
+	*out = (struct record_rate){.price = 0};
+	(void)rate_make(state, &application, now, out, &count);
+	return count;
+}
+
+/* True if new terms may pay for the time that they share with the old window.
+ * A lower rate must not, because the move would then lower the price. */
+static bool may_take_over(const struct state *state, uint32_t index,
+	const struct record_terms *terms)
+{
+	const struct record_terms before = terms_of(state, index);
+	const struct record_rate *old = before.rate, *rate = terms->rate;
+
+	return !rule_active(state, RULE_FOUR_FEE_RULES) ||
+	       (terms->rate_count > 0 &&
+		       view_equal(rate->currency, old->currency) &&
+		       rate->least >= old->least &&
+		       rate->hourly >= old->hourly &&
+		       rate->price >= old->price &&
+		       rate->notice >= old->notice);
+}
+
+/* True if an `amend` comes too late to be free, and its window is near the
+ * booked one, and not at a dearer time or pad. */
+static bool is_delay(const struct state *state, uint32_t index,
+	const struct window *to, time_ms now)
+{
+	const struct record_terms terms = terms_of(state, index);
+	time_ms start = (time_ms)terms.rate[0].start;
+	const struct window booked = {to->port, (uint8_t)terms.rate[0].pad,
+		start, start + to->end - to->start};
+	bool is_late = terms.carried > 0 ||
+		       now + (time_ms)terms.rate[0].notice >
+			       reservation_at(state, index)->start;
+	struct record_rate here, there;
+
+	if (!rule_active(state, RULE_FOUR_FEE_RULES) || terms.rate_count == 0 ||
+		!is_late || to->start > start + DELAY_MS_MAX ||
+		to->start < start - DELAY_MS_MAX)
+		return false;
+
+	present_rate(state, index, to, now, &here);
+	present_rate(state, index, &booked, now, &there);
+	return !is_dearer(&here, &there);
+}
+
+/* Plan a delay. It keeps the rate, and follows the paid part of the old window,
+ * so a fee for each booking is paid once. */
+static void delay(const struct state *state, uint32_t index,
+	const struct window *to, const struct bid *bid, time_ms now,
+	struct deal *out)
+{
+	struct record_terms *terms = &out->terms;
+
+	*out = (struct deal){.terms = terms_of(state, index)};
+	leave(state, index, to, now, true, out);
+	if (!due_is_free(out->reason))
+		terms->carried += out->left.until -
+				  (uint64_t)reservation_at(state, index)->start;
+	terms->claimed = 0;
+
+	uint64_t limit = bid_for(bid, terms->rate).price_max;
+	out->price = rate_cost(state, index, to->port, terms->rate,
+		terms->carried, (uint64_t)(to->end - to->start));
+	out->is_too_dear = out->price > limit;
+	open_window(terms, (enum due_kind)terms->kind, to, out->price, limit);
+}
+
 bool deal_amend(const struct state *state, uint32_t index,
 	const struct window *to, const struct bid bids[2], time_ms now,
 	struct deal *out)
@@ -197,9 +278,54 @@ bool deal_amend(const struct state *state, uint32_t index,
 
 	if (!deal_book(state, &application, &alternate, bids, now, out))
 		return false;
-	leave(state, index, to, now, true, out);
+	if (is_delay(state, index, to, now))
+		delay(state, index, to, &bids[0], now, out);
+	else
+		leave(state, index,
+			may_take_over(state, index, &out->terms) ? to : NULL,
+			now, true, out);
 	out->terms.backed = (self->flags & FLAG_AIRBORNE) != 0;
 	return true;
+}
+
+void deal_begin_early(const struct state *state, uint32_t index,
+	const struct window *to, time_ms held_until, struct deal *out)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct record_terms *terms = &out->terms;
+	uint64_t ahead = (uint64_t)(self->start - to->start);
+	time_ms fresh = earlier_of(to->end, self->start) -
+			(held_until > to->start ? held_until : to->start);
+
+	/* The booked time moves to the new start, with its price. */
+	*out = (struct deal){.terms = terms_of(state, index), .leaves = true};
+	out->left = *terms;
+	out->reason =
+		terms_waive(state, index, &out->left, self->start, DUE_IN_TIME);
+	terms->window++;
+	terms->asked = terms->overdue = 0;
+	if (terms->rate_count == 0)
+		return;
+	terms->booked -= ahead;
+	terms->until -= ahead;
+
+	/* Time that is newly blocked is an extension. */
+	time_ms notice_end = state->time + (time_ms)terms->rate[0].notice;
+	time_ms last = notice_end > to->end ? notice_end : to->end;
+	time_ms more = earlier_of(fresh, last - (time_ms)terms->until);
+	if (more <= 0)
+		return;
+
+	uint64_t limit =
+		rate_for_time(terms->rate[0].hourly_max, (uint64_t)more);
+	out->price = amount_min(limit,
+		rate_cost(state, index, to->port, terms->rate,
+			terms->carried + terms->until - (uint64_t)to->start,
+			(uint64_t)more));
+	terms->extended = 1;
+	terms->until += (uint64_t)more;
+	terms->added = amount_sum(terms->added, out->price);
+	terms->added_limit = amount_sum(terms->added_limit, limit);
 }
 
 /* ---- go-arounds, diversions and emergencies ---- */
@@ -242,19 +368,6 @@ static struct choice choose(const struct state *state,
 	return (struct choice){
 		to->port == self->alternate_port ? DIVERTS : IS_NEW,
 		self->alternate_pad};
-}
-
-/* Return a window's rate by the present prices. A price without a value counts
- * as none, because it must not keep the aircraft in the air. */
-static size_t present_rate(const struct state *state, uint32_t index,
-	const struct window *window, time_ms now, struct record_rate *out)
-{
-	struct application application = application_of(state, index, window);
-	size_t count;
-
-	*out = (struct record_rate){.price = 0};
-	(void)rate_make(state, &application, now, out, &count);
-	return count;
 }
 
 /* True if the window's pad is dearer than `pad` now, and is not the alternate.
@@ -377,6 +490,8 @@ void deal_move(const struct state *state, uint32_t index,
 	/* By the same rate, the new window follows the paid part of this one.
 	 */
 	bool is_other = change_rate(state, index, to, bid, now, is_own, terms);
+	if (is_other && !may_take_over(state, index, terms))
+		leave(state, index, NULL, now, is_own, out);
 	if (is_other)
 		terms->carried = 0;
 	else

@@ -47,6 +47,10 @@ bool deal_amend(const struct state *state, uint32_t index,
 /* `is_needed`: the aircraft is in the air, so no price refuses the time. */
 void deal_extend(const struct state *state, uint32_t index, time_ms end,
 	const struct bid *bid, bool is_needed, struct deal *out);
+/* Plan an earlier start on the same pad, which no price may refuse. The
+ * aircraft's stay has booked that pad until `held_until`; 0: it has none. */
+void deal_begin_early(const struct state *state, uint32_t index,
+	const struct window *to, time_ms held_until, struct deal *out);
 /* Plan a go-around, a diversion or an emergency, which no price may refuse.
  * `bid` NULL: the operator has signed nothing for it. */
 void deal_move(const struct state *state, uint32_t index,

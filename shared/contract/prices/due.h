@@ -42,11 +42,23 @@ enum due_reason {
 	DUE_TAKEN_AWAY,  /* by a port, the authority or a higher tier */
 	DUE_NOT_CLEARED, /* a clearance came late, or was withdrawn */
 	DUE_EXPIRED,     /* an outage, an unusable pad, or a missing report */
+	/* With the following reasons, the line is disputed. Its `from` is the
+	 * time of the event, and its `until` that of the settlement. */
+	DUE_UNANSWERED,  /* the port has not answered a request */
+	DUE_WITHDRAWN,   /* the port has withdrawn a clearance */
+	DUE_NO_TAKE_OFF, /* one of these two, at this landing's take-off */
+	DUE_UNCONFIRMED, /* only a port reports the movement */
+	DUE_INTERRUPTED, /* an outage, an unusable pad, or a missing report */
 };
+
+static inline bool due_is_disputed(enum due_reason reason)
+{
+	return reason >= DUE_UNANSWERED;
+}
 
 static inline bool due_is_free(enum due_reason reason)
 {
-	return reason >= DUE_IN_TIME;
+	return reason >= DUE_IN_TIME && !due_is_disputed(reason);
 }
 
 /* One line of a statement. A line replaces an earlier one with the same

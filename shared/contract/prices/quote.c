@@ -119,10 +119,45 @@ void deal_relocate(struct state *state, uint32_t index,
 		cause->bid->added = deal.price;
 }
 
-void deal_advance(struct state *state, uint32_t index,
+/* Let a take-off move into the time of its aircraft's stay. Returns until when
+ * the stay had booked the pad, with the buffers, or 0. */
+static time_ms take_from_stay(struct state *state, uint32_t index,
+	uint32_t stay, const struct window *window)
+{
+	const struct port *port = &state->ports[window->port];
+	struct record_terms terms = terms_of(state, stay);
+	time_ms held_until = (time_ms)terms.until + port->before + port->after;
+
+	if (terms.rate_count == 0)
+		return 0;
+
+	/* The take-off now pays for a part of the notice, so the stay does not.
+	 */
+	if (terms_of(state, index).rate[0].hourly >= terms.rate[0].hourly) {
+		time_ms rest = (time_ms)terms.rate[0].notice -
+			       (window->end - window->start);
+
+		terms_cut(state, stay, &terms,
+			reservation_at(state, stay)->end +
+				(rest > 0 ? rest : 0));
+		terms_store(state, stay, &terms);
+	}
+	return held_until;
+}
+
+void deal_advance(struct state *state, uint32_t index, uint32_t stay,
 	const struct window *window, const struct cause *cause)
 {
-	deal_relocate(state, index, window, RESERVATION_CONFIRMED, cause);
+	struct deal deal;
+
+	if (!reservation_at(state, index)->has_terms)
+		return;
+
+	time_ms held_until =
+		stay != TABLE_NONE ? take_from_stay(state, index, stay, window)
+				   : 0;
+	deal_begin_early(state, index, window, held_until, &deal);
+	deal_close(state, index, &deal, window, RESERVATION_CONFIRMED, cause);
 }
 
 /* ---- without an operation ---- */

@@ -25,8 +25,9 @@ void deal_close(struct state *state, uint32_t index, const struct deal *deal,
 void deal_relocate(struct state *state, uint32_t index,
 	const struct window *window, enum reservation_state to,
 	const struct cause *cause);
-/* The same for a window that begins earlier on its pad (booking/early.h). */
-void deal_advance(struct state *state, uint32_t index,
+/* The same for a window that begins earlier on its pad (booking/early.h).
+ * `stay`: the stay that a take-off cuts short, or TABLE_NONE. */
+void deal_advance(struct state *state, uint32_t index, uint32_t stay,
 	const struct window *window, const struct cause *cause);
 
 #endif

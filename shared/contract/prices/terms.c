@@ -6,6 +6,7 @@
  */
 #include "contract/prices/terms.h"
 
+#include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/mark.h"
 #include "contract/state/port.h"
@@ -14,8 +15,9 @@
 #include "contract/state/undo.h"
 
 enum {
-	ANSWER_MS = 5 * 60 * 1000, /* a port's time to answer a request */
-	CLEARANCE_MS_MIN = 5000,   /* no aircraft can use a shorter one */
+	ANSWER_MS = 2 * 60 * 1000,    /* a port's time to answer a request */
+	ANSWER_V1_MS = 5 * 60 * 1000, /* or half of the window */
+	CLEARANCE_MS_MIN = 5000,      /* no aircraft can use a shorter one */
 	REPLACE_MS = 15 * 1000, /* a port's `clear` can be on its way so long */
 };
 
@@ -38,6 +40,12 @@ void terms_store(
 		table_touch(&state->reservations, index);
 	self->has_terms = true;
 	mark_reservation(state, self);
+}
+
+bool terms_count_overstay(const struct state *state, uint32_t index)
+{
+	return rule_active(state, RULE_FOUR_FEE_RULES) &&
+	       reservation_on_pad(reservation_at(state, index));
 }
 
 /* ---- events that decide who pays ---- */
@@ -99,7 +107,8 @@ void terms_note_void(struct state *state, uint32_t index)
 	struct record_terms terms = terms_of(state, index);
 
 	/* The port's time to answer may be over, or there is no request. */
-	if ((time_ms)terms.overdue <= state->time)
+	if ((time_ms)terms.overdue <= state->time ||
+		terms_count_overstay(state, index))
 		return;
 
 	terms.asked = terms.overdue = 0;
@@ -144,7 +153,9 @@ void terms_note_request(struct state *state, uint32_t index)
 		span = no_show;
 	time_ms overdue =
 		(state->time > self->start ? state->time : self->start) +
-		(span / 2 < ANSWER_MS ? span / 2 : ANSWER_MS);
+		(rule_active(state, RULE_FOUR_FEE_RULES)
+				? ANSWER_MS
+				: earlier_of(span / 2, ANSWER_V1_MS));
 
 	struct record_terms terms = terms_of(state, index);
 	terms.backed = 1;
@@ -171,7 +182,8 @@ void terms_note_clearance(struct state *state, uint32_t index, time_ms until)
 
 void terms_note_hindrance(struct state *state, uint32_t index)
 {
-	if (!flight_has_terms(state, index))
+	if (!flight_has_terms(state, index) ||
+		terms_count_overstay(state, index))
 		return;
 
 	struct record_terms terms = terms_of(state, index);
@@ -205,13 +217,26 @@ void terms_note_gone(struct state *state, uint32_t index, time_ms time)
 	const struct reservation *self = reservation_at(state, index);
 
 	/* A report from before the window is about an earlier visit. */
-	if (!self->has_terms || !reservation_on_pad(self) || time < self->start)
+	if (!self->has_terms || !reservation_on_pad(self) ||
+		time < self->start || terms_count_overstay(state, index))
 		return;
 
 	struct record_terms terms = terms_of(state, index);
 	if (terms.gone != 0) /* only the first report counts */
 		return;
 	terms.gone = (uint64_t)earlier_of(time, state->time);
+	terms_store(state, index, &terms);
+}
+
+/* An aircraft cannot be on two pads, so its overstay is the port's word alone.
+ */
+static void note_elsewhere(struct state *state, uint32_t index, time_ms time)
+{
+	struct record_terms terms = terms_of(state, index);
+
+	if (!terms.backed || time < reservation_at(state, index)->start)
+		return;
+	terms.backed = 0;
 	terms_store(state, index, &terms);
 }
 
@@ -222,10 +247,11 @@ void terms_note_seen(struct state *state, struct view aircraft,
 		at != TABLE_NONE && !undo_is_exceeded(state);
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
+		bool is_there =
+			one->port == where->port && one->pad == where->pad;
 
-		terms_note_gone(state, at,
-			one->port == where->port && one->pad == where->pad
-				? time_there
-				: time);
+		if (!is_there && terms_count_overstay(state, at))
+			note_elsewhere(state, at, time);
+		terms_note_gone(state, at, is_there ? time_there : time);
 	}
 }

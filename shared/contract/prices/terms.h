@@ -14,6 +14,9 @@ struct record_terms terms_of(const struct state *state, uint32_t index);
 /* Store them. Their texts are copied. */
 void terms_store(
 	struct state *state, uint32_t index, const struct record_terms *terms);
+/* True if the terms' `asked` and `gone` delimit the measured overstay (fees.c):
+ * from protocol version 2 on, while the aircraft is on the pad. */
+bool terms_count_overstay(const struct state *state, uint32_t index);
 
 /* The operator asks for a clearance. */
 void terms_note_request(struct state *state, uint32_t index);

@@ -1,0 +1,23 @@
+/* sim/naive/fees.h -- the naive contract (naive.h): the four rules for fees of
+ * protocol version 2. bill.h has version 1, and chooses.
+ */
+#ifndef PERCH_SIM_NAIVE_FEES_H
+#define PERCH_SIM_NAIVE_FEES_H
+
+#include "naive.h"
+
+/* Bill a window that is given back for `next`, or for none. False: it is free.
+ */
+bool naive_fees_give_back(struct naive *naive, struct naive_entry *entry,
+	const struct naive_window *next);
+/* Bill a reservation that ends. */
+void naive_fees_end(struct naive *naive, struct naive_entry *entry);
+/* The port has measured the aircraft of a stay at `time`. */
+void naive_fees_measure(
+	struct naive *naive, struct naive_entry *stay, time_ms time);
+/* Change the terms for an earlier start. `stay`: that of a take-off, or NULL.
+ */
+void naive_fees_advance(struct naive *naive, struct naive_entry *entry,
+	struct naive_entry *stay, const struct naive_window *to);
+
+#endif

@@ -1,0 +1,22 @@
+/* contract/prices/fees.h -- the fees, from protocol version 2 on.
+ *
+ * For shared/contract only.
+ */
+#ifndef PERCH_CONTRACT_PRICES_FEES_H
+#define PERCH_CONTRACT_PRICES_FEES_H
+
+#include "contract/state/layout.h"
+
+/* Reduce the terms to what stays due if the operator leaves its window at the
+ * time `now`. `next`: a window that pays for the time which both have, or NULL.
+ */
+enum due_reason fees_give_back(const struct state *state, uint32_t index,
+	struct record_terms *terms, const struct window *next, time_ms now);
+/* List the last lines of a reservation that is about to end in the state `to`.
+ */
+void fees_end(struct state *state, uint32_t index, enum reservation_state to,
+	const struct cause *cause);
+/* The port has measured the aircraft of this stay on its pad at `time`. */
+void fees_note_presence(struct state *state, uint32_t stay, time_ms time);
+
+#endif
