@@ -645,3 +645,50 @@ TEST(old_readings_are_ignored)
 	pass_time(2000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
+
+/* Let JA01 stand on its pad at the end of the time that it has paid for. */
+static struct perch_reservation *begin_overstay(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	r->state = PERCH_OVERSTAY;
+	r->terms_count = r->terms->rate_count = 1;
+	r->terms->rate->hourly_max = 6000;
+	r->terms->until = fixture.now;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+	return r;
+}
+
+TEST(an_overstay_is_reported_while_it_is_measured)
+{
+	struct perch_outcome noted = {
+		.has_fact = true, .state = PERCH_OVERSTAY};
+	struct perch_reservation *r = begin_overstay();
+
+	for (int i = 0; i < 2; i++) {
+		pass_time(2000);
+		struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+		assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+		grant(&tx, &noted);
+		pass_time(tx.time + CORE_OVERSTAY_MS - 1000 - fixture.now);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+	}
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(2000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}
+
+TEST(a_ledger_of_version_1_gets_few_reports_of_an_overstay)
+{
+	struct perch_outcome ignored = {.has_fact = true};
+
+	begin_overstay();
+	pass_time(2000);
+	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+	grant(&tx, &ignored);
+	pass_time(2 * CORE_IGNORED_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}

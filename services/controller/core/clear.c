@@ -198,7 +198,7 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 }
 
 /* Tell the ledger that the aircraft which asks to take off is not on its pad. A
- * request without an answer would free its operator from the price. */
+ * request without an answer would put its price in doubt. */
 static void report_absence(struct core *core,
 	struct core_reservation *reservation, struct core_actions *out)
 {

@@ -272,6 +272,12 @@ static void on_fact(struct core *core, const struct core_tx *tx,
 static void on_stayed(struct core *core, struct core_pad *pad,
 	struct core_reservation *reservation, const struct core_event *event)
 {
+	/* A ledger of protocol version 1 ignores the reports of an overstay.
+	 * Try again much later, in case of an upgrade. */
+	if (reservation != NULL && reservation->overstay_at != 0 &&
+		event->outcome != NULL && event->outcome->state == PERCH_NONE)
+		reservation->overstay_at = core->now + CORE_UPGRADE_MS;
+
 	if (event->outcome == NULL || event->outcome->state == PERCH_NONE)
 		pad->pending.retry_at = core->now + CORE_IGNORED_MS;
 	else if (reservation != NULL && event->height > core->read_height)

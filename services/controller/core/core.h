@@ -47,6 +47,8 @@ enum {
 	CORE_UPGRADE_MS = 10 * 60000, /* delay after an unknown operation */
 	CORE_CLEARANCE_MIN = 15000,
 	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
+	CORE_OVERSTAY_MS = 30000,  /* between two reports of an overstay */
+	CORE_OVERSTAY_REPORTS = 481, /* 4 hours are billed at most */
 	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */
 };
 
@@ -166,6 +168,8 @@ struct core_reservation {
 	uint64_t absent_nonce; /* the request that an empty pad has answered */
 	bool is_tried;         /* this step has looked at its request */
 	bool dispute_reported;
+	int64_t overstay_at; /* the next report is due 30 s after this */
+	unsigned overstay_reports;
 	/* An unreported take-off: the latest end that any of its clearances can
 	 * have had before a `revoke`. */
 	int64_t cleared_until;

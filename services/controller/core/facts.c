@@ -282,6 +282,37 @@ static void find_parking(
 	core_submit(core, &stay->pending, &tx, (uint64_t)core->now, out);
 }
 
+/* Report an aircraft that is measured on the pad after its paid time. The
+ * ledger bills an overstay only between such reports, so an outage costs
+ * nothing. */
+static void find_overstay(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	struct core_reservation *stay = core_occupant(core, pad);
+
+	if (stay == NULL || !core_could_be(stay, p->state.aircraft) ||
+		p->has_order || !core_is_synced(core))
+		return;
+
+	const struct perch_reservation *r = &stay->ledger;
+	bool is_at_home = p->state.is_home || r->until == CLOSED_FOR_EVER;
+	if (r->terms_count == 0 || r->terms->rate_count == 0 ||
+		r->terms->rate->hourly_max == 0 || is_at_home ||
+		stay->overstay_reports >= CORE_OVERSTAY_REPORTS ||
+		p->state.measured <= r->terms->until ||
+		p->state.measured < stay->overstay_at + CORE_OVERSTAY_MS)
+		return;
+
+	struct core_tx tx = core_tx_of(CORE_TX_STAYED, pad, stay);
+	tx.time = p->state.measured;
+	memcpy(tx.aircraft, r->aircraft, sizeof(tx.aircraft));
+	if (!core_submit(core, &p->pending, &tx, (uint64_t)tx.time, out))
+		return;
+	stay->overstay_at = tx.time;
+	stay->overstay_reports += r->state != PERCH_OCCUPIED;
+}
+
 static void find_leaving(
 	struct core *core, size_t pad, struct core_actions *out)
 {
@@ -504,6 +535,7 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 		find_landing(core, pad, out);
 		find_stay(core, pad, out);
 		find_parking(core, pad, out);
+		find_overstay(core, pad, out);
 	}
 	if (is_fresh)
 		find_go_around(core, pad, out);
