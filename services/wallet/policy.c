@@ -197,6 +197,30 @@ uint32_t policy_parse(const struct wallet *wallet, const char *option,
 		text, error.span);
 }
 
+/* A share of each hour is no share of the day, so each limit needs its own. */
+static void warn_of_share(
+	const struct wallet *wallet, const struct clause_change *change)
+{
+	static const unsigned limits[][3] = {
+		{FIELD_PER_HOUR, FIELD_PAD_PER_HOUR, FIELD_OWN_PER_HOUR},
+		{FIELD_PER_DAY, FIELD_PAD_PER_DAY, FIELD_OWN_PER_DAY}};
+
+	for (size_t i = 0; i < 2 && change->use != EXPRESSION_PRICE; i++) {
+		uint32_t counts = 1u << limits[i][0] | 1u << limits[i][1];
+		unsigned share = limits[i][2];
+
+		if ((change->fields & counts) != 0 &&
+			(change->fields >> share & 1) == 0)
+			fprintf(stderr,
+				wallet_localize(wallet,
+					"One operator can use up this limit "
+					"with slots of one second. Give each a "
+					"share, unless another rule does: add "
+					"a condition like `or %s > 4`.\n"),
+				field_kinds[share].name);
+	}
+}
+
 static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 	const struct clause_change *change)
 {
@@ -205,14 +229,6 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 		fputs(wallet_localize(wallet,
 			      "This can refuse requests that do not state the "
 			      "movement, class or mass that it reads.\n"),
-			stderr);
-	if (change->use == EXPRESSION_RULE &&
-		(change->fields & FIELDS_COUNTS) != 0 &&
-		(change->fields & FIELDS_OWN_COUNTS) == 0)
-		fputs(wallet_localize(wallet,
-			      "One operator can use up this limit, "
-			      "unless a rule with own_per_hour or "
-			      "own_per_day gives each a share.\n"),
 			stderr);
 
 	if (!policy->has_local_time &&
@@ -259,6 +275,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	if (change->expression != NULL && change->use != EXPRESSION_HOURS)
 		change->fields = policy_parse(
 			wallet, option, change->expression, change->use, true);
+	warn_of_share(wallet, change);
 	wallet_open(wallet, needs);
 
 	int code = EXIT_GRANTED;

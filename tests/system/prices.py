@@ -304,6 +304,14 @@ def a_disputed_line_has_its_own_sum(c):
     expect(cells == [("disputed", "10", line["evidence"])], cells)
 
 
+def a_limit_without_a_share_gets_a_warning(c):
+    for when, warns in (("per_day > 20", True),
+                        ("pad_per_day > 20 or own_per_hour > 5", True),
+                        ("per_day > 20 or own_per_day > 15", False)):
+        out = text(c, "naha", "set-rule", "--port", "naha", "--dry-run", "--when", when)
+        expect(("`or own_per_day > 4`" in out) == warns, out)
+
+
 def a_go_around_is_never_refused(c):
     """It asks no evaluator. A dearer port gets no more than was signed."""
     made = cleared_landing(c)
@@ -346,6 +354,7 @@ if __name__ == "__main__":
              a_false_quote_is_not_signed, a_limit_holds_for_the_whole_flight,
              an_unknown_line_is_no_success,
              a_late_cancellation_is_listed, a_disputed_line_has_its_own_sum,
+             a_limit_without_a_share_gets_a_warning,
              a_go_around_is_never_refused, a_quote_needs_no_evaluator,
              the_traffic_agrees,
              arguments=[cluster])
