@@ -332,6 +332,38 @@ TEST(seen_to_leave)
 		test_protocol() < 2 ? REFUSAL_UNKNOWN_RESERVATION : 0);
 }
 
+TEST(vacated_overtakes_departed)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west(), back = plan_return(10 * MINUTE);
+
+	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	assert_int_equal(record_of(&back.arrival).flags, RECORD_AIRBORNE);
+}
+
+TEST(repeated_report_takes_no_second_leg)
+{
+	struct id up = book_single(ALICE, "east", "a", 0, MOVEMENT_DEPARTURE);
+	struct flight_plan next = plan_flight(10 * MINUTE);
+
+	for (int i = 0; i < 2; i++)
+		assert_int_equal(departed(TOWER, "east", "a", &up, "X1"), 0);
+	assert_int_equal(state_of(&next.departure), RESERVATION_CONFIRMED);
+}
+
+TEST(seen_to_leave_after_its_clearance)
+{
+	needs_version_2();
+	struct flight_plan flight = begin_flight();
+
+	next_block(2 * MINUTE);
+	assert_int_equal(departed(TOWER, "east", "a", NULL, "X1"), 0);
+	stay(&flight); /* measured before, and overtaken */
+	assert_true(record_of(&flight.arrival).flags & RECORD_AIRBORNE);
+}
+
 TEST(seen_to_leave_for_a_single_landing)
 {
 	needs_version_2();

@@ -495,6 +495,22 @@ static void leave(struct naive *naive, struct naive_entry *self, time_ms time)
 	naive_release(naive, self);
 }
 
+/* Return the take-off of an aircraft that has left without one, or NULL. */
+static struct naive_entry *find_leg(
+	struct naive *naive, const struct naive_fact *fact)
+{
+	struct naive_entry *leg =
+		naive_next_take_off(naive, fact->aircraft, fact->port);
+
+	if (leg == NULL)
+		return naive_lapsed_take_off(naive, fact->aircraft, fact->port,
+			fact->pad, fact->time);
+	if (fact->is_over && (naive_has_landed_for(naive, leg) ||
+				     naive_has_just_left(naive, leg)))
+		return NULL;
+	return leg;
+}
+
 enum refusal naive_departed(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -513,9 +529,8 @@ enum refusal naive_departed(
 		is_named ? *self : (struct naive_entry){0};
 	struct naive_entry *leg = NULL;
 
-	if (is_stay ||
-		(!is_named && !fact.is_over && naive->now - fact.time < 60000))
-		leg = naive_next_take_off(naive, fact.aircraft, fact.port);
+	if (is_stay || (!is_named && naive->now - fact.time < 60000))
+		leg = find_leg(naive, &fact);
 	if (leg != NULL && leg->start - naive->now > 15 * 60000 &&
 		!naive_has_landed_for(naive, leg)) {
 		naive_note_left(naive, leg);

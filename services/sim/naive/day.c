@@ -120,6 +120,24 @@ struct naive_entry *naive_next_take_off(
 	return first;
 }
 
+struct naive_entry *naive_lapsed_take_off(struct naive *naive,
+	struct view aircraft, size_t port, size_t pad, time_ms time)
+{
+	struct naive_entry *last = NULL;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_for(at, aircraft) && at->port == port &&
+			at->pad == pad && at->unreported &&
+			at->state == RESERVATION_CONFIRMED &&
+			at->until <= time &&
+			(last == NULL || at->start > last->start))
+			last = at;
+	}
+	return naive->protocol.version >= 2 ? last : NULL;
+}
+
 static bool begin_earlier(struct naive *naive, struct naive_entry *self,
 	time_ms ahead, time_ms end)
 {

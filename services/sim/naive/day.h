@@ -14,6 +14,10 @@ void naive_arrive_early(struct naive *naive, struct naive_entry *self);
 /* Return the take-off with which an aircraft may have left a port, or NULL. */
 struct naive_entry *naive_next_take_off(
 	struct naive *naive, struct view aircraft, size_t port);
+/* Return its last take-off from a pad whose clearance was over then, or NULL.
+ */
+struct naive_entry *naive_lapsed_take_off(struct naive *naive,
+	struct view aircraft, size_t port, size_t pad, time_ms time);
 /* True if the operator of a take-off has landed its aircraft at that port. */
 bool naive_has_landed_for(
 	const struct naive *naive, const struct naive_entry *take_off);

@@ -170,6 +170,12 @@ static bool has_left(struct naive *naive, const char *aircraft,
 		time - DAY / 8, INT64_MAX);
 }
 
+bool naive_has_just_left(struct naive *naive, const struct naive_entry *entry)
+{
+	return has_note(notes_of(naive, naive->left, entry), entry->aircraft,
+		naive->now - MINUTE, INT64_MAX);
+}
+
 bool naive_lacks_landing(struct naive *naive, const struct naive_entry *entry)
 {
 	return !naive_is_expected(naive, entry) &&

@@ -52,5 +52,7 @@ bool naive_lacks_landing(struct naive *naive, const struct naive_entry *entry);
 void naive_link(struct naive_entry *a, struct naive_entry *b);
 /* End a clearance now. */
 void naive_withdraw(const struct naive *naive, struct naive_entry *entry);
+/* True if its aircraft has left without a landing in the last minute. */
+bool naive_has_just_left(struct naive *naive, const struct naive_entry *entry);
 
 #endif

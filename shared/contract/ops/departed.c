@@ -5,6 +5,7 @@
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"
+#include "contract/booking/loose_end.h"
 #include "contract/booking/reservation.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
@@ -71,17 +72,15 @@ static void depart(
 
 /* True if the report shows an aircraft that leaves without a take-off: it names
  * the aircraft's stay, or is fresh and names a reservation that it cannot use,
- * or none. One that names an ended reservation is a repetition. */
-static bool is_unplanned(const struct op_context *context,
-	const struct op_departed *op, const struct fact *fact)
+ * or none. */
+static bool is_unplanned(
+	const struct op_context *context, const struct fact *fact)
 {
 	const struct state *state = context->state;
 
 	if (is_departure(context, fact->index))
 		return reservation_on_pad(reservation_at(state, fact->index));
-	return fact->is_fresh &&
-	       (op->reservation.size == 0 ||
-		       reservation_find(state, &fact->id) != TABLE_NONE);
+	return fact->is_fresh;
 }
 
 /* Return the take-off with which such an aircraft may have begun its next leg,
@@ -105,10 +104,32 @@ static uint32_t next_take_off(
 		       : TABLE_NONE;
 }
 
-/* True if the report uses up this take-off. A port can be wrong about which
- * aircraft has left, and cannot tell its owner from its hirer. So the take-off
- * must be near, unless its operator has landed the aircraft at this port. */
-static bool uses_up(const struct state *state, uint32_t take_off)
+/* Return the aircraft's last take-off from this pad whose clearance was over at
+ * `time`, or TABLE_NONE. If that remained unreported, an older `stayed` could
+ * still arrive, and end the protection of its landing. */
+static uint32_t lapsed_take_off(
+	const struct state *state, const struct fact *fact, time_ms time)
+{
+	const struct reservation *one;
+	uint32_t last = TABLE_NONE;
+
+	for (uint32_t at = aircraft_first(state, fact->aircraft);
+		at != TABLE_NONE; at = one->aircraft_next) {
+		one = reservation_at(state, at);
+		if (one->state == RESERVATION_CONFIRMED &&
+			(one->flags & FLAG_UNREPORTED) != 0 &&
+			one->until <= time && one->port == fact->where.port &&
+			one->pad == fact->where.pad &&
+			(last == TABLE_NONE ||
+				one->start >
+					reservation_at(state, last)->start))
+			last = at;
+	}
+	return last;
+}
+
+/* True if the take-off's operator has landed the aircraft at its port. */
+static bool has_landed_for(const struct state *state, uint32_t take_off)
 {
 	const struct reservation *self = reservation_at(state, take_off), *one;
 
@@ -121,15 +142,47 @@ static bool uses_up(const struct state *state, uint32_t take_off)
 			one->movement != MOVEMENT_DEPARTURE)
 			return true;
 	}
-	return self->start <= state->time + EMERGENCY_MS;
+	return false;
+}
+
+/* True if the report uses up this take-off. A port can be wrong about which
+ * aircraft has left, and cannot tell its owner from its hirer. So the take-off
+ * must be near, unless its operator has landed the aircraft at this port. */
+static bool uses_up(const struct state *state, uint32_t take_off)
+{
+	return reservation_at(state, take_off)->start <=
+		       state->time + EMERGENCY_MS ||
+	       has_landed_for(state, take_off);
+}
+
+/* Return the take-off that the report is about, or TABLE_NONE. If it names an
+ * ended reservation, `vacated` has overtaken it, or it is a repetition: then
+ * the ledger has just seen the aircraft leave, or land again. */
+static uint32_t find_leg(const struct state *state,
+	const struct op_departed *op, const struct fact *fact)
+{
+	uint32_t next = next_take_off(state, fact);
+
+	if (next == TABLE_NONE)
+		return lapsed_take_off(state, fact, (time_ms)op->time);
+	if (op->reservation.size == 0 ||
+		reservation_find(state, &fact->id) != TABLE_NONE)
+		return next;
+
+	bool is_repeated = has_landed_for(state, next) ||
+			   loose_end_exists(state, LOOSE_DEPARTURE,
+				   reservation_at(state, next),
+				   state->time - PAIR_FLIGHT_MS_MIN, INT64_MAX);
+	return is_repeated ? TABLE_NONE : next;
 }
 
 /* An aircraft that was seen to leave is in the air, cleared or not. */
-static void depart_unplanned(
-	struct op_context *context, const struct fact *fact, time_ms time)
+static void depart_unplanned(struct op_context *context,
+	const struct op_departed *op, const struct fact *fact)
 {
 	struct state *state = context->state;
-	const struct fact leg = {.index = next_take_off(state, fact)};
+	time_ms time = (time_ms)op->time;
+	const struct fact leg = {.index = find_leg(state, op, fact)};
 	bool is_used = leg.index != TABLE_NONE && uses_up(state, leg.index);
 
 	if (is_used)
@@ -167,8 +220,8 @@ enum refusal op_departed_apply(
 	if (is_departure(context, fact.index))
 		became = RESERVATION_RELEASED;
 	if (rule_active(state, RULE_SEEN_TO_LEAVE) &&
-		is_unplanned(context, op, &fact))
-		depart_unplanned(context, &fact, (time_ms)op->time);
+		is_unplanned(context, &fact))
+		depart_unplanned(context, op, &fact);
 	else if (became == RESERVATION_RELEASED)
 		depart(context, &fact, (time_ms)op->time);
 
