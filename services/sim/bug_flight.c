@@ -12,7 +12,10 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/stay.h"
+#include "contract/booking/window.h"
 #include "contract/governance/approvals.h"
+#include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
@@ -39,6 +42,15 @@ WRAPPED(op_go_around_apply);
 WRAPPED(op_declare_emergency_apply);
 WRAPPED(op_terminate_apply);
 WRAPPED(op_describe_aircraft_apply);
+WRAPPED(rule_active);
+WRAPPED(window_check_free);
+WRAPPED(stay_outlast);
+WRAPPED(op_leave_early_apply);
+WRAPPED(op_extend_apply);
+WRAPPED(op_parked_apply);
+WRAPPED(op_vacated_apply);
+WRAPPED(op_end_flight_apply);
+WRAPPED(op_abort_take_off_apply);
 
 /* ---- a flight that the ledger does not know ---- */
 
@@ -125,6 +137,11 @@ enum refusal __wrap_op_clear_apply(
 	struct state *state = context->state;
 	uint32_t index = reservation_find(state, &op->reservation);
 
+	if (bug_planted() == BUG_OWN_BLOCK && index != TABLE_NONE) {
+		const struct reservation *self = reservation_at(state, index);
+		if (state->ports[self->port].pads[self->pad].blocked)
+			return REFUSAL_PAD_BUSY;
+	}
 	if (bug_planted() == BUG_NEXT_LEG && index != TABLE_NONE &&
 		flight_landing(state, index) != TABLE_NONE)
 		remove_flag(state, index, FLAG_STRANDED);
@@ -255,3 +272,71 @@ enum refusal __wrap_op_describe_aircraft_apply(
 					op->aircraft_class, op->mass});
 	return REFUSAL_GRANTED;
 }
+
+/* ---- the ledger knows slots, and no aircraft ---- */
+
+bool __wrap_rule_active(const struct state *state, enum rule_change rule)
+{
+	enum bug bug = bug_planted();
+
+	if ((bug == BUG_UNSEEN_LEG && rule == RULE_SEEN_TO_LEAVE) ||
+		(bug == BUG_TWO_FLIGHTS && rule == RULE_ONE_LEG_AT_A_TIME) ||
+		(bug == BUG_SILENT_STRAND && rule == RULE_LANDING_LOST) ||
+		(bug == BUG_NO_EARLY_LANDING && rule == RULE_EARLY_ARRIVAL))
+		return false;
+	return __real_rule_active(state, rule);
+}
+
+enum refusal __wrap_window_check_free(
+	struct op_context *context, const struct application *application)
+{
+	struct application read = *application;
+
+	if (bug_planted() == BUG_BUSY_OFFER)
+		read.aircraft = view_text("");
+	return __real_window_check_free(context, &read);
+}
+
+void __wrap_stay_outlast(
+	struct state *state, uint32_t stay, const struct cause *cause)
+{
+	if (bug_planted() == BUG_WAIT_OVERSTAYS)
+		reservation_set_state(state, stay, RESERVATION_OVERSTAY, cause);
+	else
+		__real_stay_outlast(state, stay, cause);
+}
+
+enum refusal __wrap_op_vacated_apply(
+	struct op_context *context, const struct op_vacated *op)
+{
+	const struct state *state = context->state;
+	struct window at;
+
+	if (bug_planted() == BUG_ENDLESS_OVERSTAY &&
+		window_find_pad(state, op->port, op->pad, &at) ==
+			REFUSAL_GRANTED) {
+		struct occupant_walk walk =
+			occupants_of(state, at.port, at.pad);
+		uint32_t stay = occupant_next(state, &walk);
+		if (stay != TABLE_NONE && reservation_at(state, stay)->state ==
+						  RESERVATION_OVERSTAY)
+			return REFUSAL_GRANTED;
+	}
+	return __real_op_vacated_apply(context, op);
+}
+
+/* The operation is granted and does nothing, so no refusal reveals the bug. */
+#define IGNORED(rule, bug)                                                     \
+	enum refusal __wrap_##rule##_apply(                                    \
+		struct op_context *context, const struct rule *op)             \
+	{                                                                      \
+		return bug_planted() == (bug)                                  \
+			       ? REFUSAL_GRANTED                               \
+			       : __real_##rule##_apply(context, op);           \
+	}
+
+IGNORED(op_leave_early, BUG_NO_EARLY_LEAVE)
+IGNORED(op_extend, BUG_NO_TURNAROUND)
+IGNORED(op_parked, BUG_DOCK_OVERSTAYS)
+IGNORED(op_end_flight, BUG_ENDLESS_FLIGHT)
+IGNORED(op_abort_take_off, BUG_ABORT_IGNORED)

@@ -46,6 +46,30 @@
 	X(ONE_KEY_GIVES, "one-key-gives",                                      \
 		"one key of the authority gives an aircraft away")             \
 	X(OWN_MASS, "own-mass",                                                \
-		"an operator replaces the mass that the authority signed")
+		"an operator replaces the mass that the authority signed")     \
+	X(UNSEEN_LEG, "unseen-leg",                                            \
+		"a take-off without a clearance protects no next landing")     \
+	X(NO_EARLY_LEAVE, "no-early-leave",                                    \
+		"an aircraft that holds its pad cannot leave early")           \
+	X(TWO_FLIGHTS, "two-flights",                                          \
+		"an aircraft is booked on two flights at once")                \
+	X(BUSY_OFFER, "busy-offer",                                            \
+		"a refusal offers a slot within the aircraft's flight")        \
+	X(NO_TURNAROUND, "no-turnaround",                                      \
+		"the pad is not held between two legs")                        \
+	X(WAIT_OVERSTAYS, "wait-overstays",                                    \
+		"an aircraft overstays in the window of its take-off")         \
+	X(DOCK_OVERSTAYS, "dock-overstays",                                    \
+		"an aircraft overstays in its home dock")                      \
+	X(SILENT_STRAND, "silent-strand",                                      \
+		"a take-off is never cleared, and gets no reason")             \
+	X(NO_EARLY_LANDING, "no-early-landing",                                \
+		"an early arrival at a free pad is not cleared")               \
+	X(OWN_BLOCK, "own-block", "an aircraft blocks its own take-off")       \
+	X(ENDLESS_OVERSTAY, "endless-overstay",                                \
+		"nobody can end the overstay of an aircraft that is gone")     \
+	X(ENDLESS_FLIGHT, "endless-flight",                                    \
+		"an operator cannot end a flight in a field")                  \
+	X(ABORT_IGNORED, "abort-ignored", "a request stays open after an abort")
 
 #endif

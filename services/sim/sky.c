@@ -1,13 +1,13 @@
 /* sim/sky.c -- the sky's copy of the ledger, and who makes its blocks. */
 #include "sky.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "contract/invariants.h"
 #include "registry.h"
-#include "sky_check.h"
+#include "sky_block.h"
+#include "sky_evening.h"
 #include "sky_flight.h"
 #include "sky_mail.h"
 #include "sky_port.h"
@@ -79,114 +79,6 @@ static struct sky *begin(struct sim_world *world, bool is_day)
 	return sky;
 }
 
-/* ---- blocks ---- */
-
-static struct transitions *new_transitions(const struct sky *sky)
-{
-	static struct transitions transitions;
-	transitions.count = transitions.due_count = 0;
-	return sky->world->trace.out || sky->prices.is_on ? &transitions : NULL;
-}
-
-static double seconds_of(const struct sky *sky, uint64_t time)
-{
-	return time == 0 ? 0
-			 : (double)((time_ms)time - sky->setup->start) / 1e3;
-}
-
-static void trace_transitions(
-	const struct sky *sky, const struct transitions *transitions)
-{
-	for (size_t i = 0; sky->world->trace.out && i < transitions->count;
-		i++) {
-		const struct record_reservation *at =
-			&transitions->items[i].record;
-		trace_remark(&sky->world->trace,
-			"  %02x%02x%02x %.*s at %.*s %.*s, movement %" PRIu64
-			", %.0f to %.0f: state %d -> %d, flags %" PRIu64
-			", until %.0f",
-			at->id.bytes[0], at->id.bytes[1], at->id.bytes[2],
-			(int)at->aircraft.size, (const char *)at->aircraft.data,
-			(int)at->port.size, (const char *)at->port.data,
-			(int)at->pad.size, (const char *)at->pad.data,
-			at->movement, seconds_of(sky, at->start),
-			seconds_of(sky, at->end), transitions->items[i].from,
-			transitions->items[i].to, at->flags,
-			seconds_of(sky, at->until));
-	}
-}
-
-static void trace_tx(const struct sky *sky, const struct tx *tx,
-	const struct receipt *receipt)
-{
-	struct sim_trace *trace = &sky->world->trace;
-	enum refusal code = sky_code_of(receipt);
-	struct record_party party;
-
-	trace_bytes(trace, &code, sizeof(code));
-	if (trace->out && state_party(sky->state, &tx->wallet, &party))
-		trace_remark(trace, "%.3f %.*s: %s, code %d",
-			seconds_of(sky, (uint64_t)state_time(sky->state)),
-			(int)party.name.size, (const char *)party.name.data,
-			op_find(tx->ops[0].kind)
-				? op_find(tx->ops[0].kind)->name
-				: "?",
-			code);
-}
-
-static enum refusal execute(
-	struct sky *sky, const struct tx_view *tx, size_t index)
-{
-	static uint8_t scratch[RECEIPT_SCRATCH];
-	struct transitions *transitions = new_transitions(sky);
-	struct receipt receipt;
-	bool member_free = true;
-
-	contract_execute(sky->state, tx, (uint16_t)index, &member_free,
-		&receipt, scratch, transitions);
-
-	trace_tx(sky, &tx->body, &receipt);
-	trace_transitions(sky, transitions);
-	sky_check_receipt(sky, &tx->body, &receipt);
-	sky_read_prices(sky, &tx->body, &receipt, transitions);
-	sky_read_receipt(sky, &tx->body, &receipt);
-	return sky_code_of(&receipt);
-}
-
-/* Execute a transaction that nobody has signed. */
-static enum refusal execute_letter(
-	struct sky *sky, const struct sky_letter *letter)
-{
-	const struct tx_view *tx = sky_unsigned_tx(sky, letter);
-
-	return execute(sky, tx, sky->serial % BLOCK_TXS_MAX);
-}
-
-static void begin_block(struct sky *sky, time_ms time)
-{
-	struct transitions *transitions = new_transitions(sky);
-
-	arena_keep(&sky->arena, arena_now(&sky->arena));
-	contract_begin(
-		sky->state, state_height(sky->state) + 1, time, transitions);
-	trace_transitions(sky, transitions);
-	sky_read_lines(sky, transitions);
-}
-
-static void end_block(struct sky *sky)
-{
-	sky->record_count = 0;
-	for (size_t port = 0; port < ALL_PORTS; port++) {
-		uint64_t cursor = 0;
-		while (sky->record_count < SKY_RECORDS_MAX &&
-			state_timetable_next(sky->state, port, 0, &cursor,
-				&sky->records[sky->record_count]))
-			sky->record_count++;
-	}
-	sky_check(sky);
-	sky_close_accounts(sky);
-}
-
 static void let_all_act(struct sky *sky)
 {
 	for (size_t i = 0; i < SKY_AIRCRAFT; i++)
@@ -214,10 +106,10 @@ void sky_follow(struct sim_world *world)
 		state_height(sky->state) < world->checker.final_tip) {
 		const struct sim_block *block =
 			world->checker.final[state_height(sky->state) + 1];
-		begin_block(sky, (time_ms)block->ref.header.time);
+		sky_begin_block(sky, (time_ms)block->ref.header.time);
 		for (size_t i = 0; i < block->tx_count; i++)
-			execute(sky, &block->txs[i]->view, i);
-		end_block(sky);
+			sky_execute_tx(sky, &block->txs[i]->view, i);
+		sky_end_block(sky);
 	}
 }
 
@@ -249,17 +141,17 @@ static void require_votes(struct sky *sky)
 		.aircraft = whose.aircraft, .mass = SKY_SIGNED_MASS};
 	struct op_set_approvals approvals = {.needed = 2};
 
-	begin_block(sky, sky->now);
+	sky_begin_block(sky, sky->now);
 	SKY_OP(&letter.ops[0], OP_REGISTER_AIRCRAFT, op_register_aircraft,
 		&whose);
 	SKY_OP(&letter.ops[1], OP_DESCRIBE_AIRCRAFT, op_describe_aircraft,
 		&mass);
-	enum refusal code = execute_letter(sky, &letter);
+	enum refusal code = sky_execute_letter(sky, &letter);
 	CHECK(code == REFUSAL_GRANTED);
 
 	letter.count = 1;
 	SKY_OP(&letter.ops[0], OP_SET_APPROVALS, op_set_approvals, &approvals);
-	code = execute_letter(sky, &letter);
+	code = sky_execute_letter(sky, &letter);
 	CHECK(code == REFUSAL_GRANTED);
 }
 
@@ -287,7 +179,7 @@ static void change_prices(struct sky *sky)
 	struct sky_price_change change;
 
 	if (sky_draw_prices(sky, &change) &&
-		execute_letter(sky, &change.letter) == REFUSAL_GRANTED)
+		sky_execute_letter(sky, &change.letter) == REFUSAL_GRANTED)
 		sky->prices.tariffs[change.port] = change.tariff;
 }
 
@@ -299,30 +191,26 @@ static void make_block(struct sky *sky)
 	if (!has_letter && sky->now < state_block_due(sky->state))
 		return;
 
-	begin_block(sky, sky->now);
+	sky_begin_block(sky, sky->now);
 	change_prices(sky);
 	for (; has_letter; has_letter = sky_take(sky, &letter)) {
 		sky_sign_prices(sky, &letter);
-		execute_letter(sky, &letter);
+		sky_execute_letter(sky, &letter);
 		sky->world->totals.day_txs++;
 	}
 	/* Only the truth may find a planted bug. */
 	if (state_height(sky->state) % RESTART_EVERY == 0 &&
 		sky->world->options->bug == BUG_NONE)
 		restart(sky);
-	end_block(sky);
+	sky_end_block(sky);
 }
 
-void sky_run_day(struct sim_world *world)
+static void run_for(struct sky *sky, time_ms length)
 {
-	struct sky *sky = begin(world, true);
-	time_ms end = sky->now + (time_ms)world->options->hours * SKY_HOUR_MS;
+	time_ms end = sky->now + length;
 	time_ms outage_until = 0;
 
-	sky->prices.is_on = world->options->bug == BUG_NONE;
-	random_seed(&sky->prices.random, world->seed);
-	require_votes(sky);
-	while (sky->now < end && world->result == RESULT_PASSED) {
+	while (sky->now < end && sky->world->result == RESULT_PASSED) {
 		sky->now += 1 + (time_ms)sky_random(sky, STEP_MS_MAX);
 		if (sky_chance(sky, 1))
 			outage_until = sky_later(sky, 2, 70);
@@ -330,4 +218,37 @@ void sky_run_day(struct sim_world *world)
 			make_block(sky);
 		let_all_act(sky);
 	}
+}
+
+/* The day stops at any moment: aircraft in the air land in fields, and the
+ * transactions that are on their way never arrive. */
+static void end_day(struct sky *sky)
+{
+	for (size_t i = 0; i < SKY_AIRCRAFT; i++)
+		sky->aircraft[i].phase = SKY_HANGAR;
+	sky_end_suspension(sky);
+
+	sky_run_evening(sky);
+	sky->world->totals.evenings++;
+	if (sky->world->options->bug == BUG_NONE)
+		restart(sky);
+}
+
+void sky_run_day(struct sim_world *world)
+{
+	struct sky *sky = begin(world, true);
+	time_ms half = (time_ms)world->options->hours * SKY_HOUR_MS / 2;
+
+	sky->prices.is_on = world->options->bug == BUG_NONE;
+	random_seed(&sky->prices.random, world->seed);
+	require_votes(sky);
+	if (half == 0)
+		return;
+
+	run_for(sky, half);
+	if (!sky->has_legs)
+		sky_upgrade(sky);
+	run_for(sky, half);
+	if (world->result == RESULT_PASSED)
+		end_day(sky);
 }

@@ -7,7 +7,8 @@
  *
  * A flight takes longer than a cluster runs. So each run has two skies: one
  * whose transactions go through the cluster, and a day of some hours in which
- * the sky makes the blocks itself.
+ * the sky makes the blocks itself. The day ends with an evening
+ * (sky_evening.h).
  */
 #ifndef PERCH_SIM_SKY_H
 #define PERCH_SIM_SKY_H
@@ -17,6 +18,7 @@
 #include "gen/policy.h"
 #include "gen/table.h"
 #include "setup.h"
+#include "sky_event.h"
 
 enum {
 	SKY_AIRCRAFT = 6,
@@ -34,11 +36,13 @@ enum {
 /* The authority signs the mass of this aircraft, which a rogue owns. */
 #define SKY_WEIGHED "JU7777777777"
 
+enum { SKY_PAD_EMPTY = 1, SKY_PAD_OCCUPIED = 2 }; /* op_clear.pad_state */
+
 struct sim_tx;
 struct sim_world;
 
 enum sky_phase {
-	SKY_HANGAR,
+	SKY_HANGAR, /* without a plan; it may still stand on a pad */
 	SKY_BOOKING,
 	SKY_READY, /* take-off and landing were granted */
 	SKY_FLYING,
@@ -65,6 +69,15 @@ struct sky_aircraft {
 	time_ms cleared_until, moves_at;
 	size_t to_port, to_pad;
 	time_ms arrives_at, fuel_until;
+	/* The leg after this one, if that is booked ahead to be flown. */
+	struct op_reserve next_plan[2];
+	struct id next_ids[2];
+	struct id stay;  /* the landing of its last flight */
+	bool has_landed; /* nobody has moved it since its landing */
+	/* When it left without a clearance; 0: the ledger must know that it
+	 * flies. */
+	time_ms unseen_since;
+	uint64_t aborted_nonce; /* the last granted abort named it */
 };
 
 /* A transaction on its way to the ledger. */
@@ -76,7 +89,7 @@ struct sky_letter {
 		enum op_number kind;
 		size_t size;
 		uint8_t body[SKY_BODY_MAX];
-	} ops[2];
+	} ops[3];
 };
 
 struct sky_tariff {
@@ -98,7 +111,8 @@ struct sky_account {
 	time_ms start, end;       /* as booked */
 	uint64_t left;            /* signed, and not charged yet */
 	uint64_t price, hourly;   /* the higher ones of booking and alternate */
-	char port[33];            /* named in its last line */
+	uint64_t alternate; /* the highest price signed for the alternate */
+	char port[33];      /* named in its last line */
 	bool is_changed, is_open;
 };
 
@@ -114,8 +128,10 @@ struct sky {
 	struct sim_world *world;
 	const struct setup *setup;
 	struct random random;
-	bool is_day; /* no cluster makes the blocks */
-	time_ms now; /* the true time */
+	bool is_day;   /* no cluster makes the blocks */
+	bool has_legs; /* a day whose ledger has reached protocol version 2 */
+	const char *step; /* the evening's step, for messages, or NULL */
+	time_ms now;      /* the true time */
 	/* People wait for multiples of this time: a minute, or less in a
 	 * cluster. */
 	time_ms pace_ms;
@@ -129,6 +145,10 @@ struct sky {
 	struct sky_letter letters[SKY_LETTERS_MAX];
 	struct sky_aircraft aircraft[SKY_AIRCRAFT];
 	time_ms port_at[ALL_PORTS], rogue_at, authority_at; /* next actions */
+	/* A port cannot measure a pad whose aircraft was switched off, until
+	 * its staff look. */
+	time_ms staff_at[ALL_PORTS][SKY_PADS];
+	struct receipt receipt; /* the last transaction's outcome */
 	struct sky_prices prices;
 };
 

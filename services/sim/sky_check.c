@@ -1,6 +1,6 @@
 /* sim/sky_check.c -- compares the ledger with the truth.
  *
- * The checks read no flag of a reservation and no count of a party. To learn
+ * The checks trust no flag of a reservation and no count of a party. To learn
  * whether somebody has a right, they try the operation, and undo it.
  */
 #include "sky_check.h"
@@ -11,6 +11,7 @@
 #include "contract/policy/policy.h"
 #include "sky.h"
 #include "sky_mail.h"
+#include "sky_price.h"
 #include "world.h"
 
 enum {
@@ -20,11 +21,14 @@ enum {
 	EXCEPTION_AHEAD_MS_MAX = 30 * SKY_MINUTE_MS,
 	/* No aircraft can be on its way to a window that is so far ahead. */
 	FAR_MS = 3 * SKY_DAY_MS,
+	/* A report of a take-off without a clearance counts if it is so fresh,
+	 * and the booked take-off so near. */
+	FRESH_MS = SKY_MINUTE_MS,
+	NEAR_MS = 15 * SKY_MINUTE_MS,
 	TRIALS_PERMILLE = 100, /* share of the blocks with trials */
 };
 
-static void __attribute__((format(printf, 2, 3)))
-fail(const struct sky *sky, const char *format, ...)
+void sky_fail(const struct sky *sky, const char *format, ...)
 {
 	char text[200];
 	va_list arguments;
@@ -32,8 +36,11 @@ fail(const struct sky *sky, const char *format, ...)
 	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	world_fail(sky->world, RESULT_WRONG, "%s, at %.3f s: %s",
-		sky->is_day ? "day" : "sky",
+	world_fail(sky->world, RESULT_WRONG, "%s%s, at %.3f s: %s",
+		sky->step     ? "evening, "
+		: sky->is_day ? "day"
+			      : "sky",
+		sky->step ? sky->step : "",
 		(double)(sky->now - sky->setup->start) / 1e3, text);
 }
 
@@ -57,7 +64,8 @@ static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft)
 	SKY_OP(&letter.ops[0], OP_GO_AROUND, op_go_around, &around);
 	enum refusal code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED)
-		fail(sky, "%s is in the air, and is refused a go-around (%d)",
+		sky_fail(sky,
+			"%s is in the air, and is refused a go-around (%d)",
 			aircraft->name, code);
 
 	SKY_OP(&letter.ops[0], OP_DECLARE_EMERGENCY, op_declare_emergency,
@@ -65,22 +73,96 @@ static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft)
 	code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED &&
 		!is_suspended(sky, &aircraft->owner->key))
-		fail(sky, "%s is in the air, and is refused an emergency (%d)",
+		sky_fail(sky,
+			"%s is in the air, and is refused an emergency (%d)",
 			aircraft->name, code);
 }
 
-/* An aircraft that left with a clearance has a landing place until it is down:
- * the reservation that its operator was granted for this flight. */
+/* An aircraft that was cleared or seen to leave has a landing place until it is
+ * down: the reservation that its operator was granted for this flight. */
 static void check_landing(
 	struct sky *sky, const struct sky_aircraft *aircraft, bool with_trials)
 {
 	struct record_reservation landing;
 
 	if (!state_reservation(sky->state, &aircraft->landing, &landing))
-		fail(sky, "%s is in the air, and has no landing place",
+		sky_fail(sky, "%s is in the air, and has no landing place",
 			aircraft->name);
 	else if (with_trials)
 		try_landing(sky, aircraft);
+}
+
+/* True if the aircraft's flight is booked, near, and the first of its plans. */
+static bool is_next_flight(
+	const struct sky *sky, const struct sky_aircraft *aircraft)
+{
+	struct record_reservation take_off, landing;
+
+	if (!state_reservation(sky->state, &aircraft->take_off, &take_off) ||
+		!state_reservation(sky->state, &aircraft->landing, &landing))
+		return false;
+
+	for (size_t i = 0; i < sky->record_count; i++) {
+		const struct record_reservation *at = &sky->records[i];
+		if (sky_is_of(at, aircraft) && !sky_is_stay(at) &&
+			at->start < landing.start &&
+			!id_equal(&at->id, &take_off.id))
+			return false;
+	}
+	/* A port can clear a slot for any movement as a landing. */
+	return take_off.movement != MOVEMENT_ARRIVAL &&
+	       (time_ms)take_off.start <= sky->now + NEAR_MS;
+}
+
+void sky_expect(struct sky *sky, const struct tx *tx)
+{
+	struct op_departed op;
+
+	if (!sky->has_legs || tx->ops[0].kind != OP_DEPARTED ||
+		op_departed_decode(&op, tx->ops[0].body) != ERR_OK ||
+		(time_ms)op.time + FRESH_MS <= sky->now)
+		return;
+
+	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
+		struct sky_aircraft *one = &sky->aircraft[i];
+		if (one->unseen_since == (time_ms)op.time &&
+			view_equal(op.aircraft, view_text(one->name)) &&
+			key_equal(&tx->wallet,
+				&sky->setup->controllers[one->port].key) &&
+			is_next_flight(sky, one))
+			one->unseen_since = 0;
+	}
+}
+
+/* An aircraft cannot take off elsewhere in the middle of a booked flight. */
+static void try_second_flight(
+	struct sky *sky, const struct sky_aircraft *aircraft)
+{
+	struct sky_letter letter = {aircraft->owner, .count = 2};
+	struct record_reservation take_off;
+
+	if (aircraft->plan[0].pair == 0 ||
+		!state_reservation(
+			sky->state, &aircraft->take_off, &take_off) ||
+		(time_ms)take_off.start <= sky->now)
+		return;
+
+	for (size_t i = 0; i < 2; i++) {
+		struct op_reserve op = {
+			.port = sky_port_name(sky, 0),
+			.pad = sky_pad_name(sky, 0, 0),
+			.start = take_off.end + i * SKY_MINUTE_MS,
+			.end = take_off.end + (i + 1) * SKY_MINUTE_MS,
+			.aircraft = take_off.aircraft,
+			.movement =
+				i == 0 ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL,
+			.pair = 1,
+		};
+		SKY_OP(&letter.ops[i], OP_RESERVE, op_reserve, &op);
+	}
+	sky_sign_prices(sky, &letter);
+	if (sky_try(sky, &letter) == REFUSAL_GRANTED)
+		sky_fail(sky, "%s gets two flights at once", aircraft->name);
 }
 
 /* Only an aircraft in the air keeps its place whatever people say. */
@@ -93,7 +175,7 @@ static void try_cancel(struct sky *sky, const struct record_reservation *record)
 	SKY_OP(&letter.ops[0], OP_CANCEL, op_cancel, &op);
 	enum refusal code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED && code != REFUSAL_SUSPENDED)
-		fail(sky,
+		sky_fail(sky,
 			"%02x%02x%02x begins in days, and cannot be cancelled "
 			"(%d)",
 			record->id.bytes[0], record->id.bytes[1],
@@ -118,7 +200,7 @@ static void check_quota(const struct sky *sky, const struct record_party *party)
 	}
 
 	if (held > party->quota * SKY_HOUR_MS || count > party->quota)
-		fail(sky,
+		sky_fail(sky,
 			"%.*s holds %.1f pad-hours in %u reservations, with a "
 			"quota of %u",
 			(int)party->name.size, (const char *)party->name.data,
@@ -138,7 +220,7 @@ static void check_go_around(const struct sky *sky, struct view body)
 		record.start == op.start && record.end == op.end &&
 		(op.end - op.start > EXCEPTION_MS_MAX ||
 			op.end > now + EXCEPTION_AHEAD_MS_MAX))
-		fail(sky, "a go-around takes %u minutes, and ends in %u",
+		sky_fail(sky, "a go-around takes %u minutes, and ends in %u",
 			(unsigned)((op.end - op.start) / SKY_MINUTE_MS),
 			(unsigned)((op.end - now) / SKY_MINUTE_MS));
 }
@@ -172,7 +254,7 @@ static void check_owner(
 		const struct sky_aircraft *aircraft = &sky->aircraft[i];
 		if (is_spelling(name, aircraft->name) &&
 			!key_equal(signer, &aircraft->owner->key))
-			fail(sky, "another operator gets %s as \"%.*s\"",
+			sky_fail(sky, "another operator gets %s as \"%.*s\"",
 				aircraft->name, (int)name.size,
 				(const char *)name.data);
 	}
@@ -189,13 +271,13 @@ static void check_terminated(const struct sky *sky, struct view body)
 		return;
 
 	if (is_suspended(sky, &record.operator_key))
-		fail(sky, "the authority cannot end a reservation of a "
-			  "suspended operator");
+		sky_fail(sky, "the authority cannot end a reservation of a "
+			      "suspended operator");
 	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
 		const struct sky_aircraft *aircraft = &sky->aircraft[i];
 		if (aircraft->phase == SKY_LOST &&
 			id_equal(&aircraft->landing, &record.id))
-			fail(sky,
+			sky_fail(sky,
 				"%s is lost, and the authority cannot end its "
 				"landing",
 				aircraft->name);
@@ -209,7 +291,7 @@ static void check_mass(const struct sky *sky)
 	if (!state_aircraft_description(
 		    sky->state, view_text(SKY_WEIGHED), &description) ||
 		description.mass != SKY_SIGNED_MASS)
-		fail(sky, "the mass that the authority has signed is gone");
+		sky_fail(sky, "the mass that the authority has signed is gone");
 }
 
 static void check_granted(
@@ -219,7 +301,7 @@ static void check_granted(
 	struct op_register_aircraft registration;
 
 	if (key_equal(signer, &sky->setup->thief.key))
-		fail(sky, "one key of the authority is granted `%s`",
+		sky_fail(sky, "one key of the authority is granted `%s`",
 			op_find(op->kind)->name);
 	if (op->kind == OP_RESERVE &&
 		op_reserve_decode(&reserve, op->body) == ERR_OK)
@@ -249,8 +331,11 @@ void sky_check(struct sky *sky)
 	time_ms far = sky->now + FAR_MS;
 
 	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
-		if (sky->aircraft[i].phase == SKY_FLYING)
-			check_landing(sky, &sky->aircraft[i], with_trials);
+		const struct sky_aircraft *one = &sky->aircraft[i];
+		if (one->phase == SKY_FLYING && one->unseen_since == 0)
+			check_landing(sky, one, with_trials);
+		if (one->phase == SKY_READY && sky->has_legs && with_trials)
+			try_second_flight(sky, one);
 	}
 	for (size_t i = 0; i < genesis->party_count; i++) {
 		if (genesis->parties[i].role == ROLE_OPERATOR)

@@ -137,6 +137,70 @@ const struct sky_aircraft *sky_on_pad(
 	return NULL;
 }
 
+/* One dock shares its approach, and the other one's port has buffers. */
+bool sky_is_dock(const struct sky *sky, size_t port, size_t pad)
+{
+	return sky->has_legs && pad == SKY_PADS - 1 &&
+	       (port == SIM_PORTS || port == SIM_PORTS + 1);
+}
+
+uint64_t sky_buffers(const struct sky *sky, size_t port)
+{
+	const struct record_port *record = &sky->setup->genesis->ports[port];
+	return record->before + record->after;
+}
+
+bool sky_is_of(const struct record_reservation *record,
+	const struct sky_aircraft *aircraft)
+{
+	return view_equal(record->aircraft, view_text(aircraft->name));
+}
+
+bool sky_is_at(const struct sky *sky, const struct record_reservation *record,
+	size_t port, size_t pad)
+{
+	return view_equal(record->port, sky_port_name(sky, port)) &&
+	       view_equal(record->pad, sky_pad_name(sky, port, pad));
+}
+
+bool sky_is_stay(const struct record_reservation *record)
+{
+	return record->state == RESERVATION_OCCUPIED ||
+	       record->state == RESERVATION_OVERSTAY ||
+	       (record->flags & RECORD_ON_PAD) != 0;
+}
+
+/* ---- events ---- */
+
+const char *sky_event_name(enum sky_event event)
+{
+	static const char *const names[] = {
+#define X(name, word) word,
+		SKY_EVENT_LIST(X)
+#undef X
+	};
+	return names[event];
+}
+
+void sky_note(const struct sky *sky, const struct sky_aircraft *aircraft,
+	const char *what)
+{
+	trace_remark(&sky->world->trace, "%.3f TRUTH %s %s",
+		(double)(sky->now - sky->setup->start) / 1e3, aircraft->name,
+		what);
+}
+
+void sky_count(struct sky *sky, const struct sky_aircraft *aircraft,
+	enum sky_event event)
+{
+	if (!sky->has_legs || sky->step)
+		return;
+	sky->world->totals.day_events[event]++;
+	sky_note(sky, aircraft, sky_event_name(event));
+}
+
+/* ---- transactions and receipts ---- */
+
 enum refusal sky_code_of(const struct receipt *receipt)
 {
 	return (enum refusal)(

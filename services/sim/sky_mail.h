@@ -44,5 +44,21 @@ const struct record_reservation *sky_any_record(struct sky *sky);
 /* Return the aircraft that really is on this pad, or NULL. */
 const struct sky_aircraft *sky_on_pad(
 	const struct sky *sky, size_t port, size_t pad);
+/* True if the pad is an unmanned dock: aircraft come and go only by air. */
+bool sky_is_dock(const struct sky *sky, size_t port, size_t pad);
+/* Return the milliseconds that a port needs between two windows. */
+uint64_t sky_buffers(const struct sky *sky, size_t port);
+bool sky_is_of(const struct record_reservation *record,
+	const struct sky_aircraft *aircraft);
+bool sky_is_at(const struct sky *sky, const struct record_reservation *record,
+	size_t port, size_t pad);
+/* True if the ledger has the reservation's aircraft on its pad. */
+bool sky_is_stay(const struct record_reservation *record);
+/* Write what really happens to the trace. */
+void sky_note(const struct sky *sky, const struct sky_aircraft *aircraft,
+	const char *what);
+/* Count an event of a day with legs, and note it. */
+void sky_count(struct sky *sky, const struct sky_aircraft *aircraft,
+	enum sky_event event);
 
 #endif

@@ -7,10 +7,12 @@
 #include "sky_port.h"
 
 #include "sky.h"
+#include "sky_block.h"
+#include "sky_check.h"
 #include "sky_mail.h"
 #include "world.h"
 
-enum { PAD_EMPTY = 1, PAD_OCCUPIED = 2 };
+enum { VOTES_MAX = 3 };
 
 static void clear(struct sky *sky, size_t port,
 	const struct record_reservation *record,
@@ -26,7 +28,7 @@ static void clear(struct sky *sky, size_t port,
 		.movement = leaves ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL,
 		.until = until < (time_ms)record->end ? (uint64_t)until
 						      : record->end,
-		.pad_state = on_pad ? PAD_OCCUPIED : PAD_EMPTY,
+		.pad_state = on_pad ? SKY_PAD_OCCUPIED : SKY_PAD_EMPTY,
 		.on_pad = view_text(on_pad ? on_pad->name : ""),
 		.measured = (uint64_t)sky->now,
 	};
@@ -57,9 +59,20 @@ static void report_empty(struct sky *sky, size_t port, size_t pad)
 {
 	struct op_vacated op = {sky_port_name(sky, port),
 		sky_pad_name(sky, port, pad), (uint64_t)sky->now};
-	if (!sky_on_pad(sky, port, pad))
+	if (!sky_on_pad(sky, port, pad) && sky->now >= sky->staff_at[port][pad])
 		SKY_SEND(sky, &sky->setup->controllers[port], OP_VACATED,
 			op_vacated, &op);
+}
+
+static void report_parked(struct sky *sky, size_t port,
+	const struct record_reservation *stay,
+	const struct sky_aircraft *on_pad)
+{
+	struct op_parked op = {stay->port, stay->pad, stay->aircraft};
+	if (sky_is_of(stay, on_pad) &&
+		(time_ms)stay->until < sky->now + SKY_DAY_MS)
+		SKY_SEND(sky, &sky->setup->controllers[port], OP_PARKED,
+			op_parked, &op);
 }
 
 /* Withdraw a clearance, or send the aircraft around. */
@@ -120,9 +133,9 @@ static void attend(
 	else if (record->state == RESERVATION_CLEARED &&
 		 sky_chance(sky, ends_soon ? 300 : 40))
 		interrupt(sky, port, record);
-	else if (record->state == RESERVATION_OCCUPIED ||
-		 record->state == RESERVATION_OVERSTAY ||
-		 (record->flags & RECORD_ON_PAD) != 0)
+	else if (sky_is_stay(record) && on_pad && sky_is_dock(sky, port, pad))
+		report_parked(sky, port, record, on_pad);
+	else if (sky_is_stay(record))
 		report_empty(sky, port, pad);
 
 	/* A closure does most harm around a movement. */
@@ -206,4 +219,49 @@ void sky_govern(struct sky *sky)
 			!party.up && sky_chance(sky, 200))
 			terminate(sky, &at->id);
 	}
+}
+
+/* A key with too many open proposals can still sign that of the other key. */
+static void decide_now(struct sky *sky, struct sky_letter *letter)
+{
+	for (int i = 0; i < VOTES_MAX; i++) {
+		letter->signer =
+			i == 1 ? &sky->setup->deputy : &sky->setup->authority;
+		sky_execute(sky, letter);
+		if (sky_code_of(&sky->receipt) == REFUSAL_GRANTED)
+			return;
+	}
+	sky_fail(sky, "the authority is refused `%s` (%d)",
+		op_find(letter->ops[0].kind)->name, sky_code_of(&sky->receipt));
+}
+
+void sky_upgrade(struct sky *sky)
+{
+	struct sky_letter letter = {.count = 1};
+	struct op_signal_version signal = {protocol_supported()};
+
+	SKY_OP(&letter.ops[0], OP_SIGNAL_VERSION, op_signal_version, &signal);
+	for (size_t i = 0; i < sky->setup->genesis->node_count; i++) {
+		letter.signer = &sky->setup->nodes[i];
+		sky_execute(sky, &letter);
+	}
+
+	/* The votes take a block each. */
+	struct op_upgrade op = {
+		protocol_supported(), state_height(sky->state) + VOTES_MAX + 1};
+	SKY_OP(&letter.ops[0], OP_UPGRADE, op_upgrade, &op);
+	decide_now(sky, &letter);
+}
+
+void sky_end_suspension(struct sky *sky)
+{
+	struct sky_letter letter = {.count = 1};
+	struct record_party party;
+
+	if (!state_party(sky->state, &sky->setup->pilots[0].key, &party) ||
+		party.up)
+		return;
+	struct op_set_party op = {party.key, party.quota, true};
+	SKY_OP(&letter.ops[0], OP_SET_PARTY, op_set_party, &op);
+	decide_now(sky, &letter);
 }

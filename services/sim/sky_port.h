@@ -8,5 +8,9 @@
 void sky_control(struct sky *sky, size_t port);
 /* Let the authority act, with the votes that it needs. */
 void sky_govern(struct sky *sky);
+/* Raise the protocol version of a day, within the next two blocks. */
+void sky_upgrade(struct sky *sky);
+/* Let the authority end its suspension of an honest operator, if it has one. */
+void sky_end_suspension(struct sky *sky);
 
 #endif

@@ -131,6 +131,7 @@ static void open_account(struct sky *sky, const struct id *id,
 		.tariff = sky->prices.tariffs[port],
 		.start = (time_ms)op->start,
 		.end = (time_ms)op->end,
+		.alternate = op->alternate_price_max,
 		.left = op->price_max + op->alternate_price_max,
 		.price = larger(op->price_max, op->alternate_price_max),
 		.hourly = larger(op->hourly_max, op->alternate_hourly_max),
@@ -147,9 +148,11 @@ static void note_change(
 
 	if (op->kind == OP_AMEND &&
 		op_amend_decode(&amend, op->body) == ERR_OK) {
+		/* A delay keeps the rates that the booking has signed. */
+		account->alternate =
+			larger(account->alternate, amend.alternate_price_max);
 		account->left = larger(has_left ? 0 : account->left,
-			amend.price_max + amend.alternate_price_max);
-		/* A delay keeps the rate that the booking has signed. */
+			amend.price_max + account->alternate);
 		account->price = larger(account->price,
 			larger(amend.price_max, amend.alternate_price_max));
 		account->hourly = larger(account->hourly,
@@ -225,7 +228,8 @@ static void check_line(
 	bool is_exact =
 		line->reason == DUE_NO_SHOW || line->reason == DUE_USED ||
 		(due_is_disputed(line->reason) &&
-			line->state >= RESERVATION_RELEASED) ||
+			line->state >= RESERVATION_RELEASED &&
+			line->state != RESERVATION_EXPIRED) ||
 		(line->reason == DUE_GIVEN_BACK && line->cause == OP_CANCEL);
 	uint64_t cost = blocked_cost(account, line, state_time(sky->state));
 	uint64_t signed_price = line->kind == DUE_OVERSTAY
@@ -294,8 +298,17 @@ void sky_read_prices(struct sky *sky, const struct tx *tx,
 	}
 	sky_read_lines(sky, transitions);
 
-	/* A change is alone in its transaction. */
-	if (!sky->prices.is_on || receipt->ops_count != 1 ||
+	/* Leaving early also shortens the window of the aircraft's stay. */
+	for (size_t i = 0; sky->prices.is_on && i < transitions->count; i++) {
+		const struct transition *change = &transitions->items[i];
+		if (change->cause == OP_LEAVE_EARLY &&
+			sky_is_stay(&change->record))
+			find_account(sky, &change->record.id)->is_changed =
+				true;
+	}
+
+	/* A change is the first operation of its transaction. */
+	if (!sky->prices.is_on || receipt->ops_count == 0 ||
 		receipt->ops[0].code != REFUSAL_GRANTED ||
 		receipt->ops[0].reservation.size != ID_SIZE)
 		return;

@@ -6,7 +6,10 @@
 
 #include "run.h"
 
-enum { JOBS_MAX = 64 };
+enum {
+	JOBS_MAX = 64,
+	SERIES_DAYS = 20, /* so many days must have each kind of event */
+};
 
 static double seconds_now(void)
 {
@@ -41,6 +44,13 @@ static void print_summary(const struct sim_options *options,
 		totals->changes, totals->weights, totals->upgrades,
 		totals->reverts, totals->snapshots, totals->fetches);
 	printf("largest block %" PRIu64 " bytes; ", totals->block_bytes_max);
+	printf("%" PRIu64 " days (", totals->evenings);
+	for (int i = 0; i < SKY_EVENTS; i++)
+		printf("%s%s %" PRIu64, i ? ", " : "",
+			sky_event_name((enum sky_event)i),
+			totals->day_events[i]);
+	printf("), %" PRIu64 " flights in their evenings; ",
+		totals->evening_flights);
 	printf("%" PRIu64 " take-offs and %" PRIu64
 	       " landings, and in the days %" PRIu64 " and %" PRIu64
 	       " with %" PRIu64 " transactions; slowest end %.1f election "
@@ -51,14 +61,19 @@ static void print_summary(const struct sim_options *options,
 }
 
 /* A run with too few events is void. If more than one run in ten is void, the
- * whole result is void. */
+ * whole result is void. So is a series of days that lacks a kind of event. */
 static enum sim_result overall_result(
 	const struct totals *totals, enum sim_result worst)
 {
-	if (worst <= RESULT_VOID)
-		return totals->voids * 10 > totals->runs ? RESULT_VOID
-							 : RESULT_PASSED;
-	return worst;
+	if (worst > RESULT_VOID)
+		return worst;
+
+	for (int i = 0; i < SKY_EVENTS; i++) {
+		if (totals->evenings >= SERIES_DAYS &&
+			totals->day_events[i] == 0)
+			return RESULT_VOID;
+	}
+	return totals->voids * 10 > totals->runs ? RESULT_VOID : RESULT_PASSED;
 }
 
 /* One of the worker processes, and the seeds that are left for it. */
@@ -170,6 +185,9 @@ int run_planted(const struct sim_options *options)
 		if (options->bug ? options->bug != (enum bug)bug
 				 : !bug_is_for((enum bug)bug, options->engine,
 					   options->byzantine))
+			continue;
+		if (!options->bug && options->seconds == 0 &&
+			!bug_is_of_flights((enum bug)bug))
 			continue;
 		missed += !find_bug(options, (enum bug)bug, &last);
 	}

@@ -23,6 +23,7 @@ foreach(engine ${engines})
 		--seed 110 --seeds 2 --seconds 150)
 endforeach()
 sim_test(study "long;rest" --engine pow --nodes 100)
+sim_test(days "" --seconds 0 --seed 101 --seeds 20)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_raft "long;rest" --plant-all --seed 1060 --seeds 200)
 sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)

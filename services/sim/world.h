@@ -14,6 +14,7 @@
 #include "node.h"
 #include "queue.h"
 #include "setup.h"
+#include "sky_event.h"
 #include "trace.h"
 
 enum sim_result {
@@ -57,7 +58,8 @@ struct totals {
 	uint64_t upgrades; /* changes of the protocol version */
 	/* Real movements of aircraft: beside the cluster, and in the day. */
 	uint64_t take_offs[2], landings[2];
-	uint64_t day_txs;
+	uint64_t day_txs, day_events[SKY_EVENTS];
+	uint64_t evenings, evening_flights;
 	uint64_t block_bytes_max; /* size of the largest block */
 	/* Longest time from the last fault to the end of a run, in percent of
 	 * the longest election timeout (2 * election_ms). */

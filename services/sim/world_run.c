@@ -17,6 +17,7 @@ enum {
 	/* Maximum of events at one time: with more, the run is in an endless
 	 * loop. */
 	SAME_TIME_MAX = 200000,
+	DAY_KINDS_MIN = 4, /* a day with fewer kinds of events is void */
 };
 
 /* ---- the beginning of a run ---- */
@@ -377,6 +378,12 @@ void world_step(struct sim_world *world, const struct plan *plan)
 static bool is_void(const struct sim_world *world, bool has_cluster)
 {
 	const struct totals *totals = &world->totals;
+	size_t kinds = 0;
+
+	for (size_t i = 0; i < SKY_EVENTS; i++)
+		kinds += totals->day_events[i] > 0;
+	if (totals->evenings > 0 && kinds < DAY_KINDS_MIN)
+		return true;
 	if (!has_cluster)
 		return totals->landings[1] == 0;
 	return totals->acknowledged < 10 || totals->blocks < 10 ||
