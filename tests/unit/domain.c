@@ -228,6 +228,10 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 
 	if (cleared && draw(t, 4) == 0)
 		return draw(t, 2) ? OP_REVOKE : OP_GO_AROUND;
+	/* Stays are rare, and each run must see one parked. */
+	if (naive_is_on_pad(at) && t->kinds[OP_PARKED] == 0 &&
+		t->naive.protocol.version >= 2)
+		return OP_PARKED;
 	if (naive_is_on_pad(at) && draw(t, 3) == 0)
 		return draw(t, 2) ? OP_PARKED : OP_DEPARTED;
 	if (at->airborne && draw(t, 12) == 0)
