@@ -109,8 +109,10 @@ static bool is_next_flight(
 			!id_equal(&at->id, &take_off.id))
 			return false;
 	}
-	/* A port can clear a slot for any movement as a landing. */
-	return take_off.movement != MOVEMENT_ARRIVAL &&
+	/* A slot for any movement can have become its landing place: by a
+	 * clearance, or after an earlier take-off without a landing. */
+	return (take_off.flags & RECORD_AIRBORNE) == 0 &&
+	       take_off.movement != MOVEMENT_ARRIVAL &&
 	       (time_ms)take_off.start <= sky->now + NEAR_MS;
 }
 
