@@ -628,7 +628,8 @@ TEST(an_emergency_does_not_free_the_approach_of_a_cleared_take_off)
 
 TEST(a_report_binds_a_reservation_only_near_its_window)
 {
-	struct flight_plan flight = plan_flight(15 * MINUTE + 1);
+	struct flight_plan flight =
+		plan_flight((test_protocol() < 2 ? 15 * MINUTE : 3 * HOUR) + 1);
 
 	assert_int_equal(
 		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);

@@ -432,7 +432,7 @@ TEST(emergency_before_its_first_leg)
 	struct flight_plan first = plan_flight(HOUR),
 			   second = plan_flight(2 * HOUR);
 
-	assert_int_equal(departed(TOWER, "east", "a", NULL, "X1"), 0);
+	assert_int_equal(departed(TOWER, "east", "b", NULL, "X1"), 0);
 	assert_int_equal(emergency(ALICE, &first.departure, NULL, NULL), 0);
 	assert_int_equal(emergency(ALICE, &second.arrival, NULL, NULL),
 		REFUSAL_GROUNDED);
@@ -443,7 +443,7 @@ TEST(emergency_takes_no_second_landing)
 	needs_version_2();
 	struct flight_plan next = plan_flight(HOUR);
 
-	assert_int_equal(departed(TOWER, "east", "a", NULL, "X1"), 0);
+	assert_int_equal(departed(TOWER, "east", "b", NULL, "X1"), 0);
 	book_single(ALICE, "east", "c", 0, MOVEMENT_ARRIVAL);
 	assert_int_equal(
 		emergency(ALICE, &next.arrival, NULL, NULL), REFUSAL_GROUNDED);
@@ -529,6 +529,37 @@ TEST(only_the_next_leg_leaves_early)
 		book_single(ALICE, "west", "b", HOUR, MOVEMENT_DEPARTURE);
 
 	assert_int_equal(leave_early(ALICE, &up), REFUSAL_TOO_EARLY);
+}
+
+TEST(first_leg_leaves_an_hour_early)
+{
+	needs_version_2();
+	struct flight_plan flight = plan_flight(HOUR);
+
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
+	assert_int_equal(record_of(&flight.arrival).flags, RECORD_AIRBORNE);
+}
+
+/* The aircraft flew to a field, and was carried to the pad of its next slot. */
+TEST(leaves_with_its_guessed_landing)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+
+	assert_int_equal(
+		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	next_block(HOUR);
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
+		f->now + MINUTE, "X1", 0, MOVEMENT_ANY);
+	add_reserve(&f->builder, "east", "c", f->now + MINUTE, f->now + HOUR,
+		"X1", 0, MOVEMENT_ANY);
+	assert_int_equal(submit_both(), 0);
+	struct id up = granted_id(), down = receipt_id(&f->result.receipt, 1);
+	assert_int_equal(record_of(&up).flags, RECORD_AIRBORNE);
+
+	assert_int_equal(departed(TOWER, "east", "a", &up, "X1"), 0);
+	assert_int_equal(record_of(&down).flags, RECORD_AIRBORNE);
 }
 
 TEST(cleared_to_leave_early)

@@ -504,7 +504,9 @@ TEST(a_stay_is_shortened_and_ends_with_a_landing_elsewhere)
 		REFUSAL_STATE);
 	GRANTED(amend(ALICE, &id, 3, "a", start, start + MINUTE));
 	GRANTED(landed(WEST_TOWER, "west", "b", NULL, "X1"));
-	assert_int_equal(record_at(&id).terms[0].gone, f->now);
+	/* Version 2 bills only measured time, so it notes no end. */
+	assert_int_equal(
+		record_at(&id).terms[0].gone, test_protocol() < 2 ? f->now : 0);
 }
 
 TEST(a_price_without_a_value_refuses_a_move)

@@ -521,7 +521,12 @@ enum refusal naive_departed(
 		return code;
 	note_seen(naive, fact.aircraft, fact.port, fact.pad, fact.time,
 		fact.time);
-	const struct naive_entry *self = fact.self;
+	struct naive_entry *self = fact.self;
+	if (naive->protocol.version >= 2 && self != NULL &&
+		self->movement == 0 && self->state == RESERVATION_CONFIRMED &&
+		naive->now - fact.time < 60000 && naive_is_guessed(naive, self))
+		self->airborne = self->disputed = self->delayed = false;
+
 	bool is_stay = self != NULL && naive_is_on_pad(self);
 	bool is_named = is_stay || (self != NULL && self->movement != 2 &&
 					   !self->airborne);
@@ -532,6 +537,7 @@ enum refusal naive_departed(
 	if (is_stay || (!is_named && naive->now - fact.time < 60000))
 		leg = find_leg(naive, &fact);
 	if (leg != NULL && leg->start - naive->now > 15 * 60000 &&
+		!naive_is_first_leg(naive, leg, fact.pad) &&
 		!naive_has_landed_for(naive, leg)) {
 		naive_note_left(naive, leg);
 		leg = NULL;

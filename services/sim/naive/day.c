@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "aircraft.h"
 #include "bill.h"
 #include "change.h"
 #include "decide.h"
@@ -136,6 +137,22 @@ struct naive_entry *naive_lapsed_take_off(struct naive *naive,
 			last = at;
 	}
 	return naive->protocol.version >= 2 ? last : NULL;
+}
+
+bool naive_is_first_leg(
+	struct naive *naive, const struct naive_entry *take_off, size_t pad)
+{
+	const struct naive_registration *known =
+		naive_registration(naive, take_off->aircraft);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		if (naive_is_on_pad(&naive->list[i]) &&
+			strcmp(naive->list[i].aircraft, take_off->aircraft) ==
+				0)
+			return false;
+	}
+	return take_off->pad == pad &&
+	       (known == NULL || key_equal(&known->hirer, &(struct key){{0}}));
 }
 
 static bool begin_earlier(struct naive *naive, struct naive_entry *self,

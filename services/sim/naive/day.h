@@ -24,5 +24,9 @@ bool naive_has_landed_for(
 /* Return the take-off up to which a landing holds its pad, or NULL. */
 const struct naive_entry *naive_turnaround(
 	struct naive *naive, const struct naive_entry *landing);
+/* True if the take-off is from this pad, and its aircraft is neither lent nor
+ * on record on a pad. */
+bool naive_is_first_leg(
+	struct naive *naive, const struct naive_entry *take_off, size_t pad);
 
 #endif

@@ -25,6 +25,16 @@ uint32_t stay_find(const struct state *state, struct view aircraft,
 	return last;
 }
 
+bool stay_exists(const struct state *state, struct view aircraft)
+{
+	uint32_t at = aircraft_first(state, aircraft);
+
+	while (at != TABLE_NONE &&
+		!reservation_on_pad(reservation_at(state, at)))
+		at = reservation_at(state, at)->aircraft_next;
+	return at != TABLE_NONE;
+}
+
 void stay_park(struct state *state, uint32_t stay, time_ms until,
 	const struct cause *cause)
 {

@@ -13,6 +13,8 @@
 /* Return the aircraft's last stay on the pad of this window, or TABLE_NONE. */
 uint32_t stay_find(const struct state *state, struct view aircraft,
 	const struct window *where);
+/* True if the ledger has the aircraft on any pad. */
+bool stay_exists(const struct state *state, struct view aircraft);
 /* Park an aircraft until a time; CLOSED_FOR_EVER: until it leaves. */
 void stay_park(struct state *state, uint32_t stay, time_ms until,
 	const struct cause *cause);

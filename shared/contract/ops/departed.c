@@ -7,8 +7,10 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/loose_end.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/stay.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
+#include "contract/state/aircraft.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
@@ -147,12 +149,18 @@ static bool has_landed_for(const struct state *state, uint32_t take_off)
 
 /* True if the report uses up this take-off. A port can be wrong about which
  * aircraft has left, and cannot tell its owner from its hirer. So the take-off
- * must be near, unless its operator has landed the aircraft at this port. */
-static bool uses_up(const struct state *state, uint32_t take_off)
+ * must be near, or the ledger must expect its operator's aircraft there. */
+static bool uses_up(
+	const struct state *state, const struct fact *fact, uint32_t take_off)
 {
-	return reservation_at(state, take_off)->start <=
-		       state->time + EMERGENCY_MS ||
-	       has_landed_for(state, take_off);
+	const struct reservation *self = reservation_at(state, take_off);
+
+	if (self->start <= state->time + EMERGENCY_MS ||
+		has_landed_for(state, take_off))
+		return true;
+	return self->pad == fact->where.pad &&
+	       !stay_exists(state, fact->aircraft) &&
+	       aircraft_hirer(state, fact->aircraft) == TABLE_NONE;
 }
 
 /* Return the take-off that the report is about, or TABLE_NONE. If it names an
@@ -183,7 +191,8 @@ static void depart_unplanned(struct op_context *context,
 	struct state *state = context->state;
 	time_ms time = (time_ms)op->time;
 	const struct fact leg = {.index = find_leg(state, op, fact)};
-	bool is_used = leg.index != TABLE_NONE && uses_up(state, leg.index);
+	bool is_used =
+		leg.index != TABLE_NONE && uses_up(state, fact, leg.index);
 
 	if (is_used)
 		depart(context, &leg, time);
@@ -201,6 +210,20 @@ static void depart_unplanned(struct op_context *context,
 	flight_guess_again(state, &stay, &context->cause);
 }
 
+/* True if the ledger has taken a slot for any movement as the landing of an
+ * aircraft, which now takes off with it. */
+static bool refutes_guess(const struct state *state, const struct fact *fact)
+{
+	if (!rule_active(state, RULE_SEEN_TO_LEAVE) ||
+		fact->index == TABLE_NONE || !fact->is_fresh)
+		return false;
+
+	const struct reservation *self = reservation_at(state, fact->index);
+	return self->movement == MOVEMENT_ANY &&
+	       self->state == RESERVATION_CONFIRMED &&
+	       flight_is_guessed(state, self);
+}
+
 enum refusal op_departed_apply(
 	struct op_context *context, const struct op_departed *op)
 {
@@ -214,6 +237,8 @@ enum refusal op_departed_apply(
 			op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact);
 	if (code != REFUSAL_GRANTED)
 		return code;
+	if (refutes_guess(state, &fact))
+		flight_drop_guess(state, fact.index);
 	fact_check_incursion(context, &fact, is_departure(context, fact.index));
 	terms_note_seen(state, op->aircraft, &fact.where, (time_ms)op->time,
 		(time_ms)op->time);
