@@ -375,8 +375,33 @@ static int64_t first_free(const struct core *core, size_t pad,
 	return start;
 }
 
-void core_find_window(const struct core *core,
-	const struct core_reservation *reservation, struct perch_slot *out)
+/* Return when the pad will be empty: after the take-off of the aircraft on it,
+ * or at the end of a stay that is not parked. INT64_MAX: nobody knows. */
+static int64_t empty_at(const struct core *core, size_t pad)
+{
+	const struct pad_state *state = &core->pads[pad].state;
+	int64_t at = state->is == PAD_OCCUPIED ? INT64_MAX : core->now;
+
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *other = &core->reservations[i];
+		const struct perch_reservation *r = &other->ledger;
+		bool is_take_off = r->movement != PERCH_ARRIVAL &&
+				   (r->state == PERCH_CONFIRMED ||
+					   r->state == PERCH_CLEARED);
+		bool is_visit = r->state == PERCH_OCCUPIED && r->until == 0;
+
+		if (other->pad == pad && (is_take_off || is_visit) &&
+			core_could_be(other, state->aircraft) &&
+			core->now < r->end && r->end < at)
+			at = r->end;
+	}
+	return at;
+}
+
+/* With `may_wait`, ignore an aircraft on the reservation's own pad. */
+static void find_window(const struct core *core,
+	const struct core_reservation *reservation, bool may_wait,
+	struct perch_slot *out)
 {
 	int64_t old = reservation->ledger.end - reservation->ledger.start;
 	int64_t wanted = old < EMERGENCY_MS ? old : EMERGENCY_MS;
@@ -387,13 +412,18 @@ void core_find_window(const struct core *core,
 
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		const struct perch_pad *pad = &core->pads[i].ledger;
-		int64_t start;
-		if (pad->blocked || core->pads[i].refused_since != 0 ||
+		int64_t start = may_wait && i == reservation->pad
+					? from
+					: empty_at(core, i);
+
+		if (start > best || pad->blocked ||
+			core->pads[i].refused_since != 0 ||
 			core->pads[i].unknown_since != 0 ||
 			core_is_reported(&core->pads[i]) ||
 			(core->pads[i].state.is_bound && i != reservation->pad))
 			continue;
-		start = first_free(core, i, reservation, from, length);
+		start = first_free(core, i, reservation,
+			start > from ? start : from, length);
 		/* Its own pad wins a tie, because its next leg starts there. */
 		bool is_own = i == reservation->pad &&
 			      core->pads[i].state.is == PAD_EMPTY;
@@ -410,6 +440,16 @@ void core_find_window(const struct core *core,
 			perch_pad_closure(pad, start, start + wanted) == NULL)
 			out->end = start + wanted;
 	}
+}
+
+void core_find_window(const struct core *core,
+	const struct core_reservation *reservation, struct perch_slot *out)
+{
+	find_window(core, reservation, false, out);
+	/* The aircraft must keep a landing place, even if all pads are taken.
+	 */
+	if (out->pad[0] == '\0')
+		find_window(core, reservation, true, out);
 }
 
 static void find_go_around(
