@@ -165,6 +165,29 @@ TEST(the_staff_speak_only_for_a_silent_aircraft)
 	finish();
 }
 
+TEST(a_request_to_take_off_ends_the_staffs_report)
+{
+	begin(&rig_mavlink);
+	struct perch_reservation take_off = {.pad = "A",
+		.aircraft = "JA01",
+		.state = PERCH_CONFIRMED,
+		.movement = PERCH_DEPARTURE,
+		.start = rig.now,
+		.end = rig.now + 60 * SECOND};
+
+	set_silent(true);
+	advance(5 * SECOND);
+	driver()->vacated(rig.device, 0, rig.now);
+	driver()->timetable(rig.device, &take_off, 1);
+	assert_int_equal(read_pad(0).is, PAD_EMPTY);
+
+	take_off.asked = rig.now;
+	driver()->timetable(rig.device, &take_off, 1);
+	driver()->timetable(rig.device, NULL, 0);
+	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
+	finish();
+}
+
 TEST(a_flight_to_the_pad_ends_the_staffs_report)
 {
 	struct perch_reservation landing = {

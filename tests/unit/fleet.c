@@ -442,3 +442,19 @@ TEST(an_aircraft_that_descends_early_can_still_be_cleared)
 	report_at(pad->latitude, ON_GROUND, REPORT_MS);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
 }
+
+TEST(an_early_descent_stops_the_landing_of_another_aircraft)
+{
+	struct fleet_pad *pad = begin_arrival();
+
+	*pad = (struct fleet_pad){.has_position = true,
+		.latitude = 350000000,
+		.longitude = EAST,
+		.is_cleared = true,
+		.movement = {.aircraft = "JA02",
+			.is_arrival = true,
+			.until = fleet.now + 60 * SECOND}};
+	fleet.vehicles[0].booked = 1u << PAD;
+	report_at(pad->latitude, LANDING, 5 * SECOND);
+	assert_int_equal(pad_is(), PAD_UNKNOWN);
+}

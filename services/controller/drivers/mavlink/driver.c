@@ -381,8 +381,16 @@ static void note_reservation(const struct mav *mav, struct vehicle *vehicle,
 	int pad = driver_pad(&mav->setup, r->pad);
 	bool is_asking = r->state == PERCH_CLEARED || r->asked != 0;
 
-	if (pad < 0 || r->movement == PERCH_DEPARTURE)
+	if (pad < 0)
 		return;
+
+	/* With a request to take off, the pilot says that it stands there. */
+	if (r->movement == PERCH_DEPARTURE) {
+		if (r->asked != 0 && r->start <= mav->fleet.now &&
+			mav->fleet.now < r->end)
+			vehicle->absent &= ~(1u << pad);
+		return;
+	}
 
 	if (is_asking || r->state == PERCH_OCCUPIED ||
 		r->state == PERCH_OVERSTAY ||

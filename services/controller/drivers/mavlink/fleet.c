@@ -353,11 +353,13 @@ static bool is_absent(
 }
 
 /* True if an aircraft descends to the pad of its own landing. The pad stays
- * empty, so that it can be cleared; `overhead` keeps others away. */
+ * empty, so that it can be cleared; `overhead` keeps others away. That does not
+ * stop another aircraft that is cleared already. */
 static bool awaits_clearance(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	return fleet_lands_uncleared(fleet, vehicle) &&
+	       !fleet->pads[vehicle->near].is_cleared &&
 	       (vehicle->booked >> vehicle->near & 1) != 0;
 }
 
