@@ -59,7 +59,7 @@ static uint64_t newest_height(const struct loop *loop)
 static void mark_outdated(struct loop *loop)
 {
 	if (!loop->timetable_outdated)
-		loop->outdated_since = clock_wall();
+		loop->lag.since = clock_wall();
 	loop->timetable_outdated = true;
 	loop->changed_height = newest_height(loop);
 }
@@ -359,7 +359,7 @@ static void report_evaluator_fault(
  * OUTDATED_MS. */
 static bool is_outdated(struct loop *loop)
 {
-	bool is_long = clock_wall() - loop->outdated_since > OUTDATED_MS;
+	bool is_long = clock_wall() - loop->lag.since > OUTDATED_MS;
 
 	if (!loop->timetable_outdated ||
 		loop->core.read_height >= loop->sync_height)
@@ -502,25 +502,6 @@ static void follow_after(struct loop *loop, const struct perch_proof *proof)
 				&proof->hash) == PERCH_OK;
 }
 
-/* At a busy port, newer blocks come while the timetable is read. Then it is
- * outdated again, but only since the reading began. If the evaluator is always
- * a few blocks behind, an earlier reading counts. */
-static void note_progress(struct loop *loop, uint64_t height)
-{
-	if (height >= loop->read_height) {
-		loop->outdated_since = loop->read_at;
-		loop->evaluator_fault = NULL;
-	}
-	if (height < loop->goal_height)
-		return;
-
-	if (loop->outdated_since < loop->goal_at &&
-		loop->goal_at <= loop->read_at)
-		loop->outdated_since = loop->goal_at;
-	loop->goal_at = loop->read_at;
-	loop->goal_height = loop->read_height;
-}
-
 /* Pass the timetable to the core. The first time, also open the pad driver and
  * start to follow the blocks after the timetable. */
 static void on_timetable(struct loop *loop)
@@ -537,7 +518,9 @@ static void on_timetable(struct loop *loop)
 			&loop->port_reader, clock_wall()),
 	};
 
-	note_progress(loop, proof->height);
+	lag_on_timetable(&loop->lag, proof->height);
+	if (proof->height >= loop->lag.last.height)
+		loop->evaluator_fault = NULL;
 	if (proof->height >= loop->changed_height &&
 		proof->height >= loop->core.height)
 		loop->timetable_outdated = false;
@@ -623,7 +606,7 @@ static void on_answer(struct loop *loop, const struct perch_event *event)
 		return;
 
 	bool is_too_slow = loop->has_driver && !loop->reported_synced &&
-			   clock_wall() - loop->read_at > OUTDATED_MS;
+			   clock_wall() - loop->lag.last.at > OUTDATED_MS;
 	loop->next_timetable = clock_wall() + TIMETABLE_MS;
 	if (result == PORT_READ_PROVED)
 		on_timetable(loop);
@@ -748,9 +731,9 @@ static void begin_reading(struct loop *loop, int64_t now)
 	size_t count = due - due % DUE_STEP + AHEAD_COUNT;
 	reader->first = count <= UINT16_MAX ? (uint16_t)count : 0;
 
-	loop->read_at = now;
+	loop->lag.last.at = now;
 	loop->pages_at = 0;
-	loop->read_height = newest_height(loop);
+	loop->lag.last.height = newest_height(loop);
 	port_reader_request(reader, loop->client);
 }
 

@@ -9,6 +9,7 @@
 #include "client/port_reader.h"
 #include "controller.h"
 #include "controller/core/core.h"
+#include "controller/core/lag.h"
 #include "controller/core/other_half.h"
 #include "controller/core/rule_reader.h"
 
@@ -32,16 +33,11 @@ struct loop {
 	const char *evaluator_fault; /* last fault reported; NULL: none */
 	/* queries to the nodes and the evaluator, and their times */
 	uint64_t head_request;
-	int64_t head_asked, next_head, next_timetable, outdated_since;
+	int64_t head_asked, next_head, next_timetable;
 	bool timetable_outdated;
 	uint64_t changed_height; /* a timetable below it is outdated */
-	/* when the timetable was last requested, and the newest height then */
-	int64_t read_at;
-	uint64_t read_height;
-	/* the same for an earlier request, until a timetable has that height */
-	int64_t goal_at;
-	uint64_t goal_height;
-	time_ms pages_at;      /* when its proof came; 0: not yet */
+	struct lag lag;
+	time_ms pages_at;      /* when the last proof came; 0: not yet */
 	time_ms read_extra_ms; /* more time for its pages, on a slow link */
 	/* progress in reading the final blocks */
 	bool follows; /* false: begin after the next timetable */

@@ -4,6 +4,7 @@
 #include "unit.h"
 
 #include "controller/core/concern.h"
+#include "controller/core/lag.h"
 
 enum { OWN = 1, OTHER_HALF, FOREIGN };
 
@@ -67,4 +68,37 @@ TEST(an_old_timetable_rules_nothing_out)
 	assert_true(op_concerns(&timetable, false, &op, &granted));
 	timetable.is_proved = false;
 	assert_true(op_concerns(&timetable, true, &op, &granted));
+}
+
+/* ---- the age of the timetable ---- */
+
+enum { BLOCK_MS = 100 };
+
+/* Ask at the time of block `newest`. Return the answer's age in blocks. */
+static int64_t age_of(struct lag *lag, int64_t newest, int64_t answered)
+{
+	lag->last = (struct lag_request){newest * BLOCK_MS, (uint64_t)newest};
+	lag_on_timetable(lag, (uint64_t)answered);
+	return newest - lag->since / BLOCK_MS;
+}
+
+TEST(a_steady_lag_is_neither_hidden_nor_added_up)
+{
+	for (int64_t behind = 0; behind < 50; behind++) {
+		struct lag lag = {0};
+
+		for (int64_t i = behind; i < 500; i++)
+			assert_in_range(age_of(&lag, i, i - behind), behind,
+				2 * behind);
+	}
+}
+
+TEST(a_slow_or_frozen_evaluator_does_not_look_fresh)
+{
+	struct lag slow = {0}, frozen = {0};
+
+	for (int64_t i = 10; i < 500; i++) {
+		assert_true(age_of(&slow, i, i / 2) >= i - i / 2);
+		assert_int_equal(age_of(&frozen, i, 10), i - 10);
+	}
 }

@@ -1,0 +1,15 @@
+/* controller/core/lag.c -- see lag.h. */
+#include "lag.h"
+
+void lag_on_timetable(struct lag *lag, uint64_t height)
+{
+	if (height >= lag->last.height)
+		lag->since = lag->last.at;
+	if (height < lag->goal.height)
+		return;
+
+	/* The clock may have been set back since the goal's request. */
+	if (lag->since < lag->goal.at && lag->goal.at <= lag->last.at)
+		lag->since = lag->goal.at;
+	lag->goal = lag->last;
+}
