@@ -182,7 +182,8 @@ static void act(struct loop *loop, const struct core_action *action)
 	switch (action->type) {
 	case ACTION_SUBMIT:
 		print_tx(loop, "submitted", action);
-		if (action->tx.kind == CORE_TX_VACATED)
+		if (action->tx.kind == CORE_TX_VACATED &&
+			action->tx.time > loop->vacating[action->pad].own_at)
 			loop->vacating[action->pad].own_at = action->tx.time;
 		err = submit(loop, &action->tx);
 		break;
@@ -290,6 +291,23 @@ static void on_vacated(struct loop *loop, const struct perch_block *block,
 	loop->vacating[pad].height = block->height;
 }
 
+/* The ledger does not keep a report, so one that this process has not read is
+ * lost. Say what to do if a pad is free there, but unknown here. */
+static void ask_staff(struct loop *loop, size_t pad)
+{
+	const struct core_pad *p = &loop->core.pads[pad];
+	struct vacating *self = &loop->vacating[pad];
+	bool is_needed = loop->controller->driver->vacated != NULL &&
+			 self->staff_at == 0 && p->unknown_since != 0 &&
+			 loop->core.now - p->unknown_since >= CORE_UNKNOWN_MS &&
+			 p->state.refusal[0] == '\0' &&
+			 core_occupant(&loop->core, pad) == NULL;
+
+	if (is_needed && !self->has_asked)
+		print_silent(loop, pad);
+	self->has_asked = is_needed;
+}
+
 /* The driver gets the report after a timetable that shows its effect. */
 static void step_vacating(struct loop *loop, size_t pad)
 {
@@ -302,6 +320,7 @@ static void step_vacating(struct loop *loop, size_t pad)
 			unvacated_mark(loop, pad), self->is_marked);
 	}
 
+	ask_staff(loop, pad);
 	if (self->staff_at == 0 || loop->core.read_height < self->height ||
 		loop->core.now < self->staff_at + DRIVER_VACATED_MS)
 		return;

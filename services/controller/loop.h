@@ -20,6 +20,7 @@ struct vacating {
 	int64_t staff_at; /* a report that the driver still lacks; 0: none */
 	uint64_t height;  /* the block with that report */
 	bool is_marked;   /* core_pad.is_unvacated, as it is on disk */
+	bool has_asked;   /* the log has asked the staff for a report */
 };
 
 struct loop {

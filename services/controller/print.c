@@ -240,6 +240,24 @@ void print_synced(const struct loop *loop, bool synced)
 				 OBSTACLE_CUT_OFF, loop->controller->japanese));
 }
 
+void print_silent(const struct loop *loop, size_t pad)
+{
+	const char *name = loop->controller->setup.pads[pad];
+	char message[LINE_BYTES / 2];
+	struct json json = begin("warning");
+
+	snprintf(message, sizeof(message),
+		print_localize(loop->controller,
+			"a silent aircraft may be on pad %s; if you see that "
+			"the pad is empty, run `perch-wallet vacated --port %s "
+			"--pad %s`, even if you have done so before"),
+		name, loop->core.config.port, name);
+	json_text(&json, "code", "silent_aircraft");
+	json_text(&json, "pad", name);
+	json_text(&json, "text", message);
+	end(loop->controller, &json, "%s", message);
+}
+
 void print_event(const struct loop *loop, const char *event, const char *what)
 {
 	struct json json = begin(event);

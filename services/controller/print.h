@@ -20,6 +20,8 @@ void print_order(const struct loop *loop, const char *order,
 void print_obstacle(const struct loop *loop, const struct core_action *action);
 /* Warn that rules read these kinds of weather, which the devices lack. */
 void print_unmeasured(const struct loop *loop, unsigned kinds);
+/* Tell the staff how to free a pad on which a silent aircraft could be. */
+void print_silent(const struct loop *loop, size_t pad);
 void print_synced(const struct loop *loop, bool synced);
 void print_event(const struct loop *loop, const char *event, const char *what);
 /* Report why the evaluator is not trusted, as a word and as a sentence. */

@@ -75,6 +75,7 @@ def carried_away():
         c.set_conf("haneda", "driver = mavlink")
         c.set_conf("haneda", 'mavlink-listen = "127.0.0.1:%d"' % port)
         c.set_conf("haneda", 'mavlink-vehicles = "1:JA01:A"')
+        before_start = signer.now_ms()
         c.script("restart", "haneda")
 
         def wait_pad(state):
@@ -88,6 +89,12 @@ def carried_away():
                      time=signer.now_ms())
             c.wait_rows("haneda", event="final", op="parked")
         wait_pad("unknown")
+
+        # A report that is older than the controller's start is not used.
+        ask = {"event": "warning", "code": "silent_aircraft", "pad": "A"}
+        count = len(c.log_rows("haneda", **ask))
+        staff.do("op_vacated", port="haneda", pad="A", time=before_start)
+        c.wait_rows("haneda", count=count + 1, **ask)
         staff.do("op_vacated", port="haneda", pad="A", time=signer.now_ms())
         wait_pad("empty")
 
