@@ -385,6 +385,27 @@ TEST(an_idle_device_proves_nothing_after_a_revoke)
 	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
 }
 
+TEST(an_abort_after_an_emergency_is_as_quick)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	abort_take_off(r);
+	r->state = PERCH_CONTINGENT;
+	send_ledger();
+	fixture.pads[PAD_A].is_idle = true;
+	assert_true(comes_within(CORE_TX_STAYED, 2 * CORE_IDLE_MS));
+}
+
+TEST(a_revoke_is_not_taken_for_an_earlier_abort)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.port.pads[PAD_A].departing_until = r->until - 5000;
+	end_clearance(r);
+	fixture.pads[PAD_A].is_idle = true;
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+}
+
 TEST(an_emergency_that_ends_in_a_field_frees_the_approach)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);

@@ -43,14 +43,17 @@ struct core_reservation *core_find_unreported(
 }
 
 /* Unlike `revoke`, an abort keeps the approach until the clearance's old end.
- */
+ * A clearance that ends later was given after that abort. */
 bool core_was_aborted(
 	const struct core *core, const struct core_reservation *departure)
 {
 	const struct perch_reservation *r = &departure->ledger;
+	const struct movement *last = &departure->permit.movement;
+	int64_t kept = core->pads[departure->pad].ledger.departing_until;
 
 	return (r->flags & PERCH_UNREPORTED) != 0 && r->until != 0 &&
-	       r->until < core->pads[departure->pad].ledger.departing_until;
+	       r->until < kept &&
+	       (last->is_arrival || last->until + CORE_MARGIN_MS <= kept);
 }
 
 /* True if the take-off's aircraft is measured on its pad now. */
