@@ -5,6 +5,9 @@ import { operations, same, sentence, states } from "./messages.mjs";
 import { blockOf } from "./proofs.mjs";
 
 const CONFIRMED = 2, CLEARED = 3, CONTINGENT = 6;
+const ARRIVAL = 2; // a movement
+const AIRBORNE = 1; // a flag
+export const TAKE_OFF_VALID_MS = 10000; // a late request must not start an aircraft
 const BLOCKS_BACK = 512;
 const REFUSAL_MS = 30000; // a controller tries again sooner, so older ones are obsolete
 // Anybody can send a `clear`, but only that of the port can get these refusals.
@@ -57,6 +60,13 @@ async function whyOpen(network, record, deadline) {
 					found = code;
 	}
 	return found;
+}
+
+// True if an evaluator shows that this reservation is a landing.
+export async function isLanding(evaluators, id, deadline) {
+	const history = await evaluators?.history(id, deadline).catch(() => null);
+	const { movement, flags } = history?.at(-1).reservation ?? {};
+	return movement === ARRIVAL || (flags & AIRBORNE) !== 0;
 }
 
 export async function requestStatus(evaluators, id, deadline) {

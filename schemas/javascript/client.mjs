@@ -1,7 +1,7 @@
 // The calls of a client. index.d.ts describes them.
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { requestStatus } from "./clearances.mjs";
+import { TAKE_OFF_VALID_MS, isLanding, requestStatus } from "./clearances.mjs";
 import { NoAnswer } from "./errors.mjs";
 import { Evaluators } from "./evaluator.mjs";
 import { parseEvaluators, readGenesis } from "./genesis.mjs";
@@ -90,8 +90,16 @@ export class Client {
 		const { now, aircraft = "", validMs } = optionsOf(
 			"options", options, "now", "aircraft", "validMs");
 		const named = { reservation: idOf(reservation) };
-		await this.submit([...now ? [["leave_early", named]] : [],
-			["request_clearance", { ...named, nonce: Date.now(), aircraft }]], { validMs });
+		const operations = [...now ? [["leave_early", named]] : [],
+			["request_clearance", { ...named, nonce: Date.now(), aircraft }]];
+		try {
+			await this.submit(operations, { validMs: validMs ?? TAKE_OFF_VALID_MS });
+		} catch (error) {
+			if (error.code !== "expired" || validMs ||
+				!await isLanding(this.#evaluator, named.reservation, this.#deadline()))
+				throw error;
+			await this.submit(operations);
+		}
 	}
 
 	async abort(reservation) {

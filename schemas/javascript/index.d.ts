@@ -55,7 +55,7 @@ export interface RequestStatus {
 }
 
 export interface Validity {
-	/** The transaction expires if no block has it by then: by default a minute, or 10 s with a request for a clearance. Up to 4 minutes. */
+	/** The transaction expires if no block has it by then: by default a minute. Up to 4 minutes. */
 	validMs?: number;
 }
 
@@ -150,7 +150,7 @@ export class Client {
 	/**
 	 * Ask the port for a clearance to take off or land. The request stays open until the port answers: see requestStatus() and abort().
 	 * With `now`, an aircraft that has landed on the pad leaves before its window. `aircraft` is for a reservation without one.
-	 * Raise `validMs` only for a landing.
+	 * It expires after 10 s, and is then sent again for a minute if the evaluator shows a landing. Give `validMs` only for a landing.
 	 */
 	requestClearance(reservation: Reservation | string, options?: Validity & { now?: boolean; aircraft?: string }): Promise<void>;
 

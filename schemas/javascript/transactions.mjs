@@ -14,7 +14,6 @@ import { check, decode, hex, must, pack, rules, same, sentence, withIds }
 import { transactionOf } from "./proofs.mjs";
 
 const VALID_MS = 60000; // a new transaction can get into a block for so long
-const REQUEST_VALID_MS = 10000; // a late request for a clearance must not start an aircraft
 const VALID_MAX_MS = 300000; // no block has a transaction longer before its valid_until
 const UNKNOWN = 0, FINAL = 3; // of tx_status
 const WAIT_FINAL = 2; // of submit
@@ -75,8 +74,7 @@ const textOf = (name, code) => code === "malformed" && IN_VERSION_1[name] ?
 	`protocol version 1 has no ${name}; ${IN_VERSION_1[name]}` : sentence(code);
 
 // Sign operations. If the file exists, return its transaction instead.
-export function sign(identity, ops, file, validMs) {
-	validMs ??= hasOperation(ops, "request_clearance") ? REQUEST_VALID_MS : VALID_MS;
+export function sign(identity, ops, file, validMs = VALID_MS) {
 	const tx = { id: randomBytes(16), wallet: identity.key, ops,
 		valid_until: Date.now() + validMs };
 	check("tx", tx);

@@ -74,20 +74,11 @@ static enum perch_err ask(struct perch *client, int target, uint8_t query_type,
 
 /* ---- transactions ---- */
 
-static time_ms default_validity(const struct perch_tx *tx)
-{
-	for (size_t i = 0; i < tx->op_count; i++) {
-		if (tx->ops[i].kind == OP_REQUEST_CLEARANCE)
-			return PERCH_REQUEST_VALID_MS;
-	}
-	return PERCH_VALID_MS;
-}
-
 static void tx_body(
 	const struct key *wallet, struct perch_tx *from, struct tx *out)
 {
 	if (from->valid_until == 0)
-		from->valid_until = clock_wall() + default_validity(from);
+		from->valid_until = clock_wall() + PERCH_VALID_MS;
 	memset(out, 0, sizeof(*out));
 	memcpy(&out->id, &from->id, sizeof(out->id));
 	out->wallet = *wallet;

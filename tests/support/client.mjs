@@ -92,7 +92,7 @@ const reason = async () => (await client.requestStatus(flight.departure)).code;
 const request = { reservation: Buffer.from(flight.departure.id, "hex"), nonce: 1 };
 await client.submit([["request_clearance", request]], { file: `${file}.request` });
 assert(decode("tx", decode("envelope", readFileSync(`${file}.request`)).body)
-	.valid_until <= Date.now() + 10000);
+	.valid_until > Date.now() + 10000);
 assert.equal(await reason(), "waiting");
 await errorOf(haneda.submit([["clear", { ...request, movement: 1 }]]));
 assert.equal(await reason(), "window");
@@ -105,6 +105,13 @@ await assert.rejects(haneda.parked({ port: "haneda", pad: "A", aircraft: "JA78" 
 	{ code: "state" });
 await haneda.vacated({ port: "haneda", pad: "A" });
 haneda.close();
+
+// With a slow clock, only the request to land gets through.
+const trueNow = Date.now;
+Date.now = () => trueNow() - 15000;
+await assert.rejects(client.requestClearance(flight.departure), { code: "expired" });
+await client.requestClearance(flight.arrival);
+Date.now = trueNow;
 
 await client.requestClearance(flight.departure);
 await client.cancel(flight.departure);

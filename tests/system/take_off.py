@@ -5,9 +5,11 @@ flights by hand. The test signs for the ports, so nothing moves by itself.
 import os
 import signal
 import sys
+import time
+from unittest import mock
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+from cluster import BIN, SANITIZED, Cluster, expect, main, run, until  # noqa: E402
 from signer import Signer, now_ms  # noqa: E402
 import perch  # noqa: E402
 from perch.messages import decode  # noqa: E402
@@ -144,7 +146,7 @@ def reasons(c):
                                         "nonce": 1}), file=c.dir + "/request.tx")
     with open(c.dir + "/request.tx", "rb") as file:
         signed = decode("tx", decode("envelope", file.read())["body"])
-    expect(signed["valid_until"] <= now_ms() + 10000, signed)
+    expect(signed["valid_until"] > now_ms() + 10000, signed)
 
     until(lambda: now_ms() > row["start"], 5, "the window")
     clear(c, row, 1, "pad_busy", on_pad="JA6")
@@ -167,6 +169,28 @@ def reasons(c):
     client_of(c, "naha").vacated("naha", "A")
 
 
+def slow_clock(c):
+    """A clock that is 15 s behind has the effect of a link with that delay."""
+    take_off = book(c, "haneda", "A", 7200, "JA7", 1)
+    landing = book(c, "kansai", "A", 9000, "JA7", 2)
+    expect_request(c, landing, "none", "none")
+
+    shift = {"LD_PRELOAD": os.path.join(BIN, "libperch-shift.so"),
+             "PERCH_SHIFT_MS": "-15000"}
+    with mock.patch.dict(os.environ, shift):
+        c.wallet("alice", "request-clearance", landing)
+        late = c.wallet("alice", "request-clearance", take_off, code=1)
+    expect(late["code"] == "expired" and "clock" in late["text"], late)
+
+    with client_of(c, "alice") as alice, \
+            mock.patch("time.time", lambda: time.time_ns() / 1e9 - 15):
+        alice.request_clearance(landing)
+        try:
+            expect(False, alice.request_clearance(take_off))
+        except perch.Refused as refused:
+            expect(refused.code == "expired", refused)
+
+
 def version_2():
     signal.signal(signal.SIGHUP, signal.default_int_handler)  # undo nohup
     with Cluster(nodes=1) as c:
@@ -175,6 +199,8 @@ def version_2():
         abort_after_clearance(c)
         abort_too_late(c)
         stay(c)
+        if not SANITIZED:  # a sanitizer's library must be loaded first
+            slow_clock(c)
         reasons(c)
 
 

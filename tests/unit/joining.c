@@ -255,8 +255,7 @@ TEST(urgent_ones_never_wait)
 		tx.ops[0].kind = kinds[i];
 		submit_tx();
 		assert_int_equal(sent(), 3 + 2 * i);
-		assert_int_equal(tx.valid_until <= perch_now() + 10000,
-			kinds[i] == OP_REQUEST_CLEARANCE);
+		assert_true(tx.valid_until > perch_now() + 10000);
 	}
 
 	fake_network_tx(&tx);

@@ -1,6 +1,8 @@
 """perch/clearances.py -- finds out what became of a request for a clearance
 (schemas/protocol.md, "What became of a request")."""
-from .errors import NoAnswer
+from datetime import timedelta
+
+from .errors import NoAnswer, Refused, Unproved
 from .evaluator import Evaluators
 from .messages import OPERATIONS, STATES, Fields, sentence
 from .network import Network, Place
@@ -8,6 +10,9 @@ from .proofs import block_of
 from .values import RequestStatus
 
 CONFIRMED, CLEARED, CONTINGENT = 2, 3, 6
+ARRIVAL = 2  # a movement
+AIRBORNE = 1  # a flag
+TAKE_OFF_VALID = timedelta(seconds=10)  # a late request must not start an aircraft
 BLOCKS_BACK = 512
 REFUSAL_MS = 30000  # a controller tries again sooner, so older ones are obsolete
 # Anybody can send a `clear`, but only that of the port can get these refusals.
@@ -68,6 +73,18 @@ def why_open(network: Network, record: Fields, deadline: float) -> str:
                     op.code in PORT_REFUSALS):
                 code = op.code
     return code
+
+
+def is_landing(evaluators: Evaluators | None, reservation: bytes,
+               deadline: float) -> bool:
+    """True if an evaluator shows that this reservation is a landing."""
+    if evaluators is None:
+        return False
+    try:
+        last = evaluators.history(reservation, deadline)[-1]["reservation"]
+    except (NoAnswer, Refused, Unproved):
+        return False
+    return bool(last["movement"] == ARRIVAL or last["flags"] & AIRBORNE)
 
 
 def request_status(evaluators: Evaluators, reservation: bytes,

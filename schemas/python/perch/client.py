@@ -7,7 +7,8 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from .clearances import request_status
+from .clearances import TAKE_OFF_VALID, is_landing, request_status
+from .errors import Refused
 from .evaluator import Evaluators
 from .genesis import parse_evaluators, read_genesis
 from .keys import Identity, read_seed
@@ -118,12 +119,21 @@ class Client:
         """Ask the port for a clearance to take off or land. The request stays
         open until the port answers: see request_status() and abort(). With `now`,
         an aircraft that has landed on the pad leaves before its window. `aircraft`
-        is for a reservation without one. Raise `valid` (see submit) only for a
-        landing."""
+        is for a reservation without one. It expires after 10 s, and is then sent
+        again for a minute if the evaluator shows a landing. Give another `valid`
+        (see submit) only for a landing."""
         named = {"reservation": id_of(reservation)}
         request = {**named, "nonce": now_ms(), "aircraft": aircraft}
-        self.submit(*([("leave_early", named)] if now else []),
-                    ("request_clearance", request), valid=valid)
+        operations: list[tuple[str, Fields]] = [
+            *([("leave_early", named)] if now else []),
+            ("request_clearance", request)]
+        try:
+            self.submit(*operations, valid=TAKE_OFF_VALID if valid is None else valid)
+        except Refused as refused:
+            if refused.code != "expired" or valid or not is_landing(
+                    self._evaluator, id_of(reservation), self._deadline()):
+                raise
+            self.submit(*operations)
 
     def abort(self, reservation: Reservation | str) -> Abort:
         """Stop a take-off, before or after its clearance, and keep its slot. Give
@@ -148,7 +158,7 @@ class Client:
                valid: timedelta | None = None) -> list[Operation]:
         """Sign any operations of schemas/messages.md, as (NAME, fields) for
         op_NAME. All take effect, or none. They expire if no block has them after
-        `valid`: by default a minute, or 10 s with a request for a clearance."""
+        `valid`: by default a minute."""
         must(valid is None or timedelta(0) < valid <= timedelta(minutes=4),
              f"valid: {valid}, not above 0 and up to 4 minutes")
         must(self._can_sign, "this is signed; give Client the wallet's key file "

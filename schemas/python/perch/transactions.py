@@ -21,7 +21,6 @@ from .proofs import transaction_of
 from .values import Operation, Transaction
 
 VALID_MS = 60000  # a new transaction can get into a block for so long
-REQUEST_VALID_MS = 10000  # a late request for a clearance must not start an aircraft
 VALID_MAX_MS = 300000  # no block has a transaction longer before its valid_until
 UNKNOWN, FINAL = 0, 3  # of tx_status
 WAIT_FINAL = 2  # of submit
@@ -88,8 +87,7 @@ def sign(identity: Identity, ops: list[Fields], file: pathlib.Path | None,
          valid_ms: int | None = None) -> Signed:
     """Sign operations. If the file exists, return its transaction instead."""
     if valid_ms is None:
-        valid_ms = (REQUEST_VALID_MS if has_operation(ops, "request_clearance")
-                    else VALID_MS)
+        valid_ms = VALID_MS
     tx: Fields = {"id": os.urandom(16), "wallet": identity.key, "ops": ops,
                   "valid_until": int(1000 * time.time()) + valid_ms}
     check("tx", tx)

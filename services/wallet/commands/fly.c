@@ -475,8 +475,8 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 		return;
 	leg->ask_at = leg->explain_at = now + ASK_AGAIN_MS;
 	perch_tx_start(&tx, PERCH_ALL);
-	tx.valid_until = now + (leg->is_arrival ? PERCH_VALID_MS
-						: PERCH_REQUEST_VALID_MS);
+	if (!leg->is_arrival)
+		tx.valid_until = now + PERCH_REQUEST_VALID_MS;
 	leg->sent_nonce = next_nonce(flight, leg);
 	if (perch_tx_request_clearance(&tx, &leg->reservation.id,
 		    leg->sent_nonce, NULL) != PERCH_OK)

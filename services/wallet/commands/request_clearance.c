@@ -3,7 +3,12 @@
  *
  * The port's controller answers with a clearance, or not at all.
  */
-#include "wallet/wallet.h"
+#include "wallet/lookup.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { LOOKUP_MS = 3000 }; /* a silent evaluator delays a request so long */
 
 static const struct setting own[] = {
 	{"aircraft", "SERIAL",
@@ -14,21 +19,45 @@ static const struct setting own[] = {
 		"if the aircraft has landed on this pad"},
 	{"valid", "TIME",
 		"the request expires if no block has it by then, up to 4m; "
-		"raise it only for a landing (default: 10s)"},
+		"raise it only for a landing (default: 10s, or 60s if the "
+		"evaluator shows a landing)"},
 	{0},
 };
 
-/* Only the command line counts: a config file would apply to each take-off. */
+/* Only the command line counts: a config file would apply to each take-off.
+ * Return 0 without --valid. */
 static int64_t read_validity(const struct wallet *wallet)
 {
 	if (!options_was_given(&wallet->options, "valid"))
-		return PERCH_REQUEST_VALID_MS;
+		return 0;
 
 	int64_t valid = wallet_duration(wallet, "valid");
 	if (valid <= 0 || valid > WALLET_VALID_MS_MAX)
 		wallet_refuse(
 			wallet, "--valid", "longer than 0s, and up to 4m");
 	return valid;
+}
+
+/* True if the evaluator shows in time that this reservation is a landing. */
+static bool is_landing(struct wallet *wallet, const struct perch_id *id)
+{
+	struct history_reader history = {.reservation = id};
+	const struct perch_transition *change;
+	struct perch_reservation last = {0};
+
+	if (!wallet->has_evaluator)
+		return false;
+
+	perch_set_timeout(wallet->client, LOOKUP_MS);
+	while ((change = history_next(wallet, &history)) != NULL)
+		last = change->reservation;
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+	/* After Ctrl-C, no request may be sent. */
+	if (history.event.type == PERCH_EVENT_WAKE)
+		exit(wallet_close(wallet, EXIT_UNKNOWN));
+	return last.movement == PERCH_ARRIVAL ||
+	       (last.flags & PERCH_AIRBORNE) != 0;
 }
 
 static int run_command(struct wallet *wallet)
@@ -49,9 +78,19 @@ static int run_command(struct wallet *wallet)
 
 	wallet_open(
 		wallet, NEED_NODES | NEED_KEY); /* may ask for a passphrase */
-	tx.valid_until = perch_now() + valid;
+	int64_t began = perch_now();
+	bool is_short = valid == 0 && !is_landing(wallet, &id);
+	if (is_short || valid != 0)
+		tx.valid_until =
+			began + (is_short ? PERCH_REQUEST_VALID_MS : valid);
 	struct result result = wallet_send(wallet, &tx, &request);
 
+	if (is_short && result.exit_code == EXIT_REFUSED &&
+		strcmp(result.reason, "expired") == 0)
+		result.text = wallet_localize(wallet,
+			"no block had the request within 10 s; check "
+			"this machine's clock and ask again, for a "
+			"landing with --valid 1m");
 	if (result.exit_code == EXIT_UNKNOWN && !result.not_sent)
 		result.start = (struct start_verdict){
 			.text = wallet_localize(wallet,

@@ -32,9 +32,8 @@ enum perch_mode {
 
 enum { PERCH_VALID_MS = 60000, PERCH_OP_BYTES_MAX = 1280 };
 
-/* The default validity of a transaction that requests a clearance: a request
- * that arrives late must not start an aircraft. For a landing, you may set a
- * later `valid_until`. */
+/* For a request to take off, set `valid_until` to perch_now() plus this time: a
+ * request that arrives late must not start an aircraft. */
 enum { PERCH_REQUEST_VALID_MS = 10000 };
 
 /* As a highest price: any price, in any currency. 0 permits only what is free.
@@ -43,7 +42,7 @@ enum { PERCH_REQUEST_VALID_MS = 10000 };
 
 struct perch_tx {
 	struct perch_id id;
-	int64_t valid_until; /* at most 5 min ahead; 0: the default above */
+	int64_t valid_until; /* at most 5 min ahead; 0: 60 s after signing */
 	enum perch_mode mode;
 	unsigned pairs; /* number of calls of perch_tx_pair */
 	size_t op_count;
