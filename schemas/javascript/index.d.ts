@@ -159,7 +159,7 @@ export class Client {
 
 	/**
 	 * Stop a take-off, before or after its clearance, and keep its slot. Give either half of the flight. After any error, the aircraft may start.
-	 * `mayStart`: it was cleared, and the port has not yet measured that the aircraft stays. Stay clear, and abort again to ask.
+	 * `mayStart`: it was cleared, and the port has not yet measured that the aircraft stays; or another leg can start it. Stay clear, and abort again to ask.
 	 */
 	abort(reservation: Reservation | string): Promise<{ mayStart: boolean }>;
 

@@ -24,7 +24,8 @@ static const char *warning_of(const struct result *result)
 		return N_(
 			"The aircraft may start. Stay clear. The port has not "
 			"yet measured that it stays; repeat `perch-wallet "
-			"abort` to ask again.");
+			"abort` to ask again. If another leg of this aircraft "
+			"has a request, abort that, too.");
 	if (wallet_needs_version_2(result))
 		return N_("The aircraft may start. Stay clear. Use "
 			  "`perch-wallet cancel`; if that is refused, ask the "

@@ -117,6 +117,30 @@ TEST(abort_after_clearance)
 		ask_and_clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
 }
 
+static bool abort_proves_stay(const struct id *id)
+{
+	assert_int_equal(abort_take_off(ALICE, id, 0), 0);
+	return f->result.receipt.ops[0].details.size > 0;
+}
+
+TEST(abort_of_the_wrong_leg_proves_nothing)
+{
+	needs_version_2();
+	struct id up = book_single(ALICE, "east", "a", 0, MOVEMENT_DEPARTURE);
+	struct id later =
+		book_single(ALICE, "east", "a", 5 * HOUR, MOVEMENT_DEPARTURE);
+
+	assert_int_equal(request_clearance(ALICE, &up, 1), 0);
+	assert_false(abort_proves_stay(&later));
+	assert_true(abort_proves_stay(&up));
+	assert_true(abort_proves_stay(&later));
+
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE), 0);
+	assert_false(abort_proves_stay(&later));
+	assert_int_equal(emergency(ALICE, &up, NULL, NULL), 0);
+	assert_false(abort_proves_stay(&later));
+}
+
 TEST(abort_comes_too_late)
 {
 	needs_version_2();

@@ -59,7 +59,8 @@ class Reservation(Slot):
 @dataclass(frozen=True)
 class Abort:
     """If `may_start`, the take-off was cleared, and the port has not yet
-    measured that the aircraft stays. Stay clear, and abort again to ask."""
+    measured that the aircraft stays; or another leg can start it. Stay clear,
+    and abort again to ask."""
     may_start: bool
 
 

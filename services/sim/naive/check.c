@@ -126,6 +126,10 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 	if (receipt->code == REFUSAL_BAD_RULE)
 		return !naive_fault_differs(naive, receipt->details);
 
+	if (naive->verdict.is_abort &&
+		naive_differs(naive, "a possible start",
+			naive->verdict.may_start, receipt->details.size == 0))
+		return false;
 	if (receipt->code == REFUSAL_GRANTED &&
 		naive_namesakes_differ(naive, receipt->details))
 		return false;

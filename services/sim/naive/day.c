@@ -254,6 +254,22 @@ enum refusal naive_leave_early(
 	return code;
 }
 
+static bool may_start(const struct naive *naive, const struct naive_entry *self)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (is_for(at, view_text(self->aircraft)) &&
+			(at->unreported ||
+				(at->asked != 0 && at->movement != 2) ||
+				(at->airborne &&
+					at->state == RESERVATION_CONTINGENT)))
+			return true;
+	}
+	return self->airborne || self->unreported ||
+	       self->state == RESERVATION_CONTINGENT;
+}
+
 enum refusal naive_abort_take_off(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -287,6 +303,9 @@ enum refusal naive_abort_take_off(
 		self->nonce = op.nonce;
 	self->asked = 0;
 	self->version++;
+
+	naive->verdict.is_abort = true;
+	naive->verdict.may_start = may_start(naive, self);
 	return REFUSAL_GRANTED;
 }
 

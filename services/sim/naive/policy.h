@@ -69,6 +69,7 @@ struct naive_verdict {
 	size_t clause;       /* port_rule: position in naive.clauses */
 	const char *unknown; /* port_rule */
 	bool has_no_slots;   /* port_rule: the receipt offers no free slots */
+	bool is_abort, may_start; /* a granted abort_take_off */
 	bool has_price;
 	int64_t price;
 	char currency[9];

@@ -33,6 +33,30 @@ static void stop(struct op_context *context, uint32_t index, uint64_t nonce)
 	reservation_end_edit(state, index, from, &context->cause);
 }
 
+/* An emergency turns a single take-off into a contingent landing, and its pad
+ * may still obey the order to start. */
+static bool can_start(const struct reservation *leg)
+{
+	return (leg->asked != 0 && leg->movement != MOVEMENT_ARRIVAL) ||
+	       (leg->flags & FLAG_UNREPORTED) != 0 ||
+	       (leg->state == RESERVATION_CONTINGENT &&
+		       (leg->flags & FLAG_AIRBORNE) != 0);
+}
+
+/* True if neither this take-off nor another leg can start the aircraft. */
+static bool stays(const struct state *state, const struct reservation *self)
+{
+	uint32_t at = aircraft_first(state, reservation_aircraft(state, self));
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		if (can_start(reservation_at(state, at)))
+			return false;
+	}
+	return self->state != RESERVATION_CONTINGENT &&
+	       (self->flags & FLAG_AIRBORNE) == 0;
+}
+
 enum refusal op_abort_take_off_apply(
 	struct op_context *context, const struct op_abort_take_off *op)
 {
@@ -64,8 +88,7 @@ enum refusal op_abort_take_off_apply(
 	context->has_reservation = true;
 
 	/* These details prove to the pilot that the aircraft stays. */
-	if (self->state != RESERVATION_CONTINGENT &&
-		(self->flags & (FLAG_UNREPORTED | FLAG_AIRBORNE)) == 0)
+	if (stays(state, self))
 		window_write_grant(context, index);
 	return REFUSAL_GRANTED;
 }
