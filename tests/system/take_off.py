@@ -11,6 +11,7 @@ from unittest import mock
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, SANITIZED, Cluster, expect, main, run, until  # noqa: E402
 from signer import Signer, now_ms  # noqa: E402
+from flight_logs import flight_log  # noqa: E402
 import perch  # noqa: E402
 from perch.messages import decode  # noqa: E402
 
@@ -115,6 +116,10 @@ def abort_too_late(c):
         c.wallet("alice", "end-flight", row["pair"])
         until(lambda: flying.rows[-1][1].get("code") == "cancelled", 20,
               "fly follows the aircraft to the end")
+
+    up, down = flight_log(c, "alice", "--aircraft", "JA3")
+    expect("withdrawn" in up["note"] and up["departed"] and
+           (down["state"], down["landed"]) == ("cancelled", ""), (up, down))
 
 
 def stay(c):
