@@ -43,12 +43,14 @@ struct row_owner {
 	size_t count, room, gaps;
 	uint32_t ended_count, ended_first, ended_last;
 	uint64_t dropped; /* highest number of an ended row that was dropped */
+	time_ms may_start_until; /* the latest one of its ended rows */
 };
 
 struct flight_index {
 	const struct state *state;
 	uint64_t name;   /* random */
 	uint64_t number; /* the newest change has this one */
+	time_ms starts_known_from;
 	struct table *rows;
 	struct row_owner *owners; /* by number of the party */
 	uint32_t owner_count, ended_share;
@@ -149,6 +151,8 @@ static void end_row(struct flight_index *index, uint32_t at,
 	CHECK(row->ended_size > 0 && row->ended != NULL);
 	memcpy(row->ended, bytes, row->ended_size);
 
+	if (owner->may_start_until < row->past.may_start_until)
+		owner->may_start_until = row->past.may_start_until;
 	if (owner->ended_count++ == 0)
 		owner->ended_first = at;
 	else
@@ -350,6 +354,9 @@ struct flight_index *flight_index_new(const struct state *state)
 	CHECK(index != NULL);
 	index->state = state;
 	index->name = clock_random();
+	if (state_height(state) > 0)
+		index->starts_known_from =
+			state_time(state) + CLEARANCE_MS_MAX + ORDER_MS;
 	arena_init(&index->arena, memory_new(size), size, index->journal,
 		sizeof(index->journal));
 	index->owners = arena_take(&index->arena, owners_size);
@@ -412,6 +419,33 @@ bool flight_index_find(const struct flight_index *index, const struct id *id,
 	if (at != TABLE_NONE)
 		read_row(index, at, out);
 	return at != TABLE_NONE;
+}
+
+bool flight_index_ended_start(const struct flight_index *index,
+	const struct perch_reservation *leg, time_ms now,
+	struct flight_row *out)
+{
+	uint32_t party =
+		row_at(index, table_find(index->rows, &leg->id))->owner;
+	const struct row_owner *owner = &index->owners[party];
+	uint32_t at = owner->ended_first;
+
+	if (now >= owner->may_start_until)
+		return false;
+	for (uint32_t i = 0; i < owner->ended_count;
+		i++, at = row_at(index, at)->next_ended) {
+		if (now >= row_at(index, at)->past.may_start_until)
+			continue;
+		read_row(index, at, out);
+		if (strcmp(out->reservation.aircraft, leg->aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
+time_ms flight_index_starts_known_from(const struct flight_index *index)
+{
+	return index->starts_known_from;
 }
 
 struct flight_cursor flight_index_begin(const struct flight_index *index)

@@ -61,6 +61,15 @@ void flight_index_take(struct flight_index *index,
 bool flight_index_find(const struct flight_index *index, const struct id *id,
 	struct flight_row *out);
 
+/* Find an ended take-off whose pad may still obey its order, for the operator
+ * and aircraft of `leg`, which is in the index. False: there is none. */
+bool flight_index_ended_start(const struct flight_index *index,
+	const struct perch_reservation *leg, time_ms now,
+	struct flight_row *out);
+/* Return the time until which a pad may obey an order from a block before this
+ * index, or 0. The state has no trace of it if its take-off has ended. */
+time_ms flight_index_starts_known_from(const struct flight_index *index);
+
 /* A reader's place among the rows of one operator. */
 struct flight_cursor {
 	uint64_t index; /* a random number of the index */

@@ -156,9 +156,9 @@ static bool may_start(const struct flight_row *row, time_ms now)
 	       now < row->past.may_start_until;
 }
 
-/* List the live reservations for which a port may start this aircraft. */
-static void put_take_offs(
-	struct json *json, const struct web *web, const char *aircraft)
+/* List the reservations for which a port may start this leg's aircraft. */
+static void put_take_offs(struct json *json, const struct web *web,
+	const struct perch_reservation *leg)
 {
 	struct record_reservation record;
 	struct flight_row row;
@@ -167,9 +167,13 @@ static void put_take_offs(
 	size_t count = 0;
 
 	json_array(json, "take_offs");
+	if (flight_index_ended_start(web->flights, leg, now, &row)) {
+		put_row(json, NULL, web, &row);
+		count++;
+	}
 	while (count < TAKE_OFFS_MAX &&
 		state_aircraft_booking_next(web->replay.state,
-			view_text(aircraft), &cursor, &record)) {
+			view_text(leg->aircraft), &cursor, &record)) {
 		if (record.nonce != 0 &&
 			flight_index_find(web->flights, &record.id, &row) &&
 			may_start(&row, now)) {
@@ -211,6 +215,8 @@ void serve_flight(struct exchange *exchange)
 	json_number(
 		json, "protocol", state_protocol(web->replay.state).version);
 	put_row(json, "flight", web, &row);
-	put_take_offs(json, web, row.reservation.aircraft);
+	put_take_offs(json, web, &row.reservation);
+	json_number(json, "starts_known_from",
+		flight_index_starts_known_from(web->flights));
 	http_json(exchange, MHD_HTTP_OK, json);
 }

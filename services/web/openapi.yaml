@@ -142,16 +142,17 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, age, now, protocol, flight, take_offs]
+                required: [as_of, age, now, protocol, flight, take_offs, starts_known_from]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf"}
                   age: {type: integer, nullable: true, description: "the answer includes all blocks that were final so many ms ago; null: not known"}
                   now: {type: integer, description: the server's clock}
                   protocol: {type: integer, description: the protocol version in force}
                   flight: {$ref: "#/components/schemas/Flight"}
+                  starts_known_from: {type: integer, description: "before this time, `take_offs` may lack a take-off that was cleared before the server started"}
                   take_offs:
                     type: array
-                    description: up to 16 live reservations for which a port may start this aircraft, because a request is open or a cleared take-off is not reported yet
+                    description: up to 16 reservations for which a port may start this aircraft, because a request is open or a cleared take-off is not reported yet
                     items: {$ref: "#/components/schemas/Flight"}
         "400": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}

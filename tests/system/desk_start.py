@@ -6,6 +6,7 @@ Exit code 77 (skipped) without Selenium.
 The test is the ports' controller. The ledger begins with protocol version 1.
 """
 import contextlib
+import glob
 import os
 import sys
 
@@ -15,6 +16,7 @@ from cluster import Cluster, expect, main, until  # noqa: E402
 from desk import Desk  # noqa: E402
 from desk_flights import Tab  # noqa: E402
 from pyclient import now_ms  # noqa: E402
+from signer import Signer  # noqa: E402
 
 AMBER = "The aircraft may start. Stay clear"
 RED = "The port will not start the aircraft"
@@ -208,6 +210,30 @@ def staff_report_a_parked_aircraft_gone(tab, port):
     tab.front().row(slot, state="released")
 
 
+def a_terminated_take_off_stays_amber(tab):
+    """The pad may obey its order, whichever flight the page shows."""
+    c, node = tab.c, tab.c.wait_leader()
+    first, _ = flight(tab, "JA05", "haneda/A", "haneda/A")
+    tab.clear(tab.ask(first))
+    c.wallet("authority", "terminate", first, "--reason", "a test")
+    flight(tab, "JA05", "haneda/A", "naha/A", 7200, 9000)
+    tab.shows("unasked", AMBER)
+
+    def has_snapshot():
+        tab.signers["naha"].do("op_vacated", port="naha", pad="A", time=now_ms())
+        return glob.glob(c.dir + "/**/*.snapshot", recursive=True)
+
+    # The new server starts from a state that has no trace of the take-off.
+    with never_red(tab):
+        c.script("stop", "web")
+        c.set_conf(node, "keep-blocks = 20")
+        c.script("restart", node)
+        tab.signers["naha"] = Signer(c, "naha")
+        until(has_snapshot, 60, "a snapshot")
+        c.script("restart", "web")
+        tab.shows("unasked", "The server has restarted")
+
+
 def desk_start():
     with Cluster(nodes=1, web=True, protocol=1) as c, browser() as driver:
         tab = Tab(driver, c, None)
@@ -222,6 +248,7 @@ def desk_start():
         an_aborted_clearance_is_amber_until_stayed(tab, first, landing)
         a_delivery_is_early_twice(tab, first, landing)
         staff_report_a_parked_aircraft_gone(tab, port)
+        a_terminated_take_off_stays_amber(tab)
         tab.check_console()
 
 

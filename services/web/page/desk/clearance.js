@@ -14,7 +14,8 @@ import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {causeOf} from "./signing.js";
-import {canTakeOff, CLOCK_MS, noteTakeOff, possibleStarts, signedTakeOffs} from "./start.js";
+import {canTakeOff, CLOCK_MS, hasAllStarts, noteTakeOff, possibleStarts, signedTakeOffs}
+  from "./start.js";
 import {hex, unhex} from "./wire.js";
 
 const FRESH_MS = 2800; // with the view's own period, less than 3 seconds
@@ -229,6 +230,7 @@ function whyUnasked(row, request) {
 //                   it comes with {file, clearance, left}: the ms that remain
 //   starts(legs)    possibleStarts() of the last answer, however old
 //   isFresh()       that answer is recent and confirmed, so it can exclude a start
+//   hasRestarted()  the server started so recently that it may have missed a clearance
 //   protocol()      the ledger's protocol version, or undefined
 //   mayAsk()        the reservation is confirmed, and has no open request of ours
 //   row()           the server's last word, however old, or undefined
@@ -363,6 +365,7 @@ export function followClearance(desk, id, changed) {
     ? Math.round(heard.now + since(heard.came)) : Date.now();
 
   return {verdict, mayAsk, starts, isFresh, now, row: () => heard?.flight,
+    hasRestarted: () => Boolean(heard) && !hasAllStarts(heard),
     protocol: () => heard?.protocol,
     earlierNow: () => Math.min(Date.now(), heard.now + since(heard.came)),
     stop() {

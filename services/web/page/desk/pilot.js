@@ -54,7 +54,7 @@ function reasonText(desk, verdict, row) {
 // Explain a possible start, unless the verdict's reason does that.
 function startText({id, legs, starts}, {reason}) {
   const has = (stage) => starts.some((one) => one.stage === stage);
-  const other = starts.find((one) => one.reservation !== id && one.port &&
+  const other = starts.find((one) => one.reservation !== id && one.port && isLive(one) &&
     (one.stage === "asked" || legs.every((leg) => leg.reservation !== one.reservation)));
   if (other)
     return say("pilot_start_other", legText(other));
@@ -135,7 +135,9 @@ export function createPilot(root, desk) {
     const {starts, mayStart} = situation;
     if (isFlying(row) && starts.every(({stage}) => stage !== "cleared"))
       return {mayStart, title: "not_cleared", remark: say(mayStart ? "pilot_if_down" : "pilot_in_air")};
-    return mayStart ? {mayStart, title: "may_start", remark: startText(situation, verdict)}
+    const remark = starts.length === 0 && followed.hasRestarted()
+      ? say("pilot_start_restarted") : startText(situation, verdict);
+    return mayStart ? {mayStart, title: "may_start", remark}
       : {mayStart, title: "not_cleared", remark: say("pilot_no_start")};
   }
 
@@ -345,7 +347,8 @@ export function createPilot(root, desk) {
     const isAsking = performance.now() - visit.askedAt < TAKE_OFF_VALID_MS &&
       (visit.signers.request.isBusy() || visit.signers.leave.isBusy());
     const starts = followed.starts(legs);
-    const mayStart = !followed.isFresh() || starts.length > 0 || isAsking;
+    const mayStart = !followed.isFresh() || followed.hasRestarted() ||
+      starts.length > 0 || isAsking;
     // Without an answer, try the abort: version 1 only refuses it.
     const situation = {id: followed.id, legs, starts, mayStart,
       protocol: followed.protocol() ?? 2, now: followed.now()};

@@ -35,6 +35,9 @@ addWords({
   "離陸許可が出ていました。機体が離陸しなかったことを、ポートはまだ報告していません。"],
   pilot_start_signed: ["A request from this browser may still reach the ledger.",
     "このブラウザーからの要求が、まだ台帳に届く可能性があります。"],
+  pilot_start_restarted: ["The server has restarted. For up to 6 minutes, it cannot "
+    + "exclude an earlier clearance. You can ask as usual.",
+  "サーバーが再起動しました。最長6分間は、以前の離陸許可が残っている可能性があります。要求は通常どおり行えます。"],
   pilot_start_other: ["Another request can start it. {0}.",
     "別の要求により始動することがあります。{0}。"],
   pilot_cleared_1: ["Cleared to take off", "離陸許可"],

@@ -31,6 +31,9 @@ export const canTakeOff = (row) => row.movement !== "arrival";
 const confirmedUntil = ({as_of: {time}, now, age}) =>
   Math.max(time, Number.isFinite(age) ? now - age - CLOCK_MS : 0);
 
+// True if the server has seen every clearance that a pad may still obey.
+export const hasAllStarts = (answer) => confirmedUntil(answer) >= answer.starts_known_from;
+
 // True if an answer includes the effect of a request, or the request can have none.
 const isSettled = ({reservation, nonce, validUntil, height}, answer) =>
   height <= answer.as_of.height || !height && validUntil <= confirmedUntil(answer) ||
