@@ -298,6 +298,20 @@ static enum who add_op_on(
 	return some_signer(t, kind, at);
 }
 
+/* Return an operation that this run has never granted, or 0. */
+static uint64_t missing_kind(struct test_run *t)
+{
+	uint64_t first = draw(t, OP_LAST);
+
+	for (uint64_t i = 0; i < OP_LAST; i++) {
+		uint64_t kind = 1 + (first + i) % OP_LAST;
+
+		if (kind > OP_RESERVE && naive_has(kind) && t->kinds[kind] == 0)
+			return kind;
+	}
+	return 0;
+}
+
 /* Write a random transaction. Return the party that signs it. */
 static enum who write_random_tx(struct test_run *t)
 {
@@ -306,6 +320,13 @@ static enum who write_random_tx(struct test_run *t)
 		draw(t, 4) ? PRICE_ANY : 0, PRICE_ANY};
 
 	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, draw(t, 2));
+
+	/* Chance alone grants some operations only about twice in a run. */
+	uint64_t missing = t->ops > OPS / 2 ? missing_kind(t) : 0;
+	if (missing != 0 && t->naive.count > 0 && draw(t, 4) == 0)
+		return add_op_on(
+			t, &t->naive.list[draw(t, t->naive.count)], missing);
+
 	if (draw(t, 8) == 0) {
 		t->builder.tx.mode = TX_MODE_ALL;
 		add_pair(t, &t->builder);
