@@ -681,6 +681,22 @@ TEST(an_overstay_is_reported_while_it_is_measured)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
 }
 
+/* The order to start, and `departed`, would wait for such a report. */
+TEST(no_overstay_is_reported_during_the_next_take_off)
+{
+	begin_overstay();
+	struct perch_reservation *next =
+		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+
+	send_ledger();
+	pass_time(2000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+
+	next->start = fixture.now + MINUTE;
+	send_ledger();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}
+
 TEST(a_ledger_of_version_1_gets_few_reports_of_an_overstay)
 {
 	struct perch_outcome ignored = {.has_fact = true};

@@ -307,6 +307,13 @@ static void find_overstay(
 		p->state.measured < stay->overstay_at + CORE_OVERSTAY_MS)
 		return;
 
+	/* The take-off pays for this time, and must not wait for a report. */
+	const struct core_reservation *next =
+		find_planned(core, pad, r->aircraft, PERCH_DEPARTURE);
+	if (next != NULL && next->ledger.state != PERCH_CONTINGENT &&
+		next->ledger.start <= core->now)
+		return;
+
 	struct core_tx tx = core_tx_of(CORE_TX_STAYED, pad, stay);
 	tx.time = p->state.measured;
 	memcpy(tx.aircraft, r->aircraft, sizeof(tx.aircraft));
