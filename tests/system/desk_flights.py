@@ -5,6 +5,7 @@ booking desk, in a browser. Exit code 77 (skipped) without Selenium.
 The test is the ports' controller, so each clearance lasts as long as it wants.
 A script in the page plays the server that lies, and the clocks that are wrong.
 """
+import csv
 import calendar
 import contextlib
 import json
@@ -378,6 +379,12 @@ def files_are_saved(tab, cancelled):
         with open(tab.download(button), encoding="utf-8") as file:
             content = file.read()
         expect(text in content, "%s: %s" % (button, content))
+        if button == "#statement":
+            due = sum(int(row["price"]) for row in csv.DictReader(content.splitlines())
+                      if (row["payment"], row["currency"]) == ("due", "JPY"))
+            tab.has("#statement-sums p")
+            shown = tab.run("return document.querySelector('#statement-sums').textContent")
+            expect(f" {due:,} JPY due" in shown and "JPY disputed" in shown, shown)
 
 
 # ---- the pilot ----

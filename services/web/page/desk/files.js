@@ -2,6 +2,7 @@
 import {loadBytes} from "../api.js";
 import {el} from "../dom.js";
 import {say} from "../words.js";
+import {amount} from "./local.js";
 import {errorText} from "./signing.js";
 
 const KEPT_MS = 60000; // time for the browser to write a file
@@ -16,6 +17,25 @@ export function saveFile(name, bytes) {
 export const copyText = (desk, text) => navigator.clipboard.writeText(text).then(
   () => desk.notify(say("desk_copied")), () => desk.notify(say("desk_not_copied"), "warn"));
 
+// A statement's cells `payment`, `price`, `currency` and `reservation`.
+const PAYMENT = /,(due|open|disputed),(\d+),([^,]*),[0-9a-f]{32},/g;
+
+// Return the sums of a statement: [{currency, due, open, disputed}].
+function sumsOf(bytes) {
+  const sums = new Map();
+  for (const [, payment, price, currency] of new TextDecoder().decode(bytes).matchAll(PAYMENT)) {
+    if (!sums.has(currency))
+      sums.set(currency, {currency, due: 0, open: 0, disputed: 0});
+    sums.get(currency)[payment] += Number(price);
+  }
+  return [...sums.values()];
+}
+
+const sumsShape = ({name, sums}) => sums.map(({currency, due, open, disputed}) =>
+  el("p", {class: disputed > 0 ? "message warn" : "message"},
+    say("files_sums", name, ...[due, open, disputed].map((sum) => amount(sum, currency))),
+    disputed > 0 && " " + say("files_disputed")));
+
 // Return a function that describes the buttons for a statement and a flight log.
 // whose: {operator} or {port}, as the server takes them.
 export function createReports(desk, whose, redraw) {
@@ -24,12 +44,16 @@ export function createReports(desk, whose, redraw) {
     new Date().getUTCFullYear(), new Date().getUTCMonth() + 1 - i)).toISOString().slice(0, 7));
   let month = months[1];
   let failed = null; // {error, path, query, name}
+  let saved = null; // the last statement: {name, sums}
 
   async function load(path, query, name) {
-    failed = null;
+    failed = saved = null;
     try {
       const address = `${path}.csv?${new URLSearchParams({...whose, ...query})}`;
-      saveFile(name + ".csv", await loadBytes(address, {}, SAVE_MS));
+      const bytes = await loadBytes(address, {}, SAVE_MS);
+      saveFile(name + ".csv", bytes);
+      if (path === "statement")
+        saved = {name, sums: sumsOf(bytes)};
     } catch (error) {
       failed = {error, path, query, name};
     }
@@ -52,6 +76,7 @@ export function createReports(desk, whose, redraw) {
       }, say("files_statement")),
       el("button", {id: "flight-log", onclick: () =>
         load("flight-log", {}, "flight-log-" + desk.party.name)}, say("files_log"))),
+    el("div", {id: "statement-sums", role: "status"}, saved && sumsShape(saved)),
     el("div", {role: "alert"}, failed && failureShape(failed)),
   ];
 }
