@@ -141,6 +141,59 @@ TEST(a_delay_pays_for_the_time_that_it_newly_blocks)
 	}
 }
 
+TEST(late_moves_make_no_cancellation_free)
+{
+	GRANT(set_notice(WEST_TOWER, "west", 65 * MINUTE));
+	struct booked made = book_landing(10);
+
+	for (time_ms minutes = 1; minutes < 600; minutes *= 2)
+		GRANT(move_to(&made.id, made.start + minutes * MINUTE, 10));
+	GRANT(cancel(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 5500);
+}
+
+/* The aircraft waits in time that the take-off's first window has paid for. */
+TEST(a_delayed_turnaround_pays_no_time_twice)
+{
+	for (int way = 0; way < 4; way++) {
+		bool has_landed = way & 1, is_extended = way & 2;
+		struct booked stay = book_landing(10);
+		struct booked up = book_take_off(stay.start + 10 * MINUTE, 5);
+
+		if (has_landed)
+			land(&stay);
+		up.start += 7 * MINUTE;
+		GRANT(move_to(&up.id, up.start, 5));
+		if (is_extended)
+			GRANT(extend(ALICE, &stay.id, up.start));
+		if (!has_landed)
+			land(&stay);
+
+		measure_until(&stay.id, up.start);
+		GRANT(departed(WEST_TOWER, "west", "b", &stay.id, "X1"));
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		assert_int_equal(
+			bill(&stay.id) + bill(&up.id), 2 * 5000 + 100 * 22);
+		wait_until(f->now + DAY);
+	}
+}
+
+TEST(a_go_around_makes_no_overstay_of_a_paid_turnaround)
+{
+	struct booked made = book_landing(10);
+
+	GRANT(extend(ALICE, &made.id, made.start + 30 * MINUTE));
+	be_cleared(&made);
+	for (time_ms at = MINUTE; at <= 2 * MINUTE; at += MINUTE)
+		GRANT(go_around(ALICE, &made.id, "west", "b", made.start + at,
+			made.start + 7 * MINUTE));
+	wait_until(made.start + 2 * MINUTE);
+	GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+	measure_until(&made.id, made.start + 32 * MINUTE);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 5000 + 100 * 32);
+}
+
 TEST(a_late_move_gets_no_lower_price_or_notice)
 {
 	struct booked made = book_landing(10);
@@ -220,7 +273,67 @@ TEST(only_the_tier_of_another_operator_frees_a_flight)
 	}
 }
 
+/* A take-off that was cleared outlasts a short closure. */
+TEST(a_closure_frees_no_landing_that_is_joined_later)
+{
+	struct booked first = book_landing(10);
+	struct id up = ask_to_leave(&first, 10 * MINUTE);
+
+	GRANT(clear(TOWER, &up, MOVEMENT_DEPARTURE));
+	GRANT(close_pad(TOWER, "east", "a", 0, f->now + MINUTE, "birds"));
+	wait_until(f->now + 2 * MINUTE);
+	GRANT(stayed_at(f->now, TOWER, "east", "a", &up, "X1"));
+	GRANT(split(ALICE, &up));
+	GRANT(cancel(ALICE, &first.id));
+
+	struct booked other = book_landing(10);
+	uint64_t code = join(ALICE, &up, &other.id);
+	GRANT(cancel(ALICE, &other.id));
+	assert_int_equal(bill(&other.id), 6000);
+	assert_int_equal(code, REFUSAL_PAD_CLOSED);
+}
+
 /* ---- rule 3 ---- */
+
+static void upgrade_ledger(void)
+{
+	for (int i = 0; i < NODES; i++)
+		GRANT(signal_version(i, 2));
+	GRANT(upgrade(2, f->height + 1));
+}
+
+/* Version 1 notes in `gone` when the next take-off is cleared. */
+TEST(notes_of_version_1_are_no_measurement)
+{
+	restart(1);
+	struct booked made = book_landing(10);
+	struct booked up = book_take_off(made.start + HOUR, 5);
+
+	land(&made);
+	wait_until(up.start);
+	GRANT(request_clearance(ALICE, &up.id, 1));
+	GRANT(clear(WEST_TOWER, &up.id, MOVEMENT_DEPARTURE));
+	upgrade_ledger();
+	wait_until(f->now + 1000);
+	GRANT(departed(WEST_TOWER, "west", "b", &up.id, "X1"));
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 6000);
+}
+
+TEST(parking_is_free_only_while_the_take_off_pays)
+{
+	GRANT(set_notice(WEST_TOWER, "west", 0));
+	struct booked made = book_landing(10);
+	struct booked up = book_take_off(made.start + 10 * MINUTE, 60);
+
+	land(&made);
+	wait_until(up.start + 16 * MINUTE);
+	GRANT(cancel(ALICE, &up.id));
+	measure_until(&made.id, up.start + 20 * MINUTE);
+	GRANT(emergency(ALICE, &made.id, "north", "a"));
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id) + bill(&up.id), 2 * 5000 + 100 * 30);
+}
 
 TEST(only_measured_time_is_an_overstay)
 {
@@ -345,9 +458,7 @@ TEST(an_excuse_of_version_1_is_a_dispute_after_the_upgrade)
 
 	be_cleared(&made);
 	GRANT(revoke_clearance(WEST_TOWER, &made.id));
-	for (int i = 0; i < NODES; i++)
-		GRANT(signal_version(i, 2));
-	GRANT(upgrade(2, f->height + 1));
+	upgrade_ledger();
 	wait_until(made.start + HOUR);
 	assert_int_equal(disputed(&made.id), 6000);
 	assert_int_equal(last_line()->reason, DUE_WITHDRAWN);

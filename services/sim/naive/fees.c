@@ -143,10 +143,45 @@ void naive_fees_advance(struct naive *naive, struct naive_entry *entry,
 	terms->asked = terms->overdue = 0;
 }
 
+void naive_fees_delay(struct naive *naive, const struct naive_entry *left,
+	const struct naive_window *to)
+{
+	time_ms gap = buffers(naive, left);
+	time_ms until = first(left->terms.parts[1].until, to->start) - gap;
+
+	if (naive->protocol.version < 2 || left->movement != 1 ||
+		amount_of(left) == 0 || left->aircraft[0] == '\0')
+		return;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+		time_ms *paid = &at->terms.parts[1].until;
+
+		if (strcmp(at->aircraft, left->aircraft) == 0 &&
+			key_equal(&at->owner, &left->owner) &&
+			at->port == left->port && at->pad == left->pad &&
+			at->movement == 2 && at->start < left->start &&
+			at->state != RESERVATION_WAITLISTED &&
+			at->terms.rate.agreed.applies &&
+			at->terms.rate.hourly <= left->terms.rate.hourly &&
+			*paid + gap >= left->start)
+			*paid = last(*paid, until);
+	}
+}
+
+time_ms naive_fees_covered(const struct naive *naive,
+	const struct naive_entry *entry, bool is_paid)
+{
+	return last(
+		entry->terms.gone, is_paid ? free_from(entry, naive->now) : 0);
+}
+
 /* ---- overstays ---- */
 
 static time_ms overstayed(const struct naive_terms *terms)
 {
+	if (terms->unbilled_until == 0)
+		return 0;
 	return last(0, terms->gone - last(terms->unbilled_until,
 					     last(terms->parts[1].until,
 						     terms->claimed)));
@@ -158,11 +193,12 @@ static void pass_time(struct naive_terms *terms, time_ms time, time_ms free_at)
 		last(terms->gone, last(terms->parts[1].until, terms->claimed));
 	time_ms sum = overstayed(terms);
 
-	if (time <= known)
+	if (time <= known || !terms->rate.agreed.applies)
 		return;
 	if (time <= known + MINUTE)
 		sum += last(0, first(time, free_at) - known);
 	terms->gone = time;
+	terms->overdue = 0;
 	terms->unbilled_until = time - sum;
 }
 

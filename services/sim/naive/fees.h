@@ -19,5 +19,11 @@ void naive_fees_measure(
  */
 void naive_fees_advance(struct naive *naive, struct naive_entry *entry,
 	struct naive_entry *stay, const struct naive_window *to);
+/* Credit the time that a moved take-off has paid for to its turnaround. */
+void naive_fees_delay(struct naive *naive, const struct naive_entry *left,
+	const struct naive_window *to);
+/* Return until when a landing that goes around now has no overstay. */
+time_ms naive_fees_covered(const struct naive *naive,
+	const struct naive_entry *entry, bool is_paid);
 
 #endif

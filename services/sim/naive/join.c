@@ -61,6 +61,13 @@ enum refusal naive_join(
 		up->tier != down->tier || down->start - up->start < 60000 ||
 		down->start - up->end > DAY)
 		return REFUSAL_PAIR_TIME;
+	for (size_t i = 0; i < 2 && naive->protocol.version >= 2; i++) {
+		struct naive_window at = {both[i]->port, both[i]->pad,
+			both[i]->start, both[i]->end};
+
+		if (!naive_is_open(naive, &at))
+			return REFUSAL_PAD_CLOSED;
+	}
 
 	memmove(other->aircraft, named->aircraft, sizeof(other->aircraft));
 	naive_note_void(naive, down);

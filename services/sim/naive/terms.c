@@ -7,6 +7,7 @@
 
 #include "bill.h"
 #include "decide.h"
+#include "fees.h"
 #include "list.h"
 #include "rate.h"
 #include "units.h"
@@ -217,9 +218,11 @@ static enum refusal pay_delay(struct naive *naive, struct naive_entry *entry,
 	if (price > in_currency(bid, &entry->terms.rate).price) {
 		naive->billed = billed;
 		naive->contested = contested;
+		naive->verdict.has_price = false;
 		return REFUSAL_PRICE;
 	}
 
+	naive_fees_delay(naive, &left, to);
 	entry->terms = moved.terms;
 	entry->terms.claimed = 0;
 	entry->terms.backed = entry->airborne;
@@ -244,6 +247,7 @@ enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 				naive, &entry->terms.rate, &moved.terms.rate);
 
 			naive_bill_window(naive, entry, shares ? to : NULL);
+			naive_fees_delay(naive, entry, to);
 			entry->terms = moved.terms;
 			entry->terms.backed =
 				entry->airborne && entry->terms.was_priced;
@@ -411,6 +415,10 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	if (terms->claimed != 0 && !terms->backed)
 		limit = 0;
 	begin_window(terms, to->end, naive_lower(limit, price));
+	if (naive->protocol.version >= 2 && agreed == &entry->terms.rate &&
+		to->end >= entry->start)
+		terms->gone =
+			naive_fees_covered(naive, entry, total(&left) > 0);
 	terms->has_moved = true;
 	terms->backed &= terms->was_priced;
 	entry->terms = *terms;

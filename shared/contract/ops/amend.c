@@ -10,6 +10,7 @@
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
 #include "contract/policy/enforce.h"
+#include "contract/prices/fees.h"
 #include "contract/prices/quote.h"
 #include "contract/state/freed.h"
 #include "contract/state/itinerary.h"
@@ -112,6 +113,8 @@ static enum refusal agree(struct op_context *context, uint32_t index,
 
 	if (!keeps_request)
 		deal.terms.asked = deal.terms.overdue = 0;
+	if (deal.leaves)
+		fees_note_delay(state, index, &deal.left, window);
 	deal_close(state, index, &deal, window, self->state, &context->cause);
 	deal_report(context, index, deal.price);
 	return REFUSAL_GRANTED;

@@ -8,8 +8,10 @@
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/itinerary.h"
+#include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
@@ -68,6 +70,17 @@ static enum refusal check_flight(
 		       : REFUSAL_PAIR_TIME;
 }
 
+/* A closure can leave a reservation behind. It would make each reservation free
+ * that is joined with it. */
+static bool is_in_closure(const struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	return rule_active(state, RULE_FOUR_FEE_RULES) &&
+	       !pad_is_open(&state->ports[self->port].pads[self->pad],
+		       self->start, self->end);
+}
+
 static void set_movement(
 	struct op_context *context, uint32_t index, uint8_t movement)
 {
@@ -109,6 +122,8 @@ enum refusal op_join_apply(struct op_context *context, const struct op_join *op)
 			reservation_at(state, landing));
 	if (code != REFUSAL_GRANTED)
 		return code;
+	if (is_in_closure(state, first) || is_in_closure(state, second))
+		return REFUSAL_PAD_CLOSED;
 
 	if (reservation_at(state, other)->aircraft == TABLE_NONE)
 		reservation_set_aircraft(state, other,

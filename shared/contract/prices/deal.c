@@ -6,6 +6,7 @@
 #include "contract/prices/deal.h"
 
 #include "contract/policy/check.h"
+#include "contract/prices/fees.h"
 #include "contract/prices/rate.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
@@ -518,7 +519,17 @@ void deal_move(const struct state *state, uint32_t index,
 					price - amount_min(price, refund),
 					offer));
 	}
+
+	/* Time that an earlier window has paid for is no overstay. */
+	uint64_t covered = terms->gone;
+	if (total_of(&out->left) > 0)
+		covered = amount_max(
+			covered, (uint64_t)fees_paid_until(state, index, now));
 	open_window(terms, (enum due_kind)terms->kind, to, price, limit);
+	if (rule_active(state, RULE_FOUR_FEE_RULES) && !is_other &&
+		to->end >= self->start)
+		terms->gone = covered;
+
 	out->price = terms->due - amount_min(terms->due, refund);
 	out->is_too_dear = is_own && bid != NULL && price > limit;
 }

@@ -12,10 +12,12 @@
 
 #include "contract/prices/lines.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 #include "gen/table.h"
 
 /* The time between two measurements counts as measured up to this length. */
@@ -45,6 +47,13 @@ static time_ms paid_until(const struct reservation *self,
 {
 	return earlier_of((time_ms)terms->until,
 		earlier_of(now, self->end) + (time_ms)terms->rate[0].notice);
+}
+
+time_ms fees_paid_until(const struct state *state, uint32_t index, time_ms now)
+{
+	struct record_terms terms = terms_of(state, index);
+
+	return paid_until(reservation_at(state, index), &terms, now);
 }
 
 /* Return how much of the window before `until` the next window keeps. */
@@ -99,13 +108,17 @@ static bool is_barred(const struct state *state, const struct reservation *self,
 /* ---- rule 3: only measured time is an overstay ---- */
 
 /* Return a period as long as all measured overstay. It ends at `gone`, the last
- * measurement. Each gap has moved its start, `asked`, by the gap's length. */
+ * measurement. Each gap has moved its start, `asked`, by the gap's length.
+ * Before the first measurement, `asked` is 0 or belongs to `overdue`, and
+ * `gone` can come from a go-around or from protocol version 1. */
 static struct period overstay_of(const struct record_terms *terms)
 {
 	time_ms from = later_of((time_ms)terms->until,
 		later_of((time_ms)terms->claimed, (time_ms)terms->asked));
+	time_ms until = later_of(from, (time_ms)terms->gone);
+	bool is_measured = terms->asked != 0 && terms->overdue == 0;
 
-	return (struct period){from, later_of(from, (time_ms)terms->gone)};
+	return (struct period){is_measured ? from : until, until};
 }
 
 /* Account for a stay's time up to `time`. It is an overstay until `billed`. */
@@ -122,6 +135,7 @@ static void count_overstay(
 
 	terms.asked = (uint64_t)(known.from + time - billed);
 	terms.gone = (uint64_t)time;
+	terms.overdue = 0;
 	terms_store(state, stay, &terms);
 }
 
@@ -157,6 +171,41 @@ void fees_note_presence(struct state *state, uint32_t stay, time_ms time)
 	if (reservation_at(state, stay)->until != CLOSED_FOR_EVER) /* parked */
 		count_overstay(state, stay,
 			earlier_of(time, covered_from(state, stay)), time);
+}
+
+void fees_note_delay(struct state *state, uint32_t index,
+	const struct record_terms *left, const struct window *to)
+{
+	const struct reservation *self = reservation_at(state, index);
+	time_ms from = self->start - buffers_of(state, self);
+	time_ms until = earlier_of((time_ms)left->until, to->start) -
+			buffers_of(state, self);
+
+	if (!rule_active(state, RULE_FOUR_FEE_RULES) ||
+		self->movement != MOVEMENT_DEPARTURE ||
+		left->due + left->added == 0)
+		return;
+
+	for (uint32_t at = aircraft_first(
+		     state, reservation_aircraft(state, self));
+		at != TABLE_NONE && !undo_is_exceeded(state);
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party != self->party || one->port != self->port ||
+			one->pad != self->pad || one->start >= self->start ||
+			one->movement != MOVEMENT_ARRIVAL ||
+			one->state == RESERVATION_WAITLISTED)
+			continue;
+
+		struct record_terms terms = terms_of(state, at);
+		if (terms.rate_count == 0 || (time_ms)terms.until < from ||
+			(time_ms)terms.until >= until ||
+			terms.rate[0].hourly > left->rate[0].hourly)
+			continue;
+		terms.until = (uint64_t)until;
+		terms_store(state, at, &terms);
+	}
 }
 
 /* Return the priced stay from which a take-off leaves, or TABLE_NONE. */

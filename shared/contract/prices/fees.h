@@ -18,5 +18,12 @@ void fees_end(struct state *state, uint32_t index, enum reservation_state to,
 	const struct cause *cause);
 /* The port has measured the aircraft of this stay on its pad at `time`. */
 void fees_note_presence(struct state *state, uint32_t stay, time_ms time);
+/* A reservation is about to move to `to`, and has settled its window as `left`.
+ * If it is a take-off that ends a turnaround, the landing's paid time grows by
+ * what that window has paid for. */
+void fees_note_delay(struct state *state, uint32_t index,
+	const struct record_terms *left, const struct window *to);
+/* Return the end of the time that is paid if the window is left at `now`. */
+time_ms fees_paid_until(const struct state *state, uint32_t index, time_ms now);
 
 #endif
