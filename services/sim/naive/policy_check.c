@@ -278,12 +278,14 @@ bool naive_slots_differ(
 	}
 
 	/* The offers skip the aircraft's other legs; tests/unit/day.c has their
-	 * times. */
+	 * times. Passing another operator's legs counts against the limit of
+	 * the search, which earlier operations may have used up. */
 	size_t own, others;
 	naive_count_users(naive, naive->request.aircraft, &naive->request.owner,
 		&own, &others);
 	if (naive->protocol.version >= 2 &&
-		naive->request.aircraft[0] != '\0' && own > 0)
+		naive->request.aircraft[0] != '\0' &&
+		(own > 0 || (others > 0 && naive->is_later_op)))
 		return false;
 	return soonest_differs(
 		naive, count > 0 ? (time_ms)slots[0].start : INT64_MAX);
