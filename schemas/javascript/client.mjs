@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { TAKE_OFF_VALID_MS, isLanding, requestStatus } from "./clearances.mjs";
-import { NoAnswer } from "./errors.mjs";
+import { NoAnswer, Refused } from "./errors.mjs";
 import { Evaluators } from "./evaluator.mjs";
 import { parseEvaluators, readGenesis } from "./genesis.mjs";
 import { Identity, readSeed } from "./keys.mjs";
@@ -191,8 +191,17 @@ export class Client {
 
 		const record = (await this.ask("timetable", { port })).port;
 		const end = msOf("start", start) - record.before - record.after;
-		return end <= msOf("after", after.end) ? [] :
-			[["extend", { reservation, end, price_max, currency }]];
+		if (end <= msOf("after", after.end)) return [];
+		const hold = [["extend", { reservation, end, price_max, currency }]];
+
+		// The ledger refuses no price for an aircraft in the air: it charges the
+		// hourly rate of the booking.
+		const { quote: [quote] } = await this.ask("quote",
+			{ wallet: this.#identity.key, op: encodeOperations(hold)[0] });
+		if (quote && quote.price > (quote.currency === currency ? price_max : 0))
+			throw new Refused("price", "the turnaround costs more than " +
+				"turnaroundPriceMax; raise that", quote, 2);
+		return hold;
 	}
 
 	// Restore the end of a landing, unless its aircraft needs the time.

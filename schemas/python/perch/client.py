@@ -234,9 +234,21 @@ class Client:
 
         record = self.ask("timetable", port=port)["port"]
         end = ms_of("start", start) - record["before"] - record["after"]
-        return [] if end <= ms_of("after", landing.end) else [("extend", {
+        if end <= ms_of("after", landing.end):
+            return []
+        hold = [("extend", {
             "reservation": parse_hex("after", landing.id, 16), "end": end,
             "price_max": limits["price_max"], "currency": limits["currency"]})]
+
+        # The ledger refuses no price for an aircraft in the air: it charges the
+        # hourly rate of the booking.
+        for quote in self.ask("quote", wallet=self._identity.key,
+                              op=encode_operations(hold)[0])["quote"]:
+            is_same = quote["currency"] == limits["currency"]
+            if quote["price"] > (limits["price_max"] if is_same else 0):
+                raise Refused("price", "the turnaround costs more than "
+                              "turnaround_price_max; raise that", quote, 2)
+        return hold
 
     def _give_back(self, landing: Reservation) -> None:
         """Restore the end of a landing, unless its aircraft needs the time."""
