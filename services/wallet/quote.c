@@ -209,6 +209,14 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 			"you agree to the new one, give it as --max-price, "
 			"with its currency");
 
+	if (self->is_turnaround[index] && quote->price > 0 &&
+		!self->has_max_price && !wallet->is_dry_run &&
+		!must_ask(wallet, self))
+		return wallet_localize(wallet,
+			"holding the pad between two legs has a price, so "
+			"nothing has changed; give --max-price (--dry-run "
+			"shows the price), or --carried-away");
+
 	const char *why = check_limits(wallet, self, index, quote);
 	if (why != NULL)
 		return why;
@@ -289,6 +297,24 @@ static bool has_price(struct wallet *wallet, const struct perch_tx *tx)
 	return is_priced;
 }
 
+/* False: no answer. `out` is zero if the operation has no quote. */
+static bool request_quote(struct wallet *wallet, const struct perch_tx *tx,
+	size_t index, struct perch_outcome *out)
+{
+	struct perch_key self = perch_self(wallet->client);
+	struct perch_event event;
+	uint64_t request;
+
+	if (perch_ask_quote(wallet->client, &self, tx, index, &request) !=
+			PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_QUOTE)
+		return false;
+	*out = event.quote->quote_count > 0 ? event.quote->quote[0]
+					    : (struct perch_outcome){0};
+	return true;
+}
+
 /* Agree to the price of a turnaround, which ends its transaction, or return why
  * not. The ledger sends no quote for the landing of an aircraft in the air: it
  * grants the time at the hourly rate of the booking. */
@@ -299,8 +325,13 @@ static const char *agree_turnaround(
 	struct perch_outcome quote;
 
 	if (last == 0 || last >= QUOTES_MAX ||
-		tx->ops[last].kind != PERCH_OP_EXTEND ||
-		!quote_ask(wallet, tx, last, &quote) || quote.price == 0)
+		tx->ops[last].kind != PERCH_OP_EXTEND)
+		return NULL;
+	if (!request_quote(wallet, tx, last, &quote))
+		return wallet_localize(wallet,
+			"the evaluator has not named the price of the "
+			"turnaround, so nothing has changed; try again");
+	if (quote.price == 0)
 		return NULL;
 
 	quote = signed_part(PERCH_OP_EXTEND, quote);
@@ -372,18 +403,7 @@ int quotes_submit(struct wallet *wallet, struct perch_tx *tx)
 bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 	struct perch_outcome *out)
 {
-	struct perch_key self = perch_self(wallet->client);
-	struct perch_event event;
-	uint64_t request;
-
-	if (perch_ask_quote(wallet->client, &self, tx, index, &request) !=
-			PERCH_OK ||
-		!wallet_wait(wallet, request, &event) ||
-		event.type != PERCH_EVENT_QUOTE ||
-		event.quote->quote_count == 0)
-		return false;
-	*out = event.quote->quote[0];
-	return true;
+	return request_quote(wallet, tx, index, out) && out->has_quote;
 }
 
 void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx)

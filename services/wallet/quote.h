@@ -33,6 +33,8 @@ struct quotes {
 	bool was_refused; /* a price has stopped the command: do not try again
 			   */
 	struct perch_outcome agreed[QUOTES_MAX]; /* by operation */
+	/* The wallet has added time, so its price needs a yes or a limit. */
+	bool is_turnaround[QUOTES_MAX];
 };
 
 /* Read the limits. Exit if one is malformed. */

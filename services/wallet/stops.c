@@ -11,6 +11,7 @@
 enum {
 	PROBE_MS = 3000,
 	PAGES_MAX = 256, /* flight log pages for one search */
+	MOVES_MAX = 64,  /* starts of one take-off that are compared */
 	AHEAD_DAYS = 31, /* the ledger's horizon */
 };
 
@@ -191,6 +192,70 @@ bool stops_find(struct wallet *wallet, struct stops *out, const char *aircraft,
 		return false;
 	return after->movement != PERCH_DEPARTURE ||
 	       read_stop(wallet, &out->after, after);
+}
+
+/* ---- a landing without its turnaround ---- */
+
+/* The starts that a take-off has had, each with its first block. */
+struct starts {
+	size_t count;
+	int64_t times[MOVES_MAX];
+	uint64_t heights[MOVES_MAX];
+};
+
+static struct starts read_starts(
+	struct wallet *wallet, const struct perch_id *id)
+{
+	struct history_reader history = {.reservation = id};
+	const struct perch_transition *change;
+	struct starts starts = {0};
+
+	while (starts.count < MOVES_MAX &&
+		(change = history_next(wallet, &history)) != NULL) {
+		starts.times[starts.count] = change->reservation.start;
+		starts.heights[starts.count++] = change->height;
+	}
+	return starts;
+}
+
+static int64_t start_at(const struct starts *starts, uint64_t height)
+{
+	size_t count = starts->count;
+
+	while (count > 0 && starts->heights[count - 1] > height)
+		count--;
+	return count > 0 ? starts->times[count - 1] : 0;
+}
+
+int64_t stops_own_length(struct wallet *wallet, const struct stop *stop,
+	const struct perch_reservation *landing,
+	const struct perch_id *take_off)
+{
+	const struct starts starts = read_starts(wallet, take_off);
+	struct history_reader history = {.reservation = &landing->id};
+	const struct perch_transition *change;
+	struct perch_reservation half;
+	int64_t whole = landing->end - landing->start, own = whole;
+
+	while ((change = history_next(wallet, &history)) != NULL) {
+		const struct perch_reservation *then = &change->reservation;
+
+		if (then->end + stop->buffers_ms !=
+			start_at(&starts, change->height))
+			own = then->end - then->start;
+		else if (change->from == 0)
+			own = 0;
+	}
+	if (history.event.type != PERCH_EVENT_HISTORY)
+		return whole;
+
+	/* The booking had a turnaround. Both halves had one length. */
+	if (own == 0 && landing->has_pair &&
+		stops_reservation(wallet, &landing->pair, &half))
+		own = half.end - half.start > stop->slot_ms
+			      ? half.end - half.start
+			      : stop->slot_ms;
+	return own > 0 && own < whole ? own : whole;
 }
 
 /* ---- a pad for a stop ---- */

@@ -36,6 +36,13 @@ bool stops_reservation(struct wallet *wallet, const struct perch_id *id,
 bool stops_find(struct wallet *wallet, struct stops *out, const char *aircraft,
 	int64_t from, int64_t until, const struct perch_id *own);
 
+/* Return the length in ms that the operator has chosen for a landing, without
+ * the time that was added for `take_off`. `stop` has the port's settings. If
+ * the history does not tell, this is the whole length. */
+int64_t stops_own_length(struct wallet *wallet, const struct stop *stop,
+	const struct perch_reservation *landing,
+	const struct perch_id *take_off);
+
 /* Find a pad that is free in [from, until), and has no other aircraft
  * on it now. Prefer one on which none has just landed by then. False: there is
  * none, or no answer. */

@@ -154,18 +154,20 @@ static void set_end(const struct wallet *wallet, struct perch_tx *tx,
 			: perch_tx_amend(tx, &amend));
 }
 
-/* End a held landing after one slot of `length`. An aircraft on the pad, or on
- * its way there, still needs the time. Return false if nothing changes. */
-static bool give_back(const struct wallet *wallet, struct perch_tx *tx,
-	const struct stop *stop, int64_t length)
+/* Give back the time held for a take-off. An aircraft on the pad, or on
+ * its way there, still needs the time. Return false, and change nothing, also
+ * if the landing would still end after `latest`. */
+static bool give_back(struct wallet *wallet, struct perch_tx *tx,
+	const struct stop *stop, const struct perch_id *take_off,
+	int64_t latest)
 {
 	const struct perch_reservation *landing = &stop->other;
 	int64_t end = landing->start +
-		      (length > stop->slot_ms ? length : stop->slot_ms);
+		      stops_own_length(wallet, stop, landing, take_off);
 
 	if (landing->state > PERCH_CONFIRMED ||
 		(landing->flags & PERCH_AIRBORNE) != 0 || end >= landing->end ||
-		end <= perch_now())
+		end > latest || end <= perch_now())
 		return false;
 	set_end(wallet, tx, landing, end);
 	return true;
@@ -339,9 +341,11 @@ int turnaround_book(struct wallet *wallet, struct perch_tx *tx,
 		before->exists && after->exists &&
 		is_held(&before->other, &after->other, before->buffers_ms);
 	if (!keeps && was_held)
-		(void)give_back(wallet, tx, before,
-			after->other.end - after->other.start);
-	if (tx->op_count == 0 && before->exists)
+		(void)give_back(wallet, tx, before, &after->other.id,
+			take_off->start - before->buffers_ms);
+	if (tx->op_count == 0 && before->exists &&
+		(is_at(before, take_off->port, take_off->pad) ||
+			!is_version_1(wallet)))
 		make_room(wallet, tx, before, take_off->start, take_off->end);
 
 	int64_t until = after->other.start - after->buffers_ms;
@@ -376,7 +380,8 @@ static int amend_take_off(struct wallet *wallet, struct perch_tx *tx,
 		return EXIT_REFUSED;
 
 	if (was_held && !keeps)
-		(void)give_back(wallet, tx, stop, old->end - old->start);
+		(void)give_back(wallet, tx, stop, &old->id,
+			to->start - stop->buffers_ms);
 	if (was_held && tx->op_count == 0)
 		make_room(wallet, tx, stop, to->start, to->end);
 	must_fit(wallet, perch_tx_amend(tx, to));
@@ -399,7 +404,11 @@ static void amend_landing(struct wallet *wallet, struct perch_tx *tx,
 
 	if (wallet_text(wallet, "for") == NULL) {
 		if (was_held)
-			to.end = to.start + next->end - next->start;
+			to.end = to.start +
+				 stops_own_length(wallet, stop, old, &next->id);
+		if (was_held && to.end > until &&
+			until - to.start >= next->end - next->start)
+			to.end = until;
 		if (keeps && until > to.end &&
 			fits_window(wallet, stop, to.start, until)) {
 			to.end = until;
@@ -466,7 +475,7 @@ int turnaround_cancel(
 	if (before->exists &&
 		is_held(&before->other, &take_off, before->buffers_ms) &&
 		give_back(
-			wallet, &both, before, take_off.end - take_off.start) &&
+			wallet, &both, before, &take_off.id, take_off.start) &&
 		wallet_simulate(wallet, &both).exit_code == EXIT_GRANTED)
 		*tx = both;
 	return check_signal(wallet);
@@ -477,6 +486,7 @@ int turnaround_cancel(
 static bool has_failed(const struct perch_tx_status *status, size_t op)
 {
 	return op < status->op_count && status->ops[op].code != 0 &&
+	       status->ops[op].code != REFUSAL_PRICE &&
 	       status->ops[op].code != REFUSAL_ROLLED_BACK;
 }
 
@@ -549,11 +559,23 @@ bool turnaround_explain(struct wallet *wallet, struct result *result)
 	return true;
 }
 
+struct result turnaround_send(struct wallet *wallet, struct quotes *quotes,
+	struct perch_tx *tx, uint64_t *request)
+{
+	for (size_t i = 0; i < QUOTES_MAX; i++)
+		quotes->is_turnaround[i] =
+			i == holds.before_op || i == holds.after_op;
+
+	struct result result = quotes_send(wallet, quotes, tx, request);
+	result.first_op = holds.flight.first_op;
+	return result;
+}
+
 int turnaround_submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct quotes quotes = quotes_read(wallet);
 	uint64_t request;
-	struct result result = quotes_send(wallet, &quotes, tx, &request);
+	struct result result = turnaround_send(wallet, &quotes, tx, &request);
 
 	(void)turnaround_explain(wallet, &result);
 	return wallet_finish(wallet, tx, request, &result);

@@ -8,6 +8,7 @@
 #ifndef PERCH_WALLET_TURNAROUND_H
 #define PERCH_WALLET_TURNAROUND_H
 
+#include "quote.h"
 #include "stops.h"
 
 #define SETTING_CARRIED_AWAY                                                   \
@@ -45,6 +46,9 @@ int turnaround_amend(struct wallet *wallet, struct perch_tx *tx,
 int turnaround_cancel(
 	struct wallet *wallet, struct perch_tx *tx, const struct perch_id *id);
 
+/* Like quotes_send, for the transaction that was written last. */
+struct result turnaround_send(struct wallet *wallet, struct quotes *quotes,
+	struct perch_tx *tx, uint64_t *request);
 /* If the ledger has refused the hold that was written last, print the ways
  * out, and return true. `result` stays valid. */
 bool turnaround_explain(struct wallet *wallet, struct result *result);

@@ -208,6 +208,7 @@ struct result {
 	bool not_sent; /* no node was reached, so none has the transaction */
 	/* The quote that each operation has signed (quote.h), or NULL. */
 	const struct perch_outcome *quotes;
+	size_t first_op; /* JSON lists the receipts before this one last */
 	struct start_verdict start;
 };
 /* True if the ledger has refused an operation as unknown to its version. */

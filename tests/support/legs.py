@@ -4,6 +4,7 @@ import time
 from cluster import expect
 
 DAY = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 2 * 86400))
+CAP = "--max-price", "5000"
 
 
 def at(clock):
@@ -36,7 +37,7 @@ def leg(aircraft, text):
 def book(c, aircraft, text, *more):
     """Return the ids in the receipt."""
     return [row["reservation"] for row in
-            c.wallet(*leg(aircraft, text), *more)["receipts"]]
+            c.wallet(*leg(aircraft, text), *CAP, *more)["receipts"]]
 
 
 def expect_stop(c, aircraft, *wanted):

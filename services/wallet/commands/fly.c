@@ -296,7 +296,7 @@ static int try_pair(
 	if (code != EXIT_GRANTED)
 		return code;
 
-	result = quotes_send(wallet, &flight->quotes, &tx, &request);
+	result = turnaround_send(wallet, &flight->quotes, &tx, &request);
 	if (turnaround_explain(wallet, &result) || result.tx_status == NULL ||
 		flight->quotes.was_refused)
 		return wallet_print_result(wallet, &result);

@@ -207,7 +207,9 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 		json_null(&json, "height");
 	json_array(&json, "receipts");
 	for (size_t i = 0; tx_status != NULL && i < tx_status->op_count; i++)
-		wallet_json_outcome(wallet, &json, &tx_status->ops[i]);
+		wallet_json_outcome(wallet, &json,
+			&tx_status->ops[(result->first_op + i) %
+					tx_status->op_count]);
 	json_end(&json);
 	quote_json_signed(&json, result);
 	wallet_json_start(&json, &result->start);
