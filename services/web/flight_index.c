@@ -244,6 +244,11 @@ static void take_change(struct flight_index *index,
 		    signer != NULL && key_equal(signer, &record->operator_key)))
 		past->setback = past->last;
 
+	/* An early arrival makes a window longer, but that is no turnaround. */
+	if (!past->is_held && past->own_length > 0 &&
+		change->cause != OP_AMEND && change->cause != OP_EXTEND)
+		past->own_length = (time_ms)(record->end - record->start);
+
 	if (change->cause == OP_DEPARTED || change->cause == OP_STAYED)
 		past->may_start_until = 0;
 	else if (change->to == RESERVATION_CLEARED &&
@@ -253,6 +258,50 @@ static void take_change(struct flight_index *index,
 	relist(index, at);
 	if (change->to >= RESERVATION_RELEASED)
 		end_row(index, at, record);
+}
+
+/* True if a window ends just where its aircraft's take-off begins. */
+static bool reaches_take_off(const struct state *state,
+	const struct record_reservation *landing,
+	const struct record_port *port)
+{
+	struct record_reservation next;
+	uint64_t cursor = 0;
+
+	while (state_aircraft_booking_next(
+		state, landing->aircraft, &cursor, &next)) {
+		if (next.movement == PERCH_DEPARTURE &&
+			view_equal(next.port, landing->port) &&
+			next.start == landing->end + port->before + port->after)
+			return true;
+	}
+	return false;
+}
+
+/* Note the length of a window that was granted, unless it is a turnaround. */
+static void take_length(const struct state *state, struct flight_past *past,
+	const struct record_reservation *record)
+{
+	struct record_reservation half;
+	struct record_port port;
+	size_t at;
+
+	CHECK(state_port_find(state, record->port, &at));
+	state_port_at(state, at, &port);
+	past->is_held = reaches_take_off(state, record, &port);
+	if (!past->is_held) {
+		past->own_length = (time_ms)(record->end - record->start);
+	} else if (past->own_length == 0 && record->pair.size > 0 &&
+		   state_reservation(state,
+			   (const struct id *)record->pair.data, &half)) {
+		/* The booking had a turnaround. Both halves had one
+		 * length. */
+		uint64_t length = half.end - half.start;
+
+		past->own_length =
+			(time_ms)(length > port.duration ? length
+							 : port.duration);
+	}
 }
 
 /* Note a receipt about a live reservation. Some operations change it and its
@@ -275,6 +324,8 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 	struct flight_past *past = &row_at(index, at)->past;
 	if (op->kind == PERCH_OP_REQUEST_CLEARANCE)
 		past->asked = height;
+	if (!is_clear && outcome->has_slot)
+		take_length(index->state, past, &record);
 	if (!is_clear && outcome->has_slot)
 		past->granted = height;
 	else if (is_clear && outcome->code == 0)
@@ -371,6 +422,8 @@ struct flight_index *flight_index_new(const struct state *state)
 		uint32_t at = add_row(index, &record.id, party);
 
 		row_at(index, at)->past.granted = record.height;
+		row_at(index, at)->past.own_length =
+			(time_ms)(record.end - record.start);
 		relist(index, at);
 	}
 	return index;

@@ -40,6 +40,10 @@ struct flight_past {
 	 * reservation has ended or has become a landing. 0: no take-off was
 	 * cleared, or the port has reported its outcome. */
 	time_ms may_start_until;
+	/* The window's length without time that was added to reach the
+	 * aircraft's next take-off. 0: not known. */
+	time_ms own_length;
+	bool is_held; /* its last granted window has reached that take-off */
 };
 
 struct flight_row {

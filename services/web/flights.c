@@ -72,6 +72,7 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 	put_change(json, "change", &row->past.last);
 	put_change(json, "setback", &row->past.setback);
 	json_number(json, "granted_in", (int64_t)row->past.granted);
+	json_number(json, "own_length", row->past.own_length);
 	json_number(json, "cleared_in", (int64_t)row->past.cleared);
 	json_number(json, "uncleared_in", (int64_t)row->past.uncleared);
 	json_number(json, "asked_in", (int64_t)row->past.asked);

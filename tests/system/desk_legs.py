@@ -117,6 +117,35 @@ def another_place_needs_the_word(c, desk):
                 "B 14:00-14:05")
 
 
+def own_time_is_kept(c, desk):
+    _, landing = book(c, "JA2", "haneda/A 06:00 kansai/B 06:15")
+    c.wallet("alice", "amend", landing, "--for", "20m")
+    wish(desk, "JA2", "kansai", "naha", "07:00")
+    sign(desk, "Turnaround at kansai, pad B")
+    desk.go("flights")
+    shows(desk, "#flights-live", "07:00")
+    change(desk, 1, "cancel")
+    sign_change(desk, "You give back kansai")
+    expect_stop(c, "JA2", "B 06:15-06:35")
+
+
+def an_unused_hold_is_shown(c, desk):
+    book(c, "JA2", "kansai/B 07:00 naha 07:15")
+    landing = c.wallet("alice", "inquire", "kansai", "--from",
+                       at("06:15"))["reservations"][0]["reservation"]
+    c.wallet("alice", "amend", landing, "--for", "44m")
+    shows(desk, "#flights-live", "06:59")
+    expect(not desk.read(".idle-hold"), desk.read(".idle-hold"))
+
+    c.wallet("naha", "close-pad", "--port", "naha", "--pad", "A", "--from",
+             at("07:00"), "--until", at("08:00"))
+    desk.has(".idle-hold")
+    change(desk, 0, "shorten")
+    desk.enter(".change [name=minutes1]", "20")
+    sign_change(desk, "06:35")
+    until(lambda: not desk.read(".idle-hold"), 20, "the warning has gone")
+
+
 def test():
     with Cluster(nodes=1, web=True, protocol=1) as c, browser() as driver:
         set_kansai(c)
@@ -127,6 +156,8 @@ def test():
         the_hold_follows_its_leg(c, desk)
         a_taken_stop_gets_another_pad(c, desk)
         another_place_needs_the_word(c, desk)
+        own_time_is_kept(c, desk)
+        an_unused_hold_is_shown(c, desk)
         desk.check_console()
 
 

@@ -10,6 +10,7 @@ import {amount, clockOf} from "./local.js";
 import {hitLeg, routeOf, setbackText, watchSetbacks} from "./setbacks.js";
 import {errorText} from "./signing.js";
 import {canTakeOff} from "./start.js";
+import {isHeldInVain} from "./turnaround.js";
 
 const PAGE = {live: 20, ended: 5}; // so many flights are shown, and then added
 const MOODS = {confirmed: "good", held: "warn", waitlisted: "warn", unverified: "warn",
@@ -136,6 +137,8 @@ export function createFlights(root, desk) {
         el("span", {class: classes("badge", MOODS[state])}, say("flights_is_" + state))),
       el("ul", {class: "legs"}, legs.map((leg) => legShape(leg, flight, list))),
       remarkOf(flight, state), legs.map(requestShape),
+      isHeldInVain(list, legs.at(-1)) &&
+        el("p", {key: "unused", class: "message warn idle-hold"}, say("stop_unused")),
       legs.some(isLive) && el("div", {key: "actions", class: "choice"},
         el("a", {class: "button fly", href: pilotAddress(flight)}, say("flights_fly")),
         actions.map((action) => el("button", {key: action, name: action,

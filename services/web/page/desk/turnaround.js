@@ -39,6 +39,18 @@ export function neighboursOf(flights, time) {
     after?.movement === "departure" ? after : null];
 }
 
+// Return the length that the operator has chosen for a window, without a turnaround.
+export const ownLength = (row) => Math.min(row.own_length || Infinity, lengthOf(row));
+
+// Return true if a landing still holds its pad for a take-off that has ended.
+export function isHeldInVain(list, row) {
+  if (!["held", "confirmed", "occupied"].includes(row.state) || !row.own_length ||
+    row.movement !== "arrival" || ownLength(row) === lengthOf(row))
+    return false;
+  const [, next] = neighboursOf(flightsOf(list, row.aircraft), row.end);
+  return !next || !isSamePad(row, next);
+}
+
 // Return the earliest end of a reservation before a take-off. A landing keeps a
 // window as long as that of the take-off.
 export const firstEnd = (row, takeOff) => Math.min(row.end,
@@ -79,14 +91,10 @@ const buffersAt = ({ports}, {port}) =>
 const isHeld = (change, landing, takeOff) => Boolean(landing && takeOff) &&
   isSamePad(landing, takeOff) && landing.end + buffersAt(change, landing) >= takeOff.start;
 
-// Return the length of a landing that is no longer held for this take-off.
-const bareLength = ({ports}, landing, takeOff) => Math.min(lengthOf(landing),
-  Math.max(lengthOf(takeOff), ports.get(landing.port)?.duration ?? 0));
-
 // An aircraft on the pad, or on its way there, still needs the time.
 function endWithout(change, landing, takeOff) {
   const end = isHeld(change, landing, takeOff) && isPlanned(landing)
-    ? landing.start + bareLength(change, landing, takeOff) : 0;
+    ? landing.start + ownLength(landing) : 0;
   return end > Date.now() ? end : landing.end;
 }
 
@@ -171,8 +179,11 @@ export function arrange(change) {
   const plan = {first: [], legs: legs.map((leg) => ({...leg})), last: [], stops: [],
     notes: [], obstacle: null};
 
-  if (legs.length > 0 && isHeld(change, old.at(-1), oldAfter))
-    plan.legs.at(-1).end = legs.at(-1).start + bareLength(change, old.at(-1), oldAfter);
+  if (legs.length > 0 && isHeld(change, old.at(-1), oldAfter)) {
+    const {start} = legs.at(-1), room = oldAfter.start - buffersAt(change, oldAfter) - start;
+    plan.legs.at(-1).end =
+      start + Math.min(ownLength(old.at(-1)), room >= lengthOf(oldAfter) ? room : Infinity);
+  }
   // Protocol version 1 would grant this. An aircraft in the air must land.
   const until = legs.length > 0 && !legs[0].airborne && busyUntil(flights, plan.legs);
   if (until)

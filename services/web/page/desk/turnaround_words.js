@@ -25,6 +25,9 @@ addWords({
     "機体の次の区間は別の場所から出発します: {0} パッド {1}({2})。"],
   stop_orphan: ["Check that the aircraft still gets to its take-off at {0}, pad {1}: {2}.",
     "機体が {0} パッド {1} の離陸({2})に間に合うか確認してください。"],
+  stop_unused: ["The pad is still booked for a turnaround, at its price, but no next leg starts "
+    + "there. Book one, or give the time back with Shorten while the aircraft is on the ground.",
+  "パッドは駐機用に確保されたまま(料金の対象)ですが、そこから出発する次の区間がありません。次の区間を予約するか、機体が地上にある間に短縮して返却してください。"],
   stop_elsewhere: ["Choose that place, book the leg between first, or say that the "
     + "aircraft is carried away.",
   "その場所を選ぶか、間の区間を先に予約するか、機体を人が運ぶことを指定してください。"],
