@@ -816,6 +816,22 @@ static size_t ops_wanted(size_t usual)
 	return given != NULL ? strtoul(given, NULL, 10) : usual;
 }
 
+/* Go on with a new ledger, and keep the counts. An old ledger has so many
+ * closures and rules that it grants few flights. */
+static struct test_run *with_new_ledger(struct test_run *old)
+{
+	struct test_run *t = test_run_new(
+		draw(old, UINT32_MAX), PROTOCOL_NEWEST, old->write_tx);
+
+	t->ops = old->ops;
+	t->epochs = old->epochs;
+	t->disputed = old->disputed;
+	memcpy(t->codes, old->codes, sizeof(t->codes));
+	memcpy(t->kinds, old->kinds, sizeof(t->kinds));
+	test_run_free(old);
+	return t;
+}
+
 /* The ledger begins with protocol version 1, and is upgraded on its way. */
 TEST(domain)
 {
@@ -825,8 +841,12 @@ TEST(domain)
 
 	t->upgrade_from = OPS / 3;
 	/* Some operations are granted only in the epoch of a certain engine. */
-	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most))
+	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most)) {
+		if (t->ops >= most && t->naive.height > 2000 &&
+			t->naive.protocol.version == PROTOCOL_NEWEST)
+			t = with_new_ledger(t);
 		one_block(t);
+	}
 	printf("%zu operations, %zu on their own transaction, %llu blocks, %zu "
 	       "reverted, %zu epochs, %zu disputed\n",
 		t->ops, t->own_ops, (unsigned long long)t->naive.height,
