@@ -42,6 +42,7 @@ struct life {
 	unsigned movement;
 	time_ms start, end, booked; /* booked: the start that was priced */
 	time_ms until;              /* the pad is paid until then */
+	time_ms covered;            /* the same, before a go-around */
 	bool has_alternate;
 	struct bill alternate;
 	size_t bill_count;

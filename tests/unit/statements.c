@@ -96,8 +96,10 @@ static void land(struct life *life, bool may_extend)
 	DO(vacated(at->tower, at->port, at->pad));
 
 	release(life);
-	for (time_ms time = life->until;
-		time < f->now && time < life->until + 4 * HOUR; time += SECOND)
+	time_ms paid =
+		life->covered > life->until ? life->covered : life->until;
+	for (time_ms time = paid; time < f->now && time < paid + 4 * HOUR;
+		time += SECOND)
 		bill_of(life)->overstay++;
 }
 
@@ -131,7 +133,12 @@ static void goes_around(struct life *life)
 	DO(SIGN(op_go_around, &op));
 
 	bill->signed_price += op.price_max;
+	uint64_t before = amount_of(bill);
+	time_ms paid = f->now + bill->tariff.notice;
+
 	give_back(life, &window);
+	if (test_protocol() > 1 && amount_of(bill) > before)
+		life->covered = paid < life->until ? paid : life->until;
 	begin_window(life, window);
 	is_used(life);
 }
