@@ -178,6 +178,27 @@ TEST(a_delayed_turnaround_pays_no_time_twice)
 	}
 }
 
+TEST(a_landing_that_moves_pays_no_time_of_a_delayed_take_off)
+{
+	for (int is_in_air = 0; is_in_air < 2; is_in_air++) {
+		struct booked made = book_landing(10);
+		struct booked up = book_take_off(made.start + 10 * MINUTE, 5);
+		time_ms start = made.start + 2 * MINUTE;
+
+		GRANT(move_to(&up.id, up.start + 7 * MINUTE, 5));
+		if (is_in_air)
+			be_cleared(&made);
+		GRANT(is_in_air ? go_around(ALICE, &made.id, "west", "b", start,
+					  start + 8 * MINUTE)
+				: move_to(&made.id, start, 8));
+		wait_until(start);
+		GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		assert_int_equal(bill(&made.id), 5000 + 100 * 10);
+		wait_until(f->now + DAY);
+	}
+}
+
 TEST(a_go_around_makes_no_overstay_of_a_paid_turnaround)
 {
 	struct booked made = book_landing(10);

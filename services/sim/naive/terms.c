@@ -206,15 +206,37 @@ static bool is_delayed(struct naive *naive, const struct naive_entry *entry,
 	return !costs_more(&taken, &agreed);
 }
 
+/* Limit the price of a move to its refund, and the time that is new. */
+static uint64_t without_shared_time(struct naive *naive,
+	const struct naive_entry *entry, const struct naive_entry *left,
+	const struct naive_window *to, uint64_t price)
+{
+	time_ms paid = entry->terms.parts[1].until, more = 0;
+
+	if (naive->protocol.version < 2 || to->start >= paid ||
+		to->end <= entry->start)
+		return price;
+	if (to->start < entry->start)
+		more += entry->start - to->start;
+	if (to->end > paid)
+		more += to->end - paid;
+	return naive_lower(
+		price, total(entry) - total(left) +
+			       naive_cost(naive, entry, paid, paid + more));
+}
+
 static enum refusal pay_delay(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to, struct naive_bid bid)
 {
 	struct naive_entry left = *entry, moved = naive_moved(entry, to);
 	uint64_t billed = naive->billed, contested = naive->contested;
 
-	if (naive_bill_window(naive, &left, to))
+	bool is_paid = naive_bill_window(naive, &left, to);
+	if (is_paid)
 		moved.terms.carried += left.terms.parts[1].until - left.start;
 	uint64_t price = naive_cost(naive, &moved, to->start, to->end);
+	if (is_paid)
+		price = without_shared_time(naive, entry, &left, to, price);
 	if (price > in_currency(bid, &entry->terms.rate).price) {
 		naive->billed = billed;
 		naive->contested = contested;
@@ -402,6 +424,8 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	uint64_t limit =
 		agreed == &entry->terms.rate ? refund : terms->rate.price_max;
 	uint64_t price = naive_cost(naive, &moved, to->start, to->end);
+	if (is_paid && agreed == &entry->terms.rate)
+		price = without_shared_time(naive, entry, &left, to, price);
 	uint64_t offer = in_currency(bid, &terms->rate).price;
 	time_ms length = to->end - to->start;
 	if (is_own && agreed == &entry->terms.rate)

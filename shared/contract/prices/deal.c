@@ -242,6 +242,26 @@ static bool is_delay(const struct state *state, uint32_t index,
 	return !is_dearer(&here, &there);
 }
 
+/* Return the most that a window by the same rate costs after a late move: what
+ * the old one gives back, and the time that it newly blocks. That matters if a
+ * delayed take-off has paid for a part of the old one. */
+static uint64_t move_price_max(const struct state *state, uint32_t index,
+	const struct window *to, const struct deal *deal)
+{
+	const struct record_terms old = terms_of(state, index);
+	time_ms start = reservation_at(state, index)->start;
+	time_ms kept = earlier_of((time_ms)old.until, to->end) -
+		       (start > to->start ? start : to->start);
+
+	if (!rule_active(state, RULE_FOUR_FEE_RULES) || kept <= 0 ||
+		due_is_free(deal->reason))
+		return PRICE_ANY;
+	return amount_sum(total_of(&old) - total_of(&deal->left),
+		rate_cost(state, index, to->port, old.rate,
+			old.carried + old.until - (uint64_t)start,
+			(uint64_t)(to->end - to->start - kept)));
+}
+
 /* Plan a delay. It keeps the rate, and follows the paid part of the old window,
  * so a fee for each booking is paid once. */
 static void delay(const struct state *state, uint32_t index,
@@ -260,6 +280,8 @@ static void delay(const struct state *state, uint32_t index,
 	uint64_t limit = bid_for(bid, terms->rate).price_max;
 	out->price = rate_cost(state, index, to->port, terms->rate,
 		terms->carried, (uint64_t)(to->end - to->start));
+	out->price =
+		amount_min(out->price, move_price_max(state, index, to, out));
 	out->is_too_dear = out->price > limit;
 	open_window(terms, (enum due_kind)terms->kind, to, out->price, limit);
 }
@@ -507,6 +529,9 @@ void deal_move(const struct state *state, uint32_t index,
 
 		price = rate_cost(
 			state, index, to->port, rate, terms->carried, length);
+		if (!is_other)
+			price = amount_min(
+				price, move_price_max(state, index, to, out));
 		if (!is_own)
 			limit = is_other ? rate->price_max : refund;
 		else if (is_other)
