@@ -108,6 +108,17 @@ static void warn_unknown(const struct wallet *wallet)
 			     "legs, so no pad is checked or held for them"));
 }
 
+/* True if the wallet may book time between two legs. Version 1 only warns. */
+static bool may_hold(struct wallet *wallet)
+{
+	if (!is_version_1(wallet))
+		return true;
+	warn(wallet, wallet_localize(wallet,
+			     "with protocol version 1, the wallet holds "
+			     "no pad between two legs; use `extend`"));
+	return false;
+}
+
 /* Refuse a pad on which the aircraft is not. Version 1 only warns. */
 static int refuse_pad(
 	struct wallet *wallet, const struct stop *stop, bool is_before)
@@ -327,14 +338,8 @@ int turnaround_book(struct wallet *wallet, struct perch_tx *tx,
 		warn(wallet,
 			wallet_localize(wallet,
 				"the aircraft has another leg at that time"));
-	if (keeps && (before->exists || after->exists) &&
-		is_version_1(wallet)) {
-		warn(wallet,
-			wallet_localize(wallet,
-				"with protocol version 1, the wallet holds "
-				"no pad between two legs; use `extend`"));
-		keeps = false;
-	}
+	if (keeps && (before->exists || after->exists))
+		keeps = may_hold(wallet);
 
 	/* The flight may begin during a stop that is held for a later one. */
 	bool was_held =
@@ -385,7 +390,7 @@ static int amend_take_off(struct wallet *wallet, struct perch_tx *tx,
 	if (was_held && tx->op_count == 0)
 		make_room(wallet, tx, stop, to->start, to->end);
 	must_fit(wallet, perch_tx_amend(tx, to));
-	if (keeps && (was_held || !is_version_1(wallet)))
+	if (keeps && may_hold(wallet))
 		hold(wallet, tx, stop, to->start, to->end);
 	return check_signal(wallet);
 }
@@ -399,10 +404,11 @@ static void amend_landing(struct wallet *wallet, struct perch_tx *tx,
 	bool keeps = !is_carried(wallet) &&
 		     (is_at(stop, old->port, old->pad) ||
 			     is_at(stop, old->port, to.pad)) &&
-		     (was_held || !is_version_1(wallet));
+		     may_hold(wallet);
 	int64_t until = next->start - stop->buffers_ms;
 
-	if (wallet_text(wallet, "for") == NULL) {
+	if (wallet_text(wallet, "for") == NULL &&
+		(keeps || is_carried(wallet))) {
 		if (was_held)
 			to.end = to.start +
 				 stops_own_length(wallet, stop, old, &next->id);

@@ -191,6 +191,14 @@ def version_1_only_warns():
         c.try_wallet(*leg("JA2", "haneda/A 15:30 naha 16:15"))
         expect_stop(c, "JA2", "B 15:00-15:50")
 
+        # Slots that touch look like a hold. Moving one must not buy more time.
+        set_kansai(c)
+        _, landing = book(c, "JA3", "haneda/A 18:00 kansai/B 18:15")
+        take_off, _ = book(c, "JA3", "kansai/B 18:21 naha 19:00")
+        for slot, start in (take_off, "18:30"), (landing, "18:24"), (landing, "18:10"):
+            c.wallet("alice", "amend", slot, "--from", at(start))
+        expect_stop(c, "JA3", "B 18:10-18:15", "B 18:30-18:35")
+
 
 if __name__ == "__main__":
     main(version_2, version_1_only_warns)
