@@ -215,6 +215,30 @@ TEST(a_go_around_makes_no_overstay_of_a_paid_turnaround)
 	assert_int_equal(bill(&made.id), 5000 + 100 * 32);
 }
 
+TEST(an_extension_after_a_go_around_pays_only_new_time)
+{
+	struct booked made = book_landing(30);
+
+	be_cleared(&made);
+	GRANT(go_around(ALICE, &made.id, "west", "b", made.start + MINUTE,
+		made.start + 7 * MINUTE));
+	GRANT(extend(ALICE, &made.id, made.start + 20 * MINUTE));
+	GRANT(extend(ALICE, &made.id, made.start + 32 * MINUTE));
+	GRANT(end_flight(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 5000 + 100 * 32);
+}
+
+TEST(a_wider_landing_pays_no_time_of_a_delayed_take_off)
+{
+	struct booked made = book_landing(10);
+	struct booked up = book_take_off(made.start + 10 * MINUTE, 5);
+
+	GRANT(move_to(&up.id, up.start + 5 * MINUTE, 5));
+	GRANT(move_to(&made.id, made.start - 2 * MINUTE, 17));
+	GRANT(cancel(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 5000 + 100 * 12);
+}
+
 TEST(a_late_move_gets_no_lower_price_or_notice)
 {
 	struct booked made = book_landing(10);

@@ -334,6 +334,10 @@ static void extend_life(struct life *life)
 
 	bill_of(life)->signed_price += op.price_max;
 	life->end = (time_ms)op.end;
+	/* The window before a go-around has counted these seconds already. */
+	for (time_ms at = life->until; at < life->covered && at < life->end;
+		at += SECOND)
+		bill_of(life)->seconds--;
 	life->until = life->end > life->until ? life->end : life->until;
 }
 

@@ -146,6 +146,24 @@ enum refusal naive_agree(struct naive *naive, struct naive_entry *entry,
 	return REFUSAL_GRANTED;
 }
 
+/* Time that was paid before a go-around is not paid again. */
+static void use_credit(
+	const struct naive *naive, struct naive_terms *terms, time_ms end)
+{
+	time_ms credit =
+		(end < terms->gone ? end : terms->gone) - terms->parts[1].until;
+
+	if (credit > terms->carried)
+		credit = terms->carried;
+	if (naive->protocol.version < 2 || !terms->rate.agreed.applies ||
+		credit <= 0 || terms->unbilled_until != 0 ||
+		terms->parts[0].until != terms->parts[1].until)
+		return;
+	terms->carried -= credit;
+	terms->parts[0].until += credit;
+	terms->parts[1].until += credit;
+}
+
 bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,
 	time_ms end, struct naive_bid bid, bool is_needed)
 {
@@ -153,11 +171,16 @@ bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,
 	uint64_t limit = in_currency(bid, &entry->terms.rate).price;
 	uint64_t before = added->amount;
 
+	const struct naive_terms old = entry->terms;
+
+	use_credit(naive, &entry->terms, end);
 	if (entry->terms.rate.agreed.applies && end > added->until) {
 		uint64_t price = naive_cost(naive, entry, added->until, end);
 
-		if (price > limit && !is_needed)
+		if (price > limit && !is_needed) {
+			entry->terms = old;
 			return false;
+		}
 		if (is_needed)
 			limit = higher(
 				limit, by_the_hour(entry->terms.rate.hourly_max,
@@ -206,6 +229,13 @@ static bool is_delayed(struct naive *naive, const struct naive_entry *entry,
 	return !costs_more(&taken, &agreed);
 }
 
+static bool keeps_all(
+	const struct naive_entry *entry, const struct naive_window *to)
+{
+	return to->start <= entry->start &&
+	       to->end >= entry->terms.parts[1].until;
+}
+
 /* Limit the price of a move to its refund, and the time that is new. */
 static uint64_t without_shared_time(struct naive *naive,
 	const struct naive_entry *entry, const struct naive_entry *left,
@@ -235,7 +265,7 @@ static enum refusal pay_delay(struct naive *naive, struct naive_entry *entry,
 	if (is_paid)
 		moved.terms.carried += left.terms.parts[1].until - left.start;
 	uint64_t price = naive_cost(naive, &moved, to->start, to->end);
-	if (is_paid)
+	if (is_paid || keeps_all(entry, to))
 		price = without_shared_time(naive, entry, &left, to, price);
 	if (price > in_currency(bid, &entry->terms.rate).price) {
 		naive->billed = billed;
@@ -424,7 +454,7 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	uint64_t limit =
 		agreed == &entry->terms.rate ? refund : terms->rate.price_max;
 	uint64_t price = naive_cost(naive, &moved, to->start, to->end);
-	if (is_paid && agreed == &entry->terms.rate)
+	if ((is_paid || keeps_all(entry, to)) && agreed == &entry->terms.rate)
 		price = without_shared_time(naive, entry, &left, to, price);
 	uint64_t offer = in_currency(bid, &terms->rate).price;
 	time_ms length = to->end - to->start;

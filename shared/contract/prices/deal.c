@@ -134,6 +134,22 @@ bool deal_book(const struct state *state, const struct application *application,
 	return true;
 }
 
+/* After a go-around, the old window has paid up to `gone` (deal_move). Count
+ * that time, up to `end`, as part of this window. */
+static void take_paid_time(struct record_terms *terms, uint64_t end)
+{
+	uint64_t until = amount_min(end, terms->gone);
+	bool is_measured = terms->asked != 0 && terms->overdue == 0;
+
+	if (terms->rate_count == 0 || is_measured ||
+		terms->booked != terms->until || until <= terms->until)
+		return;
+
+	uint64_t length = amount_min(until - terms->until, terms->carried);
+	terms->carried -= length;
+	terms->booked = terms->until += length;
+}
+
 void deal_extend(const struct state *state, uint32_t index, time_ms end,
 	const struct bid *bid, bool is_needed, struct deal *out)
 {
@@ -141,6 +157,8 @@ void deal_extend(const struct state *state, uint32_t index, time_ms end,
 	struct record_terms *terms = &out->terms;
 
 	*out = (struct deal){.terms = terms_of(state, index)};
+	if (rule_active(state, RULE_FOUR_FEE_RULES))
+		take_paid_time(terms, (uint64_t)end);
 	if (terms->rate_count == 0 || (uint64_t)end <= terms->until)
 		return;
 
@@ -253,8 +271,10 @@ static uint64_t move_price_max(const struct state *state, uint32_t index,
 	time_ms kept = earlier_of((time_ms)old.until, to->end) -
 		       (start > to->start ? start : to->start);
 
+	/* An old window is also free if the new one keeps all its time. */
 	if (!rule_active(state, RULE_FOUR_FEE_RULES) || kept <= 0 ||
-		due_is_free(deal->reason))
+		(due_is_free(deal->reason) &&
+			kept < (time_ms)old.until - start))
 		return PRICE_ANY;
 	return amount_sum(total_of(&old) - total_of(&deal->left),
 		rate_cost(state, index, to->port, old.rate,
