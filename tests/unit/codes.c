@@ -203,6 +203,20 @@ TEST(days)
 		request_clearance(ALICE, &id, 1), REFUSAL_LANDING_LOST);
 }
 
+/* A take-off that was cleared outlasts a short closure. */
+TEST(join_after_a_closure)
+{
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(
+		close_pad(TOWER, "east", "a", 0, f->now + MINUTE, "birds"), 0);
+	next_block(2 * MINUTE);
+	stay(&flight);
+	assert_int_equal(split(ALICE, &flight.departure), 0);
+	assert_int_equal(join(ALICE, &flight.departure, &flight.arrival),
+		test_protocol() < 2 ? 0 : REFUSAL_PAD_CLOSED);
+}
+
 TEST(windows)
 {
 	time_ms at = f->now + HOUR, month = 30 * 24 * HOUR;
@@ -829,6 +843,15 @@ static size_t count_declared(uint64_t kind)
 	return words;
 }
 
+/* True if the protocol version under test has this refusal of an operation. */
+static bool is_in_force(uint64_t kind, int code)
+{
+	if (kind == OP_JOIN && code == REFUSAL_PAD_CLOSED)
+		return test_protocol() >= 2;
+	return op_find(kind)->since <= test_protocol() &&
+	       code <= last_refusal();
+}
+
 /* The codes that occurred are exactly the declared ones. */
 TEST(table)
 {
@@ -844,8 +867,7 @@ TEST(table)
 			if (code == REFUSAL_ROLLED_BACK)
 				continue;
 			if (declared && !refused_with[kind][code] &&
-				op_find(kind)->since <= test_protocol() &&
-				code <= last_refusal())
+				is_in_force(kind, code))
 				fail_msg("no test has %s refused: %s", name,
 					refusal_name((enum refusal)code));
 			if (!declared && refused_with[kind][code])
