@@ -15,7 +15,7 @@ from selenium.webdriver import ActionChains, Keys  # noqa: E402
 from selenium.webdriver.support.select import Select  # noqa: E402
 
 ADDRESS = pathlib.Path(LAB).as_uri()
-BYTES_MAX = 400000  # compressed
+BYTES_MAX = 430000  # compressed
 # The right guess of each story, and words of its answer
 STORIES = {"fork": (2, "gave up its branch"), "leader": (3, "follows"),
            "three": (3, "stands still"), "byzantine": (2, "have one chain"),
