@@ -574,6 +574,7 @@ struct result turnaround_send(struct wallet *wallet, struct quotes *quotes,
 
 	struct result result = quotes_send(wallet, quotes, tx, request);
 	result.first_op = holds.flight.first_op;
+	result.is_flight = holds.flight.halves[0].port != NULL;
 	return result;
 }
 

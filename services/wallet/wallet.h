@@ -209,6 +209,8 @@ struct result {
 	/* The quote that each operation has signed (quote.h), or NULL. */
 	const struct perch_outcome *quotes;
 	size_t first_op; /* JSON lists the receipts before this one last */
+	bool is_flight;  /* its halves are at first_op; others are a turnaround
+			  */
 	struct start_verdict start;
 };
 /* True if the ledger has refused an operation as unknown to its version. */

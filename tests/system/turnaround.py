@@ -53,9 +53,9 @@ def legs_come_in_any_order(c):
     _, landing = book(c, "JA2", "haneda 12:00 kansai 12:15")
     expect_stop(c, "JA2", "B 12:15-13:59", "B 14:00-14:05")
 
-    # Scripts take the first two receipts for the flight.
+    # Scripts take each receipt for a half of the flight.
     made = book(c, "JA2", "kansai 12:30 haneda 12:45")
-    expect(made.index(landing) == 2, made)
+    expect(len(made) == 2 and landing not in made, made)
     book(c, "JA2", "haneda 13:00 kansai 13:15")
     first = "B 12:15-12:29", "B 12:30-12:35"
     expect_stop(c, "JA2", *first, "B 13:15-13:59", "B 14:00-14:05")
@@ -148,12 +148,13 @@ def the_aircraft_is_on_its_pad(c):
     def trial(start):
         return c.wallet("alice", "pair", "--aircraft", "JA5", "--port", "kansai",
                         "--from", start, "--to-port", "naha", "--arrive", "+1h",
-                        "--dry-run")["receipts"]
+                        "--dry-run")
 
-    take_off, _, stay = trial("+30m")
+    tried = trial("+30m")
+    take_off, stay = tried["receipts"][0], tried["turnaround"]
     expect((take_off["pad"], take_off["start"] - stay["end"]) == ("C", 60000), stay)
     c.wallet("kansai", "parked", landing.hex())
-    expect([row["pad"] for row in trial("+30m")] == ["C", "A"], "parked")
+    expect([row["pad"] for row in trial("+30m")["receipts"]] == ["C", "A"], "parked")
 
     # The landing's window gives way to a flight that starts at once.
     take_off = fly(c, "JA5", "early", "--to", "naha")

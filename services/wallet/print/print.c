@@ -187,6 +187,33 @@ static const char *result_name(int code)
 				      : "unknown";
 }
 
+/* Scripts take each reservation in the receipts of a booked flight for one of
+ * its halves. So the landing of the leg before has a field of its own. */
+static void json_receipts(const struct wallet *wallet, struct json *json,
+	const struct result *result)
+{
+	const struct perch_tx_status *status = result->tx_status;
+	size_t count = status == NULL ? 0 : status->op_count;
+	bool has_turnaround = result->is_flight &&
+			      result->exit_code == EXIT_GRANTED && count > 2;
+
+	json_array(json, "receipts");
+	for (size_t i = 0; i < (has_turnaround ? 2 : count); i++)
+		wallet_json_outcome(wallet, json,
+			&status->ops[(result->first_op + i) % count]);
+	json_end(json);
+	if (!has_turnaround)
+		return;
+
+	const struct perch_outcome *last =
+		&status->ops[result->first_op + 2 < count ? count - 1 : 0];
+	json_object(json, "turnaround");
+	json_hex(json, "landing",
+		view_of(&last->reservation, sizeof(last->reservation)));
+	json_number(json, "end", last->end);
+	json_end(json);
+}
+
 static int print_json(const struct wallet *wallet, const struct result *result)
 {
 	static const struct perch_id no_id;
@@ -205,12 +232,7 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 		json_number(&json, "height", (int64_t)tx_status->height);
 	else
 		json_null(&json, "height");
-	json_array(&json, "receipts");
-	for (size_t i = 0; tx_status != NULL && i < tx_status->op_count; i++)
-		wallet_json_outcome(wallet, &json,
-			&tx_status->ops[(result->first_op + i) %
-					tx_status->op_count]);
-	json_end(&json);
+	json_receipts(wallet, &json, result);
 	quote_json_signed(&json, result);
 	wallet_json_start(&json, &result->start);
 	if (wallet->is_dry_run)
