@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "client/clearance_text.h"
 #include "contract/clearance_file.h"
-#include "controller/drivers/mavlink/mavlink.h"
+#include "mavlink/mavlink.h"
 #include "controller/drivers/program/pad_report.h"
 #include "gen/common.h"
 #include "gen/request.h"

@@ -14,7 +14,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
 import repo  # noqa: E402
 
 ORDER = repo.PURE + ["clock", "inet", "store", "config", "bus", "client",
-                     "service", "monitor", "mqtt"]
+                     "service", "monitor", "mavlink", "mqtt"]
 # The headers of libraries, and the only folders, beside the tests, that may
 # include them.
 OUTSIDE = {

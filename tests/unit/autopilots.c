@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "controller/drivers/mavlink/mavlink.h"
+#include "mavlink/mavlink.h"
 #include "support/pads/bench.h"
 
 /* An impostor says once a second that the aircraft on the pad is in the air. */

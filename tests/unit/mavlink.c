@@ -7,7 +7,7 @@
 
 #include "base/hex.h"
 #include "base/random.h"
-#include "controller/drivers/mavlink/mavlink.h"
+#include "mavlink/mavlink.h"
 
 /* MAVLink frames that node-mavlink wrote, and the fields of each one. */
 static const struct vector {

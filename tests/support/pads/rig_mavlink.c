@@ -29,7 +29,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "controller/drivers/mavlink/mavlink.h"
+#include "mavlink/mavlink.h"
 
 enum { AUTHORISER = 10, ANSWER_MS = 1000, TEXT_PAUSE_MS = 10000 };
 /* The ports of the tests, as in cluster.py. */

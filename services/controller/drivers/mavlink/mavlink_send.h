@@ -9,9 +9,9 @@
 
 #include "service/listener.h"
 #include "fleet.h"
-#include "mavlink.h"
+#include "mavlink/mavlink.h"
 #include "senders.h"
-#include "udp.h"
+#include "mavlink/udp.h"
 
 enum { COMPONENT_AUTOPILOT = 1 };
 

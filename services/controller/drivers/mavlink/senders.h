@@ -11,7 +11,7 @@
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_SENDERS_H
 
 #include "inet/ip.h"
-#include "mavlink.h"
+#include "mavlink/mavlink.h"
 
 enum {
 	SENDERS_SILENT_MS = 3000, /* after this, another one may take over */

@@ -1,4 +1,4 @@
-/* controller/drivers/mavlink/udp.c -- see udp.h.
+/* mavlink/udp.c -- see udp.h.
  */
 #include "udp.h"
 

@@ -1,4 +1,4 @@
-/* controller/drivers/mavlink/mavlink.c -- see mavlink.h.
+/* mavlink/mavlink.c -- see mavlink.h.
  */
 #include "mavlink.h"
 

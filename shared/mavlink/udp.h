@@ -1,12 +1,12 @@
-/* controller/drivers/mavlink/udp.h -- receives datagrams, and answers them.
+/* mavlink/udp.h -- receives datagrams, and answers them.
  *
  * A machine with IPv6 usually has several addresses, and the kernel prefers a
  * temporary one as the source. An aircraft's connected socket or firewall drops
  * an answer from there. So each answer leaves from the address that was called,
  * as long as this machine has it.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_UDP_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_UDP_H
+#ifndef PERCH_MAVLINK_UDP_H
+#define PERCH_MAVLINK_UDP_H
 
 #include "inet/ip.h"
 

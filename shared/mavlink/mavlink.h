@@ -1,5 +1,4 @@
-/* controller/drivers/mavlink/mavlink.h -- reads and writes the MAVLink frames
- * that a pad needs.
+/* mavlink/mavlink.h -- reads and writes the MAVLink frames that Perch needs.
  *
  * Both wire formats are read, 1 (magic FE) and 2 (magic FD). A frame is checked
  * by its length, by its flags and by the checksum, which includes the CRC_EXTRA
@@ -10,8 +9,8 @@
  * A frame of version 2 can have a signature, which is made with a secret key of
  * 32 bytes that all systems share (MAVLink guide, "Message Signing").
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_H
+#ifndef PERCH_MAVLINK_MAVLINK_H
+#define PERCH_MAVLINK_MAVLINK_H
 
 #include "base/err.h"
 #include "base/view.h"
