@@ -25,14 +25,12 @@
 #include "base/hex.h"
 #include "base/windows.h"
 #include "config/secret.h"
-#include "controller/core/marks.h"
 #include "mavlink_send.h"
 #include "service/log.h"
 
 enum {
 	DATAGRAMS_MAX = 256, /* most datagrams of one socket in a poll */
 	DATAGRAM_MAX = 2048,
-	MARK_RETRY_MS = 10000,
 	/* PX4 keeps an authorisation until it expires, and then asks again. So
 	   an abort takes effect after this time. */
 	AUTHORISED_MS = 3000,
@@ -325,96 +323,6 @@ static void receive(struct mav *mav, int fd)
 	}
 }
 
-/* ---- aircraft that are switched off ---- */
-
-static struct pad_mark absent_mark(
-	const struct mav *mav, size_t vehicle, size_t pad)
-{
-	return (struct pad_mark){"absent", mav->setup.pads[pad],
-		mav->fleet.vehicles[vehicle].aircraft};
-}
-
-static void load_absences(struct mav *mav)
-{
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
-		for (size_t pad = 0; pad < mav->fleet.pad_count; pad++) {
-			if (marks_has(
-				    mav->setup.data, absent_mark(mav, i, pad)))
-				mav->links[i].marked |= 1u << pad;
-		}
-		mav->fleet.vehicles[i].absent = mav->links[i].marked;
-	}
-}
-
-/* Write one change at most, so that a poll stays short. */
-static void save_absences(struct mav *mav)
-{
-	if (llabs(mav->fleet.now - mav->failed_at) < MARK_RETRY_MS)
-		return;
-
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
-		unsigned absent = mav->fleet.vehicles[i].absent;
-		unsigned changed = absent ^ mav->links[i].marked;
-
-		if (changed == 0)
-			continue;
-
-		size_t pad = (size_t)__builtin_ctz(changed);
-		if (marks_put(mav->setup.data, absent_mark(mav, i, pad),
-			    (absent >> pad & 1) != 0))
-			mav->links[i].marked ^= 1u << pad;
-		else
-			mav->failed_at = mav->fleet.now;
-		return;
-	}
-}
-
-static void mav_vacated(void *self, size_t pad, time_ms at)
-{
-	fleet_vacated(&((struct mav *)self)->fleet, pad, at);
-}
-
-/* An aircraft that flies here can land unheard, so the staff's report ends. */
-static void note_reservation(const struct mav *mav, struct vehicle *vehicle,
-	const struct perch_reservation *r)
-{
-	int pad = driver_pad(&mav->setup, r->pad);
-	bool is_asking = r->state == PERCH_CLEARED || r->asked != 0;
-
-	if (pad < 0)
-		return;
-
-	/* With a request to take off, the pilot says that it stands there. */
-	if (r->movement == PERCH_DEPARTURE) {
-		if (r->asked != 0 && r->start <= mav->fleet.now &&
-			mav->fleet.now < r->end)
-			vehicle->absent &= ~(1u << pad);
-		return;
-	}
-
-	if (is_asking || r->state == PERCH_OCCUPIED ||
-		r->state == PERCH_OVERSTAY ||
-		(r->flags & (PERCH_AIRBORNE | PERCH_ON_PAD)) != 0)
-		vehicle->booked |= 1u << pad;
-	vehicle->absent &= ~vehicle->booked;
-}
-
-static void mav_timetable(
-	void *self, const struct perch_reservation *list, size_t count)
-{
-	struct mav *mav = self;
-
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
-		struct vehicle *vehicle = &mav->fleet.vehicles[i];
-
-		vehicle->booked = 0;
-		for (size_t j = 0; j < count; j++) {
-			if (strcmp(list[j].aircraft, vehicle->aircraft) == 0)
-				note_reservation(mav, vehicle, &list[j]);
-		}
-	}
-}
-
 /* ---- functions of the driver ---- */
 
 static void mav_poll(void *self, time_ms now)
@@ -425,12 +333,25 @@ static void mav_poll(void *self, time_ms now)
 	for (size_t i = 0; i < mav->listener.count; i++)
 		receive(mav, mav->listener.fds[i]);
 	mav_send_due(mav);
-	save_absences(mav);
+	fleet_save(&mav->fleet, &mav->setup);
 }
 
 static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 {
 	fleet_pad_state(&((const struct mav *)self)->fleet, pad, out);
+}
+
+static void mav_vacated(void *self, size_t pad, time_ms at)
+{
+	fleet_vacated(&((struct mav *)self)->fleet, pad, at);
+}
+
+static void mav_timetable(
+	void *self, const struct perch_reservation *list, size_t count)
+{
+	struct mav *mav = self;
+
+	fleet_timetable(&mav->fleet, &mav->setup, list, count);
 }
 
 /* Return ERR_OK if the aircraft is known and not silent. */
@@ -574,7 +495,8 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	mav->fleet.now = mav->fleet.opened_at = now;
 	mav->setup = *setup;
 	fleet_read_settings(&mav->fleet, setup);
-	load_absences(mav);
+	for (size_t i = 0; i < mav->fleet.vehicle_count; i++)
+		fleet_load(&mav->fleet, &mav->fleet.vehicles[i], setup);
 	mav->system = (uint8_t)options_number(
 		setup->options, "mavlink-system", 1, 255);
 	read_key(mav, setup);

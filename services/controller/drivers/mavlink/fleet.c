@@ -2,6 +2,7 @@
  */
 #include "fleet.h"
 
+#include <perch/client.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -503,4 +504,45 @@ const struct vehicle *fleet_find(
 			return &fleet->vehicles[i];
 	}
 	return NULL;
+}
+
+/* An aircraft that flies here can land unheard, so the staff's report ends. */
+static void note_reservation(const struct fleet *fleet,
+	const struct driver_setup *setup, struct vehicle *vehicle,
+	const struct perch_reservation *r)
+{
+	int pad = driver_pad(setup, r->pad);
+	bool is_asking = r->state == PERCH_CLEARED || r->asked != 0;
+
+	if (pad < 0)
+		return;
+
+	/* With a request to take off, the pilot says that it stands there. */
+	if (r->movement == PERCH_DEPARTURE) {
+		if (r->asked != 0 && r->start <= fleet->now &&
+			fleet->now < r->end)
+			vehicle->absent &= ~(1u << pad);
+		return;
+	}
+
+	if (is_asking || r->state == PERCH_OCCUPIED ||
+		r->state == PERCH_OVERSTAY ||
+		(r->flags & (PERCH_AIRBORNE | PERCH_ON_PAD)) != 0)
+		vehicle->booked |= 1u << pad;
+	vehicle->absent &= ~vehicle->booked;
+}
+
+void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
+	const struct perch_reservation *list, size_t count)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+
+		vehicle->booked = 0;
+		for (size_t j = 0; j < count; j++) {
+			if (strcmp(list[j].aircraft, vehicle->aircraft) == 0)
+				note_reservation(
+					fleet, setup, vehicle, &list[j]);
+		}
+	}
 }

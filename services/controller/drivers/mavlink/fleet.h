@@ -62,6 +62,7 @@ struct vehicle {
 	/* Sets of pads, with one bit for each. */
 	unsigned absent; /* staff have seen them empty during its silence */
 	unsigned booked; /* the ledger has it there, or on its way there */
+	unsigned marked; /* what is on disk */
 };
 
 struct fleet_pad {
@@ -75,8 +76,9 @@ struct fleet_pad {
 
 struct fleet {
 	time_ms now, opened_at;
-	bool japanese; /* the language of reasons */
-	double radius; /* metres within which an aircraft is on a pad */
+	time_ms failed_at; /* when a mark could not be written */
+	bool japanese;     /* the language of reasons */
+	double radius;     /* metres within which an aircraft is on a pad */
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];
@@ -84,6 +86,16 @@ struct fleet {
 
 /* Read the aircraft and the pads. A wrong setting ends the program. */
 void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup);
+
+/* Read from the data folder what is known of an aircraft that has just got its
+ * serial and its own pad. */
+void fleet_load(const struct fleet *fleet, struct vehicle *vehicle,
+	const struct driver_setup *setup);
+/* Write one change at most, so that a poll stays short. */
+void fleet_save(struct fleet *fleet, const struct driver_setup *setup);
+/* Process the port's live reservations. */
+void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
+	const struct perch_reservation *list, size_t count);
 
 /* Process a report of an aircraft. A value outside of enum landed counts as
  * UNDEFINED. A coordinate of 0 or out of range means that it has no position.

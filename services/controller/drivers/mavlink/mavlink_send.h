@@ -33,7 +33,6 @@ struct vehicle_link {
 	time_ms text_at;                 /* when it last applied */
 	time_ms uncleared_at; /* when a warning not to land last applied */
 	bool must_warn;       /* a take-off of an earlier process was aborted */
-	unsigned marked;      /* vehicle.absent, as it is on disk */
 	/* Each of these is logged once. */
 	bool was_request_refused, was_cut_short, is_ardupilot;
 };
@@ -46,7 +45,6 @@ struct mav {
 	struct hash key_bytes;
 	const struct hash *key; /* key of all signatures; NULL: none */
 	time_ms beat_at;
-	time_ms failed_at; /* when a mark could not be written */
 	struct fleet fleet;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];
 };
