@@ -22,9 +22,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/hex.h"
-#include "base/windows.h"
-#include "config/secret.h"
 #include "mavlink_send.h"
 #include "service/log.h"
 
@@ -36,8 +33,8 @@ enum {
 	AUTHORISED_MS = 3000,
 };
 
-/* MAVLink's numbers of commands, flags and reasons (common.xml). */
-enum { CMD_ARM_AUTH = 3001, MODE_ARMED = 128, AUTOPILOT_ARDUPILOT = 3 };
+/* MAVLink's numbers of commands and reasons (common.xml). */
+enum { CMD_ARM_AUTH = 3001 };
 enum reason { GENERIC, NONE, INVALID_WAYPOINT, TIMEOUT, AIRSPACE_IN_USE };
 
 static const struct setting settings[] = {
@@ -441,34 +438,16 @@ static enum err mav_close(void *self, size_t pad)
 
 /* ---- reading the settings ---- */
 
-/* Read the key of the signatures, or make it from a passphrase as ground
- * stations do: SHA-256. */
 static void read_key(struct mav *mav, const struct driver_setup *setup)
 {
 	const char *path = options_text(setup->options, "mavlink-key");
-	char secret[256];
-	struct view text;
-	FILE *file;
-	enum err err;
+	const char *why;
 
 	if (path == NULL)
 		return;
-	file = fopen(path, "re");
-	err = file == NULL ? ERR_NOT_FOUND
-			   : secret_read(file, secret, sizeof(secret));
-	if (file != NULL)
-		fclose(file);
-	if (err == ERR_ENCODING)
-		driver_refuse(setup, "mavlink-key", path, WINDOWS_UTF16);
-	if (err != ERR_OK || secret[0] == '\0')
-		driver_refuse(setup, "mavlink-key", path,
-			"name a file that has the passphrase in its first "
-			"line");
-	text = view_text(secret);
-	if (text.size != 2 * sizeof(mav->key_bytes) ||
-		hex_decode(mav->key_bytes.bytes, sizeof(mav->key_bytes),
-			secret) != ERR_OK)
-		mav->key_bytes = sha256_parts(&text, 1);
+	why = signing_read_key(&mav->key_bytes, path);
+	if (why != NULL)
+		driver_refuse(setup, "mavlink-key", path, why);
 	mav->key = &mav->key_bytes;
 }
 

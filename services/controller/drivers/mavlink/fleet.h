@@ -20,6 +20,7 @@
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_H
 
 #include "controller/driver.h"
+#include "mavlink/common.h"
 
 enum {
 	FLEET_VEHICLES_MAX = 64,
@@ -28,9 +29,6 @@ enum {
 	FLEET_POSITION_MS = 10000, /* age limit of positions */
 	FLEET_AWAY_MS = 30000, /* time to fly away, if no position shows that */
 };
-
-/* MAVLink's MAV_LANDED_STATE (common.xml). */
-enum landed { UNDEFINED, ON_GROUND, IN_AIR, TAKEOFF, LANDING };
 
 enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 

@@ -18,28 +18,9 @@ enum {
 	OBEY_MS = 3000, /* time in which an accepted go-around ends a landing */
 };
 
-/* These are all commands that the driver sends. None can stop a motor. */
-enum mav_cmd { CMD_GO_AROUND = 191, CMD_SET_MESSAGE_INTERVAL = 511 };
-
-/* MAVLink's numbers of types and states (common.xml). */
-enum { COMPONENT_ONBOARD = 191, TYPE_ONBOARD = 18, AUTOPILOT_INVALID = 8 };
-enum { STATE_ACTIVE = 4, SEVERITY_WARNING = 4 };
-
 struct vehicle_link *mav_link(struct mav *mav, const struct vehicle *vehicle)
 {
 	return &mav->links[vehicle - mav->fleet.vehicles];
-}
-
-/* Return the time for the next signature. It must be later than the last one,
- * and not a minute before that of the aircraft, whose clock may be ahead. */
-static uint64_t next_stamp(const struct mav *mav, struct vehicle_link *link)
-{
-	uint64_t stamp = mavlink_stamp(mav->fleet.now);
-
-	if (stamp < link->senders.newest)
-		stamp = link->senders.newest;
-	link->stamp = stamp > link->stamp ? stamp : link->stamp + 1;
-	return link->stamp;
 }
 
 static void send_to(struct mav *mav, const struct vehicle *to,
@@ -52,7 +33,8 @@ static void send_to(struct mav *mav, const struct vehicle *to,
 	frame->sequence = mav->sequence++;
 	frame->system = mav->system;
 	frame->component = COMPONENT_ONBOARD;
-	frame->stamp = next_stamp(mav, mav_link(mav, to));
+	frame->stamp = signing_next_stamp(
+		&mav_link(mav, to)->senders.signing, mav->fleet.now);
 	size = mavlink_write(bytes, frame, mav->key);
 	udp_send(route, view_of(bytes, size));
 }
@@ -66,12 +48,8 @@ void mav_send_frame(
 void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,
 	const struct udp_route *route)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_HEARTBEAT};
+	struct mavlink_frame frame = mavlink_heartbeat();
 
-	frame.payload[4] = TYPE_ONBOARD;
-	frame.payload[5] = AUTOPILOT_INVALID;
-	frame.payload[7] = STATE_ACTIVE;
-	frame.payload[8] = 3; /* protocol version */
 	send_to(mav, to, route, &frame);
 }
 
@@ -92,19 +70,15 @@ static void send_heartbeats(struct mav *mav)
 void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text)
 {
 	struct vehicle_link *link = mav_link(mav, to);
-	struct mavlink_frame frame = {.message = MAVLINK_STATUSTEXT};
+	struct mavlink_frame frame = mavlink_text(SEVERITY_WARNING, text);
 	bool is_repeated = strncmp(link->text, text, MAVLINK_TEXT_MAX) == 0 &&
 			   mav->fleet.now - link->text_at < TEXT_MS;
 
 	snprintf(
 		link->text, sizeof(link->text), "%.*s", MAVLINK_TEXT_MAX, text);
 	link->text_at = mav->fleet.now;
-	if (is_repeated)
-		return;
-
-	frame.payload[0] = SEVERITY_WARNING;
-	memcpy(frame.payload + 1, link->text, strlen(link->text));
-	mav_send_frame(mav, to, &frame);
+	if (!is_repeated)
+		mav_send_frame(mav, to, &frame);
 }
 
 /* ---- commands ---- */
@@ -114,14 +88,9 @@ void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text)
 static void send_command(struct mav *mav, const struct vehicle *to,
 	enum mav_cmd command, float first, float second, unsigned repeats)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_LONG};
+	struct mavlink_frame frame = mavlink_command(
+		to->system, command, (float[7]){first, second}, repeats);
 
-	mavlink_put_float(frame.payload, first);
-	mavlink_put_float(frame.payload + 4, second);
-	mavlink_put_u16(frame.payload + 28, (uint16_t)command);
-	frame.payload[30] = to->system;
-	frame.payload[31] = COMPONENT_AUTOPILOT;
-	frame.payload[32] = (uint8_t)repeats;
 	mav_send_frame(mav, to, &frame);
 }
 

@@ -13,17 +13,11 @@
 #include "senders.h"
 #include "mavlink/udp.h"
 
-enum { COMPONENT_AUTOPILOT = 1 };
-
-/* MAVLink's MAV_RESULT (common.xml). */
-enum mav_result { ACCEPTED, TEMPORARILY_REJECTED, DENIED, IN_PROGRESS = 5 };
-
 struct vehicle_link {
 	struct senders senders;
 	struct udp_route route; /* the way of its last valid message */
 	time_ms at;             /* time of the last valid message; 0: none */
 	time_ms position_at;    /* that of the last position, usable or not */
-	uint64_t stamp;         /* time in our last signature */
 	time_ms request_at;     /* when to request missing reports */
 	unsigned requests;      /* requests without success */
 	unsigned tries;   /* copies of a go-around that has no answer yet */

@@ -2,26 +2,6 @@
  */
 #include "senders.h"
 
-enum { LATE_MS = 60000 };
-
-/* Check the time in a valid signature. Each link has its own order. */
-static enum claim check_stamp(
-	struct senders *senders, const struct mavlink_frame *frame, time_ms now)
-{
-	uint64_t newest = mavlink_stamp(now);
-
-	if (newest < senders->newest)
-		newest = senders->newest;
-	if (frame->stamp + 100 * LATE_MS < newest)
-		return CLAIM_LATE;
-	if (frame->stamp <= senders->stamps[frame->link])
-		return CLAIM_REPEATED;
-	senders->stamps[frame->link] = frame->stamp;
-	if (senders->newest < frame->stamp)
-		senders->newest = frame->stamp;
-	return CLAIM_VALID;
-}
-
 /* The same link-local address can exist on each interface. */
 static uint32_t zone_of(const union socket_address *address)
 {
@@ -62,9 +42,8 @@ enum claim senders_check(struct senders *senders,
 			   *other = &senders->last[1];
 
 	if (needs_signature) {
-		enum claim claim = frame->is_signed
-					   ? check_stamp(senders, frame, now)
-					   : CLAIM_UNSIGNED;
+		enum claim claim = (enum claim)signing_check(
+			&senders->signing, frame, now);
 
 		if (claim != CLAIM_VALID)
 			return claim;

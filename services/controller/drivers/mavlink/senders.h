@@ -11,21 +11,20 @@
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_SENDERS_H
 
 #include "inet/ip.h"
-#include "mavlink/mavlink.h"
+#include "mavlink/signing.h"
 
 enum {
 	SENDERS_SILENT_MS = 3000, /* after this, another one may take over */
 	SENDERS_QUIET_MS = 60000, /* a fault is new again after this pause */
 	SENDERS_GREET_MS = 1000, /* pause between two greetings to an address */
 	SENDERS_GREETED_MAX = 8, /* addresses that get one in that time */
-	SENDERS_LINKS = 256,     /* number of link ids in signatures */
 };
 
 enum claim {
-	CLAIM_VALID,
-	CLAIM_UNSIGNED, /* there is no valid signature */
-	CLAIM_LATE,     /* the signature is more than a minute old */
-	CLAIM_REPEATED, /* this signature or a later one has come before */
+	CLAIM_VALID = SIGNING_VALID,
+	CLAIM_UNSIGNED = SIGNING_MISSING,
+	CLAIM_LATE = SIGNING_LATE,
+	CLAIM_REPEATED = SIGNING_REPEATED,
 	CLAIM_DISPUTED, /* two addresses send for this aircraft */
 	CLAIMS,
 };
@@ -36,8 +35,7 @@ struct senders {
 		union socket_address address;
 		time_ms at; /* time of its last message; 0: none */
 	} last[2], greeted[SENDERS_GREETED_MAX];
-	uint64_t newest;                /* newest time in a signature */
-	uint64_t stamps[SENDERS_LINKS]; /* the same for each link id */
+	struct signing signing;
 	struct sender_fault {
 		time_ms since, at; /* its first and last time; 0: never */
 		bool is_logged;
