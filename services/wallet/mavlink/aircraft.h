@@ -1,0 +1,76 @@
+/* wallet/mavlink/aircraft.h -- an aircraft and its mission, as its autopilot
+ * reports them.
+ */
+#ifndef PERCH_WALLET_MAVLINK_AIRCRAFT_H
+#define PERCH_WALLET_MAVLINK_AIRCRAFT_H
+
+#include "mavlink/common.h"
+#include "mavlink/position.h"
+
+enum { MISSION_LEGS_MAX = 16 };
+
+/* A flight from a take-off to the next landing. Times are estimates. */
+struct mission_leg {
+	/* The first leg begins where the aircraft stood, and each other where
+	 * the one before ends. A place that is unknown is not valid. */
+	struct position from, to;
+	uint16_t take_off_item, landing_item; /* the autopilot's numbers */
+	time_ms ground_ms; /* planned wait on the ground before the take-off */
+	time_ms flight_ms; /* from lift-off to touchdown */
+};
+
+enum mission_status {
+	MISSION_UNREAD, /* it is being read, for the first time or again */
+	MISSION_READY,
+	MISSION_EMPTY,
+	MISSION_NO_LANDING, /* it ends in the air */
+	MISSION_TOO_LONG,   /* too many items or legs */
+	MISSION_LOOPS,      /* DO_JUMP repeats a landing, or never ends */
+};
+
+struct mission_plan {
+	enum mission_status status;
+	/* This grows when other items were read. 0: none were read yet. While
+	 * the aircraft is disarmed, `from` and the estimates follow its place
+	 * without a new generation. */
+	unsigned generation;
+	size_t leg_count; /* 0 unless the status is MISSION_READY */
+	struct mission_leg legs[MISSION_LEGS_MAX];
+};
+
+enum flight_mode {
+	FLIGHT_PILOT,     /* any other mode */
+	FLIGHT_MISSION,   /* also during our hold, and in an item RTL or LAND */
+	FLIGHT_RETURNING, /* the mode RTL, by the pilot or a failsafe */
+	FLIGHT_LANDING,   /* the mode LAND, likewise */
+};
+
+struct aircraft_status {
+	/* Heartbeat, landed state and position are fresh. If not, the other
+	 * fields have the last values. */
+	bool is_heard;
+	uint8_t system;
+	bool is_armed;
+	enum landed landed;
+	struct position position, home; /* not valid while unknown */
+	double height_m;                /* above home */
+	double speed_m_s;               /* over the ground */
+	enum flight_mode mode;
+	bool is_failsafe, is_battery_low;
+	bool can_hold; /* it is a multicopter with ArduPilot or PX4 */
+	bool is_held;  /* by us, in the air or on the pad */
+
+	struct mission_plan mission;
+	uint16_t item; /* the current item */
+	/* The leg that is flown; on the ground, the one that would be flown
+	 * next. mission.leg_count: none. */
+	size_t leg;
+	time_ms remaining_ms; /* estimated flight time to its touchdown */
+	/* The landing should be cleared now: a hold would begin within some
+	 * seconds, or that point is passed. */
+	bool is_near;
+};
+
+enum leg_end { LEG_TAKE_OFF, LEG_LANDING };
+
+#endif
