@@ -46,7 +46,7 @@ STOPS = [
     ("services/controller/core/actions.c", "about, attempt}",
      "about, core->now}",
      "unit_controller"),
-    ("services/controller/drivers/mavlink/driver.c",
+    ("services/controller/drivers/mavlink/arming.c",
      "mavlink_put_i32(frame.payload + 4, (int32_t)number);", "", "unit_pads"),
     ("shared/consensus/pow/retarget.c", "took > most ? most : took",
      "rules->interval_ms", "unit_pow_engine"),

@@ -86,6 +86,7 @@ socket.on('error', () => {}); // the controller may not listen yet
 socket.connect(port, address, () => setInterval(speak, 100));
 readline.createInterface({ input: process.stdin }).on('line', (line) => {
   if (line === 'arm') arm();
+  else if (line === 'echo') console.log('{"name": "echo"}');
   else if (line === 'ardupilot') goAround = common.MavResult.UNSUPPORTED;
   else if (line === 'silent') silent = true;
   else if (line === 'speak') silent = false;

@@ -159,7 +159,7 @@ def whole(version, *passphrase, **where):
         begin = len(craft.rows)
         expect(arm(craft, DENIED) == TIMEOUT, "less than a second is over")
         # A refusal also sends its reason as text, but not again and again.
-        craft.wait_row(begin, name="STATUSTEXT",
+        craft.wait_row(begin, name="STATUSTEXT", system=7,
                        text="perch: the clearance is over")
         begin = len(craft.rows)
         arm(craft, DENIED)
@@ -224,7 +224,7 @@ def refused_go_around():
             wait_pad(pad, "empty", craft, "takeoff")
             order(pad, "land A JA01 30s")
             craft.send_line(line)
-            arm(craft, DENIED)  # the aircraft has read the line
+            craft.ask("echo", name="echo")  # the aircraft has read the line
 
             begin = len(craft.rows)
             order(pad, "stop A")

@@ -187,6 +187,21 @@ TEST(lasting_old_signatures)
 	}
 }
 
+TEST(only_lasting_repeated_times_are_a_fault)
+{
+	for (int i = 0; i < 10; i++) {
+		assert_false(
+			senders_is_new_fault(&senders, CLAIM_REPEATED, now));
+		now += 10 * SECOND;
+	}
+	for (int i = 0; i < 10; i++) {
+		assert_int_equal(
+			senders_is_new_fault(&senders, CLAIM_REPEATED, now),
+			i * SECOND == SENDERS_SILENT_MS);
+		now += SECOND;
+	}
+}
+
 /* An aircraft gets the right key, and soon afterwards another one. */
 TEST(a_fault_after_its_fix)
 {

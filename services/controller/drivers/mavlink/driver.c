@@ -4,12 +4,8 @@
  * The message EXTENDED_SYS_STATE reports whether an aircraft is on the ground.
  * From these reports fleet.h finds out what is on each pad.
  *
- * PX4's arm authorisation holds back a departure (mavlink.io, "Arm
- * Authorization Protocol"; parameters COM_ARM_AUTH_REQ 1, COM_ARM_AUTH_ID our
- * system id): before it arms, the aircraft sends COMMAND_LONG 3001 and waits
- * for COMMAND_ACK, one second by default. ArduPilot arms without asking, and
- * MAVLink has no such message for a landing. Then only the operator waits for
- * the clearance on the ledger.
+ * The arm authorisation holds back a departure (arming.h). MAVLink has no such
+ * message for a landing: there, only the operator waits for the clearance.
  *
  * Only the autopilot speaks for an aircraft. Its companion computer, camera and
  * others send messages with the same system id. senders.h decides whether a
@@ -22,20 +18,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "mavlink_send.h"
+#include "arming.h"
 #include "service/log.h"
 
 enum {
 	DATAGRAMS_MAX = 256, /* most datagrams of one socket in a poll */
 	DATAGRAM_MAX = 2048,
-	/* PX4 keeps an authorisation until it expires, and then asks again. So
-	   an abort takes effect after this time. */
-	AUTHORISED_MS = 3000,
 };
-
-/* MAVLink's numbers of commands and reasons (common.xml). */
-enum { CMD_ARM_AUTH = 3001 };
-enum reason { GENERIC, NONE, INVALID_WAYPOINT, TIMEOUT, AIRSPACE_IN_USE };
 
 static const struct setting settings[] = {
 	{"mavlink-listen", "HOST:PORT",
@@ -62,79 +51,6 @@ static const struct setting settings[] = {
 		"5"},
 	{0},
 };
-
-/* ---- arm authorisation ---- */
-
-/*~ An answer can have two numbers: for how many seconds the aircraft may arm,
- * and the reason if it may not. Two specifications disagree on their fields. In
- * the message definitions the seconds are in `progress` and the reason is in
- * `result_param2` (common.xml, MAV_CMD_ARM_AUTHORIZATION_REQUEST). On the
- * protocol's page and in PX4 it is the other way round: the reason is in
- * `progress`, which PX4 calls result_param1, and the seconds are in
- * `result_param2`. An answer never needs both, so this function writes the same
- * number to both fields. Seconds are rounded down, because the authorisation
- * must not outlast the clearance on the ledger. */
-static void send_auth_result(struct mav *mav, const struct vehicle *to,
-	uint8_t component, enum mav_result result, uint32_t number)
-{
-	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_ACK};
-
-	mavlink_put_u16(frame.payload, CMD_ARM_AUTH);
-	frame.payload[2] = (uint8_t)result;
-	frame.payload[3] = (uint8_t)number;
-	mavlink_put_i32(frame.payload + 4, (int32_t)number);
-	frame.payload[8] = to->system;
-	frame.payload[9] = component;
-	mav_send_frame(mav, to, &frame);
-}
-
-static bool may_depart(const struct mav *mav, const struct vehicle *vehicle)
-{
-	const struct fleet_pad *pad = &mav->fleet.pads[vehicle->pad];
-
-	return pad->is_cleared && !pad->movement.is_arrival &&
-	       strcmp(pad->movement.aircraft, vehicle->aircraft) == 0;
-}
-
-static void authorise(
-	struct mav *mav, const struct vehicle *vehicle, uint8_t component)
-{
-	const struct fleet_pad *pad;
-	bool same;
-
-	if (vehicle->place != PLACE_PAD) {
-		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
-		mav_send_text(mav, vehicle, "perch: not on a pad of this port");
-		return;
-	}
-	pad = &mav->fleet.pads[vehicle->pad];
-	same = may_depart(mav, vehicle);
-	if (pad->closed) {
-		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
-		mav_send_text(mav, vehicle, "perch: the pad is closed");
-	} else if (vehicle->reported == UNDEFINED) {
-		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
-		mav_send_text(mav, vehicle, "perch: unknown landed state");
-	} else if (same && pad->movement.until - mav->fleet.now >= 1000) {
-		time_ms left = pad->movement.until - mav->fleet.now;
-
-		send_auth_result(mav, vehicle, component, ACCEPTED,
-			(uint32_t)(left < AUTHORISED_MS ? left
-							: AUTHORISED_MS) /
-				1000);
-	} else if (same) {
-		send_auth_result(mav, vehicle, component, DENIED, TIMEOUT);
-		mav_send_text(mav, vehicle, "perch: the clearance is over");
-	} else if (pad->is_cleared) {
-		send_auth_result(
-			mav, vehicle, component, DENIED, AIRSPACE_IN_USE);
-		mav_send_text(mav, vehicle, "perch: the pad is another's");
-	} else {
-		send_auth_result(
-			mav, vehicle, component, TEMPORARILY_REJECTED, GENERIC);
-		mav_send_text(mav, vehicle, "perch: not cleared");
-	}
-}
 
 /* ---- receiving messages ---- */
 
@@ -166,6 +82,14 @@ static void log_fault(const struct vehicle *vehicle,
 			"ago, so they do not count. Perhaps somebody repeats "
 			"them. If not, correct the clock of its autopilot or "
 			"of this machine",
+			vehicle->aircraft, address_text(address, from));
+	else if (fault == CLAIM_REPEATED)
+		log_warn("mavlink",
+			"signatures of %s from %s have a timestamp that is not "
+			"later than the one before, so these messages do not "
+			"count. Let the sender raise the timestamp with each "
+			"message, and send them by one route. If it does, "
+			"somebody repeats them",
 			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_DISPUTED)
 		log_warn("mavlink",
@@ -251,9 +175,8 @@ static void on_heartbeat(
 	if (payload[5] == AUTOPILOT_ARDUPILOT && !link->is_ardupilot) {
 		link->is_ardupilot = true;
 		log_info("mavlink",
-			"%s has ArduPilot, which arms without asking. Only its "
-			"operator can keep it on the ground until it is "
-			"cleared",
+			"%s has ArduPilot, which arms without a clearance "
+			"unless it runs the script perch-arming.lua",
 			vehicle->aircraft);
 	}
 
@@ -265,9 +188,7 @@ static void on_heartbeat(
 	}
 
 	if (has_armed && vehicle->place == PLACE_PAD &&
-		(!may_depart(mav, vehicle) ||
-			mav->fleet.pads[vehicle->pad].movement.until <
-				mav->fleet.now)) {
+		arming_cleared_until(mav, vehicle) < mav->fleet.now) {
 		mav_send_text(
 			mav, vehicle, "perch: not cleared, do not take off");
 		log_info("mavlink", "%s has armed on a pad without a clearance",
@@ -297,10 +218,8 @@ static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
 		fleet_position(&mav->fleet, vehicle,
 			mavlink_i32(frame->payload + 4),
 			mavlink_i32(frame->payload + 8));
-	else if (frame->message == MAVLINK_COMMAND_LONG &&
-		 mavlink_u16(frame->payload + 28) == CMD_ARM_AUTH &&
-		 frame->payload[30] == mav->system)
-		authorise(mav, vehicle, frame->component);
+	else if (arming_is_request(mav, frame))
+		arming_answer(mav, vehicle);
 }
 
 static void receive(struct mav *mav, int fd)
@@ -329,6 +248,7 @@ static void mav_poll(void *self, time_ms now)
 	mav->fleet.now = now;
 	for (size_t i = 0; i < mav->listener.count; i++)
 		receive(mav, mav->listener.fds[i]);
+	arming_poll(mav);
 	mav_send_due(mav);
 	fleet_save(&mav->fleet, &mav->setup);
 }
@@ -349,6 +269,7 @@ static void mav_timetable(
 	struct mav *mav = self;
 
 	fleet_timetable(&mav->fleet, &mav->setup, list, count);
+	arming_timetable(mav, list, count);
 }
 
 /* Return ERR_OK if the aircraft is known and not silent. */

@@ -23,18 +23,34 @@ struct vehicle_link *mav_link(struct mav *mav, const struct vehicle *vehicle)
 	return &mav->links[vehicle - mav->fleet.vehicles];
 }
 
+/* An autopilot demands rising times for each system, component and link id. All
+ * ports share the first two, but no clock. The id must outlast a restart,
+ * because an autopilot has room for 16 such streams. */
+static uint8_t link_id(const struct mav *mav)
+{
+	struct view name = view_text(mav->setup.port);
+
+	return sha256_parts(&name, 1).bytes[0];
+}
+
+/* Ground stations show only texts with the system id of their aircraft. The
+ * component must not be the autopilot's: mavlink-router would take that for a
+ * loop, and send us none of the autopilot's messages. */
 static void send_to(struct mav *mav, const struct vehicle *to,
 	const struct udp_route *route, struct mavlink_frame *frame)
 {
+	struct vehicle_link *link = mav_link(mav, to);
+	bool is_text = frame->message == MAVLINK_STATUSTEXT;
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 	size_t size;
 
 	frame->version = 2; /* version 1 lacks ack fields that PX4 reads */
-	frame->sequence = mav->sequence++;
-	frame->system = mav->system;
-	frame->component = COMPONENT_ONBOARD;
-	frame->stamp = signing_next_stamp(
-		&mav_link(mav, to)->senders.signing, mav->fleet.now);
+	frame->sequence = is_text ? link->text_sequence++ : link->sequence++;
+	frame->system = is_text ? to->system : mav->system;
+	frame->component = is_text ? COMPONENT_PORT_TEXT : COMPONENT_ONBOARD;
+	frame->link = link_id(mav);
+	frame->stamp =
+		signing_next_stamp(&link->senders.signing, mav->fleet.now);
 	size = mavlink_write(bytes, frame, mav->key);
 	udp_send(route, view_of(bytes, size));
 }
@@ -124,6 +140,9 @@ static void request_reports(struct mav *mav, size_t index)
 
 	send_command(mav, vehicle, CMD_SET_MESSAGE_INTERVAL,
 		MAVLINK_EXTENDED_SYS_STATE, INTERVAL_US, 0);
+	if (senders_has_fault(&link->senders, CLAIM_REPEATED, now) &&
+		link->requests > 0)
+		return; /* the reports may be among the dropped messages */
 	if (++link->requests == REQUESTS_MAX)
 		log_warn("mavlink",
 			"%s does not report whether it is on the ground, so "

@@ -13,7 +13,19 @@
 #include "senders.h"
 #include "mavlink/udp.h"
 
+enum { COMPONENT_PORT_TEXT = 26 }; /* MAV_COMP_ID_USER2 */
+
+/* A flight to this port that the ledger has in the air (arming.h). */
+struct inbound_flight {
+	struct perch_id id; /* its landing */
+	time_ms until;      /* when it stops counting; 0: there is none */
+	bool has_left;      /* the aircraft has reported from the air since */
+	time_ms answer_at;  /* when a request gets its answer; 0: none waits */
+};
+
 struct vehicle_link {
+	struct inbound_flight flight;
+	uint8_t sequence, text_sequence; /* numbers of our next frames */
 	struct senders senders;
 	struct udp_route route; /* the way of its last valid message */
 	time_ms at;             /* time of the last valid message; 0: none */
@@ -34,7 +46,7 @@ struct vehicle_link {
 /* The state of the driver. */
 struct mav {
 	struct service_listener listener;
-	uint8_t system, sequence;
+	uint8_t system;
 	struct driver_setup setup;
 	struct hash key_bytes;
 	const struct hash *key; /* key of all signatures; NULL: none */

@@ -90,14 +90,25 @@ bool senders_is_new_fault(
 	struct senders *senders, enum claim fault, time_ms now)
 {
 	struct sender_fault *seen = &senders->faults[fault];
+	bool must_last = fault == CLAIM_LATE || fault == CLAIM_REPEATED;
 
 	if (seen->at == 0 || now - seen->at > SENDERS_QUIET_MS)
 		*seen = (struct sender_fault){.since = now};
+	if (fault == CLAIM_REPEATED && !senders_has_fault(senders, fault, now))
+		seen->since = now;
 	seen->at = now;
 
 	if (seen->is_logged ||
-		(fault == CLAIM_LATE && now - seen->since < SENDERS_SILENT_MS))
+		(must_last && now - seen->since < SENDERS_SILENT_MS))
 		return false;
 	seen->is_logged = true;
 	return true;
+}
+
+bool senders_has_fault(
+	const struct senders *senders, enum claim fault, time_ms now)
+{
+	time_ms at = senders->faults[fault].at;
+
+	return at != 0 && now - at < SENDERS_SILENT_MS;
 }

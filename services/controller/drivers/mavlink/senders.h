@@ -52,8 +52,12 @@ bool senders_may_greet(
 	struct senders *senders, const union socket_address *to, time_ms now);
 /* Record a fault. Return true if it is new, so that it is logged once. Old
  * signatures count only if they go on: ArduPilot's time stands still while it
- * receives nothing, and our greeting corrects that. */
+ * receives nothing, and our greeting corrects that. So do repeated ones: a
+ * network can swap two datagrams. */
 bool senders_is_new_fault(
 	struct senders *senders, enum claim fault, time_ms now);
+/* True if this fault was recorded in the last SENDERS_SILENT_MS. */
+bool senders_has_fault(
+	const struct senders *senders, enum claim fault, time_ms now);
 
 #endif
