@@ -1,0 +1,114 @@
+-- perch-arming.lua -- lets ArduPilot arm only with a port's authorisation.
+--
+-- Copy this file to APM/scripts on the autopilot's card, set SCR_ENABLE to 1,
+-- and restart. While the aircraft is disarmed, the script asks the ports as PX4
+-- does (MAV_CMD_ARM_AUTHORIZATION_REQUEST). Its only effect is a pre-arm check.
+-- run/docs/integrating/pads.md, "Arming", has its limits.
+--
+--   PERCH_ENABLE  0: arm without a port, as in a field or while it is down
+--   PERCH_SYSID   the ports' mavlink-system
+
+local COMMAND_LONG, COMMAND_ACK, ARM_AUTH, ACCEPTED = 76, 77, 3001, 0
+local STEP_MS, ASK_MS = 100, 500
+local VALID_MAX_S = 3 -- an abort takes effect by then, even without a link
+local DENIED_MS = 1200 -- for so long, a denial outweighs another port's consent
+local CHANNELS, QUEUE = 16, 10
+local TABLE_KEY = 163 -- change it if another script's parameters have this key
+
+local check = assert(arming:get_aux_auth_id(), "perch: no free arming check")
+arming:set_aux_auth_failed(check, "perch: the script has not started")
+
+assert(param:add_table(TABLE_KEY, "PERCH_", 2), "perch: TABLE_KEY is in use")
+assert(param:add_param(TABLE_KEY, 1, "ENABLE", 1))
+assert(param:add_param(TABLE_KEY, 2, "SYSID", 10))
+local enable, system = Parameter("PERCH_ENABLE"), Parameter("PERCH_SYSID")
+
+mavlink:init(QUEUE, QUEUE)
+mavlink:register_rx_msgid(COMMAND_ACK)
+
+local asked_at, accepted_at, denied_at, valid_ms
+
+-- The difference is right also when the clock's 32 bits wrap.
+local function is_within(now, since, span_ms)
+  return since ~= nil and math.ult(now - since, span_ms)
+end
+
+-- `message` is a mavlink_message_t. The autopilot has verified its signature,
+-- and has dropped messages to other systems.
+local function read_answer(now, message)
+  local size, sender, id = string.unpack("<xxxBxxxBxI3", message)
+  local payload = message:sub(13, 12 + size) .. string.rep("\0", 9)
+  local command, result, seconds, target = string.unpack("<I2Bxi4B", payload)
+
+  if id ~= COMMAND_ACK or command ~= ARM_AUTH or sender ~= system:get() or
+      target == 0 then
+    return
+  end
+  if result == ACCEPTED then
+    accepted_at = asked_at
+    valid_ms = 1000 * math.max(0, math.min(seconds, VALID_MAX_S))
+  else
+    accepted_at, denied_at = nil, now
+  end
+end
+
+local function ask(now)
+  local request = string.rep("\0", 28) ..
+      string.pack("<I2BBB", ARM_AUTH, system:get(), 0, 0)
+
+  asked_at = now
+  for channel = 0, CHANNELS - 1 do
+    -- A channel that this build lacks raises an error.
+    if not pcall(mavlink.send_chan, mavlink, channel, COMMAND_LONG,
+        request) then
+      break
+    end
+  end
+end
+
+-- Return why the aircraft may not arm, or nil.
+local function find_refusal()
+  local now = millis():toint()
+
+  if enable:get() == 0 then
+    return nil
+  end
+  for _ = 1, QUEUE do
+    local message = mavlink:receive_chan()
+    if message == nil then
+      break
+    end
+    read_answer(now, message)
+  end
+
+  -- ArduPilot runs no pre-arm check while it is armed. The next arming needs a
+  -- new answer.
+  if arming:is_armed() then
+    asked_at, accepted_at = nil, nil
+  elseif not is_within(now, asked_at, ASK_MS) then
+    ask(now)
+  end
+
+  if is_within(now, denied_at, DENIED_MS) then
+    return "perch: not cleared to take off"
+  elseif not is_within(now, accepted_at, valid_ms) then
+    accepted_at = nil
+    return "perch: no port answers (PERCH_ENABLE)"
+  end
+end
+
+-- An error must not end the script while its check is passed.
+local function update()
+  local is_ok, refusal = pcall(find_refusal)
+
+  if not is_ok then
+    arming:set_aux_auth_failed(check, "perch: script error, check PERCH_SYSID")
+  elseif refusal ~= nil then
+    arming:set_aux_auth_failed(check, refusal)
+  else
+    arming:set_aux_auth_passed(check)
+  end
+  return update, STEP_MS
+end
+
+return update()
