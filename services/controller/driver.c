@@ -52,6 +52,14 @@ void driver_set_moved(struct pad_state *state, time_ms at)
 	state->landed_at = state->is == PAD_OCCUPIED ? at : 0;
 }
 
+bool driver_has_departed(const struct pad_state *state, const char *aircraft)
+{
+	if (state->is == PAD_UNKNOWN)
+		return aircraft[0] != '\0' &&
+		       strcmp(state->departed, aircraft) == 0;
+	return state->is == PAD_EMPTY && state->by_air;
+}
+
 bool driver_same_movement(const struct movement *a, const struct movement *b)
 {
 	return strcmp(a->aircraft, b->aircraft) == 0 &&

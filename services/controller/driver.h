@@ -61,15 +61,19 @@ struct pad_state {
 	 * So a device that cannot identify aircraft gives it only to an object
 	 * that it has watched without a gap since before that clearance. */
 	char aircraft[DRIVER_NAME_SIZE];
-	bool by_air;         /* the last aircraft to come or leave flew */
-	time_ms lifted_at;   /* when the last one lifted off; 0: not known */
-	time_ms landed_at;   /* when this one touched down; 0: not known */
+	bool by_air;       /* the last aircraft to come or leave flew */
+	time_ms lifted_at; /* when the last one lifted off; 0: not known */
+	time_ms landed_at; /* when this one touched down; 0: not known */
+	/* The aircraft that has flown away, even if the pad is unknown now
+	 * because of another one. "": only an empty pad shows a take-off. */
+	char departed[DRIVER_NAME_SIZE];
 	uint32_t broken_off; /* number of broken-off approaches so far */
 	time_ms measured;    /* when the device reported this */
 	/* Why the device refuses movements, or why the pad is unknown; "": no
 	 * reason. The operator reads it on the ledger. A refusal withdraws
 	 * the clearance for a take-off, but ends no reservation. */
 	char refusal[DRIVER_REASON_SIZE];
+	bool is_silent;  /* this refusal only names an aircraft that is off */
 	bool is_weather; /* this refusal does not keep off an emergency */
 	/* The aircraft on the pad can leave without another order: its motors
 	 * run, or its dock has begun a start. */
@@ -191,6 +195,8 @@ void driver_settle(const struct driver *driver, struct settling *settling,
 	struct pad_state *state, time_ms now);
 /* Set `lifted_at` or `landed_at`: the device first showed the state then. */
 void driver_set_moved(struct pad_state *state, time_ms at);
+/* True if the state shows that this aircraft, which stood there, took off. */
+bool driver_has_departed(const struct pad_state *state, const char *aircraft);
 bool driver_same_movement(const struct movement *a, const struct movement *b);
 /* Copy a device's text to a refusal: whole characters, and no hidden ones. */
 void driver_copy_reason(char out[DRIVER_REASON_SIZE], struct view text);

@@ -300,7 +300,7 @@ static void ask_staff(struct loop *loop, size_t pad)
 	bool is_needed = loop->controller->driver->vacated != NULL &&
 			 self->staff_at == 0 && p->unknown_since != 0 &&
 			 loop->core.now - p->unknown_since >= CORE_UNKNOWN_MS &&
-			 p->state.refusal[0] == '\0' &&
+			 p->state.is_silent &&
 			 core_occupant(&loop->core, pad) == NULL;
 
 	if (is_needed && !self->has_asked)

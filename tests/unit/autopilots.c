@@ -194,6 +194,7 @@ TEST(a_flight_to_the_pad_ends_the_staffs_report)
 		.pad = "A", .aircraft = "JA01", .state = PERCH_CONFIRMED};
 
 	begin(&rig_mavlink);
+	fly_here(A);
 	set_silent(true);
 	advance(5 * SECOND);
 	driver()->vacated(rig.device, 0, rig.now);
@@ -307,7 +308,7 @@ TEST(a_warning_after_a_broken_link)
 	assert_non_null(strstr(log_of(5 * SECOND), "no answer"));
 
 	set_silent(false);
-	advance(SECOND);
+	advance(3 * SECOND);
 	assert_string_equal(rig_autopilot(&rig, A)->text,
 		"perch: not cleared to land here");
 	finish();
@@ -330,6 +331,7 @@ TEST(a_refused_request_for_reports)
 {
 	begin(&rig_mavlink);
 	struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+	roll_in(A);
 	autopilot->reports = false;
 	autopilot->interval_result = 2;
 

@@ -3,12 +3,11 @@
  */
 #include "unit.h"
 
-#include <stdio.h>
-
 #include "controller/drivers/mavlink/fleet.h"
 
 enum { SECOND = 1000, REPORT_MS = 200, PAD = 0, EAST = 1390000000 };
 
+static const struct driver_setup setup = {.pad_count = 1, .pads = {"A"}};
 static struct fleet fleet;
 static bool is_disarmed; /* the heartbeats of the first aircraft say so */
 
@@ -21,10 +20,9 @@ AROUND_EACH(set_up, NULL);
 
 static struct vehicle *add(uint8_t system, const char *aircraft, int home)
 {
-	struct vehicle *vehicle = &fleet.vehicles[fleet.vehicle_count++];
+	struct vehicle *vehicle = fleet_add(&fleet, &setup, aircraft, home);
 
-	*vehicle = (struct vehicle){.system = system, .home = home};
-	snprintf(vehicle->aircraft, sizeof(vehicle->aircraft), "%s", aircraft);
+	vehicle->system = system;
 	return vehicle;
 }
 
@@ -192,7 +190,7 @@ TEST(a_state_that_is_not_understood)
 	}
 }
 
-/* No such position shows that JA01 has left its pad, or stays elsewhere. */
+/* No such position shows that JA01 has left its pad, or has come. */
 TEST(a_position_that_is_not_understood)
 {
 	const int32_t pad = 350000000;
@@ -204,9 +202,8 @@ TEST(a_position_that_is_not_understood)
 
 		fleet = (struct fleet){
 			.now = SECOND, .radius = 5, .pad_count = 1};
-		fleet.pads[PAD] = (struct fleet_pad){.has_position = true,
-			.latitude = pad,
-			.longitude = EAST};
+		fleet.pads[PAD] = (struct fleet_pad){
+			.has_position = true, .position = {pad, EAST}};
 		struct vehicle *vehicle = add(1, "JA01", -1);
 		report_at(is_on_pad ? pad : 360000000, ON_GROUND, 4 * SECOND);
 
@@ -215,10 +212,8 @@ TEST(a_position_that_is_not_understood)
 				wrong[i / 2][1]);
 			report(ON_GROUND, SECOND);
 		}
-		if (is_on_pad)
-			assert_int_equal(pad_is(), PAD_OCCUPIED);
-		else
-			assert_unknown("no usable position of JA01");
+		assert_int_equal(
+			pad_is(), is_on_pad ? PAD_OCCUPIED : PAD_EMPTY);
 	}
 }
 
@@ -227,7 +222,7 @@ TEST(landing_elsewhere)
 {
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
 	fleet.pads[PAD] = (struct fleet_pad){
-		.has_position = true, .latitude = 350000000, .longitude = EAST};
+		.has_position = true, .position = {350000000, EAST}};
 	add(1, "JA01", -1);
 	report_at(360000000, IN_AIR, 3 * SECOND);
 	report_at(360000000, LANDING, 3 * SECOND);
@@ -247,14 +242,14 @@ TEST(silent_at_touchdown)
 	}
 }
 
-/* JA01 loses its satellites on the way, and lands on the pad. Its last position
+/* JA01 loses its satellites 56 m away, and lands on the pad. Its last position
  * does not show that it is elsewhere. */
 TEST(an_old_position)
 {
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
 	fleet.pads[PAD] = (struct fleet_pad){
-		.has_position = true, .latitude = 350000000, .longitude = EAST};
-	fleet_position(&fleet, add(1, "JA01", -1), 360000000, EAST);
+		.has_position = true, .position = {350000000, EAST}};
+	fleet_position(&fleet, add(1, "JA01", -1), 350005000, EAST);
 	report(IN_AIR, 2 * FLEET_POSITION_MS);
 	report(ON_GROUND, 3 * SECOND);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
@@ -268,7 +263,7 @@ TEST(a_wrong_position)
 
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
 	fleet.pads[PAD] = (struct fleet_pad){
-		.has_position = true, .latitude = pad, .longitude = EAST};
+		.has_position = true, .position = {pad, EAST}};
 	add(1, "JA01", -1);
 	report_at(pad, ON_GROUND, 4 * SECOND);
 	assert_int_equal(pad_is(), PAD_OCCUPIED);
@@ -290,7 +285,7 @@ TEST(a_wrong_position_at_touchdown)
 
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
 	fleet.pads[PAD] = (struct fleet_pad){
-		.has_position = true, .latitude = pad, .longitude = EAST};
+		.has_position = true, .position = {pad, EAST}};
 	add(1, "JA01", -1);
 	report_at(pad, IN_AIR, 4 * SECOND);
 	report_at(pad, ON_GROUND, 1900);
@@ -327,7 +322,7 @@ static void begin_located(void)
 {
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
 	fleet.pads[PAD] = (struct fleet_pad){
-		.has_position = true, .latitude = HERE, .longitude = EAST};
+		.has_position = true, .position = {HERE, EAST}};
 	add(1, "JA01", -1);
 }
 
@@ -430,8 +425,8 @@ TEST(an_aircraft_that_descends_early_can_still_be_cleared)
 	struct pad_state state;
 
 	*pad = (struct fleet_pad){
-		.has_position = true, .latitude = 350000000, .longitude = EAST};
-	report_at(pad->latitude, LANDING, 5 * SECOND);
+		.has_position = true, .position = {350000000, EAST}};
+	report_at(pad->position.latitude, LANDING, 5 * SECOND);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
 
 	fleet.vehicles[0].booked = 1u << PAD;
@@ -439,7 +434,7 @@ TEST(an_aircraft_that_descends_early_can_still_be_cleared)
 	assert_int_equal(state.is, PAD_EMPTY);
 	assert_string_equal(state.overhead, "JA01");
 
-	report_at(pad->latitude, ON_GROUND, REPORT_MS);
+	report_at(pad->position.latitude, ON_GROUND, REPORT_MS);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
 }
 
@@ -448,13 +443,12 @@ TEST(an_early_descent_stops_the_landing_of_another_aircraft)
 	struct fleet_pad *pad = begin_arrival();
 
 	*pad = (struct fleet_pad){.has_position = true,
-		.latitude = 350000000,
-		.longitude = EAST,
+		.position = {350000000, EAST},
 		.is_cleared = true,
 		.movement = {.aircraft = "JA02",
 			.is_arrival = true,
 			.until = fleet.now + 60 * SECOND}};
 	fleet.vehicles[0].booked = 1u << PAD;
-	report_at(pad->latitude, LANDING, 5 * SECOND);
+	report_at(pad->position.latitude, LANDING, 5 * SECOND);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
 }

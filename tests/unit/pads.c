@@ -149,6 +149,12 @@ static void intruder_is_seen(void)
  * for the pad, because the contract rejects old measurements. */
 static void silence_is_unknown(void)
 {
+	/* An aircraft is the device only of a pad where it may be. */
+	if (driver() == rig_mavlink.driver) {
+		fly_here(A);
+		assert_int_equal(clear_arrival(A), ERR_OK);
+	}
+
 	set_silent(true);
 	wait_for(0, PAD_UNKNOWN);
 	may_be_empty = false;

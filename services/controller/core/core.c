@@ -507,16 +507,18 @@ static void on_pads(struct core *core, const struct core_event *event)
 		if (!pad->was_measured && pad->departed_aircraft[0] != '\0' &&
 			now->is == PAD_EMPTY && now->by_air)
 			pad->has_flown = true;
-		if (core_was_occupied(pad) && now->is == PAD_EMPTY &&
-			now->by_air) {
+		if (core_was_occupied(pad) &&
+			driver_has_departed(now, pad->state.aircraft)) {
 			pad->has_flown = true;
 			memcpy(pad->departed_aircraft, pad->state.aircraft,
 				sizeof(pad->departed_aircraft));
+			pad->state.aircraft[0] = '\0';
 		}
 		if (now->is == PAD_UNKNOWN) {
 			/* Keep the last aircraft's name: perhaps it is still on
 			 * the pad. */
 			pad->state.is = PAD_UNKNOWN;
+			pad->state.is_silent = now->is_silent;
 			memcpy(pad->state.refusal, now->refusal,
 				sizeof(now->refusal));
 			continue;

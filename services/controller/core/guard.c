@@ -60,7 +60,7 @@ static bool is_asleep(struct core *core, size_t pad)
 			return false;
 		is_there = true;
 	}
-	return is_there && p->state.refusal[0] == '\0';
+	return is_there && (p->state.refusal[0] == '\0' || p->state.is_silent);
 }
 
 /* Move a landing to this slot, or else to its alternate. Without

@@ -52,7 +52,7 @@ static bool is_done(
 		return false;
 	return order->movement.is_arrival
 		       ? stands_there(state, order->movement.aircraft)
-		       : state->is == PAD_EMPTY && state->by_air;
+		       : driver_has_departed(state, order->movement.aircraft);
 }
 
 /* A device begins no movement after `until`, so INTERLOCK_SETTLE_MS later the

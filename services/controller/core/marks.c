@@ -1,9 +1,12 @@
 /* controller/core/marks.c -- see marks.h. */
 #include "marks.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <perch/types.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -11,17 +14,20 @@
 #include "crypto/crypto.h"
 #include "service/log.h"
 
-enum { FILE_NAME_SIZE = 96 };
+enum { FILE_NAME_SIZE = 128, HASH_DIGITS = 32 };
 
 static const char *name_of(char out[FILE_NAME_SIZE], struct pad_mark mark)
 {
 	struct view parts[] = {
 		view_text(mark.pad), view_of("", 1), view_text(mark.aircraft)};
 	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
-	char hex[2 * HASH_SIZE + 1];
+	char hex[2 * HASH_SIZE + 1], aircraft[2 * PERCH_NAME_MAX + 1];
 
 	hex_encode(hex, view_of(&hash, sizeof(hash)));
-	snprintf(out, FILE_NAME_SIZE, "%.16s-%.32s", mark.kind, hex);
+	hex_encode(aircraft,
+		view_of(mark.aircraft, strnlen(mark.aircraft, PERCH_NAME_MAX)));
+	snprintf(out, FILE_NAME_SIZE, "%.16s-%.*s%s", mark.kind, HASH_DIGITS,
+		hex, aircraft);
 	return out;
 }
 
@@ -31,6 +37,38 @@ bool marks_has(const struct directory *directory, struct pad_mark mark)
 
 	return directory != NULL && directory->fd >= 0 &&
 	       faccessat(directory->fd, name_of(name, mark), F_OK, 0) == 0;
+}
+
+void marks_list(const struct directory *directory, const char *kind,
+	void (*found)(void *context, const char *aircraft), void *context)
+{
+	size_t head = strlen(kind) + 1 + HASH_DIGITS;
+	struct dirent **entries = NULL;
+
+	if (directory == NULL || directory->fd < 0)
+		return;
+	int count = scandirat(directory->fd, ".", &entries, NULL, NULL);
+	if (count < 0)
+		log_error("controller",
+			"the files beside the orders cannot be listed (%s), so "
+			"a pad may have a wrong state; make the folder of "
+			"--data readable",
+			strerror(errno));
+
+	for (int i = 0; i < count; i++) {
+		const char *name = entries[i]->d_name;
+		size_t size =
+			strlen(name) > head ? (strlen(name) - head) / 2 : 0;
+		char aircraft[PERCH_NAME_MAX + 1] = "";
+
+		if (size > 0 && size < sizeof(aircraft) &&
+			strncmp(name, kind, strlen(kind)) == 0 &&
+			hex_decode((uint8_t *)aircraft, size, name + head) ==
+				ERR_OK)
+			found(context, aircraft);
+		free(entries[i]);
+	}
+	free(entries);
 }
 
 static bool put(int directory, const char *name, bool is_set)

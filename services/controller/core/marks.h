@@ -1,7 +1,7 @@
 /* controller/core/marks.h -- yes-or-no facts about pads that outlast a restart.
  *
  * A mark is an empty file beside the open orders, so it cannot be damaged. Its
- * name is a hash of a kind, a pad and an aircraft, which may be "". With a
+ * name has a kind, a hash for the pad, and an aircraft, which may be "". With a
  * `directory` that is NULL or not open, nothing is kept.
  */
 #ifndef PERCH_CONTROLLER_CORE_MARKS_H
@@ -16,6 +16,9 @@ struct pad_mark {
 };
 
 bool marks_has(const struct directory *directory, struct pad_mark mark);
+/* Call `found` for each mark of this kind that names an aircraft. */
+void marks_list(const struct directory *directory, const char *kind,
+	void (*found)(void *context, const char *aircraft), void *context);
 /* Set or remove a mark durably. If that fails, log the cause and return false.
  */
 bool marks_put(

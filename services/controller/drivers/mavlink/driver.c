@@ -105,7 +105,8 @@ static void log_fault(const struct vehicle *vehicle,
 static struct vehicle *find_system(struct fleet *fleet, uint8_t system)
 {
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		if (fleet->vehicles[i].system == system)
+		if (fleet->vehicles[i].is_listed &&
+			fleet->vehicles[i].system == system)
 			return &fleet->vehicles[i];
 	}
 	return NULL;
@@ -163,6 +164,9 @@ static void on_heartbeat(
 	bool is_whole = payload[7] != 0 || payload[8] != 0;
 
 	vehicle->disarmed_at = !is_armed && is_whole ? mav->fleet.now : 0;
+	vehicle->is_in_failsafe = payload[7] == MAV_STATE_CRITICAL ||
+				  payload[7] == MAV_STATE_EMERGENCY ||
+				  payload[7] == MAV_STATE_FLIGHT_TERMINATION;
 	if (!is_armed && !is_whole && !link->was_cut_short) {
 		link->was_cut_short = true;
 		log_warn("mavlink",
@@ -250,6 +254,7 @@ static void mav_poll(void *self, time_ms now)
 		receive(mav, mav->listener.fds[i]);
 	arming_poll(mav);
 	mav_send_due(mav);
+	fleet_expect(&mav->fleet);
 	fleet_save(&mav->fleet, &mav->setup);
 }
 
@@ -395,8 +400,6 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	mav->fleet.now = mav->fleet.opened_at = now;
 	mav->setup = *setup;
 	fleet_read_settings(&mav->fleet, setup);
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++)
-		fleet_load(&mav->fleet, &mav->fleet.vehicles[i], setup);
 	mav->system = (uint8_t)options_number(
 		setup->options, "mavlink-system", 1, 255);
 	read_key(mav, setup);

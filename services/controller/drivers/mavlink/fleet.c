@@ -8,6 +8,52 @@
 
 #include "po/po.h"
 
+/* ---- sets of pads ---- */
+
+/* Return the set of one pad, or the empty set for -1. */
+static unsigned set_of(int pad)
+{
+	return pad < 0 ? 0 : 1u << pad;
+}
+
+static bool has(unsigned set, int pad)
+{
+	return (set & set_of(pad)) != 0;
+}
+
+/* Narrow a set down, unless that leaves nothing. */
+static unsigned prefer(unsigned set, unsigned preferred)
+{
+	return (set & preferred) != 0 ? set & preferred : set;
+}
+
+static unsigned pads_within(
+	const struct fleet *fleet, struct position position, double metres)
+{
+	unsigned set = 0;
+
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		if (fleet->pads[i].has_position &&
+			position_distance(fleet->pads[i].position, position) <=
+				metres)
+			set |= 1u << i;
+	}
+	return set;
+}
+
+static unsigned pads_without_position(const struct fleet *fleet)
+{
+	unsigned set = 0;
+
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		if (!fleet->pads[i].has_position)
+			set |= 1u << i;
+	}
+	return set;
+}
+
+/* ---- where an aircraft is ---- */
+
 static int cleared_to_land(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -21,37 +67,50 @@ static int cleared_to_land(
 	return -1;
 }
 
-/* Return the cosine of an angle of up to 90 degrees. The first four terms of
- * the series are accurate to 0.001. */
-static double cosine(double degrees)
+/* A descent can outlast its clearance. */
+static int landing_pad(const struct fleet *fleet, const struct vehicle *vehicle)
 {
-	double x = degrees * 0.017453292519943295, square = x * x;
-
-	return 1 - square / 2 * (1 - square / 12 * (1 - square / 30));
+	return vehicle->is_descending ? vehicle->descent_pad
+				      : cleared_to_land(fleet, vehicle);
 }
 
-/* Return the pad at the aircraft's position, or -1. An aircraft has left its
- * pad only beyond twice the radius, because reported positions fluctuate. */
+static int standing_pad(const struct vehicle *vehicle)
+{
+	return vehicle->place == PLACE_PAD ? vehicle->pad : -1;
+}
+
+/* Return the pad at the aircraft's position, or -1. If the position fits
+ * several, take the one where the aircraft is meant to be, or else the nearest.
+ * It has left its pad only beyond twice the radius: positions fluctuate. */
 static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 {
-	const double metres = 0.0111319; /* length of 1e-7 degrees */
+	unsigned landing = set_of(landing_pad(fleet, vehicle));
+	unsigned standing = set_of(standing_pad(vehicle));
+	unsigned set = vehicle->close;
 
-	for (size_t i = 0; i < fleet->pad_count; i++) {
-		const struct fleet_pad *pad = &fleet->pads[i];
-		double north =
-			metres * ((double)vehicle->latitude - pad->latitude);
-		double east = metres *
-			      ((double)vehicle->longitude - pad->longitude) *
-			      cosine(pad->latitude * 1e-7);
-		double reach = fleet->radius;
+	if (set == 0)
+		set = (standing & pads_within(fleet, vehicle->position,
+					  2 * fleet->radius)) |
+		      ((standing | landing) & pads_without_position(fleet));
+	set = prefer(set, landing);
+	set = prefer(set, vehicle->leaving);
+	set = prefer(set, standing);
+	set = prefer(set, vehicle->standing);
+	set = prefer(set, vehicle->booked);
 
-		if (vehicle->place == PLACE_PAD && vehicle->pad == (int)i)
-			reach *= 2;
-		if (pad->has_position &&
-			north * north + east * east <= reach * reach)
-			return (int)i;
+	int nearest = -1;
+	double least = 0;
+	for (; set != 0; set &= set - 1) {
+		int pad = __builtin_ctz(set);
+		double distance = position_distance(
+			fleet->pads[pad].position, vehicle->position);
+
+		if (nearest < 0 || distance < least) {
+			nearest = pad;
+			least = distance;
+		}
 	}
-	return -1;
+	return nearest;
 }
 
 bool fleet_has_positions(const struct fleet *fleet)
@@ -70,6 +129,13 @@ static bool is_located(const struct fleet *fleet, const struct vehicle *vehicle)
 	return vehicle->position_at != 0 &&
 	       fleet->now - vehicle->position_at <= FLEET_POSITION_MS &&
 	       fleet_has_positions(fleet);
+}
+
+/* True if positions are still coming. Only then do they end a claim. */
+static bool is_tracked(const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return is_located(fleet, vehicle) &&
+	       fleet->now - vehicle->position_at <= FLEET_SILENT_MS;
 }
 
 /* True if the last positions agree for long enough. */
@@ -92,28 +158,39 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 	if (pad >= 0) {
 		fleet->pads[pad].by_air = by_air;
 		fleet->pads[pad].lifted_at = 0;
+		fleet->pads[pad].departed[0] = '\0';
 		fleet->pads[pad].landed_at =
 			by_air ? vehicle->reported_since : 0;
 	}
 }
 
-/* Find out on which pad an aircraft on the ground is: by its position, if
- * known; by its own pad, if it was never seen to fly; else by the pad that it
- * was cleared to when it began to land. Otherwise its place is unknown. */
+/* Return the pad of an aircraft that was never seen to fly and has no position:
+ * its only claim, if the ledger or the settings agree. Otherwise -1. */
+static int resting_pad(const struct vehicle *vehicle)
+{
+	unsigned set = prefer(vehicle->claims, vehicle->standing);
+
+	if (__builtin_popcount(set) != 1 ||
+		(set & (vehicle->standing | set_of(vehicle->home))) == 0)
+		return -1;
+	return __builtin_ctz(set);
+}
+
+/* Find out on which pad an aircraft on the ground is: by a position from the
+ * ground, or else by the pad that it was cleared to when it began to land. */
 static void on_ground(struct fleet *fleet, struct vehicle *vehicle)
 {
-	int pad = vehicle->is_descending ? vehicle->descent_pad
-					 : cleared_to_land(fleet, vehicle);
+	int pad = vehicle->has_flown ? landing_pad(fleet, vehicle)
+				     : resting_pad(vehicle);
 
 	if (is_located(fleet, vehicle)) {
-		if (is_settled(vehicle))
+		if (is_settled(vehicle) &&
+			vehicle->position_at >= vehicle->reported_since)
 			set_place(fleet, vehicle, vehicle->near);
 		return;
 	}
 	if (vehicle->place == PLACE_PAD || vehicle->place == PLACE_ELSEWHERE)
 		return; /* the aircraft has not moved since */
-	if (!vehicle->has_flown)
-		pad = vehicle->home;
 	if (pad >= 0)
 		set_place(fleet, vehicle, pad);
 	else
@@ -144,9 +221,10 @@ static void in_air(
 
 		pad->by_air = true;
 		pad->lifted_at = vehicle->air_since;
+		memcpy(pad->departed, vehicle->aircraft, sizeof(pad->departed));
 		pad->is_cleared = false; /* the clearance is used up */
 	} else if (vehicle->landed == LANDING && landed != LANDING &&
-		   cleared >= 0) {
+		   cleared >= 0 && !vehicle->is_in_failsafe) {
 		fleet->pads[cleared].broken_off++;
 	} else if (vehicle->landed == UNDEFINED && !vehicle->has_flown) {
 		has_departed_before(fleet, vehicle);
@@ -191,14 +269,9 @@ static bool record_report(
 	       fleet->now - since >= FLEET_SETTLE_MS;
 }
 
-/* True if this aircraft could be on that pad. */
-static bool could_be(
-	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+bool fleet_must_land(const struct vehicle *vehicle)
 {
-	return (vehicle->place == PLACE_PAD && vehicle->pad == pad) ||
-	       vehicle->home == pad || vehicle->home < 0 ||
-	       (is_located(fleet, vehicle) && vehicle->near == pad) ||
-	       cleared_to_land(fleet, vehicle) == pad;
+	return vehicle->is_in_failsafe && is_airborne(vehicle->reported);
 }
 
 /* True if the newest report is of a movement above this pad. An aircraft that
@@ -206,11 +279,12 @@ static bool could_be(
 static bool moves_above(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	bool is_changing_height =
-		vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
+	bool is_changing_height = vehicle->reported == TAKEOFF ||
+				  vehicle->reported == LANDING ||
+				  vehicle->is_in_failsafe;
 	bool has_position =
 		is_located(fleet, vehicle) && fleet->pads[pad].has_position;
-	bool is_near = has_position && vehicle->near == pad;
+	bool is_near = has_position && has(vehicle->close, pad);
 
 	if (!is_airborne(vehicle->reported))
 		return false;
@@ -219,7 +293,7 @@ static bool moves_above(
 	if (fleet->now < vehicle->overhead_until[pad])
 		return is_changing_height || is_near;
 	return is_changing_height &&
-	       (has_position ? is_near : could_be(fleet, vehicle, pad));
+	       (has_position ? is_near : has(vehicle->claims, pad));
 }
 
 /* A movement above a pad ends on the ground, or at a position elsewhere. */
@@ -231,7 +305,8 @@ static void note_overhead(const struct fleet *fleet, struct vehicle *vehicle)
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		bool is_away = fleet->pads[i].has_position &&
 			       is_located(fleet, vehicle) &&
-			       is_settled(vehicle) && vehicle->near != (int)i;
+			       is_settled(vehicle) &&
+			       !has(vehicle->close, (int)i);
 
 		if (moves_above(fleet, vehicle, (int)i))
 			vehicle->overhead_until[i] = fleet->now + FLEET_AWAY_MS;
@@ -240,7 +315,7 @@ static void note_overhead(const struct fleet *fleet, struct vehicle *vehicle)
 	}
 }
 
-/* A descent can outlast its clearance. After a silence, it may be another. */
+/* After a silence, it may be another descent. */
 static void note_descent(
 	const struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
 {
@@ -269,6 +344,64 @@ static void count_state(
 	vehicle->is_descending &= landed == LANDING;
 }
 
+/* Claim the pads on which an aircraft may come down or stand, if no position
+ * shows that. */
+static void claim_blindly(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	int landing = landing_pad(fleet, vehicle);
+
+	if (is_tracked(fleet, vehicle) || vehicle->place == PLACE_PAD ||
+		vehicle->place == PLACE_ELSEWHERE ||
+		(vehicle->reported == IN_AIR && !vehicle->is_in_failsafe))
+		return;
+	if (landing >= 0) {
+		vehicle->claims |= set_of(landing);
+		return;
+	}
+
+	vehicle->claims |=
+		vehicle->standing |
+		prefer(pads_without_position(fleet), set_of(vehicle->home));
+	if (vehicle->place == PLACE_AIR && position_is_valid(vehicle->position))
+		vehicle->claims |=
+			pads_within(fleet, vehicle->position, FLEET_DRIFT_M);
+}
+
+/* True if the newest reports agree with each other and with the place. */
+static bool is_certain(const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	bool is_tracking = is_tracked(fleet, vehicle);
+
+	if (vehicle->reported != vehicle->landed ||
+		vehicle->landed == UNDEFINED ||
+		(is_tracking && vehicle->position_at - vehicle->close_since <
+					FLEET_SETTLE_MS))
+		return false;
+	if (is_airborne(vehicle->landed))
+		return is_tracking || vehicle->landed == IN_AIR;
+	return vehicle->place == PLACE_PAD ||
+	       (vehicle->place == PLACE_ELSEWHERE && is_tracking);
+}
+
+/* Keep only the claims of the present place. */
+static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	int pad = standing_pad(vehicle);
+
+	vehicle->vacated = 0;
+	vehicle->claims = vehicle->close | set_of(pad);
+	if (pad >= 0 && fleet->pads[pad].has_position)
+		vehicle->claims |= pads_within(
+			fleet, fleet->pads[pad].position, fleet->radius);
+	if (vehicle->place == PLACE_AIR)
+		vehicle->claims |= set_of(landing_pad(fleet, vehicle));
+
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		if (fleet->now < vehicle->overhead_until[i])
+			vehicle->claims |= 1u << i;
+	}
+}
+
 void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 {
 	enum landed landed = value > LANDING ? UNDEFINED : (enum landed)value;
@@ -278,35 +411,44 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 		landed = ON_GROUND;
 	vehicle->reported_value = value;
 	note_descent(fleet, vehicle, landed);
-	if (record_report(fleet, vehicle, landed))
+
+	bool counts = record_report(fleet, vehicle, landed);
+	claim_blindly(fleet, vehicle);
+	if (counts)
 		count_state(fleet, vehicle, landed);
 	note_overhead(fleet, vehicle);
-}
 
-/* Autopilots without a position send 0 or INT32_MAX. The missing fields of a
- * frame that is cut short are 0, too. */
-static bool is_coordinate(int32_t value, int32_t degrees_max)
-{
-	return value != 0 && value >= -degrees_max * 10000000 &&
-	       value <= degrees_max * 10000000;
+	vehicle->claims |= set_of(standing_pad(vehicle));
+	if (is_certain(fleet, vehicle))
+		renew_claims(fleet, vehicle);
 }
 
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	int32_t latitude, int32_t longitude)
 {
-	bool is_new = vehicle->position_at == 0;
-	bool is_valid =
-		is_coordinate(latitude, 90) && is_coordinate(longitude, 180);
-	int near;
+	struct position position = {latitude, longitude};
+	bool is_new = !is_located(fleet, vehicle);
 
-	vehicle->latitude = latitude;
-	vehicle->longitude = longitude;
-	vehicle->position_at = is_valid ? fleet->now : 0;
-	near = pad_at(fleet, vehicle);
+	if (!position_is_valid(position)) {
+		vehicle->position_at = 0;
+		return;
+	}
+	vehicle->position = position;
+	vehicle->position_at = fleet->now;
+
+	unsigned close = pads_within(fleet, position, fleet->radius);
+	if (is_new || close != vehicle->close)
+		vehicle->close_since = fleet->now;
+	vehicle->close = close;
+	vehicle->claims |= close;
+
+	int near = pad_at(fleet, vehicle);
 	if (is_new || near != vehicle->near)
 		vehicle->near_since = fleet->now;
 	vehicle->near = near;
 }
+
+/* ---- aircraft that are not heard ---- */
 
 bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -317,219 +459,28 @@ bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle)
 void fleet_received(struct fleet *fleet, struct vehicle *vehicle)
 {
 	vehicle->received_at = fleet->now;
-	vehicle->absent = 0;
 }
 
-void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
+static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
+	const struct perch_reservation *r, unsigned pad)
 {
-	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		struct vehicle *vehicle = &fleet->vehicles[i];
-
-		if (fleet->now - vehicle->received_at <= FLEET_SILENT_MS ||
-			vehicle->received_at > at + FLEET_SILENT_MS ||
-			(vehicle->booked >> pad & 1) != 0)
-			continue;
-
-		vehicle->absent |= 1u << pad;
-		if (vehicle->place != PLACE_PAD || vehicle->pad != (int)pad)
-			continue;
-
-		/* An aircraft that was switched off here was carried away. With
-		 * running motors, it may have flown to another pad. */
-		if (vehicle->disarmed_at != 0)
-			vehicle->absent = ((1u << fleet->pad_count) - 1) &
-					  ~vehicle->booked;
-		vehicle->place = PLACE_UNKNOWN;
-		vehicle->has_flown = false;
-		fleet->pads[pad].by_air = false;
-	}
-}
-
-/* After a start, each aircraft first gets the time to contradict the staff. */
-static bool is_absent(
-	const struct fleet *fleet, const struct vehicle *vehicle, size_t pad)
-{
-	return (vehicle->absent >> pad & 1) != 0 &&
-	       fleet->now - fleet->opened_at > FLEET_SILENT_MS;
-}
-
-/* True if an aircraft descends to the pad of its own landing. The pad stays
- * empty, so that it can be cleared; `overhead` keeps others away. That does not
- * stop another aircraft that is cleared already. */
-static bool awaits_clearance(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	return fleet_lands_uncleared(fleet, vehicle) &&
-	       !fleet->pads[vehicle->near].is_cleared &&
-	       (vehicle->booked >> vehicle->near & 1) != 0;
-}
-
-/* True if the last position of an aircraft on the ground is not at its place.
- * It may have rolled away, or the position is wrong. */
-static bool may_have_rolled(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	int pad = vehicle->place == PLACE_PAD ? vehicle->pad : -1;
-
-	return vehicle->reported == ON_GROUND &&
-	       (vehicle->place == PLACE_PAD ||
-		       vehicle->place == PLACE_ELSEWHERE) &&
-	       is_located(fleet, vehicle) && vehicle->near != pad;
-}
-
-/* True if an aircraft that was in the air could stand on this pad by now.
- * Either it has just touched the ground, or it goes on landing without a
- * clearance. */
-static bool may_have_landed(
-	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
-{
-	bool touched = vehicle->reported == ON_GROUND ||
-		       vehicle->reported == UNDEFINED ||
-		       fleet->now - vehicle->ground_at < FLEET_SETTLE_MS;
-	bool is_stuck = vehicle->landed == LANDING &&
-			cleared_to_land(fleet, vehicle) < 0 &&
-			!awaits_clearance(fleet, vehicle);
-
-	if (vehicle->place != PLACE_AIR || (!touched && !is_stuck))
-		return false;
-	return !is_located(fleet, vehicle) || !is_settled(vehicle) ||
-	       vehicle->near == pad;
-}
-
-bool fleet_lands_uncleared(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	return vehicle->landed == LANDING && vehicle->reported == LANDING &&
-	       !fleet_is_silent(fleet, vehicle) && is_located(fleet, vehicle) &&
-	       is_settled(vehicle) && vehicle->near >= 0 &&
-	       vehicle->near != cleared_to_land(fleet, vehicle);
-}
-
-/* True if the reports of an aircraft make this pad unknown. Write the cause to
- * `reason`. Only positions show that an aircraft stays elsewhere. */
-static bool name_defect(const struct fleet *fleet,
-	const struct vehicle *vehicle, int pad, char reason[DRIVER_REASON_SIZE])
-{
-	bool is_off_pad =
-		vehicle->landed == ON_GROUND && vehicle->place != PLACE_PAD;
-	bool is_coming_down = vehicle->landed == LANDING &&
-			      cleared_to_land(fleet, vehicle) < 0;
-	bool needs_position =
-		(is_off_pad || is_coming_down) && !is_located(fleet, vehicle);
-	char text[2 * DRIVER_REASON_SIZE];
-
-	if (vehicle->reported == UNDEFINED)
-		snprintf(text, sizeof(text),
-			po_text(fleet->japanese,
-				"unknown landed_state %u from %s"),
-			vehicle->reported_value, vehicle->aircraft);
-	else if (needs_position)
-		snprintf(text, sizeof(text),
-			po_text(fleet->japanese, "no usable position of %s"),
-			vehicle->aircraft);
-	else if (fleet_lands_uncleared(fleet, vehicle) &&
-		 vehicle->near == pad && !awaits_clearance(fleet, vehicle))
-		snprintf(text, sizeof(text),
-			po_text(fleet->japanese,
-				"landing without a clearance: %s"),
-			vehicle->aircraft);
-	else
-		return false;
-
-	driver_copy_reason(reason, view_text(text));
-	return true;
-}
-
-/* Write a pad's state to `out`. The state is unknown unless at least one
- * aircraft could be on the pad, and each of these has reported where it is. */
-void fleet_pad_state(
-	const struct fleet *fleet, size_t pad, struct pad_state *out)
-{
-	bool all_located = true, measured = false;
-
-	*out = (struct pad_state){
-		.is = PAD_EMPTY,
-		.by_air = fleet->pads[pad].by_air,
-		.lifted_at = fleet->pads[pad].lifted_at,
-		.landed_at = fleet->pads[pad].landed_at,
-		.broken_off = fleet->pads[pad].broken_off,
-	};
-	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		const struct vehicle *vehicle = &fleet->vehicles[i];
-
-		if (fleet->now < vehicle->overhead_until[pad])
-			snprintf(out->overhead, sizeof(out->overhead), "%s",
-				out->overhead[0] == '\0' ? vehicle->aircraft
-							 : DRIVER_SEVERAL);
-		if (!could_be(fleet, vehicle, (int)pad))
-			continue;
-		if (is_absent(fleet, vehicle, pad)) {
-			out->is_vouched = true;
-			continue;
-		}
-		if (!measured || vehicle->reported_at < out->measured)
-			out->measured = vehicle->reported_at;
-		measured = true;
-		all_located =
-			all_located && !fleet_is_silent(fleet, vehicle) &&
-			!name_defect(fleet, vehicle, (int)pad, out->refusal) &&
-			vehicle->place != PLACE_UNKNOWN &&
-			!may_have_landed(fleet, vehicle, (int)pad) &&
-			!may_have_rolled(fleet, vehicle);
-		if (vehicle->place == PLACE_PAD && vehicle->pad == (int)pad) {
-			out->is = PAD_OCCUPIED;
-			out->is_home = vehicle->home == (int)pad;
-			out->may_leave = !is_disarmed(fleet, vehicle) ||
-					 vehicle->reported != ON_GROUND;
-			out->is_idle =
-				!out->may_leave &&
-				!fleet->pads[pad].is_cleared &&
-				fleet->now >= fleet->pads[pad].resumed_until;
-			memcpy(out->aircraft, vehicle->aircraft,
-				sizeof(out->aircraft));
-		}
-	}
-
-	if (!measured && out->is_vouched)
-		out->measured = fleet->now;
-	else if (!all_located || !measured)
-		out->is = PAD_UNKNOWN;
-}
-
-const struct vehicle *fleet_find(
-	const struct fleet *fleet, const char *aircraft)
-{
-	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		if (strcmp(fleet->vehicles[i].aircraft, aircraft) == 0)
-			return &fleet->vehicles[i];
-	}
-	return NULL;
-}
-
-/* An aircraft that flies here can land unheard, so the staff's report ends. */
-static void note_reservation(const struct fleet *fleet,
-	const struct driver_setup *setup, struct vehicle *vehicle,
-	const struct perch_reservation *r)
-{
-	int pad = driver_pad(setup, r->pad);
 	bool is_asking = r->state == PERCH_CLEARED || r->asked != 0;
-
-	if (pad < 0)
-		return;
+	bool has_begun = r->start <= fleet->now;
 
 	/* With a request to take off, the pilot says that it stands there. */
 	if (r->movement == PERCH_DEPARTURE) {
-		if (r->asked != 0 && r->start <= fleet->now &&
-			fleet->now < r->end)
-			vehicle->absent &= ~(1u << pad);
+		if (is_asking && has_begun && fleet->now < r->end)
+			vehicle->leaving |= pad;
 		return;
 	}
 
-	if (is_asking || r->state == PERCH_OCCUPIED ||
-		r->state == PERCH_OVERSTAY ||
-		(r->flags & (PERCH_AIRBORNE | PERCH_ON_PAD)) != 0)
-		vehicle->booked |= 1u << pad;
-	vehicle->absent &= ~vehicle->booked;
+	if (r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
+		(r->flags & PERCH_ON_PAD) != 0) {
+		vehicle->standing |= pad;
+	} else if (is_asking || (r->flags & PERCH_AIRBORNE) != 0) {
+		vehicle->booked |= pad;
+		vehicle->due |= has_begun ? pad : 0;
+	}
 }
 
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
@@ -538,11 +489,245 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		struct vehicle *vehicle = &fleet->vehicles[i];
 
-		vehicle->booked = 0;
+		vehicle->booked = vehicle->due = 0;
+		vehicle->standing = vehicle->leaving = 0;
 		for (size_t j = 0; j < count; j++) {
 			if (strcmp(list[j].aircraft, vehicle->aircraft) == 0)
-				note_reservation(
-					fleet, setup, vehicle, &list[j]);
+				note_reservation(fleet, vehicle, &list[j],
+					set_of(driver_pad(setup, list[j].pad)));
 		}
 	}
+	fleet_expect(fleet);
+}
+
+void fleet_expect(struct fleet *fleet)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (!vehicle->is_listed ||
+			(!fleet_is_silent(fleet, vehicle) &&
+				vehicle->place != PLACE_UNKNOWN))
+			continue;
+		vehicle->claims |= vehicle->standing | vehicle->leaving |
+				   set_of(cleared_to_land(fleet, vehicle));
+
+		/* A mission lands without its link, too. It does not follow a
+		 * landing that the port then moves from pad to pad. */
+		if (vehicle->claims == 0 && vehicle->place != PLACE_ELSEWHERE)
+			vehicle->claims = vehicle->due;
+	}
+}
+
+void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (!has(vehicle->claims, (int)pad) ||
+			fleet->now - vehicle->received_at <= FLEET_SILENT_MS ||
+			vehicle->received_at > at + FLEET_SILENT_MS)
+			continue;
+
+		vehicle->claims &= ~(1u << pad);
+		vehicle->close &= ~(1u << pad);
+		vehicle->vacated |= 1u << pad;
+		if (standing_pad(vehicle) == (int)pad) {
+			vehicle->place = PLACE_UNKNOWN;
+			vehicle->has_flown = false;
+			fleet->pads[pad].by_air = false;
+		}
+	}
+	fleet_expect(fleet);
+}
+
+/* After a start, each aircraft gets the time to show that it has moved. One
+ * that is switched on may first need a request for its reports. */
+static bool is_awaited(const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->is_listed && vehicle->landed == UNDEFINED &&
+	       fleet->now - fleet->opened_at <=
+		       (vehicle->received_at == 0 ? FLEET_SILENT_MS
+						  : FLEET_POSITION_MS);
+}
+
+/* ---- the state of a pad ---- */
+
+bool fleet_lands_uncleared(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	bool is_landing =
+		vehicle->landed == LANDING && vehicle->reported == LANDING;
+
+	/* A failsafe hovers first, and PX4 can descend without LANDING. */
+	return (is_landing || fleet_must_land(vehicle)) &&
+	       !fleet_is_silent(fleet, vehicle) && is_located(fleet, vehicle) &&
+	       is_settled(vehicle) && vehicle->near >= 0 &&
+	       vehicle->near != cleared_to_land(fleet, vehicle);
+}
+
+/* True if an aircraft may come down on this pad, or can still be cleared to.
+ * Then the pad stays empty, and `overhead` keeps others away. That would not
+ * stop another aircraft that is cleared already. */
+static bool is_welcome(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	if (fleet->pads[pad].is_cleared)
+		return cleared_to_land(fleet, vehicle) == pad;
+	return has(vehicle->booked, pad) && is_located(fleet, vehicle);
+}
+
+static const char *doubt_in_air(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	if (vehicle->reported == ON_GROUND ||
+		fleet->now - vehicle->ground_at < FLEET_SETTLE_MS)
+		return "";
+	if ((vehicle->landed != LANDING && !fleet_must_land(vehicle)) ||
+		is_welcome(fleet, vehicle, pad))
+		return NULL;
+
+	if (fleet_must_land(vehicle))
+		return N_("failsafe, must land: %s");
+	if (!is_tracked(fleet, vehicle))
+		return N_("no usable position of %s");
+	if (vehicle->near >= 0 && vehicle->near != pad)
+		return N_("too close to this pad: %s");
+	return N_("landing without a clearance: %s");
+}
+
+/* Return why an aircraft makes a pad unknown that it claims, with %s for its
+ * serial. "": its next reports will decide. NULL: it leaves no doubt. */
+static const char *find_doubt(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	bool has_position = is_located(fleet, vehicle);
+
+	if (fleet_is_silent(fleet, vehicle))
+		return N_("not heard, may be here: %s");
+	if (vehicle->reported == UNDEFINED || vehicle->landed == UNDEFINED)
+		return "";
+	if (vehicle->place == PLACE_AIR)
+		return doubt_in_air(fleet, vehicle, pad);
+
+	/* It may have rolled away, or the position is wrong. */
+	if (has_position && vehicle->reported == ON_GROUND &&
+		vehicle->near != standing_pad(vehicle))
+		return "";
+	if (standing_pad(vehicle) == pad)
+		return NULL;
+	if (vehicle->place == PLACE_PAD)
+		return N_("too close to this pad: %s");
+	return has_position ? "" : N_("no usable position of %s");
+}
+
+/* Make the pad unknown. The reason of an aircraft that is heard goes first. */
+static void set_unknown(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle, const char *doubt)
+{
+	bool is_silent = fleet_is_silent(fleet, vehicle);
+	char text[2 * DRIVER_REASON_SIZE];
+
+	out->is = PAD_UNKNOWN;
+	if (!is_silent && vehicle->reported == UNDEFINED)
+		snprintf(text, sizeof(text),
+			po_text(fleet->japanese,
+				"unknown landed_state %u from %s"),
+			vehicle->reported_value, vehicle->aircraft);
+	else if (doubt[0] != '\0' && (!is_silent || out->refusal[0] == '\0'))
+		snprintf(text, sizeof(text), po_text(fleet->japanese, doubt),
+			vehicle->aircraft);
+	else
+		return;
+
+	driver_copy_reason(out->refusal, view_text(text));
+	out->is_silent = is_silent;
+}
+
+static void set_occupied(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle)
+{
+	const struct fleet_pad *pad = &fleet->pads[vehicle->pad];
+
+	if (out->is != PAD_EMPTY) {
+		set_unknown(fleet, out, vehicle,
+			N_("a second aircraft is here: %s"));
+		return;
+	}
+
+	out->is = PAD_OCCUPIED;
+	out->is_home = vehicle->home == vehicle->pad;
+	out->may_leave =
+		!is_disarmed(fleet, vehicle) || vehicle->reported != ON_GROUND;
+	out->is_idle = !out->may_leave && !pad->is_cleared &&
+		       fleet->now >= pad->resumed_until;
+	memcpy(out->aircraft, vehicle->aircraft, sizeof(out->aircraft));
+}
+
+/* True if an aircraft may just as well stand on another pad. If this one is
+ * taken, it does: neighbours must not keep each other on the ground. */
+static bool may_stand_beside(const struct vehicle *vehicle, int pad)
+{
+	return vehicle->place != PLACE_AIR && standing_pad(vehicle) != pad &&
+	       vehicle->claims != set_of(pad);
+}
+
+static void add_claim(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle, int pad)
+{
+	const char *doubt = find_doubt(fleet, vehicle, pad);
+
+	if (out->aircraft[0] != '\0' && may_stand_beside(vehicle, pad))
+		return;
+	if (vehicle->reported_at < out->measured)
+		out->measured = vehicle->reported_at;
+	if (doubt != NULL)
+		set_unknown(fleet, out, vehicle, doubt);
+}
+
+void fleet_pad_state(
+	const struct fleet *fleet, size_t pad, struct pad_state *out)
+{
+	*out = (struct pad_state){
+		.is = PAD_EMPTY,
+		.measured = fleet->now,
+		.by_air = fleet->pads[pad].by_air,
+		.lifted_at = fleet->pads[pad].lifted_at,
+		.landed_at = fleet->pads[pad].landed_at,
+		.broken_off = fleet->pads[pad].broken_off,
+	};
+	memcpy(out->departed, fleet->pads[pad].departed, sizeof(out->departed));
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		const struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (standing_pad(vehicle) == (int)pad &&
+			!fleet_is_silent(fleet, vehicle))
+			set_occupied(fleet, out, vehicle);
+	}
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		const struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (fleet->now < vehicle->overhead_until[pad])
+			snprintf(out->overhead, sizeof(out->overhead), "%s",
+				out->overhead[0] == '\0' ? vehicle->aircraft
+							 : DRIVER_SEVERAL);
+		if (has(vehicle->claims, (int)pad))
+			add_claim(fleet, out, vehicle, (int)pad);
+		else if (is_awaited(fleet, vehicle))
+			out->is = PAD_UNKNOWN;
+		out->is_vouched |= has(vehicle->vacated, (int)pad);
+	}
+}
+
+const struct vehicle *fleet_find(
+	const struct fleet *fleet, const char *aircraft)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		if (fleet->vehicles[i].is_listed &&
+			strcmp(fleet->vehicles[i].aircraft, aircraft) == 0)
+			return &fleet->vehicles[i];
+	}
+	return NULL;
 }

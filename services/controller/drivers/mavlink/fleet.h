@@ -1,15 +1,12 @@
 /* controller/drivers/mavlink/fleet.h -- finds out which aircraft is on which
  * pad of this port.
  *
- * There is no sensor on the pads, and aircraft report only whether they are on
- * the ground and perhaps their position. So a pad is empty as long as every
- * aircraft that could be on it reports, and is known to be elsewhere. If one of
- * them is silent, or has landed at an unknown place, the pad is unknown. A new
- * state of an aircraft counts after FLEET_SETTLE_MS: at touchdown, some bounce.
- * So does a new place on the ground, because single positions can be far off.
- *
- * An aircraft that is switched off stays silent. Only the staff can say that it
- * is not on a pad, and that counts until it sends again.
+ * There is no sensor on the pads: aircraft report only whether they are on the
+ * ground, and perhaps their position. So each aircraft claims the pads where it
+ * was last seen or is cleared to be. They are unknown while it does not show
+ * where it is, and it has no effect on the others. Only its own reports end a
+ * claim, or the staff's. A new state or place counts after FLEET_SETTLE_MS:
+ * some aircraft bounce, and single positions can be far off.
  *
  * The take-off is the lift-off. ArduPilot and PX4 report TAKEOFF and LANDING
  * only in the air, and TAKEOFF until they have their height, however long that
@@ -21,6 +18,7 @@
 
 #include "controller/driver.h"
 #include "mavlink/common.h"
+#include "mavlink/position.h"
 
 enum {
 	FLEET_VEHICLES_MAX = 64,
@@ -28,6 +26,7 @@ enum {
 	FLEET_SETTLE_MS = 2000,
 	FLEET_POSITION_MS = 10000, /* age limit of positions */
 	FLEET_AWAY_MS = 30000, /* time to fly away, if no position shows that */
+	FLEET_DRIFT_M = 100, /* how far an aircraft without a position drifts */
 };
 
 enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
@@ -36,12 +35,13 @@ struct vehicle {
 	uint8_t system;
 	char aircraft[DRIVER_NAME_SIZE];
 	int home; /* index of the aircraft's own pad; -1: it may use any */
+	bool is_listed; /* false: only its claims are left */
 	bool has_flown;
+	bool is_in_failsafe; /* by its last heartbeat */
 	enum place place;
-	int pad;             /* index of the pad, if place is PLACE_PAD */
-	time_ms disarmed_at; /* its last heartbeat, if the motors were off; or 0
-			      */
-	enum landed landed;  /* the last state that counts */
+	int pad;              /* index of the pad, if place is PLACE_PAD */
+	time_ms disarmed_at;  /* its last heartbeat, if disarmed; or 0 */
+	enum landed landed;   /* the last state that counts */
 	enum landed reported; /* the newest state, and since when it lasts */
 	time_ms reported_since;
 	uint8_t reported_value; /* the same as it came, also if it is unknown */
@@ -49,18 +49,24 @@ struct vehicle {
 	time_ms reported_at; /* time of the last landed-state report; 0: none */
 	time_ms ground_at;   /* time of the last one from the ground */
 	time_ms position_at; /* time of the last position; 0: none */
-	int32_t latitude, longitude; /* unit: 1e-7 degrees */
-	int near;           /* index of the pad at this position, or -1 */
-	time_ms near_since; /* time of the first position there */
+	struct position position; /* the last valid one */
+	int near;                 /* index of the pad at this position, or -1 */
+	time_ms near_since;       /* time of the first position there */
 	/* The aircraft has begun a cleared landing on `descent_pad`. */
 	bool is_descending;
 	int descent_pad;
 	time_ms overhead_until[PERCH_PADS_MAX]; /* for each pad */
 	time_ms received_at; /* time of its last message of any kind; 0: none */
 	/* Sets of pads, with one bit for each. */
-	unsigned absent; /* staff have seen them empty during its silence */
-	unsigned booked; /* the ledger has it there, or on its way there */
-	unsigned marked; /* what is on disk */
+	unsigned close; /* within the radius of `position` */
+	unsigned claims;
+	unsigned vacated;    /* staff have ended its claim */
+	unsigned booked;     /* the ledger has it on its way there */
+	unsigned due;        /* the same, and its window has begun */
+	unsigned standing;   /* the ledger has it there */
+	unsigned leaving;    /* it asks to take off there, in its window */
+	time_ms close_since; /* when `close` last changed */
+	uint64_t marked;     /* what fleet_marks.c has on disk */
 };
 
 struct fleet_pad {
@@ -69,14 +75,15 @@ struct fleet_pad {
 	uint32_t broken_off;
 	time_ms lifted_at, landed_at;
 	time_ms resumed_until; /* end of a take-off of an earlier process */
-	int32_t latitude, longitude;
+	char departed[DRIVER_NAME_SIZE]; /* as in struct pad_state */
+	struct position position;
 };
 
 struct fleet {
 	time_ms now, opened_at;
 	time_ms failed_at; /* when a mark could not be written */
 	bool japanese;     /* the language of reasons */
-	double radius;     /* metres within which an aircraft is on a pad */
+	double radius;     /* metres by which a position may miss its pad */
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];
@@ -85,12 +92,20 @@ struct fleet {
 /* Read the aircraft and the pads. A wrong setting ends the program. */
 void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup);
 
-/* Read from the data folder what is known of an aircraft that has just got its
- * serial and its own pad. */
-void fleet_load(const struct fleet *fleet, struct vehicle *vehicle,
-	const struct driver_setup *setup);
+/* List an aircraft, with the claims that it has from before. It keeps its index
+ * while it is listed or claims a pad. NULL: there is no room. */
+struct vehicle *fleet_add(struct fleet *fleet, const struct driver_setup *setup,
+	const char *aircraft, int home);
+/* Take an aircraft off the list. Its claims stay. */
+void fleet_remove(struct vehicle *vehicle);
+/* Read all claims from the data folder, also those of unlisted aircraft. */
+void fleet_load(struct fleet *fleet, const struct driver_setup *setup);
 /* Write one change at most, so that a poll stays short. */
 void fleet_save(struct fleet *fleet, const struct driver_setup *setup);
+
+/* Let aircraft that do not show where they are claim the pads that expect them.
+ */
+void fleet_expect(struct fleet *fleet);
 /* Process the port's live reservations. */
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count);
@@ -102,7 +117,7 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t landed);
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	int32_t latitude, int32_t longitude);
 
-/* Process any message of an aircraft. It overrules the staff's reports. */
+/* Process any message of an aircraft. */
 void fleet_received(struct fleet *fleet, struct vehicle *vehicle);
 /* Process the staff's report that a pad was empty at the time `at`. */
 void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at);
@@ -110,11 +125,13 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at);
 /* True if the position of at least one pad is set. */
 bool fleet_has_positions(const struct fleet *fleet);
 bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle);
+/* True if an aircraft flies in a failsafe. Nobody may send it away. */
+bool fleet_must_land(const struct vehicle *vehicle);
 /* True if positions show that an aircraft comes down on a pad of this port for
  * which it has no clearance. */
 bool fleet_lands_uncleared(
 	const struct fleet *fleet, const struct vehicle *vehicle);
-/* Return the aircraft with this serial, or NULL. */
+/* Return the listed aircraft with this serial, or NULL. */
 const struct vehicle *fleet_find(
 	const struct fleet *fleet, const char *aircraft);
 void fleet_pad_state(

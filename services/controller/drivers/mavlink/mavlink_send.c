@@ -175,16 +175,36 @@ void mav_end_go_around(struct mav *mav, const struct vehicle *vehicle)
 	mav_link(mav, vehicle)->check_at = 0;
 }
 
+/* The pilot may have no control, or no battery for another approach. */
+static void warn_of_failsafe(struct mav *mav, const struct vehicle *vehicle)
+{
+	mav_end_go_around(mav, vehicle);
+	mav_link(mav, vehicle)->uncleared_at = mav->fleet.now;
+	mav_send_text(mav, vehicle,
+		"perch: failsafe seen, check that the pad is free");
+	log_warn("mavlink",
+		"%s is in a failsafe and must land. Keep people and other "
+		"aircraft away from the pads",
+		vehicle->aircraft);
+}
+
 void mav_go_around(struct mav *mav, const struct vehicle *vehicle)
 {
 	mav_end_go_around(mav, vehicle);
-	if (vehicle->reported != ON_GROUND)
+	if (fleet_must_land(vehicle))
+		warn_of_failsafe(mav, vehicle);
+	else if (vehicle->reported != ON_GROUND)
 		try_go_around(mav, vehicle);
 }
 
 static void fail_go_around(
 	struct mav *mav, const struct vehicle *vehicle, const char *why)
 {
+	if (fleet_must_land(vehicle)) {
+		warn_of_failsafe(mav, vehicle);
+		return;
+	}
+
 	mav_end_go_around(mav, vehicle);
 	if (mav_link(mav, vehicle)->at != 0)
 		mav_send_text(mav, vehicle,
@@ -214,7 +234,8 @@ static void repeat_go_around(struct mav *mav, const struct vehicle *vehicle)
 
 	if (link->tries == 0 || mav->fleet.now < link->try_at)
 		return;
-	if (link->tries == TRIES_MAX || vehicle->reported == ON_GROUND)
+	if (link->tries == TRIES_MAX || vehicle->reported == ON_GROUND ||
+		fleet_must_land(vehicle))
 		fail_go_around(mav, vehicle, "no answer");
 	else
 		try_go_around(mav, vehicle);
@@ -234,6 +255,10 @@ static void check_landing(struct mav *mav, const struct vehicle *vehicle)
 	link->uncleared_at = mav->fleet.now;
 	if (!is_new)
 		return;
+	if (fleet_must_land(vehicle)) {
+		warn_of_failsafe(mav, vehicle);
+		return;
+	}
 
 	mav_send_text(mav, vehicle, "perch: not cleared to land here");
 	log_warn("mavlink",

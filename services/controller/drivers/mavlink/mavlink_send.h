@@ -64,8 +64,8 @@ void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,
 	const struct udp_route *route);
 /* Send a warning to the pilot, of at most MAVLINK_TEXT_MAX bytes. */
 void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text);
-/* Order an aircraft to go around, unless it is on the ground. The pilot and the
- * log get a warning if it refuses, does not answer, or goes on landing. */
+/* Order an aircraft to go around, unless it is down or must land. The pilot and
+ * the log get a warning if it refuses, does not answer, or goes on landing. */
 void mav_go_around(struct mav *mav, const struct vehicle *vehicle);
 /* Stop repeating and watching a go-around. */
 void mav_end_go_around(struct mav *mav, const struct vehicle *vehicle);
