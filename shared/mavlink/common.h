@@ -26,8 +26,12 @@ enum landed { UNDEFINED, ON_GROUND, IN_AIR, TAKEOFF, LANDING };
 
 /* These are all commands that Perch sends. None arms or disarms. */
 enum mav_cmd {
+	CMD_SET_MODE = 176,
+	CMD_CHANGE_SPEED = 178,
 	CMD_GO_AROUND = 191,
+	CMD_SET_MISSION_CURRENT = 224,
 	CMD_SET_MESSAGE_INTERVAL = 511,
+	CMD_REQUEST_MESSAGE = 512,
 };
 
 /* The heartbeat of an onboard computer. That of a ground station would hide the

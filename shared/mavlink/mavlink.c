@@ -26,9 +26,19 @@ static const struct message {
 	uint8_t size_min, size_max, crc_extra;
 } messages[] = {
 	{MAVLINK_HEARTBEAT, 9, 9, 50},
+	{MAVLINK_PARAM_REQUEST_READ, 20, 20, 214},
+	{MAVLINK_PARAM_VALUE, 25, 25, 220},
 	{MAVLINK_GLOBAL_POSITION_INT, 28, 28, 104},
+	{MAVLINK_MISSION_CURRENT, 2, 18, 28},
+	{MAVLINK_MISSION_REQUEST_LIST, 2, 3, 132},
+	{MAVLINK_MISSION_COUNT, 4, 5, 221},
+	{MAVLINK_MISSION_ACK, 3, 4, 153},
+	{MAVLINK_MISSION_REQUEST_INT, 4, 5, 196},
+	{MAVLINK_MISSION_ITEM_INT, 37, 38, 38},
 	{MAVLINK_COMMAND_LONG, 33, 33, 152},
 	{MAVLINK_COMMAND_ACK, 3, 10, 143},
+	{MAVLINK_BATTERY_STATUS, 36, 54, 154},
+	{MAVLINK_HOME_POSITION, 52, 60, 104},
 	{MAVLINK_EXTENDED_SYS_STATE, 2, 2, 130},
 	{MAVLINK_STATUSTEXT, 51, 54, 83},
 };
@@ -65,6 +75,15 @@ int32_t mavlink_i32(const uint8_t *at)
 {
 	return (int32_t)((uint32_t)mavlink_u16(at) |
 			 (uint32_t)mavlink_u16(at + 2) << 16);
+}
+
+float mavlink_float(const uint8_t *at)
+{
+	int32_t bits = mavlink_i32(at);
+	float number;
+
+	memcpy(&number, &bits, sizeof(number));
+	return number;
 }
 
 void mavlink_put_u16(uint8_t *at, uint16_t number)

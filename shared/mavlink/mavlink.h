@@ -24,9 +24,19 @@ enum {
 
 enum mavlink_message {
 	MAVLINK_HEARTBEAT = 0,
+	MAVLINK_PARAM_REQUEST_READ = 20,
+	MAVLINK_PARAM_VALUE = 22,
 	MAVLINK_GLOBAL_POSITION_INT = 33,
+	MAVLINK_MISSION_CURRENT = 42,
+	MAVLINK_MISSION_REQUEST_LIST = 43,
+	MAVLINK_MISSION_COUNT = 44,
+	MAVLINK_MISSION_ACK = 47,
+	MAVLINK_MISSION_REQUEST_INT = 51,
+	MAVLINK_MISSION_ITEM_INT = 73,
 	MAVLINK_COMMAND_LONG = 76,
 	MAVLINK_COMMAND_ACK = 77,
+	MAVLINK_BATTERY_STATUS = 147,
+	MAVLINK_HOME_POSITION = 242,
 	MAVLINK_EXTENDED_SYS_STATE = 245,
 	MAVLINK_STATUSTEXT = 253,
 };
@@ -61,6 +71,7 @@ uint64_t mavlink_stamp(time_ms time);
 /* Read and write little-endian numbers in a payload. */
 uint16_t mavlink_u16(const uint8_t *at);
 int32_t mavlink_i32(const uint8_t *at);
+float mavlink_float(const uint8_t *at);
 void mavlink_put_u16(uint8_t *at, uint16_t number);
 void mavlink_put_i32(uint8_t *at, int32_t number);
 void mavlink_put_float(uint8_t *at, float number);
