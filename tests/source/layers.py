@@ -38,7 +38,8 @@ OUTSIDE = {
     "sys/time.h": ("shared/clock", "services/sim/run.c"),
     "sys/random.h": ("shared/clock",),
     "pthread.h": ("shared/store", "shared/bus", "shared/service",
-                  "shared/mqtt", "services/node"),
+                  "shared/mqtt", "services/node",
+                  "services/wallet/mavlink/autopilot.c"),
 }
 # Headers of the C library that a pure layer may include.
 PURE_SYSTEM = {"stdint.h", "stddef.h", "stdbool.h", "string.h", "stdio.h",

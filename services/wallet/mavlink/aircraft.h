@@ -20,10 +20,10 @@ struct mission_leg {
 };
 
 enum mission_status {
-	MISSION_UNREAD, /* it is being read, for the first time or again */
+	MISSION_UNREAD, /* later, a plan stays until the next is read */
 	MISSION_READY,
 	MISSION_EMPTY,
-	MISSION_NO_LANDING, /* it ends in the air */
+	MISSION_NO_LANDING, /* the mission ends in the air */
 	MISSION_TOO_LONG,   /* too many items or legs */
 	MISSION_LOOPS,      /* DO_JUMP repeats a landing, or never ends */
 };
@@ -48,7 +48,7 @@ enum flight_mode {
 struct aircraft_status {
 	/* Heartbeat, landed state and position are fresh. If not, the other
 	 * fields have the last values. */
-	bool is_heard;
+	bool is_connected;
 	uint8_t system;
 	bool is_armed;
 	enum landed landed;
@@ -57,7 +57,7 @@ struct aircraft_status {
 	double speed_m_s;               /* over the ground */
 	enum flight_mode mode;
 	bool is_failsafe, is_battery_low;
-	bool can_hold; /* it is a multicopter with ArduPilot or PX4 */
+	bool can_hold; /* a copter with ArduPilot or PX4 */
 	bool is_held;  /* by us, in the air or on the pad */
 
 	struct mission_plan mission;

@@ -2,7 +2,7 @@
  *
  * A call to the ledger can block for seconds, and a hold must not wait for it.
  * So a thread serves the connection, and holds at each landing for which it has
- * no clearance. Only autopilot_close waits for the aircraft.
+ * no clearance. No function here waits for the aircraft.
  */
 #ifndef PERCH_WALLET_MAVLINK_AUTOPILOT_H
 #define PERCH_WALLET_MAVLINK_AUTOPILOT_H
@@ -15,8 +15,8 @@ enum { AUTOPILOT_NOTE_SIZE = 512 };
 struct autopilot;
 
 /* Listen for the aircraft. `options` must have the settings "mavlink",
- * "mavlink-key", "mavlink-system" (no default) and the flag "hold". A wrong
- * setting ends the program. */
+ * "mavlink-key", "mavlink-system" (no default), "lang" and the flag "hold". A
+ * wrong setting ends the program. */
 struct autopilot *autopilot_open(const struct options *options);
 /* Send the last texts, and end the thread. A held aircraft stays held, and its
  * pilot is told so. */

@@ -1,0 +1,42 @@
+/* wallet/mavlink/download.h -- keeps a copy of the autopilot's mission (MAVLink
+ * guide, "Mission Protocol").
+ *
+ * A router does not show us a ground station's upload. PX4 reports a checksum
+ * of its mission. ArduPilot sends only a text, which can be lost, so its
+ * mission is also read again from time to time.
+ */
+#ifndef PERCH_WALLET_MAVLINK_DOWNLOAD_H
+#define PERCH_WALLET_MAVLINK_DOWNLOAD_H
+
+#include "mission.h"
+#include "reports.h"
+
+enum download_stage { DOWNLOAD_IDLE, DOWNLOAD_COUNT, DOWNLOAD_ITEMS };
+
+/* All zero at first. */
+struct mission_download {
+	struct mission mission; /* the last whole copy */
+	unsigned generation;    /* number of different copies so far */
+	bool is_current;        /* nothing has hinted at a change since */
+	unsigned failures;      /* transfers that failed since */
+
+	enum download_stage stage;
+	struct mission draft;
+	uint16_t next; /* the item that is requested */
+	unsigned tries;
+	time_ms due_at; /* when to send the next request */
+	uint16_t total; /* these two as in the last MISSION_CURRENT */
+	int32_t checksum;
+};
+
+/* Read a frame of the autopilot, before reports_read does. */
+void download_read(struct mission_download *download,
+	struct autopilot_outbox *out, const struct autopilot_reports *reports,
+	const struct mavlink_frame *frame, time_ms now);
+/* Add the request that is due. */
+void download_step(struct mission_download *download,
+	struct autopilot_outbox *out, uint8_t system, time_ms now);
+/* Read the mission again now, unless a checksum shows its changes. */
+void download_refresh(struct mission_download *download, time_ms now);
+
+#endif

@@ -1,0 +1,334 @@
+/* wallet/mavlink/hold.c -- see hold.h.
+ */
+#include "hold.h"
+
+#include <math.h>
+
+#include "po/po.h"
+
+enum {
+	RETRY_MS = 800,
+	SHOWN_MS = 500, /* after this, heartbeats show an accepted mode */
+	TRIES_QUIET = 3,
+	WARN_MS = 20000,
+	MOVED_M = 8, /* more than wind and GNSS move an aircraft that holds */
+};
+
+/* The arguments of hold_step. */
+struct hold_turn {
+	struct mission_hold *hold;
+	struct autopilot_outbox *out;
+	const struct autopilot_reports *reports;
+	const struct aircraft_status *status;
+	const struct hold_facts *facts;
+	time_ms now;
+};
+
+bool hold_is_ours(const struct mission_hold *hold)
+{
+	return hold->stage == HOLD_HELD || hold->stage == HOLD_RESUMING;
+}
+
+static void enter(struct mission_hold *hold, enum hold_stage stage)
+{
+	hold->stage = stage;
+	hold->tries = 0;
+	hold->accepted_at = 0;
+}
+
+/* ---- texts and commands ---- */
+
+/* The ground station gets a lasting warning again, because texts can be lost.
+ */
+static void announce(
+	const struct hold_turn *t, enum mav_severity severity, const char *text)
+{
+	if (t->hold->warning != text)
+		outbox_note(t->out, text);
+	else if (t->now < t->hold->warn_at)
+		return;
+
+	outbox_text(t->out, severity, text);
+	t->hold->warning = text;
+	t->hold->warn_at = t->now + WARN_MS;
+}
+
+static void yield(const struct hold_turn *t)
+{
+	enter(t->hold, HOLD_YIELDED);
+	announce(t, SEVERITY_WARNING,
+		t->status->is_failsafe
+			? N_("failsafe: no hold, no resume")
+			: N_("pilot has control: no hold, no resume"));
+}
+
+static void set_mode(const struct hold_turn *t, uint32_t mode)
+{
+	/* MAV_MODE_FLAG_CUSTOM_MODE_ENABLED. Both ignore the flag "armed". */
+	float parameters[7] = {1, (float)mode};
+
+	if (t->reports->autopilot == AUTOPILOT_PX4) {
+		parameters[1] = (float)(mode >> 16 & 0xFF);
+		parameters[2] = (float)(mode >> 24);
+	}
+	outbox_frame(t->out, mavlink_command(t->status->system, CMD_SET_MODE,
+				     parameters, 0));
+	t->hold->tries++;
+	t->hold->sent_at = t->now;
+}
+
+static void try_mode(const struct hold_turn *t, uint32_t mode)
+{
+	struct mission_hold *hold = t->hold;
+	uint8_t system = t->status->system;
+
+	if (hold->accepted_at != 0 ||
+		(hold->tries > 0 && t->now - hold->sent_at < RETRY_MS))
+		return;
+
+	/* Both autopilots would wait for the whole delay again. */
+	if (hold->stage == HOLD_RESUMING && hold->is_on_ground &&
+		t->status->item == hold->item)
+		outbox_command(t->out, system, CMD_SET_MISSION_CURRENT,
+			(float)hold->item + 1, 0);
+	outbox_command(
+		t->out, system, CMD_REQUEST_MESSAGE, MAVLINK_HEARTBEAT, 0);
+	set_mode(t, mode);
+	hold->sent_mode = mode;
+}
+
+/* ---- conditions ---- */
+
+static bool must_land(const struct hold_turn *t)
+{
+	return t->status->is_battery_low && !t->hold->is_on_ground;
+}
+
+/* Return why the aircraft must not be stopped, or NULL. */
+static const char *obstacle(const struct hold_turn *t)
+{
+	if (t->status->is_failsafe)
+		return N_("failsafe: no hold, no resume");
+	if (must_land(t))
+		return N_("battery low: no hold, NOT cleared");
+	if (t->facts->is_too_late || !t->status->can_hold)
+		return N_("NOT cleared and cannot hold: take over");
+	return NULL;
+}
+
+/* PX4's failsafes begin in the mode Hold. ArduCopter changes its mode at once,
+ * and also reports a failsafe for a low battery that has no action. */
+static bool should_resume(const struct hold_turn *t)
+{
+	if (t->reports->restarts)
+		return false;
+	if (t->status->is_failsafe)
+		return must_land(t) &&
+		       t->reports->autopilot == AUTOPILOT_ARDUPILOT;
+	return must_land(t) || (t->facts->is_cleared && t->facts->may_resume);
+}
+
+/* True if the autopilot took our mode, and somebody has changed it back. */
+static bool was_reverted(const struct hold_turn *t)
+{
+	return t->hold->accepted_at != 0 &&
+	       t->now - t->hold->accepted_at >= SHOWN_MS;
+}
+
+/* True if our last command may still take effect, or has. */
+static bool is_pending(const struct hold_turn *t)
+{
+	return t->hold->accepted_at != 0 ||
+	       reports_is_fresh(t->hold->sent_at, t->now);
+}
+
+/* A pilot's "Go to" or "Change altitude" leaves PX4 in the mode Hold. */
+static bool was_moved(const struct hold_turn *t)
+{
+	return position_is_valid(t->hold->place) &&
+	       position_is_valid(t->status->position) &&
+	       hypot(position_distance(t->hold->place, t->status->position),
+		       t->hold->height_m - t->status->height_m) > MOVED_M;
+}
+
+/* ---- stages ---- */
+
+static void on_none(const struct hold_turn *t)
+{
+	if (!t->facts->is_due)
+		return;
+	if (t->status->mode != FLIGHT_MISSION) {
+		yield(t);
+		return;
+	}
+	if (t->facts->is_cleared)
+		return;
+	if (obstacle(t) != NULL) {
+		announce(t, SEVERITY_WARNING, obstacle(t));
+		return;
+	}
+
+	enter(t->hold, HOLD_STOPPING);
+	t->hold->mission_mode = t->reports->mode;
+	t->hold->item = t->status->item;
+	t->hold->place = (struct position){0};
+	try_mode(t, t->reports->modes->hold);
+}
+
+static void on_held(const struct hold_turn *t)
+{
+	struct mission_hold *hold = t->hold;
+
+	if (!position_is_valid(hold->place) &&
+		hypot(t->status->speed_m_s, t->reports->sink_m_s) < 0.5) {
+		hold->place = t->status->position;
+		hold->height_m = t->status->height_m;
+	}
+
+	if (t->reports->mode != t->reports->modes->hold || was_moved(t)) {
+		yield(t);
+	} else if (should_resume(t)) {
+		enter(hold, HOLD_RESUMING);
+		try_mode(t, hold->mission_mode);
+	} else if (t->status->is_failsafe) {
+		announce(t, SEVERITY_WARNING,
+			N_("failsafe during the hold: take over"));
+	} else if (!t->facts->is_cleared) {
+		announce(t, SEVERITY_WARNING,
+			hold->is_on_ground
+				? N_("holding: not cleared to take off")
+				: N_("holding: not cleared to land"));
+	}
+}
+
+static void on_stopping(const struct hold_turn *t)
+{
+	if (t->reports->mode == t->hold->sent_mode && is_pending(t)) {
+		enter(t->hold, HOLD_HELD);
+		on_held(t);
+	} else if (t->reports->mode != t->hold->mission_mode ||
+		   was_reverted(t)) {
+		yield(t);
+	} else if (t->facts->is_due && !t->facts->is_cleared &&
+		   obstacle(t) == NULL) {
+		try_mode(t, t->hold->sent_mode);
+		if (t->hold->tries > TRIES_QUIET)
+			announce(t, SEVERITY_WARNING,
+				N_("NOT cleared and cannot hold: take over"));
+	} else if (!is_pending(t)) {
+		enter(t->hold, HOLD_NONE);
+	}
+}
+
+static void on_resuming(const struct hold_turn *t)
+{
+	enum { SPEED_OVER_GROUND = 1 };
+
+	if (t->reports->mode == t->hold->mission_mode && is_pending(t)) {
+		enter(t->hold, HOLD_NONE);
+		if (t->facts->is_cleared || !must_land(t))
+			announce(t, SEVERITY_NOTICE, N_("mission resumed"));
+		else
+			announce(t, SEVERITY_WARNING,
+				N_("battery low: no hold, NOT cleared"));
+
+		/* ArduCopter forgets the mission's speed when it leaves AUTO.
+		 */
+		if (t->reports->autopilot == AUTOPILOT_ARDUPILOT &&
+			t->facts->speed_m_s > 0)
+			outbox_command(t->out, t->status->system,
+				CMD_CHANGE_SPEED, SPEED_OVER_GROUND,
+				(float)t->facts->speed_m_s);
+	} else if (t->reports->mode != t->reports->modes->hold ||
+		   was_reverted(t) || was_moved(t)) {
+		yield(t);
+	} else if (should_resume(t)) {
+		try_mode(t, t->hold->mission_mode);
+		if (t->hold->tries > TRIES_QUIET)
+			announce(t, SEVERITY_WARNING,
+				N_("cannot resume the mission: take over"));
+	} else if (!is_pending(t)) {
+		enter(t->hold, HOLD_HELD);
+	}
+}
+
+static void on_restoring(const struct hold_turn *t)
+{
+	struct mission_hold *hold = t->hold;
+
+	if (!reports_is_fresh(hold->sent_at, t->now) ||
+		hold->tries > TRIES_QUIET)
+		yield(t);
+	else if (t->reports->mode == hold->sent_mode)
+		set_mode(t, hold->their_mode);
+	else if (hold->tries > 0 || t->reports->mode != hold->their_mode)
+		yield(t);
+}
+
+/* Several heartbeats can arrive between two steps, and each change of mode
+ * counts. */
+void hold_read(struct mission_hold *hold,
+	const struct autopilot_reports *reports,
+	const struct mavlink_frame *frame, time_ms now)
+{
+	const uint8_t *payload = frame->payload;
+
+	if (hold->stage != HOLD_STOPPING && hold->stage != HOLD_RESUMING)
+		return;
+
+	if (frame->message == MAVLINK_COMMAND_ACK &&
+		mavlink_u16(payload) == CMD_SET_MODE &&
+		payload[2] == ACCEPTED && payload[8] == frame->system &&
+		payload[9] == COMPONENT_WALLET)
+		hold->accepted_at = now;
+
+	if (hold->accepted_at == 0 && reports->modes != NULL &&
+		reports->mode != hold->mission_mode &&
+		reports->mode != reports->modes->hold) {
+		enter(hold, HOLD_RESTORING);
+		hold->their_mode = reports->mode;
+	}
+}
+
+void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
+	const struct autopilot_reports *reports, const struct hold_facts *facts,
+	time_ms now)
+{
+	const struct aircraft_status *status = &reports->status;
+	const struct hold_turn turn = {hold, out, reports, status, facts, now};
+	bool is_on_ground = status->landed == ON_GROUND;
+
+	if (reports->modes == NULL)
+		return;
+	if (!status->is_armed || is_on_ground != hold->is_on_ground) {
+		if (hold->stage == HOLD_RESUMING &&
+			reports->mode == hold->mission_mode)
+			on_resuming(&turn);
+		else if (hold_is_ours(hold) || hold->stage == HOLD_STOPPING)
+			announce(&turn, SEVERITY_WARNING,
+				N_("hold ended: continue by hand when "
+				   "cleared"));
+		*hold = (struct mission_hold){.is_on_ground = is_on_ground};
+		return;
+	}
+
+	switch (hold->stage) {
+	case HOLD_NONE:
+		on_none(&turn);
+		break;
+	case HOLD_STOPPING:
+		on_stopping(&turn);
+		break;
+	case HOLD_HELD:
+		on_held(&turn);
+		break;
+	case HOLD_RESUMING:
+		on_resuming(&turn);
+		break;
+	case HOLD_RESTORING:
+		on_restoring(&turn);
+		break;
+	case HOLD_YIELDED:
+		break;
+	}
+}

@@ -1,0 +1,61 @@
+/* wallet/mavlink/hold.h -- stops a mission, and resumes it.
+ *
+ * A hold is a change of mode, like a ground station's "Pause": BRAKE in
+ * ArduCopter, Hold in PX4. So the pilot sees it and ends it as usual, and it
+ * lasts if this program dies. PX4 lacks MAV_CMD_DO_PAUSE_CONTINUE, and
+ * ArduCopter refuses that in an item RTL, in a descent and on the ground.
+ *
+ * MAVLink cannot change a mode on a condition. So a command leaves only in
+ * answer to a heartbeat, together with a request for another one. If that shows
+ * that the pilot or a failsafe came first, their mode is restored.
+ */
+#ifndef PERCH_WALLET_MAVLINK_HOLD_H
+#define PERCH_WALLET_MAVLINK_HOLD_H
+
+#include "reports.h"
+
+enum hold_stage {
+	HOLD_NONE,
+	HOLD_STOPPING,
+	HOLD_HELD,
+	HOLD_RESUMING,
+	HOLD_RESTORING, /* our command may have replaced somebody's mode */
+	HOLD_YIELDED,   /* no command until the next touchdown or lift-off */
+};
+
+/* The facts about the next landing, or on the ground the next take-off. */
+struct hold_facts {
+	bool is_due;      /* the aircraft must stop now unless it is cleared */
+	bool is_too_late; /* a stop would not be safe */
+	bool is_cleared;
+	bool may_resume;
+	double speed_m_s; /* set by the mission; 0: the default */
+};
+
+/* All zero at first. */
+struct mission_hold {
+	enum hold_stage stage;
+	bool is_on_ground;
+	uint32_t mission_mode; /* the mode before the hold */
+	uint16_t item;         /* the item at that time */
+	uint32_t sent_mode, their_mode;
+	unsigned tries;
+	time_ms sent_at, accepted_at; /* the last command; 0: never */
+	struct position place; /* the place of rest, once it has stopped */
+	double height_m;
+	const char *warning; /* the last one, and when to repeat it */
+	time_ms warn_at;
+};
+
+/* Read a frame of the autopilot, after reports_read has. */
+void hold_read(struct mission_hold *hold,
+	const struct autopilot_reports *reports,
+	const struct mavlink_frame *frame, time_ms now);
+/* Decide. Call this only directly after a heartbeat. */
+void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
+	const struct autopilot_reports *reports, const struct hold_facts *facts,
+	time_ms now);
+/* True if the aircraft is in a hold that we would resume. */
+bool hold_is_ours(const struct mission_hold *hold);
+
+#endif

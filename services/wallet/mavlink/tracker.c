@@ -1,0 +1,329 @@
+/* wallet/mavlink/tracker.c -- see tracker.h.
+ */
+#include "tracker.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "po/po.h"
+
+enum {
+	LISTEN_MS = 1500, /* each autopilot sends a heartbeat in this time */
+	CRUISE_M_S = 5,   /* if the autopilot's parameter is unknown */
+	PAD_CLEAR_M = 30, /* distance of a hold from the pads */
+	REACTION_S = 3,   /* wait for a heartbeat, one lost command, the link */
+	BRAKING_M_S2 = 2,
+	ASK_S = 10,            /* time to get a clearance before a hold */
+	LOW_M = 5,             /* a descent is not stopped below this height */
+	GROUND_LEAD_MS = 4000, /* hold this long before a take-off */
+};
+
+/* ---- frames ---- */
+
+bool tracker_wants(
+	const struct flight_tracker *tracker, const struct mavlink_frame *frame)
+{
+	if (frame->component != COMPONENT_AUTOPILOT || frame->system == 0)
+		return false;
+	if (frame->system == tracker->reports.status.system)
+		return true;
+	return !tracker->has_begun && frame->message == MAVLINK_HEARTBEAT &&
+	       frame->payload[5] != AUTOPILOT_INVALID &&
+	       (tracker->system == 0 || tracker->system == frame->system);
+}
+
+/* With two autopilots the listening never ends: a guess could hold the wrong
+ * one. */
+static void listen_to(
+	struct flight_tracker *tracker, uint8_t system, time_ms now)
+{
+	if (tracker->begin_at != 0 && !tracker->has_noted_several) {
+		tracker->has_noted_several = true;
+		outbox_note(
+			&tracker->out, N_("Several aircraft send on this link. "
+					  "Choose one with --mavlink-system."));
+	}
+	tracker->reports = (struct autopilot_reports){.status.system = system};
+	tracker->begin_at =
+		tracker->has_noted_several ? INT64_MAX : now + LISTEN_MS;
+}
+
+void tracker_read(struct flight_tracker *tracker,
+	const struct mavlink_frame *frame, time_ms now)
+{
+	struct autopilot_reports *reports = &tracker->reports;
+	bool was_armed = reports->status.is_armed;
+	bool had_link = reports_is_fresh(reports->heartbeat_at, now);
+
+	if (!tracker_wants(tracker, frame))
+		return;
+	if (frame->system != reports->status.system)
+		listen_to(tracker, frame->system, now);
+
+	download_read(&tracker->download, &tracker->out, reports, frame, now);
+	reports_read(reports, frame, now);
+	hold_read(&tracker->hold, reports, frame, now);
+	if (frame->message != MAVLINK_HEARTBEAT)
+		return;
+
+	tracker->has_heartbeat = true;
+	if (was_armed && !reports->status.is_armed)
+		memset(tracker->cleared_until, 0,
+			sizeof(tracker->cleared_until));
+	if (!had_link || (!was_armed && reports->status.is_armed))
+		download_refresh(&tracker->download, now);
+}
+
+/* ---- progress ---- */
+
+static size_t current_leg(const struct aircraft_status *status)
+{
+	const struct mission_plan *plan = &status->mission;
+	bool is_down = status->landed == ON_GROUND;
+	size_t leg = 0;
+
+	while (leg < plan->leg_count &&
+		plan->legs[leg].landing_item < status->item + (is_down ? 1 : 0))
+		leg++;
+
+	/* The next item can be reported before the touchdown is. */
+	if (leg > 0 && status->landed == LANDING &&
+		(leg == plan->leg_count ||
+			status->item <= plan->legs[leg].take_off_item))
+		return leg - 1;
+	/* PX4 stays at the last item until the mission is started again. */
+	return leg == plan->leg_count && !status->is_armed ? 0 : leg;
+}
+
+/* Both autopilots set their home when they arm. */
+static struct mission_start start_here(const struct autopilot_reports *reports)
+{
+	const struct aircraft_status *status = &reports->status;
+
+	return (struct mission_start){
+		.place = status->position,
+		.home = status->is_armed ? status->home : status->position,
+		.height_m = status->height_m,
+		.home_m = reports->home_m,
+		.cruise_m_s = reports->cruise_m_s > 0 ? reports->cruise_m_s
+						      : CRUISE_M_S,
+	};
+}
+
+static void update_plan(struct flight_tracker *tracker)
+{
+	struct aircraft_status *status = &tracker->reports.status;
+	struct mission_start start = start_here(&tracker->reports);
+
+	if (status->mission.generation != tracker->download.generation)
+		memset(tracker->cleared_until, 0,
+			sizeof(tracker->cleared_until));
+	status->mission.generation = tracker->download.generation;
+
+	start.place = position_is_valid(tracker->origin) ? tracker->origin
+							 : start.home;
+	start.height_m = 0;
+	mission_find_legs(&tracker->download.mission, &status->mission, &start);
+}
+
+static void update_progress(struct flight_tracker *tracker)
+{
+	struct aircraft_status *status = &tracker->reports.status;
+	const struct mission_download *download = &tracker->download;
+
+	if (download->generation != status->mission.generation ||
+		(download->generation > 0 && tracker->has_heartbeat))
+		update_plan(tracker);
+	status->leg = current_leg(status);
+
+	if (status->landed == ON_GROUND) {
+		tracker->ground = status->position;
+		tracker->away_m = 0;
+		if (status->leg == 0 && !status->is_armed)
+			status->mission.legs[0].from = tracker->origin =
+				status->position;
+	} else if (position_is_valid(status->position)) {
+		struct position from = position_is_valid(tracker->ground)
+					       ? tracker->ground
+					       : status->home;
+
+		tracker->away_m = fmax(tracker->away_m,
+			position_distance(from, status->position));
+	}
+
+	/* PX4 flies an item RTL in the mode RTL. */
+	if (tracker->reports.autopilot == AUTOPILOT_PX4 &&
+		status->mode == FLIGHT_RETURNING && !status->is_failsafe &&
+		status->leg < status->mission.leg_count &&
+		status->item < download->mission.count &&
+		download->mission.items[status->item].kind == ITEM_RETURN)
+		status->mode = FLIGHT_MISSION;
+}
+
+/* ---- the place of a hold ---- */
+
+/* A take-off can be stopped only in a delay before it. Later, the command would
+ * arrive while the aircraft leaves the ground. The hold begins late, because an
+ * autopilot may disarm itself in it. */
+static void check_take_off(
+	struct flight_tracker *tracker, struct hold_facts *facts, time_ms now)
+{
+	const struct autopilot_reports *reports = &tracker->reports;
+	struct aircraft_status *status = &tracker->reports.status;
+	const struct mission_leg *leg = &status->mission.legs[status->leg];
+	time_ms delay =
+		mission_last_delay(&tracker->download.mission, status->item);
+	time_ms left = delay > 0 ? reports->item_since + delay - now : 0;
+
+	status->remaining_ms = leg->flight_ms;
+	if (status->leg == 0)
+		return;
+
+	facts->is_due =
+		delay > 0 ? left <= GROUND_LEAD_MS || !reports->saw_item_begin
+			  : status->item == leg->take_off_item;
+	facts->is_too_late = delay == 0;
+	facts->is_cleared = tracker->cleared_until[status->leg][LEG_TAKE_OFF] >
+			    now + GROUND_LEAD_MS;
+	facts->may_resume = facts->may_resume && left <= 0;
+}
+
+static void check_landing(struct flight_tracker *tracker,
+	struct hold_facts *facts, const struct mission_rest *rest, time_ms now)
+{
+	const struct autopilot_reports *reports = &tracker->reports;
+	struct aircraft_status *status = &tracker->reports.status;
+	time_ms until = tracker->cleared_until[status->leg][LEG_LANDING];
+	double speed = fmax(status->speed_m_s, rest->speed_m_s);
+	double stop_m = PAD_CLEAR_M + speed * REACTION_S +
+			speed * speed / (2 * BRAKING_M_S2);
+	/* Between pads that are close together, it holds half way. */
+	bool has_left =
+		status->landed == IN_AIR &&
+		status->item >
+			status->mission.legs[status->leg].take_off_item &&
+		tracker->away_m >=
+			fmin(PAD_CLEAR_M,
+				rest->distance_m -
+					status->speed_m_s * 2 * REACTION_S);
+
+	status->remaining_ms = rest->time_ms;
+	status->is_near = rest->distance_m <= stop_m + speed * ASK_S ||
+			  hold_is_ours(&tracker->hold);
+
+	/* A clearance must last until the descent begins. */
+	if (status->landed == LANDING) {
+		facts->is_cleared = until > reports->descent_since;
+	} else {
+		facts->is_cleared =
+			until >
+			now + (time_ms)(1000 * fmin(rest->distance_m, stop_m) /
+					speed);
+		facts->is_due = has_left && rest->distance_m <= stop_m;
+	}
+}
+
+/* Without a leg nothing is cleared, and the descent is the first sign of a
+ * landing. An aircraft that sinks no more may be on a pad above its home. */
+static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
+{
+	const struct autopilot_reports *reports = &tracker->reports;
+	struct aircraft_status *status = &tracker->reports.status;
+	struct mission_start start = start_here(reports);
+	struct mission_rest rest = mission_rest_from(
+		&tracker->download.mission, status->item, &start);
+	bool is_descending = status->landed == LANDING;
+	bool may_touch = reports->sink_m_s < 0.2 &&
+			 !reports_is_fresh(reports->descent_since, now);
+	struct hold_facts facts = {
+		.is_due = is_descending,
+		.is_too_late = is_descending &&
+			       (status->height_m < LOW_M || may_touch),
+		.may_resume = tracker->download.is_current,
+		.speed_m_s =
+			rest.speed_m_s != start.cruise_m_s ? rest.speed_m_s : 0,
+	};
+
+	status->is_near = false;
+	status->remaining_ms = 0;
+	if (status->leg == status->mission.leg_count)
+		return facts;
+
+	if (status->landed == ON_GROUND)
+		check_take_off(tracker, &facts, now);
+	else if (status->landed != UNDEFINED)
+		check_landing(tracker, &facts, &rest, now);
+	return facts;
+}
+
+static void note_no_hold(struct flight_tracker *tracker)
+{
+	if (tracker->reports.status.can_hold || tracker->has_noted_no_hold)
+		return;
+
+	tracker->has_noted_no_hold = true;
+	outbox_text(
+		&tracker->out, SEVERITY_WARNING, "cannot hold this aircraft");
+	outbox_note(&tracker->out,
+		tracker->reports.restarts
+			? N_("--hold has no effect, because the mission would "
+			     "start again after a hold. Set the autopilot's "
+			     "MIS_RESTART to 0.")
+			: N_("--hold has no effect, because this is no copter "
+			     "with ArduPilot or PX4. The pilot must wait for "
+			     "each clearance."));
+}
+
+void tracker_step(struct flight_tracker *tracker, time_ms now)
+{
+	struct autopilot_reports *reports = &tracker->reports;
+	struct aircraft_status *status = &reports->status;
+
+	if (tracker->begin_at == 0 || now < tracker->begin_at)
+		return;
+	tracker->has_begun = true;
+
+	reports_step(reports, &tracker->out, now);
+	if (reports_is_fresh(reports->heartbeat_at, now))
+		download_step(
+			&tracker->download, &tracker->out, status->system, now);
+	update_progress(tracker);
+
+	struct hold_facts facts = find_facts(tracker, now);
+	if (tracker->may_hold && tracker->has_heartbeat &&
+		reports->heartbeat_at == now && status->is_connected) {
+		note_no_hold(tracker);
+		hold_step(&tracker->hold, &tracker->out, reports, &facts, now);
+	}
+	tracker->has_heartbeat = false;
+
+	status->is_held = hold_is_ours(&tracker->hold);
+	if (status->is_held)
+		status->mode = FLIGHT_MISSION;
+}
+
+void tracker_clear(struct flight_tracker *tracker, unsigned generation,
+	size_t leg, enum leg_end end, time_ms until, time_ms now)
+{
+	const struct mission_plan *plan = &tracker->reports.status.mission;
+
+	if (generation != plan->generation || leg >= plan->leg_count)
+		return;
+	/* A clearance that has run out still covers the descent that it began.
+	 */
+	if (until != 0 || tracker->cleared_until[leg][end] > now)
+		tracker->cleared_until[leg][end] = until;
+}
+
+void tracker_end(struct flight_tracker *tracker)
+{
+	if (hold_is_ours(&tracker->hold) ||
+		tracker->hold.stage == HOLD_STOPPING)
+		outbox_text(&tracker->out, SEVERITY_WARNING,
+			"wallet ended in a hold: resume by hand");
+	else if (tracker->reports.status.is_armed &&
+		 tracker->reports.status.leg <
+			 tracker->reports.status.mission.leg_count)
+		outbox_text(&tracker->out, SEVERITY_WARNING,
+			"wallet ended: no clearance, no hold");
+}
