@@ -104,7 +104,7 @@ static bool find_promise(const struct api_call *call,
 }
 
 /* The operations of a transaction, and the prices that they have got so far. */
-struct signing {
+struct quoted_tx {
 	const struct api_call *call;
 	struct perch_tx *tx;
 	bool may_amend; /* the caller itself has asked for another window */
@@ -119,7 +119,7 @@ static struct op op_at(const struct perch_tx *tx, size_t index)
 }
 
 /* True if an `amend` gives a reservation worse terms than it has. */
-static bool is_dearer(const struct signing *self, size_t index,
+static bool is_dearer(const struct quoted_tx *self, size_t index,
 	const struct perch_outcome *quote)
 {
 	struct op op = op_at(self->tx, index);
@@ -143,7 +143,7 @@ static bool is_dearer(const struct signing *self, size_t index,
  * --max-untold limits both. A reservation that the service moves by itself must
  * not become dearer. */
 static bool may_sign(
-	struct signing *self, size_t index, const struct perch_outcome *quote)
+	struct quoted_tx *self, size_t index, const struct perch_outcome *quote)
 {
 	uint64_t untold = self->call->airway->max_untold, sum = 0;
 	struct promise promise;
@@ -166,7 +166,7 @@ static bool may_sign(
 	       is_yen(view_text(quote->currency));
 }
 
-static bool has_price(const struct signing *self, time_ms now)
+static bool has_price(const struct quoted_tx *self, time_ms now)
 {
 	const struct api_call *call = self->call;
 	struct detail_quote quote;
@@ -187,7 +187,7 @@ static bool has_price(const struct signing *self, time_ms now)
  * operations before. Return the position of the one that is refused with a
  * quote, or PERCH_OPS_MAX. */
 static size_t try_tx(
-	const struct signing *self, time_ms now, struct perch_outcome *quote)
+	const struct quoted_tx *self, time_ms now, struct perch_outcome *quote)
 {
 	static uint8_t scratch[RECEIPT_SCRATCH];
 	static struct tx_view tx;
@@ -219,7 +219,7 @@ static size_t try_tx(
 void quotes_sign(
 	const struct api_call *call, struct perch_tx *tx, bool may_amend)
 {
-	struct signing self = {call, tx, may_amend};
+	struct quoted_tx self = {call, tx, may_amend};
 	const struct perch_id id = tx->id;
 	time_ms now = clock_wall(),
 		last = state_time_floor(ledger_state(call->airway));
