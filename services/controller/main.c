@@ -303,8 +303,9 @@ static int open_health_file(void)
 static int run(struct controller *controller)
 {
 	static struct loop loop;
-	struct core_config config = {
-		.interlock = &controller->orders.interlock};
+	struct core_config config = {.interlock = &controller->orders.interlock,
+		.is_listed = controller->driver->is_listed,
+		.device = &controller->device};
 	time_ms clearance;
 
 	if (duration_parse(options_text(&options, "clearance"), &clearance) !=

@@ -41,6 +41,28 @@ TEST(departure_needs_its_aircraft)
 	assert_string_equal(submitted_tx(CORE_TX_CLEAR).state.aircraft, "JA01");
 }
 
+static bool is_listed(const void *device, const char *aircraft)
+{
+	return strcmp(device, aircraft) == 0;
+}
+
+TEST(an_unlisted_aircraft_waits_until_it_is_listed)
+{
+	static char listed[] = "JA02";
+	static void *const device = listed;
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.core.config.is_listed = is_listed;
+	fixture.core.config.device = &device;
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNLISTED);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	memcpy(listed, "JA01", sizeof(listed));
+	send_ledger();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
 TEST(absence_answers_a_priced_request_once)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
@@ -157,6 +179,7 @@ static void cause_obstacle(
 	case OBSTACLE_NONE:
 	case OBSTACLE_NO_LEDGER:
 	case OBSTACLE_NOT_THERE:
+	case OBSTACLE_UNLISTED:
 	case OBSTACLE_UNPROVED:
 	case OBSTACLE_REFUSED: /* see controller_refusal.c */
 	case OBSTACLE_UNREADY:

@@ -132,6 +132,9 @@ struct core_config {
 	int64_t clearance_ms;              /* how long a clearance lasts */
 	int64_t weather_ms;                /* span of a weather report */
 	const struct interlock *interlock; /* open orders */
+	/* The driver's function, or NULL, and its argument once it is open. */
+	bool (*is_listed)(const void *device, const char *aircraft);
+	void *const *device;
 };
 
 /* A permitted movement, and the block that permits it. */

@@ -37,6 +37,9 @@ static const struct {
 		N_("the weather is measured for too short a time, so this may "
 		   "be a lull; take-offs wait for --weather-span")},
 	[OBSTACLE_NO_NAME] = {"no_name", N_("no aircraft is named")},
+	[OBSTACLE_UNLISTED] = {"unlisted",
+		N_("the port would not see this aircraft on a pad; add it to "
+		   "the file of mavlink-aircraft")},
 	[OBSTACLE_REFUSED] = {"refused", N_("the pad's device refuses")},
 	[OBSTACLE_RECOVERING] = {"recovering",
 		N_("the pad was unusable a moment ago, and has to stay in "

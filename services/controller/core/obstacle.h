@@ -22,6 +22,7 @@ enum core_obstacle {
 	OBSTACLE_GROUND,   /* the arriving aircraft has not taken off yet */
 	OBSTACLE_WEATHER,
 	OBSTACLE_NO_NAME,    /* the reservation names no aircraft */
+	OBSTACLE_UNLISTED,   /* the device would not see this aircraft */
 	OBSTACLE_REFUSED,    /* the pad's device refuses */
 	OBSTACLE_RECOVERING, /* the pad is still reported as unusable */
 	OBSTACLE_UNREADY,    /* the device has not confirmed its preparation */
