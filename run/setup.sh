@@ -65,6 +65,7 @@ tests       module:paho.mqtt            python3-paho-mqtt      python3-paho-mqtt
 tests       module:yaml                 python3-yaml           python3-pyyaml       python-yaml
 tests       module:icalendar            python3-icalendar      python3-icalendar    python-icalendar
 tests       module:jsonschema           python3-jsonschema     python3-jsonschema   python-jsonschema
+tests       program:lua5.3              lua5.3                 -                    lua53
 tests       program:openssl             openssl                openssl              openssl
 tests       zone:Asia/Tokyo             tzdata                 tzdata               tzdata
 texts       program:xgettext            gettext                gettext              gettext

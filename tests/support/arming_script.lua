@@ -1,0 +1,102 @@
+-- tests/support/arming_script.lua -- plays ArduPilot for the script arg[1].
+--
+-- The bindings follow AP_Scripting/lua_bindings.cpp of ArduPilot 4.7. There are
+-- no others, so a script that tried to steer or disarm would fail here.
+
+local now = math.maxinteger - 5000 -- the clock wraps during the cases
+local values, inbox, requests = {}, {}, 0
+local is_armed, refusal = false, nil
+
+function millis()
+  return {toint = function() return now end}
+end
+function Parameter(name)
+  return {get = function() return values[name] + 0.0 end}
+end
+param = {
+  add_table = function() return true end,
+  add_param = function(_, _, _, name, value)
+    values["PERCH_" .. name] = value
+    return true
+  end,
+}
+arming = {
+  get_aux_auth_id = function() return 0 end,
+  is_armed = function() return is_armed end,
+  set_aux_auth_passed = function() refusal = nil end,
+  set_aux_auth_failed = function(_, _, text)
+    assert(#("PreArm: " .. text) < 50)
+    refusal = text
+  end,
+}
+mavlink = {
+  init = function() end,
+  register_rx_msgid = function() end,
+  receive_chan = function() return table.remove(inbox, 1) end,
+  send_chan = function(_, channel, id, payload)
+    assert(channel < 5, "out of range")
+    assert(id == 76 and payload:sub(29) == "\xb9\x0b\x0a\0\0")
+    requests = requests + 1
+  end,
+}
+
+local update, step_ms = dofile(arg[1])
+
+local function advance(span_ms)
+  for _ = 1, span_ms, step_ms do
+    now = now + step_ms
+    update, step_ms = update()
+  end
+end
+
+-- Deliver a COMMAND_ACK as a mavlink_message_t. By default it accepts for 3 s.
+local function answer(ack)
+  table.insert(inbox, string.pack("<I2BBBBBBBI3 I2BBi4BB",
+    0, 0xfd, 10, 0, 0, 0, ack.sender or 10, 191, 77, ack.command or 3001,
+    ack.result or 0, 0, ack.seconds or 3, ack.target or 1, 1))
+  advance(step_ms)
+end
+
+-- Silence and answers to others permit nothing.
+advance(1000)
+answer{sender = 255}
+answer{command = 400}
+answer{target = 0}
+assert(refusal:find("no port answers") and requests > 0)
+answer{seconds = -1}
+assert(refusal)
+
+-- An authorisation expires, after 3 s at the latest.
+for _, seconds in ipairs{1, 3, 600} do
+  answer{seconds = seconds}
+  advance(1000 * math.min(seconds, 3) - 700)
+  assert(not refusal)
+  advance(700)
+  assert(refusal)
+end
+
+-- An abort counts at once, and also against another port.
+answer{}
+answer{result = 1}
+answer{}
+assert(refusal:find("not cleared"))
+advance(1200)
+assert(not refusal)
+
+-- An armed aircraft sends nothing, and needs a new answer afterwards.
+is_armed, requests = true, 0
+answer{}
+advance(1000)
+assert(requests == 0)
+is_armed = false
+advance(step_ms)
+assert(refusal)
+
+-- An error refuses, and the way out still works.
+answer{}
+values.PERCH_SYSID = 300
+advance(600)
+assert(refusal:find("script error"))
+values.PERCH_ENABLE = 0
+advance(step_ms)
+assert(not refusal)
