@@ -191,7 +191,7 @@ set(tests_of_airway scheduler)
 set(tests_of_controller autopilots concern controller controller_facts controller_refusal
 	controller_day controller_flight controller_weather
 	fleet interlock mavlink dji dji_reports iso5491 mqtt
-	orders other_half pads program senders)
+	orders other_half pads program senders visitors)
 set(tests_of_evaluator archive evaluator lists present statements)
 set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
 	log_writer miner joined publish io io_snapshots search serve space tx_queue
@@ -399,7 +399,7 @@ if(PERCH_FUZZ)
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
 		opening_hours roster endpoint forwarded snapshot_steps twins
-		preview evaluators)
+		preview evaluators aircraft_list)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

@@ -198,6 +198,9 @@ static void write_driver(FILE *file, const char *driver)
 		fprintf(file, "driver = %s\n", driver);
 	if (driver != NULL && strcmp(driver, "sim") == 0)
 		fprintf(file, "sim-world = ./world\n");
+	if (driver != NULL && strcmp(driver, "mavlink") == 0)
+		fprintf(file, "mavlink-listen = \"127.0.0.1:14560\"\n"
+			      "# mavlink-aircraft = ./aircraft.zpl\n");
 }
 
 /* Return the address that an evaluator binds. A name means all interfaces, as

@@ -223,6 +223,7 @@ enum err mavlink_read(struct mavlink_frame *out, size_t *at, struct view bytes,
 		if (message == NULL) {
 			*at += size;
 		} else if (decode_frame(out, rest.data, message, key)) {
+			out->size = size;
 			*at += size;
 			return ERR_OK;
 		} else {

@@ -45,6 +45,7 @@ struct mavlink_frame {
 	uint8_t version; /* 1 or 2 */
 	uint8_t sequence, system, component;
 	uint32_t message;
+	size_t size; /* bytes of the whole frame, if it was read */
 	/* True if the frame was read with a valid signature. */
 	bool is_signed;
 	uint8_t link;   /* the signature's link id */

@@ -10,6 +10,7 @@
 #include "client/clearance_text.h"
 #include "contract/clearance_file.h"
 #include "mavlink/mavlink.h"
+#include "controller/drivers/mavlink/aircraft_list.h"
 #include "controller/drivers/program/pad_report.h"
 #include "gen/common.h"
 #include "gen/request.h"
@@ -150,6 +151,24 @@ static void fuzz_mavlink(struct view bytes)
 	}
 }
 
+/* Each aircraft of an accepted file can be told from the others. */
+static void fuzz_aircraft_list(struct view bytes)
+{
+	static const struct driver_setup setup = {
+		.pad_count = 1, .pads = {"A"}};
+	struct aircraft_list list = {0};
+	char why[ZPL_WHY];
+
+	if (aircraft_list_parse(&list, why, &setup, "file", bytes) != ERR_OK)
+		CHECK(list.count == 0);
+	for (size_t i = 0; i < list.count; i++) {
+		const struct listed_aircraft *one = &list.items[i];
+
+		CHECK(aircraft_list_find(&list, one->serial) == one);
+		CHECK(one->has_key || one->listen.port != 0);
+	}
+}
+
 /* Read a line of a pad program. If it is accepted, its parts make the same
  * report again. */
 static void fuzz_pad_report(struct view bytes)
@@ -261,6 +280,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"base45", fuzz_base45},
 	{"ed25519", fuzz_ed25519, .is_slow = true},
 	{"mavlink", fuzz_mavlink},
+	{"aircraft_list", fuzz_aircraft_list},
 	{"pad_report", fuzz_pad_report},
 	{"connect", fuzz_connect},
 	{"zap", fuzz_zap},

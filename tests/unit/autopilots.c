@@ -427,7 +427,7 @@ TEST(landing_without_a_position)
 	open_driver();
 	rig.ops->land(&rig, 0, A);
 
-	assert_string_equal(log_of(SOON_MS), "");
+	assert_null(strstr(log_of(SOON_MS), A));
 	assert_string_equal(rig_autopilot(&rig, A)->text, "");
 	assert_string_equal(read_pad(0).refusal, "no usable position of JA01");
 	finish();

@@ -8,8 +8,8 @@
  * message for a landing: there, only the operator waits for the clearance.
  *
  * Only the autopilot speaks for an aircraft. Its companion computer, camera and
- * others send messages with the same system id. senders.h decides whether a
- * message really comes from the autopilot.
+ * others send messages with the same system id. mavlink_receive.h decides from
+ * which autopilot a message comes.
  */
 #include "controller/driver.h"
 
@@ -19,22 +19,23 @@
 #include <string.h>
 
 #include "arming.h"
+#include "mavlink_receive.h"
 #include "service/log.h"
-
-enum {
-	DATAGRAMS_MAX = 256, /* most datagrams of one socket in a poll */
-	DATAGRAM_MAX = 2048,
-};
+#include "visitors.h"
 
 static const struct setting settings[] = {
 	{"mavlink-listen", "HOST:PORT",
 		"mavlink: UDP address to which the aircraft send, like "
-		"[::]:14550 for all of IPv4 and IPv6 (default: "
+		"[::]:14560 for all of IPv4 and IPv6 (default: "
 		"127.0.0.1:14550, which only this machine reaches)",
 		"127.0.0.1:14550"},
+	{"mavlink-aircraft", "FILE",
+		"mavlink: file of the aircraft, each with its own key or UDP "
+		"port. A change needs no restart"},
 	{"mavlink-key", "FILE",
 		"mavlink: file with the passphrase of the signatures, or with "
-		"their key as 64 hex digits. Then only signed messages count"},
+		"their key as 64 hex digits. Then only signed messages of "
+		"mavlink-vehicles count"},
 	{"mavlink-system", "ID",
 		"mavlink: system id of this controller, 1 to 255, as in PX4's "
 		"COM_ARM_AUTH_ID (default: 10)",
@@ -53,105 +54,6 @@ static const struct setting settings[] = {
 };
 
 /* ---- receiving messages ---- */
-
-static const char *address_text(
-	char out[ENDPOINT_SIZE], const union socket_address *address)
-{
-	struct endpoint endpoint = endpoint_of(socket_address_ip(&address->any),
-		socket_address_port(&address->any));
-
-	return endpoint_print_bare(out, &endpoint);
-}
-
-/* Log why the messages of an aircraft do not count. */
-static void log_fault(const struct vehicle *vehicle,
-	const struct senders *senders, enum claim fault,
-	const union socket_address *from)
-{
-	char address[ENDPOINT_SIZE], other[ENDPOINT_SIZE];
-
-	if (fault == CLAIM_UNSIGNED)
-		log_warn("mavlink",
-			"messages of %s from %s have no valid signature, so "
-			"they do not count. If it is really there, give its "
-			"autopilot the key of mavlink-key",
-			vehicle->aircraft, address_text(address, from));
-	else if (fault == CLAIM_LATE)
-		log_warn("mavlink",
-			"messages of %s from %s were signed more than a minute "
-			"ago, so they do not count. Perhaps somebody repeats "
-			"them. If not, correct the clock of its autopilot or "
-			"of this machine",
-			vehicle->aircraft, address_text(address, from));
-	else if (fault == CLAIM_REPEATED)
-		log_warn("mavlink",
-			"signatures of %s from %s have a timestamp that is not "
-			"later than the one before, so these messages do not "
-			"count. Let the sender raise the timestamp with each "
-			"message, and send them by one route. If it does, "
-			"somebody repeats them",
-			vehicle->aircraft, address_text(address, from));
-	else if (fault == CLAIM_DISPUTED)
-		log_warn("mavlink",
-			"%s and %s both send as %s (system id %u), so every "
-			"pad on which it could be is unknown. Give each "
-			"aircraft its own system id and a single link. If one "
-			"sender is a stranger, set mavlink-key",
-			address_text(address, &senders->last[0].address),
-			address_text(other, &senders->last[1].address),
-			vehicle->aircraft, vehicle->system);
-}
-
-static struct vehicle *find_system(struct fleet *fleet, uint8_t system)
-{
-	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		if (fleet->vehicles[i].is_listed &&
-			fleet->vehicles[i].system == system)
-			return &fleet->vehicles[i];
-	}
-	return NULL;
-}
-
-/* True if a sender that does not count needs a signed frame from us. An
- * autopilot without a clock takes the time from it. ArduPilot with a new key
- * goes on in version 1, which has no signatures, until it gets version 2. */
-static bool needs_greeting(const struct mavlink_frame *frame, enum claim claim)
-{
-	return claim == CLAIM_LATE ||
-	       (claim == CLAIM_UNSIGNED && frame->version == 1);
-}
-
-/* Return the aircraft that sent a message, or NULL if it does not count. */
-static struct vehicle *find_sender(struct mav *mav,
-	const struct mavlink_frame *frame, const struct udp_route *from)
-{
-	struct vehicle *vehicle = find_system(&mav->fleet, frame->system);
-	struct vehicle_link *link;
-	enum claim claim;
-
-	if (vehicle == NULL)
-		return NULL;
-	link = mav_link(mav, vehicle);
-	claim = senders_check(&link->senders, frame, &from->remote,
-		mav->fleet.now, mav->key != NULL);
-	if (claim == CLAIM_VALID || claim == CLAIM_DISPUTED ||
-		claim == CLAIM_LATE)
-		fleet_received(&mav->fleet, vehicle);
-	if (claim == CLAIM_VALID) {
-		link->route = *from;
-		link->at = mav->fleet.now;
-		return vehicle;
-	}
-	if (claim == CLAIM_DISPUTED)
-		vehicle->reported_at = 0; /* as if it had never reported */
-	if (needs_greeting(frame, claim) &&
-		senders_may_greet(
-			&link->senders, &from->remote, mav->fleet.now))
-		mav_send_heartbeat(mav, vehicle, from);
-	if (senders_is_new_fault(&link->senders, claim, mav->fleet.now))
-		log_fault(vehicle, &link->senders, claim, &from->remote);
-	return NULL;
-}
 
 /* Version 2 leaves out zeros at the end, so a heartbeat that is cut short would
  * read as "disarmed". A whole one has a status or a version after its mode. */
@@ -200,15 +102,9 @@ static void on_heartbeat(
 	}
 }
 
-static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
-	const struct udp_route *from)
+static void on_frame(struct mav *mav, struct vehicle *vehicle,
+	const struct mavlink_frame *frame)
 {
-	struct vehicle *vehicle = frame->component == COMPONENT_AUTOPILOT
-					  ? find_sender(mav, frame, from)
-					  : NULL;
-
-	if (vehicle == NULL)
-		return;
 	if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
 		mav_link(mav, vehicle)->position_at = mav->fleet.now;
 
@@ -226,23 +122,6 @@ static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
 		arming_answer(mav, vehicle);
 }
 
-static void receive(struct mav *mav, int fd)
-{
-	for (int i = 0; i < DATAGRAMS_MAX; i++) {
-		uint8_t bytes[DATAGRAM_MAX];
-		struct udp_route from;
-		struct mavlink_frame frame;
-		ssize_t got = udp_receive(fd, bytes, sizeof(bytes), &from);
-		size_t at = 0;
-
-		if (got < 0)
-			break;
-		while (mavlink_read(&frame, &at, view_of(bytes, (size_t)got),
-			       mav->key) == ERR_OK)
-			on_frame(mav, &frame, &from);
-	}
-}
-
 /* ---- functions of the driver ---- */
 
 static void mav_poll(void *self, time_ms now)
@@ -250,8 +129,8 @@ static void mav_poll(void *self, time_ms now)
 	struct mav *mav = self;
 
 	mav->fleet.now = now;
-	for (size_t i = 0; i < mav->listener.count; i++)
-		receive(mav, mav->listener.fds[i]);
+	visitors_poll(mav);
+	mav_receive(mav, on_frame);
 	arming_poll(mav);
 	mav_send_due(mav);
 	fleet_expect(&mav->fleet);
@@ -268,6 +147,11 @@ static void mav_vacated(void *self, size_t pad, time_ms at)
 	fleet_vacated(&((struct mav *)self)->fleet, pad, at);
 }
 
+static bool mav_is_listed(const void *self, const char *aircraft)
+{
+	return fleet_find(&((const struct mav *)self)->fleet, aircraft) != NULL;
+}
+
 static void mav_timetable(
 	void *self, const struct perch_reservation *list, size_t count)
 {
@@ -275,6 +159,12 @@ static void mav_timetable(
 
 	fleet_timetable(&mav->fleet, &mav->setup, list, count);
 	arming_timetable(mav, list, count);
+
+	mav->has_unlisted_request = false;
+	for (size_t i = 0; i < count; i++) {
+		if (list[i].asked != 0 && !mav_is_listed(mav, list[i].aircraft))
+			mav->has_unlisted_request = true;
+	}
 }
 
 /* Return ERR_OK if the aircraft is known and not silent. */
@@ -362,37 +252,6 @@ static enum err mav_close(void *self, size_t pad)
 	return err;
 }
 
-/* ---- reading the settings ---- */
-
-static void read_key(struct mav *mav, const struct driver_setup *setup)
-{
-	const char *path = options_text(setup->options, "mavlink-key");
-	const char *why;
-
-	if (path == NULL)
-		return;
-	why = signing_read_key(&mav->key_bytes, path);
-	if (why != NULL)
-		driver_refuse(setup, "mavlink-key", path, why);
-	mav->key = &mav->key_bytes;
-}
-
-/* Open the sockets of the setting mavlink-listen. */
-static void listen_on(struct mav *mav, const struct driver_setup *setup)
-{
-	mav->listener =
-		listener_open(setup->options, "mavlink-listen", SOCK_DGRAM);
-	for (size_t i = 0; i < mav->listener.count; i++)
-		udp_prepare(mav->listener.fds[i]);
-
-	if (mav->key == NULL && mav->listener.is_public)
-		log_warn("mavlink",
-			"whoever reaches %s can send in the name of an "
-			"aircraft, because no signature is required. Set "
-			"mavlink-key",
-			options_text(setup->options, "mavlink-listen"));
-}
-
 static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 {
 	struct mav *mav = self;
@@ -402,13 +261,12 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	fleet_read_settings(&mav->fleet, setup);
 	mav->system = (uint8_t)options_number(
 		setup->options, "mavlink-system", 1, 255);
-	read_key(mav, setup);
-	listen_on(mav, setup);
+	visitors_open(mav);
 }
 
 static void mav_end(void *self)
 {
-	listener_close(&((struct mav *)self)->listener);
+	visitors_close(self);
 }
 
 const struct driver driver_mavlink = {
@@ -419,6 +277,7 @@ const struct driver driver_mavlink = {
 	.end = mav_end,
 	.poll = mav_poll,
 	.pad_state = mav_pad_state,
+	.is_listed = mav_is_listed,
 	.timetable = mav_timetable,
 	.vacated = mav_vacated,
 	.prepare = mav_prepare,

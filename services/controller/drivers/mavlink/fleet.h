@@ -89,7 +89,7 @@ struct fleet {
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];
 };
 
-/* Read the aircraft and the pads. A wrong setting ends the program. */
+/* Read the pads and the claims. A wrong setting ends the program. */
 void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup);
 
 /* List an aircraft, with the claims that it has from before. It keeps its index

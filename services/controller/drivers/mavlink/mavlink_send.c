@@ -51,7 +51,8 @@ static void send_to(struct mav *mav, const struct vehicle *to,
 	frame->link = link_id(mav);
 	frame->stamp =
 		signing_next_stamp(&link->senders.signing, mav->fleet.now);
-	size = mavlink_write(bytes, frame, mav->key);
+	size = mavlink_write(
+		bytes, frame, link->listed.has_key ? &link->listed.key : NULL);
 	udp_send(route, view_of(bytes, size));
 }
 
@@ -81,8 +82,8 @@ static void send_heartbeats(struct mav *mav)
 	}
 }
 
-/* PX4 asks every second whether it may arm, also while nobody wants to. So a
- * text is not repeated while its cause lasts. */
+/* An aircraft may ask again and again whether it may arm, also while nobody
+ * wants to. So a text is not repeated while its cause lasts. */
 void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text)
 {
 	struct vehicle_link *link = mav_link(mav, to);
@@ -95,6 +96,18 @@ void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text)
 	link->text_at = mav->fleet.now;
 	if (!is_repeated)
 		mav_send_frame(mav, to, &frame);
+}
+
+void mav_send_unsigned_text(
+	const struct udp_route *to, uint8_t system, const char *text)
+{
+	struct mavlink_frame frame = mavlink_text(SEVERITY_WARNING, text);
+	uint8_t bytes[MAVLINK_FRAME_MAX];
+
+	frame.version = 2;
+	frame.system = system;
+	frame.component = COMPONENT_PORT_TEXT;
+	udp_send(to, view_of(bytes, mavlink_write(bytes, &frame, NULL)));
 }
 
 /* ---- commands ---- */

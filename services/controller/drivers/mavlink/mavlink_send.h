@@ -8,7 +8,7 @@
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_SEND_H
 
 #include "service/listener.h"
-#include "fleet.h"
+#include "aircraft_list.h"
 #include "mavlink/mavlink.h"
 #include "senders.h"
 #include "mavlink/udp.h"
@@ -23,7 +23,10 @@ struct inbound_flight {
 	time_ms answer_at;  /* when a request gets its answer; 0: none waits */
 };
 
+/* All zero while the aircraft is not listed. */
 struct vehicle_link {
+	struct listed_aircraft listed;
+	int fd; /* its own socket, if listed.listen has a port */
 	struct inbound_flight flight;
 	uint8_t sequence, text_sequence; /* numbers of our next frames */
 	struct senders senders;
@@ -48,8 +51,16 @@ struct mav {
 	struct service_listener listener;
 	uint8_t system;
 	struct driver_setup setup;
-	struct hash key_bytes;
-	const struct hash *key; /* key of all signatures; NULL: none */
+	struct aircraft_list list;
+	struct aircraft_file {
+		const char *path; /* NULL: there is none */
+		struct hash read; /* hash of the last text, or of the error */
+		time_ms read_at;
+		bool is_handled; /* that text was applied or refused */
+	} file;
+	bool has_unlisted_request; /* such an aircraft asks for a clearance */
+	/* When an unknown sender was last logged, and last got a text. */
+	time_ms stranger_at, advised_at;
 	time_ms beat_at;
 	struct fleet fleet;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];
@@ -64,6 +75,9 @@ void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,
 	const struct udp_route *route);
 /* Send a warning to the pilot, of at most MAVLINK_TEXT_MAX bytes. */
 void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text);
+/* Send a warning to a sender whose key the port does not have. */
+void mav_send_unsigned_text(
+	const struct udp_route *to, uint8_t system, const char *text);
 /* Order an aircraft to go around, unless it is down or must land. The pilot and
  * the log get a warning if it refuses, does not answer, or goes on landing. */
 void mav_go_around(struct mav *mav, const struct vehicle *vehicle);

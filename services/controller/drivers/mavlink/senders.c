@@ -22,6 +22,13 @@ static bool is_from(
 	       zone_of(known) == zone_of(from);
 }
 
+bool senders_has_address(
+	const struct senders *senders, const union socket_address *address)
+{
+	return is_from(&senders->last[0], address) ||
+	       is_from(&senders->last[1], address);
+}
+
 static bool is_within(const struct sender_seen *seen, time_ms now, time_ms span)
 {
 	return seen->at != 0 && seen->at <= now && now - seen->at < span;

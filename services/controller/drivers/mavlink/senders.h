@@ -46,6 +46,9 @@ struct senders {
 enum claim senders_check(struct senders *senders,
 	const struct mavlink_frame *frame, const union socket_address *from,
 	time_ms now, bool needs_signature);
+/* True if this is one of the last two addresses of the aircraft. */
+bool senders_has_address(
+	const struct senders *senders, const union socket_address *address);
 /* True if this address, whose messages do not count, may get a signed frame
  * now. A stranger gets few, and none while the aircraft itself sends. */
 bool senders_may_greet(

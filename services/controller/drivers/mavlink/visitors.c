@@ -1,0 +1,226 @@
+/* controller/drivers/mavlink/visitors.c -- see visitors.h.
+ */
+#include "visitors.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "service/log.h"
+
+enum { READ_MS = 500, GROUND_STATION_PORT = 14550 };
+
+static bool is_same_link(
+	const struct listed_aircraft *a, const struct listed_aircraft *b)
+{
+	return a->system == b->system && a->has_key == b->has_key &&
+	       memcmp(&a->key, &b->key, sizeof(a->key)) == 0 &&
+	       endpoint_equal(&a->listen, &b->listen);
+}
+
+static void close_link(struct vehicle_link *link)
+{
+	if (link->listed.listen.port != 0)
+		close(link->fd);
+	*link = (struct vehicle_link){0};
+}
+
+/* A removed aircraft is an unheard one to fleet.h, so its pad stays unknown. */
+static void remove_outdated(struct mav *mav)
+{
+	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
+		struct vehicle *vehicle = &mav->fleet.vehicles[i];
+		const struct listed_aircraft *listed =
+			aircraft_list_find(&mav->list, vehicle->aircraft);
+
+		if (!vehicle->is_listed)
+			continue;
+		if (listed != NULL &&
+			is_same_link(listed, &mav->links[i].listed)) {
+			/* Its home may have changed. */
+			(void)fleet_add(&mav->fleet, &mav->setup,
+				listed->serial, listed->home);
+			continue;
+		}
+
+		if (listed == NULL)
+			log_each(LOG_LEVEL_INFO, "mavlink",
+				"%s is no longer listed", vehicle->aircraft);
+		close_link(&mav->links[i]);
+		fleet_remove(vehicle);
+	}
+}
+
+/* Return the aircraft's own socket, or -1. */
+static int open_socket(const struct listed_aircraft *listed, bool logs_faults)
+{
+	char address[ENDPOINT_SIZE];
+
+	endpoint_print_bare(address, &listed->listen);
+	int fd = ip_bind(listed->listen.ip, listed->listen.port, SOCK_DGRAM);
+	if (fd < 0 && logs_faults)
+		log_warn("mavlink",
+			"%s is not served until %s can be opened (%s). Give it "
+			"a free port at an address of this machine",
+			listed->serial, address, strerror(errno));
+	if (fd < 0)
+		return -1;
+
+	udp_prepare(fd);
+	if (logs_faults && !listed->has_key &&
+		!ip_is_loopback(listed->listen.ip))
+		log_warn("mavlink",
+			"whoever reaches %s can send in the name of %s. Give "
+			"it a key, or admit only its operator there",
+			address, listed->serial);
+	return fd;
+}
+
+static void add(
+	struct mav *mav, const struct listed_aircraft *listed, bool logs_faults)
+{
+	struct vehicle_link link = {.listed = *listed};
+
+	if (listed->listen.port != 0)
+		link.fd = open_socket(listed, logs_faults);
+	if (link.fd < 0)
+		return;
+
+	struct vehicle *vehicle = fleet_add(
+		&mav->fleet, &mav->setup, listed->serial, listed->home);
+	if (vehicle == NULL) {
+		if (logs_faults)
+			log_warn("mavlink",
+				"%s is not served yet: removed aircraft that "
+				"may be on a pad count towards the limit of "
+				"%d. Report their pads with perch-wallet "
+				"vacated",
+				listed->serial, FLEET_VEHICLES_MAX);
+		close_link(&link);
+		return;
+	}
+
+	vehicle->system = listed->system;
+	*mav_link(mav, vehicle) = link;
+	if (listed >= mav->list.items + mav->list.fixed_count)
+		log_each(LOG_LEVEL_INFO, "mavlink", "%s is listed",
+			listed->serial);
+}
+
+/* An aircraft that gets no socket or no room is tried again at each call. */
+static void add_missing(struct mav *mav, bool logs_faults)
+{
+	for (size_t i = 0; i < mav->list.count; i++) {
+		if (fleet_find(&mav->fleet, mav->list.items[i].serial) == NULL)
+			add(mav, &mav->list.items[i], logs_faults);
+	}
+}
+
+static void warn_if_readable(const struct aircraft_list *list, const char *path)
+{
+	struct stat status;
+	bool has_key = false;
+
+	for (size_t i = list->fixed_count; i < list->count; i++)
+		has_key |= list->items[i].has_key;
+	if (has_key && stat(path, &status) == 0 &&
+		(status.st_mode & S_IROTH) != 0)
+		log_warn("mavlink",
+			"all users of this machine can read the aircraft's "
+			"keys. Run chmod o-r %s",
+			path);
+}
+
+/* Read the file. Return true if the list was replaced. */
+static bool read_file(struct mav *mav, const char *path, bool is_start)
+{
+	char why[ZPL_WHY] = "";
+	struct view text = {0};
+	enum err err = zpl_read(&text, path, why);
+	struct view outcome = err == ERR_OK ? text : view_text(why);
+	struct hash hash = hash_parts(&outcome, 1);
+	bool is_stable = memcmp(&hash, &mav->file.read, sizeof(hash)) == 0;
+	bool is_due = is_start || (is_stable && !mav->file.is_handled);
+
+	mav->file.read = hash;
+	mav->file.is_handled = is_start || is_stable;
+	if (is_due && err == ERR_OK)
+		err = aircraft_list_parse(
+			&mav->list, why, &mav->setup, path, text);
+	free((void *)text.data);
+	if (!is_due)
+		return false;
+
+	if (err == ERR_OK)
+		warn_if_readable(&mav->list, path);
+	else if (is_start)
+		options_refuse(mav->setup.options, "mavlink-aircraft", why);
+	else
+		log_warn("mavlink",
+			"%s. The aircraft stay as they were. Correct the file, "
+			"or the next start fails",
+			why);
+	return err == ERR_OK;
+}
+
+void visitors_poll(struct mav *mav)
+{
+	if (llabs(mav->fleet.now - mav->file.read_at) < READ_MS)
+		return;
+	mav->file.read_at = mav->fleet.now;
+
+	bool is_new =
+		mav->file.path != NULL && read_file(mav, mav->file.path, false);
+	if (is_new)
+		remove_outdated(mav);
+	add_missing(mav, is_new);
+}
+
+/* Open the sockets of the setting mavlink-listen. */
+static void listen_on(struct mav *mav)
+{
+	const struct options *options = mav->setup.options;
+	struct endpoint at;
+
+	mav->listener = listener_open(options, "mavlink-listen", SOCK_DGRAM);
+	for (size_t i = 0; i < mav->listener.count; i++)
+		udp_prepare(mav->listener.fds[i]);
+
+	if (mav->list.fixed_count > 0 && !mav->list.items[0].has_key &&
+		mav->listener.is_public)
+		log_warn("mavlink",
+			"whoever reaches %s can send in the name of an "
+			"aircraft, because no signature is required. Set "
+			"mavlink-key",
+			options_text(options, "mavlink-listen"));
+	if (endpoint_parse_bare(&at, view_text(mav->listener.address),
+		    ENDPOINT_LISTEN) == NULL &&
+		at.port == GROUND_STATION_PORT)
+		log_warn("mavlink", "a ground station on this machine needs "
+				    "port 14550. Set mavlink-listen to port "
+				    "14560, and let the aircraft send there");
+}
+
+void visitors_open(struct mav *mav)
+{
+	aircraft_list_read_settings(&mav->list, &mav->setup);
+	mav->file.path = options_text(mav->setup.options, "mavlink-aircraft");
+	if (mav->file.path != NULL)
+		read_file(mav, mav->file.path, true);
+	else if (mav->list.count == 0)
+		options_refuse(mav->setup.options, "mavlink-vehicles",
+			"list the aircraft, like 1:JA01XY:A, or name a file of "
+			"them in mavlink-aircraft");
+
+	listen_on(mav);
+	add_missing(mav, true);
+}
+
+void visitors_close(struct mav *mav)
+{
+	listener_close(&mav->listener);
+	for (size_t i = 0; i < mav->fleet.vehicle_count; i++)
+		close_link(&mav->links[i]);
+}
