@@ -315,3 +315,13 @@ bool stops_free_pad(struct wallet *wallet, char out[PERCH_NAME_MAX + 1],
 	}
 	return best != PAD_USE_PRESENT;
 }
+
+int64_t stops_first_start(const struct stop *last, int64_t soonest)
+{
+	int64_t end = last->other.end < soonest ? last->other.end : soonest;
+
+	return last->exists && last->other.state == PERCH_OCCUPIED &&
+			       end + last->buffers_ms > soonest
+		       ? end + last->buffers_ms
+		       : soonest;
+}

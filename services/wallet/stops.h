@@ -50,5 +50,9 @@ bool stops_free_pad(struct wallet *wallet, char out[PERCH_NAME_MAX + 1],
 	const struct perch_reserve *wanted, int64_t from, int64_t until);
 
 bool stops_is_on_pad(const struct perch_reservation *landing);
+/* Return the first start of a take-off. An aircraft on its pad leaves after the
+ * port's buffers, which begin when the window of its landing ends. That window
+ * can end at `soonest`. */
+int64_t stops_first_start(const struct stop *last, int64_t soonest);
 
 #endif

@@ -7,12 +7,9 @@
  * reservations, which has only final state changes. After an abort it asks for
  * no other take-off, and a signal aborts a take-off that it has requested.
  */
-#include "wallet/lookup.h"
+#include "wallet/flight.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"
-#include "wallet/quote.h"
-#include "wallet/request_status.h"
-#include "wallet/take_off.h"
 #include "wallet/turnaround.h"
 
 #include <inttypes.h>
@@ -26,15 +23,9 @@
 #include "service/output.h"
 
 enum {
-	POLL_MS = 250,
-	ASK_AGAIN_MS = 3000, /* minimum time between clearance requests */
-	HEAD_MS = 2000,
 	PAIR_TRIES = 8,
-	TRY_AGAIN = -1, /* try_pair returns this to be called again */
-	SOON_MS = 2000, /* minimum time from now to the take-off's window */
-	/* A port needs up to 110 s after a clearance to report that the
-	   aircraft has stayed. */
-	UNREPORTED_MS = 120000,
+	TRY_AGAIN = -1,    /* try_pair returns this to be called again */
+	SOON_MS = 2000,    /* minimum time from now to the take-off's window */
 	FLIGHT_MS = 60000, /* ledger's minimum time from take-off to landing */
 };
 
@@ -79,116 +70,6 @@ static const struct setting own[] = {
 	{0},
 };
 
-/* Half of the flight: the take-off or the landing. */
-struct leg {
-	bool is_arrival;
-	struct perch_reservation reservation; /* newest state that was read */
-	struct history_cursor cursor;
-	uint64_t nonce;      /* the open clearance request; 0: none */
-	uint64_t sent_nonce; /* the last one that was signed; 0: none */
-	int64_t ask_at, explain_at;
-	bool was_on_pad, changed;
-	uint64_t cleared_height;
-	struct uncleared uncleared;
-};
-
-struct flight {
-	struct wallet *wallet;
-	struct leg legs[2];
-	struct quotes quotes;
-	struct stop last; /* the landing before this flight */
-	char ports[2][PERCH_NAME_MAX + 1];
-	char aircraft[PERCH_NAME_MAX + 1];
-	uint64_t
-		closure_height; /* block of the last closure that was printed */
-	int64_t head_at;        /* when to ask for the final height again */
-	int64_t began;
-	bool interrupted, is_aborted;
-	struct start_verdict start;
-	bool has_emergency; /* an emergency is planned, not yet declared */
-};
-
-/* ---- printing the flight's steps ---- */
-
-static const char *state_word(const struct wallet *wallet, unsigned state)
-{
-	static const char *const words[] = {NC_("state", "unknown"),
-		NC_("state", "held"), NC_("state", "confirmed"),
-		NC_("state", "cleared"), NC_("state", "occupied"),
-		NC_("state", "overstay"), NC_("state", "contingent"),
-		NC_("state", "waitlisted"), NC_("state", "released"),
-		NC_("state", "cancelled"), NC_("state", "expired"),
-		NC_("state", "no_show"), NC_("state", "preempted"),
-		NC_("state", "revoked")};
-
-	if (!wallet->japanese || state > PERCH_REVOKED)
-		return wallet_state_name(state);
-	return wallet_localize(wallet, words[state]);
-}
-
-static void print_step(
-	const struct flight *flight, const struct leg *leg, const char *step)
-{
-	const struct perch_reservation *r = &leg->reservation;
-	const struct wallet *wallet = flight->wallet;
-	struct json json;
-	char when[160];
-
-	if (!wallet->json) {
-		printf("%s: %s %s  %s\n",
-			leg->is_arrival ? wallet_localize(wallet, "landing")
-					: wallet_localize(wallet, "take-off"),
-			step != NULL ? step : state_word(wallet, r->state),
-			r->port,
-			wallet_format_slot(when, r->pad, r->start, r->end));
-		fflush(stdout);
-		return;
-	}
-	json = wallet_json();
-	json_text(&json, "leg", leg->is_arrival ? "arrival" : "departure");
-	json_text(&json, "step",
-		step != NULL ? "requested" : wallet_state_name(r->state));
-	json_number(&json, "time", perch_now());
-	json_number(&json, "nonce", (int64_t)leg->nonce);
-	wallet_json_reservation(&json, "reservation", r);
-	wallet_json_print(&json);
-}
-
-static int print_end(const struct flight *flight, int code, const char *word)
-{
-	const struct wallet *wallet = flight->wallet;
-	const struct perch_id *id = &flight->legs[0].reservation.id;
-	char hex[2 * sizeof(*id) + 1];
-	struct json json;
-
-	if (!wallet->json) {
-		printf("%s: %s\n", flight->aircraft,
-			code == EXIT_GRANTED
-				? wallet_localize(wallet, "arrived")
-			: code == EXIT_REFUSED
-				? wallet_localize(
-					  wallet, "the flight has ended")
-				: wallet_localize(
-					  wallet, "the outcome is not known"));
-		if (flight->start.text != NULL) {
-			puts(flight->start.text);
-			printf("  %s %s\n", wallet_localize(wallet, "take-off"),
-				perch_hex(hex, id, sizeof(*id)));
-		}
-		return code;
-	}
-	json = wallet_json();
-	json_text(&json, "result",
-		code == EXIT_GRANTED   ? "granted"
-		: code == EXIT_REFUSED ? "refused"
-				       : "unknown");
-	json_text(&json, "code", word);
-	json_text(&json, "aircraft", flight->aircraft);
-	wallet_json_start(&json, &flight->start);
-	wallet_json_print(&json);
-	return code;
-}
-
 /* ---- reserving the take-off and the landing ---- */
 
 static int choose_ports(struct flight *flight)
@@ -229,17 +110,6 @@ static int choose_ports(struct flight *flight)
 		}
 	}
 	return EXIT_GRANTED;
-}
-
-/* Check that the evaluator answers queries for the history. A new one refuses
- * them for a while, and then nothing would show how the flight goes on. */
-static int check_history(struct wallet *wallet)
-{
-	static const struct perch_id none;
-	struct history_reader history = {.reservation = &none};
-
-	(void)history_next(wallet, &history);
-	return history_check(wallet, &history);
 }
 
 static bool store_half(struct leg *leg, const struct perch_outcome *outcome)
@@ -329,18 +199,6 @@ static void find_last_landing(struct flight *flight)
 		flight->last = stops.before;
 }
 
-/* An aircraft on its pad leaves after the port's buffers, which begin when the
- * window of its landing ends. That window can end at `soonest`. */
-static int64_t first_start(const struct stop *last, int64_t soonest)
-{
-	int64_t end = last->other.end < soonest ? last->other.end : soonest;
-
-	return last->exists && last->other.state == PERCH_OCCUPIED &&
-			       end + last->buffers_ms > soonest
-		       ? end + last->buffers_ms
-		       : soonest;
-}
-
 static int reserve_pair(struct flight *flight)
 {
 	struct wallet *wallet = flight->wallet;
@@ -356,7 +214,8 @@ static int reserve_pair(struct flight *flight)
 	for (int i = 1; code == TRY_AGAIN; i++) {
 		start = wallet_time(wallet, "depart");
 		int64_t begun = perch_now();
-		int64_t first = first_start(&flight->last, begun + soon_ms);
+		int64_t first =
+			stops_first_start(&flight->last, begun + soon_ms);
 		if (start < first)
 			start = first;
 		code = try_pair(
@@ -369,151 +228,18 @@ static int reserve_pair(struct flight *flight)
 
 /* ---- following the flight ---- */
 
-/* Wait for how_long milliseconds. Return false if a signal came. */
-static bool pause_for(struct flight *flight, int64_t how_long)
-{
-	struct perch_event event;
-	int64_t until = perch_now() + how_long;
-
-	while (perch_now() < until) {
-		perch_next(flight->wallet->client, &event, until - perch_now());
-		if (event.type == PERCH_EVENT_WAKE) {
-			flight->interrupted = true;
-			return false;
-		}
-	}
-	return true;
-}
-
-static void on_transition(struct flight *flight, struct leg *leg,
-	const struct perch_transition *transition)
-{
-	leg->reservation = transition->reservation;
-	leg->changed = true;
-	if (transition->to != PERCH_CONFIRMED ||
-		transition->reservation.asked == 0)
-		leg->nonce = 0;
-	/* The report of the take-off voids an earlier request to land. */
-	if (!leg->is_arrival)
-		flight->legs[1].nonce = 0;
-	if (transition->to == PERCH_OCCUPIED ||
-		(transition->reservation.flags & PERCH_ON_PAD) != 0)
-		leg->was_on_pad = true;
-	if (transition->to == PERCH_CLEARED)
-		leg->cleared_height = transition->height;
-	if (transition->cause == PERCH_OP_ABORT_TAKE_OFF)
-		flight->is_aborted = true;
-	print_step(flight, leg, NULL);
-}
-
-/* Read this reservation's state changes since the last call. Return false if
- * the evaluator did not answer. */
-static bool read_history(struct flight *flight, struct leg *leg)
-{
-	struct history_reader history = {
-		.reservation = &leg->reservation.id,
-		.cursor = leg->cursor,
-	};
-	const struct perch_transition *transition;
-	struct perch_transition closure = {0};
-
-	while ((transition = history_next(flight->wallet, &history)) != NULL) {
-		on_transition(flight, leg, transition);
-		if (transition->cause == PERCH_OP_CLOSE_PAD)
-			closure = *transition;
-	}
-	leg->cursor = history.cursor;
-
-	if (closure.height > flight->closure_height) {
-		flight->closure_height = closure.height;
-		lookup_print_closure(flight->wallet, &closure);
-	}
-	return history.event.type == PERCH_EVENT_HISTORY;
-}
-
-/* True if the aircraft has taken off, or must be taken to have: its take-off
- * was cleared, and its port has said nothing for too long. */
-static bool has_left(const struct flight *flight)
-{
-	const struct perch_reservation *r = &flight->legs[0].reservation;
-
-	if (r->state == PERCH_RELEASED || r->state == PERCH_CONTINGENT ||
-		r->state == PERCH_EXPIRED)
-		return true;
-	return (r->flags & PERCH_UNREPORTED) != 0 &&
-	       perch_now() >= r->until + UNREPORTED_MS;
-}
-
-/* An abort refuses the nonces up to its own time. Those of a take-off count
- * from the flight's beginning, so none can undo an abort that was not read yet.
- */
-static uint64_t next_nonce(const struct flight *flight, const struct leg *leg)
-{
-	uint64_t last = leg->sent_nonce > leg->reservation.nonce
-				? leg->sent_nonce
-				: leg->reservation.nonce;
-	uint64_t least =
-		(uint64_t)(leg->is_arrival ? perch_now() : flight->began);
-
-	return last < least ? least : last + 1;
-}
-
-/* Request a clearance if the reservation's window has begun and no request is
- * open. Do not request a landing before the aircraft has taken off. */
+/* Request a clearance when the reservation's window has begun. Do not request a
+ * landing before the aircraft has taken off. */
 static void request_clearance(struct flight *flight, struct leg *leg)
 {
-	struct wallet *wallet = flight->wallet;
-	int64_t now = perch_now();
-	struct perch_tx tx;
-	struct result result;
-	uint64_t request;
-
-	if (leg->reservation.state != PERCH_CONFIRMED || leg->nonce != 0 ||
-		now < leg->reservation.start || now >= leg->reservation.end ||
-		now < leg->ask_at ||
-		(leg->is_arrival ? !has_left(flight) : flight->is_aborted))
-		return;
-	leg->ask_at = leg->explain_at = now + ASK_AGAIN_MS;
-	perch_tx_start(&tx, PERCH_ALL);
-	if (!leg->is_arrival)
-		tx.valid_until = now + PERCH_REQUEST_VALID_MS;
-	leg->sent_nonce = next_nonce(flight, leg);
-	if (perch_tx_request_clearance(&tx, &leg->reservation.id,
-		    leg->sent_nonce, NULL) != PERCH_OK)
-		return;
-	result = wallet_send(wallet, &tx, &request);
-	if (result.exit_code == EXIT_GRANTED) {
-		leg->nonce = leg->sent_nonce;
-		leg->uncleared = (struct uncleared){result.tx_status->height};
-		print_step(flight, leg, wallet_localize(wallet, "requested"));
-		return;
-	}
-	/* Print a refusal. After a time-out, a later call tries again. */
-	if (result.tx_status != NULL && !wallet->json)
-		fprintf(stderr, "%s: %s: %s\n", wallet->program, result.reason,
-			result.text);
-}
-
-/* If a request has no answer, print why. A movement closes a request without an
- * entry in the history, and the flight then needs a new one. */
-static void explain_wait(struct flight *flight, struct leg *leg)
-{
-	struct perch_reservation live = leg->reservation;
-	if (leg->nonce == 0 || perch_now() < leg->explain_at)
-		return;
-
-	if (request_status_refresh(flight->wallet, &live) &&
-		live.nonce == leg->nonce && live.state == PERCH_CONFIRMED &&
-		live.asked == 0)
-		leg->nonce = 0;
-	else
-		uncleared_print(flight->wallet, &leg->uncleared, &live);
-	leg->explain_at = perch_now() + ASK_AGAIN_MS;
+	if (perch_now() >= leg->reservation.start &&
+		(!leg->is_arrival || flight_has_left(flight)))
+		flight_request(flight, leg);
 }
 
 /* Declare the emergency that --emergency chose for this flight: once, in the
  * air, when the landing's window has begun. Print nothing, because
- * read_history() prints the new state. */
+ * flight_read_history() prints the new state. */
 static void declare_emergency(struct flight *flight)
 {
 	struct wallet *wallet = flight->wallet;
@@ -521,7 +247,7 @@ static void declare_emergency(struct flight *flight)
 	struct perch_tx tx;
 	uint64_t request;
 
-	if (!flight->has_emergency || !has_left(flight) ||
+	if (!flight->has_emergency || !flight_has_left(flight) ||
 		landing->state != PERCH_CONFIRMED ||
 		perch_now() < landing->start ||
 		perch_now() < flight->legs[1].ask_at)
@@ -531,106 +257,43 @@ static void declare_emergency(struct flight *flight)
 			PERCH_OK &&
 		wallet_send(wallet, &tx, &request).exit_code == EXIT_GRANTED)
 		flight->has_emergency = false;
-	flight->legs[1].ask_at = perch_now() + ASK_AGAIN_MS;
-}
-
-/* Write each new clearance once to the file of --clearance-out. */
-static void write_clearance(struct flight *flight, struct leg *leg)
-{
-	const char *path = wallet_text(flight->wallet, "clearance-out");
-
-	if (leg->cleared_height == 0)
-		return;
-	if (path == NULL || clearance_write(flight->wallet, leg->cleared_height,
-				    &leg->reservation.id, path) == EXIT_GRANTED)
-		leg->cleared_height = 0;
-}
-
-/* True if the reservation has ended in blocks that the evaluator lacks. */
-static bool is_unknown(const struct leg *leg)
-{
-	return leg->cursor.height > 0 && leg->reservation.state == 0;
-}
-
-static bool is_over(const struct leg *leg)
-{
-	return leg->reservation.state >= PERCH_RELEASED || is_unknown(leg);
-}
-
-/* With the nodes' final height, libperch can leave an evaluator that answers
- * but no longer follows the ledger. Return false if a signal came. */
-static bool refresh_head(struct flight *flight)
-{
-	struct wallet *wallet = flight->wallet;
-	struct perch_node_info spare;
-	struct perch_event event;
-	uint64_t request;
-
-	if (perch_now() < flight->head_at ||
-		!perch_evaluator_at(wallet->client, 1, &spare))
-		return true;
-	if (perch_ask_head(wallet->client, false, &request) == PERCH_OK &&
-		!wallet_wait(wallet, request, &event))
-		return false;
-	flight->head_at = perch_now() + HEAD_MS;
-	return true;
-}
-
-/* True if an abort has kept the aircraft on its pad. If it came too late, the
- * aircraft still needs its clearance to land. */
-static bool has_stayed(const struct flight *flight)
-{
-	const struct perch_reservation *r = &flight->legs[0].reservation;
-
-	return flight->is_aborted && r->state == PERCH_CONFIRMED &&
-	       (r->flags & PERCH_UNREPORTED) == 0 &&
-	       r->nonce >= flight->legs[0].sent_nonce && r->asked == 0;
-}
-
-/* Nobody would ask for the landing of an aircraft that starts after the exit.
- */
-static int end_by_signal(struct flight *flight)
-{
-	const struct leg *departure = &flight->legs[0];
-
-	if (departure->sent_nonce != 0 && !is_over(departure))
-		flight->start = take_off_abort_at_exit(
-			flight->wallet, &departure->reservation.id);
-	return print_end(flight, EXIT_UNKNOWN, "interrupted");
+	flight->legs[1].ask_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
 }
 
 static int follow(struct flight *flight)
 {
 	struct leg *departure = &flight->legs[0], *arrival = &flight->legs[1];
 
-	while (pause_for(flight, POLL_MS)) {
-		if (!refresh_head(flight) || !read_history(flight, departure) ||
-			!read_history(flight, arrival))
+	while (flight_pause_for(flight, FLIGHT_POLL_MS)) {
+		if (!flight_refresh_head(flight) ||
+			!flight_read_history(flight, departure) ||
+			!flight_read_history(flight, arrival))
 			continue;
-		write_clearance(flight, departure);
-		write_clearance(flight, arrival);
-		if (is_over(arrival))
+		flight_write_clearance(flight, departure);
+		flight_write_clearance(flight, arrival);
+		if (leg_is_over(arrival))
 			break;
-		if (has_stayed(flight))
-			return print_end(flight, EXIT_REFUSED, "aborted");
+		if (flight_has_stayed(flight))
+			return flight_print_end(
+				flight, EXIT_REFUSED, "aborted");
 		declare_emergency(flight);
 		request_clearance(flight, departure);
 		request_clearance(flight, arrival);
-		explain_wait(flight, departure);
-		explain_wait(flight, arrival);
+		flight_explain_wait(flight, departure);
+		flight_explain_wait(flight, arrival);
 	}
 	if (flight->interrupted)
-		return end_by_signal(flight);
-	if (is_unknown(arrival))
-		return print_end(flight, EXIT_UNKNOWN, OLD_BLOCKS);
+		return flight_end_by_signal(flight);
+	if (leg_is_unknown(arrival))
+		return flight_print_end(flight, EXIT_UNKNOWN, OLD_BLOCKS);
 	if (arrival->reservation.state == PERCH_RELEASED && arrival->was_on_pad)
-		return print_end(flight, EXIT_GRANTED, "arrived");
-	return print_end(flight, EXIT_REFUSED,
-		perch_state_name(
-			is_over(departure) && departure->reservation.state !=
-						      PERCH_RELEASED
-				? departure->reservation.state
-				: arrival->reservation.state));
+		return flight_print_end(flight, EXIT_GRANTED, "arrived");
+	return flight_print_end(flight, EXIT_REFUSED,
+		perch_state_name(leg_is_over(departure) &&
+						 departure->reservation.state !=
+							 PERCH_RELEASED
+					 ? departure->reservation.state
+					 : arrival->reservation.state));
 }
 
 static void name_aircraft(struct flight *flight)
@@ -656,16 +319,16 @@ static int fly(struct flight *flight)
 	find_last_landing(flight);
 	code = choose_ports(flight);
 	if (code == EXIT_GRANTED)
-		code = check_history(flight->wallet);
+		code = flight_check_history(flight->wallet);
 	if (code != EXIT_GRANTED)
-		return print_end(flight, code, "not_reserved");
+		return flight_print_end(flight, code, "not_reserved");
 	flight->has_emergency =
 		clock_random() % 100 <
 		options_number(&flight->wallet->options, "emergency", 0, 100);
 	code = reserve_pair(flight);
 	if (code == EXIT_GRANTED)
 		return follow(flight);
-	return print_end(flight, code, "not_reserved");
+	return flight_print_end(flight, code, "not_reserved");
 }
 
 static void on_hangup(int number)
@@ -708,7 +371,8 @@ static int run_command(struct wallet *wallet)
 		code = fly(&flight);
 	} while (options_flag(&wallet->options, "again") &&
 		 !flight.interrupted && !flight.is_aborted &&
-		 !flight.quotes.was_refused && pause_for(&flight, SOON_MS));
+		 !flight.quotes.was_refused &&
+		 flight_pause_for(&flight, SOON_MS));
 	return wallet_close(wallet, code);
 }
 

@@ -1,0 +1,294 @@
+/* wallet/flight.c -- follow one flight on the ledger. */
+#include "flight.h"
+
+#include "print/clearance_file.h"
+#include "request_status.h"
+#include "take_off.h"
+
+enum {
+	HEAD_MS = 2000,
+	/* A port needs up to 110 s after a clearance to report that the
+	   aircraft has stayed. */
+	UNREPORTED_MS = 120000,
+};
+
+/* ---- printing the flight's steps ---- */
+
+static const char *state_word(const struct wallet *wallet, unsigned state)
+{
+	static const char *const words[] = {NC_("state", "unknown"),
+		NC_("state", "held"), NC_("state", "confirmed"),
+		NC_("state", "cleared"), NC_("state", "occupied"),
+		NC_("state", "overstay"), NC_("state", "contingent"),
+		NC_("state", "waitlisted"), NC_("state", "released"),
+		NC_("state", "cancelled"), NC_("state", "expired"),
+		NC_("state", "no_show"), NC_("state", "preempted"),
+		NC_("state", "revoked")};
+
+	if (!wallet->japanese || state > PERCH_REVOKED)
+		return wallet_state_name(state);
+	return wallet_localize(wallet, words[state]);
+}
+
+static void print_step(
+	const struct flight *flight, const struct leg *leg, const char *step)
+{
+	const struct perch_reservation *r = &leg->reservation;
+	const struct wallet *wallet = flight->wallet;
+	struct json json;
+	char when[160];
+
+	if (!wallet->json) {
+		printf("%s: %s %s  %s\n",
+			leg->is_arrival ? wallet_localize(wallet, "landing")
+					: wallet_localize(wallet, "take-off"),
+			step != NULL ? step : state_word(wallet, r->state),
+			r->port,
+			wallet_format_slot(when, r->pad, r->start, r->end));
+		fflush(stdout);
+		return;
+	}
+	json = wallet_json();
+	json_text(&json, "leg", leg->is_arrival ? "arrival" : "departure");
+	json_text(&json, "step",
+		step != NULL ? "requested" : wallet_state_name(r->state));
+	json_number(&json, "time", perch_now());
+	json_number(&json, "nonce", (int64_t)leg->nonce);
+	wallet_json_reservation(&json, "reservation", r);
+	wallet_json_print(&json);
+}
+
+int flight_print_end(const struct flight *flight, int code, const char *word)
+{
+	const struct wallet *wallet = flight->wallet;
+	const struct perch_id *id = &flight->legs[0].reservation.id;
+	char hex[2 * sizeof(*id) + 1];
+	struct json json;
+
+	if (!wallet->json) {
+		printf("%s: %s\n", flight->aircraft,
+			code == EXIT_GRANTED
+				? wallet_localize(wallet, "arrived")
+			: code == EXIT_REFUSED
+				? wallet_localize(
+					  wallet, "the flight has ended")
+				: wallet_localize(
+					  wallet, "the outcome is not known"));
+		if (flight->start.text != NULL) {
+			puts(flight->start.text);
+			printf("  %s %s\n", wallet_localize(wallet, "take-off"),
+				perch_hex(hex, id, sizeof(*id)));
+		}
+		return code;
+	}
+	json = wallet_json();
+	json_text(&json, "result",
+		code == EXIT_GRANTED   ? "granted"
+		: code == EXIT_REFUSED ? "refused"
+				       : "unknown");
+	json_text(&json, "code", word);
+	json_text(&json, "aircraft", flight->aircraft);
+	wallet_json_start(&json, &flight->start);
+	wallet_json_print(&json);
+	return code;
+}
+
+/* ---- following the flight ---- */
+
+int flight_check_history(struct wallet *wallet)
+{
+	static const struct perch_id none;
+	struct history_reader history = {.reservation = &none};
+
+	(void)history_next(wallet, &history);
+	return history_check(wallet, &history);
+}
+
+bool flight_pause_for(struct flight *flight, int64_t how_long)
+{
+	struct perch_event event;
+	int64_t until = perch_now() + how_long;
+
+	while (perch_now() < until) {
+		perch_next(flight->wallet->client, &event, until - perch_now());
+		if (event.type == PERCH_EVENT_WAKE) {
+			flight->interrupted = true;
+			return false;
+		}
+	}
+	return true;
+}
+
+static void on_transition(struct flight *flight, struct leg *leg,
+	const struct perch_transition *transition)
+{
+	leg->reservation = transition->reservation;
+	leg->changed = true;
+	if (transition->to != PERCH_CONFIRMED ||
+		transition->reservation.asked == 0)
+		leg->nonce = 0;
+	/* The report of the take-off voids an earlier request to land. */
+	if (!leg->is_arrival)
+		flight->legs[1].nonce = 0;
+	if (transition->to == PERCH_OCCUPIED ||
+		(transition->reservation.flags & PERCH_ON_PAD) != 0)
+		leg->was_on_pad = true;
+	if (transition->to == PERCH_CLEARED)
+		leg->cleared_height = transition->height;
+	if (transition->cause == PERCH_OP_ABORT_TAKE_OFF)
+		flight->is_aborted = true;
+	print_step(flight, leg, NULL);
+}
+
+bool flight_read_history(struct flight *flight, struct leg *leg)
+{
+	struct history_reader history = {
+		.reservation = &leg->reservation.id,
+		.cursor = leg->cursor,
+	};
+	const struct perch_transition *transition;
+	struct perch_transition closure = {0};
+
+	while ((transition = history_next(flight->wallet, &history)) != NULL) {
+		on_transition(flight, leg, transition);
+		if (transition->cause == PERCH_OP_CLOSE_PAD)
+			closure = *transition;
+	}
+	leg->cursor = history.cursor;
+
+	if (closure.height > flight->closure_height) {
+		flight->closure_height = closure.height;
+		lookup_print_closure(flight->wallet, &closure);
+	}
+	return history.event.type == PERCH_EVENT_HISTORY;
+}
+
+bool flight_has_left(const struct flight *flight)
+{
+	const struct perch_reservation *r = &flight->legs[0].reservation;
+
+	if (r->state == PERCH_RELEASED || r->state == PERCH_CONTINGENT ||
+		r->state == PERCH_EXPIRED)
+		return true;
+	return (r->flags & PERCH_UNREPORTED) != 0 &&
+	       perch_now() >= r->until + UNREPORTED_MS;
+}
+
+/* An abort refuses the nonces up to its own time. Those of a take-off count
+ * from the flight's beginning, so none can undo an abort that was not read yet.
+ */
+static uint64_t next_nonce(const struct flight *flight, const struct leg *leg)
+{
+	uint64_t last = leg->sent_nonce > leg->reservation.nonce
+				? leg->sent_nonce
+				: leg->reservation.nonce;
+	uint64_t least =
+		(uint64_t)(leg->is_arrival ? perch_now() : flight->began);
+
+	return last < least ? least : last + 1;
+}
+
+void flight_request(struct flight *flight, struct leg *leg)
+{
+	struct wallet *wallet = flight->wallet;
+	int64_t now = perch_now();
+	struct perch_tx tx;
+	struct result result;
+	uint64_t request;
+
+	if (leg->reservation.state != PERCH_CONFIRMED || leg->nonce != 0 ||
+		now >= leg->reservation.end || now < leg->ask_at ||
+		(!leg->is_arrival && flight->is_aborted))
+		return;
+	leg->ask_at = leg->explain_at = now + FLIGHT_ASK_AGAIN_MS;
+	perch_tx_start(&tx, PERCH_ALL);
+	if (!leg->is_arrival)
+		tx.valid_until = now + PERCH_REQUEST_VALID_MS;
+	leg->sent_nonce = next_nonce(flight, leg);
+	if (perch_tx_request_clearance(&tx, &leg->reservation.id,
+		    leg->sent_nonce, NULL) != PERCH_OK)
+		return;
+	result = wallet_send(wallet, &tx, &request);
+	if (result.exit_code == EXIT_GRANTED) {
+		leg->nonce = leg->sent_nonce;
+		leg->uncleared = (struct uncleared){result.tx_status->height};
+		print_step(flight, leg, wallet_localize(wallet, "requested"));
+		return;
+	}
+	/* Print a refusal. After a time-out, a later call tries again. */
+	if (result.tx_status != NULL && !wallet->json)
+		fprintf(stderr, "%s: %s: %s\n", wallet->program, result.reason,
+			result.text);
+}
+
+void flight_explain_wait(struct flight *flight, struct leg *leg)
+{
+	struct perch_reservation live = leg->reservation;
+	if (leg->nonce == 0 || perch_now() < leg->explain_at)
+		return;
+
+	if (request_status_refresh(flight->wallet, &live) &&
+		live.nonce == leg->nonce && live.state == PERCH_CONFIRMED &&
+		live.asked == 0)
+		leg->nonce = 0;
+	else
+		uncleared_print(flight->wallet, &leg->uncleared, &live);
+	leg->explain_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
+}
+
+void flight_write_clearance(struct flight *flight, struct leg *leg)
+{
+	const char *path = wallet_text(flight->wallet, "clearance-out");
+
+	if (leg->cleared_height == 0)
+		return;
+	if (path == NULL || clearance_write(flight->wallet, leg->cleared_height,
+				    &leg->reservation.id, path) == EXIT_GRANTED)
+		leg->cleared_height = 0;
+}
+
+bool leg_is_unknown(const struct leg *leg)
+{
+	return leg->cursor.height > 0 && leg->reservation.state == 0;
+}
+
+bool leg_is_over(const struct leg *leg)
+{
+	return leg->reservation.state >= PERCH_RELEASED || leg_is_unknown(leg);
+}
+
+bool flight_refresh_head(struct flight *flight)
+{
+	struct wallet *wallet = flight->wallet;
+	struct perch_node_info spare;
+	struct perch_event event;
+	uint64_t request;
+
+	if (perch_now() < flight->head_at ||
+		!perch_evaluator_at(wallet->client, 1, &spare))
+		return true;
+	if (perch_ask_head(wallet->client, false, &request) == PERCH_OK &&
+		!wallet_wait(wallet, request, &event))
+		return false;
+	flight->head_at = perch_now() + HEAD_MS;
+	return true;
+}
+
+bool flight_has_stayed(const struct flight *flight)
+{
+	const struct perch_reservation *r = &flight->legs[0].reservation;
+
+	return flight->is_aborted && r->state == PERCH_CONFIRMED &&
+	       (r->flags & PERCH_UNREPORTED) == 0 &&
+	       r->nonce >= flight->legs[0].sent_nonce && r->asked == 0;
+}
+
+int flight_end_by_signal(struct flight *flight)
+{
+	const struct leg *departure = &flight->legs[0];
+
+	if (departure->sent_nonce != 0 && !leg_is_over(departure))
+		flight->start = take_off_abort_at_exit(
+			flight->wallet, &departure->reservation.id);
+	return flight_print_end(flight, EXIT_UNKNOWN, "interrupted");
+}
