@@ -197,7 +197,7 @@ set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
 	log_writer miner joined publish io io_snapshots search serve space tx_queue
 	old_blocks waiters)
 set(tests_of_observer observer_model observer_render observer_report progress)
-set(tests_of_wallet qr)
+set(tests_of_wallet qr trip)
 set(tests_of_web control web_feed web_ical web_preview web_shares)
 foreach(service airway controller evaluator node observer wallet web)
 	foreach(name ${tests_of_${service}})

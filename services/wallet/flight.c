@@ -135,7 +135,12 @@ static void on_transition(struct flight *flight, struct leg *leg,
 		leg->was_on_pad = true;
 	if (transition->to == PERCH_CLEARED)
 		leg->cleared_height = transition->height;
-	if (transition->cause == PERCH_OP_ABORT_TAKE_OFF)
+	leg->is_emergency =
+		transition->to == PERCH_CONTINGENT &&
+		(leg->is_emergency ||
+			transition->cause == PERCH_OP_DECLARE_EMERGENCY);
+	if (transition->cause == PERCH_OP_ABORT_TAKE_OFF &&
+		transition->reservation.version > leg->old_version)
 		flight->is_aborted = true;
 	print_step(flight, leg, NULL);
 }
@@ -210,7 +215,7 @@ void flight_request(struct flight *flight, struct leg *leg)
 		return;
 	result = wallet_send(wallet, &tx, &request);
 	if (result.exit_code == EXIT_GRANTED) {
-		leg->nonce = leg->sent_nonce;
+		leg->nonce = leg->granted_nonce = leg->sent_nonce;
 		leg->uncleared = (struct uncleared){result.tx_status->height};
 		print_step(flight, leg, wallet_localize(wallet, "requested"));
 		return;

@@ -20,10 +20,14 @@ struct leg {
 	bool is_arrival;
 	struct perch_reservation reservation; /* newest state that was read */
 	struct history_cursor cursor;
-	uint64_t nonce;      /* the open clearance request; 0: none */
-	uint64_t sent_nonce; /* the last one that was signed; 0: none */
+	uint64_t nonce;         /* the open clearance request; 0: none */
+	uint64_t sent_nonce;    /* the last one that was signed; 0: none */
+	uint64_t granted_nonce; /* the last one that the ledger has taken */
 	int64_t ask_at, explain_at;
 	bool was_on_pad, changed;
+	bool is_emergency; /* contingent by its operator's declaration */
+	unsigned
+		old_version; /* aborts up to it were meant for an earlier run */
 	uint64_t cleared_height;
 	struct uncleared uncleared;
 };

@@ -149,10 +149,15 @@ static bool is_covered(const struct perch_outcome *quote,
 
 /* ---- agreeing ---- */
 
+bool quotes_would_ask(const struct wallet *wallet)
+{
+	return !wallet->is_dry_run && isatty(STDIN_FILENO) &&
+	       isatty(STDERR_FILENO);
+}
+
 static bool must_ask(const struct wallet *wallet, const struct quotes *self)
 {
-	return !self->has_max_price && !wallet->is_dry_run &&
-	       isatty(STDIN_FILENO) && isatty(STDERR_FILENO);
+	return !self->has_max_price && quotes_would_ask(wallet);
 }
 
 /* True if the user answers yes. A signal counts as no, and a line that was

@@ -21,7 +21,8 @@
 	}
 
 enum {
-	QUOTES_MAX = 3, /* a take-off, a landing and a turnaround */
+	QUOTES_MAX =
+		33, /* a turnaround, and the halves of a mission's flights */
 	CURRENCY_SIZE = sizeof(((struct perch_outcome *)0)->currency),
 };
 
@@ -39,6 +40,8 @@ struct quotes {
 
 /* Read the limits. Exit if one is malformed. */
 struct quotes quotes_read(const struct wallet *wallet);
+/* True if a price without a limit would wait for an answer on the terminal. */
+bool quotes_would_ask(const struct wallet *wallet);
 /* Like wallet_send, for a transaction whose operations name no price yet. */
 struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request);

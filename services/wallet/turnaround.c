@@ -49,7 +49,7 @@ static bool is_held(const struct perch_reservation *landing,
 }
 
 /* Scripts of release 1.0 keep their results and prices until the upgrade. */
-static bool is_version_1(struct wallet *wallet)
+bool turnaround_is_version_1(struct wallet *wallet)
 {
 	const struct perch_chain_status *chain = NULL;
 
@@ -111,7 +111,7 @@ static void warn_unknown(const struct wallet *wallet)
 /* True if the wallet may book time between two legs. Version 1 only warns. */
 static bool may_hold(struct wallet *wallet)
 {
-	if (!is_version_1(wallet))
+	if (!turnaround_is_version_1(wallet))
 		return true;
 	warn(wallet, wallet_localize(wallet,
 			     "with protocol version 1, the wallet holds "
@@ -133,7 +133,7 @@ static int refuse_pad(
 				    "--carried-away, or land where it starts"),
 		&stop->other);
 
-	if (!is_version_1(wallet))
+	if (!turnaround_is_version_1(wallet))
 		return wallet_print_error(
 			wallet, EXIT_REFUSED, "aircraft_elsewhere", text);
 	warn(wallet, text);
@@ -253,6 +253,15 @@ static void hold(const struct wallet *wallet, struct perch_tx *tx,
 	set_end(wallet, tx, landing, until);
 }
 
+void turnaround_fit(struct wallet *wallet, struct perch_tx *tx,
+	const struct stop *stop, int64_t start, int64_t end)
+{
+	make_room(wallet, tx, stop, start, end);
+	if (stop->other.state == PERCH_OCCUPIED && !is_carried(wallet) &&
+		!turnaround_is_version_1(wallet))
+		hold(wallet, tx, stop, start, end);
+}
+
 /* ---- booking ---- */
 
 void turnaround_find(struct wallet *wallet, struct planned_flight *flight)
@@ -350,7 +359,7 @@ int turnaround_book(struct wallet *wallet, struct perch_tx *tx,
 			take_off->start - before->buffers_ms);
 	if (tx->op_count == 0 && before->exists &&
 		(is_at(before, take_off->port, take_off->pad) ||
-			!is_version_1(wallet)))
+			!turnaround_is_version_1(wallet)))
 		make_room(wallet, tx, before, take_off->start, take_off->end);
 
 	int64_t until = after->other.start - after->buffers_ms;
@@ -505,7 +514,7 @@ static void drop_busy_slots(
 	struct stops stops;
 
 	if (refusal->free_count == 0 || !holds.flight.has_stops ||
-		!is_version_1(wallet))
+		!turnaround_is_version_1(wallet))
 		return;
 	for (size_t i = 0; i < refusal->free_count; i++) {
 		int64_t delay = refusal->free[i].start - halves[half].start;

@@ -31,6 +31,13 @@ struct planned_flight {
 /* Find the stops of a flight, or warn that they are unknown. */
 void turnaround_find(struct wallet *wallet, struct planned_flight *flight);
 
+/* True if a node says that the ledger has protocol version 1. */
+bool turnaround_is_version_1(struct wallet *wallet);
+/* Add at most one operation, which lets the stay of an aircraft on its pad last
+ * exactly up to a take-off in [start, end). */
+void turnaround_fit(struct wallet *wallet, struct perch_tx *tx,
+	const struct stop *stop, int64_t start, int64_t end);
+
 /* The next three write a transaction. They return EXIT_GRANTED,
  * or the exit code after printing the error. */
 

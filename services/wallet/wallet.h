@@ -16,7 +16,7 @@
 
 /* EXIT_USAGE (2) is defined in service/options.h. */
 enum { EXIT_GRANTED = 0, EXIT_REFUSED = 1, EXIT_UNKNOWN = 3 };
-enum { WALLET_SETTINGS_MAX = 32, WALLET_LINE_MAX = 48 << 20 };
+enum { WALLET_SETTINGS_MAX = 40, WALLET_LINE_MAX = 48 << 20 };
 
 struct command;
 

@@ -10,6 +10,7 @@
 #include "wallet/flight.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"
+#include "wallet/trip/trip.h"
 #include "wallet/turnaround.h"
 
 #include <inttypes.h>
@@ -65,6 +66,22 @@ static const struct setting own[] = {
 	{"clearance-out", "FILE",
 		"file for the newest clearance: first for the take-off, then "
 		"for the landing"},
+	{"mavlink", "ADDRESS",
+		"listen for an autopilot on this UDP address, like "
+		"127.0.0.1:14551, and book and clear its mission; needs "
+		"--aircraft"},
+	{"mavlink-pads", "LIST",
+		"positions of the pads: haneda/A@35.549400:139.779800,... "
+		"(default for a port with one pad: its location on the "
+		"ledger)"},
+	{"mavlink-key", "FILE",
+		"file with the aircraft's signing passphrase, or its key as 64 "
+		"hex digits"},
+	{"mavlink-system", "ID",
+		"system id of the aircraft, if the link has several"},
+	{"hold", NULL,
+		"with --mavlink: hold the mission short of each pad until the "
+		"landing is cleared"},
 	SETTING_CARRIED_AWAY,
 	SETTINGS_PRICE,
 	{0},
@@ -350,9 +367,37 @@ static void catch_hangup(void)
 			NULL);
 }
 
+/* True with --mavlink. Exit if an option belongs to the other mode. */
+static bool has_autopilot(const struct wallet *wallet)
+{
+	static const char *const planned[] = {"--from", "--pad", "--to",
+		"--to-pad", "--flight", "--emergency"};
+
+	if (wallet_text(wallet, "mavlink") == NULL) {
+		if (options_was_given(&wallet->options, "hold"))
+			wallet_refuse(wallet, "--hold", "this needs --mavlink");
+		return false;
+	}
+
+	for (size_t i = 0; i < sizeof(planned) / sizeof(*planned); i++) {
+		if (options_was_given(&wallet->options, planned[i] + 2))
+			wallet_refuse(wallet, planned[i],
+				"with --mavlink, the mission decides this; "
+				"leave it out");
+	}
+	if (wallet_text(wallet, "aircraft") == NULL)
+		wallet_refuse(wallet, "--aircraft",
+			"--mavlink needs the serial number under which the "
+			"ports list the aircraft");
+	if (wallet_duration(wallet, "for") <= 0)
+		wallet_refuse(wallet, "--for", "longer than 0s");
+	return true;
+}
+
 static int run_command(struct wallet *wallet)
 {
 	const char *path = wallet_text(wallet, "clearance-out");
+	bool is_mission = has_autopilot(wallet);
 	struct flight flight;
 	int code;
 
@@ -365,6 +410,9 @@ static int run_command(struct wallet *wallet)
 	log_start(LOG_LEVEL_INFO, false);
 	output_in_background(wallet->json);
 	wallet->wait = PERCH_FINAL; /* --wait has no effect here */
+	if (is_mission)
+		return wallet_close(wallet, trip_run(wallet));
+
 	do {
 		flight = (struct flight){
 			.wallet = wallet, .quotes = quotes_read(wallet)};
@@ -382,12 +430,19 @@ const struct command command_fly = {
 	.summary = "do a whole flight, from reserving to leaving the pad",
 	.doc = "Do a whole flight: reserve a take-off and a landing, request "
 	       "each clearance, and follow the flight until the pad is empty "
-	       "again. Ctrl-C aborts a take-off that was requested.",
+	       "again. Ctrl-C aborts a take-off that was requested. With "
+	       "--mavlink, the flights are those of the autopilot's mission: "
+	       "each landing is requested as the aircraft comes near, and the "
+	       "ground station shows the answers. This never arms, disarms or "
+	       "starts the aircraft.",
 	.examples = "  perch-wallet fly --from haneda --to kansai --config "
 		    "alice.conf\n"
 		    "  perch-wallet fly --clearance-out landing.clearance "
 		    "--json \\\n"
-		    "      --config alice.conf",
+		    "      --config alice.conf\n"
+		    "  perch-wallet fly --mavlink 127.0.0.1:14551 --aircraft "
+		    "JA01 --hold \\\n"
+		    "      --again --config alice.conf",
 	.settings = own,
 	.run = run_command,
 };

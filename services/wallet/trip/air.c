@@ -1,0 +1,171 @@
+/* wallet/trip/air.c -- get an aircraft in the air a landing where it really
+ * goes.
+ *
+ * Its own later flights can be in the way of a new window. They are then given
+ * back in the same transaction, and booked again after the landing.
+ */
+#include "trip.h"
+
+#include <string.h>
+
+enum {
+	EXTENSION_MS = 90000,
+	AHEAD_MS = 180000, /* a new window begins at most so long before
+			      touchdown */
+};
+
+static const struct perch_reservation *landing_of(const struct trip *trip)
+{
+	return &trip->flight.legs[LEG_LANDING].reservation;
+}
+
+/* A pad can be free in the timetable, and yet have an aircraft on it. */
+static bool is_pad_ready(struct trip *trip, const struct site *site)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	if (perch_timetable(trip->wallet->client, site->port, 1, &request) !=
+			PERCH_OK ||
+		!wallet_wait(trip->wallet, request, &event) ||
+		event.type != PERCH_EVENT_TIMETABLE)
+		return false;
+
+	const struct perch_timetable *found = event.timetable;
+	for (size_t i = 0; i < found->reservations_count; i++) {
+		if (site_is_booked(site, &found->reservations[i]) &&
+			stops_is_on_pad(&found->reservations[i]))
+			return false;
+	}
+	for (size_t i = 0; i < found->port.pads_count; i++) {
+		const struct perch_pad *pad = &found->port.pads[i];
+
+		if (strcmp(pad->name, site->pad) == 0)
+			return !pad->blocked &&
+			       perch_pad_unusable(pad, perch_now()) == NULL;
+	}
+	return false;
+}
+
+/* A go-around to a window that is not free is granted, too, and loses the old
+ * window. So a dry run must show the new one. */
+static bool write_move(struct trip *trip, struct perch_tx *tx, time_ms end)
+{
+	const struct goal *goal = &trip->stage.goal;
+	const struct quotes limits = quotes_read(trip->wallet);
+	time_ms wait = goal->is_near || goal->remaining_ms < AHEAD_MS
+			       ? 0
+			       : goal->remaining_ms - AHEAD_MS;
+	struct perch_go_around move = {
+		.reservation = &landing_of(trip)->id,
+		.port = goal->site->port,
+		.pad = goal->site->pad,
+		.start = perch_now() + TRIP_SOON_MS + trip->latency_ms + wait,
+		.end = end,
+		.price_max = limits.max_price,
+		.hourly_max = limits.has_max_hourly ? limits.max_hourly
+						    : limits.max_price,
+		.currency = limits.currency,
+	};
+
+	if (perch_tx_go_around(tx, &move) != PERCH_OK)
+		return false;
+	struct result trial = wallet_simulate(trip->wallet, tx);
+	return trial.exit_code == EXIT_GRANTED &&
+	       trial.tx_status->ops[tx->op_count - 1].start == move.start;
+}
+
+/* Move or extend the landing. Try a roomy window and a tight one, first with
+ * the later flights and then without them. */
+static bool change_window(struct trip *trip, bool is_move)
+{
+	const struct perch_reservation *landing = landing_of(trip);
+	const struct goal *goal = &trip->stage.goal;
+	struct perch_tx tx;
+
+	for (size_t i = 0; i < (trip->booked_count > 1 ? 4 : 2); i++) {
+		time_ms end = perch_now() + goal->remaining_ms + GOAL_SPARE_MS +
+			      (i % 2 == 0 ? EXTENSION_MS : 0);
+
+		perch_tx_start(&tx, PERCH_ALL);
+		if (i >= 2)
+			trip_write_cancels(trip, &tx, 1, false);
+		bool is_written = is_move ? write_move(trip, &tx, end)
+					  : perch_tx_extend(&tx, &landing->id,
+						    end, 0, NULL) == PERCH_OK;
+		if (!is_written || !trip_try(trip, &tx))
+			continue;
+
+		if (tx.op_count > 1)
+			trip_report(trip, "given_back",
+				N_("unused flights given back: %zu"),
+				tx.op_count - 1);
+		if (is_move)
+			trip_report(trip, "moved", N_("landing moved to %s"),
+				goal->site->name);
+		return true;
+	}
+	return false;
+}
+
+static bool declare_emergency(struct trip *trip)
+{
+	const struct site *site = trip->stage.goal.site;
+	struct perch_tx tx;
+	uint64_t request;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	return perch_tx_declare_emergency(&tx, &landing_of(trip)->id,
+		       site->port, site->pad) == PERCH_OK &&
+	       wallet_send(trip->wallet, &tx, &request).exit_code ==
+		       EXIT_GRANTED;
+}
+
+/* Return true if the reservation must be read again. */
+static bool change_landing(struct trip *trip, struct landing_needs needs)
+{
+	if (!(needs.booking || needs.move || needs.emergency ||
+		    needs.extension) ||
+		!trip_may_change(trip))
+		return false;
+
+	if (needs.booking) {
+		trip_book_landing(trip);
+		return true;
+	}
+	if (needs.move && is_pad_ready(trip, trip->stage.goal.site) &&
+		change_window(trip, true)) {
+		trip->stage.goal.waits_since = 0;
+		return true;
+	}
+	return (needs.emergency && declare_emergency(trip)) ||
+	       (needs.extension && change_window(trip, false));
+}
+
+void trip_serve_landing(struct trip *trip)
+{
+	struct leg *leg = &trip->flight.legs[LEG_LANDING];
+	const struct perch_reservation *landing = &leg->reservation;
+	struct goal *goal = &trip->stage.goal;
+	time_ms now = perch_now();
+
+	goal_update(goal, &trip->sites, &trip->aircraft, &trip->route, landing,
+		now);
+	struct landing_needs needs =
+		goal_needs(goal, landing, leg->is_emergency, now);
+
+	/* The ledger may not answer, and the pilot must not wait for that. */
+	trip_show_clearance(trip, LEG_LANDING, goal->site);
+	if (change_landing(trip, needs))
+		return;
+
+	/* Only a new request lets the window begin when the pad has become
+	 * free. */
+	if (now < landing->start &&
+		now >= leg->ask_at + 2 * FLIGHT_ASK_AGAIN_MS &&
+		!trip->is_version_1)
+		leg->nonce = 0;
+	if (needs.request)
+		flight_request(&trip->flight, leg);
+	flight_explain_wait(&trip->flight, leg);
+}

@@ -1,0 +1,540 @@
+/* wallet/trip/book.c -- find a mission's flights on the ledger, book the
+ * missing ones in one transaction, and give back those that will not be flown.
+ */
+#include "trip.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "contract/refusal.h"
+#include "wallet/policy.h"
+#include "wallet/request_status.h"
+#include "wallet/turnaround.h"
+
+enum {
+	/* A flight that starts so much later belongs to another mission. */
+	SAME_TRIP_MS = 60 * 60 * 1000,
+	LOG_MS = 24 * SAME_TRIP_MS,
+	LOG_PAGES = 64,
+	HALVES = 2 * MISSION_LEGS_MAX,
+	BOOKING_TRIES = 16,
+	REFUSED_PAUSE_MS = 10000,
+};
+
+_Static_assert(HALVES + 1 <= QUOTES_MAX, "each half and a stay have a price");
+
+bool trip_may_change(struct trip *trip)
+{
+	if (perch_now() < trip->stage.change_at)
+		return false;
+	trip->stage.change_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
+	return true;
+}
+
+bool trip_try(struct trip *trip, struct perch_tx *tx)
+{
+	time_ms began = perch_now();
+	uint64_t request;
+
+	struct result trial = wallet_simulate(trip->wallet, tx);
+	if (trial.exit_code == EXIT_REFUSED && trial.tx_status != NULL)
+		return false;
+
+	int code = wallet_send(trip->wallet, tx, &request).exit_code;
+	if (code != EXIT_GRANTED)
+		return false;
+	trip->latency_ms = perch_now() - began;
+	wallet_await_evaluator(trip->wallet);
+	return true;
+}
+
+/* ---- finding ---- */
+
+static bool is_same(const struct perch_id *a, const struct perch_id *b)
+{
+	return memcmp(a, b, sizeof(*a)) == 0;
+}
+
+static const struct perch_reservation *first_half(
+	const struct booked_flight *flight)
+{
+	return &flight->halves[flight->halves[LEG_TAKE_OFF].state == 0];
+}
+
+static bool is_own(const struct trip *trip, const struct perch_id *id)
+{
+	for (size_t i = 0; i < HALVES; i++) {
+		if (is_same(&trip->own[i], id))
+			return true;
+	}
+	return false;
+}
+
+/* An evaluator that lacks the last booking would cause a second one. */
+static bool has_caught_up(struct trip *trip)
+{
+	struct perch_reservation last;
+
+	wallet_await_evaluator(trip->wallet);
+	if (trip->has_new_booking &&
+		stops_reservation(trip->wallet,
+			&trip->own[(trip->own_count - 1) % HALVES], &last))
+		trip->has_new_booking = false;
+	return !trip->has_new_booking;
+}
+
+/* List the aircraft's unused reservations, in order of time. */
+static bool list_unused(
+	struct trip *trip, struct perch_id ids[HALVES], size_t *count)
+{
+	struct wallet *wallet = trip->wallet;
+	struct perch_key self = perch_self(wallet->client);
+	time_ms from = perch_now() - LOG_MS,
+		until = wallet_time(wallet, "depart") + LOG_MS;
+	uint8_t cursor[32];
+	struct perch_bytes next = {cursor, 0};
+	struct perch_event event;
+	uint64_t request;
+
+	for (size_t page = 0; page < LOG_PAGES; page++) {
+		if (perch_ask_flight_log(wallet->client, NULL,
+			    trip->flight.aircraft, NULL, from, until, next,
+			    &request) != PERCH_OK ||
+			!wallet_wait(wallet, request, &event) ||
+			event.type != PERCH_EVENT_FLIGHT_LOG)
+			return false;
+
+		const struct perch_flight_log *log = event.flight_log;
+		for (size_t i = 0; i < log->flights_count && *count < HALVES;
+			i++) {
+			const struct perch_logged_flight *line =
+				&log->flights[i];
+
+			if (line->state >= PERCH_HELD &&
+				line->state <= PERCH_CONTINGENT &&
+				line->landed == 0 &&
+				memcmp(&line->operator_key, &self,
+					sizeof(self)) == 0)
+				ids[(*count)++] = line->reservation;
+		}
+		if (log->next.size == 0 || *count == HALVES)
+			return true;
+		next.size = log->next.size;
+		memcpy(cursor, log->next.data, next.size);
+	}
+	return false;
+}
+
+/* Read the next flights into `booked`. False: the evaluator has not answered.
+ */
+static bool find_flights(struct trip *trip)
+{
+	struct perch_id ids[HALVES];
+	struct booked_flight *open = NULL; /* the flight that lacks a landing */
+	time_ms last = wallet_time(trip->wallet, "depart");
+	size_t count = 0;
+
+	trip->booked_count = 0;
+	trip->stage.generation = trip->aircraft.mission.generation;
+	if (!has_caught_up(trip) || !list_unused(trip, ids, &count))
+		return false;
+	if (last < perch_now())
+		last = perch_now();
+
+	for (size_t i = 0; i < count; i++) {
+		struct perch_reservation r;
+
+		if (!stops_reservation(trip->wallet, &ids[i], &r))
+			return false;
+		(void)request_status_refresh(trip->wallet, &r);
+
+		bool is_airborne = (r.flags & PERCH_AIRBORNE) != 0;
+		bool is_landing = is_airborne || r.movement == PERCH_ARRIVAL;
+		if (!is_airborne &&
+			(r.state > PERCH_CLEARED || r.movement == PERCH_ANY))
+			continue;
+
+		if (!is_landing || open == NULL) {
+			if (trip->booked_count == MISSION_LEGS_MAX ||
+				(!is_airborne && !is_own(trip, &r.id) &&
+					r.start > last + SAME_TRIP_MS))
+				break;
+			open = &trip->booked[trip->booked_count++];
+			*open = (struct booked_flight){0};
+		}
+		open->halves[is_landing] = r;
+		last = r.end;
+		if (is_landing)
+			open = NULL;
+	}
+	return true;
+}
+
+size_t trip_matches(const struct trip *trip)
+{
+	size_t i = 0;
+
+	for (; i < trip->booked_count && i < trip->route.count; i++) {
+		const struct perch_reservation *halves = trip->booked[i].halves;
+		const struct hop *hop = &trip->route.hops[i];
+
+		if (i == 0 && trip->stage.was_in_air)
+			continue;
+		if (!site_is_booked(hop->sites[0], &halves[0]) ||
+			!site_is_booked(hop->sites[1], &halves[1]))
+			break;
+	}
+	return i;
+}
+
+/* Confirm the flights at ports that ask for it. One half confirms both. */
+static bool confirm_flights(struct trip *trip)
+{
+	struct perch_tx tx;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	for (size_t i = 0; i < trip->booked_count; i++) {
+		const struct perch_reservation *halves = trip->booked[i].halves;
+		const struct perch_reservation *r =
+			&halves[halves[0].state != PERCH_HELD];
+
+		if (r->state == PERCH_HELD)
+			CHECK(perch_tx_confirm(&tx, &r->id, r->version) ==
+				PERCH_OK);
+	}
+	return tx.op_count == 0 || trip_try(trip, &tx);
+}
+
+static void follow_first(struct trip *trip)
+{
+	for (size_t i = 0; i < 2; i++) {
+		struct leg *leg = &trip->flight.legs[i];
+
+		*leg = (struct leg){.is_arrival = i == LEG_LANDING};
+		if (trip->booked_count > 0)
+			leg->reservation = trip->booked[0].halves[i];
+		leg->sent_nonce = leg->reservation.nonce;
+		if (leg->sent_nonce < (uint64_t)trip->flight.began)
+			leg->old_version = leg->reservation.version;
+		trip->stage.proofs[i] = (struct perch_clearance){0};
+	}
+	trip->stage.is_followed = true;
+	trip->stage.change_at = 0;
+}
+
+void trip_find_later(struct trip *trip)
+{
+	trip->booked_count = find_flights(trip) ? trip_matches(trip) : 0;
+}
+
+void trip_forget(struct trip *trip)
+{
+	trip->booked_count = 0;
+	follow_first(trip);
+	trip->stage = (struct trip_stage){0};
+}
+
+/* ---- giving back ---- */
+
+void trip_write_cancels(
+	struct trip *trip, struct perch_tx *tx, size_t first, bool only_own)
+{
+	for (size_t i = first; i < trip->booked_count; i++) {
+		const struct perch_reservation *half =
+			first_half(&trip->booked[i]);
+		struct perch_reservation r = *half;
+
+		if (only_own && !is_own(trip, &half->id))
+			continue;
+		(void)stops_reservation(trip->wallet, &half->id, &r);
+		if (r.state < PERCH_RELEASED)
+			CHECK(perch_tx_cancel(tx, &half->id) == PERCH_OK);
+	}
+}
+
+bool trip_give_back(struct trip *trip, size_t first, bool only_own)
+{
+	struct perch_tx tx;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	trip_write_cancels(trip, &tx, first, only_own);
+	if (tx.op_count == 0)
+		return true;
+	if (!trip_try(trip, &tx))
+		return false;
+	trip_report(trip, "given_back", N_("unused flights given back: %zu"),
+		tx.op_count);
+	return true;
+}
+
+/* ---- booking ---- */
+
+/* A transaction that books, and the window of each of its operations. */
+struct trip_booking {
+	struct perch_tx tx;
+	struct perch_reserve wanted[QUOTES_MAX]; /* zero for the stay before */
+	struct quotes quotes;
+};
+
+static void write_hop(
+	struct trip *trip, struct trip_booking *booking, const struct hop *hop)
+{
+	struct perch_tx *tx = &booking->tx;
+	struct perch_reserve *halves = &booking->wanted[tx->op_count];
+	size_t count = 0;
+
+	for (size_t i = 0; i < 2; i++) {
+		if (hop->sites[i] != NULL)
+			halves[count++] = (struct perch_reserve){
+				.port = hop->sites[i]->port,
+				.pad = hop->sites[i]->pad,
+				.start = hop->start[i],
+				.end = hop->end[i],
+				.aircraft = trip->flight.aircraft,
+				.movement = i == LEG_LANDING ? PERCH_ARRIVAL
+							     : PERCH_DEPARTURE,
+				.tier = (unsigned)options_number(
+					&trip->wallet->options, "tier", 0, 7),
+			};
+	}
+
+	if ((count == 2 ? perch_tx_pair(tx, &halves[0], &halves[1])
+			: perch_tx_reserve(tx, halves)) != PERCH_OK)
+		wallet_refuse(trip->wallet, "--depart --for",
+			"the mission must end before 2100");
+}
+
+/* Keep the ids. Without --max-price, the agreed prices become the limits. */
+static void keep_booking(struct trip *trip, const struct trip_booking *booking,
+	const struct perch_tx_status *status)
+{
+	struct quotes *limits = &trip->limits;
+
+	for (size_t i = 0; i < booking->tx.op_count; i++) {
+		const struct perch_outcome *quote = &booking->quotes.agreed[i];
+
+		if (booking->wanted[i].port != NULL)
+			trip->own[trip->own_count++ % HALVES] =
+				status->ops[i].reservation;
+		if (!trip->wallet->json)
+			policy_print_price(trip->wallet, &status->ops[i]);
+		if (booking->quotes.has_max_price || !quote->has_quote)
+			continue;
+		limits->max_price += quote->price;
+		if (!booking->quotes.has_max_hourly &&
+			quote->hourly > limits->max_hourly) {
+			limits->has_max_hourly = true;
+			limits->max_hourly = quote->hourly;
+		}
+	}
+}
+
+/* Return the position of the operation that was refused, or QUOTES_MAX. */
+static size_t find_refused(const struct perch_tx_status *status)
+{
+	for (size_t i = 0;
+		status != NULL && i < status->op_count && i < QUOTES_MAX; i++) {
+		if (status->ops[i].code != REFUSAL_GRANTED &&
+			status->ops[i].code != REFUSAL_ROLLED_BACK)
+			return i;
+	}
+	return QUOTES_MAX;
+}
+
+/* Return how much later a refused window could be granted, or 0. */
+static time_ms delay_of(
+	const struct perch_outcome *refusal, const struct perch_reserve *wanted)
+{
+	for (size_t i = 0; i < refusal->free_count; i++) {
+		const struct perch_slot *slot = &refusal->free[i];
+
+		if (strcmp(slot->pad, wanted->pad) == 0 &&
+			slot->start > wanted->start)
+			return slot->start - wanted->start;
+	}
+	return 0;
+}
+
+/* Book the hops from `first` on, at `depart` or the next free time. `stay`: the
+ * landing before them. Return an exit code. */
+static int book_route(struct trip *trip, struct trip_route *route, size_t first,
+	time_ms depart, struct stop stay)
+{
+	static struct trip_booking booking;
+	struct wallet *wallet = trip->wallet;
+	time_ms length = wallet_duration(wallet, "for"),
+		latest = depart + SAME_TRIP_MS;
+	struct result result;
+	uint64_t request;
+
+	/* An armed aircraft cannot wait for an answer on the terminal. */
+	booking.quotes = trip->aircraft.is_armed && quotes_would_ask(wallet)
+				 ? trip->limits
+				 : quotes_read(wallet);
+	for (size_t tries = 0; tries < BOOKING_TRIES; tries++) {
+		time_ms began = perch_now();
+
+		perch_tx_start(&booking.tx, PERCH_ALL);
+		booking.wanted[0] = (struct perch_reserve){0};
+		if (stay.exists)
+			turnaround_fit(wallet, &booking.tx, &stay, depart,
+				depart + length);
+		booking.quotes.is_turnaround[0] = booking.tx.op_count > 0;
+		route_schedule(route, first, depart, length);
+		for (size_t i = first; i < route->count; i++)
+			write_hop(trip, &booking, &route->hops[i]);
+
+		result = quotes_send(
+			wallet, &booking.quotes, &booking.tx, &request);
+		if (result.exit_code == EXIT_GRANTED) {
+			keep_booking(trip, &booking, result.tx_status);
+			trip->has_new_booking = true;
+			return EXIT_GRANTED;
+		}
+		size_t op = find_refused(result.tx_status);
+		if (op >= booking.tx.op_count || booking.quotes.was_refused)
+			break;
+
+		const struct perch_outcome *refusal =
+			&result.tx_status->ops[op];
+		const struct perch_reserve *wanted = &booking.wanted[op];
+		if (refusal->code == REFUSAL_PAST) {
+			depart += perch_now() - began + TRIP_SOON_MS;
+		} else if (wanted->port == NULL) {
+			stay.exists = false;
+		} else {
+			time_ms delay = delay_of(refusal, wanted);
+
+			if (delay == 0 || depart + delay > latest)
+				break;
+			depart += delay;
+			trip_status(trip, "taken",
+				N_("%s/%s is taken: booking later"),
+				wanted->port, wanted->pad);
+		}
+	}
+
+	trip->flight.quotes.was_refused = booking.quotes.was_refused;
+	trip->stage.change_at = perch_now() + REFUSED_PAUSE_MS;
+	trip_status(trip, "not_reserved", N_("NOT cleared: not booked, %s"),
+		result.reason);
+	return wallet_print_result(wallet, &result);
+}
+
+static int book_rest(struct trip *trip)
+{
+	size_t first = trip->booked_count;
+	const struct site *from = trip->route.hops[first].sites[LEG_TAKE_OFF];
+	time_ms depart = wallet_time(trip->wallet, "depart");
+	time_ms soonest =
+		perch_now() + TRIP_SOON_MS + (from != NULL ? from->lead_ms : 0);
+	struct stops stops = {0};
+	struct stop *stay = &stops.before;
+
+	if (first > 0)
+		soonest = trip->booked[first - 1].halves[LEG_LANDING].end +
+			  from->buffers_ms;
+	if (depart < soonest || trip->next_leg > 0)
+		depart = soonest;
+
+	if (first == 0 &&
+		stops_find(trip->wallet, &stops, trip->flight.aircraft, depart,
+			depart, NULL) &&
+		stay->exists) {
+		/* Only `leave_early` shortens the stay after an emergency. */
+		trip->is_behind_stay = stay->other.state == PERCH_CONTINGENT &&
+				       stay->other.end > depart;
+		soonest = trip->is_behind_stay
+				  ? stay->other.end + stay->buffers_ms
+				  : stops_first_start(stay, soonest);
+		if (depart < soonest)
+			depart = soonest;
+	}
+	return book_route(trip, &trip->route, first, depart, *stay);
+}
+
+void trip_book_landing(struct trip *trip)
+{
+	const struct goal *goal = &trip->stage.goal;
+	struct trip_route route = {.count = 1,
+		.hops = {{.sites = {NULL, goal->site},
+			.flight_ms = goal->remaining_ms}}};
+
+	if (trip_give_back(trip, 0, false) &&
+		book_route(trip, &route, 0, perch_now() + TRIP_SOON_MS,
+			(struct stop){0}) != EXIT_REFUSED) {
+		trip->stage.is_followed = false;
+		trip->stage.change_at = 0;
+	}
+}
+
+/* Show how booked[index] differs from the mission, and the way out. */
+static void show_other_flight(struct trip *trip, size_t index)
+{
+	const struct perch_reservation *halves = trip->booked[index].halves;
+	const struct perch_reservation *first =
+		first_half(&trip->booked[index]);
+	const struct hop *hop = &trip->route.hops[index];
+	enum leg_end end = site_is_booked(hop->sites[0], &halves[0])
+				   ? LEG_LANDING
+				   : LEG_TAKE_OFF;
+	time_ms repeat_at = trip->repeat_at;
+	char hex[2 * sizeof(first->id) + 1];
+
+	/* With a wrong --aircraft, this would be the landing of another one. So
+	 * only a run that has seen the flight ends it. */
+	bool is_airborne = (first->flags & PERCH_AIRBORNE) != 0;
+	if (is_airborne)
+		trip_status(trip, "airborne",
+			N_("NOT cleared: the last flight has not ended"));
+	else
+		trip_show_mismatch(trip, end, hop->sites[end], &halves[end]);
+
+	if (trip->repeat_at != repeat_at)
+		fprintf(stderr,
+			wallet_localize(trip->wallet,
+				"  if that flight will not be "
+				"flown: perch-wallet %s %s\n"),
+			is_airborne ? "end-flight" : "cancel",
+			perch_hex(hex, &first->id, sizeof(first->id)));
+}
+
+int trip_book(struct trip *trip)
+{
+	const struct hop *hop = &trip->route.hops[0];
+
+	if (!trip_may_change(trip))
+		return TRIP_GOES_ON;
+	if (!find_flights(trip)) {
+		trip_status(trip, "not_cleared",
+			N_("NOT cleared: no answer from the ledger"));
+		return TRIP_GOES_ON;
+	}
+
+	size_t count = trip_matches(trip);
+	if (trip->stage.was_in_air) {
+		if (trip->booked_count > 0)
+			trip->booked_count = count > 0 ? count : 1;
+	} else if (count == trip->route.count) {
+		trip->booked_count = count;
+		if (trip->next_leg == 0)
+			trip_show_plan(trip);
+	} else if (count < trip->booked_count) {
+		show_other_flight(trip, count);
+		(void)trip_give_back(trip, count, true);
+		return TRIP_GOES_ON;
+	} else if (hop->sites[0] == NULL && hop->sites[1] == NULL) {
+		trip_status(trip, "bad_mission",
+			N_("NOT cleared: the mission uses no pad of "
+			   "--mavlink-pads"));
+		return TRIP_GOES_ON;
+	} else {
+		trip->stage.change_at = 0;
+		return book_rest(trip) == EXIT_REFUSED ? EXIT_REFUSED
+						       : TRIP_GOES_ON;
+	}
+
+	if (confirm_flights(trip))
+		follow_first(trip);
+	return TRIP_GOES_ON;
+}

@@ -1,0 +1,163 @@
+/* wallet/trip/goal.c -- decide where an aircraft will land. */
+#include "goal.h"
+
+#include <math.h>
+#include <string.h>
+
+enum {
+	/* A mode switch passes through other modes, which must move nothing. */
+	SETTLE_MS = 2000,
+	/* An emergency closes an approach for 15 minutes, so the port gets this
+	 * time for an ordinary clearance. */
+	PATIENCE_MS = 12000,
+	UNREPORTED_MS = 20000, /* a port reports a take-off sooner */
+	NEAR_M = 20,
+	NEAR_S = 6,
+	MARGIN_MS =
+		15000, /* from the estimated touchdown to a clearance's end */
+	/* The slower of ArduCopter's and PX4's defaults. */
+	CRUISE_M_S = 5,
+	DESCENT_MS_PER_M = 667,
+	TOUCHDOWN_MS = 15000,
+};
+
+/* Estimate a straight flight to a pad. */
+static void head_for(struct goal *goal, const struct site *site,
+	const struct aircraft_status *aircraft)
+{
+	goal->site = site;
+	goal->is_near = false;
+	if (site == NULL)
+		return;
+
+	double metres = position_distance(aircraft->position, site->position);
+	goal->is_near = metres <= NEAR_M + NEAR_S * aircraft->speed_m_s;
+	goal->remaining_ms =
+		TOUCHDOWN_MS +
+		(time_ms)(1000 * metres /
+				  fmax(aircraft->speed_m_s, CRUISE_M_S) +
+			  DESCENT_MS_PER_M * fmax(aircraft->height_m, 0));
+}
+
+static const struct site *booked_site(
+	const struct sites *sites, const struct perch_reservation *landing)
+{
+	for (size_t i = 0; i < sites->count; i++) {
+		if (site_is_booked(&sites->all[i], landing))
+			return &sites->all[i];
+	}
+	return NULL;
+}
+
+/* True if a clearance would end before the touchdown, and can still wait. The
+ * ledger renews one only after its end, and a touchdown between the two is an
+ * incursion. */
+static bool is_too_soon(
+	const struct goal *goal, const struct aircraft_status *aircraft)
+{
+	return goal->clearance_ms != 0 &&
+	       goal->remaining_ms + MARGIN_MS > goal->clearance_ms &&
+	       aircraft->landed != LANDING &&
+	       position_distance(aircraft->position, goal->site->position) >
+		       NEAR_M;
+}
+
+void goal_update(struct goal *goal, const struct sites *sites,
+	const struct aircraft_status *aircraft, const struct trip_route *route,
+	const struct perch_reservation *landing, time_ms now)
+{
+	const struct site *before = goal->site;
+	const struct hop *hop = &route->hops[0];
+	bool is_flying = aircraft->landed != ON_GROUND;
+	bool is_waiting = aircraft->is_held;
+
+	if ((aircraft->mode == FLIGHT_MISSION || !is_flying) &&
+		route->count > 0) {
+		goal->site = hop->sites[LEG_LANDING];
+		goal->remaining_ms = hop->flight_ms;
+		goal->is_near = is_flying && aircraft->is_near &&
+				aircraft->leg == hop->legs[LEG_LANDING];
+	} else if (aircraft->mode == FLIGHT_LANDING ||
+		   aircraft->landed == LANDING) {
+		/* A return can also end at a rally point. */
+		head_for(goal, sites_pad(sites, aircraft->position), aircraft);
+	} else if (aircraft->mode == FLIGHT_RETURNING) {
+		head_for(goal, sites_pad(sites, aircraft->home), aircraft);
+	} else {
+		head_for(goal, booked_site(sites, landing), aircraft);
+		/* The pilot has paused the mission, and waits for the
+		 * clearance. */
+		is_waiting = aircraft->is_near &&
+			     hop->sites[LEG_LANDING] == goal->site &&
+			     aircraft->leg == hop->legs[LEG_LANDING];
+		goal->is_near |= is_waiting;
+	}
+
+	if (goal->site != NULL && !is_waiting && is_too_soon(goal, aircraft))
+		goal->is_near = false;
+	goal->must_land = aircraft->is_failsafe || aircraft->is_battery_low;
+	if (goal->site != before || goal->since == 0) {
+		goal->since = now;
+		goal->waits_since = 0;
+	}
+	if (!goal->is_near || (landing->state == PERCH_CLEARED &&
+				      site_is_booked(goal->site, landing)))
+		goal->waits_since = 0;
+	else if (goal->waits_since == 0)
+		goal->waits_since = now;
+}
+
+struct landing_needs goal_needs(const struct goal *goal,
+	const struct perch_reservation *landing, bool has_emergency,
+	time_ms now)
+{
+	/* Above a field, the aircraft keeps its landing place until it is down.
+	 */
+	if (goal->site == NULL)
+		return (struct landing_needs){0};
+
+	bool is_there = site_is_booked(goal->site, landing);
+	bool is_settled = now >= goal->since + SETTLE_MS;
+	bool is_airborne = (landing->flags & PERCH_AIRBORNE) != 0;
+	if (landing->state == 0 || landing->state >= PERCH_RELEASED ||
+		(!is_airborne && !is_there && !landing->has_pair))
+		return (struct landing_needs){.booking = is_settled};
+	if (!is_airborne && landing->has_pair)
+		return (struct landing_needs){
+			.booking = now >= goal->since + UNREPORTED_MS,
+			.request = is_there && goal->is_near};
+	if (has_emergency && is_there && now < landing->end)
+		return (struct landing_needs){0};
+
+	bool is_usable = is_there && landing->state == PERCH_CONFIRMED;
+	time_ms urgent_ms = goal->must_land && goal->waits_since != 0
+				    ? now - goal->waits_since
+				    : 0;
+	bool is_too_early = urgent_ms >= SETTLE_MS &&
+			    landing->start > now + PATIENCE_MS / 2;
+	/* The pilot may be about to fly to the pad of a declared emergency. */
+	bool may_move =
+		is_airborne && is_settled && (!has_emergency || goal->is_near);
+	return (struct landing_needs){
+		.move = may_move && (!is_there || is_too_early ||
+					    landing->state == PERCH_CONTINGENT),
+		.emergency = urgent_ms >= PATIENCE_MS,
+		.extension =
+			is_usable &&
+			landing->end < now + goal->remaining_ms + GOAL_SPARE_MS,
+		.request = is_usable && goal->is_near,
+	};
+}
+
+time_ms goal_cleared_until(const struct site *site,
+	const struct perch_reservation *reservation,
+	const struct perch_clearance *proof, time_ms now)
+{
+	bool is_valid = site != NULL && reservation->state == PERCH_CLEARED &&
+			proof->nonce == reservation->nonce &&
+			now < proof->until &&
+			strcmp(proof->port, site->port) == 0 &&
+			strcmp(proof->pad, site->pad) == 0;
+
+	return is_valid ? proof->until : 0;
+}

@@ -1,0 +1,48 @@
+/* wallet/trip/goal.h -- decide where an aircraft will land, and what its
+ * reservation needs for that.
+ *
+ * The ledger follows the aircraft, because nothing here steers it. This module
+ * has no I/O.
+ */
+#ifndef PERCH_WALLET_TRIP_GOAL_H
+#define PERCH_WALLET_TRIP_GOAL_H
+
+#include <perch/clearance.h>
+
+#include "route.h"
+
+/* A window should last this long after the estimated touchdown. */
+enum { GOAL_SPARE_MS = 30000 };
+
+struct goal {
+	const struct site *site; /* NULL: no pad */
+	time_ms remaining_ms;    /* estimated time to the touchdown */
+	bool is_near;            /* the clearance is needed now */
+	bool must_land;          /* a failsafe, or a low battery */
+	time_ms clearance_ms; /* input: expected length of a clearance, or 0 */
+	time_ms since;        /* `site` has not changed since then */
+	time_ms waits_since;  /* near and not cleared since then, or 0 */
+};
+
+/* Update the goal of a flight under way. `route`: the rest of its mission. */
+void goal_update(struct goal *goal, const struct sites *sites,
+	const struct aircraft_status *aircraft, const struct trip_route *route,
+	const struct perch_reservation *landing, time_ms now);
+
+/* Several can be true. If a move succeeds, the later ones are not needed. */
+struct landing_needs {
+	bool booking, move, emergency, extension, request;
+};
+
+/* `landing` is all zero if there is none. */
+struct landing_needs goal_needs(const struct goal *goal,
+	const struct perch_reservation *landing, bool has_emergency,
+	time_ms now);
+
+/* Return the end of the clearance for a movement on `site`, or 0 if there is
+ * none. `proof`: the last verified clearance of the reservation. */
+time_ms goal_cleared_until(const struct site *site,
+	const struct perch_reservation *reservation,
+	const struct perch_clearance *proof, time_ms now);
+
+#endif

@@ -1,0 +1,165 @@
+/* wallet/trip/route.c -- turn a mission's legs into flights between pads. */
+#include "route.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "contract/contract.h"
+
+enum {
+	PAD_M = 5, /* the default of a port's --mavlink-radius */
+	AMBIGUOUS_M = 1,
+	BESIDE_M = 20,
+	PORT_M = 100,
+	CLEARANCE_MS = 60000, /* the default of a port's --clearance */
+	ERROR_PART = 4,       /* an estimate may be wrong by a quarter */
+};
+
+/* Any port can claim any location, so the operator's list goes first. */
+static struct site_match match_pad(
+	const struct sites *sites, struct position at, bool is_listed)
+{
+	struct site_match best = {SITE_FIELD, NULL, INFINITY};
+	double second_m = INFINITY;
+
+	for (size_t i = 0; i < sites->count; i++) {
+		const struct site *site = &sites->all[i];
+
+		if (site->pad[0] == '\0' || site->is_listed != is_listed)
+			continue;
+		double metres = position_distance(at, site->position);
+		second_m = fmin(second_m, fmax(metres, best.distance_m));
+		if (metres < best.distance_m && metres <= BESIDE_M)
+			best = (struct site_match){
+				metres <= PAD_M ? SITE_PAD : SITE_BESIDE, site,
+				metres};
+	}
+
+	if (best.fit == SITE_PAD && second_m - best.distance_m < AMBIGUOUS_M)
+		best.fit = SITE_AMBIGUOUS;
+	return best;
+}
+
+struct site_match sites_match(const struct sites *sites, struct position at)
+{
+	if (!position_is_valid(at))
+		return (struct site_match){SITE_NO_POSITION};
+
+	struct site_match match = match_pad(sites, at, true);
+	if (match.fit == SITE_FIELD)
+		match = match_pad(sites, at, false);
+
+	for (size_t i = 0; i < sites->count && match.fit == SITE_FIELD; i++) {
+		const struct site *site = &sites->all[i];
+		double metres = position_distance(at, site->position);
+
+		if (!site->is_listed && metres <= PORT_M)
+			match = (struct site_match){
+				SITE_UNLISTED, site, metres};
+	}
+	return match;
+}
+
+const struct site *sites_pad(const struct sites *sites, struct position at)
+{
+	struct site_match match = sites_match(sites, at);
+
+	return match.fit == SITE_PAD ? match.site : NULL;
+}
+
+bool site_is_booked(const struct site *site, const struct perch_reservation *r)
+{
+	if (site == NULL)
+		return r->port[0] == '\0';
+	return strcmp(site->port, r->port) == 0 &&
+	       strcmp(site->pad, r->pad) == 0;
+}
+
+static const struct site *visit(struct trip_route *route,
+	const struct sites *sites, struct position at, unsigned item)
+{
+	struct site_match match = sites_match(sites, at);
+
+	if (match.fit > SITE_FIELD && route->fault.fit == SITE_PAD) {
+		route->fault = match;
+		route->fault_item = item;
+	}
+	return match.fit == SITE_PAD ? match.site : NULL;
+}
+
+void route_plan(struct trip_route *out, const struct sites *sites,
+	const struct aircraft_status *aircraft, size_t leg)
+{
+	const struct mission_plan *mission = &aircraft->mission;
+	bool is_flying = aircraft->landed != ON_GROUND;
+	struct hop hop = {.legs = {leg}};
+
+	*out = (struct trip_route){0};
+	if (!is_flying && leg < mission->leg_count)
+		hop.sites[LEG_TAKE_OFF] = visit(out, sites, aircraft->position,
+			mission->legs[leg].take_off_item);
+
+	for (size_t i = leg; i < mission->leg_count; i++) {
+		const struct mission_leg *one = &mission->legs[i];
+		const struct site *to =
+			visit(out, sites, one->to, one->landing_item);
+
+		if (i == hop.legs[LEG_TAKE_OFF])
+			hop.ground_ms = one->ground_ms;
+		else
+			hop.flight_ms += one->ground_ms;
+		hop.flight_ms += is_flying && i == leg ? aircraft->remaining_ms
+						       : one->flight_ms;
+		if (to == NULL && i + 1 < mission->leg_count)
+			continue;
+
+		hop.sites[LEG_LANDING] = to;
+		hop.legs[LEG_LANDING] = i;
+		out->hops[out->count++] = hop;
+		hop = (struct hop){.sites = {to}, .legs = {i + 1}};
+	}
+}
+
+/* Return the time from the start of a take-off's window to its landing's. */
+static time_ms gap_of(const struct hop *hop, time_ms length_ms)
+{
+	const struct site *from = hop->sites[LEG_TAKE_OFF];
+	const struct site *to = hop->sites[LEG_LANDING];
+	time_ms gap =
+		hop->flight_ms - hop->flight_ms / ERROR_PART - CLEARANCE_MS;
+	time_ms least = from != NULL ? PAIR_FLIGHT_MS_MIN : 0;
+
+	if (gap < least)
+		gap = least;
+	if (to != NULL && gap < to->lead_ms)
+		gap = to->lead_ms;
+
+	/* Two pads of one port may share their approach. */
+	if (from != NULL && to != NULL && strcmp(from->port, to->port) == 0 &&
+		gap < length_ms + to->buffers_ms)
+		gap = length_ms + to->buffers_ms;
+	return gap;
+}
+
+void route_schedule(struct trip_route *route, size_t first, time_ms depart,
+	time_ms length_ms)
+{
+	for (size_t i = first; i < route->count; i++) {
+		struct hop *hop = &route->hops[i];
+		time_ms gap = gap_of(hop, length_ms);
+		time_ms last = length_ms + hop->flight_ms +
+			       hop->flight_ms / ERROR_PART;
+
+		hop->start[LEG_TAKE_OFF] = depart;
+		hop->end[LEG_TAKE_OFF] = depart + length_ms;
+		hop->start[LEG_LANDING] = depart + gap;
+		hop->end[LEG_LANDING] =
+			depart + (last > gap ? last : gap) + CLEARANCE_MS;
+		if (i + 1 == route->count)
+			break;
+
+		hop->end[LEG_LANDING] += hop[1].ground_ms;
+		depart = hop->end[LEG_LANDING] +
+			 hop->sites[LEG_LANDING]->buffers_ms;
+	}
+}

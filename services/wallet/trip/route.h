@@ -1,0 +1,74 @@
+/* wallet/trip/route.h -- turn a mission's legs into flights between pads.
+ *
+ * No port sees a stop in a field, and the aircraft must keep its landing place
+ * during one. So the legs around it are one flight. This module has no I/O.
+ */
+#ifndef PERCH_WALLET_TRIP_ROUTE_H
+#define PERCH_WALLET_TRIP_ROUTE_H
+
+#include <perch/client.h>
+
+#include "wallet/mavlink/aircraft.h"
+
+/* A pad. If `pad` is empty: a port with pads whose positions are unknown. */
+struct site {
+	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
+	char name[2 * PERCH_NAME_MAX + 2]; /* PORT/PAD, or PORT */
+	struct position position;
+	bool is_listed; /* by the operator, and not only by the ledger */
+	time_ms lead_ms, buffers_ms; /* its port's settings */
+};
+
+struct sites {
+	struct site *all;
+	size_t count;
+};
+
+enum site_fit {
+	SITE_PAD,
+	SITE_FIELD,
+	SITE_BESIDE,    /* too near to a pad for a field */
+	SITE_AMBIGUOUS, /* another pad is about as near */
+	SITE_UNLISTED,  /* at a port with pads whose positions are unknown */
+	SITE_NO_POSITION,
+};
+
+struct site_match {
+	enum site_fit fit;
+	const struct site *site; /* NULL in a field, or without a position */
+	double distance_m;
+};
+
+struct site_match sites_match(const struct sites *sites, struct position at);
+/* Return the pad at a position, or NULL. */
+const struct site *sites_pad(const struct sites *sites, struct position at);
+/* True if a reservation is for this pad. A field (NULL) goes with a reservation
+ * that is all zero. */
+bool site_is_booked(const struct site *site, const struct perch_reservation *r);
+
+/* One flight on the ledger. Arrays are indexed by enum leg_end. */
+struct hop {
+	const struct site *sites[2];  /* NULL: a field, or the air */
+	size_t legs[2];               /* the mission's first and last leg */
+	time_ms ground_ms, flight_ms; /* before the take-off, and after it */
+	time_ms start[2], end[2];     /* windows, from route_schedule */
+};
+
+struct trip_route {
+	struct hop hops[MISSION_LEGS_MAX];
+	size_t count;
+	/* The first place that is neither a pad nor a field; it counts as a
+	 * field. SITE_PAD: there is none. */
+	struct site_match fault;
+	unsigned fault_item; /* its mission item */
+};
+
+/* Plan the rest of the mission, from this leg and the aircraft's place. */
+void route_plan(struct trip_route *out, const struct sites *sites,
+	const struct aircraft_status *aircraft, size_t leg);
+/* Set the windows from the hop `first` on. Each take-off gets `length_ms`. Its
+ * landing suits any moment of that, and lasts up to the next take-off. */
+void route_schedule(struct trip_route *route, size_t first, time_ms depart,
+	time_ms length_ms);
+
+#endif

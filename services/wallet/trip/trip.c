@@ -1,0 +1,490 @@
+/* wallet/trip/trip.c -- the loop of `fly --mavlink`, and its steps on the
+ * ground.
+ *
+ * Each round reads the ledger and the aircraft, passes the verified clearances
+ * on, and takes one step. Only a signal ends a trip in the air.
+ */
+#include "trip.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "wallet/print/clearance_file.h"
+#include "wallet/request_status.h"
+#include "wallet/take_off.h"
+#include "wallet/turnaround.h"
+
+enum {
+	CHANGED_MS = 3000, /* a shorter difference from the booking is noise */
+	DOWN_MS = 8000,    /* by then, a port has reported a landing */
+	UNREPORTED_MS = 120000,
+	ASK_AHEAD_MS = 20000, /* from a request to the end of a planned stop */
+	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
+};
+
+static bool is_on_ground(const struct trip *trip)
+{
+	return trip->aircraft.landed == ON_GROUND;
+}
+
+static bool is_reserved(const struct leg *leg)
+{
+	return leg->reservation.port[0] != '\0';
+}
+
+/* ---- reading both sides ---- */
+
+static void read_aircraft(struct trip *trip)
+{
+	struct aircraft_status *aircraft = &trip->aircraft;
+	struct trip_stage *stage = &trip->stage;
+
+	autopilot_status(trip->autopilot, aircraft);
+	trip_print_notes(trip);
+
+	/* A mission that has ended would start from its beginning. */
+	size_t leg = aircraft->leg;
+	if (is_on_ground(trip) && leg >= aircraft->mission.leg_count)
+		leg = 0;
+	route_plan(&trip->route, &trip->sites, aircraft, leg);
+
+	if (aircraft->is_connected)
+		trip->received_at = perch_now();
+	if (aircraft->is_connected && !is_on_ground(trip)) {
+		trip->in_air_at = perch_now();
+		/* TAKEOFF begins when the motors spin up. */
+		stage->was_in_air |= aircraft->landed != TAKEOFF ||
+				     flight_has_left(&trip->flight);
+		/* At the touchdown, the item can change before the state does.
+		 */
+		if (trip->route.count > 0 &&
+			(aircraft->landed != LANDING ||
+				stage->planned.flight_ms == 0))
+			stage->planned = trip->route.hops[0];
+	}
+}
+
+static void verify(struct trip *trip, enum leg_end end)
+{
+	struct leg *leg = &trip->flight.legs[end];
+	struct perch_clearance proof;
+	struct perch_expected expected = {
+		.aircraft = trip->flight.aircraft,
+		.movement = leg->is_arrival ? PERCH_ARRIVAL : PERCH_DEPARTURE,
+		.at = perch_now(),
+	};
+
+	if (leg->reservation.state != PERCH_CLEARED ||
+		leg->cleared_height == 0 ||
+		!clearance_verify(trip->wallet, &proof, leg->cleared_height,
+			&leg->reservation.id, &expected) ||
+		proof.nonce < leg->granted_nonce)
+		return;
+
+	trip->stage.proofs[end] = proof;
+	/* The ledger lacks a port's --clearance, so expect that of the last
+	 * port. */
+	if (proof.until < leg->reservation.end)
+		trip->stage.goal.clearance_ms = proof.until - proof.from;
+	if (leg->is_arrival &&
+		proof.until < perch_now() + trip->stage.goal.remaining_ms)
+		trip_report(trip, "short_clearance",
+			N_("clearance may end before touchdown"));
+	flight_write_clearance(&trip->flight, leg);
+}
+
+static void read_ledger(struct trip *trip)
+{
+	struct flight *flight = &trip->flight;
+
+	if (!trip->stage.is_followed || !flight_refresh_head(flight))
+		return;
+	for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++) {
+		struct leg *leg = &flight->legs[end];
+
+		if (!is_reserved(leg) || !flight_read_history(flight, leg))
+			continue;
+		trip->booked[0].halves[end] = leg->reservation;
+		verify(trip, end);
+	}
+
+	/* The history has no entry when a landing becomes airborne. */
+	struct perch_reservation live = flight->legs[LEG_LANDING].reservation;
+	if (trip->stage.was_in_air && (live.flags & PERCH_AIRBORNE) == 0 &&
+		request_status_refresh(trip->wallet, &live))
+		flight->legs[LEG_LANDING].reservation.flags |=
+			live.flags & PERCH_AIRBORNE;
+}
+
+static bool fits_mission(const struct trip *trip)
+{
+	return trip->route.fault.fit == SITE_PAD &&
+	       trip->route.count == trip->booked_count &&
+	       trip_matches(trip) == trip->booked_count;
+}
+
+/* Return until when a movement of the mission may go ahead, or 0. */
+static time_ms permitted_until(
+	const struct trip *trip, size_t leg, enum leg_end end)
+{
+	const struct mission_leg *one = &trip->aircraft.mission.legs[leg];
+	const struct hop *hop = &trip->route.hops[0];
+
+	if (sites_match(&trip->sites, end == LEG_LANDING ? one->to : one->from)
+			.fit == SITE_FIELD)
+		return INT64_MAX;
+	if (trip->route.count == 0 || leg != hop->legs[end] ||
+		(end == LEG_TAKE_OFF &&
+			(trip->stage.is_unwanted || !fits_mission(trip))))
+		return 0;
+	return goal_cleared_until(hop->sites[end],
+		&trip->flight.legs[end].reservation, &trip->stage.proofs[end],
+		perch_now());
+}
+
+static void pass_clearances(struct trip *trip)
+{
+	const struct mission_plan *mission = &trip->aircraft.mission;
+
+	for (size_t leg = 0; leg < mission->leg_count; leg++) {
+		for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++)
+			autopilot_clear(trip->autopilot, mission->generation,
+				leg, end, permitted_until(trip, leg, end));
+	}
+}
+
+/* ---- before the take-off ---- */
+
+/* Give up the flights of a mission that has changed. The ledger cancels a
+ * cleared take-off only when the port has reported that the aircraft stayed. */
+static void drop_flights(struct trip *trip)
+{
+	struct flight *flight = &trip->flight;
+	const struct leg *take_off = &flight->legs[LEG_TAKE_OFF];
+	struct perch_tx tx;
+
+	trip->stage.is_unwanted = true;
+	trip_status(trip, "not_cleared",
+		N_("NOT cleared: mission changed, rebooking"));
+	if (!trip_may_change(trip))
+		return;
+
+	if (take_off->sent_nonce != 0 && !flight->is_aborted &&
+		!leg_is_over(take_off) && !trip->is_version_1) {
+		take_off_write_abort(&tx, &take_off->reservation.id);
+		if (!trip_try(trip, &tx))
+			return;
+	}
+	if (trip_give_back(trip, 0, true)) {
+		trip_forget(trip);
+		trip->next_leg = 0;
+		flight->is_aborted = false;
+		flight->began = perch_now() + 1;
+	}
+}
+
+/* Move the take-off to now, if its mission or its pilot is about to leave. */
+static bool leave_early(struct trip *trip)
+{
+	const struct perch_reservation *r =
+		&trip->flight.legs[LEG_TAKE_OFF].reservation;
+	const struct hop *hop = &trip->route.hops[0];
+	time_ms now = perch_now();
+	struct perch_tx tx;
+
+	bool is_due =
+		hop->legs[LEG_TAKE_OFF] > 0
+			? now + ASK_AHEAD_MS >= trip->in_air_at + hop->ground_ms
+			: trip->aircraft.is_armed || trip->is_behind_stay;
+	if (!is_due || r->start < now + FLIGHT_ASK_AGAIN_MS ||
+		trip->is_version_1 || trip->flight.is_aborted ||
+		!trip_may_change(trip))
+		return false;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	return perch_tx_leave_early(&tx, &r->id) == PERCH_OK &&
+	       trip_try(trip, &tx);
+}
+
+/* The flight has ended on the ledger before its take-off. */
+static int lose_flight(struct trip *trip, unsigned state)
+{
+	trip_status(trip, "not_cleared", N_("NOT cleared: slot ended, %s"),
+		wallet_state_name(state));
+	if (!trip_may_change(trip) || !trip_give_back(trip, 1, true))
+		return TRIP_GOES_ON;
+
+	if (state == PERCH_CANCELLED || trip->flight.is_aborted ||
+		!(trip->aircraft.is_armed || trip->stage.was_off))
+		return trip->aircraft.is_armed
+			       ? TRIP_GOES_ON
+			       : flight_print_end(&trip->flight, EXIT_REFUSED,
+					 wallet_state_name(state));
+	trip_forget(trip);
+	return TRIP_GOES_ON;
+}
+
+static int serve_take_off(struct trip *trip)
+{
+	struct flight *flight = &trip->flight;
+	struct trip_stage *stage = &trip->stage;
+	struct leg *leg = &flight->legs[LEG_TAKE_OFF];
+	const struct leg *first = is_reserved(leg) ? leg : leg + 1;
+	time_ms now = perch_now();
+
+	if (leg_is_over(first))
+		return lose_flight(trip, first->reservation.state);
+	stage->was_off = false;
+
+	if (fits_mission(trip) || (flight->is_aborted && !stage->is_unwanted))
+		stage->differs_since = 0;
+	else if (stage->differs_since == 0)
+		stage->differs_since = now;
+	if (stage->is_unwanted ||
+		(stage->differs_since != 0 &&
+			now >= stage->differs_since + CHANGED_MS)) {
+		drop_flights(trip);
+		return TRIP_GOES_ON;
+	}
+	if (stage->differs_since != 0 || leave_early(trip))
+		return TRIP_GOES_ON;
+
+	trip_show_clearance(
+		trip, LEG_TAKE_OFF, trip->route.hops[0].sites[LEG_TAKE_OFF]);
+	if (flight_has_stayed(flight) && !trip->aircraft.is_armed)
+		return flight_print_end(flight, EXIT_REFUSED, "aborted");
+	if (now >= leg->reservation.start)
+		flight_request(flight, leg);
+	flight_explain_wait(flight, leg);
+	return TRIP_GOES_ON;
+}
+
+static int prepare_flight(struct trip *trip)
+{
+	if (trip->aircraft.mission.status == MISSION_UNREAD) {
+		if (!trip->stage.is_followed)
+			trip_status(trip, "idle", N_("reading the mission"));
+		return TRIP_GOES_ON;
+	}
+	if (trip->route.hops[0].legs[LEG_TAKE_OFF] == 0)
+		trip->origin = trip->aircraft.position;
+	if (trip->stage.is_followed)
+		return serve_take_off(trip);
+
+	if (trip_show_fault(trip) || trip_book(trip) == TRIP_GOES_ON ||
+		trip->aircraft.is_armed)
+		return TRIP_GOES_ON;
+	return flight_print_end(&trip->flight, EXIT_REFUSED, "not_reserved");
+}
+
+/* ---- after the landing ---- */
+
+static bool is_field_stop(const struct trip *trip)
+{
+	const struct aircraft_status *aircraft = &trip->aircraft;
+	const struct hop *hop = &trip->stage.planned;
+
+	return aircraft->leg > hop->legs[LEG_TAKE_OFF] &&
+	       aircraft->leg <= hop->legs[LEG_LANDING] &&
+	       trip->stage.goal.site == hop->sites[LEG_LANDING] &&
+	       sites_pad(&trip->sites, aircraft->position) == NULL;
+}
+
+/* Give back the landing of an aircraft that is down elsewhere. */
+static bool end_landing(struct trip *trip)
+{
+	const struct leg *leg = &trip->flight.legs[LEG_LANDING];
+	struct perch_tx tx;
+
+	if (!is_reserved(leg) || leg_is_over(leg) || leg->was_on_pad)
+		return true;
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_end_flight(&tx, &leg->reservation.id) == PERCH_OK &&
+		trip_try(trip, &tx))
+		return true;
+	perch_tx_start(&tx, PERCH_ALL);
+	return perch_tx_cancel(&tx, &leg->reservation.id) == PERCH_OK &&
+	       trip_try(trip, &tx);
+}
+
+static int finish_flight(struct trip *trip)
+{
+	const struct aircraft_status *aircraft = &trip->aircraft;
+	const struct leg *leg = &trip->flight.legs[LEG_LANDING];
+	const struct hop *planned = &trip->stage.planned;
+	const struct site *here = sites_pad(&trip->sites, aircraft->position);
+	time_ms down_ms = perch_now() - trip->in_air_at;
+
+	bool is_planned = leg->was_on_pad
+				  ? site_is_booked(planned->sites[LEG_LANDING],
+					    &leg->reservation)
+				  : here == planned->sites[LEG_LANDING];
+	bool goes_on = is_planned && planned->legs[LEG_LANDING] + 1 <
+					     aircraft->mission.leg_count;
+	bool awaits_report = !leg->was_on_pad && here != NULL &&
+			     site_is_booked(here, &leg->reservation);
+
+	/* An armed aircraft can take off again, and then needs its landing. */
+	if (!leg->was_on_pad &&
+		(down_ms < DOWN_MS || (aircraft->is_armed && !goes_on) ||
+			!trip_may_change(trip)))
+		return TRIP_GOES_ON;
+	if (!goes_on)
+		(void)trip_give_back(trip, 1, false);
+	if (awaits_report || !end_landing(trip)) {
+		trip_status(trip, "unreported",
+			N_("landed, but not yet on the ledger"));
+		return down_ms < UNREPORTED_MS || aircraft->is_armed
+			       ? TRIP_GOES_ON
+			       : flight_print_end(&trip->flight, EXIT_UNKNOWN,
+					 "unreported");
+	}
+
+	if (here != NULL)
+		trip_status(trip, "landed", N_("landed on %s"), here->name);
+	else
+		trip_status(trip, "landed", N_("landed; the flight has ended"));
+	if (!goes_on)
+		return flight_print_end(&trip->flight,
+			is_planned ? EXIT_GRANTED : EXIT_REFUSED,
+			is_planned ? "arrived" : "landed_elsewhere");
+	trip->next_leg = planned->legs[LEG_LANDING] + 1;
+	trip_forget(trip);
+	return TRIP_GOES_ON;
+}
+
+/* ---- the loop ---- */
+
+/* The ports may still hear an aircraft that this link has lost. It flies on, so
+ * its landing is requested by the last estimate. */
+static void serve_unheard(struct trip *trip)
+{
+	struct leg *leg = &trip->flight.legs[LEG_LANDING];
+
+	trip->stage.was_off = true;
+	trip->stage.was_in_air |=
+		trip->flight.legs[LEG_TAKE_OFF].reservation.state ==
+		PERCH_RELEASED;
+	trip_status(
+		trip, "unheard", N_("waiting for the aircraft's telemetry"));
+	if (trip->stage.was_in_air &&
+		perch_now() + BLIND_AHEAD_MS >=
+			trip->received_at + trip->aircraft.remaining_ms)
+		flight_request(&trip->flight, leg);
+}
+
+static int take_step(struct trip *trip)
+{
+	struct trip_stage *stage = &trip->stage;
+	const struct leg *landing = &trip->flight.legs[LEG_LANDING];
+
+	if (!trip->aircraft.is_connected) {
+		serve_unheard(trip);
+	} else if (!stage->was_in_air) {
+		return is_on_ground(trip) ? prepare_flight(trip) : TRIP_GOES_ON;
+	} else if (!stage->is_followed) {
+		(void)trip_book(trip);
+	} else if (is_on_ground(trip) && !is_field_stop(trip)) {
+		return finish_flight(trip);
+	} else if (landing->was_on_pad) {
+		trip_forget(trip); /* the aircraft has left again */
+	} else {
+		/* After a restart, the mission is read later than the ledger.
+		 */
+		if (stage->generation != trip->aircraft.mission.generation &&
+			trip->booked_count < trip->route.count)
+			trip_find_later(trip);
+		trip_serve_landing(trip);
+	}
+	return TRIP_GOES_ON;
+}
+
+static int fly_mission(struct trip *trip)
+{
+	struct flight *flight = &trip->flight;
+	int code = TRIP_GOES_ON;
+
+	trip->is_version_1 = turnaround_is_version_1(trip->wallet);
+	trip->limits = quotes_read(trip->wallet);
+	trip->limits.has_max_price = true;
+	trip->next_leg = 0;
+	trip->is_behind_stay = false;
+	flight->began = perch_now();
+
+	while (code == TRIP_GOES_ON &&
+		flight_pause_for(flight, FLIGHT_POLL_MS)) {
+		read_ledger(trip);
+		read_aircraft(trip);
+		pass_clearances(trip);
+		code = take_step(trip);
+	}
+	if (code == TRIP_GOES_ON) {
+		if (is_on_ground(trip))
+			trip_report(trip, "interrupted",
+				N_("NOT cleared: wallet ended"));
+		code = flight_end_by_signal(flight);
+	}
+	fflush(stdout);
+	trip_forget(trip);
+	return code;
+}
+
+/* Wait for a sign that the pilot wants to fly again: a parked aircraft must not
+ * book pads all day. Return false after a signal. */
+static bool await_pilot(struct trip *trip)
+{
+	const struct aircraft_status *is = &trip->aircraft;
+	unsigned generation = is->mission.generation;
+	bool was_off = false;
+
+	while (flight_pause_for(&trip->flight, FLIGHT_POLL_MS)) {
+		bool was_armed = is->is_armed;
+		bool was_manual =
+			is->is_connected && is->mode != FLIGHT_MISSION;
+
+		read_aircraft(trip);
+		pass_clearances(trip);
+		if (is->is_connected)
+			trip_status(trip, "idle",
+				N_("waiting for the next mission"));
+		else
+			serve_unheard(trip);
+
+		was_off |= !is->is_connected;
+		bool is_back = was_off &&
+			       sites_pad(&trip->sites, is->position) ==
+				       sites_pad(&trip->sites, trip->origin);
+		if (is->is_connected &&
+			(is_back || is->mission.generation != generation ||
+				!is_on_ground(trip) ||
+				(is->is_armed && !was_armed) ||
+				(was_manual && is->mode == FLIGHT_MISSION)))
+			return true;
+	}
+	return false;
+}
+
+int trip_run(struct wallet *wallet)
+{
+	static struct trip trip;
+	struct flight *flight = &trip.flight;
+
+	trip.wallet = flight->wallet = wallet;
+	snprintf(flight->aircraft, sizeof(flight->aircraft), "%s",
+		wallet_aircraft(wallet, wallet_text(wallet, "aircraft")));
+	int code = sites_load(wallet, &trip.sites);
+	if (code == EXIT_GRANTED)
+		code = flight_check_history(wallet);
+
+	if (code == EXIT_GRANTED) {
+		trip.autopilot = autopilot_open(&wallet->options);
+		do
+			code = fly_mission(&trip);
+		while (options_flag(&wallet->options, "again") &&
+			!flight->interrupted && !flight->is_aborted &&
+			!flight->quotes.was_refused && await_pilot(&trip));
+		autopilot_close(&trip.autopilot);
+	}
+	free(trip.sites.all);
+	return code;
+}

@@ -1,0 +1,125 @@
+/* wallet/trip/trip.h -- `fly --mavlink`: keep the ledger in step with a
+ * mission.
+ *
+ * A trip is one run of a mission, and has one or more flights. Each flight is
+ * looked up on the ledger before it is followed, also one that was just booked.
+ * So a restart, or a booking from the desk, needs no other code.
+ */
+#ifndef PERCH_WALLET_TRIP_TRIP_H
+#define PERCH_WALLET_TRIP_TRIP_H
+
+#include "goal.h"
+#include "wallet/flight.h"
+#include "wallet/mavlink/autopilot.h"
+
+enum {
+	TRIP_GOES_ON = -1, /* no exit code yet */
+	TRIP_TEXT_SIZE = 512,
+	TRIP_SOON_MS = 2000, /* time for a transaction to get into a block */
+};
+
+/* A flight on the ledger. A half in a field is all zero. */
+struct booked_flight {
+	struct perch_reservation halves[2];
+};
+
+/* The state of the current flight. It is zeroed for the next one. */
+struct trip_stage {
+	bool is_followed; /* `flight` has the reservations of booked[0] */
+	bool is_unwanted; /* the mission has changed, so it is being given back
+			   */
+	bool was_in_air, was_off;
+	unsigned generation; /* the mission for which `booked` was read */
+	struct perch_clearance proofs[2];
+	struct goal goal;
+	struct hop planned;    /* the mission's hop, as last seen in the air */
+	time_ms differs_since; /* from the mission; 0: it does not */
+	time_ms change_at;     /* no booking or change is tried before then */
+};
+
+struct trip {
+	struct wallet *wallet;
+	struct autopilot *autopilot;
+	struct sites sites;
+	struct aircraft_status aircraft;
+	struct trip_route route; /* the rest of the mission */
+
+	struct flight flight;
+	struct trip_stage stage;
+	struct booked_flight booked[MISSION_LEGS_MAX]; /* from `flight` on */
+	size_t booked_count;
+	struct perch_id
+		own[2 * MISSION_LEGS_MAX]; /* ring: this run's bookings */
+	size_t own_count;
+	bool has_new_booking; /* the evaluator has not shown it yet */
+	struct quotes limits; /* for a booking while nobody can be asked */
+	bool is_behind_stay;  /* only its own stay has delayed the take-off */
+	bool is_version_1;
+
+	size_t next_leg;        /* after a stop on a pad, or 0 */
+	struct position origin; /* place of the first take-off */
+	time_ms received_at, in_air_at;
+	time_ms latency_ms; /* duration of the last transaction */
+
+	char status[TRIP_TEXT_SIZE]; /* the last text of trip_status */
+	time_ms repeat_at;
+};
+
+/* Run the command on an open wallet. Return the exit code. */
+int trip_run(struct wallet *wallet);
+
+/* ---- sites.c ---- */
+
+/* Read --mavlink-pads, and add the ledger's ports. Exit if the list is wrong.
+ * Return an exit code. The caller frees out->all. */
+int sites_load(struct wallet *wallet, struct sites *out);
+
+/* ---- texts.c: for the ground station, the terminal and --json ---- */
+
+/* Show an event. `code` is a word for scripts; `format` is marked with N_. */
+__attribute__((format(printf, 3, 4))) void trip_report(
+	struct trip *trip, const char *code, const char *format, ...);
+/* Show a state if it is new. The ground station also gets repetitions. */
+__attribute__((format(printf, 3, 4))) void trip_status(
+	struct trip *trip, const char *code, const char *format, ...);
+/* Show whether a movement on this pad is cleared, or why not. */
+void trip_show_clearance(
+	struct trip *trip, enum leg_end end, const struct site *site);
+void trip_show_mismatch(struct trip *trip, enum leg_end end,
+	const struct site *site, const struct perch_reservation *booked);
+/* Show why the mission cannot be booked. Return false if it can. */
+bool trip_show_fault(struct trip *trip);
+/* Show the booked flights, and warn of stops that are too short. */
+void trip_show_plan(struct trip *trip);
+void trip_print_notes(struct trip *trip);
+
+/* ---- book.c ---- */
+
+/* Find the flights of the route on the ledger, and follow the first. On the
+ * ground, book the missing ones. Return TRIP_GOES_ON, or a refusal's exit code.
+ */
+int trip_book(struct trip *trip);
+/* Read the later flights again, in the air. */
+void trip_find_later(struct trip *trip);
+/* Book a landing for an aircraft in the air that has none. */
+void trip_book_landing(struct trip *trip);
+/* Return the number of booked flights that agree with the route. */
+size_t trip_matches(const struct trip *trip);
+/* Add a `cancel` for each live flight from booked[first] on. */
+void trip_write_cancels(
+	struct trip *trip, struct perch_tx *tx, size_t first, bool only_own);
+/* Cancel these flights. Return true if none is left. */
+bool trip_give_back(struct trip *trip, size_t first, bool only_own);
+/* Stop following the flight. */
+void trip_forget(struct trip *trip);
+/* True, at most every 3 s, if a change may be tried. */
+bool trip_may_change(struct trip *trip);
+/* Send a transaction unless a dry run refuses it. True if it is granted. */
+bool trip_try(struct trip *trip, struct perch_tx *tx);
+
+/* ---- air.c ---- */
+
+/* Do what the landing of a flight under way needs now. */
+void trip_serve_landing(struct trip *trip);
+
+#endif

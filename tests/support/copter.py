@@ -1,0 +1,103 @@
+"""tests/support/copter.py -- an ArduCopter that a test moves step by step.
+
+It sends the reports that ArduCopter 4.7 sends, serves its mission, and changes
+its mode on request. It has no physics.
+"""
+import select
+import socket
+import struct
+import threading
+import time
+
+GROUND, AIR, TAKING_OFF, LANDING = 1, 2, 3, 4  # MAV_LANDED_STATE
+AUTO, GUIDED, RTL, LAND, BRAKE = 3, 4, 6, 9, 17
+NAV_WAYPOINT, NAV_LAND, NAV_TAKEOFF, NAV_DELAY, SET_MODE = 16, 21, 22, 93, 176
+# Messages of common.xml: those that are sent have their CRC_EXTRA.
+HEARTBEAT, POSITION, CURRENT, COUNT = (0, 50), (33, 104), (42, 28), (44, 221)
+ITEM, ACK, HOME, STATE = (73, 38), (77, 143), (242, 104), (245, 130)
+TEXT, REQUEST_LIST, REQUEST_ITEM, COMMAND = (253, 83), 43, 51, 76
+
+
+def checksum(data):
+    crc = 0xFFFF
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x8408 if crc & 1 else 0)
+    return struct.pack("<H", crc)
+
+
+class Copter:
+    """Places are (latitude, longitude) in 1e-7 degrees. `texts` has what the
+    ground station would show."""
+
+    def __init__(self, system, place, udp_ports):
+        self.system, self.udp_ports = system, udp_ports
+        self.place = self.home = place
+        self.state, self.mode, self.item = GROUND, GUIDED, 0
+        self.is_on, self.is_armed, self.is_failsafe = True, False, False
+        self.items, self.texts, self.sequence = [], [], 0
+        self.lock = threading.Lock()
+        self.socket = socket.socket(type=socket.SOCK_DGRAM)
+        threading.Thread(target=self.serve, daemon=True).start()
+
+    def set(self, **fields):
+        with self.lock:
+            vars(self).update(fields)
+
+    def upload(self, *landings, wait=20):
+        """Leg n takes off with item 3n + 1, and lands with the next one."""
+        items = [(NAV_WAYPOINT, 0, self.home, 0)]
+        for place in landings:
+            items += [(NAV_TAKEOFF, 0, (0, 0), 10), (NAV_LAND, 0, place, 0),
+                      (NAV_DELAY, wait, (0, 0), 0)]
+        with self.lock:
+            self.items, self.item = items[:-1], 0
+            self.send(TEXT, "B50s", 6, b"Flight plan received")
+
+    def send(self, message, form, *values):
+        payload = struct.pack("<" + form, *values)
+        self.sequence = (self.sequence + 1) % 256
+        body = struct.pack("<B2xBBBHx", len(payload), self.sequence,
+                           self.system, 1, message[0]) + payload
+        frame = b"\xfd" + body + checksum(body + bytes([message[1]]))
+        for port in self.udp_ports if self.is_on else ():
+            self.socket.sendto(frame, ("127.0.0.1", port))
+
+    def report(self):
+        height = 0 if self.state == GROUND else 10000
+        status = 5 if self.is_failsafe else 3 if self.state == GROUND else 4
+        self.send(POSITION, "4x4i8x", *self.place, height, height)
+        self.send(CURRENT, "HH", self.item, len(self.items[1:]))
+        self.send(STATE, "xB", self.state)
+        self.send(HOME, "2i44x", *self.home)
+        self.send(HEARTBEAT, "I5B", self.mode, 2, 3, 81 + 128 * self.is_armed,
+                  status, 3)
+
+    def answer(self, frame):
+        message, sender = frame[7], frame[5:7]
+        payload = frame[10:10 + frame[1]].ljust(64, b"\0")
+        if message == TEXT[0] and sender[0] == self.system:
+            self.texts.append(payload[1:51].rstrip(b"\0").decode("ascii"))
+        elif message == REQUEST_LIST:
+            self.send(COUNT, "H2B", len(self.items), *sender)
+        elif message == REQUEST_ITEM and payload[0] < len(self.items):
+            command, wait, place, height = self.items[payload[0]]
+            self.send(ITEM, "f12x2ifHH5B", wait, *place, height, payload[0],
+                      command, *sender, 3, 0, 1)
+        elif message == COMMAND:
+            mode, command = struct.unpack_from("<4xf20xH", payload)
+            if command == SET_MODE:
+                self.mode = int(mode)
+                self.send(ACK, "H6x2B", command, *sender)
+
+    def serve(self):
+        report_at = 0
+        while True:
+            is_ready = select.select([self.socket], [], [], 0.1)[0]
+            with self.lock:
+                if is_ready:
+                    self.answer(self.socket.recv(512))
+                if time.monotonic() >= report_at:
+                    report_at = time.monotonic() + 0.25
+                    self.report()

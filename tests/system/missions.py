@@ -1,0 +1,228 @@
+#!/usr/bin/env python3
+"""tests/system/missions.py -- `fly --mavlink` books and clears a mission, with a
+real ledger and real controllers. The stories mostly wait, so they run at once.
+"""
+import contextlib
+import re
+import socket
+import sys
+from concurrent.futures import ThreadPoolExecutor
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import BIN, Cluster, expect, main, until  # noqa: E402
+from copter import AIR, AUTO, BRAKE, GROUND, LAND, LANDING, RTL, Copter  # noqa: E402
+
+PADS = {"haneda/A": (355494000, 1397798000), "haneda/B": (355497000, 1397798000),
+        "kansai/A": (355494000, 1397848000), "kansai/B": (355497000, 1397848000)}
+FIELD = (355494000, 1397823000)
+
+
+def free_udp():
+    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+        probe.bind(("127.0.0.1", 0))
+        return probe.getsockname()[1]
+
+
+def pads(prefix=""):
+    return "--mavlink-pads=" + ",".join(
+        "%s@%.7f:%.7f" % (name[len(prefix):], at[0] / 1e7, at[1] / 1e7)
+        for name, at in PADS.items() if name.startswith(prefix))
+
+
+@contextlib.contextmanager
+def two_ports(**options):
+    with Cluster(nodes=1, **options) as c:
+        c.udp_ports = []
+        for port in "haneda", "kansai":
+            c.udp_ports.append(free_udp())
+            with open(c.wallet_conf(port)) as conf:
+                access = re.findall(r'^(genesis|key|evaluator) = "?([^"\n]*)',
+                                    conf.read(), re.M)
+            c.start(port, BIN + "/perch-controller", "--port", port, "--json",
+                    *("--%s=%s" % each for each in access), "--data", c.dir,
+                    "--driver=mavlink", "--mavlink-vehicles=1:JA1,2:JA2",
+                    "--mavlink-listen=127.0.0.1:%d" % c.udp_ports[-1],
+                    pads(port + "/"))
+        yield c
+
+
+class Pilot(Copter):
+    """An aircraft with its wallet. The pilot reads only the ground station."""
+
+    def __init__(self, c, *route, system=1, wait=20):
+        places = [PADS.get(name, FIELD) for name in route]
+        super().__init__(system, places[0], [free_udp(), *c.udp_ports])
+        self.c, self.name, self.seen = c, "JA%d" % system, 0
+        self.upload(*places[1:], wait=wait)
+
+    def start(self, *options):
+        self.c.start(self.name, BIN + "/perch-wallet", "fly", "--json", pads(),
+                     "--config", self.c.wallet_conf("alice"), "--aircraft", self.name,
+                     "--mavlink=127.0.0.1:%d" % self.udp_ports[0], *options)
+        return self
+
+    def reads(self, text, seconds=60):
+        self.seen = until(
+            lambda: [i + 1 for i, line in enumerate(self.texts)
+                     if i >= self.seen and text in line],
+            seconds, "%s reads '%s'" % (self.name, text))[0]
+
+    def steps(self, leg, step):
+        return [row["reservation"] for row in
+                self.c.wait_rows(self.name, leg=leg, step=step)]
+
+    def leave(self, leg=0):
+        self.set(state=AIR, mode=AUTO, is_armed=True, item=3 * leg + 2, place=FIELD)
+
+    def take_off(self, pad, leg=0):
+        self.reads("CLEARED take-off " + pad)
+        released = {"leg": "departure", "step": "released"}
+        count = len(self.c.log_rows(self.name, **released))
+        self.leave(leg)
+        self.c.wait_rows(self.name, count=count + 1, **released)
+
+    def approach(self, pad):
+        self.set(place=(PADS[pad][0] - 1500, PADS[pad][1]))
+
+    def touch_down(self, pad):
+        until(lambda: self.mode != BRAKE, 30, "the mission is resumed")
+        goes_on = self.mode == AUTO and self.item + 1 < len(self.items)
+        self.set(state=GROUND, place=PADS.get(pad, FIELD), is_armed=goes_on,
+                 item=self.item + 1 if goes_on else 0, is_failsafe=False)
+
+    def land(self, pad):
+        self.approach(pad)
+        self.reads("CLEARED to land " + pad, 90)
+        self.touch_down(pad)
+        self.reads("landed on " + pad)
+
+    def ends(self, code):
+        self.c.wait_rows(self.name, 90, aircraft=self.name, code=code)
+
+    def expect_states(self, *states):
+        """The aircraft's reservations, in order of booking. One that was used
+        without a clearance would have been contingent."""
+        last = {}
+        for row in self.c.wallet_rows("alice", "history"):
+            r = row.get("reservation", {})
+            if r.get("aircraft") == self.name and last.get(r["reservation"]) != "contingent":
+                last[r["reservation"]] = row["to"]
+        expect(list(last.values()) == " ".join(states).split(), last)
+
+
+def a_delivery_with_a_rival_and_a_restart():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A", wait=10).start("--hold")
+        one.reads("stop on kansai/A too short")
+        two = Pilot(c, "kansai/B", "kansai/A", system=2).start()
+        two.reads("kansai/A is taken")
+        two.reads("NOT cleared: kansai/B slot at")
+
+        one.take_off("haneda/A")
+        expect(not c.log_rows("JA1", leg="arrival", step="requested"), "asked from afar")
+        c.stop("JA1")
+        one.start("--hold", "--again").land("kansai/A")
+        one.take_off("kansai/A", leg=1)
+        one.approach("haneda/A")
+        one.reads("CLEARED to land haneda/A")
+        c.wallet("haneda", "revoke", one.steps("arrival", "cleared")[-1]["reservation"])
+        one.reads("NOT cleared")
+        one.land("haneda/A")
+        one.ends("arrived")
+        one.expect_states("released released released occupied")
+
+
+def a_failsafe_return_and_a_new_battery():
+    with two_ports() as c:
+        c.wallet("kansai", "set-price", "--name=base", "--port=kansai", "--price=10 * length",
+                 "--currency=JPY")
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A").start("--again")
+        one.take_off("haneda/A")
+        one.set(mode=RTL, is_failsafe=True)
+        one.land("haneda/A")
+        one.ends("landed_elsewhere")
+        one.expect_states("released occupied cancelled cancelled")
+
+        count = len(c.log_rows("JA1", code="unheard"))
+        one.set(is_on=False)
+        c.wait_rows("JA1", count=count + 1, code="unheard")
+        one.set(is_on=True)
+        one.take_off("haneda/A")
+        one.set(mode=LAND, state=LANDING)
+        one.reads("NOT cleared: lands off pad")
+        one.touch_down("field")
+        one.reads("the flight has ended")
+        one.expect_states("released released cancelled cancelled",
+                          "released cancelled cancelled cancelled")
+
+
+def a_return_to_a_taken_pad_is_an_emergency():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A").start("--again")
+        one.take_off("haneda/A")
+        rival = c.wallet("bob", "reserve", "--port=haneda", "--pad=A", "--from=+20s",
+                         "--for=10m")
+        one.set(mode=RTL, is_failsafe=True)
+        one.approach("haneda/A")
+        one.reads("EMERGENCY at haneda/A")
+        one.touch_down("haneda/A")
+        one.ends("landed_elsewhere")
+        expect(not any("CLEARED to land" in text for text in one.texts), one.texts)
+
+        c.wallet("bob", "cancel", rival["id"])
+        one.upload(PADS["kansai/B"])
+        one.reads("CLEARED take-off haneda/A")
+
+
+def a_booked_flight_is_found_and_extended():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/B")
+        c.wallet("alice", "pair", "--aircraft=JA1", "--port=haneda", "--pad=A", "--from=+8s",
+                 "--to-port=kansai", "--to-pad=A", "--arrive=+70s", "--for=2m")
+        one.start().reads("NOT cleared: lands on kansai/B")
+        one.upload(FIELD, PADS["kansai/A"], wait=300)
+        one.reads("item 2 lands in a field")
+        one.take_off("haneda/A")
+        until(lambda: len({r["end"] for r in one.steps("arrival", "confirmed")}) > 1,
+              30, "the landing is extended")
+        one.leave(leg=1)
+        one.land("kansai/A")
+        one.ends("arrived")
+        one.expect_states("released occupied")
+
+
+def a_new_mission_is_booked_and_aborted():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A").start("--again")
+        one.reads("CLEARED take-off")
+        one.upload(PADS["kansai/B"])
+        one.reads("landing slot kansai/B", 150)
+        one.reads("CLEARED take-off")
+        c.wallet("alice", "abort", one.steps("departure", "cleared")[-1]["reservation"])
+        one.reads("NOT cleared: take-off aborted")
+        one.ends("aborted")
+        one.expect_states("cancelled cancelled confirmed confirmed")
+
+
+def version_1_lands_an_aircraft_without_a_booking():
+    with two_ports(protocol=1) as c:
+        one = Pilot(c, "field", "kansai/A", "haneda/A")
+        one.leave()
+        one.start().land("kansai/A")
+        one.take_off("kansai/A", leg=1)
+        one.set(mode=RTL, home=PADS["kansai/A"])
+        one.land("kansai/A")
+        one.expect_states("released released occupied")
+
+
+def all_stories():
+    stories = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
+               a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
+               a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking)
+    with ThreadPoolExecutor(len(stories)) as pool:
+        for result in [pool.submit(story) for story in stories]:
+            result.result()
+
+
+if __name__ == "__main__":
+    main(all_stories)
