@@ -130,6 +130,8 @@ def a_delivery_with_a_rival_and_a_restart():
         one.land("haneda/A")
         one.ends("arrived")
         one.expect_states("released released released occupied")
+        two.take_off("kansai/B")  # minutes before its first slot
+        two.land("kansai/A")
 
 
 def a_failsafe_return_and_a_new_battery():

@@ -408,6 +408,7 @@ static int book_route(struct trip *trip, struct trip_route *route, size_t first,
 			if (delay == 0 || depart + delay > latest)
 				break;
 			depart += delay;
+			trip->is_delayed |= first == 0;
 			trip_status(trip, "taken",
 				N_("%s/%s is taken: booking later"),
 				wanted->port, wanted->pad);
@@ -437,16 +438,16 @@ static int book_rest(struct trip *trip)
 	if (depart < soonest || trip->next_leg > 0)
 		depart = soonest;
 
+	trip->wanted_at = depart;
 	if (first == 0 &&
 		stops_find(trip->wallet, &stops, trip->flight.aircraft, depart,
 			depart, NULL) &&
 		stay->exists) {
 		/* Only `leave_early` shortens the stay after an emergency. */
-		trip->is_behind_stay = stay->other.state == PERCH_CONTINGENT &&
-				       stay->other.end > depart;
-		soonest = trip->is_behind_stay
-				  ? stay->other.end + stay->buffers_ms
-				  : stops_first_start(stay, soonest);
+		trip->is_delayed = stay->other.state == PERCH_CONTINGENT &&
+				   stay->other.end > depart;
+		soonest = trip->is_delayed ? stay->other.end + stay->buffers_ms
+					   : stops_first_start(stay, soonest);
 		if (depart < soonest)
 			depart = soonest;
 	}

@@ -177,10 +177,34 @@ static void drop_flights(struct trip *trip)
 	}
 	if (trip_give_back(trip, 0, true)) {
 		trip_forget(trip);
+		trip->is_delayed = false;
 		trip->next_leg = 0;
 		flight->is_aborted = false;
 		flight->began = perch_now() + 1;
 	}
+}
+
+/* `leave_early` needs an aircraft that has landed on its pad. This does the
+ * same for one that was put there. It signs no price. */
+static bool amend_to_now(struct trip *trip)
+{
+	const struct perch_reservation *halves = trip->booked[0].halves;
+	time_ms ahead = halves[LEG_TAKE_OFF].start - perch_now() -
+			TRIP_SOON_MS - trip->latency_ms -
+			trip->route.hops[0].sites[LEG_TAKE_OFF]->lead_ms;
+	struct perch_tx tx;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	for (size_t i = 0; i < 2 && halves[i].state != 0; i++) {
+		const struct perch_reservation *r = &halves[i];
+		struct perch_amend amend = {&r->id, r->version, r->pad,
+			r->start - ahead,
+			r->end - (i == LEG_TAKE_OFF ? ahead : 0)};
+
+		if (perch_tx_amend(&tx, &amend) != PERCH_OK)
+			return false;
+	}
+	return ahead > FLIGHT_ASK_AGAIN_MS && trip_try(trip, &tx);
 }
 
 /* Move the take-off to now, if its mission or its pilot is about to leave. */
@@ -195,15 +219,18 @@ static bool leave_early(struct trip *trip)
 	bool is_due =
 		hop->legs[LEG_TAKE_OFF] > 0
 			? now + ASK_AHEAD_MS >= trip->in_air_at + hop->ground_ms
-			: trip->aircraft.is_armed || trip->is_behind_stay;
+			: trip->aircraft.is_armed ||
+				  (trip->is_delayed &&
+					  now + FLIGHT_ASK_AGAIN_MS >=
+						  trip->wanted_at);
 	if (!is_due || r->start < now + FLIGHT_ASK_AGAIN_MS ||
-		trip->is_version_1 || trip->flight.is_aborted ||
-		!trip_may_change(trip))
+		trip->flight.is_aborted || !trip_may_change(trip))
 		return false;
 
 	perch_tx_start(&tx, PERCH_ALL);
-	return perch_tx_leave_early(&tx, &r->id) == PERCH_OK &&
-	       trip_try(trip, &tx);
+	return (perch_tx_leave_early(&tx, &r->id) == PERCH_OK &&
+		       trip_try(trip, &tx)) ||
+	       amend_to_now(trip);
 }
 
 /* The flight has ended on the ledger before its take-off. */
@@ -408,7 +435,7 @@ static int fly_mission(struct trip *trip)
 	trip->limits = quotes_read(trip->wallet);
 	trip->limits.has_max_price = true;
 	trip->next_leg = 0;
-	trip->is_behind_stay = false;
+	trip->is_delayed = false;
 	flight->began = perch_now();
 
 	while (code == TRIP_GOES_ON &&

@@ -53,7 +53,8 @@ struct trip {
 	size_t own_count;
 	bool has_new_booking; /* the evaluator has not shown it yet */
 	struct quotes limits; /* for a booking while nobody can be asked */
-	bool is_behind_stay;  /* only its own stay has delayed the take-off */
+	bool is_delayed; /* the take-off is booked later than it was wanted */
+	time_ms wanted_at;
 	bool is_version_1;
 
 	size_t next_leg;        /* after a stop on a pad, or 0 */
