@@ -20,7 +20,7 @@ enum { ON_A = 355000000, ON_B = 355010000, IN_FIELD = 356000000 };
 
 static struct visitor {
 	int fd;
-	uint16_t port; /* where it sends; 0: it is switched off */
+	uint16_t port; /* the target port; 0: switched off */
 	const char *secret;
 	int32_t latitude;
 	enum landed landed;

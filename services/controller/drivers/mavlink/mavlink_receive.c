@@ -9,12 +9,13 @@
 #include "service/log.h"
 
 enum {
-	DATAGRAMS_MAX = 256, /* most datagrams of one socket in a poll */
 	DATAGRAM_MAX = 2048,
+	DATAGRAMS_MAX = 256, /* most datagrams of one socket in a poll */
+	BYTES_MAX = 65536,   /* and most bytes, which bounds the time */
 	/* Keys that a poll tries for new addresses at one socket. Aircraft that
 	   are heard already need none of these. */
 	GUESSES_MAX = 2048,
-	STRANGER_MS = 5000, /* pause between two texts to unknown senders */
+	ADVICE_MS = 5000, /* pause between two texts to unknown senders */
 };
 
 /* The reading of one socket in a poll. */
@@ -136,13 +137,13 @@ static struct vehicle *identify(struct mav *mav, struct reception *in)
 
 /* Give an unknown sender the reason, if it may be waiting for this port. It
  * gets no denial, because another port may have cleared it. */
-static void advise_stranger(struct mav *mav, const struct reception *in)
+static void advise_unknown(struct mav *mav, const struct reception *in)
 {
 	char text[2 * MAVLINK_TEXT_MAX];
 
 	if ((!mav->has_unlisted_request &&
 		    !arming_is_request(mav, &in->frame)) ||
-		llabs(mav->fleet.now - mav->advised_at) < STRANGER_MS)
+		llabs(mav->fleet.now - mav->advised_at) < ADVICE_MS)
 		return;
 
 	mav->advised_at = mav->fleet.now;
@@ -151,13 +152,13 @@ static void advise_stranger(struct mav *mav, const struct reception *in)
 	mav_send_unsigned_text(&in->from, in->frame.system, text);
 }
 
-static void log_stranger(struct mav *mav, const struct reception *in)
+static void log_unknown(struct mav *mav, const struct reception *in)
 {
 	char address[ENDPOINT_SIZE];
 
-	if (llabs(mav->fleet.now - mav->stranger_at) < SENDERS_QUIET_MS)
+	if (llabs(mav->fleet.now - mav->unknown_at) < SENDERS_QUIET_MS)
 		return;
-	mav->stranger_at = mav->fleet.now;
+	mav->unknown_at = mav->fleet.now;
 	log_info("mavlink",
 		"messages of system %u from %s fit no listed aircraft, so they "
 		"do not count. To serve it, list it in the file of "
@@ -172,8 +173,8 @@ static struct vehicle *find_sender(struct mav *mav, struct reception *in)
 	const struct udp_route *from = &in->from;
 
 	if (vehicle == NULL) {
-		log_stranger(mav, in);
-		advise_stranger(mav, in);
+		log_unknown(mav, in);
+		advise_unknown(mav, in);
 		return NULL;
 	}
 
@@ -195,7 +196,7 @@ static struct vehicle *find_sender(struct mav *mav, struct reception *in)
 			&link->senders, &from->remote, mav->fleet.now))
 		mav_send_heartbeat(mav, vehicle, from);
 	if (claim == CLAIM_UNSIGNED)
-		advise_stranger(mav, in);
+		advise_unknown(mav, in);
 	if (senders_is_new_fault(&link->senders, claim, mav->fleet.now))
 		log_fault(vehicle, &link->senders, claim, &from->remote);
 	return NULL;
@@ -206,13 +207,15 @@ static void receive(
 {
 	struct reception in = {.port = port};
 	uint8_t bytes[DATAGRAM_MAX];
+	ssize_t total = 0;
 
-	for (int i = 0; i < DATAGRAMS_MAX; i++) {
+	for (int i = 0; i < DATAGRAMS_MAX && total < BYTES_MAX; i++) {
 		ssize_t got = udp_receive(fd, bytes, sizeof(bytes), &in.from);
 		size_t at = 0;
 
 		if (got < 0)
 			break;
+		total += got;
 		while (mavlink_read(&in.frame, &at, view_of(bytes, (size_t)got),
 			       NULL) == ERR_OK) {
 			if (in.frame.component != COMPONENT_AUTOPILOT)

@@ -60,7 +60,7 @@ struct mav {
 	} file;
 	bool has_unlisted_request; /* such an aircraft asks for a clearance */
 	/* When an unknown sender was last logged, and last got a text. */
-	time_ms stranger_at, advised_at;
+	time_ms unknown_at, advised_at;
 	time_ms beat_at;
 	struct fleet fleet;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];
