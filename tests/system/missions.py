@@ -112,7 +112,9 @@ class Pilot(Copter):
 
 def a_delivery_with_a_rival_and_a_restart():
     with two_ports() as c:
-        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A", wait=10).start("--hold")
+        c.wallet("authority", "set-port", "--name=kansai", "--before=2s", "--after=2s",
+                 "--lead=3s", "--hold=2m")
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A", wait=15).start("--hold")
         one.reads("stop on kansai/A too short")
         two = Pilot(c, "kansai/B", "kansai/A", system=2).start()
         two.reads("kansai/A is taken")
@@ -146,14 +148,15 @@ def a_failsafe_return_and_a_new_battery():
         one.expect_states("released occupied cancelled cancelled")
 
         count = len(c.log_rows("JA1", code="unheard"))
-        one.set(is_on=False)
+        one.switch_off()
         c.wait_rows("JA1", count=count + 1, code="unheard")
         one.set(is_on=True)
         one.take_off("haneda/A")
         one.set(mode=LAND, state=LANDING)
         one.reads("NOT cleared: lands off pad")
         one.touch_down("field")
-        one.reads("the flight has ended")
+        one.switch_off()
+        c.wait_rows("JA1", count=2, code="landed_elsewhere")
         one.expect_states("released released cancelled cancelled",
                           "released cancelled cancelled cancelled")
 
@@ -182,15 +185,15 @@ def a_booked_flight_is_found_and_extended():
         c.wallet("alice", "pair", "--aircraft=JA1", "--port=haneda", "--pad=A", "--from=+8s",
                  "--to-port=kansai", "--to-pad=A", "--arrive=+70s", "--for=2m")
         one.start().reads("NOT cleared: lands on kansai/B")
-        one.upload(FIELD, PADS["kansai/A"], wait=300)
+        one.upload(FIELD, PADS["kansai/A"], PADS["haneda/A"], wait=300)
         one.reads("item 2 lands in a field")
         one.take_off("haneda/A")
         until(lambda: len({r["end"] for r in one.steps("arrival", "confirmed")}) > 1,
               30, "the landing is extended")
         one.leave(leg=1)
         one.land("kansai/A")
-        one.ends("arrived")
-        one.expect_states("released occupied")
+        one.reads("CLEARED take-off kansai/A")
+        one.expect_states("released occupied cancelled cancelled cleared confirmed")
 
 
 def a_new_mission_is_booked_and_aborted():

@@ -156,6 +156,10 @@ void trip_serve_landing(struct trip *trip)
 
 	/* The ledger may not answer, and the pilot must not wait for that. */
 	trip_show_clearance(trip, LEG_LANDING, goal->site);
+
+	/* Only a request and an emergency work without an evaluator. */
+	if (trip->stage.is_stale)
+		needs.booking = needs.move = needs.extension = false;
 	if (change_landing(trip, needs))
 		return;
 
@@ -167,5 +171,6 @@ void trip_serve_landing(struct trip *trip)
 		leg->nonce = 0;
 	if (needs.request)
 		flight_request(&trip->flight, leg);
-	flight_explain_wait(&trip->flight, leg);
+	if (!trip->stage.is_stale)
+		flight_explain_wait(&trip->flight, leg);
 }

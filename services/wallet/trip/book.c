@@ -517,6 +517,7 @@ int trip_book(struct trip *trip)
 		if (trip->booked_count > 0)
 			trip->booked_count = count > 0 ? count : 1;
 	} else if (count == trip->route.count) {
+		(void)trip_give_back(trip, count, true);
 		trip->booked_count = count;
 		if (trip->next_leg == 0)
 			trip_show_plan(trip);

@@ -148,6 +148,9 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 			N_("EMERGENCY at %s: check the pad"), pad);
 	else if (!leg->is_arrival && trip->flight.is_aborted)
 		trip_status(trip, code, N_("NOT cleared: take-off aborted"));
+	else if (trip->stage.is_stale)
+		trip_status(trip, code,
+			N_("NOT cleared: no answer from the ledger"));
 	else if (r->state > PERCH_CLEARED || perch_now() >= r->end)
 		trip_status(trip, code, N_("NOT cleared: no slot at %s"), pad);
 	else if (perch_now() + FLIGHT_ASK_AGAIN_MS < r->start && has_tried)

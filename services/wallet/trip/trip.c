@@ -17,6 +17,7 @@
 enum {
 	CHANGED_MS = 3000, /* a shorter difference from the booking is noise */
 	DOWN_MS = 8000,    /* by then, a port has reported a landing */
+	HISTORY_MS = 8000, /* a silent evaluator delays a round by so much */
 	UNREPORTED_MS = 120000,
 	ASK_AHEAD_MS = 20000, /* from a request to the end of a planned stop */
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
@@ -48,9 +49,15 @@ static void read_aircraft(struct trip *trip)
 		leg = 0;
 	route_plan(&trip->route, &trip->sites, aircraft, leg);
 
-	if (aircraft->is_connected)
-		trip->received_at = perch_now();
-	if (aircraft->is_connected && !is_on_ground(trip)) {
+	if (!aircraft->is_connected)
+		return;
+	trip->received_at = perch_now();
+	stage->is_down =
+		stage->was_in_air && is_on_ground(trip) && !aircraft->is_armed;
+	if (!stage->was_in_air)
+		stage->planned = trip->route.hops[0];
+
+	if (!is_on_ground(trip)) {
 		trip->in_air_at = perch_now();
 		/* TAKEOFF begins when the motors spin up. */
 		stage->was_in_air |= aircraft->landed != TAKEOFF ||
@@ -102,8 +109,15 @@ static void read_ledger(struct trip *trip)
 	for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++) {
 		struct leg *leg = &flight->legs[end];
 
-		if (!is_reserved(leg) || !flight_read_history(flight, leg))
+		if (!is_reserved(leg))
 			continue;
+		perch_set_timeout(trip->wallet->client, HISTORY_MS);
+		trip->stage.is_stale = !flight_read_history(flight, leg);
+		perch_set_timeout(
+			trip->wallet->client, trip->wallet->timeout_ms);
+		if (trip->stage.is_stale)
+			return;
+
 		trip->booked[0].halves[end] = leg->reservation;
 		verify(trip, end);
 	}
@@ -280,6 +294,8 @@ static int serve_take_off(struct trip *trip)
 		trip, LEG_TAKE_OFF, trip->route.hops[0].sites[LEG_TAKE_OFF]);
 	if (flight_has_stayed(flight) && !trip->aircraft.is_armed)
 		return flight_print_end(flight, EXIT_REFUSED, "aborted");
+	if (stage->is_stale)
+		return TRIP_GOES_ON;
 	if (now >= leg->reservation.start)
 		flight_request(flight, leg);
 	flight_explain_wait(flight, leg);
@@ -394,9 +410,12 @@ static void serve_unheard(struct trip *trip)
 		PERCH_RELEASED;
 	trip_status(
 		trip, "unheard", N_("waiting for the aircraft's telemetry"));
-	if (trip->stage.was_in_air &&
-		perch_now() + BLIND_AHEAD_MS >=
-			trip->received_at + trip->aircraft.remaining_ms)
+	if (!trip->stage.was_in_air || trip->stage.is_down)
+		return;
+
+	trip->in_air_at = perch_now();
+	if (perch_now() + BLIND_AHEAD_MS >=
+		trip->received_at + trip->aircraft.remaining_ms)
 		flight_request(&trip->flight, leg);
 }
 
@@ -405,7 +424,10 @@ static int take_step(struct trip *trip)
 	struct trip_stage *stage = &trip->stage;
 	const struct leg *landing = &trip->flight.legs[LEG_LANDING];
 
-	if (!trip->aircraft.is_connected) {
+	/* The battery may be pulled before the flight has ended on the ledger.
+	 */
+	if (!trip->aircraft.is_connected &&
+		(!stage->is_down || is_field_stop(trip))) {
 		serve_unheard(trip);
 	} else if (!stage->was_in_air) {
 		return is_on_ground(trip) ? prepare_flight(trip) : TRIP_GOES_ON;

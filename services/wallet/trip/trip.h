@@ -29,6 +29,8 @@ struct trip_stage {
 	bool is_unwanted; /* the mission has changed, so it is being given back
 			   */
 	bool was_in_air, was_off;
+	bool is_down;  /* last seen disarmed on the ground, after its flight */
+	bool is_stale; /* the evaluator has not answered in this round */
 	unsigned generation; /* the mission for which `booked` was read */
 	struct perch_clearance proofs[2];
 	struct goal goal;
