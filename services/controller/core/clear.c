@@ -10,6 +10,7 @@
 
 #include "actions.h"
 #include "contract/refusal.h"
+#include "contract/contract.h"
 #include "facts.h"
 #include "permit.h"
 #include "query.h"
@@ -71,11 +72,31 @@ static enum core_obstacle measured_obstacle(
 		       : OBSTACLE_OCCUPIED;
 }
 
-static int64_t clearance_end(
-	const struct core *core, const struct perch_reservation *r)
+static void note_window(struct core_reservation *reservation)
 {
-	int64_t until = core->now + core->config.clearance_ms;
+	const struct perch_reservation *r = &reservation->ledger;
 
+	if ((r->flags & PERCH_AIRBORNE) != 0 &&
+		r->end == reservation->planned_end)
+		return;
+	reservation->planned_start = r->start;
+	reservation->planned_end = r->end;
+}
+
+/* An aircraft that asks early is cleared at once, but may still come as
+ * planned. Its clearance must not be used up by then. */
+static int64_t clearance_end(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	int64_t from = reservation->planned_start > core->now
+			       ? reservation->planned_start
+			       : core->now;
+	int64_t until = from + core->config.clearance_ms;
+	int64_t last = core->now + CLEARANCE_MS_MAX - CORE_MARGIN_MS;
+
+	if (until > last)
+		until = last;
 	return until < r->end ? until : r->end;
 }
 
@@ -116,7 +137,7 @@ static enum core_obstacle find_obstacle(
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	const struct perch_pad *p = &core->pads[reservation->pad].ledger;
-	int64_t until = clearance_end(core, r);
+	int64_t until = clearance_end(core, reservation);
 
 	if (!core_is_synced(core))
 		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
@@ -190,7 +211,7 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 		core_tx_of(CORE_TX_CLEAR, reservation->pad, reservation);
 
 	tx.movement = movement_of(core, reservation);
-	tx.until = clearance_end(core, r);
+	tx.until = clearance_end(core, reservation);
 	tx.state = core->pads[reservation->pad].state;
 	tx.weather = core_weather_to_report(core);
 	memcpy(tx.aircraft, r->aircraft, sizeof(tx.aircraft));
@@ -437,6 +458,7 @@ void core_decide_movements(struct core *core, struct core_actions *out)
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 
+		note_window(reservation);
 		if (core_is_cleared(core, reservation))
 			order_cleared(core, reservation, out);
 		else if (reservation->ledger.state == PERCH_CONTINGENT)

@@ -158,6 +158,8 @@ struct core_reservation {
 	struct pending_submit pending;
 	int64_t prepared_at; /* when the pad was last prepared; 0: never */
 	int64_t ordered_at;
+	/* Its window before an early request to land has moved the start. */
+	int64_t planned_start, planned_end;
 	int64_t stranded_since; /* emergency: pad unusable since; 0: usable */
 	int64_t hindered_since; /* start of its holding; 0: none */
 	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
