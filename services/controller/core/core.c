@@ -505,8 +505,8 @@ static void on_pads(struct core *core, const struct core_event *event)
 			pad->broken_off = now->broken_off;
 		/* This aircraft took off before this process began. */
 		if (!pad->was_measured && pad->departed_aircraft[0] != '\0' &&
-			now->is == PAD_EMPTY && now->by_air)
-			pad->has_flown = true;
+			driver_has_departed(now, pad->departed_aircraft))
+			pad->has_flown = pad->was_measured = true;
 		if (core_was_occupied(pad) &&
 			driver_has_departed(now, pad->state.aircraft)) {
 			pad->has_flown = true;

@@ -159,8 +159,7 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 		fleet->pads[pad].by_air = by_air;
 		fleet->pads[pad].lifted_at = 0;
 		fleet->pads[pad].departed[0] = '\0';
-		fleet->pads[pad].landed_at =
-			by_air ? vehicle->reported_since : 0;
+		vehicle->landed_at = by_air ? vehicle->reported_since : 0;
 	}
 }
 
@@ -206,8 +205,12 @@ static void has_departed_before(
 		struct fleet_pad *pad = &fleet->pads[i];
 
 		if (!pad->movement.is_arrival &&
-			strcmp(pad->movement.aircraft, vehicle->aircraft) == 0)
+			strcmp(pad->movement.aircraft, vehicle->aircraft) ==
+				0) {
 			pad->by_air = true;
+			memcpy(pad->departed, vehicle->aircraft,
+				sizeof(pad->departed));
+		}
 	}
 }
 
@@ -621,7 +624,8 @@ static const char *find_doubt(
 	return has_position ? "" : N_("no usable position of %s");
 }
 
-/* Make the pad unknown. The reason of an aircraft that is heard goes first. */
+/* Make the pad unknown. A silent aircraft is named first: it needs the staff.
+ */
 static void set_unknown(const struct fleet *fleet, struct pad_state *out,
 	const struct vehicle *vehicle, const char *doubt)
 {
@@ -629,12 +633,15 @@ static void set_unknown(const struct fleet *fleet, struct pad_state *out,
 	char text[2 * DRIVER_REASON_SIZE];
 
 	out->is = PAD_UNKNOWN;
+	if (out->is_silent)
+		return;
+
 	if (!is_silent && vehicle->reported == UNDEFINED)
 		snprintf(text, sizeof(text),
 			po_text(fleet->japanese,
 				"unknown landed_state %u from %s"),
 			vehicle->reported_value, vehicle->aircraft);
-	else if (doubt[0] != '\0' && (!is_silent || out->refusal[0] == '\0'))
+	else if (doubt[0] != '\0')
 		snprintf(text, sizeof(text), po_text(fleet->japanese, doubt),
 			vehicle->aircraft);
 	else
@@ -656,6 +663,8 @@ static void set_occupied(const struct fleet *fleet, struct pad_state *out,
 	}
 
 	out->is = PAD_OCCUPIED;
+	out->by_air = vehicle->landed_at != 0;
+	out->landed_at = vehicle->landed_at;
 	out->is_home = vehicle->home == vehicle->pad;
 	out->may_leave =
 		!is_disarmed(fleet, vehicle) || vehicle->reported != ON_GROUND;
@@ -693,7 +702,6 @@ void fleet_pad_state(
 		.measured = fleet->now,
 		.by_air = fleet->pads[pad].by_air,
 		.lifted_at = fleet->pads[pad].lifted_at,
-		.landed_at = fleet->pads[pad].landed_at,
 		.broken_off = fleet->pads[pad].broken_off,
 	};
 	memcpy(out->departed, fleet->pads[pad].departed, sizeof(out->departed));

@@ -40,6 +40,7 @@ struct vehicle {
 	bool is_in_failsafe; /* by its last heartbeat */
 	enum place place;
 	int pad;              /* index of the pad, if place is PLACE_PAD */
+	time_ms landed_at;    /* its touchdown there; 0: it did not fly there */
 	time_ms disarmed_at;  /* its last heartbeat, if disarmed; or 0 */
 	enum landed landed;   /* the last state that counts */
 	enum landed reported; /* the newest state, and since when it lasts */
@@ -73,7 +74,7 @@ struct fleet_pad {
 	bool is_cleared, closed, by_air, has_position;
 	struct movement movement;
 	uint32_t broken_off;
-	time_ms lifted_at, landed_at;
+	time_ms lifted_at;
 	time_ms resumed_until; /* end of a take-off of an earlier process */
 	char departed[DRIVER_NAME_SIZE]; /* as in struct pad_state */
 	struct position position;
