@@ -1,5 +1,5 @@
 /* tests/unit/autopilots.c -- the driver `mavlink` with simulated autopilots,
- * and with the recorded flight of a real one. pads.c has the tests of all
+ * and with the recorded flights of real ones. pads.c has the tests of all
  * drivers.
  */
 #include "unit.h"
@@ -260,6 +260,27 @@ TEST(answers_to_a_go_around)
 	}
 }
 
+/* CRITICAL begins before the abort, EMERGENCY after it. */
+TEST(no_go_around_in_a_failsafe)
+{
+	for (unsigned is_late = 0; is_late < 2; is_late++) {
+		begin(&rig_mavlink);
+		struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+		autopilot->go_around_result = RIG_NO_ANSWER;
+		autopilot->status = is_late ? 4 : 5;
+		fly_here(A);
+		assert_int_equal(clear_arrival(A), ERR_OK);
+		rig.ops->land(&rig, 0, A);
+		assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
+		autopilot->status = 6;
+
+		assert_null(strstr(log_of(SOON_MS), "break off"));
+		assert_non_null(strstr(autopilot->text, "failsafe"));
+		assert_int_equal(autopilot->go_arounds, is_late);
+		finish();
+	}
+}
+
 TEST(a_go_around_that_is_flown)
 {
 	begin(&rig_mavlink);
@@ -479,11 +500,11 @@ TEST(a_heartbeat_that_is_cut_short)
 	finish();
 }
 
-/* ---- a recorded flight of ArduCopter 4.1 ---- */
+/* ---- recorded flights ---- */
 
-/* The aircraft lifts off from pad A at 90 s, climbs until 116 s, and is on pad
- * B, 33 m away, at 182 s. Each frame follows its time: 8 bytes, big-endian, in
- * µs. Each replay withdraws the take-off's permission at another time. */
+/* ArduCopter 4.1 lifts off from pad A at 90 s, climbs until 116 s, and is on
+ * pad B, 33 m away, at 182 s. Each replay withdraws the take-off's permission
+ * at another time. */
 struct replay {
 	time_ms begin, left_at, landed_at;
 	struct pad_state left;
@@ -496,6 +517,51 @@ static time_ms read_time(const uint8_t *at)
 	for (size_t i = 0; i < 8; i++)
 		time = time << 8 | at[i];
 	return (time_ms)(time / 1000);
+}
+
+/* Each frame follows its time: 8 bytes, big-endian, in µs. */
+static struct tlog {
+	uint8_t bytes[1 << 17];
+	size_t size, at, count;
+	time_ms begin;
+} tlog;
+
+static void begin_replay(const char *path, const char *pads)
+{
+	FILE *file = fopen(path, "r");
+
+	if (file == NULL)
+		unit_skip("no test vectors in " PERCH_VECTORS);
+	tlog.size = fread(tlog.bytes, 1, sizeof(tlog.bytes), file);
+	fclose(file);
+
+	begin(&rig_mavlink);
+	close_driver();
+	set_silent(true);
+	rig_set(&rig, "mavlink-vehicles", "1:JA01");
+	rig_set(&rig, "mavlink-pads", pads);
+	open_driver();
+	tlog.at = tlog.count = 0;
+	tlog.begin = rig.now;
+}
+
+/* Send the frames that are due. Return false at the end. */
+static bool send_recorded(void)
+{
+	for (; tlog.at < tlog.size; tlog.count++) {
+		time_ms due =
+			read_time(tlog.bytes + tlog.at) - read_time(tlog.bytes);
+		if (rig.now - tlog.begin < due)
+			return true;
+
+		size_t first = tlog.at += 8;
+		struct mavlink_frame frame;
+		assert_int_equal(mavlink_read(&frame, &tlog.at,
+					 view_of(tlog.bytes, tlog.size), NULL),
+			ERR_OK);
+		rig_send(&rig, A, view_of(tlog.bytes + first, tlog.at - first));
+	}
+	return false;
 }
 
 /* Play the controller for one step of the recorded flight. */
@@ -520,7 +586,8 @@ static void control(struct replay *replay, time_ms abort_at)
 			ERR_OK);
 	step();
 
-	if (replay->left_at == 0 && read_pad(0).is == PAD_EMPTY) {
+	if (at > 85 * SECOND && replay->left_at == 0 &&
+		read_pad(0).is == PAD_EMPTY) {
 		replay->left_at = at;
 		replay->left = read_pad(0);
 	}
@@ -528,29 +595,15 @@ static void control(struct replay *replay, time_ms abort_at)
 		replay->landed_at = at;
 }
 
-static void replay_flight(struct view tlog, time_ms abort_at)
+static void replay_flight(time_ms abort_at)
 {
-	begin(&rig_mavlink);
-	close_driver();
-	set_silent(true);
-	rig_set(&rig, "mavlink-vehicles", "1:JA01");
-	rig_set(&rig, "mavlink-pads", "A@35.5494:139.7798,B@35.5497:139.7798");
-	open_driver();
-
+	begin_replay(PERCH_VECTORS "/arducopter_flight.tlog",
+		"A@35.5494:139.7798,B@35.5497:139.7798");
 	struct replay replay = {.begin = rig.now};
-	size_t count = 0;
-	for (size_t at = 0; at < tlog.size; count++) {
-		time_ms due = read_time(tlog.data + at) - read_time(tlog.data);
-		size_t first = at += 8;
-		struct mavlink_frame frame;
+	while (send_recorded())
+		control(&replay, abort_at);
 
-		assert_int_equal(mavlink_read(&frame, &at, tlog, NULL), ERR_OK);
-		while (rig.now - replay.begin < due)
-			control(&replay, abort_at);
-		rig_send(&rig, A, view_of(tlog.data + first, at - first));
-	}
-
-	assert_int_equal(count, 935);
+	assert_int_equal(tlog.count, 935);
 	assert_in_range(replay.left_at, 92 * SECOND, 93 * SECOND);
 	assert_true(replay.left.by_air);
 	assert_in_range(replay.left.lifted_at - replay.begin, 90000, 90300);
@@ -563,14 +616,97 @@ static void replay_flight(struct view tlog, time_ms abort_at)
 
 TEST_APART(a_recorded_flight)
 {
-	static uint8_t bytes[1 << 16];
-	FILE *file = fopen(PERCH_VECTORS "/arducopter_flight.tlog", "r");
-
-	if (file == NULL)
-		unit_skip("no test vectors in " PERCH_VECTORS);
-	size_t size = fread(bytes, 1, sizeof(bytes), file);
-	fclose(file);
-
 	for (time_ms at = 88 * SECOND; at <= 118 * SECOND; at += 2 * SECOND)
-		replay_flight(view_of(bytes, size), at);
+		replay_flight(at);
+}
+
+/* Return "empty", the aircraft on the pad, or why the pad is unknown. */
+static const char *describe(size_t pad)
+{
+	static struct pad_state state;
+
+	state = read_pad(pad);
+	if (state.is == PAD_UNKNOWN)
+		return state.refusal;
+	return state.is == PAD_EMPTY ? "empty" : state.aircraft;
+}
+
+/* Play on. The pads must be like this all the time between these seconds. */
+static void expect_pads(int from, int to, const char *a, const char *b)
+{
+	while (rig.now - tlog.begin < to * SECOND) {
+		assert_true(send_recorded());
+		step();
+		if (rig.now - tlog.begin >= from * SECOND) {
+			assert_string_equal(describe(0), a);
+			assert_string_equal(describe(1), b);
+		}
+	}
+}
+
+static void clear_on_b(void)
+{
+	assert_int_equal(
+		send_order(1, driver()->clear_arrival, A, true, LONG_MS),
+		ERR_OK);
+}
+
+/* The descent begins at 79 s, before its clearance. */
+TEST_APART(a_recorded_flight_of_px4)
+{
+	struct perch_reservation landing = {
+		.pad = "B", .aircraft = "JA01", .flags = PERCH_AIRBORNE};
+
+	begin_replay(PERCH_VECTORS "/px4_flight.tlog",
+		"A@35.5494:139.7798,B@35.5497:139.7798");
+	expect_pads(6, 22, A, "empty");
+	driver()->timetable(rig.device, &landing, 1);
+	expect_pads(24, 90, "empty", "empty");
+	assert_in_range(read_pad(0).lifted_at - tlog.begin, 20000, 20600);
+	clear_on_b();
+	expect_pads(90, 104, "empty", "empty");
+	expect_pads(108, 140, "empty", A);
+	assert_true(read_pad(1).by_air && !read_pad(1).may_leave);
+	finish();
+}
+
+/* ArduCopter 4.7 stands on B for 9 s, armed. */
+TEST_APART(a_recorded_delivery)
+{
+	begin_replay(PERCH_VECTORS "/arducopter_delivery.tlog",
+		"A@35.5494:139.7798,B@35.5494:139.7815");
+	expect_pads(11, 48, A, "empty");
+	expect_pads(50, 100, "empty", "empty");
+	clear_on_b();
+	expect_pads(100, 131, "empty", "empty");
+	expect_pads(135, 141, "empty", A);
+	assert_true(read_pad(1).by_air && read_pad(1).may_leave);
+
+	expect_pads(144, 280, "empty", "empty");
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	expect_pads(280, 308, "empty", "empty");
+	expect_pads(312, 313, A, "empty");
+	assert_int_equal(read_pad(0).broken_off + read_pad(1).broken_off, 0);
+	finish();
+}
+
+/* ArduCopter 4.7 returns by command, returns without its ground station, and
+ * lands in a field with a low battery. Then it starts again on its pad. */
+TEST_APART(recorded_failsafes)
+{
+	begin_replay(PERCH_VECTORS "/arducopter_failsafes.tlog",
+		"A@35.5494:139.7798,B@35.5497:139.7798");
+	const struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+
+	expect_pads(133, 160, "landing without a clearance: JA01", "empty");
+	assert_non_null(strstr(autopilot->text, "not cleared to land"));
+	expect_pads(196, 234, "empty", "empty");
+	expect_pads(236, 270, "failsafe, must land: JA01", "empty");
+	assert_non_null(strstr(autopilot->text, "failsafe"));
+	expect_pads(273, 315, A, "empty");
+
+	expect_pads(318, 392, "empty", "empty");
+	expect_pads(396, 425, A, "empty");
+	assert_false(read_pad(0).by_air);
+	finish();
 }

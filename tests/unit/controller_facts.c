@@ -49,6 +49,48 @@ TEST(a_whole_departure)
 	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
 
+/* A neighbour makes the pad unknown as soon as its aircraft has left. */
+TEST(a_departure_that_leaves_the_pad_unknown)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	struct perch_outcome departed = {
+		.has_fact = true, .state = PERCH_RELEASED};
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	fixture.pads[PAD_A] = (struct pad_state){.departed = "JA02"};
+	send_pads();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+
+	fixture.pads[PAD_A] = (struct pad_state){.departed = "JA01"};
+	send_pads();
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	grant(&tx, &departed);
+	pass_time(3000);
+	set_pad(PAD_A, NULL, true);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+}
+
+/* The ledger moves the start of the window to the time of the request. */
+TEST(an_early_clearance_to_land_covers_the_planned_time)
+{
+	const int64_t cases[][2] = {
+		{0, 60000}, {50000, 110000}, {280000, 290000}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		r->flags = PERCH_AIRBORNE;
+		r->start = fixture.now + cases[i][0];
+		r->end = r->start + 5 * MINUTE;
+		send_ledger();
+		r->start = fixture.now;
+		send_ledger();
+		assert_int_equal(
+			request_clear(r).until - r->start, cases[i][1]);
+	}
+}
+
 /* An aircraft that landed and rolled off before the ledger answered is not
  * cleared to land again. */
 TEST(a_landing_happens_once)
@@ -436,6 +478,8 @@ TEST(a_silent_aircraft_is_still_there)
 	pass_time(2 * CORE_UNKNOWN_MS);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
 	restart_core();
+	fixture.pads[PAD_A] =
+		(struct pad_state){.refusal = "JA01 is off", .is_silent = true};
 	pass_time(2 * CORE_UNKNOWN_MS);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
 	r->movement = PERCH_ARRIVAL;

@@ -459,6 +459,22 @@ TEST(groups_are_apart)
 	assert_true(land(&interlock, NEAR_B, "JA01", BEGIN));
 }
 
+TEST(a_take_off_ends_on_a_pad_that_is_unknown)
+{
+	struct interlock interlock;
+	struct pad_state pad = {.is = PAD_OCCUPIED, .aircraft = "JA01"};
+	struct movement take_off = {"JA01", .until = BEGIN + TICK_MS};
+	bool is_new;
+
+	open_port(&interlock);
+	interlock_measured(&interlock, NEAR_A, &pad);
+	assert_true(
+		interlock_order(&interlock, NEAR_A, &take_off, BEGIN, &is_new));
+	pad = (struct pad_state){.is = PAD_UNKNOWN, .departed = "JA01"};
+	assert_int_equal(
+		interlock_measured(&interlock, NEAR_A, &pad), INTERLOCK_DONE);
+}
+
 TEST(nobody_lands_on_what_is_not_empty)
 {
 	struct interlock interlock;

@@ -76,6 +76,7 @@ struct rig_autopilot {
 	int go_around_result, interval_result;
 	bool reports; /* the aircraft sends its position and its landed state */
 	bool is_armed;
+	uint8_t status; /* MAV_STATE */
 	/* A request for reports resets these two. */
 	bool omits_position;
 	time_ms pause_ms; /* time between two reports */

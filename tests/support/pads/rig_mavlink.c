@@ -294,7 +294,9 @@ static void send_reports(struct rig *rig)
 		bool is_armed =
 			craft->autopilot.is_armed || craft->landed != ON_GROUND;
 		struct mavlink_frame beat = {.message = MAVLINK_HEARTBEAT,
-			.payload = {[6] = is_armed ? 128 : 0, [8] = 3}};
+			.payload = {[6] = is_armed ? 128 : 0,
+				[7] = craft->autopilot.status,
+				[8] = 3}};
 
 		(void)read_frames(rig, craft, 0);
 		if (rig->is_silent)
