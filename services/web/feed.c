@@ -81,8 +81,8 @@ bool feed_find(const struct feed *feed, uint64_t height, uint64_t *number)
 	return true;
 }
 
-int64_t feed_read(const struct feed *feed, struct position *position, char *out,
-	size_t size)
+int64_t feed_read(const struct feed *feed, struct feed_position *position,
+	char *out, size_t size)
 {
 	size_t used = 0;
 
@@ -99,7 +99,8 @@ int64_t feed_read(const struct feed *feed, struct position *position, char *out,
 		used += part;
 		position->offset += part;
 		if (part == left)
-			*position = (struct position){position->number + 1, 0};
+			*position =
+				(struct feed_position){position->number + 1, 0};
 	}
 	return (int64_t)used;
 }

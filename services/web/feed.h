@@ -30,7 +30,7 @@ struct feed {
 };
 
 /* The next byte for one reader. */
-struct position {
+struct feed_position {
 	uint64_t number;
 	size_t offset;
 };
@@ -51,7 +51,7 @@ struct view feed_data(const struct feed *feed, uint64_t number);
 bool feed_find(const struct feed *feed, uint64_t height, uint64_t *number);
 /* Copy the next bytes for a reader to `out`, at most `size`. Return how many, 0
  * if there are none now, or -1 if they were dropped. */
-int64_t feed_read(const struct feed *feed, struct position *position, char *out,
-	size_t size);
+int64_t feed_read(const struct feed *feed, struct feed_position *position,
+	char *out, size_t size);
 
 #endif

@@ -25,7 +25,7 @@ struct event_reader {
 	char *greeting; /* owned */
 	size_t greeting_size, greeted;
 	const struct feed *block_feed; /* all blocks, or the brief ones */
-	struct position blocks, live;
+	struct feed_position blocks, live;
 	time_ms sent_at;
 	struct event_reader *previous, *next;
 };

@@ -35,7 +35,7 @@ TEST(readers_get_every_byte_once)
 				   "event: node\ndata: {\"up\":true}\n\n";
 	char got[200] = "";
 	size_t size = 0;
-	struct position position = {0};
+	struct feed_position position = {0};
 
 	add_blocks(7, 7);
 	feed_add(&feed, 0, "node", "{\"up\":true}");
@@ -72,7 +72,7 @@ TEST(a_slow_reader_loses_its_place)
 {
 	char byte;
 	uint64_t number;
-	struct position slow = {0}, quick;
+	struct feed_position slow = {0}, quick;
 
 	add_blocks(1, 1);
 	assert_int_equal(feed_read(&feed, &slow, &byte, 1), 1);
@@ -80,7 +80,7 @@ TEST(a_slow_reader_loses_its_place)
 	assert_true(feed.bytes <= BYTES_MAX);
 	assert_int_equal(feed_read(&feed, &slow, &byte, 1), -1);
 	assert_false(feed_find(&feed, 1, &number));
-	quick = (struct position){.number = feed.first};
+	quick = (struct feed_position){.number = feed.first};
 	assert_int_equal(feed_read(&feed, &quick, &byte, 1), 1);
 	assert_int_equal(byte, 'i');
 }
@@ -90,7 +90,7 @@ TEST(nobody_continues_after_blocks_that_are_left_out)
 {
 	char byte;
 	uint64_t number;
-	struct position position = {0};
+	struct feed_position position = {0};
 
 	add_blocks(1, 2);
 	position.number = feed.next;
@@ -101,7 +101,7 @@ TEST(nobody_continues_after_blocks_that_are_left_out)
 	assert_int_equal(feed_read(&feed, &position, &byte, 1), -1);
 	assert_false(feed_find(&feed, 3, &number));
 	assert_true(feed_find(&feed, 9, &number));
-	position = (struct position){.number = number};
+	position = (struct feed_position){.number = number};
 	assert_int_equal(feed_read(&feed, &position, &byte, 1), 1);
 }
 
