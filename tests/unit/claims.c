@@ -321,7 +321,7 @@ TEST(lost_on_its_way)
 	book((struct perch_reservation){.pad = "B", .flags = PERCH_AIRBORNE});
 	assert_pads(unheard, "empty");
 
-	be(one, ON_GROUND, FAR); /* it is down in a field */
+	be(one, ON_GROUND, FAR); /* JA01 is down in a field */
 	switch_off(one);
 	assert_pads("empty", "empty");
 }
@@ -397,6 +397,19 @@ TEST(a_failsafe_takes_the_pad_from_a_cleared_aircraft)
 	fleet.pads[A].is_cleared = false; /* now JA01 can be cleared */
 	assert_pads("empty", "empty");
 	assert_string_equal(state_of(A)->overhead, "JA01");
+}
+
+TEST(a_pad_that_was_only_crossed_is_free_again)
+{
+	start(APART);
+	be(one, LANDING, 0);
+	be(one, LANDING, APART);
+	assert_pads("empty", "landing without a clearance: JA01");
+
+	one->vehicle->is_in_failsafe = true;
+	be(one, IN_AIR, 0);
+	assert_pads("failsafe, must land: JA01", "empty");
+	assert_string_equal(state_of(B)->overhead, "");
 }
 
 /* A return begins with a climb, which is no go-around. */

@@ -52,7 +52,7 @@ static unsigned pads_without_position(const struct fleet *fleet)
 	return set;
 }
 
-/* ---- where an aircraft is ---- */
+/* ---- the place of an aircraft ---- */
 
 static int cleared_to_land(
 	const struct fleet *fleet, const struct vehicle *vehicle)
@@ -282,9 +282,8 @@ bool fleet_must_land(const struct vehicle *vehicle)
 static bool moves_above(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	bool is_changing_height = vehicle->reported == TAKEOFF ||
-				  vehicle->reported == LANDING ||
-				  vehicle->is_in_failsafe;
+	bool is_changing_height =
+		vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
 	bool has_position =
 		is_located(fleet, vehicle) && fleet->pads[pad].has_position;
 	bool is_near = has_position && has(vehicle->close, pad);
@@ -295,7 +294,7 @@ static bool moves_above(
 		return true;
 	if (fleet->now < vehicle->overhead_until[pad])
 		return is_changing_height || is_near;
-	return is_changing_height &&
+	return (is_changing_height || vehicle->is_in_failsafe) &&
 	       (has_position ? is_near : has(vehicle->claims, pad));
 }
 
@@ -400,7 +399,9 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 		vehicle->claims |= set_of(landing_pad(fleet, vehicle));
 
 	for (size_t i = 0; i < fleet->pad_count; i++) {
-		if (fleet->now < vehicle->overhead_until[i])
+		if (fleet->now < vehicle->overhead_until[i] &&
+			!(fleet->pads[i].has_position &&
+				is_tracked(fleet, vehicle)))
 			vehicle->claims |= 1u << i;
 	}
 }
@@ -580,7 +581,7 @@ static bool is_welcome(
 	return has(vehicle->booked, pad) && is_located(fleet, vehicle);
 }
 
-static const char *doubt_in_air(
+static const char *reason_in_air(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
 	if (vehicle->reported == ON_GROUND ||
@@ -600,8 +601,8 @@ static const char *doubt_in_air(
 }
 
 /* Return why an aircraft makes a pad unknown that it claims, with %s for its
- * serial. "": its next reports will decide. NULL: it leaves no doubt. */
-static const char *find_doubt(
+ * serial. "": its next reports will decide. NULL: there is no reason. */
+static const char *find_reason(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
 	bool has_position = is_located(fleet, vehicle);
@@ -611,9 +612,9 @@ static const char *find_doubt(
 	if (vehicle->reported == UNDEFINED || vehicle->landed == UNDEFINED)
 		return "";
 	if (vehicle->place == PLACE_AIR)
-		return doubt_in_air(fleet, vehicle, pad);
+		return reason_in_air(fleet, vehicle, pad);
 
-	/* It may have rolled away, or the position is wrong. */
+	/* The aircraft may have rolled away, or the position is wrong. */
 	if (has_position && vehicle->reported == ON_GROUND &&
 		vehicle->near != standing_pad(vehicle))
 		return "";
@@ -627,7 +628,7 @@ static const char *find_doubt(
 /* Make the pad unknown. A silent aircraft is named first: it needs the staff.
  */
 static void set_unknown(const struct fleet *fleet, struct pad_state *out,
-	const struct vehicle *vehicle, const char *doubt)
+	const struct vehicle *vehicle, const char *reason)
 {
 	bool is_silent = fleet_is_silent(fleet, vehicle);
 	char text[2 * DRIVER_REASON_SIZE];
@@ -641,8 +642,8 @@ static void set_unknown(const struct fleet *fleet, struct pad_state *out,
 			po_text(fleet->japanese,
 				"unknown landed_state %u from %s"),
 			vehicle->reported_value, vehicle->aircraft);
-	else if (doubt[0] != '\0')
-		snprintf(text, sizeof(text), po_text(fleet->japanese, doubt),
+	else if (reason[0] != '\0')
+		snprintf(text, sizeof(text), po_text(fleet->japanese, reason),
 			vehicle->aircraft);
 	else
 		return;
@@ -684,14 +685,14 @@ static bool may_stand_beside(const struct vehicle *vehicle, int pad)
 static void add_claim(const struct fleet *fleet, struct pad_state *out,
 	const struct vehicle *vehicle, int pad)
 {
-	const char *doubt = find_doubt(fleet, vehicle, pad);
+	const char *reason = find_reason(fleet, vehicle, pad);
 
 	if (out->aircraft[0] != '\0' && may_stand_beside(vehicle, pad))
 		return;
 	if (vehicle->reported_at < out->measured)
 		out->measured = vehicle->reported_at;
-	if (doubt != NULL)
-		set_unknown(fleet, out, vehicle, doubt);
+	if (reason != NULL)
+		set_unknown(fleet, out, vehicle, reason);
 }
 
 void fleet_pad_state(

@@ -65,9 +65,9 @@ struct vehicle {
 	unsigned booked;     /* the ledger has it on its way there */
 	unsigned due;        /* the same, and its window has begun */
 	unsigned standing;   /* the ledger has it there */
-	unsigned leaving;    /* it asks to take off there, in its window */
+	unsigned leaving;    /* a request to take off there is open and due */
 	time_ms close_since; /* when `close` last changed */
-	uint64_t marked;     /* what fleet_marks.c has on disk */
+	uint64_t marked;     /* the marks on disk (fleet_marks.c) */
 };
 
 struct fleet_pad {

@@ -13,15 +13,15 @@ enum { RETRY_MS = 10000 };
 
 /* `marked` has a set of pads for each kind. An aircraft claims its own pad
  * once, when it gets that pad, and HOME shows that it has done so. */
-enum kind { CLAIM, VACATED, HOME, KINDS };
+enum claim_mark { CLAIM, VACATED, HOME, KINDS };
 static const char *const kinds[KINDS] = {"claim", "vacated", "home"};
 
-static uint64_t to_marks(enum kind kind, unsigned pads)
+static uint64_t to_marks(enum claim_mark kind, unsigned pads)
 {
 	return (uint64_t)pads << kind * PERCH_PADS_MAX;
 }
 
-static unsigned to_pads(enum kind kind, uint64_t marks)
+static unsigned to_pads(enum claim_mark kind, uint64_t marks)
 {
 	return (marks >> kind * PERCH_PADS_MAX) & ((1u << PERCH_PADS_MAX) - 1);
 }
