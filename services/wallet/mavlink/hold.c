@@ -11,6 +11,8 @@ enum {
 	SHOWN_MS = 500, /* after this, heartbeats show an accepted mode */
 	TRIES_QUIET = 3,
 	WARN_MS = 20000,
+	BRAKING_S = 5,
+	RESTS = 3,   /* PX4 overshoots, stands for a moment, and comes back */
 	MOVED_M = 8, /* more than wind and GNSS move an aircraft that holds */
 };
 
@@ -77,6 +79,22 @@ static void set_mode(const struct hold_turn *t, uint32_t mode)
 	t->hold->sent_at = t->now;
 }
 
+/* Both autopilots would wait for the whole delay again. ArduPilot is phasing
+ * out the message, and PX4 lacks the command. */
+static void skip_delay(const struct hold_turn *t)
+{
+	uint16_t item = (uint16_t)(t->hold->item + 1);
+	struct mavlink_frame frame = {.message = MAVLINK_MISSION_SET_CURRENT,
+		.payload = {0, 0, t->status->system, COMPONENT_AUTOPILOT}};
+
+	mavlink_put_u16(frame.payload, item);
+	if (t->reports->autopilot == AUTOPILOT_PX4)
+		outbox_frame(t->out, frame);
+	else
+		outbox_command(t->out, t->status->system,
+			CMD_SET_MISSION_CURRENT, item, 0);
+}
+
 static void try_mode(const struct hold_turn *t, uint32_t mode)
 {
 	struct mission_hold *hold = t->hold;
@@ -86,11 +104,9 @@ static void try_mode(const struct hold_turn *t, uint32_t mode)
 		(hold->tries > 0 && t->now - hold->sent_at < RETRY_MS))
 		return;
 
-	/* Both autopilots would wait for the whole delay again. */
 	if (hold->stage == HOLD_RESUMING && hold->is_on_ground &&
 		t->status->item == hold->item)
-		outbox_command(t->out, system, CMD_SET_MISSION_CURRENT,
-			(float)hold->item + 1, 0);
+		skip_delay(t);
 	outbox_command(
 		t->out, system, CMD_REQUEST_MESSAGE, MAVLINK_HEARTBEAT, 0);
 	set_mode(t, mode);
@@ -145,10 +161,22 @@ static bool is_pending(const struct hold_turn *t)
 /* A pilot's "Go to" or "Change altitude" leaves PX4 in the mode Hold. */
 static bool was_moved(const struct hold_turn *t)
 {
-	return position_is_valid(t->hold->place) &&
-	       position_is_valid(t->status->position) &&
-	       hypot(position_distance(t->hold->place, t->status->position),
-		       t->hold->height_m - t->status->height_m) > MOVED_M;
+	return hypot(position_distance(t->hold->place, t->status->position),
+		       t->hold->height_m - t->status->height_m) >
+	       t->hold->radius_m;
+}
+
+static double speed_of(const struct hold_turn *t)
+{
+	return hypot(t->status->speed_m_s, t->reports->sink_m_s);
+}
+
+/* Expect the aircraft to stay within this radius of its present place. */
+static void anchor(const struct hold_turn *t, double radius_m)
+{
+	t->hold->place = t->status->position;
+	t->hold->height_m = t->status->height_m;
+	t->hold->radius_m = radius_m;
 }
 
 /* ---- stages ---- */
@@ -171,7 +199,7 @@ static void on_none(const struct hold_turn *t)
 	enter(t->hold, HOLD_STOPPING);
 	t->hold->mission_mode = t->reports->mode;
 	t->hold->item = t->status->item;
-	t->hold->place = (struct position){0};
+	t->hold->rests = 0;
 	try_mode(t, t->reports->modes->hold);
 }
 
@@ -179,15 +207,14 @@ static void on_held(const struct hold_turn *t)
 {
 	struct mission_hold *hold = t->hold;
 
-	if (!position_is_valid(hold->place) &&
-		hypot(t->status->speed_m_s, t->reports->sink_m_s) < 0.5) {
-		hold->place = t->status->position;
-		hold->height_m = t->status->height_m;
-	}
-
 	if (t->reports->mode != t->reports->modes->hold || was_moved(t)) {
 		yield(t);
-	} else if (should_resume(t)) {
+		return;
+	}
+	if (speed_of(t) < 0.5 && ++hold->rests == RESTS)
+		anchor(t, MOVED_M);
+
+	if (should_resume(t)) {
 		enter(hold, HOLD_RESUMING);
 		try_mode(t, hold->mission_mode);
 	} else if (t->status->is_failsafe) {
@@ -205,6 +232,7 @@ static void on_stopping(const struct hold_turn *t)
 {
 	if (t->reports->mode == t->hold->sent_mode && is_pending(t)) {
 		enter(t->hold, HOLD_HELD);
+		anchor(t, 2 * MOVED_M + BRAKING_S * speed_of(t));
 		on_held(t);
 	} else if (t->reports->mode != t->hold->mission_mode ||
 		   was_reverted(t)) {

@@ -41,8 +41,9 @@ struct mission_hold {
 	uint32_t sent_mode, their_mode;
 	unsigned tries;
 	time_ms sent_at, accepted_at; /* the last command; 0: never */
-	struct position place; /* the place of rest, once it has stopped */
-	double height_m;
+	struct position place;        /* the aircraft should stay near this */
+	double height_m, radius_m;
+	unsigned rests;      /* heartbeats at which it stood still */
 	const char *warning; /* the last one, and when to repeat it */
 	time_ms warn_at;
 };

@@ -200,8 +200,8 @@ static void check_landing(struct flight_tracker *tracker,
 	/* Between pads that are close together, it holds half way. */
 	bool has_left =
 		status->landed == IN_AIR &&
-		status->item >
-			status->mission.legs[status->leg].take_off_item &&
+		tracker->download.mission.items[status->item].kind !=
+			ITEM_TAKE_OFF &&
 		tracker->away_m >=
 			fmin(PAD_CLEAR_M,
 				rest->distance_m -
