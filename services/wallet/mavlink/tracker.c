@@ -15,6 +15,7 @@ enum {
 	BRAKING_M_S2 = 2,
 	ASK_S = 10,            /* time to get a clearance before a hold */
 	LOW_M = 5,             /* a descent is not stopped below this height */
+	JITTER_MS = 100,       /* between the caller's clock and ours */
 	GROUND_LEAD_MS = 4000, /* hold this long before a take-off */
 };
 
@@ -75,6 +76,16 @@ void tracker_read(struct flight_tracker *tracker,
 }
 
 /* ---- progress ---- */
+
+static enum item_kind current_kind(const struct flight_tracker *tracker)
+{
+	const struct mission *mission = &tracker->download.mission;
+	size_t item = tracker->reports.status.item;
+
+	return item < mission->count && item < MISSION_ITEMS_MAX
+		       ? mission->items[item].kind
+		       : ITEM_OTHER;
+}
 
 static size_t current_leg(const struct aircraft_status *status)
 {
@@ -155,8 +166,7 @@ static void update_progress(struct flight_tracker *tracker)
 	if (tracker->reports.autopilot == AUTOPILOT_PX4 &&
 		status->mode == FLIGHT_RETURNING && !status->is_failsafe &&
 		status->leg < status->mission.leg_count &&
-		status->item < download->mission.count &&
-		download->mission.items[status->item].kind == ITEM_RETURN)
+		current_kind(tracker) == ITEM_RETURN)
 		status->mode = FLIGHT_MISSION;
 }
 
@@ -200,8 +210,7 @@ static void check_landing(struct flight_tracker *tracker,
 	/* Between pads that are close together, it holds half way. */
 	bool has_left =
 		status->landed == IN_AIR &&
-		tracker->download.mission.items[status->item].kind !=
-			ITEM_TAKE_OFF &&
+		current_kind(tracker) != ITEM_TAKE_OFF &&
 		tracker->away_m >=
 			fmin(PAD_CLEAR_M,
 				rest->distance_m -
@@ -311,7 +320,7 @@ void tracker_clear(struct flight_tracker *tracker, unsigned generation,
 		return;
 	/* A clearance that has run out still covers the descent that it began.
 	 */
-	if (until != 0 || tracker->cleared_until[leg][end] > now)
+	if (until != 0 || tracker->cleared_until[leg][end] > now + JITTER_MS)
 		tracker->cleared_until[leg][end] = until;
 }
 
