@@ -130,9 +130,10 @@ struct driver {
 	time_ms (*rest)(const void *self, int *fd);
 	/* Write the pad's state as of the last poll to `out`. */
 	void (*pad_state)(const void *self, size_t pad, struct pad_state *out);
-	/* False if the device would not see this aircraft on a pad. It then
-	 * gets no clearance. NULL: the device needs no list of aircraft. */
-	bool (*is_listed)(const void *self, const char *aircraft);
+	/* An aircraft that the device would not see on a pad gets no clearance.
+	 * ERR_NOT_FOUND: it is not listed; ERR_UNREACHABLE: it is silent. NULL:
+	 * the device needs no list of aircraft. */
+	enum err (*check_aircraft)(const void *self, const char *aircraft);
 	/* Receive the port's first 512 or more live reservations, in order of
 	 * start, as the ledger proves them. NULL: the device needs none. */
 	void (*timetable)(

@@ -305,7 +305,7 @@ static int run(struct controller *controller)
 {
 	static struct loop loop;
 	struct core_config config = {.interlock = &controller->orders.interlock,
-		.is_listed = controller->driver->is_listed,
+		.check_aircraft = controller->driver->check_aircraft,
 		.device = &controller->device};
 	time_ms clearance;
 

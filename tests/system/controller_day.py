@@ -36,9 +36,9 @@ def aborted():
         c.wait_rows("haneda", event="final", op="departed")
 
 
-def mavlink_frame(message, extra, payload):
-    """Return a frame of MAVLink 1 from the autopilot of system 1."""
-    body = bytes([len(payload), 0, 1, 1, message, *payload])
+def mavlink_frame(system, message, extra, payload):
+    """Return a frame of MAVLink 1 from the autopilot of a system."""
+    body = bytes([len(payload), 0, system, 1, message, *payload])
     crc = 0xFFFF
     for byte in body + bytes([extra]):
         crc ^= byte
@@ -48,10 +48,11 @@ def mavlink_frame(message, extra, payload):
 
 
 @contextlib.contextmanager
-def switched_on(port):
-    """Let an aircraft report that it is disarmed and on the ground."""
-    frames = (mavlink_frame(0, 50, [0, 0, 0, 0, 2, 3, 0, 3, 3]) +
-              mavlink_frame(245, 130, [0, 1]))
+def switched_on(port, system=1, flies=False):
+    """Let an aircraft report that it flies, or is disarmed on the ground."""
+    beat = [0, 0, 0, 0, 2, 3, 128 * flies, 3, 3]
+    frames = (mavlink_frame(system, 0, 50, beat) +
+              mavlink_frame(system, 245, 130, [0, 2 if flies else 1]))
     off = threading.Event()
 
     def report():
@@ -74,7 +75,7 @@ def carried_away():
         alice, staff = (signer.Signer(c, who) for who in ("alice", "haneda"))
         c.set_conf("haneda", "driver = mavlink")
         c.set_conf("haneda", 'mavlink-listen = "127.0.0.1:%d"' % port)
-        c.set_conf("haneda", 'mavlink-vehicles = "1:JA01:A"')
+        c.set_conf("haneda", 'mavlink-vehicles = "1:JA01:A,2:JA02"')
         before_start = signer.now_ms()
         c.script("restart", "haneda")
 
@@ -104,13 +105,14 @@ def carried_away():
         c.wait_rows("haneda", count=count + 1, **empty)
         landing = alice.reserve("haneda", "A", 1, 300, "JA02", 2)
         request_now(c, alice, landing)
-        wait_state(c, landing, CLEARED)
-
-        with switched_on(port):
-            c.wait_rows("haneda", event="final", op="revoke")
-            c.wait_rows("haneda", event="final", op="unusable",
-                        reason="reported as empty, but its device sees "
-                        "something on it")
+        c.wait_rows("haneda", event="warning", code="silent")
+        with switched_on(port, 2, flies=True):
+            wait_state(c, landing, CLEARED)
+            with switched_on(port):
+                c.wait_rows("haneda", event="final", op="revoke")
+                c.wait_rows("haneda", event="final", op="unusable",
+                            reason="reported as empty, but its device sees "
+                            "something on it")
         alice.close()
         staff.close()
 

@@ -313,6 +313,7 @@ TEST(lost_on_its_way)
 	start(APART);
 	be(one, IN_AIR, FAR);
 	switch_off(one);
+	book((struct perch_reservation){.pad = "B", .asked = 1});
 	book((struct perch_reservation){.pad = "A",
 		.flags = PERCH_AIRBORNE,
 		.start = fleet.now + 60 * SECOND});

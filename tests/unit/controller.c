@@ -41,24 +41,30 @@ TEST(departure_needs_its_aircraft)
 	assert_string_equal(submitted_tx(CORE_TX_CLEAR).state.aircraft, "JA01");
 }
 
-static bool is_listed(const void *device, const char *aircraft)
+static enum err check_aircraft(const void *device, const char *aircraft)
 {
-	return strcmp(device, aircraft) == 0;
+	assert_string_equal(aircraft, "JA01");
+	return *(const enum err *)device;
 }
 
 TEST(an_unlisted_aircraft_waits_until_it_is_listed)
 {
-	static char listed[] = "JA02";
-	static void *const device = listed;
+	static enum err answer = ERR_NOT_FOUND;
+	static void *const device = &answer;
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	fixture.core.config.is_listed = is_listed;
+	fixture.core.config.check_aircraft = check_aircraft;
 	fixture.core.config.device = &device;
 	request_clearance(r);
 	assert_int_equal(found_obstacle(), OBSTACLE_UNLISTED);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 
-	memcpy(listed, "JA01", sizeof(listed));
+	answer = ERR_UNREACHABLE;
+	fixture.actions.count = 0;
+	send_ledger();
+	assert_int_equal(found_obstacle(), OBSTACLE_SILENT);
+
+	answer = ERR_OK;
 	send_ledger();
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
@@ -180,6 +186,7 @@ static void cause_obstacle(
 	case OBSTACLE_NO_LEDGER:
 	case OBSTACLE_NOT_THERE:
 	case OBSTACLE_UNLISTED:
+	case OBSTACLE_SILENT:
 	case OBSTACLE_UNPROVED:
 	case OBSTACLE_REFUSED: /* see controller_refusal.c */
 	case OBSTACLE_UNREADY:

@@ -208,7 +208,7 @@ TEST(a_visitor_is_added_with_its_own_key)
 	struct movement take_off = {.aircraft = "JA02", .until = INT64_MAX};
 
 	begin("haneda", FIRST);
-	assert_false(driver->is_listed(&mav, "JA02"));
+	assert_int_equal(driver->check_aircraft(&mav, "JA02"), ERR_NOT_FOUND);
 	write_list(SECOND FIRST);
 	first_is_undisturbed();
 	assert_string_equal(on_pad(1), "JA02");
@@ -225,7 +225,7 @@ TEST(a_removed_aircraft_leaves_its_pad_unknown)
 	begin("haneda", FIRST SECOND);
 	write_list(FIRST);
 	first_is_undisturbed();
-	assert_false(driver->is_listed(&mav, "JA02"));
+	assert_int_equal(driver->check_aircraft(&mav, "JA02"), ERR_NOT_FOUND);
 	move(second, IN_AIR, IN_FIELD);
 	assert_string_equal(on_pad(1), "unknown");
 
@@ -252,12 +252,13 @@ TEST(a_wrong_missing_or_half_written_file_changes_nothing)
 	begin("haneda", FIRST);
 	write_list("");
 	advance(500);
-	assert_true(driver->is_listed(&mav, "JA01"));
+	assert_int_not_equal(
+		driver->check_aircraft(&mav, "JA01"), ERR_NOT_FOUND);
 	write_list(SECOND "JA01\n");
 	first_is_undisturbed();
 	unlink(path);
 	first_is_undisturbed();
-	assert_false(driver->is_listed(&mav, "JA02"));
+	assert_int_equal(driver->check_aircraft(&mav, "JA02"), ERR_NOT_FOUND);
 
 	write_list(FIRST SECOND);
 	first_is_undisturbed();
@@ -277,7 +278,8 @@ TEST(past_visitors_take_no_room)
 			serial);
 		write_list(list);
 		advance(1000);
-		assert_true(driver->is_listed(&mav, serial));
+		assert_int_not_equal(
+			driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
 	}
 	finish();
 }
@@ -291,7 +293,7 @@ TEST(an_own_port_identifies_and_shields_an_aircraft)
 	snprintf(list, sizeof(list), SECOND "JA01\n    listen = 127.0.0.1:%u\n",
 		port);
 	begin("haneda", list);
-	assert_false(driver->is_listed(&mav, "JA01"));
+	assert_int_equal(driver->check_aircraft(&mav, "JA01"), ERR_NOT_FOUND);
 	close(holder);
 	first->secret = "";
 	advance(SOON_MS);

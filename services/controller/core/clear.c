@@ -143,9 +143,13 @@ static enum core_obstacle find_obstacle(
 		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
 	if (r->aircraft[0] == '\0')
 		return OBSTACLE_NO_NAME;
-	if (core->config.is_listed != NULL &&
-		!core->config.is_listed(*core->config.device, r->aircraft))
-		return OBSTACLE_UNLISTED;
+	enum err err = core->config.check_aircraft == NULL
+			       ? ERR_OK
+			       : core->config.check_aircraft(
+					 *core->config.device, r->aircraft);
+	if (err != ERR_OK)
+		return err == ERR_NOT_FOUND ? OBSTACLE_UNLISTED
+					    : OBSTACLE_SILENT;
 	if (core->now < r->start)
 		return OBSTACLE_EARLY;
 	if (until - core->now < CORE_CLEARANCE_MIN)

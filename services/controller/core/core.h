@@ -133,7 +133,7 @@ struct core_config {
 	int64_t weather_ms;                /* span of a weather report */
 	const struct interlock *interlock; /* open orders */
 	/* The driver's function, or NULL, and its argument once it is open. */
-	bool (*is_listed)(const void *device, const char *aircraft);
+	enum err (*check_aircraft)(const void *device, const char *aircraft);
 	void *const *device;
 };
 

@@ -40,6 +40,9 @@ static const struct {
 	[OBSTACLE_UNLISTED] = {"unlisted",
 		N_("the port would not see this aircraft on a pad; add it to "
 		   "the file of mavlink-aircraft")},
+	[OBSTACLE_SILENT] = {"silent",
+		N_("the port gets no reports of this aircraft; switch it on, "
+		   "and check its link to the port")},
 	[OBSTACLE_REFUSED] = {"refused", N_("the pad's device refuses")},
 	[OBSTACLE_RECOVERING] = {"recovering",
 		N_("the pad was unusable a moment ago, and has to stay in "

@@ -23,6 +23,7 @@ enum core_obstacle {
 	OBSTACLE_WEATHER,
 	OBSTACLE_NO_NAME,    /* the reservation names no aircraft */
 	OBSTACLE_UNLISTED,   /* the device would not see this aircraft */
+	OBSTACLE_SILENT,     /* the device gets no reports of this aircraft */
 	OBSTACLE_REFUSED,    /* the pad's device refuses */
 	OBSTACLE_RECOVERING, /* the pad is still reported as unusable */
 	OBSTACLE_UNREADY,    /* the device has not confirmed its preparation */

@@ -147,11 +147,6 @@ static void mav_vacated(void *self, size_t pad, time_ms at)
 	fleet_vacated(&((struct mav *)self)->fleet, pad, at);
 }
 
-static bool mav_is_listed(const void *self, const char *aircraft)
-{
-	return fleet_find(&((const struct mav *)self)->fleet, aircraft) != NULL;
-}
-
 static void mav_timetable(
 	void *self, const struct perch_reservation *list, size_t count)
 {
@@ -162,14 +157,16 @@ static void mav_timetable(
 
 	mav->has_unlisted_request = false;
 	for (size_t i = 0; i < count; i++) {
-		if (list[i].asked != 0 && !mav_is_listed(mav, list[i].aircraft))
+		if (list[i].asked != 0 &&
+			fleet_find(&mav->fleet, list[i].aircraft) == NULL)
 			mav->has_unlisted_request = true;
 	}
 }
 
 /* Return ERR_OK if the aircraft is known and not silent. */
-static enum err check_reachable(const struct mav *mav, const char *aircraft)
+static enum err check_reachable(const void *self, const char *aircraft)
 {
+	const struct mav *mav = self;
 	const struct vehicle *vehicle = fleet_find(&mav->fleet, aircraft);
 
 	if (vehicle == NULL)
@@ -277,7 +274,7 @@ const struct driver driver_mavlink = {
 	.end = mav_end,
 	.poll = mav_poll,
 	.pad_state = mav_pad_state,
-	.is_listed = mav_is_listed,
+	.check_aircraft = check_reachable,
 	.timetable = mav_timetable,
 	.vacated = mav_vacated,
 	.prepare = mav_prepare,

@@ -483,7 +483,9 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 		vehicle->standing |= pad;
 	} else if (is_asking || (r->flags & PERCH_AIRBORNE) != 0) {
 		vehicle->booked |= pad;
-		vehicle->due |= has_begun ? pad : 0;
+		if (has_begun && (r->state == PERCH_CLEARED ||
+					 (r->flags & PERCH_AIRBORNE) != 0))
+			vehicle->due |= pad;
 	}
 }
 

@@ -63,7 +63,7 @@ struct vehicle {
 	unsigned claims;
 	unsigned vacated;    /* staff have ended its claim */
 	unsigned booked;     /* the ledger has it on its way there */
-	unsigned due;        /* the same, and its window has begun */
+	unsigned due;        /* the aircraft may land there by now */
 	unsigned standing;   /* the ledger has it there */
 	unsigned leaving;    /* a request to take off there is open and due */
 	time_ms close_since; /* when `close` last changed */
