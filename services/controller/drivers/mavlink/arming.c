@@ -80,8 +80,10 @@ static void answer_on_pad(struct mav *mav, const struct vehicle *vehicle)
 	if (left > AUTHORISED_MS)
 		left = AUTHORISED_MS;
 
+	/* A pad that was unknown once is `closed` until its next order. */
 	if (pad->closed)
-		deny(mav, vehicle, DENIED, GENERIC, "perch: the pad is closed");
+		deny(mav, vehicle, DENIED, GENERIC,
+			"perch: not cleared to take off");
 	else if (vehicle->reported == UNDEFINED)
 		deny(mav, vehicle, DENIED, GENERIC,
 			"perch: unknown landed state");
