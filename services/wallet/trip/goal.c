@@ -13,8 +13,9 @@ enum {
 	UNREPORTED_MS = 20000, /* a port reports a take-off sooner */
 	NEAR_M = 20,
 	NEAR_S = 6,
-	MARGIN_MS =
-		15000, /* from the estimated touchdown to a clearance's end */
+	/* From the estimated touchdown to a clearance's end. ArduCopter has
+	   taken 56 s for an estimate of 45 s. */
+	MARGIN_MS = 25000,
 	/* The slower of ArduCopter's and PX4's defaults. */
 	CRUISE_M_S = 5,
 	DESCENT_MS_PER_M = 667,

@@ -15,6 +15,7 @@ enum {
 	REPEAT_MS = 20000, /* a radio link loses texts */
 	/* The port reports a landing, and then clears the take-off. */
 	SHORTEST_STOP_MS = 15000,
+	ROUTINE_MS = 4000,
 	CLOCK_SIZE = 16,
 };
 
@@ -50,7 +51,8 @@ static enum mav_severity severity_of(const char *code)
 	if (strcmp(code, "cleared") == 0)
 		return SEVERITY_NOTICE;
 	if (strcmp(code, "booked") == 0 || strcmp(code, "en_route") == 0 ||
-		strcmp(code, "landed") == 0 || strcmp(code, "idle") == 0)
+		strcmp(code, "landed") == 0 || strcmp(code, "idle") == 0 ||
+		strcmp(code, "asking") == 0)
 		return SEVERITY_INFO;
 	return SEVERITY_WARNING;
 }
@@ -137,10 +139,6 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 	const struct perch_reservation *r = &leg->reservation;
 	unsigned refusal = leg->nonce != 0 ? leg->uncleared.outcome.code : 0;
 	const char *code = "not_cleared";
-	/* The first request can let a landing's window begin at once. */
-	bool has_tried = !leg->is_arrival ||
-			 perch_now() >= trip->stage.goal.waits_since +
-						FLIGHT_ASK_AGAIN_MS;
 	char when[CLOCK_SIZE];
 
 	if (leg->is_emergency)
@@ -153,7 +151,7 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 			N_("NOT cleared: no answer from the ledger"));
 	else if (r->state > PERCH_CLEARED || perch_now() >= r->end)
 		trip_status(trip, code, N_("NOT cleared: no slot at %s"), pad);
-	else if (perch_now() + FLIGHT_ASK_AGAIN_MS < r->start && has_tried)
+	else if (perch_now() + FLIGHT_ASK_AGAIN_MS < r->start)
 		trip_status(trip, code, N_("NOT cleared: %s slot at %s"), pad,
 			clock_text(when, r->start));
 	else if (refusal == REFUSAL_PAD_BUSY)
@@ -171,6 +169,19 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 			pad);
 	else
 		trip_status(trip, code, N_("NOT cleared: waiting for %s"), pad);
+}
+
+/* Most first requests are cleared within seconds. A warning for each would
+ * teach the pilot to ignore warnings. */
+static bool is_routine_wait(struct trip *trip, enum leg_end end)
+{
+	time_ms *since = &trip->stage.waits_since[end];
+
+	if (*since == 0 || (end == LEG_TAKE_OFF && trip_is_resting(trip)))
+		*since = perch_now();
+	return trip->stage.proofs[end].until == 0 &&
+	       !trip->flight.legs[end].is_emergency &&
+	       !trip->flight.is_aborted && perch_now() < *since + ROUTINE_MS;
 }
 
 void trip_show_clearance(
@@ -196,6 +207,9 @@ void trip_show_clearance(
 	else if (end == LEG_LANDING && !trip->stage.goal.is_near &&
 		 leg->sent_nonce == 0 && !leg->is_emergency)
 		trip_status(trip, "en_route", N_("will ask to land near %s"),
+			site->name);
+	else if (is_routine_wait(trip, end))
+		trip_status(trip, "asking", N_("wait for the clearance at %s"),
 			site->name);
 	else
 		show_wait(trip, leg, site->name);

@@ -198,6 +198,14 @@ static void drop_flights(struct trip *trip)
 	}
 }
 
+bool trip_is_resting(const struct trip *trip)
+{
+	const struct hop *hop = &trip->route.hops[0];
+
+	return hop->legs[LEG_TAKE_OFF] > 0 &&
+	       perch_now() + ASK_AHEAD_MS < trip->in_air_at + hop->ground_ms;
+}
+
 /* `leave_early` needs an aircraft that has landed on its pad. This does the
  * same for one that was put there. It signs no price. */
 static bool amend_to_now(struct trip *trip)
@@ -230,13 +238,12 @@ static bool leave_early(struct trip *trip)
 	time_ms now = perch_now();
 	struct perch_tx tx;
 
-	bool is_due =
-		hop->legs[LEG_TAKE_OFF] > 0
-			? now + ASK_AHEAD_MS >= trip->in_air_at + hop->ground_ms
-			: trip->aircraft.is_armed ||
-				  (trip->is_delayed &&
-					  now + FLIGHT_ASK_AGAIN_MS >=
-						  trip->wanted_at);
+	bool is_due = hop->legs[LEG_TAKE_OFF] > 0
+			      ? !trip_is_resting(trip)
+			      : trip->aircraft.is_armed ||
+					(trip->is_delayed &&
+						now + FLIGHT_ASK_AGAIN_MS >=
+							trip->wanted_at);
 	if (!is_due || r->start < now + FLIGHT_ASK_AGAIN_MS ||
 		trip->flight.is_aborted || !trip_may_change(trip))
 		return false;

@@ -33,6 +33,7 @@ struct trip_stage {
 	bool is_stale; /* the evaluator has not answered in this round */
 	unsigned generation; /* the mission for which `booked` was read */
 	struct perch_clearance proofs[2];
+	time_ms waits_since[2]; /* when each clearance was first needed */
 	struct goal goal;
 	struct hop planned;    /* the mission's hop, as last seen in the air */
 	time_ms differs_since; /* from the mission; 0: it does not */
@@ -70,6 +71,8 @@ struct trip {
 
 /* Run the command on an open wallet. Return the exit code. */
 int trip_run(struct wallet *wallet);
+/* True during a planned stop, until its take-off should be requested. */
+bool trip_is_resting(const struct trip *trip);
 
 /* ---- sites.c ---- */
 
