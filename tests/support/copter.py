@@ -44,12 +44,7 @@ class Copter:
     def set(self, **fields):
         with self.lock:
             vars(self).update(fields)
-
-    def switch_off(self):
-        """Fall silent after one more report."""
-        with self.lock:
             self.report()
-            self.is_on = False
 
     def upload(self, *landings, wait=20):
         """Leg n takes off with item 3n + 1, and lands with the next one."""

@@ -87,8 +87,11 @@ class Pilot(Copter):
     def touch_down(self, pad):
         until(lambda: self.mode != BRAKE, 30, "the mission is resumed")
         goes_on = self.mode == AUTO and self.item + 1 < len(self.items)
-        self.set(state=GROUND, place=PADS.get(pad, FIELD), is_armed=goes_on,
-                 item=self.item + 1 if goes_on else 0, is_failsafe=False)
+        # ArduCopter's order. Its failsafe lasts beyond the disarming.
+        self.set(state=LANDING, place=PADS.get(pad, FIELD))
+        self.set(state=GROUND)
+        self.set(is_armed=goes_on,
+                 item=self.item + 1 if goes_on else int(self.mode == AUTO))
 
     def land(self, pad):
         self.approach(pad)
@@ -148,14 +151,14 @@ def a_failsafe_return_and_a_new_battery():
         one.expect_states("released occupied cancelled cancelled")
 
         count = len(c.log_rows("JA1", code="unheard"))
-        one.switch_off()
+        one.set(is_on=False)
         c.wait_rows("JA1", count=count + 1, code="unheard")
-        one.set(is_on=True)
+        one.set(is_on=True, is_failsafe=False)
         one.take_off("haneda/A")
         one.set(mode=LAND, state=LANDING)
         one.reads("NOT cleared: lands off pad")
         one.touch_down("field")
-        one.switch_off()
+        one.set(is_on=False)
         c.wait_rows("JA1", count=2, code="landed_elsewhere")
         one.expect_states("released released cancelled cancelled",
                           "released cancelled cancelled cancelled")
