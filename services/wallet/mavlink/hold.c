@@ -10,6 +10,7 @@ enum {
 	RETRY_MS = 800,
 	SHOWN_MS = 500, /* after this, heartbeats show an accepted mode */
 	TRIES_QUIET = 3,
+	SPEED_TRIES = 5,
 	WARN_MS = 20000,
 	BRAKING_S = 5,
 	RESTS = 3,   /* PX4 overshoots, stands for a moment, and comes back */
@@ -34,7 +35,7 @@ bool hold_is_ours(const struct mission_hold *hold)
 static void enter(struct mission_hold *hold, enum hold_stage stage)
 {
 	hold->stage = stage;
-	hold->tries = 0;
+	hold->tries = hold->speed_tries = 0;
 	hold->accepted_at = 0;
 }
 
@@ -111,6 +112,20 @@ static void try_mode(const struct hold_turn *t, uint32_t mode)
 		t->out, system, CMD_REQUEST_MESSAGE, MAVLINK_HEARTBEAT, 0);
 	set_mode(t, mode);
 	hold->sent_mode = mode;
+}
+
+/* ArduCopter forgets the mission's speed when it leaves AUTO. */
+static void restore_speed(const struct hold_turn *t)
+{
+	enum { SPEED_OVER_GROUND = 1 };
+
+	if (t->hold->speed_tries == 0)
+		return;
+	t->hold->speed_tries--;
+	if (t->reports->autopilot == AUTOPILOT_ARDUPILOT &&
+		t->status->mode == FLIGHT_MISSION && t->facts->speed_m_s > 0)
+		outbox_command(t->out, t->status->system, CMD_CHANGE_SPEED,
+			SPEED_OVER_GROUND, (float)t->facts->speed_m_s);
 }
 
 /* ---- conditions ---- */
@@ -250,8 +265,6 @@ static void on_stopping(const struct hold_turn *t)
 
 static void on_resuming(const struct hold_turn *t)
 {
-	enum { SPEED_OVER_GROUND = 1 };
-
 	if (t->reports->mode == t->hold->mission_mode && is_pending(t)) {
 		enter(t->hold, HOLD_NONE);
 		if (t->facts->is_cleared || !must_land(t))
@@ -260,13 +273,7 @@ static void on_resuming(const struct hold_turn *t)
 			announce(t, SEVERITY_WARNING,
 				N_("battery low: no hold, NOT cleared"));
 
-		/* ArduCopter forgets the mission's speed when it leaves AUTO.
-		 */
-		if (t->reports->autopilot == AUTOPILOT_ARDUPILOT &&
-			t->facts->speed_m_s > 0)
-			outbox_command(t->out, t->status->system,
-				CMD_CHANGE_SPEED, SPEED_OVER_GROUND,
-				(float)t->facts->speed_m_s);
+		t->hold->speed_tries = SPEED_TRIES;
 	} else if (t->reports->mode != t->reports->modes->hold ||
 		   was_reverted(t) || was_moved(t)) {
 		yield(t);
@@ -300,14 +307,17 @@ void hold_read(struct mission_hold *hold,
 	const struct mavlink_frame *frame, time_ms now)
 {
 	const uint8_t *payload = frame->payload;
+	bool is_answer = frame->message == MAVLINK_COMMAND_ACK &&
+			 payload[8] == frame->system &&
+			 payload[9] == COMPONENT_WALLET;
 
+	if (is_answer && mavlink_u16(payload) == CMD_CHANGE_SPEED)
+		hold->speed_tries = 0;
 	if (hold->stage != HOLD_STOPPING && hold->stage != HOLD_RESUMING)
 		return;
 
-	if (frame->message == MAVLINK_COMMAND_ACK &&
-		mavlink_u16(payload) == CMD_SET_MODE &&
-		payload[2] == ACCEPTED && payload[8] == frame->system &&
-		payload[9] == COMPONENT_WALLET)
+	if (is_answer && mavlink_u16(payload) == CMD_SET_MODE &&
+		payload[2] == ACCEPTED)
 		hold->accepted_at = now;
 
 	if (hold->accepted_at == 0 && reports->modes != NULL &&
@@ -336,7 +346,8 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 			announce(&turn, SEVERITY_WARNING,
 				N_("hold ended: continue by hand when "
 				   "cleared"));
-		*hold = (struct mission_hold){.is_on_ground = is_on_ground};
+		*hold = (struct mission_hold){.is_on_ground = is_on_ground,
+			.speed_tries = hold->speed_tries};
 		return;
 	}
 
@@ -359,4 +370,5 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 	case HOLD_YIELDED:
 		break;
 	}
+	restore_speed(&turn);
 }

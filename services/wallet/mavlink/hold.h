@@ -40,6 +40,7 @@ struct mission_hold {
 	uint16_t item;         /* the item at that time */
 	uint32_t sent_mode, their_mode;
 	unsigned tries;
+	unsigned speed_tries;         /* left, to restore the speed */
 	time_ms sent_at, accepted_at; /* the last command; 0: never */
 	struct position place;        /* the aircraft should stay near this */
 	double height_m, radius_m;

@@ -106,14 +106,13 @@ static size_t current_leg(const struct aircraft_status *status)
 	return leg == plan->leg_count && !status->is_armed ? 0 : leg;
 }
 
-/* Both autopilots set their home when they arm. */
 static struct mission_start start_here(const struct autopilot_reports *reports)
 {
 	const struct aircraft_status *status = &reports->status;
 
 	return (struct mission_start){
 		.place = status->position,
-		.home = status->is_armed ? status->home : status->position,
+		.home = status->home,
 		.height_m = status->height_m,
 		.home_m = reports->home_m,
 		.cruise_m_s = reports->cruise_m_s > 0 ? reports->cruise_m_s
@@ -137,13 +136,22 @@ static void update_plan(struct flight_tracker *tracker)
 	mission_find_legs(&tracker->download.mission, &status->mission, &start);
 }
 
-static void update_progress(struct flight_tracker *tracker)
+static void update_progress(struct flight_tracker *tracker, time_ms now)
 {
 	struct aircraft_status *status = &tracker->reports.status;
 	const struct mission_download *download = &tracker->download;
+	bool has_news = tracker->has_heartbeat ||
+			tracker->reports.at[REPORT_POSITION] == now ||
+			tracker->reports.at[REPORT_HOME] == now;
 
+	/* Both autopilots set their home when they arm. */
+	if (!status->is_armed) {
+		status->home = status->position;
+		if (current_leg(status) == 0)
+			tracker->origin = status->position;
+	}
 	if (download->generation != status->mission.generation ||
-		(download->generation > 0 && tracker->has_heartbeat))
+		(download->generation > 0 && has_news))
 		update_plan(tracker);
 	status->leg = current_leg(status);
 
@@ -296,7 +304,7 @@ void tracker_step(struct flight_tracker *tracker, time_ms now)
 	if (reports_is_fresh(reports->heartbeat_at, now))
 		download_step(
 			&tracker->download, &tracker->out, status->system, now);
-	update_progress(tracker);
+	update_progress(tracker, now);
 
 	struct hold_facts facts = find_facts(tracker, now);
 	if (tracker->may_hold && tracker->has_heartbeat &&
