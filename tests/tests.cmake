@@ -174,7 +174,7 @@ target_link_options(unit_bundles PRIVATE
 # Tests of multi-threaded code, for run/test.sh tsan.
 foreach(name bus bus_hostile bus_identity client_stream client_watch client_link
 	draft io finder proxy index index_hurt links log miner search store_real
-	worker zap)
+	tracker_udp worker zap)
 	set_tests_properties(unit_${name} PROPERTIES LABELS "unit;threads")
 endforeach()
 
@@ -197,7 +197,8 @@ set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
 	log_writer miner joined publish io io_snapshots search serve space tx_queue
 	old_blocks waiters)
 set(tests_of_observer observer_model observer_render observer_report progress)
-set(tests_of_wallet qr trip)
+set(tests_of_wallet mission tracker tracker_flights tracker_udp
+	qr trip)
 set(tests_of_web control web_feed web_ical web_preview web_shares)
 foreach(service airway controller evaluator node observer wallet web)
 	foreach(name ${tests_of_${service}})
@@ -372,6 +373,13 @@ add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/tests/fuzz/roster.c
 	${CMAKE_SOURCE_DIR}/services/wallet/roster.c
 	${CMAKE_SOURCE_DIR}/services/wallet/roster_texts.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/tracker.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/download.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/hold.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/mission.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/outbox.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/reports.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/tracker.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/connect.c
@@ -399,7 +407,7 @@ if(PERCH_FUZZ)
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
 		opening_hours roster endpoint forwarded snapshot_steps twins
-		preview evaluators aircraft_list)
+		preview tracker evaluators aircraft_list)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

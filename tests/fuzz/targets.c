@@ -287,6 +287,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"etcd", fuzz_etcd},
 	{"expression", fuzz_expression},
 	{"opening_hours", fuzz_opening_hours},
+	{"tracker", fuzz_tracker},
 	{"roster", fuzz_roster},
 	{"aircraft_id", fuzz_aircraft_id},
 	{"endpoint", fuzz_endpoint},

@@ -52,7 +52,7 @@ BAD_OPENING = re.compile(
     re.I)
 TEXTS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js", ".md", ".txt",
          ".html", "run")
-BINARY = (".png", ".gif", ".jpg", ".webp", ".xz")
+BINARY = (".png", ".gif", ".jpg", ".webp", ".xz", ".tlog")
 
 
 # Retired words, in lower case, and the ones to write. No file or file name has
