@@ -150,9 +150,12 @@ def a_failsafe_return_and_a_new_battery():
         one.ends("landed_elsewhere")
         one.expect_states("released occupied cancelled cancelled")
 
+        one.reads("waiting for the next mission")
+        one.set(mode=AUTO)  # as PX4 does by itself when it disarms
         count = len(c.log_rows("JA1", code="unheard"))
         one.set(is_on=False)
         c.wait_rows("JA1", count=count + 1, code="unheard")
+        one.expect_states("released occupied cancelled cancelled")
         one.set(is_on=True, is_failsafe=False)
         one.take_off("haneda/A")
         one.set(mode=LAND, state=LANDING)

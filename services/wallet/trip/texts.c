@@ -177,7 +177,7 @@ static bool is_routine_wait(struct trip *trip, enum leg_end end)
 {
 	time_ms *since = &trip->stage.waits_since[end];
 
-	if (*since == 0 || (end == LEG_TAKE_OFF && trip_is_resting(trip)))
+	if (*since == 0 || (end == LEG_TAKE_OFF && trip->stage.is_resting))
 		*since = perch_now();
 	return trip->stage.proofs[end].until == 0 &&
 	       !trip->flight.legs[end].is_emergency &&

@@ -198,14 +198,6 @@ static void drop_flights(struct trip *trip)
 	}
 }
 
-bool trip_is_resting(const struct trip *trip)
-{
-	const struct hop *hop = &trip->route.hops[0];
-
-	return hop->legs[LEG_TAKE_OFF] > 0 &&
-	       perch_now() + ASK_AHEAD_MS < trip->in_air_at + hop->ground_ms;
-}
-
 /* `leave_early` needs an aircraft that has landed on its pad. This does the
  * same for one that was put there. It signs no price. */
 static bool amend_to_now(struct trip *trip)
@@ -239,7 +231,7 @@ static bool leave_early(struct trip *trip)
 	struct perch_tx tx;
 
 	bool is_due = hop->legs[LEG_TAKE_OFF] > 0
-			      ? !trip_is_resting(trip)
+			      ? !trip->stage.is_resting
 			      : trip->aircraft.is_armed ||
 					(trip->is_delayed &&
 						now + FLIGHT_ASK_AGAIN_MS >=
@@ -283,14 +275,18 @@ static int serve_take_off(struct trip *trip)
 	if (leg_is_over(first))
 		return lose_flight(trip, first->reservation.state);
 	stage->was_off = false;
+	stage->is_resting =
+		stage->planned.legs[LEG_TAKE_OFF] > 0 &&
+		now + ASK_AHEAD_MS < trip->in_air_at + stage->planned.ground_ms;
 
 	if (fits_mission(trip) || (flight->is_aborted && !stage->is_unwanted))
 		stage->differs_since = 0;
 	else if (stage->differs_since == 0)
 		stage->differs_since = now;
+	bool is_new = stage->generation != trip->aircraft.mission.generation;
 	if (stage->is_unwanted ||
 		(stage->differs_since != 0 &&
-			now >= stage->differs_since + CHANGED_MS)) {
+			(is_new || now >= stage->differs_since + CHANGED_MS))) {
 		drop_flights(trip);
 		return TRIP_GOES_ON;
 	}
@@ -491,12 +487,18 @@ static bool await_pilot(struct trip *trip)
 {
 	const struct aircraft_status *is = &trip->aircraft;
 	unsigned generation = is->mission.generation;
+	time_ms busy_at = perch_now();
 	bool was_off = false;
 
 	while (flight_pause_for(&trip->flight, FLIGHT_POLL_MS)) {
 		bool was_armed = is->is_armed;
-		bool was_manual =
-			is->is_connected && is->mode != FLIGHT_MISSION;
+
+		/* PX4 returns to its mission mode by itself after a failsafe.
+		 */
+		if (was_armed || !is->is_connected)
+			busy_at = perch_now();
+		bool was_manual = is->mode != FLIGHT_MISSION &&
+				  perch_now() >= busy_at + CHANGED_MS;
 
 		read_aircraft(trip);
 		pass_clearances(trip);

@@ -29,6 +29,7 @@ struct trip_stage {
 	bool is_unwanted; /* the mission has changed, so it is being given back
 			   */
 	bool was_in_air, was_off;
+	bool is_resting; /* a planned stop needs no clearance yet */
 	bool is_down;  /* last seen disarmed on the ground, after its flight */
 	bool is_stale; /* the evaluator has not answered in this round */
 	unsigned generation; /* the mission for which `booked` was read */
@@ -71,8 +72,6 @@ struct trip {
 
 /* Run the command on an open wallet. Return the exit code. */
 int trip_run(struct wallet *wallet);
-/* True during a planned stop, until its take-off should be requested. */
-bool trip_is_resting(const struct trip *trip);
 
 /* ---- sites.c ---- */
 
