@@ -670,6 +670,47 @@ TEST_APART(a_recorded_flight_of_px4)
 	finish();
 }
 
+/* PX4 asks to arm at 2 to 4 s, at 51 s and at 232 s. It flies to B, gets a new
+ * battery there, starts again, and returns by its battery failsafe. */
+#define PX4_DAY PERCH_SOURCE "/tests/flights/px4_day.tlog"
+
+TEST(a_recorded_day_of_px4)
+{
+	begin_replay(PX4_DAY, "A@35.5494:139.7802,B@35.5512:139.7798");
+	const struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+
+	expect_pads(10, 48, A, "empty");
+	assert_int_equal(autopilot->consents, 0);
+	assert_int_equal(clear_departure(A, 20 * SECOND), ERR_OK);
+	expect_pads(58, 165, "empty", "empty");
+	assert_int_equal(autopilot->consents, 1);
+
+	clear_on_b();
+	expect_pads(165, 203, "empty", "empty");
+	expect_pads(212, 221, "empty", "not heard, may be here: JA01");
+	expect_pads(229, 230, "empty", A);
+	assert_int_equal(driver()->abort(rig.device, 1), ERR_OK);
+
+	unsigned denials = autopilot->denials;
+	expect_pads(238, 298, "empty", "empty");
+	assert_int_equal(autopilot->denials, denials + 1);
+	assert_int_equal(autopilot->consents, 1);
+	expect_pads(304, 324, "empty", "failsafe, must land: JA01");
+	expect_pads(330, 332, "empty", A);
+	finish();
+}
+
+/* The same day, for a port that has only the landing's pad. */
+TEST(a_recorded_request_to_arm_elsewhere)
+{
+	begin_replay(PX4_DAY, "A@35.5512:139.7798,B@35.5515:139.7798");
+	const struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+
+	expect_pads(10, 60, "empty", "empty");
+	assert_int_equal(autopilot->consents + autopilot->denials, 0);
+	finish();
+}
+
 /* ArduCopter 4.7 stands on B for 9 s, armed. */
 TEST_APART(a_recorded_delivery)
 {

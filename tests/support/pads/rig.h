@@ -75,6 +75,7 @@ struct rig_autopilot {
 	/* Its MAV_RESULT for each command, or RIG_NO_ANSWER. */
 	int go_around_result, interval_result;
 	bool reports; /* the aircraft sends its position and its landed state */
+	unsigned consents, denials; /* answers to its requests to arm */
 	bool is_armed;
 	uint8_t status; /* MAV_STATE */
 	/* A request for reports resets these two. */

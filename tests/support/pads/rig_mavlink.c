@@ -243,6 +243,18 @@ static void obey(struct rig *rig, struct craft *craft, uint16_t command)
 		send_frame(rig, craft, AUTOPILOT, &answer);
 }
 
+static void count_answer(
+	struct rig_autopilot *autopilot, const struct mavlink_frame *frame)
+{
+	if (frame->message != MAVLINK_COMMAND_ACK ||
+		mavlink_u16(frame->payload) != ARM_AUTH)
+		return;
+	if (frame->payload[2] == ACCEPTED)
+		autopilot->consents++;
+	else
+		autopilot->denials++;
+}
+
 /* Read what the controller has sent. True if the authoriser's last answer to
  * this system permits arming. As in PX4's arm_auth, an answer for 0 seconds
  * (result_param2) does not count. */
@@ -269,6 +281,7 @@ static bool read_frames(struct rig *rig, struct craft *craft, uint8_t system)
 				frame.payload[8] == system)
 				accepted = frame.payload[2] == 0 &&
 					   mavlink_i32(frame.payload + 4) > 0;
+			count_answer(&craft->autopilot, &frame);
 			if (frame.message == MAVLINK_STATUSTEXT)
 				check_text(craft,
 					(const char *)frame.payload + 1,
