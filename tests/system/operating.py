@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""tests/system/operating.py -- runs all commands of run/docs/operating, one
-after another.
+"""tests/system/operating.py -- runs all commands of run/docs/operating and of
+run/docs/first-flight.md, one after another.
 
 Each machine of the handbook is a directory here. Each command must print what
 the handbook shows.
@@ -178,6 +178,42 @@ def every_command():
         until(lambda: is_healthy(machines.web), 20, "perch-web has followed")
 
 
+def the_first_flight():
+    """Without routers and autopilots, the guide leads to ports that list both
+    aircraft, and to wallets that wait for them."""
+    with open(os.path.join(HANDBOOK, "..", "first-flight.md")) as file:
+        found = steps(re.sub(r"(?ms)^```.*?^```", "", file.read()))
+    ports = {}
+
+    def udp_port(address):
+        return "127.0.0.1:%d" % ports.setdefault(
+            (machine, address.group()), machines.first + len(ports))
+
+    def has_printed(name, text):
+        expect(machines.nodes[name].poll() is None, name + " has ended")
+        with open(os.path.join(machines.base, name, "log")) as log:
+            return text in log.read()
+
+    with Machines() as machines:
+        for machine in {step[0] for step in found}:
+            os.mkdir(os.path.join(machines.base, machine))
+        for machine, command, expected in found:
+            command = re.sub(r"[\d.]+:145\d\d", udp_port, command)
+            if command.startswith("perch-wallet fly"):
+                until(lambda: has_printed("haneda", "newest state"), 30,
+                      "the ledger runs")
+                machines.start(machine, command.split())
+            elif not command.startswith("mavlink-routerd"):
+                machines.do(machine, command, expected)
+
+        for name in "haneda", "kansai":
+            for text in "JA01XY is listed", "JA02XY is listed":
+                until(lambda: has_printed(name, text), 20, text)
+        for name in "alice", "bob":
+            until(lambda: has_printed(name, "aircraft's telemetry"), 20,
+                  name + " waits")
+
+
 def sources():
     for folder in "shared", "services":
         for top, _, names in os.walk(os.path.join(ROOT, folder)):
@@ -197,4 +233,4 @@ def every_message():
 
 
 if __name__ == "__main__":
-    main(every_message, every_command)
+    main(every_message, every_command, the_first_flight)
