@@ -404,7 +404,7 @@ add_test_or_skip(fuzz_replay fuzz_replay)
 set_tests_properties(fuzz_replay PROPERTIES LABELS fuzz)
 if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot clearance base45
-		mavlink pad_report connect zap etcd mqtt airway_request
+		mavlink position pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
 		opening_hours roster endpoint forwarded snapshot_steps twins
 		preview tracker evaluators aircraft_list)
