@@ -71,11 +71,44 @@ TEST(a_departure_that_leaves_the_pad_unknown)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
 }
 
+static void set_overhead(size_t pad, const char *aircraft)
+{
+	snprintf(fixture.pads[pad].overhead, DRIVER_NAME_SIZE, "%s", aircraft);
+	send_pads();
+}
+
+/* JA02 comes down in a failsafe. A movement that has begun goes on. */
+TEST(an_intruder_in_the_group_ends_an_unused_clearance)
+{
+	enum { WAITS, MOVES, IS_DONE, CASES };
+
+	for (int i = 0; i < 2 * CASES; i++) {
+		bool lands = i < CASES;
+		struct perch_reservation *r =
+			begin_reserved(lands ? PERCH_ARRIVAL : PERCH_DEPARTURE);
+
+		r->flags = lands ? PERCH_AIRBORNE : 0;
+		set_pad(PAD_A, lands ? NULL : "JA01", false);
+		clear(r);
+		set_overhead(PAD_C, "JA03");
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+
+		if (i % CASES == MOVES)
+			set_overhead(PAD_A, "JA01");
+		if (i % CASES == IS_DONE)
+			set_pad(PAD_A, lands ? "JA01" : NULL, true);
+		fixture.pads[PAD_B].is = PAD_UNKNOWN;
+		set_overhead(PAD_B, "JA02");
+		assert_int_equal(has_action(ACTION_SUBMIT, CORE_TX_REVOKE),
+			i % CASES == WAITS);
+	}
+}
+
 /* The ledger moves the start of the window to the time of the request. */
 TEST(an_early_clearance_to_land_covers_the_planned_time)
 {
 	const int64_t cases[][2] = {
-		{0, 60000}, {50000, 110000}, {280000, 290000}};
+		{0, 60000}, {50000, 110000}, {280000, 60000}};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);

@@ -72,6 +72,7 @@ static enum core_obstacle measured_obstacle(
 		       : OBSTACLE_OCCUPIED;
 }
 
+/* Keep the planned window when an early request to land moves its start. */
 static void note_window(struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
@@ -84,17 +85,19 @@ static void note_window(struct core_reservation *reservation)
 }
 
 /* An aircraft that asks early is cleared at once, but may still come as
- * planned. Its clearance must not be used up by then. */
+ * planned. If the planned start falls within its clearance, that must not end
+ * during the descent. An even earlier clearance is not extended, because an
+ * emergency has to wait for its end. */
 static int64_t clearance_end(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	int64_t from = reservation->planned_start > core->now
-			       ? reservation->planned_start
-			       : core->now;
-	int64_t until = from + core->config.clearance_ms;
+	int64_t planned = reservation->planned_start;
+	int64_t until = core->now + core->config.clearance_ms;
 	int64_t last = core->now + CLEARANCE_MS_MAX - CORE_MARGIN_MS;
 
+	if (core->now < planned && planned < until)
+		until = planned + core->config.clearance_ms;
 	if (until > last)
 		until = last;
 	return until < r->end ? until : r->end;

@@ -211,6 +211,22 @@ static void guard_holding(struct core *core,
 		send_around(core, reservation, &slot, out);
 }
 
+/* True if another aircraft uses the group's approach, as in a failsafe, before
+ * the cleared movement has begun. Later it is safer to finish that movement. */
+static bool has_lost_approach(
+	const struct core *core, const struct core_reservation *cleared)
+{
+	const struct perch_reservation *r = &cleared->ledger;
+	const struct pad_state *state = &core->pads[cleared->pad].state;
+	bool has_begun =
+		strcmp(state->overhead, r->aircraft) == 0 ||
+		strcmp(state->overhead, DRIVER_SEVERAL) == 0 ||
+		(state->is == PAD_OCCUPIED) == (r->movement == PERCH_ARRIVAL);
+
+	return !has_begun && interlock_find_overhead(core->config.interlock,
+				     cleared->pad, r->aircraft) != NULL;
+}
+
 static void guard_known(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -235,7 +251,11 @@ static void guard_known(struct core *core, size_t pad, struct core_actions *out)
 	else /* empty: safe for an arrival, or after a take-off */
 		safe = cleared->ledger.movement == PERCH_ARRIVAL ||
 		       p->has_flown || p->state.by_air;
-	if (!safe)
+
+	bool is_blocked = has_lost_approach(core, cleared);
+	if (is_blocked && cleared->ledger.movement == PERCH_ARRIVAL)
+		withdraw_landing(core, cleared, out);
+	else if (is_blocked || !safe)
 		revoke(core, pad, cleared, out);
 }
 

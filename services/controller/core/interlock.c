@@ -160,7 +160,12 @@ const char *interlock_find_blocking(
 				strcmp(group, interlock->pads[pad].group) == 0))
 			return order->movement.aircraft;
 	}
+	return interlock_find_overhead(interlock, pad, aircraft);
+}
 
+const char *interlock_find_overhead(
+	const struct interlock *interlock, size_t pad, const char *aircraft)
+{
 	for (size_t i = 0; i < interlock->pad_count; i++) {
 		const struct interlock_pad *other = &interlock->pads[i];
 		const char *overhead = other->state.overhead;
