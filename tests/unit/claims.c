@@ -121,6 +121,7 @@ static void clear_to_land(const struct craft *craft, size_t pad)
 {
 	fleet.pads[pad].is_cleared = true;
 	fleet.pads[pad].movement.is_arrival = true;
+	fleet.pads[pad].movement.until = INT64_MAX;
 	snprintf(fleet.pads[pad].movement.aircraft, DRIVER_NAME_SIZE, "%s",
 		craft->serial);
 }
@@ -214,6 +215,60 @@ TEST(a_neighbour_keeps_nobody_on_the_ground)
 	be(two, ON_GROUND, BESIDE);
 	switch_off(two);
 	assert_false(driver_has_departed(state_of(B), "JA02"));
+}
+
+TEST(neighbours_whose_positions_are_nearest_to_one_pad)
+{
+	start(BESIDE);
+	be(one, ON_GROUND, 0);
+	be(two, ON_GROUND, 1);
+	book((struct perch_reservation){
+		.pad = "A", .movement = PERCH_DEPARTURE, .asked = 1});
+	assert_pads("JA01", "JA02");
+}
+
+/* The ledger allows a clearance in each group. */
+TEST(close_pads_take_one_landing_at_a_time)
+{
+	for (int north = BESIDE; north <= APART; north += APART - BESIDE) {
+		start(north);
+		be(one, IN_AIR, FAR);
+		clear_to_land(one, A);
+		assert_string_equal(state_of(A)->overhead, "");
+		assert_string_equal(
+			state_of(B)->overhead, north == BESIDE ? "JA01" : "");
+	}
+}
+
+TEST(a_position_just_beyond_the_radius)
+{
+	start(APART);
+	be(one, IN_AIR, 7);
+	clear_to_land(one, A);
+	be(one, LANDING, 7);
+	be(one, ON_GROUND, 7);
+	assert_pads("JA01", "empty");
+	start(APART);
+	assert_pads("JA01", "empty");
+	be(one, ON_GROUND, 11);
+	assert_pads("empty", "empty");
+}
+
+/* The stay cannot end while the neighbour keeps its pad unknown. */
+TEST(an_old_stay_claims_no_pad)
+{
+	const struct perch_reservation stay = {
+		.pad = "A", .state = PERCH_OCCUPIED};
+
+	start(BESIDE);
+	be(one, ON_GROUND, 0);
+	be(two, ON_GROUND, BESIDE);
+	book(stay);
+	be(one, IN_AIR, FAR);
+	book(stay);
+	switch_off(one);
+	be(two, IN_AIR, FAR);
+	assert_pads("empty", "empty");
 }
 
 TEST(two_aircraft_on_one_pad)
@@ -327,6 +382,24 @@ TEST(lost_on_its_way)
 	assert_pads("empty", "empty");
 }
 
+TEST(lost_before_its_take_off)
+{
+	start(APART);
+	be(one, ON_GROUND, FAR);
+	switch_off(one);
+	book((struct perch_reservation){.pad = "B", .flags = PERCH_AIRBORNE});
+	assert_pads("empty", unheard);
+}
+
+TEST(lost_between_two_pads)
+{
+	start(APART);
+	be(one, TAKEOFF, 0);
+	switch_off(one);
+	book((struct perch_reservation){.pad = "B", .flags = PERCH_AIRBORNE});
+	assert_pads(unheard, unheard);
+}
+
 /* PX4 sends no position at all when it has none. */
 TEST(the_last_position_is_from_the_air)
 {
@@ -347,6 +420,18 @@ TEST(the_ledger_replaces_a_lost_folder)
 	assert_pads("empty", unheard);
 	be(one, ON_GROUND, NO_FIX);
 	assert_pads("empty", "JA01");
+}
+
+TEST(the_ledger_has_an_unlisted_aircraft_on_a_pad)
+{
+	one->is_unlisted = true;
+	start(APART);
+	book((struct perch_reservation){.pad = "A", .flags = PERCH_AIRBORNE});
+	book((struct perch_reservation){.pad = "B", .state = PERCH_OCCUPIED});
+	assert_pads("empty", unheard);
+	fleet_timetable(&fleet, &setup, NULL, 0);
+	vacate(B);
+	assert_pads("empty", "empty");
 }
 
 TEST(a_claim_outlasts_the_list)

@@ -385,6 +385,27 @@ TEST(a_landing_that_is_finished_by_hand)
 	assert_overhead("");
 }
 
+static void sink(int32_t latitude, int rate, time_ms how_long)
+{
+	for (time_ms i = 0; i < how_long; i += REPORT_MS) {
+		fleet_sink_rate(&fleet, &fleet.vehicles[0], rate);
+		report_at(latitude, IN_AIR, REPORT_MS);
+	}
+}
+
+TEST(a_descent_by_hand)
+{
+	begin_located();
+	sink(AWAY, 50, 5 * SECOND);
+	assert_overhead("");
+	sink(HERE, 50, SECOND);
+	sink(HERE, 0, 5 * SECOND);
+	assert_overhead("JA01");
+	sink(HERE, 10, 6 * SECOND); /* JA01 only waits */
+	sink(HERE, 100, SECOND);    /* a gust */
+	assert_overhead("");
+}
+
 /* ---- landings near the end of a clearance ---- */
 
 TEST(the_time_of_a_touchdown)
@@ -436,6 +457,15 @@ TEST(an_aircraft_that_descends_early_can_still_be_cleared)
 
 	report_at(pad->position.latitude, ON_GROUND, REPORT_MS);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
+}
+
+TEST(an_early_descent_needs_no_position_to_be_cleared)
+{
+	begin_arrival()->is_cleared = false;
+	fleet.vehicles[0].booked = 1u << PAD;
+	report(LANDING, 5 * SECOND);
+	assert_int_equal(pad_is(), PAD_EMPTY);
+	assert_overhead("JA01");
 }
 
 TEST(an_early_descent_stops_the_landing_of_another_aircraft)

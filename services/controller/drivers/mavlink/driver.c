@@ -102,12 +102,19 @@ static void on_heartbeat(
 	}
 }
 
+static void on_position(
+	struct mav *mav, struct vehicle *vehicle, const uint8_t *payload)
+{
+	mav_link(mav, vehicle)->position_at = mav->fleet.now;
+	fleet_position(&mav->fleet, vehicle, mavlink_i32(payload + 4),
+		mavlink_i32(payload + 8));
+	fleet_sink_rate(
+		&mav->fleet, vehicle, (int16_t)mavlink_u16(payload + 24));
+}
+
 static void on_frame(struct mav *mav, struct vehicle *vehicle,
 	const struct mavlink_frame *frame)
 {
-	if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
-		mav_link(mav, vehicle)->position_at = mav->fleet.now;
-
 	if (frame->message == MAVLINK_HEARTBEAT)
 		on_heartbeat(mav, vehicle, frame->payload);
 	else if (frame->message == MAVLINK_COMMAND_ACK)
@@ -115,9 +122,7 @@ static void on_frame(struct mav *mav, struct vehicle *vehicle,
 	else if (frame->message == MAVLINK_EXTENDED_SYS_STATE)
 		fleet_landed(&mav->fleet, vehicle, frame->payload[1]);
 	else if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
-		fleet_position(&mav->fleet, vehicle,
-			mavlink_i32(frame->payload + 4),
-			mavlink_i32(frame->payload + 8));
+		on_position(mav, vehicle, frame->payload);
 	else if (arming_is_request(mav, frame))
 		arming_answer(mav, vehicle);
 }

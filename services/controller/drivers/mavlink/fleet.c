@@ -79,21 +79,40 @@ static int standing_pad(const struct vehicle *vehicle)
 	return vehicle->place == PLACE_PAD ? vehicle->pad : -1;
 }
 
+/* Return the pads on which other aircraft stand and ask to take off. */
+static unsigned pads_of_others(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	unsigned set = 0;
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		const struct vehicle *other = &fleet->vehicles[i];
+
+		if (other != vehicle)
+			set |= other->leaving & set_of(standing_pad(other));
+	}
+	return set;
+}
+
 /* Return the pad at the aircraft's position, or -1. If the position fits
  * several, take the one where the aircraft is meant to be, or else the nearest.
- * It has left its pad only beyond twice the radius: positions fluctuate. */
+ * Positions fluctuate, so it has left or missed its pad only beyond twice the
+ * radius. After a restart, only its claims show that pad. */
 static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	unsigned landing = set_of(landing_pad(fleet, vehicle));
 	unsigned standing = set_of(standing_pad(vehicle));
+	unsigned own = standing | landing |
+		       (vehicle->place == PLACE_UNKNOWN ? vehicle->claims : 0);
 	unsigned set = vehicle->close;
 
 	if (set == 0)
-		set = (standing & pads_within(fleet, vehicle->position,
-					  2 * fleet->radius)) |
+		set = (own & pads_within(fleet, vehicle->position,
+				     2 * fleet->radius)) |
 		      ((standing | landing) & pads_without_position(fleet));
 	set = prefer(set, landing);
 	set = prefer(set, vehicle->leaving);
+	set = prefer(set, ~pads_of_others(fleet, vehicle));
 	set = prefer(set, standing);
 	set = prefer(set, vehicle->standing);
 	set = prefer(set, vehicle->booked);
@@ -155,6 +174,8 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 		fleet->pads[vehicle->pad].by_air = false;
 	vehicle->place = pad < 0 ? PLACE_ELSEWHERE : PLACE_PAD;
 	vehicle->pad = pad;
+	if (by_air)
+		vehicle->has_stopped = true;
 	if (pad >= 0) {
 		fleet->pads[pad].by_air = by_air;
 		fleet->pads[pad].lifted_at = 0;
@@ -259,6 +280,8 @@ static bool record_report(
 		vehicle->reported_since = fleet->now;
 	if (is_first || !is_airborne(vehicle->reported))
 		vehicle->air_since = fleet->now;
+	if (is_airborne(landed))
+		vehicle->has_stopped = false;
 	vehicle->reported = landed;
 	vehicle->reported_at = fleet->now;
 	if (landed == ON_GROUND)
@@ -285,7 +308,7 @@ static bool moves_above(
 	bool is_changing_height =
 		vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
 	bool has_position =
-		is_located(fleet, vehicle) && fleet->pads[pad].has_position;
+		is_tracked(fleet, vehicle) && fleet->pads[pad].has_position;
 	bool is_near = has_position && has(vehicle->close, pad);
 
 	if (!is_airborne(vehicle->reported))
@@ -306,7 +329,7 @@ static void note_overhead(const struct fleet *fleet, struct vehicle *vehicle)
 
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		bool is_away = fleet->pads[i].has_position &&
-			       is_located(fleet, vehicle) &&
+			       is_tracked(fleet, vehicle) &&
 			       is_settled(vehicle) &&
 			       !has(vehicle->close, (int)i);
 
@@ -346,6 +369,16 @@ static void count_state(
 	vehicle->is_descending &= landed == LANDING;
 }
 
+/* A mission lands on its booked pad even if the port cannot see that. It does
+ * not follow a landing that the port then moves from pad to pad. */
+static void claim_due(struct vehicle *vehicle)
+{
+	if (vehicle->has_stopped || (vehicle->claims & vehicle->presumed) != 0)
+		return;
+	vehicle->presumed = vehicle->due;
+	vehicle->claims |= vehicle->due;
+}
+
 /* Claim the pads on which an aircraft may come down or stand, if no position
  * shows that. */
 static void claim_blindly(const struct fleet *fleet, struct vehicle *vehicle)
@@ -361,6 +394,8 @@ static void claim_blindly(const struct fleet *fleet, struct vehicle *vehicle)
 		return;
 	}
 
+	if (vehicle->reported != TAKEOFF)
+		claim_due(vehicle);
 	vehicle->claims |=
 		vehicle->standing |
 		prefer(pads_without_position(fleet), set_of(vehicle->home));
@@ -390,8 +425,13 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 {
 	int pad = standing_pad(vehicle);
 
+	/* Only a position shows that it has not flown during a silence. */
+	if (pad < 0 || vehicle->has_stopped || is_tracked(fleet, vehicle))
+		vehicle->presumed = 0;
+
 	vehicle->vacated = 0;
-	vehicle->claims = vehicle->close | set_of(pad);
+	vehicle->claims &= vehicle->presumed;
+	vehicle->claims |= vehicle->close | set_of(pad);
 	if (pad >= 0 && fleet->pads[pad].has_position)
 		vehicle->claims |= pads_within(
 			fleet, fleet->pads[pad].position, fleet->radius);
@@ -452,6 +492,14 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	vehicle->near = near;
 }
 
+void fleet_sink_rate(struct fleet *fleet, struct vehicle *vehicle, int rate)
+{
+	if (rate < FLEET_SINK_CM_S || vehicle->level_at == 0)
+		vehicle->level_at = fleet->now;
+	else if (fleet->now - vehicle->level_at >= FLEET_SETTLE_MS)
+		vehicle->sinks_until = fleet->now + FLEET_POSITION_MS;
+}
+
 /* ---- aircraft that are not heard ---- */
 
 bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle)
@@ -465,9 +513,23 @@ void fleet_received(struct fleet *fleet, struct vehicle *vehicle)
 	vehicle->received_at = fleet->now;
 }
 
-static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
-	const struct perch_reservation *r, unsigned pad)
+/* True if the ledger has the aircraft on this pad. Its stay outlasts its
+ * take-off while a neighbour keeps the pad unknown. */
+static bool is_stay(
+	const struct fleet *fleet, const struct perch_reservation *r, int pad)
 {
+	if (pad < 0 ||
+		(r->start < fleet->pads[pad].lifted_at &&
+			strcmp(fleet->pads[pad].departed, r->aircraft) == 0))
+		return false;
+	return r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
+	       (r->flags & PERCH_ON_PAD) != 0;
+}
+
+static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
+	const struct perch_reservation *r, int index)
+{
+	unsigned pad = set_of(index);
 	bool is_asking = r->state == PERCH_CLEARED || r->asked != 0;
 	bool has_begun = r->start <= fleet->now;
 
@@ -478,13 +540,13 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 		return;
 	}
 
-	if (r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
-		(r->flags & PERCH_ON_PAD) != 0) {
+	if (is_stay(fleet, r, index)) {
 		vehicle->standing |= pad;
 	} else if (is_asking || (r->flags & PERCH_AIRBORNE) != 0) {
 		vehicle->booked |= pad;
-		if (has_begun && (r->state == PERCH_CLEARED ||
-					 (r->flags & PERCH_AIRBORNE) != 0))
+		if (has_begun && (r->flags & PERCH_DISPUTED) == 0 &&
+			(r->state == PERCH_CLEARED ||
+				(r->flags & PERCH_AIRBORNE) != 0))
 			vehicle->due |= pad;
 	}
 }
@@ -500,8 +562,23 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 		for (size_t j = 0; j < count; j++) {
 			if (strcmp(list[j].aircraft, vehicle->aircraft) == 0)
 				note_reservation(fleet, vehicle, &list[j],
-					set_of(driver_pad(setup, list[j].pad)));
+					driver_pad(setup, list[j].pad));
 		}
+		if (vehicle->booked == 0) {
+			vehicle->has_stopped = false;
+			vehicle->presumed = 0;
+		}
+	}
+
+	/* Only this port can report a stay, so no stranger fills the table. */
+	for (size_t i = 0; i < count; i++) {
+		int pad = driver_pad(setup, list[i].pad);
+
+		if (is_stay(fleet, &list[i], pad) &&
+			list[i].aircraft[0] != '\0' &&
+			fleet_find(fleet, list[i].aircraft) == NULL)
+			fleet_claim(
+				fleet, setup, list[i].aircraft, (size_t)pad);
 	}
 	fleet_expect(fleet);
 }
@@ -517,11 +594,7 @@ void fleet_expect(struct fleet *fleet)
 			continue;
 		vehicle->claims |= vehicle->standing | vehicle->leaving |
 				   set_of(cleared_to_land(fleet, vehicle));
-
-		/* A mission lands without its link, too. It does not follow a
-		 * landing that the port then moves from pad to pad. */
-		if (vehicle->claims == 0 && vehicle->place != PLACE_ELSEWHERE)
-			vehicle->claims = vehicle->due;
+		claim_due(vehicle);
 	}
 }
 
@@ -580,7 +653,7 @@ static bool is_welcome(
 {
 	if (fleet->pads[pad].is_cleared)
 		return cleared_to_land(fleet, vehicle) == pad;
-	return has(vehicle->booked, pad) && is_located(fleet, vehicle);
+	return has(vehicle->booked, pad);
 }
 
 static const char *reason_in_air(
@@ -697,6 +770,34 @@ static void add_claim(const struct fleet *fleet, struct pad_state *out,
 		set_unknown(fleet, out, vehicle, reason);
 }
 
+/* True if an aircraft is cleared to land on another pad that positions cannot
+ * tell from this one. The two pads may be in different groups. */
+static bool lands_beside(
+	const struct fleet *fleet, const struct vehicle *vehicle, size_t pad)
+{
+	int other = cleared_to_land(fleet, vehicle);
+
+	return other >= 0 && other != (int)pad && vehicle->place == PLACE_AIR &&
+	       fleet->now < fleet->pads[other].movement.until &&
+	       fleet->pads[pad].has_position &&
+	       has(pads_within(
+			   fleet, fleet->pads[pad].position, 2 * fleet->radius),
+		       other);
+}
+
+/* A descent by hand reports IN_AIR. It counts only a little longer than the
+ * aircraft sinks, because the aircraft may have come down to wait. */
+static bool is_overhead(
+	const struct fleet *fleet, const struct vehicle *vehicle, size_t pad)
+{
+	bool sinks = fleet->now < vehicle->sinks_until &&
+		     vehicle->place == PLACE_AIR &&
+		     has(vehicle->close, (int)pad);
+
+	return fleet->now < vehicle->overhead_until[pad] || sinks ||
+	       lands_beside(fleet, vehicle, pad);
+}
+
 void fleet_pad_state(
 	const struct fleet *fleet, size_t pad, struct pad_state *out)
 {
@@ -720,7 +821,7 @@ void fleet_pad_state(
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		const struct vehicle *vehicle = &fleet->vehicles[i];
 
-		if (fleet->now < vehicle->overhead_until[pad])
+		if (is_overhead(fleet, vehicle, pad))
 			snprintf(out->overhead, sizeof(out->overhead), "%s",
 				out->overhead[0] == '\0' ? vehicle->aircraft
 							 : DRIVER_SEVERAL);

@@ -27,6 +27,7 @@ enum {
 	FLEET_POSITION_MS = 10000, /* age limit of positions */
 	FLEET_AWAY_MS = 30000, /* time to fly away, if no position shows that */
 	FLEET_DRIFT_M = 100, /* how far an aircraft without a position drifts */
+	FLEET_SINK_CM_S = 30, /* least sink rate of a descent by hand */
 };
 
 enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
@@ -37,6 +38,7 @@ struct vehicle {
 	int home; /* index of the aircraft's own pad; -1: it may use any */
 	bool is_listed; /* false: only its claims are left */
 	bool has_flown;
+	bool has_stopped;    /* it was seen to land on its way here */
 	bool is_in_failsafe; /* by its last heartbeat */
 	enum place place;
 	int pad;              /* index of the pad, if place is PLACE_PAD */
@@ -56,6 +58,7 @@ struct vehicle {
 	/* The aircraft has begun a cleared landing on `descent_pad`. */
 	bool is_descending;
 	int descent_pad;
+	time_ms level_at, sinks_until; /* begin and end of a descent by hand */
 	time_ms overhead_until[PERCH_PADS_MAX]; /* for each pad */
 	time_ms received_at; /* time of its last message of any kind; 0: none */
 	/* Sets of pads, with one bit for each. */
@@ -64,6 +67,7 @@ struct vehicle {
 	unsigned vacated;    /* staff have ended its claim */
 	unsigned booked;     /* the ledger has it on its way there */
 	unsigned due;        /* the aircraft may land there by now */
+	unsigned presumed;   /* it claims this pad because it was due there */
 	unsigned standing;   /* the ledger has it there */
 	unsigned leaving;    /* a request to take off there is open and due */
 	time_ms close_since; /* when `close` last changed */
@@ -99,13 +103,15 @@ struct vehicle *fleet_add(struct fleet *fleet, const struct driver_setup *setup,
 	const char *aircraft, int home);
 /* Take an aircraft off the list. Its claims stay. */
 void fleet_remove(struct vehicle *vehicle);
+/* Let an unlisted aircraft claim a pad, if the table has room. */
+void fleet_claim(struct fleet *fleet, const struct driver_setup *setup,
+	const char *aircraft, size_t pad);
 /* Read all claims from the data folder, also those of unlisted aircraft. */
 void fleet_load(struct fleet *fleet, const struct driver_setup *setup);
 /* Write one change at most, so that a poll stays short. */
 void fleet_save(struct fleet *fleet, const struct driver_setup *setup);
 
-/* Let aircraft that do not show where they are claim the pads that expect them.
- */
+/* Let aircraft at an unknown place claim the pads that expect them. */
 void fleet_expect(struct fleet *fleet);
 /* Process the port's live reservations. */
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
@@ -117,7 +123,8 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t landed);
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	int32_t latitude, int32_t longitude);
-
+/* Process its vertical speed, in cm/s downwards. */
+void fleet_sink_rate(struct fleet *fleet, struct vehicle *vehicle, int rate);
 /* Process any message of an aircraft. */
 void fleet_received(struct fleet *fleet, struct vehicle *vehicle);
 /* Process the staff's report that a pad was empty at the time `at`. */

@@ -91,6 +91,15 @@ void fleet_remove(struct vehicle *vehicle)
 	vehicle->is_listed = false;
 }
 
+void fleet_claim(struct fleet *fleet, const struct driver_setup *setup,
+	const char *aircraft, size_t pad)
+{
+	struct vehicle *vehicle = entry_of(fleet, setup, aircraft);
+
+	if (vehicle != NULL)
+		vehicle->claims |= 1u << pad;
+}
+
 struct loading {
 	struct fleet *fleet;
 	const struct driver_setup *setup;
