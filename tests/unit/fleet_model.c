@@ -17,9 +17,9 @@ enum { SEEDS = 300, STEPS = 1000, ERROR_M = 4, FAR_M = 3000 };
 static struct craft {
 	int place, goal; /* a pad, or FIELD */
 	enum landed landed;
-	bool is_booked, is_heard, has_fix;
+	bool is_booked, has_link, has_fix;
 	int error;
-	int steps, clear_steps; /* in this phase: all, and since a fault */
+	int steps, clear_steps; /* steps of this phase, and since a fault */
 } crafts[CRAFTS];
 
 static const char *const serials[CRAFTS] = {"JA01", "JA02", "JA03"};
@@ -87,14 +87,14 @@ static void fly(struct craft *craft)
 
 static void disturb(struct craft *craft)
 {
-	craft->is_heard ^= below(craft->is_heard ? 80 : 40) == 0;
+	craft->has_link ^= below(craft->has_link ? 80 : 40) == 0;
 	craft->has_fix ^= below(craft->has_fix ? 120 : 40) == 0;
 	if (below(8) == 0)
 		craft->error = below(2 * ERROR_M + 1) - ERROR_M;
 
 	/* The port cannot know of an unbooked landing that it never sees. */
 	if (!craft->is_booked && craft->landed == LANDING && craft->steps < 2)
-		craft->is_heard = craft->has_fix = true;
+		craft->has_link = craft->has_fix = true;
 }
 
 static void report(void)
@@ -116,9 +116,9 @@ static void report(void)
 				"%s", serials[i]);
 		}
 		craft->clear_steps++;
-		if (!craft->is_heard || !craft->has_fix)
+		if (!craft->has_link || !craft->has_fix)
 			craft->clear_steps = 0;
-		if (!craft->is_heard)
+		if (!craft->has_link)
 			continue;
 
 		/* Without a fix, one autopilot sends zeros, another nothing. */
@@ -146,7 +146,7 @@ static bool is_protected(const struct craft *craft)
 		return true;
 
 	fleet_pad_state(&fleet, (size_t)craft->place, &state);
-	if (craft->landed == ON_GROUND && craft->is_heard)
+	if (craft->landed == ON_GROUND && craft->has_link)
 		return state.is != PAD_EMPTY;
 	return state.is != PAD_EMPTY || state.overhead[0] != '\0';
 }
@@ -156,7 +156,7 @@ static void carry_all_away(void)
 	for (int i = 0; i < CRAFTS; i++)
 		crafts[i] = (struct craft){.place = FIELD,
 			.landed = ON_GROUND,
-			.is_heard = true,
+			.has_link = true,
 			.has_fix = true};
 	for (int i = 0; i < PHASE_STEPS; i++)
 		report();

@@ -38,7 +38,7 @@ struct vehicle {
 	int home; /* index of the aircraft's own pad; -1: it may use any */
 	bool is_listed; /* false: only its claims are left */
 	bool has_flown;
-	bool has_stopped;    /* it was seen to land on its way here */
+	bool has_stopped;    /* the aircraft was seen to land on its way here */
 	bool is_in_failsafe; /* by its last heartbeat */
 	enum place place;
 	int pad;              /* index of the pad, if place is PLACE_PAD */
@@ -67,7 +67,7 @@ struct vehicle {
 	unsigned vacated;    /* staff have ended its claim */
 	unsigned booked;     /* the ledger has it on its way there */
 	unsigned due;        /* the aircraft may land there by now */
-	unsigned presumed;   /* it claims this pad because it was due there */
+	unsigned presumed;   /* claimed because the aircraft was due there */
 	unsigned standing;   /* the ledger has it there */
 	unsigned leaving;    /* a request to take off there is open and due */
 	time_ms close_since; /* when `close` last changed */
