@@ -251,6 +251,8 @@ TEST(a_wrong_missing_or_half_written_file_changes_nothing)
 {
 	begin("haneda", FIRST);
 	write_list("");
+	first_is_undisturbed();
+	write_list(SECOND);
 	advance(500);
 	assert_int_not_equal(
 		driver->check_aircraft(&mav, "JA01"), ERR_NOT_FOUND);
@@ -263,6 +265,19 @@ TEST(a_wrong_missing_or_half_written_file_changes_nothing)
 	write_list(FIRST SECOND);
 	first_is_undisturbed();
 	assert_string_equal(on_pad(1), "JA02");
+	finish();
+}
+
+TEST(the_file_may_come_from_windows_and_list_nobody)
+{
+	begin("haneda", "");
+	write_list("\xef\xbb\xbfJA01\r\n    key = one\r\n");
+	advance(SOON_MS);
+	assert_string_equal(on_pad(0), "JA01");
+
+	write_list("#\n");
+	advance(SOON_MS);
+	assert_int_equal(driver->check_aircraft(&mav, "JA01"), ERR_NOT_FOUND);
 	finish();
 }
 
@@ -327,7 +342,7 @@ TEST(a_visitor_without_a_state_closes_no_other_pad)
 TEST(each_fault_in_the_file_is_named)
 {
 	static const char *const cases[][2] = {
-		{"JA01\n", "JA01: nothing identifies"},
+		{"JA01\n", "file: aircraft 1: nothing identifies"},
 		{"JA01\n    key = \"\"\n", "key needs"},
 		{FIRST "    system = 256\n", "1 to 255"},
 		{FIRST "    home = C\n", "a pad of this port"},

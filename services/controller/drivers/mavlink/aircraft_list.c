@@ -188,8 +188,13 @@ enum err aircraft_list_parse(struct aircraft_list *list, char why[ZPL_WHY],
 
 		if (fault == NULL)
 			continue;
-		snprintf(why, ZPL_WHY, "%.90s: %.40s: %s", path, section->name,
-			fault);
+		/* A word that stands alone may be a passphrase. */
+		if (section->child == NULL)
+			snprintf(why, ZPL_WHY, "%.90s: aircraft %zu: %s", path,
+				next.count - next.fixed_count + 1, fault);
+		else
+			snprintf(why, ZPL_WHY, "%.90s: %.40s: %s", path,
+				section->name, fault);
 		err = ERR_CONFIG;
 	}
 	free(root);

@@ -3,11 +3,13 @@
 #include "visitors.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/windows.h"
 #include "service/log.h"
 
 enum { READ_MS = 500, GROUND_STATION_PORT = 14550 };
@@ -133,12 +135,32 @@ static void warn_if_readable(const struct aircraft_list *list, const char *path)
 			path);
 }
 
+/* Like zpl_read, but the caller frees `out` also after an error. A slow copy
+ * or a full disk leaves no bytes, and that must not remove all aircraft. */
+static enum err read_text(struct view *out, char why[ZPL_WHY],
+	const struct aircraft_list *list, const char *path)
+{
+	enum err err = zpl_read(out, path, why);
+
+	if (err != ERR_OK)
+		return err;
+	if (out->size == 0 && list->count > list->fixed_count) {
+		snprintf(why, ZPL_WHY,
+			"%.120s has become empty; to remove all aircraft, "
+			"write a # into it",
+			path);
+		return ERR_CONFIG;
+	}
+	out->size = windows_clean((char *)out->data, out->size);
+	return ERR_OK;
+}
+
 /* Read the file. Return true if the list was replaced. */
 static bool read_file(struct mav *mav, const char *path, bool is_start)
 {
 	char why[ZPL_WHY] = "";
 	struct view text = {0};
-	enum err err = zpl_read(&text, path, why);
+	enum err err = read_text(&text, why, &mav->list, path);
 	struct view outcome = err == ERR_OK ? text : view_text(why);
 	struct hash hash = hash_parts(&outcome, 1);
 	bool is_stable = memcmp(&hash, &mav->file.read, sizeof(hash)) == 0;
@@ -159,8 +181,8 @@ static bool read_file(struct mav *mav, const char *path, bool is_start)
 		options_refuse(mav->setup.options, "mavlink-aircraft", why);
 	else
 		log_warn("mavlink",
-			"%s. The aircraft stay as they were. Correct the file, "
-			"or the next start fails",
+			"%s. The aircraft stay as they were. Correct the file "
+			"before the next start",
 			why);
 	return err == ERR_OK;
 }
