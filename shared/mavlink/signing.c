@@ -22,7 +22,8 @@ enum signing_result signing_check(
 {
 	if (!frame->is_signed)
 		return SIGNING_MISSING;
-	if (frame->stamp + 100 * LATE_MS < newest_stamp(signing, now))
+	if (frame->stamp < signing->oldest ||
+		frame->stamp + 100 * LATE_MS < newest_stamp(signing, now))
 		return SIGNING_LATE;
 	if (frame->stamp <= signing->stamps[frame->link])
 		return SIGNING_REPEATED;

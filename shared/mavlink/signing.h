@@ -12,7 +12,8 @@ enum { SIGNING_LINKS = 256 }; /* number of link ids in signatures */
 
 /* The times in the signatures from and to one aircraft. All zero at first. */
 struct signing {
-	uint64_t newest;                /* newest time that was received */
+	uint64_t oldest; /* earlier ones may have counted before a restart */
+	uint64_t newest; /* newest time that was received */
 	uint64_t stamps[SIGNING_LINKS]; /* the same for each link id */
 	uint64_t sent;                  /* time in our last signature */
 };
@@ -20,7 +21,7 @@ struct signing {
 enum signing_result {
 	SIGNING_VALID,
 	SIGNING_MISSING,  /* there is no valid signature */
-	SIGNING_LATE,     /* the signature is more than a minute old */
+	SIGNING_LATE,     /* more than a minute old, or before `oldest` */
 	SIGNING_REPEATED, /* this signature or a later one has come before */
 };
 

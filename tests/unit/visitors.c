@@ -3,6 +3,8 @@
  */
 #include "unit.h"
 
+#include <dirent.h>
+#include <fcntl.h>
 #include <perch/client.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +12,7 @@
 #include <unistd.h>
 
 #include "controller/drivers/mavlink/mavlink_send.h"
+#include "store/directory.h"
 
 enum { STEP_MS = 100, SOON_MS = 8000, NO_ANSWER = -1, ARM_AUTH = 3001 };
 /* Latitudes */
@@ -22,6 +25,8 @@ static struct visitor {
 	int fd;
 	uint16_t port; /* the target port; 0: switched off */
 	const char *secret;
+	time_ms skew;   /* by so much, its clock is ahead */
+	uint64_t stamp; /* of its last frame */
 	int32_t latitude;
 	enum landed landed;
 	struct mavlink_frame answer, text; /* the last ones that it got */
@@ -30,6 +35,8 @@ static struct visitor {
 static const struct driver *driver;
 static struct mav mav;
 static char path[64];
+static struct directory data;
+static char data_path[64];
 static time_ms now;
 
 static uint16_t port_of(int fd)
@@ -41,9 +48,9 @@ static uint16_t port_of(int fd)
 	return socket_address_port(&address.any);
 }
 
-static void send_frame(const struct visitor *craft, struct mavlink_frame frame)
+static void send_frame(struct visitor *craft, struct mavlink_frame frame)
 {
-	static uint64_t count;
+	uint64_t stamp = mavlink_stamp(now + craft->skew);
 	union socket_address to =
 		socket_address_of(ip_loopback_v4, craft->port);
 	struct hash key = signing_key_of(craft->secret);
@@ -51,7 +58,8 @@ static void send_frame(const struct visitor *craft, struct mavlink_frame frame)
 
 	frame.version = 2;
 	frame.system = frame.component = 1;
-	frame.stamp = mavlink_stamp(now) + count++;
+	frame.stamp = craft->stamp =
+		stamp > craft->stamp ? stamp : craft->stamp + 1;
 	size_t size = mavlink_write(
 		bytes, &frame, craft->secret[0] != '\0' ? &key : NULL);
 	assert_int_equal(sendto(craft->fd, bytes, size, 0, &to.any,
@@ -59,7 +67,7 @@ static void send_frame(const struct visitor *craft, struct mavlink_frame frame)
 		size);
 }
 
-static void report(const struct visitor *craft)
+static void report(struct visitor *craft)
 {
 	struct mavlink_frame position = {
 		.message = MAVLINK_GLOBAL_POSITION_INT};
@@ -124,8 +132,12 @@ static void begin(const char *port, const char *list)
 	struct driver_setup setup = {.port = port,
 		.pad_count = 2,
 		.pads = {"A", "B"},
+		.data = &data,
 		.options = &options};
 
+	snprintf(data_path, sizeof(data_path), "/tmp/perch-marks-XXXXXX");
+	assert_non_null(mkdtemp(data_path));
+	data.fd = open(data_path, O_RDONLY | O_DIRECTORY);
 	snprintf(path, sizeof(path), "/tmp/perch-visitors-XXXXXX");
 	close(mkstemp(path));
 	write_list(list);
@@ -154,8 +166,25 @@ static void begin(const char *port, const char *list)
 	advance(FLEET_POSITION_MS);
 }
 
+static void restart(void)
+{
+	struct driver_setup setup = mav.setup;
+
+	driver->end(&mav);
+	memset(&mav, 0, sizeof(mav));
+	driver->open(&mav, &setup, now);
+	first->port = second->port = port_of(mav.listener.fds[0]);
+}
+
 static void finish(void)
 {
+	DIR *marks = fdopendir(data.fd);
+
+	for (struct dirent *mark; (mark = readdir(marks)) != NULL;)
+		unlinkat(data.fd, mark->d_name, 0);
+	closedir(marks);
+	rmdir(data_path);
+
 	driver->end(&mav);
 	close(first->fd);
 	close(second->fd);
@@ -244,6 +273,21 @@ TEST(a_new_key_ends_the_old_one)
 	second->secret = "three";
 	first_is_undisturbed();
 	assert_string_equal(on_pad(1), "JA02");
+	finish();
+}
+
+TEST(a_recording_frees_no_pad_after_a_restart)
+{
+	begin("haneda", FIRST);
+	restart();
+	first->stamp = 0;
+	first->skew = -30000;
+	move(first, IN_AIR, IN_FIELD);
+	assert_string_equal(on_pad(0), "unknown");
+
+	first->skew = 0;
+	advance(SOON_MS);
+	assert_string_equal(on_pad(0), "empty");
 	finish();
 }
 

@@ -54,7 +54,8 @@ static void log_fault(const struct vehicle *vehicle,
 	else if (fault == CLAIM_LATE)
 		log_warn("mavlink",
 			"messages of %s from %s were signed more than a minute "
-			"ago, so they do not count. Perhaps somebody repeats "
+			"ago, or before this controller had its key, "
+			"so they do not count. Perhaps somebody repeats "
 			"them. If not, correct the clock of its autopilot or "
 			"of this machine",
 			vehicle->aircraft, address_text(address, from));

@@ -12,7 +12,7 @@
 #include "base/windows.h"
 #include "service/log.h"
 
-enum { READ_MS = 500, GROUND_STATION_PORT = 14550 };
+enum { READ_MS = 500, SKEW_MS = 2000, GROUND_STATION_PORT = 14550 };
 
 static bool is_same_link(
 	const struct listed_aircraft *a, const struct listed_aircraft *b)
@@ -104,6 +104,9 @@ static void add(
 		return;
 	}
 
+	/* A recording of its approach must not free the pad where it stands. A
+	 * slow clock is set by our greeting. */
+	link.senders.signing.oldest = mavlink_stamp(mav->fleet.now - SKEW_MS);
 	vehicle->system = listed->system;
 	*mav_link(mav, vehicle) = link;
 	if (listed >= mav->list.items + mav->list.fixed_count)
