@@ -38,6 +38,10 @@ uint64_t signing_next_stamp(struct signing *signing, time_ms now)
 {
 	uint64_t stamp = newest_stamp(signing, now);
 
+	/* An autopilot signs with the latest time that it has received, perhaps
+	 * from a sender with our link id. */
+	if (stamp == signing->newest)
+		stamp++;
 	signing->sent = stamp > signing->sent ? stamp : signing->sent + 1;
 	return signing->sent;
 }

@@ -30,7 +30,7 @@ enum signing_result {
 enum signing_result signing_check(struct signing *signing,
 	const struct mavlink_frame *frame, time_ms now);
 /* Return the time for our next signature. It is later than the last one, and
- * not before that of the aircraft, whose clock may be ahead. */
+ * than that of the aircraft, whose clock may be ahead. */
 uint64_t signing_next_stamp(struct signing *signing, time_ms now);
 
 /* Return the key for 64 hex digits, or for a passphrase as ground stations make

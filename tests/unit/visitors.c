@@ -447,6 +447,19 @@ TEST(texts_and_signatures_suit_a_shared_link)
 	assert_true(links[0] != links[1] && links[0] == links[2]);
 }
 
+TEST(an_answer_is_later_than_the_clock_of_another_port)
+{
+	begin("haneda", FIRST);
+	first->skew = 10000; /* taken from a port with the same link id */
+	advance(1000);
+	first->skew = 20000;
+	uint64_t other = mavlink_stamp(now + first->skew);
+
+	assert_int_equal(ask(first, STEP_MS), TEMPORARILY_REJECTED);
+	assert_true(first->answer.stamp > other);
+	finish();
+}
+
 static void set_landing(uint8_t id, uint8_t flags)
 {
 	struct perch_reservation landing = {.id = {{id}},
