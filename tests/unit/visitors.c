@@ -515,3 +515,17 @@ TEST(only_a_flight_under_way_goes_on_from_a_field)
 	assert_int_equal(ask(first, 1000), TEMPORARILY_REJECTED);
 	finish();
 }
+
+TEST(a_stop_in_a_field_outlasts_a_restart)
+{
+	begin("kansai", FIRST);
+	stop_in_a_field();
+	for (uint8_t id = 1; id <= 2; id++) {
+		restart();
+		set_landing(id, PERCH_AIRBORNE);
+		advance(SOON_MS);
+		assert_int_equal(
+			ask(first, 1000), id == 1 ? ACCEPTED : NO_ANSWER);
+	}
+	finish();
+}

@@ -5,6 +5,9 @@
 #include <perch/client.h>
 #include <string.h>
 
+#include "base/hex.h"
+#include "controller/core/marks.h"
+
 enum {
 	/* PX4 keeps an authorisation until it expires, and then asks again. So
 	   an abort takes effect after this time. */
@@ -13,6 +16,7 @@ enum {
 	   PX4 waits for 1 s by default. */
 	YIELD_MS = 500,
 	TIMETABLE_MS = 30000, /* age limit of a timetable; usual: 2 s */
+	ID_TEXT_SIZE = 2 * sizeof(struct perch_id) + 1,
 };
 
 /* MAVLink's numbers of commands and reasons (common.xml). */
@@ -130,20 +134,50 @@ static const struct perch_reservation *find_landing(
 	return NULL;
 }
 
+/* This mark keeps `has_left` across a restart. It has the landing's id in place
+ * of a pad, so it counts for no other flight. */
+static struct pad_mark mark_of(
+	char id[ID_TEXT_SIZE], struct mav *mav, const struct vehicle *vehicle)
+{
+	hex_encode(id, view_of(&mav_link(mav, vehicle)->flight.id,
+			       sizeof(struct perch_id)));
+	return (struct pad_mark){"left", id, vehicle->aircraft};
+}
+
+static void set_left(
+	struct mav *mav, const struct vehicle *vehicle, bool has_left)
+{
+	struct inbound_flight *flight = &mav_link(mav, vehicle)->flight;
+	char id[ID_TEXT_SIZE];
+
+	if (flight->has_left != has_left)
+		(void)marks_put(
+			mav->setup.data, mark_of(id, mav, vehicle), has_left);
+	flight->has_left = has_left;
+}
+
 void arming_timetable(
 	struct mav *mav, const struct perch_reservation *list, size_t count)
 {
 	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
+		const struct vehicle *vehicle = &mav->fleet.vehicles[i];
 		struct inbound_flight *flight = &mav->links[i].flight;
 		const struct perch_reservation *landing =
-			find_landing(&mav->fleet.vehicles[i], list, count);
+			find_landing(vehicle, list, count);
+		char id[ID_TEXT_SIZE];
 
-		if (landing == NULL) {
+		if (landing == NULL || memcmp(&flight->id, &landing->id,
+					       sizeof(flight->id)) != 0) {
+			set_left(mav, vehicle, false);
 			*flight = (struct inbound_flight){0};
-			continue;
 		}
-		if (memcmp(&flight->id, &landing->id, sizeof(flight->id)) != 0)
-			*flight = (struct inbound_flight){.id = landing->id};
+		if (landing == NULL)
+			continue;
+
+		flight->id = landing->id;
+		if (flight->until == 0)
+			flight->has_left = marks_has(
+				mav->setup.data, mark_of(id, mav, vehicle));
 		flight->until = mav->fleet.now + TIMETABLE_MS;
 	}
 }
@@ -158,7 +192,7 @@ static void follow_flight(struct mav *mav, const struct vehicle *vehicle)
 	bool is_flying = vehicle->place == PLACE_AIR && reports_flight(vehicle);
 
 	if (is_expected && is_flying)
-		flight->has_left = true;
+		set_left(mav, vehicle, true);
 	if (flight->answer_at == 0 || mav->fleet.now < flight->answer_at)
 		return;
 
