@@ -152,6 +152,27 @@ TEST(an_aircraft_that_holds_too_long_gets_another_pad)
 	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
 }
 
+static enum err list_nobody(const void *device, const char *aircraft)
+{
+	(void)device;
+	(void)aircraft;
+	return ERR_NOT_FOUND;
+}
+
+TEST(an_unlisted_aircraft_keeps_its_pad)
+{
+	static void *const device = NULL;
+	struct perch_reservation *r = begin_in_the_air();
+
+	fixture.core.config.check_aircraft = list_nobody;
+	fixture.core.config.device = &device;
+	refuse("not listed");
+	request_clearance(r);
+	grant_report("not listed");
+	pass_time(CORE_HOLDING_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+}
+
 /* The broker is away. A go-around without a window goes to the alternate. */
 TEST(without_another_pad_it_stays_or_gets_its_alternate)
 {

@@ -411,20 +411,56 @@ TEST(each_fault_in_the_file_is_named)
 	}
 }
 
-TEST(an_unlisted_aircraft_gets_a_reason_but_no_denial)
+TEST(each_unlisted_pilot_is_warned_from_the_booking_on)
 {
-	struct perch_reservation request = {.aircraft = "JA02", .asked = 1};
-
-	begin("haneda", FIRST);
-	assert_int_equal(second->text.version, 0);
+	begin("haneda", "");
 	assert_int_equal(ask(second, SOON_MS), NO_ANSWER);
+	assert_int_equal(second->text.version, 0);
+	while ((uint8_t)port_of(first->fd) == (uint8_t)port_of(second->fd)) {
+		close(first->fd);
+		first->fd = ip_bind(ip_loopback_v4, 0, SOCK_DGRAM);
+	}
+
+	struct perch_reservation landing = {
+		.pad = "A", .aircraft = "JA02", .start = now + 600000};
+	driver->timetable(&mav, &landing, 1);
+	advance(STEP_MS);
 	assert_string_equal((char *)second->text.payload + 1,
 		"perch: unknown aircraft or key at haneda");
+	finish();
+}
 
-	second->text.version = 0;
-	driver->timetable(&mav, &request, 1);
-	advance(STEP_MS);
-	assert_int_equal(second->text.version, 2);
+static const char *on_b_with(const struct perch_reservation *landing)
+{
+	driver->timetable(&mav, landing, landing != NULL);
+	return on_pad(1);
+}
+
+TEST(an_unlisted_aircraft_may_land_unseen)
+{
+	begin("haneda", FIRST);
+	struct perch_reservation landing = {.pad = "B",
+		.aircraft = "JA02",
+		.state = PERCH_CONFIRMED,
+		.asked = now,
+		.start = now,
+		.end = now + SOON_MS};
+	assert_string_equal(on_b_with(&landing), "empty");
+
+	landing.flags = PERCH_AIRBORNE;
+	driver->vacated(&mav, 1, now);
+	assert_string_equal(on_b_with(&landing), "unknown");
+	assert_string_equal(on_b_with(NULL), "empty");
+
+	landing.state = PERCH_CONTINGENT; /* an emergency, or overdue */
+	assert_string_equal(on_b_with(&landing), "unknown");
+	first_is_undisturbed();
+	assert_string_equal(on_b_with(&landing), "unknown");
+	driver->vacated(&mav, 1, now);
+	assert_string_equal(on_b_with(&landing), "empty");
+
+	landing.state = PERCH_OCCUPIED; /* the staff have reported it */
+	assert_string_equal(on_b_with(&landing), "unknown");
 	finish();
 }
 

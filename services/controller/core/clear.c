@@ -146,10 +146,7 @@ static enum core_obstacle find_obstacle(
 		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
 	if (r->aircraft[0] == '\0')
 		return OBSTACLE_NO_NAME;
-	enum err err = core->config.check_aircraft == NULL
-			       ? ERR_OK
-			       : core->config.check_aircraft(
-					 *core->config.device, r->aircraft);
+	enum err err = core_check_aircraft(core, r->aircraft);
 	if (err != ERR_OK)
 		return err == ERR_NOT_FOUND ? OBSTACLE_UNLISTED
 					    : OBSTACLE_SILENT;

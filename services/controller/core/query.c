@@ -57,6 +57,13 @@ bool core_is_reported(const struct core_pad *pad)
 	return pad->ledger.unusable[0] != '\0';
 }
 
+enum err core_check_aircraft(const struct core *core, const char *aircraft)
+{
+	if (core->config.check_aircraft == NULL)
+		return ERR_OK;
+	return core->config.check_aircraft(*core->config.device, aircraft);
+}
+
 /* ---- reservations ---- */
 
 struct core_reservation *core_find(struct core *core, const struct perch_id *id)

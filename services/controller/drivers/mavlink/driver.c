@@ -144,12 +144,18 @@ static void mav_poll(void *self, time_ms now)
 
 static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 {
-	fleet_pad_state(&((const struct mav *)self)->fleet, pad, out);
+	const struct mav *mav = self;
+
+	fleet_pad_state(&mav->fleet, pad, out);
+	unlisted_pad_state(&mav->unlisted.pads[pad], out, mav->setup.japanese);
 }
 
 static void mav_vacated(void *self, size_t pad, time_ms at)
 {
-	fleet_vacated(&((struct mav *)self)->fleet, pad, at);
+	struct mav *mav = self;
+
+	fleet_vacated(&mav->fleet, pad, at);
+	mav->unlisted.pads[pad].vacated_at = at;
 }
 
 static void mav_timetable(
@@ -159,13 +165,8 @@ static void mav_timetable(
 
 	fleet_timetable(&mav->fleet, &mav->setup, list, count);
 	arming_timetable(mav, list, count);
-
-	mav->has_unlisted_request = false;
-	for (size_t i = 0; i < count; i++) {
-		if (list[i].asked != 0 &&
-			fleet_find(&mav->fleet, list[i].aircraft) == NULL)
-			mav->has_unlisted_request = true;
-	}
+	unlisted_timetable(
+		&mav->unlisted, &mav->fleet, &mav->setup, list, count);
 }
 
 /* Return ERR_OK if the aircraft is known and not silent. */

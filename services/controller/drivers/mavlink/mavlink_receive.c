@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "arming.h"
 #include "service/log.h"
 
 enum {
@@ -15,7 +14,7 @@ enum {
 	/* Keys that a poll tries for new addresses at one socket. Aircraft that
 	   are heard already need none of these. */
 	GUESSES_MAX = 2048,
-	ADVICE_MS = 5000, /* pause between two texts to unknown senders */
+	ADVICE_MS = 20000, /* pause between two texts to an unknown sender */
 };
 
 /* The reading of one socket in a poll. */
@@ -141,13 +140,14 @@ static struct vehicle *identify(struct mav *mav, struct reception *in)
 static void advise_unknown(struct mav *mav, const struct reception *in)
 {
 	char text[2 * MAVLINK_TEXT_MAX];
+	time_ms *advised_at = &mav->advised_at[(uint8_t)socket_address_port(
+		&in->from.remote.any)];
 
-	if ((!mav->has_unlisted_request &&
-		    !arming_is_request(mav, &in->frame)) ||
-		llabs(mav->fleet.now - mav->advised_at) < ADVICE_MS)
+	if (!mav->unlisted.is_expected ||
+		llabs(mav->fleet.now - *advised_at) < ADVICE_MS)
 		return;
 
-	mav->advised_at = mav->fleet.now;
+	*advised_at = mav->fleet.now;
 	snprintf(text, sizeof(text), "perch: unknown aircraft or key at %s",
 		mav->setup.port);
 	mav_send_unsigned_text(&in->from, in->frame.system, text);

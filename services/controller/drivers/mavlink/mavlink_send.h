@@ -12,6 +12,7 @@
 #include "mavlink/mavlink.h"
 #include "senders.h"
 #include "mavlink/udp.h"
+#include "unlisted.h"
 
 enum { COMPONENT_PORT_TEXT = 26 }; /* MAV_COMP_ID_USER2 */
 
@@ -58,9 +59,11 @@ struct mav {
 		time_ms read_at;
 		bool is_handled; /* that text was applied or refused */
 	} file;
-	bool has_unlisted_request; /* such an aircraft asks for a clearance */
-	/* When an unknown sender was last logged, and last got a text. */
-	time_ms unknown_at, advised_at;
+	struct unlisted unlisted;
+	time_ms unknown_at; /* when an unknown sender was last logged */
+	/* When such senders last got a text, by the low byte of their UDP port.
+	 */
+	time_ms advised_at[UINT8_MAX + 1];
 	time_ms beat_at;
 	struct fleet fleet;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];

@@ -198,8 +198,10 @@ void visitors_poll(struct mav *mav)
 
 	bool is_new =
 		mav->file.path != NULL && read_file(mav, mav->file.path, false);
-	if (is_new)
+	if (is_new) {
 		remove_outdated(mav);
+		mav->unlisted.logged_height = 0;
+	}
 	add_missing(mav, is_new);
 }
 
