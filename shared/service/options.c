@@ -451,6 +451,13 @@ const char *options_text(const struct options *options, const char *name)
 	return setting->value;
 }
 
+void options_set_default(
+	const struct options *options, const char *name, const char *value)
+{
+	if (options_text(options, name) == NULL)
+		find(options, name)->value = value;
+}
+
 bool options_was_given(const struct options *options, const char *name)
 {
 	const struct setting *setting = find(options, name);

@@ -55,6 +55,9 @@ void options_read(struct options *options, int argc, char **argv);
 
 /* Return the value of a setting. CHECKs that the table has this name. */
 const char *options_text(const struct options *options, const char *name);
+/* Give a setting that has no value a default that depends on other settings. */
+void options_set_default(
+	const struct options *options, const char *name, const char *value);
 /* True if the setting is on the command line. */
 bool options_was_given(const struct options *options, const char *name);
 bool options_flag(const struct options *options, const char *name);

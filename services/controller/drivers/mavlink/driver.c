@@ -27,8 +27,8 @@ static const struct setting settings[] = {
 	{"mavlink-listen", "HOST:PORT",
 		"mavlink: UDP address to which the aircraft send, like "
 		"[::]:14560 for all of IPv4 and IPv6 (default: "
-		"127.0.0.1:14550, which only this machine reaches)",
-		"127.0.0.1:14550"},
+		"127.0.0.1:14560, which only this machine reaches; with "
+		"mavlink-vehicles, port 14550)"},
 	{"mavlink-aircraft", "FILE",
 		"mavlink: file of the aircraft, each with its own key or UDP "
 		"port. A change needs no restart"},

@@ -211,6 +211,11 @@ static void listen_on(struct mav *mav)
 	const struct options *options = mav->setup.options;
 	struct endpoint at;
 
+	/* Each port of release 1.0 has mavlink-vehicles, and keeps its address.
+	 */
+	options_set_default(options, "mavlink-listen",
+		mav->list.fixed_count > 0 ? "127.0.0.1:14550"
+					  : "127.0.0.1:14560");
 	mav->listener = listener_open(options, "mavlink-listen", SOCK_DGRAM);
 	for (size_t i = 0; i < mav->listener.count; i++)
 		udp_prepare(mav->listener.fds[i]);
