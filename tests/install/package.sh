@@ -45,7 +45,8 @@ done
 PYTHONPATH="$root/usr/share/doc/libperch-dev/schemas/python" \
 	"$("$source/run/python.sh")" -B -c "import perch" || fail "its Python client does not work"
 
-for page in run/docs/operating/recover.md schemas/protocol.md; do
+for page in run/docs/operating/recover.md schemas/protocol.md \
+	examples/perch-arming.lua; do
 	[ -f "$root/usr/share/doc/perch/$page" ] || fail "it lacks $page"
 done
 
