@@ -26,7 +26,7 @@ static struct visitor {
 	uint16_t port; /* the target port; 0: switched off */
 	const char *secret;
 	time_ms skew;   /* by so much, its clock is ahead */
-	uint64_t stamp; /* of its last frame */
+	uint64_t stamp; /* time in its last frame */
 	int32_t latitude;
 	enum landed landed;
 	struct mavlink_frame answer, text; /* the last ones that it got */
@@ -327,14 +327,17 @@ TEST(the_file_may_come_from_windows_and_list_nobody)
 
 TEST(past_visitors_take_no_room)
 {
-	char list[64], serial[16];
+	char list[128], serial[16];
 
 	begin("haneda", FIRST);
-	second->latitude = IN_FIELD;
+	int probe = ip_bind(ip_loopback_v4, 0, SOCK_DGRAM);
+	uint16_t port = port_of(probe); /* each must release it for the next */
+
+	close(probe);
 	for (int i = 0; i < 2 * FLEET_VEHICLES_MAX; i++) {
 		snprintf(serial, sizeof(serial), "V%d", i);
-		snprintf(list, sizeof(list), FIRST "%s\n    key = two\n",
-			serial);
+		snprintf(list, sizeof(list),
+			FIRST "%s\n    listen = 127.0.0.1:%u\n", serial, port);
 		write_list(list);
 		advance(1000);
 		assert_int_not_equal(
