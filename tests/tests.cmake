@@ -378,6 +378,7 @@ add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/hold.c
 	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/mission.c
 	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/outbox.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/parameters.c
 	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/reports.c
 	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/tracker.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/script.c

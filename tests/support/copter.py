@@ -16,6 +16,8 @@ NAV_WAYPOINT, NAV_LAND, NAV_TAKEOFF, NAV_DELAY, SET_MODE = 16, 21, 22, 93, 176
 HEARTBEAT, POSITION, CURRENT, COUNT = (0, 50), (33, 104), (42, 28), (44, 221)
 ITEM, ACK, HOME, STATE = (73, 38), (77, 143), (242, 104), (245, 130)
 TEXT, REQUEST_LIST, REQUEST_ITEM, COMMAND = (253, 83), 43, 51, 76
+BATTERY, PARAMETER, REQUEST_PARAMETER = (147, 154), (22, 220), 20
+PARAMETERS = {b"BATT_FS_LOW_ACT": 2, b"BATT_FS_CRT_ACT": 1}  # the others are 0
 
 
 def checksum(data):
@@ -71,6 +73,7 @@ class Copter:
         self.send(POSITION, "4x4i8x", *self.place, height, height)
         self.send(CURRENT, "HH", self.item, len(self.items[1:]))
         self.send(STATE, "xB", self.state)
+        self.send(BATTERY, "35xb", 90)
         self.send(HOME, "2i44x", *self.home)
         self.send(HEARTBEAT, "I5B", self.mode, 2, 3, 81 + 128 * self.is_armed,
                   status, 3)
@@ -80,6 +83,9 @@ class Copter:
         payload = frame[10:10 + frame[1]].ljust(64, b"\0")
         if message == TEXT[0] and sender[0] == self.system:
             self.texts.append(payload[1:51].rstrip(b"\0").decode("ascii"))
+        elif message == REQUEST_PARAMETER:
+            name = payload[4:20].rstrip(b"\0")
+            self.send(PARAMETER, "f4x16sB", PARAMETERS.get(name, 0), name, 2)
         elif message == REQUEST_LIST:
             self.send(COUNT, "H2B", len(self.items), *sender)
         elif message == REQUEST_ITEM and payload[0] < len(self.items):

@@ -21,6 +21,10 @@ static struct test_copter {
 	int north_m, height_m;
 	uint16_t count;
 	bool is_disarmed;
+	const char *parameter; /* this one has `value`; below 0: no answer */
+	float value;
+	int ordered_item;
+	bool is_paused;
 	unsigned speeds; /* commands that set the speed */
 	struct planned items[MISSION_ITEMS_MAX];
 	unsigned requests, lose_each;
@@ -39,6 +43,26 @@ static void feed(struct mavlink_frame frame)
 		.message = MAVLINK_##id, .payload = {__VA_ARGS__}})
 #define assert_shown(part) assert_non_null(strstr(copter.text, part))
 
+static void send_parameter(const char *name)
+{
+	struct mavlink_frame frame = {.message = MAVLINK_PARAM_VALUE};
+	float value = strncmp(name, "BATT_", 5) == 0 ? 2 : 0;
+
+	if (copter.parameter != NULL && strcmp(name, copter.parameter) == 0)
+		value = copter.value;
+	mavlink_put_float(frame.payload, value);
+	memcpy(frame.payload + 8, name, strlen(name));
+	if (value >= 0)
+		feed(frame);
+}
+
+static void set_parameter(const char *name, float value)
+{
+	copter.parameter = name;
+	copter.value = value;
+	send_parameter(name);
+}
+
 static void answer(const struct mavlink_frame *frame)
 {
 	uint16_t number = mavlink_u16(frame->payload);
@@ -51,6 +75,11 @@ static void answer(const struct mavlink_frame *frame)
 	if (frame->message == MAVLINK_COMMAND_LONG &&
 		mavlink_u16(frame->payload + 28) == CMD_CHANGE_SPEED)
 		copter.speeds++;
+	if (frame->message == MAVLINK_COMMAND_LONG &&
+		mavlink_u16(frame->payload + 28) == CMD_SET_MISSION_CURRENT)
+		copter.ordered_item = (int)mavlink_float(frame->payload);
+	if (frame->message == MAVLINK_PARAM_REQUEST_READ)
+		send_parameter((const char *)frame->payload + 4);
 
 	if (copter.lose_each != 0 && ++copter.requests % copter.lose_each == 0)
 		return;
@@ -96,7 +125,8 @@ static int run(int seconds)
 		beat();
 		feed(frame);
 		FEED(EXTENDED_SYS_STATE, 0, copter.landed);
-		FEED(MISSION_CURRENT, copter.item, 0, (uint8_t)copter.count);
+		FEED(MISSION_CURRENT, copter.item, 0, (uint8_t)copter.count, 0,
+			copter.is_paused ? 4 : 3, copter.mode == AUTO);
 		FEED(BATTERY_STATUS, [35] = copter.percent);
 	} while (step() == NOTHING && --seconds > 0);
 	return copter.ordered;
@@ -164,11 +194,135 @@ TEST(it_holds_only_with_the_option)
 	assert_no_order(5);
 }
 
-TEST(a_mission_that_would_restart_is_not_held)
+TEST(a_parameter_that_makes_a_hold_unsafe_is_named)
 {
-	FEED(PARAM_VALUE, "\0\0\x80\x3f....MIS_RESTART");
+	static const struct {
+		const char *name;
+		float value;
+	} cases[] = {{"MIS_RESTART", 1}, {"BATT_FS_LOW_ACT", 0},
+		{"BATT_FS_LOW_ACT", 7}, {"BATT_FS_CRT_ACT", 0},
+		{"FS_THR_ENABLE", 7}, {"FS_GCS_ENABLE", 7}, {"FENCE_ACTION", 4},
+		{"FS_OPTIONS", 18}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		set_up();
+		set_parameter(cases[i].name, cases[i].value);
+		assert_no_order(9);
+		assert_shown(cases[i].name);
+		copter.parameter = NULL; /* the report of this change is lost */
+		assert_int_equal(run(5), BRAKE);
+	}
+}
+
+TEST(px4_sends_the_bytes_of_an_integer)
+{
+	struct hold_parameters px4 = {AUTOPILOT_PX4};
+
+	parameters_read(&px4, (uint8_t[25]){"\3\0\0\0....COM_LOW_BAT_ACT"});
+	parameters_read(&px4, (uint8_t[25]){"\1\0\0\0....COM_RCL_EXCEPT"});
+	assert_string_equal(parameters_fault(&px4).name, "COM_RCL_EXCEPT");
+	parameters_read(&px4, (uint8_t[25]){"\3\0\0\0....COM_RCL_EXCEPT"});
+	assert_null(parameters_fault(&px4).name);
+}
+
+TEST(each_battery_needs_a_known_failsafe)
+{
+	FEED(BATTERY_STATUS, [32] = 1, [35] = 90);
+	set_parameter("BATT2_FS_LOW_ACT", -1);
+	assert_no_order(9);
+	assert_shown("the link");
+	copter.value = 1;
+	assert_no_order(9);
+	assert_shown("BATT2_FS_CRT_ACT");
+}
+
+TEST(a_mission_that_would_restart_is_not_resumed)
+{
+	obey(BRAKE);
+	set_parameter("MIS_RESTART", 1);
+	clear(0, LEG_LANDING, 60);
 	assert_no_order(5);
-	assert_shown("cannot hold");
+}
+
+TEST(an_unknown_battery_level_ends_a_hold_but_a_lost_link_does_not)
+{
+	obey(BRAKE);
+	now += 60000;
+	copter.percent = 255;
+	assert_no_order(29);
+	obey(AUTO);
+	assert_no_order(30);
+}
+
+TEST(a_mode_is_restored_however_late_our_command_arrives)
+{
+	assert_int_equal(run(1), BRAKE);
+	copter.mode = LOITER;
+	assert_no_order(20);
+	accept_order();
+	copter.mode = BRAKE;
+	obey(LOITER);
+	assert_no_order(30);
+}
+
+static void assert_never_resumed(void)
+{
+	assert_no_order(5);
+	clear(status->leg, LEG_LANDING, 60);
+	assert_no_order(5);
+	assert_shown("pilot has control");
+}
+
+TEST(a_pause_just_before_ours_is_the_pilots)
+{
+	assert_int_equal(run(1), BRAKE);
+	copter.mode = BRAKE;
+	assert_no_order(1);
+	accept_order();
+	assert_never_resumed();
+}
+
+TEST(a_hold_whose_answer_is_lost_is_ours)
+{
+	assert_int_equal(run(1), BRAKE);
+	copter.mode = BRAKE;
+	assert_no_order(5);
+	clear(0, LEG_LANDING, 60);
+	obey(AUTO);
+	assert_shown("resumed");
+}
+
+TEST(a_pause_after_the_call_to_take_over_is_the_pilots)
+{
+	for (int i = 0; i < 5; i++)
+		assert_int_equal(run(1), BRAKE);
+	copter.mode = BRAKE;
+	assert_never_resumed();
+}
+
+TEST(a_pause_within_auto_is_the_pilots)
+{
+	clear(0, LEG_LANDING, 60);
+	copter.is_paused = true;
+	assert_no_order(2);
+	clear(0, LEG_LANDING, 0);
+	assert_never_resumed();
+}
+
+TEST(a_short_change_of_mode_ends_our_hold)
+{
+	obey(BRAKE);
+	copter.mode = LOITER;
+	beat();
+	copter.mode = BRAKE;
+	assert_never_resumed();
+}
+
+TEST(a_jump_to_another_leg_ends_our_hold)
+{
+	obey(BRAKE);
+	copter.item = 5;
+	assert_never_resumed();
 }
 
 TEST(a_lost_command_is_repeated)
@@ -237,6 +391,8 @@ TEST(a_failsafe_is_neither_held_nor_resumed)
 	copter.state = MAV_STATE_CRITICAL;
 	clear(0, LEG_LANDING, 60);
 	assert_no_order(5);
+	copter.percent = 10;
+	assert_no_order(5);
 }
 
 TEST(a_low_battery_ends_all_holds)
@@ -291,6 +447,22 @@ TEST(a_low_battery_is_no_reason_to_take_off)
 	assert_no_order(16);
 	obey(BRAKE);
 	assert_no_order(30);
+	clear(1, LEG_TAKE_OFF, 60);
+	assert_no_order(5);
+}
+
+TEST(a_mission_keeps_its_item_if_it_disarms_in_our_hold)
+{
+	touch_down();
+	assert_no_order(16);
+	obey(BRAKE);
+	copter.is_disarmed = true;
+	copter.item = 0;
+	assert_no_order(2);
+	assert_int_equal(copter.ordered_item, 3);
+	assert_int_equal(status->leg, 1);
+	assert_no_order(9); /* the autopilot does not obey */
+	assert_int_equal(status->leg, 0);
 }
 
 TEST(it_does_not_hold_at_lift_off_or_above_that_pad)
@@ -326,14 +498,24 @@ TEST(the_end_of_the_program_leaves_it_held)
 
 TEST(a_new_mission_needs_a_new_clearance)
 {
-	obey(BRAKE);
+	clear(0, LEG_LANDING, 60);
+	copter.north_m = 100;
 	copter.items[2].north_m = 490;
 	FEED(STATUSTEXT, "\6Flight plan received");
-	clear(0, LEG_LANDING, 60);
 	assert_no_order(4);
 	assert_int_equal(status->mission.generation, 2);
 	tracker_clear(&tracker, 1, 0, LEG_LANDING, INT64_MAX, now);
-	assert_no_order(4);
+	copter.north_m = 455;
+	obey(BRAKE);
+}
+
+TEST(a_new_mission_close_to_the_pad_waits_for_the_pilot)
+{
+	clear(0, LEG_LANDING, 60);
+	copter.items[2].north_m = 490;
+	FEED(STATUSTEXT, "\6Flight plan received");
+	obey(BRAKE);
+	assert_never_resumed();
 }
 
 TEST(a_silent_change_is_found_but_a_new_home_is_none)
@@ -394,12 +576,14 @@ TEST(the_plan_follows_a_disarmed_aircraft_at_once)
 
 TEST(the_speed_is_set_again_until_the_autopilot_answers)
 {
-	obey(BRAKE);
+	copter.north_m = 100;
 	memmove(copter.items + 2, copter.items + 1,
 		copter.count++ * sizeof(*copter.items));
 	copter.items[1] = (struct planned){DO_SPEED, 0, 1, 3};
 	copter.item++;
 	run(5);
+	copter.north_m = 470;
+	obey(BRAKE);
 
 	clear(0, LEG_LANDING, 60);
 	obey(AUTO);

@@ -117,3 +117,10 @@ TEST(the_ground_station_is_lost_in_a_hold)
 	replay(FLIGHT("px4_failsafe"));
 	assert_true(status->is_failsafe && !status->is_held);
 }
+
+/* Our hold arrives in that wait, and PX4 takes it for the pilot's takeover. */
+TEST(a_failsafe_is_first)
+{
+	replay(FLIGHT("px4_interrupted"));
+	assert_int_equal(status->mode, FLIGHT_RETURNING);
+}

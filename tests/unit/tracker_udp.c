@@ -18,12 +18,12 @@ enum { COPTER = 2, GROUND_STATION = 6, WAIT_MS = 20000 };
 static struct sockaddr_in address;
 static struct hash key;
 
-static struct autopilot *open_with_key(void)
+static struct autopilot *open_link(bool has_key)
 {
 	char listen[32], path[32];
 	struct setting settings[] = {{"mavlink", .value = listen},
-		{"mavlink-key", .value = path}, {"mavlink-system"},
-		{"lang", .value = "en"}, {"hold"}, {0}};
+		{"mavlink-key", .value = has_key ? path : NULL},
+		{"mavlink-system"}, {"lang", .value = "en"}, {"hold"}, {0}};
 	int fd = socket(AF_INET, SOCK_DGRAM, 0), file = memfd_create("key", 0);
 	socklen_t size = sizeof(address);
 
@@ -73,7 +73,7 @@ static bool receives(int fd, uint32_t message, int timeout_ms)
 
 TEST(only_the_first_sender_with_the_key_is_the_aircraft)
 {
-	struct autopilot *autopilot = open_with_key();
+	struct autopilot *autopilot = open_link(true);
 	int aircraft = socket(AF_INET, SOCK_DGRAM, 0);
 	int other = socket(AF_INET, SOCK_DGRAM, 0);
 	int screen = socket(AF_INET, SOCK_DGRAM, 0);
@@ -96,4 +96,36 @@ TEST(only_the_first_sender_with_the_key_is_the_aircraft)
 	assert_true(receives(aircraft, MAVLINK_STATUSTEXT, WAIT_MS));
 	assert_true(receives(screen, MAVLINK_STATUSTEXT, WAIT_MS));
 	assert_false(receives(other, MAVLINK_STATUSTEXT, 0));
+}
+
+/* Send heartbeats for longer than a silent sender keeps its place. */
+static void beat_long(int disarmed_fd, int armed_fd)
+{
+	for (int i = 0; i < 40; i++) {
+		beat(disarmed_fd, COPTER, 0, NULL);
+		beat(armed_fd, COPTER, MODE_ARMED, NULL);
+		(void)poll(NULL, 0, 100);
+	}
+}
+
+TEST(a_restarted_router_replaces_a_silent_aircraft_but_a_second_one_does_not)
+{
+	struct autopilot *autopilot = open_link(false);
+	int aircraft = socket(AF_INET, SOCK_DGRAM, 0);
+	int other = socket(AF_INET, SOCK_DGRAM, 0);
+	int restarted = socket(AF_INET, SOCK_DGRAM, 0);
+	struct aircraft_status status;
+
+	beat_long(aircraft, other);
+	beat_long(-1, other);
+	autopilot_status(autopilot, &status);
+	assert_false(status.is_armed);
+
+	beat(aircraft, COPTER, 0, NULL);
+	for (int i = 0; i < 5 && !status.is_armed; i++) {
+		beat_long(-1, restarted);
+		autopilot_status(autopilot, &status);
+	}
+	assert_true(status.is_armed);
+	autopilot_close(&autopilot);
 }

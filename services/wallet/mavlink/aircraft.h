@@ -57,7 +57,7 @@ struct aircraft_status {
 	double speed_m_s;               /* over the ground */
 	enum flight_mode mode;
 	bool is_failsafe, is_battery_low;
-	bool can_hold; /* a copter with ArduPilot or PX4 */
+	bool can_hold; /* its type, battery and parameters allow that */
 	bool is_held;  /* by us, in the air or on the pad */
 
 	struct mission_plan mission;

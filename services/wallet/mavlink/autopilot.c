@@ -51,8 +51,8 @@ struct autopilot {
 	struct autopilot_peer screen;
 	uint8_t sequence;
 	time_ms greeted_at;
-	unsigned greetings; /* since the last valid frame */
-	bool has_noted_other;
+	unsigned greetings;          /* since the last valid frame */
+	struct autopilot_peer other; /* `at` is its first frame */
 	struct flight_tracker tracker;
 };
 
@@ -128,11 +128,28 @@ static bool admit(const struct autopilot *self, struct autopilot_peer *peer,
 	return true;
 }
 
+/* A router that restarts has a new address. But an address that has sent beside
+ * the aircraft's for some time is another aircraft, unless it has the key. */
+static bool has_second_aircraft(const struct autopilot *self)
+{
+	return self->key == NULL && self->other.at != 0 &&
+	       !is_from(&self->aircraft, &self->other.route) &&
+	       !reports_is_fresh(self->other.at, self->aircraft.at);
+}
+
+static bool is_other_sender(
+	const struct autopilot *self, const struct udp_route *from, time_ms now)
+{
+	if (is_from(&self->aircraft, from))
+		return false;
+	return reports_is_fresh(self->aircraft.at, now) ||
+	       (has_second_aircraft(self) && is_from(&self->other, from));
+}
+
 static void on_frame(struct autopilot *self, const struct mavlink_frame *frame,
 	const struct udp_route *from, time_ms now)
 {
-	bool is_other = reports_is_fresh(self->aircraft.at, now) &&
-			!is_from(&self->aircraft, from);
+	bool is_other = is_other_sender(self, from, now);
 
 	if (is_other && frame->message == MAVLINK_HEARTBEAT &&
 		frame->payload[4] == TYPE_GROUND_STATION)
@@ -141,12 +158,13 @@ static void on_frame(struct autopilot *self, const struct mavlink_frame *frame,
 		return;
 
 	if (is_other) {
-		if (!self->has_noted_other)
+		if (self->other.at == 0)
 			outbox_note(&self->tracker.out,
 				N_("An autopilot at a second address is "
 				   "ignored. Give each aircraft its own "
 				   "address in --mavlink."));
-		self->has_noted_other = true;
+		if (!has_second_aircraft(self) && !is_from(&self->other, from))
+			self->other = (struct autopilot_peer){*from, .at = now};
 	} else if (admit(self, &self->aircraft, frame, from, now)) {
 		self->greetings = 0;
 		tracker_read(&self->tracker, frame, now);

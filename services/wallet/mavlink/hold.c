@@ -132,7 +132,8 @@ static void restore_speed(const struct hold_turn *t)
 
 static bool must_land(const struct hold_turn *t)
 {
-	return t->status->is_battery_low && !t->hold->is_on_ground;
+	return !t->hold->is_on_ground &&
+	       (t->status->is_battery_low || t->reports->level_heartbeats == 0);
 }
 
 /* Return why the aircraft must not be stopped, or NULL. */
@@ -140,23 +141,21 @@ static const char *obstacle(const struct hold_turn *t)
 {
 	if (t->status->is_failsafe)
 		return N_("failsafe: no hold, no resume");
-	if (must_land(t))
+	if (must_land(t) && t->status->is_battery_low)
 		return N_("battery low: no hold, NOT cleared");
 	if (t->facts->is_too_late || !t->status->can_hold)
 		return N_("NOT cleared and cannot hold: take over");
 	return NULL;
 }
 
-/* PX4's failsafes begin in the mode Hold. ArduCopter changes its mode at once,
- * and also reports a failsafe for a low battery that has no action. */
 static bool should_resume(const struct hold_turn *t)
 {
-	if (t->reports->restarts)
+	if (t->status->is_failsafe ||
+		parameters_restart_mission(&t->reports->parameters))
 		return false;
-	if (t->status->is_failsafe)
-		return must_land(t) &&
-		       t->reports->autopilot == AUTOPILOT_ARDUPILOT;
-	return must_land(t) || (t->facts->is_cleared && t->facts->may_resume);
+	return must_land(t) ||
+	       (t->facts->is_cleared && !t->facts->is_too_early &&
+		       !t->status->is_battery_low);
 }
 
 /* True if the autopilot took our mode, and somebody has changed it back. */
@@ -179,6 +178,14 @@ static bool was_moved(const struct hold_turn *t)
 	return hypot(position_distance(t->hold->place, t->status->position),
 		       t->hold->height_m - t->status->height_m) >
 	       t->hold->radius_m;
+}
+
+/* The pilot starts another mission or leg, also one that needs no clearance. */
+static bool was_replanned(const struct hold_turn *t)
+{
+	return t->hold->generation != 0 &&
+	       (t->hold->generation != t->status->mission.generation ||
+		       t->hold->leg != t->status->leg);
 }
 
 static double speed_of(const struct hold_turn *t)
@@ -214,6 +221,9 @@ static void on_none(const struct hold_turn *t)
 	enter(t->hold, HOLD_STOPPING);
 	t->hold->mission_mode = t->reports->mode;
 	t->hold->item = t->status->item;
+	t->hold->leg = t->status->leg;
+	t->hold->generation = t->status->mission.generation;
+	t->hold->was_paused = false;
 	t->hold->rests = 0;
 	try_mode(t, t->reports->modes->hold);
 }
@@ -222,7 +232,7 @@ static void on_held(const struct hold_turn *t)
 {
 	struct mission_hold *hold = t->hold;
 
-	if (t->reports->mode != t->reports->modes->hold || was_moved(t)) {
+	if (was_moved(t) || was_replanned(t)) {
 		yield(t);
 		return;
 	}
@@ -235,6 +245,10 @@ static void on_held(const struct hold_turn *t)
 	} else if (t->status->is_failsafe) {
 		announce(t, SEVERITY_WARNING,
 			N_("failsafe during the hold: take over"));
+	} else if (t->status->is_battery_low ||
+		   parameters_restart_mission(&t->reports->parameters)) {
+		announce(t, SEVERITY_WARNING,
+			N_("cannot resume the mission: take over"));
 	} else if (!t->facts->is_cleared) {
 		announce(t, SEVERITY_WARNING,
 			hold->is_on_ground
@@ -245,7 +259,11 @@ static void on_held(const struct hold_turn *t)
 
 static void on_stopping(const struct hold_turn *t)
 {
-	if (t->reports->mode == t->hold->sent_mode && is_pending(t)) {
+	/* A pilot who was told to take over may choose the same mode. */
+	bool is_ours = t->hold->accepted_at != 0 ||
+		       (is_pending(t) && t->hold->tries <= TRIES_QUIET);
+
+	if (t->reports->mode == t->hold->sent_mode && is_ours) {
 		enter(t->hold, HOLD_HELD);
 		anchor(t, 2 * MOVED_M + BRAKING_S * speed_of(t));
 		on_held(t);
@@ -270,12 +288,11 @@ static void on_resuming(const struct hold_turn *t)
 		if (t->facts->is_cleared || !must_land(t))
 			announce(t, SEVERITY_NOTICE, N_("mission resumed"));
 		else
-			announce(t, SEVERITY_WARNING,
-				N_("battery low: no hold, NOT cleared"));
+			announce(t, SEVERITY_WARNING, obstacle(t));
 
 		t->hold->speed_tries = SPEED_TRIES;
 	} else if (t->reports->mode != t->reports->modes->hold ||
-		   was_reverted(t) || was_moved(t)) {
+		   was_reverted(t) || was_moved(t) || was_replanned(t)) {
 		yield(t);
 	} else if (should_resume(t)) {
 		try_mode(t, t->hold->mission_mode);
@@ -287,21 +304,93 @@ static void on_resuming(const struct hold_turn *t)
 	}
 }
 
+static bool is_px4_failsafe(const struct autopilot_reports *reports)
+{
+	return reports->autopilot == AUTOPILOT_PX4 &&
+	       reports->status.is_failsafe;
+}
+
+/* Return the mode that the pilot or a failsafe wants. PX4's failsafes wait in
+ * the mode Hold before they act. A command in that time counts as the pilot's
+ * takeover, and switches off that failsafe and later ones. No command starts it
+ * again, so a return must stand in for it. */
+static uint32_t chosen_mode(const struct autopilot_reports *reports)
+{
+	return is_px4_failsafe(reports) &&
+			       reports->mode == reports->modes->hold &&
+			       reports->status.landed != ON_GROUND
+		       ? reports->modes->returns[0]
+		       : reports->mode;
+}
+
 static void on_restoring(const struct hold_turn *t)
 {
 	struct mission_hold *hold = t->hold;
 
 	if (!reports_is_fresh(hold->sent_at, t->now) ||
-		hold->tries > TRIES_QUIET)
+		hold->tries > TRIES_QUIET) {
 		yield(t);
-	else if (t->reports->mode == hold->sent_mode)
+	} else if (t->reports->mode == hold->sent_mode &&
+		   !is_px4_failsafe(t->reports)) {
 		set_mode(t, hold->their_mode);
-	else if (hold->tries > 0 || t->reports->mode != hold->their_mode)
+		if (hold->was_failsafe)
+			announce(t, SEVERITY_CRITICAL,
+				N_("failsafe interrupted: take over"));
+	} else if (hold->tries > 0 ||
+		   chosen_mode(t->reports) != hold->their_mode) {
 		yield(t);
+	}
+}
+
+/* ---- frames ---- */
+
+static void begin_restoring(struct mission_hold *hold,
+	const struct autopilot_reports *reports, time_ms now)
+{
+	enter(hold, HOLD_RESTORING);
+	hold->their_mode = chosen_mode(reports);
+	hold->was_failsafe = is_px4_failsafe(reports);
+	hold->sent_at = now;
+}
+
+static bool is_changing(const struct mission_hold *hold)
+{
+	return hold->stage == HOLD_STOPPING || hold->stage == HOLD_RESUMING;
 }
 
 /* Several heartbeats can arrive between two steps, and each change of mode
  * counts. */
+static void on_heartbeat(struct mission_hold *hold,
+	const struct autopilot_reports *reports, time_ms now)
+{
+	uint32_t mode = chosen_mode(reports);
+
+	if (hold->stage == HOLD_HELD && reports->mode != reports->modes->hold)
+		enter(hold, HOLD_YIELDING);
+	if (!is_changing(hold) || hold->accepted_at != 0)
+		return;
+
+	if (is_px4_failsafe(reports) ||
+		(mode != hold->mission_mode && mode != reports->modes->hold))
+		begin_restoring(hold, reports, now);
+	else if (hold->stage == HOLD_STOPPING && hold->tries == 1)
+		hold->was_paused = mode == reports->modes->hold;
+}
+
+/* Both autopilots answer before a heartbeat shows the new mode. So the last one
+ * has the mode that our command replaced. */
+static void on_accepted(struct mission_hold *hold,
+	const struct autopilot_reports *reports, time_ms now)
+{
+	if (hold->was_paused &&
+		(hold->stage == HOLD_STOPPING || hold->stage == HOLD_HELD))
+		enter(hold, HOLD_YIELDING);
+	else if (is_changing(hold))
+		hold->accepted_at = now;
+	else if (chosen_mode(reports) != hold->sent_mode)
+		begin_restoring(hold, reports, now);
+}
+
 void hold_read(struct mission_hold *hold,
 	const struct autopilot_reports *reports,
 	const struct mavlink_frame *frame, time_ms now)
@@ -313,19 +402,14 @@ void hold_read(struct mission_hold *hold,
 
 	if (is_answer && mavlink_u16(payload) == CMD_CHANGE_SPEED)
 		hold->speed_tries = 0;
-	if (hold->stage != HOLD_STOPPING && hold->stage != HOLD_RESUMING)
+	if (hold->sent_mode == 0 || reports->modes == NULL)
 		return;
 
-	if (is_answer && mavlink_u16(payload) == CMD_SET_MODE &&
-		payload[2] == ACCEPTED)
-		hold->accepted_at = now;
-
-	if (hold->accepted_at == 0 && reports->modes != NULL &&
-		reports->mode != hold->mission_mode &&
-		reports->mode != reports->modes->hold) {
-		enter(hold, HOLD_RESTORING);
-		hold->their_mode = reports->mode;
-	}
+	if (frame->message == MAVLINK_HEARTBEAT)
+		on_heartbeat(hold, reports, now);
+	else if (is_answer && mavlink_u16(payload) == CMD_SET_MODE &&
+		 payload[2] == ACCEPTED)
+		on_accepted(hold, reports, now);
 }
 
 void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
@@ -366,6 +450,9 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 		break;
 	case HOLD_RESTORING:
 		on_restoring(&turn);
+		break;
+	case HOLD_YIELDING:
+		yield(&turn);
 		break;
 	case HOLD_YIELDED:
 		break;

@@ -7,7 +7,8 @@
  *
  * MAVLink cannot change a mode on a condition. So a command leaves only in
  * answer to a heartbeat, together with a request for another one. If that shows
- * that the pilot or a failsafe came first, their mode is restored.
+ * that the pilot or a failsafe came first, their mode is restored, however late
+ * our command arrives.
  */
 #ifndef PERCH_WALLET_MAVLINK_HOLD_H
 #define PERCH_WALLET_MAVLINK_HOLD_H
@@ -20,6 +21,7 @@ enum hold_stage {
 	HOLD_HELD,
 	HOLD_RESUMING,
 	HOLD_RESTORING, /* our command may have replaced somebody's mode */
+	HOLD_YIELDING,  /* the next step tells the pilot */
 	HOLD_YIELDED,   /* no command until the next touchdown or lift-off */
 };
 
@@ -28,8 +30,8 @@ struct hold_facts {
 	bool is_due;      /* the aircraft must stop now unless it is cleared */
 	bool is_too_late; /* a stop would not be safe */
 	bool is_cleared;
-	bool may_resume;
-	double speed_m_s; /* set by the mission; 0: the default */
+	bool is_too_early; /* the planned wait on the pad is not over */
+	double speed_m_s;  /* set by the mission; 0: the default */
 };
 
 /* All zero at first. */
@@ -37,8 +39,12 @@ struct mission_hold {
 	enum hold_stage stage;
 	bool is_on_ground;
 	uint32_t mission_mode; /* the mode before the hold */
-	uint16_t item;         /* the item at that time */
+	uint16_t item;         /* these three at that time */
+	size_t leg;
+	unsigned generation;
+	bool was_paused; /* before the answer to our first command */
 	uint32_t sent_mode, their_mode;
+	bool was_failsafe; /* our command ends a failsafe of PX4 */
 	unsigned tries;
 	unsigned speed_tries;         /* left, to restore the speed */
 	time_ms sent_at, accepted_at; /* the last command; 0: never */

@@ -23,6 +23,16 @@ void outbox_command(struct autopilot_outbox *out, uint8_t system,
 		mavlink_command(system, command, (float[7]){first, second}, 0));
 }
 
+void outbox_parameter(
+	struct autopilot_outbox *out, uint8_t system, const char *name)
+{
+	struct mavlink_frame frame = {.message = MAVLINK_PARAM_REQUEST_READ,
+		.payload = {0xFF, 0xFF, system, COMPONENT_AUTOPILOT}};
+
+	memcpy(frame.payload + 4, name, strlen(name));
+	outbox_frame(out, frame);
+}
+
 static size_t first_line_size(const char *text)
 {
 	if (strlen(text) <= WIDTH)

@@ -22,6 +22,9 @@ void outbox_frame(struct autopilot_outbox *out, struct mavlink_frame frame);
 /* Add a command with two parameters; the others are 0. */
 void outbox_command(struct autopilot_outbox *out, uint8_t system,
 	enum mav_cmd command, float first, float second);
+/* Add a request for a parameter. Its name has up to 16 bytes. */
+void outbox_parameter(
+	struct autopilot_outbox *out, uint8_t system, const char *name);
 /* Add a text for the ground station, as autopilot_show describes. */
 void outbox_text(struct autopilot_outbox *out, enum mav_severity severity,
 	const char *text);

@@ -5,7 +5,9 @@
 #include <math.h>
 #include <string.h>
 
-enum { REQUEST_MS = 3000, BATTERY_LOW_PERCENT = 20, PARAMETER_NAME_SIZE = 16 };
+#include "po/po.h"
+
+enum { REQUEST_MS = 3000, BATTERY_LOW_PERCENT = 20, LEVEL_HEARTBEATS = 30 };
 
 /* A rate is requested only if it is too low, because a ground station on the
  * same link may want a higher one. */
@@ -58,14 +60,18 @@ static void on_heartbeat(
 	bool is_armed = (payload[6] & MODE_ARMED) != 0;
 
 	/* Parameters and battery may have changed since the last flight. */
-	if (is_armed != status->is_armed)
-		reports->has_restart = status->is_battery_low = false;
+	if (is_armed != status->is_armed) {
+		parameters_refresh(&reports->parameters);
+		status->is_battery_low = false;
+	}
+	if (reports->level_heartbeats > 0)
+		reports->level_heartbeats--;
 
 	reports->heartbeat_at = now;
 	reports->mode = (uint32_t)mavlink_i32(payload);
 	reports->is_copter =
 		memchr(copters, payload[4], sizeof(copters)) != NULL;
-	reports->autopilot = payload[5];
+	reports->autopilot = reports->parameters.autopilot = payload[5];
 	if (reports->autopilot == AUTOPILOT_ARDUPILOT)
 		reports->modes = reports->is_copter ? &arducopter : &arduplane;
 	else
@@ -101,8 +107,17 @@ static void on_landed(
 }
 
 static void on_item(
-	struct autopilot_reports *reports, uint16_t item, time_ms now)
+	struct autopilot_reports *reports, const uint8_t *payload, time_ms now)
 {
+	enum { STATE_PAUSED = 4, IN_MISSION_MODE = 1 };
+	uint16_t item = mavlink_u16(payload);
+
+	if (reports->modes == &arducopter && payload[4] == STATE_PAUSED &&
+		payload[5] == IN_MISSION_MODE)
+		reports->pauses++;
+	else
+		reports->pauses = 0;
+
 	if (item == reports->status.item)
 		return;
 	reports->status.item = item;
@@ -113,9 +128,16 @@ static void on_item(
 
 /* A battery stays low until disarming: its voltage recovers under less load,
  * and the next report may be about another battery. */
-static void on_battery(struct aircraft_status *status, const uint8_t *payload)
+static void on_battery(
+	struct autopilot_reports *reports, const uint8_t *payload)
 {
 	enum { CHARGE_LOW = 2, CHARGE_FAILED = 5 };
+	struct aircraft_status *status = &reports->status;
+
+	if (payload[32] < 16)
+		reports->parameters.batteries |= (uint16_t)(1 << payload[32]);
+	if (payload[35] <= 100)
+		reports->level_heartbeats = LEVEL_HEARTBEATS;
 
 	if (!status->is_armed)
 		status->is_battery_low = false;
@@ -144,10 +166,7 @@ static void on_parameter(
 	const char *name = (const char *)payload + 8;
 	double value = mavlink_float(payload);
 
-	if (strncmp(name, "MIS_RESTART", PARAMETER_NAME_SIZE) == 0) {
-		reports->has_restart = true;
-		reports->restarts = value != 0;
-	}
+	parameters_read(&reports->parameters, payload);
 	for (const struct speed_parameter *p = speeds; p->name != NULL; p++) {
 		double speed = value * p->unit_m_s;
 
@@ -155,16 +174,6 @@ static void on_parameter(
 			speed >= 0.1 && speed <= 100)
 			reports->cruise_m_s = speed;
 	}
-}
-
-static void request_parameter(
-	struct autopilot_outbox *out, uint8_t system, const char *name)
-{
-	struct mavlink_frame frame = {.message = MAVLINK_PARAM_REQUEST_READ,
-		.payload = {0xFF, 0xFF, system, COMPONENT_AUTOPILOT}};
-
-	memcpy(frame.payload + 4, name, strlen(name));
-	outbox_frame(out, frame);
 }
 
 /* ---- all reports ---- */
@@ -181,9 +190,9 @@ void reports_read(struct autopilot_reports *reports,
 	else if (frame->message == MAVLINK_EXTENDED_SYS_STATE)
 		on_landed(reports, payload[1], now);
 	else if (frame->message == MAVLINK_MISSION_CURRENT)
-		on_item(reports, mavlink_u16(payload), now);
+		on_item(reports, payload, now);
 	else if (frame->message == MAVLINK_BATTERY_STATUS)
-		on_battery(&reports->status, payload);
+		on_battery(reports, payload);
 	else if (frame->message == MAVLINK_PARAM_VALUE)
 		on_parameter(reports, payload);
 	else if (frame->message == MAVLINK_HOME_POSITION)
@@ -214,10 +223,25 @@ static void request_missing(
 
 	for (const struct speed_parameter *p = speeds; p->name != NULL; p++) {
 		if (reports->cruise_m_s == 0 && p->modes == reports->modes)
-			request_parameter(out, system, p->name);
+			outbox_parameter(out, system, p->name);
 	}
-	if (reports->modes == &arducopter && !reports->has_restart)
-		request_parameter(out, system, "MIS_RESTART");
+	if (reports->is_copter)
+		parameters_request(&reports->parameters, out, system);
+}
+
+struct hold_fault reports_hold_fault(const struct autopilot_reports *reports)
+{
+	if (reports->modes == NULL || !reports->is_copter)
+		return (struct hold_fault){"the aircraft's type",
+			N_("--hold has no effect, because this is no copter "
+			   "with ArduPilot or PX4. The pilot must wait for "
+			   "each clearance.")};
+	if (reports->level_heartbeats == 0)
+		return (struct hold_fault){"the battery monitor",
+			N_("--hold has no effect, because the autopilot "
+			   "reports no battery level. Set up its battery "
+			   "monitor.")};
+	return parameters_fault(&reports->parameters);
 }
 
 void reports_step(struct autopilot_reports *reports,
@@ -230,9 +254,13 @@ void reports_step(struct autopilot_reports *reports,
 		has_link &&
 		reports_is_fresh(reports->at[REPORT_POSITION], now) &&
 		reports_is_fresh(reports->at[REPORT_LANDED], now);
-	status->can_hold = reports->modes != NULL && reports->is_copter &&
-			   !reports->restarts;
+	status->can_hold = reports_hold_fault(reports).name == NULL;
 	status->mode = flight_mode_of(reports->modes, reports->mode);
+	/* MAV_CMD_DO_PAUSE_CONTINUE leaves ArduCopter in AUTO. A single such
+	 * report can also come at the start of that mode. */
+	if (status->mode == FLIGHT_MISSION && status->is_armed &&
+		reports->pauses > 1)
+		status->mode = FLIGHT_PILOT;
 
 	if (has_link && now >= reports->request_at) {
 		request_missing(reports, out);

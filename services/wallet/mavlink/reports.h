@@ -5,7 +5,7 @@
 #define PERCH_WALLET_MAVLINK_REPORTS_H
 
 #include "aircraft.h"
-#include "outbox.h"
+#include "parameters.h"
 
 enum { REPORTS_SILENT_MS = 3000 };
 
@@ -32,9 +32,13 @@ struct autopilot_reports {
 	bool is_copter;
 	double home_m; /* above the sea */
 	double sink_m_s;
-	double cruise_m_s;          /* its parameter; 0: unknown */
-	bool has_restart, restarts; /* ArduPilot's MIS_RESTART */
-	time_ms item_since;         /* first report of the current item */
+	double cruise_m_s; /* its parameter; 0: unknown */
+	struct hold_parameters parameters;
+	/* Heartbeats until the battery's level counts as unknown. A time would
+	 * also run out while the link is lost. */
+	unsigned level_heartbeats;
+	unsigned pauses;    /* reports in a row of a pause within AUTO */
+	time_ms item_since; /* first report of the current item */
 	bool saw_item_begin;
 	time_ms descent_since; /* first report of LANDING */
 
@@ -49,6 +53,7 @@ void reports_read(struct autopilot_reports *reports,
 /* Update is_connected and can_hold, and add the requests that are due. */
 void reports_step(struct autopilot_reports *reports,
 	struct autopilot_outbox *out, time_ms now);
+struct hold_fault reports_hold_fault(const struct autopilot_reports *reports);
 bool reports_is_fresh(time_ms at, time_ms now);
 
 #endif

@@ -3,12 +3,14 @@
 #include "tracker.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "po/po.h"
 
 enum {
 	LISTEN_MS = 1500, /* each autopilot sends a heartbeat in this time */
+	ANSWER_MS = 7000, /* for a request, with repeats */
 	CRUISE_M_S = 5,   /* if the autopilot's parameter is unknown */
 	PAD_CLEAR_M = 30, /* distance of a hold from the pads */
 	REACTION_S = 3,   /* wait for a heartbeat, one lost command, the link */
@@ -49,6 +51,17 @@ static void listen_to(
 		tracker->has_noted_several ? INT64_MAX : now + LISTEN_MS;
 }
 
+/* ArduCopter resets its mission to item 0 when it disarms. After our hold on a
+ * pad, it would fly the first leg again from there. */
+static bool has_lost_item(const struct flight_tracker *tracker,
+	const struct mavlink_frame *frame, time_ms now)
+{
+	return frame->message == MAVLINK_MISSION_CURRENT &&
+	       mavlink_u16(frame->payload) == 0 &&
+	       tracker->reports.autopilot == AUTOPILOT_ARDUPILOT &&
+	       tracker->download.is_current && now < tracker->keep_item_until;
+}
+
 void tracker_read(struct flight_tracker *tracker,
 	const struct mavlink_frame *frame, time_ms now)
 {
@@ -62,6 +75,11 @@ void tracker_read(struct flight_tracker *tracker,
 		listen_to(tracker, frame->system, now);
 
 	download_read(&tracker->download, &tracker->out, reports, frame, now);
+	if (has_lost_item(tracker, frame, now)) {
+		outbox_command(&tracker->out, frame->system,
+			CMD_SET_MISSION_CURRENT, reports->status.item, 0);
+		return;
+	}
 	reports_read(reports, frame, now);
 	hold_read(&tracker->hold, reports, frame, now);
 	if (frame->message != MAVLINK_HEARTBEAT)
@@ -71,6 +89,8 @@ void tracker_read(struct flight_tracker *tracker,
 	if (was_armed && !reports->status.is_armed)
 		memset(tracker->cleared_until, 0,
 			sizeof(tracker->cleared_until));
+	if (!was_armed && reports->status.is_armed)
+		tracker->noted_fault = NULL;
 	if (!had_link || (!was_armed && reports->status.is_armed))
 		download_refresh(&tracker->download, now);
 }
@@ -203,7 +223,7 @@ static void check_take_off(
 	facts->is_too_late = delay == 0;
 	facts->is_cleared = tracker->cleared_until[status->leg][LEG_TAKE_OFF] >
 			    now + GROUND_LEAD_MS;
-	facts->may_resume = facts->may_resume && left <= 0;
+	facts->is_too_early = left > 0;
 }
 
 static void check_landing(struct flight_tracker *tracker,
@@ -256,7 +276,6 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 		.is_due = is_descending,
 		.is_too_late = is_descending &&
 			       (status->height_m < LOW_M || may_touch),
-		.may_resume = tracker->download.is_current,
 		.speed_m_s =
 			rest.speed_m_s != start.cruise_m_s ? rest.speed_m_s : 0,
 	};
@@ -270,25 +289,31 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 		check_take_off(tracker, &facts, now);
 	else if (status->landed != UNDEFINED)
 		check_landing(tracker, &facts, &rest, now);
+
+	/* A mission that we have not read yet may land elsewhere. */
+	if (!tracker->download.is_current)
+		facts.is_cleared = false;
 	return facts;
 }
 
-static void note_no_hold(struct flight_tracker *tracker)
+static void note_no_hold(struct flight_tracker *tracker, time_ms now)
 {
-	if (tracker->reports.status.can_hold || tracker->has_noted_no_hold)
-		return;
+	struct hold_fault fault = reports_hold_fault(&tracker->reports);
+	char text[MAVLINK_TEXT_MAX];
 
-	tracker->has_noted_no_hold = true;
-	outbox_text(
-		&tracker->out, SEVERITY_WARNING, "cannot hold this aircraft");
-	outbox_note(&tracker->out,
-		tracker->reports.restarts
-			? N_("--hold has no effect, because the mission would "
-			     "start again after a hold. Set the autopilot's "
-			     "MIS_RESTART to 0.")
-			: N_("--hold has no effect, because this is no copter "
-			     "with ArduPilot or PX4. The pilot must wait for "
-			     "each clearance."));
+	if (now < tracker->begin_at + ANSWER_MS ||
+		fault.name == tracker->noted_fault)
+		return;
+	tracker->noted_fault = fault.name;
+	if (fault.name == NULL) {
+		outbox_text(&tracker->out, SEVERITY_NOTICE, "can hold now");
+		outbox_note(&tracker->out, N_("can hold now"));
+		return;
+	}
+
+	snprintf(text, sizeof(text), "cannot hold: check %s", fault.name);
+	outbox_text(&tracker->out, SEVERITY_WARNING, text);
+	outbox_note(&tracker->out, fault.note);
 }
 
 void tracker_step(struct flight_tracker *tracker, time_ms now)
@@ -309,8 +334,12 @@ void tracker_step(struct flight_tracker *tracker, time_ms now)
 	struct hold_facts facts = find_facts(tracker, now);
 	if (tracker->may_hold && tracker->has_heartbeat &&
 		reports->heartbeat_at == now && status->is_connected) {
-		note_no_hold(tracker);
+		note_no_hold(tracker, now);
 		hold_step(&tracker->hold, &tracker->out, reports, &facts, now);
+		if (hold_is_ours(&tracker->hold) && status->landed == ON_GROUND)
+			tracker->keep_item_until = now + ANSWER_MS;
+		else if (status->is_armed)
+			tracker->keep_item_until = 0;
 	}
 	tracker->has_heartbeat = false;
 

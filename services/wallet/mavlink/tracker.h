@@ -16,7 +16,9 @@ struct flight_tracker {
 	uint8_t system; /* 0: that of the only autopilot on the link */
 
 	time_ms begin_at; /* end of the time in which it only listens */
-	bool has_begun, has_noted_several, has_noted_no_hold;
+	bool has_begun, has_noted_several;
+	const char *noted_fault; /* its name; since the last arming */
+	time_ms keep_item_until;
 	bool has_heartbeat; /* since the last step */
 	struct autopilot_reports reports;
 	struct mission_download download;
