@@ -116,6 +116,8 @@ struct driver {
 	/* A new state of a pad counts when it has lasted this long, because
 	 * sensors flicker and aircraft bounce (driver_settle). */
 	time_ms settle_ms;
+	/* Default length of a clearance to land; 0: that of a take-off. */
+	time_ms landing_ms;
 	/* Read the settings and open the device. A wrong setting ends the
 	 * program: call driver_refuse or options_refuse. A device that does not
 	 * answer yet is no error. */

@@ -36,8 +36,8 @@ static const struct setting own[] = {
 	{"node", "NAME", "name of the node to contact first"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"clearance", "TIME",
-		"how long a clearance is valid, 15s to 290s (default: 60s)",
-		"60s"},
+		"how long a clearance is valid, 15s to 290s (default: 60s, and "
+		"180s for a landing with the driver mavlink)"},
 	{"weather-span", "TIME",
 		"report the worst weather of this time, 1s to 30m (default: "
 		"2m)",
@@ -307,11 +307,13 @@ static int run(struct controller *controller)
 	struct core_config config = {.interlock = &controller->orders.interlock,
 		.check_aircraft = controller->driver->check_aircraft,
 		.device = &controller->device};
-	time_ms clearance;
+	const char *length = options_text(&options, "clearance");
+	time_ms clearance = 60000;
 
-	if (duration_parse(options_text(&options, "clearance"), &clearance) !=
-			ERR_OK ||
-		clearance < CORE_CLEARANCE_MIN || clearance > 290000)
+	if (length == NULL)
+		config.landing_ms = controller->driver->landing_ms;
+	else if (duration_parse(length, &clearance) != ERR_OK ||
+		 clearance < CORE_CLEARANCE_MIN || clearance > 290000)
 		options_refuse(&options, "clearance", "from 15s to 290s");
 	config.clearance_ms = clearance;
 	if (duration_parse(options_text(&options, "weather-span"),

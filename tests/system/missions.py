@@ -130,6 +130,8 @@ def a_delivery_with_a_rival_and_a_restart():
         one.take_off("kansai/A", leg=1)
         one.approach("haneda/A")
         one.reads("CLEARED to land haneda/A")
+        landing = one.steps("arrival", "cleared")[-1]
+        expect(landing["until"] - landing["start"] > 150000, "too short for a descent")
         c.wallet("haneda", "revoke", one.steps("arrival", "cleared")[-1]["reservation"])
         one.reads("NOT cleared")
         one.land("haneda/A")

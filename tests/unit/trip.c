@@ -125,18 +125,12 @@ TEST(windows_hold_the_pad_between_flights)
 	assert_int_equal(route.hops[0].start[LEG_LANDING], 190000);
 }
 
-TEST(a_landing_is_requested_when_a_clearance_would_cover_it)
+TEST(a_landing_is_requested_near_its_pad)
 {
 	take_off();
 	assert_int_equal(needs_at(0), 0);
 	aircraft.is_near = true;
-	goal.clearance_ms = 120000;
 	assert_int_equal(needs_at(1), REQUEST);
-	goal.clearance_ms = 60000;
-	assert_int_equal(needs_at(2), 0);
-	aircraft.is_held = true;
-	assert_int_equal(needs_at(3), REQUEST);
-	aircraft.is_held = false;
 	aircraft.mode = FLIGHT_PILOT;
 	assert_int_equal(needs_at(4), REQUEST);
 	assert_int_equal(needs_at(250), REQUEST | EXTENSION);

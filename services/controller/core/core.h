@@ -129,8 +129,9 @@ struct core_event {
 
 struct core_config {
 	char port[DRIVER_NAME_SIZE];
-	int64_t clearance_ms;              /* how long a clearance lasts */
-	int64_t weather_ms;                /* span of a weather report */
+	int64_t clearance_ms; /* how long a clearance lasts */
+	int64_t landing_ms;   /* the same for a landing, if not 0 */
+	int64_t weather_ms;   /* span of a weather report */
 	const struct interlock *interlock; /* open orders */
 	/* The driver's function, or NULL, and its argument once it is open. */
 	enum err (*check_aircraft)(const void *device, const char *aircraft);

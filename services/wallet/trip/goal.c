@@ -13,9 +13,6 @@ enum {
 	UNREPORTED_MS = 20000, /* a port reports a take-off sooner */
 	NEAR_M = 20,
 	NEAR_S = 6,
-	/* From the estimated touchdown to a clearance's end. ArduCopter has
-	   taken 56 s for an estimate of 45 s. */
-	MARGIN_MS = 25000,
 	/* The slower of ArduCopter's and PX4's defaults. */
 	CRUISE_M_S = 5,
 	DESCENT_MS_PER_M = 667,
@@ -50,19 +47,6 @@ static const struct site *booked_site(
 	return NULL;
 }
 
-/* True if a clearance would end before the touchdown, and can still wait. The
- * ledger renews one only after its end, and a touchdown between the two is an
- * incursion. */
-static bool is_too_soon(
-	const struct goal *goal, const struct aircraft_status *aircraft)
-{
-	return goal->clearance_ms != 0 &&
-	       goal->remaining_ms + MARGIN_MS > goal->clearance_ms &&
-	       aircraft->landed != LANDING &&
-	       position_distance(aircraft->position, goal->site->position) >
-		       NEAR_M;
-}
-
 void goal_update(struct goal *goal, const struct sites *sites,
 	const struct aircraft_status *aircraft, const struct trip_route *route,
 	const struct perch_reservation *landing, time_ms now)
@@ -94,8 +78,6 @@ void goal_update(struct goal *goal, const struct sites *sites,
 		goal->is_near |= is_waiting;
 	}
 
-	if (goal->site != NULL && !is_waiting && is_too_soon(goal, aircraft))
-		goal->is_near = false;
 	goal->must_land = aircraft->is_failsafe || aircraft->is_battery_low;
 	if (goal->site != before || goal->since == 0) {
 		goal->since = now;

@@ -19,9 +19,8 @@ struct goal {
 	time_ms remaining_ms;    /* estimated time to the touchdown */
 	bool is_near;            /* the clearance is needed now */
 	bool must_land;          /* a failsafe, or a low battery */
-	time_ms clearance_ms; /* input: expected length of a clearance, or 0 */
-	time_ms since;        /* `site` has not changed since then */
-	time_ms waits_since;  /* near and not cleared since then, or 0 */
+	time_ms since;           /* `site` has not changed since then */
+	time_ms waits_since;     /* near and not cleared since then, or 0 */
 };
 
 /* Update the goal of a flight under way. `route`: the rest of its mission. */

@@ -89,10 +89,6 @@ static void verify(struct trip *trip, enum leg_end end)
 		return;
 
 	trip->stage.proofs[end] = proof;
-	/* The ledger lacks a port's --clearance, so expect that of the last
-	 * port. */
-	if (proof.until < leg->reservation.end)
-		trip->stage.goal.clearance_ms = proof.until - proof.from;
 	if (leg->is_arrival &&
 		proof.until < perch_now() + trip->stage.goal.remaining_ms)
 		trip_report(trip, "short_clearance",

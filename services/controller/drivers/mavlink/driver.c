@@ -276,6 +276,8 @@ const struct driver driver_mavlink = {
 	.name = "mavlink",
 	.size = sizeof(struct mav),
 	.settings = settings,
+	/* ArduCopter needs about 100 s to descend from 120 m. */
+	.landing_ms = 180000,
 	.open = mav_open,
 	.end = mav_end,
 	.poll = mav_poll,
