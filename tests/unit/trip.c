@@ -149,7 +149,13 @@ TEST(only_an_aircraft_that_must_land_has_an_emergency)
 	assert_int_equal(needs_at(10), MOVE);
 	assert_int_equal(needs_at(60), MOVE);
 	aircraft.is_failsafe = true;
-	assert_int_equal(needs_at(61), MOVE | EMERGENCY);
+	assert_int_equal(needs_at(61), MOVE);
+	assert_int_equal(needs_at(73), MOVE | EMERGENCY);
+
+	take_off();
+	aircraft.is_near = aircraft.is_held = aircraft.is_failsafe = true;
+	assert_int_equal(needs_at(0), REQUEST);
+	assert_int_equal(needs_at(60), REQUEST);
 
 	take_off();
 	aircraft.is_battery_low = aircraft.is_near = true;

@@ -115,10 +115,13 @@ static bool declare_emergency(struct trip *trip)
 	uint64_t request;
 
 	perch_tx_start(&tx, PERCH_ALL);
-	return perch_tx_declare_emergency(&tx, &landing_of(trip)->id,
-		       site->port, site->pad) == PERCH_OK &&
-	       wallet_send(trip->wallet, &tx, &request).exit_code ==
-		       EXIT_GRANTED;
+	if (perch_tx_declare_emergency(&tx, &landing_of(trip)->id, site->port,
+		    site->pad) != PERCH_OK ||
+		wallet_send(trip->wallet, &tx, &request).exit_code !=
+			EXIT_GRANTED)
+		return false;
+	trip->flight.legs[LEG_LANDING].is_emergency = true;
+	return true;
 }
 
 /* Return true if the reservation must be read again. */
@@ -135,7 +138,7 @@ static bool change_landing(struct trip *trip, struct landing_needs needs)
 	}
 	if (needs.move && is_pad_ready(trip, trip->stage.goal.site) &&
 		change_window(trip, true)) {
-		trip->stage.goal.waits_since = 0;
+		trip->stage.goal.urgent_since = 0;
 		return true;
 	}
 	return (needs.emergency && declare_emergency(trip)) ||
@@ -157,9 +160,13 @@ void trip_serve_landing(struct trip *trip)
 	/* The ledger may not answer, and the pilot must not wait for that. */
 	trip_show_clearance(trip, LEG_LANDING, goal->site);
 
-	/* Only a request and an emergency work without an evaluator. */
-	if (trip->stage.is_stale)
+	/* Only a request and an emergency work without an evaluator. On the
+	 * booked pad, an emergency could end a clearance that was not seen. */
+	if (trip->stage.is_stale) {
 		needs.booking = needs.move = needs.extension = false;
+		needs.emergency &= !leg->is_emergency &&
+				   !site_is_booked(goal->site, landing);
+	}
 	if (change_landing(trip, needs))
 		return;
 

@@ -78,16 +78,19 @@ void goal_update(struct goal *goal, const struct sites *sites,
 		goal->is_near |= is_waiting;
 	}
 
-	goal->must_land = aircraft->is_failsafe || aircraft->is_battery_low;
+	/* An aircraft that hovers in a failsafe may yet return to its home. */
+	bool must_land = aircraft->is_battery_low ||
+			 (aircraft->is_failsafe && !is_waiting);
 	if (goal->site != before || goal->since == 0) {
 		goal->since = now;
-		goal->waits_since = 0;
+		goal->urgent_since = 0;
 	}
-	if (!goal->is_near || (landing->state == PERCH_CLEARED &&
-				      site_is_booked(goal->site, landing)))
-		goal->waits_since = 0;
-	else if (goal->waits_since == 0)
-		goal->waits_since = now;
+	if (!must_land || !goal->is_near ||
+		(landing->state == PERCH_CLEARED &&
+			site_is_booked(goal->site, landing)))
+		goal->urgent_since = 0;
+	else if (goal->urgent_since == 0)
+		goal->urgent_since = now;
 }
 
 struct landing_needs goal_needs(const struct goal *goal,
@@ -113,9 +116,8 @@ struct landing_needs goal_needs(const struct goal *goal,
 		return (struct landing_needs){0};
 
 	bool is_usable = is_there && landing->state == PERCH_CONFIRMED;
-	time_ms urgent_ms = goal->must_land && goal->waits_since != 0
-				    ? now - goal->waits_since
-				    : 0;
+	time_ms urgent_ms =
+		goal->urgent_since != 0 ? now - goal->urgent_since : 0;
 	bool is_too_early = urgent_ms >= SETTLE_MS &&
 			    landing->start > now + PATIENCE_MS / 2;
 	/* The pilot may be about to fly to the pad of a declared emergency. */

@@ -18,9 +18,10 @@ struct goal {
 	const struct site *site; /* NULL: no pad */
 	time_ms remaining_ms;    /* estimated time to the touchdown */
 	bool is_near;            /* the clearance is needed now */
-	bool must_land;          /* a failsafe, or a low battery */
 	time_ms since;           /* `site` has not changed since then */
-	time_ms waits_since;     /* near and not cleared since then, or 0 */
+	/* Since then, the aircraft must land, is near and is not cleared; or 0.
+	 */
+	time_ms urgent_since;
 };
 
 /* Update the goal of a flight under way. `route`: the rest of its mission. */

@@ -141,7 +141,10 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 	const char *code = "not_cleared";
 	char when[CLOCK_SIZE];
 
-	if (leg->is_emergency)
+	if (leg->is_emergency && trip->aircraft.is_held)
+		trip_status(trip, "emergency",
+			N_("EMERGENCY at %s: land by hand"), pad);
+	else if (leg->is_emergency)
 		trip_status(trip, "emergency",
 			N_("EMERGENCY at %s: check the pad"), pad);
 	else if (!leg->is_arrival && trip->flight.is_aborted)
