@@ -205,12 +205,13 @@ bool wallet_wait(
  * final height and waits until the evaluator has reached it. It waits for a
  * part of --timeout only, and then reads all the same: every answer names its
  * height, so an old one can be recognised. */
-void wallet_await_evaluator(struct wallet *wallet)
+bool wallet_await_evaluator(struct wallet *wallet)
 {
 	static const struct perch_key nobody = {{0}};
 	struct perch_event event;
 	uint64_t request, height = 0;
 	int64_t wait_ms = wallet->timeout_ms / CATCH_UP_PART, until;
+	bool is_behind = false;
 
 	if (wait_ms < CATCH_UP_MS)
 		wait_ms = CATCH_UP_MS;
@@ -224,12 +225,15 @@ void wallet_await_evaluator(struct wallet *wallet)
 		if (perch_history(wallet->client, NULL, &nobody, NULL, 0,
 			    &request) != PERCH_OK ||
 			!wallet_wait(wallet, request, &event) ||
-			event.type != PERCH_EVENT_HISTORY ||
-			event.history->as_of.height >= height)
+			event.type != PERCH_EVENT_HISTORY)
+			break;
+		is_behind = event.history->as_of.height < height;
+		if (!is_behind)
 			break;
 		perch_next(wallet->client, &event, CATCH_UP_STEP_MS);
 	}
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	return !is_behind;
 }
 
 int wallet_close(struct wallet *wallet, int code)

@@ -75,7 +75,8 @@ static bool has_caught_up(struct trip *trip)
 {
 	struct perch_reservation last;
 
-	wallet_await_evaluator(trip->wallet);
+	if (!wallet_await_evaluator(trip->wallet))
+		return false;
 	if (trip->has_new_booking &&
 		stops_reservation(trip->wallet,
 			&trip->own[(trip->own_count - 1) % HALVES], &last))
@@ -229,6 +230,12 @@ void trip_find_later(struct trip *trip)
 
 void trip_forget(struct trip *trip)
 {
+	/* A used clearance has a valid proof until it expires. */
+	for (size_t i = 0; i < 2 && trip->stage.was_in_air; i++) {
+		if (trip->stage.proofs[i].height > trip->used_height)
+			trip->used_height = trip->stage.proofs[i].height;
+	}
+
 	trip->booked_count = 0;
 	follow_first(trip);
 	trip->stage = (struct trip_stage){0};
@@ -415,6 +422,8 @@ static int book_route(struct trip *trip, struct trip_route *route, size_t first,
 		}
 	}
 
+	if (result.exit_code == EXIT_UNKNOWN)
+		trip->pending_until = result.valid_until;
 	trip->flight.quotes.was_refused = booking.quotes.was_refused;
 	trip->stage.change_at = perch_now() + REFUSED_PAUSE_MS;
 	trip_status(trip, "not_reserved", N_("NOT cleared: not booked, %s"),
@@ -529,6 +538,10 @@ int trip_book(struct trip *trip)
 		trip_status(trip, "bad_mission",
 			N_("NOT cleared: the mission uses no pad of "
 			   "--mavlink-pads"));
+		return TRIP_GOES_ON;
+	} else if (perch_now() < trip->pending_until) {
+		/* A second booking would find its pads taken by the first, and
+		 * move behind it. */
 		return TRIP_GOES_ON;
 	} else {
 		trip->stage.change_at = 0;

@@ -154,6 +154,10 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 			N_("NOT cleared: no answer from the ledger"));
 	else if (r->state > PERCH_CLEARED || perch_now() >= r->end)
 		trip_status(trip, code, N_("NOT cleared: no slot at %s"), pad);
+	else if (leg->ask_at != 0 && leg->sent_nonce > leg->granted_nonce &&
+		 leg->sent_nonce > r->nonce)
+		trip_status(trip, code,
+			N_("NOT cleared: request not on the ledger"));
 	else if (perch_now() + FLIGHT_ASK_AGAIN_MS < r->start)
 		trip_status(trip, code, N_("NOT cleared: %s slot at %s"), pad,
 			clock_text(when, r->start));
@@ -182,7 +186,7 @@ static bool is_routine_wait(struct trip *trip, enum leg_end end)
 
 	if (*since == 0 || (end == LEG_TAKE_OFF && trip->stage.is_resting))
 		*since = perch_now();
-	return trip->stage.proofs[end].until == 0 &&
+	return trip->stage.proofs[end].until == 0 && !trip->aircraft.is_held &&
 	       !trip->flight.legs[end].is_emergency &&
 	       !trip->flight.is_aborted && perch_now() < *since + ROUTINE_MS;
 }
@@ -191,8 +195,7 @@ void trip_show_clearance(
 	struct trip *trip, enum leg_end end, const struct site *site)
 {
 	const struct leg *leg = &trip->flight.legs[end];
-	time_ms until = goal_cleared_until(
-		site, &leg->reservation, &trip->stage.proofs[end], perch_now());
+	time_ms until = trip_cleared_until(trip, end, site);
 	char when[CLOCK_SIZE];
 
 	clock_text(when, until);
@@ -204,6 +207,9 @@ void trip_show_clearance(
 	else if (until != 0 && end == LEG_TAKE_OFF)
 		trip_status(trip, "cleared", N_("CLEARED take-off %s until %s"),
 			site->name, when);
+	else if (until != 0 && trip->stage.is_stale)
+		trip_status(trip, "unconfirmed",
+			N_("ledger silent: check %s, then land"), site->name);
 	else if (until != 0)
 		trip_status(trip, "cleared", N_("CLEARED to land %s until %s"),
 			site->name, when);

@@ -19,6 +19,8 @@ enum {
 	DOWN_MS = 8000,    /* by then, a port has reported a landing */
 	HISTORY_MS = 8000, /* a silent evaluator delays a round by so much */
 	UNREPORTED_MS = 120000,
+	COMPARE_MS = 2000, /* between two checks of the evaluator's height */
+	BEHIND_MS = 6000,
 	ASK_AHEAD_MS = 20000, /* from a request to the end of a planned stop */
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
 };
@@ -85,7 +87,8 @@ static void verify(struct trip *trip, enum leg_end end)
 		leg->cleared_height == 0 ||
 		!clearance_verify(trip->wallet, &proof, leg->cleared_height,
 			&leg->reservation.id, &expected) ||
-		proof.nonce < leg->granted_nonce)
+		proof.nonce < leg->granted_nonce ||
+		proof.height <= trip->used_height)
 		return;
 
 	trip->stage.proofs[end] = proof;
@@ -94,6 +97,16 @@ static void verify(struct trip *trip, enum leg_end end)
 		trip_report(trip, "short_clearance",
 			N_("clearance may end before touchdown"));
 	flight_write_clearance(&trip->flight, leg);
+}
+
+/* An evaluator that has lost its nodes still answers, and would hide a
+ * revocation. */
+static bool is_evaluator_behind(struct trip *trip)
+{
+	if (perch_now() >= trip->current_at + COMPARE_MS &&
+		wallet_await_evaluator(trip->wallet))
+		trip->current_at = perch_now();
+	return perch_now() >= trip->current_at + BEHIND_MS;
 }
 
 static void read_ledger(struct trip *trip)
@@ -117,6 +130,7 @@ static void read_ledger(struct trip *trip)
 		trip->booked[0].halves[end] = leg->reservation;
 		verify(trip, end);
 	}
+	trip->stage.is_stale = is_evaluator_behind(trip);
 
 	/* The history has no entry when a landing becomes airborne. */
 	struct perch_reservation live = flight->legs[LEG_LANDING].reservation;
@@ -124,6 +138,17 @@ static void read_ledger(struct trip *trip)
 		request_status_refresh(trip->wallet, &live))
 		flight->legs[LEG_LANDING].reservation.flags |=
 			live.flags & PERCH_AIRBORNE;
+}
+
+/* Without an evaluator, a revocation would not be seen. Waiting is safe on the
+ * ground. In the air it is not, because no new clearance could end the hold. */
+time_ms trip_cleared_until(
+	const struct trip *trip, enum leg_end end, const struct site *site)
+{
+	if (end == LEG_TAKE_OFF && trip->stage.is_stale)
+		return 0;
+	return goal_cleared_until(site, &trip->flight.legs[end].reservation,
+		&trip->stage.proofs[end], perch_now());
 }
 
 static bool fits_mission(const struct trip *trip)
@@ -147,9 +172,7 @@ static time_ms permitted_until(
 		(end == LEG_TAKE_OFF &&
 			(trip->stage.is_unwanted || !fits_mission(trip))))
 		return 0;
-	return goal_cleared_until(hop->sites[end],
-		&trip->flight.legs[end].reservation, &trip->stage.proofs[end],
-		perch_now());
+	return trip_cleared_until(trip, end, hop->sites[end]);
 }
 
 static void pass_clearances(struct trip *trip)

@@ -31,7 +31,7 @@ struct trip_stage {
 	bool was_in_air, was_off;
 	bool is_resting; /* a planned stop needs no clearance yet */
 	bool is_down;  /* last seen disarmed on the ground, after its flight */
-	bool is_stale; /* the evaluator has not answered in this round */
+	bool is_stale; /* the evaluator is silent, or behind the nodes */
 	unsigned generation; /* the mission for which `booked` was read */
 	struct perch_clearance proofs[2];
 	time_ms waits_since[2]; /* when each clearance was first needed */
@@ -60,6 +60,11 @@ struct trip {
 	bool is_delayed; /* the take-off is booked later than it was wanted */
 	time_ms wanted_at;
 	bool is_version_1;
+	time_ms pending_until; /* a booking without an answer is valid up to
+				  then */
+	time_ms current_at;    /* the evaluator was last level with the nodes */
+	uint64_t used_height;  /* block of the last clearance of earlier flights
+				*/
 
 	size_t next_leg;        /* after a stop on a pad, or 0 */
 	struct position origin; /* place of the first take-off */
@@ -72,6 +77,9 @@ struct trip {
 
 /* Run the command on an open wallet. Return the exit code. */
 int trip_run(struct wallet *wallet);
+/* Return the end of the flight's clearance for a movement on `site`, or 0. */
+time_ms trip_cleared_until(
+	const struct trip *trip, enum leg_end end, const struct site *site);
 
 /* ---- sites.c ---- */
 
