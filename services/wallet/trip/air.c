@@ -88,18 +88,25 @@ static bool change_window(struct trip *trip, bool is_move)
 			      (i % 2 == 0 ? EXTENSION_MS : 0);
 
 		perch_tx_start(&tx, PERCH_ALL);
+		/* Far from the other pad, the pilot may yet resume the mission.
+		 */
 		if (i >= 2)
-			trip_write_cancels(trip, &tx, 1, false);
+			trip_write_cancels(trip, &tx, 1,
+				is_move && !goal->is_near
+					? 0
+					: end + goal->site->buffers_ms);
 		bool is_written = is_move ? write_move(trip, &tx, end)
 					  : perch_tx_extend(&tx, &landing->id,
 						    end, 0, NULL) == PERCH_OK;
 		if (!is_written || !trip_try(trip, &tx))
 			continue;
 
-		if (tx.op_count > 1)
+		if (tx.op_count > 1) {
+			trip->booked_count = 1;
 			trip_report(trip, "given_back",
 				N_("unused flights given back: %zu"),
 				tx.op_count - 1);
+		}
 		if (is_move)
 			trip_report(trip, "moved", N_("landing moved to %s"),
 				goal->site->name);

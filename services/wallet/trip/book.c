@@ -12,9 +12,7 @@
 #include "wallet/turnaround.h"
 
 enum {
-	/* A flight that starts so much later belongs to another mission. */
-	SAME_TRIP_MS = 60 * 60 * 1000,
-	LOG_MS = 24 * SAME_TRIP_MS,
+	LOG_MS = 24 * TRIP_GAP_MS,
 	LOG_PAGES = 64,
 	HALVES = 2 * MISSION_LEGS_MAX,
 	BOOKING_TRIES = 16,
@@ -50,24 +48,10 @@ bool trip_try(struct trip *trip, struct perch_tx *tx)
 
 /* ---- finding ---- */
 
-static bool is_same(const struct perch_id *a, const struct perch_id *b)
-{
-	return memcmp(a, b, sizeof(*a)) == 0;
-}
-
 static const struct perch_reservation *first_half(
 	const struct booked_flight *flight)
 {
 	return &flight->halves[flight->halves[LEG_TAKE_OFF].state == 0];
-}
-
-static bool is_own(const struct trip *trip, const struct perch_id *id)
-{
-	for (size_t i = 0; i < HALVES; i++) {
-		if (is_same(&trip->own[i], id))
-			return true;
-	}
-	return false;
 }
 
 /* An evaluator that lacks the last booking would cause a second one. */
@@ -78,8 +62,7 @@ static bool has_caught_up(struct trip *trip)
 	if (!wallet_await_evaluator(trip->wallet))
 		return false;
 	if (trip->has_new_booking &&
-		stops_reservation(trip->wallet,
-			&trip->own[(trip->own_count - 1) % HALVES], &last))
+		stops_reservation(trip->wallet, &trip->own[0], &last))
 		trip->has_new_booking = false;
 	return !trip->has_new_booking;
 }
@@ -126,6 +109,21 @@ static bool list_unused(
 	return false;
 }
 
+/* True if a take-off is that of the mission's first flight. A pilot who is
+ * hours early must not pay for a second flight, unless --depart asks for it. */
+static bool is_awaited(struct trip *trip, const struct perch_reservation *r)
+{
+	const struct hop *hop = &trip->route.hops[0];
+	struct perch_reservation landing;
+
+	return trip->booked_count == 0 && trip->next_leg == 0 &&
+	       !trip->stage.was_in_air &&
+	       !options_was_given(&trip->wallet->options, "depart") &&
+	       r->has_pair && site_is_booked(hop->sites[LEG_TAKE_OFF], r) &&
+	       (!stops_reservation(trip->wallet, &r->pair, &landing) ||
+		       site_is_booked(hop->sites[LEG_LANDING], &landing));
+}
+
 /* Read the next flights into `booked`. False: the evaluator has not answered.
  */
 static bool find_flights(struct trip *trip)
@@ -157,8 +155,9 @@ static bool find_flights(struct trip *trip)
 
 		if (!is_landing || open == NULL) {
 			if (trip->booked_count == MISSION_LEGS_MAX ||
-				(!is_airborne && !is_own(trip, &r.id) &&
-					r.start > last + SAME_TRIP_MS))
+				(!is_airborne && !trip_is_own(trip, &r.id) &&
+					!is_awaited(trip, &r) &&
+					r.start > last + TRIP_GAP_MS))
 				break;
 			open = &trip->booked[trip->booked_count++];
 			*open = (struct booked_flight){0};
@@ -241,17 +240,42 @@ void trip_forget(struct trip *trip)
 	trip->stage = (struct trip_stage){0};
 }
 
+void trip_advance(struct trip *trip)
+{
+	size_t count = trip->booked_count;
+	struct perch_reservation next = {0};
+
+	if (count > 1 && !stops_reservation(trip->wallet,
+				 &first_half(&trip->booked[1])->id, &next))
+		return;
+	trip->next_leg = trip->stage.planned.legs[LEG_LANDING] + 1;
+	trip->stop_generation = trip->aircraft.mission.generation;
+	trip_forget(trip);
+
+	/* A flight that somebody has cancelled must not be booked again.
+	 * Following it ends the mission. */
+	if (next.state == PERCH_CANCELLED) {
+		trip->booked_count = count - 1;
+		memmove(trip->booked, trip->booked + 1,
+			trip->booked_count * sizeof(*trip->booked));
+		follow_first(trip);
+	}
+}
+
 /* ---- giving back ---- */
 
-void trip_write_cancels(
-	struct trip *trip, struct perch_tx *tx, size_t first, bool only_own)
+void trip_write_cancels(struct trip *trip, struct perch_tx *tx, size_t first,
+	time_ms needed_until)
 {
+	bool is_in_way = first < trip->booked_count &&
+			 first_half(&trip->booked[first])->start < needed_until;
+
 	for (size_t i = first; i < trip->booked_count; i++) {
 		const struct perch_reservation *half =
 			first_half(&trip->booked[i]);
 		struct perch_reservation r = *half;
 
-		if (only_own && !is_own(trip, &half->id))
+		if (!is_in_way && !trip_is_own(trip, &half->id))
 			continue;
 		(void)stops_reservation(trip->wallet, &half->id, &r);
 		if (r.state < PERCH_RELEASED)
@@ -259,12 +283,12 @@ void trip_write_cancels(
 	}
 }
 
-bool trip_give_back(struct trip *trip, size_t first, bool only_own)
+bool trip_give_back(struct trip *trip, size_t first, time_ms needed_until)
 {
 	struct perch_tx tx;
 
 	perch_tx_start(&tx, PERCH_ALL);
-	trip_write_cancels(trip, &tx, first, only_own);
+	trip_write_cancels(trip, &tx, first, needed_until);
 	if (tx.op_count == 0)
 		return true;
 	if (!trip_try(trip, &tx))
@@ -321,8 +345,7 @@ static void keep_booking(struct trip *trip, const struct trip_booking *booking,
 		const struct perch_outcome *quote = &booking->quotes.agreed[i];
 
 		if (booking->wanted[i].port != NULL)
-			trip->own[trip->own_count++ % HALVES] =
-				status->ops[i].reservation;
+			trip_add_own(trip, &status->ops[i].reservation);
 		if (!trip->wallet->json)
 			policy_print_price(trip->wallet, &status->ops[i]);
 		if (booking->quotes.has_max_price || !quote->has_quote)
@@ -370,7 +393,7 @@ static int book_route(struct trip *trip, struct trip_route *route, size_t first,
 	static struct trip_booking booking;
 	struct wallet *wallet = trip->wallet;
 	time_ms length = wallet_duration(wallet, "for"),
-		latest = depart + SAME_TRIP_MS;
+		latest = depart + TRIP_GAP_MS;
 	struct result result;
 	uint64_t request;
 
@@ -470,7 +493,10 @@ void trip_book_landing(struct trip *trip)
 		.hops = {{.sites = {NULL, goal->site},
 			.flight_ms = goal->remaining_ms}}};
 
-	if (trip_give_back(trip, 0, false) &&
+	route_schedule(&route, 0, perch_now() + TRIP_SOON_MS,
+		wallet_duration(trip->wallet, "for"));
+	if (trip_give_back(trip, 0,
+		    route.hops[0].end[LEG_LANDING] + goal->site->buffers_ms) &&
 		book_route(trip, &route, 0, perch_now() + TRIP_SOON_MS,
 			(struct stop){0}) != EXIT_REFUSED) {
 		trip->stage.is_followed = false;
@@ -526,13 +552,13 @@ int trip_book(struct trip *trip)
 		if (trip->booked_count > 0)
 			trip->booked_count = count > 0 ? count : 1;
 	} else if (count == trip->route.count) {
-		(void)trip_give_back(trip, count, true);
+		(void)trip_give_back(trip, count, 0);
 		trip->booked_count = count;
 		if (trip->next_leg == 0)
 			trip_show_plan(trip);
 	} else if (count < trip->booked_count) {
 		show_other_flight(trip, count);
-		(void)trip_give_back(trip, count, true);
+		(void)trip_give_back(trip, count, 0);
 		return TRIP_GOES_ON;
 	} else if (hop->sites[0] == NULL && hop->sites[1] == NULL) {
 		trip_status(trip, "bad_mission",

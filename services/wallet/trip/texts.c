@@ -317,4 +317,10 @@ void trip_show_plan(struct trip *trip)
 		if (i > 0)
 			check_stop(trip, i);
 	}
+
+	if (trip->booked[0].halves[LEG_TAKE_OFF].start >
+		wallet_time(trip->wallet, "depart") + TRIP_GAP_MS)
+		trip_report(trip, "later",
+			N_("booked for later; for one more flight now, give "
+			   "--depart +3s"));
 }

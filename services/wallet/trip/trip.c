@@ -208,7 +208,7 @@ static void drop_flights(struct trip *trip)
 		if (!trip_try(trip, &tx))
 			return;
 	}
-	if (trip_give_back(trip, 0, true)) {
+	if (trip_give_back(trip, 0, 0)) {
 		trip_forget(trip);
 		trip->is_delayed = false;
 		trip->next_leg = 0;
@@ -240,6 +240,11 @@ static bool amend_to_now(struct trip *trip)
 	return ahead > FLIGHT_ASK_AGAIN_MS && trip_try(trip, &tx);
 }
 
+static bool has_price(const struct perch_reservation *r)
+{
+	return r->terms_count > 0 && r->terms->rate_count > 0;
+}
+
 /* Move the take-off to now, if its mission or its pilot is about to leave. */
 static bool leave_early(struct trip *trip)
 {
@@ -249,15 +254,22 @@ static bool leave_early(struct trip *trip)
 	time_ms now = perch_now();
 	struct perch_tx tx;
 
-	bool is_due = hop->legs[LEG_TAKE_OFF] > 0
-			      ? !trip->stage.is_resting
-			      : trip->aircraft.is_armed ||
-					(trip->is_delayed &&
-						now + FLIGHT_ASK_AGAIN_MS >=
-							trip->wanted_at);
+	bool is_wanted = trip->is_delayed &&
+			 now + FLIGHT_ASK_AGAIN_MS >= trip->wanted_at;
+	bool is_stop = hop->legs[LEG_TAKE_OFF] > 0;
+	/* Arming can be a test of the motors, so it moves no flight of the
+	 * desk. */
+	bool is_due = is_stop ? !trip->stage.is_resting
+			      : trip_is_own(trip, &r->id) &&
+					(trip->aircraft.is_armed || is_wanted);
 	if (!is_due || r->start < now + FLIGHT_ASK_AGAIN_MS ||
 		trip->flight.is_aborted || !trip_may_change(trip))
 		return false;
+
+	/* `leave_early` pays for the time that it adds to the landing. */
+	if (!is_stop && !trip->aircraft.is_armed &&
+		has_price(&trip->flight.legs[LEG_LANDING].reservation))
+		return amend_to_now(trip);
 
 	perch_tx_start(&tx, PERCH_ALL);
 	return (perch_tx_leave_early(&tx, &r->id) == PERCH_OK &&
@@ -270,7 +282,7 @@ static int lose_flight(struct trip *trip, unsigned state)
 {
 	trip_status(trip, "not_cleared", N_("NOT cleared: slot ended, %s"),
 		wallet_state_name(state));
-	if (!trip_may_change(trip) || !trip_give_back(trip, 1, true))
+	if (!trip_may_change(trip) || !trip_give_back(trip, 1, 0))
 		return TRIP_GOES_ON;
 
 	if (state == PERCH_CANCELLED || trip->flight.is_aborted ||
@@ -363,6 +375,14 @@ static bool end_landing(struct trip *trip)
 
 	if (!is_reserved(leg) || leg_is_over(leg) || leg->was_on_pad)
 		return true;
+	/* The desk's flight is still ahead. */
+	if ((leg->reservation.flags & PERCH_AIRBORNE) == 0 &&
+		trip->flight.legs[LEG_TAKE_OFF].reservation.start >
+			perch_now() &&
+		!flight_has_left(&trip->flight) &&
+		!trip_is_own(trip, &leg->reservation.id))
+		return true;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	if (perch_tx_end_flight(&tx, &leg->reservation.id) == PERCH_OK &&
 		trip_try(trip, &tx))
@@ -395,7 +415,7 @@ static int finish_flight(struct trip *trip)
 			!trip_may_change(trip)))
 		return TRIP_GOES_ON;
 	if (!goes_on)
-		(void)trip_give_back(trip, 1, false);
+		(void)trip_give_back(trip, 1, 0);
 	if (awaits_report || !end_landing(trip)) {
 		trip_status(trip, "unreported",
 			N_("landed, but not yet on the ledger"));
@@ -413,8 +433,7 @@ static int finish_flight(struct trip *trip)
 		return flight_print_end(&trip->flight,
 			is_planned ? EXIT_GRANTED : EXIT_REFUSED,
 			is_planned ? "arrived" : "landed_elsewhere");
-	trip->next_leg = planned->legs[LEG_LANDING] + 1;
-	trip_forget(trip);
+	trip_advance(trip);
 	return TRIP_GOES_ON;
 }
 
@@ -549,6 +568,7 @@ int trip_run(struct wallet *wallet)
 	trip.wallet = flight->wallet = wallet;
 	snprintf(flight->aircraft, sizeof(flight->aircraft), "%s",
 		wallet_aircraft(wallet, wallet_text(wallet, "aircraft")));
+	trip_load_own(&trip);
 	int code = sites_load(wallet, &trip.sites);
 	if (code == EXIT_GRANTED)
 		code = flight_check_history(wallet);

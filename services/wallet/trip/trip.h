@@ -15,7 +15,8 @@
 enum {
 	TRIP_GOES_ON = -1, /* no exit code yet */
 	TRIP_TEXT_SIZE = 512,
-	TRIP_SOON_MS = 2000, /* time for a transaction to get into a block */
+	TRIP_GAP_MS = 3600000, /* a longer gap separates two trips */
+	TRIP_SOON_MS = 2000,   /* time for a transaction to get into a block */
 };
 
 /* A flight on the ledger. A half in a field is all zero. */
@@ -52,9 +53,7 @@ struct trip {
 	struct trip_stage stage;
 	struct booked_flight booked[MISSION_LEGS_MAX]; /* from `flight` on */
 	size_t booked_count;
-	struct perch_id
-		own[2 * MISSION_LEGS_MAX]; /* ring: this run's bookings */
-	size_t own_count;
+	struct perch_id own[2 * MISSION_LEGS_MAX]; /* newest first */
 	bool has_new_booking; /* the evaluator has not shown it yet */
 	struct quotes limits; /* for a booking while nobody can be asked */
 	bool is_delayed; /* the take-off is booked later than it was wanted */
@@ -66,8 +65,9 @@ struct trip {
 	uint64_t used_height;  /* block of the last clearance of earlier flights
 				*/
 
-	size_t next_leg;        /* after a stop on a pad, or 0 */
-	struct position origin; /* place of the first take-off */
+	size_t next_leg;          /* after a stop on a pad, or 0 */
+	unsigned stop_generation; /* the mission at that stop */
+	struct position origin;   /* place of the first take-off */
 	time_ms received_at, in_air_at;
 	time_ms latency_ms; /* duration of the last transaction */
 
@@ -106,6 +106,12 @@ bool trip_show_fault(struct trip *trip);
 void trip_show_plan(struct trip *trip);
 void trip_print_notes(struct trip *trip);
 
+/* ---- own.c: the reservations that this command has booked ---- */
+
+void trip_load_own(struct trip *trip);
+void trip_add_own(struct trip *trip, const struct perch_id *id);
+bool trip_is_own(const struct trip *trip, const struct perch_id *id);
+
 /* ---- book.c ---- */
 
 /* Find the flights of the route on the ledger, and follow the first. On the
@@ -118,13 +124,16 @@ void trip_find_later(struct trip *trip);
 void trip_book_landing(struct trip *trip);
 /* Return the number of booked flights that agree with the route. */
 size_t trip_matches(const struct trip *trip);
-/* Add a `cancel` for each live flight from booked[first] on. */
-void trip_write_cancels(
-	struct trip *trip, struct perch_tx *tx, size_t first, bool only_own);
+/* Add a `cancel` for each live flight from booked[first] on. Those of the desk
+ * stay, unless the first begins before `needed_until`. */
+void trip_write_cancels(struct trip *trip, struct perch_tx *tx, size_t first,
+	time_ms needed_until);
 /* Cancel these flights. Return true if none is left. */
-bool trip_give_back(struct trip *trip, size_t first, bool only_own);
+bool trip_give_back(struct trip *trip, size_t first, time_ms needed_until);
 /* Stop following the flight. */
 void trip_forget(struct trip *trip);
+/* The same after a stop, from which the mission goes on. */
+void trip_advance(struct trip *trip);
 /* True, at most every 3 s, if a change may be tried. */
 bool trip_may_change(struct trip *trip);
 /* Send a transaction unless a dry run refuses it. True if it is granted. */
