@@ -15,6 +15,7 @@
 
 enum {
 	MINUTE_MS = 60 * 1000,
+	ASK_POLL_MS = 250,
 	QUICK_QUOTE_MS = 1000, /* --wait received waits so long for a quote */
 };
 
@@ -162,7 +163,7 @@ static bool must_ask(const struct wallet *wallet, const struct quotes *self)
 
 /* True if the user answers yes. A signal counts as no, and a line that was
  * typed before the question does not count. */
-static bool ask(const struct wallet *wallet)
+static bool ask(const struct wallet *wallet, const struct quotes *self)
 {
 	struct pollfd inputs[] = {
 		{STDIN_FILENO, POLLIN}, {wallet->signals, POLLIN}};
@@ -172,7 +173,13 @@ static bool ask(const struct wallet *wallet)
 	fputs(wallet_localize(wallet, "Sign this price? [y/N] "), stderr);
 	fflush(stderr);
 
-	return poll(inputs, 2, -1) > 0 && inputs[1].revents == 0 &&
+	int ready;
+	do
+		ready = poll(inputs, 2, ASK_POLL_MS);
+	while (ready == 0 &&
+		(self->may_wait == NULL || self->may_wait(self->context)));
+
+	return ready > 0 && inputs[1].revents == 0 &&
 	       read(STDIN_FILENO, line, sizeof(line) - 1) > 0 &&
 	       (strcasecmp(line, "y\n") == 0 || strcasecmp(line, "yes\n") == 0);
 }
@@ -228,7 +235,7 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 
 	if (!is_known && (!wallet->json || must_ask(wallet, self)))
 		quote_print(wallet, stderr, quote);
-	if (!is_known && must_ask(wallet, self) && !ask(wallet))
+	if (!is_known && must_ask(wallet, self) && !ask(wallet, self))
 		return wallet_localize(wallet, "you have not agreed to the "
 					       "price, so nothing has changed");
 	*agreed = *quote;

@@ -36,6 +36,9 @@ struct quotes {
 	struct perch_outcome agreed[QUOTES_MAX]; /* by operation */
 	/* The wallet has added time, so its price needs a yes or a limit. */
 	bool is_turnaround[QUOTES_MAX];
+	/* Polled during a question, unless NULL. False counts as no. */
+	bool (*may_wait)(void *context);
+	void *context;
 };
 
 /* Read the limits. Exit if one is malformed. */

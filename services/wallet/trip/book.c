@@ -385,6 +385,20 @@ static time_ms delay_of(
 	return 0;
 }
 
+/* The pilot looks at the ground station, and may take off without an answer. */
+static bool on_question(void *context)
+{
+	struct trip *trip = context;
+
+	if (perch_now() >= trip->remind_at) {
+		trip->remind_at = perch_now() + TRIP_REPEAT_MS;
+		autopilot_show(trip->autopilot, SEVERITY_WARNING,
+			"NOT cleared: sign the price in the terminal");
+	}
+	autopilot_status(trip->autopilot, &trip->aircraft);
+	return !trip->aircraft.is_armed;
+}
+
 /* Book the hops from `first` on, at `depart` or the next free time. `stay`: the
  * landing before them. Return an exit code. */
 static int book_route(struct trip *trip, struct trip_route *route, size_t first,
@@ -401,6 +415,8 @@ static int book_route(struct trip *trip, struct trip_route *route, size_t first,
 	booking.quotes = trip->aircraft.is_armed && quotes_would_ask(wallet)
 				 ? trip->limits
 				 : quotes_read(wallet);
+	booking.quotes.may_wait = on_question;
+	booking.quotes.context = trip;
 	for (size_t tries = 0; tries < BOOKING_TRIES; tries++) {
 		time_ms began = perch_now();
 

@@ -12,7 +12,6 @@
 #include "contract/refusal.h"
 
 enum {
-	REPEAT_MS = 20000, /* a radio link loses texts */
 	/* The port reports a landing, and then clears the take-off. */
 	SHORTEST_STOP_MS = 15000,
 	ROUTINE_MS = 4000,
@@ -76,7 +75,7 @@ __attribute__((format(printf, 4, 0))) static void show(struct trip *trip,
 		autopilot_show(trip->autopilot, severity, text);
 	if (is_status) {
 		memcpy(trip->status, text, sizeof(text));
-		trip->repeat_at = perch_now() + REPEAT_MS;
+		trip->repeat_at = perch_now() + TRIP_REPEAT_MS;
 	}
 
 	if (is_new) {
@@ -169,7 +168,7 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 	else if (refusal != REFUSAL_GRANTED)
 		trip_status(trip, code, N_("NOT cleared: %s %s"), pad,
 			perch_refusal_name(refusal));
-	else if (leg->nonce != 0 && perch_now() >= leg->ask_at + REPEAT_MS)
+	else if (leg->nonce != 0 && perch_now() >= leg->ask_at + TRIP_REPEAT_MS)
 		trip_status(trip, code,
 			N_("NOT cleared: no answer from %s: pad in use, or the "
 			   "port does not hear you"),

@@ -15,8 +15,9 @@
 enum {
 	TRIP_GOES_ON = -1, /* no exit code yet */
 	TRIP_TEXT_SIZE = 512,
-	TRIP_GAP_MS = 3600000, /* a longer gap separates two trips */
-	TRIP_SOON_MS = 2000,   /* time for a transaction to get into a block */
+	TRIP_REPEAT_MS = 20000, /* a radio link loses texts */
+	TRIP_GAP_MS = 3600000,  /* a longer gap separates two trips */
+	TRIP_SOON_MS = 2000,    /* time for a transaction to get into a block */
 };
 
 /* A flight on the ledger. A half in a field is all zero. */
@@ -71,8 +72,8 @@ struct trip {
 	time_ms received_at, in_air_at;
 	time_ms latency_ms; /* duration of the last transaction */
 
-	char status[TRIP_TEXT_SIZE]; /* the last text of trip_status */
-	time_ms repeat_at;
+	char status[TRIP_TEXT_SIZE];  /* the last text of trip_status */
+	time_ms repeat_at, remind_at; /* of the status, and of a question */
 };
 
 /* Run the command on an open wallet. Return the exit code. */
