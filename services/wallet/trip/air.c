@@ -165,7 +165,9 @@ void trip_serve_landing(struct trip *trip)
 		goal_needs(goal, landing, leg->is_emergency, now);
 
 	/* The ledger may not answer, and the pilot must not wait for that. */
-	trip_show_clearance(trip, LEG_LANDING, goal->site);
+	if (goal->site != NULL || !trip->aircraft.is_held ||
+		!trip_show_fault(trip))
+		trip_show_clearance(trip, LEG_LANDING, goal->site);
 
 	/* Only a request and an emergency work without an evaluator. On the
 	 * booked pad, an emergency could end a clearance that was not seen. */

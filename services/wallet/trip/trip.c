@@ -277,22 +277,36 @@ static bool leave_early(struct trip *trip)
 	       amend_to_now(trip);
 }
 
-/* The flight has ended on the ledger before its take-off. */
+/* The flight has lost its slot before its take-off. */
 static int lose_flight(struct trip *trip, unsigned state)
 {
-	trip_status(trip, "not_cleared", N_("NOT cleared: slot ended, %s"),
-		wallet_state_name(state));
-	if (!trip_may_change(trip) || !trip_give_back(trip, 1, 0))
+	bool is_armed = trip->aircraft.is_armed;
+
+	/* The port can see the take-off before this link does. */
+	if (state == PERCH_RELEASED && is_armed)
 		return TRIP_GOES_ON;
 
-	if (state == PERCH_CANCELLED || trip->flight.is_aborted ||
-		!(trip->aircraft.is_armed || trip->stage.was_off))
-		return trip->aircraft.is_armed
-			       ? TRIP_GOES_ON
-			       : flight_print_end(&trip->flight, EXIT_REFUSED,
-					 wallet_state_name(state));
-	trip_forget(trip);
-	return TRIP_GOES_ON;
+	trip_status(trip, "not_cleared", N_("NOT cleared: slot ended, %s"),
+		wallet_state_name(state));
+	if (!trip_may_change(trip) || !trip_give_back(trip, 0, 0))
+		return TRIP_GOES_ON;
+
+	bool is_wanted = state != PERCH_CANCELLED && !trip->flight.is_aborted;
+	if (is_wanted && (is_armed || trip->stage.was_off)) {
+		trip_forget(trip);
+		return TRIP_GOES_ON;
+	}
+	if (is_armed)
+		return TRIP_GOES_ON;
+
+	if (is_wanted)
+		trip_report(trip, "not_cleared",
+			options_flag(&trip->wallet->options, "again")
+				? N_("to book again, switch to the mission "
+				     "mode")
+				: N_("to book again, restart the wallet"));
+	return flight_print_end(
+		&trip->flight, EXIT_REFUSED, wallet_state_name(state));
 }
 
 static int serve_take_off(struct trip *trip)
@@ -305,6 +319,10 @@ static int serve_take_off(struct trip *trip)
 
 	if (leg_is_over(first))
 		return lose_flight(trip, first->reservation.state);
+	/* The ledger keeps a window for 5 minutes after an unused clearance. */
+	if (now >= first->reservation.end &&
+		trip_is_own(trip, &first->reservation.id))
+		return lose_flight(trip, PERCH_EXPIRED);
 	stage->was_off = false;
 	stage->is_resting =
 		stage->planned.legs[LEG_TAKE_OFF] > 0 &&
@@ -336,11 +354,28 @@ static int serve_take_off(struct trip *trip)
 	return TRIP_GOES_ON;
 }
 
+/* ArduCopter goes back to its first item when it is disarmed at a stop. That is
+ * no wish for other flights. */
+static bool was_rewound(const struct trip *trip)
+{
+	return trip->route.hops[0].legs[LEG_TAKE_OFF] < trip->next_leg &&
+	       !trip->aircraft.is_armed &&
+	       trip->aircraft.mission.generation == trip->stop_generation &&
+	       !leg_is_over(&trip->flight.legs[LEG_TAKE_OFF]);
+}
+
 static int prepare_flight(struct trip *trip)
 {
 	if (trip->aircraft.mission.status == MISSION_UNREAD) {
 		if (!trip->stage.is_followed)
 			trip_status(trip, "idle", N_("reading the mission"));
+		return TRIP_GOES_ON;
+	}
+	if (was_rewound(trip)) {
+		trip_status(trip, "not_cleared",
+			N_("NOT cleared: set the mission to item %u"),
+			trip->aircraft.mission.legs[trip->next_leg]
+				.take_off_item);
 		return TRIP_GOES_ON;
 	}
 	if (trip->route.hops[0].legs[LEG_TAKE_OFF] == 0)
@@ -404,8 +439,12 @@ static int finish_flight(struct trip *trip)
 				  ? site_is_booked(planned->sites[LEG_LANDING],
 					    &leg->reservation)
 				  : here == planned->sites[LEG_LANDING];
-	bool goes_on = is_planned && planned->legs[LEG_LANDING] + 1 <
-					     aircraft->mission.leg_count;
+	/* Without telemetry, the aircraft may have flown its other legs, too.
+	 */
+	bool goes_on =
+		is_planned &&
+		(here == NULL || here == planned->sites[LEG_LANDING]) &&
+		planned->legs[LEG_LANDING] + 1 < aircraft->mission.leg_count;
 	bool awaits_report = !leg->was_on_pad && here != NULL &&
 			     site_is_booked(here, &leg->reservation);
 
@@ -547,7 +586,8 @@ static bool await_pilot(struct trip *trip)
 			serve_unheard(trip);
 
 		was_off |= !is->is_connected;
-		bool is_back = was_off &&
+		bool is_back = was_off && position_is_valid(is->position) &&
+			       position_is_valid(trip->origin) &&
 			       sites_pad(&trip->sites, is->position) ==
 				       sites_pad(&trip->sites, trip->origin);
 		if (is->is_connected &&
