@@ -17,6 +17,9 @@ enum {
 	HALVES = 2 * MISSION_LEGS_MAX,
 	BOOKING_TRIES = 16,
 	REFUSED_PAUSE_MS = 10000,
+	STAY_AHEAD_MS = 60000,
+	BATTERY_CHANGE_MS = 16 * 60000,
+	SHORTEST_STAY_MS = 2 * 60000,
 };
 
 _Static_assert(HALVES + 1 <= QUOTES_MAX, "each half and a stay have a price");
@@ -518,6 +521,39 @@ void trip_book_landing(struct trip *trip)
 		trip->stage.is_followed = false;
 		trip->stage.change_at = 0;
 	}
+}
+
+void trip_extend_stay(struct trip *trip)
+{
+	struct perch_reservation *stay = &trip->stay;
+	const struct perch_id id = stay->id;
+	bool is_extended = false;
+	struct perch_tx tx;
+
+	if (stay->state != PERCH_OCCUPIED ||
+		perch_now() + STAY_AHEAD_MS < stay->end ||
+		!trip_may_change(trip) ||
+		!stops_reservation(trip->wallet, &id, stay))
+		return;
+	if (stay->state != PERCH_OCCUPIED ||
+		perch_now() + STAY_AHEAD_MS < stay->end)
+		return;
+
+	/* A parked aircraft has an `until`, and does not overstay. */
+	const struct quotes limits = quotes_read(trip->wallet);
+	for (time_ms more = BATTERY_CHANGE_MS;
+		stay->until == 0 && more >= SHORTEST_STAY_MS && !is_extended;
+		more /= 2) {
+		perch_tx_start(&tx, PERCH_ALL);
+		is_extended = perch_tx_extend(&tx, &id, stay->end + more,
+				      limits.max_price,
+				      limits.currency) == PERCH_OK &&
+			      trip_try(trip, &tx);
+		if (is_extended)
+			stay->end += more;
+	}
+	trip_show_stay(trip);
+	*stay = (struct perch_reservation){0};
 }
 
 /* Show how booked[index] differs from the mission, and the way out. */

@@ -263,6 +263,16 @@ bool trip_show_fault(struct trip *trip)
 	return true;
 }
 
+void trip_show_stay(struct trip *trip)
+{
+	const struct perch_reservation *stay = &trip->stay;
+	char when[CLOCK_SIZE];
+
+	if (stay->state == PERCH_OCCUPIED && stay->until == 0)
+		trip_report(trip, "booked", N_("%s/%s is booked until %s"),
+			stay->port, stay->pad, clock_text(when, stay->end));
+}
+
 static void check_stop(struct trip *trip, size_t index)
 {
 	const struct hop *hop = &trip->route.hops[index];

@@ -468,12 +468,16 @@ static int finish_flight(struct trip *trip)
 		trip_status(trip, "landed", N_("landed on %s"), here->name);
 	else
 		trip_status(trip, "landed", N_("landed; the flight has ended"));
-	if (!goes_on)
-		return flight_print_end(&trip->flight,
-			is_planned ? EXIT_GRANTED : EXIT_REFUSED,
-			is_planned ? "arrived" : "landed_elsewhere");
-	trip_advance(trip);
-	return TRIP_GOES_ON;
+	if (goes_on) {
+		trip_advance(trip);
+		return TRIP_GOES_ON;
+	}
+
+	trip->stay = leg->reservation;
+	trip_show_stay(trip);
+	return flight_print_end(&trip->flight,
+		is_planned ? EXIT_GRANTED : EXIT_REFUSED,
+		is_planned ? "arrived" : "landed_elsewhere");
 }
 
 /* ---- the loop ---- */
@@ -584,6 +588,8 @@ static bool await_pilot(struct trip *trip)
 				N_("waiting for the next mission"));
 		else
 			serve_unheard(trip);
+
+		trip_extend_stay(trip);
 
 		was_off |= !is->is_connected;
 		bool is_back = was_off && position_is_valid(is->position) &&

@@ -28,8 +28,7 @@ struct booked_flight {
 /* The state of the current flight. It is zeroed for the next one. */
 struct trip_stage {
 	bool is_followed; /* `flight` has the reservations of booked[0] */
-	bool is_unwanted; /* the mission has changed, so it is being given back
-			   */
+	bool is_unwanted; /* it is given back, as the mission has changed */
 	bool was_in_air, was_off;
 	bool is_resting; /* a planned stop needs no clearance yet */
 	bool is_down;  /* last seen disarmed on the ground, after its flight */
@@ -70,7 +69,8 @@ struct trip {
 	unsigned stop_generation; /* the mission at that stop */
 	struct position origin;   /* place of the first take-off */
 	time_ms received_at, in_air_at;
-	time_ms latency_ms; /* duration of the last transaction */
+	struct perch_reservation stay; /* the last landing, if it is on a pad */
+	time_ms latency_ms;            /* duration of the last transaction */
 
 	char status[TRIP_TEXT_SIZE];  /* the last text of trip_status */
 	time_ms repeat_at, remind_at; /* of the status, and of a question */
@@ -105,6 +105,7 @@ void trip_show_mismatch(struct trip *trip, enum leg_end end,
 bool trip_show_fault(struct trip *trip);
 /* Show the booked flights, and warn of stops that are too short. */
 void trip_show_plan(struct trip *trip);
+void trip_show_stay(struct trip *trip);
 void trip_print_notes(struct trip *trip);
 
 /* ---- own.c: the reservations that this command has booked ---- */
@@ -123,6 +124,8 @@ int trip_book(struct trip *trip);
 void trip_find_later(struct trip *trip);
 /* Book a landing for an aircraft in the air that has none. */
 void trip_book_landing(struct trip *trip);
+/* Extend `stay` once, shortly before its end. */
+void trip_extend_stay(struct trip *trip);
 /* Return the number of booked flights that agree with the route. */
 size_t trip_matches(const struct trip *trip);
 /* Add a `cancel` for each live flight from booked[first] on. Those of the desk
