@@ -190,6 +190,17 @@ static bool is_routine_wait(struct trip *trip, enum leg_end end)
 	       !trip->flight.is_aborted && perch_now() < *since + ROUTINE_MS;
 }
 
+/* Without an evaluator, a revocation would not be seen. Waiting is safe on the
+ * ground. In the air it is not, because no new clearance could end the hold. */
+time_ms trip_cleared_until(
+	const struct trip *trip, enum leg_end end, const struct site *site)
+{
+	if (end == LEG_TAKE_OFF && trip->stage.is_stale)
+		return 0;
+	return goal_cleared_until(site, &trip->flight.legs[end].reservation,
+		&trip->stage.proofs[end], perch_now());
+}
+
 void trip_show_clearance(
 	struct trip *trip, enum leg_end end, const struct site *site)
 {

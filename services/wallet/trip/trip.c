@@ -140,17 +140,6 @@ static void read_ledger(struct trip *trip)
 			live.flags & PERCH_AIRBORNE;
 }
 
-/* Without an evaluator, a revocation would not be seen. Waiting is safe on the
- * ground. In the air it is not, because no new clearance could end the hold. */
-time_ms trip_cleared_until(
-	const struct trip *trip, enum leg_end end, const struct site *site)
-{
-	if (end == LEG_TAKE_OFF && trip->stage.is_stale)
-		return 0;
-	return goal_cleared_until(site, &trip->flight.legs[end].reservation,
-		&trip->stage.proofs[end], perch_now());
-}
-
 static bool fits_mission(const struct trip *trip)
 {
 	return trip->route.fault.fit == SITE_PAD &&

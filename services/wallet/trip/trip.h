@@ -78,9 +78,6 @@ struct trip {
 
 /* Run the command on an open wallet. Return the exit code. */
 int trip_run(struct wallet *wallet);
-/* Return the end of the flight's clearance for a movement on `site`, or 0. */
-time_ms trip_cleared_until(
-	const struct trip *trip, enum leg_end end, const struct site *site);
 
 /* ---- sites.c ---- */
 
@@ -96,6 +93,9 @@ __attribute__((format(printf, 3, 4))) void trip_report(
 /* Show a state if it is new. The ground station also gets repetitions. */
 __attribute__((format(printf, 3, 4))) void trip_status(
 	struct trip *trip, const char *code, const char *format, ...);
+/* Return the end of the flight's clearance for a movement on `site`, or 0. */
+time_ms trip_cleared_until(
+	const struct trip *trip, enum leg_end end, const struct site *site);
 /* Show whether a movement on this pad is cleared, or why not. */
 void trip_show_clearance(
 	struct trip *trip, enum leg_end end, const struct site *site);
