@@ -3,8 +3,11 @@
 real ledger and real controllers. The stories mostly wait, so they run at once.
 """
 import contextlib
+import os
 import re
+import signal
 import socket
+import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
@@ -46,6 +49,15 @@ def two_ports(**options):
         yield c
 
 
+@contextlib.contextmanager
+def frozen(c, name):
+    os.kill(c.pid(name), signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(c.pid(name), signal.SIGCONT)
+
+
 class Pilot(Copter):
     """An aircraft with its wallet. The pilot reads only the ground station."""
 
@@ -55,10 +67,13 @@ class Pilot(Copter):
         self.c, self.name, self.seen = c, "JA%d" % system, 0
         self.upload(*places[1:], wait=wait)
 
+    def command(self, *options):
+        return (BIN + "/perch-wallet", "fly", "--json", pads(),
+                "--config", self.c.wallet_conf("alice"), "--aircraft", self.name,
+                "--mavlink=127.0.0.1:%d" % self.udp_ports[0], *options)
+
     def start(self, *options):
-        self.c.start(self.name, BIN + "/perch-wallet", "fly", "--json", pads(),
-                     "--config", self.c.wallet_conf("alice"), "--aircraft", self.name,
-                     "--mavlink=127.0.0.1:%d" % self.udp_ports[0], *options)
+        self.c.start(self.name, *self.command(*options))
         return self
 
     def reads(self, text, seconds=60):
@@ -198,9 +213,12 @@ def a_booked_flight_is_found_and_extended():
         one.take_off("haneda/A")
         until(lambda: len({r["end"] for r in one.steps("arrival", "confirmed")}) > 1,
               30, "the landing is extended")
+        one.touch_down("field")
         one.leave(leg=1)
         one.land("kansai/A")
         one.reads("CLEARED take-off kansai/A")
+        one.set(is_armed=False, item=0)
+        one.reads("NOT cleared: set the mission to item")
         one.expect_states("released occupied cancelled cancelled cleared confirmed")
 
 
@@ -228,12 +246,73 @@ def version_1_lands_an_aircraft_without_a_booking():
         one.expect_states("released released occupied")
 
 
+def the_desk_keeps_its_flight():
+    with two_ports() as c:
+        c.wallet("alice", "pair", "--aircraft=JA1", "--port=haneda", "--pad=A", "--from=+90m",
+                 "--to-port=kansai", "--to-pad=A", "--arrive=+95m", "--for=2m")
+        one = Pilot(c, "haneda/A", "kansai/A")
+        one.set(is_armed=True)
+        one.start().reads("NOT cleared: haneda/A slot at")
+        one.expect_states("confirmed confirmed")
+
+        c.wallet("alice", "pair", "--aircraft=JA2", "--port=kansai", "--pad=B", "--from=+30m",
+                 "--to-port=haneda", "--to-pad=B", "--arrive=+35m", "--for=2m")
+        two = Pilot(c, "field", "kansai/B", system=2)
+        two.leave()
+        two.start("--again", "--for=1s").land("kansai/B")
+        two.expect_states("confirmed confirmed occupied")
+        two.reads("kansai/B is booked until")
+        two.reads("kansai/B is booked until")
+        expect(len({text for text in two.texts if "booked until" in text}) == 2, two.texts)
+
+
+def a_silent_evaluator_and_a_cancelled_return():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A").start()
+        one.reads("CLEARED take-off")
+        with frozen(c, "evaluator"):
+            one.reads("NOT cleared: no answer from the ledger", 20)
+        one.take_off("haneda/A")
+        booked = [row["reservation"] for row in c.wallet_rows("alice", "history")
+                  if "reservation" in row]
+        c.wallet("alice", "cancel", max(booked, key=lambda r: r["end"])["reservation"])
+        one.land("kansai/A")
+        one.reads("NOT cleared: slot ended, cancelled")
+        one.expect_states("released occupied cancelled cancelled")
+
+
+def a_restart_a_slow_pilot_and_a_price():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/B").start("--depart=+20m")
+        one.reads("landing slot kansai/B")
+        c.stop("JA1")
+        one.upload(PADS["kansai/A"])
+        one.start("--for=25s").reads("CLEARED take-off")
+        one.reads("to book again", 150)
+        one.ends("expired")
+        one.expect_states("cancelled cancelled cancelled cancelled")
+
+        c.wallet("kansai", "set-price", "--name=base", "--port=kansai", "--price=10 * length",
+                 "--currency=JPY")
+        c.stop("JA1")
+        _, terminal = os.openpty()
+        c.processes["JA1"] = subprocess.Popen(
+            one.command(), stdin=terminal, stderr=terminal, stdout=subprocess.DEVNULL)
+        one.reads("sign the price")
+        one.set(is_armed=True)
+        one.reads("not booked, price")
+
+
+STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
+           a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
+           a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
+           the_desk_keeps_its_flight, a_silent_evaluator_and_a_cancelled_return,
+           a_restart_a_slow_pilot_and_a_price)
+
+
 def all_stories():
-    stories = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
-               a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
-               a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking)
-    with ThreadPoolExecutor(len(stories)) as pool:
-        for result in [pool.submit(story) for story in stories]:
+    with ThreadPoolExecutor(len(STORIES)) as pool:
+        for result in [pool.submit(story) for story in STORIES]:
             result.result()
 
 
