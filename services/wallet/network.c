@@ -211,7 +211,7 @@ bool wallet_await_evaluator(struct wallet *wallet)
 	struct perch_event event;
 	uint64_t request, height = 0;
 	int64_t wait_ms = wallet->timeout_ms / CATCH_UP_PART, until;
-	bool is_behind = false;
+	bool is_level = true;
 
 	if (wait_ms < CATCH_UP_MS)
 		wait_ms = CATCH_UP_MS;
@@ -227,13 +227,13 @@ bool wallet_await_evaluator(struct wallet *wallet)
 			!wallet_wait(wallet, request, &event) ||
 			event.type != PERCH_EVENT_HISTORY)
 			break;
-		is_behind = event.history->as_of.height < height;
-		if (!is_behind)
+		is_level = event.history->as_of.height >= height;
+		if (is_level)
 			break;
 		perch_next(wallet->client, &event, CATCH_UP_STEP_MS);
 	}
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
-	return !is_behind;
+	return is_level;
 }
 
 int wallet_close(struct wallet *wallet, int code)

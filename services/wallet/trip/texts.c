@@ -123,6 +123,10 @@ void trip_show_mismatch(struct trip *trip, enum leg_end end,
 		trip_status(trip, code,
 			N_("NOT cleared: take-off is booked at %s/%s"),
 			booked->port, booked->pad);
+	else if (site != NULL && trip->aircraft.is_held)
+		trip_status(trip, code,
+			N_("NOT cleared: fly to %s/%s, or wait"), booked->port,
+			booked->pad);
 	else if (site == NULL)
 		trip_status(trip, code,
 			N_("NOT cleared: lands off pad, booked %s/%s"),

@@ -28,7 +28,7 @@ struct booked_flight {
 /* The state of the current flight. It is zeroed for the next one. */
 struct trip_stage {
 	bool is_followed; /* `flight` has the reservations of booked[0] */
-	bool is_unwanted; /* it is given back, as the mission has changed */
+	bool is_unwanted; /* the mission has changed, and needs others */
 	bool was_in_air, was_off;
 	bool is_resting; /* a planned stop needs no clearance yet */
 	bool is_down;  /* last seen disarmed on the ground, after its flight */
@@ -73,7 +73,7 @@ struct trip {
 	time_ms latency_ms;            /* duration of the last transaction */
 
 	char status[TRIP_TEXT_SIZE];  /* the last text of trip_status */
-	time_ms repeat_at, remind_at; /* of the status, and of a question */
+	time_ms repeat_at, remind_at; /* next status, and next question */
 };
 
 /* Run the command on an open wallet. Return the exit code. */
