@@ -461,9 +461,6 @@ TEST(an_unlisted_aircraft_may_land_unseen)
 	assert_string_equal(on_b_with(&landing), "unknown");
 	driver->vacated(&mav, 1, now);
 	assert_string_equal(on_b_with(&landing), "empty");
-
-	landing.state = PERCH_OCCUPIED; /* the staff have reported it */
-	assert_string_equal(on_b_with(&landing), "unknown");
 	finish();
 }
 

@@ -11,13 +11,11 @@
 
 enum { SOON_MS = 3 * 3600000 }; /* longer than a flight to this port */
 
-/* The staff's report counts once the landing's window is over. */
+/* The staff's report counts once the landing's window is over. A stay that the
+ * ledger has is a claim in fleet.c. */
 static bool may_be_there(const struct unlisted_pad *pad,
 	const struct perch_reservation *r, time_ms now)
 {
-	if (r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
-		(r->flags & PERCH_ON_PAD) != 0)
-		return true;
 	return (r->flags & (PERCH_AIRBORNE | PERCH_DISPUTED)) ==
 		       PERCH_AIRBORNE &&
 	       r->movement != PERCH_DEPARTURE && r->start <= now &&
