@@ -214,6 +214,17 @@ TEST(a_parameter_that_makes_a_hold_unsafe_is_named)
 	}
 }
 
+TEST(a_battery_failsafe_needs_one_threshold)
+{
+	set_parameter("BATT_LOW_VOLT", 0);
+	set_parameter("BATT_CRT_VOLT", 0);
+	set_parameter("BATT_CRT_MAH", 0);
+	set_parameter("BATT_LOW_MAH", 800);
+	assert_null(reports_hold_fault(&tracker.reports).name);
+	set_parameter("BATT_LOW_MAH", 0);
+	assert_non_null(reports_hold_fault(&tracker.reports).name);
+}
+
 TEST(px4_sends_the_bytes_of_an_integer)
 {
 	struct hold_parameters px4 = {AUTOPILOT_PX4};

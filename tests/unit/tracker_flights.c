@@ -124,3 +124,12 @@ TEST(a_failsafe_is_first)
 	replay(FLIGHT("px4_interrupted"));
 	assert_int_equal(status->mode, FLIGHT_RETURNING);
 }
+
+/* The same with an empty battery, after which no other failsafe would come. */
+TEST(an_empty_battery_is_not_sent_home)
+{
+	replay(FLIGHT("px4_empty"));
+	assert_int_equal(status->mode, FLIGHT_LANDING);
+	assert_string_equal(
+		tracker.hold.warning, "failsafe interrupted: take over");
+}

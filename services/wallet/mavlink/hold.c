@@ -17,6 +17,8 @@ enum {
 	MOVED_M = 8, /* more than wind and GNSS move an aircraft that holds */
 };
 
+static const char interrupted[] = N_("failsafe interrupted: take over");
+
 /* The arguments of hold_step. */
 struct hold_turn {
 	struct mission_hold *hold;
@@ -59,6 +61,8 @@ static void announce(
 static void yield(const struct hold_turn *t)
 {
 	enter(t->hold, HOLD_YIELDED);
+	if (t->hold->warning == interrupted)
+		return;
 	announce(t, SEVERITY_WARNING,
 		t->status->is_failsafe
 			? N_("failsafe: no hold, no resume")
@@ -312,15 +316,16 @@ static bool is_px4_failsafe(const struct autopilot_reports *reports)
 
 /* Return the mode that the pilot or a failsafe wants. PX4's failsafes wait in
  * the mode Hold before they act. A command in that time counts as the pilot's
- * takeover, and switches off that failsafe and later ones. No command starts it
- * again, so a return must stand in for it. */
+ * takeover, and switches off that failsafe. No command starts it
+ * again, so a return or a landing must stand in for it. */
 static uint32_t chosen_mode(const struct autopilot_reports *reports)
 {
-	return is_px4_failsafe(reports) &&
-			       reports->mode == reports->modes->hold &&
-			       reports->status.landed != ON_GROUND
-		       ? reports->modes->returns[0]
-		       : reports->mode;
+	if (!is_px4_failsafe(reports) ||
+		reports->mode != reports->modes->hold ||
+		reports->status.landed == ON_GROUND)
+		return reports->mode;
+	return reports->is_battery_empty ? reports->modes->land
+					 : reports->modes->returns[0];
 }
 
 static void on_restoring(const struct hold_turn *t)
@@ -334,8 +339,7 @@ static void on_restoring(const struct hold_turn *t)
 		   !is_px4_failsafe(t->reports)) {
 		set_mode(t, hold->their_mode);
 		if (hold->was_failsafe)
-			announce(t, SEVERITY_CRITICAL,
-				N_("failsafe interrupted: take over"));
+			announce(t, SEVERITY_CRITICAL, interrupted);
 	} else if (hold->tries > 0 ||
 		   chosen_mode(t->reports) != hold->their_mode) {
 		yield(t);
@@ -455,6 +459,10 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 		yield(&turn);
 		break;
 	case HOLD_YIELDED:
+		/* The pilot's link may have been the failsafe's cause. */
+		if (hold->warning == interrupted &&
+			reports->mode == hold->their_mode)
+			announce(&turn, SEVERITY_CRITICAL, interrupted);
 		break;
 	}
 	restore_speed(&turn);

@@ -20,6 +20,9 @@ static const char hovers[] =
 	N_("--hold has no effect, because no battery failsafe would end a "
 	   "hold. Choose a return or a landing in COM_LOW_BAT_ACT (PX4), or in "
 	   "BATT_FS_LOW_ACT and BATT_FS_CRT_ACT of each battery (ArduCopter).");
+static const char no_threshold[] =
+	N_("--hold has no effect, because the battery failsafe has no "
+	   "threshold. Set BATT_LOW_VOLT or BATT_LOW_MAH for your battery.");
 static const char brakes[] =
 	N_("--hold has no effect, because the action Brake looks like a hold. "
 	   "Choose another in FS_THR_ENABLE, FS_GCS_ENABLE and FENCE_ACTION.");
@@ -35,17 +38,26 @@ static const char continues[] = N_(
 	}
 #define BATTERY(prefix, id)                                                    \
 	ACTION(prefix "_FS_LOW_ACT", id), ACTION(prefix "_FS_CRT_ACT", id)
+#define THRESHOLD(name)                                                        \
+	{                                                                      \
+		AUTOPILOT_ARDUPILOT, name, NULL, no_threshold,                 \
+			.is_optional = true                                    \
+	}
 
 static const struct parameter_rule {
 	uint8_t autopilot;
 	const char *name;
-	const char *refused; /* values of the lowest three bits */
+	const char *refused; /* values of the lowest three bits; NULL: 0 */
 	const char *note;
 	uint8_t battery;  /* above 0: only if the aircraft has this one */
-	bool is_optional; /* some versions lack it */
+	bool is_optional; /* no answer is no fault */
 } rules[] = {
 	{AUTOPILOT_ARDUPILOT, "MIS_RESTART", "1234567", restarts},
 	BATTERY("BATT", 0),
+	THRESHOLD("BATT_LOW_VOLT"),
+	THRESHOLD("BATT_LOW_MAH"),
+	THRESHOLD("BATT_CRT_VOLT"),
+	THRESHOLD("BATT_CRT_MAH"),
 	BATTERY("BATT2", 1),
 	BATTERY("BATT3", 2),
 	BATTERY("BATT4", 3),
@@ -77,6 +89,18 @@ static bool applies(const struct hold_parameters *parameters, size_t rule)
 	       has_bit(parameters->batteries | 1u, rules[rule].battery);
 }
 
+/* Return a bit for each broken rule. One of the thresholds is enough. */
+static uint32_t broken_rules(const struct hold_parameters *parameters)
+{
+	uint32_t thresholds = 0, wrong = parameters->wrong;
+
+	for (size_t i = 0; i < RULE_COUNT; i++) {
+		if (rules[i].note == no_threshold)
+			thresholds |= 1u << i;
+	}
+	return (wrong & thresholds) == thresholds ? wrong : wrong & ~thresholds;
+}
+
 void parameters_read(struct hold_parameters *parameters, const uint8_t *payload)
 {
 	/* PX4 sends an integer's bytes, and ArduPilot converts it to a float.
@@ -94,7 +118,9 @@ void parameters_read(struct hold_parameters *parameters, const uint8_t *payload)
 		parameters->known |= 1u << i;
 		parameters->fresh |= 1u << i;
 		parameters->wrong &= ~(1u << i);
-		if (strchr(rules[i].refused, '0' + value % 8) != NULL)
+		if (rules[i].refused == NULL ? value == 0
+					     : strchr(rules[i].refused,
+						       '0' + value % 8) != NULL)
 			parameters->wrong |= 1u << i;
 	}
 }
@@ -108,7 +134,8 @@ void parameters_request(struct hold_parameters *parameters,
 				 parameters->rounds >= OPTIONAL_ROUNDS;
 
 		if (applies(parameters, i) && !is_absent &&
-			!has_bit(parameters->fresh & ~parameters->wrong, i))
+			!has_bit(parameters->fresh & ~broken_rules(parameters),
+				i))
 			outbox_parameter(out, system, rules[i].name);
 	}
 	parameters->rounds++;
@@ -124,7 +151,7 @@ struct hold_fault parameters_fault(const struct hold_parameters *parameters)
 	for (size_t i = 0; i < RULE_COUNT; i++) {
 		if (!applies(parameters, i))
 			continue;
-		if (has_bit(parameters->wrong, i))
+		if (has_bit(broken_rules(parameters), i))
 			return (struct hold_fault){
 				rules[i].name, rules[i].note};
 		if (!has_bit(parameters->known, i) && !rules[i].is_optional)
