@@ -433,8 +433,8 @@ const struct command command_fly = {
 	       "again. Ctrl-C aborts a take-off that was requested. With "
 	       "--mavlink, the flights are those of the autopilot's mission: "
 	       "each landing is requested as the aircraft comes near, and the "
-	       "ground station shows the answers. This never arms, disarms or "
-	       "starts the aircraft.",
+	       "ground station shows the answers. This never arms or disarms "
+	       "the aircraft.",
 	.examples = "  perch-wallet fly --from haneda --to kansai --config "
 		    "alice.conf\n"
 		    "  perch-wallet fly --clearance-out landing.clearance "
