@@ -1,11 +1,12 @@
 /* controller/core/core.h -- decides what a port's controller does next.
  *
- * The core has no socket, no clock and no driver: core_step() takes an event
- * and returns a list of actions, so tests can replay any course of events. The
- * core keeps three things: the port as the ledger last showed it, the pads as
- * they were last measured, and the transactions that the ledger has not
- * answered yet. After each event it compares them and acts on the differences.
- * So a missed event, a repeated event or a restart does no harm.
+ * The core has no socket and no clock, and asks the driver only whether the
+ * device sees an aircraft. core_step() takes an event and returns a list of
+ * actions, so tests can replay any course of events. The core keeps three
+ * things: the port as the ledger last showed it, the pads as they were last
+ * measured, and the transactions that the ledger has not answered yet. After
+ * each event it compares them and acts on the differences. So a missed event, a
+ * repeated event or a restart does no harm.
  *
  * The core never acts on data that is not final. It never clears an aircraft on
  * a measurement that is missing, old or contradicts the movement. It orders a
