@@ -377,6 +377,9 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 		wallet->wait = PERCH_ORDERED;
 
 	for (;;) {
+		if (quotes->will_send != NULL)
+			quotes->will_send(quotes->context, tx);
+
 		struct result result = wallet_send(wallet, tx, request);
 		size_t index = find_quote(result.tx_status);
 

@@ -38,6 +38,8 @@ struct quotes {
 	bool is_turnaround[QUOTES_MAX];
 	/* Polled during a question, unless NULL. False counts as no. */
 	bool (*may_wait)(void *context);
+	/* Called before each transaction is sent, unless NULL. */
+	void (*will_send)(void *context, const struct perch_tx *tx);
 	void *context;
 };
 

@@ -58,6 +58,11 @@ def frozen(c, name):
         os.kill(c.pid(name), signal.SIGCONT)
 
 
+def set_price(c, port):
+    c.wallet(port, "set-price", "--name=base", "--port=" + port, "--price=10 * length",
+             "--currency=JPY")
+
+
 class Pilot(Copter):
     """An aircraft with its wallet. The pilot reads only the ground station."""
 
@@ -75,6 +80,14 @@ class Pilot(Copter):
     def start(self, *options):
         self.c.start(self.name, *self.command(*options))
         return self
+
+    def start_on_terminal(self, *options):
+        """Return the descriptor of its keyboard."""
+        keyboard, terminal = os.openpty()
+        self.c.processes[self.name] = subprocess.Popen(
+            self.command(*options), stdin=terminal, stderr=terminal,
+            stdout=subprocess.DEVNULL)
+        return keyboard
 
     def reads(self, text, seconds=60):
         self.seen = until(
@@ -158,8 +171,7 @@ def a_delivery_with_a_rival_and_a_restart():
 
 def a_failsafe_return_and_a_new_battery():
     with two_ports() as c:
-        c.wallet("kansai", "set-price", "--name=base", "--port=kansai", "--price=10 * length",
-                 "--currency=JPY")
+        set_price(c, "kansai")
         one = Pilot(c, "haneda/A", "kansai/A", "haneda/A").start("--again")
         one.take_off("haneda/A")
         one.set(mode=RTL, is_failsafe=True)
@@ -292,22 +304,45 @@ def a_restart_a_slow_pilot_and_a_price():
         one.ends("expired")
         one.expect_states("cancelled cancelled cancelled cancelled")
 
-        c.wallet("kansai", "set-price", "--name=base", "--port=kansai", "--price=10 * length",
-                 "--currency=JPY")
+        set_price(c, "kansai")
         c.stop("JA1")
-        _, terminal = os.openpty()
-        c.processes["JA1"] = subprocess.Popen(
-            one.command(), stdin=terminal, stderr=terminal, stdout=subprocess.DEVNULL)
+        one.start_on_terminal()
         one.reads("sign the price")
         one.set(is_armed=True)
         one.reads("not booked, price")
+
+
+def a_booking_without_an_answer_is_given_back():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/B")
+        record = os.path.join(c.dir, "keys", "alice.key.JA1.booked")
+        os.mkdir(record)
+        one.start().ends("not_reserved")
+        expect(record + ": Is a directory" in c.log("JA1"), c.log("JA1"))
+        one.expect_states()
+        c.stop("JA1")
+        os.rmdir(record)
+
+        set_price(c, "kansai")
+        keyboard = one.start_on_terminal("--depart=+20m", "--timeout=5s")
+        one.reads("sign the price")
+        with frozen(c, c.json["nodes"][0]["name"]):
+            os.write(keyboard, b"y\n")
+            one.reads("not booked")
+        one.reads("landing slot kansai/B")
+        c.processes.pop("JA1").kill()
+
+        one.upload(PADS["kansai/A"])
+        one.start().reads("landing slot kansai/A")
+        one.reads("CLEARED take-off")
+        one.expect_states("cancelled cancelled cleared confirmed")
 
 
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
            a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
            a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
            the_desk_keeps_its_flight, a_silent_evaluator_and_a_cancelled_return,
-           a_restart_a_slow_pilot_and_a_price)
+           a_restart_a_slow_pilot_and_a_price, a_booking_without_an_answer_is_given_back)
 
 
 def all_stories():
@@ -317,4 +352,4 @@ def all_stories():
 
 
 if __name__ == "__main__":
-    main(all_stories)
+    main(all_stories, apart=STORIES)

@@ -65,7 +65,7 @@ static bool has_caught_up(struct trip *trip)
 	if (!wallet_await_evaluator(trip->wallet))
 		return false;
 	if (trip->has_new_booking &&
-		stops_reservation(trip->wallet, &trip->own[0], &last))
+		stops_reservation(trip->wallet, &trip->new_booking, &last))
 		trip->has_new_booking = false;
 	return !trip->has_new_booking;
 }
@@ -338,17 +338,17 @@ static void write_hop(
 			"the mission must end before 2100");
 }
 
-/* Keep the ids. Without --max-price, the agreed prices become the limits. */
+/* Without --max-price, the agreed prices become the limits. */
 static void keep_booking(struct trip *trip, const struct trip_booking *booking,
 	const struct perch_tx_status *status)
 {
 	struct quotes *limits = &trip->limits;
 
+	trip->has_new_booking = true;
+	trip->new_booking = status->ops[booking->tx.op_count - 1].reservation;
 	for (size_t i = 0; i < booking->tx.op_count; i++) {
 		const struct perch_outcome *quote = &booking->quotes.agreed[i];
 
-		if (booking->wanted[i].port != NULL)
-			trip_add_own(trip, &status->ops[i].reservation);
 		if (!trip->wallet->json)
 			policy_print_price(trip->wallet, &status->ops[i]);
 		if (booking->quotes.has_max_price || !quote->has_quote)
@@ -402,6 +402,25 @@ static bool on_question(void *context)
 	return !trip->aircraft.is_armed;
 }
 
+static void on_send(void *context, const struct perch_tx *tx)
+{
+	trip_add_own(context, &tx->id);
+}
+
+/* An armed aircraft cannot wait for an answer on the terminal. */
+static struct quotes booking_limits(struct trip *trip)
+{
+	struct quotes limits =
+		trip->aircraft.is_armed && quotes_would_ask(trip->wallet)
+			? trip->limits
+			: quotes_read(trip->wallet);
+
+	limits.may_wait = on_question;
+	limits.will_send = on_send;
+	limits.context = trip;
+	return limits;
+}
+
 /* Book the hops from `first` on, at `depart` or the next free time. `stay`: the
  * landing before them. Return an exit code. */
 static int book_route(struct trip *trip, struct trip_route *route, size_t first,
@@ -414,12 +433,7 @@ static int book_route(struct trip *trip, struct trip_route *route, size_t first,
 	struct result result;
 	uint64_t request;
 
-	/* An armed aircraft cannot wait for an answer on the terminal. */
-	booking.quotes = trip->aircraft.is_armed && quotes_would_ask(wallet)
-				 ? trip->limits
-				 : quotes_read(wallet);
-	booking.quotes.may_wait = on_question;
-	booking.quotes.context = trip;
+	booking.quotes = booking_limits(trip);
 	for (size_t tries = 0; tries < BOOKING_TRIES; tries++) {
 		time_ms began = perch_now();
 
@@ -435,9 +449,10 @@ static int book_route(struct trip *trip, struct trip_route *route, size_t first,
 
 		result = quotes_send(
 			wallet, &booking.quotes, &booking.tx, &request);
+		if (result.exit_code != EXIT_REFUSED && !result.not_sent)
+			trip_keep_own(trip);
 		if (result.exit_code == EXIT_GRANTED) {
 			keep_booking(trip, &booking, result.tx_status);
-			trip->has_new_booking = true;
 			return EXIT_GRANTED;
 		}
 		size_t op = find_refused(result.tx_status);
@@ -471,6 +486,27 @@ static int book_route(struct trip *trip, struct trip_route *route, size_t first,
 	trip_status(trip, "not_reserved", N_("NOT cleared: not booked, %s"),
 		result.reason);
 	return wallet_print_result(wallet, &result);
+}
+
+/* After a restart, a booking without a record would count as the desk's, and
+ * would not be given back. */
+static bool can_record(struct trip *trip)
+{
+	int error = trip_save_own(trip);
+
+	if (error == 0)
+		return true;
+	trip_status(trip, "not_reserved",
+		N_("NOT cleared: not booked, see the terminal"));
+	fprintf(stderr,
+		wallet_localize(trip->wallet,
+			"%s.%s.booked: %s, so the mission is not booked; put "
+			"the key file, or a link to it, into a folder that "
+			"you can write to\n"),
+		wallet_text(trip->wallet, "key"), trip->flight.aircraft,
+		strerror(error));
+	trip->stage.change_at = perch_now() + REFUSED_PAUSE_MS;
+	return false;
 }
 
 static int book_rest(struct trip *trip)
@@ -623,8 +659,9 @@ int trip_book(struct trip *trip)
 		return TRIP_GOES_ON;
 	} else {
 		trip->stage.change_at = 0;
-		return book_rest(trip) == EXIT_REFUSED ? EXIT_REFUSED
-						       : TRIP_GOES_ON;
+		return !can_record(trip) || book_rest(trip) == EXIT_REFUSED
+			       ? EXIT_REFUSED
+			       : TRIP_GOES_ON;
 	}
 
 	if (confirm_flights(trip))

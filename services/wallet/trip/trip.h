@@ -18,6 +18,7 @@ enum {
 	TRIP_REPEAT_MS = 20000, /* a radio link loses texts */
 	TRIP_GAP_MS = 3600000,  /* a longer gap separates two trips */
 	TRIP_SOON_MS = 2000,    /* time for a transaction to get into a block */
+	TRIP_OWN_MAX = 32,
 };
 
 /* A flight on the ledger. A half in a field is all zero. */
@@ -53,8 +54,10 @@ struct trip {
 	struct trip_stage stage;
 	struct booked_flight booked[MISSION_LEGS_MAX]; /* from `flight` on */
 	size_t booked_count;
-	struct perch_id own[2 * MISSION_LEGS_MAX]; /* newest first */
-	bool has_new_booking; /* the evaluator has not shown it yet */
+	struct perch_id own[TRIP_OWN_MAX]; /* transactions, newest first */
+	bool is_last_own_void;             /* the next one replaces own[0] */
+	bool has_new_booking;        /* the evaluator has not shown it yet */
+	struct perch_id new_booking; /* its last reservation */
 	struct quotes limits; /* for a booking while nobody can be asked */
 	bool is_delayed; /* the take-off is booked later than it was wanted */
 	time_ms wanted_at;
@@ -111,8 +114,14 @@ void trip_print_notes(struct trip *trip);
 /* ---- own.c: the reservations that this command has booked ---- */
 
 void trip_load_own(struct trip *trip);
-void trip_add_own(struct trip *trip, const struct perch_id *id);
-bool trip_is_own(const struct trip *trip, const struct perch_id *id);
+/* Write the file. Return 0, or an errno. */
+int trip_save_own(const struct trip *trip);
+/* Record a transaction that is about to be sent. Most get only a quote or
+ * another refusal, so the next one replaces it, unless trip_keep_own is called.
+ */
+void trip_add_own(struct trip *trip, const struct perch_id *tx);
+void trip_keep_own(struct trip *trip);
+bool trip_is_own(const struct trip *trip, const struct perch_id *reservation);
 
 /* ---- book.c ---- */
 
