@@ -99,7 +99,7 @@ static const char *check_limits(const struct wallet *wallet,
 	const struct quotes *self, size_t index,
 	const struct perch_outcome *quote)
 {
-	uint64_t sum = cost_of(quote);
+	uint64_t sum = self->spent + cost_of(quote);
 
 	for (size_t i = 0; i < QUOTES_MAX; i++) {
 		if (i != index && self->agreed[i].has_quote)

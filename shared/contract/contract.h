@@ -123,6 +123,9 @@ uint64_t contract_charged(const struct state *state);
 struct id reservation_id_of(
 	const struct key *wallet, const struct id *tx, size_t op_index);
 
+/* Return the price of `length` ms at an hourly price, by the minute. */
+uint64_t rate_for_time(uint64_t hourly, uint64_t length);
+
 /* Return the hash by which the ledger knows a transaction's operations while
  * they wait for more keys of the authority (record_approval). */
 struct hash approval_hash(const struct tx *tx);

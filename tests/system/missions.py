@@ -9,11 +9,12 @@ import signal
 import socket
 import subprocess
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, until  # noqa: E402
-from copter import AIR, AUTO, BRAKE, GROUND, LAND, LANDING, RTL, Copter  # noqa: E402
+from copter import AIR, AUTO, BRAKE, GROUND, GUIDED, LAND, LANDING, RTL, Copter  # noqa: E402
 
 PADS = {"haneda/A": (355494000, 1397798000), "haneda/B": (355497000, 1397798000),
         "kansai/A": (355494000, 1397848000), "kansai/B": (355497000, 1397848000)}
@@ -129,6 +130,13 @@ class Pilot(Copter):
 
     def ends(self, code):
         self.c.wait_rows(self.name, 90, aircraft=self.name, code=code)
+
+    def price(self):
+        months = {time.strftime("%Y-%m", time.gmtime(time.time() + ahead))
+                  for ahead in (-3600, 3600)}
+        return sum(line["price"] for month in months
+                   for line in self.c.wallet_rows("alice", "statement", "--month", month)
+                   if line.get("aircraft") == self.name)
 
     def expect_states(self, *states):
         """The aircraft's reservations, in order of booking. One that was used
@@ -338,11 +346,54 @@ def a_booking_without_an_answer_is_given_back():
         one.expect_states("cancelled cancelled cleared confirmed")
 
 
+def a_stop_keeps_the_price_limit():
+    with two_ports() as c:
+        set_price(c, "haneda")
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A").start("--max-price=100")
+        one.reads("--max-price too low")
+        one.take_off("haneda/A")
+        one.land("kansai/A")
+        one.reads("NOT cleared: kansai/A slot at")
+        booked = one.price()
+        expect(booked <= 100, booked)
+
+        c.stop("JA1")
+        one.start("--max-price=200").reads("CLEARED take-off kansai/A")
+        expect(100 < one.price() <= 200, one.price())
+
+
+def a_battery_change_gets_the_rest_of_the_price_limit():
+    with two_ports() as c:
+        set_price(c, "kansai")
+        one = Pilot(c, "field", "kansai/B")
+        one.leave()
+        one.start("--again", "--for=1s", "--max-price=85").land("kansai/B")
+        one.reads("kansai/B is booked until")
+        one.reads("kansai/B is booked until", 120)
+        expect(45 < one.price() <= 85, one.price())
+
+
+def a_port_moves_a_holding_aircraft():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A").start("--hold")
+        one.take_off("haneda/A")
+        c.wallet("kansai", "go-around", one.steps("arrival", "confirmed")[-1]["reservation"],
+                 "--port=kansai", "--pad=B", "--from=+5s", "--for=10m")
+        c.wallet("kansai", "close-pad", "--port=kansai", "--pad=A", "--reason=repair")
+        one.approach("kansai/A")
+        one.reads("NOT cleared: fly to kansai/B")
+        one.set(mode=GUIDED)
+        one.land("kansai/B")
+        one.expect_states("released occupied")
+
+
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
            a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
            a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
            the_desk_keeps_its_flight, a_silent_evaluator_and_a_cancelled_return,
-           a_restart_a_slow_pilot_and_a_price, a_booking_without_an_answer_is_given_back)
+           a_restart_a_slow_pilot_and_a_price, a_booking_without_an_answer_is_given_back,
+           a_stop_keeps_the_price_limit, a_battery_change_gets_the_rest_of_the_price_limit,
+           a_port_moves_a_holding_aircraft)
 
 
 def all_stories():

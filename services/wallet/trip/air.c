@@ -49,7 +49,8 @@ static bool is_pad_ready(struct trip *trip, const struct site *site)
 
 /* A go-around to a window that is not free is granted, too, and loses the old
  * window. So a dry run must show the new one. */
-static bool write_move(struct trip *trip, struct perch_tx *tx, time_ms end)
+static bool write_move(
+	struct trip *trip, struct perch_tx *tx, time_ms end, uint64_t price_max)
 {
 	const struct goal *goal = &trip->stage.goal;
 	const struct quotes limits = quotes_read(trip->wallet);
@@ -62,7 +63,7 @@ static bool write_move(struct trip *trip, struct perch_tx *tx, time_ms end)
 		.pad = goal->site->pad,
 		.start = perch_now() + TRIP_SOON_MS + trip->latency_ms + wait,
 		.end = end,
-		.price_max = limits.max_price,
+		.price_max = price_max,
 		.hourly_max = limits.has_max_hourly ? limits.max_hourly
 						    : limits.max_price,
 		.currency = limits.currency,
@@ -81,6 +82,7 @@ static bool change_window(struct trip *trip, bool is_move)
 {
 	const struct perch_reservation *landing = landing_of(trip);
 	const struct goal *goal = &trip->stage.goal;
+	uint64_t left = is_move ? trip_price_left(trip) : 0;
 	struct perch_tx tx;
 
 	for (size_t i = 0; i < (trip->booked_count > 1 ? 4 : 2); i++) {
@@ -95,7 +97,7 @@ static bool change_window(struct trip *trip, bool is_move)
 				is_move && !goal->is_near
 					? 0
 					: end + goal->site->buffers_ms);
-		bool is_written = is_move ? write_move(trip, &tx, end)
+		bool is_written = is_move ? write_move(trip, &tx, end, left)
 					  : perch_tx_extend(&tx, &landing->id,
 						    end, 0, NULL) == PERCH_OK;
 		if (!is_written || !trip_try(trip, &tx))

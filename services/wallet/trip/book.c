@@ -166,6 +166,7 @@ static bool find_flights(struct trip *trip)
 			*open = (struct booked_flight){0};
 		}
 		open->halves[is_landing] = r;
+		trip_count(trip, &r);
 		last = r.end;
 		if (is_landing)
 			open = NULL;
@@ -407,7 +408,8 @@ static void on_send(void *context, const struct perch_tx *tx)
 	trip_add_own(context, &tx->id);
 }
 
-/* An armed aircraft cannot wait for an answer on the terminal. */
+/* An armed aircraft cannot wait for an answer on the terminal. One in the air
+ * must land, whatever its mission has cost. */
 static struct quotes booking_limits(struct trip *trip)
 {
 	struct quotes limits =
@@ -415,6 +417,8 @@ static struct quotes booking_limits(struct trip *trip)
 			? trip->limits
 			: quotes_read(trip->wallet);
 
+	if (limits.has_max_price && !trip->stage.was_in_air)
+		limits.spent = trip_spent(trip);
 	limits.may_wait = on_question;
 	limits.will_send = on_send;
 	limits.context = trip;
@@ -530,6 +534,8 @@ static int book_rest(struct trip *trip)
 		stops_find(trip->wallet, &stops, trip->flight.aircraft, depart,
 			depart, NULL) &&
 		stay->exists) {
+		trip_count(trip, &stay->other);
+
 		/* Only `leave_early` shortens the stay after an emergency. */
 		trip->is_delayed = stay->other.state == PERCH_CONTINGENT &&
 				   stay->other.end > depart;
@@ -559,12 +565,32 @@ void trip_book_landing(struct trip *trip)
 	}
 }
 
+/* Add the longest time that is free and within the limit. */
+static void extend_stay(struct trip *trip, struct perch_reservation *stay)
+{
+	const struct quotes limits = quotes_read(trip->wallet);
+	const char *currency = limits.currency[0] != '\0'
+				       ? limits.currency
+				       : stay->terms->rate->currency;
+	uint64_t left = trip_price_left(trip);
+	struct perch_tx tx;
+
+	for (time_ms more = BATTERY_CHANGE_MS; more >= SHORTEST_STAY_MS;
+		more /= 2) {
+		perch_tx_start(&tx, PERCH_ALL);
+		if (perch_tx_extend(&tx, &stay->id, stay->end + more, left,
+			    currency) == PERCH_OK &&
+			trip_try(trip, &tx)) {
+			stay->end += more;
+			return;
+		}
+	}
+}
+
 void trip_extend_stay(struct trip *trip)
 {
 	struct perch_reservation *stay = &trip->stay;
 	const struct perch_id id = stay->id;
-	bool is_extended = false;
-	struct perch_tx tx;
 
 	if (stay->state != PERCH_OCCUPIED ||
 		perch_now() + STAY_AHEAD_MS < stay->end ||
@@ -576,18 +602,8 @@ void trip_extend_stay(struct trip *trip)
 		return;
 
 	/* A parked aircraft has an `until`, and does not overstay. */
-	const struct quotes limits = quotes_read(trip->wallet);
-	for (time_ms more = BATTERY_CHANGE_MS;
-		stay->until == 0 && more >= SHORTEST_STAY_MS && !is_extended;
-		more /= 2) {
-		perch_tx_start(&tx, PERCH_ALL);
-		is_extended = perch_tx_extend(&tx, &id, stay->end + more,
-				      limits.max_price,
-				      limits.currency) == PERCH_OK &&
-			      trip_try(trip, &tx);
-		if (is_extended)
-			stay->end += more;
-	}
+	if (stay->until == 0)
+		extend_stay(trip, stay);
 	trip_show_stay(trip);
 	*stay = (struct perch_reservation){0};
 }

@@ -288,6 +288,28 @@ void trip_show_stay(struct trip *trip)
 			stay->port, stay->pad, clock_text(when, stay->end));
 }
 
+/* Return the most that it costs to leave each stop up to this one as soon as
+ * the mission does. */
+static uint64_t price_of_stops(const struct trip *trip, size_t last)
+{
+	time_ms at = trip->booked[0].halves[LEG_TAKE_OFF].start;
+	uint64_t sum = 0;
+
+	if (at < perch_now())
+		at = perch_now();
+	for (size_t i = 1; i <= last; i++) {
+		const struct booked_flight *flight = &trip->booked[i];
+		const struct hop *hop = &trip->route.hops[i];
+
+		/* The request comes before the planned wait is over. */
+		at += hop[-1].flight_ms + hop->ground_ms;
+		sum += trip_early_price(
+			flight, flight->halves[LEG_TAKE_OFF].start - at +
+					TRIP_ASK_AHEAD_MS);
+	}
+	return sum;
+}
+
 static void check_stop(struct trip *trip, size_t index)
 {
 	const struct hop *hop = &trip->route.hops[index];
@@ -295,12 +317,14 @@ static void check_stop(struct trip *trip, size_t index)
 	time_ms needed_ms = SHORTEST_STOP_MS + site->buffers_ms;
 	char when[CLOCK_SIZE];
 
+	clock_text(when, trip->booked[index].halves[LEG_TAKE_OFF].start);
 	if (trip->is_version_1)
 		trip_report(trip, "short_stop", N_("must stay on %s until %s"),
-			site->name,
-			clock_text(when, trip->booked[index]
-						 .halves[LEG_TAKE_OFF]
-						 .start));
+			site->name, when);
+	else if (!trip_can_afford(trip, price_of_stops(trip, index)))
+		trip_report(trip, "short_stop",
+			N_("--max-price too low: stay on %s until %s"),
+			site->name, when);
 	else if (hop->ground_ms < needed_ms)
 		trip_report(trip, "short_stop",
 			N_("stop on %s too short: wait %d s"), site->name,

@@ -21,7 +21,6 @@ enum {
 	UNREPORTED_MS = 120000,
 	COMPARE_MS = 2000, /* between two checks of the evaluator's height */
 	BEHIND_MS = 6000,
-	ASK_AHEAD_MS = 20000, /* from a request to the end of a planned stop */
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
 };
 
@@ -199,6 +198,7 @@ static void drop_flights(struct trip *trip)
 	}
 	if (trip_give_back(trip, 0, 0)) {
 		trip_forget(trip);
+		trip->budget = (struct trip_budget){0};
 		trip->is_delayed = false;
 		trip->next_leg = 0;
 		flight->is_aborted = false;
@@ -229,11 +229,6 @@ static bool amend_to_now(struct trip *trip)
 	return ahead > FLIGHT_ASK_AGAIN_MS && trip_try(trip, &tx);
 }
 
-static bool has_price(const struct perch_reservation *r)
-{
-	return r->terms_count > 0 && r->terms->rate_count > 0;
-}
-
 /* Move the take-off to now, if its mission or its pilot is about to leave. */
 static bool leave_early(struct trip *trip)
 {
@@ -255,9 +250,11 @@ static bool leave_early(struct trip *trip)
 		trip->flight.is_aborted || !trip_may_change(trip))
 		return false;
 
-	/* `leave_early` pays for the time that it adds to the landing. */
-	if (!is_stop && !trip->aircraft.is_armed &&
-		has_price(&trip->flight.legs[LEG_LANDING].reservation))
+	/* Only a mission that is under way pays for leaving early. */
+	uint64_t price = trip_early_price(
+		&trip->booked[0], r->start - now + TRIP_SOON_MS);
+	if ((price > 0 && !is_stop && !trip->aircraft.is_armed) ||
+		!trip_can_afford(trip, price))
 		return amend_to_now(trip);
 
 	perch_tx_start(&tx, PERCH_ALL);
@@ -313,9 +310,9 @@ static int serve_take_off(struct trip *trip)
 		trip_is_own(trip, &first->reservation.id))
 		return lose_flight(trip, PERCH_EXPIRED);
 	stage->was_off = false;
-	stage->is_resting =
-		stage->planned.legs[LEG_TAKE_OFF] > 0 &&
-		now + ASK_AHEAD_MS < trip->in_air_at + stage->planned.ground_ms;
+	stage->is_resting = stage->planned.legs[LEG_TAKE_OFF] > 0 &&
+			    now + TRIP_ASK_AHEAD_MS <
+				    trip->in_air_at + stage->planned.ground_ms;
 
 	if (fits_mission(trip) || (flight->is_aborted && !stage->is_unwanted))
 		stage->differs_since = 0;
@@ -529,6 +526,7 @@ static int fly_mission(struct trip *trip)
 	trip->is_version_1 = turnaround_is_version_1(trip->wallet);
 	trip->limits = quotes_read(trip->wallet);
 	trip->limits.has_max_price = true;
+	trip->budget = (struct trip_budget){0};
 	trip->next_leg = 0;
 	trip->is_delayed = false;
 	flight->began = perch_now();

@@ -18,7 +18,9 @@ enum {
 	TRIP_REPEAT_MS = 20000, /* a radio link loses texts */
 	TRIP_GAP_MS = 3600000,  /* a longer gap separates two trips */
 	TRIP_SOON_MS = 2000,    /* time for a transaction to get into a block */
+	TRIP_ASK_AHEAD_MS = 20000, /* from a request to the end of a stop */
 	TRIP_OWN_MAX = 32,
+	TRIP_EXPENSES_MAX = 2 * QUOTES_MAX,
 };
 
 /* A flight on the ledger. A half in a field is all zero. */
@@ -43,6 +45,17 @@ struct trip_stage {
 	time_ms change_at;     /* no booking or change is tried before then */
 };
 
+/* What the mission has cost so far. All zero when it begins. */
+struct trip_budget {
+	uint64_t settled; /* for reservations that have ended */
+	size_t count;
+	struct expense {
+		struct perch_id id;
+		uint64_t price;  /* as it was last read */
+		uint64_t before; /* signed by the desk or an earlier mission */
+	} open[TRIP_EXPENSES_MAX];
+};
+
 struct trip {
 	struct wallet *wallet;
 	struct autopilot *autopilot;
@@ -59,6 +72,7 @@ struct trip {
 	bool has_new_booking;        /* the evaluator has not shown it yet */
 	struct perch_id new_booking; /* its last reservation */
 	struct quotes limits; /* for a booking while nobody can be asked */
+	struct trip_budget budget;
 	bool is_delayed; /* the take-off is booked later than it was wanted */
 	time_ms wanted_at;
 	bool is_version_1;
@@ -122,6 +136,21 @@ int trip_save_own(const struct trip *trip);
 void trip_add_own(struct trip *trip, const struct perch_id *tx);
 void trip_keep_own(struct trip *trip);
 bool trip_is_own(const struct trip *trip, const struct perch_id *reservation);
+
+/* ---- budget.c: amounts are in the units of --max-price ---- */
+
+/* Count a reservation's price towards the mission, from now on. */
+void trip_count(struct trip *trip, const struct perch_reservation *r);
+/* Ask the evaluator for the mission's price. Without an answer, the last known
+ * amounts count. */
+uint64_t trip_spent(struct trip *trip);
+/* Return the rest of --max-price, or 0 without that option. */
+uint64_t trip_price_left(struct trip *trip);
+/* True if --max-price permits this much more, or is not given. */
+bool trip_can_afford(struct trip *trip, uint64_t price);
+/* Return the most that `leave_early` adds to a flight's price. That operation
+ * signs no limit, and the ledger has no quote for it. */
+uint64_t trip_early_price(const struct booked_flight *flight, time_ms ahead);
 
 /* ---- book.c ---- */
 

@@ -15,8 +15,6 @@ static inline uint64_t amount_min(uint64_t a, uint64_t b)
 /* Return the number by which a rate names this port. A port's index would
  * differ on a node that started from a snapshot. */
 uint64_t rate_port(const struct state *state, uint32_t port);
-/* Return the price of `length` ms at an hourly price, by the minute. */
-uint64_t rate_for_time(uint64_t hourly, uint64_t length);
 /* Evaluate the port's prices for an application at the time `now`, and set all
  * of `out` but the signed limits. *count is 0 if no price applies, or else 1.
  * False: a price has no value. */

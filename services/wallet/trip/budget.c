@@ -1,0 +1,137 @@
+/* wallet/trip/budget.c -- keep one mission within --max-price.
+ *
+ * A mission signs several times: it books, leaves early, moves a landing, books
+ * again and extends its last stay. The amounts are read from the ledger, so
+ * time that was given back for nothing no longer counts.
+ */
+#include "trip.h"
+
+#include <string.h>
+
+#include "contract/contract.h"
+
+static uint64_t price_of(const struct perch_reservation *r)
+{
+	return r->terms_count > 0 ? r->terms->due + r->terms->added : 0;
+}
+
+static uint64_t spent_on(const struct expense *expense)
+{
+	return expense->price > expense->before
+		       ? expense->price - expense->before
+		       : 0;
+}
+
+static void close_expense(struct trip_budget *budget, size_t index)
+{
+	budget->settled += spent_on(&budget->open[index]);
+	budget->count--;
+	memmove(&budget->open[index], &budget->open[index + 1],
+		(budget->count - index) * sizeof(*budget->open));
+}
+
+void trip_count(struct trip *trip, const struct perch_reservation *r)
+{
+	struct trip_budget *budget = &trip->budget;
+
+	for (size_t i = 0; i < budget->count; i++) {
+		if (memcmp(&budget->open[i].id, &r->id, sizeof(r->id)) == 0)
+			return;
+	}
+
+	if (budget->count == TRIP_EXPENSES_MAX)
+		close_expense(budget, 0);
+	budget->open[budget->count++] = (struct expense){
+		.id = r->id,
+		.price = price_of(r),
+		.before = trip_is_own(trip, &r->id) && !stops_is_on_pad(r)
+				  ? 0
+				  : price_of(r),
+	};
+}
+
+/* Diversions and emergencies count, too, whoever has caused them. */
+static bool is_go_around(const struct perch_transition *change,
+	const struct perch_reservation *before)
+{
+	return change->reservation.terms->window != before->terms->window &&
+	       change->cause != PERCH_OP_AMEND &&
+	       change->cause != PERCH_OP_LEAVE_EARLY &&
+	       change->cause != PERCH_OP_REQUEST_CLEARANCE;
+}
+
+/* Read a reservation's price. Its terms are those of its present window. A
+ * window that a go-around has left can stay due, so it counts in full. Return
+ * the reservation's state, or 0 if the evaluator has not answered. */
+static unsigned read_price(struct wallet *wallet, struct expense *expense)
+{
+	struct history_reader history = {.reservation = &expense->id};
+	const struct perch_transition *change;
+	struct perch_reservation last = {0};
+	uint64_t left = 0;
+
+	while ((change = history_next(wallet, &history)) != NULL) {
+		if (is_go_around(change, &last))
+			left += price_of(&last);
+		last = change->reservation;
+	}
+
+	if (history.event.type != PERCH_EVENT_HISTORY || last.state == 0)
+		return 0;
+	expense->price = left + price_of(&last);
+	return last.state;
+}
+
+uint64_t trip_spent(struct trip *trip)
+{
+	struct trip_budget *budget = &trip->budget;
+
+	for (size_t i = budget->count; i-- > 0;) {
+		unsigned state = read_price(trip->wallet, &budget->open[i]);
+
+		if (state == 0)
+			break;
+		if (state >= PERCH_RELEASED)
+			close_expense(budget, i);
+	}
+
+	uint64_t sum = budget->settled;
+	for (size_t i = 0; i < budget->count; i++)
+		sum += spent_on(&budget->open[i]);
+	return sum;
+}
+
+uint64_t trip_price_left(struct trip *trip)
+{
+	uint64_t limit = quotes_read(trip->wallet).max_price;
+	uint64_t spent = limit > 0 ? trip_spent(trip) : 0;
+
+	return limit > spent ? limit - spent : 0;
+}
+
+bool trip_can_afford(struct trip *trip, uint64_t price)
+{
+	return price == 0 || !quotes_read(trip->wallet).has_max_price ||
+	       price <= trip_price_left(trip);
+}
+
+/* policy.md: newly blocked time is an extension, at `hourly_max` at most. A
+ * take-off keeps its length, so it blocks more time only by its notice. */
+uint64_t trip_early_price(const struct booked_flight *flight, time_ms ahead)
+{
+	uint64_t sum = 0;
+
+	for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++) {
+		const struct perch_reservation *r = &flight->halves[end];
+		const struct perch_rate *rate = r->terms->rate;
+		time_ms length = r->end - r->start, added = ahead;
+
+		if (r->terms_count == 0 || r->terms->rate_count == 0)
+			continue;
+		if (end == LEG_TAKE_OFF && added > length)
+			added = length;
+		if (added > 0 && (end == LEG_LANDING || rate->notice > length))
+			sum += rate_for_time(rate->hourly_max, (uint64_t)added);
+	}
+	return sum;
+}
