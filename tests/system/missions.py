@@ -373,6 +373,28 @@ def a_battery_change_gets_the_rest_of_the_price_limit():
         expect(45 < one.price() <= 85, one.price())
 
 
+def unused_flights_are_given_back_after_an_outage():
+    with two_ports() as c:
+        node = c.json["nodes"][0]["name"]
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/B").start("--timeout=3s")
+        one.take_off("haneda/A")
+        one.set(mode=RTL)
+        one.approach("haneda/A")
+        one.reads("CLEARED to land haneda/A")
+        os.kill(c.processes["JA1"].pid, signal.SIGSTOP)
+        try:
+            one.touch_down("haneda/A")
+            c.wait_rows("haneda", event="final", op="landed")
+            one.expect_states("released occupied confirmed confirmed")
+            c.script("kill", node)
+        finally:
+            os.kill(c.processes["JA1"].pid, signal.SIGCONT)
+        one.reads("unused flights are still booked")
+        c.script("restart", node)
+        one.ends("landed_elsewhere")
+        one.expect_states("released occupied cancelled cancelled")
+
+
 def a_port_moves_a_holding_aircraft():
     with two_ports() as c:
         one = Pilot(c, "haneda/A", "kansai/A").start("--hold")
@@ -393,7 +415,7 @@ STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_ba
            the_desk_keeps_its_flight, a_silent_evaluator_and_a_cancelled_return,
            a_restart_a_slow_pilot_and_a_price, a_booking_without_an_answer_is_given_back,
            a_stop_keeps_the_price_limit, a_battery_change_gets_the_rest_of_the_price_limit,
-           a_port_moves_a_holding_aircraft)
+           unused_flights_are_given_back_after_an_outage, a_port_moves_a_holding_aircraft)
 
 
 def all_stories():

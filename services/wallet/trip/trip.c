@@ -413,6 +413,18 @@ static bool end_landing(struct trip *trip)
 	       trip_try(trip, &tx);
 }
 
+/* Give back the flights that the mission will not fly. Return false while that
+ * is worth another try. */
+static bool give_rest_back(struct trip *trip, time_ms down_ms)
+{
+	if (trip_give_back(trip, 1, 0))
+		return true;
+
+	trip_status(trip, "unreported",
+		N_("landed; unused flights are still booked"));
+	return down_ms >= UNREPORTED_MS;
+}
+
 static int finish_flight(struct trip *trip)
 {
 	const struct aircraft_status *aircraft = &trip->aircraft;
@@ -436,11 +448,12 @@ static int finish_flight(struct trip *trip)
 
 	/* An armed aircraft can take off again, and then needs its landing. */
 	if (!leg->was_on_pad &&
-		(down_ms < DOWN_MS || (aircraft->is_armed && !goes_on) ||
-			!trip_may_change(trip)))
+		(down_ms < DOWN_MS || (aircraft->is_armed && !goes_on)))
 		return TRIP_GOES_ON;
-	if (!goes_on)
-		(void)trip_give_back(trip, 1, 0);
+	if ((!leg->was_on_pad || !goes_on) && !trip_may_change(trip))
+		return TRIP_GOES_ON;
+	if (!goes_on && !give_rest_back(trip, down_ms))
+		return TRIP_GOES_ON;
 	if (awaits_report || !end_landing(trip)) {
 		trip_status(trip, "unreported",
 			N_("landed, but not yet on the ledger"));
