@@ -230,9 +230,31 @@ TEST(px4_sends_the_bytes_of_an_integer)
 	struct hold_parameters px4 = {AUTOPILOT_PX4};
 
 	parameters_read(&px4, (uint8_t[25]){"\3\0\0\0....COM_LOW_BAT_ACT"});
+	parameters_read(
+		&px4, (uint8_t[25]){"\0\0\0\0....COM_FAIL_ACT_T\0\0\11"});
 	parameters_read(&px4, (uint8_t[25]){"\1\0\0\0....COM_RCL_EXCEPT"});
 	assert_string_equal(parameters_fault(&px4).name, "COM_RCL_EXCEPT");
 	parameters_read(&px4, (uint8_t[25]){"\3\0\0\0....COM_RCL_EXCEPT"});
+	assert_null(parameters_fault(&px4).name);
+}
+
+/* Its default is 5.0, whose first byte is 0. */
+TEST(a_failsafe_of_px4_must_act_at_once)
+{
+	struct hold_parameters px4 = {AUTOPILOT_PX4};
+	uint8_t delay[25] = {"........COM_FAIL_ACT_T\0\0\11"};
+
+	parameters_read(&px4, (uint8_t[25]){"\3\0\0\0....COM_LOW_BAT_ACT"});
+	parameters_read(&px4, (uint8_t[25]){"\0\0\0\0....COM_RCL_EXCEPT"});
+	for (int tenths = 80; tenths > 0; tenths--) {
+		mavlink_put_float(delay, (float)tenths / 10);
+		parameters_read(&px4, delay);
+		assert_string_equal(
+			parameters_fault(&px4).name, "COM_FAIL_ACT_T");
+	}
+
+	mavlink_put_float(delay, 0);
+	parameters_read(&px4, delay);
 	assert_null(parameters_fault(&px4).name);
 }
 

@@ -48,6 +48,10 @@ static void play(const struct mavlink_frame *frame, time_ms now)
 		keep(&recorded, frame, now);
 
 	tracker_read(&tracker, frame, now);
+	/* Not all recordings have this parameter. */
+	if (frame->message == MAVLINK_PARAM_VALUE)
+		parameters_read(&tracker.reports.parameters,
+			(uint8_t[25]){"\0\0\0\0....COM_FAIL_ACT_T"});
 	tracker_step(&tracker, now);
 	for (size_t i = 0; i < tracker.out.frame_count; i++)
 		keep(&replayed, &tracker.out.frames[i], now);
@@ -111,24 +115,20 @@ TEST(the_pilot_is_first)
 	assert_int_equal(status->mode, FLIGHT_RETURNING);
 }
 
-/* The clearance comes while PX4's failsafe still waits in the mode Hold. */
+/* The clearance comes while PX4's failsafe is in the mode Hold. */
 TEST(the_ground_station_is_lost_in_a_hold)
 {
 	replay(FLIGHT("px4_failsafe"));
 	assert_true(status->is_failsafe && !status->is_held);
 }
 
-/* Our hold arrives in that wait, and PX4 takes it for the pilot's takeover. */
+/* Our hold arrives just after a breach of the geofence, and PX4 takes it for
+ * the pilot's takeover. GF_ACTION is Return, and then Land. */
 TEST(a_failsafe_is_first)
 {
-	replay(FLIGHT("px4_interrupted"));
+	replay(FLIGHT("px4_interrupted_return"));
 	assert_int_equal(status->mode, FLIGHT_RETURNING);
-}
-
-/* The same with an empty battery, after which no other failsafe would come. */
-TEST(an_empty_battery_is_not_sent_home)
-{
-	replay(FLIGHT("px4_empty"));
+	replay(FLIGHT("px4_interrupted_land"));
 	assert_int_equal(status->mode, FLIGHT_LANDING);
 	assert_string_equal(
 		tracker.hold.warning, "failsafe interrupted: take over");

@@ -308,24 +308,12 @@ static void on_resuming(const struct hold_turn *t)
 	}
 }
 
+/* PX4 takes a command for the pilot's takeover, and ends its failsafe. No
+ * command starts that again, so only its mode can be restored. */
 static bool is_px4_failsafe(const struct autopilot_reports *reports)
 {
 	return reports->autopilot == AUTOPILOT_PX4 &&
 	       reports->status.is_failsafe;
-}
-
-/* Return the mode that the pilot or a failsafe wants. PX4's failsafes wait in
- * the mode Hold before they act. A command in that time counts as the pilot's
- * takeover, and switches off that failsafe. No command starts it
- * again, so a return or a landing must stand in for it. */
-static uint32_t chosen_mode(const struct autopilot_reports *reports)
-{
-	if (!is_px4_failsafe(reports) ||
-		reports->mode != reports->modes->hold ||
-		reports->status.landed == ON_GROUND)
-		return reports->mode;
-	return reports->is_battery_empty ? reports->modes->land
-					 : reports->modes->returns[0];
 }
 
 static void on_restoring(const struct hold_turn *t)
@@ -340,8 +328,7 @@ static void on_restoring(const struct hold_turn *t)
 		set_mode(t, hold->their_mode);
 		if (hold->was_failsafe)
 			announce(t, SEVERITY_CRITICAL, interrupted);
-	} else if (hold->tries > 0 ||
-		   chosen_mode(t->reports) != hold->their_mode) {
+	} else if (hold->tries > 0 || t->reports->mode != hold->their_mode) {
 		yield(t);
 	}
 }
@@ -352,7 +339,7 @@ static void begin_restoring(struct mission_hold *hold,
 	const struct autopilot_reports *reports, time_ms now)
 {
 	enter(hold, HOLD_RESTORING);
-	hold->their_mode = chosen_mode(reports);
+	hold->their_mode = reports->mode;
 	hold->was_failsafe = is_px4_failsafe(reports);
 	hold->sent_at = now;
 }
@@ -367,9 +354,9 @@ static bool is_changing(const struct mission_hold *hold)
 static void on_heartbeat(struct mission_hold *hold,
 	const struct autopilot_reports *reports, time_ms now)
 {
-	uint32_t mode = chosen_mode(reports);
+	uint32_t mode = reports->mode;
 
-	if (hold->stage == HOLD_HELD && reports->mode != reports->modes->hold)
+	if (hold->stage == HOLD_HELD && mode != reports->modes->hold)
 		enter(hold, HOLD_YIELDING);
 	if (!is_changing(hold) || hold->accepted_at != 0)
 		return;
@@ -391,7 +378,7 @@ static void on_accepted(struct mission_hold *hold,
 		enter(hold, HOLD_YIELDING);
 	else if (is_changing(hold))
 		hold->accepted_at = now;
-	else if (chosen_mode(reports) != hold->sent_mode)
+	else if (reports->mode != hold->sent_mode || is_px4_failsafe(reports))
 		begin_restoring(hold, reports, now);
 }
 

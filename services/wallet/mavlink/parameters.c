@@ -30,6 +30,9 @@ static const char continues[] = N_(
 	"--hold has no effect, because the autopilot would continue a mission "
 	"without its link, but not a hold. Clear bits 0 and 1 of FS_OPTIONS "
 	"(ArduCopter), or bit 0 of COM_RCL_EXCEPT and COM_DLL_EXCEPT (PX4).");
+static const char waits[] = N_(
+	"--hold has no effect, because it could cancel a failsafe that still "
+	"waits for its action. Set the autopilot's COM_FAIL_ACT_T to 0.");
 
 /* The actions 0 and 7 are "None" and "Brake or Land". */
 #define ACTION(name, id)                                                       \
@@ -71,6 +74,9 @@ static const struct parameter_rule {
 	{AUTOPILOT_ARDUPILOT, "FENCE_ACTION", "4", brakes, .is_optional = true},
 	{AUTOPILOT_ARDUPILOT, "FS_OPTIONS", "123567", continues},
 	{AUTOPILOT_PX4, "COM_LOW_BAT_ACT", "0", hovers},
+	/* During this delay, the heartbeat does not show the failsafe's mode.
+	 */
+	{AUTOPILOT_PX4, "COM_FAIL_ACT_T", "1234567", waits},
 	/* Bit 0 excepts the mission, and bit 1 the mode Hold. */
 	{AUTOPILOT_PX4, "COM_RCL_EXCEPT", "15", continues},
 	{AUTOPILOT_PX4, "COM_DLL_EXCEPT", "15", continues, .is_optional = true},
@@ -101,14 +107,22 @@ static uint32_t broken_rules(const struct hold_parameters *parameters)
 	return (wrong & thresholds) == thresholds ? wrong : wrong & ~thresholds;
 }
 
+/* PX4 sends an integer's bytes, and ArduPilot converts it to a float. Of a real
+ * number of PX4, only "is it 0?" matters. */
+static int value_of(
+	const struct hold_parameters *parameters, const uint8_t *payload)
+{
+	enum { TYPE_REAL32 = 9 };
+
+	if (parameters->autopilot != AUTOPILOT_PX4)
+		return (int)fminf(fmaxf(mavlink_float(payload), 0), 1e9f);
+	return payload[24] == TYPE_REAL32 ? mavlink_float(payload) > 0
+					  : payload[0];
+}
+
 void parameters_read(struct hold_parameters *parameters, const uint8_t *payload)
 {
-	/* PX4 sends an integer's bytes, and ArduPilot converts it to a float.
-	 */
-	int value =
-		parameters->autopilot == AUTOPILOT_PX4
-			? payload[0]
-			: (int)fminf(fmaxf(mavlink_float(payload), 0), 1e9f);
+	int value = value_of(parameters, payload);
 
 	for (size_t i = 0; i < RULE_COUNT; i++) {
 		if (strncmp((const char *)payload + 8, rules[i].name,

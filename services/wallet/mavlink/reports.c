@@ -62,7 +62,7 @@ static void on_heartbeat(
 	/* Parameters and battery may have changed since the last flight. */
 	if (is_armed != status->is_armed) {
 		parameters_refresh(&reports->parameters);
-		status->is_battery_low = reports->is_battery_empty = false;
+		status->is_battery_low = false;
 	}
 	if (reports->level_heartbeats > 0)
 		reports->level_heartbeats--;
@@ -131,7 +131,7 @@ static void on_item(
 static void on_battery(
 	struct autopilot_reports *reports, const uint8_t *payload)
 {
-	enum { CHARGE_LOW = 2, CHARGE_EMERGENCY = 4, CHARGE_FAILED = 5 };
+	enum { CHARGE_LOW = 2, CHARGE_FAILED = 5 };
 	struct aircraft_status *status = &reports->status;
 
 	if (payload[32] < 16)
@@ -140,12 +140,10 @@ static void on_battery(
 		reports->level_heartbeats = LEVEL_HEARTBEATS;
 
 	if (!status->is_armed)
-		status->is_battery_low = reports->is_battery_empty = false;
+		status->is_battery_low = false;
 	if (payload[35] <= BATTERY_LOW_PERCENT || /* 255: unknown */
 		(payload[40] >= CHARGE_LOW && payload[40] <= CHARGE_FAILED))
 		status->is_battery_low = true;
-	if (payload[40] == CHARGE_EMERGENCY)
-		reports->is_battery_empty = true;
 }
 
 /* ---- parameters ---- */

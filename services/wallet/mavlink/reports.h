@@ -30,8 +30,7 @@ struct autopilot_reports {
 	const struct flight_modes *modes; /* NULL: they are unknown */
 	uint32_t mode;
 	bool is_copter;
-	bool is_battery_empty; /* the autopilot calls it an emergency */
-	double home_m;         /* above the sea */
+	double home_m; /* above the sea */
 	double sink_m_s;
 	double cruise_m_s; /* its parameter; 0: unknown */
 	struct hold_parameters parameters;
