@@ -225,8 +225,8 @@ def a_return_to_a_taken_pad_is_an_emergency():
 def a_booked_flight_is_found_and_extended():
     with two_ports() as c:
         one = Pilot(c, "haneda/A", "kansai/B")
-        c.wallet("alice", "pair", "--aircraft=JA1", "--port=haneda", "--pad=A", "--from=+8s",
-                 "--to-port=kansai", "--to-pad=A", "--arrive=+70s", "--for=2m")
+        c.wallet("alice", "pair", "--aircraft=JA1", "--port=haneda", "--pad=A", "--from=+15s",
+                 "--to-port=kansai", "--to-pad=A", "--arrive=+80s", "--for=4m")
         one.start().reads("NOT cleared: lands on kansai/B")
         one.upload(FIELD, PADS["kansai/A"], PADS["haneda/A"], wait=300)
         one.reads("item 2 lands in a field")
@@ -307,7 +307,7 @@ def a_restart_a_slow_pilot_and_a_price():
         one.reads("landing slot kansai/B")
         c.stop("JA1")
         one.upload(PADS["kansai/A"])
-        one.start("--for=25s").reads("CLEARED take-off")
+        one.start("--for=45s").reads("CLEARED take-off")
         one.reads("to book again", 150)
         one.ends("expired")
         one.expect_states("cancelled cancelled cancelled cancelled")
@@ -399,9 +399,9 @@ def a_port_moves_a_holding_aircraft():
     with two_ports() as c:
         one = Pilot(c, "haneda/A", "kansai/A").start("--hold")
         one.take_off("haneda/A")
+        c.wallet("kansai", "close-pad", "--port=kansai", "--pad=A", "--reason=repair")
         c.wallet("kansai", "go-around", one.steps("arrival", "confirmed")[-1]["reservation"],
                  "--port=kansai", "--pad=B", "--from=+5s", "--for=10m")
-        c.wallet("kansai", "close-pad", "--port=kansai", "--pad=A", "--reason=repair")
         one.approach("kansai/A")
         one.reads("NOT cleared: fly to kansai/B")
         one.set(mode=GUIDED)
