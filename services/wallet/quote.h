@@ -30,7 +30,7 @@ enum {
 struct quotes {
 	bool has_max_price, has_max_hourly;
 	uint64_t max_price, max_hourly;
-	uint64_t spent; /* of max_price, by earlier transactions */
+	uint64_t spent; /* earlier transactions have used this of max_price */
 	char currency[CURRENCY_SIZE]; /* or any */
 	bool was_refused; /* a price has stopped the command: do not try again
 			   */

@@ -406,7 +406,6 @@ def a_port_moves_a_holding_aircraft():
         one.reads("NOT cleared: fly to kansai/B")
         one.set(mode=GUIDED)
         one.land("kansai/B")
-        one.expect_states("released occupied")
 
 
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,

@@ -45,7 +45,7 @@ struct trip_stage {
 	time_ms change_at;     /* no booking or change is tried before then */
 };
 
-/* What the mission has cost so far. All zero when it begins. */
+/* The mission's price so far. All zero when it begins. */
 struct trip_budget {
 	uint64_t settled; /* for reservations that have ended */
 	size_t count;
