@@ -406,10 +406,12 @@ TEST(a_revoke_is_not_taken_for_an_earlier_abort)
 	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
 }
 
-TEST(an_emergency_that_ends_in_a_field_frees_the_approach)
+/* `length`: for how long the order to land must go on. */
+static void end_emergency(int64_t landing_ms, int64_t length)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
+	fixture.core.config.landing_ms = landing_ms;
 	r->state = PERCH_CONTINGENT;
 	r->flags = PERCH_AIRBORNE;
 	r->end = fixture.now + EMERGENCY_MS;
@@ -425,8 +427,15 @@ TEST(an_emergency_that_ends_in_a_field_frees_the_approach)
 	r = add_reservation(PAD_B, "JA02", PERCH_ARRIVAL);
 	send_ledger();
 	request_clearance(r);
-	assert_false(comes_within(CORE_TX_CLEAR, 2 * MINUTE - 1000));
+	assert_false(comes_within(
+		CORE_TX_CLEAR, length + INTERLOCK_SETTLE_MS - 1000));
 	assert_true(comes_within(CORE_TX_CLEAR, 2000));
+}
+
+TEST(an_emergency_that_ends_in_a_field_frees_the_approach)
+{
+	end_emergency(0, MINUTE);
+	end_emergency(3 * MINUTE, 3 * MINUTE);
 }
 
 /* ---- round trips ---- */

@@ -93,10 +93,8 @@ static int64_t clearance_end(
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	int64_t planned = reservation->planned_start;
-	bool is_long = core->config.landing_ms != 0 &&
-		       movement_of(core, reservation) == PERCH_ARRIVAL;
-	int64_t length =
-		is_long ? core->config.landing_ms : core->config.clearance_ms;
+	int64_t length = core_clearance_ms(
+		core, movement_of(core, reservation) == PERCH_ARRIVAL);
 	int64_t until = core->now + length;
 	int64_t last = core->now + CLEARANCE_MS_MAX - CORE_MARGIN_MS;
 

@@ -299,12 +299,12 @@ static bool may_land(const struct core *core, const char *aircraft)
 }
 
 /* The order for an emergency lasts up to 15 minutes. If that flight has ended
- * elsewhere, it must not block the group for longer than a clearance does. */
+ * elsewhere, it must not block the group for longer than a landing takes. */
 static void guard_approach(
 	struct core *core, size_t pad, struct core_actions *out)
 {
 	const struct interlock_record *record = &core->config.interlock->record;
-	int64_t until = core->now + core->config.clearance_ms;
+	int64_t until = core->now + core_clearance_ms(core, true);
 
 	for (size_t i = 0; i < record->count && core_is_synced(core); i++) {
 		const struct movement *order = &record->orders[i].movement;

@@ -57,6 +57,13 @@ bool core_is_reported(const struct core_pad *pad)
 	return pad->ledger.unusable[0] != '\0';
 }
 
+int64_t core_clearance_ms(const struct core *core, bool is_arrival)
+{
+	return is_arrival && core->config.landing_ms != 0
+		       ? core->config.landing_ms
+		       : core->config.clearance_ms;
+}
+
 enum err core_check_aircraft(const struct core *core, const char *aircraft)
 {
 	if (core->config.check_aircraft == NULL)

@@ -21,6 +21,8 @@ bool core_was_occupied(const struct core_pad *pad);
 bool core_is_unusable(const struct core_pad *pad);
 /* True if the ledger has a report that the pad is unusable. */
 bool core_is_reported(const struct core_pad *pad);
+/* Return how long a clearance for a landing or a take-off lasts. */
+int64_t core_clearance_ms(const struct core *core, bool is_arrival);
 /* Call the driver's `check_aircraft`, if it has one. */
 enum err core_check_aircraft(const struct core *core, const char *aircraft);
 
