@@ -191,7 +191,7 @@ set(tests_of_airway scheduler)
 set(tests_of_controller autopilots concern controller controller_facts controller_refusal
 	controller_day controller_flight controller_weather
 	claims fleet fleet_model interlock mavlink position dji dji_reports iso5491 mqtt
-	orders other_half pads program senders visitors)
+	orders other_half pads program senders strays visitors)
 set(tests_of_evaluator archive evaluator lists present statements)
 set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
 	log_writer miner joined publish io io_snapshots search serve space tx_queue

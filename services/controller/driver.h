@@ -87,6 +87,12 @@ struct pad_state {
 	 * an order, and also if the pad is unknown. No other one may move in
 	 * the pad's group. "": none is known; DRIVER_SEVERAL: more than one. */
 	char overhead[DRIVER_NAME_SIZE];
+	/* The same, but only by reports that have lasted. One stray report may
+	 * delay a new clearance, but must not withdraw a granted one. */
+	char settled_overhead[DRIVER_NAME_SIZE];
+	/* The pad is unknown only because of aircraft that do not report to be
+	 * there. That usually passes, so a clearance stays for longer. */
+	bool is_precaution;
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */
 	bool must_be_ready;

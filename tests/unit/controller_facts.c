@@ -74,6 +74,8 @@ TEST(a_departure_that_leaves_the_pad_unknown)
 static void set_overhead(size_t pad, const char *aircraft)
 {
 	snprintf(fixture.pads[pad].overhead, DRIVER_NAME_SIZE, "%s", aircraft);
+	snprintf(fixture.pads[pad].settled_overhead, DRIVER_NAME_SIZE, "%s",
+		aircraft);
 	send_pads();
 }
 

@@ -519,6 +519,10 @@ static void on_pads(struct core *core, const struct core_event *event)
 			 * the pad. */
 			pad->state.is = PAD_UNKNOWN;
 			pad->state.is_silent = now->is_silent;
+			pad->state.is_precaution = now->is_precaution;
+			memcpy(pad->state.settled_overhead,
+				now->settled_overhead,
+				sizeof(now->settled_overhead));
 			memcpy(pad->state.refusal, now->refusal,
 				sizeof(now->refusal));
 			continue;

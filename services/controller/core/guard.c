@@ -226,8 +226,14 @@ static bool has_lost_approach(
 		strcmp(state->overhead, DRIVER_SEVERAL) == 0 ||
 		(state->is == PAD_OCCUPIED) == (r->movement == PERCH_ARRIVAL);
 
-	return !has_begun && interlock_find_overhead(core->config.interlock,
-				     cleared->pad, r->aircraft) != NULL;
+	for (size_t i = 0; i < core->port.pads_count && !has_begun; i++) {
+		const char *other = core->pads[i].state.settled_overhead;
+
+		if (other[0] != '\0' && strcmp(other, r->aircraft) != 0 &&
+			core_same_group(core, cleared->pad, i))
+			return true;
+	}
+	return false;
 }
 
 static void guard_known(struct core *core, size_t pad, struct core_actions *out)
@@ -381,12 +387,14 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 	else if (p->refused_since == 0 && is_measured)
 		p->refused_since = core->now;
 
+	int64_t wait =
+		p->state.is_precaution ? CORE_PRECAUTION_MS : CORE_UNKNOWN_MS;
 	const char *trouble = NULL;
 	if (is_measured) {
 		p->is_shut = false;
 		trouble = guard_refused(core, pad, out);
 		guard_known(core, pad, out);
-	} else if (core->now - p->unknown_since >= CORE_UNKNOWN_MS &&
+	} else if (core->now - p->unknown_since >= wait &&
 		   !is_asleep(core, pad)) {
 		trouble = guard_unknown(core, pad, out);
 	}

@@ -144,6 +144,21 @@ static const char *group_of(const struct interlock *interlock, const char *pad)
 	return NULL;
 }
 
+/* Return another aircraft that climbs or descends in the pad's group. */
+static const char *find_overhead(
+	const struct interlock *interlock, size_t pad, const char *aircraft)
+{
+	for (size_t i = 0; i < interlock->pad_count; i++) {
+		const struct interlock_pad *other = &interlock->pads[i];
+		const char *overhead = other->state.overhead;
+
+		if (overhead[0] != '\0' && strcmp(overhead, aircraft) != 0 &&
+			strcmp(other->group, interlock->pads[pad].group) == 0)
+			return overhead;
+	}
+	return NULL;
+}
+
 /* An aircraft is not blocked by movements that were ordered for itself. An
  * order for a pad that the port no longer has blocks every pad group, because
  * the pad's group is unknown. */
@@ -160,21 +175,7 @@ const char *interlock_find_blocking(
 				strcmp(group, interlock->pads[pad].group) == 0))
 			return order->movement.aircraft;
 	}
-	return interlock_find_overhead(interlock, pad, aircraft);
-}
-
-const char *interlock_find_overhead(
-	const struct interlock *interlock, size_t pad, const char *aircraft)
-{
-	for (size_t i = 0; i < interlock->pad_count; i++) {
-		const struct interlock_pad *other = &interlock->pads[i];
-		const char *overhead = other->state.overhead;
-
-		if (overhead[0] != '\0' && strcmp(overhead, aircraft) != 0 &&
-			strcmp(other->group, interlock->pads[pad].group) == 0)
-			return overhead;
-	}
-	return NULL;
+	return find_overhead(interlock, pad, aircraft);
 }
 
 bool interlock_may_depart(const struct interlock *interlock, size_t pad)

@@ -79,10 +79,6 @@ void interlock_shorten(struct interlock *interlock, size_t pad, time_ms until);
 /* Return the aircraft that blocks this one on this pad, or NULL. */
 const char *interlock_find_blocking(
 	const struct interlock *interlock, size_t pad, const char *aircraft);
-/* Return another aircraft that climbs or descends in the pad's group, or NULL.
- */
-const char *interlock_find_overhead(
-	const struct interlock *interlock, size_t pad, const char *aircraft);
 /* True if an order to take off from this pad is open. */
 bool interlock_may_depart(const struct interlock *interlock, size_t pad);
 /* If this movement is permitted, record the order and return true. The caller

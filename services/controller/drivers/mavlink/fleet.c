@@ -247,6 +247,7 @@ static void in_air(
 		pad->lifted_at = vehicle->air_since;
 		memcpy(pad->departed, vehicle->aircraft, sizeof(pad->departed));
 		pad->is_cleared = false; /* the clearance is used up */
+		vehicle->moving |= set_of(vehicle->pad);
 	} else if (vehicle->landed == LANDING && landed != LANDING &&
 		   cleared >= 0 && !vehicle->is_in_failsafe) {
 		fleet->pads[cleared].broken_off++;
@@ -300,25 +301,79 @@ bool fleet_must_land(const struct vehicle *vehicle)
 	return vehicle->is_in_failsafe && is_airborne(vehicle->reported);
 }
 
-/* True if the newest report is of a movement above this pad. An aircraft that
- * only waits there does not count: two of them would block each other. */
+static bool is_changing_height(const struct vehicle *vehicle)
+{
+	return vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
+}
+
+/* True if positions show whether an aircraft is above this pad. */
+static bool is_tracked_at(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return is_tracked(fleet, vehicle) && fleet->pads[pad].has_position;
+}
+
+/* True if the newest reports alone show a movement above this pad. An aircraft
+ * that only waits there does not count: two of them would block each other. */
+static bool shows_movement(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return (is_changing_height(vehicle) || fleet_must_land(vehicle)) &&
+	       has(is_tracked_at(fleet, vehicle, pad) ? vehicle->close
+						      : vehicle->claims,
+		       pad);
+}
+
+/* True if a movement above this pad begins or goes on. */
 static bool moves_above(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	bool is_changing_height =
-		vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
-	bool has_position =
-		is_tracked(fleet, vehicle) && fleet->pads[pad].has_position;
-	bool is_near = has_position && has(vehicle->close, pad);
-
 	if (!is_airborne(vehicle->reported))
 		return false;
-	if (vehicle->place == PLACE_PAD && vehicle->pad == pad)
+	if (standing_pad(vehicle) == pad)
 		return true;
 	if (fleet->now < vehicle->overhead_until[pad])
-		return is_changing_height || is_near;
-	return (is_changing_height || vehicle->is_in_failsafe) &&
-	       (has_position ? is_near : has(vehicle->claims, pad));
+		return is_changing_height(vehicle) ||
+		       (is_tracked_at(fleet, vehicle, pad) &&
+			       has(vehicle->close, pad));
+	return shows_movement(fleet, vehicle, pad);
+}
+
+/* A descent by hand reports IN_AIR. It counts only a little longer than the
+ * aircraft sinks, because the aircraft may have come down to wait. */
+static bool sinks_above(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return fleet->now < vehicle->sinks_until &&
+	       vehicle->place == PLACE_AIR && has(vehicle->close, pad);
+}
+
+static bool is_overhead(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return fleet->now < vehicle->overhead_until[pad] ||
+	       sinks_above(fleet, vehicle, pad);
+}
+
+/* Record whether a movement has lasted. One position is not enough for that,
+ * however many other reports follow it. */
+static void settle_movement(
+	const struct fleet *fleet, struct vehicle *vehicle, int pad)
+{
+	time_ms *since = &vehicle->moving_since[pad];
+
+	if (!is_overhead(fleet, vehicle, pad))
+		vehicle->moving &= ~set_of(pad);
+
+	if (!shows_movement(fleet, vehicle, pad) &&
+		!sinks_above(fleet, vehicle, pad))
+		*since = 0;
+	else if (*since == 0)
+		*since = fleet->now;
+	else if (fleet->now - *since >= FLEET_SETTLE_MS &&
+		 (!is_tracked_at(fleet, vehicle, pad) ||
+			 vehicle->position_at > *since))
+		vehicle->moving |= set_of(pad);
 }
 
 /* A movement above a pad ends on the ground, or at a position elsewhere. */
@@ -328,11 +383,11 @@ static void note_overhead(const struct fleet *fleet, struct vehicle *vehicle)
 		vehicle->reported == ON_GROUND && vehicle->landed == ON_GROUND;
 
 	for (size_t i = 0; i < fleet->pad_count; i++) {
-		bool is_away = fleet->pads[i].has_position &&
-			       is_tracked(fleet, vehicle) &&
+		bool is_away = is_tracked_at(fleet, vehicle, (int)i) &&
 			       is_settled(vehicle) &&
 			       !has(vehicle->close, (int)i);
 
+		settle_movement(fleet, vehicle, (int)i);
 		if (moves_above(fleet, vehicle, (int)i))
 			vehicle->overhead_until[i] = fleet->now + FLEET_AWAY_MS;
 		else if (is_down || is_away)
@@ -440,8 +495,7 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		if (fleet->now < vehicle->overhead_until[i] &&
-			!(fleet->pads[i].has_position &&
-				is_tracked(fleet, vehicle)))
+			!is_tracked_at(fleet, vehicle, (int)i))
 			vehicle->claims |= 1u << i;
 	}
 }
@@ -703,11 +757,13 @@ static const char *find_reason(
 /* Make the pad unknown. A silent aircraft is named first: it needs the staff.
  */
 static void set_unknown(const struct fleet *fleet, struct pad_state *out,
-	const struct vehicle *vehicle, const char *reason)
+	const struct vehicle *vehicle, const char *reason, bool is_precaution)
 {
 	bool is_silent = fleet_is_silent(fleet, vehicle);
 	char text[2 * DRIVER_REASON_SIZE];
 
+	out->is_precaution =
+		is_precaution && (out->is != PAD_UNKNOWN || out->is_precaution);
 	out->is = PAD_UNKNOWN;
 	if (out->is_silent)
 		return;
@@ -734,7 +790,7 @@ static void set_occupied(const struct fleet *fleet, struct pad_state *out,
 
 	if (out->is != PAD_EMPTY) {
 		set_unknown(fleet, out, vehicle,
-			N_("a second aircraft is here: %s"));
+			N_("a second aircraft is here: %s"), false);
 		return;
 	}
 
@@ -757,6 +813,15 @@ static bool may_stand_beside(const struct vehicle *vehicle, int pad)
 	       vehicle->claims != set_of(pad);
 }
 
+/* True if the newest position contradicts a claim, as after a stray one. */
+static bool is_seen_elsewhere(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return is_tracked_at(fleet, vehicle, pad) &&
+	       !has(vehicle->close, pad) && standing_pad(vehicle) != pad &&
+	       !fleet_is_silent(fleet, vehicle);
+}
+
 static void add_claim(const struct fleet *fleet, struct pad_state *out,
 	const struct vehicle *vehicle, int pad)
 {
@@ -767,7 +832,8 @@ static void add_claim(const struct fleet *fleet, struct pad_state *out,
 	if (vehicle->reported_at < out->measured)
 		out->measured = vehicle->reported_at;
 	if (reason != NULL)
-		set_unknown(fleet, out, vehicle, reason);
+		set_unknown(fleet, out, vehicle, reason,
+			is_seen_elsewhere(fleet, vehicle, pad));
 }
 
 /* True if an aircraft is cleared to land on another pad that positions cannot
@@ -785,17 +851,22 @@ static bool lands_beside(
 		       other);
 }
 
-/* A descent by hand reports IN_AIR. It counts only a little longer than the
- * aircraft sinks, because the aircraft may have come down to wait. */
-static bool is_overhead(
-	const struct fleet *fleet, const struct vehicle *vehicle, size_t pad)
+static void add_name(char names[DRIVER_NAME_SIZE], const char *aircraft)
 {
-	bool sinks = fleet->now < vehicle->sinks_until &&
-		     vehicle->place == PLACE_AIR &&
-		     has(vehicle->close, (int)pad);
+	snprintf(names, DRIVER_NAME_SIZE, "%s",
+		names[0] == '\0' ? aircraft : DRIVER_SEVERAL);
+}
 
-	return fleet->now < vehicle->overhead_until[pad] || sinks ||
-	       lands_beside(fleet, vehicle, pad);
+static void add_overhead(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle, size_t pad)
+{
+	bool is_beside = lands_beside(fleet, vehicle, pad);
+
+	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad))
+		return;
+	add_name(out->overhead, vehicle->aircraft);
+	if (is_beside || has(vehicle->moving, (int)pad))
+		add_name(out->settled_overhead, vehicle->aircraft);
 }
 
 void fleet_pad_state(
@@ -821,10 +892,7 @@ void fleet_pad_state(
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		const struct vehicle *vehicle = &fleet->vehicles[i];
 
-		if (is_overhead(fleet, vehicle, pad))
-			snprintf(out->overhead, sizeof(out->overhead), "%s",
-				out->overhead[0] == '\0' ? vehicle->aircraft
-							 : DRIVER_SEVERAL);
+		add_overhead(fleet, out, vehicle, pad);
 		if (has(vehicle->claims, (int)pad))
 			add_claim(fleet, out, vehicle, (int)pad);
 		else if (is_awaited(fleet, vehicle))

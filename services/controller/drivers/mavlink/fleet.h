@@ -60,10 +60,13 @@ struct vehicle {
 	int descent_pad;
 	time_ms level_at, sinks_until; /* begin and end of a descent by hand */
 	time_ms overhead_until[PERCH_PADS_MAX]; /* for each pad */
+	/* Since when each report has shown a movement above it; 0: none. */
+	time_ms moving_since[PERCH_PADS_MAX];
 	time_ms received_at; /* time of its last message of any kind; 0: none */
 	/* Sets of pads, with one bit for each. */
 	unsigned close; /* within the radius of `position` */
 	unsigned claims;
+	unsigned moving;     /* its present movement above them has lasted */
 	unsigned vacated;    /* staff have ended its claim */
 	unsigned booked;     /* the ledger has it on its way there */
 	unsigned due;        /* the aircraft may land there by now */

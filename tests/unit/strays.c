@@ -1,0 +1,133 @@
+/* tests/unit/strays.c -- which reports of another MAVLink aircraft withdraw a
+ * clearance. The core gets its measurements from fleet.h.
+ */
+#include "core_fixture.h"
+
+#include "controller/drivers/mavlink/fleet.h"
+
+enum { STEP_MS = 100, WATCH_MS = 40000 };
+/* Places are metres north of pad A. */
+enum { AT_A = 0, AT_B = 30, AT_C = 200, FAR = 3000 };
+
+struct report {
+	enum landed landed;
+	int north, sink_rate;
+	bool is_in_failsafe;
+};
+
+/* Each case has the usual report of JA02, and another one. */
+static const struct report cases[][2] = {
+	{{LANDING, FAR}, {LANDING, AT_B}},
+	{{LANDING, FAR}, {LANDING, AT_A}},
+	{{IN_AIR, FAR, 100}, {IN_AIR, AT_B, 100}},
+	{{IN_AIR, AT_B}, {LANDING, AT_B}},
+	{{IN_AIR, AT_B}, {IN_AIR, AT_B, .is_in_failsafe = true}},
+	{{ON_GROUND, AT_B}, {IN_AIR, AT_B}},
+	{{ON_GROUND, FAR}, {ON_GROUND, AT_A}},
+	{{ON_GROUND, AT_C}, {UNDEFINED, AT_A}},
+};
+enum { CASES = sizeof(cases) / sizeof(cases[0]) };
+
+static const struct driver_setup setup = {
+	.pad_count = PADS, .pads = {"A", "B", "C"}};
+static struct fleet fleet;
+static time_ms period; /* between two reports of JA02 */
+
+static struct position position_at(int north)
+{
+	return (struct position){350000000 + 90 * north, 1390000000};
+}
+
+static void send_report(struct vehicle *vehicle, struct report report)
+{
+	struct position at = position_at(report.north);
+
+	fleet_received(&fleet, vehicle);
+	vehicle->is_in_failsafe = report.is_in_failsafe;
+	fleet_landed(&fleet, vehicle, (uint8_t)report.landed);
+	fleet_position(&fleet, vehicle, at.latitude, at.longitude);
+	fleet_sink_rate(&fleet, vehicle, report.sink_rate);
+}
+
+/* Let JA02 report for a while. Return true if the core has aborted JA01. */
+static bool is_aborted(struct report report, time_ms span)
+{
+	bool has_abort = false;
+
+	for (time_ms i = 0; i < span; i += STEP_MS) {
+		fleet.now = fixture.now += STEP_MS;
+		send_report(&fleet.vehicles[0], (struct report){IN_AIR, FAR});
+		if (i % period == 0)
+			send_report(&fleet.vehicles[1], report);
+		for (size_t pad = 0; pad < PADS; pad++)
+			fleet_pad_state(&fleet, pad, &fixture.pads[pad]);
+
+		fixture.actions.count = 0;
+		send_sync();
+		send_pads();
+		has_abort |= has_action(ACTION_ABORT, CORE_TX_NONE);
+	}
+	return has_abort;
+}
+
+static void start_fleet(void)
+{
+	const int places[PADS] = {AT_A, AT_B, AT_C};
+
+	fleet = (struct fleet){.now = fixture.now,
+		.opened_at = fixture.now,
+		.radius = 5,
+		.pad_count = PADS};
+	for (size_t i = 0; i < PADS; i++)
+		fleet.pads[i] = (struct fleet_pad){.has_position = true,
+			.position = position_at(places[i])};
+	fleet_add(&fleet, &setup, "JA01", -1);
+	fleet_add(&fleet, &setup, "JA02", -1);
+}
+
+static void clear_in_fleet(const struct perch_reservation *r)
+{
+	fleet.pads[PAD_A].is_cleared = true;
+	fleet.pads[PAD_A].movement = (struct movement){
+		.aircraft = "JA01", .is_arrival = true, .until = r->until};
+}
+
+/* JA01 is cleared to land on A, and is still far away. */
+static struct perch_reservation *begin_approach(struct report usual)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	start_fleet();
+	is_aborted(usual, 4 * period + FLEET_POSITION_MS);
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	clear(r);
+	clear_in_fleet(r);
+	return r;
+}
+
+TEST(one_stray_report_withdraws_no_clearance)
+{
+	unsigned faults = 0;
+
+	for (period = 500; period <= FLEET_SILENT_MS; period += 500) {
+		for (unsigned i = 0; i < CASES; i++) {
+			begin_approach(cases[i][0]);
+			if (is_aborted(cases[i][1], period) ||
+				is_aborted(cases[i][0], WATCH_MS))
+				faults |= 1u << i;
+		}
+	}
+	assert_int_equal(faults, 0);
+}
+
+TEST(the_same_report_withdraws_it_if_it_lasts)
+{
+	for (period = 500; period <= 1000; period += 500) {
+		for (unsigned i = 0; i < CASES; i++) {
+			begin_approach(cases[i][0]);
+			assert_true(is_aborted(
+				cases[i][1], CORE_UNKNOWN_MS + period));
+		}
+	}
+}
