@@ -7,7 +7,7 @@
 
 enum { STEP_MS = 100, WATCH_MS = 40000 };
 /* Places are metres north of pad A. */
-enum { AT_A = 0, AT_B = 30, AT_C = 200, FAR = 3000 };
+enum { AT_A = 0, AT_B = 30, AT_C = 200, FAR = 3000, NO_FIX = -1000 };
 
 struct report {
 	enum landed landed;
@@ -35,6 +35,8 @@ static time_ms period; /* between two reports of JA02 */
 
 static struct position position_at(int north)
 {
+	if (north == NO_FIX)
+		return (struct position){0};
 	return (struct position){350000000 + 90 * north, 1390000000};
 }
 
@@ -130,4 +132,32 @@ TEST(the_same_report_withdraws_it_if_it_lasts)
 				cases[i][1], CORE_UNKNOWN_MS + period));
 		}
 	}
+}
+
+/* JA02 is switched on, but does not show where it is. */
+TEST(a_restart_names_the_aircraft_that_it_waits_for)
+{
+	const struct report absent = {UNDEFINED, NO_FIX};
+	const struct pad_state *state = &fixture.pads[PAD_A];
+
+	period = 1000;
+	struct perch_reservation *r =
+		begin_approach((struct report){ON_GROUND, FAR});
+	start_fleet();
+	clear_in_fleet(r);
+	assert_false(is_aborted(absent, CORE_UNKNOWN_MS + period));
+	assert_int_equal(state->is, PAD_UNKNOWN);
+	assert_string_equal(state->refusal, "waiting for reports of JA02");
+	assert_false(state->is_silent); /* the staff need not come */
+	assert_false(is_aborted(absent, WATCH_MS));
+	assert_int_equal(state->is, PAD_EMPTY);
+}
+
+TEST(a_restart_waits_for_no_aircraft_that_is_seen_elsewhere)
+{
+	period = 1000;
+	begin();
+	start_fleet();
+	is_aborted((struct report){UNDEFINED, FAR}, FLEET_SILENT_MS);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_EMPTY);
 }

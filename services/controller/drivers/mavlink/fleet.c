@@ -674,16 +674,6 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
 	fleet_expect(fleet);
 }
 
-/* After a start, each aircraft gets the time to show that it has moved. One
- * that is switched on may first need a request for its reports. */
-static bool is_awaited(const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	return vehicle->is_listed && vehicle->landed == UNDEFINED &&
-	       fleet->now - fleet->opened_at <=
-		       (vehicle->received_at == 0 ? FLEET_SILENT_MS
-						  : FLEET_POSITION_MS);
-}
-
 /* ---- the state of a pad ---- */
 
 bool fleet_lands_uncleared(
@@ -869,6 +859,35 @@ static void add_overhead(const struct fleet *fleet, struct pad_state *out,
 		add_name(out->settled_overhead, vehicle->aircraft);
 }
 
+/* An aircraft that was last seen elsewhere may have landed here while the
+ * controller was down. So each one gets the time to show its place. One that is
+ * switched on may first need a request for its reports. */
+static bool is_awaited(const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->is_listed && vehicle->landed == UNDEFINED &&
+	       !(is_tracked(fleet, vehicle) && is_settled(vehicle)) &&
+	       fleet->now - fleet->opened_at <
+		       (vehicle->received_at == 0 ? FLEET_SILENT_MS
+						  : FLEET_POSITION_MS);
+}
+
+/* Any other reason comes first, because this one ends by itself. */
+static void add_awaited(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle)
+{
+	char text[2 * DRIVER_REASON_SIZE];
+
+	out->is_precaution |= out->is != PAD_UNKNOWN;
+	out->is = PAD_UNKNOWN;
+	if (out->refusal[0] != '\0')
+		return;
+
+	snprintf(text, sizeof(text),
+		po_text(fleet->japanese, "waiting for reports of %s"),
+		vehicle->aircraft);
+	driver_copy_reason(out->refusal, view_text(text));
+}
+
 void fleet_pad_state(
 	const struct fleet *fleet, size_t pad, struct pad_state *out)
 {
@@ -896,7 +915,7 @@ void fleet_pad_state(
 		if (has(vehicle->claims, (int)pad))
 			add_claim(fleet, out, vehicle, (int)pad);
 		else if (is_awaited(fleet, vehicle))
-			out->is = PAD_UNKNOWN;
+			add_awaited(fleet, out, vehicle);
 		out->is_vouched |= has(vehicle->vacated, (int)pad);
 	}
 }
