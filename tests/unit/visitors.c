@@ -25,8 +25,9 @@ static struct visitor {
 	int fd;
 	uint16_t port; /* the target port; 0: switched off */
 	const char *secret;
-	time_ms skew;   /* by so much, its clock is ahead */
-	uint64_t stamp; /* time in its last frame */
+	time_ms skew;    /* by so much, its clock is ahead */
+	uint64_t stamp;  /* time in its last frame */
+	bool takes_time; /* from the frames that it gets, as autopilots do */
 	int32_t latitude;
 	enum landed landed;
 	struct mavlink_frame answer, text; /* the last ones that it got */
@@ -93,6 +94,8 @@ static void read_frames(struct visitor *craft)
 		assert_int_equal(mavlink_read(&frame, &at,
 					 view_of(bytes, (size_t)size), &key),
 			ERR_OK);
+		if (craft->takes_time && frame.stamp > craft->stamp)
+			craft->stamp = frame.stamp;
 		if (frame.message == MAVLINK_COMMAND_ACK)
 			craft->answer = frame;
 		if (frame.message == MAVLINK_STATUSTEXT)
@@ -289,6 +292,49 @@ TEST(a_recording_frees_no_pad_after_a_restart)
 	advance(SOON_MS);
 	assert_string_equal(on_pad(0), "empty");
 	finish();
+}
+
+/* JA01 stands on A with a clock that is a minute ahead. */
+static void begin_ahead(void)
+{
+	begin("haneda", FIRST);
+	first->skew = 60000;
+	advance(SOON_MS);
+}
+
+TEST(nor_does_a_recording_from_a_clock_that_is_ahead)
+{
+	begin_ahead();
+	for (int i = 0; i < 2; i++) {
+		restart();
+		first->stamp = 0;
+		first->skew = 30000;
+		move(first, IN_AIR, IN_FIELD);
+		assert_string_equal(on_pad(0), "unknown");
+	}
+	finish();
+}
+
+TEST(the_aircraft_itself_counts_soon_after_a_restart)
+{
+	enum { GOES_ON, REBOOTS, WAS_OFF, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		begin_ahead();
+		if (i == WAS_OFF) {
+			first->port = 0;
+			advance(3 * 60000);
+		}
+		restart();
+		if (i != GOES_ON) {
+			first->stamp = 0;
+			first->skew = 0;
+		}
+		first->takes_time = i == REBOOTS;
+		advance(FLEET_SILENT_MS);
+		assert_string_equal(on_pad(0), "JA01");
+		finish();
+	}
 }
 
 TEST(a_wrong_missing_or_half_written_file_changes_nothing)

@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <perch/types.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +15,7 @@
 #include "crypto/crypto.h"
 #include "service/log.h"
 
-enum { FILE_NAME_SIZE = 128, HASH_DIGITS = 32 };
+enum { FILE_NAME_SIZE = 128, HASH_DIGITS = 32, NUMBER_SIZE = 21 };
 
 static const char *name_of(char out[FILE_NAME_SIZE], struct pad_mark mark)
 {
@@ -71,30 +72,67 @@ void marks_list(const struct directory *directory, const char *kind,
 	free(entries);
 }
 
-static bool put(int directory, const char *name, bool is_set)
+/* A number replaces the old one in place, with one write to one sector. */
+static bool put(int directory, const char *name, bool is_set, int64_t number)
 {
 	if (!is_set)
 		return unlinkat(directory, name, 0) == 0 || errno == ENOENT;
 
 	int fd = openat(directory, name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	return fd >= 0 && close(fd) == 0;
+	if (fd < 0)
+		return false;
+
+	char text[NUMBER_SIZE + 1];
+	snprintf(text, sizeof(text), "%20" PRId64 "\n", number);
+	bool is_written =
+		number == 0 ||
+		(write(fd, text, NUMBER_SIZE) == NUMBER_SIZE && fsync(fd) == 0);
+	return close(fd) == 0 && is_written;
+}
+
+static bool put_durably(const struct directory *directory, struct pad_mark mark,
+	bool is_set, int64_t number)
+{
+	char name[FILE_NAME_SIZE];
+
+	if (directory == NULL || directory->fd < 0 ||
+		(put(directory->fd, name_of(name, mark), is_set, number) &&
+			fsync(directory->fd) == 0))
+		return true;
+
+	log_error("controller",
+		"the file %s beside the orders cannot be %s (%s), so %s%s "
+		"may have a wrong state after a restart; make the folder of "
+		"--data writable",
+		name, is_set ? "created" : "removed", strerror(errno),
+		mark.pad[0] != '\0' ? "pad " : "a pad", mark.pad);
+	return false;
 }
 
 bool marks_put(
 	const struct directory *directory, struct pad_mark mark, bool is_set)
 {
-	char name[FILE_NAME_SIZE];
+	return put_durably(directory, mark, is_set, 0);
+}
 
-	if (directory == NULL || directory->fd < 0 ||
-		(put(directory->fd, name_of(name, mark), is_set) &&
-			fsync(directory->fd) == 0))
-		return true;
+void marks_put_number(
+	const struct directory *directory, struct pad_mark mark, int64_t number)
+{
+	(void)put_durably(directory, mark, number != 0, number);
+}
 
-	log_error("controller",
-		"the file %s beside the orders cannot be %s (%s), so pad %s "
-		"may have a wrong state after a restart; make the folder of "
-		"--data writable",
-		name, is_set ? "created" : "removed", strerror(errno),
-		mark.pad);
-	return false;
+int64_t marks_number(const struct directory *directory, struct pad_mark mark)
+{
+	char name[FILE_NAME_SIZE], text[NUMBER_SIZE + 1] = "";
+
+	if (directory == NULL || directory->fd < 0)
+		return 0;
+	int fd = openat(
+		directory->fd, name_of(name, mark), O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return 0;
+
+	bool is_whole = read(fd, text, NUMBER_SIZE) == NUMBER_SIZE;
+	close(fd);
+	return is_whole ? strtoll(text, NULL, 10) : 0;
 }

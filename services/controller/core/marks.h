@@ -1,4 +1,4 @@
-/* controller/core/marks.h -- yes-or-no facts about pads that outlast a restart.
+/* controller/core/marks.h -- small facts about pads that outlast a restart.
  *
  * A mark is an empty file beside the open orders, so it cannot be damaged. Its
  * name has a kind, a hash for the pad, and an aircraft, which may be "". With a
@@ -8,6 +8,7 @@
 #define PERCH_CONTROLLER_CORE_MARKS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "store/directory.h"
 
@@ -23,5 +24,11 @@ void marks_list(const struct directory *directory, const char *kind,
  */
 bool marks_put(
 	const struct directory *directory, struct pad_mark mark, bool is_set);
+
+/* A mark can also hold a number. One that is missing or unreadable is 0. */
+int64_t marks_number(const struct directory *directory, struct pad_mark mark);
+/* Store a number durably; 0 removes the mark. If that fails, log the cause. */
+void marks_put_number(const struct directory *directory, struct pad_mark mark,
+	int64_t number);
 
 #endif

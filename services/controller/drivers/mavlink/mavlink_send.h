@@ -31,6 +31,7 @@ struct vehicle_link {
 	struct inbound_flight flight;
 	uint8_t sequence, text_sequence; /* numbers of our next frames */
 	struct senders senders;
+	time_ms lead; /* the stored bound of its clock's lead (visitors.c) */
 	struct udp_route route; /* the way of its last valid message */
 	time_ms at;             /* time of the last valid message; 0: none */
 	time_ms position_at;    /* that of the last position, usable or not */

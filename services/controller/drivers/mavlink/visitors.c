@@ -10,9 +10,60 @@
 #include <unistd.h>
 
 #include "base/windows.h"
+#include "controller/core/marks.h"
 #include "service/log.h"
 
 enum { READ_MS = 500, SKEW_MS = 2000, GROUND_STATION_PORT = 14550 };
+/* A clock that was far off must not set the autopilot's after its repair. */
+enum { LEAD_MS_MAX = 10 * 60000 };
+
+/* ---- the times of signatures across a restart ---- */
+
+static struct pad_mark lead_mark(const struct vehicle_link *link)
+{
+	return (struct pad_mark){"lead", "", link->listed.serial};
+}
+
+/* Store how far an autopilot's clock is ahead of ours. That bounds the times of
+ * all its signatures so far, and unlike them it seldom changes. Write one
+ * change at most, so that a poll stays short. */
+static void save_leads(struct mav *mav)
+{
+	int64_t now = (int64_t)mavlink_stamp(mav->fleet.now);
+
+	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
+		struct vehicle_link *link = &mav->links[i];
+		time_ms lead =
+			((int64_t)link->senders.signing.newest - now) / 100;
+
+		if (lead > LEAD_MS_MAX)
+			lead = LEAD_MS_MAX;
+		if (lead > link->lead)
+			link->lead = lead + SKEW_MS;
+		else if (lead < -SENDERS_QUIET_MS && link->lead != 0)
+			link->lead = 0;
+		else
+			continue;
+
+		marks_put_number(mav->setup.data, lead_mark(link), link->lead);
+		return;
+	}
+}
+
+/* A recording of its approach must not free the pad where an aircraft stands.
+ * Our greeting sets a clock that is slower than this, as after a reboot. */
+static void load_lead(const struct mav *mav, struct vehicle_link *link)
+{
+	struct signing *signing = &link->senders.signing;
+
+	link->lead = marks_number(mav->setup.data, lead_mark(link));
+	if (link->lead < 0 || link->lead > LEAD_MS_MAX + SKEW_MS)
+		link->lead = LEAD_MS_MAX;
+	signing->oldest = mavlink_stamp(mav->fleet.now + link->lead - SKEW_MS);
+	signing->newest = signing->oldest;
+}
+
+/* ---- the list ---- */
 
 static bool is_same_link(
 	const struct listed_aircraft *a, const struct listed_aircraft *b)
@@ -104,9 +155,7 @@ static void add(
 		return;
 	}
 
-	/* A recording of its approach must not free the pad where it stands. A
-	 * slow clock is set by our greeting. */
-	link.senders.signing.oldest = mavlink_stamp(mav->fleet.now - SKEW_MS);
+	load_lead(mav, &link);
 	vehicle->system = listed->system;
 	*mav_link(mav, vehicle) = link;
 	if (listed >= mav->list.items + mav->list.fixed_count)
@@ -192,6 +241,7 @@ static bool read_file(struct mav *mav, const char *path, bool is_start)
 
 void visitors_poll(struct mav *mav)
 {
+	save_leads(mav);
 	if (llabs(mav->fleet.now - mav->file.read_at) < READ_MS)
 		return;
 	mav->file.read_at = mav->fleet.now;
