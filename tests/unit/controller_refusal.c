@@ -173,6 +173,29 @@ TEST(an_unlisted_aircraft_keeps_its_pad)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 }
 
+/* Another aircraft is on its pad, or the staff have found it empty after its
+ * window. A new window would make the next pad unknown. */
+TEST(an_unlisted_emergency_gets_no_new_window)
+{
+	static void *const device = NULL;
+
+	for (int is_over = 0; is_over <= 1; is_over++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		fixture.core.config.check_aircraft = list_nobody;
+		fixture.core.config.device = &device;
+		r->state = PERCH_CONTINGENT;
+		r->flags = PERCH_AIRBORNE;
+		if (is_over)
+			r->end = fixture.now;
+		else
+			set_pad(PAD_A, "JA02", false);
+		send_ledger();
+		pass_time(CORE_STRANDED_MS + 1000);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	}
+}
+
 /* The broker is away. A go-around without a window goes to the alternate. */
 TEST(without_another_pad_it_stays_or_gets_its_alternate)
 {

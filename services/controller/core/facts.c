@@ -455,6 +455,12 @@ static void find_window(const struct core *core,
 void core_find_window(const struct core *core,
 	const struct core_reservation *reservation, struct perch_slot *out)
 {
+	/* An unlisted aircraft would get no clearance in any window, and would
+	 * make that pad unknown. */
+	if (core_check_aircraft(core, reservation->ledger.aircraft) ==
+		ERR_NOT_FOUND)
+		return;
+
 	find_window(core, reservation, false, out);
 	/* The aircraft must keep a landing place, even if all pads are taken.
 	 */

@@ -206,10 +206,7 @@ static void guard_holding(struct core *core,
 		!core_is_synced(core))
 		return;
 
-	/* No other pad of this port would take an unlisted aircraft. */
-	if (core_check_aircraft(core, reservation->ledger.aircraft) !=
-		ERR_NOT_FOUND)
-		core_find_window(core, reservation, &slot);
+	core_find_window(core, reservation, &slot);
 	if (slot.pad[0] != '\0' || reservation->ledger.alternate_pad[0] != '\0')
 		send_around(core, reservation, &slot, out);
 }
