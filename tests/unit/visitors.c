@@ -507,7 +507,33 @@ TEST(an_unlisted_aircraft_may_land_unseen)
 	assert_string_equal(on_b_with(&landing), "unknown");
 	driver->vacated(&mav, 1, now);
 	assert_string_equal(on_b_with(&landing), "empty");
+
+	restart();
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(&landing), "empty");
+	landing.end = now + SOON_MS; /* a new emergency */
+	assert_string_equal(on_b_with(&landing), "unknown");
 	finish();
+}
+
+TEST(an_unlisted_aircraft_has_not_landed_on_an_occupied_pad)
+{
+	for (int stays = 0; stays <= 1; stays++) {
+		begin("haneda", SECOND);
+		struct perch_reservation emergency = {.pad = "B",
+			.aircraft = "JA03",
+			.state = PERCH_CONTINGENT,
+			.flags = PERCH_AIRBORNE,
+			.start = now,
+			.end = now + SOON_MS};
+
+		advance(stays ? SOON_MS : 0);
+		assert_string_equal(on_b_with(&emergency), "JA02");
+		move(second, IN_AIR, IN_FIELD);
+		assert_string_equal(
+			on_b_with(&emergency), stays ? "empty" : "unknown");
+		finish();
+	}
 }
 
 /* ---- several ports ---- */

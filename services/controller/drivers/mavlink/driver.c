@@ -155,7 +155,7 @@ static void mav_vacated(void *self, size_t pad, time_ms at)
 	struct mav *mav = self;
 
 	fleet_vacated(&mav->fleet, pad, at);
-	mav->unlisted.pads[pad].vacated_at = at;
+	unlisted_vacated(&mav->unlisted, &mav->setup, pad, at);
 }
 
 static void mav_timetable(
@@ -262,6 +262,7 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	mav->fleet.now = mav->fleet.opened_at = now;
 	mav->setup = *setup;
 	fleet_read_settings(&mav->fleet, setup);
+	unlisted_load(&mav->unlisted, setup);
 	mav->system = (uint8_t)options_number(
 		setup->options, "mavlink-system", 1, 255);
 	visitors_open(mav);

@@ -6,10 +6,42 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "controller/core/marks.h"
 #include "po/po.h"
 #include "service/log.h"
 
 enum { SOON_MS = 3 * 3600000 }; /* longer than a flight to this port */
+
+static struct pad_mark mark_of(const struct driver_setup *setup, size_t pad)
+{
+	return (struct pad_mark){"checked", setup->pads[pad], ""};
+}
+
+void unlisted_load(struct unlisted *unlisted, const struct driver_setup *setup)
+{
+	for (size_t i = 0; i < setup->pad_count; i++)
+		unlisted->pads[i].vacated_at =
+			marks_number(setup->data, mark_of(setup, i));
+}
+
+void unlisted_vacated(struct unlisted *unlisted,
+	const struct driver_setup *setup, size_t pad, time_ms at)
+{
+	unlisted->pads[pad].vacated_at = at;
+	marks_put_number(setup->data, mark_of(setup, pad), at);
+}
+
+/* True if a listed aircraft stands on this pad, and cannot be on its neighbour.
+ */
+static bool is_taken(const struct fleet *fleet, size_t pad)
+{
+	struct pad_state state;
+
+	fleet_pad_state(fleet, pad, &state);
+	const struct vehicle *vehicle = fleet_find(fleet, state.aircraft);
+	return state.is == PAD_OCCUPIED && vehicle != NULL &&
+	       vehicle->claims == 1u << pad;
+}
 
 /* The staff's report counts once the landing's window is over. A stay that the
  * ledger has is a claim in fleet.c. */
@@ -46,6 +78,10 @@ void unlisted_timetable(struct unlisted *unlisted, const struct fleet *fleet,
 		if (vehicle != NULL)
 			continue;
 
+		if (may_be_there(&unlisted->pads[pad], r, fleet->now) &&
+			r->end <= fleet->now && is_taken(fleet, (size_t)pad))
+			unlisted_vacated(
+				unlisted, setup, (size_t)pad, fleet->now);
 		if (may_be_there(&unlisted->pads[pad], r, fleet->now))
 			memcpy(unlisted->pads[pad].aircraft, r->aircraft,
 				sizeof(r->aircraft));

@@ -4,7 +4,8 @@
  * The ledger does not have the list, and a port cannot refuse a single booking.
  * So the staff and the pilot get a warning. If the aircraft flies all the same,
  * it lands unseen. Its pad is then unknown, and the ledger shows that reason.
- * A booking alone closes nothing, because anybody can book.
+ * A booking alone closes nothing, because anybody can book. An emergency does:
+ * the port cannot tell a false one from an aircraft that stands on its pad.
  */
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_UNLISTED_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_UNLISTED_H
@@ -17,10 +18,15 @@ struct unlisted {
 	bool is_expected; /* an unlisted or silent aircraft has a slot soon */
 	struct unlisted_pad {
 		char aircraft[DRIVER_NAME_SIZE]; /* may be there; "": none */
-		time_ms vacated_at;              /* the staff's last report */
+		time_ms vacated_at;              /* none was there then */
 	} pads[PERCH_PADS_MAX];
 };
 
+/* Read the times of unlisted_vacated from the data folder. */
+void unlisted_load(struct unlisted *unlisted, const struct driver_setup *setup);
+/* Record that no unlisted aircraft stood on a pad at the time `at`. */
+void unlisted_vacated(struct unlisted *unlisted,
+	const struct driver_setup *setup, size_t pad, time_ms at);
 /* Process the port's live reservations. */
 void unlisted_timetable(struct unlisted *unlisted, const struct fleet *fleet,
 	const struct driver_setup *setup, const struct perch_reservation *list,
