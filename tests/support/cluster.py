@@ -176,7 +176,9 @@ def has_ended(pid):
 
 
 PORTS_EACH = 50  # number of ports for one cluster
-PORTS = range(10000, 21000, PORTS_EACH)  # run/cluster.sh alone uses higher ones
+# run/cluster.sh alone uses higher ones. Ground stations need 14550, so a
+# controller that listens there logs a warning.
+PORTS = [first for first in range(10000, 21000, PORTS_EACH) if first != 14550]
 
 
 def reserve_ports():
@@ -197,7 +199,8 @@ def reserve_ports():
             return first, name
         except OSError:
             name.close()
-    raise Failed("no %d free ports from %s" % (PORTS_EACH, PORTS))
+    raise Failed("no %d free ports from %d to %d" % (
+        PORTS_EACH, PORTS[0], PORTS[-1] + PORTS_EACH - 1))
 
 
 def finals(watched):
