@@ -44,7 +44,7 @@ static bool is_taken(const struct fleet *fleet, size_t pad)
 }
 
 /* The staff's report counts once the landing's window is over. A stay that the
- * ledger has is a claim in fleet.c. */
+ * ledger has is a claim in fleet_timetable.c. */
 static bool may_be_there(const struct unlisted_pad *pad,
 	const struct perch_reservation *r, time_ms now)
 {

@@ -1,0 +1,119 @@
+/* controller/drivers/mavlink/fleet_common.h -- small functions that the files
+ * behind fleet.h share. No other file includes this one.
+ */
+#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_COMMON_H
+#define PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_COMMON_H
+
+#include <string.h>
+
+#include "fleet.h"
+
+/* Return the set of one pad, or the empty set for -1. */
+static inline unsigned set_of(int pad)
+{
+	return pad < 0 ? 0 : 1u << pad;
+}
+
+static inline bool has(unsigned set, int pad)
+{
+	return (set & set_of(pad)) != 0;
+}
+
+static inline unsigned pads_within(
+	const struct fleet *fleet, struct position position, double metres)
+{
+	unsigned set = 0;
+
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		if (fleet->pads[i].has_position &&
+			position_distance(fleet->pads[i].position, position) <=
+				metres)
+			set |= 1u << i;
+	}
+	return set;
+}
+
+static inline int cleared_to_land(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		const struct fleet_pad *pad = &fleet->pads[i];
+
+		if (pad->is_cleared && pad->movement.is_arrival &&
+			strcmp(pad->movement.aircraft, vehicle->aircraft) == 0)
+			return (int)i;
+	}
+	return -1;
+}
+
+static inline int standing_pad(const struct vehicle *vehicle)
+{
+	return vehicle->place == PLACE_PAD ? vehicle->pad : -1;
+}
+
+/* True if positions show on which pad an aircraft is. An old position does not:
+ * it may have lost its satellites before it landed. */
+static inline bool is_located(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->position_at != 0 &&
+	       fleet->now - vehicle->position_at <= FLEET_POSITION_MS &&
+	       fleet_has_positions(fleet);
+}
+
+/* True if positions are still coming. Only then do they end a claim. */
+static inline bool is_tracked(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return is_located(fleet, vehicle) &&
+	       fleet->now - vehicle->position_at <= FLEET_SILENT_MS;
+}
+
+/* True if the last positions agree for long enough. */
+static inline bool is_settled(const struct vehicle *vehicle)
+{
+	return vehicle->position_at - vehicle->near_since >= FLEET_SETTLE_MS;
+}
+
+/* An old heartbeat proves nothing: the later ones may be lost. */
+static inline bool is_disarmed(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->disarmed_at != 0 &&
+	       fleet->now - vehicle->disarmed_at <= FLEET_SILENT_MS;
+}
+
+/* True if positions show whether an aircraft is above this pad. */
+static inline bool is_tracked_at(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return is_tracked(fleet, vehicle) && fleet->pads[pad].has_position;
+}
+
+/* A descent by hand reports IN_AIR. It counts only a little longer than the
+ * aircraft sinks, because the aircraft may have come down to wait. */
+static inline bool sinks_above(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return fleet->now < vehicle->sinks_until &&
+	       vehicle->place == PLACE_AIR && has(vehicle->close, pad);
+}
+
+static inline bool is_overhead(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return fleet->now < vehicle->overhead_until[pad] ||
+	       sinks_above(fleet, vehicle, pad);
+}
+
+/* A mission lands on its booked pad even if the port cannot see that. It does
+ * not follow a landing that the port then moves from pad to pad. */
+static inline void claim_due(struct vehicle *vehicle)
+{
+	if (vehicle->has_stopped || (vehicle->claims & vehicle->presumed) != 0)
+		return;
+	vehicle->presumed = vehicle->due;
+	vehicle->claims |= vehicle->due;
+}
+
+#endif

@@ -1,0 +1,253 @@
+/* controller/drivers/mavlink/fleet_state.c -- derive the state of a pad from
+ * the places and claims of all aircraft.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "fleet_common.h"
+
+#include "po/po.h"
+
+bool fleet_lands_uncleared(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	bool is_landing =
+		vehicle->landed == LANDING && vehicle->reported == LANDING;
+
+	/* A failsafe hovers first, and PX4 can descend without LANDING. */
+	return (is_landing || fleet_must_land(vehicle)) &&
+	       !fleet_is_silent(fleet, vehicle) && is_located(fleet, vehicle) &&
+	       is_settled(vehicle) && vehicle->near >= 0 &&
+	       vehicle->near != cleared_to_land(fleet, vehicle);
+}
+
+/* True if an aircraft may come down on this pad, or can still be cleared to.
+ * Then the pad stays empty, and `overhead` keeps others away. That would not
+ * stop another aircraft that is cleared already. */
+static bool is_welcome(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	if (fleet->pads[pad].is_cleared)
+		return cleared_to_land(fleet, vehicle) == pad;
+	return has(vehicle->booked, pad);
+}
+
+static const char *reason_in_air(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	if (vehicle->reported == ON_GROUND ||
+		fleet->now - vehicle->ground_at < FLEET_SETTLE_MS)
+		return "";
+	if ((vehicle->landed != LANDING && !fleet_must_land(vehicle)) ||
+		is_welcome(fleet, vehicle, pad))
+		return NULL;
+
+	if (fleet_must_land(vehicle))
+		return N_("failsafe, must land: %s");
+	if (!is_tracked(fleet, vehicle))
+		return N_("no usable position of %s");
+	if (vehicle->near >= 0 && vehicle->near != pad)
+		return N_("too close to this pad: %s");
+	return N_("landing without a clearance: %s");
+}
+
+/* Return why an aircraft makes a pad unknown that it claims, with %s for its
+ * serial. "": its next reports will decide. NULL: there is no reason. */
+static const char *find_reason(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	bool has_position = is_located(fleet, vehicle);
+
+	if (fleet_is_silent(fleet, vehicle))
+		return N_("not heard, may be here: %s");
+	if (vehicle->reported == UNDEFINED || vehicle->landed == UNDEFINED)
+		return "";
+	if (vehicle->place == PLACE_AIR)
+		return reason_in_air(fleet, vehicle, pad);
+
+	/* The aircraft may have rolled away, or the position is wrong. */
+	if (has_position && vehicle->reported == ON_GROUND &&
+		vehicle->near != standing_pad(vehicle))
+		return "";
+	if (standing_pad(vehicle) == pad)
+		return NULL;
+	if (vehicle->place == PLACE_PAD)
+		return N_("too close to this pad: %s");
+	return has_position ? "" : N_("no usable position of %s");
+}
+
+/* Make the pad unknown. A silent aircraft is named first: it needs the staff.
+ */
+static void set_unknown(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle, const char *reason, bool is_precaution)
+{
+	bool is_silent = fleet_is_silent(fleet, vehicle);
+	char text[2 * DRIVER_REASON_SIZE];
+
+	out->is_precaution =
+		is_precaution && (out->is != PAD_UNKNOWN || out->is_precaution);
+	out->is = PAD_UNKNOWN;
+	if (out->is_silent)
+		return;
+
+	if (!is_silent && vehicle->reported == UNDEFINED)
+		snprintf(text, sizeof(text),
+			po_text(fleet->japanese,
+				"unknown landed_state %u from %s"),
+			vehicle->reported_value, vehicle->aircraft);
+	else if (reason[0] != '\0')
+		snprintf(text, sizeof(text), po_text(fleet->japanese, reason),
+			vehicle->aircraft);
+	else
+		return;
+
+	driver_copy_reason(out->refusal, view_text(text));
+	out->is_silent = is_silent;
+}
+
+static void set_occupied(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle)
+{
+	const struct fleet_pad *pad = &fleet->pads[vehicle->pad];
+
+	if (out->is != PAD_EMPTY) {
+		set_unknown(fleet, out, vehicle,
+			N_("a second aircraft is here: %s"), false);
+		return;
+	}
+
+	out->is = PAD_OCCUPIED;
+	out->by_air = vehicle->landed_at != 0;
+	out->landed_at = vehicle->landed_at;
+	out->is_home = vehicle->home == vehicle->pad;
+	out->may_leave =
+		!is_disarmed(fleet, vehicle) || vehicle->reported != ON_GROUND;
+	out->is_idle = !out->may_leave && !pad->is_cleared &&
+		       fleet->now >= pad->resumed_until;
+	memcpy(out->aircraft, vehicle->aircraft, sizeof(out->aircraft));
+}
+
+/* True if an aircraft may just as well stand on another pad. If this one is
+ * taken, it does: neighbours must not keep each other on the ground. */
+static bool may_stand_beside(const struct vehicle *vehicle, int pad)
+{
+	return vehicle->place != PLACE_AIR && standing_pad(vehicle) != pad &&
+	       vehicle->claims != set_of(pad);
+}
+
+/* True if the newest position contradicts a claim, as after a stray one. */
+static bool is_seen_elsewhere(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return is_tracked_at(fleet, vehicle, pad) &&
+	       !has(vehicle->close, pad) && standing_pad(vehicle) != pad &&
+	       !fleet_is_silent(fleet, vehicle);
+}
+
+static void add_claim(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle, int pad)
+{
+	const char *reason = find_reason(fleet, vehicle, pad);
+
+	if (out->aircraft[0] != '\0' && may_stand_beside(vehicle, pad))
+		return;
+	if (vehicle->reported_at < out->measured)
+		out->measured = vehicle->reported_at;
+	if (reason != NULL)
+		set_unknown(fleet, out, vehicle, reason,
+			is_seen_elsewhere(fleet, vehicle, pad));
+}
+
+/* True if an aircraft is cleared to land on another pad that positions cannot
+ * tell from this one. The two pads may be in different groups. */
+static bool lands_beside(
+	const struct fleet *fleet, const struct vehicle *vehicle, size_t pad)
+{
+	int other = cleared_to_land(fleet, vehicle);
+
+	return other >= 0 && other != (int)pad && vehicle->place == PLACE_AIR &&
+	       fleet->now < fleet->pads[other].movement.until &&
+	       fleet->pads[pad].has_position &&
+	       has(pads_within(
+			   fleet, fleet->pads[pad].position, 2 * fleet->radius),
+		       other);
+}
+
+static void add_name(char names[DRIVER_NAME_SIZE], const char *aircraft)
+{
+	snprintf(names, DRIVER_NAME_SIZE, "%s",
+		names[0] == '\0' ? aircraft : DRIVER_SEVERAL);
+}
+
+static void add_overhead(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle, size_t pad)
+{
+	bool is_beside = lands_beside(fleet, vehicle, pad);
+
+	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad))
+		return;
+	add_name(out->overhead, vehicle->aircraft);
+	if (is_beside || has(vehicle->moving, (int)pad))
+		add_name(out->settled_overhead, vehicle->aircraft);
+}
+
+/* An aircraft that was last seen elsewhere may have landed here while the
+ * controller was down. So each one gets the time to show its place. One that is
+ * switched on may first need a request for its reports. */
+static bool is_awaited(const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->is_listed && vehicle->landed == UNDEFINED &&
+	       !(is_tracked(fleet, vehicle) && is_settled(vehicle)) &&
+	       fleet->now - fleet->opened_at <
+		       (vehicle->received_at == 0 ? FLEET_SILENT_MS
+						  : FLEET_POSITION_MS);
+}
+
+/* Any other reason comes first, because this one ends by itself. */
+static void add_awaited(const struct fleet *fleet, struct pad_state *out,
+	const struct vehicle *vehicle)
+{
+	char text[2 * DRIVER_REASON_SIZE];
+
+	out->is_precaution |= out->is != PAD_UNKNOWN;
+	out->is = PAD_UNKNOWN;
+	if (out->refusal[0] != '\0')
+		return;
+
+	snprintf(text, sizeof(text),
+		po_text(fleet->japanese, "waiting for reports of %s"),
+		vehicle->aircraft);
+	driver_copy_reason(out->refusal, view_text(text));
+}
+
+void fleet_pad_state(
+	const struct fleet *fleet, size_t pad, struct pad_state *out)
+{
+	*out = (struct pad_state){
+		.is = PAD_EMPTY,
+		.measured = fleet->now,
+		.by_air = fleet->pads[pad].by_air,
+		.lifted_at = fleet->pads[pad].lifted_at,
+		.broken_off = fleet->pads[pad].broken_off,
+	};
+	memcpy(out->departed, fleet->pads[pad].departed, sizeof(out->departed));
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		const struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (standing_pad(vehicle) == (int)pad &&
+			!fleet_is_silent(fleet, vehicle))
+			set_occupied(fleet, out, vehicle);
+	}
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		const struct vehicle *vehicle = &fleet->vehicles[i];
+
+		add_overhead(fleet, out, vehicle, pad);
+		if (has(vehicle->claims, (int)pad))
+			add_claim(fleet, out, vehicle, (int)pad);
+		else if (is_awaited(fleet, vehicle))
+			add_awaited(fleet, out, vehicle);
+		out->is_vouched |= has(vehicle->vacated, (int)pad);
+	}
+}

@@ -1,0 +1,114 @@
+/* controller/drivers/mavlink/fleet_timetable.c -- add and end claims by the
+ * ledger's reservations and the staff's reports.
+ */
+#include <perch/client.h>
+#include <string.h>
+
+#include "fleet_common.h"
+
+/* True if the ledger has the aircraft on this pad. Its stay outlasts its
+ * take-off while a neighbour keeps the pad unknown. */
+static bool is_stay(
+	const struct fleet *fleet, const struct perch_reservation *r, int pad)
+{
+	if (pad < 0 ||
+		(r->start < fleet->pads[pad].lifted_at &&
+			strcmp(fleet->pads[pad].departed, r->aircraft) == 0))
+		return false;
+	return r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
+	       (r->flags & PERCH_ON_PAD) != 0;
+}
+
+static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
+	const struct perch_reservation *r, int index)
+{
+	unsigned pad = set_of(index);
+	bool is_asking = r->state == PERCH_CLEARED || r->asked != 0;
+	bool has_begun = r->start <= fleet->now;
+
+	/* With a request to take off, the pilot says that it stands there. */
+	if (r->movement == PERCH_DEPARTURE) {
+		if (is_asking && has_begun && fleet->now < r->end)
+			vehicle->leaving |= pad;
+		return;
+	}
+
+	if (is_stay(fleet, r, index)) {
+		vehicle->standing |= pad;
+	} else if (is_asking || (r->flags & PERCH_AIRBORNE) != 0) {
+		vehicle->booked |= pad;
+		if (has_begun && (r->flags & PERCH_DISPUTED) == 0 &&
+			(r->state == PERCH_CLEARED ||
+				(r->flags & PERCH_AIRBORNE) != 0))
+			vehicle->due |= pad;
+	}
+}
+
+void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
+	const struct perch_reservation *list, size_t count)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+
+		vehicle->booked = vehicle->due = 0;
+		vehicle->standing = vehicle->leaving = 0;
+		for (size_t j = 0; j < count; j++) {
+			if (strcmp(list[j].aircraft, vehicle->aircraft) == 0)
+				note_reservation(fleet, vehicle, &list[j],
+					driver_pad(setup, list[j].pad));
+		}
+		if (vehicle->booked == 0) {
+			vehicle->has_stopped = false;
+			vehicle->presumed = 0;
+		}
+	}
+
+	/* Only this port can report a stay, so no stranger fills the table. */
+	for (size_t i = 0; i < count; i++) {
+		int pad = driver_pad(setup, list[i].pad);
+
+		if (is_stay(fleet, &list[i], pad) &&
+			list[i].aircraft[0] != '\0' &&
+			fleet_find(fleet, list[i].aircraft) == NULL)
+			fleet_claim(
+				fleet, setup, list[i].aircraft, (size_t)pad);
+	}
+	fleet_expect(fleet);
+}
+
+void fleet_expect(struct fleet *fleet)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (!vehicle->is_listed ||
+			(!fleet_is_silent(fleet, vehicle) &&
+				vehicle->place != PLACE_UNKNOWN))
+			continue;
+		vehicle->claims |= vehicle->standing | vehicle->leaving |
+				   set_of(cleared_to_land(fleet, vehicle));
+		claim_due(vehicle);
+	}
+}
+
+void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (!has(vehicle->claims, (int)pad) ||
+			fleet->now - vehicle->received_at <= FLEET_SILENT_MS ||
+			vehicle->received_at > at + FLEET_SILENT_MS)
+			continue;
+
+		vehicle->claims &= ~(1u << pad);
+		vehicle->close &= ~(1u << pad);
+		vehicle->vacated |= 1u << pad;
+		if (standing_pad(vehicle) == (int)pad) {
+			vehicle->place = PLACE_UNKNOWN;
+			vehicle->has_flown = false;
+			fleet->pads[pad].by_air = false;
+		}
+	}
+	fleet_expect(fleet);
+}
