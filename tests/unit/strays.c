@@ -7,7 +7,7 @@
 
 enum { STEP_MS = 100, WATCH_MS = 40000 };
 /* Places are metres north of pad A. */
-enum { AT_A = 0, AT_B = 30, AT_C = 200, FAR = 3000, NO_FIX = -1000 };
+enum { AT_A = 0, AT_B = 30, AT_C = 200, FAR = 3000, NO_FIX = -1000, SILENT };
 
 struct report {
 	enum landed landed;
@@ -59,7 +59,7 @@ static bool is_aborted(struct report report, time_ms span)
 	for (time_ms i = 0; i < span; i += STEP_MS) {
 		fleet.now = fixture.now += STEP_MS;
 		send_report(&fleet.vehicles[0], (struct report){IN_AIR, FAR});
-		if (i % period == 0)
+		if (i % period == 0 && report.north != SILENT)
 			send_report(&fleet.vehicles[1], report);
 		for (size_t pad = 0; pad < PADS; pad++)
 			fleet_pad_state(&fleet, pad, &fixture.pads[pad]);
@@ -132,6 +132,38 @@ TEST(the_same_report_withdraws_it_if_it_lasts)
 				cases[i][1], CORE_UNKNOWN_MS + period));
 		}
 	}
+}
+
+TEST(a_movement_withdraws_it_if_the_link_is_lost_before_it_has_lasted)
+{
+	const struct report last[][2] = {{{IN_AIR, AT_B}, {LANDING, AT_B}},
+		{{IN_AIR, AT_B}, {IN_AIR, AT_B, .is_in_failsafe = true}},
+		{{ON_GROUND, AT_B}, {TAKEOFF, AT_B}}};
+
+	period = 500;
+	for (size_t i = 0; i < sizeof(last) / sizeof(*last); i++) {
+		begin_approach(last[i][0]);
+		assert_false(is_aborted(last[i][1], FLEET_SETTLE_MS));
+		assert_true(is_aborted((struct report){.north = SILENT},
+			FLEET_SILENT_MS + period));
+	}
+}
+
+TEST(a_descent_at_the_edge_of_a_pad_withdraws_it)
+{
+	period = 500;
+	begin_approach((struct report){IN_AIR, AT_B + 4});
+	assert_false(is_aborted((struct report){LANDING, AT_B + 4}, 1000));
+	assert_false(is_aborted((struct report){LANDING, AT_B + 6}, 1000));
+	assert_true(is_aborted((struct report){LANDING, AT_B + 4}, 1000));
+}
+
+TEST(a_descent_by_hand_has_to_last_only_once)
+{
+	period = 500;
+	begin_approach((struct report){IN_AIR, AT_B});
+	assert_true(is_aborted((struct report){IN_AIR, AT_B, 100},
+		FLEET_SETTLE_MS + 2 * period));
 }
 
 /* JA02 is switched on, but does not show where it is. */

@@ -254,6 +254,17 @@ static bool moves_above(
 	return shows_movement(fleet, vehicle, pad);
 }
 
+/* Positions fluctuate, so a movement that has begun above a pad goes on within
+ * twice the radius. */
+static bool moves_near(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return vehicle->moving_since[pad] != 0 &&
+	       (is_changing_height(vehicle) || fleet_must_land(vehicle)) &&
+	       has(pads_within(fleet, vehicle->position, 2 * fleet->radius),
+		       pad);
+}
+
 /* Record whether a movement has lasted. One position is not enough for that,
  * however many other reports follow it. */
 static void settle_movement(
@@ -265,13 +276,19 @@ static void settle_movement(
 		vehicle->moving &= ~set_of(pad);
 
 	if (!shows_movement(fleet, vehicle, pad) &&
-		!sinks_above(fleet, vehicle, pad))
+		!sinks_above(fleet, vehicle, pad) &&
+		!moves_near(fleet, vehicle, pad))
 		*since = 0;
 	else if (*since == 0)
 		*since = fleet->now;
 	else if (fleet->now - *since >= FLEET_SETTLE_MS &&
 		 (!is_tracked_at(fleet, vehicle, pad) ||
 			 vehicle->position_at > *since))
+		vehicle->moving |= set_of(pad);
+
+	/* A descent by hand has already lasted when it is noticed. */
+	if (sinks_above(fleet, vehicle, pad) &&
+		vehicle->position_at - vehicle->close_since >= FLEET_SETTLE_MS)
 		vehicle->moving |= set_of(pad);
 }
 

@@ -187,7 +187,11 @@ static void add_overhead(const struct fleet *fleet, struct pad_state *out,
 	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad))
 		return;
 	add_name(out->overhead, vehicle->aircraft);
-	if (is_beside || has(vehicle->moving, (int)pad))
+
+	/* After a lost link, no report can take the last ones back. */
+	if (is_beside || has(vehicle->moving, (int)pad) ||
+		(vehicle->moving_since[pad] != 0 &&
+			fleet_is_silent(fleet, vehicle)))
 		add_name(out->settled_overhead, vehicle->aircraft);
 }
 
