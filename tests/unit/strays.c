@@ -185,11 +185,30 @@ TEST(a_restart_names_the_aircraft_that_it_waits_for)
 	assert_int_equal(state->is, PAD_EMPTY);
 }
 
-TEST(a_restart_waits_for_no_aircraft_that_is_seen_elsewhere)
+/* ArduPilot sends its landed state only on request. */
+TEST(a_position_alone_does_not_end_that_wait)
 {
 	period = 1000;
 	begin();
 	start_fleet();
-	is_aborted((struct report){UNDEFINED, FAR}, FLEET_SILENT_MS);
-	assert_int_equal(fixture.pads[PAD_A].is, PAD_EMPTY);
+	is_aborted(
+		(struct report){UNDEFINED, AT_B}, FLEET_POSITION_MS - period);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_UNKNOWN);
+}
+
+/* JA03 is heard, and shows nothing. */
+TEST(that_wait_hides_no_known_danger)
+{
+	const struct report dangers[] = {{ON_GROUND, AT_A}, {LANDING, AT_B}};
+
+	period = 500;
+	for (size_t i = 0; i < sizeof(dangers) / sizeof(*dangers); i++) {
+		struct perch_reservation *r =
+			begin_approach((struct report){IN_AIR, FAR});
+
+		start_fleet();
+		fleet_received(&fleet, fleet_add(&fleet, &setup, "JA03", -1));
+		clear_in_fleet(r);
+		assert_true(is_aborted(dangers[i], CORE_UNKNOWN_MS + period));
+	}
 }

@@ -233,6 +233,18 @@ static bool has_lost_approach(
 	return false;
 }
 
+/* Return how long a pad may be unknown before its clearance is withdrawn. */
+static int64_t unknown_limit_ms(struct core *core, size_t pad)
+{
+	const struct core_reservation *cleared = core_find_cleared(core, pad);
+
+	return core->pads[pad].state.is_precaution &&
+			       (cleared == NULL ||
+				       !has_lost_approach(core, cleared))
+		       ? CORE_PRECAUTION_MS
+		       : CORE_UNKNOWN_MS;
+}
+
 static void guard_known(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -384,14 +396,13 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 	else if (p->refused_since == 0 && is_measured)
 		p->refused_since = core->now;
 
-	int64_t wait =
-		p->state.is_precaution ? CORE_PRECAUTION_MS : CORE_UNKNOWN_MS;
 	const char *trouble = NULL;
 	if (is_measured) {
 		p->is_shut = false;
 		trouble = guard_refused(core, pad, out);
 		guard_known(core, pad, out);
-	} else if (core->now - p->unknown_since >= wait &&
+	} else if (core->now - p->unknown_since >=
+			   unknown_limit_ms(core, pad) &&
 		   !is_asleep(core, pad)) {
 		trouble = guard_unknown(core, pad, out);
 	}

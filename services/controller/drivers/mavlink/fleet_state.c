@@ -196,12 +196,11 @@ static void add_overhead(const struct fleet *fleet, struct pad_state *out,
 }
 
 /* An aircraft that was last seen elsewhere may have landed here while the
- * controller was down. So each one gets the time to show its place. One that is
+ * controller was down. So each one gets the time to show its state. One that is
  * switched on may first need a request for its reports. */
 static bool is_awaited(const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	return vehicle->is_listed && vehicle->landed == UNDEFINED &&
-	       !(is_tracked(fleet, vehicle) && is_settled(vehicle)) &&
 	       fleet->now - fleet->opened_at <
 		       (vehicle->received_at == 0 ? FLEET_SILENT_MS
 						  : FLEET_POSITION_MS);
@@ -254,4 +253,9 @@ void fleet_pad_state(
 			add_awaited(fleet, out, vehicle);
 		out->is_vouched |= has(vehicle->vacated, (int)pad);
 	}
+
+	/* A doubt must not hide another aircraft that stands there. */
+	if (out->aircraft[0] != '\0' &&
+		strcmp(out->aircraft, fleet->pads[pad].movement.aircraft) != 0)
+		out->is_precaution = false;
 }
