@@ -173,9 +173,9 @@ TEST(an_unlisted_aircraft_keeps_its_pad)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 }
 
-/* Another aircraft is on its pad, or the staff have found it empty after its
- * window. A new window would make the next pad unknown. */
-TEST(an_unlisted_emergency_gets_no_new_window)
+/* The staff have found its pad empty after its window, and a new window would
+ * make that unknown again. If the pad is taken, the aircraft needs another. */
+TEST(an_unlisted_emergency_gets_a_new_window_only_if_its_pad_is_taken)
 {
 	static void *const device = NULL;
 
@@ -192,7 +192,8 @@ TEST(an_unlisted_emergency_gets_no_new_window)
 			set_pad(PAD_A, "JA02", false);
 		send_ledger();
 		pass_time(CORE_STRANDED_MS + 1000);
-		assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND), !is_over);
 	}
 }
 

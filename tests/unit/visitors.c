@@ -516,24 +516,22 @@ TEST(an_unlisted_aircraft_may_land_unseen)
 	finish();
 }
 
-TEST(an_unlisted_aircraft_has_not_landed_on_an_occupied_pad)
+/* JA02 may have landed beside it, or before it. */
+TEST(a_listed_aircraft_does_not_show_that_an_unlisted_one_is_absent)
 {
-	for (int stays = 0; stays <= 1; stays++) {
-		begin("haneda", SECOND);
-		struct perch_reservation emergency = {.pad = "B",
-			.aircraft = "JA03",
-			.state = PERCH_CONTINGENT,
-			.flags = PERCH_AIRBORNE,
-			.start = now,
-			.end = now + SOON_MS};
+	begin("haneda", SECOND);
+	struct perch_reservation emergency = {.pad = "B",
+		.aircraft = "JA03",
+		.state = PERCH_CONTINGENT,
+		.flags = PERCH_AIRBORNE,
+		.start = now,
+		.end = now + SOON_MS};
 
-		advance(stays ? SOON_MS : 0);
-		assert_string_equal(on_b_with(&emergency), "JA02");
-		move(second, IN_AIR, IN_FIELD);
-		assert_string_equal(
-			on_b_with(&emergency), stays ? "empty" : "unknown");
-		finish();
-	}
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(&emergency), "JA02");
+	move(second, IN_AIR, IN_FIELD);
+	assert_string_equal(on_b_with(&emergency), "unknown");
+	finish();
 }
 
 /* ---- several ports ---- */

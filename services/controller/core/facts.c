@@ -455,12 +455,6 @@ static void find_window(const struct core *core,
 void core_find_window(const struct core *core,
 	const struct core_reservation *reservation, struct perch_slot *out)
 {
-	/* An unlisted aircraft would get no clearance in any window, and would
-	 * make that pad unknown. */
-	if (core_check_aircraft(core, reservation->ledger.aircraft) ==
-		ERR_NOT_FOUND)
-		return;
-
 	find_window(core, reservation, false, out);
 	/* The aircraft must keep a landing place, even if all pads are taken.
 	 */
@@ -522,10 +516,14 @@ static bool is_stranded(
 		(core->now >= r->end &&
 			!core_gets_new_window(core, reservation)))
 		return false;
-	if (pad->state.is == PAD_EMPTY) /* perhaps it has landed elsewhere */
-		return (core->now >= r->end || core_is_unusable(pad)) &&
-		       (r->flags & PERCH_DISPUTED) == 0;
-	return strcmp(pad->state.aircraft, r->aircraft) != 0;
+	if (pad->state.is != PAD_EMPTY)
+		return strcmp(pad->state.aircraft, r->aircraft) != 0;
+
+	/* The aircraft may have landed elsewhere. If it is unlisted, the staff
+	 * have found its pad empty, and a new window would close that again. */
+	return (core->now >= r->end || core_is_unusable(pad)) &&
+	       (r->flags & PERCH_DISPUTED) == 0 &&
+	       core_check_aircraft(core, r->aircraft) != ERR_NOT_FOUND;
 }
 
 /* Send a flight around that a rule about the weather has kept in the air. The

@@ -206,7 +206,10 @@ static void guard_holding(struct core *core,
 		!core_is_synced(core))
 		return;
 
-	core_find_window(core, reservation, &slot);
+	/* No other pad of this port would take an unlisted aircraft. */
+	if (core_check_aircraft(core, reservation->ledger.aircraft) !=
+		ERR_NOT_FOUND)
+		core_find_window(core, reservation, &slot);
 	if (slot.pad[0] != '\0' || reservation->ledger.alternate_pad[0] != '\0')
 		send_around(core, reservation, &slot, out);
 }

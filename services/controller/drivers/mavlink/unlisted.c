@@ -31,18 +31,6 @@ void unlisted_vacated(struct unlisted *unlisted,
 	marks_put_number(setup->data, mark_of(setup, pad), at);
 }
 
-/* True if a listed aircraft stands on this pad, and cannot be on its neighbour.
- */
-static bool is_taken(const struct fleet *fleet, size_t pad)
-{
-	struct pad_state state;
-
-	fleet_pad_state(fleet, pad, &state);
-	const struct vehicle *vehicle = fleet_find(fleet, state.aircraft);
-	return state.is == PAD_OCCUPIED && vehicle != NULL &&
-	       vehicle->claims == 1u << pad;
-}
-
 /* The staff's report counts once the landing's window is over. A stay that the
  * ledger has is a claim in fleet_timetable.c. */
 static bool may_be_there(const struct unlisted_pad *pad,
@@ -78,10 +66,6 @@ void unlisted_timetable(struct unlisted *unlisted, const struct fleet *fleet,
 		if (vehicle != NULL)
 			continue;
 
-		if (may_be_there(&unlisted->pads[pad], r, fleet->now) &&
-			r->end <= fleet->now && is_taken(fleet, (size_t)pad))
-			unlisted_vacated(
-				unlisted, setup, (size_t)pad, fleet->now);
 		if (may_be_there(&unlisted->pads[pad], r, fleet->now))
 			memcpy(unlisted->pads[pad].aircraft, r->aircraft,
 				sizeof(r->aircraft));

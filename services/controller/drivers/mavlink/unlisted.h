@@ -18,7 +18,7 @@ struct unlisted {
 	bool is_expected; /* an unlisted or silent aircraft has a slot soon */
 	struct unlisted_pad {
 		char aircraft[DRIVER_NAME_SIZE]; /* may be there; "": none */
-		time_ms vacated_at;              /* none was there then */
+		time_ms vacated_at;              /* the staff's last report */
 	} pads[PERCH_PADS_MAX];
 };
 
