@@ -337,6 +337,31 @@ TEST(the_aircraft_itself_counts_soon_after_a_restart)
 	}
 }
 
+/* The autopilot cannot receive a greeting in these two. */
+TEST(a_lead_is_forgotten_when_the_clock_is_right_again)
+{
+	begin_ahead();
+	first->skew = 0;
+	advance(2 * 60000);
+	restart();
+	advance(2 * FLEET_SILENT_MS);
+	assert_string_equal(on_pad(0), "JA01");
+	finish();
+}
+
+TEST(a_new_key_has_no_lead)
+{
+	begin_ahead();
+	write_list("JA01\n    key = three\n");
+	restart();
+	first->secret = "three";
+	first->stamp = 0;
+	first->skew = 0;
+	advance(FLEET_SILENT_MS);
+	assert_string_equal(on_pad(0), "JA01");
+	finish();
+}
+
 TEST(a_wrong_missing_or_half_written_file_changes_nothing)
 {
 	begin("haneda", FIRST);

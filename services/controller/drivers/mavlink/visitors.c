@@ -11,17 +11,27 @@
 
 #include "base/windows.h"
 #include "controller/core/marks.h"
+#include "crypto/crypto.h"
 #include "service/log.h"
 
 enum { READ_MS = 500, SKEW_MS = 2000, GROUND_STATION_PORT = 14550 };
 /* A clock that was far off must not set the autopilot's after its repair. */
 enum { LEAD_MS_MAX = 10 * 60000 };
+/* A stored lead is lowered when it is too large by LEAD_SLACK_MS. */
+enum { LEAD_SLACK_MS = 5000, LEAD_KIND_SIZE = 16 };
 
 /* ---- the times of signatures across a restart ---- */
 
-static struct pad_mark lead_mark(const struct vehicle_link *link)
+/* The mark belongs to the key, so a new key starts without a lead. */
+static struct pad_mark lead_mark(
+	char kind[LEAD_KIND_SIZE], const struct vehicle_link *link)
 {
-	return (struct pad_mark){"lead", "", link->listed.serial};
+	struct hash print = hash_bytes(
+		view_of(&link->listed.key, sizeof(link->listed.key)));
+
+	snprintf(kind, LEAD_KIND_SIZE, "lead%02x%02x%02x", print.bytes[0],
+		print.bytes[1], print.bytes[2]);
+	return (struct pad_mark){kind, "", link->listed.serial};
 }
 
 /* Store how far an autopilot's clock is ahead of ours. That bounds the times of
@@ -38,14 +48,14 @@ static void save_leads(struct mav *mav)
 
 		if (lead > LEAD_MS_MAX)
 			lead = LEAD_MS_MAX;
-		if (lead > link->lead)
-			link->lead = lead + SKEW_MS;
-		else if (lead < -SENDERS_QUIET_MS && link->lead != 0)
-			link->lead = 0;
-		else
+		if (lead <= link->lead &&
+			(link->lead == 0 || lead >= link->lead - LEAD_SLACK_MS))
 			continue;
 
-		marks_put_number(mav->setup.data, lead_mark(link), link->lead);
+		char kind[LEAD_KIND_SIZE];
+		link->lead = lead > -SKEW_MS ? lead + SKEW_MS : 0;
+		marks_put_number(
+			mav->setup.data, lead_mark(kind, link), link->lead);
 		return;
 	}
 }
@@ -55,8 +65,9 @@ static void save_leads(struct mav *mav)
 static void load_lead(const struct mav *mav, struct vehicle_link *link)
 {
 	struct signing *signing = &link->senders.signing;
+	char kind[LEAD_KIND_SIZE];
 
-	link->lead = marks_number(mav->setup.data, lead_mark(link));
+	link->lead = marks_number(mav->setup.data, lead_mark(kind, link));
 	if (link->lead < 0 || link->lead > LEAD_MS_MAX + SKEW_MS)
 		link->lead = LEAD_MS_MAX;
 	signing->oldest = mavlink_stamp(mav->fleet.now + link->lead - SKEW_MS);
