@@ -408,13 +408,42 @@ def a_port_moves_a_holding_aircraft():
         one.land("kansai/B")
 
 
+def a_lost_landing_costs_the_desk_no_later_flight():
+    with two_ports() as c:
+        one = Pilot(c, "field", "kansai/A", "haneda/A")
+        first = c.wallet("alice", "reserve", "--aircraft=JA1", "--port=kansai", "--pad=A",
+                         "--from=+1m", "--for=5m", "--movement=arrival")
+        c.wallet("alice", "pair", "--aircraft=JA1", "--port=kansai", "--pad=A", "--from=+50m",
+                 "--to-port=haneda", "--to-pad=A", "--arrive=+55m", "--for=2m")
+        one.start().reads("landing slot haneda/A")
+        one.leave()
+        one.reads("will ask to land")
+        c.wallet("alice", "cancel", first["id"])
+        one.land("kansai/A")
+        expect(not c.log_rows("JA1", code="given_back"), one.texts)
+
+
+def a_mission_is_shortened_while_the_wallet_is_down():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A").start()
+        one.take_off("haneda/A")
+        c.processes.pop("JA1").kill()
+        one.upload(PADS["kansai/A"])
+        one.leave()
+        one.start().land("kansai/A")
+        one.ends("arrived")
+        one.expect_states("released occupied cancelled cancelled")
+
+
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
            a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
            a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
            the_desk_keeps_its_flight, a_silent_evaluator_and_a_cancelled_return,
            a_restart_a_slow_pilot_and_a_price, a_booking_without_an_answer_is_given_back,
            a_stop_keeps_the_price_limit, a_battery_change_gets_the_rest_of_the_price_limit,
-           unused_flights_are_given_back_after_an_outage, a_port_moves_a_holding_aircraft)
+           unused_flights_are_given_back_after_an_outage, a_port_moves_a_holding_aircraft,
+           a_lost_landing_costs_the_desk_no_later_flight,
+           a_mission_is_shortened_while_the_wallet_is_down)
 
 
 def all_stories():

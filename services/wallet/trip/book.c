@@ -271,20 +271,29 @@ void trip_advance(struct trip *trip)
 void trip_write_cancels(struct trip *trip, struct perch_tx *tx, size_t first,
 	time_ms needed_until)
 {
-	bool is_in_way = first < trip->booked_count &&
-			 first_half(&trip->booked[first])->start < needed_until;
-
 	for (size_t i = first; i < trip->booked_count; i++) {
 		const struct perch_reservation *half =
 			first_half(&trip->booked[i]);
 		struct perch_reservation r = *half;
 
-		if (!is_in_way && !trip_is_own(trip, &half->id))
+		if (half->start >= needed_until &&
+			!trip_is_own(trip, &half->id))
 			continue;
 		(void)stops_reservation(trip->wallet, &half->id, &r);
 		if (r.state < PERCH_RELEASED)
 			CHECK(perch_tx_cancel(tx, &half->id) == PERCH_OK);
 	}
+}
+
+static bool send_cancels(struct trip *trip, struct perch_tx *tx)
+{
+	if (tx->op_count == 0)
+		return true;
+	if (!trip_try(trip, tx))
+		return false;
+	trip_report(trip, "given_back", N_("unused flights given back: %zu"),
+		tx->op_count);
+	return true;
 }
 
 bool trip_give_back(struct trip *trip, size_t first, time_ms needed_until)
@@ -293,13 +302,42 @@ bool trip_give_back(struct trip *trip, size_t first, time_ms needed_until)
 
 	perch_tx_start(&tx, PERCH_ALL);
 	trip_write_cancels(trip, &tx, first, needed_until);
-	if (tx.op_count == 0)
-		return true;
-	if (!trip_try(trip, &tx))
+	return send_cancels(trip, &tx);
+}
+
+static bool is_followed(const struct trip *trip, const struct perch_id *id)
+{
+	const struct leg *legs = trip->flight.legs;
+
+	return memcmp(id, &legs[0].reservation.id, sizeof(*id)) == 0 ||
+	       memcmp(id, &legs[1].reservation.id, sizeof(*id)) == 0;
+}
+
+/* `booked` lacks the flights of a mission that was changed in the air. */
+bool trip_give_rest_back(struct trip *trip)
+{
+	struct perch_id ids[HALVES];
+	struct perch_tx tx;
+	size_t count = 0;
+
+	if (!list_unused(trip, ids, &count))
 		return false;
-	trip_report(trip, "given_back", N_("unused flights given back: %zu"),
-		tx.op_count);
-	return true;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	for (size_t i = 0; i < count; i++) {
+		struct perch_reservation r;
+
+		if (!trip_is_own(trip, &ids[i]) || is_followed(trip, &ids[i]))
+			continue;
+		if (!stops_reservation(trip->wallet, &ids[i], &r))
+			return false;
+
+		/* A take-off's `cancel` also ends its landing. */
+		if (r.state <= PERCH_CONFIRMED &&
+			!(r.has_pair && r.movement == PERCH_ARRIVAL))
+			CHECK(perch_tx_cancel(&tx, &r.id) == PERCH_OK);
+	}
+	return send_cancels(trip, &tx);
 }
 
 /* ---- booking ---- */

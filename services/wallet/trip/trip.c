@@ -417,7 +417,7 @@ static bool end_landing(struct trip *trip)
  * is worth another try. */
 static bool give_rest_back(struct trip *trip, time_ms down_ms)
 {
-	if (trip_give_back(trip, 1, 0))
+	if (trip_give_rest_back(trip))
 		return true;
 
 	trip_status(trip, "unreported",

@@ -167,11 +167,13 @@ void trip_extend_stay(struct trip *trip);
 /* Return the number of booked flights that agree with the route. */
 size_t trip_matches(const struct trip *trip);
 /* Add a `cancel` for each live flight from booked[first] on. Those of the desk
- * stay, unless the first begins before `needed_until`. */
+ * stay, unless they begin before `needed_until`. */
 void trip_write_cancels(struct trip *trip, struct perch_tx *tx, size_t first,
 	time_ms needed_until);
 /* Cancel these flights. Return true if none is left. */
 bool trip_give_back(struct trip *trip, size_t first, time_ms needed_until);
+/* Cancel all flights that this command has booked, except the followed one. */
+bool trip_give_rest_back(struct trip *trip);
 /* Stop following the flight. */
 void trip_forget(struct trip *trip);
 /* The same after a stop, from which the mission goes on. */
