@@ -59,9 +59,10 @@ def frozen(c, name):
         os.kill(c.pid(name), signal.SIGCONT)
 
 
-def set_price(c, port):
-    c.wallet(port, "set-price", "--name=base", "--port=" + port, "--price=10 * length",
+def set_price(c, port, price="10 * length", notice="0s"):
+    c.wallet(port, "set-price", "--name=base", "--port=" + port, "--price=" + price,
              "--currency=JPY")
+    c.wallet(port, "set-notice", "--port=" + port, "--notice=" + notice)
 
 
 class Pilot(Copter):
@@ -435,6 +436,21 @@ def a_mission_is_shortened_while_the_wallet_is_down():
         one.expect_states("released occupied cancelled cancelled")
 
 
+def a_drifting_position_books_nothing_twice():
+    with two_ports() as c:
+        set_price(c, "kansai", "500", notice="1h")
+        one = Pilot(c, "haneda/A", "kansai/A").start("--max-price=900", "--depart=+20m")
+        one.reads("landing slot")
+        one.set(place=(PADS["haneda/A"][0] - 700, PADS["haneda/A"][1]))
+        one.reads("is beside haneda/A")
+        one.reads("is beside haneda/A")  # its repetition, 20 s later
+        one.expect_states("confirmed confirmed")
+
+        one.set(place=PADS["haneda/B"])  # carried there; the forfeit counts
+        one.ends("not_reserved")
+        expect(one.price() == 500, one.price())
+
+
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
            a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
            a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
@@ -443,7 +459,8 @@ STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_ba
            a_stop_keeps_the_price_limit, a_battery_change_gets_the_rest_of_the_price_limit,
            unused_flights_are_given_back_after_an_outage, a_port_moves_a_holding_aircraft,
            a_lost_landing_costs_the_desk_no_later_flight,
-           a_mission_is_shortened_while_the_wallet_is_down)
+           a_mission_is_shortened_while_the_wallet_is_down,
+           a_drifting_position_books_nothing_twice)
 
 
 def all_stories():

@@ -197,8 +197,9 @@ static void drop_flights(struct trip *trip)
 			return;
 	}
 	if (trip_give_back(trip, 0, 0)) {
+		if (trip->stage.generation != trip->aircraft.mission.generation)
+			trip->budget = (struct trip_budget){0};
 		trip_forget(trip);
-		trip->budget = (struct trip_budget){0};
 		trip->is_delayed = false;
 		trip->next_leg = 0;
 		flight->is_aborted = false;
@@ -314,11 +315,22 @@ static int serve_take_off(struct trip *trip)
 			    now + TRIP_ASK_AHEAD_MS <
 				    trip->in_air_at + stage->planned.ground_ms;
 
+	if (fits_mission(trip))
+		stage->generation = trip->aircraft.mission.generation;
+	bool is_new = stage->generation != trip->aircraft.mission.generation;
+
+	/* A position can drift off the pad, which is no wish for other flights.
+	 */
+	if (!is_new && !stage->is_unwanted && !flight->is_aborted &&
+		trip_show_fault(trip)) {
+		stage->differs_since = 0;
+		return TRIP_GOES_ON;
+	}
+
 	if (fits_mission(trip) || (flight->is_aborted && !stage->is_unwanted))
 		stage->differs_since = 0;
 	else if (stage->differs_since == 0)
 		stage->differs_since = now;
-	bool is_new = stage->generation != trip->aircraft.mission.generation;
 	if (stage->is_unwanted ||
 		(stage->differs_since != 0 &&
 			(is_new || now >= stage->differs_since + CHANGED_MS))) {
