@@ -359,6 +359,9 @@ def a_stop_keeps_the_price_limit():
         expect(booked <= 100, booked)
 
         c.stop("JA1")
+        one.start("--max-price=900USD").reads("take-off slot kansai/A")
+        one.reads("NOT cleared: kansai/A slot at")
+        c.stop("JA1")
         one.start("--max-price=200").reads("CLEARED take-off kansai/A")
         expect(100 < one.price() <= 200, one.price())
 
@@ -451,6 +454,34 @@ def a_drifting_position_books_nothing_twice():
         expect(one.price() == 500, one.price())
 
 
+def free_moves_leave_the_price_limit_alone():
+    with two_ports() as c:
+        set_price(c, "kansai", "500")
+        set_price(c, "haneda")
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A")
+        one.start("--again", "--max-price=1400").take_off("haneda/A")
+        c.wallet("kansai", "go-around", one.steps("arrival", "confirmed")[-1]["reservation"],
+                 "--port=kansai", "--pad=A", "--from=+15s", "--for=5m")
+        one.land("kansai/A")
+        one.reads("CLEARED take-off kansai/A")
+
+
+def a_return_is_paid_and_the_next_mission_has_the_whole_limit():
+    with two_ports() as c:
+        set_price(c, "haneda", "300")
+        set_price(c, "kansai", "200", notice="1h")
+        one = Pilot(c, "haneda/A", "kansai/A").start("--again", "--max-price=800")
+        one.take_off("haneda/A")
+        one.set(mode=RTL)
+        one.land("haneda/A")
+        one.reads("waiting for the next mission")
+        expect(one.price() == 300 + 200 + 300, one.price())
+
+        c.stop("JA1")
+        one.upload(PADS["kansai/B"])
+        one.start("--max-price=500").reads("CLEARED take-off")
+
+
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
            a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
            a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
@@ -460,7 +491,9 @@ STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_ba
            unused_flights_are_given_back_after_an_outage, a_port_moves_a_holding_aircraft,
            a_lost_landing_costs_the_desk_no_later_flight,
            a_mission_is_shortened_while_the_wallet_is_down,
-           a_drifting_position_books_nothing_twice)
+           a_drifting_position_books_nothing_twice,
+           free_moves_leave_the_price_limit_alone,
+           a_return_is_paid_and_the_next_mission_has_the_whole_limit)
 
 
 def all_stories():

@@ -6,6 +6,7 @@
  */
 #include "trip.h"
 
+#include <perch/policy.h>
 #include <string.h>
 
 enum {
@@ -71,6 +72,17 @@ static bool write_move(
 
 	if (perch_tx_go_around(tx, &move) != PERCH_OK)
 		return false;
+
+	/* The ledger would take a limit without a currency for 0. */
+	struct perch_outcome quote;
+	if (limits.has_max_price && limits.currency[0] == '\0' &&
+		quote_ask(trip->wallet, tx, tx->op_count - 1, &quote)) {
+		quote.price = move.price_max;
+		quote.hourly = move.hourly_max;
+		if (perch_tx_agree(tx, tx->op_count - 1, &quote) != PERCH_OK)
+			return false;
+	}
+
 	struct result trial = wallet_simulate(trip->wallet, tx);
 	return trial.exit_code == EXIT_GRANTED &&
 	       trial.tx_status->ops[tx->op_count - 1].start == move.start;

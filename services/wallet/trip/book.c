@@ -166,7 +166,6 @@ static bool find_flights(struct trip *trip)
 			*open = (struct booked_flight){0};
 		}
 		open->halves[is_landing] = r;
-		trip_count(trip, &r);
 		last = r.end;
 		if (is_landing)
 			open = NULL;
@@ -229,6 +228,7 @@ static void follow_first(struct trip *trip)
 void trip_find_later(struct trip *trip)
 {
 	trip->booked_count = find_flights(trip) ? trip_matches(trip) : 0;
+	trip_count_booked(trip);
 }
 
 void trip_forget(struct trip *trip)
@@ -446,17 +446,18 @@ static void on_send(void *context, const struct perch_tx *tx)
 	trip_add_own(context, &tx->id);
 }
 
-/* An armed aircraft cannot wait for an answer on the terminal. One in the air
- * must land, whatever its mission has cost. */
 static struct quotes booking_limits(struct trip *trip)
 {
-	struct quotes limits =
-		trip->aircraft.is_armed && quotes_would_ask(trip->wallet)
-			? trip->limits
-			: quotes_read(trip->wallet);
+	struct quotes limits = quotes_read(trip->wallet);
 
+	/* An aircraft in the air must land, whatever its mission has cost. */
 	if (limits.has_max_price && !trip->stage.was_in_air)
 		limits.spent = trip_spent(trip);
+	/* An armed aircraft cannot wait for an answer on the terminal. */
+	if (!limits.has_max_price && trip->aircraft.is_armed &&
+		quotes_would_ask(trip->wallet))
+		limits = trip->limits;
+
 	limits.may_wait = on_question;
 	limits.will_send = on_send;
 	limits.context = trip;
@@ -561,6 +562,7 @@ static int book_rest(struct trip *trip)
 	struct stops stops = {0};
 	struct stop *stay = &stops.before;
 
+	trip_count_booked(trip);
 	if (first > 0)
 		soonest = trip->booked[first - 1].halves[LEG_LANDING].end +
 			  from->buffers_ms;
@@ -693,9 +695,11 @@ int trip_book(struct trip *trip)
 	if (trip->stage.was_in_air) {
 		if (trip->booked_count > 0)
 			trip->booked_count = count > 0 ? count : 1;
+		trip_count_booked(trip);
 	} else if (count == trip->route.count) {
 		(void)trip_give_back(trip, count, 0);
 		trip->booked_count = count;
+		trip_count_booked(trip);
 		if (trip->next_leg == 0)
 			trip_show_plan(trip);
 	} else if (count < trip->booked_count) {

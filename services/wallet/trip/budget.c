@@ -41,13 +41,22 @@ void trip_count(struct trip *trip, const struct perch_reservation *r)
 
 	if (budget->count == TRIP_EXPENSES_MAX)
 		close_expense(budget, 0);
-	budget->open[budget->count++] = (struct expense){
-		.id = r->id,
-		.price = price_of(r),
-		.before = trip_is_own(trip, &r->id) && !stops_is_on_pad(r)
-				  ? 0
-				  : price_of(r),
-	};
+	struct expense *expense = &budget->open[budget->count++];
+	*expense = (struct expense){.id = r->id, .price = price_of(r)};
+	if (!trip_is_own(trip, &r->id) || stops_is_on_pad(r)) {
+		expense->before = expense->price;
+		expense->version = r->version;
+	}
+}
+
+void trip_count_booked(struct trip *trip)
+{
+	for (size_t i = 0; i < trip->booked_count; i++) {
+		for (size_t end = 0; end < 2; end++) {
+			if (trip->booked[i].halves[end].state != 0)
+				trip_count(trip, &trip->booked[i].halves[end]);
+		}
+	}
 }
 
 /* Diversions and emergencies count, too, whoever has caused them. */
@@ -60,9 +69,21 @@ static bool is_go_around(const struct perch_transition *change,
 	       change->cause != PERCH_OP_REQUEST_CLEARANCE;
 }
 
-/* Read a reservation's price. Its terms are those of its present window. A
- * window that a go-around has left can stay due, so it counts in full. Return
- * the reservation's state, or 0 if the evaluator has not answered. */
+/* Return the most that stays due for the window that a go-around has left
+ * (policy.md). At the same port, the new window takes over the old price. */
+static uint64_t left_behind(const struct perch_transition *change,
+	const struct perch_reservation *before)
+{
+	uint64_t was = price_of(before), is = price_of(&change->reservation);
+
+	if (strcmp(before->port, change->reservation.port) == 0)
+		return was > is ? was - is : 0;
+	return before->start < change->time + before->terms->rate->notice ? was
+									  : 0;
+}
+
+/* Read a reservation's price. Its terms are only those of its present window.
+ * Return its state, or 0 if the evaluator has not answered. */
 static unsigned read_price(struct wallet *wallet, struct expense *expense)
 {
 	struct history_reader history = {.reservation = &expense->id};
@@ -71,8 +92,9 @@ static unsigned read_price(struct wallet *wallet, struct expense *expense)
 	uint64_t left = 0;
 
 	while ((change = history_next(wallet, &history)) != NULL) {
-		if (is_go_around(change, &last))
-			left += price_of(&last);
+		if (change->reservation.version > expense->version &&
+			is_go_around(change, &last))
+			left += left_behind(change, &last);
 		last = change->reservation;
 	}
 
@@ -117,8 +139,10 @@ bool trip_can_afford(struct trip *trip, uint64_t price)
 
 /* policy.md: newly blocked time is an extension, at `hourly_max` at most. A
  * take-off keeps its length, so it blocks more time only by its notice. */
-uint64_t trip_early_price(const struct booked_flight *flight, time_ms ahead)
+uint64_t trip_early_price(const struct trip *trip,
+	const struct booked_flight *flight, time_ms ahead)
 {
+	const struct quotes limits = quotes_read(trip->wallet);
 	uint64_t sum = 0;
 
 	for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++) {
@@ -130,8 +154,13 @@ uint64_t trip_early_price(const struct booked_flight *flight, time_ms ahead)
 			continue;
 		if (end == LEG_TAKE_OFF && added > length)
 			added = length;
-		if (added > 0 && (end == LEG_LANDING || rate->notice > length))
-			sum += rate_for_time(rate->hourly_max, (uint64_t)added);
+		if (added <= 0 || rate->hourly_max == 0 ||
+			(end == LEG_TAKE_OFF && rate->notice <= length))
+			continue;
+		if (limits.currency[0] != '\0' &&
+			strcmp(limits.currency, rate->currency) != 0)
+			return PERCH_PRICE_ANY;
+		sum += rate_for_time(rate->hourly_max, (uint64_t)added);
 	}
 	return sum;
 }

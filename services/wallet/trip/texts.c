@@ -303,9 +303,9 @@ static uint64_t price_of_stops(const struct trip *trip, size_t last)
 
 		/* The request comes before the planned wait is over. */
 		at += hop[-1].flight_ms + hop->ground_ms;
-		sum += trip_early_price(
-			flight, flight->halves[LEG_TAKE_OFF].start - at +
-					TRIP_ASK_AHEAD_MS);
+		sum += trip_early_price(trip, flight,
+			flight->halves[LEG_TAKE_OFF].start - at +
+				TRIP_ASK_AHEAD_MS);
 	}
 	return sum;
 }

@@ -253,7 +253,7 @@ static bool leave_early(struct trip *trip)
 
 	/* Only a mission that is under way pays for leaving early. */
 	uint64_t price = trip_early_price(
-		&trip->booked[0], r->start - now + TRIP_SOON_MS);
+		trip, &trip->booked[0], r->start - now + TRIP_SOON_MS);
 	if ((price > 0 && !is_stop && !trip->aircraft.is_armed) ||
 		!trip_can_afford(trip, price))
 		return amend_to_now(trip);

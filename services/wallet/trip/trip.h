@@ -51,8 +51,9 @@ struct trip_budget {
 	size_t count;
 	struct expense {
 		struct perch_id id;
-		uint64_t price;  /* as it was last read */
-		uint64_t before; /* signed by the desk or an earlier mission */
+		uint64_t price;   /* as it was last read */
+		uint64_t before;  /* signed by the desk or an earlier mission */
+		unsigned version; /* of the reservation at that price */
 	} open[TRIP_EXPENSES_MAX];
 };
 
@@ -141,6 +142,8 @@ bool trip_is_own(const struct trip *trip, const struct perch_id *reservation);
 
 /* Count a reservation's price towards the mission, from now on. */
 void trip_count(struct trip *trip, const struct perch_reservation *r);
+/* The same for all of `booked`. */
+void trip_count_booked(struct trip *trip);
 /* Ask the evaluator for the mission's price. Without an answer, the last known
  * amounts count. */
 uint64_t trip_spent(struct trip *trip);
@@ -149,8 +152,10 @@ uint64_t trip_price_left(struct trip *trip);
 /* True if --max-price permits this much more, or is not given. */
 bool trip_can_afford(struct trip *trip, uint64_t price);
 /* Return the most that `leave_early` adds to a flight's price. That operation
- * signs no limit, and the ledger has no quote for it. */
-uint64_t trip_early_price(const struct booked_flight *flight, time_ms ahead);
+ * signs no limit, and the ledger has no quote for it. PERCH_PRICE_ANY: the
+ * price has another currency than the limit. */
+uint64_t trip_early_price(const struct trip *trip,
+	const struct booked_flight *flight, time_ms ahead);
 
 /* ---- book.c ---- */
 
