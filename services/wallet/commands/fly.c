@@ -389,8 +389,10 @@ static bool has_autopilot(const struct wallet *wallet)
 		wallet_refuse(wallet, "--aircraft",
 			"--mavlink needs the serial number under which the "
 			"ports list the aircraft");
-	if (wallet_duration(wallet, "for") <= 0)
-		wallet_refuse(wallet, "--for", "longer than 0s");
+	if (wallet_duration(wallet, "for") < 30000)
+		wallet_refuse(wallet, "--for",
+			"give 30s or more; a port cannot clear a shorter "
+			"window in time");
 	return true;
 }
 

@@ -267,14 +267,22 @@ static bool leave_early(struct trip *trip)
 /* The flight has lost its slot before its take-off. */
 static int lose_flight(struct trip *trip, unsigned state)
 {
+	const struct perch_reservation *take_off =
+		&trip->flight.legs[LEG_TAKE_OFF].reservation;
 	bool is_armed = trip->aircraft.is_armed;
 
 	/* The port can see the take-off before this link does. */
 	if (state == PERCH_RELEASED && is_armed)
 		return TRIP_GOES_ON;
 
-	trip_status(trip, "not_cleared", N_("NOT cleared: slot ended, %s"),
-		wallet_state_name(state));
+	/* The ledger keeps a cleared flight until the port has seen it stay. */
+	if (is_armed && (take_off->flags & PERCH_UNREPORTED) != 0)
+		trip_status(trip, "not_cleared",
+			N_("NOT cleared: slot ended; disarm"));
+	else
+		trip_status(trip, "not_cleared",
+			N_("NOT cleared: slot ended, %s"),
+			wallet_state_name(state));
 	if (!trip_may_change(trip) || !trip_give_back(trip, 0, 0))
 		return TRIP_GOES_ON;
 
