@@ -8,11 +8,13 @@
 --   PERCH_ENABLE  0: arm without a port, as in a field or while it is down
 --   PERCH_SYSID   the ports' mavlink-system
 
-local COMMAND_LONG, COMMAND_ACK, ARM_AUTH, ACCEPTED = 76, 77, 3001, 0
+local HEARTBEAT, COMMAND_LONG, COMMAND_ACK = 0, 76, 77
+local ARM_AUTH, ACCEPTED = 3001, 0
 local STEP_MS, ASK_MS = 100, 500
 local VALID_MAX_S = 3 -- an abort takes effect by then, even without a link
 local DENIED_MS = 1200 -- for so long, a denial outweighs another port's consent
-local CHANNELS, QUEUE = 16, 10
+local LANDED_MS = 10000 -- a port needs some seconds to report a landing
+local QUEUE = 10
 local TABLE_KEY = 163 -- change it if another script's parameters have this key
 
 local check = assert(arming:get_aux_auth_id(), "perch: no free arming check")
@@ -24,9 +26,12 @@ assert(param:add_param(TABLE_KEY, 2, "SYSID", 10))
 local enable, system = Parameter("PERCH_ENABLE"), Parameter("PERCH_SYSID")
 
 mavlink:init(QUEUE, QUEUE)
+mavlink:register_rx_msgid(HEARTBEAT)
 mavlink:register_rx_msgid(COMMAND_ACK)
 
-local asked_at, accepted_at, denied_at, valid_ms
+local asked_at, accepted_at, denied_at, armed_at, valid_ms
+-- The links on which a message has arrived. Only these are known to exist.
+local channels = {}
 
 -- The difference is right also when the clock's 32 bits wrap.
 local function is_within(now, since, span_ms)
@@ -57,12 +62,8 @@ local function ask(now)
       string.pack("<I2BBB", ARM_AUTH, system:get(), 0, 0)
 
   asked_at = now
-  for channel = 0, CHANNELS - 1 do
-    -- A channel that this build lacks raises an error.
-    if not pcall(mavlink.send_chan, mavlink, channel, COMMAND_LONG,
-        request) then
-      break
-    end
+  for channel in pairs(channels) do
+    mavlink:send_chan(channel, COMMAND_LONG, request)
   end
 end
 
@@ -74,17 +75,18 @@ local function find_refusal()
     return nil
   end
   for _ = 1, QUEUE do
-    local message = mavlink:receive_chan()
+    local message, channel = mavlink:receive_chan()
     if message == nil then
       break
     end
+    channels[channel] = true
     read_answer(now, message)
   end
 
   -- ArduPilot runs no pre-arm check while it is armed. The next arming needs a
   -- new answer.
   if arming:is_armed() then
-    asked_at, accepted_at = nil, nil
+    asked_at, accepted_at, armed_at = nil, nil, now
   elseif not is_within(now, asked_at, ASK_MS) then
     ask(now)
   end
@@ -93,7 +95,9 @@ local function find_refusal()
     return "perch: not cleared to take off"
   elseif not is_within(now, accepted_at, valid_ms) then
     accepted_at = nil
-    return "perch: no port answers (PERCH_ENABLE)"
+    return is_within(now, armed_at, LANDED_MS) and
+        "perch: not cleared to take off" or
+        "perch: no port answers (PERCH_ENABLE)"
   end
 end
 

@@ -1,11 +1,12 @@
 -- tests/support/arming_script.lua -- plays ArduPilot for the script arg[1].
 --
--- The bindings follow AP_Scripting/lua_bindings.cpp of ArduPilot 4.7. There are
+-- The bindings follow AP_Scripting/lua_bindings.cpp of ArduPilot 4.6. There are
 -- no others, so a script that tried to steer or disarm would fail here.
 
 local now = math.maxinteger - 5000 -- the clock wraps during the cases
 local values, inbox, requests = {}, {}, 0
 local is_armed, refusal = false, nil
+local RADIO, accepted_ids = 1, {}
 
 function millis()
   return {toint = function() return now end}
@@ -31,10 +32,14 @@ arming = {
 }
 mavlink = {
   init = function() end,
-  register_rx_msgid = function() end,
-  receive_chan = function() return table.remove(inbox, 1) end,
+  register_rx_msgid = function(_, id) accepted_ids[id] = true end,
+  receive_chan = function() return table.remove(inbox, 1), RADIO end,
   send_chan = function(_, channel, id, payload)
-    assert(channel < 5, "out of range")
+    -- The script could catch an error.
+    if channel ~= RADIO then
+      print("the script sends on a link that it has never heard")
+      os.exit(1)
+    end
     assert(id == 76 and payload:sub(29) == "\xb9\x0b\x0a\0\0")
     requests = requests + 1
   end,
@@ -57,8 +62,15 @@ local function answer(ack)
   advance(step_ms)
 end
 
--- Silence and answers to others permit nothing.
+-- It asks once it has heard a heartbeat.
 advance(1000)
+assert(refusal:find("no port answers") and requests == 0 and accepted_ids[0])
+table.insert(inbox, string.pack("<I2BBBBBBBI3 I4BBBBB",
+  0, 0xfd, 9, 0, 0, 0, 10, 191, 0, 0, 18, 8, 0, 4, 3))
+advance(1000)
+assert(requests > 0)
+
+-- Silence and answers to others permit nothing.
 answer{sender = 255}
 answer{command = 400}
 answer{target = 0}
@@ -90,7 +102,7 @@ advance(1000)
 assert(requests == 0)
 is_armed = false
 advance(step_ms)
-assert(refusal)
+assert(refusal:find("not cleared")) -- the port is not down
 
 -- An error refuses, and the way out still works.
 answer{}
