@@ -207,11 +207,25 @@ TEST(a_parameter_that_makes_a_hold_unsafe_is_named)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		set_up();
 		set_parameter(cases[i].name, cases[i].value);
-		assert_no_order(9);
+		copter.north_m = 430;
+		assert_no_order(1);
 		assert_shown(cases[i].name);
+		copter.north_m = 455;
+		assert_no_order(8);
+		assert_shown("cannot hold: take over");
 		copter.parameter = NULL; /* the report of this change is lost */
 		assert_int_equal(run(5), BRAKE);
 	}
+}
+
+/* The pilot may take off within seconds of the wallet's start. */
+TEST(a_wrong_parameter_is_named_at_once)
+{
+	tracker = (struct flight_tracker){.may_hold = true};
+	copter.landed = ON_GROUND;
+	set_parameter("MIS_RESTART", 1);
+	assert_no_order(5);
+	assert_shown("MIS_RESTART");
 }
 
 TEST(a_battery_failsafe_needs_one_threshold)

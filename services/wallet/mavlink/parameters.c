@@ -167,7 +167,7 @@ struct hold_fault parameters_fault(const struct hold_parameters *parameters)
 			continue;
 		if (has_bit(broken_rules(parameters), i))
 			return (struct hold_fault){
-				rules[i].name, rules[i].note};
+				rules[i].name, rules[i].note, true};
 		if (!has_bit(parameters->known, i) && !rules[i].is_optional)
 			return (struct hold_fault){"the link", no_answer};
 	}

@@ -23,6 +23,7 @@ struct hold_parameters {
 struct hold_fault {
 	const char *name; /* the pilot should check this */
 	const char *note; /* cause and remedy, marked with N_ */
+	bool is_certain;  /* no report that is on its way will end it */
 };
 
 /* Read the payload of PARAM_VALUE. */

@@ -301,7 +301,7 @@ static void note_no_hold(struct flight_tracker *tracker, time_ms now)
 	struct hold_fault fault = reports_hold_fault(&tracker->reports);
 	char text[MAVLINK_TEXT_MAX];
 
-	if (now < tracker->begin_at + ANSWER_MS ||
+	if ((now < tracker->begin_at + ANSWER_MS && !fault.is_certain) ||
 		fault.name == tracker->noted_fault)
 		return;
 	tracker->noted_fault = fault.name;
