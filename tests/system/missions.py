@@ -485,6 +485,20 @@ def a_return_is_paid_and_the_next_mission_has_the_whole_limit():
         one.start("--max-price=500").reads("CLEARED take-off")
 
 
+def a_moved_landing_counts_with_its_old_window():
+    with two_ports() as c:
+        set_price(c, "kansai", "100 * length", notice="1h")
+        one = Pilot(c, "haneda/A", "kansai/A").start("--again", "--max-price=1000")
+        one.take_off("haneda/A")
+        one.upload(PADS["kansai/B"])
+        one.leave()
+        one.reads("landing moved")
+        one.land("kansai/B")
+        one.reads("kansai/B is booked until")
+        one.reads("kansai/B is booked until", 180)
+        expect(600 < one.price() <= 1000, one.price())
+
+
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
            a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
            a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
@@ -496,7 +510,8 @@ STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_ba
            a_mission_is_shortened_while_the_wallet_is_down,
            a_drifting_position_books_nothing_twice,
            free_moves_leave_the_price_limit_alone,
-           a_return_is_paid_and_the_next_mission_has_the_whole_limit)
+           a_return_is_paid_and_the_next_mission_has_the_whole_limit,
+           a_moved_landing_counts_with_its_old_window)
 
 
 def all_stories():

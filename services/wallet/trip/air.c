@@ -6,7 +6,6 @@
  */
 #include "trip.h"
 
-#include <perch/policy.h>
 #include <string.h>
 
 enum {
@@ -48,54 +47,79 @@ static bool is_pad_ready(struct trip *trip, const struct site *site)
 	return false;
 }
 
-/* A go-around to a window that is not free is granted, too, and loses the old
- * window. So a dry run must show the new one. */
-static bool write_move(
-	struct trip *trip, struct perch_tx *tx, time_ms end, uint64_t price_max)
+/* Return a move to the goal, with the rest of --max-price as its bid. `quote`
+ * has its currency, and gets the price that stays due for the old window. */
+static struct perch_go_around plan_move(
+	struct trip *trip, struct perch_outcome *quote)
+{
+	const struct quotes limits = quotes_read(trip->wallet);
+	struct perch_go_around move = {
+		.reservation = &landing_of(trip)->id,
+		.port = trip->stage.goal.site->port,
+		.pad = trip->stage.goal.site->pad,
+		.start = perch_now() + TRIP_SOON_MS,
+		.end = perch_now() + AHEAD_MS,
+		.price_max = trip_price_left(trip),
+		.hourly_max = limits.has_max_hourly ? limits.max_hourly
+						    : limits.max_price,
+		.currency = quote->currency,
+	};
+	struct perch_tx tx;
+
+	/* The ledger would take a limit without a currency for 0. */
+	perch_tx_start(&tx, PERCH_ALL);
+	if (limits.has_max_price && perch_tx_go_around(&tx, &move) == PERCH_OK)
+		(void)quote_ask(trip->wallet, &tx, 0, quote);
+	if (limits.currency[0] != '\0')
+		memcpy(quote->currency, limits.currency, CURRENCY_SIZE);
+	return move;
+}
+
+/* A go-around to a window that is not free, or has begun, is granted, too, and
+ * loses the old window. So a dry run must show the new one, and leave time for
+ * the transaction. */
+static bool try_move(struct trip *trip, struct perch_tx *tx,
+	struct perch_go_around move, time_ms end)
 {
 	const struct goal *goal = &trip->stage.goal;
-	const struct quotes limits = quotes_read(trip->wallet);
+	time_ms began = perch_now();
 	time_ms wait = goal->is_near || goal->remaining_ms < AHEAD_MS
 			       ? 0
 			       : goal->remaining_ms - AHEAD_MS;
-	struct perch_go_around move = {
-		.reservation = &landing_of(trip)->id,
-		.port = goal->site->port,
-		.pad = goal->site->pad,
-		.start = perch_now() + TRIP_SOON_MS + trip->latency_ms + wait,
-		.end = end,
-		.price_max = price_max,
-		.hourly_max = limits.has_max_hourly ? limits.max_hourly
-						    : limits.max_price,
-		.currency = limits.currency,
-	};
 
+	move.start = began + TRIP_SOON_MS + trip->latency_ms + wait;
+	move.end = end;
 	if (perch_tx_go_around(tx, &move) != PERCH_OK)
 		return false;
 
-	/* The ledger would take a limit without a currency for 0. */
-	struct perch_outcome quote;
-	if (limits.has_max_price && limits.currency[0] == '\0' &&
-		quote_ask(trip->wallet, tx, tx->op_count - 1, &quote)) {
-		quote.price = move.price_max;
-		quote.hourly = move.hourly_max;
-		if (perch_tx_agree(tx, tx->op_count - 1, &quote) != PERCH_OK)
-			return false;
-	}
-
 	struct result trial = wallet_simulate(trip->wallet, tx);
+	time_ms took = perch_now() - began;
+	if (trial.tx_status != NULL && trip->latency_ms < 2 * took)
+		trip->latency_ms = 2 * took;
+
 	return trial.exit_code == EXIT_GRANTED &&
-	       trial.tx_status->ops[tx->op_count - 1].start == move.start;
+	       trial.tx_status->ops[tx->op_count - 1].start == move.start &&
+	       perch_now() + took < move.start && trip_send(trip, tx);
+}
+
+static bool try_extension(struct trip *trip, struct perch_tx *tx, time_ms end)
+{
+	return perch_tx_extend(tx, &landing_of(trip)->id, end, 0, NULL) ==
+		       PERCH_OK &&
+	       trip_try(trip, tx);
 }
 
 /* Move or extend the landing. Try a roomy window and a tight one, first with
  * the later flights and then without them. */
 static bool change_window(struct trip *trip, bool is_move)
 {
-	const struct perch_reservation *landing = landing_of(trip);
 	const struct goal *goal = &trip->stage.goal;
-	uint64_t left = is_move ? trip_price_left(trip) : 0;
+	struct perch_outcome quote = {0};
+	struct perch_go_around move = {0};
 	struct perch_tx tx;
+
+	if (is_move)
+		move = plan_move(trip, &quote);
 
 	for (size_t i = 0; i < (trip->booked_count > 1 ? 4 : 2); i++) {
 		time_ms end = perch_now() + goal->remaining_ms + GOAL_SPARE_MS +
@@ -109,12 +133,11 @@ static bool change_window(struct trip *trip, bool is_move)
 				is_move && !goal->is_near
 					? 0
 					: end + goal->site->buffers_ms);
-		bool is_written = is_move ? write_move(trip, &tx, end, left)
-					  : perch_tx_extend(&tx, &landing->id,
-						    end, 0, NULL) == PERCH_OK;
-		if (!is_written || !trip_try(trip, &tx))
+		if (!(is_move ? try_move(trip, &tx, move, end)
+			      : try_extension(trip, &tx, end)))
 			continue;
 
+		trip->budget.settled += quote.forfeit;
 		if (tx.op_count > 1) {
 			trip->booked_count = 1;
 			trip_report(trip, "given_back",
@@ -142,6 +165,9 @@ static bool declare_emergency(struct trip *trip)
 			EXIT_GRANTED)
 		return false;
 	trip->flight.legs[LEG_LANDING].is_emergency = true;
+
+	/* An emergency has no quote, and the old window can stay due. */
+	trip->budget.settled += trip_price_of(landing_of(trip));
 	return true;
 }
 

@@ -32,20 +32,25 @@ bool trip_may_change(struct trip *trip)
 	return true;
 }
 
+bool trip_send(struct trip *trip, struct perch_tx *tx)
+{
+	uint64_t request;
+
+	if (wallet_send(trip->wallet, tx, &request).exit_code != EXIT_GRANTED)
+		return false;
+	wallet_await_evaluator(trip->wallet);
+	return true;
+}
+
 bool trip_try(struct trip *trip, struct perch_tx *tx)
 {
 	time_ms began = perch_now();
-	uint64_t request;
-
 	struct result trial = wallet_simulate(trip->wallet, tx);
-	if (trial.exit_code == EXIT_REFUSED && trial.tx_status != NULL)
-		return false;
 
-	int code = wallet_send(trip->wallet, tx, &request).exit_code;
-	if (code != EXIT_GRANTED)
+	if ((trial.exit_code == EXIT_REFUSED && trial.tx_status != NULL) ||
+		!trip_send(trip, tx))
 		return false;
 	trip->latency_ms = perch_now() - began;
-	wallet_await_evaluator(trip->wallet);
 	return true;
 }
 

@@ -2,7 +2,8 @@
  *
  * A mission signs several times: it books, leaves early, moves a landing, books
  * again and extends its last stay. The amounts are read from the ledger, so
- * time that was given back for nothing no longer counts.
+ * time that was given back for nothing no longer counts. A reservation shows
+ * only its present window, so air.c adds what stays due when it moves one.
  */
 #include "trip.h"
 
@@ -10,7 +11,7 @@
 
 #include "contract/contract.h"
 
-static uint64_t price_of(const struct perch_reservation *r)
+uint64_t trip_price_of(const struct perch_reservation *r)
 {
 	return r->terms_count > 0 ? r->terms->due + r->terms->added : 0;
 }
@@ -41,12 +42,12 @@ void trip_count(struct trip *trip, const struct perch_reservation *r)
 
 	if (budget->count == TRIP_EXPENSES_MAX)
 		close_expense(budget, 0);
-	struct expense *expense = &budget->open[budget->count++];
-	*expense = (struct expense){.id = r->id, .price = price_of(r)};
-	if (!trip_is_own(trip, &r->id) || stops_is_on_pad(r)) {
-		expense->before = expense->price;
-		expense->version = r->version;
-	}
+	bool is_new = trip_is_own(trip, &r->id) && !stops_is_on_pad(r);
+	budget->open[budget->count++] = (struct expense){
+		.id = r->id,
+		.price = trip_price_of(r),
+		.before = is_new ? 0 : trip_price_of(r),
+	};
 }
 
 void trip_count_booked(struct trip *trip)
@@ -59,61 +60,17 @@ void trip_count_booked(struct trip *trip)
 	}
 }
 
-/* Diversions and emergencies count, too, whoever has caused them. */
-static bool is_go_around(const struct perch_transition *change,
-	const struct perch_reservation *before)
-{
-	return change->reservation.terms->window != before->terms->window &&
-	       change->cause != PERCH_OP_AMEND &&
-	       change->cause != PERCH_OP_LEAVE_EARLY &&
-	       change->cause != PERCH_OP_REQUEST_CLEARANCE;
-}
-
-/* Return the most that stays due for the window that a go-around has left
- * (policy.md). At the same port, the new window takes over the old price. */
-static uint64_t left_behind(const struct perch_transition *change,
-	const struct perch_reservation *before)
-{
-	uint64_t was = price_of(before), is = price_of(&change->reservation);
-
-	if (strcmp(before->port, change->reservation.port) == 0)
-		return was > is ? was - is : 0;
-	return before->start < change->time + before->terms->rate->notice ? was
-									  : 0;
-}
-
-/* Read a reservation's price. Its terms are only those of its present window.
- * Return its state, or 0 if the evaluator has not answered. */
-static unsigned read_price(struct wallet *wallet, struct expense *expense)
-{
-	struct history_reader history = {.reservation = &expense->id};
-	const struct perch_transition *change;
-	struct perch_reservation last = {0};
-	uint64_t left = 0;
-
-	while ((change = history_next(wallet, &history)) != NULL) {
-		if (change->reservation.version > expense->version &&
-			is_go_around(change, &last))
-			left += left_behind(change, &last);
-		last = change->reservation;
-	}
-
-	if (history.event.type != PERCH_EVENT_HISTORY || last.state == 0)
-		return 0;
-	expense->price = left + price_of(&last);
-	return last.state;
-}
-
 uint64_t trip_spent(struct trip *trip)
 {
 	struct trip_budget *budget = &trip->budget;
 
 	for (size_t i = budget->count; i-- > 0;) {
-		unsigned state = read_price(trip->wallet, &budget->open[i]);
+		struct perch_reservation r;
 
-		if (state == 0)
+		if (!stops_reservation(trip->wallet, &budget->open[i].id, &r))
 			break;
-		if (state >= PERCH_RELEASED)
+		budget->open[i].price = trip_price_of(&r);
+		if (r.state >= PERCH_RELEASED)
 			close_expense(budget, i);
 	}
 

@@ -47,13 +47,13 @@ struct trip_stage {
 
 /* The mission's price so far. All zero when it begins. */
 struct trip_budget {
-	uint64_t settled; /* for reservations that have ended */
+	uint64_t settled; /* for ended reservations, and windows that were left
+			   */
 	size_t count;
 	struct expense {
 		struct perch_id id;
-		uint64_t price;   /* as it was last read */
-		uint64_t before;  /* signed by the desk or an earlier mission */
-		unsigned version; /* of the reservation at that price */
+		uint64_t price;  /* as it was last read */
+		uint64_t before; /* signed by the desk or an earlier mission */
 	} open[TRIP_EXPENSES_MAX];
 };
 
@@ -140,6 +140,8 @@ bool trip_is_own(const struct trip *trip, const struct perch_id *reservation);
 
 /* ---- budget.c: amounts are in the units of --max-price ---- */
 
+/* Return the price of a reservation's present window. */
+uint64_t trip_price_of(const struct perch_reservation *r);
 /* Count a reservation's price towards the mission, from now on. */
 void trip_count(struct trip *trip, const struct perch_reservation *r);
 /* The same for all of `booked`. */
@@ -185,7 +187,9 @@ void trip_forget(struct trip *trip);
 void trip_advance(struct trip *trip);
 /* True, at most every 3 s, if a change may be tried. */
 bool trip_may_change(struct trip *trip);
-/* Send a transaction unless a dry run refuses it. True if it is granted. */
+/* Send a transaction. True if it is granted. */
+bool trip_send(struct trip *trip, struct perch_tx *tx);
+/* The same, unless a dry run refuses it. */
 bool trip_try(struct trip *trip, struct perch_tx *tx);
 
 /* ---- air.c ---- */
