@@ -499,6 +499,22 @@ def a_moved_landing_counts_with_its_old_window():
         expect(600 < one.price() <= 1000, one.price())
 
 
+def a_late_aircraft_books_the_desks_later_flights_again():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A", "kansai/B")
+        for start, end, depart, arrive, length in (
+                ("haneda/A", "kansai/A", "+15s", "+76s", "45s"),
+                ("kansai/A", "haneda/A", "+125s", "+5m", "2m"),
+                ("haneda/A", "kansai/B", "+30m", "+35m", "2m")):
+            c.wallet("alice", "pair", "--aircraft=JA1", "--port", start[:-2], "--pad", start[-1],
+                     "--to-port", end[:-2], "--to-pad", end[-1], "--from", depart,
+                     "--arrive", arrive, "--for", length)
+        one.start().take_off("haneda/A")
+        one.reads("given back: 2")
+        one.land("kansai/A")
+        one.reads("CLEARED take-off kansai/A")
+
+
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
            a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
            a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
@@ -511,7 +527,8 @@ STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_ba
            a_drifting_position_books_nothing_twice,
            free_moves_leave_the_price_limit_alone,
            a_return_is_paid_and_the_next_mission_has_the_whole_limit,
-           a_moved_landing_counts_with_its_old_window)
+           a_moved_landing_counts_with_its_old_window,
+           a_late_aircraft_books_the_desks_later_flights_again)
 
 
 def all_stories():

@@ -276,13 +276,18 @@ void trip_advance(struct trip *trip)
 void trip_write_cancels(struct trip *trip, struct perch_tx *tx, size_t first,
 	time_ms needed_until)
 {
+	bool has_gap = false;
+
 	for (size_t i = first; i < trip->booked_count; i++) {
 		const struct perch_reservation *half =
 			first_half(&trip->booked[i]);
 		struct perch_reservation r = *half;
 
-		if (half->start >= needed_until &&
-			!trip_is_own(trip, &half->id))
+		/* Without a flight, the aircraft is not where the next one
+		 * begins. A landing in place of booked[0] is. */
+		bool is_in_way = half->start < needed_until || has_gap;
+		has_gap = is_in_way && i > 0;
+		if (!is_in_way && !trip_is_own(trip, &half->id))
 			continue;
 		(void)stops_reservation(trip->wallet, &half->id, &r);
 		if (r.state < PERCH_RELEASED)

@@ -174,7 +174,8 @@ void trip_extend_stay(struct trip *trip);
 /* Return the number of booked flights that agree with the route. */
 size_t trip_matches(const struct trip *trip);
 /* Add a `cancel` for each live flight from booked[first] on. Those of the desk
- * stay, unless they begin before `needed_until`. */
+ * stay, unless they or a later flight before them begin before
+ * `needed_until`. */
 void trip_write_cancels(struct trip *trip, struct perch_tx *tx, size_t first,
 	time_ms needed_until);
 /* Cancel these flights. Return true if none is left. */
