@@ -40,6 +40,7 @@ class Copter:
         self.state, self.mode, self.item = GROUND, GUIDED, 0
         self.is_on, self.is_armed, self.is_failsafe = True, False, False
         self.items, self.texts, self.sequence = [], [], 0
+        self.sends_mission = True
         self.lock = threading.Lock()
         self.socket = socket.socket(type=socket.SOCK_DGRAM)
         threading.Thread(target=self.serve, daemon=True).start()
@@ -87,7 +88,7 @@ class Copter:
         elif message == REQUEST_PARAMETER:
             name = payload[4:20].rstrip(b"\0")
             self.send(PARAMETER, "f4x16sB", PARAMETERS.get(name, 0), name, 2)
-        elif message == REQUEST_LIST:
+        elif message == REQUEST_LIST and self.sends_mission:
             self.send(COUNT, "H2B", len(self.items), *sender)
         elif message == REQUEST_ITEM and payload[0] < len(self.items):
             command, wait, place, height = self.items[payload[0]]

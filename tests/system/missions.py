@@ -515,6 +515,25 @@ def a_late_aircraft_books_the_desks_later_flights_again():
         one.reads("CLEARED take-off kansai/A")
 
 
+def a_restart_just_before_a_stop_keeps_the_return():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A").start()
+        one.take_off("haneda/A")
+        one.approach("kansai/A")
+        one.reads("CLEARED to land")
+        c.processes.pop("JA1").kill()
+
+        one.set(sends_mission=False)
+        count = len(c.log_rows("JA1", leg="arrival", step="cleared"))
+        one.start()
+        c.wait_rows("JA1", count=count + 1, leg="arrival", step="cleared")
+        one.touch_down("kansai/A")
+        c.wait_rows("JA1", leg="arrival", step="occupied")
+        one.set(sends_mission=True)
+        one.reads("CLEARED take-off kansai/A")
+        one.expect_states("released occupied cleared confirmed")
+
+
 STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
            a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
            a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
@@ -528,7 +547,8 @@ STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_ba
            free_moves_leave_the_price_limit_alone,
            a_return_is_paid_and_the_next_mission_has_the_whole_limit,
            a_moved_landing_counts_with_its_old_window,
-           a_late_aircraft_books_the_desks_later_flights_again)
+           a_late_aircraft_books_the_desks_later_flights_again,
+           a_restart_just_before_a_stop_keeps_the_return)
 
 
 def all_stories():

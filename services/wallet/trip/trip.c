@@ -499,6 +499,27 @@ static int finish_flight(struct trip *trip)
 		is_planned ? "arrived" : "landed_elsewhere");
 }
 
+/* After a restart, the touchdown can come before the mission is read. Wait for
+ * the mission. If it goes on from here, begin as after a restart on this pad.
+ */
+static bool is_plan_missing(struct trip *trip)
+{
+	const struct aircraft_status *aircraft = &trip->aircraft;
+
+	if (trip->stage.planned.flight_ms != 0 || !aircraft->is_connected ||
+		perch_now() >= trip->in_air_at + UNREPORTED_MS)
+		return false;
+	if (aircraft->mission.status == MISSION_UNREAD)
+		return true;
+	if (aircraft->leg == 0 ||
+		aircraft->leg >= aircraft->mission.leg_count ||
+		!trip->flight.legs[LEG_LANDING].was_on_pad)
+		return false;
+
+	trip_forget(trip);
+	return true;
+}
+
 /* ---- the loop ---- */
 
 /* The ports may still hear an aircraft that this link has lost. It flies on, so
@@ -537,7 +558,8 @@ static int take_step(struct trip *trip)
 	} else if (!stage->is_followed) {
 		(void)trip_book(trip);
 	} else if (is_on_ground(trip) && !is_field_stop(trip)) {
-		return finish_flight(trip);
+		return is_plan_missing(trip) ? TRIP_GOES_ON
+					     : finish_flight(trip);
 	} else if (landing->was_on_pad) {
 		trip_forget(trip); /* the aircraft has left again */
 	} else {
