@@ -212,3 +212,14 @@ TEST(that_wait_hides_no_known_danger)
 		assert_true(is_aborted(dangers[i], CORE_UNKNOWN_MS + period));
 	}
 }
+
+TEST(that_wait_does_not_close_the_pad_of_a_parked_aircraft)
+{
+	period = 500;
+	begin();
+	start_fleet();
+	fleet_received(&fleet, fleet_add(&fleet, &setup, "JA03", -1));
+	is_aborted((struct report){ON_GROUND, AT_A}, CORE_UNKNOWN_MS + period);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_UNKNOWN);
+	assert_true(fixture.pads[PAD_A].is_precaution);
+}

@@ -255,7 +255,7 @@ void fleet_pad_state(
 	}
 
 	/* A doubt must not hide another aircraft that stands there. */
-	if (out->aircraft[0] != '\0' &&
+	if (out->aircraft[0] != '\0' && fleet->pads[pad].is_cleared &&
 		strcmp(out->aircraft, fleet->pads[pad].movement.aircraft) != 0)
 		out->is_precaution = false;
 }
