@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """tests/system/missions.py -- `fly --mavlink` books and clears a mission, with a
-real ledger and real controllers. The stories mostly wait, so they run at once.
+real ledger and real controllers. The stories mostly wait, so ten run at once.
+To run one, give its name.
 """
 import contextlib
 import os
@@ -534,25 +535,35 @@ def a_restart_just_before_a_stop_keeps_the_return():
         one.expect_states("released occupied cleared confirmed")
 
 
-STORIES = (a_delivery_with_a_rival_and_a_restart, a_failsafe_return_and_a_new_battery,
-           a_return_to_a_taken_pad_is_an_emergency, a_booked_flight_is_found_and_extended,
-           a_new_mission_is_booked_and_aborted, version_1_lands_an_aircraft_without_a_booking,
-           the_desk_keeps_its_flight, a_silent_evaluator_and_a_cancelled_return,
-           a_restart_a_slow_pilot_and_a_price, a_booking_without_an_answer_is_given_back,
-           a_stop_keeps_the_price_limit, a_battery_change_gets_the_rest_of_the_price_limit,
-           unused_flights_are_given_back_after_an_outage, a_port_moves_a_holding_aircraft,
-           a_lost_landing_costs_the_desk_no_later_flight,
-           a_mission_is_shortened_while_the_wallet_is_down,
-           a_drifting_position_books_nothing_twice,
-           free_moves_leave_the_price_limit_alone,
-           a_return_is_paid_and_the_next_mission_has_the_whole_limit,
-           a_moved_landing_counts_with_its_old_window,
-           a_late_aircraft_books_the_desks_later_flights_again,
-           a_restart_just_before_a_stop_keeps_the_return)
+# The longest ones come first.
+STORIES = (
+    a_moved_landing_counts_with_its_old_window,
+    a_restart_a_slow_pilot_and_a_price,
+    the_desk_keeps_its_flight,
+    a_battery_change_gets_the_rest_of_the_price_limit,
+    a_delivery_with_a_rival_and_a_restart,
+    a_failsafe_return_and_a_new_battery,
+    a_return_to_a_taken_pad_is_an_emergency,
+    a_booked_flight_is_found_and_extended,
+    a_new_mission_is_booked_and_aborted,
+    version_1_lands_an_aircraft_without_a_booking,
+    a_silent_evaluator_and_a_cancelled_return,
+    a_booking_without_an_answer_is_given_back,
+    a_stop_keeps_the_price_limit,
+    unused_flights_are_given_back_after_an_outage,
+    a_port_moves_a_holding_aircraft,
+    a_lost_landing_costs_the_desk_no_later_flight,
+    a_mission_is_shortened_while_the_wallet_is_down,
+    a_drifting_position_books_nothing_twice,
+    free_moves_leave_the_price_limit_alone,
+    a_return_is_paid_and_the_next_mission_has_the_whole_limit,
+    a_late_aircraft_books_the_desks_later_flights_again,
+    a_restart_just_before_a_stop_keeps_the_return,
+)
 
 
 def all_stories():
-    with ThreadPoolExecutor(len(STORIES)) as pool:
+    with ThreadPoolExecutor(10) as pool:
         for result in [pool.submit(story) for story in STORIES]:
             result.result()
 
