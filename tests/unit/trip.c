@@ -162,7 +162,7 @@ TEST(only_an_aircraft_that_must_land_has_an_emergency)
 	landing.start = NOW + 100000;
 	assert_int_equal(needs_at(0), REQUEST);
 	assert_int_equal(needs_at(3), REQUEST | MOVE);
-	assert_int_equal(needs_at(12), REQUEST | MOVE | EMERGENCY);
+	assert_int_equal(needs_at(12), REQUEST | EMERGENCY);
 	landing.state = PERCH_CLEARED;
 	assert_int_equal(needs_at(13), 0);
 }

@@ -94,7 +94,7 @@ static bool try_move(struct trip *trip, struct perch_tx *tx,
 
 	struct result trial = wallet_simulate(trip->wallet, tx);
 	time_ms took = perch_now() - began;
-	if (trial.tx_status != NULL && trip->latency_ms < 2 * took)
+	if (trial.tx_status != NULL)
 		trip->latency_ms = 2 * took;
 
 	return trial.exit_code == EXIT_GRANTED &&
@@ -185,7 +185,12 @@ static bool change_landing(struct trip *trip, struct landing_needs needs)
 	}
 	if (needs.move && is_pad_ready(trip, trip->stage.goal.site) &&
 		change_window(trip, true)) {
-		trip->stage.goal.urgent_since = 0;
+		/* A new pad gets time to clear. Earlier and earlier windows on
+		 * the booked one must not put off the emergency. */
+		if (landing_of(trip)->state != PERCH_CONFIRMED ||
+			!site_is_booked(
+				trip->stage.goal.site, landing_of(trip)))
+			trip->stage.goal.urgent_since = 0;
 		return true;
 	}
 	return (needs.emergency && declare_emergency(trip)) ||

@@ -118,7 +118,7 @@ struct landing_needs goal_needs(const struct goal *goal,
 	bool is_usable = is_there && landing->state == PERCH_CONFIRMED;
 	time_ms urgent_ms =
 		goal->urgent_since != 0 ? now - goal->urgent_since : 0;
-	bool is_too_early = urgent_ms >= SETTLE_MS &&
+	bool is_too_early = urgent_ms >= SETTLE_MS && urgent_ms < PATIENCE_MS &&
 			    landing->start > now + PATIENCE_MS / 2;
 	/* The pilot may be about to fly to the pad of a declared emergency. */
 	bool may_move =
