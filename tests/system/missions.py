@@ -516,23 +516,37 @@ def a_late_aircraft_books_the_desks_later_flights_again():
         one.reads("CLEARED take-off kansai/A")
 
 
+def land_before_the_mission_is_read(c, one, pad):
+    one.approach(pad)
+    one.reads("CLEARED to land")
+    c.processes.pop("JA1").kill()
+
+    one.set(sends_mission=False)
+    count = len(c.log_rows("JA1", leg="arrival", step="cleared"))
+    one.start()
+    c.wait_rows("JA1", count=count + 1, leg="arrival", step="cleared")
+    one.set(state=GROUND, place=PADS[pad], item=one.item + (one.mode == AUTO))
+    c.wait_rows("JA1", leg="arrival", step="occupied")
+    one.set(sends_mission=True)
+
+
 def a_restart_just_before_a_stop_keeps_the_return():
     with two_ports() as c:
         one = Pilot(c, "haneda/A", "kansai/A", "haneda/A").start()
         one.take_off("haneda/A")
-        one.approach("kansai/A")
-        one.reads("CLEARED to land")
-        c.processes.pop("JA1").kill()
-
-        one.set(sends_mission=False)
-        count = len(c.log_rows("JA1", leg="arrival", step="cleared"))
-        one.start()
-        c.wait_rows("JA1", count=count + 1, leg="arrival", step="cleared")
-        one.touch_down("kansai/A")
-        c.wait_rows("JA1", leg="arrival", step="occupied")
-        one.set(sends_mission=True)
+        land_before_the_mission_is_read(c, one, "kansai/A")
         one.reads("CLEARED take-off kansai/A")
         one.expect_states("released occupied cleared confirmed")
+
+
+def a_restart_just_before_the_end_of_a_failsafe_books_nothing():
+    with two_ports() as c:
+        one = Pilot(c, "field", "kansai/A", "haneda/A")
+        one.leave(leg=1)
+        one.set(mode=RTL, is_failsafe=True, home=PADS["kansai/A"], item=4)
+        land_before_the_mission_is_read(c, one.start(), "kansai/A")
+        one.ends("landed_elsewhere")
+        one.expect_states("occupied")
 
 
 # The longest ones come first.
@@ -559,6 +573,7 @@ STORIES = (
     a_return_is_paid_and_the_next_mission_has_the_whole_limit,
     a_late_aircraft_books_the_desks_later_flights_again,
     a_restart_just_before_a_stop_keeps_the_return,
+    a_restart_just_before_the_end_of_a_failsafe_books_nothing,
 )
 
 

@@ -511,7 +511,8 @@ static bool is_plan_missing(struct trip *trip)
 		return false;
 	if (aircraft->mission.status == MISSION_UNREAD)
 		return true;
-	if (aircraft->leg == 0 ||
+	if (aircraft->is_failsafe || aircraft->mode == FLIGHT_RETURNING ||
+		aircraft->leg == 0 ||
 		aircraft->leg >= aircraft->mission.leg_count ||
 		!trip->flight.legs[LEG_LANDING].was_on_pad)
 		return false;
