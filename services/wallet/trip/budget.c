@@ -91,7 +91,7 @@ uint64_t trip_price_left(struct trip *trip)
 bool trip_can_afford(struct trip *trip, uint64_t price)
 {
 	return price == 0 || !quotes_read(trip->wallet).has_max_price ||
-	       price <= trip_price_left(trip);
+	       (!trip->stage.is_stale && price <= trip_price_left(trip));
 }
 
 /* policy.md: newly blocked time is an extension, at `hourly_max` at most. A

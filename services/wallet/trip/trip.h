@@ -151,7 +151,8 @@ void trip_count_booked(struct trip *trip);
 uint64_t trip_spent(struct trip *trip);
 /* Return the rest of --max-price, or 0 without that option. */
 uint64_t trip_price_left(struct trip *trip);
-/* True if --max-price permits this much more, or is not given. */
+/* True if --max-price permits this much more, or is not given. While the
+ * evaluator is silent or behind, the mission's price is unknown. */
 bool trip_can_afford(struct trip *trip, uint64_t price);
 /* Return the most that `leave_early` adds to a flight's price. That operation
  * signs no limit, and the ledger has no quote for it. PERCH_PRICE_ANY: the
