@@ -283,8 +283,8 @@ void trip_write_cancels(struct trip *trip, struct perch_tx *tx, size_t first,
 			first_half(&trip->booked[i]);
 		struct perch_reservation r = *half;
 
-		/* Without a flight, the aircraft is not where the next one
-		 * begins. A landing in place of booked[0] is. */
+		/* After a cancelled flight, the next one would begin at the
+		 * wrong port. Only booked[0] is replaced by a new landing. */
 		bool is_in_way = half->start < needed_until || has_gap;
 		has_gap = is_in_way && i > 0;
 		if (!is_in_way && !trip_is_own(trip, &half->id))

@@ -47,8 +47,7 @@ struct trip_stage {
 
 /* The mission's price so far. All zero when it begins. */
 struct trip_budget {
-	uint64_t settled; /* for ended reservations, and windows that were left
-			   */
+	uint64_t settled; /* ended reservations, and moved windows */
 	size_t count;
 	struct expense {
 		struct perch_id id;
@@ -175,8 +174,8 @@ void trip_extend_stay(struct trip *trip);
 /* Return the number of booked flights that agree with the route. */
 size_t trip_matches(const struct trip *trip);
 /* Add a `cancel` for each live flight from booked[first] on. Those of the desk
- * stay, unless they or a later flight before them begin before
- * `needed_until`. */
+ * stay unless they begin before `needed_until`. If one after booked[0] does,
+ * all that follow it are cancelled, too. */
 void trip_write_cancels(struct trip *trip, struct perch_tx *tx, size_t first,
 	time_ms needed_until);
 /* Cancel these flights. Return true if none is left. */
