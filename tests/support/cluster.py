@@ -367,8 +367,8 @@ class Cluster:
         process.terminate()
         process.wait(PATIENCE * 20)
 
-    def free_ports(self, count):
-        """Return the first of `count` consecutive free TCP ports that belong
+    def free_ports(self, count, kind=socket.SOCK_STREAM):
+        """Return the first of `count` consecutive free ports that belong
         to this cluster. Take them in turn: a port that an earlier call has
         returned looks free until its program has started."""
         firsts = range(self.first_port + 3 * len(self.json["nodes"]) + 3,
@@ -377,7 +377,7 @@ class Cluster:
             with contextlib.ExitStack() as stack:
                 try:
                     for port in range(first, first + count):
-                        probe = stack.enter_context(socket.socket())
+                        probe = stack.enter_context(socket.socket(type=kind))
                         probe.bind(("127.0.0.1", port))
                     self.last_port = first + count - 1
                     return first

@@ -22,12 +22,6 @@ PADS = {"haneda/A": (355494000, 1397798000), "haneda/B": (355497000, 1397798000)
 FIELD = (355494000, 1397823000)
 
 
-def free_udp():
-    with socket.socket(type=socket.SOCK_DGRAM) as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 def pads(prefix=""):
     return "--mavlink-pads=" + ",".join(
         "%s@%.7f:%.7f" % (name[len(prefix):], at[0] / 1e7, at[1] / 1e7)
@@ -39,7 +33,7 @@ def two_ports(**options):
     with Cluster(nodes=1, **options) as c:
         c.udp_ports = []
         for port in "haneda", "kansai":
-            c.udp_ports.append(free_udp())
+            c.udp_ports.append(c.free_ports(1, socket.SOCK_DGRAM))
             with open(c.wallet_conf(port)) as conf:
                 access = re.findall(r'^(genesis|key|evaluator) = "?([^"\n]*)',
                                     conf.read(), re.M)
@@ -71,7 +65,8 @@ class Pilot(Copter):
 
     def __init__(self, c, *route, system=1, wait=20):
         places = [PADS.get(name, FIELD) for name in route]
-        super().__init__(system, places[0], [free_udp(), *c.udp_ports])
+        super().__init__(system, places[0],
+                         [c.free_ports(1, socket.SOCK_DGRAM), *c.udp_ports])
         self.c, self.name, self.seen = c, "JA%d" % system, 0
         self.upload(*places[1:], wait=wait)
 

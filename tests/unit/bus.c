@@ -275,7 +275,7 @@ TEST(addresses)
  * back. */
 TEST(server_restarts)
 {
-	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
+	struct bus_socket *server = bind_reserved(BUS_PEER_SERVER);
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
 
 	round_trip(server, client, &fixture.pairs[ALICE].key);

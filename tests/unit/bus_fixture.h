@@ -14,6 +14,7 @@
 #include "bus/internal.h"
 #include "clock/clock.h"
 #include "support/keys.h"
+#include "support/reserved_port.h"
 
 #define UNUSED __attribute__((unused))
 
@@ -28,6 +29,7 @@ static struct {
 	size_t hostile_count; /* hostile peers that are open */
 	bool admits_unknown;  /* the request socket accepts unknown keys */
 	char bound[128];      /* address of the server's last socket */
+	struct reserved_port port;
 } fixture;
 
 static bool admits(
@@ -65,6 +67,7 @@ static void tear_down(void)
 {
 	for (size_t i = 0; i < BUSES; i++)
 		bus_close(&fixture.buses[i]);
+	reserved_port_release(&fixture.port);
 	/* A failed test leaves hostile peers open, and libzmq would wait for
 	 * them forever. */
 	assert_int_equal(fixture.hostile_count, 0);
@@ -111,16 +114,33 @@ UNUSED static struct bus_socket *connect_client(size_t who, enum bus_kind kind)
 	return socket;
 }
 
-/* Bind a server to the address in fixture.bound again. libzmq frees the port of
- * a closed socket a moment later, so try again until then. */
+/* Reserve the test's port, and write its address to fixture.bound. */
+UNUSED static void reserve_address(void)
+{
+	assert_int_equal(fixture.port.number, 0);
+	fixture.port = reserved_port_take();
+	snprintf(fixture.bound, sizeof(fixture.bound), "tcp://127.0.0.1:%u",
+		fixture.port.number);
+}
+
+/* Bind a server to the reserved address in fixture.bound. libzmq frees the port
+ * of a closed socket a moment later, so try again until then. */
 UNUSED static struct bus_socket *bind_again(enum bus_kind kind)
 {
 	struct bus_socket *socket;
 	char bound[128];
 
+	assert_int_not_equal(fixture.port.number, 0);
 	UNTIL(bus_bind(fixture.buses[SERVER], &socket, kind, fixture.bound,
 		      bound) == ERR_OK);
 	return socket;
+}
+
+/* As bind_server, for a test that binds the same port a second time. */
+UNUSED static struct bus_socket *bind_reserved(enum bus_kind kind)
+{
+	reserve_address();
+	return bind_again(kind);
 }
 
 UNUSED static bool is_up(const struct bus_socket *socket)

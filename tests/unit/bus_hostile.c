@@ -363,18 +363,10 @@ TEST(heartbeats_are_no_message)
 /* Listen on a TCP port without ZeroMQ. Its address is then in fixture.bound. */
 static int listen_plain(void)
 {
-	struct sockaddr_in address = {.sin_family = AF_INET};
-	socklen_t size = sizeof(address);
-	int one = 1, fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+	reserve_address();
+	int fd = ip_bind(ip_loopback_v4, fixture.port.number, SOCK_STREAM);
 
-	address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
-	assert_int_equal(bind(fd, (struct sockaddr *)&address, size), 0);
 	assert_int_equal(listen(fd, 8), 0);
-	assert_int_equal(
-		getsockname(fd, (struct sockaddr *)&address, &size), 0);
-	snprintf(fixture.bound, sizeof(fixture.bound), "tcp://127.0.0.1:%d",
-		ntohs(address.sin_port));
 	return fd;
 }
 

@@ -110,7 +110,7 @@ static void try_again(struct bus_socket *socket)
 
 TEST(a_slow_name_delays_nobody)
 {
-	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+	struct bus_socket *server = bind_reserved(BUS_REQUEST_SERVER);
 
 	address = INADDR_LOOPBACK;
 	pthread_mutex_lock(&slow_server);
@@ -124,7 +124,7 @@ TEST(a_slow_name_delays_nobody)
 
 TEST(a_server_moves)
 {
-	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+	struct bus_socket *server = bind_reserved(BUS_REQUEST_SERVER);
 
 	address = INADDR_LOOPBACK + 1; /* nobody listens there */
 	struct bus_socket *client = connect_host("server.example");
@@ -139,7 +139,7 @@ TEST(a_server_moves)
  * then the last addresses are still good. */
 TEST(a_name_server_comes_and_goes)
 {
-	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+	struct bus_socket *server = bind_reserved(BUS_REQUEST_SERVER);
 
 	address = 0;
 	struct bus_socket *client = connect_host("server.example");
@@ -193,26 +193,22 @@ static void assert_remembered(const char *const *addresses)
 TEST(the_server_has_one_family)
 {
 	static const char *const addresses[] = {"::1", "127.0.0.1", NULL};
-	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+	struct bus_socket *server = bind_reserved(BUS_REQUEST_SERVER);
 	struct bus_socket *client = connect_several(addresses);
 
 	round_trip(server, client, &fixture.pairs[ALICE].key);
 	assert_remembered(addresses);
 }
 
-static uint16_t bound_port(void)
-{
-	return (uint16_t)strtoul(strrchr(fixture.bound, ':') + 1, NULL, 10);
-}
-
 /* A socket whose queue is full drops new connections without an answer. */
 TEST(an_address_is_silent)
 {
 	static const char *const addresses[] = {"127.0.0.2", "127.0.0.1", NULL};
-	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+	struct bus_socket *server = bind_reserved(BUS_REQUEST_SERVER);
 	union socket_address to =
-		socket_address_of(ip_of("127.0.0.2"), bound_port());
-	int silent = ip_bind(ip_of("127.0.0.2"), bound_port(), SOCK_STREAM);
+		socket_address_of(ip_of("127.0.0.2"), fixture.port.number);
+	int silent =
+		ip_bind(ip_of("127.0.0.2"), fixture.port.number, SOCK_STREAM);
 	int filler = socket(AF_INET, SOCK_STREAM, 0);
 
 	assert_int_equal(listen(silent, 0), 0);
@@ -231,10 +227,10 @@ TEST(an_address_is_silent)
 TEST(another_server_has_an_address)
 {
 	static const char *const addresses[] = {"127.0.0.2", "127.0.0.1", NULL};
-	struct bus_socket *other, *server = bind_server(BUS_REQUEST_SERVER);
+	struct bus_socket *other, *server = bind_reserved(BUS_REQUEST_SERVER);
 	char at[ENDPOINT_SIZE], bound[ENDPOINT_SIZE];
 
-	snprintf(at, sizeof(at), "tcp://127.0.0.2:%u", bound_port());
+	snprintf(at, sizeof(at), "tcp://127.0.0.2:%u", fixture.port.number);
 	assert_int_equal(bus_bind(fixture.buses[BOB], &other,
 				 BUS_REQUEST_SERVER, at, bound),
 		ERR_OK);
@@ -246,7 +242,7 @@ TEST(another_server_has_an_address)
 /* Listen at 127.0.0.2 and the server's port, as another program. */
 static int listen_beside(void)
 {
-	int fd = ip_bind(ip_of("127.0.0.2"), bound_port(), SOCK_STREAM);
+	int fd = ip_bind(ip_of("127.0.0.2"), fixture.port.number, SOCK_STREAM);
 
 	assert_int_equal(listen(fd, 16), 0);
 	return fd;
@@ -271,7 +267,7 @@ TEST(an_address_resets_connections)
 {
 	static const char *const addresses[] = {"127.0.0.2", "127.0.0.1", NULL};
 
-	bind_server(BUS_REQUEST_SERVER);
+	bind_reserved(BUS_REQUEST_SERVER);
 	int other = listen_beside();
 	struct bus_socket *client = connect_several(addresses);
 
@@ -285,7 +281,7 @@ TEST(an_address_never_shakes_hands)
 {
 	static const char *const addresses[] = {"127.0.0.2", "127.0.0.1", NULL};
 
-	bind_server(BUS_REQUEST_SERVER);
+	bind_reserved(BUS_REQUEST_SERVER);
 	int other = listen_beside();
 	time_ms begun = clock_monotonic();
 	struct bus_socket *client = connect_several(addresses);
@@ -300,7 +296,7 @@ TEST(an_address_never_shakes_hands)
 /* libzmq tries again and again at the old address. */
 TEST(another_program_gets_the_old_address)
 {
-	bind_server(BUS_REQUEST_SERVER);
+	bind_reserved(BUS_REQUEST_SERVER);
 	int other = listen_beside();
 
 	address = INADDR_LOOPBACK + 1;
@@ -315,11 +311,12 @@ TEST(another_program_gets_the_old_address)
 TEST(turns_go_on)
 {
 	static const char *const addresses[] = {"127.0.0.1", "127.0.0.2", NULL};
-	struct bus_socket *server = bind_server(BUS_PEER_SERVER), *client;
+	struct bus_socket *server = bind_reserved(BUS_PEER_SERVER), *client;
 	char at[ENDPOINT_SIZE];
 
 	several = addresses;
-	snprintf(at, sizeof(at), "tcp://several.example:%u", bound_port());
+	snprintf(at, sizeof(at), "tcp://several.example:%u",
+		fixture.port.number);
 	bus_drop(fixture.buses[SERVER], &server);
 	assert_int_equal(
 		bus_connect(fixture.buses[ALICE], &client, BUS_PEER_CLIENT, at,

@@ -144,7 +144,7 @@ TEST(a_signature_comes_first)
 {
 	const struct key *key = &fixture.pairs[SERVER].key;
 	struct view nothing = view_of(NULL, 0);
-	struct bus_socket *socket = bind_server(BUS_PEER_SERVER);
+	struct bus_socket *socket = bind_reserved(BUS_PEER_SERVER);
 	struct peer *peer = add_member(&fixture.pairs[SERVER], "blue");
 	assert_non_null(peer);
 	add_address(ADDRESS_SAVED, key, fixture.bound);

@@ -11,6 +11,7 @@
 
 #include "clock/clock.h"
 #include "mavlink/signing.h"
+#include "support/reserved_port.h"
 #include "wallet/mavlink/autopilot.h"
 
 enum { COPTER = 2, GROUND_STATION = 6, WAIT_MS = 20000 };
@@ -24,15 +25,12 @@ static struct autopilot *open_link(bool has_key)
 	struct setting settings[] = {{"mavlink", .value = listen},
 		{"mavlink-key", .value = has_key ? path : NULL},
 		{"mavlink-system"}, {"lang", .value = "en"}, {"hold"}, {0}};
-	int fd = socket(AF_INET, SOCK_DGRAM, 0), file = memfd_create("key", 0);
-	socklen_t size = sizeof(address);
+	int file = memfd_create("key", 0);
+	uint16_t port = reserved_port_take().number;
 
-	address = (struct sockaddr_in){AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
-	assert_int_equal(bind(fd, (struct sockaddr *)&address, size), 0);
-	getsockname(fd, (struct sockaddr *)&address, &size);
-	close(fd);
-	snprintf(listen, sizeof(listen), "127.0.0.1:%u",
-		ntohs(address.sin_port));
+	address = (struct sockaddr_in){
+		AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}};
+	snprintf(listen, sizeof(listen), "127.0.0.1:%u", port);
 
 	key = signing_key_of("secret");
 	assert_int_equal(write(file, "secret\n", 7), 7);

@@ -13,6 +13,7 @@
 
 #include "controller/drivers/mavlink/mavlink_send.h"
 #include "store/directory.h"
+#include "support/reserved_port.h"
 
 enum { STEP_MS = 100, SOON_MS = 8000, NO_ANSWER = -1, ARM_AUTH = 3001 };
 /* Latitudes */
@@ -398,13 +399,11 @@ TEST(the_file_may_come_from_windows_and_list_nobody)
 
 TEST(past_visitors_take_no_room)
 {
+	/* Each visitor must close this port for the next. */
+	uint16_t port = reserved_port_take().number;
 	char list[128], serial[16];
 
 	begin("haneda", FIRST);
-	int probe = ip_bind(ip_loopback_v4, 0, SOCK_DGRAM);
-	uint16_t port = port_of(probe); /* each must release it for the next */
-
-	close(probe);
 	for (int i = 0; i < 2 * FLEET_VEHICLES_MAX; i++) {
 		snprintf(serial, sizeof(serial), "V%d", i);
 		snprintf(list, sizeof(list),
@@ -419,8 +418,8 @@ TEST(past_visitors_take_no_room)
 
 TEST(an_own_port_identifies_and_shields_an_aircraft)
 {
-	int holder = ip_bind(ip_loopback_v4, 0, SOCK_DGRAM);
-	uint16_t port = port_of(holder);
+	uint16_t port = reserved_port_take().number;
+	int holder = ip_bind(ip_loopback_v4, port, SOCK_DGRAM);
 	char list[128];
 
 	snprintf(list, sizeof(list), SECOND "JA01\n    listen = 127.0.0.1:%u\n",

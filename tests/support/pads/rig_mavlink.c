@@ -20,20 +20,17 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <poll.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "mavlink/mavlink.h"
+#include "support/reserved_port.h"
 
 enum { AUTHORISER = 10, ANSWER_MS = 1000, TEXT_PAUSE_MS = 10000 };
-/* The ports of the tests, as in cluster.py. */
-enum { PORTS_FIRST = 10000, PORTS_END = 21000, PORTS_EACH = 50 };
 enum { CLIMB_MS = 26000 };
 enum { GO_AROUND = 191, SET_MESSAGE_INTERVAL = 511, ARM_AUTH = 3001 };
 enum { ACCEPTED = 0, UNSUPPORTED = 3 };
@@ -55,7 +52,7 @@ struct craft {
 struct mav_rig {
 	char listen[32];
 	struct sockaddr_in to;
-	int reserved; /* a socket whose name reserves the port */
+	struct reserved_port port;
 	struct craft crafts[RIG_AIRCRAFT_MAX];
 	uint8_t sequence;
 	char key_file[80];
@@ -69,44 +66,15 @@ static int32_t latitude(const struct craft *craft)
 	return craft->is_far ? 360000000 : 350001000 + 1000 * craft->pad;
 }
 
-/* Reserve a UDP port as reserve_ports() of cluster.py does. Return false if
- * another test has it, or another program. */
-static bool reserve_port(struct mav_rig *own, uint16_t port)
-{
-	struct sockaddr_un name = {.sun_family = AF_UNIX};
-	int length = snprintf(name.sun_path + 1, sizeof(name.sun_path) - 1,
-		"perch-test-%u", port);
-	size_t size =
-		offsetof(struct sockaddr_un, sun_path) + 1 + (size_t)length;
-	int probe = socket(AF_INET, SOCK_DGRAM, 0);
-
-	own->reserved = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	own->to = (struct sockaddr_in){.sin_family = AF_INET,
-		.sin_port = htons(port),
-		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-	bool is_free =
-		bind(own->reserved, (struct sockaddr *)&name,
-			(socklen_t)size) == 0 &&
-		bind(probe, (struct sockaddr *)&own->to, sizeof(own->to)) == 0;
-
-	close(probe);
-	if (!is_free)
-		close(own->reserved);
-	return is_free;
-}
-
-/* The driver binds its port later, and again after each restart. So the port
- * lies below those that the kernel gives to other sockets meanwhile, such as
- * those of the aircraft. */
+/* The driver binds its port later, and again after each restart. */
 static void choose_port(struct mav_rig *own)
 {
-	uint16_t port = PORTS_FIRST;
-
-	while (!reserve_port(own, port)) {
-		port += PORTS_EACH;
-		CHECK(port < PORTS_END);
-	}
-	snprintf(own->listen, sizeof(own->listen), "127.0.0.1:%u", port);
+	own->port = reserved_port_take();
+	own->to = (struct sockaddr_in){.sin_family = AF_INET,
+		.sin_port = htons(own->port.number),
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	snprintf(own->listen, sizeof(own->listen), "127.0.0.1:%u",
+		own->port.number);
 }
 
 static void begin(struct rig *rig, const struct driver_setup *setup)
@@ -168,7 +136,7 @@ static void end(struct rig *rig)
 		close(own->crafts[i].fd);
 		close(own->crafts[i].companion);
 	}
-	close(own->reserved);
+	reserved_port_release(&own->port);
 	free(own);
 }
 
