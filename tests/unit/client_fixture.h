@@ -25,8 +25,9 @@ static inline void net_teardown(void)
 	fake_network_stop(&net);
 }
 
-/* Open the client and wait until all nodes are connected. The client then asks
- * node 0 first, and node 1 next. */
+/* Open the client and wait until all nodes and its evaluator are connected, so
+ * that no link comes up in the middle of a test. The client then asks node 0
+ * first, and node 1 next. */
 static inline void open_connected(void)
 {
 	struct perch_node_info info;
@@ -34,6 +35,9 @@ static inline void open_connected(void)
 	fake_network_open(&net);
 	for (int i = 0; i < FAKE_NODES; i++)
 		assert_true(fake_network_until_link(&net, i, PERCH_UP, &info));
+	if (net.config.evaluator != NULL)
+		assert_true(fake_network_until_link(
+			&net, PERCH_EVALUATOR, PERCH_UP, &info));
 }
 
 /* Wait for the next event of this type. */
