@@ -68,12 +68,13 @@ def false_block(byzantine, height):
                            nacl.signing.SigningKey.generate()]))
 
 
-def expect_refusal(c, byzantine, name, why=""):
-    seen = len(c.log(name))
+def expect_refusal(c, byzantine, name, why):
+    """The node may refuse an earlier offer again, so look for this height."""
+    refusal = f"at height {byzantine.height} is not taken: {why}"
 
     def offer():
         byzantine.send_offer(name)
-        return "is not taken: " + why in c.log(name)[seen:]
+        return refusal in c.log(name)
     until(offer, 20, "%s refuses the state: %s" % (name, why))
 
 
@@ -85,6 +86,7 @@ def a_false_state():
         reply = c.wallet("alice", "reserve", "--port", "haneda")
         expect(reply["status"] == "final", reply)
         real = real_block(c, a)
+        c.script("stop", "evaluator")  # it would ask for a state, too
         c.script("kill", a)
         c.script("kill", b)
         c.script("restart", behind)
@@ -95,7 +97,7 @@ def a_false_state():
             expect_refusal(c, byzantine, behind, "too few signatures")
             expect(byzantine.given == 0, "it asked for the state")
             byzantine.offer(*real)
-            expect_refusal(c, byzantine, behind)
+            expect_refusal(c, byzantine, behind, "not the canonical encoding")
             expect(byzantine.given > 0, "it did not ask for the state")
         expect(c.chains(behind)[0]["state_root"] == before, "another state")
         c.script("restart", a)
