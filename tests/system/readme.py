@@ -24,6 +24,7 @@ from cluster import run, until  # noqa: E402
 FOLDER = "/tmp/perch"
 EXPORT = "export PATH=$PWD/build/release/bin:$PATH"
 FAILS = "slot_taken|voter is missing"  # such a command exits with 1
+COMMAND_S = 120  # timeout; one command also makes a venv and runs pip
 RESERVATION = r"reservation ([0-9a-f]{32})"
 VARIES = ((r"(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\dZ", "TIME"),
           (r"\b[0-9a-f]{16,}\b", "HASH"),
@@ -73,7 +74,7 @@ def execute(command, shown, language):
         if is_endless:
             try:
                 until(lambda: child.poll() is not None or printed().count(
-                    "\n") >= shown.count("\n"), 20, command)
+                    "\n") >= shown.count("\n"), COMMAND_S, command)
                 expect(matches(shown + "...\n", printed()), "%s prints\n%s" % (
                     command, printed()))
             finally:
@@ -81,7 +82,7 @@ def execute(command, shown, language):
                     os.killpg(child.pid, signal.SIGINT)
             return printed()
 
-        code = child.wait(60 * PATIENCE)
+        code = child.wait(COMMAND_S * PATIENCE)
         expect(matches(shown, printed()), "%s prints\n%s" % (command, printed()))
         expect(code == bool(re.search(FAILS, shown)), "%s ends with %d" % (
             command, code))
