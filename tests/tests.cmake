@@ -167,6 +167,13 @@ target_link_options(unit_domain PRIVATE -Wl,--wrap=signature_make)
 # This one plays the evaluators.
 target_link_options(unit_other_half PRIVATE
 	-Wl,--wrap=perch_history,--wrap=perch_switch_evaluator)
+# This one replaces the wallet's clock, requests and texts.
+foreach(name flight_explain_wait perch_now perch_timetable perch_tx_go_around
+	quote_ask quotes_read stops_reservation trip_report trip_show_clearance
+	wallet_await_evaluator wallet_send wallet_simulate wallet_wait)
+	target_link_options(unit_trip_link PRIVATE -Wl,--wrap=${name})
+endforeach()
+target_compile_options(unit_trip_link PRIVATE -Wno-unused-parameter)
 # This one replaces the bus.
 target_link_options(unit_bundles PRIVATE
 	-Wl,--wrap=bus_receive,--wrap=bus_answer,--wrap=bus_charge)
@@ -198,7 +205,7 @@ set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
 	old_blocks waiters)
 set(tests_of_observer observer_model observer_render observer_report progress)
 set(tests_of_wallet mission tracker tracker_flights tracker_udp
-	qr trip)
+	qr trip trip_link)
 set(tests_of_web control web_feed web_ical web_preview web_shares)
 foreach(service airway controller evaluator node observer wallet web)
 	foreach(name ${tests_of_${service}})

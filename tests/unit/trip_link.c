@@ -1,0 +1,193 @@
+/* tests/unit/trip_link.c -- `fly --mavlink` with a slow or silent evaluator.
+ *
+ * The linker replaces the clock and the wallet's requests, so no test waits.
+ */
+#include "unit.h"
+
+#include "wallet/trip/trip.h"
+
+enum { NOW = 1000000, TIMEOUT_MS = 30000, DRY_RUNS_MAX = 8, MAX_PRICE = 1000 };
+
+static struct site site = {"kansai", "A", "", {355494000, 1397798000}, true};
+static struct trip trip;
+static struct perch_reservation *const landing =
+	&trip.flight.legs[LEG_LANDING].reservation;
+
+static struct fake_link {
+	time_ms now;
+	time_ms dry_run_ms[DRY_RUNS_MAX], send_ms;
+	size_t dry_runs, sent;
+	size_t taken; /* so many dry runs find their window taken */
+	bool is_silent;
+	uint64_t price;              /* per reservation */
+	struct perch_go_around move; /* the last one that was written */
+} fake;
+
+#define WRAP(type, name, ...)                                                  \
+	type __wrap_##name(__VA_ARGS__);                                       \
+	type __wrap_##name(__VA_ARGS__)
+
+WRAP(int64_t, perch_now, void)
+{
+	return fake.now;
+}
+
+WRAP(struct quotes, quotes_read, const struct wallet *wallet)
+{
+	return (struct quotes){.has_max_price = true, .max_price = MAX_PRICE};
+}
+
+WRAP(bool, quote_ask, struct wallet *wallet, const struct perch_tx *tx,
+	size_t index, struct perch_outcome *out)
+{
+	return false;
+}
+
+WRAP(bool, stops_reservation, struct wallet *wallet, const struct perch_id *id,
+	struct perch_reservation *out)
+{
+	if (!fake.is_silent)
+		*out = (struct perch_reservation){.state = PERCH_CONFIRMED,
+			.terms_count = 1,
+			.terms = {{.due = fake.price}}};
+	return !fake.is_silent;
+}
+
+WRAP(enum perch_err, perch_timetable, struct perch *client, const char *port,
+	int64_t from, uint64_t *request)
+{
+	*request = 1;
+	return PERCH_OK;
+}
+
+WRAP(bool, wallet_wait, struct wallet *wallet, uint64_t request,
+	struct perch_event *event)
+{
+	static const struct perch_timetable empty = {
+		.port = {.pads_count = 1, .pads = {{.name = "A"}}}};
+
+	event->type = PERCH_EVENT_TIMETABLE;
+	event->timetable = &empty;
+	return true;
+}
+
+WRAP(enum perch_err, perch_tx_go_around, struct perch_tx *tx,
+	const struct perch_go_around *move)
+{
+	fake.move = *move;
+	tx->op_count++;
+	return PERCH_OK;
+}
+
+WRAP(struct result, wallet_simulate, struct wallet *wallet, struct perch_tx *tx)
+{
+	static struct perch_tx_status status;
+
+	assert_true(fake.dry_runs < DRY_RUNS_MAX);
+	time_ms took = fake.dry_run_ms[fake.dry_runs++];
+	fake.now += took;
+	if (took == TIMEOUT_MS)
+		return (struct result){.exit_code = EXIT_UNKNOWN};
+
+	bool is_free = fake.dry_runs > fake.taken && fake.now < fake.move.start;
+	status.ops[tx->op_count - 1].start = is_free ? fake.move.start : 0;
+	return (struct result){.tx_status = &status};
+}
+
+WRAP(struct result, wallet_send, struct wallet *wallet, struct perch_tx *tx,
+	uint64_t *request)
+{
+	fake.now += fake.send_ms;
+	fake.sent++;
+	return (struct result){.exit_code = fake.send_ms == TIMEOUT_MS
+						    ? EXIT_UNKNOWN
+						    : EXIT_GRANTED};
+}
+
+WRAP(bool, wallet_await_evaluator, struct wallet *wallet)
+{
+	return true;
+}
+
+WRAP(void, trip_report, struct trip *self, const char *code, const char *format,
+	...)
+{
+}
+
+WRAP(void, trip_show_clearance, struct trip *self, enum leg_end end,
+	const struct site *pad)
+{
+}
+
+WRAP(void, flight_explain_wait, struct flight *flight, struct leg *leg)
+{
+}
+
+/* The aircraft is near pad A. It has booked pad B, and one more flight. */
+static void set_up(void)
+{
+	static struct wallet wallet;
+
+	fake = (struct fake_link){.now = NOW};
+	trip = (struct trip){
+		.wallet = &wallet,
+		.sites = {&site, 1},
+		.aircraft = {.landed = IN_AIR,
+			.mode = FLIGHT_RETURNING,
+			.position = site.position,
+			.home = site.position},
+		.stage.goal = {.site = &site, .since = 1},
+		.booked_count = 2,
+	};
+	*landing = (struct perch_reservation){.port = "kansai",
+		.pad = "B",
+		.start = NOW + 100000,
+		.end = NOW + 300000,
+		.state = PERCH_CONFIRMED,
+		.flags = PERCH_AIRBORNE};
+}
+AROUND_EACH(set_up, NULL);
+
+TEST(a_move_arrives_before_its_window_on_a_slow_link)
+{
+	for (time_ms delay = 0; delay <= 8000; delay += 500) {
+		set_up();
+		fake.dry_run_ms[0] = fake.dry_run_ms[1] = fake.send_ms = delay;
+		trip_serve_landing(&trip);
+		assert_int_equal(fake.sent, 1);
+		assert_true(fake.now < fake.move.start);
+	}
+}
+
+TEST(the_allowance_for_a_slow_link_shrinks_again)
+{
+	trip.latency_ms = 20000;
+	trip_serve_landing(&trip);
+	fake.now += FLIGHT_ASK_AGAIN_MS;
+	trip_serve_landing(&trip);
+	assert_int_equal(fake.move.start, fake.now + TRIP_SOON_MS);
+}
+
+TEST(a_move_on_the_booked_pad_does_not_put_off_the_emergency)
+{
+	landing->pad[0] = 'A';
+	trip.aircraft.is_battery_low = true;
+	trip.stage.goal.urgent_since = NOW - 9000;
+	trip_serve_landing(&trip);
+	assert_int_equal(fake.sent, 1);
+	assert_int_equal(trip.stage.goal.urgent_since, NOW - 9000);
+
+	fake.now += FLIGHT_ASK_AGAIN_MS;
+	trip_serve_landing(&trip);
+	assert_true(trip.flight.legs[LEG_LANDING].is_emergency);
+}
+
+TEST(nothing_is_paid_while_the_evaluator_is_stale)
+{
+	assert_true(trip_can_afford(&trip, MAX_PRICE));
+	assert_false(trip_can_afford(&trip, MAX_PRICE + 1));
+
+	trip.stage.is_stale = true;
+	assert_false(trip_can_afford(&trip, 1));
+	assert_true(trip_can_afford(&trip, 0));
+}
