@@ -191,3 +191,15 @@ TEST(nothing_is_paid_while_the_evaluator_is_stale)
 	assert_false(trip_can_afford(&trip, 1));
 	assert_true(trip_can_afford(&trip, 0));
 }
+
+TEST(nothing_is_paid_if_the_query_for_the_price_gets_no_answer)
+{
+	trip.budget.count = 1;
+	fake.price = MAX_PRICE - 100;
+	fake.is_silent = true;
+	assert_false(trip_can_afford(&trip, 101));
+
+	fake.is_silent = false;
+	assert_false(trip_can_afford(&trip, 101));
+	assert_true(trip_can_afford(&trip, 100));
+}

@@ -60,7 +60,8 @@ void trip_count_booked(struct trip *trip)
 	}
 }
 
-uint64_t trip_spent(struct trip *trip)
+/* Return false if the evaluator has not answered. */
+static bool read_prices(struct trip *trip)
 {
 	struct trip_budget *budget = &trip->budget;
 
@@ -68,16 +69,27 @@ uint64_t trip_spent(struct trip *trip)
 		struct perch_reservation r;
 
 		if (!stops_reservation(trip->wallet, &budget->open[i].id, &r))
-			break;
+			return false;
 		budget->open[i].price = trip_price_of(&r);
 		if (r.state >= PERCH_RELEASED)
 			close_expense(budget, i);
 	}
+	return true;
+}
 
+static uint64_t sum_of(const struct trip_budget *budget)
+{
 	uint64_t sum = budget->settled;
+
 	for (size_t i = 0; i < budget->count; i++)
 		sum += spent_on(&budget->open[i]);
 	return sum;
+}
+
+uint64_t trip_spent(struct trip *trip)
+{
+	(void)read_prices(trip);
+	return sum_of(&trip->budget);
 }
 
 uint64_t trip_price_left(struct trip *trip)
@@ -90,8 +102,13 @@ uint64_t trip_price_left(struct trip *trip)
 
 bool trip_can_afford(struct trip *trip, uint64_t price)
 {
-	return price == 0 || !quotes_read(trip->wallet).has_max_price ||
-	       (!trip->stage.is_stale && price <= trip_price_left(trip));
+	const struct quotes limits = quotes_read(trip->wallet);
+
+	if (price == 0 || !limits.has_max_price)
+		return true;
+	return price <= limits.max_price && !trip->stage.is_stale &&
+	       read_prices(trip) &&
+	       sum_of(&trip->budget) <= limits.max_price - price;
 }
 
 /* policy.md: newly blocked time is an extension, at `hourly_max` at most. A
