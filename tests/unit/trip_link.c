@@ -203,3 +203,47 @@ TEST(nothing_is_paid_if_the_query_for_the_price_gets_no_answer)
 	assert_false(trip_can_afford(&trip, 101));
 	assert_true(trip_can_afford(&trip, 100));
 }
+
+TEST(later_flights_are_given_back_if_both_windows_are_taken)
+{
+	fake.taken = 2;
+	trip_serve_landing(&trip);
+	assert_int_equal(trip.booked_count, 1);
+}
+
+TEST(a_slow_dry_run_costs_no_later_flight)
+{
+	fake.taken = 1;
+	fake.dry_run_ms[1] = 1100;
+	trip_serve_landing(&trip);
+	assert_int_equal(fake.sent, 1);
+	assert_int_equal(trip.booked_count, 2);
+}
+
+TEST(an_emergency_waits_for_one_unanswered_dry_run_at_most)
+{
+	for (size_t i = 0; i < DRY_RUNS_MAX; i++)
+		fake.dry_run_ms[i] = TIMEOUT_MS;
+	trip.aircraft.is_battery_low = true;
+	trip.stage.goal.urgent_since = NOW - 12000;
+	trip_serve_landing(&trip);
+	assert_true(trip.flight.legs[LEG_LANDING].is_emergency);
+	assert_int_equal(fake.dry_runs, 1);
+}
+
+TEST(no_other_move_follows_one_without_an_answer)
+{
+	fake.send_ms = TIMEOUT_MS;
+	trip_serve_landing(&trip);
+	assert_int_equal(fake.sent, 1);
+}
+
+TEST(no_other_extension_follows_one_without_an_answer)
+{
+	landing->pad[0] = 'A';
+	landing->end = NOW;
+	trip.aircraft.position = (struct position){355584000, 1397798000};
+	fake.send_ms = TIMEOUT_MS;
+	trip_serve_landing(&trip);
+	assert_int_equal(fake.sent, 1);
+}

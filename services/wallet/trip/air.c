@@ -9,6 +9,7 @@
 #include <string.h>
 
 enum {
+	SLOW_TRIES = 2, /* the first dry run measures the link */
 	EXTENSION_MS = 90000,
 	AHEAD_MS = 180000, /* a new window begins at most so long before
 			      touchdown */
@@ -77,40 +78,51 @@ static struct perch_go_around plan_move(
 
 /* A go-around to a window that is not free, or has begun, is granted, too, and
  * loses the old window. So a dry run must show the new one, and leave time for
- * the transaction. */
-static bool try_move(struct trip *trip, struct perch_tx *tx,
+ * the transaction. `tx` may have cancellations. Return an exit code. */
+static int try_move(struct trip *trip, struct perch_tx *tx,
 	struct perch_go_around move, time_ms end)
 {
 	const struct goal *goal = &trip->stage.goal;
-	time_ms began = perch_now();
+	const struct perch_tx cancels = *tx;
 	time_ms wait = goal->is_near || goal->remaining_ms < AHEAD_MS
 			       ? 0
 			       : goal->remaining_ms - AHEAD_MS;
 
-	move.start = began + TRIP_SOON_MS + trip->latency_ms + wait;
-	move.end = end;
-	if (perch_tx_go_around(tx, &move) != PERCH_OK)
-		return false;
+	for (size_t tries = 0; tries < SLOW_TRIES; tries++) {
+		time_ms began = perch_now();
 
-	struct result trial = wallet_simulate(trip->wallet, tx);
-	time_ms took = perch_now() - began;
-	if (trial.tx_status != NULL)
-		trip->latency_ms = 2 * took;
+		*tx = cancels;
+		move.start = began + TRIP_SOON_MS + trip->latency_ms + wait;
+		move.end = end;
+		if (perch_tx_go_around(tx, &move) != PERCH_OK)
+			return EXIT_REFUSED;
 
-	return trial.exit_code == EXIT_GRANTED &&
-	       trial.tx_status->ops[tx->op_count - 1].start == move.start &&
-	       perch_now() + took < move.start && trip_send(trip, tx);
+		struct result trial = wallet_simulate(trip->wallet, tx);
+		if (trial.tx_status == NULL)
+			break;
+		trip->latency_ms = 2 * (perch_now() - began);
+		if (began + trip->latency_ms >= move.start)
+			continue;
+
+		bool is_free = trial.exit_code == EXIT_GRANTED &&
+			       trial.tx_status->ops[tx->op_count - 1].start ==
+				       move.start;
+		return is_free ? trip_send(trip, tx) : EXIT_REFUSED;
+	}
+	return EXIT_UNKNOWN;
 }
 
-static bool try_extension(struct trip *trip, struct perch_tx *tx, time_ms end)
+static int try_extension(struct trip *trip, struct perch_tx *tx, time_ms end)
 {
-	return perch_tx_extend(tx, &landing_of(trip)->id, end, 0, NULL) ==
-		       PERCH_OK &&
-	       trip_try(trip, tx);
+	if (perch_tx_extend(tx, &landing_of(trip)->id, end, 0, NULL) !=
+		PERCH_OK)
+		return EXIT_REFUSED;
+	return trip_send_checked(trip, tx);
 }
 
 /* Move or extend the landing. Try a roomy window and a tight one, first with
- * the later flights and then without them. */
+ * the later flights and then without them. Only a refusal leads to the next
+ * try: a timeout does not show that a flight is in the way. */
 static bool change_window(struct trip *trip, bool is_move)
 {
 	const struct goal *goal = &trip->stage.goal;
@@ -133,9 +145,12 @@ static bool change_window(struct trip *trip, bool is_move)
 				is_move && !goal->is_near
 					? 0
 					: end + goal->site->buffers_ms);
-		if (!(is_move ? try_move(trip, &tx, move, end)
-			      : try_extension(trip, &tx, end)))
+		int code = is_move ? try_move(trip, &tx, move, end)
+				   : try_extension(trip, &tx, end);
+		if (code == EXIT_REFUSED)
 			continue;
+		if (code != EXIT_GRANTED)
+			return false;
 
 		trip->budget.settled += quote.forfeit;
 		if (tx.op_count > 1) {

@@ -32,26 +32,33 @@ bool trip_may_change(struct trip *trip)
 	return true;
 }
 
-bool trip_send(struct trip *trip, struct perch_tx *tx)
+int trip_send(struct trip *trip, struct perch_tx *tx)
 {
 	uint64_t request;
+	int code = wallet_send(trip->wallet, tx, &request).exit_code;
 
-	if (wallet_send(trip->wallet, tx, &request).exit_code != EXIT_GRANTED)
-		return false;
-	wallet_await_evaluator(trip->wallet);
-	return true;
+	if (code == EXIT_GRANTED)
+		wallet_await_evaluator(trip->wallet);
+	return code;
 }
 
-bool trip_try(struct trip *trip, struct perch_tx *tx)
+int trip_send_checked(struct trip *trip, struct perch_tx *tx)
 {
 	time_ms began = perch_now();
 	struct result trial = wallet_simulate(trip->wallet, tx);
 
-	if ((trial.exit_code == EXIT_REFUSED && trial.tx_status != NULL) ||
-		!trip_send(trip, tx))
-		return false;
-	trip->latency_ms = perch_now() - began;
-	return true;
+	if (trial.exit_code == EXIT_REFUSED && trial.tx_status != NULL)
+		return EXIT_REFUSED;
+
+	int code = trip_send(trip, tx);
+	if (code == EXIT_GRANTED)
+		trip->latency_ms = perch_now() - began;
+	return code;
+}
+
+bool trip_try(struct trip *trip, struct perch_tx *tx)
+{
+	return trip_send_checked(trip, tx) == EXIT_GRANTED;
 }
 
 /* ---- finding ---- */

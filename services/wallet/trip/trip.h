@@ -188,9 +188,11 @@ void trip_forget(struct trip *trip);
 void trip_advance(struct trip *trip);
 /* True, at most every 3 s, if a change may be tried. */
 bool trip_may_change(struct trip *trip);
-/* Send a transaction. True if it is granted. */
-bool trip_send(struct trip *trip, struct perch_tx *tx);
+/* Send a transaction. Return an exit code. */
+int trip_send(struct trip *trip, struct perch_tx *tx);
 /* The same, unless a dry run refuses it. */
+int trip_send_checked(struct trip *trip, struct perch_tx *tx);
+/* True if trip_send_checked gets the transaction granted. */
 bool trip_try(struct trip *trip, struct perch_tx *tx);
 
 /* ---- air.c ---- */
