@@ -511,7 +511,7 @@ def a_late_aircraft_books_the_desks_later_flights_again():
         one.reads("CLEARED take-off kansai/A")
 
 
-def land_before_the_mission_is_read(c, one, pad):
+def land_before_the_mission_is_read(c, one, pad, **afterwards):
     one.approach(pad)
     one.reads("CLEARED to land")
     c.processes.pop("JA1").kill()
@@ -522,7 +522,7 @@ def land_before_the_mission_is_read(c, one, pad):
     c.wait_rows("JA1", count=count + 1, leg="arrival", step="cleared")
     one.set(state=GROUND, place=PADS[pad], item=one.item + (one.mode == AUTO))
     c.wait_rows("JA1", leg="arrival", step="occupied")
-    one.set(sends_mission=True)
+    one.set(sends_mission=True, **afterwards)
 
 
 def a_restart_just_before_a_stop_keeps_the_return():
@@ -542,6 +542,26 @@ def a_restart_just_before_the_end_of_a_failsafe_books_nothing():
         land_before_the_mission_is_read(c, one.start(), "kansai/A")
         one.ends("landed_elsewhere")
         one.expect_states("occupied")
+
+
+def a_restart_books_nothing_if_the_failsafe_ends_with_the_disarming():
+    with two_ports() as c:
+        one = Pilot(c, "field", "kansai/A", "haneda/A")
+        one.leave(leg=1)
+        one.set(mode=RTL, is_failsafe=True, home=PADS["kansai/A"], item=4)
+        land_before_the_mission_is_read(c, one.start(), "kansai/A", is_armed=False,
+                                        mode=AUTO, is_failsafe=False)  # as PX4 does
+        one.ends("landed_elsewhere")
+        one.expect_states("occupied")
+
+
+def a_restart_keeps_the_return_of_a_mission_that_goes_on_in_a_failsafe():
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A", "haneda/A").start()
+        one.take_off("haneda/A")
+        land_before_the_mission_is_read(c, one, "kansai/A", is_failsafe=True)
+        one.reads("CLEARED take-off kansai/A")
+        one.expect_states("released occupied cleared confirmed")
 
 
 # The longest ones come first.
@@ -569,6 +589,8 @@ STORIES = (
     a_late_aircraft_books_the_desks_later_flights_again,
     a_restart_just_before_a_stop_keeps_the_return,
     a_restart_just_before_the_end_of_a_failsafe_books_nothing,
+    a_restart_books_nothing_if_the_failsafe_ends_with_the_disarming,
+    a_restart_keeps_the_return_of_a_mission_that_goes_on_in_a_failsafe,
 )
 
 

@@ -29,6 +29,14 @@ static bool is_on_ground(const struct trip *trip)
 	return trip->aircraft.landed == ON_GROUND;
 }
 
+/* An autopilot can be set to continue its mission in a failsafe. */
+static bool is_breaking_off(const struct aircraft_status *aircraft)
+{
+	return aircraft->mode == FLIGHT_RETURNING ||
+	       (aircraft->is_failsafe && (aircraft->mode != FLIGHT_MISSION ||
+						 !aircraft->is_armed));
+}
+
 static bool is_reserved(const struct leg *leg)
 {
 	return leg->reservation.port[0] != '\0';
@@ -60,6 +68,8 @@ static void read_aircraft(struct trip *trip)
 
 	if (!is_on_ground(trip)) {
 		trip->in_air_at = perch_now();
+		/* PX4 ends a failsafe and its mode when it disarms. */
+		stage->was_breaking_off = is_breaking_off(aircraft);
 		/* TAKEOFF begins when the motors spin up. */
 		stage->was_in_air |= aircraft->landed != TAKEOFF ||
 				     flight_has_left(&trip->flight);
@@ -511,7 +521,7 @@ static bool is_plan_missing(struct trip *trip)
 		return false;
 	if (aircraft->mission.status == MISSION_UNREAD)
 		return true;
-	if (aircraft->is_failsafe || aircraft->mode == FLIGHT_RETURNING ||
+	if (trip->stage.was_breaking_off || is_breaking_off(aircraft) ||
 		aircraft->leg == 0 ||
 		aircraft->leg >= aircraft->mission.leg_count ||
 		!trip->flight.legs[LEG_LANDING].was_on_pad)

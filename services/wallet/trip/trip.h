@@ -33,7 +33,8 @@ struct trip_stage {
 	bool is_followed; /* `flight` has the reservations of booked[0] */
 	bool is_unwanted; /* the mission has changed, and needs others */
 	bool was_in_air, was_off;
-	bool is_resting; /* a planned stop needs no clearance yet */
+	bool was_breaking_off; /* its mission, when last seen in the air */
+	bool is_resting;       /* a planned stop needs no clearance yet */
 	bool is_down;  /* last seen disarmed on the ground, after its flight */
 	bool is_stale; /* the evaluator is silent, or behind the nodes */
 	unsigned generation; /* the mission for which `booked` was read */
