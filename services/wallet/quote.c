@@ -310,7 +310,7 @@ static bool has_price(struct wallet *wallet, const struct perch_tx *tx)
 }
 
 /* False: no answer. `out` is zero if the operation has no quote. */
-static bool request_quote(struct wallet *wallet, const struct perch_tx *tx,
+bool quote_request(struct wallet *wallet, const struct perch_tx *tx,
 	size_t index, struct perch_outcome *out)
 {
 	struct perch_key self = perch_self(wallet->client);
@@ -339,7 +339,7 @@ static const char *agree_turnaround(
 	if (last == 0 || last >= QUOTES_MAX ||
 		tx->ops[last].kind != PERCH_OP_EXTEND)
 		return NULL;
-	if (!request_quote(wallet, tx, last, &quote))
+	if (!quote_request(wallet, tx, last, &quote))
 		return wallet_localize(wallet,
 			"the evaluator has not named the price of the "
 			"turnaround, so nothing has changed; try again");
@@ -418,7 +418,7 @@ int quotes_submit(struct wallet *wallet, struct perch_tx *tx)
 bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 	struct perch_outcome *out)
 {
-	return request_quote(wallet, tx, index, out) && out->has_quote;
+	return quote_request(wallet, tx, index, out) && out->has_quote;
 }
 
 void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx)

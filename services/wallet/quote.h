@@ -57,8 +57,11 @@ int quotes_submit(struct wallet *wallet, struct perch_tx *tx);
  * air waits for no quote: without limits, those of its booking hold. */
 void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx);
 
-/* Ask the evaluator for the quote of an operation. False: it
- * has none, or does not answer. */
+/* Ask the evaluator for the quote of an operation. False: it does not answer,
+ * and `out` is unchanged. */
+bool quote_request(struct wallet *wallet, const struct perch_tx *tx,
+	size_t index, struct perch_outcome *out);
+/* The same, but also false if the operation has no quote. */
 bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 	struct perch_outcome *out);
 

@@ -15,7 +15,7 @@ static struct perch_reservation *const landing =
 
 static struct fake_link {
 	time_ms now;
-	time_ms dry_run_ms[DRY_RUNS_MAX], send_ms;
+	time_ms dry_run_ms[DRY_RUNS_MAX], send_ms, price_ms, quote_ms;
 	size_t dry_runs, sent;
 	size_t taken; /* so many dry runs find their window taken */
 	bool is_silent;
@@ -37,15 +37,17 @@ WRAP(struct quotes, quotes_read, const struct wallet *wallet)
 	return (struct quotes){.has_max_price = true, .max_price = MAX_PRICE};
 }
 
-WRAP(bool, quote_ask, struct wallet *wallet, const struct perch_tx *tx,
+WRAP(bool, quote_request, struct wallet *wallet, const struct perch_tx *tx,
 	size_t index, struct perch_outcome *out)
 {
+	fake.now += fake.quote_ms;
 	return false;
 }
 
 WRAP(bool, stops_reservation, struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out)
 {
+	fake.now += fake.price_ms;
 	if (!fake.is_silent)
 		*out = (struct perch_reservation){.state = PERCH_CONFIRMED,
 			.terms_count = 1,
@@ -126,7 +128,7 @@ WRAP(void, flight_explain_wait, struct flight *flight, struct leg *leg)
 /* The aircraft is near pad A. It has booked pad B, and one more flight. */
 static void set_up(void)
 {
-	static struct wallet wallet;
+	static struct wallet wallet = {.timeout_ms = TIMEOUT_MS};
 
 	fake = (struct fake_link){.now = NOW};
 	trip = (struct trip){
@@ -144,7 +146,9 @@ static void set_up(void)
 		.start = NOW + 100000,
 		.end = NOW + 300000,
 		.state = PERCH_CONFIRMED,
-		.flags = PERCH_AIRBORNE};
+		.flags = PERCH_AIRBORNE,
+		.terms_count = 1,
+		.terms = {{.due = 300}}};
 }
 AROUND_EACH(set_up, NULL);
 
@@ -246,4 +250,50 @@ TEST(no_other_extension_follows_one_without_an_answer)
 	fake.send_ms = TIMEOUT_MS;
 	trip_serve_landing(&trip);
 	assert_int_equal(fake.sent, 1);
+}
+
+TEST(an_emergency_waits_for_one_unanswered_price_or_quote_at_most)
+{
+	for (size_t prices = 0; prices < 2; prices++) {
+		set_up();
+		trip.budget.count = prices;
+		fake.is_silent = true;
+		fake.price_ms = fake.quote_ms = fake.dry_run_ms[0] = TIMEOUT_MS;
+		trip.aircraft.is_battery_low = true;
+		trip.stage.goal.urgent_since = NOW - 12000;
+		trip_serve_landing(&trip);
+		assert_true(trip.flight.legs[LEG_LANDING].is_emergency);
+		assert_int_equal(fake.now, NOW + TIMEOUT_MS);
+	}
+}
+
+TEST(a_landing_moves_at_an_unknown_price_and_bids_nothing)
+{
+	trip.budget.count = 1;
+	fake.is_silent = true;
+	trip_serve_landing(&trip);
+	assert_int_equal(fake.sent, 1);
+	assert_int_equal(fake.move.price_max, 0);
+	assert_int_equal(trip.budget.settled, 300);
+}
+
+TEST(a_move_counts_if_it_may_have_been_granted)
+{
+	fake.taken = 4;
+	fake.send_ms = TIMEOUT_MS;
+	trip_serve_landing(&trip);
+	assert_int_equal(trip.budget.settled, 0);
+
+	fake.now += FLIGHT_ASK_AGAIN_MS;
+	trip_serve_landing(&trip);
+	assert_int_equal(trip.budget.settled, 300);
+}
+
+TEST(an_emergency_counts_if_it_may_have_been_granted)
+{
+	fake.send_ms = TIMEOUT_MS;
+	trip.stage.is_stale = trip.aircraft.is_battery_low = true;
+	trip.stage.goal.urgent_since = NOW - 12000;
+	trip_serve_landing(&trip);
+	assert_int_equal(trip.budget.settled, 300);
 }

@@ -48,39 +48,67 @@ static bool is_pad_ready(struct trip *trip, const struct site *site)
 	return false;
 }
 
-/* Return a move to the goal, with the rest of --max-price as its bid. `quote`
- * has its currency, and gets the price that stays due for the old window. */
-static struct perch_go_around plan_move(
-	struct trip *trip, struct perch_outcome *quote)
+static bool has_timed_out(const struct trip *trip, time_ms began)
+{
+	return perch_now() - began >= trip->wallet->timeout_ms;
+}
+
+/* Plan a move to the goal, with the rest of --max-price as its bid. `quote` has
+ * its currency, and gets the price that stays due for the old window.
+ *
+ * An aircraft must land, so unknown amounts prevent no move: it then bids
+ * nothing, and the whole old window counts. Return false only after a timeout,
+ * because more queries would delay an emergency. */
+static bool plan_move(struct trip *trip, struct perch_go_around *out,
+	struct perch_outcome *quote)
 {
 	const struct quotes limits = quotes_read(trip->wallet);
 	struct perch_go_around move = {
 		.reservation = &landing_of(trip)->id,
 		.port = trip->stage.goal.site->port,
 		.pad = trip->stage.goal.site->pad,
-		.start = perch_now() + TRIP_SOON_MS,
-		.end = perch_now() + AHEAD_MS,
-		.price_max = trip_price_left(trip),
 		.hourly_max = limits.has_max_hourly ? limits.max_hourly
 						    : limits.max_price,
 		.currency = quote->currency,
 	};
 	struct perch_tx tx;
+	time_ms began = perch_now();
+
+	if (!trip_price_left(trip, &move.price_max) &&
+		has_timed_out(trip, began))
+		return false;
 
 	/* The ledger would take a limit without a currency for 0. */
+	began = perch_now();
+	move.start = began + TRIP_SOON_MS + trip->latency_ms;
+	move.end = move.start + AHEAD_MS;
 	perch_tx_start(&tx, PERCH_ALL);
-	if (limits.has_max_price && perch_tx_go_around(&tx, &move) == PERCH_OK)
-		(void)quote_ask(trip->wallet, &tx, 0, quote);
+	if (limits.has_max_price &&
+		perch_tx_go_around(&tx, &move) == PERCH_OK &&
+		!quote_request(trip->wallet, &tx, 0, quote)) {
+		if (has_timed_out(trip, began))
+			return false;
+		quote->forfeit = trip_price_of(landing_of(trip));
+	}
+
 	if (limits.currency[0] != '\0')
 		memcpy(quote->currency, limits.currency, CURRENCY_SIZE);
-	return move;
+	*out = move;
+	return true;
+}
+
+/* A transaction without an answer may still be granted, so it counts, too. */
+static void count_forfeit(struct trip *trip, int code, uint64_t forfeit)
+{
+	if (code != EXIT_REFUSED)
+		trip->budget.settled += forfeit;
 }
 
 /* A go-around to a window that is not free, or has begun, is granted, too, and
  * loses the old window. So a dry run must show the new one, and leave time for
  * the transaction. `tx` may have cancellations. Return an exit code. */
 static int try_move(struct trip *trip, struct perch_tx *tx,
-	struct perch_go_around move, time_ms end)
+	struct perch_go_around move, time_ms end, uint64_t forfeit)
 {
 	const struct goal *goal = &trip->stage.goal;
 	const struct perch_tx cancels = *tx;
@@ -107,7 +135,10 @@ static int try_move(struct trip *trip, struct perch_tx *tx,
 		bool is_free = trial.exit_code == EXIT_GRANTED &&
 			       trial.tx_status->ops[tx->op_count - 1].start ==
 				       move.start;
-		return is_free ? trip_send(trip, tx) : EXIT_REFUSED;
+		int code = is_free ? trip_send(trip, tx) : EXIT_REFUSED;
+
+		count_forfeit(trip, code, forfeit);
+		return code;
 	}
 	return EXIT_UNKNOWN;
 }
@@ -130,8 +161,8 @@ static bool change_window(struct trip *trip, bool is_move)
 	struct perch_go_around move = {0};
 	struct perch_tx tx;
 
-	if (is_move)
-		move = plan_move(trip, &quote);
+	if (is_move && !plan_move(trip, &move, &quote))
+		return false;
 
 	for (size_t i = 0; i < (trip->booked_count > 1 ? 4 : 2); i++) {
 		time_ms end = perch_now() + goal->remaining_ms + GOAL_SPARE_MS +
@@ -145,14 +176,14 @@ static bool change_window(struct trip *trip, bool is_move)
 				is_move && !goal->is_near
 					? 0
 					: end + goal->site->buffers_ms);
-		int code = is_move ? try_move(trip, &tx, move, end)
-				   : try_extension(trip, &tx, end);
+		int code =
+			is_move ? try_move(trip, &tx, move, end, quote.forfeit)
+				: try_extension(trip, &tx, end);
 		if (code == EXIT_REFUSED)
 			continue;
 		if (code != EXIT_GRANTED)
 			return false;
 
-		trip->budget.settled += quote.forfeit;
 		if (tx.op_count > 1) {
 			trip->booked_count = 1;
 			trip_report(trip, "given_back",
@@ -175,14 +206,16 @@ static bool declare_emergency(struct trip *trip)
 
 	perch_tx_start(&tx, PERCH_ALL);
 	if (perch_tx_declare_emergency(&tx, &landing_of(trip)->id, site->port,
-		    site->pad) != PERCH_OK ||
-		wallet_send(trip->wallet, &tx, &request).exit_code !=
-			EXIT_GRANTED)
+		    site->pad) != PERCH_OK)
 		return false;
-	trip->flight.legs[LEG_LANDING].is_emergency = true;
 
 	/* An emergency has no quote, and the old window can stay due. */
-	trip->budget.settled += trip_price_of(landing_of(trip));
+	int code = wallet_send(trip->wallet, &tx, &request).exit_code;
+	count_forfeit(trip, code, trip_price_of(landing_of(trip)));
+	if (code != EXIT_GRANTED)
+		return false;
+
+	trip->flight.legs[LEG_LANDING].is_emergency = true;
 	return true;
 }
 

@@ -463,13 +463,15 @@ static void on_send(void *context, const struct perch_tx *tx)
 	trip_add_own(context, &tx->id);
 }
 
-static struct quotes booking_limits(struct trip *trip)
+/* Return false if the mission's price is unknown. */
+static bool read_limits(struct trip *trip, struct quotes *out)
 {
 	struct quotes limits = quotes_read(trip->wallet);
 
 	/* An aircraft in the air must land, whatever its mission has cost. */
-	if (limits.has_max_price && !trip->stage.was_in_air)
-		limits.spent = trip_spent(trip);
+	if (limits.has_max_price && !trip->stage.was_in_air &&
+		!trip_spent(trip, &limits.spent))
+		return false;
 	/* An armed aircraft cannot wait for an answer on the terminal. */
 	if (!limits.has_max_price && trip->aircraft.is_armed &&
 		quotes_would_ask(trip->wallet))
@@ -478,7 +480,8 @@ static struct quotes booking_limits(struct trip *trip)
 	limits.may_wait = on_question;
 	limits.will_send = on_send;
 	limits.context = trip;
-	return limits;
+	*out = limits;
+	return true;
 }
 
 /* Book the hops from `first` on, at `depart` or the next free time. `stay`: the
@@ -493,7 +496,13 @@ static int book_route(struct trip *trip, struct trip_route *route, size_t first,
 	struct result result;
 	uint64_t request;
 
-	booking.quotes = booking_limits(trip);
+	if (!read_limits(trip, &booking.quotes)) {
+		trip->stage.change_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
+		trip_status(trip, "not_cleared",
+			N_("NOT cleared: no answer from the ledger"));
+		return EXIT_UNKNOWN;
+	}
+
 	for (size_t tries = 0; tries < BOOKING_TRIES; tries++) {
 		time_ms began = perch_now();
 
@@ -622,26 +631,34 @@ void trip_book_landing(struct trip *trip)
 	}
 }
 
-/* Add the longest time that is free and within the limit. */
-static void extend_stay(struct trip *trip, struct perch_reservation *stay)
+/* Add the longest time that is free and within the limit. Return false if an
+ * answer is missing, so that another try is needed. */
+static bool extend_stay(struct trip *trip, struct perch_reservation *stay)
 {
 	const struct quotes limits = quotes_read(trip->wallet);
 	const char *currency = limits.currency[0] != '\0'
 				       ? limits.currency
 				       : stay->terms->rate->currency;
-	uint64_t left = trip_price_left(trip);
 	struct perch_tx tx;
+	uint64_t left;
+
+	if (!trip_price_left(trip, &left))
+		return false;
 
 	for (time_ms more = BATTERY_CHANGE_MS; more >= SHORTEST_STAY_MS;
 		more /= 2) {
 		perch_tx_start(&tx, PERCH_ALL);
 		if (perch_tx_extend(&tx, &stay->id, stay->end + more, left,
-			    currency) == PERCH_OK &&
-			trip_try(trip, &tx)) {
+			    currency) != PERCH_OK)
+			break;
+
+		int code = trip_send_checked(trip, &tx);
+		if (code == EXIT_GRANTED)
 			stay->end += more;
-			return;
-		}
+		if (code != EXIT_REFUSED)
+			return code == EXIT_GRANTED;
 	}
+	return true;
 }
 
 void trip_extend_stay(struct trip *trip)
@@ -659,8 +676,8 @@ void trip_extend_stay(struct trip *trip)
 		return;
 
 	/* A parked aircraft has an `until`, and does not overstay. */
-	if (stay->until == 0)
-		extend_stay(trip, stay);
+	if (stay->until == 0 && !extend_stay(trip, stay))
+		return;
 	trip_show_stay(trip);
 	*stay = (struct perch_reservation){0};
 }

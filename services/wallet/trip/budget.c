@@ -60,8 +60,7 @@ void trip_count_booked(struct trip *trip)
 	}
 }
 
-/* Return false if the evaluator has not answered. */
-static bool read_prices(struct trip *trip)
+bool trip_spent(struct trip *trip, uint64_t *out)
 {
 	struct trip_budget *budget = &trip->budget;
 
@@ -74,41 +73,31 @@ static bool read_prices(struct trip *trip)
 		if (r.state >= PERCH_RELEASED)
 			close_expense(budget, i);
 	}
+
+	*out = budget->settled;
+	for (size_t i = 0; i < budget->count; i++)
+		*out += spent_on(&budget->open[i]);
 	return true;
 }
 
-static uint64_t sum_of(const struct trip_budget *budget)
+bool trip_price_left(struct trip *trip, uint64_t *out)
 {
-	uint64_t sum = budget->settled;
+	uint64_t limit = quotes_read(trip->wallet).max_price, spent = 0;
 
-	for (size_t i = 0; i < budget->count; i++)
-		sum += spent_on(&budget->open[i]);
-	return sum;
-}
-
-uint64_t trip_spent(struct trip *trip)
-{
-	(void)read_prices(trip);
-	return sum_of(&trip->budget);
-}
-
-uint64_t trip_price_left(struct trip *trip)
-{
-	uint64_t limit = quotes_read(trip->wallet).max_price;
-	uint64_t spent = limit > 0 ? trip_spent(trip) : 0;
-
-	return limit > spent ? limit - spent : 0;
+	if (limit > 0 && !trip_spent(trip, &spent))
+		return false;
+	*out = limit > spent ? limit - spent : 0;
+	return true;
 }
 
 bool trip_can_afford(struct trip *trip, uint64_t price)
 {
-	const struct quotes limits = quotes_read(trip->wallet);
+	uint64_t left;
 
-	if (price == 0 || !limits.has_max_price)
+	if (price == 0 || !quotes_read(trip->wallet).has_max_price)
 		return true;
-	return price <= limits.max_price && !trip->stage.is_stale &&
-	       read_prices(trip) &&
-	       sum_of(&trip->budget) <= limits.max_price - price;
+	return !trip->stage.is_stale && trip_price_left(trip, &left) &&
+	       price <= left;
 }
 
 /* policy.md: newly blocked time is an extension, at `hourly_max` at most. A

@@ -146,11 +146,10 @@ uint64_t trip_price_of(const struct perch_reservation *r);
 void trip_count(struct trip *trip, const struct perch_reservation *r);
 /* The same for all of `booked`. */
 void trip_count_booked(struct trip *trip);
-/* Ask the evaluator for the mission's price. Without an answer, the last known
- * amounts count. */
-uint64_t trip_spent(struct trip *trip);
-/* Return the rest of --max-price, or 0 without that option. */
-uint64_t trip_price_left(struct trip *trip);
+/* Ask the evaluator for the mission's price. False: it has not answered. */
+bool trip_spent(struct trip *trip, uint64_t *out);
+/* The same for the rest of --max-price, which is 0 without that option. */
+bool trip_price_left(struct trip *trip, uint64_t *out);
 /* True if --max-price permits this much more, or is not given. While the
  * evaluator is silent or behind, the mission's price is unknown. */
 bool trip_can_afford(struct trip *trip, uint64_t price);
