@@ -131,7 +131,8 @@ void wallet_read(struct wallet *wallet, int argc, char **argv)
 	for (const struct setting *s = wallet->settings; s->name != NULL; s++)
 		wallet->is_dry_run |= strcmp(s->name, "dry-run") == 0 &&
 				      options_flag(&wallet->options, s->name);
-	wallet->timeout_ms = wallet_duration(wallet, "timeout");
+	wallet->timeout_ms = wallet->tx_timeout_ms =
+		wallet_duration(wallet, "timeout");
 	if (wallet->timeout_ms <= 0)
 		wallet_refuse(
 			wallet, "--timeout", "expected a duration like 10s");

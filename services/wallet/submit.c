@@ -21,7 +21,7 @@ enum {
  * reverted. */
 static void extend_validity(const struct wallet *wallet, struct perch_tx *tx)
 {
-	int64_t valid = wallet->timeout_ms;
+	int64_t valid = wallet->tx_timeout_ms;
 
 	if (tx->valid_until != 0 || valid <= PERCH_VALID_MS)
 		return;
@@ -238,7 +238,9 @@ struct result wallet_send(
 		return wallet_simulate(wallet, tx);
 
 	extend_validity(wallet, tx);
+	perch_set_timeout(wallet->client, wallet->tx_timeout_ms);
 	err = perch_submit(wallet->client, tx, wallet->wait, request);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
 	if (err != PERCH_OK) {
 		result = unknown_result(
 			wallet, tx, err, perch_err_name(err), NULL);

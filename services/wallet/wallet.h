@@ -32,7 +32,8 @@ struct wallet {
 			  */
 	bool has_default_height; /* the wallet has chosen the height of a plan
 				  */
-	int64_t timeout_ms;
+	int64_t tx_timeout_ms;   /* --timeout */
+	int64_t timeout_ms;      /* for queries: the same, or less in a trip */
 	const struct perch_network *network; /* owned and updated by `client` */
 	bool has_key;
 	bool has_evaluator;

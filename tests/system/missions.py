@@ -298,6 +298,14 @@ def a_silent_evaluator_and_a_cancelled_return():
         one.expect_states("released occupied cancelled cancelled")
 
 
+def a_long_timeout_does_not_block_the_wallet():
+    with two_ports() as c:
+        one = Pilot(c, "field", "field").start("--timeout=1h")
+        one.reads("uses no pad")
+        with frozen(c, "evaluator"):
+            one.reads("NOT cleared: no answer from the ledger", 20)
+
+
 def a_restart_a_slow_pilot_and_a_price():
     with two_ports() as c:
         one = Pilot(c, "haneda/A", "kansai/B").start("--depart=+20m")
@@ -579,6 +587,7 @@ STORIES = (
     a_silent_evaluator_and_a_cancelled_return,
     a_booking_without_an_answer_is_given_back,
     a_stop_keeps_the_price_limit,
+    a_long_timeout_does_not_block_the_wallet,
     unused_flights_are_given_back_after_an_outage,
     a_port_moves_a_holding_aircraft,
     a_lost_landing_costs_the_desk_no_later_flight,

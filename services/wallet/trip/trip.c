@@ -18,6 +18,7 @@ enum {
 	CHANGED_MS = 3000, /* a shorter difference from the booking is noise */
 	DOWN_MS = 8000,    /* by then, a port has reported a landing */
 	HISTORY_MS = 8000, /* a silent evaluator delays a round by so much */
+	QUERY_MS = 10000,  /* the default of --timeout */
 	UNREPORTED_MS = 120000,
 	COMPARE_MS = 2000, /* between two checks of the evaluator's height */
 	BEHIND_MS = 6000,
@@ -659,6 +660,15 @@ static bool await_pilot(struct trip *trip)
 	return false;
 }
 
+/* The loop waits for each answer. So a silent evaluator would delay a request
+ * to land, or an emergency, by all of a long --timeout. */
+static void limit_queries(struct wallet *wallet)
+{
+	if (wallet->timeout_ms > QUERY_MS)
+		wallet->timeout_ms = QUERY_MS;
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+}
+
 int trip_run(struct wallet *wallet)
 {
 	static struct trip trip;
@@ -673,6 +683,7 @@ int trip_run(struct wallet *wallet)
 		code = flight_check_history(wallet);
 
 	if (code == EXIT_GRANTED) {
+		limit_queries(wallet);
 		trip.autopilot = autopilot_open(&wallet->options);
 		do
 			code = fly_mission(&trip);
