@@ -170,7 +170,7 @@ target_link_options(unit_other_half PRIVATE
 # This one replaces the wallet's clock, requests and texts.
 foreach(name flight_explain_wait perch_now perch_timetable perch_tx_go_around
 	quote_request quotes_read stops_reservation trip_report trip_show_clearance
-	wallet_await_evaluator wallet_send wallet_simulate wallet_wait)
+	wallet_check_evaluator wallet_send wallet_simulate wallet_wait)
 	target_link_options(unit_trip_link PRIVATE -Wl,--wrap=${name})
 endforeach()
 target_compile_options(unit_trip_link PRIVATE -Wno-unused-parameter)

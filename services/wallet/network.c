@@ -205,35 +205,44 @@ bool wallet_wait(
  * final height and waits until the evaluator has reached it. It waits for a
  * part of --timeout only, and then reads all the same: every answer names its
  * height, so an old one can be recognised. */
-bool wallet_await_evaluator(struct wallet *wallet)
+static int64_t catch_up_ms(const struct wallet *wallet)
+{
+	int64_t part = wallet->timeout_ms / CATCH_UP_PART;
+
+	return part > CATCH_UP_MS ? part : CATCH_UP_MS;
+}
+
+bool wallet_check_evaluator(struct wallet *wallet)
 {
 	static const struct perch_key nobody = {{0}};
 	struct perch_event event;
-	uint64_t request, height = 0;
-	int64_t wait_ms = wallet->timeout_ms / CATCH_UP_PART, until;
-	bool is_level = true;
+	uint64_t request;
 
-	if (wait_ms < CATCH_UP_MS)
-		wait_ms = CATCH_UP_MS;
-	perch_set_timeout(wallet->client, wait_ms);
-	if (perch_ask_head(wallet->client, false, &request) == PERCH_OK &&
-		wallet_wait(wallet, request, &event) &&
-		event.type == PERCH_EVENT_HEAD)
-		height = event.head->final_height;
-	until = perch_now() + wait_ms;
+	if (perch_ask_head(wallet->client, false, &request) != PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_HEAD)
+		return false;
+
+	uint64_t height = event.head->final_height;
+	int64_t until = perch_now() + catch_up_ms(wallet);
 	while (height > 0 && perch_now() < until) {
 		if (perch_history(wallet->client, NULL, &nobody, NULL, 0,
 			    &request) != PERCH_OK ||
 			!wallet_wait(wallet, request, &event) ||
 			event.type != PERCH_EVENT_HISTORY)
-			break;
-		is_level = event.history->as_of.height >= height;
-		if (is_level)
-			break;
+			return false;
+		if (event.history->as_of.height >= height)
+			return true;
 		perch_next(wallet->client, &event, CATCH_UP_STEP_MS);
 	}
+	return height == 0;
+}
+
+void wallet_await_evaluator(struct wallet *wallet)
+{
+	perch_set_timeout(wallet->client, catch_up_ms(wallet));
+	(void)wallet_check_evaluator(wallet);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
-	return is_level;
 }
 
 int wallet_close(struct wallet *wallet, int code)

@@ -119,8 +119,11 @@ void wallet_prefer(struct wallet *wallet);
 bool wallet_wait(
 	struct wallet *wallet, uint64_t request, struct perch_event *event);
 /* Wait until the evaluator has reached the nodes' final height, for at most a
- * tenth of --timeout or 1 s, whichever is longer. False: it is behind. */
-bool wallet_await_evaluator(struct wallet *wallet);
+ * tenth of --timeout or 1 s, whichever is longer. */
+void wallet_await_evaluator(struct wallet *wallet);
+/* The same, with the whole timeout for each query. True only if the answers
+ * show that the evaluator has that height. */
+bool wallet_check_evaluator(struct wallet *wallet);
 /* Disconnect, and return `code`. Print a warning if the list of the network's
  * current nodes could not be saved. */
 int wallet_close(struct wallet *wallet, int code);

@@ -298,6 +298,16 @@ def a_silent_evaluator_and_a_cancelled_return():
         one.expect_states("released occupied cancelled cancelled")
 
 
+def an_evaluator_alone_clears_no_take_off():
+    """Without a node, the wallet cannot tell whether it misses a revocation."""
+    with two_ports() as c:
+        one = Pilot(c, "haneda/A", "kansai/A").start()
+        one.reads("CLEARED take-off")
+        with frozen(c, c.json["nodes"][0]["name"]):
+            one.reads("NOT cleared: no answer from the ledger", 20)
+        one.reads("CLEARED take-off")
+
+
 def a_long_timeout_does_not_block_the_wallet():
     with two_ports() as c:
         one = Pilot(c, "field", "field").start("--timeout=1h")
@@ -587,6 +597,7 @@ STORIES = (
     a_silent_evaluator_and_a_cancelled_return,
     a_booking_without_an_answer_is_given_back,
     a_stop_keeps_the_price_limit,
+    an_evaluator_alone_clears_no_take_off,
     a_long_timeout_does_not_block_the_wallet,
     unused_flights_are_given_back_after_an_outage,
     a_port_moves_a_holding_aircraft,

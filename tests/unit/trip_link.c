@@ -106,7 +106,7 @@ WRAP(struct result, wallet_send, struct wallet *wallet, struct perch_tx *tx,
 						    : EXIT_GRANTED};
 }
 
-WRAP(bool, wallet_await_evaluator, struct wallet *wallet)
+WRAP(bool, wallet_check_evaluator, struct wallet *wallet)
 {
 	return true;
 }

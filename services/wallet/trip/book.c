@@ -38,7 +38,7 @@ int trip_send(struct trip *trip, struct perch_tx *tx)
 	int code = wallet_send(trip->wallet, tx, &request).exit_code;
 
 	if (code == EXIT_GRANTED)
-		wallet_await_evaluator(trip->wallet);
+		(void)wallet_check_evaluator(trip->wallet);
 	return code;
 }
 
@@ -74,7 +74,7 @@ static bool has_caught_up(struct trip *trip)
 {
 	struct perch_reservation last;
 
-	if (!wallet_await_evaluator(trip->wallet))
+	if (!wallet_check_evaluator(trip->wallet))
 		return false;
 	if (trip->has_new_booking &&
 		stops_reservation(trip->wallet, &trip->new_booking, &last))

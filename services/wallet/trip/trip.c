@@ -114,7 +114,7 @@ static void verify(struct trip *trip, enum leg_end end)
 static bool is_evaluator_behind(struct trip *trip)
 {
 	if (perch_now() >= trip->current_at + COMPARE_MS &&
-		wallet_await_evaluator(trip->wallet))
+		wallet_check_evaluator(trip->wallet))
 		trip->current_at = perch_now();
 	return perch_now() >= trip->current_at + BEHIND_MS;
 }
