@@ -199,12 +199,6 @@ bool wallet_wait(
 	return err == PERCH_OK;
 }
 
-/*~ A user who has just reserved a pad must see the reservation. But the
- * evaluator executes a final block a moment later than the nodes, so its answer
- * could be too old. Before a read, the wallet therefore asks a node for the
- * final height and waits until the evaluator has reached it. It waits for a
- * part of --timeout only, and then reads all the same: every answer names its
- * height, so an old one can be recognised. */
 static int64_t catch_up_ms(const struct wallet *wallet)
 {
 	int64_t part = wallet->timeout_ms / CATCH_UP_PART;
@@ -238,6 +232,12 @@ bool wallet_check_evaluator(struct wallet *wallet)
 	return height == 0;
 }
 
+/*~ A user who has just reserved a pad must see the reservation. But the
+ * evaluator executes a final block a moment later than the nodes, so its answer
+ * could be too old. Before a read, the wallet therefore asks a node for the
+ * final height and waits until the evaluator has reached it. It waits for a
+ * part of --timeout only, and then reads all the same: every answer names its
+ * height, so an old one can be recognised. */
 void wallet_await_evaluator(struct wallet *wallet)
 {
 	perch_set_timeout(wallet->client, catch_up_ms(wallet));

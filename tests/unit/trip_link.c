@@ -16,7 +16,7 @@ static struct perch_reservation *const landing =
 static struct fake_link {
 	time_ms now;
 	time_ms dry_run_ms[DRY_RUNS_MAX], send_ms, price_ms, quote_ms;
-	size_t dry_runs, sent;
+	size_t dry_runs, sent, granted;
 	size_t taken; /* so many dry runs find their window taken */
 	bool is_silent;
 	uint64_t price;              /* per reservation */
@@ -50,6 +50,7 @@ WRAP(bool, stops_reservation, struct wallet *wallet, const struct perch_id *id,
 	fake.now += fake.price_ms;
 	if (!fake.is_silent)
 		*out = (struct perch_reservation){.state = PERCH_CONFIRMED,
+			.start = landing->start,
 			.terms_count = 1,
 			.terms = {{.due = fake.price}}};
 	return !fake.is_silent;
@@ -101,9 +102,13 @@ WRAP(struct result, wallet_send, struct wallet *wallet, struct perch_tx *tx,
 {
 	fake.now += fake.send_ms;
 	fake.sent++;
-	return (struct result){.exit_code = fake.send_ms == TIMEOUT_MS
-						    ? EXIT_UNKNOWN
-						    : EXIT_GRANTED};
+	if (fake.send_ms == TIMEOUT_MS)
+		return (struct result){.exit_code = EXIT_UNKNOWN};
+	if (tx->valid_until != 0 && fake.now > tx->valid_until)
+		return (struct result){.exit_code = EXIT_REFUSED};
+
+	fake.granted++;
+	return (struct result){.exit_code = EXIT_GRANTED};
 }
 
 WRAP(bool, wallet_check_evaluator, struct wallet *wallet)
@@ -277,23 +282,45 @@ TEST(a_landing_moves_at_an_unknown_price_and_bids_nothing)
 	assert_int_equal(trip.budget.settled, 300);
 }
 
-TEST(a_move_counts_if_it_may_have_been_granted)
+static void assert_spent(uint64_t expected)
 {
-	fake.taken = 4;
-	fake.send_ms = TIMEOUT_MS;
-	trip_serve_landing(&trip);
-	assert_int_equal(trip.budget.settled, 0);
+	uint64_t spent;
 
-	fake.now += FLIGHT_ASK_AGAIN_MS;
-	trip_serve_landing(&trip);
-	assert_int_equal(trip.budget.settled, 300);
+	assert_true(trip_spent(&trip, &spent));
+	assert_int_equal(spent, expected);
 }
 
-TEST(an_emergency_counts_if_it_may_have_been_granted)
+static void assert_counts_once_when_granted(void)
 {
+	trip.budget.count = 1;
 	fake.send_ms = TIMEOUT_MS;
+	for (int i = 0; i < 3; i++)
+		trip_serve_landing(&trip);
+	assert_int_equal(fake.sent, 3);
+	assert_spent(0);
+
+	landing->start = fake.now;
+	assert_spent(300);
+	assert_spent(300);
+}
+
+TEST(unanswered_moves_count_once_when_the_ledger_shows_one)
+{
+	assert_counts_once_when_granted();
+}
+
+TEST(unanswered_emergencies_count_once_when_the_ledger_shows_one)
+{
 	trip.stage.is_stale = trip.aircraft.is_battery_low = true;
 	trip.stage.goal.urgent_since = NOW - 12000;
-	trip_serve_landing(&trip);
-	assert_int_equal(trip.budget.settled, 300);
+	assert_counts_once_when_granted();
+}
+
+TEST(a_late_move_expires_and_the_next_one_gets_more_time)
+{
+	fake.send_ms = 5000;
+	while (fake.granted == 0)
+		trip_serve_landing(&trip);
+	assert_true(fake.now < fake.move.start);
+	assert_int_equal(trip.booked_count, 2);
 }

@@ -97,11 +97,25 @@ static bool plan_move(struct trip *trip, struct perch_go_around *out,
 	return true;
 }
 
-/* A transaction without an answer may still be granted, so it counts, too. */
-static void count_forfeit(struct trip *trip, int code, uint64_t forfeit)
+/* The move expires before its window begins, and before the next one is sent.
+ * Its dry run has passed, so a failure does not show that a flight is in the
+ * way. */
+static int send_move(
+	struct trip *trip, struct perch_tx *tx, time_ms start, uint64_t forfeit)
 {
-	if (code != EXIT_REFUSED)
-		trip->budget.settled += forfeit;
+	time_ms timeout_ms = trip->wallet->timeout_ms;
+
+	tx->valid_until = perch_now() + timeout_ms;
+	if (tx->valid_until >= start)
+		tx->valid_until = start - 1;
+	int code = trip_send(trip, tx);
+	trip_count_forfeit(trip, landing_of(trip), code, forfeit);
+
+	if (code == EXIT_GRANTED)
+		trip->move_extra_ms = 0;
+	else if (trip->move_extra_ms < timeout_ms)
+		trip->move_extra_ms += TRIP_SOON_MS;
+	return code == EXIT_GRANTED ? code : EXIT_UNKNOWN;
 }
 
 /* A go-around to a window that is not free, or has begun, is granted, too, and
@@ -120,7 +134,8 @@ static int try_move(struct trip *trip, struct perch_tx *tx,
 		time_ms began = perch_now();
 
 		*tx = cancels;
-		move.start = began + TRIP_SOON_MS + trip->latency_ms + wait;
+		move.start = began + TRIP_SOON_MS + trip->latency_ms +
+			     trip->move_extra_ms + wait;
 		move.end = end;
 		if (perch_tx_go_around(tx, &move) != PERCH_OK)
 			return EXIT_REFUSED;
@@ -135,10 +150,8 @@ static int try_move(struct trip *trip, struct perch_tx *tx,
 		bool is_free = trial.exit_code == EXIT_GRANTED &&
 			       trial.tx_status->ops[tx->op_count - 1].start ==
 				       move.start;
-		int code = is_free ? trip_send(trip, tx) : EXIT_REFUSED;
-
-		count_forfeit(trip, code, forfeit);
-		return code;
+		return is_free ? send_move(trip, tx, move.start, forfeit)
+			       : EXIT_REFUSED;
 	}
 	return EXIT_UNKNOWN;
 }
@@ -211,7 +224,8 @@ static bool declare_emergency(struct trip *trip)
 
 	/* An emergency has no quote, and the old window can stay due. */
 	int code = wallet_send(trip->wallet, &tx, &request).exit_code;
-	count_forfeit(trip, code, trip_price_of(landing_of(trip)));
+	trip_count_forfeit(
+		trip, landing_of(trip), code, trip_price_of(landing_of(trip)));
 	if (code != EXIT_GRANTED)
 		return false;
 

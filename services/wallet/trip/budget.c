@@ -60,6 +60,33 @@ void trip_count_booked(struct trip *trip)
 	}
 }
 
+static void settle_unanswered(
+	struct trip_budget *budget, const struct perch_reservation *r)
+{
+	struct unanswered_move *move = &budget->unanswered;
+
+	if (memcmp(&move->landing, &r->id, sizeof(r->id)) == 0 &&
+		move->start != r->start) {
+		budget->settled += move->forfeit;
+		move->forfeit = 0;
+	}
+}
+
+void trip_count_forfeit(struct trip *trip,
+	const struct perch_reservation *landing, int code, uint64_t forfeit)
+{
+	struct trip_budget *budget = &trip->budget;
+
+	settle_unanswered(budget, landing);
+	if (code == EXIT_GRANTED) {
+		budget->settled += forfeit;
+		budget->unanswered.forfeit = 0;
+	} else if (code == EXIT_UNKNOWN) {
+		budget->unanswered = (struct unanswered_move){
+			landing->id, landing->start, forfeit};
+	}
+}
+
 bool trip_spent(struct trip *trip, uint64_t *out)
 {
 	struct trip_budget *budget = &trip->budget;
@@ -69,6 +96,7 @@ bool trip_spent(struct trip *trip, uint64_t *out)
 
 		if (!stops_reservation(trip->wallet, &budget->open[i].id, &r))
 			return false;
+		settle_unanswered(budget, &r);
 		budget->open[i].price = trip_price_of(&r);
 		if (r.state >= PERCH_RELEASED)
 			close_expense(budget, i);
@@ -94,10 +122,12 @@ bool trip_can_afford(struct trip *trip, uint64_t price)
 {
 	uint64_t left;
 
-	if (price == 0 || !quotes_read(trip->wallet).has_max_price)
+	if (price == 0)
 		return true;
-	return !trip->stage.is_stale && trip_price_left(trip, &left) &&
-	       price <= left;
+	if (trip->stage.is_stale)
+		return false;
+	return !quotes_read(trip->wallet).has_max_price ||
+	       (trip_price_left(trip, &left) && price <= left);
 }
 
 /* policy.md: newly blocked time is an extension, at `hourly_max` at most. A

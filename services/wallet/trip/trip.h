@@ -55,6 +55,13 @@ struct trip_budget {
 		uint64_t price;  /* as it was last read */
 		uint64_t before; /* signed by the desk or an earlier mission */
 	} open[TRIP_EXPENSES_MAX];
+	/* The last move without an answer. It counts once the landing has left
+	 * this window. */
+	struct unanswered_move {
+		struct perch_id landing;
+		time_ms start;
+		uint64_t forfeit;
+	} unanswered;
 };
 
 struct trip {
@@ -89,6 +96,7 @@ struct trip {
 	time_ms received_at, in_air_at;
 	struct perch_reservation stay; /* the last landing, if it is on a pad */
 	time_ms latency_ms;            /* duration of the last transaction */
+	time_ms move_extra_ms; /* more time, after a move that has failed */
 
 	char status[TRIP_TEXT_SIZE];  /* the last text of trip_status */
 	time_ms repeat_at, remind_at; /* next status, and next question */
@@ -146,6 +154,10 @@ uint64_t trip_price_of(const struct perch_reservation *r);
 void trip_count(struct trip *trip, const struct perch_reservation *r);
 /* The same for all of `booked`. */
 void trip_count_booked(struct trip *trip);
+/* Count the amount that stays due for a landing's window after a move or an
+ * emergency. `code` is that transaction's exit code. */
+void trip_count_forfeit(struct trip *trip,
+	const struct perch_reservation *landing, int code, uint64_t forfeit);
 /* Ask the evaluator for the mission's price. False: it has not answered. */
 bool trip_spent(struct trip *trip, uint64_t *out);
 /* The same for the rest of --max-price, which is 0 without that option. */
