@@ -174,6 +174,8 @@ foreach(name flight_explain_wait perch_now perch_timetable perch_tx_go_around
 	target_link_options(unit_trip_link PRIVATE -Wl,--wrap=${name})
 endforeach()
 target_compile_options(unit_trip_link PRIVATE -Wno-unused-parameter)
+# This one connects the evaluator's second client before its first query.
+target_link_options(unit_present PRIVATE -Wl,--wrap=perch_open)
 # This one replaces the bus.
 target_link_options(unit_bundles PRIVATE
 	-Wl,--wrap=bus_receive,--wrap=bus_answer,--wrap=bus_charge)

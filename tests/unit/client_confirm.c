@@ -391,7 +391,7 @@ TEST(a_flood_does_not_block_the_caller)
 TEST(a_preferred_node_is_asked_although_it_has_refused)
 {
 	liar->refusal = "role";
-	fake_network_open(&net);
+	open_connected();
 	assert_int_equal(submit(PERCH_FINAL)->status, PERCH_FINAL);
 
 	liar->refusal = NULL;

@@ -23,6 +23,34 @@ static struct {
 	uint8_t certificate[CERTIFICATE_BYTES_MAX];
 } scene;
 
+__typeof__(perch_open) __real_perch_open, __wrap_perch_open;
+
+/* A client waits only 150 ms for the link to its preferred node. So connect all
+ * nodes first, and each query goes to the node that the evaluator has chosen.
+ */
+enum perch_err __wrap_perch_open(struct perch **out,
+	const struct perch_config *config, char why[PERCH_WHY_MAX])
+{
+	struct perch_config slow = *config;
+	struct perch_node_info info;
+	struct perch_event event;
+
+	if (out != &scene.evaluator.present.client)
+		return __real_perch_open(out, config, why);
+
+	slow.patience_ms = slow.timeout_ms = 60000;
+	assert_int_equal(__real_perch_open(out, &slow, why), PERCH_OK);
+	for (int i = 0; i < FAKE_NODES; i++) {
+		while (net.nodes[i].hello == FAKE_HELLO_GOOD &&
+			perch_node_at(*out, i, &info) &&
+			info.link != PERCH_UP) {
+			fake_step(&net.nodes[i], 0);
+			perch_next(*out, &event, 1);
+		}
+	}
+	return PERCH_OK;
+}
+
 /* Make the nodes send the state after block HEIGHT. */
 static void offer_state(void)
 {
