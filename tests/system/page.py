@@ -10,16 +10,27 @@ from browser import Page, address, axe, browser  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
 
 
+# The picture has room for some seconds of blocks, so the page itself must look.
+WATCH_LOST = """
+const picture = document.querySelector("#chain-picture");
+new MutationObserver(() => {
+    window.hasShownLost ||= picture.querySelector(".lost") !== null;
+}).observe(picture, {subtree: true, childList: true, attributes: true});
+"""
+
+
 def fork_heals(page):
     """Cut one of three miners off with a click, and heal the network."""
     page.sees("#state", "All 3 nodes have the same chain")
     page.click("#scores li:first-child .isolate")
     page.sees("#state", "Fork: the nodes build 2 different chains", 60)
     until(lambda: len(page.read("#links .cut")) == 2, 10, "two links are cut")
+    page.driver.execute_script(WATCH_LOST)
     page.click("#heal")
     page.sees("#state", "All 3 nodes have the same chain", 60)
     page.sees("#news", "healed")
-    expect(page.read("#chain-picture .lost"), "the lost blocks stay visible")
+    until(lambda: page.driver.execute_script("return window.hasShownLost"), 20,
+          "the lost blocks stay visible")
 
 
 LATE_NODE = """
