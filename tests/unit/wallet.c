@@ -662,3 +662,44 @@ TEST(watch)
 		assert_has(fixture.out, expected);
 	}
 }
+
+/* Final blocks can come from another node, and overtake a published message. */
+TEST(watch_reverts_no_final_transaction)
+{
+	static struct block block;
+	struct fake_network *net = &fixture.net;
+	const struct id other = {{0xab, 0xcd}};
+	char hex[33], reverted[80];
+	struct tx_view tx;
+
+	assert_int_equal(run("set-approvals --keys 2 --config %C"), 0);
+	struct view bytes =
+		view_of(net->chain.blocks[1].bytes, net->chain.blocks[1].size);
+	assert_int_equal(block_decode(&block, bytes), ERR_OK);
+	assert_int_equal(tx_open(&tx, block.txs[0]), ERR_OK);
+
+	pid_t child = start("watch --height 1 --wait ordered --config %C");
+	do {
+		fake_network_step(net);
+		read_output("out", fixture.out);
+	} while (strstr(fixture.out, "set_approvals") == NULL);
+
+	/* Repeat both until the wallet has subscribed. */
+	for (unsigned i = 0; strstr(fixture.out, "abcd0000") == NULL; i++) {
+		for (size_t node = 0; i % 500 == 0 && node < FAKE_NODES;
+			node++) {
+			fake_publish_reverted(&net->nodes[node],
+				&tx.body.wallet, &tx.body.id);
+			fake_publish_reverted(
+				&net->nodes[node], &tx.body.wallet, &other);
+		}
+		fake_network_step(net);
+		read_output("out", fixture.out);
+	}
+	assert_int_equal(kill(child, SIGINT), 0);
+	assert_int_equal(finish(child), 0);
+
+	perch_hex(hex, &tx.body.id, sizeof(tx.body.id));
+	snprintf(reverted, sizeof(reverted), "%s  received: reverted", hex);
+	assert_null(strstr(fixture.out, reverted));
+}

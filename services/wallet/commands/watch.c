@@ -21,6 +21,31 @@ static const struct setting own[] = {
 	{0},
 };
 
+enum { FINAL_IDS_MAX = 4096 };
+
+/* This wallet's newest final transactions. A node's message about an earlier
+ * step can arrive after the final block, and must not be printed then. */
+static struct {
+	struct perch_id ids[FINAL_IDS_MAX];
+	size_t count; /* all so far; a new id replaces the oldest */
+} finals;
+
+static bool is_final(const struct perch_id *id)
+{
+	for (size_t i = 0; i < finals.count && i < FINAL_IDS_MAX; i++) {
+		if (memcmp(&finals.ids[i], id, sizeof(*id)) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool is_own(const struct wallet *wallet, const struct perch_key *key)
+{
+	struct perch_key self = perch_self(wallet->client);
+
+	return memcmp(key, &self, sizeof(self)) == 0;
+}
+
 static const char *kind_name(unsigned kind)
 {
 	const struct op_kind *found = op_find(kind);
@@ -90,6 +115,8 @@ static void print_block(
 
 		if (!perch_block_tx_at(block, i, &tx))
 			continue;
+		if (is_own(wallet, &tx.wallet))
+			finals.ids[finals.count++ % FINAL_IDS_MAX] = tx.id;
 		for (size_t j = 0; j < tx.op_count; j++) {
 			if (!perch_block_op_at(block, i, j, &op, &outcome))
 				continue;
@@ -107,8 +134,6 @@ static void print_block(
 static void print_steps(
 	const struct wallet *wallet, const struct perch_tx_hint *hint)
 {
-	struct perch_key self = perch_self(wallet->client);
-
 	for (size_t i = 0; i < hint->steps_count; i++) {
 		enum perch_status status = hint->steps[i].status;
 		const char *code = perch_refusal_name(hint->steps[i].code);
@@ -116,8 +141,8 @@ static void print_steps(
 		struct json json;
 
 		if (status == PERCH_FINAL || status == PERCH_UNKNOWN ||
-			memcmp(&hint->steps[i].wallet, &self, sizeof(self)) !=
-				0)
+			!is_own(wallet, &hint->steps[i].wallet) ||
+			is_final(&hint->steps[i].id))
 			continue;
 		if (status == PERCH_RECEIVED)
 			code = "reverted";

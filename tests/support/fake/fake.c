@@ -221,6 +221,20 @@ void fake_publish_status(struct fake *fake)
 	publish(fake, "status", 1, MESSAGE_STATUS, view_of(body, size));
 }
 
+void fake_publish_reverted(
+	struct fake *fake, const struct key *wallet, const struct id *id)
+{
+	uint8_t body[TOPIC_TX_BYTES_MAX];
+	struct topic_tx topic = {.chain = fake->chain->number,
+		.steps_count = 1,
+		.steps = {{*wallet, *id, .status = 1 /* received */,
+			.height = 1}}};
+	size_t size = topic_tx_encode(body, sizeof(body), &topic);
+
+	CHECK(size > 0);
+	publish(fake, "tx", 3, MESSAGE_TOPIC_TX, view_of(body, size));
+}
+
 void fake_publish_chain(struct fake *fake, uint64_t event, uint64_t height,
 	const struct hash *hash)
 {

@@ -146,6 +146,9 @@ void fake_step(struct fake *fake, time_ms timeout_ms);
 /* Publish the block at this height. */
 void fake_publish_block(struct fake *fake, uint64_t height);
 void fake_publish_status(struct fake *fake);
+/* Publish that the block of a wallet's transaction was reverted. */
+void fake_publish_reverted(
+	struct fake *fake, const struct key *wallet, const struct id *id);
 /* Publish that a block was connected (`event` 1), was disconnected (2), or
  * became final (3). */
 void fake_publish_chain(struct fake *fake, uint64_t event, uint64_t height,
