@@ -73,7 +73,7 @@ static bool has_expired(
 static bool query_again(struct wallet *wallet, const struct perch_tx *tx,
 	struct perch_event *event)
 {
-	int64_t until = perch_now() + DECIDE_MS;
+	int64_t until = perch_now() + (wallet->is_urgent ? 0 : DECIDE_MS);
 	uint64_t request;
 	bool answered;
 

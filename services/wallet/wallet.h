@@ -34,6 +34,7 @@ struct wallet {
 				  */
 	int64_t tx_timeout_ms;   /* --timeout */
 	int64_t timeout_ms;      /* for queries: the same, or less in a trip */
+	bool is_urgent;          /* wait for no block that proves an expiry */
 	const struct perch_network *network; /* owned and updated by `client` */
 	bool has_key;
 	bool has_evaluator;
@@ -121,8 +122,8 @@ bool wallet_wait(
 /* Wait until the evaluator has reached the nodes' final height, for at most a
  * tenth of --timeout or 1 s, whichever is longer. */
 void wallet_await_evaluator(struct wallet *wallet);
-/* The same, with the whole timeout for each query. True only if the answers
- * show that the evaluator has that height. */
+/* The same, with the client's current timeout for each query. True only if the
+ * answers show that the evaluator has that height. */
 bool wallet_check_evaluator(struct wallet *wallet);
 /* Disconnect, and return `code`. Print a warning if the list of the network's
  * current nodes could not be saved. */

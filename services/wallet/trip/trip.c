@@ -21,6 +21,7 @@ enum {
 	QUERY_MS = 10000,  /* the default of --timeout */
 	UNREPORTED_MS = 120000,
 	COMPARE_MS = 2000, /* between two checks of the evaluator's height */
+	HEIGHT_MS = 3000,  /* timeout of a check, enough for one failover */
 	BEHIND_MS = 6000,
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
 };
@@ -110,37 +111,59 @@ static void verify(struct trip *trip, enum leg_end end)
 }
 
 /* An evaluator that has lost its nodes still answers, and would hide a
- * revocation. */
+ * revocation. Silent nodes must not delay one that the evaluator has, so the
+ * check has a short timeout, and a pause after it. */
 static bool is_evaluator_behind(struct trip *trip)
 {
-	if (perch_now() >= trip->current_at + COMPARE_MS &&
-		wallet_check_evaluator(trip->wallet))
-		trip->current_at = perch_now();
+	struct wallet *wallet = trip->wallet;
+
+	if (perch_now() >= trip->compare_at) {
+		perch_set_timeout(wallet->client, HEIGHT_MS + trip->history_ms);
+		if (wallet_check_evaluator(wallet))
+			trip->current_at = perch_now();
+		perch_set_timeout(wallet->client, wallet->timeout_ms);
+		trip->compare_at = perch_now() + COMPARE_MS;
+	}
 	return perch_now() >= trip->current_at + BEHIND_MS;
+}
+
+static bool read_history(struct trip *trip, struct leg *leg)
+{
+	time_ms began = perch_now();
+
+	perch_set_timeout(trip->wallet->client, HISTORY_MS);
+	bool is_read = flight_read_history(&trip->flight, leg);
+	perch_set_timeout(trip->wallet->client, trip->wallet->timeout_ms);
+
+	if (is_read)
+		trip->history_ms = perch_now() - began;
+	else /* a check would only wait for the same evaluator */
+		trip->compare_at = perch_now() + COMPARE_MS;
+	return is_read;
 }
 
 static void read_ledger(struct trip *trip)
 {
 	struct flight *flight = &trip->flight;
 
-	if (!trip->stage.is_followed || !flight_refresh_head(flight))
+	if (!trip->stage.is_followed)
 		return;
+
+	/* The check vouches only for a history that is read after it. */
+	trip->stage.is_stale = is_evaluator_behind(trip);
 	for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++) {
 		struct leg *leg = &flight->legs[end];
 
 		if (!is_reserved(leg))
 			continue;
-		perch_set_timeout(trip->wallet->client, HISTORY_MS);
-		trip->stage.is_stale = !flight_read_history(flight, leg);
-		perch_set_timeout(
-			trip->wallet->client, trip->wallet->timeout_ms);
-		if (trip->stage.is_stale)
+		if (!read_history(trip, leg)) {
+			trip->stage.is_stale = true;
 			return;
+		}
 
 		trip->booked[0].halves[end] = leg->reservation;
 		verify(trip, end);
 	}
-	trip->stage.is_stale = is_evaluator_behind(trip);
 
 	/* The history has no entry when a landing becomes airborne. */
 	struct perch_reservation live = flight->legs[LEG_LANDING].reservation;
@@ -578,7 +601,8 @@ static int take_step(struct trip *trip)
 		/* After a restart, the mission is read later than the ledger.
 		 */
 		if (stage->generation != trip->aircraft.mission.generation &&
-			trip->booked_count < trip->route.count)
+			trip->booked_count < trip->route.count &&
+			!stage->is_stale)
 			trip_find_later(trip);
 		trip_serve_landing(trip);
 	}
@@ -664,6 +688,7 @@ static bool await_pilot(struct trip *trip)
  * to land, or an emergency, by all of a long --timeout. */
 static void limit_queries(struct wallet *wallet)
 {
+	wallet->is_urgent = true;
 	if (wallet->timeout_ms > QUERY_MS)
 		wallet->timeout_ms = QUERY_MS;
 	perch_set_timeout(wallet->client, wallet->timeout_ms);

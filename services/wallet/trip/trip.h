@@ -87,6 +87,8 @@ struct trip {
 	time_ms pending_until; /* a booking without an answer is valid up to
 				  then */
 	time_ms current_at;    /* the evaluator was last level with the nodes */
+	time_ms compare_at;    /* the next check of that */
+	time_ms history_ms;    /* duration of the last read of a history */
 	uint64_t used_height;  /* block of the last clearance of earlier flights
 				*/
 
