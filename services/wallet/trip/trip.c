@@ -21,7 +21,7 @@ enum {
 	QUERY_MS = 10000,  /* the default of --timeout */
 	UNREPORTED_MS = 120000,
 	COMPARE_MS = 2000, /* between two checks of the evaluator's height */
-	HEIGHT_MS = 3000,  /* timeout of a check, enough for one failover */
+	COMPARE_SPARE_MS = 3000,
 	BEHIND_MS = 6000,
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
 };
@@ -110,17 +110,34 @@ static void verify(struct trip *trip, enum leg_end end)
 	flight_write_clearance(&trip->flight, leg);
 }
 
+/* While the pilot relies on a clearance, silent nodes must not delay a
+ * revocation that the evaluator has. At other times, a slow network or a
+ * failover gets the whole timeout. */
+static time_ms compare_timeout_ms(const struct trip *trip)
+{
+	const struct leg *legs = trip->flight.legs;
+	bool is_cleared =
+		legs[LEG_LANDING].reservation.state == PERCH_CLEARED ||
+		(legs[LEG_TAKE_OFF].reservation.state == PERCH_CLEARED &&
+			!trip->stage.is_stale);
+
+	return is_cleared ? trip->compare_ms + COMPARE_SPARE_MS
+			  : trip->wallet->timeout_ms;
+}
+
 /* An evaluator that has lost its nodes still answers, and would hide a
- * revocation. Silent nodes must not delay one that the evaluator has, so the
- * check has a short timeout, and a pause after it. */
+ * revocation. */
 static bool is_evaluator_behind(struct trip *trip)
 {
 	struct wallet *wallet = trip->wallet;
+	time_ms began = perch_now();
 
-	if (perch_now() >= trip->compare_at) {
-		perch_set_timeout(wallet->client, HEIGHT_MS + trip->history_ms);
-		if (wallet_check_evaluator(wallet))
+	if (began >= trip->compare_at) {
+		perch_set_timeout(wallet->client, compare_timeout_ms(trip));
+		if (wallet_check_evaluator(wallet)) {
 			trip->current_at = perch_now();
+			trip->compare_ms = trip->current_at - began;
+		}
 		perch_set_timeout(wallet->client, wallet->timeout_ms);
 		trip->compare_at = perch_now() + COMPARE_MS;
 	}
@@ -129,15 +146,12 @@ static bool is_evaluator_behind(struct trip *trip)
 
 static bool read_history(struct trip *trip, struct leg *leg)
 {
-	time_ms began = perch_now();
-
 	perch_set_timeout(trip->wallet->client, HISTORY_MS);
 	bool is_read = flight_read_history(&trip->flight, leg);
 	perch_set_timeout(trip->wallet->client, trip->wallet->timeout_ms);
 
-	if (is_read)
-		trip->history_ms = perch_now() - began;
-	else /* a check would only wait for the same evaluator */
+	/* A check would only wait for the same evaluator. */
+	if (!is_read)
 		trip->compare_at = perch_now() + COMPARE_MS;
 	return is_read;
 }

@@ -88,7 +88,7 @@ struct trip {
 				  then */
 	time_ms current_at;    /* the evaluator was last level with the nodes */
 	time_ms compare_at;    /* the next check of that */
-	time_ms history_ms;    /* duration of the last read of a history */
+	time_ms compare_ms;    /* duration of the last check that has passed */
 	uint64_t used_height;  /* block of the last clearance of earlier flights
 				*/
 
