@@ -43,7 +43,15 @@ class Copter:
         self.sends_mission = True
         self.lock = threading.Lock()
         self.socket = socket.socket(type=socket.SOCK_DGRAM)
-        threading.Thread(target=self.serve, daemon=True).start()
+        self.closed = threading.Event()
+        self.thread = threading.Thread(target=self.serve, daemon=True)
+        self.thread.start()
+
+    def close(self):
+        """Stop sending. Call this before another test can take the UDP ports."""
+        self.closed.set()
+        self.thread.join()
+        self.socket.close()
 
     def set(self, **fields):
         with self.lock:
@@ -102,7 +110,7 @@ class Copter:
 
     def serve(self):
         report_at = 0
-        while True:
+        while not self.closed.is_set():
             is_ready = select.select([self.socket], [], [], 0.1)[0]
             with self.lock:
                 if is_ready:

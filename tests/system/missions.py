@@ -10,7 +10,9 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 import time
+import traceback
 from concurrent.futures import ThreadPoolExecutor
 
 sys.path.insert(0, sys.path[0] + "/../support")
@@ -30,8 +32,8 @@ def pads(prefix=""):
 
 @contextlib.contextmanager
 def two_ports(**options):
-    with Cluster(nodes=1, **options) as c:
-        c.udp_ports = []
+    with Cluster(nodes=1, **options) as c, contextlib.ExitStack() as copters:
+        c.udp_ports, c.copters = [], copters
         for port in "haneda", "kansai":
             c.udp_ports.append(c.free_ports(1, socket.SOCK_DGRAM))
             with open(c.wallet_conf(port)) as conf:
@@ -67,6 +69,7 @@ class Pilot(Copter):
         places = [PADS.get(name, FIELD) for name in route]
         super().__init__(system, places[0],
                          [c.free_ports(1, socket.SOCK_DGRAM), *c.udp_ports])
+        c.copters.callback(self.close)
         self.c, self.name, self.seen = c, "JA%d" % system, 0
         self.upload(*places[1:], wait=wait)
 
@@ -616,8 +619,13 @@ STORIES = (
 
 def all_stories():
     with ThreadPoolExecutor(10) as pool:
-        for result in [pool.submit(story) for story in STORIES]:
-            result.result()
+        results = {story.__name__: pool.submit(story) for story in STORIES}
+
+    failed = [name for name, result in results.items() if result.exception()]
+    for name in failed:
+        print(name + ":", *traceback.format_exception(results[name].exception()))
+    expect(not failed, ", ".join(failed))
+    expect(threading.active_count() == 1, "a copter still sends after its story")
 
 
 if __name__ == "__main__":
