@@ -138,7 +138,8 @@ TEST(a_movement_withdraws_it_if_the_link_is_lost_before_it_has_lasted)
 {
 	const struct report last[][2] = {{{IN_AIR, AT_B}, {LANDING, AT_B}},
 		{{IN_AIR, AT_B}, {IN_AIR, AT_B, .is_in_failsafe = true}},
-		{{ON_GROUND, AT_B}, {TAKEOFF, AT_B}}};
+		{{ON_GROUND, AT_B}, {TAKEOFF, AT_B}},
+		{{ON_GROUND, AT_B}, {IN_AIR, AT_B}}};
 
 	period = 500;
 	for (size_t i = 0; i < sizeof(last) / sizeof(*last); i++) {
@@ -156,6 +157,21 @@ TEST(a_descent_at_the_edge_of_a_pad_withdraws_it)
 	assert_false(is_aborted((struct report){LANDING, AT_B + 4}, 1000));
 	assert_false(is_aborted((struct report){LANDING, AT_B + 6}, 1000));
 	assert_true(is_aborted((struct report){LANDING, AT_B + 4}, 1000));
+}
+
+TEST(a_descent_by_hand_at_the_edge_of_a_pad_withdraws_it)
+{
+	bool has_abort = false;
+
+	period = 500;
+	begin_approach((struct report){IN_AIR, AT_B + 4});
+	for (int i = 0; i < 3; i++) {
+		has_abort |= is_aborted(
+			(struct report){IN_AIR, AT_B + 4, 100}, 3 * period);
+		has_abort |= is_aborted(
+			(struct report){IN_AIR, AT_B + 6, 100}, period);
+	}
+	assert_true(has_abort);
 }
 
 TEST(a_descent_by_hand_has_to_last_only_once)

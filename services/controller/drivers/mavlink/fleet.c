@@ -239,13 +239,19 @@ static bool shows_movement(
 		       pad);
 }
 
+/* A take-off by hand reports IN_AIR at once. */
+static bool lifts_off(const struct vehicle *vehicle, int pad)
+{
+	return standing_pad(vehicle) == pad && is_airborne(vehicle->reported);
+}
+
 /* True if a movement above this pad begins or goes on. */
 static bool moves_above(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
 	if (!is_airborne(vehicle->reported))
 		return false;
-	if (standing_pad(vehicle) == pad)
+	if (lifts_off(vehicle, pad))
 		return true;
 	if (fleet->now < vehicle->overhead_until[pad])
 		return is_changing_height(vehicle) ||
@@ -260,7 +266,8 @@ static bool moves_near(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
 	return vehicle->moving_since[pad] != 0 &&
-	       (is_changing_height(vehicle) || fleet_must_land(vehicle)) &&
+	       (is_changing_height(vehicle) || fleet_must_land(vehicle) ||
+		       fleet->now < vehicle->sinks_until) &&
 	       has(pads_within(fleet, vehicle->position, 2 * fleet->radius),
 		       pad);
 }
@@ -275,7 +282,7 @@ static void settle_movement(
 	if (!is_overhead(fleet, vehicle, pad))
 		vehicle->moving &= ~set_of(pad);
 
-	if (!shows_movement(fleet, vehicle, pad) &&
+	if (!shows_movement(fleet, vehicle, pad) && !lifts_off(vehicle, pad) &&
 		!sinks_above(fleet, vehicle, pad) &&
 		!moves_near(fleet, vehicle, pad))
 		*since = 0;
