@@ -31,7 +31,8 @@ enum { CASES = sizeof(cases) / sizeof(cases[0]) };
 static const struct driver_setup setup = {
 	.pad_count = PADS, .pads = {"A", "B", "C"}};
 static struct fleet fleet;
-static time_ms period; /* between two reports of JA02 */
+static time_ms period;    /* between two reports of JA02 */
+static struct report own; /* JA01 repeats this in each step */
 
 static struct position position_at(int north)
 {
@@ -58,7 +59,7 @@ static bool is_aborted(struct report report, time_ms span)
 
 	for (time_ms i = 0; i < span; i += STEP_MS) {
 		fleet.now = fixture.now += STEP_MS;
-		send_report(&fleet.vehicles[0], (struct report){IN_AIR, FAR});
+		send_report(&fleet.vehicles[0], own);
 		if (i % period == 0 && report.north != SILENT)
 			send_report(&fleet.vehicles[1], report);
 		for (size_t pad = 0; pad < PADS; pad++)
@@ -85,6 +86,7 @@ static void start_fleet(void)
 			.position = position_at(places[i])};
 	fleet_add(&fleet, &setup, "JA01", -1);
 	fleet_add(&fleet, &setup, "JA02", -1);
+	own = (struct report){IN_AIR, FAR};
 }
 
 static void clear_in_fleet(const struct perch_reservation *r)
@@ -180,6 +182,57 @@ TEST(a_descent_by_hand_has_to_last_only_once)
 	begin_approach((struct report){IN_AIR, AT_B});
 	assert_true(is_aborted((struct report){IN_AIR, AT_B, 100},
 		FLEET_SETTLE_MS + 2 * period));
+}
+
+/* A touchdown counts after 2 s, and the pad is unknown until then. */
+TEST(a_stray_report_before_the_touchdown_withdraws_no_clearance)
+{
+	const struct report parked = {ON_GROUND, FAR};
+
+	period = 1000;
+	for (time_ms ahead = 0; ahead <= CORE_UNKNOWN_MS; ahead += period) {
+		begin_approach(parked);
+		own = (struct report){LANDING, AT_A};
+		assert_false(is_aborted(parked, FLEET_POSITION_MS));
+		assert_false(
+			is_aborted((struct report){ON_GROUND, AT_A}, period));
+		assert_false(is_aborted(parked, ahead));
+
+		own.landed = ON_GROUND;
+		assert_false(is_aborted(parked, CORE_UNKNOWN_MS));
+		assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
+	}
+}
+
+TEST(the_wait_after_a_restart_withdraws_no_clearance_at_the_touchdown)
+{
+	const struct report absent = {UNDEFINED, NO_FIX};
+
+	period = 1000;
+	for (time_ms wait = 0; wait < FLEET_POSITION_MS; wait += period) {
+		struct perch_reservation *r =
+			begin_approach((struct report){ON_GROUND, FAR});
+
+		start_fleet();
+		clear_in_fleet(r);
+		own = (struct report){LANDING, AT_A};
+		assert_false(is_aborted(absent, wait));
+
+		own.landed = ON_GROUND;
+		assert_false(is_aborted(
+			absent, FLEET_POSITION_MS + FLEET_SETTLE_MS - wait));
+		assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
+	}
+}
+
+TEST(a_second_aircraft_on_the_pad_withdraws_it_later)
+{
+	const struct report beside = {ON_GROUND, AT_A};
+
+	period = 1000;
+	begin_approach((struct report){ON_GROUND, FAR});
+	own = (struct report){ON_GROUND, AT_A};
+	assert_true(is_aborted(beside, CORE_TOUCHDOWN_MS + period));
 }
 
 /* JA02 is switched on, but does not show where it is. */

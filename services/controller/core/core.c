@@ -520,6 +520,7 @@ static void on_pads(struct core *core, const struct core_event *event)
 			pad->state.is = PAD_UNKNOWN;
 			pad->state.is_silent = now->is_silent;
 			pad->state.is_precaution = now->is_precaution;
+			pad->state.has_touched_down = now->has_touched_down;
 			memcpy(pad->state.settled_overhead,
 				now->settled_overhead,
 				sizeof(now->settled_overhead));

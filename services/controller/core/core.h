@@ -30,6 +30,7 @@ enum {
 	CORE_MEASURED_MS = 4000, /* age limit of measurements; ledger's: 5000 */
 	CORE_UNKNOWN_MS = 5000,  /* time until trouble is reported */
 	CORE_PRECAUTION_MS = 10000, /* the same for pad_state.is_precaution */
+	CORE_TOUCHDOWN_MS = 20000,  /* and for pad_state.has_touched_down */
 	CORE_SYNCED_MS = 4000, /* how long the ledger counts as current after a
 				  majority confirmed it */
 	CORE_PREPARE_MS = 60000, /* lead time to prepare a pad for a slot */

@@ -240,8 +240,15 @@ static bool has_lost_approach(
 static int64_t unknown_limit_ms(struct core *core, size_t pad)
 {
 	const struct core_reservation *cleared = core_find_cleared(core, pad);
+	const struct pad_state *state = &core->pads[pad].state;
 
-	return core->pads[pad].state.is_precaution &&
+	/* A withdrawal would stop nothing now, and would turn the landing into
+	 * an incursion. The touchdown itself keeps the pad unknown. */
+	if (cleared != NULL && cleared->ledger.movement == PERCH_ARRIVAL &&
+		state->has_touched_down)
+		return CORE_TOUCHDOWN_MS;
+
+	return state->is_precaution &&
 			       (cleared == NULL ||
 				       !has_lost_approach(core, cleared))
 		       ? CORE_PRECAUTION_MS

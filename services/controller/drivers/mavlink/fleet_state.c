@@ -32,11 +32,18 @@ static bool is_welcome(
 	return has(vehicle->booked, pad);
 }
 
+/* True also for a moment afterwards, because some aircraft bounce. */
+static bool reports_ground(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->reported == ON_GROUND ||
+	       fleet->now - vehicle->ground_at < FLEET_SETTLE_MS;
+}
+
 static const char *reason_in_air(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	if (vehicle->reported == ON_GROUND ||
-		fleet->now - vehicle->ground_at < FLEET_SETTLE_MS)
+	if (reports_ground(fleet, vehicle))
 		return "";
 	if ((vehicle->landed != LANDING && !fleet_must_land(vehicle)) ||
 		is_welcome(fleet, vehicle, pad))
@@ -252,6 +259,10 @@ void fleet_pad_state(
 		else if (is_awaited(fleet, vehicle))
 			add_awaited(fleet, out, vehicle);
 		out->is_vouched |= has(vehicle->vacated, (int)pad);
+		out->has_touched_down |=
+			cleared_to_land(fleet, vehicle) == (int)pad &&
+			reports_ground(fleet, vehicle) &&
+			!fleet_is_silent(fleet, vehicle);
 	}
 
 	/* A doubt must not hide another aircraft that stands there. */
