@@ -32,7 +32,7 @@ bool core_may_fly(
 	const struct core *core, const struct core_reservation *landing);
 /* Find the port's earliest window on a usable pad for a go-around, within the
  * ledger's bounds. It is as long as the old one if there is room. If there is
- * none, or the aircraft is not listed, leave `out` as it is. */
+ * none, leave `out` as it is. */
 void core_find_window(const struct core *core,
 	const struct core_reservation *reservation, struct perch_slot *out);
 /* True if a flight whose window is over gets another one. */
