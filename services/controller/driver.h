@@ -93,8 +93,8 @@ struct pad_state {
 	/* The pad is unknown only because of aircraft that do not report to be
 	 * there. That usually passes, so a clearance stays for longer. */
 	bool is_precaution;
-	/* The aircraft that is cleared to land here reports to be on the
-	 * ground, but that may not count yet. */
+	/* The aircraft that is cleared to land here has reported its touchdown
+	 * here, but that may not count yet. */
 	bool has_touched_down;
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */

@@ -59,7 +59,8 @@ static bool is_aborted(struct report report, time_ms span)
 
 	for (time_ms i = 0; i < span; i += STEP_MS) {
 		fleet.now = fixture.now += STEP_MS;
-		send_report(&fleet.vehicles[0], own);
+		if (own.north != SILENT)
+			send_report(&fleet.vehicles[0], own);
 		if (i % period == 0 && report.north != SILENT)
 			send_report(&fleet.vehicles[1], report);
 		for (size_t pad = 0; pad < PADS; pad++)
@@ -223,6 +224,39 @@ TEST(the_wait_after_a_restart_withdraws_no_clearance_at_the_touchdown)
 			absent, FLEET_POSITION_MS + FLEET_SETTLE_MS - wait));
 		assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
 	}
+}
+
+TEST(a_gap_or_a_stray_position_after_the_touchdown_withdraws_no_clearance)
+{
+	const struct report parked = {ON_GROUND, FAR};
+	const struct {
+		int north;
+		time_ms span;
+	} faults[] = {{SILENT, 2 * CORE_UNKNOWN_MS}, {FAR, 1500}};
+
+	period = 1000;
+	for (size_t i = 0; i < sizeof(faults) / sizeof(*faults); i++) {
+		begin_approach(parked);
+		own = (struct report){LANDING, AT_A};
+		assert_false(is_aborted(parked, FLEET_POSITION_MS));
+		own.landed = ON_GROUND;
+		assert_false(is_aborted(parked, FLEET_SETTLE_MS - STEP_MS));
+
+		own.north = faults[i].north;
+		assert_false(is_aborted(parked, faults[i].span));
+		own.north = AT_A;
+		assert_false(is_aborted(parked, CORE_UNKNOWN_MS));
+		assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
+	}
+}
+
+TEST(a_touchdown_elsewhere_delays_no_withdrawal)
+{
+	period = 1000;
+	begin_approach((struct report){IN_AIR, FAR});
+	own = (struct report){ON_GROUND, FAR};
+	assert_true(is_aborted((struct report){LANDING, AT_A},
+		FLEET_SETTLE_MS + CORE_UNKNOWN_MS + period));
 }
 
 TEST(a_second_aircraft_on_the_pad_withdraws_it_later)

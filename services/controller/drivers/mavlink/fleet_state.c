@@ -40,6 +40,16 @@ static bool reports_ground(
 	       fleet->now - vehicle->ground_at < FLEET_SETTLE_MS;
 }
 
+/* The last reports count also after a silence: radio links fail near the
+ * ground. */
+static bool has_touched_down(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return cleared_to_land(fleet, vehicle) == pad &&
+	       reports_ground(fleet, vehicle) &&
+	       (vehicle->near == pad || !is_settled(vehicle));
+}
+
 static const char *reason_in_air(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
@@ -260,9 +270,7 @@ void fleet_pad_state(
 			add_awaited(fleet, out, vehicle);
 		out->is_vouched |= has(vehicle->vacated, (int)pad);
 		out->has_touched_down |=
-			cleared_to_land(fleet, vehicle) == (int)pad &&
-			reports_ground(fleet, vehicle) &&
-			!fleet_is_silent(fleet, vehicle);
+			has_touched_down(fleet, vehicle, (int)pad);
 	}
 
 	/* A doubt must not hide another aircraft that stands there. */
