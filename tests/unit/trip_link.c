@@ -20,6 +20,7 @@ static struct fake_link {
 	size_t taken; /* so many dry runs find their window taken */
 	bool is_silent;
 	uint64_t price;              /* per reservation */
+	time_ms stay_end;            /* not 0: the landing is occupied */
 	struct perch_go_around move; /* the last one that was written */
 } fake;
 
@@ -49,8 +50,11 @@ WRAP(bool, stops_reservation, struct wallet *wallet, const struct perch_id *id,
 {
 	fake.now += fake.price_ms;
 	if (!fake.is_silent)
-		*out = (struct perch_reservation){.state = PERCH_CONFIRMED,
+		*out = (struct perch_reservation){
+			.state = fake.stay_end != 0 ? PERCH_OCCUPIED
+						    : PERCH_CONFIRMED,
 			.start = landing->start,
+			.end = fake.stay_end,
 			.terms_count = 1,
 			.terms = {{.due = fake.price}}};
 	return !fake.is_silent;
@@ -323,4 +327,26 @@ TEST(a_late_move_expires_and_the_next_one_gets_more_time)
 		trip_serve_landing(&trip);
 	assert_true(fake.now < fake.move.start);
 	assert_int_equal(trip.booked_count, 2);
+}
+
+static void extend_stay_at(time_ms now)
+{
+	fake.now = now;
+	trip_extend_stay(&trip);
+}
+
+TEST(an_unanswered_longer_stay_is_sent_again_only_until_the_ledger_has_it)
+{
+	fake.stay_end = NOW + 50000;
+	trip.stay = (struct perch_reservation){
+		.state = PERCH_OCCUPIED, .end = fake.stay_end};
+	fake.send_ms = TIMEOUT_MS;
+	extend_stay_at(NOW);
+	extend_stay_at(fake.now);
+	assert_int_equal(fake.sent, 2);
+
+	fake.stay_end += 16 * 60000;
+	extend_stay_at(fake.now);
+	extend_stay_at(fake.stay_end - 1000);
+	assert_int_equal(fake.sent, 2);
 }

@@ -655,6 +655,8 @@ static bool extend_stay(struct trip *trip, struct perch_reservation *stay)
 		int code = trip_send_checked(trip, &tx);
 		if (code == EXIT_GRANTED)
 			stay->end += more;
+		if (code == EXIT_UNKNOWN)
+			trip->unanswered_end = stay->end;
 		if (code != EXIT_REFUSED)
 			return code == EXIT_GRANTED;
 	}
@@ -671,12 +673,15 @@ void trip_extend_stay(struct trip *trip)
 		!trip_may_change(trip) ||
 		!stops_reservation(trip->wallet, &id, stay))
 		return;
+
+	bool was_extended =
+		trip->unanswered_end != 0 && stay->end > trip->unanswered_end;
 	if (stay->state != PERCH_OCCUPIED ||
-		perch_now() + STAY_AHEAD_MS < stay->end)
+		(!was_extended && perch_now() + STAY_AHEAD_MS < stay->end))
 		return;
 
 	/* A parked aircraft has an `until`, and does not overstay. */
-	if (stay->until == 0 && !extend_stay(trip, stay))
+	if (!was_extended && stay->until == 0 && !extend_stay(trip, stay))
 		return;
 	trip_show_stay(trip);
 	*stay = (struct perch_reservation){0};

@@ -541,6 +541,7 @@ static int finish_flight(struct trip *trip)
 	}
 
 	trip->stay = leg->reservation;
+	trip->unanswered_end = 0;
 	trip_show_stay(trip);
 	return flight_print_end(&trip->flight,
 		is_planned ? EXIT_GRANTED : EXIT_REFUSED,

@@ -97,8 +97,9 @@ struct trip {
 	struct position origin;   /* place of the first take-off */
 	time_ms received_at, in_air_at;
 	struct perch_reservation stay; /* the last landing, if it is on a pad */
-	time_ms latency_ms;            /* duration of the last transaction */
-	time_ms move_extra_ms; /* more time, after a move that has failed */
+	time_ms unanswered_end; /* its end before an unanswered extension */
+	time_ms latency_ms;     /* duration of the last transaction */
+	time_ms move_extra_ms;  /* more time, after a move that has failed */
 
 	char status[TRIP_TEXT_SIZE];  /* the last text of trip_status */
 	time_ms repeat_at, remind_at; /* next status, and next question */
