@@ -40,7 +40,7 @@ class Copter:
         self.state, self.mode, self.item = GROUND, GUIDED, 0
         self.is_on, self.is_armed, self.is_failsafe = True, False, False
         self.items, self.texts, self.sequence = [], [], 0
-        self.sends_mission = True
+        self.sends_mission, self.battery_percent = True, 90
         self.lock = threading.Lock()
         self.socket = socket.socket(type=socket.SOCK_DGRAM)
         self.closed = threading.Event()
@@ -83,7 +83,7 @@ class Copter:
         self.send(POSITION, "4x4i8x", *self.place, height, height)
         self.send(CURRENT, "HH", self.item, len(self.items[1:]))
         self.send(STATE, "xB", self.state)
-        self.send(BATTERY, "35xb", 90)
+        self.send(BATTERY, "35xb", self.battery_percent)
         self.send(HOME, "2i44x", *self.home)
         self.send(HEARTBEAT, "I5B", self.mode, 2, 3, 81 + 128 * self.is_armed,
                   status, 3)

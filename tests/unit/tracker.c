@@ -452,6 +452,34 @@ TEST(a_low_battery_ends_all_holds)
 	assert_shown("battery low");
 }
 
+TEST(a_low_battery_resumes_no_mission_onto_another_aircraft)
+{
+	obey(BRAKE);
+	tracker.is_pad_occupied = true;
+	copter.percent = 20;
+	assert_no_order(30);
+	assert_shown("pad occupied: take over");
+	tracker.is_pad_occupied = false;
+	obey(AUTO);
+}
+
+TEST(a_clearance_outweighs_an_occupied_pad)
+{
+	obey(BRAKE);
+	tracker.is_pad_occupied = true;
+	copter.percent = 20;
+	clear(0, LEG_LANDING, 60);
+	obey(AUTO);
+}
+
+TEST(a_low_battery_is_not_stopped_before_an_occupied_pad)
+{
+	tracker.is_pad_occupied = true;
+	copter.percent = 20;
+	assert_no_order(30);
+	assert_shown("pad occupied: take over");
+}
+
 TEST(a_descent_outlasts_its_clearance)
 {
 	clear(0, LEG_LANDING, 3);

@@ -298,6 +298,13 @@ void autopilot_clear(struct autopilot *self, unsigned generation, size_t leg,
 	pthread_mutex_unlock(&self->lock);
 }
 
+void autopilot_set_pad_occupied(struct autopilot *self, bool is_occupied)
+{
+	pthread_mutex_lock(&self->lock);
+	self->tracker.is_pad_occupied = is_occupied;
+	pthread_mutex_unlock(&self->lock);
+}
+
 void autopilot_show(
 	struct autopilot *self, enum mav_severity severity, const char *text)
 {

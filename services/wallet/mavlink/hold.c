@@ -18,6 +18,7 @@ enum {
 };
 
 static const char interrupted[] = N_("failsafe interrupted: take over");
+static const char occupied[] = N_("battery low, pad occupied: take over");
 
 /* The arguments of hold_step. */
 struct hold_turn {
@@ -140,13 +141,23 @@ static bool must_land(const struct hold_turn *t)
 	       (t->status->is_battery_low || t->reports->level_heartbeats == 0);
 }
 
+/* The mission would land on another aircraft. Only the pilot or the failsafe
+ * can choose a better place. */
+static bool has_no_place(const struct hold_turn *t)
+{
+	return must_land(t) && t->facts->is_pad_occupied &&
+	       !t->facts->is_cleared;
+}
+
 /* Return why the aircraft must not be stopped, or NULL. */
 static const char *obstacle(const struct hold_turn *t)
 {
 	if (t->status->is_failsafe)
 		return N_("failsafe: no hold, no resume");
 	if (must_land(t) && t->status->is_battery_low)
-		return N_("battery low: no hold, NOT cleared");
+		return has_no_place(t)
+			       ? occupied
+			       : N_("battery low: no hold, NOT cleared");
 	if (t->facts->is_too_late || !t->status->can_hold)
 		return N_("NOT cleared and cannot hold: take over");
 	return NULL;
@@ -154,7 +165,7 @@ static const char *obstacle(const struct hold_turn *t)
 
 static bool should_resume(const struct hold_turn *t)
 {
-	if (t->status->is_failsafe ||
+	if (t->status->is_failsafe || has_no_place(t) ||
 		parameters_restart_mission(&t->reports->parameters))
 		return false;
 	return must_land(t) ||
@@ -249,6 +260,8 @@ static void on_held(const struct hold_turn *t)
 	} else if (t->status->is_failsafe) {
 		announce(t, SEVERITY_WARNING,
 			N_("failsafe during the hold: take over"));
+	} else if (has_no_place(t)) {
+		announce(t, SEVERITY_CRITICAL, occupied);
 	} else if (t->status->is_battery_low ||
 		   parameters_restart_mission(&t->reports->parameters)) {
 		announce(t, SEVERITY_WARNING,

@@ -244,6 +244,7 @@ static void check_landing(struct flight_tracker *tracker,
 				rest->distance_m -
 					status->speed_m_s * 2 * REACTION_S);
 
+	facts->is_pad_occupied = tracker->is_pad_occupied;
 	status->remaining_ms = rest->time_ms;
 	status->is_near = rest->distance_m <= stop_m + speed * ASK_S ||
 			  hold_is_ours(&tracker->hold);

@@ -20,8 +20,9 @@ static const struct perch_reservation *landing_of(const struct trip *trip)
 	return &trip->flight.legs[LEG_LANDING].reservation;
 }
 
-/* A pad can be free in the timetable, and yet have an aircraft on it. */
-static bool is_pad_ready(struct trip *trip, const struct site *site)
+/* The answer is valid until the next request. NULL: there is none. */
+static const struct perch_timetable *read_timetable(
+	struct trip *trip, const struct site *site)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -30,9 +31,17 @@ static bool is_pad_ready(struct trip *trip, const struct site *site)
 			PERCH_OK ||
 		!wallet_wait(trip->wallet, request, &event) ||
 		event.type != PERCH_EVENT_TIMETABLE)
-		return false;
+		return NULL;
+	return event.timetable;
+}
 
-	const struct perch_timetable *found = event.timetable;
+/* A pad can be free in the timetable, and yet have an aircraft on it. */
+static bool is_pad_ready(struct trip *trip, const struct site *site)
+{
+	const struct perch_timetable *found = read_timetable(trip, site);
+
+	if (found == NULL)
+		return false;
 	for (size_t i = 0; i < found->reservations_count; i++) {
 		if (site_is_booked(site, &found->reservations[i]) &&
 			stops_is_on_pad(&found->reservations[i]))
@@ -46,6 +55,53 @@ static bool is_pad_ready(struct trip *trip, const struct site *site)
 			       perch_pad_unusable(pad, perch_now()) == NULL;
 	}
 	return false;
+}
+
+/* An aircraft that people have put on a pad shows only by its take-off. */
+static bool occupies_pad(const struct perch_reservation *r, time_ms now)
+{
+	return stops_is_on_pad(r) || r->state == PERCH_CLEARED ||
+	       (r->movement == PERCH_DEPARTURE && r->start <= now &&
+		       now < r->end);
+}
+
+static bool shows_other_aircraft(
+	const struct trip *trip, const struct perch_timetable *timetable)
+{
+	const struct site *site = trip->stage.goal.site;
+
+	for (size_t i = 0; i < timetable->reservations_count; i++) {
+		const struct perch_reservation *r = &timetable->reservations[i];
+
+		if (site_is_booked(site, r) && occupies_pad(r, perch_now()) &&
+			strcmp(r->aircraft, trip->flight.aircraft) != 0)
+			return true;
+	}
+	for (size_t i = 0; i < timetable->port.pads_count; i++) {
+		if (strcmp(timetable->port.pads[i].name, site->pad) == 0)
+			return timetable->port.pads[i].blocked;
+	}
+	return false;
+}
+
+void trip_watch_pad(struct trip *trip)
+{
+	struct trip_stage *stage = &trip->stage;
+	const struct site *site = stage->goal.site;
+
+	if (site == NULL || !stage->goal.is_near ||
+		trip_cleared_until(trip, LEG_LANDING, site) != 0) {
+		stage->occupied_pad = NULL;
+		return;
+	}
+	if (stage->is_stale || perch_now() < stage->watch_at)
+		return;
+
+	const struct perch_timetable *found = read_timetable(trip, site);
+	if (found != NULL)
+		stage->occupied_pad =
+			shows_other_aircraft(trip, found) ? site : NULL;
+	stage->watch_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
 }
 
 static bool has_timed_out(const struct trip *trip, time_ms began)

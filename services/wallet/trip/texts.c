@@ -144,7 +144,11 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 	const char *code = "not_cleared";
 	char when[CLOCK_SIZE];
 
-	if (leg->is_emergency && trip->aircraft.is_held)
+	if (leg->is_emergency && trip->stage.occupied_pad != NULL)
+		trip_status(trip, "emergency",
+			N_("EMERGENCY: %s occupied, land elsewhere"),
+			trip->stage.occupied_pad->name);
+	else if (leg->is_emergency && trip->aircraft.is_held)
 		trip_status(trip, "emergency",
 			N_("EMERGENCY at %s: land by hand"), pad);
 	else if (leg->is_emergency)

@@ -220,6 +220,10 @@ static void pass_clearances(struct trip *trip)
 			autopilot_clear(trip->autopilot, mission->generation,
 				leg, end, permitted_until(trip, leg, end));
 	}
+	autopilot_set_pad_occupied(trip->autopilot,
+		trip->stage.occupied_pad != NULL &&
+			trip->stage.occupied_pad ==
+				trip->route.hops[0].sites[LEG_LANDING]);
 }
 
 /* ---- before the take-off ---- */
@@ -620,6 +624,7 @@ static int take_step(struct trip *trip)
 			!stage->is_stale)
 			trip_find_later(trip);
 		trip_serve_landing(trip);
+		trip_watch_pad(trip);
 	}
 	return TRIP_GOES_ON;
 }

@@ -44,6 +44,8 @@ struct trip_stage {
 	struct hop planned;    /* the mission's hop, as last seen in the air */
 	time_ms differs_since; /* from the mission; 0: it does not */
 	time_ms change_at;     /* no booking or change is tried before then */
+	const struct site *occupied_pad; /* see trip_watch_pad */
+	time_ms watch_at;                /* its next query */
 };
 
 /* The mission's price so far. All zero when it begins. */
@@ -214,5 +216,9 @@ bool trip_try(struct trip *trip, struct perch_tx *tx);
 
 /* Do what the landing of a flight under way needs now. */
 void trip_serve_landing(struct trip *trip);
+/* While the aircraft is near a pad without a clearance, set `occupied_pad` if
+ * the ledger has another aircraft there. Without an answer, the last one stays.
+ */
+void trip_watch_pad(struct trip *trip);
 
 #endif
