@@ -432,7 +432,7 @@ def a_port_moves_a_holding_aircraft():
         one.land("kansai/B")
 
 
-def a_low_battery_waits_only_while_another_aircraft_is_on_the_pad():
+def a_low_battery_diverts_from_an_occupied_pad():
     with two_ports() as c:
         two = Pilot(c, "field", "kansai/A", system=2)
         two.leave()
@@ -440,7 +440,6 @@ def a_low_battery_waits_only_while_another_aircraft_is_on_the_pad():
         one.take_off("haneda/A")
         two.touch_down("kansai/A")  # without a clearance
         c.wait_rows("kansai", event="final", op="landed")
-        c.wallet("kansai", "close-pad", "--port=kansai", "--pad=B", "--reason=repair")
 
         one.approach("kansai/A")
         one.reads("holding: not cleared to land")
@@ -448,10 +447,12 @@ def a_low_battery_waits_only_while_another_aircraft_is_on_the_pad():
         one.set(battery_percent=15)
         one.reads("battery low, pad occupied: take over")
         one.reads("EMERGENCY: kansai/A occupied")
+        one.reads("NOT cleared: fly to kansai/B")
+        one.reads("NOT cleared: fly to kansai/B")  # the offer has stayed
         expect(one.mode == BRAKE, one.texts)
 
-        two.leave()
-        until(lambda: one.mode == AUTO, 60, "the mission is resumed")
+        one.set(mode=GUIDED)
+        one.land("kansai/B")
 
 
 def a_lost_landing_costs_the_desk_no_later_flight():
@@ -626,7 +627,7 @@ STORIES = (
     a_long_timeout_does_not_block_the_wallet,
     unused_flights_are_given_back_after_an_outage,
     a_port_moves_a_holding_aircraft,
-    a_low_battery_waits_only_while_another_aircraft_is_on_the_pad,
+    a_low_battery_diverts_from_an_occupied_pad,
     a_lost_landing_costs_the_desk_no_later_flight,
     a_mission_is_shortened_while_the_wallet_is_down,
     a_drifting_position_books_nothing_twice,

@@ -350,3 +350,24 @@ TEST(an_unanswered_longer_stay_is_sent_again_only_until_the_ledger_has_it)
 	extend_stay_at(fake.stay_end - 1000);
 	assert_int_equal(fake.sent, 2);
 }
+
+/* The port answers the first emergency with a window on its pad B. */
+TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_the_ports_offer)
+{
+	struct leg *leg = &trip.flight.legs[LEG_LANDING];
+
+	trip.stage.occupied_pad = &site;
+	trip.stage.is_stale = true; /* no move is tried */
+	trip.aircraft.is_battery_low = trip.aircraft.is_held = true;
+	trip.stage.goal.urgent_since = NOW - 12000;
+	for (int i = 0; i < 3; i++) {
+		trip_serve_landing(&trip);
+		leg->is_emergency = false;
+		fake.now += 10000;
+	}
+	assert_int_equal(fake.sent, 1);
+
+	trip.aircraft.is_held = false; /* the mission goes on after all */
+	trip_serve_landing(&trip);
+	assert_true(leg->is_emergency);
+}

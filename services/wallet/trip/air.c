@@ -286,6 +286,7 @@ static bool declare_emergency(struct trip *trip)
 		return false;
 
 	trip->flight.legs[LEG_LANDING].is_emergency = true;
+	trip->stage.has_declared = true;
 	return true;
 }
 
@@ -339,6 +340,10 @@ void trip_serve_landing(struct trip *trip)
 		needs.emergency &= !leg->is_emergency &&
 				   !site_is_booked(goal->site, landing);
 	}
+	/* The port answers an emergency for an occupied pad with another
+	 * window. A second emergency would give that up. */
+	if (trip->aircraft.is_held && trip->stage.occupied_pad != NULL)
+		needs.emergency &= !trip->stage.has_declared;
 	if (change_landing(trip, needs))
 		return;
 

@@ -146,7 +146,7 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 
 	if (leg->is_emergency && trip->stage.occupied_pad != NULL)
 		trip_status(trip, "emergency",
-			N_("EMERGENCY: %s occupied, land elsewhere"),
+			N_("EMERGENCY: %s occupied: divert"),
 			trip->stage.occupied_pad->name);
 	else if (leg->is_emergency && trip->aircraft.is_held)
 		trip_status(trip, "emergency",

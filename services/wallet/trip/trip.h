@@ -35,6 +35,7 @@ struct trip_stage {
 	bool was_in_air, was_off;
 	bool was_breaking_off; /* its mission, when last seen in the air */
 	bool is_resting;       /* a planned stop needs no clearance yet */
+	bool has_declared;     /* an emergency, in this flight */
 	bool is_down;  /* last seen disarmed on the ground, after its flight */
 	bool is_stale; /* the evaluator is silent, or behind the nodes */
 	unsigned generation; /* the mission for which `booked` was read */
