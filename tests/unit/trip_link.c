@@ -22,6 +22,7 @@ static struct fake_link {
 	uint64_t price;              /* per reservation */
 	time_ms stay_end;            /* not 0: the landing is occupied */
 	struct perch_go_around move; /* the last one that was written */
+	struct perch_timetable timetable;
 } fake;
 
 #define WRAP(type, name, ...)                                                  \
@@ -70,11 +71,8 @@ WRAP(enum perch_err, perch_timetable, struct perch *client, const char *port,
 WRAP(bool, wallet_wait, struct wallet *wallet, uint64_t request,
 	struct perch_event *event)
 {
-	static const struct perch_timetable empty = {
-		.port = {.pads_count = 1, .pads = {{.name = "A"}}}};
-
 	event->type = PERCH_EVENT_TIMETABLE;
-	event->timetable = &empty;
+	event->timetable = &fake.timetable;
 	return true;
 }
 
@@ -139,7 +137,8 @@ static void set_up(void)
 {
 	static struct wallet wallet = {.timeout_ms = TIMEOUT_MS};
 
-	fake = (struct fake_link){.now = NOW};
+	fake = (struct fake_link){.now = NOW,
+		.timetable.port = {.pads_count = 1, .pads = {{.name = "A"}}}};
 	trip = (struct trip){
 		.wallet = &wallet,
 		.sites = {&site, 1},
@@ -370,4 +369,39 @@ TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_the_ports_offer)
 	trip.aircraft.is_held = false; /* the mission goes on after all */
 	trip_serve_landing(&trip);
 	assert_true(leg->is_emergency);
+}
+
+static bool sees_occupant(void)
+{
+	fake.now += FLIGHT_ASK_AGAIN_MS;
+	trip.stage.goal.is_near = true;
+	trip_watch_pad(&trip);
+	return trip.stage.occupied_pad == &site;
+}
+
+TEST(a_pad_is_occupied_by_a_landing_a_clearance_or_a_take_off_that_is_due)
+{
+	struct perch_reservation *other = fake.timetable.reservations;
+
+	fake.timetable.reservations_count = 1;
+	*other = (struct perch_reservation){.port = "kansai",
+		.pad = "A",
+		.aircraft = "JA02",
+		.state = PERCH_CONFIRMED,
+		.movement = PERCH_ARRIVAL,
+		.start = NOW - 2000,
+		.end = NOW - 1000};
+	assert_false(sees_occupant());
+	other->state = PERCH_CLEARED;
+	assert_true(sees_occupant());
+	other->state = PERCH_OCCUPIED;
+	assert_true(sees_occupant());
+
+	other->state = PERCH_CONFIRMED;
+	other->movement = PERCH_DEPARTURE;
+	assert_true(sees_occupant());
+	other->pad[0] = 'B';
+	assert_false(sees_occupant());
+	fake.timetable.port.pads[0].blocked = true;
+	assert_true(sees_occupant());
 }

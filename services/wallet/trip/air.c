@@ -61,8 +61,7 @@ static bool is_pad_ready(struct trip *trip, const struct site *site)
 static bool occupies_pad(const struct perch_reservation *r, time_ms now)
 {
 	return stops_is_on_pad(r) || r->state == PERCH_CLEARED ||
-	       (r->movement == PERCH_DEPARTURE && r->start <= now &&
-		       now < r->end);
+	       (r->movement == PERCH_DEPARTURE && r->start <= now);
 }
 
 static bool shows_other_aircraft(

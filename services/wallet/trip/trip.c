@@ -595,6 +595,7 @@ static void serve_unheard(struct trip *trip)
 	if (perch_now() + BLIND_AHEAD_MS >=
 		trip->received_at + trip->aircraft.remaining_ms)
 		flight_request(&trip->flight, leg);
+	trip_watch_pad(trip);
 }
 
 static int take_step(struct trip *trip)
