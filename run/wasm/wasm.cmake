@@ -73,7 +73,7 @@ function(wasm_page file style)
 	list(TRANSFORM the_LIBRARIES REPLACE ".+"
 		"${WASM}/\\0/copyright" OUTPUT_VARIABLE notices)
 	get_filename_component(folder ${style} DIRECTORY)
-	file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.*
+	file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.*
 		${CMAKE_SOURCE_DIR}/services/web/page/*.*)
 
 	get_filename_component(folder ${file} DIRECTORY)

@@ -1,4 +1,4 @@
-/* check/verifier.c -- the functions that web/page/verifier.js calls.
+/* check/verifier.c -- the functions that web/page/common/verifier.js calls.
  *
  * This file decides nothing: libperch verifies, and its results become JSON.
  * Each function returns one object, which is valid until the next call. A

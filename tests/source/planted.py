@@ -117,7 +117,7 @@ PLANTED = [
      "the release's version"),
     (texts, "schemas/javascript/package.json", '{"version": "0.0.1"}\n',
      "the release's version"),
-    (texts, "services/web/page/words.js",
+    (texts, "services/web/page/common/words.js",
      '// x\n  a: ["b", "c"],\n  a: ["d", "e"],\n', "a is there twice"),
     (texts, "services/lab/page/planted_words.js",
      '// x\n  stories: ["b", "c"],\n', "stories is there twice"),

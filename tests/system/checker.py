@@ -66,7 +66,7 @@ const bytes = ({hex}) => Uint8Array.from(hex.match(/../g) ?? [],
   (pair) => parseInt(pair, 16));
 const plain = (_, value) => value instanceof Uint8Array ? Array.from(value,
   (byte) => byte.toString(16).padStart(2, "0")).join("") : value;
-window.verifier ??= import("/verifier.js").then(
+window.verifier ??= import("/common/verifier.js").then(
   ({loadVerifier}) => loadVerifier(fetch("/verifier.wasm")));
 window.verifier.then((v) => v[name](...given.map(
   (value) => value?.hex === undefined ? value : bytes(value))))

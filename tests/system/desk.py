@@ -67,7 +67,7 @@ def wrong_questions_are_refused(c):
 
 TRIALS = """
 const [wallets, done] = arguments;
-Promise.all([import("/desk/trial.js"), import("/desk/wire.js")])
+Promise.all([import("/desk/dry_run.js"), import("/desk/wire.js")])
     .then(([{simulate}, {operation}]) => {
         const start = Date.now() + 5 * 86400000;
         const op = operation("reserve",

@@ -35,7 +35,7 @@ def fork_heals(page):
 
 LATE_NODE = """
 const [heights, done] = arguments;
-import("/model.js").then(({emptyState, branches}) => {
+import("/common/model.js").then(({emptyState, branches}) => {
     const state = emptyState();
     for (const [node, low, high] of heights) {
         for (let height = low; height <= high; height++)
@@ -62,7 +62,7 @@ def late_node_is_no_fork(page):
 
 NEW_ENGINE = """
 const done = arguments[0];
-Promise.all(["model", "summary", "log"].map((name) => import(`/${name}.js`)))
+Promise.all(["common/model", "monitor/summary", "monitor/log"].map((name) => import(`/${name}.js`)))
     .then(([{apply, emptyState}, {summary}, {newsText}]) => {
         const state = emptyState();
         state.verified = 5;
@@ -116,7 +116,7 @@ const [count, isShared] = arguments;
 if (!isShared)
     delete window.SharedWorker;
 window.heights = Array(count).fill(0);
-import("/stream.js").then(({follow}) => window.heights.forEach((_, i) =>
+import("/common/stream.js").then(({follow}) => window.heights.forEach((_, i) =>
     follow((type, data) => {
         if (type === "block")
             window.heights[i] = data.height;
@@ -142,7 +142,7 @@ window.SharedWorker = function (url, options) {
     // The running worker of this name has another type, so this one fails.
     return new SharedWorker(url, {...options, type: "classic"});
 };
-import("/stream.js").then(({follow}) => follow(() => {}, (text) => {
+import("/common/stream.js").then(({follow}) => follow(() => {}, (text) => {
     window.links.push(text);
     window.SharedWorker = SharedWorker;
 }));

@@ -35,7 +35,7 @@ function writes(action) {
 }
 
 Promise.all(["dom", "geometry", "map", "model", "words"].map(
-    (name) => import(`/${name}.js`))).then(async ([{el, fill, set, sizeOf},
+    (name) => import(`/common/${name}.js`))).then(async ([{el, fill, set, sizeOf},
     {fit, island, landPath, mercator, percentOf, projection, ticks},
     {createMap}, {emptyState}, {metric}]) => {%s}).then(done, (error) => done(error.stack));
 """
@@ -197,7 +197,7 @@ def land_is_where_it_belongs(driver):
             [-179.9, -85]]
     sea = [[135, 40], [-30, 67], [0, 71.2], [0, -16.52], [-170, -75]]
     gives(driver, """
-        const coast = (await (await fetch("coast.json")).json()).flatMap(island);
+        const coast = (await (await fetch("common/coast.json")).json()).flatMap(island);
         const pen = document.createElement("canvas").getContext("2d");
         const box = [[0, 0], [4000, 4000]];
         return [300, 1e6].map((zoom) => values.filter((place) => {

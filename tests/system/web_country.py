@@ -308,7 +308,7 @@ CHANGES_LOST = """
 const done = arguments[0], {fetch} = window, events = [];
 window.fetch = (url, options) => !url.href.includes("changes?")
     ? fetch(url, options) : Response.json({complete: false, changes: []});
-import("/view.js").then(({createView}) => {
+import("/common/view.js").then(({createView}) => {
     const view = createView((type) => {
         if (type === "view" && events.push(type) === 2) {
             window.fetch = fetch;
@@ -325,7 +325,7 @@ CROWDED = """
 const done = arguments[0], {fetch} = window;
 window.fetch = (url, options) =>
     fetch(url.href.replace("reservations?", "reservations?limit=1&"), options);
-import("/view.js").then(({createView}) => createView((_, {reservations}) => {
+import("/common/view.js").then(({createView}) => createView((_, {reservations}) => {
     window.fetch = fetch;
     done(reservations.reservations.map((r) => r.port));
 }).look({prefix: "town99", skip: 0}));

@@ -148,7 +148,7 @@ def week_is_shown(c, view):
     c.wallet(*hours, "--open", "00:00-12:00,12:01-24:00; Su 00:00-24:00")
     view.sees("#pads .forbidden", "hours: Open off", 10)
     view.driver.execute_script(
-        "import('./sheet.js').then((sheet) => sheet.showPort('kansai'))")
+        "import('./monitor/sheet.js').then((sheet) => sheet.showPort('kansai'))")
     for text in "Pad A", "closed", "Other pads", "00:00–12:00, 12:01–24:00":
         view.sees("#sheet .week", text)
 

@@ -1,9 +1,9 @@
 // The offline checker. It keeps the bytes of the last clearance, and never a
 // verdict: each drawing verifies them again, for the present time.
 import {unpackModule} from "../../../run/wasm/unpack.js";
-import {el, fill, set} from "../../web/page/dom.js";
-import {loadVerifier} from "../../web/page/verifier.js";
-import {change, say, settings} from "../../web/page/words.js";
+import {el, fill, set} from "../../web/page/common/dom.js";
+import {loadVerifier} from "../../web/page/common/verifier.js";
+import {change, say, settings} from "../../web/page/common/words.js";
 import {openNetwork} from "./network.js";
 import {createReader} from "./reader.js";
 import {detailsOf, fact, grouped, titleOf} from "./verdict.js";

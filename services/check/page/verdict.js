@@ -1,7 +1,7 @@
 // What the checker says about a result of checkClearance. Only "valid" gets
 // large details, so nothing else looks like a clearance from afar.
-import {el} from "../../web/page/dom.js";
-import {countdown, say, settings} from "../../web/page/words.js";
+import {el} from "../../web/page/common/dom.js";
+import {countdown, say, settings} from "../../web/page/common/words.js";
 
 const TITLED = ["expired", "early", "not_clearance"];
 const DATE_MAX = 8e15; // the ledger admits later times than a Date can hold

@@ -1,5 +1,5 @@
 // The checker's texts, in English and Japanese.
-import {addWords} from "../../web/page/words.js";
+import {addWords} from "../../web/page/common/words.js";
 
 addWords({
   check_title: ["clearance check", "許可の確認"],

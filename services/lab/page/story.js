@@ -5,7 +5,7 @@ import {STORIES} from "./stories.js";
 import "./story_words.js";
 import {classes, el, fill, say, set} from "./web.js";
 
-const PATIENCE = 60 * SECOND; // after that, a page stops waiting for its event
+const TIMEOUT = 60 * SECOND; // after that, a page stops waiting for its event
 const NAMES = Object.keys(STORIES);
 
 const find = (name) => document.getElementById(name);
@@ -71,7 +71,7 @@ export function createStory(player) {
       say(`${player.run.story}_guess${number}`))));
   }
 
-  const waitText = (view) => say(view.at > then.at + PATIENCE ||
+  const waitText = (view) => say(view.at > then.at + TIMEOUT ||
     player.isOver() ? "astray" : player.isPlaying ? "watch" : "paused");
 
   function drawPage(name, pages, index, view) {

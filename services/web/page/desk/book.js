@@ -1,6 +1,6 @@
 // The dispatcher's view: choose ports and a time, and book a flight or one slot.
-import {el, fill} from "../dom.js";
-import {say, settings} from "../words.js";
+import {el, fill} from "../common/dom.js";
+import {say, settings} from "../common/words.js";
 import {dayShape, legendShape, loadDay} from "./book_day.js";
 import {createOffer} from "./book_offer.js";
 import {createPorts, loadPort} from "./book_ports.js";

@@ -1,8 +1,8 @@
 // A port's day for a dispatcher: when each pad is free, taken or forbidden.
-import {get} from "../api.js";
-import {el} from "../dom.js";
-import {percentOf} from "../geometry.js";
-import {ownerWords, say} from "../words.js";
+import {get} from "../common/api.js";
+import {el} from "../common/dom.js";
+import {percentOf} from "../common/geometry.js";
+import {ownerWords, say} from "../common/words.js";
 import {DAY, HOUR, MINUTE, clockOf} from "./local.js";
 
 const PAGES_MAX = 5; // of 1,000 reservations

@@ -3,8 +3,8 @@
 //
 // An offer never gets dearer or moves to another pad while the user reads it. If
 // the ledger changes, the obstacle appears beside it, with a button for the next.
-import {el} from "../dom.js";
-import {say} from "../words.js";
+import {el} from "../common/dom.js";
+import {say} from "../common/words.js";
 import {bookedShape, obstacleShape, totalText} from "./book_outcome.js";
 import {avoid, check, itineraryOf, obstacleOf, plan} from "./book_plan.js";
 import {amount, clockOf} from "./local.js";

@@ -1,6 +1,6 @@
 // The words for what is in the way of a booking, and for a booking that is made.
-import {classes, el} from "../dom.js";
-import {number, ownerWords, say} from "../words.js";
+import {classes, el} from "../common/dom.js";
+import {number, ownerWords, say} from "../common/words.js";
 import {amount, clockOf} from "./local.js";
 import {hasState, outcomeText} from "./signing.js";
 

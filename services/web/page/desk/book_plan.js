@@ -13,11 +13,11 @@
 //
 // The server finds the slots and prices with the contract's own code. If it lies,
 // the ledger refuses the offer. It cannot make anybody pay more than was shown.
-import {get} from "../api.js";
+import {get} from "../common/api.js";
 import {flightList} from "./flight_list.js";
 import {MINUTE} from "./local.js";
 import {causeOf} from "./signing.js";
-import {limitsOf, simulate} from "./trial.js";
+import {limitsOf, simulate} from "./dry_run.js";
 import {arrange, busyUntil, firstEnd, flightsOf, isOnPad, neighboursOf, stopAtFault}
   from "./turnaround.js";
 import {padFor} from "./turnaround_view.js";
@@ -26,7 +26,7 @@ import {operation} from "./wire.js";
 const READING_MS = 20000; // time to read and sign the soonest offer
 const DEMO_STEP_MS = 15000; // between soonest starts: a visitor wants to fly now
 const QUESTIONS_MAX = 40; // for slots that fit together
-const TRIALS_MAX = 8; // of such slots, which the ledger can still refuse
+const DRY_RUNS_MAX = 8; // of such slots, which the ledger can still refuse
 const ROOM_MS = 60 * MINUTE; // assumed length of a stop whose next leg is not booked
 const MOVEMENTS = ["any", "departure", "arrival"];
 const FREE = {price: 0, hourly: 0, notice: 0, currency: ""};
@@ -127,7 +127,7 @@ export function obstacleOf({steps}, receipt) {
 export const check = async (desk, offer) =>
   obstacleOf(offer, (await simulate(desk, offer.ops)).receipt);
 
-// Return {offer, obstacle} for some legs. The first trial finds the prices.
+// Return {offer, obstacle} for some legs. The first dry run finds the prices.
 async function tryLegs(desk, wish, wanted) {
   const {first, legs, last, notes, obstacle} = arrange({...wish, old: [], legs: wanted,
     flights: othersOf(desk, wish),
@@ -163,9 +163,9 @@ async function search(desk, wish, from) {
   const step = desk.isDemo && wish.start === null ? DEMO_STEP_MS : MINUTE;
   const roundUp = (ms) => Math.ceil(ms / step) * step;
   let start = roundUp(Math.max(from, Date.now() + Math.max(...leads) + READING_MS));
-  let obstacle = null, trials = 0;
+  let obstacle = null, dryRuns = 0;
 
-  for (let i = 0; i < QUESTIONS_MAX && trials < TRIALS_MAX && start; i++) {
+  for (let i = 0; i < QUESTIONS_MAX && dryRuns < DRY_RUNS_MAX && start; i++) {
     const {legs, earliest} = await legsAt(desk, wish, start);
     if (earliest !== start) {
       start = roundUp(earliest);
@@ -186,7 +186,7 @@ async function search(desk, wish, from) {
     // Only the ledger's answer knows the rules for this party and this aircraft.
     const delay = obstacle.details?.free?.[0]?.start - obstacle.leg.start;
     start = roundUp(start + (delay > 0 ? delay : legs.at(-1).end - start));
-    trials++;
+    dryRuns++;
   }
   return {offer: null, obstacle: await addPad(obstacle)};
 }

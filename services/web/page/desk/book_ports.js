@@ -1,11 +1,11 @@
 // The choice of a port: by its name, or on the map. A network can have thousands,
 // so this has only those that the search or the map asks for.
-import {get, wait} from "../api.js";
-import {el, fill, onResize} from "../dom.js";
-import {createMap} from "../map.js";
-import {createSearch} from "../search.js";
-import {PORTS_SHOWN, isLarge} from "../view.js";
-import {say} from "../words.js";
+import {get, wait} from "../common/api.js";
+import {el, fill, onResize} from "../common/dom.js";
+import {createMap} from "../common/map.js";
+import {createSearch} from "../common/search.js";
+import {PORTS_SHOWN, isLarge} from "../common/view.js";
+import {say} from "../common/words.js";
 
 const AGAIN_MS = 1000;
 

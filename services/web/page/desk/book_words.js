@@ -1,5 +1,5 @@
 // The texts of the dispatcher's view, in English and Japanese.
-import {addWords} from "../words.js";
+import {addWords} from "../common/words.js";
 
 addWords({
   // where

@@ -9,7 +9,7 @@
 //   can only be ahead of the ledger's, whatever the server says.
 // - Less than 3 seconds ago, a majority of the nodes confirmed the server's state,
 //   in which the clearance is neither used nor revoked. No certificate proves that.
-import {get, loadBytes, wait} from "../api.js";
+import {get, loadBytes, wait} from "../common/api.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";

@@ -1,7 +1,7 @@
 // Give the user a file, or a text to paste.
-import {loadBytes} from "../api.js";
-import {el} from "../dom.js";
-import {say} from "../words.js";
+import {loadBytes} from "../common/api.js";
+import {el} from "../common/dom.js";
+import {say} from "../common/words.js";
 import {amount} from "./local.js";
 import {errorText} from "./signing.js";
 

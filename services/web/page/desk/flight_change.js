@@ -1,19 +1,19 @@
-// The form that moves, shortens, confirms or cancels one flight. A trial shows
+// The form that moves, shortens, confirms or cancels one flight. A dry run shows
 // the price or the obstacle before anything is signed.
-import {el} from "../dom.js";
-import {get} from "../api.js";
-import {ownerWords, say} from "../words.js";
+import {el} from "../common/dom.js";
+import {get} from "../common/api.js";
+import {ownerWords, say} from "../common/words.js";
 import {flightList, isLive} from "./flight_list.js";
 import {amount, clockOf, DAY, length, MINUTE} from "./local.js";
 import {addSentences, causeOf, createSigner, errorText, limitSentences, outcomeText}
   from "./signing.js";
-import {limitsOf, simulate} from "./trial.js";
+import {limitsOf, simulate} from "./dry_run.js";
 import {amendStep, arrange, flightsOf, stopAtFault} from "./turnaround.js";
 import {carriedShape, notesShape, padFor, stopShape} from "./turnaround_view.js";
 import {hex, operation, unhex} from "./wire.js";
 
-const TRIAL_MS = 5000; // a fee grows with time, so a trial is repeated
-const ANY = 1e12; // as a highest price: any. Only trials have it
+const DRY_RUN_MS = 5000; // a fee grows with time, so a dry run is repeated
+const ANY = 1e12; // as a highest price: any. Only dry runs have it
 const NO_LIMITS = {price: ANY, hourly: ANY, alternate_price: ANY, alternate_hourly: ANY,
   notice: 30 * DAY, currency: ""};
 
@@ -114,7 +114,7 @@ function planOf(form, old, around) {
 const encode = (steps, quoteAt) => steps.map(({name, fields, leg}, i) =>
   operation(name, leg ? {...fields, ...limitsOf(name, quoteAt(i))} : fields));
 
-// Return {ops, receipt, fees} of a trial. Without operations, first find the limits
+// Return {ops, receipt, fees} of a dry run. Without operations, first find the limits
 // for them. They stay null if the ledger refuses the steps at any price.
 async function tryOut(desk, steps, ops) {
   if (ops)
@@ -170,11 +170,11 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
   const around = () =>
     ({ports, flights: flightsOf(flightList(desk), first[0].aircraft, flight.id)});
   let wanted = ""; // names the steps of the last drawing
-  let trial = null; // {name, steps, ops, receipt, fees} or {name, ops, error}
+  let dryRun = null; // {name, steps, ops, receipt, fees} or {name, ops, error}
   let refused = null; // {name, steps, receipt}: the ledger's own answer
   let timer = 0, turn = 0;
 
-  // A repeated trial keeps its operations: no price rises while the user reads it.
+  // A repeated dry run keeps its operations: no price rises while the user reads it.
   async function run(name, steps, ops = null) {
     const own = ++turn;
     clearTimeout(timer);
@@ -183,9 +183,9 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
       return;
     // A closure or a rule can refuse a shorter landing, but no cancellation.
     form.keepsStop ||= action === "cancel" && answer.step?.isReturn;
-    timer = setTimeout(() => run(name, steps, answer.ops), TRIAL_MS);
+    timer = setTimeout(() => run(name, steps, answer.ops), DRY_RUN_MS);
     if (!signer.isBusy())
-      trial = {name, steps, ...answer};
+      dryRun = {name, steps, ...answer};
     redraw();
   }
 
@@ -275,19 +275,19 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
 
   function answerShape({steps, notes, obstacle}) {
     if (signer.isBusy())
-      return offerShape(trial);
+      return offerShape(dryRun);
     if (obstacle)
       return el("div", {key: "refusal", class: "refusal message bad stack"}, obstacle.stop
         ? stopShape(obstacle, moveStop) : el("p", {}, desk.refusal(obstacle.code)));
     if (steps.length === 0 && hasPorts)
       return el("p", {class: "note"}, say("flights_choose_" + action));
-    if (!trial)
+    if (!dryRun)
       return el("p", {class: "note"}, say("flights_trying"));
-    if (trial.error)
-      return el("p", {class: "message bad"}, errorText(trial.error));
+    if (dryRun.error)
+      return el("p", {class: "message bad"}, errorText(dryRun.error));
     return [refused?.name === wanted && el("p", {key: "outcome", class: "message bad"},
       say("flights_unchanged"), " ", outcomeText(refused, desk)),
-    causeOf(trial.receipt) ? refusalShape(trial) : [notesShape(notes), offerShape(trial)]];
+    causeOf(dryRun.receipt) ? refusalShape(dryRun) : [notesShape(notes), offerShape(dryRun)]];
   }
 
   function shape({legs: all}) {

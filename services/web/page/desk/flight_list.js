@@ -2,7 +2,7 @@
 //
 // A row is a reservation as /api/v1/flights has it: the server's word, without a
 // proof. proofOf() looks for one in a verified block.
-import {get} from "../api.js";
+import {get} from "../common/api.js";
 import {loadClock} from "./local.js";
 import {states} from "./wire.js";
 

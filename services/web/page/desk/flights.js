@@ -1,7 +1,7 @@
 // The view "My flights": each flight or single slot with its state, and the
 // operator's files.
-import {classes, el, fill} from "../dom.js";
-import {isParked, number, say, settings} from "../words.js";
+import {classes, el, fill} from "../common/dom.js";
+import {isParked, number, say, settings} from "../common/words.js";
 import {copyText, createReports} from "./files.js";
 import {actionsOf, addChangeSentences, openChange, shortId} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";

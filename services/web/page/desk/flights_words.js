@@ -1,5 +1,5 @@
 // The texts of "My flights", in English and Japanese.
-import {addWords} from "../words.js";
+import {addWords} from "../common/words.js";
 
 addWords({
   // the list

@@ -1,8 +1,8 @@
 // The view of the keys: make one, import one, forget one, and choose the one with
 // which this tab signs. In a demo, it also offers the keys of the demo's parties.
-import {control, failure, get} from "../api.js";
-import {el, fill} from "../dom.js";
-import {say} from "../words.js";
+import {control, failure, get} from "../common/api.js";
+import {el, fill} from "../common/dom.js";
+import {say} from "../common/words.js";
 import {countOtherKeys, forgetKey, importKey, listKeys, makeKey} from "./keys.js";
 import {errorText} from "./signing.js";
 

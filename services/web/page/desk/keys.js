@@ -4,7 +4,7 @@
 // A key is {hex, network, sign(bytes)}. It belongs to the network for which it
 // was made or imported. So a server that sends another genesis later, with voters
 // of its own, cannot have anything verified for this key.
-import {failure} from "../api.js";
+import {failure} from "../common/api.js";
 import {put, readAll, remove} from "./store.js";
 import {hex, unhex} from "./wire.js";
 

@@ -1,8 +1,8 @@
 // Final blocks, verified in this browser. The server only carries them: Perch's
 // own code (../verifier.js) checks their certificates against the voters of the
 // genesis, and against each change of the voters since then.
-import {failure, loadBytes} from "../api.js";
-import {loadVerifier} from "../verifier.js";
+import {failure, loadBytes} from "../common/api.js";
+import {loadVerifier} from "../common/verifier.js";
 import {put, readAll} from "./store.js";
 import {hex, openReceipt, openTx, unpack, unpackEach} from "./wire.js";
 

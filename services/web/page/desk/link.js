@@ -1,5 +1,5 @@
 // The desk's connection: whether it is good, and when the ledger has changed.
-import {listen} from "../stream.js";
+import {listen} from "../common/stream.js";
 
 const CHANGE_MS = 500; // time between two reports of a change
 

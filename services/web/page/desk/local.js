@@ -2,8 +2,8 @@
 //
 // The offsets come from the ledger, as for the port's hours and prices. The
 // browser's zone is never used: a dispatcher may be far from the port.
-import {get} from "../api.js";
-import {dayAt, number, say} from "../words.js";
+import {get} from "../common/api.js";
+import {dayAt, number, say} from "../common/words.js";
 
 export const MINUTE = 60 * 1000;
 export const HOUR = 60 * MINUTE;

@@ -1,8 +1,8 @@
 // The frame of the booking desk: the party of this tab, the views of its role,
 // the language, and the state of the connection.
-import {wait} from "../api.js";
-import {el, fill, set} from "../dom.js";
-import {change, say, settings} from "../words.js";
+import {wait} from "../common/api.js";
+import {el, fill, set} from "../common/dom.js";
+import {change, say, settings} from "../common/words.js";
 import {createBook} from "./book.js";
 import {createFlights} from "./flights.js";
 import {createKeyring, loadParty} from "./keyring.js";

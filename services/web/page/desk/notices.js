@@ -1,6 +1,6 @@
 // Short news at the foot of the page. A screen reader says them aloud.
-import {classes, el, fill} from "../dom.js";
-import {say} from "../words.js";
+import {classes, el, fill} from "../common/dom.js";
+import {say} from "../common/words.js";
 
 const NOTICE_MS = 8000;
 const NOTICES_MAX = 4;

@@ -13,11 +13,11 @@
 //   refused   `receipt` says why
 //   lapsed    its time is over, and the server says that no block has it. No
 //             certificate can prove that
-import {failure, post, wait} from "../api.js";
+import {failure, post, wait} from "../common/api.js";
 import {put, readAll, remove} from "./store.js";
 import {hex, openTx, signTx, unpack, unsignedTx} from "./wire.js";
 
-const PATIENCE_MS = [5000, 10000, 30000, 60000]; // for the first tries, and later
+const TIMEOUTS_MS = [5000, 10000, 30000, 60000]; // for the first tries, and later
 const PAUSE_MS = [200, 500, 1000, 2000, 5000];
 const WINDOW_MS = 300000; // a block can have a transaction so long before its end
 const KEPT_MS = 24 * 3600000; // then a settled entry is dropped
@@ -31,8 +31,8 @@ const isMissing = ({status, as_of_time: time, since}, {validUntil}) =>
   since < validUntil - WINDOW_MS;
 
 // Send a transaction once. Return its outcome, or throw why there is none.
-async function submit(ledger, entry, patience) {
-  const answer = await post("transactions", entry.signed, patience);
+async function submit(ledger, entry, timeout) {
+  const answer = await post("transactions", entry.signed, timeout);
   if (isMissing(answer, entry))
     throw Object.assign(failure("expired", ""), {isRefusal: true});
   if (answer.status !== "final")
@@ -79,7 +79,7 @@ export function openOutbox(ledger) {
       if (entry.isUrgent && !isOver)
         tries = Math.min(tries, 1);
       try {
-        return settle(entry, await submit(ledger, entry, step(PATIENCE_MS, tries)));
+        return settle(entry, await submit(ledger, entry, step(TIMEOUTS_MS, tries)));
       } catch ({code, message, isRefusal}) {
         const problem = {code: typeof code === "string" ? code : "unproved", message};
         if (isRefusal && isOver)

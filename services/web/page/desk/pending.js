@@ -1,7 +1,7 @@
 // The transactions whose outcome no view shows: those that take long, those
 // that a reload has interrupted, and those whose view the user has left.
-import {classes, el, fill} from "../dom.js";
-import {say} from "../words.js";
+import {classes, el, fill} from "../common/dom.js";
+import {say} from "../common/words.js";
 import {loadClock} from "./local.js";
 import {outcomeText, sentencesShape} from "./signing.js";
 

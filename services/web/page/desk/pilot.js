@@ -1,8 +1,8 @@
 // The pilot's view: ask for a clearance, and see whether there is one. clearance.js
 // decides that, and start.js whether the aircraft may start. Abort, go-around and
 // emergency need no answer of the server to be signed.
-import {classes, el, fill} from "../dom.js";
-import {countdown, isParked, ownerWords, say, settings} from "../words.js";
+import {classes, el, fill} from "../common/dom.js";
+import {countdown, isParked, ownerWords, say, settings} from "../common/words.js";
 import {followClearance, nextNonce, watchRequests, withdrawRequest} from "./clearance.js";
 import {copyText, saveFile} from "./files.js";
 import {legText} from "./flight_change.js";

@@ -1,5 +1,5 @@
 // The transactions of the pilot's view: their operations, words and outcomes.
-import {say} from "../words.js";
+import {say} from "../common/words.js";
 import {nextNonce} from "./clearance.js";
 import {legText, shortId} from "./flight_change.js";
 import {isLive, outcomesOf} from "./flight_list.js";

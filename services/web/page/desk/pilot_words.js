@@ -1,5 +1,5 @@
 // The texts of the pilot's view, in English and Japanese.
-import {addWords} from "../words.js";
+import {addWords} from "../common/words.js";
 
 addWords({
   pilot_choose: ["Which flight do you fly?", "飛行するフライトを選んでください"],

@@ -1,8 +1,8 @@
 // The view of a port's owner: the day's movements and the pads, or the hours and
 // prices. The files in port/ draw the parts.
-import {get} from "../api.js";
-import {el, fill} from "../dom.js";
-import {say} from "../words.js";
+import {get} from "../common/api.js";
+import {el, fill} from "../common/dom.js";
+import {say} from "../common/words.js";
 import {createReports} from "./files.js";
 import {MINUTE, loadClock} from "./local.js";
 import {createLoader} from "./port/loader.js";

@@ -1,5 +1,5 @@
 // The texts of the port owner's view.
-import {addWords} from "../words.js";
+import {addWords} from "../common/words.js";
 
 addWords({
   port_tabs: ["Parts of the port's view", "ポート画面の切り替え"],

@@ -3,7 +3,7 @@
 //
 // The browser stores which setbacks a visible page has told, and which flights
 // were live. So it also notices a flight that the server no longer lists.
-import {say} from "../words.js";
+import {say} from "../common/words.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";

@@ -1,6 +1,6 @@
 // The texts of the desk's frame, its keys and its signing, in English and
 // Japanese.
-import {addWords} from "../words.js";
+import {addWords} from "../common/words.js";
 
 addWords({
   // the frame

@@ -2,8 +2,8 @@
 //
 // The words are made from the decoded bytes of the operations, not from the form
 // that has produced them. An operation without words cannot be signed.
-import {classes, el} from "../dom.js";
-import {number, say} from "../words.js";
+import {classes, el} from "../common/dom.js";
+import {number, say} from "../common/words.js";
 import {amount, clockOf, length} from "./local.js";
 import {openOperation, states} from "./wire.js";
 

@@ -1,6 +1,6 @@
 // The browser's database (IndexedDB), which all tabs of this address share. A
 // failure throws an error with the code "storage".
-import {failure} from "../api.js";
+import {failure} from "../common/api.js";
 
 // The tables, with their primary keys.
 const TABLES = {keys: ["network", "hex"], outbox: "id", members: "network"};

@@ -1,8 +1,8 @@
 // The notes and controls for an aircraft's stops (turnaround.js), which the forms
 // for booking and for moving share.
-import {get} from "../api.js";
-import {classes, el} from "../dom.js";
-import {say} from "../words.js";
+import {get} from "../common/api.js";
+import {classes, el} from "../common/dom.js";
+import {say} from "../common/words.js";
 import {clockOf} from "./local.js";
 import {canMove} from "./turnaround.js";
 import "./turnaround_words.js";

@@ -1,5 +1,5 @@
 // The texts about an aircraft's stops, in English and Japanese.
-import {addWords} from "../words.js";
+import {addWords} from "../common/words.js";
 
 addWords({
   stop_carried: ["The aircraft is carried away before and after this flight: hold no pad",

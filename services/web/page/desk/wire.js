@@ -2,7 +2,7 @@
 // four types of msgpack, each in its shortest form (protocol.md, section 2).
 //
 // A message is an object here. Numbers are Numbers, and bytes are Uint8Arrays.
-import {failure} from "../api.js";
+import {failure} from "../common/api.js";
 
 const answer = await fetch(new URL("../messages.json", import.meta.url));
 export const {rules, refusals, states} = await answer.json();

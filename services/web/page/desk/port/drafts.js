@@ -1,7 +1,7 @@
 // A draft is the content of the form for hours, a price or the holidays. Each
 // kind has fields, and gives one operation.
-import {el} from "../../dom.js";
-import {say} from "../../words.js";
+import {el} from "../../common/dom.js";
+import {say} from "../../common/words.js";
 import {clockOf, length} from "../local.js";
 import {operation} from "../wire.js";
 import {DAYS, EVENTS, HOLIDAY, dateNumber, isDate, readHours, readPrice, readTime,

@@ -1,6 +1,6 @@
 // The movements of one day at a port, in order of time.
-import {classes, el} from "../../dom.js";
-import {isParked, say} from "../../words.js";
+import {classes, el} from "../../common/dom.js";
+import {isParked, say} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {field, operatorText} from "./parts.js";
 

@@ -1,7 +1,7 @@
 // The pads of a port: their closures, and the forms that close one, open it, and
 // report it empty.
-import {el} from "../../dom.js";
-import {number, say} from "../../words.js";
+import {el} from "../../common/dom.js";
+import {number, say} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {createSigner, isWholeClosure, outcomeText} from "../signing.js";
 import {operation} from "../wire.js";
@@ -203,7 +203,7 @@ export function createPads(view) {
   }
 
   // Ice on a pad does not wait for a preview that has failed.
-  function trialShape(tried, ops) {
+  function dryRunShape(tried, ops) {
     const {data, error, isCurrent} = preview.get(tried, {pad: task.pad});
     const isClosure = task.kind === "close", isRefused = data && data.code !== "granted";
     return [
@@ -227,7 +227,7 @@ export function createPads(view) {
           onclick: () => isBusy() || end(null)}, say("port_cancel"))),
       task.kind === "close" && el("fieldset", {class: "stack", disabled: isBusy()},
         closeFields(found?.field)),
-      tried && !isFinishing && trialShape(tried, ops),
+      tried && !isFinishing && dryRunShape(tried, ops),
       task.kind === "vacate" && signer.shape(ops, {label: say("port_do_vacate", task.pad),
         validMs: VACATED_VALID_MS, onSettled}),
       problemShape(found)));

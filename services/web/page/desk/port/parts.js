@@ -1,6 +1,6 @@
 // Fields and messages that the parts of the owner's view share.
-import {el} from "../../dom.js";
-import {say} from "../../words.js";
+import {el} from "../../common/dom.js";
+import {say} from "../../common/words.js";
 
 export const byteCount = (text) => new TextEncoder().encode(text).length;
 

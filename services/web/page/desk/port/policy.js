@@ -1,7 +1,7 @@
 // The hours, prices and holidays of a port, and the coming week before and after
 // a change of them.
-import {el} from "../../dom.js";
-import {ownerWords, say} from "../../words.js";
+import {el} from "../../common/dom.js";
+import {ownerWords, say} from "../../common/words.js";
 import {DAY, MINUTE, length} from "../local.js";
 import {createSigner, outcomeText} from "../signing.js";
 import {draftFields, draftOf, hoursText, newDraft, readDraft, rewrite} from "./drafts.js";

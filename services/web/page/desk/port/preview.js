@@ -1,9 +1,9 @@
 // Asks the server what operations would change, and shows that. A preview is the
 // server's word, and nothing of it is signed.
-import {get, loadRefusals, post} from "../../api.js";
-import {el} from "../../dom.js";
-import {groupBy} from "../../lists.js";
-import {number, say, settings} from "../../words.js";
+import {get, loadRefusals, post} from "../../common/api.js";
+import {el} from "../../common/dom.js";
+import {groupBy} from "../../common/lists.js";
+import {number, say, settings} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {causeOf} from "../signing.js";
 import {hex, openOperation, openReceipt, unhex, unsignedTx} from "../wire.js";

@@ -1,6 +1,6 @@
 // The words for what a port's owner signs. They are made from the decoded bytes,
 // and leave no field out.
-import {say} from "../../words.js";
+import {say} from "../../common/words.js";
 import {DAY, amount, clockOf, length} from "../local.js";
 import {addSentences} from "../signing.js";
 import {EVENTS, HOLIDAY, dateText, endsNextDay, groupsOf, readHours, readPrice,

@@ -1,7 +1,7 @@
 // The coming week as a table: a column for each day, and a row for each hour of
 // the port's clock. Neighbouring rows that say the same are one.
-import {classes, el} from "../../dom.js";
-import {number, say} from "../../words.js";
+import {classes, el} from "../../common/dom.js";
+import {number, say} from "../../common/words.js";
 import {clockFrom} from "../local.js";
 import {DAYS} from "./notation.js";
 import {dayName} from "./sentences.js";

@@ -1,7 +1,7 @@
 // Operations that wait for more keys of the authority. The section is hidden
 // while nothing waits.
-import {el, fill} from "./dom.js";
-import {date, number, say} from "./words.js";
+import {el, fill} from "../common/dom.js";
+import {date, number, say} from "../common/words.js";
 
 function lines({ops, op_count: count}) {
   if (count === 0)

@@ -1,9 +1,9 @@
 // The log: forks, elections and alarms stay at the top, and transactions pass
 // below. The list of transactions stands still while somebody points at it.
-import {classes, el, fill} from "./dom.js";
+import {classes, el, fill} from "../common/dom.js";
 import {markOf} from "./marks.js";
 import {clock, kindText, money, number, ruleText, say, span}
-  from "./words.js";
+  from "../common/words.js";
 
 const ROWS_MAX = 40;
 

@@ -1,7 +1,7 @@
 // Keeps the forbidden times and the proposals of a tab up to date. The server
 // sends no events for them: a block shows when they have to be loaded again.
-import {get, wait} from "./api.js";
-import {named} from "./view.js";
+import {get, wait} from "../common/api.js";
+import {named} from "../common/view.js";
 
 const MINUTE = 60 * 1000;
 const BEFORE_MS = 15 * MINUTE; // the time line and the timetable reach back

@@ -1,7 +1,7 @@
 // Commands of a demo cluster: cut links, kill nodes, and undo both. They work
 // only with the token from the address that run/cluster.sh prints.
-import {control} from "./api.js";
-import {say} from "./words.js";
+import {control} from "../common/api.js";
+import {say} from "../common/words.js";
 
 const token = decodeURIComponent(location.hash.slice(1));
 const NOTICE_MS = 6000;

@@ -2,7 +2,7 @@
 //
 // `base` is the state before the first event that is kept. A past state is
 // computed from it, or from a later one that was saved on the way.
-import {apply, copyState, emptyState} from "./model.js";
+import {apply, copyState, emptyState} from "../common/model.js";
 
 const KEEP_MS = 10 * 60 * 1000;
 const EVENTS_MAX = 20000;

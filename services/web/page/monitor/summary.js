@@ -1,7 +1,7 @@
 // The one sentence at the top: whether the network works, and if not, why.
-import {branches, trouble} from "./model.js";
+import {branches, trouble} from "../common/model.js";
 import {links} from "./nodes.js";
-import {duration, number, say} from "./words.js";
+import {duration, number, say} from "../common/words.js";
 
 // Return the number of branches that running nodes build on. With proof of
 // work, two blocks of one height are normal: only longer branches count.

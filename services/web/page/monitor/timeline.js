@@ -1,8 +1,8 @@
 // The time line: which moment the pictures show. It is the present, unless the
 // viewer goes back.
-import {el, fill} from "./dom.js";
-import {percentOf} from "./geometry.js";
-import {clock, say} from "./words.js";
+import {el, fill} from "../common/dom.js";
+import {percentOf} from "../common/geometry.js";
+import {clock, say} from "../common/words.js";
 
 const LATE_MS = 300; // so near to the present is live again
 

@@ -1,6 +1,6 @@
 // Ask the server what a transaction would get now. The answer has no proof: it
 // helps to choose, and is never shown as an outcome.
-import {post} from "../api.js";
+import {post} from "../common/api.js";
 import {openReceipt, unhex, unsignedTx} from "./wire.js";
 
 // Return {receipt, quotes, fees}. Each operation has a quote or null, whatever its

@@ -1,26 +1,26 @@
 // The page: takes the server's events, and draws the pictures of the moment
 // that the time line shows.
-import {loadRefusals} from "./api.js";
+import {loadRefusals} from "../common/api.js";
 import {createChain, describeChain} from "./chain.js";
 import {allowDemo, commands, deskAddress, isDemo, onDemo, run} from "./demo.js";
-import {onResize} from "./dom.js";
+import {onResize} from "../common/dom.js";
 import {createHistory} from "./history.js";
 import {drawNews, drawTraffic, newsText} from "./log.js";
-import {createMap} from "./map.js";
+import {createMap} from "../common/map.js";
 import {setMarks} from "./marks.js";
-import {apply, compact, emptyState, isBusy, recentRate} from "./model.js";
+import {apply, compact, emptyState, isBusy, recentRate} from "../common/model.js";
 import {drawNetwork, drawScores, split} from "./nodes.js";
 import {followPolicy} from "./policy.js";
 import {drawProposals} from "./proposals.js";
-import {createSearch} from "./search.js";
+import {createSearch} from "../common/search.js";
 import {showBlock, showForbidden, showOperation, showPort, showReservation}
   from "./sheet.js";
 import {summary} from "./summary.js";
-import {follow} from "./stream.js";
+import {follow} from "../common/stream.js";
 import {createTimeline} from "./timeline.js";
-import {drawTimetable, explainTimetable} from "./timetable.js";
-import {isLarge} from "./view.js";
-import {change, duration, number, say, settings} from "./words.js";
+import {drawTimetable, explainTimetable} from "../common/timetable.js";
+import {isLarge} from "../common/view.js";
+import {change, duration, number, say, settings} from "../common/words.js";
 
 const SLOW_MS = 300; // time between two drawings of texts and timetables
 const REST = 10; // after a slow drawing, the page rests so many times as long

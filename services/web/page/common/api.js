@@ -1,9 +1,9 @@
 // Requests to the server, and its errors.
 
-const API = new URL("api/v1/", import.meta.url);
+const API = new URL("../api/v1/", import.meta.url);
 const AGAIN_MS = 1000;
 const BUSY_MAX = 10; // how often a busy server is asked again
-const PATIENCE_MS = 5000; // time until an answer begins
+const TIMEOUT_MS = 5000; // time until an answer begins
 const SLOW_MS = 60000; // time for the rest of it: a viewer's link may be slow
 const REFUSED = 422; // the status of a transaction that the nodes have refused
 
@@ -14,9 +14,9 @@ export const failure = (code, text) => Object.assign(new Error(text), {code});
 
 const parse = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
 
-async function load(path, options, patience) {
+async function load(path, options, timeout) {
   const stop = new AbortController();
-  let timer = setTimeout(() => stop.abort(), patience);
+  let timer = setTimeout(() => stop.abort(), timeout);
   try {
     const answer = await fetch(new URL(path, API), {...options, signal: stop.signal});
     clearTimeout(timer);
@@ -33,9 +33,9 @@ async function load(path, options, patience) {
 
 // Return the bytes of an answer. path: a URL, or below /api/v1/. A failure throws the
 // server's explanation with its `code`, or an error that `isUnanswered`.
-export async function loadBytes(path, options = {}, patience = PATIENCE_MS) {
+export async function loadBytes(path, options = {}, timeout = TIMEOUT_MS) {
   for (let tries = 0; ; tries++) {
-    const {status, bytes, error, text} = await load(path, options, patience);
+    const {status, bytes, error, text} = await load(path, options, timeout);
     if (!status)
       return bytes;
     if (error !== "busy" || tries === BUSY_MAX)
@@ -52,8 +52,8 @@ export const get = (path, query) =>
   ask(query ? path + "?" + new URLSearchParams(query) : path);
 
 // The same for a request that has bytes.
-export const post = (path, body, patience) => ask(path, {method: "POST", body,
-  headers: {"Content-Type": "application/octet-stream"}}, patience);
+export const post = (path, body, timeout) => ask(path, {method: "POST", body,
+  headers: {"Content-Type": "application/octet-stream"}}, timeout);
 
 export const loadRefusals = () => get("refusals");
 

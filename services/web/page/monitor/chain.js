@@ -1,10 +1,10 @@
 // The picture of the chain: blocks, the branches that they form, and the newest
 // block of each node.
-import {ancestors, branches} from "./model.js";
+import {ancestors, branches} from "../common/model.js";
 import {markOf} from "./marks.js";
-import {classes, el, fill, set, sizeOf} from "./dom.js";
-import {groupBy} from "./lists.js";
-import {number, say} from "./words.js";
+import {classes, el, fill, set, sizeOf} from "../common/dom.js";
+import {groupBy} from "../common/lists.js";
+import {number, say} from "../common/words.js";
 
 const TOKEN = 22; // size of a node's mark, with its margin
 const TOKENS = 3; // marks side by side

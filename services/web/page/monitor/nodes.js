@@ -3,10 +3,10 @@
 //
 // The caller passes the viewer's `commands`, or null if the viewer may only
 // watch: {cut(a, b), join(a, b), isolate(names), kill(name), restart(name)}.
-import {classes, el, fill, set} from "./dom.js";
+import {classes, el, fill, set} from "../common/dom.js";
 import {markOf} from "./marks.js";
-import {trouble} from "./model.js";
-import {clock, metric, number, say} from "./words.js";
+import {trouble} from "../common/model.js";
+import {clock, metric, number, say} from "../common/words.js";
 
 export const WIDTH = 320, HEIGHT = 250;
 const ACROSS = 118, DOWN = 94; // half the size of the ring of nodes

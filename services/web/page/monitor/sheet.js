@@ -1,12 +1,12 @@
 // Explanations of what somebody clicks: a block, an operation, a reservation,
 // a forbidden time, a port.
-import {get, reason} from "./api.js";
-import {el, fill} from "./dom.js";
-import {percentOf} from "./geometry.js";
-import {pairs} from "./lists.js";
-import {ancestors} from "./model.js";
+import {get, reason} from "../common/api.js";
+import {el, fill} from "../common/dom.js";
+import {percentOf} from "../common/geometry.js";
+import {pairs} from "../common/lists.js";
+import {ancestors} from "../common/model.js";
 import {clock, dateAt, dayAt, kindText, money, number, ownerWords, ruleText,
-  say, span, stateText} from "./words.js";
+  say, span, stateText} from "../common/words.js";
 
 const CONFLICTS_MAX = 3; // the ledger names the first ones only
 
