@@ -288,9 +288,9 @@ bool __wrap_rule_active(const struct state *state, enum rule_change rule)
 }
 
 enum refusal __wrap_window_check_free(
-	struct op_context *context, const struct application *application)
+	struct op_context *context, const struct booking_request *request)
 {
-	struct application read = *application;
+	struct booking_request read = *request;
 
 	if (bug_planted() == BUG_BUSY_OFFER)
 		read.aircraft = view_text("");

@@ -319,10 +319,10 @@ static const char *execute_tx(
 		       : naive->why;
 }
 
-/* After a long pause, the ledger keeps all executed transactions for 5 minutes.
- * If their list is half full then, it forgets when the pause began
- * (pause_keeps_executed). The naive contract has no such list, so from then on,
- * a difference proves nothing. */
+/* After a long outage, the ledger keeps all executed transactions for 5
+ * minutes. If their list is half full then, it forgets when the outage began
+ * (outage_keeps_executed). The naive contract has no such list, so from then
+ * on, a difference proves nothing. */
 static bool may_differ(struct checker *checker, const struct sim_block *block)
 {
 	checker->executed += block->tx_count;

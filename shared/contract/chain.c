@@ -351,7 +351,7 @@ static enum tx_outcome add_tx(struct chain *chain,
 }
 
 /* Find the next `reset_nodes` of the authority. The keys take turns, so that
- * one key cannot fill a trial block. */
+ * one key cannot fill a dry run. */
 static bool next_reset(const struct chain *chain, const struct mempool *pool,
 	struct fair_queue_walk *walk, struct mempool_item *item)
 {
@@ -366,8 +366,8 @@ static bool next_reset(const struct chain *chain, const struct mempool *pool,
 	return false;
 }
 
-/* True if a trial shows that this reset takes effect, or adds an approval. With
- * other resets, one key could delay the approvals until they expire. */
+/* True if a dry run shows that this reset takes effect, or adds an approval.
+ * With other resets, one key could delay the approvals until they expire. */
 static bool advances_reset(struct chain *chain, const struct mempool_item *item)
 {
 	struct arena *arena = state_arena(chain->state);

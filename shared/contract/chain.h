@@ -78,7 +78,7 @@ void chain_build(struct chain *chain, struct mempool *pool,
 
 /* True if a `reset_nodes` in the pool would leave this node as the only one. To
  * find out whether enough keys of the authority have signed it, the function
- * executes it in a trial block, and reverts that. */
+ * executes it in a dry run, and reverts that. */
 bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
 	const struct key *node, time_ms now);
 /* True if fewer keys than must agree have a `reset_nodes` in the pool. */

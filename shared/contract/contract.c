@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "contract/booking/deadline.h"
 #include "contract/booking/overdue.h"
-#include "contract/booking/pause.h"
+#include "contract/booking/outage.h"
 #include "contract/booking/rehash.h"
 #include "contract/booking/time.h"
 #include "contract/booking/tolerance.h"
@@ -66,7 +66,7 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	arena_touch(state->arena, &state->undo, sizeof(state->undo));
 	state->undo = 0;
 	protocol_begin(state);
-	pause_begin(state, before);
+	outage_begin(state, before);
 	replay_cache_sweep(state);
 	rehash_step(state);
 	tolerance_step(state);
@@ -254,22 +254,22 @@ static bool sets_clause(const struct tx *tx)
  * PORT_SETTING. Each key must learn that before its approval counts, because
  * all of them must then sign the port's setting, too. */
 static bool lacks_setting(
-	struct op_context trial, struct receipt *receipt, uint8_t *scratch)
+	struct op_context dry_run, struct receipt *receipt, uint8_t *scratch)
 {
-	const struct tx *tx = &trial.tx->body;
+	const struct tx *tx = &dry_run.tx->body;
 
-	if (!approvals_apply(&trial) || tx->mode != TX_MODE_ALL ||
+	if (!approvals_apply(&dry_run) || tx->mode != TX_MODE_ALL ||
 		!sets_clause(tx))
 		return false;
 
-	struct savepoint before = savepoint_take(&trial);
-	run_ops(&trial, receipt, scratch);
-	savepoint_restore(&trial, &before);
+	struct savepoint before = savepoint_take(&dry_run);
+	run_ops(&dry_run, receipt, scratch);
+	savepoint_restore(&dry_run, &before);
 	if (receipt->ops[tx->ops_count - 1].code == REFUSAL_PORT_SETTING)
 		return true;
 
 	receipt->ops_count = 0;
-	trial.state->rules_work = 0;
+	dry_run.state->rules_work = 0;
 	return false;
 }
 

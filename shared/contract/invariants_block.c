@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "contract/booking/loose_end.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/transitions.h"
 #include "contract/invariants.h"
 #include "contract/state/aircraft.h"
@@ -404,7 +404,7 @@ static bool has_flight(
 	}
 
 	return party != TABLE_NONE &&
-	       loose_end_exists_for(state, LOOSE_DEPARTURE, party,
+	       unpaired_leg_exists_for(state, UNPAIRED_DEPARTURE, party,
 		       record->aircraft, 0, INT64_MAX);
 }
 

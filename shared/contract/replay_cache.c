@@ -17,7 +17,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/booking/pause.h"
+#include "contract/booking/outage.h"
 #include "contract/state/changes.h"
 #include "contract/state/record.h"
 
@@ -215,7 +215,7 @@ void replay_cache_sweep(struct state *state)
 	uint64_t at = state->replay_swept;
 	uint32_t left = REPLAY_DROPS_MAX;
 
-	if (pause_keeps_executed(state))
+	if (outage_keeps_executed(state))
 		return;
 	/* One round covers the whole ring. `past` is below `at` if the ledger's
 	 * time has gone back. */

@@ -19,8 +19,8 @@
  */
 #include "base/check.h"
 #include "base/integers.h"
-#include "contract/booking/loose_end.h"
-#include "contract/booking/pause.h"
+#include "contract/booking/unpaired_leg.h"
+#include "contract/booking/outage.h"
 #include "contract/booking/tolerance.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
@@ -71,15 +71,15 @@ static struct hash party_leaf(const struct state *state, uint32_t number)
 {
 	uint8_t bytes[RECORD_PARTY_BYTES_MAX + RECORD_LOOSE_ENDS_BYTES_MAX];
 	struct record_party party;
-	struct record_loose_ends loose_ends;
+	struct record_loose_ends unpaired_legs;
 
 	record_of_party(state_party_at(state, number), &party);
 	party.live = 0;
-	record_of_loose_ends(state, number, &loose_ends);
+	record_of_loose_ends(state, number, &unpaired_legs);
 
 	size_t size = record_party_encode(bytes, sizeof(bytes), &party);
 	size_t more = record_loose_ends_encode(
-		bytes + size, sizeof(bytes) - size, &loose_ends);
+		bytes + size, sizeof(bytes) - size, &unpaired_legs);
 	CHECK(size > 0 && more > 0);
 	return merkle_leaf(view_of(bytes, size + more));
 }

@@ -36,7 +36,7 @@ enum snapshot_status {
 /* Return how many zeroed bytes a writer needs. It touches few of them. */
 size_t snapshot_writer_bytes(const struct state_limits *limits);
 /* Create the one writer of a state. While it writes, only chain.h may change
- * the state for good; a trial must be rolled back before the next call. */
+ * the state for good; a dry run must be rolled back before the next call. */
 struct snapshot_writer *snapshot_writer_init(void *memory, struct state *state);
 
 /* Begin a snapshot of the state after its last block. This drops an earlier

@@ -10,8 +10,8 @@
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "contract/booking/loose_end.h"
-#include "contract/booking/pause.h"
+#include "contract/booking/unpaired_leg.h"
+#include "contract/booking/outage.h"
 #include "contract/booking/reservation.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
@@ -132,7 +132,7 @@ static enum err load_singles(struct state *state, struct view *rest)
 	struct record_approvals approvals;
 	struct record_weights weights;
 	struct record_engines engines;
-	struct record_pause pause;
+	struct record_pause outage;
 	struct record_limits limits;
 	struct record_rekeys rekeys;
 	struct record_tolerance tolerance;
@@ -145,7 +145,7 @@ static enum err load_singles(struct state *state, struct view *rest)
 	if (err == ERR_OK)
 		err = LOAD(record_engines, rest, &engines);
 	if (err == ERR_OK)
-		err = LOAD(record_pause, rest, &pause);
+		err = LOAD(record_pause, rest, &outage);
 	if (err == ERR_OK)
 		err = LOAD(record_limits, rest, &limits);
 	if (err == ERR_OK)
@@ -168,7 +168,7 @@ static enum err load_singles(struct state *state, struct view *rest)
 	if (err == ERR_OK)
 		err = state_add_tolerance(state, &tolerance);
 	if (err == ERR_OK)
-		state_add_pause(state, &pause);
+		state_add_outage(state, &outage);
 	return err;
 }
 
@@ -208,7 +208,7 @@ static enum err load_fleet(struct state *state, struct view *rest)
 	struct snapshot_fleet head;
 	struct record_registered registered;
 	struct record_described described;
-	struct record_loose_ends loose_ends;
+	struct record_loose_ends unpaired_legs;
 
 	enum err err = LOAD(snapshot_fleet, rest, &head);
 	if (err == ERR_OK)
@@ -216,7 +216,7 @@ static enum err load_fleet(struct state *state, struct view *rest)
 	if (err == ERR_OK)
 		err = LOAD(record_described, rest, &described);
 	if (err == ERR_OK)
-		err = LOAD(record_loose_ends, rest, &loose_ends);
+		err = LOAD(record_loose_ends, rest, &unpaired_legs);
 	for (size_t i = 0; err == ERR_OK && i < registered.loans_count; i++)
 		err = put_key(state, &registered.loans[i].hirer);
 	if (err != ERR_OK)
@@ -226,7 +226,7 @@ static enum err load_fleet(struct state *state, struct view *rest)
 	uint32_t party = (uint32_t)head.party;
 	if (party >= state->parties.count || aircraft_count(state, party) > 0)
 		return ERR_ENCODING;
-	state_set_loose_ends(state, party, &loose_ends);
+	state_set_unpaired_legs(state, party, &unpaired_legs);
 	err = state_add_registered(state, party, &registered);
 	return err == ERR_OK ? state_add_described(state, party, &described)
 			     : err;

@@ -14,8 +14,8 @@
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "contract/booking/loose_end.h"
-#include "contract/booking/pause.h"
+#include "contract/booking/unpaired_leg.h"
+#include "contract/booking/outage.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
@@ -178,13 +178,13 @@ static uint8_t *save_fleet(
 	struct snapshot_fleet head = {party};
 	struct record_registered registered;
 	struct record_described described;
-	struct record_loose_ends ends;
+	struct record_loose_ends unpaired;
 
 	record_of_registered(state, party, &registered);
 	record_of_described(state, party, &described);
-	record_of_loose_ends(state, party, &ends);
-	if (registered.aircraft_count == 0 && ends.departures_count == 0 &&
-		ends.landings_count == 0)
+	record_of_loose_ends(state, party, &unpaired);
+	if (registered.aircraft_count == 0 && unpaired.departures_count == 0 &&
+		unpaired.landings_count == 0)
 		return at;
 	for (size_t i = 0; i < registered.loans_count; i++)
 		party_key_to_number(state, &registered.loans[i].hirer);
@@ -193,7 +193,7 @@ static uint8_t *save_fleet(
 	at = SAVE(snapshot_fleet, at, &head);
 	at = SAVE(record_registered, at, &registered);
 	at = SAVE(record_described, at, &described);
-	return SAVE(record_loose_ends, at, &ends);
+	return SAVE(record_loose_ends, at, &unpaired);
 }
 
 static uint8_t *save_policy(
@@ -496,7 +496,7 @@ void snapshot_step(struct snapshot_writer *writer, size_t bytes)
 	if (snapshot_status(writer) != SNAPSHOT_WRITING)
 		return;
 
-	/* These are the notes of trials, and of invalid blocks. */
+	/* These are the notes of dry runs, and of invalid blocks. */
 	save_noted(writer);
 	if (writer->status == SNAPSHOT_FAILED)
 		fail(writer);
@@ -545,7 +545,7 @@ size_t state_save_bytes(const struct state *state)
 {
 	return SIZE_BYTES + SNAPSHOT_HEAD_BYTES_MAX + NETWORK_BYTES +
 	       (size_t)state->parties.count * (PARTY_BYTES + FLEET_HEAD_BYTES) +
-	       registered_bytes(state) + loose_ends_bytes(state) +
+	       registered_bytes(state) + unpaired_legs_bytes(state) +
 	       (size_t)state->port_count * PORT_BYTES +
 	       (size_t)state->policy_count * POLICY_BYTES +
 	       (size_t)state->reservations.count * RESERVATION_BYTES +

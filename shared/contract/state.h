@@ -123,7 +123,7 @@ struct hash state_root(struct state *state);
  * INT64_MAX. */
 time_ms state_deadline(const struct state *state);
 /* Return when a leader must propose a block even if it is empty, or INT64_MAX:
- * at the next deadline, and every few seconds before it (pause.c). */
+ * at the next deadline, and every few seconds before it (outage.c). */
 time_ms state_block_due(const struct state *state);
 /* Return the time that the next block's must exceed: that of the last block, or
  * an earlier one after `set_time`. */

@@ -18,7 +18,7 @@
 #include "ledger/block.h"
 
 /* The work of a transaction, in steps of about 5 ns. A port's rules count their
- * own steps (policy/application.h). */
+ * own steps (policy/booking_request.h). */
 enum {
 	WORK_STEP_NS = 5,
 	WORK_TX = 800, /* opening it, and hashing a party or a policy */

@@ -57,7 +57,7 @@ static uint64_t journal_of_pause(time_ms length)
 	uint64_t mark = journal_since(0);
 
 	next_block_after_outage(length);
-	assert_int_equal(f->memory.state->pause.height, f->height);
+	assert_int_equal(f->memory.state->outage.height, f->height);
 	assert_int_equal(f->transitions->count, 0);
 	return journal_since(mark);
 }
@@ -276,7 +276,7 @@ TEST(a_flight_that_an_outage_has_cost_is_no_no_show)
 		assert_int_equal(confirm(BOB, &id, 1), 0);
 
 		next_block_after_outage(4 * MINUTE);
-		next_block(PAUSE_GRACE_MS);
+		next_block(OUTAGE_GRACE_MS);
 		assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
 		f->transitions->count = 0;
 		assert_int_equal(cancel(BOB, &id), REFUSAL_UNKNOWN_RESERVATION);

@@ -6,7 +6,7 @@
 #include "policy_ops.h"
 
 #include "chain_fixture.h"
-#include "contract/booking/loose_end.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/reservation.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/name.h"
@@ -418,7 +418,7 @@ TEST(blocks_of_a_landing_for_the_aircraft_of_another)
 
 	struct record_reservation *made =
 		&s->fixture.transitions->items[0].record;
-	loose_end_add(state, LOOSE_DEPARTURE,
+	unpaired_leg_add(state, UNPAIRED_DEPARTURE,
 		reservation_at(state, reservation_find(state, &made->id)),
 		s->now);
 	assert_int_equal(violated_rule(s), 0);
@@ -438,7 +438,7 @@ TEST(blocks_of_a_landing_that_is_used_at_once)
 		.aircraft = aircraft_retain(state, view_text("X1")),
 	};
 
-	loose_end_add(state, LOOSE_DEPARTURE, &left, s->now);
+	unpaired_leg_add(state, UNPAIRED_DEPARTURE, &left, s->now);
 	aircraft_release(state, left.aircraft);
 	aircraft_register(state, view_text("X1"),
 		table_find(&state->parties, &keys_of(BOB)->key));

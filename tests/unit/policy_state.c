@@ -111,7 +111,7 @@ TEST(a_transaction_has_a_limit_of_work)
 /* No slots are offered for a window of more than a day. */
 TEST(a_long_emergency_gets_no_slots)
 {
-	struct application stay = {.window = {.end = DAY + 1},
+	struct booking_request stay = {.window = {.end = DAY + 1},
 		.party = TABLE_NONE,
 		.self = TABLE_NONE};
 	struct slot slots[FREE_SLOTS_MAX];

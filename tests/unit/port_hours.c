@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "contract/invariants.h"
-#include "contract/policy/application.h"
+#include "contract/policy/booking_request.h"
 #include "contract/state/port.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -1,8 +1,8 @@
 /* contract/booking/deadline.c -- when time alone changes a reservation, and
  * heaps of these times.
  *
- * A heap has a reservation's own deadline, as if the ledger had never paused,
- * so a pause changes no entry. There are three heaps, and a pause keeps the
+ * A heap has a reservation's own deadline, as if the ledger had no outages,
+ * so an outage changes no entry. There are three heaps, and an outage keeps the
  * order within each (enum deadline_heap). They are leftist heaps (Knuth, TAOCP
  * 5.2.3): every change, also the union of two, takes O(log n) steps at worst.
  *
@@ -75,8 +75,8 @@ time_ms reservation_own_deadline(
 	return INT64_MAX;
 }
 
-/* True if the deadline would end the reservation, so that a pause puts it off.
- */
+/* True if the deadline would end the reservation, so that an outage puts it
+ * off. */
 static bool is_ended_by_time(const struct reservation *self)
 {
 	return self->state == RESERVATION_HELD ||
@@ -85,15 +85,15 @@ static bool is_ended_by_time(const struct reservation *self)
 		       (self->flags & FLAG_AIRBORNE) == 0);
 }
 
-time_ms pause_extend(const struct state *state, const struct reservation *self,
+time_ms outage_extend(const struct state *state, const struct reservation *self,
 	time_ms deadline)
 {
-	const struct pause *pause = &state->pause;
-	time_ms grace = pause->end + PAUSE_GRACE_MS;
+	const struct outage *outage = &state->outage;
+	time_ms grace = outage->end + OUTAGE_GRACE_MS;
 
-	return deadline > pause->since && deadline < grace &&
+	return deadline > outage->since && deadline < grace &&
 			       is_ended_by_time(self) &&
-			       self->height < pause->height
+			       self->height < outage->height
 		       ? grace
 		       : deadline;
 }
@@ -101,7 +101,8 @@ time_ms pause_extend(const struct state *state, const struct reservation *self,
 time_ms reservation_deadline(
 	const struct state *state, const struct reservation *self)
 {
-	return pause_extend(state, self, reservation_own_deadline(state, self));
+	return outage_extend(
+		state, self, reservation_own_deadline(state, self));
 }
 
 time_ms reservation_hold_until(
@@ -249,12 +250,12 @@ void deadline_remove(struct state *state, uint32_t index)
 static enum deadline_heap heap_of(
 	const struct state *state, const struct reservation *self, time_ms at)
 {
-	const struct pause *pause = &state->pause;
+	const struct outage *outage = &state->outage;
 
 	if (!is_ended_by_time(self))
 		return HEAP_FIXED;
-	return pause->height != 0 && self->height >= pause->height &&
-			       at < pause->end + PAUSE_GRACE_MS
+	return outage->height != 0 && self->height >= outage->height &&
+			       at < outage->end + OUTAGE_GRACE_MS
 		       ? HEAP_YOUNG
 		       : HEAP_SPARED;
 }
@@ -277,7 +278,7 @@ void deadline_renew(struct state *state, uint32_t index)
 	set_root(state, heap, unite(state, state->heaps[heap], index));
 }
 
-void deadline_after_pause(struct state *state)
+void deadline_after_outage(struct state *state)
 {
 	set_root(state, HEAP_SPARED,
 		unite(state, state->heaps[HEAP_SPARED],
@@ -296,7 +297,7 @@ static uint32_t first_of(const struct state *state, time_ms *due)
 
 		if (root == TABLE_NONE)
 			continue;
-		time_ms at = pause_extend(state, reservation_at(state, root),
+		time_ms at = outage_extend(state, reservation_at(state, root),
 			time_of(state, root));
 		if (at < *due || (at == *due && sooner(state, root, first))) {
 			first = root;

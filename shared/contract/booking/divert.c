@@ -52,21 +52,21 @@ bool can_divert_to(const struct state *state, uint32_t index,
 	const struct window *to, const struct window *taken)
 {
 	const struct reservation *self = reservation_at(state, index);
-	struct application application = application_of(state, index, to);
+	struct booking_request request = booking_request_of(state, index, to);
 
 	return pad_is_free_for(state, index, to, taken) &&
-	       window_check_aircraft(state, &application,
+	       window_check_aircraft(state, &request,
 		       flight_may_overlap(state, self)) == REFUSAL_GRANTED;
 }
 
 bool rules_permit_diversion(struct state *state, uint32_t index,
 	const struct window *to, bool only_authority)
 {
-	struct application application = application_of(state, index, to);
+	struct booking_request request = booking_request_of(state, index, to);
 	/* Nobody plans a diversion ahead. */
-	application.skipped = FIELD_BIT(LEAD);
-	application.only_authority = only_authority;
-	return policy_permits(state, &application);
+	request.skipped = FIELD_BIT(LEAD);
+	request.only_authority = only_authority;
+	return policy_permits(state, &request);
 }
 
 bool divert_to(struct state *state, uint32_t index, const struct window *to,
@@ -140,11 +140,12 @@ static bool is_held_for_flight(const struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
 	struct window window = window_of(self);
-	struct application application = application_of(state, index, &window);
+	struct booking_request request =
+		booking_request_of(state, index, &window);
 
 	return self->state == RESERVATION_HELD && !self->paired &&
 	       self->movement == MOVEMENT_ARRIVAL &&
-	       flight_needs_landing(state, &application);
+	       flight_needs_landing(state, &request);
 }
 
 /* Find the other parties' reservations for the aircraft, except those with

@@ -41,10 +41,10 @@ struct id window_reservation_id(const struct tx_view *tx, size_t op_index)
 	return reservation_id_of(&tx->body.wallet, &tx->body.id, op_index);
 }
 
-struct application window_application(
+struct booking_request draft_request(
 	const struct op_context *context, const struct window_draft *draft)
 {
-	return (struct application){
+	return (struct booking_request){
 		.window = draft->window,
 		.party = context->party,
 		.self = TABLE_NONE,
@@ -62,13 +62,13 @@ enum refusal window_may_reserve(
 	struct op_context *context, struct window_draft *draft)
 {
 	const struct state *state = context->state;
-	struct application application = window_application(context, draft);
+	struct booking_request request = draft_request(context, draft);
 
 	enum refusal code = quota_check(context, NULL, &draft->window);
 	if (code == REFUSAL_GRANTED)
-		code = window_check_owner(state, &application);
+		code = window_check_owner(state, &request);
 	if (code == REFUSAL_GRANTED)
-		code = window_check_aircraft(state, &application, draft->pair);
+		code = window_check_aircraft(state, &request, draft->pair);
 	if (code != REFUSAL_GRANTED)
 		return code;
 	if (!room_for_reservation(state, context->party) ||
@@ -132,30 +132,30 @@ static uint32_t insert_draft(
 /* True if the draft is the only landing place of an aircraft in the air, within
  * the next hour. No price may keep that from it. */
 static bool brings_down(const struct state *state,
-	const struct window_draft *draft, const struct application *application)
+	const struct window_draft *draft, const struct booking_request *request)
 {
 	return draft->pair == NULL && !draft->waits &&
 	       draft->window.end <= state->time + OVERDUE_MS &&
-	       flight_needs_landing(state, application) &&
+	       flight_needs_landing(state, request) &&
 	       !flight_has_landing_place(
-		       state, draft->aircraft, application->party);
+		       state, draft->aircraft, request->party);
 }
 
 enum refusal window_reserve(
 	struct op_context *context, const struct window_draft *draft)
 {
 	struct state *state = context->state;
-	struct application application = window_application(context, draft);
+	struct booking_request request = draft_request(context, draft);
 	struct window alternate = {draft->alternate_port, draft->alternate_pad};
 	struct deal deal;
 
-	enum refusal code = policy_enforce(context, &application);
+	enum refusal code = policy_enforce(context, &request);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	if (!deal_book(state, &application, &alternate, draft->bids,
-		    context->now, &deal))
-		return deal_refuse_unknown(context, &application, &alternate);
-	if (deal.is_too_dear && !brings_down(state, draft, &application))
+	if (!deal_book(state, &request, &alternate, draft->bids, context->now,
+		    &deal))
+		return deal_refuse_unknown(context, &request, &alternate);
+	if (deal.is_too_dear && !brings_down(state, draft, &request))
 		return deal_refuse(context, &deal, &draft->window);
 
 	uint32_t index = insert_draft(context, draft);

@@ -30,8 +30,8 @@ struct window_draft {
 	struct bid bids[2];     /* for its port, and for its alternate */
 };
 
-/* Return what the signer applies for with this draft. */
-struct application window_application(
+/* Return the signer's booking request for this draft. */
+struct booking_request draft_request(
 	const struct op_context *context, const struct window_draft *draft);
 enum refusal window_may_reserve(
 	struct op_context *context, struct window_draft *draft);

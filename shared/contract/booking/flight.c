@@ -1,7 +1,7 @@
 /* contract/booking/flight.c -- links a take-off with its landing. */
 #include "contract/booking/flight.h"
 
-#include "contract/booking/loose_end.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/reservation.h"
 #include "contract/policy/check.h"
 #include "contract/prices/terms.h"
@@ -46,8 +46,8 @@ void flight_pair(struct state *state, uint32_t departure, uint32_t landing)
 
 static void forget_departure(struct state *state, uint32_t index)
 {
-	loose_end_drop(state, LOOSE_DEPARTURE, reservation_at(state, index), 0,
-		INT64_MAX);
+	unpaired_leg_drop(state, UNPAIRED_DEPARTURE,
+		reservation_at(state, index), 0, INT64_MAX);
 }
 
 static void set_airborne(struct state *state, uint32_t landing, time_ms since,
@@ -123,7 +123,7 @@ void flight_note_departure(struct state *state, uint32_t departure)
 	if (has_landing_place(state, self))
 		return;
 	forget_departure(state, departure);
-	loose_end_add(state, LOOSE_DEPARTURE, self, state->time);
+	unpaired_leg_add(state, UNPAIRED_DEPARTURE, self, state->time);
 }
 
 /* True if the aircraft has left without a landing for this party, and may still
@@ -131,7 +131,7 @@ void flight_note_departure(struct state *state, uint32_t departure)
 static bool has_left(const struct state *state, struct view serial,
 	uint32_t party, time_ms time)
 {
-	return loose_end_exists_for(state, LOOSE_DEPARTURE, party, serial,
+	return unpaired_leg_exists_for(state, UNPAIRED_DEPARTURE, party, serial,
 		time - ENDURANCE_MS, INT64_MAX);
 }
 
@@ -144,15 +144,15 @@ bool flight_lacks_landing(
 }
 
 bool flight_needs_landing(
-	const struct state *state, const struct application *application)
+	const struct state *state, const struct booking_request *request)
 {
-	time_ms start = application->window.start;
-	uint32_t at = aircraft_first(state, application->aircraft);
+	time_ms start = request->window.start;
+	uint32_t at = aircraft_first(state, request->aircraft);
 
-	if (application->movement == MOVEMENT_DEPARTURE ||
+	if (request->movement == MOVEMENT_DEPARTURE ||
 		start > state->time + ENDURANCE_MS)
 		return false;
-	if (has_left(state, application->aircraft, application->party, start))
+	if (has_left(state, request->aircraft, request->party, start))
 		return true;
 
 	/* A contingent take-off belongs to a flight that has gone on. */
@@ -160,7 +160,7 @@ bool flight_needs_landing(
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
 
-		if (one->party == application->party &&
+		if (one->party == request->party &&
 			(one->flags & FLAG_UNREPORTED) != 0 &&
 			one->state != RESERVATION_CONTINGENT)
 			return !has_landing_place(state, one);
@@ -181,7 +181,8 @@ bool flight_is_guessed(
 	if (landing->paired && rule_active(state, RULE_PAIRED_IS_NO_GUESS))
 		return false;
 	return (landing->flags & FLAG_AIRBORNE) != 0 &&
-	       loose_end_exists(state, LOOSE_DEPARTURE, landing, 0, INT64_MAX);
+	       unpaired_leg_exists(
+		       state, UNPAIRED_DEPARTURE, landing, 0, INT64_MAX);
 }
 
 void flight_drop_guess(struct state *state, uint32_t landing)
@@ -250,7 +251,8 @@ void flight_guess_again(struct state *state, const struct reservation *changed,
 {
 	struct reservation earliest = *changed;
 
-	if (!loose_end_exists(state, LOOSE_DEPARTURE, changed, 0, INT64_MAX))
+	if (!unpaired_leg_exists(
+		    state, UNPAIRED_DEPARTURE, changed, 0, INT64_MAX))
 		return;
 
 	earliest.start = INT64_MIN;
@@ -321,7 +323,7 @@ void flight_strand(struct state *state, uint32_t landing)
 	set_stranded(state, landing, true);
 	if (self->movement != MOVEMENT_DEPARTURE && is_unclaimed(self) &&
 		self->state <= RESERVATION_CONFIRMED)
-		loose_end_add(state, LOOSE_LANDING, self, self->start);
+		unpaired_leg_add(state, UNPAIRED_LANDING, self, self->start);
 }
 
 void flight_strand_new(struct state *state, uint32_t departure)
@@ -330,13 +332,13 @@ void flight_strand_new(struct state *state, uint32_t departure)
 	time_ms from = self->start + 1, to = self->end + PAIR_FLIGHT_MS_MAX;
 
 	if (self->movement == MOVEMENT_ARRIVAL ||
-		!loose_end_exists(state, LOOSE_LANDING, self, from, to))
+		!unpaired_leg_exists(state, UNPAIRED_LANDING, self, from, to))
 		return;
 
 	uint32_t next = itinerary_neighbour(state, self, true);
 	if (next != TABLE_NONE && reservation_at(state, next)->start <= to)
 		to = reservation_at(state, next)->start - 1;
-	if (loose_end_exists(state, LOOSE_LANDING, self, from, to))
+	if (unpaired_leg_exists(state, UNPAIRED_LANDING, self, from, to))
 		flip_stranded(state, departure);
 }
 
@@ -350,7 +352,7 @@ void flight_rebook(struct state *state, uint32_t made)
 
 	flight_strand_new(state, made);
 	if (self->movement != MOVEMENT_DEPARTURE)
-		loose_end_drop(state, LOOSE_LANDING, self,
+		unpaired_leg_drop(state, UNPAIRED_LANDING, self,
 			self->start - PAIR_FLIGHT_MS_MAX,
 			self->start + PAIR_FLIGHT_MS_MAX);
 }
@@ -365,13 +367,14 @@ void flight_withdraw_clearance(
 	reservation_end_edit(state, index, RESERVATION_CLEARED, cause);
 }
 
-struct application flight_weather(const struct state *state, uint32_t index,
+struct booking_request flight_weather(const struct state *state, uint32_t index,
 	const struct window *window, uint64_t movement, time_ms until)
 {
-	struct application application = application_of(state, index, window);
+	struct booking_request request =
+		booking_request_of(state, index, window);
 
-	application.part = (struct period){state->time, until};
-	application.movement = (uint8_t)movement;
-	application.needed = FIELDS_WEATHER;
-	return application;
+	request.part = (struct period){state->time, until};
+	request.movement = (uint8_t)movement;
+	request.needed = FIELDS_WEATHER;
+	return request;
 }

@@ -8,7 +8,7 @@
 #ifndef PERCH_CONTRACT_BOOKING_FLIGHT_H
 #define PERCH_CONTRACT_BOOKING_FLIGHT_H
 
-#include "contract/policy/application.h"
+#include "contract/policy/booking_request.h"
 
 /* How long after a take-off without a landing its aircraft counts as flying. */
 enum { ENDURANCE_MS = 3 * 3600 * 1000 };
@@ -40,7 +40,7 @@ bool flight_lacks_landing(
 /* True if this can be the landing of an aircraft that has none: it has left,
  * or its take-off is cleared and unreported. */
 bool flight_needs_landing(
-	const struct state *state, const struct application *application);
+	const struct state *state, const struct booking_request *request);
 /* True if the aircraft may be in the air, on its way here: its take-off was
  * cleared, or this landing was. */
 bool flight_may_be_in_air(const struct reservation *self);
@@ -77,9 +77,9 @@ void flight_rebook(struct state *state, uint32_t made);
 void flight_withdraw_clearance(
 	struct state *state, uint32_t index, const struct cause *cause);
 
-/* Return the application that lets the weather rules of a window's port decide
- * about a movement from now to `until`. */
-struct application flight_weather(const struct state *state, uint32_t index,
+/* Return the booking request that lets the weather rules of a window's port
+ * decide about a movement from now to `until`. */
+struct booking_request flight_weather(const struct state *state, uint32_t index,
 	const struct window *window, uint64_t movement, time_ms until);
 /* True if the operator has a landing place for this aircraft in the air. */
 bool flight_has_landing_place(

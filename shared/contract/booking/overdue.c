@@ -40,7 +40,7 @@ static uint32_t first_overdue(const struct state *state, uint32_t a, uint32_t b)
 
 	if (due_a > state->time && due_b > state->time)
 		return TABLE_NONE;
-	if (due_a == due_b) { /* as in the heaps: a pause keeps the order */
+	if (due_a == due_b) { /* as in the heaps: an outage keeps the order */
 		due_a = reservation_own_deadline(
 			state, reservation_at(state, a));
 		due_b = reservation_own_deadline(

@@ -73,7 +73,7 @@ bool flight_spare(struct state *state, uint32_t index, time_ms deadline)
 	return true;
 }
 
-/* If a pause took the time in which a reservation could be used, or a pad was
+/* If an outage took the time in which a reservation could be used, or a pad was
  * unusable or closed, it expires: nobody failed to show up. So does a take-off
  * that its port never reported. */
 static enum reservation_state next_state(
@@ -89,7 +89,7 @@ static enum reservation_state next_state(
 	time_ms own = reservation_own_deadline(state, self);
 	if (flight_was_hindered(state, self, own))
 		return RESERVATION_EXPIRED;
-	return self->end <= state->time && pause_extend(state, self, own) > own
+	return self->end <= state->time && outage_extend(state, self, own) > own
 		       ? RESERVATION_EXPIRED
 		       : RESERVATION_NO_SHOW;
 }

@@ -44,7 +44,7 @@ static const unsigned allowed[STATE_COUNT] = {
 };
 
 /* A reservation's state after its deadline. time.c has two exceptions, for a
- * confirmed one whose aircraft is in the air, and after a pause. */
+ * confirmed one whose aircraft is in the air, and after an outage. */
 static const enum reservation_state at_deadline[STATE_COUNT] = {
 	[RESERVATION_WAITLISTED] = RESERVATION_EXPIRED,
 	[RESERVATION_HELD] = RESERVATION_EXPIRED,

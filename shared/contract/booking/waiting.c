@@ -147,21 +147,22 @@ void waiting_note_op(struct state *state, const struct op *op, uint32_t signer)
 static bool can_reserve(
 	struct state *state, uint32_t index, const struct window *window)
 {
-	struct application application = application_of(state, index, window);
-	const struct party *party = state_party_at(state, application.party);
+	struct booking_request request =
+		booking_request_of(state, index, window);
+	const struct party *party = state_party_at(state, request.party);
 	uint32_t other;
 
 	work_add(state, WORK_RECORD);
-	return party->up && application.tier <= party->tier &&
+	return party->up && request.tier <= party->tier &&
 	       window_check(state, window) == REFUSAL_GRANTED &&
 	       window_conflicts(state, window, TABLE_NONE, &other, 1) == 0 &&
-	       window_check_owner(state, &application) == REFUSAL_GRANTED &&
-	       window_check_aircraft(state, &application, NULL) ==
+	       window_check_owner(state, &request) == REFUSAL_GRANTED &&
+	       window_check_aircraft(state, &request, NULL) ==
 		       REFUSAL_GRANTED &&
 	       room_at_pad(state, window, NULL) &&
 	       (!state->ports[window->port].has_policy ||
 		       (state->rules_work < TX_WORK_MAX &&
-			       policy_permits(state, &application)));
+			       policy_permits(state, &request)));
 }
 
 /* Merge the lists, because a port's rules can count the movements on all pads.

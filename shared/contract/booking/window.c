@@ -53,7 +53,7 @@ static struct view public_operator(const struct state *state, uint32_t index)
 }
 
 void window_write_conflicts(struct op_context *context,
-	const struct application *application, bool on_any_pad,
+	const struct booking_request *request, bool on_any_pad,
 	const uint32_t *conflicts, size_t count)
 {
 	struct detail_slot_taken detail = {.conflicts_count = count};
@@ -73,22 +73,22 @@ void window_write_conflicts(struct op_context *context,
 				public_operator(context->state, conflicts[i]),
 		};
 	}
-	detail.free_count = slots_find(
-		context->state, application, on_any_pad, detail.free);
+	detail.free_count =
+		slots_find(context->state, request, on_any_pad, detail.free);
 	context->details_size = detail_slot_taken_encode(
 		context->details, sizeof(context->details), &detail);
 	CHECK(context->details_size > 0);
 }
 
 enum refusal window_check_free(
-	struct op_context *context, const struct application *application)
+	struct op_context *context, const struct booking_request *request)
 {
 	uint32_t conflicts[DETAIL_SLOT_TAKEN_CONFLICTS_MAX];
-	size_t count = window_conflicts(context->state, &application->window,
-		application->self, conflicts, DETAIL_SLOT_TAKEN_CONFLICTS_MAX);
+	size_t count = window_conflicts(context->state, &request->window,
+		request->self, conflicts, DETAIL_SLOT_TAKEN_CONFLICTS_MAX);
 	if (count == 0)
 		return REFUSAL_GRANTED;
-	window_write_conflicts(context, application, false, conflicts, count);
+	window_write_conflicts(context, request, false, conflicts, count);
 	return REFUSAL_SLOT_TAKEN;
 }
 
@@ -135,28 +135,28 @@ enum refusal window_check_partner(const struct state *state, struct view serial,
 /* True if the aircraft's limit applies. It keeps no reservation from changing,
  * and no aircraft in the air from landing. */
 static bool is_limited(
-	const struct state *state, const struct application *application)
+	const struct state *state, const struct booking_request *request)
 {
-	if (application->self != TABLE_NONE) {
+	if (request->self != TABLE_NONE) {
 		const struct reservation *self =
-			reservation_at(state, application->self);
+			reservation_at(state, request->self);
 
 		if (self->aircraft != TABLE_NONE &&
 			self->state != RESERVATION_WAITLISTED)
 			return false;
 	}
-	return !flight_needs_landing(state, application);
+	return !flight_needs_landing(state, request);
 }
 
 bool window_is_in_other_leg(
-	const struct state *state, const struct application *application)
+	const struct state *state, const struct booking_request *request)
 {
 	if (!rule_active(state, RULE_ONE_LEG_AT_A_TIME))
 		return false;
 
-	struct itinerary_leg leg = application_leg(state, application);
+	struct itinerary_leg leg = booking_request_leg(state, request);
 	return itinerary_busy_until(state, &leg) != 0 &&
-	       (leg.is_flight || !flight_needs_landing(state, application));
+	       (leg.is_flight || !flight_needs_landing(state, request));
 }
 
 /* True if the order of the legs cannot refuse this: an aircraft in the air must
@@ -172,11 +172,11 @@ static bool keeps_its_leg(
 }
 
 enum refusal window_check_aircraft(const struct state *state,
-	const struct application *application, const struct id *pair)
+	const struct booking_request *request, const struct id *pair)
 {
-	const struct window *window = &application->window;
-	uint32_t party = application->party, without = application->self;
-	struct view serial = application->aircraft;
+	const struct window *window = &request->window;
+	uint32_t party = request->party, without = request->self;
+	struct view serial = request->aircraft;
 	uint32_t index = aircraft_first(state, serial), own = 0;
 
 	if (index == TABLE_NONE)
@@ -191,11 +191,11 @@ enum refusal window_check_aircraft(const struct state *state,
 		own += at->party == party;
 		index = at->aircraft_next;
 	}
-	if (window_is_in_other_leg(state, application) &&
+	if (window_is_in_other_leg(state, request) &&
 		(without == TABLE_NONE ||
 			!keeps_its_leg(reservation_at(state, without), window)))
 		return REFUSAL_AIRCRAFT_BUSY;
-	if (own >= AIRCRAFT_LIVE_MAX && is_limited(state, application))
+	if (own >= AIRCRAFT_LIVE_MAX && is_limited(state, request))
 		return REFUSAL_FULL;
 
 	if (aircraft_hirer(state, serial) == TABLE_NONE)
@@ -209,19 +209,18 @@ enum refusal window_check_aircraft(const struct state *state,
 	uint32_t half = pair != NULL   ? reservation_find(state, pair)
 			: self != NULL ? reservation_half(state, self)
 				       : TABLE_NONE;
-	if (half == TABLE_NONE && flight_needs_landing(state, application))
+	if (half == TABLE_NONE && flight_needs_landing(state, request))
 		return REFUSAL_GRANTED;
 	return window_check_partner(state, serial, party, window, half);
 }
 
 enum refusal window_check_owner(
-	const struct state *state, const struct application *application)
+	const struct state *state, const struct booking_request *request)
 {
-	if (aircraft_is_usable(
-		    state, application->aircraft, application->party))
+	if (aircraft_is_usable(state, request->aircraft, request->party))
 		return REFUSAL_GRANTED;
-	return application->movement == MOVEMENT_ARRIVAL &&
-			       flight_needs_landing(state, application)
+	return request->movement == MOVEMENT_ARRIVAL &&
+			       flight_needs_landing(state, request)
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_AIRCRAFT_TAKEN;
 }

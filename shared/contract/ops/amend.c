@@ -4,7 +4,7 @@
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
-#include "contract/booking/pause.h"
+#include "contract/booking/outage.h"
 #include "contract/booking/quota.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
@@ -63,15 +63,15 @@ static bool gives_rest_back(const struct state *state,
 }
 
 /* True if the operation shortens a window with a price so that an outage would
- * excuse it. Its operator can cancel it instead, or use it. */
-static bool seeks_excuse(const struct state *state,
+ * waive its fee. Its operator can cancel it instead, or use it. */
+static bool seeks_fee_waiver(const struct state *state,
 	const struct reservation *self, const struct op_amend *op)
 {
 	return self->has_terms && self->state == RESERVATION_CONFIRMED &&
 	       (self->flags & FLAG_AIRBORNE) == 0 &&
 	       (time_ms)op->start == self->start &&
-	       pause_may_excuse(state, self, (time_ms)op->end) &&
-	       !pause_may_excuse(state, self, self->end);
+	       outage_may_waive_fee(state, self, (time_ms)op->end) &&
+	       !outage_may_waive_fee(state, self, self->end);
 }
 
 static enum refusal may_amend(const struct op_context *context,
@@ -85,7 +85,7 @@ static enum refusal may_amend(const struct op_context *context,
 		!(self->state == RESERVATION_OCCUPIED &&
 			gives_rest_back(context->state, self, op)))
 		return REFUSAL_STATE;
-	if (seeks_excuse(context->state, self, op))
+	if (seeks_fee_waiver(context->state, self, op))
 		return REFUSAL_STATE;
 	return self->version == UINT32_MAX ? REFUSAL_FULL : REFUSAL_GRANTED;
 }
@@ -101,12 +101,12 @@ static enum refusal agree(struct op_context *context, uint32_t index,
 	struct deal deal;
 
 	if (!deal_amend(state, index, window, bids, context->now, &deal)) {
-		struct application application =
-			application_of(state, index, window);
+		struct booking_request request =
+			booking_request_of(state, index, window);
 		struct window alternate = {
 			self->alternate_port, self->alternate_pad};
 
-		return deal_refuse_unknown(context, &application, &alternate);
+		return deal_refuse_unknown(context, &request, &alternate);
 	}
 	if (deal.is_too_dear)
 		return deal_refuse(context, &deal, window);
@@ -195,10 +195,11 @@ enum refusal op_amend_apply(
 	if (code == REFUSAL_GRANTED && is_postponed &&
 		!flight_is_guessed(state, self))
 		code = REFUSAL_AIRBORNE;
-	struct application application = application_of(state, index, &window);
-	application.pair_time = planned_half(context, self);
+	struct booking_request request =
+		booking_request_of(state, index, &window);
+	request.pair_time = planned_half(context, self);
 	if (code == REFUSAL_GRANTED)
-		code = window_check_free(context, &application);
+		code = window_check_free(context, &request);
 	if (code == REFUSAL_GRANTED)
 		code = quota_check(context, self, &window);
 
@@ -207,10 +208,10 @@ enum refusal op_amend_apply(
 	if (code == REFUSAL_GRANTED && is_postponed)
 		flight_drop_guess(state, index);
 	if (code == REFUSAL_GRANTED && (self->flags & FLAG_AIRBORNE) == 0)
-		code = window_check_owner(state, &application);
+		code = window_check_owner(state, &request);
 	if (code == REFUSAL_GRANTED)
 		code = window_check_aircraft(
-			state, &application, flight_may_overlap(state, self));
+			state, &request, flight_may_overlap(state, self));
 	if (code == REFUSAL_GRANTED && !keeps_flight_gap(state, self, &window))
 		code = REFUSAL_PAIR_TIME;
 	if (code == REFUSAL_GRANTED &&
@@ -219,7 +220,7 @@ enum refusal op_amend_apply(
 			self->party))
 		code = REFUSAL_FULL;
 	if (code == REFUSAL_GRANTED)
-		code = policy_enforce(context, &application);
+		code = policy_enforce(context, &request);
 	if (code == REFUSAL_GRANTED)
 		code = agree(context, index, &window, op, false);
 	if (code != REFUSAL_GRANTED)

@@ -50,7 +50,8 @@ static enum refusal may_cancel(const struct op_context *context,
 
 /* A closure can leave a flight on its pad (close_pad.c). That flight cannot
  * take off, so it pays for neither half, as if the closure had ended it. */
-static void excuse_if_closed(struct state *state, uint32_t index, uint32_t half)
+static void waive_fee_if_closed(
+	struct state *state, uint32_t index, uint32_t half)
 {
 	const struct reservation *self = reservation_at(state, index);
 	unsigned flags = self->flags | reservation_at(state, half)->flags;
@@ -77,8 +78,8 @@ enum refusal op_cancel_apply(
 		return code;
 
 	if (half != TABLE_NONE) {
-		excuse_if_closed(state, index, half);
-		excuse_if_closed(state, half, index);
+		waive_fee_if_closed(state, index, half);
+		waive_fee_if_closed(state, half, index);
 	}
 
 	const struct reservation ended = *self;

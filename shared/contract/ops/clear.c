@@ -213,10 +213,10 @@ static enum refusal check_weather(struct op_context *context, uint32_t index,
 {
 	const struct reservation *self = reservation_at(context->state, index);
 	struct window window = window_of(self);
-	struct application application =
+	struct booking_request booking =
 		flight_weather(context->state, index, &window, movement, until);
 
-	return policy_enforce(context, &application);
+	return policy_enforce(context, &booking);
 }
 
 /* Refuse a take-off for what would refuse its landing now. */

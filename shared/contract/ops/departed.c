@@ -5,7 +5,7 @@
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"
-#include "contract/booking/loose_end.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
 #include "contract/prices/terms.h"
@@ -178,7 +178,7 @@ static uint32_t find_leg(const struct state *state,
 		return next;
 
 	bool is_repeated = has_landed_for(state, next) ||
-			   loose_end_exists(state, LOOSE_DEPARTURE,
+			   unpaired_leg_exists(state, UNPAIRED_DEPARTURE,
 				   reservation_at(state, next),
 				   state->time - PAIR_FLIGHT_MS_MIN, INT64_MAX);
 	return is_repeated ? TABLE_NONE : next;

@@ -38,14 +38,14 @@ static enum refusal may_extend(
 		return REFUSAL_AIRBORNE;
 	if (!pad_is_open(pad, more->start, more->end))
 		return REFUSAL_PAD_CLOSED;
-	struct application application = application_of(state, index, more);
-	enum refusal code = window_check_free(context, &application);
+	struct booking_request request = booking_request_of(state, index, more);
+	enum refusal code = window_check_free(context, &request);
 	if (code == REFUSAL_GRANTED)
 		code = quota_check(context, self, &whole);
 	if (code != REFUSAL_GRANTED)
 		return code;
 	return window_check_aircraft(
-		state, &application, flight_may_overlap(state, self));
+		state, &request, flight_may_overlap(state, self));
 }
 
 /* The port's rules check the added time, and the new length. The start stays,
@@ -53,13 +53,13 @@ static enum refusal may_extend(
 static enum refusal admit_extension(
 	struct op_context *context, uint32_t index, const struct window *more)
 {
-	struct application application =
-		application_of(context->state, index, more);
+	struct booking_request request =
+		booking_request_of(context->state, index, more);
 	struct window before = window_of(reservation_at(context->state, index));
-	application.window.start = before.start;
-	application.part = (struct period){more->start, more->end};
-	application.skipped = FIELD_BIT(LEAD);
-	return policy_enforce(context, &application);
+	request.window.start = before.start;
+	request.part = (struct period){more->start, more->end};
+	request.skipped = FIELD_BIT(LEAD);
+	return policy_enforce(context, &request);
 }
 
 /* The terms price the added time. An aircraft in the air gets it in any case,
@@ -79,7 +79,7 @@ static enum refusal agree(
 	if (deal.is_too_dear && !is_in_air)
 		return deal_refuse(context, &deal, &whole);
 
-	/* An excuse covers the added time only while a request is open. */
+	/* A fee waiver covers the added time only while a request is open. */
 	if (self->asked == 0 && !terms_count_overstay(state, index))
 		deal.terms.asked = deal.terms.overdue = 0;
 

@@ -60,10 +60,10 @@ static enum refusal may_go_around(
 static bool weather_permits(
 	struct state *state, uint32_t index, const struct window *window)
 {
-	struct application application = flight_weather(
+	struct booking_request request = flight_weather(
 		state, index, window, MOVEMENT_ARRIVAL, state->time + 1);
 
-	return policy_permits(state, &application);
+	return policy_permits(state, &request);
 }
 
 /* True if an aircraft has lost its window here, and asks to land now. No rule

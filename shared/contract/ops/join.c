@@ -47,12 +47,13 @@ static enum refusal check_aircraft(
 		!aircraft_is_usable(state, serial, self->party))
 		return REFUSAL_AIRCRAFT_TAKEN;
 
-	struct application application = application_of(state, index, &window);
-	application.aircraft = serial;
-	application.pair = &other->id;
+	struct booking_request request =
+		booking_request_of(state, index, &window);
+	request.aircraft = serial;
+	request.pair = &other->id;
 	if (self->aircraft == TABLE_NONE)
-		return window_check_aircraft(state, &application, &other->id);
-	if (window_is_in_other_leg(state, &application))
+		return window_check_aircraft(state, &request, &other->id);
+	if (window_is_in_other_leg(state, &request))
 		return REFUSAL_AIRCRAFT_BUSY;
 	return window_check_partner(state, serial, self->party, &window, half);
 }

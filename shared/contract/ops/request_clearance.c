@@ -24,12 +24,13 @@ static enum refusal check_free(
 {
 	const struct reservation *self = reservation_at(state, index);
 	struct window window = window_of(self);
-	struct application application = application_of(state, index, &window);
+	struct booking_request booking =
+		booking_request_of(state, index, &window);
 
-	application.aircraft = aircraft;
-	enum refusal code = window_check_owner(state, &application);
+	booking.aircraft = aircraft;
+	enum refusal code = window_check_owner(state, &booking);
 	return code == REFUSAL_GRANTED
-		       ? window_check_aircraft(state, &application, NULL)
+		       ? window_check_aircraft(state, &booking, NULL)
 		       : code;
 }
 

@@ -45,10 +45,10 @@ static enum refusal find_pad(
 				conflicts[count++] = found[k];
 		}
 	}
-	struct application application = window_application(context, draft);
+	struct booking_request request = draft_request(context, draft);
 	if (code == REFUSAL_SLOT_TAKEN)
 		window_write_conflicts(
-			context, &application, true, conflicts, count);
+			context, &request, true, conflicts, count);
 	return code;
 }
 

@@ -157,8 +157,8 @@ static enum refusal find_conflicts(struct op_context *context,
 	if (may_wait)
 		return REFUSAL_SLOT_TAKEN;
 
-	struct application application = window_application(context, draft);
-	enum refusal code = window_check_free(context, &application);
+	struct booking_request request = draft_request(context, draft);
+	enum refusal code = window_check_free(context, &request);
 	return draft->tier > 0 ? REFUSAL_PRIORITY : code;
 }
 

@@ -104,9 +104,9 @@ static void write_conflict(struct op_context *context, uint32_t index)
 {
 	const struct reservation *self = reservation_at(context->state, index);
 	struct window window = window_of(self);
-	struct application application =
-		application_of(context->state, index, &window);
-	window_write_conflicts(context, &application, true, &index, 1);
+	struct booking_request request =
+		booking_request_of(context->state, index, &window);
+	window_write_conflicts(context, &request, true, &index, 1);
 }
 
 /* True if the pads of a port have the groups of its former pads. */

@@ -8,7 +8,7 @@
 
 #include "contract/policy/sun.h"
 
-/* Work (application.h) for one day, in the worst case. */
+/* Work (booking_request.h) for one day, in the worst case. */
 enum { SUN_WORK = 256, HOURS_WORK = 48, HOURS_PART_WORK = 4 };
 
 /* Sunset is never later than so many minutes after the mean noon. */

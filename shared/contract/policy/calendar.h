@@ -6,7 +6,7 @@
 #ifndef PERCH_CONTRACT_POLICY_CALENDAR_H
 #define PERCH_CONTRACT_POLICY_CALENDAR_H
 
-#include "contract/policy/application.h"
+#include "contract/policy/booking_request.h"
 
 /* Return `daylight` at the start of a range. It stays so until *until at least,
  * which is after that start. */

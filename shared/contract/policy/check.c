@@ -20,11 +20,11 @@
 enum { GRID_MS = 5 * 60 * 1000 };
 enum { RUN_WORK = 32 }; /* work of one evaluation, besides its steps */
 
-struct application application_of(
+struct booking_request booking_request_of(
 	const struct state *state, uint32_t index, const struct window *window)
 {
 	const struct reservation *self = reservation_at(state, index);
-	return (struct application){
+	return (struct booking_request){
 		.window = *window,
 		.party = self->party,
 		.self = index,
@@ -35,14 +35,14 @@ struct application application_of(
 	};
 }
 
-struct itinerary_leg application_leg(
-	const struct state *state, const struct application *application)
+struct itinerary_leg booking_request_leg(
+	const struct state *state, const struct booking_request *request)
 {
-	const struct window *own = &application->window;
-	struct period other = application->pair_time;
-	uint32_t half = application->pair == NULL
+	const struct window *own = &request->window;
+	struct period other = request->pair_time;
+	uint32_t half = request->pair == NULL
 				? TABLE_NONE
-				: reservation_find(state, application->pair);
+				: reservation_find(state, request->pair);
 
 	if (other.until == 0 && half != TABLE_NONE) {
 		const struct reservation *one = reservation_at(state, half);
@@ -53,10 +53,10 @@ struct itinerary_leg application_leg(
 
 	bool is_flight = other.until != 0;
 	return (struct itinerary_leg){
-		.aircraft = application->aircraft,
-		.party = application->party,
-		.self = application->self,
-		.pair = application->pair,
+		.aircraft = request->aircraft,
+		.party = request->party,
+		.self = request->self,
+		.pair = request->pair,
 		.is_flight = is_flight,
 		.from = is_flight ? earlier_of(own->start, other.from)
 				  : own->start,
@@ -126,7 +126,7 @@ int64_t policy_check_stretch(struct policy_check *check,
 	const struct port_clause *rule, struct period range, time_ms *until)
 {
 	const struct expression *condition = &rule->expression;
-	bool is_anybody = check->application.party == TABLE_NONE;
+	bool is_anybody = check->request.party == TABLE_NONE;
 	int64_t value = 1;
 
 	*until = INT64_MAX;
@@ -153,7 +153,7 @@ int64_t policy_check_stretch(struct policy_check *check,
 int64_t policy_check_rule(struct policy_check *check,
 	const struct port_clause *rule, time_ms *until)
 {
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	struct period part = asked->part;
 
 	if (!is_on_pad(rule, &asked->window))
@@ -183,7 +183,7 @@ int64_t policy_check_rule(struct policy_check *check,
 
 struct policy_verdict policy_check_refusal(struct policy_check *check)
 {
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	uint32_t skipped = (asked->skipped | FIELDS_WEATHER) & ~asked->needed;
 	struct policy_verdict verdict = {.clause = NULL};
 	const struct port_clause *rule;
@@ -206,12 +206,12 @@ struct policy_verdict policy_check_refusal(struct policy_check *check)
 	return verdict;
 }
 
-bool policy_permits(struct state *state, const struct application *application)
+bool policy_permits(struct state *state, const struct booking_request *request)
 {
 	struct policy_check check;
-	if (!state->ports[application->window.port].has_policy)
+	if (!state->ports[request->window.port].has_policy)
 		return true;
-	policy_check_begin(&check, state, application);
+	policy_check_begin(&check, state, request);
 	bool permits = policy_check_refusal(&check).clause == NULL;
 	state->rules_work += check.work;
 	return permits;
@@ -234,7 +234,7 @@ static time_ms next_other_start(
 	const struct policy_check *check, const struct port_clause *rule)
 {
 	const struct local_time *local = &check->policy->local;
-	time_ms start = check->application.window.start, next = INT64_MAX;
+	time_ms start = check->request.window.start, next = INT64_MAX;
 	/* The wallet needs a moment to ask again. */
 	time_ms soon =
 		(check->state->time / LOCAL_MINUTE_MS + 2) * LOCAL_MINUTE_MS;
@@ -277,7 +277,7 @@ static time_ms next_other_start(
 time_ms policy_check_next_start(struct policy_check *check)
 {
 	struct policy_verdict verdict = policy_check_refusal(check);
-	time_ms start = check->application.window.start;
+	time_ms start = check->request.window.start;
 	if (verdict.clause == NULL)
 		return start;
 	time_ms next = earlier_of(
@@ -301,7 +301,7 @@ bool policy_price_applies(
 const struct port_clause *policy_check_price(
 	struct policy_check *check, struct price_sum *out)
 {
-	const struct window *window = &check->application.window;
+	const struct window *window = &check->request.window;
 	int64_t sums[2] = {0, 0};
 
 	*out = (struct price_sum){0};

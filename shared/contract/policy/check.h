@@ -8,18 +8,18 @@
 #ifndef PERCH_CONTRACT_POLICY_CHECK_H
 #define PERCH_CONTRACT_POLICY_CHECK_H
 
-#include "contract/policy/application.h"
+#include "contract/policy/booking_request.h"
 #include "contract/policy/policy.h"
 #include "contract/state/itinerary.h"
 
-/* Return the application that moves a reservation to a window. */
-struct application application_of(
+/* Return the request that moves a reservation to a window. */
+struct booking_request booking_request_of(
 	const struct state *state, uint32_t index, const struct window *window);
-/* Return the leg of the aircraft that an application would make. */
-struct itinerary_leg application_leg(
-	const struct state *state, const struct application *application);
-/* True if no rule of the port refuses the application. */
-bool policy_permits(struct state *state, const struct application *application);
+/* Return the leg of the aircraft that a booking request would make. */
+struct itinerary_leg booking_request_leg(
+	const struct state *state, const struct booking_request *request);
+/* True if no rule of the port refuses the request. */
+bool policy_permits(struct state *state, const struct booking_request *request);
 
 /* Hours decide as rules do, and before them. Return the one at a position among
  * both, or NULL after the last one. */
@@ -40,7 +40,7 @@ static inline const struct port_clause *policy_decider(
  * unknown holidays would refuse every request. */
 int64_t policy_check_stretch(struct policy_check *check,
 	const struct port_clause *rule, struct period range, time_ms *until);
-/* Return a rule's value for the application: 0 if it permits all moments of the
+/* Return a rule's value for the request: 0 if it permits all moments of the
  * window. If that is for anybody, NO_VALUE permits, too. Otherwise the result
  * lasts until *until, as far as the calendar decides. */
 int64_t policy_check_rule(struct policy_check *check,
@@ -57,12 +57,12 @@ time_ms policy_check_next_start(struct policy_check *check);
 /* True if a price is for this window's pad and start. */
 bool policy_price_applies(
 	const struct port_clause *price, const struct window *window);
-/* Add up the prices for the application. Return the first one that has no
+/* Add up the prices for the request. Return the first one that has no
  * value, or NULL. */
 const struct port_clause *policy_check_price(
 	struct policy_check *check, struct price_sum *out);
 
-/* The first rule that refuses an application. */
+/* The first rule that refuses a booking request. */
 struct policy_verdict {
 	const struct port_clause *clause; /* NULL: no rule refuses */
 	int64_t value;

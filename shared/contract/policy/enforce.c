@@ -25,7 +25,7 @@ static enum refusal refuse(struct op_context *context,
 	const struct policy_check *check, struct policy_verdict verdict,
 	bool is_price)
 {
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	const struct port_clause *clause = verdict.clause;
 	struct detail_port_rule detail = {
 		.port = name_view(&check->port->name),
@@ -39,7 +39,7 @@ static enum refusal refuse(struct op_context *context,
 	};
 
 	/* Nobody waits for a free slot, so all rules decide about it. */
-	struct application anew = *asked;
+	struct booking_request anew = *asked;
 	anew.skipped = 0;
 	/* Displaced reservations come back after the refusal, so the slots that
 	 * are free now may not stay so. */
@@ -56,15 +56,15 @@ static enum refusal refuse(struct op_context *context,
 }
 
 static enum refusal apply(struct op_context *context,
-	const struct application *application, bool is_price)
+	const struct booking_request *request, bool is_price)
 {
 	struct policy_check check;
 	struct price_sum sum;
 
-	if (!context->state->ports[application->window.port].has_policy)
+	if (!context->state->ports[request->window.port].has_policy)
 		return REFUSAL_GRANTED;
 
-	policy_check_begin(&check, context->state, application);
+	policy_check_begin(&check, context->state, request);
 	struct policy_verdict verdict =
 		is_price ? (struct policy_verdict){policy_check_price(
 							   &check, &sum),
@@ -78,13 +78,13 @@ static enum refusal apply(struct op_context *context,
 }
 
 enum refusal policy_enforce(
-	struct op_context *context, const struct application *application)
+	struct op_context *context, const struct booking_request *request)
 {
-	return apply(context, application, false);
+	return apply(context, request, false);
 }
 
 enum refusal policy_check_prices(
-	struct op_context *context, const struct application *application)
+	struct op_context *context, const struct booking_request *request)
 {
-	return apply(context, application, true);
+	return apply(context, request, true);
 }

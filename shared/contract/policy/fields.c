@@ -15,14 +15,14 @@
 enum { SEARCH_WORK = 12 }; /* steps of a binary search in a pad group */
 
 void policy_check_begin(struct policy_check *check, const struct state *state,
-	const struct application *application)
+	const struct booking_request *request)
 {
 	static const struct policy empty;
 	check->state = state;
-	check->port = &state->ports[application->window.port];
+	check->port = &state->ports[request->window.port];
 	check->policy = check->port->has_policy ? check->port->policy : &empty;
 	check->openings = check->policy->openings;
-	check->application = *application;
+	check->request = *request;
 	check->for_authority = false;
 	check->known = 0;
 	check->week = check->sun_time = (struct period){0, 0};
@@ -31,7 +31,7 @@ void policy_check_begin(struct policy_check *check, const struct state *state,
 
 void policy_check_move(struct policy_check *check, uint8_t pad, time_ms start)
 {
-	struct window *window = &check->application.window;
+	struct window *window = &check->request.window;
 	window->pad = pad;
 	window->end += start - window->start;
 	window->start = start;
@@ -58,7 +58,7 @@ static int64_t rounded_up(time_ms time, time_ms unit)
 
 static void fill_request(struct policy_check *check)
 {
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	const struct window *window = &asked->window;
 	put(check, FIELD_MOVEMENT,
 		asked->movement == MOVEMENT_ANY ? NO_VALUE : asked->movement);
@@ -73,7 +73,7 @@ static void fill_aircraft(struct policy_check *check)
 {
 	struct record_description kind;
 	bool is_known = state_aircraft_description(
-		check->state, check->application.aircraft, &kind);
+		check->state, check->request.aircraft, &kind);
 	put(check, FIELD_CLASS,
 		is_known ? (int64_t)kind.aircraft_class : NO_VALUE);
 	put(check, FIELD_MASS, is_known ? (int64_t)kind.mass : NO_VALUE);
@@ -142,18 +142,18 @@ static struct places places_in(struct policy_check *check,
 		group_place(check->state, group, period.until)};
 }
 
-/* Movements in an hour or a day: at the port, and on the application's pad. */
+/* Movements in an hour or a day: at the port, and on the request's pad. */
 struct movements {
 	struct period period;
 	int64_t at_port, on_pad;
 };
 
-/* Begin with the application itself and the reservations that have ended. A
+/* Begin with the request itself and the reservations that have ended. A
  * live one that it changes must not count twice. */
 static struct movements movements_begin(const struct policy_check *check,
 	const struct pad_tally *ended, struct period period)
 {
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	struct movements count = {period, 1 + tally_of(ended, period, PAD_ANY),
 		1 + tally_of(ended, period, asked->window.pad)};
 	if (asked->self == TABLE_NONE)
@@ -172,7 +172,7 @@ static struct movements movements_begin(const struct policy_check *check,
 static void movements_add(struct policy_check *check, struct movements *count,
 	const struct group *group, struct places places)
 {
-	const struct window *window = &check->application.window;
+	const struct window *window = &check->request.window;
 	count->at_port += places.end - places.first;
 	if (group != group_of(check->state, window->port, window->pad))
 		return;
@@ -193,7 +193,7 @@ static void movements_add(struct policy_check *check, struct movements *count,
 static void fill_counts(struct policy_check *check)
 {
 	const struct policy *policy = check->policy;
-	time_ms start = check->application.window.start;
+	time_ms start = check->request.window.start;
 	struct movements hour = movements_begin(
 		check, &policy->usage.hour, local_hour(&policy->local, start));
 	struct movements day = movements_begin(
@@ -214,18 +214,18 @@ static void fill_counts(struct policy_check *check)
 	put(check, FIELD_PAD_PER_DAY, day.on_pad);
 }
 
-/* True if the entry is another reservation of the application's operator. */
+/* True if the entry is another reservation of the request's operator. */
 static bool is_other_own(
-	const struct application *asked, const struct group_entry *entry)
+	const struct booking_request *asked, const struct group_entry *entry)
 {
 	return entry->party == asked->party && entry->index != asked->self;
 }
 
-/* Count the application, and the operator's other reservations at the port that
+/* Count the request, and the operator's other reservations at the port that
  * start in a period. */
 static int64_t own_count(struct policy_check *check, struct period period)
 {
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	int64_t count = 1;
 
 	if (asked->party == TABLE_NONE)
@@ -250,7 +250,7 @@ static int64_t own_count(struct policy_check *check, struct period period)
 static void fill_gap(struct policy_check *check)
 {
 	const struct state *state = check->state;
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	const struct window *window = &asked->window;
 	const struct group *group = group_of(state, window->port, window->pad);
 	uint32_t after = group_place(state, group, window->start);
@@ -284,7 +284,7 @@ static void fill_gap(struct policy_check *check)
 static time_ms time_in_group(struct policy_check *check,
 	const struct group *group, struct period week)
 {
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	struct places places = places_in(check, group, week);
 	struct group_reader reader = {.group = group, .place = places.first};
 	time_ms sum = 0;
@@ -313,7 +313,7 @@ static time_ms time_in_group(struct policy_check *check,
 
 static void fill_week(struct policy_check *check)
 {
-	const struct application *asked = &check->application;
+	const struct booking_request *asked = &check->request;
 	const struct window *window = &asked->window;
 	struct period week = local_week(&check->policy->local, window->start);
 
@@ -339,7 +339,7 @@ static void fill_week(struct policy_check *check)
 void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at)
 {
 	const struct local_time *local = &check->policy->local;
-	time_ms start = check->application.window.start;
+	time_ms start = check->request.window.start;
 
 	if ((check->known & FIELDS_CALENDAR) != 0 && check->calendar_at != at)
 		check->known &= ~(uint32_t)FIELDS_CALENDAR;

@@ -5,10 +5,10 @@
 #ifndef PERCH_CONTRACT_POLICY_FIELDS_H
 #define PERCH_CONTRACT_POLICY_FIELDS_H
 
-#include "contract/policy/application.h"
+#include "contract/policy/booking_request.h"
 
 void policy_check_begin(struct policy_check *check, const struct state *state,
-	const struct application *application);
+	const struct booking_request *request);
 /* Check another window of the same port and length. */
 void policy_check_move(struct policy_check *check, uint8_t pad, time_ms start);
 /* Compute the fields of this set that are not known yet. Those of the calendar

@@ -11,8 +11,8 @@
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
 
-enum { TRIAL_WORK_MAX = 1 << 19 }; /* for one answer: some milliseconds */
-enum { WEEK_WORK_MAX = 1 << 21 };  /* about 10 ms */
+enum { DRY_RUN_WORK_MAX = 1 << 19 }; /* for one answer: some milliseconds */
+enum { WEEK_WORK_MAX = 1 << 21 };    /* about 10 ms */
 
 /* Give these fields no value. */
 static void forget(struct policy_check *check, uint32_t fields)
@@ -31,7 +31,7 @@ static void begin_calendar(
 	struct policy_check *check, const struct state *state, size_t port)
 {
 	CHECK(port < state->port_count);
-	struct application anybody = {
+	struct booking_request anybody = {
 		.window.port = port_number(state, port), .party = TABLE_NONE};
 
 	policy_check_begin(check, state, &anybody);
@@ -215,7 +215,7 @@ static void begin_price(struct policy_check *check, const struct state *state,
 	const struct price_question *question)
 {
 	CHECK(question->port < state->port_count);
-	const struct application application = {
+	const struct booking_request request = {
 		.window = {.port = port_number(state, question->port),
 			.pad = (uint8_t)question->pad,
 			.start = question->window.from,
@@ -226,7 +226,7 @@ static void begin_price(struct policy_check *check, const struct state *state,
 		.movement = question->movement,
 	};
 
-	policy_check_begin(check, state, &application);
+	policy_check_begin(check, state, &request);
 }
 
 bool state_price(const struct state *state,
@@ -266,7 +266,7 @@ time_ms state_price_next_change(
 			price.time.from > at ? price.time.from : INT64_MAX;
 
 		/* A price has one value for `start` and `minute`. */
-		if (policy_price_applies(&price, &check.application.window)) {
+		if (policy_price_applies(&price, &check.request.window)) {
 			read_minute_for_start(&price.expression);
 			change = policy_check_next_change(&check,
 				&price.expression,
@@ -279,7 +279,7 @@ time_ms state_price_next_change(
 	return next;
 }
 
-/* ---- trials ---- */
+/* ---- dry runs ---- */
 
 /* True if the rule would refuse this reservation. `openings`: the compiled
  * hours that the rule refers to. Adds to *work. */
@@ -290,11 +290,12 @@ static bool would_refuse(const struct state *state,
 	/* The ledger does not keep these as they were at the request. */
 	const uint32_t lost = FIELD_BIT(LEAD) | FIELDS_WEATHER;
 	struct window window = window_of(reservation_at(state, index));
-	struct application application = application_of(state, index, &window);
+	struct booking_request request =
+		booking_request_of(state, index, &window);
 	struct policy_check check;
 	time_ms until;
 
-	policy_check_begin(&check, state, &application);
+	policy_check_begin(&check, state, &request);
 	check.openings = openings;
 	policy_check_fill(&check, rule->expression.fields, window.start);
 	forget(&check, lost);
@@ -302,7 +303,7 @@ static bool would_refuse(const struct state *state,
 	/* With a lost field, a minute without a value permits, as it does for
 	 * anybody. A later minute can still refuse. */
 	if ((rule->expression.fields & lost) != 0)
-		check.application.party = TABLE_NONE;
+		check.request.party = TABLE_NONE;
 
 	int64_t value = policy_check_rule(&check, rule, &until);
 	*work += check.work;
@@ -345,7 +346,7 @@ enum err state_try_rule(const struct state *state,
 		out->checked++;
 		work += 16 * state->ports[port].group_count;
 		if (out->reservations_count == RULE_TRIAL_RESERVATIONS_MAX ||
-			work > TRIAL_WORK_MAX)
+			work > DRY_RUN_WORK_MAX)
 			out->next = cursor;
 	}
 	return ERR_OK;

@@ -109,7 +109,7 @@ static void walk_to_permitted(
 {
 	const struct state *state = check->state;
 	const struct port *port = check->port;
-	const struct window *window = &check->application.window;
+	const struct window *window = &check->request.window;
 	time_ms duration = window->end - window->start;
 
 	walk_to_free(state, port, &port->pads[pad], duration, walk);
@@ -148,8 +148,8 @@ struct slot_search {
 static time_ms after_legs(const struct slot_search *search, time_ms start)
 {
 	struct itinerary_leg leg = search->leg;
-	bool is_landing = leg.is_flight && search->check.application.movement ==
-						   MOVEMENT_ARRIVAL;
+	bool is_landing = leg.is_flight &&
+			  search->check.request.movement == MOVEMENT_ARRIVAL;
 
 	leg.until += start - search->wanted;
 	if (!is_landing)
@@ -195,16 +195,16 @@ static void walk_begin(struct slot_search *search, uint8_t pad)
 }
 
 static void search_begin(struct slot_search *search, const struct state *state,
-	const struct application *application, bool on_any_pad, size_t work_max)
+	const struct booking_request *request, bool on_any_pad, size_t work_max)
 {
-	const struct window *window = &application->window;
+	const struct window *window = &request->window;
 	const struct port *port = &state->ports[window->port];
 
-	policy_check_begin(&search->check, state, application);
+	policy_check_begin(&search->check, state, request);
 	search->last = PAD_ANY;
 	search->wanted = window->start;
 	search->leg = rule_active(state, RULE_ONE_LEG_AT_A_TIME)
-			      ? application_leg(state, application)
+			      ? booking_request_leg(state, request)
 			      : (struct itinerary_leg){0};
 	search->legs_work = 0;
 	for (uint32_t at = aircraft_first(state, search->leg.aircraft);
@@ -226,7 +226,7 @@ static void search_begin(struct slot_search *search, const struct state *state,
 static bool search_next(struct slot_search *search, struct slot *out)
 {
 	const struct port *port = search->check.port;
-	const struct window *window = &search->check.application.window;
+	const struct window *window = &search->check.request.window;
 	time_ms duration = window->end - window->start;
 	struct walk *walks = search->walks;
 	uint8_t best = PAD_ANY;
@@ -250,16 +250,16 @@ static bool search_next(struct slot_search *search, struct slot *out)
 	return best != PAD_ANY;
 }
 
-size_t slots_find(struct state *state, const struct application *application,
+size_t slots_find(struct state *state, const struct booking_request *request,
 	bool on_any_pad, struct slot out[FREE_SLOTS_MAX])
 {
 	struct slot_search search;
 	size_t count = 0;
 	/* An emergency can have a longer window than anybody can reserve. */
-	time_ms duration = application->window.end - application->window.start;
+	time_ms duration = request->window.end - request->window.start;
 	if (duration < WINDOW_MS_MIN || duration > WINDOW_MS_MAX)
 		return 0;
-	search_begin(&search, state, application, on_any_pad,
+	search_begin(&search, state, request, on_any_pad,
 		state->rules_work < RULES_WORK_MAX
 			? RULES_WORK_MAX - state->rules_work
 			: 0);
@@ -274,7 +274,7 @@ size_t contract_free_slots(const struct state *state, size_t port,
 	struct free_slot *slots, size_t slots_max)
 {
 	struct view name = name_view(&port_ranked(state, (uint32_t)port)->name);
-	struct application anybody = {
+	struct booking_request anybody = {
 		.window.port = port_number(state, port),
 		.party = TABLE_NONE,
 		.self = TABLE_NONE,

@@ -94,7 +94,7 @@ static void open_window(struct record_terms *terms, enum due_kind kind,
 	terms->asked = terms->overdue = terms->gone = 0;
 }
 
-bool deal_book(const struct state *state, const struct application *application,
+bool deal_book(const struct state *state, const struct booking_request *request,
 	const struct window *alternate, const struct bid bids[2], time_ms now,
 	struct deal *out)
 {
@@ -102,12 +102,11 @@ bool deal_book(const struct state *state, const struct application *application,
 
 	out->leaves = out->is_too_dear = false;
 	*terms = (struct record_terms){.rate_count = 0};
-	if (!rate_make(
-		    state, application, now, terms->rate, &terms->rate_count))
+	if (!rate_make(state, request, now, terms->rate, &terms->rate_count))
 		return false;
 
 	if (alternate->port != TABLE_NONE) {
-		struct application there = *application;
+		struct booking_request there = *request;
 
 		there.window.port = alternate->port;
 		there.window.pad = alternate->pad;
@@ -117,7 +116,7 @@ bool deal_book(const struct state *state, const struct application *application,
 
 		/* Another pad of the same port keeps the prices of the booking,
 		 * unless it is dearer. */
-		if (alternate->port == application->window.port &&
+		if (alternate->port == request->window.port &&
 			!is_dearer(terms->alternate, terms->rate))
 			terms->alternate_count = 0;
 	}
@@ -128,8 +127,8 @@ bool deal_book(const struct state *state, const struct application *application,
 		out->is_too_dear |= !sign(terms->rate, &bids[0]);
 	if (terms->alternate_count > 0)
 		out->is_too_dear |= !sign(terms->alternate, &bids[1]);
-	open_window(terms, DUE_BOOKED, &application->window,
-		terms->rate[0].price, terms->rate[0].price_max);
+	open_window(terms, DUE_BOOKED, &request->window, terms->rate[0].price,
+		terms->rate[0].price_max);
 	out->price = terms->rate[0].price;
 	return true;
 }
@@ -211,11 +210,12 @@ static void leave(const struct state *state, uint32_t index,
 static size_t present_rate(const struct state *state, uint32_t index,
 	const struct window *window, time_ms now, struct record_rate *out)
 {
-	struct application application = application_of(state, index, window);
+	struct booking_request request =
+		booking_request_of(state, index, window);
 	size_t count;
 
 	*out = (struct record_rate){.price = 0};
-	(void)rate_make(state, &application, now, out, &count);
+	(void)rate_make(state, &request, now, out, &count);
 	return count;
 }
 
@@ -311,7 +311,7 @@ bool deal_amend(const struct state *state, uint32_t index,
 	struct deal *out)
 {
 	const struct reservation *self = reservation_at(state, index);
-	struct application application = application_of(state, index, to);
+	struct booking_request request = booking_request_of(state, index, to);
 	struct window alternate = {self->alternate_port, self->alternate_pad};
 
 	if (to->pad == self->pad && to->start == self->start) {
@@ -319,7 +319,7 @@ bool deal_amend(const struct state *state, uint32_t index,
 		return true;
 	}
 
-	if (!deal_book(state, &application, &alternate, bids, now, out))
+	if (!deal_book(state, &request, &alternate, bids, now, out))
 		return false;
 	if (is_delay(state, index, to, now))
 		delay(state, index, to, &bids[0], now, out);

@@ -5,7 +5,7 @@
 #ifndef PERCH_CONTRACT_PRICES_DEAL_H
 #define PERCH_CONTRACT_PRICES_DEAL_H
 
-#include "contract/policy/application.h"
+#include "contract/policy/booking_request.h"
 
 /* The highest prices that an operator has signed for one port. */
 struct bid {
@@ -35,9 +35,9 @@ struct deal {
 	uint64_t notice; /* the longest that a port of a new booking asks for */
 };
 
-/* Plan a new agreement for an application and for its alternate, whose port may
- * be TABLE_NONE. bids[1] is for the latter. False: a price has no value. */
-bool deal_book(const struct state *state, const struct application *application,
+/* Plan a new agreement for a booking request and for its alternate, whose port
+ * may be TABLE_NONE. bids[1] is for the latter. False: a price has no value. */
+bool deal_book(const struct state *state, const struct booking_request *request,
 	const struct window *alternate, const struct bid bids[2], time_ms now,
 	struct deal *out);
 /* Plan an `amend`. False as for deal_book. */

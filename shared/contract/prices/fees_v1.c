@@ -35,7 +35,7 @@ static bool half_is_overdue(
 
 /* Settle a window that was not used because of a port or the authority.
  * Otherwise return DUE_OPEN. */
-static enum due_reason excuse(const struct state *state, uint32_t index,
+static enum due_reason fee_waiver(const struct state *state, uint32_t index,
 	struct record_terms *terms, time_ms now)
 {
 	const struct reservation *self = reservation_at(state, index);
@@ -89,7 +89,7 @@ enum due_reason fees_v1_give_back(const struct state *state, uint32_t index,
 		(pad_is_unusable(pad, state->time) &&
 			pad->unusable_until > self->start))
 		return terms_waive(state, index, terms, now, DUE_TAKEN_AWAY);
-	enum due_reason reason = excuse(state, index, terms, now);
+	enum due_reason reason = fee_waiver(state, index, terms, now);
 	if (reason != DUE_OPEN)
 		return reason;
 
@@ -122,7 +122,7 @@ static enum due_reason settle(const struct state *state, uint32_t index,
 		return terms_waive(state, index, terms, now, DUE_EXPIRED);
 
 	if (to == RESERVATION_NO_SHOW && !is_claimed(terms)) {
-		enum due_reason reason = excuse(state, index, terms, now);
+		enum due_reason reason = fee_waiver(state, index, terms, now);
 		return reason != DUE_OPEN ? reason : DUE_NO_SHOW;
 	}
 
@@ -177,8 +177,8 @@ void fees_v1_end(struct state *state, uint32_t index, enum reservation_state to,
 			overstay_of(state, &terms), DUE_USED, cause);
 	terms_store(state, index, &terms);
 
-	/* The other half ends next, and has the same excuse. After a take-off,
-	 * it stays. */
+	/* The other half ends next, and has the same fee waiver. After a
+	 * take-off, it stays. */
 	uint32_t half = reservation_half(state, self);
 	if (half != TABLE_NONE && to != RESERVATION_RELEASED &&
 		is_overdue(&terms, state->time) &&

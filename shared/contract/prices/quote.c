@@ -58,11 +58,11 @@ enum refusal deal_refuse(struct op_context *context, const struct deal *deal,
 }
 
 enum refusal deal_refuse_unknown(struct op_context *context,
-	const struct application *application, const struct window *alternate)
+	const struct booking_request *request, const struct window *alternate)
 {
-	struct application there = *application;
+	struct booking_request there = *request;
 
-	enum refusal code = policy_check_prices(context, application);
+	enum refusal code = policy_check_prices(context, request);
 	there.window.port = alternate->port;
 	there.window.pad = alternate->pad;
 	if (code == REFUSAL_GRANTED)
@@ -197,7 +197,7 @@ static enum refusal book(struct question *q, const struct op_reserve *op)
 	if (code != REFUSAL_GRANTED)
 		return code;
 
-	const struct application application = {
+	const struct booking_request request = {
 		.window = q->window,
 		.party = q->party,
 		.self = TABLE_NONE,
@@ -205,8 +205,7 @@ static enum refusal book(struct question *q, const struct op_reserve *op)
 		.movement = (uint8_t)op->movement,
 		.tier = (uint8_t)op->tier,
 	};
-	return deal_book(q->state, &application, &alternate, any, q->now,
-		       &q->deal)
+	return deal_book(q->state, &request, &alternate, any, q->now, &q->deal)
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_PORT_RULE;
 }

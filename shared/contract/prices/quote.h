@@ -10,10 +10,10 @@
 /* Refuse a deal for a window with PRICE, and write its quote to the context. */
 enum refusal deal_refuse(struct op_context *context, const struct deal *deal,
 	const struct window *window);
-/* Refuse with PORT_RULE, because a price for the application or for its
+/* Refuse with PORT_RULE, because a price for the request or for its
  * alternate has no value. */
 enum refusal deal_refuse_unknown(struct op_context *context,
-	const struct application *application, const struct window *alternate);
+	const struct booking_request *request, const struct window *alternate);
 /* Put the price of a deal into the context, for the receipt. */
 void deal_report(struct op_context *context, uint32_t index, uint64_t price);
 /* Carry out a deal, before the reservation gets this window and state. One that

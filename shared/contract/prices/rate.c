@@ -20,13 +20,13 @@ static uint64_t minutes_of(uint64_t length)
 
 /* Begin to evaluate prices as for a request at the time `agreed`. */
 static void begin(struct policy_check *check, const struct state *state,
-	const struct application *application, time_ms agreed)
+	const struct booking_request *request, time_ms agreed)
 {
-	int64_t lead = (application->window.start - agreed) / LOCAL_MINUTE_MS;
+	int64_t lead = (request->window.start - agreed) / LOCAL_MINUTE_MS;
 	int64_t lead_max = field_kinds[FIELD_LEAD].max;
 
-	policy_check_begin(check, state, application);
-	policy_check_fill(check, FIELD_BIT(LEAD), application->window.start);
+	policy_check_begin(check, state, request);
+	policy_check_fill(check, FIELD_BIT(LEAD), request->window.start);
 	check->values[FIELD_LEAD] = lead < 0          ? 0
 				    : lead > lead_max ? lead_max
 						      : lead;
@@ -51,7 +51,7 @@ static void hash_values(struct hasher *hasher, struct policy_check *check,
 	uint32_t fields = price->expression.fields & ~FIELD_BIT(LENGTH);
 	uint8_t bytes[8];
 
-	policy_check_fill_for(check, price, check->application.window.start);
+	policy_check_fill_for(check, price, check->request.window.start);
 	for (; fields != 0; fields &= fields - 1) {
 		big_put64(
 			bytes, (uint64_t)check->values[__builtin_ctz(fields)]);
@@ -72,7 +72,7 @@ static uint64_t hash_formulas(struct policy_check *check)
 			policy_clause(policy, EXPRESSION_PRICE, i);
 		const uint8_t end[] = {0, price->by_authority};
 
-		if (!policy_price_applies(price, &check->application.window))
+		if (!policy_price_applies(price, &check->request.window))
 			continue;
 		if ((price->expression.fields &
 			    (FIELDS_TRAFFIC | FIELD_BIT(WEEK_HOURS))) != 0)
@@ -103,10 +103,10 @@ uint64_t rate_for_time(uint64_t hourly, uint64_t length)
 	return amount_min((hourly * minutes_of(length) + 59) / 60, PRICE_ANY);
 }
 
-bool rate_make(const struct state *state, const struct application *application,
+bool rate_make(const struct state *state, const struct booking_request *request,
 	time_ms now, struct record_rate *out, size_t *count)
 {
-	const struct window *window = &application->window;
+	const struct window *window = &request->window;
 	const struct port *port = &state->ports[window->port];
 	struct policy_check check;
 	struct price_sum sum;
@@ -116,7 +116,7 @@ bool rate_make(const struct state *state, const struct application *application,
 		port->policy->lists[EXPRESSION_PRICE].count == 0)
 		return true;
 
-	begin(&check, state, application, now);
+	begin(&check, state, request, now);
 	bool has_value = policy_check_price(&check, &sum) == NULL;
 	if (has_value && sum.applies) {
 		uint64_t minutes = (uint64_t)check.values[FIELD_LENGTH];
@@ -178,10 +178,11 @@ uint64_t rate_cost(const struct state *state, uint32_t index, uint32_t port,
 	const struct window priced = {port, (uint8_t)rate->pad,
 		(time_ms)rate->start,
 		(time_ms)(rate->start + rate->minutes * LOCAL_MINUTE_MS)};
-	struct application application = application_of(state, index, &priced);
+	struct booking_request request =
+		booking_request_of(state, index, &priced);
 	struct policy_check check;
 
-	begin(&check, state, &application, (time_ms)rate->agreed);
+	begin(&check, state, &request, (time_ms)rate->agreed);
 	bool is_same =
 		rate->formulas != 0 && hash_formulas(&check) == rate->formulas;
 

@@ -5,7 +5,7 @@
 #ifndef PERCH_CONTRACT_PRICES_RATE_H
 #define PERCH_CONTRACT_PRICES_RATE_H
 
-#include "contract/policy/application.h"
+#include "contract/policy/booking_request.h"
 
 static inline uint64_t amount_min(uint64_t a, uint64_t b)
 {
@@ -15,10 +15,10 @@ static inline uint64_t amount_min(uint64_t a, uint64_t b)
 /* Return the number by which a rate names this port. A port's index would
  * differ on a node that started from a snapshot. */
 uint64_t rate_port(const struct state *state, uint32_t port);
-/* Evaluate the port's prices for an application at the time `now`, and set all
- * of `out` but the signed limits. *count is 0 if no price applies, or else 1.
- * False: a price has no value. */
-bool rate_make(const struct state *state, const struct application *application,
+/* Evaluate the port's prices for a booking request at the time `now`, and set
+ * all of `out` but the signed limits. *count is 0 if no price applies, or
+ * else 1. False: a price has no value. */
+bool rate_make(const struct state *state, const struct booking_request *request,
 	time_ms now, struct record_rate *out, size_t *count);
 /* Return what `more` ms cost after `before` ms, by the rate that a reservation
  * has at this port. */

@@ -56,7 +56,7 @@ static bool has_terms(const struct state *state, uint32_t index)
 }
 
 /* True if this reservation or the other half of its flight has terms. A
- * take-off without a price can excuse its landing. */
+ * take-off without a price can waive the fee of its landing. */
 static bool flight_has_terms(const struct state *state, uint32_t index)
 {
 	return has_terms(state, index) ||

@@ -1,4 +1,4 @@
-/* contract/state/entries.h -- layout of reservations, pauses, approvals,
+/* contract/state/entries.h -- layout of reservations, outages, approvals,
  * executed transactions and nodes.
  *
  * For shared/contract only.
@@ -133,11 +133,11 @@ struct deadline {
 };
 
 enum deadline_heap {
-	HEAP_FIXED, /* no pause puts these off */
-	/* The last pause puts off all of these that are due in it or in its
+	HEAP_FIXED, /* no outage puts these off */
+	/* The last outage puts off all of these that are due in it or in its
 	 * grace. */
 	HEAP_SPARED,
-	HEAP_YOUNG, /* made since the last pause, and due in its grace */
+	HEAP_YOUNG, /* made since the last outage, and due in its grace */
 	HEAPS,
 };
 
@@ -148,16 +148,16 @@ struct aircraft {
 	uint32_t first; /* the first live one, or TABLE_NONE */
 };
 
-/* The last pause in which the ledger made no block (pause.c). Times are 0 if
+/* The last outage in which the ledger made no block (outage.c). Times are 0 if
  * there was none. */
-struct pause {
+struct outage {
 	time_ms since;   /* time of the last block before it */
 	time_ms end;     /* time of the first block after it */
 	uint64_t height; /* that block's height */
-	/* The last pause that was longer than a transaction can be valid: times
-	 * of the blocks before and after it. */
+	/* The last outage that was longer than a transaction can be valid:
+	 * times of the blocks before and after it. */
 	time_ms long_from, long_end;
-	/* The pause is being taken back: the next block's time is later than
+	/* The outage is being taken back: the next block's time is later than
 	 * this, but may be earlier than that of the last block. */
 	time_ms floor;
 };

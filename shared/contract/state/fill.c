@@ -66,7 +66,7 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(table_bytes(sizeof(struct key), limits->ports_max)) +
 	       2 * aligned(tree_bytes(limits->parties_max)) +
 	       aligned(limits->parties_max *
-		       sizeof(struct loose_ends[LOOSE_KINDS])) +
+		       sizeof(struct unpaired_legs[UNPAIRED_KINDS])) +
 	       aligned(table_bytes(sizeof(struct registration),
 		       limits->parties_max * AIRCRAFT_MAX)) +
 	       aligned(limits->nodes_max * sizeof(struct contract_node)) +
@@ -197,8 +197,9 @@ void state_clear(struct state *state)
 
 	table_init(&state->parties, arena, sizeof(struct key),
 		sizeof(struct party), limits.parties_max);
-	state->loose_ends = arena_take(arena,
-		limits.parties_max * sizeof(struct loose_ends[LOOSE_KINDS]));
+	state->unpaired_legs = arena_take(
+		arena, limits.parties_max *
+			       sizeof(struct unpaired_legs[UNPAIRED_KINDS]));
 	table_init(&state->registrations, arena, sizeof(struct name),
 		sizeof(struct registration), limits.parties_max * AIRCRAFT_MAX);
 
@@ -330,7 +331,7 @@ enum err state_add_party(struct state *state, const struct record_party *record)
 	party->quota = (uint32_t)record->quota;
 	party->tier = (uint8_t)record->tier;
 	party->emergencies = (uint32_t)record->emergencies;
-	party->aircraft = party->waiting = party->loose_ends = TABLE_NONE;
+	party->aircraft = party->waiting = party->unpaired_legs = TABLE_NONE;
 	CHECK(index == count);
 	mark_new_party(state, index);
 	state->keys_version++;

@@ -78,20 +78,21 @@ struct port {
 	struct policy *policy; /* policy_layout.h; valid if has_policy */
 };
 
-/* booking/loose_end.h explains these. */
-enum loose_end_kind {
-	LOOSE_DEPARTURE, /* the aircraft left at `time`, and had no landing */
-	LOOSE_LANDING,   /* its landing that starts at `time` was taken away */
-	LOOSE_KINDS,
+/* booking/unpaired_leg.h explains these. */
+enum unpaired_leg_kind {
+	UNPAIRED_DEPARTURE, /* the aircraft left at `time`, and had no landing
+			     */
+	UNPAIRED_LANDING, /* its landing that starts at `time` was taken away */
+	UNPAIRED_KINDS,
 };
-enum { LOOSE_ENDS_MAX = RECORD_LOOSE_ENDS_DEPARTURES_MAX };
+enum { UNPAIRED_LEGS_MAX = RECORD_LOOSE_ENDS_DEPARTURES_MAX };
 
-struct loose_ends {
+struct unpaired_legs {
 	uint32_t count;
-	struct loose_end {
+	struct unpaired_leg {
 		struct name aircraft;
 		time_ms time;
-	} items[LOOSE_ENDS_MAX]; /* the oldest first */
+	} items[UNPAIRED_LEGS_MAX]; /* the oldest first */
 };
 
 struct party {
@@ -103,9 +104,9 @@ struct party {
 	uint32_t quota, live, emergencies;
 	uint32_t waiting;  /* one of its waitlisted ones, or TABLE_NONE */
 	uint32_t aircraft; /* the first one that it registered, or TABLE_NONE */
-	/* Index of its first list in state->loose_ends, or TABLE_NONE until it
-	 * has needed one. */
-	uint32_t loose_ends;
+	/* Index of its first list in state->unpaired_legs, or TABLE_NONE until
+	 * it has needed one. */
+	uint32_t unpaired_legs;
 };
 
 /* Executed transactions whose validity ends in the same interval of
@@ -151,8 +152,9 @@ struct state {
 	struct tree fleets_tree;     /* each party's aircraft */
 	struct record_rekeys rekeys; /* rekey.h */
 	uint32_t keys_version; /* grows when a key changes; never rolled back */
-	struct loose_ends *loose_ends; /* LOOSE_KINDS lists for a party */
-	uint32_t loose_ends_used;
+	struct unpaired_legs
+		*unpaired_legs; /* UNPAIRED_KINDS lists for a party */
+	uint32_t unpaired_legs_used;
 	struct table registrations; /* aircraft (aircraft.h) */
 	uint32_t described_count;   /* registrations with a class and a mass */
 
@@ -162,7 +164,7 @@ struct state {
 	struct protocol protocol;
 	struct epoch epoch; /* since 0: the first, of the engine `chain` */
 	struct engine_plan engine_plan;
-	struct pause pause;
+	struct outage outage;
 	struct record_tolerance tolerance; /* booking/tolerance.h */
 	/* Number of the authority's keys that must sign (0 means 1), and the
 	 * operations that wait for more signatures, oldest first. */
@@ -195,7 +197,7 @@ struct state {
 	uint32_t rehash_cost; /* this block's (rehash.c) */
 	uint32_t walked;      /* the aircraft that `work` has counted last */
 	uint32_t lines;    /* statement lines in this block, up to DUES_MAX */
-	size_t rules_work; /* application.h; no rollback restores it */
+	size_t rules_work; /* booking_request.h; no rollback restores it */
 	size_t work;       /* all other work of this transaction (work.h) */
 	/* Ports with windows freed since waiting lists were served. */
 	uint32_t freed_count;

@@ -11,8 +11,8 @@
  * sums below. Only the chains of hash tables have no worst case. They count
  * with several times their mean length, which no client can influence.
  *
- * The charges do not cover the marks that trials and reverted blocks have left.
- * The next state root saves 24 bytes for each of them.
+ * The charges do not cover the marks that dry runs and reverted blocks have
+ * left. The next state root saves 24 bytes for each of them.
  */
 #ifndef PERCH_CONTRACT_STATE_UNDO_H
 #define PERCH_CONTRACT_STATE_UNDO_H

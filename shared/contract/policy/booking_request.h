@@ -1,10 +1,10 @@
-/* contract/policy/application.h -- a request for a window, and the state of its
- * check.
+/* contract/policy/booking_request.h -- a request for a window, and the state of
+ * its check.
  *
  * For shared/contract only.
  */
-#ifndef PERCH_CONTRACT_POLICY_APPLICATION_H
-#define PERCH_CONTRACT_POLICY_APPLICATION_H
+#ifndef PERCH_CONTRACT_POLICY_BOOKING_REQUEST_H
+#define PERCH_CONTRACT_POLICY_BOOKING_REQUEST_H
 
 #include "contract/state/policy_layout.h"
 
@@ -18,7 +18,7 @@
 enum { TX_WORK_MAX = 1 << 17 };
 
 /* A request for a window, as a port's policy sees it. */
-struct application {
+struct booking_request {
 	struct window window;
 	/* The part of the window that the rules check; {0, 0}: all of it. */
 	struct period part;
@@ -36,13 +36,13 @@ struct application {
 	bool only_authority; /* leave out the rules that the port has set */
 };
 
-/* An application, and the fields that were computed for it so far. */
+/* A booking request, and the fields that were computed for it so far. */
 struct policy_check {
 	const struct state *state;
 	const struct port *port;
 	const struct policy *policy; /* an empty one if the port has none */
 	const struct opening_hours *openings; /* its compiled hours */
-	struct application application;
+	struct booking_request request;
 	uint32_t known; /* set of the fields in `values` */
 	int64_t values[FIELD_COUNT];
 	time_ms calendar_at; /* moment of the fields of the calendar */

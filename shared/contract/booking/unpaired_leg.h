@@ -1,4 +1,4 @@
-/* contract/booking/loose_end.h -- halves of flights that have no reservation
+/* contract/booking/unpaired_leg.h -- halves of flights that have no reservation
  * any more.
  *
  * For shared/contract only. An operator can book a flight in two calls, and the
@@ -6,33 +6,34 @@
  * aircraft that left without a landing, and the landings that were taken away.
  * Each party has its own lists, and a full list drops its oldest entry.
  */
-#ifndef PERCH_CONTRACT_BOOKING_LOOSE_END_H
-#define PERCH_CONTRACT_BOOKING_LOOSE_END_H
+#ifndef PERCH_CONTRACT_BOOKING_UNPAIRED_LEG_H
+#define PERCH_CONTRACT_BOOKING_UNPAIRED_LEG_H
 
 #include "contract/state/layout.h"
 
 /* Remember a time for the party and the aircraft of this reservation. A
  * reservation without an aircraft leaves nothing. */
-void loose_end_add(struct state *state, enum loose_end_kind kind,
+void unpaired_leg_add(struct state *state, enum unpaired_leg_kind kind,
 	const struct reservation *of, time_ms time);
 /* True if its party and aircraft have an entry in [from, to]. */
-bool loose_end_exists(const struct state *state, enum loose_end_kind kind,
+bool unpaired_leg_exists(const struct state *state, enum unpaired_leg_kind kind,
 	const struct reservation *of, time_ms from, time_ms to);
 /* The same, without a reservation. */
-bool loose_end_exists_for(const struct state *state, enum loose_end_kind kind,
-	uint32_t party, struct view aircraft, time_ms from, time_ms to);
+bool unpaired_leg_exists_for(const struct state *state,
+	enum unpaired_leg_kind kind, uint32_t party, struct view aircraft,
+	time_ms from, time_ms to);
 /* Forget the entries of its party and aircraft in [from, to]. */
-void loose_end_drop(struct state *state, enum loose_end_kind kind,
+void unpaired_leg_drop(struct state *state, enum unpaired_leg_kind kind,
 	const struct reservation *of, time_ms from, time_ms to);
 
-/* ---- state root and snapshots ---- */
+/* ---- state root and snapshots, whose schema says "loose ends" ---- */
 
 void record_of_loose_ends(const struct state *state, uint32_t party,
 	struct record_loose_ends *out);
 /* Return an upper bound for the size of these records of all parties. */
-size_t loose_ends_bytes(const struct state *state);
+size_t unpaired_legs_bytes(const struct state *state);
 /* Load a party's lists from a snapshot. */
-void state_set_loose_ends(struct state *state, uint32_t party,
+void state_set_unpaired_legs(struct state *state, uint32_t party,
 	const struct record_loose_ends *record);
 
 #endif
