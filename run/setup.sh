@@ -15,6 +15,8 @@
 #   run/setup.sh docks      the broker Mosquitto, for simulated docks
 #   run/setup.sh peers      etcd and PostgreSQL, for `run/bench.sh --peers`
 #   run/setup.sh browser    Chromium, which tests the page
+#   run/setup.sh lint       the linters of run/check.sh, into build/lint. This
+#                           needs root only if Node.js or npm is missing
 #   run/setup.sh container  Podman and its helpers, for `run/test.sh container`
 #   run/setup.sh package    the tools of run/package.sh
 #   run/setup.sh wasm       clang and the other tools of run/lab.sh and
@@ -78,6 +80,8 @@ package     program:help2man            help2man               help2man         
 browser     program:chromium            chromium               chromium             chromium
 browser     program:chromedriver        chromium-driver        chromedriver         chromium
 browser     module:selenium             python3-selenium       python3-selenium     -
+lint        program:node                nodejs                 nodejs               nodejs
+lint        program:npm                 npm                    npm                  npm
 container   program:podman              podman                 podman               podman
 container   program:podman-compose      podman-compose         podman-compose       podman-compose
 container   program:runc                runc                   runc                 runc
@@ -322,7 +326,7 @@ case $word in
 	;;
 programs) needs=core wants=$parts extras=speed ;;
 etcd) needs=etcd-server ;;
-docks | browser | container) needs=$word ;;
+docks | browser | container | lint) needs=$word ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
 wasm) needs="core wasm" wants=$parts extras=speed ;;
@@ -356,6 +360,7 @@ elif [ -n "$wanted" ]; then
 	advise
 fi >&2
 
+[ "$word" != lint ] || exec run/lint/install.sh
 if [ "$word" = arm64 ]; then
 	has header lib25519.h || extras=""
 	# shellcheck disable=SC2046,SC2086

@@ -23,4 +23,5 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - run: run/setup.sh lint
       - run: run/test.sh
