@@ -3,8 +3,11 @@
 // Compile the module that pack.py has put into the element with this id.
 export async function unpackModule(id) {
   const packed = Uint8Array.from(
-    atob(document.getElementById(id).textContent), (c) => c.charCodeAt(0));
-  const bytes = new Blob([packed]).stream()
+    atob(document.getElementById(id).textContent),
+    (c) => c.charCodeAt(0),
+  );
+  const bytes = new Blob([packed])
+    .stream()
     .pipeThrough(new DecompressionStream("gzip"));
   return WebAssembly.compile(await new Response(bytes).arrayBuffer());
 }

@@ -1,229 +1,363 @@
 // The calls of a client. index.d.ts describes them.
-import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { TAKE_OFF_VALID_MS, isLanding, requestStatus } from "./clearances.mjs";
-import { NoAnswer, Refused } from "./errors.mjs";
-import { Evaluators } from "./evaluator.mjs";
-import { parseEvaluators, readGenesis } from "./genesis.mjs";
-import { Identity, readSeed } from "./keys.mjs";
-import { Links } from "./links.mjs";
-import { check, hex, must, parseHex, rules, states, withIds } from "./messages.mjs";
-import { Network } from "./network.mjs";
-import { blockOf } from "./proofs.mjs";
-import { encodeOperations, openSigned, settle, sign } from "./transactions.mjs";
-import { limitsOf, msOf, optionsOf, windowOf } from "./values.mjs";
+import {randomBytes} from "node:crypto";
+import {readFileSync} from "node:fs";
+import {TAKE_OFF_VALID_MS, isLanding, requestStatus} from "./clearances.mjs";
+import {NoAnswer, Refused} from "./errors.mjs";
+import {Evaluators} from "./evaluator.mjs";
+import {parseEvaluators, readGenesis} from "./genesis.mjs";
+import {Identity, readSeed} from "./keys.mjs";
+import {Links} from "./links.mjs";
+import {
+  check,
+  hex,
+  must,
+  parseHex,
+  rules,
+  states,
+  withIds,
+} from "./messages.mjs";
+import {Network} from "./network.mjs";
+import {blockOf} from "./proofs.mjs";
+import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
+import {limitsOf, msOf, optionsOf, windowOf} from "./values.mjs";
 
-const DEPARTURE = 1, ARRIVAL = 2; // movements
+const DEPARTURE = 1,
+  ARRIVAL = 2; // movements
 const AIRBORNE = 1; // a flag of a reservation
 const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
 
-const idOf = (reservation) => parseHex("reservation", reservation?.id ?? reservation, 16);
+const idOf = (reservation) =>
+  parseHex("reservation", reservation?.id ?? reservation, 16);
 
 export class Client {
-	#identity;
-	#links;
-	#network;
-	#evaluator;
-	#canSign;
-	#timeoutMs;
+  #identity;
+  #links;
+  #network;
+  #evaluator;
+  #canSign;
+  #timeoutMs;
 
-	constructor(path, options = {}) {
-		const { key, evaluator, timeoutMs = 60000 } = optionsOf(
-			"options", options, "key", "evaluator", "timeoutMs");
-		const genesis = readGenesis(path);
-		must(timeoutMs >= 0, `timeoutMs: ${timeoutMs}, not a number from 0 on`);
-		this.#timeoutMs = Number(timeoutMs);
-		this.#canSign = key !== undefined;
-		this.#identity = new Identity(genesis.network,
-			this.#canSign ? readSeed(key) : randomBytes(32));
-		this.#links = new Links(this.#identity, genesis.chain);
-		this.#network = new Network(genesis, this.#links);
-		if (evaluator !== undefined)
-			this.#evaluator = new Evaluators(this.#network, parseEvaluators(evaluator));
-	}
+  constructor(path, options = {}) {
+    const {
+      key,
+      evaluator,
+      timeoutMs = 60000,
+    } = optionsOf("options", options, "key", "evaluator", "timeoutMs");
+    const genesis = readGenesis(path);
+    must(timeoutMs >= 0, `timeoutMs: ${timeoutMs}, not a number from 0 on`);
+    this.#timeoutMs = Number(timeoutMs);
+    this.#canSign = key !== undefined;
+    this.#identity = new Identity(
+      genesis.network,
+      this.#canSign ? readSeed(key) : randomBytes(32),
+    );
+    this.#links = new Links(this.#identity, genesis.chain);
+    this.#network = new Network(genesis, this.#links);
+    if (evaluator !== undefined)
+      this.#evaluator = new Evaluators(
+        this.#network,
+        parseEvaluators(evaluator),
+      );
+  }
 
-	get key() {
-		return hex(this.#identity.key);
-	}
+  get key() {
+    return hex(this.#identity.key);
+  }
 
-	close() {
-		this.#links.close();
-	}
+  close() {
+    this.#links.close();
+  }
 
-	// ---- calls that sign ----
+  // ---- calls that sign ----
 
-	async reserve(slot) {
-		const { port, pad, start, end, aircraft = "", priceMax, file } = optionsOf(
-			"the slot", slot, "port", "pad", "start", "end", "aircraft", "priceMax",
-			"file");
-		const [made] = await this.submit([["reserve", { port, pad, aircraft,
-			...windowOf(start, end), ...limitsOf(priceMax) }]], { file });
-		return made.reservation;
-	}
+  async reserve(slot) {
+    const {
+      port,
+      pad,
+      start,
+      end,
+      aircraft = "",
+      priceMax,
+      file,
+    } = optionsOf(
+      "the slot",
+      slot,
+      "port",
+      "pad",
+      "start",
+      "end",
+      "aircraft",
+      "priceMax",
+      "file",
+    );
+    const [made] = await this.submit(
+      [
+        [
+          "reserve",
+          {port, pad, aircraft, ...windowOf(start, end), ...limitsOf(priceMax)},
+        ],
+      ],
+      {file},
+    );
+    return made.reservation;
+  }
 
-	async fly(flight) {
-		const { aircraft, slotMs = 300000, after, file } = optionsOf("the flight",
-			flight, "aircraft", "departure", "arrival", "slotMs", "after",
-			"turnaroundPriceMax", "file");
-		const half = (name, movement) => {
-			const { port, pad, start, priceMax } = optionsOf(
-				name, flight[name], "port", "pad", "start", "priceMax");
-			const end = new Date(msOf("start", start) + slotMs);
-			return ["reserve", { port, pad, aircraft, pair: 1, movement,
-				...windowOf(start, end), ...limitsOf(priceMax) }];
-		};
+  async fly(flight) {
+    const {
+      aircraft,
+      slotMs = 300000,
+      after,
+      file,
+    } = optionsOf(
+      "the flight",
+      flight,
+      "aircraft",
+      "departure",
+      "arrival",
+      "slotMs",
+      "after",
+      "turnaroundPriceMax",
+      "file",
+    );
+    const half = (name, movement) => {
+      const {port, pad, start, priceMax} = optionsOf(
+        name,
+        flight[name],
+        "port",
+        "pad",
+        "start",
+        "priceMax",
+      );
+      const end = new Date(msOf("start", start) + slotMs);
+      return [
+        "reserve",
+        {
+          port,
+          pad,
+          aircraft,
+          pair: 1,
+          movement,
+          ...windowOf(start, end),
+          ...limitsOf(priceMax),
+        },
+      ];
+    };
 
-		const halves = [half("departure", DEPARTURE), half("arrival", ARRIVAL)];
-		const hold = after === undefined ? [] : await this.#turnaround(flight);
-		const [first, second] = await this.submit([...halves, ...hold], { file });
-		return { departure: first.reservation, arrival: second.reservation };
-	}
+    const halves = [half("departure", DEPARTURE), half("arrival", ARRIVAL)];
+    const hold = after === undefined ? [] : await this.#turnaround(flight);
+    const [first, second] = await this.submit([...halves, ...hold], {file});
+    return {departure: first.reservation, arrival: second.reservation};
+  }
 
-	async cancel(reservation, options = {}) {
-		const { after, ...signing } = optionsOf(
-			"options", options, "after", "file", "validMs");
-		await this.submit([["cancel", { reservation: idOf(reservation) }]], signing);
-		if (after !== undefined) await this.#giveBack(after);
-	}
+  async cancel(reservation, options = {}) {
+    const {after, ...signing} = optionsOf(
+      "options",
+      options,
+      "after",
+      "file",
+      "validMs",
+    );
+    await this.submit([["cancel", {reservation: idOf(reservation)}]], signing);
+    if (after !== undefined) await this.#giveBack(after);
+  }
 
-	async requestClearance(reservation, options = {}) {
-		const { now, aircraft = "", validMs } = optionsOf(
-			"options", options, "now", "aircraft", "validMs");
-		const named = { reservation: idOf(reservation) };
-		const operations = [...now ? [["leave_early", named]] : [],
-			["request_clearance", { ...named, nonce: Date.now(), aircraft }]];
-		try {
-			await this.submit(operations, { validMs: validMs ?? TAKE_OFF_VALID_MS });
-		} catch (error) {
-			if (error.code !== "expired" || validMs ||
-				!await isLanding(this.#evaluator, named.reservation, this.#deadline()))
-				throw error;
-			await this.submit(operations);
-		}
-	}
+  async requestClearance(reservation, options = {}) {
+    const {
+      now,
+      aircraft = "",
+      validMs,
+    } = optionsOf("options", options, "now", "aircraft", "validMs");
+    const named = {reservation: idOf(reservation)};
+    const operations = [
+      ...(now ? [["leave_early", named]] : []),
+      ["request_clearance", {...named, nonce: Date.now(), aircraft}],
+    ];
+    try {
+      await this.submit(operations, {validMs: validMs ?? TAKE_OFF_VALID_MS});
+    } catch (error) {
+      if (
+        error.code !== "expired" ||
+        validMs ||
+        !(await isLanding(this.#evaluator, named.reservation, this.#deadline()))
+      )
+        throw error;
+      await this.submit(operations);
+    }
+  }
 
-	async abort(reservation) {
-		const [{ details }] = await this.submit(
-			[["abort_take_off", { reservation: idOf(reservation), nonce: Date.now() }]]);
-		return { mayStart: details.state === undefined };
-	}
+  async abort(reservation) {
+    const [{details}] = await this.submit([
+      ["abort_take_off", {reservation: idOf(reservation), nonce: Date.now()}],
+    ]);
+    return {mayStart: details.state === undefined};
+  }
 
-	async endFlight(landing) {
-		await this.submit([["end_flight", { reservation: idOf(landing) }]]);
-	}
+  async endFlight(landing) {
+    await this.submit([["end_flight", {reservation: idOf(landing)}]]);
+  }
 
-	async vacated(place) {
-		const { port, pad } = optionsOf("the pad", place, "port", "pad");
-		await this.submit([["vacated", { port, pad, time: Date.now() }]]);
-	}
+  async vacated(place) {
+    const {port, pad} = optionsOf("the pad", place, "port", "pad");
+    await this.submit([["vacated", {port, pad, time: Date.now()}]]);
+  }
 
-	async parked(place) {
-		await this.submit(
-			[["parked", optionsOf("the pad", place, "port", "pad", "aircraft")]]);
-	}
+  async parked(place) {
+    await this.submit([
+      ["parked", optionsOf("the pad", place, "port", "pad", "aircraft")],
+    ]);
+  }
 
-	async submit(operations, options = {}) {
-		const ops = encodeOperations(operations);
-		const { file, validMs } = optionsOf("options", options, "file", "validMs");
-		must(validMs === undefined || (validMs > 0 && validMs <= 240000),
-			`validMs: ${validMs}, not above 0 and up to 4 minutes`);
-		must(this.#canSign, "this is signed; give Client the wallet's key file " +
-			"(perch-wallet key new)");
-		must(file === undefined || (typeof file === "string" && file !== ""),
-			`file: ${JSON.stringify(file)}, not a path`);
-		return settle(this.#network, sign(this.#identity, ops, file, validMs),
-			this.#deadline());
-	}
+  async submit(operations, options = {}) {
+    const ops = encodeOperations(operations);
+    const {file, validMs} = optionsOf("options", options, "file", "validMs");
+    must(
+      validMs === undefined || (validMs > 0 && validMs <= 240000),
+      `validMs: ${validMs}, not above 0 and up to 4 minutes`,
+    );
+    must(
+      this.#canSign,
+      "this is signed; give Client the wallet's key file " +
+        "(perch-wallet key new)",
+    );
+    must(
+      file === undefined || (typeof file === "string" && file !== ""),
+      `file: ${JSON.stringify(file)}, not a path`,
+    );
+    return settle(
+      this.#network,
+      sign(this.#identity, ops, file, validMs),
+      this.#deadline(),
+    );
+  }
 
-	async resume(transaction) {
-		const { network } = this.#identity;
-		const signed = transaction instanceof Uint8Array ?
-			openSigned(network, transaction, "the argument") :
-			openSigned(network, readFileSync(transaction), transaction);
-		return settle(this.#network, signed, this.#deadline());
-	}
+  async resume(transaction) {
+    const {network} = this.#identity;
+    const signed =
+      transaction instanceof Uint8Array
+        ? openSigned(network, transaction, "the argument")
+        : openSigned(network, readFileSync(transaction), transaction);
+    return settle(this.#network, signed, this.#deadline());
+  }
 
-	// ---- calls that read ----
+  // ---- calls that read ----
 
-	async inquire(options) {
-		const { port, start, end } = optionsOf(
-			"the window", options, "port", "start", "end");
-		const window = windowOf(start, end);
-		check("inquire_query", { port, ...window });
-		return this.#needEvaluator().inquire(port, window, this.#deadline());
-	}
+  async inquire(options) {
+    const {port, start, end} = optionsOf(
+      "the window",
+      options,
+      "port",
+      "start",
+      "end",
+    );
+    const window = windowOf(start, end);
+    check("inquire_query", {port, ...window});
+    return this.#needEvaluator().inquire(port, window, this.#deadline());
+  }
 
-	async requestStatus(reservation) {
-		return requestStatus(this.#needEvaluator(), idOf(reservation), this.#deadline());
-	}
+  async requestStatus(reservation) {
+    return requestStatus(
+      this.#needEvaluator(),
+      idOf(reservation),
+      this.#deadline(),
+    );
+  }
 
-	async *blocks(from = {}) {
-		const { height = 1, parent } = optionsOf("from", from, "height", "parent");
-		check("next_query", { from: height });
-		must(height >= 1, "height: the first block has the height 1");
-		const before = parent === undefined ? null : parseHex("parent", parent, 32);
-		try {
-			for await (const block of this.#network.blocks(height, before))
-				yield blockOf(block);
-		} catch (error) {
-			if (!(error instanceof NoAnswer && this.#links.isClosed)) throw error;
-		}
-	}
+  async *blocks(from = {}) {
+    const {height = 1, parent} = optionsOf("from", from, "height", "parent");
+    check("next_query", {from: height});
+    must(height >= 1, "height: the first block has the height 1");
+    const before = parent === undefined ? null : parseHex("parent", parent, 32);
+    try {
+      for await (const block of this.#network.blocks(height, before))
+        yield blockOf(block);
+    } catch (error) {
+      if (!(error instanceof NoAnswer && this.#links.isClosed)) throw error;
+    }
+  }
 
-	async ask(name, given = {}) {
-		const rule = `${name}_query`, fields = withIds(rule, given);
-		check(rule, fields);
-		if (rules[rule].message >= EVALUATOR_FROM)
-			return this.#needEvaluator().ask(rule, fields, this.#deadline());
-		if (name === "tx" && this.#network.genesis.maxFaulty > 0)
-			return this.#network.confirmedStatus(fields, this.#deadline());
-		return this.#network.first(
-			(node) => this.#links.ask(node, rule, null, fields), this.#deadline());
-	}
+  async ask(name, given = {}) {
+    const rule = `${name}_query`,
+      fields = withIds(rule, given);
+    check(rule, fields);
+    if (rules[rule].message >= EVALUATOR_FROM)
+      return this.#needEvaluator().ask(rule, fields, this.#deadline());
+    if (name === "tx" && this.#network.genesis.maxFaulty > 0)
+      return this.#network.confirmedStatus(fields, this.#deadline());
+    return this.#network.first(
+      (node) => this.#links.ask(node, rule, null, fields),
+      this.#deadline(),
+    );
+  }
 
-	// Return the operation that extends a landing up to a take-off.
-	async #turnaround({ after, departure: { port, pad, start }, turnaroundPriceMax }) {
-		const reservation = parseHex("after", after?.id, 16);
-		must(port === after.port && pad === after.pad, "after: the aircraft lands " +
-			`on ${after.port}/${after.pad}, not on ${port}/${pad}; take off there, ` +
-			"or omit `after` if it is carried away");
-		const { price_max = 0, currency = "" } = limitsOf(turnaroundPriceMax);
+  // Return the operation that extends a landing up to a take-off.
+  async #turnaround({
+    after,
+    departure: {port, pad, start},
+    turnaroundPriceMax,
+  }) {
+    const reservation = parseHex("after", after?.id, 16);
+    must(
+      port === after.port && pad === after.pad,
+      "after: the aircraft lands " +
+        `on ${after.port}/${after.pad}, not on ${port}/${pad}; take off there, ` +
+        "or omit `after` if it is carried away",
+    );
+    const {price_max = 0, currency = ""} = limitsOf(turnaroundPriceMax);
 
-		const record = (await this.ask("timetable", { port })).port;
-		const end = msOf("start", start) - record.before - record.after;
-		if (end <= msOf("after", after.end)) return [];
-		const hold = [["extend", { reservation, end, price_max, currency }]];
+    const record = (await this.ask("timetable", {port})).port;
+    const end = msOf("start", start) - record.before - record.after;
+    if (end <= msOf("after", after.end)) return [];
+    const hold = [["extend", {reservation, end, price_max, currency}]];
 
-		// The ledger refuses no price for an aircraft in the air: it charges the
-		// hourly rate of the booking.
-		const { quote: [quote] } = await this.ask("quote",
-			{ wallet: this.#identity.key, op: encodeOperations(hold)[0] });
-		if (quote && quote.price > (quote.currency === currency ? price_max : 0))
-			throw new Refused("price", "the turnaround costs more than " +
-				"turnaroundPriceMax; raise that", quote, 2);
-		return hold;
-	}
+    // The ledger refuses no price for an aircraft in the air: it charges the
+    // hourly rate of the booking.
+    const {
+      quote: [quote],
+    } = await this.ask("quote", {
+      wallet: this.#identity.key,
+      op: encodeOperations(hold)[0],
+    });
+    if (quote && quote.price > (quote.currency === currency ? price_max : 0))
+      throw new Refused(
+        "price",
+        "the turnaround costs more than " + "turnaroundPriceMax; raise that",
+        quote,
+        2,
+      );
+    return hold;
+  }
 
-	// Restore the end of a landing, unless its aircraft needs the time.
-	async #giveBack({ id, port, pad, start, end }) {
-		const window = windowOf(start, end);
-		await this.inquire({ port, start, end }); // awaits the hold
-		const { reservations } = await this.ask("inquire", { port, pad, ...window });
-		const record = reservations.find((one) => hex(one.id) === id);
-		if (states[record?.state] === "confirmed" && !(record.flags & AIRBORNE) &&
-			record.start === window.start && record.end > window.end)
-			await this.submit([["amend",
-				{ reservation: record.id, version: record.version, pad, ...window }]]);
-	}
+  // Restore the end of a landing, unless its aircraft needs the time.
+  async #giveBack({id, port, pad, start, end}) {
+    const window = windowOf(start, end);
+    await this.inquire({port, start, end}); // awaits the hold
+    const {reservations} = await this.ask("inquire", {port, pad, ...window});
+    const record = reservations.find((one) => hex(one.id) === id);
+    if (
+      states[record?.state] === "confirmed" &&
+      !(record.flags & AIRBORNE) &&
+      record.start === window.start &&
+      record.end > window.end
+    )
+      await this.submit([
+        [
+          "amend",
+          {reservation: record.id, version: record.version, pad, ...window},
+        ],
+      ]);
+  }
 
-	#deadline() {
-		return performance.now() + this.#timeoutMs;
-	}
+  #deadline() {
+    return performance.now() + this.#timeoutMs;
+  }
 
-	#needEvaluator() {
-		must(this.#evaluator, "this needs an evaluator, and a genesis has no " +
-			"address of one; give Client { evaluator: \"KEY@tcp://host:port\" }, " +
-			"as in the wallet's settings");
-		return this.#evaluator;
-	}
+  #needEvaluator() {
+    must(
+      this.#evaluator,
+      "this needs an evaluator, and a genesis has no " +
+        'address of one; give Client { evaluator: "KEY@tcp://host:port" }, ' +
+        "as in the wallet's settings",
+    );
+    return this.#evaluator;
+  }
 }

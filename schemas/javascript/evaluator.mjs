@@ -1,212 +1,257 @@
 // Ask an evaluator, and prove a port's reservations (schemas/protocol.md,
 // section 8).
-import { setTimeout as sleep } from "node:timers/promises";
-import { NoAnswer, Refused, Unproved, verify } from "./errors.mjs";
-import { decode, hex, same, sentence } from "./messages.mjs";
-import { PAUSE_MS, isFalse } from "./network.mjs";
-import { liveHash, openHeader, stateRoot } from "./proofs.mjs";
-import { reservationOf } from "./values.mjs";
+import {setTimeout as sleep} from "node:timers/promises";
+import {NoAnswer, Refused, Unproved, verify} from "./errors.mjs";
+import {decode, hex, same, sentence} from "./messages.mjs";
+import {PAUSE_MS, isFalse} from "./network.mjs";
+import {liveHash, openHeader, stateRoot} from "./proofs.mjs";
+import {reservationOf} from "./values.mjs";
 
 // Other refusals are about the evaluator, such as its alarm.
-const WRONG_QUERY = ["not_found", "exists", "length", "time", "text", "encoding"];
+const WRONG_QUERY = [
+  "not_found",
+  "exists",
+  "length",
+  "time",
+  "text",
+  "encoding",
+];
 
 // Return the error for the caller. Throw an error that is no evaluator's fault.
 function failureOf(error) {
-	if (isFalse(error))
-		return new Unproved(`the evaluator sent ${error.message}; tell its owner, ` +
-			"and use another one");
-	if (error instanceof NoAnswer)
-		return new NoAnswer(`the evaluator: ${error.message}`);
-	if (error instanceof Refused) return error;
-	throw error;
+  if (isFalse(error))
+    return new Unproved(
+      `the evaluator sent ${error.message}; tell its owner, ` +
+        "and use another one",
+    );
+  if (error instanceof NoAnswer)
+    return new NoAnswer(`the evaluator: ${error.message}`);
+  if (error instanceof Refused) return error;
+  throw error;
 }
 
 // Pads of one group exclude each other, and so do the port's buffers.
-function isFree(port, pad, reservations, { start, end }) {
-	const group = port.pads.filter((each) => each.group === pad.group).map(
-		(each) => each.name);
-	const gap = port.before + port.after;
-	const isClosed = !pad.open || pad.closures.some(
-		(each) => each.from < end && start < each.until);
-	return !isClosed && !reservations.some((each) => group.includes(each.pad) &&
-		each.start < end + gap && start < each.end + gap);
+function isFree(port, pad, reservations, {start, end}) {
+  const group = port.pads
+    .filter((each) => each.group === pad.group)
+    .map((each) => each.name);
+  const gap = port.before + port.after;
+  const isClosed =
+    !pad.open ||
+    pad.closures.some((each) => each.from < end && start < each.until);
+  return (
+    !isClosed &&
+    !reservations.some(
+      (each) =>
+        group.includes(each.pad) &&
+        each.start < end + gap &&
+        start < each.end + gap,
+    )
+  );
 }
 
 // Asks the evaluator that has answered last, and fails over to the others.
 export class Evaluators {
-	#all;
-	#current = 0;
+  #all;
+  #current = 0;
 
-	constructor(network, servers) {
-		this.network = network;
-		this.#all = servers.map((server) => new Evaluator(network, server));
-	}
+  constructor(network, servers) {
+    this.network = network;
+    this.#all = servers.map((server) => new Evaluator(network, server));
+  }
 
-	// Return the first good answer. An evaluator that lies or refuses is not asked
-	// again in this call. A refusal of the query itself stands when each evaluator
-	// has had its turn.
-	async #retry(question, deadline) {
-		const left = new Set([...this.#all.slice(this.#current), ...this.#all]);
-		for (let failure, refusal; ;) {
-			for (const evaluator of left) {
-				try {
-					const answer = await question(evaluator);
-					this.#current = this.#all.indexOf(evaluator);
-					return answer;
-				} catch (error) {
-					failure = failureOf(error);
-					if (!(failure instanceof NoAnswer)) left.delete(evaluator);
-					if (error instanceof Refused && WRONG_QUERY.includes(error.code))
-						refusal = error;
-				}
-			}
+  // Return the first good answer. An evaluator that lies or refuses is not asked
+  // again in this call. A refusal of the query itself stands when each evaluator
+  // has had its turn.
+  async #retry(question, deadline) {
+    const left = new Set([...this.#all.slice(this.#current), ...this.#all]);
+    for (let failure, refusal; ;) {
+      for (const evaluator of left) {
+        try {
+          const answer = await question(evaluator);
+          this.#current = this.#all.indexOf(evaluator);
+          return answer;
+        } catch (error) {
+          failure = failureOf(error);
+          if (!(failure instanceof NoAnswer)) left.delete(evaluator);
+          if (error instanceof Refused && WRONG_QUERY.includes(error.code))
+            refusal = error;
+        }
+      }
 
-			if (refusal || left.size === 0 || this.network.isOver(deadline))
-				throw refusal ?? failure;
-			this.network.links.allowSlowLinks([...left].map((each) => each.server));
-			await sleep(PAUSE_MS);
-		}
-	}
+      if (refusal || left.size === 0 || this.network.isOver(deadline))
+        throw refusal ?? failure;
+      this.network.links.allowSlowLinks([...left].map((each) => each.server));
+      await sleep(PAUSE_MS);
+    }
+  }
 
-	// Return the deadline for one evaluator, so that an endless timetable leaves
-	// time for the others.
-	#share(deadline) {
-		const now = performance.now();
-		return now + (deadline - now) / this.#all.length;
-	}
+  // Return the deadline for one evaluator, so that an endless timetable leaves
+  // time for the others.
+  #share(deadline) {
+    const now = performance.now();
+    return now + (deadline - now) / this.#all.length;
+  }
 
-	// Return an answer without a proof.
-	ask(rule, fields, deadline) {
-		const { height } = this.network;
-		return this.#retry(async ({ server }) => {
-			const answer = await this.network.links.ask(server, rule, null, fields);
-			if (answer.as_of?.height < height)
-				throw new NoAnswer(`it lacks block ${height}`);
-			return answer;
-		}, deadline);
-	}
+  // Return an answer without a proof.
+  ask(rule, fields, deadline) {
+    const {height} = this.network;
+    return this.#retry(async ({server}) => {
+      const answer = await this.network.links.ask(server, rule, null, fields);
+      if (answer.as_of?.height < height)
+        throw new NoAnswer(`it lacks block ${height}`);
+      return answer;
+    }, deadline);
+  }
 
-	port(name, least, deadline) {
-		return this.#retry(
-			(each) => each.readPort(name, least, this.#share(deadline)), deadline);
-	}
+  port(name, least, deadline) {
+    return this.#retry(
+      (each) => each.readPort(name, least, this.#share(deadline)),
+      deadline,
+    );
+  }
 
-	// Return the changes of a reservation, at least one, without a proof.
-	history(id, deadline) {
-		const { height } = this.network;
-		return this.#retry(
-			(each) => each.readHistory(id, height, this.#share(deadline)), deadline);
-	}
+  // Return the changes of a reservation, at least one, without a proof.
+  history(id, deadline) {
+    const {height} = this.network;
+    return this.#retry(
+      (each) => each.readHistory(id, height, this.#share(deadline)),
+      deadline,
+    );
+  }
 
-	async inquire(name, window, deadline) {
-		const least = await this.network.finalHeight(deadline);
-		if (least === 0) { // no block can prove the state of the genesis
-			const pads = this.network.genesis.pads.get(name);
-			if (!pads) throw new Refused("not_found", sentence("unknown_pad"));
-			return { free: [...pads], reservations: [], height: 0 };
-		}
+  async inquire(name, window, deadline) {
+    const least = await this.network.finalHeight(deadline);
+    if (least === 0) {
+      // no block can prove the state of the genesis
+      const pads = this.network.genesis.pads.get(name);
+      if (!pads) throw new Refused("not_found", sentence("unknown_pad"));
+      return {free: [...pads], reservations: [], height: 0};
+    }
 
-		const { height, port, records } = await this.port(name, least, deadline);
-		return {
-			free: port.pads.filter((pad) => isFree(port, pad, records, window)).map(
-				(pad) => pad.name),
-			reservations: records.filter(({ start, end }) =>
-				start < window.end && window.start < end).map(reservationOf),
-			height,
-		};
-	}
+    const {height, port, records} = await this.port(name, least, deadline);
+    return {
+      free: port.pads
+        .filter((pad) => isFree(port, pad, records, window))
+        .map((pad) => pad.name),
+      reservations: records
+        .filter(({start, end}) => start < window.end && window.start < end)
+        .map(reservationOf),
+      height,
+    };
+  }
 }
 
 class Evaluator {
-	#reading = Promise.resolve();
+  #reading = Promise.resolve();
 
-	constructor(network, server) {
-		this.network = network;
-		this.server = server;
-	}
+  constructor(network, server) {
+    this.network = network;
+    this.server = server;
+  }
 
-	#ask(rule, expected, fields) {
-		return this.network.links.ask(this.server, rule, expected, fields);
-	}
+  #ask(rule, expected, fields) {
+    return this.network.links.ask(this.server, rule, expected, fields);
+  }
 
-	async readHistory(reservation, least, deadline) {
-		for (const entries = []; !this.network.isOver(deadline);) {
-			const page = await this.#ask("history_query", "history",
-				{ reservation, after: entries.at(-1)?.sequence ?? 0 });
-			if (page.as_of.height < least) throw new NoAnswer(`it lacks block ${least}`);
-			entries.push(...page.transitions);
-			if (entries.length === 0)
-				throw new Refused("not_found", "the evaluator has no such reservation");
-			if (!page.more) return entries;
-		}
-		throw new NoAnswer("its history does not end");
-	}
+  async readHistory(reservation, least, deadline) {
+    for (const entries = []; !this.network.isOver(deadline);) {
+      const page = await this.#ask("history_query", "history", {
+        reservation,
+        after: entries.at(-1)?.sequence ?? 0,
+      });
+      if (page.as_of.height < least)
+        throw new NoAnswer(`it lacks block ${least}`);
+      entries.push(...page.transitions);
+      if (entries.length === 0)
+        throw new Refused("not_found", "the evaluator has no such reservation");
+      if (!page.more) return entries;
+    }
+    throw new NoAnswer("its history does not end");
+  }
 
-	// The evaluator keeps one copy of a timetable for each connection.
-	readPort(name, least, deadline) {
-		const result = this.#reading.then(() => this.#readPort(name, least, deadline));
-		this.#reading = result.catch(() => {});
-		return result;
-	}
+  // The evaluator keeps one copy of a timetable for each connection.
+  readPort(name, least, deadline) {
+    const result = this.#reading.then(() =>
+      this.#readPort(name, least, deadline),
+    );
+    this.#reading = result.catch(() => {});
+    return result;
+  }
 
-	// Return the height, the record and all live reservations of a port, proved by
-	// a block that is not below `least`.
-	async #readPort(name, least, deadline) {
-		const proof = await this.#askProof(name, least);
-		const header = openHeader(this.network.genesis, proof.header);
-		const port = decode("record_port", proof.port), { height } = header;
-		verify(port.name === name, "the proof of another port");
-		verify(same(stateRoot(proof), header.state_root),
-			"a proof that does not match its block");
-		if (height < least) throw new NoAnswer(`it lacks block ${least}`);
+  // Return the height, the record and all live reservations of a port, proved by
+  // a block that is not below `least`.
+  async #readPort(name, least, deadline) {
+    const proof = await this.#askProof(name, least);
+    const header = openHeader(this.network.genesis, proof.header);
+    const port = decode("record_port", proof.port),
+      {height} = header;
+    verify(port.name === name, "the proof of another port");
+    verify(
+      same(stateRoot(proof), header.state_root),
+      "a proof that does not match its block",
+    );
+    if (height < least) throw new NoAnswer(`it lacks block ${least}`);
 
-		const records = await this.#readTimetable(name, height, deadline);
-		verify(same(liveHash(proof, records), proof.live),
-			"reservations that do not match their proof");
-		await this.#confirm(header, deadline);
-		return { height, port, records };
-	}
+    const records = await this.#readTimetable(name, height, deadline);
+    verify(
+      same(liveHash(proof, records), proof.live),
+      "reservations that do not match their proof",
+    );
+    await this.#confirm(header, deadline);
+    return {height, port, records};
+  }
 
-	// Check that the voters have signed a header.
-	async #confirm({ height, hash }, deadline) {
-		const statement = await this.network.first(
-			(node) => this.network.certifiedStatement(node, height), deadline,
-		).catch((error) => { // the caller would read a refusal as "no such port"
-			throw error instanceof Refused ?
-				new NoAnswer(`no node has its block ${height}`) : error;
-		});
-		verify(same(statement.hash, hash), "a block that the voters have not signed");
-	}
+  // Check that the voters have signed a header.
+  async #confirm({height, hash}, deadline) {
+    const statement = await this.network
+      .first((node) => this.network.certifiedStatement(node, height), deadline)
+      .catch((error) => {
+        // the caller would read a refusal as "no such port"
+        throw error instanceof Refused
+          ? new NoAnswer(`no node has its block ${height}`)
+          : error;
+      });
+    verify(
+      same(statement.hash, hash),
+      "a block that the voters have not signed",
+    );
+  }
 
-	async #askProof(name, least) {
-		try {
-			return await this.#ask("proof_query", "proof", { port: name });
-		} catch (error) {
-			if (!(error instanceof Refused)) throw error;
-			// An evaluator that is behind lacks new ports, and at first all.
-			const { as_of, ports } = await this.#ask("ports_query", "ports",
-				{ prefix: name });
-			if (as_of.height < least || ports.some((port) => port.name === name))
-				throw new NoAnswer("it has no proof of this port yet");
-			throw error;
-		}
-	}
+  async #askProof(name, least) {
+    try {
+      return await this.#ask("proof_query", "proof", {port: name});
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error;
+      // An evaluator that is behind lacks new ports, and at first all.
+      const {as_of, ports} = await this.#ask("ports_query", "ports", {
+        prefix: name,
+      });
+      if (as_of.height < least || ports.some((port) => port.name === name))
+        throw new NoAnswer("it has no proof of this port yet");
+      throw error;
+    }
+  }
 
-	// Pages overlap. The evaluator serves them from a copy that it made for the
-	// last proof on this connection.
-	async #readTimetable(port, height, deadline) {
-		const records = new Map();
-		for (let from = 0; !this.network.isOver(deadline);) {
-			const page = await this.#ask("timetable_query", "timetable", { port, from });
-			if (page.as_of.height !== height)
-				throw new NoAnswer("its timetable is of another block than its proof");
-			const count = records.size;
-			for (const each of page.reservations) records.set(hex(each.id), each);
-			if (!page.more || records.size === count)
-				return [...records.values()].sort(
-					(a, b) => a.start - b.start || Buffer.compare(a.id, b.id));
-			from = page.reservations.at(-1).start;
-		}
-		throw new NoAnswer("it is behind, or its timetable does not end");
-	}
+  // Pages overlap. The evaluator serves them from a copy that it made for the
+  // last proof on this connection.
+  async #readTimetable(port, height, deadline) {
+    const records = new Map();
+    for (let from = 0; !this.network.isOver(deadline);) {
+      const page = await this.#ask("timetable_query", "timetable", {
+        port,
+        from,
+      });
+      if (page.as_of.height !== height)
+        throw new NoAnswer("its timetable is of another block than its proof");
+      const count = records.size;
+      for (const each of page.reservations) records.set(hex(each.id), each);
+      if (!page.more || records.size === count)
+        return [...records.values()].sort(
+          (a, b) => a.start - b.start || Buffer.compare(a.id, b.id),
+        );
+      from = page.reservations.at(-1).start;
+    }
+    throw new NoAnswer("it is behind, or its timetable does not end");
+  }
 }

@@ -1,37 +1,37 @@
 // Write files so that a crash leaves all of the new content, or none.
-import { randomBytes } from "node:crypto";
+import {randomBytes} from "node:crypto";
 import * as fs from "node:fs";
-import { dirname } from "node:path";
+import {dirname} from "node:path";
 
 // Without `replace`, a file stays that another process wrote.
-export function writeDurably(path, data, { replace }) {
-	const written = `${path}.${randomBytes(4).toString("hex")}`;
-	try {
-		fs.writeFileSync(written, data);
-		sync(written);
-		if (replace || !link(written, path)) fs.renameSync(written, path);
-	} finally {
-		fs.rmSync(written, { force: true });
-	}
-	sync(dirname(path));
+export function writeDurably(path, data, {replace}) {
+  const written = `${path}.${randomBytes(4).toString("hex")}`;
+  try {
+    fs.writeFileSync(written, data);
+    sync(written);
+    if (replace || !link(written, path)) fs.renameSync(written, path);
+  } finally {
+    fs.rmSync(written, {force: true});
+  }
+  sync(dirname(path));
 }
 
 // Return false if the file system has no links, and the path is free.
 function link(written, path) {
-	try {
-		fs.linkSync(written, path);
-		return true;
-	} catch {
-		return fs.existsSync(path);
-	}
+  try {
+    fs.linkSync(written, path);
+    return true;
+  } catch {
+    return fs.existsSync(path);
+  }
 }
 
 // Wait until the disk has a file or a folder.
 function sync(path) {
-	const file = fs.openSync(path);
-	try {
-		fs.fsyncSync(file);
-	} finally {
-		fs.closeSync(file);
-	}
+  const file = fs.openSync(path);
+  try {
+    fs.fsyncSync(file);
+  } finally {
+    fs.closeSync(file);
+  }
 }

@@ -2,77 +2,98 @@
 //
 // This reads only the settings that a client needs. The nodes check the others.
 // A server, that is a node or an evaluator, is { name, key, request }.
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
-import { h, parseKey } from "./keys.mjs";
-import { engines, hex, must } from "./messages.mjs";
+import {readFileSync} from "node:fs";
+import {resolve} from "node:path";
+import {h, parseKey} from "./keys.mjs";
+import {engines, hex, must} from "./messages.mjs";
 
 // A value is in quotation marks, or else it ends before a comment.
-const LINE = /^((?: {4})*)([\w-]+) *(?:= *(?:"([^"]*)"|'([^']*)'|(?!["' ])([^#]*?)) *)?(?:#.*)?$/;
+const LINE =
+  /^((?: {4})*)([\w-]+) *(?:= *(?:"([^"]*)"|'([^']*)'|(?!["' ])([^#]*?)) *)?(?:#.*)?$/;
 
 // Return the tree of settings. A name has a text, or a Map: an object would
 // reorder names that are numbers.
 function parseZpl(text) {
-	must(!/^\xef\xbb\xbf|[\r\x1a]/.test(text), "Windows has changed this " +
-		"file, so it defines another network; copy the original again");
-	const levels = [new Map()];
-	for (const [i, line] of text.split("\n").entries()) {
-		if (/^ *(#.*)?$/.test(line)) continue;
-		const [, indent, name, ...values] = LINE.exec(line) ?? [];
-		must(name && indent.length / 4 < levels.length,
-			`line ${i + 1} is not ZPL; give the network's genesis file`);
+  must(
+    !/^\xef\xbb\xbf|[\r\x1a]/.test(text),
+    "Windows has changed this " +
+      "file, so it defines another network; copy the original again",
+  );
+  const levels = [new Map()];
+  for (const [i, line] of text.split("\n").entries()) {
+    if (/^ *(#.*)?$/.test(line)) continue;
+    const [, indent, name, ...values] = LINE.exec(line) ?? [];
+    must(
+      name && indent.length / 4 < levels.length,
+      `line ${i + 1} is not ZPL; give the network's genesis file`,
+    );
 
-		levels.length = indent.length / 4 + 1;
-		const below = new Map();
-		must(!levels.at(-1).has(name), `line ${i + 1}: ${name} is here twice`);
-		levels.at(-1).set(name, values.find(Boolean) ?? below);
-		levels.push(below);
-	}
-	return levels[0];
+    levels.length = indent.length / 4 + 1;
+    const below = new Map();
+    must(!levels.at(-1).has(name), `line ${i + 1}: ${name} is here twice`);
+    levels.at(-1).set(name, values.find(Boolean) ?? below);
+    levels.push(below);
+  }
+  return levels[0];
 }
 
 function need(section, name) {
-	must(section.has?.(name), `the setting ${name} is missing; give the ` +
-		"network's genesis file");
-	return section.get(name);
+  must(
+    section.has?.(name),
+    `the setting ${name} is missing; give the ` + "network's genesis file",
+  );
+  return section.get(name);
 }
 
 function genesisOf(path, data) {
-	const tree = parseZpl(data.toString("latin1")); // a comment may have any bytes
-	const [engine = "raft"] = tree.get("chains")?.values() ?? [];
-	must(engines.includes(engine),
-		`chains: this client lacks the engine ${engine}`);
+  const tree = parseZpl(data.toString("latin1")); // a comment may have any bytes
+  const [engine = "raft"] = tree.get("chains")?.values() ?? [];
+  must(
+    engines.includes(engine),
+    `chains: this client lacks the engine ${engine}`,
+  );
 
-	const nodes = [], voters = [];
-	for (const [name, node] of need(tree, "nodes")) {
-		const key = parseKey(name, need(node, "key"));
-		nodes.push({ name, key, request: need(node, "request") });
-		if (node.get("role") !== "learner") voters.push(hex(key));
-	}
-	return {
-		path, network: h(data), chain: engines.indexOf(engine), nodes, voters,
-		maxFaulty: Number(need(tree, "perch").get("max-faulty") ?? 0),
-		pads: new Map([...tree.get("ports") ?? []].map(
-			([name, port]) => [name, [...need(port, "pads").keys()]])),
-	};
+  const nodes = [],
+    voters = [];
+  for (const [name, node] of need(tree, "nodes")) {
+    const key = parseKey(name, need(node, "key"));
+    nodes.push({name, key, request: need(node, "request")});
+    if (node.get("role") !== "learner") voters.push(hex(key));
+  }
+  return {
+    path,
+    network: h(data),
+    chain: engines.indexOf(engine),
+    nodes,
+    voters,
+    maxFaulty: Number(need(tree, "perch").get("max-faulty") ?? 0),
+    pads: new Map(
+      [...(tree.get("ports") ?? [])].map(([name, port]) => [
+        name,
+        [...need(port, "pads").keys()],
+      ]),
+    ),
+  };
 }
 
 export function readGenesis(path) {
-	const data = readFileSync(path);
-	try {
-		return genesisOf(resolve(path), data);
-	} catch (error) {
-		throw new RangeError(`${path}: ${error.message}`);
-	}
+  const data = readFileSync(path);
+  try {
+    return genesisOf(resolve(path), data);
+  } catch (error) {
+    throw new RangeError(`${path}: ${error.message}`);
+  }
 }
 
 function parseEvaluator(text) {
-	const [, key, request] = /^(.*?)@(tcp:\/\/.*)$/.exec(text) ?? [];
-	must(request, `evaluator: ${text}, not KEY@tcp://host:port`);
-	return { name: "the evaluator", key: parseKey("evaluator", key), request };
+  const [, key, request] = /^(.*?)@(tcp:\/\/.*)$/.exec(text) ?? [];
+  must(request, `evaluator: ${text}, not KEY@tcp://host:port`);
+  return {name: "the evaluator", key: parseKey("evaluator", key), request};
 }
 
 // An array becomes a text with commas, too.
 export function parseEvaluators(given) {
-	return String(given).split(",").map((text) => parseEvaluator(text.trim()));
+  return String(given)
+    .split(",")
+    .map((text) => parseEvaluator(text.trim()));
 }

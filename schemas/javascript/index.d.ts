@@ -5,116 +5,116 @@ export type Fields = Record<string, any>;
 
 /** A port's quote, or the most that you agree to pay, in whole units of `currency`. */
 export interface Price {
-	/** For the slot. */
-	amount: number;
-	currency: string;
-	/** For each hour of overstay. */
-	hourly?: number;
-	/** Cancelling is free until so long before the start. */
-	noticeMs?: number;
+  /** For the slot. */
+  amount: number;
+  currency: string;
+  /** For each hour of overstay. */
+  hourly?: number;
+  /** Cancelling is free until so long before the start. */
+  noticeMs?: number;
 }
 
 export interface Slot {
-	pad: string;
-	start: Date;
-	end: Date;
+  pad: string;
+  start: Date;
+  end: Date;
 }
 
 /** A reservation that is in the way. */
 export interface Conflict extends Slot {
-	id: string;
-	/** A name, or empty if the reservation is confidential. */
-	operator: string;
+  id: string;
+  /** A name, or empty if the reservation is confidential. */
+  operator: string;
 }
 
 export interface Reservation extends Slot {
-	id: string;
-	port: string;
-	/** A word of `states`. Only "confirmed" is firm: "held" ends unless you confirm it. */
-	state: string;
-	/** A key. */
-	operator: string;
-	/** For the slot, in `currency`. */
-	price: number;
-	currency: string;
-	/** The time of an open request for a clearance. */
-	asked?: Date | null;
-	/** The aircraft may rest on the pad beyond the window. */
-	parked?: boolean;
+  id: string;
+  port: string;
+  /** A word of `states`. Only "confirmed" is firm: "held" ends unless you confirm it. */
+  state: string;
+  /** A key. */
+  operator: string;
+  /** For the slot, in `currency`. */
+  price: number;
+  currency: string;
+  /** The time of an open request for a clearance. */
+  asked?: Date | null;
+  /** The aircraft may rest on the pad beyond the window. */
+  parked?: boolean;
 }
 
 /** The last request for a clearance. It never permits a movement. */
 export interface RequestStatus {
-	state: "none" | "open" | "closed";
-	/**
-	 * Open: "waiting", or the ledger's refusal of the port's `clear`.
-	 * Closed: "cleared", "aborted", "moved", "movement", "contingent" or "ended".
-	 */
-	code: string;
-	text: string;
+  state: "none" | "open" | "closed";
+  /**
+   * Open: "waiting", or the ledger's refusal of the port's `clear`.
+   * Closed: "cleared", "aborted", "moved", "movement", "contingent" or "ended".
+   */
+  code: string;
+  text: string;
 }
 
 export interface Validity {
-	/** The transaction expires if no block has it by then: by default a minute. Up to 4 minutes. */
-	validMs?: number;
+  /** The transaction expires if no block has it by then: by default a minute. Up to 4 minutes. */
+  validMs?: number;
 }
 
 export interface Flight {
-	departure: Reservation;
-	arrival: Reservation;
+  departure: Reservation;
+  arrival: Reservation;
 }
 
 /** A port in a window, after the block `height`. */
 export interface Inquiry {
-	/** Pads that are open, with no reservation in the way. The port's hours and rules can still refuse them. */
-	free: string[];
-	/** Without those on the waiting list. */
-	reservations: Reservation[];
-	height: number;
+  /** Pads that are open, with no reservation in the way. The port's hours and rules can still refuse them. */
+  free: string[];
+  /** Without those on the waiting list. */
+  reservations: Reservation[];
+  height: number;
 }
 
 /** An operation and its result. */
 export interface Operation {
-	name: string;
-	fields: Fields;
-	/** "granted", or the word of a refusal. */
-	code: string;
-	details: Fields;
-	/** The reservation that it has made, changed or cancelled. */
-	reservationId: string;
-	/** The reservation that it has made. */
-	reservation: Reservation | null;
+  name: string;
+  fields: Fields;
+  /** "granted", or the word of a refusal. */
+  code: string;
+  details: Fields;
+  /** The reservation that it has made, changed or cancelled. */
+  reservationId: string;
+  /** The reservation that it has made. */
+  reservation: Reservation | null;
 }
 
 export interface Transaction {
-	id: string;
-	hash: string;
-	wallet: string;
-	/** If this is not "granted", no operation ran, and each has this code. */
-	code: string;
-	operations: Operation[];
+  id: string;
+  hash: string;
+  wallet: string;
+  /** If this is not "granted", no operation ran, and each has this code. */
+  code: string;
+  operations: Operation[];
 }
 
 export interface Block {
-	height: number;
-	hash: string;
-	parent: string;
-	time: Date;
-	proposer: string;
-	transactions: Transaction[];
+  height: number;
+  hash: string;
+  parent: string;
+  time: Date;
+  proposer: string;
+  transactions: Transaction[];
 }
 
 export interface Signing {
-	/** The signed bytes are stored here before they are sent. If the file exists, its bytes are sent again, and take effect only once. */
-	file?: string;
+  /** The signed bytes are stored here before they are sent. If the file exists, its bytes are sent again, and take effect only once. */
+  file?: string;
 }
 
 export interface Place {
-	port: string;
-	pad: string;
-	start: Date;
-	/** Without it, the slot must cost nothing. */
-	priceMax?: Price | null;
+  port: string;
+  pad: string;
+  start: Date;
+  /** Without it, the slot must cost nothing. */
+  priceMax?: Price | null;
 }
 
 /**
@@ -123,75 +123,100 @@ export interface Place {
  * Many calls can wait at the same time.
  */
 export class Client {
-	constructor(genesis: string, options?: {
-		/** The file of the key that signs. Without one, you can only read. */
-		key?: string;
-		/** KEY@tcp://host:port, for inquire(). A genesis has no such address. For failover, give an array, or several with commas. */
-		evaluator?: string | string[];
-		/** Then a call throws NoAnswer; a minute by default. blocks() waits for ever. */
-		timeoutMs?: number;
-	});
+  constructor(
+    genesis: string,
+    options?: {
+      /** The file of the key that signs. Without one, you can only read. */
+      key?: string;
+      /** KEY@tcp://host:port, for inquire(). A genesis has no such address. For failover, give an array, or several with commas. */
+      evaluator?: string | string[];
+      /** Then a call throws NoAnswer; a minute by default. blocks() waits for ever. */
+      timeoutMs?: number;
+    },
+  );
 
-	/** The public key of this client. */
-	readonly key: string;
+  /** The public key of this client. */
+  readonly key: string;
 
-	/** Reserve a pad. */
-	reserve(slot: Place & Signing & { end: Date; aircraft?: string }): Promise<Reservation>;
+  /** Reserve a pad. */
+  reserve(
+    slot: Place & Signing & {end: Date; aircraft?: string},
+  ): Promise<Reservation>;
 
-	/** Reserve a take-off and a landing: both, or neither. Each lasts `slotMs`, 5 minutes by default.
-	 * `after` is the aircraft's last landing: the flight must start on its pad, which is then held until the take-off.
-	 * That needs an evaluator. */
-	fly(flight: Signing & { aircraft: string; departure: Place; arrival: Place; slotMs?: number;
-		after?: Reservation; turnaroundPriceMax?: Place["priceMax"] }): Promise<Flight>;
+  /** Reserve a take-off and a landing: both, or neither. Each lasts `slotMs`, 5 minutes by default.
+   * `after` is the aircraft's last landing: the flight must start on its pad, which is then held until the take-off.
+   * That needs an evaluator. */
+  fly(
+    flight: Signing & {
+      aircraft: string;
+      departure: Place;
+      arrival: Place;
+      slotMs?: number;
+      after?: Reservation;
+      turnaroundPriceMax?: Place["priceMax"];
+    },
+  ): Promise<Flight>;
 
-	/** Cancel a reservation, and the other half of its flight. With the `after` of `fly`, a second transaction gives the turnaround back. */
-	cancel(reservation: Reservation | string, options?: Signing & { after?: Reservation }): Promise<void>;
+  /** Cancel a reservation, and the other half of its flight. With the `after` of `fly`, a second transaction gives the turnaround back. */
+  cancel(
+    reservation: Reservation | string,
+    options?: Signing & {after?: Reservation},
+  ): Promise<void>;
 
-	/**
-	 * Ask the port for a clearance to take off or land. The request stays open until the port answers: see requestStatus() and abort().
-	 * With `now`, an aircraft that has landed on the pad leaves before its window. `aircraft` is for a reservation without one.
-	 * It expires after 10 s, and is then sent again for a minute if the evaluator shows a landing. Give `validMs` only for a landing.
-	 */
-	requestClearance(reservation: Reservation | string, options?: Validity & { now?: boolean; aircraft?: string }): Promise<void>;
+  /**
+   * Ask the port for a clearance to take off or land. The request stays open until the port answers: see requestStatus() and abort().
+   * With `now`, an aircraft that has landed on the pad leaves before its window. `aircraft` is for a reservation without one.
+   * It expires after 10 s, and is then sent again for a minute if the evaluator shows a landing. Give `validMs` only for a landing.
+   */
+  requestClearance(
+    reservation: Reservation | string,
+    options?: Validity & {now?: boolean; aircraft?: string},
+  ): Promise<void>;
 
-	/** Return what became of the last request for a clearance. An open request and its refusal are proved; the rest is the evaluator's word. */
-	requestStatus(reservation: Reservation | string): Promise<RequestStatus>;
+  /** Return what became of the last request for a clearance. An open request and its refusal are proved; the rest is the evaluator's word. */
+  requestStatus(reservation: Reservation | string): Promise<RequestStatus>;
 
-	/**
-	 * Stop a take-off, before or after its clearance, and keep its slot. Give either half of the flight. After any error, the aircraft may start.
-	 * `mayStart`: it was cleared, and the port has not yet measured that the aircraft stays; or another leg can start it. Stay clear, and abort again to ask.
-	 */
-	abort(reservation: Reservation | string): Promise<{ mayStart: boolean }>;
+  /**
+   * Stop a take-off, before or after its clearance, and keep its slot. Give either half of the flight. After any error, the aircraft may start.
+   * `mayStart`: it was cleared, and the port has not yet measured that the aircraft stays; or another leg can start it. Stay clear, and abort again to ask.
+   */
+  abort(reservation: Reservation | string): Promise<{mayStart: boolean}>;
 
-	/** Give up the landing of an aircraft that is on the ground elsewhere. */
-	endFlight(landing: Reservation | string): Promise<void>;
+  /** Give up the landing of an aircraft that is on the ground elsewhere. */
+  endFlight(landing: Reservation | string): Promise<void>;
 
-	/** Report, with the port's key, that you see this pad empty now. */
-	vacated(place: { port: string; pad: string }): Promise<void>;
+  /** Report, with the port's key, that you see this pad empty now. */
+  vacated(place: {port: string; pad: string}): Promise<void>;
 
-	/** Report, with the port's key, that an aircraft is at home on this pad. */
-	parked(place: { port: string; pad: string; aircraft: string }): Promise<void>;
+  /** Report, with the port's key, that an aircraft is at home on this pad. */
+  parked(place: {port: string; pad: string; aircraft: string}): Promise<void>;
 
-	/** Sign any operations of schemas/messages.md, as [NAME, fields] for op_NAME. All take effect, or none. */
-	submit(operations: [string, Fields][], options?: Signing & Validity): Promise<Operation[]>;
+  /** Sign any operations of schemas/messages.md, as [NAME, fields] for op_NAME. All take effect, or none. */
+  submit(
+    operations: [string, Fields][],
+    options?: Signing & Validity,
+  ): Promise<Operation[]>;
 
-	/** Send a transaction again, and return its outcome. Give its file, or `transaction` of an OutcomeUnknown. */
-	resume(transaction: string | Uint8Array): Promise<Operation[]>;
+  /** Send a transaction again, and return its outcome. Give its file, or `transaction` of an OutcomeUnknown. */
+  resume(transaction: string | Uint8Array): Promise<Operation[]>;
 
-	/**
-	 * Return a port's free pads and reservations in a window. The answer is proved, and includes all that was final before this call.
-	 * Only Refused ("not_found": there is no such port) is the evaluator's word.
-	 */
-	inquire(window: { port: string; start: Date; end: Date }): Promise<Inquiry>;
+  /**
+   * Return a port's free pads and reservations in a window. The answer is proved, and includes all that was final before this call.
+   * Only Refused ("not_found": there is no such port) is the evaluator's word.
+   */
+  inquire(window: {port: string; start: Date; end: Date}): Promise<Inquiry>;
 
-	/** Yield all certified blocks from a height on, in order, for ever. `parent` is the hash of the block before, if you have read that. */
-	blocks(from?: { height?: number; parent?: string }): AsyncGenerator<Block, void>;
+  /** Yield all certified blocks from a height on, in order, for ever. `parent` is the hash of the block before, if you have read that. */
+  blocks(from?: {
+    height?: number;
+    parent?: string;
+  }): AsyncGenerator<Block, void>;
 
-	/** Send the request NAME_query of schemas/messages.md. The answer is one server's word, and is not verified. Only "tx" is confirmed, by more than max-faulty voters. */
-	ask(name: string, fields?: Fields): Promise<Fields>;
+  /** Send the request NAME_query of schemas/messages.md. The answer is one server's word, and is not verified. Only "tx" is confirmed, by more than max-faulty voters. */
+  ask(name: string, fields?: Fields): Promise<Fields>;
 
-	/** Close the connections, which keep Node.js running. blocks() ends, and other calls throw NoAnswer. */
-	close(): void;
+  /** Close the connections, which keep Node.js running. blocks() ends, and other calls throw NoAnswer. */
+  close(): void;
 }
 
 /** The base of the errors below. A wrong argument is a TypeError or a RangeError. */
@@ -199,19 +224,19 @@ export class PerchError extends Error {}
 
 /** The network has refused. A refused transaction has had no effect. */
 export class Refused extends PerchError {
-	/** A word of schemas/messages.md, such as "slot_taken". */
-	code: string;
-	/** The cause and the fix, as a sentence. */
-	text: string;
-	/** The position of the refused operation, from 0. */
-	operation: number | null;
-	conflicts: Conflict[];
-	/** The next free slots. */
-	free: Slot[];
-	/** With the code "price": the price that the port asks. */
-	quote: Required<Price> | null;
-	/** All details of the receipt, such as a port's rule. */
-	details: Fields;
+  /** A word of schemas/messages.md, such as "slot_taken". */
+  code: string;
+  /** The cause and the fix, as a sentence. */
+  text: string;
+  /** The position of the refused operation, from 0. */
+  operation: number | null;
+  conflicts: Conflict[];
+  /** The next free slots. */
+  free: Slot[];
+  /** With the code "price": the price that the port asks. */
+  quote: Required<Price> | null;
+  /** All details of the receipt, such as a port's rule. */
+  details: Fields;
 }
 
 /** No answer was proved in time. The message has each server's problem. */
@@ -219,7 +244,7 @@ export class NoAnswer extends PerchError {}
 
 /** A transaction may have taken effect, or may still do so. Do not book again: pass `transaction`, or its file, to resume(). */
 export class OutcomeUnknown extends NoAnswer {
-	transaction: Uint8Array;
+  transaction: Uint8Array;
 }
 
 /** A server's answer is malformed, or contradicts its proof. */

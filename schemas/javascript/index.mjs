@@ -1,6 +1,12 @@
 // A client of a Perch network that trusts no single node. index.d.ts describes
 // each call, and Perch's run/docs/integrating/clients.md has examples.
-export { Client } from "./client.mjs";
-export { NoAnswer, OtherHistory, OutcomeUnknown, PerchError, Refused, Unproved }
-	from "./errors.mjs";
-export { aircraftId, states } from "./messages.mjs";
+export {Client} from "./client.mjs";
+export {
+  NoAnswer,
+  OtherHistory,
+  OutcomeUnknown,
+  PerchError,
+  Refused,
+  Unproved,
+} from "./errors.mjs";
+export {aircraftId, states} from "./messages.mjs";

@@ -2,85 +2,102 @@
 //
 // Only libsodium decides whether a signature is valid: Node.js itself accepts
 // some that the nodes refuse.
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { Dealer } from "zeromq";
-import { must, pack, parseHex, rules } from "./messages.mjs";
+import {readFileSync} from "node:fs";
+import {createRequire} from "node:module";
+import {Dealer} from "zeromq";
+import {must, pack, parseHex, rules} from "./messages.mjs";
 
 // Node.js 18, which Debian 12 has, cannot import this module.
 const sodium = createRequire(import.meta.url)("libsodium-wrappers");
 await sodium.ready;
 
 export const h = (...parts) =>
-	sodium.crypto_generichash(32, Buffer.concat(parts));
+  sodium.crypto_generichash(32, Buffer.concat(parts));
 
 export const signedBytes = (name, network, body) =>
-	Buffer.concat([Buffer.from(`perch/1/${name}\0`), network, body]);
+  Buffer.concat([Buffer.from(`perch/1/${name}\0`), network, body]);
 
 export const hasSigned = (key, signature, message) =>
-	sodium.crypto_sign_verify_detached(signature, message, key);
+  sodium.crypto_sign_verify_detached(signature, message, key);
 
 const curveKey = (key) => sodium.crypto_sign_ed25519_pk_to_curve25519(key);
 
 export function parseKey(name, digits) {
-	try {
-		const key = parseHex(name, digits, 32);
-		curveKey(key);
-		return key;
-	} catch {
-		throw new RangeError(
-			`${name}: not a key; that is 64 hex digits (perch-wallet key show)`);
-	}
+  try {
+    const key = parseHex(name, digits, 32);
+    curveKey(key);
+    return key;
+  } catch {
+    throw new RangeError(
+      `${name}: not a key; that is 64 hex digits (perch-wallet key show)`,
+    );
+  }
 }
 
 export function readSeed(path) {
-	const seed = /^seed ([0-9a-f]{64})$/m.exec(readFileSync(path));
-	must(seed, `${path} has no key, or one with a passphrase`);
-	return Buffer.from(seed[1], "hex");
+  const seed = /^seed ([0-9a-f]{64})$/m.exec(readFileSync(path));
+  must(seed, `${path} has no key, or one with a passphrase`);
+  return Buffer.from(seed[1], "hex");
 }
 
-const LETTERS = "0123456789abcdefghijklmnopqrstuvwxyz" +
-	"ABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#";
+const LETTERS =
+  "0123456789abcdefghijklmnopqrstuvwxyz" +
+  "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#";
 
 function z85(key) {
-	let text = "";
-	for (let i = 0; i < 32; i += 4)
-		for (let power = 85 ** 4; power >= 1; power /= 85)
-			text += LETTERS[Math.floor(
-				Buffer.from(key).readUInt32BE(i) / power) % 85];
-	return text;
+  let text = "";
+  for (let i = 0; i < 32; i += 4)
+    for (let power = 85 ** 4; power >= 1; power /= 85)
+      text +=
+        LETTERS[Math.floor(Buffer.from(key).readUInt32BE(i) / power) % 85];
+  return text;
 }
 
 // A key pair in a network. It signs, and authenticates connections.
 export class Identity {
-	#secret;
+  #secret;
 
-	constructor(network, seed) {
-		const { publicKey, privateKey } = sodium.crypto_sign_seed_keypair(seed);
-		this.network = network;
-		this.key = publicKey;
-		this.#secret = privateKey;
-	}
+  constructor(network, seed) {
+    const {publicKey, privateKey} = sodium.crypto_sign_seed_keypair(seed);
+    this.network = network;
+    this.key = publicKey;
+    this.#secret = privateKey;
+  }
 
-	envelope(name, body) {
-		const { message, signed } = rules[name];
-		return pack("envelope", { version: 1, type: message, sender: this.key,
-			body, signature: signed && sodium.crypto_sign_detached(
-				signedBytes(name, this.network, body), this.#secret) });
-	}
+  envelope(name, body) {
+    const {message, signed} = rules[name];
+    return pack("envelope", {
+      version: 1,
+      type: message,
+      sender: this.key,
+      body,
+      signature:
+        signed &&
+        sodium.crypto_sign_detached(
+          signedBytes(name, this.network, body),
+          this.#secret,
+        ),
+    });
+  }
 
-	// Return a connected socket. Only the server with this key can answer. ipv6:
-	// use the IPv6 address of a host that has one.
-	connect(endpoint, server, ipv6) {
-		const socket = new Dealer({
-			ipv6, linger: 0, maxMessageSize: 65569, handshakeInterval: 10000,
-			heartbeatInterval: 2000, heartbeatTimeout: 6000,
-			receiveHighWaterMark: 0,
-			curvePublicKey: z85(curveKey(this.key)),
-			curveSecretKey: z85(
-				sodium.crypto_sign_ed25519_sk_to_curve25519(this.#secret)),
-			curveServerKey: z85(curveKey(server)) });
-		socket.connect(endpoint);
-		return socket;
-	}
+  // Return a connected socket. Only the server with this key can answer. ipv6:
+  // use the IPv6 address of a host that has one.
+  connect(endpoint, server, ipv6) {
+    const socket = new Dealer({
+      ipv6,
+      linger: 0,
+      maxMessageSize: 65569,
+      handshakeInterval: 10000,
+      heartbeatInterval: 2000,
+      heartbeatTimeout: 6000,
+      receiveHighWaterMark: 0,
+      curvePublicKey: z85(curveKey(this.key)),
+      curveSecretKey: z85(
+        sodium.crypto_sign_ed25519_sk_to_curve25519(this.#secret),
+      ),
+      curveServerKey: z85(curveKey(server)),
+    });
+    socket.connect(endpoint);
+    return socket;
+  }
 }

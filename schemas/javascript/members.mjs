@@ -3,16 +3,17 @@
 //
 // Only the present voters count, also for old blocks: nodes sign those again. So
 // the key of a former voter proves nothing.
-import { readFileSync } from "node:fs";
-import { decodeMulti, encode } from "@msgpack/msgpack";
-import { Unproved, verify } from "./errors.mjs";
-import { writeDurably } from "./files.mjs";
-import { hasSigned, signedBytes } from "./keys.mjs";
-import { decode, hex, pack } from "./messages.mjs";
-import { openBlock, transactionOf } from "./proofs.mjs";
+import {readFileSync} from "node:fs";
+import {decodeMulti, encode} from "@msgpack/msgpack";
+import {Unproved, verify} from "./errors.mjs";
+import {writeDurably} from "./files.mjs";
+import {hasSigned, signedBytes} from "./keys.mjs";
+import {decode, hex, pack} from "./messages.mjs";
+import {openBlock, transactionOf} from "./proofs.mjs";
 
 const CHANGES = ["set_node", "set_weight", "slash", "reset_nodes"];
-const REMOVED = 0, VOTER = 2; // roles of op_set_node
+const REMOVED = 0,
+  VOTER = 2; // roles of op_set_node
 
 // The signatures are valid. The signers may be voters after a change.
 export class TooFewSigners extends Unproved {}
@@ -20,123 +21,145 @@ export class TooFewSigners extends Unproved {}
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
 // Return the bytes that voters sign for a block in this round.
-export const statementOf = ({ chain, height, hash, state_root }, round) =>
-	pack("vote_statement", { chain, height, hash, state_root, round });
+export const statementOf = ({chain, height, hash, state_root}, round) =>
+  pack("vote_statement", {chain, height, hash, state_root, round});
 
-export function changeIn({ txs, receipts }) {
-	if (txs.length !== 1 || receipts.length !== 1) return undefined;
-	return transactionOf(txs[0], receipts[0]).operations.find(
-		({ code, name }) => code === "granted" && CHANGES.includes(name));
+export function changeIn({txs, receipts}) {
+  if (txs.length !== 1 || receipts.length !== 1) return undefined;
+  return transactionOf(txs[0], receipts[0]).operations.find(
+    ({code, name}) => code === "granted" && CHANGES.includes(name),
+  );
 }
 
 // The members after the block `height`. A change makes a new object. Both maps
 // are by key, in hex digits.
 export class Members {
-	height = 0;
-	changes = []; // `certified` messages, the oldest first
+  height = 0;
+  changes = []; // `certified` messages, the oldest first
 
-	constructor(genesis,
-		nodes = genesis.nodes.map((node) => [hex(node.key), node]),
-		weights = genesis.voters.map((key) => [key, 1])) {
-		this.genesis = genesis;
-		this.nodes = new Map(nodes);
-		this.weights = new Map(weights); // of the voters
-	}
+  constructor(
+    genesis,
+    nodes = genesis.nodes.map((node) => [hex(node.key), node]),
+    weights = genesis.voters.map((key) => [key, 1]),
+  ) {
+    this.genesis = genesis;
+    this.nodes = new Map(nodes);
+    this.weights = new Map(weights); // of the voters
+  }
 
-	isQuorum(keys) {
-		const weights = [...this.weights.values()].sort((a, b) => b - a);
-		const total = sum(weights);
-		const faulty = sum(weights.slice(0, this.genesis.maxFaulty));
-		const needed = Math.min(total, Math.ceil((total + faulty + 1) / 2));
-		return sum([...new Set(keys)].map((key) => this.weights.get(key) ?? 0)) >=
-			Math.max(1, needed);
-	}
+  isQuorum(keys) {
+    const weights = [...this.weights.values()].sort((a, b) => b - a);
+    const total = sum(weights);
+    const faulty = sum(weights.slice(0, this.genesis.maxFaulty));
+    const needed = Math.min(total, Math.ceil((total + faulty + 1) / 2));
+    return (
+      sum([...new Set(keys)].map((key) => this.weights.get(key) ?? 0)) >=
+      Math.max(1, needed)
+    );
+  }
 
-	// True if so many nodes include an honest one, or are all nodes.
-	includeHonest(count) {
-		return count > this.genesis.maxFaulty || count >= this.nodes.size;
-	}
+  // True if so many nodes include an honest one, or are all nodes.
+  includeHonest(count) {
+    return count > this.genesis.maxFaulty || count >= this.nodes.size;
+  }
 
-	// Check that a quorum of the voters has signed a statement.
-	verify(statement, signatures) {
-		const signers = signatures.map(({ signer }) => hex(signer));
-		verify(signers.every((key, i) => i === 0 || signers[i - 1] < key),
-			"a certificate whose signers repeat, or are out of order");
-		const message = signedBytes("precommit", this.genesis.network, statement);
-		verify(signatures.every(({ signer, signature }) =>
-			hasSigned(signer, signature, message)),
-		"a certificate with an invalid signature");
-		if (!this.isQuorum(signers))
-			throw new TooFewSigners("a certificate by too few voters");
-	}
+  // Check that a quorum of the voters has signed a statement.
+  verify(statement, signatures) {
+    const signers = signatures.map(({signer}) => hex(signer));
+    verify(
+      signers.every((key, i) => i === 0 || signers[i - 1] < key),
+      "a certificate whose signers repeat, or are out of order",
+    );
+    const message = signedBytes("precommit", this.genesis.network, statement);
+    verify(
+      signatures.every(({signer, signature}) =>
+        hasSigned(signer, signature, message),
+      ),
+      "a certificate with an invalid signature",
+    );
+    if (!this.isQuorum(signers))
+      throw new TooFewSigners("a certificate by too few voters");
+  }
 
-	// Verify a change, and return the members after it. The voter that stays can
-	// invent a reset, so only the user can vouch for one.
-	after(certified, { mayReset = false } = {}) {
-		const block = openBlock(this.genesis, certified.block);
-		const change = changeIn(block);
-		verify(change && block.height > this.height,
-			"a block that is no later change of the members");
+  // Verify a change, and return the members after it. The voter that stays can
+  // invent a reset, so only the user can vouch for one.
+  after(certified, {mayReset = false} = {}) {
+    const block = openBlock(this.genesis, certified.block);
+    const change = changeIn(block);
+    verify(
+      change && block.height > this.height,
+      "a block that is no later change of the members",
+    );
 
-		const changed = new Members(this.genesis, this.nodes, this.weights);
-		changed.#apply(change);
-		changed.height = block.height;
-		changed.changes = [...this.changes, certified];
+    const changed = new Members(this.genesis, this.nodes, this.weights);
+    changed.#apply(change);
+    changed.height = block.height;
+    changed.changes = [...this.changes, certified];
 
-		const isReset = change.name === "reset_nodes";
-		(isReset ? changed : this).verify(
-			statementOf(block, certified.round), certified.signatures);
-		verify(mayReset || !isReset, "a reset of the network; if the authority " +
-			"confirms it, copy its file GENESIS.members to " +
-			membersPath(this.genesis));
-		return changed;
-	}
+    const isReset = change.name === "reset_nodes";
+    (isReset ? changed : this).verify(
+      statementOf(block, certified.round),
+      certified.signatures,
+    );
+    verify(
+      mayReset || !isReset,
+      "a reset of the network; if the authority " +
+        "confirms it, copy its file GENESIS.members to " +
+        membersPath(this.genesis),
+    );
+    return changed;
+  }
 
-	#apply({ name, fields }) {
-		const { nodes, weights } = this;
-		if (name === "slash") {
-			weights.set(hex(decode("double_signing", fields.evidence).signer), 0);
-			return;
-		}
+  #apply({name, fields}) {
+    const {nodes, weights} = this;
+    if (name === "slash") {
+      weights.set(hex(decode("double_signing", fields.evidence).signer), 0);
+      return;
+    }
 
-		const key = hex(fields.node);
-		if (name === "set_weight") {
-			weights.set(key, fields.weight);
-		} else if (name === "reset_nodes") {
-			verify(weights.has(key), "a reset to a node that is no voter");
-			this.nodes = new Map([[key, nodes.get(key)]]);
-			this.weights = new Map([[key, 1]]);
-		} else {
-			nodes.set(key,
-				{ name: fields.name, key: fields.node, request: fields.request });
-			weights.set(key, weights.get(key) ?? 1);
-			if (fields.role !== VOTER) weights.delete(key);
-			if (fields.role === REMOVED) nodes.delete(key);
-		}
-	}
+    const key = hex(fields.node);
+    if (name === "set_weight") {
+      weights.set(key, fields.weight);
+    } else if (name === "reset_nodes") {
+      verify(weights.has(key), "a reset to a node that is no voter");
+      this.nodes = new Map([[key, nodes.get(key)]]);
+      this.weights = new Map([[key, 1]]);
+    } else {
+      nodes.set(key, {
+        name: fields.name,
+        key: fields.node,
+        request: fields.request,
+      });
+      weights.set(key, weights.get(key) ?? 1);
+      if (fields.role !== VOTER) weights.delete(key);
+      if (fields.role === REMOVED) nodes.delete(key);
+    }
+  }
 }
 
 // ---- the file GENESIS.members, which Perch's programs share ----
 
-export const membersPath = ({ path, chain }) =>
-	`${path}.members${chain ? `.${chain}` : ""}`;
+export const membersPath = ({path, chain}) =>
+  `${path}.members${chain ? `.${chain}` : ""}`;
 
 // Apply the stored changes that are new.
 export function loadChanges(members) {
-	const { genesis } = members;
-	try {
-		for (const data of decodeMulti(readFileSync(membersPath(genesis)))) {
-			const certified = decode("certified", data);
-			if (openBlock(genesis, certified.block).height > members.height)
-				members = members.after(certified, { mayReset: true });
-		}
-	} catch {
-		// A missing or damaged part does no harm: the nodes have these changes, too.
-	}
-	return members;
+  const {genesis} = members;
+  try {
+    for (const data of decodeMulti(readFileSync(membersPath(genesis)))) {
+      const certified = decode("certified", data);
+      if (openBlock(genesis, certified.block).height > members.height)
+        members = members.after(certified, {mayReset: true});
+    }
+  } catch {
+    // A missing or damaged part does no harm: the nodes have these changes, too.
+  }
+  return members;
 }
 
-export function storeChanges({ genesis, changes }) {
-	const items = changes.map((certified) => encode(pack("certified", certified)));
-	writeDurably(membersPath(genesis), Buffer.concat(items), { replace: true });
+export function storeChanges({genesis, changes}) {
+  const items = changes.map((certified) =>
+    encode(pack("certified", certified)),
+  );
+  writeDurably(membersPath(genesis), Buffer.concat(items), {replace: true});
 }

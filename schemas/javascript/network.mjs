@@ -3,12 +3,19 @@
 // A question is a function that asks one node, and checks its answer. If that
 // fails, the next node gets the question. A refusal has no proof, so it counts
 // only if a quorum of the voters gives the same one.
-import { setTimeout as sleep } from "node:timers/promises";
-import { NoAnswer, OtherHistory, Refused, Unproved, verify } from "./errors.mjs";
-import { Members, TooFewSigners, changeIn, loadChanges, membersPath,
-	statementOf, storeChanges } from "./members.mjs";
-import { Malformed, decode, hex, pack, same } from "./messages.mjs";
-import { openBlock } from "./proofs.mjs";
+import {setTimeout as sleep} from "node:timers/promises";
+import {NoAnswer, OtherHistory, Refused, Unproved, verify} from "./errors.mjs";
+import {
+  Members,
+  TooFewSigners,
+  changeIn,
+  loadChanges,
+  membersPath,
+  statementOf,
+  storeChanges,
+} from "./members.mjs";
+import {Malformed, decode, hex, pack, same} from "./messages.mjs";
+import {openBlock} from "./proofs.mjs";
 
 export const PAUSE_MS = 100; // after all nodes were asked in vain
 const AVOID_MS = 30000; // a node that has failed is asked last for so long
@@ -17,282 +24,354 @@ const WAIT_MS = 1000; // a node waits so long for the next block
 const LATE_MS = 10000; // a node may have held back a block of this age
 
 export const isFalse = (error) =>
-	error instanceof Unproved || error instanceof Malformed;
+  error instanceof Unproved || error instanceof Malformed;
 
-const otherHistory = (height) => new OtherHistory(`block ${height} of the nodes ` +
-	"is not the one that you have; read the blocks again from an earlier height");
+const otherHistory = (height) =>
+  new OtherHistory(
+    `block ${height} of the nodes ` +
+      "is not the one that you have; read the blocks again from an earlier height",
+  );
 
 const warn = (text) => process.emitWarning(text, "PerchWarning");
 
 // Each `deadline` is a value of performance.now().
 export class Network {
-	height = 0; // of the newest block that was proved
-	#searchAt = -Infinity;
-	#hasSeenChange = false; // then the search asks every node
-	#turn = 0; // position of the node that is asked first
-	#avoided = new Map(); // until when, by key
+  height = 0; // of the newest block that was proved
+  #searchAt = -Infinity;
+  #hasSeenChange = false; // then the search asks every node
+  #turn = 0; // position of the node that is asked first
+  #avoided = new Map(); // until when, by key
 
-	constructor(genesis, links) {
-		this.genesis = genesis;
-		this.links = links;
-		this.members = loadChanges(new Members(genesis));
-	}
+  constructor(genesis, links) {
+    this.genesis = genesis;
+    this.links = links;
+    this.members = loadChanges(new Members(genesis));
+  }
 
-	isOver(deadline) {
-		return this.links.isClosed || performance.now() > deadline;
-	}
+  isOver(deadline) {
+    return this.links.isClosed || performance.now() > deadline;
+  }
 
-	// ---- one node after another ----
+  // ---- one node after another ----
 
-	#inOrder() {
-		const nodes = [...this.members.nodes.values()], now = performance.now();
-		const first = this.#turn % nodes.length;
-		const from = ({ key }) => Math.max(now, this.#avoided.get(hex(key)) ?? 0);
-		return [...nodes.slice(first), ...nodes.slice(0, first)].sort(
-			(a, b) => from(a) - from(b));
-	}
+  #inOrder() {
+    const nodes = [...this.members.nodes.values()],
+      now = performance.now();
+    const first = this.#turn % nodes.length;
+    const from = ({key}) => Math.max(now, this.#avoided.get(hex(key)) ?? 0);
+    return [...nodes.slice(first), ...nodes.slice(0, first)].sort(
+      (a, b) => from(a) - from(b),
+    );
+  }
 
-	#avoid({ name, key }, error) {
-		const now = performance.now();
-		if (isFalse(error) && !(error instanceof TooFewSigners) &&
-			(this.#avoided.get(hex(key)) ?? 0) <= now)
-			warn(`the node ${name} sent ${error.message}`);
-		this.#avoided.set(hex(key), now + AVOID_MS);
-	}
+  #avoid({name, key}, error) {
+    const now = performance.now();
+    if (
+      isFalse(error) &&
+      !(error instanceof TooFewSigners) &&
+      (this.#avoided.get(hex(key)) ?? 0) <= now
+    )
+      warn(`the node ${name} sent ${error.message}`);
+    this.#avoided.set(hex(key), now + AVOID_MS);
+  }
 
-	// Ask all nodes in turn, in rounds, until the caller has enough. After each
-	// node, yield the round's answers, and whether the round is over. `prepare`
-	// runs before each round.
-	async *#survey(question, deadline, prepare) {
-		const problems = new Map();
-		for (;;) {
-			await prepare();
-			const answers = [], refusals = new Map(), nodes = this.#inOrder();
-			for (const node of nodes) {
-				try {
-					answers.push(await question(node));
-					problems.set(node.name, "it answers, but too few others agree");
-				} catch (error) {
-					if (!(error instanceof NoAnswer || error instanceof Refused) &&
-						!isFalse(error)) throw error;
-					problems.set(node.name, error.message);
-					this.#avoid(node, error);
-					if (error instanceof Refused) refusals.set(hex(node.key), error);
-				}
-				yield [answers, node === nodes.at(-1)];
-				if (node === nodes.at(-1)) this.#throwAgreed(refusals);
-				if (this.isOver(deadline))
-					throw new NoAnswer([...problems].map(
-						([name, why]) => `${name}: ${why}`).join("; "));
-			}
+  // Ask all nodes in turn, in rounds, until the caller has enough. After each
+  // node, yield the round's answers, and whether the round is over. `prepare`
+  // runs before each round.
+  async *#survey(question, deadline, prepare) {
+    const problems = new Map();
+    for (;;) {
+      await prepare();
+      const answers = [],
+        refusals = new Map(),
+        nodes = this.#inOrder();
+      for (const node of nodes) {
+        try {
+          answers.push(await question(node));
+          problems.set(node.name, "it answers, but too few others agree");
+        } catch (error) {
+          if (
+            !(error instanceof NoAnswer || error instanceof Refused) &&
+            !isFalse(error)
+          )
+            throw error;
+          problems.set(node.name, error.message);
+          this.#avoid(node, error);
+          if (error instanceof Refused) refusals.set(hex(node.key), error);
+        }
+        yield [answers, node === nodes.at(-1)];
+        if (node === nodes.at(-1)) this.#throwAgreed(refusals);
+        if (this.isOver(deadline))
+          throw new NoAnswer(
+            [...problems].map(([name, why]) => `${name}: ${why}`).join("; "),
+          );
+      }
 
-			this.links.allowSlowLinks(nodes);
-			await sleep(PAUSE_MS);
-		}
-	}
+      this.links.allowSlowLinks(nodes);
+      await sleep(PAUSE_MS);
+    }
+  }
 
-	#throwAgreed(refusals) {
-		for (const refusal of refusals.values())
-			if (this.members.isQuorum([...refusals.keys()].filter(
-				(key) => refusals.get(key).code === refusal.code))) throw refusal;
-	}
+  #throwAgreed(refusals) {
+    for (const refusal of refusals.values())
+      if (
+        this.members.isQuorum(
+          [...refusals.keys()].filter(
+            (key) => refusals.get(key).code === refusal.code,
+          ),
+        )
+      )
+        throw refusal;
+  }
 
-	// Return the first answer that passes the question's checks.
-	async first(question, deadline) {
-		for await (const [answers] of this.#survey(
-			question, deadline, () => this.#follow(deadline)))
-			if (answers.length > 0) return answers[0];
-	}
+  // Return the first answer that passes the question's checks.
+  async first(question, deadline) {
+    for await (const [answers] of this.#survey(question, deadline, () =>
+      this.#follow(deadline),
+    ))
+      if (answers.length > 0) return answers[0];
+  }
 
-	// True if so many nodes can vouch that there is nothing newer. Even where no
-	// node may lie, a second one is asked if it is up.
-	#areEnough(count, isOver) {
-		return this.members.includeHonest(count) && (count > 1 || isOver);
-	}
+  // True if so many nodes can vouch that there is nothing newer. Even where no
+  // node may lie, a second one is asked if it is up.
+  #areEnough(count, isOver) {
+    return this.members.includeHonest(count) && (count > 1 || isOver);
+  }
 
-	// Return the answer to a tx_query on which more than max-faulty voters agree,
-	// with the span of blocks that all of them have searched.
-	async confirmedStatus(query, deadline) {
-		const claims = new Map();
-		const outcome = (status) =>
-			pack("tx_status", { ...status, as_of: 0, as_of_time: 0, since: 0 });
-		const ask = async (node) => {
-			const status = await this.links.ask(node, "tx_query", "tx_status", query);
-			const voters = this.members.weights;
-			claims.set(hex(node.key), status);
-			const equal = [...claims].filter(([key, each]) =>
-				voters.has(key) && same(outcome(each), outcome(status)));
-			if (equal.length < Math.min(this.genesis.maxFaulty + 1, voters.size))
-				return null;
+  // Return the answer to a tx_query on which more than max-faulty voters agree,
+  // with the span of blocks that all of them have searched.
+  async confirmedStatus(query, deadline) {
+    const claims = new Map();
+    const outcome = (status) =>
+      pack("tx_status", {...status, as_of: 0, as_of_time: 0, since: 0});
+    const ask = async (node) => {
+      const status = await this.links.ask(node, "tx_query", "tx_status", query);
+      const voters = this.members.weights;
+      claims.set(hex(node.key), status);
+      const equal = [...claims].filter(
+        ([key, each]) =>
+          voters.has(key) && same(outcome(each), outcome(status)),
+      );
+      if (equal.length < Math.min(this.genesis.maxFaulty + 1, voters.size))
+        return null;
 
-			const all = (name) => equal.map(([, each]) => Number(each[name]));
-			return {
-				...status,
-				as_of: Math.min(...all("as_of")),
-				as_of_time: Math.min(...all("as_of_time")),
-				since: all("since").includes(0) ? 0 : Math.max(...all("since")),
-			};
-		};
-		for await (const [answers] of this.#survey(
-			ask, deadline, () => this.#follow(deadline)))
-			if (answers.at(-1)) return answers.at(-1);
-	}
+      const all = (name) => equal.map(([, each]) => Number(each[name]));
+      return {
+        ...status,
+        as_of: Math.min(...all("as_of")),
+        as_of_time: Math.min(...all("as_of_time")),
+        since: all("since").includes(0) ? 0 : Math.max(...all("since")),
+      };
+    };
+    for await (const [answers] of this.#survey(ask, deadline, () =>
+      this.#follow(deadline),
+    ))
+      if (answers.at(-1)) return answers.at(-1);
+  }
 
-	// ---- changes of the members ----
+  // ---- changes of the members ----
 
-	// Apply all changes of the members, if a search is due.
-	async #follow(deadline) {
-		if (performance.now() < this.#searchAt && !this.#hasSeenChange) return;
-		for (let changed; (changed = await this.#nextChange(deadline));) {
-			this.#adopt(loadChanges(changed));
-			try {
-				storeChanges(this.members);
-			} catch ({ code }) {
-				warn(`${membersPath(this.genesis)} cannot be written (${code}). Let ` +
-					"this program write it: the nodes of the genesis may be gone " +
-					"one day");
-			}
-		}
-		this.#searchAt = performance.now() + SEARCH_MS;
-		this.#hasSeenChange = false;
-	}
+  // Apply all changes of the members, if a search is due.
+  async #follow(deadline) {
+    if (performance.now() < this.#searchAt && !this.#hasSeenChange) return;
+    for (let changed; (changed = await this.#nextChange(deadline));) {
+      this.#adopt(loadChanges(changed));
+      try {
+        storeChanges(this.members);
+      } catch ({code}) {
+        warn(
+          `${membersPath(this.genesis)} cannot be written (${code}). Let ` +
+            "this program write it: the nodes of the genesis may be gone " +
+            "one day",
+        );
+      }
+    }
+    this.#searchAt = performance.now() + SEARCH_MS;
+    this.#hasSeenChange = false;
+  }
 
-	#adopt(members) {
-		if (members.height > this.members.height) this.members = members;
-	}
+  #adopt(members) {
+    if (members.height > this.members.height) this.members = members;
+  }
 
-	// No node can invent a change, but one can hide it, or send the one after it.
-	// So take the earliest that several nodes send.
-	async #nextChange(deadline) {
-		const known = this.members;
-		const ask = async (node) => {
-			try {
-				return known.after(await this.links.ask(
-					node, "change_query", "certified", { after: known.height }));
-			} catch (error) {
-				if (error instanceof Refused && error.code === "not_found") return null;
-				throw error;
-			}
-		};
+  // No node can invent a change, but one can hide it, or send the one after it.
+  // So take the earliest that several nodes send.
+  async #nextChange(deadline) {
+    const known = this.members;
+    const ask = async (node) => {
+      try {
+        return known.after(
+          await this.links.ask(node, "change_query", "certified", {
+            after: known.height,
+          }),
+        );
+      } catch (error) {
+        if (error instanceof Refused && error.code === "not_found") return null;
+        throw error;
+      }
+    };
 
-		// The user may copy the file with a reset at any time.
-		for await (const [answers, isOver] of this.#survey(
-			ask, deadline, () => this.#adopt(loadChanges(this.members)))) {
-			const shown = answers.filter(Boolean).sort((a, b) => a.height - b.height);
-			if (this.members !== known) return this.members;
-			if (shown.length > 0 && this.#areEnough(shown.length, isOver))
-				return shown[0];
-			if (shown.length === 0 && this.#areEnough(answers.length, isOver) &&
-				(isOver || !this.#hasSeenChange)) return null;
-		}
-	}
+    // The user may copy the file with a reset at any time.
+    for await (const [answers, isOver] of this.#survey(ask, deadline, () =>
+      this.#adopt(loadChanges(this.members)),
+    )) {
+      const shown = answers.filter(Boolean).sort((a, b) => a.height - b.height);
+      if (this.members !== known) return this.members;
+      if (shown.length > 0 && this.#areEnough(shown.length, isOver))
+        return shown[0];
+      if (
+        shown.length === 0 &&
+        this.#areEnough(answers.length, isOver) &&
+        (isOver || !this.#hasSeenChange)
+      )
+        return null;
+    }
+  }
 
-	// ---- certificates ----
+  // ---- certificates ----
 
-	#verify(height, statement, signatures) {
-		try {
-			this.members.verify(statement, signatures);
-		} catch (error) {
-			if (error instanceof TooFewSigners) this.#hasSeenChange = true;
-			throw error;
-		}
-		this.height = Math.max(this.height, height);
-	}
+  #verify(height, statement, signatures) {
+    try {
+      this.members.verify(statement, signatures);
+    } catch (error) {
+      if (error instanceof TooFewSigners) this.#hasSeenChange = true;
+      throw error;
+    }
+    this.height = Math.max(this.height, height);
+  }
 
-	// Return the voters' statement about the block at a height.
-	async certifiedStatement(node, height) {
-		const certificate = await this.links.ask(
-			node, "certificate_query", "certificate", { height });
-		const statement = decode("vote_statement", certificate.statement);
-		verify(statement.chain === this.genesis.chain &&
-			statement.height === height, "the certificate of another block");
-		this.#verify(height, certificate.statement, certificate.signatures);
-		return statement;
-	}
+  // Return the voters' statement about the block at a height.
+  async certifiedStatement(node, height) {
+    const certificate = await this.links.ask(
+      node,
+      "certificate_query",
+      "certificate",
+      {height},
+    );
+    const statement = decode("vote_statement", certificate.statement);
+    verify(
+      statement.chain === this.genesis.chain && statement.height === height,
+      "the certificate of another block",
+    );
+    this.#verify(height, certificate.statement, certificate.signatures);
+    return statement;
+  }
 
-	async certifiedBlock(node, height) {
-		const certified = await this.links.ask(
-			node, "certified_query", "certified", { height });
-		const block = openBlock(this.genesis, certified.block);
-		this.#verify(block.height, statementOf(block, certified.round),
-			certified.signatures);
-		return block;
-	}
+  async certifiedBlock(node, height) {
+    const certified = await this.links.ask(
+      node,
+      "certified_query",
+      "certified",
+      {height},
+    );
+    const block = openBlock(this.genesis, certified.block);
+    this.#verify(
+      block.height,
+      statementOf(block, certified.round),
+      certified.signatures,
+    );
+    return block;
+  }
 
-	// Return a height that includes all that was final before this call.
-	async finalHeight(deadline) {
-		const ask = async (node) => {
-			const head = await this.links.ask(node, "head_query", "head", { fresh: 1 });
-			if (head.final_height > this.height)
-				await this.certifiedStatement(node, head.final_height);
-		};
-		for await (const [answers, isOver] of this.#survey(
-			ask, deadline, () => this.#follow(deadline)))
-			if (this.#areEnough(answers.length, isOver)) return this.height;
-	}
+  // Return a height that includes all that was final before this call.
+  async finalHeight(deadline) {
+    const ask = async (node) => {
+      const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
+      if (head.final_height > this.height)
+        await this.certifiedStatement(node, head.final_height);
+    };
+    for await (const [answers, isOver] of this.#survey(ask, deadline, () =>
+      this.#follow(deadline),
+    ))
+      if (this.#areEnough(answers.length, isOver)) return this.height;
+  }
 
-	// ---- blocks ----
+  // ---- blocks ----
 
-	// A reader of blocks is at a place {height, parent, latest, restored}: the next
-	// block, its parent or null, the highest time of those that were read, or 0, and
-	// the keys of the nodes whose last block is lower than these, but later.
+  // A reader of blocks is at a place {height, parent, latest, restored}: the next
+  // block, its parent or null, the highest time of those that were read, or 0, and
+  // the keys of the nodes whose last block is lower than these, but later.
 
-	// Throw OtherHistory if the last block of a node is in place of one that was
-	// read. Each block is later than its parent, unless the authority has corrected
-	// a time that was ahead of all clocks. A lying node can show a block from before
-	// that, so a later time needs several nodes.
-	async #checkEnd(node, { height, parent, latest, restored }) {
-		// A node that is cut off from the others refuses this.
-		const head = await this.links.ask(node, "head_query", "head", { fresh: 1 });
-		if (!parent || same(parent, head.final_hash) || head.final_height === 0 ||
-			head.final_height >= height) return;
+  // Throw OtherHistory if the last block of a node is in place of one that was
+  // read. Each block is later than its parent, unless the authority has corrected
+  // a time that was ahead of all clocks. A lying node can show a block from before
+  // that, so a later time needs several nodes.
+  async #checkEnd(node, {height, parent, latest, restored}) {
+    // A node that is cut off from the others refuses this.
+    const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
+    if (
+      !parent ||
+      same(parent, head.final_hash) ||
+      head.final_height === 0 ||
+      head.final_height >= height
+    )
+      return;
 
-		const last = await this.certifiedBlock(node, head.final_height);
-		verify(last.height === head.final_height, "another block");
-		if (latest > 0 && latest < last.time && last.time <= Date.now())
-			restored.add(hex(node.key));
-		if (last.height === height - 1 ? !same(last.hash, parent) :
-			this.members.includeHonest(restored.size))
-			throw otherHistory(last.height);
-	}
+    const last = await this.certifiedBlock(node, head.final_height);
+    verify(last.height === head.final_height, "another block");
+    if (latest > 0 && latest < last.time && last.time <= Date.now())
+      restored.add(hex(node.key));
+    if (
+      last.height === height - 1
+        ? !same(last.hash, parent)
+        : this.members.includeHonest(restored.size)
+    )
+      throw otherHistory(last.height);
+  }
 
-	// Return some blocks from a place on. Each has the hash of the one before, so
-	// the certificate of the last one proves all.
-	async nextBlocks(node, place) {
-		const { height } = place;
-		const answer = await this.links.ask(node, "next_query", "blocks",
-			{ from: height, blocks_max: 256, wait: WAIT_MS });
-		const blocks = answer.blocks.map((data) => openBlock(this.genesis, data));
-		if (blocks.length === 0) {
-			await this.#checkEnd(node, place);
-			return [];
-		}
+  // Return some blocks from a place on. Each has the hash of the one before, so
+  // the certificate of the last one proves all.
+  async nextBlocks(node, place) {
+    const {height} = place;
+    const answer = await this.links.ask(node, "next_query", "blocks", {
+      from: height,
+      blocks_max: 256,
+      wait: WAIT_MS,
+    });
+    const blocks = answer.blocks.map((data) => openBlock(this.genesis, data));
+    if (blocks.length === 0) {
+      await this.#checkEnd(node, place);
+      return [];
+    }
 
-		verify(blocks.every((block, i) => i === 0 ? block.height === height :
-			same(block.parent, blocks[i - 1].hash)),
-		"blocks that do not follow each other");
-		const statement = await this.certifiedStatement(node, blocks.at(-1).height);
-		verify(same(statement.hash, blocks.at(-1).hash),
-			"a block that the voters have not signed");
-		return blocks;
-	}
+    verify(
+      blocks.every((block, i) =>
+        i === 0
+          ? block.height === height
+          : same(block.parent, blocks[i - 1].hash),
+      ),
+      "blocks that do not follow each other",
+    );
+    const statement = await this.certifiedStatement(node, blocks.at(-1).height);
+    verify(
+      same(statement.hash, blocks.at(-1).hash),
+      "a block that the voters have not signed",
+    );
+    return blocks;
+  }
 
-	async *blocks(height, parent) {
-		for (let place = { height, parent, latest: 0, restored: new Set() }; ;) {
-			const blocks = await this.first(
-				(node) => this.nextBlocks(node, place), Infinity);
-			if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
-				this.#turn++; // so no node can hold blocks back
+  async *blocks(height, parent) {
+    for (let place = {height, parent, latest: 0, restored: new Set()}; ;) {
+      const blocks = await this.first(
+        (node) => this.nextBlocks(node, place),
+        Infinity,
+      );
+      if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
+        this.#turn++; // so no node can hold blocks back
 
-			for (const block of blocks) {
-				if (place.parent && !same(place.parent, block.parent))
-					throw otherHistory(place.height - 1);
-				if (block.height > this.members.height && changeIn(block))
-					this.#hasSeenChange = true;
-				place = { height: place.height + 1, parent: block.hash,
-					latest: Math.max(place.latest, block.time), restored: new Set() };
-				yield block;
-			}
-		}
-	}
+      for (const block of blocks) {
+        if (place.parent && !same(place.parent, block.parent))
+          throw otherHistory(place.height - 1);
+        if (block.height > this.members.height && changeIn(block))
+          this.#hasSeenChange = true;
+        place = {
+          height: place.height + 1,
+          parent: block.hash,
+          latest: Math.max(place.latest, block.time),
+          restored: new Set(),
+        };
+        yield block;
+      }
+    }
+  }
 }

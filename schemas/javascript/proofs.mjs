@@ -2,11 +2,18 @@
 //
 // A header proves all that these functions check. members.mjs checks that the
 // voters have signed the header.
-import { verify } from "./errors.mjs";
-import { h } from "./keys.mjs";
-import { decode, hex, openDetails, operations, pack, refusal, same }
-	from "./messages.mjs";
-import { reservationOf } from "./values.mjs";
+import {verify} from "./errors.mjs";
+import {h} from "./keys.mjs";
+import {
+  decode,
+  hex,
+  openDetails,
+  operations,
+  pack,
+  refusal,
+  same,
+} from "./messages.mjs";
+import {reservationOf} from "./values.mjs";
 
 const SET_LEAVES_MAX = 7; // a larger set of reservations is split
 const NOTHING = new Uint8Array();
@@ -16,115 +23,161 @@ const leafOf = (item) => h(Buffer.of(0), item);
 // ---- blocks ----
 
 function merkleRoot(items) {
-	let nodes = items.map(leafOf);
-	while (nodes.length > 1) // the last one of an odd number moves up as it is
-		nodes = nodes.flatMap((node, i) => i % 2 ? [] : [i + 1 < nodes.length ?
-			h(Buffer.of(1), node, nodes[i + 1]) : node]);
-	return nodes[0] ?? h();
+  let nodes = items.map(leafOf);
+  while (nodes.length > 1)
+    // the last one of an odd number moves up as it is
+    nodes = nodes.flatMap((node, i) =>
+      i % 2
+        ? []
+        : [i + 1 < nodes.length ? h(Buffer.of(1), node, nodes[i + 1]) : node],
+    );
+  return nodes[0] ?? h();
 }
 
 // Return the fields of a header, and its `hash`.
 export function openHeader(genesis, data) {
-	const header = decode("header", data);
-	verify(same(header.network, genesis.network) &&
-		header.chain === genesis.chain, "a block of another chain");
-	return { ...header, hash: h(data) };
+  const header = decode("header", data);
+  verify(
+    same(header.network, genesis.network) && header.chain === genesis.chain,
+    "a block of another chain",
+  );
+  return {...header, hash: h(data)};
 }
 
 // Return the fields of a block and of its header, and its `hash`.
 export function openBlock(genesis, data) {
-	const block = decode("block", data);
-	const header = openHeader(genesis, block.header);
-	for (const [items, root] of [["txs", "tx_root"], ["receipts", "receipt_root"]])
-		verify(same(merkleRoot(block[items]), header[root]),
-			`a block whose ${items} are not its header's`);
-	return { ...block, ...header };
+  const block = decode("block", data);
+  const header = openHeader(genesis, block.header);
+  for (const [items, root] of [
+    ["txs", "tx_root"],
+    ["receipts", "receipt_root"],
+  ])
+    verify(
+      same(merkleRoot(block[items]), header[root]),
+      `a block whose ${items} are not its header's`,
+    );
+  return {...block, ...header};
 }
 
 // Anybody can put any bytes into an operation. It is refused then, and its name
 // here is "unknown".
-function openOperation({ kind, body }) {
-	try {
-		const rule = operations.get(kind);
-		return { name: rule.slice("op_".length), fields: decode(rule, body) };
-	} catch {
-		return { name: "unknown", fields: {} };
-	}
+function openOperation({kind, body}) {
+  try {
+    const rule = operations.get(kind);
+    return {name: rule.slice("op_".length), fields: decode(rule, body)};
+  } catch {
+    return {name: "unknown", fields: {}};
+  }
 }
 
 function operationOf(wallet, op, result) {
-	const { name, fields } = openOperation(op);
-	const code = refusal(result.code), details = openDetails(result.details);
-	const isNew = code === "granted" && ["reserve", "reservation"].includes(name);
-	return { name, fields, code, details, reservationId: hex(result.reservation),
-		reservation: !isNew ? null : reservationOf(
-			{ ...details, id: result.reservation, operator_key: wallet }) };
+  const {name, fields} = openOperation(op);
+  const code = refusal(result.code),
+    details = openDetails(result.details);
+  const isNew = code === "granted" && ["reserve", "reservation"].includes(name);
+  return {
+    name,
+    fields,
+    code,
+    details,
+    reservationId: hex(result.reservation),
+    reservation: !isNew
+      ? null
+      : reservationOf({
+          ...details,
+          id: result.reservation,
+          operator_key: wallet,
+        }),
+  };
 }
 
 export function transactionOf(signed, encodedReceipt) {
-	const { body } = decode("envelope", signed);
-	const tx = decode("tx", body), receipt = decode("receipt", encodedReceipt);
-	const notRun = { code: receipt.code, reservation: NOTHING, details: NOTHING };
-	return { id: hex(tx.id), hash: hex(h(body)), wallet: hex(tx.wallet),
-		code: refusal(receipt.code), operations: tx.ops.map(
-			(op, i) => operationOf(tx.wallet, op, receipt.ops[i] ?? notRun)) };
+  const {body} = decode("envelope", signed);
+  const tx = decode("tx", body),
+    receipt = decode("receipt", encodedReceipt);
+  const notRun = {code: receipt.code, reservation: NOTHING, details: NOTHING};
+  return {
+    id: hex(tx.id),
+    hash: hex(h(body)),
+    wallet: hex(tx.wallet),
+    code: refusal(receipt.code),
+    operations: tx.ops.map((op, i) =>
+      operationOf(tx.wallet, op, receipt.ops[i] ?? notRun),
+    ),
+  };
 }
 
 export const blockOf = (block) => ({
-	height: block.height, hash: hex(block.hash), parent: hex(block.parent),
-	time: new Date(block.time), proposer: hex(block.proposer),
-	transactions: block.txs.map((tx, i) => transactionOf(tx, block.receipts[i])),
+  height: block.height,
+  hash: hex(block.hash),
+  parent: hex(block.parent),
+  time: new Date(block.time),
+  proposer: hex(block.proposer),
+  transactions: block.txs.map((tx, i) => transactionOf(tx, block.receipts[i])),
 });
 
 // ---- the state of a port ----
 
 // Return the root of a tree over all ports, from a leaf and its path.
-function climb(node, { index, count }, path) {
-	verify(index < count, "a proof of a port that does not exist");
-	while (count > 1) {
-		verify(path.length >= 3, "a proof whose path is too short");
-		node = h(...path.slice(0, index % 4), node, ...path.slice(index % 4, 3));
-		[index, count, path] = [index >> 2, (count + 3) >> 2, path.slice(3)];
-	}
-	verify(path.length === 0, "a proof whose path is too long");
-	return node;
+function climb(node, {index, count}, path) {
+  verify(index < count, "a proof of a port that does not exist");
+  while (count > 1) {
+    verify(path.length >= 3, "a proof whose path is too short");
+    node = h(...path.slice(0, index % 4), node, ...path.slice(index % 4, 3));
+    [index, count, path] = [index >> 2, (count + 3) >> 2, path.slice(3)];
+  }
+  verify(path.length === 0, "a proof whose path is too long");
+  return node;
 }
 
 export function stateRoot(proof) {
-	const count = Buffer.alloc(4);
-	count.writeUInt32BE(proof.count);
-	return h(Buffer.from("perch/state"), count,
-		climb(leafOf(proof.port), proof, proof.path),
-		climb(proof.live, proof, proof.live_path),
-		proof.rest, pack("record_rekeys", proof.rekeys));
+  const count = Buffer.alloc(4);
+  count.writeUInt32BE(proof.count);
+  return h(
+    Buffer.from("perch/state"),
+    count,
+    climb(leafOf(proof.port), proof, proof.path),
+    climb(proof.live, proof, proof.live_path),
+    proof.rest,
+    pack("record_rekeys", proof.rekeys),
+  );
 }
 
 // Each `start` is a BigInt, because operators on bits cut a Number to 32 bits.
 function setHash(leaves) {
-	if (leaves.length === 0) return Buffer.alloc(32);
-	const spread = leaves[0].start ^ leaves.at(-1).start;
-	if (leaves.length <= SET_LEAVES_MAX || spread === 0n)
-		return h(Buffer.of(2), ...leaves.map((leaf) => leaf.hash));
-	const shift = BigInt((spread.toString(2).length - 1) & ~1);
-	return h(...[0n, 1n, 2n, 3n].map((part) => setHash(
-		leaves.filter((leaf) => (leaf.start >> shift & 3n) === part))));
+  if (leaves.length === 0) return Buffer.alloc(32);
+  const spread = leaves[0].start ^ leaves.at(-1).start;
+  if (leaves.length <= SET_LEAVES_MAX || spread === 0n)
+    return h(Buffer.of(2), ...leaves.map((leaf) => leaf.hash));
+  const shift = BigInt((spread.toString(2).length - 1) & ~1);
+  return h(
+    ...[0n, 1n, 2n, 3n].map((part) =>
+      setHash(leaves.filter((leaf) => ((leaf.start >> shift) & 3n) === part)),
+    ),
+  );
 }
 
 // Return the key of an operator, as the port's hash still has it.
 function hashedKey(proof, key) {
-	for (const rekey of [...proof.rekeys.keys].reverse()) {
-		if (rekey.from_port > proof.index) continue;
-		if (same(key, rekey.key)) key = rekey.former;
-		else if (same(key, rekey.former)) key = rekey.key;
-	}
-	return key;
+  for (const rekey of [...proof.rekeys.keys].reverse()) {
+    if (rekey.from_port > proof.index) continue;
+    if (same(key, rekey.key)) key = rekey.former;
+    else if (same(key, rekey.former)) key = rekey.key;
+  }
+  return key;
 }
 
 // Return the value that `live` of a proof has for these reservations. They are
 // in order of start, then of id.
 export const liveHash = (proof, reservations) =>
-	setHash(reservations.map((record) => ({
-		start: BigInt(record.start),
-		hash: leafOf(pack("record_reservation", { ...record,
-			operator_key: hashedKey(proof, record.operator_key) })),
-	})));
+  setHash(
+    reservations.map((record) => ({
+      start: BigInt(record.start),
+      hash: leafOf(
+        pack("record_reservation", {
+          ...record,
+          operator_key: hashedKey(proof, record.operator_key),
+        }),
+      ),
+    })),
+  );

@@ -1,59 +1,84 @@
 // Convert the values of index.d.ts to their forms on the wire, and back.
-import { hex, must, refuseUnknown, states } from "./messages.mjs";
+import {hex, must, refuseUnknown, states} from "./messages.mjs";
 
 // ---- to the wire ----
 
 // Return an object of options. A mistyped name would be ignored otherwise, and
 // the caller could lose a transaction's file or a limit.
 export function optionsOf(name, options, ...known) {
-	if (Object(options) !== options || Array.isArray(options))
-		throw new TypeError(`${name}: not an object with ${known.join(", ")}`);
-	refuseUnknown(known, options);
-	return options;
+  if (Object(options) !== options || Array.isArray(options))
+    throw new TypeError(`${name}: not an object with ${known.join(", ")}`);
+  refuseUnknown(known, options);
+  return options;
 }
 
 export function msOf(name, time) {
-	if (!(time instanceof Date) || Number.isNaN(time.getTime()))
-		throw new TypeError(
-			`${name}: ${String(time).slice(0, 60)}, not a valid Date`);
-	return time.getTime();
+  if (!(time instanceof Date) || Number.isNaN(time.getTime()))
+    throw new TypeError(
+      `${name}: ${String(time).slice(0, 60)}, not a valid Date`,
+    );
+  return time.getTime();
 }
 
 export function windowOf(start, end) {
-	const window = { start: msOf("start", start), end: msOf("end", end) };
-	must(window.start < window.end, "the end is not after the start");
-	return window;
+  const window = {start: msOf("start", start), end: msOf("end", end)};
+  must(window.start < window.end, "the end is not after the start");
+  return window;
 }
 
 // Return the fields of op_reserve that limit its price.
 export function limitsOf(price) {
-	if (price === undefined || price === null) return {};
-	const { amount, currency, hourly = 0, noticeMs = 0 } = optionsOf(
-		"priceMax", price, "amount", "currency", "hourly", "noticeMs");
-	// To the ledger, this amount means any price in any currency.
-	must(amount !== 10 ** 12, "the highest price must be below 10 ** 12");
-	return { price_max: amount, hourly_max: hourly, currency,
-		notice_max: noticeMs };
+  if (price === undefined || price === null) return {};
+  const {
+    amount,
+    currency,
+    hourly = 0,
+    noticeMs = 0,
+  } = optionsOf("priceMax", price, "amount", "currency", "hourly", "noticeMs");
+  // To the ledger, this amount means any price in any currency.
+  must(amount !== 10 ** 12, "the highest price must be below 10 ** 12");
+  return {
+    price_max: amount,
+    hourly_max: hourly,
+    currency,
+    notice_max: noticeMs,
+  };
 }
 
 // ---- from the wire ----
 
-export const slotOf = ({ pad, start, end }) =>
-	({ pad, start: new Date(start), end: new Date(end) });
+export const slotOf = ({pad, start, end}) => ({
+  pad,
+  start: new Date(start),
+  end: new Date(end),
+});
 
-export const conflictOf = (fields) => ({ ...slotOf(fields),
-	id: hex(fields.reservation), operator: fields.operator_name });
+export const conflictOf = (fields) => ({
+  ...slotOf(fields),
+  id: hex(fields.reservation),
+  operator: fields.operator_name,
+});
 
-export const quoteOf = ({ price, currency, hourly, notice }) =>
-	({ amount: price, currency, hourly, noticeMs: notice });
+export const quoteOf = ({price, currency, hourly, notice}) => ({
+  amount: price,
+  currency,
+  hourly,
+  noticeMs: notice,
+});
 
 // Convert a record_reservation, or the details of a granted one with its `id`
 // and `operator_key`.
 export function reservationOf(record) {
-	const { price = 0, currency = "" } = record.terms?.[0]?.rate[0] ?? record;
-	return { id: hex(record.id), port: record.port, ...slotOf(record),
-		state: states[record.state] ?? "unknown",
-		operator: hex(record.operator_key), price, currency,
-		asked: record.asked ? new Date(record.asked) : null,
-		parked: states[record.state] === "occupied" && record.until !== 0 };
+  const {price = 0, currency = ""} = record.terms?.[0]?.rate[0] ?? record;
+  return {
+    id: hex(record.id),
+    port: record.port,
+    ...slotOf(record),
+    state: states[record.state] ?? "unknown",
+    operator: hex(record.operator_key),
+    price,
+    currency,
+    asked: record.asked ? new Date(record.asked) : null,
+    parked: states[record.state] === "occupied" && record.until !== 0,
+  };
 }

@@ -2,114 +2,173 @@
 //
 // usage: node client.mjs CLUSTER_DIRECTORY
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { Client, aircraftId } from "perch-client";
-import { readGenesis } from "./node_modules/perch-client/genesis.mjs";
-import { decode } from "./node_modules/perch-client/messages.mjs";
+import {existsSync, readFileSync, writeFileSync} from "node:fs";
+import {Client, aircraftId} from "perch-client";
+import {readGenesis} from "./node_modules/perch-client/genesis.mjs";
+import {decode} from "./node_modules/perch-client/messages.mjs";
 
-const directory = process.argv[2], file = `${directory}/javascript.tx`;
+const directory = process.argv[2],
+  file = `${directory}/javascript.tx`;
 const json = (name) => JSON.parse(readFileSync(`${directory}/${name}.json`));
-const { genesis, evaluator } = json("cluster");
-const client = new Client(genesis, { key: `${directory}/keys/bob.key`,
-	evaluator: `${evaluator.key}@${evaluator.request}` });
-const now = Date.now(), at = (minutes) => new Date(now + 60000 * minutes);
-const errorOf = (call) => call.then(() => assert.fail("no error"), (error) => error);
+const {genesis, evaluator} = json("cluster");
+const client = new Client(genesis, {
+  key: `${directory}/keys/bob.key`,
+  evaluator: `${evaluator.key}@${evaluator.request}`,
+});
+const now = Date.now(),
+  at = (minutes) => new Date(now + 60000 * minutes);
+const errorOf = (call) =>
+  call.then(
+    () => assert.fail("no error"),
+    (error) => error,
+  );
 
 // The reader of the genesis agrees with the nodes.
-const { nodes, voters } = readGenesis(genesis);
-assert.deepEqual(nodes.map(({ name, key, request }) => [name, key.toString("hex"),
-	request, voters.includes(key.toString("hex"))]).sort(), json("nodes").sort());
+const {nodes, voters} = readGenesis(genesis);
+assert.deepEqual(
+  nodes
+    .map(({name, key, request}) => [
+      name,
+      key.toString("hex"),
+      request,
+      voters.includes(key.toString("hex")),
+    ])
+    .sort(),
+  json("nodes").sort(),
+);
 
 // Many requests wait at the same time, and each gets its own answer.
 const ports = ["haneda", "naha", "kansai"];
-await Promise.all(Array.from({ length: 12 }, async (_, i) => {
-	const port = ports[i % 3];
-	assert.equal((await client.ask("timetable", { port })).port.name, port);
-	const found = await client.inquire({ port, start: at(0), end: at(1500) });
-	assert.equal(found.reservations.length, [0, 1, 70][i % 3]);
-}));
+await Promise.all(
+  Array.from({length: 12}, async (_, i) => {
+    const port = ports[i % 3];
+    assert.equal((await client.ask("timetable", {port})).port.name, port);
+    const found = await client.inquire({port, start: at(0), end: at(1500)});
+    assert.equal(found.reservations.length, [0, 1, 70][i % 3]);
+  }),
+);
 
 // Each spelling names an aircraft that alice has registered.
 for (const row of json("ids")) {
-	for (const aircraft of row) {
-		assert.equal(aircraftId(aircraft), row.at(-1));
-		assert.equal((await client.ask("aircraft", { aircraft })).name, "alice");
-	}
-	await assert.rejects(client.submit([["register_aircraft", { aircraft: row[0],
-		party: Buffer.from(client.key, "hex") }]]), { code: "aircraft_taken" });
+  for (const aircraft of row) {
+    assert.equal(aircraftId(aircraft), row.at(-1));
+    assert.equal((await client.ask("aircraft", {aircraft})).name, "alice");
+  }
+  await assert.rejects(
+    client.submit([
+      [
+        "register_aircraft",
+        {aircraft: row[0], party: Buffer.from(client.key, "hex")},
+      ],
+    ]),
+    {code: "aircraft_taken"},
+  );
 }
 
 // A wrong value is named before the file is written.
-const slot = { port: "haneda", pad: "B", start: at(10), end: at(11) };
+const slot = {port: "haneda", pad: "B", start: at(10), end: at(11)};
 for (const [wrong, message] of [
-	[{ start: now }, /^start: .*not a valid Date/],
-	[{ start: new Date(NaN) }, /^start: .*not a valid Date/],
-	[{ port: "x".repeat(33) }, /^port: 33 bytes, not 1 to 32/],
-	[{ port: "\ud800" }, /^port: "\\ud800" has half a character/],
-	[{ aircraft: "J\u041001" }, /^aircraft: .*not 1 to 32 letters/],
-	[{ priceMax: { amount: 0.5, currency: "JPY" } }, /not an integer/],
-	[{ priceMax: { amount: 10 ** 12, currency: "JPY" } }, /must be below/],
-	[{ file: "" }, /not a path/],
-	[{ prot: "naha" }, /^no field prot/]])
-	await assert.rejects(client.reserve({ ...slot, file, ...wrong }), { message });
-await assert.rejects(client.submit([["dive", {}]], { file }), /no message op_dive/);
-await assert.rejects(client.submit(["reserve", {}], { file }), /\[name, fields\]/);
+  [{start: now}, /^start: .*not a valid Date/],
+  [{start: new Date(NaN)}, /^start: .*not a valid Date/],
+  [{port: "x".repeat(33)}, /^port: 33 bytes, not 1 to 32/],
+  [{port: "\ud800"}, /^port: "\\ud800" has half a character/],
+  [{aircraft: "J\u041001"}, /^aircraft: .*not 1 to 32 letters/],
+  [{priceMax: {amount: 0.5, currency: "JPY"}}, /not an integer/],
+  [{priceMax: {amount: 10 ** 12, currency: "JPY"}}, /must be below/],
+  [{file: ""}, /not a path/],
+  [{prot: "naha"}, /^no field prot/],
+])
+  await assert.rejects(client.reserve({...slot, file, ...wrong}), {message});
+await assert.rejects(
+  client.submit([["dive", {}]], {file}),
+  /no message op_dive/,
+);
+await assert.rejects(
+  client.submit(["reserve", {}], {file}),
+  /\[name, fields\]/,
+);
 assert(!existsSync(file));
 
 // Several callers that use the same file send one transaction.
-const results = await Promise.all(Array.from({ length: 5 },
-	() => client.reserve({ ...slot, file })));
-const [{ reservation }] = await client.resume(file);
+const results = await Promise.all(
+  Array.from({length: 5}, () => client.reserve({...slot, file})),
+);
+const [{reservation}] = await client.resume(file);
 for (const each of results) assert.deepEqual(each, reservation);
-await assert.rejects(client.reserve({ ...slot, pad: "A", file }),
-	/has another transaction/);
+await assert.rejects(
+  client.reserve({...slot, pad: "A", file}),
+  /has another transaction/,
+);
 writeFileSync(file, "junk");
 await assert.rejects(client.resume(file), /has no valid transaction/);
 const taken = await errorOf(client.reserve(slot));
-assert.deepEqual([taken.code, taken.conflicts[0].id, taken.free.length > 0],
-	["slot_taken", reservation.id, true]);
+assert.deepEqual(
+  [taken.code, taken.conflicts[0].id, taken.free.length > 0],
+  ["slot_taken", reservation.id, true],
+);
 
-const flight = await client.fly({ aircraft: "JA78",
-	departure: { port: "haneda", pad: "A", start: at(100) },
-	arrival: { port: "kansai", pad: "A", start: at(160) } });
-const window = { port: "kansai", start: at(160), end: at(161) };
+const flight = await client.fly({
+  aircraft: "JA78",
+  departure: {port: "haneda", pad: "A", start: at(100)},
+  arrival: {port: "kansai", pad: "A", start: at(160)},
+});
+const window = {port: "kansai", start: at(160), end: at(161)};
 const busy = await client.inquire(window);
-assert.deepEqual([busy.reservations, busy.free.includes("A")],
-	[[flight.arrival], false]);
-const flyOn = (pad) => client.fly({ aircraft: "JA78", after: flight.arrival,
-	departure: { port: "kansai", pad, start: at(190) },
-	arrival: { port: "haneda", pad: "A", start: at(220) } });
-const stop = { port: "kansai", start: at(180), end: at(181) };
+assert.deepEqual(
+  [busy.reservations, busy.free.includes("A")],
+  [[flight.arrival], false],
+);
+const flyOn = (pad) =>
+  client.fly({
+    aircraft: "JA78",
+    after: flight.arrival,
+    departure: {port: "kansai", pad, start: at(190)},
+    arrival: {port: "haneda", pad: "A", start: at(220)},
+  });
+const stop = {port: "kansai", start: at(180), end: at(181)};
 await assert.rejects(flyOn("B"), /lands on kansai\/A/);
 const next = await flyOn("A");
 assert(!(await client.inquire(stop)).free.includes("A"));
-await client.cancel(next.departure, { after: flight.arrival });
+await client.cancel(next.departure, {after: flight.arrival});
 assert((await client.inquire(stop)).free.includes("A"));
 
 // A request is open until it is aborted, and shows the refusal of the port's `clear`.
-const haneda = new Client(genesis, { key: `${directory}/keys/haneda.key` });
+const haneda = new Client(genesis, {key: `${directory}/keys/haneda.key`});
 const reason = async () => (await client.requestStatus(flight.departure)).code;
-const request = { reservation: Buffer.from(flight.departure.id, "hex"), nonce: 1 };
-await client.submit([["request_clearance", request]], { file: `${file}.request` });
-assert(decode("tx", decode("envelope", readFileSync(`${file}.request`)).body)
-	.valid_until > Date.now() + 10000);
+const request = {
+  reservation: Buffer.from(flight.departure.id, "hex"),
+  nonce: 1,
+};
+await client.submit([["request_clearance", request]], {
+  file: `${file}.request`,
+});
+assert(
+  decode("tx", decode("envelope", readFileSync(`${file}.request`)).body)
+    .valid_until >
+    Date.now() + 10000,
+);
 assert.equal(await reason(), "waiting");
-await errorOf(haneda.submit([["clear", { ...request, movement: 1 }]]));
+await errorOf(haneda.submit([["clear", {...request, movement: 1}]]));
 assert.equal(await reason(), "window");
-assert.deepEqual(await client.abort(flight.arrival), { mayStart: false });
+assert.deepEqual(await client.abort(flight.arrival), {mayStart: false});
 assert.equal(await reason(), "aborted");
-await assert.rejects(client.requestClearance(flight.departure, { now: true }),
-	{ code: "too_early" });
-await assert.rejects(client.endFlight(flight.arrival), { code: "state" });
-await assert.rejects(haneda.parked({ port: "haneda", pad: "A", aircraft: "JA78" }),
-	{ code: "state" });
-await haneda.vacated({ port: "haneda", pad: "A" });
+await assert.rejects(client.requestClearance(flight.departure, {now: true}), {
+  code: "too_early",
+});
+await assert.rejects(client.endFlight(flight.arrival), {code: "state"});
+await assert.rejects(
+  haneda.parked({port: "haneda", pad: "A", aircraft: "JA78"}),
+  {code: "state"},
+);
+await haneda.vacated({port: "haneda", pad: "A"});
 haneda.close();
 
 // With a slow clock, only the request to land gets through.
 const trueNow = Date.now;
 Date.now = () => trueNow() - 15000;
-await assert.rejects(client.requestClearance(flight.departure), { code: "expired" });
+await assert.rejects(client.requestClearance(flight.departure), {
+  code: "expired",
+});
 await client.requestClearance(flight.arrival);
 Date.now = trueNow;
 
@@ -119,12 +178,20 @@ assert.equal(await reason(), "ended");
 assert((await client.inquire(window)).free.includes("A"));
 
 // clients.py has given naha a rule and a price.
-const reserve = (minutes, priceMax) => client.reserve(
-	{ port: "naha", pad: "A", start: at(10), end: at(10 + minutes), priceMax });
-const { code, details } = await errorOf(reserve(6));
-assert.deepEqual([code, details.rule, details.text_ja],
-	["port_rule", "short", "長すぎます"]);
-const { quote } = await errorOf(reserve(5));
-await assert.rejects(reserve(5, { ...quote, amount: 99 }), { code: "price" });
+const reserve = (minutes, priceMax) =>
+  client.reserve({
+    port: "naha",
+    pad: "A",
+    start: at(10),
+    end: at(10 + minutes),
+    priceMax,
+  });
+const {code, details} = await errorOf(reserve(6));
+assert.deepEqual(
+  [code, details.rule, details.text_ja],
+  ["port_rule", "short", "長すぎます"],
+);
+const {quote} = await errorOf(reserve(5));
+await assert.rejects(reserve(5, {...quote, amount: 99}), {code: "price"});
 assert.equal((await reserve(5, quote)).price, 100);
 client.close();

@@ -12,25 +12,37 @@
 // A go-around is accepted and not flown, as in a multicopter. After the line
 // "ardupilot", it is "unsupported". Version 1 with a passphrase is an ArduPilot
 // with a new key: it begins to sign when it gets a signed frame.
-const dgram = require('dgram');
-const readline = require('readline');
-const { PassThrough } = require('stream');
+const dgram = require("dgram");
+const readline = require("readline");
+const {PassThrough} = require("stream");
 const {
-  MavLinkProtocolV1, MavLinkProtocolV2, MavLinkPacketSignature,
-  MavLinkPacketSplitter, MavLinkPacketParser, common, minimal,
-} = require('node-mavlink');
+  MavLinkProtocolV1,
+  MavLinkProtocolV2,
+  MavLinkPacketSignature,
+  MavLinkPacketSplitter,
+  MavLinkPacketParser,
+  common,
+  minimal,
+} = require("node-mavlink");
 
 const address = process.argv[2];
 const [port, system, authoriser, version] = process.argv.slice(3).map(Number);
 const key = process.argv[7] && MavLinkPacketSignature.key(process.argv[7]);
-const second = new MavLinkProtocolV2(system, 1, key ? MavLinkProtocolV2.IFLAG_SIGNED : 0);
+const second = new MavLinkProtocolV2(
+  system,
+  1,
+  key ? MavLinkProtocolV2.IFLAG_SIGNED : 0,
+);
 let protocol = version === 1 ? new MavLinkProtocolV1(system, 1) : second;
 let goAround = common.MavResult.ACCEPTED;
-const registry = { ...minimal.REGISTRY, ...common.REGISTRY };
-const socket = dgram.createSocket(address.includes(':') ? 'udp6' : 'udp4');
+const registry = {...minimal.REGISTRY, ...common.REGISTRY};
+const socket = dgram.createSocket(address.includes(":") ? "udp6" : "udp4");
 const input = new PassThrough();
-const states = { ground: 1, air: 2, takeoff: 3, landing: 4 };
-let landed = 1, silent = false, sequence = 0, signedAt = 0;
+const states = {ground: 1, air: 2, takeoff: 3, landing: 4};
+let landed = 1,
+  silent = false,
+  sequence = 0,
+  signedAt = 0;
 
 function send(message) {
   let bytes = protocol.serialize(message, sequence++ % 256);
@@ -69,26 +81,41 @@ function answer(command) {
   send(ack);
 }
 
-input.pipe(new MavLinkPacketSplitter()).pipe(new MavLinkPacketParser())
-  .on('data', (packet) => {
+input
+  .pipe(new MavLinkPacketSplitter())
+  .pipe(new MavLinkPacketParser())
+  .on("data", (packet) => {
     const type = registry[packet.header.msgid];
     const data = type && packet.protocol.data(packet.payload, type);
-    const signed = Boolean(key && packet.signature && packet.signature.matches(key));
+    const signed = Boolean(
+      key && packet.signature && packet.signature.matches(key),
+    );
     if (signed) protocol = second;
-    if (type === common.CommandLong && data.command === common.MavCmd.DO_GO_AROUND) answer(data.command);
-    console.log(JSON.stringify({
-      name: type ? type.MSG_NAME : packet.header.msgid,
-      system: packet.header.sysid, ...data, signed,
-    }));
+    if (
+      type === common.CommandLong &&
+      data.command === common.MavCmd.DO_GO_AROUND
+    )
+      answer(data.command);
+    console.log(
+      JSON.stringify({
+        name: type ? type.MSG_NAME : packet.header.msgid,
+        system: packet.header.sysid,
+        ...data,
+        signed,
+      }),
+    );
   });
-socket.on('message', (bytes) => input.write(bytes));
-socket.on('error', () => {}); // the controller may not listen yet
+socket.on("message", (bytes) => input.write(bytes));
+socket.on("error", () => {}); // the controller may not listen yet
 socket.connect(port, address, () => setInterval(speak, 100));
-readline.createInterface({ input: process.stdin }).on('line', (line) => {
-  if (line === 'arm') arm();
-  else if (line === 'echo') console.log('{"name": "echo"}');
-  else if (line === 'ardupilot') goAround = common.MavResult.UNSUPPORTED;
-  else if (line === 'silent') silent = true;
-  else if (line === 'speak') silent = false;
-  else landed = states[line];
-}).on('close', () => process.exit(0));
+readline
+  .createInterface({input: process.stdin})
+  .on("line", (line) => {
+    if (line === "arm") arm();
+    else if (line === "echo") console.log('{"name": "echo"}');
+    else if (line === "ardupilot") goAround = common.MavResult.UNSUPPORTED;
+    else if (line === "silent") silent = true;
+    else if (line === "speak") silent = false;
+    else landed = states[line];
+  })
+  .on("close", () => process.exit(0));

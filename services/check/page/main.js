@@ -40,8 +40,7 @@ function drawWords() {
 function drawResult() {
   clearTimeout(timer);
   $("result").hidden = given === null;
-  if (given === null)
-    return;
+  if (given === null) return;
 
   const now = Date.now();
   const result = verifier.checkClearance(given, {at: now}, settings.language);
@@ -51,7 +50,7 @@ function drawResult() {
 
   // Draw again when a second of the time that is left has passed.
   const left = (result.clearance?.until ?? 0) - now;
-  timer = setTimeout(drawResult, left > 0 && left % 1000 || 1000);
+  timer = setTimeout(drawResult, (left > 0 && left % 1000) || 1000);
 }
 
 function drawReading() {
@@ -59,7 +58,10 @@ function drawReading() {
   $("reading").hidden = !network.known;
   $("video").hidden = !isFilming;
   fill($("camera"), say(isFilming ? "check_stop" : "check_camera"));
-  fill($("progress"), search && say(isFilming ? "check_aim" : "check_searching"));
+  fill(
+    $("progress"),
+    search && say(isFilming ? "check_aim" : "check_searching"),
+  );
 }
 
 function drawNetwork() {
@@ -68,18 +70,36 @@ function drawNetwork() {
   $("members").hidden = !known;
   $("downloads").hidden = !location.protocol.startsWith("http");
   $("genesis").classList.toggle("primary", !known);
-  fill($("genesis").firstChild,
-    say(known ? "check_other_genesis" : "check_genesis"));
-  fill($("network-title"),
-    known ? say("check_network", known.name) : say("check_first"));
-  fill($("known"), !known ? el("p", {}, say("check_first_why")) : [
-    el("dl", {class: "facts"},
-      fact(say("check_id"), grouped(known.id), "hex"),
-      fact(say("check_voters"),
-        say(known.changed ? "check_voters_changed" : "check_voters_first",
-          known.voters.length, known.changed))),
-    el("p", {class: "note"}, say("check_compare")),
-    !isStored && el("p", {}, say("check_not_stored"))]);
+  fill(
+    $("genesis").firstChild,
+    say(known ? "check_other_genesis" : "check_genesis"),
+  );
+  fill(
+    $("network-title"),
+    known ? say("check_network", known.name) : say("check_first"),
+  );
+  fill(
+    $("known"),
+    !known
+      ? el("p", {}, say("check_first_why"))
+      : [
+          el(
+            "dl",
+            {class: "facts"},
+            fact(say("check_id"), grouped(known.id), "hex"),
+            fact(
+              say("check_voters"),
+              say(
+                known.changed ? "check_voters_changed" : "check_voters_first",
+                known.voters.length,
+                known.changed,
+              ),
+            ),
+          ),
+          el("p", {class: "note"}, say("check_compare")),
+          !isStored && el("p", {}, say("check_not_stored")),
+        ],
+  );
 }
 
 function draw() {
@@ -113,23 +133,26 @@ async function check(kind, find) {
   [search, given, problems] = [{kind, stop}, null, {}];
   draw();
 
-  let found = null, problem = "check_no_code";
+  let found = null,
+    problem = "check_no_code";
   try {
     found = await find(stop.signal);
   } catch {
     problem = kind === "camera" ? "check_no_camera" : "check_unreadable";
   }
-  if (stop.signal.aborted)
-    return;
+  if (stop.signal.aborted) return;
   [search, given] = [null, found];
   problems = found === null ? {"reading-problem": [problem]} : {};
   draw();
   showResult();
 }
 
-const checkFile = (file) => check("file", (signal) =>
-  file.type.startsWith("image/") ? reader.fromPicture(file, signal)
-    : bytesOf(file));
+const checkFile = (file) =>
+  check("file", (signal) =>
+    file.type.startsWith("image/")
+      ? reader.fromPicture(file, signal)
+      : bytesOf(file),
+  );
 
 function switchCamera() {
   if (search?.kind !== "camera")
@@ -149,17 +172,17 @@ async function changeNetwork(bytes, failed, action) {
     problems = {"network-problem": [failed, error.message]};
   }
   draw();
-  if (!problems["network-problem"])
-    showResult();
+  if (!problems["network-problem"]) showResult();
 }
 
 const useGenesis = (bytes) =>
   changeNetwork(bytes, "check_bad_genesis", network.setGenesis);
 
-const useMembers = (bytes) => changeNetwork(bytes, "check_bad_members", (file) => {
-  if (!network.addMembers(file))
-    problems = {"network-problem": ["check_no_news"]};
-});
+const useMembers = (bytes) =>
+  changeNetwork(bytes, "check_bad_members", (file) => {
+    if (!network.addMembers(file))
+      problems = {"network-problem": ["check_no_news"]};
+  });
 
 // ---- the start ----
 
@@ -167,25 +190,26 @@ function onFile(id, action) {
   $(id).onchange = () => {
     const [file] = $(id).files;
     $(id).value = ""; // so that the same file can be chosen again
-    if (file)
-      action(file);
+    if (file) action(file);
   };
 }
 
 function listen() {
   $("camera").onclick = switchCamera;
   onFile("clearance-file", checkFile);
-  $("use-clearance").onclick = () => check("text", () => $("clearance-text").value);
+  $("use-clearance").onclick = () =>
+    check("text", () => $("clearance-text").value);
   onFile("genesis-file", (file) => useGenesis(bytesOf(file)));
   onFile("members-file", (file) => useMembers(bytesOf(file)));
   // A copied text often loses its last newline, which is part of the id.
-  $("use-genesis").onclick = () => useGenesis(
-    new TextEncoder().encode($("genesis-text").value.replace(/\n?$/, "\n")));
+  $("use-genesis").onclick = () =>
+    useGenesis(
+      new TextEncoder().encode($("genesis-text").value.replace(/\n?$/, "\n")),
+    );
 
   // A phone stops the timers of a hidden page.
   document.addEventListener("visibilitychange", () => {
-    if (document.hidden && search?.kind === "camera")
-      stopSearch();
+    if (document.hidden && search?.kind === "camera") stopSearch();
     draw();
   });
 }
@@ -202,6 +226,8 @@ $("language").onclick = () => {
   draw();
 };
 draw();
-start().catch((error) => {
-  problems = {failure: ["check_old_browser", error.message]};
-}).then(draw);
+start()
+  .catch((error) => {
+    problems = {failure: ["check_old_browser", error.message]};
+  })
+  .then(draw);

@@ -4,7 +4,8 @@
 const STORED = "check-network";
 
 // localStorage holds texts: one character for each byte.
-const toText = (bytes) => Array.from(bytes, (c) => String.fromCharCode(c)).join("");
+const toText = (bytes) =>
+  Array.from(bytes, (c) => String.fromCharCode(c)).join("");
 const toBytes = (text) => Uint8Array.from(text, (c) => c.charCodeAt(0));
 
 // `known` is the result of setGenesis, or null without a genesis. `isStored` is
@@ -40,8 +41,7 @@ export function openNetwork(verifier) {
   function addMembers(bytes) {
     const before = network.known.changed;
     network.known = verifier.applyMembers(bytes);
-    if (network.known.changed === before)
-      return false;
+    if (network.known.changed === before) return false;
     files.members += toText(bytes); // the verifier skips repeated changes
     store();
     return true;

@@ -6,8 +6,13 @@ import {instantiate} from "../../web/page/common/verifier.js";
 // tried in several sizes: its longer side, in pixels.
 const SIDES = [1400, 900, 2000, 600, 2800];
 const CAMERA_SIDES = [1920, 1100];
-const CAMERA = {video: {facingMode: "environment", width: {ideal: 1920},
-  height: {ideal: 1080}}};
+const CAMERA = {
+  video: {
+    facingMode: "environment",
+    width: {ideal: 1920},
+    height: {ideal: 1080},
+  },
+};
 const PAUSE_MS = 50; // between two tries, so that the page stays responsive
 
 const pause = () => new Promise((done) => setTimeout(done, PAUSE_MS));
@@ -49,7 +54,8 @@ export function createReader(module) {
       const room = zbar.picture_room(width, height);
       new Uint8Array(zbar.memory.buffer, room).set(data);
       const size = zbar.picture_read(width, height);
-      return size > 0 ? new Uint8Array(zbar.memory.buffer, room, size).slice()
+      return size > 0
+        ? new Uint8Array(zbar.memory.buffer, room, size).slice()
         : null;
     } catch {
       zbar = null; // after a trap, the next picture gets a new instance
@@ -60,14 +66,15 @@ export function createReader(module) {
   async function fromPicture(file, signal) {
     const image = await imageOf(file);
     // An SVG may have no size.
-    const width = image.naturalWidth || 1, height = image.naturalHeight || 1;
+    const width = image.naturalWidth || 1,
+      height = image.naturalHeight || 1;
     const own = Math.max(width, height);
     for (const side of own < SIDES.at(-1) ? [own, ...SIDES] : SIDES) {
       await pause();
-      const code = signal.aborted ? null
+      const code = signal.aborted
+        ? null
         : await read(pixelsOf(image, width, height, side));
-      if (code || signal.aborted)
-        return code;
+      if (code || signal.aborted) return code;
     }
     return null;
   }
@@ -80,12 +87,16 @@ export function createReader(module) {
         await video.play();
       }
       for (let tries = 0; !signal.aborted; tries++) {
-        if (!stream.active)
-          throw new Error("the camera has ended");
-        const code = await read(pixelsOf(video, video.videoWidth || 1,
-          video.videoHeight || 1, CAMERA_SIDES[tries % CAMERA_SIDES.length]));
-        if (code)
-          return code;
+        if (!stream.active) throw new Error("the camera has ended");
+        const code = await read(
+          pixelsOf(
+            video,
+            video.videoWidth || 1,
+            video.videoHeight || 1,
+            CAMERA_SIDES[tries % CAMERA_SIDES.length],
+          ),
+        );
+        if (code) return code;
         await pause();
       }
       return null;

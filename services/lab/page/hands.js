@@ -11,28 +11,43 @@ const find = (name) => document.getElementById(name);
 const faultyLimit = (nodes) => Math.floor((nodes - 1) / 3);
 
 // Return the click that cuts some nodes off from all others, and from etcd.
-export const isolation = (view, names) => `cut.${names.join("")}.${view.nodes
-  .map((node) => node.node).filter((name) => !names.includes(name)).join("")}Z`;
+export const isolation = (view, names) =>
+  `cut.${names.join("")}.${view.nodes
+    .map((node) => node.node)
+    .filter((name) => !names.includes(name))
+    .join("")}Z`;
 
 // Return the commands for nodes.js and sheets.js.
 export const createCommands = (player) => ({
   click: player.click,
   cut: (a, b) => player.click(`cut.${a}.${b}`),
   join: (a, b) => player.click(`join.${a}.${b}`),
-  isolate: (names) => names.length > 0 &&
-    player.click(isolation(player.views[0], names)),
+  isolate: (names) =>
+    names.length > 0 && player.click(isolation(player.views[0], names)),
   kill: (name) => player.click("kill." + name),
   restart: (name) => player.click("restart." + name),
   // The simulator's checkers need one node that has never lied.
-  mayLie: (name) => player.views[0].nodes.some(({node}) => node !== name &&
-    !player.run.do.some((click) => timeOf(click) <= player.run.at &&
-      click.includes(`.lie.${node}.`) && !click.endsWith(".no"))),
+  mayLie: (name) =>
+    player.views[0].nodes.some(
+      ({node}) =>
+        node !== name &&
+        !player.run.do.some(
+          (click) =>
+            timeOf(click) <= player.run.at &&
+            click.includes(`.lie.${node}.`) &&
+            !click.endsWith(".no"),
+        ),
+    ),
 });
 
 // Fill a <select>. A link may have a value that the list does not offer.
 export function offer(name, values, value, text = String) {
-  fill(find(name), [...new Set([...values, value].map(String))]
-    .map((one) => el("option", {value: one}, text(one))));
+  fill(
+    find(name),
+    [...new Set([...values, value].map(String))].map((one) =>
+      el("option", {value: one}, text(one)),
+    ),
+  );
   find(name).value = value;
 }
 
@@ -40,8 +55,16 @@ export function offer(name, values, value, text = String) {
 export function createHands(player, commands, engines) {
   function begin(values) {
     const {engine, vs, seed, nodes, max_faulty} = {...player.run, ...values};
-    player.open(newRun({engine, vs, seed, nodes,
-      max_faulty: Math.min(max_faulty, faultyLimit(nodes))}), true);
+    player.open(
+      newRun({
+        engine,
+        vs,
+        seed,
+        nodes,
+        max_faulty: Math.min(max_faulty, faultyLimit(nodes)),
+      }),
+      true,
+    );
   }
 
   find("split").onclick = () => split(toState(player.views[0]), commands);
@@ -52,25 +75,31 @@ export function createHands(player, commands, engines) {
   for (const name of ["engine", "vs"])
     find(name).onchange = ({target}) => player.change({[name]: target.value});
   for (const name of ["nodes", "max_faulty", "seed"])
-    find(name).onchange = ({target}) => target.reportValidity() &&
-      begin({[name]: Number(target.value)});
+    find(name).onchange = ({target}) =>
+      target.reportValidity() && begin({[name]: Number(target.value)});
   find("new").onclick = () => begin({seed: Math.floor(Math.random() * 1e5)});
 
   let slow = null;
   return function draw(isNew) {
-    const {run, views: [view]} = player;
+    const {
+      run,
+      views: [view],
+    } = player;
     if (isNew || slow !== view.slow)
-      offer("slow", SLOW, slow = view.slow, (factor) =>
-        factor === "1" ? say("slow_normal") : say("slow_by", factor));
-    if (!isNew)
-      return;
+      offer("slow", SLOW, (slow = view.slow), (factor) =>
+        factor === "1" ? say("slow_normal") : say("slow_by", factor),
+      );
+    if (!isNew) return;
     offer("engine", engines, run.engine, engineName);
-    offer("vs", ["", ...engines], run.vs,
-      (name) => name ? engineName(name) : say("nothing"));
+    offer("vs", ["", ...engines], run.vs, (name) =>
+      name ? engineName(name) : say("nothing"),
+    );
     offer("nodes", NODES, run.nodes);
-    offer("max_faulty", [0, 1, 2].slice(0, faultyLimit(run.nodes) + 1),
-      run.max_faulty);
-    if (document.activeElement !== find("seed"))
-      find("seed").value = run.seed;
+    offer(
+      "max_faulty",
+      [0, 1, 2].slice(0, faultyLimit(run.nodes) + 1),
+      run.max_faulty,
+    );
+    if (document.activeElement !== find("seed")) find("seed").value = run.seed;
   };
 }

@@ -9,7 +9,9 @@ export const END = 600 * SECOND;
 export const newRun = (values) => ({
   engine: "raft",
   vs: "", // a second engine, side by side
-  seed: 1, nodes: 5, max_faulty: 0,
+  seed: 1,
+  nodes: 5,
+  max_faulty: 0,
   story: "",
   turns: [], // the moments at which the story's pages were turned
   guess: "", // number of the viewer's answer to the story's question
@@ -25,17 +27,20 @@ export function parseLink(text) {
   const run = newRun();
   const pairs = text.slice(text.indexOf("#") + 1).split("&");
   for (const [name, usual] of Object.entries(run)) {
-    const value = pairs.find((pair) => pair.startsWith(name + "="))
+    const value = pairs
+      .find((pair) => pair.startsWith(name + "="))
       ?.slice(name.length + 1);
-    if (value)
-      run[name] = Array.isArray(usual) ? value.split(",") : value;
+    if (value) run[name] = Array.isArray(usual) ? value.split(",") : value;
   }
 
   const given = pairs.map((pair) => /^([^=]*)=(.+)/s.exec(pair)?.slice(1));
   const unknown = given.filter((pair) => pair && !Object.hasOwn(run, pair[0]));
-  return {...Object.fromEntries(unknown), ...run,
+  return {
+    ...Object.fromEntries(unknown),
+    ...run,
     at: /^\d+$/.test(run.at) ? Number(run.at) : NaN,
-    turns: run.turns.map(Number)};
+    turns: run.turns.map(Number),
+  };
 }
 
 // True if a text has a name with a value, as a link has.
@@ -43,16 +48,21 @@ export const isLink = (text) => /(^|[#&])[\w-]+=/.test(text);
 
 // The moment comes last: a chat program may drop a link's final punctuation,
 // but not a digit.
-export const formatLink = (run) => Object.entries(run)
-  .filter(([, value]) => String(value) !== "")
-  .map(([name, value]) => `${name}=${value}`).join("&");
+export const formatLink = (run) =>
+  Object.entries(run)
+    .filter(([, value]) => String(value) !== "")
+    .map(([name, value]) => `${name}=${value}`)
+    .join("&");
 
 export const timeOf = (click) => parseInt(click, 10);
 
 // Return a moment like 1:02.5.
 export function moment(us, decimals = 1) {
   const unit = 10 ** decimals;
-  const seconds = Math.floor(us % (60 * SECOND) * unit / SECOND) / unit;
-  return Math.floor(us / (60 * SECOND)) + ":" +
-    seconds.toFixed(decimals).padStart(3 + decimals, "0");
+  const seconds = Math.floor(((us % (60 * SECOND)) * unit) / SECOND) / unit;
+  return (
+    Math.floor(us / (60 * SECOND)) +
+    ":" +
+    seconds.toFixed(decimals).padStart(3 + decimals, "0")
+  );
 }

@@ -35,15 +35,16 @@ function fail(word, error) {
   find("failure-title").dataset.say = word;
   find("failure-why").textContent = error.message;
   find("failure-link").textContent = location.hash;
-  for (const name of ["lab", "timeline", "copy"])
-    find(name).hidden = true;
+  for (const name of ["lab", "timeline", "copy"]) find(name).hidden = true;
   find("failure").hidden = false;
   window.onhashchange = () => location.reload();
   translate();
 }
 
 function start(simulators) {
-  let timer = 0, turn = 0, drawnAt = 0;
+  let timer = 0,
+    turn = 0,
+    drawnAt = 0;
   const writeAddress = () => {
     timer = 0;
     history.replaceState(null, "", address(player.run));
@@ -51,23 +52,31 @@ function start(simulators) {
   const player = createPlayer(simulators, {
     frame: draw,
     full: showFull,
-    link: () => timer ||= setTimeout(writeAddress, ADDRESS_MS),
+    link: () => (timer ||= setTimeout(writeAddress, ADDRESS_MS)),
     failure(error) {
       clearTimeout(timer);
       writeAddress();
-      fail(error instanceof WebAssembly.RuntimeError ? "trapped" : "bad_link",
-        error);
+      fail(
+        error instanceof WebAssembly.RuntimeError ? "trapped" : "bad_link",
+        error,
+      );
     },
   });
   const commands = createCommands(player);
   const roots = document.querySelectorAll(".bench");
-  const benches = [...roots].map(
-    (root) => createBench(root, commands, player.show));
+  const benches = [...roots].map((root) =>
+    createBench(root, commands, player.show),
+  );
   const parts = [
-    ...benches.flatMap((bench, i) => bench.parts.map((draw) => (isNew) =>
-      player.views[i] && draw(player.views[i], isNew))),
+    ...benches.flatMap((bench, i) =>
+      bench.parts.map(
+        (draw) => (isNew) => player.views[i] && draw(player.views[i], isNew),
+      ),
+    ),
     createHands(player, commands, simulators[0].engines()),
-    createStory(player), createTimeline(player)];
+    createStory(player),
+    createTimeline(player),
+  ];
 
   // The messages move in every frame. The other parts take turns, so that no
   // frame has much to do.
@@ -89,8 +98,11 @@ function start(simulators) {
   }
 
   // A link with a moment waits there. Any other one plays.
-  const open = (link) => player.open(isLink(link) ? parseLink(link)
-    : newRun(FIRST_RUN), !/[#&]at=/.test(link));
+  const open = (link) =>
+    player.open(
+      isLink(link) ? parseLink(link) : newRun(FIRST_RUN),
+      !/[#&]at=/.test(link),
+    );
   window.onhashchange = () => open(location.hash);
   find("copy").onclick = () => {
     player.play(false);
@@ -104,8 +116,9 @@ function start(simulators) {
   timer = 0;
 }
 
-find("benches").append(...[0, 1].map(
-  () => find("bench").content.cloneNode(true)));
+find("benches").append(
+  ...[0, 1].map(() => find("bench").content.cloneNode(true)),
+);
 find("language").onclick = () => {
   change("language", settings.language === "ja" ? "en" : "ja");
   translate();

@@ -7,54 +7,72 @@ const FRAME_MAX_MS = 100; // a slow machine slows the run, and does not jump
 
 // simulators: two of them. on: {frame(isNew), link(), full(), failure(error)}.
 export function createPlayer(simulators, on) {
-  const player = {run: newRun(), views: [], isPlaying: false, speed: 1,
-    reach: 0}; // the latest moment that this run has shown
+  const player = {
+    run: newRun(),
+    views: [],
+    isPlaying: false,
+    speed: 1,
+    reach: 0,
+  }; // the latest moment that this run has shown
   let isStale = true; // the viewer has changed something since the last frame
   let hasFailed = false;
-  let frame = 0, frameAt = null;
+  let frame = 0,
+    frameAt = null;
 
-  const linkOf = (i, at) => formatLink({...player.run, at,
-    engine: i === 0 ? player.run.engine : player.run.vs});
+  const linkOf = (i, at) =>
+    formatLink({
+      ...player.run,
+      at,
+      engine: i === 0 ? player.run.engine : player.run.vs,
+    });
 
   function look() {
     const {run, views} = player;
-    player.views = simulators.slice(0, run.vs ? 2 : 1).map((simulator, i) =>
-      !isStale && (run.at < views[i].until || views[i].stopped) ? views[i]
-        : simulator.view(linkOf(i, run.at)));
+    player.views = simulators
+      .slice(0, run.vs ? 2 : 1)
+      .map((simulator, i) =>
+        !isStale && (run.at < views[i].until || views[i].stopped)
+          ? views[i]
+          : simulator.view(linkOf(i, run.at)),
+      );
     if (player.views.every((view) => view.stopped))
       run.at = Math.max(...player.views.map((view) => view.at));
     player.reach = Math.max(player.reach, run.at);
   }
 
-  player.isOver = () => player.run.at >= END ||
-    player.views.every((view) => view.stopped);
+  player.isOver = () =>
+    player.run.at >= END || player.views.every((view) => view.stopped);
 
   // Return an action that reports a bad link or a trap, and ends the run.
-  const guarded = (action) => (...values) => {
-    try {
-      if (!hasFailed)
-        action(...values);
-    } catch (error) {
-      hasFailed = true;
-      on.failure(error);
-    }
-  };
+  const guarded =
+    (action) =>
+    (...values) => {
+      try {
+        if (!hasFailed) action(...values);
+      } catch (error) {
+        hasFailed = true;
+        on.failure(error);
+      }
+    };
 
   const onFrame = guarded((now) => {
     const {run} = player;
     frame = 0;
     if (player.isPlaying && !isStale)
-      run.at = Math.min(END, run.at + Math.round(1000 * player.speed *
-        Math.min(now - frameAt, FRAME_MAX_MS)));
+      run.at = Math.min(
+        END,
+        run.at +
+          Math.round(
+            1000 * player.speed * Math.min(now - frameAt, FRAME_MAX_MS),
+          ),
+      );
     frameAt = now;
     look();
     const isNew = isStale;
     isStale = false;
-    if (player.isPlaying && player.isOver())
-      player.play(false);
+    if (player.isPlaying && player.isOver()) player.play(false);
     on.frame(isNew);
-    if (player.isPlaying)
-      frame ||= requestAnimationFrame(onFrame);
+    if (player.isPlaying) frame ||= requestAnimationFrame(onFrame);
   });
 
   // Any number of changes until the next frame cost one run of the simulators.
@@ -90,9 +108,15 @@ export function createPlayer(simulators, on) {
     const {at} = player.run;
     isStale = true;
     look();
-    const steps = player.views.map((view, i) => direction < 0
-      ? view.at < at ? view.at : view.before
-      : view.stopped ? END : simulators[i].next(linkOf(i, at)));
+    const steps = player.views.map((view, i) =>
+      direction < 0
+        ? view.at < at
+          ? view.at
+          : view.before
+        : view.stopped
+          ? END
+          : simulators[i].next(linkOf(i, at)),
+    );
     player.show(direction < 0 ? Math.max(...steps) : Math.min(...steps));
   });
 
@@ -107,8 +131,10 @@ export function createPlayer(simulators, on) {
       return false;
     }
     player.reach = at;
-    player.change({do: [...kept, ...clicks.map((click) => `${at}.${click}`)],
-      turns: turns.filter((turn) => turn <= at)});
+    player.change({
+      do: [...kept, ...clicks.map((click) => `${at}.${click}`)],
+      turns: turns.filter((turn) => turn <= at),
+    });
     return true;
   };
 

@@ -8,10 +8,13 @@ const decoder = new TextDecoder();
 // is bad, or the module traps. After a trap, the instance is useless.
 export async function createSimulator(module) {
   let printed = ""; // the text of a failed assertion
-  const wasi = new Proxy({fd_write: write},
-    {get: (calls, name) => calls[name] ?? (() => EBADF)});
-  const {exports: lab} = await WebAssembly.instantiate(module,
-    {wasi_snapshot_preview1: wasi});
+  const wasi = new Proxy(
+    {fd_write: write},
+    {get: (calls, name) => calls[name] ?? (() => EBADF)},
+  );
+  const {exports: lab} = await WebAssembly.instantiate(module, {
+    wasi_snapshot_preview1: wasi,
+  });
   // The memory may grow in any call, which invalidates all arrays over it.
   const bytes = (from, size) => new Uint8Array(lab.memory.buffer, from, size);
 
@@ -50,8 +53,7 @@ export async function createSimulator(module) {
     next: (link) => call("lab_next", link),
     view(link) {
       const view = readJson(call("lab_view", link));
-      if (view.error)
-        throw new Error(view.error);
+      if (view.error) throw new Error(view.error);
       return view;
     },
   };

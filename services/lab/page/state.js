@@ -1,8 +1,15 @@
 // Turns a view of the simulator into a state for perch-web's pictures, and into
 // the sentence at the top.
 import {END, SECOND} from "./link.js";
-import {ancestors, branches, duration, emptyState, number, say, summary}
-  from "./web.js";
+import {
+  ancestors,
+  branches,
+  duration,
+  emptyState,
+  number,
+  say,
+  summary,
+} from "./web.js";
 
 const STALL = 15 * SECOND; // longer than an election, or a few mined blocks
 const AHEAD_MS = 15000; // as in shared/monitor/ahead.c
@@ -15,34 +22,55 @@ export function toState(view) {
     network: {engine: view.engine, final: {signatures_needed: view.quorum}},
     ports: view.ports,
     // perch-web reads `since: 0` as a node that has never answered.
-    nodes: byKey("node", view.nodes.map((node) => ({...node, numbers: {},
-      since: 1, why: node.up && node.recovers ? "recovers" : null}))),
+    nodes: byKey(
+      "node",
+      view.nodes.map((node) => ({
+        ...node,
+        numbers: {},
+        since: 1,
+        why: node.up && node.recovers ? "recovers" : null,
+      })),
+    ),
     blocks: byKey("hash", view.blocks),
-    top: view.top, verified: view.final, verifiedHash: view.final_hash,
+    top: view.top,
+    verified: view.final,
+    verifiedHash: view.final_hash,
     reservations: byKey("reservation", view.reservations),
   };
 }
 
 // Return the hashes of the blocks that are final for an honest node. They form
 // more than one chain if a promise broke.
-export const finalBlocks = (state) => new Set([...state.nodes.values()]
-  .filter((node) => !node.lie).flatMap((node) => [...ancestors(state, node.tip)]
-    .filter((hash) => state.blocks.get(hash).height <= node.final)));
+export const finalBlocks = (state) =>
+  new Set(
+    [...state.nodes.values()]
+      .filter((node) => !node.lie)
+      .flatMap((node) =>
+        [...ancestors(state, node.tip)].filter(
+          (hash) => state.blocks.get(hash).height <= node.final,
+        ),
+      ),
+  );
 
 // Return the branches on which running nodes build.
-export const liveBranches = (view) => branches(toState(view))
-  .filter((branch) => branch.nodes.some((node) => node.up));
+export const liveBranches = (view) =>
+  branches(toState(view)).filter((branch) =>
+    branch.nodes.some((node) => node.up),
+  );
 
 // Return the groups of nodes that reach each other, also over other nodes or
 // etcd, the largest group first.
 export function groups(view, nodes = view.nodes.filter((node) => node.up)) {
-  const reaches = (a, b) => a.links.includes(b.node) ||
-    view.has_etcd && a.links.includes("Z") && b.links.includes("Z");
+  const reaches = (a, b) =>
+    a.links.includes(b.node) ||
+    (view.has_etcd && a.links.includes("Z") && b.links.includes("Z"));
   let found = [];
   for (const node of nodes) {
     const near = found.filter((group) => group.some((b) => reaches(node, b)));
-    found = [...found.filter((group) => !near.includes(group)),
-      [...near.flat(), node]];
+    found = [
+      ...found.filter((group) => !near.includes(group)),
+      [...near.flat(), node],
+    ];
   }
   return found.sort((a, b) => b.length - a.length);
 }
@@ -56,10 +84,8 @@ function obstacle(view) {
     return say("no_quorum", up.length, view.nodes.length, view.quorum);
   if (view.has_etcd && !up.some((node) => node.links.includes("Z")))
     return say("no_etcd");
-  if (most(up) < view.quorum)
-    return say("scattered");
-  if (most(voters) < view.quorum)
-    return say("few_voters", view.quorum);
+  if (most(up) < view.quorum) return say("scattered");
+  if (most(voters) < view.quorum) return say("few_voters", view.quorum);
   return null;
 }
 
@@ -70,24 +96,31 @@ const isStalled = ({requests, at}) =>
 // Return {mood, text}, like summary.js.
 export function verdict(view) {
   if (view.stopped)
-    return {mood: "bad", text: say("stopped_" + view.stopped.kind,
-      number(view.stopped.height), view.stopped.why)};
-  if (view.at >= END)
-    return {mood: "wait", text: say("run_over")};
+    return {
+      mood: "bad",
+      text: say(
+        "stopped_" + view.stopped.kind,
+        number(view.stopped.height),
+        view.stopped.why,
+      ),
+    };
+  if (view.at >= END) return {mood: "wait", text: say("run_over")};
   const forks = liveBranches(view).length;
   const why = obstacle(view);
   if (forks > 1 && view.mines)
-    return {mood: "warn",
-      text: say("forked", forks) + (why ? " · " + say("no_final") : "")};
-  if (why)
-    return {mood: "bad", text: why};
+    return {
+      mood: "warn",
+      text: say("forked", forks) + (why ? " · " + say("no_final") : ""),
+    };
+  if (why) return {mood: "bad", text: why};
   if (view.ledger_ms - view.wall_ms > AHEAD_MS)
-    return {mood: "bad",
-      text: say("ahead", duration(view.ledger_ms - view.wall_ms))};
+    return {
+      mood: "bad",
+      text: say("ahead", duration(view.ledger_ms - view.wall_ms)),
+    };
   if (isStalled(view))
     return {mood: "warn", text: say("long_wait", STALL / SECOND)};
-  if (forks > 1)
-    return {mood: "warn", text: say("stray_blocks")};
+  if (forks > 1) return {mood: "warn", text: say("stray_blocks")};
   // A leader that is cut off from the quorum may not have noticed that yet.
   const state = toState(view);
   const largest = groups(view)[0].map((node) => node.node);
@@ -97,6 +130,7 @@ export function verdict(view) {
   }
   const {mood, text} = summary(state, null);
   const lying = view.nodes.filter((node) => node.lie).map((node) => node.node);
-  return lying.length === 0 ? {mood, text}
+  return lying.length === 0
+    ? {mood, text}
     : {mood: "warn", text: `${text} · ${say("lying", lying.join(", "))}`};
 }

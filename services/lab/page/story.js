@@ -32,8 +32,7 @@ export function createStory(player) {
 
   // Do a page's clicks, and go to the next page.
   function turn(clicks, guess = "") {
-    if (!player.click(...clicks))
-      return;
+    if (!player.click(...clicks)) return;
     player.change({turns: [...player.run.turns, player.run.at], guess});
     player.play(true);
   }
@@ -52,27 +51,64 @@ export function createStory(player) {
   find("leave").onclick = leave;
 
   function drawList() {
-    fill(find("stories").querySelector("ol"), NAMES.map((name, i) => el("li", {},
-      el("button", {value: name, class: classes(i === 0 && "primary"),
-        onclick: () => begin(name)},
-      `${i === 0 ? "▶" : i + 1 + "."} ${say(name + "_title")}`))));
+    fill(
+      find("stories").querySelector("ol"),
+      NAMES.map((name, i) =>
+        el(
+          "li",
+          {},
+          el(
+            "button",
+            {
+              value: name,
+              class: classes(i === 0 && "primary"),
+              onclick: () => begin(name),
+            },
+            `${i === 0 ? "▶" : i + 1 + "."} ${say(name + "_title")}`,
+          ),
+        ),
+      ),
+    );
   }
 
   function drawAction(text, action) {
     write("act", text);
-    set(find("act"), {hidden: !text, "aria-disabled": !action, onclick: action});
+    set(find("act"), {
+      hidden: !text,
+      "aria-disabled": !action,
+      onclick: action,
+    });
   }
 
   // choose(number): null while no choice can be made.
   function drawGuesses(count, choose, guess, right) {
-    fill(find("guesses"), [1, 2, 3].slice(0, count).map((number) => el("button",
-      {class: classes(number === right && "right"), "aria-disabled": !choose,
-        "aria-pressed": number === guess, onclick: () => choose?.(number)},
-      say(`${player.run.story}_guess${number}`))));
+    fill(
+      find("guesses"),
+      [1, 2, 3]
+        .slice(0, count)
+        .map((number) =>
+          el(
+            "button",
+            {
+              class: classes(number === right && "right"),
+              "aria-disabled": !choose,
+              "aria-pressed": number === guess,
+              onclick: () => choose?.(number),
+            },
+            say(`${player.run.story}_guess${number}`),
+          ),
+        ),
+    );
   }
 
-  const waitText = (view) => say(view.at > then.at + TIMEOUT ||
-    player.isOver() ? "astray" : player.isPlaying ? "watch" : "paused");
+  const waitText = (view) =>
+    say(
+      view.at > then.at + TIMEOUT || player.isOver()
+        ? "astray"
+        : player.isPlaying
+          ? "watch"
+          : "paused",
+    );
 
   function drawPage(name, pages, index, view) {
     const page = pages[index];
@@ -83,12 +119,16 @@ export function createStory(player) {
     const see = () => page.see(view, then);
     const seen = page.pauses ? keep(see) : see();
     const act = seen && ((guess) => turn(page.act?.(view) ?? [], guess));
-    write("seen", seen ? say(`${name}_seen${index + 1}`, ...seen)
-      : waitText(view));
+    write(
+      "seen",
+      seen ? say(`${name}_seen${index + 1}`, ...seen) : waitText(view),
+    );
     write("answer", "");
     drawGuesses(isQuestion ? 3 : 0, act || null);
-    drawAction(isQuestion ? "" : say(page.act ? `${name}_act${index + 1}`
-      : "next_page"), act ? () => act() : null);
+    drawAction(
+      isQuestion ? "" : say(page.act ? `${name}_act${index + 1}` : "next_page"),
+      act ? () => act() : null,
+    );
   }
 
   function drawAnswer(name, story, view) {
@@ -96,31 +136,38 @@ export function createStory(player) {
     const next = NAMES[NAMES.indexOf(name) + 1];
     const answer = keep(() => story.answer(view, then));
     write("seen", answer ? "" : waitText(view));
-    write("answer", !answer ? "" : say(answer.right === guess ? "guessed"
-      : "not_guessed") + say(answer.word, ...answer.values));
+    write(
+      "answer",
+      !answer
+        ? ""
+        : say(answer.right === guess ? "guessed" : "not_guessed") +
+            say(answer.word, ...answer.values),
+    );
     drawGuesses(3, null, guess, answer?.right);
-    drawAction(answer ? say(next ? "next_story" : "leave") : "",
-      () => next ? begin(next) : leave());
+    drawAction(answer ? say(next ? "next_story" : "leave") : "", () =>
+      next ? begin(next) : leave(),
+    );
   }
 
   function drawStory(name) {
-    const {run, views: [view]} = player;
-    const story = STORIES[name], count = story.pages.length;
+    const {
+      run,
+      views: [view],
+    } = player;
+    const story = STORIES[name],
+      count = story.pages.length;
     const turns = run.turns.filter((at) => at <= run.at).slice(0, count);
     const page = [name, run.seed, ...turns].join();
     if (page !== shownPage)
       then = turns.length > 0 ? player.viewAt(turns.at(-1)) : view;
-    if (page !== shownPage || kept?.at > run.at)
-      kept = null;
+    if (page !== shownPage || kept?.at > run.at) kept = null;
     shownPage = page;
     const shown = Math.min(turns.length + 1, count);
     fill(title, say(name + "_title"));
     write("page", `${shown}/${count}`);
     write("told", say(`${name}_page${shown}`));
-    if (turns.length < count)
-      drawPage(name, story.pages, turns.length, view);
-    else
-      drawAnswer(name, story, view);
+    if (turns.length < count) drawPage(name, story.pages, turns.length, view);
+    else drawAnswer(name, story, view);
   }
 
   return function draw(isNew) {
@@ -128,10 +175,8 @@ export function createStory(player) {
     const focused = document.activeElement;
     find("story").hidden = !isTold;
     find("stories").hidden = find("setup").hidden = isTold;
-    if (isTold)
-      drawStory(player.run.story);
-    else if (isNew)
-      drawList();
+    if (isTold) drawStory(player.run.story);
+    else if (isNew) drawList();
     // The button that had the focus may be gone.
     if (wantsFocus || focused.hidden)
       (isTold ? title : find("stories").querySelector("button")).focus();

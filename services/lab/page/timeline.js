@@ -12,8 +12,11 @@ const find = (name) => document.getElementById(name);
 // Connect the controls. Return the function that draws them.
 export function createTimeline(player) {
   const toggle = () => player.play(!player.isPlaying);
-  const keys = {" ": toggle, ArrowLeft: () => player.step(-1),
-    ArrowRight: () => player.step(1)};
+  const keys = {
+    " ": toggle,
+    ArrowLeft: () => player.step(-1),
+    ArrowRight: () => player.step(1),
+  };
   find("play").onclick = toggle;
   find("back").onclick = keys.ArrowLeft;
   find("forward").onclick = keys.ArrowRight;
@@ -24,24 +27,41 @@ export function createTimeline(player) {
   };
   document.addEventListener("keydown", (event) => {
     // Buttons need the space bar. Fields and lists need the arrows, too.
-    const busy = "input, select, ol, pre, dialog" +
+    const busy =
+      "input, select, ol, pre, dialog" +
       (event.key === " " ? ", button, summary, [role=button]" : "");
-    if (!keys[event.key] || event.target.closest(busy) || event.ctrlKey ||
-      event.altKey || event.metaKey || find("timeline").hidden)
+    if (
+      !keys[event.key] ||
+      event.target.closest(busy) ||
+      event.ctrlKey ||
+      event.altKey ||
+      event.metaKey ||
+      find("timeline").hidden
+    )
       return;
     event.preventDefault();
     keys[event.key]();
   });
 
   function drawMarks() {
-    const marks = [...player.views.flatMap((view) => view.news),
-      ...player.run.do.map((click) => ({time: timeOf(click), kind: "click"}))];
+    const marks = [
+      ...player.views.flatMap((view) => view.news),
+      ...player.run.do.map((click) => ({time: timeOf(click), kind: "click"})),
+    ];
     const shown = marks.filter(({time}) => time > 0 && time <= player.reach);
-    fill(find("marks"), shown.map(({time, kind}) => {
-      const x = (100 * time / player.reach).toFixed(1) + "%";
-      return el("line", {class: kind, x1: x, x2: x,
-        y1: kind === "click" ? 0 : "50%", y2: "100%"});
-    }));
+    fill(
+      find("marks"),
+      shown.map(({time, kind}) => {
+        const x = ((100 * time) / player.reach).toFixed(1) + "%";
+        return el("line", {
+          class: kind,
+          x1: x,
+          x2: x,
+          y1: kind === "click" ? 0 : "50%",
+          y2: "100%",
+        });
+      }),
+    );
   }
 
   function drawButtons() {
@@ -54,9 +74,12 @@ export function createTimeline(player) {
   }
 
   return function draw(isNew) {
-    const {run: {at}, reach, isPlaying} = player;
-    if (isNew)
-      drawButtons();
+    const {
+      run: {at},
+      reach,
+      isPlaying,
+    } = player;
+    if (isNew) drawButtons();
     find("moment").max = Math.ceil(reach / GRAIN);
     find("moment").value = Math.ceil(at / GRAIN);
     find("moment").setAttribute("aria-valuetext", moment(at));

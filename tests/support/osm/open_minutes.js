@@ -9,10 +9,9 @@ function changes(start, text) {
   const hours = new OpeningHours(text, null);
   const found = [];
   for (let minute = 0; minute <= WEEK; minute++) {
-    const isOpen = minute < WEEK &&
-      hours.getState(new Date((start + minute) * 60000));
-    if (isOpen !== (found.length % 2 === 1))
-      found.push(minute);
+    const isOpen =
+      minute < WEEK && hours.getState(new Date((start + minute) * 60000));
+    if (isOpen !== (found.length % 2 === 1)) found.push(minute);
   }
   return found.join(" ");
 }

@@ -18,7 +18,10 @@ async function load(path, options, timeout) {
   const stop = new AbortController();
   let timer = setTimeout(() => stop.abort(), timeout);
   try {
-    const answer = await fetch(new URL(path, API), {...options, signal: stop.signal});
+    const answer = await fetch(new URL(path, API), {
+      ...options,
+      signal: stop.signal,
+    });
     clearTimeout(timer);
     timer = setTimeout(() => stop.abort(), SLOW_MS);
     const bytes = new Uint8Array(await answer.arrayBuffer());
@@ -36,10 +39,11 @@ async function load(path, options, timeout) {
 export async function loadBytes(path, options = {}, timeout = TIMEOUT_MS) {
   for (let tries = 0; ; tries++) {
     const {status, bytes, error, text} = await load(path, options, timeout);
-    if (!status)
-      return bytes;
+    if (!status) return bytes;
     if (error !== "busy" || tries === BUSY_MAX)
-      throw Object.assign(failure(error, text), {isRefusal: status === REFUSED});
+      throw Object.assign(failure(error, text), {
+        isRefusal: status === REFUSED,
+      });
     await wait(AGAIN_MS); // another viewer is first
   }
 }
@@ -52,8 +56,16 @@ export const get = (path, query) =>
   ask(query ? path + "?" + new URLSearchParams(query) : path);
 
 // The same for a request that has bytes.
-export const post = (path, body, timeout) => ask(path, {method: "POST", body,
-  headers: {"Content-Type": "application/octet-stream"}}, timeout);
+export const post = (path, body, timeout) =>
+  ask(
+    path,
+    {
+      method: "POST",
+      body,
+      headers: {"Content-Type": "application/octet-stream"},
+    },
+    timeout,
+  );
 
 export const loadRefusals = () => get("refusals");
 
@@ -61,10 +73,12 @@ export const loadRefusals = () => get("refusals");
 export async function control(token, command, names) {
   const {text} = await ask(
     "demo/" + command + "?" + new URLSearchParams(names),
-    {method: "POST", headers: {"X-Perch-Token": token}}, SLOW_MS);
+    {method: "POST", headers: {"X-Perch-Token": token}},
+    SLOW_MS,
+  );
   return text;
 }
 
 // Return what the page says about an error: "" if the server does not answer.
 export const reason = (error) =>
-  error instanceof TypeError ? "" : error?.message ?? "";
+  error instanceof TypeError ? "" : (error?.message ?? "");

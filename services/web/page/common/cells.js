@@ -12,7 +12,8 @@ const across = (pixels) => Math.min(GRID_MAX, Math.ceil(pixels / CELL));
 // onCells({box, cells}, isAll): an answer of /api/v1/map. Return a function
 // that asks for a box [west, south, east, north], or with null for all ports.
 export function createCells(onCells) {
-  let wanted = null, isLoading = false;
+  let wanted = null,
+    isLoading = false;
 
   async function load() {
     isLoading = true;
@@ -25,15 +26,13 @@ export function createCells(onCells) {
         wanted ??= query; // stream.js says what is wrong
         await wait(AGAIN_MS);
       }
-      if (query.box)
-        await wait(PAUSE_MS);
+      if (query.box) await wait(PAUSE_MS);
     }
     isLoading = false;
   }
 
   return (box, {width, height}) => {
-    wanted = {...box && {box}, columns: across(width), rows: across(height)};
-    if (!isLoading)
-      load();
+    wanted = {...(box && {box}), columns: across(width), rows: across(height)};
+    if (!isLoading) load();
   };
 }

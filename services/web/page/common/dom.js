@@ -32,32 +32,29 @@ const written = new WeakMap(); // by element: its attributes of the last drawing
 // Call write(name, value, old) for each value that is new, changed or gone.
 function compare(before, after, write) {
   for (const name in before) {
-    if (!(name in after))
-      write(name, undefined, before[name]);
+    if (!(name in after)) write(name, undefined, before[name]);
   }
   for (const name in after) {
-    if (after[name] !== before[name])
-      write(name, after[name], before[name]);
+    if (after[name] !== before[name]) write(name, after[name], before[name]);
   }
 }
 
 function writeAttribute(element, name, value, old) {
   if (name === "style")
-    compare(old ?? {}, value ?? {},
-      (property, text) => element.style.setProperty(property, text ?? ""));
-  else if (name.startsWith("on"))
-    element[name] = value;
-  else if (value === null || value === undefined)
-    element.removeAttribute(name);
+    compare(old ?? {}, value ?? {}, (property, text) =>
+      element.style.setProperty(property, text ?? ""),
+    );
+  else if (name.startsWith("on")) element[name] = value;
+  else if (value === null || value === undefined) element.removeAttribute(name);
   else if (typeof value === "boolean" && !name.startsWith("aria-"))
     element.toggleAttribute(name, value);
-  else if (name !== "key")
-    element.setAttribute(name, value);
+  else if (name !== "key") element.setAttribute(name, value);
 }
 
 function writeAttributes(element, attributes) {
-  compare(written.get(element) ?? {}, attributes,
-    (name, value, old) => writeAttribute(element, name, value, old));
+  compare(written.get(element) ?? {}, attributes, (name, value, old) =>
+    writeAttribute(element, name, value, old),
+  );
   written.set(element, attributes);
 }
 
@@ -77,10 +74,8 @@ const ids = new WeakMap(); // by node: the id of its shape
 // Append the shapes of children to a list, and return the list.
 function collect(shapes, children) {
   for (const child of children) {
-    if (child instanceof Shape)
-      shapes.push(child);
-    else if (Array.isArray(child))
-      collect(shapes, child);
+    if (child instanceof Shape) shapes.push(child);
+    else if (Array.isArray(child)) collect(shapes, child);
     else if (child || child === 0)
       shapes.push(new Shape(TEXT, {}, String(child)));
   }
@@ -88,8 +83,13 @@ function collect(shapes, children) {
 }
 
 function create(parent, {tag, id}) {
-  const node = tag === TEXT ? new Text()
-    : document.createElementNS(tag === "svg" ? SVG : parent.namespaceURI, tag);
+  const node =
+    tag === TEXT
+      ? new Text()
+      : document.createElementNS(
+          tag === "svg" ? SVG : parent.namespaceURI,
+          tag,
+        );
   ids.set(node, id);
   return node;
 }
@@ -109,13 +109,16 @@ function match(parent, shapes) {
   const old = [];
   for (let node = parent.firstChild; node; node = node.nextSibling)
     old.push(node);
-  if (old.length === shapes.length &&
-    old.every((node, i) => ids.get(node) === shapes[i].id))
+  if (
+    old.length === shapes.length &&
+    old.every((node, i) => ids.get(node) === shapes[i].id)
+  )
     return old;
 
   const spare = groupBy(old.reverse(), (node) => ids.get(node));
   const nodes = shapes.map(
-    (shape) => spare.get(shape.id)?.pop() ?? create(parent, shape));
+    (shape) => spare.get(shape.id)?.pop() ?? create(parent, shape),
+  );
   spare.forEach((group) => group.forEach((node) => node.remove()));
   return nodes;
 }
@@ -131,10 +134,8 @@ export function fill(parent, ...children) {
   let next = parent.firstChild;
   nodes.forEach((node, i) => {
     update(node, shapes[i]);
-    if (node === next)
-      next = node.nextSibling;
-    else
-      parent.insertBefore(node, next);
+    if (node === next) next = node.nextSibling;
+    else parent.insertBefore(node, next);
   });
 }
 

@@ -9,8 +9,18 @@
 //   link: null while the connection is good, else the reason; "": no answer
 import {get, reason} from "./api.js";
 
-const EVENTS = ["block", "skipped", "status", "recent", "node", "role", "fork",
-  "reorganisation", "engine", "alarm"];
+const EVENTS = [
+  "block",
+  "skipped",
+  "status",
+  "recent",
+  "node",
+  "role",
+  "fork",
+  "reorganisation",
+  "engine",
+  "alarm",
+];
 const HAPPENINGS_MAX = 100;
 const AGAIN_MS = 1000;
 const CHECK_MS = 4000; // time between two looks at the network's status
@@ -35,15 +45,13 @@ const send = (message) => tabs.forEach((tab) => tab.postMessage(message));
 
 function take(type, data) {
   const message = [type, data];
-  if (type === "block")
-    newest = data.height;
+  if (type === "block") newest = data.height;
   else if (type === "status" || type === "recent")
     nodes.set([type, data.node, data.chain].join(), message);
   else if (type !== "skipped")
     happenings = [...happenings, message].slice(-HAPPENINGS_MAX);
   send(message);
-  if (isEmpty && type === "block")
-    reopen();
+  if (isEmpty && type === "block") reopen();
 }
 
 function stop() {
@@ -68,7 +76,7 @@ function restart(error) {
 // The browser reconnects by itself, and continues after the last block. If the
 // server cannot continue there, it closes the stream.
 function listen(from) {
-  const own = source = new EventSource("api/v1/events?brief=1&from=" + from);
+  const own = (source = new EventSource("api/v1/events?brief=1&from=" + from));
   for (const type of EVENTS)
     own.addEventListener(type, (event) => take(type, JSON.parse(event.data)));
   own.onopen = () => {
@@ -77,10 +85,8 @@ function listen(from) {
     check();
   };
   own.onerror = () => {
-    if (own.readyState === EventSource.CLOSED)
-      restart();
-    else
-      send(["link", ""]);
+    if (own.readyState === EventSource.CLOSED) restart();
+    else send(["link", ""]);
   };
   send(["start"]);
 }
@@ -89,23 +95,21 @@ async function start() {
   timer = null;
   try {
     const status = await get("status");
-    if (timer || source || tabs.size === 0)
-      return;
+    if (timer || source || tabs.size === 0) return;
     network = status.network.id;
     isEmpty = status.height === 0 && status.stale;
     newest = status.height;
     looked = {newest, height: newest, stuck: 0};
     listen(isEmpty ? 0 : status.height + 1);
   } catch (error) {
-    if (!timer && !source && tabs.size > 0)
-      restart(error);
+    if (!timer && !source && tabs.size > 0) restart(error);
   }
 }
 
 // Return whether no block comes, although the server has more.
 function isStuck(height) {
-  const stuck = newest === looked.newest && newest < looked.height
-    ? looked.stuck + 1 : 0;
+  const stuck =
+    newest === looked.newest && newest < looked.height ? looked.stuck + 1 : 0;
   looked = {newest, height, stuck};
   return stuck === STUCK_MAX;
 }
@@ -117,10 +121,12 @@ async function check() {
   checkAt = Date.now() + CHECK_MS;
   try {
     const status = await get("status");
-    if (own !== source)
-      return;
-    if (status.network.id !== network || isStuck(status.height) ||
-      isEmpty && status.height > 0) {
+    if (own !== source) return;
+    if (
+      status.network.id !== network ||
+      isStuck(status.height) ||
+      (isEmpty && status.height > 0)
+    ) {
       reopen();
       return;
     }
@@ -138,8 +144,10 @@ setInterval(() => {
   const now = Date.now();
   if (source && now > awakeAt + SLEEP_MS)
     reopen(); // the connection may be dead, and nobody would notice
-  else if (source?.readyState === EventSource.OPEN &&
-    (isEmpty || now >= checkAt))
+  else if (
+    source?.readyState === EventSource.OPEN &&
+    (isEmpty || now >= checkAt)
+  )
     check();
   awakeAt = now;
 }, AGAIN_MS);
@@ -150,17 +158,16 @@ export function join(tab) {
   tab.onmessage = () => {
     tabs.delete(tab);
     tab.close();
-    if (tabs.size === 0)
-      stop();
+    if (tabs.size === 0) stop();
   };
   if (source) {
     tab.postMessage(["start"]);
-    [...nodes.values(), ...happenings].forEach(
-      (message) => tab.postMessage(message));
+    [...nodes.values(), ...happenings].forEach((message) =>
+      tab.postMessage(message),
+    );
   } else if (!timer) {
     start();
   }
 }
 
-if ("onconnect" in self)
-  self.onconnect = (event) => join(event.ports[0]);
+if ("onconnect" in self) self.onconnect = (event) => join(event.ports[0]);

@@ -6,7 +6,7 @@ const MINUTE = 60 * 1000;
 
 // Return a function that maps `begin` to 0, and `end` to 100.
 export const percentOf = (begin, end) => (time) =>
-  100 * (time - begin) / (end - begin);
+  (100 * (time - begin)) / (end - begin);
 
 // Return the times from `begin` to `end` at which the clock's minutes are a
 // multiple of `step`. The clock is the browser's, or UTC: some zones differ
@@ -27,33 +27,49 @@ export function ticks(begin, end, step, isUtc) {
 // A point is [x, y], with y downwards. A box is [top left, bottom right].
 
 const LATITUDE_MAX = 85.05113; // makes the world a square
-const WORLD = [[-Math.PI, -Math.PI], [Math.PI, Math.PI]];
+const WORLD = [
+  [-Math.PI, -Math.PI],
+  [Math.PI, Math.PI],
+];
 
 // Return a place's point in Mercator's projection of a globe of radius 1.
 export function mercator(longitude, latitude) {
   const north = Math.max(-LATITUDE_MAX, Math.min(LATITUDE_MAX, latitude));
-  return [longitude * Math.PI / 180,
-    -Math.asinh(Math.tan(north * Math.PI / 180))];
+  return [
+    (longitude * Math.PI) / 180,
+    -Math.asinh(Math.tan((north * Math.PI) / 180)),
+  ];
 }
 
 // Return [longitude, latitude] of a point, or of the nearest one on the earth.
 export const degreesOf = ([x, y]) => [
-  Math.max(-180, Math.min(180, x * 180 / Math.PI)),
-  Math.atan(Math.sinh(-y)) * 180 / Math.PI];
+  Math.max(-180, Math.min(180, (x * 180) / Math.PI)),
+  (Math.atan(Math.sinh(-y)) * 180) / Math.PI,
+];
 
 // A camera is {at: the point in the picture's middle, zoom: pixels for the
 // radius of the globe}. Return its function from points to pixels.
-export const projection = ({at, zoom}, middle) => (point) =>
-  [middle[0] + zoom * (point[0] - at[0]), middle[1] + zoom * (point[1] - at[1])];
+export const projection =
+  ({at, zoom}, middle) =>
+  (point) => [
+    middle[0] + zoom * (point[0] - at[0]),
+    middle[1] + zoom * (point[1] - at[1]),
+  ];
 
 // Return the point that a camera shows at a pixel.
 export const pointAt = ({at, zoom}, middle, pixel) =>
   at.map((value, axis) => value + (pixel[axis] - middle[axis]) / zoom);
 
 // Return the camera that has a point at a pixel. It looks at the earth.
-export const cameraWith = (point, zoom, middle, pixel) => ({zoom,
-  at: point.map((value, axis) => Math.max(-Math.PI, Math.min(Math.PI,
-    value - (pixel[axis] - middle[axis]) / zoom)))});
+export const cameraWith = (point, zoom, middle, pixel) => ({
+  zoom,
+  at: point.map((value, axis) =>
+    Math.max(
+      -Math.PI,
+      Math.min(Math.PI, value - (pixel[axis] - middle[axis]) / zoom),
+    ),
+  ),
+});
 
 // Return the camera in which points fill a size, with `zoomMax` at most.
 export function fit(points, size, zoomMax) {
@@ -61,8 +77,10 @@ export function fit(points, size, zoomMax) {
     const values = points.map((point) => point[axis]);
     const least = values.reduce((a, b) => Math.min(a, b));
     const most = values.reduce((a, b) => Math.max(a, b));
-    return {at: (least + most) / 2,
-      zoom: Math.max(1, size[axis]) / (most - least)};
+    return {
+      at: (least + most) / 2,
+      zoom: Math.max(1, size[axis]) / (most - least),
+    };
   });
   return {at: [x.at, y.at], zoom: Math.min(x.zoom, y.zoom, zoomMax)};
 }
@@ -94,24 +112,37 @@ function cut(polygon, depth) {
   const kept = [];
   let from = polygon.at(-1);
   for (const to of polygon) {
-    const a = depth(from), b = depth(to);
+    const a = depth(from),
+      b = depth(to);
     if (a < 0 !== b < 0)
-      kept.push(from.map(
-        (value, axis) => value + (to[axis] - value) * a / (a - b)));
-    if (b >= 0)
-      kept.push(to);
+      kept.push(
+        from.map((value, axis) => value + ((to[axis] - value) * a) / (a - b)),
+      );
+    if (b >= 0) kept.push(to);
     from = to;
   }
   return kept;
 }
 
 const clip = (polygon, [[left, top], [right, bottom]]) =>
-  [(p) => p[0] - left, (p) => right - p[0],
-    (p) => p[1] - top, (p) => bottom - p[1]].reduce(cut, polygon);
+  [
+    (p) => p[0] - left,
+    (p) => right - p[0],
+    (p) => p[1] - top,
+    (p) => bottom - p[1],
+  ].reduce(cut, polygon);
 
 // Return the SVG path of the land inside a box. project: a projection().
-export const landPath = (polygons, project, box) => polygons
-  .map((polygon) => [box, WORLD.map(project)].reduce(clip, polygon.map(project)))
-  .filter((polygon) => polygon.length > 0)
-  .map((polygon) => `M${polygon.map(
-    ([x, y]) => `${x.toFixed(1)},${y.toFixed(1)}`).join("L")}Z`).join("");
+export const landPath = (polygons, project, box) =>
+  polygons
+    .map((polygon) =>
+      [box, WORLD.map(project)].reduce(clip, polygon.map(project)),
+    )
+    .filter((polygon) => polygon.length > 0)
+    .map(
+      (polygon) =>
+        `M${polygon
+          .map(([x, y]) => `${x.toFixed(1)},${y.toFixed(1)}`)
+          .join("L")}Z`,
+    )
+    .join("");

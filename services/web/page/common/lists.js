@@ -5,10 +5,8 @@ export function groupBy(items, keyOf) {
   const groups = new Map();
   for (const item of items) {
     const key = keyOf(item);
-    if (groups.has(key))
-      groups.get(key).push(item);
-    else
-      groups.set(key, [item]);
+    if (groups.has(key)) groups.get(key).push(item);
+    else groups.set(key, [item]);
   }
   return groups;
 }

@@ -3,8 +3,16 @@
 // state's ports have pads. The others are dots, or numbers where they are dense.
 import {createCells} from "./cells.js";
 import {classes, el, fill, set, sizeOf} from "./dom.js";
-import {cameraWith, degreesOf, fit, island, landPath, mercator, pointAt,
-  projection} from "./geometry.js";
+import {
+  cameraWith,
+  degreesOf,
+  fit,
+  island,
+  landPath,
+  mercator,
+  pointAt,
+  projection,
+} from "./geometry.js";
 import {watchGestures} from "./gestures.js";
 import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
@@ -14,47 +22,66 @@ import {countdown, metric, number, say} from "./words.js";
 const PAD = 10; // radius of a pad
 const CLEARANCE_MS = 60 * 1000; // a full ring
 const EDGE = 46;
-const ZOOM_MIN = 30, ZOOM_MAX = 1e7; // the world has 190 pixels; one is 64 cm
+const ZOOM_MIN = 30,
+  ZOOM_MAX = 1e7; // the world has 190 pixels; one is 64 cm
 const FLIGHTS_MAX = 100; // aircraft that are drawn
 const REST_MS = 200; // a map that has not moved for so long is looked at
 const RING = PAD + 3; // radius of the ring, which begins at the top
 const RING_PATH = `M0,${-RING}A${RING},${RING} 0 0,1 0,${RING}A${RING},${
-  RING} 0 0,1 0,${-RING}`;
+  RING
+} 0 0,1 0,${-RING}`;
 // A pad shows the last of these states that one of its reservations has.
-const RANK = ["confirmed", "held", "cleared", "contingent", "overstay",
-  "occupied"];
+const RANK = [
+  "confirmed",
+  "held",
+  "cleared",
+  "contingent",
+  "overstay",
+  "occupied",
+];
 
-const onEarth = (port) => Number.isFinite(port.latitude) &&
-  Number.isFinite(port.longitude);
+const onEarth = (port) =>
+  Number.isFinite(port.latitude) && Number.isFinite(port.longitude);
 
 const pointOf = (port) => mercator(port.longitude, port.latitude);
 const middleOf = ({width, height}) => [width / 2, height / 2];
 
 // Return the camera for some points. The picture is at least 20 km wide at the
 // equator, or 320 km for the only port of a network.
-const cameraFor = (points, {width, height}, isAlone) => fit(points,
-  [width - 2 * EDGE - 40, height - 2 * EDGE - 10], width * (isAlone ? 20 : 320));
+const cameraFor = (points, {width, height}, isAlone) =>
+  fit(
+    points,
+    [width - 2 * EDGE - 40, height - 2 * EDGE - 10],
+    width * (isAlone ? 20 : 320),
+  );
 
 // Return [west, south, east, north] of the picture, with a margin in pixels.
 function boxOf(camera, size, margin) {
   const corner = (pixel) => degreesOf(pointAt(camera, middleOf(size), pixel));
-  return [...corner([-margin, size.height + margin]),
-    ...corner([size.width + margin, -margin])].map((value) => value.toFixed(7));
+  return [
+    ...corner([-margin, size.height + margin]),
+    ...corner([size.width + margin, -margin]),
+  ].map((value) => value.toFixed(7));
 }
 
 // Return the pixel of each port, by name. project: null without a camera.
 function lay(ports, project, {width, height}) {
   const known = project ? ports.filter(onEarth) : [];
   const places = new Map(
-    known.map((port) => [port.name, project(pointOf(port))]));
+    known.map((port) => [port.name, project(pointOf(port))]),
+  );
   const rest = ports.filter((port) => !places.has(port.name));
   rest.forEach((port, i) => {
-    const turn = 2 * Math.PI * i / rest.length - Math.PI / 2;
-    places.set(port.name, project
-      ? [EDGE + (i + 0.5) * (width - 2 * EDGE) / rest.length,
-        height - EDGE]
-      : [width / 2 + (width / 2 - 80) * Math.cos(turn),
-        height / 2 + (height / 2 - 50) * Math.sin(turn)]);
+    const turn = (2 * Math.PI * i) / rest.length - Math.PI / 2;
+    places.set(
+      port.name,
+      project
+        ? [EDGE + ((i + 0.5) * (width - 2 * EDGE)) / rest.length, height - EDGE]
+        : [
+            width / 2 + (width / 2 - 80) * Math.cos(turn),
+            height / 2 + (height / 2 - 50) * Math.sin(turn),
+          ],
+    );
   });
   return places;
 }
@@ -62,51 +89,78 @@ function lay(ports, project, {width, height}) {
 // Return the aircraft that may be in the air, with their estimated places. One
 // whose take-off is not reported yet is shown beside that port.
 function aircraft(state, places, now) {
-  return [...state.reservations.values()].filter((r) => r.airborne)
+  return [...state.reservations.values()]
+    .filter((r) => r.airborne)
     .map((r) => {
       const departure = state.reservations.get(r.pair);
-      const flight = departure?.unreported ? {port: departure.port, time: now}
+      const flight = departure?.unreported
+        ? {port: departure.port, time: now}
         : state.flights.get(r.reservation);
       const to = places.get(r.port);
       // Nobody knows here where an aircraft comes from that took off long
       // before the page was opened.
       const turn = parseInt(r.reservation.slice(0, 2), 16) / 41;
-      const from = places.get(flight?.port) ??
-        [to[0] + 80 * Math.cos(turn), to[1] + 80 * Math.sin(turn)];
-      const part = flight && r.start > flight.time
-        ? (now - flight.time) / (r.start - flight.time)
-        : departure?.unreported ? 0 : 0.5;
+      const from = places.get(flight?.port) ?? [
+        to[0] + 80 * Math.cos(turn),
+        to[1] + 80 * Math.sin(turn),
+      ];
+      const part =
+        flight && r.start > flight.time
+          ? (now - flight.time) / (r.start - flight.time)
+          : departure?.unreported
+            ? 0
+            : 0.5;
       const done = Math.max(0.1, Math.min(0.85, part));
-      return {...r, from, to, known: places.has(flight?.port),
+      return {
+        ...r,
+        from,
+        to,
+        known: places.has(flight?.port),
         x: from[0] + done * (to[0] - from[0]),
-        y: from[1] + done * (to[1] - from[1])};
+        y: from[1] + done * (to[1] - from[1]),
+      };
     });
 }
 
 // use: the reservation that decides the pad's look, if there is one.
 function padShape(pad, x, use, now) {
   const left = use?.state === "cleared" ? use.until - now : 0;
-  const look = padState(pad, now) ? "closed" : use?.state ?? "unused";
+  const look = padState(pad, now) ? "closed" : (use?.state ?? "unused");
 
-  return el("g", {key: pad.name, class: classes("pad", look),
-    transform: `translate(${x},0)`},
-  el("circle", {r: PAD}),
-  left > 0 && el("path", {d: RING_PATH, pathLength: 1,
-    "stroke-dasharray": `${Math.min(1, left / CLEARANCE_MS)} 1`}),
-  el("text", {class: "letter", y: 4}, pad.name.slice(0, 2)),
-  left > 0 && el("text", {class: "left", y: -PAD - 7}, countdown(left)));
+  return el(
+    "g",
+    {
+      key: pad.name,
+      class: classes("pad", look),
+      transform: `translate(${x},0)`,
+    },
+    el("circle", {r: PAD}),
+    left > 0 &&
+      el("path", {
+        d: RING_PATH,
+        pathLength: 1,
+        "stroke-dasharray": `${Math.min(1, left / CLEARANCE_MS)} 1`,
+      }),
+    el("text", {class: "letter", y: 4}, pad.name.slice(0, 2)),
+    left > 0 && el("text", {class: "left", y: -PAD - 7}, countdown(left)),
+  );
 }
 
 // current: the port's reservations that concern the present.
 function portShape({name, pads}, place, current, now, pick) {
-  const use = (pad) => current.filter((r) => r.pad === pad.name)
-    .sort((a, b) => RANK.indexOf(b.state) - RANK.indexOf(a.state))[0];
+  const use = (pad) =>
+    current
+      .filter((r) => r.pad === pad.name)
+      .sort((a, b) => RANK.indexOf(b.state) - RANK.indexOf(a.state))[0];
 
-  return el("g", {key: name, transform: `translate(${place})`,
-    onclick: () => pick(name)},
+  return el(
+    "g",
+    {key: name, transform: `translate(${place})`, onclick: () => pick(name)},
     el("text", {class: "name", y: PAD + 19}, name),
     pads.map((pad, i) =>
-      padShape(pad, (i - (pads.length - 1) / 2) * 2.5 * PAD, use(pad), now)));
+      padShape(pad, (i - (pads.length - 1) / 2) * 2.5 * PAD, use(pad), now),
+    ),
+  );
 }
 
 // Return the ports whose pads and names cover no other port. others: the
@@ -116,91 +170,182 @@ function withRoom(ports, places, others) {
     Math.max(pads.length * 1.25 * PAD, name.length * 0.4 * PAD);
   const covers = (port, [x, y], margin, height) => {
     const [ownX, ownY] = places.get(port.name);
-    return Math.abs(x - ownX) < half(port) + margin &&
-      Math.abs(y - ownY) < height;
+    return (
+      Math.abs(x - ownX) < half(port) + margin && Math.abs(y - ownY) < height
+    );
   };
-  return ports.filter((port) =>
-    !others.some((pixel) => covers(port, pixel, PAD, 3 * PAD)) &&
-    !ports.some((other) => other !== port &&
-      covers(port, places.get(other.name), half(other), EDGE)));
+  return ports.filter(
+    (port) =>
+      !others.some((pixel) => covers(port, pixel, PAD, 3 * PAD)) &&
+      !ports.some(
+        (other) =>
+          other !== port &&
+          covers(port, places.get(other.name), half(other), EDGE),
+      ),
+  );
 }
 
 // isShown: the state has the port. pixels: of all ports and numbers; the dot
 // has a name if that covers none of them.
 function dotShape(name, pixel, isShown, pixels, pick) {
-  const hasRoom = !pixels.some((other) => other !== pixel &&
-    Math.abs(other[0] - pixel[0]) < (name.length + 2) * 0.7 * PAD &&
-    Math.abs(other[1] - pixel[1]) < 3 * PAD);
+  const hasRoom = !pixels.some(
+    (other) =>
+      other !== pixel &&
+      Math.abs(other[0] - pixel[0]) < (name.length + 2) * 0.7 * PAD &&
+      Math.abs(other[1] - pixel[1]) < 3 * PAD,
+  );
 
-  return el("g", {key: name, class: classes("dot", isShown && "shown"),
-    transform: `translate(${pixel})`, onclick: () => pick(name)},
-  el("title", {}, name), el("circle", {class: "reach", r: PAD + 2}),
-  el("circle", {r: 4}), hasRoom && el("text", {y: 17}, name));
+  return el(
+    "g",
+    {
+      key: name,
+      class: classes("dot", isShown && "shown"),
+      transform: `translate(${pixel})`,
+      onclick: () => pick(name),
+    },
+    el("title", {}, name),
+    el("circle", {class: "reach", r: PAD + 2}),
+    el("circle", {r: 4}),
+    hasRoom && el("text", {y: 17}, name),
+  );
 }
 
 const crowdShape = ({count, pixel}, enlarge) =>
-  el("g", {class: "crowd", transform: `translate(${pixel})`,
-    onclick: () => enlarge(pixel)},
-  el("circle", {r: 7 + 2.5 * Math.log10(count)}),
-  el("text", {y: 3.5}, count < 1000 ? count : metric(count)));
+  el(
+    "g",
+    {
+      class: "crowd",
+      transform: `translate(${pixel})`,
+      onclick: () => enlarge(pixel),
+    },
+    el("circle", {r: 7 + 2.5 * Math.log10(count)}),
+    el("text", {y: 3.5}, count < 1000 ? count : metric(count)),
+  );
 
 function aircraftShape(flight) {
-  const {from: [x1, y1], to: [x2, y2], x, y} = flight;
-  const degrees = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI;
+  const {
+    from: [x1, y1],
+    to: [x2, y2],
+    x,
+    y,
+  } = flight;
+  const degrees = (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI;
 
-  return el("g", {key: flight.reservation},
+  return el(
+    "g",
+    {key: flight.reservation},
     el("line", {x1, y1, x2, y2, visibility: flight.known ? null : "hidden"}),
-    el("path", {d: "M11,0L-7,-7L-3,0L-7,7Z",
-      transform: `translate(${x},${y})rotate(${degrees})`}),
-    el("text", {x, y: y - 12}, flight.aircraft ?? flight.operator));
+    el("path", {
+      d: "M11,0L-7,-7L-3,0L-7,7Z",
+      transform: `translate(${x},${y})rotate(${degrees})`,
+    }),
+    el("text", {x, y: y - 12}, flight.aircraft ?? flight.operator),
+  );
 }
 
 // scene: {size, project, land, cells}; a cell has its pixel.
 function drawPicture(svg, state, scene, now, {pick, enlarge}) {
-  const current = groupBy([...state.reservations.values()].filter((r) =>
-    ["cleared", "occupied", "overstay", "contingent"].includes(r.state) ||
-    r.start <= now && now < r.end), (r) => r.port);
+  const current = groupBy(
+    [...state.reservations.values()].filter(
+      (r) =>
+        ["cleared", "occupied", "overstay", "contingent"].includes(r.state) ||
+        (r.start <= now && now < r.end),
+    ),
+    (r) => r.port,
+  );
   const currentAt = (port) => current.get(port.name) ?? [];
   const places = lay(state.ports, scene.project, scene.size);
   const flying = aircraft(state, places, now);
   const others = scene.cells.filter((cell) => !places.has(cell.name));
   const whole = isLarge(state)
-    ? withRoom(state.ports, places, others.map((cell) => cell.pixel))
+    ? withRoom(
+        state.ports,
+        places,
+        others.map((cell) => cell.pixel),
+      )
     : state.ports;
   const pixels = [...places.values(), ...others.map((cell) => cell.pixel)];
 
-  fill(svg, el("path", {class: "land", d: scene.land}),
-    state.route && el("polyline", {class: "route",
-      points: state.route.map((name) => places.get(name)).join(" ")}),
-    el("g", {}, state.ports.filter((port) => !whole.includes(port))
-      .map(({name}) => dotShape(name, places.get(name), true, pixels, pick))),
-    el("g", {}, others.map((cell) => cell.count > 1 ? crowdShape(cell, enlarge)
-      : dotShape(cell.name, cell.pixel, false, pixels, pick))),
-    el("g", {class: "ports"}, whole.map((port) =>
-      portShape(port, places.get(port.name), currentAt(port), now, pick))),
-    el("g", {class: "aircraft"}, flying.filter((r) =>
-      whole.some((port) => port.name === r.port))
-      .slice(0, FLIGHTS_MAX).map(aircraftShape)));
+  fill(
+    svg,
+    el("path", {class: "land", d: scene.land}),
+    state.route &&
+      el("polyline", {
+        class: "route",
+        points: state.route.map((name) => places.get(name)).join(" "),
+      }),
+    el(
+      "g",
+      {},
+      state.ports
+        .filter((port) => !whole.includes(port))
+        .map(({name}) => dotShape(name, places.get(name), true, pixels, pick)),
+    ),
+    el(
+      "g",
+      {},
+      others.map((cell) =>
+        cell.count > 1
+          ? crowdShape(cell, enlarge)
+          : dotShape(cell.name, cell.pixel, false, pixels, pick),
+      ),
+    ),
+    el(
+      "g",
+      {class: "ports"},
+      whole.map((port) =>
+        portShape(port, places.get(port.name), currentAt(port), now, pick),
+      ),
+    ),
+    el(
+      "g",
+      {class: "aircraft"},
+      flying
+        .filter((r) => whole.some((port) => port.name === r.port))
+        .slice(0, FLIGHTS_MAX)
+        .map(aircraftShape),
+    ),
+  );
 
   const coming = groupBy(flying, (r) => r.port);
-  set(svg, {"aria-label": state.ports.map((port) => say("map_text", port.name,
-    currentAt(port).filter((r) => r.state === "cleared").length,
-    coming.get(port.name)?.length ?? 0)).join("; ") || say("map")});
+  set(svg, {
+    "aria-label":
+      state.ports
+        .map((port) =>
+          say(
+            "map_text",
+            port.name,
+            currentAt(port).filter((r) => r.state === "cleared").length,
+            coming.get(port.name)?.length ?? 0,
+          ),
+        )
+        .join("; ") || say("map"),
+  });
   return flying.length > 0;
 }
 
 function drawButtons(root, isOn, enlarge, home) {
-  const button = (word, sign, onclick) => el("button",
-    {"aria-label": say(word), title: say(word), onclick}, sign);
-  fill(root, isOn && [button("zoom_in", "+", () => enlarge(2)),
-    button("zoom_out", "−", () => enlarge(0.5)), button("zoom_all", "⌂", home)]);
+  const button = (word, sign, onclick) =>
+    el("button", {"aria-label": say(word), title: say(word), onclick}, sign);
+  fill(
+    root,
+    isOn && [
+      button("zoom_in", "+", () => enlarge(2)),
+      button("zoom_out", "−", () => enlarge(0.5)),
+      button("zoom_all", "⌂", home),
+    ],
+  );
 }
 
 let coast = null; // a promise; all maps of a page share it
 
-const loadCoast = () => coast ??= fetch(new URL("coast.json", import.meta.url))
-  .then((answer) => answer.json())
-  .then((islands) => islands.flatMap(island), () => []);
+const loadCoast = () =>
+  (coast ??= fetch(new URL("coast.json", import.meta.url))
+    .then((answer) => answer.json())
+    .then(
+      (islands) => islands.flatMap(island),
+      () => [],
+    ));
 
 // root: an element with an `svg`, a `.tools` and a `.note`.
 // onLook(box): the viewer has moved the map to [west, south, east, north].
@@ -209,13 +354,19 @@ const loadCoast = () => coast ??= fetch(new URL("coast.json", import.meta.url))
 //   show(ports): move the map to these ports; none: to all of the network
 export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
   const svg = root.querySelector("svg");
-  let state = null, now = 0; // of the last drawing
+  let state = null,
+    now = 0; // of the last drawing
   let chosen = null; // the viewer's camera; null: it shows all ports
   let camera = null; // of the last drawing; null: no port has coordinates
-  let bounds = null, cells = []; // a large network's corners, and its ports
-  let islands = null, land = null;
-  let drawnFor = "", askedFor = "", counted = "";
-  let frame = 0, rest = 0;
+  let bounds = null,
+    cells = []; // a large network's corners, and its ports
+  let islands = null,
+    land = null;
+  let drawnFor = "",
+    askedFor = "",
+    counted = "";
+  let frame = 0,
+    rest = 0;
 
   function redraw() {
     frame ||= requestAnimationFrame(() => {
@@ -233,9 +384,11 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
   });
 
   function cameraForAll(size) {
-    const points = isLarge(state) ? bounds ?? []
+    const points = isLarge(state)
+      ? (bounds ?? [])
       : state.ports.filter(onEarth).map(pointOf);
-    return points.length === 0 ? null
+    return points.length === 0
+      ? null
       : cameraFor(points, size, points.length === 1);
   }
 
@@ -244,13 +397,14 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
     camera = wanted ?? cameraForAll(sizeOf(svg));
     clearTimeout(rest);
     rest = setTimeout(
-      () => onLook(chosen && boxOf(chosen, sizeOf(svg), 0)), REST_MS);
+      () => onLook(chosen && boxOf(chosen, sizeOf(svg), 0)),
+      REST_MS,
+    );
     redraw();
   }
 
   function move(from, to, factor) {
-    if (!camera)
-      return;
+    if (!camera) return;
     const middle = middleOf(sizeOf(svg));
     const zoom = Math.max(ZOOM_MIN, Math.min(ZOOM_MAX, camera.zoom * factor));
     look(cameraWith(pointAt(camera, middle, from), zoom, middle, to));
@@ -287,43 +441,61 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
       });
     }
     if (drawnFor !== key)
-      land = camera && landPath(islands, projection(camera, middleOf(size)),
-        [[-5, -5], [size.width + 5, size.height + 5]]);
+      land =
+        camera &&
+        landPath(islands, projection(camera, middleOf(size)), [
+          [-5, -5],
+          [size.width + 5, size.height + 5],
+        ]);
     drawnFor = key;
   }
 
   function draw(newState, time) {
     const size = sizeOf(svg);
     [state, now] = [newState, time];
-    if (size.width === 0)
-      return;
+    if (size.width === 0) return;
 
     camera = chosen ?? cameraForAll(size);
     follow(size);
-    if (isLarge(state) && !bounds)
-      return;
+    if (isLarge(state) && !bounds) return;
 
     const project = camera && projection(camera, middleOf(size));
-    const hasFlights = drawPicture(svg, state, {size, project, land,
-      cells: cells.map((cell) => ({...cell, pixel: project(pointOf(cell))}))},
-    now, {pick: onPick, enlarge: (pixel) => enlarge(4, pixel)});
+    const hasFlights = drawPicture(
+      svg,
+      state,
+      {
+        size,
+        project,
+        land,
+        cells: cells.map((cell) => ({...cell, pixel: project(pointOf(cell))})),
+      },
+      now,
+      {pick: onPick, enlarge: (pixel) => enlarge(4, pixel)},
+    );
 
-    set(svg, {tabindex: camera && 0, class: camera && "movable",
-      "aria-description": camera && say("map_keys")});
+    set(svg, {
+      tabindex: camera && 0,
+      class: camera && "movable",
+      "aria-description": camera && say("map_keys"),
+    });
     drawButtons(root.querySelector(".tools"), camera !== null, enlarge, home);
-    fill(root.querySelector(".note"), [
-      camera && isLarge(state) && say("map_part", number(state.view.total)),
-      hasFlights && say("in_flight"),
-      !camera && state.ports.length > 0 && say("schematic")]
-      .filter(Boolean).join(" "));
+    fill(
+      root.querySelector(".note"),
+      [
+        camera && isLarge(state) && say("map_part", number(state.view.total)),
+        hasFlights && say("in_flight"),
+        !camera && state.ports.length > 0 && say("schematic"),
+      ]
+        .filter(Boolean)
+        .join(" "),
+    );
   }
 
   function show(ports) {
     const points = ports.filter(onEarth).map(pointOf);
     clearTimeout(rest);
     chosen = points.length === 0 ? null : cameraFor(points, sizeOf(svg), false);
-    if (state)
-      redraw();
+    if (state) redraw();
   }
 
   return {draw, show};

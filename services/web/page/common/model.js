@@ -8,8 +8,15 @@ const DETAILS_MAX = 300; // verified blocks with their transactions
 const TRAFFIC_MAX = 150;
 const NEWS_MAX = 60;
 const RATE_MS = 10000;
-const ENDED = new Set(["none", "released", "cancelled", "expired", "no_show",
-  "preempted", "revoked"]);
+const ENDED = new Set([
+  "none",
+  "released",
+  "cancelled",
+  "expired",
+  "no_show",
+  "preempted",
+  "revoked",
+]);
 
 export const short = (hash) => hash.slice(0, 10);
 
@@ -20,8 +27,14 @@ export function emptyState() {
     ports: [], // those that are shown
     // The search that gave them. Reservations start before the horizon, and
     // have all changes up to the height.
-    view: {search: {}, found: 0, total: 0, horizon: Infinity, height: 0,
-      names: new Set()},
+    view: {
+      search: {},
+      found: 0,
+      total: 0,
+      horizon: Infinity,
+      height: 0,
+      names: new Set(),
+    },
     nodes: new Map(), // by name
     blocks: new Map(), // by short hash: {hash, height, parent, by}
     details: new Map(), // by height: verified blocks
@@ -42,8 +55,7 @@ export function emptyState() {
 export function copyState(state) {
   const copy = {...state};
   for (const [name, value] of Object.entries(state)) {
-    if (value instanceof Map)
-      copy[name] = new Map(value);
+    if (value instanceof Map) copy[name] = new Map(value);
   }
   return copy;
 }
@@ -58,7 +70,7 @@ function newBlocks(state, list, top, final, leader) {
   list.forEach((item, i) => {
     const height = top - list.length + 1 + i;
     const had = state.blocks.get(item.hash);
-    const parent = i > 0 ? list[i - 1].hash : had?.parent ?? null;
+    const parent = i > 0 ? list[i - 1].hash : (had?.parent ?? null);
     const by = item.by ?? had?.by ?? (height > final ? leader : null);
     if (!had || had.by !== by || had.parent !== parent)
       found.push({hash: item.hash, height, parent, by});
@@ -69,22 +81,42 @@ function newBlocks(state, list, top, final, leader) {
 // Reduce a `recent` event to what is new in it, because history.js keeps it for
 // minutes. Return other events unchanged.
 export function compact(state, event) {
-  if (event.type !== "recent")
-    return event;
-  const {node, chain, blocks, height, final_height: final, reverted,
-    reverted_above: above} = event.data;
+  if (event.type !== "recent") return event;
+  const {
+    node,
+    chain,
+    blocks,
+    height,
+    final_height: final,
+    reverted,
+    reverted_above: above,
+  } = event.data;
   const leader = state.nodes.get(node)?.leader ?? null;
   const added = newBlocks(state, blocks, height, final, leader);
   if (reverted.length > 0) {
-    const branch = newBlocks(state, reverted, above + reverted.length,
-      final, null);
+    const branch = newBlocks(
+      state,
+      reverted,
+      above + reverted.length,
+      final,
+      null,
+    );
     const below = blocks[blocks.length - 1 - (height - above)];
     if (branch[0]?.height === above + 1 && !branch[0].parent && below)
       branch[0].parent = below.hash;
     added.push(...branch);
   }
-  return {...event, data: {node, chain, height, final, blocks: added,
-    tip: blocks.length > 0 ? blocks[blocks.length - 1].hash : null}};
+  return {
+    ...event,
+    data: {
+      node,
+      chain,
+      height,
+      final,
+      blocks: added,
+      tip: blocks.length > 0 ? blocks[blocks.length - 1].hash : null,
+    },
+  };
 }
 
 function addBlock(state, block) {
@@ -93,35 +125,37 @@ function addBlock(state, block) {
 }
 
 function forgetOldBlocks(state) {
-  if (state.blocks.size < 2 * BLOCKS_MAX)
-    return;
+  if (state.blocks.size < 2 * BLOCKS_MAX) return;
   for (const [hash, block] of state.blocks) {
-    if (block.height < state.top - BLOCKS_MAX)
-      state.blocks.delete(hash);
+    if (block.height < state.top - BLOCKS_MAX) state.blocks.delete(hash);
   }
 }
 
 function takeRecent(state, data) {
   const node = state.nodes.get(data.node);
-  if (!node || data.chain !== state.network?.chain)
-    return;
+  if (!node || data.chain !== state.network?.chain) return;
   data.blocks.forEach((block) => addBlock(state, block));
-  state.nodes.set(data.node, {...node, tip: data.tip,
-    height: data.height, final: data.final});
+  state.nodes.set(data.node, {
+    ...node,
+    tip: data.tip,
+    height: data.height,
+    final: data.final,
+  });
   forgetOldBlocks(state);
 }
 
 // ---- the ledger ----
 
-const isTakeOff = (change) => change.movement === "departure" &&
-  change.cause === "departed" && change.pair !== null;
+const isTakeOff = (change) =>
+  change.movement === "departure" &&
+  change.cause === "departed" &&
+  change.pair !== null;
 
 // A take-off changes the flag of its landing. The state of that stays the same,
 // so it is not in the changes.
 function markLanding(state, id, fields) {
   const landing = state.reservations.get(id);
-  if (landing)
-    state.reservations.set(id, {...landing, ...fields});
+  if (landing) state.reservations.set(id, {...landing, ...fields});
 }
 
 const isInView = ({view}, {port, start}) =>
@@ -131,12 +165,11 @@ function takeChange(state, change, time) {
   const before = state.reservations.get(change.reservation);
   if (ENDED.has(change.to) || !isInView(state, change))
     state.reservations.delete(change.reservation);
-  else
-    state.reservations.set(change.reservation, change);
+  else state.reservations.set(change.reservation, change);
 
   if (isTakeOff(change) && state.reservations.has(change.pair))
     state.flights.set(change.pair, {port: change.port, time});
-  if (isTakeOff(change) || change.unreported && change.cause === "clear")
+  if (isTakeOff(change) || (change.unreported && change.cause === "clear"))
     markLanding(state, change.pair, {airborne: true, pair: change.reservation});
   if (change.cause === "stayed" && change.movement === "departure")
     markLanding(state, before?.pair, {airborne: false});
@@ -148,34 +181,47 @@ export const isWhole = (block) => block.changes && !block.changes_left_out;
 
 // view.js asks for the changes of other blocks than the next whole one.
 function takeBlockChanges(state, block) {
-  if (block.height !== state.view.height + 1 || !isWhole(block))
-    return;
+  if (block.height !== state.view.height + 1 || !isWhole(block)) return;
   block.changes.forEach((change) => takeChange(state, change, block.time));
   state.view = {...state.view, height: block.height};
 }
 
 function takeChanges(state, {height, changes}) {
-  changes.filter((change) => change.height > state.view.height)
+  changes
+    .filter((change) => change.height > state.view.height)
     .forEach((change) => takeChange(state, change, change.time));
   state.view = {...state.view, height};
 }
 
 // Return a block's operations, newest first, with what the log shows of them.
 function operations(state, block) {
-  return block.transactions.slice(-TRAFFIC_MAX).flatMap((tx) => tx.ops.map((op, i) => ({
-    ...(block.changes ?? []).find(
-      (change) => change.reservation === op.reservation) ??
-      state.reservations.get(op.reservation),
-    flies_to: state.reservations.get(op.contradicts)?.port,
-    ...op, key: tx.hash + i, operator: tx.operator, time: block.time,
-    height: block.height,
-    code: tx.code === "granted" || op.code !== "granted"
-      ? op.code : tx.code}))).reverse();
+  return block.transactions
+    .slice(-TRAFFIC_MAX)
+    .flatMap((tx) =>
+      tx.ops.map((op, i) => ({
+        ...((block.changes ?? []).find(
+          (change) => change.reservation === op.reservation,
+        ) ?? state.reservations.get(op.reservation)),
+        flies_to: state.reservations.get(op.contradicts)?.port,
+        ...op,
+        key: tx.hash + i,
+        operator: tx.operator,
+        time: block.time,
+        height: block.height,
+        code:
+          tx.code === "granted" || op.code !== "granted" ? op.code : tx.code,
+      })),
+    )
+    .reverse();
 }
 
 function addFinal(state, block, at) {
-  addBlock(state, {hash: short(block.hash), height: block.height,
-    parent: short(block.parent), by: block.proposer_name});
+  addBlock(state, {
+    hash: short(block.hash),
+    height: block.height,
+    parent: short(block.parent),
+    by: block.proposer_name,
+  });
   state.details.set(block.height, {...block, at});
   if (state.details.size > DETAILS_MAX)
     state.details.delete(Math.min(...state.details.keys()));
@@ -184,16 +230,23 @@ function addFinal(state, block, at) {
 
 function countTransactions(state, txs) {
   const same = state.rates.find(({at}) => at === state.at);
-  state.rates = [{at: state.at, txs: txs + (same?.txs ?? 0)},
-    ...state.rates.filter((had) => had !== same && had.at > state.at - RATE_MS)];
+  state.rates = [
+    {at: state.at, txs: txs + (same?.txs ?? 0)},
+    ...state.rates.filter((had) => had !== same && had.at > state.at - RATE_MS),
+  ];
 }
 
 // A busy network's stream has only the hashes of most blocks. The newest of them
 // follows as a `block` without changes.
 function takeSkipped(state, {height, txs, parent, blocks}) {
-  blocks.forEach(({hash, by}, i) => addBlock(state, {hash, by,
-    height: height - blocks.length + 1 + i,
-    parent: blocks[i - 1]?.hash ?? parent}));
+  blocks.forEach(({hash, by}, i) =>
+    addBlock(state, {
+      hash,
+      by,
+      height: height - blocks.length + 1 + i,
+      parent: blocks[i - 1]?.hash ?? parent,
+    }),
+  );
   countTransactions(state, txs);
   state.skippedAt = state.at;
 }
@@ -201,14 +254,20 @@ function takeSkipped(state, {height, txs, parent, blocks}) {
 // Blocks from before the page was opened. The reservations have their effects.
 function takeOldBlocks(state, blocks) {
   for (const block of [...blocks].reverse()) {
-    if (state.details.has(block.height))
-      continue;
+    if (state.details.has(block.height)) continue;
     addFinal(state, block, 0);
-    (block.changes ?? []).filter((change) => isTakeOff(change) &&
-      state.reservations.get(change.pair)?.airborne).forEach((change) =>
-      state.flights.set(change.pair, {port: change.port, time: block.time}));
-    state.traffic = [...state.traffic, ...operations(state, block)]
-      .slice(0, TRAFFIC_MAX);
+    (block.changes ?? [])
+      .filter(
+        (change) =>
+          isTakeOff(change) && state.reservations.get(change.pair)?.airborne,
+      )
+      .forEach((change) =>
+        state.flights.set(change.pair, {port: change.port, time: block.time}),
+      );
+    state.traffic = [...state.traffic, ...operations(state, block)].slice(
+      0,
+      TRAFFIC_MAX,
+    );
   }
 }
 
@@ -216,38 +275,51 @@ function takeBlock(state, block) {
   addFinal(state, block, state.at);
   state.verified = block.height;
   state.verifiedHash = short(block.hash);
-  state.traffic = [...operations(state, block), ...state.traffic]
-    .slice(0, TRAFFIC_MAX);
-  if (block.changes !== null)
-    countTransactions(state, block.txs);
+  state.traffic = [...operations(state, block), ...state.traffic].slice(
+    0,
+    TRAFFIC_MAX,
+  );
+  if (block.changes !== null) countTransactions(state, block.txs);
   takeBlockChanges(state, block);
 }
 
 function takePorts(state, {ports, search = {}, found, total}) {
   state.ports = ports;
-  state.view = {...state.view, search, found, total,
-    names: new Set(ports.map((port) => port.name))};
+  state.view = {
+    ...state.view,
+    search,
+    found,
+    total,
+    names: new Set(ports.map((port) => port.name)),
+  };
 }
 
 // Show other ports.
 function takeView(state, {ports, reservations}) {
-  state.view = {horizon: reservations.horizon ?? Infinity,
-    height: reservations.as_of.height};
+  state.view = {
+    horizon: reservations.horizon ?? Infinity,
+    height: reservations.as_of.height,
+  };
   takePorts(state, ports);
-  state.reservations = new Map(reservations.reservations
-    .filter((r) => isInView(state, r)).map((r) => [r.reservation, r]));
-  state.flights = new Map([...state.flights].filter(
-    ([arrival]) => state.reservations.has(arrival)));
+  state.reservations = new Map(
+    reservations.reservations
+      .filter((r) => isInView(state, r))
+      .map((r) => [r.reservation, r]),
+  );
+  state.flights = new Map(
+    [...state.flights].filter(([arrival]) => state.reservations.has(arrival)),
+  );
 }
 
 // Replace the forbidden times of one port, or of all (port null).
 function takeForbidden(state, {port, rules}) {
-  if (port === null)
-    state.forbidden.clear();
+  if (port === null) state.forbidden.clear();
   state.forbidden.delete(port);
   for (const rule of rules)
-    state.forbidden.set(rule.port,
-      [...state.forbidden.get(rule.port) ?? [], rule]);
+    state.forbidden.set(rule.port, [
+      ...(state.forbidden.get(rule.port) ?? []),
+      rule,
+    ]);
 }
 
 // ---- nodes ----
@@ -255,20 +327,29 @@ function takeForbidden(state, {port, rules}) {
 function takeStatus(state, data) {
   const chain = data.chains.find((c) => c.chain === state.network?.chain);
   const had = state.nodes.get(data.node);
-  state.nodes.set(data.node, {tip: null, height: 0, final: 0, ...had,
-    ...data, numbers: chain?.numbers ?? {}});
+  state.nodes.set(data.node, {
+    tip: null,
+    height: 0,
+    final: 0,
+    ...had,
+    ...data,
+    numbers: chain?.numbers ?? {},
+  });
 }
 
 // A fork is one item of news, from its first block until the nodes of the
 // weaker branch have replaced their blocks.
 function belongs(had, item) {
-  if (had.kind !== "fork")
-    return false;
+  if (had.kind !== "fork") return false;
   if (item.kind === "fork")
-    return !had.losers && item.height >= had.height &&
-      item.height <= had.top + 2;
-  return item.kind === "reorganisation" && item.above >= had.height - 1 &&
-    item.above < had.top;
+    return (
+      !had.losers && item.height >= had.height && item.height <= had.top + 2
+    );
+  return (
+    item.kind === "reorganisation" &&
+    item.above >= had.height - 1 &&
+    item.above < had.top
+  );
 }
 
 // Return the item `had` after more news about it. A node that replaces only the
@@ -276,37 +357,46 @@ function belongs(had, item) {
 function merge(had, item) {
   if (item.kind === "fork")
     return {...had, top: Math.max(had.top, item.height)};
-  if (item.above >= had.height)
-    return had;
-  return {...had, depth: Math.max(had.depth ?? 0, item.depth),
-    losers: [...new Set([...had.losers ?? [], item.node])]};
+  if (item.above >= had.height) return had;
+  return {
+    ...had,
+    depth: Math.max(had.depth ?? 0, item.depth),
+    losers: [...new Set([...(had.losers ?? []), item.node])],
+  };
 }
 
 function takeNews(state, event) {
-  const item = {...event.data, kind: event.type, at: event.at,
-    top: event.data.height};
+  const item = {
+    ...event.data,
+    kind: event.type,
+    at: event.at,
+    top: event.data.height,
+  };
   item.key = [item.kind, item.time, item.node, item.number].join();
   // The first connection to a node is no news.
-  const isFirst = item.kind === "node" && item.up && !state.news.some(
-    (had) => had.kind === "node" && had.node === item.node);
-  if (isFirst || item.kind === "role" && item.role !== "leader")
-    return;
-  if (state.news.some((had) => had.key === item.key))
-    return;
+  const isFirst =
+    item.kind === "node" &&
+    item.up &&
+    !state.news.some((had) => had.kind === "node" && had.node === item.node);
+  if (isFirst || (item.kind === "role" && item.role !== "leader")) return;
+  if (state.news.some((had) => had.key === item.key)) return;
   const same = state.news.find((had) => belongs(had, item));
   if (!same) {
     state.news = [item, ...state.news].slice(0, NEWS_MAX);
     return;
   }
   const merged = merge(same, item);
-  state.news = state.news.map((had) => had === same ? merged : had);
+  state.news = state.news.map((had) => (had === same ? merged : had));
 }
 
 // Another engine makes the blocks. `network` would say so only after the next
 // request for the status.
 function takeEngine(state, event) {
-  state.network = {...state.network, engine: event.data.engine,
-    next_engine: null};
+  state.network = {
+    ...state.network,
+    engine: event.data.engine,
+    next_engine: null,
+  };
   takeNews(state, event);
 }
 
@@ -316,8 +406,10 @@ function takeEngine(state, event) {
 // nothing of the old one stays.
 function takeStart(state, {status, ports, reservations}) {
   const {nodes, ...network} = status;
-  if (state.network?.network.id !== network.network.id ||
-    status.height < state.verified)
+  if (
+    state.network?.network.id !== network.network.id ||
+    status.height < state.verified
+  )
     Object.assign(state, emptyState());
   state.network = network;
   takeView(state, {ports, reservations});
@@ -325,46 +417,60 @@ function takeStart(state, {status, ports, reservations}) {
   const had = state.nodes;
   state.nodes = new Map();
   nodes.forEach((node) => {
-    if (had.has(node.node))
-      state.nodes.set(node.node, had.get(node.node));
+    if (had.has(node.node)) state.nodes.set(node.node, had.get(node.node));
     takeStatus(state, node);
   });
   const hash = short(reservations.as_of.hash);
   if (state.verified > 0 && !state.blocks.has(hash))
-    addBlock(state, {hash, height: state.verified, parent: null,
-      by: null});
+    addBlock(state, {hash, height: state.verified, parent: null, by: null});
   state.verifiedHash = hash;
 }
 
 export function apply(state, event) {
   state.at = event.at;
   switch (event.type) {
-  case "start": return takeStart(state, event.data);
-  case "view": return takeView(state, event.data);
-  case "ports": return takePorts(state, event.data);
-  case "changes": return takeChanges(state, event.data);
-  case "skipped": return takeSkipped(state, event.data);
-  case "network":
-    state.network = event.data;
-    return undefined;
-  case "status": return takeStatus(state, event.data);
-  case "recent": return takeRecent(state, event.data);
-  case "block": return takeBlock(state, event.data);
-  case "blocks": return takeOldBlocks(state, event.data.blocks);
-  case "forbidden": return takeForbidden(state, event.data);
-  case "proposals":
-    state.proposals = event.data;
-    return undefined;
-  case "engine": return takeEngine(state, event);
-  default: return takeNews(state, event);
+    case "start":
+      return takeStart(state, event.data);
+    case "view":
+      return takeView(state, event.data);
+    case "ports":
+      return takePorts(state, event.data);
+    case "changes":
+      return takeChanges(state, event.data);
+    case "skipped":
+      return takeSkipped(state, event.data);
+    case "network":
+      state.network = event.data;
+      return undefined;
+    case "status":
+      return takeStatus(state, event.data);
+    case "recent":
+      return takeRecent(state, event.data);
+    case "block":
+      return takeBlock(state, event.data);
+    case "blocks":
+      return takeOldBlocks(state, event.data.blocks);
+    case "forbidden":
+      return takeForbidden(state, event.data);
+    case "proposals":
+      state.proposals = event.data;
+      return undefined;
+    case "engine":
+      return takeEngine(state, event);
+    default:
+      return takeNews(state, event);
   }
 }
 
 // ---- questions ----
 
 // Return the final transactions a second, in the last ten seconds.
-export const recentRate = (state) => 1000 / RATE_MS * state.rates.reduce(
-  (sum, {at, txs}) => at > state.at - RATE_MS ? sum + txs : sum, 0);
+export const recentRate = (state) =>
+  (1000 / RATE_MS) *
+  state.rates.reduce(
+    (sum, {at, txs}) => (at > state.at - RATE_MS ? sum + txs : sum),
+    0,
+  );
 
 // Return whether the stream has skipped blocks in the last ten seconds.
 export const isBusy = (state) => state.skippedAt > state.at - RATE_MS;
@@ -392,37 +498,42 @@ function mayHave(state, {chain}, hash) {
 // on the branch of the others.
 export function branches(state) {
   const nodes = [...state.nodes.values()].filter(
-    (node) => node.tip && state.blocks.has(node.tip));
+    (node) => node.tip && state.blocks.has(node.tip),
+  );
   const found = [];
-  nodes.sort((a, b) => b.height - a.height).forEach((node) => {
-    const had = found.filter((branch) => mayHave(state, branch, node.tip));
-    had.forEach((branch) => {
-      branch.nodes.push(node);
-      ancestors(state, node.tip).forEach((hash) => branch.chain.add(hash));
+  nodes
+    .sort((a, b) => b.height - a.height)
+    .forEach((node) => {
+      const had = found.filter((branch) => mayHave(state, branch, node.tip));
+      had.forEach((branch) => {
+        branch.nodes.push(node);
+        ancestors(state, node.tip).forEach((hash) => branch.chain.add(hash));
+      });
+      if (had.length === 0)
+        found.push({
+          tip: node.tip,
+          nodes: [node],
+          chain: ancestors(state, node.tip),
+        });
     });
-    if (had.length === 0)
-      found.push({tip: node.tip, nodes: [node],
-        chain: ancestors(state, node.tip)});
-  });
-  const weight = (branch) =>
-    branch.nodes.filter((node) => node.up).length;
+  const weight = (branch) => branch.nodes.filter((node) => node.up).length;
   return found.sort((a, b) => weight(b) - weight(a));
 }
 
 // Return a node's trouble as a word of words.js, or null. A node is behind if
 // it does not have a block that has been final for two seconds.
 export function trouble(state, node) {
-  if (!node.up)
-    return node.since === 0 ? "unseen" : "down";
+  if (!node.up) return node.since === 0 ? "unseen" : "down";
   if (node.why)
     return ["alone", "recovers", "behind", "mute"].includes(node.why)
-      ? node.why : "stopped";
-  if (node.links.length === 0 && state.nodes.size > 1)
-    return "alone";
-  if (node.numbers.lost_packets)
-    return "lossy";
-  const isBehind = node.final < state.verified &&
+      ? node.why
+      : "stopped";
+  if (node.links.length === 0 && state.nodes.size > 1) return "alone";
+  if (node.numbers.lost_packets) return "lossy";
+  const isBehind =
+    node.final < state.verified &&
     [...state.details.values()].some(
-      (block) => block.height > node.final && block.at < state.at - 2000);
+      (block) => block.height > node.final && block.at < state.at - 2000,
+    );
   return isBehind ? "behind" : null;
 }

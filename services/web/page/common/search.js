@@ -14,18 +14,29 @@ export function createSearch(root, look) {
   input.oninput = () => look({prefix: input.value.trim()});
 
   // A disabled button would lose the focus.
-  const turn = (button, search, isPossible) => set(button, {
-    "aria-disabled": !isPossible, onclick: () => isPossible && look(search)});
+  const turn = (button, search, isPossible) =>
+    set(button, {
+      "aria-disabled": !isPossible,
+      onclick: () => isPossible && look(search),
+    });
 
   function draw(state) {
     const {search, found, total} = state.view;
-    const skip = search.skip ?? 0, end = skip + state.ports.length;
-    const text = found === 0 ? say("none_found", number(total))
-      : say(search.box ? "ports_in_view" : "ports_found", number(skip + 1),
-        number(end), number(found));
+    const skip = search.skip ?? 0,
+      end = skip + state.ports.length;
+    const text =
+      found === 0
+        ? say("none_found", number(total))
+        : say(
+            search.box ? "ports_in_view" : "ports_found",
+            number(skip + 1),
+            number(end),
+            number(found),
+          );
 
     root.hidden = !isLarge(state) && !search.prefix;
-    if (output.textContent !== text) // a screen reader says each change
+    if (output.textContent !== text)
+      // a screen reader says each change
       output.textContent = text;
     turn(back, {...search, skip: skip - PORTS_SHOWN}, skip > 0);
     turn(forward, {...search, skip: skip + PORTS_SHOWN}, end < found);

@@ -7,8 +7,13 @@ const OLD_BLOCKS = 100; // to begin with
 const OLD_BYTES = 200000; // they may be fewer if they are large
 const AGAIN_MS = 1000;
 const SILENT_MS = 15000; // feed.js sends something more often
-const EMPTY = {ports: [], total: 0, found: 0, reservations: [],
-  as_of: {height: 0, hash: ""}};
+const EMPTY = {
+  ports: [],
+  total: 0,
+  found: 0,
+  reservations: [],
+  as_of: {height: 0, hash: ""},
+};
 // The name of the worker that all tabs share. Change it with its messages: an
 // old tab and its worker may be open while the server gets a new release.
 const WORKER = "perch-feed-2";
@@ -17,15 +22,17 @@ const WORKER = "perch-feed-2";
 const feedScript = {
   createScriptURL: () => new URL("feed.js", import.meta.url).href,
 };
-const scripts = window.trustedTypes?.createPolicy("worker", feedScript) ??
-  feedScript;
+const scripts =
+  window.trustedTypes?.createPolicy("worker", feedScript) ?? feedScript;
 
 // Return a port that receives the messages of feed.js: from the worker, or else
 // from this tab. onFail: called if the server does not send the worker's files.
 function join(onFail) {
   if (window.SharedWorker) {
-    const worker = new SharedWorker(scripts.createScriptURL(""),
-      {type: "module", name: WORKER});
+    const worker = new SharedWorker(scripts.createScriptURL(""), {
+      type: "module",
+      name: WORKER,
+    });
     worker.onerror = onFail;
     return worker.port;
   }
@@ -50,12 +57,11 @@ export function listen(onMessage, onLink, onLeave = () => {}) {
   function enter() {
     leave();
     heardAt = Date.now();
-    const own = port = join(() => {
-      if (own !== port)
-        return;
+    const own = (port = join(() => {
+      if (own !== port) return;
       heardAt = 0; // try again soon
       onLink("");
-    });
+    }));
     port.onmessage = (event) => {
       heardAt = Date.now();
       onMessage(...event.data);
@@ -65,12 +71,12 @@ export function listen(onMessage, onLink, onLeave = () => {}) {
   addEventListener("pagehide", leave);
   addEventListener("pageshow", (event) => event.persisted && enter());
   const isShared = Boolean(window.SharedWorker);
-  const show = () => isShared || !document.hidden ? enter() : leave();
-  if (!isShared) // each tab has its own stream, but only while it is visible
+  const show = () => (isShared || !document.hidden ? enter() : leave());
+  if (!isShared)
+    // each tab has its own stream, but only while it is visible
     document.addEventListener("visibilitychange", show);
   setInterval(() => {
-    if (port && Date.now() > heardAt + SILENT_MS)
-      enter();
+    if (port && Date.now() > heardAt + SILENT_MS) enter();
   }, AGAIN_MS);
   show();
 }
@@ -78,8 +84,12 @@ export function listen(onMessage, onLink, onLeave = () => {}) {
 async function loadState(view) {
   const status = await get("status");
   // A new network has nodes, but no final block yet.
-  return {status, ...status.height === 0 && status.stale
-    ? {ports: EMPTY, reservations: EMPTY} : await view.get()};
+  return {
+    status,
+    ...(status.height === 0 && status.stale
+      ? {ports: EMPTY, reservations: EMPTY}
+      : await view.get()),
+  };
 }
 
 const getOldBlocks = (height, limit) =>
@@ -95,12 +105,9 @@ export function follow(onEvent, onLink) {
   let early = null; // events that came while the state is loaded, or null
 
   function take(type, data) {
-    if (type === "start")
-      load();
-    else if (type === "link" && !(early && data === null))
-      onLink(data);
-    else if (early)
-      early.push([type, data]);
+    if (type === "start") load();
+    else if (type === "link" && !(early && data === null)) onLink(data);
+    else if (early) early.push([type, data]);
     else if (!["block", "skipped"].includes(type) || data.height > height)
       pass(type, data);
   }
@@ -120,10 +127,8 @@ export function follow(onEvent, onLink) {
         onLink(reason(error));
         await wait(AGAIN_MS);
       }
-      if (own !== loads)
-        return;
-      if (state)
-        begin(state);
+      if (own !== loads) return;
+      if (state) begin(state);
     }
   }
 
@@ -135,8 +140,10 @@ export function follow(onEvent, onLink) {
     onLink(null);
     waiting.forEach((message) => take(...message));
     if (height > 0)
-      getOldBlocks(height, Math.min(height, OLD_BLOCKS))
-        .then((data) => onEvent("blocks", data), () => {});
+      getOldBlocks(height, Math.min(height, OLD_BLOCKS)).then(
+        (data) => onEvent("blocks", data),
+        () => {},
+      );
   }
 
   listen(take, onLink, () => loads++);

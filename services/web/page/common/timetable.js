@@ -2,12 +2,22 @@
 import {classes, el, fill, sizeOf} from "./dom.js";
 import {percentOf, ticks} from "./geometry.js";
 import {groupBy, pairs} from "./lists.js";
-import {clock, countdown, isParked, ruleText, say, settings, span, stateText} from "./words.js";
+import {
+  clock,
+  countdown,
+  isParked,
+  ruleText,
+  say,
+  settings,
+  span,
+  stateText,
+} from "./words.js";
 
 const BEFORE_MS = 4 * 60 * 1000;
 const MINUTE = 60 * 1000;
 const NARROW = 420; // a narrower picture covers half an hour
-const NAMES = 90, TICK = 45; // widths of the pads' names, and of a time
+const NAMES = 90,
+  TICK = 45; // widths of the pads' names, and of a time
 
 const ROWS_VISIBLE = 16; // more than pictures.css has room for
 const ROWS_ALL = 64; // with more rows, those stay empty
@@ -24,39 +34,51 @@ const endOf = (r, now) =>
 const who = (r) => r.aircraft || r.operator || say("confidential");
 
 function slotText(r, now) {
-  if (r.state === "cleared")
-    return `${who(r)} ${countdown(r.until - now)}`;
+  if (r.state === "cleared") return `${who(r)} ${countdown(r.until - now)}`;
   return isParked(r) ? `${who(r)} ${stateText(r)}` : who(r);
 }
 
-const describe = (r, now) => [r.port, r.pad, span(r.start, r.end), stateText(r),
-  who(r), r.state === "cleared" ? countdown(r.until - now) : "",
-  r.disputed ? say("disputed") : ""]
-  .filter(Boolean).join(", ");
+const describe = (r, now) =>
+  [
+    r.port,
+    r.pad,
+    span(r.start, r.end),
+    stateText(r),
+    who(r),
+    r.state === "cleared" ? countdown(r.until - now) : "",
+    r.disputed ? say("disputed") : "",
+  ]
+    .filter(Boolean)
+    .join(", ");
 
 // Return why nothing is cleared on the pad now, or "".
 export function padState(pad, now) {
-  if (pad.blocked)
-    return say("blocked");
+  if (pad.blocked) return say("blocked");
   if (!pad.open || pad.closures.some((c) => c.from <= now && now < c.until))
     return say("closed");
   return pad.unusable && now < pad.unusable_until
-    ? `${say("unusable")}: ${pad.unusable}` : "";
+    ? `${say("unusable")}: ${pad.unusable}`
+    : "";
 }
 
 // An axis is {begin, now, end, percent(time)}.
 function axisShape({begin, now, end, percent}, width) {
   const minutes = (end - begin) / MINUTE;
-  const step = [10, 15, 20].find(
-    (wanted) => wanted * (width - NAMES) >= minutes * TICK) ?? 30;
+  const step =
+    [10, 15, 20].find((wanted) => wanted * (width - NAMES) >= minutes * TICK) ??
+    30;
   const at = (time) => ({left: percent(time) + "%"});
 
-  return el("div", {class: "axis", "aria-hidden": true},
+  return el(
+    "div",
+    {class: "axis", "aria-hidden": true},
     ticks(begin, end, step, settings.utc)
       .filter((time) => percent(time) > 2 && percent(time) < 96)
       .map((time) =>
-        el("span", {key: time, class: "tick", style: at(time)}, clock(time))),
-    el("span", {class: "now", style: at(now)}));
+        el("span", {key: time, class: "tick", style: at(time)}, clock(time)),
+      ),
+    el("span", {class: "now", style: at(now)}),
+  );
 }
 
 function slotShape(r, {now, percent}, onChoose) {
@@ -64,9 +86,18 @@ function slotShape(r, {now, percent}, onChoose) {
   const width = Math.max(0.4, Math.min(100, percent(endOf(r, now))) - left);
   const text = describe(r, now);
 
-  return el("button", {key: r.reservation, class: classes("slot", r.state),
-    style: {left: left + "%", width: width + "%"}, "aria-label": text,
-    title: text, onclick: () => onChoose(r)}, slotText(r, now));
+  return el(
+    "button",
+    {
+      key: r.reservation,
+      class: classes("slot", r.state),
+      style: {left: left + "%", width: width + "%"},
+      "aria-label": text,
+      title: text,
+      onclick: () => onChoose(r),
+    },
+    slotText(r, now),
+  );
 }
 
 // ---- forbidden times ----
@@ -77,23 +108,32 @@ const cuts = new WeakMap(); // by a port's rules: the parts of each pad
 // all rules that forbid it: {port, pad, from, until, rules}.
 function cut(all, port, pad) {
   const own = all.filter((rule) => rule.pad === "" || rule.pad === pad);
-  const edges = [...new Set(own.flatMap((rule) => rule.times.flatMap(
-    ({from, until}) => [from, until])))].sort((a, b) => a - b);
-  return pairs(edges).map(([from, until]) => ({port, pad, from, until,
-    rules: own.filter((rule) => rule.times.some(
-      (time) => time.from <= from && from < time.until))}))
+  const edges = [
+    ...new Set(
+      own.flatMap((rule) =>
+        rule.times.flatMap(({from, until}) => [from, until]),
+      ),
+    ),
+  ].sort((a, b) => a - b);
+  return pairs(edges)
+    .map(([from, until]) => ({
+      port,
+      pad,
+      from,
+      until,
+      rules: own.filter((rule) =>
+        rule.times.some((time) => time.from <= from && from < time.until),
+      ),
+    }))
     .filter((part) => part.rules.length > 0);
 }
 
 function forbiddenParts(state, {port, name}) {
   const rules = state.forbidden.get(port);
-  if (!rules)
-    return [];
-  if (!cuts.has(rules))
-    cuts.set(rules, new Map());
+  if (!rules) return [];
+  if (!cuts.has(rules)) cuts.set(rules, new Map());
   const pads = cuts.get(rules);
-  if (!pads.has(name))
-    pads.set(name, cut(rules, port, name));
+  if (!pads.has(name)) pads.set(name, cut(rules, port, name));
   return pads.get(name);
 }
 
@@ -101,14 +141,26 @@ function forbiddenShape(part, {begin, end, percent}, onChoose) {
   const {port, pad, from, until, rules} = part;
   const words = rules.map(ruleText).join("; ");
   // The page has only the times near the picture, so it names no others.
-  const when = (from > begin ? clock(from) : "…") + "–" +
+  const when =
+    (from > begin ? clock(from) : "…") +
+    "–" +
     (until < end ? clock(until) : "…");
   const text = `${port} ${pad}, ${when}, ${say("forbidden")}. ${words}`;
 
-  return el("button", {class: "forbidden", "aria-label": text, title: text,
-    style: {left: Math.max(0, percent(from)) + "%",
-      right: Math.max(0, 100 - percent(until)) + "%"},
-    onclick: () => onChoose(part, when)}, el("span", {}, words));
+  return el(
+    "button",
+    {
+      class: "forbidden",
+      "aria-label": text,
+      title: text,
+      style: {
+        left: Math.max(0, percent(from)) + "%",
+        right: Math.max(0, 100 - percent(until)) + "%",
+      },
+      onclick: () => onChoose(part, when),
+    },
+    el("span", {}, words),
+  );
 }
 
 // ---- the picture ----
@@ -121,44 +173,91 @@ export function drawTimetable(root, state, now, sheets, minutes) {
   const begin = now - BEFORE_MS;
   const axis = {begin, now, end, percent: percentOf(begin, end)};
 
-  const pads = state.ports.flatMap((port) => port.pads.map((pad, i) =>
-    ({port: port.name, first: i === 0, ...pad})));
-  const shown = groupBy([...state.reservations.values()].filter((r) =>
-    r.start < end && endOf(r, now) > begin && r.state !== "waitlisted"),
-  (r) => r.port + " " + r.pad);
+  const pads = state.ports.flatMap((port) =>
+    port.pads.map((pad, i) => ({port: port.name, first: i === 0, ...pad})),
+  );
+  const shown = groupBy(
+    [...state.reservations.values()].filter(
+      (r) => r.start < end && endOf(r, now) > begin && r.state !== "waitlisted",
+    ),
+    (r) => r.port + " " + r.pad,
+  );
 
   const top = (scrolled.get(root) ?? 0) * pads.length;
 
   function row(pad, i) {
     const key = pad.port + " " + pad.name;
-    const isNear = pads.length <= ROWS_ALL ||
-      i >= top - NEAR_ROWS && i < top + ROWS_VISIBLE + NEAR_ROWS;
-    const forbidden = (isNear ? forbiddenParts(state, pad) : [])
-      .filter((part) => part.from < end && part.until > begin);
+    const isNear =
+      pads.length <= ROWS_ALL ||
+      (i >= top - NEAR_ROWS && i < top + ROWS_VISIBLE + NEAR_ROWS);
+    const forbidden = (isNear ? forbiddenParts(state, pad) : []).filter(
+      (part) => part.from < end && part.until > begin,
+    );
 
-    return el("div", {key, class: classes("pad", pad.first && "first")},
-      el("button", {class: "name", title: say("port_title", pad.port),
-        onclick: () => sheets.showPort(pad.port)},
-      `${key} ${padState(pad, now)}`.trimEnd()),
-      el("div", {class: "slots"},
-        forbidden.map((part) => forbiddenShape(part, axis, sheets.showForbidden)),
-        isNear && shown.get(key)?.map(
-          (r) => slotShape(r, axis, sheets.showReservation))));
+    return el(
+      "div",
+      {key, class: classes("pad", pad.first && "first")},
+      el(
+        "button",
+        {
+          class: "name",
+          title: say("port_title", pad.port),
+          onclick: () => sheets.showPort(pad.port),
+        },
+        `${key} ${padState(pad, now)}`.trimEnd(),
+      ),
+      el(
+        "div",
+        {class: "slots"},
+        forbidden.map((part) =>
+          forbiddenShape(part, axis, sheets.showForbidden),
+        ),
+        isNear &&
+          shown
+            .get(key)
+            ?.map((r) => slotShape(r, axis, sheets.showReservation)),
+      ),
+    );
   }
 
   root.onscroll = () => scrolled.set(root, root.scrollTop / root.scrollHeight);
-  fill(root, pads.length === 0 && state.view.total === 0 &&
-    el("p", {class: "empty"}, say("no_ports")),
-    axisShape(axis, width), pads.map(row));
+  fill(
+    root,
+    pads.length === 0 &&
+      state.view.total === 0 &&
+      el("p", {class: "empty"}, say("no_ports")),
+    axisShape(axis, width),
+    pads.map(row),
+  );
 }
 
 // Explain the timetable in `root`: its colours in a list, and the forbidden
 // time that has the focus in a note.
 export function explainTimetable(root, list, note) {
-  const looks = ["held", "confirmed", "cleared", "occupied", "overstay",
-    ...root.querySelector(".forbidden") ? ["forbidden"] : []];
-  fill(list, looks.map((look) => el("li", {}, el("i", {class: "slot " + look}),
-    el("span", {}, look !== "overstay" ? say(look)
-      : `${say("overstay")}, ${say("contingent")}`))));
+  const looks = [
+    "held",
+    "confirmed",
+    "cleared",
+    "occupied",
+    "overstay",
+    ...(root.querySelector(".forbidden") ? ["forbidden"] : []),
+  ];
+  fill(
+    list,
+    looks.map((look) =>
+      el(
+        "li",
+        {},
+        el("i", {class: "slot " + look}),
+        el(
+          "span",
+          {},
+          look !== "overstay"
+            ? say(look)
+            : `${say("overstay")}, ${say("contingent")}`,
+        ),
+      ),
+    ),
+  );
   fill(note, root.querySelector(".forbidden:focus")?.title);
 }

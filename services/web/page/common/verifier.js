@@ -7,18 +7,28 @@
 const INPUT_BYTES_MAX = 4 << 20; // twice the largest genesis, without comments
 const EBADF = 8;
 // The fields of the module's answers that are bytes, in hex.
-const BYTES = new Set(["id", "hash", "bytes", "modules", "reservation",
-  "operator_key", "signed_by", "block"]);
+const BYTES = new Set([
+  "id",
+  "hash",
+  "bytes",
+  "modules",
+  "reservation",
+  "operator_key",
+  "signed_by",
+  "block",
+]);
 
-const encoder = new TextEncoder(), decoder = new TextDecoder();
+const encoder = new TextEncoder(),
+  decoder = new TextDecoder();
 const failure = (code, text) => Object.assign(new Error(text), {code});
 
-const unhex = (text) => Uint8Array.from({length: text.length / 2},
-  (_, i) => parseInt(text.slice(2 * i, 2 * i + 2), 16));
+const unhex = (text) =>
+  Uint8Array.from({length: text.length / 2}, (_, i) =>
+    parseInt(text.slice(2 * i, 2 * i + 2), 16),
+  );
 
 function revive(name, value) {
-  if (name === "voters")
-    return value.map(unhex);
+  if (name === "voters") return value.map(unhex);
   return BYTES.has(name) ? unhex(value) : value;
 }
 
@@ -37,11 +47,12 @@ function toTime(time) {
 
 async function bytesOf(wasm) {
   const given = await wasm;
-  if (!(given instanceof Response))
-    return given;
+  if (!(given instanceof Response)) return given;
   if (!given.ok) {
-    throw failure(given.status === 404 ? "no_verifier" : "unreachable",
-      `verifier.wasm: the server answers ${given.status}`);
+    throw failure(
+      given.status === 404 ? "no_verifier" : "unreachable",
+      `verifier.wasm: the server answers ${given.status}`,
+    );
   }
   return given.arrayBuffer();
 }
@@ -50,7 +61,8 @@ async function bytesOf(wasm) {
 export async function instantiate(wasm) {
   const instance = await WebAssembly.instantiate(
     wasm instanceof WebAssembly.Module ? wasm : await WebAssembly.compile(wasm),
-    {wasi_snapshot_preview1: new Proxy({}, {get: () => () => EBADF})});
+    {wasi_snapshot_preview1: new Proxy({}, {get: () => () => EBADF})},
+  );
   instance.exports._initialize();
   return instance.exports;
 }
@@ -76,7 +88,8 @@ function callerOf(module) {
   function pass(parameter) {
     if (parameter instanceof Uint8Array)
       return [copy(parameter), parameter.length];
-    if (typeof parameter === "string") // a NUL must not cut a name short
+    if (typeof parameter === "string")
+      // a NUL must not cut a name short
       return copy(encoder.encode(parameter.replaceAll("\0", "\ufffd") + "\0"));
     return parameter ?? 0;
   }
@@ -85,9 +98,10 @@ function callerOf(module) {
     try {
       const rest = memory(module[name](...parameters.flatMap(pass)));
       const answer = JSON.parse(
-        decoder.decode(rest.subarray(0, rest.indexOf(0))), revive);
-      if (answer.error)
-        throw failure(answer.error, answer.text);
+        decoder.decode(rest.subarray(0, rest.indexOf(0))),
+        revive,
+      );
+      if (answer.error) throw failure(answer.error, answer.text);
       return answer;
     } finally {
       copies.splice(0).forEach((pointer) => module.free(pointer));
@@ -99,7 +113,7 @@ function callerOf(module) {
 // code "no_verifier" says that the server lacks the file.
 export async function loadVerifier(wasm) {
   const call = callerOf(await instantiate(await bytesOf(wasm)));
-  const optional = (name) => name == null ? undefined : String(name);
+  const optional = (name) => (name == null ? undefined : String(name));
 
   return {
     // BLAKE2b-256, the H of protocol.md.
@@ -112,7 +126,8 @@ export async function loadVerifier(wasm) {
 
     // Apply a change of members, and return its height. "parent": it is not
     // newer than the applied ones. "reset": only applyMembers accepts it.
-    applyChange: (certified) => call("apply_change", toBytes(certified)).changed,
+    applyChange: (certified) =>
+      call("apply_change", toBytes(certified)).changed,
 
     // Apply a file GENESIS.members that the user trusts: it may have a reset,
     // which one node alone has signed. Return the same as setGenesis.
@@ -121,8 +136,11 @@ export async function loadVerifier(wasm) {
     // Verify the roots and the certificate of a block. "signers": apply the
     // changes of members, and try again.
     openCertified(certified, now = Date.now()) {
-      const {begin, end, ...header} =
-        call("open_certified", toBytes(certified), toTime(now));
+      const {begin, end, ...header} = call(
+        "open_certified",
+        toBytes(certified),
+        toTime(now),
+      );
       return {...header, block: certified.slice(begin, end)};
     },
 
@@ -138,10 +156,17 @@ export async function loadVerifier(wasm) {
       if (![0, 1, 2].includes(movement))
         throw failure("encoding", "a movement is 0, 1 or 2");
       const bytes = toBytes(given);
-      return call("check_clearance",
+      return call(
+        "check_clearance",
         bytes.length > INPUT_BYTES_MAX ? new Uint8Array() : bytes,
-        optional(port), optional(pad), optional(aircraft), movement, toTime(at),
-        expected.reservationWillDo ? 1 : 0, String(language));
+        optional(port),
+        optional(pad),
+        optional(aircraft),
+        movement,
+        toTime(at),
+        expected.reservationWillDo ? 1 : 0,
+        String(language),
+      );
     },
 
     // Return the base45 text of a clearance file.

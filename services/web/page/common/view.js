@@ -22,18 +22,18 @@ export const isLarge = (state) => state.view.total > PORTS_SHOWN;
 // Return the parameter of a request for these ports.
 export const named = (ports) => ({port: ports.map((port) => port.name)});
 
-const getPorts = async (search) =>
-  ({...await get("ports", {...search, limit: PORTS_SHOWN}), search});
+const getPorts = async (search) => ({
+  ...(await get("ports", {...search, limit: PORTS_SHOWN})),
+  search,
+});
 
 // Return the ports' reservations: all of a small network if one answer has room
 // for them, or else those that start before `horizon`. `as_of` is the block of
 // the first answer. The changes after that block bring the others up to date.
 async function getReservations({ports, total, as_of}) {
-  if (ports.length === 0)
-    return {as_of, reservations: []};
-  const all = total <= PORTS_SHOWN && await get("reservations", named(ports));
-  if (all && !all.more)
-    return all;
+  if (ports.length === 0) return {as_of, reservations: []};
+  const all = total <= PORTS_SHOWN && (await get("reservations", named(ports)));
+  if (all && !all.more) return all;
 
   const query = {...named(ports), to: Date.now() + AHEAD_MS};
   const near = await get("reservations", query);
@@ -56,36 +56,44 @@ async function getView(search) {
 //   take(type, data): take the events that model.js gets
 export function createView(onEvent) {
   let search = {};
-  let shown = null, horizon; // the answer with the ports; see above
+  let shown = null,
+    horizon; // the answer with the ports; see above
   let height = 0; // the tab has all changes up to this block
   let newest = 0; // height of the last block that came
-  let renewAt = Infinity, changesAt = 0, portsAt = 0;
+  let renewAt = Infinity,
+    changesAt = 0,
+    portsAt = 0;
   let reloadAt = 0; // earliest load in place of changes that are too many
-  let starts = 0, isBusy = false;
+  let starts = 0,
+    isBusy = false;
 
   function begin({ports, reservations}) {
     shown = ports;
-    ({horizon, as_of: {height}} = reservations);
+    ({
+      horizon,
+      as_of: {height},
+    } = reservations);
     renewAt = (ports.search ?? search) === search ? Date.now() + RENEW_MS : 0;
-    reloadAt = Date.now() + AGAIN_MS +
-      ITEM_MS * reservations.reservations.length;
+    reloadAt =
+      Date.now() + AGAIN_MS + ITEM_MS * reservations.reservations.length;
     changesAt = 0;
     portsAt = Date.now() + PORTS_MS;
   }
 
   async function loadView(isCurrent) {
     const view = await getView(search);
-    if (!isCurrent())
-      return;
+    if (!isCurrent()) return;
     begin(view);
     onEvent("view", view);
   }
 
   async function loadChanges(isCurrent) {
-    const answer = await get("changes", {...named(shown.ports),
-      from: height + 1, ...horizon && {to: horizon}});
-    if (!isCurrent())
-      return;
+    const answer = await get("changes", {
+      ...named(shown.ports),
+      from: height + 1,
+      ...(horizon && {to: horizon}),
+    });
+    if (!isCurrent()) return;
 
     changesAt = Date.now() + CHANGES_MS + ITEM_MS * answer.changes.length;
     if (!answer.complete) {
@@ -101,22 +109,19 @@ export function createView(onEvent) {
     const ports = await getPorts(shown.search ?? search);
     const text = ({total, found, ports: list}) =>
       JSON.stringify([total, found, list]);
-    if (!isCurrent())
-      return;
+    if (!isCurrent()) return;
 
     portsAt = Date.now() + PORTS_MS + text(ports).length / 20; // 20 kB/s
     if (String(named(ports.ports).port) !== String(named(shown.ports).port))
       renewAt = 0;
-    else if (text(ports) !== text(shown))
-      onEvent("ports", ports);
+    else if (text(ports) !== text(shown)) onEvent("ports", ports);
     shown = {...ports, ports: renewAt === 0 ? shown.ports : ports.ports};
   }
 
   // Return the load that is due, or null.
   function next() {
     const now = Date.now();
-    if (now >= renewAt)
-      return loadView;
+    if (now >= renewAt) return loadView;
     if (shown?.ports.length > 0 && height < newest && now >= changesAt)
       return loadChanges;
     return shown?.as_of.height < newest && now >= portsAt ? loadPorts : null;
@@ -126,8 +131,10 @@ export function createView(onEvent) {
     for (let load; !isBusy && (load = next()); isBusy = false) {
       const own = starts;
       isBusy = true;
-      await load(() => own === starts).then(() => wait(PAUSE_MS),
-        () => wait(AGAIN_MS)); // stream.js says what is wrong
+      await load(() => own === starts).then(
+        () => wait(PAUSE_MS),
+        () => wait(AGAIN_MS),
+      ); // stream.js says what is wrong
     }
   }
 
@@ -138,8 +145,7 @@ export function createView(onEvent) {
       newest = height;
     } else if (type === "block") {
       newest = data.height;
-      if (newest === height + 1 && isWhole(data))
-        height = newest;
+      if (newest === height + 1 && isWhole(data)) height = newest;
     }
     work(); // the nodes' reports come every second
   }

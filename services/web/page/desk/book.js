@@ -12,22 +12,31 @@ import {carriedShape} from "./turnaround_view.js";
 const TICK_MS = 2000;
 const DAY_MS = 1000; // time between two loads of the days
 const ITEM_MS = 5; // more time for each of their reservations
-const TRAVEL_MINUTES = 15, DEMO_TRAVEL_MINUTES = 2;
+const TRAVEL_MINUTES = 15,
+  DEMO_TRAVEL_MINUTES = 2;
 
 // An aircraft of a demo stays where it has landed. A new one is at any port.
-const newAircraft = () => "JU" + String(Math.random()).slice(2, 12).padEnd(10, "0");
+const newAircraft = () =>
+  "JU" + String(Math.random()).slice(2, 12).padEnd(10, "0");
 
 // Return the form as it is at first. It has the route of the last booking.
 function firstForm(desk) {
-  const last = JSON.parse(recall("localStorage", "route " + desk.party.hex)) ?? {};
+  const last =
+    JSON.parse(recall("localStorage", "route " + desk.party.hex)) ?? {};
   return {
     isFlight: last.isFlight ?? true,
-    names: last.names ?? [null, null], pads: ["", ""],
-    start: null, length: null, isCarried: false, movesStop: null,
-    travel: last.travel ??
+    names: last.names ?? [null, null],
+    pads: ["", ""],
+    start: null,
+    length: null,
+    isCarried: false,
+    movesStop: null,
+    travel:
+      last.travel ??
       (desk.isDemo ? DEMO_TRAVEL_MINUTES : TRAVEL_MINUTES) * MINUTE,
-    aircraft: desk.isDemo ? newAircraft()
-      : last.aircraft ?? desk.party.aircraft[0] ?? "",
+    aircraft: desk.isDemo
+      ? newAircraft()
+      : (last.aircraft ?? desk.party.aircraft[0] ?? ""),
   };
 }
 
@@ -35,19 +44,45 @@ const toggle = (isOn, attributes, ...children) =>
   el("button", {"aria-pressed": isOn, ...attributes}, children);
 
 const field = (word, control) =>
-  el("label", {key: word, class: "field " + word}, el("span", {}, say(word)), control);
+  el(
+    "label",
+    {key: word, class: "field " + word},
+    el("span", {}, say(word)),
+    control,
+  );
 
-const minutesField = (word, ms, onchange) => field(word, el("input", {id: word,
-  type: "number", min: 1, max: 1440, "data-value": ms / MINUTE,
-  onchange: ({target}) => target.value && target.reportValidity() &&
-    onchange(target.valueAsNumber * MINUTE)}));
+const minutesField = (word, ms, onchange) =>
+  field(
+    word,
+    el("input", {
+      id: word,
+      type: "number",
+      min: 1,
+      max: 1440,
+      "data-value": ms / MINUTE,
+      onchange: ({target}) =>
+        target.value &&
+        target.reportValidity() &&
+        onchange(target.valueAsNumber * MINUTE),
+    }),
+  );
 
 export function createBook(root, desk) {
-  fill(root, el("div", {id: "wish", class: "stack"},
-    el("section", {class: "stack"}, el("div", {id: "route", class: "stack"}),
-      el("div", {id: "places"})),
-    el("section", {id: "when", class: "stack"})),
-  el("section", {id: "offer", class: "stack"}));
+  fill(
+    root,
+    el(
+      "div",
+      {id: "wish", class: "stack"},
+      el(
+        "section",
+        {class: "stack"},
+        el("div", {id: "route", class: "stack"}),
+        el("div", {id: "places"}),
+      ),
+      el("section", {id: "when", class: "stack"}),
+    ),
+    el("section", {id: "offer", class: "stack"}),
+  );
   const find = (selector) => root.querySelector(selector);
 
   const form = firstForm(desk);
@@ -55,13 +90,22 @@ export function createBook(root, desk) {
   const days = new Map(); // the same
   let picking = 0; // the stop that gets the next chosen port
   let advice = ""; // why the aircraft's id is wrong
-  let daysAt = 0, isLoading = false, isZoomed = false, hasChanged = false;
+  let daysAt = 0,
+    isLoading = false,
+    isZoomed = false,
+    hasChanged = false;
   let timer = null;
 
   const names = () => form.names.slice(0, form.isFlight ? 2 : 1);
   const route = () => names().map((name) => ports.get(name));
   const places = createPorts(find("#places"), pick);
-  const offer = createOffer(desk, {loadWish, redraw: draw, onBooked, again, moveStop});
+  const offer = createOffer(desk, {
+    loadWish,
+    redraw: draw,
+    onBooked,
+    again,
+    moveStop,
+  });
 
   // Return the start at a stop: the user's, or else that of the offer.
   const startAt = (i) =>
@@ -78,17 +122,25 @@ export function createBook(root, desk) {
   }
 
   async function loadWish() {
-    const [verifier] = await Promise.all([desk.ledger.verifier(),
-      ...names().filter(Boolean).map(loadStop)]);
+    const [verifier] = await Promise.all([
+      desk.ledger.verifier(),
+      ...names().filter(Boolean).map(loadStop),
+    ]);
     let aircraft = "";
     try {
       advice = "";
-      aircraft = form.aircraft && verifier.aircraftId(form.aircraft, settings.language);
+      aircraft =
+        form.aircraft && verifier.aircraftId(form.aircraft, settings.language);
     } catch (error) {
       advice = error.message;
     }
-    return advice || route().includes(undefined) ? null : {...form, aircraft,
-      stops: route().map((port, i) => ({port, pad: form.pads[i]}))};
+    return advice || route().includes(undefined)
+      ? null
+      : {
+          ...form,
+          aircraft,
+          stops: route().map((port, i) => ({port, pad: form.pads[i]})),
+        };
   }
 
   const rangeAt = (i) => clockOf(names()[i]).dayOf(startAt(i));
@@ -97,16 +149,19 @@ export function createBook(root, desk) {
   // Load the days that are missing, and now and then those that may have changed.
   async function loadDays() {
     const isDue = hasChanged && Date.now() >= daysAt;
-    if (isLoading || !isDue && route().every((port, i) => !port || dayAt(i)))
+    if (isLoading || (!isDue && route().every((port, i) => !port || dayAt(i))))
       return;
     isLoading = true;
     hasChanged = false;
     try {
-      const loaded = await Promise.all(route().flatMap(
-        (port, i) => port ? [loadDay(port, rangeAt(i))] : []));
+      const loaded = await Promise.all(
+        route().flatMap((port, i) => (port ? [loadDay(port, rangeAt(i))] : [])),
+      );
       days.clear();
       loaded.forEach((day) => days.set(day.port.name + " " + day.from, day));
-      daysAt = Date.now() + DAY_MS +
+      daysAt =
+        Date.now() +
+        DAY_MS +
         ITEM_MS * loaded.flatMap((day) => day.taken).length;
       isLoading = false;
       draw();
@@ -123,12 +178,16 @@ export function createBook(root, desk) {
     offer.ask();
   }
 
-  const replaced = (list, i, value) => list.map((old, j) => j === i ? value : old);
+  const replaced = (list, i, value) =>
+    list.map((old, j) => (j === i ? value : old));
 
   function pick(name) {
     const i = picking;
     picking = (i + 1) % names().length;
-    edit({names: replaced(form.names, i, name), pads: replaced(form.pads, i, "")});
+    edit({
+      names: replaced(form.names, i, name),
+      pads: replaced(form.pads, i, ""),
+    });
   }
 
   function moveStop({side, row}, pad) {
@@ -136,8 +195,12 @@ export function createBook(root, desk) {
   }
 
   function again() {
-    edit({start: null, isCarried: false, ...form.movesStop && {pads: ["", ""]},
-      ...desk.isDemo && {aircraft: newAircraft()}});
+    edit({
+      start: null,
+      isCarried: false,
+      ...(form.movesStop && {pads: ["", ""]}),
+      ...(desk.isDemo && {aircraft: newAircraft()}),
+    });
     find("#stop-0").focus();
   }
 
@@ -149,82 +212,213 @@ export function createBook(root, desk) {
   // ---- drawing ----
 
   function routeShape() {
-    const kind = (word, isFlight) => toggle(form.isFlight === isFlight,
-      {id: word, onclick() {
-        picking = 0;
-        edit({isFlight});
-      }}, say(word));
-    const stop = (name, i) => toggle(picking === i, {key: i, id: "stop-" + i,
-      class: "stop", onclick() {
-        picking = i;
-        draw();
-      }}, el("small", {}, say("book_stop_" + (form.isFlight ? i + 1 : 0))), " ",
-    el("b", {}, name ?? "…"));
+    const kind = (word, isFlight) =>
+      toggle(
+        form.isFlight === isFlight,
+        {
+          id: word,
+          onclick() {
+            picking = 0;
+            edit({isFlight});
+          },
+        },
+        say(word),
+      );
+    const stop = (name, i) =>
+      toggle(
+        picking === i,
+        {
+          key: i,
+          id: "stop-" + i,
+          class: "stop",
+          onclick() {
+            picking = i;
+            draw();
+          },
+        },
+        el("small", {}, say("book_stop_" + (form.isFlight ? i + 1 : 0))),
+        " ",
+        el("b", {}, name ?? "…"),
+      );
 
-    return [el("div", {class: "bar"}, el("h2", {}, say("book_where")),
-      el("div", {class: "choice"}, kind("book_flight", true), kind("book_slot", false))),
-    el("div", {class: "stops"}, stop(names()[0], 0), form.isFlight && [
-      el("button", {id: "swap", title: say("book_swap"), "aria-label": say("book_swap"),
-        onclick: () => edit({names: [...form.names].reverse(),
-          pads: [...form.pads].reverse()})}, "⇄"), stop(names()[1], 1)]),
-    el("p", {class: "note", role: "status"},
-      say("book_choose_" + (form.isFlight ? picking + 1 : 0)))];
+    return [
+      el(
+        "div",
+        {class: "bar"},
+        el("h2", {}, say("book_where")),
+        el(
+          "div",
+          {class: "choice"},
+          kind("book_flight", true),
+          kind("book_slot", false),
+        ),
+      ),
+      el(
+        "div",
+        {class: "stops"},
+        stop(names()[0], 0),
+        form.isFlight && [
+          el(
+            "button",
+            {
+              id: "swap",
+              title: say("book_swap"),
+              "aria-label": say("book_swap"),
+              onclick: () =>
+                edit({
+                  names: [...form.names].reverse(),
+                  pads: [...form.pads].reverse(),
+                }),
+            },
+            "⇄",
+          ),
+          stop(names()[1], 1),
+        ],
+      ),
+      el(
+        "p",
+        {class: "note", role: "status"},
+        say("book_choose_" + (form.isFlight ? picking + 1 : 0)),
+      ),
+    ];
   }
 
   function fieldsShape() {
     const clock = clockOf(names()[0]);
     function onchange() {
       const start = clock.at(find("#date").value, find("#time").value);
-      if (start > 0)
-        edit({start});
+      if (start > 0) edit({start});
     }
 
-    return el("div", {key: "fields", class: "fields"},
-      field("book_date", el("input", {id: "date", type: "date", max: "2099-12-31",
-        "data-value": clock.date(startAt(0)), onchange})),
-      field(form.isFlight ? "book_leg_1" : "book_start", el("input", {id: "time",
-        type: "time", "data-value": clock.time(startAt(0)).slice(0, 5), onchange})),
+    return el(
+      "div",
+      {key: "fields", class: "fields"},
+      field(
+        "book_date",
+        el("input", {
+          id: "date",
+          type: "date",
+          max: "2099-12-31",
+          "data-value": clock.date(startAt(0)),
+          onchange,
+        }),
+      ),
+      field(
+        form.isFlight ? "book_leg_1" : "book_start",
+        el("input", {
+          id: "time",
+          type: "time",
+          "data-value": clock.time(startAt(0)).slice(0, 5),
+          onchange,
+        }),
+      ),
       form.isFlight &&
         minutesField("book_travel", form.travel, (travel) => edit({travel})),
-      minutesField("book_length", form.length ?? route()[0]?.duration ?? MINUTE,
-        (length) => edit({length})),
-      field("aircraft", el("input", {id: "aircraft", list: "fleet", maxlength: 64,
-        autocomplete: "off", spellcheck: "false", "data-value": form.aircraft,
-        "aria-invalid": advice !== "",
-        onchange: ({target}) => edit({aircraft: target.value.trim()})})),
-      el("datalist", {id: "fleet"},
-        desk.party.aircraft.map((value) => el("option", {value}))));
+      minutesField(
+        "book_length",
+        form.length ?? route()[0]?.duration ?? MINUTE,
+        (length) => edit({length}),
+      ),
+      field(
+        "aircraft",
+        el("input", {
+          id: "aircraft",
+          list: "fleet",
+          maxlength: 64,
+          autocomplete: "off",
+          spellcheck: "false",
+          "data-value": form.aircraft,
+          "aria-invalid": advice !== "",
+          onchange: ({target}) => edit({aircraft: target.value.trim()}),
+        }),
+      ),
+      el(
+        "datalist",
+        {id: "fleet"},
+        desk.party.aircraft.map((value) => el("option", {value})),
+      ),
+    );
   }
 
   function stopShape(port, i) {
-    const clock = clockOf(port.name), day = dayAt(i), leg = offer.legs()[i];
+    const clock = clockOf(port.name),
+      day = dayAt(i),
+      leg = offer.legs()[i];
     const setPad = (pad) => ({pads: replaced(form.pads, i, pad)});
-    return el("div", {key: i, id: "day-" + i, class: "day"},
-      el("div", {class: "bar"},
-        el("h3", {}, port.name, " ", el("small", {},
-          `${clock.day(startAt(i))} (${clock.zone(startAt(i))})`)),
-        el("select", {"aria-label": say("book_pad_at", port.name),
-          "data-value": form.pads[i],
-          onchange: ({target}) => edit(setPad(target.value))},
-        el("option", {value: ""}, say("book_any_pad")), port.pads.map(({name}) =>
-          el("option", {value: name}, say("book_pad_named", name))))),
-      day && dayShape(day, {leg, wallet: desk.party.hex,
-        around: isZoomed ? startAt(i) : null,
-        pick: (pad, start) => edit({...setPad(pad), start: start - i * form.travel})}));
+    return el(
+      "div",
+      {key: i, id: "day-" + i, class: "day"},
+      el(
+        "div",
+        {class: "bar"},
+        el(
+          "h3",
+          {},
+          port.name,
+          " ",
+          el(
+            "small",
+            {},
+            `${clock.day(startAt(i))} (${clock.zone(startAt(i))})`,
+          ),
+        ),
+        el(
+          "select",
+          {
+            "aria-label": say("book_pad_at", port.name),
+            "data-value": form.pads[i],
+            onchange: ({target}) => edit(setPad(target.value)),
+          },
+          el("option", {value: ""}, say("book_any_pad")),
+          port.pads.map(({name}) =>
+            el("option", {value: name}, say("book_pad_named", name)),
+          ),
+        ),
+      ),
+      day &&
+        dayShape(day, {
+          leg,
+          wallet: desk.party.hex,
+          around: isZoomed ? startAt(i) : null,
+          pick: (pad, start) =>
+            edit({...setPad(pad), start: start - i * form.travel}),
+        }),
+    );
   }
 
   const whenShape = () => [
-    el("div", {key: "title", class: "bar"}, el("h2", {}, say("book_when")),
-      el("div", {class: "choice"},
-        toggle(form.start === null, {id: "soonest", onclick: () => edit({start: null})},
-          say("book_soonest")),
-        toggle(isZoomed, {id: "zoom", onclick() {
-          isZoomed = !isZoomed;
-          draw();
-        }}, say("book_zoom")))),
-    fieldsShape(), advice && el("p", {class: "message bad", role: "alert"}, advice),
-    form.isFlight && carriedShape(form.isCarried, (isCarried) => edit({isCarried})),
-    route().map((port, i) => port && stopShape(port, i)), legendShape()];
+    el(
+      "div",
+      {key: "title", class: "bar"},
+      el("h2", {}, say("book_when")),
+      el(
+        "div",
+        {class: "choice"},
+        toggle(
+          form.start === null,
+          {id: "soonest", onclick: () => edit({start: null})},
+          say("book_soonest"),
+        ),
+        toggle(
+          isZoomed,
+          {
+            id: "zoom",
+            onclick() {
+              isZoomed = !isZoomed;
+              draw();
+            },
+          },
+          say("book_zoom"),
+        ),
+      ),
+    ),
+    fieldsShape(),
+    advice && el("p", {class: "message bad", role: "alert"}, advice),
+    form.isFlight &&
+      carriedShape(form.isCarried, (isCarried) => edit({isCarried})),
+    route().map((port, i) => port && stopShape(port, i)),
+    legendShape(),
+  ];
 
   function draw() {
     // The wish stays as it was signed, until the outcome is known.
@@ -234,24 +428,26 @@ export function createBook(root, desk) {
     fill(find("#when"), whenShape());
     for (const control of root.querySelectorAll("[data-value]:not(:focus)"))
       control.value = control.dataset.value;
-    if (form.isFlight)
-      find("[name=carried]").checked = form.isCarried;
+    if (form.isFlight) find("[name=carried]").checked = form.isCarried;
     places.draw(route().filter(Boolean));
     loadDays();
   }
 
   // The outcome can replace the button between the clicks of a double click.
-  find("#offer").addEventListener("click", (event) => {
-    if (event.detail > 1) {
-      event.preventDefault();
-      event.stopPropagation();
-    }
-  }, {capture: true});
+  find("#offer").addEventListener(
+    "click",
+    (event) => {
+      if (event.detail > 1) {
+        event.preventDefault();
+        event.stopPropagation();
+      }
+    },
+    {capture: true},
+  );
   desk.on("link", draw);
   desk.on("change", () => {
     hasChanged = true;
-    if (timer)
-      offer.watch();
+    if (timer) offer.watch();
   });
   // A demo proposes a flight. Elsewhere, the first ports by name mean nothing.
   places.ready.then((first) => {

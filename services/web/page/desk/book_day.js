@@ -12,15 +12,17 @@ const LISTED_MAX = 48; // free times of a pad, as text
 // ---- loading ----
 
 async function loadTaken(port, {from, until}) {
-  const query = {port: port.name, from: Math.max(0, from - port.before - port.after),
-    to: until + port.before + port.after};
+  const query = {
+    port: port.name,
+    from: Math.max(0, from - port.before - port.after),
+    to: until + port.before + port.after,
+  };
   const taken = [];
   for (let page = 0, after = null; page < PAGES_MAX; page++) {
-    const part = await get("reservations", {...query, ...after && {after}});
+    const part = await get("reservations", {...query, ...(after && {after})});
     taken.push(...part.reservations);
     after = part.next;
-    if (!after)
-      return {taken, known: until};
+    if (!after) return {taken, known: until};
   }
   return {taken, known: taken.at(-1).start};
 }
@@ -29,16 +31,25 @@ async function loadTaken(port, {from, until}) {
 async function loadRules(port, {from, until}) {
   const rules = [];
   for (let at = from; at < until; at += DAY)
-    rules.push(...(await get("forbidden",
-      {port: port.name, from: at, to: Math.min(until, at + DAY)})).rules);
+    rules.push(
+      ...(
+        await get("forbidden", {
+          port: port.name,
+          from: at,
+          to: Math.min(until, at + DAY),
+        })
+      ).rules,
+    );
   return rules;
 }
 
 // Return a port's day. range: {from, until}. Its reservations are complete until
 // the time `known`.
 export async function loadDay(port, range) {
-  const [reservations, rules] =
-    await Promise.all([loadTaken(port, range), loadRules(port, range)]);
+  const [reservations, rules] = await Promise.all([
+    loadTaken(port, range),
+    loadRules(port, range),
+  ]);
   return {port, ...range, ...reservations, rules};
 }
 
@@ -47,36 +58,58 @@ export async function loadDay(port, range) {
 // Return the times in which a pad cannot be booked: {from, until, kind, text}.
 function blocksOf({port, from, until, known, taken, rules}, pad, wallet) {
   const groupOf = ({name, group}) => group ?? name;
-  const group = port.pads.filter((other) => groupOf(other) === groupOf(pad))
+  const group = port.pads
+    .filter((other) => groupOf(other) === groupOf(pad))
     .map(({name}) => name);
   const gap = port.before + port.after;
 
   return [
-    ...rules.filter((rule) => ["", pad.name].includes(rule.pad)).flatMap((rule) =>
-      rule.times.map((time) => ({...time, kind: "forbidden",
-        text: ownerWords(rule) || rule.name}))),
-    ...(pad.open ? pad.closures : [{from, until}]).map((closure) =>
-      ({...closure, kind: "forbidden", text: say("closed")})),
+    ...rules
+      .filter((rule) => ["", pad.name].includes(rule.pad))
+      .flatMap((rule) =>
+        rule.times.map((time) => ({
+          ...time,
+          kind: "forbidden",
+          text: ownerWords(rule) || rule.name,
+        })),
+      ),
+    ...(pad.open ? pad.closures : [{from, until}]).map((closure) => ({
+      ...closure,
+      kind: "forbidden",
+      text: say("closed"),
+    })),
     {from, until: Date.now() + port.lead, kind: "gone", text: say("book_gone")},
     {from: known, until, kind: "gone", text: say("book_not_loaded")},
-    ...taken.filter((r) => group.includes(r.pad) && (gap > 0 || r.pad !== pad.name))
-      .map((r) => ({from: r.start - gap, until: r.end + gap, kind: "buffer",
-        text: say("book_buffer")})),
-    ...taken.filter((r) => r.pad === pad.name).map((r) => ({from: r.start,
-      until: r.end, kind: r.wallet === wallet ? "own" : "taken",
-      text: r.operator ?? say("confidential")})),
-  ].filter((block) => Math.max(block.from, from) < Math.min(block.until, until));
+    ...taken
+      .filter((r) => group.includes(r.pad) && (gap > 0 || r.pad !== pad.name))
+      .map((r) => ({
+        from: r.start - gap,
+        until: r.end + gap,
+        kind: "buffer",
+        text: say("book_buffer"),
+      })),
+    ...taken
+      .filter((r) => r.pad === pad.name)
+      .map((r) => ({
+        from: r.start,
+        until: r.end,
+        kind: r.wallet === wallet ? "own" : "taken",
+        text: r.operator ?? say("confidential"),
+      })),
+  ].filter(
+    (block) => Math.max(block.from, from) < Math.min(block.until, until),
+  );
 }
 
 // Return the times of a day that lie in no block, in whole minutes.
 function freeOf(day, blocks) {
   const free = [];
   let from = day.from;
-  for (const block of [...blocks].sort((a, b) => a.from - b.from)
+  for (const block of [...blocks]
+    .sort((a, b) => a.from - b.from)
     .concat({from: day.until, until: day.until})) {
     const until = Math.floor(block.from / MINUTE) * MINUTE;
-    if (from < until)
-      free.push({from, until});
+    if (from < until) free.push({from, until});
     from = Math.max(from, Math.ceil(block.until / MINUTE) * MINUTE);
   }
   return free;
@@ -87,13 +120,18 @@ function freeOf(day, blocks) {
 // Return the part of a day that is drawn, and the steps of its marks and clicks.
 function axisOf(day, around) {
   const [mark, click] = around ? [15 * MINUTE, MINUTE] : [3 * HOUR, 5 * MINUTE];
-  const from = around ? Math.max(day.from, Math.min(day.until - ZOOM_MS,
-    (Math.round(around / mark) - 1) * mark)) : day.from;
+  const from = around
+    ? Math.max(
+        day.from,
+        Math.min(day.until - ZOOM_MS, (Math.round(around / mark) - 1) * mark),
+      )
+    : day.from;
   const until = around ? from + ZOOM_MS : day.until;
   const percent = percentOf(from, until);
   const place = (time) => {
-    const [left, right] = [time.from, time.until]
-      .map((ms) => Math.max(0, Math.min(100, percent(ms))));
+    const [left, right] = [time.from, time.until].map((ms) =>
+      Math.max(0, Math.min(100, percent(ms))),
+    );
     return {left: left + "%", width: right - left + "%"};
   };
   return {from, until, mark, click, place};
@@ -103,7 +141,9 @@ function marksShape(clock, {from, until, mark, place}) {
   const marks = [];
   for (let ms = from; ms < until; ms += 15 * MINUTE) {
     if ((ms + clock.offset(ms) * MINUTE) % mark === 0)
-      marks.push(el("span", {style: place({from: ms, until: ms})}, clock.time(ms)));
+      marks.push(
+        el("span", {style: place({from: ms, until: ms})}, clock.time(ms)),
+      );
   }
   return el("div", {class: "marks"}, marks);
 }
@@ -111,22 +151,40 @@ function marksShape(clock, {from, until, mark, place}) {
 function padShape(clock, axis, pad, blocks, pick) {
   function onclick({currentTarget, clientX}) {
     const {left, width} = currentTarget.getBoundingClientRect();
-    const ms = axis.from + (clientX - left) / width * (axis.until - axis.from);
+    const ms =
+      axis.from + ((clientX - left) / width) * (axis.until - axis.from);
     pick(pad.name, Math.floor(ms / axis.click) * axis.click);
   }
 
-  return [el("b", {}, pad.name),
-    el("div", {class: "lane", "data-pad": pad.name, onclick},
-      blocks.filter(({from, until}) => from < axis.until && until > axis.from)
-        .map((block) => el("i", {class: block.kind, style: axis.place(block),
-          title: `${block.text} ${timesText(clock, axis, block)}`},
-        axis.click === MINUTE && ["own", "taken"].includes(block.kind) &&
-          block.text)))];
+  return [
+    el("b", {}, pad.name),
+    el(
+      "div",
+      {class: "lane", "data-pad": pad.name, onclick},
+      blocks
+        .filter(({from, until}) => from < axis.until && until > axis.from)
+        .map((block) =>
+          el(
+            "i",
+            {
+              class: block.kind,
+              style: axis.place(block),
+              title: `${block.text} ${timesText(clock, axis, block)}`,
+            },
+            axis.click === MINUTE &&
+              ["own", "taken"].includes(block.kind) &&
+              block.text,
+          ),
+        ),
+    ),
+  ];
 }
 
 const timesText = (clock, range, {from, until}) =>
-  clock.time(Math.max(from, range.from)) + "–" +
-  (until >= range.until && clock.time(range.until) === "00:00" ? "24:00"
+  clock.time(Math.max(from, range.from)) +
+  "–" +
+  (until >= range.until && clock.time(range.until) === "00:00"
+    ? "24:00"
     : clock.time(Math.min(until, range.until)));
 
 // Each reason comes once, with its times, and its pads unless it concerns all.
@@ -138,40 +196,98 @@ function reasonsShape(clock, day, pads) {
       reasons.set(text, new Set(reasons.get(text)).add(pad.name));
     }
   }
-  return reasons.size > 0 && el("ul", {class: "reasons note"}, [...reasons].sort()
-    .map(([text, names]) => el("li", {}, text, names.size < pads.length &&
-      ` (${say("only_pad", [...names].join(", "))})`)));
+  return (
+    reasons.size > 0 &&
+    el(
+      "ul",
+      {class: "reasons note"},
+      [...reasons]
+        .sort()
+        .map(([text, names]) =>
+          el(
+            "li",
+            {},
+            text,
+            names.size < pads.length &&
+              ` (${say("only_pad", [...names].join(", "))})`,
+          ),
+        ),
+    )
+  );
 }
 
-const freeShape = (clock, day, pads, pick) => el("details", {key: "free"},
-  el("summary", {class: "note"}, say("book_free_times", day.port.name)),
-  pads.map(({pad, blocks}) => {
-    const free = freeOf(day, blocks).slice(0, LISTED_MAX);
-    return el("div", {class: "choice", role: "group",
-      "aria-label": say("book_pad_named", pad.name)},
-    el("b", {}, pad.name), free.length === 0 && say("book_none_free"),
-    free.map((time) => el("button", {key: time.until,
-      onclick: () => pick(pad.name, time.from)}, timesText(clock, day, time))));
-  }));
+const freeShape = (clock, day, pads, pick) =>
+  el(
+    "details",
+    {key: "free"},
+    el("summary", {class: "note"}, say("book_free_times", day.port.name)),
+    pads.map(({pad, blocks}) => {
+      const free = freeOf(day, blocks).slice(0, LISTED_MAX);
+      return el(
+        "div",
+        {
+          class: "choice",
+          role: "group",
+          "aria-label": say("book_pad_named", pad.name),
+        },
+        el("b", {}, pad.name),
+        free.length === 0 && say("book_none_free"),
+        free.map((time) =>
+          el(
+            "button",
+            {key: time.until, onclick: () => pick(pad.name, time.from)},
+            timesText(clock, day, time),
+          ),
+        ),
+      );
+    }),
+  );
 
 // leg: the offered slot at this port, or undefined. around: the time whose hour
 // is drawn; null: the whole day. pick(pad, start): the user has chosen a time.
 export function dayShape(day, {leg, around, wallet, pick}) {
   const clock = clockOf(day.port.name);
   const axis = axisOf(day, around);
-  const pads = day.port.pads.map(
-    (pad) => ({pad, blocks: blocksOf(day, pad, wallet)}));
-  const offered = (pad) => leg?.pad === pad.name ? [{from: leg.start,
-    until: leg.end, kind: "offered", text: say("book_offered")}] : [];
+  const pads = day.port.pads.map((pad) => ({
+    pad,
+    blocks: blocksOf(day, pad, wallet),
+  }));
+  const offered = (pad) =>
+    leg?.pad === pad.name
+      ? [
+          {
+            from: leg.start,
+            until: leg.end,
+            kind: "offered",
+            text: say("book_offered"),
+          },
+        ]
+      : [];
 
   return [
-    el("div", {key: "lanes", class: "lanes", role: "img",
-      "aria-label": say("book_picture", day.port.name)},
-    marksShape(clock, axis), pads.map(({pad, blocks}) =>
-      padShape(clock, axis, pad, [...blocks, ...offered(pad)], pick))),
-    reasonsShape(clock, day, pads), freeShape(clock, day, pads, pick)];
+    el(
+      "div",
+      {
+        key: "lanes",
+        class: "lanes",
+        role: "img",
+        "aria-label": say("book_picture", day.port.name),
+      },
+      marksShape(clock, axis),
+      pads.map(({pad, blocks}) =>
+        padShape(clock, axis, pad, [...blocks, ...offered(pad)], pick),
+      ),
+    ),
+    reasonsShape(clock, day, pads),
+    freeShape(clock, day, pads, pick),
+  ];
 }
 
-export const legendShape = () => el("ul", {class: "legend"},
-  ["free", "taken", "own", "forbidden", "offered"].map((kind) =>
-    el("li", {}, el("i", {class: kind}), say("book_" + kind))));
+export const legendShape = () =>
+  el(
+    "ul",
+    {class: "legend"},
+    ["free", "taken", "own", "forbidden", "offered"].map((kind) =>
+      el("li", {}, el("i", {class: kind}), say("book_" + kind)),
+    ),
+  );

@@ -13,8 +13,15 @@ import {notesShape, stopShape} from "./turnaround_view.js";
 
 const LATE_MS = 5000; // the soonest offer is renewed so long before it is too late
 
-const limitsOf = ({quotes}) => String(quotes.map(
-  ({price, hourly, notice, currency}) => [price, hourly, notice, currency]));
+const limitsOf = ({quotes}) =>
+  String(
+    quotes.map(({price, hourly, notice, currency}) => [
+      price,
+      hourly,
+      notice,
+      currency,
+    ]),
+  );
 
 // loadWish(): a promise of the user's wish, or of null if it is not complete.
 // redraw(): the view draws itself again. onBooked(): the outcome is drawn.
@@ -24,60 +31,77 @@ const limitsOf = ({quotes}) => String(quotes.map(
 //   watch(): look whether the offer still holds
 //   legs(): those of the offer or of the booking, or none
 //   shape(), isBusy()
-export function createOffer(desk, {loadWish, redraw, onBooked, again, moveStop}) {
+export function createOffer(
+  desk,
+  {loadWish, redraw, onBooked, again, moveStop},
+) {
   const signer = createSigner(desk, redraw);
   let wish = null;
   // {offer, obstacle, next, booked, legs, lapsed, error, itinerary}; each may be missing.
   // `next` is the offer that avoids an obstacle which has come later, or null.
   let shown = {};
   let turn = 0; // an answer for an earlier turn is dropped
-  let isAsking = false, isWatching = false;
+  let isAsking = false,
+    isWatching = false;
 
   async function replace(find) {
     const own = ++turn;
     isAsking = true;
     redraw();
     const found = await find().catch((error) => ({error}));
-    if (own !== turn)
-      return;
+    if (own !== turn) return;
     shown = found;
     isAsking = false;
     redraw();
   }
 
-  const ask = () => replace(async () => {
-    const own = turn, wanted = await loadWish();
-    if (own === turn)
-      wish = wanted;
-    return wanted ? {itinerary: itineraryOf(desk, wanted), ...await plan(desk, wanted)} : {};
-  });
+  const ask = () =>
+    replace(async () => {
+      const own = turn,
+        wanted = await loadWish();
+      if (own === turn) wish = wanted;
+      return wanted
+        ? {itinerary: itineraryOf(desk, wanted), ...(await plan(desk, wanted))}
+        : {};
+    });
 
   // Return what to show after a look at the present state.
   async function review() {
     const {offer} = shown;
-    const isLate = wish.start === null && offer.legs.some(({start}, i) =>
-      start < Date.now() + wish.stops[i].port.lead + LATE_MS);
-    const obstacle = isLate ? {code: "past", leg: offer.legs[0]}
-      : await check(desk, offer) ??
-        (offer.itinerary === itineraryOf(desk, wish) ? null : {code: "itinerary"});
-    if (!obstacle)
-      return "next" in shown ? {offer} : shown;
+    const isLate =
+      wish.start === null &&
+      offer.legs.some(
+        ({start}, i) => start < Date.now() + wish.stops[i].port.lead + LATE_MS,
+      );
+    const obstacle = isLate
+      ? {code: "past", leg: offer.legs[0]}
+      : ((await check(desk, offer)) ??
+        (offer.itinerary === itineraryOf(desk, wish)
+          ? null
+          : {code: "itinerary"}));
+    if (!obstacle) return "next" in shown ? {offer} : shown;
 
     const next = await avoid(desk, wish, offer, obstacle);
-    if (obstacle.code === "itinerary" && JSON.stringify(next?.ops) === JSON.stringify(offer.ops))
+    if (
+      obstacle.code === "itinerary" &&
+      JSON.stringify(next?.ops) === JSON.stringify(offer.ops)
+    )
       return {offer: next};
     return isLate && next && limitsOf(next) === limitsOf(offer)
-      ? {offer: next} : {offer, obstacle, next};
+      ? {offer: next}
+      : {offer, obstacle, next};
   }
 
   async function watch() {
-    if (isAsking || isWatching || signer.isBusy())
-      return;
-    if (shown.error || shown.offer === null && "itinerary" in shown &&
-      shown.itinerary !== itineraryOf(desk, wish))
+    if (isAsking || isWatching || signer.isBusy()) return;
+    if (
+      shown.error ||
+      (shown.offer === null &&
+        "itinerary" in shown &&
+        shown.itinerary !== itineraryOf(desk, wish))
+    )
       ask();
-    if (!shown.offer)
-      return;
+    if (!shown.offer) return;
 
     const [own, before] = [turn, shown];
     isWatching = true;
@@ -91,65 +115,126 @@ export function createOffer(desk, {loadWish, redraw, onBooked, again, moveStop})
 
   function settle(offer, entry) {
     if (entry.state === "refused") {
-      const obstacle = {...obstacleOf(offer, entry.receipt), height: entry.height};
+      const obstacle = {
+        ...obstacleOf(offer, entry.receipt),
+        height: entry.height,
+      };
       shown = {offer, obstacle};
-      replace(async () => ({obstacle,
-        offer: await avoid(desk, wish, offer, obstacle).catch(() => null)}));
+      replace(async () => ({
+        obstacle,
+        offer: await avoid(desk, wish, offer, obstacle).catch(() => null),
+      }));
       return;
     }
 
     turn++;
     isAsking = false;
-    shown = entry.state === "granted" ? {booked: entry, legs: offer.legs, steps: offer.steps}
-      : {lapsed: entry};
+    shown =
+      entry.state === "granted"
+        ? {booked: entry, legs: offer.legs, steps: offer.steps}
+        : {lapsed: entry};
     redraw();
-    if (shown.booked)
-      onBooked();
+    if (shown.booked) onBooked();
   }
 
   function nextShape({next, obstacle}) {
     const {port, start} = next.legs[0];
-    return el("button", {id: "next", onclick({currentTarget}) {
-      const card = currentTarget.closest("section");
-      shown = {offer: next};
-      redraw();
-      card.querySelector(".sign").focus();
-    }}, obstacle.code === "price" ? say("book_show_price")
-      : say("book_show_next", clockOf(port).time(start),
-        next.legs.map(({pad}) => pad).join(" → ")));
+    return el(
+      "button",
+      {
+        id: "next",
+        onclick({currentTarget}) {
+          const card = currentTarget.closest("section");
+          shown = {offer: next};
+          redraw();
+          card.querySelector(".sign").focus();
+        },
+      },
+      obstacle.code === "price"
+        ? say("book_show_price")
+        : say(
+            "book_show_next",
+            clockOf(port).time(start),
+            next.legs.map(({pad}) => pad).join(" → "),
+          ),
+    );
   }
 
   function offerShape({offer, obstacle, next}) {
-    const label = !obstacle || next !== undefined ? "book_sign"
-      : obstacle.code === "price" ? "book_sign_price" : "book_sign_next";
-    const forfeits = offer.quotes.filter(({forfeit}) => forfeit > 0)
+    const label =
+      !obstacle || next !== undefined
+        ? "book_sign"
+        : obstacle.code === "price"
+          ? "book_sign_price"
+          : "book_sign_next";
+    const forfeits = offer.quotes
+      .filter(({forfeit}) => forfeit > 0)
       .map(({forfeit, currency}) => amount(forfeit, currency));
-    return [notesShape(offer.notes), forfeits.length > 0 &&
-      el("p", {class: "fee message warn"}, say("flights_forfeit", forfeits.join(" + "))),
-      el("p", {key: "total", class: "bar total"},
-        el("span", {}, say("price")), el("b", {}, totalText(offer.quotes, offer.steps))),
-      signer.shape(offer.ops, {label: say(label), isStale: isAsking || obstacle?.code === "itinerary",
-        onSettled: (entry) => settle(offer, entry)})];
+    return [
+      notesShape(offer.notes),
+      forfeits.length > 0 &&
+        el(
+          "p",
+          {class: "fee message warn"},
+          say("flights_forfeit", forfeits.join(" + ")),
+        ),
+      el(
+        "p",
+        {key: "total", class: "bar total"},
+        el("span", {}, say("price")),
+        el("b", {}, totalText(offer.quotes, offer.steps)),
+      ),
+      signer.shape(offer.ops, {
+        label: say(label),
+        isStale: isAsking || obstacle?.code === "itinerary",
+        onSettled: (entry) => settle(offer, entry),
+      }),
+    ];
   }
 
   function statusShape({offer, obstacle, next, lapsed, error}) {
     if (lapsed)
-      return el("div", {class: "message bad stack"},
+      return el(
+        "div",
+        {class: "message bad stack"},
         el("p", {}, outcomeText(lapsed, desk)),
-        el("button", {onclick: again}, say("book_again")));
-    if (error)
-      return el("p", {class: "message bad"}, errorText(error));
+        el("button", {onclick: again}, say("book_again")),
+      );
+    if (error) return el("p", {class: "message bad"}, errorText(error));
     if (obstacle)
-      return obstacleShape(obstacle, desk,
-        [obstacle.stop && stopShape(obstacle, moveStop), next && nextShape(shown)]);
-    return !offer && el("p", {class: "empty"}, say(isAsking ? "book_searching"
-      : wish ? "book_nothing" : "book_incomplete"));
+      return obstacleShape(obstacle, desk, [
+        obstacle.stop && stopShape(obstacle, moveStop),
+        next && nextShape(shown),
+      ]);
+    return (
+      !offer &&
+      el(
+        "p",
+        {class: "empty"},
+        say(
+          isAsking
+            ? "book_searching"
+            : wish
+              ? "book_nothing"
+              : "book_incomplete",
+        ),
+      )
+    );
   }
 
-  const shape = () => shown.booked ? bookedShape(shown.booked, shown.steps, desk, again)
-    : [el("div", {key: "status", role: "status"}, statusShape(shown)),
-      shown.offer && offerShape(shown)];
+  const shape = () =>
+    shown.booked
+      ? bookedShape(shown.booked, shown.steps, desk, again)
+      : [
+          el("div", {key: "status", role: "status"}, statusShape(shown)),
+          shown.offer && offerShape(shown),
+        ];
 
-  return {ask, watch, shape, legs: () => shown.offer?.legs ?? shown.legs ?? [],
-    isBusy: signer.isBusy};
+  return {
+    ask,
+    watch,
+    shape,
+    legs: () => shown.offer?.legs ?? shown.legs ?? [],
+    isBusy: signer.isBusy,
+  };
 }

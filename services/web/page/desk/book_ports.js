@@ -12,37 +12,65 @@ const AGAIN_MS = 1000;
 // Return the port with this name, or undefined. It is first among those whose
 // names begin like that.
 export const loadPort = async (name) =>
-  (await get("ports", {prefix: name, limit: 1})).ports
-    .find((port) => port.name === name);
+  (await get("ports", {prefix: name, limit: 1})).ports.find(
+    (port) => port.name === name,
+  );
 
 // onPick(name): the user has chosen a port. Return
 //   ready: a promise of the network's first ports
 //   draw(route): route has the chosen ports, in the order of the flight
 export function createPorts(root, onPick) {
-  fill(root,
-    el("div", {class: "search", role: "search", hidden: true},
-      el("label", {}, el("span"), " ", el("input", {type: "search", maxlength: 32,
-        autocomplete: "off", autocapitalize: "none", spellcheck: "false"})),
-      el("output"), el("div", {class: "tools"}, el("button"), el("button"))),
+  fill(
+    root,
+    el(
+      "div",
+      {class: "search", role: "search", hidden: true},
+      el(
+        "label",
+        {},
+        el("span"),
+        " ",
+        el("input", {
+          type: "search",
+          maxlength: 32,
+          autocomplete: "off",
+          autocapitalize: "none",
+          spellcheck: "false",
+        }),
+      ),
+      el("output"),
+      el("div", {class: "tools"}, el("button"), el("button")),
+    ),
     el("div", {class: "choice found", role: "group"}),
-    el("div", {class: "map"}, el("svg", {role: "img", "aria-label": ""}),
-      el("div", {class: "tools"}), el("p", {class: "note"})));
+    el(
+      "div",
+      {class: "map"},
+      el("svg", {role: "img", "aria-label": ""}),
+      el("div", {class: "tools"}),
+      el("p", {class: "note"}),
+    ),
+  );
   const find = (selector) => root.querySelector(selector);
   let found = null; // {ports, view}, as in the state of ../model.js
-  let sought = null, route = [];
+  let sought = null,
+    route = [];
 
   const search = createSearch(find(".search"), look);
-  const map = createMap(find(".map"), {onPick, onLook(box) {
-    if (isLarge(found)) {
-      search.clear();
-      look(box ? {box} : {});
-    }
-  }});
+  const map = createMap(find(".map"), {
+    onPick,
+    onLook(box) {
+      if (isLarge(found)) {
+        search.clear();
+        look(box ? {box} : {});
+      }
+    },
+  });
 
   async function look(wanted) {
     for (sought = wanted; sought === wanted; await wait(AGAIN_MS)) {
-      const answer = await get("ports", {...wanted, limit: PORTS_SHOWN})
-        .catch(() => null); // the frame says what is wrong
+      const answer = await get("ports", {...wanted, limit: PORTS_SHOWN}).catch(
+        () => null,
+      ); // the frame says what is wrong
       if (answer && sought === wanted) {
         found = {ports: answer.ports, view: {...answer, search: wanted}};
         if (!wanted.box && answer.ports.length > 0)
@@ -56,22 +84,37 @@ export function createPorts(root, onPick) {
 
   function draw(chosen) {
     route = chosen;
-    if (!found)
-      return;
+    if (!found) return;
     const names = route.map(({name}) => name);
     const ports = new Map(
-      [...found.ports, ...route].map((port) => [port.name, port]));
+      [...found.ports, ...route].map((port) => [port.name, port]),
+    );
 
     fill(find(".search span"), say("search"));
     fill(find(".search button"), say("previous_ports"));
     fill(find(".search button + button"), say("next_ports"));
     search.draw(found);
     find(".found").ariaLabel = say("map");
-    fill(find(".found"), found.view.total === 0 && say("no_ports"),
-      found.ports.map(({name}) => el("button",
-        {key: name, "data-port": name, onclick: () => onPick(name)}, name)));
-    map.draw({view: found.view, ports: [...ports.values()], route: names,
-      reservations: new Map()}, Date.now());
+    fill(
+      find(".found"),
+      found.view.total === 0 && say("no_ports"),
+      found.ports.map(({name}) =>
+        el(
+          "button",
+          {key: name, "data-port": name, onclick: () => onPick(name)},
+          name,
+        ),
+      ),
+    );
+    map.draw(
+      {
+        view: found.view,
+        ports: [...ports.values()],
+        route: names,
+        reservations: new Map(),
+      },
+      Date.now(),
+    );
   }
 
   onResize(() => draw(route));

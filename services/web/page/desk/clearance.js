@@ -14,8 +14,14 @@ import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {causeOf} from "./signing.js";
-import {canTakeOff, CLOCK_MS, hasAllStarts, noteTakeOff, possibleStarts, signedTakeOffs}
-  from "./start.js";
+import {
+  canTakeOff,
+  CLOCK_MS,
+  hasAllStarts,
+  noteTakeOff,
+  possibleStarts,
+  signedTakeOffs,
+} from "./start.js";
 import {hex, unhex} from "./wire.js";
 
 const FRESH_MS = 2800; // with the view's own period, less than 3 seconds
@@ -31,8 +37,13 @@ const MOVEMENTS = {departure: 1, arrival: 2};
 // The steady clock can stand still while a device sleeps, and the other one can be
 // set back. So the longer of their two times counts. Each page has its own steady one.
 const PAGE = Math.random();
-const moment = () => ({wall: Date.now(), steady: performance.now(), page: PAGE});
-const steadySince = (then) => then.page === PAGE ? performance.now() - then.steady : 0;
+const moment = () => ({
+  wall: Date.now(),
+  steady: performance.now(),
+  page: PAGE,
+});
+const steadySince = (then) =>
+  then.page === PAGE ? performance.now() - then.steady : 0;
 const since = (then) => Math.max(Date.now() - then.wall, steadySince(then));
 
 // ---- this browser's requests ----
@@ -44,27 +55,36 @@ const requests = () => JSON.parse(recall("localStorage", "requests")) ?? {};
 const requestOf = (id) => requests()[id];
 
 function storeRequest(id, request) {
-  const recent = Object.entries(requests()).filter(([, {sent}]) => since(sent) < DAY);
-  remember("localStorage", "requests",
-    JSON.stringify({...Object.fromEntries(recent), [id]: request}));
+  const recent = Object.entries(requests()).filter(
+    ([, {sent}]) => since(sent) < DAY,
+  );
+  remember(
+    "localStorage",
+    "requests",
+    JSON.stringify({...Object.fromEntries(recent), [id]: request}),
+  );
 }
 
 // Let the latest request clear nothing any more, whatever the server says later.
 // Its clearance has ended, or the pilot has signed an action that ends it.
 export function endRequest(id) {
   const request = requestOf(id);
-  if (request && !request.isOver)
-    storeRequest(id, {...request, isOver: true});
+  if (request && !request.isOver) storeRequest(id, {...request, isOver: true});
 }
 
-const requestIn = ({ops}) => ops.find(({name}) => name === "request_clearance")?.fields;
+const requestIn = ({ops}) =>
+  ops.find(({name}) => name === "request_clearance")?.fields;
 
 // End the latest request, and stop sending it: it must not overtake the abort when
 // the connection returns. It may have arrived already, so start.js still counts it.
 export function withdrawRequest(desk, id) {
   endRequest(id);
   for (const entry of desk.outbox.entries(desk.party.hex)) {
-    if (!entry.receipt && requestIn(entry) && hex(requestIn(entry).reservation) === id)
+    if (
+      !entry.receipt &&
+      requestIn(entry) &&
+      hex(requestIn(entry).reservation) === id
+    )
       desk.outbox.dismiss(entry.id).catch(() => {});
   }
   desk.pending.draw();
@@ -81,32 +101,50 @@ const isPast = (row, {nonce}) =>
 export function watchRequests(desk, list) {
   async function take(entry) {
     const fields = requestIn(entry);
-    if (entry.wallet !== desk.party.hex || !fields)
-      return;
-    const id = hex(fields.reservation), {nonce, aircraft} = fields;
+    if (entry.wallet !== desk.party.hex || !fields) return;
+    const id = hex(fields.reservation),
+      {nonce, aircraft} = fields;
     const {state, height, validUntil} = entry;
     if (entry.note !== "landing")
-      noteTakeOff({id: entry.id, reservation: id, aircraft, nonce, validUntil, height});
+      noteTakeOff({
+        id: entry.id,
+        reservation: id,
+        aircraft,
+        nonce,
+        validUntil,
+        height,
+      });
 
     const isLatest = () => requestOf(id)?.nonce === nonce;
     if (!requestOf(id) || requestOf(id).nonce < nonce)
-      storeRequest(id, {nonce, state: "sending", sent: {...moment(), wall: entry.at}});
+      storeRequest(id, {
+        nonce,
+        state: "sending",
+        sent: {...moment(), wall: entry.at},
+      });
 
     const time = state === "granted" && (await desk.ledger.block(height)).time;
     if (isLatest()) {
-      storeRequest(id, {...requestOf(id), state, height, time,
-        code: entry.receipt && causeOf(entry.receipt)});
+      storeRequest(id, {
+        ...requestOf(id),
+        state,
+        height,
+        time,
+        code: entry.receipt && causeOf(entry.receipt),
+      });
     }
   }
 
-  const note = (entry) => take(entry).catch(() => wait(PADS_MS).then(() => note(entry)));
+  const note = (entry) =>
+    take(entry).catch(() => wait(PADS_MS).then(() => note(entry)));
   desk.outbox.watch(note);
-  desk.outbox.ready.then(() => desk.outbox.entries(desk.party.hex).forEach(note));
+  desk.outbox.ready.then(() =>
+    desk.outbox.entries(desk.party.hex).forEach(note),
+  );
   list.watch(() => {
     for (const [id, request] of Object.entries(requests())) {
       const row = !request.isOver && list.rowOf(id);
-      if (row && isPast(row, request))
-        endRequest(id);
+      if (row && isPast(row, request)) endRequest(id);
     }
   });
 }
@@ -121,26 +159,45 @@ export function nextNonce(row, now = Date.now()) {
 
 // Return {file, clearance} if a block has the clearance for this request, or null.
 async function prove(desk, row, request) {
-  const [verifier, {certified, time}] =
-    await Promise.all([desk.ledger.verifier(), desk.ledger.block(row.cleared_in)]);
+  const [verifier, {certified, time}] = await Promise.all([
+    desk.ledger.verifier(),
+    desk.ledger.block(row.cleared_in),
+  ]);
   const file = verifier.makeClearance(certified, unhex(row.reservation));
-  const {verdict, clearance} = verifier.checkClearance(file, {at: time, port: row.port,
-    pad: row.pad, aircraft: row.aircraft, movement: MOVEMENTS[row.movement]});
+  const {verdict, clearance} = verifier.checkClearance(file, {
+    at: time,
+    port: row.port,
+    pad: row.pad,
+    aircraft: row.aircraft,
+    movement: MOVEMENTS[row.movement],
+  });
 
-  const isOwn = verdict === "valid" && clearance.is_clearance &&
-    clearance.movement === MOVEMENTS[row.movement] && clearance.aircraft === row.aircraft &&
+  const isOwn =
+    verdict === "valid" &&
+    clearance.is_clearance &&
+    clearance.movement === MOVEMENTS[row.movement] &&
+    clearance.aircraft === row.aircraft &&
     hex(clearance.reservation) === row.reservation &&
     hex(clearance.operator_key) === desk.party.hex &&
-    clearance.nonce === String(request.nonce) && clearance.height >= request.height;
+    clearance.nonce === String(request.nonce) &&
+    clearance.height >= request.height;
   return isOwn ? {file, clearance} : null;
 }
 
 // Return the outcome of the port's last `clear` for this request, if it was refused.
 async function findRefusal(desk, row) {
   const {txs} = await desk.ledger.block(row.uncleared_in);
-  return txs.flatMap(outcomesOf).findLast(({name, fields, code}) => name === "clear" &&
-    hex(fields.reservation) === row.reservation && fields.nonce === row.nonce &&
-    code !== "granted") ?? null;
+  return (
+    txs
+      .flatMap(outcomesOf)
+      .findLast(
+        ({name, fields, code}) =>
+          name === "clear" &&
+          hex(fields.reservation) === row.reservation &&
+          fields.nonce === row.nonce &&
+          code !== "granted",
+      ) ?? null
+  );
 }
 
 // Return a function of a key and an action. It returns the action's result for the
@@ -149,14 +206,16 @@ function latest(changed) {
   let known = {};
   return (key, action) => {
     if (known.key !== key) {
-      const own = known = {key};
-      action().catch(() => {
-        setTimeout(() => own.key = null, PADS_MS);
-        return null;
-      }).then((result) => {
-        own.result = result;
-        changed();
-      });
+      const own = (known = {key});
+      action()
+        .catch(() => {
+          setTimeout(() => (own.key = null), PADS_MS);
+          return null;
+        })
+        .then((result) => {
+          own.result = result;
+          changed();
+        });
     }
     return known.result;
   };
@@ -165,13 +224,21 @@ function latest(changed) {
 // ---- why no clearance comes ----
 
 function padTrouble({port, pad: name}, ports, now) {
-  const pad = ports.find((one) => one.name === port)?.pads.find((one) => one.name === name);
-  if (!pad)
-    return null;
-  const isClosed = !pad.open ||
-    pad.closures.some(({from, until}) => from <= now && (until === 0 || now < until));
-  const reason = pad.unusable && now < pad.unusable_until ? "unusable"
-    : pad.blocked ? "blocked" : isClosed && "closed";
+  const pad = ports
+    .find((one) => one.name === port)
+    ?.pads.find((one) => one.name === name);
+  if (!pad) return null;
+  const isClosed =
+    !pad.open ||
+    pad.closures.some(
+      ({from, until}) => from <= now && (until === 0 || now < until),
+    );
+  const reason =
+    pad.unusable && now < pad.unusable_until
+      ? "unusable"
+      : pad.blocked
+        ? "blocked"
+        : isClosed && "closed";
   return reason && {reason, port, pad: name, text: pad.unusable};
 }
 
@@ -179,32 +246,31 @@ function padTrouble({port, pad: name}, ports, now) {
 function whyWaiting({row, other, ports, refusal, now, protocol}) {
   const pads = row.movement === "departure" && other ? [row, other] : [row];
   const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
-  if (row.stranded)
-    return {reason: "stranded"};
+  if (row.stranded) return {reason: "stranded"};
   if (now < row.start) {
-    return {reason: protocol > 1 && row.airborne && !other ? "not_free" : "early",
-      left: row.start - now};
+    return {
+      reason: protocol > 1 && row.airborne && !other ? "not_free" : "early",
+      left: row.start - now,
+    };
   }
   if (row.movement === "arrival" && other && !row.airborne)
     return {reason: "not_left"};
-  if (trouble)
-    return trouble;
-  if (refusal)
-    return {reason: "port_refused", refusal};
-  return {reason: now - Math.max(row.asked, row.start) > SILENT_MS ? "silent" : "asked"};
+  if (trouble) return trouble;
+  if (refusal) return {reason: "port_refused", refusal};
+  return {
+    reason:
+      now - Math.max(row.asked, row.start) > SILENT_MS ? "silent" : "asked",
+  };
 }
 
 // Explain why the ledger's last request for a reservation is no longer open.
 function whyClosed({change, asked_in: asked, cleared_in: cleared}) {
   const cause = change?.height >= asked && change.cause;
-  if (cause === "abort_take_off")
-    return "aborted";
-  if (cause === "stayed")
-    return "stayed";
+  if (cause === "abort_take_off") return "aborted";
+  if (cause === "stayed") return "stayed";
   if (cause && change.from === "cleared" && !change.moved)
     return cause === "revoke" ? "revoked" : "expired";
-  if (asked === 0 || cleared >= asked)
-    return "ask_again";
+  if (asked === 0 || cleared >= asked) return "ask_again";
   if (change?.height > asked && cause !== "departed")
     return change.moved ? "moved" : "changed";
   return "voided";
@@ -217,8 +283,7 @@ function whyUnasked(row, request) {
     : request?.nonce > row.nonce;
   if (isNewest && request.state === "refused")
     return {reason: "refused", code: request.code};
-  if (isNewest && request.state === "lapsed")
-    return {reason: "lapsed"};
+  if (isNewest && request.state === "lapsed") return {reason: "lapsed"};
   return {reason: row.nonce > 0 ? whyClosed(row) : "unasked"};
 }
 
@@ -237,30 +302,38 @@ function whyUnasked(row, request) {
 //   now()           the best guess of the ledger's time
 //   earlierNow()    the earlier one of this device's time and the server's
 export function followClearance(desk, id, changed) {
-  const proofOf = latest(changed), refusalOf = latest(changed);
+  const proofOf = latest(changed),
+    refusalOf = latest(changed);
   let heard = null; // the last answer: {flight, age, now, sent, came}
   let isVoid = false; // the page has slept since then
   let answers = 0; // since the last sleep; the first ones only start a confirmation
-  let missing = false, isStopped = false, hasOutbox = false;
-  let ports = [], portsAt = -Infinity;
+  let missing = false,
+    isStopped = false,
+    hasOutbox = false;
+  let ports = [],
+    portsAt = -Infinity;
 
   async function ask() {
     const sent = moment();
-    const answer = JSON.parse(new TextDecoder().decode(
-      await loadBytes("flights/" + id, {}, FRESH_MS)));
-    const {flight: row, now} = answer, request = requestOf(id);
-    if (row.reservation !== id || !Number.isSafeInteger(now))
-      return;
-    [heard, isVoid, missing] = [{...answer, sent, came: moment()}, document.hidden, false];
+    const answer = JSON.parse(
+      new TextDecoder().decode(await loadBytes("flights/" + id, {}, FRESH_MS)),
+    );
+    const {flight: row, now} = answer,
+      request = requestOf(id);
+    if (row.reservation !== id || !Number.isSafeInteger(now)) return;
+    [heard, isVoid, missing] = [
+      {...answer, sent, came: moment()},
+      document.hidden,
+      false,
+    ];
     answers++;
-    if (request && isPast(row, request))
-      endRequest(id);
+    if (request && isPast(row, request)) endRequest(id);
   }
 
   async function poll() {
     while (!isStopped) {
       if (!document.hidden)
-        await ask().catch(({code}) => missing = code === "not_found");
+        await ask().catch(({code}) => (missing = code === "not_found"));
       changed();
       await wait(ASK_MS);
     }
@@ -274,41 +347,54 @@ export function followClearance(desk, id, changed) {
   // The server's clock shows a time between these two.
   const earliest = () => heard.now + steadySince(heard.came);
   const newest = () => heard.now + since(heard.sent);
-  const clockError = () => Math.max(Date.now() - heard.now - steadySince(heard.sent), 0) ||
+  const clockError = () =>
+    Math.max(Date.now() - heard.now - steadySince(heard.sent), 0) ||
     Math.min(Date.now() - earliest(), 0);
 
-  const isHeard = () => heard && !isVoid && navigator.onLine && since(heard.sent) < FRESH_MS;
-  const isFresh = () => Boolean(!missing && hasOutbox && isHeard() && desk.isOnline &&
-    Number.isFinite(heard.age) && Math.max(heard.age, 0) + since(heard.sent) < FRESH_MS);
+  const isHeard = () =>
+    heard && !isVoid && navigator.onLine && since(heard.sent) < FRESH_MS;
+  const isFresh = () =>
+    Boolean(
+      !missing &&
+      hasOutbox &&
+      isHeard() &&
+      desk.isOnline &&
+      Number.isFinite(heard.age) &&
+      Math.max(heard.age, 0) + since(heard.sent) < FRESH_MS,
+    );
 
   function whyUnsure() {
-    if (missing)
-      return {reason: "unknown"};
-    if (!isHeard())
-      return {reason: "unheard"};
+    if (missing) return {reason: "unknown"};
+    if (!isHeard()) return {reason: "unheard"};
     if (Math.abs(clockError()) > CLOCK_MS)
       return {reason: "clock", error: clockError()};
-    if (heard.flight.wallet !== desk.party.hex)
-      return {reason: "not_own"};
-    return !isFresh() && {reason: answers <= FIRST_ANSWERS ? "unconfirmed" : "cut_off"};
+    if (heard.flight.wallet !== desk.party.hex) return {reason: "not_own"};
+    return (
+      !isFresh() && {
+        reason: answers <= FIRST_ANSWERS ? "unconfirmed" : "cut_off",
+      }
+    );
   }
 
   function judgeCleared(row, request) {
-    if (request?.nonce !== row.nonce)
-      return {reason: "other_request"};
-    if (request.isOver)
-      return {reason: "over"};
-    if (request.state !== "granted")
-      return {reason: "checking"};
-    const key = [row.cleared_in, row.nonce, row.port, row.pad, row.aircraft, row.movement];
+    if (request?.nonce !== row.nonce) return {reason: "other_request"};
+    if (request.isOver) return {reason: "over"};
+    if (request.state !== "granted") return {reason: "checking"};
+    const key = [
+      row.cleared_in,
+      row.nonce,
+      row.port,
+      row.pad,
+      row.aircraft,
+      row.movement,
+    ];
     const proof = proofOf(key.join(), () => prove(desk, row, request));
-    if (!proof)
-      return {reason: proof === undefined ? "checking" : "unproved"};
+    if (!proof) return {reason: proof === undefined ? "checking" : "unproved"};
 
-    const left = proof.clearance.until -
+    const left =
+      proof.clearance.until -
       Math.max(Date.now(), newest(), request.time + since(request.sent));
-    if (left > 0)
-      return {reason: "cleared", ...proof, left};
+    if (left > 0) return {reason: "cleared", ...proof, left};
     endRequest(id);
     return {reason: "over"};
   }
@@ -316,60 +402,89 @@ export function followClearance(desk, id, changed) {
   function judgeWaiting(row, other) {
     if (performance.now() - portsAt > PADS_MS) {
       portsAt = performance.now();
-      get("ports", {port: [row.port, other?.port ?? row.port]})
-        .then((answer) => ({ports} = answer), () => ports = []);
+      get("ports", {port: [row.port, other?.port ?? row.port]}).then(
+        (answer) => ({ports} = answer),
+        () => (ports = []),
+      );
     }
-    const refusal = row.uncleared_in > 0 &&
-      refusalOf(`${row.uncleared_in} ${row.nonce}`, () => findRefusal(desk, row));
-    return whyWaiting({row, other, ports, refusal, now: earliest(), protocol: heard.protocol});
+    const refusal =
+      row.uncleared_in > 0 &&
+      refusalOf(`${row.uncleared_in} ${row.nonce}`, () =>
+        findRefusal(desk, row),
+      );
+    return whyWaiting({
+      row,
+      other,
+      ports,
+      refusal,
+      now: earliest(),
+      protocol: heard.protocol,
+    });
   }
 
-  const starts = (legs) => heard ? possibleStarts(heard, legs, signedTakeOffs()) : [];
+  const starts = (legs) =>
+    heard ? possibleStarts(heard, legs, signedTakeOffs()) : [];
   const isUnsettled = () =>
-    starts([]).some(({reservation, stage}) => reservation === id && stage === "signed");
+    starts([]).some(
+      ({reservation, stage}) => reservation === id && stage === "signed",
+    );
 
   function verdict(other) {
     const unsure = whyUnsure();
-    if (unsure)
-      return unsure;
-    const {flight: row} = heard, request = requestOf(id);
-    if (row.state === "cleared")
-      return judgeCleared(row, request);
-    if (row.state !== "confirmed")
-      return {reason: "state"};
+    if (unsure) return unsure;
+    const {flight: row} = heard,
+      request = requestOf(id);
+    if (row.state === "cleared") return judgeCleared(row, request);
+    if (row.state !== "confirmed") return {reason: "state"};
     if (request?.nonce > row.nonce && !hasFailed(request) && !request.isOver)
       return {reason: canTakeOff(row) && !isUnsettled() ? "lapsed" : "sending"};
     if (row.asked === 0)
       return isUnsettled() ? {reason: "in_doubt"} : whyUnasked(row, request);
-    if (row.nonce !== request?.nonce)
-      return {reason: "other_asked"};
+    if (row.nonce !== request?.nonce) return {reason: "other_asked"};
     return request.isOver ? {reason: "still_open"} : judgeWaiting(row, other);
   }
 
   function mayAsk() {
-    const row = heard?.flight, request = requestOf(id);
-    return row?.state === "confirmed" && row.wallet === desk.party.hex && (!request ||
-      request.isOver || request.nonce < row.nonce || hasFailed(request));
+    const row = heard?.flight,
+      request = requestOf(id);
+    return (
+      row?.state === "confirmed" &&
+      row.wallet === desk.party.hex &&
+      (!request ||
+        request.isOver ||
+        request.nonce < row.nonce ||
+        hasFailed(request))
+    );
   }
 
-  const listening = new AbortController(), {signal} = listening;
+  const listening = new AbortController(),
+    {signal} = listening;
   for (const type of ["visibilitychange", "freeze"])
     document.addEventListener(type, sleep, {signal});
   for (const type of ["pagehide", "offline"])
     addEventListener(type, sleep, {signal});
   wait(0).then(poll);
-  desk.outbox.ready.then(() => hasOutbox = true);
+  desk.outbox.ready.then(() => (hasOutbox = true));
 
   // A sleep since the last answer looks like a wrong clock, and must count.
-  const now = () => heard && Math.abs(clockError()) > CLOCK_MS
-    ? Math.round(heard.now + since(heard.came)) : Date.now();
+  const now = () =>
+    heard && Math.abs(clockError()) > CLOCK_MS
+      ? Math.round(heard.now + since(heard.came))
+      : Date.now();
 
-  return {verdict, mayAsk, starts, isFresh, now, row: () => heard?.flight,
+  return {
+    verdict,
+    mayAsk,
+    starts,
+    isFresh,
+    now,
+    row: () => heard?.flight,
     hasRestarted: () => Boolean(heard) && !hasAllStarts(heard),
     protocol: () => heard?.protocol,
     earlierNow: () => Math.min(Date.now(), heard.now + since(heard.came)),
     stop() {
       isStopped = true;
       listening.abort();
-    }};
+    },
+  };
 }

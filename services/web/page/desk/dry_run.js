@@ -6,8 +6,10 @@ import {openReceipt, unhex, unsignedTx} from "./wire.js";
 // Return {receipt, quotes, fees}. Each operation has a quote or null, whatever its
 // limits are. The fees are for windows that the operations give up.
 export async function simulate(desk, ops, mode = 0) {
-  const {receipt, quotes, fees} =
-    await post("simulate", unsignedTx(desk.party.hex, ops, mode));
+  const {receipt, quotes, fees} = await post(
+    "simulate",
+    unsignedTx(desk.party.hex, ops, mode),
+  );
   return {receipt: openReceipt(unhex(receipt)), quotes, fees};
 }
 
@@ -15,8 +17,14 @@ export async function simulate(desk, ops, mode = 0) {
 export function limitsOf(name, quote) {
   const price = {price_max: quote.price, currency: quote.currency};
   const window = {...price, hourly_max: quote.hourly, notice_max: quote.notice};
-  return {extend: price, reserve: window, amend: {...window,
-    alternate_price_max: quote.alternate_price ?? 0,
-    alternate_hourly_max: quote.alternate_hourly ?? 0,
-    alternate_currency: quote.alternate_currency ?? ""}}[name];
+  return {
+    extend: price,
+    reserve: window,
+    amend: {
+      ...window,
+      alternate_price_max: quote.alternate_price ?? 0,
+      alternate_hourly_max: quote.alternate_hourly ?? 0,
+      alternate_currency: quote.alternate_currency ?? "",
+    },
+  }[name];
 }

@@ -14,8 +14,11 @@ export function saveFile(name, bytes) {
   setTimeout(() => URL.revokeObjectURL(href), KEPT_MS);
 }
 
-export const copyText = (desk, text) => navigator.clipboard.writeText(text).then(
-  () => desk.notify(say("desk_copied")), () => desk.notify(say("desk_not_copied"), "warn"));
+export const copyText = (desk, text) =>
+  navigator.clipboard.writeText(text).then(
+    () => desk.notify(say("desk_copied")),
+    () => desk.notify(say("desk_not_copied"), "warn"),
+  );
 
 // A statement's cells `payment`, `price`, `currency` and `reservation`.
 const PAYMENT = /,(due|open|disputed),(\d+),([^,]*),[0-9a-f]{32},/g;
@@ -23,7 +26,9 @@ const PAYMENT = /,(due|open|disputed),(\d+),([^,]*),[0-9a-f]{32},/g;
 // Return the sums of a statement: [{currency, due, open, disputed}].
 function sumsOf(bytes) {
   const sums = new Map();
-  for (const [, payment, price, currency] of new TextDecoder().decode(bytes).matchAll(PAYMENT)) {
+  for (const [, payment, price, currency] of new TextDecoder()
+    .decode(bytes)
+    .matchAll(PAYMENT)) {
     if (!sums.has(currency))
       sums.set(currency, {currency, due: 0, open: 0, disputed: 0});
     sums.get(currency)[payment] += Number(price);
@@ -31,17 +36,31 @@ function sumsOf(bytes) {
   return [...sums.values()];
 }
 
-const sumsShape = ({name, sums}) => sums.map(({currency, due, open, disputed}) =>
-  el("p", {class: disputed > 0 ? "message warn" : "message"},
-    say("files_sums", name, ...[due, open, disputed].map((sum) => amount(sum, currency))),
-    disputed > 0 && " " + say("files_disputed")));
+const sumsShape = ({name, sums}) =>
+  sums.map(({currency, due, open, disputed}) =>
+    el(
+      "p",
+      {class: disputed > 0 ? "message warn" : "message"},
+      say(
+        "files_sums",
+        name,
+        ...[due, open, disputed].map((sum) => amount(sum, currency)),
+      ),
+      disputed > 0 && " " + say("files_disputed"),
+    ),
+  );
 
 // Return a function that describes the buttons for a statement and a flight log.
 // whose: {operator} or {port}, as the server takes them.
 export function createReports(desk, whose, redraw) {
   // A statement has the slots of its month, so the next one has lines already.
-  const months = Array.from({length: 14}, (_, i) => new Date(Date.UTC(
-    new Date().getUTCFullYear(), new Date().getUTCMonth() + 1 - i)).toISOString().slice(0, 7));
+  const months = Array.from({length: 14}, (_, i) =>
+    new Date(
+      Date.UTC(new Date().getUTCFullYear(), new Date().getUTCMonth() + 1 - i),
+    )
+      .toISOString()
+      .slice(0, 7),
+  );
   let month = months[1];
   let failed = null; // {error, path, query, name}
   let saved = null; // the last statement: {name, sums}
@@ -52,8 +71,7 @@ export function createReports(desk, whose, redraw) {
       const address = `${path}.csv?${new URLSearchParams({...whose, ...query})}`;
       const bytes = await loadBytes(address, {}, SAVE_MS);
       saveFile(name + ".csv", bytes);
-      if (path === "statement")
-        saved = {name, sums: sumsOf(bytes)};
+      if (path === "statement") saved = {name, sums: sumsOf(bytes)};
     } catch (error) {
       failed = {error, path, query, name};
     }
@@ -61,22 +79,63 @@ export function createReports(desk, whose, redraw) {
   }
 
   const failureShape = ({error, path, query, name}) =>
-    el("div", {class: "message bad stack"}, el("p", {}, errorText(error)),
-      error.code === "old_blocks" && el("p", {}, el("button", {
-        onclick: () => load(path, {...query, partial: 1}, name + "-partial"),
-      }, say("files_partial"))));
+    el(
+      "div",
+      {class: "message bad stack"},
+      el("p", {}, errorText(error)),
+      error.code === "old_blocks" &&
+        el(
+          "p",
+          {},
+          el(
+            "button",
+            {
+              onclick: () =>
+                load(path, {...query, partial: 1}, name + "-partial"),
+            },
+            say("files_partial"),
+          ),
+        ),
+    );
 
   return () => [
-    el("div", {class: "row"},
-      el("label", {class: "field"}, el("span", {}, say("files_month")),
-        el("select", {onchange: ({target}) => month = target.value},
-          months.map((one) => el("option", {selected: one === month}, one)))),
-      el("button", {id: "statement", onclick: () =>
-        load("statement", {month}, `statement-${desk.party.name}-${month}`),
-      }, say("files_statement")),
-      el("button", {id: "flight-log", onclick: () =>
-        load("flight-log", {}, "flight-log-" + desk.party.name)}, say("files_log"))),
-    el("div", {id: "statement-sums", role: "status"}, saved && sumsShape(saved)),
+    el(
+      "div",
+      {class: "row"},
+      el(
+        "label",
+        {class: "field"},
+        el("span", {}, say("files_month")),
+        el(
+          "select",
+          {onchange: ({target}) => (month = target.value)},
+          months.map((one) => el("option", {selected: one === month}, one)),
+        ),
+      ),
+      el(
+        "button",
+        {
+          id: "statement",
+          onclick: () =>
+            load("statement", {month}, `statement-${desk.party.name}-${month}`),
+        },
+        say("files_statement"),
+      ),
+      el(
+        "button",
+        {
+          id: "flight-log",
+          onclick: () =>
+            load("flight-log", {}, "flight-log-" + desk.party.name),
+        },
+        say("files_log"),
+      ),
+    ),
+    el(
+      "div",
+      {id: "statement-sums", role: "status"},
+      saved && sumsShape(saved),
+    ),
     el("div", {role: "alert"}, failed && failureShape(failed)),
   ];
 }

@@ -5,24 +5,47 @@ import {get} from "../common/api.js";
 import {ownerWords, say} from "../common/words.js";
 import {flightList, isLive} from "./flight_list.js";
 import {amount, clockOf, DAY, length, MINUTE} from "./local.js";
-import {addSentences, causeOf, createSigner, errorText, limitSentences, outcomeText}
-  from "./signing.js";
+import {
+  addSentences,
+  causeOf,
+  createSigner,
+  errorText,
+  limitSentences,
+  outcomeText,
+} from "./signing.js";
 import {limitsOf, simulate} from "./dry_run.js";
 import {amendStep, arrange, flightsOf, stopAtFault} from "./turnaround.js";
-import {carriedShape, notesShape, padFor, stopShape} from "./turnaround_view.js";
+import {
+  carriedShape,
+  notesShape,
+  padFor,
+  stopShape,
+} from "./turnaround_view.js";
 import {hex, operation, unhex} from "./wire.js";
 
 const DRY_RUN_MS = 5000; // a fee grows with time, so a dry run is repeated
 const ANY = 1e12; // as a highest price: any. Only dry runs have it
-const NO_LIMITS = {price: ANY, hourly: ANY, alternate_price: ANY, alternate_hourly: ANY,
-  notice: 30 * DAY, currency: ""};
+const NO_LIMITS = {
+  price: ANY,
+  hourly: ANY,
+  alternate_price: ANY,
+  alternate_hourly: ANY,
+  notice: 30 * DAY,
+  currency: "",
+};
 
 // ---- words for the operations ----
 
 export const shortId = (id) => id.slice(0, 8);
 
-export const legText = ({movement, port, pad, start, end}) => say("flights_leg",
-  say("flights_" + movement), port, pad, clockOf(port).span(start, end));
+export const legText = ({movement, port, pad, start, end}) =>
+  say(
+    "flights_leg",
+    say("flights_" + movement),
+    port,
+    pad,
+    clockOf(port).span(start, end),
+  );
 
 export function addChangeSentences(desk) {
   const list = flightList(desk);
@@ -31,31 +54,51 @@ export function addChangeSentences(desk) {
   // An operation names only an id. A server could list another flight under it.
   function doubt(bytes) {
     const legs = legsOf(bytes);
-    return legs.some((leg) => isLive(leg) && !list.proofOf(leg, {legs})) &&
-      say("flights_sign_unproved");
+    return (
+      legs.some((leg) => isLive(leg) && !list.proofOf(leg, {legs})) &&
+      say("flights_sign_unproved")
+    );
   }
 
   function amend({reservation, pad, start, end, ...limits}) {
     const id = hex(reservation);
     const {movement = "any", port = ""} =
       legsOf(reservation).find((leg) => leg.reservation === id) ?? {};
-    return [legText({movement, port, pad, start, end}),
-      say("flights_sign_amend", shortId(id)), doubt(reservation), ...limitSentences(limits)];
+    return [
+      legText({movement, port, pad, start, end}),
+      say("flights_sign_amend", shortId(id)),
+      doubt(reservation),
+      ...limitSentences(limits),
+    ];
   }
 
   function extend({reservation, end, ...limits}) {
-    const id = hex(reservation), {port = "", pad = "", start = end} = list.rowOf(id) ?? {};
-    return [say("stop_sign", port, pad, clockOf(port).span(start, end)),
-      say("stop_sign_extend", shortId(id)), doubt(reservation), ...limitSentences(limits)];
+    const id = hex(reservation),
+      {port = "", pad = "", start = end} = list.rowOf(id) ?? {};
+    return [
+      say("stop_sign", port, pad, clockOf(port).span(start, end)),
+      say("stop_sign_extend", shortId(id)),
+      doubt(reservation),
+      ...limitSentences(limits),
+    ];
   }
 
-  const naming = (word, {reservation}) => [say(word, shortId(hex(reservation))),
+  const naming = (word, {reservation}) => [
+    say(word, shortId(hex(reservation))),
     ...legsOf(reservation).map((leg) => say("flights_sentence", legText(leg))),
-    doubt(reservation)];
-  addSentences({amend, extend,
-    cancel: (op) => [...naming("flights_sign_cancel", op), say("flights_sign_fee")],
+    doubt(reservation),
+  ];
+  addSentences({
+    amend,
+    extend,
+    cancel: (op) => [
+      ...naming("flights_sign_cancel", op),
+      say("flights_sign_fee"),
+    ],
     confirm: (op) => naming("flights_sign_confirm", op),
-    split: () => [say("flights_sign_split")], join: () => [say("flights_sign_join")]});
+    split: () => [say("flights_sign_split")],
+    join: () => [say("flights_sign_join")],
+  });
 }
 
 // ---- operations ----
@@ -65,19 +108,28 @@ export function addChangeSentences(desk) {
 // a longer way, the flight is split meanwhile.
 function moveSteps(legs, moved) {
   const shift = moved[0].start - legs[0].start;
-  const isFar = legs.length === 2 &&
-    legs[1].start + Math.abs(shift) > legs[0].end + DAY;
-  const steps = legs.map((leg, i) =>
-    ["pad", "start", "end"].some((name) => moved[i][name] !== leg[name]) &&
-    {...amendStep(leg, moved[i], leg.version + isFar), stop: moved[i].stop}).filter(Boolean);
-  if (shift > 0)
-    steps.reverse();
-  if (!isFar)
-    return steps;
+  const isFar =
+    legs.length === 2 && legs[1].start + Math.abs(shift) > legs[0].end + DAY;
+  const steps = legs
+    .map(
+      (leg, i) =>
+        ["pad", "start", "end"].some(
+          (name) => moved[i][name] !== leg[name],
+        ) && {
+          ...amendStep(leg, moved[i], leg.version + isFar),
+          stop: moved[i].stop,
+        },
+    )
+    .filter(Boolean);
+  if (shift > 0) steps.reverse();
+  if (!isFar) return steps;
 
   const [first, second] = legs.map((leg) => unhex(leg.reservation));
-  return [{name: "split", fields: {reservation: first}}, ...steps,
-    {name: "join", fields: {first, second}}];
+  return [
+    {name: "split", fields: {reservation: first}},
+    ...steps,
+    {name: "join", fields: {first, second}},
+  ];
 }
 
 // Return the steps that confirm or shorten a flight.
@@ -86,7 +138,8 @@ function stepsOf({action, minutes}, legs) {
   if (action === "confirm")
     return [{name: "confirm", fields: {reservation, version: legs[0].version}}];
   if (action === "shorten") {
-    return legs.map((leg, i) => [leg, leg.start + Math.round(minutes[i] * MINUTE)])
+    return legs
+      .map((leg, i) => [leg, leg.start + Math.round(minutes[i] * MINUTE)])
       .filter(([leg, end]) => end > leg.start && end < leg.end)
       .map(([leg, end]) => amendStep(leg, {...leg, end}));
   }
@@ -99,57 +152,98 @@ function planOf(form, old, around) {
   const shift = form.start - old[0].start;
   if (form.action === "cancel") {
     const plan = arrange({...around, old: form.keepsStop ? [] : old, legs: []});
-    return {...plan, steps: [{name: "cancel", fields: {reservation: unhex(old[0].reservation)}},
-      ...plan.first]};
+    return {
+      ...plan,
+      steps: [
+        {name: "cancel", fields: {reservation: unhex(old[0].reservation)}},
+        ...plan.first,
+      ],
+    };
   }
   if (form.action !== "move" || !(form.start > 0))
     return {steps: stepsOf(form, old), stops: [], notes: []};
 
-  const plan = arrange({...around, ...form, old, legs: old.map((leg, i) =>
-    ({...leg, pad: form.pads[i], start: leg.start + shift, end: leg.end + shift}))});
-  return {...plan, steps: plan.obstacle ? []
-    : [...plan.first, ...moveSteps(old, plan.legs), ...plan.last]};
+  const plan = arrange({
+    ...around,
+    ...form,
+    old,
+    legs: old.map((leg, i) => ({
+      ...leg,
+      pad: form.pads[i],
+      start: leg.start + shift,
+      end: leg.end + shift,
+    })),
+  });
+  return {
+    ...plan,
+    steps: plan.obstacle
+      ? []
+      : [...plan.first, ...moveSteps(old, plan.legs), ...plan.last],
+  };
 }
 
-const encode = (steps, quoteAt) => steps.map(({name, fields, leg}, i) =>
-  operation(name, leg ? {...fields, ...limitsOf(name, quoteAt(i))} : fields));
+const encode = (steps, quoteAt) =>
+  steps.map(({name, fields, leg}, i) =>
+    operation(name, leg ? {...fields, ...limitsOf(name, quoteAt(i))} : fields),
+  );
 
 // Return {ops, receipt, fees} of a dry run. Without operations, first find the limits
 // for them. They stay null if the ledger refuses the steps at any price.
 async function tryOut(desk, steps, ops) {
-  if (ops)
-    return {...await simulate(desk, ops), ops};
-  const found = await simulate(desk, encode(steps, () => NO_LIMITS));
+  if (ops) return {...(await simulate(desk, ops)), ops};
+  const found = await simulate(
+    desk,
+    encode(steps, () => NO_LIMITS),
+  );
   const code = causeOf(found.receipt);
   if (code) {
     const step = steps[found.receipt.ops.findIndex((op) => op.code === code)];
-    return {...found, ops: null, step,
-      pad: step?.stop && code === "slot_taken" ? await padFor(step.stop) : null};
+    return {
+      ...found,
+      ops: null,
+      step,
+      pad: step?.stop && code === "slot_taken" ? await padFor(step.stop) : null,
+    };
   }
   // A quote does not know the operations before it, but a receipt does.
-  return {...found, ops: encode(steps, (i) => ({hourly: 0, notice: 0, currency: "",
-    ...found.quotes[i], price: found.receipt.ops[i].details.price ?? 0}))};
+  return {
+    ...found,
+    ops: encode(steps, (i) => ({
+      hourly: 0,
+      notice: 0,
+      currency: "",
+      ...found.quotes[i],
+      price: found.receipt.ops[i].details.price ?? 0,
+    })),
+  };
 }
 
 // Return the actions that the ledger can grant for a flight, as far as its rows tell.
 export function actionsOf({legs}) {
   const live = legs.filter(isLive);
-  const all = (...wanted) => live.length > 0 && live.every((leg) => wanted.includes(leg.state));
+  const all = (...wanted) =>
+    live.length > 0 && live.every((leg) => wanted.includes(leg.state));
   const isGrounded = live.every((leg) => !leg.airborne && !leg.unreported);
-  return [all("held") && "confirm",
+  return [
+    all("held") && "confirm",
     all("held", "confirmed") && (isGrounded || live.length === 1) && "move",
     all("held", "confirmed", "occupied") && isGrounded && "shorten",
-    all("held", "confirmed", "waitlisted") && (isGrounded || live[0].disputed) && "cancel",
+    all("held", "confirmed", "waitlisted") &&
+      (isGrounded || live[0].disputed) &&
+      "cancel",
   ].filter(Boolean);
 }
 
 // ---- the form ----
 
-const field = (label, input) => el("label", {class: "field"}, el("span", {}, label), input);
+const field = (label, input) =>
+  el("label", {class: "field"}, el("span", {}, label), input);
 
 function feeText(action, fees) {
-  const due = fees.filter((fee) => fee.amount > 0)
-    .map((fee) => `${amount(fee.amount, fee.currency)} (${fee.port})`).join(" + ");
+  const due = fees
+    .filter((fee) => fee.amount > 0)
+    .map((fee) => `${amount(fee.amount, fee.currency)} (${fee.port})`)
+    .join(" + ");
   if (action === "cancel")
     return due ? say("flights_fee", due) : say("flights_no_fee");
   return due && say("flights_forfeit", due);
@@ -158,42 +252,60 @@ function feeText(action, fees) {
 // redraw(): the view draws itself again. onDone(entry): the change is granted.
 // Return {shape(flight), close()}.
 export function openChange(desk, flight, action, {redraw, onDone}) {
-  const first = flight.legs.filter(isLive), clock = clockOf(first[0].port);
+  const first = flight.legs.filter(isLive),
+    clock = clockOf(first[0].port);
   // When summer time ends, a clock shows an hour twice. So the form keeps the start
   // itself, and reads it from its date and time only when the user changes them.
-  const startFields = (start) => ({start, date: clock.date(start), time: clock.time(start)});
-  const form = {action, ...startFields(first[0].start), pads: first.map((leg) => leg.pad),
-    minutes: first.map((leg) => (leg.end - leg.start) / MINUTE), isCarried: false};
+  const startFields = (start) => ({
+    start,
+    date: clock.date(start),
+    time: clock.time(start),
+  });
+  const form = {
+    action,
+    ...startFields(first[0].start),
+    pads: first.map((leg) => leg.pad),
+    minutes: first.map((leg) => (leg.end - leg.start) / MINUTE),
+    isCarried: false,
+  };
   const signer = createSigner(desk, redraw);
   const ports = new Map(); // by name
   let hasPorts = false; // the request for them has ended
-  const around = () =>
-    ({ports, flights: flightsOf(flightList(desk), first[0].aircraft, flight.id)});
+  const around = () => ({
+    ports,
+    flights: flightsOf(flightList(desk), first[0].aircraft, flight.id),
+  });
   let wanted = ""; // names the steps of the last drawing
   let dryRun = null; // {name, steps, ops, receipt, fees} or {name, ops, error}
   let refused = null; // {name, steps, receipt}: the ledger's own answer
-  let timer = 0, turn = 0;
+  let timer = 0,
+    turn = 0;
 
   // A repeated dry run keeps its operations: no price rises while the user reads it.
   async function run(name, steps, ops = null) {
     const own = ++turn;
     clearTimeout(timer);
-    const answer = await tryOut(desk, steps, ops).catch((error) => ({ops, error}));
-    if (own !== turn || name !== wanted)
-      return;
+    const answer = await tryOut(desk, steps, ops).catch((error) => ({
+      ops,
+      error,
+    }));
+    if (own !== turn || name !== wanted) return;
     // A closure or a rule can refuse a shorter landing, but no cancellation.
     form.keepsStop ||= action === "cancel" && answer.step?.isReturn;
     timer = setTimeout(() => run(name, steps, answer.ops), DRY_RUN_MS);
-    if (!signer.isBusy())
-      dryRun = {name, steps, ...answer};
+    if (!signer.isBusy()) dryRun = {name, steps, ...answer};
     redraw();
   }
 
-  const input = (name, attributes, store) => el("input", {name, ...attributes,
-    oninput({target}) {
-      store(target.value);
-      redraw();
-    }});
+  const input = (name, attributes, store) =>
+    el("input", {
+      name,
+      ...attributes,
+      oninput({target}) {
+        store(target.value);
+        redraw();
+      },
+    });
 
   // The inputs keep what the user types. A new key gives them the form's values.
   let filled = 0;
@@ -206,117 +318,238 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
   // Return the form's values for a free slot of one half, or null if the aircraft's
   // other flights exclude it.
   function valuesFor(step, {pad, start}) {
-    const half = first.findIndex((leg) => leg.reservation === step.leg.reservation);
-    if (half < 0)
-      return null;
+    const half = first.findIndex(
+      (leg) => leg.reservation === step.leg.reservation,
+    );
+    if (half < 0) return null;
     const at = first[0].start + start - first[half].start;
-    const values = {...startFields(Math.ceil(at / 1000) * 1000),
-      pads: form.pads.map((old, i) => i === half ? pad : old)};
-    return planOf({...form, ...values}, first, around()).obstacle ? null : values;
+    const values = {
+      ...startFields(Math.ceil(at / 1000) * 1000),
+      pads: form.pads.map((old, i) => (i === half ? pad : old)),
+    };
+    return planOf({...form, ...values}, first, around()).obstacle
+      ? null
+      : values;
   }
 
-  const moveStop = ({side, row}, pad) => refill({movesStop: row.reservation,
-    pads: form.pads.map((old, i) => i === side * (first.length - 1) ? pad : old)});
+  const moveStop = ({side, row}, pad) =>
+    refill({
+      movesStop: row.reservation,
+      pads: form.pads.map((old, i) =>
+        i === side * (first.length - 1) ? pad : old,
+      ),
+    });
 
-  const startInput = (name) => input(name, {type: name, value: form[name]}, (value) => {
-    const old = startFields(first[0].start);
-    form[name] = value;
-    form.start = form.date === old.date && form.time === old.time ? old.start
-      : clock.at(form.date, form.time);
-  });
+  const startInput = (name) =>
+    input(name, {type: name, value: form[name]}, (value) => {
+      const old = startFields(first[0].start);
+      form[name] = value;
+      form.start =
+        form.date === old.date && form.time === old.time
+          ? old.start
+          : clock.at(form.date, form.time);
+    });
 
   const moveFields = (legs) => [
     field(say("flights_date"), startInput("date")),
-    field(say("flights_time", legs[0].port, clock.zone(legs[0].start)), startInput("time")),
-    legs.map((leg, i) => field(say("flights_pad", leg.port),
-      el("select", {name: "pad" + i, onchange({target}) {
-        form.pads[i] = target.value;
-        redraw();
-      }}, (ports.get(leg.port)?.pads.map(({name}) => name) ?? [leg.pad]).map((pad) =>
-        el("option", {key: pad, selected: pad === form.pads[i]}, pad)))))];
+    field(
+      say("flights_time", legs[0].port, clock.zone(legs[0].start)),
+      startInput("time"),
+    ),
+    legs.map((leg, i) =>
+      field(
+        say("flights_pad", leg.port),
+        el(
+          "select",
+          {
+            name: "pad" + i,
+            onchange({target}) {
+              form.pads[i] = target.value;
+              redraw();
+            },
+          },
+          (ports.get(leg.port)?.pads.map(({name}) => name) ?? [leg.pad]).map(
+            (pad) =>
+              el("option", {key: pad, selected: pad === form.pads[i]}, pad),
+          ),
+        ),
+      ),
+    ),
+  ];
 
-  const shortenFields = (legs) => legs.map((leg, i) => field(
-    say("flights_minutes", leg.port, length(leg.end - leg.start)),
-    input("minutes" + i, {type: "number", min: 1, step: "any", value: form.minutes[i],
-      max: (leg.end - leg.start) / MINUTE}, (value) => form.minutes[i] = Number(value))));
+  const shortenFields = (legs) =>
+    legs.map((leg, i) =>
+      field(
+        say("flights_minutes", leg.port, length(leg.end - leg.start)),
+        input(
+          "minutes" + i,
+          {
+            type: "number",
+            min: 1,
+            step: "any",
+            value: form.minutes[i],
+            max: (leg.end - leg.start) / MINUTE,
+          },
+          (value) => (form.minutes[i] = Number(value)),
+        ),
+      ),
+    );
 
   function refusalShape({name, steps, receipt, pad}) {
-    const code = causeOf(receipt), at = receipt.ops.findIndex((op) => op.code === code);
-    const details = receipt.ops[at]?.details, port = steps[at]?.leg?.port;
+    const code = causeOf(receipt),
+      at = receipt.ops.findIndex((op) => op.code === code);
+    const details = receipt.ops[at]?.details,
+      port = steps[at]?.leg?.port;
     const span = ({start, end}) => clockOf(port).span(start, end);
     const stop = stopAtFault(steps[at], code);
-    const slot = action === "move" && !stop &&
+    const slot =
+      action === "move" &&
+      !stop &&
       details?.free?.find((free) => valuesFor(steps[at], free));
-    return el("div", {key: "refusal", class: "refusal message bad stack"},
-      el("p", {}, details?.type === "port_rule"
-        ? `${details.port}: ${ownerWords(details)}` : desk.refusal(code)),
-      details?.conflicts?.map((other) => el("p", {}, say("flights_in_way",
-        other.operator_name || say("flights_somebody"), other.pad, span(other)))),
-      code === "price" && el("p", {}, el("button", {class: "reprice",
-        onclick: () => run(name, steps)}, say("flights_new_price"))),
+    return el(
+      "div",
+      {key: "refusal", class: "refusal message bad stack"},
+      el(
+        "p",
+        {},
+        details?.type === "port_rule"
+          ? `${details.port}: ${ownerWords(details)}`
+          : desk.refusal(code),
+      ),
+      details?.conflicts?.map((other) =>
+        el(
+          "p",
+          {},
+          say(
+            "flights_in_way",
+            other.operator_name || say("flights_somebody"),
+            other.pad,
+            span(other),
+          ),
+        ),
+      ),
+      code === "price" &&
+        el(
+          "p",
+          {},
+          el(
+            "button",
+            {class: "reprice", onclick: () => run(name, steps)},
+            say("flights_new_price"),
+          ),
+        ),
       stop && stopShape({code, stop, pad}, moveStop),
-      slot && el("p", {}, el("button", {class: "free",
-        onclick: () => refill(valuesFor(steps[at], slot))},
-        say("flights_next_free", port, slot.pad, span(slot)))));
+      slot &&
+        el(
+          "p",
+          {},
+          el(
+            "button",
+            {class: "free", onclick: () => refill(valuesFor(steps[at], slot))},
+            say("flights_next_free", port, slot.pad, span(slot)),
+          ),
+        ),
+    );
   }
 
   function offerShape({name, steps, ops, fees}) {
     const fee = feeText(action, fees);
-    return [fee && el("p", {key: "fee", class: "fee message warn"}, fee),
-      signer.shape(ops, {label: say("flights_do_" + action), danger: action === "cancel",
+    return [
+      fee && el("p", {key: "fee", class: "fee message warn"}, fee),
+      signer.shape(ops, {
+        label: say("flights_do_" + action),
+        danger: action === "cancel",
         isStale: name !== wanted,
         onSettled(entry) {
-          if (entry.state === "granted")
-            return onDone(entry);
+          if (entry.state === "granted") return onDone(entry);
           refused = {name, steps, ...entry};
           return run(name, steps, ops);
-        }})];
+        },
+      }),
+    ];
   }
 
   function answerShape({steps, notes, obstacle}) {
-    if (signer.isBusy())
-      return offerShape(dryRun);
+    if (signer.isBusy()) return offerShape(dryRun);
     if (obstacle)
-      return el("div", {key: "refusal", class: "refusal message bad stack"}, obstacle.stop
-        ? stopShape(obstacle, moveStop) : el("p", {}, desk.refusal(obstacle.code)));
+      return el(
+        "div",
+        {key: "refusal", class: "refusal message bad stack"},
+        obstacle.stop
+          ? stopShape(obstacle, moveStop)
+          : el("p", {}, desk.refusal(obstacle.code)),
+      );
     if (steps.length === 0 && hasPorts)
       return el("p", {class: "note"}, say("flights_choose_" + action));
-    if (!dryRun)
-      return el("p", {class: "note"}, say("flights_trying"));
+    if (!dryRun) return el("p", {class: "note"}, say("flights_trying"));
     if (dryRun.error)
       return el("p", {class: "message bad"}, errorText(dryRun.error));
-    return [refused?.name === wanted && el("p", {key: "outcome", class: "message bad"},
-      say("flights_unchanged"), " ", outcomeText(refused, desk)),
-    causeOf(dryRun.receipt) ? refusalShape(dryRun) : [notesShape(notes), offerShape(dryRun)]];
+    return [
+      refused?.name === wanted &&
+        el(
+          "p",
+          {key: "outcome", class: "message bad"},
+          say("flights_unchanged"),
+          " ",
+          outcomeText(refused, desk),
+        ),
+      causeOf(dryRun.receipt)
+        ? refusalShape(dryRun)
+        : [notesShape(notes), offerShape(dryRun)],
+    ];
   }
 
   function shape({legs: all}) {
-    const legs = all.filter(isLive), plan = planOf(form, legs, around());
+    const legs = all.filter(isLive),
+      plan = planOf(form, legs, around());
     const steps = hasPorts ? plan.steps : [];
     const name = JSON.stringify(steps.map(({fields}) => fields));
     if (name !== wanted) {
       wanted = name;
-      if (steps.length > 0)
-        run(name, steps);
+      if (steps.length > 0) run(name, steps);
     }
-    return el("div", {key: action, class: "change stack", role: "group", tabindex: -1,
-      "aria-label": say("flights_" + action)},
-    ["move", "shorten"].includes(action) && el("div", {key: filled, class: "row"},
-      action === "move" ? moveFields(legs) : shortenFields(legs)),
-    plan.stops.length > 0 && carriedShape(form.isCarried, (isCarried) => refill({isCarried})),
-    el("div", {key: "answer", class: "stack", "aria-live": "polite"}, answerShape(plan)));
+    return el(
+      "div",
+      {
+        key: action,
+        class: "change stack",
+        role: "group",
+        tabindex: -1,
+        "aria-label": say("flights_" + action),
+      },
+      ["move", "shorten"].includes(action) &&
+        el(
+          "div",
+          {key: filled, class: "row"},
+          action === "move" ? moveFields(legs) : shortenFields(legs),
+        ),
+      plan.stops.length > 0 &&
+        carriedShape(form.isCarried, (isCarried) => refill({isCarried})),
+      el(
+        "div",
+        {key: "answer", class: "stack", "aria-live": "polite"},
+        answerShape(plan),
+      ),
+    );
   }
 
   // Without the ports, only the present pads can be chosen.
   get("ports", {port: first.map((leg) => leg.port)})
-    .then((found) => found.ports.forEach((port) => ports.set(port.name, port)), () => {})
+    .then(
+      (found) => found.ports.forEach((port) => ports.set(port.name, port)),
+      () => {},
+    )
     .then(() => {
       hasPorts = true;
       redraw();
     });
 
-  return {shape, isBusy: signer.isBusy, close() {
-    wanted = null;
-    clearTimeout(timer);
-  }};
+  return {
+    shape,
+    isBusy: signer.isBusy,
+    close() {
+      wanted = null;
+      clearTimeout(timer);
+    },
+  };
 }

@@ -11,8 +11,11 @@ import {hex, unhex} from "./wire.js";
 const ED25519 = {name: "Ed25519"};
 const BEFORE_SEED = "302e020100300506032b657004220420"; // PKCS #8 (RFC 8410 §7)
 
-const keyOf = ({secret, ...names}) => ({...names, sign: async (bytes) =>
-  new Uint8Array(await crypto.subtle.sign(ED25519, secret, bytes))});
+const keyOf = ({secret, ...names}) => ({
+  ...names,
+  sign: async (bytes) =>
+    new Uint8Array(await crypto.subtle.sign(ED25519, secret, bytes)),
+});
 
 // Throw "insecure" on a page without TLS, and "old_browser" without Ed25519.
 async function withWebCrypto(action) {
@@ -22,7 +25,8 @@ async function withWebCrypto(action) {
     return await action(crypto.subtle);
   } catch (error) {
     throw error.name === "NotSupportedError"
-      ? failure("old_browser", "this browser cannot sign with Ed25519") : error;
+      ? failure("old_browser", "this browser cannot sign with Ed25519")
+      : error;
   }
 }
 
@@ -37,7 +41,7 @@ async function keep(ledger, publicKey, secret) {
 // for the genesis.
 export async function listKeys(ledger) {
   const rows = await readAll("keys");
-  const id = rows.length > 0 && await ledger.id();
+  const id = rows.length > 0 && (await ledger.id());
   return rows.filter((row) => row.network === id).map(keyOf);
 }
 
@@ -45,35 +49,51 @@ export async function listKeys(ledger) {
 export const countOtherKeys = async (ledger) =>
   (await readAll("keys")).length - (await listKeys(ledger)).length;
 
-export const makeKey = (ledger) => withWebCrypto(async (subtle) => {
-  const pair = await subtle.generateKey(ED25519, false, ["sign"]);
-  const publicKey = new Uint8Array(await subtle.exportKey("raw", pair.publicKey));
-  // No copy of this key exists, so ask the browser never to evict it.
-  navigator.storage?.persist?.();
-  return keep(ledger, publicKey, pair.privateKey);
-});
+export const makeKey = (ledger) =>
+  withWebCrypto(async (subtle) => {
+    const pair = await subtle.generateKey(ED25519, false, ["sign"]);
+    const publicKey = new Uint8Array(
+      await subtle.exportKey("raw", pair.publicKey),
+    );
+    // No copy of this key exists, so ask the browser never to evict it.
+    navigator.storage?.persist?.();
+    return keep(ledger, publicKey, pair.privateKey);
+  });
 
 // Import the text of a key file (protocol.md, section 1). Errors: "passphrase"
 // if it is encrypted, and "key_file" if it is damaged or something else.
-export const importKey = (ledger, text) => withWebCrypto(async (subtle) => {
-  const line = (name) =>
-    new RegExp(`^${name} ([0-9a-f]{64})\\r?$`, "m").exec(text)?.[1];
-  if (/^sealed /m.test(text))
-    throw failure("passphrase", "the key file has a passphrase");
-  if (!/^\uFEFF?perch-key 1\r?$/m.test(text) || !line("public") || !line("seed"))
-    throw failure("key_file", "this is no key file of Perch");
+export const importKey = (ledger, text) =>
+  withWebCrypto(async (subtle) => {
+    const line = (name) =>
+      new RegExp(`^${name} ([0-9a-f]{64})\\r?$`, "m").exec(text)?.[1];
+    if (/^sealed /m.test(text))
+      throw failure("passphrase", "the key file has a passphrase");
+    if (
+      !/^\uFEFF?perch-key 1\r?$/m.test(text) ||
+      !line("public") ||
+      !line("seed")
+    )
+      throw failure("key_file", "this is no key file of Perch");
 
-  const publicKey = unhex(line("public"));
-  const secret = await subtle.importKey("pkcs8",
-    unhex(BEFORE_SEED + line("seed")), ED25519, false, ["sign"]);
-  // A test signature shows that the two lines belong together.
-  const probe = new Uint8Array(1);
-  const isPair = await subtle.verify(ED25519,
-    await subtle.importKey("raw", publicKey, ED25519, false, ["verify"]),
-    await subtle.sign(ED25519, secret, probe), probe);
-  if (!isPair)
-    throw failure("key_file", "the seed does not belong to the public key");
-  return keep(ledger, publicKey, secret);
-});
+    const publicKey = unhex(line("public"));
+    const secret = await subtle.importKey(
+      "pkcs8",
+      unhex(BEFORE_SEED + line("seed")),
+      ED25519,
+      false,
+      ["sign"],
+    );
+    // A test signature shows that the two lines belong together.
+    const probe = new Uint8Array(1);
+    const isPair = await subtle.verify(
+      ED25519,
+      await subtle.importKey("raw", publicKey, ED25519, false, ["verify"]),
+      await subtle.sign(ED25519, secret, probe),
+      probe,
+    );
+    if (!isPair)
+      throw failure("key_file", "the seed does not belong to the public key");
+    return keep(ledger, publicKey, secret);
+  });
 
 export const forgetKey = (key) => remove("keys", [key.network, key.hex]);

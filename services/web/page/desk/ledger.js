@@ -13,19 +13,25 @@ const MEMBERS_MS = 60000; // a removed voter's signature counts no longer than t
 // Return a function that runs `action` once, or again after a failure.
 function once(action) {
   let result;
-  return () => result ??= action().catch((error) => {
-    result = undefined;
-    throw error;
-  });
+  return () =>
+    (result ??= action().catch((error) => {
+      result = undefined;
+      throw error;
+    }));
 }
 
 function openBlock(verifier, certified) {
   const {height, time, block} = verifier.openCertified(certified, Date.now());
   const {txs, receipts} = unpack("block", block);
-  return {height, time, certified, txs: txs.map((signed, i) => {
-    const receipt = openReceipt(receipts[i]);
-    return {...openTx(signed), hash: receipt.tx, receipt};
-  })};
+  return {
+    height,
+    time,
+    certified,
+    txs: txs.map((signed, i) => {
+      const receipt = openReceipt(receipts[i]);
+      return {...openTx(signed), hash: receipt.tx, receipt};
+    }),
+  };
 }
 
 export function openLedger() {
@@ -45,9 +51,10 @@ export function openLedger() {
   const begin = once(async () => {
     const [known, verifier] = await Promise.all([id(), module()]);
     const {name} = verifier.setGenesis(await genesis());
-    const trusted = (await readAll("members")).find((row) => row.network === known);
-    if (trusted)
-      verifier.applyMembers(trusted.file);
+    const trusted = (await readAll("members")).find(
+      (row) => row.network === known,
+    );
+    if (trusted) verifier.applyMembers(trusted.file);
     return {id: known, name};
   });
 
@@ -58,7 +65,8 @@ export function openLedger() {
         verifier.applyChange(change);
       } catch (error) {
         isReset = error.code === "reset";
-        if (error.code !== "parent") // it is applied already
+        if (error.code !== "parent")
+          // it is applied already
           throw error;
       }
     }
@@ -85,17 +93,17 @@ export function openLedger() {
   const verifier = () => network().then(module);
 
   async function loadBlock(height) {
-    const [checker, certified] =
-      await Promise.all([verifier(), loadBytes("certified/" + height)]);
-    if (Math.abs(Date.now() - membersAt) > MEMBERS_MS)
-      await followMembers();
+    const [checker, certified] = await Promise.all([
+      verifier(),
+      loadBytes("certified/" + height),
+    ]);
+    if (Math.abs(Date.now() - membersAt) > MEMBERS_MS) await followMembers();
 
     let block;
     try {
       block = openBlock(checker, certified);
     } catch (error) {
-      if (error.code !== "signers")
-        throw error;
+      if (error.code !== "signers") throw error;
       await followMembers();
       block = openBlock(checker, certified);
     }
@@ -111,8 +119,7 @@ export function openLedger() {
       blocks.set(height, loadBlock(height));
       blocks.get(height).catch(() => blocks.delete(height));
     }
-    if (blocks.size > BLOCKS_KEPT)
-      blocks.delete(blocks.keys().next().value);
+    if (blocks.size > BLOCKS_KEPT) blocks.delete(blocks.keys().next().value);
     return blocks.get(height);
   }
 

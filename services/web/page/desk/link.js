@@ -8,31 +8,34 @@ const CHANGE_MS = 500; // time between two reports of a change
 //   change   the ledger has new blocks, or some may have been missed
 //   block    an event of the server's stream
 export function followLink(emit) {
-  let isAnswered = true, isWorking = true;
-  let problem = null, network = null;
-  let isResting = false, hasChanged = false;
+  let isAnswered = true,
+    isWorking = true;
+  let problem = null,
+    network = null;
+  let isResting = false,
+    hasChanged = false;
 
   function report() {
-    const now = !isAnswered || !navigator.onLine ? "desk_no_server"
-      : isWorking ? null : "desk_no_blocks";
-    if (now === problem)
-      return;
+    const now =
+      !isAnswered || !navigator.onLine
+        ? "desk_no_server"
+        : isWorking
+          ? null
+          : "desk_no_blocks";
+    if (now === problem) return;
     problem = now;
     emit("link", problem);
-    if (!problem)
-      change();
+    if (!problem) change();
   }
 
   function change() {
     hasChanged = isResting;
-    if (isResting)
-      return;
+    if (isResting) return;
     isResting = true;
     emit("change");
     setTimeout(() => {
       isResting = false;
-      if (hasChanged)
-        change();
+      if (hasChanged) change();
     }, CHANGE_MS);
   }
 
@@ -43,8 +46,7 @@ export function followLink(emit) {
 
   function takeStatus({network: {id}, stale, final}) {
     // The keys and the verifier belong to one network.
-    if (id !== (network ??= id))
-      location.reload();
+    if (id !== (network ??= id)) location.reload();
     isWorking = !stale && final.voters_up >= final.signatures_needed;
     report();
   }
@@ -52,13 +54,9 @@ export function followLink(emit) {
   addEventListener("online", report);
   addEventListener("offline", report);
   listen((type, data) => {
-    if (type === "link")
-      takeLink(data);
-    else if (type === "network")
-      takeStatus(data);
-    else if (type === "block")
-      emit("block", data);
-    if (type === "block" || type === "start")
-      change();
+    if (type === "link") takeLink(data);
+    else if (type === "network") takeStatus(data);
+    else if (type === "block") emit("block", data);
+    if (type === "block" || type === "start") change();
   }, takeLink);
 }

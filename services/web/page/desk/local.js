@@ -23,7 +23,8 @@ export function clockFrom({offset: first, changes}) {
   function zone(ms) {
     const size = Math.abs(offset(ms));
     const minutes = size % 60 ? ":" + String(size % 60).padStart(2, "0") : "";
-    return size === 0 ? "UTC"
+    return size === 0
+      ? "UTC"
       : `UTC${offset(ms) < 0 ? "−" : "+"}${Math.floor(size / 60)}${minutes}`;
   }
 
@@ -31,14 +32,18 @@ export function clockFrom({offset: first, changes}) {
   // clock skips, return a moment after the gap.
   function at(dateText, timeText) {
     const shown = Date.parse(`${dateText}T${timeText}Z`);
-    const [before, after] =
-      [-DAY, DAY].map((shift) => shown - offset(shown + shift) * MINUTE);
-    return [before, after].find((ms) => ms + offset(ms) * MINUTE === shown) ??
-      before;
+    const [before, after] = [-DAY, DAY].map(
+      (shift) => shown - offset(shown + shift) * MINUTE,
+    );
+    return (
+      [before, after].find((ms) => ms + offset(ms) * MINUTE === shown) ?? before
+    );
   }
 
   function dayOf(ms) {
-    const next = new Date(Date.parse(date(ms)) + DAY).toISOString().slice(0, 10);
+    const next = new Date(Date.parse(date(ms)) + DAY)
+      .toISOString()
+      .slice(0, 10);
     return {from: at(date(ms), "00:00"), until: at(next, "00:00")};
   }
 
@@ -61,21 +66,27 @@ export const clockOf = (port) => clocks.get(port) ?? UTC;
 // Return a promise of a port's clock. A minute later, it is loaded again.
 export function loadClock(port) {
   if (!(Date.now() < loads.get(port)?.at + FRESH_MS)) {
-    const promise = get("policies/" + encodeURIComponent(port)).then(
-      (policy) => clocks.set(port, clockFrom(policy)).get(port));
+    const promise = get("policies/" + encodeURIComponent(port)).then((policy) =>
+      clocks.set(port, clockFrom(policy)).get(port),
+    );
     loads.set(port, {promise, at: Date.now()});
     promise.catch(() => loads.delete(port));
   }
   return loads.get(port).promise;
 }
 
-export const amount = (value, currency) => `${number(value)} ${currency}`.trim();
+export const amount = (value, currency) =>
+  `${number(value)} ${currency}`.trim();
 
 // Return a length like "1 h 30 min".
 export function length(ms) {
-  const parts = [["desk_hours", Math.floor(ms / HOUR)],
-    ["desk_minutes", Math.floor(ms % HOUR / MINUTE)],
-    ["desk_seconds", ms % MINUTE / 1000]].filter(([, count]) => count > 0);
-  return parts.map(([word, count]) => say(word, number(count))).join(" ") ||
-    say("desk_minutes", 0);
+  const parts = [
+    ["desk_hours", Math.floor(ms / HOUR)],
+    ["desk_minutes", Math.floor((ms % HOUR) / MINUTE)],
+    ["desk_seconds", (ms % MINUTE) / 1000],
+  ].filter(([, count]) => count > 0);
+  return (
+    parts.map(([word, count]) => say(word, number(count))).join(" ") ||
+    say("desk_minutes", 0)
+  );
 }

@@ -72,8 +72,11 @@ const desk = {
 // ---- views ----
 
 function addView(name, create) {
-  const root = Object.assign(document.createElement("div"),
-    {id: "view-" + name, className: "view", hidden: true});
+  const root = Object.assign(document.createElement("div"), {
+    id: "view-" + name,
+    className: "view",
+    hidden: true,
+  });
   main.insertBefore(root, find("notices"));
   views.set(name, {root, ...create(root, desk)});
 }
@@ -83,19 +86,43 @@ function drawFrame() {
   const tabs = [...views.keys()].filter((name) => name !== "keys");
 
   document.title = [current && say("tab_" + current), party?.name, "Perch"]
-    .filter(Boolean).join(" – ");
+    .filter(Boolean)
+    .join(" – ");
   set(find("tabs"), {"aria-label": say("desk_views")});
-  fill(find("tabs"), tabs.map((name) => el("a", {key: name, href: "#" + name,
-    "aria-current": name === current ? "page" : null}, say("tab_" + name))));
-  set(find("party"),
-    {hidden: !party, "aria-label": party && say("desk_party", party.name)});
+  fill(
+    find("tabs"),
+    tabs.map((name) =>
+      el(
+        "a",
+        {
+          key: name,
+          href: "#" + name,
+          "aria-current": name === current ? "page" : null,
+        },
+        say("tab_" + name),
+      ),
+    ),
+  );
+  set(find("party"), {
+    hidden: !party,
+    "aria-label": party && say("desk_party", party.name),
+  });
   fill(find("party"), party?.name);
-  fill(find("link"),
-    problem && el("p", {key: "problem", class: "message bad"},
-      el("strong", {}, say("desk_offline")), " ", say(problem)),
+  fill(
+    find("link"),
+    problem &&
+      el(
+        "p",
+        {key: "problem", class: "message bad"},
+        el("strong", {}, say("desk_offline")),
+        " ",
+        say(problem),
+      ),
     failure && !problem && el("p", {class: "message bad"}, errorText(failure)),
-    party && !party.up && el("p", {class: "message warn"},
-      say("desk_suspended", party.name)));
+    party &&
+      !party.up &&
+      el("p", {class: "message warn"}, say("desk_suspended", party.name)),
+  );
 }
 
 // Show the view that the address names, or else the party's home.
@@ -112,8 +139,7 @@ function route() {
   view.root.hidden = false;
   view.show(Object.fromEntries(new URLSearchParams(query)));
   drawFrame();
-  if (old !== view && old?.root.contains(document.activeElement))
-    main.focus();
+  if (old !== view && old?.root.contains(document.activeElement)) main.focus();
 }
 
 function translate() {
@@ -132,7 +158,7 @@ const hasViews = (party) => Object.hasOwn(VIEWS, party.role);
 
 // Return the result of an action. Until it works, show why it fails.
 async function insist(action) {
-  for (;; await wait(AGAIN_MS)) {
+  for (; ; await wait(AGAIN_MS)) {
     try {
       const result = await action();
       failure = null;
@@ -160,10 +186,8 @@ function choose(party) {
   remember("sessionStorage", "party", party?.hex ?? "");
   if (location.hash === "#keys")
     history.replaceState(null, "", location.pathname);
-  if (desk.party)
-    location.reload();
-  else
-    begin(party);
+  if (desk.party) location.reload();
+  else begin(party);
 }
 
 // Return the party that this tab had, or that of the browser's only key. A new
@@ -171,7 +195,8 @@ function choose(party) {
 async function findParty() {
   const keys = await listKeys(ledger);
   const hex = recall("sessionStorage", "party");
-  const key = keys.find((one) => one.hex === hex) ??
+  const key =
+    keys.find((one) => one.hex === hex) ??
     (keys.length === 1 && !token ? keys[0] : null);
   return key && loadParty(key);
 }
@@ -190,12 +215,12 @@ find("network").href = "../" + (token ? "#" + encodeURIComponent(token) : "");
 find("language").onclick = () => {
   change("language", settings.language === "ja" ? "en" : "ja");
   translate();
-  if (current)
-    route();
+  if (current) route();
 };
 addEventListener("hashchange", () => current && route());
 addView("keys", (root) => createKeyring(root, desk, {token, hasViews, choose}));
 translate();
 
 insist(findParty).then((party) =>
-  party && hasViews(party) ? begin(party) : route());
+  party && hasViews(party) ? begin(party) : route(),
+);

@@ -11,11 +11,22 @@ export function createNotices(root) {
   let notices = [];
   let count = 0;
 
-  const draw = () => fill(root, notices.map((notice) =>
-    el("div", {key: notice.key, class: classes("message", notice.mood)},
-      el("p", {}, notice.text),
-      el("button", {"aria-label": say("close"), onclick: () => close(notice)},
-        "✕"))));
+  const draw = () =>
+    fill(
+      root,
+      notices.map((notice) =>
+        el(
+          "div",
+          {key: notice.key, class: classes("message", notice.mood)},
+          el("p", {}, notice.text),
+          el(
+            "button",
+            {"aria-label": say("close"), onclick: () => close(notice)},
+            "✕",
+          ),
+        ),
+      ),
+    );
 
   function close(notice) {
     notices = notices.filter((other) => other !== notice);
@@ -27,8 +38,7 @@ export function createNotices(root) {
     notices = [...notices.filter((other) => other.text !== text), notice];
     if (notices.length > NOTICES_MAX)
       close(notices.find((other) => other.mood !== "bad") ?? notices[0]);
-    if (mood !== "bad")
-      setTimeout(() => close(notice), NOTICE_MS);
+    if (mood !== "bad") setTimeout(() => close(notice), NOTICE_MS);
     draw();
   };
 }

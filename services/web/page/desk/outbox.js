@@ -27,7 +27,9 @@ const isOpen = ({state}) => state === "sending" || state === "waiting";
 
 // True if an answer says that no block has the transaction, or ever will.
 const isMissing = ({status, as_of_time: time, since}, {validUntil}) =>
-  status === "unknown" && time >= validUntil && since > 0 &&
+  status === "unknown" &&
+  time >= validUntil &&
+  since > 0 &&
   since < validUntil - WINDOW_MS;
 
 // Send a transaction once. Return its outcome, or throw why there is none.
@@ -35,19 +37,21 @@ async function submit(ledger, entry, timeout) {
   const answer = await post("transactions", entry.signed, timeout);
   if (isMissing(answer, entry))
     throw Object.assign(failure("expired", ""), {isRefusal: true});
-  if (answer.status !== "final")
-    throw failure("not_final", "");
+  if (answer.status !== "final") throw failure("not_final", "");
 
   const verifier = await ledger.verifier();
   const hash = hex(verifier.hash(unpack("envelope", entry.signed).body));
   const {height, txs} = await ledger.block(answer.height).catch((error) => {
-    throw error.isUnanswered || error.code === "reset" ? error
+    throw error.isUnanswered || error.code === "reset"
+      ? error
       : failure("unproved", error.message);
   });
   const receipt = txs.find((tx) => tx.hash === hash)?.receipt;
   if (!receipt)
     throw failure("unproved", "the block that the server names lacks it");
-  const isGranted = [receipt, ...receipt.ops].every((one) => one.code === "granted");
+  const isGranted = [receipt, ...receipt.ops].every(
+    (one) => one.code === "granted",
+  );
   return {state: isGranted ? "granted" : "refused", height, receipt};
 }
 
@@ -65,8 +69,7 @@ export function openOutbox(ledger) {
   // Nothing is lost if this write fails: after a reload, the entry settles again.
   function settle(entry, outcome) {
     const settled = {...entry, problem: null, ...outcome};
-    if (!entries.has(entry.id))
-      return settled;
+    if (!entries.has(entry.id)) return settled;
     put("outbox", settled).catch(() => {});
     return report(settled);
   }
@@ -76,12 +79,17 @@ export function openOutbox(ledger) {
   async function deliver(entry) {
     for (let tries = 0; entries.has(entry.id); tries++) {
       const isOver = Date.now() + entry.skew >= entry.validUntil;
-      if (entry.isUrgent && !isOver)
-        tries = Math.min(tries, 1);
+      if (entry.isUrgent && !isOver) tries = Math.min(tries, 1);
       try {
-        return settle(entry, await submit(ledger, entry, step(TIMEOUTS_MS, tries)));
+        return settle(
+          entry,
+          await submit(ledger, entry, step(TIMEOUTS_MS, tries)),
+        );
       } catch ({code, message, isRefusal}) {
-        const problem = {code: typeof code === "string" ? code : "unproved", message};
+        const problem = {
+          code: typeof code === "string" ? code : "unproved",
+          message,
+        };
         if (isRefusal && isOver)
           return settle(entry, {state: "lapsed", problem});
         if (entries.has(entry.id))
@@ -89,27 +97,44 @@ export function openOutbox(ledger) {
       }
       await wait(step(PAUSE_MS, tries));
     }
-    return {...entry, state: "waiting", problem: {code: "dismissed", message: ""}};
+    return {
+      ...entry,
+      state: "waiting",
+      problem: {code: "dismissed", message: ""},
+    };
   }
 
   // The same operations share one transaction while its outcome is unknown, so a
   // second click books nothing.
   function once(wallet, ops, action) {
-    const name = [wallet, ...ops.flatMap((op) => [op.kind, hex(op.body)])].join();
+    const name = [
+      wallet,
+      ...ops.flatMap((op) => [op.kind, hex(op.body)]),
+    ].join();
     if (!running.has(name))
-      running.set(name, action().finally(() => running.delete(name)));
+      running.set(
+        name,
+        action().finally(() => running.delete(name)),
+      );
     return running.get(name);
   }
 
   async function resume() {
     const rows = await readAll("outbox");
-    const id = rows.length > 0 && await ledger.id();
+    const id = rows.length > 0 && (await ledger.id());
     for (const row of rows.sort((a, b) => a.at - b.at)) {
       if (!isOpen(row) && Date.now() - row.at > KEPT_MS)
         await remove("outbox", row.id);
-      else if (row.network === id && !entries.has(row.id) && isOpen(report(row)))
-        once(row.wallet, unpack("tx", unpack("envelope", row.signed).body).ops,
-          () => deliver(row));
+      else if (
+        row.network === id &&
+        !entries.has(row.id) &&
+        isOpen(report(row))
+      )
+        once(
+          row.wallet,
+          unpack("tx", unpack("envelope", row.signed).body).ops,
+          () => deliver(row),
+        );
     }
   }
 
@@ -119,8 +144,7 @@ export function openOutbox(ledger) {
       try {
         return await resume();
       } catch (error) {
-        if (error.code === "storage")
-          return;
+        if (error.code === "storage") return;
         await wait(step(PAUSE_MS, tries));
       }
     }
@@ -132,21 +156,34 @@ export function openOutbox(ledger) {
   // should use a later time than the device's: with a false time, a server could
   // keep a signature for later. validMs: the transaction expires so long after `now`.
   // isUrgent: send it even if the disk is slow or full, and retry without back-off.
-  async function send(key, ops,
-    {mode = 0, note = null, now = Date.now(), validMs, isUrgent} = {}) {
+  async function send(
+    key,
+    ops,
+    {mode = 0, note = null, now = Date.now(), validMs, isUrgent} = {},
+  ) {
     const skew = now - Date.now();
     await ready;
     return once(key.hex, ops, async () => {
-      if (key.network !== await ledger.id())
+      if (key.network !== (await ledger.id()))
         throw failure("network", "the key belongs to another network");
-      const signed = await signTx(key, unsignedTx(key.hex, ops, mode, now, validMs));
-      const entry = {...openTx(signed), network: key.network, at: Date.now(), note,
-        signed, skew, isUrgent, state: "sending", problem: null};
+      const signed = await signTx(
+        key,
+        unsignedTx(key.hex, ops, mode, now, validMs),
+      );
+      const entry = {
+        ...openTx(signed),
+        network: key.network,
+        at: Date.now(),
+        note,
+        signed,
+        skew,
+        isUrgent,
+        state: "sending",
+        problem: null,
+      };
       const stored = put("outbox", entry);
-      if (isUrgent)
-        stored.catch(() => {});
-      else
-        await stored;
+      if (isUrgent) stored.catch(() => {});
+      else await stored;
       return deliver(report(entry));
     });
   }
@@ -155,7 +192,8 @@ export function openOutbox(ledger) {
     ready, // a promise: the entries of earlier pages are known
     send,
     // Return the entries of a wallet, the oldest first.
-    entries: (wallet) => [...entries.values()].filter((one) => one.wallet === wallet),
+    entries: (wallet) =>
+      [...entries.values()].filter((one) => one.wallet === wallet),
     // Call a function with each new or changed entry. Return one that ends this.
     watch(watcher) {
       watchers.add(watcher);

@@ -23,14 +23,32 @@ export function createPending(root, desk) {
     draw();
   }
 
-  const entryShape = (entry) => el("li", {key: entry.id, "data-state": entry.state,
-    class: classes("message", "stack", MOODS[entry.state])},
-  el("div", {class: "bar"}, el("strong", {}, outcomeText(entry, desk)),
-    !isOpen(entry) && el("button", {onclick() {
-      dismiss(entry.id);
-      root.closest("main").focus();
-    }}, say("close"))),
-  sentencesShape(entry.ops));
+  const entryShape = (entry) =>
+    el(
+      "li",
+      {
+        key: entry.id,
+        "data-state": entry.state,
+        class: classes("message", "stack", MOODS[entry.state]),
+      },
+      el(
+        "div",
+        {class: "bar"},
+        el("strong", {}, outcomeText(entry, desk)),
+        !isOpen(entry) &&
+          el(
+            "button",
+            {
+              onclick() {
+                dismiss(entry.id);
+                root.closest("main").focus();
+              },
+            },
+            say("close"),
+          ),
+      ),
+      sentencesShape(entry.ops),
+    );
 
   function draw() {
     const list = entries().filter(({id}) => shown.has(id));
@@ -39,21 +57,23 @@ export function createPending(root, desk) {
 
   function show({id, ops}) {
     shown.add(id);
-    for (const {fields: {port}} of ops) {
-      if (port)
-        loadClock(port).then(draw, () => {});
+    for (const {
+      fields: {port},
+    } of ops) {
+      if (port) loadClock(port).then(draw, () => {});
     }
     draw();
   }
 
   function take(entry) {
-    if (shown.has(entry.id))
-      draw();
-    else if (entry.at < openedAt || entry.state === "waiting")
-      show(entry);
+    if (shown.has(entry.id)) draw();
+    else if (entry.at < openedAt || entry.state === "waiting") show(entry);
   }
 
   desk.outbox.watch((entry) => entry.wallet === desk.party.hex && take(entry));
   entries().forEach(take);
-  return {draw, settle: (entry, isSeen) => isSeen ? dismiss(entry.id) : show(entry)};
+  return {
+    draw,
+    settle: (entry, isSeen) => (isSeen ? dismiss(entry.id) : show(entry)),
+  };
 }

@@ -2,14 +2,31 @@
 // decides that, and start.js whether the aircraft may start. Abort, go-around and
 // emergency need no answer of the server to be signed.
 import {classes, el, fill} from "../common/dom.js";
-import {countdown, isParked, ownerWords, say, settings} from "../common/words.js";
-import {followClearance, nextNonce, watchRequests, withdrawRequest} from "./clearance.js";
+import {
+  countdown,
+  isParked,
+  ownerWords,
+  say,
+  settings,
+} from "../common/words.js";
+import {
+  followClearance,
+  nextNonce,
+  watchRequests,
+  withdrawRequest,
+} from "./clearance.js";
 import {copyText, saveFile} from "./files.js";
 import {legText} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {clockOf, HOUR, length, loadClock, MINUTE} from "./local.js";
-import {actionOps, actionText, addPilotSentences, cancellable, grantsOf, takeOffsOf}
-  from "./pilot_actions.js";
+import {
+  actionOps,
+  actionText,
+  addPilotSentences,
+  cancellable,
+  grantsOf,
+  takeOffsOf,
+} from "./pilot_actions.js";
 import "./pilot_words.js";
 import {routeOf, setbackText} from "./setbacks.js";
 import {createSigner, errorText} from "./signing.js";
@@ -32,11 +49,18 @@ const QR_PIXELS_MAX = 560;
 function reasonText(desk, verdict, row) {
   const {reason, port, pad, text, code, error, refusal} = verdict;
   if (reason === "state") {
-    if (!isLive(row) && row.setback?.to === row.state)
-      return setbackText(row);
-    const word = isParked(row) ? "parked"
-      : isLive(row) || row.state === "released" ? row.state : "ended";
-    return say("pilot_is_" + word, row.port, row.pad, clockOf(row.port).time(row.end));
+    if (!isLive(row) && row.setback?.to === row.state) return setbackText(row);
+    const word = isParked(row)
+      ? "parked"
+      : isLive(row) || row.state === "released"
+        ? row.state
+        : "ended";
+    return say(
+      "pilot_is_" + word,
+      row.port,
+      row.pad,
+      clockOf(row.port).time(row.end),
+    );
   }
   if (reason === "refused" && code === "destination")
     return say("pilot_why_no_early_landing");
@@ -45,8 +69,11 @@ function reasonText(desk, verdict, row) {
     clock: () => [length(Math.round(Math.abs(error) / 1000) * 1000)],
     early: () => [clockOf(row.port).moment(row.start)],
     refused: () => [desk.refusal(code)],
-    port_refused: () => [refusal.details?.type === "port_rule"
-      ? `${refusal.details.port}: ${ownerWords(refusal.details)}` : desk.refusal(refusal.code)],
+    port_refused: () => [
+      refusal.details?.type === "port_rule"
+        ? `${refusal.details.port}: ${ownerWords(refusal.details)}`
+        : desk.refusal(refusal.code),
+    ],
   }[reason]?.() ?? [port, pad, text];
   return say("pilot_why_" + reason, ...values);
 }
@@ -54,13 +81,22 @@ function reasonText(desk, verdict, row) {
 // Explain a possible start, unless the verdict's reason does that.
 function startText({id, legs, starts}, {reason}) {
   const has = (stage) => starts.some((one) => one.stage === stage);
-  const other = starts.find((one) => one.reservation !== id && one.port && isLive(one) &&
-    (one.stage === "asked" || legs.every((leg) => leg.reservation !== one.reservation)));
-  if (other)
-    return say("pilot_start_other", legText(other));
+  const other = starts.find(
+    (one) =>
+      one.reservation !== id &&
+      one.port &&
+      isLive(one) &&
+      (one.stage === "asked" ||
+        legs.every((leg) => leg.reservation !== one.reservation)),
+  );
+  if (other) return say("pilot_start_other", legText(other));
   if (has("cleared"))
     return reason !== "checking" && say("pilot_start_cleared");
-  return has("signed") && !["sending", "in_doubt"].includes(reason) && say("pilot_start_signed");
+  return (
+    has("signed") &&
+    !["sending", "in_doubt"].includes(reason) &&
+    say("pilot_start_signed")
+  );
 }
 
 // ---- the QR code ----
@@ -68,30 +104,49 @@ function startText({id, legs, starts}, {reason}) {
 // Return {size, path} of an SVG, in modules.
 function qrPath(verifier, file) {
   const {size, modules} = verifier.qrCode(verifier.clearanceText(file));
-  const squares = Array.from(modules, (isBlack, i) => isBlack
-    ? `M${i % size + QUIET} ${Math.floor(i / size) + QUIET}h1v1h-1z` : "");
+  const squares = Array.from(modules, (isBlack, i) =>
+    isBlack
+      ? `M${(i % size) + QUIET} ${Math.floor(i / size) + QUIET}h1v1h-1z`
+      : "",
+  );
   return {size: size + 2 * QUIET, path: squares.join("")};
 }
 
 // Each module gets the same whole number of the device's pixels.
 function qrShape({size, path}, room) {
-  const pixels = Math.floor(Math.min(room, QR_PIXELS_MAX) * devicePixelRatio / size);
-  const width = Math.max(pixels, 1) * size / devicePixelRatio + "px";
-  return el("svg", {class: "qr", role: "img", "aria-label": say("pilot_qr"),
-    style: {width, height: width}, viewBox: `0 0 ${size} ${size}`}, el("path", {d: path}));
+  const pixels = Math.floor(
+    (Math.min(room, QR_PIXELS_MAX) * devicePixelRatio) / size,
+  );
+  const width = (Math.max(pixels, 1) * size) / devicePixelRatio + "px";
+  return el(
+    "svg",
+    {
+      class: "qr",
+      role: "img",
+      "aria-label": say("pilot_qr"),
+      style: {width, height: width},
+      viewBox: `0 0 ${size} ${size}`,
+    },
+    el("path", {d: path}),
+  );
 }
 
 // ---- the view ----
 
 // Return the half of a flight that the pilot needs next.
-const nextLeg = ({legs}) => legs.find((leg) => isLive(leg) &&
-  (leg.state !== "contingent" || leg === legs.at(-1))) ?? legs.at(-1);
+const nextLeg = ({legs}) =>
+  legs.find(
+    (leg) => isLive(leg) && (leg.state !== "contingent" || leg === legs.at(-1)),
+  ) ?? legs.at(-1);
 
-const isOnPad = (row) => isLive(row) &&
+const isOnPad = (row) =>
+  isLive(row) &&
   (row.on_pad || row.state === "occupied" || row.state === "overstay");
 
-const isFlying = (row) => Boolean(row) && isLive(row) &&
-  (row.airborne || row.state === "cleared" && !canTakeOff(row));
+const isFlying = (row) =>
+  Boolean(row) &&
+  isLive(row) &&
+  (row.airborne || (row.state === "cleared" && !canTakeOff(row)));
 
 export function createPilot(root, desk) {
   const list = flightList(desk);
@@ -102,22 +157,30 @@ export function createPilot(root, desk) {
   let followed = null; // {id, ...followClearance()}
   let asking = null; // the action that waits for its confirmation
   let visit = null; // that of the present address, or null
-  let aircraft = "", timer = 0, signedAt = 0, verifier = null, awake = null;
+  let aircraft = "",
+    timer = 0,
+    signedAt = 0,
+    verifier = null,
+    awake = null;
 
   // Each address has its own signers, `aborts`: the times of the taps without an
   // answer, `askedAt`: that of the last request to take off, and `done`: the entry of its
   // last action. So a late answer neither blocks another flight, nor appears there.
   function visitOf(id) {
     if (!visits.has(id)) {
-      visits.set(id, {done: null, aborts: [], signers: Object.fromEntries(
-        SIGNERS.map((name) => [name, createSigner(desk, draw)]))});
+      visits.set(id, {
+        done: null,
+        aborts: [],
+        signers: Object.fromEntries(
+          SIGNERS.map((name) => [name, createSigner(desk, draw)]),
+        ),
+      });
     }
     return visits.get(id);
   }
 
   function follow(id) {
-    if (followed?.id === id)
-      return;
+    if (followed?.id === id) return;
     followed?.stop();
     followed = id && {id, ...followClearance(desk, id, draw)};
   }
@@ -125,8 +188,10 @@ export function createPilot(root, desk) {
   // A locked screen shows no clearance. The browser ends the lock with each hiding.
   function stayAwake() {
     awake?.then((lock) => lock?.release());
-    awake = given && !document.hidden
-      ? navigator.wakeLock?.request("screen").catch(() => null) : null;
+    awake =
+      given && !document.hidden
+        ? navigator.wakeLock?.request("screen").catch(() => null)
+        : null;
   }
 
   // Return {mayStart, title, remark} of a verdict other than "cleared". A pilot who
@@ -134,94 +199,217 @@ export function createPilot(root, desk) {
   function warningOf(situation, verdict, row) {
     const {starts, mayStart} = situation;
     if (isFlying(row) && starts.every(({stage}) => stage !== "cleared"))
-      return {mayStart, title: "not_cleared", remark: say(mayStart ? "pilot_if_down" : "pilot_in_air")};
-    const remark = starts.length === 0 && followed.hasRestarted()
-      ? say("pilot_start_restarted") : startText(situation, verdict);
-    return mayStart ? {mayStart, title: "may_start", remark}
+      return {
+        mayStart,
+        title: "not_cleared",
+        remark: say(mayStart ? "pilot_if_down" : "pilot_in_air"),
+      };
+    const remark =
+      starts.length === 0 && followed.hasRestarted()
+        ? say("pilot_start_restarted")
+        : startText(situation, verdict);
+    return mayStart
+      ? {mayStart, title: "may_start", remark}
       : {mayStart, title: "not_cleared", remark: say("pilot_no_start")};
   }
 
   function verdictShape(verdict, row, {mayStart, title, remark}) {
-    const {clearance, left} = verdict, isCleared = verdict.reason === "cleared";
+    const {clearance, left} = verdict,
+      isCleared = verdict.reason === "cleared";
     const clock = isCleared && clockOf(clearance.port);
-    return el("section", {key: "verdict", id: "verdict", "data-reason": verdict.reason,
-      class: classes("verdict", isCleared ? "cleared" : mayStart ? "amber" : "red")},
-    el("div", {role: "alert"},
-      el("h2", {}, say(isCleared ? "pilot_cleared_" + clearance.movement : "pilot_" + title)),
-      el("p", {}, isCleared ? say("pilot_clearance", clearance.aircraft, clearance.port,
-        clearance.pad, clock.time(clearance.until), clock.zone(clearance.until))
-        : reasonText(desk, verdict, row)),
-      !isCleared && remark && el("p", {class: "remark"}, remark),
-      isCleared && left < LATE_MS && el("p", {}, say("pilot_late"))),
-    left > 0 && el("p", {class: "left", role: "timer"},
-      isCleared ? countdown(left) : say("pilot_begins", left < HOUR ? countdown(left)
-        : length(left - left % MINUTE))));
+    return el(
+      "section",
+      {
+        key: "verdict",
+        id: "verdict",
+        "data-reason": verdict.reason,
+        class: classes(
+          "verdict",
+          isCleared ? "cleared" : mayStart ? "amber" : "red",
+        ),
+      },
+      el(
+        "div",
+        {role: "alert"},
+        el(
+          "h2",
+          {},
+          say(
+            isCleared
+              ? "pilot_cleared_" + clearance.movement
+              : "pilot_" + title,
+          ),
+        ),
+        el(
+          "p",
+          {},
+          isCleared
+            ? say(
+                "pilot_clearance",
+                clearance.aircraft,
+                clearance.port,
+                clearance.pad,
+                clock.time(clearance.until),
+                clock.zone(clearance.until),
+              )
+            : reasonText(desk, verdict, row),
+        ),
+        !isCleared && remark && el("p", {class: "remark"}, remark),
+        isCleared && left < LATE_MS && el("p", {}, say("pilot_late")),
+      ),
+      left > 0 &&
+        el(
+          "p",
+          {class: "left", role: "timer"},
+          isCleared
+            ? countdown(left)
+            : say(
+                "pilot_begins",
+                left < HOUR ? countdown(left) : length(left - (left % MINUTE)),
+              ),
+        ),
+    );
   }
 
   const aircraftFlights = ({aircraft: id}) =>
     (list.flights ?? []).filter(({legs}) => id && legs[0].aircraft === id);
 
   // True if the aircraft holds the pad of a take-off that begins soon.
-  const mayLeaveEarly = (row, {protocol, now}) => protocol > 1 && row?.state === "confirmed" &&
-    canTakeOff(row) && !row.airborne && now < row.start && row.start - now < EARLY_MS &&
+  const mayLeaveEarly = (row, {protocol, now}) =>
+    protocol > 1 &&
+    row?.state === "confirmed" &&
+    canTakeOff(row) &&
+    !row.airborne &&
+    now < row.start &&
+    row.start - now < EARLY_MS &&
     aircraftFlights(row).some(({legs}) =>
-      legs.some((leg) => isOnPad(leg) && leg.port === row.port && leg.pad === row.pad));
+      legs.some(
+        (leg) => isOnPad(leg) && leg.port === row.port && leg.pad === row.pad,
+      ),
+    );
 
   // A request to take off expires by the earlier of two clocks, so neither a fast
   // device nor a server that lies can prolong it. With a wrong clock, the page could
   // not show the clearance, so it starts no aircraft.
   function signRequestShape(name, row, named, label, verdict) {
-    const reservation = unhex(row.reservation), isTakeOff = canTakeOff(row) && !row.airborne;
-    const ops = [...name === "leave" ? [operation("leave_early", {reservation})] : [],
-      operation("request_clearance", {reservation, nonce: nextNonce(row), aircraft: named})];
-    return visit.signers[name].shape(ops, {label,
-      onSign: () => Object.assign(visit,
-        {done: null, askedAt: isTakeOff ? performance.now() : NaN}),
-      isStale: !named || isTakeOff && (verdict.reason === "clock" || visit.aborts.length > 0),
+    const reservation = unhex(row.reservation),
+      isTakeOff = canTakeOff(row) && !row.airborne;
+    const ops = [
+      ...(name === "leave" ? [operation("leave_early", {reservation})] : []),
+      operation("request_clearance", {
+        reservation,
+        nonce: nextNonce(row),
+        aircraft: named,
+      }),
+    ];
+    return visit.signers[name].shape(ops, {
+      label,
+      onSign: () =>
+        Object.assign(visit, {
+          done: null,
+          askedAt: isTakeOff ? performance.now() : NaN,
+        }),
+      isStale:
+        !named ||
+        (isTakeOff && (verdict.reason === "clock" || visit.aborts.length > 0)),
       note: canTakeOff(row) ? null : "landing",
-      ...isTakeOff && {now: followed.earlierNow, validMs: TAKE_OFF_VALID_MS}});
+      ...(isTakeOff && {now: followed.earlierNow, validMs: TAKE_OFF_VALID_MS}),
+    });
   }
 
   // The request always names its aircraft, because a controller may start that. So
   // the ledger refuses it if the server has shown another aircraft's reservation.
   function requestShape(row, verdict, {protocol, now}) {
-    let named = "", problem = null;
+    let named = "",
+      problem = null;
     try {
-      named = row.aircraft || aircraft && verifier?.aircraftId(aircraft, settings.language) || "";
+      named =
+        row.aircraft ||
+        (aircraft && verifier?.aircraftId(aircraft, settings.language)) ||
+        "";
     } catch (error) {
       problem = error.message;
     }
     const isEarly = protocol > 1 && row.airborne && now < row.start;
-    return el("section", {key: "request", id: "request", class: "stack"},
-      !row.aircraft && el("label", {class: "field"}, el("span", {}, say("pilot_aircraft")),
-        el("input", {name: "aircraft", autocapitalize: "characters", autocomplete: "off",
-          value: aircraft, "aria-invalid": problem !== null, oninput({target}) {
-            aircraft = target.value;
-            draw();
-          }})),
+    return el(
+      "section",
+      {key: "request", id: "request", class: "stack"},
+      !row.aircraft &&
+        el(
+          "label",
+          {class: "field"},
+          el("span", {}, say("pilot_aircraft")),
+          el("input", {
+            name: "aircraft",
+            autocapitalize: "characters",
+            autocomplete: "off",
+            value: aircraft,
+            "aria-invalid": problem !== null,
+            oninput({target}) {
+              aircraft = target.value;
+              draw();
+            },
+          }),
+        ),
       problem && el("p", {class: "note"}, problem),
       isEarly && el("p", {class: "message warn"}, say("pilot_land_early")),
-      signRequestShape("request", row, named,
-        say("pilot_ask_" + (isEarly ? "early" : row.movement)), verdict));
+      signRequestShape(
+        "request",
+        row,
+        named,
+        say("pilot_ask_" + (isEarly ? "early" : row.movement)),
+        verdict,
+      ),
+    );
   }
 
   // Describe what the pilot can do next, while the aircraft is not cleared.
   function stepsShape(row, verdict, situation) {
-    const {legs, protocol} = situation, landing = legs.findLast(isLive);
-    const mayEnd = protocol > 1 && isFlying(landing) &&
+    const {legs, protocol} = situation,
+      landing = legs.findLast(isLive);
+    const mayEnd =
+      protocol > 1 &&
+      isFlying(landing) &&
       legs.every((leg) => leg.state !== "cleared" || leg === landing);
-    const next = row && isOnPad(row) && aircraftFlights(row).find(({legs: [first]}) =>
-      isLive(first) && canTakeOff(first) && first.start > row.start);
+    const next =
+      row &&
+      isOnPad(row) &&
+      aircraftFlights(row).find(
+        ({legs: [first]}) =>
+          isLive(first) && canTakeOff(first) && first.start > row.start,
+      );
 
     // "Leave now" is first, so it cannot slide under a finger that has just asked.
-    return el("div", {key: "steps", class: "stack"},
-      mayLeaveEarly(row, situation) && el("section", {key: "leave", id: "leave"},
-        signRequestShape("leave", row, row.aircraft, say("pilot_leave"), verdict)),
+    return el(
+      "div",
+      {key: "steps", class: "stack"},
+      mayLeaveEarly(row, situation) &&
+        el(
+          "section",
+          {key: "leave", id: "leave"},
+          signRequestShape(
+            "leave",
+            row,
+            row.aircraft,
+            say("pilot_leave"),
+            verdict,
+          ),
+        ),
       (followed.mayAsk() || verdict.reason === "not_free") &&
         requestShape(row, verdict, situation),
-      next && el("a", {id: "next-leg", class: "button", href: pilotAddress(next)},
-        say("pilot_next_leg", routeOf(next.legs))),
-      mayEnd && el("button", {name: "end", onclick: () => confirm("end")}, say("pilot_end")));
+      next &&
+        el(
+          "a",
+          {id: "next-leg", class: "button", href: pilotAddress(next)},
+          say("pilot_next_leg", routeOf(next.legs)),
+        ),
+      mayEnd &&
+        el(
+          "button",
+          {name: "end", onclick: () => confirm("end")},
+          say("pilot_end"),
+        ),
+    );
   }
 
   function codeShape({file, clearance}) {
@@ -235,25 +423,49 @@ export function createPilot(root, desk) {
     }
     const name = `${clearance.aircraft}-${clearance.port}-${clearance.height}.clearance`;
     const room = root.querySelector("#verdict")?.clientWidth ?? QR_PIXELS_MAX;
-    return el("div", {key: "code", class: "code stack"},
+    return el(
+      "div",
+      {key: "code", class: "code stack"},
       codes.get(file) && qrShape(codes.get(file), room),
-      el("p", {class: "choice"},
-        el("button", {id: "copy", onclick: () => copyText(desk, verifier.clearanceText(file))},
-          say("pilot_copy")),
-        el("button", {id: "save", onclick: () => saveFile(name, file)}, say("pilot_save")),
-        el("a", {class: "button", href: "../check", target: "_blank"}, say("pilot_check"))));
+      el(
+        "p",
+        {class: "choice"},
+        el(
+          "button",
+          {
+            id: "copy",
+            onclick: () => copyText(desk, verifier.clearanceText(file)),
+          },
+          say("pilot_copy"),
+        ),
+        el(
+          "button",
+          {id: "save", onclick: () => saveFile(name, file)},
+          say("pilot_save"),
+        ),
+        el(
+          "a",
+          {class: "button", href: "../check", target: "_blank"},
+          say("pilot_check"),
+        ),
+      ),
+    );
   }
 
-  const withdraw = (rows) => rows.forEach((one) => withdrawRequest(desk, one.reservation));
+  const withdraw = (rows) =>
+    rows.forEach((one) => withdrawRequest(desk, one.reservation));
 
   // An abort has no signer, because nothing may disable it. Another tap sends a new
   // transaction if the last one is overdue.
   async function abort(situation) {
-    const own = visit, at = performance.now();
-    if (at - own.aborts.at(-1) < UNSENT_MS)
-      return;
-    const sent = desk.outbox.send(desk.party.key, actionOps("abort", situation),
-      {mode: EACH, now: followed.now(), isUrgent: true});
+    const own = visit,
+      at = performance.now();
+    if (at - own.aborts.at(-1) < UNSENT_MS) return;
+    const sent = desk.outbox.send(
+      desk.party.key,
+      actionOps("abort", situation),
+      {mode: EACH, now: followed.now(), isUrgent: true},
+    );
     own.aborts.push(at);
     own.done = null;
     withdraw(takeOffsOf(situation));
@@ -270,125 +482,275 @@ export function createPilot(root, desk) {
 
   // The button stays after an abort, so a second tap cannot hit "Ask to take off".
   function abortShape(situation) {
-    const hasAbort = situation.protocol > 1, name = hasAbort ? "abort" : "stop";
-    return (hasAbort ? takeOffsOf : cancellable)(situation).length > 0 &&
-      el("button", {key: name, name, class: "abort",
-        onclick: () => hasAbort ? abort(situation) : confirm(name)}, say("pilot_" + name));
+    const hasAbort = situation.protocol > 1,
+      name = hasAbort ? "abort" : "stop";
+    return (
+      (hasAbort ? takeOffsOf : cancellable)(situation).length > 0 &&
+      el(
+        "button",
+        {
+          key: name,
+          name,
+          class: "abort",
+          onclick: () => (hasAbort ? abort(situation) : confirm(name)),
+        },
+        say("pilot_" + name),
+      )
+    );
   }
 
   function doneShape({done, aborts}, {legs, starts}) {
     // The ledger grants an abort until the port has reported the take-off.
-    const hasLeft = done?.ops[0].name === "abort_take_off" && starts.length === 0 &&
-      legs[0]?.state === "released" && isFlying(followed.row());
+    const hasLeft =
+      done?.ops[0].name === "abort_take_off" &&
+      starts.length === 0 &&
+      legs[0]?.state === "released" &&
+      isFlying(followed.row());
     const isOverdue = performance.now() > aborts[0] + UNSENT_MS;
-    const [isBad, text] = hasLeft ? [true, say("pilot_abort_left")]
-      : done ? [grantsOf(done).length === 0, actionText(desk, done)]
-        : [isOverdue, aborts.length > 0 && say(isOverdue ? "pilot_unsent" : "pilot_aborting")];
-    return el("div", {key: "done", id: "done", role: "alert"},
-      text && el("p", {class: classes("message", isBad ? "bad" : "warn")}, text));
+    const [isBad, text] = hasLeft
+      ? [true, say("pilot_abort_left")]
+      : done
+        ? [grantsOf(done).length === 0, actionText(desk, done)]
+        : [
+            isOverdue,
+            aborts.length > 0 &&
+              say(isOverdue ? "pilot_unsent" : "pilot_aborting"),
+          ];
+    return el(
+      "div",
+      {key: "done", id: "done", role: "alert"},
+      text &&
+        el("p", {class: classes("message", isBad ? "bad" : "warn")}, text),
+    );
   }
 
   function confirm(name) {
     asking = name;
     draw();
     const dialog = root.querySelector("dialog");
-    if (!name)
-      dialog.close();
-    else if (!dialog.open)
-      dialog.showModal();
+    if (!name) dialog.close();
+    else if (!dialog.open) dialog.showModal();
   }
 
   function dialogShape(situation) {
-    const name = asking, {id, legs, protocol} = situation;
+    const name = asking,
+      {id, legs, protocol} = situation;
     const ops = name && actionOps(name, situation);
-    const own = visit, signer = own.signers[name];
-    return el("dialog", {key: "dialog", class: "urgent", "aria-label": say("pilot_" + name),
-      onclose: ({target}) => target.open || confirm(null)},
-    name && [protocol === 1 && ops.length > 1 &&
-      el("p", {key: "why", class: "message warn"}, say("pilot_no_abort")),
-    signer.shape(ops, {danger: true, mode: EACH,
-      label: say("pilot_do_" + name), now: followed.now, isUrgent: true,
-      onSign() {
-        withdraw([{reservation: id}, ...legs, ...takeOffsOf(situation)]);
-        signedAt = performance.now();
+    const own = visit,
+      signer = own.signers[name];
+    return el(
+      "dialog",
+      {
+        key: "dialog",
+        class: "urgent",
+        "aria-label": say("pilot_" + name),
+        onclose: ({target}) => target.open || confirm(null),
       },
-      onSettled(entry) {
-        own.done = entry;
-        for (const {details} of grantsOf(entry).filter((op) => op.details?.port))
-          loadClock(details.port).catch(() => {});
-        if (own === visit && asking === name)
-          confirm(null);
-      }}),
-    signer.isBusy() && performance.now() > signedAt + UNSENT_MS &&
-      el("p", {class: "message bad", role: "alert"}, say("pilot_unsent")),
-    el("button", {key: "back", class: "back", autofocus: true, onclick: () => confirm(null)},
-      say("pilot_back"))]);
+      name && [
+        protocol === 1 &&
+          ops.length > 1 &&
+          el("p", {key: "why", class: "message warn"}, say("pilot_no_abort")),
+        signer.shape(ops, {
+          danger: true,
+          mode: EACH,
+          label: say("pilot_do_" + name),
+          now: followed.now,
+          isUrgent: true,
+          onSign() {
+            withdraw([{reservation: id}, ...legs, ...takeOffsOf(situation)]);
+            signedAt = performance.now();
+          },
+          onSettled(entry) {
+            own.done = entry;
+            for (const {details} of grantsOf(entry).filter(
+              (op) => op.details?.port,
+            ))
+              loadClock(details.port).catch(() => {});
+            if (own === visit && asking === name) confirm(null);
+          },
+        }),
+        signer.isBusy() &&
+          performance.now() > signedAt + UNSENT_MS &&
+          el("p", {class: "message bad", role: "alert"}, say("pilot_unsent")),
+        el(
+          "button",
+          {
+            key: "back",
+            class: "back",
+            autofocus: true,
+            onclick: () => confirm(null),
+          },
+          say("pilot_back"),
+        ),
+      ],
+    );
   }
 
-  const legsShape = ({legs}) => el("div", {class: "choice halves"}, legs.map((leg) =>
-    el("button", {key: leg.reservation, name: leg.movement,
-      "aria-pressed": leg.reservation === followed.id, onclick() {
-        chosen = leg.reservation;
-        draw();
-      }}, el("b", {}, say("flights_" + leg.movement), " ", leg.port, "/", leg.pad),
-    el("span", {}, [leg.start, leg.end].map(clockOf(leg.port).time).join("–")))));
+  const legsShape = ({legs}) =>
+    el(
+      "div",
+      {class: "choice halves"},
+      legs.map((leg) =>
+        el(
+          "button",
+          {
+            key: leg.reservation,
+            name: leg.movement,
+            "aria-pressed": leg.reservation === followed.id,
+            onclick() {
+              chosen = leg.reservation;
+              draw();
+            },
+          },
+          el(
+            "b",
+            {},
+            say("flights_" + leg.movement),
+            " ",
+            leg.port,
+            "/",
+            leg.pad,
+          ),
+          el(
+            "span",
+            {},
+            [leg.start, leg.end].map(clockOf(leg.port).time).join("–"),
+          ),
+        ),
+      ),
+    );
 
   function drawFlight() {
     const flight = list.flightOf(given);
     // A server that starts again does not list a take-off that has ended.
     given = flight?.legs.findLast(isLive)?.reservation ?? given;
-    if (flight?.legs.some((leg) => leg.reservation === chosen && leg.state === "released"))
+    if (
+      flight?.legs.some(
+        (leg) => leg.reservation === chosen && leg.state === "released",
+      )
+    )
       chosen = null;
     follow(chosen ?? (flight ? nextLeg(flight).reservation : given));
-    const row = followed.row(), legs = flight?.legs ?? (row ? [row] : []);
-    const other = legs.find((leg) => leg.reservation !== followed.id && isLive(leg));
+    const row = followed.row(),
+      legs = flight?.legs ?? (row ? [row] : []);
+    const other = legs.find(
+      (leg) => leg.reservation !== followed.id && isLive(leg),
+    );
     const verdict = followed.verdict(other);
     // A request counts from the tap on, while it is still being signed and stored.
-    const isAsking = performance.now() - visit.askedAt < TAKE_OFF_VALID_MS &&
+    const isAsking =
+      performance.now() - visit.askedAt < TAKE_OFF_VALID_MS &&
       (visit.signers.request.isBusy() || visit.signers.leave.isBusy());
     const starts = followed.starts(legs);
-    const mayStart = !followed.isFresh() || followed.hasRestarted() ||
-      starts.length > 0 || isAsking;
+    const mayStart =
+      !followed.isFresh() ||
+      followed.hasRestarted() ||
+      starts.length > 0 ||
+      isAsking;
     // Without an answer, try the abort: version 1 only refuses it.
-    const situation = {id: followed.id, legs, starts, mayStart,
-      protocol: followed.protocol() ?? 2, now: followed.now()};
+    const situation = {
+      id: followed.id,
+      legs,
+      starts,
+      mayStart,
+      protocol: followed.protocol() ?? 2,
+      now: followed.now(),
+    };
     list.needClocks([...legs, ...starts.filter(({port}) => port)]);
 
-    fill(root, el("div", {key: "flight", class: "columns"},
-      el("div", {class: "stack"}, legsShape({legs}),
-        verdictShape(verdict, row, warningOf(situation, verdict, row)),
-        el("div", {key: "urgent", class: "urgent"}, abortShape(situation),
-          ["around", "emergency"].map((name) =>
-            el("button", {key: name, name, class: "danger", onclick: () => confirm(name)},
-              say("pilot_" + name)))),
-        doneShape(visit, situation)),
-      verdict.reason === "cleared" ? codeShape(verdict) : stepsShape(row, verdict, situation)),
-    dialogShape(situation));
+    fill(
+      root,
+      el(
+        "div",
+        {key: "flight", class: "columns"},
+        el(
+          "div",
+          {class: "stack"},
+          legsShape({legs}),
+          verdictShape(verdict, row, warningOf(situation, verdict, row)),
+          el(
+            "div",
+            {key: "urgent", class: "urgent"},
+            abortShape(situation),
+            ["around", "emergency"].map((name) =>
+              el(
+                "button",
+                {
+                  key: name,
+                  name,
+                  class: "danger",
+                  onclick: () => confirm(name),
+                },
+                say("pilot_" + name),
+              ),
+            ),
+          ),
+          doneShape(visit, situation),
+        ),
+        verdict.reason === "cleared"
+          ? codeShape(verdict)
+          : stepsShape(row, verdict, situation),
+      ),
+      dialogShape(situation),
+    );
   }
 
   function drawChoices() {
-    const flights = (list.flights ?? []).filter(({legs}) => legs.some(isLive))
+    const flights = (list.flights ?? [])
+      .filter(({legs}) => legs.some(isLive))
       .slice(0, CHOICES_MAX);
     flights.forEach(({legs}) => list.needClocks(legs));
-    fill(root, el("section", {key: "choices", class: "stack"},
-      el("h2", {}, say("pilot_choose")),
-      flights.length === 0 ? el("p", {class: "empty"},
-        say(list.flights ? "flights_none" : "flights_loading"))
-        : el("ul", {class: "choices stack"}, flights.map((flight) => el("li", {key: flight.id},
-          el("a", {class: "button", href: pilotAddress(flight)},
-            el("b", {}, routeOf(flight.legs), " ", flight.legs[0].aircraft),
-            el("span", {}, legText(nextLeg(flight)))))))));
+    fill(
+      root,
+      el(
+        "section",
+        {key: "choices", class: "stack"},
+        el("h2", {}, say("pilot_choose")),
+        flights.length === 0
+          ? el(
+              "p",
+              {class: "empty"},
+              say(list.flights ? "flights_none" : "flights_loading"),
+            )
+          : el(
+              "ul",
+              {class: "choices stack"},
+              flights.map((flight) =>
+                el(
+                  "li",
+                  {key: flight.id},
+                  el(
+                    "a",
+                    {class: "button", href: pilotAddress(flight)},
+                    el(
+                      "b",
+                      {},
+                      routeOf(flight.legs),
+                      " ",
+                      flight.legs[0].aircraft,
+                    ),
+                    el("span", {}, legText(nextLeg(flight))),
+                  ),
+                ),
+              ),
+            ),
+      ),
+    );
   }
 
   // A drawing that fails must not leave an old verdict on the screen.
   function draw() {
     try {
-      if (given)
-        drawFlight();
-      else if (given === "")
-        drawChoices();
+      if (given) drawFlight();
+      else if (given === "") drawChoices();
     } catch (error) {
-      fill(root, verdictShape({reason: "unproved"}, null, {mayStart: true, title: "may_start"}));
+      fill(
+        root,
+        verdictShape({reason: "unproved"}, null, {
+          mayStart: true,
+          title: "may_start",
+        }),
+      );
       throw error;
     }
   }
@@ -402,7 +764,10 @@ export function createPilot(root, desk) {
     show({reservation = ""}) {
       given = /^[0-9a-f]{32}$/.test(reservation) ? reservation : "";
       visit = visitOf(given);
-      desk.ledger.verifier().then((loaded) => verifier = loaded, () => {});
+      desk.ledger.verifier().then(
+        (loaded) => (verifier = loaded),
+        () => {},
+      );
       timer = given && setInterval(draw, DRAW_MS);
       stayAwake();
       draw();

@@ -13,48 +13,85 @@ import {createPolicy} from "./port/policy.js";
 import "./port_words.js";
 
 const PAUSE_MS = 1000;
-const TABS = [["day", "port_tab_day"], ["policy", "port_tab_policy"]];
+const TABS = [
+  ["day", "port_tab_day"],
+  ["policy", "port_tab_policy"],
+];
 
 export function createPort(root, desk) {
   const [port] = desk.party.ports; // a key controls one port at most
   const loader = createLoader(redraw, PAUSE_MS);
-  const view = {desk, port, redraw, renew: loader.renew, focus(selector) {
-    redraw();
-    root.querySelector(selector)?.focus();
-  }};
+  const view = {
+    desk,
+    port,
+    redraw,
+    renew: loader.renew,
+    focus(selector) {
+      redraw();
+      root.querySelector(selector)?.focus();
+    },
+  };
   const movements = createMovements(port, redraw);
-  const pads = createPads(view), policy = createPolicy(view);
+  const pads = createPads(view),
+    policy = createPolicy(view);
   const reportsShape = createReports(desk, {port}, redraw);
   const parts = [loader, pads, policy];
   let tab = null; // null: the view is hidden. A closure still goes on.
   let day = null; // the last answer
 
   async function loadDay(query) {
-    const [answer] = await Promise.all(
-      [get("days/" + encodeURIComponent(port), query), loadClock(port)]);
+    const [answer] = await Promise.all([
+      get("days/" + encodeURIComponent(port), query),
+      loadClock(port),
+    ]);
     return answer;
   }
 
   function shape() {
     const query = movements.query();
-    const {data, error, isCurrent} = loader.get(JSON.stringify(query), () => loadDay(query));
+    const {data, error, isCurrent} = loader.get(JSON.stringify(query), () =>
+      loadDay(query),
+    );
     day = data ?? day;
 
-    return el("div", {class: "stack port"},
-      el("div", {class: "bar"}, el("h2", {}, port),
-        choice("port_tabs", TABS, tab, (next) => desk.go("port", {tab: next}))),
-      el("div", {class: error ? null : "unseen", role: "alert"},
-        error && message("bad", errorText(error), day && " " + say("port_old"))),
-      day && (tab === "policy" ? policy.shape(day.port)
-        : el("div", {key: "day", class: "columns daily"}, pads.shape(day),
-          movements.shape(day, isCurrent),
-          el("section", {class: "files stack"}, el("h3", {}, say("port_files")),
-            reportsShape()))));
+    return el(
+      "div",
+      {class: "stack port"},
+      el(
+        "div",
+        {class: "bar"},
+        el("h2", {}, port),
+        choice("port_tabs", TABS, tab, (next) => desk.go("port", {tab: next})),
+      ),
+      el(
+        "div",
+        {class: error ? null : "unseen", role: "alert"},
+        error && message("bad", errorText(error), day && " " + say("port_old")),
+      ),
+      day &&
+        (tab === "policy"
+          ? policy.shape(day.port)
+          : el(
+              "div",
+              {key: "day", class: "columns daily"},
+              pads.shape(day),
+              movements.shape(day, isCurrent),
+              el(
+                "section",
+                {class: "files stack"},
+                el("h3", {}, say("port_files")),
+                reportsShape(),
+              ),
+            )),
+    );
   }
 
   function redraw() {
     if (tab)
-      fill(root, port ? shape() : message("warn", say("port_none", desk.party.name)));
+      fill(
+        root,
+        port ? shape() : message("warn", say("port_none", desk.party.name)),
+      );
   }
 
   const renew = () => parts.forEach((part) => part.renew());

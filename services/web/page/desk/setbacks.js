@@ -14,10 +14,8 @@ const LIVE_MAX = 500; // so many of the next flights are stored
 export const routeOf = (legs) => legs.map(({port}) => port).join(" → ");
 
 function setbackWord({from, to, cause, moved}) {
-  if (cause === "terminate")
-    return "terminated";
-  if (!isLive({state: to}))
-    return cause === "close_pad" ? "closed" : to;
+  if (cause === "terminate") return "terminated";
+  if (!isLive({state: to})) return cause === "close_pad" ? "closed" : to;
   if (to === "contingent")
     return cause === "revoke" ? "unblocked" : "contingent";
   return moved ? "moved" : from === "cleared" ? "withdrawn" : "changed";
@@ -25,29 +23,55 @@ function setbackWord({from, to, cause, moved}) {
 
 // Return the leg with the flight's newest setback, or undefined. An ended leg
 // comes before one that was only changed by the same block.
-export const hitLeg = ({legs}) => legs.filter(({setback}) => setback)
-  .sort((a, b) => b.setback.height - a.setback.height || isLive(a) - isLive(b))[0];
+export const hitLeg = ({legs}) =>
+  legs
+    .filter(({setback}) => setback)
+    .sort(
+      (a, b) => b.setback.height - a.setback.height || isLive(a) - isLive(b),
+    )[0];
 
 export const setbackText = ({setback, port, pad, start, end}) =>
-  say("flights_lost_" + setbackWord(setback), port, pad, clockOf(port).span(start, end));
+  say(
+    "flights_lost_" + setbackWord(setback),
+    port,
+    pad,
+    clockOf(port).span(start, end),
+  );
 
 export function watchSetbacks(desk, list) {
   const name = "flights " + desk.party.hex;
-  const stored = JSON.parse(recall("localStorage", name)) ?? {told: [], live: []};
+  const stored = JSON.parse(recall("localStorage", name)) ?? {
+    told: [],
+    live: [],
+  };
   const told = new Set(stored.told); // "id height"
   let {live} = stored; // [{id, route, port, start, end}]
   let checked = null;
 
-  const briefOf = ({id, legs}) => ({id, route: routeOf(legs), port: legs[0].port,
-    start: legs[0].start, end: legs.at(-1).end});
+  const briefOf = ({id, legs}) => ({
+    id,
+    route: routeOf(legs),
+    port: legs[0].port,
+    start: legs[0].start,
+    end: legs.at(-1).end,
+  });
 
   async function tell(news) {
     const first = news.slice(0, NOTICES_MAX);
-    await Promise.allSettled(first.flatMap(({brief, leg}) =>
-      [brief, leg ?? brief].map(({port}) => loadClock(port))));
-    for (const {brief: {route, port, start}, leg} of first) {
-      desk.notify(`${route}, ${clockOf(port).moment(start)}: ` +
-        (leg ? setbackText(leg) : say("flights_lost_unlisted")), "bad");
+    await Promise.allSettled(
+      first.flatMap(({brief, leg}) =>
+        [brief, leg ?? brief].map(({port}) => loadClock(port)),
+      ),
+    );
+    for (const {
+      brief: {route, port, start},
+      leg,
+    } of first) {
+      desk.notify(
+        `${route}, ${clockOf(port).moment(start)}: ` +
+          (leg ? setbackText(leg) : say("flights_lost_unlisted")),
+        "bad",
+      );
     }
     if (news.length > first.length)
       desk.notify(say("flights_lost_more", news.length - first.length), "bad");
@@ -55,19 +79,34 @@ export function watchSetbacks(desk, list) {
 
   function findNews(flights) {
     const now = Date.now();
-    const listed = new Set(flights.flatMap(({legs}) => legs.map((leg) => leg.reservation)));
-    const hits = flights.filter(hitLeg)
+    const listed = new Set(
+      flights.flatMap(({legs}) => legs.map((leg) => leg.reservation)),
+    );
+    const hits = flights
+      .filter(hitLeg)
       .map((flight) => ({brief: briefOf(flight), leg: hitLeg(flight)}))
       .filter(({brief}) => brief.end > now - DAY)
-      .map((hit) => ({...hit, key: `${hit.leg.reservation} ${hit.leg.setback.height}`}));
-    const gone = live.filter(({id, end}) => list.isComplete && end > now && !listed.has(id));
+      .map((hit) => ({
+        ...hit,
+        key: `${hit.leg.reservation} ${hit.leg.setback.height}`,
+      }));
+    const gone = live.filter(
+      ({id, end}) => list.isComplete && end > now && !listed.has(id),
+    );
 
-    const news = [...hits.filter(({key}) => !told.has(key)),
-      ...gone.map((brief) => ({brief}))];
+    const news = [
+      ...hits.filter(({key}) => !told.has(key)),
+      ...gone.map((brief) => ({brief})),
+    ];
     told.clear();
     hits.forEach(({key}) => told.add(key));
-    live = flights.filter(({legs}) => legs.some(isLive)).slice(0, LIVE_MAX)
-      .map((flight) => ({...briefOf(flight), id: flight.legs.findLast(isLive).reservation}));
+    live = flights
+      .filter(({legs}) => legs.some(isLive))
+      .slice(0, LIVE_MAX)
+      .map((flight) => ({
+        ...briefOf(flight),
+        id: flight.legs.findLast(isLive).reservation,
+      }));
     return news;
   }
 
@@ -79,8 +118,7 @@ export function watchSetbacks(desk, list) {
 
   document.addEventListener("visibilitychange", save);
   list.watch(() => {
-    if (list.flights === checked)
-      return;
+    if (list.flights === checked) return;
     checked = list.flights;
     tell(findNews(checked));
     save();

@@ -14,13 +14,20 @@ const SIGNED_MAX = 64; // requests expire in seconds, so older ones are irreleva
 
 // The requests to take off that this browser has signed, in all tabs: {id,
 // reservation, aircraft, nonce, validUntil, height}. `height`: of its verified block.
-export const signedTakeOffs = () => JSON.parse(recall("localStorage", "take-offs")) ?? [];
+export const signedTakeOffs = () =>
+  JSON.parse(recall("localStorage", "take-offs")) ?? [];
 
 export function noteTakeOff(request) {
-  const all = signedTakeOffs(), known = all.find(({id}) => id === request.id);
-  if (!known || request.height && !known.height) {
-    remember("localStorage", "take-offs",
-      JSON.stringify([...all.filter((one) => one !== known), request].slice(-SIGNED_MAX)));
+  const all = signedTakeOffs(),
+    known = all.find(({id}) => id === request.id);
+  if (!known || (request.height && !known.height)) {
+    remember(
+      "localStorage",
+      "take-offs",
+      JSON.stringify(
+        [...all.filter((one) => one !== known), request].slice(-SIGNED_MAX),
+      ),
+    );
   }
 }
 
@@ -32,25 +39,40 @@ const confirmedUntil = ({as_of: {time}, now, age}) =>
   Math.max(time, Number.isFinite(age) ? now - age - CLOCK_MS : 0);
 
 // True if the server has seen every clearance that a pad may still obey.
-export const hasAllStarts = (answer) => confirmedUntil(answer) >= answer.starts_known_from;
+export const hasAllStarts = (answer) =>
+  confirmedUntil(answer) >= answer.starts_known_from;
 
 // True if an answer includes the effect of a request, or the request can have none.
 const isSettled = ({reservation, nonce, validUntil, height}, answer) =>
-  height <= answer.as_of.height || !height && validUntil <= confirmedUntil(answer) ||
-  reservation === answer.flight.reservation && nonce <= answer.flight.nonce;
+  height <= answer.as_of.height ||
+  (!height && validUntil <= confirmedUntil(answer)) ||
+  (reservation === answer.flight.reservation && nonce <= answer.flight.nonce);
 
 // Return the take-offs that may start the aircraft: {reservation, nonce, stage}.
 // stage: "signed", "asked" or "cleared". answer: of /api/v1/flights/ID. legs: the
 // rows of its flight; a pad can still obey the order for a take-off that has ended.
 export function possibleStarts(answer, legs, signed) {
   const {flight: row, take_offs: open} = answer;
-  const rows = [row, ...legs.filter((leg) => leg.reservation !== row.reservation)];
-  const ordered = rows.filter((leg) => leg.may_start_until > confirmedUntil(answer));
-  const unsettled = signed.filter((request) => !isSettled(request, answer) &&
-    (request.aircraft === row.aircraft ||
-      rows.some((leg) => leg.reservation === request.reservation)));
+  const rows = [
+    row,
+    ...legs.filter((leg) => leg.reservation !== row.reservation),
+  ];
+  const ordered = rows.filter(
+    (leg) => leg.may_start_until > confirmedUntil(answer),
+  );
+  const unsettled = signed.filter(
+    (request) =>
+      !isSettled(request, answer) &&
+      (request.aircraft === row.aircraft ||
+        rows.some((leg) => leg.reservation === request.reservation)),
+  );
 
-  return [...open.map((leg) => ({...leg, stage: leg.asked > 0 ? "asked" : "cleared"})),
+  return [
+    ...open.map((leg) => ({
+      ...leg,
+      stage: leg.asked > 0 ? "asked" : "cleared",
+    })),
     ...ordered.map((leg) => ({...leg, stage: "cleared"})),
-    ...unsettled.map((request) => ({...request, stage: "signed"}))];
+    ...unsettled.map((request) => ({...request, stage: "signed"})),
+  ];
 }

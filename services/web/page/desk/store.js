@@ -23,8 +23,9 @@ function open() {
 async function attempt(table, mode, action) {
   try {
     database ??= open();
-    const transaction =
-      (await database).transaction(table, mode, {durability: "strict"});
+    const transaction = (await database).transaction(table, mode, {
+      durability: "strict",
+    });
     const request = action(transaction.objectStore(table));
     return await new Promise((done, fail) => {
       transaction.oncomplete = () => done(request.result);
@@ -37,7 +38,8 @@ async function attempt(table, mode, action) {
 }
 
 // A browser can close the database while the page sleeps. A second try opens it.
-const run = (...request) => attempt(...request).catch(() => attempt(...request));
+const run = (...request) =>
+  attempt(...request).catch(() => attempt(...request));
 
 export const readAll = (table) =>
   run(table, "readonly", (rows) => rows.getAll());

@@ -12,22 +12,29 @@ import {isLive} from "./flight_list.js";
 import {DAY, HOUR} from "./local.js";
 import {unhex} from "./wire.js";
 
-export const isOnPad = (row) => row.on_pad || ["occupied", "overstay"].includes(row.state);
-const isPlanned = (row) => ["held", "confirmed"].includes(row.state) &&
-  !row.airborne && !row.unreported;
+export const isOnPad = (row) =>
+  row.on_pad || ["occupied", "overstay"].includes(row.state);
+const isPlanned = (row) =>
+  ["held", "confirmed"].includes(row.state) && !row.airborne && !row.unreported;
 const isSamePad = (a, b) => a.port === b.port && a.pad === b.pad;
 const lengthOf = ({start, end}) => end - start;
 // An aircraft can land before its window.
-const beginOf = (row) => isOnPad(row) ? Math.min(row.start, Date.now()) : row.start;
+const beginOf = (row) =>
+  isOnPad(row) ? Math.min(row.start, Date.now()) : row.start;
 
 export const canMove = ({row}) => isPlanned(row);
 
 // Return the flights of an aircraft, except the one with the id `own`.
 export function flightsOf(list, aircraft, own = null) {
-  const counts = (row) => isLive(row) && aircraft && row.aircraft === aircraft &&
+  const counts = (row) =>
+    isLive(row) &&
+    aircraft &&
+    row.aircraft === aircraft &&
     (isOnPad(row) || !["waitlisted", "contingent"].includes(row.state));
-  return (list.flights ?? []).filter(({id}) => id !== own)
-    .map(({legs}) => legs.filter(counts)).filter((legs) => legs.length > 0);
+  return (list.flights ?? [])
+    .filter(({id}) => id !== own)
+    .map(({legs}) => legs.filter(counts))
+    .filter((legs) => legs.length > 0);
 }
 
 // Return [the landing before, the take-off after] a time. Each can be null.
@@ -35,17 +42,26 @@ export function neighboursOf(flights, time) {
   const rows = flights.flat().sort((a, b) => beginOf(a) - beginOf(b));
   const before = rows.findLast((row) => beginOf(row) < time);
   const after = rows.find((row) => beginOf(row) >= time);
-  return [before && (before.movement === "arrival" || isOnPad(before)) ? before : null,
-    after?.movement === "departure" ? after : null];
+  return [
+    before && (before.movement === "arrival" || isOnPad(before))
+      ? before
+      : null,
+    after?.movement === "departure" ? after : null,
+  ];
 }
 
 // Return the length that the operator has chosen for a window, without a turnaround.
-export const ownLength = (row) => Math.min(row.own_length || Infinity, lengthOf(row));
+export const ownLength = (row) =>
+  Math.min(row.own_length || Infinity, lengthOf(row));
 
 // Return true if a landing still holds its pad for a take-off that has ended.
 export function isHeldInVain(list, row) {
-  if (!["held", "confirmed", "occupied"].includes(row.state) || !row.own_length ||
-    row.movement !== "arrival" || ownLength(row) === lengthOf(row))
+  if (
+    !["held", "confirmed", "occupied"].includes(row.state) ||
+    !row.own_length ||
+    row.movement !== "arrival" ||
+    ownLength(row) === lengthOf(row)
+  )
     return false;
   const [, next] = neighboursOf(flightsOf(list, row.aircraft), row.end);
   return !next || !isSamePad(row, next);
@@ -53,54 +69,77 @@ export function isHeldInVain(list, row) {
 
 // Return the earliest end of a reservation before a take-off. A landing keeps a
 // window as long as that of the take-off.
-export const firstEnd = (row, takeOff) => Math.min(row.end,
-  isOnPad(row) ? Date.now()
-    : row.movement === "arrival" ? row.start + lengthOf(takeOff) : Infinity);
+export const firstEnd = (row, takeOff) =>
+  Math.min(
+    row.end,
+    isOnPad(row)
+      ? Date.now()
+      : row.movement === "arrival"
+        ? row.start + lengthOf(takeOff)
+        : Infinity,
+  );
 
 // Return until when other flights keep the aircraft from these legs, or 0.
-export const busyUntil = (flights, legs) => Math.max(0, ...flights
-  .filter(([first]) => first.start < legs.at(-1).end || first.airborne && !first.presumed &&
-    !first.disputed && legs.length === 2)
-  .map((rows) => firstEnd(rows.at(-1), legs[0])).filter((end) => end > legs[0].start));
+export const busyUntil = (flights, legs) =>
+  Math.max(
+    0,
+    ...flights
+      .filter(
+        ([first]) =>
+          first.start < legs.at(-1).end ||
+          (first.airborne &&
+            !first.presumed &&
+            !first.disputed &&
+            legs.length === 2),
+      )
+      .map((rows) => firstEnd(rows.at(-1), legs[0]))
+      .filter((end) => end > legs[0].start),
+  );
 
 // ---- operations ----
 
-export const amendStep = (leg, {pad, start, end}, version = leg.version) => ({name: "amend",
-  leg, fields: {reservation: unhex(leg.reservation), version, pad, start, end}});
+export const amendStep = (leg, {pad, start, end}, version = leg.version) => ({
+  name: "amend",
+  leg,
+  fields: {reservation: unhex(leg.reservation), version, pad, start, end},
+});
 
 // Return the stop that has caused the refusal of a step, or null. If the slot of
 // its take-off is taken, a later take-off cannot help either.
 export const stopAtFault = (step, code) =>
-  (step?.stop?.isTakeOff ? code === "slot_taken" : code !== "price") && step?.stop || null;
+  ((step?.stop?.isTakeOff ? code === "slot_taken" : code !== "price") &&
+    step?.stop) ||
+  null;
 
 // Return the word for why a landing cannot last until `end`, or null.
 function whyUnheld(row, end) {
-  if (isOnPad(row) && row.until > end + 2 * DAY)
-    return "parked";
-  if (end - row.start > DAY)
-    return "long";
-  if (isOnPad(row))
-    return row.state === "occupied" ? null : "irregular";
-  return row.state === "cleared" || row.airborne && end > Date.now() + HOUR
-    ? "airborne" : null;
+  if (isOnPad(row) && row.until > end + 2 * DAY) return "parked";
+  if (end - row.start > DAY) return "long";
+  if (isOnPad(row)) return row.state === "occupied" ? null : "irregular";
+  return row.state === "cleared" || (row.airborne && end > Date.now() + HOUR)
+    ? "airborne"
+    : null;
 }
 
 const buffersAt = ({ports}, {port}) =>
   ports.has(port) ? ports.get(port).before + ports.get(port).after : 0;
 
-const isHeld = (change, landing, takeOff) => Boolean(landing && takeOff) &&
-  isSamePad(landing, takeOff) && landing.end + buffersAt(change, landing) >= takeOff.start;
+const isHeld = (change, landing, takeOff) =>
+  Boolean(landing && takeOff) &&
+  isSamePad(landing, takeOff) &&
+  landing.end + buffersAt(change, landing) >= takeOff.start;
 
 // An aircraft on the pad, or on its way there, still needs the time.
 function endWithout(change, landing, takeOff) {
-  const end = isHeld(change, landing, takeOff) && isPlanned(landing)
-    ? landing.start + ownLength(landing) : 0;
+  const end =
+    isHeld(change, landing, takeOff) && isPlanned(landing)
+      ? landing.start + ownLength(landing)
+      : 0;
   return end > Date.now() ? end : landing.end;
 }
 
 function shorten(plan, row, end) {
-  if (end >= row.end)
-    return;
+  if (end >= row.end) return;
   plan.first.push({...amendStep(row, {...row, end}), isReturn: true});
   plan.notes.push({word: "returned", row: {...row, start: end}});
 }
@@ -108,25 +147,36 @@ function shorten(plan, row, end) {
 // Return true if the aircraft stays on one pad during a stop. `was`: the leg
 // before the change, if it had this neighbour.
 function stays(plan, change, stop, leg, was) {
-  const {side, row} = stop, isAtPort = row.port === leg.port;
+  const {side, row} = stop,
+    isAtPort = row.port === leg.port;
   plan.stops[side] = stop;
-  if (change.isCarried)
-    return false;
-  if (isSamePad(row, leg) || isAtPort && change.movesStop === row.reservation && canMove(stop))
+  if (change.isCarried) return false;
+  if (
+    isSamePad(row, leg) ||
+    (isAtPort && change.movesStop === row.reservation && canMove(stop))
+  )
     return true;
 
   // The leg that leads to a later one may be booked next.
-  if (was && !isSamePad(row, was) || side === 1 && !isAtPort)
+  if ((was && !isSamePad(row, was)) || (side === 1 && !isAtPort))
     plan.notes.push({word: "apart_" + side, row});
   else
-    plan.obstacle ??= {code: "aircraft_elsewhere", leg, stop,
-      pad: isAtPort && canMove(stop) ? leg.pad : null};
+    plan.obstacle ??= {
+      code: "aircraft_elsewhere",
+      leg,
+      stop,
+      pad: isAtPort && canMove(stop) ? leg.pad : null,
+    };
   return false;
 }
 
 function arrangeBefore(plan, change, row, {was, follower}) {
-  const [takeOff] = plan.legs, stop = {side: 0, row, start: row.start, end: takeOff.end};
-  const until = Math.max(takeOff.start - buffersAt(change, row), firstEnd(row, takeOff));
+  const [takeOff] = plan.legs,
+    stop = {side: 0, row, start: row.start, end: takeOff.end};
+  const until = Math.max(
+    takeOff.start - buffersAt(change, row),
+    firstEnd(row, takeOff),
+  );
   if (!stays(plan, change, stop, takeOff, was)) {
     if (isPlanned(row) || row.state === "occupied")
       shorten(plan, row, Math.min(until, endWithout(change, row, follower)));
@@ -138,25 +188,31 @@ function arrangeBefore(plan, change, row, {was, follower}) {
   if (!why && held.end + buffersAt(change, row) <= takeOff.start)
     takeOff.stop = {...stop, isTakeOff: true};
   plan.notes.push({word: why ?? "held_0", row: held});
-  if (held.pad !== row.pad || row.state === "held" && held.end > row.end) {
-    plan[held.end < row.end ? "first" : "last"].push({...amendStep(row, held), stop});
+  if (held.pad !== row.pad || (row.state === "held" && held.end > row.end)) {
+    plan[held.end < row.end ? "first" : "last"].push({
+      ...amendStep(row, held),
+      stop,
+    });
   } else if (held.end > row.end) {
-    plan.last.push({name: "extend", leg: row, stop,
-      fields: {reservation: unhex(row.reservation), end: held.end}});
+    plan.last.push({
+      name: "extend",
+      leg: row,
+      stop,
+      fields: {reservation: unhex(row.reservation), end: held.end},
+    });
   } else if (row.state !== "contingent") {
     shorten(plan, row, held.end);
   }
 }
 
 function arrangeAfter(plan, change, row, was) {
-  const landing = plan.legs.at(-1), until = row.start - buffersAt(change, row);
+  const landing = plan.legs.at(-1),
+    until = row.start - buffersAt(change, row);
   const stop = {side: 1, row, start: landing.start, end: row.end};
-  if (!stays(plan, change, stop, landing, was))
-    return;
+  if (!stays(plan, change, stop, landing, was)) return;
 
   const why = whyUnheld(landing, until);
-  if (!why && until > landing.end)
-    Object.assign(landing, {end: until, stop});
+  if (!why && until > landing.end) Object.assign(landing, {end: until, stop});
   plan.notes.push({word: why ?? "held_1", row: landing});
   if (row.pad !== landing.pad)
     plan.last.push({...amendStep(row, {...row, pad: landing.pad}), stop});
@@ -172,20 +228,37 @@ function arrangeAfter(plan, change, row, was) {
 // holds a pad has its `stop`. With an obstacle, nothing may be signed.
 export function arrange(change) {
   const {flights, old, legs} = change;
-  const around = (halves) => neighboursOf(halves.length > 0 ? flights : [], halves[0]?.start)
-    .map((row, side) => halves.at(-side)?.movement === ["departure", "arrival"][side]
-      ? row : null);
-  const [oldBefore, oldAfter] = around(old), [before, after] = around(legs);
-  const plan = {first: [], legs: legs.map((leg) => ({...leg})), last: [], stops: [],
-    notes: [], obstacle: null};
+  const around = (halves) =>
+    neighboursOf(halves.length > 0 ? flights : [], halves[0]?.start).map(
+      (row, side) =>
+        halves.at(-side)?.movement === ["departure", "arrival"][side]
+          ? row
+          : null,
+    );
+  const [oldBefore, oldAfter] = around(old),
+    [before, after] = around(legs);
+  const plan = {
+    first: [],
+    legs: legs.map((leg) => ({...leg})),
+    last: [],
+    stops: [],
+    notes: [],
+    obstacle: null,
+  };
 
   if (legs.length > 0 && isHeld(change, old.at(-1), oldAfter)) {
-    const {start} = legs.at(-1), room = oldAfter.start - buffersAt(change, oldAfter) - start;
+    const {start} = legs.at(-1),
+      room = oldAfter.start - buffersAt(change, oldAfter) - start;
     plan.legs.at(-1).end =
-      start + Math.min(ownLength(old.at(-1)), room >= lengthOf(oldAfter) ? room : Infinity);
+      start +
+      Math.min(
+        ownLength(old.at(-1)),
+        room >= lengthOf(oldAfter) ? room : Infinity,
+      );
   }
   // Protocol version 1 would grant this. An aircraft in the air must land.
-  const until = legs.length > 0 && !legs[0].airborne && busyUntil(flights, plan.legs);
+  const until =
+    legs.length > 0 && !legs[0].airborne && busyUntil(flights, plan.legs);
   if (until)
     return {...plan, obstacle: {code: "aircraft_busy", leg: legs[0], until}};
 

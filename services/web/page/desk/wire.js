@@ -47,10 +47,8 @@ function writeSize(out, type, size) {
 function writeFields(out, kinds, limits, fields, isShort) {
   const names = Object.keys(kinds);
   const unknown = Object.keys(fields).find((name) => !(name in kinds));
-  if (unknown)
-    throw failure("encoding", `there is no field ${unknown}`);
-  if (isShort && !fields[names.at(-1)])
-    names.pop();
+  if (unknown) throw failure("encoding", `there is no field ${unknown}`);
+  if (isShort && !fields[names.at(-1)]) names.pop();
 
   writeSize(out, "array", names.length);
   for (const name of names)
@@ -65,21 +63,25 @@ function write(out, name, kind, limits, given) {
   }
 
   const plain = given ?? (isList ? [] : EMPTY[kind]);
-  const isRight = isList ? Array.isArray(plain)
-    : kind === "uint" ? Number.isSafeInteger(plain)
+  const isRight = isList
+    ? Array.isArray(plain)
+    : kind === "uint"
+      ? Number.isSafeInteger(plain)
       : plain.constructor === EMPTY[kind].constructor;
   if (!isRight)
     throw failure("encoding", `${name} is no ${isList ? "list" : kind}`);
   const value = kind === "text" ? new TextEncoder().encode(plain) : plain;
   const size = kind === "uint" ? value : value.length;
   if (size < limits[0] || size > limits[1])
-    throw failure("length", `${name}: ${size}, not ${limits[0]} to ${limits[1]}`);
+    throw failure(
+      "length",
+      `${name}: ${size}, not ${limits[0]} to ${limits[1]}`,
+    );
 
   writeSize(out, isList ? "array" : kind, size);
   if (isList)
     value.forEach((item) => write(out, name, kind[0], limits[2], item));
-  else if (kind !== "uint")
-    value.forEach((byte) => out.push(byte));
+  else if (kind !== "uint") value.forEach((byte) => out.push(byte));
 }
 
 // Encode a message. Fields that are left out are 0 or empty. A wrong field
@@ -101,8 +103,7 @@ class Reader {
   }
 
   take(count) {
-    if (count > this.rest.length)
-      throw malformed();
+    if (count > this.rest.length) throw malformed();
     const taken = this.rest.subarray(0, count);
     this.rest = this.rest.subarray(count);
     return taken;
@@ -111,20 +112,20 @@ class Reader {
   size(type) {
     const {first, small, wide} = FORMS[type];
     const [byte] = this.take(1);
-    if (byte >= first && byte < first + small)
-      return byte - first;
+    if (byte >= first && byte < first + small) return byte - first;
     const width = Object.keys(wide).find((each) => wide[each] === byte);
-    if (!width)
-      throw malformed();
+    if (!width) throw malformed();
     return this.take(Number(width)).reduce((sum, next) => 256 * sum + next, 0);
   }
 
   fields(kinds, isShort) {
-    const names = Object.keys(kinds), count = this.size("array");
+    const names = Object.keys(kinds),
+      count = this.size("array");
     if (count !== names.length && !(isShort && count === names.length - 1))
       throw malformed();
-    return Object.fromEntries(names.map(
-      (name, i) => [name, i < count ? this.value(kinds[name]) : 0]));
+    return Object.fromEntries(
+      names.map((name, i) => [name, i < count ? this.value(kinds[name]) : 0]),
+    );
   }
 
   value(kind) {
@@ -134,11 +135,13 @@ class Reader {
         list.push(this.value(kind[0]));
       return list;
     }
-    if (typeof kind === "object")
-      return this.fields(kind);
+    if (typeof kind === "object") return this.fields(kind);
     const size = this.size(kind);
-    return kind === "uint" ? size : kind === "bytes" ? this.take(size)
-      : new TextDecoder("utf-8", {ignoreBOM: true}).decode(this.take(size));
+    return kind === "uint"
+      ? size
+      : kind === "bytes"
+        ? this.take(size)
+        : new TextDecoder("utf-8", {ignoreBOM: true}).decode(this.take(size));
   }
 }
 
@@ -147,28 +150,32 @@ class Reader {
 export function unpack(rule, bytes) {
   const reader = new Reader(bytes);
   const fields = reader.fields(rules[rule].fields, rules[rule].short);
-  if (reader.rest.length > 0)
-    throw malformed();
+  if (reader.rest.length > 0) throw malformed();
   return fields;
 }
 
 // Split byte strings that follow each other, as in the file GENESIS.members.
 export function unpackEach(bytes) {
-  const reader = new Reader(bytes), list = [];
-  while (reader.rest.length > 0)
-    list.push(reader.value("bytes"));
+  const reader = new Reader(bytes),
+    list = [];
+  while (reader.rest.length > 0) list.push(reader.value("bytes"));
   return list;
 }
 
 // ---- transactions ----
 
-const OPERATIONS = new Map(Object.entries(rules)
-  .filter(([, rule]) => "op" in rule).map(([name, {op}]) => [op, name]));
+const OPERATIONS = new Map(
+  Object.entries(rules)
+    .filter(([, rule]) => "op" in rule)
+    .map(([name, {op}]) => [op, name]),
+);
 const DETAILS = Object.keys(rules).filter((name) => name.startsWith("detail_"));
 
 // Return an `op`, for example operation("cancel", {reservation}).
-export const operation = (name, fields) =>
-  ({kind: rules["op_" + name].op, body: pack("op_" + name, fields)});
+export const operation = (name, fields) => ({
+  kind: rules["op_" + name].op,
+  body: pack("op_" + name, fields),
+});
 
 // Return {name, fields} of an `op`. A block can also have operations that are
 // malformed, or of a later release: their name is "unknown".
@@ -199,28 +206,59 @@ function openDetails(bytes) {
 export function openReceipt(bytes) {
   const word = (code) => refusals[code] ?? "unknown";
   const {tx, code, ops} = unpack("receipt", bytes);
-  return {tx: hex(tx), code: word(code), ops: ops.map((op) => ({
-    code: word(op.code), reservation: hex(op.reservation),
-    details: openDetails(op.details)}))};
+  return {
+    tx: hex(tx),
+    code: word(code),
+    ops: ops.map((op) => ({
+      code: word(op.code),
+      reservation: hex(op.reservation),
+      details: openDetails(op.details),
+    })),
+  };
 }
 
 // Encode a `tx` with a new id. mode: 0 all operations or none, 1 each by itself.
-export const unsignedTx = (wallet, ops, mode = 0, now = Date.now(), validMs = VALID_MS) =>
-  pack("tx", {id: crypto.getRandomValues(new Uint8Array(16)), wallet: unhex(wallet),
-    valid_until: Math.round(now) + validMs, mode, ops});
+export const unsignedTx = (
+  wallet,
+  ops,
+  mode = 0,
+  now = Date.now(),
+  validMs = VALID_MS,
+) =>
+  pack("tx", {
+    id: crypto.getRandomValues(new Uint8Array(16)),
+    wallet: unhex(wallet),
+    valid_until: Math.round(now) + validMs,
+    mode,
+    ops,
+  });
 
 // Return a transaction in its envelope, as nodes store it (protocol.md, section
 // 4). key: of keys.js.
 export async function signTx(key, body) {
-  const signature = await key.sign(Uint8Array.of(
-    ...new TextEncoder().encode("perch/1/tx\0"), ...unhex(key.network), ...body));
-  return pack("envelope", {version: 1, type: rules.tx.message,
-    sender: unhex(key.hex), body, signature});
+  const signature = await key.sign(
+    Uint8Array.of(
+      ...new TextEncoder().encode("perch/1/tx\0"),
+      ...unhex(key.network),
+      ...body,
+    ),
+  );
+  return pack("envelope", {
+    version: 1,
+    type: rules.tx.message,
+    sender: unhex(key.hex),
+    body,
+    signature,
+  });
 }
 
 // Return {wallet, id, validUntil, ops: [{name, fields}]} of a signed transaction.
 export function openTx(signed) {
   const tx = unpack("tx", unpack("envelope", signed).body);
-  return {wallet: hex(tx.wallet), id: hex(tx.id), validUntil: tx.valid_until,
-    ops: tx.ops.map(openOperation)};
+  return {
+    wallet: hex(tx.wallet),
+    id: hex(tx.id),
+    validUntil: tx.valid_until,
+    ops: tx.ops.map(openOperation),
+  };
 }

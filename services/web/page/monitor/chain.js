@@ -16,13 +16,12 @@ const GONE = 0.35; // size of the gap between two blocks, in blocks
 // Place each block of a branch that has no lane yet, in the first lane that is
 // free between the branch's ends.
 function place(lanes, used, blocks) {
-  if (blocks.length === 0)
-    return;
+  if (blocks.length === 0) return;
   const heights = blocks.map((block) => block.height);
-  const low = Math.min(...heights) - 1, high = Math.max(...heights) + 1;
+  const low = Math.min(...heights) - 1,
+    high = Math.max(...heights) + 1;
   let lane = 0;
-  while (used[lane]?.some(([a, b]) => a <= high && low <= b))
-    lane++;
+  while (used[lane]?.some(([a, b]) => a <= high && low <= b)) lane++;
   (used[lane] ??= []).push([low, high]);
   blocks.forEach((block) => lanes.set(block.hash, lane));
 }
@@ -31,10 +30,13 @@ function place(lanes, used, blocks) {
 // node holds, those that a quorum has signed, and the height of the oldest
 // block that belongs to a fork.
 function arrange(state) {
-  const lanes = new Map(), held = new Set(), used = [];
+  const lanes = new Map(),
+    held = new Set(),
+    used = [];
   let base = state.top;
   branches(state).forEach((branch, i) => {
-    const own = [...branch.chain].filter((hash) => !held.has(hash))
+    const own = [...branch.chain]
+      .filter((hash) => !held.has(hash))
       .map((hash) => state.blocks.get(hash));
     place(lanes, used, own);
     own.forEach((block) => held.add(block.hash));
@@ -46,7 +48,9 @@ function arrange(state) {
   proved.forEach((hash) => lanes.has(hash) || lanes.set(hash, 0));
   // A node reports only its last blocks, so a fast chain has gaps. The blocks
   // below a gap are not lost.
-  const oldest = Math.min(...[...held].map((id) => state.blocks.get(id).height));
+  const oldest = Math.min(
+    ...[...held].map((id) => state.blocks.get(id).height),
+  );
   for (const {hash, height} of held.size > 0 ? state.blocks.values() : []) {
     if (height > state.verified && height < oldest) {
       held.add(hash);
@@ -58,8 +62,11 @@ function arrange(state) {
     .sort((a, b) => b.height - a.height);
   for (const tip of lost) {
     const branch = [];
-    for (let block = tip; block && !held.has(block.hash) &&
-      !lanes.has(block.hash); block = state.blocks.get(block.parent))
+    for (
+      let block = tip;
+      block && !held.has(block.hash) && !lanes.has(block.hash);
+      block = state.blocks.get(block.parent)
+    )
       branch.push(block);
     place(lanes, used, branch);
   }
@@ -70,7 +77,7 @@ function arrange(state) {
 // lane has room for the marks of the nodes.
 function stack(tips, list, lanes, size) {
   const rows = [1];
-  list.forEach((block) => rows[lanes.get(block.hash)] ??= 0);
+  list.forEach((block) => (rows[lanes.get(block.hash)] ??= 0));
   for (const [tip, nodes] of tips) {
     const lane = lanes.get(tip);
     if (lane !== undefined)
@@ -80,7 +87,7 @@ function stack(tips, list, lanes, size) {
   const tops = [];
   let y = 4;
   for (const count of rows) {
-    tops.push(y += (count ?? 0) * TOKEN);
+    tops.push((y += (count ?? 0) * TOKEN));
     y += size + GAP;
   }
   return [...tops, y];
@@ -88,7 +95,8 @@ function stack(tips, list, lanes, size) {
 
 // Return the height with all nodes on one branch. Proof of work often has short
 // forks: leave room for them.
-const usualHeight = (state, size) => 4 +
+const usualHeight = (state, size) =>
+  4 +
   Math.ceil(state.nodes.size / TOKENS) * TOKEN +
   (state.network?.engine === "pow" ? 2 : 1) * (size + GAP);
 
@@ -98,10 +106,14 @@ function measure(svg, state, base) {
   const width = sizeOf(svg).width || 800;
   const full = width > 1500 ? 58 : width > 700 ? 46 : 40;
   const wanted = Math.min(COLUMNS_MAX, state.top - base + 3);
-  const step = Math.min(full * (1 + GONE),
-    Math.max(14, (width - 24) / wanted));
-  return {width, step, size: step / (1 + GONE), full,
-    first: state.top - Math.ceil(width / step)};
+  const step = Math.min(full * (1 + GONE), Math.max(14, (width - 24) / wanted));
+  return {
+    width,
+    step,
+    size: step / (1 + GONE),
+    full,
+    first: state.top - Math.ceil(width / step),
+  };
 }
 
 const movedTo = (x, y) => ({transform: `translate(${x}px,${y}px)`});
@@ -109,35 +121,75 @@ const movedTo = (x, y) => ({transform: `translate(${x}px,${y}px)`});
 function blockShape(state, block, {size, step, x, y}, look, onBlock) {
   const {colour, letter} = markOf(block.by);
   const parent = state.blocks.get(block.parent);
-  const from = size - step, down = parent ? y(parent) - y(block) : 0;
+  const from = size - step,
+    down = parent ? y(parent) - y(block) : 0;
   const isLarge = size > 34;
 
-  return el("g", {key: block.hash, class: classes("block", look, colour),
-    style: movedTo(x(block), y(block)), onclick: () => onBlock(block)},
-  el("path", {class: "edge", d: `M0,${size / 2}C${from / 2},${size / 2} ${
-    from / 2},${down + size / 2} ${from},${down + size / 2}`}),
-  el("rect", {width: size, height: size, rx: size / 7}),
-  el("path", {class: "cross",
-    d: `M${size * 0.15},${size * 0.85}L${size * 0.85},${size * 0.15}`}),
-  el("text", {class: "letter", x: size / 2, y: size * (isLarge ? 0.52 : 0.7),
-    "font-size": size * (isLarge ? 0.46 : 0.6),
-    visibility: size > 15 ? null : "hidden"}, letter),
-  el("text", {class: "height", x: size / 2, y: size * 0.84,
-    "font-size": size * 0.24, visibility: isLarge ? null : "hidden"},
-  block.height));
+  return el(
+    "g",
+    {
+      key: block.hash,
+      class: classes("block", look, colour),
+      style: movedTo(x(block), y(block)),
+      onclick: () => onBlock(block),
+    },
+    el("path", {
+      class: "edge",
+      d: `M0,${size / 2}C${from / 2},${size / 2} ${
+        from / 2
+      },${down + size / 2} ${from},${down + size / 2}`,
+    }),
+    el("rect", {width: size, height: size, rx: size / 7}),
+    el("path", {
+      class: "cross",
+      d: `M${size * 0.15},${size * 0.85}L${size * 0.85},${size * 0.15}`,
+    }),
+    el(
+      "text",
+      {
+        class: "letter",
+        x: size / 2,
+        y: size * (isLarge ? 0.52 : 0.7),
+        "font-size": size * (isLarge ? 0.46 : 0.6),
+        visibility: size > 15 ? null : "hidden",
+      },
+      letter,
+    ),
+    el(
+      "text",
+      {
+        class: "height",
+        x: size / 2,
+        y: size * 0.84,
+        "font-size": size * 0.24,
+        visibility: isLarge ? null : "hidden",
+      },
+      block.height,
+    ),
+  );
 }
 
 // The mark of a node stands above its newest block, among its `peers` there.
 function tokenShape(node, peers, block, {size, x, y}) {
   const {colour, letter} = markOf(node.node);
-  const i = peers.indexOf(node), row = Math.floor(i / TOKENS);
+  const i = peers.indexOf(node),
+    row = Math.floor(i / TOKENS);
   const columns = Math.min(TOKENS, peers.length - row * TOKENS);
-  const aside = (i % TOKENS - (columns - 1) / 2) * TOKEN;
+  const aside = ((i % TOKENS) - (columns - 1) / 2) * TOKEN;
 
-  return el("g", {key: node.node,
-    class: classes("token", colour, !node.up && "down"),
-    style: movedTo(x(block) + size / 2 + aside, y(block) - TOKEN * (row + 0.7))},
-  el("circle", {r: TOKEN / 2 - 1}), el("text", {y: 4.5}, letter));
+  return el(
+    "g",
+    {
+      key: node.node,
+      class: classes("token", colour, !node.up && "down"),
+      style: movedTo(
+        x(block) + size / 2 + aside,
+        y(block) - TOKEN * (row + 0.7),
+      ),
+    },
+    el("circle", {r: TOKEN / 2 - 1}),
+    el("text", {y: 4.5}, letter),
+  );
 }
 
 // Return the function that draws a state. Its lookOf(block, kind) may replace a
@@ -150,8 +202,10 @@ export function createChain(svg, onBlock) {
   // Blocks that come faster than the eye can follow do not slide.
   function follow(top, now) {
     if (top !== shown.top) {
-      svg.classList.toggle("fast",
-        Math.abs(top - shown.top) > 2 || now - shown.at < 200);
+      svg.classList.toggle(
+        "fast",
+        Math.abs(top - shown.top) > 2 || now - shown.at < 200,
+      );
       shown = {top, at: now};
     }
     if (Math.abs(top - origin) > 2000) {
@@ -180,10 +234,11 @@ export function createChain(svg, onBlock) {
       tallest = {height, at: now};
     set(svg, {height: tallest.height});
 
-    const kind = ({hash}) => proved.has(hash) ? "final"
-      : held.has(hash) ? "open" : "lost";
+    const kind = ({hash}) =>
+      proved.has(hash) ? "final" : held.has(hash) ? "open" : "lost";
     const blocks = list.map((block) =>
-      blockShape(state, block, at, lookOf(block, kind(block)), onBlock));
+      blockShape(state, block, at, lookOf(block, kind(block)), onBlock),
+    );
     const tokens = nodes.map((node) => {
       const block = state.blocks.get(node.tip);
       return isShown(block) && tokenShape(node, tips.get(node.tip), block, at);
@@ -192,8 +247,15 @@ export function createChain(svg, onBlock) {
     // The strip with all blocks slides to the left.
     const margin = Math.max(6, (TOKENS * TOKEN - at.size) / 2);
     const left = at.width - at.size - margin - at.x({height: state.top});
-    fill(svg, el("g", {style: movedTo(left, 0)},
-      el("g", {}, blocks), el("g", {}, tokens)));
+    fill(
+      svg,
+      el(
+        "g",
+        {style: movedTo(left, 0)},
+        el("g", {}, blocks),
+        el("g", {}, tokens),
+      ),
+    );
   };
 }
 
@@ -201,13 +263,34 @@ export function createChain(svg, onBlock) {
 
 export function describeChain(svg, list, state, onBlock) {
   const found = branches(state);
-  set(svg, {"aria-label": say("chain_picture", found.length,
-    number(state.top), number(state.verified))});
+  set(svg, {
+    "aria-label": say(
+      "chain_picture",
+      found.length,
+      number(state.top),
+      number(state.verified),
+    ),
+  });
 
-  fill(list, found.map((branch, i) => {
-    const tip = state.blocks.get(branch.tip);
-    return el("li", {}, el("button", {onclick: () => onBlock(tip)},
-      say("branch_text", i + 1, number(tip.height), tip.by ?? say("unknown"),
-        branch.nodes.map((node) => node.node).join(", "))));
-  }));
+  fill(
+    list,
+    found.map((branch, i) => {
+      const tip = state.blocks.get(branch.tip);
+      return el(
+        "li",
+        {},
+        el(
+          "button",
+          {onclick: () => onBlock(tip)},
+          say(
+            "branch_text",
+            i + 1,
+            number(tip.height),
+            tip.by ?? say("unknown"),
+            branch.nodes.map((node) => node.node).join(", "),
+          ),
+        ),
+      );
+    }),
+  );
 }

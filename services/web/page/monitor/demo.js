@@ -10,8 +10,8 @@ let timer = null;
 let queue = Promise.resolve(); // the server runs one command at a time
 
 // The desk needs the token, too: with it, the viewer gets a party's key.
-export const deskAddress = "desk/" +
-  (token && "#" + new URLSearchParams({demo: token}));
+export const deskAddress =
+  "desk/" + (token && "#" + new URLSearchParams({demo: token}));
 
 let allowed = false;
 // Allow commands only while the page shows the present.
@@ -28,14 +28,16 @@ export function onDemo(onText) {
 // Run a command. a: a node, or several with commas. b: for cut, another node or
 // all.
 export function run(command, a = "", b = "") {
-  queue = queue.then(async () => {
-    clearTimeout(timer);
-    tell(say("working", [command, a, b].join(" ").trim()), false);
-    await control(token, command, {a, b});
-    // The nodes notice a cut link only when nothing comes over it any more.
-    tell(say("done", [command, a, b].join(" ").trim()), false);
-    timer = setTimeout(() => tell("", false), NOTICE_MS);
-  }).catch((error) => tell(error.message, true));
+  queue = queue
+    .then(async () => {
+      clearTimeout(timer);
+      tell(say("working", [command, a, b].join(" ").trim()), false);
+      await control(token, command, {a, b});
+      // The nodes notice a cut link only when nothing comes over it any more.
+      tell(say("done", [command, a, b].join(" ").trim()), false);
+      timer = setTimeout(() => tell("", false), NOTICE_MS);
+    })
+    .catch((error) => tell(error.message, true));
 }
 
 // The commands for nodes.js. A demo cluster heals only all links at once.

@@ -16,8 +16,10 @@ export function createHistory() {
   const saved = new Map(); // states by the index of their next event
 
   function forget(now) {
-    while (events.length - first > EVENTS_MAX ||
-      events[first]?.at < now - KEEP_MS) {
+    while (
+      events.length - first > EVENTS_MAX ||
+      events[first]?.at < now - KEEP_MS
+    ) {
       saved.delete(first);
       apply(base, events[first++]);
     }
@@ -31,22 +33,20 @@ export function createHistory() {
 
   // Return a copy of the last known state before an event.
   function nearest(end) {
-    for (let i = end - end % SAVE_EACH; i > first; i -= SAVE_EACH) {
-      if (saved.has(i))
-        return {state: copyState(saved.get(i)), next: i};
+    for (let i = end - (end % SAVE_EACH); i > first; i -= SAVE_EACH) {
+      if (saved.has(i)) return {state: copyState(saved.get(i)), next: i};
     }
     return {state: copyState(base), next: first};
   }
 
   // Return the index of the first event after a moment.
   function after(time) {
-    let low = first, high = events.length;
+    let low = first,
+      high = events.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (events[middle].at <= time)
-        low = middle + 1;
-      else
-        high = middle;
+      if (events[middle].at <= time) low = middle + 1;
+      else high = middle;
     }
     return low;
   }
@@ -76,8 +76,11 @@ export function createHistory() {
       let i = direction > 0 ? after(time) : after(time - 1) - 1;
       for (; i >= first && i < events.length; i += direction) {
         const {type, data} = events[i];
-        if (type !== "status" && type !== "network" &&
-          (type !== "recent" || data.blocks.length > 0))
+        if (
+          type !== "status" &&
+          type !== "network" &&
+          (type !== "recent" || data.blocks.length > 0)
+        )
           return events[i].at;
       }
       return null;

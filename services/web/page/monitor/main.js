@@ -8,13 +8,24 @@ import {createHistory} from "./history.js";
 import {drawNews, drawTraffic, newsText} from "./log.js";
 import {createMap} from "../common/map.js";
 import {setMarks} from "./marks.js";
-import {apply, compact, emptyState, isBusy, recentRate} from "../common/model.js";
+import {
+  apply,
+  compact,
+  emptyState,
+  isBusy,
+  recentRate,
+} from "../common/model.js";
 import {drawNetwork, drawScores, split} from "./nodes.js";
 import {followPolicy} from "./policy.js";
 import {drawProposals} from "./proposals.js";
 import {createSearch} from "../common/search.js";
-import {showBlock, showForbidden, showOperation, showPort, showReservation}
-  from "./sheet.js";
+import {
+  showBlock,
+  showForbidden,
+  showOperation,
+  showPort,
+  showReservation,
+} from "./sheet.js";
 import {summary} from "./summary.js";
 import {follow} from "../common/stream.js";
 import {createTimeline} from "./timeline.js";
@@ -33,7 +44,8 @@ let link = null; // why there is no connection; null: there is one, or it begins
 let sentences = {};
 let shown = live;
 let sought = null; // the search whose answer has not come yet
-let frame = 0, slowAt = 0;
+let frame = 0,
+  slowAt = 0;
 
 // Return the sentence for a refusal, or for the fault of a `bad_rule`.
 function refusals(code, fault) {
@@ -59,25 +71,31 @@ function take(type, data) {
 function takeLink(why) {
   link = why;
   if (why === null && Object.keys(sentences).length === 0)
-    loadRefusals().then((loaded) => {
-      sentences = loaded;
-      draw(true);
-    }, () => {});
+    loadRefusals().then(
+      (loaded) => {
+        sentences = loaded;
+        draw(true);
+      },
+      () => {},
+    );
   draw();
 }
 
 // ---- pictures ----
 
 const timeline = createTimeline(find("timeline"), history, () => draw(true));
-const drawChain = createChain(find("chain-picture"),
-  (block) => showBlock(shown, block, refusals));
+const drawChain = createChain(find("chain-picture"), (block) =>
+  showBlock(shown, block, refusals),
+);
 const search = createSearch(find("search"), showPorts);
-const map = createMap(find("map"), {onPick: showPort, onLook(box) {
-  if (!isLarge(live))
-    return;
-  search.clear();
-  showPorts(box ? {box} : {});
-}});
+const map = createMap(find("map"), {
+  onPick: showPort,
+  onLook(box) {
+    if (!isLarge(live)) return;
+    search.clear();
+    showPorts(box ? {box} : {});
+  },
+});
 const explainPads = () =>
   explainTimetable(find("pads"), find("states"), find("pads-note"));
 
@@ -91,8 +109,7 @@ function showPorts(wanted) {
 // Move the map to the ports that the viewer has found by name.
 function takeView({ports: {search: answered, ports}}) {
   if (answered === sought && !sought.box) {
-    if (ports.length > 0)
-      map.show(sought.prefix ? ports : []);
+    if (ports.length > 0) map.show(sought.prefix ? ports : []);
     sought = null;
   }
   draw(true);
@@ -104,17 +121,23 @@ function engineText({engine, next_engine: next, next_engine_from: from}) {
 
 function drawFigures(state) {
   const up = [...state.nodes.values()].filter((node) => node.up);
-  const times = up.map((node) => node.numbers.final_us)
-    .filter((us) => us > 0).sort((a, b) => a - b);
-  find("waiting").textContent =
-    number(Math.max(0, ...up.map((node) => node.mempool)));
+  const times = up
+    .map((node) => node.numbers.final_us)
+    .filter((us) => us > 0)
+    .sort((a, b) => a - b);
+  find("waiting").textContent = number(
+    Math.max(0, ...up.map((node) => node.mempool)),
+  );
   const open = Math.max(0, state.top - state.verified);
   find("open").textContent = number(open);
-  find("open-name").textContent = say(open === 1 ? "open_block"
-    : "open_blocks");
+  find("open-name").textContent = say(
+    open === 1 ? "open_block" : "open_blocks",
+  );
   find("rate").textContent = number(recentRate(state));
-  find("speed").textContent = times.length === 0 ? "–"
-    : duration(times[Math.floor(times.length / 2)] / 1000);
+  find("speed").textContent =
+    times.length === 0
+      ? "–"
+      : duration(times[Math.floor(times.length / 2)] / 1000);
 }
 
 // Draw what changes a few times a second at most.
@@ -123,27 +146,34 @@ function drawSlowly(state, time) {
   drawNetwork(find("links"), state, allowed);
   drawScores(find("scores"), state, allowed);
   drawNews(find("news"), state, (at) => timeline.show(at));
-  drawTraffic(find("traffic"), state, refusals,
-    (op) => showOperation(op, refusals));
+  drawTraffic(find("traffic"), state, refusals, (op) =>
+    showOperation(op, refusals),
+  );
   find("sample").hidden = !isBusy(state);
   document.querySelector("main").classList.toggle("large", isLarge(state));
   search.draw(state);
-  drawTimetable(find("pads"), state, time,
-    {showReservation, showForbidden, showPort});
+  drawTimetable(find("pads"), state, time, {
+    showReservation,
+    showForbidden,
+    showPort,
+  });
   explainPads();
   drawProposals(find("proposals"), state, time);
   map.draw(state, time);
-  describeChain(find("chain-picture"), find("chain-text").querySelector("ol"),
-    state, (block) => showBlock(state, block, refusals));
+  describeChain(
+    find("chain-picture"),
+    find("chain-text").querySelector("ol"),
+    state,
+    (block) => showBlock(state, block, refusals),
+  );
   timeline.draw(live.news);
 }
 
 function drawNow() {
   const past = timeline.now();
-  const state = shown = past === null ? live : history.at(past);
+  const state = (shown = past === null ? live : history.at(past));
   const {mood, text} = summary(state, past === null ? link : null);
-  find("state").textContent = past === null ? text
-    : say("past", text);
+  find("state").textContent = past === null ? text : say("past", text);
   document.title = mood === "good" ? "Perch" : `${text} – Perch`;
   find("state").dataset.mood = past === null ? mood : "past";
   find("alarm").hidden = !state.network?.alarms;
@@ -165,8 +195,7 @@ function drawNow() {
 // Draw in the next frame. Any number of events until then cost one drawing.
 // everything: do not wait with the slow part.
 function draw(everything = false) {
-  if (everything)
-    slowAt = 0;
+  if (everything) slowAt = 0;
   frame ||= requestAnimationFrame(() => {
     frame = 0;
     drawNow();
@@ -179,8 +208,8 @@ function translate() {
   document.documentElement.lang = settings.language;
   for (const element of document.querySelectorAll("[data-say]"))
     element.textContent = say(element.dataset.say);
-  find("language").textContent = settings.language === "ja"
-    ? "English" : "日本語";
+  find("language").textContent =
+    settings.language === "ja" ? "English" : "日本語";
   find("language").lang = settings.language === "ja" ? "en" : "ja";
   find("utc").setAttribute("aria-pressed", settings.utc);
   draw(true);
@@ -216,6 +245,5 @@ const takePolicy = followPolicy((type, data) => {
 const look = follow((type, data) => {
   take(type, data);
   takePolicy(type, data);
-  if (type === "view")
-    takeView(data);
+  if (type === "view") takeView(data);
 }, takeLink);

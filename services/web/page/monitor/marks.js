@@ -8,9 +8,11 @@ let marks = new Map();
 function letter(name, taken) {
   const words = name.split(/[^\p{L}\p{N}]+/u).filter(Boolean);
   const good = words.filter((word) => !FILLERS.has(word.toLowerCase()));
-  const wanted = [...good.map(
-    (word) => /^\d\d?$/.test(word) ? word : word[0]), ...good.join(""),
-    ..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"].map((c) => c.toUpperCase());
+  const wanted = [
+    ...good.map((word) => (/^\d\d?$/.test(word) ? word : word[0])),
+    ...good.join(""),
+    ..."ABCDEFGHIJKLMNOPQRSTUVWXYZ",
+  ].map((c) => c.toUpperCase());
   return wanted.find((c) => !taken.has(c)) ?? "?";
 }
 
@@ -18,12 +20,17 @@ export function setMarks(names) {
   if (names.every((name) => marks.has(name)) && names.length === marks.size)
     return;
   const taken = new Set();
-  marks = new Map(names.map((name, i) => {
-    const mark = {name, letter: letter(name, taken),
-      colour: "n" + i % COLOURS};
-    taken.add(mark.letter);
-    return [name, mark];
-  }));
+  marks = new Map(
+    names.map((name, i) => {
+      const mark = {
+        name,
+        letter: letter(name, taken),
+        colour: "n" + (i % COLOURS),
+      };
+      taken.add(mark.letter);
+      return [name, mark];
+    }),
+  );
 }
 
 const NOBODY = {name: null, letter: "?", colour: "nobody"};

@@ -8,32 +8,45 @@ import {markOf} from "./marks.js";
 import {trouble} from "../common/model.js";
 import {clock, metric, number, say} from "../common/words.js";
 
-export const WIDTH = 320, HEIGHT = 250;
-const ACROSS = 118, DOWN = 94; // half the size of the ring of nodes
+export const WIDTH = 320,
+  HEIGHT = 250;
+const ACROSS = 118,
+  DOWN = 94; // half the size of the ring of nodes
 
 // Return the radius of a node's mark. Up to 16 must find room on the ring.
-const radius = (count) => Math.min(23,
-  0.84 * DOWN * Math.sin(Math.PI / Math.max(count, 2)));
+const radius = (count) =>
+  Math.min(23, 0.84 * DOWN * Math.sin(Math.PI / Math.max(count, 2)));
 
 // ---- the picture ----
 
 // Return all links: {a, b, cut}. A link works if one of its ends reports it.
 export function links(state) {
   const nodes = [...state.nodes.values()];
-  return nodes.flatMap((a, i) => nodes.slice(i + 1).map((b) => ({
-    a: a.node, b: b.node, off: !a.up || !b.up,
-    cut: !a.links.includes(b.node) && !b.links.includes(a.node),
-  })));
+  return nodes.flatMap((a, i) =>
+    nodes.slice(i + 1).map((b) => ({
+      a: a.node,
+      b: b.node,
+      off: !a.up || !b.up,
+      cut: !a.links.includes(b.node) && !b.links.includes(a.node),
+    })),
+  );
 }
 
 // Return the centre of each node, by name.
 export function places(state) {
   const nodes = [...state.nodes.keys()];
-  return new Map(nodes.map((name, i) => {
-    const turn = 2 * Math.PI * i / nodes.length - Math.PI / 2;
-    return [name, {x: WIDTH / 2 + ACROSS * Math.cos(turn),
-      y: HEIGHT / 2 + 8 + DOWN * Math.sin(turn)}];
-  }));
+  return new Map(
+    nodes.map((name, i) => {
+      const turn = (2 * Math.PI * i) / nodes.length - Math.PI / 2;
+      return [
+        name,
+        {
+          x: WIDTH / 2 + ACROSS * Math.cos(turn),
+          y: HEIGHT / 2 + 8 + DOWN * Math.sin(turn),
+        },
+      ];
+    }),
+  );
 }
 
 const linkAction = (link) =>
@@ -43,23 +56,37 @@ const toggleLife = (commands, node) =>
 
 // at: a result of places().
 export function linkShape(link, at, commands) {
-  const {x: x1, y: y1} = at.get(link.a), {x: x2, y: y2} = at.get(link.b);
+  const {x: x1, y: y1} = at.get(link.a),
+    {x: x2, y: y2} = at.get(link.b);
   const change = () => commands[link.cut ? "join" : "cut"](link.a, link.b);
-  const button = commands && !link.off && {role: "button", tabindex: 0,
-    "aria-label": linkAction(link), onclick: change,
-    onkeydown(event) {
-      if ([" ", "Enter"].includes(event.key)) {
-        event.preventDefault();
-        change();
-      }
-    }};
+  const button = commands &&
+    !link.off && {
+      role: "button",
+      tabindex: 0,
+      "aria-label": linkAction(link),
+      onclick: change,
+      onkeydown(event) {
+        if ([" ", "Enter"].includes(event.key)) {
+          event.preventDefault();
+          change();
+        }
+      },
+    };
 
-  return el("g", {key: link.a + " " + link.b, ...button,
-    class: link.off ? "off" : link.cut ? "cut" : "whole"},
-  ["reach", "line"].map((name) => el("line", {class: name, x1, y1, x2, y2})),
-  el("path", {d: "M-5,-5L5,5M5,-5L-5,5",
-    transform: `translate(${(x1 + x2) / 2},${(y1 + y2) / 2})`}),
-  el("title", {}, button && linkAction(link)));
+  return el(
+    "g",
+    {
+      key: link.a + " " + link.b,
+      ...button,
+      class: link.off ? "off" : link.cut ? "cut" : "whole",
+    },
+    ["reach", "line"].map((name) => el("line", {class: name, x1, y1, x2, y2})),
+    el("path", {
+      d: "M-5,-5L5,5M5,-5L-5,5",
+      transform: `translate(${(x1 + x2) / 2},${(y1 + y2) / 2})`,
+    }),
+    el("title", {}, button && linkAction(link)),
+  );
 }
 
 const leads = (node) => node.up && node.role === "leader";
@@ -72,41 +99,66 @@ const lifeAction = (node) =>
 
 function nodeShape(state, node, {x, y}, commands, badge) {
   const size = radius(state.nodes.size);
-  return el("g", {key: node.node, transform: `translate(${x},${y})`,
-    class: classes(tokenClass(node), roleClass(state, node)),
-    onclick: commands && (() => toggleLife(commands, node))},
-  el("circle", {class: "crown", r: 1.25 * size}),
-  el("circle", {class: "face", r: size}),
-  el("text", {y: 0.35 * size, style: {"font-size": 0.95 * size + "px"}},
-    markOf(node.node).letter),
-  el("title", {}, commands ? lifeAction(node) : node.node),
-  badge);
+  return el(
+    "g",
+    {
+      key: node.node,
+      transform: `translate(${x},${y})`,
+      class: classes(tokenClass(node), roleClass(state, node)),
+      onclick: commands && (() => toggleLife(commands, node)),
+    },
+    el("circle", {class: "crown", r: 1.25 * size}),
+    el("circle", {class: "face", r: size}),
+    el(
+      "text",
+      {y: 0.35 * size, style: {"font-size": 0.95 * size + "px"}},
+      markOf(node.node).letter,
+    ),
+    el("title", {}, commands ? lifeAction(node) : node.node),
+    badge,
+  );
 }
 
 // The caller may add shapes `below` and `above` the nodes, and a badge(node) to
 // each one.
 export function drawNetwork(svg, state, commands, {below, above, badge} = {}) {
-  const at = places(state), all = links(state);
+  const at = places(state),
+    all = links(state);
   const cut = all.filter((link) => link.cut && !link.off).length;
   svg.classList.toggle("demo", Boolean(commands));
-  set(svg, {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: commands ? "group" : "img",
-    "aria-label": say("links_picture", cut)});
+  set(svg, {
+    viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
+    role: commands ? "group" : "img",
+    "aria-label": say("links_picture", cut),
+  });
 
-  fill(svg,
-    el("g", {class: "links"}, all.map((link) => linkShape(link, at, commands))),
+  fill(
+    svg,
+    el(
+      "g",
+      {class: "links"},
+      all.map((link) => linkShape(link, at, commands)),
+    ),
     below,
     // The list has the same buttons for nodes.
-    el("g", {class: "nodes", "aria-hidden": true},
+    el(
+      "g",
+      {class: "nodes", "aria-hidden": true},
       [...state.nodes.values()].map((node) =>
-        nodeShape(state, node, at.get(node.node), commands, badge?.(node)))),
-    above);
+        nodeShape(state, node, at.get(node.node), commands, badge?.(node)),
+      ),
+    ),
+    above,
+  );
 }
 
 // Cut the network in two. The smaller part has the leader, so that the others
 // must elect a new one.
 export function split(state, commands) {
-  const names = [...state.nodes.values()].filter((node) => node.up)
-    .sort((a, b) => leads(b) - leads(a)).map((node) => node.node);
+  const names = [...state.nodes.values()]
+    .filter((node) => node.up)
+    .sort((a, b) => leads(b) - leads(a))
+    .map((node) => node.node);
   commands.isolate(names.slice(0, Math.floor(names.length / 2)));
 }
 
@@ -117,25 +169,47 @@ function condition(state, node) {
   const bad = trouble(state, node);
   if (bad === "behind")
     return say("behind", number(state.verified - node.final));
-  if (bad === "down")
-    return say("down_since", clock(node.since));
+  if (bad === "down") return say("down_since", clock(node.since));
   const rate = node.numbers.hash_rate;
-  return say(bad ?? node.role ?? "unknown") +
-    (rate && !bad ? ` ${metric(rate)}H/s` : "");
+  return (
+    say(bad ?? node.role ?? "unknown") +
+    (rate && !bad ? ` ${metric(rate)}H/s` : "")
+  );
 }
 
 const markShape = (node) =>
-  el("svg", {class: "mark", viewBox: "-11 -11 22 22", "aria-hidden": true},
-    el("g", {class: tokenClass(node)},
-      el("circle", {r: 10}), el("text", {y: 4.5}, markOf(node.node).letter)));
+  el(
+    "svg",
+    {class: "mark", viewBox: "-11 -11 22 22", "aria-hidden": true},
+    el(
+      "g",
+      {class: tokenClass(node)},
+      el("circle", {r: 10}),
+      el("text", {y: 4.5}, markOf(node.node).letter),
+    ),
+  );
 
 const buttonShapes = (node, commands) => [
-  el("button", {class: "life", "aria-label": lifeAction(node),
-    onclick: () => toggleLife(commands, node)},
-  say(node.up ? "kill" : "restart")),
-  el("button", {class: "isolate", "aria-label": say("isolate_node", node.node),
-    disabled: !node.up || node.links.length === 0,
-    onclick: () => commands.isolate([node.node])}, say("isolate"))];
+  el(
+    "button",
+    {
+      class: "life",
+      "aria-label": lifeAction(node),
+      onclick: () => toggleLife(commands, node),
+    },
+    say(node.up ? "kill" : "restart"),
+  ),
+  el(
+    "button",
+    {
+      class: "isolate",
+      "aria-label": say("isolate_node", node.node),
+      disabled: !node.up || node.links.length === 0,
+      onclick: () => commands.isolate([node.node]),
+    },
+    say("isolate"),
+  ),
+];
 
 // more(node) may return {look, button, reason}: one more class and button for
 // the node's row, and another text below it.
@@ -143,19 +217,45 @@ export function drawScores(list, state, commands, more = () => ({})) {
   const nodes = [...state.nodes.values()];
   const best = Math.max(1, ...nodes.map((node) => node.score));
 
-  fill(list, nodes.map((node) => {
-    const {look, button, reason = !node.up && node.why} = more(node);
-    return el("li", {key: node.node,
-      class: classes(markOf(node.node).colour, roleClass(state, node), look)},
-    markShape(node),
-    el("b", {}, node.node),
-    el("span", {class: "condition"}, condition(state, node)),
-    el("span", {class: "score", role: "img",
-      "aria-label": say("blocks_made", number(node.score))}, number(node.score)),
-    el("span", {class: "race"},
-      el("i", {style: {width: 100 * node.score / best + "%"}})),
-    el("span", {class: "buttons", hidden: !commands},
-      buttonShapes(node, commands), button),
-    el("span", {class: "reason"}, reason));
-  }));
+  fill(
+    list,
+    nodes.map((node) => {
+      const {look, button, reason = !node.up && node.why} = more(node);
+      return el(
+        "li",
+        {
+          key: node.node,
+          class: classes(
+            markOf(node.node).colour,
+            roleClass(state, node),
+            look,
+          ),
+        },
+        markShape(node),
+        el("b", {}, node.node),
+        el("span", {class: "condition"}, condition(state, node)),
+        el(
+          "span",
+          {
+            class: "score",
+            role: "img",
+            "aria-label": say("blocks_made", number(node.score)),
+          },
+          number(node.score),
+        ),
+        el(
+          "span",
+          {class: "race"},
+          el("i", {style: {width: (100 * node.score) / best + "%"}}),
+        ),
+        el(
+          "span",
+          {class: "buttons", hidden: !commands},
+          buttonShapes(node, commands),
+          button,
+        ),
+        el("span", {class: "reason"}, reason),
+      );
+    }),
+  );
 }

@@ -18,22 +18,38 @@ async function getForbidden(which) {
   const query = {from, to: from + BEFORE_MS + AHEAD_MS, ...which};
   const rules = [];
   for (let next = ""; next !== null;) {
-    const part = await get("forbidden", {...query, ...next && {after: next}});
+    const part = await get("forbidden", {...query, ...(next && {after: next})});
     rules.push(...part.rules);
     ({next} = part);
   }
   return rules;
 }
 
-const changesTimes = (op) => op.code === "granted" &&
-  ["set_port_rule", "set_hours", "set_holidays", "set_local_time",
-    "set_location"].includes(op.kind);
+const changesTimes = (op) =>
+  op.code === "granted" &&
+  [
+    "set_port_rule",
+    "set_hours",
+    "set_holidays",
+    "set_local_time",
+    "set_location",
+  ].includes(op.kind);
 
 // Any operation of the authority may end a proposal. These frequent ones are
 // never the authority's.
-const OF_OTHERS = ["reserve", "reservation", "amend", "extend", "confirm",
-  "request_clearance", "clear", "departed", "landed", "vacated",
-  "report_weather"];
+const OF_OTHERS = [
+  "reserve",
+  "reservation",
+  "amend",
+  "extend",
+  "confirm",
+  "request_clearance",
+  "clear",
+  "departed",
+  "landed",
+  "vacated",
+  "report_weather",
+];
 const mayEndProposal = (op) => !OF_OTHERS.includes(op.kind);
 
 // onEvent(type, data): a `forbidden` or `proposals` event for model.js. Return
@@ -56,7 +72,8 @@ export function followPolicy(onEvent) {
     const answer = await get("proposals");
     isAsking = false;
     proposals = {needed: answer.needed, proposals: answer.proposals};
-    if (JSON.stringify(proposals) !== had) // history.js keeps each event
+    if (JSON.stringify(proposals) !== had)
+      // history.js keeps each event
       onEvent("proposals", proposals);
   }
 
@@ -64,11 +81,15 @@ export function followPolicy(onEvent) {
     const isAll = Date.now() >= renewAt || ports.size > PORTS_MAX;
     const changed = isAll ? [null] : [...ports];
     ports.clear();
-    if (isAll)
-      renewAt = Date.now() + RENEW_MS;
+    if (isAll) renewAt = Date.now() + RENEW_MS;
     for (const port of changed) {
-      onEvent("forbidden", {port, rules: shown.length === 0 ? []
-        : await getForbidden(port ? {port} : named(shown))});
+      onEvent("forbidden", {
+        port,
+        rules:
+          shown.length === 0
+            ? []
+            : await getForbidden(port ? {port} : named(shown)),
+      });
     }
   }
 
@@ -76,15 +97,13 @@ export function followPolicy(onEvent) {
     hasNewProposals || ports.size > 0 || Date.now() >= renewAt;
 
   async function load() {
-    if (isLoading)
-      return;
+    if (isLoading) return;
     isLoading = true;
     while (isDue()) {
       let pause = ports.size > PORTS_MAX ? CROWD_PAUSE_MS : PAUSE_MS;
       try {
         await loadForbidden();
-        if (hasNewProposals)
-          await loadProposals();
+        if (hasNewProposals) await loadProposals();
       } catch {
         renewAt = 0; // stream.js says that the server does not answer
         hasNewProposals = true;
@@ -96,12 +115,15 @@ export function followPolicy(onEvent) {
   }
 
   function takeTransaction(tx) {
-    tx.ops.filter(changesTimes)
+    tx.ops
+      .filter(changesTimes)
       .filter((op) => shown.some((port) => port.name === op.port))
       .forEach((op) => ports.add(op.port));
     // An answer that is on its way can have a proposal that this one ends.
-    hasNewProposals ||= tx.code === "approvals" ||
-      (isAsking || proposals.proposals.length > 0) && tx.ops.some(mayEndProposal);
+    hasNewProposals ||=
+      tx.code === "approvals" ||
+      ((isAsking || proposals.proposals.length > 0) &&
+        tx.ops.some(mayEndProposal));
   }
 
   return (type, data) => {

@@ -4,10 +4,10 @@ import {el, fill} from "../common/dom.js";
 import {date, number, say} from "../common/words.js";
 
 function lines({ops, op_count: count}) {
-  if (count === 0)
-    return [say("ops_unknown")];
+  if (count === 0) return [say("ops_unknown")];
   return count > ops.length
-    ? [...ops, say("more_ops", number(count - ops.length))] : ops;
+    ? [...ops, say("more_ops", number(count - ops.length))]
+    : ops;
 }
 
 export function drawProposals(section, state, now) {
@@ -17,12 +17,31 @@ export function drawProposals(section, state, now) {
 
   const names = (approvers) =>
     approvers.map(({name, key}) => `${name} (${key.slice(0, 8)})`).join(", ");
-  fill(section.querySelector("ul"), waiting.map((proposal) => {
-    const {hash, approvers, until} = proposal;
-    return el("li", {key: hash},
-      el("div", {}, lines(proposal).map((line) => el("code", {}, line))),
-      el("p", {},
-        say("agreed", approvers.length, needed, names(approvers), date(until))),
-      el("small", {}, say("to_withdraw", hash)));
-  }));
+  fill(
+    section.querySelector("ul"),
+    waiting.map((proposal) => {
+      const {hash, approvers, until} = proposal;
+      return el(
+        "li",
+        {key: hash},
+        el(
+          "div",
+          {},
+          lines(proposal).map((line) => el("code", {}, line)),
+        ),
+        el(
+          "p",
+          {},
+          say(
+            "agreed",
+            approvers.length,
+            needed,
+            names(approvers),
+            date(until),
+          ),
+        ),
+        el("small", {}, say("to_withdraw", hash)),
+      );
+    }),
+  );
 }

@@ -5,8 +5,19 @@ import {el, fill} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {pairs} from "../common/lists.js";
 import {ancestors} from "../common/model.js";
-import {clock, dateAt, dayAt, kindText, money, number, ownerWords, ruleText,
-  say, span, stateText} from "../common/words.js";
+import {
+  clock,
+  dateAt,
+  dayAt,
+  kindText,
+  money,
+  number,
+  ownerWords,
+  ruleText,
+  say,
+  span,
+  stateText,
+} from "../common/words.js";
 
 const CONFLICTS_MAX = 3; // the ledger names the first ones only
 
@@ -14,111 +25,196 @@ const CONFLICTS_MAX = 3; // the ledger names the first ones only
 export function open(title, ...content) {
   const dialog = document.querySelector("#sheet");
   dialog.replaceChildren(); // a late answer for the last sheet must not show
-  fill(dialog, el("h2", {id: "sheet-title"}, title), content,
-    el("form", {method: "dialog"}, el("button", {}, say("close"))));
-  dialog.onclick = (event) => { // a result of false would cancel the click
-    if (event.target === dialog)
-      dialog.close();
+  fill(
+    dialog,
+    el("h2", {id: "sheet-title"}, title),
+    content,
+    el("form", {method: "dialog"}, el("button", {}, say("close"))),
+  );
+  dialog.onclick = (event) => {
+    // a result of false would cancel the click
+    if (event.target === dialog) dialog.close();
   };
 
-  if (!dialog.open)
-    dialog.showModal();
-  else // the button that had the focus is gone
+  if (!dialog.open) dialog.showModal();
+  else
+    // the button that had the focus is gone
     dialog.querySelector("button").focus();
   return dialog;
 }
 
-export const facts = (rows) => el("dl", {}, rows.filter(([, value]) => value)
-  .map(([name, value]) => [el("dt", {}, say(name)), el("dd", {}, value)]));
+export const facts = (rows) =>
+  el(
+    "dl",
+    {},
+    rows
+      .filter(([, value]) => value)
+      .map(([name, value]) => [el("dt", {}, say(name)), el("dd", {}, value)]),
+  );
 
 export const note = (text) => el("p", {class: "note"}, text);
 
-const titledList = (title, rows) => rows.length > 0 && [el("h3", {}, say(title)),
-  el("ul", {}, rows.map((row) => el("li", {}, row)))];
+const titledList = (title, rows) =>
+  rows.length > 0 && [
+    el("h3", {}, say(title)),
+    el(
+      "ul",
+      {},
+      rows.map((row) => el("li", {}, row)),
+    ),
+  ];
 
-const portButton = (port) => el("button",
-  {class: "port", onclick: () => showPort(port)}, say("port_title", port));
+const portButton = (port) =>
+  el(
+    "button",
+    {class: "port", onclick: () => showPort(port)},
+    say("port_title", port),
+  );
 
 // Show the expression of an operation, with its wrong part marked. The ledger
 // counts bytes.
 function expression(op, refusals) {
-  if (!op.fault)
-    return el("code", {}, op.expression);
+  if (!op.fault) return el("code", {}, op.expression);
 
   const bytes = new TextEncoder().encode(op.expression);
   const part = (from, to) => new TextDecoder().decode(bytes.slice(from, to));
   return [
-    el("code", {}, el("span", {}, part(0, op.at)),
+    el(
+      "code",
+      {},
+      el("span", {}, part(0, op.at)),
       el("mark", {}, part(op.at, op.at + op.size) || " "),
-      el("span", {}, part(op.at + op.size))),
-    el("p", {}, refusals(op.code, op.fault))];
+      el("span", {}, part(op.at + op.size)),
+    ),
+    el("p", {}, refusals(op.code, op.fault)),
+  ];
 }
 
 const noticeText = ({notice}) =>
   notice ? say("minutes_ahead", number(notice / 60000)) : say("until_start");
 
 // Return the facts of a quote, or of the terms of a reservation.
-const termRows = (title, terms) => !terms ? [] : [[title, money(terms)],
-  ["hourly", terms.hourly && money({...terms, price: terms.hourly})],
-  ["notice", noticeText(terms)]];
+const termRows = (title, terms) =>
+  !terms
+    ? []
+    : [
+        [title, money(terms)],
+        ["hourly", terms.hourly && money({...terms, price: terms.hourly})],
+        ["notice", noticeText(terms)],
+      ];
 
 // The sentence for a refusal explains it; below are the reservations that are
 // in the way, and the next free slots.
 export function showOperation(op, refusals) {
   const granted = op.code === "granted";
-  const title = granted ? kindText(op)
-    : op.rule ? ownerWords(op.rule) : refusals(op.code);
+  const title = granted
+    ? kindText(op)
+    : op.rule
+      ? ownerWords(op.rule)
+      : refusals(op.code);
   const {rule, name, price} = op;
-  const conflicts = (op.conflicts ?? []).map((c) =>
-    `${c.operator ?? say("confidential")}: ${c.pad} ${
-      span(c.start, c.end)} (${say(c.state)})`);
+  const conflicts = (op.conflicts ?? []).map(
+    (c) =>
+      `${c.operator ?? say("confidential")}: ${c.pad} ${span(
+        c.start,
+        c.end,
+      )} (${say(c.state)})`,
+  );
 
-  open(title,
-    op.start > 0 && el("p", {}, say("asked_for", op.operator ?? say("unknown"),
-      op.port, op.pad, span(op.start, op.end))),
-    (rule || name || price !== undefined) && facts([
-      ["port", rule?.port ?? (name && op.port)],
-      [rule?.is_price || op.kind === "set_price" ? "price"
-        : op.kind === "set_hours" ? "hours" : "rule", rule?.name ?? name],
-      ["not_known", rule?.unknown],
-      ["price", price !== undefined && money(op)]]),
+  open(
+    title,
+    op.start > 0 &&
+      el(
+        "p",
+        {},
+        say(
+          "asked_for",
+          op.operator ?? say("unknown"),
+          op.port,
+          op.pad,
+          span(op.start, op.end),
+        ),
+      ),
+    (rule || name || price !== undefined) &&
+      facts([
+        ["port", rule?.port ?? (name && op.port)],
+        [
+          rule?.is_price || op.kind === "set_price"
+            ? "price"
+            : op.kind === "set_hours"
+              ? "hours"
+              : "rule",
+          rule?.name ?? name,
+        ],
+        ["not_known", rule?.unknown],
+        ["price", price !== undefined && money(op)],
+      ]),
     op.quote && facts(termRows("quote", op.quote)),
     op.expression && expression(op, refusals),
-    titledList("in_the_way",
-      conflicts.length < CONFLICTS_MAX ? conflicts : [...conflicts, "…"]),
-    titledList("next_free", (op.free ?? []).map((slot) =>
-      `${slot.pad} ${span(slot.start, slot.end)}`)),
+    titledList(
+      "in_the_way",
+      conflicts.length < CONFLICTS_MAX ? conflicts : [...conflicts, "…"],
+    ),
+    titledList(
+      "next_free",
+      (op.free ?? []).map(
+        (slot) => `${slot.pad} ${span(slot.start, slot.end)}`,
+      ),
+    ),
     rule && portButton(rule.port),
-    note(say("in_block", number(op.height)) + ", " + clock(op.time, true)));
+    note(say("in_block", number(op.height)) + ", " + clock(op.time, true)),
+  );
 }
 
 export function showReservation(r) {
-  open(`${r.port} ${r.pad}, ${span(r.start, r.end)}`,
-    facts([["state", stateText(r)], ["operator", r.operator],
-      ["aircraft", r.aircraft], ["in_doubt", r.disputed && say("disputed")],
-      ...termRows("price", r.terms)]));
+  open(
+    `${r.port} ${r.pad}, ${span(r.start, r.end)}`,
+    facts([
+      ["state", stateText(r)],
+      ["operator", r.operator],
+      ["aircraft", r.aircraft],
+      ["in_doubt", r.disputed && say("disputed")],
+      ...termRows("price", r.terms),
+    ]),
+  );
 }
 
 export function showForbidden({port, pad, rules}, when) {
-  open(`${port} ${pad}, ${when}: ${say("forbidden")}`,
-    titledList("rules", rules.map(ruleText)), note(say("forbidden_note")),
-    portButton(port));
+  open(
+    `${port} ${pad}, ${when}: ${say("forbidden")}`,
+    titledList("rules", rules.map(ruleText)),
+    note(say("forbidden_note")),
+    portButton(port),
+  );
 }
 
 // ---- the policy of a port ----
 
 function clauses(title, policy) {
   const date = (time) => portDate(policy, time);
-  return titledList(title, policy[title].map((d) => [
-    el("p", {}, d.text ? ruleText(d)
-      : d.name + (d.currency && ` (${d.currency})`)),
-    el("code", {}, d.open ?? d.when ?? d.formula),
-    note([
-      d.open && d.when && say("only_if", d.when),
-      d.pad && say("only_pad", d.pad),
-      d.from > Date.now() && say("from", date(d.from)),
-      d.until && say(d.until > Date.now() ? "until" : "ended", date(d.until)),
-      d.by_authority && say("by_authority")].filter(Boolean).join(", "))]));
+  return titledList(
+    title,
+    policy[title].map((d) => [
+      el(
+        "p",
+        {},
+        d.text ? ruleText(d) : d.name + (d.currency && ` (${d.currency})`),
+      ),
+      el("code", {}, d.open ?? d.when ?? d.formula),
+      note(
+        [
+          d.open && d.when && say("only_if", d.when),
+          d.pad && say("only_pad", d.pad),
+          d.from > Date.now() && say("from", date(d.from)),
+          d.until &&
+            say(d.until > Date.now() ? "until" : "ended", date(d.until)),
+          d.by_authority && say("by_authority"),
+        ]
+          .filter(Boolean)
+          .join(", "),
+      ),
+    ]),
+  );
 }
 
 const offsetAt = ({offset, changes}, time) =>
@@ -128,8 +224,11 @@ const offsetAt = ({offset, changes}, time) =>
 function localTime(policy, time = Date.now()) {
   const minutes = offsetAt(policy, time);
   const two = (value) => String(Math.floor(value)).padStart(2, "0");
-  return minutes === 0 ? "UTC" : `UTC${minutes < 0 ? "−" : "+"}${
-    two(Math.abs(minutes) / 60)}:${two(Math.abs(minutes) % 60)}`;
+  return minutes === 0
+    ? "UTC"
+    : `UTC${minutes < 0 ? "−" : "+"}${two(
+        Math.abs(minutes) / 60,
+      )}:${two(Math.abs(minutes) % 60)}`;
 }
 
 // A rule's days are the port's, wherever the browser is.
@@ -138,9 +237,10 @@ const portDate = (policy, time) =>
 
 const weatherText = ({weather, ...policy}) =>
   ["wind", "gust", "rain", "visibility"]
-  .filter((name) => name in weather)
-  .map((name) => say(name, number(weather[name])))
-  .concat(say("measured", portDate(policy, weather.measured))).join(", ");
+    .filter((name) => name in weather)
+    .map((name) => say(name, number(weather[name])))
+    .concat(say("measured", portDate(policy, weather.measured)))
+    .join(", ");
 
 // ---- the coming week ----
 
@@ -151,80 +251,133 @@ const onClock = (policy, time) =>
   new Date(time + 60000 * offsetAt(policy, time)).toISOString();
 
 // Return the open times of a pad that lie in a day.
-const timesOf = (pad, [begin, end]) => pad.open
-  .filter(({from, until}) => from < end && until > begin)
-  .map(({from, until}) => [Math.max(from, begin), Math.min(until, end)]);
+const timesOf = (pad, [begin, end]) =>
+  pad.open
+    .filter(({from, until}) => from < end && until > begin)
+    .map(({from, until}) => [Math.max(from, begin), Math.min(until, end)]);
 
 function padWeek(policy, pad) {
   const minute = (time) => onClock(policy, time).slice(11, 16);
-  const words = (day) => timesOf(pad, day)
-    .map(([from, until]) =>
-      `${minute(from)}–${until === day[1] ? "24:00" : minute(until)}`)
-    .concat(pad.until < day[1] ? "…" : []).join(", ") || say("week_closed");
+  const words = (day) =>
+    timesOf(pad, day)
+      .map(
+        ([from, until]) =>
+          `${minute(from)}–${until === day[1] ? "24:00" : minute(until)}`,
+      )
+      .concat(pad.until < day[1] ? "…" : [])
+      .join(", ") || say("week_closed");
 
-  const bars = (day) => timesOf(pad, day)
-    .map((times) => times.map(percentOf(...day)))
-    .map(([from, until]) =>
-      el("span", {style: {left: from + "%", right: 100 - until + "%"}}));
-  const row = (day) => el("tr", {},
-    el("th", {scope: "row"}, dayAt(day[0], offsetAt(policy, day[0]))),
-    el("td", {}, el("div", {"aria-hidden": true}, bars(day))),
-    el("td", {}, words(day)));
+  const bars = (day) =>
+    timesOf(pad, day)
+      .map((times) => times.map(percentOf(...day)))
+      .map(([from, until]) =>
+        el("span", {style: {left: from + "%", right: 100 - until + "%"}}),
+      );
+  const row = (day) =>
+    el(
+      "tr",
+      {},
+      el("th", {scope: "row"}, dayAt(day[0], offsetAt(policy, day[0]))),
+      el("td", {}, el("div", {"aria-hidden": true}, bars(day))),
+      el("td", {}, words(day)),
+    );
 
-  return el("table", {class: "week"},
-    (pad.pad || policy.week.pads.length > 1) && el("caption", {},
-      pad.pad ? say("week_pad", pad.pad) : say("week_others")),
-    el("tbody", {}, pairs(policy.week.days).map(row)));
+  return el(
+    "table",
+    {class: "week"},
+    (pad.pad || policy.week.pads.length > 1) &&
+      el(
+        "caption",
+        {},
+        pad.pad ? say("week_pad", pad.pad) : say("week_others"),
+      ),
+    el("tbody", {}, pairs(policy.week.days).map(row)),
+  );
 }
 
 const week = (policy) => [
-  policy.week.lacking_year > 0 && el("p", {class: "refused"},
-    say("lacking_year", policy.week.lacking_year)),
+  policy.week.lacking_year > 0 &&
+    el("p", {class: "refused"}, say("lacking_year", policy.week.lacking_year)),
   policy.hours.length + policy.rules.length > 0 && [
     el("h3", {}, say("week")),
     policy.week.pads.map((pad) => padWeek(policy, pad)),
-    note(say("week_note"))]];
+    note(say("week_note")),
+  ],
+];
 
 function nextHolidays(policy) {
   const today = onClock(policy, Date.now()).slice(0, 10);
   return [...new Set([...policy.holidays, ...policy.authority_holidays])]
-    .filter((day) => day >= today).sort().slice(0, HOLIDAYS_SHOWN).join(", ");
+    .filter((day) => day >= today)
+    .sort()
+    .slice(0, HOLIDAYS_SHOWN)
+    .join(", ");
 }
 
 // The sheet has the present policy, also while the time line shows the past.
 export function showPort(port) {
-  const body = open(say("port_title", port), el("div", {"aria-live": "polite"}))
-    .querySelector("div");
+  const body = open(
+    say("port_title", port),
+    el("div", {"aria-live": "polite"}),
+  ).querySelector("div");
   const lists = ["hours", "rules", "prices"];
 
-  get("policies/" + encodeURIComponent(port)).then((policy) => fill(body,
-    lists.every((list) => policy[list].length === 0) &&
-      el("p", {}, say("no_policy")),
-    week(policy),
-    lists.map((list) => clauses(list, policy)),
-    facts([["notice", policy.prices.length && noticeText(policy)],
-      ["local_time", localTime(policy)],
-      ["holidays", nextHolidays(policy)],
-      ["weather", policy.weather && weatherText(policy)]])),
-  (error) => fill(body, el("p", {}, reason(error) || say("no_answer"))));
+  get("policies/" + encodeURIComponent(port)).then(
+    (policy) =>
+      fill(
+        body,
+        lists.every((list) => policy[list].length === 0) &&
+          el("p", {}, say("no_policy")),
+        week(policy),
+        lists.map((list) => clauses(list, policy)),
+        facts([
+          ["notice", policy.prices.length && noticeText(policy)],
+          ["local_time", localTime(policy)],
+          ["holidays", nextHolidays(policy)],
+          ["weather", policy.weather && weatherText(policy)],
+        ]),
+      ),
+    (error) => fill(body, el("p", {}, reason(error) || say("no_answer"))),
+  );
 }
 
 export function showBlock(state, block, refusals) {
   const full = state.details.get(block.height);
   const details = full?.hash.startsWith(block.hash) ? full : null;
   const isProved = ancestors(state, state.verifiedHash).has(block.hash);
-  const rows = (details?.transactions ?? []).flatMap(
-    (tx) => tx.ops.map((op) => [tx.operator, kindText(op), op.port,
-      op.pad, op.name, op.start && span(op.start, op.end),
-      op.code === "granted" ? ""
-        : "– " + (op.rule ? ruleText(op.rule) : refusals(op.code))]
-      .filter(Boolean).join(" ")));
+  const rows = (details?.transactions ?? []).flatMap((tx) =>
+    tx.ops.map((op) =>
+      [
+        tx.operator,
+        kindText(op),
+        op.port,
+        op.pad,
+        op.name,
+        op.start && span(op.start, op.end),
+        op.code === "granted"
+          ? ""
+          : "– " + (op.rule ? ruleText(op.rule) : refusals(op.code)),
+      ]
+        .filter(Boolean)
+        .join(" "),
+    ),
+  );
 
-  open(say("block_title", number(block.height), block.by ?? say("unknown")),
-    facts([["proof", say(isProved ? "proof_yes" : "proof_no")],
+  open(
+    say("block_title", number(block.height), block.by ?? say("unknown")),
+    facts([
+      ["proof", say(isProved ? "proof_yes" : "proof_no")],
       ["time", details && clock(details.time, true)],
-      ["hash", details?.hash ?? block.hash + "…"]]),
+      ["hash", details?.hash ?? block.hash + "…"],
+    ]),
     titledList("traffic", rows),
-    details?.txs > details?.transactions.length && note(say("some_txs",
-      number(details.transactions.length), number(details.txs))));
+    details?.txs > details?.transactions.length &&
+      note(
+        say(
+          "some_txs",
+          number(details.transactions.length),
+          number(details.txs),
+        ),
+      ),
+  );
 }

@@ -13,8 +13,7 @@ export function createTimeline(root, history, onChange) {
   let playing = null; // difference to the clock while the past is played
 
   function now() {
-    if (playing !== null)
-      past = Date.now() - playing;
+    if (playing !== null) past = Date.now() - playing;
     return past;
   }
 
@@ -27,10 +26,8 @@ export function createTimeline(root, history, onChange) {
 
   function step(direction) {
     const next = history.step(now() ?? Date.now(), direction);
-    if (next !== null)
-      show(next);
-    else if (direction > 0)
-      show(null);
+    if (next !== null) show(next);
+    else if (direction > 0) show(null);
   }
 
   function toggle() {
@@ -49,37 +46,54 @@ export function createTimeline(root, history, onChange) {
   find("live").onclick = () => show(null);
   document.addEventListener("keydown", (event) => {
     const {target, key} = event;
-    const isFree = target.closest(
-      "input, button, a, summary, ol, dialog, [role=button]")
-      === null && !event.ctrlKey && !event.altKey && !event.metaKey;
-    const action = {" ": toggle, ArrowLeft: () => step(-1),
-      ArrowRight: () => step(1), l: () => show(null),
-      L: () => show(null)}[key];
-    if (!isFree || !action)
-      return;
+    const isFree =
+      target.closest("input, button, a, summary, ol, dialog, [role=button]") ===
+        null &&
+      !event.ctrlKey &&
+      !event.altKey &&
+      !event.metaKey;
+    const action = {
+      " ": toggle,
+      ArrowLeft: () => step(-1),
+      ArrowRight: () => step(1),
+      l: () => show(null),
+      L: () => show(null),
+    }[key];
+    if (!isFree || !action) return;
     event.preventDefault();
     action();
   });
 
   function drawMarks(news, begin, end) {
     const percent = percentOf(begin, end);
-    fill(find("marks"), news.filter((item) => item.at > begin).map((item) => {
-      const x = percent(item.at) + "%";
-      return el("line",
-        {key: item.key, class: item.kind, x1: x, x2: x, y1: 0, y2: "100%"});
-    }));
+    fill(
+      find("marks"),
+      news
+        .filter((item) => item.at > begin)
+        .map((item) => {
+          const x = percent(item.at) + "%";
+          return el("line", {
+            key: item.key,
+            class: item.kind,
+            x1: x,
+            x2: x,
+            y1: 0,
+            y2: "100%",
+          });
+        }),
+    );
   }
 
   return {
-    now, show,
+    now,
+    show,
     isLive: () => past === null,
     isMoving: () => past === null || playing !== null,
     draw(news) {
       const time = now();
-      if (time !== null && time >= Date.now() - LATE_MS)
-        show(null);
-      const end = Date.now(), begin = Math.min(history.begin() || end,
-        end - 60000);
+      if (time !== null && time >= Date.now() - LATE_MS) show(null);
+      const end = Date.now(),
+        begin = Math.min(history.begin() || end, end - 60000);
       moment.min = begin;
       moment.max = end;
       moment.value = time ?? end;
@@ -90,12 +104,10 @@ export function createTimeline(root, history, onChange) {
       find("clock").textContent = clock(time ?? end, true);
       const stops = time === null || playing !== null;
       find("play").textContent = stops ? "❚❚" : "▶";
-      find("play").setAttribute("aria-label",
-        say(stops ? "pause" : "play"));
+      find("play").setAttribute("aria-label", say(stops ? "pause" : "play"));
       find("back").setAttribute("aria-label", say("back"));
       find("forward").setAttribute("aria-label", say("forward"));
-      find("live").textContent = say(time === null
-        ? "live" : "go_live");
+      find("live").textContent = say(time === null ? "live" : "go_live");
       find("live").disabled = time === null;
       root.title = say("keys");
       drawMarks(news, begin, end);

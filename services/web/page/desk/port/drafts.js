@@ -4,14 +4,33 @@ import {el} from "../../common/dom.js";
 import {say} from "../../common/words.js";
 import {clockOf, length} from "../local.js";
 import {operation} from "../wire.js";
-import {DAYS, EVENTS, HOLIDAY, dateNumber, isDate, readHours, readPrice, readTime,
-  writeHours, writePrice} from "./notation.js";
-import {bind, byteCount, choice, field, hasHidden, oneLine, periodProblem,
-  problem} from "./parts.js";
+import {
+  DAYS,
+  EVENTS,
+  HOLIDAY,
+  dateNumber,
+  isDate,
+  readHours,
+  readPrice,
+  readTime,
+  writeHours,
+  writePrice,
+} from "./notation.js";
+import {
+  bind,
+  byteCount,
+  choice,
+  field,
+  hasHidden,
+  oneLine,
+  periodProblem,
+  problem,
+} from "./parts.js";
 import {dayName, laterStart} from "./sentences.js";
 
 // The limits of schemas/policy.cddl.
-const EXPRESSION_BYTES = 512, DATES_MAX = 64;
+const EXPRESSION_BYTES = 512,
+  DATES_MAX = 64;
 const WORDS_BYTES = {text: 110, text_ja: 150};
 const UNIT_MINUTES = [1, 5, 10, 15, 30, 60];
 
@@ -20,24 +39,37 @@ const keyed = (values) => ({...values, key: ++lastKey});
 
 // ---- beginning a draft ----
 
-export const hoursText = ({open, when}) => when ? `${open} if ${when}` : open;
+export const hoursText = ({open, when}) => (when ? `${open} if ${when}` : open);
 
 // Return the words that `perch-wallet set-hours` gives a refused operator.
 function usualWords(name, hours) {
-  const [start, otherwise] = name === "text"
-    ? ["Open ", "Closed then; `perch-wallet rules PORT` has the hours"]
-    : ["運用時間: ", "運用時間外です。perch-wallet rules PORT をご覧ください"];
-  return byteCount(start + hours) <= WORDS_BYTES[name] ? start + hours : otherwise;
+  const [start, otherwise] =
+    name === "text"
+      ? ["Open ", "Closed then; `perch-wallet rules PORT` has the hours"]
+      : [
+          "運用時間: ",
+          "運用時間外です。perch-wallet rules PORT をご覧ください",
+        ];
+  return byteCount(start + hours) <= WORDS_BYTES[name]
+    ? start + hours
+    : otherwise;
 }
 
 // Return a draft's part for an expression: the simple form if that can say it.
 function expressionPart(kind, expression) {
   const form = (kind === "hours" ? readHours : readPrice)(expression);
-  if (!form)
-    return {mode: "expert", expression};
-  return {mode: "simple", expression, ...kind === "hours"
-    ? {holidays: form.holidays, periods: form.periods.map(keyed)}
-    : {base: String(form.base), rate: String(form.rate), minutes: String(form.minutes)}};
+  if (!form) return {mode: "expert", expression};
+  return {
+    mode: "simple",
+    expression,
+    ...(kind === "hours"
+      ? {holidays: form.holidays, periods: form.periods.map(keyed)}
+      : {
+          base: String(form.base),
+          rate: String(form.rate),
+          minutes: String(form.minutes),
+        }),
+  };
 }
 
 // kind: "hours" or "price". clause: of the port's policy.
@@ -45,25 +77,47 @@ export function draftOf(kind, clause, removes = false) {
   const {name, pad, until, currency} = clause;
   const expression = kind === "hours" ? hoursText(clause) : clause.formula;
   const ownWords = (part) =>
-    clause[part] === usualWords(part, expression) ? "" : clause[part] ?? "";
-  return keyed({kind, removes, isOld: true, name, pad, until, currency,
-    from: laterStart(clause), plannedFrom: laterStart(clause),
+    clause[part] === usualWords(part, expression) ? "" : (clause[part] ?? "");
+  return keyed({
+    kind,
+    removes,
+    isOld: true,
+    name,
+    pad,
+    until,
+    currency,
+    from: laterStart(clause),
+    plannedFrom: laterStart(clause),
     isUnnamed: currency === "",
-    text: ownWords("text"), text_ja: ownWords("text_ja"),
-    ...expressionPart(kind, expression)});
+    text: ownWords("text"),
+    text_ja: ownWords("text_ja"),
+    ...expressionPart(kind, expression),
+  });
 }
 
 export function newDraft(kind, policy) {
   if (kind === "holidays")
-    return keyed({kind, old: policy.holidays, dates: policy.holidays.join(" ")});
+    return keyed({
+      kind,
+      old: policy.holidays,
+      dates: policy.holidays.join(" "),
+    });
 
   // New hours replace the present ones, but prices add up.
   const isFree = (name) => !policy.prices.some((price) => price.name === name);
   const names = ["base", ...policy.prices.map((_, i) => `price-${i + 2}`)];
-  const clause = kind === "hours" ? {name: "hours", open: "Mo-Fr 09:00-17:00"}
-    : {name: names.find(isFree), formula: "0",
-      currency: policy.prices[0]?.currency ?? "JPY"};
-  return {...draftOf(kind, {...clause, pad: "", from: 0, until: 0}), isOld: false};
+  const clause =
+    kind === "hours"
+      ? {name: "hours", open: "Mo-Fr 09:00-17:00"}
+      : {
+          name: names.find(isFree),
+          formula: "0",
+          currency: policy.prices[0]?.currency ?? "JPY",
+        };
+  return {
+    ...draftOf(kind, {...clause, pad: "", from: 0, until: 0}),
+    isOld: false,
+  };
 }
 
 // Replace the expression of a draft.
@@ -77,7 +131,11 @@ function readPeriods(draft) {
   for (const [i, period] of draft.periods.entries()) {
     const [from, until] = [period.from, period.until].map(readTime);
     if (!from || from === "24:00" || !until)
-      return problem(`${period.key} ${until ? "from" : "until"}`, "port_bad_time", i + 1);
+      return problem(
+        `${period.key} ${until ? "from" : "until"}`,
+        "port_bad_time",
+        i + 1,
+      );
     if (!period.days.some((day) => day !== HOLIDAY || draft.holidays === "own"))
       return problem(null, "port_needs_day", i + 1);
     periods.push({days: period.days, from, until});
@@ -89,17 +147,19 @@ function readAmounts(draft) {
   const form = {minutes: Number(draft.minutes)};
   for (const name of ["base", "rate"]) {
     const digits = draft[name].normalize("NFKC").trim();
-    if (!/^\d{0,11}$/.test(digits))
-      return problem(name, "port_bad_amount");
+    if (!/^\d{0,11}$/.test(digits)) return problem(name, "port_bad_amount");
     form[name] = Number(digits);
   }
   return {expression: writePrice(form)};
 }
 
 function readExpression(draft) {
-  const read = draft.mode === "expert" ? {expression: oneLine(draft.expression)}
-    : (draft.kind === "hours" ? readPeriods : readAmounts)(draft);
-  if (read.expression === "") // the ledger would take that for a removal
+  const read =
+    draft.mode === "expert"
+      ? {expression: oneLine(draft.expression)}
+      : (draft.kind === "hours" ? readPeriods : readAmounts)(draft);
+  if (read.expression === "")
+    // the ledger would take that for a removal
     return problem("expression", "port_needs_expression");
   if (byteCount(read.expression ?? "") > EXPRESSION_BYTES)
     return problem("expression", "port_long_expression");
@@ -109,12 +169,15 @@ function readExpression(draft) {
 function readHolidays(port, draft) {
   const dates = [...new Set(draft.dates.normalize("NFKC").match(/[^\s,、]+/g))];
   const wrong = dates.find((date) => !isDate(date));
-  if (wrong)
-    return problem("dates", "port_bad_date", wrong);
+  if (wrong) return problem("dates", "port_bad_date", wrong);
 
   const only = (these, others) =>
-    these.filter((date) => !others.includes(date)).sort().map(dateNumber);
-  const added = only(dates, draft.old), removed = only(draft.old, dates);
+    these
+      .filter((date) => !others.includes(date))
+      .sort()
+      .map(dateNumber);
+  const added = only(dates, draft.old),
+    removed = only(draft.old, dates);
   if (added.length + removed.length === 0)
     return problem(null, "port_same_dates");
   if (Math.max(added.length, removed.length) > DATES_MAX)
@@ -124,9 +187,10 @@ function readHolidays(port, draft) {
 
 function hoursOps(common, draft, hours) {
   const words = {text: oneLine(draft.text), text_ja: oneLine(draft.text_ja)};
-  const long = Object.keys(words).find((name) => byteCount(words[name]) > WORDS_BYTES[name]);
-  if (long)
-    return problem(long, "port_long_words");
+  const long = Object.keys(words).find(
+    (name) => byteCount(words[name]) > WORDS_BYTES[name],
+  );
+  if (long) return problem(long, "port_long_words");
   if (!words.text) {
     words.text = usualWords("text", hours);
     words.text_ja ||= usualWords("text_ja", hours);
@@ -138,27 +202,32 @@ function hoursOps(common, draft, hours) {
 // one may leave it out.
 function priceOps(common, draft, formula) {
   const currency = draft.currency.trim();
-  return /^[\w-]{1,8}$/.test(currency) || draft.isUnnamed && currency === ""
+  return /^[\w-]{1,8}$/.test(currency) || (draft.isUnnamed && currency === "")
     ? {ops: [operation("set_price", {...common, formula, currency})]}
     : problem("currency", "port_bad_currency");
 }
 
 // Return {ops}.
 export function readDraft(port, draft) {
-  if (draft.kind === "holidays")
-    return readHolidays(port, draft);
+  if (draft.kind === "holidays") return readHolidays(port, draft);
 
-  const {kind, pad, from, until} = draft, name = draft.name.trim();
+  const {kind, pad, from, until} = draft,
+    name = draft.name.trim();
   const common = {port, name, pad, from, until};
-  const wrong = /^[\w-]{1,32}$/.test(name) ? periodProblem(draft)
+  const wrong = /^[\w-]{1,32}$/.test(name)
+    ? periodProblem(draft)
     : problem("name", "port_bad_name");
   if (wrong || draft.removes)
     return wrong ?? {ops: [operation("set_" + kind, common)]};
 
-  const hidden = ["text", "text_ja", ...draft.mode === "expert" ? ["expression"] : []]
-    .find((part) => hasHidden(oneLine(draft[part])));
+  const hidden = [
+    "text",
+    "text_ja",
+    ...(draft.mode === "expert" ? ["expression"] : []),
+  ].find((part) => hasHidden(oneLine(draft[part])));
   const read = hidden ? problem(hidden, "port_hidden") : readExpression(draft);
-  return read.problem ? read
+  return read.problem
+    ? read
     : (kind === "hours" ? hoursOps : priceOps)(common, draft, read.expression);
 }
 
@@ -167,48 +236,109 @@ export function readDraft(port, draft) {
 function periodShape(draft, period, i, {redraw, focus, wrong}) {
   const [owner, name] = wrong?.split(" ") ?? [];
   const inputs = bind(period, redraw, owner === String(period.key) && name);
-  const dayShape = (day) => el("label", {class: "check", key: day},
-    el("input", {type: "checkbox", value: day, checked: period.days.includes(day),
-      onchange({target}) {
-        period.days = [...period.days.filter((other) => other !== day),
-          ...target.checked ? [day] : []];
-        redraw();
-      }}), dayName(day));
+  const dayShape = (day) =>
+    el(
+      "label",
+      {class: "check", key: day},
+      el("input", {
+        type: "checkbox",
+        value: day,
+        checked: period.days.includes(day),
+        onchange({target}) {
+          period.days = [
+            ...period.days.filter((other) => other !== day),
+            ...(target.checked ? [day] : []),
+          ];
+          redraw();
+        },
+      }),
+      dayName(day),
+    );
 
-  return el("fieldset", {key: period.key, class: "period stack"},
+  return el(
+    "fieldset",
+    {key: period.key, class: "period stack"},
     el("legend", {}, say("port_period", i + 1)),
-    el("div", {class: "row days"},
-      [...DAYS, ...draft.holidays === "own" ? [HOLIDAY] : []].map(dayShape)),
-    el("div", {class: "row"},
+    el(
+      "div",
+      {class: "row days"},
+      [...DAYS, ...(draft.holidays === "own" ? [HOLIDAY] : [])].map(dayShape),
+    ),
+    el(
+      "div",
+      {class: "row"},
       field("port_opens", inputs.text("from", {list: "port-times", size: 8})),
       field("port_closes", inputs.text("until", {list: "port-times", size: 8})),
-      draft.periods.length > 1 && el("button", {type: "button", class: "drop", onclick() {
-        draft.periods = draft.periods.filter((other) => other !== period);
-        focus("#port-add-period");
-      }}, say("port_drop_period", i + 1))));
+      draft.periods.length > 1 &&
+        el(
+          "button",
+          {
+            type: "button",
+            class: "drop",
+            onclick() {
+              draft.periods = draft.periods.filter((other) => other !== period);
+              focus("#port-add-period");
+            },
+          },
+          say("port_drop_period", i + 1),
+        ),
+    ),
+  );
 }
 
 const hoursFields = (draft, inputs, context) => [
   draft.periods.map((period, i) => periodShape(draft, period, i, context)),
-  el("datalist", {id: "port-times"},
-    EVENTS.map((value) => el("option", {value}, say("port_" + value)))),
+  el(
+    "datalist",
+    {id: "port-times"},
+    EVENTS.map((value) => el("option", {value}, say("port_" + value))),
+  ),
   el("p", {class: "note"}, say("port_times_help")),
-  el("div", {class: "row"},
-    el("button", {type: "button", id: "port-add-period", onclick() {
-      const days = draft.periods.at(-1)?.days ?? DAYS;
-      draft.periods.push(keyed({days, from: "", until: ""}));
-      context.focus(".period:last-of-type input");
-    }}, say("port_add_period")),
-    field("port_on_holidays", inputs.select("holidays", ["same", "closed", "own"]
-      .map((value) => [value, say("port_holidays_" + value)])))),
+  el(
+    "div",
+    {class: "row"},
+    el(
+      "button",
+      {
+        type: "button",
+        id: "port-add-period",
+        onclick() {
+          const days = draft.periods.at(-1)?.days ?? DAYS;
+          draft.periods.push(keyed({days, from: "", until: ""}));
+          context.focus(".period:last-of-type input");
+        },
+      },
+      say("port_add_period"),
+    ),
+    field(
+      "port_on_holidays",
+      inputs.select(
+        "holidays",
+        ["same", "closed", "own"].map((value) => [
+          value,
+          say("port_holidays_" + value),
+        ]),
+      ),
+    ),
+  ),
 ];
 
-const priceFields = (draft, inputs) => el("div", {class: "row"},
-  field("port_base", inputs.text("base", {inputmode: "numeric", size: 8})),
-  field("port_rate", inputs.text("rate", {inputmode: "numeric", size: 8})),
-  field("port_minutes", inputs.select("minutes",
-    [...new Set([...UNIT_MINUTES, Number(draft.minutes)])]
-      .map((minutes) => [String(minutes), length(60000 * minutes)]))));
+const priceFields = (draft, inputs) =>
+  el(
+    "div",
+    {class: "row"},
+    field("port_base", inputs.text("base", {inputmode: "numeric", size: 8})),
+    field("port_rate", inputs.text("rate", {inputmode: "numeric", size: 8})),
+    field(
+      "port_minutes",
+      inputs.select(
+        "minutes",
+        [...new Set([...UNIT_MINUTES, Number(draft.minutes)])].map(
+          (minutes) => [String(minutes), length(60000 * minutes)],
+        ),
+      ),
+    ),
+  );
 
 // Going back to the simple form must not change what the expression says.
 function expressionFields(draft, inputs, context) {
@@ -222,12 +352,30 @@ function expressionFields(draft, inputs, context) {
   };
 
   return [
-    choice("port_mode", [["simple", "port_simple"], ["expert", "port_expert"]],
-      draft.mode, setMode, isStuck && "simple"),
-    el("div", {key: draft.mode, class: "stack"}, draft.mode === "simple"
-      ? (draft.kind === "hours" ? hoursFields : priceFields)(draft, inputs, context)
-      : [field(`port_${draft.kind}_expression`, inputs.area("expression")),
-        el("p", {class: "note"}, say(`port_${draft.kind}_help`))]),
+    choice(
+      "port_mode",
+      [
+        ["simple", "port_simple"],
+        ["expert", "port_expert"],
+      ],
+      draft.mode,
+      setMode,
+      isStuck && "simple",
+    ),
+    el(
+      "div",
+      {key: draft.mode, class: "stack"},
+      draft.mode === "simple"
+        ? (draft.kind === "hours" ? hoursFields : priceFields)(
+            draft,
+            inputs,
+            context,
+          )
+        : [
+            field(`port_${draft.kind}_expression`, inputs.area("expression")),
+            el("p", {class: "note"}, say(`port_${draft.kind}_help`)),
+          ],
+    ),
   ];
 }
 
@@ -236,28 +384,46 @@ export function draftFields(draft, context) {
   const inputs = bind(draft, context.redraw, context.wrong);
   const clock = clockOf(context.port);
   if (draft.kind === "holidays")
-    return [field("port_dates", inputs.area("dates")),
-      el("p", {class: "note"}, say("port_dates_help"))];
+    return [
+      field("port_dates", inputs.area("dates")),
+      el("p", {class: "note"}, say("port_dates_help")),
+    ];
 
-  const period = el("div", {class: "row", key: "period"},
+  const period = el(
+    "div",
+    {class: "row", key: "period"},
     field("port_valid_from", inputs.moment("from", clock)),
-    field("port_valid_until", inputs.moment("until", clock)));
-  if (draft.removes)
-    return period;
+    field("port_valid_until", inputs.moment("until", clock)),
+  );
+  if (draft.removes) return period;
 
   // With another name or pad, the old clause would stay beside the new one.
   const fixed = {disabled: draft.isOld};
   return [
     expressionFields(draft, inputs, context),
-    el("div", {class: "row", key: "which"},
-      draft.kind === "price" && field("port_currency", inputs.text("currency", {size: 8})),
-      field("port_for_pad", inputs.select("pad", [["", say("port_all")],
-        ...context.pads.map((name) => [name, name])], fixed)),
-      field("port_name", inputs.text("name", {size: 12, ...fixed}))),
+    el(
+      "div",
+      {class: "row", key: "which"},
+      draft.kind === "price" &&
+        field("port_currency", inputs.text("currency", {size: 8})),
+      field(
+        "port_for_pad",
+        inputs.select(
+          "pad",
+          [["", say("port_all")], ...context.pads.map((name) => [name, name])],
+          fixed,
+        ),
+      ),
+      field("port_name", inputs.text("name", {size: 12, ...fixed})),
+    ),
     period,
-    draft.kind === "hours" && el("details", {},
-      el("summary", {}, say("port_words")),
-      field("port_words_en", inputs.text("text")),
-      field("port_words_ja", inputs.text("text_ja"))),
+    draft.kind === "hours" &&
+      el(
+        "details",
+        {},
+        el("summary", {}, say("port_words")),
+        field("port_words_en", inputs.text("text")),
+        field("port_words_ja", inputs.text("text_ja")),
+      ),
   ];
 }

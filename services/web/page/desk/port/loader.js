@@ -8,8 +8,10 @@ const RETRY_MS = 3000;
 export function createLoader(redraw, pauseMs) {
   let question = null; // {name, load}
   let answer = {}; // {name, data} or {name, error}
-  let timer = null, loadedAt = 0;
-  let isLoading = false, isOld = false;
+  let timer = null,
+    loadedAt = 0;
+  let isLoading = false,
+    isOld = false;
 
   function plan(ms) {
     clearTimeout(timer);
@@ -18,18 +20,19 @@ export function createLoader(redraw, pauseMs) {
 
   async function run() {
     timer = null;
-    if (isLoading || !question)
-      return;
+    if (isLoading || !question) return;
 
     const {name, load} = question;
     isLoading = true;
     isOld = false;
-    answer = await load().then((data) => ({name, data}), (error) => ({name, error}));
+    answer = await load().then(
+      (data) => ({name, data}),
+      (error) => ({name, error}),
+    );
     isLoading = false;
     loadedAt = Date.now();
 
-    if (question?.name !== name)
-      plan(0);
+    if (question?.name !== name) plan(0);
     else if (isOld || answer.error?.isUnanswered)
       plan(answer.error ? RETRY_MS : pauseMs);
     redraw();
@@ -48,8 +51,7 @@ export function createLoader(redraw, pauseMs) {
     // The answer may have changed.
     renew() {
       isOld = true;
-      if (timer === null)
-        plan(loadedAt + pauseMs - Date.now());
+      if (timer === null) plan(loadedAt + pauseMs - Date.now());
     },
     // Drop the question and its answer.
     stop() {

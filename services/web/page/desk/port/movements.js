@@ -4,41 +4,93 @@ import {isParked, say} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {field, operatorText} from "./parts.js";
 
-const MOODS = {cleared: "good", occupied: "good", held: "warn", overstay: "bad",
-  contingent: "bad"};
+const MOODS = {
+  cleared: "good",
+  occupied: "good",
+  held: "warn",
+  overstay: "bad",
+  contingent: "bad",
+};
 const ENDED = ["released", "no_show", "preempted", "revoked"];
 
 function requestShape({asked, movement, airborne, unreported}, clock) {
-  const word = asked > 0 ? movement === "arrival" || airborne ? "asked_land" : "asked_start"
-    : unreported && "may_start";
-  return word && el("small", {class: "request"}, say("port_" + word, clock.time(asked)));
+  const word =
+    asked > 0
+      ? movement === "arrival" || airborne
+        ? "asked_land"
+        : "asked_start"
+      : unreported && "may_start";
+  return (
+    word &&
+    el("small", {class: "request"}, say("port_" + word, clock.time(asked)))
+  );
 }
 
 function rowShape(one, day, clock) {
   // The heading has the date and the offset. A window that has others names its own.
-  const isPlain = [one.start, one.end].every((at) =>
-    at >= day.from && at <= day.until && clock.offset(at) === clock.offset(day.from));
+  const isPlain = [one.start, one.end].every(
+    (at) =>
+      at >= day.from &&
+      at <= day.until &&
+      clock.offset(at) === clock.offset(day.from),
+  );
   const hasEnded = ENDED.includes(one.state);
 
-  return el("tr", {key: one.reservation, "data-state": one.state, "data-pad": one.pad,
-    class: classes(hasEnded && "ended")},
-  el("td", {}, isPlain ? `${clock.time(one.start)}–${clock.time(one.end)}`
-    : clock.span(one.start, one.end),
-    el("small", {}, say("port_movement_" + one.movement))),
-  el("td", {}, one.pad),
-  el("td", {}, operatorText(one), el("small", {}, one.aircraft)),
-  el("td", {}, el("span", {class: classes("badge", MOODS[one.state])},
-    say("port_state_" + (isParked(one) ? "parked" : one.state))),
-    !hasEnded && requestShape(one, clock),
-    !hasEnded && one.airborne && el("small", {}, say("port_airborne"))));
+  return el(
+    "tr",
+    {
+      key: one.reservation,
+      "data-state": one.state,
+      "data-pad": one.pad,
+      class: classes(hasEnded && "ended"),
+    },
+    el(
+      "td",
+      {},
+      isPlain
+        ? `${clock.time(one.start)}–${clock.time(one.end)}`
+        : clock.span(one.start, one.end),
+      el("small", {}, say("port_movement_" + one.movement)),
+    ),
+    el("td", {}, one.pad),
+    el("td", {}, operatorText(one), el("small", {}, one.aircraft)),
+    el(
+      "td",
+      {},
+      el(
+        "span",
+        {class: classes("badge", MOODS[one.state])},
+        say("port_state_" + (isParked(one) ? "parked" : one.state)),
+      ),
+      !hasEnded && requestShape(one, clock),
+      !hasEnded && one.airborne && el("small", {}, say("port_airborne")),
+    ),
+  );
 }
 
-const tableShape = (day, clock) => day.movements.length === 0
-  ? el("p", {class: "empty"}, say("port_no_movements"))
-  : el("table", {class: "table movements"},
-    el("thead", {}, el("tr", {}, ["port_time", "port_for_pad", "port_operator", "port_state"]
-      .map((word) => el("th", {scope: "col"}, say(word))))),
-    el("tbody", {}, day.movements.map((one) => rowShape(one, day, clock))));
+const tableShape = (day, clock) =>
+  day.movements.length === 0
+    ? el("p", {class: "empty"}, say("port_no_movements"))
+    : el(
+        "table",
+        {class: "table movements"},
+        el(
+          "thead",
+          {},
+          el(
+            "tr",
+            {},
+            ["port_time", "port_for_pad", "port_operator", "port_state"].map(
+              (word) => el("th", {scope: "col"}, say(word)),
+            ),
+          ),
+        ),
+        el(
+          "tbody",
+          {},
+          day.movements.map((one) => rowShape(one, day, clock)),
+        ),
+      );
 
 export function createMovements(port, redraw) {
   let at = null; // a time of the day; null: today, also after midnight
@@ -52,56 +104,134 @@ export function createMovements(port, redraw) {
     redraw();
   }
 
-  const turn = (name, time, sign) => el("button", {type: "button", "data-turn": name,
-    "aria-label": sign && say("port_" + name), onclick: () => select(() => {
-      at = time;
-      edition++;
-    })}, sign ?? say("port_" + name));
+  const turn = (name, time, sign) =>
+    el(
+      "button",
+      {
+        type: "button",
+        "data-turn": name,
+        "aria-label": sign && say("port_" + name),
+        onclick: () =>
+          select(() => {
+            at = time;
+            edition++;
+          }),
+      },
+      sign ?? say("port_" + name),
+    );
 
-  const tools = (day, clock) => el("div", {class: "row tools"},
-    field("port_date", el("input", {type: "date", name: "date", min: "2000-01-01",
-      key: edition, max: "2099-12-31", value: clock.date(at ?? day.from),
-      onchange: ({target}) => target.value && target.validity.valid &&
-        select(() => at = clock.at(target.value, "12:00"))})),
-    el("div", {class: "choice"}, turn("day_before", clock.dayOf(at ?? day.from).from - 1, "←"),
-      turn("today", null), turn("day_after", clock.dayOf(at ?? day.from).until, "→")),
-    field("port_pads", el("select", {name: "shown",
-      oninput: ({target}) => select(() => filter = {...filter, pad: target.value})},
-    el("option", {value: ""}, say("port_all")),
-    day.port.pads.map(({name}) =>
-      el("option", {value: name, selected: name === filter.pad}, name)))),
-    el("label", {class: "check"}, el("input", {type: "checkbox", name: "ended",
-      checked: filter.ended === 1, onchange: ({target}) =>
-        select(() => filter = {...filter, ended: Number(target.checked)})}),
-    say("port_with_ended")));
+  const tools = (day, clock) =>
+    el(
+      "div",
+      {class: "row tools"},
+      field(
+        "port_date",
+        el("input", {
+          type: "date",
+          name: "date",
+          min: "2000-01-01",
+          key: edition,
+          max: "2099-12-31",
+          value: clock.date(at ?? day.from),
+          onchange: ({target}) =>
+            target.value &&
+            target.validity.valid &&
+            select(() => (at = clock.at(target.value, "12:00"))),
+        }),
+      ),
+      el(
+        "div",
+        {class: "choice"},
+        turn("day_before", clock.dayOf(at ?? day.from).from - 1, "←"),
+        turn("today", null),
+        turn("day_after", clock.dayOf(at ?? day.from).until, "→"),
+      ),
+      field(
+        "port_pads",
+        el(
+          "select",
+          {
+            name: "shown",
+            oninput: ({target}) =>
+              select(() => (filter = {...filter, pad: target.value})),
+          },
+          el("option", {value: ""}, say("port_all")),
+          day.port.pads.map(({name}) =>
+            el("option", {value: name, selected: name === filter.pad}, name),
+          ),
+        ),
+      ),
+      el(
+        "label",
+        {class: "check"},
+        el("input", {
+          type: "checkbox",
+          name: "ended",
+          checked: filter.ended === 1,
+          onchange: ({target}) =>
+            select(() => (filter = {...filter, ended: Number(target.checked)})),
+        }),
+        say("port_with_ended"),
+      ),
+    );
 
   function pager(day, isCurrent) {
-    const button = (name, next) => el("button", {type: "button", "data-page": name,
-      "aria-disabled": !next, onclick() {
-        pages = next && isCurrent ? next : pages;
-        redraw();
-      }}, say("port_" + name));
-    return (day.next || pages.length > 0) && el("div", {class: "row pager"},
-      el("p", {class: "note"}, say("port_paged", pages.length + 1)),
-      button("earlier", pages.length > 0 && pages.slice(0, -1)),
-      button("later", day.next && [...pages, day.next]));
+    const button = (name, next) =>
+      el(
+        "button",
+        {
+          type: "button",
+          "data-page": name,
+          "aria-disabled": !next,
+          onclick() {
+            pages = next && isCurrent ? next : pages;
+            redraw();
+          },
+        },
+        say("port_" + name),
+      );
+    return (
+      (day.next || pages.length > 0) &&
+      el(
+        "div",
+        {class: "row pager"},
+        el("p", {class: "note"}, say("port_paged", pages.length + 1)),
+        button("earlier", pages.length > 0 && pages.slice(0, -1)),
+        button("later", day.next && [...pages, day.next]),
+      )
+    );
   }
 
   return {
     // Return the parameters for /api/v1/days.
-    query: () => ({...at !== null && {at}, ...filter.pad && {pad: filter.pad},
-      ended: filter.ended, ...pages.at(-1)}),
+    query: () => ({
+      ...(at !== null && {at}),
+      ...(filter.pad && {pad: filter.pad}),
+      ended: filter.ended,
+      ...pages.at(-1),
+    }),
 
     shape(day, isCurrent) {
       const clock = clockOf(port);
-      return el("section", {key: "movements", id: "port-movements", class: "stack"},
-        el("h3", {}, say("port_movements", clock.day(day.from), clock.zone(day.from))),
+      return el(
+        "section",
+        {key: "movements", id: "port-movements", class: "stack"},
+        el(
+          "h3",
+          {},
+          say("port_movements", clock.day(day.from), clock.zone(day.from)),
+        ),
         tools(day, clock),
-        filter.ended === 1 && day.ended_since > day.from &&
-          el("p", {class: "message warn gap"},
-            say("port_ended_since", clock.moment(day.ended_since))),
+        filter.ended === 1 &&
+          day.ended_since > day.from &&
+          el(
+            "p",
+            {class: "message warn gap"},
+            say("port_ended_since", clock.moment(day.ended_since)),
+          ),
         pager(day, isCurrent),
-        el("div", {"aria-busy": !isCurrent}, tableShape(day, clock)));
+        el("div", {"aria-busy": !isCurrent}, tableShape(day, clock)),
+      );
     },
   };
 }

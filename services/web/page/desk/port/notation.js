@@ -37,10 +37,8 @@ const mayPassMidnight = (span) =>
 export function runsOf(days) {
   const runs = [];
   DAYS.forEach((day, i) => {
-    if (days.includes(day) && days.includes(DAYS[i - 1]))
-      runs.at(-1)[1] = day;
-    else if (days.includes(day))
-      runs.push([day, day]);
+    if (days.includes(day) && days.includes(DAYS[i - 1])) runs.at(-1)[1] = day;
+    else if (days.includes(day)) runs.push([day, day]);
   });
   return runs;
 }
@@ -54,35 +52,53 @@ export const spansOn = (form, day) =>
 export function groupsOf(form) {
   const groups = new Map();
   for (const day of DAYS) {
-    const spans = spansOn(form, day), text = spansText(spans);
+    const spans = spansOn(form, day),
+      text = spansText(spans);
     if (spans.length > 0)
-      groups.set(text, {days: [...groups.get(text)?.days ?? [], day], spans});
+      groups.set(text, {days: [...(groups.get(text)?.days ?? []), day], spans});
   }
   return [...groups.values()];
 }
 
 export function writeHours(form) {
   const groups = groupsOf(form);
-  const week = groups.map(({days, spans}) => runsOf(days)
-    .map(([first, last]) => first === last ? first : `${first}-${last}`)
-    .join(",") + " " + spansText(spans))
+  const week = groups
+    .map(
+      ({days, spans}) =>
+        runsOf(days)
+          .map(([first, last]) => (first === last ? first : `${first}-${last}`))
+          .join(",") +
+        " " +
+        spansText(spans),
+    )
     .join(groups.some(({spans}) => spans.some(mayPassMidnight)) ? ", " : "; ");
   const own = form.holidays === "own" ? spansText(spansOn(form, HOLIDAY)) : "";
-  const holidays = form.holidays === "same" || !own && !week ? ""
-    : `${HOLIDAY} ${own || "off"}`;
+  const holidays =
+    form.holidays === "same" || (!own && !week)
+      ? ""
+      : `${HOLIDAY} ${own || "off"}`;
   return [week, holidays].filter(Boolean).join("; ") || "off";
 }
 
-const DAY = `(?:${DAYS.join("|")})`, RUN = `${DAY}(?:-${DAY})?`;
-const TIME = `(?:\\d\\d:\\d\\d|${EVENTS.join("|")})`, SPAN = `${TIME}-${TIME}`;
-const RULE = new RegExp(`(^|; ?|, )(?:(${RUN}(?:,${RUN})*|${HOLIDAY}) )?` +
-  `(off|${SPAN}(?:,${SPAN})*)`, "gy");
+const DAY = `(?:${DAYS.join("|")})`,
+  RUN = `${DAY}(?:-${DAY})?`;
+const TIME = `(?:\\d\\d:\\d\\d|${EVENTS.join("|")})`,
+  SPAN = `${TIME}-${TIME}`;
+const RULE = new RegExp(
+  `(^|; ?|, )(?:(${RUN}(?:,${RUN})*|${HOLIDAY}) )?` +
+    `(off|${SPAN}(?:,${SPAN})*)`,
+  "gy",
+);
 
 function readDays(list) {
   return list.split(",").flatMap((run) => {
-    const [first, last = first] = run.split("-").map((day) => DAYS.indexOf(day));
-    return Array.from({length: (last - first + 7) % 7 + 1},
-      (_, i) => DAYS[(first + i) % 7]);
+    const [first, last = first] = run
+      .split("-")
+      .map((day) => DAYS.indexOf(day));
+    return Array.from(
+      {length: ((last - first + 7) % 7) + 1},
+      (_, i) => DAYS[(first + i) % 7],
+    );
   });
 }
 
@@ -91,39 +107,56 @@ function readRules(text) {
   const found = [...text.matchAll(RULE)];
   if (found.map(([whole]) => whole).join("") !== text || found[0]?.[1] !== "")
     return null;
-  return found.map(([, joint, days, spans]) => ({joint: joint.trim(), days,
-    spans: spans === "off" ? [] : spans.split(",").map((span) => span.split("-"))
-      .map(([from, until]) => ({from, until}))}));
+  return found.map(([, joint, days, spans]) => ({
+    joint: joint.trim(),
+    days,
+    spans:
+      spans === "off"
+        ? []
+        : spans
+            .split(",")
+            .map((span) => span.split("-"))
+            .map(([from, until]) => ({from, until})),
+  }));
 }
 
 // Return the form that means the same as a text, or null.
 export function readHours(text) {
   const rules = readRules(text.replace(/^24\/7/, "00:00-24:00"));
-  if (!rules?.every(({spans}) =>
-    spans.every(({from, until}) => isTime(from) && isTime(until))))
+  if (
+    !rules?.every(({spans}) =>
+      spans.every(({from, until}) => isTime(from) && isTime(until)),
+    )
+  )
     return null;
 
   const last = rules.at(-1);
-  const holiday = last.days === HOLIDAY && last.joint !== "," ? rules.pop() : null;
+  const holiday =
+    last.days === HOLIDAY && last.joint !== "," ? rules.pop() : null;
   const hasNights = rules.some(({spans}) => spans.some(mayPassMidnight));
   const byDay = new Map(holiday ? [[HOLIDAY, holiday.spans]] : []);
   for (const {joint, days, spans} of rules) {
     const adds = joint === "," && spans.length > 0;
-    if (days === HOLIDAY || joint && (!days || hasNights && !adds))
+    if (days === HOLIDAY || (joint && (!days || (hasNights && !adds))))
       return null;
     for (const day of days ? readDays(days) : DAYS)
-      byDay.set(day, [...adds && byDay.get(day) || [], ...spans]);
+      byDay.set(day, [...((adds && byDay.get(day)) || []), ...spans]);
   }
 
   const periods = new Map();
   for (const day of [...DAYS, HOLIDAY]) {
     for (const span of byDay.get(day) ?? []) {
       const name = spansText([span]);
-      periods.set(name, {...span, days: [...periods.get(name)?.days ?? [], day]});
+      periods.set(name, {
+        ...span,
+        days: [...(periods.get(name)?.days ?? []), day],
+      });
     }
   }
-  return {periods: [...periods.values()],
-    holidays: !holiday ? "same" : holiday.spans.length > 0 ? "own" : "closed"};
+  return {
+    periods: [...periods.values()],
+    holidays: !holiday ? "same" : holiday.spans.length > 0 ? "own" : "closed",
+  };
 }
 
 // ---- prices ----
@@ -132,17 +165,24 @@ export function readHours(text) {
 // `minutes` of the slot that have begun.
 
 export function writePrice({base, rate, minutes}) {
-  const units = minutes === 1 ? "length"
-    : `((length + ${minutes - 1}) / ${minutes})`;
-  return [base !== 0 && base, rate !== 0 && `${rate} * ${units}`]
-    .filter(Boolean).join(" + ") || "0";
+  const units =
+    minutes === 1 ? "length" : `((length + ${minutes - 1}) / ${minutes})`;
+  return (
+    [base !== 0 && base, rate !== 0 && `${rate} * ${units}`]
+      .filter(Boolean)
+      .join(" + ") || "0"
+  );
 }
 
 // Return the form that means the same as a formula, or null.
 export function readPrice(text) {
   const [, base = 0, rate = 0, minutes = 1] =
     /^(?:(\d+)(?: \+ |$))?(?:(\d+) \* .*?(?:\/ (\d+)\))?)?$/.exec(text) ?? [];
-  const form = {base: Number(base), rate: Number(rate), minutes: Number(minutes)};
+  const form = {
+    base: Number(base),
+    rate: Number(rate),
+    minutes: Number(minutes),
+  };
   return form.minutes > 0 && writePrice(form) === text ? form : null;
 }
 

@@ -5,8 +5,20 @@ import {number, say} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {createSigner, isWholeClosure, outcomeText} from "../signing.js";
 import {operation} from "../wire.js";
-import {bind, byteCount, choice, errorText, field, form, hasHidden, message, oneLine,
-  periodProblem, problem, problemShape} from "./parts.js";
+import {
+  bind,
+  byteCount,
+  choice,
+  errorText,
+  field,
+  form,
+  hasHidden,
+  message,
+  oneLine,
+  periodProblem,
+  problem,
+  problemShape,
+} from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
 
@@ -22,42 +34,58 @@ const roundUp = (time, unit) => Math.ceil(time / unit) * unit;
 // does. first: its granted entry. Return the sums of the verified receipts.
 async function finishClosure(first, sendAgain, onProgress) {
   const sum = {ended: 0, diverted: 0, left: 0, isFinished: false};
-  for (let entry = first; entry?.state === "granted"; entry = await sendAgain()) {
+  for (
+    let entry = first;
+    entry?.state === "granted";
+    entry = await sendAgain()
+  ) {
     const {ended, diverted, left} = entry.receipt.ops[0].details;
-    Object.assign(sum, {ended: sum.ended + ended, diverted: sum.diverted + diverted,
-      left, isFinished: isWholeClosure({ended, diverted, left})});
-    if (sum.isFinished || ended + diverted === 0)
-      break;
+    Object.assign(sum, {
+      ended: sum.ended + ended,
+      diverted: sum.diverted + diverted,
+      left,
+      isFinished: isWholeClosure({ended, diverted, left}),
+    });
+    if (sum.isFinished || ended + diverted === 0) break;
     onProgress(sum);
   }
   return sum;
 }
 
 function reasonProblem(reason, isPlanned) {
-  if (!isPlanned && !reason)
-    return problem(null, "port_needs_reason");
-  if (hasHidden(reason))
-    return problem("reason", "port_hidden");
-  return byteCount(reason) > REASON_BYTES ? problem("reason", "port_long_reason") : null;
+  if (!isPlanned && !reason) return problem(null, "port_needs_reason");
+  if (hasHidden(reason)) return problem("reason", "port_hidden");
+  return byteCount(reason) > REASON_BYTES
+    ? problem("reason", "port_long_reason")
+    : null;
 }
 
 // Return {tried, ops, problem}: the operations for the preview, and those to sign.
 // The reason changes no effect, so the preview need not wait for it.
 function readTask(port, task) {
-  const {pad} = task, reason = oneLine(task.reason), isPlanned = task.when === "planned";
+  const {pad} = task,
+    reason = oneLine(task.reason),
+    isPlanned = task.when === "planned";
   if (task.kind === "vacate")
     return {ops: [operation("vacated", {port, pad, time: Date.now()})]};
   if (task.kind === "open") {
-    const ops = [operation("open_pad", {port, pad, planned: Number(isPlanned)})];
+    const ops = [
+      operation("open_pad", {port, pad, planned: Number(isPlanned)}),
+    ];
     return {tried: ops, ops};
   }
 
   const period = {from: isPlanned ? task.from : 0, until: task.until};
-  const close = (why) => [operation("close_pad", {port, pad, ...period, reason: why})];
-  if (isPlanned && period.from === 0)
-    return problem("from", "port_needs_from");
-  return periodProblem(period) ??
-    {tried: close("?"), ...reasonProblem(reason, isPlanned) ?? {ops: close(reason)}};
+  const close = (why) => [
+    operation("close_pad", {port, pad, ...period, reason: why}),
+  ];
+  if (isPlanned && period.from === 0) return problem("from", "port_needs_from");
+  return (
+    periodProblem(period) ?? {
+      tried: close("?"),
+      ...(reasonProblem(reason, isPlanned) ?? {ops: close(reason)}),
+    }
+  );
 }
 
 // view: {desk, port, redraw, focus, renew}
@@ -72,13 +100,20 @@ export function createPads(view) {
   const isBusy = () => isFinishing || signer.isBusy();
 
   function begin(next) {
-    if (isBusy())
-      return;
-    task = {when: "now", from: roundUp(Date.now() + QUARTER, QUARTER), until: 0,
-      reason: "", edition: 0, ...next};
+    if (isBusy()) return;
+    task = {
+      when: "now",
+      from: roundUp(Date.now() + QUARTER, QUARTER),
+      until: 0,
+      reason: "",
+      edition: 0,
+      ...next,
+    };
     report = null;
     preview.stop();
-    view.focus(task.kind === "close" ? "#port-task [name=reason]" : "#port-task h4");
+    view.focus(
+      task.kind === "close" ? "#port-task [name=reason]" : "#port-task h4",
+    );
   }
 
   function end(outcome) {
@@ -87,18 +122,20 @@ export function createPads(view) {
     report = outcome;
     preview.stop();
     view.renew();
-    view.focus(outcome ? "#port-report" : `[data-pad="${pad}"] [data-task=close]`);
+    view.focus(
+      outcome ? "#port-report" : `[data-pad="${pad}"] [data-task=close]`,
+    );
   }
 
   async function sendAgain(ops) {
     const entry = await desk.outbox.send(desk.party.key, ops).catch(() => null);
-    if (entry)
-      desk.pending.settle(entry, true);
+    if (entry) desk.pending.settle(entry, true);
     return entry;
   }
 
   async function onSettled(entry, ops) {
-    const [{name, fields}] = entry.ops, where = () => whereText(fields);
+    const [{name, fields}] = entry.ops,
+      where = () => whereText(fields);
     if (entry.state !== "granted")
       return end({mood: "bad", text: () => outcomeText(entry, desk)});
     if (name === "vacated")
@@ -107,96 +144,189 @@ export function createPads(view) {
       return end({mood: "good", text: () => say("port_opened", where())});
 
     isFinishing = true;
-    const sum = await finishClosure(entry, () => sendAgain(ops), ({left}) => {
-      report = {mood: "warn", text: () => say("port_closing", where(), number(left))};
-      redraw();
-    });
+    const sum = await finishClosure(
+      entry,
+      () => sendAgain(ops),
+      ({left}) => {
+        report = {
+          mood: "warn",
+          text: () => say("port_closing", where(), number(left)),
+        };
+        redraw();
+      },
+    );
     isFinishing = false;
     const counts = () => [sum.ended, sum.diverted, sum.left].map(number);
-    return end(sum.isFinished ? {mood: "good", text: () =>
-      say("port_closed", where(), periodText(fields), ...counts())}
-      : {mood: "bad", text: () => say("port_half_closed", where(), ...counts())});
+    return end(
+      sum.isFinished
+        ? {
+            mood: "good",
+            text: () =>
+              say("port_closed", where(), periodText(fields), ...counts()),
+          }
+        : {
+            mood: "bad",
+            text: () => say("port_half_closed", where(), ...counts()),
+          },
+    );
   }
 
   // ---- the list ----
 
-  const button = (name, next) => el("button", {type: "button",
-    key: name, "data-task": name, "aria-disabled": isBusy(), onclick: () => begin(next)},
-  say("port_task_" + name, next.pad));
+  const button = (name, next) =>
+    el(
+      "button",
+      {
+        type: "button",
+        key: name,
+        "data-task": name,
+        "aria-disabled": isBusy(),
+        onclick: () => begin(next),
+      },
+      say("port_task_" + name, next.pad),
+    );
 
   function closureShape(pad, closure, day) {
     const {by_authority: isOthers, planned, from, until} = closure;
     const when = planned ? "planned" : "now";
-    const isHalf = day.unfinished.some((one) => one.pad === pad &&
-      one.by_authority === isOthers && one.planned === planned);
+    const isHalf = day.unfinished.some(
+      (one) =>
+        one.pad === pad &&
+        one.by_authority === isOthers &&
+        one.planned === planned,
+    );
 
-    return el("div", {key: `${isOthers} ${when}`, class: "row closure"},
-      el("p", {}, say(isOthers ? "port_closure_authority" : "port_closure",
-        periodText({port, from, until})),
-      isHalf && el("b", {class: "half"}, " ", say("port_unfinished"))),
-      !isOthers && isHalf && button("finish", {kind: "close", pad, when, ...planned && {from},
-        until: until < FOR_EVER ? until : 0}),
-      !isOthers && button(from > Date.now() && planned ? "unplan" : "open",
-        {kind: "open", pad, when}));
+    return el(
+      "div",
+      {key: `${isOthers} ${when}`, class: "row closure"},
+      el(
+        "p",
+        {},
+        say(
+          isOthers ? "port_closure_authority" : "port_closure",
+          periodText({port, from, until}),
+        ),
+        isHalf && el("b", {class: "half"}, " ", say("port_unfinished")),
+      ),
+      !isOthers &&
+        isHalf &&
+        button("finish", {
+          kind: "close",
+          pad,
+          when,
+          ...(planned && {from}),
+          until: until < FOR_EVER ? until : 0,
+        }),
+      !isOthers &&
+        button(from > Date.now() && planned ? "unplan" : "open", {
+          kind: "open",
+          pad,
+          when,
+        }),
+    );
   }
 
   // True while no verified block says what became of a transaction about the pad.
-  const isUnsettled = (pad) => desk.outbox.entries(desk.party.hex).some(
-    ({state, ops: [{name, fields}]}) => (state === "sending" || state === "waiting") &&
-      name.endsWith("_pad") && fields.port === port && fields.pad === pad);
+  const isUnsettled = (pad) =>
+    desk.outbox
+      .entries(desk.party.hex)
+      .some(
+        ({state, ops: [{name, fields}]}) =>
+          (state === "sending" || state === "waiting") &&
+          name.endsWith("_pad") &&
+          fields.port === port &&
+          fields.pad === pad,
+      );
 
   // Return [mood, word].
   function padState(pad, closures, day) {
-    if (isUnsettled(pad.name))
-      return ["warn", "port_pad_unsettled"];
+    if (isUnsettled(pad.name)) return ["warn", "port_pad_unsettled"];
     if (day.unfinished.some((one) => one.pad === pad.name))
       return ["bad", "port_pad_half"];
     // An immediate closure has begun, also if this device's clock is slow.
-    if (!pad.open || closures.some(({planned, from}) => !planned || from <= Date.now()))
+    if (
+      !pad.open ||
+      closures.some(({planned, from}) => !planned || from <= Date.now())
+    )
       return ["bad", "closed"];
-    if (pad.blocked)
-      return ["bad", "blocked"];
-    return pad.unusable_until > Date.now() ? ["warn", "unusable"] : ["good", "port_pad_open"];
+    if (pad.blocked) return ["bad", "blocked"];
+    return pad.unusable_until > Date.now()
+      ? ["warn", "unusable"]
+      : ["good", "port_pad_open"];
   }
 
   function padShape(pad, day) {
-    const closures = isUnsettled(pad.name) ? []
+    const closures = isUnsettled(pad.name)
+      ? []
       : pad.closures.filter(({until}) => until > Date.now());
     const [mood, word] = padState(pad, closures, day);
 
-    return el("li", {key: pad.name, "data-pad": pad.name, class: "stack"},
-      el("div", {class: "bar"},
-        el("p", {}, el("b", {}, say("port_pad", pad.name)), " ",
-          el("span", {class: "badge " + mood}, say(word))),
+    return el(
+      "li",
+      {key: pad.name, "data-pad": pad.name, class: "stack"},
+      el(
+        "div",
+        {class: "bar"},
+        el(
+          "p",
+          {},
+          el("b", {}, say("port_pad", pad.name)),
+          " ",
+          el("span", {class: "badge " + mood}, say(word)),
+        ),
         !pad.open && button("open", {kind: "open", pad: pad.name}),
         button("close", {kind: "close", pad: pad.name}),
-        button("vacate", {kind: "vacate", pad: pad.name})),
+        button("vacate", {kind: "vacate", pad: pad.name}),
+      ),
       closures.map((closure) => closureShape(pad.name, closure, day)),
-      task?.pad === pad.name && taskShape());
+      task?.pad === pad.name && taskShape(),
+    );
   }
 
   // ---- the form ----
 
   // hours 0: no end.
-  const lengthButton = (hours) => el("button", {type: "button", "data-hours": hours,
-    onclick() {
-      const start = task.when === "planned" && task.from || roundUp(Date.now(), MINUTE);
-      task.until = hours && start + hours * HOUR;
-      task.edition++;
-      redraw();
-    }}, hours ? say("port_for", length(hours * HOUR)) : say("port_for_ever"));
+  const lengthButton = (hours) =>
+    el(
+      "button",
+      {
+        type: "button",
+        "data-hours": hours,
+        onclick() {
+          const start =
+            (task.when === "planned" && task.from) ||
+            roundUp(Date.now(), MINUTE);
+          task.until = hours && start + hours * HOUR;
+          task.edition++;
+          redraw();
+        },
+      },
+      hours ? say("port_for", length(hours * HOUR)) : say("port_for_ever"),
+    );
 
   function closeFields(wrong) {
-    const inputs = bind(task, redraw, wrong), clock = clockOf(port);
+    const inputs = bind(task, redraw, wrong),
+      clock = clockOf(port);
     return [
       field("port_reason", inputs.text("reason")),
-      el("div", {class: "row", key: "from"},
-        choice("port_when", [["now", "port_when_now"], ["planned", "port_when_planned"]],
-          task.when, (when) => {
+      el(
+        "div",
+        {class: "row", key: "from"},
+        choice(
+          "port_when",
+          [
+            ["now", "port_when_now"],
+            ["planned", "port_when_planned"],
+          ],
+          task.when,
+          (when) => {
             task.when = when;
             redraw();
-          }),
-        task.when === "planned" && field("port_close_from", inputs.moment("from", clock))),
+          },
+        ),
+        task.when === "planned" &&
+          field("port_close_from", inputs.moment("from", clock)),
+      ),
       field("port_close_until", inputs.moment("until", clock, task.edition)),
       el("div", {class: "choice"}, [...USUAL_HOURS, 0].map(lengthButton)),
     ];
@@ -205,41 +335,94 @@ export function createPads(view) {
   // Ice on a pad does not wait for a preview that has failed.
   function dryRunShape(tried, ops) {
     const {data, error, isCurrent} = preview.get(tried, {pad: task.pad});
-    const isClosure = task.kind === "close", isRefused = data && data.code !== "granted";
+    const isClosure = task.kind === "close",
+      isRefused = data && data.code !== "granted";
     return [
-      el("div", {key: "preview", "aria-busy": !isCurrent},
-        error ? message("warn", say("port_no_preview", errorText(error)))
-          : isRefused ? refusalShape(desk, data)
-            : !data ? el("p", {class: "note"}, say("port_previewing"))
-              : isClosure && affectedShape(data, "port_none_in_closure")),
-      ops && !isRefused && signer.shape(ops, {danger: isClosure, isStale: !isCurrent,
-        label: say(isClosure ? "port_do_close" : "port_do_open", task.pad),
-        onSettled: (entry) => onSettled(entry, ops)}),
+      el(
+        "div",
+        {key: "preview", "aria-busy": !isCurrent},
+        error
+          ? message("warn", say("port_no_preview", errorText(error)))
+          : isRefused
+            ? refusalShape(desk, data)
+            : !data
+              ? el("p", {class: "note"}, say("port_previewing"))
+              : isClosure && affectedShape(data, "port_none_in_closure"),
+      ),
+      ops &&
+        !isRefused &&
+        signer.shape(ops, {
+          danger: isClosure,
+          isStale: !isCurrent,
+          label: say(isClosure ? "port_do_close" : "port_do_open", task.pad),
+          onSettled: (entry) => onSettled(entry, ops),
+        }),
     ];
   }
 
   function taskShape() {
     const {tried, ops, problem: found} = readTask(port, task);
-    return el("div", {id: "port-task", key: "task " + task.kind}, form("task",
-      el("div", {class: "bar"},
-        el("h4", {tabindex: -1}, say("port_title_" + task.kind, task.pad)),
-        el("button", {type: "button", class: "dismiss", "aria-disabled": isBusy(),
-          onclick: () => isBusy() || end(null)}, say("port_cancel"))),
-      task.kind === "close" && el("fieldset", {class: "stack", disabled: isBusy()},
-        closeFields(found?.field)),
-      tried && !isFinishing && dryRunShape(tried, ops),
-      task.kind === "vacate" && signer.shape(ops, {label: say("port_do_vacate", task.pad),
-        validMs: VACATED_VALID_MS, onSettled}),
-      problemShape(found)));
+    return el(
+      "div",
+      {id: "port-task", key: "task " + task.kind},
+      form(
+        "task",
+        el(
+          "div",
+          {class: "bar"},
+          el("h4", {tabindex: -1}, say("port_title_" + task.kind, task.pad)),
+          el(
+            "button",
+            {
+              type: "button",
+              class: "dismiss",
+              "aria-disabled": isBusy(),
+              onclick: () => isBusy() || end(null),
+            },
+            say("port_cancel"),
+          ),
+        ),
+        task.kind === "close" &&
+          el(
+            "fieldset",
+            {class: "stack", disabled: isBusy()},
+            closeFields(found?.field),
+          ),
+        tried && !isFinishing && dryRunShape(tried, ops),
+        task.kind === "vacate" &&
+          signer.shape(ops, {
+            label: say("port_do_vacate", task.pad),
+            validMs: VACATED_VALID_MS,
+            onSettled,
+          }),
+        problemShape(found),
+      ),
+    );
   }
 
   return {
     renew: () => isBusy() || preview.renew(),
     stop: preview.stop,
-    shape: (day) => el("section", {key: "pads", id: "port-pads", class: "stack"},
-      el("h3", {}, say("port_pads")),
-      el("p", {id: "port-report", role: "status", tabindex: -1,
-        class: report ? "message " + report.mood : "unseen"}, report?.text()),
-      el("ul", {class: "rows"}, day.port.pads.map((pad) => padShape(pad, day)))),
+    shape: (day) =>
+      el(
+        "section",
+        {key: "pads", id: "port-pads", class: "stack"},
+        el("h3", {}, say("port_pads")),
+        el(
+          "p",
+          {
+            id: "port-report",
+            role: "status",
+            tabindex: -1,
+            class: report ? "message " + report.mood : "unseen",
+          },
+          report?.text(),
+        ),
+        el(
+          "ul",
+          {class: "rows"},
+          day.port.pads.map((pad) => padShape(pad, day)),
+        ),
+      ),
   };
 }

@@ -12,8 +12,9 @@ export const hasHidden = (text) =>
 
 // Return what a form says in place of operations: a sentence, and the name of
 // the field that it is about.
-export const problem = (field, word, ...values) =>
-  ({problem: {field, text: say(word, ...values)}});
+export const problem = (field, word, ...values) => ({
+  problem: {field, text: say(word, ...values)},
+});
 
 export const message = (mood, ...content) =>
   el("div", {class: `message stack ${mood}`}, content);
@@ -27,35 +28,57 @@ export const field = (word, control) =>
 // Return functions that describe inputs for the values of an object. wrong: the
 // name of the field that the element #port-problem is about.
 export function bind(values, redraw, wrong) {
-  const common = (name, read) => ({name,
+  const common = (name, read) => ({
+    name,
     "aria-invalid": name === wrong ? true : null,
     "aria-describedby": name === wrong ? "port-problem" : null,
     oninput({target}) {
       values[name] = read(target);
       redraw();
-    }});
-  const typed = (name) => ({...common(name, (input) => input.value),
-    autocomplete: "off", autocapitalize: "off", spellcheck: "false"});
+    },
+  });
+  const typed = (name) => ({
+    ...common(name, (input) => input.value),
+    autocomplete: "off",
+    autocapitalize: "off",
+    spellcheck: "false",
+  });
 
   return {
-    text: (name, more) => el("input", {...typed(name), value: values[name], ...more}),
+    text: (name, more) =>
+      el("input", {...typed(name), value: values[name], ...more}),
     area: (name) => el("textarea", {...typed(name), rows: 3}, values[name]),
     // options: [value, text] of each.
     select: (name, options, more) =>
-      el("select", {...common(name, (select) => select.value), ...more},
-        options.map(([value, text]) => el("option",
-          {key: value, value, selected: value === values[name]}, text))),
+      el(
+        "select",
+        {...common(name, (select) => select.value), ...more},
+        options.map(([value, text]) =>
+          el(
+            "option",
+            {key: value, value, selected: value === values[name]},
+            text,
+          ),
+        ),
+      ),
     // The value is 0 for an empty field, and NaN for an incomplete one. A browser
     // reports no input while a date is incomplete. A field shows a value that the
     // user has not typed only if it gets a new key.
     moment(name, clock, key) {
       const time = values[name];
       const attributes = common(name, ({value, validity}) =>
-        validity.badInput ? NaN : value ? clock.at(...value.split("T")) : 0);
+        validity.badInput ? NaN : value ? clock.at(...value.split("T")) : 0,
+      );
       const check = (event) => event.target.value || attributes.oninput(event);
-      return el("input", {...attributes, key, onkeyup: check, onblur: check,
-        type: "datetime-local", max: "2099-12-31T23:59",
-        value: time > 0 ? `${clock.date(time)}T${clock.time(time)}` : ""});
+      return el("input", {
+        ...attributes,
+        key,
+        onkeyup: check,
+        onblur: check,
+        type: "datetime-local",
+        max: "2099-12-31T23:59",
+        value: time > 0 ? `${clock.date(time)}T${clock.time(time)}` : "",
+      });
     },
   };
 }
@@ -70,20 +93,50 @@ export function periodProblem({from, until}) {
   return null;
 }
 
-export const problemShape = (found) => el("p",
-  {id: "port-problem", class: found ? "message warn" : "unseen", role: "status"},
-  found?.text);
+export const problemShape = (found) =>
+  el(
+    "p",
+    {
+      id: "port-problem",
+      class: found ? "message warn" : "unseen",
+      role: "status",
+    },
+    found?.text,
+  );
 
 // Buttons of which one is pressed. options: [value, word] of each. off: the value
 // that cannot be chosen.
 export const choice = (word, options, chosen, onChoice, off) =>
-  el("div", {class: "choice", role: "group", "aria-label": say(word), key: word},
-    options.map(([value, text]) => el("button", {type: "button", key: value,
-      "data-choice": value, "aria-pressed": value === chosen, disabled: value === off,
-      onclick: () => onChoice(value)}, say(text))));
+  el(
+    "div",
+    {class: "choice", role: "group", "aria-label": say(word), key: word},
+    options.map(([value, text]) =>
+      el(
+        "button",
+        {
+          type: "button",
+          key: value,
+          "data-choice": value,
+          "aria-pressed": value === chosen,
+          disabled: value === off,
+          onclick: () => onChoice(value),
+        },
+        say(text),
+      ),
+    ),
+  );
 
-export const form = (key, ...content) => el("form",
-  {key, class: "stack", novalidate: true, onsubmit: (event) => event.preventDefault()},
-  content);
+export const form = (key, ...content) =>
+  el(
+    "form",
+    {
+      key,
+      class: "stack",
+      novalidate: true,
+      onsubmit: (event) => event.preventDefault(),
+    },
+    content,
+  );
 
-export const operatorText = ({operator, wallet}) => operator ?? wallet.slice(0, 8);
+export const operatorText = ({operator, wallet}) =>
+  operator ?? wallet.slice(0, 8);

@@ -4,11 +4,29 @@ import {el} from "../../common/dom.js";
 import {ownerWords, say} from "../../common/words.js";
 import {DAY, MINUTE, length} from "../local.js";
 import {createSigner, outcomeText} from "../signing.js";
-import {draftFields, draftOf, hoursText, newDraft, readDraft, rewrite} from "./drafts.js";
+import {
+  draftFields,
+  draftOf,
+  hoursText,
+  newDraft,
+  readDraft,
+  rewrite,
+} from "./drafts.js";
 import {bind, errorText, field, form, message, problemShape} from "./parts.js";
-import {affectedShape, createPreview, namesakeSentences, refusalShape} from "./preview.js";
-import {hoursSentences, laterStart, listText, periodText, priceSentences,
-  whereText} from "./sentences.js";
+import {
+  affectedShape,
+  createPreview,
+  namesakeSentences,
+  refusalShape,
+} from "./preview.js";
+import {
+  hoursSentences,
+  laterStart,
+  listText,
+  periodText,
+  priceSentences,
+  whereText,
+} from "./sentences.js";
 import {weekShape} from "./week.js";
 
 const SLOT_MINUTES = [1, 5, 10, 15, 30, 60, 120];
@@ -27,8 +45,7 @@ export function createPolicy(view) {
   let present = null; // the last week without a change
 
   function begin(next) {
-    if (signer.isBusy())
-      return;
+    if (signer.isBusy()) return;
     draft = next;
     report = null;
     view.focus("#port-draft h3");
@@ -48,116 +65,269 @@ export function createPolicy(view) {
       view.focus("#port-set");
       return;
     }
-    end({mood: "good", texts: () => [say(isRemoval ? "port_done_remove" : "port_done_" + name),
-      ...namesakeSentences(port, entry.receipt.ops[0].details)]});
+    end({
+      mood: "good",
+      texts: () => [
+        say(isRemoval ? "port_done_remove" : "port_done_" + name),
+        ...namesakeSentences(port, entry.receipt.ops[0].details),
+      ],
+    });
   }
 
   // ---- what the port has ----
 
-  const button = (name, word, make) => el("button",
-    {type: "button", key: name, "data-draft": name, onclick: () => begin(make())},
-    say(word));
+  const button = (name, word, make) =>
+    el(
+      "button",
+      {
+        type: "button",
+        key: name,
+        "data-draft": name,
+        onclick: () => begin(make()),
+      },
+      say(word),
+    );
 
   function clauseShape(kind, clause) {
-    const text = {hours: hoursText(clause), price: clause.formula, rule: clause.when}[kind];
+    const text = {
+      hours: hoursText(clause),
+      price: clause.formula,
+      rule: clause.when,
+    }[kind];
     const from = laterStart(clause);
-    const words = kind === "hours" ? hoursSentences(text)
-      : kind === "price" ? priceSentences(text, clause.currency) : [ownerWords(clause)];
+    const words =
+      kind === "hours"
+        ? hoursSentences(text)
+        : kind === "price"
+          ? priceSentences(text, clause.currency)
+          : [ownerWords(clause)];
 
-    return el("li", {class: "stack", "data-clause": clause.name,
-      key: [clause.name, clause.pad, clause.from, clause.by_authority].join()},
-    el("p", {}, el("b", {}, clause.name), " ", el("span", {class: "note"},
-      listText([whereText({...clause, port}), periodText({...clause, port, from})]))),
-    words.length > 0 && el("p", {}, words.join(" ")),
-    el("code", {}, text, clause.currency && ` (${clause.currency})`),
-    clause.by_authority ? el("p", {class: "note"}, say("port_of_authority"))
-      : kind !== "rule" && el("div", {class: "row"},
-        button("edit", "port_edit", () => draftOf(kind, clause)),
-        button("remove", "port_remove", () => draftOf(kind, clause, true))));
+    return el(
+      "li",
+      {
+        class: "stack",
+        "data-clause": clause.name,
+        key: [clause.name, clause.pad, clause.from, clause.by_authority].join(),
+      },
+      el(
+        "p",
+        {},
+        el("b", {}, clause.name),
+        " ",
+        el(
+          "span",
+          {class: "note"},
+          listText([
+            whereText({...clause, port}),
+            periodText({...clause, port, from}),
+          ]),
+        ),
+      ),
+      words.length > 0 && el("p", {}, words.join(" ")),
+      el("code", {}, text, clause.currency && ` (${clause.currency})`),
+      clause.by_authority
+        ? el("p", {class: "note"}, say("port_of_authority"))
+        : kind !== "rule" &&
+            el(
+              "div",
+              {class: "row"},
+              button("edit", "port_edit", () => draftOf(kind, clause)),
+              button("remove", "port_remove", () =>
+                draftOf(kind, clause, true),
+              ),
+            ),
+    );
   }
 
   function listShape(kind, all, policy) {
     const clauses = all.filter(({until}) => until === 0 || until > Date.now());
-    return (kind !== "rule" || clauses.length > 0) &&
-      el("div", {key: kind, "data-kind": kind, class: "stack"},
-        el("div", {class: "bar"}, el("h4", {}, say("port_list_" + kind)), kind !== "rule" &&
-          button("new", "port_new_" + kind, () => newDraft(kind, policy))),
-        clauses.length === 0 ? el("p", {class: "empty"}, say("port_no_" + kind))
-          : el("ul", {class: "rows"}, clauses.map((clause) => clauseShape(kind, clause))));
+    return (
+      (kind !== "rule" || clauses.length > 0) &&
+      el(
+        "div",
+        {key: kind, "data-kind": kind, class: "stack"},
+        el(
+          "div",
+          {class: "bar"},
+          el("h4", {}, say("port_list_" + kind)),
+          kind !== "rule" &&
+            button("new", "port_new_" + kind, () => newDraft(kind, policy)),
+        ),
+        clauses.length === 0
+          ? el("p", {class: "empty"}, say("port_no_" + kind))
+          : el(
+              "ul",
+              {class: "rows"},
+              clauses.map((clause) => clauseShape(kind, clause)),
+            ),
+      )
+    );
   }
 
-  const settingsShape = (policy) => el("section", {id: "port-settings", key: "settings",
-    class: "stack"},
-  el("h3", {tabindex: -1}, say("port_settings")),
-  listShape("hours", policy.hours, policy),
-  listShape("price", policy.prices, policy),
-  el("div", {"data-kind": "holidays", class: "stack"},
-    el("div", {class: "bar"}, el("h4", {}, say("port_list_holidays")),
-      button("new", "port_new_holidays", () => newDraft("holidays", policy))),
-    el("p", {class: "note"}, listText(policy.holidays) || say("port_no_holidays")),
-    policy.authority_holidays.length > 0 && el("p", {class: "note"},
-      say("port_authority_holidays", listText(policy.authority_holidays)))),
-  listShape("rule", policy.rules, policy));
+  const settingsShape = (policy) =>
+    el(
+      "section",
+      {id: "port-settings", key: "settings", class: "stack"},
+      el("h3", {tabindex: -1}, say("port_settings")),
+      listShape("hours", policy.hours, policy),
+      listShape("price", policy.prices, policy),
+      el(
+        "div",
+        {"data-kind": "holidays", class: "stack"},
+        el(
+          "div",
+          {class: "bar"},
+          el("h4", {}, say("port_list_holidays")),
+          button("new", "port_new_holidays", () =>
+            newDraft("holidays", policy),
+          ),
+        ),
+        el(
+          "p",
+          {class: "note"},
+          listText(policy.holidays) || say("port_no_holidays"),
+        ),
+        policy.authority_holidays.length > 0 &&
+          el(
+            "p",
+            {class: "note"},
+            say("port_authority_holidays", listText(policy.authority_holidays)),
+          ),
+      ),
+      listShape("rule", policy.rules, policy),
+    );
 
   // ---- a change ----
 
-  const draftShape = (pads, found) => el("section", {id: "port-draft", key: "draft"},
-    form(draft.key,
-      el("div", {class: "bar"},
-        el("h3", {tabindex: -1},
-          say(`port_title_${draft.removes ? "no_" : ""}${draft.kind}`, draft.name)),
-        el("button", {type: "button", class: "dismiss", "aria-disabled": signer.isBusy(),
-          onclick: () => signer.isBusy() || end(null)}, say("port_cancel"))),
-      el("fieldset", {class: "stack", disabled: signer.isBusy()},
-        draftFields(draft, {...view, pads, wrong: found?.field}))));
+  const draftShape = (pads, found) =>
+    el(
+      "section",
+      {id: "port-draft", key: "draft"},
+      form(
+        draft.key,
+        el(
+          "div",
+          {class: "bar"},
+          el(
+            "h3",
+            {tabindex: -1},
+            say(
+              `port_title_${draft.removes ? "no_" : ""}${draft.kind}`,
+              draft.name,
+            ),
+          ),
+          el(
+            "button",
+            {
+              type: "button",
+              class: "dismiss",
+              "aria-disabled": signer.isBusy(),
+              onclick: () => signer.isBusy() || end(null),
+            },
+            say("port_cancel"),
+          ),
+        ),
+        el(
+          "fieldset",
+          {class: "stack", disabled: signer.isBusy()},
+          draftFields(draft, {...view, pads, wrong: found?.field}),
+        ),
+      ),
+    );
 
   // The wallet reads more spellings than the ledger. The server offers the same
   // one, and it goes into the field, where the owner sees it.
   function spellingShape({code, op, spelled}) {
     const [typed, ...condition] = op.fields.hours?.split(" if ") ?? [];
     const text = [spelled, ...condition].join(" if ");
-    return code === "bad_rule" && spelled && spelled !== typed &&
-      el("button", {type: "button", class: "spelled", onclick() {
-        rewrite(draft, text);
-        view.focus("#port-draft h3");
-      }}, say("port_spelled", text));
+    return (
+      code === "bad_rule" &&
+      spelled &&
+      spelled !== typed &&
+      el(
+        "button",
+        {
+          type: "button",
+          class: "spelled",
+          onclick() {
+            rewrite(draft, text);
+            view.focus("#port-draft h3");
+          },
+        },
+        say("port_spelled", text),
+      )
+    );
   }
 
   // The last verdict stays while the next one loads, so that nothing jumps.
   function signShape(ops, {data, error, isCurrent}) {
-    const sign = signer.shape(ops, {onSettled, danger: draft.removes, isStale: !isCurrent,
-      label: say(draft.removes ? "port_do_remove" : "port_do_" + draft.kind)});
-    if (signer.isBusy())
-      return sign;
-    if (error)
-      return message("bad", say("port_no_preview", errorText(error)));
+    const sign = signer.shape(ops, {
+      onSettled,
+      danger: draft.removes,
+      isStale: !isCurrent,
+      label: say(draft.removes ? "port_do_remove" : "port_do_" + draft.kind),
+    });
+    if (signer.isBusy()) return sign;
+    if (error) return message("bad", say("port_no_preview", errorText(error)));
     if (data?.code !== "granted")
       return !isCurrent && el("p", {class: "note"}, say("port_previewing"));
 
     // An operation changes nothing before its start, so no receipt names that part.
-    const isPutOff = !draft.removes && draft.plannedFrom > 0 && draft.from > draft.plannedFrom;
-    const namesakes = [...isPutOff ? [say("port_not_put_off")] : [],
-      ...namesakeSentences(port, data.details)];
+    const isPutOff =
+      !draft.removes && draft.plannedFrom > 0 && draft.from > draft.plannedFrom;
+    const namesakes = [
+      ...(isPutOff ? [say("port_not_put_off")] : []),
+      ...namesakeSentences(port, data.details),
+    ];
     return [
-      el("div", {class: "stack", "aria-busy": !isCurrent},
+      el(
+        "div",
+        {class: "stack", "aria-busy": !isCurrent},
         namesakes.length > 0 &&
-          el("div", {class: "namesakes message stack warn"}, paragraphs(namesakes)),
-        draft.kind === "price" ? el("p", {class: "affected"}, say("port_prices_stay"))
-          : affectedShape(data, "port_none_outside")),
+          el(
+            "div",
+            {class: "namesakes message stack warn"},
+            paragraphs(namesakes),
+          ),
+        draft.kind === "price"
+          ? el("p", {class: "affected"}, say("port_prices_stay"))
+          : affectedShape(data, "port_none_outside"),
+      ),
       sign,
     ];
   }
 
   function slotShape(pads, duration) {
     const inputs = bind(slot, redraw);
-    const lengths = [...new Set([duration, ...SLOT_MINUTES.map((each) => MINUTE * each)])];
-    return el("div", {class: "row"},
-      field("port_for_pad", inputs.select("pad", pads.map((name) => [name, name]),
-        {key: draft?.pad, disabled: Boolean(draft?.pad)})),
-      field("port_slot", inputs.select("length", lengths.sort((a, b) => a - b)
-        .map((ms) => [String(ms), length(ms)]))),
-      field("port_movement", inputs.select("movement",
-        [["2", say("port_movement_arrival")], ["1", say("port_movement_departure")]])));
+    const lengths = [
+      ...new Set([duration, ...SLOT_MINUTES.map((each) => MINUTE * each)]),
+    ];
+    return el(
+      "div",
+      {class: "row"},
+      field(
+        "port_for_pad",
+        inputs.select(
+          "pad",
+          pads.map((name) => [name, name]),
+          {key: draft?.pad, disabled: Boolean(draft?.pad)},
+        ),
+      ),
+      field(
+        "port_slot",
+        inputs.select(
+          "length",
+          lengths.sort((a, b) => a - b).map((ms) => [String(ms), length(ms)]),
+        ),
+      ),
+      field(
+        "port_movement",
+        inputs.select("movement", [
+          ["2", say("port_movement_arrival")],
+          ["1", say("port_movement_departure")],
+        ]),
+      ),
+    );
   }
 
   function shape({pads: all, duration}) {
@@ -166,32 +336,69 @@ export function createPolicy(view) {
     slot.pad = draft?.pad || slot.pad || pads[0];
     slot.length ||= String(duration);
 
-    const answer = preview.get(ops,
-      {...slot, ...ops && draft.from > Date.now() + SOON_MS && {from: draft.from}});
+    const answer = preview.get(ops, {
+      ...slot,
+      ...(ops && draft.from > Date.now() + SOON_MS && {from: draft.from}),
+    });
     const {data, error, isCurrent} = answer;
     const isRefused = ops && isCurrent && data && data.code !== "granted";
     present = data?.before ?? present;
-    if (!present)
-      return error ? message("bad", errorText(error)) : null;
+    if (!present) return error ? message("bad", errorText(error)) : null;
 
-    return el("div", {key: "policy", class: "columns"},
-      el("div", {class: "stack"},
-        el("div", {id: "port-set", role: "status", tabindex: -1,
-          class: report ? "message stack " + report.mood : "unseen"},
-        paragraphs(report?.texts() ?? [])),
-        !present.policy.has_local_time && message("warn", say("port_no_clock", port)),
+    return el(
+      "div",
+      {key: "policy", class: "columns"},
+      el(
+        "div",
+        {class: "stack"},
+        el(
+          "div",
+          {
+            id: "port-set",
+            role: "status",
+            tabindex: -1,
+            class: report ? "message stack " + report.mood : "unseen",
+          },
+          paragraphs(report?.texts() ?? []),
+        ),
+        !present.policy.has_local_time &&
+          message("warn", say("port_no_clock", port)),
         draft ? draftShape(pads, found) : settingsShape(present.policy),
-        el("div", {id: "port-fault", role: "status", class: isRefused ? null : "unseen"},
-          isRefused && refusalShape(desk, data, spellingShape(data))),
-        problemShape(found)),
-      el("section", {id: "port-week", class: "stack"},
+        el(
+          "div",
+          {
+            id: "port-fault",
+            role: "status",
+            class: isRefused ? null : "unseen",
+          },
+          isRefused && refusalShape(desk, data, spellingShape(data)),
+        ),
+        problemShape(found),
+      ),
+      el(
+        "section",
+        {id: "port-week", class: "stack"},
         el("h3", {}, say(ops ? "port_week_after" : "port_week")),
         slotShape(pads, duration),
-        el("div", {class: "stack", "aria-busy": !isCurrent},
-          weekShape(present, data?.after ?? present)),
-        el("div", {class: "stack"}, ops ? signShape(ops, answer)
-          : error && message("bad", errorText(error)))));
+        el(
+          "div",
+          {class: "stack", "aria-busy": !isCurrent},
+          weekShape(present, data?.after ?? present),
+        ),
+        el(
+          "div",
+          {class: "stack"},
+          ops
+            ? signShape(ops, answer)
+            : error && message("bad", errorText(error)),
+        ),
+      ),
+    );
   }
 
-  return {shape, stop: preview.stop, renew: () => signer.isBusy() || preview.renew()};
+  return {
+    shape,
+    stop: preview.stop,
+    renew: () => signer.isBusy() || preview.renew(),
+  };
 }

@@ -11,17 +11,20 @@ const PAST = {lines: [], kind: "past"};
 
 // Return the lines of an hour. The server leaves out hours that it cannot know.
 function linesOf(hour, clock, withCurrency) {
-  if (!hour)
-    return ["?"];
-  if (hour.open.length === 0)
-    return [say("week_closed")];
+  if (!hour) return ["?"];
+  if (hour.open.length === 0) return [say("week_closed")];
 
-  const times = hour.open.filter(({from, until}) => from > hour.from || until < hour.until)
+  const times = hour.open
+    .filter(({from, until}) => from > hour.from || until < hour.until)
     .map(({from, until}) => `${clock.time(from)}–${clock.time(until)}`);
   const {amount, currency, varies} = hour.price ?? {};
-  const price = !hour.price ? say("port_week_depends")
-    : !currency && amount === 0 && !varies ? say("port_week_open")
-      : number(amount) + (withCurrency ? " " + currency : "") + (varies ? "*" : "");
+  const price = !hour.price
+    ? say("port_week_depends")
+    : !currency && amount === 0 && !varies
+      ? say("port_week_open")
+      : number(amount) +
+        (withCurrency ? " " + currency : "") +
+        (varies ? "*" : "");
   return [...times, price];
 }
 
@@ -29,16 +32,24 @@ function linesOf(hour, clock, withCurrency) {
 // "01:00+" is that hour again, after the clock is set back.
 function cellsOf(before, after, clock, withCurrency) {
   const cells = new Map();
-  (after.hours.length > before.hours.length ? after : before).hours
-    .forEach(({from, until}, i) => {
+  (after.hours.length > before.hours.length ? after : before).hours.forEach(
+    ({from, until}, i) => {
       const time = clock.time(from);
-      const [old, lines] = [before, after]
-        .map(({hours}) => linesOf(hours[i], clock, withCurrency));
-      cells.set(cells.has(time) ? time + "+" : time,
-        until <= Date.now() ? PAST : {lines,
-          old: String(old) === String(lines) ? null : old,
-          kind: after.hours[i]?.open.length > 0 ? "open" : "shut"});
-    });
+      const [old, lines] = [before, after].map(({hours}) =>
+        linesOf(hours[i], clock, withCurrency),
+      );
+      cells.set(
+        cells.has(time) ? time + "+" : time,
+        until <= Date.now()
+          ? PAST
+          : {
+              lines,
+              old: String(old) === String(lines) ? null : old,
+              kind: after.hours[i]?.open.length > 0 ? "open" : "shut",
+            },
+      );
+    },
+  );
   const isKnown = after.hours.at(-1)?.until === after.until;
   return {cells, other: isKnown ? NO_HOUR : {lines: ["?"], kind: "shut"}};
 }
@@ -48,61 +59,151 @@ function rowsOf(days) {
   const rows = [];
   for (const name of [...names].sort()) {
     const cells = days.map((day) => day.cells.get(name) ?? day.other);
-    const last = rows.at(-1), isAgain = name.endsWith("+");
-    const isSame = last && !last.isAgain && !isAgain && last.cells.every((cell, i) =>
-      cell === PAST || JSON.stringify(cell) === JSON.stringify(cells[i]));
-    if (isSame)
-      last.cells = cells;
-    else
-      rows.push({from: name.slice(0, 5), isAgain, cells});
+    const last = rows.at(-1),
+      isAgain = name.endsWith("+");
+    const isSame =
+      last &&
+      !last.isAgain &&
+      !isAgain &&
+      last.cells.every(
+        (cell, i) =>
+          cell === PAST || JSON.stringify(cell) === JSON.stringify(cells[i]),
+      );
+    if (isSame) last.cells = cells;
+    else rows.push({from: name.slice(0, 5), isAgain, cells});
   }
-  return rows.map((row, i) => ({...row,
-    until: rows.slice(i + 1).find(({isAgain}) => !isAgain)?.from ?? "24:00"}));
+  return rows.map((row, i) => ({
+    ...row,
+    until: rows.slice(i + 1).find(({isAgain}) => !isAgain)?.from ?? "24:00",
+  }));
 }
 
 // A long price breaks only after a comma: "123,45" above "6" would be another one.
-const lineShapes = (lines) => lines.map((line) => el("span", {},
-  String(line).split(",").map((part, i) => [i > 0 && [",", el("wbr")], part]), " "));
+const lineShapes = (lines) =>
+  lines.map((line) =>
+    el(
+      "span",
+      {},
+      String(line)
+        .split(",")
+        .map((part, i) => [i > 0 && [",", el("wbr")], part]),
+      " ",
+    ),
+  );
 
 const cellShape = ({lines, old, kind}) =>
-  el("td", {class: classes(kind, old && "changed")}, old ? [
-    el("del", {}, el("span", {class: "unseen"}, say("port_week_now")), lineShapes(old)),
-    el("ins", {}, el("span", {class: "unseen"}, say("port_week_then")), lineShapes(lines)),
-  ] : lineShapes(lines));
+  el(
+    "td",
+    {class: classes(kind, old && "changed")},
+    old
+      ? [
+          el(
+            "del",
+            {},
+            el("span", {class: "unseen"}, say("port_week_now")),
+            lineShapes(old),
+          ),
+          el(
+            "ins",
+            {},
+            el("span", {class: "unseen"}, say("port_week_then")),
+            lineShapes(lines),
+          ),
+        ]
+      : lineShapes(lines),
+  );
 
 // A phone has room only for the weekday and the day of the month.
-const dayShape = (date) => el("th", {scope: "col"},
-  lineShapes([dayName(DAYS.at(date.getUTCDay() - 1)), date.getUTCDate()]));
+const dayShape = (date) =>
+  el(
+    "th",
+    {scope: "col"},
+    lineShapes([dayName(DAYS.at(date.getUTCDay() - 1)), date.getUTCDate()]),
+  );
 
 // before, after: weeks of /api/v1/previews.
 export function weekShape(before, after) {
   const clock = clockFrom(before.policy);
-  const hours = [before, after].flatMap(({days}) => days).flatMap((day) => day.hours);
-  const prices = hours.filter(({open}) => open.length > 0).map(({price}) => price);
-  const currencies = [...new Set(prices.map((price) => price?.currency))].filter(Boolean);
-  const rows = rowsOf(before.days.map((day, i) =>
-    cellsOf(day, after.days[i], clock, currencies.length > 1)));
-  const zones = new Set([before.days[0].from, before.days.at(-1).until - 1]
-    .map((time) => clock.zone(time)));
+  const hours = [before, after]
+    .flatMap(({days}) => days)
+    .flatMap((day) => day.hours);
+  const prices = hours
+    .filter(({open}) => open.length > 0)
+    .map(({price}) => price);
+  const currencies = [
+    ...new Set(prices.map((price) => price?.currency)),
+  ].filter(Boolean);
+  const rows = rowsOf(
+    before.days.map((day, i) =>
+      cellsOf(day, after.days[i], clock, currencies.length > 1),
+    ),
+  );
+  const zones = new Set(
+    [before.days[0].from, before.days.at(-1).until - 1].map((time) =>
+      clock.zone(time),
+    ),
+  );
 
   return [
-    el("table", {class: "hours"},
-      el("caption", {class: "note"},
-        say("port_week_zone", clock.day(before.days[0].from), [...zones].join(" → ")),
-        currencies.length === 1 && " " + say("port_week_currency", currencies[0])),
-      el("thead", {}, el("tr", {}, el("th", {scope: "col"}, say("port_time")),
-        before.days.map(({from}) => dayShape(new Date(clock.date(from)))))),
-      el("tbody", {}, rows.map(({from, until, isAgain, cells}) => el("tr", {},
-        el("th", {scope: "row"},
-          isAgain ? say("port_week_again", from) : `${from}–${until}`),
-        cells.map(cellShape))))),
-    el("p", {class: "note"}, [
-      rows.some(({cells}) => cells.some(({old}) => old)) && say("port_week_changed"),
-      prices.some((price) => price?.varies) && say("port_week_varies"),
-      prices.includes(null) && say("port_week_depends_note"),
-      say("port_week_tier"),
-    ].filter(Boolean).join(" ")),
+    el(
+      "table",
+      {class: "hours"},
+      el(
+        "caption",
+        {class: "note"},
+        say(
+          "port_week_zone",
+          clock.day(before.days[0].from),
+          [...zones].join(" → "),
+        ),
+        currencies.length === 1 &&
+          " " + say("port_week_currency", currencies[0]),
+      ),
+      el(
+        "thead",
+        {},
+        el(
+          "tr",
+          {},
+          el("th", {scope: "col"}, say("port_time")),
+          before.days.map(({from}) => dayShape(new Date(clock.date(from)))),
+        ),
+      ),
+      el(
+        "tbody",
+        {},
+        rows.map(({from, until, isAgain, cells}) =>
+          el(
+            "tr",
+            {},
+            el(
+              "th",
+              {scope: "row"},
+              isAgain ? say("port_week_again", from) : `${from}–${until}`,
+            ),
+            cells.map(cellShape),
+          ),
+        ),
+      ),
+    ),
+    el(
+      "p",
+      {class: "note"},
+      [
+        rows.some(({cells}) => cells.some(({old}) => old)) &&
+          say("port_week_changed"),
+        prices.some((price) => price?.varies) && say("port_week_varies"),
+        prices.includes(null) && say("port_week_depends_note"),
+        say("port_week_tier"),
+      ]
+        .filter(Boolean)
+        .join(" "),
+    ),
     after.lacking_year > 0 &&
-      el("p", {class: "message warn"}, say("port_lacking_year", after.lacking_year)),
+      el(
+        "p",
+        {class: "message warn"},
+        say("port_lacking_year", after.lacking_year),
+      ),
   ];
 }
