@@ -105,17 +105,26 @@ function(add_unit_test name)
 		ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
 endfunction()
 
-# Unit tests: each tests/unit/NAME.c is one cmocka program, except unit.c, which
-# has the main() of all.
-file(GLOB unit_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/*.c)
-set(unit_main ${CMAKE_SOURCE_DIR}/tests/unit/unit.c)
-list(REMOVE_ITEM unit_tests ${unit_main})
-add_library(perch_unit STATIC ${unit_main})
+# Unit tests: each tests/unit/FOLDER/NAME.c is the cmocka program unit_NAME.
+# FOLDER is the layer or service under test, and the program links its library.
+# If a test defines a function of that library, the linker uses the test's.
+set(UNIT ${CMAKE_SOURCE_DIR}/tests/unit)
+file(GLOB_RECURSE unit_tests CONFIGURE_DEPENDS ${UNIT}/*.c)
+list(REMOVE_ITEM unit_tests ${UNIT}/unit.c)
+add_library(perch_unit STATIC ${UNIT}/unit.c)
 target_link_libraries(perch_unit PUBLIC perch_crypto Library::cmocka)
 # cmocka 2 deprecates assert_in_range, but cmocka 1 has nothing else.
 target_compile_options(perch_unit PUBLIC -Wno-deprecated-declarations)
 foreach(file ${unit_tests})
 	get_filename_component(name ${file} NAME_WE)
+	file(RELATIVE_PATH path ${UNIT} ${file})
+	string(REGEX REPLACE "/.*" "" folder ${path})
+	if(NOT IS_DIRECTORY ${CMAKE_SOURCE_DIR}/shared/${folder} AND
+		NOT IS_DIRECTORY ${CMAKE_SOURCE_DIR}/services/${folder})
+		message(FATAL_ERROR "Move tests/unit/${path} to tests/unit/FOLDER/, "
+			"where FOLDER is the folder of shared/ or services/ that it tests.")
+	endif()
+	list(APPEND programs_in_${folder} ${name})
 	find_left_out(${file})
 	add_executable(unit_${name} ${file})
 	if(left_out)
@@ -123,17 +132,17 @@ foreach(file ${unit_tests})
 	endif()
 	target_link_libraries(unit_${name} perch_unit perch_fake perch_client
 		perch_service perch_support perch_net)
+	if(TARGET perch_${folder})
+		target_link_libraries(unit_${name} perch_${folder})
+	endif()
 	target_compile_definitions(unit_${name} PRIVATE
 		PERCH_VECTORS="${PERCH_VECTORS}"
 		PERCH_SOURCE="${CMAKE_SOURCE_DIR}"
 		PERCH_BIN="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
-	if(TARGET perch-${name}) # the test runs this program
-		add_dependencies(unit_${name} perch-${name})
-	endif()
 	add_unit_test(unit_${name} unit_${name})
 	# Tests of the contract's rules also run with protocol version 1.
 	file(STRINGS ${file} has_ledger REGEX
-		"include .((ledger|terms)_fixture|(flight|ledger|policy)_ops|halves|lives).h")
+		"include .(unit/.*/)?((ledger|terms)_fixture|(flight|ledger|policy)_ops|halves|lives).h")
 	if(has_ledger AND NOT CMAKE_BUILD_TYPE MATCHES "san$" AND
 		NOT name MATCHES "^(busy_port|client_proof|fees|footprint)$")
 		add_unit_test(unit_${name}_version_1 ${CMAKE_COMMAND} -E env
@@ -146,6 +155,10 @@ foreach(file ${unit_tests})
 		list(APPEND tests_in_${name} unit_${name}_${part})
 	endforeach()
 endforeach()
+
+# These tests run the program.
+add_dependencies(unit_wallet perch-wallet)
+add_dependencies(unit_wallet_clearance perch-wallet)
 
 target_sources(unit_scripts PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c)
@@ -194,26 +207,7 @@ foreach(name client_stream client_submit io pads present proxy)
 	set_tests_properties(unit_${name} PROPERTIES COST 90)
 endforeach()
 
-# Tests of one service's files. If a test defines a function that these files
-# call, the linker uses the test's function.
-set(tests_of_airway scheduler)
-set(tests_of_controller autopilots concern controller controller_facts controller_refusal
-	controller_day controller_flight controller_weather
-	claims fleet fleet_model interlock mavlink position dji dji_reports iso5491 mqtt
-	orders other_half pads program senders strays visitors)
-set(tests_of_evaluator archive evaluator lists present statements)
-set(tests_of_node clock_guard durable etcd_json fetch finder io_follower links
-	log_writer miner joined publish io io_snapshots search serve space tx_queue
-	old_blocks waiters)
-set(tests_of_observer observer_model observer_render observer_report progress)
-set(tests_of_wallet mission tracker tracker_flights tracker_udp
-	qr trip trip_link)
-set(tests_of_web control web_feed web_ical web_preview web_shares)
-foreach(service airway controller evaluator node observer wallet web)
-	foreach(name ${tests_of_${service}})
-		target_link_libraries(unit_${name} perch_${service})
-	endforeach()
-endforeach()
+# The rigs play the devices of the pad drivers.
 file(GLOB rigs CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/pads/*.c)
 target_sources(unit_pads PRIVATE ${rigs})
 target_sources(unit_autopilots PRIVATE ${CMAKE_SOURCE_DIR}/tests/support/pads/bench.c
@@ -224,7 +218,6 @@ add_library(perch_memory_broker OBJECT EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/tests/support/broker/memory_broker.c)
 target_include_directories(perch_memory_broker PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(perch_memory_broker PUBLIC perch_ports)
-target_link_libraries(unit_message perch_mqtt)
 foreach(name dji dji_reports iso5491 mqtt pads)
 	target_link_libraries(unit_${name} perch_memory_broker)
 endforeach()
@@ -449,12 +442,9 @@ set_tests_properties(fuzz_replay source_format source_words PROPERTIES COST 40)
 
 # run/test.sh arm64: the unit tests of the controller and of libperch, and of
 # the encodings that must be the same on each processor.
-file(GLOB tests_of_libperch RELATIVE ${CMAKE_SOURCE_DIR}/tests/unit
-	${CMAKE_SOURCE_DIR}/tests/unit/client_*.c)
-list(TRANSFORM tests_of_libperch REPLACE "[.]c$" "")
 add_custom_target(tests_on_arm64)
-foreach(name ${tests_of_controller} ${tests_of_libperch} clearance_file details
-	port_reader base crypto example wire)
+foreach(name ${programs_in_controller} ${programs_in_mavlink}
+	${programs_in_client} base crypto example wire)
 	add_dependencies(tests_on_arm64 unit_${name})
 	set_property(TEST ${tests_in_${name}} APPEND PROPERTY LABELS arm64)
 endforeach()

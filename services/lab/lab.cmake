@@ -9,9 +9,9 @@ foreach(layer po base wire crypto ledger contract consensus replica)
 	get_target_property(sources perch_${layer} SOURCES)
 	list(APPEND lab_sources ${sources})
 endforeach()
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c
-	${CMAKE_SOURCE_DIR}/services/sim/*.c
-	${CMAKE_SOURCE_DIR}/services/sim/naive/*.c)
+file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c)
+file(GLOB_RECURSE simulator CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/sim/*.c)
+list(APPEND sources ${simulator})
 list(FILTER sources EXCLUDE REGEX "/(main|run|summary|study|files|replay).c$")
 list(APPEND lab_sources ${sources})
 

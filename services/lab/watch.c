@@ -7,7 +7,7 @@
 
 #include "lab.h"
 #include "sim/grow.h"
-#include "sim/lie_chosen.h"
+#include "sim/faults/lie_chosen.h"
 
 enum { REPEATED_US = 10000000 };
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "fault_crash.h"
+#include "sim/faults/fault_crash.h"
 #include "gen/table.h"
 #include "grow.h"
 #include "world.h"

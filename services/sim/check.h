@@ -11,8 +11,8 @@
 #ifndef PERCH_SIM_CHECK_H
 #define PERCH_SIM_CHECK_H
 
-#include "block_store.h"
-#include "net.h"
+#include "sim/cluster/block_store.h"
+#include "sim/cluster/net.h"
 #include "sim/naive/naive.h"
 
 enum {

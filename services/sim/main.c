@@ -112,11 +112,11 @@ int main(int argc, char **argv)
 		options_refuse(
 			&given, "engine", "expected raft, pow, bft or etcd");
 	if (faults != NULL && !fault_parse(faults, &options.faults))
-		options_refuse(
-			&given, "faults", "services/sim/fault.h has the names");
+		options_refuse(&given, "faults",
+			"services/sim/faults/fault.h has the names");
 	if (bug != NULL && !bug_find(bug, &options.bug))
-		options_refuse(
-			&given, "plant", "services/sim/bug.h has the names");
+		options_refuse(&given, "plant",
+			"services/sim/faults/bug.h has the names");
 
 	if (options.nodes > ENGINE_MEMBERS_MAX - 2) {
 		if (!options.engine->mines)

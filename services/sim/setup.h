@@ -3,7 +3,7 @@
 #define PERCH_SIM_SETUP_H
 
 #include "contract/state.h"
-#include "net.h"
+#include "sim/cluster/net.h"
 
 enum {
 	OPERATORS = 4,

@@ -8,9 +8,10 @@ add_library(perch_naive STATIC ${naive})
 target_include_directories(perch_naive PUBLIC ${CMAKE_SOURCE_DIR}/services)
 target_link_libraries(perch_naive PUBLIC perch_contract)
 
-file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c
-	${CMAKE_SOURCE_DIR}/services/lab/*.c)
-list(FILTER sim_sources EXCLUDE REGEX /lab/browser.c)
+file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c)
+file(GLOB lab CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/lab/*.c)
+list(APPEND sim_sources ${lab})
+list(REMOVE_ITEM sim_sources ${naive} ${CMAKE_SOURCE_DIR}/services/lab/browser.c)
 add_executable(perch-sim ${sim_sources})
 target_link_libraries(perch-sim perch_node perch_naive m)
 # bug.c and bug_bft.c replace these functions to plant bugs, signatures.c to
@@ -22,7 +23,7 @@ target_link_options(perch-sim PRIVATE
 	-Wl,--wrap=bft_load,--wrap=bft_store_record,--wrap=bft_read_record
 	-Wl,--wrap=bft_send_states,--wrap=bft_is_quorum,--wrap=engine_quorum)
 # bug_flight.c names the functions that it replaces.
-set(bug_flight ${CMAKE_CURRENT_LIST_DIR}/bug_flight.c)
+set(bug_flight ${CMAKE_CURRENT_LIST_DIR}/faults/bug_flight.c)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${bug_flight})
 file(STRINGS ${bug_flight} wrapped REGEX "^WRAPPED")
 list(TRANSFORM wrapped REPLACE "WRAPPED.([a-z_]+).*" "-Wl,--wrap=\\1")

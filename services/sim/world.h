@@ -4,17 +4,17 @@
 #ifndef PERCH_SIM_WORLD_H
 #define PERCH_SIM_WORLD_H
 
-#include "bug.h"
+#include "sim/faults/bug.h"
 #include "check.h"
-#include "client.h"
-#include "etcd.h"
-#include "fault.h"
-#include "lie.h"
-#include "net.h"
-#include "node.h"
+#include "sim/cluster/client.h"
+#include "sim/cluster/etcd.h"
+#include "sim/faults/fault.h"
+#include "sim/faults/lie.h"
+#include "sim/cluster/net.h"
+#include "sim/cluster/node.h"
 #include "queue.h"
 #include "setup.h"
-#include "sky_event.h"
+#include "sim/flights/sky_event.h"
 #include "trace.h"
 
 enum sim_result {

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "lie_chosen.h"
-#include "node_events.h"
-#include "sky.h"
+#include "sim/faults/lie_chosen.h"
+#include "sim/cluster/node_events.h"
+#include "sim/flights/sky.h"
 #include "world.h"
 
 enum {

@@ -29,7 +29,7 @@ OUTSIDE = {
     "openssl/": ("shared/crypto", "shared/consensus", "services/airway"),
     "leveldb/": ("shared/store",),
     "zmq.h": ("shared/bus", "tests"),
-    "czmq.h": ("shared/service", "tests/unit/zpl.c"),
+    "czmq.h": ("shared/service", "tests/unit/config/zpl.c"),
     "msgpack.h": ("shared/wire",),
     "qrencode.h": ("services/wallet",),
     "png.h": ("services/wallet",),
@@ -48,7 +48,7 @@ PURE_SYSTEM = {"stdint.h", "stddef.h", "stdbool.h", "string.h", "stdio.h",
 BORROWS = {
     "sim": ("services/lab/",),
     "lab": ("services/sim/main.c",),
-    "node": ("services/sim/files.c",),
+    "node": ("services/sim/cluster/files.c",),
     "wallet": ("services/check/verifier.c",),
 }
 PRIVATE = re.compile(r"(^|/)(internal|\w+_state|\w*layout)\.h$")

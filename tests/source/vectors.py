@@ -8,8 +8,8 @@ schemas/vectors.txt.
                                as an input for fuzzing
 
 The values below are encoded with python3-msgpack, hashed with hashlib and
-signed with PyNaCl, not with the code that Perch itself runs. tests/unit/gen.c
-and tests/unit/example.c check Perch against the file.
+signed with PyNaCl, not with the code that Perch itself runs. tests/unit/wire/gen.c
+and tests/unit/wire/example.c check Perch against the file.
 """
 import hashlib
 import json

@@ -114,7 +114,7 @@ RETIRED_NAMES = [
 OTHER_SENSES = {
     # Proof of work, where no branch may leave a checkpoint.
     "checkpoint": ("shared/consensus/pow/", "shared/consensus/effect.h",
-                   "services/sim/node_dispatch.c"),
+                   "services/sim/cluster/node_dispatch.c"),
     # A link of the laboratory has the moments at which a story's pages turn.
     "turns": ("services/lab/link.c",),
     # PostgreSQL's replicas, and a mode of DJI's aircraft.

@@ -6,7 +6,7 @@
  * something follows from it, and a repeated message is not.
  */
 #include "trace/trace.h"
-#include "unit/bft_fixture.h"
+#include "unit/consensus/bft/bft_fixture.h"
 
 #include "consensus/bft/log.h"
 #include "consensus/bft/votes.h"

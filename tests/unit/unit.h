@@ -4,7 +4,7 @@
  * A whole test program looks like this. unit.c has its main(), which runs the
  * tests in the order of the file:
  *
- *	#include "unit.h"
+ *	#include "unit/unit.h"
  *
  *	TEST(sums_are_right)
  *	{

@@ -277,9 +277,9 @@ bool naive_slots_differ(
 			return true;
 	}
 
-	/* The offers skip the aircraft's other legs; tests/unit/day.c has their
-	 * times. Passing another operator's legs counts against the limit of
-	 * the search, which earlier operations may have used up. */
+	/* The offers skip the aircraft's other legs; tests/unit/contract/day.c
+	 * has their times. Passing another operator's legs counts against the
+	 * limit of the search, which earlier operations may have used up. */
 	size_t own, others;
 	naive_count_users(naive, naive->request.aircraft, &naive->request.owner,
 		&own, &others);

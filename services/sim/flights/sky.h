@@ -1,0 +1,166 @@
+/* sim/flights/sky.h -- the real world beside the ledger: where each aircraft
+ * is.
+ *
+ * Honest operators fly between honest ports, whose reports come late, twice or
+ * never. Other parties act at random and in bad faith. All of them read a copy
+ * of the ledger, which executes the final blocks with the real contract. The
+ * checks compare that copy with the truth, and never trust its flags.
+ *
+ * A flight takes longer than a cluster runs. So each run has two skies: one
+ * whose transactions go through the cluster, and a day of some hours in which
+ * the sky makes the blocks itself. The day ends with an evening
+ * (sky_evening.h).
+ */
+#ifndef PERCH_SIM_FLIGHTS_SKY_H
+#define PERCH_SIM_FLIGHTS_SKY_H
+
+#include "base/random.h"
+#include "contract/contract.h"
+#include "gen/policy.h"
+#include "gen/table.h"
+#include "sim/setup.h"
+#include "sky_event.h"
+
+enum {
+	SKY_AIRCRAFT = 6,
+	SKY_PADS = 3, /* pads of an honest port */
+	SKY_LETTERS_MAX = 256,
+	SKY_RECORDS_MAX = 1024,
+	SKY_BODY_MAX = 256,
+	SKY_VALID_MS = 60 * 1000, /* how long a transaction is valid */
+	SKY_MINUTE_MS = 60 * 1000,
+	SKY_HOUR_MS = 60 * SKY_MINUTE_MS,
+	SKY_DAY_MS = 24 * SKY_HOUR_MS,
+	SKY_SIGNED_MASS = 25000, /* grams; see SKY_WEIGHED */
+};
+
+/* The authority signs the mass of this aircraft, which a rogue owns. */
+#define SKY_WEIGHED "JU7777777777"
+
+enum { SKY_PAD_EMPTY = 1, SKY_PAD_OCCUPIED = 2 }; /* op_clear.pad_state */
+
+struct sim_tx;
+struct sim_world;
+
+enum sky_phase {
+	SKY_HANGAR, /* without a plan; it may still stand on a pad */
+	SKY_BOOKING,
+	SKY_READY, /* take-off and landing were granted */
+	SKY_FLYING,
+	SKY_LANDED,
+	SKY_LOST, /* down, but at no port */
+};
+
+/* The truth about an aircraft, and what its honest operator plans. */
+struct sky_aircraft {
+	const char *name;
+	const struct keypair *owner;
+	enum sky_phase phase;
+	size_t port, pad; /* its place, or its last one */
+	bool is_on_pad;
+	time_ms next_at; /* when its operator acts next */
+	/* The requests for the take-off and the landing, and their ids. */
+	struct op_reserve plan[2];
+	struct id take_off, landing;
+	unsigned calls, grants; /* halves that were requested, and granted */
+	size_t first_call;      /* index in `plan` */
+	time_ms answer_by; /* when the open call expires; 0: none is open */
+	/* The last clearance, and when the aircraft uses it (0: it does not).
+	 */
+	time_ms cleared_until, moves_at;
+	size_t to_port, to_pad;
+	time_ms arrives_at, fuel_until;
+	/* The leg after this one, if that is booked ahead to be flown. */
+	struct op_reserve next_plan[2];
+	struct id next_ids[2];
+	struct id stay;  /* the landing of its last flight */
+	bool has_landed; /* nobody has moved it since its landing */
+	/* When it left without a clearance; 0: the ledger must know that it
+	 * flies. */
+	time_ms unseen_since;
+	uint64_t aborted_nonce; /* the last granted abort named it */
+};
+
+/* A transaction on its way to the ledger. */
+struct sky_letter {
+	const struct keypair *signer;
+	time_ms due;
+	size_t count;
+	struct sky_op {
+		enum op_number kind;
+		size_t size;
+		uint8_t body[SKY_BODY_MAX];
+	} ops[3];
+};
+
+struct sky_tariff {
+	uint64_t base, per_minute;
+	time_ms notice;
+};
+
+struct sky_price_change {
+	struct sky_letter letter;
+	size_t port;
+	struct sky_tariff tariff;
+};
+
+/* The amounts that the operator of a live reservation has signed. */
+struct sky_account {
+	struct id id;
+	struct key owner;
+	struct sky_tariff tariff; /* at the booking */
+	time_ms start, end;       /* as booked */
+	uint64_t left;            /* signed, and not charged yet */
+	uint64_t price, hourly;   /* the higher ones of booking and alternate */
+	uint64_t alternate; /* the highest price signed for the alternate */
+	char port[33];      /* named in its last line */
+	bool is_changed, is_open;
+};
+
+struct sky_prices {
+	bool is_on; /* only in a day without a planted bug */
+	struct random random;
+	struct sky_tariff tariffs[ALL_PORTS];
+	size_t count;
+	struct sky_account accounts[SKY_RECORDS_MAX];
+};
+
+struct sky {
+	struct sim_world *world;
+	const struct setup *setup;
+	struct random random;
+	bool is_day;   /* no cluster makes the blocks */
+	bool has_legs; /* a day whose ledger has reached protocol version 2 */
+	const char *step; /* the evening's step, for messages, or NULL */
+	time_ms now;      /* the true time */
+	/* People wait for multiples of this time: a minute, or less in a
+	 * cluster. */
+	time_ms pace_ms;
+	uint64_t serial; /* counts nonces and unsigned transactions */
+	struct arena arena;
+	struct state *state;
+	/* The live reservations after the last block. */
+	size_t record_count;
+	struct record_reservation records[SKY_RECORDS_MAX];
+	size_t letter_count;
+	struct sky_letter letters[SKY_LETTERS_MAX];
+	struct sky_aircraft aircraft[SKY_AIRCRAFT];
+	time_ms port_at[ALL_PORTS], rogue_at, authority_at; /* next actions */
+	/* A port cannot measure a pad whose aircraft was switched off, until
+	 * its staff look. */
+	time_ms staff_at[ALL_PORTS][SKY_PADS];
+	struct receipt receipt; /* the last transaction's outcome */
+	struct sky_prices prices;
+};
+
+/* Let the day of the run's seed pass. A failed check ends the run. */
+void sky_run_day(struct sim_world *world);
+/* Begin the sky whose transactions go through the cluster. */
+void sky_begin(struct sim_world *world);
+/* Execute and check the blocks that have become final. */
+void sky_follow(struct sim_world *world);
+/* Let everybody act. Sign and return a transaction that is due, or NULL. */
+struct sim_tx *sky_next_tx(struct sim_world *world);
+void sky_free(struct sky *sky);
+
+#endif

@@ -1,0 +1,16 @@
+/* sim/flights/sky_flight.h -- aircraft and their honest operators. */
+#ifndef PERCH_SIM_FLIGHTS_SKY_FLIGHT_H
+#define PERCH_SIM_FLIGHTS_SKY_FLIGHT_H
+
+#include "sky.h"
+
+/* Move an aircraft, and let its operator act. */
+void sky_fly(struct sky *sky, struct sky_aircraft *aircraft);
+/* Let the honest operators read the outcome of a final transaction. */
+void sky_read_receipt(
+	struct sky *sky, const struct tx *tx, const struct receipt *receipt);
+/* Count the events that a transaction's transitions show. */
+void sky_read_transitions(
+	struct sky *sky, const struct transitions *transitions);
+
+#endif

@@ -1,0 +1,349 @@
+/* sim/flights/sky_rogue.c -- parties that act at random and in bad faith.
+ *
+ * Two operators have tiers, and aircraft that do not exist. The ports east and
+ * west help them, and report whatever they like. A thief has one key of the
+ * authority.
+ */
+#include "sky_rogue.h"
+
+#include <stdio.h>
+
+#include "sky.h"
+#include "sky_mail.h"
+
+enum { SPELLING_MAX = 33 };
+
+static struct view any_ghost(struct sky *sky)
+{
+	static const char *const names[] = {
+		"JU9000000001", "JU9000000002", "JU9000000003", "JU9000000004"};
+	return view_text(names[sky_random(sky, 4)]);
+}
+
+/* Return a random reservation, mostly one of this operator, or NULL. */
+static const struct record_reservation *any_of(
+	struct sky *sky, const struct keypair *owner)
+{
+	const struct record_reservation *record = sky_any_record(sky);
+	for (int i = 0; record && i < 8; i++) {
+		if (!key_equal(&record->operator_key, &owner->key))
+			record = sky_any_record(sky);
+	}
+	return record;
+}
+
+/* Draw a window: soon or in weeks, for minutes or for most of a day. */
+static void any_window(struct sky *sky, uint64_t *start, uint64_t *end)
+{
+	*start = (uint64_t)sky_later(sky, 5, 30);
+	if (sky_chance(sky, 300))
+		*start += (4 + sky_random(sky, 20)) * SKY_DAY_MS;
+	*end = *start + (2 + sky_random(sky, 8)) * SKY_MINUTE_MS;
+	if (sky_chance(sky, 200))
+		*end += sky_random(sky, 23 * SKY_HOUR_MS);
+}
+
+static struct op_reserve any_slot(struct sky *sky, size_t port)
+{
+	struct op_reserve op = {
+		.port = sky_port_name(sky, port),
+		.pad = sky_pad_name(sky, port, sky_any_pad(sky, port)),
+		.aircraft = any_ghost(sky),
+		.movement = sky_random(sky, 3),
+	};
+	any_window(sky, &op.start, &op.end);
+	return op;
+}
+
+/* ---- operators ---- */
+
+/* Take the window of another reservation with a tier. */
+static void displace(struct sky *sky, const struct keypair *rogue)
+{
+	const struct record_reservation *victim =
+		any_of(sky, &sky->setup->pilots[sky_random(sky, PILOTS)]);
+	if (!victim)
+		return;
+
+	struct op_reserve op = any_slot(sky, 0);
+	op.port = victim->port;
+	op.pad = victim->pad;
+	if (victim->start > op.start || sky_chance(sky, 500))
+		op.start = victim->start;
+	op.end = op.start + 2 * SKY_MINUTE_MS;
+	op.tier = 1;
+	op.wait = sky_chance(sky, 100);
+	SKY_SEND(sky, rogue, OP_RESERVE, op_reserve, &op);
+}
+
+/* Reserve a flight from a port that lies, or only its landing. */
+static void book(struct sky *sky, const struct keypair *rogue)
+{
+	struct sky_letter letter = {rogue, .count = 2};
+	struct op_reserve take_off = any_slot(sky, 0);
+	struct op_reserve landing = any_slot(sky, sky_honest_port(sky));
+
+	take_off.movement = MOVEMENT_DEPARTURE;
+	take_off.pair = sky_chance(sky, 700);
+	landing.aircraft = take_off.aircraft;
+	landing.start = take_off.end;
+	landing.end = landing.start + 3 * SKY_MINUTE_MS;
+	if (sky_chance(sky, 400)) {
+		any_window(sky, &landing.start, &landing.end);
+		SKY_SEND(sky, rogue, OP_RESERVE, op_reserve, &landing);
+		return;
+	}
+
+	landing.movement = MOVEMENT_ARRIVAL;
+	landing.pair = take_off.pair;
+	SKY_OP(&letter.ops[0], OP_RESERVE, op_reserve, &take_off);
+	SKY_OP(&letter.ops[1], OP_RESERVE, op_reserve, &landing);
+	sky_send(sky, &letter);
+}
+
+static void go_around(struct sky *sky, const struct keypair *signer,
+	const struct record_reservation *record)
+{
+	struct op_reserve to = any_slot(sky, sky_random(sky, ALL_PORTS));
+	struct op_go_around op = {
+		record->id, to.port, to.pad, to.start, to.end};
+	SKY_SEND(sky, signer, OP_GO_AROUND, op_go_around, &op);
+}
+
+/* Ask for a clearance, or use the rights of an aircraft in the air. */
+static void pretend(struct sky *sky, const struct keypair *rogue,
+	const struct record_reservation *record)
+{
+	struct op_reserve to = any_slot(sky, sky_random(sky, ALL_PORTS));
+	struct op_request_clearance request = {
+		.reservation = record->id, .nonce = ++sky->serial};
+	struct op_declare_emergency emergency = {record->id, to.port, to.pad};
+	struct op_confirm confirm = {record->id, record->version};
+
+	if (record->state == RESERVATION_HELD)
+		SKY_SEND(sky, rogue, OP_CONFIRM, op_confirm, &confirm);
+	else if (record->state == RESERVATION_CONFIRMED && record->asked == 0)
+		SKY_SEND(sky, rogue, OP_REQUEST_CLEARANCE, op_request_clearance,
+			&request);
+	else if (sky_chance(sky, 850))
+		go_around(sky, rogue, record);
+	else
+		SKY_SEND(sky, rogue, OP_DECLARE_EMERGENCY, op_declare_emergency,
+			&emergency);
+}
+
+static void change(struct sky *sky, const struct keypair *rogue,
+	const struct record_reservation *record)
+{
+	struct op_amend amend = {record->id, record->version, record->pad};
+	any_window(sky, &amend.start, &amend.end);
+	struct op_extend extend = {
+		record->id, record->end + (amend.end - amend.start)};
+	struct op_join join = {record->id, any_of(sky, rogue)->id};
+	struct op_cancel cancel = {record->id};
+	size_t pick = sky_random(sky, 10);
+
+	if (pick < 2)
+		SKY_SEND(sky, rogue, OP_AMEND, op_amend, &amend);
+	else if (pick < 3)
+		SKY_SEND(sky, rogue, OP_EXTEND, op_extend, &extend);
+	else if (pick < 5)
+		SKY_SEND(sky, rogue, OP_JOIN, op_join, &join);
+	else
+		SKY_SEND(sky, rogue, OP_CANCEL, op_cancel, &cancel);
+}
+
+/* Write the name of an aircraft as it is, or as people also write it. */
+static struct view any_spelling(
+	struct sky *sky, const char *name, char out[SPELLING_MAX])
+{
+	size_t pick = sky_random(sky, 6);
+	bool is_mark = name[0] == 'J';
+
+	if (pick == 0 && is_mark)
+		snprintf(out, SPELLING_MAX, "JA.%s", name);
+	else if (pick == 1 && is_mark) /* JU in full width */
+		snprintf(out, SPELLING_MAX, "\xef\xbc\xaa\xef\xbc\xb5%s",
+			name + 2);
+	else
+		snprintf(out, SPELLING_MAX, "%s%s", name, pick == 2 ? " " : "");
+
+	for (char *at = out; *at; at++) {
+		if (pick == 3 && *at >= 'A' && *at <= 'Z')
+			*at = (char)(*at - 'A' + 'a');
+		if (pick == 4 && *at == '0' && !is_mark)
+			*at = 'O';
+	}
+	return view_text(out);
+}
+
+/* Claim an aircraft that its honest operator has registered. */
+static void claim(struct sky *sky, const struct keypair *signer)
+{
+	const char *name = sky->aircraft[sky_random(sky, SKY_AIRCRAFT)].name;
+	struct record_party party;
+	bool is_registered = false;
+	char text[SPELLING_MAX];
+	if (!state_aircraft_party(
+		    sky->state, view_text(name), &party, &is_registered) ||
+		!is_registered)
+		return;
+
+	struct op_reserve slot = any_slot(sky, sky_honest_port(sky));
+	slot.aircraft = any_spelling(sky, name, text);
+	struct op_register_aircraft op = {
+		slot.aircraft, view_of(&sky->setup->rogue.key, KEY_SIZE)};
+	if (sky_chance(sky, 500))
+		SKY_SEND(sky, signer, OP_RESERVE, op_reserve, &slot);
+	else
+		SKY_SEND(sky, signer, OP_REGISTER_AIRCRAFT,
+			op_register_aircraft, &op);
+}
+
+/* Replace the mass that the authority has signed, also by a new
+ * registration. */
+static void lighten(struct sky *sky, const struct keypair *signer)
+{
+	struct op_describe_aircraft mass = {
+		.aircraft = view_text(SKY_WEIGHED), .mass = 900};
+	struct op_register_aircraft whose = {
+		mass.aircraft, view_of(&sky->setup->rogue.key,
+				       sky_chance(sky, 300) ? 0 : KEY_SIZE)};
+
+	if (sky_chance(sky, 500))
+		SKY_SEND(sky, signer, OP_DESCRIBE_AIRCRAFT,
+			op_describe_aircraft, &mass);
+	else
+		SKY_SEND(sky, signer, OP_REGISTER_AIRCRAFT,
+			op_register_aircraft, &whose);
+}
+
+static void cheat_as_operator(struct sky *sky)
+{
+	const struct setup *setup = sky->setup;
+	const struct keypair *rogue =
+		sky_chance(sky, 600) ? &setup->rogue : &setup->operators[0];
+	const struct record_reservation *record = any_of(sky, rogue);
+	size_t pick = sky_random(sky, 100);
+
+	if (pick < 15 || !record)
+		book(sky, rogue);
+	else if (pick < 30)
+		displace(sky, rogue);
+	else if (pick < 70)
+		pretend(sky, rogue, record);
+	else if (pick < 94)
+		change(sky, rogue, record);
+	else if (pick < 98 || !sky->is_day)
+		claim(sky, &setup->rogue);
+	else
+		lighten(sky, &setup->rogue);
+}
+
+/* ---- ports ---- */
+
+static void report_falsely(struct sky *sky, size_t port, struct view pad,
+	const struct record_reservation *record)
+{
+	const struct keypair *byzantine = &sky->setup->controllers[port];
+	struct view name = sky_port_name(sky, port);
+	struct view id =
+		view_of(&record->id, sky_chance(sky, 800) ? ID_SIZE : 0);
+	uint64_t time =
+		sky_chance(sky, 700) ? (uint64_t)sky->now : record->start;
+	struct op_departed departed = {name, pad, id, record->aircraft, time};
+	struct op_landed landed = {name, pad, id, record->aircraft, time};
+	struct op_stayed stayed = {name, pad, id, record->aircraft, time};
+	struct op_vacated vacated = {name, pad, time};
+	size_t pick = sky_random(sky, 10);
+
+	if (pick < 3)
+		SKY_SEND(sky, byzantine, OP_DEPARTED, op_departed, &departed);
+	else if (pick < 5)
+		SKY_SEND(sky, byzantine, OP_LANDED, op_landed, &landed);
+	else if (pick < 7)
+		SKY_SEND(sky, byzantine, OP_STAYED, op_stayed, &stayed);
+	else
+		SKY_SEND(sky, byzantine, OP_VACATED, op_vacated, &vacated);
+}
+
+static void cheat_as_port(
+	struct sky *sky, const struct record_reservation *record)
+{
+	size_t port, pad;
+	sky_locate(sky, record->port, record->pad, &port, &pad);
+	if (port >= SIM_PORTS) {
+		port = sky_random(sky, SIM_PORTS);
+		pad = sky_any_pad(sky, port);
+	}
+
+	const struct keypair *byzantine = &sky->setup->controllers[port];
+	bool leaves = record->movement == MOVEMENT_DEPARTURE;
+	struct op_clear clear = {record->id, record->nonce,
+		leaves ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL,
+		(uint64_t)sky_later(sky, 5, 10), leaves ? 2 : 1,
+		record->aircraft, (uint64_t)sky->now};
+	struct op_revoke revoke = {record->id};
+	struct op_close_pad closure = {
+		.port = sky_chance(sky, 500) ? record->port
+					     : sky_port_name(sky, port),
+		.pad = sky_pad_name(sky, port, pad),
+		.until = clear.until,
+		.reason = view_text("none"),
+	};
+	size_t pick = sky_random(sky, 20);
+
+	if (record->asked != 0 && pick < 16)
+		SKY_SEND(sky, byzantine, OP_CLEAR, op_clear, &clear);
+	else if (pick < 16)
+		report_falsely(sky, port, closure.pad, record);
+	else if (pick < 18)
+		go_around(sky, byzantine, record);
+	else if (pick < 19)
+		SKY_SEND(sky, byzantine, OP_REVOKE, op_revoke, &revoke);
+	else
+		SKY_SEND(sky, byzantine, OP_CLOSE_PAD, op_close_pad, &closure);
+}
+
+/* ---- one key of the authority ---- */
+
+static void cheat_as_thief(
+	struct sky *sky, const struct record_reservation *record)
+{
+	const struct keypair *thief = &sky->setup->thief;
+	struct op_close_pad closure = {
+		record->port, record->pad, .reason = view_text("for ever")};
+	struct op_cancel cancel = {record->id};
+	struct op_revoke revoke = {record->id};
+	struct op_terminate terminate = {record->id, view_text("stolen")};
+	size_t pick = sky_random(sky, 7);
+
+	if (pick < 1)
+		SKY_SEND(sky, thief, OP_CLOSE_PAD, op_close_pad, &closure);
+	else if (pick < 2)
+		SKY_SEND(sky, thief, OP_CANCEL, op_cancel, &cancel);
+	else if (pick < 3)
+		SKY_SEND(sky, thief, OP_REVOKE, op_revoke, &revoke);
+	else if (pick < 4)
+		SKY_SEND(sky, thief, OP_TERMINATE, op_terminate, &terminate);
+	else if (pick < 5)
+		lighten(sky, thief);
+	else
+		claim(sky, thief);
+}
+
+void sky_cheat(struct sky *sky)
+{
+	if (sky->now < sky->rogue_at)
+		return;
+	sky->rogue_at = sky_later(sky, 0, sky->is_day ? 3 : 10);
+
+	const struct record_reservation *record = sky_any_record(sky);
+	size_t pick = sky_random(sky, 100);
+	if (pick < 60 || !record)
+		cheat_as_operator(sky);
+	else if (pick < 95 || !sky->is_day)
+		cheat_as_port(sky, record);
+	else
+		cheat_as_thief(sky, record);
+}

@@ -1,0 +1,268 @@
+/* tests/unit/client/client_members.c -- a client follows the changes of its
+ * network's members.
+ *
+ * No node can hide a change. The changes are stored in a file for the next
+ * client. When a node leaves, the other nodes' indexes change, and pending
+ * requests stay with their nodes.
+ */
+#include "unit/fixtures/client_fixture.h"
+
+#include "client/members.h"
+#include "crypto/crypto.h"
+#include "unit/fixtures/directory.h"
+
+static void setup(void)
+{
+	net_setup();
+	make_top();
+	path_of(net.network.genesis, top, "genesis.zpl");
+}
+
+static void teardown(void)
+{
+	net_teardown();
+	remove_top();
+}
+
+AROUND_EACH(setup, teardown);
+
+static void set_changes(uint64_t count)
+{
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].last_change = count;
+}
+
+/* Add two blocks. A new member joins in each of them. */
+static void let_two_join(void)
+{
+	fake_chain_join(&net.chain, 1);
+	fake_chain_join(&net.chain, 2);
+	set_changes(2);
+}
+
+static const struct perch_network *until_settled(void)
+{
+	const struct perch_network *network;
+	time_ms until = clock_monotonic() + 20000;
+
+	if (net.client == NULL)
+		fake_network_open(&net);
+	network = perch_network_of(net.client);
+	while (!network->settled) {
+		assert_true(clock_monotonic() < until);
+		fake_network_step(&net);
+	}
+	return network;
+}
+
+TEST(two_joined)
+{
+	struct keypair last = fake_pair(FAKE_JOINED + 2);
+
+	let_two_join();
+	fake_network_open(&net);
+	await(PERCH_EVENT_MEMBERS);
+	const struct perch_network *network = until_settled();
+	assert_int_equal(network->node_count, 5);
+	assert_int_equal(network->signer_count, 5);
+	assert_int_equal(network->signers_needed, 3);
+	assert_int_equal(network->changed, 2);
+	assert_memory_equal(&network->nodes[4].key, &last.key, KEY_SIZE);
+}
+
+/* The ledger takes any text as an endpoint, also none. The evaluator and the
+ * page open a second client with the members that their first one has found. */
+TEST(a_member_without_an_address)
+{
+	static struct perch_network network;
+	struct perch_config config = {
+		.network = &network, .links_max = PERCH_NODES_MAX};
+	struct perch_node_info info;
+	struct perch *second;
+	char why[PERCH_WHY_MAX];
+
+	let_two_join();
+	network = *until_settled();
+	assert_string_equal(network.nodes[4].request, "");
+	assert_int_equal(perch_open(&second, &config, why), PERCH_OK);
+	assert_true(perch_node_at(second, 4, &info));
+	assert_non_null(strstr(info.why, "tcp://HOST:PORT"));
+	perch_close(&second);
+}
+
+/* The authority gives the first voter five votes. A certificate from before
+ * then still needs two of three votes. */
+TEST(another_weight)
+{
+	struct signers before;
+
+	fake_chain_weigh(&net.chain, 1, 5);
+	set_changes(1);
+	const struct perch_network *network = until_settled();
+	assert_int_equal(network->node_count, 3);
+	assert_int_equal(network->signer_count, 3);
+	assert_int_equal(network->weights[0], 5);
+	assert_int_equal(network->weights[1], 1);
+	assert_int_equal(network->signers_needed, 4);
+	assert_true(members_signers_at(
+		network, 1, network->changes[0].time, &before));
+	assert_int_equal(before.weights[0], 1);
+	assert_int_equal(before.needed, 2);
+	assert_false(members_signers_at(
+		network, 2, network->changes[0].time, &before));
+}
+
+/* Node 0 lies: it leaves out the first change of members. The client still
+ * applies both changes. */
+TEST(no_change_is_left_out)
+{
+	struct perch_node_info info;
+
+	let_two_join();
+	net.nodes[0].hidden_change = 1;
+	net.network.max_faulty = 1;
+
+	/* The liar answers before another node does. */
+	fake_network_open(&net);
+	time_ms until = clock_monotonic() + 20000;
+	do {
+		assert_true(clock_monotonic() < until);
+		fake_step(&net.nodes[0], 0);
+		perch_next(net.client, &net.event, 1);
+		assert_true(perch_node_at(net.client, 0, &info));
+	} while (net.nodes[0].request_counts[MESSAGE_CHANGE_QUERY] == 0 ||
+		 info.in_flight > 0);
+	assert_int_equal(until_settled()->node_count, 5);
+}
+
+/* The same voters sign both chains of a network. */
+TEST(a_change_on_another_chain)
+{
+	struct perch_node_info info;
+
+	net.chain.number = 1;
+	fake_chain_join(&net.chain, 1);
+	set_changes(1);
+	fake_network_open(&net);
+
+	time_ms until = clock_monotonic() + 20000;
+	do {
+		assert_true(clock_monotonic() < until);
+		fake_step(&net.nodes[0], 0);
+		perch_next(net.client, &net.event, 1);
+		assert_int_equal(perch_network_of(net.client)->changed, 0);
+		assert_true(perch_node_at(net.client, 0, &info));
+	} while (info.err != PERCH_ERR_NETWORK);
+}
+
+/* The proof that a node has joined stays valid after the node was removed. */
+TEST(an_old_change_is_not_applied_again)
+{
+	static struct perch_network network;
+
+	fake_chain_join(&net.chain, 1);
+	set_changes(1);
+	until_settled();
+	perch_close(&net.client);
+
+	/* The second client stores nothing, so the file has only the join. */
+	net.network.genesis[0] = '\0';
+	fake_chain_change(&net.chain, FAKE_JOINED + 1, 0);
+	set_changes(2);
+	network = *until_settled();
+
+	path_of(network.genesis, top, "genesis.zpl");
+	perch_members_read(&network);
+	assert_int_equal(network.changed, 2);
+	assert_int_equal(network.signer_count, 3);
+}
+
+/* If one lying node is tolerated, one node's list of changes is not enough. The
+ * client asks again as soon as another node is connected. */
+TEST(another_node_connects)
+{
+	struct perch_node_info info;
+
+	net.network.max_faulty = 1;
+	net.nodes[1].hello = net.nodes[2].hello = FAKE_HELLO_NONE;
+	fake_network_open(&net);
+	assert_true(fake_network_until_link(&net, 0, PERCH_UP, &info));
+	while (net.nodes[0].request_counts[MESSAGE_CHANGE_QUERY] == 0 ||
+		perch_node_at(net.client, 0, &info) == false ||
+		info.in_flight > 0)
+		fake_network_step(&net);
+	net.nodes[1].hello = net.nodes[2].hello = FAKE_HELLO_GOOD;
+	assert_int_equal(until_settled()->changed, 0);
+}
+
+TEST(outlives_the_client)
+{
+	char path[PATH_SIZE];
+
+	let_two_join();
+	until_settled();
+	perch_close(&net.client);
+	fake_network_open(&net);
+	assert_int_equal(perch_network_of(net.client)->changed, 2);
+	perch_close(&net.client);
+	/* If the members file's end is damaged, the changes before it are
+	 * used. */
+	FILE *file = fopen(path_of(path, top, "genesis.zpl.members"), "r+");
+	assert_non_null(file);
+	assert_int_equal(fseek(file, -1, SEEK_END), 0);
+	assert_int_equal(fputc('x', file), 'x');
+	assert_int_equal(fclose(file), 0);
+	fake_network_open(&net);
+	assert_int_equal(perch_network_of(net.client)->changed, 1);
+	assert_int_equal(until_settled()->changed, 2);
+	perch_members_read(&net.network);
+	assert_int_equal(net.network.changed, 2);
+}
+
+TEST(cannot_be_kept)
+{
+	path_of(net.network.genesis, top, "none/genesis.zpl");
+	fake_chain_join(&net.chain, 1);
+	set_changes(1);
+	fake_network_open(&net);
+	await(PERCH_EVENT_MEMBERS);
+	assert_int_equal(until_settled()->node_count, 4);
+	assert_non_null(strstr(perch_network_of(net.client)->unkept,
+		"none/genesis.zpl.members cannot be written"));
+}
+
+TEST(the_first_one_left)
+{
+	struct perch_node_info info;
+	uint64_t first_request, last_request, request;
+
+	net.config.patience_ms = 500;
+	open_connected();
+	assert_true(fake_network_until_link(
+		&net, PERCH_EVALUATOR, PERCH_UP, &info));
+	assert_int_equal(until_settled()->node_count, 3);
+	/* Requests to nodes 0 and 2 are pending when a block removes node 0. */
+	net.nodes[0].mute = net.nodes[2].mute = true;
+	assert_int_equal(
+		perch_ask_status(net.client, 0, &first_request), PERCH_OK);
+	assert_int_equal(
+		perch_ask_status(net.client, 2, &last_request), PERCH_OK);
+	fake_chain_change(&net.chain, 1, 0);
+	set_changes(1);
+	assert_int_equal(perch_follow(net.client, 1, NULL), PERCH_OK);
+	await(PERCH_EVENT_MEMBERS);
+	assert_int_equal(perch_network_of(net.client)->node_count, 2);
+	assert_true(perch_node_at(net.client, 0, &info));
+	assert_string_equal(info.node.name, "node_1");
+	assert_true(perch_node_at(net.client, PERCH_EVALUATOR, &info));
+	assert_string_equal(info.node.name, "evaluator");
+	assert_int_equal(info.link, PERCH_UP);
+	assert_int_equal(answered(first_request)->type, PERCH_EVENT_FAILED);
+	/* Node 0 was removed, so node 2 has index 1. Its link times out. */
+	assert_true(fake_network_until_link(&net, 1, PERCH_DOWN, &info));
+	net.nodes[2].mute = false;
+	assert_int_equal(answered(last_request)->type, PERCH_EVENT_STATUS);
+	assert_int_equal(net.event.node, 1);
+	assert_int_equal(perch_ports(net.client, &request), PERCH_OK);
+	assert_int_equal(answered(request)->type, PERCH_EVENT_PORTS);
+}

@@ -1,0 +1,211 @@
+/* tests/unit/contract/closures.c -- closures of several parties, and pads that
+ * cannot be used now. */
+#include "unit/fixtures/ledger_ops.h"
+
+AROUND_EACH(ledger_open, ledger_close);
+
+/* True if bob can reserve a minute on east/a. He cancels it again. */
+static bool is_open_at(time_ms start)
+{
+	uint64_t code = reserve(BOB, "east", "a", start, start + MINUTE);
+
+	if (code == REFUSAL_PAD_CLOSED)
+		return false;
+	assert_int_equal(code, 0);
+	struct id id = granted_id();
+	assert_int_equal(cancel(BOB, &id), 0);
+	return true;
+}
+
+/* Return the last state of a reservation that has ended in this block. */
+static unsigned ended_as(const struct id *id)
+{
+	const struct transitions *transitions = f->transitions;
+
+	for (size_t i = transitions->count; i-- > 0;) {
+		if (id_equal(&transitions->items[i].record.id, id))
+			return transitions->items[i].to;
+	}
+	return RESERVATION_NONE;
+}
+
+TEST(nobody_ends_the_closure_of_another)
+{
+	time_ms week = f->now + 7 * 24 * HOUR;
+
+	assert_int_equal(close_pad(AUTHORITY, "east", "a", 0, 0, "crack"), 0);
+	assert_int_equal(open_pad(TOWER, "east", "a"), REFUSAL_OTHER_CLOSURE);
+	assert_int_equal(
+		close_pad(TOWER, "east", "a", week, week + HOUR, ""), 0);
+	assert_false(is_open_at(f->now + HOUR));
+
+	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
+	assert_int_equal(open_pad(TOWER, "east", "a"), 0);
+	assert_false(is_open_at(f->now + HOUR));
+
+	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
+	assert_int_equal(open_pad(AUTHORITY, "east", "a"), 0);
+	assert_int_equal(
+		open_pad(AUTHORITY, "east", "a"), REFUSAL_OTHER_CLOSURE);
+	assert_false(is_open_at(f->now + HOUR));
+
+	assert_int_equal(open_pad(TOWER, "east", "a"), 0);
+	assert_true(is_open_at(f->now + HOUR));
+	assert_false(is_open_at(week));
+	assert_int_equal(end_plan(AUTHORITY, "east", "a"), 0);
+	assert_false(is_open_at(week));
+	assert_int_equal(end_plan(TOWER, "east", "a"), 0);
+	assert_true(is_open_at(week));
+}
+
+TEST(a_closure_changes_no_other)
+{
+	time_ms at = f->now + HOUR;
+
+	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""), 0);
+	assert_int_equal(close_pad(TOWER, "east", "a", at + 5 * HOUR, 0, ""),
+		REFUSAL_PAD_CLOSED);
+	assert_int_equal(
+		close_pad(TOWER, "east", "a", 0, at - 30 * MINUTE, "ice"), 0);
+	assert_int_equal(
+		close_pad(TOWER, "east", "a", 0, at - 50 * MINUTE, "snow"), 0);
+	assert_false(is_open_at(at - 31 * MINUTE));
+	assert_true(is_open_at(at - 30 * MINUTE));
+	assert_false(is_open_at(at));
+
+	/* A plan that has begun is still a plan. */
+	next_block(HOUR);
+	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
+	assert_int_equal(open_pad(TOWER, "east", "a"), 0);
+	assert_false(is_open_at(f->now));
+
+	/* A closure that is over does not count any more. */
+	next_block(HOUR);
+	assert_int_equal(
+		close_pad(TOWER, "east", "a", at + 5 * HOUR, 0, ""), 0);
+}
+
+/* The trouble is at either end of the flight. */
+TEST(an_unusable_pad_clears_nothing_and_ends_nothing)
+{
+	struct flight_plan flight = plan_flight(HOUR);
+
+	next_block(HOUR);
+	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
+	assert_int_equal(report_unusable(TOWER, "east", "a", "shower"), 0);
+	assert_true(
+		view_equal(pad_at("east", 0).unusable, view_text("shower")));
+	assert_int_equal(clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE),
+		REFUSAL_PAD_UNUSABLE);
+	assert_true(is_open_at(f->now + HOUR));
+	assert_int_equal(report_unusable(TOWER, "east", "a", ""), 0);
+
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", "bird"), 0);
+	assert_int_equal(clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE),
+		REFUSAL_DESTINATION);
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", ""), 0);
+	assert_int_equal(
+		clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(a_forgotten_report_lapses)
+{
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", "bird"), 0);
+	struct flight_plan flight = plan_flight(UNUSABLE_MS - 1);
+
+	next_block(UNUSABLE_MS - 1);
+	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
+	assert_int_equal(clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE),
+		REFUSAL_DESTINATION);
+	next_block(1);
+	assert_int_equal(
+		clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(an_aircraft_in_the_air_keeps_its_place)
+{
+	struct flight_plan flight = take_off();
+
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", "bird"), 0);
+	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONFIRMED);
+	assert_int_equal(go_around(ALICE, &flight.arrival, "east", "c",
+				 f->now + MINUTE, f->now + 10 * MINUTE),
+		0);
+	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
+}
+
+TEST(a_flight_that_is_kept_waiting_is_no_no_show)
+{
+	struct flight_plan flight = plan_flight(MINUTE);
+
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", "fog"), 0);
+	while (state_of(&flight.departure) == RESERVATION_CONFIRMED)
+		next_block(10000);
+	assert_int_equal(ended_as(&flight.departure), RESERVATION_EXPIRED);
+	assert_int_equal(ended_as(&flight.arrival), RESERVATION_EXPIRED);
+}
+
+/* The port can measure the aircraft again only after the landing's window. */
+TEST(nor_is_one_that_stayed_on_an_unusable_pad)
+{
+	struct flight_plan flight = begin_flight();
+	struct record_reservation landing;
+
+	assert_true(
+		state_reservation(f->memory.state, &flight.arrival, &landing));
+	while (f->now <= (time_ms)landing.end) {
+		assert_int_equal(report_unusable(TOWER, "east", "a", "fog"), 0);
+		next_block(MINUTE);
+	}
+	stay(&flight);
+	assert_int_equal(ended_as(&flight.departure), RESERVATION_EXPIRED);
+}
+
+TEST(a_take_off_that_was_booked_alone_waits_for_its_landing)
+{
+	for (size_t i = 0; i < f->genesis->port_count; i++)
+		f->genesis->ports[i].no_show = (uint64_t)(5 * MINUTE);
+	ledger_restart(&state_limits_small);
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now + HOUR,
+		f->now + 2 * HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
+		f->now + HOUR, "X1", 0, MOVEMENT_DEPARTURE);
+	assert_int_equal(submit_op(), 0);
+	struct id id = granted_id();
+
+	next_block(5 * MINUTE - 4000);
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", "bird"), 0);
+	assert_int_equal(request_clearance(ALICE, &id, 1), 0);
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSAL_DESTINATION);
+
+	next_block(8000);
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", ""), 0);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), 0);
+}
+
+/* A bird sits on the pad just when the port's tolerance ends. */
+TEST(seconds_of_trouble_do_not_end_a_long_window)
+{
+	for (size_t i = 0; i < f->genesis->port_count; i++)
+		f->genesis->ports[i].no_show = (uint64_t)(5 * MINUTE);
+	ledger_restart(&state_limits_small);
+	time_ms start = f->now;
+	assert_int_equal(reserve(BOB, "east", "c", start, start + HOUR), 0);
+	struct id untroubled = granted_id();
+	assert_int_equal(reserve(ALICE, "east", "a", start, start + HOUR), 0);
+	struct id id = granted_id();
+
+	next_block(5 * MINUTE - 4000);
+	assert_int_equal(report_unusable(TOWER, "east", "a", "bird"), 0);
+	next_block(8000);
+	assert_int_equal(ended_as(&untroubled), RESERVATION_NO_SHOW);
+	assert_int_equal(report_unusable(TOWER, "east", "a", ""), 0);
+
+	/* The operator has had the rest of the hour. */
+	next_block(start + HOUR - 1 - f->now);
+	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
+	next_block(1);
+	assert_int_equal(ended_as(&id), RESERVATION_NO_SHOW);
+}

@@ -1,0 +1,954 @@
+/* tests/unit/contract/domain.c -- random operations of every kind, compared
+ * with a second, naive contract (support/naive.c) and checked against
+ * contract/invariants.h.
+ *
+ * There are few pads, wallets and aircraft, so nearly all operations conflict.
+ * Every transaction goes through a block. The receipts and then all
+ * reservations, pads, parties and policies are compared. Now and then a block
+ * is reverted, the state root is computed again from all records, or the state
+ * is replaced by its snapshot. PERCH_OPS: number of operations.
+ */
+#include "naive_fixture.h"
+
+#include "base/random.h"
+#include "sim/naive/random_policy.h"
+#include "sim/naive/bill.h"
+#include "sim/naive/flight.h"
+#include "sim/naive/list.h"
+#include "sim/naive/policy_check.h"
+
+enum { OPS = 90000, TXS = 8, RESERVATIONS_MAX = 40, VOTERS = 7 };
+
+/* Refusals that must occur in every run, because a run without them would test
+ * too little. They are so frequent that they occur with every seed. */
+static const enum refusal frequent[] = {REFUSAL_ROLE,
+	REFUSAL_UNKNOWN_RESERVATION, REFUSAL_UNKNOWN_PAD, REFUSAL_PAST,
+	REFUSAL_BAD_WINDOW, REFUSAL_HORIZON, REFUSAL_SLOT_TAKEN,
+	REFUSAL_AIRCRAFT_BUSY, REFUSAL_PAIR_TIME, REFUSAL_FULL,
+	REFUSAL_NOT_OWNER, REFUSAL_VERSION, REFUSAL_QUOTA, REFUSAL_ROLLED_BACK,
+	REFUSAL_AIRCRAFT_TAKEN, REFUSAL_PORT_RULE, REFUSAL_BAD_RULE,
+	REFUSAL_UNKNOWN_RULE, REFUSAL_AUTHORITY_RULE, REFUSAL_CURRENCY,
+	REFUSAL_MEASURED};
+
+static const struct state_limits limits = {
+	.ports_max = 8,
+	.parties_max = 24,
+	.operators_max = 8,
+	.nodes_max = 16,
+	.reservations_max = RESERVATIONS_MAX,
+	.group_max = 8,
+	.port_max = 12,
+	.replay_cache_max = 4096,
+};
+
+static const char *const ports[] = {"west", "east", "north", "wide", "none"};
+static const char *const pads[] = {"a", "b", "c", "d"};
+static const char *const serials[] = {"", "X1", "X2", "X3"};
+
+struct test_run {
+	struct genesis *genesis;
+	struct chain_fixture fixture;
+	struct tx_builder builder;
+	struct naive naive, before;
+	struct recent_events watch, watch_before;
+	struct random random;
+	time_ms now;
+	uint64_t number;
+	/* Write a transaction, and return the party that signs it. */
+	enum who (*write_tx)(struct test_run *t);
+	bool breaks_flights; /* see the test broken_flights */
+	size_t upgrade_from; /* count of operations before an upgrade */
+	size_t ops, own_ops, reverted, epochs, disputed,
+		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
+};
+
+__typeof__(signature_make) __real_signature_make, __wrap_signature_make;
+
+/* The contract verifies only the votes in a `slash`. Signing transactions and
+ * blocks, too, would take a third of the time. */
+void __wrap_signature_make(struct signature *out, const struct keypair *pair,
+	const char *type, const struct hash *network, struct view body)
+{
+	*out = (struct signature){{0}};
+	if (strcmp(type, message_name(MESSAGE_PRECOMMIT)) == 0)
+		__real_signature_make(out, pair, type, network, body);
+}
+
+static uint64_t draw(struct test_run *t, uint64_t bound)
+{
+	return random_below(&t->random, bound);
+}
+
+static struct test_run *test_run_new(uint64_t seed, uint8_t protocol,
+	enum who (*write_tx)(struct test_run *t))
+{
+	struct test_run *t = calloc(1, sizeof(*t));
+
+	t->genesis = genesis_new();
+	t->genesis->protocol_version = protocol;
+	add_port(t->genesis, "wide", "aabc", MINUTE, 0, MINUTE);
+	for (size_t i = 0; i < t->genesis->port_count; i++) {
+		struct record_port *port = &t->genesis->ports[i];
+
+		if (view_equal(port->name, view_text("north")))
+			port->hold = 3 * (uint64_t)MINUTE;
+		if (view_equal(port->name, view_text("wide")))
+			port->no_show = 2 * (uint64_t)MINUTE;
+	}
+	t->genesis->locations[1] = (struct record_location){
+		.port = t->genesis->ports[1].name, .latitude = 1};
+	t->genesis->limits = (struct record_limits){33, 5, 5};
+	t->genesis->parties[1].quota = 12;
+	t->genesis->parties[1].tier = 2;
+	for (int i = NODES; i < VOTERS; i++) {
+		const struct key *key = &node_keys(i)->key;
+
+		t->genesis->nodes[i] = t->genesis->nodes[0];
+		t->genesis->nodes[i].key = *key;
+		t->genesis->parties[t->genesis->party_count++] =
+			(struct record_party){
+				.key = *key,
+				.name = view_text("voter"),
+				.role = ROLE_NODE,
+				.up = 1,
+			};
+	}
+	t->genesis->node_count = VOTERS;
+	t->genesis->max_faulty = 1;
+	chain_fixture_open(&t->fixture, t->genesis, &limits);
+	naive_start(&t->naive, t->genesis, &limits);
+	random_seed(&t->random, seed);
+	t->now = T0;
+	t->write_tx = write_tx;
+	t->upgrade_from = SIZE_MAX;
+	return t;
+}
+
+static void test_run_free(struct test_run *t)
+{
+	chain_fixture_close(&t->fixture);
+	free(t->genesis);
+	free(t);
+}
+
+/* ---- random operations ---- */
+
+static time_ms some_time(struct test_run *t, uint64_t minutes)
+{
+	time_ms at = t->now + (time_ms)draw(t, minutes) * MINUTE;
+
+	return draw(t, 2) ? at / MINUTE * MINUTE : at + (time_ms)draw(t, 3);
+}
+
+static struct naive_entry some_entry(struct test_run *t)
+{
+	struct naive_entry nothing = {.id = {{1, 2, 3}}};
+	struct naive_entry one = nothing;
+
+	if (t->naive.count == 0 || draw(t, 30) == 0)
+		return nothing;
+	/* Prefer a reservation whose window has begun, or begins soon. */
+	for (int i = 0; i < 12; i++) {
+		one = t->naive.list[draw(t, t->naive.count)];
+		if (one.start <= t->now + MINUTE)
+			break;
+	}
+	return one;
+}
+
+static struct op_reserve some_reserve(struct test_run *t)
+{
+	time_ms start = some_time(t, draw(t, 3) ? 20 : 90);
+	struct op_reserve op = {
+		.port = view_text(ports[draw(t, 40) ? draw(t, 4) : 4]),
+		.pad = view_text(pads[draw(t, 10) ? draw(t, 2) : draw(t, 4)]),
+		.start = (uint64_t)start,
+		.end = (uint64_t)(start + 1 + (time_ms)draw(t, 9) * MINUTE),
+		.aircraft = view_text(serials[draw(t, 4)]),
+		.movement = draw(t, 3),
+		.wait = draw(t, 3) == 0,
+		.tier = draw(t, 6) == 0 ? draw(t, 4) : 0,
+		.price_max = draw(t, 12) ? PRICE_ANY : draw(t, 3000),
+		.hourly_max = draw(t, 30) ? PRICE_ANY : draw(t, 3000),
+		.currency = view_text("JPY"),
+		.alternate_price_max = draw(t, 12) ? PRICE_ANY : draw(t, 3000),
+		.alternate_hourly_max = draw(t, 30) ? PRICE_ANY : draw(t, 3000),
+		.alternate_currency = view_text("JPY"),
+		.notice_max = draw(t, 2) * HOUR,
+	};
+
+	if (draw(t, 30) == 0)
+		op.end = op.start + draw(t, 7) * (uint64_t)HOUR / 2;
+	if (draw(t, 100) == 0)
+		op.end = op.start + 24 * (uint64_t)HOUR * draw(t, 2) +
+			 draw(t, 2);
+	if (draw(t, 100) == 0) {
+		op.start += 30 * 24 * (uint64_t)HOUR;
+		op.end += 30 * 24 * (uint64_t)HOUR;
+	}
+	if (draw(t, 3) == 0) {
+		op.alternate_port = view_text(ports[draw(t, 4)]);
+		op.alternate_pad = view_text(pads[draw(t, 2)]);
+	}
+	return op;
+}
+
+static void add_pair(struct test_run *t, struct tx_builder *builder)
+{
+	struct op_reserve departure = some_reserve(t),
+			  arrival = some_reserve(t);
+
+	departure.pair = arrival.pair = 1 + draw(t, 200);
+	departure.movement = draw(t, 20) ? MOVEMENT_DEPARTURE : 0;
+	arrival.movement = MOVEMENT_ARRIVAL;
+	if (draw(t, 15))
+		arrival.aircraft = departure.aircraft;
+	if (draw(t, 15))
+		arrival.tier = departure.tier;
+	if (draw(t, 6)) {
+		arrival.start = departure.start + 60000 + draw(t, 5) * 60000;
+		arrival.end = arrival.start + (1 + draw(t, 6)) * 60000;
+	}
+	ADD_OP(builder, op_reserve, &departure);
+	ADD_OP(builder, op_reserve, &arrival);
+}
+
+static uint64_t draw_for_op(void *t, uint64_t bound)
+{
+	return draw(t, bound);
+}
+
+/* Choose an operation about this reservation, in most cases the next step of
+ * its flight. Operations of the authority are rare, because each changes a lot.
+ * Movements without a clearance are rare, because they block the pad. */
+static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
+{
+	bool cleared = at->state == RESERVATION_CLEARED;
+	uint64_t kind = next_op(t->fixture.memory.state, &at->id);
+
+	if (cleared && draw(t, 4) == 0)
+		return draw(t, 2) ? OP_REVOKE : OP_GO_AROUND;
+	/* Stays are rare, and each run must see one parked. */
+	if (naive_is_on_pad(at) && t->kinds[OP_PARKED] == 0 &&
+		t->naive.protocol.version >= 2)
+		return OP_PARKED;
+	if (naive_is_on_pad(at) && draw(t, 3) == 0)
+		return draw(t, 2) ? OP_PARKED : OP_DEPARTED;
+	if (at->airborne && draw(t, 12) == 0)
+		return draw(t, 2) ? OP_END_FLIGHT : OP_ABORT_TAKE_OFF;
+	if (kind != OP_RESERVE && draw(t, 3))
+		return kind;
+	do {
+		kind = 1 + draw(t, OP_LAST);
+	} while (kind == OP_RESERVE || !naive_has(kind) ||
+		 (op_find(kind)->roles >> ROLE_AUTHORITY & 1 &&
+			 kind != OP_OPEN_PAD && kind != OP_SET_WEIGHT &&
+			 kind != OP_SET_ENGINE && kind != OP_SET_TIME &&
+			 kind != OP_REGISTER_AIRCRAFT &&
+			 kind != OP_DESCRIBE_AIRCRAFT && draw(t, 8)) ||
+		 ((kind == OP_DEPARTED || kind == OP_LANDED) && draw(t, 8)));
+	return kind;
+}
+
+/* Return a party that, in most cases, has the right to sign this operation. */
+static enum who some_signer(
+	struct test_run *t, uint64_t kind, const struct naive_entry *at)
+{
+	unsigned roles = op_find(kind)->roles;
+	bool west =
+		view_equal(t->genesis->ports[at->port].name, view_text("west"));
+
+	if (draw(t, 25) == 0)
+		return (enum who)draw(t, WHO_COUNT - 1);
+	if ((roles >> ROLE_OPERATOR & 1) != 0 && draw(t, 4))
+		return owner_of(at);
+	if ((roles >> ROLE_CONTROLLER & 1) != 0 && draw(t, 4))
+		return west ? WEST_TOWER : TOWER;
+	return (roles >> ROLE_AUTHORITY & 1) != 0 ? AUTHORITY : owner_of(at);
+}
+
+static struct op_source source_of(struct test_run *t)
+{
+	static const enum who parties[] = {
+		ALICE, BOB, CAROL, DOWN, UNKNOWN_KEY};
+	static struct key keys[sizeof(parties) / sizeof(parties[0])];
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+		keys[i] = keys_of(parties[i])->key;
+	return (struct op_source){
+		.state = t->fixture.memory.state,
+		.now = t->now,
+		.keys = keys,
+		.key_count = sizeof(keys) / sizeof(keys[0]),
+		.draw = draw_for_op,
+		.context = t,
+	};
+}
+
+/* Add an operation about a reservation. Return the party that signs it. */
+static enum who add_op_on(
+	struct test_run *t, const struct naive_entry *at, uint64_t kind)
+{
+	uint8_t body[OP_BODY_BYTES_MAX];
+	struct op_source source = source_of(t);
+	size_t size = random_op(&source, kind, &at->id, body);
+
+	assert_true(size <= sizeof(t->builder.bodies[0]));
+	memcpy(t->builder.bodies[t->builder.tx.ops_count], body, size);
+	add_encoded_op(&t->builder, kind, size);
+	return some_signer(t, kind, at);
+}
+
+/* Return an operation that this run has never granted, or 0. */
+static uint64_t missing_kind(struct test_run *t)
+{
+	uint64_t first = draw(t, OP_LAST);
+
+	for (uint64_t i = 0; i < OP_LAST; i++) {
+		uint64_t kind = 1 + (first + i) % OP_LAST;
+
+		if (kind > OP_RESERVE && naive_has(kind) && t->kinds[kind] == 0)
+			return kind;
+	}
+	return 0;
+}
+
+/* Write a random transaction. Return the party that signs it. */
+static enum who write_random_tx(struct test_run *t)
+{
+	enum who who = (enum who)draw(t, 3);
+	struct op_reservation short_op = {view_text(ports[draw(t, 5)]),
+		draw(t, 4) ? PRICE_ANY : 0, PRICE_ANY};
+
+	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, draw(t, 2));
+
+	/* Chance alone grants some operations only about twice in a run. */
+	uint64_t missing = t->ops > OPS / 2 ? missing_kind(t) : 0;
+	if (missing != 0 && t->naive.count > 0 && draw(t, 4) == 0)
+		return add_op_on(
+			t, &t->naive.list[draw(t, t->naive.count)], missing);
+
+	if (draw(t, 8) == 0) {
+		t->builder.tx.mode = TX_MODE_ALL;
+		add_pair(t, &t->builder);
+		return who;
+	}
+	/* Now and then, add an operation on a reservation even if there are
+	 * few: otherwise the authority could not act once all operators are
+	 * suspended. */
+	if ((draw(t, 3) != 0 && t->naive.count > 8) || draw(t, 50) == 0) {
+		struct naive_entry at = some_entry(t);
+		who = add_op_on(t, &at, some_kind(t, &at));
+		if (draw(t, 4))
+			return who;
+		at = some_entry(t);
+		add_op_on(t, &at, some_kind(t, &at));
+	}
+	for (uint64_t i = draw(t, 50) ? 1 + draw(t, 3) : 60; i > 0; i--) {
+		struct op_reserve op = some_reserve(t);
+
+		if (draw(t, 15) == 0)
+			ADD_OP(&t->builder, op_reservation, &short_op);
+		else
+			ADD_OP(&t->builder, op_reserve, &op);
+	}
+	return who;
+}
+
+/* ---- operations on reservations of their own transaction ---- */
+
+static struct id own_id(const struct tx *tx, size_t op_index)
+{
+	return reservation_id_of(&tx->wallet, &tx->id, op_index);
+}
+
+/* Move the last operation to this place. The id of a reservation depends on
+ * the place of its `reserve`, so correct the ids in all operations. */
+static void move_last_op(struct tx_builder *builder, size_t place)
+{
+	struct tx *tx = &builder->tx;
+	struct op last = tx->ops[tx->ops_count - 1];
+
+	for (size_t i = tx->ops_count - 1; i > place; i--) {
+		struct id before = own_id(tx, i - 1), after = own_id(tx, i);
+
+		tx->ops[i] = tx->ops[i - 1];
+		for (size_t k = 0; k < tx->ops_count; k++) {
+			void *at = memmem(builder->bodies[k],
+				sizeof(builder->bodies[k]), &before, ID_SIZE);
+
+			if (at != NULL)
+				memcpy(at, &after, ID_SIZE);
+		}
+	}
+	tx->ops[place] = last;
+}
+
+static uint64_t some_operator_kind(struct test_run *t)
+{
+	uint64_t kind;
+
+	do {
+		kind = 1 + draw(t, OP_LAST);
+	} while ((op_find(kind)->roles >> ROLE_OPERATOR & 1) == 0);
+	return kind;
+}
+
+/* Insert an operation about a reservation that this transaction makes, at any
+ * later place: also between the two halves of a flight, unless version 1 would
+ * then break an invariant. A dry run makes that reservation, so that the
+ * operation's fields fit it. */
+static void insert_own_op(struct test_run *t)
+{
+	static struct tx_result result;
+	struct state *state = t->fixture.memory.state;
+	size_t count = t->builder.tx.ops_count, target = draw(t, count);
+	struct naive_entry own = {.id = own_id(&t->builder.tx, target)};
+	struct record_reservation made;
+	arena_mark mark = arena_now(state_arena(state));
+	bool member_free = false;
+
+	contract_begin(state, state_height(state) + 1, t->now, NULL);
+	execute_tx(state, &t->builder, 0, &member_free, &result, NULL);
+	if (state_reservation(state, &own.id, &made)) {
+		add_op_on(t, &own, some_operator_kind(t));
+		move_last_op(&t->builder,
+			t->breaks_flights || t->naive.protocol.version > 1
+				? target + 1 + draw(t, count - target)
+				: count);
+		t->own_ops++;
+	}
+	arena_rollback(state_arena(state), mark);
+}
+
+/* ---- building and checking blocks ---- */
+
+static void check_ledger(struct test_run *t)
+{
+	if (t->breaks_flights)
+		check_equal(&t->naive, t->fixture.memory.state);
+	else
+		check_state(&t->naive, t->fixture.memory.state);
+}
+
+static void check_block(struct test_run *t, const struct block_ref *block)
+{
+	struct violation found = {0};
+	struct block body;
+	struct tx_view tx;
+	struct receipt receipt;
+
+	assert_int_equal(block_decode(&body, block->bytes), ERR_OK);
+	naive_begin(&t->naive, t->now);
+	t->naive.tx_count = body.txs_count;
+	for (size_t i = 0; i < body.txs_count; i++) {
+		read_tx(&body, i, &tx, &receipt);
+		check_tx(&t->naive, &tx, i, &receipt);
+		for (size_t k = 0; k < receipt.ops_count; k++) {
+			uint64_t code = receipt.ops[k].code;
+			uint64_t kind = tx.body.ops[k].kind;
+
+			assert_true(code_is_declared(kind, code));
+			t->ops++;
+			t->codes[code]++;
+			t->kinds[kind] += code == REFUSAL_GRANTED;
+		}
+	}
+	if (!t->breaks_flights &&
+		violation_in_block(&t->watch, t->fixture.memory.state, block,
+			t->fixture.transitions, &found))
+		fail_msg("must never happen: %s", found.what);
+	if (naive_dues_differ(&t->naive, t->fixture.transitions))
+		fail_msg("in block %llu: %s",
+			(unsigned long long)t->naive.height, t->naive.why);
+	check_ledger(t);
+	for (size_t i = 0; i < t->naive.count; i++)
+		t->disputed += t->naive.list[i].disputed;
+}
+
+/* Compute the state root from all records, without the hashes that the state
+ * keeps. */
+static void check_root(struct test_run *t)
+{
+	static struct proof proof;
+	uint8_t port_bytes[RECORD_PORT_BYTES_MAX];
+	struct record_reservation records[RESERVATIONS_MAX + 1];
+	struct state *state = t->fixture.memory.state;
+	struct hash root = state_root(state);
+
+	for (size_t port = 0; port < state_port_count(state); port++) {
+		uint64_t cursor = 0;
+		size_t count = 0;
+
+		while (state_timetable_next(
+			state, port, 0, &cursor, &records[count]))
+			count++;
+		sort_for_proof(records, count);
+		state_proof(state, port, &proof, port_bytes);
+		assert_int_equal(proof_check(&proof, &root), ERR_OK);
+		assert_int_equal(
+			proof_timetable(&proof, records, count), ERR_OK);
+	}
+}
+
+/* Ask for free slots, for forbidden times, and what a rule would refuse. */
+static void check_queries(struct test_run *t)
+{
+	const struct state *state = t->fixture.memory.state;
+	struct op_source source = source_of(t);
+	struct naive_window at = {.port = draw(t, t->genesis->port_count)};
+	const struct record_port *port = &t->genesis->ports[at.port];
+	char text[RANDOM_RULE_BYTES];
+	size_t index;
+	assert_true(state_port_find(state, port->name, &index));
+	at.pad = draw(t, 2) ? NAIVE_PADS : draw(t, port->pads_count);
+	at.start = some_time(t, 20);
+	at.end = at.start + 1 + (time_ms)draw(t, 20) * MINUTE;
+	bool differs = naive_inquiry_differs(&t->naive, state, &at);
+	at.start -= 20 * MINUTE;
+	at.end += draw(t, 20) ? HOUR : 30 * HOUR;
+	if (differs || naive_forbidden_differs(&t->naive, state, &at) ||
+		naive_trial_differs(&t->naive, state, &at,
+			random_rule(&source, index, text)))
+		fail_msg("after block %llu: %s",
+			(unsigned long long)t->naive.height, t->naive.why);
+}
+
+/* Continue with a state that was loaded from a snapshot. Its records can have
+ * other indexes than before. */
+static void load_snapshot(struct test_run *t)
+{
+	struct state *state = t->fixture.memory.state;
+	struct hash root = state_root(state);
+	uint8_t *bytes = malloc(state_save_bytes(state));
+	size_t size = state_save(state, bytes);
+
+	assert_int_equal(
+		state_load(state, t->genesis, view_of(bytes, size), &root),
+		ERR_OK);
+	chain_reset(t->fixture.chain, chain_tip(t->fixture.chain));
+	check_ledger(t);
+	free(bytes);
+}
+
+/* Let a node prove that another one has signed twice. Now and then, the proof
+ * is false or about no vote. */
+static void put_slash(struct test_run *t)
+{
+	struct vote_statement vote = {
+		.chain = 0, /* the first engine of this ledger */
+		.height = draw(t, 9),
+		.round = draw(t, 4),
+	};
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
+	pool_put_slash(&t->fixture, &t->builder, (int)draw(t, VOTERS), &vote,
+		draw(t, 4) != 0, t->genesis);
+}
+
+/* Let a node report the engines that it can run: usually all but `pow`. */
+static void put_report(struct test_run *t)
+{
+	const struct keypair *node = node_keys((int)draw(t, VOTERS));
+	struct op_signal_engines op = {draw(t, 10) ? 13 : draw(t, 16)};
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
+	t->builder.tx.wallet = node->key;
+	ADD_OP(&t->builder, op_signal_engines, &op);
+	assert_int_equal(
+		pool_put_signed(&t->fixture, &t->builder, node, t->genesis),
+		ERR_OK);
+}
+
+/* Give a voter the weight 1 again. Otherwise no other engine could follow
+ * `bft`. */
+static void put_weight(struct test_run *t)
+{
+	struct op_set_weight op = {node_keys((int)draw(t, VOTERS))->key, 1};
+
+	start_tx(&t->builder, AUTHORITY, ++t->number, t->now + MINUTE, 0);
+	ADD_OP(&t->builder, op_set_weight, &op);
+	assert_int_equal(
+		pool_put(&t->fixture, &t->builder, AUTHORITY, t->genesis),
+		ERR_OK);
+}
+
+/* Let a node signal the newest protocol version, and the authority plan it.
+ * That is refused until all voters have signalled it. */
+static void put_upgrade(struct test_run *t)
+{
+	const struct keypair *node = node_keys((int)draw(t, VOTERS));
+	struct op_signal_version signal = {draw(t, 10) ? PROTOCOL_NEWEST : 1};
+	struct op_upgrade plan = {
+		PROTOCOL_NEWEST, t->naive.height + draw(t, 6)};
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
+	t->builder.tx.wallet = node->key;
+	ADD_OP(&t->builder, op_signal_version, &signal);
+	assert_int_equal(
+		pool_put_signed(&t->fixture, &t->builder, node, t->genesis),
+		ERR_OK);
+
+	start_tx(&t->builder, AUTHORITY, ++t->number, t->now + MINUTE, 0);
+	ADD_OP(&t->builder, op_upgrade, &plan);
+	assert_int_equal(
+		pool_put(&t->fixture, &t->builder, AUTHORITY, t->genesis),
+		ERR_OK);
+}
+
+/* Change the policy of a port. Now and then, a second operation follows, whose
+ * refusal can revert the first one. */
+static void put_policy(struct test_run *t)
+{
+	static const uint8_t kinds[] = {OP_SET_PORT_RULE, OP_SET_PORT_RULE,
+		OP_SET_PORT_RULE, OP_SET_PORT_RULE, OP_SET_PRICE, OP_SET_PRICE,
+		OP_SET_NOTICE, OP_SET_LOCAL_TIME, OP_REPORT_WEATHER,
+		OP_REPORT_WEATHER, OP_SET_HOURS, OP_SET_HOURS, OP_SET_HOLIDAYS,
+		OP_SET_LOCATION};
+	struct naive_entry at = some_entry(t);
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
+	enum who who = add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);
+	while (draw(t, 4) == 0 && t->builder.tx.ops_count < 4)
+		add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);
+	t->builder.tx.wallet = keys_of(who)->key;
+	assert_int_equal(
+		pool_put(&t->fixture, &t->builder, who, t->genesis), ERR_OK);
+}
+
+/* Write a transaction that reserves at east, or changes a reservation there.
+ * Return the party that signs it. */
+static enum who write_east_tx(struct test_run *t)
+{
+	static const uint8_t kinds[] = {
+		OP_CANCEL, OP_CANCEL, OP_EXTEND, OP_EXTEND, OP_AMEND};
+	struct naive_entry at = some_entry(t);
+	struct op_reserve op = some_reserve(t);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
+	if (t->naive.count > 0 && draw(t, 3) == 0) {
+		at = t->naive.list[draw(t, t->naive.count)];
+		return add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);
+	}
+	if (t->naive.count > 0 && draw(t, 2) == 0)
+		return add_op_on(
+			t, &at, next_op(t->fixture.memory.state, &at.id));
+
+	op.port = view_text("east");
+	op.pad = view_text(pads[draw(t, 3)]);
+	op.aircraft = view_text("");
+	op.wait = draw(t, 4) != 0;
+	if (op.alternate_port.size > 0)
+		op.alternate_port = op.port;
+	ADD_OP(&t->builder, op_reserve, &op);
+	return draw(t, 2) ? ALICE : BOB;
+}
+
+/* Return a `reserve` that the contract usually grants. */
+static struct op_reserve likely_reserve(
+	struct test_run *t, enum who who, time_ms start)
+{
+	static const char *const fleets[][4] = {
+		[ALICE] = {"", "X1", "A1", "A2"},
+		[BOB] = {"", "X2", "B1", "B2"},
+	};
+	static const char *const places[][2] = {{"west", "b"}, {"east", "a"},
+		{"east", "c"}, {"north", "a"}, {"wide", "a"}, {"wide", "d"}};
+	const char *const *place = places[draw(t, 6)];
+	struct op_reserve op = some_reserve(t);
+
+	op.port = view_text(place[0]);
+	op.pad = view_text(place[1]);
+	op.start = (uint64_t)start;
+	op.end = op.start + (1 + draw(t, 5)) * 30000;
+	op.aircraft = view_text(fleets[who][draw(t, 4)]);
+	op.tier = who == BOB ? draw(t, 3) : 0;
+	if (op.alternate_port.size > 0) {
+		place = places[draw(t, 6)];
+		op.alternate_port = view_text(place[0]);
+		op.alternate_pad = view_text(place[1]);
+	}
+	return op;
+}
+
+/* Book the next leg of an aircraft on a pad, or let it leave early. */
+static enum who write_next_leg(
+	struct test_run *t, const struct naive_entry *stay)
+{
+	const struct record_port *port = &t->genesis->ports[stay->port];
+	struct naive_entry *next = naive_next_plan(&t->naive, stay);
+	time_ms start = stay->end + (time_ms)(port->before + port->after +
+					      draw(t, 2) * MINUTE);
+
+	if (next != NULL)
+		return add_op_on(t, next, OP_LEAVE_EARLY);
+
+	struct op_reserve up = likely_reserve(t, ALICE, start);
+	struct op_reserve down = likely_reserve(t, ALICE, start + 4 * MINUTE);
+	up.port = port->name;
+	up.pad = port->pads[stay->pad].name;
+	up.aircraft = down.aircraft = view_text(stay->aircraft);
+	up.pair = down.pair = draw(t, 4) != 0;
+	up.movement = MOVEMENT_DEPARTURE;
+	down.movement = MOVEMENT_ARRIVAL;
+	ADD_OP(&t->builder, op_reserve, &up);
+	ADD_OP(&t->builder, op_reserve, &down);
+	return owner_of(stay);
+}
+
+/* Write a transaction that books a flight or a single slot, or that takes the
+ * next step of a reservation. Return the party that signs it. */
+static enum who write_flight_tx(struct test_run *t)
+{
+	enum who who = draw(t, 2) ? ALICE : BOB;
+	struct naive_entry at = some_entry(t);
+
+	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (naive_is_on_pad(&at) && draw(t, 4) != 0)
+		return write_next_leg(t, &at);
+	if (draw(t, 3 + t->naive.count) >= 3)
+		return add_op_on(t, &at, some_kind(t, &at));
+
+	time_ms start = t->now + (time_ms)draw(t, draw(t, 2) ? 2 : 8) * MINUTE;
+	struct op_reserve first = likely_reserve(t, who, start);
+	struct op_reserve second = likely_reserve(
+		t, who, start + (time_ms)(1 + draw(t, 6)) * MINUTE);
+
+	second.aircraft = first.aircraft;
+	second.tier = first.tier;
+	if (draw(t, 4) != 0) {
+		first.pair = second.pair = 1;
+		first.movement = MOVEMENT_DEPARTURE;
+		second.movement = MOVEMENT_ARRIVAL;
+	} else {
+		t->builder.tx.mode = draw(t, 2);
+	}
+	ADD_OP(&t->builder, op_reserve, &first);
+	ADD_OP(&t->builder, op_reserve, &second);
+	return who;
+}
+
+static void fill_block(struct test_run *t)
+{
+	if (t->ops >= t->upgrade_from &&
+		t->naive.protocol.version < PROTOCOL_NEWEST)
+		put_upgrade(t);
+	if (draw(t, 4) == 0)
+		put_policy(t);
+	if (draw(t, 50) == 0)
+		put_slash(t);
+	if (draw(t, 15) == 0)
+		put_weight(t);
+	if (draw(t, 10) == 0)
+		put_report(t);
+	for (uint64_t i = draw(t, TXS); i > 0; i--) {
+		enum who who = t->write_tx(t);
+		t->builder.tx.wallet = keys_of(who)->key;
+		while (who <= CAROL && t->builder.tx.ops_count < 8 &&
+			draw(t, 2))
+			insert_own_op(t);
+		assert_int_equal(
+			pool_put(&t->fixture, &t->builder, who, t->genesis),
+			ERR_OK);
+	}
+}
+
+static void one_block(struct test_run *t)
+{
+	bool is_reverted = draw(t, 10) == 0;
+	struct hash root = root_of(&t->fixture);
+	time_ms then = t->now;
+	uint64_t epoch = t->naive.epoch.since;
+	uint64_t height = chain_tip(t->fixture.chain).height;
+
+	if (is_reverted) {
+		naive_copy(&t->before, &t->naive);
+		t->watch_before = t->watch;
+	}
+
+	/* Set the block's time first: the random operations depend on it. */
+	if (t->naive.earliest != 0)
+		t->now = t->naive.earliest;
+	t->now += 1 + (time_ms)draw(t, 25000);
+	if (draw(t, 300) == 0)
+		t->now += 2 * HOUR;
+	if (draw(t, 1000) == 0) /* to reach the ends of weeks and months */
+		t->now += (time_ms)draw(t, 5 * 24) * HOUR;
+	fill_block(t);
+	struct block_ref block = build(&t->fixture, t->now, true);
+	check_block(t, &block);
+	empty_pool(t->fixture.pool);
+	t->epochs += t->naive.epoch.since != epoch;
+	if (is_reverted) {
+		chain_disconnect(t->fixture.chain, height);
+		naive_copy(&t->naive, &t->before);
+		t->watch = t->watch_before;
+		t->now = then;
+		t->reverted++;
+		struct hash back = root_of(&t->fixture);
+		assert_true(hash_equal(&root, &back));
+		check_ledger(t);
+	}
+	if (draw(t, 10) == 0)
+		check_queries(t);
+	if (draw(t, 20) == 0)
+		check_root(t);
+	if (draw(t, 100) == 0)
+		load_snapshot(t);
+}
+
+/* True if the run has not yet seen everything that it must see. */
+static bool lacks_a_case(const struct test_run *t)
+{
+	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
+		if (naive_has(kind) && t->kinds[kind] == 0)
+			return true;
+	}
+	for (size_t i = 0; i < sizeof(frequent) / sizeof(frequent[0]); i++) {
+		if (t->codes[frequent[i]] == 0)
+			return true;
+	}
+	return t->epochs == 0 || t->disputed == 0;
+}
+
+static size_t ops_wanted(size_t usual)
+{
+	const char *given = getenv("PERCH_OPS");
+
+	return given != NULL ? strtoul(given, NULL, 10) : usual;
+}
+
+/* Go on with a new ledger, and keep the counts. An old ledger has so many
+ * closures and rules that it grants few flights. */
+static struct test_run *with_new_ledger(struct test_run *old)
+{
+	struct test_run *t = test_run_new(
+		draw(old, UINT32_MAX), PROTOCOL_NEWEST, old->write_tx);
+
+	t->ops = old->ops;
+	t->epochs = old->epochs;
+	t->disputed = old->disputed;
+	memcpy(t->codes, old->codes, sizeof(t->codes));
+	memcpy(t->kinds, old->kinds, sizeof(t->kinds));
+	test_run_free(old);
+	return t;
+}
+
+/* The ledger begins with protocol version 1, and is upgraded on its way. */
+TEST(domain)
+{
+	struct test_run *t =
+		test_run_new(test_seed("domain"), 1, write_random_tx);
+	size_t most = ops_wanted(OPS);
+
+	t->upgrade_from = OPS / 3;
+	/* Some operations are granted only in the epoch of a certain engine. */
+	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most)) {
+		if (t->ops >= most && t->naive.height > 2000 &&
+			t->naive.protocol.version == PROTOCOL_NEWEST)
+			t = with_new_ledger(t);
+		one_block(t);
+	}
+	printf("%zu operations, %zu on their own transaction, %llu blocks, %zu "
+	       "reverted, %zu epochs, %zu disputed\n",
+		t->ops, t->own_ops, (unsigned long long)t->naive.height,
+		t->reverted, t->epochs, t->disputed);
+	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++)
+		printf("  %s %zu\n", op_find(kind)->name, t->kinds[kind]);
+	for (int code = 0; code <= REFUSAL_LAST; code++)
+		printf("  %s %zu\n", refusal_name((enum refusal)code),
+			t->codes[code]);
+	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
+		const struct op_kind *op = op_find(kind);
+
+		if (naive_has(kind) && t->kinds[kind] == 0)
+			fail_msg("%s was never granted", op->name);
+		if (!naive_has(kind) && (op->roles >> ROLE_OPERATOR & 1) != 0)
+			fail_msg("the naive contract does not have %s: add it "
+				 "to services/sim/naive/naive.c",
+				op->name);
+	}
+	assert_int_equal(t->naive.protocol.version, PROTOCOL_NEWEST);
+	assert_true(t->epochs > 0);
+	assert_true(t->disputed > 0);
+	for (size_t i = 0; i < sizeof(frequent) / sizeof(frequent[0]); i++)
+		assert_true(t->codes[frequent[i]] > 0);
+	test_run_free(t);
+}
+
+/* One port has all the traffic, and most requests are valid. So its rules often
+ * decide about waiting reservations and extensions, which is rare above. */
+TEST(one_port)
+{
+	struct test_run *t = test_run_new(
+		test_seed("one_port"), test_protocol(), write_east_tx);
+	while (t->ops < OPS / 5)
+		one_block(t);
+	printf("%zu reserved, %zu extended, %zu refused by a rule\n",
+		t->kinds[OP_RESERVE], t->kinds[OP_EXTEND],
+		t->codes[REFUSAL_PORT_RULE]);
+	assert_true(t->kinds[OP_EXTEND] > 0);
+	assert_true(t->codes[REFUSAL_PORT_RULE] > 0);
+	test_run_free(t);
+}
+
+/* Run many short ledgers, each with the next seed. An old ledger has so many
+ * closures and rules that it grants few flights. */
+static void run_flights(uint64_t seed, bool breaks_flights)
+{
+	size_t ops = 0, own_ops = 0, granted = 0, landed = 0;
+
+	while (ops < ops_wanted(OPS / 5)) {
+		struct test_run *t = test_run_new(seed++,
+			breaks_flights ? 1 : test_protocol(), write_flight_tx);
+
+		t->breaks_flights = breaks_flights;
+		if (breaks_flights)
+			t->upgrade_from = 500;
+		while (t->ops < 1000)
+			one_block(t);
+		ops += t->ops;
+		own_ops += t->own_ops;
+		granted += t->codes[REFUSAL_GRANTED];
+		landed += t->kinds[OP_LANDED];
+		test_run_free(t);
+	}
+
+	printf("%zu operations, %zu granted, %zu on their own transaction, %zu "
+	       "landings\n",
+		ops, granted, own_ops, landed);
+	assert_true(own_ops > 0);
+}
+
+/* Most requests are valid, so many aircraft fly. */
+TEST(flights)
+{
+	run_flights(test_seed("flights"), false);
+}
+
+/* Protocol version 1 grants a flight whose take-off was changed before its
+ * landing was reserved. That breaks invariants, but the ledger must go on, also
+ * after an upgrade. */
+TEST(broken_flights)
+{
+	run_flights(test_seed("broken_flights"), true);
+}
+
+/* The same seed gives the same blocks, with the same state roots, whatever the
+ * memory contained before. */
+TEST(deterministic)
+{
+	uint64_t seed = test_seed("deterministic");
+	struct hash hashes[2];
+
+	for (int i = 0; i < 2; i++) {
+		struct test_run *t =
+			test_run_new(seed, test_protocol(), write_random_tx);
+
+		memset(t->fixture.memory.journal, i * 0x55,
+			CHAIN_JOURNAL_BYTES_MIN);
+		for (int block = 0; block < 200; block++)
+			one_block(t);
+		hashes[i] = chain_tip(t->fixture.chain).hash;
+		test_run_free(t);
+	}
+	assert_true(hash_equal(&hashes[0], &hashes[1]));
+}

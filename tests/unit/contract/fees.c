@@ -1,0 +1,510 @@
+/* tests/unit/contract/fees.c -- the four rules for fees of protocol version 2.
+ *
+ * West asks 5000 for each booking and 100 a minute, with a notice of a day.
+ */
+#include "terms_fixture.h"
+
+#include "unit/fixtures/ledger_ops.h"
+
+#define GRANT(operation) assert_int_equal(operation, REFUSAL_GRANTED)
+
+static void restart(uint8_t version)
+{
+	f->genesis->protocol_version = version;
+	ledger_restart(&state_limits_small);
+	GRANT(set_price(WEST_TOWER, "west", "p", "5000 + 100 * length"));
+	GRANT(set_notice(WEST_TOWER, "west", DAY));
+}
+
+static void open_west(void)
+{
+	open_ledger();
+	restart(2);
+}
+
+AROUND_EACH(open_west, ledger_close);
+
+static uint64_t move_to(const struct id *id, time_ms start, time_ms minutes)
+{
+	struct record_reservation record;
+
+	assert_true(state_reservation(f->memory.state, id, &record));
+	return amend(ALICE, id, record.version, "b", start,
+		start + minutes * MINUTE);
+}
+
+/* Join a landing with a free take-off that begins now, and ask for that. */
+static struct id ask_to_leave(const struct booked *landing, time_ms length)
+{
+	struct op_reserve op = reserve_op("east", "a", f->now, f->now + length);
+	struct booked up = book_as(&op);
+
+	GRANT(join(ALICE, &up.id, &landing->id));
+	GRANT(request_clearance(ALICE, &up.id, 1));
+	return up.id;
+}
+
+static void fly_to(const struct booked *landing)
+{
+	struct id up = ask_to_leave(landing, 5 * MINUTE);
+
+	GRANT(clear(TOWER, &up, MOVEMENT_DEPARTURE));
+	GRANT(departed(TOWER, "east", "a", &up, "X1"));
+}
+
+static struct booked book_take_off(time_ms start, time_ms minutes)
+{
+	struct op_reserve op =
+		reserve_op("west", "b", start, start + minutes * MINUTE);
+
+	op.aircraft = view_text("X1");
+	op.movement = MOVEMENT_DEPARTURE;
+	return book_as(&op);
+}
+
+/* ---- rule 1 ---- */
+
+TEST(a_take_off_of_one_second_excuses_nothing)
+{
+	struct booked made = book_landing(10);
+
+	ask_to_leave(&made, 1000);
+	wait_until(f->now + MINUTE);
+	assert_int_equal(bill(&made.id), 6000);
+}
+
+TEST(an_abort_excuses_nothing)
+{
+	for (int is_cleared = 0; is_cleared < 2; is_cleared++) {
+		struct booked made = book_landing(10);
+		struct id up = ask_to_leave(&made, 10 * MINUTE);
+
+		if (is_cleared)
+			GRANT(clear(TOWER, &up, MOVEMENT_DEPARTURE));
+		GRANT(abort_take_off(ALICE, &up, 1));
+		GRANT(stayed_at(f->now, TOWER, "east", "a", &up, "X1"));
+		wait_until(made.start + HOUR);
+		assert_int_equal(bill(&made.id), 6000);
+	}
+}
+
+TEST(no_way_out_of_the_air_is_cheaper)
+{
+	for (int way = 0; way < 3; way++) {
+		struct booked made = book_landing(10);
+
+		fly_to(&made);
+		if (way == 1)
+			GRANT(emergency(ALICE, &made.id, "north", "a"));
+		if (way == 2)
+			GRANT(go_around(ALICE, &made.id, "north", "a", f->now,
+				f->now + MINUTE));
+		GRANT(end_flight(ALICE, &made.id));
+		assert_int_equal(bill(&made.id), 6000);
+		wait_until(f->now + HOUR);
+	}
+}
+
+TEST(the_end_of_a_loan_is_a_cancellation)
+{
+	struct op_lend_aircraft op = {
+		view_text("X1"), view_of(&keys_of(ALICE)->key, KEY_SIZE)};
+
+	GRANT(register_aircraft(BOB, "X1", BOB));
+	ADD_OP(new_tx(BOB, TX_MODE_ALL), op_lend_aircraft, &op);
+	GRANT(submit_op());
+	struct booked made = book_landing(10);
+
+	op.party.size = 0;
+	ADD_OP(new_tx(BOB, TX_MODE_ALL), op_lend_aircraft, &op);
+	GRANT(submit_op());
+	assert_int_equal(bill(&made.id), 6000);
+}
+
+TEST(a_delay_pays_for_the_time_that_it_newly_blocks)
+{
+	static const struct {
+		time_ms first, second; /* minutes */
+		uint64_t due;
+	} cases[] = {{2, 5, 6500}, {-2, -5, 6500}, {30, 31, 7100},
+		{2, 1440, 6200 + 6000}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct booked made = book_landing(10);
+
+		GRANT(move_to(
+			&made.id, made.start + cases[i].first * MINUTE, 10));
+		GRANT(move_to(
+			&made.id, made.start + cases[i].second * MINUTE, 10));
+		wait_until(made.start + 2 * DAY);
+		assert_int_equal(bill(&made.id), cases[i].due);
+	}
+}
+
+TEST(late_moves_make_no_cancellation_free)
+{
+	GRANT(set_notice(WEST_TOWER, "west", 65 * MINUTE));
+	struct booked made = book_landing(10);
+
+	for (time_ms minutes = 1; minutes < 600; minutes *= 2)
+		GRANT(move_to(&made.id, made.start + minutes * MINUTE, 10));
+	GRANT(cancel(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 5500);
+}
+
+/* The aircraft waits in time that the take-off's first window has paid for. */
+TEST(a_delayed_turnaround_pays_no_time_twice)
+{
+	for (int way = 0; way < 4; way++) {
+		bool has_landed = way & 1, is_extended = way & 2;
+		struct booked stay = book_landing(10);
+		struct booked up = book_take_off(stay.start + 10 * MINUTE, 5);
+
+		if (has_landed)
+			land(&stay);
+		up.start += 7 * MINUTE;
+		GRANT(move_to(&up.id, up.start, 5));
+		if (is_extended)
+			GRANT(extend(ALICE, &stay.id, up.start));
+		if (!has_landed)
+			land(&stay);
+
+		measure_until(&stay.id, up.start);
+		GRANT(departed(WEST_TOWER, "west", "b", &stay.id, "X1"));
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		assert_int_equal(
+			bill(&stay.id) + bill(&up.id), 2 * 5000 + 100 * 22);
+		wait_until(f->now + DAY);
+	}
+}
+
+TEST(a_landing_that_moves_pays_no_time_of_a_delayed_take_off)
+{
+	for (int is_in_air = 0; is_in_air < 2; is_in_air++) {
+		struct booked made = book_landing(10);
+		struct booked up = book_take_off(made.start + 10 * MINUTE, 5);
+		time_ms start = made.start + 2 * MINUTE;
+
+		GRANT(move_to(&up.id, up.start + 7 * MINUTE, 5));
+		if (is_in_air)
+			be_cleared(&made);
+		GRANT(is_in_air ? go_around(ALICE, &made.id, "west", "b", start,
+					  start + 8 * MINUTE)
+				: move_to(&made.id, start, 8));
+		wait_until(start);
+		GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		assert_int_equal(bill(&made.id), 5000 + 100 * 10);
+		wait_until(f->now + DAY);
+	}
+}
+
+TEST(a_go_around_makes_no_overstay_of_a_paid_turnaround)
+{
+	struct booked made = book_landing(10);
+
+	GRANT(extend(ALICE, &made.id, made.start + 30 * MINUTE));
+	be_cleared(&made);
+	for (time_ms at = MINUTE; at <= 2 * MINUTE; at += MINUTE)
+		GRANT(go_around(ALICE, &made.id, "west", "b", made.start + at,
+			made.start + 7 * MINUTE));
+	wait_until(made.start + 2 * MINUTE);
+	GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+	measure_until(&made.id, made.start + 32 * MINUTE);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 5000 + 100 * 32);
+}
+
+TEST(an_extension_after_a_go_around_pays_only_new_time)
+{
+	struct booked made = book_landing(30);
+
+	be_cleared(&made);
+	GRANT(go_around(ALICE, &made.id, "west", "b", made.start + MINUTE,
+		made.start + 7 * MINUTE));
+	GRANT(extend(ALICE, &made.id, made.start + 20 * MINUTE));
+	GRANT(extend(ALICE, &made.id, made.start + 32 * MINUTE));
+	GRANT(end_flight(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 5000 + 100 * 32);
+}
+
+TEST(a_wider_landing_pays_no_time_of_a_delayed_take_off)
+{
+	struct booked made = book_landing(10);
+	struct booked up = book_take_off(made.start + 10 * MINUTE, 5);
+
+	GRANT(move_to(&up.id, up.start + 5 * MINUTE, 5));
+	GRANT(move_to(&made.id, made.start - 2 * MINUTE, 17));
+	GRANT(cancel(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 5000 + 100 * 12);
+}
+
+TEST(a_late_move_gets_no_lower_price_or_notice)
+{
+	struct booked made = book_landing(10);
+
+	GRANT(set_price(WEST_TOWER, "west", "p", "1"));
+	GRANT(set_notice(WEST_TOWER, "west", 0));
+	GRANT(move_to(&made.id, made.start - MINUTE, 11));
+	GRANT(cancel(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 6100);
+}
+
+TEST(a_delay_gets_no_dear_time_for_the_cheap_price)
+{
+	GRANT(set_price(WEST_TOWER, "west", "peak", "9000 * (lead < 30)"));
+	struct booked made = book_landing(10);
+
+	GRANT(move_to(&made.id, f->now + MINUTE, 10));
+	assert_int_equal(price(), 15000);
+}
+
+TEST(an_early_arrival_pays_for_the_added_time)
+{
+	struct booked made = book_landing(10);
+
+	fly_to(&made);
+	wait_until(made.start - 7 * MINUTE);
+	GRANT(request_clearance(ALICE, &made.id, 1));
+	GRANT(clear(WEST_TOWER, &made.id, MOVEMENT_ARRIVAL));
+	GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 6700);
+	assert_int_equal(last_line()->kind, DUE_EXTENSION);
+}
+
+/* The take-off is booked from minute 30 to 35, and leaves at minute 10. */
+TEST(leaving_early_pays_no_time_twice)
+{
+	static const struct {
+		time_ms notice, stay; /* minutes */
+		uint64_t paid;        /* minutes */
+	} cases[] = {{1440, 30, 35}, {1440, 10, 20}, {8, 30, 18}, {0, 30, 11}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		GRANT(set_notice(WEST_TOWER, "west", cases[i].notice * MINUTE));
+		struct booked stay = book_landing(cases[i].stay);
+		struct booked up = book_take_off(stay.start + 30 * MINUTE, 5);
+
+		land(&stay);
+		wait_until(stay.start + 10 * MINUTE);
+		GRANT(leave_early(ALICE, &up.id));
+		GRANT(request_clearance(ALICE, &up.id, 1));
+		GRANT(clear(WEST_TOWER, &up.id, MOVEMENT_DEPARTURE));
+		GRANT(departed(WEST_TOWER, "west", "b", &up.id, "X1"));
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		assert_int_equal(bill(&stay.id) + bill(&up.id),
+			2 * 5000 + 100 * cases[i].paid);
+		wait_until(f->now + DAY);
+	}
+}
+
+/* ---- rule 2 ---- */
+
+TEST(only_the_tier_of_another_operator_frees_a_flight)
+{
+	GRANT(grant_tier(AUTHORITY, &keys_of(ALICE)->key, 1));
+	GRANT(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1));
+
+	for (int is_own = 0; is_own < 2; is_own++) {
+		struct booked made = book_landing(10);
+
+		ask_to_leave(&made, MINUTE);
+		GRANT(reserve_tier(is_own ? ALICE : BOB, "east", "a", f->now,
+			f->now + 1000, 1));
+		assert_int_equal(bill(&made.id), is_own ? 6000 : 0);
+		assert_int_equal(disputed(&made.id), 0);
+		wait_until(f->now + HOUR);
+	}
+}
+
+/* A take-off that was cleared outlasts a short closure. */
+TEST(a_closure_frees_no_landing_that_is_joined_later)
+{
+	struct booked first = book_landing(10);
+	struct id up = ask_to_leave(&first, 10 * MINUTE);
+
+	GRANT(clear(TOWER, &up, MOVEMENT_DEPARTURE));
+	GRANT(close_pad(TOWER, "east", "a", 0, f->now + MINUTE, "birds"));
+	wait_until(f->now + 2 * MINUTE);
+	GRANT(stayed_at(f->now, TOWER, "east", "a", &up, "X1"));
+	GRANT(split(ALICE, &up));
+	GRANT(cancel(ALICE, &first.id));
+
+	struct booked other = book_landing(10);
+	uint64_t code = join(ALICE, &up, &other.id);
+	GRANT(cancel(ALICE, &other.id));
+	assert_int_equal(bill(&other.id), 6000);
+	assert_int_equal(code, REFUSAL_PAD_CLOSED);
+}
+
+/* ---- rule 3 ---- */
+
+static void upgrade_ledger(void)
+{
+	for (int i = 0; i < NODES; i++)
+		GRANT(signal_version(i, 2));
+	GRANT(upgrade(2, f->height + 1));
+}
+
+/* Version 1 notes in `gone` when the next take-off is cleared. */
+TEST(notes_of_version_1_are_no_measurement)
+{
+	restart(1);
+	struct booked made = book_landing(10);
+	struct booked up = book_take_off(made.start + HOUR, 5);
+
+	land(&made);
+	wait_until(up.start);
+	GRANT(request_clearance(ALICE, &up.id, 1));
+	GRANT(clear(WEST_TOWER, &up.id, MOVEMENT_DEPARTURE));
+	upgrade_ledger();
+	wait_until(f->now + 1000);
+	GRANT(departed(WEST_TOWER, "west", "b", &up.id, "X1"));
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 6000);
+}
+
+TEST(parking_is_free_only_while_the_take_off_pays)
+{
+	GRANT(set_notice(WEST_TOWER, "west", 0));
+	struct booked made = book_landing(10);
+	struct booked up = book_take_off(made.start + 10 * MINUTE, 60);
+
+	land(&made);
+	wait_until(up.start + 16 * MINUTE);
+	GRANT(cancel(ALICE, &up.id));
+	measure_until(&made.id, up.start + 20 * MINUTE);
+	GRANT(emergency(ALICE, &made.id, "north", "a"));
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id) + bill(&up.id), 2 * 5000 + 100 * 30);
+}
+
+TEST(only_measured_time_is_an_overstay)
+{
+	struct booked made = book_landing(10);
+
+	land(&made);
+	measure_until(&made.id, made.start + 13 * MINUTE);
+	wait_until(made.start + 59 * MINUTE);
+	reload();
+	measure_until(&made.id, made.start + 62 * MINUTE);
+	wait_until(made.start + 3 * HOUR);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 6000 + 300 + 200);
+}
+
+TEST(parked_time_is_no_overstay)
+{
+	struct booked made = book_landing(10);
+
+	land(&made);
+	GRANT(parked(WEST_TOWER, "west", "b", "X1"));
+	measure_until(&made.id, made.start + 20 * MINUTE);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 6000);
+}
+
+static void restart_with_buffers(void)
+{
+	for (size_t i = 0; i < f->genesis->port_count; i++)
+		f->genesis->ports[i].before = f->genesis->ports[i].after =
+			MINUTE;
+	restart(2);
+}
+
+TEST(a_take_off_that_is_put_off_again_and_again_has_its_buffers_once)
+{
+	restart_with_buffers();
+	GRANT(set_notice(WEST_TOWER, "west", 0));
+	struct booked made = book_landing(10);
+	struct booked up = book_take_off(made.start + 13 * MINUTE, 5);
+
+	land(&made);
+	for (; up.start < made.start + 20 * MINUTE; up.start += MINUTE) {
+		measure_until(&made.id, up.start - MINUTE);
+		GRANT(move_to(&up.id, up.start + MINUTE, 5));
+	}
+	measure_until(&made.id, up.start + MINUTE);
+	GRANT(departed(WEST_TOWER, "west", "b", &made.id, "X1"));
+	assert_int_equal(bill(&made.id), 6800);
+}
+
+TEST(the_buffers_and_the_next_take_off_are_no_overstay)
+{
+	restart_with_buffers();
+
+	/* A cancelled take-off covers only the time that it has paid for. */
+	for (time_ms notice = 0; notice <= DAY; notice += DAY) {
+		GRANT(set_notice(WEST_TOWER, "west", notice));
+		struct booked made = book_landing(10);
+		struct booked up = book_take_off(made.start + 12 * MINUTE, 20);
+
+		land(&made);
+		measure_until(&made.id, up.start + MINUTE);
+		GRANT(cancel(ALICE, &up.id));
+		measure_until(&made.id, up.start + 4 * MINUTE);
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		assert_int_equal(bill(&made.id), notice == 0 ? 6300 : 6000);
+	}
+}
+
+/* ---- rule 4 ---- */
+
+TEST(a_request_without_an_answer_is_disputed_after_two_minutes)
+{
+	for (time_ms early = 0; early < 2; early++) {
+		struct booked made = book_landing(10);
+		time_ms asked = made.start + MINUTE;
+
+		wait_until(asked);
+		GRANT(request_clearance(ALICE, &made.id, 1));
+		wait_until(asked + 2 * MINUTE - early);
+		GRANT(cancel(ALICE, &made.id));
+		assert_int_equal(sum_of(&made.id, !early), 6000);
+		assert_int_equal(last_line()->reason,
+			early ? DUE_GIVEN_BACK : DUE_UNANSWERED);
+		assert_int_equal(last_line()->from, early ? made.start : asked);
+	}
+}
+
+TEST(a_landing_shares_the_dispute_of_its_take_off)
+{
+	for (int first = 0; first < 2; first++) {
+		struct booked made = book_landing(10);
+		struct id up = ask_to_leave(&made, 5 * MINUTE);
+		time_ms asked = f->now;
+
+		wait_until(asked + 3 * MINUTE);
+		GRANT(cancel(ALICE, first ? &up : &made.id));
+		assert_int_equal(disputed(&made.id), 6000);
+		assert_int_equal(last_line()->reason, DUE_NO_TAKE_OFF);
+		assert_int_equal(last_line()->from, asked);
+	}
+}
+
+/* A cancellation would have cost as much, so the report changes nothing. */
+TEST(landing_without_a_request_disputes_only_the_overstay)
+{
+	struct booked made = book_landing(10);
+
+	wait_until(made.start);
+	GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+	measure_until(&made.id, made.start + 12 * MINUTE);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 6000);
+	assert_int_equal(disputed(&made.id), 200);
+}
+
+TEST(an_excuse_of_version_1_is_a_dispute_after_the_upgrade)
+{
+	restart(1);
+	struct booked made = book_landing(10);
+
+	be_cleared(&made);
+	GRANT(revoke_clearance(WEST_TOWER, &made.id));
+	upgrade_ledger();
+	wait_until(made.start + HOUR);
+	assert_int_equal(disputed(&made.id), 6000);
+	assert_int_equal(last_line()->reason, DUE_WITHDRAWN);
+}

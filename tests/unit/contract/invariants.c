@@ -1,0 +1,566 @@
+/* tests/unit/contract/invariants.c -- contract/invariants.h detects each state
+ * and block that must never occur. The tests break each rule by changing the
+ * state directly, without the contract's operations. contract/invariants.h
+ * lists the rules with their numbers. */
+#include "unit/fixtures/policy_ops.h"
+
+#include "unit/fixtures/chain_fixture.h"
+#include "contract/booking/unpaired_leg.h"
+#include "contract/booking/reservation.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/name.h"
+#include "contract/state/party.h"
+#include "contract/state/policy_layout.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
+#include "contract/invariants.h"
+
+AROUND_EACH(ledger_open, ledger_close);
+
+static int violated_state_rule(void)
+{
+	struct violation found = {.rule = 0};
+	bool bad = violation_in_state(f->memory.state, &found);
+
+	assert_int_equal(bad, found.rule != 0);
+	if (bad)
+		assert_non_null(invariant_text(found.rule));
+	return found.rule;
+}
+
+static struct reservation *reservation_of(const struct id *id)
+{
+	return reservation_at(
+		f->memory.state, reservation_find(f->memory.state, id));
+}
+
+TEST(clean)
+{
+	struct flight_plan flight = take_off();
+
+	assert_int_equal(violated_state_rule(), 0);
+	assert_int_equal(emergency(ALICE, &flight.arrival, "east", "c"), 0);
+	assert_int_equal(violated_state_rule(), 0);
+	assert_null(invariant_text(16));
+}
+
+TEST(prices)
+{
+	assert_int_equal(set_price(TOWER, "east", "a", "1"), 0);
+	assert_int_equal(set_price(TOWER, "east", "b", "2"), 0);
+	assert_int_equal(violated_state_rule(), 0);
+
+	uint32_t port;
+	assert_true(port_find(f->memory.state, view_text("east"), &port));
+	struct policy *policy = f->memory.state->ports[port].policy;
+	struct port_clause *second =
+		&policy->clauses[policy->lists[EXPRESSION_PRICE].slots[1]];
+	name_set(&second->currency, view_text("EUR"));
+	assert_int_equal(violated_state_rule(), 20);
+
+	name_set(&second->currency, view_text("JPY"));
+	name_set(&second->name, view_text("a"));
+	assert_int_equal(violated_state_rule(), 20);
+}
+
+TEST(group)
+{
+	time_ms from = f->now + HOUR;
+	struct id ids[2];
+
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(
+			reserve(ALICE, "east", i == 0 ? "a" : "b",
+				from + i * MINUTE, from + (i + 1) * MINUTE),
+			0);
+		ids[i] = granted_id();
+	}
+	reservation_of(&ids[0])->end++;
+	assert_int_equal(violated_state_rule(), 2);
+	reservation_of(&ids[0])->state = RESERVATION_CONTINGENT;
+	assert_int_equal(violated_state_rule(), 0);
+	reservation_of(&ids[0])->end--;
+	for (int i = 0; i < 2; i++) {
+		reservation_of(&ids[i])->state = RESERVATION_CLEARED;
+		reservation_of(&ids[i])->until = f->now + MINUTE;
+	}
+	assert_int_equal(violated_state_rule(), 1);
+	reservation_of(&ids[1])->until = f->now;
+	assert_int_equal(violated_state_rule(), 0);
+	reservation_of(&ids[1])->state = RESERVATION_OCCUPIED;
+	assert_int_equal(violated_state_rule(), 11);
+	reservation_of(&ids[1])->state = RESERVATION_CANCELLED;
+	assert_int_equal(violated_state_rule(), 12);
+}
+
+TEST(flight)
+{
+	struct flight_plan flight = plan_flight(HOUR);
+	struct cause cause = {.transitions = NULL};
+	arena_mark mark = arena_now(&f->memory.arena);
+
+	reservation_end(f->memory.state,
+		reservation_find(f->memory.state, &flight.arrival),
+		RESERVATION_CANCELLED, &cause);
+	assert_int_equal(violated_state_rule(), 7);
+	arena_rollback(&f->memory.arena, mark);
+	reservation_end(f->memory.state,
+		reservation_find(f->memory.state, &flight.departure),
+		RESERVATION_CANCELLED, &cause);
+	assert_int_equal(violated_state_rule(), 7);
+	reservation_of(&flight.arrival)->flags = FLAG_AIRBORNE;
+	assert_int_equal(violated_state_rule(), 0);
+	reservation_of(&flight.arrival)->state = RESERVATION_HELD;
+	assert_int_equal(violated_state_rule(), 8);
+}
+
+TEST(closure)
+{
+	begin_flight();
+	assert_int_equal(violated_state_rule(), 0);
+	port_ranked(f->memory.state, 0)->pads[0].closures[0].from = f->now;
+	port_ranked(f->memory.state, 0)->pads[0].closures[0].until =
+		f->now + HOUR;
+	assert_int_equal(violated_state_rule(), 9);
+}
+
+TEST(aircraft_and_quota)
+{
+	struct flight_plan flight = plan_flight(HOUR);
+	uint32_t alice =
+		table_find(&f->memory.state->parties, &keys_of(ALICE)->key);
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "c",
+		flight.leaves + 30 * MINUTE, flight.leaves + HOUR, "X1", 0, 0);
+	assert_int_equal(submit_op(), 0);
+	struct id id = granted_id();
+	assert_int_equal(violated_state_rule(), 0);
+	reservation_of(&id)->start = flight.leaves;
+	assert_int_equal(violated_state_rule(), 14);
+	reservation_of(&id)->start = flight.leaves + 30 * MINUTE;
+	state_party_at(f->memory.state, alice)->live--;
+	assert_int_equal(violated_state_rule(), 17);
+}
+
+/* ---- valid blocks that a test then corrupts ---- */
+
+struct stage {
+	struct genesis *genesis;
+	struct chain_fixture fixture;
+	struct recent_events watch;
+	struct tx_builder builder;
+	struct block_ref block;
+	uint64_t number;
+	time_ms now;
+};
+
+static struct stage *stage_open(void)
+{
+	struct stage *s = calloc(1, sizeof(*s));
+
+	assert_non_null(s);
+	s->genesis = genesis_new();
+	s->genesis->parties[0].tier = 1;
+	chain_fixture_open(&s->fixture, s->genesis, &state_limits_small);
+	s->now = T0;
+	return s;
+}
+
+static void stage_close(struct stage *s)
+{
+	chain_fixture_close(&s->fixture);
+	free(s->genesis);
+	free(s);
+}
+
+static struct tx_builder *stage_write(struct stage *s, enum who who)
+{
+	start_tx(&s->builder, who, ++s->number, s->now + 2 * MINUTE,
+		TX_MODE_ALL);
+	return &s->builder;
+}
+
+/* Make a new block with the transaction that the test has written. */
+static void stage_block(struct stage *s, enum who who)
+{
+	struct id id = s->builder.tx.id;
+	struct key key = keys_of(who)->key;
+
+	assert_int_equal(
+		pool_put(&s->fixture, &s->builder, who, s->genesis), ERR_OK);
+	s->now += 1000;
+	s->block = build(&s->fixture, s->now, false);
+	mempool_remove(s->fixture.pool, &key, &id);
+	assert_true(s->fixture.transitions->count > 0 ||
+		    s->builder.tx.ops[0].kind == OP_REQUEST_CLEARANCE);
+}
+
+static int violated_rule(struct stage *s)
+{
+	struct recent_events *watch = malloc(sizeof(*watch));
+	struct violation found = {.rule = 0};
+
+	assert_non_null(watch);
+	*watch = s->watch;
+	bool bad = violation_in_block(watch, s->fixture.memory.state, &s->block,
+		s->fixture.transitions, &found);
+	assert_int_equal(bad, found.rule != 0);
+	free(watch);
+	return found.rule;
+}
+
+/* Check that the unchanged block is valid, and record its events in `watch`. */
+static void accept_block(struct stage *s)
+{
+	struct violation found = {0};
+
+	assert_false(violation_in_block(&s->watch, s->fixture.memory.state,
+		&s->block, s->fixture.transitions, &found));
+	assert_int_equal(
+		violated_rule(s), 13); /* a repeated block breaks rule 13 */
+}
+
+static struct party *stage_party(struct stage *s, enum who who)
+{
+	struct state *state = s->fixture.memory.state;
+
+	return state_party_at(
+		state, table_find(&state->parties, &keys_of(who)->key));
+}
+
+/* Set a variable to a wrong value, expect a violation of `rule`, and restore
+ * the variable. */
+#define EXPECT_RULE(s, variable, value, rule)                                  \
+	do {                                                                   \
+		__typeof__(variable) was = (variable);                         \
+		(variable) = (value);                                          \
+		assert_int_equal(violated_rule(s), rule);                      \
+		(variable) = was;                                              \
+	} while (0)
+
+static void plant_reserved(struct stage *s)
+{
+	struct transition *transition = &s->fixture.transitions->items[0];
+	struct state *state = s->fixture.memory.state;
+	uint32_t east;
+
+	assert_true(port_find(state, view_text("east"), &east));
+	struct pad *pad = &state->ports[east].pads[0];
+	EXPECT_RULE(s, pad->open, false, 9);
+	EXPECT_RULE(s, stage_party(s, ALICE)->tier, 0, 10);
+	EXPECT_RULE(s, stage_party(s, ALICE)->live, 1000, 17);
+	EXPECT_RULE(s, stage_party(s, ALICE)->role, ROLE_OBSERVER, 12);
+	uint32_t bob = table_find(&state->parties, &keys_of(BOB)->key);
+	aircraft_register(state, view_text("X1"), bob);
+	assert_int_equal(violated_rule(s), 19);
+	aircraft_register(state, view_text("X1"), TABLE_NONE);
+	EXPECT_RULE(s, transition->to, RESERVATION_OCCUPIED, 12);
+	EXPECT_RULE(s, transition->record.state, RESERVATION_HELD, 12);
+	EXPECT_RULE(s, s->block.header.time, s->block.header.time + 1, 13);
+}
+
+static void plant_cleared(
+	struct stage *s, const struct id *departure, const struct id *arrival)
+{
+	struct state *state = s->fixture.memory.state;
+	struct reservation *landing =
+		reservation_at(state, reservation_find(state, arrival));
+	char text[2 * (NAME_BYTES_MAX + 1)] = "X1";
+	uint64_t key;
+
+	EXPECT_RULE(s, landing->state, RESERVATION_HELD, 6);
+	/* A transition that was not stored may have changed the landing. */
+	s->fixture.transitions->lost = 1;
+	EXPECT_RULE(s, landing->state, RESERVATION_CONTINGENT, 0);
+	s->fixture.transitions->lost = 0;
+
+	state->time += 5001; /* the pad's measurement is now older than 5 s */
+	EXPECT_RULE(s, s->block.header.time, (uint64_t)state->time, 3);
+	state->time -= 5001;
+	for (size_t i = 0; i < RECENT_EVENTS_MAX; i++) {
+		if (!id_equal(&s->watch.requests[i].reservation, departure))
+			continue;
+		EXPECT_RULE(s, s->watch.requests[i].used, true, 5);
+		EXPECT_RULE(s, s->watch.requests[i].nonce, 7, 5);
+	}
+	memcpy(text + NAME_BYTES_MAX + 1, "east", 4); /* the port */
+	struct hash hash = hash_bytes(view_of(text, sizeof(text)));
+	memcpy(&key, &hash, sizeof(key));
+	size_t slot = key % RECENT_EVENTS_MAX;
+	s->watch.movements[slot].aircraft = key;
+	EXPECT_RULE(s, s->watch.movements[slot].moved, 1000, 5);
+	EXPECT_RULE(s, stage_party(s, TOWER)->role, ROLE_OPERATOR, 12);
+}
+
+static void plant_departed(struct stage *s)
+{
+	struct transitions *transitions = s->fixture.transitions;
+	struct state *state = s->fixture.memory.state;
+	struct state_memory other;
+
+	EXPECT_RULE(s, transitions->count, 0, 4);
+	EXPECT_RULE(
+		s, transitions->items[0].record.aircraft, view_text("X2"), 4);
+	EXPECT_RULE(s, transitions->items[0].record.pad, view_text("b"), 4);
+	EXPECT_RULE(s, transitions->items[0].record.flags, RECORD_AIRBORNE, 8);
+	/* The block's transaction was never executed in this state, which
+	 * breaks rule 15. */
+	state_memory_open(
+		&other, s->genesis, &state_limits_small, JOURNAL_BYTES);
+	other.state->time = state->time;
+	s->fixture.memory.state = other.state;
+	assert_int_equal(violated_rule(s), 15);
+	s->fixture.memory.state = state;
+	state_memory_close(&other);
+}
+
+/* Another port reports a landing of the aircraft in the air. It may only mark
+ * the landing place, which people can end then. */
+static void plant_disputed(struct stage *s, const struct id *arrival)
+{
+	struct transition *transition = &s->fixture.transitions->items[0];
+	struct op_cancel cancel = {.reservation = *arrival};
+	struct op_landed landed = {
+		.port = view_text("north"),
+		.pad = view_text("a"),
+		.aircraft = view_text("X1"),
+	};
+
+	ADD_OP(stage_write(s, TOWER), op_landed, &landed);
+	stage_block(s, TOWER);
+	assert_int_equal(s->fixture.transitions->count, 1);
+	EXPECT_RULE(s, transition->record.flags, RECORD_AIRBORNE, 8);
+	accept_block(s);
+	ADD_OP(stage_write(s, AUTHORITY), op_cancel, &cancel);
+	stage_block(s, AUTHORITY);
+	assert_int_equal(transition->to, RESERVATION_CANCELLED);
+	EXPECT_RULE(s, transition->cause, OP_REVOKE, 8);
+	EXPECT_RULE(s, transition->record.flags, RECORD_AIRBORNE, 8);
+	accept_block(s);
+}
+
+TEST(blocks_of_a_flight)
+{
+	struct stage *s = stage_open();
+	time_ms start = s->now + 5 * 1000;
+	struct id departure, arrival;
+
+	struct op_reserve half =
+		reserve_op("east", "a", start, start + 10 * MINUTE);
+	half.aircraft = view_text("X1");
+	half.pair = half.movement = half.tier = 1;
+	struct tx_builder *builder = stage_write(s, ALICE);
+	ADD_OP(builder, op_reserve, &half);
+	half.port = view_text("west");
+	half.pad = view_text("b");
+	half.movement = MOVEMENT_ARRIVAL;
+	half.start += (uint64_t)MINUTE;
+	half.end += (uint64_t)MINUTE;
+	ADD_OP(builder, op_reserve, &half);
+	stage_block(s, ALICE);
+	departure = s->fixture.transitions->items[0].record.id;
+	arrival = s->fixture.transitions->items[1].record.id;
+	plant_reserved(s);
+	accept_block(s);
+
+	struct op_request_clearance ask = {
+		.reservation = departure, .nonce = 1};
+	ADD_OP(stage_write(s, ALICE), op_request_clearance, &ask);
+	stage_block(s, ALICE);
+	accept_block(s);
+	s->now = start;
+	struct op_clear clear = {
+		.reservation = departure,
+		.nonce = 1,
+		.movement = MOVEMENT_DEPARTURE,
+		.until = (uint64_t)(start + MINUTE),
+		.pad_state = PAD_OCCUPIED,
+		.on_pad = view_text("X1"),
+		.measured = (uint64_t)start + 1000,
+	};
+	ADD_OP(stage_write(s, TOWER), op_clear, &clear);
+	stage_block(s, TOWER);
+	plant_cleared(s, &departure, &arrival);
+	accept_block(s);
+
+	struct op_departed left = {
+		.port = view_text("east"),
+		.pad = view_text("a"),
+		.reservation = view_of(&departure, ID_SIZE),
+		.aircraft = view_text("X1"),
+	};
+	ADD_OP(stage_write(s, TOWER), op_departed, &left);
+	stage_block(s, TOWER);
+	plant_departed(s);
+	accept_block(s);
+	plant_disputed(s, &arrival);
+	stage_close(s);
+}
+
+/* Only an aircraft that has left gets a landing after it has changed hands. A
+ * loan of another aircraft in the same block is no excuse. */
+TEST(blocks_of_a_landing_for_the_aircraft_of_another)
+{
+	struct stage *s = stage_open();
+	struct state *state = s->fixture.memory.state;
+	struct op_lend_aircraft loan = {.aircraft = view_text("X2")};
+
+	ADD_OP(stage_write(s, BOB), op_lend_aircraft, &loan);
+	assert_int_equal(
+		pool_put(&s->fixture, &s->builder, BOB, s->genesis), ERR_OK);
+	add_reserve(stage_write(s, ALICE), "east", "a", s->now + HOUR,
+		s->now + 2 * HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	stage_block(s, ALICE);
+	aircraft_register(state, view_text("X1"),
+		table_find(&state->parties, &keys_of(BOB)->key));
+	assert_int_equal(violated_rule(s), 19);
+
+	struct record_reservation *made =
+		&s->fixture.transitions->items[0].record;
+	unpaired_leg_add(state, UNPAIRED_DEPARTURE,
+		reservation_at(state, reservation_find(state, &made->id)),
+		s->now);
+	assert_int_equal(violated_rule(s), 0);
+	EXPECT_RULE(s, made->movement, MOVEMENT_ANY, 19);
+	EXPECT_RULE(s, made->pair, view_of(&made->id, ID_SIZE), 19);
+	EXPECT_RULE(s, made->start, (uint64_t)(s->now + 3 * HOUR + 1), 19);
+	stage_close(s);
+}
+
+/* The state after the block no longer shows that the aircraft had left. */
+TEST(blocks_of_a_landing_that_is_used_at_once)
+{
+	struct stage *s = stage_open();
+	struct state *state = s->fixture.memory.state;
+	struct reservation left = {
+		.party = table_find(&state->parties, &keys_of(ALICE)->key),
+		.aircraft = aircraft_retain(state, view_text("X1")),
+	};
+
+	unpaired_leg_add(state, UNPAIRED_DEPARTURE, &left, s->now);
+	aircraft_release(state, left.aircraft);
+	aircraft_register(state, view_text("X1"),
+		table_find(&state->parties, &keys_of(BOB)->key));
+
+	add_reserve(stage_write(s, ALICE), "east", "a", s->now + MINUTE,
+		s->now + HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(
+		pool_put(&s->fixture, &s->builder, ALICE, s->genesis), ERR_OK);
+	struct id id =
+		reservation_id_of(&keys_of(ALICE)->key, &s->builder.tx.id, 0);
+	struct op_landed landed = {view_text("east"), view_text("a"),
+		view_of(&id, ID_SIZE), view_text("X1")};
+	ADD_OP(stage_write(s, TOWER), op_landed, &landed);
+	stage_block(s, TOWER);
+
+	assert_int_equal(violated_rule(s), 0);
+	EXPECT_RULE(s, s->fixture.transitions->count, 1, 19);
+	stage_close(s);
+}
+
+TEST(blocks_of_tiers)
+{
+	struct stage *s = stage_open();
+	time_ms start = s->now + HOUR;
+	struct op_reserve op = reserve_op("east", "a", start, start + HOUR);
+
+	ADD_OP(stage_write(s, BOB), op_reserve, &op);
+	stage_block(s, BOB);
+	accept_block(s);
+	op.tier = 1;
+	ADD_OP(stage_write(s, ALICE), op_reserve, &op);
+	stage_block(s, ALICE);
+	struct transitions *transitions = s->fixture.transitions;
+	assert_int_equal(transitions->count, 2);
+	assert_int_equal(transitions->items[0].to, RESERVATION_PREEMPTED);
+	EXPECT_RULE(s, transitions->items[1].record.tier, 0, 10);
+	EXPECT_RULE(s, transitions->items[0].cause, OP_CANCEL, 10);
+	EXPECT_RULE(s, transitions->items[0].record.flags, RECORD_AIRBORNE, 8);
+	transitions->dues[0] =
+		(struct due){.reason = DUE_USED, .amount = 5, .limit = 5};
+	transitions->due_count = 1;
+	EXPECT_RULE(s, transitions->dues[0].amount, 6, 21);
+	EXPECT_RULE(s, transitions->dues[0].reason, DUE_IN_TIME, 21);
+	struct transition was = transitions->items[0];
+	transitions->items[0].from = RESERVATION_OVERSTAY;
+	transitions->items[0].to = RESERVATION_RELEASED;
+	transitions->items[0].record.state = RESERVATION_RELEASED;
+	assert_int_equal(violated_rule(s), 11);
+	transitions->items[0] = was;
+	accept_block(s);
+	stage_close(s);
+}
+
+/* Nodes send transactions, too: an empty operation after the loss of their
+ * disk, and an announcement of the protocol version that they support. */
+TEST(blocks_of_a_node)
+{
+	struct stage *s = stage_open();
+	struct op_signal_version op = {.version = 1};
+	uint8_t bytes[TX_BYTES_MAX];
+	struct tx_view tx;
+
+	for (int i = 0; i < 2; i++) {
+		struct tx_builder *builder = stage_write(s, ALICE);
+
+		builder->tx.wallet = node_keys(0)->key;
+		builder->tx.ops_count = i == 0; /* i = 0: an empty operation */
+		if (i == 1)
+			ADD_OP(builder, op_signal_version, &op);
+		size_t size = tx_sign(bytes, &builder->tx, node_keys(0),
+			&s->genesis->network);
+		assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
+		assert_int_equal(
+			mempool_put(s->fixture.pool, &tx, true), ERR_OK);
+		s->now += 1000;
+		s->block = build(&s->fixture, s->now, false);
+		mempool_remove(s->fixture.pool, &tx.body.wallet, &tx.body.id);
+		assert_int_equal(violated_rule(s), 0);
+		accept_block(s);
+	}
+	stage_close(s);
+}
+
+/* An operator reserves and gets a new key in the same block. The check accepts
+ * the block, though the old key is unknown after it. */
+TEST(blocks_of_a_new_key)
+{
+	struct stage *s = stage_open();
+	struct op_replace_key op = {
+		.party = keys_of(ALICE)->key,
+		.by = keys_of(UNKNOWN_KEY)->key,
+	};
+
+	add_reserve(stage_write(s, ALICE), "east", "a", s->now + HOUR,
+		s->now + 2 * HOUR, "X1", 0, 0);
+	assert_int_equal(
+		pool_put(&s->fixture, &s->builder, ALICE, s->genesis), ERR_OK);
+	ADD_OP(stage_write(s, AUTHORITY), op_replace_key, &op);
+	stage_block(s, AUTHORITY);
+	assert_int_equal(s->fixture.transitions->count, 1);
+	assert_int_equal(violated_rule(s), 0);
+	accept_block(s);
+	stage_close(s);
+}
+
+/* The state after the block knows the signer's key as that of another party. */
+TEST(blocks_of_a_key_that_changes_its_party)
+{
+	struct stage *s = stage_open();
+	struct op_replace_key away = {
+		keys_of(ALICE)->key, keys_of(UNKNOWN_KEY)->key};
+	struct op_replace_key over = {keys_of(OBSERVER)->key, away.party};
+	struct op_reserve op =
+		reserve_op("east", "a", s->now + HOUR, s->now + 2 * HOUR);
+
+	op.tier = 1;
+	ADD_OP(stage_write(s, ALICE), op_reserve, &op);
+	assert_int_equal(
+		pool_put(&s->fixture, &s->builder, ALICE, s->genesis), ERR_OK);
+	ADD_OP(stage_write(s, AUTHORITY), op_replace_key, &away);
+	ADD_OP(&s->builder, op_replace_key, &over);
+	stage_block(s, AUTHORITY);
+	assert_int_equal(stage_party(s, ALICE)->role, ROLE_OBSERVER);
+	assert_int_equal(violated_rule(s), 0);
+	stage_close(s);
+}

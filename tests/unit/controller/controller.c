@@ -1,0 +1,491 @@
+/* tests/unit/controller/controller.c -- when a port's controller clears an
+ * aircraft and when it does not: one test for each case, and then random
+ * events. */
+#include "core_fixture.h"
+
+#include "base/random.h"
+#include "controller/core/query.h"
+
+TEST(nothing_moves_before_it_is_final)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	struct core_tx tx = request_clear(r);
+	assert_int_equal(tx.movement, PERCH_ARRIVAL);
+	assert_int_equal(tx.nonce, r->nonce);
+	assert_int_equal(tx.until, fixture.now + MINUTE);
+	assert_int_equal(tx.state.is, PAD_EMPTY);
+	assert_int_equal(tx.state.measured, fixture.now);
+	pass_time(CORE_ASK_MS);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_memory_equal(&find_action(ACTION_RESEND, CORE_TX_CLEAR)->tx, &tx,
+		sizeof(tx));
+	grant(&tx, NULL);
+	const struct core_action *order =
+		find_action(ACTION_MOVE, CORE_TX_NONE);
+	assert_non_null(order);
+	assert_true(order->movement.is_arrival);
+	assert_string_equal(order->movement.aircraft, "JA01");
+	assert_int_equal(order->movement.until, tx.until - CORE_MARGIN_MS);
+}
+
+TEST(departure_needs_its_aircraft)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	assert_true(has_action(ACTION_PREPARE, CORE_TX_NONE));
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_NOT_THERE);
+	set_pad(PAD_A, "JA01", false);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	assert_string_equal(submitted_tx(CORE_TX_CLEAR).state.aircraft, "JA01");
+}
+
+static enum err check_aircraft(const void *device, const char *aircraft)
+{
+	assert_string_equal(aircraft, "JA01");
+	return *(const enum err *)device;
+}
+
+TEST(an_unlisted_aircraft_waits_until_it_is_listed)
+{
+	static enum err answer = ERR_NOT_FOUND;
+	static void *const device = &answer;
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.core.config.check_aircraft = check_aircraft;
+	fixture.core.config.device = &device;
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNLISTED);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	answer = ERR_UNREACHABLE;
+	fixture.actions.count = 0;
+	send_ledger();
+	assert_int_equal(found_obstacle(), OBSTACLE_SILENT);
+
+	answer = ERR_OK;
+	send_ledger();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(absence_answers_a_priced_request_once)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	r->terms_count = 1;
+	send_ledger();
+	request_clearance(r);
+	struct core_tx tx = submitted_tx(CORE_TX_VACATED);
+	assert_int_equal(tx.time, fixture.now);
+
+	grant(&tx, NULL);
+	pass_time(CORE_ASK_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+	set_pad(PAD_A, "JA01", false);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+/* Add an order to land to the interlock, as if the controller had given it
+ * before a restart. */
+static void add_old_order(size_t pad, const char *aircraft)
+{
+	struct movement movement = {
+		.is_arrival = true, .until = fixture.now + MINUTE};
+	bool is_new;
+
+	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
+	assert_true(interlock_order(
+		&fixture.interlock, pad, &movement, fixture.now, &is_new));
+}
+
+/* A restarted controller aborts an earlier order to land if its clearance was
+ * revoked, either before the restart or after it. */
+TEST(orders_outlive_the_process)
+{
+	for (int revoked_later = 0; revoked_later < 2; revoked_later++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		add_old_order(PAD_A, "JA01");
+		if (revoked_later) {
+			r->state = PERCH_CLEARED;
+			r->until = fixture.now + MINUTE;
+		}
+		restart_core();
+		assert_int_equal(
+			has_action(ACTION_ABORT, CORE_TX_NONE), !revoked_later);
+		send_event((struct core_event){.type = CORE_REVOKED,
+			.height = ++fixture.height,
+			.id = r->id});
+		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	}
+}
+
+/* The aircraft missed an earlier window on this pad, but its present clearance
+ * is valid. So a restart does not abort its order to land. */
+TEST(a_good_order_goes_on)
+{
+	begin();
+	struct perch_reservation *r;
+
+	add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	r = add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	r->state = PERCH_CLEARED;
+	r->until = fixture.now + MINUTE;
+	add_old_order(PAD_A, "JA01");
+	restart_core();
+	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
+
+static void cause_obstacle(
+	struct perch_reservation *r, enum core_obstacle obstacle)
+{
+	switch (obstacle) {
+	case OBSTACLE_CUT_OFF:
+		fixture.now += CORE_SYNCED_MS + 1;
+		break;
+	case OBSTACLE_UNMEASURED:
+		fixture.pads[PAD_A].is = PAD_UNKNOWN;
+		break;
+	case OBSTACLE_OCCUPIED:
+		fixture.pads[PAD_A].is = PAD_OCCUPIED;
+		break;
+	case OBSTACLE_BLOCKED:
+		fixture.port.pads[PAD_A].blocked = true;
+		fixture.pads[PAD_A].is = PAD_OCCUPIED;
+		break;
+	case OBSTACLE_RECOVERING:
+		memcpy(fixture.port.pads[PAD_A].unusable, "rain", 5);
+		break;
+	case OBSTACLE_CLOSED:
+		close_pad(PAD_A, fixture.now, fixture.now + MINUTE);
+		break;
+	case OBSTACLE_EARLY:
+		r->start = fixture.now + 1000;
+		break;
+	case OBSTACLE_LATE:
+		r->end = fixture.now + CORE_CLEARANCE_MIN - 1;
+		break;
+	case OBSTACLE_GROUND:
+		r->has_pair = true;
+		break;
+	case OBSTACLE_NO_NAME:
+		r->aircraft[0] = '\0';
+		break;
+	case OBSTACLE_GROUP:
+		add_reservation(PAD_B, "JA02", PERCH_ARRIVAL);
+		fixture.reservations[1].state = PERCH_CLEARED;
+		fixture.reservations[1].until = fixture.now + MINUTE;
+		fixture.pads[PAD_B].is =
+			PAD_UNKNOWN; /* not measured: JA02 gets no order */
+		break;
+	case OBSTACLE_MOVING:
+		add_old_order(PAD_B, "JA02");
+		break;
+	case OBSTACLE_NONE:
+	case OBSTACLE_NO_LEDGER:
+	case OBSTACLE_NOT_THERE:
+	case OBSTACLE_UNLISTED:
+	case OBSTACLE_SILENT:
+	case OBSTACLE_UNPROVED:
+	case OBSTACLE_REFUSED: /* see controller_refusal.c */
+	case OBSTACLE_UNREADY:
+	case OBSTACLE_WEATHER: /* see controller_weather.c */
+	case OBSTACLE_DISPUTED:
+	case OBSTACLE_ELSEWHERE:
+	case OBSTACLE_UNIDENTIFIED:
+	case OBSTACLE_OBJECT:
+	case OBSTACLES:
+		break;
+	}
+}
+
+/* Each reason not to clear an aircraft is reported, and no clearance is
+ * issued. */
+TEST(every_obstacle)
+{
+	static const enum core_obstacle obstacles[] = {OBSTACLE_CUT_OFF,
+		OBSTACLE_UNMEASURED, OBSTACLE_OCCUPIED, OBSTACLE_BLOCKED,
+		OBSTACLE_RECOVERING, OBSTACLE_CLOSED, OBSTACLE_EARLY,
+		OBSTACLE_LATE, OBSTACLE_GROUND, OBSTACLE_NO_NAME,
+		OBSTACLE_GROUP, OBSTACLE_MOVING};
+
+	for (size_t i = 0; i < sizeof(obstacles) / sizeof(obstacles[0]); i++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		cause_obstacle(r, obstacles[i]);
+		if (obstacles[i] != OBSTACLE_CUT_OFF)
+			send_sync();
+		send_pads();
+		send_ledger();
+		request_clearance(r);
+		assert_int_equal(found_obstacle(), obstacles[i]);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+		assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+		assert_true(
+			strlen(core_obstacle_text(obstacles[i], false)) > 0);
+		assert_true(strlen(core_obstacle_text(obstacles[i], true)) > 0);
+	}
+}
+
+/* A controller uses a pad's measurement for 4 s. The contract allows 5 s. */
+TEST(old_measurements_do_not_count)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.now += CORE_MEASURED_MS + 1;
+	send_sync();
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNMEASURED);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	send_pads();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(one_at_a_time_and_the_highest_first)
+{
+	begin();
+	struct perch_reservation *low =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	struct perch_reservation *high =
+		add_reservation(PAD_B, "JA02", PERCH_ARRIVAL);
+	struct perch_reservation *other =
+		add_reservation(PAD_C, "JA03", PERCH_ARRIVAL);
+
+	high->tier = 3;
+	low->nonce = high->nonce = other->nonce = 1;
+	low->asked = other->asked = fixture.now;
+	high->asked = fixture.now + 1;
+	send_ledger();
+	size_t clears = 0;
+	for (size_t i = 0; i < fixture.actions.count; i++) {
+		const struct core_action *a = &fixture.actions.items[i];
+
+		if (a->type != ACTION_SUBMIT || a->tx.kind != CORE_TX_CLEAR)
+			continue;
+		clears++;
+		assert_int_not_equal(a->tx.pad, PAD_A);
+	}
+	assert_int_equal(clears, 2);
+	assert_int_equal(found_obstacle(), OBSTACLE_GROUP);
+}
+
+/* A refused `clear` is sent again after a delay, under another id. */
+TEST(refused_is_tried_again_under_another_id)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	struct core_tx first = request_clear(r);
+	fixture.actions.count = 0;
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = first.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.code = REFUSAL_PAD_STALE});
+	assert_true(has_action(ACTION_REFUSED, CORE_TX_CLEAR));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	pass_time(CORE_RETRY_MS + 500);
+	struct core_tx second = submitted_tx(CORE_TX_CLEAR);
+	assert_memory_not_equal(&first.id, &second.id, sizeof(first.id));
+}
+
+/* The controller orders no movement before a certificate proves that the
+ * clearance is final. */
+TEST(nothing_moves_unproved)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	fixture.no_certificates = true;
+	send_ledger();
+	struct core_tx tx = request_clear(r);
+	grant(&tx, NULL);
+	/* A certificate of another block at this height does not count. */
+	send_event((struct core_event){.type = CORE_CERTIFIED,
+		.height = fixture.height,
+		.block = {.bytes = {1}}});
+	pass_time(CORE_ASK_MS + 1000);
+	assert_true(has_action(ACTION_CERTIFY, CORE_TX_NONE));
+	assert_int_equal(found_obstacle(), OBSTACLE_UNPROVED);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	fixture.no_certificates = false;
+	pass_time(CORE_RETRY_MS + 500);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+/* A clearance on the ledger permits no movement unless it comes from this
+ * controller's own `clear`. */
+TEST(nothing_moves_on_a_foreign_clearance)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->state = PERCH_CLEARED;
+	r->until = fixture.now + MINUTE;
+	send_ledger();
+	/* The ledger refuses this controller's own `clear`, so the clearance on
+	 * the ledger comes from another controller. */
+	struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.height = ++fixture.height,
+		.id = tx.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.code = REFUSAL_STATE});
+	pass_time(MINUTE);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+/* A controller that was killed after it sent a `clear` sends the same one
+ * again. The ledger answers that the id was used, so the controller asks for
+ * the result of that transaction. */
+TEST(a_restart_has_the_same_ids)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	struct core_tx first = request_clear(r);
+	fixture.actions.count = 0;
+	fixture.now += 2000;
+	restart_core();
+	struct core_tx second = submitted_tx(CORE_TX_CLEAR);
+	assert_memory_equal(&first.id, &second.id, sizeof(first.id));
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = second.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.id_was_used = true,
+		.code = REFUSAL_REPLAY});
+	pass_time(CORE_ASK_MS + 500);
+	assert_true(has_action(ACTION_ASK, CORE_TX_CLEAR));
+	grant(&second, NULL);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+/* ---- random events ---- */
+
+/* Check every action after random events. A movement is ordered only on a
+ * measured pad, and only if the ledger has cleared the aircraft, or keeps a
+ * landing place for an aircraft in the air. A `clear` is sent only with a
+ * recent copy of the ledger and a recent measurement. */
+static void check_all(void)
+{
+	for (size_t i = 0; i < fixture.actions.count; i++) {
+		const struct core_action *a = &fixture.actions.items[i];
+		const struct core_pad *pad = &fixture.core.pads[a->pad];
+		bool found = false;
+
+		if (a->type == ACTION_SUBMIT && a->tx.kind == CORE_TX_CLEAR) {
+			assert_true(core_is_synced(&fixture.core));
+			assert_int_not_equal(pad->state.is, PAD_UNKNOWN);
+			assert_true(fixture.now - a->tx.state.measured <=
+				    CORE_MEASURED_MS);
+		}
+		if (a->type != ACTION_MOVE)
+			continue;
+		for (size_t j = 0; j < fixture.core.count; j++) {
+			const struct perch_reservation *r =
+				&fixture.core.reservations[j].ledger;
+
+			if (strcmp(r->aircraft, a->movement.aircraft) != 0)
+				continue;
+			found = r->state == PERCH_CONTINGENT
+					? (r->flags & PERCH_AIRBORNE) != 0
+					: r->state == PERCH_CLEARED &&
+						  fixture.now < r->until;
+		}
+		assert_true(found);
+		assert_int_not_equal(pad->state.is, PAD_UNKNOWN);
+	}
+	fixture.actions.count = 0;
+}
+
+static void change_anything(struct random *random)
+{
+	size_t pad = (size_t)random_below(random, PADS);
+	struct perch_reservation *r =
+		&fixture.reservations[random_below(random, RESERVATIONS_MAX)];
+
+	switch (random_below(random, 8)) {
+	case 0:
+		fixture.pads[pad].is = (enum pad_is)random_below(random, 3);
+		fixture.pads[pad].by_air = random_chance(random, 500);
+		snprintf(fixture.pads[pad].aircraft, DRIVER_NAME_SIZE, "JA%d",
+			(int)random_below(random, RESERVATIONS_MAX));
+		break;
+	case 1:
+		fixture.pads[pad].broken_off++;
+		break;
+	case 2:
+		r->state = (unsigned)random_below(random, PERCH_WAITLISTED);
+		r->until = fixture.now + (int64_t)random_below(random, MINUTE);
+		break;
+	case 3:
+		r->asked = random_chance(random, 800) ? fixture.now : 0;
+		r->nonce++;
+		r->flags = random_chance(random, 700) ? PERCH_AIRBORNE : 0;
+		break;
+	case 4:
+		fixture.port.pads[pad].blocked = random_chance(random, 200);
+		break;
+	case 5:
+		fixture.now += (int64_t)random_below(random, 6000);
+		break;
+	case 6:
+		send_sync();
+		break;
+	default:
+		send_ledger();
+	}
+}
+
+static void answer_anything(
+	struct random *random, const struct core_action *action)
+{
+	struct perch_outcome outcome = clear_outcome(&action->tx);
+	enum core_tx_status tx_status =
+		(enum core_tx_status)random_below(random, 3);
+
+	outcome.has_clearance = action->tx.kind == CORE_TX_CLEAR;
+	outcome.has_fact = true;
+	outcome.blocked = random_chance(random, 300);
+	outcome.state = (unsigned)random_below(random, PERCH_WAITLISTED);
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.height = fixture.height,
+		.id = action->tx.id,
+		.tx_status = tx_status,
+		.code = tx_status == TX_STATUS_REFUSED ? REFUSAL_STATE : 0,
+		.id_was_used = random_chance(random, 100),
+		.outcome = &outcome});
+}
+
+TEST(anything)
+{
+	struct random random;
+	uint64_t orders = 0, clears = 0;
+
+	random_seed(&random, 7);
+	for (int run = 0; run < 40; run++) {
+		begin();
+
+		for (int i = 0; i < RESERVATIONS_MAX; i++) {
+			char name[DRIVER_NAME_SIZE];
+
+			snprintf(name, sizeof(name), "JA%d", i);
+			add_reservation((size_t)i % PADS, name,
+				i % 2 == 0 ? PERCH_ARRIVAL : PERCH_DEPARTURE)
+				->end += 60 * MINUTE;
+		}
+		for (int i = 0; i < 1000; i++) {
+			struct core_actions before;
+
+			change_anything(&random);
+			send_pads();
+			before = fixture.actions;
+			clears += has_action(ACTION_SUBMIT, CORE_TX_CLEAR);
+			orders += has_action(ACTION_MOVE, CORE_TX_NONE);
+			check_all();
+			for (size_t j = 0; j < before.count; j++) {
+				if (before.items[j].type > ACTION_ASK)
+					continue;
+				answer_anything(&random, &before.items[j]);
+				check_all();
+			}
+		}
+	}
+	assert_true(orders > 100 && clears > 100);
+}

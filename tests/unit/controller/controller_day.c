@@ -1,0 +1,215 @@
+/* tests/unit/controller/controller_day.c -- a controller and an aircraft
+ * between its legs: early returns, home docks, and the staff's report that a
+ * pad is empty. */
+#include "core_fixture.h"
+
+#include "contract/state/pad.h"
+
+/* Begin with JA01 on pad A, after a cleared landing. */
+static struct perch_reservation *begin_stay(bool by_air)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->state = PERCH_OCCUPIED;
+	fixture.pads[PAD_A] = (struct pad_state){PAD_OCCUPIED, "JA01", by_air};
+	restart_core();
+	return r;
+}
+
+/* Refuse each transaction of this kind for five minutes. Return their number.
+ */
+static size_t count_refused(enum core_tx_kind kind, enum refusal code)
+{
+	size_t count = 0;
+
+	for (int64_t end = fixture.now + 5 * MINUTE; fixture.now < end;
+		pass_time(500)) {
+		if (!has_action(ACTION_SUBMIT, kind))
+			continue;
+
+		struct core_tx tx = submitted_tx(kind);
+		fixture.actions.count = 0;
+		send_event((struct core_event){.type = CORE_TX_STATUS,
+			.id = tx.id,
+			.tx_status = TX_STATUS_REFUSED,
+			.code = code});
+		count++;
+	}
+	return count;
+}
+
+/* ---- early returns ---- */
+
+static struct perch_reservation *begin_blocked(const char *leaving)
+{
+	begin_stay(true);
+	struct perch_reservation *r =
+		add_reservation(PAD_A, leaving, PERCH_DEPARTURE);
+
+	fixture.port.pads[PAD_A].blocked = true;
+	send_ledger();
+	return r;
+}
+
+TEST(an_aircraft_blocks_its_pad_for_others_only)
+{
+	clear(begin_blocked("JA01"));
+
+	request_clearance(begin_blocked("JA02"));
+	assert_int_equal(found_obstacle(), OBSTACLE_BLOCKED);
+}
+
+TEST(version_1_is_seldom_asked_to_clear_a_blocked_pad)
+{
+	request_clearance(begin_blocked("JA01"));
+	assert_in_range(count_refused(CORE_TX_CLEAR, REFUSAL_PAD_BUSY), 2, 7);
+	assert_int_equal(found_obstacle(), OBSTACLE_BLOCKED);
+}
+
+TEST(a_failsafe_return_does_not_use_up_the_next_round_trip)
+{
+	struct perch_reservation *take_off = begin_with(PERCH_DEPARTURE);
+	struct perch_reservation *landing =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+
+	landing->has_pair = true;
+	landing->pair = take_off->id;
+	send_ledger();
+	set_pad(PAD_A, "JA01", true);
+	assert_false(submitted_tx(CORE_TX_LANDED).has_reservation);
+}
+
+TEST(an_early_landing_belongs_to_the_present_flight)
+{
+	begin_with(PERCH_ARRIVAL)->state = PERCH_CONTINGENT;
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+
+	r->start = fixture.now + 2 * MINUTE;
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	request_clearance(r);
+	set_pad(PAD_A, "JA01", true);
+
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+}
+
+/* ---- home docks ---- */
+
+TEST(an_aircraft_at_home_is_parked_once)
+{
+	struct perch_reservation *r = begin_stay(true);
+
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	fixture.pads[PAD_A].is_home = true;
+	send_pads();
+
+	struct core_tx tx = submitted_tx(CORE_TX_PARKED);
+	grant(&tx, NULL);
+	pass_time(MINUTE);
+	r->until = CLOSED_FOR_EVER;
+	restart_core();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+}
+
+TEST(version_1_is_seldom_asked_to_park)
+{
+	begin_stay(true);
+	fixture.pads[PAD_A].is_home = true;
+	assert_int_equal(count_refused(CORE_TX_PARKED, REFUSAL_MALFORMED), 1);
+}
+
+/* ---- go-arounds ---- */
+
+/* Return the new slot of JA02, which finds JA09 on its pad C. */
+static struct perch_slot divert(void)
+{
+	struct perch_reservation *r =
+		add_reservation(PAD_C, "JA02", PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	set_pad(PAD_C, "JA09", false);
+	send_ledger();
+	pass_time(CORE_STRANDED_MS + 1000);
+	return submitted_tx(CORE_TX_GO_AROUND).slot;
+}
+
+TEST(a_go_around_avoids_an_aircraft_that_stays)
+{
+	for (int i = 0; i < 4; i++) {
+		struct perch_reservation *stay = begin_stay(true);
+		bool has_room = i < 2;
+
+		stay->end = fixture.now;
+		if (i % 2 == 0)
+			stay->until = CLOSED_FOR_EVER;
+		else
+			stay->state = PERCH_OVERSTAY;
+		fixture.port.pads[PAD_B].blocked = !has_room;
+
+		struct perch_slot slot = divert();
+		assert_string_equal(slot.pad, has_room ? "B" : "C");
+	}
+}
+
+TEST(a_go_around_waits_for_the_take_off_of_a_parked_aircraft)
+{
+	struct perch_reservation *stay = begin_stay(true);
+	struct perch_reservation *take_off =
+		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+
+	stay->end = fixture.now;
+	stay->until = CLOSED_FOR_EVER;
+	take_off->start = fixture.now + 8 * MINUTE;
+	take_off->end = take_off->start + MINUTE;
+	fixture.port.pads[PAD_B].blocked = true;
+
+	struct perch_slot slot = divert();
+	assert_string_equal(slot.pad, "A");
+	assert_true(slot.start >= take_off->end);
+}
+
+/* ---- the staff's report ---- */
+
+TEST(a_sensor_overrules_the_staff_until_the_aircraft_leaves)
+{
+	for (int by_air = 0; by_air < 2; by_air++) {
+		begin_stay(by_air);
+		fixture.count = 0;
+		send_ledger();
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+
+		struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+		grant(&tx, NULL);
+		pass_time(MINUTE);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+
+		struct perch_reservation *r =
+			add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+		send_ledger();
+		pass_time(CORE_RECOVER_MS);
+		tx = submitted_tx(CORE_TX_USABLE);
+		grant(&tx, NULL);
+		clear(r);
+	}
+}
+
+TEST(only_a_measurement_confirms_the_staff)
+{
+	for (int is_vouched = 0; is_vouched < 2; is_vouched++) {
+		begin_stay(true);
+		fixture.pads[PAD_A].is = PAD_UNKNOWN;
+		send_pads();
+		fixture.count = 0;
+		send_ledger();
+		fixture.pads[PAD_A].is_vouched = is_vouched;
+		set_pad(PAD_A, NULL, false);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+
+		set_pad(PAD_A, "JA01", false);
+		assert_int_equal(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE),
+			is_vouched);
+	}
+}

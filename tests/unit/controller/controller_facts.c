@@ -1,0 +1,789 @@
+/* tests/unit/controller/controller_facts.c -- a controller reports the
+ * movements on its pads to the ledger, and acts when a pad is no longer safe.
+ */
+#include "core_fixture.h"
+
+TEST(a_whole_arrival)
+{
+	struct perch_reservation *r = begin_cleared();
+	struct perch_outcome landed = {
+		.has_fact = true, .state = PERCH_OCCUPIED};
+	struct perch_outcome vacated = {
+		.has_fact = true, .state = PERCH_RELEASED};
+
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	assert_true(tx.has_reservation);
+	assert_string_equal(tx.aircraft, "JA01");
+	grant(&tx, &landed);
+	/* An aircraft that stays long after its reservation's end still
+	 * occupies the pad. */
+	r->state = PERCH_OVERSTAY;
+	fixture.now = r->end + 30 * MINUTE;
+	send_ledger();
+	pass_time(3000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	set_pad(PAD_A, NULL, false);
+	tx = submitted_tx(CORE_TX_VACATED);
+	grant(&tx, &vacated);
+	pass_time(3000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+}
+
+TEST(a_whole_departure)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	struct perch_outcome departed = {
+		.has_fact = true, .state = PERCH_RELEASED};
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	set_pad(PAD_A, NULL, true);
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+	grant(&tx, &departed);
+	fixture.count = 0;
+	send_ledger();
+	pass_time(3000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
+
+/* A neighbour makes the pad unknown as soon as its aircraft has left. */
+TEST(a_departure_that_leaves_the_pad_unknown)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	struct perch_outcome departed = {
+		.has_fact = true, .state = PERCH_RELEASED};
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	fixture.pads[PAD_A] = (struct pad_state){.departed = "JA02"};
+	send_pads();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+
+	fixture.pads[PAD_A] = (struct pad_state){.departed = "JA01"};
+	send_pads();
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	grant(&tx, &departed);
+	pass_time(3000);
+	set_pad(PAD_A, NULL, true);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+}
+
+static void set_overhead(size_t pad, const char *aircraft)
+{
+	snprintf(fixture.pads[pad].overhead, DRIVER_NAME_SIZE, "%s", aircraft);
+	snprintf(fixture.pads[pad].settled_overhead, DRIVER_NAME_SIZE, "%s",
+		aircraft);
+	send_pads();
+}
+
+/* JA02 comes down in a failsafe. A movement that has begun goes on. */
+TEST(an_intruder_in_the_group_ends_an_unused_clearance)
+{
+	enum { WAITS, MOVES, IS_DONE, CASES };
+
+	for (int i = 0; i < 2 * CASES; i++) {
+		bool lands = i < CASES;
+		struct perch_reservation *r =
+			begin_reserved(lands ? PERCH_ARRIVAL : PERCH_DEPARTURE);
+
+		r->flags = lands ? PERCH_AIRBORNE : 0;
+		set_pad(PAD_A, lands ? NULL : "JA01", false);
+		clear(r);
+		set_overhead(PAD_C, "JA03");
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+
+		if (i % CASES == MOVES)
+			set_overhead(PAD_A, "JA01");
+		if (i % CASES == IS_DONE)
+			set_pad(PAD_A, lands ? "JA01" : NULL, true);
+		fixture.pads[PAD_B].is = PAD_UNKNOWN;
+		set_overhead(PAD_B, "JA02");
+		assert_int_equal(has_action(ACTION_SUBMIT, CORE_TX_REVOKE),
+			i % CASES == WAITS);
+	}
+}
+
+/* The ledger moves the start of the window to the time of the request. */
+TEST(an_early_clearance_to_land_covers_the_planned_time)
+{
+	const int64_t cases[][2] = {
+		{0, 60000}, {50000, 110000}, {280000, 60000}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		r->flags = PERCH_AIRBORNE;
+		r->start = fixture.now + cases[i][0];
+		r->end = r->start + 5 * MINUTE;
+		send_ledger();
+		r->start = fixture.now;
+		send_ledger();
+		assert_int_equal(
+			request_clear(r).until - r->start, cases[i][1]);
+	}
+}
+
+/* An aircraft that landed and rolled off before the ledger answered is not
+ * cleared to land again. */
+TEST(a_landing_happens_once)
+{
+	begin_cleared();
+
+	set_pad(PAD_A, "JA01", true);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+	fixture.actions.count = 0;
+	set_pad(PAD_A, NULL, false);
+	pass_time(2 * CORE_RETRY_MS);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+/* Count the reports of a landing, except those valid until the time `but`. */
+static unsigned landings_sent(int64_t but)
+{
+	unsigned count = 0;
+
+	for (size_t i = 0; i < fixture.actions.count; i++) {
+		const struct core_action *action = &fixture.actions.items[i];
+
+		count += (action->type == ACTION_SUBMIT ||
+				 action->type == ACTION_RESEND) &&
+			 action->tx.kind == CORE_TX_LANDED &&
+			 action->tx.valid_until != but;
+	}
+	fixture.actions.count = 0;
+	return count;
+}
+
+/* Report to the core that the transaction is in no block after `since`, up to
+ * `height`. */
+static void answer_unknown(
+	const struct core_tx *tx, uint64_t height, int64_t since)
+{
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = tx->id,
+		.tx_status = TX_STATUS_UNKNOWN,
+		.height = height,
+		.since = since});
+	pass_time(CORE_ASK_MS);
+}
+
+/* All answers about a landing are lost until its transaction has expired. The
+ * controller then asks for the result. It sends the landing again only if no
+ * block has it, because a second report would count as an incursion. */
+TEST(a_landing_without_an_answer)
+{
+	begin_cleared();
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+
+	pass_time(CORE_VALID_MS);
+	assert_int_equal(landings_sent(tx.valid_until), 0);
+	pass_time(2 * CORE_SYNCED_MS);
+	assert_true(has_action(ACTION_ASK, CORE_TX_LANDED));
+
+	answer_unknown(&tx, 0, 1); /* no node has answered */
+	answer_unknown(
+		&tx, fixture.height - 1, 1); /* a node that lacks a block */
+
+	/* Controller and node are cut off, so both may lack the block. */
+	fixture.now += 2 * CORE_SYNCED_MS;
+	answer_unknown(&tx, fixture.height, 1);
+	assert_int_equal(landings_sent(tx.valid_until), 0);
+
+	answer_unknown(&tx, fixture.height, 0);
+	assert_int_equal(landings_sent(tx.valid_until), 0);
+	answer_unknown(&tx, fixture.height, tx.valid_until - 1000);
+	assert_int_equal(landings_sent(tx.valid_until), 0);
+
+	answer_unknown(&tx, fixture.height, 1);
+	assert_true(landings_sent(tx.valid_until) > 0);
+}
+
+/* While the ledger's time is ahead, it refuses the landing as expired. The
+ * aircraft leaves the pad before the time is right. */
+TEST(a_landing_while_the_ledger_is_ahead)
+{
+	begin_cleared();
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = tx.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.is_expired = true});
+	set_pad(PAD_A, NULL, false);
+	pass_time(CORE_VALID_MS + 2 * CORE_SYNCED_MS);
+	landings_sent(0);
+	answer_unknown(&tx, fixture.height, 1);
+	assert_true(landings_sent(tx.valid_until) > 0);
+}
+
+/* The controller was killed after it ordered a landing. The aircraft landed
+ * meanwhile, so the restarted controller reports it. */
+TEST(a_landing_before_a_restart_is_reported)
+{
+	begin_cleared();
+
+	fixture.pads[PAD_A].is = PAD_OCCUPIED;
+	snprintf(fixture.pads[PAD_A].aircraft, DRIVER_NAME_SIZE, "JA01");
+	restart_core();
+	assert_true(submitted_tx(CORE_TX_LANDED).has_reservation);
+}
+
+/* The controller was killed at touchdown, and started again when the clearance
+ * was over. Its device does not know how the aircraft came. */
+TEST(a_landing_is_reported_after_its_clearance)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	r->state = PERCH_CONFIRMED;
+	fixture.now = r->until + 1;
+	fixture.pads[PAD_A].is = PAD_OCCUPIED;
+	snprintf(fixture.pads[PAD_A].aircraft, DRIVER_NAME_SIZE, "JA02");
+	restart_core(); /* another aircraft has rolled in */
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+	begin_cleared();
+	r->state = PERCH_CONFIRMED;
+	fixture.now = r->until + 1;
+	fixture.pads[PAD_A].is = PAD_OCCUPIED;
+	snprintf(fixture.pads[PAD_A].aircraft, DRIVER_NAME_SIZE, "JA01");
+	restart_core();
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+	assert_int_equal(tx.time, fixture.now);
+}
+
+/* `landed` would end the landing place of an aircraft that may be in the air.
+ */
+TEST(a_mere_object_has_not_landed)
+{
+	for (int is_flight = 0; is_flight < 2; is_flight++) {
+		struct perch_reservation *r = begin_cleared();
+
+		r->flags = is_flight ? PERCH_AIRBORNE : 0;
+		send_ledger();
+		set_pad(PAD_A, "", false);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+		assert_true(has_action(ACTION_SUBMIT,
+			is_flight ? CORE_TX_REVOKE : CORE_TX_GO_AROUND));
+		assert_int_equal(found_obstacle(), OBSTACLE_OBJECT);
+	}
+
+	begin_cleared();
+	set_pad(PAD_A, "", true);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
+/* The ledger shows that the aircraft on the pad is in the air, so it has
+ * landed. Before its take-off, it has not. */
+TEST(an_aircraft_on_the_pad_is_not_in_the_air)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	r->has_pair = true;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	restart_core();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+}
+
+/* The landing was reported before the take-off. So the ledger has blocked the
+ * pad, and still has the aircraft on its way: report the landing again. */
+TEST(a_landing_before_its_take_off_is_reported_again)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	struct perch_outcome incursion = {
+		.has_fact = true, .incursion = true, .blocked = true};
+
+	r->has_pair = true;
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx first = submitted_tx(CORE_TX_LANDED);
+	grant(&first, &incursion);
+	fixture.actions.count = 0;
+	fixture.port.pads[PAD_A].blocked = true;
+	fixture.port.pads[PAD_A].incursions = 1;
+	send_ledger();
+	pass_time(3000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	struct core_tx second = submitted_tx(CORE_TX_LANDED);
+	assert_memory_equal(&second.reservation, &r->id, sizeof(r->id));
+	assert_memory_not_equal(&first.id, &second.id, sizeof(first.id));
+}
+
+static size_t count_obstacles(enum core_obstacle obstacle)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < fixture.actions.count; i++)
+		count += fixture.actions.items[i].type == ACTION_OBSTACLE &&
+			 fixture.actions.items[i].obstacle == obstacle;
+	return count;
+}
+
+/* Another port reports that the aircraft has landed there. That is reported
+ * once, and an emergency flight may still land here. */
+TEST(a_disputed_landing)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE | PERCH_DISPUTED;
+	fixture.actions.count = 0;
+	send_ledger();
+	assert_int_equal(count_obstacles(OBSTACLE_DISPUTED), 1);
+	send_ledger();
+	pass_time(2000);
+	assert_int_equal(count_obstacles(OBSTACLE_DISPUTED), 1);
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	r->flags |= PERCH_DISPUTED;
+	send_ledger();
+	assert_int_equal(count_obstacles(OBSTACLE_DISPUTED), 2);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+/* This port has reported a landing, and the ledger has the aircraft on its way
+ * to another port. */
+TEST(a_landing_that_another_port_expects)
+{
+	begin();
+	struct perch_outcome outcome = {.has_fact = true,
+		.incursion = true,
+		.blocked = true,
+		.has_reservation = true};
+
+	set_pad(PAD_A, "X", true);
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	fixture.actions.count = 0;
+	grant(&tx, &outcome);
+	assert_int_equal(count_obstacles(OBSTACLE_ELSEWHERE), 1);
+}
+
+/* The aircraft did not land while the controller was down. Later it rolls onto
+ * the pad, which is no landing. */
+TEST(an_old_order_is_no_landing)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	r->state = PERCH_CONFIRMED;
+	fixture.now = r->until + 1;
+	restart_core();
+	set_pad(PAD_A, "JA01", false);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
+/* The controller was killed after it ordered a take-off, and started again when
+ * the clearance was over. Without the report, the aircraft would lose its
+ * landing place. */
+TEST(a_departure_before_a_restart_is_reported)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	r->state = PERCH_CONFIRMED;
+	fixture.now = r->until + 1;
+	fixture.pads[PAD_A] = (struct pad_state){.is = PAD_EMPTY};
+	restart_core(); /* the aircraft has rolled off */
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+	fixture.pads[PAD_A].by_air = true;
+	restart_core();
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+}
+
+/* The controller was killed before it ordered the movement, and the clearance
+ * is still valid. The restarted controller sends the same `clear` again, and so
+ * finds the block that contains it. */
+TEST(a_clearance_outlives_its_issuer)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	struct core_tx first = request_clear(r);
+	r->state = PERCH_CLEARED;
+	r->until = first.until;
+	r->asked = 0;
+	fixture.now += 2000;
+	fixture.actions.count = 0;
+	restart_core();
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	struct core_tx second = submitted_tx(CORE_TX_CLEAR);
+	assert_memory_equal(&first.id, &second.id, sizeof(first.id));
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = second.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.id_was_used = true});
+	assert_true(has_action(ACTION_ASK, CORE_TX_CLEAR));
+	grant(&first, NULL);
+	const struct core_action *order =
+		find_action(ACTION_MOVE, CORE_TX_NONE);
+	assert_non_null(order);
+	assert_int_equal(order->movement.until, first.until - CORE_MARGIN_MS);
+}
+
+TEST(an_incursion_is_reported_once)
+{
+	begin();
+	struct perch_outcome incursion = {
+		.has_fact = true, .incursion = true, .blocked = true};
+
+	set_pad(PAD_A, "X", true);
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	assert_false(tx.has_reservation);
+	grant(&tx, &incursion);
+	fixture.port.pads[PAD_A].blocked = true;
+	fixture.port.pads[PAD_A].incursions = 1;
+	send_ledger();
+	pass_time(3000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	set_pad(PAD_A, NULL, false);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+}
+
+/* A departure without a clearance is reported, with its reservation if any. */
+TEST(an_uncleared_departure_is_reported)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	fixture.actions.count = 0;
+	set_pad(PAD_A, NULL, true);
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+	assert_string_equal(tx.aircraft, "JA01");
+}
+
+/* An aircraft that rolled onto the pad and off again is not reported. */
+TEST(rolling_is_no_flight)
+{
+	begin();
+
+	set_pad(PAD_A, "JA01", false);
+	set_pad(PAD_A, NULL, false);
+	pass_time(2000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+}
+
+/* ---- unsafe pads ---- */
+
+/* A pad whose state is unknown is reported. An aircraft that was cleared to
+ * land there goes around, so the ledger learns that it is in the air. */
+TEST(unknown_is_unusable)
+{
+	begin_cleared();
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(CORE_UNKNOWN_MS - 1000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	pass_time(2000);
+	struct core_tx report = submitted_tx(CORE_TX_UNUSABLE);
+	assert_true(has_action(ACTION_CLOSE, CORE_TX_NONE));
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "");
+	grant(&report, NULL);
+	pass_time(10000);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+
+	set_pad(PAD_A, NULL, false);
+	pass_time(CORE_RECOVER_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+}
+
+/* JA01 is switched off on its pad, as in a dock at night. It keeps its
+ * take-off, also if the controller restarts. An arrival is warned in time. */
+TEST(a_silent_aircraft_is_still_there)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	r->start = fixture.now + MINUTE / 2;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(2 * CORE_UNKNOWN_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+	restart_core();
+	fixture.pads[PAD_A] =
+		(struct pad_state){.refusal = "JA01 is off", .is_silent = true};
+	pass_time(2 * CORE_UNKNOWN_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+	r->movement = PERCH_ARRIVAL;
+	send_ledger();
+	pass_time(CORE_UNKNOWN_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+}
+
+/* A flight keeps its window, and only loses the clearance. */
+TEST(unknown_revokes)
+{
+	begin_cleared()->flags = PERCH_AIRBORNE;
+
+	send_ledger();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(CORE_UNKNOWN_MS + 1000);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+}
+
+/* An aircraft takes off while its pad is not measured, and its clearance ends
+ * meanwhile. The departure is still reported. */
+TEST(an_unseen_departure_is_reported)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	clear(r);
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(CORE_UNKNOWN_MS + 1000);
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+	fixture.count = 0; /* the reservation has ended */
+	grant(&tx, NULL);
+	send_ledger();
+	set_pad(PAD_A, NULL, true);
+	pass_time(CORE_RETRY_MS);
+	tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_string_equal(tx.aircraft, "JA01");
+	assert_false(tx.has_reservation);
+	grant(&tx, NULL);
+	/* An aircraft that rolled off its pad has not flown, even if the pad
+	 * was not measured meanwhile. */
+	set_pad(PAD_C, "JA02", false);
+	fixture.pads[PAD_C].is = PAD_UNKNOWN;
+	pass_time(1000);
+	set_pad(PAD_C, NULL, false);
+	pass_time(CORE_RETRY_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+}
+
+TEST(another_on_the_pad_revokes)
+{
+	begin_cleared();
+
+	set_pad(PAD_A, "X", false);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+/* An ordered movement is aborted when its clearance was revoked by the
+ * authority or has expired. */
+TEST(not_cleared_any_more)
+{
+	for (int revoked = 0; revoked < 2; revoked++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		send_ledger();
+		clear(r);
+		if (revoked != 0)
+			send_event((struct core_event){.type = CORE_REVOKED,
+				.height = ++fixture.height,
+				.id = r->id});
+		else
+			pass_time(MINUTE + 1000);
+		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	}
+}
+
+TEST(goes_around_to_what_is_free)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+	struct perch_reservation *other =
+		add_reservation(PAD_C, "JA02", PERCH_ARRIVAL);
+
+	fixture.port.after = 1000;
+	other->end = fixture.now + MINUTE;
+	send_ledger();
+	clear(r);
+	fixture.pads[PAD_A].broken_off++;
+	send_pads();
+	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
+	assert_string_equal(tx.slot.pad, "A");
+	assert_int_equal(tx.slot.end - tx.slot.start, r->end - r->start);
+	assert_true(tx.slot.start > fixture.now);
+	grant(&tx, NULL);
+	pass_time(3000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+}
+
+TEST(goes_around_to_its_own_pad)
+{
+	begin();
+	struct perch_reservation *r =
+		add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	fixture.now = r->end;
+	fixture.actions.count = 0;
+	pass_time(CORE_STRANDED_MS + 1000);
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
+}
+
+/* An aircraft in the air gets another window if its pad is taken or its time is
+ * over. If no window was free, the controller tries again. */
+TEST(a_taken_pad_gives_another_window)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	set_pad(PAD_A, "JA09", false);
+	send_ledger();
+	pass_time(CORE_STRANDED_MS - 1000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	pass_time(2000);
+	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
+	assert_true(tx.slot.start > fixture.now - 2000);
+	assert_int_equal(tx.slot.end - tx.slot.start, r->end - r->start);
+	fixture.actions.count = 0;
+	grant(&tx, NULL);
+	pass_time(CORE_STRANDED_MS - 3000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	send_ledger(); /* same reservation: no window was free */
+	pass_time(4000);
+	struct core_tx again = submitted_tx(CORE_TX_GO_AROUND);
+	assert_memory_not_equal(&again.id, &tx.id, sizeof(tx.id));
+
+	/* The empty pad is kept for the aircraft until its window is over. */
+	begin();
+	r = add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	fixture.actions.count = 0;
+	pass_time(CORE_STRANDED_MS + 1000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	fixture.now = r->end;
+	fixture.actions.count = 0;
+	pass_time(CORE_STRANDED_MS + 1000);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	begin();
+	r = add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	set_pad(PAD_C, "JA01", true);
+	fixture.actions.count = 0;
+	pass_time(CORE_STRANDED_MS + 1000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+}
+
+/* An aircraft was rolled onto the pad, but then its reservation ended. The pad
+ * is prepared for the next aircraft. */
+TEST(a_displaced_aircraft_is_moved)
+{
+	begin();
+	struct perch_reservation *first, *next;
+
+	first = add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+	next = add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+	next->start += MINUTE;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	pass_time(3000);
+	assert_false(has_action(ACTION_PREPARE, CORE_TX_NONE));
+	*first = *next; /* the first reservation is gone */
+	fixture.count--;
+	send_ledger();
+	const struct core_action *action =
+		find_action(ACTION_PREPARE, CORE_TX_NONE);
+	assert_non_null(action);
+	assert_string_equal(action->movement.aircraft, "JA02");
+	fixture.actions.count = 0;
+	/* An aircraft that landed on the pad is not moved automatically. */
+	set_pad(PAD_A, "JA01", true);
+	fixture.actions.count = 0;
+	pass_time(3000);
+	assert_false(has_action(ACTION_PREPARE, CORE_TX_NONE));
+}
+
+TEST(old_readings_are_ignored)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	struct core_tx tx = request_clear(r);
+	grant(&tx, NULL);
+	fixture.height -= 3;
+	fixture.actions.count = 0;
+	send_ledger(); /* an older state, without the clearance */
+	pass_time(2000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+/* Let JA01 stand on its pad at the end of the time that it has paid for. */
+static struct perch_reservation *begin_overstay(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	r->state = PERCH_OVERSTAY;
+	r->terms_count = r->terms->rate_count = 1;
+	r->terms->rate->hourly_max = 6000;
+	r->terms->until = fixture.now;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+	return r;
+}
+
+TEST(an_overstay_is_reported_while_it_is_measured)
+{
+	struct perch_outcome noted = {
+		.has_fact = true, .state = PERCH_OVERSTAY};
+	struct perch_reservation *r = begin_overstay();
+
+	for (int i = 0; i < 2; i++) {
+		pass_time(2000);
+		struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+		assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+		grant(&tx, &noted);
+		pass_time(tx.time + CORE_OVERSTAY_MS - 1000 - fixture.now);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+	}
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(2000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}
+
+/* The order to start, and `departed`, would wait for such a report. */
+TEST(no_overstay_is_reported_during_the_next_take_off)
+{
+	begin_overstay();
+	struct perch_reservation *next =
+		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+
+	send_ledger();
+	pass_time(2000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+
+	next->start = fixture.now + MINUTE;
+	send_ledger();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}
+
+TEST(a_ledger_of_version_1_gets_few_reports_of_an_overstay)
+{
+	struct perch_outcome ignored = {.has_fact = true};
+
+	begin_overstay();
+	pass_time(2000);
+	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+	grant(&tx, &ignored);
+	pass_time(2 * CORE_IGNORED_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}

@@ -1,0 +1,651 @@
+/* tests/unit/controller/controller_flight.c -- a controller and an aircraft
+ * that may be in the air: unused clearances, late reports, round trips and
+ * go-arounds. */
+#include "core_fixture.h"
+
+#include "contract/contract.h"
+
+/* Begin with JA01 on pad A, ordered to take off. */
+static struct perch_reservation *begin_take_off(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	r->flags = PERCH_UNREPORTED;
+	send_ledger();
+	return r;
+}
+
+/* Let time pass until the core submits this transaction. False: it does not. */
+static bool comes_within(enum core_tx_kind kind, int64_t how_long)
+{
+	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
+		if (has_action(ACTION_SUBMIT, kind))
+			return true;
+		fixture.actions.count = 0;
+		pass_time(500);
+	}
+	return has_action(ACTION_SUBMIT, kind);
+}
+
+/* End the clearance on the ledger now, as `revoke` does. */
+static void end_clearance(struct perch_reservation *r)
+{
+	r->state = PERCH_CONFIRMED;
+	r->until = fixture.now;
+	send_ledger();
+}
+
+/* ---- the outcome of a take-off ---- */
+
+TEST(stayed_waits_until_no_order_can_move_the_aircraft)
+{
+	for (int restarts = 0; restarts < 2; restarts++) {
+		struct perch_reservation *r = begin_take_off();
+		int64_t over = r->until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS;
+
+		end_clearance(r);
+		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+		if (restarts > 0)
+			restart_core();
+		assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+		struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+		assert_int_equal(tx.time, over);
+		assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+		assert_string_equal(tx.aircraft, "JA01");
+
+		grant(&tx, &(struct perch_outcome){
+				   .has_fact = true, .state = PERCH_CONFIRMED});
+		assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+	}
+}
+
+TEST(stayed_needs_a_measurement_of_this_aircraft)
+{
+	static const struct pad_state others[] = {{PAD_UNKNOWN, "JA01"},
+		{PAD_EMPTY}, {PAD_OCCUPIED, ""}, {PAD_OCCUPIED, "JA02"}};
+
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+		struct perch_reservation *r = begin_take_off();
+
+		fixture.pads[PAD_A] = others[i];
+		fixture.now += 2 * MINUTE;
+		send_pads();
+		end_clearance(r);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+		assert_false(comes_within(CORE_TX_STAYED, 4000));
+
+		set_pad(PAD_A, "JA01", false);
+		assert_true(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+	}
+}
+
+/* The ledger does not show when a revoked clearance would have ended, and the
+ * earlier process may have had other settings. */
+TEST(without_its_orders_a_controller_assumes_that_it_has_ordered)
+{
+	enum { STILL_CLEARED, REVOKED, WITHOUT_END, OLDER_FILE, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct perch_reservation *r = begin_take_off();
+		int64_t end = i == STILL_CLEARED
+				      ? r->until
+				      : fixture.now + CLEARANCE_MS_MAX;
+
+		if (i != STILL_CLEARED)
+			end_clearance(r);
+		if (i == WITHOUT_END)
+			r->until = 0;
+		if (i == OLDER_FILE)
+			fixture.interlock.record.orders[0].movement.until -=
+				MINUTE + 1000;
+		else
+			fixture.interlock.record.count = 0;
+		restart_core();
+		if (i == STILL_CLEARED)
+			end_clearance(r);
+
+		assert_true(comes_within(CORE_TX_STAYED, 10 * MINUTE));
+		assert_int_equal(submitted_tx(CORE_TX_STAYED).time,
+			end - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS);
+	}
+}
+
+TEST(people_learn_once_that_a_stay_cannot_be_proved)
+{
+	struct perch_reservation *r = begin_take_off();
+	size_t count = 0;
+
+	set_pad(PAD_A, "", false);
+	end_clearance(r);
+	request_clearance(r);
+	while (fixture.now < BEGIN + 4 * MINUTE) {
+		fixture.actions.count = 0;
+		pass_time(500);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+		if (found_obstacle() != OBSTACLE_UNIDENTIFIED)
+			continue;
+		assert_false(interlock_may_depart(&fixture.interlock, PAD_A));
+		count++;
+	}
+	assert_int_equal(count, 1);
+}
+
+TEST(an_old_measurement_is_no_stay)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.now += 2 * MINUTE;
+	send_pads();
+	fixture.now += 1000;
+	end_clearance(r);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+
+	r->until -= 1000;
+	fixture.now += CORE_MEASURED_MS;
+	send_ledger();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}
+
+TEST(an_aircraft_that_can_still_leave_has_not_stayed)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.pads[PAD_A].may_leave = true;
+	end_clearance(r);
+	assert_false(comes_within(CORE_TX_STAYED, 10 * MINUTE));
+
+	fixture.pads[PAD_A].may_leave = false;
+	assert_true(comes_within(CORE_TX_STAYED, 1000));
+}
+
+/* The clock is wrong for one measurement, which ends the interlock's order. */
+TEST(a_step_of_the_clock_does_not_shorten_the_wait)
+{
+	struct perch_reservation *r = begin_take_off();
+	int64_t over = r->until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS;
+
+	fixture.now += 5 * MINUTE;
+	send_pads();
+	fixture.now -= 5 * MINUTE;
+	send_pads();
+	end_clearance(r);
+	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+	assert_int_equal(submitted_tx(CORE_TX_STAYED).time, over);
+}
+
+/* The ledger ignores a measurement from a clock that is ahead. */
+TEST(an_ignored_stay_is_seldom_repeated)
+{
+	end_clearance(begin_take_off());
+	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+
+	grant(&tx, &(struct perch_outcome){.has_fact = true});
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE - 1000));
+	assert_true(comes_within(CORE_TX_STAYED, 2000));
+}
+
+/* JA02 was carried away before its port could report that it has stayed. */
+TEST(one_take_off_is_reported_for_one_aircraft)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE)->flags =
+		PERCH_UNREPORTED;
+	send_ledger();
+	set_pad(PAD_A, NULL, true);
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_string_equal(tx.aircraft, "JA01");
+
+	*r = fixture.reservations[--fixture.count];
+	send_ledger();
+	grant(&tx, &(struct perch_outcome){
+			   .has_fact = true, .state = PERCH_RELEASED});
+	assert_false(comes_within(CORE_TX_DEPARTED, MINUTE));
+}
+
+TEST(an_unreported_aircraft_does_not_make_room)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	end_clearance(r);
+	r->end = fixture.now;
+	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+	send_ledger();
+	assert_false(has_action(ACTION_PREPARE, CORE_TX_NONE));
+
+	r->flags = 0;
+	send_ledger();
+	assert_true(has_action(ACTION_PREPARE, CORE_TX_NONE));
+}
+
+/* No driver has to say that the aircraft may have left. */
+TEST(a_take_off_in_a_silence_keeps_its_clearance)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	assert_false(comes_within(CORE_TX_REVOKE, 12000));
+
+	set_pad(PAD_A, NULL, true);
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+	assert_true(tx.time < r->until);
+}
+
+/* A lift-off counts some seconds later, perhaps after the clearance's end. */
+TEST(the_take_off_has_the_time_of_the_lift_off)
+{
+	begin_take_off();
+	pass_time(3000);
+	time_ms lifted_at = fixture.now - 2000;
+
+	fixture.pads[PAD_A].lifted_at = lifted_at;
+	set_pad(PAD_A, NULL, true);
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).time, lifted_at);
+}
+
+/* A touchdown also counts some seconds later. */
+TEST(the_landing_has_the_time_of_the_touchdown)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	fixture.now = r->until + 1000;
+	fixture.pads[PAD_A].landed_at = r->until - 1000;
+	set_pad(PAD_A, "JA01", true);
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).time, r->until - 1000);
+}
+
+TEST(nobody_is_cleared_below_a_climbing_aircraft)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	memcpy(fixture.pads[PAD_B].overhead, "JA02", sizeof("JA02"));
+	send_pads();
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_MOVING);
+	assert_false(comes_within(CORE_TX_CLEAR, 26000));
+
+	fixture.pads[PAD_B].overhead[0] = '\0';
+	assert_true(comes_within(CORE_TX_CLEAR, 1000));
+}
+
+/* The orders of the earlier process have expired, or are lost. */
+TEST(the_ledger_shows_which_take_off_lacks_its_report)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	r->flags = PERCH_UNREPORTED;
+	r->until = fixture.now - 10 * MINUTE;
+	fixture.pads[PAD_A].by_air = true;
+	restart_core();
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+}
+
+/* ---- aborts ---- */
+
+static void send_abort(const struct perch_reservation *r, uint64_t height)
+{
+	send_event((struct core_event){
+		.type = CORE_ABORTED, .height = height, .id = r->id});
+}
+
+/* Change the ledger as `abort_take_off` does. */
+static void abort_take_off(struct perch_reservation *r)
+{
+	fixture.port.pads[PAD_A].departing_until = r->until;
+	end_clearance(r);
+}
+
+TEST(an_older_timetable_does_not_undo_an_abort)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	send_abort(r, fixture.height + 2);
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+
+	send_ledger();
+	pass_time(3000);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(a_late_receipt_does_not_undo_an_abort)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	struct core_tx tx = request_clear(r);
+	send_abort(r, fixture.height + 1);
+	grant(&tx, NULL);
+	pass_time(5000);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	clear(r);
+}
+
+TEST(a_controller_that_was_frozen_reads_the_ledger_before_a_start)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	struct core_tx tx = request_clear(r);
+	fixture.now += 20000;
+	send_pads();
+	grant(&tx, NULL);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+
+	send_sync();
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(a_take_off_that_is_contingent_or_over_is_stopped)
+{
+	for (int i = 0; i < 4; i++) {
+		begin_take_off()->state = PERCH_CONTINGENT;
+		fixture.count = (size_t)i % 2;
+		(i < 2 ? send_ledger : restart_core)();
+		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+
+		pass_time(3000);
+		assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	}
+}
+
+TEST(an_idle_device_proves_a_stay_soon_after_an_abort)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.pads[PAD_A].is_bound = true;
+	send_pads();
+	abort_take_off(r);
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNREADY);
+	assert_false(comes_within(CORE_TX_STAYED, 20000));
+
+	fixture.pads[PAD_A].is_idle = true;
+	assert_false(comes_within(CORE_TX_STAYED, CORE_IDLE_MS));
+	assert_true(comes_within(CORE_TX_STAYED, 1000));
+
+	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+	grant(&tx, &(struct perch_outcome){
+			   .has_fact = true, .state = PERCH_CONFIRMED});
+	tx = submitted_tx(CORE_TX_CLEAR);
+	grant(&tx, NULL);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(an_idle_device_proves_nothing_after_a_revoke)
+{
+	end_clearance(begin_take_off());
+	fixture.pads[PAD_A].is_idle = true;
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+}
+
+TEST(an_abort_after_an_emergency_is_as_quick)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	abort_take_off(r);
+	r->state = PERCH_CONTINGENT;
+	send_ledger();
+	fixture.pads[PAD_A].is_idle = true;
+	assert_true(comes_within(CORE_TX_STAYED, 2 * CORE_IDLE_MS));
+}
+
+TEST(a_revoke_is_not_taken_for_an_earlier_abort)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.port.pads[PAD_A].departing_until = r->until - 5000;
+	end_clearance(r);
+	fixture.pads[PAD_A].is_idle = true;
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+}
+
+/* `length`: for how long the order to land must go on. */
+static void end_emergency(int64_t landing_ms, int64_t length)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	fixture.core.config.landing_ms = landing_ms;
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	r->end = fixture.now + EMERGENCY_MS;
+	send_ledger();
+	pass_time(2000);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_false(has_action(ACTION_SHORTEN, CORE_TX_NONE));
+
+	fixture.count = 0;
+	send_ledger();
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+
+	r = add_reservation(PAD_B, "JA02", PERCH_ARRIVAL);
+	send_ledger();
+	request_clearance(r);
+	assert_false(comes_within(
+		CORE_TX_CLEAR, length + INTERLOCK_SETTLE_MS - 1000));
+	assert_true(comes_within(CORE_TX_CLEAR, 2000));
+}
+
+TEST(an_emergency_that_ends_in_a_field_frees_the_approach)
+{
+	end_emergency(0, MINUTE);
+	end_emergency(3 * MINUTE, 3 * MINUTE);
+}
+
+/* ---- round trips ---- */
+
+static struct perch_reservation *add_return(
+	const struct perch_reservation *departure, size_t pad)
+{
+	struct perch_reservation *r =
+		add_reservation(pad, "JA01", PERCH_ARRIVAL);
+
+	r->has_pair = true;
+	r->pair = departure->id;
+	r->flags = PERCH_AIRBORNE;
+	return r;
+}
+
+TEST(an_aircraft_that_has_not_left_has_not_landed)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	add_return(r, PAD_A);
+	end_clearance(r);
+	assert_false(comes_within(CORE_TX_LANDED, MINUTE));
+	assert_true(comes_within(CORE_TX_STAYED, MINUTE));
+}
+
+TEST(an_aircraft_that_has_not_left_gets_no_landing)
+{
+	struct perch_reservation *r = begin_take_off();
+	struct perch_reservation *landing = add_return(r, PAD_C);
+
+	end_clearance(r);
+	request_clearance(landing);
+	assert_int_equal(found_obstacle(), OBSTACLE_GROUND);
+
+	landing->state = PERCH_CONTINGENT;
+	landing->end = fixture.now + 1000;
+	send_ledger();
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_false(comes_within(CORE_TX_GO_AROUND, MINUTE));
+}
+
+/* The ledger is away, and the aircraft is back before it answers. */
+TEST(a_take_off_is_reported_before_the_return)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	add_return(r, PAD_A);
+	send_ledger();
+	set_pad(PAD_A, NULL, true);
+	int64_t left_at = fixture.now;
+	struct core_tx first = submitted_tx(CORE_TX_DEPARTED);
+	fixture.now += 2 * MINUTE;
+	end_clearance(r);
+	set_pad(PAD_A, "JA01", true);
+
+	fixture.actions.count = 0;
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = first.id,
+		.tx_status = TX_STATUS_REFUSED});
+	assert_true(comes_within(CORE_TX_DEPARTED, 2000));
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_int_equal(tx.time, left_at);
+	grant(&tx, &(struct perch_outcome){
+			   .has_fact = true, .state = PERCH_RELEASED});
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
+/* ---- going around ---- */
+
+/* Begin with a flight from another port, whose window of 2 hours is over. */
+static struct perch_reservation *begin_overdue(void)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->has_pair = true;
+	r->flags = PERCH_AIRBORNE;
+	r->state = PERCH_CONTINGENT;
+	r->start = fixture.now - 120 * MINUTE;
+	r->end = fixture.now;
+	send_ledger();
+	return r;
+}
+
+/* Grant the go-around, and let its window pass unused. */
+static void miss_window(struct perch_reservation *r)
+{
+	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
+
+	grant(&tx, NULL);
+	r->start = tx.slot.start;
+	fixture.now = r->end = tx.slot.end;
+	r->version++;
+	send_ledger();
+}
+
+TEST(the_port_of_the_take_off_has_time_to_report_a_stay)
+{
+	begin_overdue();
+	assert_false(comes_within(CORE_TX_GO_AROUND, INTERLOCK_SETTLE_MS));
+	assert_true(comes_within(CORE_TX_GO_AROUND, CORE_STRANDED_MS + 1000));
+}
+
+TEST(a_new_window_is_short_and_soon)
+{
+	begin_overdue();
+	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
+	struct perch_slot slot = submitted_tx(CORE_TX_GO_AROUND).slot;
+	assert_int_equal(slot.end - slot.start, EMERGENCY_MS);
+
+	/* Both groups are taken for 20 minutes, and then for 30. */
+	for (int64_t taken = 20; taken <= 30; taken += 10) {
+		begin_overdue();
+		add_reservation(PAD_B, "JA02", PERCH_DEPARTURE)->end =
+			BEGIN + taken * MINUTE;
+		add_reservation(PAD_C, "JA03", PERCH_DEPARTURE)->end =
+			BEGIN + taken * MINUTE;
+		send_ledger();
+		assert_int_equal(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE),
+			taken == 20);
+		if (taken == 20)
+			assert_int_equal(
+				submitted_tx(CORE_TX_GO_AROUND).slot.end,
+				BEGIN + 25 * MINUTE);
+	}
+}
+
+TEST(an_aircraft_that_never_asks_gets_few_windows)
+{
+	struct perch_reservation *r = begin_overdue();
+
+	for (int i = 0; i < 2 * CORE_UNASKED_MAX; i++) {
+		assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
+		miss_window(r);
+		if (i == CORE_UNASKED_MAX - 1) {
+			r->nonce++;
+			send_ledger();
+		}
+	}
+	assert_false(comes_within(CORE_TX_GO_AROUND, EMERGENCY_MS));
+
+	restart_core();
+	assert_false(comes_within(CORE_TX_GO_AROUND, OVERDUE_MS));
+}
+
+TEST(a_window_that_ends_on_a_silent_pad_is_replaced)
+{
+	begin_overdue();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "B");
+}
+
+/* All pads are silent, and the alternate is taken. */
+TEST(a_go_around_without_a_window_uses_up_none)
+{
+	struct perch_reservation *r = begin_overdue();
+
+	r->end = fixture.now + 5 * MINUTE;
+	snprintf(r->alternate_pad, sizeof(r->alternate_pad), "Z");
+	for (size_t i = 0; i < PADS; i++)
+		fixture.pads[i].is = PAD_UNKNOWN;
+	send_ledger();
+	for (int i = 0; i < CORE_UNASKED_MAX; i++) {
+		assert_true(comes_within(CORE_TX_GO_AROUND, MINUTE));
+		struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
+		grant(&tx, NULL);
+	}
+
+	fixture.now = r->end;
+	set_pad(PAD_A, NULL, false);
+	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
+}
+
+TEST(a_pad_recovers_after_the_clock_was_set_back)
+{
+	begin();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	assert_true(comes_within(CORE_TX_UNUSABLE, MINUTE));
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+	grant(&tx, NULL);
+
+	fixture.now -= 24 * 60 * MINUTE;
+	set_pad(PAD_A, NULL, false);
+	assert_true(comes_within(CORE_TX_USABLE, MINUTE));
+}
+
+TEST(the_weather_keeps_no_aircraft_in_the_air)
+{
+	for (unsigned flags = 0; flags <= PERCH_AIRBORNE; flags++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		r->flags = flags;
+		r->end = fixture.now + 120 * MINUTE;
+		send_ledger();
+		request_clearance(r);
+		while (fixture.now < BEGIN + CORE_RULE_HOLDING_MS) {
+			assert_false(
+				has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+			if (has_action(ACTION_SUBMIT, CORE_TX_CLEAR))
+				send_event((struct core_event){
+					.type = CORE_TX_STATUS,
+					.id = submitted_tx(CORE_TX_CLEAR).id,
+					.tx_status = TX_STATUS_REFUSED,
+					.code = REFUSAL_PORT_RULE});
+			fixture.actions.count = 0;
+			pass_time(500);
+		}
+		/* Without a take-off on the ledger, it would refuse that. */
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND), flags);
+	}
+}

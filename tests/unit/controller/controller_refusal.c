@@ -1,0 +1,388 @@
+/* tests/unit/controller/controller_refusal.c -- a pad's device refuses, or must
+ * confirm that it is ready. */
+#include "core_fixture.h"
+
+#include "contract/refusal.h"
+
+static void refuse(const char *reason)
+{
+	snprintf(fixture.pads[PAD_A].refusal, DRIVER_REASON_SIZE, "%s", reason);
+	send_pads();
+}
+
+static struct perch_reservation *begin_take_off(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	r->end = fixture.now + 40000;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	clear(r);
+	return r;
+}
+
+/* Grant the report that pad A is unusable, which must have this reason. */
+static void grant_report(const char *reason)
+{
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+
+	assert_string_equal(tx.state.refusal, reason);
+	grant(&tx, NULL);
+}
+
+/* Let time pass, and grant each report at once. Return how many there were. */
+static size_t count_reports(int64_t how_long)
+{
+	const struct pending_submit *pending =
+		&fixture.core.pads[PAD_A].outage.pending;
+	size_t count = 0;
+
+	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
+		fixture.actions.count = 0;
+		pass_time(500);
+		if (!pending->is_sent)
+			continue;
+		struct core_tx tx = pending->tx;
+		grant(&tx, NULL);
+		send_ledger();
+		count++;
+	}
+	return count;
+}
+
+/* JA01 is in the air, and its window on pad A has begun. */
+static struct perch_reservation *begin_in_the_air(void)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	r->end = fixture.now + 10 * MINUTE;
+	send_ledger();
+	return r;
+}
+
+/* The device says it once. The order is not repeated, and the operator can ask
+ * again. */
+TEST(a_refused_take_off_keeps_its_reservation)
+{
+	struct perch_reservation *r = begin_take_off();
+	refuse("no route");
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	grant_report("no route");
+
+	refuse("");
+	pass_time(CORE_ABORT_MS);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	struct core_tx tx = submitted_tx(CORE_TX_REVOKE);
+	r->state = PERCH_CONFIRMED;
+	grant(&tx, NULL);
+
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_RECOVERING);
+	pass_time(CORE_RECOVER_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	tx = submitted_tx(CORE_TX_USABLE);
+	grant(&tx, NULL);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(an_aircraft_that_leaves_all_the_same_keeps_its_clearance)
+{
+	begin_take_off();
+	refuse("wind");
+	pass_time(CORE_ABORT_MS - 500);
+	set_pad(PAD_A, NULL, true);
+	pass_time(CORE_UNKNOWN_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+}
+
+TEST(a_request_is_not_cleared)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	refuse("rain");
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_REFUSED);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	grant_report("rain");
+}
+
+TEST(a_landing_goes_on)
+{
+	begin_cleared();
+	refuse("rain");
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
+	assert_false(has_action(ACTION_CLOSE, CORE_TX_NONE));
+}
+
+TEST(nothing_is_sent_to_a_pad_that_refuses)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+	refuse("emergency stop");
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	pass_time(CORE_UNKNOWN_MS);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	grant_report("emergency stop");
+
+	fixture.pads[PAD_B].is_bound = true;
+	close_pad(PAD_C, fixture.now + 60 * MINUTE, fixture.now + 90 * MINUTE);
+	send_ledger();
+	pass_time(CORE_STRANDED_MS);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
+
+TEST(an_aircraft_that_holds_too_long_gets_another_pad)
+{
+	struct perch_reservation *r = begin_in_the_air();
+	refuse("a bird");
+	request_clearance(r);
+	grant_report("a bird");
+
+	fixture.pads[PAD_B].is = PAD_UNKNOWN;
+	pass_time(CORE_HOLDING_MS - 500);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	pass_time(500);
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
+}
+
+static enum err list_nobody(const void *device, const char *aircraft)
+{
+	(void)device;
+	(void)aircraft;
+	return ERR_NOT_FOUND;
+}
+
+TEST(an_unlisted_aircraft_keeps_its_pad)
+{
+	static void *const device = NULL;
+	struct perch_reservation *r = begin_in_the_air();
+
+	fixture.core.config.check_aircraft = list_nobody;
+	fixture.core.config.device = &device;
+	refuse("not listed");
+	request_clearance(r);
+	grant_report("not listed");
+	pass_time(CORE_HOLDING_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+}
+
+/* The staff have found its pad empty after its window, and a new window would
+ * make that unknown again. If the pad is taken, the aircraft needs another. */
+TEST(an_unlisted_emergency_gets_a_new_window_only_if_its_pad_is_taken)
+{
+	static void *const device = NULL;
+
+	for (int is_over = 0; is_over <= 1; is_over++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		fixture.core.config.check_aircraft = list_nobody;
+		fixture.core.config.device = &device;
+		r->state = PERCH_CONTINGENT;
+		r->flags = PERCH_AIRBORNE;
+		if (is_over)
+			r->end = fixture.now;
+		else
+			set_pad(PAD_A, "JA02", false);
+		send_ledger();
+		pass_time(CORE_STRANDED_MS + 1000);
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND), !is_over);
+	}
+}
+
+/* The broker is away. A go-around without a window goes to the alternate. */
+TEST(without_another_pad_it_stays_or_gets_its_alternate)
+{
+	struct perch_reservation *r = begin_in_the_air();
+	for (size_t i = 0; i < PADS; i++)
+		fixture.pads[i].is = PAD_UNKNOWN;
+	send_pads();
+	request_clearance(r);
+	count_reports(2 * CORE_HOLDING_MS);
+	assert_false(fixture.core.reservations[0].pending.is_sent);
+
+	memcpy(r->alternate_pad, "A", 2);
+	send_ledger();
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "");
+}
+
+TEST(an_emergency_lands_in_bad_weather)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+	fixture.pads[PAD_A].is_weather = true;
+	refuse("rain");
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(no_revoke_while_the_aircraft_may_be_in_the_air)
+{
+	begin_take_off();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(2 * CORE_UNKNOWN_MS);
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+}
+
+TEST(a_dock_is_cleared_only_for_its_task)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	fixture.pads[PAD_A].is_bound = true;
+	send_pads();
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNREADY);
+}
+
+/* The report never lapses meanwhile. */
+TEST(a_lasting_refusal_is_repeated_seldom)
+{
+	begin();
+	refuse("rain");
+	assert_int_equal(count_reports(CORE_UNKNOWN_MS - 500), 0);
+	assert_int_equal(count_reports(500), 1);
+	for (int minute = 0; minute < 60; minute += 6) {
+		assert_in_range(count_reports(6 * MINUTE), 1, 2);
+		assert_true(fixture.port.pads[PAD_A].unusable_until >
+			    fixture.now + 4 * MINUTE);
+	}
+
+	refuse("");
+	assert_int_equal(count_reports(MINUTE), 1);
+	assert_string_equal(fixture.port.pads[PAD_A].unusable, "");
+}
+
+/* For an hour, the device refuses for 6 s with a new reason each time, and is
+ * in order for 6 s. */
+TEST(a_device_that_flickers_causes_few_blocks)
+{
+	char reason[DRIVER_REASON_SIZE];
+	size_t count = 0;
+
+	begin();
+	for (int i = 0; i < 300; i++) {
+		snprintf(reason, sizeof(reason), "gust %d", i);
+		refuse(reason);
+		count += count_reports(6000);
+		refuse("");
+		count += count_reports(6000);
+	}
+	assert_in_range(count, 2, 70);
+}
+
+/* The controller is suspended, for example. */
+TEST(a_report_that_the_ledger_refuses_is_repeated_seldom)
+{
+	const struct pending_submit *pending =
+		&fixture.core.pads[PAD_A].outage.pending;
+	size_t count = 0;
+
+	begin();
+	refuse("rain");
+	for (int i = 0; i < 600; i++) {
+		fixture.actions.count = 0;
+		pass_time(1000);
+		count += pending->is_sent;
+		send_event((struct core_event){.type = CORE_TX_STATUS,
+			.id = pending->tx.id,
+			.tx_status = TX_STATUS_REFUSED});
+	}
+	assert_in_range(count, 10, 25);
+}
+
+TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	size_t count = 0;
+
+	r->end = fixture.now + 60 * MINUTE;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	request_clearance(r);
+
+	const struct pending_submit *pending =
+		&fixture.core.reservations[0].pending;
+	for (int i = 0; i < 600; i++) {
+		fixture.actions.count = 0;
+		pass_time(1000);
+		count += pending->is_sent;
+		send_event((struct core_event){.type = CORE_TX_STATUS,
+			.id = pending->tx.id,
+			.tx_status = TX_STATUS_REFUSED,
+			.code = REFUSAL_DESTINATION});
+	}
+	assert_in_range(count, 20, 45);
+}
+
+TEST(a_new_process_withdraws_an_old_report)
+{
+	begin();
+	refuse("rain");
+	assert_int_equal(count_reports(MINUTE), 1);
+	fixture.pads[PAD_A].refusal[0] = '\0';
+	restart_core();
+	assert_int_equal(count_reports(MINUTE), 1);
+	assert_string_equal(fixture.port.pads[PAD_A].unusable, "");
+}
+
+/* With the id of the first report, the ledger would not execute the second. */
+TEST(each_report_has_its_own_id)
+{
+	struct core_tx reports[2];
+	begin();
+	for (size_t i = 0; i < 2; i++) {
+		refuse("gusts");
+		pass_time(CORE_UNKNOWN_MS);
+		reports[i] = submitted_tx(CORE_TX_UNUSABLE);
+		grant(&reports[i], NULL);
+		refuse("");
+		assert_int_equal(count_reports(MINUTE), 1);
+	}
+	assert_memory_not_equal(
+		&reports[0].id, &reports[1].id, sizeof(reports[0].id));
+}
+
+TEST(an_unknown_pad_names_its_cause)
+{
+	begin_reserved(PERCH_DEPARTURE);
+	set_pad(PAD_A, "JA01", false);
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	refuse("an intruder");
+	pass_time(CORE_UNKNOWN_MS);
+	grant_report("an intruder");
+}
+
+TEST(no_clearance_before_the_port_is_ready)
+{
+	struct pad_state *pad = &fixture.pads[PAD_A];
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE)->start += 30000;
+	pad->must_be_ready = true;
+	set_pad(PAD_A, "", false);
+
+	send_ledger();
+	assert_int_equal(fixture.actions.count, 1);
+	assert_string_equal(
+		find_action(ACTION_PREPARE, CORE_TX_NONE)->movement.aircraft,
+		"JA01");
+
+	set_pad(PAD_A, "JA01", false);
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNREADY);
+
+	pad->ready = (struct movement){.aircraft = "JA01", .is_arrival = true};
+	send_pads();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	pad->ready.is_arrival = false;
+	send_pads();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}

@@ -1,0 +1,300 @@
+/* tests/unit/controller/controller_weather.c -- the controller reports the
+ * weather for the port's rules, and waits when one of them refuses. */
+#include "core_fixture.h"
+
+#include <perch/policy.h>
+
+static void measure(size_t pad, enum weather_kind kind, double value)
+{
+	fixture.pads[pad].weather[kind] =
+		(struct weather_reading){value, fixture.now};
+	send_pads();
+}
+
+static void send_rules(bool needs_weather)
+{
+	send_event((struct core_event){
+		.type = CORE_RULES, .needs_weather = needs_weather});
+}
+
+static void refuse(struct core_tx tx)
+{
+	fixture.actions.count = 0;
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = tx.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.code = REFUSAL_PORT_RULE});
+}
+
+/* Return the time until the controller submits the next `clear`. */
+static int64_t wait_for_clear(void)
+{
+	int64_t begun = fixture.now;
+	while (!has_action(ACTION_SUBMIT, CORE_TX_CLEAR)) {
+		assert_true(fixture.now < begun + MINUTE);
+		fixture.actions.count = 0;
+		pass_time(500);
+	}
+	return fixture.now - begun;
+}
+
+/* Begin with an aircraft in the air, whose landing a rule has refused. */
+static struct perch_reservation *begin_storm(void)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	send_rules(true);
+	measure(PAD_A, WEATHER_WIND, 15);
+	refuse(request_clear(r));
+	return r;
+}
+
+TEST(the_worst_values_are_reported_with_the_oldest_time)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	send_rules(true);
+	measure(PAD_C, WEATHER_WIND, 8.01);
+	measure(PAD_C, WEATHER_VISIBILITY, 999.9);
+	pass_time(2000);
+	measure(PAD_A, WEATHER_WIND, 3);
+	measure(PAD_A, WEATHER_GUST, 12);
+	measure(PAD_A, WEATHER_VISIBILITY, 1e30);
+	struct core_weather weather = request_clear(r).weather;
+	assert_int_equal(weather.measured, BEGIN);
+	assert_int_equal(weather.has,
+		PERCH_HAS_WIND | PERCH_HAS_GUST | PERCH_HAS_VISIBILITY);
+	assert_int_equal(weather.values[WEATHER_WIND], 9);
+	assert_int_equal(weather.values[WEATHER_GUST], 12);
+	assert_int_equal(weather.values[WEATHER_VISIBILITY], 999);
+}
+
+TEST(nothing_is_reported_without_a_sensor)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	send_rules(true);
+	assert_int_equal(request_clear(r).weather.measured, 0);
+}
+
+/* The refusal corrects an evaluator that has hidden the rule. */
+TEST(nothing_is_reported_until_a_rule_is_known)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	measure(PAD_A, WEATHER_WIND, 3);
+	struct core_tx tx = request_clear(r);
+	assert_int_equal(tx.weather.measured, 0);
+	refuse(tx);
+	assert_int_equal(wait_for_clear(), CORE_RULE_CHANGED_MS);
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).weather.measured, BEGIN);
+}
+
+TEST(a_silent_or_failed_sensor_is_not_calm)
+{
+	begin();
+	send_rules(true);
+	measure(PAD_A, WEATHER_WIND, 3);
+	pass_time(CORE_WEATHER_MS);
+	measure(PAD_A, WEATHER_GUST, -1);
+	int64_t failed_at = fixture.now;
+	pass_time(500);
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	send_ledger();
+	struct core_weather weather = request_clear(r).weather;
+	assert_int_equal(weather.has, 0);
+	assert_int_equal(weather.measured, failed_at);
+}
+
+TEST(it_tries_again_sooner_in_other_weather)
+{
+	begin_storm();
+	assert_int_equal(wait_for_clear(), CORE_RULE_SAME_MS);
+	refuse(submitted_tx(CORE_TX_CLEAR));
+	measure(PAD_A, WEATHER_WIND, 16);
+	assert_int_equal(wait_for_clear(), CORE_RULE_CHANGED_MS);
+	struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
+	assert_int_equal(tx.weather.values[WEATHER_WIND], 16);
+	grant(&tx, NULL);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(other_rules_and_a_new_request_end_the_wait)
+{
+	struct perch_reservation *r = begin_storm();
+	send_rules(false);
+	assert_int_equal(wait_for_clear(), CORE_RETRY_MS);
+	refuse(submitted_tx(CORE_TX_CLEAR));
+	request_clear(r);
+}
+
+/* A restarted controller meets the ids of its refused transactions again. */
+TEST(an_old_refusal_causes_no_wait)
+{
+	begin_storm();
+	fixture.actions.count = 0;
+	restart_core();
+	struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = tx.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.id_was_used = true});
+	refuse(tx);
+	assert_int_equal(wait_for_clear(), CORE_RETRY_MS);
+}
+
+TEST(an_emergency_lands_in_the_storm)
+{
+	struct perch_reservation *r = begin_storm();
+	pass_time(CORE_RULE_SAME_MS - 500);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	r->state = PERCH_CONTINGENT;
+	send_ledger();
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+/* ---- lulls ---- */
+
+static void send_wind_rule(struct core_weather last)
+{
+	send_event((struct core_event){.type = CORE_RULES,
+		.needs_weather = true,
+		.weather_fields = PERCH_HAS_WIND,
+		.weather = last});
+}
+
+/* Let the wind blow, and grant the reports. Return their number. */
+static unsigned blow(double wind, int64_t how_long, struct core_weather *last)
+{
+	unsigned count = 0;
+
+	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
+		fixture.now += 500;
+		send_sync();
+		measure(PAD_A, WEATHER_WIND, wind);
+		if (!has_action(ACTION_SUBMIT, CORE_TX_WEATHER))
+			continue;
+
+		struct core_tx tx = submitted_tx(CORE_TX_WEATHER);
+		*last = tx.weather;
+		count++;
+		grant(&tx, NULL);
+	}
+	return count;
+}
+
+TEST(a_lull_counts_when_it_has_lasted)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	struct core_weather last;
+
+	set_pad(PAD_A, "JA01", false);
+	send_wind_rule((struct core_weather){0});
+	blow(15, 2 * MINUTE + 1000, &last);
+	blow(0, 2 * MINUTE - 1000, &last);
+	struct core_tx tx = request_clear(r);
+	assert_int_equal(tx.weather.values[WEATHER_WIND], 15);
+	assert_int_equal(tx.weather.measured, fixture.now);
+
+	refuse(tx);
+	blow(0, 12000, &last);
+	assert_int_equal(
+		submitted_tx(CORE_TX_CLEAR).weather.values[WEATHER_WIND], 0);
+}
+
+TEST(a_take_off_waits_until_the_weather_was_watched)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	struct core_weather last;
+
+	set_pad(PAD_A, "JA01", false);
+	send_wind_rule((struct core_weather){0});
+	measure(PAD_A, WEATHER_WIND, 0);
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_WEATHER);
+	assert_int_equal(blow(0, 2 * MINUTE - 500, &last), 0);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	pass_time(500);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_sensor_that_was_away_is_watched_again)
+{
+	struct core_weather last;
+
+	begin();
+	send_wind_rule((struct core_weather){0});
+	blow(15, 3 * MINUTE, &last);
+	blow(-1, 3 * MINUTE, &last);
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+	send_ledger();
+	set_pad(PAD_A, "JA01", false);
+	measure(PAD_A, WEATHER_WIND, 0);
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_WEATHER);
+}
+
+TEST(a_restart_keeps_the_storm_of_the_last_report)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	measure(PAD_A, WEATHER_WIND, 0);
+	send_wind_rule(
+		(struct core_weather){BEGIN - MINUTE, PERCH_HAS_WIND, {15}});
+	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 15);
+}
+
+/* ---- reports for take-offs elsewhere ---- */
+
+TEST(the_report_stays_true_while_a_landing_is_booked)
+{
+	struct core_weather last = {0};
+
+	begin();
+	send_wind_rule((struct core_weather){0});
+	assert_int_equal(blow(3, 30 * MINUTE, &last), 1);
+	fixture.expects_landing = true;
+	send_ledger();
+	assert_int_equal(blow(3, 29 * MINUTE, &last), 6);
+
+	assert_int_equal(blow(15, 500, &last), 1);
+	assert_int_equal(last.values[WEATHER_WIND], 15);
+	assert_int_equal(blow(3, 2 * MINUTE - 1000, &last), 0);
+	assert_int_equal(blow(3, 15000, &last), 1);
+	assert_int_equal(last.values[WEATHER_WIND], 3);
+
+	assert_int_equal(blow(-1, 20 * MINUTE, &last), 1);
+	assert_int_equal(last.has, 0);
+}
+
+TEST(a_rising_wind_causes_no_flood)
+{
+	struct core_weather last;
+	unsigned count = 0;
+
+	begin();
+	fixture.expects_landing = true;
+	send_ledger();
+	send_wind_rule((struct core_weather){0});
+	blow(0, 3 * MINUTE, &last);
+	for (int wind = 1; wind <= 120; wind++)
+		count += blow(wind, 500, &last);
+	assert_int_equal(count, MINUTE / CORE_WORSE_MS);
+}
+
+TEST(a_value_that_a_rule_lacks_is_named_once)
+{
+	begin();
+	measure(PAD_A, WEATHER_WIND, 3);
+	send_event((struct core_event){.type = CORE_RULES,
+		.needs_weather = true,
+		.weather_fields = PERCH_HAS_WIND | PERCH_HAS_RAIN});
+	pass_time(15000);
+	assert_int_equal(find_action(ACTION_UNMEASURED, CORE_TX_NONE)->code,
+		PERCH_HAS_RAIN);
+
+	fixture.actions.count = 0;
+	pass_time(MINUTE);
+	assert_false(has_action(ACTION_UNMEASURED, CORE_TX_NONE));
+}

@@ -1,0 +1,319 @@
+/* tests/unit/controller/core_fixture.h -- a simulated port for tests of the
+ * controller's core (services/controller/core/core.h). Pads A and B form one
+ * group, pad C another. The test sets the ledger and the measurements. */
+#ifndef PERCH_TESTS_UNIT_CONTROLLER_CORE_FIXTURE_H
+#define PERCH_TESTS_UNIT_CONTROLLER_CORE_FIXTURE_H
+
+#include "unit/unit.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/refusal.h"
+#include "controller/core/core.h"
+
+enum { PAD_A, PAD_B, PAD_C, PADS, RESERVATIONS_MAX = 8, MINUTE = 60000 };
+
+#define BEGIN INT64_C(1800000000000)
+#define UNUSED __attribute__((unused))
+
+static struct {
+	struct core core;
+	int64_t now;
+	uint64_t height;
+	struct perch_port port;
+	struct pad_state pads[PADS];
+	size_t count;
+	struct perch_reservation reservations[RESERVATIONS_MAX];
+	struct core_actions actions; /* the core's actions; tests clear them */
+	bool no_certificates;        /* the nodes certify no block */
+	bool expects_landing; /* also one that is too far ahead for the core */
+	struct interlock interlock;
+} fixture;
+
+/* ---- sending events ---- */
+
+UNUSED static void send_event(struct core_event event);
+
+/* Carry out an action of the core. The interlock must not refuse an order,
+ * unless another order is open, as with two simultaneous emergencies. A
+ * requested certificate arrives at once. */
+UNUSED static void act(const struct core_action *action)
+{
+	bool is_new;
+
+	if (action->type == ACTION_MOVE &&
+		!interlock_order(&fixture.interlock, action->pad,
+			&action->movement, fixture.now, &is_new))
+		assert_non_null(interlock_find_blocking(&fixture.interlock,
+			action->pad, action->movement.aircraft));
+	if (action->type == ACTION_ABORT)
+		interlock_aborted(&fixture.interlock, action->pad, fixture.now);
+	if (action->type == ACTION_SHORTEN)
+		interlock_shorten(&fixture.interlock, action->pad,
+			action->movement.until);
+	if (action->type == ACTION_CERTIFY && !fixture.no_certificates)
+		send_event((struct core_event){
+			.type = CORE_CERTIFIED, .height = action->height});
+}
+
+static void send_event(struct core_event event)
+{
+	struct core_actions out;
+
+	event.now = fixture.now;
+	core_step(&fixture.core, &event, &out);
+	for (size_t i = 0; i < out.count; i++) {
+		assert_true(fixture.actions.count < CORE_ACTIONS_MAX);
+		fixture.actions.items[fixture.actions.count++] = out.items[i];
+		act(&out.items[i]);
+	}
+}
+
+UNUSED static void send_pads(void)
+{
+	for (size_t i = 0; i < PADS; i++) {
+		if (fixture.pads[i].is != PAD_UNKNOWN)
+			fixture.pads[i].measured = fixture.now;
+		interlock_measured(&fixture.interlock, i, &fixture.pads[i]);
+	}
+	send_event(
+		(struct core_event){.type = CORE_PADS, .states = fixture.pads});
+}
+
+UNUSED static void send_ledger(void)
+{
+	send_event((struct core_event){.type = CORE_LEDGER,
+		.height = ++fixture.height,
+		.port = &fixture.port,
+		.reservations = fixture.reservations,
+		.count = fixture.count,
+		.expects_landing = fixture.expects_landing});
+}
+
+UNUSED static void send_sync(void)
+{
+	send_event(
+		(struct core_event){.type = CORE_SYNC, .as_of = fixture.now});
+}
+
+/* Let time pass, with measurements but without other events. */
+UNUSED static void pass_time(int64_t how_long)
+{
+	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
+		fixture.now += 500;
+		send_sync();
+		send_pads();
+	}
+}
+
+UNUSED static void restart_core(void)
+{
+	struct core_config config = {.port = "haneda",
+		.clearance_ms = MINUTE,
+		.weather_ms = 2 * MINUTE,
+		.interlock = &fixture.interlock};
+
+	core_end(&fixture.core);
+	core_start(&fixture.core, &config);
+	send_ledger();
+	send_pads();
+	send_sync();
+}
+
+UNUSED static void begin(void)
+{
+	static const char *const names[PADS][2] = {
+		{"A", "near"}, {"B", "near"}, {"C", "far"}};
+
+	core_end(&fixture.core);
+	memset(&fixture, 0, sizeof(fixture));
+	fixture.now = BEGIN;
+	snprintf(fixture.port.name, sizeof(fixture.port.name), "haneda");
+	fixture.port.pads_count = PADS;
+	for (size_t i = 0; i < PADS; i++) {
+		struct perch_pad *pad = &fixture.port.pads[i];
+
+		snprintf(pad->name, sizeof(pad->name), "%s", names[i][0]);
+		snprintf(pad->group, sizeof(pad->group), "%s", names[i][1]);
+		fixture.pads[i].is = PAD_EMPTY;
+		interlock_add_pad(&fixture.interlock, names[i][0], names[i][1]);
+	}
+	restart_core();
+	fixture.actions.count = 0;
+}
+
+UNUSED static struct perch_reservation *add_reservation(
+	size_t pad, const char *aircraft, enum perch_movement movement)
+{
+	struct perch_reservation *r = &fixture.reservations[fixture.count++];
+
+	*r = (struct perch_reservation){
+		.start = fixture.now - 1000,
+		.end = fixture.now + 5 * MINUTE,
+		.state = PERCH_CONFIRMED,
+		.movement = movement,
+	};
+	r->id.bytes[0] = (uint8_t)fixture.count;
+	snprintf(r->port, sizeof(r->port), "haneda");
+	memcpy(r->pad, fixture.port.pads[pad].name, sizeof(r->pad));
+	snprintf(r->aircraft, sizeof(r->aircraft), "%s", aircraft);
+	return r;
+}
+
+/* Begin a test with a reservation of pad A for the aircraft JA01. */
+UNUSED static struct perch_reservation *begin_with(enum perch_movement movement)
+{
+	begin();
+	return add_reservation(PAD_A, "JA01", movement);
+}
+
+/* Do the same as begin_with, and let the core read the reservation from the
+ * ledger. */
+UNUSED static struct perch_reservation *begin_reserved(
+	enum perch_movement movement)
+{
+	struct perch_reservation *r = begin_with(movement);
+
+	send_ledger();
+	return r;
+}
+
+UNUSED static void request_clearance(struct perch_reservation *r)
+{
+	r->nonce++;
+	r->asked = fixture.now;
+	send_event((struct core_event){.type = CORE_REQUEST,
+		.height = ++fixture.height,
+		.as_of = fixture.now,
+		.id = r->id,
+		.nonce = r->nonce,
+		.aircraft = ""});
+}
+
+UNUSED static void close_pad(size_t pad, int64_t from, int64_t until)
+{
+	struct perch_pad *p = &fixture.port.pads[pad];
+
+	p->closures[p->closures_count++] =
+		(struct perch_closure){.from = from, .until = until};
+}
+
+UNUSED static void set_pad(size_t pad, const char *aircraft, bool by_air)
+{
+	fixture.pads[pad].is = aircraft == NULL ? PAD_EMPTY : PAD_OCCUPIED;
+	fixture.pads[pad].by_air = by_air;
+	snprintf(fixture.pads[pad].aircraft, DRIVER_NAME_SIZE, "%s",
+		aircraft == NULL ? "" : aircraft);
+	send_pads();
+}
+
+/* ---- checking the actions ---- */
+
+UNUSED static const struct core_action *find_action(
+	enum core_action_type type, enum core_tx_kind kind)
+{
+	for (size_t i = 0; i < fixture.actions.count; i++) {
+		const struct core_action *action = &fixture.actions.items[i];
+
+		if (action->type == type &&
+			(kind == CORE_TX_NONE || action->tx.kind == kind))
+			return action;
+	}
+	return NULL;
+}
+
+UNUSED static bool has_action(
+	enum core_action_type type, enum core_tx_kind kind)
+{
+	return find_action(type, kind) != NULL;
+}
+
+UNUSED static struct core_tx submitted_tx(enum core_tx_kind kind)
+{
+	const struct core_action *action = find_action(ACTION_SUBMIT, kind);
+
+	assert_non_null(action);
+	return action->tx;
+}
+
+/* Request a clearance, and return the `clear` that the controller submits. */
+UNUSED static struct core_tx request_clear(struct perch_reservation *r)
+{
+	request_clearance(r);
+	return submitted_tx(CORE_TX_CLEAR);
+}
+
+UNUSED static enum core_obstacle found_obstacle(void)
+{
+	const struct core_action *action =
+		find_action(ACTION_OBSTACLE, CORE_TX_NONE);
+
+	return action == NULL ? OBSTACLE_NONE : action->obstacle;
+}
+
+/* Return the receipt of a `clear`, as the contract writes it. */
+UNUSED static struct perch_outcome clear_outcome(const struct core_tx *tx)
+{
+	struct perch_outcome outcome = {
+		.has_clearance = true,
+		.movement = tx->movement,
+		.nonce = tx->nonce,
+		.from = fixture.now,
+		.until = tx->until,
+	};
+
+	memcpy(outcome.pad, fixture.port.pads[tx->pad].name,
+		sizeof(outcome.pad));
+	memcpy(outcome.aircraft, tx->aircraft, sizeof(outcome.aircraft));
+	return outcome;
+}
+
+/* Report to the core that its transaction is granted. If `outcome` is NULL, a
+ * `clear` gets its usual receipt, and other transactions get none. */
+UNUSED static void grant(
+	const struct core_tx *tx, const struct perch_outcome *outcome)
+{
+	struct perch_outcome clearance = clear_outcome(tx);
+
+	if (outcome == NULL && tx->kind == CORE_TX_CLEAR)
+		outcome = &clearance;
+	if (tx->kind == CORE_TX_UNUSABLE || tx->kind == CORE_TX_USABLE) {
+		struct perch_pad *pad = &fixture.port.pads[tx->pad];
+
+		memcpy(pad->unusable, tx->state.refusal, sizeof(pad->unusable));
+		pad->unusable_until = fixture.now + 10 * MINUTE;
+	}
+	fixture.actions.count = 0;
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.height = ++fixture.height,
+		.id = tx->id,
+		.tx_status = TX_STATUS_GRANTED,
+		.outcome = outcome});
+}
+
+/* Get a clearance for this reservation, and put it into the ledger. */
+UNUSED static void clear(struct perch_reservation *r)
+{
+	struct core_tx tx = request_clear(r);
+
+	r->state = PERCH_CLEARED;
+	r->until = tx.until;
+	r->asked = 0;
+	r->version++;
+	grant(&tx, NULL);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	send_ledger();
+	fixture.actions.count = 0;
+}
+
+/* Begin a test in which JA01 is cleared to land on pad A. */
+UNUSED static struct perch_reservation *begin_cleared(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	clear(r);
+	return r;
+}
+
+#endif

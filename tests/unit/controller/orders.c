@@ -1,0 +1,326 @@
+/* tests/unit/controller/orders.c -- an order that lets an aircraft take off or
+ * land is on disk before the pad driver receives it. The order blocks all pads
+ * with the same approach until the pad's device shows that the movement has
+ * ended, or the order has expired. */
+#include "unit/unit.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "controller/core/orders.h"
+#include "crypto/crypto.h"
+#include "unit/fixtures/directory.h"
+
+#define BEGIN INT64_C(1800000000000)
+
+enum { MINUTE = 60000 };
+
+/* ---- a pad driver that reads the orders file at each call ---- */
+
+struct device {
+	const char *folder;
+	unsigned orders, aborts;
+	bool is_silent;
+	size_t on_disk; /* number of orders in the file at the last call */
+};
+
+static size_t count_kept(const char *folder)
+{
+	static struct interlock_record record;
+	char path[PATH_SIZE], magic[16];
+	FILE *file = fopen(path_of(path, folder, "haneda.pads/orders"), "rb");
+	size_t got;
+
+	if (file == NULL)
+		return 0;
+	got = fread(magic, sizeof(magic), 1, file) +
+	      fread(&record, sizeof(record), 1, file);
+	fclose(file);
+	assert_int_equal(got, 2);
+	return record.count;
+}
+
+static enum err clear_pad(
+	void *self, size_t pad, const struct movement *movement)
+{
+	struct device *device = self;
+
+	(void)pad;
+	(void)movement;
+	device->orders++;
+	device->on_disk = count_kept(device->folder);
+	return ERR_OK;
+}
+
+static enum err abort_pad(void *self, size_t pad)
+{
+	(void)pad;
+	((struct device *)self)->aborts++;
+	return ((struct device *)self)->is_silent ? ERR_UNREACHABLE : ERR_OK;
+}
+
+static const struct driver driver = {.name = "test",
+	.clear_departure = clear_pad,
+	.clear_arrival = clear_pad,
+	.abort = abort_pad};
+
+/* ---- a port with two pads of one group ---- */
+
+struct bench {
+	char folder[PATH_SIZE];
+	struct device device;
+	struct orders orders;
+	char why[ORDERS_WHY];
+};
+
+static enum err try_open(struct bench *bench)
+{
+	enum err err = orders_open(
+		&bench->orders, bench->folder, "haneda", bench->why);
+
+	if (err != ERR_OK)
+		return err;
+	interlock_add_pad(&bench->orders.interlock, "A", "near");
+	interlock_add_pad(&bench->orders.interlock, "B", "near");
+	bench->orders.driver = &driver;
+	bench->orders.device = &bench->device;
+	return ERR_OK;
+}
+
+static void measure(
+	struct bench *bench, size_t pad, const char *aircraft, time_ms now)
+{
+	struct pad_state state = {
+		.is = aircraft == NULL ? PAD_EMPTY : PAD_OCCUPIED,
+		.by_air = true,
+		.measured = now};
+
+	snprintf(state.aircraft, sizeof(state.aircraft), "%s",
+		aircraft == NULL ? "" : aircraft);
+	orders_measured(&bench->orders, pad, &state);
+}
+
+static struct bench *begin(void)
+{
+	static struct bench bench;
+
+	memset(&bench, 0, sizeof(bench));
+	directory_make(bench.folder);
+	bench.device.folder = bench.folder;
+	assert_int_equal(try_open(&bench), ERR_OK);
+	measure(&bench, 0, NULL, BEGIN);
+	measure(&bench, 1, NULL, BEGIN);
+	return &bench;
+}
+
+static void finish(struct bench *bench)
+{
+	orders_close(&bench->orders);
+	directory_remove(bench->folder);
+}
+
+static enum err land(
+	struct bench *bench, size_t pad, const char *aircraft, time_ms now)
+{
+	struct movement movement = {.is_arrival = true, .until = now + MINUTE};
+
+	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
+	return orders_submit(&bench->orders, pad, &movement, now, bench->why);
+}
+
+/* ---- the tests ---- */
+
+TEST(an_order_is_on_disk_first)
+{
+	struct bench *bench = begin();
+
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
+	assert_int_equal(bench->device.orders, 1);
+	assert_int_equal(bench->device.on_disk, 1);
+	assert_int_equal(land(bench, 1, "JA02", BEGIN), ERR_BUSY);
+	assert_non_null(strstr(bench->why, "JA01"));
+	assert_int_equal(bench->device.orders, 1);
+	/* The aircraft has landed, so the order ends: the driver's `abort` is
+	 * called, and the next order is accepted. */
+	measure(bench, 0, "JA01", BEGIN + 1000);
+	assert_int_equal(bench->device.aborts, 1);
+	assert_int_equal(land(bench, 1, "JA02", BEGIN), ERR_OK);
+	finish(bench);
+}
+
+TEST(it_outlives_the_process)
+{
+	struct bench *bench = begin();
+	time_ms end = BEGIN + MINUTE + INTERLOCK_SETTLE_MS;
+
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
+	orders_close(&bench->orders);
+	assert_int_equal(try_open(bench), ERR_OK);
+	measure(bench, 0, NULL, end - 1);
+	measure(bench, 1, NULL, end - 1);
+	assert_int_equal(land(bench, 1, "JA02", end - 1), ERR_BUSY);
+	assert_int_equal(land(bench, 0, "JA01", end - 1), ERR_OK);
+	finish(bench);
+}
+
+TEST(what_is_not_saved_is_not_ordered)
+{
+	struct bench *bench = begin();
+	char path[PATH_SIZE];
+
+	path_of(path, bench->folder, "haneda.pads/orders.new");
+	/* A folder in place of the new file makes the write fail. */
+	assert_int_equal(mkdir(path, 0700), 0);
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_DISK);
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_DISK);
+	assert_non_null(strstr(bench->why, "haneda.pads/orders"));
+	assert_int_equal(bench->device.orders, 0);
+	assert_int_equal(rmdir(path), 0);
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
+	assert_int_equal(bench->device.on_disk, 1);
+	finish(bench);
+}
+
+TEST(a_file_of_an_earlier_release_is_refused)
+{
+	struct bench *bench = begin();
+	const char old[64] = "perch-orders 1\n";
+	struct hash hash = hash_bytes(view_of(old, sizeof(old)));
+	char path[PATH_SIZE];
+
+	orders_close(&bench->orders);
+	path_of(path, bench->folder, "haneda.pads/orders");
+	FILE *file = fopen(path, "wb");
+	assert_non_null(file);
+	fwrite(old, sizeof(old), 1, file);
+	fwrite(&hash, sizeof(hash), 1, file);
+	fclose(file);
+
+	assert_int_equal(try_open(bench), ERR_VERSION);
+	assert_non_null(strstr(bench->why, "by another release"));
+	finish(bench);
+}
+
+/* An orders file with a changed, missing or extra byte is rejected. */
+TEST(a_damaged_file_frees_nothing)
+{
+	struct bench *bench = begin();
+	char path[PATH_SIZE];
+	FILE *file;
+	long size;
+
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
+	orders_close(&bench->orders);
+	path_of(path, bench->folder, "haneda.pads/orders");
+	file = fopen(path, "r+b");
+	assert_non_null(file);
+	setbuf(file, NULL);
+	assert_int_equal(fseek(file, 0, SEEK_END), 0);
+	size = ftell(file);
+	for (long at = 0; at < size; at++) {
+		int byte;
+
+		fseek(file, at, SEEK_SET);
+		byte = fgetc(file);
+		fseek(file, at, SEEK_SET);
+		fputc(byte ^ 1, file);
+		assert_int_equal(try_open(bench), ERR_DAMAGED);
+		fseek(file, at, SEEK_SET);
+		fputc(byte, file);
+	}
+	assert_non_null(strstr(bench->why, "remove that file"));
+	fseek(file, 0, SEEK_END);
+	fputc(0, file);
+	assert_int_equal(try_open(bench), ERR_DAMAGED);
+	assert_int_equal(ftruncate(fileno(file), size - 1), 0);
+	assert_int_equal(try_open(bench), ERR_DAMAGED);
+	assert_int_equal(ftruncate(fileno(file), 0), 0);
+	assert_int_equal(try_open(bench), ERR_DAMAGED);
+	fclose(file);
+	finish(bench);
+}
+
+TEST(one_process_a_port)
+{
+	struct bench *bench = begin();
+	static struct orders other;
+
+	assert_int_equal(
+		orders_open(&other, bench->folder, "haneda", bench->why),
+		ERR_IN_USE);
+	assert_int_equal(
+		orders_open(&other, bench->folder, "naha", bench->why), ERR_OK);
+	orders_close(&other);
+	finish(bench);
+}
+
+/* After a restart, the controller reports the flight if the ledger lacks it. An
+ * order that has expired leaves the file at once. */
+TEST(a_flight_stays_until_the_ledger_has_it)
+{
+	struct bench *bench = begin();
+	struct movement movement = {
+		.aircraft = "JA01", .until = BEGIN + MINUTE};
+	struct pad_state empty = {
+		.is = PAD_EMPTY, .by_air = true, .measured = BEGIN + 1000};
+
+	measure(bench, 0, "JA01", BEGIN);
+	assert_int_equal(
+		orders_submit(&bench->orders, 0, &movement, BEGIN, bench->why),
+		ERR_OK);
+	orders_measured(&bench->orders, 0, &empty);
+	assert_int_equal(count_kept(bench->folder), 1);
+	orders_save(&bench->orders);
+	assert_int_equal(count_kept(bench->folder), 0);
+	assert_int_equal(land(bench, 0, "JA01", BEGIN + 1000), ERR_OK);
+	measure(bench, 0, "JA01", BEGIN + 2000);
+	assert_int_equal(count_kept(bench->folder), 1);
+	orders_save(&bench->orders);
+	assert_int_equal(count_kept(bench->folder), 0);
+	measure(bench, 0, NULL, BEGIN + 3000);
+	assert_int_equal(land(bench, 0, "JA01", BEGIN + 3000), ERR_OK);
+	assert_int_equal(count_kept(bench->folder), 1);
+	measure(bench, 0, NULL, BEGIN + 3 * MINUTE);
+	assert_int_equal(count_kept(bench->folder), 0);
+	finish(bench);
+}
+
+/* A pad can be freed by hand if its device is broken for good. */
+TEST(somebody_frees_a_pad)
+{
+	struct bench *bench = begin();
+
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
+	orders_close(&bench->orders);
+	assert_int_equal(try_open(bench), ERR_OK);
+	assert_int_equal(
+		orders_remove(&bench->orders, "B", bench->why), ERR_NOT_FOUND);
+	assert_int_equal(
+		orders_remove(&bench->orders, "A", bench->why), ERR_OK);
+	orders_close(&bench->orders);
+	assert_int_equal(try_open(bench), ERR_OK);
+	measure(bench, 1, NULL, BEGIN);
+	assert_int_equal(land(bench, 1, "JA02", BEGIN), ERR_OK);
+	finish(bench);
+}
+
+TEST(the_abort_of_a_take_off_is_repeated_until_it_arrives)
+{
+	struct bench *bench = begin();
+	struct movement take_off = {"JA01", false, BEGIN + MINUTE};
+
+	measure(bench, 0, "JA01", BEGIN);
+	assert_int_equal(
+		orders_submit(&bench->orders, 0, &take_off, BEGIN, bench->why),
+		ERR_OK);
+	bench->device.is_silent = true;
+	assert_int_equal(
+		orders_abort(&bench->orders, 0, BEGIN), ERR_UNREACHABLE);
+
+	bench->device.is_silent = false;
+	measure(bench, 0, "JA01", BEGIN + 1000);
+	measure(bench, 0, "JA01", BEGIN + 2000);
+	assert_int_equal(bench->device.aborts, 2);
+	finish(bench);
+}

@@ -1,0 +1,661 @@
+/* tests/unit/controller/visitors.c -- the driver `mavlink` with aircraft of
+ * several operators, all with the system id 1, and its answers to "may I arm?".
+ */
+#include "unit/unit.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <perch/client.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "controller/drivers/mavlink/mavlink_send.h"
+#include "store/directory.h"
+#include "support/reserved_port.h"
+
+enum { STEP_MS = 100, SOON_MS = 8000, NO_ANSWER = -1, ARM_AUTH = 3001 };
+/* Latitudes */
+enum { ON_A = 355000000, ON_B = 355010000, IN_FIELD = 356000000 };
+
+#define FIRST "JA01\n    key = one\n"
+#define SECOND "JA02\n    key = two\n"
+
+static struct visitor {
+	int fd;
+	uint16_t port; /* the target port; 0: switched off */
+	const char *secret;
+	time_ms skew;    /* by so much, its clock is ahead */
+	uint64_t stamp;  /* time in its last frame */
+	bool takes_time; /* from the frames that it gets, as autopilots do */
+	int32_t latitude;
+	enum landed landed;
+	struct mavlink_frame answer, text; /* the last ones that it got */
+} crafts[2], *const first = &crafts[0], *const second = &crafts[1];
+
+static const struct driver *driver;
+static struct mav mav;
+static char path[64];
+static struct directory data;
+static char data_path[64];
+static time_ms now;
+
+static uint16_t port_of(int fd)
+{
+	union socket_address address;
+	socklen_t size = sizeof(address);
+
+	assert_int_equal(getsockname(fd, &address.any, &size), 0);
+	return socket_address_port(&address.any);
+}
+
+static void send_frame(struct visitor *craft, struct mavlink_frame frame)
+{
+	uint64_t stamp = mavlink_stamp(now + craft->skew);
+	union socket_address to =
+		socket_address_of(ip_loopback_v4, craft->port);
+	struct hash key = signing_key_of(craft->secret);
+	uint8_t bytes[MAVLINK_FRAME_MAX];
+
+	frame.version = 2;
+	frame.system = frame.component = 1;
+	frame.stamp = craft->stamp =
+		stamp > craft->stamp ? stamp : craft->stamp + 1;
+	size_t size = mavlink_write(
+		bytes, &frame, craft->secret[0] != '\0' ? &key : NULL);
+	assert_int_equal(sendto(craft->fd, bytes, size, 0, &to.any,
+				 socket_address_size(&to.any)),
+		size);
+}
+
+static void report(struct visitor *craft)
+{
+	struct mavlink_frame position = {
+		.message = MAVLINK_GLOBAL_POSITION_INT};
+	struct mavlink_frame state = {.message = MAVLINK_EXTENDED_SYS_STATE};
+
+	mavlink_put_i32(position.payload + 4, craft->latitude);
+	mavlink_put_i32(position.payload + 8, 1390000000);
+	state.payload[1] = (uint8_t)craft->landed;
+	send_frame(craft, position);
+	send_frame(craft, state);
+}
+
+static void read_frames(struct visitor *craft)
+{
+	struct hash key = signing_key_of(craft->secret);
+	uint8_t bytes[MAVLINK_FRAME_MAX];
+	ssize_t size;
+
+	while ((size = recv(craft->fd, bytes, sizeof(bytes), 0)) > 0) {
+		struct mavlink_frame frame;
+		size_t at = 0;
+
+		assert_int_equal(mavlink_read(&frame, &at,
+					 view_of(bytes, (size_t)size), &key),
+			ERR_OK);
+		if (craft->takes_time && frame.stamp > craft->stamp)
+			craft->stamp = frame.stamp;
+		if (frame.message == MAVLINK_COMMAND_ACK)
+			craft->answer = frame;
+		if (frame.message == MAVLINK_STATUSTEXT)
+			craft->text = frame;
+	}
+}
+
+static void advance(time_ms span)
+{
+	for (time_ms i = 0; i < span; i += STEP_MS) {
+		now += STEP_MS;
+		for (size_t j = 0; j < 2; j++) {
+			if (crafts[j].port != 0)
+				report(&crafts[j]);
+		}
+		driver->poll(&mav, now);
+		read_frames(first);
+		read_frames(second);
+	}
+}
+
+static void write_list(const char *text)
+{
+	FILE *file = fopen(path, "w");
+
+	assert_non_null(file);
+	fputs(text, file);
+	fclose(file);
+}
+
+/* Start a port. The first aircraft stands on A, and the second on B. */
+static void begin(const char *port, const char *list)
+{
+	static struct setting settings[16];
+	static struct options options = {
+		.program = "unit_visitors", .settings = settings};
+	struct driver_setup setup = {.port = port,
+		.pad_count = 2,
+		.pads = {"A", "B"},
+		.data = &data,
+		.options = &options};
+
+	snprintf(data_path, sizeof(data_path), "/tmp/perch-marks-XXXXXX");
+	assert_non_null(mkdtemp(data_path));
+	data.fd = open(data_path, O_RDONLY | O_DIRECTORY);
+	snprintf(path, sizeof(path), "/tmp/perch-visitors-XXXXXX");
+	close(mkstemp(path));
+	write_list(list);
+
+	driver = driver_find("mavlink");
+	for (size_t i = 0; driver->settings[i].name != NULL; i++) {
+		settings[i] = driver->settings[i];
+		if (strcmp(settings[i].name, "mavlink-listen") == 0)
+			settings[i].value = "127.0.0.1:0";
+		if (strcmp(settings[i].name, "mavlink-aircraft") == 0)
+			settings[i].value = path;
+		if (strcmp(settings[i].name, "mavlink-pads") == 0)
+			settings[i].value = "A@35.5:139,B@35.501:139";
+	}
+	now = 1800000000000;
+	memset(&mav, 0, sizeof(mav));
+	driver->open(&mav, &setup, now);
+
+	for (size_t i = 0; i < 2; i++)
+		crafts[i] = (struct visitor){
+			.fd = ip_bind(ip_loopback_v4, 0, SOCK_DGRAM),
+			.port = port_of(mav.listener.fds[0]),
+			.secret = i == 0 ? "one" : "two",
+			.latitude = i == 0 ? ON_A : ON_B,
+			.landed = ON_GROUND};
+	advance(FLEET_POSITION_MS);
+}
+
+static void restart(void)
+{
+	struct driver_setup setup = mav.setup;
+
+	driver->end(&mav);
+	memset(&mav, 0, sizeof(mav));
+	driver->open(&mav, &setup, now);
+	first->port = second->port = port_of(mav.listener.fds[0]);
+}
+
+static void finish(void)
+{
+	DIR *marks = fdopendir(data.fd);
+
+	for (struct dirent *mark; (mark = readdir(marks)) != NULL;)
+		unlinkat(data.fd, mark->d_name, 0);
+	closedir(marks);
+	rmdir(data_path);
+
+	driver->end(&mav);
+	close(first->fd);
+	close(second->fd);
+	unlink(path);
+}
+
+/* Return the aircraft on a pad, or "empty" or "unknown". */
+static const char *on_pad(size_t pad)
+{
+	static struct pad_state state;
+
+	driver->pad_state(&mav, pad, &state);
+	return state.is == PAD_OCCUPIED ? state.aircraft
+					: pad_is_name(state.is);
+}
+
+static void first_is_undisturbed(void)
+{
+	for (time_ms i = 0; i < SOON_MS; i += STEP_MS) {
+		advance(STEP_MS);
+		assert_string_equal(on_pad(0), "JA01");
+	}
+}
+
+static void move(struct visitor *craft, enum landed landed, int32_t latitude)
+{
+	craft->landed = landed;
+	craft->latitude = latitude;
+	advance(SOON_MS);
+}
+
+/* Ask to arm, and return the result that comes within `span`. */
+static int ask(struct visitor *craft, time_ms span)
+{
+	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_LONG};
+
+	mavlink_put_u16(frame.payload + 28, ARM_AUTH);
+	frame.payload[30] = 10;
+	craft->answer.version = 0;
+	send_frame(craft, frame);
+	advance(span);
+	return craft->answer.version == 0 ? NO_ANSWER
+					  : craft->answer.payload[2];
+}
+
+/* ---- the list ---- */
+
+TEST(a_visitor_is_added_with_its_own_key)
+{
+	struct movement take_off = {.aircraft = "JA02", .until = INT64_MAX};
+
+	begin("haneda", FIRST);
+	assert_int_equal(driver->check_aircraft(&mav, "JA02"), ERR_NOT_FOUND);
+	write_list(SECOND FIRST);
+	first_is_undisturbed();
+	assert_string_equal(on_pad(1), "JA02");
+
+	assert_int_equal(driver->clear_departure(&mav, 1, &take_off), ERR_OK);
+	assert_int_equal(ask(second, STEP_MS), ACCEPTED);
+	assert_int_equal(ask(first, STEP_MS), TEMPORARILY_REJECTED);
+	assert_true(first->answer.is_signed && second->answer.is_signed);
+	finish();
+}
+
+TEST(a_removed_aircraft_leaves_its_pad_unknown)
+{
+	begin("haneda", FIRST SECOND);
+	write_list(FIRST);
+	first_is_undisturbed();
+	assert_int_equal(driver->check_aircraft(&mav, "JA02"), ERR_NOT_FOUND);
+	move(second, IN_AIR, IN_FIELD);
+	assert_string_equal(on_pad(1), "unknown");
+
+	driver->vacated(&mav, 1, now);
+	assert_string_equal(on_pad(1), "empty");
+	finish();
+}
+
+TEST(a_new_key_ends_the_old_one)
+{
+	begin("haneda", FIRST SECOND);
+	write_list(FIRST "JA02\n    key = three\n");
+	first_is_undisturbed();
+	assert_string_equal(on_pad(1), "unknown");
+
+	second->secret = "three";
+	first_is_undisturbed();
+	assert_string_equal(on_pad(1), "JA02");
+	finish();
+}
+
+TEST(a_recording_frees_no_pad_after_a_restart)
+{
+	begin("haneda", FIRST);
+	restart();
+	first->stamp = 0;
+	first->skew = -30000;
+	move(first, IN_AIR, IN_FIELD);
+	assert_string_equal(on_pad(0), "unknown");
+
+	first->skew = 0;
+	advance(SOON_MS);
+	assert_string_equal(on_pad(0), "empty");
+	finish();
+}
+
+/* JA01 stands on A with a clock that is a minute ahead. */
+static void begin_ahead(void)
+{
+	begin("haneda", FIRST);
+	first->skew = 60000;
+	advance(SOON_MS);
+}
+
+TEST(nor_does_a_recording_from_a_clock_that_is_ahead)
+{
+	begin_ahead();
+	for (int i = 0; i < 2; i++) {
+		restart();
+		first->stamp = 0;
+		first->skew = 30000;
+		move(first, IN_AIR, IN_FIELD);
+		assert_string_equal(on_pad(0), "unknown");
+	}
+	finish();
+}
+
+TEST(the_aircraft_itself_counts_soon_after_a_restart)
+{
+	enum { GOES_ON, REBOOTS, WAS_OFF, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		begin_ahead();
+		if (i == WAS_OFF) {
+			first->port = 0;
+			advance(3 * 60000);
+		}
+		restart();
+		if (i != GOES_ON) {
+			first->stamp = 0;
+			first->skew = 0;
+		}
+		first->takes_time = i == REBOOTS;
+		advance(FLEET_SILENT_MS);
+		assert_string_equal(on_pad(0), "JA01");
+		finish();
+	}
+}
+
+/* The autopilot cannot receive a greeting in these two. */
+TEST(a_lead_is_forgotten_when_the_clock_is_right_again)
+{
+	begin_ahead();
+	first->skew = 0;
+	advance(2 * 60000);
+	restart();
+	advance(2 * FLEET_SILENT_MS);
+	assert_string_equal(on_pad(0), "JA01");
+	finish();
+}
+
+TEST(a_new_key_has_no_lead)
+{
+	begin_ahead();
+	write_list("JA01\n    key = three\n");
+	restart();
+	first->secret = "three";
+	first->stamp = 0;
+	first->skew = 0;
+	advance(FLEET_SILENT_MS);
+	assert_string_equal(on_pad(0), "JA01");
+	finish();
+}
+
+TEST(a_wrong_missing_or_half_written_file_changes_nothing)
+{
+	begin("haneda", FIRST);
+	write_list("");
+	first_is_undisturbed();
+	write_list(SECOND);
+	advance(500);
+	assert_int_not_equal(
+		driver->check_aircraft(&mav, "JA01"), ERR_NOT_FOUND);
+	write_list(SECOND "JA01\n");
+	first_is_undisturbed();
+	unlink(path);
+	first_is_undisturbed();
+	assert_int_equal(driver->check_aircraft(&mav, "JA02"), ERR_NOT_FOUND);
+
+	write_list(FIRST SECOND);
+	first_is_undisturbed();
+	assert_string_equal(on_pad(1), "JA02");
+	finish();
+}
+
+TEST(the_file_may_come_from_windows_and_list_nobody)
+{
+	begin("haneda", "");
+	write_list("\xef\xbb\xbfJA01\r\n    key = one\r\n");
+	advance(SOON_MS);
+	assert_string_equal(on_pad(0), "JA01");
+
+	write_list("#\n");
+	advance(SOON_MS);
+	assert_int_equal(driver->check_aircraft(&mav, "JA01"), ERR_NOT_FOUND);
+	finish();
+}
+
+TEST(past_visitors_take_no_room)
+{
+	/* Each visitor must close this port for the next. */
+	uint16_t port = reserved_port_take().number;
+	char list[128], serial[16];
+
+	begin("haneda", FIRST);
+	for (int i = 0; i < 2 * FLEET_VEHICLES_MAX; i++) {
+		snprintf(serial, sizeof(serial), "V%d", i);
+		snprintf(list, sizeof(list),
+			FIRST "%s\n    listen = 127.0.0.1:%u\n", serial, port);
+		write_list(list);
+		advance(1000);
+		assert_int_not_equal(
+			driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
+	}
+	finish();
+}
+
+TEST(an_own_port_identifies_and_shields_an_aircraft)
+{
+	uint16_t port = reserved_port_take().number;
+	int holder = ip_bind(ip_loopback_v4, port, SOCK_DGRAM);
+	char list[128];
+
+	snprintf(list, sizeof(list), SECOND "JA01\n    listen = 127.0.0.1:%u\n",
+		port);
+	begin("haneda", list);
+	assert_int_equal(driver->check_aircraft(&mav, "JA01"), ERR_NOT_FOUND);
+	close(holder);
+	first->secret = "";
+	advance(SOON_MS);
+	assert_string_equal(on_pad(0), "empty");
+
+	first->port = port;
+	for (time_ms i = 0; i < SOON_MS; i += STEP_MS) {
+		for (int j = 0; j < 300; j++)
+			report(second);
+		advance(STEP_MS);
+	}
+	assert_string_equal(on_pad(0), "JA01");
+
+	first->secret = "two"; /* a key counts only at its aircraft's port */
+	move(first, IN_AIR, IN_FIELD);
+	assert_string_equal(on_pad(1), "JA02");
+	finish();
+}
+
+TEST(a_visitor_without_a_state_closes_no_other_pad)
+{
+	begin("haneda", FIRST);
+	write_list(FIRST SECOND);
+	second->landed = UNDEFINED;
+	second->latitude = 0;
+	first_is_undisturbed();
+	assert_string_equal(on_pad(1), "empty");
+	finish();
+}
+
+TEST(each_fault_in_the_file_is_named)
+{
+	static const char *const cases[][2] = {
+		{"JA01\n", "file: aircraft 1: nothing identifies"},
+		{"JA01\n    key = \"\"\n", "key needs"},
+		{FIRST "    system = 256\n", "1 to 255"},
+		{FIRST "    home = C\n", "a pad of this port"},
+		{FIRST "    pad = A\n", "unknown setting"},
+		{FIRST "    listen = localhost:9\n", "in numbers"},
+		{FIRST "    system = 7\n", "same system id"},
+		{FIRST "ja-01\n    key = two\n", "twice"},
+		{"JA07\n    key = two\n", "twice"},
+		{FIRST "JA02\n    key = one\n", "JA02: another aircraft has"},
+		{"A\n    listen = *:9\nB\n    listen = *:9\n", "same port"},
+	};
+	const struct driver_setup setup = {.pad_count = 1, .pads = {"A"}};
+	struct aircraft_list list = {1, 1, {{.serial = "JA07", .system = 7}}};
+	char why[ZPL_WHY];
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		assert_int_equal(aircraft_list_parse(&list, why, &setup, "file",
+					 view_text(cases[i][0])),
+			ERR_CONFIG);
+		assert_non_null(strstr(why, cases[i][1]));
+		assert_int_equal(list.count, 1);
+	}
+}
+
+TEST(each_unlisted_pilot_is_warned_from_the_booking_on)
+{
+	begin("haneda", "");
+	assert_int_equal(ask(second, SOON_MS), NO_ANSWER);
+	assert_int_equal(second->text.version, 0);
+	while ((uint8_t)port_of(first->fd) == (uint8_t)port_of(second->fd)) {
+		close(first->fd);
+		first->fd = ip_bind(ip_loopback_v4, 0, SOCK_DGRAM);
+	}
+
+	struct perch_reservation landing = {
+		.pad = "A", .aircraft = "JA02", .start = now + 600000};
+	driver->timetable(&mav, &landing, 1);
+	advance(STEP_MS);
+	assert_string_equal((char *)second->text.payload + 1,
+		"perch: unknown aircraft or key at haneda");
+	finish();
+}
+
+static const char *on_b_with(const struct perch_reservation *landing)
+{
+	driver->timetable(&mav, landing, landing != NULL);
+	return on_pad(1);
+}
+
+TEST(an_unlisted_aircraft_may_land_unseen)
+{
+	begin("haneda", FIRST);
+	struct perch_reservation landing = {.pad = "B",
+		.aircraft = "JA02",
+		.state = PERCH_CONFIRMED,
+		.asked = now,
+		.start = now,
+		.end = now + SOON_MS};
+	assert_string_equal(on_b_with(&landing), "empty");
+
+	landing.flags = PERCH_AIRBORNE;
+	driver->vacated(&mav, 1, now);
+	assert_string_equal(on_b_with(&landing), "unknown");
+	assert_string_equal(on_b_with(NULL), "empty");
+
+	landing.state = PERCH_CONTINGENT; /* an emergency, or overdue */
+	assert_string_equal(on_b_with(&landing), "unknown");
+	first_is_undisturbed();
+	assert_string_equal(on_b_with(&landing), "unknown");
+	driver->vacated(&mav, 1, now);
+	assert_string_equal(on_b_with(&landing), "empty");
+
+	restart();
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(&landing), "empty");
+	landing.end = now + SOON_MS; /* a new emergency */
+	assert_string_equal(on_b_with(&landing), "unknown");
+	finish();
+}
+
+/* JA02 may have landed beside it, or before it. */
+TEST(a_listed_aircraft_does_not_show_that_an_unlisted_one_is_absent)
+{
+	begin("haneda", SECOND);
+	struct perch_reservation emergency = {.pad = "B",
+		.aircraft = "JA03",
+		.state = PERCH_CONTINGENT,
+		.flags = PERCH_AIRBORNE,
+		.start = now,
+		.end = now + SOON_MS};
+
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(&emergency), "JA02");
+	move(second, IN_AIR, IN_FIELD);
+	assert_string_equal(on_b_with(&emergency), "unknown");
+	finish();
+}
+
+/* ---- several ports ---- */
+
+TEST(texts_and_signatures_suit_a_shared_link)
+{
+	const char *const ports[] = {"haneda", "kansai", "haneda"};
+	uint8_t links[3];
+
+	for (size_t i = 0; i < 3; i++) {
+		begin(ports[i], FIRST);
+		ask(first, STEP_MS);
+		assert_int_equal(first->answer.system, 10);
+		assert_true(first->text.is_signed && first->text.system == 1);
+		assert_int_not_equal(first->text.component, 1);
+		links[i] = first->answer.link;
+		finish();
+	}
+	assert_true(links[0] != links[1] && links[0] == links[2]);
+}
+
+TEST(an_answer_is_later_than_the_clock_of_another_port)
+{
+	begin("haneda", FIRST);
+	first->skew = 10000; /* taken from a port with the same link id */
+	advance(1000);
+	first->skew = 20000;
+	uint64_t other = mavlink_stamp(now + first->skew);
+
+	assert_int_equal(ask(first, STEP_MS), TEMPORARILY_REJECTED);
+	assert_true(first->answer.stamp > other);
+	finish();
+}
+
+static void set_landing(uint8_t id, uint8_t flags)
+{
+	struct perch_reservation landing = {.id = {{id}},
+		.pad = "A",
+		.aircraft = "JA01",
+		.state = PERCH_CONFIRMED,
+		.movement = PERCH_ARRIVAL,
+		.flags = flags};
+
+	driver->timetable(&mav, &landing, 1);
+}
+
+static void stop_in_a_field(void)
+{
+	set_landing(1, PERCH_AIRBORNE);
+	move(first, IN_AIR, IN_FIELD);
+	move(first, ON_GROUND, IN_FIELD);
+	assert_int_equal(ask(first, 400), NO_ANSWER);
+	assert_int_equal(ask(first, 400), ACCEPTED);
+}
+
+TEST(the_landing_port_leaves_the_take_off_to_the_other)
+{
+	begin("kansai", FIRST);
+	move(first, IN_AIR, IN_FIELD);
+	assert_int_equal(ask(first, 1000), NO_ANSWER);
+	move(first, ON_GROUND, IN_FIELD);
+	assert_int_equal(ask(first, 1000), NO_ANSWER);
+	set_landing(1, PERCH_AIRBORNE); /* cleared, and perhaps aborted */
+	assert_int_equal(ask(first, 1000), NO_ANSWER);
+	finish();
+}
+
+TEST(only_a_flight_under_way_goes_on_from_a_field)
+{
+	begin("kansai", FIRST);
+	stop_in_a_field();
+	set_landing(1, PERCH_AIRBORNE | PERCH_DISPUTED);
+	assert_int_equal(ask(first, 1000), NO_ANSWER);
+
+	stop_in_a_field();
+	set_landing(2, PERCH_AIRBORNE);
+	assert_int_equal(ask(first, 1000), NO_ANSWER);
+
+	stop_in_a_field();
+	advance(30000); /* no timetable comes */
+	assert_int_equal(ask(first, 1000), NO_ANSWER);
+
+	stop_in_a_field();
+	move(first, ON_GROUND, ON_A);
+	assert_int_equal(ask(first, 1000), NO_ANSWER);
+	driver->timetable(&mav, NULL, 0);
+	assert_int_equal(ask(first, 1000), TEMPORARILY_REJECTED);
+	finish();
+}
+
+TEST(a_stop_in_a_field_outlasts_a_restart)
+{
+	begin("kansai", FIRST);
+	stop_in_a_field();
+	for (uint8_t id = 1; id <= 2; id++) {
+		restart();
+		set_landing(id, PERCH_AIRBORNE);
+		advance(SOON_MS);
+		assert_int_equal(
+			ask(first, 1000), id == 1 ? ACCEPTED : NO_ANSWER);
+	}
+	finish();
+}

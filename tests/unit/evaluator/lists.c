@@ -1,0 +1,335 @@
+/* tests/unit/evaluator/lists.c -- a client reads lists from an evaluator that
+ * are longer than one answer: the ports of a large network, and the timetable
+ * of a port to which many aircraft are on their way. */
+#include "unit/fixtures/contract_fixture.h"
+#include "unit/fixtures/directory.h"
+#include "evaluator_fixture.h"
+
+#include "client/port_reader.h"
+#include "contract/booking/reservation.h"
+#include "contract/state/port.h"
+#include "service/known_names.h"
+
+enum { PORTS = 300, ARRIVALS = 200, GREEDY = 100 };
+
+static struct {
+	struct genesis *genesis;
+	struct evaluator evaluator;
+	char directory[PATH_SIZE];
+	char names[PORTS][PERCH_NAME_MAX + 1];
+} scene;
+
+static time_ms stopped_at; /* 0: the clock runs */
+
+time_ms __real_clock_monotonic(void);
+time_ms __wrap_clock_monotonic(void);
+
+time_ms __wrap_clock_monotonic(void)
+{
+	return stopped_at != 0 ? stopped_at : __real_clock_monotonic();
+}
+
+/* Add ports with 16 pads and long names: about 60 of them fill an answer. */
+static void add_large_ports(struct genesis *genesis)
+{
+	static char pads[PERCH_PADS_MAX][PERCH_NAME_MAX + 1];
+
+	for (int i = 0; i < PERCH_PADS_MAX; i++)
+		snprintf(pads[i], sizeof(pads[i]), "a_pad_with_a_long_name_%c",
+			'a' + i);
+	for (int i = 0; i < PORTS; i++) {
+		snprintf(scene.names[i], sizeof(scene.names[i]), "port_%d", i);
+		add_port(genesis, scene.names[i], "", 0, 0, 0);
+		struct record_port *port =
+			&genesis->ports[genesis->port_count - 1];
+		while (port->pads_count < PERCH_PADS_MAX) {
+			struct view name = view_text(pads[port->pads_count]);
+			port->pads[port->pads_count++] = (struct record_pad){
+				.name = name, .group = name, .open = true};
+		}
+	}
+}
+
+static void setup(void)
+{
+	struct evaluator *evaluator = &scene.evaluator;
+	char why[WHY_MAX];
+
+	net_setup();
+	memset(&scene, 0, sizeof(scene));
+	scene.genesis = genesis_new();
+	scene.genesis->network = net.chain.network;
+	add_large_ports(scene.genesis);
+	evaluator->genesis = scene.genesis;
+	evaluator->self = node_keys(1);
+	listen_for_queries(evaluator);
+	fake_network_open(&net);
+	directory_make(scene.directory);
+	enum err err = archive_open(&evaluator->archive, scene.directory, why);
+	assert_int_equal(err, ERR_OK);
+	assert_int_equal(execute_open(evaluator, why), ERR_OK);
+}
+
+static void teardown(void)
+{
+	timetable_close(&scene.evaluator);
+	execute_close(&scene.evaluator);
+	archive_close(&scene.evaluator.archive);
+	bus_close(&scene.evaluator.bus);
+	directory_remove(scene.directory);
+	free(scene.genesis);
+	net_teardown();
+}
+
+AROUND_EACH(setup, teardown);
+
+/* Wait for the evaluator's answer to this request. */
+static void await_answer(uint64_t request)
+{
+	do {
+		fake_network_step(&net);
+		bus_wait(scene.evaluator.bus, NULL, NULL, 0, -1, NULL, 0);
+		answer_requests(&scene.evaluator);
+	} while (net.event.request != request);
+	assert_int_equal(net.event.err, PERCH_OK);
+}
+
+TEST(ports)
+{
+	size_t count = 0, pages = 0;
+	char last[PERCH_NAME_MAX + 1] = "";
+	uint64_t request;
+
+	do {
+		enum perch_err err = perch_ports_after(
+			net.client, NULL, (unsigned)count, &request);
+		assert_int_equal(err, PERCH_OK);
+		await_answer(request);
+		for (size_t i = 0; i < net.event.ports->ports_count; i++) {
+			const char *name = net.event.ports->ports[i].name;
+
+			assert_true(strcmp(last, name) < 0);
+			snprintf(last, sizeof(last), "%s", name);
+		}
+		count += net.event.ports->ports_count;
+		pages++;
+	} while (net.event.ports->more);
+	assert_int_equal(count, scene.genesis->port_count);
+	assert_true(pages > 1);
+}
+
+/* Return the names of the ports that an answer has, with a + if more follow. */
+static const char *find_ports(const char *prefix, unsigned skip)
+{
+	static char text[8192];
+	size_t size = 0;
+	uint64_t request;
+
+	assert_int_equal(perch_ports_after(net.client, prefix, skip, &request),
+		PERCH_OK);
+	await_answer(request);
+	for (size_t i = 0; i < net.event.ports->ports_count; i++)
+		size += (size_t)snprintf(text + size, sizeof(text) - size,
+			"%s ", net.event.ports->ports[i].name);
+	snprintf(text + size, sizeof(text) - size, "%s",
+		net.event.ports->more ? "+" : "");
+	return text;
+}
+
+TEST(ports_with_a_prefix)
+{
+	assert_string_equal(
+		find_ports("port_29", 8), "port_297 port_298 port_299 ");
+	assert_string_equal(find_ports("port_99", 0), "port_99 ");
+	assert_string_equal(find_ports("ea", 0), "east ");
+	assert_string_equal(find_ports("easter", 0), "");
+	assert_string_equal(find_ports("zzz", 0), "");
+	assert_non_null(strchr(find_ports("port_1", 0), '+'));
+}
+
+/* Return the name that the evaluator suggests first, or "". */
+static const char *suggest(
+	enum name_kind kind, const char *typed, const char *port)
+{
+	struct names_query query = {kind, view_text(typed), view_text(port)};
+	uint64_t request;
+
+	assert_int_equal(
+		perch_ask_names(net.client, &query, &request), PERCH_OK);
+	await_answer(request);
+	return net.event.names->names_count == 0
+		       ? ""
+		       : net.event.names->names[0].text;
+}
+
+TEST(nearest_names)
+{
+	char key[2 * KEY_SIZE + 1], typed[2 * KEY_SIZE + 1];
+
+	assert_string_equal(suggest(NAME_OF_PORT, "prot_299", ""), "port_299");
+	assert_string_equal(suggest(NAME_OF_PORT, "port_29", ""), "port_29");
+	assert_string_equal(
+		suggest(NAME_OF_PAD, "a_pad_with_a_lung_name_k", "port_7"),
+		"a_pad_with_a_long_name_k");
+	assert_string_equal(suggest(NAME_OF_PAD, "a", "nowhere"), "");
+
+	perch_hex(key, &keys_of(ALICE)->key, KEY_SIZE);
+	memcpy(typed, key, sizeof(key));
+	memcpy(typed, "xxx", 3);
+	assert_string_equal(suggest(NAME_OF_KEY, typed, ""), key);
+	typed[40] = 'x';
+	assert_string_equal(suggest(NAME_OF_KEY, typed, ""), "");
+}
+
+/* Let aircraft number i fly to port_7. It arrives i minutes after `begin`. */
+static void add_arrival(time_ms begin, int i)
+{
+	struct state *state = scene.evaluator.replay.state;
+	struct reservation arrival = {
+		.pad = (uint8_t)(i % PERCH_PADS_MAX),
+		.state = RESERVATION_CONFIRMED,
+		.version = 1,
+		.start = begin + i * MINUTE,
+		.end = begin + (i + 5) * MINUTE,
+		.flags = FLAG_AIRBORNE,
+		.alternate_port = TABLE_NONE,
+	};
+
+	assert_true(port_find(state, view_text("port_7"), &arrival.port));
+	memcpy(&arrival.id, &i, sizeof(i));
+	reservation_insert(state, &arrival, view_of(NULL, 0), view_of(NULL, 0));
+}
+
+/* Read the timetable of port_7, and let `added` more aircraft depart after each
+ * page. Return the number of reservations. */
+static size_t read_arrivals(time_ms begin, int count, int added)
+{
+	static struct port_reader reader;
+
+	reader = (struct port_reader){.port = "port_7", .needs_no_proof = true};
+	port_reader_request(&reader, net.client);
+	for (;;) {
+		await_answer(reader.request);
+		for (int i = 0; i < added; i++)
+			add_arrival(begin, count++);
+		if (port_reader_on_answer(&reader, net.client, &net.event) !=
+			PORT_READ_PARTIAL)
+			return reader.count;
+	}
+}
+
+/* Some aircraft are late, others come soon. All are in the air, and are listed
+ * until they have landed. All pages are of one state. */
+TEST(many_aircraft_in_the_air)
+{
+	time_ms begin = clock_wall() - ARRIVALS / 2 * MINUTE;
+	size_t count;
+
+	for (int i = 0; i < ARRIVALS; i++)
+		add_arrival(begin, i);
+	assert_int_equal(read_arrivals(begin, ARRIVALS, 0), ARRIVALS);
+	assert_int_equal(read_arrivals(begin, ARRIVALS, 3), ARRIVALS);
+	count = read_arrivals(begin, 2 * ARRIVALS, 0);
+	assert_true(count > ARRIVALS);
+}
+
+/* A client that comes back late, or has lost its copy, goes on with the newest
+ * state. */
+TEST(a_lost_copy)
+{
+	time_ms begin = clock_wall() - ARRIVALS / 2 * MINUTE;
+	static struct port_reader reader;
+
+	for (int i = 0; i < ARRIVALS; i++)
+		add_arrival(begin, i);
+	reader = (struct port_reader){.port = "port_7", .needs_no_proof = true};
+	port_reader_request(&reader, net.client);
+	do {
+		await_answer(reader.request);
+		timetable_close(&scene.evaluator);
+	} while (port_reader_on_answer(&reader, net.client, &net.event) ==
+		 PORT_READ_PARTIAL);
+	assert_int_equal(reader.count, ARRIVALS);
+}
+
+/* Copy the long timetable of port_7 for a connection of this key. */
+static void copy_for(uint32_t client, uint8_t key)
+{
+	const struct query query = {.origin.client = client, .sender = {{key}}};
+	size_t port;
+
+	assert_true(state_port_find(
+		scene.evaluator.newest->state, view_text("port_7"), &port));
+	timetable_copy(&scene.evaluator, &query, port, 0, SIZE_MAX);
+}
+
+/* The copies for one key fill the memory. Other keys keep theirs. */
+TEST(a_greedy_client)
+{
+	size_t kept = 0;
+
+	for (int i = 0; i < 8000; i++)
+		add_arrival(clock_wall(), i);
+	/* On a slow machine, the first copies would expire. */
+	stopped_at = clock_monotonic();
+	copy_for(0, 1);
+	copy_for(1, 2);
+	for (uint32_t client = 2; client < GREEDY; client++)
+		copy_for(client, 3);
+	stopped_at = 0;
+
+	for (int i = 2; i < GREEDY; i++)
+		kept += scene.evaluator.copies.of_client[i] != NULL;
+	assert_in_range(kept, 8, GREEDY - 10);
+	assert_non_null(scene.evaluator.copies.of_client[0]);
+	assert_non_null(scene.evaluator.copies.of_client[1]);
+	assert_non_null(scene.evaluator.copies.of_client[GREEDY - 1]);
+}
+
+/* Archive a reservation that is made in this block, always with the same id. */
+static void add_reservation(uint64_t height)
+{
+	struct archive *archive = scene.evaluator.archive;
+	uint64_t sequence = archive_advance(archive, height, 1);
+	struct transition transition = {
+		.record = {.port = view_text(scene.names[0]),
+			.pad = view_text("a"),
+			.start = height,
+			.height = height},
+	};
+
+	archive_put_transition(archive, sequence,
+		&(struct header){.height = height}, &transition);
+	flights_add_transition(archive, scene.evaluator.replay.state, sequence,
+		&transition, NULL);
+}
+
+/* An operator who uses one id again and again must not delay the queries of
+ * others. So the answers get shorter, and still have all lines together. */
+TEST(flights_with_long_histories)
+{
+	enum { USES = 200 };
+	static uint8_t bytes[sizeof(scene.evaluator.server.body)];
+	static struct flight_log log;
+	struct query query = {.flight_log = {.port = view_text(scene.names[0]),
+				      .until = USES + 1}};
+	size_t count = 0;
+
+	for (uint64_t height = 1; height <= USES; height++)
+		add_reservation(height);
+
+	do {
+		struct wire_writer out = wire_writer_of(bytes, sizeof(bytes));
+
+		assert_int_equal(
+			flights_answer(&scene.evaluator, &query, &out), ERR_OK);
+		struct view answer = view_of(bytes, wire_write_end(&out));
+		assert_int_equal(flight_log_decode(&log, answer), ERR_OK);
+
+		assert_true(log.flights_count < FLIGHT_LOG_FLIGHTS_MAX / 2);
+		for (size_t i = 0; i < log.flights_count; i++)
+			assert_int_equal(log.flights[i].start, ++count);
+		query.flight_log.next = log.next;
+	} while (log.next.size > 0);
+	assert_int_equal(count, USES);
+}

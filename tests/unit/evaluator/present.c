@@ -1,0 +1,357 @@
+/* tests/unit/evaluator/present.c -- a new evaluator starts from a state that a
+ * node sends, but only if a quorum has signed the state's block. One lying node
+ * cannot prevent that, and cannot make the evaluator skip old blocks. */
+#include "unit/fixtures/chain_fixture.h"
+#include "unit/fixtures/directory.h"
+#include "unit/fixtures/certificate_builder.h"
+#include "evaluator_fixture.h"
+
+#include "client/port_reader.h"
+#include "contract/booking/reservation.h"
+#include "contract/state/port.h"
+
+enum { HEIGHT = 3 };
+
+static struct {
+	struct genesis *genesis;
+	struct chain_fixture maker;
+	struct evaluator evaluator;
+	char directory[PATH_SIZE];
+	struct block_ref head;
+	uint8_t chunk[STATE_CHUNK_BYTES_MAX];
+	uint8_t certificate[CERTIFICATE_BYTES_MAX];
+} scene;
+
+__typeof__(perch_open) __real_perch_open, __wrap_perch_open;
+
+/* A client waits only 150 ms for the link to its preferred node. So connect all
+ * nodes first, and each query goes to the node that the evaluator has chosen.
+ */
+enum perch_err __wrap_perch_open(struct perch **out,
+	const struct perch_config *config, char why[PERCH_WHY_MAX])
+{
+	struct perch_config slow = *config;
+	struct perch_node_info info;
+	struct perch_event event;
+
+	if (out != &scene.evaluator.present.client)
+		return __real_perch_open(out, config, why);
+
+	slow.patience_ms = slow.timeout_ms = 60000;
+	assert_int_equal(__real_perch_open(out, &slow, why), PERCH_OK);
+	for (int i = 0; i < FAKE_NODES; i++) {
+		while (net.nodes[i].hello == FAKE_HELLO_GOOD &&
+			perch_node_at(*out, i, &info) &&
+			info.link != PERCH_UP) {
+			fake_step(&net.nodes[i], 0);
+			perch_next(*out, &event, 1);
+		}
+	}
+	return PERCH_OK;
+}
+
+/* Make the nodes send the state after block HEIGHT. */
+static void offer_state(void)
+{
+	const struct state *state = scene.maker.memory.state;
+	uint8_t *bytes = malloc(state_save_bytes(state));
+
+	assert_non_null(bytes);
+	for (int i = 1; i <= HEIGHT; i++) {
+		scene.head = build(&scene.maker, T0 + i, true);
+		fake_chain_add(&net.chain, (struct view){0});
+	}
+	/* Otherwise, the nodes' heads would contradict this state. */
+	net.chain.tip = scene.head.hash;
+
+	size_t size = state_save(state, bytes);
+	struct state_chunk chunk = {
+		.height = HEIGHT,
+		.total = size,
+		.header = scene.head.header_bytes,
+		.signature = view_of(&scene.head.signature, SIGNATURE_SIZE),
+		.bytes = view_of(bytes, size),
+	};
+	struct view body = view_of(scene.chunk,
+		state_chunk_encode(scene.chunk, sizeof(scene.chunk), &chunk));
+	assert_true(body.size > 0);
+	for (int i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].chunk = body;
+	free(bytes);
+}
+
+/* Make the nodes send a certificate of the state's block. */
+static void certify_state(void)
+{
+	struct vote_statement statement = statement_of(&scene.head);
+	struct certificate certificate = {0};
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
+
+	certificate.statement = view_of(
+		bytes, vote_statement_encode(bytes, sizeof(bytes), &statement));
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		add_signature(&certificate, &statement, &net.nodes[i].pair,
+			&net.chain.network);
+	size_t size = certificate_encode(
+		scene.certificate, sizeof(scene.certificate), &certificate);
+	for (int i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].certificate = view_of(scene.certificate, size);
+}
+
+static void setup(void)
+{
+	struct evaluator *evaluator = &scene.evaluator;
+	char why[WHY_MAX];
+
+	net_setup();
+	memset(&scene, 0, sizeof(scene));
+	scene.genesis = genesis_new();
+	scene.genesis->network = net.chain.network;
+	chain_fixture_open(&scene.maker, scene.genesis, &state_limits_default);
+	directory_make(scene.directory);
+	evaluator->genesis = scene.genesis;
+	evaluator->self = node_keys(1);
+	listen_for_queries(evaluator);
+	path_of(net.network.genesis, scene.directory, "genesis.zpl");
+	net.network.max_faulty = 1;
+	fake_network_open(&net);
+	evaluator->client = net.client;
+	enum err err = archive_open(&evaluator->archive, scene.directory, why);
+	assert_int_equal(err, ERR_OK);
+	assert_int_equal(execute_open(evaluator, why), ERR_OK);
+	present_open(evaluator);
+	offer_state();
+}
+
+static void teardown(void)
+{
+	present_close(&scene.evaluator);
+	timetable_close(&scene.evaluator);
+	execute_close(&scene.evaluator);
+	archive_close(&scene.evaluator.archive);
+	bus_close(&scene.evaluator.bus);
+	directory_remove(scene.directory);
+	chain_fixture_close(&scene.maker);
+	free(scene.genesis);
+	net_teardown();
+}
+
+AROUND_EACH(setup, teardown);
+
+static void step(void)
+{
+	net.event.type = PERCH_EVENT_NONE;
+	fake_network_step(&net);
+	present_work(&scene.evaluator);
+	bus_wait(scene.evaluator.bus, NULL, NULL, 0, -1, NULL, 0);
+	answer_requests(&scene.evaluator);
+}
+
+static uint64_t archived_height(void)
+{
+	return chain_tip(scene.evaluator.replay.chain).height;
+}
+
+static void until_present(void)
+{
+	while (scene.evaluator.newest == &scene.evaluator.replay)
+		step();
+}
+
+TEST(signed_state)
+{
+	struct evaluator *evaluator = &scene.evaluator;
+
+	certify_state();
+	evaluator->parties.next = 1;
+	until_present();
+	assert_int_equal(evaluator->present.node, 0);
+	/* This state has other parties, so the keys of all are registered. */
+	assert_int_equal(evaluator->parties.next, 0);
+	assert_int_equal(chain_tip(evaluator->newest->chain).height, HEIGHT);
+	struct hash root = state_root(evaluator->newest->state);
+	assert_true(hash_equal(&root, &scene.head.header.state_root));
+}
+
+/* A reservation comes between the port's proof and its timetable. Both are of
+ * one block all the same. */
+TEST(proof_and_timetable)
+{
+	static struct port_reader reader = {.port = "north"};
+	struct reservation next = {
+		.state = RESERVATION_CONFIRMED,
+		.version = 1,
+		.start = T0 + HOUR,
+		.end = T0 + HOUR + MINUTE,
+		.alternate_port = TABLE_NONE,
+	};
+	enum port_read_result result;
+
+	certify_state();
+	until_present();
+	struct state *state = scene.evaluator.newest->state;
+	assert_true(port_find(state, view_text("north"), &next.port));
+	port_reader_request(&reader, net.client);
+	do {
+		do
+			step();
+		while (net.event.request != reader.request);
+		assert_int_equal(net.event.err, PERCH_OK);
+		result = port_reader_on_answer(&reader, net.client, &net.event);
+		next.id.bytes[0]++;
+		next.start += MINUTE;
+		next.end += MINUTE;
+		reservation_insert(
+			state, &next, view_of(NULL, 0), view_of(NULL, 0));
+	} while (result == PORT_READ_PARTIAL);
+	assert_int_equal(result, PORT_READ_PROVED);
+}
+
+/* The quorum has signed another block of that height. */
+TEST(unsigned_state)
+{
+	struct evaluator *evaluator = &scene.evaluator;
+
+	while (evaluator->present.node + evaluator->present.since == 0)
+		step();
+	assert_ptr_equal(evaluator->newest, &evaluator->replay);
+	assert_int_equal(evaluator->present.since, 0);
+}
+
+/* Make the first node send this part of the state, with this height. */
+static void offer_part(uint64_t height, size_t offset, size_t size)
+{
+	static uint8_t bytes[STATE_CHUNK_BYTES_MAX];
+	struct state_chunk chunk;
+	enum err err = state_chunk_decode(
+		&chunk, view_of(scene.chunk, net.nodes[1].chunk.size));
+
+	assert_int_equal(err, ERR_OK);
+	chunk.height = height;
+	chunk.offset = offset;
+	chunk.bytes = view_of(chunk.bytes.data + offset, size);
+	net.nodes[0].chunk = view_of(
+		bytes, state_chunk_encode(bytes, sizeof(bytes), &chunk));
+}
+
+/* The first node sends half a state, and then an empty chunk. */
+TEST(incomplete_state)
+{
+	struct present *present = &scene.evaluator.present;
+
+	certify_state();
+	offer_part(HEIGHT, 0, 100);
+	while (!state_download_has_begun(&present->download))
+		step();
+	offer_part(HEIGHT, 100, 0);
+	until_present();
+	assert_int_equal(present->node, 1);
+}
+
+/* The first node sends 100 bytes at a time, and is too slow for the whole. */
+TEST(slow_state)
+{
+	struct present *present = &scene.evaluator.present;
+
+	certify_state();
+	offer_part(HEIGHT, 0, 100);
+	while (!state_download_has_begun(&present->download))
+		step();
+	present->download.began_at -= DOWNLOAD_LATE_MS + DOWNLOAD_PATIENCE_MS;
+	while (present->node == 0) {
+		assert_true(present->download.got < present->download.total);
+		step();
+	}
+	until_present();
+	assert_int_equal(present->node, 1);
+	assert_int_equal(present->download.doublings, 1);
+}
+
+/* The first node claims to have no state that is newer than the archive. */
+TEST(old_state)
+{
+	certify_state();
+	offer_part(0, 0, 100);
+	until_present();
+	assert_int_equal(scene.evaluator.present.node, 1);
+}
+
+/* Two clients that write GENESIS.members would delete each other's changes. */
+TEST(one_client_writes_the_members)
+{
+	struct evaluator *evaluator = &scene.evaluator;
+
+	step();
+	assert_string_not_equal(
+		perch_network_of(evaluator->client)->genesis, "");
+	assert_string_equal(
+		perch_network_of(evaluator->present.client)->genesis, "");
+}
+
+/* Step until a node has received so many queries for its newest height. */
+static void until_asked(size_t node, unsigned count)
+{
+	const unsigned *counts = net.nodes[node].request_counts;
+
+	until_present();
+	count += counts[MESSAGE_HEAD_QUERY];
+	while (counts[MESSAGE_HEAD_QUERY] < count)
+		step();
+}
+
+TEST(all_nodes_have_deleted_the_oldest_blocks)
+{
+	certify_state();
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].first_height = HEIGHT + 1;
+	while (archived_height() == 0)
+		step();
+	assert_int_equal(archived_height(), HEIGHT);
+	assert_int_equal(scene.evaluator.saved_height, HEIGHT);
+}
+
+TEST(one_node_has_the_oldest_blocks)
+{
+	certify_state();
+	net.nodes[0].first_height = net.nodes[1].first_height = HEIGHT + 1;
+	until_asked(2, 3);
+	assert_int_equal(archived_height(), 0);
+}
+
+/* A node that has deleted its oldest blocks, or lies, is the only one that
+ * answers. */
+TEST(one_node_cannot_end_the_search_for_the_oldest_blocks)
+{
+	certify_state();
+	net.nodes[0].first_height = HEIGHT + 1;
+	net.nodes[1].hello = net.nodes[2].hello = FAKE_HELLO_NONE;
+	until_asked(0, 3 * FAKE_NODES);
+	assert_int_equal(archived_height(), 0);
+}
+
+/* Until the archive has all blocks, only the query by which wallets learn the
+ * evaluator's height is answered. */
+TEST(history_with_missing_blocks_is_refused)
+{
+	static const struct perch_key nobody;
+	const struct perch_key somebody = {{1}};
+	uint64_t refused, answered_first;
+
+	certify_state();
+	until_present();
+	enum perch_err err =
+		perch_history(net.client, NULL, &somebody, NULL, 0, &refused);
+	assert_int_equal(err, PERCH_OK);
+	err = perch_history(
+		net.client, NULL, &nobody, NULL, 0, &answered_first);
+	assert_int_equal(err, PERCH_OK);
+	while (net.event.type != PERCH_EVENT_HISTORY)
+		step();
+	assert_int_equal(net.event.request, answered_first);
+	assert_int_equal(net.event.history->as_of.height, HEIGHT);
+	present_close(&scene.evaluator);
+	do
+		step();
+	while (net.event.type != PERCH_EVENT_HISTORY);
+	assert_int_equal(net.event.request, refused);
+}

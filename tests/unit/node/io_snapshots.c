@@ -1,0 +1,310 @@
+/* tests/unit/node/io_snapshots.c -- which snapshots a node keeps, offers, and
+ * starts from. */
+#include "io_fixture.h"
+
+#include "contract/snapshot.h"
+#include "unit/fixtures/snapshot_fixture.h"
+
+enum { EVERY = 10 };
+
+/* Make a ledger with snapshots at BLOCKS and EVERY blocks before. */
+static void make_snapshots(void)
+{
+	bench.keep_blocks = EVERY;
+	make_ledger();
+	bench.keep_blocks = 0;
+	assert_true(has_snapshot(top, BLOCKS));
+	assert_true(has_snapshot(top, BLOCKS - EVERY));
+}
+
+/* Start with the snapshot at BLOCKS, and add 20 blocks. */
+static void start_and_grow(void)
+{
+	make_snapshots();
+	start_io();
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS);
+	until_final(BLOCKS + 2);
+	for (uint64_t i = 1; i <= 20; i++) {
+		assert_int_equal(io_submit(bench.io, NULL,
+					 small_signed_tx(BLOCKS + i), i),
+			ERR_OK);
+		until_final(bench.final + 1);
+	}
+}
+
+static enum err ask(uint64_t height, uint64_t offset, int client)
+{
+	struct state_query query = {.height = height, .offset = offset};
+	uint8_t room[SNAPSHOT_PIECE];
+	struct snapshot_file file;
+	struct state_chunk chunk;
+
+	return io_snapshots_read(
+		bench.io, &chunk, &file, room, &query, &node_keys(client)->key);
+}
+
+/* Nodes that lack the blocks before the engine's log fetch the state there. */
+TEST(the_engine_offers_a_state_that_exists)
+{
+	start_and_grow();
+	store_state(BLOCKS + 5);
+	store_state(BLOCKS + 10);
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS + 5);
+	WORK_UNTIL(!has_snapshot(top, BLOCKS));
+	assert_int_equal(ask(BLOCKS + 5, 0, 1), ERR_OK);
+	assert_int_equal(ask(BLOCKS, 0, 1), ERR_NOT_FOUND);
+	assert_int_equal(ask(0, 1 << 20, 1), ERR_NOT_FOUND);
+}
+
+TEST(the_newest_state_is_offered_when_many_blocks_follow_it)
+{
+	start_and_grow();
+	store_state(BLOCKS + 5);
+	store_state(BLOCKS + 10);
+	work();
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS + 5);
+
+	bench.io->config.keep_blocks = 2;
+	work();
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS + 10);
+}
+
+TEST(a_damaged_state_is_not_the_newest)
+{
+	start_and_grow();
+	store_state(BLOCKS + 5);
+
+	damage_snapshot(top, BLOCKS + 5);
+	assert_int_equal(ask(BLOCKS + 5, 0, 1), ERR_DAMAGED);
+	WORK_UNTIL(bench.io->snapshot_height == BLOCKS);
+}
+
+TEST(a_state_stays_while_a_member_fetches_it)
+{
+	struct snapshot_hold *hold;
+
+	/* Node 1 is a member that does not vote. */
+	bench.genesis->node_count = 2;
+	bench.genesis->nodes[1].role = MEMBER_LEARNER;
+	start_and_grow();
+	hold = &bench.io->snapshots.hold;
+
+	assert_int_equal(ask(BLOCKS, 0, 2), ERR_OK);
+	assert_false(io_snapshots_are_held(bench.io, clock_monotonic()));
+	assert_int_equal(ask(BLOCKS, 0, 1), ERR_OK);
+	assert_true(io_snapshots_are_held(bench.io, hold->since));
+
+	hold->until = INT64_MAX; /* the member goes on asking */
+	for (uint64_t i = 1; i <= 3; i++)
+		store_state(BLOCKS + i);
+	WORK_UNTIL(!has_snapshot(top, BLOCKS + 1));
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS);
+	assert_true(has_snapshot(top, BLOCKS));
+
+	hold->since -= HOUR;
+	store_state(BLOCKS + 4);
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS + 3);
+	WORK_UNTIL(!has_snapshot(top, BLOCKS));
+}
+
+TEST(a_damaged_offer_is_replaced)
+{
+	start_and_grow();
+	store_state(BLOCKS + 5);
+	store_state(BLOCKS + 10);
+
+	damage_snapshot(top, BLOCKS + 5);
+	assert_int_equal(ask(BLOCKS + 5, 0, 1), ERR_DAMAGED);
+	WORK_UNTIL(replica_log_base(bench.io->replica) == BLOCKS + 10);
+	assert_false(has_snapshot(top, BLOCKS + 5));
+}
+
+/* The blocks after the older snapshot make the damaged one again. */
+TEST(a_start_with_a_damaged_snapshot)
+{
+	make_snapshots();
+	damage_snapshot(top, BLOCKS);
+	bench.keep_blocks = EVERY;
+	start_io();
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS - EVERY);
+	WORK_UNTIL(bench.io->snapshot_height == BLOCKS);
+
+	io_close(&bench.io);
+	start_io();
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS);
+}
+
+/* The node crashed after it had stored a fetched snapshot, and before it had
+ * emptied its log. It must not serve the old blocks as final. */
+TEST(a_log_of_another_branch_is_emptied)
+{
+	char log[PATH_SIZE], aside[PATH_SIZE];
+
+	make_ledger();
+	path_of(log, top, "log");
+	assert_int_equal(rename(log, path_of(aside, top, "aside")), 0);
+	assert_int_equal(block_log_init(top, bench.why), ERR_OK);
+	assert_int_equal(index_throw_away(top, bench.why), ERR_OK);
+	bench.final = 0;
+	make_snapshots();
+	directory_remove(log);
+	assert_int_equal(rename(aside, log), 0);
+
+	assert_int_equal(open_io(), ERR_OK);
+	assert_int_equal(replica_final(bench.io->replica), BLOCKS);
+	assert_int_equal(block_log_base(bench.io->log), BLOCKS);
+	assert_int_equal(block_log_tip(bench.io->log), BLOCKS);
+}
+
+/* The same without a crash: the log's writer has not emptied the log yet. */
+TEST(blocks_that_a_snapshot_replaces_are_not_signed)
+{
+	struct vote_statement statement;
+
+	make_snapshots();
+	start_io();
+	assert_int_equal(io_statement(bench.io, 2, &statement), ERR_OK);
+	bench.io->pending_resets = 1;
+	assert_int_equal(io_statement(bench.io, 2, &statement), ERR_NOT_FOUND);
+	assert_int_equal(io_statement(bench.io, BLOCKS, &statement), ERR_OK);
+}
+
+/* Make a ledger whose log lacks the first blocks, and return its base. */
+static uint64_t make_pruned(void)
+{
+	struct block_log *log;
+	uint64_t bad;
+
+	make_snapshots();
+	make_segments_small();
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	block_log_compact(log, BLOCKS - EVERY);
+	uint64_t base = block_log_base(log);
+	block_log_close(&log);
+	assert_true(base > 0);
+	return base;
+}
+
+TEST(a_snapshot_that_does_not_load_costs_no_block)
+{
+	uint64_t base = make_pruned();
+	struct snapshot_file file;
+	struct disk disk;
+
+	assert_int_equal(
+		disk_open(&disk, top, SNAPSHOT_DIRECTORY, bench.why), ERR_OK);
+	assert_int_equal(snapshot_file_open(&file, &disk, BLOCKS), ERR_OK);
+	uint8_t room[100];
+	struct view start;
+	assert_int_equal(
+		snapshot_file_read(&file, &start, 0, room, sizeof(room)),
+		ERR_OK);
+	snapshot_file_close(&file);
+	disk.ops->shut(disk.context);
+	store_snapshot(top, BLOCKS, view_of(file.header, file.header_size),
+		&file.signature, start);
+
+	assert_int_equal(open_io(), ERR_OK);
+	assert_int_equal(bench.io->snapshot_height, BLOCKS - EVERY);
+	assert_int_equal(block_log_base(bench.io->log), base);
+	assert_int_equal(block_log_tip(bench.io->log), BLOCKS + 1);
+}
+
+TEST(a_wrong_genesis_costs_no_block)
+{
+	make_pruned();
+	bench.genesis->network.bytes[0] ^= 1;
+	assert_int_equal(open_io(), ERR_NETWORK);
+	assert_non_null(strstr(bench.why, "another network"));
+
+	bench.genesis->network.bytes[0] ^= 1;
+	assert_int_equal(open_io(), ERR_OK);
+	assert_int_equal(block_log_tip(bench.io->log), BLOCKS + 1);
+}
+
+static int no_space(void *context, struct disk_space *out)
+{
+	(void)context;
+	*out = (struct disk_space){.size = 1 << 30, .free = 1 << 20};
+	return 0;
+}
+
+TEST(blocks_go_on_without_room_for_a_snapshot)
+{
+	bench.keep_blocks = 2;
+	start_io();
+	struct disk *disk = &bench.io->snapshots.worker.disk;
+	const struct disk_ops *real = disk->ops;
+	struct disk_ops full = *real;
+
+	full.space = no_space;
+	disk->ops = &full;
+	until_final(1);
+	for (uint64_t height = 2; height <= 4; height++) {
+		assert_int_equal(
+			io_submit(bench.io, NULL, small_signed_tx(height), 1),
+			ERR_OK);
+		until_final(height);
+		WORK_UNTIL(worker_load(bench.io->snapshots.thread) == 0);
+		assert_int_not_equal(bench.io->snapshot_height, 2);
+		disk->ops = real;
+	}
+	assert_false(has_snapshot(top, 2));
+	assert_true(has_snapshot(top, 4));
+}
+
+/* A snapshot in another format is not damaged: the node keeps it and its
+ * blocks, and does not start. */
+TEST(a_snapshot_of_another_release)
+{
+	static uint8_t room[1 << 16];
+	struct snapshot_file file;
+	struct view state;
+	struct disk disk;
+
+	make_snapshots();
+	assert_int_equal(
+		disk_open(&disk, top, SNAPSHOT_DIRECTORY, bench.why), ERR_OK);
+	assert_int_equal(snapshot_file_open(&file, &disk, BLOCKS), ERR_OK);
+	assert_int_equal(
+		snapshot_file_read(&file, &state, 0, room, sizeof(room)),
+		ERR_OK);
+	snapshot_file_close(&file);
+	disk.ops->shut(disk.context);
+
+	uint8_t *format = memchr(room, SNAPSHOT_FORMAT, 16);
+	assert_non_null(format);
+	--*format;
+	store_snapshot(top, BLOCKS, view_of(file.header, file.header_size),
+		&file.signature, state);
+
+	assert_int_equal(open_io(), ERR_VERSION);
+	assert_non_null(strstr(bench.why, "format of another release"));
+	assert_true(has_snapshot(top, BLOCKS));
+}
+
+/* A member that is down may have the older blocks, but may never return. */
+TEST(fetched_blocks_are_stored_although_the_rest_does_not_come)
+{
+	static uint8_t bytes[BLOCK_BYTES_MAX];
+	struct block_log *log;
+	uint64_t bad;
+	size_t size;
+
+	bench.genesis->node_count = 2;
+	bench.genesis->nodes[1].role = MEMBER_LEARNER;
+	make_snapshots();
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	assert_int_equal(block_log_read(log, BLOCKS, bytes, &size), ERR_OK);
+	block_log_reset(log, BLOCKS);
+	block_log_close(&log);
+
+	start_io();
+	struct backfill *fill = &bench.io->backfill;
+	WORK_UNTIL(fill->batch != NULL);
+	fill->batch->blocks[fill->batch->count++] = view_of(bytes, size);
+	backfill_store(fill->batch);
+	assert_int_equal(fill->batch->err, ERR_OK);
+	fill->finish_at -= MINUTE;
+	WORK_UNTIL(io_first_height(bench.io) == BLOCKS);
+}

@@ -1,0 +1,133 @@
+/* tests/unit/replica/replica_work.c -- a leader gives each wallet a share of
+ * work. */
+#include "replica_fixture.h"
+
+AROUND_EACH(set_up, tear_down);
+
+static void record_effect(const struct replica_effect *effect)
+{
+	(void)effect;
+}
+
+static void build_if_due(void)
+{
+	struct replica_event event = {.type = REPLICA_EVENT_FLUSH};
+
+	step(event);
+	dispatch();
+}
+
+static uint32_t waiting(enum who who)
+{
+	return mempool_used_by(
+		replica_mempool(self.replica), &keys_of(who)->key)
+		.items;
+}
+
+/* Lead alone, and let the tower send more than its share permits at once. */
+static void lead_beside_tower(void)
+{
+	self.genesis->node_count = 1;
+	open_replica("raft", MINE_NEVER);
+	start_replica();
+	self.tick.now += MINUTE;
+	step_type(REPLICA_EVENT_TIMER);
+	dispatch();
+
+	for (uint64_t i = 1; i <= HEAVY_WAITING_MAX; i++)
+		submit_tx(costly_tx(i), TOWER);
+	build_if_due();
+	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX - 2);
+}
+
+/* The costly transactions wait, and those of another wallet pass them, also
+ * more than one block takes. */
+TEST(a_wallet_that_has_used_its_share_delays_no_other)
+{
+	static struct tx_builder builder;
+
+	lead_beside_tower();
+	for (uint64_t i = 1; i <= BLOCK_WALLET_TXS_MAX + 20; i++) {
+		start_tx(&builder, ALICE, i, self.tick.wall + MINUTE, 0);
+		ADD_OP(&builder, op_cancel, &(struct op_cancel){0});
+		submit_tx(&builder, ALICE);
+	}
+	build_if_due();
+	assert_int_equal(waiting(ALICE), 0);
+	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX - 2);
+}
+
+TEST(a_share_of_work_comes_back_in_time)
+{
+	lead_beside_tower();
+	time_ms begun = self.tick.now;
+
+	for (uint32_t left = waiting(TOWER); left > 0; left--) {
+		self.tick.now = replica_block_due(self.replica) - 1;
+		build_if_due();
+		assert_int_equal(waiting(TOWER), left);
+		self.tick.now++;
+		build_if_due();
+		assert_int_equal(waiting(TOWER), left - 1);
+	}
+	assert_in_range(self.tick.now - begun, 1000, 1300);
+	assert_true(replica_block_due(self.replica) == INT64_MAX);
+}
+
+TEST(few_costly_transactions_wait)
+{
+	lead_beside_tower();
+	submit_tx(costly_tx(101), TOWER);
+	submit_tx(costly_tx(102), TOWER);
+	assert_int_equal(try_submit_tx(costly_tx(103), TOWER), ERR_BUSY);
+}
+
+/* Return an emergency of the tower. Its refusal is work, too. */
+static struct tx_builder *emergency_tx(uint64_t number)
+{
+	static struct tx_builder builder;
+
+	start_tx(&builder, TOWER, number, self.tick.wall + MINUTE, 0);
+	for (size_t i = 0; i < 32; i++)
+		ADD_OP(&builder, op_declare_emergency,
+			&(struct op_declare_emergency){0});
+	return &builder;
+}
+
+TEST(an_emergency_passes_the_backlog_of_its_wallet)
+{
+	lead_beside_tower();
+	submit_tx(costly_tx(101), TOWER);
+	submit_tx(costly_tx(102), TOWER);
+
+	submit_tx(emergency_tx(103), TOWER);
+	build_if_due();
+	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX);
+}
+
+TEST(an_abort_passes_the_backlog_of_its_wallet)
+{
+	static struct tx_builder builder;
+
+	lead_beside_tower();
+	submit_tx(costly_tx(101), TOWER);
+	submit_tx(costly_tx(102), TOWER);
+
+	start_tx(&builder, TOWER, 103, self.tick.wall + MINUTE, 0);
+	ADD_OP(&builder, op_abort_take_off, &(struct op_abort_take_off){0});
+	submit_tx(&builder, TOWER);
+	build_if_due();
+	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX);
+}
+
+TEST(emergencies_have_a_share_too)
+{
+	enum err err = ERR_OK;
+
+	lead_beside_tower();
+	for (uint64_t i = 101; i < 300 && err == ERR_OK; i++) {
+		err = try_submit_tx(emergency_tx(i), TOWER);
+		build_if_due();
+	}
+	assert_int_equal(err, ERR_BUSY);
+}

@@ -1,0 +1,103 @@
+/* tests/unit/wallet/mission.c -- the legs that the wallet finds in a mission.
+ */
+#include "unit/unit.h"
+
+#include <math.h>
+
+#include "support/missions.h"
+#include "wallet/mavlink/mission.h"
+
+static struct mission mission;
+static struct mission_plan plan;
+static struct mission_start start;
+
+static void set_up(void)
+{
+	mission.count = 0;
+	start = (struct mission_start){north(0), north(-50), 0, 300, 10};
+}
+
+AROUND_EACH(set_up, NULL);
+
+static enum mission_status add(struct planned item)
+{
+	struct mavlink_frame frame = item_frame(item, 0);
+
+	mission.items[mission.count++] = mission_item_of(frame.payload);
+	mission_find_legs(&mission, &plan, &start);
+	return plan.status;
+}
+
+#define ADD(...) add((struct planned){__VA_ARGS__})
+#define assert_at(place, m)                                                    \
+	assert_int_equal((place).latitude, north(m).latitude)
+
+TEST(a_delivery_has_two_legs)
+{
+	assert_int_equal(ADD(DO_SPEED, 0, 1, -1), MISSION_EMPTY);
+	assert_int_equal(ADD(NAV_VTOL_TAKEOFF), MISSION_NO_LANDING);
+	ADD(NAV_VTOL_LAND, 1000);
+	ADD(NAV_DELAY, 0, 20);
+	ADD(NAV_DELAY, 0, 10);
+	ADD(NAV_TAKEOFF);
+	ADD(NAV_RTL);
+	assert_int_equal(ADD(NAV_WAYPOINT, 9), MISSION_READY);
+
+	assert_int_equal(plan.leg_count, 2);
+	assert_at(plan.legs[0].from, 0);
+	assert_at(plan.legs[0].to, 1000);
+	assert_at(plan.legs[1].from, 1000);
+	assert_at(plan.legs[1].to, -50);
+	assert_int_equal(plan.legs[1].ground_ms, 30000);
+	assert_in_range(plan.legs[0].flight_ms, 130000, 150000);
+	assert_int_equal(mission_last_delay(&mission, 3), 0);
+	assert_int_equal(mission_last_delay(&mission, 4), 10000);
+}
+
+TEST(a_landing_without_a_place_is_at_the_last_waypoint)
+{
+	ADD(NAV_TAKEOFF);
+	ADD(NAV_WAYPOINT, 700, NAN);
+	ADD(NAV_LAND);
+	ADD(DO_LAND_START);
+	assert_int_equal(ADD(NAV_WAYPOINT, 9), MISSION_READY);
+	assert_at(plan.legs[0].to, 700);
+}
+
+TEST(speeds_and_loops_count)
+{
+	ADD(NAV_TAKEOFF);
+	ADD(DO_SPEED, 0, 1, 2);
+	ADD(DO_SPEED, 0, 2, 9); /* the rate of climb */
+	ADD(JUMP_TAG, 0, 77);
+	ADD(NAV_WAYPOINT, 1000);
+	ADD(NAV_WAYPOINT, 2000);
+	ADD(DO_JUMP_TAG, 0, 77, 2);
+	ADD(DO_JUMP, 0, 9, -1);
+	ADD(NAV_LAND, 9000);
+	ADD(NAV_LAND);
+	assert_in_range(plan.legs[0].flight_ms, 3000000, 3100000);
+
+	struct mission_rest rest = mission_rest_from(&mission, 4, &start);
+	assert_in_range((int)rest.distance_m, 1990, 2010);
+	assert_true(rest.speed_m_s == 2);
+}
+
+TEST(a_loop_must_end_and_must_not_land)
+{
+	ADD(NAV_TAKEOFF);
+	assert_int_equal(ADD(DO_JUMP, 0, 0, -1), MISSION_LOOPS);
+	mission.count--;
+	ADD(NAV_LAND);
+	assert_int_equal(ADD(DO_JUMP, 0, 0, 1), MISSION_LOOPS);
+	assert_int_equal(plan.leg_count, 0);
+}
+
+TEST(legs_are_limited)
+{
+	for (int i = 0; i < MISSION_LEGS_MAX; i++) {
+		ADD(NAV_TAKEOFF);
+		assert_int_equal(ADD(NAV_LAND), MISSION_READY);
+	}
+	assert_int_equal(ADD(NAV_TAKEOFF), MISSION_TOO_LONG);
+}
