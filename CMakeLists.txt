@@ -226,7 +226,7 @@ function(page_files)
 			"\t{\"${name}\", ${symbol}, ${symbol}_end},\n")
 	endforeach()
 	file(CONFIGURE OUTPUT ${GEN}/page_files.c CONTENT
-"#include \"${CMAKE_SOURCE_DIR}/services/web/page.h\"
+"#include \"${CMAKE_SOURCE_DIR}/services/web/api/page.h\"
 
 ${bytes}
 const struct page_file page_files[] = {

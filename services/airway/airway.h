@@ -16,7 +16,7 @@
 #include "po/po.h"
 #include "service/listener.h"
 #include "wire/aircraft_id.h"
-#include "token.h"
+#include "airway/auth/token.h"
 #include "scheduler.h"
 
 enum {

@@ -16,13 +16,13 @@
 #include "service/options.h"
 #include "service/process.h"
 #include "service/translate.h"
-#include "access.h"
-#include "db.h"
-#include "dispatch.h"
-#include "environment.h"
+#include "airway/auth/access.h"
+#include "airway/store/db.h"
+#include "airway/ledger/dispatch.h"
+#include "airway/api/environment.h"
 #include "http.h"
-#include "identity.h"
-#include "list.h"
+#include "airway/ledger/identity.h"
+#include "airway/store/list.h"
 
 enum {
 	TICK_MS = 1000,

@@ -21,27 +21,27 @@
 #include "clock/clock.h"
 #include "inet/ip.h"
 #include "service/log.h"
-#include "archive.h"
-#include "calendar.h"
-#include "changes.h"
-#include "day.h"
-#include "demo.h"
-#include "downloads.h"
-#include "flights.h"
+#include "web/api/archive.h"
+#include "web/exports/calendar.h"
+#include "web/api/changes.h"
+#include "web/api/day.h"
+#include "web/api/demo.h"
+#include "web/exports/downloads.h"
+#include "web/api/flights.h"
 #include "http.h"
-#include "metrics.h"
-#include "page.h"
-#include "parties.h"
-#include "policy.h"
-#include "ports.h"
-#include "preview.h"
-#include "proofs.h"
-#include "proposals.h"
+#include "web/api/metrics.h"
+#include "web/api/page.h"
+#include "web/api/parties.h"
+#include "web/api/policy.h"
+#include "web/api/ports.h"
+#include "web/api/preview.h"
+#include "web/api/proofs.h"
+#include "web/api/proposals.h"
 #include "shares.h"
-#include "state.h"
-#include "stream.h"
-#include "transactions.h"
-#include "trial.h"
+#include "web/api/state.h"
+#include "web/api/stream.h"
+#include "web/api/transactions.h"
+#include "web/api/dry_run.h"
 #include "visitors.h"
 
 enum {
@@ -321,11 +321,11 @@ static void on_end(void *context, struct MHD_Connection *connection,
 
 /* End a connection whose client takes nothing for IDLE_S seconds. Accepted
  * sockets inherit this from the one that listens. */
-static void set_patience(int fd)
+static void set_send_timeout(int fd)
 {
-	const unsigned patience_ms = 1000 * IDLE_S;
-	int err = setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience_ms,
-		sizeof(patience_ms));
+	const unsigned timeout_ms = 1000 * IDLE_S;
+	int err = setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms,
+		sizeof(timeout_ms));
 	CHECK(err == 0);
 }
 
@@ -334,7 +334,7 @@ void server_open(struct web *web)
 	web->accounts.secret[0] = clock_random();
 	web->accounts.secret[1] = clock_random();
 	for (size_t i = 0; i < web->listener.count; i++)
-		set_patience(web->listener.fds[i]);
+		set_send_timeout(web->listener.fds[i]);
 	web->daemon = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME,
 		0, NULL, NULL, on_request, web, MHD_OPTION_LISTEN_SOCKET,
 		web->listener.fds[0], MHD_OPTION_NOTIFY_COMPLETED, on_end, web,

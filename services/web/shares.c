@@ -6,7 +6,7 @@
 #include "http.h"
 
 enum {
-	PATIENCE_MS = 10000, /* time that a request may spend in the queue */
+	TIMEOUT_MS = 10000, /* time that a request may spend in the queue */
 	/* libmicrohttpd and the kernel need about so much for a request, and
 	 * a microsecond for so many bytes. */
 	REQUEST_US = 30,
@@ -159,7 +159,7 @@ static struct exchange *take_next(struct web *web, uint64_t now)
 
 static time_ms deadline_of(const struct exchange *exchange)
 {
-	return exchange->visitor->since + PATIENCE_MS;
+	return exchange->visitor->since + TIMEOUT_MS;
 }
 
 void shares_work(struct web *web)

@@ -9,12 +9,12 @@
 #include <microhttpd.h>
 
 #include "accounts.h"
-#include "brief.h"
+#include "web/events/brief.h"
 #include "control.h"
-#include "feed.h"
-#include "flight_index.h"
+#include "web/events/feed.h"
+#include "web/model/flight_index.h"
 #include "inet/ip.h"
-#include "majority.h"
+#include "web/model/majority.h"
 #include "monitor/describe.h"
 #include "monitor/monitor.h"
 #include "proxies.h"

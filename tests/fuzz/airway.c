@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "airway/token.h"
+#include "airway/auth/token.h"
 #include "base/check.h"
 #include "fuzz/targets.h"
 

@@ -13,7 +13,7 @@
 #include "fuzz/targets.h"
 #include "gen/table.h"
 #include "sim/naive/random_op.h"
-#include "web/preview.h"
+#include "web/api/preview.h"
 
 static uint64_t draw(void *random, uint64_t bound)
 {

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "web/feed.h"
+#include "web/events/feed.h"
 
 enum { BYTES_MAX = 1000 };
 

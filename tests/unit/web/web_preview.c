@@ -6,7 +6,7 @@
 #include "base/random.h"
 #include "fuzz/targets.h"
 #include "gen/table.h"
-#include "web/preview.h"
+#include "web/api/preview.h"
 
 TEST(previews_change_nothing)
 {

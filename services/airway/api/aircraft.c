@@ -1,0 +1,404 @@
+/* airway/api/aircraft.c -- /aircraft/reserve: the reservations of an aircraft.
+ *
+ * The caller reserves an aircraft, and then its ports. The ledger reserves an
+ * aircraft only together with a pad, and decides then. So it says here who may
+ * fly an aircraft, and when it is busy. A reservation of the aircraft alone is
+ * a claim in this service's database, which binds no other service.
+ *
+ * The caller cancels no port before it has read and cancelled the aircraft's
+ * reservation. That must work without the database, too. So an id has the
+ * window in it, and a checksum that shows the company.
+ */
+#include "aircraft.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "client/convert.h"
+#include "contract/policy/local_time.h"
+#include "contract/refusal.h"
+#include "airway/auth/access.h"
+#include "airway/call.h"
+#include "airway/store/db.h"
+#include "fleet.h"
+#include "airway/ledger/identity.h"
+#include "airway/ledger/ledger.h"
+#include "airway/store/list.h"
+#include "airway/ledger/names.h"
+#include "airway/ledger/tags.h"
+
+enum { CLAIMS_MAX = 10000 }; /* limit for one company */
+
+/* An id: start and end in seconds, a hash of what is reserved, the checksum. */
+enum { ID_START = 0, ID_END = 4, ID_HASH = 8, ID_CHECKSUM = 12, ID_PART = 4 };
+
+/* Formatted by hand: clang-format cannot break SQL. */
+/* clang-format off */
+#define FLIGHT(name) "json_extract(f.value, '$." name "')"
+
+/* The claims of those who may fly the aircraft, and its flights on the ledger
+ * that no claim of their company covers. Each overlaps the time asked for. A
+ * company's claims do not overlap, so only one of them can cover a flight. */
+#define BUSY \
+	"SELECT * FROM (SELECT id, grouped, company, start, stop FROM claims" \
+	" WHERE serial = :serial" \
+	" AND company IN (SELECT value FROM json_each(:users))" \
+	" UNION ALL SELECT " FLIGHT("id") ", " FLIGHT("grouped") ", " \
+	FLIGHT("company") ", " FLIGHT("start") ", " FLIGHT("stop") \
+	" FROM json_each(:flights) AS f" \
+	" WHERE NOT coalesce((SELECT c.start <= " FLIGHT("start") \
+	" FROM claims AS c WHERE c.serial = :serial" \
+	" AND c.company = " FLIGHT("company") " AND c.stop >= " FLIGHT("stop") \
+	" ORDER BY c.stop LIMIT 1), 0))" \
+	" WHERE stop > coalesce(:timeFrom, :now)" \
+	" AND (:timeTo IS NULL OR start < :timeTo)"
+
+#define ROWS \
+	"SELECT id AS aircraftReservationId," \
+	" iif(company = :company, grouped, NULL) AS groupReservationId," \
+	" :aircraftId AS aircraftId, :serial AS aircraftName," \
+	" start AS reservationTimeFrom, stop AS reservationTimeTo," \
+	" iif(company = :company, company, NULL) AS reserveProviderId," \
+	" iif(company = :company, company, NULL) AS operatorId" \
+	" FROM (" BUSY ")"
+
+static const struct listing listing = {
+	.rows = ROWS,
+	.key = "aircraftReservationId",
+	.columns = "*",
+	.order = "reservationTimeFrom, aircraftReservationId",
+};
+
+/* The same request again is not in its own way, and nor are the ports that its
+ * group has booked first. */
+static const char find_conflict[] =
+	"SELECT start AS fromTime, stop AS toTime FROM (" BUSY ")"
+	" WHERE NOT (company IS :company AND grouped IS :groupReservationId"
+	" AND (id = :id OR id NOT IN (SELECT id FROM claims))) LIMIT 1";
+/* clang-format on */
+
+/* ---- ids ---- */
+
+static void put_hash(
+	uint8_t out[ID_PART], struct view first, struct view second)
+{
+	const struct view parts[] = {first, second};
+	struct hash hash = sha256_parts(parts, 2);
+
+	memcpy(out, hash.bytes, ID_PART);
+}
+
+/* A flight's checksum is the inverse of a claim's. */
+static void put_checksum(
+	struct id *id, const struct company *company, bool is_flight)
+{
+	put_hash(id->bytes + ID_CHECKSUM, view_of(id, ID_CHECKSUM),
+		view_text(company == NULL ? "" : company->id));
+	for (size_t i = ID_CHECKSUM; is_flight && i < ID_SIZE; i++)
+		id->bytes[i] ^= UINT8_MAX;
+}
+
+static bool has_checksum(
+	const struct id *id, const struct company *company, bool is_flight)
+{
+	struct id right = *id;
+
+	put_checksum(&right, company, is_flight);
+	return id_equal(&right, id);
+}
+
+/* `group` is NULL for a flight on the ledger. */
+static char *write_uuid(char out[UUID_SIZE], const struct company *company,
+	const char *group, const char *serial, struct period window)
+{
+	struct id id;
+
+	for (size_t i = 0; i < ID_PART; i++) {
+		id.bytes[ID_START + i] =
+			(uint8_t)(window.from / 1000 >> (24 - 8 * i));
+		id.bytes[ID_END + i] =
+			(uint8_t)(window.until / 1000 >> (24 - 8 * i));
+	}
+	put_hash(id.bytes + ID_HASH, view_text(group == NULL ? "" : group),
+		view_text(serial));
+	put_checksum(&id, company, group == NULL);
+	return uuid_write(out, &id);
+}
+
+static double time_in(const struct id *id, size_t place)
+{
+	time_ms seconds = 0;
+
+	for (size_t i = 0; i < ID_PART; i++)
+		seconds = seconds << 8 | id->bytes[place + i];
+	return (double)(1000 * seconds);
+}
+
+/* Read the id in the call's path, and act for the company whose it is. False:
+ * the call is refused or waits. */
+static bool read_id(struct api_call *call, struct id *id)
+{
+	struct airway *airway = call->airway;
+
+	if (!call_read_id(call))
+		return false;
+	CHECK(uuid_read(id, call->id));
+
+	for (struct company *at = airway->companies;
+		at < airway->companies + airway->company_count; at++) {
+		if (!has_checksum(id, at, false) && !has_checksum(id, at, true))
+			continue;
+		if (at != call->company && !ledger_is_fresh(call))
+			return false;
+		if (!access_act_for(call, at))
+			call_forbid(call);
+		return call->status == 0;
+	}
+
+	call_refuse(call, MHD_HTTP_BAD_REQUEST,
+		TEXT(call, "there is no reservation %s; see GET "
+			   "/aircraft/reserve/list"),
+		call->id);
+	return false;
+}
+
+/* ---- flights on the ledger ---- */
+
+/* Add a reservation to the list: both halves of a flight as one element. */
+static void add_flight(cJSON *list, const struct airway *airway,
+	const struct record_reservation *first, const char *serial)
+{
+	const struct company *company =
+		company_of(airway, &first->operator_key);
+	struct period window = {(time_ms)first->start, (time_ms)first->end};
+	struct record_reservation half;
+	char text[UUID_SIZE];
+
+	if (half_find(ledger_state(airway), first, &half)) {
+		if (half.start < first->start)
+			return;
+		window.until = (time_ms)(half.end > first->end ? half.end
+							       : first->end);
+	}
+
+	cJSON *row = cJSON_CreateObject();
+	cJSON_AddItemToArray(list, row);
+	cJSON_AddStringToObject(
+		row, "id", write_uuid(text, company, NULL, serial, window));
+	cJSON_AddStringToObject(row, "grouped", group_name(text, first));
+	cJSON_AddStringToObject(
+		row, "company", company == NULL ? NULL : company->id);
+	cJSON_AddNumberToObject(row, "start", (double)window.from);
+	cJSON_AddNumberToObject(row, "stop", (double)window.until);
+}
+
+/* Add the parameters of BUSY for the call's aircraftId to its values. Return
+ * the serial number, or NULL if the call waits. */
+static const char *read_ledger(struct api_call *call)
+{
+	const struct airway *airway = call->airway;
+	const struct state *state = ledger_state(airway);
+	struct record_reservation record;
+	char text[PERCH_NAME_MAX + 1];
+	uint64_t cursor = 0;
+
+	if (!ledger_is_fresh(call))
+		return NULL;
+	struct view serial = view_text(aircraft_serial(
+		text, airway, field_text(call->values, "aircraftId")));
+
+	cJSON *users = cJSON_CreateArray(), *flights = cJSON_CreateArray();
+	for (size_t i = 0; i < airway->company_count; i++) {
+		if (state_aircraft_is_usable(
+			    state, serial, &airway->companies[i].pair.key))
+			cJSON_AddItemToArray(users,
+				cJSON_CreateString(airway->companies[i].id));
+	}
+	while (state_aircraft_booking_next(state, serial, &cursor, &record))
+		add_flight(flights, airway, &record, text);
+
+	db_add_list(call->values, "users", users);
+	db_add_list(call->values, "flights", flights);
+	return cJSON_AddStringToObject(call->values, "serial", text)
+		->valuestring;
+}
+
+bool aircraft_is_claimed(const cJSON *element)
+{
+	cJSON *row = db_row(
+		"SELECT 1 FROM claims WHERE grouped = :groupReservationId"
+		" AND company = :company AND aircraft = :aircraftId"
+		" AND start = :reservationTimeFrom AND stop = "
+		":reservationTimeTo",
+		element);
+	bool found = row != NULL && row->child != NULL;
+
+	cJSON_Delete(row);
+	return found;
+}
+
+/* ---- the calls ---- */
+
+void serve_aircraft_bookings(struct api_call *call)
+{
+	static const struct field filters[] = {
+		{"aircraftId", FIELD_UUID, .is_required = true},
+		{"timeFrom", FIELD_TIME},
+		{"timeTo", FIELD_TIME},
+		{0},
+	};
+
+	const char *serial =
+		call_read(call, filters) ? read_ledger(call) : NULL;
+	if (serial == NULL)
+		return;
+
+	struct period time = {field_integer(call->values, "timeFrom", 0),
+		field_integer(call->values, "timeTo", 0)};
+	if (time.from > 0)
+		fleet_note_question(call, serial, time);
+
+	list_serve(call, &listing);
+}
+
+/* Store the claim that the call's values describe, or refuse the call. */
+static void store_claim(struct api_call *call)
+{
+	cJSON *other = db_row(find_conflict, call->values), *stored = NULL;
+
+	if (other != NULL && other->child == NULL &&
+		db_run("DELETE FROM claims WHERE company = :company AND stop < "
+		       ":now - 86400000",
+			call->values))
+		stored = db_row("REPLACE INTO claims SELECT :id, :company,"
+				" :groupReservationId, :aircraftId, :serial, "
+				":timeFrom, :timeTo"
+				" WHERE (SELECT count(*) FROM claims WHERE "
+				"company = :company) < :most RETURNING 1",
+			call->values);
+
+	if (other != NULL && other->child != NULL)
+		call_refuse(call, MHD_HTTP_CONFLICT,
+			TEXT(call, "the aircraft is reserved from %s to %s; "
+				   "choose another time"),
+			field_text(other, "fromTime"),
+			field_text(other, "toTime"));
+	else if (stored == NULL)
+		call_fail(call);
+	else if (stored->child == NULL)
+		call_refuse(call, MHD_HTTP_CONFLICT,
+			TEXT(call, "this company has %d reservations of "
+				   "aircraft; cancel one"),
+			CLAIMS_MAX);
+
+	cJSON_Delete(stored);
+	cJSON_Delete(other);
+}
+
+/* Refuse the call for a reason for which the ledger would refuse its ports. */
+static bool check_claim(
+	struct api_call *call, const char *serial, struct period window)
+{
+	time_ms now = field_integer(call->values, "now", 0);
+
+	if (!call_check_window(call, window.from, window.until))
+		return false;
+
+	if (!key_is_in_force(call->airway, &call->company->pair.key))
+		call->refusal.code = REFUSAL_SUSPENDED;
+	else if (!state_aircraft_is_usable(ledger_state(call->airway),
+			 view_text(serial), &call->company->pair.key))
+		call->refusal.code = REFUSAL_AIRCRAFT_TAKEN;
+	else if (window.until <= now)
+		call->refusal.code = REFUSAL_PAST;
+	else if (window.until > now + HORIZON_MS)
+		call->refusal.code = REFUSAL_HORIZON;
+	else
+		return true;
+
+	call_explain(call, field_text(call->values, "aircraftId"));
+	return false;
+}
+
+void serve_aircraft_reserve(struct api_call *call)
+{
+	static const struct field fields[] = {
+		{"groupReservationId", FIELD_UUID, .is_required = true},
+		{"aircraftId", FIELD_UUID, .is_required = true},
+		{"reservationTimeFrom", FIELD_TIME, .is_required = true},
+		{"reservationTimeTo", FIELD_TIME, .is_required = true},
+		{0},
+	};
+	cJSON *values = call->values;
+	const char *serial = call_read(call, fields) ? read_ledger(call) : NULL;
+	struct period window = {field_integer(values, "reservationTimeFrom", 0),
+		field_integer(values, "reservationTimeTo", 0)};
+	char id[UUID_SIZE];
+
+	if (serial == NULL || !check_claim(call, serial, window))
+		return;
+
+	write_uuid(id, call->company, field_text(values, "groupReservationId"),
+		serial, window);
+	cJSON_AddStringToObject(values, "id", id);
+	cJSON_AddNumberToObject(values, "timeFrom", (double)window.from);
+	cJSON_AddNumberToObject(values, "timeTo", (double)window.until);
+	cJSON_AddNumberToObject(values, "most", CLAIMS_MAX);
+	store_claim(call);
+	if (call->status != 0)
+		return;
+
+	cJSON *answer = cJSON_CreateObject();
+	cJSON_AddStringToObject(answer, "aircraftReservationId", id);
+	call_answer(call, answer);
+}
+
+void serve_aircraft_booking(struct api_call *call)
+{
+	struct id id;
+
+	if (!read_id(call, &id))
+		return;
+	cJSON_AddNumberToObject(call->values, "start", time_in(&id, ID_START));
+	cJSON_AddNumberToObject(call->values, "stop", time_in(&id, ID_END));
+
+	cJSON *row =
+		db_row("SELECT :id AS aircraftReservationId, grouped AS "
+		       "groupReservationId,"
+		       " aircraft AS aircraftId, serial AS aircraftName,"
+		       " coalesce(start, :start) AS reservationTimeFrom,"
+		       " coalesce(stop, :stop) AS reservationTimeTo,"
+		       " :company AS reserveProviderId, :company AS operatorId"
+		       " FROM (SELECT 1) LEFT JOIN claims ON id = :id",
+			call->values);
+	if (row == NULL)
+		call_fail(call);
+	else
+		call_answer(call, row);
+}
+
+void serve_aircraft_cancel(struct api_call *call)
+{
+	static const struct field fields[] = {
+		{"aircraftReservationIdFlag", FIELD_FLAG}, {0}};
+	struct id id;
+
+	if (!call_read(call, fields))
+		return;
+	bool is_single = cJSON_IsTrue(
+		field_of(call->values, "aircraftReservationIdFlag"));
+	if (is_single ? !read_id(call, &id) : !call_read_id(call))
+		return;
+
+	if (is_single && has_checksum(&id, call->company, true))
+		call_refuse(call, MHD_HTTP_CONFLICT,
+			TEXT(call, "this is a flight on the ledger; cancel the "
+				   "reservations of its ports"));
+	else if (db_run(is_single ? "DELETE FROM claims WHERE id = :id"
+				  : "DELETE FROM claims WHERE company = "
+				    ":company AND grouped = :id",
+			 call->values))
+		call_answer(call, NULL);
+	else
+		call_fail(call);
+}

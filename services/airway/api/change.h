@@ -1,0 +1,10 @@
+/* airway/api/change.h -- change and cancel reservations. */
+#ifndef PERCH_AIRWAY_CHANGE_H
+#define PERCH_AIRWAY_CHANGE_H
+
+#include "airway/airway.h"
+
+void serve_change(struct api_call *call);
+void serve_cancel(struct api_call *call);
+
+#endif

@@ -1,0 +1,427 @@
+/* airway/api/describe.c -- POST, PUT and DELETE /info: the owner describes a
+ * port.
+ *
+ * Only the authority adds a pad to the ledger, and nobody removes one. So these
+ * calls change a description in the database. The exceptions are closures and
+ * prices, which bind all companies: the port's controller key signs them for
+ * the ledger.
+ */
+#include "describe.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "client/convert.h"
+#include "clock/clock.h"
+#include "airway/ledger/bans.h"
+#include "airway/call.h"
+#include "airway/store/db.h"
+#include "airway/ledger/ledger.h"
+#include "airway/ledger/names.h"
+#include "ports.h"
+#include "prices.h"
+#include "airway/ledger/set_prices.h"
+
+enum { STATUS_NOT_USABLE = 3, STATUS_MAINTENANCE = 4 };
+
+/* These are columns of the table `ports`. */
+static const struct field port_columns[] = {
+	{"dronePortName", FIELD_TEXT, 1, 24},
+	{"address", FIELD_TEXT, 0, 50},
+	{"manufacturer", FIELD_TEXT, 0, 24},
+	{"serialNumber", FIELD_TEXT, 0, 20},
+	{"portType", FIELD_INTEGER, 0, 2},
+	{"visDronePortCompanyId", FIELD_TEXT, 0, 100},
+	{"storedAircraftId", FIELD_UUID},
+	{"lat", FIELD_NUMBER, -90, 90},
+	{"lon", FIELD_NUMBER, -180, 180},
+	{"alt", FIELD_NUMBER, 0, 100},
+	{"supportDroneType", FIELD_TEXT, 0, 24},
+	{"activeStatus", FIELD_INTEGER, 1, 4},
+	{"imageData", FIELD_IMAGE, 0, 2 << 20},
+	{"publicFlag", FIELD_FLAG},
+	{0},
+};
+
+static const struct field port_fields[] = {
+	{"dronePortId", FIELD_TEXT, 0, PAD_ID_MAX},
+	{"dronePortManufacturerId", FIELD_TEXT, 0, 100},
+	{"inactiveTimeFrom", FIELD_TIME},
+	{"inactiveTimeTo", FIELD_TIME},
+	{"priceInfos", FIELD_ARRAY, 0, PRICE_CHANGES_MAX},
+	{0},
+};
+
+/* The functions below return false if they have refused the call. */
+
+static bool need(struct api_call *call, const cJSON *values, const char *name)
+{
+	const cJSON *value = field_of(values, name);
+	if (value != NULL && !cJSON_IsNull(value))
+		return true;
+	call_refuse(
+		call, MHD_HTTP_BAD_REQUEST, TEXT(call, "%s is missing"), name);
+	return false;
+}
+
+static bool run(struct api_call *call, const char *sql, const cJSON *values)
+{
+	if (db_run(sql, values))
+		return true;
+	call_fail(call);
+	return false;
+}
+
+/* Store the columns of the port that the call has. */
+static bool update(struct api_call *call)
+{
+	for (const struct field *at = port_columns; at->name != NULL; at++) {
+		char sql[200];
+		snprintf(sql, sizeof(sql),
+			"UPDATE ports SET %s = :%s WHERE dronePortId = "
+			":dronePortId",
+			at->name, at->name);
+		if (field_of(call->values, at->name) != NULL &&
+			!run(call, sql, call->values))
+			return false;
+	}
+	return true;
+}
+
+/* ---- closures ---- */
+
+static bool check_status(struct api_call *call)
+{
+	const cJSON *values = call->values;
+	int64_t status = field_integer(values, "activeStatus", 0);
+
+	if (status >= STATUS_NOT_USABLE)
+		return need(call, values, "inactiveTimeFrom") &&
+		       (status != STATUS_MAINTENANCE ||
+			       need(call, values, "inactiveTimeTo")) &&
+		       call_check_window(call,
+			       field_integer(values, "inactiveTimeFrom", 0),
+			       field_integer(
+				       values, "inactiveTimeTo", FOR_EVER));
+
+	if (field_of(values, "inactiveTimeFrom") == NULL &&
+		field_of(values, "inactiveTimeTo") == NULL)
+		return true;
+
+	call_refuse(call, MHD_HTTP_BAD_REQUEST,
+		TEXT(call, "inactiveTimeFrom and inactiveTimeTo need "
+			   "activeStatus 3 or 4"));
+	return false;
+}
+
+/* Return the port's own immediate or planned closure, unless it is over. */
+static const struct perch_closure *own_closure(
+	const struct perch_pad *pad, bool is_planned, time_ms now)
+{
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+		if (!one->by_authority && one->planned == is_planned &&
+			now < one->until)
+			return one;
+	}
+	return NULL;
+}
+
+/* True if the pad has this closure already, by anybody. */
+static bool has_closure(
+	const struct perch_pad *pad, time_ms from, time_ms until, time_ms now)
+{
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+		if (one->until == until &&
+			(one->from == from ||
+				(from <= now && one->from <= now)))
+			return true;
+	}
+	return false;
+}
+
+/* End the port's closures that are in force, or else cancel its plan. If only
+ * the authority has closed the pad, the ledger refuses and says why. */
+static enum perch_err write_opening(struct perch_tx *tx, const char *port,
+	const struct perch_pad *pad, time_ms now)
+{
+	const struct perch_closure *plan = own_closure(pad, true, now);
+	bool has_begun = plan != NULL && plan->from <= now;
+	bool is_closed =
+		!pad->open || perch_pad_closure(pad, now, now + 1) != NULL;
+	enum perch_err err = PERCH_OK;
+
+	if (own_closure(pad, false, now) != NULL || (is_closed && !has_begun))
+		err = perch_tx_open_pad(tx, port, pad->name, false);
+	if (err == PERCH_OK && (has_begun || (plan != NULL && !is_closed)))
+		err = perch_tx_open_pad(tx, port, pad->name, true);
+	return err;
+}
+
+/* True if the pad has a reservation that this closure must move or end. */
+static bool has_left(const struct state *state, const struct named_pad *named,
+	const struct perch_closure *closure, time_ms now)
+{
+	struct view pad = view_text(named->port.pads[named->pad].name);
+	time_ms from = closure->planned ? closure->from : now;
+	struct record_reservation one;
+	uint64_t cursor = 0;
+
+	while (state_group_next(state, named->index, named->pad,
+		       from - WINDOW_MS_MAX, &cursor, &one) &&
+		(time_ms)one.start < closure->until) {
+		if (view_equal(one.pad, pad) && (time_ms)one.end > from &&
+			one.state <= RESERVATION_CONFIRMED &&
+			(one.flags & RECORD_UNREPORTED) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* One operation handles only some reservations of a busy pad. So repeat the
+ * port's closure until it has left none, also one of an earlier call. */
+static void write_again(struct perch_tx *tx, const struct api_call *call,
+	const struct named_pad *named, time_ms until, const char *reason)
+{
+	const struct perch_pad *pad = &named->port.pads[named->pad];
+	time_ms now = clock_wall();
+
+	for (int is_planned = 0; is_planned <= 1; is_planned++) {
+		const struct perch_closure *own =
+			own_closure(pad, is_planned, now);
+
+		if (own != NULL && own->until == until &&
+			has_left(ledger_state(call->airway), named, own, now))
+			CHECK(perch_tx_close_pad(tx, named->port.name,
+				      pad->name, is_planned ? own->from : 0,
+				      until == FOR_EVER ? 0 : until,
+				      reason) == PERCH_OK);
+	}
+}
+
+/* Build the operations that give the pad the closure that the call wants. It
+ * replaces the port's own one of the same kind. But a plan never opens a pad:
+ * the ledger refuses it while the port's earlier plan is in force. */
+static void write_closure(struct perch_tx *tx, const struct api_call *call,
+	const struct named_pad *named)
+{
+	const struct perch_pad *pad = &named->port.pads[named->pad];
+	const char *port = named->port.name;
+	time_ms now = clock_wall();
+	time_ms from = field_integer(call->values, "inactiveTimeFrom", -1);
+	time_ms until = field_integer(call->values, "inactiveTimeTo", FOR_EVER);
+	int64_t status = field_integer(call->values, "activeStatus", 0);
+	const char *reason =
+		status == STATUS_MAINTENANCE ? "maintenance" : "not usable";
+
+	perch_tx_start(tx, PERCH_ALL);
+	if (status < STATUS_NOT_USABLE) {
+		if (status != 0 && !call->is_granted)
+			CHECK(write_opening(tx, port, pad, now) == PERCH_OK);
+		return;
+	}
+	if (call->is_granted || until <= now ||
+		has_closure(pad, from, until, now)) {
+		write_again(tx, call, named, until, reason);
+		return;
+	}
+
+	bool is_planned = from > now;
+	const struct perch_closure *old = own_closure(pad, is_planned, now);
+	enum perch_err err = PERCH_OK;
+	if (old != NULL && (!is_planned || old->from > now))
+		err = perch_tx_open_pad(tx, port, pad->name, is_planned);
+	if (err == PERCH_OK)
+		err = perch_tx_close_pad(tx, port, pad->name,
+			is_planned ? from : 0, until == FOR_EVER ? 0 : until,
+			reason);
+	CHECK(err == PERCH_OK);
+}
+
+static void submit(struct api_call *call, const struct named_pad *named,
+	struct perch_tx *tx)
+{
+	const struct airway *airway = call->airway;
+	const char *id = field_text(call->values, "dronePortId");
+	struct key controller = write_key(&named->port.controller);
+
+	if (call->refusal.code != 0) {
+		call_explain(call, id);
+		return;
+	}
+
+	for (size_t i = 0; i < airway->controller_count; i++) {
+		if (key_equal(&airway->controllers[i].key, &controller)) {
+			ledger_submit(call, &airway->controllers[i], tx);
+			return;
+		}
+	}
+
+	call_refuse(call, MHD_HTTP_CONFLICT,
+		TEXT(call,
+			"only its controller closes, opens, bans or prices %s; "
+			"use perch-wallet close-pad, open-pad, set-rule or "
+			"set-price, or start this service with --controller"),
+		id);
+}
+
+/* ---- the calls ---- */
+
+static bool forget(struct api_call *call)
+{
+	return run(call, "DELETE FROM ports WHERE dronePortId = :dronePortId",
+		call->values);
+}
+
+/* End a transaction of the database. Keep it if `keeps`. */
+static bool finish(struct api_call *call, bool keeps)
+{
+	if (keeps && db_run("COMMIT", NULL) && db_sync())
+		return true;
+	db_roll_back();
+	if (keeps)
+		call_fail(call);
+	return false;
+}
+
+/* Only POST brings a removed port back. Another service may have removed it, so
+ * this one may still have its description. */
+static bool check_removed(
+	struct api_call *call, const struct named_pad *pad, bool is_new)
+{
+	if (ban_of(ledger_state(call->airway), pad->index, pad->pad) !=
+		BAN_REMOVED)
+		return true;
+	if (is_new)
+		return forget(call);
+
+	call_refuse(call, MHD_HTTP_BAD_REQUEST,
+		TEXT(call, "this port was removed; POST adds it again"));
+	return false;
+}
+
+/* The description is written first, so that a wrong one closes no pad. But it
+ * is kept only when the ledger has the closure and the prices. */
+static void describe(struct api_call *call, bool is_new)
+{
+	static struct perch_tx tx;
+	const char *id = field_text(call->values, "dronePortId");
+	struct named_pad pad;
+
+	if (!pad_find(call->airway, id, &pad)) {
+		call_refuse_port(call, id);
+		return;
+	}
+
+	if (!check_removed(call, &pad, is_new))
+		return;
+
+	write_closure(&tx, call, &pad);
+	if (is_new || field_of(call->values, "portType") != NULL)
+		ban_write(&tx, call, &pad,
+			field_integer(call->values, "portType", 1) == 0
+				? BAN_EMERGENCY
+				: BAN_NONE);
+
+	bool is_written =
+		run(call, "BEGIN IMMEDIATE", NULL) &&
+		(!is_new || forget(call)) &&
+		run(call,
+			"INSERT INTO ports (dronePortId, operatorId, "
+			"updateTime)"
+			" VALUES (:dronePortId, :company, :now) ON CONFLICT DO"
+			" UPDATE SET operatorId = :company, updateTime = :now",
+			call->values) &&
+		update(call) && prices_write(&tx, call, &pad);
+
+	if (finish(call, is_written && tx.op_count == 0)) {
+		cJSON *answer = cJSON_CreateObject();
+		cJSON_AddStringToObject(answer, "dronePortId", id);
+		call_answer(call, answer);
+	} else if (call->status == 0) {
+		submit(call, &pad, &tx);
+	}
+}
+
+static bool read_port(struct api_call *call)
+{
+	return call_read(call, port_columns) && call_read(call, port_fields) &&
+	       check_status(call);
+}
+
+/* Choose the pad for a new port: the one that the call names, or else the first
+ * one whose id is like OPERATOR-MAKER-101. It has no description yet. */
+static bool choose_pad(struct api_call *call)
+{
+	cJSON *row = db_row(
+		"SELECT pad FROM pads(:dronePortId) LEFT JOIN ports ON"
+		" dronePortId = pad WHERE (updateTime IS NULL OR ban = 2) AND"
+		" (:dronePortId IS NOT NULL OR instr(pad, '-' ||"
+		" :dronePortManufacturerId || '-')) ORDER BY ban = 2, pad "
+		"LIMIT 1",
+		call->values);
+
+	const char *id = field_text(row, "pad");
+	cJSON_DeleteItemFromObjectCaseSensitive(call->values, "dronePortId");
+	cJSON_AddStringToObject(call->values, "dronePortId", id);
+
+	if (row == NULL)
+		call_fail(call);
+	else if (id == NULL)
+		call_refuse(call, MHD_HTTP_CONFLICT,
+			TEXT(call, "the ledger has no such port without a "
+				   "description; ask the authority to register "
+				   "OPERATOR-MAKER-NUMBER, or name a port in "
+				   "dronePortId"));
+
+	cJSON_Delete(row);
+	return call->status == 0;
+}
+
+void serve_add_pad(struct api_call *call)
+{
+	static const char *const needed[] = {"dronePortName",
+		"dronePortManufacturerId", "lat", "lon", "activeStatus",
+		"publicFlag"};
+	if (!read_port(call))
+		return;
+	for (size_t i = 0; i < sizeof(needed) / sizeof(*needed); i++) {
+		if (!need(call, call->values, needed[i]))
+			return;
+	}
+	if (ledger_is_fresh(call) && choose_pad(call))
+		describe(call, true);
+}
+
+void serve_change_pad(struct api_call *call)
+{
+	if (read_port(call) && need(call, call->values, "dronePortId") &&
+		ledger_is_fresh(call))
+		describe(call, false);
+}
+
+/* The description goes when the ledger has the ban. */
+void serve_remove_pad(struct api_call *call)
+{
+	static struct perch_tx tx;
+	struct named_pad pad;
+
+	cJSON_AddStringToObject(call->values, "dronePortId", call->id);
+	if (call->is_granted) {
+		if (forget(call))
+			call_answer(call, NULL);
+		return;
+	}
+
+	cJSON *port = pad_read(call);
+	if (port == NULL)
+		return;
+	cJSON_Delete(port);
+
+	CHECK(pad_find(call->airway, call->id, &pad)); /* as pad_read did */
+	perch_tx_start(&tx, PERCH_ALL);
+	ban_write(&tx, call, &pad, BAN_REMOVED);
+	submit(call, &pad, &tx);
+}

@@ -1,0 +1,124 @@
+/* airway/ledger/groups.c -- find the live reservations of a group.
+ *
+ * The index is a table in memory, for this service's companies only. It follows
+ * the blocks, and is built anew from the state if it has missed one.
+ */
+#include "groups.h"
+
+#include <stdio.h>
+
+#include "airway/call.h"
+#include "airway/store/db.h"
+#include "ledger.h"
+#include "names.h"
+#include "tags.h"
+
+static uint64_t indexed_height; /* UINT64_MAX: the index is incomplete */
+
+static bool index_under(const char *key, const struct company *company,
+	const struct record_reservation *record, bool is_live)
+{
+	char text[UUID_SIZE];
+	cJSON *values = cJSON_CreateObject();
+	cJSON_AddStringToObject(values, "grouped", key);
+	cJSON_AddStringToObject(values, "company", company->id);
+	cJSON_AddStringToObject(values, "id", uuid_write(text, &record->id));
+
+	bool has_run =
+		db_run(is_live ? "INSERT OR IGNORE INTO members"
+				 " VALUES (:grouped, :company, :id)"
+			       : "DELETE FROM members WHERE grouped = :grouped"
+				 " AND company = :company AND id = :id",
+			values);
+	cJSON_Delete(values);
+	return has_run;
+}
+
+static bool index_one(const struct airway *airway,
+	const struct record_reservation *record, bool is_live)
+{
+	const struct company *company =
+		company_of(airway, &record->operator_key);
+	char key[sizeof(COMPANY_KEY) + OPERATOR_ID_MAX];
+
+	if (company == NULL)
+		return true;
+	if (group_name(key, record) != NULL &&
+		!index_under(key, company, record, is_live))
+		return false;
+	snprintf(key, sizeof(key), COMPANY_KEY "%s", company->id);
+	return index_under(key, company, record, is_live);
+}
+
+static bool index_all(const struct airway *airway)
+{
+	const struct state *state = ledger_state(airway);
+	struct record_reservation record;
+	bool is_whole = db_run("DELETE FROM members", NULL);
+
+	for (uint32_t cursor = 0;
+		is_whole && state_reservation_next(state, &cursor, &record);) {
+		if (record.state != RESERVATION_WAITLISTED)
+			is_whole = index_one(airway, &record, true);
+	}
+
+	indexed_height = is_whole ? state_height(state) : UINT64_MAX;
+	return is_whole;
+}
+
+void groups_follow(const struct airway *airway)
+{
+	const struct transitions *transitions = &airway->replay.transitions;
+	uint64_t height = state_height(ledger_state(airway));
+	bool is_whole = indexed_height == height - 1 &&
+			transitions->lost <= transitions->more_max;
+
+	for (size_t i = 0; is_whole && i < transitions_stored(transitions);
+		i++) {
+		const struct transition *transition =
+			transitions_at(transitions, i);
+		bool is_live = transition->to < RESERVATION_RELEASED;
+		if (transition->from == RESERVATION_NONE || !is_live)
+			is_whole =
+				index_one(airway, &transition->record, is_live);
+	}
+
+	indexed_height = is_whole ? height : UINT64_MAX;
+}
+
+bool groups_index(struct api_call *call)
+{
+	if (indexed_height == state_height(ledger_state(call->airway)) ||
+		index_all(call->airway))
+		return true;
+	call_fail(call);
+	return false;
+}
+
+cJSON *group_members(struct api_call *call, const char *group)
+{
+	if (!groups_index(call))
+		return NULL;
+
+	cJSON *values = cJSON_CreateObject();
+	cJSON_AddStringToObject(values, "grouped", group);
+	cJSON_AddStringToObject(values, "company", call->company->id);
+	cJSON_AddNumberToObject(values, "most", 2 * GROUP_MEMBERS_MAX);
+	cJSON *rows = db_rows("SELECT id FROM members WHERE grouped = :grouped"
+			      " AND company = :company LIMIT :most",
+		values);
+	cJSON_Delete(values);
+
+	if (rows == NULL)
+		call_fail(call);
+	return rows;
+}
+
+bool member_read(const struct api_call *call, const cJSON *member,
+	struct record_reservation *out)
+{
+	struct id id;
+	return uuid_read(&id, field_text(member, "id")) &&
+	       state_reservation(ledger_state(call->airway), &id, out) &&
+	       key_equal(&out->operator_key, &call->company->pair.key);
+}

@@ -1,0 +1,14 @@
+/* airway/ledger/identity.h -- the key of the connections to the nodes. */
+#ifndef PERCH_AIRWAY_IDENTITY_H
+#define PERCH_AIRWAY_IDENTITY_H
+
+#include "airway/airway.h"
+
+const struct keypair *identity_key(const struct airway *airway);
+/* True if the ledger has this key, and its party is not suspended. */
+bool key_is_in_force(const struct airway *airway, const struct key *key);
+/* Change the key if the nodes refuse it, or a block has put it out of force. */
+void identity_take(struct airway *airway, const struct perch_event *event);
+void identity_tick(struct airway *airway);
+
+#endif

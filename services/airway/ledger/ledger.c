@@ -1,0 +1,139 @@
+/* airway/ledger/ledger.c -- let calls wait for the newest block, or for a
+ * transaction.
+ *
+ * The service executes every final block itself, after it has verified the
+ * signatures of a quorum. The outcome of a transaction counts only with such
+ * signatures, too. So it needs no evaluator, and no single node can make it say
+ * "reserved".
+ *
+ * Blocks are fetched every 2 s, or when a call needs them. A new reservation
+ * does not: the ledger refuses whatever an old state would let pass, or its
+ * receipt shows the difference.
+ */
+#include "ledger.h"
+
+#include "base/check.h"
+#include "client/convert.h"
+#include "client/host.h"
+#include "clock/clock.h"
+#include "service/log.h"
+#include "airway/call.h"
+#include "airway/store/list.h"
+
+enum {
+	VALID_MS_MIN = 10000, /* the nodes' clocks may be ahead of this one */
+	/* A company pays what a node charges to this service's key: for a
+	 * question, for a signature, and for each transaction under it, with
+	 * 1 us more for two bytes. */
+	QUESTION_US = 300,
+	SIGNATURE_US = 400,
+	TRANSACTION_US = 30,
+};
+
+const struct state *ledger_state(const struct airway *airway)
+{
+	return airway->replay.state;
+}
+
+/* ---- waiting ---- */
+
+static void start_wait(struct api_call *call)
+{
+	call->height = UINT64_MAX;
+	if (call->waits)
+		return;
+	call->waits = true;
+	call->deadline = clock_monotonic() + call->airway->timeout_ms;
+	call->next = call->airway->waiting;
+	call->airway->waiting = call;
+	MHD_suspend_connection(call->connection);
+}
+
+/* The cause may name the nodes' addresses, so only the log has all of it. */
+void ledger_give_up(struct api_call *call, enum perch_err err, const char *why)
+{
+	log_warn("ledger", "a call has failed: %s", why);
+	call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
+		call->has_sent
+			? TEXT(call,
+				  "the outcome is unknown (%s); send the same "
+				  "request again: it takes effect only once")
+			: TEXT(call,
+				  "the ledger does not answer (%s); try again"),
+		perch_err_name(err));
+}
+
+/* ---- requests ---- */
+
+bool ledger_is_fresh(struct api_call *call)
+{
+	if (call->is_fresh)
+		return true;
+
+	call->had_height = state_height(ledger_state(call->airway));
+	call_charge(call, QUESTION_US);
+	enum perch_err err = perch_ask_head(
+		call->airway->monitor.client, true, &call->request);
+	if (err == PERCH_OK)
+		start_wait(call);
+	else
+		ledger_give_up(call, err, perch_err_text(err));
+	return false;
+}
+
+time_ms ledger_valid_until(const struct airway *airway)
+{
+	return clock_wall() + (airway->timeout_ms > VALID_MS_MIN
+					      ? airway->timeout_ms
+					      : VALID_MS_MIN);
+}
+
+/* Encode a transaction as libperch does. The result is valid until the next
+ * call. Its hash is that of the transaction, whichever signature it gets. */
+static struct view encode(const struct perch_tx *tx, const struct key *wallet)
+{
+	static uint8_t bytes[PERCH_TX_BYTES_MAX];
+	struct tx body = {
+		.id = write_id(&tx->id),
+		.wallet = *wallet,
+		.valid_until = (uint64_t)tx->valid_until,
+		.mode = TX_MODE_ALL,
+		.ops_count = tx->op_count,
+	};
+
+	CHECK(tx->mode == PERCH_ALL);
+	for (size_t i = 0; i < tx->op_count; i++) {
+		body.ops[i].kind = tx->ops[i].kind;
+		body.ops[i].body = view_of(tx->ops[i].body, tx->ops[i].size);
+	}
+	return view_of(bytes, tx_encode(bytes, sizeof(bytes), &body));
+}
+
+/* One client sends for all companies. It joins those transactions of a company
+ * that are under way together. */
+void ledger_submit(struct api_call *call, const struct keypair *signer,
+	struct perch_tx *tx)
+{
+	struct perch *client = call->airway->monitor.client;
+
+	tx->valid_until = ledger_valid_until(call->airway);
+	struct view body = encode(tx, &signer->key);
+	enum perch_err err = perch_submit_as(
+		client, signer, tx, PERCH_FINAL, &call->request);
+
+	call_charge(
+		call, TRANSACTION_US + body.size / 2 +
+			      (perch_has_joined(client) ? 0 : SIGNATURE_US));
+	if (err != PERCH_OK) {
+		ledger_give_up(call, err, perch_err_text(err));
+		return;
+	}
+
+	call->has_tx = call->has_sent = true;
+	call->is_granted = false;
+	call->refusal.code = 0;
+	call->wallet = signer->key;
+	call->tx_id = write_id(&tx->id);
+	call->tx_hash = hash_bytes(body);
+	start_wait(call);
+}

@@ -1,0 +1,124 @@
+/* web/api/demo.c -- let the viewer of a demo cluster cut links, stop nodes, and
+ * have the key of one of its parties. perch-web only passes that key on.
+ *
+ * Only a demo has a program for that, and a token, which is in the address that
+ * run/cluster.sh prints. The request has the token in a header, which no page
+ * of another site can send.
+ */
+#include "demo.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "crypto/crypto.h"
+#include "web/http.h"
+
+/* The most names in `a`. The command itself and `b` are words, too. */
+enum { DEMO_NAMES_MAX = CONTROL_WORDS_MAX - 2 };
+
+/* Commands, and how many names each takes. */
+static const struct {
+	const char *name;
+	int names;
+} commands[] = {
+	{"cut", 2},
+	{"heal", 0},
+	{"key", 1},
+	{"kill", 1},
+	{"stop", 1},
+	{"restart", 1},
+};
+
+static bool has_token(const struct exchange *exchange)
+{
+	const char *wanted = exchange->web->token;
+	const char *given = MHD_lookup_connection_value(
+		exchange->connection, MHD_HEADER_KIND, "X-Perch-Token");
+	if (wanted == NULL || given == NULL)
+		return false;
+	/* Compare hashes: the time that this takes says nothing about the
+	 * token. */
+	struct hash a = hash_bytes(view_text(wanted));
+	struct hash b = hash_bytes(view_text(given));
+	return memcmp(&a, &b, sizeof(a)) == 0;
+}
+
+/* A name must not be taken for an option. */
+static bool is_name(const char *text)
+{
+	return text != NULL && text[0] != '-' && text[0] != '\0' &&
+	       strlen(text) <= PERCH_NAME_MAX;
+}
+
+static int count_names(const char *command)
+{
+	for (size_t i = 0; i < sizeof(commands) / sizeof(*commands); i++) {
+		if (strcmp(commands[i].name, command) == 0)
+			return commands[i].names;
+	}
+	return -1;
+}
+
+/* Split a list like `white_noise,green_planet` into names. Return their number,
+ * or 0 if a name is wrong or there are too many. */
+static size_t split_names(char *list, const char **names)
+{
+	size_t count = 0;
+	const char *name;
+	while ((name = strsep(&list, ",")) != NULL) {
+		if (!is_name(name) || count == DEMO_NAMES_MAX)
+			return 0;
+		names[count++] = name;
+	}
+	return count;
+}
+
+void serve_demo(struct exchange *exchange)
+{
+	struct web *web = exchange->web;
+	const char *a = http_parameter(exchange, "a");
+	const char *b = http_parameter(exchange, "b");
+	int names = count_names(exchange->rest);
+	const char *words[CONTROL_WORDS_MAX + 1] = {exchange->rest};
+	char list[(DEMO_NAMES_MAX + 1) * (PERCH_NAME_MAX + 1)];
+
+	snprintf(list, sizeof(list), "%s", a == NULL ? "" : a);
+	size_t count = names > 0 ? split_names(list, words + 1) : 0;
+	if (names > 1)
+		words[count + 1] = b;
+
+	if (!has_token(exchange))
+		http_refuse(exchange, MHD_HTTP_FORBIDDEN, "role",
+			"only a demo cluster can be changed here, with the "
+			"address that run/cluster.sh has printed");
+	else if (names < 0)
+		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+			"the commands are cut, heal, key, kill, stop and "
+			"restart");
+	else if ((names > 0 && count == 0) || (names > 1 && !is_name(b)))
+		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+			"a%s: name a node, or use all; a takes up to %d names",
+			names > 1 ? " and b" : "", DEMO_NAMES_MAX);
+	else if (!control_start(&web->control, words))
+		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
+			"another command runs; try again when it has ended");
+	else
+		http_wait(web->controller = exchange);
+}
+
+void demo_work(struct web *web)
+{
+	struct exchange *exchange = web->controller;
+	bool failed;
+	if (!control_ended(&web->control, &failed))
+		return;
+	web->controller = NULL;
+	if (failed) {
+		http_refuse(exchange, MHD_HTTP_CONFLICT, "failed", "%s",
+			web->control.text);
+		return;
+	}
+	struct json *json = json_start();
+	json_text(json, "text", web->control.text);
+	http_json(exchange, MHD_HTTP_OK, json);
+}

@@ -1,0 +1,10 @@
+/* web/api/demo.h -- cut links and stop nodes. */
+#ifndef PERCH_WEB_DEMO_H
+#define PERCH_WEB_DEMO_H
+
+#include "web/web.h"
+
+void serve_demo(struct exchange *exchange);
+void demo_work(struct web *web);
+
+#endif

@@ -1,0 +1,223 @@
+/* web/api/flights.c -- one operator's reservations, live and recently ended.
+ *
+ * No request waits here. A page learns from its event stream that there is a
+ * new block, and then asks for the rows after its cursor.
+ */
+#include "flights.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "clock/clock.h"
+#include "web/http.h"
+
+enum { ANSWER_ROWS_MAX = 500, TAKE_OFFS_MAX = 16 };
+
+void flights_begin(struct web *web)
+{
+	flight_index_free(&web->flights);
+	web->flights = flight_index_new(web->replay.state);
+	web->flights_height = state_height(web->replay.state);
+}
+
+void flights_take(struct web *web, const struct perch_event *event)
+{
+	const struct transitions *transitions = &web->replay.transitions;
+	uint64_t height = state_height(web->replay.state);
+	bool is_restored = event->type == PERCH_EVENT_STALLED &&
+			   event->err == PERCH_ERR_RESTORED;
+
+	if (event->type == PERCH_EVENT_BLOCK &&
+		height == web->flights_height + 1 &&
+		transitions->lost <= transitions->more_max) {
+		flight_index_take(web->flights, event->block, transitions);
+		web->flights_height = height;
+	} else if (height != web->flights_height || is_restored) {
+		flights_begin(web);
+	}
+	majority_take(&web->majority, &web->monitor, event);
+}
+
+/* ---- rows ---- */
+
+static void put_change(
+	struct json *json, const char *name, const struct flight_change *change)
+{
+	if (change->height == 0) {
+		json_null(json, name);
+		return;
+	}
+	json_object(json, name);
+	json_number(json, "height", (int64_t)change->height);
+	json_number(json, "time", change->time);
+	json_text(json, "from", perch_state_name(change->from));
+	json_text(json, "to", perch_state_name(change->to));
+	json_text(json, "cause",
+		change->cause == 0 ? "time" : op_find(change->cause)->name);
+	json_bool(json, "moved", change->has_moved);
+	json_end(json);
+}
+
+static void put_row(struct json *json, const char *name, const struct web *web,
+	const struct flight_row *row)
+{
+	const struct perch_reservation *reservation = &row->reservation;
+
+	json_object(json, name);
+	describe_reservation(json, &web->monitor, reservation);
+	json_number(json, "nonce", (int64_t)reservation->nonce);
+	describe_text(json, "alternate_port", reservation->alternate_port);
+	describe_text(json, "alternate_pad", reservation->alternate_pad);
+
+	put_change(json, "change", &row->past.last);
+	put_change(json, "setback", &row->past.setback);
+	json_number(json, "granted_in", (int64_t)row->past.granted);
+	json_number(json, "own_length", row->past.own_length);
+	json_number(json, "cleared_in", (int64_t)row->past.cleared);
+	json_number(json, "uncleared_in", (int64_t)row->past.uncleared);
+	json_number(json, "asked_in", (int64_t)row->past.asked);
+	json_number(json, "may_start_until", row->past.may_start_until);
+	json_end(json);
+}
+
+/* ---- the list ---- */
+
+bool flights_operator(struct exchange *exchange, struct key *out)
+{
+	const char *text = http_parameter(exchange, "operator");
+	struct record_party party;
+
+	if (text == NULL || perch_unhex(out, sizeof(*out), text) != PERCH_OK) {
+		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+			"operator: expected a key of 64 hexadecimal digits");
+		return false;
+	}
+	if (!state_party(exchange->web->replay.state, out, &party) ||
+		party.role != ROLE_OPERATOR) {
+		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+			"no operator has this key; if it was replaced, use the "
+			"new one");
+		return false;
+	}
+	return true;
+}
+
+/* Read the parameter `after`. If it is missing, `out` keeps its value. */
+static bool read_cursor(struct exchange *exchange, struct flight_cursor *out)
+{
+	const char *text = http_parameter(exchange, "after");
+
+	if (text == NULL || perch_unhex(out, sizeof(*out), text) == PERCH_OK)
+		return true;
+	http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		"after: expected the `next` of the answer before");
+	return false;
+}
+
+void serve_flights(struct exchange *exchange)
+{
+	struct web *web = exchange->web;
+	uint64_t limit = ANSWER_ROWS_MAX;
+	struct flight_cursor cursor = {0};
+	struct flight_row row;
+	struct key key;
+
+	struct json *json = json_start();
+	if (!put_as_of(exchange, json) || !flights_operator(exchange, &key) ||
+		!http_number(exchange, "limit", ANSWER_ROWS_MAX, &limit) ||
+		!read_cursor(exchange, &cursor))
+		return;
+
+	bool begins = !flight_index_continues(web->flights, &key, &cursor);
+	if (begins)
+		cursor = flight_index_begin(web->flights);
+	json_bool(json, "begins", begins);
+
+	json_array(json, "flights");
+	for (; limit > 0 &&
+		flight_index_next(web->flights, &key, &cursor, &row);
+		limit--)
+		put_row(json, NULL, web, &row);
+	json_end(json);
+
+	json_hex(json, "next", view_of(&cursor, sizeof(cursor)));
+	json_bool(json, "more",
+		flight_index_next(web->flights, &key, &cursor, &row));
+	http_json(exchange, MHD_HTTP_OK, json);
+}
+
+/* ---- one reservation, for its pilot ---- */
+
+static bool may_start(const struct flight_row *row, time_ms now)
+{
+	const struct perch_reservation *self = &row->reservation;
+
+	return (self->asked != 0 && self->movement != PERCH_ARRIVAL) ||
+	       (self->flags & PERCH_UNREPORTED) != 0 ||
+	       now < row->past.may_start_until;
+}
+
+/* List the reservations for which a port may start this leg's aircraft. */
+static void put_take_offs(struct json *json, const struct web *web,
+	const struct perch_reservation *leg)
+{
+	struct record_reservation record;
+	struct flight_row row;
+	time_ms now = clock_wall();
+	uint64_t cursor = 0;
+	size_t count = 0;
+
+	json_array(json, "take_offs");
+	if (flight_index_ended_start(web->flights, leg, now, &row)) {
+		put_row(json, NULL, web, &row);
+		count++;
+	}
+	while (count < TAKE_OFFS_MAX &&
+		state_aircraft_booking_next(web->replay.state,
+			view_text(leg->aircraft), &cursor, &record)) {
+		if (record.nonce != 0 &&
+			flight_index_find(web->flights, &record.id, &row) &&
+			may_start(&row, now)) {
+			put_row(json, NULL, web, &row);
+			count++;
+		}
+	}
+	json_end(json);
+}
+
+void serve_flight(struct exchange *exchange)
+{
+	struct web *web = exchange->web;
+	struct flight_row row;
+	struct id id;
+
+	if (perch_unhex(&id, sizeof(id), exchange->rest) != PERCH_OK) {
+		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
+			"the id of a reservation has 32 hexadecimal digits");
+		return;
+	}
+
+	struct json *json = json_start();
+	if (!put_as_of(exchange, json))
+		return;
+	if (!flight_index_find(web->flights, &id, &row)) {
+		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+			"no reservation with this id is live or has ended "
+			"recently; see its operator's flight log");
+		return;
+	}
+
+	time_ms age = majority_age(&web->majority, &web->monitor);
+	if (age < 0)
+		json_null(json, "age");
+	else
+		json_number(json, "age", age);
+	json_number(json, "now", clock_wall());
+	json_number(
+		json, "protocol", state_protocol(web->replay.state).version);
+	put_row(json, "flight", web, &row);
+	put_take_offs(json, web, &row.reservation);
+	json_number(json, "starts_known_from",
+		flight_index_starts_known_from(web->flights));
+	http_json(exchange, MHD_HTTP_OK, json);
+}

@@ -1,0 +1,755 @@
+/* web/api/metrics.c -- numbers for Prometheus, and the answer to a load
+ * balancer.
+ *
+ * The counters of blocks start when the state is up to date for the first time.
+ * Otherwise, each start would look like a burst of old transactions.
+ */
+#include "metrics.h"
+
+#include <math.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "client/convert.h"
+#include "clock/clock.h"
+#include "ledger/block.h"
+#include "monitor/ahead.h"
+#include "monitor/replay_cache.h"
+#include "service/limit_use.h"
+#include "web/http.h"
+
+/* An election takes less than LEADER_MS. */
+enum { FRESH_S = 10, LEADER_MS = 3000, UNKNOWN_CODE = 255 };
+
+/* ---- the format ---- */
+
+/* A metric: its samples follow each other, and differ by their labels. */
+struct family {
+	const char *name, *type, *help;
+};
+
+static void put_family(FILE *out, const struct family *family)
+{
+	fprintf(out, "# HELP %s %s\n# TYPE %s %s\n", family->name, family->help,
+		family->name, family->type);
+}
+
+/* Write a sample. Its labels follow as pairs of a name and a value, up to NULL.
+ * The values are printable ASCII. */
+__attribute__((sentinel)) static void put_sample(
+	FILE *out, const char *name, double value, ...)
+{
+	const char *label, *separator = "{";
+	va_list labels;
+
+	fputs(name, out);
+	va_start(labels, value);
+	while ((label = va_arg(labels, const char *)) != NULL) {
+		fprintf(out, "%s%s=\"", separator, label);
+		for (const char *c = va_arg(labels, const char *); *c != '\0';
+			c++) {
+			if (*c == '\\' || *c == '"')
+				fputc('\\', out);
+			fputc(*c, out);
+		}
+		fputc('"', out);
+		separator = ",";
+	}
+	va_end(labels);
+
+	fprintf(out, "%s %.15g\n", separator[0] == ',' ? "}" : "", value);
+}
+
+/* Write a metric that has one sample without labels. */
+static void put_single(FILE *out, const char *name, const char *type,
+	const char *help, double value)
+{
+	put_family(out, &(struct family){name, type, help});
+	put_sample(out, name, value, NULL);
+}
+
+/* ---- is the state up to date? ---- */
+
+/* Return false if too few nodes are up for one of them to be honest. */
+static bool is_informed(const struct web *web)
+{
+	const struct model *model = &web->monitor.model;
+	size_t up = 0;
+	for (size_t i = 0; i < model->node_count; i++)
+		up += model->nodes[i].liveness == LIVENESS_UP;
+	return up > perch_network_of(web->monitor.client)->max_faulty;
+}
+
+/* Blocks come a moment after the nodes' reports about them. So note a height
+ * and its time, and wait until the state has reached it. */
+static void update_freshness(struct web *web)
+{
+	struct metrics *metrics = &web->metrics;
+	uint64_t height = chain_tip(web->replay.chain).height;
+	uint64_t final = monitor_final_height(&web->monitor);
+	time_ms now = clock_monotonic();
+	if (!is_informed(web))
+		return;
+	if (height >= final)
+		metrics->fresh_at = now;
+	else if (height >= metrics->wanted)
+		metrics->fresh_at = metrics->wanted_at;
+	else
+		return;
+	metrics->wanted = final;
+	metrics->wanted_at = now;
+}
+
+/* Return for how many seconds the state has lacked final blocks. INFINITY:
+ * there is no state yet. */
+static double state_age(const struct web *web)
+{
+	time_ms fresh_at = web->metrics.fresh_at;
+	bool is_empty = chain_tip(web->replay.chain).height == 0;
+	if (fresh_at == 0 || (is_empty && web->metrics.wanted > 0))
+		return INFINITY;
+	return (double)(clock_monotonic() - fresh_at) / 1000;
+}
+
+/* ---- counters ---- */
+
+/* Return the code, or UNKNOWN_CODE if this release has no name for it. */
+static unsigned known_code(uint64_t code)
+{
+	if (code >= UNKNOWN_CODE ||
+		strcmp(perch_refusal_name((unsigned)code), "unknown") == 0)
+		return UNKNOWN_CODE;
+	return (unsigned)code;
+}
+
+static void count_results(
+	struct metrics *metrics, const struct perch_block *block)
+{
+	static struct block decoded;
+	enum err err =
+		block_decode(&decoded, view_of(block->bytes, block->size));
+	CHECK(err == ERR_OK); /* the client library has verified the block */
+
+	for (size_t i = 0; i < decoded.txs_count; i++) {
+		struct tx_view tx;
+		struct receipt receipt;
+		if (tx_open(&tx, decoded.txs[i]) != ERR_OK ||
+			receipt_decode(&receipt, decoded.receipts[i]) != ERR_OK)
+			continue;
+
+		unsigned code = known_code(receipt.code);
+		metrics->transactions[code]++;
+		if (receipt.code != 0)
+			metrics->operations[code] += tx.body.ops_count;
+		for (size_t j = 0; j < receipt.ops_count; j++)
+			metrics->operations[known_code(receipt.ops[j].code)]++;
+	}
+}
+
+/* Upper limits of the histogram's buckets, in seconds. The engine `raft`
+ * needs milliseconds, `pow` some intervals between blocks. */
+static const double limits[FINAL_BUCKETS] = {0.005, 0.01, 0.025, 0.05, 0.1,
+	0.25, 0.5, 1, 2.5, 5, 10, 15, 20, 30, 60, 120, 300};
+
+static void count_time(struct metrics *metrics, time_ms time)
+{
+	/* The proposer's clock can be ahead of this one. */
+	double seconds = time < 0 ? 0 : (double)time / 1000;
+	size_t bucket = 0;
+	while (bucket < FINAL_BUCKETS && seconds > limits[bucket])
+		bucket++;
+	metrics->final_times[bucket]++;
+	metrics->final_seconds += seconds;
+}
+
+void metrics_take(struct web *web, const struct perch_event *event)
+{
+	struct metrics *metrics = &web->metrics;
+	update_freshness(web);
+	metrics->has_begun = metrics->has_begun || state_age(web) <= FRESH_S;
+	if (!metrics->has_begun || event->type != PERCH_EVENT_BLOCK)
+		return;
+	metrics->blocks++;
+	count_results(metrics, event->block);
+	count_time(metrics, clock_wall() - event->block->time);
+}
+
+void metrics_answer(struct web *web, unsigned status)
+{
+	if (status < HTTP_STATUS_MAX)
+		web->metrics.answers[status]++;
+}
+
+static void put_codes(FILE *out, const struct family *family, const char *chain,
+	const uint64_t counts[UNKNOWN_CODE + 1])
+{
+	put_family(out, family);
+	for (unsigned code = 0; code <= UNKNOWN_CODE; code++) {
+		if (code == known_code(code))
+			put_sample(out, family->name, (double)counts[code],
+				"chain", chain, "code",
+				perch_refusal_name(code), NULL);
+	}
+}
+
+static void put_final_times(
+	FILE *out, const struct metrics *metrics, const char *chain)
+{
+	static const struct family family = {"perch_block_final_seconds",
+		"histogram",
+		"Time from the creation of a block until perch-web has "
+		"verified it as final."};
+	uint64_t count = 0;
+	char limit[20];
+
+	put_family(out, &family);
+	for (size_t i = 0; i < FINAL_BUCKETS; i++) {
+		count += metrics->final_times[i];
+		snprintf(limit, sizeof(limit), "%g", limits[i]);
+		put_sample(out, "perch_block_final_seconds_bucket",
+			(double)count, "chain", chain, "le", limit, NULL);
+	}
+
+	put_sample(out, "perch_block_final_seconds_bucket",
+		(double)metrics->blocks, "chain", chain, "le", "+Inf", NULL);
+	put_sample(out, "perch_block_final_seconds_sum", metrics->final_seconds,
+		"chain", chain, NULL);
+	put_sample(out, "perch_block_final_seconds_count",
+		(double)metrics->blocks, "chain", chain, NULL);
+}
+
+/* ---- the nodes' reports ---- */
+
+enum { VALUES_MAX = 12 };
+
+/* The numbers of a node, or of one of its chains. */
+struct measured {
+	const char *node, *chain;  /* chain: NULL for the node itself */
+	double values[VALUES_MAX]; /* NAN: not reported */
+};
+
+static struct measured measured_start(const char *node, const char *chain)
+{
+	struct measured out = {.node = node, .chain = chain};
+	for (size_t i = 0; i < sizeof(out.values) / sizeof(*out.values); i++)
+		out.values[i] = NAN;
+	return out;
+}
+
+/* Write metrics: the first one has the first value of each item, and so on. */
+static void put_measured(FILE *out, const struct family *families,
+	size_t family_count, const struct measured *items, size_t count)
+{
+	for (size_t i = 0; i < family_count; i++) {
+		put_family(out, &families[i]);
+		for (size_t j = 0; j < count; j++) {
+			if (isnan(items[j].values[i]))
+				continue;
+			put_sample(out, families[i].name, items[j].values[i],
+				"node", items[j].node,
+				items[j].chain == NULL ? NULL : "chain",
+				items[j].chain, NULL);
+		}
+	}
+}
+
+/* Return a number in a larger unit, or NAN if the node does not report it. */
+static double number_of(
+	const struct observed_chain *chain, const char *name, double unit)
+{
+	uint64_t number = observed_chain_number(chain, name);
+	return number == 0 ? NAN : (double)number / unit;
+}
+
+static double count_double_signings(
+	const struct monitor *monitor, const struct observed_node *node)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < monitor->evidence_count && i < EVIDENCE_MAX; i++)
+		count += memcmp(&monitor->evidence[i].signer, &node->key,
+				 sizeof(node->key)) == 0;
+	return (double)count;
+}
+
+enum {
+	NODE_UP,
+	NODE_DOUBLE_SIGNINGS,
+	NODE_TERM,
+	NODE_MEMPOOL,
+	NODE_PEERS,
+	NODE_UPTIME,
+	NODE_CLOCK,
+	NODE_DISK_FREE,
+	NODE_DISK_FULL,
+	NODE_LOG_UNVERIFIED,
+	NODE_LOG_MISSING,
+	NODE_LOG_DAMAGED,
+	NODE_FAMILIES
+};
+_Static_assert((int)NODE_FAMILIES <= VALUES_MAX, "struct measured has room");
+
+static const struct family node_families[NODE_FAMILIES] = {
+	[NODE_UP] = {"perch_node_up", "gauge",
+		"1: the node reports its status."},
+	[NODE_DOUBLE_SIGNINGS] = {"perch_node_double_signings", "gauge",
+		"Proved cases in which the node signed two blocks of one "
+		"height."},
+	[NODE_TERM] = {"perch_node_term", "gauge",
+		"Number of the last election that the node has seen. With the "
+		"engine bft: round of the votes on the next block."},
+	[NODE_MEMPOOL] = {"perch_node_mempool_transactions", "gauge",
+		"Transactions in the mempool."},
+	[NODE_PEERS] = {"perch_node_peers", "gauge",
+		"Other nodes to which the node is connected."},
+	[NODE_UPTIME] = {"perch_node_uptime_seconds", "gauge",
+		"Time since the node started."},
+	[NODE_CLOCK] = {"perch_node_clock_offset_seconds", "gauge",
+		"Difference between the node's clock and the median of the "
+		"voters' clocks. Above 0: the node's clock is ahead."},
+	[NODE_DISK_FREE] = {"perch_node_disk_free_bytes", "gauge",
+		"Free space of the disk with the ledger."},
+	[NODE_DISK_FULL] = {"perch_node_disk_full", "gauge",
+		"1: the disk is so full that the node refuses new "
+		"transactions."},
+	[NODE_LOG_UNVERIFIED] = {"perch_node_unverified_blocks", "gauge",
+		"Old blocks whose checksums the node still has to verify."},
+	[NODE_LOG_MISSING] = {"perch_node_missing_blocks", "gauge",
+		"Old blocks that the node still has to fetch from its peers."},
+	[NODE_LOG_DAMAGED] = {"perch_node_damaged_height", "gauge",
+		"Height of a block that is damaged on the node's disk; 0: "
+		"none."},
+};
+
+static struct measured measure_node(
+	const struct web *web, const struct observed_node *node)
+{
+	struct measured out = measured_start(node->name, NULL);
+	const struct observed_chain *chain = model_first_chain(node);
+
+	out.values[NODE_UP] = node->liveness == LIVENESS_UP;
+	out.values[NODE_DOUBLE_SIGNINGS] =
+		count_double_signings(&web->monitor, node);
+
+	if (node->liveness != LIVENESS_UP)
+		return out;
+
+	out.values[NODE_TERM] = (double)node->term;
+	out.values[NODE_MEMPOOL] = node->mempool;
+	out.values[NODE_PEERS] = node->peers;
+	out.values[NODE_UPTIME] = (double)node->uptime / 1000;
+	out.values[NODE_CLOCK] =
+		((double)observed_chain_number(chain, "clock_ahead_ms") -
+			(double)observed_chain_number(
+				chain, "clock_behind_ms")) /
+		1000;
+	out.values[NODE_DISK_FULL] =
+		(double)observed_chain_number(chain, "disk_full");
+	out.values[NODE_DISK_FREE] = number_of(chain, "disk_free", 1);
+	out.values[NODE_LOG_UNVERIFIED] =
+		(double)observed_chain_number(chain, "log_unverified");
+	out.values[NODE_LOG_MISSING] =
+		(double)observed_chain_number(chain, "log_missing");
+	out.values[NODE_LOG_DAMAGED] =
+		(double)observed_chain_number(chain, "log_damaged");
+	return out;
+}
+
+/* Write the metrics whose labels have a node's state and release. */
+static void put_states(FILE *out, const struct model *model)
+{
+	static const struct family state = {"perch_node_state", "gauge",
+		"1 for the present state: leader, follower, candidate, "
+		"learner, miner, voter, alone, recovers, behind, mute, stopped "
+		"or down."};
+	static const struct family info = {
+		"perch_node_info", "gauge", "1, with the node's release."};
+
+	put_family(out, &state);
+	for (size_t i = 0; i < model->node_count; i++) {
+		const struct observed_node *node = &model->nodes[i];
+		const char *silent = progress_fault(node);
+		put_sample(out, state.name, 1, "node", node->name, "state",
+			node->liveness != LIVENESS_UP ? "down"
+			: silent != NULL              ? silent
+						      : model_role(node->role),
+			NULL);
+	}
+
+	put_family(out, &info);
+	for (size_t i = 0; i < model->node_count; i++) {
+		const struct observed_node *node = &model->nodes[i];
+		if (node->liveness == LIVENESS_UP)
+			put_sample(out, info.name, 1, "node", node->name,
+				"release", node->release, NULL);
+	}
+}
+
+enum {
+	CHAIN_HEIGHT,
+	CHAIN_FINAL_HEIGHT,
+	CHAIN_REORGANISATIONS,
+	CHAIN_DEEPEST,
+	CHAIN_TXS_RECEIVED,
+	CHAIN_TXS_ORDERED,
+	CHAIN_TXS_FINAL,
+	CHAIN_HASHES,
+	CHAIN_FAMILIES
+};
+_Static_assert((int)CHAIN_FAMILIES <= VALUES_MAX, "struct measured has room");
+
+static const struct family chain_families[CHAIN_FAMILIES] = {
+	[CHAIN_HEIGHT] = {"perch_node_height", "gauge",
+		"Height of the node's newest block."},
+	[CHAIN_FINAL_HEIGHT] = {"perch_node_final_height", "gauge",
+		"Height of the newest block that the node reports as final."},
+	[CHAIN_REORGANISATIONS] = {"perch_node_reorganisations_total",
+		"counter", "Times that the node replaced blocks by others."},
+	[CHAIN_DEEPEST] = {"perch_node_deepest_reorganisation_blocks", "gauge",
+		"Most blocks that the node replaced at once."},
+	[CHAIN_TXS_RECEIVED] = {"perch_node_received_median_seconds", "gauge",
+		"Median time in which the node stored the last transactions of "
+		"its clients."},
+	[CHAIN_TXS_ORDERED] = {"perch_node_ordered_median_seconds", "gauge",
+		"Median time until these transactions were in a block."},
+	[CHAIN_TXS_FINAL] = {"perch_node_final_median_seconds", "gauge",
+		"Median time until these transactions were final."},
+	[CHAIN_HASHES] = {"perch_node_hashes_total", "counter",
+		"Hashes that the node has computed to mine blocks."},
+};
+
+static struct measured measure_chain(const struct model *model,
+	const struct observed_node *node, unsigned number)
+{
+	struct measured out =
+		measured_start(node->name, model_chain_name(model, number));
+	const struct observed_chain *chain = &node->chains[number];
+	out.values[CHAIN_REORGANISATIONS] = (double)chain->reorganisations;
+	out.values[CHAIN_DEEPEST] = (double)chain->deepest;
+	if (node->liveness != LIVENESS_UP)
+		return out;
+	out.values[CHAIN_HEIGHT] = (double)chain->height;
+	out.values[CHAIN_FINAL_HEIGHT] = (double)chain->final_height;
+	out.values[CHAIN_TXS_RECEIVED] = number_of(chain, "received_us", 1e6);
+	out.values[CHAIN_TXS_ORDERED] = number_of(chain, "ordered_us", 1e6);
+	out.values[CHAIN_TXS_FINAL] = number_of(chain, "final_us", 1e6);
+	out.values[CHAIN_HASHES] = number_of(chain, "hashes", 1);
+	return out;
+}
+
+static void put_nodes(FILE *out, const struct web *web)
+{
+	const struct model *model = &web->monitor.model;
+	struct measured nodes[PERCH_NODES_MAX],
+		chains[PERCH_NODES_MAX * CHAINS];
+	size_t count = 0;
+
+	for (size_t i = 0; i < model->node_count; i++) {
+		const struct observed_node *node = &model->nodes[i];
+		nodes[i] = measure_node(web, node);
+		for (unsigned chain = 0; chain < CHAINS; chain++) {
+			if (node->chains[chain].is_reported &&
+				model->chain_names[chain][0] != '\0')
+				chains[count++] =
+					measure_chain(model, node, chain);
+		}
+	}
+
+	put_states(out, model);
+	put_measured(
+		out, node_families, NODE_FAMILIES, nodes, model->node_count);
+	put_measured(out, chain_families, CHAIN_FAMILIES, chains, count);
+}
+
+/* ---- the network, and perch-web itself ---- */
+
+static void put_network(FILE *out, const struct web *web)
+{
+	const struct monitor *monitor = &web->monitor;
+	struct quorum quorum = monitor_quorum(monitor);
+
+	put_single(out, "perch_voters", "gauge", "Nodes that may vote.",
+		(double)quorum.voters);
+	put_single(out, "perch_voters_up", "gauge",
+		"Voters that are up, keep up, and sign blocks.",
+		(double)quorum.up);
+	put_single(out, "perch_voters_needed", "gauge",
+		"Signatures that a final block needs. With fewer voters, "
+		"nothing new becomes final.",
+		(double)quorum.needed);
+
+	put_single(out, "perch_stalled_seconds", "gauge",
+		"Time for which transactions have waited at more than "
+		"max-faulty voters without a new final block.",
+		(double)monitor->model.stalled_ms / 1000);
+	put_single(out, "perch_contradictions_total", "counter",
+		"Contradictions between final blocks or state roots. Always 0 "
+		"if all is well.",
+		monitor->model.alarms - (double)monitor->evidence_count -
+			monitor->violations);
+	put_single(out, "perch_invariant_violations_total", "counter",
+		"Final blocks that have broken an invariant of the ledger. "
+		"Always 0 if all is well.",
+		monitor->violations);
+	put_single(out, "perch_ledger_ahead_seconds", "gauge",
+		"How far the ledger's time is ahead of the clock, if "
+		"transactions expire because of it. Always 0 if all is well.",
+		(double)model_ahead(&monitor->model, clock_wall()) / 1000);
+	put_single(out, "perch_replay_cache_full_ratio", "gauge",
+		"Used part of the ledger's replay cache, from "
+		"about half on. Always 0 if all is well.",
+		(double)model_replay_cache_full(&monitor->model) / 100);
+
+	put_single(out, "perch_state_height", "gauge",
+		"Newest final block that perch-web has verified and executed.",
+		(double)chain_tip(web->replay.chain).height);
+	put_single(out, "perch_state_age_seconds", "gauge",
+		"Time for which perch-web has lacked final blocks, or has "
+		"reached no node.",
+		state_age(web));
+}
+
+static void put_limits(FILE *out, const struct state *state)
+{
+	static const struct family limit = {"perch_limit", "gauge",
+		"How many reservations, ports or operators the network may "
+		"have."};
+	static const struct family taken = {
+		"perch_limit_taken", "gauge", "How many of them it has."};
+
+	put_family(out, &limit);
+	for (size_t i = 0; i < LIMIT_KINDS; i++)
+		put_sample(out, limit.name,
+			(double)limit_use_of(state, i).limit, "of",
+			limit_kinds[i].name, NULL);
+
+	put_family(out, &taken);
+	for (size_t i = 0; i < LIMIT_KINDS; i++)
+		put_sample(out, taken.name,
+			(double)limit_use_of(state, i).taken, "of",
+			limit_kinds[i].name, NULL);
+}
+
+static void put_evaluators(FILE *out, const struct web *web)
+{
+	static const struct family current = {"perch_evaluator_current",
+		"gauge",
+		"1: the evaluator answers, and has the blocks that were final "
+		"some seconds ago."};
+
+	put_family(out, &current);
+	for (size_t i = 0; i < web->monitor.evaluator_count; i++)
+		put_sample(out, current.name, web->probes[i].is_current,
+			"evaluator", web->monitor.evaluator[i].request, NULL);
+}
+
+/* Return the longest time for which an aircraft in the air has waited for a
+ * port's clearance, inside its window; 0 if none waits. */
+static time_ms landing_wait(const struct state *state, size_t port, time_ms now)
+{
+	struct record_reservation r;
+	uint64_t cursor = state_timetable_seek(state, port, now);
+	time_ms oldest = now;
+
+	while (state_timetable_next(state, port, now, &cursor, &r) &&
+		(time_ms)r.start < now) {
+		time_ms since =
+			(time_ms)(r.asked > r.start ? r.asked : r.start);
+
+		if (r.state == RESERVATION_CONFIRMED && r.asked != 0 &&
+			(r.flags & RECORD_AIRBORNE) != 0 &&
+			(time_ms)r.end > now && since < oldest)
+			oldest = since;
+	}
+	return now - oldest;
+}
+
+static void put_landings(FILE *out, const struct state *state)
+{
+	static const struct family waits = {"perch_landing_wait_seconds",
+		"gauge",
+		"Age of the oldest open request to land, for each port at "
+		"which an aircraft waits in the air."};
+	time_ms now = clock_wall();
+	struct record_port port;
+	char name[PERCH_NAME_MAX + 1];
+
+	put_family(out, &waits);
+	for (size_t i = 0; i < state_port_count(state); i++) {
+		time_ms wait = landing_wait(state, i, now);
+
+		if (wait == 0)
+			continue;
+		state_port_at(state, i, &port);
+		convert_text(name, sizeof(name), port.name);
+		put_sample(out, waits.name, (double)wait / 1000, "port", name,
+			NULL);
+	}
+}
+
+static void put_forks(FILE *out, const struct model *model)
+{
+	static const struct family forks = {"perch_forks_total", "counter",
+		"Blocks beside another one of the same height."};
+	put_family(out, &forks);
+	for (unsigned chain = 0; chain < CHAINS; chain++) {
+		if (model->chain_names[chain][0] != '\0')
+			put_sample(out, forks.name, (double)model->forks[chain],
+				"chain", model->chain_names[chain], NULL);
+	}
+}
+
+static void put_server(FILE *out, const struct web *web)
+{
+	static const struct family info = {"perch_web_info", "gauge",
+		"1, with the release of perch-web and the network's name."};
+	static const struct family answers = {"perch_web_answers_total",
+		"counter", "HTTP answers, by their status code."};
+	unsigned connections = MHD_get_daemon_info(
+		web->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)
+				       ->num_connections;
+	char code[12];
+
+	put_family(out, &info);
+	put_sample(out, info.name, 1, "release", PERCH_RELEASE, "network",
+		web->monitor.model.network, NULL);
+
+	put_family(out, &answers);
+	for (unsigned status = 0; status < HTTP_STATUS_MAX; status++) {
+		if (web->metrics.answers[status] == 0)
+			continue;
+		snprintf(code, sizeof(code), "%u", status);
+		put_sample(out, answers.name,
+			(double)web->metrics.answers[status], "code", code,
+			NULL);
+	}
+
+	_Static_assert(CONNECTIONS_MAX == 1000 && STREAMS_MAX == 500,
+		"correct the limits in these texts");
+	put_single(out, "perch_web_connections", "gauge",
+		"Open HTTP connections. At 1000, a new one ends an idle one.",
+		connections);
+	put_single(out, "perch_web_event_readers", "gauge",
+		"Readers of the event stream. At 500, new ones are refused, or "
+		"end one of the client that has the most.",
+		(double)web->stream_count);
+}
+
+void serve_metrics(struct exchange *exchange)
+{
+	static const struct family transactions = {"perch_transactions_total",
+		"counter", "Final transactions, by their result."};
+	static const struct family operations = {"perch_operations_total",
+		"counter", "Final operations, by their result."};
+	struct web *web = exchange->web;
+	const struct metrics *metrics = &web->metrics;
+	const char *chain =
+		model_chain_name(&web->monitor.model, web->monitor.chain);
+	char *text = NULL;
+	size_t size = 0;
+
+	FILE *out = open_memstream(&text, &size);
+	CHECK(out != NULL);
+
+	put_network(out, web);
+	put_nodes(out, web);
+	put_forks(out, &web->monitor.model);
+	put_limits(out, web->replay.state);
+	put_evaluators(out, web);
+	put_landings(out, web->replay.state);
+	put_codes(out, &transactions, chain, metrics->transactions);
+	put_codes(out, &operations, chain, metrics->operations);
+	put_final_times(out, metrics, chain);
+	put_server(out, web);
+	int err = fclose(out);
+	CHECK(err == 0);
+
+	struct MHD_Response *response = MHD_create_response_from_buffer(
+		size, text, MHD_RESPMEM_MUST_FREE);
+	CHECK(response != NULL);
+	MHD_add_response_header(response, "Content-Type",
+		"text/plain; version=0.0.4; charset=utf-8");
+	MHD_add_response_header(response, "Cache-Control", "no-store");
+	http_answer(exchange, MHD_HTTP_OK, response, size);
+}
+
+/* ---- health ---- */
+
+__attribute__((format(printf, 3, 4))) static void put_reason(
+	struct json *json, const char *name, const char *format, ...)
+{
+	char text[AHEAD_TEXT_SIZE];
+	va_list arguments;
+	va_start(arguments, format);
+	vsnprintf(text, sizeof(text), format, arguments);
+	va_end(arguments);
+	json_object(json, NULL);
+	json_text(json, "error", name);
+	json_text(json, "text", text);
+	json_end(json);
+}
+
+void serve_health(struct exchange *exchange)
+{
+	const struct web *web = exchange->web;
+	struct quorum quorum = monitor_quorum(&web->monitor);
+	double age = state_age(web);
+	struct json *json = json_start();
+	char text[AHEAD_TEXT_SIZE];
+	bool has_quorum = quorum.up >= quorum.needed;
+	bool is_leaderless =
+		has_quorum && monitor_is_leaderless(&web->monitor, LEADER_MS);
+	bool is_stalled = has_quorum && !is_leaderless &&
+			  progress_is_stalled(&web->monitor.model);
+	int64_t ahead = model_ahead(&web->monitor.model, clock_wall());
+	unsigned percent = model_replay_cache_full(&web->monitor.model);
+
+	if (age <= FRESH_S && has_quorum && !is_leaderless && !is_stalled &&
+		ahead == 0) {
+		json_text(json, "status", "ok");
+		/* One operator that sends too much must not make a load
+		 * balancer drop the page of all. */
+		if (percent > 0) {
+			json_array(json, "warnings");
+			put_reason(json, "replay_cache_full", "%s",
+				replay_cache_text(text, percent));
+			json_end(json);
+		}
+		http_json(exchange, MHD_HTTP_OK, json);
+		return;
+	}
+
+	json_text(json, "status", "unhealthy");
+	json_array(json, "reasons");
+
+	if (isinf(age))
+		put_reason(json, "behind",
+			"no block has come from the nodes yet; if this lasts, "
+			"check the network between this machine and the nodes, "
+			"and the setting `chain`");
+	else if (age > FRESH_S)
+		put_reason(json, "behind",
+			"no news of the ledger for %.0f s; check the network "
+			"between this machine and the nodes",
+			age);
+
+	if (!has_quorum)
+		put_reason(json, "quorum",
+			"a final block needs %zu voters, but only %zu can "
+			"sign; start the nodes that are down, and repair the "
+			"network between them",
+			quorum.needed, quorum.up);
+	if (is_leaderless)
+		put_reason(json, "leader",
+			"no node leads, so nothing becomes final; check the "
+			"network between the nodes, and their clocks");
+	if (is_stalled)
+		put_reason(json, "stalled", PROGRESS_STALLED_TEXT);
+	if (ahead > 0)
+		put_reason(json, "time", "%s", ahead_text(text, ahead));
+
+	json_end(json);
+	http_json(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, json);
+}

@@ -1,0 +1,450 @@
+/* web/api/ports.c -- find ports by name and by place.
+ *
+ * A search by place reads the location of every port, which is 16,384 at most.
+ * No answer grows with their number.
+ */
+#include "ports.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "client/convert.h"
+#include "service/nearest.h"
+#include "web/http.h"
+
+enum {
+	/* An answer has so many at most. A port has up to 20 kB of JSON. */
+	ANSWER_PORTS_MAX = 256,
+	HINT_PORTS_MAX = 1024, /* a larger network gives no hints for a name */
+	GRID_MAX = 64,         /* columns or rows of a map */
+	GRID_DEFAULT = 16,
+};
+
+/* ---- names ---- */
+
+bool find_port(struct exchange *exchange, const char *name, size_t *index)
+{
+	const struct state *state = exchange->web->replay.state;
+	struct nearest nearest = {.typed = name};
+	char hint[NEAREST_TEXT_SIZE];
+	struct record_port port;
+
+	if (state_port_find(state, view_text(name), index))
+		return true;
+
+	/* A stranger's wrong name costs time for each port. */
+	size_t count = state_port_count(state);
+	bool hints =
+		strlen(name) <= NEAREST_NAME_MAX && count <= HINT_PORTS_MAX;
+	for (size_t i = 0; hints && i < count; i++) {
+		state_port_at(state, i, &port);
+		nearest_offer(&nearest, port.name);
+	}
+	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		"no port has this name; /api/v1/ports lists them%s",
+		nearest_text(hint, &nearest, false));
+	return false;
+}
+
+bool select_ports(struct exchange *exchange, struct port_set *out)
+{
+	const char *list = http_parameter(exchange, "port");
+
+	out->end = state_port_count(exchange->web->replay.state);
+	for (out->count = 0; list != NULL; out->count++) {
+		const char *comma = strchr(list, ',');
+		char name[PERCH_NAME_MAX + 2]; /* too long stays too long */
+
+		if (out->count == PORT_SET_MAX) {
+			http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+				"port: expected %d names at most; ask for the "
+				"others in another request",
+				PORT_SET_MAX);
+			return false;
+		}
+
+		snprintf(name, sizeof(name), "%.*s", (int)strcspn(list, ","),
+			list);
+		if (!find_port(exchange, name, &out->ports[out->count]))
+			return false;
+		list = comma == NULL ? NULL : comma + 1;
+	}
+	return true;
+}
+
+size_t port_set_next(const struct port_set *set, size_t from)
+{
+	size_t next = set->count == 0 && from < set->end ? from : set->end;
+
+	for (size_t i = 0; i < set->count; i++) {
+		if (set->ports[i] >= from && set->ports[i] < next)
+			next = set->ports[i];
+	}
+	return next;
+}
+
+bool select_pad(struct exchange *exchange, const struct record_port *port,
+	size_t *index)
+{
+	const char *name = http_parameter(exchange, "pad");
+
+	if (name == NULL)
+		return true;
+
+	for (*index = 0; *index < port->pads_count; ++*index) {
+		if (view_equal(port->pads[*index].name, view_text(name)))
+			return true;
+	}
+	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		"the port has no pad of this name; /api/v1/ports lists them");
+	return false;
+}
+
+/* ---- places ---- */
+
+/* A part of the earth, in degrees. It does not cross the 180th meridian. */
+struct box {
+	double west, south, east, north;
+};
+
+/* Read the parameter `box`. If it is missing, `out` keeps its value. Return
+ * false after an answer with an error. */
+static bool read_box(struct exchange *exchange, struct box *out)
+{
+	const char *text = http_parameter(exchange, "box");
+	double edges[4] = {0};
+	size_t count = 0;
+
+	if (text == NULL)
+		return true;
+
+	for (char *end; count < 4; count++, text = end + 1) {
+		edges[count] = strtod(text, &end);
+		if (end == text || *end != (count < 3 ? ',' : '\0') ||
+			!(fabs(edges[count]) <= (count % 2 == 0 ? 180 : 90)))
+			break;
+	}
+	if (count < 4 || edges[0] > edges[2] || edges[1] > edges[3]) {
+		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+			"box: expected WEST,SOUTH,EAST,NORTH in degrees, like "
+			"139.5,35.4,140,35.9");
+		return false;
+	}
+
+	*out = (struct box){edges[0], edges[1], edges[2], edges[3]};
+	return true;
+}
+
+static bool locate(
+	const struct state *state, size_t port, struct perch_location *out)
+{
+	struct record_location record;
+
+	if (!state_location_at(state, port, &record))
+		return false;
+	record_location_export(out, &record);
+	return true;
+}
+
+static bool is_inside(const struct box *box, const struct perch_location *place)
+{
+	return box->west <= place->longitude && place->longitude <= box->east &&
+	       box->south <= place->latitude && place->latitude <= box->north;
+}
+
+/* Find the smallest box with all ports. Return false if none has a location. */
+static bool find_bounds(const struct state *state, struct box *out)
+{
+	struct box box = {180, 90, -180, -90};
+	struct perch_location place;
+
+	for (size_t i = 0; i < state_port_count(state); i++) {
+		if (locate(state, i, &place))
+			box = (struct box){fmin(box.west, place.longitude),
+				fmin(box.south, place.latitude),
+				fmax(box.east, place.longitude),
+				fmax(box.north, place.latitude)};
+	}
+
+	if (box.west <= box.east)
+		*out = box;
+	return box.west <= box.east;
+}
+
+/* ---- the list ---- */
+
+static void put_pad(struct json *json, const struct perch_pad *pad)
+{
+	json_object(json, NULL);
+	json_text(json, "name", pad->name);
+	describe_text(json, "group", pad->group);
+	json_bool(json, "open", pad->open);
+	json_bool(json, "blocked", pad->blocked);
+
+	json_array(json, "closures");
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		json_object(json, NULL);
+		json_bool(json, "by_authority", pad->closures[i].by_authority);
+		json_bool(json, "planned", pad->closures[i].planned);
+		json_number(json, "from", pad->closures[i].from);
+		json_number(json, "until", pad->closures[i].until);
+		json_end(json);
+	}
+	json_end(json);
+
+	describe_text(json, "unusable", pad->unusable);
+	json_number(json, "unusable_until", pad->unusable_until);
+	json_number(json, "incursions", pad->incursions);
+	json_end(json);
+}
+
+static void put_port(struct json *json, const char *name,
+	const struct perch_port *port, const struct perch_location *place)
+{
+	json_object(json, name);
+	json_text(json, "name", port->name);
+	json_hex(json, "controller",
+		view_of(&port->controller, sizeof(port->controller)));
+	json_number(json, "lead", port->lead);
+	json_number(json, "before", port->before);
+	json_number(json, "after", port->after);
+	json_number(json, "duration", port->duration);
+	json_number(json, "hold", port->hold);
+	json_number(json, "no_show", port->no_show);
+
+	if (place != NULL) {
+		json_degrees(json, "latitude", place->latitude);
+		json_degrees(json, "longitude", place->longitude);
+	}
+
+	json_array(json, "pads");
+	for (size_t i = 0; i < port->pads_count; i++)
+		put_pad(json, &port->pads[i]);
+	json_end(json);
+	json_end(json);
+}
+
+/* Return how many ports come before those whose name begins with `prefix`.
+ * with_own: count these, too. */
+static size_t ports_before(
+	const struct state *state, const char *prefix, bool with_own)
+{
+	size_t low = 0, high = state_port_count(state);
+
+	while (low < high) {
+		size_t middle = (low + high) / 2;
+		struct record_port port;
+		char name[PERCH_NAME_MAX + 1];
+
+		state_port_at(state, middle, &port);
+		convert_text(name, sizeof(name), port.name);
+		int order = strncmp(name, prefix, strlen(prefix));
+		if (order < 0 || (order == 0 && with_own))
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+struct match {
+	size_t port;
+	double distance; /* from the middle of the box, squared */
+};
+
+static int compare_matches(const void *left, const void *right)
+{
+	const struct match *a = left, *b = right;
+
+	if (a->distance < b->distance || a->distance > b->distance)
+		return a->distance < b->distance ? -1 : 1;
+	return (a->port > b->port) - (a->port < b->port);
+}
+
+/* Write those of the ports [begin, end) that lie in a box, from its middle
+ * outwards. Return how many. */
+static size_t match_box(const struct state *state, const struct box *box,
+	size_t begin, size_t end, struct match *out)
+{
+	double longitude = (box->west + box->east) / 2;
+	double latitude = (box->south + box->north) / 2;
+	double shrink = cos(latitude * M_PI / 180);
+	struct perch_location place;
+	size_t count = 0;
+
+	for (size_t i = begin; i < end; i++) {
+		if (!locate(state, i, &place) || !is_inside(box, &place))
+			continue;
+
+		double x = (place.longitude - longitude) * shrink;
+		double y = place.latitude - latitude;
+		out[count++] = (struct match){i, x * x + y * y};
+	}
+
+	qsort(out, count, sizeof(*out), compare_matches);
+	return count;
+}
+
+void put_port_at(struct json *json, const char *name, const struct state *state,
+	size_t index)
+{
+	struct record_port record;
+	struct perch_location place;
+	struct perch_port port;
+
+	state_port_at(state, index, &record);
+	record_port_export(&port, &record);
+	put_port(json, name, &port,
+		locate(state, index, &place) ? &place : NULL);
+}
+
+void serve_ports(struct exchange *exchange)
+{
+	const struct state *state = exchange->web->replay.state;
+	const char *prefix = http_parameter(exchange, "prefix");
+	uint64_t skip = 0, limit = ANSWER_PORTS_MAX;
+	struct box box = {0};
+
+	if (!http_number(exchange, "skip", INT32_MAX, &skip) ||
+		!http_number(exchange, "limit", ANSWER_PORTS_MAX, &limit) ||
+		!read_box(exchange, &box))
+		return;
+
+	struct json *json = json_start();
+	if (!put_as_of(exchange, json))
+		return;
+
+	size_t begin = ports_before(state, prefix ? prefix : "", false);
+	size_t found = ports_before(state, prefix ? prefix : "", true) - begin;
+	struct match *matches = NULL;
+	if (found > 0 && http_parameter(exchange, "box") != NULL) {
+		matches = malloc(found * sizeof(*matches));
+		CHECK(matches != NULL);
+		found = match_box(state, &box, begin, begin + found, matches);
+	}
+
+	json_number(json, "total", (int64_t)state_port_count(state));
+	json_number(json, "found", (int64_t)found);
+	json_bool(json, "more", skip + limit < found);
+
+	json_array(json, "ports");
+	for (size_t i = skip; i < found && i < skip + limit; i++)
+		put_port_at(json, NULL, state,
+			matches != NULL ? matches[i].port : begin + i);
+	json_end(json);
+
+	free(matches);
+	http_json(exchange, MHD_HTTP_OK, json);
+}
+
+/* ---- the map ---- */
+
+/* The columns or the rows of a map. Their size is a power of two, and they are
+ * counted from the prime meridian or the equator. So the same ports stay
+ * together while a viewer moves the box. */
+struct axis {
+	double size; /* degrees */
+	double first;
+};
+
+struct cell {
+	size_t count, port;         /* one of its ports */
+	double longitude, latitude; /* sums */
+};
+
+/* Return the finest axis that covers [low, high] with `count` + 1 cells. */
+static struct axis axis_of(double low, double high, uint64_t count)
+{
+	double size = 1.0 / (1 << 24); /* finer than any location */
+
+	while (size * (double)count < high - low && size < 360)
+		size *= 2;
+	return (struct axis){size, floor(low / size)};
+}
+
+static size_t axis_cell(struct axis axis, double degrees)
+{
+	double cell = floor(degrees / axis.size) - axis.first;
+
+	return (size_t)fmin(cell, GRID_MAX); /* high - low was rounded */
+}
+
+static void put_cell(
+	struct json *json, const struct state *state, const struct cell *cell)
+{
+	struct record_port port;
+
+	json_object(json, NULL);
+	json_degrees(json, "latitude", cell->latitude / (double)cell->count);
+	json_degrees(json, "longitude", cell->longitude / (double)cell->count);
+	json_number(json, "count", (int64_t)cell->count);
+	if (cell->count == 1) {
+		state_port_at(state, cell->port, &port);
+		json_view(json, "name", port.name);
+	}
+	json_end(json);
+}
+
+static void put_cells(struct json *json, const struct state *state,
+	const struct box *box, uint64_t columns, uint64_t rows)
+{
+	static struct cell cells[GRID_MAX + 1][GRID_MAX + 1];
+	struct axis x = axis_of(box->west, box->east, columns);
+	struct axis y = axis_of(box->south, box->north, rows);
+	struct perch_location place;
+
+	memset(cells, 0, sizeof(cells));
+	for (size_t i = 0; i < state_port_count(state); i++) {
+		if (!locate(state, i, &place) || !is_inside(box, &place))
+			continue;
+
+		struct cell *cell = &cells[axis_cell(y, place.latitude)]
+					  [axis_cell(x, place.longitude)];
+		*cell = (struct cell){cell->count + 1, i,
+			cell->longitude + place.longitude,
+			cell->latitude + place.latitude};
+	}
+
+	json_array(json, "cells");
+	for (size_t row = 0; row <= GRID_MAX; row++) {
+		for (size_t column = 0; column <= GRID_MAX; column++) {
+			if (cells[row][column].count > 0)
+				put_cell(json, state, &cells[row][column]);
+		}
+	}
+	json_end(json);
+}
+
+void serve_map(struct exchange *exchange)
+{
+	const struct state *state = exchange->web->replay.state;
+	uint64_t columns = GRID_DEFAULT, rows = GRID_DEFAULT;
+	struct box box = {-180, -90, 180, 90};
+
+	if (!http_number(exchange, "columns", GRID_MAX, &columns) ||
+		!http_number(exchange, "rows", GRID_MAX, &rows) ||
+		!read_box(exchange, &box))
+		return;
+
+	struct json *json = json_start();
+	if (!put_as_of(exchange, json))
+		return;
+
+	if (http_parameter(exchange, "box") == NULL &&
+		!find_bounds(state, &box)) {
+		json_null(json, "box");
+	} else {
+		json_array(json, "box");
+		json_degrees(json, NULL, box.west);
+		json_degrees(json, NULL, box.south);
+		json_degrees(json, NULL, box.east);
+		json_degrees(json, NULL, box.north);
+		json_end(json);
+	}
+
+	put_cells(json, state, &box, columns, rows);
+	http_json(exchange, MHD_HTTP_OK, json);
+}

@@ -1,0 +1,16 @@
+/* web/api/state.h -- answers from the verified state. */
+#ifndef PERCH_WEB_STATE_H
+#define PERCH_WEB_STATE_H
+
+#include "web/web.h"
+
+/* Add a node's state to the object that is open in `json`. */
+void describe_node(struct json *json, const struct web *web,
+	const struct observed_node *node);
+
+void serve_status(struct exchange *exchange);
+void serve_reservations(struct exchange *exchange);
+void serve_reservation(struct exchange *exchange);
+void serve_refusals(struct exchange *exchange);
+
+#endif

@@ -1,9 +1,0 @@
-/* web/calendar.h -- an operator's reservations, as a feed for calendars. */
-#ifndef PERCH_WEB_CALENDAR_H
-#define PERCH_WEB_CALENDAR_H
-
-#include "web.h"
-
-void serve_calendar(struct exchange *exchange);
-
-#endif

@@ -1,0 +1,197 @@
+/* web/exports/calendar.c -- see calendar.h.
+ *
+ * Each reservation is one event, in UTC and without a rule of recurrence:
+ * readers disagree about zones and rules. A subscriber deletes the events that
+ * the feed lacks, so the feed is whole and fresh, or else an error. That is
+ * also how a reservation without a slot leaves a calendar: some readers show an
+ * event with STATUS:CANCELLED like any other.
+ */
+#include "calendar.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/hex.h"
+#include "po/po.h"
+#include "web/model/flight_index.h"
+#include "web/api/flights.h"
+#include "web/http.h"
+#include "ical.h"
+
+enum { CALENDAR_EVENTS_MAX = 5000, TEXT_SIZE = 400, NETWORK_BYTES = 8 };
+
+struct calendar {
+	FILE *out;
+	bool is_japanese;
+	char network[2 * NETWORK_BYTES + 1]; /* the beginning of its id */
+	time_ms time;                        /* time of the last block */
+};
+
+/* The states that a calendar shows. Readers need not show the status, so the
+ * title says it, too, and first. */
+static const struct {
+	const char *status, *title;
+} states[RESERVATION_REVOKED + 1] = {
+	[RESERVATION_HELD] = {"TENTATIVE", N_("Not confirmed: ")},
+	[RESERVATION_CONFIRMED] = {"CONFIRMED", ""},
+	[RESERVATION_CLEARED] = {"CONFIRMED", ""},
+	[RESERVATION_OCCUPIED] = {"CONFIRMED", ""},
+	[RESERVATION_OVERSTAY] = {"CONFIRMED", N_("Overstay: ")},
+	[RESERVATION_CONTINGENT] = {"TENTATIVE", N_("Contingent: ")},
+	[RESERVATION_WAITLISTED] = {"TENTATIVE", N_("Waiting list: ")},
+	[RESERVATION_RELEASED] = {"CONFIRMED", ""},
+};
+
+static const char *const movements[] = {
+	[MOVEMENT_ANY] = NC_("calendar", "Slot"),
+	[MOVEMENT_DEPARTURE] = NC_("calendar", "Take-off"),
+	[MOVEMENT_ARRIVAL] = NC_("calendar", "Landing"),
+};
+
+static void write_texts(
+	const struct calendar *calendar, const struct perch_reservation *r)
+{
+	bool japanese = calendar->is_japanese;
+	char text[TEXT_SIZE], id[2 * sizeof(r->id) + 1];
+
+	perch_hex(id, &r->id, sizeof(r->id));
+	snprintf(text, sizeof(text), "%s-%s@perch", id, calendar->network);
+	ical_text(calendar->out, "UID", text);
+
+	snprintf(text, sizeof(text), "%s%s %s/%s%s%s",
+		po_text(japanese, states[r->state].title),
+		po_text(japanese, movements[r->movement]), r->port, r->pad,
+		r->aircraft[0] != '\0' ? " " : "", r->aircraft);
+	ical_text(calendar->out, "SUMMARY", text);
+
+	snprintf(text, sizeof(text), "%s/%s", r->port, r->pad);
+	ical_text(calendar->out, "LOCATION", text);
+
+	snprintf(text, sizeof(text),
+		po_text(japanese,
+			"Reservation %s\nThis is no clearance, and a calendar "
+			"can be hours out of date."),
+		id);
+	ical_text(calendar->out, "DESCRIPTION", text);
+}
+
+static void write_event(
+	const struct calendar *calendar, const struct flight_row *row)
+{
+	const struct perch_reservation *r = &row->reservation;
+	FILE *out = calendar->out;
+
+	CHECK(r->movement <= MOVEMENT_ARRIVAL);
+	ical_text(out, "BEGIN", "VEVENT");
+	write_texts(calendar, r);
+
+	/* Without METHOD, DTSTAMP is the time of the last change (3.8.7.2). */
+	ical_time(out, "DTSTAMP",
+		row->past.last.height != 0 ? row->past.last.time
+					   : calendar->time);
+	fprintf(out, "SEQUENCE:%u\r\n", r->version - 1);
+	ical_time(out, "DTSTART", r->start);
+	ical_time(out, "DTEND", r->end + 999);
+
+	ical_text(out, "STATUS", states[r->state].status);
+	ical_text(out, "END", "VEVENT");
+}
+
+static void write_head(const struct calendar *calendar, struct view name)
+{
+	char title[TEXT_SIZE];
+
+	fputs("BEGIN:VCALENDAR\r\n"
+	      "VERSION:2.0\r\n"
+	      "PRODID:-//Perch//perch-web//EN\r\n"
+	      "REFRESH-INTERVAL;VALUE=DURATION:PT5M\r\n"
+	      "X-PUBLISHED-TTL:PT5M\r\n",
+		calendar->out);
+	snprintf(title, sizeof(title), "Perch %.*s", (int)name.size, name.data);
+	ical_text(calendar->out, "X-WR-CALNAME", title);
+}
+
+/* Write the events and the end. False: there are too many. */
+static bool write_events(const struct calendar *calendar,
+	const struct flight_index *index, const struct key *key)
+{
+	struct flight_cursor cursor = flight_index_begin(index);
+	struct flight_row row;
+	size_t count = 0;
+
+	while (flight_index_next(index, key, &cursor, &row)) {
+		CHECK(row.reservation.state <= RESERVATION_REVOKED);
+		if (states[row.reservation.state].status == NULL)
+			continue;
+		if (count++ == CALENDAR_EVENTS_MAX)
+			return false;
+		write_event(calendar, &row);
+	}
+
+	/* A calendar must have a component (3.6). This one shows nothing. */
+	if (count == 0)
+		fputs("BEGIN:VTIMEZONE\r\nTZID:UTC\r\n"
+		      "BEGIN:STANDARD\r\nDTSTART:19700101T000000\r\n"
+		      "TZOFFSETFROM:+0000\r\nTZOFFSETTO:+0000\r\n"
+		      "END:STANDARD\r\nEND:VTIMEZONE\r\n",
+			calendar->out);
+	fputs("END:VCALENDAR\r\n", calendar->out);
+	return true;
+}
+
+static void answer(struct exchange *exchange, const struct key *key,
+	struct view name, bool is_japanese)
+{
+	const struct web *web = exchange->web;
+	char *text;
+	size_t size;
+	struct calendar calendar = {
+		.out = open_memstream(&text, &size),
+		.is_japanese = is_japanese,
+		.time = chain_tip(web->replay.chain).time,
+	};
+
+	CHECK(calendar.out != NULL);
+	hex_encode(calendar.network,
+		view_of(&web->monitor.genesis->network, NETWORK_BYTES));
+	write_head(&calendar, name);
+	bool is_whole = write_events(&calendar, web->flights, key);
+	CHECK(!ferror(calendar.out));
+	int err = fclose(calendar.out);
+	CHECK(err == 0);
+
+	if (is_whole)
+		http_bytes(exchange, MHD_HTTP_OK,
+			"text/calendar; charset=utf-8", view_of(text, size));
+	else
+		http_refuse(exchange, MHD_HTTP_CONFLICT, "too_long",
+			"this operator has more than %d reservations; read "
+			"them with /api/v1/flights",
+			CALENDAR_EVENTS_MAX);
+	free(text);
+}
+
+void serve_calendar(struct exchange *exchange)
+{
+	const char *language = http_parameter(exchange, "lang");
+	bool is_japanese = language != NULL && strcmp(language, "ja") == 0;
+	struct record_party party;
+	struct key key;
+
+	if (language != NULL && !is_japanese && strcmp(language, "en") != 0) {
+		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+			"lang: expected en or ja");
+		return;
+	}
+	if (exchange->web->monitor.model.is_stale) {
+		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
+			"this server lacks the newest blocks; ask again later");
+		return;
+	}
+	if (!flights_operator(exchange, &key))
+		return;
+
+	bool is_known = state_party(exchange->web->replay.state, &key, &party);
+	CHECK(is_known);
+	answer(exchange, &key, party.name, is_japanese);
+}

@@ -1,0 +1,536 @@
+/* web/model/flight_index.c -- each operator's reservations, in order of their
+ * last change.
+ *
+ * Each change gets a number, and an entry at the end of its operator's list.
+ * The row's former entry becomes a gap. So one binary search finds both the
+ * next page of a long list, and the news since a reader's last question.
+ */
+#include "flight_index.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "client/block_reader.h"
+#include "client/convert.h"
+#include "clock/clock.h"
+#include "contract/limits.h"
+#include "gen/table.h"
+#include "service/memory.h"
+
+enum { ROWS_MAX = LIMIT_RESERVATIONS_MAX + 2 * ENDED_ALL_MAX };
+
+/* A device can begin to move so long after the end of its clearance. */
+enum { ORDER_MS = 60000 };
+
+struct indexed_row {
+	struct id id;
+	uint32_t owner;      /* number of the party */
+	uint32_t next_ended; /* the owner's row that has ended after this one */
+	uint64_t number;     /* its entry has this one; 0: none yet */
+	struct flight_past past;
+	uint8_t *ended; /* its last record, encoded and owned; NULL: live */
+	size_t ended_size;
+};
+
+struct row_entry {
+	uint64_t number;
+	uint32_t row; /* TABLE_NONE: a gap */
+};
+
+struct row_owner {
+	struct row_entry *entries; /* owned */
+	size_t count, room, gaps;
+	uint32_t ended_count, ended_first, ended_last;
+	uint64_t dropped; /* highest number of an ended row that was dropped */
+	time_ms may_start_until; /* the latest one of its ended rows */
+};
+
+struct flight_index {
+	const struct state *state;
+	uint64_t name;   /* random */
+	uint64_t number; /* the newest change has this one */
+	time_ms starts_known_from;
+	struct table *rows;
+	struct row_owner *owners; /* by number of the party */
+	uint32_t owner_count, ended_share;
+	struct arena arena;    /* memory of the table and the owners */
+	uint8_t journal[1024]; /* undo log of the arena, never read */
+};
+
+static struct indexed_row *row_at(const struct flight_index *index, uint32_t at)
+{
+	return table_at(index->rows, at);
+}
+
+/* ---- an operator's list ---- */
+
+/* Return the position of the first entry with this number or a higher one. */
+static size_t seek(const struct row_owner *owner, uint64_t number)
+{
+	size_t low = 0, high = owner->count;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+
+		if (owner->entries[middle].number < number)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+/* Make a row's entry a gap. Close the gaps when they are the majority. */
+static void unlist(struct row_owner *owner, const struct indexed_row *row)
+{
+	size_t kept = 0;
+
+	if (row->number == 0)
+		return;
+	owner->entries[seek(owner, row->number)].row = TABLE_NONE;
+	if (++owner->gaps <= owner->count / 2)
+		return;
+
+	for (size_t i = 0; i < owner->count; i++) {
+		if (owner->entries[i].row != TABLE_NONE)
+			owner->entries[kept++] = owner->entries[i];
+	}
+	owner->count = kept;
+	owner->gaps = 0;
+}
+
+/* Move a row to the end of its operator's list. */
+static void relist(struct flight_index *index, uint32_t at)
+{
+	struct indexed_row *row = row_at(index, at);
+	struct row_owner *owner = &index->owners[row->owner];
+
+	unlist(owner, row);
+	if (owner->count == owner->room) {
+		owner->room = 2 * owner->room + 8;
+		owner->entries = realloc(
+			owner->entries, owner->room * sizeof(*owner->entries));
+		CHECK(owner->entries != NULL);
+	}
+	row->number = ++index->number;
+	owner->entries[owner->count++] = (struct row_entry){row->number, at};
+}
+
+/* ---- ended rows ---- */
+
+static void drop_oldest(struct flight_index *index, struct row_owner *owner)
+{
+	uint32_t at = owner->ended_first;
+	struct indexed_row *row = row_at(index, at);
+
+	owner->ended_first = row->next_ended;
+	owner->ended_count--;
+	owner->dropped = row->number;
+	unlist(owner, row);
+	free(row->ended);
+	table_remove(index->rows, at);
+}
+
+static void keep_share(struct flight_index *index, struct row_owner *owner)
+{
+	while (owner->ended_count > index->ended_share)
+		drop_oldest(index, owner);
+}
+
+static void end_row(struct flight_index *index, uint32_t at,
+	const struct record_reservation *record)
+{
+	struct indexed_row *row = row_at(index, at);
+	struct row_owner *owner = &index->owners[row->owner];
+	uint8_t bytes[RECORD_RESERVATION_BYTES_MAX];
+
+	row->ended_size =
+		record_reservation_encode(bytes, sizeof(bytes), record);
+	row->ended = malloc(row->ended_size);
+	CHECK(row->ended_size > 0 && row->ended != NULL);
+	memcpy(row->ended, bytes, row->ended_size);
+
+	if (owner->may_start_until < row->past.may_start_until)
+		owner->may_start_until = row->past.may_start_until;
+	if (owner->ended_count++ == 0)
+		owner->ended_first = at;
+	else
+		row_at(index, owner->ended_last)->next_ended = at;
+	owner->ended_last = at;
+	keep_share(index, owner);
+}
+
+/* ---- operators ---- */
+
+static struct row_owner *find_owner(
+	const struct flight_index *index, const struct key *key)
+{
+	uint32_t party;
+
+	return state_party_number(index->state, key, &party)
+		       ? &index->owners[party]
+		       : NULL;
+}
+
+/* Follow new parties. They make each one's share of ended rows smaller. */
+static void renew_owners(struct flight_index *index)
+{
+	uint64_t operators = limits_taken(index->state).operators;
+
+	index->owner_count = state_party_count(index->state);
+	index->ended_share = operators > ENDED_ALL_MAX / ENDED_OWN_MAX
+				     ? (uint32_t)(ENDED_ALL_MAX / operators)
+				     : ENDED_OWN_MAX;
+	for (uint32_t i = 0; i < index->owner_count; i++)
+		keep_share(index, &index->owners[i]);
+}
+
+/* Add a row without an entry. */
+static uint32_t add_row(
+	struct flight_index *index, const struct id *id, uint32_t party)
+{
+	uint32_t at = table_put(index->rows, id);
+
+	CHECK(at != TABLE_NONE);
+	row_at(index, at)->owner = party;
+	return at;
+}
+
+/* ---- blocks ---- */
+
+static bool is_setback(const struct transition *change, bool is_own)
+{
+	/* An operator's own reservation can displace another one of its own. */
+	if (is_own)
+		return change->cause == OP_RESERVE &&
+		       change->from != RESERVATION_NONE &&
+		       change->from != RESERVATION_WAITLISTED;
+	if (change->cause == OP_REVOKE || change->cause == OP_TERMINATE ||
+		change->to > RESERVATION_RELEASED)
+		return true;
+	if (change->left_port[0] != '\0')
+		return change->from != RESERVATION_WAITLISTED;
+	return change->to == RESERVATION_CONTINGENT &&
+	       change->from != RESERVATION_CONTINGENT;
+}
+
+/* `signer`: of the transaction that has caused the change, or NULL. */
+static void take_change(struct flight_index *index,
+	const struct perch_block *block, const struct transition *change,
+	const struct key *signer)
+{
+	const struct record_reservation *record = &change->record;
+	uint32_t at = table_find(index->rows, &record->id);
+
+	/* A wallet may use a transaction's id again when that has expired. */
+	while (at != TABLE_NONE && row_at(index, at)->ended != NULL) {
+		drop_oldest(index, &index->owners[row_at(index, at)->owner]);
+		at = table_find(index->rows, &record->id);
+	}
+	if (at == TABLE_NONE)
+		at = add_row(index, &record->id, change->party);
+
+	struct flight_past *past = &row_at(index, at)->past;
+	past->last = (struct flight_change){
+		.height = block->height,
+		.time = block->time,
+		.from = (uint8_t)change->from,
+		.to = (uint8_t)change->to,
+		.cause = change->cause,
+		.has_moved = change->left_port[0] != '\0',
+	};
+	if (is_setback(change,
+		    signer != NULL && key_equal(signer, &record->operator_key)))
+		past->setback = past->last;
+
+	/* An early arrival makes a window longer, but that is no turnaround. */
+	if (!past->is_held && past->own_length > 0 &&
+		change->cause != OP_AMEND && change->cause != OP_EXTEND)
+		past->own_length = (time_ms)(record->end - record->start);
+
+	if (change->cause == OP_DEPARTED || change->cause == OP_STAYED)
+		past->may_start_until = 0;
+	else if (change->to == RESERVATION_CLEARED &&
+		 (record->flags & RECORD_UNREPORTED) != 0)
+		past->may_start_until = (time_ms)record->until + ORDER_MS;
+
+	relist(index, at);
+	if (change->to >= RESERVATION_RELEASED)
+		end_row(index, at, record);
+}
+
+/* True if a window ends just where its aircraft's take-off begins. */
+static bool reaches_take_off(const struct state *state,
+	const struct record_reservation *landing,
+	const struct record_port *port)
+{
+	struct record_reservation next;
+	uint64_t cursor = 0;
+
+	while (state_aircraft_booking_next(
+		state, landing->aircraft, &cursor, &next)) {
+		if (next.movement == PERCH_DEPARTURE &&
+			view_equal(next.port, landing->port) &&
+			next.start == landing->end + port->before + port->after)
+			return true;
+	}
+	return false;
+}
+
+/* Note the length of a window that was granted, unless it is a turnaround. */
+static void take_length(const struct state *state, struct flight_past *past,
+	const struct record_reservation *record)
+{
+	struct record_reservation half;
+	struct record_port port;
+	size_t at;
+
+	CHECK(state_port_find(state, record->port, &at));
+	state_port_at(state, at, &port);
+	past->is_held = reaches_take_off(state, record, &port);
+	if (!past->is_held) {
+		past->own_length = (time_ms)(record->end - record->start);
+	} else if (past->own_length == 0 && record->pair.size > 0 &&
+		   state_reservation(state,
+			   (const struct id *)record->pair.data, &half)) {
+		/* The booking had a turnaround. Both halves had one
+		 * length. */
+		uint64_t length = half.end - half.start;
+
+		past->own_length =
+			(time_ms)(length > port.duration ? length
+							 : port.duration);
+	}
+}
+
+/* Note a receipt about a live reservation. Some operations change it and its
+ * other half without a transition, such as a request for a clearance. */
+static void take_outcome(struct flight_index *index, uint64_t height,
+	const struct perch_op *op, const struct perch_outcome *outcome)
+{
+	bool is_clear = op->kind == PERCH_OP_CLEAR;
+	struct record_reservation record;
+	struct id id;
+
+	if (!is_clear && (outcome->code != 0 || !outcome->has_reservation))
+		return;
+	memcpy(&id, is_clear ? &op->reservation : &outcome->reservation,
+		sizeof(id));
+	if (!state_reservation(index->state, &id, &record))
+		return;
+
+	uint32_t at = table_find(index->rows, &id);
+	struct flight_past *past = &row_at(index, at)->past;
+	if (op->kind == PERCH_OP_REQUEST_CLEARANCE)
+		past->asked = height;
+	if (!is_clear && outcome->has_slot)
+		take_length(index->state, past, &record);
+	if (!is_clear && outcome->has_slot)
+		past->granted = height;
+	else if (is_clear && outcome->code == 0)
+		past->cleared = height;
+	else if (is_clear && outcome->code != REFUSAL_NOT_CONTROLLER &&
+		 outcome->code != REFUSAL_ROLE)
+		past->uncleared = height;
+	else if (is_clear)
+		return;
+
+	relist(index, at);
+	if (record.pair.size == 0)
+		return;
+	at = table_find(index->rows, record.pair.data);
+	if (at != TABLE_NONE && row_at(index, at)->ended == NULL)
+		relist(index, at);
+}
+
+/* A movement closes its aircraft's requests without a transition. */
+static void take_movement(struct flight_index *index, const char *aircraft)
+{
+	struct record_reservation record;
+	uint64_t cursor = 0;
+
+	while (state_aircraft_booking_next(
+		index->state, view_text(aircraft), &cursor, &record)) {
+		if (record.nonce != 0 && record.asked == 0)
+			relist(index, table_find(index->rows, &record.id));
+	}
+}
+
+void flight_index_take(struct flight_index *index,
+	const struct perch_block *block, const struct transitions *transitions)
+{
+	static struct block_reader reader; /* too large for the stack */
+	struct perch_outcome outcome;
+	struct perch_op op;
+	struct tx_view tx;
+	size_t opened = SIZE_MAX;
+
+	if (state_party_count(index->state) != index->owner_count)
+		renew_owners(index);
+	block_reader_start(&reader, block);
+
+	for (size_t i = 0; i < transitions_stored(transitions); i++) {
+		const struct transition *change =
+			transitions_at(transitions, i);
+
+		if (change->cause != 0 && change->tx_index != opened) {
+			opened = change->tx_index;
+			enum err err = tx_open(&tx, reader.block.txs[opened]);
+			CHECK(err == ERR_OK); /* the state has executed it */
+		}
+		take_change(index, block, change,
+			change->cause != 0 ? &tx.body.wallet : NULL);
+	}
+
+	while (block_reader_next(&reader, &op, &outcome)) {
+		take_outcome(index, block->height, &op, &outcome);
+		if (outcome.code == 0 && (op.kind == PERCH_OP_DEPARTED ||
+						 op.kind == PERCH_OP_LANDED))
+			take_movement(index, op.aircraft);
+	}
+}
+
+/* ---- the index ---- */
+
+struct flight_index *flight_index_new(const struct state *state)
+{
+	struct flight_index *index = calloc(1, sizeof(*index));
+	size_t owners_size = LIMIT_PARTIES_MAX * sizeof(struct row_owner);
+	size_t size = 4 * sizeof(struct table) + owners_size +
+		      table_bytes(sizeof(struct indexed_row), ROWS_MAX);
+	struct record_reservation record;
+	uint32_t party;
+
+	CHECK(index != NULL);
+	index->state = state;
+	index->name = clock_random();
+	if (state_height(state) > 0)
+		index->starts_known_from =
+			state_time(state) + CLEARANCE_MS_MAX + ORDER_MS;
+	arena_init(&index->arena, memory_new(size), size, index->journal,
+		sizeof(index->journal));
+	index->owners = arena_take(&index->arena, owners_size);
+	index->rows = arena_take(&index->arena, sizeof(*index->rows));
+	table_init(index->rows, &index->arena, sizeof(struct id),
+		sizeof(struct indexed_row), ROWS_MAX);
+	renew_owners(index);
+
+	for (uint32_t cursor = 0;
+		state_reservation_next(state, &cursor, &record);) {
+		CHECK(state_party_number(state, &record.operator_key, &party));
+		uint32_t at = add_row(index, &record.id, party);
+
+		row_at(index, at)->past.granted = record.height;
+		row_at(index, at)->past.own_length =
+			(time_ms)(record.end - record.start);
+		relist(index, at);
+	}
+	return index;
+}
+
+void flight_index_free(struct flight_index **index)
+{
+	struct flight_index *self = *index;
+
+	if (self == NULL)
+		return;
+	for (uint32_t i = 0; i < self->owner_count; i++) {
+		while (self->owners[i].ended_count > 0)
+			drop_oldest(self, &self->owners[i]);
+		free(self->owners[i].entries);
+	}
+	memory_free(self->arena.memory, self->arena.size);
+	free(self);
+	*index = NULL;
+}
+
+/* ---- questions ---- */
+
+static void read_row(
+	const struct flight_index *index, uint32_t at, struct flight_row *out)
+{
+	const struct indexed_row *row = row_at(index, at);
+	struct record_reservation record;
+	bool is_read =
+		row->ended == NULL
+			? state_reservation(index->state, &row->id, &record)
+			: record_reservation_decode(&record,
+				  view_of(row->ended, row->ended_size)) ==
+				  ERR_OK;
+
+	CHECK(is_read);
+	record_reservation_export(&out->reservation, &record);
+	out->past = row->past;
+}
+
+bool flight_index_find(const struct flight_index *index, const struct id *id,
+	struct flight_row *out)
+{
+	uint32_t at = table_find(index->rows, id);
+
+	if (at != TABLE_NONE)
+		read_row(index, at, out);
+	return at != TABLE_NONE;
+}
+
+bool flight_index_ended_start(const struct flight_index *index,
+	const struct perch_reservation *leg, time_ms now,
+	struct flight_row *out)
+{
+	uint32_t party =
+		row_at(index, table_find(index->rows, &leg->id))->owner;
+	const struct row_owner *owner = &index->owners[party];
+	uint32_t at = owner->ended_first;
+
+	if (now >= owner->may_start_until)
+		return false;
+	for (uint32_t i = 0; i < owner->ended_count;
+		i++, at = row_at(index, at)->next_ended) {
+		if (now >= row_at(index, at)->past.may_start_until)
+			continue;
+		read_row(index, at, out);
+		if (strcmp(out->reservation.aircraft, leg->aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
+time_ms flight_index_starts_known_from(const struct flight_index *index)
+{
+	return index->starts_known_from;
+}
+
+struct flight_cursor flight_index_begin(const struct flight_index *index)
+{
+	return (struct flight_cursor){index->name, index->number, 0};
+}
+
+bool flight_index_continues(const struct flight_index *index,
+	const struct key *operator_key, const struct flight_cursor *cursor)
+{
+	const struct row_owner *owner = find_owner(index, operator_key);
+
+	return cursor->index == index->name && owner != NULL &&
+	       cursor->after <= index->number &&
+	       (owner->dropped <= cursor->after ||
+		       owner->dropped <= cursor->begun);
+}
+
+bool flight_index_next(const struct flight_index *index,
+	const struct key *operator_key, struct flight_cursor *cursor,
+	struct flight_row *out)
+{
+	const struct row_owner *owner = find_owner(index, operator_key);
+
+	if (owner == NULL)
+		return false;
+	for (size_t i = seek(owner, cursor->after + 1); i < owner->count; i++) {
+		if (owner->entries[i].row == TABLE_NONE)
+			continue;
+		cursor->after = owner->entries[i].number;
+		read_row(index, owner->entries[i].row, out);
+		return true;
+	}
+	return false;
+}

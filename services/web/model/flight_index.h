@@ -1,0 +1,96 @@
+/* web/model/flight_index.h -- each operator's reservations, in order of their
+ * last change.
+ *
+ * The ledger's state has no list by operator, and no reservation that has
+ * ended. The index has both, so no question reads other operators' rows. It
+ * begins with the state that perch-web has downloaded: the heights of earlier
+ * changes are 0, and reservations that have ended earlier are missing.
+ */
+#ifndef PERCH_WEB_FLIGHT_INDEX_H
+#define PERCH_WEB_FLIGHT_INDEX_H
+
+#include <perch/block.h>
+#include <perch/types.h>
+
+#include "contract/contract.h"
+
+/* Each operator keeps its newest ended reservations: an equal part of
+ * ENDED_ALL_MAX, but ENDED_OWN_MAX at most. */
+enum { ENDED_ALL_MAX = 1 << 19, ENDED_OWN_MAX = 512 };
+
+/* A change of a reservation. */
+struct flight_change {
+	uint64_t height; /* 0: there was none, or it is not known */
+	time_ms time;
+	uint8_t from, to; /* enum reservation_state */
+	uint8_t cause;    /* an operation; 0: time */
+	bool has_moved;   /* to another window */
+};
+
+struct flight_past {
+	struct flight_change last;
+	/* The last change that took something away, and that the operator has
+	 * not asked for. */
+	struct flight_change setback;
+	/* Heights of the last blocks with a receipt that grants the reservation
+	 * a window, that clears it, and that refuses to clear it; or 0. */
+	uint64_t granted, cleared, uncleared;
+	uint64_t asked; /* the same for a granted request for a clearance */
+	/* Until then, the pad may obey an order to take off, even if the
+	 * reservation has ended or has become a landing. 0: no take-off was
+	 * cleared, or the port has reported its outcome. */
+	time_ms may_start_until;
+	/* The window's length without time that was added to reach the
+	 * aircraft's next take-off. 0: not known. */
+	time_ms own_length;
+	bool is_held; /* its last granted window has reached that take-off */
+};
+
+struct flight_row {
+	struct perch_reservation reservation; /* now, or at its end */
+	struct flight_past past;
+};
+
+struct flight_index;
+
+/* Index the live reservations of a state, which is borrowed. */
+struct flight_index *flight_index_new(const struct state *state);
+/* NULL is allowed. */
+void flight_index_free(struct flight_index **index);
+/* Add the block that the state has just executed, and all its changes. */
+void flight_index_take(struct flight_index *index,
+	const struct perch_block *block, const struct transitions *transitions);
+
+/* Return false if this reservation is neither live nor kept. */
+bool flight_index_find(const struct flight_index *index, const struct id *id,
+	struct flight_row *out);
+
+/* Find an ended take-off whose pad may still obey its order, for the operator
+ * and aircraft of `leg`, which is in the index. False: there is none. */
+bool flight_index_ended_start(const struct flight_index *index,
+	const struct perch_reservation *leg, time_ms now,
+	struct flight_row *out);
+/* Return the time until which a pad may obey an order from a block before this
+ * index, or 0. The state has no trace of it if its take-off has ended. */
+time_ms flight_index_starts_known_from(const struct flight_index *index);
+
+/* A reader's place among the rows of one operator. */
+struct flight_cursor {
+	uint64_t index; /* a random number of the index */
+	uint64_t begun; /* number of the newest change when the reader began */
+	uint64_t after; /* number of the last change that it has read */
+};
+
+/* Return the place before all rows. */
+struct flight_cursor flight_index_begin(const struct flight_index *index);
+/* False if a reader would miss a change from here on: the cursor is of another
+ * index, or an ended row that it has not read is dropped. */
+bool flight_index_continues(const struct flight_index *index,
+	const struct key *operator_key, const struct flight_cursor *cursor);
+/* Write the operator's next row. A row comes again after each change. Return
+ * false if there is none now, also for an unknown key. */
+bool flight_index_next(const struct flight_index *index,
+	const struct key *operator_key, struct flight_cursor *cursor,
+	struct flight_row *out);
+
+#endif
