@@ -142,6 +142,21 @@ static bool has_undo_room(const struct op_context *context, const struct op *op)
 			       op_find(op->kind)->when_suspended));
 }
 
+/* Execute an operation, and give what it has freed to the waiting lists. */
+static enum refusal apply_op(struct op_context *context, const struct op *op)
+{
+	RETURN_IF_REFUSED(op_apply(context, op));
+
+	waiting_note_op(context->state, op, context->party);
+	if (!waits_for_join(context)) {
+		struct cause freed = context->cause;
+
+		freed.kind = 0;
+		waiting_serve(context->state, &freed, true);
+	}
+	return REFUSAL_GRANTED;
+}
+
 static enum refusal run_op(struct op_context *context, const struct op *op)
 {
 	const struct op_kind *kind = op_find(op->kind);
@@ -158,15 +173,7 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 	context->cause.kind = (uint8_t)op->kind;
 	context->cause.signer = context->party;
 
-	enum refusal code = op_apply(context, op);
-	if (code == REFUSAL_GRANTED)
-		waiting_note_op(context->state, op, context->party);
-	if (code == REFUSAL_GRANTED && !waits_for_join(context)) {
-		struct cause freed = context->cause;
-
-		freed.kind = 0;
-		waiting_serve(context->state, &freed, true);
-	}
+	enum refusal code = apply_op(context, op);
 	if (!undo_is_exceeded(context->state) &&
 		(code != REFUSAL_GRANTED || context->state->lines <= DUES_MAX))
 		return code;
@@ -293,10 +300,10 @@ static enum refusal record_executed(
 		return REFUSAL_EXPIRED;
 	if (state->lines > DUES_MAX / 4 || state->undo > UNDO_TXS_MAX)
 		return REFUSAL_FULL;
-	return !state_share_is_used(state, &record.wallet, 0) &&
-			       replay_cache_put(state, &record)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_FULL;
+	if (state_share_is_used(state, &record.wallet, 0) ||
+		!replay_cache_put(state, &record))
+		return REFUSAL_FULL;
+	return REFUSAL_GRANTED;
 }
 
 /* True if a node signed the transaction, and all operations are for nodes. This

@@ -22,6 +22,16 @@ enum {
 };
 #undef X
 
+/* One rule in a list of rules: if the check refuses, the calling function
+ * returns that refusal. The contract reverts what a refused operation has
+ * changed, so an operation has nothing to clean up. */
+#define RETURN_IF_REFUSED(check)                                               \
+	do {                                                                   \
+		enum refusal refusal_of_check = (check);                       \
+		if (refusal_of_check != REFUSAL_GRANTED)                       \
+			return refusal_of_check;                               \
+	} while (0)
+
 /* Return the word of a refusal, such as "slot_taken". It never changes. A code
  * of a later release gives "unknown". */
 const char *refusal_name(enum refusal code);

@@ -64,13 +64,9 @@ enum refusal window_may_reserve(
 	const struct state *state = context->state;
 	struct booking_request request = draft_request(context, draft);
 
-	enum refusal code = quota_check(context, NULL, &draft->window);
-	if (code == REFUSAL_GRANTED)
-		code = window_check_owner(state, &request);
-	if (code == REFUSAL_GRANTED)
-		code = window_check_aircraft(state, &request, draft->pair);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(quota_check(context, NULL, &draft->window));
+	RETURN_IF_REFUSED(window_check_owner(state, &request));
+	RETURN_IF_REFUSED(window_check_aircraft(state, &request, draft->pair));
 	if (!room_for_reservation(state, context->party) ||
 		!room_at_port(state, draft->window.port, context->party) ||
 		!room_in_group(state,
@@ -149,9 +145,7 @@ enum refusal window_reserve(
 	struct window alternate = {draft->alternate_port, draft->alternate_pad};
 	struct deal deal;
 
-	enum refusal code = policy_enforce(context, &request);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(policy_enforce(context, &request));
 	if (!deal_book(state, &request, &alternate, draft->bids, context->now,
 		    &deal))
 		return deal_refuse_unknown(context, &request, &alternate);

@@ -21,13 +21,10 @@ enum refusal fact_find_pad(const struct op_context *context, struct view port,
 
 	memset(out, 0, sizeof(*out));
 	out->index = TABLE_NONE;
-	enum refusal code = window_find_pad(state, port, pad, &out->where);
-	if (code != REFUSAL_GRANTED)
-		return code;
-	return key_equal(
-		       &state->ports[out->where.port].controller, &signer->key)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_NOT_CONTROLLER;
+	RETURN_IF_REFUSED(window_find_pad(state, port, pad, &out->where));
+	if (!key_equal(&state->ports[out->where.port].controller, &signer->key))
+		return REFUSAL_NOT_CONTROLLER;
+	return REFUSAL_GRANTED;
 }
 
 /* True if a report can be about this reservation: its window is near, or its

@@ -219,10 +219,10 @@ enum refusal window_check_owner(
 {
 	if (aircraft_is_usable(state, request->aircraft, request->party))
 		return REFUSAL_GRANTED;
-	return request->movement == MOVEMENT_ARRIVAL &&
-			       flight_needs_landing(state, request)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_AIRCRAFT_TAKEN;
+	if (request->movement == MOVEMENT_ARRIVAL &&
+		flight_needs_landing(state, request))
+		return REFUSAL_GRANTED;
+	return REFUSAL_AIRCRAFT_TAKEN;
 }
 
 static size_t encode_priced(

@@ -87,7 +87,9 @@ static enum refusal may_amend(const struct op_context *context,
 		return REFUSAL_STATE;
 	if (seeks_fee_waiver(context->state, self, op))
 		return REFUSAL_STATE;
-	return self->version == UINT32_MAX ? REFUSAL_FULL : REFUSAL_GRANTED;
+	if (self->version == UINT32_MAX)
+		return REFUSAL_FULL;
+	return REFUSAL_GRANTED;
 }
 
 /* Agree on the terms of the new window. Refusals: PORT_RULE, PRICE. */
@@ -169,62 +171,62 @@ static struct period planned_half(
 	return (struct period){0, 0};
 }
 
+/* True if the new window is in the reservation's pad group, or in one that has
+ * room for it. */
+static bool has_room(const struct state *state, const struct reservation *self,
+	const struct window *window)
+{
+	const struct pad *pads = state->ports[self->port].pads;
+
+	return pads[window->pad].group == pads[self->pad].group ||
+	       room_in_group(state, group_of(state, window->port, window->pad),
+		       self->party);
+}
+
 enum refusal op_amend_apply(
 	struct op_context *context, const struct op_amend *op)
 {
 	struct state *state = context->state;
-	struct window window = {.pad = 0};
 	uint32_t index = reservation_find(state, &op->reservation);
+
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	const struct reservation *self = reservation_at(state, index);
-	const struct port *port = &state->ports[self->port];
-	window.start = (time_ms)op->start;
-	window.end = (time_ms)op->end;
+	RETURN_IF_REFUSED(may_amend(context, self, op));
+	if (gives_rest_back(state, self, op))
+		return end_earlier(context, index, op);
+
+	struct view port = name_view(&state->ports[self->port].name);
+	struct window window = {
+		.start = (time_ms)op->start, .end = (time_ms)op->end};
+	RETURN_IF_REFUSED(window_find_pad(state, port, op->pad, &window));
+	RETURN_IF_REFUSED(window_check(state, &window));
 
 	/* The operator could cancel a guessed landing, and book it again. */
 	bool is_postponed = !landing_may_end_at(state, self, window.end);
-	enum refusal code = may_amend(context, self, op);
-	if (code == REFUSAL_GRANTED && gives_rest_back(state, self, op))
-		return end_earlier(context, index, op);
-	if (code == REFUSAL_GRANTED)
-		code = window_find_pad(
-			state, name_view(&port->name), op->pad, &window);
-	if (code == REFUSAL_GRANTED)
-		code = window_check(state, &window);
-	if (code == REFUSAL_GRANTED && is_postponed &&
-		!flight_is_guessed(state, self))
-		code = REFUSAL_AIRBORNE;
+	if (is_postponed && !flight_is_guessed(state, self))
+		return REFUSAL_AIRBORNE;
+
 	struct booking_request request =
 		booking_request_of(state, index, &window);
 	request.pair_time = planned_half(context, self);
-	if (code == REFUSAL_GRANTED)
-		code = window_check_free(context, &request);
-	if (code == REFUSAL_GRANTED)
-		code = quota_check(context, self, &window);
+	RETURN_IF_REFUSED(window_check_free(context, &request));
+	RETURN_IF_REFUSED(quota_check(context, self, &window));
 
 	/* A postponed landing is checked like any plan. A refusal undoes this.
 	 */
-	if (code == REFUSAL_GRANTED && is_postponed)
+	if (is_postponed)
 		flight_drop_guess(state, index);
-	if (code == REFUSAL_GRANTED && (self->flags & FLAG_AIRBORNE) == 0)
-		code = window_check_owner(state, &request);
-	if (code == REFUSAL_GRANTED)
-		code = window_check_aircraft(
-			state, &request, flight_may_overlap(state, self));
-	if (code == REFUSAL_GRANTED && !keeps_flight_gap(state, self, &window))
-		code = REFUSAL_PAIR_TIME;
-	if (code == REFUSAL_GRANTED &&
-		port->pads[window.pad].group != port->pads[self->pad].group &&
-		!room_in_group(state, group_of(state, window.port, window.pad),
-			self->party))
-		code = REFUSAL_FULL;
-	if (code == REFUSAL_GRANTED)
-		code = policy_enforce(context, &request);
-	if (code == REFUSAL_GRANTED)
-		code = agree(context, index, &window, op, false);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	if ((self->flags & FLAG_AIRBORNE) == 0)
+		RETURN_IF_REFUSED(window_check_owner(state, &request));
+	RETURN_IF_REFUSED(window_check_aircraft(
+		state, &request, flight_may_overlap(state, self)));
+	if (!keeps_flight_gap(state, self, &window))
+		return REFUSAL_PAIR_TIME;
+	if (!has_room(state, self, &window))
+		return REFUSAL_FULL;
+	RETURN_IF_REFUSED(policy_enforce(context, &request));
+	RETURN_IF_REFUSED(agree(context, index, &window, op, false));
 
 	reservation_set_window(
 		state, index, &window, self->state, &context->cause);

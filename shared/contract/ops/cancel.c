@@ -43,9 +43,9 @@ static enum refusal may_cancel(const struct op_context *context,
 	const struct reservation *other = reservation_at(state, half);
 	if ((other->flags & FLAG_AIRBORNE) != 0)
 		return REFUSAL_AIRBORNE;
-	return transition_allowed(other->state, RESERVATION_CANCELLED)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_STATE;
+	if (!transition_allowed(other->state, RESERVATION_CANCELLED))
+		return REFUSAL_STATE;
+	return REFUSAL_GRANTED;
 }
 
 /* A closure can leave a flight on its pad (close_pad.c). That flight cannot
@@ -73,9 +73,7 @@ enum refusal op_cancel_apply(
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t half = reservation_half(state, self);
 
-	enum refusal code = may_cancel(context, self, half);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(may_cancel(context, self, half));
 
 	if (half != TABLE_NONE) {
 		waive_fee_if_closed(state, index, half);

@@ -63,9 +63,9 @@ static enum refusal check_request(const struct op_context *context,
 	/* A suspended operator still has to bring its aircraft down. */
 	bool must_land = (self->flags & FLAG_AIRBORNE) != 0 &&
 			 op->movement == MOVEMENT_ARRIVAL;
-	return must_land || state_party_at(context->state, self->party)->up
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_SUSPENDED;
+	if (!must_land && !state_party_at(context->state, self->party)->up)
+		return REFUSAL_SUSPENDED;
+	return REFUSAL_GRANTED;
 }
 
 static enum refusal check_window(const struct op_context *context,
@@ -80,8 +80,9 @@ static enum refusal check_window(const struct op_context *context,
 		return REFUSAL_WINDOW;
 	if (!pad_is_open(pad, now, until))
 		return REFUSAL_PAD_CLOSED;
-	return pad_is_unusable(pad, now) ? REFUSAL_PAD_UNUSABLE
-					 : REFUSAL_GRANTED;
+	if (pad_is_unusable(pad, now))
+		return REFUSAL_PAD_UNUSABLE;
+	return REFUSAL_GRANTED;
 }
 
 /* Check the pad's measurement: a departure needs its aircraft on the pad, an
@@ -97,10 +98,9 @@ static enum refusal check_measured(const struct op_context *context,
 						  : REFUSAL_PAD_BUSY;
 	if (op->pad_state == PAD_EMPTY)
 		return REFUSAL_PAD_STALE;
-	return view_equal(
-		       op->on_pad, reservation_aircraft(context->state, self))
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_PAD_BUSY;
+	if (!view_equal(op->on_pad, reservation_aircraft(context->state, self)))
+		return REFUSAL_PAD_BUSY;
+	return REFUSAL_GRANTED;
 }
 
 static bool has_same_aircraft(const struct state *state,
@@ -300,21 +300,16 @@ enum refusal op_clear_apply(
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	const struct reservation *self = reservation_at(state, index);
-	enum refusal code = check_request(context, self, op);
-	if (code == REFUSAL_GRANTED)
-		code = check_window(context, self, op);
-	if (code == REFUSAL_GRANTED)
-		code = check_measured(context, self, op);
-	if (code == REFUSAL_GRANTED)
-		code = check_pad(state, self, op->movement);
-	if (code == REFUSAL_GRANTED &&
-		((self->flags & FLAG_DELAYED) == 0 ||
-			op->movement != MOVEMENT_ARRIVAL))
-		code = check_weather(context, index, op->movement, until);
-	if (code == REFUSAL_GRANTED && op->movement == MOVEMENT_DEPARTURE)
-		code = check_destination(context, index, until);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(check_request(context, self, op));
+	RETURN_IF_REFUSED(check_window(context, self, op));
+	RETURN_IF_REFUSED(check_measured(context, self, op));
+	RETURN_IF_REFUSED(check_pad(state, self, op->movement));
+	if ((self->flags & FLAG_DELAYED) == 0 ||
+		op->movement != MOVEMENT_ARRIVAL)
+		RETURN_IF_REFUSED(
+			check_weather(context, index, op->movement, until));
+	if (op->movement == MOVEMENT_DEPARTURE)
+		RETURN_IF_REFUSED(check_destination(context, index, until));
 
 	/* On this pad, the aircraft has been paid for since this window began.
 	 */

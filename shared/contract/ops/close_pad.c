@@ -35,13 +35,11 @@ static enum refusal read_closure(const struct op_context *context,
 {
 	const struct state *state = context->state;
 	time_ms now = context->now, from = (time_ms)op->from;
-	enum refusal code =
-		window_find_pad(state, op->port, op->pad, &out->window);
 
-	if (code == REFUSAL_GRANTED)
-		code = window_check_signer(context, &out->window);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(
+		window_find_pad(state, op->port, op->pad, &out->window));
+	RETURN_IF_REFUSED(window_check_signer(context, &out->window));
+
 	struct pad *pad = &state->ports[out->window.port].pads[out->window.pad];
 	out->stored = &pad->closures[closure_of_signer(context, from != 0)];
 	out->window.start = from == 0 ? now : from;
@@ -178,9 +176,8 @@ enum refusal op_close_pad_apply(
 	struct state *state = context->state;
 	struct closure closure = {.detail = {0}};
 
-	enum refusal code = read_closure(context, op, &closure);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(read_closure(context, op, &closure));
+
 	arena_touch(state->arena, closure.stored, sizeof(*closure.stored));
 	*closure.stored =
 		(struct pad_closure){closure.window.start, closure.window.end};

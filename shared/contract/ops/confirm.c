@@ -20,9 +20,9 @@ static enum refusal may_confirm(const struct op_context *context,
 	if (self->state != RESERVATION_HELD)
 		return REFUSAL_STATE;
 	/* Time has removed an expired hold by now (overdue.h). */
-	return context->now < reservation_deadline(context->state, self)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_EXPIRED;
+	if (context->now >= reservation_deadline(context->state, self))
+		return REFUSAL_EXPIRED;
+	return REFUSAL_GRANTED;
 }
 
 enum refusal op_confirm_apply(
@@ -35,12 +35,11 @@ enum refusal op_confirm_apply(
 		return REFUSAL_UNKNOWN_RESERVATION;
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t half = reservation_half(state, self);
-	enum refusal code = may_confirm(context, self, op->version);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(may_confirm(context, self, op->version));
 	if (half != TABLE_NONE &&
 		reservation_at(state, half)->state != RESERVATION_HELD)
 		return REFUSAL_STATE;
+
 	reservation_set_state(
 		state, index, RESERVATION_CONFIRMED, &context->cause);
 	if (half != TABLE_NONE)

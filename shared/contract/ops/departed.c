@@ -231,12 +231,10 @@ enum refusal op_departed_apply(
 	enum reservation_state became = RESERVATION_NONE;
 	struct fact fact;
 
-	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
-	if (code == REFUSAL_GRANTED)
-		code = fact_find_reservation(context, op->reservation,
-			op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+	RETURN_IF_REFUSED(fact_find_reservation(context, op->reservation,
+		op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact));
+
 	if (refutes_guess(state, &fact))
 		flight_drop_guess(state, fact.index);
 	fact_check_incursion(context, &fact, is_departure(context, fact.index));

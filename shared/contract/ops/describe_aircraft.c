@@ -27,11 +27,12 @@ enum refusal op_describe_aircraft_apply(
 
 	/* The operator may repeat the authority's values, without an effect. */
 	bool has_old = state_aircraft_description(state, op->aircraft, &old);
-	if (!by_authority && has_old && old.by_authority)
-		return old.aircraft_class == op->aircraft_class &&
-				       old.mass == op->mass
-			       ? REFUSAL_GRANTED
-			       : REFUSAL_AUTHORITY_MASS;
+	if (!by_authority && has_old && old.by_authority) {
+		if (old.aircraft_class != op->aircraft_class ||
+			old.mass != op->mass)
+			return REFUSAL_AUTHORITY_MASS;
+		return REFUSAL_GRANTED;
+	}
 
 	if (has_old)
 		FORMER(context, op_describe_aircraft, op->aircraft,

@@ -39,11 +39,8 @@ static enum refusal may_extend(
 	if (!pad_is_open(pad, more->start, more->end))
 		return REFUSAL_PAD_CLOSED;
 	struct booking_request request = booking_request_of(state, index, more);
-	enum refusal code = window_check_free(context, &request);
-	if (code == REFUSAL_GRANTED)
-		code = quota_check(context, self, &whole);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(window_check_free(context, &request));
+	RETURN_IF_REFUSED(quota_check(context, self, &whole));
 	return window_check_aircraft(
 		state, &request, flight_may_overlap(state, self));
 }
@@ -104,13 +101,10 @@ enum refusal op_extend_apply(
 		.start = self->end,
 		.end = (time_ms)op->end,
 	};
-	enum refusal code = may_extend(context, index, &more);
-	if (code == REFUSAL_GRANTED)
-		code = admit_extension(context, index, &more);
-	if (code == REFUSAL_GRANTED)
-		code = agree(context, index, op);
-	if (code != REFUSAL_GRANTED)
-		return code;
+
+	RETURN_IF_REFUSED(may_extend(context, index, &more));
+	RETURN_IF_REFUSED(admit_extension(context, index, &more));
+	RETURN_IF_REFUSED(agree(context, index, op));
 
 	self = reservation_begin_edit(state, index);
 	reservation_set_end(state, self, more.end);

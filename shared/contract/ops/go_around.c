@@ -53,7 +53,9 @@ static enum refusal may_go_around(
 	if (signer->role == ROLE_CONTROLLER && half != TABLE_NONE &&
 		reservation_at(state, half)->state == RESERVATION_CLEARED)
 		return REFUSAL_STATE;
-	return is_in_air(self) ? REFUSAL_GRANTED : REFUSAL_STATE;
+	if (!is_in_air(self))
+		return REFUSAL_STATE;
+	return REFUSAL_GRANTED;
 }
 
 /* True if the rules about the weather would let the aircraft land there now. */
@@ -186,9 +188,7 @@ enum refusal op_go_around_apply(
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	struct reservation *self = reservation_at(state, index);
-	enum refusal code = may_go_around(context, self);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(may_go_around(context, self));
 
 	bool delayed = is_delayed(context, index);
 	flight_leave_departure(state, index, &context->cause);

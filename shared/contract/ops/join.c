@@ -24,10 +24,9 @@ static enum refusal may_join(
 	bool is_flying =
 		(self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0 &&
 		!flight_is_guessed(context->state, self);
-	return self->state == RESERVATION_CONFIRMED && !self->paired &&
-			       !is_flying
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_STATE;
+	if (self->state != RESERVATION_CONFIRMED || self->paired || is_flying)
+		return REFUSAL_STATE;
+	return REFUSAL_GRANTED;
 }
 
 /* Overlapping windows can be booked only if one of them names no aircraft. It
@@ -63,12 +62,12 @@ static enum refusal check_flight(
 {
 	struct window leaves = window_of(departure);
 
-	return departure->movement != MOVEMENT_ARRIVAL &&
-			       landing->movement != MOVEMENT_DEPARTURE &&
-			       departure->tier == landing->tier &&
-			       flight_times_fit(&leaves, landing->start)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_PAIR_TIME;
+	if (departure->movement == MOVEMENT_ARRIVAL ||
+		landing->movement == MOVEMENT_DEPARTURE ||
+		departure->tier != landing->tier ||
+		!flight_times_fit(&leaves, landing->start))
+		return REFUSAL_PAIR_TIME;
+	return REFUSAL_GRANTED;
 }
 
 /* A closure can leave a reservation behind. It would make each reservation free
@@ -113,16 +112,11 @@ enum refusal op_join_apply(struct op_context *context, const struct op_join *op)
 			: landing;
 	uint32_t other = named == departure ? landing : departure;
 
-	enum refusal code = may_join(context, reservation_at(state, first));
-	if (code == REFUSAL_GRANTED)
-		code = may_join(context, reservation_at(state, second));
-	if (code == REFUSAL_GRANTED)
-		code = check_aircraft(state, other, named);
-	if (code == REFUSAL_GRANTED)
-		code = check_flight(reservation_at(state, departure),
-			reservation_at(state, landing));
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(may_join(context, reservation_at(state, first)));
+	RETURN_IF_REFUSED(may_join(context, reservation_at(state, second)));
+	RETURN_IF_REFUSED(check_aircraft(state, other, named));
+	RETURN_IF_REFUSED(check_flight(reservation_at(state, departure),
+		reservation_at(state, landing)));
 	if (is_in_closure(state, first) || is_in_closure(state, second))
 		return REFUSAL_PAD_CLOSED;
 

@@ -132,12 +132,9 @@ enum refusal op_landed_apply(
 	enum reservation_state became = RESERVATION_NONE;
 	struct fact fact;
 
-	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
-	if (code == REFUSAL_GRANTED)
-		code = fact_find_reservation(context, op->reservation,
-			op->aircraft, MOVEMENT_ARRIVAL, op->time, &fact);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+	RETURN_IF_REFUSED(fact_find_reservation(context, op->reservation,
+		op->aircraft, MOVEMENT_ARRIVAL, op->time, &fact));
 
 	terms_note_seen(context->state, op->aircraft, &fact.where, 0,
 		(time_ms)op->time);

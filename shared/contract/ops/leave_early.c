@@ -61,10 +61,10 @@ static enum refusal move_forward(struct op_context *context, uint32_t index)
 
 	/* The end stays, because it holds the pad for the next turnaround. */
 	const struct reservation *arrival = reservation_at(state, landing);
-	return early_begin(
-		       context, landing, arrival->start - ahead, arrival->end)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_DESTINATION;
+	if (!early_begin(
+		    context, landing, arrival->start - ahead, arrival->end))
+		return REFUSAL_DESTINATION;
+	return REFUSAL_GRANTED;
 }
 
 enum refusal op_leave_early_apply(
@@ -85,9 +85,9 @@ enum refusal op_leave_early_apply(
 
 	bool has_begun = self->start <= context->now ||
 			 (self->flags & FLAG_UNREPORTED) != 0;
-	enum refusal code =
-		has_begun ? REFUSAL_GRANTED : move_forward(context, index);
-	if (code == REFUSAL_GRANTED)
-		window_write_grant(context, index);
-	return code;
+	if (!has_begun)
+		RETURN_IF_REFUSED(move_forward(context, index));
+
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
 }

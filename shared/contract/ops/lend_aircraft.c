@@ -17,9 +17,7 @@ enum refusal op_lend_aircraft_apply(
 	struct state *state = context->state;
 	uint32_t owner = aircraft_registrant(state, op->aircraft), hirer;
 
-	enum refusal code = party_find_operator(state, op->party, &hirer);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(party_find_operator(state, op->party, &hirer));
 	if (owner == TABLE_NONE)
 		return REFUSAL_UNREGISTERED;
 	if (owner != context->party)

@@ -13,10 +13,9 @@ enum refusal op_parked_apply(
 {
 	struct state *state = context->state;
 	struct fact fact;
-	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
 
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+
 	uint32_t stay = stay_find(state, op->aircraft, &fact.where);
 	if (stay == TABLE_NONE)
 		return REFUSAL_STATE;

@@ -20,9 +20,7 @@ enum refusal op_register_aircraft_apply(
 
 	if (op->aircraft.size == 0)
 		return REFUSAL_MALFORMED;
-	enum refusal code = party_find_operator(state, op->party, &party);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(party_find_operator(state, op->party, &party));
 	if (signer->role == ROLE_OPERATOR) {
 		if (party != TABLE_NONE && party != context->party)
 			return REFUSAL_ROLE;

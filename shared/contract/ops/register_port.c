@@ -58,9 +58,7 @@ enum refusal op_register_port_apply(
 
 	if (!is_sound(op))
 		return REFUSAL_MALFORMED;
-	enum refusal code = may_register(state, op);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(may_register(state, op));
 	if (!room_for_port(state))
 		return REFUSAL_LIMIT;
 	struct record_port record = {

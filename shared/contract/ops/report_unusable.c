@@ -16,11 +16,8 @@ enum refusal op_report_unusable_apply(
 	struct state *state = context->state;
 	struct window where;
 
-	enum refusal code = window_find_pad(state, op->port, op->pad, &where);
-	if (code == REFUSAL_GRANTED)
-		code = window_check_signer(context, &where);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(window_find_pad(state, op->port, op->pad, &where));
+	RETURN_IF_REFUSED(window_check_signer(context, &where));
 
 	struct pad *pad = &state->ports[where.port].pads[where.pad];
 	arena_touch(state->arena, pad, sizeof(*pad));

@@ -18,9 +18,7 @@ enum refusal op_report_weather_apply(
 
 	if (!port_find(state, op->port, &where.port))
 		return REFUSAL_UNKNOWN_PAD;
-	enum refusal code = window_check_signer(context, &where);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(window_check_signer(context, &where));
 
 	/* The controller's clock can be a little ahead, as for `clear`. */
 	if (age < -MEASURED_MS_MAX || age > WEATHER_MS_MAX)

@@ -28,10 +28,8 @@ static enum refusal check_free(
 		booking_request_of(state, index, &window);
 
 	booking.aircraft = aircraft;
-	enum refusal code = window_check_owner(state, &booking);
-	return code == REFUSAL_GRANTED
-		       ? window_check_aircraft(state, &booking, NULL)
-		       : code;
+	RETURN_IF_REFUSED(window_check_owner(state, &booking));
+	return window_check_aircraft(state, &booking, NULL);
 }
 
 /* Both halves of a flight have one aircraft. */
@@ -56,19 +54,21 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 	uint32_t half = reservation_half(state, self);
 	struct view own = reservation_aircraft(state, self);
 
-	if (own.size > 0 ? aircraft.size > 0 && !view_equal(aircraft, own)
-			 : aircraft.size == 0)
-		return REFUSAL_AIRCRAFT;
-	if (own.size > 0)
-		return flight_may_be_in_air(self) || aircraft_is_usable(state,
-							     own, self->party)
-			       ? REFUSAL_GRANTED
-			       : REFUSAL_AIRCRAFT_TAKEN;
+	if (own.size > 0) {
+		if (aircraft.size > 0 && !view_equal(aircraft, own))
+			return REFUSAL_AIRCRAFT;
+		if (!flight_may_be_in_air(self) &&
+			!aircraft_is_usable(state, own, self->party))
+			return REFUSAL_AIRCRAFT_TAKEN;
+		return REFUSAL_GRANTED;
+	}
 
-	enum refusal code = check_free(state, index, aircraft);
-	return code == REFUSAL_GRANTED && half != TABLE_NONE
-		       ? check_free(state, half, aircraft)
-		       : code;
+	if (aircraft.size == 0)
+		return REFUSAL_AIRCRAFT;
+	RETURN_IF_REFUSED(check_free(state, index, aircraft));
+	if (half != TABLE_NONE)
+		RETURN_IF_REFUSED(check_free(state, half, aircraft));
+	return REFUSAL_GRANTED;
 }
 
 /* True if an aircraft has departed, and asks to land on an empty pad before its
@@ -114,9 +114,7 @@ enum refusal op_request_clearance_apply(
 		return REFUSAL_STATE;
 	if (op->nonce <= self->nonce)
 		return REFUSAL_NONCE;
-	enum refusal code = check_aircraft(state, index, self, op->aircraft);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(check_aircraft(state, index, self, op->aircraft));
 
 	if (self->aircraft == TABLE_NONE) {
 		name_aircraft(state, index, op->aircraft);

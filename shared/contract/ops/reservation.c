@@ -67,8 +67,8 @@ enum refusal op_reservation_apply(
 	draft.hold = port->hold;
 	draft.window.start = context->now + port->lead;
 	draft.window.end = draft.window.start + port->duration;
-	enum refusal code = find_pad(context, &draft);
-	if (code == REFUSAL_GRANTED)
-		code = window_may_reserve(context, &draft);
-	return code == REFUSAL_GRANTED ? window_reserve(context, &draft) : code;
+
+	RETURN_IF_REFUSED(find_pad(context, &draft));
+	RETURN_IF_REFUSED(window_may_reserve(context, &draft));
+	return window_reserve(context, &draft);
 }

@@ -104,13 +104,12 @@ static enum refusal read_draft(struct op_context *context,
 	draft->commitment = op->commitment;
 	draft->bids[0] = BID_OF(op);
 	draft->bids[1] = ALTERNATE_BID_OF(op);
-	enum refusal code =
-		window_find_pad(state, op->port, op->pad, &draft->window);
-	if (code == REFUSAL_GRANTED && op->alternate_port.size > 0)
-		code = window_find_pad(state, op->alternate_port,
-			op->alternate_pad, &alternate);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(
+		window_find_pad(state, op->port, op->pad, &draft->window));
+	if (op->alternate_port.size > 0)
+		RETURN_IF_REFUSED(window_find_pad(state, op->alternate_port,
+			op->alternate_pad, &alternate));
+
 	draft->alternate_port = alternate.port;
 	draft->alternate_pad = alternate.pad;
 	draft->hold = state->ports[draft->window.port].hold;
@@ -137,11 +136,11 @@ struct conflicts {
 };
 
 /* Check that the window is free, or that all reservations in its way can be
- * displaced. One that may wait gets no free slots, whose search would use up
- * the limit of work. Refusals: SLOT_TAKEN, PRIORITY, TIER_NOT_GRANTED. */
+ * displaced. Otherwise a draft that may wait joins the waiting list. It gets no
+ * free slots, whose search would use up the limit of work. Refusals:
+ * SLOT_TAKEN, PRIORITY, TIER_NOT_GRANTED. */
 static enum refusal find_conflicts(struct op_context *context,
-	const struct window_draft *draft, bool may_wait,
-	struct conflicts *conflicts)
+	struct window_draft *draft, bool may_wait, struct conflicts *conflicts)
 {
 	const struct state *state = context->state;
 
@@ -154,8 +153,10 @@ static enum refusal find_conflicts(struct op_context *context,
 		all = can_displace(state, conflicts->indexes[i], draft->tier);
 	if (all)
 		return REFUSAL_GRANTED;
-	if (may_wait)
-		return REFUSAL_SLOT_TAKEN;
+	if (may_wait) {
+		draft->waits = true;
+		return REFUSAL_GRANTED;
+	}
 
 	struct booking_request request = draft_request(context, draft);
 	enum refusal code = window_check_free(context, &request);
@@ -190,9 +191,8 @@ enum refusal op_reserve_apply(
 	/* Only a reservation without a pair can join the waiting list. */
 	bool may_wait = op->wait != 0 && op->pair == 0;
 
-	enum refusal code = read_draft(context, op, &draft);
-	if (code == REFUSAL_GRANTED && op->pair != 0 &&
-		find_half(context, op->pair, &index, &half)) {
+	RETURN_IF_REFUSED(read_draft(context, op, &draft));
+	if (op->pair != 0 && find_half(context, op->pair, &index, &half)) {
 		is_pair = is_flight(context, op, &half, index);
 		pair = window_reservation_id(context->tx, index);
 		draft.pair = &pair;
@@ -201,26 +201,16 @@ enum refusal op_reserve_apply(
 		extend_hold(context->state, &half, &draft);
 	}
 
-	if (code == REFUSAL_GRANTED)
-		code = window_check(context->state, &draft.window);
-	if (code == REFUSAL_GRANTED)
-		code = find_conflicts(context, &draft, may_wait, &conflicts);
-
-	if (code == REFUSAL_SLOT_TAKEN && may_wait) {
-		draft.waits = true;
-		code = REFUSAL_GRANTED;
-	}
-
-	if (code == REFUSAL_GRANTED)
-		code = window_may_reserve(context, &draft);
-	if (code == REFUSAL_GRANTED && op->pair != 0 && !is_pair)
-		code = REFUSAL_PAIR_TIME;
+	RETURN_IF_REFUSED(window_check(context->state, &draft.window));
+	RETURN_IF_REFUSED(
+		find_conflicts(context, &draft, may_wait, &conflicts));
+	RETURN_IF_REFUSED(window_may_reserve(context, &draft));
+	if (op->pair != 0 && !is_pair)
+		return REFUSAL_PAIR_TIME;
 	/* The rules at the alternates of displaced reservations cost work. */
-	if (code == REFUSAL_GRANTED && !draft.waits && conflicts.count > 0 &&
+	if (!draft.waits && conflicts.count > 0 &&
 		context->state->rules_work >= TX_WORK_MAX)
-		code = REFUSAL_FULL;
-	if (code != REFUSAL_GRANTED)
-		return code;
+		return REFUSAL_FULL;
 
 	if (!draft.waits)
 		displace_conflicts(context, &draft, &conflicts);

@@ -41,16 +41,14 @@ enum refusal op_set_holidays_apply(
 	struct state *state = context->state;
 	uint32_t port;
 
-	enum refusal code = policy_find_port(context, op->port, &port);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(policy_find_port(context, op->port, &port));
 
 	struct holidays *list =
 		&policy_edit(state, port)->holidays[is_by_authority(context)];
 
 	waiting_note_port(state, port);
 	arena_touch(state->arena, list, sizeof(*list));
-	return change(list, op, local_date_at(&utc, context->now).year)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_HOLIDAY_DATE;
+	if (!change(list, op, local_date_at(&utc, context->now).year))
+		return REFUSAL_HOLIDAY_DATE;
+	return REFUSAL_GRANTED;
 }

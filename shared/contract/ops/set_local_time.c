@@ -14,9 +14,7 @@ enum refusal op_set_local_time_apply(
 	bool is_own = !is_by_authority(context);
 	uint32_t port;
 
-	enum refusal code = policy_find_port(context, op->port, &port);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(policy_find_port(context, op->port, &port));
 	if (is_own && authority_reads(state, &state->ports[port], 0))
 		return REFUSAL_AUTHORITY_RULE;
 

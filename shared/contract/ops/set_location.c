@@ -13,9 +13,7 @@ enum refusal op_set_location_apply(
 	bool is_own = !is_by_authority(context);
 	uint32_t port;
 
-	enum refusal code = policy_find_port(context, op->port, &port);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(policy_find_port(context, op->port, &port));
 	if (is_own && authority_reads(
 			      state, &state->ports[port], FIELD_BIT(DAYLIGHT)))
 		return REFUSAL_AUTHORITY_RULE;

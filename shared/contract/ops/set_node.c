@@ -118,9 +118,7 @@ enum refusal op_set_node_apply(
 	bool exists = place < state->node_count &&
 		      key_equal(&state->nodes[place].key, &op->node);
 
-	enum refusal code = may_set(context, op, place, exists);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(may_set(context, op, place, exists));
 
 	if (exists && op->role == NODE_LEARNER)
 		write_lost_weight(context, &state->nodes[place]);

@@ -14,9 +14,7 @@ enum refusal op_set_notice_apply(
 
 	if (!port_find(state, op->port, &where.port))
 		return REFUSAL_UNKNOWN_PAD;
-	enum refusal code = window_check_signer(context, &where);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(window_check_signer(context, &where));
 	if ((time_ms)op->notice > HORIZON_MS)
 		return REFUSAL_MALFORMED;
 

@@ -128,10 +128,7 @@ static enum refusal fit_reservations(
 	const struct port *port = &state->ports[index];
 
 	if (!keeps_groups(port, former)) {
-		enum refusal code = reservation_regroup(state, index);
-
-		if (code != REFUSAL_GRANTED)
-			return code;
+		RETURN_IF_REFUSED(reservation_regroup(state, index));
 	} else if (port->before + port->after <=
 		   former->before + former->after) {
 		return REFUSAL_GRANTED;
@@ -161,11 +158,8 @@ enum refusal op_set_port_apply(
 	arena_touch(state->arena, port, sizeof(*port));
 	if (!set_times(port, op))
 		return REFUSAL_MALFORMED;
-	enum refusal code = set_pads(port, op);
-	if (code == REFUSAL_GRANTED)
-		code = fit_reservations(context, index, &former);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(set_pads(port, op));
+	RETURN_IF_REFUSED(fit_reservations(context, index, &former));
 	if (port->no_show != former.no_show &&
 		!tolerance_change(state, index, former.no_show))
 		return REFUSAL_FULL;

@@ -10,7 +10,7 @@
 enum refusal op_set_time_apply(
 	struct op_context *context, const struct op_set_time *op)
 {
-	return outage_take_back(context->state, (time_ms)op->now)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_NO_JUMP;
+	if (!outage_take_back(context->state, (time_ms)op->now))
+		return REFUSAL_NO_JUMP;
+	return REFUSAL_GRANTED;
 }

@@ -104,12 +104,9 @@ enum refusal op_stayed_apply(
 	time_ms measured = (time_ms)op->time;
 	struct fact fact;
 
-	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
-	if (code == REFUSAL_GRANTED)
-		code = fact_find_reservation(context, op->reservation,
-			op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+	RETURN_IF_REFUSED(fact_find_reservation(context, op->reservation,
+		op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact));
 
 	if (fact.index == TABLE_NONE) {
 		if (fact.is_fresh)

@@ -30,9 +30,8 @@ enum refusal op_vacated_apply(
 	enum reservation_state became = RESERVATION_NONE;
 	struct fact fact;
 
-	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+
 	const struct pad *pad =
 		&state->ports[fact.where.port].pads[fact.where.pad];
 

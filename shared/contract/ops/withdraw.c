@@ -10,8 +10,8 @@
 enum refusal op_withdraw_apply(
 	struct op_context *context, const struct op_withdraw *op)
 {
-	return approval_withdraw(
-		       context->state, &op->proposal, &context->tx->body.wallet)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_NO_PROPOSAL;
+	if (!approval_withdraw(
+		    context->state, &op->proposal, &context->tx->body.wallet))
+		return REFUSAL_NO_PROPOSAL;
+	return REFUSAL_GRANTED;
 }

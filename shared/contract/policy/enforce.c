@@ -72,9 +72,9 @@ static enum refusal apply(struct op_context *context,
 			 : policy_check_refusal(&check);
 
 	context->state->rules_work += check.work;
-	return verdict.clause == NULL
-		       ? REFUSAL_GRANTED
-		       : refuse(context, &check, verdict, is_price);
+	if (verdict.clause != NULL)
+		return refuse(context, &check, verdict, is_price);
+	return REFUSAL_GRANTED;
 }
 
 enum refusal policy_enforce(

@@ -416,9 +416,9 @@ static enum refusal change_line(struct change *change)
 
 	if (!cut_old(change))
 		return REFUSAL_TOO_MANY_RULES;
-	enum refusal code = removes(change) ? REFUSAL_GRANTED : put_new(change);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	if (!removes(change))
+		RETURN_IF_REFUSED(put_new(change));
+
 	join_equal(change);
 
 	size_t after = count_own(change, always);
@@ -471,11 +471,9 @@ static enum refusal read_change(struct op_context *context, struct view port,
 	struct state *state = context->state;
 	struct port_clause *clause = &change->clause;
 
-	enum refusal code = policy_find_port(context, port, &change->port);
-	if (code == REFUSAL_GRANTED)
-		code = port_clause_read(state, change->port, record, clause);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(policy_find_port(context, port, &change->port));
+	RETURN_IF_REFUSED(
+		port_clause_read(state, change->port, record, clause));
 
 	clause->by_authority = is_by_authority(context);
 	clause->is_hours = change->use == EXPRESSION_HOURS;
@@ -489,8 +487,9 @@ static enum refusal read_change(struct op_context *context, struct view port,
 		return REFUSAL_MALFORMED;
 	if (change->time.until <= change->time.from)
 		return REFUSAL_BAD_WINDOW;
-	return removes(change) ? REFUSAL_GRANTED
-			       : compile(context, port, change->use, clause);
+	if (removes(change))
+		return REFUSAL_GRANTED;
+	return compile(context, port, change->use, clause);
 }
 
 enum refusal policy_set_clause(struct op_context *context, struct view port,
@@ -498,16 +497,13 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 {
 	struct change change = {.state = context->state, .use = use};
 
-	enum refusal code = read_change(context, port, record, &change);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(read_change(context, port, record, &change));
 
 	waiting_note_port(change.state, change.port);
 	change.policy = policy_edit(change.state, change.port);
-	code = policy_check_settings(context, &change.state->ports[change.port],
-		&change.clause, change.time.from);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(policy_check_settings(context,
+		&change.state->ports[change.port], &change.clause,
+		change.time.from));
 
 	drop_ended(&change, context->now);
 	if (removes(&change) && change.clause.pad == PAD_ANY)
@@ -516,13 +512,12 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 		complete_currency(&change);
 	change.restates = restates(&change, context->now);
 
-	code = meets_other_hours(&change) ? REFUSAL_OTHER_HOURS
-					  : check_effects(&change);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	if (meets_other_hours(&change))
+		return REFUSAL_OTHER_HOURS;
+	RETURN_IF_REFUSED(check_effects(&change));
 
 	write_namesakes(context, &change);
-	code = change_line(&change);
+	enum refusal code = change_line(&change);
 	if (code != REFUSAL_GRANTED)
 		context->details_size = 0;
 	return code;

@@ -62,11 +62,11 @@ enum refusal deal_refuse_unknown(struct op_context *context,
 {
 	struct booking_request there = *request;
 
-	enum refusal code = policy_check_prices(context, request);
+	RETURN_IF_REFUSED(policy_check_prices(context, request));
+
 	there.window.port = alternate->port;
 	there.window.pad = alternate->pad;
-	if (code == REFUSAL_GRANTED)
-		code = policy_check_prices(context, &there);
+	enum refusal code = policy_check_prices(context, &there);
 	CHECK(code == REFUSAL_PORT_RULE);
 	return code;
 }
@@ -178,24 +178,21 @@ static enum refusal set_times(struct question *q, uint64_t start, uint64_t end)
 {
 	q->window.start = (time_ms)start;
 	q->window.end = (time_ms)end;
-	return end >= start + WINDOW_MS_MIN && end <= start + WINDOW_MS_MAX
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_BAD_WINDOW;
+	if (end < start + WINDOW_MS_MIN || end > start + WINDOW_MS_MAX)
+		return REFUSAL_BAD_WINDOW;
+	return REFUSAL_GRANTED;
 }
 
 static enum refusal book(struct question *q, const struct op_reserve *op)
 {
 	struct window alternate = {.port = TABLE_NONE};
 
-	enum refusal code =
-		window_find_pad(q->state, op->port, op->pad, &q->window);
-	if (code == REFUSAL_GRANTED && op->alternate_port.size > 0)
-		code = window_find_pad(q->state, op->alternate_port,
-			op->alternate_pad, &alternate);
-	if (code == REFUSAL_GRANTED)
-		code = set_times(q, op->start, op->end);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(
+		window_find_pad(q->state, op->port, op->pad, &q->window));
+	if (op->alternate_port.size > 0)
+		RETURN_IF_REFUSED(window_find_pad(q->state, op->alternate_port,
+			op->alternate_pad, &alternate));
+	RETURN_IF_REFUSED(set_times(q, op->start, op->end));
 
 	const struct booking_request request = {
 		.window = q->window,
@@ -205,9 +202,9 @@ static enum refusal book(struct question *q, const struct op_reserve *op)
 		.movement = (uint8_t)op->movement,
 		.tier = (uint8_t)op->tier,
 	};
-	return deal_book(q->state, &request, &alternate, any, q->now, &q->deal)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_PORT_RULE;
+	if (!deal_book(q->state, &request, &alternate, any, q->now, &q->deal))
+		return REFUSAL_PORT_RULE;
+	return REFUSAL_GRANTED;
 }
 
 /* Quote the first pad that is open and free, or else the last one. */
@@ -249,15 +246,12 @@ static enum refusal amend(struct question *q, const struct op_amend *op)
 
 	if (!find(q, &op->reservation, &index))
 		return REFUSAL_UNKNOWN_RESERVATION;
-	enum refusal code = window_find_pad(q->state,
-		name_view(&q->state->ports[q->window.port].name), op->pad,
-		&q->window);
-	if (code == REFUSAL_GRANTED)
-		code = set_times(q, op->start, op->end);
-	if (code == REFUSAL_GRANTED &&
-		!deal_amend(q->state, index, &q->window, any, q->now, &q->deal))
-		code = REFUSAL_PORT_RULE;
-	return code;
+	struct view port = name_view(&q->state->ports[q->window.port].name);
+	RETURN_IF_REFUSED(window_find_pad(q->state, port, op->pad, &q->window));
+	RETURN_IF_REFUSED(set_times(q, op->start, op->end));
+	if (!deal_amend(q->state, index, &q->window, any, q->now, &q->deal))
+		return REFUSAL_PORT_RULE;
+	return REFUSAL_GRANTED;
 }
 
 static enum refusal extend(struct question *q, const struct op_extend *op)
@@ -266,11 +260,10 @@ static enum refusal extend(struct question *q, const struct op_extend *op)
 
 	if (!find(q, &op->reservation, &index))
 		return REFUSAL_UNKNOWN_RESERVATION;
-	enum refusal code = set_times(q, (uint64_t)q->window.start, op->end);
-	if (code == REFUSAL_GRANTED)
-		deal_extend(
-			q->state, index, q->window.end, any, false, &q->deal);
-	return code;
+	RETURN_IF_REFUSED(set_times(q, (uint64_t)q->window.start, op->end));
+
+	deal_extend(q->state, index, q->window.end, any, false, &q->deal);
+	return REFUSAL_GRANTED;
 }
 
 /* Without a window, a go-around adds nothing to what was signed. */
@@ -285,21 +278,17 @@ static enum refusal go_around(struct question *q, const struct op_go_around *op)
 		return REFUSAL_GRANTED;
 	}
 
-	enum refusal code =
-		window_find_pad(q->state, op->port, op->pad, &q->window);
-	if (code == REFUSAL_GRANTED)
-		code = set_times(q, op->start, op->end);
-	if (code == REFUSAL_GRANTED)
-		deal_move(q->state, index, &q->window, any, q->now, true,
-			&q->deal);
-	return code;
+	RETURN_IF_REFUSED(
+		window_find_pad(q->state, op->port, op->pad, &q->window));
+	RETURN_IF_REFUSED(set_times(q, op->start, op->end));
+
+	deal_move(q->state, index, &q->window, any, q->now, true, &q->deal);
+	return REFUSAL_GRANTED;
 }
 
-enum refusal state_quote(const struct state *state, const struct key *wallet,
-	const struct op *op, time_ms now, struct detail_quote *out)
+/* Plan the deal of an operation. MALFORMED: the operation books no time. */
+static enum refusal plan_deal(struct question *q, const struct op *op)
 {
-	struct question q = {state, now, table_find(&state->parties, wallet)};
-	enum refusal code = REFUSAL_MALFORMED;
 	union {
 		struct op_reserve reserve;
 		struct op_reservation reservation;
@@ -310,21 +299,29 @@ enum refusal state_quote(const struct state *state, const struct key *wallet,
 
 	if (op->kind == OP_RESERVE &&
 		op_reserve_decode(&in.reserve, op->body) == ERR_OK)
-		code = book(&q, &in.reserve);
+		return book(q, &in.reserve);
 	if (op->kind == OP_RESERVATION &&
 		op_reservation_decode(&in.reservation, op->body) == ERR_OK)
-		code = book_now(&q, in.reservation.port);
+		return book_now(q, in.reservation.port);
 	if (op->kind == OP_AMEND &&
 		op_amend_decode(&in.amend, op->body) == ERR_OK)
-		code = amend(&q, &in.amend);
+		return amend(q, &in.amend);
 	if (op->kind == OP_EXTEND &&
 		op_extend_decode(&in.extend, op->body) == ERR_OK)
-		code = extend(&q, &in.extend);
+		return extend(q, &in.extend);
 	if (op->kind == OP_GO_AROUND &&
 		op_go_around_decode(&in.go_around, op->body) == ERR_OK)
-		code = go_around(&q, &in.go_around);
+		return go_around(q, &in.go_around);
+	return REFUSAL_MALFORMED;
+}
 
-	if (code == REFUSAL_GRANTED)
-		*out = quote_of(state, &q.deal, &q.window);
-	return code;
+enum refusal state_quote(const struct state *state, const struct key *wallet,
+	const struct op *op, time_ms now, struct detail_quote *out)
+{
+	struct question q = {state, now, table_find(&state->parties, wallet)};
+
+	RETURN_IF_REFUSED(plan_deal(&q, op));
+
+	*out = quote_of(state, &q.deal, &q.window);
+	return REFUSAL_GRANTED;
 }

@@ -16,9 +16,9 @@ enum refusal party_find_operator(
 	*party = table_find(&state->parties, key.data);
 	if (*party == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;
-	return state_party_at(state, *party)->role == ROLE_OPERATOR
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_ROLE;
+	if (state_party_at(state, *party)->role != ROLE_OPERATOR)
+		return REFUSAL_ROLE;
+	return REFUSAL_GRANTED;
 }
 
 bool is_by_authority(const struct op_context *context)

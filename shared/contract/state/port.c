@@ -119,8 +119,8 @@ enum refusal window_check_signer(
 	const struct party *signer = state_party_at(state, context->party);
 	const struct port *port = &state->ports[window->port];
 
-	return signer->role == ROLE_AUTHORITY ||
-			       key_equal(&port->controller, &signer->key)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_NOT_CONTROLLER;
+	if (signer->role != ROLE_AUTHORITY &&
+		!key_equal(&port->controller, &signer->key))
+		return REFUSAL_NOT_CONTROLLER;
+	return REFUSAL_GRANTED;
 }

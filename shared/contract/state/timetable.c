@@ -437,12 +437,13 @@ enum refusal reservation_regroup(struct state *state, uint32_t number)
 			.name = group->name, .cleared = TABLE_NONE};
 	}
 
-	enum refusal code = regroup_live(state, former, count);
-	for (size_t i = 0; i < count && code == REFUSAL_GRANTED; i++) {
+	RETURN_IF_REFUSED(regroup_live(state, former, count));
+
+	for (size_t i = 0; i < count; i++) {
 		group_free(state, &former[i]);
-		code = regroup_waiting(state, &former[i]);
+		RETURN_IF_REFUSED(regroup_waiting(state, &former[i]));
 	}
-	return code;
+	return REFUSAL_GRANTED;
 }
 
 /* Return the first reservation that overlaps an earlier one, or TABLE_NONE.
