@@ -3,7 +3,14 @@
  *
  * The rules of a released version never change, because old blocks must give
  * the same state for ever; tests/corpus checks that. So each change has a row
- * here, and the contract keeps the old behaviour unless rule_active() is true.
+ * here, and the old behaviour is the body of one kind of statement:
+ *
+ *	if (!rule_active(state, RULE_NAME))
+ *		return what the earlier versions do;
+ *
+ * Code that only such a body uses has _v1 in its name. Without these statements
+ * and names, the contract is that of the newest version.
+ *
  * A new operation needs no row, but `;@ since` in its schema.
  */
 #ifndef PERCH_CONTRACT_RULE_CHANGES_H

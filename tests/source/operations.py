@@ -7,6 +7,7 @@ unit_domain an operation that the naive contract does not have, and unit_codes a
 refusal without a test. This check finds the rest.
 """
 import os
+import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(
@@ -19,9 +20,22 @@ import cddl  # noqa: E402
 
 PAGE = "run/docs/internals/contract.md"
 NOTES = "services/observer/notes.c"
+# The only use of rule_active: a statement that ends with a return.
+GUARD = re.compile(r"(?m)^\tif \(!rule_active\([\w>-]+, RULE_\w+\)\)"
+                   r"(\n| \{\n(\t\t.*\n)*?)\t\treturn\b|^bool rule_active")
+
+
+def check_guards(root):
+    for path in repo.files(root, ".c", under="shared/contract"):
+        text = repo.read(root, path)
+        for use in re.finditer(r"(?m)^.*\brule_active\(", text):
+            if not GUARD.match(text, use.start()):
+                yield (path, text.count("\n", 0, use.start()) + 1,
+                       "write `if (!rule_active(...)) return ...;`: see " + PAGE)
 
 
 def check(root):
+    yield from check_guards(root)
     paths = [os.path.join(root, "schemas", name + ".cddl")
              for name in ("common", "ledger", "terms", "contract",
                           "request", "policy")]

@@ -66,6 +66,8 @@ PLANTED = [
      "neither in this folder"),
     (layers, "services/sim/planted.c", c('#include "clock/clock.h"\n'),
      "pure layers only"),
+    (operations, "shared/contract/planted.c",
+     c("\tif (x && !rule_active(state, RULE_X))\n\t\treturn;\n"), "write `if"),
     (operations, "schemas/policy.cddl", DIVE, "dive has no row"),
     (operations, "schemas/policy.cddl", DIVE, "dive has no command"),
     (operations, "schemas/policy.cddl", DIVE, "nobody can send dive"),

@@ -112,14 +112,23 @@ static struct pad *pad_of(
 	return &context->state->ports[fact->where.port].pads[fact->where.pad];
 }
 
+/* True if a clearance covers the movement. */
+static bool is_covered(
+	const struct state *state, const struct fact *fact, bool is_matched)
+{
+	bool had_clearance = fact->cleared || fact->was_cleared;
+
+	if (!rule_active(state, RULE_UNMATCHED_IS_INCURSION))
+		return had_clearance;
+	return had_clearance && is_matched;
+}
+
 void fact_check_incursion(
 	struct op_context *context, struct fact *fact, bool is_matched)
 {
 	struct pad *pad = pad_of(context, fact);
 
-	if ((fact->cleared || fact->was_cleared) &&
-		(is_matched || !rule_active(context->state,
-				       RULE_UNMATCHED_IS_INCURSION)))
+	if (is_covered(context->state, fact, is_matched))
 		return;
 
 	arena_touch(context->state->arena, pad, sizeof(*pad));

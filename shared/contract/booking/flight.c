@@ -175,14 +175,20 @@ bool flight_may_be_in_air(const struct reservation *self)
 		       self->movement == MOVEMENT_ARRIVAL);
 }
 
-bool flight_is_guessed(
+static bool follows_unpaired_departure(
 	const struct state *state, const struct reservation *landing)
 {
-	if (landing->paired && rule_active(state, RULE_PAIRED_IS_NO_GUESS))
-		return false;
 	return (landing->flags & FLAG_AIRBORNE) != 0 &&
 	       unpaired_leg_exists(
 		       state, UNPAIRED_DEPARTURE, landing, 0, INT64_MAX);
+}
+
+bool flight_is_guessed(
+	const struct state *state, const struct reservation *landing)
+{
+	if (!rule_active(state, RULE_PAIRED_IS_NO_GUESS))
+		return follows_unpaired_departure(state, landing);
+	return !landing->paired && follows_unpaired_departure(state, landing);
 }
 
 void flight_drop_guess(struct state *state, uint32_t landing)

@@ -270,8 +270,10 @@ static void before_emergency(
 /* A window can begin now (early.h), so all of that time is asked for. */
 static void apply_early(struct catch_up *self, const struct reservation *of)
 {
-	if (of != NULL && self->state->time < of->start &&
-		rule_active(self->state, RULE_EARLY_ARRIVAL))
+	if (!rule_active(self->state, RULE_EARLY_ARRIVAL))
+		return;
+
+	if (of != NULL && self->state->time < of->start)
 		apply_window(self, (struct window){of->port, of->pad,
 					   self->state->time, of->start});
 }

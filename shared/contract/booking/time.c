@@ -94,6 +94,17 @@ static enum reservation_state next_state(
 		       : RESERVATION_NO_SHOW;
 }
 
+/* The window is over, and its aircraft is still on the pad. */
+static void outlast_window(
+	struct state *state, uint32_t index, const struct cause *cause)
+{
+	if (!rule_active(state, RULE_OWN_PAD)) {
+		reservation_lapse(state, index, RESERVATION_OVERSTAY, cause);
+		return;
+	}
+	stay_outlast(state, index, cause);
+}
+
 /* If the reservation ends, the flight's other half ends, too, unless its
  * aircraft may be in the air. */
 void time_apply_deadline(
@@ -106,8 +117,8 @@ void time_apply_deadline(
 	CHECK(to != RESERVATION_NONE);
 	if (flight_spare(state, index, reservation_own_deadline(state, self)))
 		return;
-	if (to == RESERVATION_OVERSTAY && rule_active(state, RULE_OWN_PAD)) {
-		stay_outlast(state, index, cause);
+	if (to == RESERVATION_OVERSTAY) {
+		outlast_window(state, index, cause);
 		return;
 	}
 	if (to < RESERVATION_RELEASED) {

@@ -198,8 +198,9 @@ static bool continues_closure(const struct op_context *context)
 	struct op_close_pad op;
 	struct window window;
 
-	if (!rule_active(state, RULE_CLOSURE_CONTINUES) || tx->ops_count != 1 ||
-		tx->ops[0].kind != OP_CLOSE_PAD ||
+	if (!rule_active(state, RULE_CLOSURE_CONTINUES))
+		return false;
+	if (tx->ops_count != 1 || tx->ops[0].kind != OP_CLOSE_PAD ||
 		op_close_pad_decode(&op, tx->ops[0].body) != ERR_OK ||
 		window_find_pad(state, op.port, op.pad, &window) !=
 			REFUSAL_GRANTED)

@@ -135,6 +135,16 @@ static bool approach_is_blocked(
 	return false;
 }
 
+/* For a take-off, the measurement has shown that this aircraft is the one on
+ * the pad. So neither its incursion nor an aborted take-off there is in its
+ * way. */
+static bool leaves_own_pad(const struct state *state, uint64_t movement)
+{
+	if (!rule_active(state, RULE_OWN_PAD))
+		return false;
+	return movement == MOVEMENT_DEPARTURE;
+}
+
 /* Check what the ledger has recorded about the pad and its approach. */
 static enum refusal check_pad(const struct state *state,
 	const struct reservation *self, uint64_t movement)
@@ -144,11 +154,7 @@ static enum refusal check_pad(const struct state *state,
 	struct occupant_walk walk = occupants_of(state, self->port, self->pad);
 	uint32_t index;
 
-	/* The measurement has shown that this aircraft is the one on the pad.
-	 * So neither its incursion nor an aborted take-off there is in its way.
-	 */
-	bool is_own = movement == MOVEMENT_DEPARTURE &&
-		      rule_active(state, RULE_OWN_PAD);
+	bool is_own = leaves_own_pad(state, movement);
 	if ((pad->blocked && !is_own) ||
 		port->groups[pad->group].cleared != TABLE_NONE ||
 		group_has_departing(
@@ -186,6 +192,16 @@ static bool is_overstayed(
 	return false;
 }
 
+/* A round trip frees its own pad, which check_window has found usable. */
+static bool frees_own_pad(const struct state *state,
+	const struct reservation *departure, const struct reservation *landing)
+{
+	if (!rule_active(state, RULE_OWN_PAD))
+		return false;
+	return departure->port == landing->port &&
+	       departure->pad == landing->pad;
+}
+
 /* True if the landing's port could clear it, as far as that is known now. The
  * reservation must not lapse before the take-off's clearance ends. */
 static bool can_land(const struct state *state,
@@ -193,16 +209,11 @@ static bool can_land(const struct state *state,
 	time_ms until)
 {
 	const struct pad *pad = &state->ports[landing->port].pads[landing->pad];
-	/* A round trip frees its own pad, which check_window has found usable.
-	 */
-	bool is_own = rule_active(state, RULE_OWN_PAD) &&
-		      departure->port == landing->port &&
-		      departure->pad == landing->pad;
 
 	return landing->state == RESERVATION_CONFIRMED &&
 	       reservation_deadline(state, landing) > until &&
 	       pad_is_open(pad, landing->start, landing->end) &&
-	       (is_own ||
+	       (frees_own_pad(state, departure, landing) ||
 		       pad_is_in_service(state, landing->port, landing->pad)) &&
 	       !is_overstayed(state, landing);
 }

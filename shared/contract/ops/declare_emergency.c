@@ -37,13 +37,21 @@ static time_ms free_start(
 	return start;
 }
 
+/* True if the aircraft was seen to leave, and has no landing yet. */
+static bool flies_without_landing(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_SEEN_TO_LEAVE))
+		return false;
+	return flight_lacks_landing(state, self);
+}
+
 /* True if the aircraft can be moving: it is in the air or on the pad, or it has
  * a clearance. That may have ended minutes ago, and the report may be late. */
 static bool can_move(
 	const struct op_context *context, const struct reservation *self)
 {
-	if (rule_active(context->state, RULE_SEEN_TO_LEAVE) &&
-		flight_lacks_landing(context->state, self))
+	if (flies_without_landing(context->state, self))
 		return true;
 	return reservation_on_pad(self) || (self->flags & FLAG_AIRBORNE) != 0 ||
 	       (self->state != RESERVATION_HELD &&

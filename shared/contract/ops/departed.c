@@ -46,6 +46,15 @@ static bool is_departure(const struct op_context *context, uint32_t index)
 		       (self->flags & FLAG_AIRBORNE) == 0);
 }
 
+/* True if the report shows that the aircraft is in the air now. A late report
+ * can be about a flight that has landed since. */
+static bool shows_flight(const struct state *state, const struct fact *fact)
+{
+	if (!rule_active(state, RULE_SEEN_TO_LEAVE))
+		return false;
+	return fact->is_fresh;
+}
+
 /* End the take-off, and protect its landing. If the flight has gone on without
  * its take-off, the next landing is another one's. */
 static void depart(
@@ -58,10 +67,7 @@ static void depart(
 	uint32_t landing = has_flown_on ? reservation_half(state, self)
 					: flight_landing(state, fact->index);
 
-	/* A late report can be about a flight that has landed since. */
-	bool is_in_air =
-		!has_flown_on ||
-		(fact->is_fresh && rule_active(state, RULE_SEEN_TO_LEAVE));
+	bool is_in_air = !has_flown_on || shows_flight(state, fact);
 	if (landing == TABLE_NONE && is_in_air)
 		flight_note_departure(state, fact->index);
 	if (landing != TABLE_NONE)
@@ -80,6 +86,8 @@ static bool is_unplanned(
 {
 	const struct state *state = context->state;
 
+	if (!rule_active(state, RULE_SEEN_TO_LEAVE))
+		return false;
 	if (is_departure(context, fact->index))
 		return reservation_on_pad(reservation_at(state, fact->index));
 	return fact->is_fresh;
@@ -214,8 +222,9 @@ static void depart_unplanned(struct op_context *context,
  * aircraft, which now takes off with it. */
 static bool refutes_guess(const struct state *state, const struct fact *fact)
 {
-	if (!rule_active(state, RULE_SEEN_TO_LEAVE) ||
-		fact->index == TABLE_NONE || !fact->is_fresh)
+	if (!rule_active(state, RULE_SEEN_TO_LEAVE))
+		return false;
+	if (fact->index == TABLE_NONE || !fact->is_fresh)
 		return false;
 
 	const struct reservation *self = reservation_at(state, fact->index);
@@ -242,8 +251,7 @@ enum refusal op_departed_apply(
 		(time_ms)op->time);
 	if (is_departure(context, fact.index))
 		became = RESERVATION_RELEASED;
-	if (rule_active(state, RULE_SEEN_TO_LEAVE) &&
-		is_unplanned(context, &fact))
+	if (is_unplanned(context, &fact))
 		depart_unplanned(context, op, &fact);
 	else if (became == RESERVATION_RELEASED)
 		depart(context, &fact, (time_ms)op->time);

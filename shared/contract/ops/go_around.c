@@ -88,9 +88,12 @@ static void keep_turnaround(
 	const struct window rest = {
 		self->port, self->pad, to->start, self->end};
 
-	if (rule_active(state, RULE_OWN_PAD) && to->port == self->port &&
-		to->pad == self->pad && to->start >= self->start &&
-		to->end < self->end && stay_take_off(state, self) != NULL &&
+	if (!rule_active(state, RULE_OWN_PAD))
+		return;
+
+	if (to->port == self->port && to->pad == self->pad &&
+		to->start >= self->start && to->end < self->end &&
+		stay_take_off(state, self) != NULL &&
 		can_divert_to(state, index, &rest, NULL))
 		*to = rest;
 }

@@ -76,9 +76,10 @@ static bool is_in_closure(const struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
 
-	return rule_active(state, RULE_FOUR_FEE_RULES) &&
-	       !pad_is_open(&state->ports[self->port].pads[self->pad],
-		       self->start, self->end);
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return false;
+	return !pad_is_open(&state->ports[self->port].pads[self->pad],
+		self->start, self->end);
 }
 
 static void set_movement(

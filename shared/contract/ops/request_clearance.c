@@ -71,13 +71,24 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 	return REFUSAL_GRANTED;
 }
 
+/* True if this is a take-off whose landing was taken away. */
+static bool has_lost_landing(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_LANDING_LOST))
+		return false;
+	return self->movement == MOVEMENT_DEPARTURE &&
+	       (self->flags & FLAG_STRANDED) != 0;
+}
+
 /* True if an aircraft has departed, and asks to land on an empty pad before its
  * window. */
 static bool arrives_early(
 	const struct state *state, const struct reservation *self)
 {
-	return rule_active(state, RULE_EARLY_ARRIVAL) &&
-	       state->time < self->start &&
+	if (!rule_active(state, RULE_EARLY_ARRIVAL))
+		return false;
+	return state->time < self->start &&
 	       (self->flags & (FLAG_AIRBORNE | FLAG_DISPUTED)) ==
 		       FLAG_AIRBORNE &&
 	       reservation_half(state, self) == TABLE_NONE &&
@@ -123,9 +134,7 @@ enum refusal op_request_clearance_apply(
 		flight_adopt(state, index, &context->cause);
 	}
 
-	if (rule_active(state, RULE_LANDING_LOST) &&
-		self->movement == MOVEMENT_DEPARTURE &&
-		(self->flags & FLAG_STRANDED) != 0)
+	if (has_lost_landing(state, self))
 		return REFUSAL_LANDING_LOST;
 	if (arrives_early(state, self))
 		land_early(context, index);

@@ -42,19 +42,21 @@ static bool find_half(const struct op_context *context, uint64_t pair,
 	return found == 1;
 }
 
-/* True if the reservation of an earlier operation of this transaction is still
- * as that operation made it. A request for a clearance raises only the nonce.
- */
-static bool is_untouched(const struct op_context *context, size_t op_index)
+/* True if the reservation of an earlier operation of this transaction is no
+ * longer as that operation made it. A request for a clearance raises only the
+ * nonce. */
+static bool has_changed(const struct op_context *context, size_t op_index)
 {
-	struct id id = window_reservation_id(context->tx, op_index);
-	uint32_t index = reservation_find(context->state, &id);
-
-	if (index == TABLE_NONE)
+	if (!rule_active(context->state, RULE_WHOLE_FLIGHT))
 		return false;
 
+	struct id id = window_reservation_id(context->tx, op_index);
+	uint32_t index = reservation_find(context->state, &id);
+	if (index == TABLE_NONE)
+		return true;
+
 	const struct reservation *made = reservation_at(context->state, index);
-	return made->version == 1 && made->nonce == 0;
+	return made->version != 1 || made->nonce != 0;
 }
 
 /* True if the two halves are a flight: a take-off, then a landing of the same
@@ -71,8 +73,7 @@ static bool is_flight(const struct op_context *context,
 		.end = (time_ms)departure->end,
 	};
 
-	if (!first && rule_active(context->state, RULE_WHOLE_FLIGHT) &&
-		!is_untouched(context, half_index))
+	if (!first && has_changed(context, half_index))
 		return false;
 	return context->tx->body.mode == TX_MODE_ALL &&
 	       departure->movement == MOVEMENT_DEPARTURE &&

@@ -194,6 +194,15 @@ static void walk_begin(struct slot_search *search, uint8_t pad)
 	walk_next(search, pad);
 }
 
+/* Return the leg that a free slot must fit between the aircraft's others. */
+static struct itinerary_leg leg_to_fit(
+	const struct state *state, const struct booking_request *request)
+{
+	if (!rule_active(state, RULE_ONE_LEG_AT_A_TIME))
+		return (struct itinerary_leg){0};
+	return booking_request_leg(state, request);
+}
+
 static void search_begin(struct slot_search *search, const struct state *state,
 	const struct booking_request *request, bool on_any_pad, size_t work_max)
 {
@@ -203,9 +212,7 @@ static void search_begin(struct slot_search *search, const struct state *state,
 	policy_check_begin(&search->check, state, request);
 	search->last = PAD_ANY;
 	search->wanted = window->start;
-	search->leg = rule_active(state, RULE_ONE_LEG_AT_A_TIME)
-			      ? booking_request_leg(state, request)
-			      : (struct itinerary_leg){0};
+	search->leg = leg_to_fit(state, request);
 	search->legs_work = 0;
 	for (uint32_t at = aircraft_first(state, search->leg.aircraft);
 		at != TABLE_NONE; at = reservation_at(state, at)->aircraft_next)

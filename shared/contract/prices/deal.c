@@ -135,11 +135,14 @@ bool deal_book(const struct state *state, const struct booking_request *request,
 
 /* After a go-around, the old window has paid up to `gone` (deal_move). Count
  * that time, up to `end`, as part of this window. */
-static void take_paid_time(struct record_terms *terms, uint64_t end)
+static void take_paid_time(
+	const struct state *state, struct record_terms *terms, uint64_t end)
 {
 	uint64_t until = amount_min(end, terms->gone);
 	bool is_measured = terms->asked != 0 && terms->overdue == 0;
 
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return;
 	if (terms->rate_count == 0 || is_measured ||
 		terms->booked != terms->until || until <= terms->until)
 		return;
@@ -156,8 +159,7 @@ void deal_extend(const struct state *state, uint32_t index, time_ms end,
 	struct record_terms *terms = &out->terms;
 
 	*out = (struct deal){.terms = terms_of(state, index)};
-	if (rule_active(state, RULE_FOUR_FEE_RULES))
-		take_paid_time(terms, (uint64_t)end);
+	take_paid_time(state, terms, (uint64_t)end);
 	if (terms->rate_count == 0 || (uint64_t)end <= terms->until)
 		return;
 
@@ -227,13 +229,12 @@ static bool may_take_over(const struct state *state, uint32_t index,
 	const struct record_terms before = terms_of(state, index);
 	const struct record_rate *old = before.rate, *rate = terms->rate;
 
-	return !rule_active(state, RULE_FOUR_FEE_RULES) ||
-	       (terms->rate_count > 0 &&
-		       view_equal(rate->currency, old->currency) &&
-		       rate->least >= old->least &&
-		       rate->hourly >= old->hourly &&
-		       rate->price >= old->price &&
-		       rate->notice >= old->notice);
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return true;
+	return terms->rate_count > 0 &&
+	       view_equal(rate->currency, old->currency) &&
+	       rate->least >= old->least && rate->hourly >= old->hourly &&
+	       rate->price >= old->price && rate->notice >= old->notice;
 }
 
 /* True if an `amend` comes too late to be free, and its window is near the
@@ -250,8 +251,10 @@ static bool is_delay(const struct state *state, uint32_t index,
 			       reservation_at(state, index)->start;
 	struct record_rate here, there;
 
-	if (!rule_active(state, RULE_FOUR_FEE_RULES) || terms.rate_count == 0 ||
-		!is_late || to->start > start + DELAY_MS_MAX ||
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return false;
+	if (terms.rate_count == 0 || !is_late ||
+		to->start > start + DELAY_MS_MAX ||
 		to->start < start - DELAY_MS_MAX)
 		return false;
 
@@ -271,10 +274,11 @@ static uint64_t move_price_max(const struct state *state, uint32_t index,
 	time_ms kept = earlier_of((time_ms)old.until, to->end) -
 		       (start > to->start ? start : to->start);
 
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return PRICE_ANY;
 	/* An old window is also free if the new one keeps all its time. */
-	if (!rule_active(state, RULE_FOUR_FEE_RULES) || kept <= 0 ||
-		(due_is_free(deal->reason) &&
-			kept < (time_ms)old.until - start))
+	if (kept <= 0 || (due_is_free(deal->reason) &&
+				 kept < (time_ms)old.until - start))
 		return PRICE_ANY;
 	return amount_sum(total_of(&old) - total_of(&deal->left),
 		rate_cost(state, index, to->port, old.rate,
@@ -512,6 +516,15 @@ static void spend_rate(struct record_terms *terms)
 	}
 }
 
+/* Note in the new terms until when an earlier window has paid. */
+static void keep_paid_time(
+	const struct state *state, struct record_terms *terms, uint64_t until)
+{
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return;
+	terms->gone = until;
+}
+
 void deal_move(const struct state *state, uint32_t index,
 	const struct window *to, const struct bid *bid, time_ms now,
 	bool is_own, struct deal *out)
@@ -571,9 +584,8 @@ void deal_move(const struct state *state, uint32_t index,
 		covered = amount_max(
 			covered, (uint64_t)fees_paid_until(state, index, now));
 	open_window(terms, (enum due_kind)terms->kind, to, price, limit);
-	if (rule_active(state, RULE_FOUR_FEE_RULES) && !is_other &&
-		to->end >= self->start)
-		terms->gone = covered;
+	if (!is_other && to->end >= self->start)
+		keep_paid_time(state, terms, covered);
 
 	out->price = terms->due - amount_min(terms->due, refund);
 	out->is_too_dear = is_own && bid != NULL && price > limit;

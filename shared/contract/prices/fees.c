@@ -181,8 +181,9 @@ void fees_note_delay(struct state *state, uint32_t index,
 	time_ms until = earlier_of((time_ms)left->until, to->start) -
 			buffers_of(state, self);
 
-	if (!rule_active(state, RULE_FOUR_FEE_RULES) ||
-		self->movement != MOVEMENT_DEPARTURE ||
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return;
+	if (self->movement != MOVEMENT_DEPARTURE ||
 		left->due + left->added == 0)
 		return;
 

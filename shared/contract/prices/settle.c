@@ -14,16 +14,17 @@ enum due_reason terms_leave(const struct state *state, uint32_t index,
 {
 	if (!is_own && !landing_was_missed(reservation_at(state, index), now))
 		return terms_waive(state, index, terms, now, DUE_TAKEN_AWAY);
-	return rule_active(state, RULE_FOUR_FEE_RULES)
-		       ? fees_give_back(state, index, terms, next, now)
-		       : fees_v1_give_back(state, index, terms, next, now);
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return fees_v1_give_back(state, index, terms, next, now);
+	return fees_give_back(state, index, terms, next, now);
 }
 
 void terms_end(struct state *state, uint32_t index, enum reservation_state to,
 	const struct cause *cause)
 {
-	if (rule_active(state, RULE_FOUR_FEE_RULES))
-		fees_end(state, index, to, cause);
-	else
+	if (!rule_active(state, RULE_FOUR_FEE_RULES)) {
 		fees_v1_end(state, index, to, cause);
+		return;
+	}
+	fees_end(state, index, to, cause);
 }

@@ -44,8 +44,9 @@ void terms_store(
 
 bool terms_count_overstay(const struct state *state, uint32_t index)
 {
-	return rule_active(state, RULE_FOUR_FEE_RULES) &&
-	       reservation_on_pad(reservation_at(state, index));
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return false;
+	return reservation_on_pad(reservation_at(state, index));
 }
 
 /* ---- events that decide who pays ---- */
@@ -132,6 +133,15 @@ void terms_note_empty(
 	}
 }
 
+/* Return how long a port may leave a request open. `span`: the time in which
+ * the window can be used. */
+static time_ms time_to_answer(const struct state *state, time_ms span)
+{
+	if (!rule_active(state, RULE_FOUR_FEE_RULES))
+		return earlier_of(span / 2, ANSWER_V1_MS);
+	return ANSWER_MS;
+}
+
 void terms_note_request(struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
@@ -153,9 +163,7 @@ void terms_note_request(struct state *state, uint32_t index)
 		span = no_show;
 	time_ms overdue =
 		(state->time > self->start ? state->time : self->start) +
-		(rule_active(state, RULE_FOUR_FEE_RULES)
-				? ANSWER_MS
-				: earlier_of(span / 2, ANSWER_V1_MS));
+		time_to_answer(state, span);
 
 	struct record_terms terms = terms_of(state, index);
 	terms.backed = 1;
