@@ -88,7 +88,7 @@ static bool is_ended_by_time(const struct reservation *self)
 time_ms outage_extend(const struct state *state, const struct reservation *self,
 	time_ms deadline)
 {
-	const struct outage *outage = &state->outage;
+	const struct ledger_outage *outage = &state->outage;
 	time_ms grace = outage->end + OUTAGE_GRACE_MS;
 
 	return deadline > outage->since && deadline < grace &&
@@ -250,7 +250,7 @@ void deadline_remove(struct state *state, uint32_t index)
 static enum deadline_heap heap_of(
 	const struct state *state, const struct reservation *self, time_ms at)
 {
-	const struct outage *outage = &state->outage;
+	const struct ledger_outage *outage = &state->outage;
 
 	if (!is_ended_by_time(self))
 		return HEAP_FIXED;

@@ -61,7 +61,7 @@ time_ms state_time_floor(const struct state *state)
 }
 
 /* True if the last long outage can be taken back at this time. */
-static bool is_open(const struct outage *outage, time_ms now)
+static bool is_open(const struct ledger_outage *outage, time_ms now)
 {
 	return outage->long_end != 0 &&
 	       now < outage->long_end + OUTAGE_GRACE_MS;
@@ -70,9 +70,10 @@ static bool is_open(const struct outage *outage, time_ms now)
 /* Return the outage that ends with this block. One that follows another one
  * soon is a part of it. After the last one was taken back, only the time from
  * `floor` on counts: the clocks may be ahead again. */
-static struct outage next_outage(const struct state *state, time_ms before)
+static struct ledger_outage next_outage(
+	const struct state *state, time_ms before)
 {
-	struct outage next = state->outage;
+	struct ledger_outage next = state->outage;
 	bool was_open = is_open(&next, before);
 	time_ms from = next.floor != 0 ? next.floor : before;
 
@@ -163,7 +164,7 @@ void record_of_pause(const struct state *state, struct record_pause *out)
 
 void state_add_outage(struct state *state, const struct record_pause *record)
 {
-	state->outage = (struct outage){
+	state->outage = (struct ledger_outage){
 		.since = (time_ms)record->since,
 		.end = (time_ms)record->end,
 		.height = record->height,

@@ -150,7 +150,7 @@ struct aircraft {
 
 /* The last outage in which the ledger made no block (outage.c). Times are 0 if
  * there was none. */
-struct outage {
+struct ledger_outage {
 	time_ms since;   /* time of the last block before it */
 	time_ms end;     /* time of the first block after it */
 	uint64_t height; /* that block's height */

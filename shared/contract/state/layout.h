@@ -164,7 +164,7 @@ struct state {
 	struct protocol protocol;
 	struct epoch epoch; /* since 0: the first, of the engine `chain` */
 	struct engine_plan engine_plan;
-	struct outage outage;
+	struct ledger_outage outage;
 	struct record_tolerance tolerance; /* booking/tolerance.h */
 	/* Number of the authority's keys that must sign (0 means 1), and the
 	 * operations that wait for more signatures, oldest first. */
