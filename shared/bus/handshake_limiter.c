@@ -12,6 +12,15 @@ enum {
 	RUSH_TRIES = 16,
 };
 
+/* The strict rates apply while all addresses together are throttled. They end
+ * soon after the last crowd. */
+static const struct token_rate ALL_RATE = {
+	.tokens = 1,
+	.period = HANDSHAKE_COST_ALL_MS,
+	.burst = HANDSHAKE_BURST_MS,
+	.wait_max = HANDSHAKE_BURST_MS,
+};
+
 /* An address from which a key was let in. */
 struct known_address {
 	struct ip subnet;
@@ -61,7 +70,7 @@ static struct handshake_rate *find_rate(
 		if (ip_equal(table[i].network, network) &&
 			table[i].is_known == is_known)
 			return &table[i];
-		if (table[i].used_until < least->used_until)
+		if (table[i].bucket.full_at < least->bucket.full_at)
 			least = &table[i];
 	}
 	*least = (struct handshake_rate){network, is_known};
@@ -77,25 +86,22 @@ static uint32_t count_recent(struct handshake_rate *rate, time_ms now)
 	return ++rate->recent;
 }
 
-static time_ms later(time_ms a, time_ms b)
-{
-	return a > b ? a : b;
-}
-
 bool handshake_limiter_add(struct handshake_limiter *limiter,
 	struct handshake *out, struct ip address, time_ms now)
 {
 	const struct ip subnet = ip_network(address, IP_SUBNET);
 	const enum ip_level last = ip_is_v4(subnet) ? IP_SITE : IP_SUBNET;
 	struct handshake_rate *rates[IP_LEVELS];
-	time_ms cost = HANDSHAKE_COST_MS;
+	struct token_rate rate = {.tokens = 1,
+		.period = HANDSHAKE_COST_MS,
+		.burst = HANDSHAKE_BURST_MS};
 
 	*out = (struct handshake){.address = address,
 		.is_known = is_known(limiter, subnet),
 		.since = now};
-	if (limiter->all_used_until > now + HANDSHAKE_BURST_MS)
-		cost = out->is_known ? HANDSHAKE_COST_KNOWN_MS
-				     : HANDSHAKE_COST_UNKNOWN_MS;
+	if (token_bucket_is_throttled(&limiter->all, &ALL_RATE, (uint64_t)now))
+		rate.period = out->is_known ? HANDSHAKE_COST_KNOWN_MS
+					    : HANDSHAKE_COST_UNKNOWN_MS;
 
 	/* A network that is refused adds none of its parts to the tables. */
 	for (enum ip_level level = IP_SITE; level <= last; level++) {
@@ -103,18 +109,18 @@ bool handshake_limiter_add(struct handshake_limiter *limiter,
 			ip_network(address, level),
 			level < last && out->is_known);
 		out->recent[level] = count_recent(rates[level], now);
-		if (rates[level]->used_until > now + HANDSHAKE_BURST_MS)
+		if (token_bucket_is_throttled(
+			    &rates[level]->bucket, &rate, (uint64_t)now))
 			return false;
 	}
-	for (enum ip_level level = IP_SITE; level <= last; level++)
-		rates[level]->used_until =
-			later(rates[level]->used_until, now) +
-			(cost >> (last - level));
 
-	/* The strict rates end soon after the last crowd. */
-	if (limiter->all_used_until <= now + 2 * HANDSHAKE_BURST_MS)
-		limiter->all_used_until = later(limiter->all_used_until, now) +
-					  HANDSHAKE_COST_ALL_MS;
+	/* Each wider network has twice the rate. */
+	for (enum ip_level level = IP_SITE; level <= last; level++) {
+		rate.tokens = 1u << (last - level);
+		token_bucket_charge(
+			&rates[level]->bucket, &rate, 1, (uint64_t)now);
+	}
+	token_bucket_charge(&limiter->all, &ALL_RATE, 1, (uint64_t)now);
 	return true;
 }
 

@@ -16,6 +16,7 @@
 
 #include <stdint.h>
 
+#include "base/token_bucket.h"
 #include "bus/key_map.h"
 #include "clock/clock.h"
 #include "inet/ip.h"
@@ -26,7 +27,7 @@ enum {
 	/* Connections that may begin at once, before those of one address (or
 	 * of all together) exceed their rate. */
 	HANDSHAKE_BURST_MS = 2000,
-	/* A connection uses up this much of its address' time: 200 a second. */
+	/* An address earns a connection in this time: 200 a second. */
 	HANDSHAKE_COST_MS = 5,
 	/* The same while all addresses together exceed 500 a second: 50 a
 	 * second from a known address, and 5 from a stranger's. */
@@ -58,7 +59,7 @@ struct handshake_rate {
 	bool is_known; /* this account is for its known addresses */
 	uint32_t recent;
 	time_ms halved_at;
-	time_ms used_until; /* its connections have used up the rate */
+	struct token_bucket bucket;
 };
 
 /* All zeros: nobody has connected. */
@@ -66,9 +67,9 @@ struct handshake_limiter {
 	/* One table for each level, so that many /64 displace no /48. An IPv4
 	 * address is in the table of IP_SITE only. */
 	struct handshake_rate rates[IP_LEVELS][HANDSHAKE_ADDRESSES_MAX];
-	time_ms all_used_until;
-	struct key_map keys;  /* the known addresses of each enrolled key */
-	struct key_map known; /* the number of keys of each known address */
+	struct token_bucket all; /* the connections from all addresses */
+	struct key_map keys;     /* the known addresses of each enrolled key */
+	struct key_map known;    /* the number of keys of each known address */
 };
 
 void handshake_limiter_free(struct handshake_limiter *limiter);

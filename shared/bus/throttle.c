@@ -1,7 +1,7 @@
 /* bus/throttle.c -- see throttle.h.
  *
- * An account is the time until which its clients have used up their share of
- * the server's time, and the time until which their requests wait.
+ * An account is a token bucket of the server's microseconds, and the end of its
+ * pause.
  */
 #include "bus/throttle.h"
 
@@ -10,9 +10,21 @@
 #include <sys/queue.h>
 
 #include "base/check.h"
+#include "base/token_bucket.h"
 #include "bus/key_map.h"
 
-enum { UNKNOWN_CLIENTS = 0, ACCOUNTS = 1 + BUS_KEYS_MAX };
+enum { UNKNOWN_CLIENTS = 0, THROTTLE_ACCOUNTS_MAX = 1 + BUS_KEYS_MAX };
+
+static const struct token_rate UNKNOWN_RATE = {
+	.tokens = THROTTLE_UNKNOWN_PERCENT,
+	.period = 100,
+	.burst = THROTTLE_UNKNOWN_BURST * 100 / THROTTLE_UNKNOWN_PERCENT,
+};
+static const struct token_rate KEY_RATE = {
+	.tokens = THROTTLE_KEY_PERCENT,
+	.period = 100,
+	.burst = THROTTLE_KEY_BURST * 100 / THROTTLE_KEY_PERCENT,
+};
 
 struct client_queue {
 	uint32_t id; /* the connection's id */
@@ -22,7 +34,8 @@ struct client_queue {
 
 struct throttle {
 	struct key_map accounts; /* the number of each key's account */
-	uint64_t used_until[ACCOUNTS], waits_until[ACCOUNTS]; /* us */
+	struct token_bucket buckets[THROTTLE_ACCOUNTS_MAX];
+	uint64_t paused_until[THROTTLE_ACCOUNTS_MAX]; /* us */
 	struct client_queue clients[PROXY_CLIENTS_MAX];
 	TAILQ_HEAD(, client_queue) waiting; /* the next turn first */
 };
@@ -70,35 +83,37 @@ size_t throttle_account(struct throttle *throttle, const struct key *key)
 		key_map_at(&throttle->accounts, key->bytes, sizeof(*account));
 	if (*account == 0)
 		*account = throttle->accounts.count;
-	CHECK(*account < ACCOUNTS); /* the bus has no more keys */
+	CHECK(*account < THROTTLE_ACCOUNTS_MAX); /* the bus has no more keys */
 	return *account;
+}
+
+static const struct token_rate *rate_of(size_t account)
+{
+	return account == UNKNOWN_CLIENTS ? &UNKNOWN_RATE : &KEY_RATE;
+}
+
+/* Return the time from which an account is neither throttled nor paused. */
+static uint64_t ready_at(const struct throttle *throttle, size_t account)
+{
+	uint64_t refilled_at = token_bucket_ready_at(
+		&throttle->buckets[account], rate_of(account));
+	uint64_t paused_until = throttle->paused_until[account];
+
+	return refilled_at > paused_until ? refilled_at : paused_until;
 }
 
 void throttle_charge(struct throttle *throttle, size_t account,
 	uint64_t cost_us, uint64_t now_us)
 {
-	uint64_t percent = THROTTLE_KEY_PERCENT, burst = THROTTLE_KEY_BURST;
-	uint64_t *used_until = &throttle->used_until[account];
-
-	if (account == UNKNOWN_CLIENTS) {
-		percent = THROTTLE_UNKNOWN_PERCENT;
-		burst = THROTTLE_UNKNOWN_BURST;
-	}
-	burst = burst * 100 / percent;
-	if (*used_until + burst < now_us)
-		*used_until = now_us - burst;
-	*used_until += cost_us * 100 / percent;
-	if (throttle->waits_until[account] < *used_until)
-		throttle->waits_until[account] = *used_until;
+	token_bucket_charge(
+		&throttle->buckets[account], rate_of(account), cost_us, now_us);
 }
 
 void throttle_pause(struct throttle *throttle, size_t account, uint64_t now_us)
 {
-	uint64_t *waits_until = &throttle->waits_until[account];
-
-	if (throttle->used_until[account] > now_us &&
-		*waits_until < now_us + THROTTLE_PAUSE)
-		*waits_until = now_us + THROTTLE_PAUSE;
+	if (token_bucket_is_throttled(
+		    &throttle->buckets[account], rate_of(account), now_us))
+		throttle->paused_until[account] = now_us + THROTTLE_PAUSE;
 }
 
 bool throttle_is_due(const struct throttle *throttle, uint32_t id,
@@ -107,7 +122,7 @@ bool throttle_is_due(const struct throttle *throttle, uint32_t id,
 	const struct client_queue *client =
 		&throttle->clients[proxy_client_index(id)];
 
-	return throttle->waits_until[account] <= now_us &&
+	return ready_at(throttle, account) <= now_us &&
 	       (client->first == NULL || client->id != id);
 }
 
@@ -146,7 +161,7 @@ struct queued_request *throttle_next(struct throttle *throttle, uint32_t *id,
 			drop_all(throttle, client);
 		struct queued_request *request = client->first;
 		if (request == NULL ||
-			throttle->waits_until[request->account] > now_us)
+			ready_at(throttle, request->account) > now_us)
 			continue;
 
 		client->first = request->next;
@@ -165,8 +180,10 @@ uint64_t throttle_next_at(const struct throttle *throttle)
 	uint64_t at = UINT64_MAX;
 
 	TAILQ_FOREACH (client, &throttle->waiting, link) {
-		if (throttle->waits_until[client->first->account] < at)
-			at = throttle->waits_until[client->first->account];
+		uint64_t client_at = ready_at(throttle, client->first->account);
+
+		if (client_at < at)
+			at = client_at;
 	}
 	return at;
 }

@@ -5,6 +5,19 @@
 
 #include "contract/state/node.h"
 
+static const struct token_rate WHOLE_RATE = {
+	.tokens = WORK_PERCENT,
+	.period = 100,
+	.burst = 1000 * WORK_BURST_MS * 100 / WORK_PERCENT,
+	.wait_max = 1000 * WORK_WAIT_MS_MAX,
+};
+static const struct token_rate HALF_RATE = {
+	.tokens = WORK_PERCENT,
+	.period = 200,
+	.burst = 1000 * WORK_BURST_MS * 200 / WORK_PERCENT,
+	.wait_max = 1000 * WORK_WAIT_MS_MAX,
+};
+
 static size_t account_of(const struct state *state, const struct key *wallet)
 {
 	uint32_t index = table_find(&state->parties, wallet);
@@ -13,18 +26,6 @@ static size_t account_of(const struct state *state, const struct key *wallet)
 		index = state->limits.parties_max +
 			state_node_place(state, wallet);
 	return index % WORK_ACCOUNTS_MAX;
-}
-
-/* Return until when an account is used up after more work. It earns one
- * microsecond of work in `factor` microseconds. */
-static int64_t used_until(
-	int64_t until, time_ms now, int64_t work_us, int64_t factor)
-{
-	int64_t earliest = 1000 * (now - factor * WORK_BURST_MS);
-	int64_t latest = 1000 * (now + WORK_WAIT_MS_MAX);
-
-	until = (until > earliest ? until : earliest) + factor * work_us;
-	return until < latest ? until : latest;
 }
 
 /* Return the work of a transaction's signature, unless the account has just
@@ -52,12 +53,11 @@ void work_charge(struct work_shares *shares, const struct state *state,
 	size_t steps = WORK_TX + signature_steps(account, tx) +
 		       WORK_BYTE * (tx->bytes.size + receipt_size) +
 		       state->work + 2 * state->rules_work;
-	int64_t work_us = (int64_t)(steps * WORK_STEP_NS / 1000);
+	uint64_t work_us = steps * WORK_STEP_NS / 1000;
+	uint64_t now_us = 1000 * (uint64_t)shares->now;
 
-	account->whole_until = used_until(
-		account->whole_until, shares->now, work_us, 100 / WORK_PERCENT);
-	account->half_until = used_until(
-		account->half_until, shares->now, work_us, 200 / WORK_PERCENT);
+	token_bucket_charge(&account->whole, &WHOLE_RATE, work_us, now_us);
+	token_bucket_charge(&account->half, &HALF_RATE, work_us, now_us);
 }
 
 time_ms work_free_at(const struct work_shares *shares,
@@ -66,7 +66,8 @@ time_ms work_free_at(const struct work_shares *shares,
 	const struct work_account *account =
 		&shares->accounts[account_of(state, wallet)][is_emergency];
 
-	return account->whole_until / 1000;
+	return (time_ms)(token_bucket_ready_at(&account->whole, &WHOLE_RATE) /
+			 1000);
 }
 
 bool work_is_heavy(const struct work_shares *shares, const struct state *state,
@@ -75,5 +76,6 @@ bool work_is_heavy(const struct work_shares *shares, const struct state *state,
 	const struct work_account *account =
 		&shares->accounts[account_of(state, wallet)][is_emergency];
 
-	return account->half_until / 1000 > shares->now;
+	return (time_ms)(token_bucket_ready_at(&account->half, &HALF_RATE) /
+			 1000) > shares->now;
 }

@@ -14,6 +14,7 @@
 #ifndef PERCH_CONTRACT_WORK_H
 #define PERCH_CONTRACT_WORK_H
 
+#include "base/token_bucket.h"
 #include "contract/limits.h"
 #include "ledger/block.h"
 
@@ -46,9 +47,10 @@ enum {
 /* Zeroed memory is a valid value. */
 struct work_shares {
 	time_ms now; /* monotonic; the owner keeps it up to date */
-	/* Until when a party has used up its share, and half of it, in us. */
 	struct work_account {
-		int64_t whole_until, half_until;
+		/* Microseconds of work, at the party's rate and at half of it.
+		 */
+		struct token_bucket whole, half;
 		/* The end of the signature that it has paid for last. */
 		uint8_t paid[16];
 	} accounts[WORK_ACCOUNTS_MAX][2]; /* [1]: for emergencies */

@@ -240,6 +240,9 @@ bool io_compact(struct io *io, uint64_t before)
 
 /* ---- a disk that is nearly full ---- */
 
+static const struct token_rate WALLET_RATE = {
+	.tokens = SPACE_WALLET_BYTES, .period = 1000, .burst = SPACE_BURST_MS};
+
 static struct space_use *find_use(struct space *space, const struct key *wallet)
 {
 	for (size_t i = 0; i < space->use_count; i++) {
@@ -262,13 +265,15 @@ static bool is_urgent(const struct tx_view *tx)
 bool space_limits(struct space *space, const struct tx_view *tx, time_ms now)
 {
 	const struct key *wallet = &tx->body.wallet;
-
 	const struct space_use *use = find_use(space, wallet);
+	struct token_rate rate = WALLET_RATE;
 	char text[2 * KEY_SIZE + 1];
 
 	/* A second burst is kept for what cannot wait. */
-	time_ms burst = is_urgent(tx) ? 2 * SPACE_BURST_MS : SPACE_BURST_MS;
-	if (use == NULL || use->paid_at <= now + burst)
+	if (is_urgent(tx))
+		rate.burst *= 2;
+	if (use == NULL ||
+		!token_bucket_is_throttled(&use->bucket, &rate, (uint64_t)now))
 		return false;
 
 	if (now >= space->warn_at) {
@@ -293,15 +298,15 @@ void space_count(struct space *space, const struct tx_view *tx, time_ms now)
 	if (use == NULL && space->is_tight &&
 		space->use_count < SPACE_WALLETS_MAX) {
 		use = &space->uses[space->use_count++];
-		*use = (struct space_use){tx->body.wallet, now};
+		*use = (struct space_use){.wallet = tx->body.wallet};
 	}
 	if (use != NULL)
-		use->paid_at +=
-			(time_ms)tx->bytes.size * 1000 / SPACE_WALLET_BYTES;
+		token_bucket_charge(&use->bucket, &WALLET_RATE, tx->bytes.size,
+			(uint64_t)now);
 }
 
 /* Limit the wallets from SPARE_PERCENT before young blocks are deleted, and
- * drop those from the list that are within their rate. */
+ * drop those from the list whose bucket is full. */
 static void check_tight(struct io *io, int used_percent, time_ms now)
 {
 	struct space *space = &io->space;
@@ -312,7 +317,9 @@ static void check_tight(struct io *io, int used_percent, time_ms now)
 		block_log_bytes(io->log) >= space->log_max / 100 * NEAR_PERCENT;
 
 	for (size_t i = space->use_count; i-- > 0;) {
-		if (!space->is_tight || space->uses[i].paid_at <= now)
+		if (!space->is_tight ||
+			token_bucket_refill_time(
+				&space->uses[i].bucket, (uint64_t)now) == 0)
 			space->uses[i] = space->uses[--space->use_count];
 	}
 }

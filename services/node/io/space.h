@@ -2,6 +2,7 @@
 #ifndef PERCH_NODE_IO_SPACE_H
 #define PERCH_NODE_IO_SPACE_H
 
+#include "base/token_bucket.h"
 #include "clock/clock.h"
 #include "ledger/block.h"
 
@@ -17,7 +18,7 @@ enum {
 
 struct space_use {
 	struct key wallet;
-	time_ms paid_at; /* when its bytes so far are within the rate */
+	struct token_bucket bucket; /* bytes */
 };
 
 struct space {
