@@ -33,7 +33,7 @@ enum {
 	 * flight, so larger transactions fill no faster. */
 	TX_FLIGHTS = 16,
 	PRICE_MAX = 1000,
-	PATIENCE_MS = 50000,
+	REQUEST_TIMEOUT_MS = 50000,
 	SCATTER = 7919, /* a prime */
 };
 
@@ -75,7 +75,7 @@ static void open_sender(
 		.network = &network,
 		.seed = seed,
 		.requests_max = 2,
-		.timeout_ms = PATIENCE_MS,
+		.timeout_ms = REQUEST_TIMEOUT_MS,
 	};
 
 	snprintf(path, sizeof(path), "%s/genesis.zpl", directory);

@@ -50,7 +50,7 @@ static struct setting settings[] = {
 
 static struct {
 	const char *workload, *wallet;
-	int64_t epoch, begin, patience_ms;
+	int64_t epoch, begin, timeout_ms;
 } options;
 
 static struct {
@@ -253,7 +253,7 @@ static void run(void)
 
 		if (replay.next == replay.count) {
 			if (give_up == INT64_MAX)
-				give_up = now + options.patience_ms;
+				give_up = now + options.timeout_ms;
 			if (replay.open == 0 || now >= give_up)
 				return;
 			wait = give_up - now;
@@ -283,7 +283,7 @@ int main(int argc, char **argv)
 		(int64_t)options_number(&given, "epoch", 0, INT64_MAX / 2);
 	options.begin =
 		(int64_t)options_number(&given, "begin", 0, INT64_MAX / 2);
-	options.patience_ms =
+	options.timeout_ms =
 		1000 * (int64_t)options_number(&given, "patience", 1, 86400);
 
 	read_workload();
@@ -299,7 +299,7 @@ int main(int argc, char **argv)
 		.network = &network,
 		.seed = seed,
 		.requests_max = 8192,
-		.timeout_ms = options.patience_ms,
+		.timeout_ms = options.timeout_ms,
 	};
 	if (perch_open(&replay.client, &config, why) != PERCH_OK) {
 		fprintf(stderr, "perch-replay: %s\n", why);

@@ -37,10 +37,10 @@ enum {
 	LOST_ATTEMPTS = 3,
 	RESOLVER_MS = 20, /* pause between two looks at an unresolved name */
 	TIME_STAMP = 12,  /* bytes of this option of TCP */
-	/* TCP and the handshake together get so many times a name's patience.
-	 * That is less than libperch waits, or it would never get past a
-	 * program that accepts a connection and says nothing. */
-	HANDSHAKE_PATIENCES = 4,
+	/* TCP and the handshake together get so many times a name's connect
+	 * timeout. That is less than libperch waits, or it would never get past
+	 * a program that accepts a connection and says nothing. */
+	HANDSHAKE_TIMEOUT_FACTOR = 4,
 };
 
 void link_close(struct bus_socket *socket)
@@ -91,7 +91,7 @@ static void begin_turn(struct bus_socket *socket, bool begins_round)
 	socket->untried--;
 	socket->is_turned_away = false;
 	socket->tried_at = clock_monotonic();
-	socket->turn_at = socket->tried_at + name->patience_ms;
+	socket->turn_at = socket->tried_at + name->connect_timeout_ms;
 }
 
 /* Add time for the handshake, because TCP has connected. */
@@ -100,8 +100,9 @@ static void extend_turn(struct bus_socket *socket)
 	const struct server_name *name = find_choice(socket);
 
 	if (name != NULL && socket->turn_at != INT64_MAX)
-		socket->turn_at = socket->tried_at +
-				  HANDSHAKE_PATIENCES * name->patience_ms;
+		socket->turn_at =
+			socket->tried_at +
+			HANDSHAKE_TIMEOUT_FACTOR * name->connect_timeout_ms;
 }
 
 /* Give up socket->address. The last one of a round keeps its time: this is the

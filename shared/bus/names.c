@@ -21,7 +21,8 @@ static struct server_name *add(struct names *names, const char *host)
 	if (name == NULL)
 		name = &names->items[names->replaced++ % NAMES_MAX];
 	resolver_close(&name->resolver);
-	*name = (struct server_name){.patience_ms = NAME_PATIENCE_MIN_MS};
+	*name = (struct server_name){
+		.connect_timeout_ms = NAME_CONNECT_TIMEOUT_MIN_MS};
 	snprintf(name->host, sizeof(name->host), "%s", host);
 	return name;
 }
@@ -96,26 +97,27 @@ struct ip name_next(const struct server_name *name, struct ip address)
 	return name->answer.addresses[at < name->answer.count ? at : 0];
 }
 
-static void set_patience(struct server_name *name, time_ms patience_ms)
+static void set_connect_timeout(
+	struct server_name *name, time_ms connect_timeout_ms)
 {
-	if (patience_ms < NAME_PATIENCE_MIN_MS)
-		patience_ms = NAME_PATIENCE_MIN_MS;
-	if (patience_ms > NAME_PATIENCE_MAX_MS)
-		patience_ms = NAME_PATIENCE_MAX_MS;
-	name->patience_ms = patience_ms;
+	if (connect_timeout_ms < NAME_CONNECT_TIMEOUT_MIN_MS)
+		connect_timeout_ms = NAME_CONNECT_TIMEOUT_MIN_MS;
+	if (connect_timeout_ms > NAME_CONNECT_TIMEOUT_MAX_MS)
+		connect_timeout_ms = NAME_CONNECT_TIMEOUT_MAX_MS;
+	name->connect_timeout_ms = connect_timeout_ms;
 }
 
 void name_note_success(
 	struct server_name *name, struct ip address, time_ms took_ms)
 {
 	name->first = address;
-	set_patience(name, 2 * took_ms);
+	set_connect_timeout(name, 2 * took_ms);
 }
 
 void name_note_failure(
 	struct server_name *name, struct ip address, time_ms waited_ms)
 {
 	name->first = name_next(name, address);
-	if (2 * waited_ms > name->patience_ms)
-		set_patience(name, 2 * waited_ms);
+	if (2 * waited_ms > name->connect_timeout_ms)
+		set_connect_timeout(name, 2 * waited_ms);
 }

@@ -19,8 +19,8 @@ enum {
 	/* Time for TCP to connect before the next address is tried. It grows
 	 * while nothing answers, because the server may be far away. The
 	 * maximum is below the time that libperch waits for a machine. */
-	NAME_PATIENCE_MIN_MS = 400,
-	NAME_PATIENCE_MAX_MS = 2000,
+	NAME_CONNECT_TIMEOUT_MIN_MS = 400,
+	NAME_CONNECT_TIMEOUT_MAX_MS = 2000,
 };
 
 struct server_name {
@@ -28,7 +28,7 @@ struct server_name {
 	struct resolver *resolver;     /* NULL: it is not being resolved */
 	struct resolver_answer answer; /* the last one with addresses */
 	struct ip first; /* the address to try first, if it has that one */
-	time_ms patience_ms;
+	time_ms connect_timeout_ms;
 };
 
 struct names {

@@ -494,7 +494,8 @@ int conns_next_evaluator(
 		await_connection(client, self->current, CLIENT_PREFER_MS, now))
 		return found;
 	for (unsigned i = 0; i < self->count; i++)
-		waits |= await_connection(client, i, client->patience_ms, now);
+		waits |= await_connection(
+			client, i, client->attempt_timeout_ms, now);
 	if (waits)
 		return -1;
 
@@ -594,14 +595,14 @@ static struct conn *conn_choose(
 
 /* Return how long to wait for a node: longer over a slow link, or if a block
  * must be mined first. */
-static time_ms patience(const struct perch *client,
+static time_ms attempt_timeout(const struct perch *client,
 	const struct request *request, const struct conn *conn)
 {
 	bool slow = client->chain == CHAIN_POW &&
 		    request->query.type == MESSAGE_SUBMIT &&
 		    request->tx.wait > PERCH_RECEIVED;
 
-	return client->patience_ms * (slow ? CLIENT_MINING_FACTOR : 1) +
+	return client->attempt_timeout_ms * (slow ? CLIENT_MINING_FACTOR : 1) +
 	       2 * conn->round_trip;
 }
 
@@ -615,12 +616,13 @@ void conn_note_sent(struct perch *client, struct conn *conn,
 	}
 	request->sent++;
 	request->sent_at = now;
-	request->patience_until = now + patience(client, request, conn);
+	request->attempt_deadline =
+		now + attempt_timeout(client, request, conn);
 	conn->in_flight++;
 	/* Bundles leave some of this unused, which must not add up for days. */
 	if (conn->answers_left < 2 * client->table_size + SURPLUS_ANSWERS_MAX)
 		conn->answers_left++;
-	requests_check_by(client, request->patience_until);
+	requests_check_by(client, request->attempt_deadline);
 	requests_check_by(client, request->deadline);
 }
 

@@ -34,7 +34,7 @@ enum {
 	CLIENT_CONNS_DEFAULT = 3,
 	CLIENT_CONNS_MAX = PERCH_NODES_MAX + PERCH_EVALUATORS_MAX,
 	CLIENT_TIMEOUT_MS = 10000,
-	CLIENT_PATIENCE_MS = 2000,
+	CLIENT_ATTEMPT_TIMEOUT_MS = 2000,
 	CLIENT_REACH_MS = 3000, /* time until a node's machine has answered */
 	CLIENT_HANDSHAKE_MS = 10000, /* time until it has also shaken hands */
 	CLIENT_PREFER_MS = 150,
@@ -42,7 +42,7 @@ enum {
 	CLIENT_BACKOFF_MAX_MS = 5000,
 	CLIENT_AVOID_MS = 30000,
 	CLIENT_TX_RETRY_MS = 200,  /* delay before resending a transaction */
-	CLIENT_MINING_FACTOR = 10, /* multiplies patience_ms during mining */
+	CLIENT_MINING_FACTOR = 10, /* lengthens attempts during mining */
 	CLIENT_RETRY_MS = 50,      /* default delay before a retry */
 	CLIENT_SILENT_MS = 3500,   /* limit for the silence of a publisher */
 	CLIENT_POLL_MS = 2000,     /* interval of queries for new blocks */
@@ -91,7 +91,8 @@ struct perch {
 	bool follows_lazily; /* the stream subscribes to no node */
 	struct failover failover;
 	unsigned conns_max;
-	time_ms timeout_ms, patience_ms;
+	time_ms timeout_ms;         /* for a request, with all its attempts */
+	time_ms attempt_timeout_ms; /* for one node to answer it */
 	int wake_fd;
 	struct bus_socket *wake_socket;
 

@@ -76,7 +76,7 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 	/* A faulty node could answer each request just before its timeout. */
 	if (confirm_is_needed(client, pending) &&
 		pending->node == conn->index &&
-		now - pending->sent_at > pending->patience_until - now)
+		now - pending->sent_at > pending->attempt_deadline - now)
 		conn_avoid(conn, now + CLIENT_BACKOFF_MAX_MS);
 
 	if (envelope->type == MESSAGE_REFUSED) {

@@ -126,8 +126,9 @@ static struct perch *client_new(const struct perch_config *config)
 		client->conns_max = 2 * client->net.max_faulty + 1;
 	client->timeout_ms = config->timeout_ms == 0 ? CLIENT_TIMEOUT_MS
 						     : config->timeout_ms;
-	client->patience_ms = config->patience_ms == 0 ? CLIENT_PATIENCE_MS
-						       : config->patience_ms;
+	client->attempt_timeout_ms = config->patience_ms == 0
+					     ? CLIENT_ATTEMPT_TIMEOUT_MS
+					     : config->patience_ms;
 	client->requests_max =
 		or_default(config->requests_max, CLIENT_REQUESTS_DEFAULT);
 	client->table_size = client->requests_max + CLIENT_REQUESTS_OWN;

@@ -112,7 +112,7 @@ static void request_overdue(
 		return;
 	}
 	if (request->pinned || request->query.evaluator)
-		request->patience_until = now + client->patience_ms;
+		request->attempt_deadline = now + client->attempt_timeout_ms;
 	else
 		request_requeue(client, request, now);
 }
@@ -173,12 +173,12 @@ static bool request_tick(struct perch *client, struct request *request,
 		(request->sent == request->in_vain &&
 			conns_all_reject(client, request)))
 		return request_time_out(client, request, event, now);
-	if (request->node >= 0 && now >= request->patience_until)
+	if (request->node >= 0 && now >= request->attempt_deadline)
 		request_overdue(client, request, now);
 	if (request->node < 0 && now >= request->not_before)
 		add_due(client, due, request, now);
 	if (request->node >= 0)
-		requests_check_by(client, request->patience_until);
+		requests_check_by(client, request->attempt_deadline);
 	else if (request->not_before > now)
 		requests_check_by(client, request->not_before);
 	requests_check_by(client, request->deadline);

@@ -737,7 +737,7 @@ bool stream_lacks_proof(
 	const struct conn *source = &client->conns[stream->source];
 
 	return request->purpose == REQUEST_PROOF &&
-	       now - stream->asked_at > client->patience_ms / 2 &&
+	       now - stream->asked_at > client->attempt_timeout_ms / 2 &&
 	       confirm_has_honest(client, request->asked) &&
 	       ((request->asked >> source->index & 1) != 0 ||
 		       !conn_is_open(source));

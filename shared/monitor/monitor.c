@@ -15,7 +15,7 @@
 enum {
 	SILENT_MS = 3500,
 	STATE_AGAIN_MS = 1000,
-	STATE_PATIENCE_MS = 10000, /* time limit for the next chunk */
+	CHUNK_TIMEOUT_MS = 10000, /* time limit for the next chunk */
 };
 
 _Static_assert((int)MODEL_PARTIES_MAX >= (int)GENESIS_PARTIES_MAX,
@@ -120,7 +120,7 @@ static void ask_state(struct monitor *monitor)
 {
 	size_t count = monitor->model.node_count;
 	state_download_drop(&monitor->download);
-	monitor->ask_at = clock_monotonic() + STATE_PATIENCE_MS;
+	monitor->ask_at = clock_monotonic() + CHUNK_TIMEOUT_MS;
 	if (count == 0)
 		return;
 	perch_prefer(monitor->client, monitor->state_node++ % count);
@@ -153,7 +153,7 @@ static void on_state(struct monitor *monitor, const struct perch_event *event)
 	enum err err = state_download_take(&monitor->download, monitor->client,
 		event, &monitor->genesis->network);
 	monitor->ask_at = clock_monotonic() +
-			  (err == ERR_OK ? STATE_PATIENCE_MS : STATE_AGAIN_MS);
+			  (err == ERR_OK ? CHUNK_TIMEOUT_MS : STATE_AGAIN_MS);
 }
 
 static void on_certificate(

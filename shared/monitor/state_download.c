@@ -21,7 +21,7 @@ enum {
 	/* Only the whole state shows whether the node has lied. Until then, it
 	 * takes at most this part of the free disk, or of the memory. */
 	ROOM_PART = 3,
-	DOUBLINGS_MAX = 10, /* the patience grows to 34 hours */
+	DOUBLINGS_MAX = 10, /* the timeout grows to 34 hours */
 };
 
 bool state_download_has_begun(const struct state_download *download)
@@ -105,9 +105,8 @@ static enum err take_first(struct state_download *download,
 /* The pace is a share of the total, so a false total gains no time. */
 static bool is_late(const struct state_download *download)
 {
-	uint64_t patience_ms = (uint64_t)DOWNLOAD_PATIENCE_MS
-			       << download->doublings;
-	uint64_t earned_ms = patience_ms * download->got / download->total;
+	uint64_t pace_ms = (uint64_t)DOWNLOAD_PACE_MS << download->doublings;
+	uint64_t earned_ms = pace_ms * download->got / download->total;
 
 	return clock_monotonic() - download->began_at >
 	       DOWNLOAD_LATE_MS + (time_ms)earned_ms;

@@ -21,7 +21,7 @@ enum {
 	/* A node must keep a pace at which all bytes take so long. This
 	 * program's own line may be too slow for that, so after a late node the
 	 * next one gets twice the time. */
-	DOWNLOAD_PATIENCE_MS = 120000,
+	DOWNLOAD_PACE_MS = 120000,
 	DOWNLOAD_LATE_MS = 30000, /* a node may be so far behind that pace */
 };
 

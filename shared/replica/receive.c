@@ -47,14 +47,14 @@ static bool refuses_early(struct replica *replica)
 {
 	struct early_block *early = &replica->receive.early_block;
 	time_ms now = replica->tick.now;
-	time_ms patience = EARLY_ELECTIONS * replica->config.election_ms;
-	bool accepts = early->last - early->since >= patience;
+	time_ms timeout_ms = EARLY_ELECTIONS * replica->config.election_ms;
+	bool accepts = early->last - early->since >= timeout_ms;
 	/* This node may have rejected the leader for a while. */
-	if (now - early->last > 4 * patience ||
+	if (now - early->last > 4 * timeout_ms ||
 		(early->final != replica->ledger.final && !accepts))
 		*early = (struct early_block){now, now, replica->ledger.final};
 	early->last = now;
-	return now - early->since < patience;
+	return now - early->since < timeout_ms;
 }
 
 /* The hash does not cover the signature, so a Byzantine node can send a valid

@@ -96,7 +96,7 @@ static void open_probes(struct diagnosis *diagnosis, struct probes *probes,
 
 /* Return how long to wait for the links that are not up. A handshake over a
  * slow link takes longest. */
-static time_ms patience(const struct probes *probes)
+static time_ms connect_timeout_ms(const struct probes *probes)
 {
 	time_ms longest = 0;
 	for (size_t i = 0; i < probes->count; i++) {
@@ -113,7 +113,8 @@ static void check_connections(
 	struct diagnosis *diagnosis, const struct probes *probes)
 {
 	time_ms begun = clock_monotonic(), left;
-	while ((left = begun + patience(probes) - clock_monotonic()) > 0)
+	while ((left = begun + connect_timeout_ms(probes) - clock_monotonic()) >
+		0)
 		bus_wait(perch_bus(diagnosis->client), NULL, NULL, 0, -1, NULL,
 			left);
 	for (size_t i = 0; i < probes->count; i++)

@@ -16,7 +16,7 @@ enum {
 	FETCH_AGAIN_MS = 1000,
 	/* A peer that sends slowly is dropped. But this node's own line may be
 	 * the cause, so the next peer gets twice the time, up to 34 hours. */
-	PATIENCE_MS = 120000,
+	FETCH_PACE_MS = 120000,
 	DOUBLINGS_MAX = 10,
 };
 
@@ -90,7 +90,8 @@ static void begin(struct io *io)
 	io_signers(io, &signers);
 	enum err err = fetch_start(&io->fetched.download, config->bus,
 		peer->request, &peer->key, &signers, config->engine->chain,
-		wanted->height, (time_ms)PATIENCE_MS << io->fetched.late_peers,
+		wanted->height,
+		(time_ms)FETCH_PACE_MS << io->fetched.late_peers,
 		clock_monotonic());
 	if (err == ERR_OK)
 		io->fetched.phase = FETCH_DOWNLOADING;
@@ -99,7 +100,7 @@ static void begin(struct io *io)
 			err_text(err));
 }
 
-/* An engine that loses patience asks again. If it asks for the same, the
+/* An engine asks again after its timeout. If it asks for the same, the
  * download goes on. A complete one is checked in any case, and serves the new
  * task if the height is the same. */
 void io_fetch_start(struct io *io, const struct replica_effect *effect)

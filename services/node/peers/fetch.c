@@ -70,7 +70,7 @@ void fetch_stop(struct fetch *fetch, struct bus *bus)
 
 enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
 	const struct key *peer, const struct signers *signers, uint8_t chain,
-	uint64_t height, time_ms patience_ms, time_ms now)
+	uint64_t height, time_ms pace_ms, time_ms now)
 {
 	fetch_stop(fetch, bus);
 	enum err err = bus_connect(
@@ -83,7 +83,7 @@ enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
 	fetch->height = fetch->proof_height = height;
 	fetch->give_up_at = now + FETCH_SILENT_MS;
 	fetch->began_at = now;
-	fetch->patience_ms = patience_ms;
+	fetch->pace_ms = pace_ms;
 
 	fetch->deadline = now; /* fetch_work asks when the link is up */
 	return ERR_OK;
@@ -248,10 +248,10 @@ static enum err ask_more(struct fetch *fetch, const struct keypair *self,
 /* The pace is a share of the total, so a false total gains no time. */
 static bool is_late(const struct fetch *fetch, time_ms now)
 {
-	uint64_t earned_ms = fetch->got == 0
-				     ? 0
-				     : (uint64_t)fetch->patience_ms *
-					       fetch->got / fetch->total;
+	uint64_t earned_ms =
+		fetch->got == 0
+			? 0
+			: (uint64_t)fetch->pace_ms * fetch->got / fetch->total;
 
 	return now - fetch->began_at > FETCH_LATE_MS + (time_ms)earned_ms;
 }

@@ -40,7 +40,7 @@ struct fetch {
 	uint64_t request;   /* number of the last request */
 	time_ms deadline;   /* when to send the next request; 0: at once */
 	time_ms give_up_at; /* when to stop if the peer sends nothing new */
-	time_ms began_at, patience_ms;
+	time_ms began_at, pace_ms;
 	/* Bytes: of the snapshot, of each chunk but the last, that were
 	 * requested, and that have arrived. */
 	uint64_t total, chunk, asked, got;
@@ -51,11 +51,11 @@ struct fetch {
 
 /* Connect to the peer; fetch_work then requests the certificate. If another
  * download is still running, stop it. The peer must keep a pace at which all
- * bytes take patience_ms, which is below 2^31. */
+ * bytes take pace_ms, which is below 2^31. */
 MUST_CHECK enum err fetch_start(struct fetch *fetch, struct bus *bus,
 	const char *endpoint, const struct key *peer,
 	const struct signers *signers, uint8_t chain, uint64_t height,
-	time_ms patience_ms, time_ms now);
+	time_ms pace_ms, time_ms now);
 
 /* Process answers up to the next chunk, and send requests. `bytes` is that
  * chunk until the next call, or empty; with the first one, header and total are

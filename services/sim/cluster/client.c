@@ -40,7 +40,7 @@ void client_begin(struct sim_world *world)
 
 /* ---- sending requests ---- */
 
-static int64_t patience_us(struct sim_world *world)
+static int64_t retry_timeout_us(struct sim_world *world)
 {
 	return world_between(world, 2, 8) * world->election_ms * 500;
 }
@@ -89,7 +89,7 @@ static void begin_request(
 	*request = (struct sim_request){
 		.busy = true,
 		.read = !tx,
-		.patient = world_chance(world, 850),
+		.awaits_final = world_chance(world, 850),
 		.number = ++world->clients.last_number,
 		.tx = tx,
 	};
@@ -103,7 +103,7 @@ void client_ask(struct sim_world *world, uint32_t slot, struct sim_tx *tx)
 		send_request(world, slot);
 	else
 		begin_request(world, slot, tx);
-	request->patient = true;
+	request->awaits_final = true;
 }
 
 void client_submit(struct sim_world *world, struct sim_tx *tx)
@@ -112,7 +112,7 @@ void client_submit(struct sim_world *world, struct sim_tx *tx)
 		if (world->clients.requests[i].busy)
 			continue;
 		begin_request(world, i, tx);
-		world->clients.requests[i].patient = true;
+		world->clients.requests[i].awaits_final = true;
 		return;
 	}
 }
@@ -161,7 +161,7 @@ void client_on_plan(struct sim_world *world, const struct plan *plan)
 {
 	uint32_t slot = plan->who;
 	struct sim_request *request = &world->clients.requests[slot];
-	world_plan(world, patience_us(world), PLAN_CLIENT, slot, 0);
+	world_plan(world, retry_timeout_us(world), PLAN_CLIENT, slot, 0);
 	if (request->busy) {
 		if (request->tx && is_expired(world, request->tx) &&
 			!request->tx->final)
@@ -231,7 +231,7 @@ void client_packet(struct sim_world *world, const struct packet *packet)
 
 	switch ((enum answer_status)packet->status) {
 	case ANSWER_RECEIVED:
-		if (request->patient)
+		if (request->awaits_final)
 			return;
 		if (packet->lost_disks != world->nodes[packet->from].lost_disks)
 			break; /* the node has lost it again since */
@@ -245,7 +245,7 @@ void client_packet(struct sim_world *world, const struct packet *packet)
 		break;
 	case ANSWER_REFUSED:
 		if (packet->err == ERR_BUSY || packet->err == ERR_BEHIND ||
-			(packet->err == ERR_EXPIRED && request->patient))
+			(packet->err == ERR_EXPIRED && request->awaits_final))
 			return; /* retry later, or at another node */
 		world->totals.refusals++;
 		break;

@@ -44,7 +44,8 @@ struct sim_tx {
 struct sim_request {
 	bool busy;
 	bool read;
-	bool patient; /* the client retries until the transaction is final */
+	bool awaits_final; /* the client retries until the transaction is final
+			    */
 	uint64_t number;
 	struct sim_tx *tx;
 	unsigned attempt;

@@ -222,14 +222,14 @@ void naive_note_request(struct naive *naive, struct naive_entry *entry)
 		last = entry->start + tolerance;
 	if (from < entry->start)
 		from = entry->start;
-	time_ms patience = (last - entry->start) / 2;
-	if (patience > 5 * MINUTE)
-		patience = 5 * MINUTE;
+	time_ms answer_timeout = (last - entry->start) / 2;
+	if (answer_timeout > 5 * MINUTE)
+		answer_timeout = 5 * MINUTE;
 	if (naive->protocol.version >= 2)
-		patience = 2 * MINUTE;
-	if (from + patience <= last) {
+		answer_timeout = 2 * MINUTE;
+	if (from + answer_timeout <= last) {
 		entry->terms.asked = naive->now;
-		entry->terms.overdue = from + patience;
+		entry->terms.overdue = from + answer_timeout;
 	}
 }
 

@@ -9,7 +9,7 @@ enum {
 	SETTLE_MS = 2000,
 	/* An emergency closes an approach for 15 minutes, so the port gets this
 	 * time for an ordinary clearance. */
-	PATIENCE_MS = 12000,
+	CLEARANCE_TIMEOUT_MS = 12000,
 	UNREPORTED_MS = 20000, /* a port reports a take-off sooner */
 	NEAR_M = 20,
 	NEAR_S = 6,
@@ -118,15 +118,16 @@ struct landing_needs goal_needs(const struct goal *goal,
 	bool is_usable = is_there && landing->state == PERCH_CONFIRMED;
 	time_ms urgent_ms =
 		goal->urgent_since != 0 ? now - goal->urgent_since : 0;
-	bool is_too_early = urgent_ms >= SETTLE_MS && urgent_ms < PATIENCE_MS &&
-			    landing->start > now + PATIENCE_MS / 2;
+	bool is_too_early = urgent_ms >= SETTLE_MS &&
+			    urgent_ms < CLEARANCE_TIMEOUT_MS &&
+			    landing->start > now + CLEARANCE_TIMEOUT_MS / 2;
 	/* The pilot may be about to fly to the pad of a declared emergency. */
 	bool may_move =
 		is_airborne && is_settled && (!has_emergency || goal->is_near);
 	return (struct landing_needs){
 		.move = may_move && (!is_there || is_too_early ||
 					    landing->state == PERCH_CONTINGENT),
-		.emergency = urgent_ms >= PATIENCE_MS,
+		.emergency = urgent_ms >= CLEARANCE_TIMEOUT_MS,
 		.extension =
 			is_usable &&
 			landing->end < now + goal->remaining_ms + GOAL_SPARE_MS,

@@ -344,7 +344,7 @@ static void init(void *state, const struct engine_config *config)
 	e->log.trusts_commit = false; /* etcd can lose committed blocks */
 	e->since = config->since;
 	e->asks = 1;
-	e->patience = ETCD_PATIENCE;
+	e->asks_max = ETCD_STATE_ASKS_MAX;
 }
 
 static void restore(void *state, const struct engine_block *block)

@@ -33,9 +33,9 @@ void etcd_ask_peer(struct etcd *e, struct effects *out)
 		log->entries.tip > log->durable)
 		return;
 
-	if (e->asks >= (fetches ? e->patience : 1)) {
+	if (e->asks >= (fetches ? e->asks_max : 1)) {
 		if (fetches)
-			e->patience *= 2;
+			e->asks_max *= 2;
 		raft_cancel_job(log, out);
 		e->source = choose_source(e);
 		e->asks = 0;
@@ -84,7 +84,7 @@ static void on_blocks(struct etcd *e, struct effects *out,
 
 	e->peer_tip = e->log.entries.tip;
 	e->asks = 0;
-	e->patience = ETCD_PATIENCE;
+	e->asks_max = ETCD_STATE_ASKS_MAX;
 	e->source_at = e->log.now;
 }
 

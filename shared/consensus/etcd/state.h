@@ -6,7 +6,7 @@
 
 /* Requests to a peer until another one is asked for a state. This doubles each
  * time. */
-enum { ETCD_PATIENCE = 20 };
+enum { ETCD_STATE_ASKS_MAX = 20 };
 
 struct etcd {
 	struct raft log; /* blocks on this node, and its promises */
@@ -43,7 +43,7 @@ struct etcd {
 	struct key source; /* the peer */
 	uint64_t peer_tip; /* the last block that came from a peer */
 	uint32_t asks;     /* requests to it since the log last grew */
-	uint32_t patience;
+	uint32_t asks_max; /* requests until the failover, for a state */
 	time_ms source_at; /* time of the next request to it */
 };
 

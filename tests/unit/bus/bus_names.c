@@ -216,8 +216,8 @@ TEST(an_address_is_silent)
 
 	struct bus_socket *client = connect_several(addresses);
 	UNTIL(!client->is_unresolved);
-	assert_int_equal(
-		client->turn_at - client->tried_at, NAME_PATIENCE_MIN_MS);
+	assert_int_equal(client->turn_at - client->tried_at,
+		NAME_CONNECT_TIMEOUT_MIN_MS);
 	round_trip(server, client, &fixture.pairs[ALICE].key);
 	assert_remembered(addresses);
 	close(filler);
@@ -336,21 +336,23 @@ TEST(turns_go_on)
 }
 
 /* The time for an address grows until it is enough for a distant server. */
-TEST(patience_grows)
+TEST(connect_timeout_grows)
 {
-	struct server_name name = {.patience_ms = NAME_PATIENCE_MIN_MS};
+	struct server_name name = {
+		.connect_timeout_ms = NAME_CONNECT_TIMEOUT_MIN_MS};
 
 	resolver_add(&name.answer, ip_of("2001:db8::1"));
 	resolver_add(&name.answer, ip_of("192.0.2.1"));
 	for (size_t i = 0; i < 5; i++)
-		name_note_failure(&name, name_first(&name), name.patience_ms);
-	assert_int_equal(name.patience_ms, NAME_PATIENCE_MAX_MS);
+		name_note_failure(
+			&name, name_first(&name), name.connect_timeout_ms);
+	assert_int_equal(name.connect_timeout_ms, NAME_CONNECT_TIMEOUT_MAX_MS);
 	assert_true(ip_equal(name_first(&name), ip_of("192.0.2.1")));
 
 	name_note_success(&name, ip_of("192.0.2.1"), 600);
-	assert_int_equal(name.patience_ms, 1200);
+	assert_int_equal(name.connect_timeout_ms, 1200);
 
 	/* Another program that is near takes no time from the server. */
 	name_note_failure(&name, ip_of("2001:db8::1"), 5);
-	assert_int_equal(name.patience_ms, 1200);
+	assert_int_equal(name.connect_timeout_ms, 1200);
 }

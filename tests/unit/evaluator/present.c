@@ -257,7 +257,7 @@ TEST(slow_state)
 	offer_part(HEIGHT, 0, 100);
 	while (!state_download_has_begun(&present->download))
 		step();
-	present->download.began_at -= DOWNLOAD_LATE_MS + DOWNLOAD_PATIENCE_MS;
+	present->download.began_at -= DOWNLOAD_LATE_MS + DOWNLOAD_PACE_MS;
 	while (present->node == 0) {
 		assert_true(present->download.got < present->download.total);
 		step();

@@ -12,7 +12,7 @@
 
 AROUND_EACH(set_up, tear_down);
 
-enum { HEIGHT = 7, CHUNKS = 4, PATIENCE_MS = 20000 };
+enum { HEIGHT = 7, CHUNKS = 4, FETCH_PACE_MS = 20000 };
 
 static const struct hash network = {{1}};
 static uint64_t total = CHUNKS; /* bytes that the peer announces */
@@ -31,7 +31,8 @@ static void start(struct fetch *fetch, struct bus_socket **server, time_ms now)
 	*server = bind_server(BUS_REQUEST_SERVER);
 	memset(fetch, 0, sizeof(*fetch));
 	enum err err = fetch_start(fetch, fixture.buses[ALICE], fixture.bound,
-		&fixture.pairs[SERVER].key, &none, 1, HEIGHT, PATIENCE_MS, now);
+		&fixture.pairs[SERVER].key, &none, 1, HEIGHT, FETCH_PACE_MS,
+		now);
 	assert_int_equal(err, ERR_OK);
 	UNTIL(is_up(fetch->socket));
 	assert_int_equal(work(fetch, now), ERR_BUSY);

@@ -683,7 +683,7 @@ static bool survives_silence(time_ms ms)
 
 TEST(an_idle_leader_waits_for_replies_as_long_as_a_busy_one)
 {
-	time_ms patience = net.election_ms - net.heartbeat_ms;
-	assert_true(survives_silence(patience));
-	assert_false(survives_silence(patience + 1));
+	time_ms timeout_ms = net.election_ms - net.heartbeat_ms;
+	assert_true(survives_silence(timeout_ms));
+	assert_false(survives_silence(timeout_ms + 1));
 }
