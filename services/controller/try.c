@@ -17,7 +17,7 @@
 
 enum { LINE_MAX_BYTES = 256 };
 
-struct trial {
+struct console {
 	struct controller *controller;
 	char line[LINE_MAX_BYTES];
 	size_t used;
@@ -78,34 +78,34 @@ static const char *dispatch(struct controller *controller, const char *line)
 }
 
 /* Carry out new lines of standard input. Return false at the end of input. */
-static bool read_lines(struct trial *trial)
+static bool read_lines(struct console *console)
 {
-	ssize_t got = read(STDIN_FILENO, trial->line + trial->used,
-		sizeof(trial->line) - 1 - trial->used);
+	ssize_t got = read(STDIN_FILENO, console->line + console->used,
+		sizeof(console->line) - 1 - console->used);
 	char *end;
 
 	if (got <= 0)
 		return false;
-	trial->used += (size_t)got;
-	trial->line[trial->used] = '\0';
-	while ((end = memchr(trial->line, '\n', trial->used)) != NULL) {
-		size_t size = (size_t)(end - trial->line) + 1;
+	console->used += (size_t)got;
+	console->line[console->used] = '\0';
+	while ((end = memchr(console->line, '\n', console->used)) != NULL) {
+		size_t size = (size_t)(end - console->line) + 1;
 
 		*end = '\0';
-		if (trial->line[strspn(trial->line, " \t")] != '\0')
-			print_result(trial->controller, trial->line,
-				dispatch(trial->controller, trial->line));
-		trial->used -= size;
-		memmove(trial->line, end + 1, trial->used);
+		if (console->line[strspn(console->line, " \t")] != '\0')
+			print_result(console->controller, console->line,
+				dispatch(console->controller, console->line));
+		console->used -= size;
+		memmove(console->line, end + 1, console->used);
 	}
-	if (trial->used == sizeof(trial->line) - 1)
-		trial->used = 0; /* drop the line: no order is that long */
+	if (console->used == sizeof(console->line) - 1)
+		console->used = 0; /* drop the line: no order is that long */
 	return true;
 }
 
 int controller_try(struct controller *controller)
 {
-	struct trial trial = {.controller = controller};
+	struct console console = {.controller = controller};
 	struct pollfd fds[] = {{.fd = controller->signals, .events = POLLIN},
 		{.fd = STDIN_FILENO, .events = POLLIN}};
 
@@ -121,7 +121,7 @@ int controller_try(struct controller *controller)
 		if (signals_take(controller->signals) != 0)
 			return 0;
 		if ((fds[1].revents & (POLLIN | POLLHUP)) != 0 &&
-			!read_lines(&trial))
+			!read_lines(&console))
 			return 0;
 	}
 }

@@ -10,7 +10,7 @@
 #include "clock/clock.h"
 #include "contract/policy/policy.h"
 #include "contract/proof.h"
-#include "ledger/trial.h"
+#include "ledger/dry_run.h"
 #include "service/known_names.h"
 #include "wire/aircraft_id.h"
 
@@ -133,7 +133,7 @@ static enum err on_simulate(struct evaluator *evaluator,
 	struct simulate found = {.as_of = as_of_newest(evaluator)};
 	struct tx_view tx;
 	uint8_t bytes[RECEIPT_SCRATCH];
-	struct hash network = trial_network(&evaluator->genesis->network);
+	struct hash network = dry_run_network(&evaluator->genesis->network);
 
 	enum err err = tx_open(&tx, query->simulate.tx);
 	/* A node refuses these, too. */
@@ -358,8 +358,8 @@ static enum err on_rule_trial(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
 	struct rule_trial found = {.as_of = as_of_newest(evaluator)};
-	enum err err =
-		state_try_rule(evaluator->newest->state, &query->trial, &found);
+	enum err err = state_try_rule(
+		evaluator->newest->state, &query->rule_trial, &found);
 	if (err == ERR_OK)
 		rule_trial_write(out, &found);
 	return err;

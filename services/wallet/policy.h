@@ -77,7 +77,7 @@ int hours_submit(struct wallet *wallet, const struct clause_change *change);
 void policy_print_week(const struct wallet *wallet,
 	const struct perch_policy *policy, const struct perch_week *week);
 
-/* ---- trial.c ---- */
+/* ---- dry_run.c ---- */
 
 /* List the reservations that a rule or hours would have refused. Return the
  * exit code. */

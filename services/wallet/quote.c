@@ -277,8 +277,9 @@ static bool has_alternate(const struct perch_tx *tx, size_t index)
 
 /* Keep the prices that a dry run has shown, also if they are 0. No port can
  * raise that of an extension. */
-static void keep_trial(const struct wallet *wallet, const struct quotes *quotes,
-	const struct perch_tx *tx, const struct perch_tx_status *tx_status)
+static void keep_dry_run(const struct wallet *wallet,
+	const struct quotes *quotes, const struct perch_tx *tx,
+	const struct perch_tx_status *tx_status)
 {
 	for (size_t i = 0;
 		i < tx_status->op_count && i < tx->op_count && i < QUOTES_MAX;
@@ -386,7 +387,7 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 		result.quotes = quotes->agreed;
 		if (index >= tx->op_count || index == QUOTES_MAX) {
 			if (wallet->is_dry_run && result.tx_status != NULL)
-				keep_trial(
+				keep_dry_run(
 					wallet, quotes, tx, result.tx_status);
 			return result;
 		}

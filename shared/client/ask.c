@@ -7,7 +7,7 @@
 #include "client/host.h"
 #include "client/internal.h"
 #include "clock/clock.h"
-#include "ledger/trial.h"
+#include "ledger/dry_run.h"
 #include "wire/aircraft_id.h"
 
 /* The target of a request is the index of a node, or one of these constants. */
@@ -404,7 +404,7 @@ enum perch_err perch_simulate(
 {
 	uint8_t bytes[PERCH_TX_BYTES_MAX];
 	size_t size;
-	struct hash network = trial_network(&client->network);
+	struct hash network = dry_run_network(&client->network);
 	enum perch_err err = sign_for(client, &network, tx, bytes, &size);
 
 	return err != PERCH_OK

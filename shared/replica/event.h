@@ -81,9 +81,9 @@ enum replica_event_type {
 	 * sets the pace, by its disk and its other work. It may send this
 	 * before REPLICA_EVENT_START, too. */
 	REPLICA_EVENT_SNAPSHOT,
-	/* The snapshot of a REPLICA_EFFECT_FETCH has passed its trial
-	 * (trial.h), and is durable. If it is still wanted, replica_is_loading
-	 * now. */
+	/* The snapshot of a REPLICA_EFFECT_FETCH was validated
+	 * (validation.h), and is durable. If it is still wanted,
+	 * replica_is_loading now. */
 	REPLICA_EVENT_FETCHED,
 	/* The next bytes of that snapshot, as for snapshot_load_step. */
 	REPLICA_EVENT_LOAD,

@@ -138,8 +138,9 @@ size_t replica_header_only(uint8_t *out, struct view block);
 
 /* Return the task of the REPLICA_EFFECT_FETCH that is still wanted, or 0. */
 uint64_t replica_fetching(const struct replica *replica);
-/* True if this node can use a fetched state that has passed its trial
- * (trial.h). False: the peer has missed a change of the engine, or a restore.
+/* True if this node can use a fetched state that was validated
+ * (validation.h). False: the peer has missed a change of the engine, or a
+ * restore.
  */
 bool replica_accepts(const struct replica *replica, const struct header *header,
 	struct epoch epoch);

@@ -233,7 +233,7 @@ enum err query_decode(struct query *query)
 	case MESSAGE_WEEK_QUERY:
 		return week_query_decode(&query->week, body);
 	case MESSAGE_RULE_TRIAL_QUERY:
-		return rule_trial_query_decode(&query->trial, body);
+		return rule_trial_query_decode(&query->rule_trial, body);
 	case MESSAGE_QUOTE_QUERY:
 		return quote_query_decode(&query->quote, body);
 	case MESSAGE_STATEMENT_QUERY:

@@ -81,7 +81,7 @@ struct query {
 		struct aircraft_query aircraft;
 		struct policy_query policy;
 		struct week_query week;
-		struct rule_trial_query trial;
+		struct rule_trial_query rule_trial;
 		struct quote_query quote;
 		struct statement_query statement;
 		struct proposals_query proposals;

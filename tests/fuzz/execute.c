@@ -109,7 +109,7 @@ void fuzz_snapshot(struct view bytes)
 }
 
 /* Run a piece of a script as a block. Its first byte decides whether the block
- * stays, is reverted, or was only a trial. */
+ * stays, is reverted, or was only a dry run. */
 static void run_block(struct script *script, struct view bytes)
 {
 	struct arena *arena = state_arena(script->state);

@@ -1,5 +1,5 @@
 /* tests/fuzz/preview.c -- fuzz target: anybody can send perch-web a transaction
- * in a port's name, for a trial or a preview. Neither changes the state.
+ * in a port's name, for a dry run or a preview. Neither changes the state.
  *
  * The first half of the input is a script that fills the state. The second half
  * gives the operation.

@@ -58,7 +58,7 @@ void fuzz_mqtt(struct view bytes);
 /* opening_hours.c: a text is refused at a place inside it, or its windows agree
  * with their minutes. */
 void fuzz_opening_hours(struct view bytes);
-/* preview.c: a trial or a preview of perch-web leaves the state as it was. */
+/* preview.c: a dry run or a preview of perch-web leaves the state as it was. */
 void fuzz_preview(struct view bytes);
 /* roster.c: a list is refused at one of its lines, without its secrets, or
  * gives valid files. */

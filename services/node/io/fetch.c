@@ -133,7 +133,7 @@ time_ms io_fetch_at(const struct io *io)
 }
 
 /* Check what the first chunk says, before anything is written. A false size
- * costs half of the disk's room at most, and only until the trial. */
+ * costs half of the disk's room at most, and only until the validation. */
 static enum err check_first(struct io *io)
 {
 	const struct fetch *download = &io->fetched.download;
@@ -195,8 +195,8 @@ void io_fetch_work(struct io *io)
 			"%llu bytes have arrived, and are checked now",
 			(unsigned long long)fetched->download.total);
 		bus_drop(io->config.bus, &fetched->download.socket);
-		io_snapshots_command(
-			io, SOURCE_FETCHED, SNAPSHOT_JOB_TRY, &fetched->block);
+		io_snapshots_command(io, SOURCE_FETCHED, SNAPSHOT_JOB_VALIDATE,
+			&fetched->block);
 		fetched->phase = FETCH_CHECKING;
 	} else if (err != ERR_BUSY) {
 		give_up(io, err);
@@ -222,7 +222,7 @@ void io_fetch_on_job(struct io *io, const struct snapshot_job *job)
 		return;
 	if (job->command == SNAPSHOT_JOB_PUBLISH)
 		fetched->phase = FETCH_STORED;
-	if (job->command != SNAPSHOT_JOB_TRY)
+	if (job->command != SNAPSHOT_JOB_VALIDATE)
 		return;
 
 	fetched->epoch = job->epoch;

@@ -57,7 +57,7 @@ struct state_fetch {
 	uint32_t late_peers; /* peers that were too slow since the last load */
 	struct fetch download;
 	struct block_ref block;    /* borrows from `download` */
-	struct epoch epoch;        /* that of the state, after its trial */
+	struct epoch epoch;        /* that of the state, once it is validated */
 	struct snapshot_file file; /* open while the replica loads it */
 };
 
@@ -194,7 +194,7 @@ time_ms io_fetch_at(const struct io *io);
 struct bus_socket *io_fetch_socket(const struct io *io);
 /* Go on after a finished job on the fetched draft. */
 void io_fetch_on_job(struct io *io, const struct snapshot_job *job);
-/* True if the replica wants the state that has passed its trial. */
+/* True if the replica wants the state that was validated. */
 bool io_fetch_is_usable(const struct io *io);
 void io_fetch_stop(struct io *io);
 

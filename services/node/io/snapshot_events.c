@@ -184,7 +184,7 @@ bool io_load(struct io *io)
 		begin_loading(io);
 
 	if (replica_is_loading(io->replica)) {
-		/* The file has passed its trial a moment ago. Now the old state
+		/* The file was validated a moment ago. Now the old state
 		 * is gone, and only a new start brings it back. */
 		if (snapshot_file_read(&io->fetched.file, &event.load,
 			    replica_load_offset(io->replica), room,

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "replica/trial.h"
+#include "replica/validation.h"
 #include "service/memory.h"
 
 /* A loaded state has up to so many times the bytes of its snapshot. */
@@ -26,35 +26,35 @@ struct snapshot_job *snapshot_job_new(
 	return job;
 }
 
-/* ---- the trial ---- */
+/* ---- the validation ---- */
 
 static enum err load(struct snapshot_worker *worker, struct snapshot_job *job,
 	const struct snapshot_file *file, void *memory)
 {
 	uint8_t room[SNAPSHOT_READ_MIN];
-	struct state_trial trial = {.state = NULL};
+	struct snapshot_validation validation = {.state = NULL};
 	struct header header;
 	struct view bytes;
 
 	enum err err = header_decode(&header, view_of(job->bytes, job->size));
 	if (err == ERR_OK)
-		err = trial_begin(&trial, memory, worker->limits,
+		err = validation_begin(&validation, memory, worker->limits,
 			worker->genesis, &header, file->size);
 
 	while (err == ERR_BUSY && !atomic_load(&worker->stops)) {
 		/* A page that finds no room in its file ends the process. */
 		if (job->spares_memory && snapshot_room(&worker->disk) == 0)
 			return ERR_DISK;
-		err = snapshot_file_read(
-			file, &bytes, trial.loader.offset, room, sizeof(room));
+		err = snapshot_file_read(file, &bytes, validation.loader.offset,
+			room, sizeof(room));
 		if (err == ERR_OK)
-			err = trial_step(&trial, bytes);
+			err = validation_step(&validation, bytes);
 	}
-	job->epoch = trial.epoch;
+	job->epoch = validation.epoch;
 	return err;
 }
 
-static void *trial_memory(const struct snapshot_worker *worker,
+static void *validation_memory(const struct snapshot_worker *worker,
 	const struct snapshot_job *job, size_t size)
 {
 	char path[PATH_MAX];
@@ -63,7 +63,8 @@ static void *trial_memory(const struct snapshot_worker *worker,
 		return memory_new(size);
 	if (snapshot_room(&worker->disk) / STATE_FACTOR < job->offset)
 		return NULL;
-	snprintf(path, sizeof(path), "%s/" SNAPSHOT_DIRECTORY "/trial.draft",
+	snprintf(path, sizeof(path),
+		"%s/" SNAPSHOT_DIRECTORY "/validation.draft",
 		worker->directory);
 	return memory_new_in_file(path, size);
 }
@@ -71,7 +72,7 @@ static void *trial_memory(const struct snapshot_worker *worker,
 static enum err try_draft(
 	struct snapshot_worker *worker, struct snapshot_job *job)
 {
-	size_t size = trial_bytes(worker->limits);
+	size_t size = validation_bytes(worker->limits);
 	struct snapshot_file file;
 
 	enum err err =
@@ -79,7 +80,7 @@ static enum err try_draft(
 	if (err != ERR_OK)
 		return err;
 
-	void *memory = trial_memory(worker, job, size);
+	void *memory = validation_memory(worker, job, size);
 	err = memory == NULL ? ERR_DISK : load(worker, job, &file, memory);
 	memory_free(memory, size);
 	snapshot_file_close(&file);
@@ -131,7 +132,7 @@ static void run_job(struct snapshot_worker *worker, struct snapshot_job *job)
 	switch (job->command) {
 	case SNAPSHOT_JOB_WRITE:
 	case SNAPSHOT_JOB_KEEP:
-	case SNAPSHOT_JOB_TRY:
+	case SNAPSHOT_JOB_VALIDATE:
 	case SNAPSHOT_JOB_PUBLISH:
 		job->error = change_draft(worker, job);
 		if (job->error != 0)

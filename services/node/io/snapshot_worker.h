@@ -1,7 +1,7 @@
 /* node/io/snapshot_worker.h -- a thread for all slow work on snapshot files.
  *
  * The I/O loop only copies bytes into jobs. Checksums, writes, syncs, deletions
- * and the trial of a fetched snapshot happen here.
+ * and the validation of a fetched snapshot happen here.
  */
 #ifndef PERCH_NODE_IO_SNAPSHOT_WORKER_H
 #define PERCH_NODE_IO_SNAPSHOT_WORKER_H
@@ -19,8 +19,8 @@ enum snapshot_command {
 	/* ---- on the source's draft, which an error drops ---- */
 	SNAPSHOT_JOB_WRITE, /* append `bytes`; offset 0 begins a new draft */
 	SNAPSHOT_JOB_KEEP,  /* finish it with the header `bytes`, and name it */
-	SNAPSHOT_JOB_TRY,   /* finish it, and load it as a trial */
-	SNAPSHOT_JOB_PUBLISH, /* name it, after its trial */
+	SNAPSHOT_JOB_VALIDATE, /* finish it, and validate it */
+	SNAPSHOT_JOB_PUBLISH,  /* name it, once it is validated */
 	SNAPSHOT_JOB_DROP,
 
 	/* ---- on named files ---- */
@@ -52,7 +52,7 @@ struct snapshot_worker {
 	const char *directory; /* the node's */
 	const struct genesis *genesis;
 	const struct replica_limits *limits;
-	atomic_bool stops; /* end a trial at once */
+	atomic_bool stops; /* end a validation at once */
 	struct snapshot_draft drafts[SOURCES];
 };
 
@@ -62,7 +62,7 @@ struct snapshot_job *snapshot_job_new(
 	enum snapshot_command command, size_t room);
 void snapshot_worker_start(
 	struct worker **out, struct bus *bus, struct snapshot_worker *worker);
-/* Finish the pending jobs, but no trial. Then drop the drafts. */
+/* Finish the pending jobs, but no validation. Then drop the drafts. */
 void snapshot_worker_stop(
 	struct worker **thread, struct snapshot_worker *worker);
 

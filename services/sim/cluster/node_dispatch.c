@@ -11,7 +11,7 @@
 #include "node_answer.h"
 #include "sim/pages.h"
 #include "sim/registry.h"
-#include "replica/trial.h"
+#include "replica/validation.h"
 #include "sim/world.h"
 
 enum { SINGLE_SYNCS_MAX = 64, SLICE_PAUSE_US_MAX = 10000 };
@@ -265,18 +265,18 @@ void node_write_part(struct sim_world *world, struct sim_node *node,
 enum err node_try_snapshot(struct sim_world *world,
 	const struct sim_snapshot *snapshot, struct epoch *epoch)
 {
-	size_t size = trial_bytes(&world->limits);
+	size_t size = validation_bytes(&world->limits);
 	void *memory = pages_new(size);
-	struct state_trial trial = {.state = NULL};
+	struct snapshot_validation validation = {.state = NULL};
 
-	enum err err = trial_begin(&trial, memory, &world->limits,
+	enum err err = validation_begin(&validation, memory, &world->limits,
 		world->setup->genesis, &snapshot->block->ref.header,
 		snapshot->bytes.size);
 	while (err == ERR_BUSY)
-		err = trial_step(&trial,
-			sim_snapshot_from(snapshot, trial.loader.offset));
+		err = validation_step(&validation,
+			sim_snapshot_from(snapshot, validation.loader.offset));
 	pages_free(memory, size);
-	*epoch = trial.epoch;
+	*epoch = validation.epoch;
 	return err;
 }
 

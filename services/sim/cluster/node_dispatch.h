@@ -15,7 +15,7 @@ void node_dispatch(struct sim_world *world, struct sim_node *node);
 /* Dispatch a REPLICA_EFFECT_SNAPSHOT_PART. */
 void node_write_part(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect);
-/* Return the result of a snapshot's trial (replica/trial.h). */
+/* Return the result of a snapshot's validation (replica/validation.h). */
 enum err node_try_snapshot(struct sim_world *world,
 	const struct sim_snapshot *snapshot, struct epoch *epoch);
 

@@ -25,7 +25,7 @@ enum {
 	 * and the booked take-off so near. */
 	FRESH_MS = SKY_MINUTE_MS,
 	NEAR_MS = 15 * SKY_MINUTE_MS,
-	TRIALS_PERMILLE = 100, /* share of the blocks with trials */
+	DRY_RUNS_PERMILLE = 100, /* share of the blocks with dry runs */
 };
 
 void sky_fail(const struct sky *sky, const char *format, ...)
@@ -80,15 +80,15 @@ static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft)
 
 /* An aircraft that was cleared or seen to leave has a landing place until it is
  * down: the reservation that its operator was granted for this flight. */
-static void check_landing(
-	struct sky *sky, const struct sky_aircraft *aircraft, bool with_trials)
+static void check_landing(struct sky *sky, const struct sky_aircraft *aircraft,
+	bool with_dry_runs)
 {
 	struct record_reservation landing;
 
 	if (!state_reservation(sky->state, &aircraft->landing, &landing))
 		sky_fail(sky, "%s is in the air, and has no landing place",
 			aircraft->name);
-	else if (with_trials)
+	else if (with_dry_runs)
 		try_landing(sky, aircraft);
 }
 
@@ -329,14 +329,14 @@ void sky_check_receipt(
 void sky_check(struct sky *sky)
 {
 	const struct genesis *genesis = sky->setup->genesis;
-	bool with_trials = sky_chance(sky, TRIALS_PERMILLE);
+	bool with_dry_runs = sky_chance(sky, DRY_RUNS_PERMILLE);
 	time_ms far = sky->now + FAR_MS;
 
 	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
 		const struct sky_aircraft *one = &sky->aircraft[i];
 		if (one->phase == SKY_FLYING && one->unseen_since == 0)
-			check_landing(sky, one, with_trials);
-		if (one->phase == SKY_READY && sky->has_legs && with_trials)
+			check_landing(sky, one, with_dry_runs);
+		if (one->phase == SKY_READY && sky->has_legs && with_dry_runs)
 			try_second_flight(sky, one);
 	}
 	for (size_t i = 0; i < genesis->party_count; i++) {
@@ -345,7 +345,7 @@ void sky_check(struct sky *sky)
 	}
 
 	const struct record_reservation *record = sky_any_record(sky);
-	if (with_trials && record && (time_ms)record->start > far)
+	if (with_dry_runs && record && (time_ms)record->start > far)
 		try_cancel(sky, record);
 	if (sky->is_day)
 		check_mass(sky);

@@ -370,7 +370,7 @@ static bool would_refuse(struct naive *naive, const struct naive_clause *rule,
 		       (rule->expression.fields & open) != 0, NULL) != 0;
 }
 
-bool naive_trial_differs(struct naive *naive, const struct state *state,
+bool naive_dry_run_differs(struct naive *naive, const struct state *state,
 	const struct naive_window *range, struct view when)
 {
 	static struct rule_trial got;
@@ -411,11 +411,11 @@ bool naive_trial_differs(struct naive *naive, const struct state *state,
 
 		for (size_t k = 0; k < got.reservations_count; k++)
 			found += id_equal(&got.reservations[k].id, &at->id);
-		if (naive_differs(naive, "refused in a trial", own, found))
+		if (naive_differs(naive, "refused in a dry run", own, found))
 			return true;
 		count += own;
 	}
 
 	return naive_differs(
-		naive, "refusals of a trial", count, got.reservations_count);
+		naive, "refusals of a dry run", count, got.reservations_count);
 }

@@ -21,7 +21,7 @@ bool naive_inquiry_differs(struct naive *naive, const struct state *state,
 	const struct naive_window *window);
 bool naive_forbidden_differs(struct naive *naive, const struct state *state,
 	const struct naive_window *range);
-bool naive_trial_differs(struct naive *naive, const struct state *state,
+bool naive_dry_run_differs(struct naive *naive, const struct state *state,
 	const struct naive_window *range, struct view when);
 
 #endif

@@ -195,15 +195,15 @@ static int try_move(struct trip *trip, struct perch_tx *tx,
 		if (perch_tx_go_around(tx, &move) != PERCH_OK)
 			return EXIT_REFUSED;
 
-		struct result trial = wallet_simulate(trip->wallet, tx);
-		if (trial.tx_status == NULL)
+		struct result dry_run = wallet_simulate(trip->wallet, tx);
+		if (dry_run.tx_status == NULL)
 			break;
 		trip->latency_ms = 2 * (perch_now() - began);
 		if (began + trip->latency_ms >= move.start)
 			continue;
 
-		bool is_free = trial.exit_code == EXIT_GRANTED &&
-			       trial.tx_status->ops[tx->op_count - 1].start ==
+		bool is_free = dry_run.exit_code == EXIT_GRANTED &&
+			       dry_run.tx_status->ops[tx->op_count - 1].start ==
 				       move.start;
 		return is_free ? send_move(trip, tx, move.start, forfeit)
 			       : EXIT_REFUSED;

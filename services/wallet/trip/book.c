@@ -45,9 +45,9 @@ int trip_send(struct trip *trip, struct perch_tx *tx)
 int trip_send_checked(struct trip *trip, struct perch_tx *tx)
 {
 	time_ms began = perch_now();
-	struct result trial = wallet_simulate(trip->wallet, tx);
+	struct result dry_run = wallet_simulate(trip->wallet, tx);
 
-	if (trial.exit_code == EXIT_REFUSED && trial.tx_status != NULL)
+	if (dry_run.exit_code == EXIT_REFUSED && dry_run.tx_status != NULL)
 		return EXIT_REFUSED;
 
 	int code = trip_send(trip, tx);

@@ -507,7 +507,7 @@ static void check_queries(struct test_run *t)
 	at.start -= 20 * MINUTE;
 	at.end += draw(t, 20) ? HOUR : 30 * HOUR;
 	if (differs || naive_forbidden_differs(&t->naive, state, &at) ||
-		naive_trial_differs(&t->naive, state, &at,
+		naive_dry_run_differs(&t->naive, state, &at,
 			random_rule(&source, index, text)))
 		fail_msg("after block %llu: %s",
 			(unsigned long long)t->naive.height, t->naive.why);

@@ -119,7 +119,7 @@ TEST(a_long_emergency_gets_no_slots)
 	assert_int_equal(slots_find(f->memory.state, &stay, true, slots), 3);
 }
 
-/* ---- the authority, the state root and trials ---- */
+/* ---- the authority, the state root and dry runs ---- */
 
 TEST(the_authority_needs_its_keys)
 {
@@ -182,9 +182,9 @@ TEST(the_root_has_every_part_and_a_rollback_restores_it)
 	}
 }
 
-TEST(a_trial_changes_nothing)
+TEST(a_dry_run_changes_nothing)
 {
-	static struct rule_trial trial;
+	static struct rule_trial answer;
 	struct rule_trial_query query = {
 		view_text("east"), .when = view_text("minute < 01:10")};
 
@@ -192,21 +192,21 @@ TEST(a_trial_changes_nothing)
 		assert_int_equal(book(ALICE, i, 1), 0);
 
 	assert_int_equal(
-		state_try_rule(f->memory.state, &query, &trial), ERR_OK);
-	assert_int_equal(trial.reservations_count, 64);
+		state_try_rule(f->memory.state, &query, &answer), ERR_OK);
+	assert_int_equal(answer.reservations_count, 64);
 
-	query.next = trial.next;
+	query.next = answer.next;
 	assert_int_equal(
-		state_try_rule(f->memory.state, &query, &trial), ERR_OK);
-	assert_true(trial.reservations_count == 6 && trial.checked == 26 &&
-		    trial.next == 0);
+		state_try_rule(f->memory.state, &query, &answer), ERR_OK);
+	assert_true(answer.reservations_count == 6 && answer.checked == 26 &&
+		    answer.next == 0);
 
 	query.when = view_text("wind > 5 or lead < 43200");
 	assert_int_equal(
-		state_try_rule(f->memory.state, &query, &trial), ERR_OK);
-	assert_int_equal(trial.reservations_count, 0);
+		state_try_rule(f->memory.state, &query, &answer), ERR_OK);
+	assert_int_equal(answer.reservations_count, 0);
 
 	query.when = view_text("wind >");
 	assert_int_equal(
-		state_try_rule(f->memory.state, &query, &trial), ERR_ENCODING);
+		state_try_rule(f->memory.state, &query, &answer), ERR_ENCODING);
 }

@@ -6,7 +6,7 @@
 #include "replica_fixture.h"
 
 #include "replica/replica_state.h"
-#include "replica/trial.h"
+#include "replica/validation.h"
 
 AROUND_EACH(set_up, tear_down);
 
@@ -81,16 +81,16 @@ static void write_all(void)
 static enum err try_kept(void)
 {
 	const struct replica_limits *limits = &replica_limits_small;
-	size_t size = (trial_bytes(limits) + 63) / 64 * 64;
+	size_t size = (validation_bytes(limits) + 63) / 64 * 64;
 	void *memory = memset(aligned_alloc(64, size), 0, size);
-	struct state_trial trial = {.state = NULL};
+	struct snapshot_validation validation = {.state = NULL};
 
-	enum err err = trial_begin(
-		&trial, memory, limits, self.genesis, &disk.header, disk.size);
+	enum err err = validation_begin(&validation, memory, limits,
+		self.genesis, &disk.header, disk.size);
 	while (err == ERR_BUSY)
-		err = trial_step(
-			&trial, view_of(disk.bytes + trial.loader.offset,
-					disk.size - trial.loader.offset));
+		err = validation_step(&validation,
+			view_of(disk.bytes + validation.loader.offset,
+				disk.size - validation.loader.offset));
 	free(memory);
 	return err;
 }

@@ -1,4 +1,4 @@
-/* wallet/trial.c -- `--dry-run` of `set-rule` and `set-hours`: list the
+/* wallet/dry_run.c -- `--dry-run` of `set-rule` and `set-hours`: list the
  * reservations that they would have refused.
  */
 #include "policy.h"
@@ -7,7 +7,7 @@
 
 #include "service/output.h"
 
-static enum perch_err ask_trial(struct wallet *wallet,
+static enum perch_err ask_dry_run(struct wallet *wallet,
 	const struct clause_change *change, uint64_t next, uint64_t *request)
 {
 	if (change->use == EXPRESSION_HOURS)
@@ -28,7 +28,7 @@ static enum perch_err ask_trial(struct wallet *wallet,
 		next, request);
 }
 
-static void print_trial_end(const struct wallet *wallet, struct json *json,
+static void print_summary(const struct wallet *wallet, struct json *json,
 	const struct clause_change *change, size_t refused, size_t checked)
 {
 	if (wallet->json) {
@@ -70,7 +70,7 @@ int policy_try(struct wallet *wallet, const struct clause_change *change)
 	do {
 		struct perch_event event;
 		int code = policy_await(wallet,
-			ask_trial(wallet, change, next, &request), &request,
+			ask_dry_run(wallet, change, next, &request), &request,
 			&event);
 		if (code != EXIT_GRANTED)
 			return code;
@@ -90,6 +90,6 @@ int policy_try(struct wallet *wallet, const struct clause_change *change)
 		next = event.trial->next;
 	} while (next > before);
 
-	print_trial_end(wallet, &json, change, refused, checked);
+	print_summary(wallet, &json, change, refused, checked);
 	return EXIT_GRANTED;
 }
