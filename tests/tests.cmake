@@ -172,9 +172,9 @@ target_sources(unit_sim_margin PRIVATE
 target_link_libraries(unit_sim_margin perch_node perch_naive m)
 target_link_options(unit_sim_margin PRIVATE
 	$<TARGET_PROPERTY:perch-sim,LINK_OPTIONS>)
-target_link_options(unit_joining PRIVATE -Wl,--wrap=clock_monotonic)
+target_link_options(unit_batcher PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_lists PRIVATE -Wl,--wrap=clock_monotonic)
-target_link_options(unit_joined PRIVATE -Wl,--wrap=signature_check)
+target_link_options(unit_signed_batch PRIVATE -Wl,--wrap=signature_check)
 # This one signs less, for speed.
 target_link_options(unit_domain PRIVATE -Wl,--wrap=signature_make)
 # This one plays the evaluators.

@@ -10,7 +10,7 @@ set(verifier_sources
 	config/zpl contract/clearance_file contract/governance/node_change
 	contract/governance/protocol contract/refusal crypto/crypto
 	crypto/ed25519 crypto/merkle inet/endpoint inet/ip
-	ledger/block ledger/envelope ledger/joined ledger/tx ledger/vote
+	ledger/block ledger/envelope ledger/signed_batch ledger/tx ledger/vote
 	po/po service/json wire/aircraft_id wire/text wire/wire)
 list(TRANSFORM verifier_sources REPLACE ".+" "${CMAKE_SOURCE_DIR}/shared/\\0.c")
 wasm_module(${VERIFIER_WASM} LIBRARIES libsodium qrencode

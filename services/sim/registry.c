@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "grow.h"
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "world.h"
 
 /* Keep the bytes of a signed transaction until the end of the run. */
@@ -42,22 +42,22 @@ static size_t sign(const struct sim_world *world, uint8_t out[TX_BYTES_MAX],
 	static uint8_t bytes[TX_BYTES_MAX];
 	const struct hash *network = &world->setup->genesis->network;
 	const struct clients *clients = &world->clients;
-	size_t count = clients->tx_count % JOINED_MAX + 1;
-	struct hash hashes[JOINED_MAX];
-	struct joined joined;
+	size_t count = clients->tx_count % SIGNED_BATCH_MAX + 1;
+	struct hash hashes[SIGNED_BATCH_MAX];
+	struct signed_batch batch;
 
 	if (count % 2 == 1)
 		return tx_sign(out, body, pair, network);
 
 	struct view encoded =
 		view_of(bytes, tx_encode(bytes, sizeof(bytes), body));
-	size_t place = clients->tx_count / JOINED_MAX % count;
+	size_t place = clients->tx_count / SIGNED_BATCH_MAX % count;
 	for (size_t i = 0; i < count; i++)
 		hashes[i] = i == place
 				    ? hash_bytes(encoded)
 				    : clients->txs[i % (count - 1)]->view.hash;
-	joined_sign(&joined, hashes, count, pair, network);
-	return joined_write(out, TX_BYTES_MAX, &joined, place, encoded);
+	signed_batch_sign(&batch, hashes, count, pair, network);
+	return signed_batch_write(out, TX_BYTES_MAX, &batch, place, encoded);
 }
 
 /* Give a client's signed transaction the next index. */
@@ -97,10 +97,10 @@ void registry_sign_together(struct sim_world *world, struct sim_tx **out,
 {
 	static uint8_t body[TX_BYTES_MAX], bytes[TX_BYTES_MAX];
 	const struct keypair *pair = &world->setup->operators[owner];
-	struct hash hashes[JOINED_MAX];
-	struct joined joined;
+	struct hash hashes[SIGNED_BATCH_MAX];
+	struct signed_batch batch;
 
-	CHECK(count >= 2 && count <= JOINED_MAX);
+	CHECK(count >= 2 && count <= SIGNED_BATCH_MAX);
 	for (size_t i = 0; i < count; i++) {
 		bodies[i]->wallet = pair->key;
 		bodies[i]->id =
@@ -108,13 +108,13 @@ void registry_sign_together(struct sim_world *world, struct sim_tx **out,
 		size_t size = tx_encode(body, sizeof(body), bodies[i]);
 		hashes[i] = hash_bytes(view_of(body, size));
 	}
-	joined_sign(
-		&joined, hashes, count, pair, &world->setup->genesis->network);
+	signed_batch_sign(
+		&batch, hashes, count, pair, &world->setup->genesis->network);
 
 	for (size_t i = 0; i < count; i++) {
 		size_t size = tx_encode(body, sizeof(body), bodies[i]);
-		size = joined_write(
-			bytes, sizeof(bytes), &joined, i, view_of(body, size));
+		size = signed_batch_write(
+			bytes, sizeof(bytes), &batch, i, view_of(body, size));
 		out[i] = add_tx(world, view_of(bytes, size), owner);
 	}
 }

@@ -21,7 +21,7 @@ void registry_drop_promises(
 struct sim_tx *registry_sign(struct sim_world *world,
 	const struct keypair *pair, uint32_t owner, struct tx *body,
 	struct sim_tx *same_id);
-/* Sign and register 2 to JOINED_MAX transactions of an operator, with one
+/* Sign and register 2 to SIGNED_BATCH_MAX transactions of an operator, with one
  * signature for all. */
 void registry_sign_together(struct sim_world *world, struct sim_tx **out,
 	uint32_t owner, struct tx *const *bodies, size_t count);

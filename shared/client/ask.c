@@ -166,7 +166,7 @@ enum perch_err perch_submit_signed(struct perch *client, const uint8_t *bytes,
 	if (err != ERR_OK)
 		return (enum perch_err)err;
 	*request = pending->number;
-	joining_send_signed(client, pending, tx.bytes, clock_monotonic());
+	batcher_send_signed(client, pending, tx.bytes, clock_monotonic());
 	return PERCH_OK;
 }
 
@@ -192,7 +192,7 @@ enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
 	if (tx->op_count < 1 || tx->op_count > PERCH_OPS_MAX)
 		return PERCH_ERR_LENGTH;
 	tx_body(&pair->key, tx, &body);
-	struct view bytes = joining_encode(client, &body, now);
+	struct view bytes = batcher_encode(client, &body, now);
 	if (bytes.size == 0)
 		return submit_alone(client, pair, &body, wait, request);
 
@@ -201,7 +201,7 @@ enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
 	if (err != ERR_OK)
 		return (enum perch_err)err;
 	*request = pending->number;
-	joining_add(client, pending, pair, now);
+	batcher_add(client, pending, pair, now);
 	return PERCH_OK;
 }
 
@@ -213,7 +213,7 @@ enum perch_err perch_submit(struct perch *client, struct perch_tx *tx,
 
 void perch_flush(struct perch *client)
 {
-	joining_flush(client, clock_monotonic());
+	batcher_flush(client, clock_monotonic());
 }
 
 enum perch_err perch_ask_tx(struct perch *client,

@@ -95,7 +95,7 @@ int conns_next_evaluator(
 	struct perch *client, const struct failover_round *round, time_ms now);
 /* Send a request over the best connection that is up, if there is one. */
 void conns_send(struct perch *client, struct request *request, time_ms now);
-/* The same for up to JOINED_MAX transactions, in one message. */
+/* The same for up to SIGNED_BATCH_MAX transactions, in one message. */
 void conns_send_together(struct perch *client, struct request *const *requests,
 	size_t count, time_ms now);
 /* Let a request wait for this node's answer, because it was sent there. */

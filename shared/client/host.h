@@ -26,7 +26,7 @@ enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
 	struct perch_tx *tx, enum perch_status wait, uint64_t *request);
 /* True if the transaction that was submitted last shares the signature of an
  * earlier one. */
-bool perch_has_joined(const struct perch *client);
+bool perch_was_batched(const struct perch *client);
 
 /* Parse a list of evaluators, each KEY@tcp://host:port, with commas between
  * them. Return NULL, or the cause and the fix, which po.h can translate. */

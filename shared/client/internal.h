@@ -15,7 +15,7 @@
 #include "client/convert.h"
 #include "client/failover.h"
 #include "client/inbox.h"
-#include "client/joining.h"
+#include "client/batcher.h"
 #include "client/members.h"
 #include "client/request.h"
 #include "client/stream.h"
@@ -114,7 +114,7 @@ struct perch {
 	size_t check_from;
 	size_t read_next; /* index of the conn that is read first */
 
-	struct joining joining;
+	struct batcher batcher;
 	struct inbox inbox;
 	/* The newest request that fetches a block as a proof, and how many
 	 * others wait for the same answer. */

@@ -283,7 +283,7 @@ static bool wait_for_more(struct perch *client, time_ms now, time_ms until)
 	at = earliest(at, stream_deadline(client));
 	at = earliest(at, watch_deadline(client));
 	at = earliest(at, members_deadline(client));
-	at = earliest(at, joining_deadline(client));
+	at = earliest(at, batcher_deadline(client));
 	for (size_t i = 0; i < client->conn_count; i++) {
 		struct conn *conn = &client->conns[i];
 
@@ -323,22 +323,22 @@ bool perch_next(
 		conns_tick(client, now);
 		members_tick(client, now);
 		watch_check_due(client, now);
-		joining_tick(client, now);
+		batcher_tick(client, now);
 		if (due_event(client, event) ||
 			requests_tick(client, event, now) ||
 			stream_tick(client, event, now) ||
 			receive_event(client, event, now)) {
 			if (event->type == PERCH_EVENT_TX_STATUS)
-				client->joining.answered_at = now;
+				client->batcher.answered_at = now;
 			failover_on_event(client, event, now);
 			return true;
 		}
-		client->joining.answered_at = 0;
-		joining_tick(client, now);
+		client->batcher.answered_at = 0;
+		batcher_tick(client, now);
 		client->stream.join_until = 0;
 		if (waited && now >= until) {
 			/* The user may not call again for a long time. */
-			joining_flush(client, now);
+			batcher_flush(client, now);
 			return false;
 		}
 		if (wait_for_more(client, now, until)) {

@@ -163,7 +163,7 @@ void perch_close(struct perch **closed)
 	}
 	bus_close(&client->bus);
 	members_end(client);
-	joining_free(&client->joining);
+	batcher_free(&client->batcher);
 	free(client->requests);
 	free(client->watched);
 	free(client->stream.buffer);

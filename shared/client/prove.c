@@ -49,7 +49,7 @@ static enum err check_signatures(struct perch *client,
 }
 
 /* Ask for the block of a request, unless another one has just asked the same
- * node for it. Joined transactions are mostly in one block. */
+ * node for it. Batch-signed transactions are mostly in one block. */
 static void fetch_block(
 	struct perch *client, struct request *request, uint64_t height)
 {

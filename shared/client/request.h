@@ -10,7 +10,7 @@
 struct perch;
 struct claims;
 struct conn;
-struct joining_lane;
+struct batcher_lane;
 
 enum request_purpose {
 	REQUEST_USER,    /* a request of the user */
@@ -76,7 +76,7 @@ struct request {
 	unsigned in_vain;     /* the same for nodes that have refused hello */
 	uint8_t last_refusal; /* enum err: last temporary refusal; or 0 */
 	uint64_t group; /* equal for transactions with one signature; or 0 */
-	struct joining_lane *lane; /* that of its wallet, or NULL */
+	struct batcher_lane *lane; /* that of its wallet, or NULL */
 	uint64_t height; /* height of the requested certificate; or 0 */
 	/* While `query` checks the answer to an earlier query: */
 	bool checking;

@@ -117,14 +117,14 @@ static void request_overdue(
 		request_requeue(client, request, now);
 }
 
-/* Requests that are due. Joined transactions are sent again together, so that
- * the next node, too, verifies and charges their signature once. */
+/* Requests that are due. Batch-signed transactions are sent again together, so
+ * that the next node, too, verifies and charges their signature once. */
 enum { DUE_GROUPS_MAX = 64 };
 struct due_requests {
 	size_t count;
 	struct due_group {
 		size_t count;
-		struct request *requests[JOINED_MAX];
+		struct request *requests[SIGNED_BATCH_MAX];
 	} groups[DUE_GROUPS_MAX];
 };
 
@@ -137,7 +137,7 @@ static void send_due(
 	due->count = 0;
 }
 
-static bool is_joined(const struct request *a, const struct request *b)
+static bool is_same_batch(const struct request *a, const struct request *b)
 {
 	return a->group != 0 && a->group == b->group && a->tried == b->tried &&
 	       !a->checking && !b->checking;
@@ -150,7 +150,7 @@ static void add_due(struct perch *client, struct due_requests *due,
 	for (size_t i = 0; i < due->count; i++) {
 		struct due_group *group = &due->groups[i];
 
-		if (is_joined(group->requests[0], request)) {
+		if (is_same_batch(group->requests[0], request)) {
 			group->requests[group->count++] = request;
 			return;
 		}

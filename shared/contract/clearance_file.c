@@ -8,7 +8,7 @@
 #include "crypto/merkle.h"
 #include "gen/policy.h"
 #include "gen/table.h"
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 
 enum { FILE_VERSION = 2 };
 
@@ -234,7 +234,7 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 	return ERR_OK;
 }
 
-size_t clearance_file_joined_bytes(size_t body_size, size_t ops, size_t voters)
+size_t clearance_file_batched_bytes(size_t body_size, size_t ops, size_t voters)
 {
 	enum {
 		/* More than the encoding adds to the items of the file, of the
@@ -242,7 +242,8 @@ size_t clearance_file_joined_bytes(size_t body_size, size_t ops, size_t voters)
 		 */
 		FRAME_BYTES = 96,
 		OP_FRAME_BYTES = 8,
-		HASHES = CLEARANCE_FILE_RECEIPT_PATH_MAX + JOINED_PATH_MAX + 1,
+		HASHES = CLEARANCE_FILE_RECEIPT_PATH_MAX +
+			 SIGNED_BATCH_PATH_MAX + 1,
 		FIXED_BYTES = FRAME_BYTES + ID_SIZE + HEADER_BYTES_MAX +
 			      SIGNATURE_SIZE + HASHES * HASH_SIZE,
 		OP_BYTES = OP_FRAME_BYTES + ID_SIZE + DETAIL_PRICED_BYTES_MAX,

@@ -44,8 +44,9 @@ MUST_CHECK enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 	const struct certificate *certificate);
 
 /* Return the largest size of the file for a booking, if its transaction is
- * joined with others, and all voters sign. */
-size_t clearance_file_joined_bytes(size_t body_size, size_t ops, size_t voters);
+ * batch-signed, and all voters sign. */
+size_t clearance_file_batched_bytes(
+	size_t body_size, size_t ops, size_t voters);
 
 /*
  * Read a clearance file and verify it. ERR_ENCODING, ERR_LENGTH, ERR_VERSION,

@@ -56,7 +56,8 @@ struct work_shares {
 	} accounts[WORK_ACCOUNTS_MAX][2]; /* [1]: for emergencies */
 };
 
-/* Charge a wallet for the transaction that `state` has just executed. Joined
+/* Charge a wallet for the transaction that `state` has just executed.
+ * Batch-signed
  * transactions that follow each other pay for their signature once. */
 void work_charge(struct work_shares *shares, const struct state *state,
 	const struct tx_view *tx, size_t receipt_size);

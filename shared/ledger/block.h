@@ -26,7 +26,7 @@ struct tx_view {
 	struct tx body;
 	struct view signed_bytes; /* body as it was signed */
 	struct signature signature;
-	struct view path; /* empty, unless it is joined (joined.h) */
+	struct view path; /* empty, unless batch-signed (signed_batch.h) */
 };
 
 /* Decode a transaction and check everything but its signature. Errors:

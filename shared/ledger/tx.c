@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 #include "ledger/envelope.h"
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "wire/explain.h"
 #include "wire/wire.h"
 
@@ -33,7 +33,7 @@ static enum err decode(struct tx_view *tx, struct view bytes)
 		return ERR_SIGNATURE;
 	tx->path = view_of(envelope.signature.data + SIGNATURE_SIZE,
 		envelope.signature.size - SIGNATURE_SIZE);
-	if (tx->path.size > 0 && !joined_path_is_valid(tx->path))
+	if (tx->path.size > 0 && !signed_batch_path_is_valid(tx->path))
 		return ERR_SIGNATURE;
 	err = tx_decode(&tx->body, envelope.body);
 	if (err != ERR_OK)

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "contract/governance/node_change.h"
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "replica/replica_state.h"
 
 enum { UNDO_BLOCKS = 8 }; /* see drop_old_undo */

@@ -1,7 +1,7 @@
 /* replica/pool.c -- the way of a transaction until it is in a block. */
 #include "replica/pool.h"
 
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "replica/replica_state.h"
 
 enum {
@@ -129,7 +129,7 @@ enum err pool_add(struct replica *replica, const struct tx_view *tx, bool local)
 	enum err err = mempool_put(replica->pool.txs, tx, local);
 
 	replica->pool.txs_added += err == ERR_OK;
-	replica->pool.joined_added += err == ERR_OK && tx->path.size > 0;
+	replica->pool.batched_added += err == ERR_OK && tx->path.size > 0;
 	return err;
 }
 

@@ -27,8 +27,8 @@ struct overdue_tx {
 
 struct replica_pool {
 	struct mempool *txs;
-	uint64_t txs_added;    /* transactions added so far */
-	uint64_t joined_added; /* those of them that share a signature */
+	uint64_t txs_added;     /* transactions added so far */
+	uint64_t batched_added; /* those of them that share a signature */
 	struct work_shares shares;
 
 	time_ms forward_at;      /* when to send waiting transactions again */

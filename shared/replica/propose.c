@@ -5,30 +5,30 @@
 
 enum { BUILD_UNCOMMITTED_MAX = 4 };
 
-/* ---- waiting for joined transactions ----
+/* ---- waiting for batch-signed transactions ----
  *
  * libperch holds a busy wallet's requests until its last ones are answered, and
- * then sends them joined. So busy wallets form two convoys, which take turns:
- * each waits for the other's block. If the leader waits once for those that it
- * has just answered, they all share one block from then on, with its
+ * then sends them as a batch. So busy wallets form two convoys, which take
+ * turns: each waits for the other's block. If the leader waits once for those
+ * that it has just answered, they all share one block from then on, with its
  * signatures, syncs and round trips. A journal's group commit does the same
  * (max_batch_time in ext4(5)).
  *
  * A transaction that was signed alone ends the wait. If the wallets do not come
  * back in time, the leader tries ever more seldom. */
 
-static uint64_t joined_since(const struct replica *replica)
+static uint64_t batched_since(const struct replica *replica)
 {
-	return replica->pool.joined_added - replica->convoy.joined_added;
+	return replica->pool.batched_added - replica->convoy.batched_added;
 }
 
 static bool is_complete(const struct replica *replica)
 {
 	const struct convoy *convoy = &replica->convoy;
-	uint64_t joined = joined_since(replica);
+	uint64_t batched = batched_since(replica);
 
-	return joined >= convoy->expected ||
-	       joined < replica->pool.txs_added - convoy->txs_added;
+	return batched >= convoy->expected ||
+	       batched < replica->pool.txs_added - convoy->txs_added;
 }
 
 static bool waits_for_convoy(const struct replica *replica)
@@ -46,7 +46,7 @@ static void expect_convoy(struct replica *replica)
 		replica->host.status.commit < convoy->height)
 		return;
 	convoy->is_committed = true;
-	convoy->expected = convoy->size + joined_since(replica);
+	convoy->expected = convoy->size + batched_since(replica);
 	if (convoy->size > 0 && replica->tick.now >= convoy->pause_until)
 		convoy->until = replica->tick.now + CONVOY_WAIT_MS;
 }
@@ -57,9 +57,9 @@ static void note_built(struct replica *replica, uint64_t height)
 	struct convoy next = {
 		.height = height,
 		.txs_added = replica->pool.txs_added,
-		.joined_added = replica->pool.joined_added,
+		.batched_added = replica->pool.batched_added,
 		/* If leaders take turns, the others have answered most. */
-		.size = height == last->height + 1 ? joined_since(replica) : 0,
+		.size = height == last->height + 1 ? batched_since(replica) : 0,
 		.pause_ms = last->pause_ms,
 		.pause_until = last->pause_until,
 	};

@@ -9,13 +9,13 @@ enum {
 	CONVOY_PAUSE_MS_MAX = 1000,
 };
 
-/* The joined transactions that a leader expects for its next block. */
+/* The batch-signed transactions that a leader expects for its next block. */
 struct convoy {
 	/* This node's last block, the mempool's counts when it was built, and
-	 * how many joined transactions had come for it. */
-	uint64_t height, txs_added, joined_added, size;
+	 * how many batch-signed transactions had come for it. */
+	uint64_t height, txs_added, batched_added, size;
 	bool is_committed; /* that block is; the rest is set then */
-	uint64_t expected; /* joined transactions since that block */
+	uint64_t expected; /* batch-signed transactions since that block */
 	time_ms until;     /* the end of the wait; 0: there is none */
 	/* After a wait in vain, none begins before pause_until. */
 	time_ms pause_ms, pause_until;

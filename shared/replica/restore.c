@@ -2,7 +2,7 @@
 #include "replica/restore.h"
 
 #include "base/check.h"
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "replica/replica_state.h"
 
 static struct restore_verdict verdict(

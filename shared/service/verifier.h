@@ -2,13 +2,14 @@
  *
  * Signatures are most of a transaction's cost, so two threads verify them. Jobs
  * go to the threads in turn and are taken back in turn, which keeps their
- * order. Joined transactions of one job need one verification together, also
- * if it fails. A table of valid seals saves verifying one again in a later job.
+ * order. Batch-signed transactions of one job need one verification together,
+ * also if it fails. A table of valid seals saves verifying one again in a later
+ * job.
  */
 #ifndef PERCH_SERVICE_VERIFIER_H
 #define PERCH_SERVICE_VERIFIER_H
 
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "service/worker.h"
 
 enum { VERIFY_ITEMS_MAX = 128, VERIFY_BYTES_MAX = 128 * 1024 };

@@ -16,7 +16,7 @@
 #include "gen/request.h"
 #include "gen/table.h"
 #include "lab/link.h"
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "mavlink/position.h"
 #include "support/wire_any.h"
 #include "wire/explain.h"

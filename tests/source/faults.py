@@ -76,7 +76,7 @@ FAULTS = [
     # A peer votes although its hello was refused.
     (NODE + "io/receive.c", "if (!peer->is_accepted)", "if (false)",
      "unit_io_follower a_refused_peer_is_ignored"),
-    # A fetched state is used although its trial has failed.
+    # A fetched state is used although its validation has failed.
     (NODE + "io/fetch.c", "if (job->err != ERR_OK)", "if (false)",
      "unit_io_follower a_state_with_another_root"),
     # A fetched state needs no quorum.

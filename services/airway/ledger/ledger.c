@@ -123,7 +123,7 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 
 	call_charge(
 		call, TRANSACTION_US + body.size / 2 +
-			      (perch_has_joined(client) ? 0 : SIGNATURE_US));
+			      (perch_was_batched(client) ? 0 : SIGNATURE_US));
 	if (err != PERCH_OK) {
 		ledger_give_up(call, err, perch_err_text(err));
 		return;

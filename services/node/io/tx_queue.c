@@ -16,7 +16,7 @@ struct queued_tx {
 	bool local;
 	uint64_t token;
 	uint32_t next_free;
-	uint32_t next_joined; /* the next one with this seal, or TABLE_NONE */
+	uint32_t next_in_batch; /* the next one with this seal, or TABLE_NONE */
 };
 
 /* The transactions that came last, while they are here. */
@@ -31,7 +31,7 @@ struct tx_queue {
 	uint32_t count, free_first;
 	struct newest_txs newest;
 	struct last_path last_path;
-	uint64_t joined;
+	uint64_t batched;
 	struct queued_tx txs[TX_QUEUE_MAX];
 };
 
@@ -58,19 +58,19 @@ void tx_queue_free(struct tx_queue **queue)
 }
 
 /* Link a new transaction to the one before it, if they share a signature. */
-static void link_joined(struct tx_queue *queue, const struct key *sender,
+static void link_to_batch(struct tx_queue *queue, const struct key *sender,
 	const struct tx_view *tx, uint32_t index)
 {
 	struct newest_txs *newest = &queue->newest;
 
 	if (tx->path.size > 0 && newest->count > 0 &&
-		newest->count < JOINED_MAX &&
+		newest->count < SIGNED_BATCH_MAX &&
 		newest->bytes + tx->bytes.size <= VERIFY_BYTES_MAX &&
 		key_equal(&newest->sender, sender) &&
 		seal_equal(&queue->txs[newest->last].seal,
 			&queue->txs[index].seal)) {
-		queue->txs[newest->last].next_joined = index;
-		queue->joined++;
+		queue->txs[newest->last].next_in_batch = index;
+		queue->batched++;
 	} else {
 		*newest = (struct newest_txs){.sender = *sender};
 	}
@@ -98,7 +98,7 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 		.seal = seal_of_next(&queue->last_path, tx),
 		.local = member == NULL,
 		.token = token,
-		.next_joined = TABLE_NONE,
+		.next_in_batch = TABLE_NONE,
 	};
 	CHECK(queued->bytes != NULL);
 	memcpy(queued->bytes, tx->bytes.data, tx->bytes.size);
@@ -106,7 +106,7 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 		queued->member = *member;
 
 	fair_queue_add(queue->order, sender, index, tx->bytes.size);
-	link_joined(queue, sender, tx, index);
+	link_to_batch(queue, sender, tx, index);
 	return ERR_OK;
 }
 
@@ -115,9 +115,9 @@ size_t tx_queue_count(const struct tx_queue *queue)
 	return queue->count;
 }
 
-uint64_t tx_queue_joined(const struct tx_queue *queue)
+uint64_t tx_queue_batched(const struct tx_queue *queue)
 {
-	return queue->joined;
+	return queue->batched;
 }
 
 static void drop(struct tx_queue *queue, uint32_t index)
@@ -135,12 +135,12 @@ static void drop(struct tx_queue *queue, uint32_t index)
 
 /* Move a transaction and those that are linked to it. False: the job has no
  * room for all of them. */
-static bool take_joined(
+static bool take_batch(
 	struct tx_queue *queue, struct verify_job *job, uint32_t first)
 {
 	size_t count = 0, bytes = 0;
 	for (uint32_t i = first; i != TABLE_NONE;
-		i = queue->txs[i].next_joined) {
+		i = queue->txs[i].next_in_batch) {
 		count++;
 		bytes += queue->txs[i].size;
 	}
@@ -155,7 +155,7 @@ static bool take_joined(
 		item->token = queued->token;
 		item->local = queued->local;
 		item->member = queued->member;
-		next = queued->next_joined;
+		next = queued->next_in_batch;
 		drop(queue, i);
 	}
 	return true;
@@ -165,7 +165,7 @@ void tx_queue_take(struct tx_queue *queue, struct verify_job *job, size_t max)
 {
 	while (job->count < max && queue->count > 0) {
 		struct fair_queue_walk walk = fair_queue_first(queue->order);
-		if (!take_joined(
+		if (!take_batch(
 			    queue, job, fair_queue_next(queue->order, &walk)))
 			return;
 	}

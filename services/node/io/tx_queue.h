@@ -6,9 +6,9 @@
  * half of the queue, and there is always room for another one (Choudhury and
  * Hahne, "Dynamic queue length thresholds", 1998).
  *
- * Joined transactions that come one after the other leave the queue together,
- * so that one job verifies their signature, and one block can have them all.
- * Each of them uses up a turn.
+ * Batch-signed transactions that come one after the other leave the queue
+ * together, so that one job verifies their signature, and one block can have
+ * them all. Each of them uses up a turn.
  */
 #ifndef PERCH_NODE_IO_TX_QUEUE_H
 #define PERCH_NODE_IO_TX_QUEUE_H
@@ -31,8 +31,8 @@ MUST_CHECK enum err tx_queue_put(struct tx_queue *queue,
 	const struct tx_view *tx, uint64_t token);
 size_t tx_queue_count(const struct tx_queue *queue);
 /* Return how many transactions so far needed no verification of their own,
- * because they were joined to the one before. */
-uint64_t tx_queue_joined(const struct tx_queue *queue);
+ * because they share a signature with the one before. */
+uint64_t tx_queue_batched(const struct tx_queue *queue);
 /* Move the next transactions to a job, until it has `max` or is full. */
 void tx_queue_take(struct tx_queue *queue, struct verify_job *job, size_t max);
 

@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "clock/clock.h"
 
-enum { NEXT_PAUSE_MS = 50, SUBMISSION_US = 400, JOINED_US = 10 };
+enum { NEXT_PAUSE_MS = 50, SUBMISSION_US = 400, BATCHED_US = 10 };
 /* Least bytes of a transaction's body before its operations. */
 enum { TX_HEAD_BYTES = 56 };
 
@@ -274,13 +274,13 @@ static uint64_t submission_us(const struct query *query)
 
 /* Return the cost of a transaction that is verified with the one before it, and
  * travels with it. Its operations cost as much as they would in that one. */
-static uint64_t joined_us(const struct query *query)
+static uint64_t batched_us(const struct query *query)
 {
 	struct envelope envelope;
 	enum err err = envelope_decode(&envelope, query->submit.tx);
 
 	CHECK(err == ERR_OK && envelope.body.size >= TX_HEAD_BYTES);
-	return JOINED_US + (envelope.body.size - TX_HEAD_BYTES) / 2;
+	return BATCHED_US + (envelope.body.size - TX_HEAD_BYTES) / 2;
 }
 
 static enum err serve(void *context, struct query *query)
@@ -308,10 +308,10 @@ static enum err serve(void *context, struct query *query)
 		if (chain == NULL)
 			return ERR_CHAIN;
 
-		uint64_t joined = tx_queue_joined(chain->io->unverified);
+		uint64_t batched = tx_queue_batched(chain->io->unverified);
 		err = handlers[i].serve(chain, query);
-		if (tx_queue_joined(chain->io->unverified) > joined)
-			query->cost_us = joined_us(query);
+		if (tx_queue_batched(chain->io->unverified) > batched)
+			query->cost_us = batched_us(query);
 		return err;
 	}
 	return ERR_TYPE;

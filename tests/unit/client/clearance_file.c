@@ -8,7 +8,7 @@
 #include "base/base45.h"
 #include "contract/clearance_file.h"
 #include "unit/fixtures/certificate_builder.h"
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "support/vectors.h"
 
 enum { RECEIPT_ROOM = 2048 };
@@ -322,23 +322,23 @@ static void add_flight(uint64_t number, const char *port)
 }
 
 /* Sign the block's first transactions again, with one signature. */
-static void join_first(size_t count)
+static void batch_first(size_t count)
 {
-	struct hash hashes[JOINED_MAX];
-	struct tx_view txs[JOINED_MAX];
-	struct joined joined;
+	struct hash hashes[SIGNED_BATCH_MAX];
+	struct tx_view txs[SIGNED_BATCH_MAX];
+	struct signed_batch batch;
 
 	for (size_t i = 0; i < count; i++) {
 		assert_int_equal(tx_open(&txs[i], scene.block.txs[i]), ERR_OK);
 		hashes[i] = txs[i].hash;
 	}
-	joined_sign(&joined, hashes, count, keys_of(ALICE),
-		&scene.genesis->network);
+	signed_batch_sign(
+		&batch, hashes, count, keys_of(ALICE), &scene.genesis->network);
 
 	for (size_t i = 0; i < count; i++) {
 		uint8_t bytes[sizeof(scene.txs[i])];
-		size_t size = joined_write(
-			bytes, sizeof(bytes), &joined, i, txs[i].signed_bytes);
+		size_t size = signed_batch_write(
+			bytes, sizeof(bytes), &batch, i, txs[i].signed_bytes);
 
 		memcpy(scene.txs[i], bytes, size);
 		scene.block.txs[i].size = size;
@@ -346,14 +346,14 @@ static void join_first(size_t count)
 }
 
 /* These are as long as they can be: the signatures, the path of the receipt,
- * and the path in the joined transaction. */
+ * and the path in the batch-signed transaction. */
 TEST(a_joined_flight_fits_one_qr_code)
 {
-	for (uint64_t n = 0; n < JOINED_MAX; n++)
+	for (uint64_t n = 0; n < SIGNED_BATCH_MAX; n++)
 		add_flight(2 * n, n == 0 ? "a-port-whose-name-has-32-letters"
 					 : "a-name-of-20-letters");
-	join_first(JOINED_MAX);
-	for (uint64_t n = JOINED_MAX; n <= BLOCK_TXS_MAX / 2; n++)
+	batch_first(SIGNED_BATCH_MAX);
+	for (uint64_t n = SIGNED_BATCH_MAX; n <= BLOCK_TXS_MAX / 2; n++)
 		add_clear(100 + n, 0, 1);
 	scene.round = 1000;
 	close_block(16);
@@ -363,7 +363,7 @@ TEST(a_joined_flight_fits_one_qr_code)
 
 	struct clearance_contents contents = open_made(7);
 	assert_int_equal(
-		contents.tx.path.size, 1 + JOINED_PATH_MAX * HASH_SIZE);
+		contents.tx.path.size, 1 + SIGNED_BATCH_PATH_MAX * HASH_SIZE);
 	assert_int_equal(contents.movement, MOVEMENT_ARRIVAL);
 	assert_in_range(scene.file_size, 1, 2864);
 
@@ -381,7 +381,7 @@ TEST(a_joined_flight_fits_one_qr_code)
 	size_t largest =
 		scene.file_size + HEADER_BYTES_MAX - scene.block.header.size +
 		2 * (DETAIL_PRICED_BYTES_MAX - receipt.ops[0].details.size);
-	size_t estimate = clearance_file_joined_bytes(
+	size_t estimate = clearance_file_batched_bytes(
 		contents.tx.signed_bytes.size, 2, 16);
 	assert_in_range(estimate, largest + sizeof(uint64_t), largest + 64);
 }

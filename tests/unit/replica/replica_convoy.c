@@ -1,8 +1,8 @@
-/* tests/unit/replica/replica_convoy.c -- a leader waits for the joined
+/* tests/unit/replica/replica_convoy.c -- a leader waits for the batch-signed
  * transactions of the wallets that it has just answered. */
 #include "replica_fixture.h"
 
-#include "ledger/joined.h"
+#include "ledger/signed_batch.h"
 #include "replica/propose.h"
 
 AROUND_EACH(set_up, tear_down);
@@ -30,7 +30,7 @@ static void submit_group(enum who who)
 	uint8_t bodies[GROUP][128], bytes[512];
 	struct view body[GROUP];
 	struct hash hashes[GROUP];
-	struct joined joined;
+	struct signed_batch batch;
 	struct tx_view tx;
 
 	for (size_t i = 0; i < GROUP; i++) {
@@ -38,11 +38,11 @@ static void submit_group(enum who who)
 			tx_encode(bodies[i], 128, &next_tx(who)->tx));
 		hashes[i] = hash_bytes(body[i]);
 	}
-	joined_sign(
-		&joined, hashes, GROUP, keys_of(who), &self.genesis->network);
+	signed_batch_sign(
+		&batch, hashes, GROUP, keys_of(who), &self.genesis->network);
 	for (size_t i = 0; i < GROUP; i++) {
-		size_t size =
-			joined_write(bytes, sizeof(bytes), &joined, i, body[i]);
+		size_t size = signed_batch_write(
+			bytes, sizeof(bytes), &batch, i, body[i]);
 		struct replica_event event = {
 			.type = REPLICA_EVENT_SUBMIT, .submit = {&tx, true}};
 

@@ -119,8 +119,8 @@ TEST(the_newest_seals_are_kept)
 	size_t old = 0, kept = 0;
 
 	assert_non_null(verified);
-	for (uint64_t i = 0; i < 2 * VERIFIED_MAX * JOINED_MAX; i++) {
-		struct seal seal = seal_number(i / JOINED_MAX);
+	for (uint64_t i = 0; i < 2 * VERIFIED_MAX * SIGNED_BATCH_MAX; i++) {
+		struct seal seal = seal_number(i / SIGNED_BATCH_MAX);
 		verified_add(verified, &seal);
 	}
 	for (uint64_t i = 0; i < VERIFIED_MAX; i++) {

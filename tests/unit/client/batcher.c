@@ -1,5 +1,6 @@
-/* tests/unit/client/joining.c -- libperch joins the transactions that wait, and
- * lets none wait for long. The client's clock moves only when a test moves it.
+/* tests/unit/client/batcher.c -- libperch batches the transactions that wait,
+ * and lets none wait for long. The client's clock moves only when a test moves
+ * it.
  */
 #include "unit/fixtures/client_fixture.h"
 
@@ -7,7 +8,7 @@
 #include <unistd.h>
 
 #include "client/host.h"
-#include "client/joining.h"
+#include "client/batcher.h"
 
 static time_ms stopped_at; /* 0: the clock runs */
 static int wake_fd;
@@ -176,11 +177,12 @@ TEST(one_block_proves_a_whole_group)
 TEST(a_full_group_does_not_wait)
 {
 	start_quiet();
-	for (unsigned i = 0; i <= 3 * JOINED_MAX; i++) {
+	for (unsigned i = 0; i <= 3 * SIGNED_BATCH_MAX; i++) {
 		submit();
-		assert_int_equal(sent(), 1 + i / JOINED_MAX * JOINED_MAX);
+		assert_int_equal(
+			sent(), 1 + i / SIGNED_BATCH_MAX * SIGNED_BATCH_MAX);
 	}
-	take_granted(1 + 3 * JOINED_MAX);
+	take_granted(1 + 3 * SIGNED_BATCH_MAX);
 }
 
 TEST(none_waits_long_behind_one_that_is_stuck)
@@ -189,14 +191,14 @@ TEST(none_waits_long_behind_one_that_is_stuck)
 	net.nodes[0].mute = true;
 	submit();
 	submit();
-	stopped_at += JOINING_WAIT_MS - 1;
+	stopped_at += BATCHER_WAIT_MS - 1;
 	fake_network_step(&net);
 	assert_int_equal(sent(), 1);
 	stopped_at++;
 	fake_network_step(&net);
 	assert_int_equal(sent(), 2);
 
-	stopped_at += JOINING_WAIT_MS;
+	stopped_at += BATCHER_WAIT_MS;
 	while (requests_of(MESSAGE_SUBMIT) < 4)
 		fake_network_step(&net);
 	net.nodes[0].mute = false;
@@ -217,7 +219,7 @@ TEST(a_request_waits_for_answers_that_may_have_arrived)
 	for (int i = 0; i < 8; i++)
 		submit();
 	perch_flush(net.client);
-	stopped_at += 5 * JOINING_WAIT_MS;
+	stopped_at += 5 * BATCHER_WAIT_MS;
 
 	take_granted(1);
 	submit();
@@ -265,7 +267,7 @@ TEST(urgent_ones_never_wait)
 }
 
 /* The path to the signature could cost its file the QR code. */
-TEST(a_large_one_is_not_joined)
+TEST(a_large_one_is_not_batched)
 {
 	struct perch_reserve reserve = {.port = "haneda",
 		.pad = "a",

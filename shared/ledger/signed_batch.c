@@ -1,5 +1,5 @@
-/* ledger/joined.c -- see joined.h. */
-#include "ledger/joined.h"
+/* ledger/signed_batch.c -- see signed_batch.h. */
+#include "ledger/signed_batch.h"
 
 #include <string.h>
 
@@ -13,12 +13,12 @@ static const char signed_type[] = "joined";
 /* ---- signing ---- */
 
 /* A node without a sibling moves up as it is, as in crypto/merkle.h. */
-void joined_sign(struct joined *out, const struct hash *hashes, size_t count,
-	const struct keypair *pair, const struct hash *network)
+void signed_batch_sign(struct signed_batch *out, const struct hash *hashes,
+	size_t count, const struct keypair *pair, const struct hash *network)
 {
 	size_t level = 0;
 
-	CHECK(count >= 2 && count <= JOINED_MAX);
+	CHECK(count >= 2 && count <= SIGNED_BATCH_MAX);
 	out->wallet = pair->key;
 	out->count = count;
 	memcpy(out->levels[0], hashes, count * sizeof(*hashes));
@@ -36,29 +36,29 @@ void joined_sign(struct joined *out, const struct hash *hashes, size_t count,
 		view_of(&out->levels[level][0], HASH_SIZE));
 }
 
-size_t joined_write(uint8_t *out, size_t size, const struct joined *joined,
-	size_t index, struct view body)
+size_t signed_batch_write(uint8_t *out, size_t size,
+	const struct signed_batch *batch, size_t index, struct view body)
 {
-	uint8_t field[SIGNATURE_SIZE + 1 + JOINED_PATH_MAX * HASH_SIZE];
+	uint8_t field[SIGNATURE_SIZE + 1 + SIGNED_BATCH_PATH_MAX * HASH_SIZE];
 	uint8_t *sides = field + SIGNATURE_SIZE, *hashes = sides + 1;
 	size_t length = 0, level = 0;
 
-	CHECK(index < joined->count);
-	memcpy(field, joined->signature.bytes, SIGNATURE_SIZE);
+	CHECK(index < batch->count);
+	memcpy(field, batch->signature.bytes, SIGNATURE_SIZE);
 	*sides = 0;
-	for (size_t width = joined->count; width > 1;
+	for (size_t width = batch->count; width > 1;
 		width = (width + 1) / 2, index /= 2, level++) {
 		if ((index ^ 1) >= width)
 			continue;
 		*sides |= (uint8_t)((index & 1) << length);
 		memcpy(hashes + length++ * HASH_SIZE,
-			&joined->levels[level][index ^ 1], HASH_SIZE);
+			&batch->levels[level][index ^ 1], HASH_SIZE);
 	}
 
 	struct envelope envelope = {
 		.version = ENCODING_VERSION,
 		.type = MESSAGE_TX,
-		.sender = joined->wallet,
+		.sender = batch->wallet,
 		.body = body,
 		.signature =
 			view_of(field, SIGNATURE_SIZE + 1 + length * HASH_SIZE),
@@ -70,12 +70,12 @@ size_t joined_write(uint8_t *out, size_t size, const struct joined *joined,
 
 /* Unused bits are 0, so nobody but the wallet can give a transaction other
  * bytes that are valid. */
-bool joined_path_is_valid(struct view path)
+bool signed_batch_path_is_valid(struct view path)
 {
 	size_t length = path.size / HASH_SIZE;
 
 	return path.size % HASH_SIZE == 1 && length >= 1 &&
-	       length <= JOINED_PATH_MAX && path.data[0] >> length == 0;
+	       length <= SIGNED_BATCH_PATH_MAX && path.data[0] >> length == 0;
 }
 
 static struct hash node_at(struct last_path *last, size_t level,

@@ -1,6 +1,6 @@
-/* tests/unit/node/joined.c -- joined transactions: each is valid alone, none
- * can be changed or slipped in, and a node verifies and charges their signature
- * once. */
+/* tests/unit/node/signed_batch.c -- batch-signed transactions: each is valid
+ * alone, none can be changed or slipped in, and a node verifies and charges
+ * their signature once. */
 #include "unit/fixtures/tx_builder.h"
 
 #include "contract/work.h"
@@ -23,11 +23,11 @@ enum err __wrap_signature_check(const struct signature *signature,
 }
 
 struct group {
-	struct joined joined;
-	uint8_t bodies[JOINED_MAX][256], bytes[JOINED_MAX][512];
-	struct view body[JOINED_MAX];
-	struct hash hashes[JOINED_MAX];
-	struct tx_view txs[JOINED_MAX];
+	struct signed_batch batch;
+	uint8_t bodies[SIGNED_BATCH_MAX][256], bytes[SIGNED_BATCH_MAX][512];
+	struct view body[SIGNED_BATCH_MAX];
+	struct hash hashes[SIGNED_BATCH_MAX];
+	struct tx_view txs[SIGNED_BATCH_MAX];
 };
 
 static struct group one, other;
@@ -46,8 +46,8 @@ static void set_body(
 
 static void write_tx(struct group *group, size_t index)
 {
-	size_t size = joined_write(group->bytes[index], 512, &group->joined,
-		index, group->body[index]);
+	size_t size = signed_batch_write(group->bytes[index], 512,
+		&group->batch, index, group->body[index]);
 
 	assert_int_equal(
 		tx_open(&group->txs[index], view_of(group->bytes[index], size)),
@@ -59,8 +59,8 @@ static void make(
 {
 	for (size_t i = 0; i < count; i++)
 		set_body(group, i, who, first + i);
-	joined_sign(
-		&group->joined, group->hashes, count, keys_of(who), &network);
+	signed_batch_sign(
+		&group->batch, group->hashes, count, keys_of(who), &network);
 	for (size_t i = 0; i < count; i++)
 		write_tx(group, i);
 	verifications = 0;
@@ -80,7 +80,7 @@ TEST(each_is_valid_alone)
 {
 	static const struct hash elsewhere = {{0x4f}};
 
-	for (size_t count = 2; count <= JOINED_MAX; count++) {
+	for (size_t count = 2; count <= SIGNED_BATCH_MAX; count++) {
 		make(&one, ALICE, 1, count);
 		struct hash root = merkle_root(one.hashes, count);
 		for (size_t i = 0; i < count; i++) {
@@ -100,7 +100,7 @@ TEST(a_seal_does_not_depend_on_the_one_before)
 {
 	struct last_path last = {.count = 0};
 
-	for (size_t count = 2; count <= JOINED_MAX; count++) {
+	for (size_t count = 2; count <= SIGNED_BATCH_MAX; count++) {
 		make(&one, ALICE, 1, count);
 		for (size_t i = 0; i < count; i++) {
 			const struct tx_view *tx = &one.txs[i];
@@ -154,7 +154,7 @@ TEST(a_shorter_path_is_invalid)
 	struct envelope envelope;
 	uint8_t bytes[512];
 
-	make(&one, ALICE, 1, JOINED_MAX);
+	make(&one, ALICE, 1, SIGNED_BATCH_MAX);
 	assert_int_equal(envelope_decode(&envelope, one.txs[0].bytes), ERR_OK);
 	while (envelope.signature.size-- > 0)
 		assert_false(is_valid(view_of(bytes,
@@ -206,9 +206,9 @@ TEST(no_other_wallet_is_slipped_in)
 
 	set_body(&one, 0, ALICE, 1);
 	set_body(&one, 1, BOB, 2);
-	joined_sign(&one.joined, one.hashes, 2, keys_of(ALICE), &network);
+	signed_batch_sign(&one.batch, one.hashes, 2, keys_of(ALICE), &network);
 	write_tx(&one, 0);
-	one.joined.wallet = keys_of(BOB)->key;
+	one.batch.wallet = keys_of(BOB)->key;
 	write_tx(&one, 1);
 
 	assert_int_equal(tx_verify_once(&seals, &one.txs[0], &network), ERR_OK);
@@ -264,41 +264,42 @@ static void verify_queue(struct tx_queue *queue, uint64_t *tokens)
 }
 
 /* A client pays for a signature with each transaction that is not counted as
- * joined. Whatever it sends, the node verifies no more than that. */
+ * batch-signed. Whatever it sends, the node verifies no more than that. */
 TEST(a_node_verifies_no_more_than_it_charges)
 {
 	enum { COUNT = 200 };
 	struct tx_queue *queue = tx_queue_new();
 	uint64_t tokens[COUNT];
 
-	make(&one, ALICE, 1, JOINED_MAX);
-	make(&other, ALICE, 100, JOINED_MAX);
-	other.joined.signature.bytes[0] ^= 1;
-	for (size_t i = 0; i < JOINED_MAX; i++)
+	make(&one, ALICE, 1, SIGNED_BATCH_MAX);
+	make(&other, ALICE, 100, SIGNED_BATCH_MAX);
+	other.batch.signature.bytes[0] ^= 1;
+	for (size_t i = 0; i < SIGNED_BATCH_MAX; i++)
 		write_tx(&other, i);
 
-	for (size_t run = 1; run <= 2 * JOINED_MAX; run *= 2) {
-		uint64_t before = tx_queue_joined(queue);
+	for (size_t run = 1; run <= 2 * SIGNED_BATCH_MAX; run *= 2) {
+		uint64_t before = tx_queue_batched(queue);
 
 		verifications = 0;
 		for (size_t i = 0; i < COUNT; i++)
 			put(queue, ALICE,
 				&(i / run % 2 ? &one : &other)
-					 ->txs[i % JOINED_MAX],
+					 ->txs[i % SIGNED_BATCH_MAX],
 				0);
 		verify_queue(queue, tokens);
 
-		size_t together = run < JOINED_MAX ? run : JOINED_MAX;
+		size_t together =
+			run < SIGNED_BATCH_MAX ? run : SIGNED_BATCH_MAX;
 		assert_int_equal(
 			verifications, (COUNT + together - 1) / together);
 		assert_int_equal(verifications,
-			COUNT - (tx_queue_joined(queue) - before));
+			COUNT - (tx_queue_batched(queue) - before));
 	}
 	tx_queue_free(&queue);
 }
 
 /* Alice's first group leaves whole. Then Bob has as many turns as it took. */
-TEST(joining_brings_no_more_turns)
+TEST(batching_brings_no_more_turns)
 {
 	static const uint64_t expected[] = {1, 1, 1, 7, 7, 7, 2, 2, 2, 7};
 	static struct group bobs;
@@ -327,9 +328,10 @@ static time_ms charged(const struct state *state, const struct group *even,
 	struct work_shares *shares = calloc(1, sizeof(*shares));
 
 	assert_non_null(shares);
-	for (size_t i = 0; i < 100 * JOINED_MAX; i++)
+	for (size_t i = 0; i < 100 * SIGNED_BATCH_MAX; i++)
 		work_charge(shares, state,
-			&(i % 2 == 0 ? even : odd)->txs[i % JOINED_MAX], 0);
+			&(i % 2 == 0 ? even : odd)->txs[i % SIGNED_BATCH_MAX],
+			0);
 
 	time_ms until =
 		work_free_at(shares, state, &keys_of(ALICE)->key, false);
@@ -341,13 +343,16 @@ static time_ms charged(const struct state *state, const struct group *even,
 TEST(a_block_charges_each_change_of_signature)
 {
 	enum { SIGNATURE_US = WORK_SIGNATURE * WORK_STEP_NS / 1000 };
-	enum { MORE_MS = 100 * JOINED_MAX * SIGNATURE_US / 10 / WORK_PERCENT };
+	enum {
+		MORE_MS = 100 * SIGNED_BATCH_MAX * SIGNATURE_US / 10 /
+			  WORK_PERCENT
+	};
 	struct genesis *genesis = genesis_new();
 	struct state_memory memory;
 
 	state_memory_open(&memory, genesis, &state_limits_small, 1 << 20);
-	make(&one, ALICE, 1, JOINED_MAX);
-	make(&other, ALICE, 100, JOINED_MAX);
+	make(&one, ALICE, 1, SIGNED_BATCH_MAX);
+	make(&other, ALICE, 100, SIGNED_BATCH_MAX);
 	assert_in_range(charged(memory.state, &one, &other) -
 				charged(memory.state, &one, &one),
 		MORE_MS - 2, MORE_MS + 2);
