@@ -6,7 +6,7 @@
 enum {
 	PROVIDER = -1, /* the level above IP_SITE: a /32 */
 	PROVIDER_BYTES = 32 / 8,
-	/* A provider with more than this part of the places loses one first.
+	/* A provider with more than this part of the slots is evicted first.
 	 * Registries give out up to a /29, which is eight of them. */
 	PROVIDER_SHARE = 16,
 	RUSH_TRIES = 16,
@@ -149,7 +149,7 @@ void handshake_limiter_let_in(struct handshake_limiter *limiter,
 	*oldest = (struct known_address){subnet, now};
 }
 
-/* ---- choose a connection that loses its place ---- */
+/* ---- choose a connection to evict ---- */
 
 /* Connections of a list that can still be chosen. */
 struct shortlist {
@@ -208,7 +208,7 @@ static const struct handshake *find_fullest(
 	return found;
 }
 
-/* True if the network of `a` must lose a place rather than that of `b`. */
+/* True if a connection is evicted from the network of `a` rather than `b`. */
 static bool goes_first(const struct handshake *a, const struct handshake *b,
 	enum ip_level level)
 {

@@ -1,7 +1,7 @@
 /* bus/handshake_limiter.h -- which connections may begin a handshake with our
  * servers.
  *
- * A handshake costs 0.2 ms of processor time, and a place until it ends. Anyone
+ * A handshake costs 0.2 ms of processor time, and a slot until it ends. Anyone
  * can begin one, so strangers must not use up either. They have many
  * connections, but few addresses. So an address that connected often comes
  * last, and one from which an enrolled key was let in comes first.
@@ -37,8 +37,8 @@ enum {
 	/* The number of recent connections halves in this time, which is as
 	 * long as a handshake may take. */
 	HANDSHAKE_HALVED_MS = 10000,
-	/* Against an equal connection, a handshake keeps its place for so long,
-	 * and so many of the oldest keep it until their end. */
+	/* Against an equal connection, a handshake is not evicted for so long,
+	 * and so many of the oldest are never evicted. */
 	HANDSHAKE_SPARED_MS = 300,
 	HANDSHAKE_SPARED_OLDEST = 32,
 	HANDSHAKE_CHOICE_MAX = 128 + 1, /* connections to choose one from */
@@ -79,15 +79,15 @@ bool handshake_limiter_add(struct handshake_limiter *limiter,
 /* An enrolled key was let in from this address. */
 void handshake_limiter_let_in(struct handshake_limiter *limiter,
 	struct ip address, const struct key *key, time_ms now);
-/* Choose the one of `count` > 0 connections that must go when there is one too
+/* Choose the one of `count` > 0 connections to evict when there is one too
  * many: the oldest of the address that has connected most often. With IPv6, the
  * /48 is chosen first, then the /56 in it, then the /64; and all of them in the
- * fullest /32, if that has over a sixteenth of the places. Known addresses lose
- * none as long as they have at most half of the places. */
+ * fullest /32, if that has over a sixteenth of the slots. Known addresses are
+ * not evicted while they have at most half of the slots. */
 size_t handshake_limiter_choose(const struct handshake *list, size_t count);
 /* The same for a list in order of age, whose last connection is new. If
- * that one is chosen, it is to wait for a free place. After a server's restart,
- * thousands of clients come at once. If each took the place of the oldest, no
+ * that one is chosen, it is to wait for a free slot. After a server's restart,
+ * thousands of clients come at once. If each evicted the oldest, no
  * handshake would have the time to end. */
 size_t handshake_limiter_choose_or_wait(
 	const struct handshake *list, size_t count);

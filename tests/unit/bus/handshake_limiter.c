@@ -79,7 +79,7 @@ TEST(many_addresses)
 	assert_in_range(count, 1000, 500 * (SECONDS + 2) + 10 * ADDRESSES);
 }
 
-/* A handshake that has begun loses its place by these rules. */
+/* A handshake that has begun is evicted by these rules. */
 TEST(places)
 {
 	struct handshake list[PLACES];
@@ -209,7 +209,7 @@ TEST(a_subnet_is_one_address)
 
 /* A stranger connects 4,000 times a second from ever other ones of so many
  * subnets, and ends no handshake. The handshake of a neighbour takes two
- * seconds, and must keep its place. */
+ * seconds, and must not be evicted. */
 static void flood(unsigned subnets, struct ip neighbour)
 {
 	struct handshake list[PLACES + 1];

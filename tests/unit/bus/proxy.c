@@ -329,7 +329,7 @@ TEST(anonymous_places_are_shared)
 
 	struct bus_socket *bob = connect_client(BOB, BUS_REQUEST_CLIENT);
 	round_trip(server, bob, NULL);
-	/* The client that has lost its place does not get it back. */
+	/* The evicted client does not get its slot back. */
 	size_t next = 0;
 	UNTIL(hostile_saw(&hostile[next++ % PROXY_UNKNOWN_MAX],
 		ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL));
