@@ -36,7 +36,7 @@ def bundle(page, name):
     return subprocess.run(
         ["esbuild", name, "--bundle", "--minify", "--charset=utf8",
          "--define:import.meta.url=document.baseURI",
-         "--log-level=warning", "--log-override:duplicate-object-key=error"],
+         "--log-level=warning"],
         cwd=page, check=True, stdout=subprocess.PIPE).stdout.decode()
 
 

@@ -15,7 +15,7 @@ const LINE =
 // reorder names that are numbers.
 function parseZpl(text) {
   must(
-    !/^\xef\xbb\xbf|[\r\x1a]/.test(text),
+    !/^\xef\xbb\xbf|\r/.test(text) && !text.includes("\x1a"),
     "Windows has changed this " +
       "file, so it defines another network; copy the original again",
   );

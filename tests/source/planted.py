@@ -18,11 +18,14 @@ sys.path.insert(0, HERE)
 sys.dont_write_bytecode = True
 import calls  # noqa: E402
 import documents  # noqa: E402
+import eslint  # noqa: E402
 import faults  # noqa: E402
 import format as layout  # noqa: E402
 import layers  # noqa: E402
+import linters  # noqa: E402
 import names  # noqa: E402
 import operations  # noqa: E402
+import prettier  # noqa: E402
 import purity  # noqa: E402
 import repo  # noqa: E402
 import shares  # noqa: E402
@@ -196,11 +199,20 @@ if translations.IS_INSTALLED:
         (translations.PO, PO + ENTRY % ("granted", "y"), "there twice"),
         (translations.PO, PO.replace('msgstr "承認されました"', ""), "no msgstr"),
         (translations.PO, PO + '\nmsgid "x"\nmsgid_plural "y"\n', "plurals"))]
+BOOK = "services/web/page/desk/book.js"
+SCRIPT = "services/web/page/desk/planted.js"
+if linters.has_packages():
+    PLANTED += [
+        (prettier, SCRIPT, "export const x  = 1;\n", "not as Prettier"),
+        (prettier, BOOK, repo.read(repo.ROOT, BOOK) + "}\n", "SyntaxError"),
+        (eslint, BOOK, repo.read(repo.ROOT, BOOK) + "}\n", "Parsing error"),
+        (eslint, SCRIPT, "process.exit();\n", "no-undef"),
+    ]
 
 
 def findings(check, root, path=None):
-    if check is layout:
-        return list(layout.check(root, [path])) if path else []
+    if check in (layout, prettier, eslint):
+        return list(check.check(root, [path])) if path else []
     return list(check.check(root))
 
 
@@ -310,6 +322,8 @@ def main():
         # is needed.
         shutil.copytree(repo.ROOT, copy, ignore=shutil.ignore_patterns(
             "build", ".git", "node_modules", "__pycache__", "[!w]*.c"))
+        os.mkdir(os.path.join(copy, "build"))
+        os.symlink(linters.INSTALLED, os.path.join(copy, "build", "lint"))
         os.mkdir(os.path.join(folder, "libraries"))
         problems = list(test_planted(copy))
         problems += test_purity(os.path.join(folder, "libraries"))

@@ -4,6 +4,7 @@ installs into build/lint.
 A check is skipped if its linter is missing, or is not the pinned version. With
 PERCH_LINT=required, as in CI, the check fails instead.
 """
+
 import filecmp
 import os
 import shutil
@@ -44,3 +45,15 @@ def require(is_installed, name):
         sys.exit(f"failed: {reason}")
     print(f"skipped: {reason}")
     sys.exit(77)
+
+
+def node(root, script, *arguments):
+    """Run a script of the installed packages in the folder root."""
+    return subprocess.run(
+        ["node", PACKAGES / script, *arguments],
+        cwd=root,
+        check=False,
+        capture_output=True,
+        text=True,
+        env={**os.environ, "NO_COLOR": "1"},
+    )

@@ -84,20 +84,18 @@ export function createStory(player) {
   function drawGuesses(count, choose, guess, right) {
     fill(
       find("guesses"),
-      [1, 2, 3]
-        .slice(0, count)
-        .map((number) =>
-          el(
-            "button",
-            {
-              class: classes(number === right && "right"),
-              "aria-disabled": !choose,
-              "aria-pressed": number === guess,
-              onclick: () => choose?.(number),
-            },
-            say(`${player.run.story}_guess${number}`),
-          ),
+      [1, 2, 3].slice(0, count).map((number) =>
+        el(
+          "button",
+          {
+            class: classes(number === right && "right"),
+            "aria-disabled": !choose,
+            "aria-pressed": number === guess,
+            onclick: () => choose?.(number),
+          },
+          say(`${player.run.story}_guess${number}`),
         ),
+      ),
     );
   }
 

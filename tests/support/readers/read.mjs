@@ -41,7 +41,7 @@ function readZxing(width, height, grey) {
     return new zxing.QRCodeReader()
       .decode(new zxing.BinaryBitmap(new zxing.HybridBinarizer(source)), hints)
       .getText();
-  } catch (error) {
+  } catch {
     return undefined; // no code found
   }
 }

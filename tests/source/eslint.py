@@ -1,0 +1,39 @@
+#!/usr/bin/env python3
+"""tests/source/eslint.py -- checks JavaScript with the recommended rules of ESLint."""
+
+import json
+import os
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+import linters  # noqa: E402
+import repo  # noqa: E402
+
+CONFIG = "run/lint/eslint.config.mjs"
+
+
+def check(root, only=None):
+    done = linters.node(
+        root,
+        "eslint/bin/eslint.js",
+        f"--config={CONFIG}",
+        "--format=json",
+        "--cache",
+        "--cache-location=build/cache/eslint.json",
+        *(only or repo.files(root, ".js", ".mjs")),
+    )
+    if not done.stdout:
+        yield CONFIG, 1, f"ESLint failed: {done.stderr}"
+        return
+
+    for file in json.loads(done.stdout):
+        path = os.path.relpath(file["filePath"], os.path.realpath(root))
+        for found in file["messages"]:
+            rule = found["ruleId"] or "ESLint"
+            yield path, found.get("line", 1), f"{found['message']} ({rule})"
+
+
+if __name__ == "__main__":
+    linters.require(linters.has_packages(), "ESLint")
+    repo.main(check, "eslint")

@@ -1,0 +1,36 @@
+#!/usr/bin/env python3
+"""tests/source/prettier.py -- checks the format of JavaScript with Prettier."""
+
+import re
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+import linters  # noqa: E402
+import repo  # noqa: E402
+
+FIX = "run build/lint/node_modules/.bin/prettier --write on it"
+
+
+def check(root, only=None):
+    done = linters.node(
+        root,
+        "prettier/bin/prettier.cjs",
+        "--list-different",
+        "--cache",
+        "--cache-location=build/cache/prettier.json",
+        *(only or repo.files(root, ".js", ".mjs", ".ts")),
+    )
+    for path in done.stdout.splitlines():
+        yield path, 1, f"not as Prettier has it; {FIX}"
+
+    errors = re.findall(r"\[error\] (\S+): (.*) \((\d+):\d+\)", done.stderr)
+    for path, text, line in errors:
+        yield path, int(line), text
+    if done.returncode and not done.stdout and not errors:
+        yield ".prettierrc.json", 1, f"Prettier failed: {done.stderr}"
+
+
+if __name__ == "__main__":
+    linters.require(linters.has_packages(), "Prettier")
+    repo.main(check, "prettier")
