@@ -288,11 +288,18 @@ paths:
                   quotes:
                     type: array
                     description: "what each operation costs, whatever its limits are; null: it has no price"
-                    items: {type: object, nullable: true, required: [port, pad, price, currency, hourly, notice, forfeit]}
+                    items:
+                      oneOf: [{$ref: "#/components/schemas/Quote"}, {type: object, nullable: true, enum: [null]}]
                   fees:
                     type: array
                     description: what the wallet still pays for the windows that it cancels, moves or shortens
-                    items: {type: object, required: [port, amount, currency]}
+                    items:
+                      type: object
+                      required: [port, amount, currency]
+                      properties:
+                        port: {type: string}
+                        amount: {type: integer}
+                        currency: {type: string}
         "400": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"}
@@ -319,14 +326,29 @@ paths:
                 type: object
                 required: [as_of, port, unfinished, from, until, ended_since, movements, next]
                 properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  from: {type: integer, description: the start of the local day}
+                  until: {type: integer, description: its end}
                   port: {$ref: "#/components/schemas/Port"}
                   unfinished:
                     type: array
                     description: closures in which reservations may be left; send the same `close_pad` again
-                    items: {type: object, required: [pad, by_authority, planned]}
+                    items:
+                      type: object
+                      required: [pad, by_authority, planned]
+                      properties:
+                        pad: {type: string}
+                        by_authority: {type: boolean}
+                        planned: {type: boolean}
                   ended_since: {type: integer, description: reservations that ended until this time may be missing}
                   movements: {type: array, items: {$ref: "#/components/schemas/Reservation"}}
-                  next: {type: object, nullable: true, required: [start, id]}
+                  next:
+                    type: object
+                    nullable: true
+                    required: [start, id]
+                    properties:
+                      start: {type: integer}
+                      id: {$ref: "#/components/schemas/Id"}
         "400": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
@@ -344,7 +366,12 @@ paths:
           description: the week
           content:
             application/json:
-              schema: {type: object, required: [as_of, before], properties: {before: {$ref: "#/components/schemas/Week"}}}
+              schema:
+                type: object
+                required: [as_of, before]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  before: {$ref: "#/components/schemas/Week"}
         "400": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
@@ -366,6 +393,7 @@ paths:
                 type: object
                 required: [as_of, before, after, receipt, affected, complete]
                 properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
                   before: {$ref: "#/components/schemas/Week"}
                   after: {$ref: "#/components/schemas/Week"}
                   receipt: {type: string, description: "in hexadecimal digits; empty: the ledger has executed this transaction"}
@@ -376,7 +404,7 @@ paths:
                     items:
                       allOf:
                         - $ref: "#/components/schemas/Reservation"
-                        - {required: [effect], properties: {effect: {enum: [stays, outside, revoked, diverted, contingent]}}}
+                        - {type: object, required: [effect], properties: {effect: {type: string, enum: [stays, outside, revoked, diverted, contingent]}}}
         "400": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -489,7 +517,7 @@ paths:
 
         | event | data |
         |---|---|
-        | `skipped` | `height` of the last skipped block, `txs` of all of them, `blocks`: `hash` and `by` of the last 128, and their `parent` |
+        | `skipped` | `Skipped` |
         | `block` | that last block, with two transactions at most; `changes` is null |
 
         A brief stream that cannot continue at `from` begins later. After a gap,
@@ -577,7 +605,10 @@ paths:
                   properties:
                     en: {type: string}
                     ja: {type: string}
-                    faults: {type: object, description: "of `bad_rule`: `en` and `ja` for each `fault` of an outcome"}
+                    faults:
+                      type: object
+                      description: "of `bad_rule`: the sentences for each `fault` of an outcome"
+                      additionalProperties: {type: object, required: [en, ja], properties: {en: {type: string}, ja: {type: string}}}
   /healthz:
     get:
       summary: Can perch-web serve the present state?
@@ -644,6 +675,14 @@ components:
                   properties:
                     error: {type: string, enum: [behind, quorum, leader, stalled, time]}
                     text: {type: string, description: "the cause, then the fix"}
+              warnings:
+                type: array
+                items:
+                  type: object
+                  required: [error, text]
+                  properties:
+                    error: {type: string, enum: [replay_cache_full]}
+                    text: {type: string}
     Status:
       description: the network and its nodes
       content:
@@ -706,57 +745,31 @@ components:
       content:
         application/json:
           schema:
-            type: object
-            required: [as_of, port, has_local_time, offset, changes, hours, rules, prices, holidays, authority_holidays, week]
-            properties:
-              as_of: {$ref: "#/components/schemas/AsOf"}
-              port: {type: string}
-              has_local_time: {type: boolean, description: "false: nobody has set it, and it is UTC"}
-              offset: {type: integer, description: "minutes east of UTC, before the first change"}
-              changes:
-                type: array
-                description: changes of the offset, in order of time
-                items: {type: object, required: [at, offset], properties: {at: {type: integer}, offset: {type: integer}}}
-              holidays: {type: array, items: {type: string}, description: "those of the port's controller, like 2027-01-01"}
-              authority_holidays: {type: array, items: {type: string}}
-              week:
-                type: object
-                description: when neither hours nor a rule refuses every request of tier 0, on seven local days from today on
-                required: [days, pads, lacking_year]
+            allOf:
+              - $ref: "#/components/schemas/Policy"
+              - type: object
+                required: [as_of, port, week]
                 properties:
-                  days: {type: array, items: {type: integer}, description: "the start of each day, and the end of the last one"}
-                  lacking_year: {type: integer, description: "not 0: the holidays of this year are needed within 90 days, and missing"}
-                  pads:
-                    type: array
-                    items:
-                      type: object
-                      required: [pad, until, open]
-                      properties:
-                        pad: {type: string, description: "empty: each pad that is not listed"}
-                        until: {type: integer, description: "the end of the week; earlier beyond 64 times, or if the rules take too much work"}
-                        open:
-                          type: array
-                          items: {type: object, required: [from, until], properties: {from: {type: integer}, until: {type: integer}}}
-              hours:
-                type: array
-                items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [open, when, text, text_ja]}]}
-              rules:
-                type: array
-                items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [when, text, text_ja]}]}
-              prices:
-                type: array
-                items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [formula, currency]}]}
-              notice: {type: integer, description: "ms; time that is given back is free if it lies that far ahead"}
-              weather:
-                type: object
-                description: the last report, with the values that were measured. Rules use it for an hour
-                required: [measured]
-                properties:
-                  measured: {type: integer}
-                  wind: {type: integer, description: m/s}
-                  gust: {type: integer, description: m/s}
-                  rain: {type: integer, description: mm/h}
-                  visibility: {type: integer, description: m}
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  port: {type: string}
+                  week:
+                    type: object
+                    description: when neither hours nor a rule refuses every request of tier 0, on seven local days from today on
+                    required: [days, pads, lacking_year]
+                    properties:
+                      days: {type: array, items: {type: integer}, description: "the start of each day, and the end of the last one"}
+                      lacking_year: {type: integer, description: "not 0: the holidays of this year are needed within 90 days, and missing"}
+                      pads:
+                        type: array
+                        items:
+                          type: object
+                          required: [pad, until, open]
+                          properties:
+                            pad: {type: string, description: "empty: each pad that is not listed"}
+                            until: {type: integer, description: "the end of the week; earlier beyond 64 times, or if the rules take too much work"}
+                            open:
+                              type: array
+                              items: {type: object, required: [from, until], properties: {from: {type: integer}, until: {type: integer}}}
     Forbidden:
       description: the hours and then the rules of each port that forbid a time, in order of port and name
       content:
@@ -879,6 +892,39 @@ components:
         unusable: {type: string, nullable: true, description: why the pad cannot be used before unusable_until}
         unusable_until: {type: integer}
         incursions: {type: integer}
+    Policy:
+      description: the hours, rules and prices of a port, and its local time
+      type: object
+      required: [has_local_time, offset, changes, hours, rules, prices, holidays, authority_holidays]
+      properties:
+        has_local_time: {type: boolean, description: "false: nobody has set it, and it is UTC"}
+        offset: {type: integer, description: "minutes east of UTC, before the first change"}
+        changes:
+          type: array
+          description: changes of the offset, in order of time
+          items: {type: object, required: [at, offset], properties: {at: {type: integer}, offset: {type: integer}}}
+        holidays: {type: array, items: {type: string}, description: "those of the port's controller, like 2027-01-01"}
+        authority_holidays: {type: array, items: {type: string}}
+        hours:
+          type: array
+          items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [open, when, text, text_ja]}]}
+        rules:
+          type: array
+          items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [when, text, text_ja]}]}
+        prices:
+          type: array
+          items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [formula, currency]}]}
+        notice: {type: integer, description: "ms; time that is given back is free if it lies that far ahead"}
+        weather:
+          type: object
+          description: the last report, with the values that were measured. Rules use it for an hour
+          required: [measured]
+          properties:
+            measured: {type: integer}
+            wind: {type: integer, description: m/s}
+            gust: {type: integer, description: m/s}
+            rain: {type: integer, description: mm/h}
+            visibility: {type: integer, description: m}
     Clause:
       type: object
       description: opening hours, a rule or a price of a port
@@ -955,24 +1001,35 @@ components:
       type: object
       required: [policy, lacking_year, days]
       properties:
-        policy: {type: object, description: "as in /api/v1/policies, without `week`"}
+        policy: {$ref: "#/components/schemas/Policy"}
+        lacking_year: {type: integer, description: as in /api/v1/policies}
         days:
           type: array
           items:
+            type: object
             required: [from, until, hours]
             properties:
+              from: {type: integer}
+              until: {type: integer}
               hours:
                 type: array
                 description: of the port's clock; they end early where `until` of the policy's week does
                 items:
+                  type: object
                   required: [from, until, open, price]
                   properties:
-                    open: {type: array, description: "by hours, rules and closures, for tier 0", items: {required: [from, until]}}
+                    from: {type: integer}
+                    until: {type: integer}
+                    open:
+                      type: array
+                      description: by hours, rules and closures, for tier 0
+                      items: {type: object, required: [from, until], properties: {from: {type: integer}, until: {type: integer}}}
                     price:
                       type: object
                       nullable: true
                       description: "of a slot at the first open minute. null: closed, or no value. varies: a later start may cost another amount"
                       required: [amount, currency, varies]
+                      properties: {amount: {type: integer}, currency: {type: string}, varies: {type: boolean}}
     Terms:
       type: object
       description: what a reservation costs if it is used as booked; run/docs/integrating/policy.md explains it
@@ -1174,6 +1231,15 @@ components:
       properties:
         hash: {type: string, description: the first 10 digits}
         by: {type: string, nullable: true, description: "the node that proposed or mined it; null: not known yet"}
+    Skipped:
+      type: object
+      description: blocks that a brief stream leaves out
+      required: [height, txs, parent, blocks]
+      properties:
+        height: {type: integer, description: of the last one}
+        txs: {type: integer, description: of all of them}
+        parent: {type: string, description: the hash before those in `blocks`}
+        blocks: {type: array, description: the last 128, items: {$ref: "#/components/schemas/RecentBlock"}}
     Happening:
       type: object
       required: [number, time]

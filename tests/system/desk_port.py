@@ -428,6 +428,12 @@ def answers_are_described(c, web, *_):
     _, preview = web.ask("POST", "/api/v1/previews/kansai?pad=B", body, RAW)
     expect([one["effect"] for one in preview["affected"]] == ["revoked"] * 2,
            preview["affected"])
+    start = int(time.time() * 1000) + 48 * HOUR
+    _, dry_run = web.ask("POST", "/api/v1/simulate", body_of(c, "alice", (
+        "op_reserve", {"port": "naha", "pad": "A", "start": start,
+                       "end": start + 5 * MINUTE, "aircraft": ""}), close), RAW)
+    expect([quote and quote["port"] for quote in dry_run["quotes"]] ==
+           ["naha", None], dry_run)
     for path in ("days/haneda?at=0", "days/haneda?at=%d" % BACK,
                  "previews/haneda?from=0&length=0",
                  "previews/haneda?from=4133980800000"):
