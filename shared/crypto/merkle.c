@@ -94,35 +94,3 @@ size_t merkle_path(struct hash path[MERKLE_PATH_MAX], const struct hash *leaves,
 	}
 	return length;
 }
-
-/* The algorithm of RFC 9162 §2.1.3.2. `last` is the index of the rightmost node
- * on the current level. */
-enum err merkle_root_from_path(struct hash *out, const struct hash *leaf,
-	size_t index, size_t count, const struct hash *path, size_t path_length)
-{
-	struct hash root = *leaf;
-
-	if (index >= count || path_length > MERKLE_PATH_MAX)
-		return ERR_LENGTH;
-	size_t last = count - 1;
-	for (size_t i = 0; i < path_length; i++) {
-		if (last == 0)
-			return ERR_LENGTH;
-		if ((index & 1) == 1 || index == last) {
-			root = merkle_node(&path[i], &root);
-			/* Skip the levels on which this node has no sibling. */
-			while ((index & 1) == 0) {
-				index >>= 1;
-				last >>= 1;
-			}
-		} else {
-			root = merkle_node(&root, &path[i]);
-		}
-		index >>= 1;
-		last >>= 1;
-	}
-	if (last != 0)
-		return ERR_LENGTH;
-	*out = root;
-	return ERR_OK;
-}

@@ -20,10 +20,4 @@ struct hash merkle_root(const struct hash *leaves, size_t count);
 size_t merkle_path(struct hash path[MERKLE_PATH_MAX], const struct hash *leaves,
 	size_t count, size_t index);
 
-/* Compute the root of a tree of `count` leaves from one leaf and its path.
- * ERR_LENGTH: the path has the wrong length for (index, count). */
-MUST_CHECK enum err merkle_root_from_path(struct hash *out,
-	const struct hash *leaf, size_t index, size_t count,
-	const struct hash *path, size_t path_length);
-
 #endif

@@ -34,9 +34,6 @@ struct block_log;
  * gets the cause and the fix. */
 MUST_CHECK enum err block_log_open(struct block_log **out,
 	const char *directory, uint64_t *first_bad, char why[200]);
-/* The same, but verify the blocks in all segments. */
-MUST_CHECK enum err block_log_open_whole(struct block_log **out,
-	const char *directory, uint64_t *first_bad, char why[200]);
 /* The same, but only to read blocks. This writes to no file: a segment may be a
  * link to one of a backup, and the disk may be full. whole: verify the blocks
  * in all segments. */

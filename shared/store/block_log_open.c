@@ -471,12 +471,6 @@ enum err block_log_open(struct block_log **out, const char *directory,
 	return open_directory(out, directory, 0, first_bad, why);
 }
 
-enum err block_log_open_whole(struct block_log **out, const char *directory,
-	uint64_t *first_bad, char why[200])
-{
-	return open_directory(out, directory, OPEN_WHOLE, first_bad, why);
-}
-
 enum err block_log_open_linked(struct block_log **out, const char *directory,
 	bool whole, uint64_t *first_bad, char why[200])
 {

@@ -14,7 +14,7 @@
 #include "base/view.h"
 
 /* The database itself uses the key "mformat", and all that begin with 'n'. */
-enum { DATABASE_META = 'm', DATABASE_COMMIT = 'n' };
+enum { DATABASE_COMMIT = 'n' };
 
 struct database;
 

@@ -83,66 +83,14 @@ TEST(roots)
 TEST(paths)
 {
 	for (size_t n = 1; n <= LEAVES_MAX; n++) {
-		struct hash root = naive_root(leaves, n);
-
 		for (size_t m = 0; m < n; m++) {
-			struct hash path[MERKLE_PATH_MAX], expected[8], back;
+			struct hash path[MERKLE_PATH_MAX], expected[8];
 			size_t length = merkle_path(path, leaves, n, m);
 
 			assert_int_equal(
 				length, naive_path(expected, leaves, n, m));
 			assert_memory_equal(
 				path, expected, length * sizeof(path[0]));
-			assert_int_equal(
-				merkle_root_from_path(
-					&back, &leaves[m], m, n, path, length),
-				ERR_OK);
-			assert_true(hash_equal(&back, &root));
-		}
-	}
-}
-
-/* True if the path does not lead to `root`. On an error, merkle_root_from_path
- * must not change its output. */
-static bool is_refused(const struct hash *root, const struct hash *leaf,
-	size_t index, size_t count, const struct hash *path, size_t length)
-{
-	struct hash back = {{0xaa}}, before = back;
-
-	if (merkle_root_from_path(&back, leaf, index, count, path, length) !=
-		ERR_OK)
-		return hash_equal(&back, &before);
-	return !hash_equal(&back, root);
-}
-
-TEST(tampered_paths)
-{
-	for (size_t n = 1; n <= LEAVES_MAX; n++) {
-		struct hash root = merkle_root(leaves, n);
-
-		for (size_t m = 0; m < n; m++) {
-			struct hash path[MERKLE_PATH_MAX + 1] = {{{0}}};
-			struct hash leaf = leaves[m];
-			size_t length = merkle_path(path, leaves, n, m);
-
-			for (size_t other = 0; other <= n; other++)
-				assert_true(other == m ||
-					    is_refused(&root, &leaf, other, n,
-						    path, length));
-			assert_true(is_refused(
-				&root, &leaf, m, n, path, length + 1));
-			assert_true(
-				length == 0 || is_refused(&root, &leaf, m, n,
-						       path, length - 1));
-			leaf.bytes[m % 32] ^= 1;
-			assert_true(
-				is_refused(&root, &leaf, m, n, path, length));
-			for (size_t i = 0; i < length; i++) {
-				path[i].bytes[n % 32] ^= 0x10;
-				assert_true(is_refused(
-					&root, &leaves[m], m, n, path, length));
-				path[i].bytes[n % 32] ^= 0x10;
-			}
 		}
 	}
 }
@@ -156,22 +104,4 @@ TEST(a_node_is_no_leaf)
 	struct hash as_leaf = merkle_leaf(view_of(pair, sizeof(pair)));
 	struct hash as_node = merkle_node(&leaves[0], &leaves[1]);
 	assert_false(hash_equal(&as_leaf, &as_node));
-}
-
-TEST(extremes)
-{
-	struct hash path[MERKLE_PATH_MAX + 1] = {{{0}}}, out;
-
-	assert_int_equal(merkle_root_from_path(&out, &leaves[0], 0, 0, path, 0),
-		ERR_LENGTH);
-	/* The largest tree has 2^32 leaves. One level more is an error. */
-	assert_int_equal(merkle_root_from_path(&out, &leaves[0], 0,
-				 (size_t)1 << 32, path, 32),
-		ERR_OK);
-	assert_int_equal(merkle_root_from_path(&out, &leaves[0], 0,
-				 (size_t)1 << 33, path, 33),
-		ERR_LENGTH);
-	assert_int_equal(merkle_root_from_path(&out, &leaves[0], SIZE_MAX - 1,
-				 SIZE_MAX, path, 32),
-		ERR_LENGTH);
 }

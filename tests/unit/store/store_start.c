@@ -79,6 +79,18 @@ static struct block_log *open_log(void)
 	return log;
 }
 
+/* Verify the blocks in all segments, then open the log. */
+static struct block_log *open_verified(void)
+{
+	struct block_log *log;
+	uint64_t bad;
+
+	assert_int_equal(
+		block_log_open_linked(&log, top, true, &bad, why), ERR_OK);
+	block_log_close(&log);
+	return open_log();
+}
+
 /* Most blocks are small. Now and then, a few are very large. */
 static struct view block_at(uint64_t height)
 {
@@ -170,8 +182,7 @@ TEST(a_segment_that_was_never_read_is_truncated)
 	append_up_to(log, BLOCKS / 2 + 1);
 	block_log_close(&log);
 
-	uint64_t bad;
-	assert_int_equal(block_log_open_whole(&log, top, &bad, why), ERR_OK);
+	log = open_verified();
 	assert_int_equal(block_log_tip(log), BLOCKS / 2 + 1);
 	block_log_close(&log);
 }
@@ -253,7 +264,6 @@ TEST(prefixes_make_a_log_whole)
 {
 	struct block_log *log = open_skipped();
 	struct log_verification *part;
-	uint64_t bad;
 
 	prepend_all(log);
 	assert_true(block_log_bytes(log) > 3 * SEGMENT);
@@ -268,7 +278,7 @@ TEST(prefixes_make_a_log_whole)
 	}
 	block_log_close(&log);
 
-	assert_int_equal(block_log_open_whole(&log, top, &bad, why), ERR_OK);
+	log = open_verified();
 	block_log_close(&log);
 }
 
@@ -277,7 +287,6 @@ TEST(a_short_prefix_takes_little_space)
 {
 	struct block_log *log = open_skipped();
 	struct log_prefix *prefix = log_prefix_new(log, SKIPPED);
-	uint64_t bad;
 
 	assert_int_equal(log_prefix_add(prefix, block_at(SKIPPED)), 0);
 	assert_int_equal(log_prefix_finish(prefix), 0);
@@ -288,7 +297,7 @@ TEST(a_short_prefix_takes_little_space)
 	block_log_truncate(log, SKIPPED);
 	append_up_to(log, SKIPPED + 3000);
 	block_log_close(&log);
-	assert_int_equal(block_log_open_whole(&log, top, &bad, why), ERR_OK);
+	log = open_verified();
 	assert_block(log, SKIPPED);
 	block_log_close(&log);
 }
@@ -309,7 +318,6 @@ TEST(a_prefix_is_dropped_if_the_log_has_begun_anew)
 TEST(a_log_without_blocks_gets_prefixes_and_goes_on)
 {
 	struct block_log *log = open_log();
-	uint64_t bad;
 
 	block_log_reset(log, SKIPPED);
 	block_log_begin(log, SKIPPED);
@@ -324,7 +332,7 @@ TEST(a_log_without_blocks_gets_prefixes_and_goes_on)
 	append_up_to(log, SKIPPED + 3000);
 	block_log_close(&log);
 
-	assert_int_equal(block_log_open_whole(&log, top, &bad, why), ERR_OK);
+	log = open_verified();
 	assert_block(log, 1);
 	assert_block(log, SKIPPED + 1);
 	block_log_close(&log);
