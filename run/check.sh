@@ -33,7 +33,7 @@ for file in tests/source/${1:-*}.py; do
 		usage 2 >&2
 	}
 	case $file in
-	*/purity.py | */calls.py) build || bad=1 ;;
+	*/purity.py | */calls.py | */tidy.py) build || bad=1 ;;
 	esac
 	PERCH_BUILD=$build "$python" "$file"
 	case $? in

@@ -17,6 +17,8 @@
 #   run/setup.sh browser    Chromium, which tests the page
 #   run/setup.sh lint       the linters of run/check.sh, into build/lint. This
 #                           needs root only if Node.js or npm is missing
+#   run/setup.sh tidy       clang-tidy 14, for `run/check.sh tidy`
+#   run/setup.sh coverage   gcovr, for `run/test.sh coverage`
 #   run/setup.sh container  Podman and its helpers, for `run/test.sh container`
 #   run/setup.sh package    the tools of run/package.sh
 #   run/setup.sh wasm       clang and the other tools of run/lab.sh and
@@ -72,6 +74,8 @@ tests       program:openssl             openssl                openssl          
 tests       zone:Asia/Tokyo             tzdata                 tzdata               tzdata
 texts       program:xgettext            gettext                gettext              gettext
 format      program:clang-format-14     clang-format-14        -                    -
+tidy        program:clang-tidy-14       clang-tidy-14          -                    -
+coverage    program:gcovr               gcovr                  gcovr                gcovr
 etcd-server server:etcd                 etcd-server            etcd                 -
 docks       server:mosquitto            mosquitto              mosquitto            mosquitto
 peers       debian:postgresql           postgresql             -                    -
@@ -326,7 +330,8 @@ case $word in
 	;;
 programs) needs=core wants=$parts extras=speed ;;
 etcd) needs=etcd-server ;;
-docks | browser | container | lint) needs=$word ;;
+docks | browser | container | lint | coverage) needs=$word ;;
+tidy) wants=tidy ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
 wasm) needs="core wasm" wants=$parts extras=speed ;;

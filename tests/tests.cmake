@@ -263,13 +263,11 @@ add_test(NAME install_cpp COMMAND
 set_tests_properties(install_perch install_cpp PROPERTIES LABELS system
 	SKIP_RETURN_CODE 77)
 
-# Build with only the required libraries, and check the programs with clang.
-foreach(name minimal clang)
-	add_test(NAME install_${name} COMMAND ${DEBIAN_PYTHON}
-		${CMAKE_SOURCE_DIR}/tests/install/${name}.py ${CMAKE_BINARY_DIR})
-	set_tests_properties(install_${name} PROPERTIES LABELS "system;rest;long"
-		COST 60 SKIP_RETURN_CODE 77)
-endforeach()
+# Build with only the required libraries.
+add_test(NAME install_minimal COMMAND ${DEBIAN_PYTHON}
+	${CMAKE_SOURCE_DIR}/tests/install/minimal.py ${CMAKE_BINARY_DIR})
+set_tests_properties(install_minimal PROPERTIES LABELS "system;rest;long"
+	COST 60 SKIP_RETURN_CODE 77)
 
 # run/setup.sh leaves no service behind.
 add_test(NAME install_setup COMMAND ${CMAKE_SOURCE_DIR}/tests/install/setup.sh)
@@ -434,10 +432,12 @@ set_property(TEST unit_gen unit_wallet unit_raft_chaos unit_interlock
 	APPEND PROPERTY LABELS long)
 set_property(TEST unit_raft_exhaustive unit_bft_exhaustive source_planted
 	APPEND PROPERTY LABELS long rest)
+set_property(TEST source_tidy APPEND PROPERTY LABELS rest)
+set_property(TEST source_tidy APPEND PROPERTY ENVIRONMENT PERCH_TIDY=all)
 set_property(TEST unit_backup APPEND PROPERTY LABELS rest)
 # Start the longest calculations early, so that none runs alone at the end.
 set_tests_properties(unit_raft_exhaustive unit_bft_exhaustive unit_backup
-	PROPERTIES COST 50)
+	source_tidy PROPERTIES COST 50)
 set_tests_properties(fuzz_replay source_format source_words PROPERTIES COST 40)
 
 # run/test.sh arm64: the unit tests of the controller and of libperch, and of

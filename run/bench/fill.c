@@ -294,6 +294,7 @@ int main(int argc, char **argv)
 	options_read(&given, argc, argv);
 	const char *directory = options_text(&given, "network");
 	size_t count = options_number(&given, "wallets", 1, WALLETS_MAX);
+	CHECK(count > 0);
 	unsigned ports = (unsigned)options_number(&given, "ports", 2, 1 << 20);
 	struct plan plan = {.pads = (uint64_t)ports * PADS};
 	uint64_t most = 2 * plan.pads * ROUNDS_MAX;

@@ -264,8 +264,8 @@ static cJSON *read_value(const struct field *field, const cJSON *value)
 /* True if this value removes a stored one. */
 static bool is_removal(const struct field *field, const cJSON *value)
 {
-	return cJSON_IsString(value) && value->valuestring[0] == '\0' &&
-	       !field->is_required &&
+	return value != NULL && cJSON_IsString(value) &&
+	       value->valuestring[0] == '\0' && !field->is_required &&
 	       (field->type == FIELD_UUID || field->type == FIELD_IMAGE ||
 		       (field->type == FIELD_TEXT && field->min == 0));
 }

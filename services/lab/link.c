@@ -16,7 +16,7 @@ static const struct {
 };
 
 /* Remove the text up to a separator, and the separator. Return that text. */
-static struct view take(struct view *text, char separator)
+static struct view take(struct view *text, uint8_t separator)
 {
 	size_t size = 0;
 	while (size < text->size && text->data[size] != separator)

@@ -234,7 +234,7 @@ int64_t stops_own_length(struct wallet *wallet, const struct stop *stop,
 	const struct starts starts = read_starts(wallet, take_off);
 	struct history_reader history = {.reservation = &landing->id};
 	const struct perch_transition *change;
-	struct perch_reservation half;
+	struct perch_reservation half = {0};
 	int64_t whole = landing->end - landing->start, own = whole;
 
 	while ((change = history_next(wallet, &history)) != NULL) {

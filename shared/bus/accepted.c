@@ -133,7 +133,7 @@ static void limit_pending(struct accepted *accepted, time_ms now)
 static void on_accepted(struct bus_socket *server, int fd, time_ms now)
 {
 	struct accepted *accepted = server->accepted;
-	union socket_address from;
+	union socket_address from = {0};
 	socklen_t size = sizeof(from);
 
 	struct accepted_client *client = add_client(accepted, fd);

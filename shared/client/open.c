@@ -81,6 +81,7 @@ static enum err conns_add(
 	const struct perch_network *net = &client->net;
 	enum err err = ERR_OK;
 
+	CHECK(client->failover.count == 0 || config->evaluator != NULL);
 	for (size_t i = 0; i < net->node_count && err == ERR_OK; i++)
 		err = node_check(&net->nodes[i], why);
 	for (size_t i = 0; i < client->failover.count && err == ERR_OK; i++)

@@ -137,7 +137,7 @@ static void move_conns(struct perch *client, const struct index_map *map)
 
 void conns_renumber(struct perch *client)
 {
-	struct index_map map;
+	struct index_map map = {0};
 
 	index_map_build(client, &map);
 	for (unsigned i = 0; i < client->table_size; i++) {

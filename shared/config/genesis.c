@@ -91,6 +91,8 @@ static struct view copy_text(const char *text)
 {
 	char *copy = strdup(text);
 	CHECK(copy != NULL);
+	/* genesis_free frees the copy. */
+	/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
 	return view_text(copy);
 }
 

@@ -33,7 +33,7 @@ cJSON *message_parse(struct view bytes)
 
 const cJSON *message_at(const cJSON *object, const char *path)
 {
-	while (cJSON_IsObject(object)) {
+	while (object != NULL && cJSON_IsObject(object)) {
 		size_t size = strcspn(path, ".");
 		object = object->child;
 		while (object != NULL && !view_equal(view_text(object->string),

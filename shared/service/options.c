@@ -387,12 +387,13 @@ static void check_option_names(const struct options *options,
 		if (found != '?' || optopt != 0)
 			continue;
 
-		char *name = strndup(word + 2, strcspn(word + 2, "="));
+		const char *name = word + 2;
+		size_t size = strcspn(name, "=");
 		for (const struct option *o = names; o->name != NULL; o++) {
-			if (strncmp(o->name, name, strlen(name)) == 0)
+			if (strncmp(o->name, name, size) == 0)
 				return;
 		}
-		refuse_key(options, NULL, name);
+		refuse_key(options, NULL, strndup(name, size));
 	}
 }
 

@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "support"))
@@ -31,6 +32,7 @@ import repo  # noqa: E402
 import shares  # noqa: E402
 import sizes  # noqa: E402
 import texts  # noqa: E402
+import tidy  # noqa: E402
 import tour  # noqa: E402
 import translations  # noqa: E402
 import words  # noqa: E402
@@ -177,6 +179,13 @@ IMPURE = [
     ("_Thread_local int g; int f(void) { return g++; }",
      "g can be written to"),
 ]
+# C code for clang-tidy, and a part of the expected finding, if any.
+UNTIDY = [
+    ("int f(int *p) { return p == 0 ? *p : 0; }", "core.NullDereference"),
+    ("void f(int x) { while (x > 0) {} }", "bugprone-infinite-loop"),
+    ("void f(void) { int x; }", "clang-diagnostic-unused-variable"),
+    ("int f(int *p) { return p != 0 ? *p : 0; }", None),
+] if shutil.which(tidy.PROGRAM) else []
 CLEAN = ("extern const char *const g[]; const char *const g[] = {\"a\"};"
          "const char *f(int i) { return g[i]; }")
 PO = repo.read(repo.ROOT, translations.PO)
@@ -299,6 +308,19 @@ def test_calls(folder):
         yield "calls: a call to a higher layer was not seen"
 
 
+def test_tidy(folder):
+    """Analyse one file at a time, with the repository's .clang-tidy."""
+    folder, file = Path(folder), Path(folder, "planted.c")
+    (folder / "compile_commands.json").write_text(json.dumps([{
+        "directory": str(folder), "file": str(file),
+        "command": "cc -Wall -c planted.c"}]))
+    for source, expected in UNTIDY:
+        file.write_text(source)
+        found = tidy.check(Path(repo.ROOT), folder, [file])
+        if (expected not in str(found)) if expected else found:
+            yield f"tidy: expected {expected!r} for {source!r}, but found {found}"
+
+
 def test_planted(root):
     for check, path, text, expected in PLANTED:
         found = plant(root, check, path, text)
@@ -328,10 +350,11 @@ def main():
         problems = list(test_planted(copy))
         problems += test_purity(os.path.join(folder, "libraries"))
         problems += test_calls(os.path.join(folder, "libraries"))
+        problems += test_tidy(os.path.join(folder, "libraries"))
     for problem in problems:
         print(problem)
     print("planted: %d errors planted, %s" % (
-        len(PLANTED) + len(QUIET) + len(IMPURE) + 5,
+        len(PLANTED) + len(QUIET) + len(IMPURE) + len(UNTIDY) + 5,
         "%d not found" % len(problems) if problems else "all found"))
     return 1 if problems else 0
 

@@ -83,25 +83,21 @@ static void add_kind(void *context, const struct key *owner, struct view serial)
 		self->has_more_kinds = true;
 }
 
-/* Prepare to compute a pad's prices for the call's company. The result is valid
- * until the next call of this function. */
-static struct pricing *pricing_of(const struct api_call *call,
+/* Prepare to compute a pad's prices for the call's company. */
+static void pricing_init(struct pricing *self, const struct api_call *call,
 	const struct named_pad *pad, const char *pad_id,
 	const char *operator_id)
 {
-	static struct pricing self;
-
-	self.call = call;
-	self.state = ledger_state(call->airway);
-	self.pad = pad;
-	self.pad_id = pad_id;
-	self.operator_id = operator_id;
-	self.kind_count = 0;
-	self.has_more_kinds = false;
-	self.question = (struct price_question){.port = pad->index,
+	self->call = call;
+	self->state = ledger_state(call->airway);
+	self->pad = pad;
+	self->pad_id = pad_id;
+	self->operator_id = operator_id;
+	self->kind_count = 0;
+	self->has_more_kinds = false;
+	self->question = (struct price_question){.port = pad->index,
 		.pad = pad->pad,
 		.operator_key = call->company->pair.key};
-	return &self;
 }
 
 /* Try a movement, or both (PERCH_ANY), with each kind of aircraft. A
@@ -335,8 +331,10 @@ static void add_fleet(struct pricing *self, struct period window)
 cJSON *prices_of(const struct api_call *call, const struct named_pad *pad,
 	const char *pad_id, const char *operator_id)
 {
-	return rates_in(pricing_of(call, pad, pad_id, operator_id),
-		(struct period){clock_wall(), FOR_EVER});
+	struct pricing self;
+
+	pricing_init(&self, call, pad, pad_id, operator_id);
+	return rates_in(&self, (struct period){clock_wall(), FOR_EVER});
 }
 
 /* ---- resourcePriceList ---- */
@@ -416,17 +414,18 @@ static void add_resource(struct api_call *call, cJSON *list, const char *id)
 		return;
 	}
 
-	struct pricing *self = pricing_of(call, &pad, id, operator_id);
+	struct pricing self;
+	pricing_init(&self, call, &pad, id, operator_id);
 	cJSON *resource = cJSON_CreateObject();
 	cJSON_AddItemToArray(list, resource);
 	cJSON_AddStringToObject(resource, "resourceId", id);
 	cJSON_AddNumberToObject(resource, "resourceType", RESOURCE_PORT);
 
 	if (until - from <= LOCAL_DAY_MS)
-		add_quote(call, resource, self, (struct period){from, until});
+		add_quote(call, resource, &self, (struct period){from, until});
 	else
 		cJSON_AddItemToObject(resource, "priceInfos",
-			rates_in(self, (struct period){from, until}));
+			rates_in(&self, (struct period){from, until}));
 }
 
 /* The ledger has no price for an aircraft. */

@@ -549,6 +549,7 @@ static void book(struct reserve_request *request)
 		call->is_one_way = true;
 
 	(void)write_booking(request, &call->tx_id, other);
+	CHECK(request->count > 0);
 	if (was_refused(request))
 		call_explain(call,
 			request->by_place[call->refused_op % request->count]

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "client/convert.h"
 #include "crypto/crypto.h"
 #include "service/log.h"
@@ -267,6 +268,7 @@ static const char *open_signed(struct tokens *tokens, struct token_claims *out,
 	const char *wrong = NULL;
 	bool is_signed = false;
 
+	CHECK(tokens != NULL);
 	for (size_t i = 0; i < tokens->keys.count && !is_signed; i++) {
 		const struct issuer_key *key = &tokens->keys.keys[i];
 		uint8_t *payload;

@@ -278,12 +278,12 @@ static void report_silent(struct diagnosis *diagnosis,
 static void check_silent(
 	struct diagnosis *diagnosis, size_t self, struct perch_peers *peers)
 {
-	time_ms until = clock_monotonic() + LINK_MS, now;
+	time_ms until = clock_monotonic() + LINK_MS;
 	const struct perch_peer *own = peers->peers;
 	struct perch_event event;
 
 	while (count_silent(diagnosis, peers) > 0 &&
-		(now = clock_monotonic()) < until) {
+		clock_monotonic() < until) {
 		perch_next(diagnosis->client, &event, ASK_PEERS_MS);
 		if (!ask_peers(diagnosis, self, peers))
 			return;

@@ -570,7 +570,7 @@ static size_t choose_healthy(
 
 void fault_heal(struct sim_world *world)
 {
-	bool healthy[SIM_NODES_MAX];
+	bool healthy[SIM_NODES_MAX] = {0};
 
 	world->healed = true;
 	world->heal_us = world->now_us;

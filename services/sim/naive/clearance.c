@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "aircraft.h"
+#include "base/check.h"
 #include "bill.h"
 #include "change.h"
 #include "day.h"
@@ -622,8 +623,10 @@ static void stay(struct naive *naive, struct naive_entry *self)
 
 	if (half != NULL)
 		bring_down(half);
-	if (self->presumed)
+	if (self->presumed) {
+		CHECK(half != NULL);
 		self->paired = half->paired = false;
+	}
 	self->unreported = self->presumed = false;
 	self->version++;
 

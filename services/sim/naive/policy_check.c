@@ -333,10 +333,13 @@ bool naive_forbidden_differs(struct naive *naive, const struct state *state,
 			(struct period){range->start, range->end}, got, 256);
 
 	for (size_t i = 0; i < 2 * naive->clause_count && count < 256; i++) {
+		bool is_first_round = i < naive->clause_count;
 		const struct naive_clause *rule =
-			&naive->clauses[i % naive->clause_count];
+			&naive->clauses[is_first_round
+						? i
+						: i - naive->clause_count];
 		if (rule->port != range->port || rule->is_price ||
-			rule->is_hours != (i < naive->clause_count))
+			rule->is_hours != is_first_round)
 			continue;
 
 		for (time_ms at = range->start; at < range->end;

@@ -20,7 +20,7 @@ enum { TIMEOUT_MS = 10000, ANSWER_BYTES_MAX = 4 << 20 };
 /* Append a text to the answer. */
 static void append(struct archive_reader *reader, const char *text, size_t size)
 {
-	if (reader->size + size > reader->room) {
+	if (reader->text == NULL || reader->size + size > reader->room) {
 		reader->room = 2 * (reader->size + size);
 		reader->text = realloc(reader->text, reader->room);
 		CHECK(reader->text != NULL);

@@ -197,6 +197,7 @@ time_ms pow_tree_median(const struct pow_tree *tree, pow_index at)
 			times[i] = times[i - 1];
 		times[i] = time;
 	}
+	CHECK(count > 0);
 	return times[count / 2];
 }
 

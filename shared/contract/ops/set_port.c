@@ -80,7 +80,7 @@ static void set_groups(struct port *port, const struct name names[PADS_MAX])
 
 static enum refusal set_pads(struct port *port, const struct op_set_port *op)
 {
-	struct name names[PADS_MAX];
+	struct name names[PADS_MAX] = {0};
 
 	for (size_t i = 0; i < port->pad_count; i++)
 		names[i] = port->groups[port->pads[i].group].name;

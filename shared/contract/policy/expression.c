@@ -62,6 +62,8 @@ int64_t expression_run(
 					? values
 					: self->numbers)[step->index];
 		} else if (step->kind >= STEP_ADD) {
+			/* The parser puts two operands before this step. */
+			/* NOLINTNEXTLINE(clang-analyzer-core.uninitialized.Assign) */
 			int64_t left = *--below;
 			top = left == NO_VALUE || top == NO_VALUE
 				      ? compute_unknown(step->kind, left, top)

@@ -9,6 +9,8 @@
  */
 #include "contract/policy/expression_steps.h"
 
+#include "base/check.h"
+
 enum {
 	WORK_MAX = 8192, /* steps that one check evaluates */
 	SPLITS_MAX = 64, /* depth of the search */
@@ -145,6 +147,7 @@ static struct interval evaluate(struct value_search *search)
 		struct expression_step step = self->steps[i];
 		if (step.kind <= STEP_FIELD)
 			*below++ = top;
+		CHECK(below > stack); /* a part begins with an operand */
 		if (step.kind == STEP_NUMBER)
 			top.low = top.high = self->numbers[step.index];
 		else if (step.kind == STEP_FIELD)

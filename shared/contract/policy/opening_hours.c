@@ -259,6 +259,7 @@ static time_ms first_moment(const struct opening_hours *self,
 	struct hours_scan scan;
 	scan.hours = self;
 	scan.place = place;
+	scan.mean_noon = 0;
 	if (self->uses_sun) {
 		if (!place->has_location)
 			return is_open || period.from > period.until

@@ -116,10 +116,12 @@ static bool lock_world(struct sim *sim)
 /* Write the world's file if the world has changed, and unlock it. */
 static bool unlock_world(struct sim *sim)
 {
-	bool good =
-		memcmp(&sim->old_image, &sim->image, sizeof(sim->image)) == 0 ||
-		pwrite(sim->fd, &sim->image, sizeof(sim->image), 0) ==
-			(ssize_t)sizeof(sim->image);
+	/* Padding that differs only causes a needless write. */
+	/* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison) */
+	int order = memcmp(&sim->old_image, &sim->image, sizeof(sim->image));
+	bool good = order == 0 ||
+		    pwrite(sim->fd, &sim->image, sizeof(sim->image), 0) ==
+			    (ssize_t)sizeof(sim->image);
 
 	flock(sim->fd, LOCK_UN);
 	return good;
