@@ -1,6 +1,6 @@
 // Requests to the server, and its errors.
 
-const API = new URL("../api/v1/", import.meta.url);
+export const API = new URL("../api/v1/", import.meta.url);
 const AGAIN_MS = 1000;
 const BUSY_MAX = 10; // how often a busy server is asked again
 const TIMEOUT_MS = 5000; // time until an answer begins

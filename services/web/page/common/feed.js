@@ -7,7 +7,7 @@
 // A message is a list of a type and data: an event of the server, or
 //   start: the next events belong to a new stream; load the state again
 //   link: null while the connection is good, else the reason; "": no answer
-import {get, reason} from "./api.js";
+import {API, get, reason} from "./api.js";
 
 const EVENTS = [
   "block",
@@ -76,7 +76,9 @@ function restart(error) {
 // The browser reconnects by itself, and continues after the last block. If the
 // server cannot continue there, it closes the stream.
 function listen(from) {
-  const own = (source = new EventSource("api/v1/events?brief=1&from=" + from));
+  const own = (source = new EventSource(
+    new URL("events?brief=1&from=" + from, API),
+  ));
   for (const type of EVENTS)
     own.addEventListener(type, (event) => take(type, JSON.parse(event.data)));
   own.onopen = () => {
