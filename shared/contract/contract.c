@@ -6,8 +6,8 @@
 
 #include "base/check.h"
 #include "contract/booking/deadline.h"
-#include "contract/booking/overdue.h"
 #include "contract/booking/outage.h"
+#include "contract/booking/overdue.h"
 #include "contract/booking/rehash.h"
 #include "contract/booking/time.h"
 #include "contract/booking/tolerance.h"

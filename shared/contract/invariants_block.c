@@ -5,8 +5,8 @@
  */
 #include <string.h>
 
-#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/transitions.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/invariants.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/pad.h"

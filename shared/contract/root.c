@@ -19,9 +19,9 @@
  */
 #include "base/check.h"
 #include "base/integers.h"
-#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/outage.h"
 #include "contract/booking/tolerance.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"

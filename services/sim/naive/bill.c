@@ -29,7 +29,7 @@ static bool port_has_failed(const struct naive_entry *entry, time_ms now)
 
 /* Return until when an unused window is paid that others could not use until
  * `until`. */
-static time_ms unless_excused(struct naive *naive,
+static time_ms unless_waived(struct naive *naive,
 	const struct naive_entry *entry, time_ms now, time_ms until)
 {
 	if (port_has_failed(naive_pair(naive, entry), now) ||
@@ -70,7 +70,7 @@ static time_ms given_back(struct naive *naive, const struct naive_entry *entry,
 		(naive_is_unusable(naive, entry) &&
 			(time_ms)pad->unusable_until > entry->start))
 		return 0;
-	return unless_excused(naive, entry, now, until);
+	return unless_waived(naive, entry, now, until);
 }
 
 bool naive_bill_window(struct naive *naive, struct naive_entry *entry,
@@ -125,8 +125,7 @@ static void end_in_version_1(struct naive *naive, struct naive_entry *entry)
 					entry->until < now ? entry->until
 							   : now));
 	} else if (entry->last == RESERVATION_NO_SHOW && !is_claimed) {
-		bill(naive, entry,
-			unless_excused(naive, entry, now, INT64_MAX));
+		bill(naive, entry, unless_waived(naive, entry, now, INT64_MAX));
 	} else if (is_released && naive->kind != OP_TERMINATE &&
 		   (naive_is_on_pad(entry) || naive->kind == OP_DEPARTED)) {
 		bill(naive, entry,

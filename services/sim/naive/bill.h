@@ -15,7 +15,7 @@ void naive_bill_end(struct naive *naive, struct naive_entry *entry);
 bool naive_is_measured(
 	const struct naive *naive, const struct naive_entry *entry);
 void naive_note_request(struct naive *naive, struct naive_entry *entry);
-/* The open request excuses nothing, unless the port has failed already. */
+/* The open request waives no fee, unless the port has failed already. */
 void naive_note_void(const struct naive *naive, struct naive_entry *entry);
 /* The port has kept the flight from its window. */
 void naive_note_hindrance(struct naive *naive, struct naive_entry *entry);

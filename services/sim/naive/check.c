@@ -11,7 +11,7 @@
 #include "differs.h"
 #include "governance.h"
 #include "list.h"
-#include "pause.h"
+#include "outage.h"
 #include "policy_check.h"
 #include "time_line.h"
 #include "window.h"

@@ -13,7 +13,7 @@
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
-#include "pause.h"
+#include "outage.h"
 #include "window.h"
 #include "wire/aircraft_id.h"
 

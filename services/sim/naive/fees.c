@@ -219,7 +219,7 @@ void naive_fees_measure(
 
 /* A take-off that ends covers its buffers if it was used, or else its paid
  * time. */
-static void excuse_stay(
+static void waive_stay(
 	struct naive *naive, const struct naive_entry *take_off, bool was_used)
 {
 	struct naive_entry *stay = NULL;
@@ -272,7 +272,7 @@ static void bill_used(struct naive *naive, struct naive_entry *entry)
 	if (naive_is_on_pad(entry))
 		add(naive, cost_of_more(naive, entry, over), !terms->backed);
 	else
-		excuse_stay(naive, entry, true);
+		waive_stay(naive, entry, true);
 }
 
 void naive_fees_end(struct naive *naive, struct naive_entry *entry)
@@ -303,5 +303,5 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 		bill_used(naive, entry);
 	else if (bill_unused(naive, entry, until, at, is_expired && !is_held) &&
 		 !is_released)
-		excuse_stay(naive, entry, false);
+		waive_stay(naive, entry, false);
 }

@@ -16,7 +16,7 @@
 #include "gen/table.h"
 #include "governance.h"
 #include "list.h"
-#include "pause.h"
+#include "outage.h"
 #include "serve.h"
 #include "waiting.h"
 
@@ -118,7 +118,7 @@ void naive_begin(struct naive *naive, time_ms now)
 		naive->plan = (struct engine_plan){0, 0};
 	naive->height++;
 	naive_switch_protocol(naive);
-	naive_pause(naive, now);
+	naive_outage(naive, now);
 	naive->now = now;
 	naive->weight_changed = false;
 	naive->kind = naive->billed = naive->contested = 0;

@@ -63,10 +63,10 @@ struct naive {
 	uint64_t engines[NAIVE_NODES]; /* engines that each node has reported */
 	struct protocol protocol;
 	uint64_t versions[NAIVE_NODES]; /* that each node has signalled */
-	/* The last pause, and the last one of more than 5 minutes. `earliest`:
+	/* The last outage, and the last one of more than 5 minutes. `earliest`:
 	 * after a set_time, the next block's time is later than this. */
-	time_ms pause_since, pause_end, jump_from, jump_end, earliest;
-	uint64_t pause_height;
+	time_ms outage_since, outage_end, jump_from, jump_end, earliest;
+	uint64_t outage_height;
 	size_t registration_count;
 	struct naive_registration {
 		char aircraft[33];

@@ -401,12 +401,12 @@ enum refusal naive_amend(
 		self->unreported || (half != NULL && half->unreported))
 		return REFUSAL_STATE;
 
-	/* An outage excuses no window that is shortened after it. */
-	time_ms excused = naive->pause_end + 315 * 1000;
+	/* An outage waives no fee for a window that is shortened after it. */
+	time_ms waived_until = naive->outage_end + 315 * 1000;
 	if (self->terms.was_priced && self->state == RESERVATION_CONFIRMED &&
-		!self->airborne && self->height < naive->pause_height &&
-		to.start == self->start && to.end < excused &&
-		self->end >= excused)
+		!self->airborne && self->height < naive->outage_height &&
+		to.start == self->start && to.end < waived_until &&
+		self->end >= waived_until)
 		return REFUSAL_STATE;
 	if (!has_pad)
 		return REFUSAL_UNKNOWN_PAD;

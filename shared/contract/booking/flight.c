@@ -1,8 +1,8 @@
 /* contract/booking/flight.c -- links a take-off with its landing. */
 #include "contract/booking/flight.h"
 
-#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/policy/check.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"

@@ -5,9 +5,9 @@
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"
-#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"

@@ -4,16 +4,16 @@
  * lists the rules with their numbers. */
 #include "unit/fixtures/policy_ops.h"
 
-#include "unit/fixtures/chain_fixture.h"
-#include "contract/booking/unpaired_leg.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/unpaired_leg.h"
+#include "contract/invariants.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/name.h"
 #include "contract/state/party.h"
 #include "contract/state/policy_layout.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
-#include "contract/invariants.h"
+#include "unit/fixtures/chain_fixture.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

@@ -1,7 +1,7 @@
-/* sim/naive/pause.c -- the naive contract (naive.h): when time alone
- * changes a reservation, and pauses, in which the ledger made no block.
+/* sim/naive/outage.c -- the naive contract (naive.h): when time alone
+ * changes a reservation, and outages, in which the ledger made no block.
  */
-#include "pause.h"
+#include "outage.h"
 
 #include <string.h>
 
@@ -43,10 +43,10 @@ time_ms naive_deadline(
 	const struct naive *naive, const struct naive_entry *entry)
 {
 	time_ms usual = usual_deadline(naive, entry);
-	time_ms spared = naive->pause_end + 5 * MINUTE;
+	time_ms spared = naive->outage_end + 5 * MINUTE;
 
-	if (entry->height >= naive->pause_height || usual >= spared ||
-		usual <= naive->pause_since)
+	if (entry->height >= naive->outage_height || usual >= spared ||
+		usual <= naive->outage_since)
 		return usual;
 	if (entry->state == RESERVATION_HELD ||
 		entry->state == RESERVATION_WAITLISTED)
@@ -125,7 +125,7 @@ enum reservation_state naive_last_state(
 	return RESERVATION_NO_SHOW;
 }
 
-void naive_pause(struct naive *naive, time_ms now)
+void naive_outage(struct naive *naive, time_ms now)
 {
 	time_ms length = now - naive->now;
 
@@ -141,23 +141,23 @@ void naive_pause(struct naive *naive, time_ms now)
 	bool open = naive->jump_end != 0 &&
 		    naive->now < naive->jump_end + 5 * MINUTE;
 	if (naive->earliest != 0) {
-		naive->pause_since = naive->jump_from;
+		naive->outage_since = naive->jump_from;
 		if (now - naive->earliest > 5 * MINUTE)
 			naive->jump_end = now; /* the clocks are ahead again */
 		else
 			naive->jump_from = naive->jump_end = 0;
 	} else {
 		if (!open &&
-			(naive->now - naive->pause_since > HOUR ||
-				naive->now >= naive->pause_end + 5 * MINUTE))
-			naive->pause_since = naive->now;
+			(naive->now - naive->outage_since > HOUR ||
+				naive->now >= naive->outage_end + 5 * MINUTE))
+			naive->outage_since = naive->now;
 		if (length > 5 * MINUTE && !open)
 			naive->jump_from = naive->now;
 		if (length > 5 * MINUTE)
 			naive->jump_end = now;
 	}
-	naive->pause_end = now;
-	naive->pause_height = was_idle ? 0 : naive->height;
+	naive->outage_end = now;
+	naive->outage_height = was_idle ? 0 : naive->height;
 	naive->earliest = 0;
 }
 

@@ -1,8 +1,8 @@
-/* sim/naive/pause.h -- the naive contract (naive.h): when time alone changes a
- * reservation, and pauses, in which the ledger made no block.
+/* sim/naive/outage.h -- the naive contract (naive.h): when time alone changes a
+ * reservation, and outages, in which the ledger made no block.
  */
-#ifndef PERCH_SIM_NAIVE_PAUSE_H
-#define PERCH_SIM_NAIVE_PAUSE_H
+#ifndef PERCH_SIM_NAIVE_OUTAGE_H
+#define PERCH_SIM_NAIVE_OUTAGE_H
 
 #include "naive.h"
 
@@ -21,11 +21,11 @@ time_ms naive_deadline(
 enum reservation_state naive_last_state(
 	const struct naive *naive, const struct naive_entry *entry);
 
-/* Notice a pause, before a block with this time begins. */
-void naive_pause(struct naive *naive, time_ms now);
+/* Notice an outage, before a block with this time begins. */
+void naive_outage(struct naive *naive, time_ms now);
 /* Return when the next block is due. */
 time_ms naive_block_due(const struct naive *naive);
-/* True if time changes `a` before `b`. Those that a pause has put off keep
+/* True if time changes `a` before `b`. Those that an outage has put off keep
  * their order. */
 bool naive_is_sooner(const struct naive *naive, const struct naive_entry *a,
 	const struct naive_entry *b);
