@@ -31,7 +31,7 @@ foreach(schema ${SCHEMAS})
 	list(APPEND GEN_H ${GEN}/gen/${schema}.h)
 endforeach()
 set(OPERATIONS_C ${GEN}/gen/operations.c)
-list(APPEND GEN_H ${GEN}/gen/operations.h)
+list(APPEND GEN_H ${GEN}/gen/operations.h ${GEN}/gen/operations.def)
 add_custom_command(OUTPUT ${GEN_C} ${OPERATIONS_C} BYPRODUCTS ${GEN_H}
 	COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/schemas/gen.py
 		--out ${GEN}/gen ${CDDL}

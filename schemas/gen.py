@@ -430,6 +430,12 @@ enum refusal op_apply(struct op_context *context, const struct op *op)
 }
 """
 
+OPERATIONS_DEF = """/* gen/operations.def -- made from schemas/ by gen.py: X(number, name) for each
+ * operation.
+ */
+%s
+"""
+
 OPERATION_KIND = """	[%(op)d] = {
 		.name = "%(short)s",
 		.since = %(since)d,
@@ -468,7 +474,8 @@ def c_operations(rules):
     def each(text):
         return "\n".join(text % op for op in ops)
 
-    return {"operations.h": OPERATIONS_H % each(
+    return {"operations.def": OPERATIONS_DEF % each("X(%(op)d, %(short)s)"),
+            "operations.h": OPERATIONS_H % each(
         "enum refusal %(name)s_apply(\n"
         "\tstruct op_context *context, const struct %(name)s *op);"),
         "operations.c": OPERATIONS_C % (

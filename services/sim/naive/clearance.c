@@ -63,7 +63,7 @@ static bool has_lost_landing(
 	       self->stranded;
 }
 
-enum refusal naive_request_clearance(
+static enum refusal apply_request_clearance(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_request_clearance op;
@@ -122,6 +122,12 @@ enum refusal naive_request_clearance(
 	self->asked = naive->now;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_request_clearance = {
+	.apply = apply_request_clearance,
+	.roles = BY_OPERATOR,
+	.when_suspended = true,
+};
 
 /* True if another aircraft is on the pad, or possibly moves in its pad
  * group. */
@@ -242,7 +248,7 @@ static enum refusal take_off(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_clear(
+static enum refusal apply_clear(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_clear op;
@@ -313,7 +319,12 @@ enum refusal naive_clear(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_revoke(
+const struct naive_op naive_op_clear = {
+	.apply = apply_clear,
+	.roles = BY_CONTROLLER,
+};
+
+static enum refusal apply_revoke(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_revoke op;
@@ -343,6 +354,11 @@ enum refusal naive_revoke(
 	self->version++;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_revoke = {
+	.apply = apply_revoke,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};
 
 /* ---- reported movements ---- */
 
@@ -512,7 +528,7 @@ static struct naive_entry *find_leg(
 	return leg;
 }
 
-enum refusal naive_departed(
+static enum refusal apply_departed(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct naive_fact fact;
@@ -561,12 +577,18 @@ enum refusal naive_departed(
 	return REFUSAL_GRANTED;
 }
 
+const struct naive_op naive_op_departed = {
+	.apply = apply_departed,
+	.roles = BY_CONTROLLER,
+	.when_suspended = true,
+};
+
 static void bring_down(struct naive_entry *entry)
 {
 	entry->airborne = entry->disputed = entry->delayed = false;
 }
 
-enum refusal naive_landed(
+static enum refusal apply_landed(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct naive_fact fact;
@@ -614,6 +636,12 @@ enum refusal naive_landed(
 	return REFUSAL_GRANTED;
 }
 
+const struct naive_op naive_op_landed = {
+	.apply = apply_landed,
+	.roles = BY_CONTROLLER,
+	.when_suspended = true,
+};
+
 /* The take-off did not happen, so its flight is an ordinary one again. */
 static void stay(struct naive *naive, struct naive_entry *self)
 {
@@ -645,7 +673,7 @@ static void stay(struct naive *naive, struct naive_entry *self)
 	}
 }
 
-enum refusal naive_stayed(
+static enum refusal apply_stayed(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct naive_fact fact;
@@ -672,7 +700,13 @@ enum refusal naive_stayed(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_vacated(
+const struct naive_op naive_op_stayed = {
+	.apply = apply_stayed,
+	.roles = BY_CONTROLLER,
+	.when_suspended = true,
+};
+
+static enum refusal apply_vacated(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_vacated op;
@@ -706,3 +740,9 @@ enum refusal naive_vacated(
 	naive->pads[where.port][where.pad].blocked = 0;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_vacated = {
+	.apply = apply_vacated,
+	.roles = BY_CONTROLLER,
+	.when_suspended = true,
+};

@@ -227,7 +227,7 @@ static enum refusal move_forward(struct naive *naive, struct naive_entry *self)
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_leave_early(
+static enum refusal apply_leave_early(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_leave_early op;
@@ -254,6 +254,12 @@ enum refusal naive_leave_early(
 	return code;
 }
 
+const struct naive_op naive_op_leave_early = {
+	.apply = apply_leave_early,
+	.roles = BY_OPERATOR,
+	.since = 2,
+};
+
 static bool may_start(const struct naive *naive, const struct naive_entry *self)
 {
 	for (size_t i = 0; i < naive->count; i++) {
@@ -270,7 +276,7 @@ static bool may_start(const struct naive *naive, const struct naive_entry *self)
 	       self->state == RESERVATION_CONTINGENT;
 }
 
-enum refusal naive_abort_take_off(
+static enum refusal apply_abort_take_off(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_abort_take_off op;
@@ -309,7 +315,14 @@ enum refusal naive_abort_take_off(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_landed_elsewhere(
+const struct naive_op naive_op_abort_take_off = {
+	.apply = apply_abort_take_off,
+	.roles = BY_OPERATOR,
+	.when_suspended = true,
+	.since = 2,
+};
+
+static enum refusal apply_end_flight(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_end_flight op;
@@ -337,7 +350,14 @@ enum refusal naive_landed_elsewhere(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_parked(
+const struct naive_op naive_op_end_flight = {
+	.apply = apply_end_flight,
+	.roles = BY_OPERATOR,
+	.when_suspended = true,
+	.since = 2,
+};
+
+static enum refusal apply_parked(
 	struct naive *naive, const struct naive_context *context)
 {
 	const time_ms year_2100 = INT64_C(4102444800000);
@@ -361,3 +381,9 @@ enum refusal naive_parked(
 	stay->until = year_2100;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_parked = {
+	.apply = apply_parked,
+	.roles = BY_CONTROLLER,
+	.since = 2,
+};

@@ -121,7 +121,7 @@ static bool go_to_window(struct naive *naive,
 	return true;
 }
 
-enum refusal naive_go_around(
+static enum refusal apply_go_around(
 	struct naive *naive, const struct naive_context *context)
 {
 	bool by_port = context->signer->role == ROLE_CONTROLLER;
@@ -167,6 +167,12 @@ enum refusal naive_go_around(
 		naive_set(self, RESERVATION_CONTINGENT);
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_go_around = {
+	.apply = apply_go_around,
+	.roles = BY_OPERATOR | BY_CONTROLLER,
+	.when_suspended = true,
+};
 
 static bool start_is_taken(
 	const struct naive *naive, const struct naive_window *to)
@@ -215,7 +221,7 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 	naive_move(naive, self, &to, RESERVATION_CONTINGENT);
 }
 
-enum refusal naive_declare_emergency(
+static enum refusal apply_declare_emergency(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_declare_emergency op;
@@ -259,3 +265,8 @@ enum refusal naive_declare_emergency(
 	context->signer->emergencies++;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_declare_emergency = {
+	.apply = apply_declare_emergency,
+	.roles = BY_OPERATOR,
+};

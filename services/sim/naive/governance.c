@@ -7,7 +7,7 @@
 #include "ledger/vote.h"
 #include "list.h"
 
-enum refusal naive_set_party(
+static enum refusal apply_set_party(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_party op;
@@ -24,7 +24,12 @@ enum refusal naive_set_party(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_grant_tier(
+const struct naive_op naive_op_set_party = {
+	.apply = apply_set_party,
+	.roles = BY_AUTHORITY,
+};
+
+static enum refusal apply_grant_tier(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_grant_tier op;
@@ -38,7 +43,12 @@ enum refusal naive_grant_tier(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_set_limits(
+const struct naive_op naive_op_grant_tier = {
+	.apply = apply_grant_tier,
+	.roles = BY_AUTHORITY,
+};
+
+static enum refusal apply_set_limits(
 	struct naive *naive, const struct naive_context *context)
 {
 	const struct record_limits *now = &naive->allowed;
@@ -60,6 +70,11 @@ enum refusal naive_set_limits(
 	naive->allowed = next;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_set_limits = {
+	.apply = apply_set_limits,
+	.roles = BY_AUTHORITY,
+};
 
 /* Return how much weight the `most` heaviest voters have together. */
 static uint64_t heaviest(const struct naive *naive, uint64_t most)
@@ -106,7 +121,7 @@ static size_t find_voter(const struct naive *naive, const struct key *key)
 	return NAIVE_NODES;
 }
 
-enum refusal naive_set_weight(
+static enum refusal apply_set_weight(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_weight op;
@@ -131,6 +146,11 @@ enum refusal naive_set_weight(
 	return REFUSAL_GRANTED;
 }
 
+const struct naive_op naive_op_set_weight = {
+	.apply = apply_set_weight,
+	.roles = BY_AUTHORITY,
+};
+
 /* Return the number of voters whose votes do not count. */
 static size_t count_silent(const struct naive *naive)
 {
@@ -142,7 +162,7 @@ static size_t count_silent(const struct naive *naive)
 	return count;
 }
 
-enum refusal naive_slash(
+static enum refusal apply_slash(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_slash op;
@@ -178,6 +198,11 @@ enum refusal naive_slash(
 	return REFUSAL_GRANTED;
 }
 
+const struct naive_op naive_op_slash = {
+	.apply = apply_slash,
+	.roles = BY_NODE,
+};
+
 static bool has_weights(const struct naive *naive)
 {
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
@@ -206,7 +231,7 @@ struct epoch naive_next_epoch(const struct naive *naive)
 	return next;
 }
 
-enum refusal naive_signal_engines(
+static enum refusal apply_signal_engines(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_signal_engines op;
@@ -221,7 +246,12 @@ enum refusal naive_signal_engines(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_set_engine(
+const struct naive_op naive_op_signal_engines = {
+	.apply = apply_signal_engines,
+	.roles = BY_NODE,
+};
+
+static enum refusal apply_set_engine(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_engine op;
@@ -243,6 +273,11 @@ enum refusal naive_set_engine(
 	return REFUSAL_GRANTED;
 }
 
+const struct naive_op naive_op_set_engine = {
+	.apply = apply_set_engine,
+	.roles = BY_AUTHORITY,
+};
+
 static bool voters_support(const struct naive *naive, uint64_t version)
 {
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
@@ -253,7 +288,7 @@ static bool voters_support(const struct naive *naive, uint64_t version)
 	return true;
 }
 
-enum refusal naive_signal_version(
+static enum refusal apply_signal_version(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_signal_version op;
@@ -269,7 +304,12 @@ enum refusal naive_signal_version(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_upgrade(
+const struct naive_op naive_op_signal_version = {
+	.apply = apply_signal_version,
+	.roles = BY_NODE,
+};
+
+static enum refusal apply_upgrade(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_upgrade op;
@@ -288,6 +328,11 @@ enum refusal naive_upgrade(
 	naive->protocol.height = op.height;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_upgrade = {
+	.apply = apply_upgrade,
+	.roles = BY_AUTHORITY,
+};
 
 void naive_switch_protocol(struct naive *naive)
 {

@@ -12,7 +12,7 @@
 #include "units.h"
 #include "window.h"
 
-enum refusal naive_join(
+static enum refusal apply_join(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_join op;
@@ -81,7 +81,12 @@ enum refusal naive_join(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_split(
+const struct naive_op naive_op_join = {
+	.apply = apply_join,
+	.roles = BY_OPERATOR,
+};
+
+static enum refusal apply_split(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_split op;
@@ -108,6 +113,11 @@ enum refusal naive_split(
 	return REFUSAL_GRANTED;
 }
 
+const struct naive_op naive_op_split = {
+	.apply = apply_split,
+	.roles = BY_OPERATOR,
+};
+
 static void terminate_one(struct naive *naive, struct naive_entry *entry)
 {
 	if (naive_is_on_pad(entry))
@@ -118,7 +128,7 @@ static void terminate_one(struct naive *naive, struct naive_entry *entry)
 		naive_end(naive, entry);
 }
 
-enum refusal naive_terminate(
+static enum refusal apply_terminate(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_terminate op;
@@ -141,3 +151,8 @@ enum refusal naive_terminate(
 		terminate_one(naive, naive_pair(naive, &ended));
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_terminate = {
+	.apply = apply_terminate,
+	.roles = BY_AUTHORITY,
+};

@@ -131,77 +131,30 @@ void naive_begin(struct naive *naive, time_ms now)
 
 /* ---- transactions ---- */
 
-enum {
-	OPERATOR = 1 << ROLE_OPERATOR,
-	CONTROLLER = 1 << ROLE_CONTROLLER,
-	AUTHORITY = 1 << ROLE_AUTHORITY,
-	NODE = 1 << ROLE_NODE,
-};
+/* The naive contract leaves out these operations of the authority. */
+const struct naive_op naive_op_register_party = {NULL},
+		      naive_op_register_port = {NULL},
+		      naive_op_replace_key = {NULL},
+		      naive_op_reset_nodes = {NULL},
+		      naive_op_set_approvals = {NULL},
+		      naive_op_set_node = {NULL}, naive_op_set_port = {NULL},
+		      naive_op_withdraw = {NULL};
 
-static const struct {
-	naive_op_fn *apply;
-	unsigned roles;      /* roles that may sign the operation */
-	bool when_suspended; /* a suspended party may sign this operation */
-	uint8_t since;       /* its first protocol version; 0: the first */
-} kinds[OP_LAST + 1] = {
-	[OP_RESERVE] = {naive_reserve, OPERATOR},
-	[OP_AMEND] = {naive_amend, OPERATOR},
-	[OP_CANCEL] = {naive_cancel, OPERATOR | AUTHORITY},
-	[OP_RESERVATION] = {naive_reservation, OPERATOR},
-	[OP_REQUEST_CLEARANCE] = {naive_request_clearance, OPERATOR, true},
-	[OP_STAYED] = {naive_stayed, CONTROLLER, true},
-	[OP_JOIN] = {naive_join, OPERATOR},
-	[OP_ABORT_TAKE_OFF] = {naive_abort_take_off, OPERATOR, true, 2},
-	[OP_LEAVE_EARLY] = {naive_leave_early, OPERATOR, false, 2},
-	[OP_END_FLIGHT] = {naive_landed_elsewhere, OPERATOR, true, 2},
-	[OP_PARKED] = {naive_parked, CONTROLLER, false, 2},
-	[OP_SPLIT] = {naive_split, OPERATOR},
-	[OP_TERMINATE] = {naive_terminate, AUTHORITY},
-	[OP_CLEAR] = {naive_clear, CONTROLLER},
-	[OP_REVOKE] = {naive_revoke, CONTROLLER | AUTHORITY},
-	[OP_DEPARTED] = {naive_departed, CONTROLLER, true},
-	[OP_LANDED] = {naive_landed, CONTROLLER, true},
-	[OP_VACATED] = {naive_vacated, CONTROLLER, true},
-	[OP_CONFIRM] = {naive_confirm, OPERATOR},
-	[OP_GO_AROUND] = {naive_go_around, OPERATOR | CONTROLLER, true},
-	[OP_DECLARE_EMERGENCY] = {naive_declare_emergency, OPERATOR},
-	[OP_GRANT_TIER] = {naive_grant_tier, AUTHORITY},
-	[OP_SET_PARTY] = {naive_set_party, AUTHORITY},
-	[OP_CLOSE_PAD] = {naive_close_pad, CONTROLLER | AUTHORITY},
-	[OP_REPORT_UNUSABLE] = {naive_report_unusable, CONTROLLER},
-	[OP_OPEN_PAD] = {naive_open_pad, CONTROLLER | AUTHORITY},
-	[OP_EXTEND] = {naive_extend, OPERATOR},
-	[OP_SET_LOCATION] = {naive_set_location, CONTROLLER | AUTHORITY},
-	[OP_SET_LIMITS] = {naive_set_limits, AUTHORITY},
-	[OP_SET_WEIGHT] = {naive_set_weight, AUTHORITY},
-	[OP_SLASH] = {naive_slash, NODE},
-	[OP_SIGNAL_ENGINES] = {naive_signal_engines, NODE},
-	[OP_SIGNAL_VERSION] = {naive_signal_version, NODE},
-	[OP_UPGRADE] = {naive_upgrade, AUTHORITY},
-	[OP_SET_ENGINE] = {naive_set_engine, AUTHORITY},
-	[OP_SET_TIME] = {naive_set_time, AUTHORITY},
-	[OP_LEND_AIRCRAFT] = {naive_lend_aircraft, OPERATOR},
-	[OP_REGISTER_AIRCRAFT] = {naive_register_aircraft,
-		OPERATOR | AUTHORITY},
-	[OP_SET_PORT_RULE] = {naive_set_port_rule, CONTROLLER | AUTHORITY},
-	[OP_SET_PRICE] = {naive_set_price, CONTROLLER | AUTHORITY},
-	[OP_SET_HOURS] = {naive_set_hours, CONTROLLER | AUTHORITY},
-	[OP_SET_HOLIDAYS] = {naive_set_holidays, CONTROLLER | AUTHORITY},
-	[OP_SET_LOCAL_TIME] = {naive_set_local_time, CONTROLLER | AUTHORITY},
-	[OP_SET_NOTICE] = {naive_set_notice, CONTROLLER | AUTHORITY},
-	[OP_REPORT_WEATHER] = {naive_report_weather, CONTROLLER},
-	[OP_DESCRIBE_AIRCRAFT] = {naive_describe_aircraft,
-		OPERATOR | AUTHORITY},
+static const struct naive_op *const kinds[OP_LAST + 1] = {
+#define X(number, name) [number] = &naive_op_##name,
+#include "gen/operations.def"
+#undef X
 };
 
 bool naive_has(uint64_t kind)
 {
-	return kind <= OP_LAST && kinds[kind].apply != NULL;
+	return kind <= OP_LAST && kinds[kind] != NULL &&
+	       kinds[kind]->apply != NULL;
 }
 
 static bool is_in_force(const struct naive *naive, uint64_t kind)
 {
-	return naive_has(kind) && kinds[kind].since <= naive->protocol.version;
+	return naive_has(kind) && kinds[kind]->since <= naive->protocol.version;
 }
 
 /* Return the refusal code of the whole transaction, not of its operations. */
@@ -215,8 +168,9 @@ static enum refusal check_signer(
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		uint64_t kind = tx->ops[i].kind;
 
-		if (!context->signer->up && !(is_in_force(naive, kind) &&
-						    kinds[kind].when_suspended))
+		if (!context->signer->up &&
+			!(is_in_force(naive, kind) &&
+				kinds[kind]->when_suspended))
 			return REFUSAL_SUSPENDED;
 	}
 	return REFUSAL_GRANTED;
@@ -229,7 +183,7 @@ static enum refusal run_op(
 
 	if (!is_in_force(naive, kind))
 		return REFUSAL_MALFORMED;
-	if ((kinds[kind].roles >> context->signer->role & 1) == 0)
+	if ((kinds[kind]->roles >> context->signer->role & 1) == 0)
 		return REFUSAL_ROLE;
 	if (naive_misspells_aircraft(kind, context->body))
 		return REFUSAL_AIRCRAFT_ID;
@@ -238,7 +192,7 @@ static enum refusal run_op(
 	naive->actor = context->tx->wallet;
 	naive->is_bidding = false;
 
-	enum refusal code = kinds[kind].apply(naive, context);
+	enum refusal code = kinds[kind]->apply(naive, context);
 	naive->other_half.end = 0;
 	return code;
 }

@@ -180,7 +180,7 @@ time_ms naive_block_due(const struct naive *naive)
 	return first == INT64_MAX ? first : first - 6 * MINUTE;
 }
 
-enum refusal naive_set_time(
+static enum refusal apply_set_time(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_time op;
@@ -196,3 +196,8 @@ enum refusal naive_set_time(
 	naive->earliest = earliest;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_set_time = {
+	.apply = apply_set_time,
+	.roles = BY_AUTHORITY,
+};

@@ -59,7 +59,7 @@ static struct record_closure *own_closure(struct naive *naive,
 			.closures[at + is_planned];
 }
 
-enum refusal naive_close_pad(
+static enum refusal apply_close_pad(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_close_pad op;
@@ -106,7 +106,12 @@ enum refusal naive_close_pad(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_open_pad(
+const struct naive_op naive_op_close_pad = {
+	.apply = apply_close_pad,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};
+
+static enum refusal apply_open_pad(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_open_pad op;
@@ -134,7 +139,12 @@ enum refusal naive_open_pad(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_report_unusable(
+const struct naive_op naive_op_open_pad = {
+	.apply = apply_open_pad,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};
+
+static enum refusal apply_report_unusable(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_report_unusable op;
@@ -156,7 +166,12 @@ enum refusal naive_report_unusable(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_set_location(
+const struct naive_op naive_op_report_unusable = {
+	.apply = apply_report_unusable,
+	.roles = BY_CONTROLLER,
+};
+
+static enum refusal apply_set_location(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_location op;
@@ -187,3 +202,8 @@ enum refusal naive_set_location(
 	}
 	return REFUSAL_UNKNOWN_PAD;
 }
+
+const struct naive_op naive_op_set_location = {
+	.apply = apply_set_location,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};

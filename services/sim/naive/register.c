@@ -50,7 +50,7 @@ static void cancel_others(
 	}
 }
 
-enum refusal naive_register_aircraft(
+static enum refusal apply_register_aircraft(
 	struct naive *naive, const struct naive_context *context)
 {
 	const struct key *signer = &context->tx->wallet;
@@ -109,7 +109,12 @@ enum refusal naive_register_aircraft(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_lend_aircraft(
+const struct naive_op naive_op_register_aircraft = {
+	.apply = apply_register_aircraft,
+	.roles = BY_OPERATOR | BY_AUTHORITY,
+};
+
+static enum refusal apply_lend_aircraft(
 	struct naive *naive, const struct naive_context *context)
 {
 	const struct key *signer = &context->tx->wallet;
@@ -140,7 +145,12 @@ enum refusal naive_lend_aircraft(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_describe_aircraft(
+const struct naive_op naive_op_lend_aircraft = {
+	.apply = apply_lend_aircraft,
+	.roles = BY_OPERATOR,
+};
+
+static enum refusal apply_describe_aircraft(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_describe_aircraft op;
@@ -166,3 +176,8 @@ enum refusal naive_describe_aircraft(
 	own->mass = op.mass;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_describe_aircraft = {
+	.apply = apply_describe_aircraft,
+	.roles = BY_OPERATOR | BY_AUTHORITY,
+};

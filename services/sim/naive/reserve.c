@@ -195,7 +195,7 @@ static enum refusal read_entry(struct naive *naive, const struct op_reserve *op,
 		{op.alternate_price_max, op.alternate_hourly_max,              \
 			op.alternate_currency, op.notice_max}})
 
-enum refusal naive_reserve(
+static enum refusal apply_reserve(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_reserve op, half;
@@ -258,6 +258,11 @@ enum refusal naive_reserve(
 		return REFUSAL_PAIR_TIME;
 	return decide_and_make(naive, context, &entry, hold, BIDS(op));
 }
+
+const struct naive_op naive_op_reserve = {
+	.apply = apply_reserve,
+	.roles = BY_OPERATOR,
+};
 
 /* ---- the operations amend, cancel, reservation and confirm ---- */
 
@@ -368,7 +373,7 @@ static void look_ahead(struct naive *naive, const struct naive_context *context,
 	}
 }
 
-enum refusal naive_amend(
+static enum refusal apply_amend(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_amend op;
@@ -415,7 +420,12 @@ enum refusal naive_amend(
 		       : amend_to(naive, self, to, BIDS(op));
 }
 
-enum refusal naive_extend(
+const struct naive_op naive_op_amend = {
+	.apply = apply_amend,
+	.roles = BY_OPERATOR,
+};
+
+static enum refusal apply_extend(
 	struct naive *naive, const struct naive_context *context)
 {
 	time_ms day = 24 * 3600 * 1000;
@@ -471,6 +481,11 @@ enum refusal naive_extend(
 	return REFUSAL_GRANTED;
 }
 
+const struct naive_op naive_op_extend = {
+	.apply = apply_extend,
+	.roles = BY_OPERATOR,
+};
+
 static bool can_cancel(const struct naive_entry *entry)
 {
 	return entry->state == RESERVATION_HELD ||
@@ -478,7 +493,7 @@ static bool can_cancel(const struct naive_entry *entry)
 	       entry->state == RESERVATION_WAITLISTED;
 }
 
-enum refusal naive_cancel(
+static enum refusal apply_cancel(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_cancel op;
@@ -527,7 +542,12 @@ enum refusal naive_cancel(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_reservation(
+const struct naive_op naive_op_cancel = {
+	.apply = apply_cancel,
+	.roles = BY_OPERATOR | BY_AUTHORITY,
+};
+
+static enum refusal apply_reservation(
 	struct naive *naive, const struct naive_context *context)
 {
 	const struct record_port *port = naive->genesis->ports;
@@ -571,7 +591,12 @@ enum refusal naive_reservation(
 	return code;
 }
 
-enum refusal naive_confirm(
+const struct naive_op naive_op_reservation = {
+	.apply = apply_reservation,
+	.roles = BY_OPERATOR,
+};
+
+static enum refusal apply_confirm(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_confirm op;
@@ -595,3 +620,8 @@ enum refusal naive_confirm(
 	naive_adopt(naive, self);
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_confirm = {
+	.apply = apply_confirm,
+	.roles = BY_OPERATOR,
+};

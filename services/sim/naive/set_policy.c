@@ -97,7 +97,7 @@ static enum refusal set_clause(struct naive *naive,
 	return code;
 }
 
-enum refusal naive_set_port_rule(
+static enum refusal apply_set_port_rule(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_port_rule op;
@@ -113,7 +113,12 @@ enum refusal naive_set_port_rule(
 	return set_clause(naive, context, op.port, &new);
 }
 
-enum refusal naive_set_price(
+const struct naive_op naive_op_set_port_rule = {
+	.apply = apply_set_port_rule,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};
+
+static enum refusal apply_set_price(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_price op;
@@ -131,7 +136,12 @@ enum refusal naive_set_price(
 	return set_clause(naive, context, op.port, &new);
 }
 
-enum refusal naive_set_hours(
+const struct naive_op naive_op_set_price = {
+	.apply = apply_set_price,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};
+
+static enum refusal apply_set_hours(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_hours op;
@@ -152,9 +162,14 @@ enum refusal naive_set_hours(
 	return set_clause(naive, context, op.port, &new);
 }
 
+const struct naive_op naive_op_set_hours = {
+	.apply = apply_set_hours,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};
+
 /* ---- holidays, local time and weather ---- */
 
-enum refusal naive_set_holidays(
+static enum refusal apply_set_holidays(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_holidays op;
@@ -174,7 +189,12 @@ enum refusal naive_set_holidays(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_set_local_time(
+const struct naive_op naive_op_set_holidays = {
+	.apply = apply_set_holidays,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};
+
+static enum refusal apply_set_local_time(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_local_time op;
@@ -209,7 +229,12 @@ enum refusal naive_set_local_time(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_report_weather(
+const struct naive_op naive_op_set_local_time = {
+	.apply = apply_set_local_time,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};
+
+static enum refusal apply_report_weather(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_report_weather op;
@@ -231,7 +256,12 @@ enum refusal naive_report_weather(
 	return REFUSAL_GRANTED;
 }
 
-enum refusal naive_set_notice(
+const struct naive_op naive_op_report_weather = {
+	.apply = apply_report_weather,
+	.roles = BY_CONTROLLER,
+};
+
+static enum refusal apply_set_notice(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_notice op;
@@ -249,3 +279,8 @@ enum refusal naive_set_notice(
 	naive->sites[port].notice = op.notice;
 	return REFUSAL_GRANTED;
 }
+
+const struct naive_op naive_op_set_notice = {
+	.apply = apply_set_notice,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+};

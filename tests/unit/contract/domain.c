@@ -862,8 +862,7 @@ TEST(domain)
 		if (naive_has(kind) && t->kinds[kind] == 0)
 			fail_msg("%s was never granted", op->name);
 		if (!naive_has(kind) && (op->roles >> ROLE_OPERATOR & 1) != 0)
-			fail_msg("the naive contract does not have %s: add it "
-				 "to services/sim/naive/naive.c",
+			fail_msg("the naive contract must not leave out %s",
 				op->name);
 	}
 	assert_int_equal(t->naive.protocol.version, PROTOCOL_NEWEST);
