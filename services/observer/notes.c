@@ -7,8 +7,8 @@
 #include "client/convert.h"
 #include "monitor/describe.h"
 
+/* An operation without a phrase is shown by its name. */
 static const char *const actions[] = {
-	[0] = "did",
 	[PERCH_OP_RESERVE] = "reserved",
 	[PERCH_OP_AMEND] = "amended",
 	[PERCH_OP_CANCEL] = "cancelled",
@@ -77,7 +77,12 @@ static const char *action_of(const struct perch_op *op)
 		return "removed the hours";
 	if (kind == PERCH_OP_REPORT_UNUSABLE && op->reason[0] == '\0')
 		return "reported as usable:";
-	return actions[kind < sizeof(actions) / sizeof(actions[0]) ? kind : 0];
+	if (kind < sizeof(actions) / sizeof(actions[0]) &&
+		actions[kind] != NULL)
+		return actions[kind];
+
+	const struct op_kind *known = op_find(kind);
+	return known != NULL ? known->name : "did";
 }
 
 /* Format a UTC time as "02:50", with seconds only if they are not 0. */

@@ -19,7 +19,6 @@ sys.dont_write_bytecode = True
 import cddl  # noqa: E402
 
 PAGE = "run/docs/internals/contract.md"
-NOTES = "services/observer/notes.c"
 # The only use of rule_active: a statement that ends with a return.
 GUARD = re.compile(r"(?m)^\tif \(!rule_active\([\w>-]+, RULE_\w+\)\)"
                    r"(\n| \{\n(\t\t.*\n)*?)\t\treturn\b|^bool rule_active")
@@ -50,8 +49,6 @@ def check(root):
         place = "schemas/%s.cddl" % rule.schema, rule.place[1]
         if not any("`%s`" % name in row for row in rows):
             yield *place, "%s has no row in %s" % (name, PAGE)
-        if "[PERCH_OP_%s] =" % name.upper() not in services:
-            yield *place, "%s has no command in %s" % (name, NOTES)
         if rule.roles != ["node"] and "perch_tx_%s(" % name not in services:
             yield *place, (
                 "nobody can send %s: add services/wallet/commands/%s.c" % (

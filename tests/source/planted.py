@@ -74,7 +74,6 @@ PLANTED = [
     (operations, "shared/contract/planted.c",
      c("\tif (x && !rule_active(state, RULE_X))\n\t\treturn;\n"), "write `if"),
     (operations, "schemas/policy.cddl", DIVE, "dive has no row"),
-    (operations, "schemas/policy.cddl", DIVE, "dive has no command"),
     (operations, "schemas/policy.cddl", DIVE, "nobody can send dive"),
     (layers, "shared/base/table.c", c('#include "base/view.h"\n'),
      "own header comes first"),
