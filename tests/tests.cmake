@@ -110,7 +110,9 @@ endfunction()
 # If a test defines a function of that library, the linker uses the test's.
 set(UNIT ${CMAKE_SOURCE_DIR}/tests/unit)
 file(GLOB_RECURSE unit_tests CONFIGURE_DEPENDS ${UNIT}/*.c)
-list(REMOVE_ITEM unit_tests ${UNIT}/unit.c)
+# The tests of single operations are parts of unit_codes and unit_refusal.
+file(GLOB op_tests CONFIGURE_DEPENDS ${UNIT}/contract/ops/*.c)
+list(REMOVE_ITEM unit_tests ${UNIT}/unit.c ${op_tests})
 add_library(perch_unit STATIC ${UNIT}/unit.c)
 target_link_libraries(perch_unit PUBLIC perch_crypto Library::cmocka)
 # cmocka 2 deprecates assert_in_range, but cmocka 1 has nothing else.
@@ -159,6 +161,9 @@ endforeach()
 # These tests run the program.
 add_dependencies(unit_wallet perch-wallet)
 add_dependencies(unit_wallet_clearance perch-wallet)
+
+target_sources(unit_codes PRIVATE ${op_tests})
+target_sources(unit_refusal PRIVATE ${op_tests})
 
 target_sources(unit_scripts PRIVATE ${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c)

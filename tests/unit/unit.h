@@ -54,6 +54,16 @@
 	}                                                                      \
 	static void test_##name(__attribute__((unused)) void **unit_state)
 
+/* Define the test that runs last, also after those of the program's other
+ * files. */
+#define TEST_LAST(name)                                                        \
+	static void test_##name(void **);                                      \
+	__attribute__((constructor)) static void unit_add_##name(void)         \
+	{                                                                      \
+		unit_add(#name, test_##name);                                  \
+	}                                                                      \
+	static void test_##name(__attribute__((unused)) void **unit_state)
+
 /* Define a test that needs something that a machine may lack. It runs only if
  * the command line names it, and ctest runs it as unit_FILE_NAME. So the file's
  * other tests pass while this one calls unit_skip(). */

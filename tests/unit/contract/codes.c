@@ -1,7 +1,8 @@
 /* tests/unit/contract/codes.c -- every operation is refused with each code that
  * schemas/contract.cddl declares for it, and with no other.
  *
- * The last test compares the codes that occurred with the schema.
+ * The files in ops/ add their tests to this program. The last test compares the
+ * codes that occurred with the schema.
  */
 #include "contract/booking/window.h"
 #include "contract/state/port.h"
@@ -176,10 +177,6 @@ TEST(days)
 		leave_early(ALICE, &nothing), REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(
 		end_flight(ALICE, &nothing), REFUSAL_UNKNOWN_RESERVATION);
-	assert_int_equal(parked(TOWER, "east", "z", "X1"), REFUSAL_UNKNOWN_PAD);
-	assert_int_equal(
-		parked(TOWER, "west", "b", "X1"), REFUSAL_NOT_CONTROLLER);
-	assert_int_equal(parked(TOWER, "east", "a", "X1"), REFUSAL_STATE);
 
 	struct id id = fly_west().arrival;
 	assert_int_equal(abort_take_off(BOB, &id, 0), REFUSAL_NOT_OWNER);
@@ -853,7 +850,7 @@ static bool is_in_force(uint64_t kind, int code)
 }
 
 /* The codes that occurred are exactly the declared ones. */
-TEST(table)
+TEST_LAST(table)
 {
 	size_t pairs = 0;
 
@@ -868,8 +865,11 @@ TEST(table)
 				continue;
 			if (declared && !refused_with[kind][code] &&
 				is_in_force(kind, code))
-				fail_msg("no test has %s refused: %s", name,
-					refusal_name((enum refusal)code));
+				fail_msg(
+					"no test has %s refused: %s; add it to "
+					"tests/unit/contract/ops/%s.c",
+					name, refusal_name((enum refusal)code),
+					name);
 			if (!declared && refused_with[kind][code])
 				fail_msg("%s says %s, which its rule in "
 					 "schemas/contract.cddl does not have",

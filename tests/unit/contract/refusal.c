@@ -668,7 +668,7 @@ TEST(take_off_is_not_ready)
 		request_clearance(ALICE, &id, 1), REFUSAL_LANDING_LOST);
 }
 
-TEST(all_reproduced)
+TEST_LAST(all_reproduced)
 {
 	for (int code = REFUSAL_GRANTED; code <= last_refusal(); code++) {
 		if (!reproduced[code])
