@@ -6,6 +6,8 @@
 # usage:
 #   run/check.sh            run all checks of tests/source
 #   run/check.sh layers     run one of them
+#   run/check.sh --write    renew the generated files, after a change of a
+#                           schema, an operation or a translated text
 set -u
 cd "$(dirname "$0")/.." || exit 1
 python=$(run/python.sh) || exit 1
@@ -27,6 +29,18 @@ usage() {
 case ${1:-} in --help | -h) usage 0 ;; esac
 
 bad=0
+if [ "${1:-}" = --write ]; then
+	# The vectors come first: a page that schemas.py writes quotes them.
+	for name in vectors schemas operations translations; do
+		"$python" "tests/source/$name.py" --write
+		case $? in
+		0 | 77) ;;
+		*) bad=1 ;;
+		esac
+	done
+	exit $bad
+fi
+
 for file in tests/source/${1:-*}.py; do
 	[ -f "$file" ] || {
 		echo "run/check.sh: no such check: $1" >&2

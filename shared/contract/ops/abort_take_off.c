@@ -3,6 +3,9 @@
  * Before the clearance, this is certain: no clearance can follow. After it, the
  * aircraft may be starting. So the take-off remains unreported, and its landing
  * protected, until the port reports `stayed` or `departed`.
+ *
+ * Needs: a take-off that has not been reported as `departed` (`airborne`,
+ * `state`).
  */
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"

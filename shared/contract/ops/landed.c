@@ -1,4 +1,9 @@
-/* contract/ops/landed.c -- `landed`: an aircraft is on the pad. */
+/* contract/ops/landed.c -- `landed`: an aircraft is on the pad.
+ *
+ * Needs: nothing: a movement without a clearance is recorded as an incursion. A
+ * report is not about a reservation that is more than 15 minutes ahead, unless
+ * its aircraft may be in the air.
+ */
 #include <string.h>
 
 #include "contract/booking/fact.h"

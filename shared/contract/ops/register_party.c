@@ -2,6 +2,8 @@
  *
  * The party is an operator, a controller or an observer. Its role never
  * changes.
+ *
+ * Needs: a new key (`exists`).
  */
 #include "contract/booking/window.h"
 #include "contract/state/fill.h"

@@ -3,6 +3,8 @@
  * This is for a key that was lost or stolen. Reservations refer to their party
  * by its index in the table, so they stay the same. Their records show the key,
  * so they are hashed again, in this block and the next ones (state/rekey.h).
+ *
+ * Needs: a new key (`exists`).
  */
 #include "contract/booking/rehash.h"
 #include "contract/state/fill.h"

@@ -3,6 +3,8 @@
  *
  * The report changes no reservation. It lapses unless the controller repeats
  * it, so a forgotten one does not stay.
+ *
+ * Needs: nothing.
  */
 #include <string.h>
 

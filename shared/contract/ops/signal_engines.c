@@ -2,6 +2,8 @@
  * engines it can run.
  *
  * The node signs with its own key. It need not be registered as a party.
+ *
+ * Needs: nothing.
  */
 #include "contract/state/node.h"
 #include "gen/operations.h"
