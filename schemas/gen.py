@@ -428,7 +428,24 @@ enum refusal op_apply(struct op_context *context, const struct op *op)
 	}
 	return REFUSAL_MALFORMED;
 }
+
+bool op_read_reservation(const struct op *op, struct id *out)
+{
+	switch (op->kind) {
+%s
+	}
+	return false;
+}
 """
+
+RESERVATION_CASE = """	case %(op)d: {
+		struct %(name)s in;
+
+		if (%(name)s_decode(&in, op->body) != ERR_OK)
+			return false;
+		*out = in.reservation;
+		return true;
+	}"""
 
 OPERATIONS_DEF = """/* gen/operations.def -- made from schemas/ by gen.py: X(number, name) for each
  * operation.
@@ -481,7 +498,10 @@ def c_operations(rules):
         "operations.c": OPERATIONS_C % (
             each(OPERATION_KIND), each("\t\tstruct %(name)s %(name)s;"),
             max(1, *(op["ids"].count("room") for op in ops)),
-            each(OPERATION_CASE))}
+            each(OPERATION_CASE),
+            "\n".join(RESERVATION_CASE % op for op in ops if any(
+                (m.name, m.text) == ("reservation", "id")
+                for m in op["fields"])))}
 
 
 def write_if_changed(path, text):

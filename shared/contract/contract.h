@@ -191,5 +191,8 @@ struct op_kind {
 const struct op_kind *op_find(uint64_t number);
 /* Decode an operation, and execute it with the function of its ops/NAME.c. */
 enum refusal op_apply(struct op_context *context, const struct op *op);
+/* Read an operation's field `reservation: id`. False: the operation has no such
+ * field, or is malformed. */
+bool op_read_reservation(const struct op *op, struct id *out);
 
 #endif

@@ -323,6 +323,7 @@ static void before_fact(
 static void before_op(struct catch_up *self, const struct op *op)
 {
 	const struct op_kind *kind = op_find(op->kind);
+	struct id named;
 
 	if (kind == NULL || kind->since > self->state->protocol.version)
 		return;
@@ -335,17 +336,7 @@ static void before_op(struct catch_up *self, const struct op *op)
 		ON(GO_AROUND, go_around, before_go_around(self, &body));
 		ON(REQUEST_CLEARANCE, request_clearance,
 			before_request(self, &body));
-		ON(CANCEL, cancel, apply_named(self, &body.reservation));
-		ON(CONFIRM, confirm, apply_named(self, &body.reservation));
-		ON(CLEAR, clear, apply_named(self, &body.reservation));
-		ON(REVOKE, revoke, apply_named(self, &body.reservation));
-		ON(ABORT_TAKE_OFF, abort_take_off,
-			apply_named(self, &body.reservation));
 		ON(LEAVE_EARLY, leave_early, before_leave_early(self, &body));
-		ON(END_FLIGHT, end_flight,
-			apply_named(self, &body.reservation));
-		ON(SPLIT, split, apply_named(self, &body.reservation));
-		ON(TERMINATE, terminate, apply_named(self, &body.reservation));
 		ON(DECLARE_EMERGENCY, declare_emergency,
 			before_emergency(self, &body));
 		ON(CLOSE_PAD, close_pad, apply_pad(self, body.port, body.pad));
@@ -361,8 +352,9 @@ static void before_op(struct catch_up *self, const struct op *op)
 			before_fact(self, body.reservation, body.aircraft));
 		ON(STAYED, stayed,
 			before_fact(self, body.reservation, body.aircraft));
-	default:
-		break;
+	default: /* the operation concerns only the reservation that it names */
+		if (op_read_reservation(op, &named))
+			apply_named(self, &named);
 	}
 }
 
