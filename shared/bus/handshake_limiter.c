@@ -2,10 +2,9 @@
 #include "bus/handshake_limiter.h"
 
 #include "base/check.h"
+#include "inet/eviction.h"
 
 enum {
-	PROVIDER = -1, /* the level above IP_SITE: a /32 */
-	PROVIDER_BYTES = 32 / 8,
 	/* A provider with more than this part of the slots is evicted first.
 	 * Registries give out up to a /29, which is eight of them. */
 	PROVIDER_SHARE = 16,
@@ -151,105 +150,41 @@ void handshake_limiter_let_in(struct handshake_limiter *limiter,
 
 /* ---- choose a connection to evict ---- */
 
-/* Connections of a list that can still be chosen. */
-struct shortlist {
-	size_t count;
-	const struct handshake *items[HANDSHAKE_CHOICE_MAX];
-};
-
-static struct ip network_of(const struct handshake *handshake, int level)
+static struct eviction_candidate candidate_of(
+	const struct handshake *list, size_t index)
 {
-	struct ip ip = ip_network(handshake->address,
-		level == PROVIDER ? IP_SITE : (enum ip_level)level);
-
-	if (level == PROVIDER && !ip_is_v4(ip))
-		memset(ip.bytes + PROVIDER_BYTES, 0,
-			sizeof(ip.bytes) - PROVIDER_BYTES);
-	return ip;
-}
-
-/* Keep only the connections in the network of `chosen`. */
-static void narrow(
-	struct shortlist *shortlist, const struct handshake *chosen, int level)
-{
-	const struct ip network = network_of(chosen, level);
-	size_t kept = 0;
-
-	for (size_t i = 0; i < shortlist->count; i++) {
-		if (ip_equal(network_of(shortlist->items[i], level), network))
-			shortlist->items[kept++] = shortlist->items[i];
-	}
-	shortlist->count = kept;
-}
-
-/* Return the newest connection of the networks that have the most. Set `most`
- * to that number. */
-static const struct handshake *find_fullest(
-	const struct shortlist *shortlist, int level, size_t *most)
-{
-	struct ip networks[HANDSHAKE_CHOICE_MAX];
-	const struct handshake *found = shortlist->items[0];
-
-	for (size_t i = 0; i < shortlist->count; i++)
-		networks[i] = network_of(shortlist->items[i], level);
-
-	*most = 0;
-	for (size_t i = 0; i < shortlist->count; i++) {
-		size_t same = 0;
-		for (size_t j = 0; j < shortlist->count; j++)
-			same += ip_equal(networks[i], networks[j]);
-		if (same > *most ||
-			(same == *most &&
-				shortlist->items[i]->since > found->since)) {
-			*most = same;
-			found = shortlist->items[i];
-		}
-	}
-	return found;
-}
-
-/* True if a connection is evicted from the network of `a` rather than `b`. */
-static bool goes_first(const struct handshake *a, const struct handshake *b,
-	enum ip_level level)
-{
-	if (a->recent[level] != b->recent[level])
-		return a->recent[level] > b->recent[level];
-	return a->since < b->since;
+	return (struct eviction_candidate){
+		.id = index,
+		.address = list[index].address,
+		.weight = 1,
+		.rank = -list[index].since,
+	};
 }
 
 size_t handshake_limiter_choose(const struct handshake *list, size_t count)
 {
-	struct shortlist shortlist = {0};
-	size_t known = 0, most;
+	struct eviction_candidate candidates[HANDSHAKE_CHOICE_MAX];
+	size_t known = 0, listed = 0;
 
 	CHECK(count > 0 && count <= HANDSHAKE_CHOICE_MAX);
 	for (size_t i = 0; i < count; i++)
 		known += list[i].is_known;
 	for (size_t i = 0; i < count; i++) {
 		if (list[i].is_known == (2 * known > count))
-			shortlist.items[shortlist.count++] = &list[i];
+			candidates[listed++] = candidate_of(list, i);
 	}
 
 	/* A provider has too many /48 for the table, so each seems new. */
-	const struct handshake *first =
-		find_fullest(&shortlist, PROVIDER, &most);
-	if (most > count / PROVIDER_SHARE && !ip_is_v4(first->address))
-		narrow(&shortlist, first, PROVIDER);
+	size_t most = eviction_narrow(candidates, listed, EVICTION_PROVIDER);
+	if (most > count / PROVIDER_SHARE && !ip_is_v4(candidates[0].address))
+		listed = most;
 
-	/* Each level chooses within the network that the wider one chose. */
-	for (enum ip_level level = IP_SITE; level <= IP_SUBNET; level++) {
-		for (size_t i = 0; i < shortlist.count; i++) {
-			if (goes_first(shortlist.items[i], first, level))
-				first = shortlist.items[i];
-		}
-		narrow(&shortlist, first, (int)level);
+	/* Below that, the recent connections count, and the oldest one goes. */
+	for (size_t i = 0; i < listed; i++) {
+		candidates[i].loads = list[candidates[i].id].recent;
+		candidates[i].rank = list[candidates[i].id].since;
 	}
-
-	for (size_t i = 0; i < shortlist.count; i++) {
-		if (shortlist.items[i]->since < first->since)
-			first = shortlist.items[i];
-	}
-	return (size_t)(first - list);
+	return eviction_choose(candidates, listed, IP_SITE)->id;
 }
 
 /* True if nothing but its age speaks against `chosen`. */
@@ -261,8 +196,8 @@ static bool is_equal(
 
 	/* The flood of its provider may be why it was chosen. */
 	if (!ip_is_v4(chosen->address) &&
-		!ip_equal(network_of(chosen, PROVIDER),
-			network_of(fresh, PROVIDER)))
+		!ip_equal(eviction_network(chosen->address, EVICTION_PROVIDER),
+			eviction_network(fresh->address, EVICTION_PROVIDER)))
 		return false;
 
 	/* A client in a rush has tried a few times, with its sockets. */
@@ -279,6 +214,13 @@ static bool is_young(
 	return fresh->since - handshake->since < HANDSHAKE_SPARED_MS;
 }
 
+static bool goes_first(const struct handshake *a, const struct handshake *b)
+{
+	if (a->recent[IP_SITE] != b->recent[IP_SITE])
+		return a->recent[IP_SITE] > b->recent[IP_SITE];
+	return a->since < b->since;
+}
+
 /* Choose among the new connection and those that their age does not spare. */
 static size_t choose_unspared(const struct handshake *list, size_t count)
 {
@@ -288,7 +230,7 @@ static size_t choose_unspared(const struct handshake *list, size_t count)
 	for (size_t i = HANDSHAKE_SPARED_OLDEST; !is_young(&list[i], fresh);
 		i++) {
 		if ((fresh->is_known || !list[i].is_known) &&
-			goes_first(&list[i], &list[chosen], IP_SITE))
+			goes_first(&list[i], &list[chosen]))
 			chosen = i;
 	}
 	return chosen;
@@ -319,16 +261,10 @@ size_t handshake_limiter_choose_or_wait(
 size_t handshake_limiter_choose_admitted(
 	const struct handshake *list, size_t count)
 {
-	struct shortlist shortlist = {0};
-	const struct handshake *first = list;
-	size_t most;
+	struct eviction_candidate candidates[HANDSHAKE_CHOICE_MAX];
 
 	CHECK(count > 0 && count <= HANDSHAKE_CHOICE_MAX);
 	for (size_t i = 0; i < count; i++)
-		shortlist.items[shortlist.count++] = &list[i];
-	for (int level = PROVIDER; level <= IP_SUBNET; level++) {
-		first = find_fullest(&shortlist, level, &most);
-		narrow(&shortlist, first, level);
-	}
-	return (size_t)(first - list);
+		candidates[i] = candidate_of(list, i);
+	return eviction_choose(candidates, count, EVICTION_PROVIDER)->id;
 }
