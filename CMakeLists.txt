@@ -101,16 +101,20 @@ layer(mavlink perch_config perch_service m)
 if(HAS_MQTT)
 	layer(mqtt perch_config perch_service Library::libmosquitto Library::cJSON)
 endif()
+if(HAS_WEB OR HAS_AIRWAY)
+	layer(http perch_service Library::libmicrohttpd)
+endif()
 
 # Generate a table of plug-ins, ended by NULL: plug_ins(TARGET TABLE TYPE HEADER
 # NAME...) defines `const struct TYPE *const TABLE[]`. Each NAME is a `const
-# struct TYPE` in a file of its own.
+# struct TYPE` in a file of its own, and NAME[] is an array of them.
 function(plug_ins target table type header)
 	set(externs "")
 	set(rows "")
 	foreach(name ${ARGN})
 		string(APPEND externs "extern const struct ${type} ${name};\n")
-		string(APPEND rows "\t&${name},\n")
+		string(REPLACE "[]" "[0]" first ${name})
+		string(APPEND rows "\t&${first},\n")
 	endforeach()
 	file(CONFIGURE OUTPUT ${GEN}/${table}.c CONTENT
 "#include \"${CMAKE_SOURCE_DIR}/${header}\"
@@ -185,9 +189,21 @@ if(HAS_ETCD)
 		set_property(TARGET perch-node APPEND PROPERTY INSTALL_RPATH ${folder})
 	endif()
 endif()
+
+# HTTP routes: an array of them for each services/SERVICE/api/NAME.c.
+function(http_routes service)
+	file(GLOB routes CONFIGURE_DEPENDS
+		${CMAKE_SOURCE_DIR}/services/${service}/api/*.c)
+	list(TRANSFORM routes REPLACE ".*/(.*).c" "routes_\\1[]")
+	plug_ins(perch_${service} ${service}_routes ${service}_route
+		services/${service}/request.h ${routes})
+	target_link_libraries(perch_${service} PUBLIC perch_http)
+endfunction()
+
 if(HAS_AIRWAY)
+	http_routes(airway)
 	target_link_libraries(perch_airway PUBLIC perch_mqtt Library::cjose
-		Library::SQLite Library::OpenSSL3 Library::libmicrohttpd)
+		Library::SQLite Library::OpenSSL3)
 endif()
 
 # Pad drivers: one for each services/controller/drivers/NAME/driver.c.
@@ -243,7 +259,8 @@ list(FILTER page EXCLUDE REGEX "README.md")
 if(HAS_WEB)
 	page_files(${page} ${CMAKE_SOURCE_DIR}/services/web/openapi.yaml
 		${CMAKE_SOURCE_DIR}/schemas/messages.json)
-	target_link_libraries(perch_web PUBLIC Library::libmicrohttpd m)
+	http_routes(web)
+	target_link_libraries(perch_web PUBLIC m)
 endif()
 
 include(services/demo/demo.cmake)

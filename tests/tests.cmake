@@ -65,7 +65,7 @@ function(find_apart out file regex)
 endfunction()
 
 # A test needs an optional part if its file matches the part's pattern.
-set(pattern_of_WEB "perch-web|\"web\"|--web|web=True|Web[(]|include .web/")
+set(pattern_of_WEB "perch-web|\"web\"|--web|web=True|Web[(]|include .(web|http)/")
 set(pattern_of_AIRWAY "perch-airway|--airway|airway=True|airway_system|from airways|include .airway/")
 set(pattern_of_MQTT "mqtt|dji|iso5491")
 set(pattern_of_QR "qr_output|--qr=")

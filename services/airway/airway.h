@@ -2,30 +2,28 @@
  * on the ledger.
  *
  * One thread does everything. A handler (serve_...) looks at the ledger's state
- * and answers, or it lets the call wait: for the newest block, or for a
+ * and answers, or it lets the request wait: for the newest block, or for a
  * transaction. Then it runs again from its start, so it keeps no state.
  */
 #ifndef PERCH_AIRWAY_AIRWAY_H
 #define PERCH_AIRWAY_AIRWAY_H
 
-#include <microhttpd.h>
-
 #include "crypto/crypto.h"
+#include "http/server.h"
 #include "mqtt/broker.h"
 #include "monitor/monitor.h"
 #include "po/po.h"
-#include "service/listener.h"
 #include "wire/aircraft_id.h"
 #include "airway/auth/token.h"
-#include "scheduler.h"
+#include "rates.h"
 
 enum {
 	COMPANIES_MAX = 250, /* libperch has room for all their requests */
 	CONTROLLER_KEYS_MAX = 64,
 	ALIASES_MAX = 1024,
 	USERS_MAX = 4096,
-	COMPANY_CONNECTIONS_MAX = 64, /* each has one call at a time */
-	UNKNOWN_CONNECTIONS_MAX = 256,
+	COMPANY_CONNECTIONS_MAX = 64, /* each has one request at a time */
+	ANONYMOUS_CONNECTIONS_MAX = 256,
 	UNREAD_BYTES_MAX = 16 << 20, /* then a company gets no more answers */
 	PAD_ID_MAX = 100,            /* bytes of a dronePortId */
 };
@@ -37,7 +35,7 @@ struct company {
 	bool rescinds[COMPANIES_MAX];
 	/* Its last list, if that has a next page (list.c); or NULL. */
 	struct open_list *list;
-	size_t unread_bytes; /* answers that it has not taken yet */
+	struct http_pool pool; /* its connections */
 };
 
 /* A token's operator_id that stands for a company. */
@@ -90,45 +88,29 @@ struct airway {
 	struct broker *broker;       /* NULL: there is no telemetry */
 	const char *telemetry_topic; /* may have a level + for a port's id */
 	cJSON *weather;              /* the last measurements, by dronePortId */
-	struct scheduler scheduler;
-	struct service_listener listener;
-	struct MHD_Daemon *daemon;
-	bool has_answers;         /* libmicrohttpd has to run to send them */
-	struct guest *guests;     /* all connections, the newest first */
-	struct api_call *waiting; /* calls that wait for the ledger */
+	struct airway_rates rates;
+	struct http_server *server; /* owned */
 };
 
 /* One HTTP request. */
-struct api_call {
-	struct scheduler_ticket
-		ticket; /* first member: a queued ticket is also its call */
+struct airway_request {
+	struct http_request http;
 	struct airway *airway;
-	struct MHD_Connection *connection;
-	void (*serve)(struct api_call *call);
 	struct company *company;
 	bool is_japanese;
-	bool needs_key; /* the call is about its company's things */
+	bool needs_key; /* the request is about its company's things */
 	const char *id; /* last part of the path, or NULL */
-	char *body;
-	size_t body_size, body_max;
-	size_t body_marks; /* commas and opening brackets */
-	cJSON *input;      /* the body, or the query's parameters */
-	cJSON *values;  /* the fields of `input` that call_read has checked */
-	bool is_served; /* the handler has begun; its answer needs no turn */
-	unsigned status;
-	char *answer; /* JSON; NULL: none */
-	size_t answer_size;
-	struct open_list *list; /* NULL: the call is not writing a list */
+	cJSON *input;   /* the body, or the query's parameters */
+	cJSON *values;  /* the fields of `input` that airway_read has checked */
+	struct open_list *list; /* NULL: the request is not writing a list */
 	/* ledger.c and dispatch.c own the rest. */
-	bool waits;
-	struct api_call *next;
 	time_ms deadline;
-	uint64_t request;    /* the open request of libperch, or 0 */
-	uint64_t height;     /* the awaited block; UINT64_MAX: none */
-	uint64_t had_height; /* the state's height when the call asked */
-	bool is_fresh;       /* the state is not older than the call */
-	bool has_sent;       /* a transaction of the call may take effect */
-	bool has_tx;         /* the call waits for this transaction: */
+	uint64_t ledger_request; /* the open request of libperch, or 0 */
+	uint64_t height;         /* the awaited block; UINT64_MAX: none */
+	uint64_t had_height;     /* the state's height when the request asked */
+	bool is_fresh;           /* the state is not older than the request */
+	bool has_sent; /* a transaction of the request may take effect */
+	bool has_tx;   /* the request waits for this transaction: */
 	struct key wallet;
 	struct id tx_id;
 	struct hash tx_hash;
@@ -138,14 +120,14 @@ struct api_call {
 	struct perch_outcome refusal; /* or refused, if `code` is not 0 */
 	size_t refused_op;
 	/* reserve.c owns these. */
-	bool is_booking;        /* the call has sent a `reserve` */
+	bool is_booking;        /* the request has sent a `reserve` */
 	bool is_one_way;        /* a single end gets no half on its own pad */
-	bool is_repriced;       /* the call was tried again after `price` */
+	bool is_repriced;       /* the request was tried again after `price` */
 	struct hash attempt;    /* the last transaction, less its id */
 	unsigned withdrawn_for; /* a refusal that has withdrawn its booking */
 };
 
-/* Choose a text or a format in the language of a call. */
-#define TEXT(call, text) po_text((call)->is_japanese, text)
+/* Choose a text or a format in the language of a request. */
+#define TEXT(request, text) po_text((request)->is_japanese, text)
 
 #endif

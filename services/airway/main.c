@@ -20,7 +20,7 @@
 #include "airway/store/db.h"
 #include "airway/ledger/dispatch.h"
 #include "airway/api/environment.h"
-#include "http.h"
+#include "server.h"
 #include "airway/ledger/identity.h"
 #include "airway/store/list.h"
 
@@ -284,7 +284,7 @@ static void open_ledger(const struct genesis *genesis)
 	char why[PERCH_WHY_MAX];
 
 	monitor->only_follows = true;
-	/* A request can stay open for a moment after its call has ended. */
+	/* A request can stay open for a moment after its request has ended. */
 	monitor->requests_max = 2 * COMPANY_CONNECTIONS_MAX *
 				((unsigned)airway.company_count + 1);
 	if (monitor_open(monitor, genesis, options_text(&options, "genesis"),
@@ -323,7 +323,7 @@ static void open_broker(void)
  * arrived. */
 static void wake_on(int signal_fd)
 {
-	int fds[] = {signal_fd, http_fd(&airway),
+	int fds[] = {signal_fd, http_server_fd(airway.server),
 		airway.broker == NULL ? -1 : broker_fd(airway.broker)};
 	int all = epoll_create1(EPOLL_CLOEXEC);
 	CHECK(all >= 0);
@@ -332,7 +332,6 @@ static void wake_on(int signal_fd)
 		int err = epoll_ctl(all, EPOLL_CTL_ADD, fds[i], &event);
 		CHECK(err == 0);
 	}
-	listener_watch_others(&airway.listener, all);
 	perch_wake_on(airway.monitor.client, all);
 }
 
@@ -371,7 +370,7 @@ static void run(int signal_fd)
 {
 	struct perch_event event;
 	time_ms tick_at = 0;
-	unsigned events = 0; /* since libmicrohttpd has run */
+	unsigned events = 0; /* since the server has run */
 
 	monitor_follow(&airway.monitor, 0);
 	for (;;) {
@@ -383,15 +382,17 @@ static void run(int signal_fd)
 
 		time_ms until = earlier(tick_at, dispatch_expire(&airway, now));
 		if (perch_next(airway.monitor.client, &event,
-			    earlier(until - now, http_timeout(&airway))) &&
+			    earlier(until - now,
+				    http_server_timeout(airway.server))) &&
 			event.type != PERCH_EVENT_WAKE) {
 			take_event(&event);
-			if (!airway.has_answers && ++events < EVENTS_ROUND)
+			if (!http_server_has_responses(airway.server) &&
+				++events < EVENTS_ROUND)
 				continue;
 		}
 
 		environment_take(&airway);
-		http_run(&airway);
+		http_server_run(airway.server);
 		events = 0;
 		if (signals_take(signal_fd) != 0)
 			return;
@@ -420,17 +421,18 @@ int main(int argc, char **argv)
 	if (!db_open(&airway, options_text(&options, "data"), why))
 		end_with(why);
 
-	airway.listener = listener_open(&options, "listen", SOCK_STREAM);
-	http_open(&airway);
+	struct service_listener listener =
+		listener_open(&options, "listen", SOCK_STREAM);
+	airway_server_open(&airway, &listener);
 
 	wake_on(signal_fd);
 	log_info("airway", "the service is at http://%s/asset/api/droneport",
-		airway.listener.address);
+		listener.address);
 	systemd_ready();
 	run(signal_fd);
 
 	log_info("airway", "stopping");
-	http_close(&airway);
+	http_server_close(&airway.server);
 	lists_expire(&airway, INT64_MAX);
 	db_close();
 	if (airway.broker != NULL)

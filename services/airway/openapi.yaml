@@ -519,6 +519,16 @@ paths:
           description: Healthy.
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/NoAnswer"}
+  /healthz:
+    get:
+      operationId: healthz
+      servers: [{url: "http://127.0.0.1:8081"}]
+      description: The same check, in the format of perch-web's /healthz.
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Health"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Health"}
 components:
   securitySchemes:
     token:
@@ -678,6 +688,23 @@ components:
       description: Fields of the elements, separated by commas.
       schema: {type: string, maxLength: 200}
   responses:
+    Health:
+      description: ok, or the reasons why not.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [status]
+            properties:
+              status: {type: string, enum: [ok, unhealthy]}
+              reasons:
+                type: array
+                items:
+                  type: object
+                  required: [error, text]
+                  properties:
+                    error: {type: string, enum: [ledger]}
+                    text: {type: string}
     Wrong:
       description: The request is malformed, or names something that is not there.
       content:

@@ -10,6 +10,7 @@
 #include "config/genesis.h"
 #include "config/zpl.h"
 #include "crypto/crypto.h"
+#include "http/stream.h"
 #include "monitor/admission.h"
 #include "service/log.h"
 #include "service/options.h"
@@ -23,7 +24,6 @@
 #include "web/model/probes.h"
 #include "web/api/proofs.h"
 #include "server.h"
-#include "web/api/stream.h"
 #include "web/api/transactions.h"
 
 enum {
@@ -177,6 +177,7 @@ static void take_event(const struct perch_event *event)
 	flights_take(&web, event);
 	downloads_take(&web, event);
 	probes_take(&web, event);
+	freshness_update(&web.freshness, &web.monitor);
 	metrics_take(&web, event);
 	log_event(event);
 }
@@ -184,7 +185,8 @@ static void take_event(const struct perch_event *event)
 /* Return how long to wait for the next event. */
 static time_ms next_timeout(void)
 {
-	time_ms wait_ms = events_timeout(&web), http_ms = server_timeout(&web);
+	time_ms wait_ms = events_timeout(&web),
+		http_ms = http_server_timeout(web.server);
 	time_ms tick_ms = monitor_timeout(&web.monitor);
 	if (wait_ms > http_ms)
 		wait_ms = http_ms;
@@ -205,7 +207,8 @@ static bool gather(int wake_fd, time_ms wait_ms)
 {
 	struct pollfd wake = {.fd = wake_fd, .events = POLLIN};
 	time_ms pause_ms = events_pause(&web);
-	if (pause_ms == 0 || web.waiting != NULL || web.monitor.model.is_stale)
+	if (pause_ms == 0 || http_server_waiting(web.server) != NULL ||
+		web.monitor.model.is_stale)
 		return false;
 	poll(&wake, 1, (int)(wait_ms < pause_ms ? wait_ms : pause_ms));
 	return true;
@@ -236,8 +239,8 @@ static void run(int signal_fd, int wake_fd)
 		probes_work(&web);
 		demo_work(&web);
 		if (events_flush(&web))
-			streams_wake(&web);
-		server_run(&web);
+			http_streams_wake(web.server);
+		http_server_run(web.server);
 	}
 }
 
@@ -273,18 +276,18 @@ int main(int argc, char **argv)
 	}
 
 	flights_begin(&web);
-	web.listener = listener_open(&options, "listen", SOCK_STREAM);
-	server_open(&web);
-	int wake_fd = signals_join(signal_fd, server_fd(&web));
-	listener_watch_others(&web.listener, wake_fd);
+	struct service_listener listener =
+		listener_open(&options, "listen", SOCK_STREAM);
+	web_server_open(&web, &listener);
+	int wake_fd = signals_join(signal_fd, http_server_fd(web.server));
 	perch_wake_on(web.monitor.client, wake_fd);
-	log_info("web", "the page is at http://%s/", web.listener.address);
+	log_info("web", "the page is at http://%s/", listener.address);
 	systemd_ready();
 	run(signal_fd, wake_fd);
 
 	log_info("web", "stopping");
 	downloads_close(&web);
-	server_close(&web);
+	http_server_close(&web.server);
 	monitor_close(&web.monitor);
 	feed_clear(&web.blocks);
 	feed_clear(&web.live);

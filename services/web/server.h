@@ -1,16 +1,10 @@
-/* web/server.h -- listen for HTTP requests, and route them. */
+/* web/server.h -- perch-web's settings of the HTTP server (http/server.h). */
 #ifndef PERCH_WEB_SERVER_H
 #define PERCH_WEB_SERVER_H
 
 #include "web.h"
 
-/* Serve the clients of web->listener. */
-void server_open(struct web *web);
-void server_close(struct web *web);
-/* Return a descriptor that is readable when server_run has to be called. */
-int server_fd(const struct web *web);
-/* Return after how many ms it has to be called at the latest. */
-time_ms server_timeout(const struct web *web);
-void server_run(struct web *web);
+/* Set web->server. */
+void web_server_open(struct web *web, const struct service_listener *listener);
 
 #endif

@@ -1,86 +1,35 @@
 /* web/web.h -- the state that the files of perch-web share.
  *
- * One thread does everything. libmicrohttpd and libperch have a descriptor
+ * One thread does everything. The HTTP server and libperch have a descriptor
  * each, and perch_next waits for both.
  */
 #ifndef PERCH_WEB_H
 #define PERCH_WEB_H
 
-#include <microhttpd.h>
-
-#include "accounts.h"
-#include "web/events/brief.h"
-#include "control.h"
-#include "web/events/feed.h"
-#include "web/model/flight_index.h"
-#include "inet/ip.h"
-#include "web/model/majority.h"
+#include "http/server.h"
 #include "monitor/describe.h"
 #include "monitor/monitor.h"
-#include "proxies.h"
-#include "service/listener.h"
+#include "web/events/brief.h"
+#include "web/events/feed.h"
+#include "web/model/flight_index.h"
+#include "web/model/freshness.h"
+#include "web/model/majority.h"
+#include "control.h"
+#include "rates.h"
 
 enum {
 	STREAMS_MAX = 500,      /* readers of the event stream */
 	CONNECTIONS_MAX = 1000, /* all connections */
-	VISITORS_MAX = 1100,    /* with those that are being closed */
 	POSTED_MAX = 4096,      /* transactions that are known to have come */
 	JSON_BYTES_MAX = 8 << 20,
-	ANSWERS_BYTES_MAX = 64 << 20, /* large ones that are being sent */
-	HTTP_STATUS_MAX = 600,
 	FINAL_BUCKETS = 17,
 	SHORT_HASH = 5, /* bytes that name a block in a picture */
 	ANSWER_BLOCKS_MAX = 100,
 };
 
-/* One connection. */
-struct visitor {
-	struct MHD_Connection *connection;
-	/* The networks of its client's address; the widest comes first. */
-	struct visitor_network *networks[IP_LEVELS];
-	size_t index;  /* position in web->visitors */
-	time_ms since; /* beginning of its last request */
-	size_t unread; /* memory of the answer that is being sent */
-	enum visitor_kind {
-		VISITOR_IDLE,  /* its place can be given to another one */
-		VISITOR_WAITS, /* the server works on its answer */
-		VISITOR_READS, /* a reader of the event stream */
-		VISITOR_ENDS,  /* libmicrohttpd closes it soon */
-	} kind;
-};
-
-/* One HTTP request. */
-struct exchange {
-	struct web *web;
-	struct MHD_Connection *connection;
-	struct visitor *visitor;
-	const struct route *route;
-	const char *rest; /* part of the path after route->path */
-	uint8_t *body;    /* PERCH_TX_BYTES_MAX; NULL for GET */
-	size_t body_size;
-	struct payer payer;
-	enum place_kind wanted; /* the place that a queued one waits for */
-	struct hash tx;         /* a posted transaction, once it is verified */
-	unsigned step; /* enum perch_status that it waits for; 0: no `tx` */
-	bool is_suspended;
-	bool waits;                    /* the answer comes later */
-	uint64_t request;              /* number in libperch; 0: none */
-	struct MHD_Response *response; /* NULL: not ready */
-	unsigned status;
-	struct exchange *previous, *next; /* all that wait */
-};
-
-/* A resource. A path that ends with `/` also matches longer ones. */
-struct route {
-	const char *method, *path;
-	/* Answer, or call shares_take and http_wait, and answer later. */
-	void (*serve)(struct exchange *exchange);
-	bool is_urgent; /* the client's other requests do not delay it */
-};
-
 /* Reads old blocks for one request. */
 struct archive_reader {
-	struct exchange *exchange; /* NULL: unused */
+	struct http_request *request; /* NULL: unused */
 	struct perch *client;
 	uint64_t next, end; /* heights */
 	time_ms until;
@@ -93,12 +42,7 @@ struct archive_reader {
 
 /* Numbers for metrics.c. */
 struct metrics {
-	/* The state had all final blocks at the time `fresh_at`, 0: never. It
-	 * has them again when it reaches the height `wanted`. */
-	time_ms fresh_at, wanted_at;
-	uint64_t wanted;
-	uint64_t answers[HTTP_STATUS_MAX]; /* index: status code */
-	/* The others count verified blocks since the state was first fresh. */
+	/* These count verified blocks since the state was first fresh. */
 	bool has_begun;
 	uint64_t blocks;
 	/* index: code of the receipt; 255: any unknown one */
@@ -122,11 +66,8 @@ struct web {
 	struct perch_network network; /* for the clients of archive.c */
 	struct view genesis_text;     /* the bytes of its file */
 	const uint8_t *seed;
-	struct service_listener listener;
-	struct MHD_Daemon *daemon;
-	/* visitors.c */
-	struct visitor *visitors[VISITORS_MAX];
-	size_t visitor_count;
+	struct http_server *server; /* owned */
+	struct web_rates rates;
 	/* events.c */
 	struct feed blocks, live;
 	struct brief brief;
@@ -144,24 +85,14 @@ struct web {
 	struct flight_index *flights; /* owned */
 	uint64_t flights_height;      /* the last block in the index */
 	struct majority majority;
-	/* stream.c */
-	struct event_reader *streams;
-	size_t stream_count;
 	/* server.c */
 	const char *hosts; /* names of this server, separated by spaces */
 	time_ms host_log_at;
 	struct proxies proxies;
 	bool has_named_proxy; /* the log has named one that is not trusted */
-	/* shares.c */
-	struct accounts accounts;
-	struct exchange *queue[QUEUE_MAX]; /* the oldest comes first */
-	size_t queue_count;
 	/* transactions.c: the first bytes of hashes, at a place that they
 	 * choose */
 	uint64_t posted[POSTED_MAX];
-	/* http.c */
-	struct exchange *waiting;
-	size_t answer_bytes; /* memory of all answers */
 	/* archive.c */
 	struct archive_reader readers[ARCHIVE_READERS_MAX];
 	/* proofs.c */
@@ -173,10 +104,11 @@ struct web {
 	/* demo.c */
 	struct control control;
 	const char *token;
-	struct exchange *controller; /* waits for the command */
+	struct http_request *controller; /* waits for the command */
 	/* probes.c */
 	struct evaluator_probe probes[PERCH_EVALUATORS_MAX];
-	/* metrics.c */
+	/* health.c and metrics.c */
+	struct freshness freshness;
 	struct metrics metrics;
 };
 

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -174,23 +173,4 @@ void listener_close(struct service_listener *listener)
 {
 	while (listener->count > 0)
 		close(listener->fds[--listener->count]);
-}
-
-void listener_watch_others(
-	const struct service_listener *listener, int epoll_fd)
-{
-	struct epoll_event event = {.events = EPOLLIN};
-
-	for (size_t i = 1; i < listener->count; i++) {
-		int err = epoll_ctl(
-			epoll_fd, EPOLL_CTL_ADD, listener->fds[i], &event);
-		CHECK(err == 0);
-	}
-}
-
-int listener_accept(int fd, union socket_address *from)
-{
-	socklen_t size = sizeof(*from);
-
-	return accept4(fd, &from->any, &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
 }

@@ -28,12 +28,4 @@ struct service_listener listener_open(
 	const struct options *options, const char *name, int type);
 void listener_close(struct service_listener *listener);
 
-/* libmicrohttpd accepts clients at one socket only, so a server gives it the
- * first one, and hands it the clients of the others. This function adds those
- * others to an epoll set. */
-void listener_watch_others(
-	const struct service_listener *listener, int epoll_fd);
-/* Return the connection of a client that waits at a socket, or -1. */
-int listener_accept(int fd, union socket_address *from);
-
 #endif

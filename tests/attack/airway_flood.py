@@ -22,7 +22,7 @@ from airways import (COMPANIES, Caller, Service, element,  # noqa: E402
 from cluster import Cluster, expect, main  # noqa: E402
 
 USERS = ["user%d" % i for i in range(200)]  # of alice
-BURST_S = 0.1  # of services/airway/scheduler.h, times the share
+BURST_S = 0.1  # of services/airway/rates.h, times the share
 # For each flood: its status, the answers to wait for, and the least time that
 # each one costs, times the share.
 SHARES = {

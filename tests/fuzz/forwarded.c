@@ -1,5 +1,5 @@
 /* tests/fuzz/forwarded.c -- the fuzz target of the header X-Forwarded-For. */
-#include "web/proxies.h"
+#include "http/proxies.h"
 
 #include "base/check.h"
 #include "fuzz/targets.h"

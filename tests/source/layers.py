@@ -14,7 +14,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
 import repo  # noqa: E402
 
 ORDER = repo.PURE + ["clock", "inet", "store", "config", "bus", "client",
-                     "service", "monitor", "mavlink", "mqtt"]
+                     "service", "monitor", "mavlink", "mqtt", "http"]
 # The headers of libraries, and the only folders, beside the tests, that may
 # include them.
 OUTSIDE = {
@@ -33,7 +33,7 @@ OUTSIDE = {
     "msgpack.h": ("shared/wire",),
     "qrencode.h": ("services/wallet",),
     "png.h": ("services/wallet",),
-    "microhttpd.h": ("services/airway", "services/web"),
+    "microhttpd.h": ("shared/http",),
     "time.h": ("shared/clock", "shared/config", "shared/service", "services"),
     "sys/time.h": ("shared/clock", "services/sim/run.c"),
     "sys/random.h": ("shared/clock",),

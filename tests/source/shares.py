@@ -15,7 +15,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
 import repo  # noqa: E402
 
 FOLDERS = ["services/node", "services/evaluator", "services/web",
-           "services/airway",
+           "services/airway", "shared/http",
            "shared/replica", "shared/bus", "shared/ledger", "shared/service", "shared/contract"]
 OWN = {
     # The program itself, its settings, or the authority decides about these.

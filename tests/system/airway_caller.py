@@ -410,8 +410,11 @@ def the_owner_sets_prices(c, _):
 def health(c, service):
     anybody = Caller(service)
     anybody.ok("GET", "/awshealth/check.html")
+    same(anybody.ok("GET", "/healthz"), {"status": "ok"})
     c.script("stop", *(node["name"] for node in c.json["nodes"]))
     anybody.refused(503, "GET", "/awshealth/check.html")
+    status, health = anybody.ask("GET", "/healthz")
+    same((status, health["reasons"][0]["error"]), (503, "ledger"))
     c.script("restart", "all")
     until(lambda: anybody.ask("GET", "/awshealth/check.html")[0] == 200, 60,
           "the service is healthy again")

@@ -61,7 +61,8 @@ def new_block(c, web):
 
 
 def the_description_has_all_routes(_, __):
-    source = pathlib.Path(ROOT, "services/web/server.c").read_text()
+    source = "".join(path.read_text() for path in pathlib.Path(
+        ROOT, "services/web/api").glob("*.c"))
     served = set(re.findall(r'\{"(GET|POST)", "(/api/[^"]*|/metrics|/healthz)"',
                             source))
     described = {(method.upper(), path.partition("{")[0])

@@ -18,7 +18,7 @@
 #include "contract/policy/local_time.h"
 #include "contract/refusal.h"
 #include "airway/auth/access.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "fleet.h"
 #include "airway/ledger/identity.h"
@@ -134,31 +134,31 @@ static double time_in(const struct id *id, size_t place)
 	return (double)(1000 * seconds);
 }
 
-/* Read the id in the call's path, and act for the company whose it is. False:
- * the call is refused or waits. */
-static bool read_id(struct api_call *call, struct id *id)
+/* Read the id in the request's path, and act for the company whose it is.
+ * False: the request is refused or waits. */
+static bool read_id(struct airway_request *request, struct id *id)
 {
-	struct airway *airway = call->airway;
+	struct airway *airway = request->airway;
 
-	if (!call_read_id(call))
+	if (!airway_read_id(request))
 		return false;
-	CHECK(uuid_read(id, call->id));
+	CHECK(uuid_read(id, request->id));
 
 	for (struct company *at = airway->companies;
 		at < airway->companies + airway->company_count; at++) {
 		if (!has_checksum(id, at, false) && !has_checksum(id, at, true))
 			continue;
-		if (at != call->company && !ledger_is_fresh(call))
+		if (at != request->company && !ledger_is_fresh(request))
 			return false;
-		if (!access_act_for(call, at))
-			call_forbid(call);
-		return call->status == 0;
+		if (!access_act_for(request, at))
+			airway_forbid(request);
+		return request->http.status == 0;
 	}
 
-	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call, "there is no reservation %s; see GET "
-			   "/aircraft/reserve/list"),
-		call->id);
+	airway_refuse(request, HTTP_BAD_REQUEST,
+		TEXT(request, "there is no reservation %s; see GET "
+			      "/aircraft/reserve/list"),
+		request->id);
 	return false;
 }
 
@@ -192,20 +192,20 @@ static void add_flight(cJSON *list, const struct airway *airway,
 	cJSON_AddNumberToObject(row, "stop", (double)window.until);
 }
 
-/* Add the parameters of BUSY for the call's aircraftId to its values. Return
- * the serial number, or NULL if the call waits. */
-static const char *read_ledger(struct api_call *call)
+/* Add the parameters of BUSY for the request's aircraftId to its values. Return
+ * the serial number, or NULL if the request waits. */
+static const char *read_ledger(struct airway_request *request)
 {
-	const struct airway *airway = call->airway;
+	const struct airway *airway = request->airway;
 	const struct state *state = ledger_state(airway);
 	struct record_reservation record;
 	char text[PERCH_NAME_MAX + 1];
 	uint64_t cursor = 0;
 
-	if (!ledger_is_fresh(call))
+	if (!ledger_is_fresh(request))
 		return NULL;
 	struct view serial = view_text(aircraft_serial(
-		text, airway, field_text(call->values, "aircraftId")));
+		text, airway, field_text(request->values, "aircraftId")));
 
 	cJSON *users = cJSON_CreateArray(), *flights = cJSON_CreateArray();
 	for (size_t i = 0; i < airway->company_count; i++) {
@@ -217,9 +217,9 @@ static const char *read_ledger(struct api_call *call)
 	while (state_aircraft_booking_next(state, serial, &cursor, &record))
 		add_flight(flights, airway, &record, text);
 
-	db_add_list(call->values, "users", users);
-	db_add_list(call->values, "flights", flights);
-	return cJSON_AddStringToObject(call->values, "serial", text)
+	db_add_list(request->values, "users", users);
+	db_add_list(request->values, "flights", flights);
+	return cJSON_AddStringToObject(request->values, "serial", text)
 		->valuestring;
 }
 
@@ -237,9 +237,9 @@ bool aircraft_is_claimed(const cJSON *element)
 	return found;
 }
 
-/* ---- the calls ---- */
+/* ---- the requests ---- */
 
-void serve_aircraft_bookings(struct api_call *call)
+static void serve_aircraft_bookings(struct airway_request *request)
 {
 	static const struct field filters[] = {
 		{"aircraftId", FIELD_UUID, .is_required = true},
@@ -249,78 +249,79 @@ void serve_aircraft_bookings(struct api_call *call)
 	};
 
 	const char *serial =
-		call_read(call, filters) ? read_ledger(call) : NULL;
+		airway_read(request, filters) ? read_ledger(request) : NULL;
 	if (serial == NULL)
 		return;
 
-	struct period time = {field_integer(call->values, "timeFrom", 0),
-		field_integer(call->values, "timeTo", 0)};
+	struct period time = {field_integer(request->values, "timeFrom", 0),
+		field_integer(request->values, "timeTo", 0)};
 	if (time.from > 0)
-		fleet_note_question(call, serial, time);
+		fleet_note_question(request, serial, time);
 
-	list_serve(call, &listing);
+	list_serve(request, &listing);
 }
 
-/* Store the claim that the call's values describe, or refuse the call. */
-static void store_claim(struct api_call *call)
+/* Store the claim that the request's values describe, or refuse the request. */
+static void store_claim(struct airway_request *request)
 {
-	cJSON *other = db_row(find_conflict, call->values), *stored = NULL;
+	cJSON *other = db_row(find_conflict, request->values), *stored = NULL;
 
 	if (other != NULL && other->child == NULL &&
 		db_run("DELETE FROM claims WHERE company = :company AND stop < "
 		       ":now - 86400000",
-			call->values))
+			request->values))
 		stored = db_row("REPLACE INTO claims SELECT :id, :company,"
 				" :groupReservationId, :aircraftId, :serial, "
 				":timeFrom, :timeTo"
 				" WHERE (SELECT count(*) FROM claims WHERE "
 				"company = :company) < :most RETURNING 1",
-			call->values);
+			request->values);
 
 	if (other != NULL && other->child != NULL)
-		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call, "the aircraft is reserved from %s to %s; "
-				   "choose another time"),
+		airway_refuse(request, HTTP_CONFLICT,
+			TEXT(request, "the aircraft is reserved from %s to %s; "
+				      "choose another time"),
 			field_text(other, "fromTime"),
 			field_text(other, "toTime"));
 	else if (stored == NULL)
-		call_fail(call);
+		airway_fail(request);
 	else if (stored->child == NULL)
-		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call, "this company has %d reservations of "
-				   "aircraft; cancel one"),
+		airway_refuse(request, HTTP_CONFLICT,
+			TEXT(request, "this company has %d reservations of "
+				      "aircraft; cancel one"),
 			CLAIMS_MAX);
 
 	cJSON_Delete(stored);
 	cJSON_Delete(other);
 }
 
-/* Refuse the call for a reason for which the ledger would refuse its ports. */
-static bool check_claim(
-	struct api_call *call, const char *serial, struct period window)
+/* Refuse the request for a reason for which the ledger would refuse its ports.
+ */
+static bool check_claim(struct airway_request *request, const char *serial,
+	struct period window)
 {
-	time_ms now = field_integer(call->values, "now", 0);
+	time_ms now = field_integer(request->values, "now", 0);
 
-	if (!call_check_window(call, window.from, window.until))
+	if (!airway_check_window(request, window.from, window.until))
 		return false;
 
-	if (!key_is_in_force(call->airway, &call->company->pair.key))
-		call->refusal.code = REFUSAL_SUSPENDED;
-	else if (!state_aircraft_is_usable(ledger_state(call->airway),
-			 view_text(serial), &call->company->pair.key))
-		call->refusal.code = REFUSAL_AIRCRAFT_TAKEN;
+	if (!key_is_in_force(request->airway, &request->company->pair.key))
+		request->refusal.code = REFUSAL_SUSPENDED;
+	else if (!state_aircraft_is_usable(ledger_state(request->airway),
+			 view_text(serial), &request->company->pair.key))
+		request->refusal.code = REFUSAL_AIRCRAFT_TAKEN;
 	else if (window.until <= now)
-		call->refusal.code = REFUSAL_PAST;
+		request->refusal.code = REFUSAL_PAST;
 	else if (window.until > now + HORIZON_MS)
-		call->refusal.code = REFUSAL_HORIZON;
+		request->refusal.code = REFUSAL_HORIZON;
 	else
 		return true;
 
-	call_explain(call, field_text(call->values, "aircraftId"));
+	airway_explain(request, field_text(request->values, "aircraftId"));
 	return false;
 }
 
-void serve_aircraft_reserve(struct api_call *call)
+static void serve_aircraft_reserve(struct airway_request *request)
 {
 	static const struct field fields[] = {
 		{"groupReservationId", FIELD_UUID, .is_required = true},
@@ -329,38 +330,40 @@ void serve_aircraft_reserve(struct api_call *call)
 		{"reservationTimeTo", FIELD_TIME, .is_required = true},
 		{0},
 	};
-	cJSON *values = call->values;
-	const char *serial = call_read(call, fields) ? read_ledger(call) : NULL;
+	cJSON *values = request->values;
+	const char *serial =
+		airway_read(request, fields) ? read_ledger(request) : NULL;
 	struct period window = {field_integer(values, "reservationTimeFrom", 0),
 		field_integer(values, "reservationTimeTo", 0)};
 	char id[UUID_SIZE];
 
-	if (serial == NULL || !check_claim(call, serial, window))
+	if (serial == NULL || !check_claim(request, serial, window))
 		return;
 
-	write_uuid(id, call->company, field_text(values, "groupReservationId"),
-		serial, window);
+	write_uuid(id, request->company,
+		field_text(values, "groupReservationId"), serial, window);
 	cJSON_AddStringToObject(values, "id", id);
 	cJSON_AddNumberToObject(values, "timeFrom", (double)window.from);
 	cJSON_AddNumberToObject(values, "timeTo", (double)window.until);
 	cJSON_AddNumberToObject(values, "most", CLAIMS_MAX);
-	store_claim(call);
-	if (call->status != 0)
+	store_claim(request);
+	if (request->http.status != 0)
 		return;
 
 	cJSON *answer = cJSON_CreateObject();
 	cJSON_AddStringToObject(answer, "aircraftReservationId", id);
-	call_answer(call, answer);
+	airway_answer(request, answer);
 }
 
-void serve_aircraft_booking(struct api_call *call)
+static void serve_aircraft_booking(struct airway_request *request)
 {
 	struct id id;
 
-	if (!read_id(call, &id))
+	if (!read_id(request, &id))
 		return;
-	cJSON_AddNumberToObject(call->values, "start", time_in(&id, ID_START));
-	cJSON_AddNumberToObject(call->values, "stop", time_in(&id, ID_END));
+	cJSON_AddNumberToObject(
+		request->values, "start", time_in(&id, ID_START));
+	cJSON_AddNumberToObject(request->values, "stop", time_in(&id, ID_END));
 
 	cJSON *row =
 		db_row("SELECT :id AS aircraftReservationId, grouped AS "
@@ -370,35 +373,44 @@ void serve_aircraft_booking(struct api_call *call)
 		       " coalesce(stop, :stop) AS reservationTimeTo,"
 		       " :company AS reserveProviderId, :company AS operatorId"
 		       " FROM (SELECT 1) LEFT JOIN claims ON id = :id",
-			call->values);
+			request->values);
 	if (row == NULL)
-		call_fail(call);
+		airway_fail(request);
 	else
-		call_answer(call, row);
+		airway_answer(request, row);
 }
 
-void serve_aircraft_cancel(struct api_call *call)
+static void serve_aircraft_cancel(struct airway_request *request)
 {
 	static const struct field fields[] = {
 		{"aircraftReservationIdFlag", FIELD_FLAG}, {0}};
 	struct id id;
 
-	if (!call_read(call, fields))
+	if (!airway_read(request, fields))
 		return;
 	bool is_single = cJSON_IsTrue(
-		field_of(call->values, "aircraftReservationIdFlag"));
-	if (is_single ? !read_id(call, &id) : !call_read_id(call))
+		field_of(request->values, "aircraftReservationIdFlag"));
+	if (is_single ? !read_id(request, &id) : !airway_read_id(request))
 		return;
 
-	if (is_single && has_checksum(&id, call->company, true))
-		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call, "this is a flight on the ledger; cancel the "
-				   "reservations of its ports"));
+	if (is_single && has_checksum(&id, request->company, true))
+		airway_refuse(request, HTTP_CONFLICT,
+			TEXT(request,
+				"this is a flight on the ledger; cancel the "
+				"reservations of its ports"));
 	else if (db_run(is_single ? "DELETE FROM claims WHERE id = :id"
 				  : "DELETE FROM claims WHERE company = "
 				    ":company AND grouped = :id",
-			 call->values))
-		call_answer(call, NULL);
+			 request->values))
+		airway_answer(request, NULL);
 	else
-		call_fail(call);
+		airway_fail(request);
 }
+
+const struct airway_route routes_aircraft[] = {
+	{{"POST", PATH_AIRCRAFT "/reserve"}, serve_aircraft_reserve},
+	{{"DELETE", PATH_AIRCRAFT "/reserve/"}, serve_aircraft_cancel},
+	{{"GET", PATH_AIRCRAFT "/reserve/list"}, serve_aircraft_bookings},
+	{{"GET", PATH_AIRCRAFT "/reserve/detail/"}, serve_aircraft_booking},
+	{{0}},
+};

@@ -7,9 +7,5 @@
 /* True if the company and group of an element of POST /reserve have reserved
  * its aircraft for exactly the element's window. */
 bool aircraft_is_claimed(const cJSON *element);
-void serve_aircraft_reserve(struct api_call *call);
-void serve_aircraft_cancel(struct api_call *call);
-void serve_aircraft_bookings(struct api_call *call);
-void serve_aircraft_booking(struct api_call *call);
 
 #endif

@@ -11,7 +11,7 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "airway/ledger/groups.h"
 #include "airway/ledger/ledger.h"
@@ -35,7 +35,7 @@
 	" serial, company, grouped, route, created, changed FROM " ended_from \
 	" AS n " ended " AND NOT EXISTS (SELECT 1 FROM live(n.id))"
 
-/* Without :company, the call is for open data, which has all companies. */
+/* Without :company, the request is for open data, which has all companies. */
 #define OWN(column) \
 	"CASE WHEN company = coalesce(:company, company) THEN " column " END"
 
@@ -152,48 +152,48 @@ static const struct field filters[] = {
 	{0},
 };
 
-void serve_bookings(struct api_call *call)
+static void serve_bookings(struct airway_request *request)
 {
 	size_t i = 0;
 
-	if (!call_read(call, filters) ||
-		(call->is_fresh && !groups_index(call)))
+	if (!airway_read(request, filters) ||
+		(request->is_fresh && !groups_index(request)))
 		return;
 	while (listings[i].filter != NULL &&
-		field_of(call->values, listings[i].filter) == NULL)
+		field_of(request->values, listings[i].filter) == NULL)
 		i++;
-	list_serve(call, &listings[i].listing);
+	list_serve(request, &listings[i].listing);
 }
 
-cJSON *booking_find(struct api_call *call, bool is_needed)
+cJSON *booking_find(struct airway_request *request, bool is_needed)
 {
-	cJSON *row = db_row(one_booking, call->values);
+	cJSON *row = db_row(one_booking, request->values);
 	if (field_text(row, "operatorId") != NULL)
 		return row;
 
 	if (row == NULL)
-		call_fail(call);
+		airway_fail(request);
 	else if (row->child != NULL)
-		call_forbid(call);
+		airway_forbid(request);
 	else if (!is_needed)
-		call_answer(call, NULL);
+		airway_answer(request, NULL);
 	else
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "there is no reservation %s; see GET "
-				   "/reserve/list"),
-			field_text(call->values, "id"));
+		airway_refuse(request, HTTP_BAD_REQUEST,
+			TEXT(request, "there is no reservation %s; see GET "
+				      "/reserve/list"),
+			field_text(request->values, "id"));
 
 	cJSON_Delete(row);
 	return NULL;
 }
 
-void serve_booking(struct api_call *call)
+void serve_booking(struct airway_request *request)
 {
-	if (!call_read_id(call) || !ledger_is_fresh(call))
+	if (!airway_read_id(request) || !ledger_is_fresh(request))
 		return;
-	cJSON *booking = booking_find(call, true);
+	cJSON *booking = booking_find(request, true);
 	if (booking != NULL)
-		call_answer(call, booking);
+		airway_answer(request, booking);
 }
 
 cJSON *booking_values(
@@ -317,3 +317,10 @@ void bookings_mark_missing(void)
 		values);
 	cJSON_Delete(values);
 }
+
+const struct airway_route routes_bookings[] = {
+	{{"GET", PATH_PORTS "/reserve/list"}, serve_bookings},
+	{{"GET", PATH_PORTS "/reserve/publicDataExtract"}, serve_bookings,
+		FOR_API_KEY},
+	{{0}},
+};

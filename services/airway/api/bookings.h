@@ -5,10 +5,10 @@
 
 #include "airway/airway.h"
 
-/* Return the live or ended reservation that `id` in call->values names, if it
- * is the company's. Otherwise refuse the call, and return NULL. is_needed
+/* Return the live or ended reservation that `id` in request->values names, if
+ * it is the company's. Otherwise refuse the request, and return NULL. is_needed
  * false: answer with 200 if there is no such reservation. */
-cJSON *booking_find(struct api_call *call, bool is_needed);
+cJSON *booking_find(struct airway_request *request, bool is_needed);
 /* Return the columns of a note for a reservation of one of the companies. */
 cJSON *booking_values(
 	const struct airway *airway, const struct record_reservation *record);
@@ -17,7 +17,6 @@ void bookings_keep_ended(
 	const struct airway *airway, const struct perch_block *block);
 /* Mark the bookings as lost whose end this service has not seen. */
 void bookings_mark_missing(void);
-void serve_bookings(struct api_call *call);
-void serve_booking(struct api_call *call);
+void serve_booking(struct airway_request *request);
 
 #endif

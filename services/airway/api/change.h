@@ -4,7 +4,6 @@
 
 #include "airway/airway.h"
 
-void serve_change(struct api_call *call);
-void serve_cancel(struct api_call *call);
+void serve_cancel(struct airway_request *request);
 
 #endif

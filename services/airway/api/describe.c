@@ -2,12 +2,10 @@
  * port.
  *
  * Only the authority adds a pad to the ledger, and nobody removes one. So these
- * calls change a description in the database. The exceptions are closures and
- * prices, which bind all companies: the port's controller key signs them for
- * the ledger.
+ * requests change a description in the database. The exceptions are closures
+ * and prices, which bind all companies: the port's controller key signs them
+ * for the ledger.
  */
-#include "describe.h"
-
 #include <stdio.h>
 #include <string.h>
 
@@ -15,7 +13,7 @@
 #include "client/convert.h"
 #include "clock/clock.h"
 #include "airway/ledger/bans.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "airway/ledger/ledger.h"
 #include "airway/ledger/names.h"
@@ -53,28 +51,30 @@ static const struct field port_fields[] = {
 	{0},
 };
 
-/* The functions below return false if they have refused the call. */
+/* The functions below return false if they have refused the request. */
 
-static bool need(struct api_call *call, const cJSON *values, const char *name)
+static bool need(
+	struct airway_request *request, const cJSON *values, const char *name)
 {
 	const cJSON *value = field_of(values, name);
 	if (value != NULL && !cJSON_IsNull(value))
 		return true;
-	call_refuse(
-		call, MHD_HTTP_BAD_REQUEST, TEXT(call, "%s is missing"), name);
+	airway_refuse(request, HTTP_BAD_REQUEST, TEXT(request, "%s is missing"),
+		name);
 	return false;
 }
 
-static bool run(struct api_call *call, const char *sql, const cJSON *values)
+static bool run(
+	struct airway_request *request, const char *sql, const cJSON *values)
 {
 	if (db_run(sql, values))
 		return true;
-	call_fail(call);
+	airway_fail(request);
 	return false;
 }
 
-/* Store the columns of the port that the call has. */
-static bool update(struct api_call *call)
+/* Store the columns of the port that the request has. */
+static bool update(struct airway_request *request)
 {
 	for (const struct field *at = port_columns; at->name != NULL; at++) {
 		char sql[200];
@@ -82,8 +82,8 @@ static bool update(struct api_call *call)
 			"UPDATE ports SET %s = :%s WHERE dronePortId = "
 			":dronePortId",
 			at->name, at->name);
-		if (field_of(call->values, at->name) != NULL &&
-			!run(call, sql, call->values))
+		if (field_of(request->values, at->name) != NULL &&
+			!run(request, sql, request->values))
 			return false;
 	}
 	return true;
@@ -91,16 +91,16 @@ static bool update(struct api_call *call)
 
 /* ---- closures ---- */
 
-static bool check_status(struct api_call *call)
+static bool check_status(struct airway_request *request)
 {
-	const cJSON *values = call->values;
+	const cJSON *values = request->values;
 	int64_t status = field_integer(values, "activeStatus", 0);
 
 	if (status >= STATUS_NOT_USABLE)
-		return need(call, values, "inactiveTimeFrom") &&
+		return need(request, values, "inactiveTimeFrom") &&
 		       (status != STATUS_MAINTENANCE ||
-			       need(call, values, "inactiveTimeTo")) &&
-		       call_check_window(call,
+			       need(request, values, "inactiveTimeTo")) &&
+		       airway_check_window(request,
 			       field_integer(values, "inactiveTimeFrom", 0),
 			       field_integer(
 				       values, "inactiveTimeTo", FOR_EVER));
@@ -109,9 +109,9 @@ static bool check_status(struct api_call *call)
 		field_of(values, "inactiveTimeTo") == NULL)
 		return true;
 
-	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call, "inactiveTimeFrom and inactiveTimeTo need "
-			   "activeStatus 3 or 4"));
+	airway_refuse(request, HTTP_BAD_REQUEST,
+		TEXT(request, "inactiveTimeFrom and inactiveTimeTo need "
+			      "activeStatus 3 or 4"));
 	return false;
 }
 
@@ -181,9 +181,10 @@ static bool has_left(const struct state *state, const struct named_pad *named,
 }
 
 /* One operation handles only some reservations of a busy pad. So repeat the
- * port's closure until it has left none, also one of an earlier call. */
-static void write_again(struct perch_tx *tx, const struct api_call *call,
-	const struct named_pad *named, time_ms until, const char *reason)
+ * port's closure until it has left none, also one of an earlier request. */
+static void write_again(struct perch_tx *tx,
+	const struct airway_request *request, const struct named_pad *named,
+	time_ms until, const char *reason)
 {
 	const struct perch_pad *pad = &named->port.pads[named->pad];
 	time_ms now = clock_wall();
@@ -193,7 +194,8 @@ static void write_again(struct perch_tx *tx, const struct api_call *call,
 			own_closure(pad, is_planned, now);
 
 		if (own != NULL && own->until == until &&
-			has_left(ledger_state(call->airway), named, own, now))
+			has_left(
+				ledger_state(request->airway), named, own, now))
 			CHECK(perch_tx_close_pad(tx, named->port.name,
 				      pad->name, is_planned ? own->from : 0,
 				      until == FOR_EVER ? 0 : until,
@@ -201,30 +203,31 @@ static void write_again(struct perch_tx *tx, const struct api_call *call,
 	}
 }
 
-/* Build the operations that give the pad the closure that the call wants. It
+/* Build the operations that give the pad the closure that the request wants. It
  * replaces the port's own one of the same kind. But a plan never opens a pad:
  * the ledger refuses it while the port's earlier plan is in force. */
-static void write_closure(struct perch_tx *tx, const struct api_call *call,
-	const struct named_pad *named)
+static void write_closure(struct perch_tx *tx,
+	const struct airway_request *request, const struct named_pad *named)
 {
 	const struct perch_pad *pad = &named->port.pads[named->pad];
 	const char *port = named->port.name;
 	time_ms now = clock_wall();
-	time_ms from = field_integer(call->values, "inactiveTimeFrom", -1);
-	time_ms until = field_integer(call->values, "inactiveTimeTo", FOR_EVER);
-	int64_t status = field_integer(call->values, "activeStatus", 0);
+	time_ms from = field_integer(request->values, "inactiveTimeFrom", -1);
+	time_ms until =
+		field_integer(request->values, "inactiveTimeTo", FOR_EVER);
+	int64_t status = field_integer(request->values, "activeStatus", 0);
 	const char *reason =
 		status == STATUS_MAINTENANCE ? "maintenance" : "not usable";
 
 	perch_tx_start(tx, PERCH_ALL);
 	if (status < STATUS_NOT_USABLE) {
-		if (status != 0 && !call->is_granted)
+		if (status != 0 && !request->is_granted)
 			CHECK(write_opening(tx, port, pad, now) == PERCH_OK);
 		return;
 	}
-	if (call->is_granted || until <= now ||
+	if (request->is_granted || until <= now ||
 		has_closure(pad, from, until, now)) {
-		write_again(tx, call, named, until, reason);
+		write_again(tx, request, named, until, reason);
 		return;
 	}
 
@@ -240,120 +243,121 @@ static void write_closure(struct perch_tx *tx, const struct api_call *call,
 	CHECK(err == PERCH_OK);
 }
 
-static void submit(struct api_call *call, const struct named_pad *named,
-	struct perch_tx *tx)
+static void submit(struct airway_request *request,
+	const struct named_pad *named, struct perch_tx *tx)
 {
-	const struct airway *airway = call->airway;
-	const char *id = field_text(call->values, "dronePortId");
+	const struct airway *airway = request->airway;
+	const char *id = field_text(request->values, "dronePortId");
 	struct key controller = write_key(&named->port.controller);
 
-	if (call->refusal.code != 0) {
-		call_explain(call, id);
+	if (request->refusal.code != 0) {
+		airway_explain(request, id);
 		return;
 	}
 
 	for (size_t i = 0; i < airway->controller_count; i++) {
 		if (key_equal(&airway->controllers[i].key, &controller)) {
-			ledger_submit(call, &airway->controllers[i], tx);
+			ledger_submit(request, &airway->controllers[i], tx);
 			return;
 		}
 	}
 
-	call_refuse(call, MHD_HTTP_CONFLICT,
-		TEXT(call,
+	airway_refuse(request, HTTP_CONFLICT,
+		TEXT(request,
 			"only its controller closes, opens, bans or prices %s; "
 			"use perch-wallet close-pad, open-pad, set-rule or "
 			"set-price, or start this service with --controller"),
 		id);
 }
 
-/* ---- the calls ---- */
+/* ---- the requests ---- */
 
-static bool forget(struct api_call *call)
+static bool forget(struct airway_request *request)
 {
-	return run(call, "DELETE FROM ports WHERE dronePortId = :dronePortId",
-		call->values);
+	return run(request,
+		"DELETE FROM ports WHERE dronePortId = :dronePortId",
+		request->values);
 }
 
 /* End a transaction of the database. Keep it if `keeps`. */
-static bool finish(struct api_call *call, bool keeps)
+static bool finish(struct airway_request *request, bool keeps)
 {
 	if (keeps && db_run("COMMIT", NULL) && db_sync())
 		return true;
 	db_roll_back();
 	if (keeps)
-		call_fail(call);
+		airway_fail(request);
 	return false;
 }
 
 /* Only POST brings a removed port back. Another service may have removed it, so
  * this one may still have its description. */
-static bool check_removed(
-	struct api_call *call, const struct named_pad *pad, bool is_new)
+static bool check_removed(struct airway_request *request,
+	const struct named_pad *pad, bool is_new)
 {
-	if (ban_of(ledger_state(call->airway), pad->index, pad->pad) !=
+	if (ban_of(ledger_state(request->airway), pad->index, pad->pad) !=
 		BAN_REMOVED)
 		return true;
 	if (is_new)
-		return forget(call);
+		return forget(request);
 
-	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call, "this port was removed; POST adds it again"));
+	airway_refuse(request, HTTP_BAD_REQUEST,
+		TEXT(request, "this port was removed; POST adds it again"));
 	return false;
 }
 
 /* The description is written first, so that a wrong one closes no pad. But it
  * is kept only when the ledger has the closure and the prices. */
-static void describe(struct api_call *call, bool is_new)
+static void describe(struct airway_request *request, bool is_new)
 {
 	static struct perch_tx tx;
-	const char *id = field_text(call->values, "dronePortId");
+	const char *id = field_text(request->values, "dronePortId");
 	struct named_pad pad;
 
-	if (!pad_find(call->airway, id, &pad)) {
-		call_refuse_port(call, id);
+	if (!pad_find(request->airway, id, &pad)) {
+		airway_refuse_port(request, id);
 		return;
 	}
 
-	if (!check_removed(call, &pad, is_new))
+	if (!check_removed(request, &pad, is_new))
 		return;
 
-	write_closure(&tx, call, &pad);
-	if (is_new || field_of(call->values, "portType") != NULL)
-		ban_write(&tx, call, &pad,
-			field_integer(call->values, "portType", 1) == 0
+	write_closure(&tx, request, &pad);
+	if (is_new || field_of(request->values, "portType") != NULL)
+		ban_write(&tx, request, &pad,
+			field_integer(request->values, "portType", 1) == 0
 				? BAN_EMERGENCY
 				: BAN_NONE);
 
 	bool is_written =
-		run(call, "BEGIN IMMEDIATE", NULL) &&
-		(!is_new || forget(call)) &&
-		run(call,
+		run(request, "BEGIN IMMEDIATE", NULL) &&
+		(!is_new || forget(request)) &&
+		run(request,
 			"INSERT INTO ports (dronePortId, operatorId, "
 			"updateTime)"
 			" VALUES (:dronePortId, :company, :now) ON CONFLICT DO"
 			" UPDATE SET operatorId = :company, updateTime = :now",
-			call->values) &&
-		update(call) && prices_write(&tx, call, &pad);
+			request->values) &&
+		update(request) && prices_write(&tx, request, &pad);
 
-	if (finish(call, is_written && tx.op_count == 0)) {
+	if (finish(request, is_written && tx.op_count == 0)) {
 		cJSON *answer = cJSON_CreateObject();
 		cJSON_AddStringToObject(answer, "dronePortId", id);
-		call_answer(call, answer);
-	} else if (call->status == 0) {
-		submit(call, &pad, &tx);
+		airway_answer(request, answer);
+	} else if (request->http.status == 0) {
+		submit(request, &pad, &tx);
 	}
 }
 
-static bool read_port(struct api_call *call)
+static bool read_port(struct airway_request *request)
 {
-	return call_read(call, port_columns) && call_read(call, port_fields) &&
-	       check_status(call);
+	return airway_read(request, port_columns) &&
+	       airway_read(request, port_fields) && check_status(request);
 }
 
-/* Choose the pad for a new port: the one that the call names, or else the first
- * one whose id is like OPERATOR-MAKER-101. It has no description yet. */
-static bool choose_pad(struct api_call *call)
+/* Choose the pad for a new port: the one that the request names, or else the
+ * first one whose id is like OPERATOR-MAKER-101. It has no description yet. */
+static bool choose_pad(struct airway_request *request)
 {
 	cJSON *row = db_row(
 		"SELECT pad FROM pads(:dronePortId) LEFT JOIN ports ON"
@@ -361,67 +365,77 @@ static bool choose_pad(struct api_call *call)
 		" (:dronePortId IS NOT NULL OR instr(pad, '-' ||"
 		" :dronePortManufacturerId || '-')) ORDER BY ban = 2, pad "
 		"LIMIT 1",
-		call->values);
+		request->values);
 
 	const char *id = field_text(row, "pad");
-	cJSON_DeleteItemFromObjectCaseSensitive(call->values, "dronePortId");
-	cJSON_AddStringToObject(call->values, "dronePortId", id);
+	cJSON_DeleteItemFromObjectCaseSensitive(request->values, "dronePortId");
+	cJSON_AddStringToObject(request->values, "dronePortId", id);
 
 	if (row == NULL)
-		call_fail(call);
+		airway_fail(request);
 	else if (id == NULL)
-		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call, "the ledger has no such port without a "
-				   "description; ask the authority to register "
-				   "OPERATOR-MAKER-NUMBER, or name a port in "
-				   "dronePortId"));
+		airway_refuse(request, HTTP_CONFLICT,
+			TEXT(request,
+				"the ledger has no such port without a "
+				"description; ask the authority to register "
+				"OPERATOR-MAKER-NUMBER, or name a port in "
+				"dronePortId"));
 
 	cJSON_Delete(row);
-	return call->status == 0;
+	return request->http.status == 0;
 }
 
-void serve_add_pad(struct api_call *call)
+static void serve_add_pad(struct airway_request *request)
 {
 	static const char *const needed[] = {"dronePortName",
 		"dronePortManufacturerId", "lat", "lon", "activeStatus",
 		"publicFlag"};
-	if (!read_port(call))
+	if (!read_port(request))
 		return;
 	for (size_t i = 0; i < sizeof(needed) / sizeof(*needed); i++) {
-		if (!need(call, call->values, needed[i]))
+		if (!need(request, request->values, needed[i]))
 			return;
 	}
-	if (ledger_is_fresh(call) && choose_pad(call))
-		describe(call, true);
+	if (ledger_is_fresh(request) && choose_pad(request))
+		describe(request, true);
 }
 
-void serve_change_pad(struct api_call *call)
+static void serve_change_pad(struct airway_request *request)
 {
-	if (read_port(call) && need(call, call->values, "dronePortId") &&
-		ledger_is_fresh(call))
-		describe(call, false);
+	if (read_port(request) &&
+		need(request, request->values, "dronePortId") &&
+		ledger_is_fresh(request))
+		describe(request, false);
 }
 
 /* The description goes when the ledger has the ban. */
-void serve_remove_pad(struct api_call *call)
+static void serve_remove_pad(struct airway_request *request)
 {
 	static struct perch_tx tx;
 	struct named_pad pad;
 
-	cJSON_AddStringToObject(call->values, "dronePortId", call->id);
-	if (call->is_granted) {
-		if (forget(call))
-			call_answer(call, NULL);
+	cJSON_AddStringToObject(request->values, "dronePortId", request->id);
+	if (request->is_granted) {
+		if (forget(request))
+			airway_answer(request, NULL);
 		return;
 	}
 
-	cJSON *port = pad_read(call);
+	cJSON *port = pad_read(request);
 	if (port == NULL)
 		return;
 	cJSON_Delete(port);
 
-	CHECK(pad_find(call->airway, call->id, &pad)); /* as pad_read did */
+	CHECK(pad_find(
+		request->airway, request->id, &pad)); /* as pad_read did */
 	perch_tx_start(&tx, PERCH_ALL);
-	ban_write(&tx, call, &pad, BAN_REMOVED);
-	submit(call, &pad, &tx);
+	ban_write(&tx, request, &pad, BAN_REMOVED);
+	submit(request, &pad, &tx);
 }
+
+const struct airway_route routes_describe[] = {
+	{{"POST", PATH_PORTS "/info"}, serve_add_pad, FOR_OWNER},
+	{{"PUT", PATH_PORTS "/info"}, serve_change_pad, FOR_OWNER},
+	{{"DELETE", PATH_PORTS "/info/"}, serve_remove_pad, FOR_OWNER},
+	{{0}},
+};

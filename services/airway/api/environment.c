@@ -12,7 +12,7 @@
 #include "clock/clock.h"
 #include "mqtt/telemetry.h"
 #include "service/log.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/ledger/names.h"
 #include "ports.h"
 
@@ -165,18 +165,18 @@ void environment_take(struct airway *airway)
 	}
 }
 
-void serve_environment(struct api_call *call)
+static void serve_environment(struct airway_request *request)
 {
 	static const char *const names[] = {
 		"windSpeed", "windDirection", "rainfall", "temp", "pressure"};
 	char text[TIME_SIZE];
 
-	cJSON *port = pad_read(call);
+	cJSON *port = pad_read(request);
 	if (port == NULL)
 		return;
 	cJSON_Delete(port);
 
-	const cJSON *kept = field_of(call->airway->weather, call->id);
+	const cJSON *kept = field_of(request->airway->weather, request->id);
 	time_ms observed = field_integer(kept, "observationTime", 0);
 	bool is_fresh = clock_wall() - field_integer(kept, "at", 0) <= FRESH_MS;
 	if (!is_fresh)
@@ -186,7 +186,7 @@ void serve_environment(struct api_call *call)
 				  : message_number(kept, "obstacleDetected");
 
 	cJSON *answer = cJSON_CreateObject();
-	cJSON_AddStringToObject(answer, "dronePortId", call->id);
+	cJSON_AddStringToObject(answer, "dronePortId", request->id);
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
 		set_number(answer, names[i], value_of(kept, names[i]));
 	cJSON_AddItemToObject(answer, "obstacleDetected",
@@ -196,5 +196,10 @@ void serve_environment(struct api_call *call)
 		is_fresh ? cJSON_CreateString(rfc3339_write(text, observed))
 			 : cJSON_CreateNull());
 
-	call_answer(call, answer);
+	airway_answer(request, answer);
 }
+
+const struct airway_route routes_environment[] = {
+	{{"GET", PATH_PORTS "/environment/"}, serve_environment},
+	{{0}},
+};

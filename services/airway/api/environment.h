@@ -6,6 +6,5 @@
 
 /* Read the telemetry that has arrived. */
 void environment_take(struct airway *airway);
-void serve_environment(struct api_call *call);
 
 #endif

@@ -6,7 +6,7 @@
 #include "client/block_reader.h"
 #include "client/convert.h"
 #include "contract/policy/policy.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "airway/ledger/ledger.h"
 #include "airway/store/list.h"
@@ -37,15 +37,16 @@ static struct fleet_questions {
 	} last[COMPANY_CONNECTIONS_MAX];
 } questions[COMPANIES_MAX];
 
-static struct fleet_questions *questions_of(const struct api_call *call)
+static struct fleet_questions *questions_of(
+	const struct airway_request *request)
 {
-	return &questions[call->company - call->airway->companies];
+	return &questions[request->company - request->airway->companies];
 }
 
-void fleet_note_question(
-	const struct api_call *call, const char *serial, struct period time)
+void fleet_note_question(const struct airway_request *request,
+	const char *serial, struct period time)
 {
-	struct fleet_questions *own = questions_of(call);
+	struct fleet_questions *own = questions_of(request);
 	struct fleet_question *next =
 		&own->last[own->count++ % COMPANY_CONNECTIONS_MAX];
 
@@ -53,11 +54,12 @@ void fleet_note_question(
 	next->time = time;
 }
 
-bool fleet_was_asked(const struct api_call *call, struct view serial,
+bool fleet_was_asked(const struct airway_request *request, struct view serial,
 	struct period window, bool is_exact)
 {
 	for (size_t i = 0; i < COMPANY_CONNECTIONS_MAX; i++) {
-		const struct fleet_question *at = &questions_of(call)->last[i];
+		const struct fleet_question *at =
+			&questions_of(request)->last[i];
 		time_ms before = window.from - at->time.from;
 		time_ms after = at->time.until - window.until;
 
@@ -170,11 +172,12 @@ void fleet_follow(const struct airway *airway, const struct perch_block *block)
 	loans_height = is_whole ? block->height : UINT64_MAX;
 }
 
-void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context)
+void fleet_visit(
+	const struct airway_request *request, fleet_fn *visit, void *context)
 {
 	static struct record_registered record;
-	const struct state *state = ledger_state(call->airway);
-	const struct key *own = &call->company->pair.key;
+	const struct state *state = ledger_state(request->airway);
+	const struct key *own = &request->company->pair.key;
 	struct record_party owner;
 	const cJSON *loan;
 
@@ -183,20 +186,21 @@ void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context)
 		visit(context, own, record.aircraft[i]);
 
 	if (loans_height != state_height(state))
-		index_loans(call->airway);
+		index_loans(request->airway);
 	cJSON *loans =
 		db_rows("SELECT serial FROM loans WHERE company = :company",
-			call->values);
+			request->values);
 	cJSON_ArrayForEach (loan, loans) {
 		struct view serial = view_text(field_text(loan, "serial"));
 
-		if (find_hirer(call->airway, serial, &owner) == call->company)
+		if (find_hirer(request->airway, serial, &owner) ==
+			request->company)
 			visit(context, &owner.key, serial);
 	}
 	cJSON_Delete(loans);
 }
 
-/* ---- the calls ---- */
+/* ---- the requests ---- */
 
 /* An operator that is no company of this service gets an id from its name. */
 static char *write_owner(
@@ -214,7 +218,7 @@ static char *write_owner(
 }
 
 struct fleet_list {
-	const struct api_call *call;
+	const struct airway_request *request;
 	cJSON *rows;
 };
 
@@ -223,11 +227,11 @@ static void add_aircraft(
 	void *context, const struct key *owner, struct view serial)
 {
 	const struct fleet_list *list = context;
-	const struct api_call *call = list->call;
+	const struct airway_request *request = list->request;
 	struct record_description kind;
 	char text[UUID_SIZE];
 
-	if (aircraft_uuid(text, call->airway, serial) == NULL)
+	if (aircraft_uuid(text, request->airway, serial) == NULL)
 		return;
 	cJSON *row = cJSON_CreateObject();
 	cJSON_AddItemToArray(list->rows, row);
@@ -236,40 +240,41 @@ static void add_aircraft(
 	convert_text(text, sizeof(text), serial);
 	cJSON_AddStringToObject(row, "aircraftName", text);
 	if (state_aircraft_description(
-		    ledger_state(call->airway), serial, &kind))
+		    ledger_state(request->airway), serial, &kind))
 		cJSON_AddNumberToObject(
 			row, "maxTakeoffWeight", (double)kind.mass / 1000);
 
 	cJSON_AddNumberToObject(row, "ownerType",
-		key_equal(owner, &call->company->pair.key) ? OWNED : HIRED);
+		key_equal(owner, &request->company->pair.key) ? OWNED : HIRED);
 	cJSON_AddStringToObject(
-		row, "ownerId", write_owner(text, call->airway, owner));
+		row, "ownerId", write_owner(text, request->airway, owner));
 	cJSON_AddStringToObject(row, "operatorId", text);
 }
 
-/* Check the call, and put the company's aircraft into its values. False: the
- * call is refused or waits. */
-static bool read_fleet(struct api_call *call)
+/* Check the request, and put the company's aircraft into its values. False: the
+ * request is refused or waits. */
+static bool read_fleet(struct airway_request *request)
 {
-	if (!call_read(call, filters) || !ledger_is_fresh(call))
+	if (!airway_read(request, filters) || !ledger_is_fresh(request))
 		return false;
 
-	struct fleet_list list = {call, cJSON_CreateArray()};
-	fleet_visit(call, add_aircraft, &list);
-	db_add_list(call->values, "fleet", list.rows);
+	struct fleet_list list = {request, cJSON_CreateArray()};
+	fleet_visit(request, add_aircraft, &list);
+	db_add_list(request->values, "fleet", list.rows);
 	return true;
 }
 
 /* The ledger has neither prices nor payloads of an aircraft. */
-static cJSON *add_empty_lists(const struct api_call *call, cJSON *aircraft)
+static cJSON *add_empty_lists(
+	const struct airway_request *request, cJSON *aircraft)
 {
-	(void)call;
+	(void)request;
 	cJSON_AddArrayToObject(aircraft, "priceInfos");
 	cJSON_AddArrayToObject(aircraft, "payloadInfos");
 	return aircraft;
 }
 
-void serve_fleet(struct api_call *call)
+static void serve_fleet(struct airway_request *request)
 {
 	static const struct listing listing = {
 		.rows = ROWS,
@@ -279,28 +284,35 @@ void serve_fleet(struct api_call *call)
 		.complete = add_empty_lists,
 	};
 
-	if (read_fleet(call))
-		list_serve(call, &listing);
+	if (read_fleet(request))
+		list_serve(request, &listing);
 }
 
-void serve_aircraft(struct api_call *call)
+static void serve_aircraft(struct airway_request *request)
 {
-	if (!call_read_id(call) || !read_fleet(call))
+	if (!airway_read_id(request) || !read_fleet(request))
 		return;
 
 	cJSON *row = db_row("SELECT * FROM (" ROWS ") WHERE aircraftId = :id",
-		call->values);
+		request->values);
 	if (row != NULL && row->child != NULL) {
-		call_answer(call, add_empty_lists(call, row));
+		airway_answer(request, add_empty_lists(request, row));
 		return;
 	}
 
 	if (row == NULL)
-		call_fail(call);
+		airway_fail(request);
 	else
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "this company has no aircraft %s; see GET "
-				   "/aircraft/info/list"),
-			call->id);
+		airway_refuse(request, HTTP_BAD_REQUEST,
+			TEXT(request,
+				"this company has no aircraft %s; see GET "
+				"/aircraft/info/list"),
+			request->id);
 	cJSON_Delete(row);
 }
+
+const struct airway_route routes_fleet[] = {
+	{{"GET", PATH_AIRCRAFT "/info/list"}, serve_fleet},
+	{{"GET", PATH_AIRCRAFT "/info/detail/"}, serve_aircraft},
+	{{0}},
+};

@@ -12,21 +12,19 @@
 
 typedef void fleet_fn(
 	void *context, const struct key *owner, struct view serial);
-/* Call `visit` for each registered aircraft that the call's company owns or has
- * hired. The owner may be any operator of the ledger. */
-void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context);
+/* Call `visit` for each registered aircraft that the request's company owns or
+ * has hired. The owner may be any operator of the ledger. */
+void fleet_visit(
+	const struct airway_request *request, fleet_fn *visit, void *context);
 /* Update the index of hired aircraft after a block. */
 void fleet_follow(const struct airway *airway, const struct perch_block *block);
 
 /* Note that the company has asked whether an aircraft is free in this time. */
-void fleet_note_question(
-	const struct api_call *call, const char *serial, struct period time);
+void fleet_note_question(const struct airway_request *request,
+	const char *serial, struct period time);
 /* True if it has lately asked so for a time that contains this window, or that
  * is this window (is_exact). An empty serial number stands for any aircraft. */
-bool fleet_was_asked(const struct api_call *call, struct view serial,
+bool fleet_was_asked(const struct airway_request *request, struct view serial,
 	struct period window, bool is_exact);
-
-void serve_fleet(struct api_call *call);
-void serve_aircraft(struct api_call *call);
 
 #endif

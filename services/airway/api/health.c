@@ -1,35 +1,42 @@
-/* airway/api/health.c -- GET /awshealth/check.html, for a load balancer.
+/* airway/api/health.c -- the health check.
  *
- * The service is healthy if it gets the ledger's newest state. The call needs
- * no token, so only a few of them ask the nodes at once. The others get the
- * last result.
+ * The service is healthy if it gets the ledger's newest state. The check needs
+ * no token, so only a few checks ask the nodes at once. The others get the last
+ * result.
  */
-#include "health.h"
-
-#include "clock/clock.h"
-#include "airway/call.h"
+#include "http/health.h"
 #include "airway/ledger/ledger.h"
+#include "airway/request.h"
 
 enum { ASKING_MAX = 4, RESULT_MS = 5000 };
 
-void serve_health(struct api_call *call)
+static void serve_health(struct airway_request *request)
 {
-	struct airway *airway = call->airway;
+	struct airway *airway = request->airway;
 	size_t asking = 0;
 
-	for (const struct api_call *at = airway->waiting; at != NULL;
-		at = at->next)
-		asking += at->serve == serve_health;
+	for (const struct airway_request *at = airway_first_waiting(airway);
+		at != NULL; at = airway_next_waiting(at))
+		asking += airway_route_of(at)->serve == serve_health;
 
-	if (call->is_fresh)
+	if (request->is_fresh)
 		airway->healthy_until = clock_monotonic() + RESULT_MS;
-	else if (asking < ASKING_MAX && !ledger_is_fresh(call))
+	else if (asking < ASKING_MAX && !ledger_is_fresh(request))
 		return;
 
-	if (clock_monotonic() < airway->healthy_until)
-		call_answer(call, NULL);
+	if (clock_monotonic() >= airway->healthy_until)
+		airway_refuse(request, HTTP_SERVICE_UNAVAILABLE,
+			TEXT(request, "the ledger does not answer; see "
+				      "perch-observer --status"));
+	else if (airway_route_of(request)->has_health_format)
+		http_respond_health(&request->http, &(struct http_health){0});
 	else
-		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
-			TEXT(call, "the ledger does not answer; see "
-				   "perch-observer --status"));
+		airway_answer(request, NULL);
 }
+
+const struct airway_route routes_health[] = {
+	{{"GET", "/healthz"}, serve_health, FOR_ANYBODY,
+		.has_health_format = true},
+	{{"GET", "/awshealth/check.html"}, serve_health, FOR_ANYBODY},
+	{{0}},
+};

@@ -7,7 +7,7 @@
 #include "ports.h"
 
 #include "airway/ledger/bans.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "airway/ledger/ledger.h"
 #include "airway/store/list.h"
@@ -47,7 +47,7 @@
 #define CONTAINS(name) " AND (:" name " IS NULL OR instr(" name ", :" name "))"
 #define ONE_OF(name) " AND (:" name " IS NULL OR instr(:" name ", " name "))"
 
-static cJSON *complete(const struct api_call *call, cJSON *port);
+static cJSON *complete(const struct airway_request *request, cJSON *port);
 
 static const struct listing listing = {
 	.rows = "SELECT " COLUMNS " FROM (" ROWS("NULL") ")",
@@ -84,16 +84,16 @@ static const struct field filters[] = {
 };
 
 /* Add the fields that SQL cannot compute. */
-static cJSON *complete(const struct api_call *call, cJSON *port)
+static cJSON *complete(const struct airway_request *request, cJSON *port)
 {
 	const char *id = field_text(port, "dronePortId");
 	bool has_prices =
-		cJSON_IsTrue(field_of(call->values, "isRequiredPriceInfo"));
+		cJSON_IsTrue(field_of(request->values, "isRequiredPriceInfo"));
 	char operator_id[UUID_SIZE];
 	struct named_pad pad;
 
 	/* --port-id may have given this pad's name to another one. */
-	if (!pad_find(call->airway, id, &pad)) {
+	if (!pad_find(request->airway, id, &pad)) {
 		pad = (struct named_pad){0};
 		has_prices = false;
 	}
@@ -102,66 +102,74 @@ static cJSON *complete(const struct api_call *call, cJSON *port)
 	cJSON_ReplaceItemInObjectCaseSensitive(
 		port, "operatorId", cJSON_CreateString(operator_id));
 	cJSON_AddItemToObject(port, "priceInfos",
-		has_prices ? prices_of(call, &pad, id, operator_id)
+		has_prices ? prices_of(request, &pad, id, operator_id)
 			   : cJSON_CreateArray());
 	return port;
 }
 
-static bool check_box(struct api_call *call)
+static bool check_box(struct airway_request *request)
 {
-	int count = (field_of(call->values, "minLat") != NULL) +
-		    (field_of(call->values, "minLon") != NULL) +
-		    (field_of(call->values, "maxLat") != NULL) +
-		    (field_of(call->values, "maxLon") != NULL);
+	int count = (field_of(request->values, "minLat") != NULL) +
+		    (field_of(request->values, "minLon") != NULL) +
+		    (field_of(request->values, "maxLat") != NULL) +
+		    (field_of(request->values, "maxLon") != NULL);
 	if (count % 4 != 0)
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "give all of minLat, minLon, maxLat and "
-				   "maxLon, or none"));
+		airway_refuse(request, HTTP_BAD_REQUEST,
+			TEXT(request, "give all of minLat, minLon, maxLat and "
+				      "maxLon, or none"));
 	return count % 4 == 0;
 }
 
-void serve_pads(struct api_call *call)
+static void serve_pads(struct airway_request *request)
 {
-	if (call_read(call, filters) && check_box(call))
-		list_serve(call, &listing);
+	if (airway_read(request, filters) && check_box(request))
+		list_serve(request, &listing);
 }
 
-cJSON *pad_read(struct api_call *call)
+cJSON *pad_read(struct airway_request *request)
 {
 	static const struct field fields[] = {
 		{"id", FIELD_TEXT, 1, PAD_ID_MAX, true},
 		{"isRequiredPriceInfo", FIELD_FLAG}, {0}};
-	if (!call_read(call, fields) || !ledger_is_fresh(call))
+	if (!airway_read(request, fields) || !ledger_is_fresh(request))
 		return NULL;
-	cJSON *port = db_row(ROWS(":id"), call->values);
+	cJSON *port = db_row(ROWS(":id"), request->values);
 	if (port != NULL && port->child == NULL)
-		call_refuse_port(call, call->id);
+		airway_refuse_port(request, request->id);
 	else if (port == NULL)
-		call_fail(call);
+		airway_fail(request);
 	else
-		return complete(call, port);
+		return complete(request, port);
 	cJSON_Delete(port);
 	return NULL;
 }
 
-void serve_pad(struct api_call *call)
+static void serve_pad(struct airway_request *request)
 {
-	cJSON *port = pad_read(call);
+	cJSON *port = pad_read(request);
 	if (port != NULL)
-		call_answer(call, port);
+		airway_answer(request, port);
 }
 
 bool pad_find_usable(
-	struct api_call *call, const char *id, struct named_pad *out)
+	struct airway_request *request, const char *id, struct named_pad *out)
 {
 	/* The ledger enforces a ban. This only chooses the refusal's words. */
-	if (pad_find(call->airway, id, out) &&
-		(call->refusal.code != REFUSAL_PORT_RULE ||
-			ban_of(ledger_state(call->airway), out->index,
+	if (pad_find(request->airway, id, out) &&
+		(request->refusal.code != REFUSAL_PORT_RULE ||
+			ban_of(ledger_state(request->airway), out->index,
 				out->pad) != BAN_REMOVED))
 		return true;
 
-	if (ledger_is_fresh(call))
-		call_refuse_port(call, id);
+	if (ledger_is_fresh(request))
+		airway_refuse_port(request, id);
 	return false;
 }
+
+const struct airway_route routes_ports[] = {
+	{{"GET", PATH_PORTS "/info/list"}, serve_pads},
+	{{"GET", PATH_PORTS "/info/detail/"}, serve_pad},
+	{{"GET", PATH_PORTS "/info/publicDataExtract"}, serve_pads,
+		FOR_API_KEY},
+	{{0}},
+};

@@ -13,7 +13,7 @@
 
 #include "client/convert.h"
 #include "clock/clock.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "fleet.h"
 #include "airway/ledger/flights.h"
@@ -36,7 +36,7 @@ enum {
 };
 
 struct pricing {
-	const struct api_call *call;
+	const struct airway_request *request;
 	const struct state *state;
 	const struct named_pad *pad;
 	const char *pad_id, *operator_id;
@@ -68,8 +68,8 @@ static void add_kind(void *context, const struct key *owner, struct view serial)
 	if (!state_aircraft_description(self->state, serial, &kind) ||
 		(!key_equal(owner, &self->question.operator_key) &&
 			fleet_was_asked(
-				self->call, view_text(""), window, false) &&
-			!fleet_was_asked(self->call, serial, window, false)))
+				self->request, view_text(""), window, false) &&
+			!fleet_was_asked(self->request, serial, window, false)))
 		return;
 
 	for (size_t i = 0; i < self->kind_count; i++) {
@@ -83,13 +83,13 @@ static void add_kind(void *context, const struct key *owner, struct view serial)
 		self->has_more_kinds = true;
 }
 
-/* Prepare to compute a pad's prices for the call's company. */
-static void pricing_init(struct pricing *self, const struct api_call *call,
-	const struct named_pad *pad, const char *pad_id,
-	const char *operator_id)
+/* Prepare to compute a pad's prices for the request's company. */
+static void pricing_init(struct pricing *self,
+	const struct airway_request *request, const struct named_pad *pad,
+	const char *pad_id, const char *operator_id)
 {
-	self->call = call;
-	self->state = ledger_state(call->airway);
+	self->request = request;
+	self->state = ledger_state(request->airway);
 	self->pad = pad;
 	self->pad_id = pad_id;
 	self->operator_id = operator_id;
@@ -97,7 +97,7 @@ static void pricing_init(struct pricing *self, const struct api_call *call,
 	self->has_more_kinds = false;
 	self->question = (struct price_question){.port = pad->index,
 		.pad = pad->pad,
-		.operator_key = call->company->pair.key};
+		.operator_key = request->company->pair.key};
 }
 
 /* Try a movement, or both (PERCH_ANY), with each kind of aircraft. A
@@ -324,25 +324,27 @@ static void add_fleet(struct pricing *self, struct period window)
 
 	self->question.window = window;
 	if ((fields & (FIELD_BIT(CLASS) | FIELD_BIT(MASS))) != 0)
-		fleet_visit(self->call, add_kind, self);
+		fleet_visit(self->request, add_kind, self);
 }
 
 /* A list has many pads, so it tries no aircraft. */
-cJSON *prices_of(const struct api_call *call, const struct named_pad *pad,
-	const char *pad_id, const char *operator_id)
+cJSON *prices_of(const struct airway_request *request,
+	const struct named_pad *pad, const char *pad_id,
+	const char *operator_id)
 {
 	struct pricing self;
 
-	pricing_init(&self, call, pad, pad_id, operator_id);
+	pricing_init(&self, request, pad, pad_id, operator_id);
 	return rates_in(&self, (struct period){clock_wall(), FOR_EVER});
 }
 
 /* ---- resourcePriceList ---- */
 
 /* Add the one rate from which the caller computes the ledger's amount for this
- * window. Without an amount, refuse the call: an empty list would mean "free".
+ * window. Without an amount, refuse the request: an empty list would mean
+ * "free".
  */
-static void add_quote(struct api_call *call, cJSON *resource,
+static void add_quote(struct airway_request *request, cJSON *resource,
 	struct pricing *self, struct period window)
 {
 	cJSON *list = cJSON_AddArrayToObject(resource, "priceInfos");
@@ -351,25 +353,26 @@ static void add_quote(struct api_call *call, cJSON *resource,
 
 	add_fleet(self, window);
 	struct quote quote = quote_of(self, window.from, window.until);
-	if (spare > 0 || (spare == 0 && fleet_was_asked(call, view_text(""),
+	if (spare > 0 || (spare == 0 && fleet_was_asked(request, view_text(""),
 						window, true)))
 		cover_short_flight(&quote, self, window);
 
 	if (quote.applies && !quote.is_known) {
-		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call, "%s has a price that is no amount of yen "
-				   "for this company; see perch-wallet rules, "
-				   "and give the aircraft's class and mass "
-				   "with register-aircraft"),
+		airway_refuse(request, HTTP_CONFLICT,
+			TEXT(request,
+				"%s has a price that is no amount of yen "
+				"for this company; see perch-wallet rules, "
+				"and give the aircraft's class and mass "
+				"with register-aircraft"),
 			self->pad_id);
 		return;
 	}
 
 	cJSON_AddBoolToObject(resource, "isExact", quote.least == quote.most);
 	time_ms longer = window.until + LOCAL_HOUR_MS;
-	if (!quotes_note(call, self->pad, window, (uint64_t)quote.most,
+	if (!quotes_note(request, self->pad, window, (uint64_t)quote.most,
 		    (uint64_t)quote_of(self, window.from, longer).most))
-		call_fail(call);
+		airway_fail(request);
 	if (!quote.applies)
 		return;
 
@@ -397,39 +400,41 @@ static bool pad_operator(
 }
 
 /* Add a port's element to the list, unless the ledger has no such pad. */
-static void add_resource(struct api_call *call, cJSON *list, const char *id)
+static void add_resource(
+	struct airway_request *request, cJSON *list, const char *id)
 {
-	const cJSON *values = call->values;
+	const cJSON *values = request->values;
 	time_ms from =
 		field_integer(values, "effectiveStartTime", clock_wall());
 	time_ms until = field_integer(values, "effectiveEndTime", FOR_EVER);
 	char operator_id[UUID_SIZE];
 	struct named_pad pad;
 
-	if (!call_check_window(call, from, until) ||
-		!pad_find(call->airway, id, &pad))
+	if (!airway_check_window(request, from, until) ||
+		!pad_find(request->airway, id, &pad))
 		return;
 	if (!pad_operator(operator_id, id, &pad)) {
-		call_fail(call);
+		airway_fail(request);
 		return;
 	}
 
 	struct pricing self;
-	pricing_init(&self, call, &pad, id, operator_id);
+	pricing_init(&self, request, &pad, id, operator_id);
 	cJSON *resource = cJSON_CreateObject();
 	cJSON_AddItemToArray(list, resource);
 	cJSON_AddStringToObject(resource, "resourceId", id);
 	cJSON_AddNumberToObject(resource, "resourceType", RESOURCE_PORT);
 
 	if (until - from <= LOCAL_DAY_MS)
-		add_quote(call, resource, &self, (struct period){from, until});
+		add_quote(
+			request, resource, &self, (struct period){from, until});
 	else
 		cJSON_AddItemToObject(resource, "priceInfos",
 			rates_in(&self, (struct period){from, until}));
 }
 
 /* The ledger has no price for an aircraft. */
-void serve_prices(struct api_call *call)
+static void serve_prices(struct airway_request *request)
 {
 	static const struct field fields[] = {
 		{"resourceId", FIELD_TEXT, 1, RESOURCES_MAX * PAD_ID_MAX, true},
@@ -441,31 +446,37 @@ void serve_prices(struct api_call *call)
 	};
 	char id[PAD_ID_MAX + 2];
 
-	if (!call_read(call, fields) || !ledger_is_fresh(call))
+	if (!airway_read(request, fields) || !ledger_is_fresh(request))
 		return;
 
-	const char *rest = field_text(call->values, "resourceId");
-	bool has_ports = field_integer(call->values, "resourceType",
+	const char *rest = field_text(request->values, "resourceId");
+	bool has_ports = field_integer(request->values, "resourceType",
 				 RESOURCE_PORT) == RESOURCE_PORT;
 	cJSON *answer = cJSON_CreateObject();
 	cJSON *list = cJSON_AddArrayToObject(answer, "resources");
 
-	for (size_t i = 0; has_ports && *rest != '\0' && call->status == 0;
-		i++) {
+	for (size_t i = 0;
+		has_ports && *rest != '\0' && request->http.status == 0; i++) {
 		size_t size = strcspn(rest, ",");
 
 		snprintf(id, sizeof(id), "%.*s", (int)size, rest);
 		rest += size + (rest[size] == ',');
 		if (i < RESOURCES_MAX)
-			add_resource(call, list, id);
+			add_resource(request, list, id);
 		else
-			call_refuse(call, MHD_HTTP_BAD_REQUEST,
-				TEXT(call, "resourceId: name %d ports at most"),
+			airway_refuse(request, HTTP_BAD_REQUEST,
+				TEXT(request,
+					"resourceId: name %d ports at most"),
 				RESOURCES_MAX);
 	}
 
-	if (call->status == 0)
-		call_answer(call, answer);
+	if (request->http.status == 0)
+		airway_answer(request, answer);
 	else
 		cJSON_Delete(answer);
 }
+
+const struct airway_route routes_prices[] = {
+	{{"GET", "/asset/api/price/info/resourcePriceList"}, serve_prices},
+	{{0}},
+};

@@ -27,9 +27,8 @@ struct rate {
 };
 
 /* Return the priceInfos of a port, from now on. */
-cJSON *prices_of(const struct api_call *call, const struct named_pad *pad,
-	const char *pad_id, const char *operator_id);
-
-void serve_prices(struct api_call *call);
+cJSON *prices_of(const struct airway_request *request,
+	const struct named_pad *pad, const char *pad_id,
+	const char *operator_id);
 
 #endif

@@ -8,8 +8,6 @@
  * The ledger takes an id once. But a request may come again after a refusal or
  * a DELETE, and has to be tried anew. So the id's last byte counts the rounds.
  */
-#include "reserve.h"
-
 #include <stdio.h>
 #include <string.h>
 
@@ -17,7 +15,7 @@
 #include "client/convert.h"
 #include "aircraft.h"
 #include "bookings.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "airway/ledger/flights.h"
 #include "airway/ledger/groups.h"
@@ -62,8 +60,8 @@ struct element {
 	struct hash members; /* the ids and versions that its group has */
 };
 
-struct reserve_request {
-	struct api_call *call;
+struct reserve_plan {
+	struct airway_request *request;
 	size_t count;
 	struct element elements[ELEMENTS_MAX];
 	struct element *by_place[ELEMENTS_MAX];
@@ -75,7 +73,7 @@ static struct perch_tx tx;
 /* ---- the request ---- */
 
 static bool read_element(
-	struct api_call *call, struct element *out, cJSON *values)
+	struct airway_request *request, struct element *out, cJSON *values)
 {
 	struct flight_end *end = &out->end;
 
@@ -89,22 +87,22 @@ static bool read_element(
 	end->end = field_integer(values, "reservationTimeTo", 0);
 	end->movement = movement_of(field_integer(values, "usageType", 0));
 	aircraft_serial(
-		end->serial, call->airway, field_text(values, "aircraftId"));
+		end->serial, request->airway, field_text(values, "aircraftId"));
 	CHECK(uuid_read(&end->tag.group, out->group));
-	cJSON_AddStringToObject(values, "company", call->company->id);
+	cJSON_AddStringToObject(values, "company", request->company->id);
 
-	return call_check_window(call, end->start, end->end) &&
-	       pad_find_usable(call, out->pad_id, &end->pad);
+	return airway_check_window(request, end->start, end->end) &&
+	       pad_find_usable(request, out->pad_id, &end->pad);
 }
 
 /* Derive the transaction's id and the tags from the elements. */
-static void hash_request(struct reserve_request *request)
+static void hash_plan(struct reserve_plan *plan)
 {
 	struct hasher hasher;
 
 	hash_start(&hasher);
-	for (size_t i = 0; i < request->count; i++) {
-		const struct element *one = &request->elements[i];
+	for (size_t i = 0; i < plan->count; i++) {
+		const struct element *one = &plan->elements[i];
 		const struct flight_end *end = &one->end;
 		const char *route =
 			field_text(one->values, "routeReservationId");
@@ -120,32 +118,32 @@ static void hash_request(struct reserve_request *request)
 	}
 
 	struct hash hash = hash_end(&hasher);
-	memcpy(&request->tx_id, &hash, ID_SIZE);
-	for (size_t i = 0; i < request->count; i++) {
-		struct group_tag *tag = &request->elements[i].end.tag;
+	memcpy(&plan->tx_id, &hash, ID_SIZE);
+	for (size_t i = 0; i < plan->count; i++) {
+		struct group_tag *tag = &plan->elements[i].end.tag;
 		memcpy(tag->request, &hash, sizeof(tag->request));
 	}
 }
 
-static bool read_request(struct reserve_request *request)
+static bool read_plan(struct reserve_plan *plan)
 {
-	struct api_call *call = request->call;
+	struct airway_request *request = plan->request;
 	const cJSON *item;
 
-	if (!call_read(call, request_fields))
+	if (!airway_read(request, request_fields))
 		return false;
 
-	cJSON *checked = cJSON_AddArrayToObject(call->values, "elements");
-	cJSON_ArrayForEach (item, field_of(call->values, "data")) {
+	cJSON *checked = cJSON_AddArrayToObject(request->values, "elements");
+	cJSON_ArrayForEach (item, field_of(request->values, "data")) {
 		cJSON *values = cJSON_CreateObject();
 		cJSON_AddItemToArray(checked, values);
-		if (!call_check(call, values, element_fields, item) ||
-			!read_element(call,
-				&request->elements[request->count++], values))
+		if (!airway_check(request, values, element_fields, item) ||
+			!read_element(request, &plan->elements[plan->count++],
+				values))
 			return false;
 	}
 
-	hash_request(request);
+	hash_plan(plan);
 	return true;
 }
 
@@ -153,28 +151,27 @@ static bool read_request(struct reserve_request *request)
 
 /* Order the operations by their start: a take-off has to come before its
  * landing. */
-static void sort_elements(struct reserve_request *request)
+static void sort_elements(struct reserve_plan *plan)
 {
-	for (size_t i = 0; i < request->count; i++) {
-		struct flight_end *one = &request->elements[i].end;
+	for (size_t i = 0; i < plan->count; i++) {
+		struct flight_end *one = &plan->elements[i].end;
 		time_ms rank = rank_of(one->start, one->movement);
-		for (size_t k = 0; k < request->count; k++) {
-			const struct flight_end *end =
-				&request->elements[k].end;
+		for (size_t k = 0; k < plan->count; k++) {
+			const struct flight_end *end = &plan->elements[k].end;
 			time_ms other = rank_of(end->start, end->movement);
 			if (other < rank || (other == rank && k < i))
 				one->tag.place++;
 		}
-		request->by_place[one->tag.place] = &request->elements[i];
+		plan->by_place[one->tag.place] = &plan->elements[i];
 	}
 }
 
 /* Return the next take-off or landing of this one's group and aircraft. */
 static struct element *next_end(
-	const struct reserve_request *request, const struct element *self)
+	const struct reserve_plan *plan, const struct element *self)
 {
-	for (size_t i = self->end.tag.place + 1u; i < request->count; i++) {
-		struct element *one = request->by_place[i];
+	for (size_t i = self->end.tag.place + 1u; i < plan->count; i++) {
+		struct element *one = plan->by_place[i];
 		if (one->end.movement != PERCH_ANY &&
 			strcmp(one->group, self->group) == 0 &&
 			strcmp(one->end.serial, self->end.serial) == 0)
@@ -183,17 +180,17 @@ static struct element *next_end(
 	return NULL;
 }
 
-static void find_flights(struct reserve_request *request)
+static void find_flights(struct reserve_plan *plan)
 {
-	sort_elements(request);
-	for (size_t i = 0; i < request->count; i++) {
-		struct element *one = &request->elements[i];
-		struct element *next = next_end(request, one);
+	sort_elements(plan);
+	for (size_t i = 0; i < plan->count; i++) {
+		struct element *one = &plan->elements[i];
+		struct element *next = next_end(plan, one);
 		if (one->end.movement != PERCH_DEPARTURE || next == NULL ||
 			next->end.movement != PERCH_ARRIVAL)
 			continue;
 
-		one->half = (int)(next - request->elements);
+		one->half = (int)(next - plan->elements);
 		next->half = (int)i;
 		one->pair = next->pair = one->end.tag.place + 1u;
 		flight_fit(&one->end, &next->end);
@@ -205,10 +202,10 @@ static bool is_single_end(const struct element *one)
 	return one->end.movement != PERCH_ANY && one->half == NO_HALF;
 }
 
-static bool has_single_end(const struct reserve_request *request)
+static bool has_single_end(const struct reserve_plan *plan)
 {
-	for (size_t i = 0; i < request->count; i++) {
-		if (is_single_end(&request->elements[i]))
+	for (size_t i = 0; i < plan->count; i++) {
+		if (is_single_end(&plan->elements[i]))
 			return true;
 	}
 	return false;
@@ -216,13 +213,13 @@ static bool has_single_end(const struct reserve_request *request)
 
 /* ---- the state ---- */
 
-/* Read an element's group, and look for its live reservation. False: the call
- * is refused. */
-static bool find_booked(struct api_call *call, struct element *one)
+/* Read an element's group, and look for its live reservation. False: the
+ * request is refused. */
+static bool find_booked(struct airway_request *request, struct element *one)
 {
 	struct flight_end *end = &one->end;
 	struct perch_hash tag = tag_write(end->tag);
-	cJSON *members = group_members(call, one->group);
+	cJSON *members = group_members(request, one->group);
 	const cJSON *member;
 	struct record_reservation record;
 	struct hasher hasher;
@@ -230,7 +227,7 @@ static bool find_booked(struct api_call *call, struct element *one)
 	hash_start(&hasher);
 	one->is_group_full = cJSON_GetArraySize(members) >= GROUP_MEMBERS_MAX;
 	cJSON_ArrayForEach (member, members) {
-		if (!member_read(call, member, &record))
+		if (!member_read(request, member, &record))
 			continue;
 		hash_add(&hasher, view_of(&record.id, ID_SIZE));
 		hash_add(&hasher,
@@ -244,7 +241,7 @@ static bool find_booked(struct api_call *call, struct element *one)
 
 	one->members = hash_end(&hasher);
 	cJSON_Delete(members);
-	return call->status == 0;
+	return request->http.status == 0;
 }
 
 /* True if an element is booked, and has not moved since. A flight may have
@@ -271,7 +268,8 @@ static bool is_as_requested(
 /* ---- notes ---- */
 
 /* Store what the ledger lacks about a booked element. */
-static bool write_note(const struct api_call *call, const struct element *one)
+static bool write_note(
+	const struct airway_request *request, const struct element *one)
 {
 	const struct flight_end *end = &one->end;
 	const struct record_reservation record = {
@@ -280,17 +278,17 @@ static bool write_note(const struct api_call *call, const struct element *one)
 		.pad = view_text(end->pad.port.pads[end->pad.pad].name),
 		.start = (uint64_t)end->start,
 		.end = (uint64_t)end->end,
-		.operator_key = call->company->pair.key,
+		.operator_key = request->company->pair.key,
 		.aircraft = view_text(end->serial),
 		.movement = end->movement,
 	};
 
-	cJSON *values = booking_values(call->airway, &record);
+	cJSON *values = booking_values(request->airway, &record);
 	cJSON_AddStringToObject(values, "grouped", one->group);
 	cJSON_AddStringToObject(
 		values, "route", field_text(one->values, "routeReservationId"));
-	cJSON_AddNumberToObject(
-		values, "now", (double)field_integer(call->values, "now", 0));
+	cJSON_AddNumberToObject(values, "now",
+		(double)field_integer(request->values, "now", 0));
 
 	bool has_run = db_run(
 		"INSERT INTO notes VALUES (:id, :company, :grouped, :route,"
@@ -304,21 +302,22 @@ static bool write_note(const struct api_call *call, const struct element *one)
 }
 
 /* Run a statement about a transaction, for each group of the request. */
-static bool run_on_attempts(const struct reserve_request *request,
+static bool run_on_attempts(const struct reserve_plan *plan,
 	const struct id *tx_id, const char *sql)
 {
-	const struct api_call *call = request->call;
+	const struct airway_request *request = plan->request;
 	char text[UUID_SIZE];
 	bool has_run = true;
 
-	for (size_t i = 0; has_run && i < request->count; i++) {
+	for (size_t i = 0; has_run && i < plan->count; i++) {
 		cJSON *values = cJSON_CreateObject();
-		cJSON_AddStringToObject(values, "company", call->company->id);
 		cJSON_AddStringToObject(
-			values, "grouped", request->elements[i].group);
+			values, "company", request->company->id);
+		cJSON_AddStringToObject(
+			values, "grouped", plan->elements[i].group);
 		cJSON_AddStringToObject(values, "tx", uuid_write(text, tx_id));
 		cJSON_AddNumberToObject(values, "until",
-			(double)ledger_valid_until(call->airway));
+			(double)ledger_valid_until(request->airway));
 		has_run = db_run(sql, values);
 		cJSON_Delete(values);
 	}
@@ -342,8 +341,8 @@ static bool has_ended(const struct id *id)
 /* ---- transactions ---- */
 
 /* Hash the operations of `tx`, and the groups for which they were written.
- * Other calls can join an end and split it again within one block. */
-static struct hash hash_attempt(const struct reserve_request *request)
+ * Other requests can join an end and split it again within one block. */
+static struct hash hash_attempt(const struct reserve_plan *plan)
 {
 	struct hasher hasher;
 
@@ -354,10 +353,10 @@ static struct hash hash_attempt(const struct reserve_request *request)
 		hash_add(&hasher, view_of(tx.ops[i].body, tx.ops[i].size));
 	}
 
-	for (size_t i = 0; i < request->count; i++) {
-		if (is_single_end(&request->elements[i]))
-			hash_add(&hasher, view_of(&request->elements[i].members,
-						  HASH_SIZE));
+	for (size_t i = 0; i < plan->count; i++) {
+		if (is_single_end(&plan->elements[i]))
+			hash_add(&hasher,
+				view_of(&plan->elements[i].members, HASH_SIZE));
 	}
 	return hash_end(&hasher);
 }
@@ -365,54 +364,56 @@ static struct hash hash_attempt(const struct reserve_request *request)
 /* True if the ledger has just refused `tx`. Otherwise the state has changed
  * meanwhile, and another attempt makes sense. The first one may also have had
  * the prices of an old state. */
-static bool was_refused(const struct reserve_request *request)
+static bool was_refused(const struct reserve_plan *plan)
 {
-	const struct api_call *call = request->call;
+	const struct airway_request *request = plan->request;
 
-	if (call->refusal.code == 0 ||
-		(call->refusal.code == REFUSAL_PRICE && !call->is_repriced))
+	if (request->refusal.code == 0 ||
+		(request->refusal.code == REFUSAL_PRICE &&
+			!request->is_repriced))
 		return false;
-	struct hash attempt = hash_attempt(request);
-	return hash_equal(&attempt, &call->attempt);
+	struct hash attempt = hash_attempt(plan);
+	return hash_equal(&attempt, &request->attempt);
 }
 
-static void send_attempt(const struct reserve_request *request)
+static void send_attempt(const struct reserve_plan *plan)
 {
-	struct api_call *call = request->call;
+	struct airway_request *request = plan->request;
 
-	call->attempt = hash_attempt(request);
-	call->is_repriced |= call->refusal.code == REFUSAL_PRICE;
-	quotes_sign(call, &tx, false);
-	ledger_submit(call, &call->company->pair, &tx);
+	request->attempt = hash_attempt(plan);
+	request->is_repriced |= request->refusal.code == REFUSAL_PRICE;
+	quotes_sign(request, &tx, false);
+	ledger_submit(request, &request->company->pair, &tx);
 }
 
 /* The airways know no holds. So at a port that holds reservations, the same
  * transaction confirms them. One `confirm` is for both halves of a flight. */
 static bool needs_confirm(
-	const struct reserve_request *request, const struct element *one)
+	const struct reserve_plan *plan, const struct element *one)
 {
 	time_ms hold = one->end.pad.port.hold;
 	if (one->half == NO_HALF)
 		return hold > 0;
 	return one->end.movement == PERCH_DEPARTURE &&
-	       hold + request->elements[one->half].end.pad.port.hold > 0;
+	       hold + plan->elements[one->half].end.pad.port.hold > 0;
 }
 
-/* The published caller books a round trip of up to 15 minutes in one call, as
- * either end. That looks like the first call of a flight between two ports, so
- * it gets a second half on its own pad until the group has another end.
+/* The published caller books a round trip of up to 15 minutes in one request,
+ * as either end. That looks like the first request of a flight between two
+ * ports, so it gets a second half on its own pad until the group has another
+ * end.
  *
  * That end never comes if its port is not on the ledger. A landing from there
  * would then wait for its added take-off, and end with it. So without
  * --no-outside-ports, only a take-off of a short flight gets a half. */
-static bool may_be_round_trip(const struct reserve_request *request)
+static bool may_be_round_trip(const struct reserve_plan *plan)
 {
-	const struct element *one = &request->elements[0];
+	const struct element *one = &plan->elements[0];
 	const struct flight_end *end = &one->end;
-	bool is_closed = request->call->airway->has_no_outside_ports;
+	bool is_closed = plan->request->airway->has_no_outside_ports;
 	time_ms length = end->end - end->start;
 
-	if (request->count > 1 || request->call->is_one_way ||
+	if (plan->count > 1 || plan->request->is_one_way ||
 		length > END_WINDOW_MS || end->movement == PERCH_ANY ||
 		(end->movement == PERCH_ARRIVAL && !is_closed))
 		return false;
@@ -425,165 +426,167 @@ static bool may_be_round_trip(const struct reserve_request *request)
 
 /* Write the transaction that books the request, and return the id of its first
  * reservation. other: the end that its only element joins, or NULL. */
-static struct id write_booking(struct reserve_request *request,
+static struct id write_booking(struct reserve_plan *plan,
 	const struct id *tx_id, const struct flight_end *other)
 {
 	static struct flight_end first, second;
-	const struct api_call *call = request->call;
+	const struct airway_request *request = plan->request;
 
 	tx.op_count = 0;
 	convert_id(&tx.id, tx_id);
-	first = request->elements[0].end;
+	first = plan->elements[0].end;
 
 	if (other != NULL) {
 		second = *other;
-		flight_write_join(&tx, call, &first, &second);
+		flight_write_join(&tx, request, &first, &second);
 		return first.id;
 	}
 
-	if (may_be_round_trip(request) && flight_add_half(&first, &second)) {
+	if (may_be_round_trip(plan) && flight_add_half(&first, &second)) {
 		bool leaves = first.movement == PERCH_DEPARTURE;
-		end_reserve(&tx, call, leaves ? &first : &second, 1);
-		end_reserve(&tx, call, leaves ? &second : &first, 1);
+		end_reserve(&tx, request, leaves ? &first : &second, 1);
+		end_reserve(&tx, request, leaves ? &second : &first, 1);
 		if (first.pad.port.hold > 0)
 			end_confirm(&tx, &first.id, 1);
 		return first.id;
 	}
 
-	for (size_t i = 0; i < request->count; i++) {
-		struct element *one = request->by_place[i];
-		end_reserve(&tx, call, &one->end, one->pair);
+	for (size_t i = 0; i < plan->count; i++) {
+		struct element *one = plan->by_place[i];
+		end_reserve(&tx, request, &one->end, one->pair);
 	}
-	for (size_t i = 0; i < request->count; i++) {
-		if (needs_confirm(request, request->by_place[i]))
-			end_confirm(&tx, &request->by_place[i]->end.id, 1);
+	for (size_t i = 0; i < plan->count; i++) {
+		if (needs_confirm(plan, plan->by_place[i]))
+			end_confirm(&tx, &plan->by_place[i]->end.id, 1);
 	}
-	return request->by_place[0]->end.id;
+	return plan->by_place[0]->end.id;
 }
 
 /* Write the transaction for the first round that the ledger would take. Avoid
  * the ids of reservations that have ended: a late DELETE may still name them.
  * False: all rounds are used. */
-static bool write_free_round(struct reserve_request *request,
+static bool write_free_round(struct reserve_plan *plan,
 	const struct flight_end *other, bool is_choosy)
 {
-	const struct api_call *call = request->call;
+	const struct airway_request *request = plan->request;
 	struct record_executed_tx executed;
 
 	for (uint8_t round = 0; round < ROUNDS_MAX; round++) {
-		request->tx_id.bytes[ID_SIZE - 1] = round;
-		if (state_executed_tx(ledger_state(call->airway),
-			    &call->company->pair.key, &request->tx_id,
+		plan->tx_id.bytes[ID_SIZE - 1] = round;
+		if (state_executed_tx(ledger_state(request->airway),
+			    &request->company->pair.key, &plan->tx_id,
 			    &executed))
 			continue;
 
-		struct id id = write_booking(request, &request->tx_id, other);
+		struct id id = write_booking(plan, &plan->tx_id, other);
 		if (!is_choosy || !has_ended(&id))
 			return true;
 	}
 	return false;
 }
 
-static void submit(
-	struct reserve_request *request, const struct flight_end *other)
+static void submit(struct reserve_plan *plan, const struct flight_end *other)
 {
-	struct api_call *call = request->call;
+	struct airway_request *request = plan->request;
 
-	if (!write_free_round(request, other, true) &&
-		!write_free_round(request, other, false)) {
-		call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
-			TEXT(call, "the same request came too often; wait a "
-				   "minute"));
+	if (!write_free_round(plan, other, true) &&
+		!write_free_round(plan, other, false)) {
+		airway_refuse(request, HTTP_TOO_MANY_REQUESTS,
+			TEXT(request, "the same request came too often; wait a "
+				      "minute"));
 		return;
 	}
 
 	/* The other end of a flight may be booked at the same time. */
-	call->needs_no_state = !has_single_end(request);
-	call->is_booking = true;
-	if (run_on_attempts(request, &request->tx_id,
+	request->needs_no_state = !has_single_end(plan);
+	request->is_booking = true;
+	if (run_on_attempts(plan, &plan->tx_id,
 		    "REPLACE INTO attempts VALUES (:grouped, :company, :tx,"
 		    " :until)"))
-		send_attempt(request);
+		send_attempt(plan);
 	else
-		call_fail(call);
+		airway_fail(request);
 }
 
-static void refuse_lost(struct api_call *call, const struct element *one)
+static void refuse_lost(
+	struct airway_request *request, const struct element *one)
 {
-	call_refuse(call, MHD_HTTP_CONFLICT,
-		TEXT(call, "%s: the other end of this flight was booked, but "
-			   "has lost its slot; cancel it, and book both again"),
+	airway_refuse(request, HTTP_CONFLICT,
+		TEXT(request,
+			"%s: the other end of this flight was booked, but "
+			"has lost its slot; cancel it, and book both again"),
 		one->pad_id);
 }
 
 /* Book a request that has no live reservation. A single end is joined in the
  * same transaction, so a flight that the ledger refuses books nothing. */
-static void book(struct reserve_request *request)
+static void book(struct reserve_plan *plan)
 {
 	static struct flight_end found;
-	struct api_call *call = request->call;
+	struct airway_request *request = plan->request;
 	const struct flight_end *other = NULL;
 
-	for (size_t i = 0; i < request->count; i++) {
-		const struct element *one = &request->elements[i];
+	for (size_t i = 0; i < plan->count; i++) {
+		const struct element *one = &plan->elements[i];
 		enum other_end kind =
 			is_single_end(one)
-				? flight_find_other(call, &one->end, &found)
+				? flight_find_other(request, &one->end, &found)
 				: OTHER_NONE;
 		if (kind == OTHER_LOST)
-			refuse_lost(call, one);
-		if (call->status != 0)
+			refuse_lost(request, one);
+		if (request->http.status != 0)
 			return;
-		if (kind == OTHER_FOUND && request->count == 1)
+		if (kind == OTHER_FOUND && plan->count == 1)
 			other = &found;
 	}
 
 	/* A port's rule may permit this end, but no round trip. And the price
 	 * that was told for a usual end without an aircraft is that of one end.
 	 */
-	const struct flight_end *end = &request->elements[0].end;
-	if (call->refusal.code == REFUSAL_PORT_RULE ||
-		(call->refusal.code == REFUSAL_PRICE && call->is_repriced &&
+	const struct flight_end *end = &plan->elements[0].end;
+	if (request->refusal.code == REFUSAL_PORT_RULE ||
+		(request->refusal.code == REFUSAL_PRICE &&
+			request->is_repriced &&
 			end->end - end->start == END_WINDOW_MS &&
 			end->serial[0] == '\0'))
-		call->is_one_way = true;
+		request->is_one_way = true;
 
-	(void)write_booking(request, &call->tx_id, other);
-	CHECK(request->count > 0);
-	if (was_refused(request))
-		call_explain(call,
-			request->by_place[call->refused_op % request->count]
+	(void)write_booking(plan, &request->tx_id, other);
+	CHECK(plan->count > 0);
+	if (was_refused(plan))
+		airway_explain(request,
+			plan->by_place[request->refused_op % plan->count]
 				->pad_id);
 	else
-		submit(request, other);
+		submit(plan, other);
 }
 
 /* ---- the answer ---- */
 
-static void answer_ids(const struct reserve_request *request)
+static void answer_ids(const struct reserve_plan *plan)
 {
 	char text[UUID_SIZE];
 
-	for (size_t i = 0; i < request->count; i++) {
-		if (!write_note(request->call, &request->elements[i])) {
-			call_fail(request->call);
+	for (size_t i = 0; i < plan->count; i++) {
+		if (!write_note(plan->request, &plan->elements[i])) {
+			airway_fail(plan->request);
 			return;
 		}
 	}
 
 	cJSON *answer = cJSON_CreateObject();
 	cJSON *ids = cJSON_AddArrayToObject(answer, "dronePortReservationIds");
-	for (size_t i = 0; i < request->count; i++)
-		cJSON_AddItemToArray(
-			ids, cJSON_CreateString(uuid_write(
-				     text, &request->elements[i].end.id)));
-	call_answer(request->call, answer);
+	for (size_t i = 0; i < plan->count; i++)
+		cJSON_AddItemToArray(ids, cJSON_CreateString(uuid_write(text,
+						  &plan->elements[i].end.id)));
+	airway_answer(plan->request, answer);
 }
 
 /* Write what a booked element still needs: a `confirm` if its port has got a
  * hold time since our last block, or a `join` if the other end, or a nearer
  * one, came at the same time. */
-static void write_repair(struct api_call *call, const struct element *one)
+static void write_repair(
+	struct airway_request *request, const struct element *one)
 {
 	static struct flight_end self, other;
 	const struct record_reservation *record = &one->end.record;
@@ -595,112 +598,118 @@ static void write_repair(struct api_call *call, const struct element *one)
 
 	if (!is_single_end(one))
 		return;
-	end_read(&self, call->airway, record);
-	if (flight_find_other(call, &self, &other) == OTHER_FOUND &&
+	end_read(&self, request->airway, record);
+	if (flight_find_other(request, &self, &other) == OTHER_FOUND &&
 		!view_equal(record->pair, view_of(&other.id, ID_SIZE)))
-		flight_write_join(&tx, call, &self, &other);
+		flight_write_join(&tx, request, &self, &other);
 }
 
-/* The caller gets no id with a refusal, so it could not cancel what this call
- * has booked. */
-static void withdraw(const struct reserve_request *request)
+/* The caller gets no id with a refusal, so it could not cancel what this
+ * request has booked. */
+static void withdraw(const struct reserve_plan *plan)
 {
-	struct api_call *call = request->call;
+	struct airway_request *request = plan->request;
 	struct perch_id id;
 
 	perch_tx_start(&tx, PERCH_ALL);
-	for (size_t i = 0; i < request->count; i++) {
-		const struct element *one = &request->elements[i];
+	for (size_t i = 0; i < plan->count; i++) {
+		const struct element *one = &plan->elements[i];
 		convert_id(&id, &one->end.id);
 		if (one->half < (int)i)
 			CHECK(perch_tx_cancel(&tx, &id) == PERCH_OK);
 	}
 
-	call->withdrawn_for = call->refusal.code;
-	ledger_submit(call, &call->company->pair, &tx);
+	request->withdrawn_for = request->refusal.code;
+	ledger_submit(request, &request->company->pair, &tx);
 }
 
 /* Answer a request that has reservations in the state. */
-static void answer_booked(const struct reserve_request *request)
+static void answer_booked(const struct reserve_plan *plan)
 {
-	struct api_call *call = request->call;
+	struct airway_request *request = plan->request;
 
-	for (size_t i = 0; i < request->count; i++) {
-		if (is_as_requested(ledger_state(call->airway),
-			    &request->elements[i].end))
+	for (size_t i = 0; i < plan->count; i++) {
+		if (is_as_requested(ledger_state(request->airway),
+			    &plan->elements[i].end))
 			continue;
-		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call, "this request was booked before, and a part "
-				   "of it has moved or ended; cancel the rest, "
-				   "or send only that part"));
+		airway_refuse(request, HTTP_CONFLICT,
+			TEXT(request,
+				"this request was booked before, and a part "
+				"of it has moved or ended; cancel the rest, "
+				"or send only that part"));
 		return;
 	}
 
 	perch_tx_start(&tx, PERCH_ALL);
-	for (size_t i = 0; i < request->count && tx.op_count == 0; i++)
-		write_repair(call, &request->elements[i]);
-	if (call->status != 0)
+	for (size_t i = 0; i < plan->count && tx.op_count == 0; i++)
+		write_repair(request, &plan->elements[i]);
+	if (request->http.status != 0)
 		return;
 
-	call->needs_no_state = false;
+	request->needs_no_state = false;
 	if (tx.op_count == 0)
-		answer_ids(request);
-	else if (!was_refused(request))
-		send_attempt(request);
-	else if (call->is_booking)
-		withdraw(request);
+		answer_ids(plan);
+	else if (!was_refused(plan))
+		send_attempt(plan);
+	else if (request->is_booking)
+		withdraw(plan);
 	else
-		call_explain(call, request->elements[0].pad_id);
+		airway_explain(request, plan->elements[0].pad_id);
 }
 
-void serve_reserve(struct api_call *call)
+static void serve_reserve(struct airway_request *request)
 {
-	static struct reserve_request request;
+	static struct reserve_plan plan;
 	bool is_booked = false, is_full = false;
 
-	request.call = call;
-	request.count = 0;
-	if ((!call->airway->was_fresh && !ledger_is_fresh(call)) ||
-		!read_request(&request))
+	plan.request = request;
+	plan.count = 0;
+	if ((!request->airway->was_fresh && !ledger_is_fresh(request)) ||
+		!read_plan(&plan))
 		return;
 
-	find_flights(&request);
-	if (call->is_granted || call->refusal.code != 0)
-		run_on_attempts(&request, &call->tx_id,
+	find_flights(&plan);
+	if (request->is_granted || request->refusal.code != 0)
+		run_on_attempts(&plan, &request->tx_id,
 			"DELETE FROM attempts WHERE grouped = :grouped"
 			" AND company = :company AND tx = :tx");
 
-	if (call->withdrawn_for != 0) {
-		call->refusal =
-			(struct perch_outcome){.code = call->withdrawn_for};
-		call_explain(call, request.elements[0].pad_id);
+	if (request->withdrawn_for != 0) {
+		request->refusal =
+			(struct perch_outcome){.code = request->withdrawn_for};
+		airway_explain(request, plan.elements[0].pad_id);
 		return;
 	}
 
-	if (call->is_granted && call->needs_no_state) {
-		(void)write_booking(&request, &call->tx_id, NULL);
-		answer_ids(&request);
+	if (request->is_granted && request->needs_no_state) {
+		(void)write_booking(&plan, &request->tx_id, NULL);
+		answer_ids(&plan);
 		return;
 	}
 
-	if (has_single_end(&request) && !ledger_is_fresh(call))
+	if (has_single_end(&plan) && !ledger_is_fresh(request))
 		return;
-	for (size_t i = 0; i < request.count; i++) {
-		if (!find_booked(call, &request.elements[i]))
+	for (size_t i = 0; i < plan.count; i++) {
+		if (!find_booked(request, &plan.elements[i]))
 			return;
-		is_booked = is_booked || request.elements[i].end.exists;
-		is_full = is_full || request.elements[i].is_group_full;
+		is_booked = is_booked || plan.elements[i].end.exists;
+		is_full = is_full || plan.elements[i].is_group_full;
 	}
 
-	if (!is_booked && (!is_full || call->has_sent))
-		book(&request);
-	else if (!ledger_is_fresh(call))
+	if (!is_booked && (!is_full || request->has_sent))
+		book(&plan);
+	else if (!ledger_is_fresh(request))
 		return;
 	else if (is_booked)
-		answer_booked(&request);
+		answer_booked(&plan);
 	else
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "this group has %d reservations or more; "
-				   "use another groupReservationId"),
+		airway_refuse(request, HTTP_BAD_REQUEST,
+			TEXT(request, "this group has %d reservations or more; "
+				      "use another groupReservationId"),
 			GROUP_MEMBERS_MAX);
 }
+
+const struct airway_route routes_reserve[] = {
+	{{"POST", PATH_PORTS "/reserve"}, serve_reserve},
+	{{0}},
+};

@@ -4,9 +4,7 @@
 #include <string.h>
 
 #include "service/log.h"
-#include "airway/api/bookings.h"
-#include "airway/call.h"
-#include "airway/api/change.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "airway/ledger/identity.h"
 #include "airway/ledger/ledger.h"
@@ -62,70 +60,49 @@ const char *access_add_rescind(struct airway *airway, char *word)
 	return NULL;
 }
 
-bool access_act_for(struct api_call *call, struct company *company)
+bool access_act_for(struct airway_request *request, struct company *company)
 {
-	if (company == call->company)
+	if (company == request->company)
 		return true;
 	if (company == NULL ||
-		!call->company->rescinds[company - call->airway->companies])
+		!request->company
+			 ->rescinds[company - request->airway->companies])
 		return false;
 
-	if (!key_is_in_force(call->airway, &call->company->pair.key)) {
+	if (!key_is_in_force(request->airway, &request->company->pair.key)) {
 		log_warn("rescind", "refused %s: it is suspended",
-			call->company->id);
+			request->company->id);
 		return false;
 	}
 
 	log_each(LOG_LEVEL_INFO, "rescind",
 		"%s reads or cancels the reservation %s of %s",
-		call->company->id, field_text(call->values, "id"), company->id);
-	call->company = company;
+		request->company->id, field_text(request->values, "id"),
+		company->id);
+	request->company = company;
 	cJSON_ReplaceItemInObjectCaseSensitive(
-		call->values, "company", cJSON_CreateString(company->id));
+		request->values, "company", cJSON_CreateString(company->id));
 	return true;
 }
 
-/* Act for the company of the reservation in the call's path, if it has booked
- * that through this API and allows it. Otherwise the handler refuses as usual.
- * False: the call is refused or waits.
- */
-static bool act_for_holder(struct api_call *call)
+bool access_act_for_holder(struct airway_request *request)
 {
-	if (!call->company->may_rescind)
+	if (!request->company->may_rescind)
 		return true;
-	if (!call_read_id(call) || !ledger_is_fresh(call))
+	if (!airway_read_id(request) || !ledger_is_fresh(request))
 		return false;
 
 	cJSON *row = db_row("SELECT company FROM live(:id) WHERE id = :id AND "
 			    "grouped NOT NULL"
 			    " UNION ALL SELECT company FROM notes WHERE id = "
 			    ":id AND grouped NOT NULL",
-		call->values);
+		request->values);
 	if (row == NULL)
-		call_fail(call);
+		airway_fail(request);
 	else
-		access_act_for(call, company_named(call->airway,
-					     field_text(row, "company")));
+		access_act_for(request, company_named(request->airway,
+						field_text(row, "company")));
 
 	cJSON_Delete(row);
-	return call->status == 0;
-}
-
-void serve_booking_of_any(struct api_call *call)
-{
-	if (act_for_holder(call))
-		serve_booking(call);
-}
-
-/* A group is always the caller's own: only one reservation is withdrawn. */
-void serve_cancel_of_any(struct api_call *call)
-{
-	static const struct field fields[] = {
-		{"dronePortReservationIdFlag", FIELD_FLAG}, {0}};
-
-	if (call_read(call, fields) &&
-		(!cJSON_IsTrue(field_of(
-			 call->values, "dronePortReservationIdFlag")) ||
-			act_for_holder(call)))
-		serve_cancel(call);
+	return request->http.status == 0;
 }

@@ -14,11 +14,14 @@ struct company *access_company(struct airway *airway, const char *operator_id);
 /* Read a word of --user or --rescind. Return what is wrong with it, or NULL. */
 const char *access_add_user(struct airway *airway, char *word);
 const char *access_add_rescind(struct airway *airway, char *word);
-/* Make the call one of this company, which may be NULL. False: that does not
+/* Make the request one of this company, which may be NULL. False: that does not
  * let the caller withdraw its flights, or the caller is suspended. */
-bool access_act_for(struct api_call *call, struct company *company);
+bool access_act_for(struct airway_request *request, struct company *company);
 
-void serve_booking_of_any(struct api_call *call);
-void serve_cancel_of_any(struct api_call *call);
+/* Act for the company of the reservation in the request's path, if it has
+ * booked that through this API and allows it. Otherwise the handler refuses as
+ * usual. False: the request is refused or waits.
+ */
+bool access_act_for_holder(struct airway_request *request);
 
 #endif

@@ -79,13 +79,13 @@ static void write_rule(struct perch_tx *tx, const struct named_pad *pad,
 	CHECK(perch_tx_set_port_rule(tx, &rule) == PERCH_OK);
 }
 
-void ban_write(struct perch_tx *tx, const struct api_call *call,
+void ban_write(struct perch_tx *tx, const struct airway_request *request,
 	const struct named_pad *pad, enum pad_ban wanted)
 {
 	enum pad_ban old =
-		ban_of(ledger_state(call->airway), pad->index, pad->pad);
+		ban_of(ledger_state(request->airway), pad->index, pad->pad);
 
-	if (call->is_granted || old == wanted)
+	if (request->is_granted || old == wanted)
 		return;
 	if (old != BAN_NONE)
 		write_rule(tx, pad, old, "");

@@ -1,10 +1,11 @@
 /* airway/ledger/flights.c -- make the take-offs and landings of a group
  * flights.
  *
- * The published caller books each end in a call of its own, in any order. A
+ * The published caller books each end in a request of its own, in any order. A
  * take-off belongs to the next booking of its group and aircraft, if that is a
  * landing. So a new end can come between two that were joined, and takes the
- * place of one of them. The result does not depend on the order of the calls.
+ * place of one of them. The result does not depend on the order of the
+ * requests.
  */
 #include "flights.h"
 
@@ -12,7 +13,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "groups.h"
 #include "ledger.h"
@@ -143,12 +144,12 @@ static bool can_join(
 /* The state has no ended reservations, so this asks the notes of the blocks. If
  * both ends were lost, the caller begins anew with either. */
 static enum other_end find_lost(
-	struct api_call *call, const struct flight_end *self)
+	struct airway_request *request, const struct flight_end *self)
 {
 	char group[UUID_SIZE];
 	cJSON *values = cJSON_CreateObject();
 
-	cJSON_AddStringToObject(values, "company", call->company->id);
+	cJSON_AddStringToObject(values, "company", request->company->id);
 	cJSON_AddStringToObject(
 		values, "grouped", uuid_write(group, &self->tag.group));
 	cJSON_AddStringToObject(values, "serial", self->serial);
@@ -170,16 +171,16 @@ static enum other_end find_lost(
 				       : OTHER_NONE;
 
 	if (row == NULL)
-		call_fail(call);
+		airway_fail(request);
 	cJSON_Delete(row);
 	cJSON_Delete(values);
 	return found;
 }
 
-enum other_end flight_find_other(struct api_call *call,
+enum other_end flight_find_other(struct airway_request *request,
 	const struct flight_end *self, struct flight_end *out)
 {
-	const struct state *state = ledger_state(call->airway);
+	const struct state *state = ledger_state(request->airway);
 	char group[UUID_SIZE];
 	struct record_reservation record, nearest;
 	time_ms least = INT64_MAX;
@@ -188,12 +189,12 @@ enum other_end flight_find_other(struct api_call *call,
 	if (self->exists && !is_planned(&self->record))
 		return OTHER_NONE;
 	cJSON *members =
-		group_members(call, uuid_write(group, &self->tag.group));
+		group_members(request, uuid_write(group, &self->tag.group));
 	if (members == NULL)
 		return OTHER_FAILED;
 
 	cJSON_ArrayForEach (member, members) {
-		time_ms distance = member_read(call, member, &record)
+		time_ms distance = member_read(request, member, &record)
 					   ? distance_of(state, self, &record)
 					   : -1;
 		if (distance >= 0 && distance < least) {
@@ -204,8 +205,8 @@ enum other_end flight_find_other(struct api_call *call,
 	cJSON_Delete(members);
 
 	if (least == INT64_MAX || !can_join(self, &nearest))
-		return find_lost(call, self);
-	end_read(out, call->airway, &nearest);
+		return find_lost(request, self);
+	end_read(out, request->airway, &nearest);
 	return OTHER_FOUND;
 }
 
@@ -218,7 +219,7 @@ static struct perch_id client_id(const struct id *id)
 	return converted;
 }
 
-void end_reserve(struct perch_tx *tx, const struct api_call *call,
+void end_reserve(struct perch_tx *tx, const struct airway_request *request,
 	struct flight_end *self, unsigned pair)
 {
 	struct id tx_id = write_id(&tx->id);
@@ -235,7 +236,7 @@ void end_reserve(struct perch_tx *tx, const struct api_call *call,
 	};
 
 	self->id = reservation_id_of(
-		&call->company->pair.key, &tx_id, tx->op_count);
+		&request->company->pair.key, &tx_id, tx->op_count);
 	CHECK(perch_tx_reserve(tx, &op) == PERCH_OK);
 }
 
@@ -247,8 +248,8 @@ void end_confirm(struct perch_tx *tx, const struct id *id, uint64_t version)
 
 /* Make a reservation that exists a confirmed single one, with the pad and the
  * window of `self`. */
-static void write_single(struct perch_tx *tx, const struct api_call *call,
-	const struct flight_end *self)
+static void write_single(struct perch_tx *tx,
+	const struct airway_request *request, const struct flight_end *self)
 {
 	const struct record_reservation *record = &self->record;
 	struct perch_id id = client_id(&self->id);
@@ -257,7 +258,7 @@ static void write_single(struct perch_tx *tx, const struct api_call *call,
 
 	if (record->state == RESERVATION_HELD)
 		end_confirm(tx, &self->id, version++);
-	if (half_find(ledger_state(call->airway), record, &half)) {
+	if (half_find(ledger_state(request->airway), record, &half)) {
 		struct perch_id half_id = client_id(&half.id);
 		CHECK(perch_tx_split(tx, &id) == PERCH_OK);
 		version++;
@@ -281,17 +282,18 @@ static void write_single(struct perch_tx *tx, const struct api_call *call,
 
 /* Only a flight's halves may overlap. So a new one that does so names no
  * aircraft, and gets it from `join`. */
-static void write_pair(struct perch_tx *tx, const struct api_call *call,
-	struct flight_end *self, const struct flight_end *other)
+static void write_pair(struct perch_tx *tx,
+	const struct airway_request *request, struct flight_end *self,
+	const struct flight_end *other)
 {
-	write_single(tx, call, other);
+	write_single(tx, request, other);
 	if (self->exists) {
-		write_single(tx, call, self);
+		write_single(tx, request, self);
 	} else {
 		if (other->serial[0] != '\0' && self->start < other->end &&
 			other->start < self->end)
 			self->serial[0] = '\0';
-		end_reserve(tx, call, self, 0);
+		end_reserve(tx, request, self, 0);
 		if (self->pad.port.hold > 0)
 			end_confirm(tx, &self->id, 1);
 	}
@@ -300,22 +302,23 @@ static void write_pair(struct perch_tx *tx, const struct api_call *call,
 	CHECK(perch_tx_join(tx, &ids[0], &ids[1]) == PERCH_OK);
 }
 
-void flight_write_join(struct perch_tx *tx, const struct api_call *call,
-	struct flight_end *self, struct flight_end *other)
+void flight_write_join(struct perch_tx *tx,
+	const struct airway_request *request, struct flight_end *self,
+	struct flight_end *other)
 {
 	bool leaves = self->movement == PERCH_DEPARTURE;
 
 	flight_fit(leaves ? self : other, leaves ? other : self);
-	write_pair(tx, call, self, other);
+	write_pair(tx, request, self, other);
 }
 
-void flight_write_move(struct perch_tx *tx, const struct api_call *call,
-	struct flight_end *wanted)
+void flight_write_move(struct perch_tx *tx,
+	const struct airway_request *request, struct flight_end *wanted)
 {
 	static struct flight_end added;
 
 	if (flight_add_half(wanted, &added))
-		write_pair(tx, call, &added, wanted);
+		write_pair(tx, request, &added, wanted);
 	else
-		write_single(tx, call, wanted);
+		write_single(tx, request, wanted);
 }

@@ -29,20 +29,21 @@ void flight_fit(struct flight_end *take_off, struct flight_end *landing);
 bool flight_add_half(struct flight_end *self, struct flight_end *added);
 
 enum other_end { OTHER_NONE, OTHER_FOUND, OTHER_LOST, OTHER_FAILED };
-/* Find the end with which this one is a flight. OTHER_FAILED: the call is
+/* Find the end with which this one is a flight. OTHER_FAILED: the request is
  * refused. */
-enum other_end flight_find_other(struct api_call *call,
+enum other_end flight_find_other(struct airway_request *request,
 	const struct flight_end *self, struct flight_end *out);
 
 /* Add the operation that reserves an end, and set its id. */
-void end_reserve(struct perch_tx *tx, const struct api_call *call,
+void end_reserve(struct perch_tx *tx, const struct airway_request *request,
 	struct flight_end *self, unsigned pair);
 void end_confirm(struct perch_tx *tx, const struct id *id, uint64_t version);
 /* Add the operations that make two ends a flight. `self` may be a new one. */
-void flight_write_join(struct perch_tx *tx, const struct api_call *call,
-	struct flight_end *self, struct flight_end *other);
+void flight_write_join(struct perch_tx *tx,
+	const struct airway_request *request, struct flight_end *self,
+	struct flight_end *other);
 /* Add the operations that give a round trip the pad and window of `wanted`. */
-void flight_write_move(struct perch_tx *tx, const struct api_call *call,
-	struct flight_end *wanted);
+void flight_write_move(struct perch_tx *tx,
+	const struct airway_request *request, struct flight_end *wanted);
 
 #endif

@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/db.h"
 #include "ledger.h"
 #include "names.h"
@@ -86,23 +86,23 @@ void groups_follow(const struct airway *airway)
 	indexed_height = is_whole ? height : UINT64_MAX;
 }
 
-bool groups_index(struct api_call *call)
+bool groups_index(struct airway_request *request)
 {
-	if (indexed_height == state_height(ledger_state(call->airway)) ||
-		index_all(call->airway))
+	if (indexed_height == state_height(ledger_state(request->airway)) ||
+		index_all(request->airway))
 		return true;
-	call_fail(call);
+	airway_fail(request);
 	return false;
 }
 
-cJSON *group_members(struct api_call *call, const char *group)
+cJSON *group_members(struct airway_request *request, const char *group)
 {
-	if (!groups_index(call))
+	if (!groups_index(request))
 		return NULL;
 
 	cJSON *values = cJSON_CreateObject();
 	cJSON_AddStringToObject(values, "grouped", group);
-	cJSON_AddStringToObject(values, "company", call->company->id);
+	cJSON_AddStringToObject(values, "company", request->company->id);
 	cJSON_AddNumberToObject(values, "most", 2 * GROUP_MEMBERS_MAX);
 	cJSON *rows = db_rows("SELECT id FROM members WHERE grouped = :grouped"
 			      " AND company = :company LIMIT :most",
@@ -110,15 +110,15 @@ cJSON *group_members(struct api_call *call, const char *group)
 	cJSON_Delete(values);
 
 	if (rows == NULL)
-		call_fail(call);
+		airway_fail(request);
 	return rows;
 }
 
-bool member_read(const struct api_call *call, const cJSON *member,
+bool member_read(const struct airway_request *request, const cJSON *member,
 	struct record_reservation *out)
 {
 	struct id id;
 	return uuid_read(&id, field_text(member, "id")) &&
-	       state_reservation(ledger_state(call->airway), &id, out) &&
-	       key_equal(&out->operator_key, &call->company->pair.key);
+	       state_reservation(ledger_state(request->airway), &id, out) &&
+	       key_equal(&out->operator_key, &request->company->pair.key);
 }

@@ -1,4 +1,4 @@
-/* airway/ledger/ledger.c -- let calls wait for the newest block, or for a
+/* airway/ledger/ledger.c -- let requests wait for the newest block, or for a
  * transaction.
  *
  * The service executes every final block itself, after it has verified the
@@ -6,7 +6,7 @@
  * signatures, too. So it needs no evaluator, and no single node can make it say
  * "reserved".
  *
- * Blocks are fetched every 2 s, or when a call needs them. A new reservation
+ * Blocks are fetched every 2 s, or when a request needs them. A new reservation
  * does not: the ledger refuses whatever an old state would let pass, or its
  * receipt shows the difference.
  */
@@ -17,7 +17,7 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "service/log.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "airway/store/list.h"
 
 enum {
@@ -37,47 +37,45 @@ const struct state *ledger_state(const struct airway *airway)
 
 /* ---- waiting ---- */
 
-static void start_wait(struct api_call *call)
+static void start_wait(struct airway_request *request)
 {
-	call->height = UINT64_MAX;
-	if (call->waits)
-		return;
-	call->waits = true;
-	call->deadline = clock_monotonic() + call->airway->timeout_ms;
-	call->next = call->airway->waiting;
-	call->airway->waiting = call;
-	MHD_suspend_connection(call->connection);
+	request->height = UINT64_MAX;
+	if (!request->http.waits)
+		request->deadline =
+			clock_monotonic() + request->airway->timeout_ms;
+	http_wait(&request->http);
 }
 
 /* The cause may name the nodes' addresses, so only the log has all of it. */
-void ledger_give_up(struct api_call *call, enum perch_err err, const char *why)
+void ledger_give_up(
+	struct airway_request *request, enum perch_err err, const char *why)
 {
 	log_warn("ledger", "a call has failed: %s", why);
-	call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
-		call->has_sent
-			? TEXT(call,
+	airway_refuse(request, HTTP_SERVICE_UNAVAILABLE,
+		request->has_sent
+			? TEXT(request,
 				  "the outcome is unknown (%s); send the same "
 				  "request again: it takes effect only once")
-			: TEXT(call,
+			: TEXT(request,
 				  "the ledger does not answer (%s); try again"),
 		perch_err_name(err));
 }
 
 /* ---- requests ---- */
 
-bool ledger_is_fresh(struct api_call *call)
+bool ledger_is_fresh(struct airway_request *request)
 {
-	if (call->is_fresh)
+	if (request->is_fresh)
 		return true;
 
-	call->had_height = state_height(ledger_state(call->airway));
-	call_charge(call, QUESTION_US);
-	enum perch_err err = perch_ask_head(
-		call->airway->monitor.client, true, &call->request);
+	request->had_height = state_height(ledger_state(request->airway));
+	http_charge(&request->http, QUESTION_US);
+	enum perch_err err = perch_ask_head(request->airway->monitor.client,
+		true, &request->ledger_request);
 	if (err == PERCH_OK)
-		start_wait(call);
+		start_wait(request);
 	else
-		ledger_give_up(call, err, perch_err_text(err));
+		ledger_give_up(request, err, perch_err_text(err));
 	return false;
 }
 
@@ -111,29 +109,30 @@ static struct view encode(const struct perch_tx *tx, const struct key *wallet)
 
 /* One client sends for all companies. It joins those transactions of a company
  * that are under way together. */
-void ledger_submit(struct api_call *call, const struct keypair *signer,
+void ledger_submit(struct airway_request *request, const struct keypair *signer,
 	struct perch_tx *tx)
 {
-	struct perch *client = call->airway->monitor.client;
+	struct perch *client = request->airway->monitor.client;
 
-	tx->valid_until = ledger_valid_until(call->airway);
+	tx->valid_until = ledger_valid_until(request->airway);
 	struct view body = encode(tx, &signer->key);
 	enum perch_err err = perch_submit_as(
-		client, signer, tx, PERCH_FINAL, &call->request);
+		client, signer, tx, PERCH_FINAL, &request->ledger_request);
 
-	call_charge(
-		call, TRANSACTION_US + body.size / 2 +
-			      (perch_was_batched(client) ? 0 : SIGNATURE_US));
+	http_charge(&request->http,
+		TRANSACTION_US + body.size / 2 +
+			(perch_was_batched(client) ? 0 : SIGNATURE_US));
 	if (err != PERCH_OK) {
-		ledger_give_up(call, err, perch_err_text(err));
+		ledger_give_up(request, err, perch_err_text(err));
 		return;
 	}
 
-	call->has_tx = call->has_sent = true;
-	call->is_granted = false;
-	call->refusal.code = 0;
-	call->wallet = signer->key;
-	call->tx_id = write_id(&tx->id);
-	call->tx_hash = hash_bytes(body);
-	start_wait(call);
+	request->has_tx = request->has_sent = true;
+	request->http.ticket.has_no_timeout = true;
+	request->is_granted = false;
+	request->refusal.code = 0;
+	request->wallet = signer->key;
+	request->tx_id = write_id(&tx->id);
+	request->tx_hash = hash_bytes(body);
+	start_wait(request);
 }

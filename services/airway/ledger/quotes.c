@@ -32,12 +32,12 @@ bool is_yen(struct view currency)
 	return currency.size == 0 || view_equal(currency, view_text(YEN));
 }
 
-static cJSON *values_of(const struct api_call *call, const char *port,
+static cJSON *values_of(const struct airway_request *request, const char *port,
 	const char *pad, struct period window)
 {
 	cJSON *values = cJSON_CreateObject();
 
-	cJSON_AddStringToObject(values, "company", call->company->id);
+	cJSON_AddStringToObject(values, "company", request->company->id);
 	cJSON_AddStringToObject(values, "port", port);
 	cJSON_AddStringToObject(values, "pad", pad);
 	cJSON_AddNumberToObject(values, "start", (double)window.from);
@@ -45,14 +45,15 @@ static cJSON *values_of(const struct api_call *call, const char *port,
 	return values;
 }
 
-bool quotes_note(const struct api_call *call, const struct named_pad *pad,
-	struct period window, uint64_t price, uint64_t hourly)
+bool quotes_note(const struct airway_request *request,
+	const struct named_pad *pad, struct period window, uint64_t price,
+	uint64_t hourly)
 {
 	static struct policy_record policy;
 	cJSON *values = values_of(
-		call, pad->port.name, pad->port.pads[pad->pad].name, window);
+		request, pad->port.name, pad->port.pads[pad->pad].name, window);
 
-	state_policy_at(ledger_state(call->airway), pad->index, &policy);
+	state_policy_at(ledger_state(request->airway), pad->index, &policy);
 	cJSON_AddNumberToObject(values, "price", (double)price);
 	cJSON_AddNumberToObject(values, "hourly", (double)hourly);
 	cJSON_AddNumberToObject(values, "notice", (double)policy.notice);
@@ -76,10 +77,10 @@ bool quotes_note(const struct api_call *call, const struct named_pad *pad,
 /* Find the answer about the window of a quote. A flight may have cut one side
  * off the window that was asked for (flight_fit). False: the database failed.
  */
-static bool find_promise(const struct api_call *call,
+static bool find_promise(const struct airway_request *request,
 	const struct perch_outcome *quote, struct promise *out)
 {
-	cJSON *values = values_of(call, quote->port, quote->pad,
+	cJSON *values = values_of(request, quote->port, quote->pad,
 		(struct period){quote->start, quote->end});
 	cJSON *row = db_row(
 		"SELECT * FROM (SELECT * FROM (SELECT * FROM quotes"
@@ -105,7 +106,7 @@ static bool find_promise(const struct api_call *call,
 
 /* The operations of a transaction, and the prices that they have got so far. */
 struct quoted_tx {
-	const struct api_call *call;
+	const struct airway_request *request;
 	struct perch_tx *tx;
 	bool may_amend; /* the caller itself has asked for another window */
 	int64_t promises[PERCH_OPS_MAX];
@@ -127,7 +128,7 @@ static bool is_dearer(const struct quoted_tx *self, size_t index,
 	struct op_amend amend;
 
 	if (op.kind != OP_AMEND || op_amend_decode(&amend, op.body) != ERR_OK ||
-		!state_reservation(ledger_state(self->call->airway),
+		!state_reservation(ledger_state(self->request->airway),
 			&amend.reservation, &record))
 		return false;
 
@@ -145,11 +146,11 @@ static bool is_dearer(const struct quoted_tx *self, size_t index,
 static bool may_sign(
 	struct quoted_tx *self, size_t index, const struct perch_outcome *quote)
 {
-	uint64_t untold = self->call->airway->max_untold, sum = 0;
+	uint64_t untold = self->request->airway->max_untold, sum = 0;
 	struct promise promise;
 
 	if (quote->hourly > untold ||
-		!find_promise(self->call, quote, &promise))
+		!find_promise(self->request, quote, &promise))
 		return false;
 	if (promise.number == 0)
 		return quote->price <= untold &&
@@ -168,19 +169,19 @@ static bool may_sign(
 
 static bool has_price(const struct quoted_tx *self, time_ms now)
 {
-	const struct api_call *call = self->call;
+	const struct airway_request *request = self->request;
 	struct detail_quote quote;
 
 	for (size_t i = 0; i < self->tx->op_count; i++) {
 		struct op op = op_at(self->tx, i);
 
-		if (state_quote(ledger_state(call->airway),
-			    &call->company->pair.key, &op, now,
+		if (state_quote(ledger_state(request->airway),
+			    &request->company->pair.key, &op, now,
 			    &quote) == REFUSAL_GRANTED &&
 			quote.price + quote.hourly > 0)
 			return true;
 	}
-	return call->refusal.code == REFUSAL_PRICE;
+	return request->refusal.code == REFUSAL_PRICE;
 }
 
 /* Execute the transaction, and undo that: a price can read the traffic of the
@@ -191,14 +192,14 @@ static size_t try_tx(
 {
 	static uint8_t scratch[RECEIPT_SCRATCH];
 	static struct tx_view tx;
-	struct state *state = self->call->airway->replay.state;
+	struct state *state = self->request->airway->replay.state;
 	arena_mark mark = arena_now(state_arena(state));
 	struct receipt receipt = {.ops_count = 0};
 	bool member_free = true;
 	size_t found = PERCH_OPS_MAX;
 
 	tx.body = (struct tx){.id = write_id(&self->tx->id),
-		.wallet = self->call->company->pair.key,
+		.wallet = self->request->company->pair.key,
 		.valid_until = (uint64_t)now + PERCH_VALID_MS,
 		.ops_count = self->tx->op_count};
 	for (size_t i = 0; i < self->tx->op_count; i++)
@@ -216,13 +217,13 @@ static size_t try_tx(
 	return found;
 }
 
-void quotes_sign(
-	const struct api_call *call, struct perch_tx *tx, bool may_amend)
+void quotes_sign(const struct airway_request *request, struct perch_tx *tx,
+	bool may_amend)
 {
-	struct quoted_tx self = {call, tx, may_amend};
+	struct quoted_tx self = {request, tx, may_amend};
 	const struct perch_id id = tx->id;
 	time_ms now = clock_wall(),
-		last = state_time_floor(ledger_state(call->airway));
+		last = state_time_floor(ledger_state(request->airway));
 	struct perch_outcome quote;
 
 	now = now > last ? now : last + 1;

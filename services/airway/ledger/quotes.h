@@ -10,12 +10,13 @@ bool is_yen(struct view currency);
 
 /* Note the most that the company was told for a window, and the most that an
  * hour more could cost then. False: the database has failed. */
-bool quotes_note(const struct api_call *call, const struct named_pad *pad,
-	struct period window, uint64_t price, uint64_t hourly);
+bool quotes_note(const struct airway_request *request,
+	const struct named_pad *pad, struct period window, uint64_t price,
+	uint64_t hourly);
 /* Make the present prices the highest ones of a transaction. An operation that
  * costs more than the company was told gets none, so the ledger refuses it.
  * may_amend: the caller has asked for another window of a reservation. */
-void quotes_sign(
-	const struct api_call *call, struct perch_tx *tx, bool may_amend);
+void quotes_sign(const struct airway_request *request, struct perch_tx *tx,
+	bool may_amend);
 
 #endif

@@ -16,7 +16,7 @@
 #include "base/hex.h"
 #include "client/convert.h"
 #include "clock/clock.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "ledger.h"
 #include "names.h"
 #include "airway/api/prices.h"
@@ -38,7 +38,8 @@ static const struct field fields[] = {
 	{0},
 };
 
-/* The rates of a pad: those of the ledger, with the call's changes so far. */
+/* The rates of a pad: those of the ledger, with the request's changes so far.
+ */
 struct tariff {
 	const struct named_pad *pad;
 	const char *currency;
@@ -139,11 +140,12 @@ static void add_operation(struct perch_tx *tx, const struct tariff *tariff,
 	CHECK(err == PERCH_OK);
 }
 
-/* ---- the call's changes; a function returns false if it has refused ---- */
+/* ---- the request's changes; a function returns false if it has refused ----
+ */
 
-/* Change a rate by the fields that the call has. */
+/* Change a rate by the fields that the request has. */
 static bool read_rate(
-	struct api_call *call, struct rate *rate, const cJSON *change)
+	struct airway_request *request, struct rate *rate, const cJSON *change)
 {
 	static const int64_t seconds[] = {[PER_SECOND] = 1,
 		60,
@@ -166,18 +168,18 @@ static bool read_rate(
 
 	if (unit > 0 && unit % 60 == 0 && rate->yen >= 0 &&
 		rate->time.from >= 0)
-		return call_check_window(
-			call, rate->time.from, rate->time.until);
-	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call, "priceInfos: give price, effectiveStartTime, and "
-			   "both priceType and pricePerUnit, for a unit of "
-			   "whole minutes"));
+		return airway_check_window(
+			request, rate->time.from, rate->time.until);
+	airway_refuse(request, HTTP_BAD_REQUEST,
+		TEXT(request, "priceInfos: give price, effectiveStartTime, and "
+			      "both priceType and pricePerUnit, for a unit of "
+			      "whole minutes"));
 	return false;
 }
 
 /* Return the row that a change is about. A repeated addition finds its rate. */
-static struct tariff_row *find_row(
-	struct api_call *call, struct tariff *tariff, const cJSON *change)
+static struct tariff_row *find_row(struct airway_request *request,
+	struct tariff *tariff, const cJSON *change)
 {
 	bool adds = field_integer(change, "processingType", 0) == PRICE_ADD;
 	const char *name = field_text(change, "priceId");
@@ -185,7 +187,7 @@ static struct tariff_row *find_row(
 	struct tariff_row wanted = {
 		write_id(&random), {.yen = -1, .time = {-1, FOR_EVER}}};
 
-	if (adds && !read_rate(call, &wanted.rate, change))
+	if (adds && !read_rate(request, &wanted.rate, change))
 		return NULL;
 	if (!adds && name != NULL)
 		CHECK(uuid_read(&wanted.id, name));
@@ -211,8 +213,8 @@ static struct tariff_row *find_row(
 		tariff->rows[tariff->count] = wanted;
 		return &tariff->rows[tariff->count++];
 	}
-	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call,
+	airway_refuse(request, HTTP_BAD_REQUEST,
+		TEXT(request,
 			"priceId: name a price that this API has set for this "
 			"port; perch-wallet set-price changes the others"));
 	return NULL;
@@ -243,12 +245,12 @@ static void keep_rest(
 	}
 }
 
-static bool apply(
-	struct api_call *call, struct tariff *tariff, const cJSON *item)
+static bool apply(struct airway_request *request, struct tariff *tariff,
+	const cJSON *item)
 {
 	cJSON *change = cJSON_CreateObject();
-	struct tariff_row *row = call_check(call, change, fields, item)
-					 ? find_row(call, tariff, change)
+	struct tariff_row *row = airway_check(request, change, fields, item)
+					 ? find_row(request, tariff, change)
 					 : NULL;
 	int64_t action = field_integer(change, "processingType", 0);
 
@@ -261,15 +263,16 @@ static bool apply(
 	if (row != NULL && action == PRICE_CHANGE) {
 		struct tariff_row old = *row;
 
-		if (read_rate(call, &row->rate, change))
+		if (read_rate(request, &row->rate, change))
 			keep_rest(tariff, old, &row->rate);
 	}
 
 	cJSON_Delete(change);
-	return call->status == 0;
+	return request->http.status == 0;
 }
 
-static bool check_overlaps(struct api_call *call, const struct tariff *tariff)
+static bool check_overlaps(
+	struct airway_request *request, const struct tariff *tariff)
 {
 	for (size_t i = 0; i < tariff->count; i++) {
 		for (size_t k = 0; k < i; k++) {
@@ -280,10 +283,11 @@ static bool check_overlaps(struct api_call *call, const struct tariff *tariff)
 				a->time.until <= b->time.from ||
 				b->time.until <= a->time.from)
 				continue;
-			call_refuse(call, MHD_HTTP_CONFLICT,
-				TEXT(call, "priceInfos: the ledger adds up "
-					   "prices and has no priority; give "
-					   "each one a time of its own"));
+			airway_refuse(request, HTTP_CONFLICT,
+				TEXT(request,
+					"priceInfos: the ledger adds up "
+					"prices and has no priority; give "
+					"each one a time of its own"));
 			return false;
 		}
 	}
@@ -298,19 +302,19 @@ static bool is_changed(
 		       sizeof(tariff->rows[row])) != 0;
 }
 
-bool prices_write(
-	struct perch_tx *tx, struct api_call *call, const struct named_pad *pad)
+bool prices_write(struct perch_tx *tx, struct airway_request *request,
+	const struct named_pad *pad)
 {
-	const cJSON *changes = field_of(call->values, "priceInfos"), *item;
+	const cJSON *changes = field_of(request->values, "priceInfos"), *item;
 	struct tariff before, tariff;
 
-	if (call->is_granted || cJSON_GetArraySize(changes) == 0)
+	if (request->is_granted || cJSON_GetArraySize(changes) == 0)
 		return true;
 
-	read_tariff(&before, ledger_state(call->airway), pad);
+	read_tariff(&before, ledger_state(request->airway), pad);
 	tariff = before;
 	cJSON_ArrayForEach (item, changes) {
-		if (!apply(call, &tariff, item))
+		if (!apply(request, &tariff, item))
 			return false;
 	}
 
@@ -334,5 +338,5 @@ bool prices_write(
 		if (row->rate.minutes > 0 && is_changed(&tariff, &before, i))
 			add_operation(tx, &tariff, row);
 	}
-	return check_overlaps(call, &tariff);
+	return check_overlaps(request, &tariff);
 }

@@ -8,9 +8,9 @@
  * False: there is none. */
 bool price_id_at(char out[UUID_SIZE], const struct state *state,
 	const struct named_pad *pad, time_ms at);
-/* Add the operations that make the call's priceInfos the pad's prices on the
- * ledger. False: the call is refused. */
-bool prices_write(struct perch_tx *tx, struct api_call *call,
+/* Add the operations that make the request's priceInfos the pad's prices on the
+ * ledger. False: the request is refused. */
+bool prices_write(struct perch_tx *tx, struct airway_request *request,
 	const struct named_pad *pad);
 
 #endif

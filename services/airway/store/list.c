@@ -1,7 +1,7 @@
 /* airway/store/list.c -- sort the rows of a list, and cut out a page.
  *
  * A page needs all rows that pass the filters, for their order and their
- * number. So a list takes a few rows in each turn of its company (scheduler.h).
+ * number. So a list takes a few rows in each turn of its company (rates.h).
  * It copies them into a temporary database, whose index sorts them, and then
  * writes the answer from there. Blocks arrive meanwhile: a long list has each
  * row that exists from its start to its end, and has it once.
@@ -19,7 +19,7 @@
 #include "base/check.h"
 #include "clock/clock.h"
 #include "service/log.h"
-#include "airway/call.h"
+#include "airway/request.h"
 #include "db.h"
 #include "airway/ledger/ledger.h"
 
@@ -46,7 +46,7 @@ struct open_list {
 	sqlite3_stmt *insert, *sorted;
 	int64_t position, first, end; /* the answer has the rows [first, end) */
 	sqlite3_str *answer;
-	char *question; /* the call's parameters, less its page */
+	char *question; /* the request's parameters, less its page */
 	time_ms opened_at, answered_at; /* monotonic */
 };
 
@@ -101,7 +101,7 @@ static int open_copy(struct open_list *list)
 	return created != SQLITE_OK ? created : code;
 }
 
-/* SQLITE_ERROR: the call's order is wrong. */
+/* SQLITE_ERROR: the request's order is wrong. */
 static int set_order(struct open_list *list, const cJSON *values)
 {
 	const struct listing *listing = list->listing;
@@ -121,18 +121,18 @@ static int set_order(struct open_list *list, const cJSON *values)
 			listing->columns, order, listing->order));
 }
 
-static void fail(struct api_call *call, int code)
+static void fail(struct airway_request *request, int code)
 {
 	log_error("database",
 		"cannot make a list: %s; is the disk of --data or of /var/tmp "
 		"full or damaged?",
 		sqlite3_errstr(code));
-	call_fail(call);
+	airway_fail(request);
 }
 
-static char *question_of(const struct api_call *call)
+static char *question_of(const struct airway_request *request)
 {
-	cJSON *values = cJSON_Duplicate(call->values, true);
+	cJSON *values = cJSON_Duplicate(request->values, true);
 
 	cJSON_DeleteItemFromObjectCaseSensitive(values, "page");
 	cJSON_DeleteItemFromObjectCaseSensitive(values, "now");
@@ -142,64 +142,69 @@ static char *question_of(const struct api_call *call)
 	return text;
 }
 
-static void begin_answer(struct api_call *call, struct open_list *list)
+static void begin_answer(struct airway_request *request, struct open_list *list)
 {
-	call->list = list;
-	call->ticket.is_local = true;
-	list->page = field_integer(call->values, "page", 0);
+	request->list = list;
+	request->http.ticket.step = AIRWAY_STEP_LOCAL;
+	request->http.ticket.has_no_timeout = true;
+	list->page = field_integer(request->values, "page", 0);
 	list->answer = sqlite3_str_new(NULL);
 	sqlite3_str_appendall(list->answer, "{\"data\":[");
 }
 
-/* Go on with the company's last list. False: the call is not for its next page.
+/* Go on with the company's last list. False: the request is not for its next
+ * page.
  */
-static bool reopen_list(struct api_call *call, const struct listing *listing)
+static bool reopen_list(
+	struct airway_request *request, const struct listing *listing)
 {
-	struct open_list *list = call->company->list;
+	struct open_list *list = request->company->list;
 
 	if (list == NULL || list->listing != listing ||
-		field_integer(call->values, "page", 0) != list->page + 1)
+		field_integer(request->values, "page", 0) != list->page + 1)
 		return false;
 
-	char *question = question_of(call);
+	char *question = question_of(request);
 	bool is_same = strcmp(question, list->question) == 0;
 	cJSON_free(question);
 	if (!is_same)
 		return false;
 
-	call->company->list = NULL;
+	request->company->list = NULL;
 	sqlite3_free(sqlite3_str_finish(list->answer));
-	begin_answer(call, list);
+	begin_answer(request, list);
 	list->position = list->first = list->end;
 	list->end += list->per_page;
 	return true;
 }
 
-static void open_list(struct api_call *call, const struct listing *listing)
+static void open_list(
+	struct airway_request *request, const struct listing *listing)
 {
 	struct open_list *list = calloc(1, sizeof(*list));
 	char sql[SQL_MAX];
 
 	CHECK(list != NULL);
-	begin_answer(call, list);
+	begin_answer(request, list);
 	list->listing = listing;
-	list->per_page = field_integer(call->values, "perPage", 0);
-	list->question = question_of(call);
+	list->per_page = field_integer(request->values, "perPage", 0);
+	list->question = question_of(request);
 	list->opened_at = clock_monotonic();
 
 	int size = snprintf(sql, SQL_MAX, "SELECT %s, * FROM (%s)",
 		listing->filter == NULL ? "1" : listing->filter, listing->rows);
 	CHECK(size < SQL_MAX);
-	list->source = db_borrow(sql, call->values);
+	list->source = db_borrow(sql, request->values);
 
 	int code = list->source == NULL ? SQLITE_CANTOPEN : open_copy(list);
 	if (code == SQLITE_OK &&
-		(code = set_order(list, call->values)) == SQLITE_ERROR)
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "sortColumns: name a field of the list's "
-				   "elements for each number of sortOrders"));
+		(code = set_order(list, request->values)) == SQLITE_ERROR)
+		airway_refuse(request, HTTP_BAD_REQUEST,
+			TEXT(request,
+				"sortColumns: name a field of the list's "
+				"elements for each number of sortOrders"));
 	else if (code != SQLITE_OK)
-		fail(call, code);
+		fail(request, code);
 }
 
 static void list_free(struct open_list **freed)
@@ -218,9 +223,9 @@ static void list_free(struct open_list **freed)
 	*freed = NULL;
 }
 
-void list_close(struct api_call *call)
+void list_close(struct airway_request *request)
 {
-	list_free(&call->list);
+	list_free(&request->list);
 }
 
 void lists_expire(struct airway *airway, time_ms now)
@@ -278,11 +283,11 @@ static int copy_rows(struct open_list *list)
 	return list->first < list->total ? SQLITE_ROW : SQLITE_DONE;
 }
 
-static void write_row(struct api_call *call, struct open_list *list)
+static void write_row(struct airway_request *request, struct open_list *list)
 {
 	cJSON *row = db_read_row(list->sorted);
 	if (list->listing->complete != NULL)
-		list->listing->complete(call, row);
+		list->listing->complete(request, row);
 
 	char *text = cJSON_PrintUnformatted(row);
 	CHECK(text != NULL);
@@ -293,7 +298,7 @@ static void write_row(struct api_call *call, struct open_list *list)
 	cJSON_Delete(row);
 }
 
-static int write_rows(struct api_call *call, struct open_list *list)
+static int write_rows(struct airway_request *request, struct open_list *list)
 {
 	int code = SQLITE_ROW;
 
@@ -301,7 +306,7 @@ static int write_rows(struct api_call *call, struct open_list *list)
 		code = list->position < list->end ? sqlite3_step(list->sorted)
 						  : SQLITE_DONE;
 		if (code == SQLITE_ROW && list->position >= list->first)
-			write_row(call, list);
+			write_row(request, list);
 		list->position++;
 	}
 
@@ -310,9 +315,9 @@ static int write_rows(struct api_call *call, struct open_list *list)
 }
 
 /* Open data has no numbers about pages. Without pages, they are null. */
-static void answer(struct api_call *call, struct open_list *list)
+static void answer(struct airway_request *request, struct open_list *list)
 {
-	if (call->company->id == NULL)
+	if (request->company->id == NULL)
 		sqlite3_str_appendall(list->answer, "]}");
 	else if (list->page == 0)
 		sqlite3_str_appendall(list->answer,
@@ -328,61 +333,63 @@ static void answer(struct api_call *call, struct open_list *list)
 			(long long)list->total);
 
 	CHECK(sqlite3_str_errcode(list->answer) == SQLITE_OK);
-	call_answer_text(call, sqlite3_str_value(list->answer));
+	airway_answer_text(request, sqlite3_str_value(list->answer));
 
 	if (list->page > 0 && list->end < list->total) {
-		list_free(&call->company->list);
+		list_free(&request->company->list);
 		list->answered_at = clock_monotonic();
-		call->company->list = list;
-		call->list = NULL;
+		request->company->list = list;
+		request->list = NULL;
 	}
 }
 
-void list_go_on(struct api_call *call)
+void list_go_on(struct airway_request *request)
 {
-	struct open_list *list = call->list;
+	struct open_list *list = request->list;
 	int code = list->source != NULL ? copy_rows(list) : SQLITE_ROW;
 
 	if (code == SQLITE_ROW && list->source == NULL)
-		code = write_rows(call, list);
+		code = write_rows(request, list);
 
 	if (list->page == 0 && list->total > ROWS_MAX)
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "the list has more than %d elements; add a "
-				   "filter, or ask for pages"),
+		airway_refuse(request, HTTP_BAD_REQUEST,
+			TEXT(request,
+				"the list has more than %d elements; add a "
+				"filter, or ask for pages"),
 			ROWS_MAX);
 	else if (list->source != NULL && list->read > READ_ROWS_MAX)
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call,
+		airway_refuse(request, HTTP_BAD_REQUEST,
+			TEXT(request,
 				"the list would search more than %d elements; "
 				"name a port, a company or a shorter time"),
 			READ_ROWS_MAX);
 	else if (code == SQLITE_ROW)
-		call_queue(call);
+		http_yield(&request->http);
 	else if (code == SQLITE_DONE)
-		answer(call, list);
+		answer(request, list);
 	else
-		fail(call, code);
+		fail(request, code);
 
-	if (call->status != 0)
-		list_close(call);
+	if (request->http.status != 0)
+		list_close(request);
 }
 
-void list_serve(struct api_call *call, const struct listing *listing)
+void list_serve(struct airway_request *request, const struct listing *listing)
 {
-	if (call->company->id != NULL && !call_read(call, paging))
+	if (request->company->id != NULL && !airway_read(request, paging))
 		return;
-	if ((field_of(call->values, "page") == NULL) !=
-		(field_of(call->values, "perPage") == NULL)) {
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "give both page and perPage, or neither"));
+	if ((field_of(request->values, "page") == NULL) !=
+		(field_of(request->values, "perPage") == NULL)) {
+		airway_refuse(request, HTTP_BAD_REQUEST,
+			TEXT(request,
+				"give both page and perPage, or neither"));
 		return;
 	}
 
-	if (!ledger_is_fresh(call))
+	if (!ledger_is_fresh(request))
 		return;
-	if (!reopen_list(call, listing))
-		open_list(call, listing);
-	if (call->status == 0)
-		list_go_on(call);
+	if (!reopen_list(request, listing))
+		open_list(request, listing);
+	if (request->http.status == 0)
+		list_go_on(request);
 }

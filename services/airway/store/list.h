@@ -16,14 +16,14 @@ struct listing {
 	const char *columns; /* those that the answer has */
 	const char *order;   /* decides where sortColumns does not */
 	/* Add the fields that SQL cannot compute. May be NULL. */
-	cJSON *(*complete)(const struct api_call *call, cJSON *row);
+	cJSON *(*complete)(const struct airway_request *request, cJSON *row);
 };
 
-/* Answer with a list, whose filters are in call->values. If that takes more
- * turns, the call has a `list`, and goes on with list_go_on. */
-void list_serve(struct api_call *call, const struct listing *listing);
-void list_go_on(struct api_call *call);
-void list_close(struct api_call *call);
+/* Answer with a list, whose filters are in request->values. If that takes more
+ * turns, the request has a `list`, and goes on with list_go_on. */
+void list_serve(struct airway_request *request, const struct listing *listing);
+void list_go_on(struct airway_request *request);
+void list_close(struct airway_request *request);
 /* Free the lists whose next page was not asked for in time. Call this once a
  * second, and with INT64_MAX at the end. */
 void lists_expire(struct airway *airway, time_ms now);

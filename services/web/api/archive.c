@@ -12,8 +12,7 @@
 #include "base/check.h"
 #include "clock/clock.h"
 #include "web/events/events.h"
-#include "web/http.h"
-#include "web/shares.h"
+#include "web/request.h"
 
 enum { TIMEOUT_MS = 10000, ANSWER_BYTES_MAX = 4 << 20 };
 
@@ -63,7 +62,7 @@ static void append_block(struct archive_reader *reader, struct view block)
 
 static void answer(struct archive_reader *reader)
 {
-	struct exchange *exchange = reader->exchange;
+	struct http_request *request = reader->request;
 
 	if (reader->text == NULL)
 		append(reader, beginning, sizeof(beginning) - 1);
@@ -76,26 +75,19 @@ static void answer(struct archive_reader *reader)
 	char *text = reader->text;
 	memset(reader, 0, sizeof(*reader));
 
-	if (!http_has_room(exchange, size)) {
-		free(text);
-		return;
-	}
-
-	struct MHD_Response *response = MHD_create_response_from_buffer(
-		size, text, MHD_RESPMEM_MUST_FREE);
-	CHECK(response != NULL);
-	MHD_add_response_header(response, "Content-Type", "application/json");
-	MHD_add_response_header(response, "Cache-Control", "no-store");
-	http_answer(exchange, MHD_HTTP_OK, response, size);
+	if (http_has_room(request, size))
+		http_respond_owned(
+			request, HTTP_OK, "application/json", &text, size);
+	free(text);
 }
 
 /* Answer with the blocks that the feed has, from this number on. */
-static void answer_from_feed(struct exchange *exchange, uint64_t number,
+static void answer_from_feed(struct http_request *request, uint64_t number,
 	uint64_t limit, uint64_t newest)
 {
-	const struct feed *blocks = &exchange->web->blocks;
+	const struct feed *blocks = &web_of(request)->blocks;
 	struct archive_reader reader = {
-		.exchange = exchange, .newest_bytes = newest};
+		.request = request, .newest_bytes = newest};
 	for (; number < blocks->next && limit > 0 &&
 		reader.size < ANSWER_BYTES_MAX;
 		number++, limit--)
@@ -103,10 +95,10 @@ static void answer_from_feed(struct exchange *exchange, uint64_t number,
 	answer(&reader);
 }
 
-static void start(struct archive_reader *reader, struct exchange *exchange,
+static void start(struct archive_reader *reader, struct http_request *request,
 	uint64_t from, uint64_t limit, uint64_t newest)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	struct perch_network network = *perch_network_of(web->monitor.client);
 	struct perch_config config = {
 		.network = &network,
@@ -121,64 +113,63 @@ static void start(struct archive_reader *reader, struct exchange *exchange,
 		err = perch_follow(reader->client, from, NULL);
 	if (err != PERCH_OK) {
 		perch_close(&reader->client);
-		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE,
+		web_refuse(request, HTTP_SERVICE_UNAVAILABLE,
 			perch_err_name(err), "%s", perch_err_text(err));
 		return;
 	}
 
-	reader->exchange = exchange;
+	reader->request = request;
 	reader->newest_bytes = newest;
 	reader->next = from;
 	reader->end = from + limit;
 	reader->until = clock_monotonic() + TIMEOUT_MS;
-	http_wait(exchange);
+	http_wait(request);
 }
 
-void serve_blocks(struct exchange *exchange)
+static void serve_blocks(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	uint64_t from = 0, limit = ANSWER_BLOCKS_MAX, newest = UINT64_MAX,
 		 number;
 
-	if (!http_number(exchange, "from", INT64_MAX, &from) ||
-		!http_number(exchange, "limit", ANSWER_BLOCKS_MAX, &limit) ||
-		!http_number(exchange, "newest", ANSWER_BYTES_MAX / 4, &newest))
+	if (!web_number(request, "from", INT64_MAX, &from) ||
+		!web_number(request, "limit", ANSWER_BLOCKS_MAX, &limit) ||
+		!web_number(request, "newest", ANSWER_BYTES_MAX / 4, &newest))
 		return;
 	if (from == 0) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"from: expected the height of the first block, 1 or "
 			"more");
 		return;
 	}
 
 	if (limit == 0 || from > web->blocks.height) {
-		answer_from_feed(exchange, web->blocks.next, 0, newest);
+		answer_from_feed(request, web->blocks.next, 0, newest);
 		return;
 	}
 	if (feed_find(&web->blocks, from, &number)) {
-		answer_from_feed(exchange, number, limit, newest);
+		answer_from_feed(request, number, limit, newest);
 		return;
 	}
 
-	if (!shares_take(exchange, PLACE_ARCHIVE))
+	if (!web_acquire(request, CONCURRENCY_ARCHIVE))
 		return;
 
 	struct archive_reader *reader = web->readers;
-	while (reader->exchange != NULL)
+	while (reader->request != NULL)
 		reader++;
 	CHECK(reader < web->readers + ARCHIVE_READERS_MAX);
-	start(reader, exchange, from, limit, newest);
+	start(reader, request, from, limit, newest);
 }
 
 static void fail(struct archive_reader *reader, enum perch_err err)
 {
-	struct exchange *exchange = reader->exchange;
+	struct http_request *request = reader->request;
 	bool is_gone = err == PERCH_ERR_NOT_FOUND;
 	perch_close(&reader->client);
 	free(reader->text);
 	memset(reader, 0, sizeof(*reader));
-	http_refuse(exchange,
-		is_gone ? MHD_HTTP_GONE : MHD_HTTP_GATEWAY_TIMEOUT,
+	web_refuse(request, is_gone ? HTTP_GONE : HTTP_GATEWAY_TIMEOUT,
 		is_gone ? "not_found" : perch_err_name(err), "%s",
 		is_gone ? "no node that answers has this block any more; ask "
 			  "for a later one, or when all nodes are up"
@@ -215,21 +206,26 @@ static void read_blocks(struct web *web, struct archive_reader *reader)
 void archive_work(struct web *web)
 {
 	for (size_t i = 0; i < ARCHIVE_READERS_MAX; i++) {
-		struct exchange *exchange = web->readers[i].exchange;
+		struct http_request *request = web->readers[i].request;
 
-		if (exchange == NULL)
+		if (request == NULL)
 			continue;
 		uint64_t began_us = clock_monotonic_us();
 		read_blocks(web, &web->readers[i]);
-		shares_charge(exchange, began_us);
+		http_charge(request, clock_monotonic_us() - began_us);
 	}
 }
 
 bool archive_is_busy(const struct web *web)
 {
 	for (size_t i = 0; i < ARCHIVE_READERS_MAX; i++) {
-		if (web->readers[i].exchange != NULL)
+		if (web->readers[i].request != NULL)
 			return true;
 	}
 	return false;
 }
+
+const struct web_route routes_archive[] = {
+	{{"GET", "/api/v1/blocks"}, serve_blocks},
+	{{0}},
+};

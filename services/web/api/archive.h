@@ -4,7 +4,6 @@
 
 #include "web/web.h"
 
-void serve_blocks(struct exchange *exchange);
 void archive_work(struct web *web);
 bool archive_is_busy(const struct web *web);
 

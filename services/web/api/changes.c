@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
-#include "web/http.h"
+#include "web/request.h"
 #include "ports.h"
 
 enum { CHANGES_MAX = 65536, LISTS = 16384, ANSWER_CHANGES_MAX = 1000 };
@@ -203,21 +203,21 @@ static bool find_changes(struct web *web, const struct port_set *set,
 	return true;
 }
 
-void serve_changes(struct exchange *exchange)
+static void serve_changes(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	struct change_search search = {.to = INT64_MAX};
 	struct port_set set;
 
-	if (!http_number(exchange, "from", INT64_MAX, &search.from) ||
-		!http_number(exchange, "to", INT64_MAX, &search.to))
+	if (!web_number(request, "from", INT64_MAX, &search.from) ||
+		!web_number(request, "to", INT64_MAX, &search.to))
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) || !select_ports(exchange, &set))
+	if (!put_as_of(request, json) || !select_ports(request, &set))
 		return;
 	if (search.from == 0 || set.count == 0) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"expected `port`, and `from`: the height of the first "
 			"block, 1 or more");
 		return;
@@ -239,5 +239,10 @@ void serve_changes(struct exchange *exchange)
 	}
 	json_end(json);
 
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_changes[] = {
+	{{"GET", "/api/v1/changes"}, serve_changes},
+	{{0}},
+};

@@ -18,6 +18,5 @@ time_ms changes_since(struct web *web);
  */
 const struct reservation_change *changes_next_ended(
 	struct web *web, const char *port, uint64_t *cursor);
-void serve_changes(struct exchange *exchange);
 
 #endif

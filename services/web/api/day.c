@@ -13,7 +13,7 @@
 #include "contract/limits.h"
 #include "contract/policy/policy.h"
 #include "changes.h"
-#include "web/http.h"
+#include "web/request.h"
 #include "ports.h"
 
 /* An answer has so many movements at most. One more shows that some are left.
@@ -221,46 +221,45 @@ static void put_unfinished(
 
 /* Read the port, `pad`, `start` and `id`. Return false after an answer with an
  * error. */
-static bool read_page(struct exchange *exchange, struct day_page *page)
+static bool read_page(struct http_request *request, struct day_page *page)
 {
-	const char *id = http_parameter(exchange, "id");
+	const char *id = http_parameter(request, "id");
 
-	if (!find_port(exchange, exchange->rest, &page->port) ||
-		!http_number(
-			exchange, "start", HTTP_TIME_MAX, &page->first.start))
+	if (!find_port(request, request->rest, &page->port) ||
+		!web_number(request, "start", WEB_TIME_MAX, &page->first.start))
 		return false;
 
 	if (id != NULL && perch_unhex(&page->first.id, sizeof(page->first.id),
 				  id) != PERCH_OK) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"id: expected that of `next` in the answer before");
 		return false;
 	}
 
 	state_port_at(page->state, page->port, &page->record);
-	return select_pad(exchange, &page->record, &page->pad);
+	return select_pad(request, &page->record, &page->pad);
 }
 
-void serve_day(struct exchange *exchange)
+static void serve_day(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	struct day_page page = {.state = web->replay.state, .pad = SIZE_MAX};
 	time_ms now = clock_wall();
 	uint64_t at = (uint64_t)now, with_ended = 1;
 
-	if (!http_number(exchange, "at", HTTP_TIME_MAX, &at) ||
-		!http_number(exchange, "ended", 1, &with_ended))
+	if (!web_number(request, "at", WEB_TIME_MAX, &at) ||
+		!web_number(request, "ended", 1, &with_ended))
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) || !read_page(exchange, &page))
+	if (!put_as_of(request, json) || !read_page(request, &page))
 		return;
 
 	page.day =
 		local_day(state_local_time(page.state, page.port), (time_ms)at);
 	keep_live(&page, now);
 	if (with_ended)
-		keep_ended(&page, web, exchange->rest);
+		keep_ended(&page, web, request->rest);
 
 	put_port_at(json, "port", page.state, page.port);
 	put_unfinished(json, &page, now);
@@ -268,5 +267,10 @@ void serve_day(struct exchange *exchange)
 	json_number(json, "until", page.day.until);
 	json_number(json, "ended_since", changes_since(web));
 	put_movements(json, web, &page);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_day[] = {
+	{{"GET", "/api/v1/days/"}, serve_day},
+	{{0}},
+};

@@ -7,6 +7,5 @@
 /* True if `close_pad` would still end or move this reservation of its pad. */
 bool awaits_closure(const struct record_reservation *reservation,
 	const struct record_closure *closure);
-void serve_day(struct exchange *exchange);
 
 #endif

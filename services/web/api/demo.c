@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "crypto/crypto.h"
-#include "web/http.h"
+#include "web/request.h"
 
 /* The most names in `a`. The command itself and `b` are words, too. */
 enum { DEMO_NAMES_MAX = CONTROL_WORDS_MAX - 2 };
@@ -29,11 +29,10 @@ static const struct {
 	{"restart", 1},
 };
 
-static bool has_token(const struct exchange *exchange)
+static bool has_token(const struct http_request *request)
 {
-	const char *wanted = exchange->web->token;
-	const char *given = MHD_lookup_connection_value(
-		exchange->connection, MHD_HEADER_KIND, "X-Perch-Token");
+	const char *wanted = web_of(request)->token;
+	const char *given = http_header(request, "X-Perch-Token");
 	if (wanted == NULL || given == NULL)
 		return false;
 	/* Compare hashes: the time that this takes says nothing about the
@@ -73,13 +72,13 @@ static size_t split_names(char *list, const char **names)
 	return count;
 }
 
-void serve_demo(struct exchange *exchange)
+static void serve_demo(struct http_request *request)
 {
-	struct web *web = exchange->web;
-	const char *a = http_parameter(exchange, "a");
-	const char *b = http_parameter(exchange, "b");
-	int names = count_names(exchange->rest);
-	const char *words[CONTROL_WORDS_MAX + 1] = {exchange->rest};
+	struct web *web = web_of(request);
+	const char *a = http_parameter(request, "a");
+	const char *b = http_parameter(request, "b");
+	int names = count_names(request->rest);
+	const char *words[CONTROL_WORDS_MAX + 1] = {request->rest};
 	char list[(DEMO_NAMES_MAX + 1) * (PERCH_NAME_MAX + 1)];
 
 	snprintf(list, sizeof(list), "%s", a == NULL ? "" : a);
@@ -87,38 +86,43 @@ void serve_demo(struct exchange *exchange)
 	if (names > 1)
 		words[count + 1] = b;
 
-	if (!has_token(exchange))
-		http_refuse(exchange, MHD_HTTP_FORBIDDEN, "role",
+	if (!has_token(request))
+		web_refuse(request, HTTP_FORBIDDEN, "role",
 			"only a demo cluster can be changed here, with the "
 			"address that run/cluster.sh has printed");
 	else if (names < 0)
-		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"the commands are cut, heal, key, kill, stop and "
 			"restart");
 	else if ((names > 0 && count == 0) || (names > 1 && !is_name(b)))
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"a%s: name a node, or use all; a takes up to %d names",
 			names > 1 ? " and b" : "", DEMO_NAMES_MAX);
 	else if (!control_start(&web->control, words))
-		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
+		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "busy",
 			"another command runs; try again when it has ended");
 	else
-		http_wait(web->controller = exchange);
+		http_wait(web->controller = request);
 }
 
 void demo_work(struct web *web)
 {
-	struct exchange *exchange = web->controller;
+	struct http_request *request = web->controller;
 	bool failed;
 	if (!control_ended(&web->control, &failed))
 		return;
 	web->controller = NULL;
 	if (failed) {
-		http_refuse(exchange, MHD_HTTP_CONFLICT, "failed", "%s",
+		web_refuse(request, HTTP_CONFLICT, "failed", "%s",
 			web->control.text);
 		return;
 	}
 	struct json *json = json_start();
 	json_text(json, "text", web->control.text);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_demo[] = {
+	{{"POST", "/api/v1/demo/"}, serve_demo},
+	{{0}},
+};

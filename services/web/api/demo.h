@@ -4,7 +4,6 @@
 
 #include "web/web.h"
 
-void serve_demo(struct exchange *exchange);
 void demo_work(struct web *web);
 
 #endif

@@ -11,35 +11,35 @@
 #include "contract/prices/due.h"
 #include "flights.h"
 #include "gen/export.h"
-#include "web/http.h"
+#include "web/request.h"
 #include "ports.h"
 
 enum { DRY_RUN_OPS_MAX = 16, ANSWER_SLOTS_MAX = 3, LEGS_PASSED_MAX = 16 };
 
 /* ---- transactions ---- */
 
-bool dry_run_read(struct exchange *exchange, struct tx_view *out)
+bool dry_run_read(struct http_request *request, struct tx_view *out)
 {
-	struct view body = view_of(exchange->body, exchange->body_size);
+	struct view body = request->body;
 	struct record_party party;
 
 	*out = (struct tx_view){
 		.bytes = body, .hash = hash_bytes(body), .signed_bytes = body};
 	if (tx_decode(&out->body, body) != ERR_OK || !tx_is_plain(out) ||
 		!tx_ops_are_canonical(out))
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
+		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 			"expected a `tx` of schemas/protocol.md without an "
 			"envelope, and no hidden character in its texts");
 	else if (out->body.ops_count > DRY_RUN_OPS_MAX)
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "length",
+		web_refuse(request, HTTP_BAD_REQUEST, "length",
 			"a trial has %d operations at most; split it",
 			DRY_RUN_OPS_MAX);
 	/* Anybody can ask in any party's name, and some operations of the
 	 * authority take much work. */
-	else if (!state_party(exchange->web->replay.state, &out->body.wallet,
+	else if (!state_party(web_of(request)->replay.state, &out->body.wallet,
 			 &party) ||
 		 (party.role != ROLE_OPERATOR && party.role != ROLE_CONTROLLER))
-		http_refuse(exchange, MHD_HTTP_FORBIDDEN, "role",
+		web_refuse(request, HTTP_FORBIDDEN, "role",
 			"the wallet is no operator and no controller; others "
 			"use perch-wallet --dry-run");
 	else
@@ -88,17 +88,17 @@ static void put_fees(struct json *json, const struct transitions *transitions,
 	json_end(json);
 }
 
-void serve_simulate(struct exchange *exchange)
+static void serve_simulate(struct http_request *request)
 {
 	static uint8_t receipt[RECEIPT_SCRATCH];
 	static struct transitions transitions;
-	struct replay *replay = &exchange->web->replay;
+	struct replay *replay = &web_of(request)->replay;
 	time_ms now = replay_next_time(replay, clock_wall());
 	struct tx_view tx;
 
 	struct json *json = json_start();
-	if (!http_has_bytes(exchange) || !put_as_of(exchange, json) ||
-		!dry_run_read(exchange, &tx))
+	if (!web_has_bytes(request) || !put_as_of(request, json) ||
+		!dry_run_read(request, &tx))
 		return;
 
 	transitions_rollback(&transitions, (struct transitions_mark){0});
@@ -106,7 +106,7 @@ void serve_simulate(struct exchange *exchange)
 	size_t size = replay_try_execute(replay, &tx, receipt, &transitions);
 	replay_try_end(replay, mark);
 	if (size == 0) {
-		http_refuse(exchange, MHD_HTTP_CONFLICT, "exists",
+		web_refuse(request, HTTP_CONFLICT, "exists",
 			"the ledger has executed this transaction already; ask "
 			"for it at /api/v1/transactions/WALLET/ID");
 		return;
@@ -115,22 +115,22 @@ void serve_simulate(struct exchange *exchange)
 	json_hex(json, "receipt", view_of(receipt, size));
 	put_quotes(json, replay->state, &tx.body, now);
 	put_fees(json, &transitions, &tx.body.wallet);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
 
 /* ---- free slots ---- */
 
 static bool read_leg(
-	struct exchange *exchange, struct wanted_leg *out, uint64_t length)
+	struct http_request *request, struct wanted_leg *out, uint64_t length)
 {
-	const char *aircraft = http_parameter(exchange, "aircraft");
+	const char *aircraft = http_parameter(request, "aircraft");
 	uint64_t flight = 0;
 
 	*out = (struct wanted_leg){0};
 	if (aircraft == NULL)
 		return true;
-	if (!flights_operator(exchange, &out->operator_key) ||
-		!http_number(exchange, "flight", HTTP_TIME_MAX, &flight))
+	if (!flights_operator(request, &out->operator_key) ||
+		!web_number(request, "flight", WEB_TIME_MAX, &flight))
 		return false;
 
 	out->aircraft = view_text(aircraft);
@@ -157,25 +157,25 @@ static time_ms drop_busy(const struct state *state,
 	return 0;
 }
 
-void serve_free_slots(struct exchange *exchange)
+static void serve_free_slots(struct http_request *request)
 {
-	const struct state *state = exchange->web->replay.state;
-	const char *pad = http_parameter(exchange, "pad");
+	const struct state *state = web_of(request)->replay.state;
+	const char *pad = http_parameter(request, "pad");
 	struct free_slot slots[ANSWER_SLOTS_MAX];
 	struct record_port port;
 	struct wanted_leg leg;
 	size_t index, count = 0;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) ||
-		!find_port(exchange, exchange->rest, &index))
+	if (!put_as_of(request, json) ||
+		!find_port(request, request->rest, &index))
 		return;
 
 	state_port_at(state, index, &port);
 	uint64_t from = 0, length = port.duration;
-	if (!http_number(exchange, "from", HTTP_TIME_MAX, &from) ||
-		!http_number(exchange, "length", HTTP_TIME_MAX, &length) ||
-		!read_leg(exchange, &leg, length))
+	if (!web_number(request, "from", WEB_TIME_MAX, &from) ||
+		!web_number(request, "length", WEB_TIME_MAX, &length) ||
+		!read_leg(request, &leg, length))
 		return;
 
 	/* A ledger at rest has an old time. */
@@ -197,5 +197,11 @@ void serve_free_slots(struct exchange *exchange)
 		json_end(json);
 	}
 	json_end(json);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_dry_run[] = {
+	{{"GET", "/api/v1/free-slots/"}, serve_free_slots},
+	{{"POST", "/api/v1/simulate"}, serve_simulate},
+	{{0}},
+};

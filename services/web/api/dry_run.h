@@ -7,8 +7,6 @@
 
 /* Read the body: a `tx` of an operator or a controller, without an envelope.
  * Return false after an answer with an error. */
-bool dry_run_read(struct exchange *exchange, struct tx_view *out);
-void serve_simulate(struct exchange *exchange);
-void serve_free_slots(struct exchange *exchange);
+bool dry_run_read(struct http_request *request, struct tx_view *out);
 
 #endif

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "clock/clock.h"
-#include "web/http.h"
+#include "web/request.h"
 
 enum { ANSWER_ROWS_MAX = 500, TAKE_OFFS_MAX = 16 };
 
@@ -82,19 +82,19 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 
 /* ---- the list ---- */
 
-bool flights_operator(struct exchange *exchange, struct key *out)
+bool flights_operator(struct http_request *request, struct key *out)
 {
-	const char *text = http_parameter(exchange, "operator");
+	const char *text = http_parameter(request, "operator");
 	struct record_party party;
 
 	if (text == NULL || perch_unhex(out, sizeof(*out), text) != PERCH_OK) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"operator: expected a key of 64 hexadecimal digits");
 		return false;
 	}
-	if (!state_party(exchange->web->replay.state, out, &party) ||
+	if (!state_party(web_of(request)->replay.state, out, &party) ||
 		party.role != ROLE_OPERATOR) {
-		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"no operator has this key; if it was replaced, use the "
 			"new one");
 		return false;
@@ -103,29 +103,29 @@ bool flights_operator(struct exchange *exchange, struct key *out)
 }
 
 /* Read the parameter `after`. If it is missing, `out` keeps its value. */
-static bool read_cursor(struct exchange *exchange, struct flight_cursor *out)
+static bool read_cursor(struct http_request *request, struct flight_cursor *out)
 {
-	const char *text = http_parameter(exchange, "after");
+	const char *text = http_parameter(request, "after");
 
 	if (text == NULL || perch_unhex(out, sizeof(*out), text) == PERCH_OK)
 		return true;
-	http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+	web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 		"after: expected the `next` of the answer before");
 	return false;
 }
 
-void serve_flights(struct exchange *exchange)
+static void serve_flights(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	uint64_t limit = ANSWER_ROWS_MAX;
 	struct flight_cursor cursor = {0};
 	struct flight_row row;
 	struct key key;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) || !flights_operator(exchange, &key) ||
-		!http_number(exchange, "limit", ANSWER_ROWS_MAX, &limit) ||
-		!read_cursor(exchange, &cursor))
+	if (!put_as_of(request, json) || !flights_operator(request, &key) ||
+		!web_number(request, "limit", ANSWER_ROWS_MAX, &limit) ||
+		!read_cursor(request, &cursor))
 		return;
 
 	bool begins = !flight_index_continues(web->flights, &key, &cursor);
@@ -143,7 +143,7 @@ void serve_flights(struct exchange *exchange)
 	json_hex(json, "next", view_of(&cursor, sizeof(cursor)));
 	json_bool(json, "more",
 		flight_index_next(web->flights, &key, &cursor, &row));
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
 
 /* ---- one reservation, for its pilot ---- */
@@ -185,23 +185,23 @@ static void put_take_offs(struct json *json, const struct web *web,
 	json_end(json);
 }
 
-void serve_flight(struct exchange *exchange)
+static void serve_flight(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	struct flight_row row;
 	struct id id;
 
-	if (perch_unhex(&id, sizeof(id), exchange->rest) != PERCH_OK) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
+	if (perch_unhex(&id, sizeof(id), request->rest) != PERCH_OK) {
+		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 			"the id of a reservation has 32 hexadecimal digits");
 		return;
 	}
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json))
+	if (!put_as_of(request, json))
 		return;
 	if (!flight_index_find(web->flights, &id, &row)) {
-		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"no reservation with this id is live or has ended "
 			"recently; see its operator's flight log");
 		return;
@@ -219,5 +219,11 @@ void serve_flight(struct exchange *exchange)
 	put_take_offs(json, web, &row.reservation);
 	json_number(json, "starts_known_from",
 		flight_index_starts_known_from(web->flights));
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_flights[] = {
+	{{"GET", "/api/v1/flights"}, serve_flights},
+	{{"GET", "/api/v1/flights/"}, serve_flight, .is_urgent = true},
+	{{0}},
+};

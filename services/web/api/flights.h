@@ -11,9 +11,6 @@ void flights_begin(struct web *web);
 void flights_take(struct web *web, const struct perch_event *event);
 /* Read the parameter `operator`. Answer with an error and return false if it is
  * not the key of an operator. */
-bool flights_operator(struct exchange *exchange, struct key *out);
-
-void serve_flights(struct exchange *exchange);
-void serve_flight(struct exchange *exchange);
+bool flights_operator(struct http_request *request, struct key *out);
 
 #endif

@@ -1,5 +1,4 @@
-/* web/api/metrics.c -- numbers for Prometheus, and the answer to a load
- * balancer.
+/* web/api/metrics.c -- numbers for Prometheus.
  *
  * The counters of blocks start when the state is up to date for the first time.
  * Otherwise, each start would look like a burst of old transactions.
@@ -15,14 +14,14 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "http/metrics.h"
 #include "ledger/block.h"
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
 #include "service/limit_use.h"
-#include "web/http.h"
+#include "web/request.h"
 
-/* An election takes less than LEADER_MS. */
-enum { FRESH_S = 10, LEADER_MS = 3000, UNKNOWN_CODE = 255 };
+enum { UNKNOWN_CODE = 255 };
 
 /* ---- the format ---- */
 
@@ -69,49 +68,6 @@ static void put_single(FILE *out, const char *name, const char *type,
 {
 	put_family(out, &(struct family){name, type, help});
 	put_sample(out, name, value, NULL);
-}
-
-/* ---- is the state up to date? ---- */
-
-/* Return false if too few nodes are up for one of them to be honest. */
-static bool is_informed(const struct web *web)
-{
-	const struct model *model = &web->monitor.model;
-	size_t up = 0;
-	for (size_t i = 0; i < model->node_count; i++)
-		up += model->nodes[i].liveness == LIVENESS_UP;
-	return up > perch_network_of(web->monitor.client)->max_faulty;
-}
-
-/* Blocks come a moment after the nodes' reports about them. So note a height
- * and its time, and wait until the state has reached it. */
-static void update_freshness(struct web *web)
-{
-	struct metrics *metrics = &web->metrics;
-	uint64_t height = chain_tip(web->replay.chain).height;
-	uint64_t final = monitor_final_height(&web->monitor);
-	time_ms now = clock_monotonic();
-	if (!is_informed(web))
-		return;
-	if (height >= final)
-		metrics->fresh_at = now;
-	else if (height >= metrics->wanted)
-		metrics->fresh_at = metrics->wanted_at;
-	else
-		return;
-	metrics->wanted = final;
-	metrics->wanted_at = now;
-}
-
-/* Return for how many seconds the state has lacked final blocks. INFINITY:
- * there is no state yet. */
-static double state_age(const struct web *web)
-{
-	time_ms fresh_at = web->metrics.fresh_at;
-	bool is_empty = chain_tip(web->replay.chain).height == 0;
-	if (fresh_at == 0 || (is_empty && web->metrics.wanted > 0))
-		return INFINITY;
-	return (double)(clock_monotonic() - fresh_at) / 1000;
 }
 
 /* ---- counters ---- */
@@ -168,19 +124,14 @@ static void count_time(struct metrics *metrics, time_ms time)
 void metrics_take(struct web *web, const struct perch_event *event)
 {
 	struct metrics *metrics = &web->metrics;
-	update_freshness(web);
-	metrics->has_begun = metrics->has_begun || state_age(web) <= FRESH_S;
+	metrics->has_begun =
+		metrics->has_begun ||
+		freshness_age(&web->freshness, &web->monitor) <= FRESH_S;
 	if (!metrics->has_begun || event->type != PERCH_EVENT_BLOCK)
 		return;
 	metrics->blocks++;
 	count_results(metrics, event->block);
 	count_time(metrics, clock_wall() - event->block->time);
-}
-
-void metrics_answer(struct web *web, unsigned status)
-{
-	if (status < HTTP_STATUS_MAX)
-		web->metrics.answers[status]++;
 }
 
 static void put_codes(FILE *out, const struct family *family, const char *chain,
@@ -508,7 +459,7 @@ static void put_network(FILE *out, const struct web *web)
 	put_single(out, "perch_state_age_seconds", "gauge",
 		"Time for which perch-web has lacked final blocks, or has "
 		"reached no node.",
-		state_age(web));
+		freshness_age(&web->freshness, &web->monitor));
 }
 
 static void put_limits(FILE *out, const struct state *state)
@@ -601,57 +552,26 @@ static void put_forks(FILE *out, const struct model *model)
 	}
 }
 
-static void put_server(FILE *out, const struct web *web)
+static void put_info(FILE *out, const struct web *web)
 {
 	static const struct family info = {"perch_web_info", "gauge",
 		"1, with the release of perch-web and the network's name."};
-	static const struct family answers = {"perch_web_answers_total",
-		"counter", "HTTP answers, by their status code."};
-	unsigned connections = MHD_get_daemon_info(
-		web->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)
-				       ->num_connections;
-	char code[12];
 
 	put_family(out, &info);
 	put_sample(out, info.name, 1, "release", PERCH_RELEASE, "network",
 		web->monitor.model.network, NULL);
-
-	put_family(out, &answers);
-	for (unsigned status = 0; status < HTTP_STATUS_MAX; status++) {
-		if (web->metrics.answers[status] == 0)
-			continue;
-		snprintf(code, sizeof(code), "%u", status);
-		put_sample(out, answers.name,
-			(double)web->metrics.answers[status], "code", code,
-			NULL);
-	}
-
-	_Static_assert(CONNECTIONS_MAX == 1000 && STREAMS_MAX == 500,
-		"correct the limits in these texts");
-	put_single(out, "perch_web_connections", "gauge",
-		"Open HTTP connections. At 1000, a new one ends an idle one.",
-		connections);
-	put_single(out, "perch_web_event_readers", "gauge",
-		"Readers of the event stream. At 500, new ones are refused, or "
-		"end one of the client that has the most.",
-		(double)web->stream_count);
 }
 
-void serve_metrics(struct exchange *exchange)
+static void put_metrics(FILE *out, void *context)
 {
 	static const struct family transactions = {"perch_transactions_total",
 		"counter", "Final transactions, by their result."};
 	static const struct family operations = {"perch_operations_total",
 		"counter", "Final operations, by their result."};
-	struct web *web = exchange->web;
+	const struct web *web = context;
 	const struct metrics *metrics = &web->metrics;
 	const char *chain =
 		model_chain_name(&web->monitor.model, web->monitor.chain);
-	char *text = NULL;
-	size_t size = 0;
-
-	FILE *out = open_memstream(&text, &size);
-	CHECK(out != NULL);
 
 	put_network(out, web);
 	put_nodes(out, web);
@@ -662,94 +582,15 @@ void serve_metrics(struct exchange *exchange)
 	put_codes(out, &transactions, chain, metrics->transactions);
 	put_codes(out, &operations, chain, metrics->operations);
 	put_final_times(out, metrics, chain);
-	put_server(out, web);
-	int err = fclose(out);
-	CHECK(err == 0);
-
-	struct MHD_Response *response = MHD_create_response_from_buffer(
-		size, text, MHD_RESPMEM_MUST_FREE);
-	CHECK(response != NULL);
-	MHD_add_response_header(response, "Content-Type",
-		"text/plain; version=0.0.4; charset=utf-8");
-	MHD_add_response_header(response, "Cache-Control", "no-store");
-	http_answer(exchange, MHD_HTTP_OK, response, size);
+	put_info(out, web);
 }
 
-/* ---- health ---- */
-
-__attribute__((format(printf, 3, 4))) static void put_reason(
-	struct json *json, const char *name, const char *format, ...)
+static void serve_metrics(struct http_request *request)
 {
-	char text[AHEAD_TEXT_SIZE];
-	va_list arguments;
-	va_start(arguments, format);
-	vsnprintf(text, sizeof(text), format, arguments);
-	va_end(arguments);
-	json_object(json, NULL);
-	json_text(json, "error", name);
-	json_text(json, "text", text);
-	json_end(json);
+	http_respond_metrics(request, put_metrics);
 }
 
-void serve_health(struct exchange *exchange)
-{
-	const struct web *web = exchange->web;
-	struct quorum quorum = monitor_quorum(&web->monitor);
-	double age = state_age(web);
-	struct json *json = json_start();
-	char text[AHEAD_TEXT_SIZE];
-	bool has_quorum = quorum.up >= quorum.needed;
-	bool is_leaderless =
-		has_quorum && monitor_is_leaderless(&web->monitor, LEADER_MS);
-	bool is_stalled = has_quorum && !is_leaderless &&
-			  progress_is_stalled(&web->monitor.model);
-	int64_t ahead = model_ahead(&web->monitor.model, clock_wall());
-	unsigned percent = model_replay_cache_full(&web->monitor.model);
-
-	if (age <= FRESH_S && has_quorum && !is_leaderless && !is_stalled &&
-		ahead == 0) {
-		json_text(json, "status", "ok");
-		/* One operator that sends too much must not make a load
-		 * balancer drop the page of all. */
-		if (percent > 0) {
-			json_array(json, "warnings");
-			put_reason(json, "replay_cache_full", "%s",
-				replay_cache_text(text, percent));
-			json_end(json);
-		}
-		http_json(exchange, MHD_HTTP_OK, json);
-		return;
-	}
-
-	json_text(json, "status", "unhealthy");
-	json_array(json, "reasons");
-
-	if (isinf(age))
-		put_reason(json, "behind",
-			"no block has come from the nodes yet; if this lasts, "
-			"check the network between this machine and the nodes, "
-			"and the setting `chain`");
-	else if (age > FRESH_S)
-		put_reason(json, "behind",
-			"no news of the ledger for %.0f s; check the network "
-			"between this machine and the nodes",
-			age);
-
-	if (!has_quorum)
-		put_reason(json, "quorum",
-			"a final block needs %zu voters, but only %zu can "
-			"sign; start the nodes that are down, and repair the "
-			"network between them",
-			quorum.needed, quorum.up);
-	if (is_leaderless)
-		put_reason(json, "leader",
-			"no node leads, so nothing becomes final; check the "
-			"network between the nodes, and their clocks");
-	if (is_stalled)
-		put_reason(json, "stalled", PROGRESS_STALLED_TEXT);
-	if (ahead > 0)
-		put_reason(json, "time", "%s", ahead_text(text, ahead));
-
-	json_end(json);
-	http_json(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, json);
-}
+const struct web_route routes_metrics[] = {
+	{{"GET", "/metrics"}, serve_metrics},
+	{{0}},
+};

@@ -16,7 +16,7 @@
 
 #include "base/check.h"
 #include "crypto/crypto.h"
-#include "web/http.h"
+#include "web/request.h"
 
 /* No other site may show a signing button in a frame. */
 #define EVERY_POLICY                                                           \
@@ -72,12 +72,12 @@ static const char *type_of(const char *name)
 	return "application/octet-stream";
 }
 
-void serve_page(struct exchange *exchange)
+static void serve_page(struct http_request *request)
 {
-	const struct page_file *file = find(exchange->rest);
+	const struct page_file *file = find(request->rest);
 
 	if (file == NULL) {
-		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"nothing is here; the page is at / and the "
 			"description of the API at /openapi.yaml");
 		return;
@@ -86,20 +86,19 @@ void serve_page(struct exchange *exchange)
 	struct view bytes =
 		view_of(file->begin, (size_t)(file->end - file->begin));
 	struct hash hash = hash_bytes(bytes);
-	http_constant(exchange, type_of(file->name), bytes, &hash);
-	http_add_header(
-		exchange->response, "Content-Security-Policy", page_policy);
+	http_respond_constant(request, type_of(file->name), bytes, &hash);
+	http_add_header(request, "Content-Security-Policy", page_policy);
 	/* A site that has opened the desk must not change its view between the
 	 * reading and the click. */
-	http_add_header(exchange->response, "Cross-Origin-Opener-Policy",
-		"same-origin");
+	http_add_header(request, "Cross-Origin-Opener-Policy", "same-origin");
 }
 
-void serve_desk(struct exchange *exchange)
+/* Send a browser from /desk to /desk/, where the links of that page work. */
+static void serve_desk(struct http_request *request)
 {
-	http_bytes(exchange, MHD_HTTP_MOVED_PERMANENTLY, "text/plain",
+	http_respond(request, HTTP_MOVED_PERMANENTLY, "text/plain",
 		view_text("the desk is at desk/\n"));
-	http_add_header(exchange->response, "Location", "desk/");
+	http_add_header(request, "Location", "desk/");
 }
 
 /* Open PREFIX/share/perch/NAME for the program PREFIX/bin/perch-web, and return
@@ -127,13 +126,13 @@ static int open_shared(const char *name, uint64_t *size)
 }
 
 /* Serve a file of share/perch, or say which script builds it. */
-static void serve_shared(struct exchange *exchange, const char *name,
+static void serve_shared(struct http_request *request, const char *name,
 	const char *script, const char *policy)
 {
 	uint64_t size = 0;
 	int file = open_shared(name, &size);
 	if (file < 0) {
-		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"perch-web cannot read ../share/perch/%s beside its "
 			"program; %s builds this file, and no restart is "
 			"needed",
@@ -141,36 +140,42 @@ static void serve_shared(struct exchange *exchange, const char *name,
 		return;
 	}
 
-	struct MHD_Response *response =
-		MHD_create_response_from_fd64(size, file);
-	CHECK(response != NULL);
-	http_add_header(response, "Content-Type", type_of(name));
-	http_add_header(response, "Cache-Control", "no-cache");
-	http_add_header(response, "Content-Security-Policy", policy);
-	http_answer(exchange, MHD_HTTP_OK, response, 0);
+	http_respond_file(request, type_of(name), file, size);
+	http_add_header(request, "Content-Security-Policy", policy);
 }
 
-void serve_lab(struct exchange *exchange)
+/* Answer with the laboratory, if its file is beside the program. */
+static void serve_lab(struct http_request *request)
 {
-	serve_shared(exchange, "lab.html", "run/lab.sh", LAB_POLICY);
+	serve_shared(request, "lab.html", "run/lab.sh", LAB_POLICY);
 }
 
-void serve_checker(struct exchange *exchange)
+/* The same for the offline checker, and for the module that the desk uses. */
+static void serve_checker(struct http_request *request)
 {
-	serve_shared(exchange, "check.html", "run/verifier.sh", PACKED_POLICY);
+	serve_shared(request, "check.html", "run/verifier.sh", PACKED_POLICY);
 }
 
 /* The desk trusts only the first chain: a server must not choose which one
  * counts. Without its verifier, it signs nothing. */
-void serve_verifier(struct exchange *exchange)
+static void serve_verifier(struct http_request *request)
 {
-	const struct monitor *monitor = &exchange->web->monitor;
+	const struct monitor *monitor = &web_of(request)->monitor;
 
 	if (monitor->chain != monitor->genesis->chains[0].number) {
-		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"the desk works only on the genesis's first chain; "
 			"start perch-web without --chain");
 		return;
 	}
-	serve_shared(exchange, "verifier.wasm", "run/verifier.sh", page_policy);
+	serve_shared(request, "verifier.wasm", "run/verifier.sh", page_policy);
 }
+
+const struct web_route routes_page[] = {
+	{{"GET", "/lab"}, serve_lab},
+	{{"GET", "/desk"}, serve_desk},
+	{{"GET", "/check"}, serve_checker},
+	{{"GET", "/verifier.wasm"}, serve_verifier},
+	{{"GET", "/"}, serve_page},
+	{{0}},
+};

@@ -12,14 +12,4 @@ struct page_file {
 
 extern const struct page_file page_files[]; /* ends with a NULL name */
 
-struct exchange;
-void serve_page(struct exchange *exchange);
-/* Send a browser from /desk to /desk/, where the links of that page work. */
-void serve_desk(struct exchange *exchange);
-/* Answer with the laboratory, if its file is beside the program. */
-void serve_lab(struct exchange *exchange);
-/* The same for the offline checker, and for the module that the desk uses. */
-void serve_checker(struct exchange *exchange);
-void serve_verifier(struct exchange *exchange);
-
 #endif

@@ -1,9 +1,7 @@
 /* web/api/parties.c -- the party that has a key: its name, its role, and its
  * ports or aircraft.
  */
-#include "parties.h"
-
-#include "web/http.h"
+#include "web/request.h"
 
 enum { ANSWER_PORTS_MAX = 256 };
 
@@ -46,20 +44,20 @@ static void put_aircraft(
 	json_end(json);
 }
 
-void serve_party(struct exchange *exchange)
+static void serve_party(struct http_request *request)
 {
-	const struct state *state = exchange->web->replay.state;
+	const struct state *state = web_of(request)->replay.state;
 	struct record_party party;
 	struct key key;
 
-	if (perch_unhex(&key, sizeof(key), exchange->rest) != PERCH_OK) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
+	if (perch_unhex(&key, sizeof(key), request->rest) != PERCH_OK) {
+		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 			"a public key has 64 hexadecimal digits");
 		return;
 	}
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json))
+	if (!put_as_of(request, json))
 		return;
 
 	/* A new key is no mistake: its owner waits for the authority. */
@@ -75,5 +73,10 @@ void serve_party(struct exchange *exchange)
 	json_number(json, "quota", (int64_t)party.quota);
 	put_ports(json, state, &party);
 	put_aircraft(json, state, &key);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_parties[] = {
+	{{"GET", "/api/v1/parties/"}, serve_party},
+	{{0}},
+};

@@ -4,12 +4,10 @@
  * Both are read from the verified state when a client asks. A block costs
  * nothing here.
  */
-#include "policy.h"
-
 #include "client/convert.h"
 #include "clock/clock.h"
 #include "contract/policy/policy.h"
-#include "web/http.h"
+#include "web/request.h"
 #include "ports.h"
 
 enum {
@@ -23,17 +21,17 @@ enum {
 	ANSWER_TIMES_MAX = 4096,
 };
 
-void serve_policy(struct exchange *exchange)
+static void serve_policy(struct http_request *request)
 {
 	static struct policy_record record;
 	static struct perch_policy policy;
 	static struct week found;
 	static struct perch_week week;
-	const struct state *state = exchange->web->replay.state;
+	const struct state *state = web_of(request)->replay.state;
 	size_t port;
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) ||
-		!find_port(exchange, exchange->rest, &port))
+	if (!put_as_of(request, json) ||
+		!find_port(request, request->rest, &port))
 		return;
 
 	state_policy_at(state, port, &record);
@@ -44,7 +42,7 @@ void serve_policy(struct exchange *exchange)
 	json_text(json, "port", policy.port);
 	describe_policy(json, &policy);
 	describe_week(json, &week);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
 
 /* ---- forbidden times ---- */
@@ -110,18 +108,18 @@ static size_t put_rules(struct json *json, const struct state *state,
 }
 
 /* Read `from` and `to`. Return false after an answer with an error. */
-static bool read_range(struct exchange *exchange, struct period *out)
+static bool read_range(struct http_request *request, struct period *out)
 {
 	uint64_t from = (uint64_t)clock_wall();
 
-	if (!http_number(exchange, "from", HTTP_TIME_MAX, &from))
+	if (!web_number(request, "from", WEB_TIME_MAX, &from))
 		return false;
 	uint64_t to = from + RANGE_MS_MAX;
-	if (!http_number(exchange, "to", INT64_MAX, &to))
+	if (!web_number(request, "to", INT64_MAX, &to))
 		return false;
 
 	if (to < from || to - from > RANGE_MS_MAX) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"to: expected a time within 24 hours after `from`");
 		return false;
 	}
@@ -130,21 +128,21 @@ static bool read_range(struct exchange *exchange, struct period *out)
 	return true;
 }
 
-void serve_forbidden(struct exchange *exchange)
+static void serve_forbidden(struct http_request *request)
 {
-	const struct state *state = exchange->web->replay.state;
-	const char *after = http_parameter(exchange, "after");
+	const struct state *state = web_of(request)->replay.state;
+	const char *after = http_parameter(request, "after");
 	struct record_port next;
 	struct period range;
 	struct port_set set;
 	size_t port = 0;
 
-	if (!read_range(exchange, &range))
+	if (!read_range(request, &range))
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) || !select_ports(exchange, &set) ||
-		(after != NULL && !find_port(exchange, after, &port)))
+	if (!put_as_of(request, json) || !select_ports(request, &set) ||
+		(after != NULL && !find_port(request, after, &port)))
 		return;
 
 	port = put_rules(json, state, range, &set, port);
@@ -157,5 +155,11 @@ void serve_forbidden(struct exchange *exchange)
 		json_null(json, "next");
 	}
 
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_policy[] = {
+	{{"GET", "/api/v1/policies/"}, serve_policy},
+	{{"GET", "/api/v1/forbidden"}, serve_forbidden},
+	{{0}},
+};

@@ -13,7 +13,7 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "service/nearest.h"
-#include "web/http.h"
+#include "web/request.h"
 
 enum {
 	/* An answer has so many at most. A port has up to 20 kB of JSON. */
@@ -25,9 +25,9 @@ enum {
 
 /* ---- names ---- */
 
-bool find_port(struct exchange *exchange, const char *name, size_t *index)
+bool find_port(struct http_request *request, const char *name, size_t *index)
 {
-	const struct state *state = exchange->web->replay.state;
+	const struct state *state = web_of(request)->replay.state;
 	struct nearest nearest = {.typed = name};
 	char hint[NEAREST_TEXT_SIZE];
 	struct record_port port;
@@ -43,23 +43,23 @@ bool find_port(struct exchange *exchange, const char *name, size_t *index)
 		state_port_at(state, i, &port);
 		nearest_offer(&nearest, port.name);
 	}
-	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+	web_refuse(request, HTTP_NOT_FOUND, "not_found",
 		"no port has this name; /api/v1/ports lists them%s",
 		nearest_text(hint, &nearest, false));
 	return false;
 }
 
-bool select_ports(struct exchange *exchange, struct port_set *out)
+bool select_ports(struct http_request *request, struct port_set *out)
 {
-	const char *list = http_parameter(exchange, "port");
+	const char *list = http_parameter(request, "port");
 
-	out->end = state_port_count(exchange->web->replay.state);
+	out->end = state_port_count(web_of(request)->replay.state);
 	for (out->count = 0; list != NULL; out->count++) {
 		const char *comma = strchr(list, ',');
 		char name[PERCH_NAME_MAX + 2]; /* too long stays too long */
 
 		if (out->count == PORT_SET_MAX) {
-			http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+			web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 				"port: expected %d names at most; ask for the "
 				"others in another request",
 				PORT_SET_MAX);
@@ -68,7 +68,7 @@ bool select_ports(struct exchange *exchange, struct port_set *out)
 
 		snprintf(name, sizeof(name), "%.*s", (int)strcspn(list, ","),
 			list);
-		if (!find_port(exchange, name, &out->ports[out->count]))
+		if (!find_port(request, name, &out->ports[out->count]))
 			return false;
 		list = comma == NULL ? NULL : comma + 1;
 	}
@@ -86,10 +86,10 @@ size_t port_set_next(const struct port_set *set, size_t from)
 	return next;
 }
 
-bool select_pad(struct exchange *exchange, const struct record_port *port,
+bool select_pad(struct http_request *request, const struct record_port *port,
 	size_t *index)
 {
-	const char *name = http_parameter(exchange, "pad");
+	const char *name = http_parameter(request, "pad");
 
 	if (name == NULL)
 		return true;
@@ -98,7 +98,7 @@ bool select_pad(struct exchange *exchange, const struct record_port *port,
 		if (view_equal(port->pads[*index].name, view_text(name)))
 			return true;
 	}
-	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+	web_refuse(request, HTTP_NOT_FOUND, "not_found",
 		"the port has no pad of this name; /api/v1/ports lists them");
 	return false;
 }
@@ -112,9 +112,9 @@ struct box {
 
 /* Read the parameter `box`. If it is missing, `out` keeps its value. Return
  * false after an answer with an error. */
-static bool read_box(struct exchange *exchange, struct box *out)
+static bool read_box(struct http_request *request, struct box *out)
 {
-	const char *text = http_parameter(exchange, "box");
+	const char *text = http_parameter(request, "box");
 	double edges[4] = {0};
 	size_t count = 0;
 
@@ -128,7 +128,7 @@ static bool read_box(struct exchange *exchange, struct box *out)
 			break;
 	}
 	if (count < 4 || edges[0] > edges[2] || edges[1] > edges[3]) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"box: expected WEST,SOUTH,EAST,NORTH in degrees, like "
 			"139.5,35.4,140,35.9");
 		return false;
@@ -301,26 +301,26 @@ void put_port_at(struct json *json, const char *name, const struct state *state,
 		locate(state, index, &place) ? &place : NULL);
 }
 
-void serve_ports(struct exchange *exchange)
+static void serve_ports(struct http_request *request)
 {
-	const struct state *state = exchange->web->replay.state;
-	const char *prefix = http_parameter(exchange, "prefix");
+	const struct state *state = web_of(request)->replay.state;
+	const char *prefix = http_parameter(request, "prefix");
 	uint64_t skip = 0, limit = ANSWER_PORTS_MAX;
 	struct box box = {0};
 
-	if (!http_number(exchange, "skip", INT32_MAX, &skip) ||
-		!http_number(exchange, "limit", ANSWER_PORTS_MAX, &limit) ||
-		!read_box(exchange, &box))
+	if (!web_number(request, "skip", INT32_MAX, &skip) ||
+		!web_number(request, "limit", ANSWER_PORTS_MAX, &limit) ||
+		!read_box(request, &box))
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json))
+	if (!put_as_of(request, json))
 		return;
 
 	size_t begin = ports_before(state, prefix ? prefix : "", false);
 	size_t found = ports_before(state, prefix ? prefix : "", true) - begin;
 	struct match *matches = NULL;
-	if (found > 0 && http_parameter(exchange, "box") != NULL) {
+	if (found > 0 && http_parameter(request, "box") != NULL) {
 		matches = malloc(found * sizeof(*matches));
 		CHECK(matches != NULL);
 		found = match_box(state, &box, begin, begin + found, matches);
@@ -337,7 +337,7 @@ void serve_ports(struct exchange *exchange)
 	json_end(json);
 
 	free(matches);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
 
 /* ---- the map ---- */
@@ -418,22 +418,22 @@ static void put_cells(struct json *json, const struct state *state,
 	json_end(json);
 }
 
-void serve_map(struct exchange *exchange)
+static void serve_map(struct http_request *request)
 {
-	const struct state *state = exchange->web->replay.state;
+	const struct state *state = web_of(request)->replay.state;
 	uint64_t columns = GRID_DEFAULT, rows = GRID_DEFAULT;
 	struct box box = {-180, -90, 180, 90};
 
-	if (!http_number(exchange, "columns", GRID_MAX, &columns) ||
-		!http_number(exchange, "rows", GRID_MAX, &rows) ||
-		!read_box(exchange, &box))
+	if (!web_number(request, "columns", GRID_MAX, &columns) ||
+		!web_number(request, "rows", GRID_MAX, &rows) ||
+		!read_box(request, &box))
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json))
+	if (!put_as_of(request, json))
 		return;
 
-	if (http_parameter(exchange, "box") == NULL &&
+	if (http_parameter(request, "box") == NULL &&
 		!find_bounds(state, &box)) {
 		json_null(json, "box");
 	} else {
@@ -446,5 +446,11 @@ void serve_map(struct exchange *exchange)
 	}
 
 	put_cells(json, state, &box, columns, rows);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_ports[] = {
+	{{"GET", "/api/v1/ports"}, serve_ports},
+	{{"GET", "/api/v1/map"}, serve_map},
+	{{0}},
+};

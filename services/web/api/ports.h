@@ -15,20 +15,18 @@ struct port_set {
 
 /* Find a port's position in order of name. If there is no such port, answer
  * with 404 and return false. */
-bool find_port(struct exchange *exchange, const char *name, size_t *index);
+bool find_port(struct http_request *request, const char *name, size_t *index);
 /* Find the ports of the parameter `port`: names with commas between them.
  * Without it, the set has all. Return false after an answer with an error. */
-bool select_ports(struct exchange *exchange, struct port_set *out);
+bool select_ports(struct http_request *request, struct port_set *out);
 /* Return the set's first port from this position on, or set->end. */
 size_t port_set_next(const struct port_set *set, size_t from);
 /* Find the position of the pad of the parameter `pad`. Without it, `index`
  * keeps its value. Return false after an answer with an error. */
-bool select_pad(struct exchange *exchange, const struct record_port *port,
+bool select_pad(struct http_request *request, const struct record_port *port,
 	size_t *index);
 /* Add a port as an object. */
 void put_port_at(struct json *json, const char *name, const struct state *state,
 	size_t index);
-void serve_ports(struct exchange *exchange);
-void serve_map(struct exchange *exchange);
 
 #endif

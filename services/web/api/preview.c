@@ -14,7 +14,7 @@
 #include "gen/table.h"
 #include "service/hours_spelling.h"
 #include "day.h"
-#include "web/http.h"
+#include "web/request.h"
 #include "ports.h"
 #include "dry_run.h"
 #include "web/model/week.h"
@@ -293,20 +293,20 @@ void put_preview(struct json *json, const struct monitor *monitor,
 /* Read the port, and the slot whose prices are shown. Return false after an
  * answer with an error. */
 static bool read_slot(
-	struct exchange *exchange, time_ms now, struct price_question *out)
+	struct http_request *request, time_ms now, struct price_question *out)
 {
 	struct record_port port;
 
 	*out = (struct price_question){.aircraft = view_text("")};
-	if (!find_port(exchange, exchange->rest, &out->port))
+	if (!find_port(request, request->rest, &out->port))
 		return false;
-	state_port_at(exchange->web->replay.state, out->port, &port);
+	state_port_at(web_of(request)->replay.state, out->port, &port);
 
 	uint64_t from = 0, length = port.duration, movement = MOVEMENT_ARRIVAL;
-	if (!select_pad(exchange, &port, &out->pad) ||
-		!http_number(exchange, "from", HTTP_TIME_MAX, &from) ||
-		!http_number(exchange, "length", WINDOW_MS_MAX, &length) ||
-		!http_number(exchange, "movement", MOVEMENT_ARRIVAL, &movement))
+	if (!select_pad(request, &port, &out->pad) ||
+		!web_number(request, "from", WEB_TIME_MAX, &from) ||
+		!web_number(request, "length", WINDOW_MS_MAX, &length) ||
+		!web_number(request, "movement", MOVEMENT_ARRIVAL, &movement))
 		return false;
 
 	time_ms start = (time_ms)from > now ? (time_ms)from : now;
@@ -316,32 +316,38 @@ static bool read_slot(
 }
 
 /* Read the body. Return false after an answer with an error. */
-static bool read_change(struct exchange *exchange, struct tx_view *out)
+static bool read_change(struct http_request *request, struct tx_view *out)
 {
-	if (!http_has_bytes(exchange) || !dry_run_read(exchange, out))
+	if (!web_has_bytes(request) || !dry_run_read(request, out))
 		return false;
 	if (preview_admits(&out->body))
 		return true;
 
-	http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
+	web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 		"a preview takes one close_pad, open_pad, set_hours, set_price "
 		"or set_holidays; /api/v1/simulate takes others");
 	return false;
 }
 
-void serve_preview(struct exchange *exchange)
+static void serve_preview(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	time_ms now = replay_next_time(&web->replay, clock_wall());
-	bool has_change = exchange->body != NULL;
+	bool has_change = strcmp(request->method, "POST") == 0;
 	struct price_question slot;
 	struct tx_view tx;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) || !read_slot(exchange, now, &slot) ||
-		(has_change && !read_change(exchange, &tx)))
+	if (!put_as_of(request, json) || !read_slot(request, now, &slot) ||
+		(has_change && !read_change(request, &tx)))
 		return;
 
 	put_preview(json, &web->monitor, &slot, has_change ? &tx : NULL, now);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_preview[] = {
+	{{"GET", "/api/v1/previews/"}, serve_preview},
+	{{"POST", "/api/v1/previews/"}, serve_preview},
+	{{0}},
+};

@@ -17,6 +17,5 @@ bool preview_admits(const struct tx *tx);
 void put_preview(struct json *json, const struct monitor *monitor,
 	const struct price_question *slot, const struct tx_view *tx,
 	time_ms now);
-void serve_preview(struct exchange *exchange);
 
 #endif

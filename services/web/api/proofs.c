@@ -7,84 +7,96 @@
 #include "proofs.h"
 
 #include "client/host.h"
-#include "web/http.h"
-#include "web/shares.h"
+#include "web/request.h"
 
 #define BYTES "application/octet-stream"
 #define HEIGHT_MAX ((UINT64_C(1) << 53) - 1)
 
-void serve_genesis(struct exchange *exchange)
+/* Answer with the genesis file. Its hash is the network id. */
+static void serve_genesis(struct http_request *request)
 {
-	const struct web *web = exchange->web;
+	const struct web *web = web_of(request);
 
-	http_constant(exchange, BYTES, web->genesis_text,
+	http_respond_constant(request, BYTES, web->genesis_text,
 		&web->monitor.genesis->network);
 }
 
-void serve_members(struct exchange *exchange)
+/* Answer with all changes of the members, in the format of GENESIS.members. */
+static void serve_members(struct http_request *request)
 {
 	struct perch_bytes changes =
-		perch_member_changes(exchange->web->monitor.client);
+		perch_member_changes(web_of(request)->monitor.client);
 
-	http_bytes(exchange, MHD_HTTP_OK, BYTES,
-		view_of(changes.data, changes.size));
+	http_respond(
+		request, HTTP_OK, BYTES, view_of(changes.data, changes.size));
 }
 
 /* libperch would ask the nodes for a future block again and again, at the cost
  * of all clients. A transaction's answer can come before its block. */
-static bool check_height(struct exchange *exchange, uint64_t height)
+static bool check_height(struct http_request *request, uint64_t height)
 {
-	const struct web *web = exchange->web;
+	const struct web *web = web_of(request);
 
 	if (height <= chain_tip(web->replay.chain).height ||
 		height <= web->answered_height)
 		return true;
-	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+	web_refuse(request, HTTP_NOT_FOUND, "not_found",
 		"this server has no final block %llu yet; ask again later",
 		(unsigned long long)height);
 	return false;
 }
 
-void serve_certified(struct exchange *exchange)
+/* Answer with a final block and its certificate: the message `certified`. */
+static void serve_certified(struct http_request *request)
 {
 	uint64_t height;
 
-	if (!http_parse_number(
-		    exchange, "height", exchange->rest, HEIGHT_MAX, &height) ||
-		!check_height(exchange, height) ||
-		!shares_take(exchange, PLACE_QUESTION))
+	if (!web_parse_number(
+		    request, "height", request->rest, HEIGHT_MAX, &height) ||
+		!check_height(request, height) ||
+		!web_acquire(request, CONCURRENCY_QUESTION))
 		return;
 
-	enum perch_err err = perch_ask_certified(
-		exchange->web->monitor.client, height, &exchange->request);
+	enum perch_err err =
+		perch_ask_certified(web_of(request)->monitor.client, height,
+			&web_request_of(request)->ledger_request);
 	if (err == PERCH_OK)
-		http_wait(exchange);
+		http_wait(request);
 	else
-		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
-			"%s", perch_err_text(err));
+		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "busy", "%s",
+			perch_err_text(err));
 }
 
 void proofs_take(struct web *web, const struct perch_event *event)
 {
-	struct exchange *exchange =
-		event->request == 0 ? NULL : http_waiting(web, event->request);
+	struct http_request *request =
+		event->request == 0 ? NULL : web_waiting(web, event->request);
 
 	if (event->type == PERCH_EVENT_TX_STATUS &&
 		event->tx_status->status == PERCH_FINAL &&
 		event->tx_status->height > web->answered_height)
 		web->answered_height = event->tx_status->height;
 
-	if (exchange == NULL || exchange->route->serve != serve_certified)
+	if (request == NULL ||
+		((const struct web_route *)request->route)->serve !=
+			serve_certified)
 		return;
 	if (event->failure == NULL)
-		http_bytes(exchange, MHD_HTTP_OK, BYTES,
+		http_respond(request, HTTP_OK, BYTES,
 			view_of(event->certified->data,
 				event->certified->size));
 	else if (event->err == PERCH_ERR_NOT_FOUND)
-		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"no node that answers has this block; ask again when a "
 			"node that keeps old blocks is up");
 	else
-		http_refuse(exchange, MHD_HTTP_GATEWAY_TIMEOUT,
-			event->failure->code, "%s", event->failure->text);
+		web_refuse(request, HTTP_GATEWAY_TIMEOUT, event->failure->code,
+			"%s", event->failure->text);
 }
+
+const struct web_route routes_proofs[] = {
+	{{"GET", "/api/v1/genesis"}, serve_genesis},
+	{{"GET", "/api/v1/members"}, serve_members},
+	{{"GET", "/api/v1/certified/"}, serve_certified, .is_urgent = true},
+	{{0}},
+};

@@ -15,7 +15,7 @@
 #include "contract/refusal.h"
 #include "gen/policy.h"
 #include "service/op_text.h"
-#include "web/http.h"
+#include "web/request.h"
 
 /* A transaction whose operations wait, or have waited, for more keys. */
 struct proposed_tx {
@@ -131,12 +131,12 @@ static void put_proposal(struct json *json, const struct web *web,
 	json_end(json);
 }
 
-void serve_proposals(struct exchange *exchange)
+static void serve_proposals(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	struct proposals all;
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json))
+	if (!put_as_of(request, json))
 		return;
 	/* An idle ledger makes no block, so its own time can be days old. */
 	state_proposals(web->replay.state, clock_wall(), &all);
@@ -145,5 +145,10 @@ void serve_proposals(struct exchange *exchange)
 	for (size_t i = 0; i < all.waiting_count; i++)
 		put_proposal(json, web, &all.waiting[i]);
 	json_end(json);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_proposals[] = {
+	{{"GET", "/api/v1/proposals"}, serve_proposals},
+	{{0}},
+};

@@ -7,6 +7,5 @@
 
 /* Keep the waiting operations of the block that was just executed. */
 void proposals_take(struct web *web, const struct perch_block *block);
-void serve_proposals(struct exchange *exchange);
 
 #endif

@@ -15,7 +15,7 @@
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
 #include "po/po.h"
-#include "web/http.h"
+#include "web/request.h"
 #include "ports.h"
 
 enum { RESERVATIONS_MAX = 1000 }; /* an answer has so many at most */
@@ -76,9 +76,9 @@ void describe_node(struct json *json, const struct web *web,
 	json_end(json);
 }
 
-void serve_status(struct exchange *exchange)
+static void serve_status(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	const struct model *model = &web->monitor.model;
 	struct quorum quorum = monitor_quorum(&web->monitor);
 	struct json *json = json_start();
@@ -116,7 +116,7 @@ void serve_status(struct exchange *exchange)
 	}
 	json_end(json);
 
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
 
 /* ---- reservations ---- */
@@ -170,13 +170,14 @@ static bool put_next(
 
 /* Select the ports. If the client continues a list, its parameter `after` is
  * PORT/CURSOR. Return false after an answer with an error. */
-static bool select_rest(struct exchange *exchange, struct selection *selection)
+static bool select_rest(
+	struct http_request *request, struct selection *selection)
 {
-	const struct state *state = exchange->web->replay.state;
-	const char *after = http_parameter(exchange, "after");
+	const struct state *state = web_of(request)->replay.state;
+	const char *after = http_parameter(request, "after");
 	const char *slash = after == NULL ? NULL : strchr(after, '/');
 
-	if (!select_ports(exchange, &selection->ports))
+	if (!select_ports(request, &selection->ports))
 		return false;
 	selection->port = port_set_next(&selection->ports, 0);
 	if (after == NULL)
@@ -190,7 +191,7 @@ static bool select_rest(struct exchange *exchange, struct selection *selection)
 			&selection->port) ||
 		port_set_next(&selection->ports, selection->port) !=
 			selection->port) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"after: expected the `next` of the answer before, and "
 			"the same ports");
 		return false;
@@ -215,23 +216,23 @@ static void put_rest(struct json *json, const struct state *state,
 	describe_text(json, "next", more ? next : NULL);
 }
 
-void serve_reservations(struct exchange *exchange)
+static void serve_reservations(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	struct selection selection = {
 		.from = (uint64_t)clock_wall(),
 		.to = INT64_MAX,
 		.limit = RESERVATIONS_MAX,
 	};
 
-	if (!http_number(exchange, "from", INT64_MAX, &selection.from) ||
-		!http_number(exchange, "to", INT64_MAX, &selection.to) ||
-		!http_number(
-			exchange, "limit", RESERVATIONS_MAX, &selection.limit))
+	if (!web_number(request, "from", INT64_MAX, &selection.from) ||
+		!web_number(request, "to", INT64_MAX, &selection.to) ||
+		!web_number(
+			request, "limit", RESERVATIONS_MAX, &selection.limit))
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json) || !select_rest(exchange, &selection))
+	if (!put_as_of(request, json) || !select_rest(request, &selection))
 		return;
 
 	json_array(json, "reservations");
@@ -240,27 +241,27 @@ void serve_reservations(struct exchange *exchange)
 	json_end(json);
 
 	put_rest(json, web->replay.state, &selection);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
 
-void serve_reservation(struct exchange *exchange)
+static void serve_reservation(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	struct record_reservation record;
 	struct id id;
 
-	if (perch_unhex(&id, sizeof(id), exchange->rest) != PERCH_OK) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
+	if (perch_unhex(&id, sizeof(id), request->rest) != PERCH_OK) {
+		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 			"the id of a reservation has 32 hexadecimal digits");
 		return;
 	}
 
 	struct json *json = json_start();
-	if (!put_as_of(exchange, json))
+	if (!put_as_of(request, json))
 		return;
 
 	if (!state_reservation(web->replay.state, &id, &record)) {
-		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"no live reservation has this id; it may have ended");
 		return;
 	}
@@ -270,7 +271,7 @@ void serve_reservation(struct exchange *exchange)
 	json_end(json);
 	json_bool(json, "more", false);
 	json_null(json, "next");
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
 
 /* ---- refusals ---- */
@@ -286,7 +287,7 @@ static void put_faults(
 	}
 }
 
-void serve_refusals(struct exchange *exchange)
+static void serve_refusals(struct http_request *request)
 {
 	struct json *json = json_start();
 	for (unsigned code = 0; code < 256; code++) {
@@ -304,5 +305,13 @@ void serve_refusals(struct exchange *exchange)
 		}
 		json_end(json);
 	}
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
+
+const struct web_route routes_state[] = {
+	{{"GET", "/api/v1/status"}, serve_status},
+	{{"GET", "/api/v1/reservations"}, serve_reservations},
+	{{"GET", "/api/v1/reservations/"}, serve_reservation},
+	{{"GET", "/api/v1/refusals"}, serve_refusals},
+	{{0}},
+};

@@ -8,9 +8,4 @@
 void describe_node(struct json *json, const struct web *web,
 	const struct observed_node *node);
 
-void serve_status(struct exchange *exchange);
-void serve_reservations(struct exchange *exchange);
-void serve_reservation(struct exchange *exchange);
-void serve_refusals(struct exchange *exchange);
-
 #endif

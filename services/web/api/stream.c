@@ -5,29 +5,24 @@
  * lost the connection sends the height of its last block (`Last-Event-ID`).
  * A brief stream has gaps while the network is busy: see brief.h.
  */
-#include "stream.h"
-
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "http/stream.h"
 #include "web/events/events.h"
-#include "web/http.h"
-#include "web/visitors.h"
+#include "web/request.h"
 
-enum { BLOCK_SIZE = 16 << 10, SILENT_MS = 5000 };
+enum { SILENT_MS = 5000 };
 
 struct event_reader {
 	struct web *web;
-	struct MHD_Connection *connection;
-	bool is_suspended;
 	char *greeting; /* owned */
 	size_t greeting_size, greeted;
 	const struct feed *block_feed; /* all blocks, or the brief ones */
 	struct feed_position blocks, live;
 	time_ms sent_at;
-	struct event_reader *previous, *next;
 };
 
 static int64_t read_greeting(
@@ -70,12 +65,11 @@ static int64_t read_sign_of_life(
 	return (int64_t)strlen(comment);
 }
 
-/* libmicrohttpd asks for the next bytes. If there are none, the connection
- * sleeps until streams_wake. */
-static ssize_t on_read(void *context, uint64_t offset, char *out, size_t size)
+/* A reader that is too slow gets -1. It connects again, and says where it was.
+ */
+static int64_t on_read(void *context, char *out, size_t size)
 {
 	struct event_reader *reader = context;
-	(void)offset;
 
 	int64_t got = read_greeting(reader, out, size);
 	if (got == 0)
@@ -83,60 +77,36 @@ static ssize_t on_read(void *context, uint64_t offset, char *out, size_t size)
 	if (got == 0)
 		got = read_sign_of_life(reader, out, size);
 
-	if (got < 0) /* too slow: it connects again, and says where it was */
-		return MHD_CONTENT_READER_END_WITH_ERROR;
 	if (got > 0)
 		reader->sent_at = clock_monotonic();
-	if (got == 0) {
-		reader->is_suspended = true;
-		MHD_suspend_connection(reader->connection);
-	}
-	return (ssize_t)got;
+	return got < 0 ? -1 : got;
 }
 
 static void on_free(void *context)
 {
 	struct event_reader *reader = context;
-	struct web *web = reader->web;
-	if (reader->previous != NULL)
-		reader->previous->next = reader->next;
-	else
-		web->streams = reader->next;
-	if (reader->next != NULL)
-		reader->next->previous = reader->previous;
-	web->stream_count--;
+
 	free(reader->greeting);
 	free(reader);
-}
-
-void streams_wake(struct web *web)
-{
-	for (struct event_reader *reader = web->streams; reader != NULL;
-		reader = reader->next) {
-		if (reader->is_suspended)
-			MHD_resume_connection(reader->connection);
-		reader->is_suspended = false;
-	}
 }
 
 /* Find the first block that the reader wants. Answer with an error if it is not
  * here. */
 static bool find_start(
-	struct exchange *exchange, bool is_brief, uint64_t *number)
+	struct http_request *request, bool is_brief, uint64_t *number)
 {
-	const struct feed *blocks = &exchange->web->blocks;
-	const char *last = MHD_lookup_connection_value(
-		exchange->connection, MHD_HEADER_KIND, "Last-Event-ID");
+	const struct feed *blocks = &web_of(request)->blocks;
+	const char *last = http_header(request, "Last-Event-ID");
 	uint64_t from = 0;
 
 	if (last != NULL)
 		from = strtoull(last, NULL, 10) + 1;
-	else if (!http_number(exchange, "from", INT64_MAX, &from))
+	else if (!web_number(request, "from", INT64_MAX, &from))
 		return false;
 
 	if (is_brief && from <= blocks->height + 1) {
 		*number = brief_find(
-			&exchange->web->brief, from > 0 ? from : UINT64_MAX);
+			&web_of(request)->brief, from > 0 ? from : UINT64_MAX);
 		return true;
 	}
 
@@ -145,29 +115,29 @@ static bool find_start(
 		return true;
 
 	if (from > blocks->height)
-		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
+		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
 			"the newest block is %llu, so block %llu has not come "
 			"yet; ask again in a second",
 			(unsigned long long)blocks->height,
 			(unsigned long long)from);
 	else
-		http_refuse(exchange, MHD_HTTP_GONE, "not_found",
+		web_refuse(request, HTTP_GONE, "not_found",
 			"the stream has no block %llu; read older ones with "
 			"/api/v1/blocks?from=%llu, and then continue here",
 			(unsigned long long)from, (unsigned long long)from);
 	return false;
 }
 
-void serve_events(struct exchange *exchange)
+static void serve_events(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	uint64_t number, brief = 0;
 
-	if (!http_number(exchange, "brief", 1, &brief) ||
-		!find_start(exchange, brief == 1, &number))
+	if (!web_number(request, "brief", 1, &brief) ||
+		!find_start(request, brief == 1, &number))
 		return;
-	if (!visitors_take_reader(web, exchange->visitor)) {
-		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "full",
+	if (!http_stream_has_room(request)) {
+		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "full",
 			"%d readers are connected; close some, or start "
 			"another perch-web",
 			STREAMS_MAX);
@@ -178,26 +148,18 @@ void serve_events(struct exchange *exchange)
 	CHECK(reader != NULL);
 	*reader = (struct event_reader){
 		.web = web,
-		.connection = exchange->connection,
 		.greeting = events_greeting(web),
 		.block_feed = brief == 1 ? &web->brief.feed : &web->blocks,
 		.blocks = {.number = number},
 		.live = {.number = web->live.next},
-		.next = web->streams,
 	};
 	reader->greeting_size = strlen(reader->greeting);
 
-	if (reader->next != NULL)
-		reader->next->previous = reader;
-	web->streams = reader;
-	web->stream_count++;
-
-	struct MHD_Response *response = MHD_create_response_from_callback(
-		MHD_SIZE_UNKNOWN, BLOCK_SIZE, on_read, reader, on_free);
-	CHECK(response != NULL);
-	MHD_add_response_header(response, "Content-Type", "text/event-stream");
-	MHD_add_response_header(response, "Cache-Control", "no-store");
-	/* Otherwise, nginx delays events until it has some kilobytes. */
-	MHD_add_response_header(response, "X-Accel-Buffering", "no");
-	http_answer(exchange, MHD_HTTP_OK, response, 0);
+	http_respond_stream(request, "text/event-stream",
+		(struct http_source){on_read, on_free, reader});
 }
+
+const struct web_route routes_stream[] = {
+	{{"GET", "/api/v1/events"}, serve_events},
+	{{0}},
+};

@@ -8,16 +8,15 @@
 #include <string.h>
 
 #include "ledger/block.h"
-#include "web/http.h"
-#include "web/shares.h"
+#include "web/request.h"
 
 enum { FINAL_MS = 120000 }; /* a mined block needs minutes until it is final */
 
-static void fail(struct exchange *exchange, enum perch_err err)
+static void fail(struct http_request *request, enum perch_err err)
 {
-	unsigned status = err == PERCH_ERR_FULL ? MHD_HTTP_SERVICE_UNAVAILABLE
-						: MHD_HTTP_BAD_REQUEST;
-	http_refuse(exchange, status, perch_err_name(err), "%s",
+	unsigned status = err == PERCH_ERR_FULL ? HTTP_SERVICE_UNAVAILABLE
+						: HTTP_BAD_REQUEST;
+	web_refuse(request, status, perch_err_name(err), "%s",
 		perch_err_text(err));
 }
 
@@ -44,91 +43,97 @@ static bool is_new(struct web *web, const struct tx_view *tx)
 }
 
 /* Check the signature here, so that nodes receive no forged transactions. */
-static enum perch_err check(struct exchange *exchange)
+static enum perch_err check(struct http_request *request)
 {
-	struct web *web = exchange->web;
+	struct web *web = web_of(request);
 	struct tx_view tx;
-	enum err err =
-		tx_open(&tx, view_of(exchange->body, exchange->body_size));
+	enum err err = tx_open(&tx, request->body);
 
 	if (err == ERR_OK)
 		err = tx_verify(&tx, &web->monitor.genesis->network);
 	if (err != ERR_OK)
 		return (enum perch_err)err;
 
-	exchange->tx = tx.hash;
+	web_request_of(request)->tx = tx.hash;
 	if (is_new(web, &tx))
-		exchange->payer =
-			payer_of_wallet(&web->accounts, &tx.body.wallet);
+		request->ticket.client =
+			web_client_of_wallet(&web->rates, &tx.body.wallet);
 	return PERCH_OK;
 }
 
 /* Return a request that waits for the same step of the same transaction. */
-static const struct exchange *find_twin(const struct exchange *exchange)
+static const struct web_request *find_twin(const struct web_request *own)
 {
-	const struct exchange *other = exchange->web->waiting;
+	for (struct http_request *at =
+			http_server_waiting(web_of(&own->http)->server);
+		at != NULL; at = at->next_waiting) {
+		const struct web_request *other = web_request_of(at);
 
-	while (other != NULL && (other->step != exchange->step ||
-					!hash_equal(&other->tx, &exchange->tx)))
-		other = other->next;
-	return other;
+		if (other->step == own->step &&
+			hash_equal(&other->tx, &own->tx))
+			return other;
+	}
+	return NULL;
 }
 
 /* A node lets only one submission of a transaction wait, and sends the other
  * one away. So twins share one request. */
-static void submit(struct exchange *exchange)
+static void submit(struct http_request *request)
 {
-	struct perch *client = exchange->web->monitor.client;
-	const struct exchange *twin = find_twin(exchange);
-	enum place_kind place =
-		exchange->payer.is_wallet ? PLACE_SUBMIT : PLACE_QUESTION;
+	struct perch *client = web_of(request)->monitor.client;
+	struct web_request *own = web_request_of(request);
+	const struct web_request *twin = find_twin(own);
+	enum concurrency kind = web_client_is_wallet(&request->ticket.client)
+					? CONCURRENCY_SUBMIT
+					: CONCURRENCY_QUESTION;
 
-	if (!shares_take(exchange, twin != NULL ? PLACE_POLL : place))
+	if (!web_acquire(request, twin != NULL ? CONCURRENCY_POLL : kind))
 		return;
 	if (twin != NULL) {
-		exchange->request = twin->request;
-		http_wait(exchange);
+		own->ledger_request = twin->ledger_request;
+		http_wait(request);
 		return;
 	}
 
 	perch_set_timeout(client, FINAL_MS);
-	enum perch_err err =
-		perch_submit_signed(client, exchange->body, exchange->body_size,
-			(enum perch_status)exchange->step, &exchange->request);
+	enum perch_err err = perch_submit_signed(client, request->body.data,
+		request->body.size, (enum perch_status)own->step,
+		&own->ledger_request);
 	perch_set_timeout(client, MONITOR_TIMEOUT_MS);
 
 	if (err != PERCH_OK)
-		fail(exchange, err);
+		fail(request, err);
 	else
-		http_wait(exchange);
+		http_wait(request);
 }
 
-void serve_submit(struct exchange *exchange)
+static void serve_submit(struct http_request *request)
 {
 	static const char *const steps[] = {"", "received", "ordered", "final"};
-	const char *wait = http_parameter(exchange, "wait");
+	const char *wait = http_parameter(request, "wait");
 	unsigned step = PERCH_FINAL;
 
-	if (!http_has_bytes(exchange))
+	if (!web_has_bytes(request))
 		return;
 
 	while (wait != NULL && step > 0 && strcmp(wait, steps[step]) != 0)
 		step--;
 	if (step == 0) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"wait: expected received, ordered or final");
 		return;
 	}
 
-	/* A request that has waited for a place is checked already. */
-	enum perch_err err = exchange->step == 0 ? check(exchange) : PERCH_OK;
+	/* A request that has waited in the queue is checked already. */
+	enum perch_err err =
+		web_request_of(request)->step == 0 ? check(request) : PERCH_OK;
 	if (err != PERCH_OK) {
-		fail(exchange, err);
+		fail(request, err);
 		return;
 	}
 
-	exchange->step = step;
-	submit(exchange);
+	web_request_of(request)->step = step;
+	submit(request);
 }
 
 /* Read `WALLET/ID`, two hexadecimal numbers. */
@@ -144,28 +149,28 @@ static bool read_name(
 	       perch_unhex(id, sizeof(*id), slash + 1) == PERCH_OK;
 }
 
-void serve_transaction(struct exchange *exchange)
+static void serve_transaction(struct http_request *request)
 {
 	struct perch_key wallet;
 	struct perch_id id;
 
-	if (!read_name(exchange->rest, &wallet, &id)) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
+	if (!read_name(request->rest, &wallet, &id)) {
+		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 			"expected /api/v1/transactions/WALLET/ID, with the "
 			"wallet's key (64 hexadecimal digits) and the "
 			"transaction's id (32)");
 		return;
 	}
 
-	if (!shares_take(exchange, PLACE_QUESTION))
+	if (!web_acquire(request, CONCURRENCY_QUESTION))
 		return;
 
-	enum perch_err err = perch_ask_tx(exchange->web->monitor.client,
-		&wallet, &id, &exchange->request);
+	enum perch_err err = perch_ask_tx(web_of(request)->monitor.client,
+		&wallet, &id, &web_request_of(request)->ledger_request);
 	if (err != PERCH_OK)
-		fail(exchange, err);
+		fail(request, err);
 	else
-		http_wait(exchange);
+		http_wait(request);
 }
 
 static void put_tx_status(
@@ -204,28 +209,34 @@ static void put_tx_status(
 		json_number(json, "since", tx_status->since);
 }
 
-static void answer(struct exchange *exchange, const struct perch_event *event)
+static void answer(
+	struct http_request *request, const struct perch_event *event)
 {
 	if (event->failure != NULL) {
-		http_refuse(exchange,
-			event->tx_status->refused
-				? MHD_HTTP_UNPROCESSABLE_CONTENT
-				: MHD_HTTP_GATEWAY_TIMEOUT,
+		web_refuse(request,
+			event->tx_status->refused ? HTTP_UNPROCESSABLE_CONTENT
+						  : HTTP_GATEWAY_TIMEOUT,
 			event->failure->code, "%s", event->failure->text);
 		return;
 	}
 
 	struct json *json = json_start();
 	put_tx_status(json, event->tx_status);
-	http_json(exchange, MHD_HTTP_OK, json);
+	web_answer(request, json);
 }
 
 void transactions_take(struct web *web, const struct perch_event *event)
 {
-	struct exchange *exchange;
+	struct http_request *request;
 
 	if (event->type != PERCH_EVENT_TX_STATUS || event->request == 0)
 		return;
-	while ((exchange = http_waiting(web, event->request)) != NULL)
-		answer(exchange, event);
+	while ((request = web_waiting(web, event->request)) != NULL)
+		answer(request, event);
 }
+
+const struct web_route routes_transactions[] = {
+	{{"GET", "/api/v1/transactions/"}, serve_transaction},
+	{{"POST", "/api/v1/transactions"}, serve_submit, .is_urgent = true},
+	{{0}},
+};

@@ -4,8 +4,6 @@
 
 #include "web/web.h"
 
-void serve_submit(struct exchange *exchange);
-void serve_transaction(struct exchange *exchange);
 void transactions_take(struct web *web, const struct perch_event *event);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
-#include "web/http.h"
+#include "web/request.h"
 
 enum {
 	BYTES_PER_MS = 50, /* the budget for whole blocks */

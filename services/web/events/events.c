@@ -15,7 +15,7 @@
 #include "clock/clock.h"
 #include "monitor/fork.h"
 #include "web/api/changes.h"
-#include "web/http.h"
+#include "web/request.h"
 #include "web/api/proposals.h"
 #include "web/api/state.h"
 

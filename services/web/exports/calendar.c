@@ -15,7 +15,7 @@
 #include "po/po.h"
 #include "web/model/flight_index.h"
 #include "web/api/flights.h"
-#include "web/http.h"
+#include "web/request.h"
 #include "ical.h"
 
 enum { CALENDAR_EVENTS_MAX = 5000, TEXT_SIZE = 400, NETWORK_BYTES = 8 };
@@ -139,10 +139,10 @@ static bool write_events(const struct calendar *calendar,
 	return true;
 }
 
-static void answer(struct exchange *exchange, const struct key *key,
+static void answer(struct http_request *request, const struct key *key,
 	struct view name, bool is_japanese)
 {
-	const struct web *web = exchange->web;
+	const struct web *web = web_of(request);
 	char *text;
 	size_t size;
 	struct calendar calendar = {
@@ -161,37 +161,38 @@ static void answer(struct exchange *exchange, const struct key *key,
 	CHECK(err == 0);
 
 	if (is_whole)
-		http_bytes(exchange, MHD_HTTP_OK,
-			"text/calendar; charset=utf-8", view_of(text, size));
+		http_respond(request, HTTP_OK, "text/calendar; charset=utf-8",
+			view_of(text, size));
 	else
-		http_refuse(exchange, MHD_HTTP_CONFLICT, "too_long",
+		web_refuse(request, HTTP_CONFLICT, "too_long",
 			"this operator has more than %d reservations; read "
 			"them with /api/v1/flights",
 			CALENDAR_EVENTS_MAX);
 	free(text);
 }
 
-void serve_calendar(struct exchange *exchange)
+void serve_calendar(struct http_request *request)
 {
-	const char *language = http_parameter(exchange, "lang");
+	const char *language = http_parameter(request, "lang");
 	bool is_japanese = language != NULL && strcmp(language, "ja") == 0;
 	struct record_party party;
 	struct key key;
 
 	if (language != NULL && !is_japanese && strcmp(language, "en") != 0) {
-		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"lang: expected en or ja");
 		return;
 	}
-	if (exchange->web->monitor.model.is_stale) {
-		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
+	if (web_of(request)->monitor.model.is_stale) {
+		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
 			"this server lacks the newest blocks; ask again later");
 		return;
 	}
-	if (!flights_operator(exchange, &key))
+	if (!flights_operator(request, &key))
 		return;
 
-	bool is_known = state_party(exchange->web->replay.state, &key, &party);
+	bool is_known =
+		state_party(web_of(request)->replay.state, &key, &party);
 	CHECK(is_known);
-	answer(exchange, &key, party.name, is_japanese);
+	answer(request, &key, party.name, is_japanese);
 }

@@ -5,6 +5,6 @@
 
 #include "web/web.h"
 
-void serve_calendar(struct exchange *exchange);
+void serve_calendar(struct http_request *request);
 
 #endif

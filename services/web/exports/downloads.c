@@ -16,8 +16,7 @@
 #include "monitor/statement.h"
 #include "wire/aircraft_id.h"
 #include "web/api/flights.h"
-#include "web/http.h"
-#include "web/shares.h"
+#include "web/request.h"
 
 enum {
 	FILE_BYTES_MAX = 24 << 20, /* about 100,000 lines of a statement */
@@ -28,7 +27,7 @@ enum {
 };
 
 struct download {
-	struct exchange *exchange;
+	struct http_request *request;
 	bool is_statement;
 	struct statement_reader statement;
 	struct flight_log_reader log;
@@ -68,18 +67,19 @@ static void drop(struct download **download)
 /* Ask for the next part. False: the request is refused. */
 static bool ask(struct download *download)
 {
-	struct exchange *exchange = download->exchange;
-	struct perch *client = exchange->web->monitor.client;
-	enum perch_err err = download->is_statement
-				     ? statement_ask(&download->statement,
-					       client, &exchange->request)
-				     : flight_log_ask(&download->log, client,
-					       &exchange->request);
+	struct http_request *request = download->request;
+	struct perch *client = web_of(request)->monitor.client;
+	enum perch_err err =
+		download->is_statement
+			? statement_ask(&download->statement, client,
+				  &web_request_of(request)->ledger_request)
+			: flight_log_ask(&download->log, client,
+				  &web_request_of(request)->ledger_request);
 
 	download->again_at = 0;
 	if (err != PERCH_OK)
-		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
-			"%s", perch_err_text(err));
+		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "busy", "%s",
+			perch_err_text(err));
 	return err == PERCH_OK;
 }
 
@@ -105,11 +105,12 @@ static const struct perch_gap *find_gap(const struct download_part *part)
 	return NULL;
 }
 
-static void refuse_gap(struct exchange *exchange, const struct perch_gap *gap)
+static void refuse_gap(
+	struct http_request *request, const struct perch_gap *gap)
 {
 	char until[32];
 
-	http_refuse(exchange, MHD_HTTP_CONFLICT, "old_blocks",
+	web_refuse(request, HTTP_CONFLICT, "old_blocks",
 		"lines may be missing or out of date: the evaluator lacks the "
 		"blocks %llu to %llu, up to %s; have them added from a backup "
 		"with `perch-evaluator --fill`, or add &partial=1 to get the "
@@ -120,13 +121,12 @@ static void refuse_gap(struct exchange *exchange, const struct perch_gap *gap)
 
 /* For a silent peer, libperch's texts speak of other nodes and transactions. */
 static void refuse_failure(
-	struct exchange *exchange, const struct perch_event *event)
+	struct http_request *request, const struct perch_event *event)
 {
 	bool is_silent = event->err == PERCH_ERR_TIMEOUT ||
 			 event->err == PERCH_ERR_UNREACHABLE;
 
-	http_refuse(exchange, MHD_HTTP_GATEWAY_TIMEOUT, event->failure->code,
-		"%s",
+	web_refuse(request, HTTP_GATEWAY_TIMEOUT, event->failure->code, "%s",
 		is_silent ? "the evaluator does not answer; see that it runs, "
 			    "and that --evaluator has its key and address"
 			  : event->failure->text);
@@ -140,7 +140,7 @@ static bool wait_for_evaluator(struct download *download, uint64_t height)
 		download->again_at = clock_monotonic() + AGAIN_MS;
 		return true;
 	}
-	http_refuse(download->exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
+	web_refuse(download->request, HTTP_SERVICE_UNAVAILABLE, "behind",
 		"the evaluator has only block %llu of %llu, so lines may be "
 		"missing; ask again later",
 		(unsigned long long)height,
@@ -150,26 +150,26 @@ static bool wait_for_evaluator(struct download *download, uint64_t height)
 
 static void answer(struct download *download, bool has_gap)
 {
-	struct exchange *exchange = download->exchange;
+	struct http_request *request = download->request;
 	char disposition[NAME_SIZE + 50];
 
-	http_bytes(exchange, MHD_HTTP_OK, "text/csv; charset=utf-8",
+	http_respond(request, HTTP_OK, "text/csv; charset=utf-8",
 		view_of(download->text, download->size));
-	if (exchange->status != MHD_HTTP_OK)
+	if (request->status != HTTP_OK)
 		return;
 	snprintf(disposition, sizeof(disposition),
 		"attachment; filename=\"%s%s.csv\"", download->name,
 		has_gap ? "-partial" : "");
-	http_add_header(exchange->response, "Content-Disposition", disposition);
+	http_add_header(request, "Content-Disposition", disposition);
 }
 
 /* Take one answer. False: the request is answered or refused. */
 static bool take(struct download *download, const struct perch_event *event)
 {
-	struct exchange *exchange = download->exchange;
+	struct http_request *request = download->request;
 
 	if (event->failure != NULL) {
-		refuse_failure(exchange, event);
+		refuse_failure(request, event);
 		return false;
 	}
 
@@ -178,7 +178,7 @@ static bool take(struct download *download, const struct perch_event *event)
 	if (part.height < download->height)
 		return wait_for_evaluator(download, part.height);
 	if (gap != NULL && !download->allows_gaps) {
-		refuse_gap(exchange, gap);
+		refuse_gap(request, gap);
 		return false;
 	}
 
@@ -194,7 +194,7 @@ static bool take(struct download *download, const struct perch_event *event)
 		answer(download, gap != NULL);
 	else if (download->size > FILE_BYTES_MAX ||
 		 clock_monotonic() > download->began + TIMEOUT_MS)
-		http_refuse(exchange, MHD_HTTP_CONFLICT, "too_long",
+		web_refuse(request, HTTP_CONFLICT, "too_long",
 			"the list has more than %d MiB, or takes more than %d "
 			"s; ask for fewer days, or use perch-wallet, which has "
 			"no limit",
@@ -210,14 +210,15 @@ void downloads_take(struct web *web, const struct perch_event *event)
 		struct download *download = web->downloads[i];
 
 		if (download == NULL ||
-			download->exchange->request != event->request)
+			web_request_of(download->request)->ledger_request !=
+				event->request)
 			continue;
 
-		struct exchange *exchange = download->exchange;
+		struct http_request *request = download->request;
 		uint64_t began_us = clock_monotonic_us();
 		if (!take(download, event))
 			drop(&web->downloads[i]);
-		shares_charge(exchange, began_us);
+		http_charge(request, clock_monotonic_us() - began_us);
 	}
 }
 
@@ -245,27 +246,23 @@ bool downloads_are_busy(const struct web *web)
 void downloads_close(struct web *web)
 {
 	for (size_t i = 0; i < DOWNLOADS_MAX; i++) {
-		if (web->downloads[i] == NULL)
-			continue;
-		http_refuse(web->downloads[i]->exchange,
-			MHD_HTTP_SERVICE_UNAVAILABLE, "unreachable",
-			"the server stops; ask again later");
-		drop(&web->downloads[i]);
+		if (web->downloads[i] != NULL)
+			drop(&web->downloads[i]);
 	}
 }
 
 /* ---- requests ---- */
 
-static void refuse_parameter(struct exchange *exchange, const char *text)
+static void refuse_parameter(struct http_request *request, const char *text)
 {
-	http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter", "%s", text);
+	web_refuse(request, HTTP_BAD_REQUEST, "parameter", "%s", text);
 }
 
 static bool read_operator(struct download *download)
 {
 	struct key key;
 
-	if (!flights_operator(download->exchange, &key))
+	if (!flights_operator(download->request, &key))
 		return false;
 	memcpy(&download->operator_key, &key, sizeof(key));
 	hex_encode(download->name + strlen(download->name), view_of(&key, 4));
@@ -276,9 +273,9 @@ static bool read_port(struct download *download)
 {
 	size_t index;
 
-	if (!state_port_find(download->exchange->web->replay.state,
+	if (!state_port_find(web_of(download->request)->replay.state,
 		    view_text(download->port), &index)) {
-		http_refuse(download->exchange, MHD_HTTP_NOT_FOUND, "not_found",
+		web_refuse(download->request, HTTP_NOT_FOUND, "not_found",
 			"no port has this name; /api/v1/ports lists them");
 		return false;
 	}
@@ -289,16 +286,16 @@ static bool read_port(struct download *download)
  * port and the id of an aircraft have no character that a header must quote. */
 static bool read_subject(struct download *download)
 {
-	struct exchange *exchange = download->exchange;
+	struct http_request *request = download->request;
 	const char *aircraft = download->is_statement
 				       ? NULL
-				       : http_parameter(exchange, "aircraft");
-	bool has_operator = http_parameter(exchange, "operator") != NULL;
+				       : http_parameter(request, "aircraft");
+	bool has_operator = http_parameter(request, "operator") != NULL;
 	size_t used = strlen(download->name);
 
-	download->port = http_parameter(exchange, "port");
+	download->port = http_parameter(request, "port");
 	if (has_operator + (download->port != NULL) + (aircraft != NULL) != 1) {
-		refuse_parameter(exchange,
+		refuse_parameter(request,
 			download->is_statement
 				? "give one of operator and port"
 				: "give one of operator, port and aircraft");
@@ -310,7 +307,7 @@ static bool read_subject(struct download *download)
 	if (aircraft != NULL && (aircraft_id_read(&download->aircraft,
 					 view_text(aircraft)) != ERR_OK ||
 					aircraft[0] == '\0')) {
-		refuse_parameter(exchange,
+		refuse_parameter(request,
 			"aircraft: expected 1 to 32 letters and digits");
 		return false;
 	}
@@ -332,20 +329,20 @@ static void set_subject(struct download *download)
 
 static void start(struct download *wanted)
 {
-	struct exchange *exchange = wanted->exchange;
-	struct web *web = exchange->web;
+	struct http_request *request = wanted->request;
+	struct web *web = web_of(request);
 	struct download **download = web->downloads;
 
 	if (web->monitor.evaluator == NULL) {
-		http_refuse(exchange, MHD_HTTP_NOT_IMPLEMENTED, "no_evaluator",
+		web_refuse(request, HTTP_NOT_IMPLEMENTED, "no_evaluator",
 			"statements and flight logs come from an evaluator, "
 			"and this server has none; start perch-web with "
 			"--evaluator KEY@tcp://host:port");
 		return;
 	}
 	if (!read_subject(wanted) ||
-		!http_number(exchange, "partial", 1, &wanted->allows_gaps) ||
-		!shares_take(exchange, PLACE_DOWNLOAD))
+		!web_number(request, "partial", 1, &wanted->allows_gaps) ||
+		!web_acquire(request, CONCURRENCY_DOWNLOAD))
 		return;
 
 	while (*download != NULL)
@@ -362,31 +359,31 @@ static void start(struct download *wanted)
 	CHECK(begun->file != NULL);
 
 	if (ask(begun))
-		http_wait(exchange);
+		http_wait(request);
 	else
 		drop(download);
 }
 
-void serve_statement(struct exchange *exchange)
+void serve_statement(struct http_request *request)
 {
-	struct download download = {exchange, .is_statement = true};
-	const char *month = http_parameter(exchange, "month");
+	struct download download = {request, .is_statement = true};
+	const char *month = http_parameter(request, "month");
 
 	if (month == NULL || !statement_set_month(&download.statement, month)) {
-		refuse_parameter(exchange, "month: expected one like 2027-01");
+		refuse_parameter(request, "month: expected one like 2027-01");
 		return;
 	}
 	snprintf(download.name, NAME_SIZE, "statement-%s-", month);
 	start(&download);
 }
 
-void serve_flight_log(struct exchange *exchange)
+void serve_flight_log(struct http_request *request)
 {
-	struct download download = {exchange, .name = "flight-log-"};
+	struct download download = {request, .name = "flight-log-"};
 
-	if (flight_log_set_days(&download.log, http_parameter(exchange, "from"),
-		    http_parameter(exchange, "to")) != FLIGHT_LOG_OK) {
-		refuse_parameter(exchange,
+	if (flight_log_set_days(&download.log, http_parameter(request, "from"),
+		    http_parameter(request, "to")) != FLIGHT_LOG_OK) {
+		refuse_parameter(request,
 			"from, to: expected the first and the last day, like "
 			"2027-01-31");
 		return;

@@ -4,99 +4,107 @@
 
 #include <string.h>
 
-#include "airway/scheduler.h"
+#include "airway/rates.h"
 
-enum { ALICE = 1, BOB, ACCOUNTS = 9, CALLS = 60, STEP_US = 100 };
+enum { ALICE = 1, BOB, CLIENTS = 9, CALLS = 60, STEP_US = 100 };
 #define SECOND UINT64_C(1000000)
 
-static struct scheduler scheduler;
-static struct scheduler_ticket calls[ACCOUNTS][CALLS];
-static uint64_t now, worked[ACCOUNTS], costs[ACCOUNTS];
+static struct airway_rates rates;
+static struct http_queue queue;
+static struct http_ticket calls[CLIENTS][CALLS];
+static uint64_t now, worked[CLIENTS], costs[CLIENTS];
 
 static void set_up(void)
 {
-	memset(&scheduler, 0, sizeof(scheduler));
+	memset(&rates, 0, sizeof(rates));
+	queue = (struct http_queue){&airway_http_rates, &rates};
 	memset(worked, 0, sizeof(worked));
 	now = 100 * SECOND;
 }
 
 AROUND_EACH(set_up, NULL);
 
-/* Serve a connection's calls, one after the other, until one has to wait. */
-static void go_on(struct scheduler_ticket *call)
+static void arrive(struct http_ticket *call, size_t client)
 {
-	size_t account = call->account;
-	while (scheduler_admit(&scheduler, call, now)) {
-		now += costs[account];
-		worked[account] += costs[account];
-		scheduler_charge(&scheduler, call, costs[account], now);
-		scheduler_start(&scheduler, call, account);
+	*call = (struct http_ticket){
+		airway_client(&rates, client), .has_no_timeout = true};
+	http_queue_arrive(&queue, call);
+}
+
+/* Serve a connection's calls, one after the other, until one has to wait. */
+static void go_on(struct http_ticket *call)
+{
+	size_t client = (size_t)((struct airway_usage *)call->client.levels[0] -
+				 rates.clients);
+
+	while (http_queue_admit(&queue, call, now)) {
+		now += costs[client];
+		worked[client] += costs[client];
+		http_queue_charge(&queue, call, costs[client], now);
+		arrive(call, client);
 	}
 }
 
-static void flood(size_t account, uint64_t cost)
+static void flood(size_t client, uint64_t cost)
 {
-	costs[account] = cost;
+	costs[client] = cost;
 	for (size_t i = 0; i < CALLS; i++) {
-		scheduler_start(&scheduler, &calls[account][i], account);
-		go_on(&calls[account][i]);
+		arrive(&calls[client][i], client);
+		go_on(&calls[client][i]);
 	}
 }
 
 static void run(uint64_t time)
 {
 	for (uint64_t end = now + time; now < end; now += STEP_US) {
-		for (size_t i = 0; i < scheduler.count; i++) {
-			struct scheduler_ticket *due =
-				scheduler_due(&scheduler, i, now);
-			if (due == NULL)
-				continue;
-			assert_true(scheduler_next_at(&scheduler) <= now);
-			scheduler_remove(&scheduler, due);
-			go_on(due);
-		}
+		struct http_ticket *due = http_queue_next(&queue, now);
+		if (due == NULL)
+			continue;
+		assert_true(http_queue_next_at(&queue, now) <= now);
+		http_queue_remove(&queue, due);
+		go_on(due);
 	}
 }
 
-/* Return an account's part of the time so far. */
-static uint64_t percent(size_t account)
+/* Return a client's part of the time so far. */
+static uint64_t percent(size_t client)
 {
-	return 100 * worked[account] / (now - 100 * SECOND);
+	return 100 * worked[client] / (now - 100 * SECOND);
 }
 
 TEST(a_quiet_company_never_waits)
 {
-	struct scheduler_ticket call;
+	struct http_ticket call;
 
 	flood(ALICE, 1000);
-	flood(SCHEDULER_UNKNOWN, 200);
+	flood(AIRWAY_ANONYMOUS, 200);
 	for (int i = 0; i < 500; i++) {
 		run(20000);
-		scheduler_start(&scheduler, &call, BOB);
-		assert_true(scheduler_admit(&scheduler, &call, now));
-		scheduler_charge(&scheduler, &call, 2000, now);
+		arrive(&call, BOB);
+		assert_true(http_queue_admit(&queue, &call, now));
+		http_queue_charge(&queue, &call, 2000, now);
 	}
 	assert_in_range(percent(ALICE), 5, 6);
-	assert_in_range(percent(SCHEDULER_UNKNOWN), 5, 6);
+	assert_in_range(percent(AIRWAY_ANONYMOUS), 5, 6);
 }
 
 TEST(busy_companies_divide_one_share_by_cost)
 {
-	for (size_t i = ALICE; i < ACCOUNTS; i++)
+	for (size_t i = ALICE; i < CLIENTS; i++)
 		flood(i, 100 << i);
 	run(60 * SECOND);
-	for (size_t i = ALICE; i < ACCOUNTS; i++)
+	for (size_t i = ALICE; i < CLIENTS; i++)
 		assert_in_range(percent(i), 2, 3);
 }
 
 TEST(a_company_gets_more_when_it_is_alone)
 {
-	struct scheduler_ticket call;
+	struct http_ticket call;
 
 	flood(ALICE, 50000);
 	for (int i = 0; i < 100; i++) {
-		scheduler_start(&scheduler, &call, BOB);
-		scheduler_charge(&scheduler, &call, 2000, now);
+		arrive(&call, BOB);
+		http_queue_charge(&queue, &call, 2000, now);
 		run(SECOND);
 	}
 	assert_in_range(percent(ALICE), 5, 6);
@@ -107,46 +115,54 @@ TEST(a_company_gets_more_when_it_is_alone)
 
 TEST(a_company_that_is_alone_gets_its_turns_together)
 {
+	const struct token_rate rate = {
+		.burst = AIRWAY_SHARE * AIRWAY_BURST_US};
+
 	flood(ALICE, 500);
-	now = scheduler_next_at(&scheduler);
-	assert_int_equal(scheduler_turn_calls(&scheduler, ALICE, now),
-		SCHEDULER_TURN_CALLS);
-	assert_true(scheduler.accounts[ALICE].used_until + SCHEDULER_REST_US <=
+	now = http_queue_next_at(&queue, now);
+	assert_int_equal(airway_http_rates.batch_size(
+				 &rates, &calls[ALICE][CALLS - 1], now),
+		AIRWAY_BATCH_MAX);
+	assert_true(token_bucket_ready_at(
+			    &rates.clients[ALICE].http.bucket, &rate) +
+			    AIRWAY_REST_US <=
 		    now);
 
 	flood(BOB, 500);
-	assert_int_equal(scheduler_turn_calls(&scheduler, ALICE, now), 1);
+	assert_int_equal(airway_http_rates.batch_size(
+				 &rates, &calls[ALICE][CALLS - 1], now),
+		1);
 }
 
 /* Take the turns of one long list, which has to queue after each. */
 static void write_list(uint64_t time)
 {
-	struct scheduler_ticket call;
+	struct http_ticket call;
 
-	scheduler_start(&scheduler, &call, ALICE);
-	call.is_local = true;
+	arrive(&call, ALICE);
+	call.step = AIRWAY_STEP_LOCAL;
 	for (uint64_t end = now + time; now < end;) {
 		now += 500;
 		worked[ALICE] += 500;
-		scheduler_enqueue(&scheduler, &call, now);
-		scheduler_charge(&scheduler, &call, 500, now);
-		now = scheduler_next_at(&scheduler) > now
-			      ? scheduler_next_at(&scheduler)
+		http_queue_add(&queue, &call, now);
+		http_queue_charge(&queue, &call, 500, now);
+		now = http_queue_next_at(&queue, now) > now
+			      ? http_queue_next_at(&queue, now)
 			      : now;
-		scheduler_remove(&scheduler, &call);
+		http_queue_remove(&queue, &call);
 	}
 }
 
 TEST(a_list_uses_the_idle_time_until_another_company_calls)
 {
-	struct scheduler_ticket call;
+	struct http_ticket call;
 
 	write_list(SECOND);
 	assert_int_equal(percent(ALICE), 100);
 
-	scheduler_start(&scheduler, &call, BOB);
-	assert_true(scheduler_admit(&scheduler, &call, now));
-	scheduler_charge(&scheduler, &call, 2000, now);
+	arrive(&call, BOB);
+	assert_true(http_queue_admit(&queue, &call, now));
+	http_queue_charge(&queue, &call, 2000, now);
 	worked[ALICE] = 0;
 	write_list(9 * SECOND);
 	assert_in_range(percent(ALICE), 22, 23); /* a quarter of 9 s in 10 */
@@ -154,30 +170,30 @@ TEST(a_list_uses_the_idle_time_until_another_company_calls)
 
 TEST(an_earlier_call_goes_first)
 {
-	struct scheduler_ticket first, second, third;
+	struct http_ticket first, second, third;
 
-	scheduler_start(&scheduler, &first, ALICE);
-	scheduler_start(&scheduler, &second, ALICE);
-	scheduler_start(&scheduler, &third, ALICE);
-	scheduler_charge(&scheduler, &first, 2 * SCHEDULER_BURST_US, now);
-	assert_false(scheduler_admit(&scheduler, &second, now));
-	assert_false(scheduler_admit(&scheduler, &first, now));
-	assert_null(scheduler_due(&scheduler, ALICE, now));
+	arrive(&first, ALICE);
+	arrive(&second, ALICE);
+	arrive(&third, ALICE);
+	http_queue_charge(&queue, &first, 2 * AIRWAY_BURST_US, now);
+	assert_false(http_queue_admit(&queue, &second, now));
+	assert_false(http_queue_admit(&queue, &first, now));
+	assert_null(http_queue_next(&queue, now));
 
-	now = scheduler_next_at(&scheduler);
-	assert_false(scheduler_admit(&scheduler, &third, now));
-	scheduler_remove(&scheduler, &second);
-	assert_ptr_equal(scheduler_due(&scheduler, ALICE, now), &first);
-	scheduler_remove(&scheduler, &first);
-	assert_true(scheduler_admit(&scheduler, &first, now));
-	assert_ptr_equal(scheduler_due(&scheduler, ALICE, now), &third);
+	now = http_queue_next_at(&queue, now);
+	assert_false(http_queue_admit(&queue, &third, now));
+	http_queue_remove(&queue, &second);
+	assert_ptr_equal(http_queue_next(&queue, now), &first);
+	http_queue_remove(&queue, &first);
+	assert_true(http_queue_admit(&queue, &first, now));
+	assert_ptr_equal(http_queue_next(&queue, now), &third);
 }
 
 TEST(a_stopped_process_leaves_no_long_debt)
 {
-	struct scheduler_ticket call;
+	struct http_ticket call;
 
-	scheduler_start(&scheduler, &call, ALICE);
-	scheduler_charge(&scheduler, &call, 3600 * SECOND, now);
-	assert_true(scheduler_admit(&scheduler, &call, now + 2 * SECOND));
+	arrive(&call, ALICE);
+	http_queue_charge(&queue, &call, 3600 * SECOND, now);
+	assert_true(http_queue_admit(&queue, &call, now + 2 * SECOND));
 }

@@ -5,12 +5,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "web/accounts.h"
-#include "web/proxies.h"
+#include "http/proxies.h"
+#include "web/rates.h"
 
 enum { SECOND = 1000000, NOW = 1000 * SECOND };
 
-static struct accounts accounts;
+static struct web_rates rates;
 
 static void setup(void)
 {
@@ -19,7 +19,7 @@ static void setup(void)
 
 static void teardown(void)
 {
-	memset(&accounts, 0, sizeof(accounts));
+	memset(&rates, 0, sizeof(rates));
 }
 
 AROUND_EACH(setup, teardown);
@@ -31,69 +31,69 @@ static struct ip ip_of(const char *text)
 	return ip;
 }
 
-static struct payer at(const char *address)
+static struct http_client at(const char *address)
 {
-	return payer_of_address(&accounts, ip_of(address), false);
+	return web_client_of_address(&rates, ip_of(address), false);
 }
 
-static struct payer numbered(const char *prefix, unsigned number)
+static struct http_client numbered(const char *prefix, unsigned number)
 {
 	char text[IP_TEXT_SIZE];
 	snprintf(text, sizeof(text), "%s%x::1", prefix, number);
 	return at(text);
 }
 
-static bool may(struct payer payer, enum place_kind place, uint64_t now)
+static bool may(struct http_client client, enum concurrency kind, uint64_t now)
 {
-	return accounts_turn_at(&accounts, &payer, place, now) <= now;
+	struct http_ticket ticket = {.client = client, .step = kind};
+	return web_http_rates.ready_at(&rates, &ticket, now) <= now;
 }
 
-/* Take places while that is allowed, and return their number. */
-static unsigned take_all(struct payer payer, enum place_kind place)
+/* Open requests while that is allowed, and return their number. */
+static unsigned take_all(struct http_client client, enum concurrency kind)
 {
 	unsigned count = 0;
-	for (; may(payer, place, NOW); count++) {
-		struct payer request = payer;
-		accounts_hold(&accounts, &request, place);
-	}
+	for (; may(client, kind, NOW); count++)
+		web_rates_acquire(&rates, &client, kind);
 	return count;
 }
 
 TEST(a_flood_gets_half_of_the_thread_and_delays_nobody_else)
 {
-	struct payer flood = at("192.0.2.1");
+	struct http_client flood = at("192.0.2.1");
 	uint64_t now = NOW, used = 0;
 
 	for (; now < NOW + 100 * SECOND; now += 1000) {
-		if (!may(flood, PLACE_NONE, now))
+		if (!may(flood, CONCURRENCY_NONE, now))
 			continue;
-		accounts_charge(&accounts, &flood, 1000, now + 1000);
+		web_http_rates.charge(
+			&rates, &(struct http_ticket){flood}, 1000, now + 1000);
 		used += 1000;
-		assert_true(may(at("192.0.2.2"), PLACE_NONE, now));
+		assert_true(may(at("192.0.2.2"), CONCURRENCY_NONE, now));
 		assert_true(may(
-			payer_of_address(&accounts, ip_of("192.0.2.1"), true),
-			PLACE_NONE, now));
+			web_client_of_address(&rates, ip_of("192.0.2.1"), true),
+			CONCURRENCY_NONE, now));
 	}
-	assert_in_range(used, 50 * SECOND, 50 * SECOND + ACCOUNT_BURST_US);
+	assert_in_range(used, 50 * SECOND, 50 * SECOND + WEB_BURST_US);
 
-	/* The debt ends by itself. */
-	struct payer rested = at("192.0.2.2");
-	assert_true(payer_owes_less(&rested, &flood, now));
-	assert_false(payer_owes_less(&rested, &flood, now + 10 * SECOND));
+	/* The bucket fills by itself. */
+	struct http_client rested = at("192.0.2.2");
+	assert_true(http_client_used_less(&rested, &flood, now));
+	assert_false(http_client_used_less(&rested, &flood, now + 10 * SECOND));
 }
 
 TEST(a_client_holds_as_many_places_as_are_free)
 {
-	struct payer request = at("192.0.2.3");
+	struct http_client request = at("192.0.2.3");
 
-	assert_int_equal(take_all(at("192.0.2.1"), PLACE_QUESTION), 32);
-	assert_int_equal(take_all(at("192.0.2.2"), PLACE_QUESTION), 16);
-	assert_int_equal(take_all(at("192.0.2.1"), PLACE_ARCHIVE), 2);
+	assert_int_equal(take_all(at("192.0.2.1"), CONCURRENCY_QUESTION), 32);
+	assert_int_equal(take_all(at("192.0.2.2"), CONCURRENCY_QUESTION), 16);
+	assert_int_equal(take_all(at("192.0.2.1"), CONCURRENCY_ARCHIVE), 2);
 
-	accounts_hold(&accounts, &request, PLACE_ARCHIVE);
-	assert_false(may(request, PLACE_ARCHIVE, NOW));
-	accounts_hold(&accounts, &request, PLACE_NONE);
-	assert_true(may(request, PLACE_ARCHIVE, NOW));
+	web_rates_acquire(&rates, &request, CONCURRENCY_ARCHIVE);
+	assert_false(may(request, CONCURRENCY_ARCHIVE, NOW));
+	web_rates_release(&rates, &request, CONCURRENCY_ARCHIVE);
+	assert_true(may(request, CONCURRENCY_ARCHIVE, NOW));
 }
 
 TEST(one_ipv6_site_is_not_many_clients)
@@ -102,24 +102,24 @@ TEST(one_ipv6_site_is_not_many_clients)
 
 	for (unsigned i = 0; i < 200; i++)
 		count += take_all(
-			numbered("2001:db8:1:", 256 * i), PLACE_QUESTION);
+			numbered("2001:db8:1:", 256 * i), CONCURRENCY_QUESTION);
 	assert_int_equal(count, 52); /* four times as many as are free */
-	assert_true(may(at("2001:db8:2::1"), PLACE_QUESTION, NOW));
+	assert_true(may(at("2001:db8:2::1"), CONCURRENCY_QUESTION, NOW));
 }
 
 TEST(many_addresses_neither_flood_the_nodes_nor_stop_a_wallet)
 {
-	struct payer wallet = payer_of_wallet(&accounts, &(struct key){{1}});
+	struct http_client wallet =
+		web_client_of_wallet(&rates, &(struct key){{1}});
 	unsigned count = 0;
 
 	for (uint64_t now = NOW; now < NOW + SECOND; now += 1000) {
-		struct payer fresh = numbered("2001:db8:", count);
+		struct http_client fresh = numbered("2001:db8:", count);
 
-		assert_true(may(wallet, PLACE_SUBMIT, now));
-		if (!may(fresh, PLACE_QUESTION, now))
+		assert_true(may(wallet, CONCURRENCY_SUBMIT, now));
+		if (!may(fresh, CONCURRENCY_QUESTION, now))
 			continue;
-		accounts_charge_nodes(
-			&accounts, &fresh, ACCOUNT_QUESTION_US, now);
+		web_rates_charge_nodes(&rates, &fresh, WEB_QUESTION_US, now);
 		count++;
 	}
 	assert_int_equal(count, 100 + 16);

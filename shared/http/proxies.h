@@ -1,6 +1,6 @@
-/* web/proxies.h -- finds the address of a client behind a trusted proxy. */
-#ifndef PERCH_WEB_PROXIES_H
-#define PERCH_WEB_PROXIES_H
+/* http/proxies.h -- finds the address of a client behind a trusted proxy. */
+#ifndef PERCH_HTTP_PROXIES_H
+#define PERCH_HTTP_PROXIES_H
 
 #include "base/err.h"
 #include "inet/ip.h"

@@ -1,5 +1,5 @@
-/* web/proxies.c -- see proxies.h. */
-#include "proxies.h"
+/* http/proxies.c -- see proxies.h. */
+#include "http/proxies.h"
 
 bool proxies_parse(struct proxies *out, const char *text)
 {

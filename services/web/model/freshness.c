@@ -1,0 +1,47 @@
+/* web/model/freshness.c -- see freshness.h. */
+#include "freshness.h"
+
+#include <math.h>
+
+#include "clock/clock.h"
+
+/* Return false if too few nodes are up for one of them to be honest. */
+static bool is_informed(const struct monitor *monitor)
+{
+	const struct model *model = &monitor->model;
+	size_t up = 0;
+	for (size_t i = 0; i < model->node_count; i++)
+		up += model->nodes[i].liveness == LIVENESS_UP;
+	return up > perch_network_of(monitor->client)->max_faulty;
+}
+
+/* Blocks come a moment after the nodes' reports about them. So note a height
+ * and its time, and wait until the state has reached it. */
+void freshness_update(
+	struct freshness *freshness, const struct monitor *monitor)
+{
+	uint64_t height = chain_tip(monitor->replay->chain).height;
+	uint64_t final = monitor_final_height(monitor);
+	time_ms now = clock_monotonic();
+
+	if (!is_informed(monitor))
+		return;
+	if (height >= final)
+		freshness->fresh_at = now;
+	else if (height >= freshness->wanted)
+		freshness->fresh_at = freshness->wanted_at;
+	else
+		return;
+	freshness->wanted = final;
+	freshness->wanted_at = now;
+}
+
+double freshness_age(
+	const struct freshness *freshness, const struct monitor *monitor)
+{
+	time_ms fresh_at = freshness->fresh_at;
+	bool is_empty = chain_tip(monitor->replay->chain).height == 0;
+	if (fresh_at == 0 || (is_empty && freshness->wanted > 0))
+		return INFINITY;
+	return (double)(clock_monotonic() - fresh_at) / 1000;
+}
