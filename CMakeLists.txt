@@ -227,6 +227,16 @@ if(HAS_QR)
 		Library::libpng)
 endif()
 
+# Make the script with the Japanese texts of one web page.
+file(GLOB_RECURSE page_scripts CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/*.js)
+function(page_texts script html main)
+	set(po ${CMAKE_SOURCE_DIR}/shared/po)
+	add_custom_command(OUTPUT ${script}
+		COMMAND ${Python3_EXECUTABLE} ${po}/catalog.py ${po}/ja.po
+			${script} ${html} ${main}
+		DEPENDS ${po}/catalog.py ${po}/ja.po ${page_scripts})
+endfunction()
+
 # The files of the web page are part of perch-web.
 function(page_files)
 	set(bytes "")
@@ -257,7 +267,13 @@ endfunction()
 file(GLOB_RECURSE page CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/web/page/*.*)
 list(FILTER page EXCLUDE REGEX "README.md")
 if(HAS_WEB)
-	page_files(${page} ${CMAKE_SOURCE_DIR}/services/web/openapi.yaml
+	set(from ${CMAKE_SOURCE_DIR}/services/web/page)
+	set(to ${GEN}/web/page)
+	page_texts(${to}/monitor/ja.js ${from}/index.html ${from}/monitor/main.js)
+	page_texts(${to}/desk/ja.js ${from}/desk/index.html ${from}/desk/main.js)
+	target_sources(perch_web PRIVATE ${to}/monitor/ja.js ${to}/desk/ja.js)
+	page_files(${page} ${to}/monitor/ja.js ${to}/desk/ja.js
+		${CMAKE_SOURCE_DIR}/services/web/openapi.yaml
 		${CMAKE_SOURCE_DIR}/schemas/messages.json)
 	http_routes(web)
 	target_link_libraries(perch_web PUBLIC m)

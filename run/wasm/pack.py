@@ -4,7 +4,8 @@
 usage: run/wasm/pack.py OUT STYLE FILE...
 
 STYLE is the page's style sheet, beside its index.html and main.js. A FILE such as
-lab.wasm takes the place of @LAB@ in index.html, and any other one is a licence.
+lab.wasm takes the place of @LAB@ in index.html. A script, such as the page's
+translations, runs before main.js. Any other FILE is a licence.
 The licences also go into a text file: that of lab.html is lab.licences.
 The page's policy forbids the browser any network access. The same sources and
 packages give the same bytes.
@@ -57,9 +58,10 @@ def licences(paths):
                      for name, text in texts)
 
 
-def pack(style_path, modules, notices):
+def pack(style_path, modules, scripts, notices):
     page, style_name = os.path.split(style_path)
-    script, style = bundle(page, "main.js"), bundle(page, style_name)
+    script = "".join(bundle(page, name) for name in (*scripts, "main.js"))
+    style = bundle(page, style_name)
     parts = {"POLICY": policy(script, style), "SCRIPT": script, "STYLE": style,
              "ICON": encode(read(ROOT, "services/web/page/icon.svg")),
              "LICENCES": html.escape(notices, quote=False)}
@@ -75,9 +77,10 @@ def main():
         sys.exit(__doc__.split("\n\n")[1])
     out, style, *files = sys.argv[1:]
     modules = [path for path in files if path.endswith(".wasm")]
+    scripts = [os.path.abspath(path) for path in files if path.endswith(".js")]
     try:
-        notices = licences(path for path in files if path not in modules)
-        page = pack(style, modules, notices)
+        notices = licences(path for path in files if not path.endswith((".wasm", ".js")))
+        page = pack(style, modules, scripts, notices)
     except (OSError, subprocess.CalledProcessError) as error:
         sys.exit("run/wasm/pack.py: %s\nThis page needs Debian's esbuild and "
                  "wasi-libc." % error)

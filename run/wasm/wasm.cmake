@@ -67,7 +67,7 @@ function(wasm_module file)
 endfunction()
 
 # wasm_page(FILE STYLE MODULES ... LIBRARIES ... [LICENCES ...]): pack the folder
-# of a style sheet, its modules and their licences into one HTML file.
+# of a style sheet, its texts, its modules and their licences into one HTML file.
 function(wasm_page file style)
 	cmake_parse_arguments(PARSE_ARGV 2 the "" "" "MODULES;LIBRARIES;LICENCES")
 	list(TRANSFORM the_LIBRARIES REPLACE ".+"
@@ -75,15 +75,18 @@ function(wasm_page file style)
 	get_filename_component(folder ${style} DIRECTORY)
 	file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.*
 		${CMAKE_SOURCE_DIR}/services/web/page/*.*)
+	file(RELATIVE_PATH page ${CMAKE_SOURCE_DIR}/services ${folder})
+	set(texts ${GEN}/${page}/ja.js)
+	page_texts(${texts} ${folder}/index.html ${folder}/main.js)
 
 	get_filename_component(folder ${file} DIRECTORY)
 	get_filename_component(name ${file} NAME)
 	add_custom_command(OUTPUT ${file}
 		COMMAND ${CMAKE_COMMAND} -E make_directory ${folder}
 		COMMAND ${Python3_EXECUTABLE} ${WASM_TOOLS}/pack.py ${file} ${style}
-			${the_MODULES} ${the_LICENCES} ${notices}
+			${the_MODULES} ${texts} ${the_LICENCES} ${notices}
 			/usr/share/doc/wasi-libc/copyright
 		DEPENDS ${the_MODULES} ${the_LICENCES} ${WASM_TOOLS}/pack.py
-			${WASM_TOOLS}/unpack.js ${sources}
+			${WASM_TOOLS}/unpack.js ${sources} ${texts}
 		COMMENT ${name})
 endfunction()

@@ -126,12 +126,6 @@ PLANTED = [
      "the release's version"),
     (texts, "schemas/javascript/package.json", '{"version": "0.0.1"}\n',
      "the release's version"),
-    (texts, "services/web/page/common/words.js",
-     '// x\n  a: ["b", "c"],\n  a: ["d", "e"],\n', "a is there twice"),
-    (texts, "services/lab/page/planted_words.js",
-     '// x\n  stories: ["b", "c"],\n', "stories is there twice"),
-    (texts, "services/web/page/planted.js", '// x\nsay("stories");\n',
-     "no text stories"),
     (documents, PAGE, "[x](nowhere.md)\n", "nowhere.md is not there"),
     (documents, PAGE, "[x\ny](../docs/start.md#none)\n", "has no heading #none"),
     (documents, PAGE, "```\n# Code\n```\n[x](#code)\n", "has no heading"),
@@ -195,9 +189,15 @@ PO = repo.read(repo.ROOT, translations.PO)
 GRANTED = 'msgid "granted"\n'
 NAMES = 'msgstr "。近い名前: %s"'
 ENTRY = '\nmsgid "%s"\nmsgstr "%s"\n'
+SCRIPT = "services/web/page/monitor/planted.js"
 if translations.IS_INSTALLED:
     PLANTED += [(translations, *row) for row in (
-        (C, c('char *x = "予約";\n'), "Japanese in C"),
+        (C, c('char *x = "予約";\n'), "Japanese in code"),
+        (SCRIPT, '// x\nconst x = "予約";\n', "Japanese in code"),
+        (SCRIPT, '// x\n`${say("a " + "b")}`;\n', 'missing: "a b"'),
+        (SCRIPT, '// x\nsay("Stories");\n', "#: lines are out of date"),
+        (SCRIPT[:-2] + "html", '<p data-say="planted">\n', 'missing: "planted"'),
+        (translations.PO, PO.replace("{0} がリーダー", "{1} がリーダー"), "other placeh"),
         (C, c('char *x = N_("planted");\n'), 'missing: "planted"'),
         (translations.PO, PO + '\nmsgid "x"\nmsgstr "y"\n', "obsolete"),
         (translations.PO, PO.replace(GRANTED, "#, fuzzy\n" + GRANTED), "fuzzy"),

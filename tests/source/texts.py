@@ -4,8 +4,7 @@ shell scripts.
 
 Every file begins with its purpose. The top folder contains agreed names only.
 The changelog begins with the release that is built, and the clients' packages
-have its version. A web page defines each of its texts once, and has each text
-that it asks for by name.
+have its version.
 """
 import os
 import re
@@ -21,9 +20,6 @@ TOP = {"CMakeLists.txt", "README.md", "LICENSE", "services", "shared",
 # How the first line of a file (after #!) must begin, by the end of its name.
 FIRST = {".c": "/* ", ".h": "/* ", ".py": '"""', ".sh": "# ", ".cddl": "; ",
          ".cmake": "# ", "CMakeLists.txt": "# ", ".js": "// "}
-# The definition of a page's text, and its use.
-KEY = re.compile(r'(\w+)"?: \[')
-USE = re.compile(r'(?:\bsay\(|data-say=|data-label=)"(\w+)"(?! \+)')
 
 
 def check(root):
@@ -39,9 +35,6 @@ def check(root):
     yield from changelog(root, built)
     yield from packages(root, built)
     yield from scripts(root)
-    web = yield from page(root, "services/web/page/", set())
-    yield from page(root, "services/lab/page/", web)
-    yield from page(root, "services/check/page/", web)
 
 
 def packages(root, built):
@@ -58,27 +51,6 @@ def changelog(root, built):
             if row != "## " + built:
                 yield path, line, "describe what changed in release %s" % built
             return
-
-
-def page(root, folder, inherited):
-    """Check the texts of a page, which may replace inherited ones. Return their
-    keys. JavaScript takes the last of two equal keys without a warning."""
-    rows = [(path, line, row) for path in repo.files(root)
-            if path.startswith(folder) and path.endswith((".js", ".html"))
-            for line, row in repo.lines(repo.read(root, path))]
-
-    keys = set()
-    for path, line, row in rows:
-        for key in KEY.findall(row) if path.endswith("words.js") else ():
-            if key in keys:
-                yield path, line, "the text %s is there twice; rename one" % key
-            keys.add(key)
-
-    for path, line, row in rows:
-        for key in USE.findall(row):
-            if key not in keys and key not in inherited:
-                yield path, line, "there is no text %s; add it to words.js" % key
-    return keys
 
 
 def first(root, path, begin):

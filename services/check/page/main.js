@@ -1,13 +1,18 @@
 // The offline checker. It keeps the bytes of the last clearance, and never a
 // verdict: each drawing verifies them again, for the present time.
 import {unpackModule} from "../../../run/wasm/unpack.js";
-import {el, fill, set} from "../../web/page/common/dom.js";
+import {el, fill} from "../../web/page/common/dom.js";
 import {loadVerifier} from "../../web/page/common/verifier.js";
-import {change, say, settings} from "../../web/page/common/words.js";
+import {
+  N_,
+  change,
+  say,
+  settings,
+  translatePage,
+} from "../../web/page/common/words.js";
 import {openNetwork} from "./network.js";
 import {createReader} from "./reader.js";
 import {detailsOf, fact, grouped, titleOf} from "./verdict.js";
-import "./words.js";
 
 const FILE_BYTES_MAX = (4 << 20) + 1; // the verifier refuses so many
 
@@ -24,15 +29,8 @@ let timer;
 // ---- drawing ----
 
 function drawWords() {
-  const other = settings.language === "ja" ? "en" : "ja";
-  document.documentElement.lang = settings.language;
-  document.title = "Perch " + say("check_title");
-  set($("language"), {lang: other});
-  fill($("language"), other === "ja" ? "日本語" : "English");
-  for (const element of document.querySelectorAll("[data-say]"))
-    fill(element, say(element.dataset.say));
-  for (const element of document.querySelectorAll("[data-label]"))
-    set(element, {"aria-label": say(element.dataset.label)});
+  translatePage();
+  document.title = "Perch " + say("clearance check");
   for (const element of document.querySelectorAll(".problem"))
     fill(element, problems[element.id] && say(...problems[element.id]));
 }
@@ -57,10 +55,16 @@ function drawReading() {
   const isFilming = search?.kind === "camera";
   $("reading").hidden = !network.known;
   $("video").hidden = !isFilming;
-  fill($("camera"), say(isFilming ? "check_stop" : "check_camera"));
+  fill(
+    $("camera"),
+    isFilming ? say("Stop the camera") : say("Scan with the camera"),
+  );
   fill(
     $("progress"),
-    search && say(isFilming ? "check_aim" : "check_searching"),
+    search &&
+      (isFilming
+        ? say("Hold still, and let the code fill most of the picture.")
+        : say("Looking for the code…")),
   );
 }
 
@@ -72,32 +76,62 @@ function drawNetwork() {
   $("genesis").classList.toggle("primary", !known);
   fill(
     $("genesis").firstChild,
-    say(known ? "check_other_genesis" : "check_genesis"),
+    known ? say("Another genesis") : say("Choose the genesis file"),
   );
   fill(
     $("network-title"),
-    known ? say("check_network", known.name) : say("check_first"),
+    known ? say("Network: {0}", known.name) : say("First, choose the network"),
   );
   fill(
     $("known"),
     !known
-      ? el("p", {}, say("check_first_why"))
+      ? el(
+          "p",
+          {},
+          say(
+            "The genesis is the file that defines a network. Get it from " +
+              "somebody whom you trust, not from the pilot. This browser remembers " +
+              "it.",
+          ),
+        )
       : [
           el(
             "dl",
             {class: "facts"},
-            fact(say("check_id"), grouped(known.id), "hex"),
+            fact(say("Id"), grouped(known.id), "hex"),
             fact(
-              say("check_voters"),
-              say(
-                known.changed ? "check_voters_changed" : "check_voters_first",
-                known.voters.length,
-                known.changed,
-              ),
+              say("Voting nodes"),
+              known.changed
+                ? say(
+                    "{0}, since block {1}",
+                    known.voters.length,
+                    known.changed,
+                  )
+                : say(
+                    "{0}, as in the genesis",
+                    known.voters.length,
+                    known.changed,
+                  ),
             ),
           ),
-          el("p", {class: "note"}, say("check_compare")),
-          !isStored && el("p", {}, say("check_not_stored")),
+          el(
+            "p",
+            {class: "note"},
+            say(
+              "Compare the id once with the one that the network's authority " +
+                "publishes. If the nodes change, get GENESIS.members from somebody " +
+                "whom you trust: until then, the signatures of removed nodes still " +
+                "count here.",
+            ),
+          ),
+          !isStored &&
+            el(
+              "p",
+              {},
+              say(
+                "This browser cannot remember the network. Choose its files again next time.",
+              ),
+            ),
         ],
   );
 }
@@ -134,11 +168,22 @@ async function check(kind, find) {
   draw();
 
   let found = null,
-    problem = "check_no_code";
+    problem = N_(
+      "No QR code was found. Use a sharp picture of the whole code, with " +
+        "its white margin.",
+    );
   try {
     found = await find(stop.signal);
   } catch {
-    problem = kind === "camera" ? "check_no_camera" : "check_unreadable";
+    problem =
+      kind === "camera"
+        ? N_(
+            "The camera is not available. The browser must allow it, and never " +
+              "does for an address with http:. Or take a photo, and choose it here.",
+          )
+        : N_(
+            "The browser cannot read this file. Choose it again, or another one.",
+          );
   }
   if (stop.signal.aborted) return;
   [search, given] = [null, found];
@@ -176,13 +221,30 @@ async function changeNetwork(bytes, failed, action) {
 }
 
 const useGenesis = (bytes) =>
-  changeNetwork(bytes, "check_bad_genesis", network.setGenesis);
+  changeNetwork(
+    bytes,
+    N_(
+      "This is no genesis. Use an unchanged copy of the network's file. ({0})",
+    ),
+    network.setGenesis,
+  );
 
 const useMembers = (bytes) =>
-  changeNetwork(bytes, "check_bad_members", (file) => {
-    if (!network.addMembers(file))
-      problems = {"network-problem": ["check_no_news"]};
-  });
+  changeNetwork(
+    bytes,
+    N_(
+      "This is not the file GENESIS.members of this network, or it is " +
+        "damaged. Get a new copy. ({0})",
+    ),
+    (file) => {
+      if (!network.addMembers(file))
+        problems = {
+          "network-problem": [
+            N_("This file has no newer change of the nodes."),
+          ],
+        };
+    },
+  );
 
 // ---- the start ----
 
@@ -228,6 +290,11 @@ $("language").onclick = () => {
 draw();
 start()
   .catch((error) => {
-    problems = {failure: ["check_old_browser", error.message]};
+    problems = {
+      failure: [
+        N_("This browser cannot run the check. Use a newer one. ({0})"),
+        error.message,
+      ],
+    };
   })
   .then(draw);

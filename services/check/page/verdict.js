@@ -1,9 +1,20 @@
 // What the checker says about a result of checkClearance. Only "valid" gets
 // large details, so nothing else looks like a clearance from afar.
 import {el} from "../../web/page/common/dom.js";
-import {countdown, say, settings} from "../../web/page/common/words.js";
+import {
+  NC_,
+  N_,
+  countdown,
+  say,
+  sayWord,
+  settings,
+} from "../../web/page/common/words.js";
 
-const TITLED = ["expired", "early", "not_clearance"];
+const TITLES = {
+  expired: N_("Expired"),
+  early: N_("Not valid yet"),
+  not_clearance: N_("No clearance"),
+};
 const DATE_MAX = 8e15; // the ledger admits later times than a Date can hold
 
 const format = (time, options) =>
@@ -28,29 +39,48 @@ export const fact = (name, value, kind) => [
   el("dd", {class: kind}, value),
 ];
 
+const CLEARED = {
+  0: N_("Cleared"),
+  1: N_("Cleared to take off"),
+  2: N_("Cleared to land"),
+};
+
 export function titleOf({verdict, clearance}) {
-  if (verdict === "valid") return say("check_cleared_" + clearance.movement);
-  return say(TITLED.includes(verdict) ? "check_" + verdict : "check_refused");
+  if (verdict === "valid") return sayWord(CLEARED, clearance.movement);
+  return Object.hasOwn(TITLES, verdict)
+    ? say(TITLES[verdict])
+    : say("Not valid");
 }
 
 function why({verdict, text, clearance}, network) {
   switch (verdict) {
     case "expired":
-      return say("check_why_expired", moment(clearance.until));
-    case "early":
-      return say("check_why_early", moment(clearance.from));
-    case "not_clearance":
-      return say("check_why_not_clearance");
-    case "network":
-      return say("check_why_network", network.name);
-    case "signers":
-      return say("check_why_signers");
-    default:
-      return (
-        text[0].toUpperCase() +
-        text.slice(1) +
-        (settings.language === "ja" ? "。" : ".")
+      return say(
+        "This clearance ended at {0}. The pilot must ask for a new one.",
+        moment(clearance.until),
       );
+    case "early":
+      return say(
+        "This clearance begins at {0}. If that is past, this device's clock is wrong.",
+        moment(clearance.from),
+      );
+    case "not_clearance":
+      return say(
+        "This is only a reservation. It permits no take-off and no landing.",
+      );
+    case "network":
+      return say(
+        "This is of another network than {0}, or it was changed.",
+        network.name,
+      );
+    case "signers":
+      return say(
+        "Too few of the known nodes have signed it. If the network's nodes " +
+          "have changed, get its present file GENESIS.members, and add it " +
+          "below. Otherwise it is forged.",
+      );
+    default:
+      return say("{0}.", text[0].toUpperCase() + text.slice(1));
   }
 }
 
@@ -62,8 +92,8 @@ export function detailsOf(result, network, now) {
 
   const {aircraft, port, pad, from, until} = clearance;
   const whoAndWhere = [
-    fact(say("check_aircraft"), aircraft || say("check_no_aircraft")),
-    fact(say("check_where"), say("check_place", port, pad)),
+    fact(say("Aircraft"), aircraft || say("not named")),
+    fact(say("Where"), say("{0}, pad {1}", port, pad)),
   ];
   return [
     reason ||
@@ -71,29 +101,37 @@ export function detailsOf(result, network, now) {
         "dl",
         {class: "large", key: "large"},
         whoAndWhere,
-        fact(say("check_until"), [
+        fact(say("Until"), [
           time(until),
           " ",
-          el("small", {}, say("check_left", countdown(until - now))),
+          el("small", {}, say("{0} left", countdown(until - now))),
         ]),
       ),
-    !reason && el("p", {class: "limits"}, say("check_limits")),
+    !reason &&
+      el(
+        "p",
+        {class: "limits"},
+        say(
+          "An offline check cannot know whether this clearance was revoked " +
+            "later. In doubt, ask the port.",
+        ),
+      ),
     el(
       "dl",
       {class: "facts"},
       reason && whoAndWhere,
-      fact(say("check_from"), moment(from)),
-      fact(say("check_until"), moment(until)),
-      fact(say("check_clock"), moment(now)),
+      fact(say(NC_("a time", "From")), moment(from)),
+      fact(say("Until"), moment(until)),
+      fact(say("Device's clock"), moment(now)),
       fact(
-        say("check_operator"),
+        say("Operator's key"),
         grouped(clearance.operator_key.slice(0, 8)) + "…",
         "hex",
       ),
       fact(
-        say("check_proof"),
+        say("Proof"),
         say(
-          "check_block",
+          "block {0} of {1}; signatures: {2}",
           clearance.height,
           network.name,
           clearance.signer_count,

@@ -4,6 +4,8 @@ import {createRing} from "./ring.js";
 import {showBlock, showNode, showPort} from "./sheets.js";
 import {finalBlocks, toState, verdict} from "./state.js";
 import {
+  NC_,
+  N_,
   classes,
   createChain,
   describeChain,
@@ -13,37 +15,69 @@ import {
   duration,
   el,
   fill,
+  kindText,
   number,
   say,
+  sayWord,
   set,
   showReservation,
   sizeOf,
   span,
 } from "./web.js";
-import {engineName, sayOr, signed} from "./words.js";
+import {engineName, signed} from "./words.js";
 
 const TIMETABLE_MS = 5000; // the timetable moves by a pixel in that time
 
 const newsKey = (item) =>
   [item.time, item.kind, item.node, item.other, item.height].join();
 
+const NEWS = {
+  role: N_("{0} was elected leader (term {3})"),
+  fork: N_("Two blocks have height {2}; {0} made the later one"),
+  reverted: N_("{0} gave up its blocks above {2} ({3} in all)"),
+  down: N_("{0} is down"),
+  up: NC_("restarted", "{0} is up"),
+  recovered: N_("{0} has recovered, and may vote"),
+  blames: N_("{0} blames {1}: {4}"),
+  evidence: N_("{0} has proof that {1} signed two blocks at height {2}"),
+  halt: N_("{0} stops itself at height {2}"),
+};
+
+const FAULTS = {
+  invalid: N_("its block has another result"),
+  signature: N_("an invalid signature"),
+  censorship: N_("it leaves a request out"),
+  time: N_("its block has a wrong time"),
+  withheld: N_("it holds blocks back"),
+  checkpoint: N_("its branch lacks a final block"),
+  etcd: N_("etcd has contradicting blocks"),
+};
+
+// The values of NEWS: {0} node, {1} other node, {2} height, {3} number, {4} fault.
 const newsText = (item) =>
-  say(
-    "news_" + item.kind,
+  sayWord(
+    NEWS,
+    item.kind,
     item.node,
     item.other,
     number(item.height),
     number(item.number),
-    sayOr("fault_" + item.word, item.word),
+    sayWord(FAULTS, item.word),
   );
 
 const isRefused = (request) => request.code && request.code !== "granted";
 
+const REQUESTS = {
+  waiting: N_("waits"),
+  ordered: N_("in a block"),
+  expired: N_("lost"),
+};
+
 function outcome({state, code, took}) {
-  if (state !== "final") return say("request_" + state);
+  if (state !== "final") return sayWord(REQUESTS, state);
   return code === "granted"
-    ? say("request_final", duration(took / 1000))
-    : say("request_refused", sayOr("code_" + code, code));
+    ? say("final in {0}", duration(took / 1000))
+    : say("refused: {0}", code === "slot_taken" ? say("taken") : code);
 }
 
 const requestShape = (d) =>
@@ -61,18 +95,25 @@ const requestShape = (d) =>
     el(
       "span",
       {},
-      [d.operator, say(d.kind), d.port, d.pad, span(d.start, d.end)].join(" "),
+      [d.operator, kindText(d), d.port, d.pad, span(d.start, d.end)].join(" "),
     ),
     el("b", {}, outcome(d)),
   );
 
+const LIES = {
+  silent: N_("stays silent"),
+  two: N_("sends two different blocks"),
+  state: N_("claims a wrong state"),
+  censor: N_("censors ava"),
+};
+
 // Return the facts about a node that perch-web's list lacks.
 const details = (node) =>
   [
-    node.lie && say("lies_" + node.lie),
-    node.clock !== 0 && say("clock_off", signed(node.clock)),
-    node.share > 0 && say("share", node.share),
-    node.vote && say("signed", number(node.vote.height)),
+    node.lie && sayWord(LIES, node.lie),
+    node.clock !== 0 && say("clock {0} s", signed(node.clock)),
+    node.share > 0 && say("{0} % of the hash power", node.share),
+    node.vote && say("signed block {0}", number(node.vote.height)),
   ]
     .filter(Boolean)
     .join(" · ");
@@ -130,15 +171,16 @@ export function createBench(root, commands, onMoment) {
   const drawList = (view) =>
     drawScores(find(".scores"), toState(view), commands, (node) => ({
       look: node.lie && "lying",
+      status: !node.up && say("down"),
       reason: details(node),
       button: el(
         "button",
         {
           class: "more",
-          "aria-label": say("more_node", node.node),
+          "aria-label": say("More faults for {0}", node.node),
           onclick: () => showNode(node, commands),
         },
-        say("more"),
+        say("More…"),
       ),
     }));
 
@@ -164,6 +206,7 @@ export function createBench(root, commands, onMoment) {
       onMoment,
       newsText,
       (item) => moment(item.time),
+      say("Nothing so far."),
     );
 
   return {

@@ -22,6 +22,7 @@ export const createCommands = (player) => ({
   click: player.click,
   cut: (a, b) => player.click(`cut.${a}.${b}`),
   join: (a, b) => player.click(`join.${a}.${b}`),
+  joinsOneLink: true,
   isolate: (names) =>
     names.length > 0 && player.click(isolation(player.views[0], names)),
   kill: (name) => player.click("kill." + name),
@@ -87,7 +88,7 @@ export function createHands(player, commands, engines) {
     } = player;
     if (isNew || slow !== view.slow)
       offer("slow", SLOW, (slow = view.slow), (factor) =>
-        factor === "1" ? say("slow_normal") : say("slow_by", factor),
+        factor === "1" ? say("normal") : say("{0} times slower", factor),
       );
     if (!isNew) return;
     offer("engine", engines, run.engine, engineName);

@@ -9,7 +9,15 @@ import {showFull, showLink} from "./sheets.js";
 import {createSimulator} from "./simulator.js";
 import {createStory} from "./story.js";
 import {createTimeline} from "./timeline.js";
-import {change, onResize, say, setMarks, settings} from "./web.js";
+import {
+  N_,
+  change,
+  onResize,
+  say,
+  setMarks,
+  settings,
+  translatePage,
+} from "./web.js";
 
 const ROUND_MS = 340; // each part is drawn once in that time, or sooner
 const ADDRESS_MS = 400; // Safari allows 100 changes of the address in 30 s
@@ -19,20 +27,13 @@ const find = (name) => document.getElementById(name);
 const address = (run) => `${location.href.split("#")[0]}#${formatLink(run)}`;
 
 function translate() {
-  const other = settings.language === "ja" ? "en" : "ja";
-  document.documentElement.lang = settings.language;
+  translatePage();
   document.title = "Perch " + say("laboratory");
-  for (const element of document.querySelectorAll("[data-say]"))
-    element.textContent = say(element.dataset.say);
-  for (const element of document.querySelectorAll("[data-label]"))
-    element.setAttribute("aria-label", say(element.dataset.label));
-  find("language").textContent = other === "ja" ? "日本語" : "English";
-  find("language").lang = other;
 }
 
 // Replace the laboratory by a message. Only a new page has sound simulators.
-function fail(word, error) {
-  find("failure-title").dataset.say = word;
+function fail(title, error) {
+  find("failure-title").dataset.say = title;
   find("failure-why").textContent = error.message;
   find("failure-link").textContent = location.hash;
   for (const name of ["lab", "timeline", "copy"]) find(name).hidden = true;
@@ -57,7 +58,9 @@ function start(simulators) {
       clearTimeout(timer);
       writeAddress();
       fail(
-        error instanceof WebAssembly.RuntimeError ? "trapped" : "bad_link",
+        error instanceof WebAssembly.RuntimeError
+          ? N_("The simulator has crashed. Please report it with this link.")
+          : N_("This link does not describe a run"),
         error,
       );
     },
@@ -130,4 +133,6 @@ find("afresh").onclick = () => {
 translate();
 unpackModule("wasm")
   .then((module) => Promise.all([0, 1].map(() => createSimulator(module))))
-  .then(start, (error) => fail("old_browser", error));
+  .then(start, (error) =>
+    fail(N_("This browser cannot run the simulator. Try a newer one."), error),
+  );

@@ -3,6 +3,7 @@
 import {toState} from "./state.js";
 import {
   HEIGHT,
+  N_,
   WIDTH,
   drawNetwork,
   el,
@@ -10,6 +11,7 @@ import {
   linkShape,
   places,
   say,
+  sayWord,
   sizeOf,
 } from "./web.js";
 
@@ -30,6 +32,16 @@ const MARGIN = 22; // a message begins and ends at the edge of a node
 const LANE = 3; // messages keep to the right, so that opposite ones pass
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
+const KINDS = {
+  block: N_("block"),
+  vote: N_("vote"),
+  election: N_("election"),
+  request: N_("request"),
+  answer: N_("answer"),
+  other: N_("other"),
+  false: N_("false"),
+};
+
 const legend = () =>
   Object.entries(SHAPES).map(([kind, d]) =>
     el(
@@ -40,7 +52,7 @@ const legend = () =>
         {viewBox: "-9 -9 18 18", "aria-hidden": true},
         el("path", {d, class: "m-" + kind, style: {color: `var(--${kind})`}}),
       ),
-      el("span", {}, say("message_" + kind)),
+      el("span", {}, sayWord(KINDS, kind)),
     ),
   );
 

@@ -1,27 +1,56 @@
 // The dialogs: a node's faults, the link, and explanations after a click.
 import {isLink} from "./link.js";
-import {el, facts, fill, note, number, openSheet, say} from "./web.js";
+import {
+  NC_,
+  N_,
+  el,
+  facts,
+  fill,
+  note,
+  number,
+  openSheet,
+  say,
+  sayWord,
+} from "./web.js";
 import {signed} from "./words.js";
 
-const LIES = ["silent", "two", "state", "censor", "no"];
+const LIES = {
+  silent: N_("Stay silent"),
+  two: N_("Send two different blocks"),
+  state: N_("Claim a wrong state"),
+  censor: N_("Censor the operator ava"),
+  no: N_("Be honest"),
+};
 const CLOCKS = [-600, -30, 0, 30, 600]; // seconds
 
 const tell = (title, text) => openSheet(title, el("p", {}, text));
 
-export const showFull = () => tell(say("full_title"), say("full"));
+export const showFull = () =>
+  tell(
+    say("Too many clicks"),
+    say("A run holds 200 clicks. Go back in time, or start a new run."),
+  );
 export const showPort = (port) =>
-  tell(say("port_title", port), say("no_policy"));
+  tell(
+    say("Rules and prices of {0}", port),
+    say("This port has no rules and no prices."),
+  );
 
 export const showBlock = (block) =>
   openSheet(
-    say("block_title", number(block.height), block.by ?? say("unknown")),
+    say("Block {0} by {1}", number(block.height), block.by ?? say("unknown")),
     facts([
-      ["hash", block.hash],
-      ["traffic", number(block.txs)],
-      ["signers", [...block.signers].join(", ") || "–"],
-      ["state", block.forged && say("legend_forged")],
+      [say("Hash"), block.hash],
+      [say("Transactions"), number(block.txs)],
+      [say("Signed by"), [...block.signers].join(", ") || "–"],
+      [say("State"), block.forged && say("made up by a Byzantine node")],
     ]),
   );
+
+const DISK_LOSSES = {
+  lose: N_("With the guard"),
+  forget: N_("Without the guard"),
+};
 
 export function showNode({node: name, lie, clock}, commands) {
   const button = ({click, text, isNow, isBarred}) =>
@@ -38,37 +67,47 @@ export function showNode({node: name, lie, clock}, commands) {
       },
       text,
     );
-  const group = (title, choices) => [
-    el("h3", {}, say(title)),
-    note(say(title + "_note")),
+  const group = (title, text, choices) => [
+    el("h3", {}, title),
+    note(text),
     el("div", {class: "choices"}, choices.map(button)),
   ];
 
   const sheet = openSheet(
-    say("node_title", name),
+    say("Node {0}", name),
     group(
-      "lie",
-      LIES.map((way) => ({
+      say("Lie"),
+      say(
+        "Most lies show when the node makes a block. One node must never lie.",
+      ),
+      Object.keys(LIES).map((way) => ({
         click: `lie.${name}.${way}`,
-        text: say("lie_" + way),
+        text: say(LIES[way]),
         isNow: way === (lie ?? "no"),
         isBarred: way !== "no" && !commands.mayLie(name),
       })),
     ),
     group(
-      "disk",
-      ["lose", "forget"].map((verb) => ({
+      say("Lose the disk"),
+      say(
+        "The node restarts with an empty disk. Perch's guard keeps it from " +
+          "voting until it has recovered.",
+      ),
+      Object.keys(DISK_LOSSES).map((verb) => ({
         click: `${verb}.${name}`,
-        text: say("disk_" + verb),
+        text: sayWord(DISK_LOSSES, verb),
       })),
     ),
     group(
-      "clock",
+      say("Set the clock wrong"),
+      say("Blocks and requests carry the time of day."),
       CLOCKS.map((seconds) => ({
         click: `clock.${name}.${seconds}`,
         isNow: seconds === clock,
         text:
-          seconds === 0 ? say("clock_right") : say("seconds", signed(seconds)),
+          seconds === 0
+            ? say("Right")
+            : say(NC_("clock error", "{0} s"), signed(seconds)),
       })),
     ),
   );
@@ -78,28 +117,33 @@ export function showNode({node: name, lie, clock}, commands) {
 // a file on somebody else's disk can be pasted here. onOpen(link) opens it.
 export function showLink(address, onOpen) {
   const sheet = openSheet(
-    say("link_title"),
-    el("p", {role: "status"}, say("copy_yourself")),
+    say("The link to this moment"),
+    el("p", {role: "status"}, say("Copy this text.")),
     el(
       "textarea",
       {
         rows: 4,
-        "aria-label": say("link_title"),
+        "aria-label": say("The link to this moment"),
         spellcheck: "false",
         onfocus: ({target}) => target.select(),
       },
       address,
     ),
-    note(say("link_note")),
+    note(
+      say(
+        "The link holds the whole run. To open a link from somebody else, " +
+          "paste it above. This command runs it without a browser:",
+      ),
+    ),
     el("code", {}, "run/sim.sh --replay 'LINK'"),
-    el("button", {id: "open", onclick: openLink}, say("open_link")),
+    el("button", {id: "open", onclick: openLink}, say("Open the link above")),
   );
   const status = sheet.querySelector("[role=status]");
 
   function openLink() {
     const link = sheet.querySelector("textarea").value.trim();
     if (!isLink(link)) {
-      fill(status, say("bad_link"));
+      fill(status, say("This link does not describe a run"));
       return;
     }
     sheet.close();
@@ -107,7 +151,7 @@ export function showLink(address, onOpen) {
   }
 
   navigator.clipboard?.writeText(address).then(
-    () => fill(status, say("copied")),
+    () => fill(status, say("The link is copied.")),
     () => {},
   );
 }

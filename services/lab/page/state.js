@@ -2,12 +2,14 @@
 // the sentence at the top.
 import {END, SECOND} from "./link.js";
 import {
+  N_,
   ancestors,
   branches,
   duration,
   emptyState,
   number,
   say,
+  sayWord,
   summary,
 } from "./web.js";
 
@@ -81,11 +83,22 @@ function obstacle(view) {
   const voters = up.filter((node) => !node.recovers && node.lie !== "silent");
   const most = (nodes) => groups(view, nodes)[0]?.length ?? 0;
   if (up.length < view.quorum)
-    return say("no_quorum", up.length, view.nodes.length, view.quorum);
+    return say(
+      "Nothing becomes final: {0} of {1} nodes are up, {2} are needed",
+      up.length,
+      view.nodes.length,
+      view.quorum,
+    );
   if (view.has_etcd && !up.some((node) => node.links.includes("Z")))
-    return say("no_etcd");
-  if (most(up) < view.quorum) return say("scattered");
-  if (most(voters) < view.quorum) return say("few_voters", view.quorum);
+    return say("Nothing becomes final: no node reaches etcd");
+  if (most(up) < view.quorum)
+    return say("Nothing becomes final: too few nodes reach each other");
+  if (most(voters) < view.quorum)
+    return say(
+      "Nothing becomes final: {0} votes are needed, and silent or " +
+        "recovering nodes give none",
+      view.quorum,
+    );
   return null;
 }
 
@@ -93,34 +106,60 @@ const isStalled = ({requests, at}) =>
   requests.some((r) => r.took === null && r.sent < at - STALL) &&
   !requests.some((r) => r.took !== null && r.sent + r.took > at - STALL);
 
+const STOPS = {
+  two_finals: N_(
+    "The checker stopped the run: two different blocks are final at height {0}",
+  ),
+  contradiction: N_(
+    "The checker stopped the run: a quorum has signed another block than " +
+      "the final one at height {0}",
+  ),
+  two_leaders: N_("The checker stopped the run: two leaders in one term"),
+  other: N_("The checker stopped the run: {1}"),
+};
+
 // Return {mood, text}, like summary.js.
 export function verdict(view) {
   if (view.stopped)
     return {
       mood: "bad",
-      text: say(
-        "stopped_" + view.stopped.kind,
+      text: sayWord(
+        STOPS,
+        view.stopped.kind,
         number(view.stopped.height),
         view.stopped.why,
       ),
     };
-  if (view.at >= END) return {mood: "wait", text: say("run_over")};
+  if (view.at >= END)
+    return {mood: "wait", text: say("The run ends after ten minutes")};
   const forks = liveBranches(view).length;
   const why = obstacle(view);
   if (forks > 1 && view.mines)
     return {
       mood: "warn",
-      text: say("forked", forks) + (why ? " · " + say("no_final") : ""),
+      text:
+        say("Fork: the nodes build {0} different chains", forks) +
+        (why ? " · " + say("nothing becomes final") : ""),
     };
   if (why) return {mood: "bad", text: why};
   if (view.ledger_ms - view.wall_ms > AHEAD_MS)
     return {
       mood: "bad",
-      text: say("ahead", duration(view.ledger_ms - view.wall_ms)),
+      text: say(
+        "Every transaction is refused: the ledger's time is {0} ahead",
+        duration(view.ledger_ms - view.wall_ms),
+      ),
     };
   if (isStalled(view))
-    return {mood: "warn", text: say("long_wait", STALL / SECOND)};
-  if (forks > 1) return {mood: "warn", text: say("stray_blocks")};
+    return {
+      mood: "warn",
+      text: say("Requests have waited for more than {0} s", STALL / SECOND),
+    };
+  if (forks > 1)
+    return {
+      mood: "warn",
+      text: say("Some nodes hold a block that the others have not accepted"),
+    };
   // A leader that is cut off from the quorum may not have noticed that yet.
   const state = toState(view);
   const largest = groups(view)[0].map((node) => node.node);
@@ -132,5 +171,5 @@ export function verdict(view) {
   const lying = view.nodes.filter((node) => node.lie).map((node) => node.node);
   return lying.length === 0
     ? {mood, text}
-    : {mood: "warn", text: `${text} · ${say("lying", lying.join(", "))}`};
+    : {mood: "warn", text: `${text} · ${say("lying: {0}", lying.join(", "))}`};
 }

@@ -1,9 +1,11 @@
-// The six stories. story_words.js has their texts.
+// The six stories.
 //
-// A story is {run, pages, answer}, and a page {see, act, isDone, pauses}:
-//   see(view, then)  the values for the sentence about what has happened, or
-//                    false while it has not. `then` is the page's first view.
-//   act(view)        the clicks of the page's button
+// A story is {title, run, pages, guesses, answer}. A page has:
+//   text             the explanation
+//   seen             the sentence about what has happened
+//   see(view, then)  the values for that sentence, or false while it has not
+//                    happened. `then` is the page's first view.
+//   button, act(view)  the label and the clicks of the page's button
 //   isDone(view)     whether the viewer has done that with the other controls
 //   pauses           the run pauses at the event, and its sentence stays
 // The last page asks a question, and a guess does its clicks. Then
@@ -12,6 +14,7 @@
 import {isolation} from "./hands.js";
 import {SECOND} from "./link.js";
 import {groups, liveBranches} from "./state.js";
+import {NC_, N_} from "./web.js";
 
 const nameOf = (node) => node.node;
 const list = (nodes) => [...new Set(nodes.map(nameOf))].sort().join(", ");
@@ -24,7 +27,7 @@ const hasLasted = (view, then, seconds) =>
   view.at >= then.at + seconds * SECOND;
 const newsSince = (view, then, kind) =>
   view.news.filter((item) => item.kind === kind && item.time >= then.at);
-const result = (right, word, ...values) => ({right, word, values});
+const result = (right, text, ...values) => ({right, text, values});
 
 // Return the leader of the newest term.
 const leaderOf = (nodes) =>
@@ -55,20 +58,46 @@ function seeFork(view) {
 }
 
 const fork = {
+  title: N_("Two miners and a fork"),
   run: {engine: "pow", nodes: 2, seed: 21, at: 20 * SECOND},
   pages: [
     {
+      text: N_(
+        "A and B are miners. Each box is a block of reservations, in the " +
+          "colour of its maker. A miner that finds a block sends it to the " +
+          "other, and both build on it.",
+      ),
+      seen: N_("The chain has {0} blocks."),
+      button: N_("Cut the link between them"),
       see: (view) => isWhole(view) && [view.top],
       act: () => ["cut.A.B"],
       isDone: (view) => view.nodes[0].links.length === 0,
     },
     {
+      text: N_(
+        "Without the link, neither gets the other's blocks. Each goes on " +
+          "mining on its own newest block.",
+      ),
+      seen: N_(
+        "A fork! Blocks that only A has: {0}. Only B: {1}. They stay hollow, " +
+          "because a final block needs both signatures.",
+      ),
       see: seeFork,
     },
     {
+      text: N_(
+        "The two branches may give one pad to different drones. What happens " +
+          "when the link comes back? Your guess heals it.",
+      ),
+      seen: N_("A's branch: {0}. B's branch: {1}."),
       see: seeFork,
       act: () => ["heal"],
     },
+  ],
+  guesses: [
+    N_("The branches are merged"),
+    N_("One branch wins, the other is reverted"),
+    N_("Both branches stay"),
   ],
   answer(view, then) {
     const [reverted] = newsSince(view, then, "reverted");
@@ -76,7 +105,15 @@ const fork = {
       reverted &&
       isWhole(view) &&
       liveBranches(view).length === 1 &&
-      result(2, "fork_answer", reverted.node, reverted.number)
+      result(
+        2,
+        N_(
+          "{0} gave up its branch (blocks reverted: {1}), and took the one " +
+            "with more work. So a mined block is no promise until it is final.",
+        ),
+        reverted.node,
+        reverted.number,
+      )
     );
   },
 };
@@ -84,14 +121,27 @@ const fork = {
 const dead = (view) => view.nodes.find((d) => !d.up);
 
 const leader = {
+  title: N_("The leader dies"),
   run: {engine: "raft", nodes: 5, seed: 7, at: 12 * SECOND},
   pages: [
     {
+      text: N_(
+        "Here one elected node, the leader, makes all blocks. It has a ring " +
+          "around it. A block is final when three of the five nodes have " +
+          "signed it.",
+      ),
+      seen: N_("{0} leads."),
+      button: N_("Kill the leader"),
       see: seeLeader,
       act: (view) => ["kill." + leaderOf(view.nodes).node],
       isDone: (view) => dead(view) && !leaderOf(view.nodes),
     },
     {
+      text: N_(
+        "The others get no more heartbeats. Each waits for a random time. " +
+          "The first to lose patience asks for votes: watch for diamonds.",
+      ),
+      seen: N_("{0} has won the election of term {1}."),
       see: (view) =>
         dead(view) &&
         leaderOf(view.nodes) && [
@@ -100,6 +150,11 @@ const leader = {
         ],
     },
     {
+      text: N_(
+        "The old leader still has its disk. What happens when it restarts? " +
+          "Your guess restarts it.",
+      ),
+      seen: N_("{0} is down, and the chain is final up to block {1}."),
       see: (view) =>
         dead(view) &&
         leaderOf(view.nodes) &&
@@ -107,6 +162,11 @@ const leader = {
       act: (view) =>
         view.nodes.filter((d) => !d.up).map((d) => "restart." + d.node),
     },
+  ],
+  guesses: [
+    N_("It leads again"),
+    N_("There are two leaders"),
+    N_("It follows, and catches up"),
   ],
   answer(view, then) {
     const back = node(view, newsSince(view, then, "up").at(-1)?.node);
@@ -119,8 +179,21 @@ const leader = {
     )
       return false;
     return now === back
-      ? result(1, "leader_again", back.node)
-      : result(3, "leader_answer", back.node, now.node, back.final);
+      ? result(
+          1,
+          N_("{0} leads again, but only because it won a new election."),
+          back.node,
+        )
+      : result(
+          3,
+          N_(
+            "{0} follows {1}, and has the final blocks up to {2}. A newer term " +
+              "always beats an older one.",
+          ),
+          back.node,
+          now.node,
+          back.final,
+        );
   },
 };
 
@@ -129,9 +202,17 @@ const trio = (view) =>
   groups(view)[0]?.length === 3 && leaderOf(groups(view)[0]) && groups(view)[0];
 
 const three = {
+  title: N_("Three of five are cut off"),
   run: {engine: "raft", nodes: 5, seed: 2, at: 12 * SECOND},
   pages: [
     {
+      text: N_(
+        "Five nodes, and a final block needs three signatures. Now a cable " +
+          "breaks: the leader keeps one follower, and the other three reach " +
+          "only each other.",
+      ),
+      seen: N_("{0} leads."),
+      button: N_("Cut off three nodes"),
       see: seeLeader,
       act: (view) => [
         isolation(
@@ -143,6 +224,13 @@ const three = {
         groups(view).length === 2 && groups(view)[0].length === 3,
     },
     {
+      text: N_(
+        "No node can tell a broken link from a dead neighbour. Each side can " +
+          "only count the votes that it gets.",
+      ),
+      seen: N_(
+        "{0} are a majority: final up to block {1}. {2} are stuck at block {3}.",
+      ),
       see(view) {
         const big = trio(view),
           rest = big && others(view, ...big.map(nameOf));
@@ -158,6 +246,11 @@ const three = {
       },
     },
     {
+      text: N_(
+        "One of the three loses its links, too. All nodes run, in groups of " +
+          "two, two and one. What happens? Your guess cuts it off.",
+      ),
+      seen: N_("{1} leads the group {0}."),
       see: (view) =>
         trio(view) && [list(trio(view)), leaderOf(trio(view)).node],
       act: (view) => [
@@ -167,26 +260,53 @@ const three = {
       ],
     },
   ],
+  guesses: [
+    N_("The leader's group goes on"),
+    N_("Each group makes its own final blocks"),
+    N_("Nothing becomes final"),
+  ],
   // Votes that were on their way may still make a block final.
   answer: (view, then) =>
     hasLasted(view, then, 10) &&
     groups(view)[0]?.length < view.quorum &&
     view.final <= then.final + 2 &&
-    result(3, "three_answer", view.final, view.figures.waiting),
+    result(
+      3,
+      N_(
+        "The chain stands still at block {0}. Requests that wait: {1}. No " +
+          "group has three votes. Perch would rather stop than give one pad to " +
+          "two drones.",
+      ),
+      view.final,
+      view.figures.waiting,
+    ),
 };
 
 const byzantineOf = (view) => view.nodes.find((d) => d.lie);
 const honest = (view) => view.nodes.filter((d) => !d.lie);
 
 const byzantine = {
+  title: N_("A Byzantine node among four"),
   run: {engine: "bft", nodes: 4, max_faulty: 1, seed: 1, at: 12 * SECOND},
   pages: [
     {
+      text: N_(
+        "These four nodes take turns to propose a block, and vote on it " +
+          "twice. Each vote needs three of the four. Now one of them turns bad.",
+      ),
+      seen: N_("The chain is final up to block {0}."),
+      button: N_("Let D stay silent"),
       see: (view) => isWhole(view) && [view.final],
       act: () => ["lie.D.silent"],
       isDone: (view) => byzantineOf(view)?.lie === "silent",
     },
     {
+      text: N_(
+        "The simplest attack is to say nothing. When it is the Byzantine " +
+          "node's turn, the others wait for a while. Then the next node " +
+          "proposes.",
+      ),
+      seen: N_("{0} is silent, and {1} more blocks are final."),
       see: (view, then) =>
         byzantineOf(view)?.lie === "silent" &&
         view.final >= then.final + 3 && [
@@ -195,22 +315,50 @@ const byzantine = {
         ],
     },
     {
+      text: N_(
+        "Now the Byzantine node sends one block to some nodes and another to " +
+          "the rest, and votes for both. What happens? Your guess starts the " +
+          "lie.",
+      ),
+      seen: N_("The Byzantine node is {0}."),
       see: (view) => byzantineOf(view) && [byzantineOf(view).node],
       act: (view) => [`lie.${byzantineOf(view).node}.two`],
     },
+  ],
+  guesses: [
+    N_("Both blocks become final"),
+    N_("The honest nodes keep one chain"),
+    N_("The network stops for good"),
   ],
   answer(view, then) {
     if (view.stopped)
       return (
         view.stopped.kind === "two_finals" &&
-        result(1, "byzantine_split", view.stopped.height)
+        result(
+          1,
+          N_(
+            "Two blocks are final at height {0}. Four nodes tolerate only one " +
+              "faulty node, and this run had more.",
+          ),
+          view.stopped.height,
+        )
       );
     const forged = view.blocks.find((d) => d.forged && d.height > then.final);
     const final = Math.min(...honest(view).map((d) => d.final));
     return (
       forged &&
       final > forged.height &&
-      result(2, "byzantine_answer", forged.height, list(honest(view)), final)
+      result(
+        2,
+        N_(
+          "The Byzantine node made a second block {0}. Still {1} have one " +
+            "chain, final up to block {2}. Any two groups of three share an " +
+            "honest node, and it votes for only one block.",
+        ),
+        forged.height,
+        list(honest(view)),
+        final,
+      )
     );
   },
 };
@@ -227,9 +375,17 @@ function cast(view) {
 const lonely = (view) => view.nodes.find((d) => d.links.length === 0);
 
 const disk = {
+  title: N_("A lost disk that votes"),
   run: {engine: "raft", nodes: 3, seed: 2, at: 12 * SECOND},
   pages: [
     {
+      text: N_(
+        "With three nodes, two are a majority. Any two majorities share a " +
+          "node, and its disk keeps what was decided. First, let one follower " +
+          "fall behind.",
+      ),
+      seen: N_("{0} leads."),
+      button: N_("Cut off a follower"),
       see: seeLeader,
       act: (view) => [
         isolation(view, [others(view, leaderOf(view.nodes).node).at(-1).node]),
@@ -237,6 +393,13 @@ const disk = {
       isDone: lonely,
     },
     {
+      text: N_(
+        "The other two go on. Then comes bad luck: the leader is cut off, " +
+          "and its partner restarts with an empty disk. The partner reaches " +
+          "only the node that is behind.",
+      ),
+      seen: N_("{0}: final up to block {1}. {2}: only up to block {3}."),
+      button: N_("Let the bad luck happen"),
       see(view) {
         const pair = groups(view)[0] ?? [],
           behind = lonely(view);
@@ -264,6 +427,14 @@ const disk = {
       },
     },
     {
+      text: N_(
+        "These two would be a majority, but both lack the newest blocks. " +
+          "Perch's guard keeps a node with an empty disk from voting. What " +
+          "happens without the guard? Your guess switches it off.",
+      ),
+      seen: N_(
+        "{0} recovers and does not vote, so {1} cannot win an election.",
+      ),
       see: (view, then) =>
         cast(view) &&
         hasLasted(view, then, 6) && [
@@ -273,11 +444,29 @@ const disk = {
       act: (view) => ["forget." + cast(view).witness.node],
     },
   ],
+  guesses: [
+    N_("The two go on, and all is well"),
+    N_("The two wait for the third"),
+    N_("A final block is contradicted"),
+  ],
   answer: (view) =>
     view.stopped &&
     (view.stopped.height > 0
-      ? result(3, "disk_answer", view.stopped.height)
-      : result(null, "stopped_other", 0, view.stopped.why)),
+      ? result(
+          3,
+          N_(
+            "Two different blocks are final at height {0}, and the checker has " +
+              "stopped the run. One pad could now belong to two drones. A node " +
+              "that forgets is as dangerous as one that lies.",
+          ),
+          view.stopped.height,
+        )
+      : result(
+          null,
+          N_("The checker stopped the run: {1}"),
+          0,
+          view.stopped.why,
+        )),
 };
 
 // Return the two newest requests for one slot, the granted one first.
@@ -288,14 +477,27 @@ const rivals = (view) =>
     .sort((a, b) => (b.code === "granted") - (a.code === "granted"));
 
 const order = {
+  title: N_("Why an order alone is not enough"),
   run: {engine: "raft", nodes: 5, seed: 5, at: 12 * SECOND},
   pages: [
     {
+      text: N_(
+        "Consensus puts requests in one order. It does not look into them. " +
+          "Let two operators ask for the same pad and time at once.",
+      ),
+      seen: N_("{0} leads."),
+      button: NC_("story", "Book one pad twice"),
       see: seeLeader,
       act: () => ["clash"],
       isDone: (view) => rivals(view).length > 0,
     },
     {
+      text: N_(
+        "Both requests go into the chain. Then each node executes them in " +
+          "that order, by the rules of the contract. They are bold in the list " +
+          "of requests.",
+      ),
+      seen: N_("Both are final. {0} got the pad {2}, and {1} was refused."),
       see(view) {
         const [won, lost] = rivals(view);
         return (
@@ -312,9 +514,20 @@ const order = {
       pauses: true, // newer requests would push the two out of the list
     },
     {
+      text: N_(
+        "A block also states the timetable that results from it. What if the " +
+          "leader keeps the order, but claims another result? Your guess " +
+          "starts the lie.",
+      ),
+      seen: N_("{0} leads."),
       see: seeLeader,
       act: (view) => [`lie.${leaderOf(view.nodes).node}.state`],
     },
+  ],
+  guesses: [
+    N_("The others believe their leader"),
+    N_("The others notice, and replace it"),
+    N_("The network stops for good"),
   ],
   answer(view, then) {
     const now = leaderOf(view.nodes);
@@ -330,7 +543,15 @@ const order = {
       !view.stopped &&
       result(
         2,
-        found === blames ? "order_answer" : "order_evidence",
+        found === blames
+          ? N_(
+              "{1} executed the block of {0}, and got another result. Now {2} " +
+                "leads. A node signs only a result that it has computed itself.",
+            )
+          : N_(
+              "{1} saw that {0} signed another result than the one that they had " +
+                "computed. Now {2} leads.",
+            ),
         found[0].other,
         list(found),
         now.node,

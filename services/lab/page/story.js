@@ -2,7 +2,6 @@
 // were turned, so going back in time also turns the pages back.
 import {SECOND, newRun} from "./link.js";
 import {STORIES} from "./stories.js";
-import "./story_words.js";
 import {classes, el, fill, say, set} from "./web.js";
 
 const TIMEOUT = 60 * SECOND; // after that, a page stops waiting for its event
@@ -64,7 +63,7 @@ export function createStory(player) {
               class: classes(i === 0 && "primary"),
               onclick: () => begin(name),
             },
-            `${i === 0 ? "▶" : i + 1 + "."} ${say(name + "_title")}`,
+            `${i === 0 ? "▶" : i + 1 + "."} ${say(STORIES[name].title)}`,
           ),
         ),
       ),
@@ -93,22 +92,23 @@ export function createStory(player) {
             "aria-pressed": number === guess,
             onclick: () => choose?.(number),
           },
-          say(`${player.run.story}_guess${number}`),
+          say(STORIES[player.run.story].guesses[number - 1]),
         ),
       ),
     );
   }
 
   const waitText = (view) =>
-    say(
-      view.at > then.at + TIMEOUT || player.isOver()
-        ? "astray"
-        : player.isPlaying
-          ? "watch"
-          : "paused",
-    );
+    view.at > then.at + TIMEOUT || player.isOver()
+      ? say(
+          "This run has taken another course than the story. Go back in time, " +
+            "or begin from the start.",
+        )
+      : player.isPlaying
+        ? say("Watch the picture…")
+        : say("The run is paused. Press ▶ below.");
 
-  function drawPage(name, pages, index, view) {
+  function drawPage(pages, index, view) {
     const page = pages[index];
     const isQuestion = index === pages.length - 1;
     // A page also turns if the viewer uses the normal controls.
@@ -117,14 +117,11 @@ export function createStory(player) {
     const see = () => page.see(view, then);
     const seen = page.pauses ? keep(see) : see();
     const act = seen && ((guess) => turn(page.act?.(view) ?? [], guess));
-    write(
-      "seen",
-      seen ? say(`${name}_seen${index + 1}`, ...seen) : waitText(view),
-    );
+    write("seen", seen ? say(page.seen, ...seen) : waitText(view));
     write("answer", "");
     drawGuesses(isQuestion ? 3 : 0, act || null);
     drawAction(
-      isQuestion ? "" : say(page.act ? `${name}_act${index + 1}` : "next_page"),
+      isQuestion ? "" : page.act ? say(page.button) : say("Next"),
       act ? () => act() : null,
     );
   }
@@ -138,12 +135,15 @@ export function createStory(player) {
       "answer",
       !answer
         ? ""
-        : say(answer.right === guess ? "guessed" : "not_guessed") +
-            say(answer.word, ...answer.values),
+        : (answer.right === guess
+            ? say("Right. ")
+            : say("It went differently. ")) +
+            say(answer.text, ...answer.values),
     );
     drawGuesses(3, null, guess, answer?.right);
-    drawAction(answer ? say(next ? "next_story" : "leave") : "", () =>
-      next ? begin(next) : leave(),
+    drawAction(
+      answer ? (next ? say("Next story") : say("Close the story")) : "",
+      () => (next ? begin(next) : leave()),
     );
   }
 
@@ -161,10 +161,10 @@ export function createStory(player) {
     if (page !== shownPage || kept?.at > run.at) kept = null;
     shownPage = page;
     const shown = Math.min(turns.length + 1, count);
-    fill(title, say(name + "_title"));
+    fill(title, say(story.title));
     write("page", `${shown}/${count}`);
-    write("told", say(`${name}_page${shown}`));
-    if (turns.length < count) drawPage(name, story.pages, turns.length, view);
+    write("told", say(story.pages[shown - 1].text));
+    if (turns.length < count) drawPage(story.pages, turns.length, view);
     else drawAnswer(name, story, view);
   }
 

@@ -65,11 +65,14 @@ export function createTimeline(player) {
   }
 
   function drawButtons() {
-    const label = (name, word) =>
-      set(find(name), {"aria-label": say(word), title: say(word)});
-    label("play", player.isPlaying ? "pause" : "play");
+    const label = (name, text) =>
+      set(find(name), {"aria-label": text, title: text});
+    label("play", player.isPlaying ? say("Pause") : say("Play"));
     fill(find("play"), player.isPlaying ? "❚❚" : "▶");
-    ["back", "forward", "moment", "speed"].forEach((name) => label(name, name));
+    label("back", say("One step back"));
+    label("forward", say("One step forward"));
+    label("moment", say("Moment"));
+    label("speed", say("Speed"));
     offer("speed", SPEEDS, player.speed, (speed) => speed + "×");
   }
 

@@ -10,6 +10,7 @@ export {
 } from "../../web/page/common/dom.js";
 export {drawNews} from "../../web/page/monitor/log.js";
 export {setMarks} from "../../web/page/monitor/marks.js";
+export {kindText} from "../../web/page/monitor/operations.js";
 export {ancestors, branches, emptyState} from "../../web/page/common/model.js";
 export {
   HEIGHT,
@@ -29,11 +30,14 @@ export {
 export {summary} from "../../web/page/monitor/summary.js";
 export {drawTimetable} from "../../web/page/common/timetable.js";
 export {
-  addWords,
+  N_,
+  NC_,
   change,
   duration,
   number,
   say,
+  sayWord,
   settings,
   span,
+  translatePage,
 } from "../../web/page/common/words.js";

@@ -313,26 +313,26 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
       state.ports
         .map((port) =>
           say(
-            "map_text",
+            "{0}: {1} clearances, {2} arriving",
             port.name,
             currentAt(port).filter((r) => r.state === "cleared").length,
             coming.get(port.name)?.length ?? 0,
           ),
         )
-        .join("; ") || say("map"),
+        .join("; ") || say("Ports"),
   });
   return flying.length > 0;
 }
 
 function drawButtons(root, isOn, enlarge, home) {
-  const button = (word, sign, onclick) =>
-    el("button", {"aria-label": say(word), title: say(word), onclick}, sign);
+  const button = (label, sign, onclick) =>
+    el("button", {"aria-label": label, title: label, onclick}, sign);
   fill(
     root,
     isOn && [
-      button("zoom_in", "+", () => enlarge(2)),
-      button("zoom_out", "−", () => enlarge(0.5)),
-      button("zoom_all", "⌂", home),
+      button(say("Zoom in"), "+", () => enlarge(2)),
+      button(say("Zoom out"), "−", () => enlarge(0.5)),
+      button(say("Show all ports"), "⌂", home),
     ],
   );
 }
@@ -476,15 +476,25 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
     set(svg, {
       tabindex: camera && 0,
       class: camera && "movable",
-      "aria-description": camera && say("map_keys"),
+      "aria-description":
+        camera && say("Arrows move the map, + and − zoom, 0 shows all ports."),
     });
     drawButtons(root.querySelector(".tools"), camera !== null, enlarge, home);
     fill(
       root.querySelector(".note"),
       [
-        camera && isLarge(state) && say("map_part", number(state.view.total)),
-        hasFlights && say("in_flight"),
-        !camera && state.ports.length > 0 && say("schematic"),
+        camera &&
+          isLarge(state) &&
+          say(
+            "Move the map to see the pads of other ports. A number counts " +
+              "several of the {0} ports; a filled dot is in the timetable.",
+            number(state.view.total),
+          ),
+        hasFlights &&
+          say("Aircraft are drawn where the timetable expects them."),
+        !camera &&
+          state.ports.length > 0 &&
+          say("Schematic: the ports have no coordinates."),
       ]
         .filter(Boolean)
         .join(" "),

@@ -1,7 +1,7 @@
 // The search for ports. A network whose ports are all shown has none.
 import {set} from "./dom.js";
 import {PORTS_SHOWN, isLarge} from "./view.js";
-import {number, say} from "./words.js";
+import {N_, number, say} from "./words.js";
 
 // look(search): show other ports, as in view.js. Return
 //   draw(state)
@@ -26,9 +26,11 @@ export function createSearch(root, look) {
       end = skip + state.ports.length;
     const text =
       found === 0
-        ? say("none_found", number(total))
+        ? say("None of {0} ports", number(total))
         : say(
-            search.box ? "ports_in_view" : "ports_found",
+            search.box
+              ? N_("Ports {0}–{1} of {2} on the map")
+              : N_("Ports {0}–{1} of {2}"),
             number(skip + 1),
             number(end),
             number(found),

@@ -3,6 +3,7 @@ import {classes, el, fill, sizeOf} from "./dom.js";
 import {percentOf, ticks} from "./geometry.js";
 import {groupBy, pairs} from "./lists.js";
 import {
+  NC_,
   clock,
   countdown,
   isParked,
@@ -10,6 +11,7 @@ import {
   say,
   settings,
   span,
+  stateName,
   stateText,
 } from "./words.js";
 
@@ -31,7 +33,8 @@ const ON_PAD = ["occupied", "overstay", "contingent"];
 const endOf = (r, now) =>
   ON_PAD.includes(r.state) ? Math.max(now, r.end) : r.end;
 
-const who = (r) => r.aircraft || r.operator || say("confidential");
+const who = (r) =>
+  r.aircraft || r.operator || say("a confidential reservation");
 
 function slotText(r, now) {
   if (r.state === "cleared") return `${who(r)} ${countdown(r.until - now)}`;
@@ -46,7 +49,7 @@ const describe = (r, now) =>
     stateText(r),
     who(r),
     r.state === "cleared" ? countdown(r.until - now) : "",
-    r.disputed ? say("disputed") : "",
+    r.disputed ? say("a port reports that it is on the ground there") : "",
   ]
     .filter(Boolean)
     .join(", ");
@@ -55,7 +58,7 @@ const describe = (r, now) =>
 export function padState(pad, now) {
   if (pad.blocked) return say("blocked");
   if (!pad.open || pad.closures.some((c) => c.from <= now && now < c.until))
-    return say("closed");
+    return say(NC_("pad", "closed"));
   return pad.unusable && now < pad.unusable_until
     ? `${say("unusable")}: ${pad.unusable}`
     : "";
@@ -145,7 +148,7 @@ function forbiddenShape(part, {begin, end, percent}, onChoose) {
     (from > begin ? clock(from) : "…") +
     "–" +
     (until < end ? clock(until) : "…");
-  const text = `${port} ${pad}, ${when}, ${say("forbidden")}. ${words}`;
+  const text = `${port} ${pad}, ${when}, ${say("forbidden by a rule")}. ${words}`;
 
   return el(
     "button",
@@ -201,7 +204,7 @@ export function drawTimetable(root, state, now, sheets, minutes) {
         "button",
         {
           class: "name",
-          title: say("port_title", pad.port),
+          title: say("Rules and prices of {0}", pad.port),
           onclick: () => sheets.showPort(pad.port),
         },
         `${key} ${padState(pad, now)}`.trimEnd(),
@@ -225,7 +228,7 @@ export function drawTimetable(root, state, now, sheets, minutes) {
     root,
     pads.length === 0 &&
       state.view.total === 0 &&
-      el("p", {class: "empty"}, say("no_ports")),
+      el("p", {class: "empty"}, say("This network has no ports.")),
     axisShape(axis, width),
     pads.map(row),
   );
@@ -252,9 +255,11 @@ export function explainTimetable(root, list, note) {
         el(
           "span",
           {},
-          look !== "overstay"
-            ? say(look)
-            : `${say("overstay")}, ${say("contingent")}`,
+          look === "overstay"
+            ? `${stateName(look)}, ${stateName("contingent")}`
+            : look === "forbidden"
+              ? say("forbidden by a rule")
+              : stateName(look),
         ),
       ),
     ),

@@ -4,7 +4,6 @@ import {say, settings} from "../common/words.js";
 import {dayShape, legendShape, loadDay} from "./book_day.js";
 import {createOffer} from "./book_offer.js";
 import {createPorts, loadPort} from "./book_ports.js";
-import "./book_words.js";
 import {MINUTE, clockOf, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {carriedShape} from "./turnaround_view.js";
@@ -43,19 +42,20 @@ function firstForm(desk) {
 const toggle = (isOn, attributes, ...children) =>
   el("button", {"aria-pressed": isOn, ...attributes}, children);
 
-const field = (word, control) =>
+const field = (name, label, control) =>
   el(
     "label",
-    {key: word, class: "field " + word},
-    el("span", {}, say(word)),
+    {key: name, class: "field " + name},
+    el("span", {}, label),
     control,
   );
 
-const minutesField = (word, ms, onchange) =>
+const minutesField = (id, label, ms, onchange) =>
   field(
-    word,
+    id,
+    label,
     el("input", {
-      id: word,
+      id,
       type: "number",
       min: 1,
       max: 1440,
@@ -212,17 +212,17 @@ export function createBook(root, desk) {
   // ---- drawing ----
 
   function routeShape() {
-    const kind = (word, isFlight) =>
+    const kind = (id, label, isFlight) =>
       toggle(
         form.isFlight === isFlight,
         {
-          id: word,
+          id,
           onclick() {
             picking = 0;
             edit({isFlight});
           },
         },
-        say(word),
+        label,
       );
     const stop = (name, i) =>
       toggle(
@@ -236,7 +236,11 @@ export function createBook(root, desk) {
             draw();
           },
         },
-        el("small", {}, say("book_stop_" + (form.isFlight ? i + 1 : 0))),
+        el(
+          "small",
+          {},
+          !form.isFlight ? say("Port") : i === 0 ? say("From") : say("To"),
+        ),
         " ",
         el("b", {}, name ?? "…"),
       );
@@ -245,12 +249,12 @@ export function createBook(root, desk) {
       el(
         "div",
         {class: "bar"},
-        el("h2", {}, say("book_where")),
+        el("h2", {}, say("Where")),
         el(
           "div",
           {class: "choice"},
-          kind("book_flight", true),
-          kind("book_slot", false),
+          kind("book_flight", say("Flight"), true),
+          kind("book_slot", say("Single slot"), false),
         ),
       ),
       el(
@@ -262,8 +266,8 @@ export function createBook(root, desk) {
             "button",
             {
               id: "swap",
-              title: say("book_swap"),
-              "aria-label": say("book_swap"),
+              title: say("Swap the ports"),
+              "aria-label": say("Swap the ports"),
               onclick: () =>
                 edit({
                   names: [...form.names].reverse(),
@@ -278,7 +282,11 @@ export function createBook(root, desk) {
       el(
         "p",
         {class: "note", role: "status"},
-        say("book_choose_" + (form.isFlight ? picking + 1 : 0)),
+        !form.isFlight
+          ? say("Choose the port by name or on the map.")
+          : picking === 0
+            ? say("Choose the port of the take-off by name or on the map.")
+            : say("Choose the port of the landing by name or on the map."),
       ),
     ];
   }
@@ -295,6 +303,7 @@ export function createBook(root, desk) {
       {key: "fields", class: "fields"},
       field(
         "book_date",
+        say("Day"),
         el("input", {
           id: "date",
           type: "date",
@@ -304,7 +313,8 @@ export function createBook(root, desk) {
         }),
       ),
       field(
-        form.isFlight ? "book_leg_1" : "book_start",
+        "start",
+        form.isFlight ? say("Take-off") : say("Start"),
         el("input", {
           id: "time",
           type: "time",
@@ -313,14 +323,18 @@ export function createBook(root, desk) {
         }),
       ),
       form.isFlight &&
-        minutesField("book_travel", form.travel, (travel) => edit({travel})),
+        minutesField("book_travel", say("Flight, min"), form.travel, (travel) =>
+          edit({travel}),
+        ),
       minutesField(
         "book_length",
+        say("Slot, min"),
         form.length ?? route()[0]?.duration ?? MINUTE,
         (length) => edit({length}),
       ),
       field(
         "aircraft",
+        say("Aircraft"),
         el("input", {
           id: "aircraft",
           list: "fleet",
@@ -365,13 +379,13 @@ export function createBook(root, desk) {
         el(
           "select",
           {
-            "aria-label": say("book_pad_at", port.name),
+            "aria-label": say("Pad at {0}", port.name),
             "data-value": form.pads[i],
             onchange: ({target}) => edit(setPad(target.value)),
           },
-          el("option", {value: ""}, say("book_any_pad")),
+          el("option", {value: ""}, say("Any pad")),
           port.pads.map(({name}) =>
-            el("option", {value: name}, say("book_pad_named", name)),
+            el("option", {value: name}, say("Pad {0}", name)),
           ),
         ),
       ),
@@ -390,14 +404,14 @@ export function createBook(root, desk) {
     el(
       "div",
       {key: "title", class: "bar"},
-      el("h2", {}, say("book_when")),
+      el("h2", {}, say("When, in the port's time")),
       el(
         "div",
         {class: "choice"},
         toggle(
           form.start === null,
           {id: "soonest", onclick: () => edit({start: null})},
-          say("book_soonest"),
+          say("As soon as possible"),
         ),
         toggle(
           isZoomed,
@@ -408,7 +422,7 @@ export function createBook(root, desk) {
               draw();
             },
           },
-          say("book_zoom"),
+          say("Show one hour"),
         ),
       ),
     ),
@@ -423,7 +437,7 @@ export function createBook(root, desk) {
   function draw() {
     // The wish stays as it was signed, until the outcome is known.
     find("#wish").inert = offer.isBusy();
-    fill(find("#offer"), el("h2", {}, say("book_offer")), offer.shape());
+    fill(find("#offer"), el("h2", {}, say("Your booking")), offer.shape());
     fill(find("#route"), routeShape());
     fill(find("#when"), whenShape());
     for (const control of root.querySelectorAll("[data-value]:not(:focus)"))

@@ -2,7 +2,7 @@
 import {get} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
-import {ownerWords, say} from "../common/words.js";
+import {NC_, N_, ownerWords, say, sayWord} from "../common/words.js";
 import {DAY, HOUR, MINUTE, clockOf} from "./local.js";
 
 const PAGES_MAX = 5; // of 1,000 reservations
@@ -76,17 +76,27 @@ function blocksOf({port, from, until, known, taken, rules}, pad, wallet) {
     ...(pad.open ? pad.closures : [{from, until}]).map((closure) => ({
       ...closure,
       kind: "forbidden",
-      text: say("closed"),
+      text: say(NC_("pad", "closed")),
     })),
-    {from, until: Date.now() + port.lead, kind: "gone", text: say("book_gone")},
-    {from: known, until, kind: "gone", text: say("book_not_loaded")},
+    {
+      from,
+      until: Date.now() + port.lead,
+      kind: "gone",
+      text: say("past, or too soon"),
+    },
+    {
+      from: known,
+      until,
+      kind: "gone",
+      text: say("too many reservations to show"),
+    },
     ...taken
       .filter((r) => group.includes(r.pad) && (gap > 0 || r.pad !== pad.name))
       .map((r) => ({
         from: r.start - gap,
         until: r.end + gap,
         kind: "buffer",
-        text: say("book_buffer"),
+        text: say("too near to another movement"),
       })),
     ...taken
       .filter((r) => r.pad === pad.name)
@@ -94,7 +104,7 @@ function blocksOf({port, from, until, known, taken, rules}, pad, wallet) {
         from: r.start,
         until: r.end,
         kind: r.wallet === wallet ? "own" : "taken",
-        text: r.operator ?? say("confidential"),
+        text: r.operator ?? say("a confidential reservation"),
       })),
   ].filter(
     (block) => Math.max(block.from, from) < Math.min(block.until, until),
@@ -192,7 +202,11 @@ function reasonsShape(clock, day, pads) {
   const reasons = new Map();
   for (const {pad, blocks} of pads) {
     for (const block of blocks.filter(({kind}) => kind === "forbidden")) {
-      const text = say("book_reason", timesText(clock, day, block), block.text);
+      const text = say(
+        "Not {0}: {1}",
+        timesText(clock, day, block),
+        block.text,
+      );
       reasons.set(text, new Set(reasons.get(text)).add(pad.name));
     }
   }
@@ -209,7 +223,7 @@ function reasonsShape(clock, day, pads) {
             {},
             text,
             names.size < pads.length &&
-              ` (${say("only_pad", [...names].join(", "))})`,
+              ` (${say("only pad {0}", [...names].join(", "))})`,
           ),
         ),
     )
@@ -220,7 +234,7 @@ const freeShape = (clock, day, pads, pick) =>
   el(
     "details",
     {key: "free"},
-    el("summary", {class: "note"}, say("book_free_times", day.port.name)),
+    el("summary", {class: "note"}, say("Free times at {0}", day.port.name)),
     pads.map(({pad, blocks}) => {
       const free = freeOf(day, blocks).slice(0, LISTED_MAX);
       return el(
@@ -228,10 +242,10 @@ const freeShape = (clock, day, pads, pick) =>
         {
           class: "choice",
           role: "group",
-          "aria-label": say("book_pad_named", pad.name),
+          "aria-label": say("Pad {0}", pad.name),
         },
         el("b", {}, pad.name),
-        free.length === 0 && say("book_none_free"),
+        free.length === 0 && say("No time is free."),
         free.map((time) =>
           el(
             "button",
@@ -259,7 +273,7 @@ export function dayShape(day, {leg, around, wallet, pick}) {
             from: leg.start,
             until: leg.end,
             kind: "offered",
-            text: say("book_offered"),
+            text: say("this booking"),
           },
         ]
       : [];
@@ -271,7 +285,10 @@ export function dayShape(day, {leg, around, wallet, pick}) {
         key: "lanes",
         class: "lanes",
         role: "img",
-        "aria-label": say("book_picture", day.port.name),
+        "aria-label": say(
+          "The times of the pads at {0}. A list follows.",
+          day.port.name,
+        ),
       },
       marksShape(clock, axis),
       pads.map(({pad, blocks}) =>
@@ -283,11 +300,19 @@ export function dayShape(day, {leg, around, wallet, pick}) {
   ];
 }
 
+const LEGEND = {
+  free: NC_("time slot", "free"),
+  taken: N_("taken"),
+  own: N_("yours"),
+  forbidden: N_("forbidden or closed"),
+  offered: N_("this booking"),
+};
+
 export const legendShape = () =>
   el(
     "ul",
     {class: "legend"},
-    ["free", "taken", "own", "forbidden", "offered"].map((kind) =>
-      el("li", {}, el("i", {class: kind}), say("book_" + kind)),
+    Object.keys(LEGEND).map((kind) =>
+      el("li", {}, el("i", {class: kind}), sayWord(LEGEND, kind)),
     ),
   );

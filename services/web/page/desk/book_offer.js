@@ -151,9 +151,9 @@ export function createOffer(
         },
       },
       obstacle.code === "price"
-        ? say("book_show_price")
+        ? say("Take the new price")
         : say(
-            "book_show_next",
+            "Take the next free slot: {0}, pad {1}",
             clockOf(port).time(start),
             next.legs.map(({pad}) => pad).join(" → "),
           ),
@@ -163,10 +163,10 @@ export function createOffer(
   function offerShape({offer, obstacle, next}) {
     const label =
       !obstacle || next !== undefined
-        ? "book_sign"
+        ? say("Sign and book")
         : obstacle.code === "price"
-          ? "book_sign_price"
-          : "book_sign_next";
+          ? say("Sign and book at this price")
+          : say("Sign and book this next free time");
     const forfeits = offer.quotes
       .filter(({forfeit}) => forfeit > 0)
       .map(({forfeit, currency}) => amount(forfeit, currency));
@@ -176,16 +176,20 @@ export function createOffer(
         el(
           "p",
           {class: "fee message warn"},
-          say("flights_forfeit", forfeits.join(" + ")),
+          say(
+            "It is too late to give the old time back for free: you also pay {0} " +
+              "for it, says the server.",
+            forfeits.join(" + "),
+          ),
         ),
       el(
         "p",
         {key: "total", class: "bar total"},
-        el("span", {}, say("price")),
+        el("span", {}, say("Price")),
         el("b", {}, totalText(offer.quotes, offer.steps)),
       ),
       signer.shape(offer.ops, {
-        label: say(label),
+        label,
         isStale: isAsking || obstacle?.code === "itinerary",
         onSettled: (entry) => settle(offer, entry),
       }),
@@ -198,7 +202,7 @@ export function createOffer(
         "div",
         {class: "message bad stack"},
         el("p", {}, outcomeText(lapsed, desk)),
-        el("button", {onclick: again}, say("book_again")),
+        el("button", {onclick: again}, say("Book another")),
       );
     if (error) return el("p", {class: "message bad"}, errorText(error));
     if (obstacle)
@@ -211,13 +215,14 @@ export function createOffer(
       el(
         "p",
         {class: "empty"},
-        say(
-          isAsking
-            ? "book_searching"
-            : wish
-              ? "book_nothing"
-              : "book_incomplete",
-        ),
+        isAsking
+          ? say("Looking for a free time…")
+          : wish
+            ? say(
+                "The search has found no free time. Try another day or pad, or a " +
+                  "shorter slot.",
+              )
+            : say("Choose the ports and an aircraft."),
       )
     );
   }

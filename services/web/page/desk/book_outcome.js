@@ -1,6 +1,6 @@
 // The words for what is in the way of a booking, and for a booking that is made.
 import {classes, el} from "../common/dom.js";
-import {number, ownerWords, say} from "../common/words.js";
+import {NC_, N_, number, ownerWords, say, sayWord} from "../common/words.js";
 import {amount, clockOf} from "./local.js";
 import {hasState, outcomeText} from "./signing.js";
 
@@ -10,8 +10,10 @@ function detailTexts({leg, details}, desk) {
       if (details.conflicts.length === 0) return [desk.refusal("slot_taken")];
       return details.conflicts.map(({operator_name: name, pad, start, end}) =>
         say(
-          name === desk.party.name ? "book_conflict_own" : "book_conflict",
-          name || say("book_somebody"),
+          name === desk.party.name
+            ? N_("You have {1}, pad {2}, already: {3}")
+            : N_("{0} has {1}, pad {2}: {3}"),
+          name || say("Somebody"),
           leg.port,
           pad,
           clockOf(leg.port).span(start, end),
@@ -19,18 +21,28 @@ function detailTexts({leg, details}, desk) {
       );
     case "port_rule":
       return [
-        say("book_rule", details.port, ownerWords(details) || details.rule),
+        say(
+          "The rule of {0} says: {1}",
+          details.port,
+          ownerWords(details) || details.rule,
+        ),
       ];
     case "quote":
       return [
         say(
-          "book_new_price",
+          "The price at {0} is {1} now.",
           details.port,
           amount(details.price, details.currency),
         ),
       ];
     case "quota":
-      return [say("book_quota", number(details.quota), number(details.used))];
+      return [
+        say(
+          "You may reserve {0} pad-hours, and have {1}.",
+          number(details.quota),
+          number(details.used),
+        ),
+      ];
     default:
       return leg
         ? [
@@ -58,8 +70,11 @@ export const obstacleShape = (obstacle, desk, action) =>
       "strong",
       {},
       obstacle.height
-        ? say("book_refused", number(obstacle.height))
-        : say("book_impossible"),
+        ? say(
+            "Refused in block {0}. Nothing is booked.",
+            number(obstacle.height),
+          )
+        : say("Not possible as you wish"),
     ),
     detailTexts(obstacle, desk).map((text) => el("p", {}, text)),
     !obstacle.details &&
@@ -68,7 +83,7 @@ export const obstacleShape = (obstacle, desk, action) =>
         "p",
         {},
         obstacle.code === "itinerary"
-          ? say("stop_changed")
+          ? say("The aircraft's other flights have changed.")
           : desk.refusal(obstacle.code),
       ),
     action,
@@ -84,9 +99,16 @@ export function totalText(prices, steps) {
     sums.set(currency, (sums.get(currency) ?? 0) + price);
   return (
     [...sums].map(([currency, sum]) => amount(sum, currency)).join(" + ") ||
-    say("book_no_charge")
+    say("free of charge")
   );
 }
+
+const LEGS = {
+  0: NC_("booking", "Slot"),
+  1: N_("Take-off"),
+  2: N_("Landing"),
+  stop: N_("Turnaround"),
+};
 
 // entry: a granted one of outbox.js. Everything here is from its verified block.
 export function bookedShape(entry, steps, desk, again) {
@@ -102,21 +124,21 @@ export function bookedShape(entry, steps, desk, again) {
     el(
       "h3",
       {class: isFirm ? "good" : "warn", tabindex: -1},
-      say(isFirm ? "book_reserved" : "book_held"),
+      isFirm ? say("Reserved") : say("Held: confirm it"),
     ),
     el(
       "dl",
       {class: "facts"},
       ops.map(({details: {port, pad, start, end}}, i) =>
-        fact(say("book_leg_" + (entry.ops[i].fields.movement ?? "stop")), [
+        fact(sayWord(LEGS, entry.ops[i].fields.movement ?? "stop"), [
           el("b", {}, `${port} ${pad}`),
           el("br"),
           clockOf(port).span(start, end),
         ]),
       ),
-      aircraft && fact(say("aircraft"), aircraft),
+      aircraft && fact(say("Aircraft"), aircraft),
       fact(
-        say("price"),
+        say("Price"),
         totalText(
           ops.map(({details}) => details),
           steps,
@@ -134,14 +156,14 @@ export function bookedShape(entry, steps, desk, again) {
             class: "button primary",
             href: "#pilot?reservation=" + made.at(-1).reservation,
           },
-          say("book_to_pilot"),
+          say("Get the clearance"),
         ),
       el(
         "a",
         {class: classes("button", !isFirm && "primary"), href: "#flights"},
-        say("tab_flights"),
+        say("My flights"),
       ),
-      el("button", {id: "again", onclick: again}, say("book_again")),
+      el("button", {id: "again", onclick: again}, say("Book another")),
     ),
   );
 }

@@ -90,14 +90,14 @@ export function createPorts(root, onPick) {
       [...found.ports, ...route].map((port) => [port.name, port]),
     );
 
-    fill(find(".search span"), say("search"));
-    fill(find(".search button"), say("previous_ports"));
-    fill(find(".search button + button"), say("next_ports"));
+    fill(find(".search span"), say("Name begins with"));
+    fill(find(".search button"), say("Previous"));
+    fill(find(".search button + button"), say("Next"));
     search.draw(found);
-    find(".found").ariaLabel = say("map");
+    find(".found").ariaLabel = say("Ports");
     fill(
       find(".found"),
-      found.view.total === 0 && say("no_ports"),
+      found.view.total === 0 && say("This network has no ports."),
       found.ports.map(({name}) =>
         el(
           "button",

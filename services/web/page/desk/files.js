@@ -16,8 +16,8 @@ export function saveFile(name, bytes) {
 
 export const copyText = (desk, text) =>
   navigator.clipboard.writeText(text).then(
-    () => desk.notify(say("desk_copied")),
-    () => desk.notify(say("desk_not_copied"), "warn"),
+    () => desk.notify(say("Copied.")),
+    () => desk.notify(say("The browser does not let the desk copy."), "warn"),
   );
 
 // A statement's cells `payment`, `price`, `currency` and `reservation`.
@@ -42,11 +42,16 @@ const sumsShape = ({name, sums}) =>
       "p",
       {class: disputed > 0 ? "message warn" : "message"},
       say(
-        "files_sums",
+        "{0}: {1} due, {2} open, {3} disputed.",
         name,
         ...[due, open, disputed].map((sum) => amount(sum, currency)),
       ),
-      disputed > 0 && " " + say("files_disputed"),
+      disputed > 0 &&
+        " " +
+          say(
+            "The operator and the port settle disputed lines. The file has their " +
+              "evidence.",
+          ),
     ),
   );
 
@@ -93,7 +98,7 @@ export function createReports(desk, whose, redraw) {
               onclick: () =>
                 load(path, {...query, partial: 1}, name + "-partial"),
             },
-            say("files_partial"),
+            say("Download it although lines may be missing"),
           ),
         ),
     );
@@ -105,7 +110,7 @@ export function createReports(desk, whose, redraw) {
       el(
         "label",
         {class: "field"},
-        el("span", {}, say("files_month")),
+        el("span", {}, say("Month")),
         el(
           "select",
           {onchange: ({target}) => (month = target.value)},
@@ -119,7 +124,7 @@ export function createReports(desk, whose, redraw) {
           onclick: () =>
             load("statement", {month}, `statement-${desk.party.name}-${month}`),
         },
-        say("files_statement"),
+        say("Statement (CSV)"),
       ),
       el(
         "button",
@@ -128,7 +133,7 @@ export function createReports(desk, whose, redraw) {
           onclick: () =>
             load("flight-log", {}, "flight-log-" + desk.party.name),
         },
-        say("files_log"),
+        say("Flight log (CSV)"),
       ),
     ),
     el(

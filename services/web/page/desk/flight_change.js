@@ -2,7 +2,7 @@
 // the price or the obstacle before anything is signed.
 import {el} from "../common/dom.js";
 import {get} from "../common/api.js";
-import {ownerWords, say} from "../common/words.js";
+import {N_, ownerWords, say, sayWord} from "../common/words.js";
 import {flightList, isLive} from "./flight_list.js";
 import {amount, clockOf, DAY, length, MINUTE} from "./local.js";
 import {
@@ -38,10 +38,27 @@ const NO_LIMITS = {
 
 export const shortId = (id) => id.slice(0, 8);
 
+const MOVEMENTS = {
+  any: N_("Slot"),
+  departure: N_("Take-off"),
+  arrival: N_("Landing"),
+};
+
+export const movementText = (movement) => sayWord(MOVEMENTS, movement);
+
+const ACTIONS = {
+  move: N_("Move"),
+  shorten: N_("Shorten"),
+  cancel: N_("Cancel"),
+  confirm: N_("Confirm"),
+};
+
+export const actionName = (action) => sayWord(ACTIONS, action);
+
 export const legText = ({movement, port, pad, start, end}) =>
   say(
-    "flights_leg",
-    say("flights_" + movement),
+    "{0} at {1}, pad {2}: {3}",
+    movementText(movement),
     port,
     pad,
     clockOf(port).span(start, end),
@@ -56,7 +73,7 @@ export function addChangeSentences(desk) {
     const legs = legsOf(bytes);
     return (
       legs.some((leg) => isLive(leg) && !list.proofOf(leg, {legs})) &&
-      say("flights_sign_unproved")
+      say("No block proves that this is that reservation: compare its id.")
     );
   }
 
@@ -66,7 +83,7 @@ export function addChangeSentences(desk) {
       legsOf(reservation).find((leg) => leg.reservation === id) ?? {};
     return [
       legText({movement, port, pad, start, end}),
-      say("flights_sign_amend", shortId(id)),
+      say("This replaces the time and pad of reservation {0}.", shortId(id)),
       doubt(reservation),
       ...limitSentences(limits),
     ];
@@ -76,28 +93,43 @@ export function addChangeSentences(desk) {
     const id = hex(reservation),
       {port = "", pad = "", start = end} = list.rowOf(id) ?? {};
     return [
-      say("stop_sign", port, pad, clockOf(port).span(start, end)),
-      say("stop_sign_extend", shortId(id)),
+      say(
+        "Turnaround at {0}, pad {1}: {2}",
+        port,
+        pad,
+        clockOf(port).span(start, end),
+      ),
+      say("The landing {0} lasts until then.", shortId(id)),
       doubt(reservation),
       ...limitSentences(limits),
     ];
   }
 
-  const naming = (word, {reservation}) => [
-    say(word, shortId(hex(reservation))),
-    ...legsOf(reservation).map((leg) => say("flights_sentence", legText(leg))),
+  const naming = (text, {reservation}) => [
+    say(text, shortId(hex(reservation))),
+    ...legsOf(reservation).map((leg) => say("{0}.", legText(leg))),
     doubt(reservation),
   ];
   addSentences({
     amend,
     extend,
     cancel: (op) => [
-      ...naming("flights_sign_cancel", op),
-      say("flights_sign_fee"),
+      ...naming(
+        N_("Cancel reservation {0}, and its other half if it is a flight"),
+        op,
+      ),
+      say(
+        "After the port's notice, time that you give back is paid, up to the " +
+          "price that you have signed.",
+      ),
     ],
-    confirm: (op) => naming("flights_sign_confirm", op),
-    split: () => [say("flights_sign_split")],
-    join: () => [say("flights_sign_join")],
+    confirm: (op) =>
+      naming(
+        N_("Confirm reservation {0}, and its other half if it is a flight"),
+        op,
+      ),
+    split: () => [say("Part take-off and landing for this move")],
+    join: () => [say("Make them one flight again")],
   });
 }
 
@@ -245,9 +277,34 @@ function feeText(action, fees) {
     .map((fee) => `${amount(fee.amount, fee.currency)} (${fee.port})`)
     .join(" + ");
   if (action === "cancel")
-    return due ? say("flights_fee", due) : say("flights_no_fee");
-  return due && say("flights_forfeit", due);
+    return due
+      ? say(
+          "If you cancel now, you still pay {0}, says the server. The fee " +
+            "grows with time.",
+          due,
+        )
+      : say("Cancelling now is free, says the server.");
+  return (
+    due &&
+    say(
+      "It is too late to give the old time back for free: you also pay {0} " +
+        "for it, says the server.",
+      due,
+    )
+  );
 }
+
+const SIGN_LABELS = {
+  move: N_("Sign and move"),
+  shorten: N_("Sign and shorten"),
+  cancel: N_("Sign and cancel"),
+  confirm: N_("Sign and confirm"),
+};
+
+const PROMPTS = {
+  move: N_("Choose another time or pad. A landing moves with its take-off."),
+  shorten: N_("Enter fewer minutes."),
+};
 
 // redraw(): the view draws itself again. onDone(entry): the change is granted.
 // Return {shape(flight), close()}.
@@ -351,14 +408,14 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     });
 
   const moveFields = (legs) => [
-    field(say("flights_date"), startInput("date")),
+    field(say("Day"), startInput("date")),
     field(
-      say("flights_time", legs[0].port, clock.zone(legs[0].start)),
+      say("Start at {0} ({1})", legs[0].port, clock.zone(legs[0].start)),
       startInput("time"),
     ),
     legs.map((leg, i) =>
       field(
-        say("flights_pad", leg.port),
+        say("Pad at {0}", leg.port),
         el(
           "select",
           {
@@ -380,7 +437,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
   const shortenFields = (legs) =>
     legs.map((leg, i) =>
       field(
-        say("flights_minutes", leg.port, length(leg.end - leg.start)),
+        say("Minutes at {0} (now {1})", leg.port, length(leg.end - leg.start)),
         input(
           "minutes" + i,
           {
@@ -421,8 +478,8 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
           "p",
           {},
           say(
-            "flights_in_way",
-            other.operator_name || say("flights_somebody"),
+            "In the way: {0}, pad {1}, {2}",
+            other.operator_name || say("another operator"),
             other.pad,
             span(other),
           ),
@@ -435,7 +492,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
           el(
             "button",
             {class: "reprice", onclick: () => run(name, steps)},
-            say("flights_new_price"),
+            say("Show the new price"),
           ),
         ),
       stop && stopShape({code, stop, pad}, moveStop),
@@ -446,7 +503,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
           el(
             "button",
             {class: "free", onclick: () => refill(valuesFor(steps[at], slot))},
-            say("flights_next_free", port, slot.pad, span(slot)),
+            say("Next free at {0}: pad {1}, {2}", port, slot.pad, span(slot)),
           ),
         ),
     );
@@ -457,7 +514,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     return [
       fee && el("p", {key: "fee", class: "fee message warn"}, fee),
       signer.shape(ops, {
-        label: say("flights_do_" + action),
+        label: sayWord(SIGN_LABELS, action),
         danger: action === "cancel",
         isStale: name !== wanted,
         onSettled(entry) {
@@ -480,8 +537,8 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
           : el("p", {}, desk.refusal(obstacle.code)),
       );
     if (steps.length === 0 && hasPorts)
-      return el("p", {class: "note"}, say("flights_choose_" + action));
-    if (!dryRun) return el("p", {class: "note"}, say("flights_trying"));
+      return el("p", {class: "note"}, sayWord(PROMPTS, action));
+    if (!dryRun) return el("p", {class: "note"}, say("Asking for the price…"));
     if (dryRun.error)
       return el("p", {class: "message bad"}, errorText(dryRun.error));
     return [
@@ -489,7 +546,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
         el(
           "p",
           {key: "outcome", class: "message bad"},
-          say("flights_unchanged"),
+          say("The flight is as before."),
           " ",
           outcomeText(refused, desk),
         ),
@@ -515,7 +572,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
         class: "change stack",
         role: "group",
         tabindex: -1,
-        "aria-label": say("flights_" + action),
+        "aria-label": actionName(action),
       },
       ["move", "shorten"].includes(action) &&
         el(

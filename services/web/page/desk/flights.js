@@ -1,16 +1,25 @@
 // The view "My flights": each flight or single slot with its state, and the
 // operator's files.
 import {classes, el, fill} from "../common/dom.js";
-import {isParked, number, say, settings} from "../common/words.js";
+import {
+  NC_,
+  N_,
+  isParked,
+  number,
+  say,
+  sayWord,
+  settings,
+} from "../common/words.js";
 import {copyText, createReports} from "./files.js";
 import {
+  actionName,
+  movementText,
   actionsOf,
   addChangeSentences,
   openChange,
   shortId,
 } from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
-import "./flights_words.js";
 import {amount, clockOf} from "./local.js";
 import {hitLeg, routeOf, setbackText, watchSetbacks} from "./setbacks.js";
 import {errorText} from "./signing.js";
@@ -63,12 +72,12 @@ function stateOf(flight, list) {
 
 function priceText(leg, proof) {
   const {price = 0, currency} = proof?.price ?? leg.terms ?? {};
-  const text = price > 0 ? amount(price, currency) : say("flights_free");
+  const text = price > 0 ? amount(price, currency) : say(NC_("price", "free"));
   return proof?.price
     ? text
     : proof === undefined
       ? ""
-      : say("flights_unproved", text);
+      : say("{0} (not verified)", text);
 }
 
 function legShape(leg, flight, list) {
@@ -76,8 +85,8 @@ function legShape(leg, flight, list) {
   return el(
     "li",
     {key: leg.reservation, class: classes(!isLive(leg) && "over")},
-    el("span", {class: "movement"}, say("flights_" + leg.movement)),
-    el("b", {}, say("flights_place", leg.port, leg.pad)),
+    el("span", {class: "movement"}, movementText(leg.movement)),
+    el("b", {}, say("{0}, pad {1}", leg.port, leg.pad)),
     el("span", {class: "when"}, clock.span(leg.start, leg.end)),
     el(
       "span",
@@ -93,18 +102,44 @@ function remarkOf(flight, state) {
   if (hit && (hit.setback.height === hit.change.height || hit.setback.moved))
     return el("p", {class: "message bad"}, setbackText(hit));
   if (flight.legs.some((leg) => isLive(leg) && leg.stranded))
-    return el("p", {class: "message bad"}, say("flights_stranded"));
+    return el(
+      "p",
+      {class: "message bad"},
+      say(
+        "The landing after this take-off was taken away. Book another one " +
+          "before you fly.",
+      ),
+    );
   if (flight.legs[0].state === "held")
     return el(
       "p",
       {class: "message warn"},
-      say("flights_hold", clockOf(port).moment(until)),
+      say("Confirm it before {0}, or it ends.", clockOf(port).moment(until)),
     );
   return (
     state === "unverified" &&
-    el("p", {class: "note"}, say("flights_why_unverified"))
+    el(
+      "p",
+      {class: "note"},
+      say(
+        "The server lists this, but has no block that proves this time and " +
+          "pad. That is usual after a waiting list, a diversion, an early " +
+          "start or a new key, and for old blocks.",
+      ),
+    )
   );
 }
+
+const REQUESTS = {
+  asked_start: N_(
+    "A request to take off is open since {0}. The aircraft may start.",
+  ),
+  asked_land: N_("A request to land is open since {0}."),
+  unreported: N_(
+    "The port has not reported the outcome of the take-off. The aircraft " +
+      "may start, or be in the air.",
+  ),
+};
 
 // A dispatcher must see what can start an aircraft, whichever device has asked.
 function requestShape(leg) {
@@ -120,7 +155,7 @@ function requestShape(leg) {
     el(
       "p",
       {key: leg.reservation, class: "message warn request"},
-      say("flights_" + word, clockOf(leg.port).moment(leg.asked)),
+      sayWord(REQUESTS, word, clockOf(leg.port).moment(leg.asked)),
     )
   );
 }
@@ -141,7 +176,7 @@ function createFiles(desk, redraw) {
     el(
       "section",
       {key: "files", class: "files stack"},
-      el("h2", {}, say("flights_files")),
+      el("h2", {}, say("Files and calendar")),
       reportsShape(),
       el(
         "div",
@@ -149,18 +184,14 @@ function createFiles(desk, redraw) {
         el(
           "label",
           {class: "field feed"},
-          el("span", {}, say("flights_feed")),
+          el("span", {}, say("Subscribe to this address in your calendar")),
           el("input", {
             readonly: true,
             value: feed(),
             onfocus: ({target}) => target.select(),
           }),
         ),
-        el(
-          "button",
-          {onclick: () => copyText(desk, feed())},
-          say("flights_copy"),
-        ),
+        el("button", {onclick: () => copyText(desk, feed())}, say("Copy")),
         el(
           "a",
           {
@@ -169,13 +200,45 @@ function createFiles(desk, redraw) {
             href: feed(),
             download: "flights.ics",
           },
-          say("flights_calendar"),
+          say("Download (iCalendar)"),
         ),
       ),
     );
 }
 
 // ---- the view ----
+
+const DONE = {
+  move: N_("{0} is moved. This browser has verified block {1}."),
+  shorten: N_("{0} is shortened. This browser has verified block {1}."),
+  cancel: N_("{0} is cancelled. This browser has verified block {1}."),
+  confirm: N_("{0} is confirmed. This browser has verified block {1}."),
+};
+
+const STATES = {
+  parked: N_("parked"),
+  checking: N_("verifying…"),
+  unverified: N_("not verified"),
+  confirmed: NC_("reservation", "reserved"),
+  held: N_("held"),
+  waitlisted: N_("on the waiting list"),
+  under_way: N_("under way"),
+  occupied: N_("on the pad"),
+  overstay: N_("overstays"),
+  contingent: N_("not as planned"),
+  released: NC_("reservation", "done"),
+  cancelled: NC_("reservation", "cancelled"),
+  ended: N_("ended, not verified"),
+  expired: N_("expired"),
+  no_show: N_("not used"),
+  preempted: N_("displaced"),
+  revoked: NC_("reservation", "revoked"),
+};
+
+const TITLES = {
+  live: NC_("heading", "My flights"),
+  ended: N_("Recently ended"),
+};
 
 export function createFlights(root, desk) {
   const list = flightList(desk);
@@ -207,11 +270,7 @@ export function createFlights(root, desk) {
           onDone({height}) {
             closeChange();
             desk.notify(
-              say(
-                "flights_done_" + action,
-                routeOf(flight.legs),
-                number(height),
-              ),
+              sayWord(DONE, action, routeOf(flight.legs), number(height)),
             );
             draw();
             focus(flight.id);
@@ -248,7 +307,7 @@ export function createFlights(root, desk) {
         el(
           "span",
           {class: classes("badge", MOODS[state])},
-          say("flights_is_" + state),
+          sayWord(STATES, state),
         ),
       ),
       el(
@@ -262,7 +321,11 @@ export function createFlights(root, desk) {
         el(
           "p",
           {key: "unused", class: "message warn idle-hold"},
-          say("stop_unused"),
+          say(
+            "The pad is still booked for a turnaround, at its price, but no next " +
+              "leg starts there. Book one, or give the time back with Shorten " +
+              "while the aircraft is on the ground.",
+          ),
         ),
       legs.some(isLive) &&
         el(
@@ -271,7 +334,7 @@ export function createFlights(root, desk) {
           el(
             "a",
             {class: "button fly", href: pilotAddress(flight)},
-            say("flights_fly"),
+            say("Fly"),
           ),
           actions.map((action) =>
             el(
@@ -282,7 +345,7 @@ export function createFlights(root, desk) {
                 "aria-expanded": isOpen && change.action === action,
                 onclick: () => toggle(flight, action),
               },
-              say("flights_" + action),
+              actionName(action),
             ),
           ),
         ),
@@ -295,7 +358,7 @@ export function createFlights(root, desk) {
     return el(
       "section",
       {key: part, id: "flights-" + part, class: "stack"},
-      el("h2", {}, say("flights_title_" + part)),
+      el("h2", {}, sayWord(TITLES, part)),
       remarks,
       flights.length > 0 &&
         el(
@@ -315,7 +378,7 @@ export function createFlights(root, desk) {
                 draw();
               },
             },
-            say("flights_more", number(rest)),
+            say("Show more ({0} left)", number(rest)),
           ),
         ),
     );
@@ -347,17 +410,24 @@ export function createFlights(root, desk) {
           el("p", {class: "message bad"}, errorText(problem)),
         flights &&
           !isComplete &&
-          el("p", {class: "message warn"}, say("flights_too_many")),
+          el(
+            "p",
+            {class: "message warn"},
+            say(
+              "You have more reservations than this page can keep, so some are " +
+                "missing here. The flight log has all.",
+            ),
+          ),
         live.length === 0 &&
           el(
             "p",
             {class: "empty"},
             !flights
-              ? say("flights_loading")
+              ? say("Loading…")
               : [
-                  say("flights_none"),
+                  say("You have no flight."),
                   " ",
-                  el("a", {href: "#book"}, say("flights_book")),
+                  el("a", {href: "#book"}, say("Book one.")),
                 ],
           ),
       ),
@@ -365,7 +435,11 @@ export function createFlights(root, desk) {
         partShape(
           "ended",
           ended,
-          el("p", {class: "note"}, say("flights_ended_note")),
+          el(
+            "p",
+            {class: "note"},
+            say("As the server reports them. The flight log has all."),
+          ),
         ),
       filesShape(),
     );

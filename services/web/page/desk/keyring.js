@@ -2,7 +2,7 @@
 // which this tab signs. In a demo, it also offers the keys of the demo's parties.
 import {control, failure, get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
-import {say} from "../common/words.js";
+import {N_, say, sayWord} from "../common/words.js";
 import {
   countOtherKeys,
   forgetKey,
@@ -25,6 +25,20 @@ export const loadParty = async (key) => ({
 
 const registration = (hex) =>
   `perch-wallet register operator --name NAME --party ${hex}`;
+
+const ROLES = {
+  none: N_("not registered"),
+  operator: N_("operator"),
+  controller: N_("port"),
+  authority: N_("authority"),
+  observer: N_("observer"),
+  node: N_("node"),
+};
+
+const DEMO_TITLES = {
+  operators: N_("Book and fly"),
+  ports: N_("Run a port"),
+};
 
 // token: of a demo, or null. hasViews(party): the desk has something for it.
 // choose(party): this tab signs with its key from now on; null: with none.
@@ -112,7 +126,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
   const copy = (hex) =>
     act(async () => {
       await navigator.clipboard.writeText(hex);
-      desk.notify(say("keys_copied"));
+      desk.notify(say("The public key is copied."));
     });
 
   function partyShape(party) {
@@ -129,15 +143,15 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
         el(
           "h3",
           {},
-          name || say("keys_new"),
+          name || say("New key"),
           " ",
           el(
             "span",
             {class: role === "none" ? "badge warn" : "badge"},
-            say("role_" + role),
+            sayWord(ROLES, role),
           ),
           " ",
-          isUsed && el("span", {class: "badge good"}, say("keys_in_use")),
+          isUsed && el("span", {class: "badge good"}, say("in this tab")),
         ),
         el(
           "div",
@@ -147,12 +161,12 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
             el(
               "button",
               {key: "use", class: "use primary", onclick: () => choose(party)},
-              say("keys_use"),
+              say("Use"),
             ),
           el(
             "button",
             {key: "copy", onclick: () => copy(hex)},
-            say("keys_copy"),
+            say("Copy the public key"),
           ),
           el(
             "button",
@@ -162,7 +176,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
               "aria-expanded": isDoomed,
               onclick: () => warn(isDoomed ? null : hex),
             },
-            say(isDoomed ? "keys_keep" : "keys_forget"),
+            isDoomed ? say("Keep it") : say("Forget"),
           ),
         ),
       ),
@@ -170,20 +184,42 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
         el(
           "div",
           {key: "warning", class: "message bad stack"},
-          el("p", {role: "alert"}, say("keys_forget_warning")),
+          el(
+            "p",
+            {role: "alert"},
+            say(
+              "This key cannot be got back. Without its key file, only the " +
+                "authority can give you your reservations again, with a new key.",
+            ),
+          ),
           el(
             "button",
             {class: "danger", onclick: () => forget(party)},
-            say("keys_forget_now"),
+            say("Forget it for ever"),
           ),
         ),
-      el("code", {title: say("keys_public")}, hex),
+      el("code", {title: say("Public key")}, hex),
       role === "none"
         ? [
-            el("p", {}, say("keys_unregistered")),
+            el(
+              "p",
+              {},
+              say(
+                "Send the public key and your name to the network's authority. It " +
+                  "registers you with the command below. Then this page goes on by " +
+                  "itself.",
+              ),
+            ),
             el("code", {}, registration(hex)),
           ]
-        : !hasViews(party) && el("p", {}, say("keys_no_views")),
+        : !hasViews(party) &&
+            el(
+              "p",
+              {},
+              say(
+                "The desk is for operators and ports. This key needs perch-wallet.",
+              ),
+            ),
     );
   }
 
@@ -191,10 +227,17 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     el(
       "section",
       {key: "demo", class: "stack"},
-      el("h2", {}, say("keys_demo")),
-      el("p", {}, say("keys_demo_note")),
+      el("h2", {}, say("Who do you want to be?")),
+      el(
+        "p",
+        {},
+        say(
+          "This is a demo, so you can have its keys. Be alice in this tab and " +
+            "bob in another, and let both book one pad.",
+        ),
+      ),
       Object.entries(DEMO).map(([kind, names]) => [
-        el("h3", {}, say("keys_demo_" + kind)),
+        el("h3", {}, sayWord(DEMO_TITLES, kind)),
         el(
           "div",
           {class: "people"},
@@ -217,8 +260,16 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     el(
       "section",
       {key: "reset", class: "stack"},
-      el("h2", {}, say("keys_reset")),
-      el("p", {}, say("keys_reset_note")),
+      el("h2", {}, say("Confirm the reset")),
+      el(
+        "p",
+        {},
+        say(
+          "After a loss of most nodes, the authority can go on with a single " +
+            "one. No signature can prove that. Get this file from the authority " +
+            "itself, not from this server: its nodes then decide what is cleared.",
+        ),
+      ),
       el(
         "label",
         {class: "field"},
@@ -241,8 +292,15 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       el(
         "section",
         {key: "own", class: "stack"},
-        el("h2", {}, say("keys_title")),
-        el("p", {}, say("keys_note")),
+        el("h2", {}, say("Your keys")),
+        el(
+          "p",
+          {},
+          say(
+            "A key signs your bookings. It stays in this browser, and the server " +
+              "never gets it.",
+          ),
+        ),
         parties?.length > 0 &&
           el("ul", {class: "rows"}, parties.map(partyShape)),
         el(
@@ -251,12 +309,12 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
           el(
             "button",
             {id: "make-key", onclick: () => add(() => makeKey(desk.ledger))},
-            say("keys_make"),
+            say("Make a key"),
           ),
           el(
             "button",
             {onclick: () => root.querySelector("#key-file").click()},
-            say("keys_import"),
+            say("Import a key file"),
           ),
           el("input", {
             id: "key-file",
@@ -266,12 +324,20 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
           }),
         ),
         others > 0 &&
-          el("p", {key: "others", class: "note"}, say("keys_others", others)),
+          el(
+            "p",
+            {key: "others", class: "note"},
+            say(
+              "This browser has keys for another network ({0}). If you have used " +
+                "them here, the server has changed its network: ask who runs it.",
+              others,
+            ),
+          ),
         network &&
           el(
             "p",
             {key: "network", class: "note"},
-            say("keys_network", network.name, network.id),
+            say("Network {0}, with the id {1}", network.name, network.id),
           ),
       ),
     );

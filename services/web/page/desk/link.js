@@ -1,5 +1,6 @@
 // The desk's connection: whether it is good, and when the ledger has changed.
 import {listen} from "../common/stream.js";
+import {N_} from "../common/words.js";
 
 const CHANGE_MS = 500; // time between two reports of a change
 
@@ -18,10 +19,15 @@ export function followLink(emit) {
   function report() {
     const now =
       !isAnswered || !navigator.onLine
-        ? "desk_no_server"
+        ? N_(
+            "The server does not answer. What you see may be old. The desk tries again.",
+          )
         : isWorking
           ? null
-          : "desk_no_blocks";
+          : N_(
+              "The server reaches too few nodes. What you see may be old, and " +
+                "nothing becomes final.",
+            );
     if (now === problem) return;
     problem = now;
     emit("link", problem);

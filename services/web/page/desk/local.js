@@ -3,7 +3,7 @@
 // The offsets come from the ledger, as for the port's hours and prices. The
 // browser's zone is never used: a dispatcher may be far from the port.
 import {get} from "../common/api.js";
-import {dayAt, number, say} from "../common/words.js";
+import {N_, dayAt, number, say} from "../common/words.js";
 
 export const MINUTE = 60 * 1000;
 export const HOUR = 60 * MINUTE;
@@ -81,12 +81,12 @@ export const amount = (value, currency) =>
 // Return a length like "1 h 30 min".
 export function length(ms) {
   const parts = [
-    ["desk_hours", Math.floor(ms / HOUR)],
-    ["desk_minutes", Math.floor((ms % HOUR) / MINUTE)],
-    ["desk_seconds", (ms % MINUTE) / 1000],
+    [N_("{0} h"), Math.floor(ms / HOUR)],
+    [N_("{0} min"), Math.floor((ms % HOUR) / MINUTE)],
+    [N_("{0} s"), (ms % MINUTE) / 1000],
   ].filter(([, count]) => count > 0);
   return (
-    parts.map(([word, count]) => say(word, number(count))).join(" ") ||
-    say("desk_minutes", 0)
+    parts.map(([text, count]) => say(text, number(count))).join(" ") ||
+    say("{0} min", 0)
   );
 }

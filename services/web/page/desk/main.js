@@ -2,7 +2,14 @@
 // the language, and the state of the connection.
 import {wait} from "../common/api.js";
 import {el, fill, set} from "../common/dom.js";
-import {change, say, settings} from "../common/words.js";
+import {
+  N_,
+  change,
+  say,
+  sayWord,
+  settings,
+  translatePage,
+} from "../common/words.js";
 import {createBook} from "./book.js";
 import {createFlights} from "./flights.js";
 import {createKeyring, loadParty} from "./keyring.js";
@@ -15,7 +22,6 @@ import {openOutbox} from "./outbox.js";
 import {createPending} from "./pending.js";
 import {createPilot} from "./pilot.js";
 import {createPort} from "./port.js";
-import "./shell_words.js";
 import {errorText} from "./signing.js";
 
 const AGAIN_MS = 1000;
@@ -30,7 +36,7 @@ const main = document.querySelector("main");
 const events = new EventTarget();
 const views = new Map(); // by name: {root, show, hide}
 let current = null; // the name of the view that is shown
-let problem = null; // the word for what is wrong with the connection
+let problem = null; // the marked text for what is wrong with the connection
 let failure = null; // the error that keeps the desk from starting
 let verifier = null;
 
@@ -81,14 +87,22 @@ function addView(name, create) {
   views.set(name, {root, ...create(root, desk)});
 }
 
+const TABS = {
+  book: N_("Book"),
+  flights: N_("My flights"),
+  pilot: N_("Pilot"),
+  port: N_("My port"),
+  keys: N_("Keys"),
+};
+
 function drawFrame() {
   const {party} = desk;
   const tabs = [...views.keys()].filter((name) => name !== "keys");
 
-  document.title = [current && say("tab_" + current), party?.name, "Perch"]
+  document.title = [current && sayWord(TABS, current), party?.name, "Perch"]
     .filter(Boolean)
     .join(" – ");
-  set(find("tabs"), {"aria-label": say("desk_views")});
+  set(find("tabs"), {"aria-label": say("Views")});
   fill(
     find("tabs"),
     tabs.map((name) =>
@@ -99,13 +113,13 @@ function drawFrame() {
           href: "#" + name,
           "aria-current": name === current ? "page" : null,
         },
-        say("tab_" + name),
+        sayWord(TABS, name),
       ),
     ),
   );
   set(find("party"), {
     hidden: !party,
-    "aria-label": party && say("desk_party", party.name),
+    "aria-label": party && say("{0}: change the key", party.name),
   });
   fill(find("party"), party?.name);
   fill(
@@ -114,14 +128,22 @@ function drawFrame() {
       el(
         "p",
         {key: "problem", class: "message bad"},
-        el("strong", {}, say("desk_offline")),
+        el("strong", {}, say("No connection.")),
         " ",
         say(problem),
       ),
     failure && !problem && el("p", {class: "message bad"}, errorText(failure)),
     party &&
       !party.up &&
-      el("p", {class: "message warn"}, say("desk_suspended", party.name)),
+      el(
+        "p",
+        {class: "message warn"},
+        say(
+          "The authority has suspended {0}. You can still land an aircraft " +
+            "that is in the air.",
+          party.name,
+        ),
+      ),
   );
 }
 
@@ -143,12 +165,7 @@ function route() {
 }
 
 function translate() {
-  const isJapanese = settings.language === "ja";
-  document.documentElement.lang = settings.language;
-  for (const element of document.querySelectorAll("[data-say]"))
-    element.textContent = say(element.dataset.say);
-  find("language").textContent = isJapanese ? "English" : "日本語";
-  find("language").lang = isJapanese ? "en" : "ja";
+  translatePage();
   desk.pending?.draw();
 }
 

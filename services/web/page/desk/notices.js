@@ -21,7 +21,7 @@ export function createNotices(root) {
           el("p", {}, notice.text),
           el(
             "button",
-            {"aria-label": say("close"), onclick: () => close(notice)},
+            {"aria-label": say("Close"), onclick: () => close(notice)},
             "✕",
           ),
         ),

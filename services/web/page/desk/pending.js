@@ -44,7 +44,7 @@ export function createPending(root, desk) {
                 root.closest("main").focus();
               },
             },
-            say("close"),
+            say("Close"),
           ),
       ),
       sentencesShape(entry.ops),

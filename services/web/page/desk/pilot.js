@@ -3,10 +3,12 @@
 // emergency need no answer of the server to be signed.
 import {classes, el, fill} from "../common/dom.js";
 import {
+  N_,
   countdown,
   isParked,
   ownerWords,
   say,
+  sayWord,
   settings,
 } from "../common/words.js";
 import {
@@ -16,7 +18,7 @@ import {
   withdrawRequest,
 } from "./clearance.js";
 import {copyText, saveFile} from "./files.js";
-import {legText} from "./flight_change.js";
+import {legText, movementText} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {clockOf, HOUR, length, loadClock, MINUTE} from "./local.js";
 import {
@@ -27,7 +29,6 @@ import {
   grantsOf,
   takeOffsOf,
 } from "./pilot_actions.js";
-import "./pilot_words.js";
 import {routeOf, setbackText} from "./setbacks.js";
 import {createSigner, errorText} from "./signing.js";
 import {canTakeOff} from "./start.js";
@@ -46,6 +47,91 @@ const QR_PIXELS_MAX = 560;
 
 // ---- words ----
 
+const STATES = {
+  held: N_("The reservation is only held. Confirm it in My flights."),
+  waitlisted: N_("You are on the waiting list, and have no pad."),
+  occupied: N_("The aircraft has landed, so its clearance is used."),
+  parked: N_("The aircraft is parked at {0}, pad {1}."),
+  overstay: N_("Your slot is over, and the aircraft is still on the pad."),
+  contingent: N_(
+    "This flight is not as planned, and the ledger gives it no " +
+      "clearance. Its place is {0}, pad {1}, until {2}. Follow the port's " +
+      "orders.",
+  ),
+  released: N_("This part of the flight is done."),
+  ended: N_("The reservation has ended."),
+};
+
+const REASONS = {
+  unheard: N_("No answer from the server in the last 3 seconds."),
+  unconfirmed: N_("Waiting for a majority of the nodes."),
+  cut_off: N_(
+    "No majority of the nodes confirms that the server is up to date.",
+  ),
+  clock: N_(
+    "This device's clock and the server's differ by {0}. Set the clock " +
+      "to automatic.",
+  ),
+  unknown: N_("The server has no such reservation. It may have ended."),
+  not_own: N_("This reservation belongs to another operator."),
+  checking: N_("Verifying the port's answer…"),
+  unproved: N_(
+    "The server has no valid proof of a clearance for your request. Do not move.",
+  ),
+  over: N_("This clearance is over. Do not use it."),
+  other_request: N_(
+    "The ledger's clearance does not answer this browser's latest " +
+      "request. Use the device that asked, or wait until it ends.",
+  ),
+  unasked: N_("A reservation is no clearance. Ask for one when you are ready."),
+  ask_again: N_("No request is open. Ask again."),
+  other_asked: N_("Another device has asked. Ask here to get the answer here."),
+  refused: N_("Your request was refused. {0}."),
+  revoked: N_("The clearance is revoked."),
+  expired: N_("The clearance has expired."),
+  aborted: N_("The take-off was aborted. You keep the slot."),
+  stayed: N_(
+    "The clearance is over, and the port has measured the aircraft on its pad.",
+  ),
+  lapsed: N_(
+    "Your request did not reach the ledger in time, and has expired. Ask again.",
+  ),
+  moved: N_("The request ended because the slot was moved. Ask again."),
+  changed: N_(
+    "The reservation has changed, and its request has ended. Ask again.",
+  ),
+  voided: N_(
+    "The request ended because the aircraft was cleared to take off, " +
+      "took off or landed after it. Ask again.",
+  ),
+  no_early_landing: N_(
+    "You cannot leave now, because the landing slot cannot begin " +
+      "earlier. Wait for your slot, or move the flight.",
+  ),
+  in_doubt: N_("Your request may still reach the ledger."),
+  still_open: N_("Your request is still open on the ledger."),
+  stranded: N_(
+    "The landing after this take-off was taken away. The port clears the " +
+      "take-off once you book another landing.",
+  ),
+  not_free: N_(
+    "The pad was not available for an early landing. Ask again, or wait " +
+      "for your slot: {0}.",
+  ),
+  sending: N_("Your request is on its way…"),
+  asked: N_("You have asked. The port checks its pad…"),
+  early: N_("You have asked. The port answers when your slot begins: {0}."),
+  not_left: N_("The take-off comes first."),
+  unusable: N_("{0}, pad {1} cannot be used now: {2}"),
+  blocked: N_("{0}, pad {1} is blocked until it is measured empty."),
+  closed: N_("{0}, pad {1} is closed."),
+  port_refused: N_("The ledger has refused the port's clearance. {0}"),
+  silent: N_(
+    "The port does not answer. Its pad may not be ready, or its " +
+      "controller is down. Your request stays open; call the port.",
+  ),
+};
+
 function reasonText(desk, verdict, row) {
   const {reason, port, pad, text, code, error, refusal} = verdict;
   if (reason === "state") {
@@ -55,15 +141,19 @@ function reasonText(desk, verdict, row) {
       : isLive(row) || row.state === "released"
         ? row.state
         : "ended";
-    return say(
-      "pilot_is_" + word,
+    return sayWord(
+      STATES,
+      word,
       row.port,
       row.pad,
       clockOf(row.port).time(row.end),
     );
   }
   if (reason === "refused" && code === "destination")
-    return say("pilot_why_no_early_landing");
+    return say(
+      "You cannot leave now, because the landing slot cannot begin " +
+        "earlier. Wait for your slot, or move the flight.",
+    );
   const values = {
     not_free: () => [clockOf(row.port).moment(row.start)],
     clock: () => [length(Math.round(Math.abs(error) / 1000) * 1000)],
@@ -75,7 +165,7 @@ function reasonText(desk, verdict, row) {
         : desk.refusal(refusal.code),
     ],
   }[reason]?.() ?? [port, pad, text];
-  return say("pilot_why_" + reason, ...values);
+  return sayWord(REASONS, reason, ...values);
 }
 
 // Explain a possible start, unless the verdict's reason does that.
@@ -89,13 +179,19 @@ function startText({id, legs, starts}, {reason}) {
       (one.stage === "asked" ||
         legs.every((leg) => leg.reservation !== one.reservation)),
   );
-  if (other) return say("pilot_start_other", legText(other));
+  if (other) return say("Another request can start it. {0}.", legText(other));
   if (has("cleared"))
-    return reason !== "checking" && say("pilot_start_cleared");
+    return (
+      reason !== "checking" &&
+      say(
+        "A take-off was cleared. The port has not yet reported that the " +
+          "aircraft has stayed.",
+      )
+    );
   return (
     has("signed") &&
     !["sending", "in_doubt"].includes(reason) &&
-    say("pilot_start_signed")
+    say("A request from this browser may still reach the ledger.")
   );
 }
 
@@ -123,7 +219,7 @@ function qrShape({size, path}, room) {
     {
       class: "qr",
       role: "img",
-      "aria-label": say("pilot_qr"),
+      "aria-label": say("The clearance as a QR code"),
       style: {width, height: width},
       viewBox: `0 0 ${size} ${size}`,
     },
@@ -147,6 +243,33 @@ const isFlying = (row) =>
   Boolean(row) &&
   isLive(row) &&
   (row.airborne || (row.state === "cleared" && !canTakeOff(row)));
+
+const CLEARED = {
+  1: N_("Cleared to take off"),
+  2: N_("Cleared to land"),
+};
+
+const REQUESTS = {
+  any: N_("Ask for the clearance"),
+  departure: N_("Ask to take off"),
+  arrival: N_("Ask to land"),
+  early: N_("Ask to land early"),
+};
+
+const ACTIONS = {
+  abort: N_("Abort the take-off"),
+  stop: N_("Stop the take-off…"),
+  end: N_("Landed elsewhere: end the flight…"),
+  around: N_("Go around"),
+  emergency: N_("Emergency"),
+};
+
+const CONFIRMATIONS = {
+  stop: N_("Yes, stop and give up the flight"),
+  end: N_("Yes, it is on the ground"),
+  around: N_("Yes, go around"),
+  emergency: N_("Yes, declare an emergency"),
+};
 
 export function createPilot(root, desk) {
   const list = flightList(desk);
@@ -201,16 +324,25 @@ export function createPilot(root, desk) {
     if (isFlying(row) && starts.every(({stage}) => stage !== "cleared"))
       return {
         mayStart,
-        title: "not_cleared",
-        remark: say(mayStart ? "pilot_if_down" : "pilot_in_air"),
+        title: say("Not cleared"),
+        remark: mayStart
+          ? say("On the ground, the aircraft may start. Stay clear.")
+          : say("The ledger has the aircraft in the air."),
       };
     const remark =
       starts.length === 0 && followed.hasRestarted()
-        ? say("pilot_start_restarted")
+        ? say(
+            "The server has restarted. For up to 6 minutes, it cannot exclude an " +
+              "earlier clearance. You can ask as usual.",
+          )
         : startText(situation, verdict);
     return mayStart
-      ? {mayStart, title: "may_start", remark}
-      : {mayStart, title: "not_cleared", remark: say("pilot_no_start")};
+      ? {mayStart, title: say("The aircraft may start. Stay clear"), remark}
+      : {
+          mayStart,
+          title: say("Not cleared"),
+          remark: say("The port will not start the aircraft."),
+        };
   }
 
   function verdictShape(verdict, row, {mayStart, title, remark}) {
@@ -231,21 +363,13 @@ export function createPilot(root, desk) {
       el(
         "div",
         {role: "alert"},
-        el(
-          "h2",
-          {},
-          say(
-            isCleared
-              ? "pilot_cleared_" + clearance.movement
-              : "pilot_" + title,
-          ),
-        ),
+        el("h2", {}, isCleared ? sayWord(CLEARED, clearance.movement) : title),
         el(
           "p",
           {},
           isCleared
             ? say(
-                "pilot_clearance",
+                "{0} at {1}, pad {2}, until {3} ({4})",
                 clearance.aircraft,
                 clearance.port,
                 clearance.pad,
@@ -255,7 +379,9 @@ export function createPilot(root, desk) {
             : reasonText(desk, verdict, row),
         ),
         !isCleared && remark && el("p", {class: "remark"}, remark),
-        isCleared && left < LATE_MS && el("p", {}, say("pilot_late")),
+        isCleared &&
+          left < LATE_MS &&
+          el("p", {}, say("Too late to begin the movement.")),
       ),
       left > 0 &&
         el(
@@ -264,7 +390,7 @@ export function createPilot(root, desk) {
           isCleared
             ? countdown(left)
             : say(
-                "pilot_begins",
+                "in {0}",
                 left < HOUR ? countdown(left) : length(left - (left % MINUTE)),
               ),
         ),
@@ -338,7 +464,7 @@ export function createPilot(root, desk) {
         el(
           "label",
           {class: "field"},
-          el("span", {}, say("pilot_aircraft")),
+          el("span", {}, say("Id of the aircraft")),
           el("input", {
             name: "aircraft",
             autocapitalize: "characters",
@@ -352,12 +478,21 @@ export function createPilot(root, desk) {
           }),
         ),
       problem && el("p", {class: "note"}, problem),
-      isEarly && el("p", {class: "message warn"}, say("pilot_land_early")),
+      isEarly &&
+        el(
+          "p",
+          {class: "message warn"},
+          say(
+            "Your slot has not begun. If the pad is free, this request lets it " +
+              "begin now, and the port may charge the added time. Ask only when " +
+              "the aircraft is near.",
+          ),
+        ),
       signRequestShape(
         "request",
         row,
         named,
-        say("pilot_ask_" + (isEarly ? "early" : row.movement)),
+        sayWord(REQUESTS, isEarly ? "early" : row.movement),
         verdict,
       ),
     );
@@ -391,7 +526,7 @@ export function createPilot(root, desk) {
             "leave",
             row,
             row.aircraft,
-            say("pilot_leave"),
+            say("Leave now"),
             verdict,
           ),
         ),
@@ -401,13 +536,13 @@ export function createPilot(root, desk) {
         el(
           "a",
           {id: "next-leg", class: "button", href: pilotAddress(next)},
-          say("pilot_next_leg", routeOf(next.legs)),
+          say("Next leg: {0}", routeOf(next.legs)),
         ),
       mayEnd &&
         el(
           "button",
           {name: "end", onclick: () => confirm("end")},
-          say("pilot_end"),
+          say("Landed elsewhere: end the flight…"),
         ),
     );
   }
@@ -436,17 +571,17 @@ export function createPilot(root, desk) {
             id: "copy",
             onclick: () => copyText(desk, verifier.clearanceText(file)),
           },
-          say("pilot_copy"),
+          say("Copy as text"),
         ),
         el(
           "button",
           {id: "save", onclick: () => saveFile(name, file)},
-          say("pilot_save"),
+          say("Save the file"),
         ),
         el(
           "a",
           {class: "button", href: "../check", target: "_blank"},
-          say("pilot_check"),
+          say("Open the checker"),
         ),
       ),
     );
@@ -475,7 +610,7 @@ export function createPilot(root, desk) {
       own.done = await sent;
       desk.pending.settle(own.done, own === visit);
     } catch (error) {
-      desk.notify(say("sign_unsent", errorText(error)), "bad");
+      desk.notify(say("Nothing was sent. {0}", errorText(error)), "bad");
     }
     own.aborts = own.aborts.filter((time) => time !== at);
   }
@@ -494,7 +629,7 @@ export function createPilot(root, desk) {
           class: "abort",
           onclick: () => (hasAbort ? abort(situation) : confirm(name)),
         },
-        say("pilot_" + name),
+        sayWord(ACTIONS, name),
       )
     );
   }
@@ -508,13 +643,23 @@ export function createPilot(root, desk) {
       isFlying(followed.row());
     const isOverdue = performance.now() > aborts[0] + UNSENT_MS;
     const [isBad, text] = hasLeft
-      ? [true, say("pilot_abort_left")]
+      ? [
+          true,
+          say(
+            "The abort came too late: the aircraft has taken off. It keeps its landing.",
+          ),
+        ]
       : done
         ? [grantsOf(done).length === 0, actionText(desk, done)]
         : [
             isOverdue,
             aborts.length > 0 &&
-              say(isOverdue ? "pilot_unsent" : "pilot_aborting"),
+              (isOverdue
+                ? say(
+                    "The ledger has not answered. The desk tries for 2 minutes. Call the " +
+                      "port now.",
+                  )
+                : say("The abort is on its way…")),
           ];
     return el(
       "div",
@@ -543,17 +688,25 @@ export function createPilot(root, desk) {
       {
         key: "dialog",
         class: "urgent",
-        "aria-label": say("pilot_" + name),
+        "aria-label": sayWord(ACTIONS, name),
         onclose: ({target}) => target.open || confirm(null),
       },
       name && [
         protocol === 1 &&
           ops.length > 1 &&
-          el("p", {key: "why", class: "message warn"}, say("pilot_no_abort")),
+          el(
+            "p",
+            {key: "why", class: "message warn"},
+            say(
+              "This ledger (protocol version 1) cannot abort a take-off. Before " +
+                "the clearance, this cancels the flight. After it, this declares an " +
+                "emergency.",
+            ),
+          ),
         signer.shape(ops, {
           danger: true,
           mode: EACH,
-          label: say("pilot_do_" + name),
+          label: sayWord(CONFIRMATIONS, name),
           now: followed.now,
           isUrgent: true,
           onSign() {
@@ -571,7 +724,14 @@ export function createPilot(root, desk) {
         }),
         signer.isBusy() &&
           performance.now() > signedAt + UNSENT_MS &&
-          el("p", {class: "message bad", role: "alert"}, say("pilot_unsent")),
+          el(
+            "p",
+            {class: "message bad", role: "alert"},
+            say(
+              "The ledger has not answered. The desk tries for 2 minutes. Call the " +
+                "port now.",
+            ),
+          ),
         el(
           "button",
           {
@@ -580,7 +740,7 @@ export function createPilot(root, desk) {
             autofocus: true,
             onclick: () => confirm(null),
           },
-          say("pilot_back"),
+          say("Back"),
         ),
       ],
     );
@@ -602,15 +762,7 @@ export function createPilot(root, desk) {
               draw();
             },
           },
-          el(
-            "b",
-            {},
-            say("flights_" + leg.movement),
-            " ",
-            leg.port,
-            "/",
-            leg.pad,
-          ),
+          el("b", {}, movementText(leg.movement), " ", leg.port, "/", leg.pad),
           el(
             "span",
             {},
@@ -681,7 +833,7 @@ export function createPilot(root, desk) {
                   class: "danger",
                   onclick: () => confirm(name),
                 },
-                say("pilot_" + name),
+                sayWord(ACTIONS, name),
               ),
             ),
           ),
@@ -705,12 +857,12 @@ export function createPilot(root, desk) {
       el(
         "section",
         {key: "choices", class: "stack"},
-        el("h2", {}, say("pilot_choose")),
+        el("h2", {}, say("Which flight do you fly?")),
         flights.length === 0
           ? el(
               "p",
               {class: "empty"},
-              say(list.flights ? "flights_none" : "flights_loading"),
+              list.flights ? say("You have no flight.") : say("Loading…"),
             )
           : el(
               "ul",
@@ -748,7 +900,7 @@ export function createPilot(root, desk) {
         root,
         verdictShape({reason: "unproved"}, null, {
           mayStart: true,
-          title: "may_start",
+          title: say("The aircraft may start. Stay clear"),
         }),
       );
       throw error;

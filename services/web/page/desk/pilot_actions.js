@@ -1,5 +1,5 @@
 // The transactions of the pilot's view: their operations, words and outcomes.
-import {say} from "../common/words.js";
+import {N_, say, sayWord} from "../common/words.js";
 import {nextNonce} from "./clearance.js";
 import {legText, shortId} from "./flight_change.js";
 import {isLive, outcomesOf} from "./flight_list.js";
@@ -107,34 +107,50 @@ export function addPilotSentences(list) {
     const id = hex(bytes),
       leg = legOf(id);
     return say(
-      "pilot_sign_for",
+      "Reservation {0}. {1}",
       shortId(id),
-      leg ? say("flights_sentence", legText(leg)) : "",
+      leg ? say("{0}.", legText(leg)) : "",
     );
   };
 
   addSentences({
     request_clearance: ({reservation, aircraft}, ops) => [
-      say("pilot_sign_request"),
+      say("Ask the port for a clearance"),
       place(reservation),
-      aircraft !== "" && say("sign_aircraft", aircraft),
-      ops.length === 1 && say("pilot_sign_open"),
+      aircraft !== "" && say("Aircraft {0}.", aircraft),
+      ops.length === 1 &&
+        say("The port answers when the slot has begun and its pad is ready."),
     ],
     leave_early: () => [
-      say("pilot_sign_leave"),
-      say("pilot_sign_leave_effect"),
+      say("Move the take-off forward to now"),
+      say(
+        "The aircraft may start at once. Its landing slot begins earlier by " +
+          "as much, and the ports may charge the added time.",
+      ),
     ],
-    abort_take_off: ({reservation}) => [say("pilot_abort"), place(reservation)],
+    abort_take_off: ({reservation}) => [
+      say("Abort the take-off"),
+      place(reservation),
+    ],
     end_flight: ({reservation}) => [
-      say("pilot_sign_end"),
-      say("pilot_sign_end_effect"),
+      say("End the flight: the aircraft has landed elsewhere"),
+      say(
+        "The aircraft loses its landing slot, so never sign this while it " +
+          "flies. You pay as for a cancellation.",
+      ),
       place(reservation),
     ],
     declare_emergency: ({reservation, port, pad}) => [
-      say("pilot_sign_emergency"),
+      say("Declare an emergency"),
       port === ""
-        ? say("pilot_sign_own_pad")
-        : say("pilot_sign_pad", port, pad),
+        ? say(
+            "The aircraft gets its reserved pad for 15 minutes, before all others.",
+          )
+        : say(
+            "The aircraft gets {0}, pad {1}, for 15 minutes, before all others.",
+            port,
+            pad,
+          ),
       place(reservation),
     ],
     go_around: ({
@@ -146,12 +162,18 @@ export function addPilotSentences(list) {
       price_max,
       hourly_max,
     }) => [
-      say("pilot_sign_around"),
+      say("Break off the landing"),
       port !== "" &&
-        say("pilot_sign_window", port, pad, clockOf(port).span(start, end)),
-      say("pilot_sign_fallback"),
-      price_max + hourly_max === 0 && say("pilot_sign_no_more"),
-      say("pilot_sign_for", shortId(hex(reservation)), ""),
+        say(
+          "New slot: {0}, pad {1}, {2}.",
+          port,
+          pad,
+          clockOf(port).span(start, end),
+        ),
+      say("Without a free slot, you get your alternate, or the port decides."),
+      price_max + hourly_max === 0 &&
+        say("You pay no more than your booking permits."),
+      say("Reservation {0}. {1}", shortId(hex(reservation)), ""),
     ],
   });
 }
@@ -160,9 +182,22 @@ export function addPilotSentences(list) {
 export const grantsOf = (entry) =>
   entry.receipt ? outcomesOf(entry).filter(({code}) => code === "granted") : [];
 
+const DONE = {
+  abort_take_off: N_("The abort is on the ledger."),
+  cancel: N_("The flight is cancelled."),
+  end_flight: N_("The flight has ended, and its landing slot is free."),
+  emergency: N_("The emergency is on the ledger. You have {0}, pad {1}: {2}."),
+  around: N_(
+    "Go around. Your new slot is {0}, pad {1}: {2}. Ask to land again.",
+  ),
+  no_window: N_(
+    "Go around. No slot is free at {0}. Call the port, or declare an emergency.",
+  ),
+};
+
 function grantText({name, details}) {
   if (name !== "declare_emergency" && name !== "go_around")
-    return say("pilot_done_" + name);
+    return sayWord(DONE, name);
   const {port, pad, start, end, state} = details;
   const word =
     name === "declare_emergency"
@@ -170,7 +205,7 @@ function grantText({name, details}) {
       : states[state] === "contingent"
         ? "no_window"
         : "around";
-  return say("pilot_done_" + word, port, pad, clockOf(port).span(start, end));
+  return sayWord(DONE, word, port, pad, clockOf(port).span(start, end));
 }
 
 // Say what the ledger has made of an action.
@@ -183,11 +218,17 @@ export function actionText(desk, entry) {
     const hasGone =
       name === "abort_take_off" &&
       ["airborne", "unknown_reservation"].includes(code);
-    return hasGone ? say("pilot_abort_late") : outcomeText(entry, desk);
+    return hasGone
+      ? say(
+          "Too late to abort: the aircraft has taken off, or its slot has ended.",
+        )
+      : outcomeText(entry, desk);
   }
   if (name === "declare_emergency" && code !== "granted")
     texts.add(
-      code === "grounded" ? say("pilot_grounded") : outcomeText(entry, desk),
+      code === "grounded"
+        ? say("No emergency is recorded, because the aircraft does not fly.")
+        : outcomeText(entry, desk),
     );
   return [...texts].join(" ");
 }

@@ -2,7 +2,7 @@
 // prices. The files in port/ draw the parts.
 import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
-import {say} from "../common/words.js";
+import {N_, say} from "../common/words.js";
 import {createReports} from "./files.js";
 import {MINUTE, loadClock} from "./local.js";
 import {createLoader} from "./port/loader.js";
@@ -10,12 +10,11 @@ import {createMovements} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
-import "./port_words.js";
 
 const PAUSE_MS = 1000;
 const TABS = [
-  ["day", "port_tab_day"],
-  ["policy", "port_tab_policy"],
+  ["day", N_("Day and pads")],
+  ["policy", N_("Hours and prices")],
 ];
 
 export function createPort(root, desk) {
@@ -61,12 +60,19 @@ export function createPort(root, desk) {
         "div",
         {class: "bar"},
         el("h2", {}, port),
-        choice("port_tabs", TABS, tab, (next) => desk.go("port", {tab: next})),
+        choice(N_("Parts of the port's view"), TABS, tab, (next) =>
+          desk.go("port", {tab: next}),
+        ),
       ),
       el(
         "div",
         {class: error ? null : "unseen", role: "alert"},
-        error && message("bad", errorText(error), day && " " + say("port_old")),
+        error &&
+          message(
+            "bad",
+            errorText(error),
+            day && " " + say("What you see may be old."),
+          ),
       ),
       day &&
         (tab === "policy"
@@ -79,7 +85,7 @@ export function createPort(root, desk) {
               el(
                 "section",
                 {class: "files stack"},
-                el("h3", {}, say("port_files")),
+                el("h3", {}, say("Files")),
                 reportsShape(),
               ),
             )),
@@ -90,7 +96,15 @@ export function createPort(root, desk) {
     if (tab)
       fill(
         root,
-        port ? shape() : message("warn", say("port_none", desk.party.name)),
+        port
+          ? shape()
+          : message(
+              "warn",
+              say(
+                "The key of {0} controls no port. Ask the authority.",
+                desk.party.name,
+              ),
+            ),
       );
   }
 

@@ -3,7 +3,7 @@
 //
 // The browser stores which setbacks a visible page has told, and which flights
 // were live. So it also notices a flight that the server no longer lists.
-import {say} from "../common/words.js";
+import {N_, say, sayWord} from "../common/words.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
@@ -30,9 +30,27 @@ export const hitLeg = ({legs}) =>
       (a, b) => b.setback.height - a.setback.height || isLive(a) - isLive(b),
     )[0];
 
+const SETBACKS = {
+  preempted: N_("Displaced by a flight of higher priority. Book another time."),
+  closed: N_("Revoked, because a pad was closed. Book another time or pad."),
+  revoked: N_("Revoked by the port or the authority."),
+  terminated: N_("Ended by the authority."),
+  cancelled: N_("Ended, and not by you. Ask the authority why."),
+  expired: N_("Expired before it was confirmed or used."),
+  no_show: N_("Ended, because it was not used in time."),
+  moved: N_("Moved to {0}, pad {1}: {2}."),
+  withdrawn: N_("The clearance at {0} is revoked. Do not use it."),
+  contingent: N_("It has no regular slot at {0} any more. Call the port."),
+  unblocked: N_(
+    "{0} no longer keeps its pad free for this aircraft. Call the port.",
+  ),
+  changed: N_("The port or the authority has changed it."),
+};
+
 export const setbackText = ({setback, port, pad, start, end}) =>
-  say(
-    "flights_lost_" + setbackWord(setback),
+  sayWord(
+    SETBACKS,
+    setbackWord(setback),
     port,
     pad,
     clockOf(port).span(start, end),
@@ -69,12 +87,23 @@ export function watchSetbacks(desk, list) {
     } of first) {
       desk.notify(
         `${route}, ${clockOf(port).moment(start)}: ` +
-          (leg ? setbackText(leg) : say("flights_lost_unlisted")),
+          (leg
+            ? setbackText(leg)
+            : say(
+                "The server lists this flight no more, and does not say why. See the " +
+                  "flight log.",
+              )),
         "bad",
       );
     }
     if (news.length > first.length)
-      desk.notify(say("flights_lost_more", news.length - first.length), "bad");
+      desk.notify(
+        say(
+          "More flights are lost or changed ({0}). See My flights.",
+          news.length - first.length,
+        ),
+        "bad",
+      );
   }
 
   function findNews(flights) {

@@ -3,7 +3,7 @@
 // The words are made from the decoded bytes of the operations, not from the form
 // that has produced them. An operation without words cannot be signed.
 import {classes, el} from "../common/dom.js";
-import {number, say} from "../common/words.js";
+import {N_, number, say, sayWord} from "../common/words.js";
 import {amount, clockOf, length} from "./local.js";
 import {openOperation, states} from "./wire.js";
 
@@ -31,38 +31,52 @@ export function limitSentences(fields) {
     alternate_currency: otherCurrency,
   } = fields;
   if (price + hourly + otherPrice + otherHourly === 0)
-    return [say("sign_free")];
+    return [say("It is free of charge.")];
 
   return [
-    say("sign_price", amount(price, currency)),
-    hourly > 0 && say("sign_hourly", amount(hourly, currency)),
+    say("You pay at most {0}.", amount(price, currency)),
+    hourly > 0 &&
+      say(
+        "If you stay longer, an hour costs at most {0}.",
+        amount(hourly, currency),
+      ),
     otherPrice + otherHourly > 0 &&
       say(
-        "sign_alternate_price",
+        "At the alternate, you pay at most {0}, and {1} for an hour more.",
         amount(otherPrice, otherCurrency),
         amount(otherHourly, otherCurrency),
       ),
-    notice > 0 && say("sign_notice", length(notice)),
-    notice === 0 && say("sign_no_notice"),
+    notice > 0 &&
+      say("Cancelling is free until {0} before the start.", length(notice)),
+    notice === 0 && say("Cancelling is free until the start."),
   ].filter(Boolean);
 }
 
+const RESERVATIONS = {
+  0: N_("Use {0}, pad {1}: {2}"),
+  1: N_("Take off at {0}, pad {1}: {2}"),
+  2: N_("Land at {0}, pad {1}: {2}"),
+};
+
 addSentences({
   reserve: (op) => [
-    say(
-      "sign_reserve_" + op.movement,
+    sayWord(
+      RESERVATIONS,
+      op.movement,
       op.port,
       op.pad,
       clockOf(op.port).span(op.start, op.end),
     ),
-    op.aircraft !== "" && say("sign_aircraft", op.aircraft),
-    op.wait > 0 && say("sign_wait"),
-    op.tier > 0 && say("sign_tier", op.tier),
+    op.aircraft !== "" && say("Aircraft {0}.", op.aircraft),
+    op.wait > 0 && say("If the pad is taken, you join the waiting list."),
+    op.tier > 0 && say("Priority {0}: it displaces lower ones.", op.tier),
     op.alternate_port !== "" &&
-      say("sign_alternate", op.alternate_port, op.alternate_pad),
-    op.commitment.length > 0 && say("sign_details"),
+      say("Alternate: {0}, pad {1}.", op.alternate_port, op.alternate_pad),
+    op.commitment.length > 0 && say("It has confidential details."),
     ...limitSentences(op),
-    op.pair > 0 && op.movement === 2 && say("sign_pair"),
+    op.pair > 0 &&
+      op.movement === 2 &&
+      say("You get take-off and landing, or neither."),
   ],
 });
 
@@ -74,7 +88,11 @@ export const sentencesShape = (ops) =>
     ops.map(({name, fields}) => {
       const [title, ...rest] = describers
         .get(name)?.(fields, ops)
-        .filter(Boolean) ?? [say("sign_unknown")];
+        .filter(Boolean) ?? [
+        say(
+          "The desk has no words for this operation, so it does not sign it.",
+        ),
+      ];
       return el(
         "div",
         {},
@@ -86,11 +104,50 @@ export const sentencesShape = (ops) =>
 
 // ---- words for outcomes ----
 
+const ERRORS = {
+  unreachable: N_("The server does not answer."),
+  insecure: N_(
+    "A browser keeps keys only for a page with https, or on localhost. " +
+      "Open the desk at such an address.",
+  ),
+  old_browser: N_("This browser cannot sign with Ed25519. Update it."),
+  storage: N_(
+    "The browser stores nothing for this page. Allow site data, or leave " +
+      "the private window.",
+  ),
+  key_file: N_(
+    "This is no key file of Perch, or it is damaged. perch-wallet key " +
+      "new makes one.",
+  ),
+  passphrase: N_(
+    "This key file has a passphrase. Make a key here instead, and ask " +
+      "the authority to replace your old one with it.",
+  ),
+  expired: N_(
+    "The nodes say that it has expired. Check the clock of this device.",
+  ),
+  unproved: N_(
+    "The server's answer has no valid proof, so the desk does not believe it.",
+  ),
+  no_verifier: N_(
+    "This server lacks the module that verifies blocks. Ask who runs it: " +
+      "run/verifier.sh builds the module.",
+  ),
+  reset: N_(
+    "The server says that the network was reset. The desk verifies " +
+      "nothing until you confirm that, in the view of your keys.",
+  ),
+  members_file: N_(
+    "This is no file GENESIS.members of this network, or it is damaged. " +
+      "Ask the authority for it.",
+  ),
+  not_final: N_("It is not final yet."),
+};
+
 // Return the sentence for an error of api.js, keys.js or outbox.js.
 export function errorText({code, message}) {
-  const word =
-    "error_" + (message?.includes("run/verifier.sh") ? "no_verifier" : code);
-  return say(word) === word ? message : say(word);
+  const word = message?.includes("run/verifier.sh") ? "no_verifier" : code;
+  return Object.hasOwn(ERRORS, word) ? say(ERRORS[word]) : message;
 }
 
 // Return the word that says why a transaction was refused.
@@ -108,38 +165,65 @@ const CLOSED_AT_ONCE = 256; // reservations that one `close_pad` handles
 export const isWholeClosure = ({ended, diverted, left}) =>
   left === 0 || ended + diverted + left <= CLOSED_AT_ONCE;
 
+const UNDECIDED = {
+  sending: N_("Sent. The answer has not come yet."),
+  lapsed: N_(
+    "Its time is over, and the server says that no block has it. That " +
+      "has no proof: check before you sign it again.",
+  ),
+};
+
 export function outcomeText({state, problem, ops, receipt, height}, desk) {
-  if (state === "waiting") return say("outcome_waiting", errorText(problem));
+  if (state === "waiting")
+    return say(
+      "The outcome is not known yet. The desk asks again, and it takes " +
+        "effect only once. {0}",
+      errorText(problem),
+    );
   if (state === "refused" && receipt.ops.some(({code}) => code === "granted")) {
     return ops
       .map(({name, fields}, i) =>
-        say(
-          receipt.ops[i].code === "granted"
-            ? "outcome_part_granted"
-            : "outcome_part_refused",
-          describers.get(name)?.(fields, ops)[0] ?? name,
-          desk.refusal(receipt.ops[i].code),
-        ),
+        receipt.ops[i].code === "granted"
+          ? say(
+              "{0}: granted.",
+              describers.get(name)?.(fields, ops)[0] ?? name,
+              desk.refusal(receipt.ops[i].code),
+            )
+          : say(
+              "{0}: refused ({1}).",
+              describers.get(name)?.(fields, ops)[0] ?? name,
+              desk.refusal(receipt.ops[i].code),
+            ),
       )
       .join(" ");
   }
   if (state === "refused")
-    return say("outcome_refused", desk.refusal(causeOf(receipt)));
-  if (state !== "granted") return say("outcome_" + state);
+    return say("Refused: {0}", desk.refusal(causeOf(receipt)));
+  if (state !== "granted") return sayWord(UNDECIDED, state);
   if (ops[0].name === "close_pad" && !isWholeClosure(receipt.ops[0].details))
-    return say("port_outcome_half", number(height));
+    return say(
+      "Block {0} has only a part of this closure. The list of pads says " +
+        "whether it is finished.",
+      number(height),
+    );
 
   const made = receipt.ops.filter((_, i) => ops[i].name === "reserve");
   const areAll = (wanted) =>
     made.length > 0 && made.every((op) => hasState(op, wanted));
-  return say(
-    areAll("confirmed")
-      ? "outcome_reserved"
-      : areAll("held")
-        ? "outcome_held"
-        : "outcome_granted",
-    number(height),
-  );
+  return areAll("confirmed")
+    ? say(
+        "Reserved in block {0}. This browser has verified it.",
+        number(height),
+      )
+    : areAll("held")
+      ? say(
+          "Held in block {0}. Confirm it in time, or it ends.",
+          number(height),
+        )
+      : say(
+          "Granted in block {0}. This browser has verified it.",
+          number(height),
+        );
 }
 
 // ---- the button ----
@@ -181,7 +265,7 @@ export function createSigner(desk, redraw) {
         now: now?.(),
       });
     } catch (error) {
-      desk.notify(say("sign_unsent", errorText(error)), "bad");
+      desk.notify(say("Nothing was sent. {0}", errorText(error)), "bad");
     }
 
     signed = null;
@@ -210,7 +294,7 @@ export function createSigner(desk, redraw) {
     return el(
       "div",
       {key: "signing", class: "signing"},
-      el("p", {class: "note"}, say("sign_title")),
+      el("p", {class: "note"}, say("You sign this")),
       sentencesShape(opened),
       el(
         "button",
@@ -232,7 +316,7 @@ export function createSigner(desk, redraw) {
               sign(ops, options);
           },
         },
-        signed ? say("sign_busy") : options.label,
+        signed ? say("Waiting for the proof…") : options.label,
       ),
     );
   }

@@ -2,15 +2,38 @@
 // for booking and for moving share.
 import {get} from "../common/api.js";
 import {classes, el} from "../common/dom.js";
-import {say} from "../common/words.js";
+import {N_, say, sayWord} from "../common/words.js";
 import {clockOf} from "./local.js";
 import {canMove} from "./turnaround.js";
-import "./turnaround_words.js";
 
 const CALM = ["held_0", "held_1", "returned", "parked"];
 
+const NOTES = {
+  held_0: N_("Turnaround before this flight: {0}, pad {1}, will be held: {2}."),
+  held_1: N_("Turnaround after this flight: {0}, pad {1}, will be held: {2}."),
+  returned: N_("You give back {0}, pad {1}: {2}."),
+  parked: N_("The aircraft is parked at {0}, pad {1}."),
+  long: N_(
+    "{0}, pad {1}, is not held: the stop is longer than 24 hours. Carry " +
+      "the aircraft away, unless this is its home dock.",
+  ),
+  irregular: N_(
+    "{0}, pad {1}, is not held: the aircraft is on it without a regular " +
+      "slot. Leave soon, or call the port.",
+  ),
+  airborne: N_(
+    "{0}, pad {1}, is not held: the aircraft is in the air. To hold it, " +
+      "use Move on the next leg after the landing.",
+  ),
+  apart_0: N_("The aircraft lands at {0}, pad {1}, before this flight: {2}."),
+  apart_1: N_("The aircraft's next leg starts elsewhere: {0}, pad {1}, {2}."),
+  orphan: N_(
+    "Check that the aircraft still gets to its take-off at {0}, pad {1}: {2}.",
+  ),
+};
+
 const rowText = (word, {port, pad, start, end}) =>
-  say("stop_" + word, port, pad, clockOf(port).span(start, end));
+  sayWord(NOTES, word, port, pad, clockOf(port).span(start, end));
 
 export const notesShape = (notes) =>
   notes.map(({word, row}) =>
@@ -37,7 +60,9 @@ export const carriedShape = (isCarried, onchange) =>
       onchange: ({target}) => onchange(target.checked),
     }),
     " ",
-    say("stop_carried"),
+    say(
+      "The aircraft is carried away before and after this flight: hold no pad",
+    ),
   );
 
 // Return another pad that is free for a whole stop, or null.
@@ -57,13 +82,24 @@ export const stopShape = ({code, stop, pad}, move) => [
     "p",
     {},
     code === "aircraft_elsewhere"
-      ? [rowText("apart_" + stop.side, stop.row), " ", say("stop_elsewhere")]
-      : say("stop_refused", stop.row.port),
+      ? [
+          rowText("apart_" + stop.side, stop.row),
+          " ",
+          say(
+            "Choose that place, book the leg between first, or say that the " +
+              "aircraft is carried away.",
+          ),
+        ]
+      : say(
+          "The pad at {0} cannot be held for the turnaround. Shorten the stop, " +
+            "or say that the aircraft is carried away.",
+          stop.row.port,
+        ),
   ),
   pad &&
     el(
       "button",
       {class: "move-stop", onclick: () => move(stop, pad)},
-      say("stop_move", stop.row.port, pad),
+      say("Land and take off on pad {1} at {0}", stop.row.port, pad),
     ),
 ];

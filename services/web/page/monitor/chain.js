@@ -265,7 +265,7 @@ export function describeChain(svg, list, state, onBlock) {
   const found = branches(state);
   set(svg, {
     "aria-label": say(
-      "chain_picture",
+      "Chain with {0} branches, newest block {1}, final up to {2}",
       found.length,
       number(state.top),
       number(state.verified),
@@ -283,7 +283,7 @@ export function describeChain(svg, list, state, onBlock) {
           "button",
           {onclick: () => onBlock(tip)},
           say(
-            "branch_text",
+            "Branch {0}: newest block {1}, by {2}. Nodes: {3}",
             i + 1,
             number(tip.height),
             tip.by ?? say("unknown"),

@@ -31,10 +31,16 @@ export function run(command, a = "", b = "") {
   queue = queue
     .then(async () => {
       clearTimeout(timer);
-      tell(say("working", [command, a, b].join(" ").trim()), false);
+      tell(say("Working: {0}", [command, a, b].join(" ").trim()), false);
       await control(token, command, {a, b});
       // The nodes notice a cut link only when nothing comes over it any more.
-      tell(say("done", [command, a, b].join(" ").trim()), false);
+      tell(
+        say(
+          "Done: {0}. The nodes notice it within some seconds.",
+          [command, a, b].join(" ").trim(),
+        ),
+        false,
+      );
       timer = setTimeout(() => tell("", false), NOTICE_MS);
     })
     .catch((error) => tell(error.message, true));

@@ -2,42 +2,44 @@
 // below. The list of transactions stands still while somebody points at it.
 import {classes, el, fill} from "../common/dom.js";
 import {markOf} from "./marks.js";
-import {
-  clock,
-  kindText,
-  money,
-  number,
-  ruleText,
-  say,
-  span,
-} from "../common/words.js";
+import {kindText} from "./operations.js";
+import {clock, money, number, ruleText, say, span} from "../common/words.js";
 
 const ROWS_MAX = 40;
 
 const gaveUp = (depth) =>
-  say(depth === 1 ? "gave_up_one" : "gave_up", number(depth));
+  depth === 1
+    ? say("healed, 1 block given up by", number(depth))
+    : say("healed, {0} blocks given up by", number(depth));
 
 export function newsText(item) {
   switch (item.kind) {
     case "fork":
       return (
         (item.top === item.height
-          ? say("fork", number(item.height))
-          : say("long_fork", number(item.height), number(item.top))) +
-        (item.losers ? " – " + gaveUp(item.depth) : "")
+          ? say("Fork at block {0}", number(item.height))
+          : say(
+              "Fork from block {0} to {1}",
+              number(item.height),
+              number(item.top),
+            )) + (item.losers ? " – " + gaveUp(item.depth) : "")
       );
     case "reorganisation":
       return gaveUp(item.depth);
     case "role":
-      return say("role", item.node, item.term);
+      return say("{0} was elected leader (term {1})", item.node, item.term);
     case "engine":
-      return say("engine", item.engine, number(item.from));
+      return say(
+        "{0} makes the blocks from {1} on",
+        item.engine,
+        number(item.from),
+      );
     case "node":
       return item.up
-        ? say("node_up", item.node)
-        : say("node_down", item.node, item.why ?? "");
+        ? say("{0} is up", item.node)
+        : say("{0} is down: {1}", item.node, item.why ?? "");
     default:
-      return say("alarm", item.text);
+      return say("Alarm: {0}", item.text);
   }
 }
 
@@ -52,13 +54,14 @@ const orNote = (rows, note) =>
   rows.length > 0 ? rows : el("li", {class: "empty"}, note);
 
 // onMoment(time): show the past moment of an item. text(item) and when(item)
-// return its sentence and its time.
+// return its sentence and its time. none: the note of an empty list.
 export function drawNews(
   list,
   state,
   onMoment,
   text = newsText,
   when = (item) => clock(item.time, true),
+  none = say("No fork, election or alarm so far."),
 ) {
   const row = (item) =>
     el(
@@ -70,13 +73,13 @@ export function drawNews(
       el("time", {}, when(item)),
       el(
         "button",
-        {title: say("go_there"), onclick: () => onMoment(item.at)},
+        {title: say("Show this moment"), onclick: () => onMoment(item.at)},
         text(item),
       ),
       el("span", {class: "chips"}, concerned(item).map(chip)),
     );
 
-  fill(list, orNote(state.news.map(row), say("no_news")));
+  fill(list, orNote(state.news.map(row), none));
 }
 
 const rowText = (d) =>
@@ -88,7 +91,7 @@ const rowText = (d) =>
     d.name,
     d.start && span(d.start, d.end),
     d.price !== undefined && `(${money(d)})`,
-    d.flies_to && say("flies_to", d.flies_to),
+    d.flies_to && say("(but it flies to {0})", d.flies_to),
   ]
     .filter(Boolean)
     .join(" ");
@@ -122,7 +125,7 @@ export function drawTraffic(list, state, refusals, onChoose) {
           ),
         );
       }),
-      say("no_traffic"),
+      say("No transactions yet."),
     ),
   );
 }

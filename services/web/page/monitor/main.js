@@ -31,7 +31,14 @@ import {follow} from "../common/stream.js";
 import {createTimeline} from "./timeline.js";
 import {drawTimetable, explainTimetable} from "../common/timetable.js";
 import {isLarge} from "../common/view.js";
-import {change, duration, number, say, settings} from "../common/words.js";
+import {
+  change,
+  duration,
+  number,
+  say,
+  settings,
+  translatePage,
+} from "../common/words.js";
 
 const SLOW_MS = 300; // time between two drawings of texts and timetables
 const REST = 10; // after a slow drawing, the page rests so many times as long
@@ -116,7 +123,9 @@ function takeView({ports: {search: answered, ports}}) {
 }
 
 function engineText({engine, next_engine: next, next_engine_from: from}) {
-  return next ? say("next_engine", engine, next, number(from)) : engine;
+  return next
+    ? say("{0}; {1} from block {2} on", engine, next, number(from))
+    : engine;
 }
 
 function drawFigures(state) {
@@ -130,9 +139,8 @@ function drawFigures(state) {
   );
   const open = Math.max(0, state.top - state.verified);
   find("open").textContent = number(open);
-  find("open-name").textContent = say(
-    open === 1 ? "open_block" : "open_blocks",
-  );
+  find("open-name").textContent =
+    open === 1 ? say("open block") : say("open blocks");
   find("rate").textContent = number(recentRate(state));
   find("speed").textContent =
     times.length === 0
@@ -173,11 +181,12 @@ function drawNow() {
   const past = timeline.now();
   const state = (shown = past === null ? live : history.at(past));
   const {mood, text} = summary(state, past === null ? link : null);
-  find("state").textContent = past === null ? text : say("past", text);
+  find("state").textContent =
+    past === null ? text : say("You see the past: {0}", text);
   document.title = mood === "good" ? "Perch" : `${text} – Perch`;
   find("state").dataset.mood = past === null ? mood : "past";
   find("alarm").hidden = !state.network?.alarms;
-  find("alarm").textContent = say("alarm", state.network?.alarm);
+  find("alarm").textContent = say("Alarm: {0}", state.network?.alarm);
   find("network").textContent = state.network?.network.name ?? "";
   find("engine").textContent = state.network && engineText(state.network);
   setMarks([...state.nodes.keys()]);
@@ -205,12 +214,7 @@ function draw(everything = false) {
 // ---- texts and buttons ----
 
 function translate() {
-  document.documentElement.lang = settings.language;
-  for (const element of document.querySelectorAll("[data-say]"))
-    element.textContent = say(element.dataset.say);
-  find("language").textContent =
-    settings.language === "ja" ? "English" : "日本語";
-  find("language").lang = settings.language === "ja" ? "en" : "ja";
+  translatePage();
   find("utc").setAttribute("aria-pressed", settings.utc);
   draw(true);
 }

@@ -6,7 +6,7 @@
 import {classes, el, fill, set} from "../common/dom.js";
 import {markOf} from "./marks.js";
 import {trouble} from "../common/model.js";
-import {clock, metric, number, say} from "../common/words.js";
+import {N_, clock, metric, number, say, sayWord} from "../common/words.js";
 
 export const WIDTH = 320,
   HEIGHT = 250;
@@ -49,8 +49,14 @@ export function places(state) {
   );
 }
 
-const linkAction = (link) =>
-  say(link.cut ? "join_link" : "cut_link", link.a, link.b);
+// The laboratory heals one link, but the demo can only heal all of them.
+function linkAction({a, b, cut}, commands) {
+  if (!cut) return say("Cut the link {0} – {1}", a, b);
+  return commands.joinsOneLink
+    ? say("Heal the link {0} – {1}", a, b)
+    : say("Heal all links");
+}
+
 const toggleLife = (commands, node) =>
   commands[node.up ? "kill" : "restart"](node.node);
 
@@ -63,7 +69,7 @@ export function linkShape(link, at, commands) {
     !link.off && {
       role: "button",
       tabindex: 0,
-      "aria-label": linkAction(link),
+      "aria-label": linkAction(link, commands),
       onclick: change,
       onkeydown(event) {
         if ([" ", "Enter"].includes(event.key)) {
@@ -85,7 +91,7 @@ export function linkShape(link, at, commands) {
       d: "M-5,-5L5,5M5,-5L-5,5",
       transform: `translate(${(x1 + x2) / 2},${(y1 + y2) / 2})`,
     }),
-    el("title", {}, button && linkAction(link)),
+    el("title", {}, button && linkAction(link, commands)),
   );
 }
 
@@ -95,7 +101,7 @@ const tokenClass = (node) =>
 const roleClass = (state, node) =>
   classes(leads(node) && "leads", trouble(state, node) && "troubled");
 const lifeAction = (node) =>
-  say(node.up ? "kill_node" : "restart_node", node.node);
+  node.up ? say("Kill {0}", node.node) : say("Restart {0}", node.node);
 
 function nodeShape(state, node, {x, y}, commands, badge) {
   const size = radius(state.nodes.size);
@@ -129,7 +135,7 @@ export function drawNetwork(svg, state, commands, {below, above, badge} = {}) {
   set(svg, {
     viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
     role: commands ? "group" : "img",
-    "aria-label": say("links_picture", cut),
+    "aria-label": say("Links between the nodes; {0} are cut", cut),
   });
 
   fill(
@@ -164,15 +170,31 @@ export function split(state, commands) {
 
 // ---- the list ----
 
+const CONDITIONS = {
+  leader: N_("leads"),
+  follower: N_("follows"),
+  candidate: N_("asks for votes"),
+  learner: N_("learner"),
+  miner: N_("mines"),
+  voter: N_("votes"),
+  unknown: N_("unknown"),
+  unseen: N_("no answer yet"),
+  stopped: N_("stopped: its chain contradicts the others"),
+  mute: N_("does not sign"),
+  recovers: N_("recovers"),
+  alone: N_("cut off from the others"),
+  lossy: N_("loses large packets to another node"),
+};
+
 // Say a node's role, or its trouble with the reason.
 function condition(state, node) {
   const bad = trouble(state, node);
   if (bad === "behind")
-    return say("behind", number(state.verified - node.final));
-  if (bad === "down") return say("down_since", clock(node.since));
+    return say("{0} blocks behind", number(state.verified - node.final));
+  if (bad === "down") return say("down since {0}", clock(node.since));
   const rate = node.numbers.hash_rate;
   return (
-    say(bad ?? node.role ?? "unknown") +
+    sayWord(CONDITIONS, bad ?? node.role ?? "unknown") +
     (rate && !bad ? ` ${metric(rate)}H/s` : "")
   );
 }
@@ -197,22 +219,22 @@ const buttonShapes = (node, commands) => [
       "aria-label": lifeAction(node),
       onclick: () => toggleLife(commands, node),
     },
-    say(node.up ? "kill" : "restart"),
+    node.up ? say("Kill") : say("Restart"),
   ),
   el(
     "button",
     {
       class: "isolate",
-      "aria-label": say("isolate_node", node.node),
+      "aria-label": say("Cut off {0} from all others", node.node),
       disabled: !node.up || node.links.length === 0,
       onclick: () => commands.isolate([node.node]),
     },
-    say("isolate"),
+    say("Cut off"),
   ),
 ];
 
-// more(node) may return {look, button, reason}: one more class and button for
-// the node's row, and another text below it.
+// more(node) may return {look, button, status, reason}: one more class and button
+// for the node's row, another text for its condition, and another text below it.
 export function drawScores(list, state, commands, more = () => ({})) {
   const nodes = [...state.nodes.values()];
   const best = Math.max(1, ...nodes.map((node) => node.score));
@@ -220,7 +242,7 @@ export function drawScores(list, state, commands, more = () => ({})) {
   fill(
     list,
     nodes.map((node) => {
-      const {look, button, reason = !node.up && node.why} = more(node);
+      const {look, button, status, reason = !node.up && node.why} = more(node);
       return el(
         "li",
         {
@@ -233,13 +255,13 @@ export function drawScores(list, state, commands, more = () => ({})) {
         },
         markShape(node),
         el("b", {}, node.node),
-        el("span", {class: "condition"}, condition(state, node)),
+        el("span", {class: "condition"}, status || condition(state, node)),
         el(
           "span",
           {
             class: "score",
             role: "img",
-            "aria-label": say("blocks_made", number(node.score)),
+            "aria-label": say("{0} final blocks", number(node.score)),
           },
           number(node.score),
         ),

@@ -4,9 +4,14 @@ import {el, fill} from "../common/dom.js";
 import {date, number, say} from "../common/words.js";
 
 function lines({ops, op_count: count}) {
-  if (count === 0) return [say("ops_unknown")];
+  if (count === 0)
+    return [
+      say(
+        "This server began later and lacks the operations: see perch-wallet proposals",
+      ),
+    ];
   return count > ops.length
-    ? [...ops, say("more_ops", number(count - ops.length))]
+    ? [...ops, say("and {0} more operations", number(count - ops.length))]
     : ops;
 }
 
@@ -33,14 +38,21 @@ export function drawProposals(section, state, now) {
           "p",
           {},
           say(
-            "agreed",
+            "{0} of {1} keys have agreed: {2}. Others can agree until {3}.",
             approvers.length,
             needed,
             names(approvers),
             date(until),
           ),
         ),
-        el("small", {}, say("to_withdraw", hash)),
+        el(
+          "small",
+          {},
+          say(
+            "A key takes its approval back with: perch-wallet withdraw {0}",
+            hash,
+          ),
+        ),
       );
     }),
   );

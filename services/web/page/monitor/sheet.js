@@ -5,17 +5,21 @@ import {el, fill} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {pairs} from "../common/lists.js";
 import {ancestors} from "../common/model.js";
+import {kindText} from "./operations.js";
 import {
+  NC_,
+  N_,
   clock,
   dateAt,
   dayAt,
-  kindText,
   money,
   number,
   ownerWords,
   ruleText,
   say,
+  sayWord,
   span,
+  stateName,
   stateText,
 } from "../common/words.js";
 
@@ -29,7 +33,7 @@ export function open(title, ...content) {
     dialog,
     el("h2", {id: "sheet-title"}, title),
     content,
-    el("form", {method: "dialog"}, el("button", {}, say("close"))),
+    el("form", {method: "dialog"}, el("button", {}, say("Close"))),
   );
   dialog.onclick = (event) => {
     // a result of false would cancel the click
@@ -49,14 +53,14 @@ export const facts = (rows) =>
     {},
     rows
       .filter(([, value]) => value)
-      .map(([name, value]) => [el("dt", {}, say(name)), el("dd", {}, value)]),
+      .map(([name, value]) => [el("dt", {}, name), el("dd", {}, value)]),
   );
 
 export const note = (text) => el("p", {class: "note"}, text);
 
 const titledList = (title, rows) =>
   rows.length > 0 && [
-    el("h3", {}, say(title)),
+    el("h3", {}, title),
     el(
       "ul",
       {},
@@ -68,7 +72,7 @@ const portButton = (port) =>
   el(
     "button",
     {class: "port", onclick: () => showPort(port)},
-    say("port_title", port),
+    say("Rules and prices of {0}", port),
   );
 
 // Show the expression of an operation, with its wrong part marked. The ledger
@@ -91,7 +95,9 @@ function expression(op, refusals) {
 }
 
 const noticeText = ({notice}) =>
-  notice ? say("minutes_ahead", number(notice / 60000)) : say("until_start");
+  notice
+    ? say("{0} minutes ahead", number(notice / 60000))
+    : say("until the start");
 
 // Return the facts of a quote, or of the terms of a reservation.
 const termRows = (title, terms) =>
@@ -99,8 +105,11 @@ const termRows = (title, terms) =>
     ? []
     : [
         [title, money(terms)],
-        ["hourly", terms.hourly && money({...terms, price: terms.hourly})],
-        ["notice", noticeText(terms)],
+        [
+          say("An hour of overstay"),
+          terms.hourly && money({...terms, price: terms.hourly}),
+        ],
+        [say("Free to give back"), noticeText(terms)],
       ];
 
 // The sentence for a refusal explains it; below are the reservations that are
@@ -115,10 +124,10 @@ export function showOperation(op, refusals) {
   const {rule, name, price} = op;
   const conflicts = (op.conflicts ?? []).map(
     (c) =>
-      `${c.operator ?? say("confidential")}: ${c.pad} ${span(
+      `${c.operator ?? say("a confidential reservation")}: ${c.pad} ${span(
         c.start,
         c.end,
-      )} (${say(c.state)})`,
+      )} (${stateName(c.state)})`,
   );
 
   open(
@@ -128,7 +137,7 @@ export function showOperation(op, refusals) {
         "p",
         {},
         say(
-          "asked_for",
+          "{0} asked for {1} {2}, {3}",
           op.operator ?? say("unknown"),
           op.port,
           op.pad,
@@ -137,32 +146,32 @@ export function showOperation(op, refusals) {
       ),
     (rule || name || price !== undefined) &&
       facts([
-        ["port", rule?.port ?? (name && op.port)],
+        [say("Port"), rule?.port ?? (name && op.port)],
         [
           rule?.is_price || op.kind === "set_price"
-            ? "price"
+            ? say("Price")
             : op.kind === "set_hours"
-              ? "hours"
-              : "rule",
+              ? say("Opening hours")
+              : say("Rule"),
           rule?.name ?? name,
         ],
-        ["not_known", rule?.unknown],
-        ["price", price !== undefined && money(op)],
+        [say("Not known"), rule?.unknown],
+        [say("Price"), price !== undefined && money(op)],
       ]),
-    op.quote && facts(termRows("quote", op.quote)),
+    op.quote && facts(termRows(say("Quote"), op.quote)),
     op.expression && expression(op, refusals),
     titledList(
-      "in_the_way",
+      say("In the way"),
       conflicts.length < CONFLICTS_MAX ? conflicts : [...conflicts, "…"],
     ),
     titledList(
-      "next_free",
+      say("Free instead"),
       (op.free ?? []).map(
         (slot) => `${slot.pad} ${span(slot.start, slot.end)}`,
       ),
     ),
     rule && portButton(rule.port),
-    note(say("in_block", number(op.height)) + ", " + clock(op.time, true)),
+    note(say("In block {0}", number(op.height)) + ", " + clock(op.time, true)),
   );
 }
 
@@ -170,31 +179,45 @@ export function showReservation(r) {
   open(
     `${r.port} ${r.pad}, ${span(r.start, r.end)}`,
     facts([
-      ["state", stateText(r)],
-      ["operator", r.operator],
-      ["aircraft", r.aircraft],
-      ["in_doubt", r.disputed && say("disputed")],
-      ...termRows("price", r.terms),
+      [say("State"), stateText(r)],
+      [say("Operator"), r.operator],
+      [say("Aircraft"), r.aircraft],
+      [
+        say("In doubt"),
+        r.disputed && say("a port reports that it is on the ground there"),
+      ],
+      ...termRows(say("Price"), r.terms),
     ]),
   );
 }
 
 export function showForbidden({port, pad, rules}, when) {
   open(
-    `${port} ${pad}, ${when}: ${say("forbidden")}`,
-    titledList("rules", rules.map(ruleText)),
-    note(say("forbidden_note")),
+    `${port} ${pad}, ${when}: ${say("forbidden by a rule")}`,
+    titledList(say("Rules"), rules.map(ruleText)),
+    note(
+      say(
+        "Existing reservations stay. A rule may admit higher tiers, and " +
+          "never refuses an emergency.",
+      ),
+    ),
     portButton(port),
   );
 }
 
 // ---- the policy of a port ----
 
-function clauses(title, policy) {
+const CLAUSES = {
+  hours: N_("Opening hours"),
+  rules: N_("Rules"),
+  prices: N_("Prices"),
+};
+
+function clauses(list, policy) {
   const date = (time) => portDate(policy, time);
   return titledList(
-    title,
-    policy[title].map((d) => [
+    sayWord(CLAUSES, list),
+    policy[list].map((d) => [
       el(
         "p",
         {},
@@ -203,12 +226,14 @@ function clauses(title, policy) {
       el("code", {}, d.open ?? d.when ?? d.formula),
       note(
         [
-          d.open && d.when && say("only_if", d.when),
-          d.pad && say("only_pad", d.pad),
-          d.from > Date.now() && say("from", date(d.from)),
+          d.open && d.when && say("for requests with {0}", d.when),
+          d.pad && say("only pad {0}", d.pad),
+          d.from > Date.now() && say("from {0}", date(d.from)),
           d.until &&
-            say(d.until > Date.now() ? "until" : "ended", date(d.until)),
-          d.by_authority && say("by_authority"),
+            (d.until > Date.now()
+              ? say("until {0}", date(d.until))
+              : say("ended {0}", date(d.until))),
+          d.by_authority && say("set by the authority"),
         ]
           .filter(Boolean)
           .join(", "),
@@ -235,11 +260,18 @@ function localTime(policy, time = Date.now()) {
 const portDate = (policy, time) =>
   `${dateAt(time, offsetAt(policy, time))} ${localTime(policy, time)}`;
 
+const WEATHER = {
+  wind: N_("wind {0} m/s"),
+  gust: N_("gusts {0} m/s"),
+  rain: N_("rain {0} mm/h"),
+  visibility: N_("visibility {0} m"),
+};
+
 const weatherText = ({weather, ...policy}) =>
-  ["wind", "gust", "rain", "visibility"]
+  Object.keys(WEATHER)
     .filter((name) => name in weather)
-    .map((name) => say(name, number(weather[name])))
-    .concat(say("measured", portDate(policy, weather.measured)))
+    .map((name) => sayWord(WEATHER, name, number(weather[name])))
+    .concat(say("measured {0}", portDate(policy, weather.measured)))
     .join(", ");
 
 // ---- the coming week ----
@@ -265,7 +297,7 @@ function padWeek(policy, pad) {
           `${minute(from)}–${until === day[1] ? "24:00" : minute(until)}`,
       )
       .concat(pad.until < day[1] ? "…" : [])
-      .join(", ") || say("week_closed");
+      .join(", ") || say(NC_("opening hours", "closed"));
 
   const bars = (day) =>
     timesOf(pad, day)
@@ -286,22 +318,31 @@ function padWeek(policy, pad) {
     "table",
     {class: "week"},
     (pad.pad || policy.week.pads.length > 1) &&
-      el(
-        "caption",
-        {},
-        pad.pad ? say("week_pad", pad.pad) : say("week_others"),
-      ),
+      el("caption", {}, pad.pad ? say("Pad {0}", pad.pad) : say("Other pads")),
     el("tbody", {}, pairs(policy.week.days).map(row)),
   );
 }
 
 const week = (policy) => [
   policy.week.lacking_year > 0 &&
-    el("p", {class: "refused"}, say("lacking_year", policy.week.lacking_year)),
+    el(
+      "p",
+      {class: "refused"},
+      say(
+        "The holidays of {0} are missing, so requests that depend on them " +
+          "are refused.",
+        policy.week.lacking_year,
+      ),
+    ),
   policy.hours.length + policy.rules.length > 0 && [
-    el("h3", {}, say("week")),
+    el("h3", {}, say("The coming week")),
     policy.week.pads.map((pad) => padWeek(policy, pad)),
-    note(say("week_note")),
+    note(
+      say(
+        "By the port's clock, for tier 0. Rules about the aircraft, the " +
+          "traffic or the weather can refuse in these times.",
+      ),
+    ),
   ],
 ];
 
@@ -317,27 +358,34 @@ function nextHolidays(policy) {
 // The sheet has the present policy, also while the time line shows the past.
 export function showPort(port) {
   const body = open(
-    say("port_title", port),
+    say("Rules and prices of {0}", port),
     el("div", {"aria-live": "polite"}),
   ).querySelector("div");
-  const lists = ["hours", "rules", "prices"];
+  const lists = Object.keys(CLAUSES);
 
   get("policies/" + encodeURIComponent(port)).then(
     (policy) =>
       fill(
         body,
         lists.every((list) => policy[list].length === 0) &&
-          el("p", {}, say("no_policy")),
+          el("p", {}, say("This port has no rules and no prices.")),
         week(policy),
         lists.map((list) => clauses(list, policy)),
         facts([
-          ["notice", policy.prices.length && noticeText(policy)],
-          ["local_time", localTime(policy)],
-          ["holidays", nextHolidays(policy)],
-          ["weather", policy.weather && weatherText(policy)],
+          [
+            say("Free to give back"),
+            policy.prices.length && noticeText(policy),
+          ],
+          [say("Local time"), localTime(policy)],
+          [say("Next holidays"), nextHolidays(policy)],
+          [say("Weather"), policy.weather && weatherText(policy)],
         ]),
       ),
-    (error) => fill(body, el("p", {}, reason(error) || say("no_answer"))),
+    (error) =>
+      fill(
+        body,
+        el("p", {}, reason(error) || say("The server does not answer.")),
+      ),
   );
 }
 
@@ -364,17 +412,22 @@ export function showBlock(state, block, refusals) {
   );
 
   open(
-    say("block_title", number(block.height), block.by ?? say("unknown")),
+    say("Block {0} by {1}", number(block.height), block.by ?? say("unknown")),
     facts([
-      ["proof", say(isProved ? "proof_yes" : "proof_no")],
-      ["time", details && clock(details.time, true)],
-      ["hash", details?.hash ?? block.hash + "…"],
+      [
+        say("Proof"),
+        isProved
+          ? say("signed by a quorum, verified by this server")
+          : say("none yet: a node reports this block"),
+      ],
+      [say("Time"), details && clock(details.time, true)],
+      [say("Hash"), details?.hash ?? block.hash + "…"],
     ]),
-    titledList("traffic", rows),
+    titledList(say("Transactions"), rows),
     details?.txs > details?.transactions.length &&
       note(
         say(
-          "some_txs",
+          "{0} of the block's {1} transactions",
           number(details.transactions.length),
           number(details.txs),
         ),

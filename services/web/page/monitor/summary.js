@@ -20,8 +20,12 @@ function countBranches(state) {
 // link: why there is no connection to the server; null: there is one. Return
 // {mood, text}. Moods: good, warn, bad, wait.
 export function summary(state, link) {
-  if (link !== null) return {mood: "bad", text: link || say("no_server")};
-  if (!state.network) return {mood: "wait", text: say("connecting")};
+  if (link !== null)
+    return {
+      mood: "bad",
+      text: link || say("The server does not answer. Trying again…"),
+    };
+  if (!state.network) return {mood: "wait", text: say("Connecting…")};
   const nodes = [...state.nodes.values()];
   const up = nodes.filter((node) => node.up);
   const well = up.filter((node) => !trouble(state, node));
@@ -31,48 +35,81 @@ export function summary(state, link) {
     (node) =>
       node.role === "leader" && (node.links.length > 0 || nodes.length === 1),
   );
-  if (up.length === 0) return {mood: "bad", text: say("no_nodes")};
+  if (up.length === 0) return {mood: "bad", text: say("No node answers")};
   if (up.length < needed)
     return {
       mood: "bad",
       text: say(
-        "no_quorum",
+        "Nothing becomes final: {0} of {1} nodes are up, {2} are needed",
         number(up.length),
         number(nodes.length),
         number(needed),
       ),
     };
   if (up.filter((node) => trouble(state, node) !== "alone").length < needed)
-    return {mood: "bad", text: say("scattered")};
+    return {
+      mood: "bad",
+      text: say("Nothing becomes final: too few nodes reach each other"),
+    };
   if (state.network.ahead > 0)
-    return {mood: "bad", text: say("ahead", duration(state.network.ahead))};
+    return {
+      mood: "bad",
+      text: say(
+        "Every transaction is refused: the ledger's time is {0} ahead",
+        duration(state.network.ahead),
+      ),
+    };
   if (state.network.replay_cache_full > 0)
     return {
       mood: "bad",
-      text: say("replay_cache_full", number(state.network.replay_cache_full)),
+      text: say(
+        "Somebody sends too many transactions: {0} % of the replay cache is used",
+        number(state.network.replay_cache_full),
+      ),
     };
   const lossy = up.find((node) => node.numbers.lost_packets);
   if (lossy)
     return {
       mood: "bad",
-      text: say("lossy_link", lossy.node, number(lossy.numbers.lost_packets)),
+      text: say(
+        "Packets of {1} bytes vanish on the way from {0} to another node: " +
+          "run perch-node doctor there",
+        lossy.node,
+        number(lossy.numbers.lost_packets),
+      ),
     };
-  if (forks > 1) return {mood: "warn", text: say("forked", number(forks))};
+  if (forks > 1)
+    return {
+      mood: "warn",
+      text: say("Fork: the nodes build {0} different chains", number(forks)),
+    };
   if (["raft", "etcd"].includes(state.network.engine) && !leader)
-    return {mood: "warn", text: say("no_leader")};
-  if (state.verified === 0) return {mood: "wait", text: say("no_block")};
-  if (state.network.stale) return {mood: "warn", text: say("stalled")};
+    return {mood: "warn", text: say("No leader: the nodes elect one")};
+  if (state.verified === 0)
+    return {
+      mood: "wait",
+      text: say("The nodes are up, and no block is final yet"),
+    };
+  if (state.network.stale)
+    return {mood: "warn", text: say("New blocks do not arrive")};
   const text =
     well.length === nodes.length
-      ? say("all_agree", number(nodes.length))
-      : say("some_agree", number(well.length), number(nodes.length));
+      ? say("All {0} nodes have the same chain", number(nodes.length))
+      : say(
+          "Works with {0} of {1} nodes",
+          number(well.length),
+          number(nodes.length),
+        );
   const cut = links(state).filter((link) => link.cut && !link.off).length;
   return {
     mood: well.length === nodes.length && cut === 0 ? "good" : "warn",
     text: [
       text,
-      leader && say("leads_now", leader.node),
-      cut > 0 && say(cut === 1 ? "link_cut" : "links_cut", number(cut)),
+      leader && say("{0} leads", leader.node),
+      cut > 0 &&
+        (cut === 1
+          ? say("1 link is cut", number(cut))
+          : say("{0} links are cut", number(cut))),
     ]
       .filter(Boolean)
       .join(" · "),

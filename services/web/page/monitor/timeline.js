@@ -98,18 +98,22 @@ export function createTimeline(root, history, onChange) {
       moment.max = end;
       moment.value = time ?? end;
       moment.setAttribute("aria-valuetext", clock(time ?? end, true));
-      moment.setAttribute("aria-label", say("moment"));
-      root.setAttribute("aria-label", say("timeline"));
+      moment.setAttribute("aria-label", say("Moment"));
+      root.setAttribute("aria-label", say("Time line"));
       root.classList.toggle("past", time !== null);
       find("clock").textContent = clock(time ?? end, true);
       const stops = time === null || playing !== null;
       find("play").textContent = stops ? "❚❚" : "▶";
-      find("play").setAttribute("aria-label", say(stops ? "pause" : "play"));
-      find("back").setAttribute("aria-label", say("back"));
-      find("forward").setAttribute("aria-label", say("forward"));
-      find("live").textContent = say(time === null ? "live" : "go_live");
+      find("play").setAttribute(
+        "aria-label",
+        stops ? say("Pause") : say("Play"),
+      );
+      find("back").setAttribute("aria-label", say("One step back"));
+      find("forward").setAttribute("aria-label", say("One step forward"));
+      find("live").textContent =
+        time === null ? say("Live") : say("Back to live");
       find("live").disabled = time === null;
-      root.title = say("keys");
+      root.title = say("Space: pause. ← →: step. L: live.");
       drawMarks(news, begin, end);
     },
   };

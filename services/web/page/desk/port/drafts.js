@@ -1,7 +1,7 @@
 // A draft is the content of the form for hours, a price or the holidays. Each
 // kind has fields, and gives one operation.
 import {el} from "../../common/dom.js";
-import {say} from "../../common/words.js";
+import {NC_, N_, say, sayWord, translate} from "../../common/words.js";
 import {clockOf, length} from "../local.js";
 import {operation} from "../wire.js";
 import {
@@ -26,7 +26,7 @@ import {
   periodProblem,
   problem,
 } from "./parts.js";
-import {dayName, laterStart} from "./sentences.js";
+import {dayName, laterStart, timeText} from "./sentences.js";
 
 // The limits of schemas/policy.cddl.
 const EXPRESSION_BYTES = 512,
@@ -43,16 +43,14 @@ export const hoursText = ({open, when}) => (when ? `${open} if ${when}` : open);
 
 // Return the words that `perch-wallet set-hours` gives a refused operator.
 function usualWords(name, hours) {
-  const [start, otherwise] =
-    name === "text"
-      ? ["Open ", "Closed then; `perch-wallet rules PORT` has the hours"]
-      : [
-          "運用時間: ",
-          "運用時間外です。perch-wallet rules PORT をご覧ください",
-        ];
-  return byteCount(start + hours) <= WORDS_BYTES[name]
-    ? start + hours
-    : otherwise;
+  const language = name === "text" ? "en" : "ja";
+  const words = translate(language, N_("Open ")) + hours;
+  return byteCount(words) <= WORDS_BYTES[name]
+    ? words
+    : translate(
+        language,
+        N_("Closed then; `perch-wallet rules PORT` has the hours"),
+      );
 }
 
 // Return a draft's part for an expression: the simple form if that can say it.
@@ -133,11 +131,16 @@ function readPeriods(draft) {
     if (!from || from === "24:00" || !until)
       return problem(
         `${period.key} ${until ? "from" : "until"}`,
-        "port_bad_time",
-        i + 1,
+        say(
+          "Period {0} needs two times, like 09:30 or sunset. It opens before 24:00.",
+          i + 1,
+        ),
       );
     if (!period.days.some((day) => day !== HOLIDAY || draft.holidays === "own"))
-      return problem(null, "port_needs_day", i + 1);
+      return problem(
+        null,
+        say("Choose a day for period {0}, or remove it.", i + 1),
+      );
     periods.push({days: period.days, from, until});
   }
   return {expression: writeHours({periods, holidays: draft.holidays})};
@@ -147,7 +150,14 @@ function readAmounts(draft) {
   const form = {minutes: Number(draft.minutes)};
   for (const name of ["base", "rate"]) {
     const digits = draft[name].normalize("NFKC").trim();
-    if (!/^\d{0,11}$/.test(digits)) return problem(name, "port_bad_amount");
+    if (!/^\d{0,11}$/.test(digits))
+      return problem(
+        name,
+        say(
+          "An amount is a whole number of up to 11 digits. For cents, use a " +
+            "currency like EUR-cent.",
+        ),
+      );
     form[name] = Number(digits);
   }
   return {expression: writePrice(form)};
@@ -160,16 +170,25 @@ function readExpression(draft) {
       : (draft.kind === "hours" ? readPeriods : readAmounts)(draft);
   if (read.expression === "")
     // the ledger would take that for a removal
-    return problem("expression", "port_needs_expression");
+    return problem("expression", say("Write an expression."));
   if (byteCount(read.expression ?? "") > EXPRESSION_BYTES)
-    return problem("expression", "port_long_expression");
+    return problem(
+      "expression",
+      say("This needs more than 512 bytes. Shorten it."),
+    );
   return read;
 }
 
 function readHolidays(port, draft) {
-  const dates = [...new Set(draft.dates.normalize("NFKC").match(/[^\s,、]+/g))];
+  const dates = [
+    ...new Set(draft.dates.normalize("NFKC").match(/[^\s,\u3001]+/g)),
+  ];
   const wrong = dates.find((date) => !isDate(date));
-  if (wrong) return problem("dates", "port_bad_date", wrong);
+  if (wrong)
+    return problem(
+      "dates",
+      say("“{0}” is no date. Write it like 2027-01-01.", wrong),
+    );
 
   const only = (these, others) =>
     these
@@ -179,9 +198,12 @@ function readHolidays(port, draft) {
   const added = only(dates, draft.old),
     removed = only(draft.old, dates);
   if (added.length + removed.length === 0)
-    return problem(null, "port_same_dates");
+    return problem(null, say("Add or remove a date."));
   if (Math.max(added.length, removed.length) > DATES_MAX)
-    return problem("dates", "port_many_dates", DATES_MAX);
+    return problem(
+      "dates",
+      say("Add and remove {0} dates at most in one step.", DATES_MAX),
+    );
   return {ops: [operation("set_holidays", {port, added, removed})]};
 }
 
@@ -190,7 +212,11 @@ function hoursOps(common, draft, hours) {
   const long = Object.keys(words).find(
     (name) => byteCount(words[name]) > WORDS_BYTES[name],
   );
-  if (long) return problem(long, "port_long_words");
+  if (long)
+    return problem(
+      long,
+      say("The words have room for 110 English letters, and 50 Japanese ones."),
+    );
   if (!words.text) {
     words.text = usualWords("text", hours);
     words.text_ja ||= usualWords("text_ja", hours);
@@ -204,7 +230,12 @@ function priceOps(common, draft, formula) {
   const currency = draft.currency.trim();
   return /^[\w-]{1,8}$/.test(currency) || (draft.isUnnamed && currency === "")
     ? {ops: [operation("set_price", {...common, formula, currency})]}
-    : problem("currency", "port_bad_currency");
+    : problem(
+        "currency",
+        say(
+          "A currency has 1 to 8 letters, digits, _ or -, like JPY or EUR-cent.",
+        ),
+      );
 }
 
 // Return {ops}.
@@ -216,7 +247,7 @@ export function readDraft(port, draft) {
   const common = {port, name, pad, from, until};
   const wrong = /^[\w-]{1,32}$/.test(name)
     ? periodProblem(draft)
-    : problem("name", "port_bad_name");
+    : problem("name", say("A name has 1 to 32 letters, digits, _ or -."));
   if (wrong || draft.removes)
     return wrong ?? {ops: [operation("set_" + kind, common)]};
 
@@ -225,7 +256,9 @@ export function readDraft(port, draft) {
     "text_ja",
     ...(draft.mode === "expert" ? ["expression"] : []),
   ].find((part) => hasHidden(oneLine(draft[part])));
-  const read = hidden ? problem(hidden, "port_hidden") : readExpression(draft);
+  const read = hidden
+    ? problem(hidden, say("A text has an invisible character. Type it again."))
+    : readExpression(draft);
   return read.problem
     ? read
     : (kind === "hours" ? hoursOps : priceOps)(common, draft, read.expression);
@@ -258,7 +291,7 @@ function periodShape(draft, period, i, {redraw, focus, wrong}) {
   return el(
     "fieldset",
     {key: period.key, class: "period stack"},
-    el("legend", {}, say("port_period", i + 1)),
+    el("legend", {}, say("Period {0}", i + 1)),
     el(
       "div",
       {class: "row days"},
@@ -267,8 +300,8 @@ function periodShape(draft, period, i, {redraw, focus, wrong}) {
     el(
       "div",
       {class: "row"},
-      field("port_opens", inputs.text("from", {list: "port-times", size: 8})),
-      field("port_closes", inputs.text("until", {list: "port-times", size: 8})),
+      field(N_("Opens"), inputs.text("from", {list: "port-times", size: 8})),
+      field(N_("Closes"), inputs.text("until", {list: "port-times", size: 8})),
       draft.periods.length > 1 &&
         el(
           "button",
@@ -280,20 +313,33 @@ function periodShape(draft, period, i, {redraw, focus, wrong}) {
               focus("#port-add-period");
             },
           },
-          say("port_drop_period", i + 1),
+          say("Remove period {0}", i + 1),
         ),
     ),
   );
 }
+
+const ON_HOLIDAYS = {
+  same: N_("as on other days"),
+  closed: NC_("opening hours", "closed"),
+  own: N_("own periods"),
+};
 
 const hoursFields = (draft, inputs, context) => [
   draft.periods.map((period, i) => periodShape(draft, period, i, context)),
   el(
     "datalist",
     {id: "port-times"},
-    EVENTS.map((value) => el("option", {value}, say("port_" + value))),
+    EVENTS.map((value) => el("option", {value}, timeText(value))),
   ),
-  el("p", {class: "note"}, say("port_times_help")),
+  el(
+    "p",
+    {class: "note"},
+    say(
+      "A time is like 09:30, or dawn, sunrise, sunset or dusk. 22:00 to " +
+        "02:00 passes midnight, and 00:00 to 24:00 is the whole day.",
+    ),
+  ),
   el(
     "div",
     {class: "row"},
@@ -308,15 +354,15 @@ const hoursFields = (draft, inputs, context) => [
           context.focus(".period:last-of-type input");
         },
       },
-      say("port_add_period"),
+      say("Add a period"),
     ),
     field(
-      "port_on_holidays",
+      N_("On holidays"),
       inputs.select(
         "holidays",
-        ["same", "closed", "own"].map((value) => [
+        Object.keys(ON_HOLIDAYS).map((value) => [
           value,
-          say("port_holidays_" + value),
+          sayWord(ON_HOLIDAYS, value),
         ]),
       ),
     ),
@@ -327,10 +373,16 @@ const priceFields = (draft, inputs) =>
   el(
     "div",
     {class: "row"},
-    field("port_base", inputs.text("base", {inputmode: "numeric", size: 8})),
-    field("port_rate", inputs.text("rate", {inputmode: "numeric", size: 8})),
     field(
-      "port_minutes",
+      N_("For each take-off or landing"),
+      inputs.text("base", {inputmode: "numeric", size: 8}),
+    ),
+    field(
+      N_("And for the time"),
+      inputs.text("rate", {inputmode: "numeric", size: 8}),
+    ),
+    field(
+      N_("per"),
       inputs.select(
         "minutes",
         [...new Set([...UNIT_MINUTES, Number(draft.minutes)])].map(
@@ -353,10 +405,10 @@ function expressionFields(draft, inputs, context) {
 
   return [
     choice(
-      "port_mode",
+      N_("Way to enter it"),
       [
-        ["simple", "port_simple"],
-        ["expert", "port_expert"],
+        ["simple", N_("Simple form")],
+        ["expert", N_("Expression")],
       ],
       draft.mode,
       setMode,
@@ -372,8 +424,28 @@ function expressionFields(draft, inputs, context) {
             context,
           )
         : [
-            field(`port_${draft.kind}_expression`, inputs.area("expression")),
-            el("p", {class: "note"}, say(`port_${draft.kind}_help`)),
+            field(
+              draft.kind === "hours"
+                ? N_("Hours in OpenStreetMap's notation")
+                : N_("Formula"),
+              inputs.area("expression"),
+            ),
+            el(
+              "p",
+              {class: "note"},
+              draft.kind === "hours"
+                ? say(
+                    "For example: Mo-Sa 07:00-(sunset-00:30); PH off; Dec 29-Jan 03 off. " +
+                      "A condition may follow, with the fields tier, class, mass, length " +
+                      "or movement: sunrise-sunset if tier < 3",
+                  )
+                : say(
+                    "For example: 300 + 20 * length + 500 * (weekday >= sat). A " +
+                      "condition counts 1 or 0. Fields: length (minutes), start (like " +
+                      "18:00), weekday, day, month, holiday, daylight, movement, tier, " +
+                      "class, mass (grams), lead (minutes).",
+                  ),
+            ),
           ],
     ),
   ];
@@ -385,15 +457,22 @@ export function draftFields(draft, context) {
   const clock = clockOf(context.port);
   if (draft.kind === "holidays")
     return [
-      field("port_dates", inputs.area("dates")),
-      el("p", {class: "note"}, say("port_dates_help")),
+      field(N_("Dates, like 2027-01-01"), inputs.area("dates")),
+      el(
+        "p",
+        {class: "note"},
+        say(
+          "Give all dates of a year at once, with spaces between them. They " +
+            "count only for hours and prices that name holidays.",
+        ),
+      ),
     ];
 
   const period = el(
     "div",
     {class: "row", key: "period"},
-    field("port_valid_from", inputs.moment("from", clock)),
-    field("port_valid_until", inputs.moment("until", clock)),
+    field(N_("From (empty: at once)"), inputs.moment("from", clock)),
+    field(N_("Until (empty: no end)"), inputs.moment("until", clock)),
   );
   if (draft.removes) return period;
 
@@ -405,25 +484,29 @@ export function draftFields(draft, context) {
       "div",
       {class: "row", key: "which"},
       draft.kind === "price" &&
-        field("port_currency", inputs.text("currency", {size: 8})),
+        field(N_("Currency"), inputs.text("currency", {size: 8})),
       field(
-        "port_for_pad",
+        N_("Pad"),
         inputs.select(
           "pad",
-          [["", say("port_all")], ...context.pads.map((name) => [name, name])],
+          [["", say("All")], ...context.pads.map((name) => [name, name])],
           fixed,
         ),
       ),
-      field("port_name", inputs.text("name", {size: 12, ...fixed})),
+      field(N_("Name"), inputs.text("name", {size: 12, ...fixed})),
     ),
     period,
     draft.kind === "hours" &&
       el(
         "details",
         {},
-        el("summary", {}, say("port_words")),
-        field("port_words_en", inputs.text("text")),
-        field("port_words_ja", inputs.text("text_ja")),
+        el(
+          "summary",
+          {},
+          say("Words for a refused operator (empty: the hours)"),
+        ),
+        field(N_("In English"), inputs.text("text")),
+        field(N_("In Japanese"), inputs.text("text_ja")),
       ),
   ];
 }

@@ -1,6 +1,6 @@
 // The movements of one day at a port, in order of time.
 import {classes, el} from "../../common/dom.js";
-import {isParked, say} from "../../common/words.js";
+import {NC_, N_, isParked, say, sayWord} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {field, operatorText} from "./parts.js";
 
@@ -13,6 +13,12 @@ const MOODS = {
 };
 const ENDED = ["released", "no_show", "preempted", "revoked"];
 
+const REQUESTS = {
+  asked_start: N_("asked to take off at {0}: may start"),
+  asked_land: N_("asked to land at {0}"),
+  may_start: N_("may start"),
+};
+
 function requestShape({asked, movement, airborne, unreported}, clock) {
   const word =
     asked > 0
@@ -22,9 +28,29 @@ function requestShape({asked, movement, airborne, unreported}, clock) {
       : unreported && "may_start";
   return (
     word &&
-    el("small", {class: "request"}, say("port_" + word, clock.time(asked)))
+    el("small", {class: "request"}, sayWord(REQUESTS, word, clock.time(asked)))
   );
 }
+
+const MOVEMENTS = {
+  any: N_("take-off or landing"),
+  departure: N_("take-off"),
+  arrival: N_("landing"),
+};
+
+const STATES = {
+  held: N_("held"),
+  confirmed: NC_("reservation", "reserved"),
+  cleared: N_("cleared"),
+  occupied: N_("on the pad"),
+  parked: N_("parked"),
+  overstay: N_("overstays"),
+  contingent: N_("emergency"),
+  released: NC_("reservation", "done"),
+  no_show: N_("no-show"),
+  preempted: N_("displaced"),
+  revoked: NC_("reservation, for its port", "revoked"),
+};
 
 function rowShape(one, day, clock) {
   // The heading has the date and the offset. A window that has others names its own.
@@ -50,7 +76,7 @@ function rowShape(one, day, clock) {
       isPlain
         ? `${clock.time(one.start)}–${clock.time(one.end)}`
         : clock.span(one.start, one.end),
-      el("small", {}, say("port_movement_" + one.movement)),
+      el("small", {}, sayWord(MOVEMENTS, one.movement)),
     ),
     el("td", {}, one.pad),
     el("td", {}, operatorText(one), el("small", {}, one.aircraft)),
@@ -60,17 +86,17 @@ function rowShape(one, day, clock) {
       el(
         "span",
         {class: classes("badge", MOODS[one.state])},
-        say("port_state_" + (isParked(one) ? "parked" : one.state)),
+        sayWord(STATES, isParked(one) ? "parked" : one.state),
       ),
       !hasEnded && requestShape(one, clock),
-      !hasEnded && one.airborne && el("small", {}, say("port_airborne")),
+      !hasEnded && one.airborne && el("small", {}, say("may be in the air")),
     ),
   );
 }
 
 const tableShape = (day, clock) =>
   day.movements.length === 0
-    ? el("p", {class: "empty"}, say("port_no_movements"))
+    ? el("p", {class: "empty"}, say("No movements."))
     : el(
         "table",
         {class: "table movements"},
@@ -80,9 +106,12 @@ const tableShape = (day, clock) =>
           el(
             "tr",
             {},
-            ["port_time", "port_for_pad", "port_operator", "port_state"].map(
-              (word) => el("th", {scope: "col"}, say(word)),
-            ),
+            [
+              say("Time"),
+              say("Pad"),
+              say("Operator, aircraft"),
+              say("State"),
+            ].map((title) => el("th", {scope: "col"}, title)),
           ),
         ),
         el(
@@ -91,6 +120,14 @@ const tableShape = (day, clock) =>
           day.movements.map((one) => rowShape(one, day, clock)),
         ),
       );
+
+const TURNS = {
+  day_before: N_("Day before"),
+  today: N_("Today"),
+  day_after: N_("Day after"),
+  earlier: N_("Earlier"),
+  later: NC_("next page", "Later"),
+};
 
 export function createMovements(port, redraw) {
   let at = null; // a time of the day; null: today, also after midnight
@@ -110,14 +147,14 @@ export function createMovements(port, redraw) {
       {
         type: "button",
         "data-turn": name,
-        "aria-label": sign && say("port_" + name),
+        "aria-label": sign && sayWord(TURNS, name),
         onclick: () =>
           select(() => {
             at = time;
             edition++;
           }),
       },
-      sign ?? say("port_" + name),
+      sign ?? sayWord(TURNS, name),
     );
 
   const tools = (day, clock) =>
@@ -125,7 +162,7 @@ export function createMovements(port, redraw) {
       "div",
       {class: "row tools"},
       field(
-        "port_date",
+        N_("Day"),
         el("input", {
           type: "date",
           name: "date",
@@ -147,7 +184,7 @@ export function createMovements(port, redraw) {
         turn("day_after", clock.dayOf(at ?? day.from).until, "→"),
       ),
       field(
-        "port_pads",
+        N_("Pads"),
         el(
           "select",
           {
@@ -155,7 +192,7 @@ export function createMovements(port, redraw) {
             oninput: ({target}) =>
               select(() => (filter = {...filter, pad: target.value})),
           },
-          el("option", {value: ""}, say("port_all")),
+          el("option", {value: ""}, say("All")),
           day.port.pads.map(({name}) =>
             el("option", {value: name, selected: name === filter.pad}, name),
           ),
@@ -171,7 +208,7 @@ export function createMovements(port, redraw) {
           onchange: ({target}) =>
             select(() => (filter = {...filter, ended: Number(target.checked)})),
         }),
-        say("port_with_ended"),
+        say("Also those that have ended"),
       ),
     );
 
@@ -188,14 +225,21 @@ export function createMovements(port, redraw) {
             redraw();
           },
         },
-        say("port_" + name),
+        sayWord(TURNS, name),
       );
     return (
       (day.next || pages.length > 0) &&
       el(
         "div",
         {class: "row pager"},
-        el("p", {class: "note"}, say("port_paged", pages.length + 1)),
+        el(
+          "p",
+          {class: "note"},
+          say(
+            "A busy day: this is page {0}, in order of time.",
+            pages.length + 1,
+          ),
+        ),
         button("earlier", pages.length > 0 && pages.slice(0, -1)),
         button("later", day.next && [...pages, day.next]),
       )
@@ -219,7 +263,11 @@ export function createMovements(port, redraw) {
         el(
           "h3",
           {},
-          say("port_movements", clock.day(day.from), clock.zone(day.from)),
+          say(
+            "Movements on {0} ({1})",
+            clock.day(day.from),
+            clock.zone(day.from),
+          ),
         ),
         tools(day, clock),
         filter.ended === 1 &&
@@ -227,7 +275,11 @@ export function createMovements(port, redraw) {
           el(
             "p",
             {class: "message warn gap"},
-            say("port_ended_since", clock.moment(day.ended_since)),
+            say(
+              "Reservations that ended before {0} may be missing: this server " +
+                "keeps only its last changes. The flight log has all.",
+              clock.moment(day.ended_since),
+            ),
           ),
         pager(day, isCurrent),
         el("div", {"aria-busy": !isCurrent}, tableShape(day, clock)),

@@ -1,7 +1,7 @@
 // The pads of a port: their closures, and the forms that close one, open it, and
 // report it empty.
 import {el} from "../../common/dom.js";
-import {number, say} from "../../common/words.js";
+import {NC_, N_, number, say, sayWord} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {createSigner, isWholeClosure, outcomeText} from "../signing.js";
 import {operation} from "../wire.js";
@@ -53,10 +53,20 @@ async function finishClosure(first, sendAgain, onProgress) {
 }
 
 function reasonProblem(reason, isPlanned) {
-  if (!isPlanned && !reason) return problem(null, "port_needs_reason");
-  if (hasHidden(reason)) return problem("reason", "port_hidden");
+  if (!isPlanned && !reason)
+    return problem(null, say("A closure at once needs a reason."));
+  if (hasHidden(reason))
+    return problem(
+      "reason",
+      say("A text has an invisible character. Type it again."),
+    );
   return byteCount(reason) > REASON_BYTES
-    ? problem("reason", "port_long_reason")
+    ? problem(
+        "reason",
+        say(
+          "The reason is too long. It has room for 64 letters, or 21 Japanese ones.",
+        ),
+      )
     : null;
 }
 
@@ -79,7 +89,11 @@ function readTask(port, task) {
   const close = (why) => [
     operation("close_pad", {port, pad, ...period, reason: why}),
   ];
-  if (isPlanned && period.from === 0) return problem("from", "port_needs_from");
+  if (isPlanned && period.from === 0)
+    return problem(
+      "from",
+      say("Give the start, at least 10 minutes from now."),
+    );
   return (
     periodProblem(period) ?? {
       tried: close("?"),
@@ -87,6 +101,20 @@ function readTask(port, task) {
     }
   );
 }
+
+const TASKS = {
+  close: N_("Close {0}…"),
+  open: N_("Open {0}…"),
+  unplan: N_("Call off the closure of {0}…"),
+  finish: N_("Finish closing {0}…"),
+  vacate: N_("Report {0} empty…"),
+};
+
+const TASK_TITLES = {
+  close: N_("Close pad {0}"),
+  open: N_("End a closure of pad {0}"),
+  vacate: N_("Report pad {0} empty"),
+};
 
 // view: {desk, port, redraw, focus, renew}
 export function createPads(view) {
@@ -139,9 +167,15 @@ export function createPads(view) {
     if (entry.state !== "granted")
       return end({mood: "bad", text: () => outcomeText(entry, desk)});
     if (name === "vacated")
-      return end({mood: "good", text: () => say("port_vacated", where())});
+      return end({
+        mood: "good",
+        text: () => say("Reported empty: {0}.", where()),
+      });
     if (name === "open_pad")
-      return end({mood: "good", text: () => say("port_opened", where())});
+      return end({
+        mood: "good",
+        text: () => say("This closure of {0} is ended.", where()),
+      });
 
     isFinishing = true;
     const sum = await finishClosure(
@@ -150,7 +184,12 @@ export function createPads(view) {
       ({left}) => {
         report = {
           mood: "warn",
-          text: () => say("port_closing", where(), number(left)),
+          text: () =>
+            say(
+              "Still at work on {0}: {1} reservations are left. Keep this page open.",
+              where(),
+              number(left),
+            ),
         };
         redraw();
       },
@@ -162,11 +201,23 @@ export function createPads(view) {
         ? {
             mood: "good",
             text: () =>
-              say("port_closed", where(), periodText(fields), ...counts()),
+              say(
+                "Closed: {0}, {1}. Reservations revoked, with the other halves of " +
+                  "their flights: {2}. Moved, or now an emergency: {3}. Staying: {4}.",
+                where(),
+                periodText(fields),
+                ...counts(),
+              ),
           }
         : {
             mood: "bad",
-            text: () => say("port_half_closed", where(), ...counts()),
+            text: () =>
+              say(
+                "The closure of {0} is not finished: {3} reservations are still in " +
+                  "it (revoked: {1}, moved: {2}). Use “Finish closing”.",
+                where(),
+                ...counts(),
+              ),
           },
     );
   }
@@ -183,7 +234,7 @@ export function createPads(view) {
         "aria-disabled": isBusy(),
         onclick: () => begin(next),
       },
-      say("port_task_" + name, next.pad),
+      sayWord(TASKS, name, next.pad),
     );
 
   function closureShape(pad, closure, day) {
@@ -202,11 +253,21 @@ export function createPads(view) {
       el(
         "p",
         {},
-        say(
-          isOthers ? "port_closure_authority" : "port_closure",
-          periodText({port, from, until}),
-        ),
-        isHalf && el("b", {class: "half"}, " ", say("port_unfinished")),
+        isOthers
+          ? say(
+              "The authority's closure, which only it can end: {0}.",
+              periodText({port, from, until}),
+            )
+          : say("The port's closure: {0}.", periodText({port, from, until})),
+        isHalf &&
+          el(
+            "b",
+            {class: "half"},
+            " ",
+            say(
+              "Some reservations are still in it, and their operators have not been told.",
+            ),
+          ),
       ),
       !isOthers &&
         isHalf &&
@@ -238,28 +299,28 @@ export function createPads(view) {
           fields.pad === pad,
       );
 
-  // Return [mood, word].
+  // Return [mood, text].
   function padState(pad, closures, day) {
-    if (isUnsettled(pad.name)) return ["warn", "port_pad_unsettled"];
+    if (isUnsettled(pad.name)) return ["warn", say("change not verified yet")];
     if (day.unfinished.some((one) => one.pad === pad.name))
-      return ["bad", "port_pad_half"];
+      return ["bad", say("closure unfinished")];
     // An immediate closure has begun, also if this device's clock is slow.
     if (
       !pad.open ||
       closures.some(({planned, from}) => !planned || from <= Date.now())
     )
-      return ["bad", "closed"];
-    if (pad.blocked) return ["bad", "blocked"];
+      return ["bad", say(NC_("pad", "closed"))];
+    if (pad.blocked) return ["bad", say("blocked")];
     return pad.unusable_until > Date.now()
-      ? ["warn", "unusable"]
-      : ["good", "port_pad_open"];
+      ? ["warn", say("unusable")]
+      : ["good", say("in service")];
   }
 
   function padShape(pad, day) {
     const closures = isUnsettled(pad.name)
       ? []
       : pad.closures.filter(({until}) => until > Date.now());
-    const [mood, word] = padState(pad, closures, day);
+    const [mood, text] = padState(pad, closures, day);
 
     return el(
       "li",
@@ -270,9 +331,9 @@ export function createPads(view) {
         el(
           "p",
           {},
-          el("b", {}, say("port_pad", pad.name)),
+          el("b", {}, say("Pad {0}", pad.name)),
           " ",
-          el("span", {class: "badge " + mood}, say(word)),
+          el("span", {class: "badge " + mood}, text),
         ),
         !pad.open && button("open", {kind: "open", pad: pad.name}),
         button("close", {kind: "close", pad: pad.name}),
@@ -301,22 +362,22 @@ export function createPads(view) {
           redraw();
         },
       },
-      hours ? say("port_for", length(hours * HOUR)) : say("port_for_ever"),
+      hours ? say("For {0}", length(hours * HOUR)) : say("No end"),
     );
 
   function closeFields(wrong) {
     const inputs = bind(task, redraw, wrong),
       clock = clockOf(port);
     return [
-      field("port_reason", inputs.text("reason")),
+      field(N_("Reason, which anybody can read"), inputs.text("reason")),
       el(
         "div",
         {class: "row", key: "from"},
         choice(
-          "port_when",
+          N_("When"),
           [
-            ["now", "port_when_now"],
-            ["planned", "port_when_planned"],
+            ["now", N_("At once")],
+            ["planned", N_("Later")],
           ],
           task.when,
           (when) => {
@@ -325,9 +386,12 @@ export function createPads(view) {
           },
         ),
         task.when === "planned" &&
-          field("port_close_from", inputs.moment("from", clock)),
+          field(N_("From (the port's time)"), inputs.moment("from", clock)),
       ),
-      field("port_close_until", inputs.moment("until", clock, task.edition)),
+      field(
+        N_("Until (the port's time; empty: no end)"),
+        inputs.moment("until", clock, task.edition),
+      ),
       el("div", {class: "choice"}, [...USUAL_HOURS, 0].map(lengthButton)),
     ];
   }
@@ -342,19 +406,22 @@ export function createPads(view) {
         "div",
         {key: "preview", "aria-busy": !isCurrent},
         error
-          ? message("warn", say("port_no_preview", errorText(error)))
+          ? message("warn", say("There is no preview. {0}", errorText(error)))
           : isRefused
             ? refusalShape(desk, data)
             : !data
-              ? el("p", {class: "note"}, say("port_previewing"))
-              : isClosure && affectedShape(data, "port_none_in_closure"),
+              ? el("p", {class: "note"}, say("Trying the change…"))
+              : isClosure &&
+                affectedShape(data, say("No reservation lies in this time.")),
       ),
       ops &&
         !isRefused &&
         signer.shape(ops, {
           danger: isClosure,
           isStale: !isCurrent,
-          label: say(isClosure ? "port_do_close" : "port_do_open", task.pad),
+          label: isClosure
+            ? say("Sign and close pad {0}", task.pad)
+            : say("Sign and end the closure", task.pad),
           onSettled: (entry) => onSettled(entry, ops),
         }),
     ];
@@ -370,7 +437,7 @@ export function createPads(view) {
         el(
           "div",
           {class: "bar"},
-          el("h4", {tabindex: -1}, say("port_title_" + task.kind, task.pad)),
+          el("h4", {tabindex: -1}, sayWord(TASK_TITLES, task.kind, task.pad)),
           el(
             "button",
             {
@@ -379,7 +446,7 @@ export function createPads(view) {
               "aria-disabled": isBusy(),
               onclick: () => isBusy() || end(null),
             },
-            say("port_cancel"),
+            say("Discard"),
           ),
         ),
         task.kind === "close" &&
@@ -391,7 +458,7 @@ export function createPads(view) {
         tried && !isFinishing && dryRunShape(tried, ops),
         task.kind === "vacate" &&
           signer.shape(ops, {
-            label: say("port_do_vacate", task.pad),
+            label: say("I see that pad {0} is empty", task.pad),
             validMs: VACATED_VALID_MS,
             onSettled,
           }),
@@ -407,7 +474,7 @@ export function createPads(view) {
       el(
         "section",
         {key: "pads", id: "port-pads", class: "stack"},
-        el("h3", {}, say("port_pads")),
+        el("h3", {}, say("Pads")),
         el(
           "p",
           {

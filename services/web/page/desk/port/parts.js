@@ -12,18 +12,22 @@ export const hasHidden = (text) =>
 
 // Return what a form says in place of operations: a sentence, and the name of
 // the field that it is about.
-export const problem = (field, word, ...values) => ({
-  problem: {field, text: say(word, ...values)},
-});
+export const problem = (field, text) => ({problem: {field, text}});
 
 export const message = (mood, ...content) =>
   el("div", {class: `message stack ${mood}`}, content);
 
 export const errorText = (error) =>
-  error.isUnanswered ? say("error_unreachable") : error.message;
+  error.isUnanswered ? say("The server does not answer.") : error.message;
 
-export const field = (word, control) =>
-  el("label", {class: "field", key: word}, el("span", {}, say(word)), control);
+// label: a marked text. It is also the key, so a field outlasts a change of language.
+export const field = (label, control) =>
+  el(
+    "label",
+    {class: "field", key: label},
+    el("span", {}, say(label)),
+    control,
+  );
 
 // Return functions that describe inputs for the values of an object. wrong: the
 // name of the field that the element #port-problem is about.
@@ -87,9 +91,15 @@ export function bind(values, redraw, wrong) {
 export function periodProblem({from, until}) {
   const isWrong = (time) => !(time >= 0 && time < Date.UTC(2100, 0));
   if (isWrong(from) || isWrong(until))
-    return problem(isWrong(from) ? "from" : "until", "port_bad_moment");
+    return problem(
+      isWrong(from) ? "from" : "until",
+      say("Complete the date and the time, or empty the field."),
+    );
   if (until !== 0 && until <= Math.max(from, Date.now()))
-    return problem("until", "port_bad_until");
+    return problem(
+      "until",
+      say("The end is past, or not after the start. Give a later one."),
+    );
   return null;
 }
 
@@ -104,12 +114,12 @@ export const problemShape = (found) =>
     found?.text,
   );
 
-// Buttons of which one is pressed. options: [value, word] of each. off: the value
-// that cannot be chosen.
-export const choice = (word, options, chosen, onChoice, off) =>
+// Buttons of which one is pressed. options: [value, marked text] of each. off: the
+// value that cannot be chosen.
+export const choice = (label, options, chosen, onChoice, off) =>
   el(
     "div",
-    {class: "choice", role: "group", "aria-label": say(word), key: word},
+    {class: "choice", role: "group", "aria-label": say(label), key: label},
     options.map(([value, text]) =>
       el(
         "button",

@@ -1,7 +1,7 @@
 // The hours, prices and holidays of a port, and the coming week before and after
 // a change of them.
 import {el} from "../../common/dom.js";
-import {ownerWords, say} from "../../common/words.js";
+import {N_, ownerWords, say, sayWord} from "../../common/words.js";
 import {DAY, MINUTE, length} from "../local.js";
 import {createSigner, outcomeText} from "../signing.js";
 import {
@@ -33,6 +33,35 @@ const SLOT_MINUTES = [1, 5, 10, 15, 30, 60, 120];
 const SOON_MS = 3 * DAY; // a later change is shown with the week of its start
 
 const paragraphs = (texts) => texts.map((text) => el("p", {}, text));
+
+const DONE = {
+  set_hours: N_("The hours are set."),
+  set_price: N_("The price is set."),
+  set_holidays: N_("The holidays are set."),
+};
+
+const LIST_TITLES = {
+  hours: N_("Opening hours"),
+  price: N_("Prices, which add up"),
+  rule: N_("Rules (perch-wallet set-rule changes them)"),
+};
+
+const REMOVAL_TITLES = {
+  hours: N_("Remove the hours “{0}”"),
+  price: N_("Remove the price “{0}”"),
+};
+
+const DRAFT_TITLES = {
+  hours: N_("Set opening hours"),
+  price: N_("Set a price"),
+  holidays: N_("Set the holidays"),
+};
+
+const SIGN_LABELS = {
+  hours: N_("Sign and set the hours"),
+  price: N_("Sign and set the price"),
+  holidays: N_("Sign and set the holidays"),
+};
 
 // view: as in pads.js.
 export function createPolicy(view) {
@@ -68,7 +97,7 @@ export function createPolicy(view) {
     end({
       mood: "good",
       texts: () => [
-        say(isRemoval ? "port_done_remove" : "port_done_" + name),
+        isRemoval ? say("It is removed.") : sayWord(DONE, name),
         ...namesakeSentences(port, entry.receipt.ops[0].details),
       ],
     });
@@ -76,7 +105,7 @@ export function createPolicy(view) {
 
   // ---- what the port has ----
 
-  const button = (name, word, make) =>
+  const button = (name, label, make) =>
     el(
       "button",
       {
@@ -85,7 +114,7 @@ export function createPolicy(view) {
         "data-draft": name,
         onclick: () => begin(make()),
       },
-      say(word),
+      label,
     );
 
   function clauseShape(kind, clause) {
@@ -126,13 +155,17 @@ export function createPolicy(view) {
       words.length > 0 && el("p", {}, words.join(" ")),
       el("code", {}, text, clause.currency && ` (${clause.currency})`),
       clause.by_authority
-        ? el("p", {class: "note"}, say("port_of_authority"))
+        ? el(
+            "p",
+            {class: "note"},
+            say("The authority has set this, and only it can change it."),
+          )
         : kind !== "rule" &&
             el(
               "div",
               {class: "row"},
-              button("edit", "port_edit", () => draftOf(kind, clause)),
-              button("remove", "port_remove", () =>
+              button("edit", say("Edit…"), () => draftOf(kind, clause)),
+              button("remove", say("Remove…"), () =>
                 draftOf(kind, clause, true),
               ),
             ),
@@ -149,12 +182,22 @@ export function createPolicy(view) {
         el(
           "div",
           {class: "bar"},
-          el("h4", {}, say("port_list_" + kind)),
+          el("h4", {}, sayWord(LIST_TITLES, kind)),
           kind !== "rule" &&
-            button("new", "port_new_" + kind, () => newDraft(kind, policy)),
+            button(
+              "new",
+              kind === "hours" ? say("New hours…") : say("Add a price…"),
+              () => newDraft(kind, policy),
+            ),
         ),
         clauses.length === 0
-          ? el("p", {class: "empty"}, say("port_no_" + kind))
+          ? el(
+              "p",
+              {class: "empty"},
+              kind === "hours"
+                ? say("None: the port is always open.")
+                : say("None: slots are free."),
+            )
           : el(
               "ul",
               {class: "rows"},
@@ -168,7 +211,7 @@ export function createPolicy(view) {
     el(
       "section",
       {id: "port-settings", key: "settings", class: "stack"},
-      el("h3", {tabindex: -1}, say("port_settings")),
+      el("h3", {tabindex: -1}, say("Present settings")),
       listShape("hours", policy.hours, policy),
       listShape("price", policy.prices, policy),
       el(
@@ -177,21 +220,21 @@ export function createPolicy(view) {
         el(
           "div",
           {class: "bar"},
-          el("h4", {}, say("port_list_holidays")),
-          button("new", "port_new_holidays", () =>
+          el("h4", {}, say("Holidays")),
+          button("new", say("Edit holidays…"), () =>
             newDraft("holidays", policy),
           ),
         ),
         el(
           "p",
           {class: "note"},
-          listText(policy.holidays) || say("port_no_holidays"),
+          listText(policy.holidays) || say("None of the port's own."),
         ),
         policy.authority_holidays.length > 0 &&
           el(
             "p",
             {class: "note"},
-            say("port_authority_holidays", listText(policy.authority_holidays)),
+            say("Of the authority: {0}", listText(policy.authority_holidays)),
           ),
       ),
       listShape("rule", policy.rules, policy),
@@ -211,8 +254,9 @@ export function createPolicy(view) {
           el(
             "h3",
             {tabindex: -1},
-            say(
-              `port_title_${draft.removes ? "no_" : ""}${draft.kind}`,
+            sayWord(
+              draft.removes ? REMOVAL_TITLES : DRAFT_TITLES,
+              draft.kind,
               draft.name,
             ),
           ),
@@ -224,7 +268,7 @@ export function createPolicy(view) {
               "aria-disabled": signer.isBusy(),
               onclick: () => signer.isBusy() || end(null),
             },
-            say("port_cancel"),
+            say("Discard"),
           ),
         ),
         el(
@@ -254,7 +298,7 @@ export function createPolicy(view) {
             view.focus("#port-draft h3");
           },
         },
-        say("port_spelled", text),
+        say("Write it as {0}", text),
       )
     );
   }
@@ -265,18 +309,28 @@ export function createPolicy(view) {
       onSettled,
       danger: draft.removes,
       isStale: !isCurrent,
-      label: say(draft.removes ? "port_do_remove" : "port_do_" + draft.kind),
+      label: draft.removes
+        ? say("Sign and remove")
+        : sayWord(SIGN_LABELS, draft.kind),
     });
     if (signer.isBusy()) return sign;
-    if (error) return message("bad", say("port_no_preview", errorText(error)));
+    if (error)
+      return message("bad", say("There is no preview. {0}", errorText(error)));
     if (data?.code !== "granted")
-      return !isCurrent && el("p", {class: "note"}, say("port_previewing"));
+      return !isCurrent && el("p", {class: "note"}, say("Trying the change…"));
 
     // An operation changes nothing before its start, so no receipt names that part.
     const isPutOff =
       !draft.removes && draft.plannedFrom > 0 && draft.from > draft.plannedFrom;
     const namesakes = [
-      ...(isPutOff ? [say("port_not_put_off")] : []),
+      ...(isPutOff
+        ? [
+            say(
+              "A later start does not put off the plan that you edit: until then, " +
+                "it applies as before.",
+            ),
+          ]
+        : []),
       ...namesakeSentences(port, data.details),
     ];
     return [
@@ -290,8 +344,14 @@ export function createPolicy(view) {
             paragraphs(namesakes),
           ),
         draft.kind === "price"
-          ? el("p", {class: "affected"}, say("port_prices_stay"))
-          : affectedShape(data, "port_none_outside"),
+          ? el(
+              "p",
+              {class: "affected"},
+              say(
+                "Reservations that exist keep their price, unless their operator moves them.",
+              ),
+            )
+          : affectedShape(data, say("No reservation lies outside the hours.")),
       ),
       sign,
     ];
@@ -306,7 +366,7 @@ export function createPolicy(view) {
       "div",
       {class: "row"},
       field(
-        "port_for_pad",
+        N_("Pad"),
         inputs.select(
           "pad",
           pads.map((name) => [name, name]),
@@ -314,17 +374,17 @@ export function createPolicy(view) {
         ),
       ),
       field(
-        "port_slot",
+        N_("Price for a slot of"),
         inputs.select(
           "length",
           lengths.sort((a, b) => a - b).map((ms) => [String(ms), length(ms)]),
         ),
       ),
       field(
-        "port_movement",
+        N_("Movement"),
         inputs.select("movement", [
-          ["2", say("port_movement_arrival")],
-          ["1", say("port_movement_departure")],
+          ["2", say("landing")],
+          ["1", say("take-off")],
         ]),
       ),
     );
@@ -362,7 +422,15 @@ export function createPolicy(view) {
           paragraphs(report?.texts() ?? []),
         ),
         !present.policy.has_local_time &&
-          message("warn", say("port_no_clock", port)),
+          message(
+            "warn",
+            say(
+              "This port has no local time, so its hours are those of UTC. To " +
+                "change that: perch-wallet set-local-time --port {0} --zone " +
+                "Asia/Tokyo",
+              port,
+            ),
+          ),
         draft ? draftShape(pads, found) : settingsShape(present.policy),
         el(
           "div",
@@ -378,7 +446,11 @@ export function createPolicy(view) {
       el(
         "section",
         {id: "port-week", class: "stack"},
-        el("h3", {}, say(ops ? "port_week_after" : "port_week")),
+        el(
+          "h3",
+          {},
+          ops ? say("The week with this change") : say("The coming week"),
+        ),
         slotShape(pads, duration),
         el(
           "div",

@@ -3,7 +3,7 @@
 import {get, loadRefusals, post} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {groupBy} from "../../common/lists.js";
-import {number, say, settings} from "../../common/words.js";
+import {NC_, N_, number, say, sayWord, settings} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {causeOf} from "../signing.js";
 import {hex, openOperation, openReceipt, unhex, unsignedTx} from "../wire.js";
@@ -16,17 +16,33 @@ const LISTED_MAX = 50;
 const UNFOLDED_MAX = 8; // a longer list is folded, below its sums
 
 // The ledger's sentences for these name options of the wallet.
-const OWN_WORDS = [
-  "pad_closed",
-  "other_closure",
-  "notice",
-  "no_holidays",
-  "other_hours",
-  "currency",
-  "too_many_rules",
-  "unknown_rule",
-  "holiday_date",
-];
+const OWN_WORDS = {
+  pad_closed: N_("the pad has a planned closure already; call that off first"),
+  other_closure: N_(
+    "another closure keeps the pad closed; only its author can end it",
+  ),
+  notice: N_(
+    "a planned closure begins at least 10 minutes from now; begin later, " +
+      "or close at once",
+  ),
+  no_holidays: N_("the port has no holidays for that year; enter them first"),
+  other_hours: N_(
+    "hours of another name apply then; edit those, or use their name",
+  ),
+  currency: N_(
+    "other prices have another currency then; use that one, or remove them first",
+  ),
+  too_many_rules: N_(
+    "a port has 8 hours and 4 prices at one time, and 12 of each with " +
+      "the planned ones; remove one",
+  ),
+  unknown_rule: N_(
+    "nothing of this name applies in that time; change the time",
+  ),
+  holiday_date: N_(
+    "a port has up to 128 holidays, until the year after next; remove some",
+  ),
+};
 
 async function load(desk, port, ops, query) {
   const path = "previews/" + encodeURIComponent(port);
@@ -71,7 +87,7 @@ function faultShape({op, details: {fault, at, size}, faults}) {
   const marked = part(at, at + size);
   const fix =
     fault === "unknown_field"
-      ? say("port_unknown_field")
+      ? say("no field has this name; the usual ones are listed above")
       : (faults[fault]?.[settings.language] ?? fault);
   return [
     el(
@@ -85,8 +101,13 @@ function faultShape({op, details: {fault, at, size}, faults}) {
       "p",
       {},
       marked
-        ? say("port_fault_at", marked, [...part(0, at)].length + 1, fix)
-        : say("port_fault_end", fix),
+        ? say(
+            "“{0}” at character {1}: {2}.",
+            marked,
+            [...part(0, at)].length + 1,
+            fix,
+          )
+        : say("At the end: {0}.", fix),
     ),
   ];
 }
@@ -100,9 +121,9 @@ export const refusalShape = (desk, preview, ...more) =>
           "p",
           {},
           say(
-            "port_would_refuse",
-            OWN_WORDS.includes(preview.code)
-              ? say("port_refused_" + preview.code)
+            "The ledger would refuse this: {0}",
+            Object.hasOwn(OWN_WORDS, preview.code)
+              ? say(OWN_WORDS[preview.code])
               : desk.refusal(preview.code),
           ),
         ),
@@ -118,22 +139,33 @@ export function namesakeSentences(port, details) {
   return [
     ...details.namesakes.map((old) =>
       say(
-        ["port_replaced", "port_stays", "port_beside"][old.effect],
+        [
+          N_("“{0}” no longer applies to {1}, {2}."),
+          N_("“{0}” stays for {1}, {2}. The new one does not apply then."),
+          N_("“{0}” applies, too, to {1}, {2}."),
+        ][old.effect],
         `${old.expression} ${old.currency}`.trim(),
         whereText({...old, port}),
         periodText({...old, port, from: laterStart(old)}),
       ),
     ),
-    ...(others > 0 ? [say("port_namesakes_more", others)] : []),
+    ...(others > 0
+      ? [say("Others of this name that are concerned: {0}.", others)]
+      : []),
   ];
 }
 
+const EFFECTS = {
+  revoked: NC_("reservation", "revoked"),
+  flight: N_("revoked with its whole flight"),
+  diverted: N_("moves to its alternate"),
+  contingent: N_("becomes an emergency: the aircraft may be in the air"),
+  stays: N_("stays"),
+  outside: N_("stays, outside the hours"),
+};
+
 const effectText = ({effect, pair}) =>
-  say(
-    effect === "revoked" && pair
-      ? "port_effect_flight"
-      : "port_effect_" + effect,
-  );
+  sayWord(EFFECTS, effect === "revoked" && pair ? "flight" : effect);
 
 const reservationsShape = (list) =>
   el(
@@ -151,7 +183,7 @@ const reservationsShape = (list) =>
           {},
           listText([
             clockOf(one.port).span(one.start, one.end),
-            say("port_pad", one.pad),
+            say("Pad {0}", one.pad),
           ]),
         ),
       ),
@@ -162,7 +194,7 @@ function sumsShape(affected) {
   const counts = (own) =>
     listText(
       [...groupBy(own, effectText)].map(([text, all]) =>
-        say("port_count", number(all.length), text),
+        say("{0} × {1}", number(all.length), text),
       ),
     );
   return [
@@ -179,25 +211,39 @@ function sumsShape(affected) {
       el(
         "summary",
         {},
-        say(
-          affected.length > LISTED_MAX ? "port_list_first" : "port_list",
-          LISTED_MAX,
-        ),
+        affected.length > LISTED_MAX
+          ? say("The first {0} reservations", LISTED_MAX)
+          : say("Each reservation", LISTED_MAX),
       ),
       reservationsShape(affected.slice(0, LISTED_MAX)),
     ),
   ];
 }
 
-// Say whose reservations a change concerns. none: the word if there are none.
+// Say whose reservations a change concerns. none: the text if there are none.
 export const affectedShape = ({affected, complete}, none) =>
   affected.length === 0 && complete
-    ? el("p", {class: "affected"}, say(none))
+    ? el("p", {class: "affected"}, none)
     : el(
         "div",
         {class: "affected message stack warn"},
-        el("p", {}, el("b", {}, say("port_affected", number(affected.length)))),
-        !complete && el("p", {}, say("port_affected_more")),
+        el(
+          "p",
+          {},
+          el(
+            "b",
+            {},
+            say("Reservations concerned: {0}", number(affected.length)),
+          ),
+        ),
+        !complete &&
+          el(
+            "p",
+            {},
+            say(
+              "The port is too busy to try all: later reservations may be concerned, too.",
+            ),
+          ),
         affected.length > UNFOLDED_MAX
           ? sumsShape(affected)
           : reservationsShape(affected),

@@ -1,10 +1,9 @@
 // The words for what a port's owner signs. They are made from the decoded bytes,
 // and leave no field out.
-import {say} from "../../common/words.js";
+import {N_, say, sayWord} from "../../common/words.js";
 import {DAY, amount, clockOf, length} from "../local.js";
 import {addSentences} from "../signing.js";
 import {
-  EVENTS,
   HOLIDAY,
   dateText,
   endsNextDay,
@@ -18,10 +17,22 @@ import {
 export const FOR_EVER = 4102444800000; // the end of a closure that has none
 const NEAR_MS = 100 * DAY; // a time that is further away is named with its year
 
-export const listText = (texts) => texts.join(say("port_comma"));
-export const dayName = (day) => say("port_day_" + day);
+export const listText = (texts) => texts.join(say(", "));
+
+const DAY_NAMES = {
+  Mo: N_("Mon"),
+  Tu: N_("Tue"),
+  We: N_("Wed"),
+  Th: N_("Thu"),
+  Fr: N_("Fri"),
+  Sa: N_("Sat"),
+  Su: N_("Sun"),
+  PH: N_("Holidays"),
+};
+
+export const dayName = (day) => sayWord(DAY_NAMES, day);
 export const whereText = ({port, pad}) =>
-  pad ? say("port_one_pad", port, pad) : say("port_all_pads", port);
+  pad ? say("pad {1} of {0}", port, pad) : say("all pads of {0}", port);
 
 // Return the start of a setting, or 0 if it has begun.
 export const laterStart = ({from}) => (from > Date.now() ? from : 0);
@@ -33,21 +44,31 @@ export function periodText({port, from, until}) {
     Math.abs(time - Date.now()) < NEAR_MS
       ? clock.moment(time)
       : `${clock.date(time)} ${clock.time(time)} (${clock.zone(time)})`;
-  const start = from ? say("port_from", moment(from)) : say("port_from_now");
+  const start = from ? say("from {0}", moment(from)) : say("from now");
   return until && until < FOR_EVER
-    ? say("port_until", start, moment(until))
-    : say("port_no_end", start);
+    ? say("{0} until {1}", start, moment(until))
+    : say("{0} until further notice", start);
 }
 
-const timeText = (time) => (EVENTS.includes(time) ? say("port_" + time) : time);
+const EVENT_NAMES = {
+  dawn: N_("dawn"),
+  sunrise: N_("sunrise"),
+  sunset: N_("sunset"),
+  dusk: N_("dusk"),
+};
+
+// time: like "09:30", or an event of the sun.
+export const timeText = (time) => sayWord(EVENT_NAMES, time);
 const spansText = (spans) =>
   listText(
     spans.map((span) =>
-      say(
-        endsNextDay(span) ? "port_span_night" : "port_span",
-        timeText(span.from),
-        timeText(span.until),
-      ),
+      endsNextDay(span)
+        ? say(
+            "{0} to {1} of the next day",
+            timeText(span.from),
+            timeText(span.until),
+          )
+        : say("{0} to {1}", timeText(span.from), timeText(span.until)),
     ),
   );
 const daysText = (days) =>
@@ -55,7 +76,7 @@ const daysText = (days) =>
     runsOf(days).map(([first, last]) =>
       first === last
         ? dayName(first)
-        : say("port_days", dayName(first), dayName(last)),
+        : say("{0} to {1}", dayName(first), dayName(last)),
     ),
   );
 
@@ -68,14 +89,14 @@ export function hoursSentences(text) {
   const openDays = groups.flatMap(({days}) => days).length;
   return [
     ...groups.map(({days, spans}) =>
-      say("port_open_on", daysText(days), spansText(spans)),
+      say("Open {0}: {1}.", daysText(days), spansText(spans)),
     ),
     form.holidays === "own" &&
-      say("port_open_holidays", spansText(spansOn(form, HOLIDAY))),
-    form.holidays === "closed" && say("port_closed_holidays"),
+      say("On holidays only: {0}.", spansText(spansOn(form, HOLIDAY))),
+    form.holidays === "closed" && say("Closed on holidays."),
     form.periods.length === 0
-      ? say("port_closed_always")
-      : openDays < 7 && say("port_closed_otherwise"),
+      ? say("Always closed.")
+      : openDays < 7 && say("Closed at all other times."),
   ].filter(Boolean);
 }
 
@@ -85,62 +106,94 @@ export function priceSentences(formula, currency) {
   if (!form) return [];
   return [
     (form.base > 0 || form.rate === 0) &&
-      say("port_price_base", amount(form.base, currency)),
+      say("Each take-off or landing costs {0}.", amount(form.base, currency)),
     form.rate > 0 &&
       say(
-        "port_price_rate",
+        "The slot costs {0} for each {1} that has begun.",
         amount(form.rate, currency),
         length(60000 * form.minutes),
       ),
   ].filter(Boolean);
 }
 
-const datesSentence = (word, port, dates) =>
-  dates.length > 0 ? [say(word, port, listText(dates.map(dateText)))] : [];
+const datesSentence = (text, port, dates) =>
+  dates.length > 0 ? [say(text, port, listText(dates.map(dateText)))] : [];
 
 addSentences({
   close_pad: (op) => [
-    say("port_sign_close", whereText(op), periodText(op)),
-    ...(op.reason ? [say("port_sign_reason", op.reason)] : []),
-    say("port_sign_close_effect"),
+    say("Close {0} {1}.", whereText(op), periodText(op)),
+    ...(op.reason ? [say("Reason: “{0}”.", op.reason)] : []),
+    say(
+      "Reservations in that time move to their alternates, or end for " +
+        "good. With more than 256, the desk signs this again until all are " +
+        "done.",
+    ),
   ],
   vacated: (op) => [
-    say("port_sign_vacated", whereText(op)),
-    say("port_sign_vacated_effect"),
+    say("The pad is empty: {0}", whereText(op)),
+    say(
+      "This ends the stay of every aircraft on it, and unblocks it. Look " +
+        "at the pad first. No landing is cleared while its sensor sees " +
+        "something.",
+    ),
   ],
   open_pad: (op) => [
-    say(op.planned ? "port_sign_unplan" : "port_sign_open", whereText(op)),
+    op.planned
+      ? say("End the port's planned closure of {0}.", whereText(op))
+      : say("End the port's immediate closure of {0}.", whereText(op)),
   ],
   set_hours: (op) =>
     op.hours === ""
-      ? [say("port_sign_no_hours", op.name, whereText(op), periodText(op))]
-      : [
-          say("port_sign_hours", op.name, whereText(op), periodText(op)),
-          ...hoursSentences(op.hours),
-          say("port_sign_notation", op.hours),
+      ? [
           say(
-            "port_sign_words",
+            "Remove the hours “{0}” for {1}, {2}.",
+            op.name,
+            whereText(op),
+            periodText(op),
+          ),
+        ]
+      : [
+          say(
+            "Set the hours “{0}” for {1}, {2}.",
+            op.name,
+            whereText(op),
+            periodText(op),
+          ),
+          ...hoursSentences(op.hours),
+          say("In OpenStreetMap's notation: “{0}”.", op.hours),
+          say(
+            "A refused operator reads: {0}",
             listText(
               [op.text, op.text_ja]
                 .filter(Boolean)
-                .map((text) => say("port_quoted", text)),
+                .map((text) => say("“{0}”", text)),
             ),
           ),
         ],
   set_price: (op) =>
     op.formula === ""
-      ? [say("port_sign_no_price", op.name, whereText(op), periodText(op))]
-      : [
-          say("port_sign_price", op.name, whereText(op), periodText(op)),
-          ...priceSentences(op.formula, op.currency),
+      ? [
           say(
-            op.currency ? "port_sign_formula" : "port_sign_unnamed",
-            op.formula,
-            op.currency,
+            "Remove the price “{0}” for {1}, {2}.",
+            op.name,
+            whereText(op),
+            periodText(op),
           ),
+        ]
+      : [
+          say(
+            "Set the price “{0}” for {1}, {2}.",
+            op.name,
+            whereText(op),
+            periodText(op),
+          ),
+          ...priceSentences(op.formula, op.currency),
+          op.currency
+            ? say("As a formula, in {1}: {0}", op.formula, op.currency)
+            : say("As a formula: {0}", op.formula, op.currency),
         ],
   set_holidays: ({port, added, removed}) => [
-    ...datesSentence("port_sign_holidays", port, added),
-    ...datesSentence("port_sign_no_holidays", port, removed),
+    ...datesSentence(N_("Add holidays of {0}: {1}."), port, added),
+    ...datesSentence(N_("Remove holidays of {0}: {1}."), port, removed),
   ],
 });

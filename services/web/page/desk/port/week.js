@@ -1,7 +1,7 @@
 // The coming week as a table: a column for each day, and a row for each hour of
 // the port's clock. Neighbouring rows that say the same are one.
 import {classes, el} from "../../common/dom.js";
-import {number, say} from "../../common/words.js";
+import {NC_, number, say} from "../../common/words.js";
 import {clockFrom} from "../local.js";
 import {DAYS} from "./notation.js";
 import {dayName} from "./sentences.js";
@@ -12,16 +12,16 @@ const PAST = {lines: [], kind: "past"};
 // Return the lines of an hour. The server leaves out hours that it cannot know.
 function linesOf(hour, clock, withCurrency) {
   if (!hour) return ["?"];
-  if (hour.open.length === 0) return [say("week_closed")];
+  if (hour.open.length === 0) return [say(NC_("opening hours", "closed"))];
 
   const times = hour.open
     .filter(({from, until}) => from > hour.from || until < hour.until)
     .map(({from, until}) => `${clock.time(from)}–${clock.time(until)}`);
   const {amount, currency, varies} = hour.price ?? {};
   const price = !hour.price
-    ? say("port_week_depends")
+    ? say("open†")
     : !currency && amount === 0 && !varies
-      ? say("port_week_open")
+      ? say(NC_("opening hours", "open"))
       : number(amount) +
         (withCurrency ? " " + currency : "") +
         (varies ? "*" : "");
@@ -100,13 +100,13 @@ const cellShape = ({lines, old, kind}) =>
           el(
             "del",
             {},
-            el("span", {class: "unseen"}, say("port_week_now")),
+            el("span", {class: "unseen"}, say("now: ")),
             lineShapes(old),
           ),
           el(
             "ins",
             {},
-            el("span", {class: "unseen"}, say("port_week_then")),
+            el("span", {class: "unseen"}, say("after the change: ")),
             lineShapes(lines),
           ),
         ]
@@ -152,12 +152,11 @@ export function weekShape(before, after) {
         "caption",
         {class: "note"},
         say(
-          "port_week_zone",
+          "From {0}, in the port's time ({1}).",
           clock.day(before.days[0].from),
           [...zones].join(" → "),
         ),
-        currencies.length === 1 &&
-          " " + say("port_week_currency", currencies[0]),
+        currencies.length === 1 && " " + say("Prices in {0}.", currencies[0]),
       ),
       el(
         "thead",
@@ -165,7 +164,7 @@ export function weekShape(before, after) {
         el(
           "tr",
           {},
-          el("th", {scope: "col"}, say("port_time")),
+          el("th", {scope: "col"}, say("Time")),
           before.days.map(({from}) => dayShape(new Date(clock.date(from)))),
         ),
       ),
@@ -179,7 +178,7 @@ export function weekShape(before, after) {
             el(
               "th",
               {scope: "row"},
-              isAgain ? say("port_week_again", from) : `${from}–${until}`,
+              isAgain ? say("{0} again", from) : `${from}–${until}`,
             ),
             cells.map(cellShape),
           ),
@@ -191,10 +190,15 @@ export function weekShape(before, after) {
       {class: "note"},
       [
         rows.some(({cells}) => cells.some(({old}) => old)) &&
-          say("port_week_changed"),
-        prices.some((price) => price?.varies) && say("port_week_varies"),
-        prices.includes(null) && say("port_week_depends_note"),
-        say("port_week_tier"),
+          say("What is struck out applies now."),
+        prices.some((price) => price?.varies) &&
+          say("* The price changes within the hour."),
+        prices.includes(null) &&
+          say("† The price depends on the aircraft, or has no value."),
+        say(
+          "This is for ordinary flights. Rules about the aircraft, the traffic " +
+            "or the weather can still refuse one.",
+        ),
       ]
         .filter(Boolean)
         .join(" "),
@@ -203,7 +207,10 @@ export function weekShape(before, after) {
       el(
         "p",
         {class: "message warn"},
-        say("port_lacking_year", after.lacking_year),
+        say(
+          "The holidays of {0} are missing. Requests that depend on them are refused.",
+          after.lacking_year,
+        ),
       ),
   ];
 }

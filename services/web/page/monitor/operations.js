@@ -1,0 +1,50 @@
+// What each operation does, in the words of the log.
+import {N_, sayWord} from "../common/words.js";
+
+const OPERATIONS = {
+  reserve: N_("reserves"),
+  confirm: N_("confirms"),
+  amend: N_("changes"),
+  extend: N_("extends"),
+  cancel: N_("cancels"),
+  request_clearance: N_("asks for clearance:"),
+  clear: N_("gives clearance:"),
+  revoke: N_("revokes the clearance:"),
+  departed: N_("reports a take-off:"),
+  stayed: N_("reports that it did not take off:"),
+  abort_take_off: N_("aborts the take-off:"),
+  leave_early: N_("leaves early:"),
+  end_flight: N_("ends the flight elsewhere:"),
+  parked: N_("reports a parked aircraft:"),
+  landed: N_("reports a landing:"),
+  vacated: N_("reports the pad empty:"),
+  go_around: N_("reports a go-around:"),
+  declare_emergency: N_("declares an emergency:"),
+  close_pad: N_("closes"),
+  report_unusable: N_("reports whether a pad is usable"),
+  open_pad: N_("opens"),
+  set_port_rule: N_("sets a rule:"),
+  remove_rule: N_("removes a rule:"),
+  set_price: N_("sets a price:"),
+  remove_price: N_("removes a price:"),
+  set_hours: N_("sets opening hours:"),
+  remove_hours: N_("removes opening hours:"),
+  set_holidays: N_("changes the holidays of"),
+  set_local_time: N_("sets the local time of"),
+  report_weather: N_("reports the weather at"),
+  set_approvals: N_("sets how many keys must agree"),
+  set_limits: N_("raises the limits of the network"),
+  withdraw: N_("withdraws an approval"),
+  lend_aircraft: N_("lends or takes back an aircraft"),
+  describe_aircraft: N_("describes an aircraft"),
+};
+
+// Return what an operation does. An empty expression removes its rule or price.
+export const kindText = (op) =>
+  sayWord(
+    OPERATIONS,
+    op.expression !== ""
+      ? op.kind
+      : ({set_price: "remove_price", set_hours: "remove_hours"}[op.kind] ??
+          "remove_rule"),
+  );
