@@ -274,7 +274,8 @@ if(HAS_WEB)
 	target_sources(perch_web PRIVATE ${to}/monitor/ja.js ${to}/desk/ja.js)
 	page_files(${page} ${to}/monitor/ja.js ${to}/desk/ja.js
 		${CMAKE_SOURCE_DIR}/services/web/openapi.yaml
-		${CMAKE_SOURCE_DIR}/schemas/messages.json)
+		${CMAKE_SOURCE_DIR}/schemas/messages.json
+		${CMAKE_SOURCE_DIR}/schemas/javascript/codec.mjs)
 	http_routes(web)
 	target_link_libraries(perch_web PUBLIC m)
 endif()

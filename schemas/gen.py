@@ -585,6 +585,7 @@ def json_rules(rules):
         {**{word: getattr(r, word) for word in (
             "message", "signed", "op", "short", "reports_aircraft")
             if getattr(r, word)},
+         **({"open": True} if r.has_open else {}),
          "fields": json_fields(r), "limits": json_limits(r)}))
         for r in rules)
 

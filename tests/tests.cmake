@@ -291,6 +291,14 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
 		FIXTURES_REQUIRED package)
 endif()
 
+# The codec of the package for JavaScript and of the desk.
+find_program(NODE node)
+if(NODE)
+	add_test(NAME unit_javascript_codec COMMAND ${NODE}
+		${UNIT}/wire/javascript_codec.mjs)
+	set_tests_properties(unit_javascript_codec PROPERTIES LABELS unit)
+endif()
+
 # Checks of the source code.
 file(GLOB source_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/source/*.py)
 foreach(file ${source_tests})

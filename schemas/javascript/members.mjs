@@ -4,7 +4,7 @@
 // Only the present voters count, also for old blocks: nodes sign those again. So
 // the key of a former voter proves nothing.
 import {readFileSync} from "node:fs";
-import {decodeMulti, encode} from "@msgpack/msgpack";
+import {packEach, unpackEach} from "./codec.mjs";
 import {Unproved, verify} from "./errors.mjs";
 import {writeDurably} from "./files.mjs";
 import {hasSigned, signedBytes} from "./keys.mjs";
@@ -146,7 +146,7 @@ export const membersPath = ({path, chain}) =>
 export function loadChanges(members) {
   const {genesis} = members;
   try {
-    for (const data of decodeMulti(readFileSync(membersPath(genesis)))) {
+    for (const data of unpackEach(readFileSync(membersPath(genesis)))) {
       const certified = decode("certified", data);
       if (openBlock(genesis, certified.block).height > members.height)
         members = members.after(certified, {mayReset: true});
@@ -158,8 +158,6 @@ export function loadChanges(members) {
 }
 
 export function storeChanges({genesis, changes}) {
-  const items = changes.map((certified) =>
-    encode(pack("certified", certified)),
-  );
-  writeDurably(membersPath(genesis), Buffer.concat(items), {replace: true});
+  const items = changes.map((certified) => pack("certified", certified));
+  writeDurably(membersPath(genesis), packEach(items), {replace: true});
 }

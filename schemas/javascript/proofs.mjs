@@ -8,7 +8,7 @@ import {
   decode,
   hex,
   openDetails,
-  operations,
+  openOperation,
   pack,
   refusal,
   same,
@@ -57,17 +57,6 @@ export function openBlock(genesis, data) {
       `a block whose ${items} are not its header's`,
     );
   return {...block, ...header};
-}
-
-// Anybody can put any bytes into an operation. It is refused then, and its name
-// here is "unknown".
-function openOperation({kind, body}) {
-  try {
-    const rule = operations.get(kind);
-    return {name: rule.slice("op_".length), fields: decode(rule, body)};
-  } catch {
-    return {name: "unknown", fields: {}};
-  }
 }
 
 function operationOf(wallet, op, result) {

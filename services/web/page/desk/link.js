@@ -5,7 +5,7 @@ import {N_} from "../common/words.js";
 const CHANGE_MS = 500; // time between two reports of a change
 
 // emit(type, data) gets
-//   link     null, or the word for what is wrong; only if that has changed
+//   link     null, or the marked text for what is wrong; only if that has changed
 //   change   the ledger has new blocks, or some may have been missed
 //   block    an event of the server's stream
 export function followLink(emit) {

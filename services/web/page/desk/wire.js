@@ -1,11 +1,13 @@
-// Encode and decode messages by the rules of schemas/messages.json. Perch uses
-// four types of msgpack, each in its shortest form (protocol.md, section 2).
+// The desk's transactions and receipts as bytes. The codec is that of the package
+// in schemas/javascript; perch-web serves it, and schemas/messages.json.
 //
 // A message is an object here. Numbers are Numbers, and bytes are Uint8Arrays.
 import {failure} from "../common/api.js";
+import {createCodec, unpackEach as eachOf} from "../javascript/codec.mjs";
 
 const answer = await fetch(new URL("../messages.json", import.meta.url));
 export const {rules, refusals, states} = await answer.json();
+const codec = createCodec(rules);
 
 // A block can take a transaction for 5 minutes at most. This leaves room for a
 // clock that is slow or fast.
@@ -20,156 +22,28 @@ export function unhex(text) {
   return Uint8Array.from(text.match(/../g) ?? [], (two) => parseInt(two, 16));
 }
 
-// Each type has a first byte that holds sizes below `small`, and other ones that
-// a size of 1, 2, 4 or 8 bytes follows. The size of a number is its value.
-const FORMS = {
-  uint: {first: 0x00, small: 128, wide: {1: 0xcc, 2: 0xcd, 4: 0xce, 8: 0xcf}},
-  text: {first: 0xa0, small: 32, wide: {1: 0xd9, 2: 0xda, 4: 0xdb}},
-  bytes: {first: 0x00, small: 0, wide: {1: 0xc4, 2: 0xc5, 4: 0xc6}},
-  array: {first: 0x90, small: 16, wide: {2: 0xdc, 4: 0xdd}},
-};
-const EMPTY = {uint: 0, text: "", bytes: new Uint8Array()};
-
-// ---- encoding ----
-
-function writeSize(out, type, size) {
-  const {first, small, wide} = FORMS[type];
-  if (size < small) {
-    out.push(first + size);
-    return;
-  }
-  const width = Object.keys(wide).find((each) => size < 256 ** each);
-  out.push(wide[width]);
-  for (let i = width - 1; i >= 0; i--)
-    out.push(Math.floor(size / 256 ** i) % 256);
-}
-
-function writeFields(out, kinds, limits, fields, isShort) {
-  const names = Object.keys(kinds);
-  const unknown = Object.keys(fields).find((name) => !(name in kinds));
-  if (unknown) throw failure("encoding", `there is no field ${unknown}`);
-  if (isShort && !fields[names.at(-1)]) names.pop();
-
-  writeSize(out, "array", names.length);
-  for (const name of names)
-    write(out, name, kinds[name], limits[name], fields[name]);
-}
-
-function write(out, name, kind, limits, given) {
-  const isList = Array.isArray(kind);
-  if (typeof kind === "object" && !isList) {
-    writeFields(out, kind, limits, given ?? {});
-    return;
-  }
-
-  const plain = given ?? (isList ? [] : EMPTY[kind]);
-  const isRight = isList
-    ? Array.isArray(plain)
-    : kind === "uint"
-      ? Number.isSafeInteger(plain)
-      : plain.constructor === EMPTY[kind].constructor;
-  if (!isRight)
-    throw failure("encoding", `${name} is no ${isList ? "list" : kind}`);
-  const value = kind === "text" ? new TextEncoder().encode(plain) : plain;
-  const size = kind === "uint" ? value : value.length;
-  if (size < limits[0] || size > limits[1])
+// Run the codec. Its errors get the code "length" for a wrong size, or "encoding".
+function coded(action) {
+  try {
+    return action();
+  } catch (error) {
     throw failure(
-      "length",
-      `${name}: ${size}, not ${limits[0]} to ${limits[1]}`,
-    );
-
-  writeSize(out, isList ? "array" : kind, size);
-  if (isList)
-    value.forEach((item) => write(out, name, kind[0], limits[2], item));
-  else if (kind !== "uint") value.forEach((byte) => out.push(byte));
-}
-
-// Encode a message. Fields that are left out are 0 or empty. A wrong field
-// throws an error with the code "encoding" or "length".
-export function pack(rule, fields) {
-  const out = [];
-  const {fields: kinds, limits, short} = rules[rule];
-  writeFields(out, kinds, limits, fields, short);
-  return Uint8Array.from(out);
-}
-
-// ---- decoding ----
-
-const malformed = () => failure("encoding", "the message is malformed");
-
-class Reader {
-  constructor(bytes) {
-    this.rest = bytes;
-  }
-
-  take(count) {
-    if (count > this.rest.length) throw malformed();
-    const taken = this.rest.subarray(0, count);
-    this.rest = this.rest.subarray(count);
-    return taken;
-  }
-
-  size(type) {
-    const {first, small, wide} = FORMS[type];
-    const [byte] = this.take(1);
-    if (byte >= first && byte < first + small) return byte - first;
-    const width = Object.keys(wide).find((each) => wide[each] === byte);
-    if (!width) throw malformed();
-    return this.take(Number(width)).reduce((sum, next) => 256 * sum + next, 0);
-  }
-
-  fields(kinds, isShort) {
-    const names = Object.keys(kinds),
-      count = this.size("array");
-    if (count !== names.length && !(isShort && count === names.length - 1))
-      throw malformed();
-    return Object.fromEntries(
-      names.map((name, i) => [name, i < count ? this.value(kinds[name]) : 0]),
+      error instanceof RangeError ? "length" : "encoding",
+      error.message,
     );
   }
-
-  value(kind) {
-    if (Array.isArray(kind)) {
-      const list = [];
-      for (let left = this.size("array"); left > 0; left--)
-        list.push(this.value(kind[0]));
-      return list;
-    }
-    if (typeof kind === "object") return this.fields(kind);
-    const size = this.size(kind);
-    return kind === "uint"
-      ? size
-      : kind === "bytes"
-        ? this.take(size)
-        : new TextDecoder("utf-8", {ignoreBOM: true}).decode(this.take(size));
-  }
 }
 
-// Decode a message, or throw an error with the code "encoding". Its bytes are
-// views of the given ones.
-export function unpack(rule, bytes) {
-  const reader = new Reader(bytes);
-  const fields = reader.fields(rules[rule].fields, rules[rule].short);
-  if (reader.rest.length > 0) throw malformed();
-  return fields;
-}
+// Encode a message. Fields that are left out are 0 or empty.
+const pack = (rule, fields) => coded(() => codec.pack(rule, fields));
+
+// Decode a message. Its bytes are views of the given ones.
+export const unpack = (rule, bytes) => coded(() => codec.decode(rule, bytes));
 
 // Split byte strings that follow each other, as in the file GENESIS.members.
-export function unpackEach(bytes) {
-  const reader = new Reader(bytes),
-    list = [];
-  while (reader.rest.length > 0) list.push(reader.value("bytes"));
-  return list;
-}
+export const unpackEach = (bytes) => coded(() => [...eachOf(bytes)]);
 
 // ---- transactions ----
-
-const OPERATIONS = new Map(
-  Object.entries(rules)
-    .filter(([, rule]) => "op" in rule)
-    .map(([name, {op}]) => [op, name]),
-);
-const DETAILS = Object.keys(rules).filter((name) => name.startsWith("detail_"));
 
 // Return an `op`, for example operation("cancel", {reservation}).
 export const operation = (name, fields) => ({
@@ -177,28 +51,19 @@ export const operation = (name, fields) => ({
   body: pack("op_" + name, fields),
 });
 
-// Return {name, fields} of an `op`. A block can also have operations that are
-// malformed, or of a later release: their name is "unknown".
-export function openOperation({kind, body}) {
-  try {
-    const rule = OPERATIONS.get(kind);
-    return {name: rule.slice("op_".length), fields: unpack(rule, body)};
-  } catch {
-    return {name: "unknown", fields: {}};
-  }
-}
+export const {openOperation} = codec;
 
-// Return the fields of the one `detail_` rule that fits, with the rest of its
-// name as `type`, or null.
+// Return the fields of the `detail_` rule that fits, with the rest of its name as
+// `type`, or null.
 function openDetails(bytes) {
-  for (const rule of bytes.length > 0 ? DETAILS : []) {
-    try {
-      return {type: rule.slice("detail_".length), ...unpack(rule, bytes)};
-    } catch {
-      continue;
-    }
+  const rule = codec.detailRule(bytes);
+  try {
+    return rule
+      ? {type: rule.slice("detail_".length), ...codec.decode(rule, bytes)}
+      : null;
+  } catch {
+    return null;
   }
-  return null;
 }
 
 // Return {tx, code, ops: [{code, reservation, details}]}. Codes are words, like

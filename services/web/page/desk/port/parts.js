@@ -6,9 +6,12 @@ export const byteCount = (text) => new TextEncoder().encode(text).length;
 
 export const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 
-// The ledger takes no text with one of these (shared/wire/text.c).
+// The ledger takes no text with one of these (shared/wire/text.c), and half a
+// character has no encoding.
 export const hasHidden = (text) =>
-  /[\p{Cc}\p{Default_Ignorable_Code_Point}\ufff9-\ufffb]/u.test(text);
+  /[\p{Cc}\p{Surrogate}\p{Default_Ignorable_Code_Point}\ufff9-\ufffb]/u.test(
+    text,
+  );
 
 // Return what a form says in place of operations: a sentence, and the name of
 // the field that it is about.

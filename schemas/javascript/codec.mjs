@@ -1,0 +1,429 @@
+// Encode and decode messages by the rules of messages.json. Perch uses four types
+// of msgpack, each in its shortest form (schemas/protocol.md, section 2).
+//
+// A message is an object here. On the wire it is an array, without names.
+// This package and the booking desk share this module, so it imports nothing and
+// uses only what both Node.js and browsers have.
+
+/**
+ * A field's type: "uint", "text", "bytes", [the type of a list's items], or the
+ * types of a nested rule's fields. Its limits have the same shape.
+ * @typedef {any} Kind
+ * @typedef {any} Limits
+ * @typedef {Record<string, any>} Fields
+ * @typedef {"uint" | "text" | "bytes" | "list"} Type
+ * @typedef {{fields: Kind, limits: Limits, message?: number, op?: number,
+ *   short?: boolean, open?: boolean}} Rule
+ */
+
+// Each type has first bytes from `first` on that hold a size below `small`, and
+// `wide` ones that a size of 1, 2, 4 or 8 bytes follows. The size of a number is
+// its value.
+/** @type {Record<Type, {first: number, small: number, wide: number[][]}>} */
+// prettier-ignore
+const FORMS = {
+  uint: {first: 0x00, small: 128, wide: [[0xcc, 1], [0xcd, 2], [0xce, 4], [0xcf, 8]]},
+  text: {first: 0xa0, small: 32, wide: [[0xd9, 1], [0xda, 2], [0xdb, 4]]},
+  bytes: {first: 0x00, small: 0, wide: [[0xc4, 1], [0xc5, 2], [0xc6, 4]]},
+  list: {first: 0x90, small: 16, wide: [[0xdc, 2], [0xdd, 4]]},
+};
+const TYPES = /** @type {Type[]} */ (Object.keys(FORMS));
+
+/** @type {Record<string, [(value: any) => boolean, string]>} */
+const EXPECTED = {
+  uint: [Number.isInteger, "an integer: see Math.round() and Number()"],
+  text: [(value) => typeof value === "string", "a string"],
+  bytes: [
+    (value) => value instanceof Uint8Array,
+    'a Uint8Array: see Buffer.from(digits, "hex")',
+  ],
+  list: [Array.isArray, "an array"],
+  rule: [
+    (value) => Object(value) === value && !Array.isArray(value),
+    "an object",
+  ],
+};
+const UNITS = {uint: "", text: " bytes", bytes: " bytes", list: " fields"};
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", {fatal: true, ignoreBOM: true});
+
+/** Bytes are not the message that they should be. */
+export class Malformed extends Error {}
+
+/**
+ * @param {Kind} kind
+ * @returns {Type | "rule"}
+ */
+const typeOf = (kind) =>
+  typeof kind === "string"
+    ? /** @type {Type} */ (kind)
+    : Array.isArray(kind)
+      ? "list"
+      : "rule";
+
+/**
+ * Return the value of a field that is left out.
+ * @param {Kind} kind
+ * @returns {any}
+ */
+function emptyOf(kind) {
+  const type = typeOf(kind);
+  if (type !== "rule")
+    return {uint: 0, text: "", bytes: new Uint8Array(), list: []}[type];
+  return Object.fromEntries(
+    Object.entries(kind).map(([name, of]) => [name, emptyOf(of)]),
+  );
+}
+
+/**
+ * Return the bytes with which a value begins.
+ * @param {Type} type
+ * @param {number} size
+ */
+function headOf(type, size) {
+  const {first, small, wide} = FORMS[type];
+  if (size < small) return [first + size];
+
+  const form = wide.find(([, width]) => size < 256 ** width);
+  if (!form) throw new RangeError(`${size} is too large`);
+  const head = [form[0]];
+  for (let i = form[1] - 1; i >= 0; i--)
+    head.push(Math.floor(size / 256 ** i) % 256);
+  return head;
+}
+
+/**
+ * @param {string} name
+ * @param {Type} type
+ * @param {Limits} limits
+ * @param {number} size
+ */
+function checkSize(name, type, [least, most], size) {
+  if (size >= least && size <= most) return;
+  const range = least === most ? most : `${least} to ${most}`;
+  throw new RangeError(`${name}: ${size}${UNITS[type]}, not ${range}`);
+}
+
+/**
+ * @param {string[]} known
+ * @param {object} value
+ */
+export function refuseUnknown(known, value) {
+  for (const name of Object.keys(value))
+    if (!known.includes(name))
+      throw new TypeError(`no field ${name}, only ${known.join(", ")}`);
+}
+
+// ---- encoding ----
+
+/** @param {ArrayLike<number>[]} parts */
+function concat(parts) {
+  const bytes = new Uint8Array(
+    parts.reduce((sum, part) => sum + part.length, 0),
+  );
+  let at = 0;
+  for (const part of parts) {
+    bytes.set(part, at);
+    at += part.length;
+  }
+  return bytes;
+}
+
+class Writer {
+  /** @param {boolean} refusesNull Otherwise null and undefined leave a field out. */
+  constructor(refusesNull) {
+    this.refusesNull = refusesNull;
+    /** @type {ArrayLike<number>[]} */
+    this.parts = [];
+  }
+
+  /**
+   * @param {Kind} kinds
+   * @param {Limits} limits
+   * @param {Fields} fields
+   * @param {boolean} isShort
+   */
+  fields(kinds, limits, fields, isShort) {
+    const names = Object.keys(kinds);
+    refuseUnknown(names, fields);
+    const values = names.map((name) =>
+      this.refusesNull && name in fields
+        ? fields[name]
+        : (fields[name] ?? emptyOf(kinds[name])),
+    );
+    if (isShort && values.at(-1) === 0) values.pop();
+
+    this.parts.push(headOf("list", values.length));
+    values.forEach((value, i) =>
+      this.value(names[i], kinds[names[i]], limits[names[i]], value),
+    );
+  }
+
+  /**
+   * @param {string} name
+   * @param {Kind} kind
+   * @param {Limits} limits
+   * @param {any} value
+   */
+  value(name, kind, limits, value, isShort = false) {
+    const type = typeOf(kind);
+    const [isRight, expected] = EXPECTED[type];
+    if (!isRight(value))
+      throw new TypeError(
+        `${name}: the ${typeof value} ${String(value).slice(0, 60)}, not ${expected}`,
+      );
+    if (type === "text" && /\p{Surrogate}/u.test(value))
+      throw new RangeError(
+        `${name}: ${JSON.stringify(value).slice(0, 60)} has half a character (a lone surrogate)`,
+      );
+    if (type === "rule") {
+      this.fields(kind, limits, value, isShort);
+      return;
+    }
+
+    const content = type === "text" ? encoder.encode(value) : value;
+    const size = type === "uint" ? value : content.length;
+    checkSize(name, type, limits, size);
+    this.parts.push(headOf(type, size));
+    if (type === "list")
+      for (const item of value) this.value(name, kind[0], limits[2], item);
+    else if (type !== "uint") this.parts.push(content);
+  }
+}
+
+/**
+ * Encode byte strings that follow each other, as in the file GENESIS.members.
+ * @param {Uint8Array[]} items
+ */
+export const packEach = (items) =>
+  concat(items.flatMap((item) => [headOf("bytes", item.length), item]));
+
+// ---- decoding ----
+
+// It reserves no memory for a size that the bytes merely announce.
+class Reader {
+  /**
+   * @param {Uint8Array} bytes
+   * @param {boolean} isOpen The message may have more or fewer fields than its rule.
+   */
+  constructor(bytes, isOpen = false) {
+    this.bytes = bytes;
+    this.isOpen = isOpen;
+    this.at = 0;
+  }
+
+  get isAtEnd() {
+    return this.at === this.bytes.length;
+  }
+
+  /** @param {number} count */
+  take(count) {
+    if (count > this.bytes.length - this.at)
+      throw new Malformed("it ends early");
+    this.at += count;
+    return this.bytes.subarray(this.at - count, this.at);
+  }
+
+  /** Return the type of the next value. */
+  peek() {
+    const byte = this.bytes[this.at];
+    const type = TYPES.find((each) => {
+      const {first, small, wide} = FORMS[each];
+      return (
+        (byte >= first && byte < first + small) ||
+        wide.some(([mark]) => mark === byte)
+      );
+    });
+    if (!type)
+      throw new Malformed(
+        this.isAtEnd ? "it ends early" : "a type that Perch does not use",
+      );
+    return type;
+  }
+
+  /** @param {Type} type */
+  size(type) {
+    if (this.peek() !== type)
+      throw new Malformed(`a ${this.peek()}, not a ${type}`);
+    const byte = this.bytes[this.at++];
+    const form = FORMS[type].wide.find(([mark]) => mark === byte);
+    if (!form) return byte - FORMS[type].first;
+
+    const size = this.take(form[1]).reduce((sum, next) => 256 * sum + next, 0);
+    // Above 2 ** 53, a Number is rounded. No rule admits so much, but a later one may.
+    if (headOf(type, Math.min(size, 2 ** 53))[0] !== byte)
+      throw new Malformed("not the shortest form");
+    return size;
+  }
+
+  /**
+   * Skip values of a later release. Nested lists need no recursion.
+   * @param {number} count
+   */
+  skip(count) {
+    for (let left = count; left > 0; left--) {
+      const type = this.peek();
+      const size = this.size(type);
+      if (type === "list") left += size;
+      else if (type !== "uint") this.take(size);
+    }
+  }
+
+  /**
+   * @param {Kind} kinds
+   * @param {Limits} limits
+   */
+  fields(kinds, limits, isShort = false) {
+    const names = Object.keys(kinds);
+    const count = this.size("list");
+    const mayLackLast = isShort && count === names.length - 1;
+    if (count !== names.length && !mayLackLast && !this.isOpen)
+      throw new Malformed(`${count} fields, not ${names.length}`);
+
+    /** @type {Fields} */
+    const fields = {};
+    for (const [i, name] of names.entries()) {
+      fields[name] =
+        i < count
+          ? this.value(name, kinds[name], limits[name])
+          : emptyOf(kinds[name]);
+      // A field that must not be empty is part of every release's message.
+      if (i >= count)
+        new Writer(true).value(name, kinds[name], limits[name], fields[name]);
+    }
+    if (isShort && !mayLackLast && fields[names[count - 1]] === 0)
+      throw new Malformed("a last field of 0 must be left out");
+    this.skip(count - names.length);
+    return fields;
+  }
+
+  /**
+   * @param {string} name
+   * @param {Kind} kind
+   * @param {Limits} limits
+   * @returns {any}
+   */
+  value(name, kind, limits) {
+    const type = typeOf(kind);
+    if (type === "rule") return this.fields(kind, limits);
+
+    const size = this.size(type);
+    checkSize(name, type, limits, size);
+    if (type === "uint") return size;
+    if (type === "bytes") return this.take(size);
+    if (type === "text") return decoder.decode(this.take(size));
+
+    const items = [];
+    while (items.length < size)
+      items.push(this.value(name, kind[0], limits[2]));
+    return items;
+  }
+}
+
+/**
+ * Yield the byte strings of packEach(). A damaged one throws Malformed.
+ * @param {Uint8Array} bytes
+ */
+export function* unpackEach(bytes) {
+  const reader = new Reader(bytes);
+  while (!reader.isAtEnd) yield reader.take(reader.size("bytes"));
+}
+
+// ---- the messages of one table ----
+
+/** @param {Record<string, Rule>} rules Those of messages.json. */
+export function createCodec(rules) {
+  /** @type {Map<number, string>} The rules of operations, by number. */
+  const operations = new Map();
+  /** @type {Map<string, string>} The rules of details, by two facts that tell them apart. */
+  const details = new Map();
+  for (const [name, {op, fields}] of Object.entries(rules)) {
+    const kinds = Object.values(fields);
+    if (op) operations.set(op, name);
+    if (name.startsWith("detail_"))
+      details.set(`${kinds.length} ${typeof kinds[0] !== "string"}`, name);
+  }
+
+  /**
+   * @param {Writer} writer
+   * @param {string} rule
+   * @param {Fields} fields
+   */
+  function write(writer, rule, fields) {
+    if (!Object.hasOwn(rules, rule))
+      throw new RangeError(`schemas/messages.md has no message ${rule}`);
+    writer.value(
+      rule,
+      rules[rule].fields,
+      rules[rule].limits,
+      fields,
+      rules[rule].short,
+    );
+    return writer.parts;
+  }
+
+  /**
+   * Encode a message. Fields that are left out, null or undefined are 0 or empty.
+   * A wrong type throws a TypeError, and a wrong size a RangeError.
+   * @param {string} rule
+   * @param {Fields} fields
+   */
+  const pack = (rule, fields) => concat(write(new Writer(false), rule, fields));
+
+  /**
+   * Throw the errors of pack(), and also refuse null and undefined. In the fields
+   * of an application, they are more likely a mistake than a wish for 0.
+   * @param {string} rule
+   * @param {Fields} fields
+   */
+  function check(rule, fields) {
+    write(new Writer(true), rule, fields);
+  }
+
+  /**
+   * Decode a message of another party, or throw Malformed. Each field has the type
+   * and the size of its rule. Bytes in the result are views of the given ones.
+   * @param {string} rule
+   * @param {Uint8Array} bytes
+   */
+  function decode(rule, bytes) {
+    try {
+      const {fields, limits, short, open} = rules[rule];
+      const reader = new Reader(bytes, open);
+      const message = reader.fields(fields, limits, short);
+      if (!reader.isAtEnd) throw new Malformed("bytes after its end");
+      return message;
+    } catch (cause) {
+      const {message} = /** @type {Error} */ (cause);
+      throw new Malformed(`a malformed ${rule} (${message})`, {cause});
+    }
+  }
+
+  /**
+   * Decode an `op`. Anybody can put any bytes into an operation, and a later
+   * release has more operations. The name of these is "unknown".
+   * @param {Fields} op
+   * @returns {{name: string, fields: Fields}}
+   */
+  function openOperation({kind, body}) {
+    const rule = operations.get(kind);
+    try {
+      if (rule)
+        return {name: rule.slice("op_".length), fields: decode(rule, body)};
+    } catch {
+      // The ledger has refused it.
+    }
+    return {name: "unknown", fields: {}};
+  }
+
+  /**
+   * Return the `detail_` rule for the details in an operation's result, or
+   * undefined if they are empty or of a later release.
+   * @param {Uint8Array} bytes
+   */
+  const detailRule = (bytes) =>
+    details.get(`${bytes[0] & 15} ${bytes[1] >> 4 === 9}`);
+
+  return {check, decode, detailRule, openOperation, operations, pack};
+}
