@@ -46,6 +46,7 @@ struct present {
 	uint64_t target; /* final height of the nodes, or UINT64_MAX */
 	struct state_download download;
 	time_ms ask_at; /* when to ask for the next head */
+	uint64_t head_request;
 	struct lacked_block lacked;
 };
 

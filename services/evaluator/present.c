@@ -45,17 +45,15 @@ void present_close(struct evaluator *evaluator)
 	set_newest(evaluator, &evaluator->replay);
 	perch_close(&present->client);
 	replay_close(&present->replay);
-	state_download_drop(&present->download);
+	state_download_stop(&present->download);
 	memset(present, 0, sizeof(*present));
 }
 
 /* Connect again a moment later, and begin with another node: this one may be at
- * fault. This also ends all requests of the download. */
-static void fail(struct present *present, const char *why)
+ * fault. No download is running. */
+static void reconnect(struct present *present, const char *why)
 {
-	log_warn("state", "a state from the nodes is not taken: %s", why);
-	if (present->since == 0)
-		state_download_drop(&present->download);
+	log_warn("state", "connecting to the nodes again: %s", why);
 	perch_close(&present->client);
 	present->node++;
 	present->open_at = clock_monotonic() + AGAIN_MS;
@@ -67,10 +65,10 @@ static void fail(struct present *present, const char *why)
 static void ask_head(struct present *present)
 {
 	const struct perch_network *network = perch_network_of(present->client);
-	uint64_t request;
 	perch_prefer(
 		present->client, present->lacked.answers % network->node_count);
-	if (perch_ask_any_head(present->client, &request) == PERCH_OK)
+	if (perch_ask_any_head(present->client, &present->head_request) ==
+		PERCH_OK)
 		present->ask_at = INT64_MAX;
 }
 
@@ -84,35 +82,18 @@ static void on_head(struct present *present, const struct perch_event *event)
 
 /* ---- the download of a state ---- */
 
-/* A node has no state that is newer than the archive. It may be at fault, so
- * ask others, until one of all asked nodes must be honest. */
-static void on_no_state(struct evaluator *evaluator)
+/* Download a state that is newer than the archive. */
+static void download_state(struct evaluator *evaluator)
 {
 	struct present *present = &evaluator->present;
-	const struct perch_network *network = perch_network_of(present->client);
-	uint64_t request;
-	if (present->node >= network->max_faulty) {
-		present_close(evaluator);
-		return;
-	}
-	perch_prefer(present->client, ++present->node % network->node_count);
-	(void)perch_ask_state(present->client, 0, 0, &request);
-}
+	struct download_options options = {
+		.client = present->client,
+		.replay = &present->replay,
+		.node = present->node,
+		.above = height_of(&evaluator->replay),
+	};
 
-static void on_chunk(
-	struct evaluator *evaluator, const struct perch_event *event)
-{
-	struct present *present = &evaluator->present;
-	if (!state_download_has_begun(&present->download) &&
-		event->state->height <= height_of(&evaluator->replay)) {
-		on_no_state(evaluator);
-		return;
-	}
-	enum err err = state_download_take(&present->download, present->client,
-		event, &evaluator->genesis->network);
-	if (err != ERR_OK)
-		fail(present, err == ERR_TIMEOUT ? "it arrives too slowly"
-						 : err_text(err));
+	state_download_start(&present->download, &options);
 }
 
 /* Follow the blocks after the present state. */
@@ -123,23 +104,32 @@ static void follow(struct present *present)
 	ask_head(present);
 }
 
-static void on_certificate(struct evaluator *evaluator,
-	const struct perch_certificate *certificate)
+static void on_state(struct evaluator *evaluator)
 {
 	struct present *present = &evaluator->present;
-	enum err err = state_download_load(&present->download,
-		perch_network_of(present->client), certificate,
-		&present->replay);
-	if (err != ERR_OK) {
-		fail(present, err_text(err));
-		return;
-	}
+
+	present->node = present->download.options.node;
 	present->since = height_of(&present->replay);
 	set_newest(evaluator, &present->replay);
 	follow(present);
 	log_info("state",
 		"answers from height %llu on, while older blocks are verified",
 		(unsigned long long)present->since);
+}
+
+static void on_download(
+	struct evaluator *evaluator, enum download_result result)
+{
+	enum err err = evaluator->present.download.err;
+
+	if (result == DOWNLOAD_LOADED)
+		on_state(evaluator);
+	else if (result == DOWNLOAD_NO_STATE)
+		present_close(evaluator);
+	else if (result == DOWNLOAD_REJECTED)
+		log_warn("state", "a state from the nodes is not taken: %s",
+			err == ERR_TIMEOUT ? "it arrives too slowly"
+					   : err_text(err));
 }
 
 /* ---- connection and events ---- */
@@ -155,18 +145,6 @@ static void download_again(struct evaluator *evaluator)
 	evaluator->present.open_at = clock_monotonic() + AGAIN_MS;
 }
 
-static void on_failure(struct evaluator *evaluator, enum perch_err err)
-{
-	struct present *present = &evaluator->present;
-	uint64_t request;
-	if (present->since > 0 || state_download_has_begun(&present->download))
-		fail(present, perch_err_text(err));
-	else if (err == PERCH_ERR_NOT_FOUND)
-		on_no_state(evaluator); /* the ledger is short */
-	else
-		(void)perch_ask_state(present->client, 0, 0, &request);
-}
-
 static void on_event(
 	struct evaluator *evaluator, const struct perch_event *event)
 {
@@ -180,14 +158,14 @@ static void on_event(
 	else if (event->type == PERCH_EVENT_STALLED &&
 		 event->err == PERCH_ERR_NOT_FOUND)
 		download_again(evaluator);
-	else if (event->type == PERCH_EVENT_STATE)
-		on_chunk(evaluator, event);
-	else if (event->type == PERCH_EVENT_CERTIFICATE)
-		on_certificate(evaluator, event->certificate);
 	else if (event->type == PERCH_EVENT_HEAD)
 		on_head(present, event);
-	else if (event->type == PERCH_EVENT_FAILED)
-		on_failure(evaluator, event->err);
+	else if (event->type == PERCH_EVENT_FAILED &&
+		 event->request == present->head_request)
+		reconnect(present, perch_err_text(event->err));
+	else
+		on_download(evaluator,
+			state_download_event(&present->download, event));
 }
 
 void present_open(struct evaluator *evaluator)
@@ -212,11 +190,10 @@ static void connect(struct evaluator *evaluator)
 		.links_max = PERCH_NODES_MAX,
 	};
 	char why[PERCH_WHY_MAX];
-	uint64_t request;
 
 	network.genesis[0] = '\0'; /* the other client writes GENESIS.members */
 	if (perch_open(&present->client, &config, why) != PERCH_OK) {
-		fail(present, why);
+		reconnect(present, why);
 		return;
 	}
 
@@ -224,7 +201,7 @@ static void connect(struct evaluator *evaluator)
 	if (present->since > 0)
 		follow(present);
 	else
-		(void)perch_ask_state(present->client, 0, 0, &request);
+		download_state(evaluator);
 }
 
 /* Let the archive go on with the downloaded state. */
@@ -291,6 +268,7 @@ void present_work(struct evaluator *evaluator)
 			perch_next(present->client, &event, wait_ms);
 		i++)
 		on_event(evaluator, &event);
+	on_download(evaluator, state_download_tick(&present->download));
 
 	if (!evaluator->follows)
 		start_archive(evaluator);

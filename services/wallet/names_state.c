@@ -4,6 +4,7 @@
  */
 #include "names.h"
 
+#include "clock/clock.h"
 #include "config/genesis.h"
 #include "monitor/state_download.h"
 
@@ -23,9 +24,9 @@ const struct genesis *names_genesis(const struct wallet *wallet)
 }
 
 static bool next_event(
-	struct perch *client, struct perch_event *event, int64_t until)
+	struct perch *client, struct perch_event *event, time_ms until)
 {
-	int64_t left = until - perch_now();
+	time_ms left = until - clock_monotonic();
 
 	if (left <= 0)
 		return false;
@@ -34,36 +35,42 @@ static bool next_event(
 	       event->type != PERCH_EVENT_FAILED;
 }
 
-/* Load the nodes' newest snapshot. A young ledger has none. Return false if
- * it is too large. */
+/* Load the nodes' newest snapshot, and ask this node first. A young ledger has
+ * no snapshot. Return false if it is too large. */
 static bool load_snapshot(
-	struct perch *client, struct replay *replay, int64_t until)
+	struct perch *client, size_t node, struct replay *replay, time_ms until)
 {
+	struct download_options options = {
+		.client = client, .replay = replay, .node = node};
 	struct state_download download = {0};
-	struct perch_event event;
-	uint64_t request;
-	enum err err = (enum err)perch_ask_state(client, 0, 0, &request);
+	struct perch_event event = {.type = PERCH_EVENT_NONE};
+	bool is_too_large = false;
 
-	while (err == ERR_OK && chain_tip(replay->chain).height == 0 &&
-		next_event(client, &event, until)) {
-		if (event.type == PERCH_EVENT_STATE &&
-			event.state->total > STATE_BYTES_MAX)
-			err = ERR_FULL;
-		else if (event.type == PERCH_EVENT_STATE)
-			err = state_download_take(&download, client, &event,
-				&replay->genesis->network);
-		if (event.type == PERCH_EVENT_CERTIFICATE)
-			err = state_download_load(&download,
-				perch_network_of(client), event.certificate,
-				replay);
+	state_download_start(&download, &options);
+	while (state_download_is_running(&download) &&
+		event.type != PERCH_EVENT_WAKE && !is_too_large) {
+		time_ms now = clock_monotonic();
+		time_ms wake_at =
+			download.deadline < until ? download.deadline : until;
+
+		if (now >= until)
+			break;
+		if (now >= wake_at ||
+			!perch_next(client, &event, wake_at - now))
+			state_download_tick(&download);
+		else if (event.type == PERCH_EVENT_STATE &&
+			 event.state->total > STATE_BYTES_MAX)
+			is_too_large = true;
+		else
+			state_download_event(&download, &event);
 	}
-	state_download_drop(&download);
-	return err != ERR_FULL;
+	state_download_stop(&download);
+	return !is_too_large;
 }
 
 /* Execute the blocks up to `height`. Return false if one is invalid. */
 static bool execute_blocks(struct perch *client, struct replay *replay,
-	uint64_t height, int64_t until)
+	uint64_t height, time_ms until)
 {
 	char alarm[REPLAY_ALARM_MAX];
 	struct perch_event event;
@@ -88,7 +95,7 @@ static const struct state *fetch_state(const struct wallet *wallet)
 {
 	static struct replay replay;
 	const struct genesis *genesis = names_genesis(wallet);
-	int64_t until = perch_now() + NAMES_MS;
+	time_ms until = clock_monotonic() + NAMES_MS;
 	struct perch_event event;
 	uint64_t request;
 
@@ -101,7 +108,7 @@ static const struct state *fetch_state(const struct wallet *wallet)
 		return replay.state;
 
 	uint64_t height = event.head->final_height;
-	if (!load_snapshot(wallet->client, &replay, until))
+	if (!load_snapshot(wallet->client, (size_t)event.node, &replay, until))
 		return NULL;
 	return execute_blocks(wallet->client, &replay, height, until)
 		       ? replay.state

@@ -12,11 +12,7 @@
 #include "ledger/block.h"
 #include "monitor/model_update.h"
 
-enum {
-	SILENT_MS = 3500,
-	STATE_AGAIN_MS = 1000,
-	CHUNK_TIMEOUT_MS = 10000, /* time limit for the next chunk */
-};
+enum { SILENT_MS = 3500 };
 
 _Static_assert((int)MODEL_PARTIES_MAX >= (int)GENESIS_PARTIES_MAX,
 	"the model has room for the parties of a genesis");
@@ -81,7 +77,6 @@ enum perch_err monitor_open(struct monitor *monitor,
 	for (size_t i = 0; i < network.chain_count; i++)
 		memcpy(monitor->model.chain_names[network.chains[i].number],
 			network.chains[i].name, sizeof(network.chains[i].name));
-	monitor->ask_at = INT64_MAX;
 	for (size_t i = 0; i < genesis->party_count; i++)
 		add_party(&monitor->model, &genesis->parties[i]);
 	update_nodes(monitor);
@@ -91,7 +86,7 @@ enum perch_err monitor_open(struct monitor *monitor,
 void monitor_close(struct monitor *monitor)
 {
 	perch_close(&monitor->client);
-	state_download_drop(&monitor->download);
+	state_download_stop(&monitor->download);
 	if (monitor->replay != NULL)
 		replay_close(monitor->replay);
 	monitor->replay = NULL;
@@ -115,64 +110,46 @@ static void follow(
 	CHECK(err == PERCH_OK || monitor->model.node_count == 0);
 }
 
-/* Ask one node after another for the newest state that it has. */
-static void ask_state(struct monitor *monitor)
+/* Each download begins at another node: the last one may be at fault. */
+static void download_state(struct monitor *monitor, time_ms delay_ms)
 {
-	size_t count = monitor->model.node_count;
-	state_download_drop(&monitor->download);
-	monitor->ask_at = clock_monotonic() + CHUNK_TIMEOUT_MS;
-	if (count == 0)
-		return;
-	perch_prefer(monitor->client, monitor->state_node++ % count);
-	if (perch_ask_state(monitor->client, 0, 0, &monitor->state_request) !=
-		PERCH_OK)
-		monitor->ask_at = clock_monotonic() + STATE_AGAIN_MS;
+	struct download_options options = {
+		.client = monitor->client,
+		.replay = monitor->replay,
+		.node = monitor->state_node++,
+		.delay_ms = delay_ms,
+	};
+
+	state_download_start(&monitor->download, &options);
 }
 
-/* A node has refused to send a state, or has not answered. A young ledger has
- * no state to download: then execute it from its first block. */
-static void on_no_state(struct monitor *monitor, enum perch_err err)
+/* A young ledger has no state to download: then execute it from its first
+ * block. */
+static void on_no_state(struct monitor *monitor)
 {
-	if (err == PERCH_ERR_NOT_FOUND &&
-		chain_tip(monitor->replay->chain).height == 0) {
-		monitor->ask_at = INT64_MAX;
+	if (chain_tip(monitor->replay->chain).height == 0)
 		follow(monitor, 1, NULL);
-	} else {
-		monitor->ask_at = clock_monotonic() + STATE_AGAIN_MS;
-	}
+	else
+		download_state(monitor, DOWNLOAD_RETRY_MS);
 }
 
-static void on_state(struct monitor *monitor, const struct perch_event *event)
+static void on_state(struct monitor *monitor)
 {
-	/* A node that was given up must not begin the next download with a late
-	 * answer. */
-	if (!state_download_has_begun(&monitor->download) &&
-		event->request != monitor->state_request)
-		return;
-
-	enum err err = state_download_take(&monitor->download, monitor->client,
-		event, &monitor->genesis->network);
-	monitor->ask_at = clock_monotonic() +
-			  (err == ERR_OK ? CHUNK_TIMEOUT_MS : STATE_AGAIN_MS);
-}
-
-static void on_certificate(
-	struct monitor *monitor, const struct perch_certificate *certificate)
-{
-	struct perch_hash parent;
-	enum err err = state_download_load(&monitor->download,
-		perch_network_of(monitor->client), certificate,
-		monitor->replay);
-	if (err != ERR_OK) {
-		monitor->ask_at = clock_monotonic() + STATE_AGAIN_MS;
-		return;
-	}
 	struct chain_tip tip = chain_tip(monitor->replay->chain);
-	convert_hash(&parent, &tip.hash);
-	state_download_drop(&monitor->download);
-	monitor->ask_at = INT64_MAX;
+	struct perch_hash parent;
+
+	state_download_stop(&monitor->download);
 	monitor->model.is_stale = false;
+	convert_hash(&parent, &tip.hash);
 	follow(monitor, tip.height + 1, &parent);
+}
+
+static void on_download(struct monitor *monitor, enum download_result result)
+{
+	if (result == DOWNLOAD_LOADED)
+		on_state(monitor);
+	else if (result == DOWNLOAD_NO_STATE)
+		on_no_state(monitor);
 }
 
 void monitor_follow(struct monitor *monitor, uint64_t from)
@@ -184,7 +161,7 @@ void monitor_follow(struct monitor *monitor, uint64_t from)
 	else if (from != 0)
 		follow(monitor, 1, NULL);
 	else
-		ask_state(monitor);
+		download_state(monitor, 0);
 }
 
 /* ---- events about blocks ---- */
@@ -296,7 +273,7 @@ static void on_restored(struct monitor *monitor)
 	enum err err =
 		replay_open(monitor->replay, monitor->genesis, monitor->chain);
 	CHECK(err == ERR_OK); /* monitor_execute did the same */
-	monitor->ask_at = clock_monotonic();
+	download_state(monitor, 0);
 }
 
 /* The stream of blocks has stopped. If the nodes have deleted the next blocks,
@@ -308,12 +285,14 @@ static void on_stalled(struct monitor *monitor, enum perch_err err)
 	monitor->model.is_stale = true;
 	model_note(&monitor->model, clock_wall(), true,
 		"blocks do not come: %s", perch_err_text(err));
-	if (err == PERCH_ERR_RESTORED)
+	if (err == PERCH_ERR_RESTORED) {
 		on_restored(monitor);
-	else if (are_deleted && monitor->replay != NULL)
-		monitor->ask_at = clock_monotonic() + STATE_AGAIN_MS;
-	else if (err == PERCH_ERR_NOT_FOUND && monitor->model.height > 0)
+	} else if (are_deleted && monitor->replay != NULL) {
+		if (!state_download_is_running(&monitor->download))
+			download_state(monitor, DOWNLOAD_RETRY_MS);
+	} else if (err == PERCH_ERR_NOT_FOUND && monitor->model.height > 0) {
 		follow(monitor, 0, NULL);
+	}
 }
 
 /* ---- events about nodes ---- */
@@ -401,8 +380,7 @@ void monitor_tick(struct monitor *monitor)
 {
 	struct model *model = &monitor->model;
 	time_ms now = clock_monotonic();
-	if (now >= monitor->ask_at)
-		ask_state(monitor);
+	on_download(monitor, state_download_tick(&monitor->download));
 	if (has_leader(monitor))
 		monitor->led_at = now;
 	for (size_t i = 0; i < model->node_count; i++) {
@@ -416,7 +394,10 @@ void monitor_tick(struct monitor *monitor)
 time_ms monitor_timeout(const struct monitor *monitor)
 {
 	const struct model *model = &monitor->model;
-	time_ms now = clock_monotonic(), at = monitor->ask_at;
+	time_ms now = clock_monotonic(), at = INT64_MAX;
+
+	if (state_download_is_running(&monitor->download))
+		at = monitor->download.deadline;
 	for (size_t i = 0; i < model->node_count; i++) {
 		time_ms silent_at = model->nodes[i].status_at + SILENT_MS + 1;
 		if (model->nodes[i].liveness == LIVENESS_UP && silent_at < at)
@@ -455,13 +436,9 @@ void monitor_event(struct monitor *monitor, const struct perch_event *event)
 		on_stalled(monitor, event->err);
 	else if (event->type == PERCH_EVENT_EVIDENCE)
 		evidence_event(monitor, event);
-	else if (event->type == PERCH_EVENT_STATE)
-		on_state(monitor, event);
-	else if (event->type == PERCH_EVENT_CERTIFICATE)
-		on_certificate(monitor, event->certificate);
-	else if (event->type == PERCH_EVENT_FAILED &&
-		 event->request == monitor->state_request)
-		on_no_state(monitor, event->err);
+	else
+		on_download(monitor,
+			state_download_event(&monitor->download, event));
 
 	links_event(monitor, event);
 }

@@ -50,12 +50,8 @@ struct monitor {
 	/* The ledger after the last block, and how that block has changed
 	 * reservations. NULL: blocks are verified, but not executed. */
 	struct replay *replay;
-	/* To begin, a recent state is requested from one node after another,
-	 * next time at `ask_at`. */
-	struct state_download download;
-	size_t state_node;
-	uint64_t state_request;
-	time_ms ask_at;
+	struct state_download download; /* a recent state, to begin with */
+	size_t state_node; /* the node at which the next download begins */
 	time_ms led_at; /* monotonic time when a node was last seen to lead */
 	struct {
 		uint64_t request; /* open request for a node's links; 0: none */

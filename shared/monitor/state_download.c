@@ -14,30 +14,40 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "service/download_pace.h"
 
 enum {
 	CHUNKS_MAX = 1 << 17, /* nodes send chunks of 32 KiB: 4 GiB in all */
-	CHUNKS_OPEN_MAX = 16, /* unanswered queries for chunks of the state */
 	/* Only the whole state shows whether the node has lied. Until then, it
 	 * takes at most this part of the free disk, or of the memory. */
 	ROOM_PART = 3,
-	DOUBLINGS_MAX = 10, /* the timeout grows to 34 hours */
 };
 
-bool state_download_has_begun(const struct state_download *download)
+/* ---- one attempt ---- */
+
+static bool has_begun(const struct download_attempt *attempt)
 {
-	return download->total > 0;
+	return attempt->total > 0;
 }
 
-void state_download_drop(struct state_download *download)
+/* Late answers then match no request, so they cannot disturb the next attempt.
+ */
+static void drop_attempt(struct download_attempt *attempt)
 {
-	unsigned doublings = download->doublings;
+	if (has_begun(attempt))
+		close(attempt->file);
+	*attempt = (struct download_attempt){0};
+}
 
-	if (download->is_late && doublings < DOUBLINGS_MAX)
-		doublings++;
-	if (state_download_has_begun(download))
-		close(download->file);
-	*download = (struct state_download){.doublings = doublings};
+/* Return where the attempt keeps this request, or NULL. */
+static uint64_t *find_request(
+	struct download_attempt *attempt, uint64_t request)
+{
+	for (size_t i = 0; i < DOWNLOAD_WINDOW; i++) {
+		if (attempt->requests[i] == request)
+			return &attempt->requests[i];
+	}
+	return NULL;
 }
 
 /* Return a file without a name that has room for `size` bytes, or -1. A program
@@ -61,19 +71,7 @@ static int open_temporary(uint64_t size)
 					  : -1;
 }
 
-/* Ask for more chunks. All but the last have the size of the first one. */
-static void ask_chunks(struct state_download *download, struct perch *client)
-{
-	uint64_t request, open = CHUNKS_OPEN_MAX * download->chunk;
-	while (download->asked < download->total &&
-		download->asked < download->got + open &&
-		perch_ask_state_of(client, (size_t)download->node,
-			download->head.header.height, download->asked,
-			&request) == PERCH_OK)
-		download->asked += download->chunk;
-}
-
-static enum err take_first(struct state_download *download,
+static enum err take_first(struct download_attempt *attempt,
 	const struct perch_event *event, const struct hash *network)
 {
 	const struct perch_state_chunk *chunk = event->state;
@@ -81,81 +79,103 @@ static enum err take_first(struct state_download *download,
 	if (chunk->offset != 0 || chunk->bytes.size == 0 ||
 		chunk->total < chunk->bytes.size ||
 		chunk->total > (uint64_t)CHUNKS_MAX * chunk->bytes.size ||
-		chunk->header.size > sizeof(download->header) ||
+		chunk->header.size > sizeof(attempt->header) ||
 		chunk->signature.size != SIGNATURE_SIZE)
 		return ERR_LENGTH;
 
-	memcpy(download->header, chunk->header.data, chunk->header.size);
-	enum err err = block_open_header(&download->head,
-		view_of(download->header, chunk->header.size),
+	memcpy(attempt->header, chunk->header.data, chunk->header.size);
+	enum err err = block_open_header(&attempt->head,
+		view_of(attempt->header, chunk->header.size),
 		(const void *)chunk->signature.data, network);
 	if (err != ERR_OK)
 		return err;
 
-	download->file = open_temporary(chunk->total);
-	if (download->file < 0)
+	attempt->file = open_temporary(chunk->total);
+	if (attempt->file < 0)
 		return ERR_DISK;
-	download->node = event->node;
-	download->began_at = clock_monotonic();
-	download->total = chunk->total;
-	download->chunk = download->asked = chunk->bytes.size;
+	attempt->sender = (size_t)event->node;
+	attempt->began_at = clock_monotonic();
+	attempt->total = chunk->total;
+	attempt->chunk = attempt->asked = chunk->bytes.size;
 	return ERR_OK;
 }
 
-/* The pace is a share of the total, so a false total gains no time. */
-static bool is_late(const struct state_download *download)
-{
-	uint64_t pace_ms = (uint64_t)DOWNLOAD_PACE_MS << download->doublings;
-	uint64_t earned_ms = pace_ms * download->got / download->total;
-
-	return clock_monotonic() - download->began_at >
-	       DOWNLOAD_LATE_MS + (time_ms)earned_ms;
-}
-
-enum err state_download_take(struct state_download *download,
-	struct perch *client, const struct perch_event *event,
-	const struct hash *network)
+static enum err store_chunk(struct download_attempt *attempt,
+	const struct perch_event *event, const struct hash *network)
 {
 	const struct perch_state_chunk *chunk = event->state;
-	enum err err = ERR_OK;
-	uint64_t request;
+	enum err err = has_begun(attempt) ? ERR_OK
+					  : take_first(attempt, event, network);
 
-	if (!state_download_has_begun(download))
-		err = take_first(download, event, network);
 	if (err != ERR_OK)
 		return err;
-	if (event->node != download->node)
-		return ERR_OK; /* a late answer to an earlier download */
-
-	if (chunk->height != download->head.header.height ||
-		chunk->offset > download->total ||
-		chunk->bytes.size > download->total - chunk->offset)
+	if (chunk->height != attempt->head.header.height ||
+		chunk->offset > attempt->total ||
+		chunk->bytes.size > attempt->total - chunk->offset)
 		return ERR_LENGTH;
 
-	if (pwrite(download->file, chunk->bytes.data, chunk->bytes.size,
+	if (pwrite(attempt->file, chunk->bytes.data, chunk->bytes.size,
 		    (off_t)chunk->offset) != (ssize_t)chunk->bytes.size)
 		return ERR_DISK;
 	/* Count a chunk of the wrong size as well: the state's root shows the
 	 * fault as soon as every query is answered. */
-	download->got += download->chunk;
-
-	if (download->got >= download->total)
-		return (enum err)perch_ask_certificate(
-			client, chunk->height, &request);
-
-	download->is_late = download->is_late || is_late(download);
-	if (download->is_late)
-		return ERR_TIMEOUT;
-	ask_chunks(download, client);
+	attempt->got += attempt->chunk;
 	return ERR_OK;
+}
+
+/* Ask for more chunks or, at the end, for the certificate of the state's block.
+ * All chunks but the last have the size of the first one. */
+static enum err ask_more(struct download_attempt *attempt, struct perch *client)
+{
+	uint64_t height = attempt->head.header.height;
+
+	if (attempt->got >= attempt->total)
+		return (enum err)perch_ask_certificate(
+			client, height, &attempt->requests[0]);
+
+	while (attempt->asked < attempt->total) {
+		uint64_t *slot = find_request(attempt, 0), request;
+
+		if (slot == NULL)
+			break;
+		enum err err = (enum err)perch_ask_state_of(client,
+			attempt->sender, height, attempt->asked, &request);
+		/* A full client is no fault while an answer is still due. */
+		if (err != ERR_OK)
+			return attempt->asked > attempt->got ? ERR_OK : err;
+		*slot = request;
+		attempt->asked += attempt->chunk;
+	}
+	return ERR_OK;
+}
+
+/* The certificate, from any node, must prove that a quorum has signed the
+ * state's block. */
+static enum err check_certificate(const struct state_download *download,
+	const struct perch_certificate *certificate)
+{
+	const struct download_options *options = &download->options;
+	const struct block_ref *head = &download->attempt.head;
+	struct perch_certificate signed_block;
+
+	enum err err = (enum err)perch_certificate_check(
+		perch_network_of(options->client), certificate->bytes,
+		certificate->size, &signed_block);
+	if (err == ERR_OK)
+		err = block_verify(head, &options->replay->genesis->network);
+	if (err != ERR_OK)
+		return err;
+	return memcmp(&head->hash, &signed_block.hash, sizeof(head->hash)) == 0
+		       ? ERR_OK
+		       : ERR_ROOT;
 }
 
 static enum err read_part(
 	const void *context, uint8_t *out, size_t size, uint64_t offset)
 {
-	const struct state_download *download = context;
+	const struct download_attempt *attempt = context;
 
-	return pread(download->file, out, size, (off_t)offset) == (ssize_t)size
+	return pread(attempt->file, out, size, (off_t)offset) == (ssize_t)size
 		       ? ERR_OK
 		       : ERR_IO;
 }
@@ -163,27 +183,171 @@ static enum err read_part(
 enum err state_download_restore(
 	const struct state_download *download, struct replay *replay)
 {
-	CHECK(state_download_has_begun(download));
+	const struct download_attempt *attempt = &download->attempt;
+
+	CHECK(has_begun(attempt));
 	return replay_restore_from(
-		replay, &download->head, download->total, read_part, download);
+		replay, &attempt->head, attempt->total, read_part, attempt);
 }
 
-enum err state_download_load(const struct state_download *download,
-	const struct perch_network *network,
-	const struct perch_certificate *certificate, struct replay *replay)
+/* ---- timeouts and failover ---- */
+
+static void enter(struct state_download *download, enum download_phase phase,
+	time_ms duration_ms)
 {
-	const struct block_ref *head = &download->head;
-	struct perch_certificate signed_block;
+	download->phase = phase;
+	download->deadline = clock_monotonic() + duration_ms;
+}
 
-	if (!state_download_has_begun(download))
-		return ERR_NOT_FOUND; /* the answer to an earlier download */
+/* Drop the attempt, and ask the next node after a pause. */
+static enum download_result fail_over(
+	struct state_download *download, enum err err)
+{
+	bool had_begun = has_begun(&download->attempt);
 
-	enum err err = (enum err)perch_certificate_check(
-		network, certificate->bytes, certificate->size, &signed_block);
+	drop_attempt(&download->attempt);
+	download->err = err;
+	download->options.node++;
+	enter(download, DOWNLOAD_PAUSED, DOWNLOAD_RETRY_MS);
+	return had_begun ? DOWNLOAD_REJECTED : DOWNLOAD_NO_NEWS;
+}
+
+/* Ask for the newest state. If the preferred node is down, another answers. */
+static enum download_result begin_attempt(struct state_download *download)
+{
+	struct perch *client = download->options.client;
+	size_t node_count = perch_network_of(client)->node_count;
+	uint64_t request;
+
+	if (node_count == 0)
+		return fail_over(download, ERR_UNREACHABLE);
+	perch_prefer(client, download->options.node % node_count);
+	enum err err = (enum err)perch_ask_state(client, 0, 0, &request);
+	if (err != ERR_OK)
+		return fail_over(download, err);
+
+	download->attempt.requests[0] = request;
+	enter(download, DOWNLOAD_RECEIVING, DOWNLOAD_SILENT_MS);
+	return DOWNLOAD_NO_NEWS;
+}
+
+void state_download_start(
+	struct state_download *download, const struct download_options *options)
+{
+	state_download_stop(download);
+	download->options = *options;
+	download->old_states = 0;
+	enter(download, DOWNLOAD_PAUSED, options->delay_ms);
+	if (options->delay_ms == 0)
+		begin_attempt(download);
+}
+
+void state_download_stop(struct state_download *download)
+{
+	drop_attempt(&download->attempt);
+	download->phase = DOWNLOAD_IDLE;
+}
+
+bool state_download_is_running(const struct state_download *download)
+{
+	return download->phase != DOWNLOAD_IDLE;
+}
+
+enum download_result state_download_tick(struct state_download *download)
+{
+	if (!state_download_is_running(download) ||
+		clock_monotonic() < download->deadline)
+		return DOWNLOAD_NO_NEWS;
+	return download->phase == DOWNLOAD_PAUSED
+		       ? begin_attempt(download)
+		       : fail_over(download, ERR_TIMEOUT);
+}
+
+/* ---- answers ---- */
+
+static enum download_result end_without_state(struct state_download *download)
+{
+	state_download_stop(download);
+	return DOWNLOAD_NO_STATE;
+}
+
+/* A node that offers an old state may be at fault. So ask others, until one of
+ * all these nodes must be honest. */
+static enum download_result on_old_state(struct state_download *download)
+{
+	if (++download->old_states >
+		perch_network_of(download->options.client)->max_faulty)
+		return end_without_state(download);
+	download->options.node++;
+	return begin_attempt(download);
+}
+
+static bool is_late(const struct state_download *download)
+{
+	const struct download_attempt *attempt = &download->attempt;
+
+	return attempt->got < attempt->total &&
+	       download_pace_is_late(download_pace_ms(download->late_senders),
+		       attempt->got, attempt->total,
+		       clock_monotonic() - attempt->began_at);
+}
+
+static enum download_result on_chunk(
+	struct state_download *download, const struct perch_event *event)
+{
+	const struct download_options *options = &download->options;
+	struct download_attempt *attempt = &download->attempt;
+
+	if (!has_begun(attempt) && options->above > 0 &&
+		event->state->height <= options->above)
+		return on_old_state(download);
+
+	enum err err =
+		store_chunk(attempt, event, &options->replay->genesis->network);
+	if (err == ERR_OK && is_late(download)) {
+		download->late_senders++;
+		err = ERR_TIMEOUT;
+	}
 	if (err == ERR_OK)
-		err = block_verify(head, &replay->genesis->network);
-	if (err == ERR_OK && memcmp(&head->hash, &signed_block.hash,
-				     sizeof(head->hash)) != 0)
-		err = ERR_ROOT;
-	return err != ERR_OK ? err : state_download_restore(download, replay);
+		err = ask_more(attempt, options->client);
+	if (err != ERR_OK) {
+		fail_over(download, err);
+		return DOWNLOAD_REJECTED; /* also for an invalid first chunk */
+	}
+
+	enter(download, DOWNLOAD_RECEIVING, DOWNLOAD_SILENT_MS);
+	return DOWNLOAD_NO_NEWS;
+}
+
+static enum download_result on_certificate(struct state_download *download,
+	const struct perch_certificate *certificate)
+{
+	enum err err = check_certificate(download, certificate);
+
+	if (err == ERR_OK)
+		err = state_download_restore(
+			download, download->options.replay);
+	if (err != ERR_OK)
+		return fail_over(download, err);
+	download->phase = DOWNLOAD_IDLE;
+	return DOWNLOAD_LOADED;
+}
+
+enum download_result state_download_event(
+	struct state_download *download, const struct perch_event *event)
+{
+	uint64_t *request = find_request(&download->attempt, event->request);
+
+	if (event->request == 0 || request == NULL)
+		return DOWNLOAD_NO_NEWS;
+	*request = 0;
+
+	if (event->type == PERCH_EVENT_STATE)
+		return on_chunk(download, event);
+	if (event->type == PERCH_EVENT_CERTIFICATE)
+		return on_certificate(download, event->certificate);
+	/* libperch reports this refusal only after it has asked other nodes. */
+	if (event->err == PERCH_ERR_NOT_FOUND && !has_begun(&download->attempt))
+		return end_without_state(download);
+	return fail_over(download, (enum err)event->err);
 }

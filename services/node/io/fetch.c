@@ -10,15 +10,10 @@
 #include "io_state.h"
 
 #include "clock/clock.h"
+#include "service/download_pace.h"
 #include "service/log.h"
 
-enum {
-	FETCH_AGAIN_MS = 1000,
-	/* A peer that sends slowly is dropped. But this node's own line may be
-	 * the cause, so the next peer gets twice the time, up to 34 hours. */
-	FETCH_PACE_MS = 120000,
-	DOUBLINGS_MAX = 10,
-};
+enum { FETCH_AGAIN_MS = 1000 };
 
 void io_fetch_stop(struct io *io)
 {
@@ -39,7 +34,7 @@ static void give_up(struct io *io, enum err err)
 		"asked",
 		(unsigned long long)io->fetched.download.height,
 		err == ERR_TIMEOUT ? "it arrives too slowly" : err_text(err));
-	if (err == ERR_TIMEOUT && io->fetched.late_peers < DOUBLINGS_MAX)
+	if (err == ERR_TIMEOUT)
 		io->fetched.late_peers++;
 	io_fetch_stop(io);
 }
@@ -90,8 +85,7 @@ static void begin(struct io *io)
 	io_signers(io, &signers);
 	enum err err = fetch_start(&io->fetched.download, config->bus,
 		peer->request, &peer->key, &signers, config->engine->chain,
-		wanted->height,
-		(time_ms)FETCH_PACE_MS << io->fetched.late_peers,
+		wanted->height, download_pace_ms(io->fetched.late_peers),
 		clock_monotonic());
 	if (err == ERR_OK)
 		io->fetched.phase = FETCH_DOWNLOADING;

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "gen/request.h"
 #include "ledger/envelope.h"
+#include "service/download_pace.h"
 
 static enum message_type query_type(const struct fetch *fetch)
 {
@@ -245,17 +246,6 @@ static enum err ask_more(struct fetch *fetch, const struct keypair *self,
 	return ERR_OK;
 }
 
-/* The pace is a share of the total, so a false total gains no time. */
-static bool is_late(const struct fetch *fetch, time_ms now)
-{
-	uint64_t earned_ms =
-		fetch->got == 0
-			? 0
-			: (uint64_t)fetch->pace_ms * fetch->got / fetch->total;
-
-	return now - fetch->began_at > FETCH_LATE_MS + (time_ms)earned_ms;
-}
-
 enum err fetch_work(struct fetch *fetch, struct view *bytes,
 	const struct keypair *self, const struct hash *network, time_ms now)
 {
@@ -270,7 +260,8 @@ enum err fetch_work(struct fetch *fetch, struct view *bytes,
 			return err;
 	}
 
-	if (is_late(fetch, now))
+	if (download_pace_is_late(fetch->pace_ms, fetch->got, fetch->total,
+		    now - fetch->began_at))
 		return ERR_TIMEOUT;
 	if (fetch->deadline == 0)
 		fetch->give_up_at = now + FETCH_SILENT_MS;

@@ -17,8 +17,6 @@
 enum {
 	FETCH_TIMEOUT_MS = 5000, /* time until a request is sent again */
 	FETCH_SILENT_MS = 3 * FETCH_TIMEOUT_MS, /* longest wait for a peer */
-	/* The first chunk may take so long, and a peer may be so late. */
-	FETCH_LATE_MS = 2 * FETCH_SILENT_MS,
 	FETCH_HEADERS = 128, /* maximum of headers in one answer */
 	FETCH_WINDOW = 16,   /* maximum of requests without an answer */
 };
@@ -62,7 +60,7 @@ MUST_CHECK enum err fetch_start(struct fetch *fetch, struct bus *bus,
  * filled. ERR_OK: that was the last chunk. ERR_BUSY: more are to come.
  * ERR_SIGNERS: too few signers have signed the snapshot's block. ERR_ROOT: the
  * header is of another block. ERR_UNREACHABLE: the peer has sent nothing new
- * for FETCH_SILENT_MS. ERR_TIMEOUT: it is FETCH_LATE_MS behind its pace. After
+ * for FETCH_SILENT_MS. ERR_TIMEOUT: it is too slow (download_pace.h). After
  * any error but ERR_BUSY, call fetch_stop. */
 MUST_CHECK enum err fetch_work(struct fetch *fetch, struct view *bytes,
 	const struct keypair *self, const struct hash *network, time_ms now);

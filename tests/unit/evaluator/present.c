@@ -9,6 +9,7 @@
 #include "client/port_reader.h"
 #include "contract/booking/reservation.h"
 #include "contract/state/port.h"
+#include "service/download_pace.h"
 
 enum { HEIGHT = 3 };
 
@@ -212,7 +213,9 @@ TEST(unsigned_state)
 {
 	struct evaluator *evaluator = &scene.evaluator;
 
-	while (evaluator->present.node + evaluator->present.since == 0)
+	while (evaluator->present.download.options.node +
+			evaluator->present.since ==
+		0)
 		step();
 	assert_ptr_equal(evaluator->newest, &evaluator->replay);
 	assert_int_equal(evaluator->present.since, 0);
@@ -241,7 +244,7 @@ TEST(incomplete_state)
 
 	certify_state();
 	offer_part(HEIGHT, 0, 100);
-	while (!state_download_has_begun(&present->download))
+	while (present->download.attempt.total == 0)
 		step();
 	offer_part(HEIGHT, 100, 0);
 	until_present();
@@ -255,25 +258,111 @@ TEST(slow_state)
 
 	certify_state();
 	offer_part(HEIGHT, 0, 100);
-	while (!state_download_has_begun(&present->download))
+	while (present->download.attempt.total == 0)
 		step();
-	present->download.began_at -= DOWNLOAD_LATE_MS + DOWNLOAD_PACE_MS;
-	while (present->node == 0) {
-		assert_true(present->download.got < present->download.total);
+	present->download.attempt.began_at -=
+		DOWNLOAD_LATE_MS + DOWNLOAD_PACE_MS;
+	while (present->download.options.node == 0) {
+		assert_true(present->download.attempt.got <
+			    present->download.attempt.total);
 		step();
 	}
 	until_present();
 	assert_int_equal(present->node, 1);
-	assert_int_equal(present->download.doublings, 1);
+	assert_int_equal(present->download.late_senders, 1);
+}
+
+/* Begin the download as if the archive had the first block. */
+static void begin_above_first_block(void)
+{
+	step();
+	scene.evaluator.present.download.options.above = 1;
 }
 
 /* The first node claims to have no state that is newer than the archive. */
 TEST(old_state)
 {
 	certify_state();
-	offer_part(0, 0, 100);
+	offer_part(1, 0, 100);
+	begin_above_first_block();
 	until_present();
 	assert_int_equal(scene.evaluator.present.node, 1);
+}
+
+/* The first node sends one chunk, and then nothing. Silence does not show that
+ * the evaluator's link is slow, so the next node gets no more time. */
+TEST(silent_sender)
+{
+	struct state_download *download = &scene.evaluator.present.download;
+
+	certify_state();
+	offer_part(HEIGHT, 0, 100);
+	while (download->attempt.total == 0)
+		step();
+	net.nodes[0].mute = true;
+	download->deadline -= DOWNLOAD_SILENT_MS;
+	assert_int_equal(state_download_tick(download), DOWNLOAD_REJECTED);
+	assert_int_equal(download->err, ERR_TIMEOUT);
+	until_present();
+	assert_int_equal(scene.evaluator.present.node, 1);
+	assert_int_equal(download->late_senders, 0);
+}
+
+/* The download shares its client with other requests, and the requests of a
+ * dropped attempt are still answered. */
+TEST(other_answers_do_not_disturb_the_download)
+{
+	struct state_download *download = &scene.evaluator.present.download;
+	const enum perch_event_type types[] = {
+		PERCH_EVENT_STATE, PERCH_EVENT_CERTIFICATE, PERCH_EVENT_FAILED};
+
+	certify_state();
+	step();
+	assert_true(state_download_is_running(download));
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+		struct perch_event event = {.type = types[i],
+			.request = UINT64_MAX,
+			.err = PERCH_ERR_NOT_FOUND};
+
+		assert_int_equal(state_download_event(download, &event),
+			DOWNLOAD_NO_NEWS);
+	}
+	until_present();
+	assert_int_equal(scene.evaluator.present.node, 0);
+}
+
+/* One of two nodes is honest, so a third one is not asked. */
+TEST(only_old_states)
+{
+	offer_part(1, 0, 100);
+	net.nodes[1].chunk = net.nodes[0].chunk;
+	begin_above_first_block();
+	while (scene.evaluator.present.is_needed)
+		step();
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		assert_int_equal(
+			net.nodes[i].request_counts[MESSAGE_STATE_QUERY],
+			i < 2);
+}
+
+/* A node claims that the ledger is too young to have a state. */
+TEST(one_node_cannot_deny_the_state)
+{
+	certify_state();
+	net.nodes[0].refusal = "not_found";
+	while (scene.evaluator.present.since == 0) {
+		assert_true(scene.evaluator.present.is_needed);
+		step();
+	}
+}
+
+TEST(no_node_has_a_state)
+{
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].refusal = "not_found";
+	while (scene.evaluator.present.is_needed)
+		step();
+	assert_ptr_equal(scene.evaluator.newest, &scene.evaluator.replay);
 }
 
 /* Two clients that write GENESIS.members would delete each other's changes. */

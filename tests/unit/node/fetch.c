@@ -9,6 +9,7 @@
 #include "gen/request.h"
 #include "ledger/envelope.h"
 #include "node/peers/fetch.h"
+#include "service/download_pace.h"
 
 AROUND_EACH(set_up, tear_down);
 
@@ -116,7 +117,7 @@ TEST(a_trickling_peer_is_given_up)
 	}
 	total = CHUNKS;
 	assert_int_equal(err, ERR_TIMEOUT);
-	assert_int_equal(now, 1000 + FETCH_LATE_MS + 1000);
+	assert_int_equal(now, 1000 + DOWNLOAD_LATE_MS + 1000);
 	fetch_stop(&fetch, fixture.buses[ALICE]);
 }
 
