@@ -44,4 +44,4 @@ if [ ! -x "${PERCH_BIN:-$root/build/release/bin}/perch-relay" ]; then
 	"$root/run/build.sh" programs >&2
 fi
 python=$("$root/run/python.sh")
-exec "$python" "$root/tests/system/conformance.py" --client ${books:+"$books"} "$@"
+exec "$python" "$root/tests/support/conformance.py" ${books:+"$books"} "$@"

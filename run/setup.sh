@@ -55,6 +55,7 @@ qr          header:png.h                libpng-dev             libpng-devel     
 speed       header:lib25519.h           lib25519-dev           -                    -
 tests       program:pkg-config          pkg-config             pkgconf-pkg-config   pkgconf
 tests       header:cmocka.h             libcmocka-dev          libcmocka-devel      cmocka
+tests       module:pytest               python3-pytest         python3-pytest       python-pytest
 tests       module:zmq                  python3-zmq            python3-zmq          python-pyzmq
 tests       module:msgpack              python3-msgpack        python3-msgpack      python-msgpack
 tests       module:nacl                 python3-nacl           python3-pynacl       python-pynacl

@@ -1,9 +1,9 @@
 #!/bin/sh
 # Build Perch and test it. Install missing packages.
 #
-# A system test that fails gets one second try. The last lines name each of
-# them: "second try needed: NAME". A name that you see twice is a bug: find its
-# cause. They also name each test that lacks a tool: "skipped: NAME: REASON".
+# No test gets a second try: one that fails now and then has a race, in the test
+# or in Perch. The last lines name each test that lacks a tool:
+# "skipped: NAME: REASON".
 #
 # usage:
 #   run/test.sh            the short run: five minutes at most on two cores
@@ -33,7 +33,8 @@ usage() {
 case ${1:-short} in
 short | all | asan | tsan | long | arm64) ;;
 container)
-	run/setup.sh container && exec "$(run/python.sh)" -B tests/install/container.py
+	run/setup.sh container && PYTHONPATH=tests/support \
+		exec "$(run/python.sh)" -B tests/install/test_container.py
 	exit 1
 	;;
 --help | -h) usage 0 ;;
@@ -51,7 +52,7 @@ fi
 export PERCH_SEED
 echo "== PERCH_SEED=$PERCH_SEED"
 
-bad="" second="" skipped=""
+bad="" skipped=""
 
 # Tests with real processes mostly wait, so ten run at a time. The limit of
 # time only ends a test that hangs: on a busy machine, miners are very slow.
@@ -62,28 +63,16 @@ tests() {
 
 	skipped="$skipped
 $(awk '/^[0-9]+\/[0-9]+ Test: / { test = $3 }
-	sub(/^skipped: /, "") { print "skipped: " test ": " $0 }' \
+	sub(/^(skipped|SKIPPED [^:]*:[0-9]+): /, "") { print "skipped: " test ": " $0 }' \
 		"build/$name/Testing/Temporary/LastTest.log")"
 	return $code
-}
-
-# Run the failed tests again if all of them are system tests, which depend on
-# the load of the machine. Any other test that fails has found a bug.
-second_try() {
-	failed=$(sed 's/^[0-9]*://' \
-		"build/$name/Testing/Temporary/LastTestsFailed.log") || return
-	echo "$failed" | grep -qvE '^(system|attack)_' && return 1
-	echo "== $name, second try: $(echo "$failed" | tr '\n' ' ')"
-	second="$second $failed"
-	tests --rerun-failed
 }
 
 try() {
 	name=$1
 	shift
 	echo "== $name $*"
-	run/build.sh "$name" && { tests "$@" || second_try; } ||
-		bad="$bad $name"
+	run/build.sh "$name" && tests "$@" || bad="$bad $name"
 }
 
 # A run that fails prints the command that replays it.
@@ -145,7 +134,6 @@ long)
 	;;
 esac
 printf '%s\n' "$skipped" | sed '/^$/d' | sort -u
-for name in $second; do echo "second try needed: $name"; done
 [ -z "$bad" ] || {
 	echo "run/test.sh: not good:$bad" >&2
 	exit 1

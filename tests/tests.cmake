@@ -28,6 +28,10 @@ if(NOT DEBIAN_PYTHON)
 	set(DEBIAN_PYTHON ${Python3_EXECUTABLE})
 endif()
 
+# pytest prints at once, so that a test that hangs leaves its output.
+set(PYTEST ${DEBIAN_PYTHON} -Xpycache_prefix=${CMAKE_BINARY_DIR}/pycache
+	-m pytest --ctest --capture=no --verbose --no-header)
+
 # perch_support: code that several kinds of tests use.
 file(GLOB support CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/*.c)
 add_library(perch_support STATIC ${support})
@@ -95,6 +99,29 @@ function(add_test_or_skip name)
 		add_test(NAME ${name} COMMAND ${ARGN})
 	endif()
 	set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77)
+endfunction()
+
+# Add the tests of a file for pytest, and set OUT to their names. A function
+# test_PART with the marker `separate` becomes NAME_PART, and the others are NAME.
+function(add_pytests out name file)
+	set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+	file(READ ${file} text)
+	set(marker "mark[.]separate(\n@[^\n]*)*")
+	set(tests "")
+	if(text MATCHES "\npytestmark = pytest[.]mark[.]separate\n")
+		set(marker "")
+	else()
+		add_test_or_skip(${name} ${PYTEST} -m "not separate" ${file})
+		set(tests ${name})
+	endif()
+
+	string(REGEX MATCHALL "${marker}\ndef test_[a-z0-9_]+" parts "${text}")
+	list(TRANSFORM parts REPLACE ".*\ndef test_" "")
+	foreach(part ${parts})
+		add_test_or_skip(${name}_${part} ${PYTEST} ${file}::test_${part})
+		list(APPEND tests ${name}_${part})
+	endforeach()
+	set(${out} ${tests} PARENT_SCOPE)
 endfunction()
 
 function(add_unit_test name)
@@ -269,10 +296,10 @@ set_tests_properties(install_perch install_cpp PROPERTIES LABELS system
 	SKIP_RETURN_CODE 77)
 
 # Build with only the required libraries.
-add_test(NAME install_minimal COMMAND ${DEBIAN_PYTHON}
-	${CMAKE_SOURCE_DIR}/tests/install/minimal.py ${CMAKE_BINARY_DIR})
+add_test(NAME install_minimal COMMAND ${PYTEST}
+	${CMAKE_SOURCE_DIR}/tests/install/test_minimal.py)
 set_tests_properties(install_minimal PROPERTIES LABELS "system;rest;long"
-	COST 60 SKIP_RETURN_CODE 77)
+	COST 60 SKIP_RETURN_CODE 77 ENVIRONMENT PERCH_BIN=${CMAKE_BINARY_DIR}/bin)
 
 # run/setup.sh leaves no service behind.
 add_test(NAME install_setup COMMAND ${CMAKE_SOURCE_DIR}/tests/install/setup.sh)
@@ -312,23 +339,14 @@ endforeach()
 # tests start first (COST). With the address sanitizer, only system_session
 # searches for leaks: a search at the end of each program would take half of the
 # time.
-file(GLOB system_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/system/*.py
-	${CMAKE_SOURCE_DIR}/tests/attack/*.py)
-list(FILTER system_tests EXCLUDE REGEX # system_healthy runs them
-	"/(details|independent_client).py$")
+file(GLOB system_tests CONFIGURE_DEPENDS
+	${CMAKE_SOURCE_DIR}/tests/system/test_*.py
+	${CMAKE_SOURCE_DIR}/tests/attack/test_*.py)
 foreach(file ${system_tests})
-	get_filename_component(name ${file} NAME_WE)
-	get_filename_component(folder ${file} DIRECTORY)
-	get_filename_component(kind ${folder} NAME)
+	string(REGEX REPLACE ".*/(.*)/test_(.*)[.]py" "\\1_\\2" name ${file})
 	find_left_out(${file})
-	add_test_or_skip(${kind}_${name} ${DEBIAN_PYTHON} ${file})
-	find_apart(parts ${file} "^.*apart=\\[([a-z0-9_, ]+)\\].*$")
-	foreach(part ${parts})
-		add_test_or_skip(${kind}_${name}_${part}
-			${DEBIAN_PYTHON} ${file} ${part})
-	endforeach()
-	list(TRANSFORM parts PREPEND ${kind}_${name}_)
-	set_tests_properties(${kind}_${name} ${parts} PROPERTIES
+	add_pytests(tests ${name} ${file})
+	set_tests_properties(${tests} PROPERTIES
 		LABELS "system;rest;long" COST 100 ENVIRONMENT
 		"PERCH_BIN=${CMAKE_BINARY_DIR}/bin;PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE};ASAN_OPTIONS=detect_leaks=0;TSAN_OPTIONS=ignore_noninstrumented_modules=1:halt_on_error=1")
 endforeach()
@@ -340,7 +358,8 @@ set_tests_properties(system_readme
 	system_bft system_crash system_engines system_lab_links
 	system_members system_operating system_policy system_releases system_session system_reverted attack_false_timetable
 	PROPERTIES LABELS "system;long")
-set_tests_properties(system_healthy system_hours system_invalid_messages system_power_cut
+set_tests_properties(system_details system_healthy system_hours
+	system_independent_client system_invalid_messages system_power_cut
 	system_new_network system_settings system_submit attack_lying_member attack_single_signature
 	PROPERTIES LABELS system)
 set_property(TEST system_session system_reverted APPEND PROPERTY LABELS threads)

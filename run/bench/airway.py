@@ -11,17 +11,17 @@ block. `core_percent` is the service's processor time in its turns.
 Prints one line of JSON. Targets: added_ms 1, core_percent 5. PERCH_BIN:
 directory of the programs.
 """
+
 import glob
 import json
-import os
 import statistics
 import sys
 import time
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "..", "tests", "support"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
 from airways import BASE, Service, element, token  # noqa: E402
-from cluster import BIN, Cluster, expect, run  # noqa: E402
+from cluster import BIN, Cluster, run  # noqa: E402
 
 RATE, SECONDS = 50, 2
 COUNT = RATE * SECONDS
@@ -29,19 +29,32 @@ COUNT = RATE * SECONDS
 
 def processor_s(pid):
     total = 0
-    for path in glob.glob("/proc/%d/task/*/schedstat" % pid):
-        with open(path) as file:
-            total += int(file.read().split()[0])
+    for path in glob.glob(f"/proc/{pid}/task/*/schedstat"):
+        total += int(Path(path).read_text().split()[0])
     return total / 1e9
 
 
-def wallet_turn(c, turn):
+def wallet_turn(cluster, turn):
     """Return the median time in ms."""
     code, out, err = run(
-        os.path.join(BIN, "perch-load"), "--genesis", c.json["genesis"],
-        "--key", c.dir + "/keys/alice.key", "--prove", "--ports", 1, "--pads",
-        4, "--rate", RATE, "--seconds", SECONDS, "--seed", 2 * COUNT * turn)
-    expect(code == 0, out + err)
+        BIN / "perch-load",
+        "--genesis",
+        cluster.json["genesis"],
+        "--key",
+        cluster.dir / "keys/alice.key",
+        "--prove",
+        "--ports",
+        1,
+        "--pads",
+        4,
+        "--rate",
+        RATE,
+        "--seconds",
+        SECONDS,
+        "--seed",
+        2 * COUNT * turn,
+    )
+    assert code == 0, out + err
     return json.loads(out)["p50_ms"]
 
 
@@ -51,49 +64,75 @@ def service_turn(link, turn, bearer):
     took, begun = [], time.monotonic()
     for i in range(COUNT):
         number = COUNT * turn + i
-        body = json.dumps({"data": [element(
-            ("kansai", "kansai.B", "kansai.C")[number % 3], 5 * number)]})
-        request = ("POST %s/reserve HTTP/1.1\r\nHost: x\r\nAuthorization: "
-                   "Bearer %s\r\nContent-Length: %d\r\n\r\n%s" % (
-                       BASE, bearer, len(body), body)).encode()
+        body = json.dumps(
+            {"data": [element(("kansai", "kansai.B", "kansai.C")[number % 3], 5 * number)]}
+        )
+        request = (
+            f"POST {BASE}/reserve HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer "
+            f"{bearer}\r\nContent-Length: {len(body)}\r\n\r\n{body}"
+        ).encode()
         time.sleep(max(0, begun + i / RATE - time.monotonic()))
         sent, answer = time.monotonic(), b""
         link.sendall(request)
         while not answer.endswith(b"}"):
             part = link.recv(4096)
-            expect(part, "the service has closed the connection")
+            assert part, "the service has closed the connection"
             answer += part
         took.append(1000 * (time.monotonic() - sent))
-        expect(answer.startswith(b"HTTP/1.1 200"), answer)
+        assert answer.startswith(b"HTTP/1.1 200"), answer
     return statistics.median(took)
 
 
 def main(turns=5, nodes=3):
-    with Cluster(nodes=nodes) as c:
-        c.wallet("authority", "register", "port", "--name", "p0", "--party",
-                 c.new_wallet("p0"), "--pads", "a,b,c,d")
-        service = Service(c)
+    with Cluster(nodes=nodes) as cluster:
+        cluster.wallet(
+            "authority",
+            "register",
+            "port",
+            "--name",
+            "p0",
+            "--party",
+            cluster.new_wallet("p0"),
+            "--pads",
+            "a,b,c,d",
+        )
+        service = Service(cluster)
         bearer = token("bob")
         wallet, airway, shares = [], [], []
         for turn in range(turns):
             # The service follows all blocks, which would slow the wallet.
             service.stop()
-            wallet.append(wallet_turn(c, turn))
+            wallet.append(wallet_turn(cluster, turn))
             service.start()
             link = service.connect()
-            link.sendall(("GET %s/info/detail/naha HTTP/1.1\r\nHost: x\r\n"
-                          "Authorization: Bearer %s\r\n\r\n" % (
-                              BASE, bearer)).encode())
+            link.sendall(
+                (
+                    f"GET {BASE}/info/detail/naha HTTP/1.1\r\nHost: x\r\n"
+                    f"Authorization: Bearer {bearer}\r\n\r\n"
+                ).encode()
+            )
             link.recv(4096)
             before = processor_s(service.process.pid), time.monotonic()
             airway.append(service_turn(link, turn, bearer))
-            shares.append(100 * (processor_s(service.process.pid) - before[0])
-                          / (time.monotonic() - before[1]))
+            shares.append(
+                100
+                * (processor_s(service.process.pid) - before[0])
+                / (time.monotonic() - before[1])
+            )
     middle = statistics.median
-    print(json.dumps({name: round(value, 2) for name, value in {
-        "wallet_ms": middle(wallet), "airway_ms": middle(airway),
-        "added_ms": middle(airway) - middle(wallet),
-        "core_percent": middle(shares)}.items()}))
+    print(
+        json.dumps(
+            {
+                name: round(value, 2)
+                for name, value in {
+                    "wallet_ms": middle(wallet),
+                    "airway_ms": middle(airway),
+                    "added_ms": middle(airway) - middle(wallet),
+                    "core_percent": middle(shares),
+                }.items()
+            }
+        )
+    )
 
 
 if __name__ == "__main__":

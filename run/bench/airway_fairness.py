@@ -13,18 +13,19 @@ Prints a line of JSON for each flood, and ends with 1 if a `ratio` of the median
 is above the target, 3. PERCH_BIN: directory of the programs. PERCH_PAUSE: the
 seconds before each booking.
 """
+
 import collections
 import json
 import os
 import statistics
 import sys
 import time
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "..", "tests", "support"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
 import airway_floods as floods  # noqa: E402
 from airways import Caller, Service, element, token  # noqa: E402
-from cluster import Cluster, expect  # noqa: E402
+from cluster import Cluster  # noqa: E402
 
 ROUNDS, BOOKINGS, RATIO_MAX = 3, 50, 3
 PAUSE = float(os.environ.get("PERCH_PAUSE", 0.02))
@@ -36,10 +37,10 @@ def ask(link, request):
     data = b""
     while not floods.split_answer(data):
         part = link.recv(4096)
-        expect(part, "the service has closed the connection")
+        assert part, "the service has closed the connection"
         data += part
     status, body = floods.split_answer(data)
-    expect(status == 200, data)
+    assert status == 200, data
     return body
 
 
@@ -71,23 +72,40 @@ def measure(service, flood):
 
     beside.sort()
     quiet, median = statistics.median(calm), statistics.median(beside)
-    print(json.dumps({
-        "flood": flood.__name__, "ratio": round(median / quiet, 2),
-        "quiet_ms": round(quiet, 1), "beside_ms": round(median, 1),
-        "mean_ms": round(statistics.mean(beside), 1),
-        "p90_ms": round(beside[len(beside) * 9 // 10], 1),
-        "max_ms": round(beside[-1], 1),
-        "flood_per_s": {status: round(count / seconds)
-                        for status, count in statuses.items()}}), flush=True)
+    print(
+        json.dumps(
+            {
+                "flood": flood.__name__,
+                "ratio": round(median / quiet, 2),
+                "quiet_ms": round(quiet, 1),
+                "beside_ms": round(median, 1),
+                "mean_ms": round(statistics.mean(beside), 1),
+                "p90_ms": round(beside[len(beside) * 9 // 10], 1),
+                "max_ms": round(beside[-1], 1),
+                "flood_per_s": {
+                    status: round(count / seconds) for status, count in statuses.items()
+                },
+            }
+        ),
+        flush=True,
+    )
     return median / quiet
 
 
 def main(nodes=3, *names):
-    with Cluster(nodes=int(nodes)) as c:
-        service = Service(c)
+    with Cluster(nodes=int(nodes)) as cluster:
+        service = Service(cluster)
         floods.fill(Caller(service, "alice"))
-        return max([measure(service, flood) for flood in floods.FLOODS
-                    if not names or flood.__name__ in names]) > RATIO_MAX
+        return (
+            max(
+                [
+                    measure(service, flood)
+                    for flood in floods.FLOODS
+                    if not names or flood.__name__ in names
+                ]
+            )
+            > RATIO_MAX
+        )
 
 
 if __name__ == "__main__":

@@ -2,11 +2,13 @@
 
 report.py and plot.py make the table and the plot from their results.
 """
+
 import argparse
 import contextlib
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 import machine
 import named
@@ -24,35 +26,54 @@ PARTS = ["nodes", "distance", "compare"]
 
 def parse():
     parser = argparse.ArgumentParser(
-        prog="run/bench.sh", allow_abbrev=False, epilog=named.help_text(),
+        prog="run/bench.sh",
+        allow_abbrev=False,
+        epilog=named.help_text(),
         formatter_class=argparse.RawDescriptionHelpFormatter,
         description="Measure Perch and the limits of this machine in one run,"
         " and print a table that\ncompares them. Nothing else should run"
-        " meanwhile.")
+        " meanwhile.",
+    )
     results.add_options(parser)
-    parser.add_argument("--peers", action="store_true", help="also measure"
-                        " PostgreSQL and etcd; install them if they are"
-                        " missing (Debian then starts their services, too)")
-    parser.add_argument("--only", choices=PARTS, action="append", help="measure"
-                        " only Perch against the machine's limits, with"
-                        " distant nodes, or against the other systems; may be"
-                        " repeated")
-    parser.add_argument("--no-real-time", action="store_true", help="compare"
-                        " the systems at ordinary priority")
-    parser.add_argument("--growth", action="store_true", help="measure instead"
-                        " how the cost of a transaction grows with the"
-                        " network, and write growth.svg to the directory of"
-                        " the results")
-    parser.add_argument("--docs", metavar="DIR", help="measure nothing, but"
-                        " write the results that --out has kept in DIR into"
-                        " run/docs")
+    parser.add_argument(
+        "--peers",
+        action="store_true",
+        help="also measure"
+        " PostgreSQL and etcd; install them if they are"
+        " missing (Debian then starts their services, too)",
+    )
+    parser.add_argument(
+        "--only",
+        choices=PARTS,
+        action="append",
+        help="measure"
+        " only Perch against the machine's limits, with"
+        " distant nodes, or against the other systems; may be"
+        " repeated",
+    )
+    parser.add_argument(
+        "--no-real-time", action="store_true", help="compare the systems at ordinary priority"
+    )
+    parser.add_argument(
+        "--growth",
+        action="store_true",
+        help="measure instead"
+        " how the cost of a transaction grows with the"
+        " network, and write growth.svg to the directory of"
+        " the results",
+    )
+    parser.add_argument(
+        "--docs",
+        metavar="DIR",
+        help="measure nothing, but write the results that --out has kept in DIR into run/docs",
+    )
     options = parser.parse_args()
     if options.growth and (options.peers or options.only or options.against):
         parser.error("--growth goes with --seconds and --out only")
     if options.growth and not options.out:
         parser.error("--growth needs --out DIR, for the plot")
-    if options.docs and not os.path.isdir(options.docs):
-        parser.error("--docs: %s is no directory" % options.docs)
+    if options.docs and not Path(options.docs).is_dir():
+        parser.error(f"--docs: {options.docs} is no directory")
     return options
 
 
@@ -87,31 +108,32 @@ def measure_nodes(directory, options):
             limits.add(**limit)
 
     one = "--flight", 1, "--wallets", 8, "--live", 3000
-    with machine.Cluster(nodes=3) as c:
+    with machine.Cluster(nodes=3) as cluster:
         for _ in range(options.rounds):
             limits.add(**machine.limits("fdatasync_4k")[0])
-            add("leader_1", c.load(seconds, *one))
-            add("follower_1", c.load(seconds, *one, node=c.followers()[0]))
-            with machine.Subscribers(c, 100):
-                add("observed_1", c.load(seconds, *one))
-    with machine.Cluster(nodes=3) as c:
-        add("3_nodes_64", c.load(seconds, *MANY))
-    with machine.Cluster(nodes=5, wallets=256) as c:
-        add("5_nodes_slow", c.load(seconds, "--flight", 100, "--rate", 47))
-        add("5_nodes_256", c.load(seconds, "--flight", 256,
-                                  "--wallets", 256))
-    with machine.Cluster(nodes=5) as c:
-        add("5_nodes_64_ops", c.load(seconds, *MANY, "--ops", 64, "--fill"))
+            add("leader_1", cluster.load(seconds, *one))
+            add("follower_1", cluster.load(seconds, *one, node=cluster.followers()[0]))
+            with machine.Subscribers(cluster, 100):
+                add("observed_1", cluster.load(seconds, *one))
+    with machine.Cluster(nodes=3) as cluster:
+        add("3_nodes_64", cluster.load(seconds, *MANY))
+    with machine.Cluster(nodes=5, wallets=256) as cluster:
+        add("5_nodes_slow", cluster.load(seconds, "--flight", 100, "--rate", 47))
+        add("5_nodes_256", cluster.load(seconds, "--flight", 256, "--wallets", 256))
+    with machine.Cluster(nodes=5) as cluster:
+        add("5_nodes_64_ops", cluster.load(seconds, *MANY, "--ops", 64, "--fill"))
 
 
 def measure_distance(directory, options):
     """Measure one client next to the leader, and far from the other nodes."""
     out = results.Writer(directory, "distance", {"delay_ms": DELAY_MS})
     for name, network in (
-            ("distant_3", {"nodes": 3}), ("distant_5", {"nodes": 5}),
-            ("distant_bft", {"nodes": 4, "engine": "bft", "max_faulty": 1})):
-        with machine.Distant(DELAY_MS, wallets=1, **network) as c:
-            out.add(**{**c.load(options.seconds), "name": name})
+        ("distant_3", {"nodes": 3}),
+        ("distant_5", {"nodes": 5}),
+        ("distant_bft", {"nodes": 4, "engine": "bft", "max_faulty": 1}),
+    ):
+        with machine.Distant(DELAY_MS, wallets=1, **network) as cluster:
+            out.add(**{**cluster.load(options.seconds), "name": name})
 
 
 def compare(directory, options):
@@ -124,14 +146,12 @@ def compare(directory, options):
         systems.update(postgresql=peers.PostgreSQL, etcd=peers.Etcd)
 
     out = results.Writer(directory, "compare")
-    with (contextlib.nullcontext if options.no_real_time else
-          machine.real_time)():
+    with (contextlib.nullcontext if options.no_real_time else machine.real_time)():
         for _ in range(options.rounds):
             for name, start in systems.items():
                 with start() as system:
                     for job in system.JOBS:
-                        out.add(name="%s_%s" % (name, job),
-                                **system.reserve(options.seconds, job))
+                        out.add(name=f"{name}_{job}", **system.reserve(options.seconds, job))
 
 
 def measure_growth(directory, seconds):
@@ -140,28 +160,34 @@ def measure_growth(directory, seconds):
     out = results.Writer(directory, "growth")
 
     def add(what, size, load):
-        out.add(what=what, size=size, **{name: load[name] for name in (
-            "leader_us", "follower_us", "tx_per_second", "p50_ms", "others")})
+        out.add(
+            what=what,
+            size=size,
+            **{
+                name: load[name]
+                for name in ("leader_us", "follower_us", "tx_per_second", "p50_ms", "others")
+            },
+        )
 
-    with machine.Cluster(nodes=3) as c:
+    with machine.Cluster(nodes=3) as cluster:
         made = 0
         for size in (1000, 10000, 30000, 60000):
-            made += c.load(60, "--flight", 64, "--ops", 64, "--fill", "--live",
-                           size - made)["ops_granted"]
-            load = c.load(seconds, *MANY, "--fill", "--live", 4000)
+            made += cluster.load(60, "--flight", 64, "--ops", 64, "--fill", "--live", size - made)[
+                "ops_granted"
+            ]
+            load = cluster.load(seconds, *MANY, "--fill", "--live", 4000)
             made += load["ops_granted"]
             add("live reservations", size, load)
     for size in (1, 3, 5, 7, 9):
-        with machine.Cluster(nodes=size) as c:
-            add("nodes", size, c.load(seconds, *MANY, *SHARED))
-    with machine.Cluster(nodes=3) as c:
+        with machine.Cluster(nodes=size) as cluster:
+            add("nodes", size, cluster.load(seconds, *MANY, *SHARED))
+    with machine.Cluster(nodes=3) as cluster:
         for size in (0, 10, 30, 100):
-            with machine.Subscribers(c, size):
-                add("observers", size, c.load(seconds, *MANY, *SHARED))
-    with machine.Cluster(nodes=3, wallets=1000) as c:
+            with machine.Subscribers(cluster, size):
+                add("observers", size, cluster.load(seconds, *MANY, *SHARED))
+    with machine.Cluster(nodes=3, wallets=1000) as cluster:
         for size in (1, 10, 100, 1000):
-            add("wallets", size, c.load(seconds, "--flight", 64, *SHARED,
-                                        "--wallets", size))
+            add("wallets", size, cluster.load(seconds, "--flight", 64, *SHARED, "--wallets", size))
 
 
 def run(options):
@@ -169,10 +195,9 @@ def run(options):
         if options.growth:
             measure_limits(directory)
             measure_growth(directory, options.seconds)
-            plot.write(directory, os.path.join(directory, "growth.svg"))
+            plot.write(directory, Path(directory, "growth.svg"))
             return
-        for part, measure in zip(
-                PARTS, (measure_nodes, measure_distance, compare)):
+        for part, measure in zip(PARTS, (measure_nodes, measure_distance, compare)):
             if part in (options.only or PARTS):
                 measure(directory, options)
         print(report.text(directory))

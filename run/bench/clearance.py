@@ -14,21 +14,27 @@ clearances at a port with 992 reservations, while 73 change each second.
 Prints one line of JSON for each benchmark. PERCH_BIN: directory of the
 programs.
 """
+
 import collections
 import json
-import os
 import sys
 import time
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "..", "tests", "support"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
 import signer  # noqa: E402
 from busy_port import Changes  # noqa: E402
 from cluster import Cluster, until  # noqa: E402
 from pyclient import open_envelope, pack, unpack  # noqa: E402
 
-PADS = [("haneda", "A"), ("haneda", "B"), ("kansai", "A"), ("kansai", "B"),
-        ("kansai", "C"), ("naha", "A")]
+PADS = [
+    ("haneda", "A"),
+    ("haneda", "B"),
+    ("kansai", "A"),
+    ("kansai", "B"),
+    ("kansai", "C"),
+    ("naha", "A"),
+]
 RATE, CONTENDERS, TRAFFIC = 120, 10, 47
 RESERVATIONS, CHANGES = 992, 73
 
@@ -38,16 +44,28 @@ def quantiles(name, took, **more):
 
     def at(share):
         return took[min(len(took) - 1, int(share * len(took)))]
-    print(json.dumps({"name": name, "count": len(took), "p50_ms": at(.5),
-                      "p95_ms": at(.95), "p99_ms": at(.99),
-                      "max_ms": took[-1], **more}), flush=True)
+
+    print(
+        json.dumps(
+            {
+                "name": name,
+                "count": len(took),
+                "p50_ms": at(0.5),
+                "p95_ms": at(0.95),
+                "p99_ms": at(0.99),
+                "max_ms": took[-1],
+                **more,
+            }
+        ),
+        flush=True,
+    )
 
 
 class Log:
     """Reads a controller's log while the controller writes it."""
 
     def __init__(self, cluster, port):
-        self.file = open(os.path.join(cluster.dir, "logs", port + ".log"))
+        self.file = open(cluster.dir / "logs" / f"{port}.log")
         self.rest = ""
 
     def rows(self):
@@ -61,11 +79,10 @@ class Log:
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             for row in self.rows():
-                if (row["event"], row.get("op"), row.get("nonce")) == (
-                        "final", "clear", nonce):
+                if (row["event"], row.get("op"), row.get("nonce")) == ("final", "clear", nonce):
                     return row["time"]
             time.sleep(0.001)
-        raise AssertionError("no clearance for %d" % nonce)
+        raise AssertionError(f"no clearance for {nonce}")
 
 
 def warm_up(operator, port, log, landing):
@@ -78,16 +95,17 @@ def warm_up(operator, port, log, landing):
     assert word == "granted", word
 
 
-def clearances(c, samples):
-    alice = signer.Signer(c, "alice")
-    ports = {p: signer.Signer(c, p) for p, _ in PADS}
-    logs = {p: Log(c, p) for p, _ in PADS}
-    landing = {(p, pad): alice.reserve(p, pad, 2, 3600, "JA%s%s" % (
-        p[0].upper(), pad), 2) for p, pad in PADS}
+def clearances(cluster, samples):
+    alice = signer.Signer(cluster, "alice")
+    ports = {p: signer.Signer(cluster, p) for p, _ in PADS}
+    logs = {p: Log(cluster, p) for p, _ in PADS}
+    landing = {
+        (p, pad): alice.reserve(p, pad, 2, 3600, f"JA{p[0].upper()}{pad}", 2) for p, pad in PADS
+    }
     for port, pad in PADS:
         warm_up(alice, ports[port], logs[port], landing[port, pad])
     took, final = [], []
-    with c.traffic(TRAFFIC) as others:
+    with cluster.traffic(TRAFFIC) as others:
         until(lambda: len(others.rows) > TRAFFIC, 20, "traffic")
         begin, before = time.monotonic(), len(others.rows)
         for i in range(samples):
@@ -97,22 +115,24 @@ def clearances(c, samples):
             assert alice.request(landing[port, pad], nonce) == "granted"
             final.append(1000 * (time.time() - sent))
             took.append(logs[port].wait(nonce) - 1000 * sent)
-            word = ports[port].do("op_revoke",
-                                  reservation=landing[port, pad])[0]
+            word = ports[port].do("op_revoke", reservation=landing[port, pad])[0]
             assert word == "granted", word
         rate = (len(others.rows) - before) / (time.monotonic() - begin)
-    quantiles("request_to_clearance", [round(t, 1) for t in took],
-              other_tx_per_second=round(rate, 1),
-              request_final_p50_ms=round(sorted(final)[len(final) // 2], 1))
+    quantiles(
+        "request_to_clearance",
+        [round(t, 1) for t in took],
+        other_tx_per_second=round(rate, 1),
+        request_final_p50_ms=round(sorted(final)[len(final) // 2], 1),
+    )
     for who in (alice, *ports.values()):
         who.close()
 
 
-def busy_port(c, samples):
-    alice, haneda = (signer.Signer(c, who) for who in ("alice", "haneda"))
-    log, took = Log(c, "haneda"), []
+def busy_port(cluster, samples):
+    alice, haneda = (signer.Signer(cluster, who) for who in ("alice", "haneda"))
+    log, took = Log(cluster, "haneda"), []
     landing = alice.reserve("haneda", "A", 2, 3600, "JABUSY", 2)
-    with Changes(c, "haneda", "B", RESERVATIONS, CHANGES) as changes:
+    with Changes(cluster, "haneda", "B", RESERVATIONS, CHANGES) as changes:
         warm_up(alice, haneda, log, landing)
         begin, before = time.monotonic(), sum(changes.counts)
         for _ in range(samples):
@@ -122,14 +142,18 @@ def busy_port(c, samples):
             word = haneda.do("op_revoke", reservation=landing)[0]
             assert word == "granted", word
         rate = (sum(changes.counts) - before) / (time.monotonic() - begin)
-    quantiles("clearance_at_busy_port", [round(t, 1) for t in took],
-              reservations=RESERVATIONS, changes_per_second=round(rate, 1))
+    quantiles(
+        "clearance_at_busy_port",
+        [round(t, 1) for t in took],
+        reservations=RESERVATIONS,
+        changes_per_second=round(rate, 1),
+    )
     for who in (alice, haneda):
         who.close()
 
 
-def contest(c, seconds):
-    who = [signer.Signer(c, name) for name in ("alice", "bob")]
+def contest(cluster, seconds):
+    who = [signer.Signer(cluster, name) for name in ("alice", "bob")]
     start = (signer.now_ms() // 60000 + 24 * 60) * 60000
     sent, took, winners = {}, [], collections.Counter()
     begin = time.monotonic()
@@ -138,13 +162,29 @@ def contest(c, seconds):
     while asked < count or sent:
         if asked < count and time.monotonic() - begin >= asked / RATE:
             one, window = who[asked % 2], asked // CONTENDERS
-            _, _, tx = one.identity.tx([("op_reserve", dict(
-                port="naha", pad="A", start=start + 60000 * window,
-                end=start + 60000 * window + 60000, aircraft="", pair=0,
-                movement=0, wait=0, tier=0, alternate_port="",
-                alternate_pad="", commitment=b"", sealed=b""))])
-            request = one.link.send("submit", pack(
-                "submit", chain=0, tx=tx, wait=2))
+            _, _, tx = one.identity.tx(
+                [
+                    (
+                        "op_reserve",
+                        dict(
+                            port="naha",
+                            pad="A",
+                            start=start + 60000 * window,
+                            end=start + 60000 * window + 60000,
+                            aircraft="",
+                            pair=0,
+                            movement=0,
+                            wait=0,
+                            tier=0,
+                            alternate_port="",
+                            alternate_pad="",
+                            commitment=b"",
+                            sealed=b"",
+                        ),
+                    )
+                ]
+            )
+            request = one.link.send("submit", pack("submit", chain=0, tx=tx, wait=2))
             sent[asked % 2, request] = (time.monotonic(), window)
             asked += 1
         for i, one in enumerate(who):
@@ -161,9 +201,13 @@ def contest(c, seconds):
     lasted = time.monotonic() - begin
     windows = count // CONTENDERS
     assert all(winners[w] == 1 for w in range(windows)), winners
-    quantiles("contest_for_one_pad", [round(t, 1) for t in took],
-              per_second=round(count / lasted, 1), windows=windows,
-              winners_a_window=1)
+    quantiles(
+        "contest_for_one_pad",
+        [round(t, 1) for t in took],
+        per_second=round(count / lasted, 1),
+        windows=windows,
+        winners_a_window=1,
+    )
     for one in who:
         one.close()
 
@@ -173,11 +217,11 @@ def main():
     seconds = float(sys.argv[2]) if len(sys.argv) > 2 else 20
 
     # At real speed, no aircraft lands before its clearance is revoked.
-    with Cluster(nodes=5, controllers="sim", speed=1) as c:
-        clearances(c, samples)
-        contest(c, seconds)
-    with Cluster(nodes=5, controllers="sim", speed=1) as c:
-        busy_port(c, samples // 10 + 1)
+    with Cluster(nodes=5, controllers="sim", speed=1) as cluster:
+        clearances(cluster, samples)
+        contest(cluster, seconds)
+    with Cluster(nodes=5, controllers="sim", speed=1) as cluster:
+        busy_port(cluster, samples // 10 + 1)
 
 
 main()

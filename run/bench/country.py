@@ -16,9 +16,9 @@ the few reservations of the load. The parts are:
   start       of a node with a long log, against the same ports and
               reservations without it
 """
+
 import argparse
 import contextlib
-import glob
 import json
 import os
 import re
@@ -27,25 +27,24 @@ import socket
 import statistics
 import sys
 import time
+from pathlib import Path
+
+# machine.py has added their folder to the path.
+import zmq
 
 import genesis
 import machine
 import report
 import results
 from machine import Cluster, until
-
-# machine.py has added their folder to the path.
-import zmq
 from pyclient import Identity, Link, h
 
-PARTS = ["memory", "inquire", "throughput", "wait", "backup", "ending",
-         "start"]
+PARTS = ["memory", "inquire", "throughput", "wait", "backup", "ending", "start"]
 SMALL_PORTS = 20
 # Each request is at another port. The load cancels as many reservations as it
 # makes, so that neither ledger grows.
 LOAD_LIVE = 1000
-LOAD = ("--flight", 64, "--wallets", 8, "--conflicts", "--scatter", "--live",
-        LOAD_LIVE, "--pay")
+LOAD = ("--flight", 64, "--wallets", 8, "--conflicts", "--scatter", "--live", LOAD_LIVE, "--pay")
 DAYS = 30  # of reservations
 BOOKED_PER_S = 5000  # perch-fill is faster than this
 MIDDLE_MINUTE = 14 * 24 * 60
@@ -54,29 +53,39 @@ QUERIES = 20  # in each round
 
 def parse():
     parser = argparse.ArgumentParser(
-        prog="run/bench.sh country", description=__doc__.split("-- ", 1)[1],
-        formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("parts", nargs="*", metavar="PART",
-                        help="parts to measure (all)")
+        prog="run/bench.sh country",
+        description=__doc__.split("-- ", 1)[1],
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    parser.add_argument("parts", nargs="*", metavar="PART", help="parts to measure (all)")
     for name, kind, default, text in (
-            ("ports", int, 10000, "ports with 4 pads"),
-            ("reservations", int, 2000000, "live reservations"),
-            ("log-gb", float, 10, "start: size of the long log"),
-            ("keep-blocks", int, 2000, "the nodes' option; a new node fetches"
-             " the state only if the old blocks are deleted"),
-            ("empty-seconds", int, 3600, "wait: shorten the empty ledger's run"
-             " to this, which can only make the result worse"),
-            ("waits", int, 3, "wait, backup, ending: rounds")):
-        parser.add_argument("--" + name, type=kind, default=default,
-                            metavar="N", help="%s (%s)" % (text, default))
-    parser.add_argument("--prices", action="store_true",
-                        help="give the ports a price")
+        ("ports", int, 10000, "ports with 4 pads"),
+        ("reservations", int, 2000000, "live reservations"),
+        ("log-gb", float, 10, "start: size of the long log"),
+        (
+            "keep-blocks",
+            int,
+            2000,
+            "the nodes' option; a new node fetches the state only if the old blocks are deleted",
+        ),
+        (
+            "empty-seconds",
+            int,
+            3600,
+            "wait: shorten the empty ledger's run to this, which can only make the result worse",
+        ),
+        ("waits", int, 3, "wait, backup, ending: rounds"),
+    ):
+        parser.add_argument(
+            "--" + name, type=kind, default=default, metavar="N", help=f"{text} ({default})"
+        )
+    parser.add_argument("--prices", action="store_true", help="give the ports a price")
     results.add_options(parser)
     options = parser.parse_args()
     if not set(options.parts) <= set(PARTS):
         parser.error("the parts are " + ", ".join(PARTS))
     if options.ports <= SMALL_PORTS:
-        parser.error("--ports must be above %d" % SMALL_PORTS)
+        parser.error(f"--ports must be above {SMALL_PORTS}")
     options.parts = options.parts or PARTS
     return options
 
@@ -84,10 +93,8 @@ def parse():
 @contextlib.contextmanager
 def ledger(ports, reservations, prices, **settings):
     """Run a network that has so many ports and reservations."""
-    with Cluster(ports=SMALL_PORTS, limits=genesis.LIMITS_MAX,
-                 **settings) as cluster:
-        cluster.fill("--reservations", reservations,
-                     *["--prices"] * prices, ports=ports)
+    with Cluster(ports=SMALL_PORTS, limits=genesis.LIMITS_MAX, **settings) as cluster:
+        cluster.fill("--reservations", reservations, *["--prices"] * prices, ports=ports)
         cluster.filled_height = final_height(cluster, cluster.leader)
         # Loads reserve amid the flights, not before all of them.
         cluster.next_window = ports * len(genesis.PADS) * MIDDLE_MINUTE
@@ -98,15 +105,16 @@ def ledger(ports, reservations, prices, **settings):
 def final_height(cluster, name):
     """Return the height of a node's newest final block."""
     nodes = {}
-    until(lambda: nodes.update(cluster.status()) or name in nodes,
-          name + " answers")
+    until(lambda: nodes.update(cluster.status()) or name in nodes, name + " answers")
     return nodes[name]["chains"][0]["final_height"]
 
 
 def snapshots(cluster, name):
     """Return the heights of a node's complete snapshots."""
-    return [int(os.path.basename(path).split(".")[0]) for path in glob.glob(
-        cluster.path(name, "snapshots", "*.snapshot"))]
+    return [
+        int(Path(path).name.split(".")[0])
+        for path in cluster.path(name, "snapshots").glob("*.snapshot")
+    ]
 
 
 def saved(cluster, name):
@@ -114,8 +122,7 @@ def saved(cluster, name):
 
 
 def files_of(directory):
-    return [os.path.join(folder, name)
-            for folder, _, names in os.walk(directory) for name in names]
+    return [Path(folder, name) for folder, _, names in os.walk(directory) for name in names]
 
 
 def size_gb(directory):
@@ -124,12 +131,12 @@ def size_gb(directory):
 
 # ---- memory ----
 
+
 def resident_mb(cluster):
     """Return the memory of the largest node, when all are idle."""
     cluster.wait_for_leader()
     cluster.settle()
-    return max(machine.memory_mb(process.pid, "VmRSS")
-               for process in cluster.nodes.values())
+    return max(machine.memory_mb(process.pid, "VmRSS") for process in cluster.nodes.values())
 
 
 def measure_memory(out, options):
@@ -145,28 +152,37 @@ def measure_memory(out, options):
         before = resident_mb(cluster)
         cluster.fill(ports=options.ports)
         after = resident_mb(cluster)
-    out.add(name="port", before_mb=before, after_mb=after,
-            kb=1000 * (after - before) / (options.ports - SMALL_PORTS))
+    out.add(
+        name="port",
+        before_mb=before,
+        after_mb=after,
+        kb=1000 * (after - before) / (options.ports - SMALL_PORTS),
+    )
 
 
 # ---- inquire ----
+
 
 @contextlib.contextmanager
 def evaluator(cluster, reservations):
     """Run an evaluator, and wait until it lists about so many reservations of a
     port. Yield its process, and the wallet's command for that list."""
-    endpoint = genesis.endpoints(cluster.first_port, len(genesis.NAMES))[
-        "request"]
-    process = cluster.spawn("evaluator", cluster.server(
-        "perch-evaluator", "evaluator", "--request", endpoint))
+    endpoint = genesis.endpoints(cluster.first_port, len(genesis.NAMES))["request"]
+    process = cluster.spawn(
+        "evaluator", cluster.server("perch-evaluator", "evaluator", "--request", endpoint)
+    )
     command = cluster.command(
-        "perch-wallet", "inquire", "p7", "--json", "--evaluator", "%s@%s" % (
-            genesis.public_key(cluster.path("evaluator.key")), endpoint))
+        "perch-wallet",
+        "inquire",
+        "p7",
+        "--json",
+        "--evaluator",
+        f"{genesis.public_key(cluster.path('evaluator.key'))}@{endpoint}",
+    )
 
     def has_all():
         machine.check_alive(process, cluster.path("evaluator.log"))
-        return machine.output(*command, check=False).count(
-            '"aircraft"') >= reservations
+        return machine.output(*command, check=False).count('"aircraft"') >= reservations
 
     cluster.helpers.append(process)
     try:
@@ -185,92 +201,121 @@ def time_queries(process, command):
         machine.output(*command)
         took.append(1000 * (time.monotonic() - begin))
     meter.stop()
-    return {"p50_ms": statistics.median(took),
-            "evaluator_us": 1e6 * meter.used["evaluator"] / QUERIES}
+    return {
+        "p50_ms": statistics.median(took),
+        "evaluator_us": 1e6 * meter.used["evaluator"] / QUERIES,
+    }
 
 
 def measure_inquire(out, options, country):
     # Whole rounds of flights give each port the same number of reservations.
     step = 2 * len(genesis.PADS)
     each = options.reservations // options.ports // step * step
-    with ledger(SMALL_PORTS, each * SMALL_PORTS, options.prices) as small, \
-            evaluator(small, each) as of_small, \
-            evaluator(country, each) as of_country:
+    with (
+        ledger(SMALL_PORTS, each * SMALL_PORTS, options.prices) as small,
+        evaluator(small, each) as of_small,
+        evaluator(country, each) as of_country,
+    ):
         for _ in range(options.rounds):
-            for name, (process, command) in (("country", of_country),
-                                             ("small", of_small)):
-                out.add(name=name + "_inquire", reservations=each,
-                        **time_queries(process, command))
-                out.add(name=name + "_proof",
-                        **time_queries(process, [*command, "--prove"]))
+            for name, (process, command) in (("country", of_country), ("small", of_small)):
+                out.add(name=name + "_inquire", reservations=each, **time_queries(process, command))
+                out.add(name=name + "_proof", **time_queries(process, [*command, "--prove"]))
 
 
 # ---- throughput ----
 
+
 def measure_throughput(out, options, ledgers):
     for _ in range(options.rounds):
         for name, cluster in ledgers.items():
-            out.add(**{**cluster.load(options.seconds, *LOAD),
-                       "name": name + "_load"})
+            out.add(**{**cluster.load(options.seconds, *LOAD), "name": name + "_load"})
             cluster.settle()
 
 
 # ---- the longest wait ----
 
+
 def set_node(cluster, name, role):
     addresses = genesis.endpoints(cluster.first_port, cluster.network.nodes)
-    machine.output(*cluster.command(
-        "perch-wallet", "set-node", "--key", cluster.path("authority.key"),
-        "--name", name, "--role", role, "--timeout", "60s", "--node-key",
-        genesis.public_key(cluster.path(name + ".key")),
-        *("--%s=%s" % pair for pair in addresses.items() if role != "none")))
+    machine.output(
+        *cluster.command(
+            "perch-wallet",
+            "set-node",
+            "--key",
+            cluster.path("authority.key"),
+            "--name",
+            name,
+            "--role",
+            role,
+            "--timeout",
+            "60s",
+            "--node-key",
+            genesis.public_key(cluster.path(name + ".key")),
+            *(f"--{name}={value}" for name, value in addresses.items() if role != "none"),
+        )
+    )
 
 
 def wait_for_offer(cluster, first, keep_blocks):
     """Wait until each voter has saved a state after the height `first`, and
     the leader offers that one to new nodes."""
-    until(lambda: all(saved(cluster, name) > first for name in cluster.nodes),
-          "each voter has written a snapshot", pause_s=0.2)
+    until(
+        lambda: all(saved(cluster, name) > first for name in cluster.nodes),
+        "each voter has written a snapshot",
+        pause_s=0.2,
+    )
     # A node deletes the blocks before its last snapshot but one. It offers the
     # last one when that is --keep-blocks old.
-    until(lambda: len(snapshots(cluster, cluster.leader)) >= 2,
-          "the leader has two snapshots")
+    until(lambda: len(snapshots(cluster, cluster.leader)) >= 2, "the leader has two snapshots")
     height = saved(cluster, cluster.leader) + keep_blocks
-    until(lambda: final_height(cluster, cluster.leader) > height,
-          "the leader offers its snapshot", pause_s=1)
+    until(
+        lambda: final_height(cluster, cluster.leader) > height,
+        "the leader offers its snapshot",
+        pause_s=1,
+    )
 
 
 def join(cluster, name):
     """Add a node, and wait until it has fetched the state and the blocks that
     were made meanwhile. Return facts about that state."""
+
     def fetched():
         machine.check_alive(cluster.nodes[name], cluster.path(name + ".log"))
-        return re.search(r"the state is now that of height (\d+)",
-                         cluster.log(name))
+        return re.search(r"the state is now that of height (\d+)", cluster.log(name))
 
     begin = time.monotonic()
     genesis.new_key(cluster.path(name + ".key"))
     cluster.init_node(name)
     set_node(cluster, name, "learner")
-    cluster.start_node(name, *(
-        "--%s=%s" % pair for pair in zip(
-            ("request", "publish", "listen"), genesis.endpoints(
-                cluster.first_port, cluster.network.nodes).values())))
+    cluster.start_node(
+        name,
+        *(
+            f"--{name}={value}"
+            for name, value in zip(
+                ("request", "publish", "listen"),
+                genesis.endpoints(cluster.first_port, cluster.network.nodes).values(),
+            )
+        ),
+    )
 
     until(fetched, "the new node has fetched the state", pause_s=0.2)
-    facts = {"fetched_s": time.monotonic() - begin,
-             "fetched_height": int(fetched().group(1)),
-             "filled_height": cluster.filled_height}
+    facts = {
+        "fetched_s": time.monotonic() - begin,
+        "fetched_height": int(fetched().group(1)),
+        "filled_height": cluster.filled_height,
+    }
 
     height = final_height(cluster, cluster.leader)
-    until(lambda: final_height(cluster, name) >= height,
-          "the new node has caught up", pause_s=1)
+    until(lambda: final_height(cluster, name) >= height, "the new node has caught up", pause_s=1)
     return {**facts, "joined_s": time.monotonic() - begin}
 
 
 def newest_term(cluster):
-    return max(int(term) for name in cluster.nodes for term in re.findall(
-        r"role: \w+ in term (\d+)", cluster.log(name)))
+    return max(
+        int(term)
+        for name in cluster.nodes
+        for term in re.findall(r"role: \w+ in term (\d+)", cluster.log(name))
+    )
 
 
 def load_during(cluster, event, seconds_min=0):
@@ -291,13 +336,13 @@ def load_during(cluster, event, seconds_min=0):
 
 def wait_with_newcomer(cluster, newcomer, seconds_min, keep_blocks):
     def event():
-        wait_for_offer(cluster, final_height(cluster, cluster.leader),
-                       keep_blocks)
+        wait_for_offer(cluster, final_height(cluster, cluster.leader), keep_blocks)
         return join(cluster, newcomer)
 
     result = load_during(cluster, event, seconds_min)
-    result["peaks_mb"] = {name: machine.memory_mb(process.pid, "VmHWM")
-                          for name, process in cluster.nodes.items()}
+    result["peaks_mb"] = {
+        name: machine.memory_mb(process.pid, "VmHWM") for name, process in cluster.nodes.items()
+    }
 
     machine.stop([cluster.nodes.pop(newcomer)])
     set_node(cluster, newcomer, "none")
@@ -312,20 +357,20 @@ def measure_wait(out, options, ledgers):
     for i in range(options.waits):
         seconds = options.seconds
         for name, cluster in ledgers.items():
-            result = wait_with_newcomer(cluster, "newcomer%d" % i, seconds,
-                                        options.keep_blocks)
+            result = wait_with_newcomer(cluster, f"newcomer{i}", seconds, options.keep_blocks)
             out.add(**{**result, "name": name + "_wait"})
             seconds = min(result["seconds"], options.empty_seconds)
 
 
 def measure_backup(out, options, ledgers):
     """Each backup is a first one, and goes to the disk of all nodes."""
+
     def back_up(cluster):
         begin = time.monotonic()
-        machine.output(*cluster.server("perch-node", cluster.leader, "backup",
-                                       cluster.path("backup")))
-        return {"backup_s": time.monotonic() - begin,
-                "backup_gb": size_gb(cluster.path("backup"))}
+        machine.output(
+            *cluster.server("perch-node", cluster.leader, "backup", cluster.path("backup"))
+        )
+        return {"backup_s": time.monotonic() - begin, "backup_gb": size_gb(cluster.path("backup"))}
 
     for _ in range(options.waits):
         seconds = options.seconds
@@ -338,8 +383,9 @@ def measure_backup(out, options, ledgers):
 
 
 def live_count(cluster):
-    return json.loads(machine.output(*cluster.command(
-        "perch-wallet", "limits", "--json")))["reservations"]["taken"]
+    return json.loads(machine.output(*cluster.command("perch-wallet", "limits", "--json")))[
+        "reservations"
+    ]["taken"]
 
 
 def book_ending(cluster, count, prices):
@@ -348,8 +394,9 @@ def book_ending(cluster, count, prices):
     for spare_s in 4, 12, 36, 108:
         at = time.time() + spare_s + count / BOOKED_PER_S
         try:
-            cluster.fill("--ending", count, "--ending-at", int(1000 * (at - 1)),
-                         *["--prices"] * prices)
+            cluster.fill(
+                "--ending", count, "--ending-at", int(1000 * (at - 1)), *["--prices"] * prices
+            )
         except SystemExit as failure:
             if "refused: past" not in str(failure):
                 raise
@@ -368,23 +415,27 @@ def measure_ending(out, options, ledgers):
         is_late = time.time() > at
         time.sleep(max(0, at - time.time()))
         # The load adds some reservations of its own.
-        until(lambda: live_count(country) <= before + 2 * LOAD_LIVE,
-              "the reservations have ended", pause_s=0.5)
+        until(
+            lambda: live_count(country) <= before + 2 * LOAD_LIVE,
+            "the reservations have ended",
+            pause_s=0.5,
+        )
         return {"ended": count, "ended_s": time.time() - at, "is_late": is_late}
 
     for _ in range(options.waits):
         before = live_count(country)
         at = book_ending(country, count, options.prices)
-        result = load_during(country, lambda: all_end(before, at),
-                             options.seconds)
+        result = load_during(country, lambda: all_end(before, at), options.seconds)
         out.add(**{**result, "name": "country_ending"})
         country.settle()
-        out.add(**{**load_during(ledgers["empty"], dict, result["seconds"]),
-                   "name": "empty_ending"})
+        out.add(
+            **{**load_during(ledgers["empty"], dict, result["seconds"]), "name": "empty_ending"}
+        )
         ledgers["empty"].settle()
 
 
 # ---- start ----
+
 
 class Aged(Cluster):
     """One node that begins with a log of `log_gb`, and its index."""
@@ -394,8 +445,11 @@ class Aged(Cluster):
         self.log_mb = max(1, round(1000 * log_gb))
 
     def init_node(self, name):
-        machine.output(*self.server("perch-history", name, "--mb", self.log_mb,
-                                    "--operator", self.path("load.key")))
+        machine.output(
+            *self.server(
+                "perch-history", name, "--mb", self.log_mb, "--operator", self.path("load.key")
+            )
+        )
 
 
 def stop_after_snapshot(cluster):
@@ -403,8 +457,16 @@ def stop_after_snapshot(cluster):
     start then replays only a few blocks, however long the log is."""
     name = cluster.leader
     first = final_height(cluster, name)
-    cluster.load(3600, "--wallets", 8, "--live", 8, meanwhile=lambda: until(
-        lambda: saved(cluster, name) > first, "a new snapshot", pause_s=0.005))
+    cluster.load(
+        3600,
+        "--wallets",
+        8,
+        "--live",
+        8,
+        meanwhile=lambda: until(
+            lambda: saved(cluster, name) > first, "a new snapshot", pause_s=0.005
+        ),
+    )
     machine.stop([cluster.nodes.pop(name)])
 
 
@@ -421,22 +483,21 @@ def time_start(cluster, context):
         with open(path, "rb") as file:
             os.fsync(file.fileno())
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-    with open(cluster.path("genesis.zpl"), "rb") as file:
-        identity = Identity(h(file.read()), os.urandom(32))
+    identity = Identity(h(Path(cluster.path("genesis.zpl")).read_bytes()), os.urandom(32))
     key = bytes.fromhex(genesis.public_key(cluster.path(name + ".key")))
 
     begin = time.monotonic()
     cluster.start_node(name)
-    until(lambda: is_listening(cluster.first_port), "the node listens",
-          pause_s=0.001)
-    link = Link(context, identity,
-                genesis.endpoints(cluster.first_port, 0)["request"], key)
+    until(lambda: is_listening(cluster.first_port), "the node listens", pause_s=0.001)
+    link = Link(context, identity, genesis.endpoints(cluster.first_port, 0)["request"], key)
     head = link.ask("head_query", chain=0, fresh=0)[1]
-    result = {"ms": 1000 * (time.monotonic() - begin),
-              "cpu_ms": 1000 * machine.cpu_s(cluster.nodes[name].pid),
-              "blocks": head["height"] - head["first_height"] + 1,
-              "log_gb": size_gb(cluster.path(name, "log")),
-              "index_gb": size_gb(cluster.path(name, "index"))}
+    result = {
+        "ms": 1000 * (time.monotonic() - begin),
+        "cpu_ms": 1000 * machine.cpu_s(cluster.nodes[name].pid),
+        "blocks": head["height"] - head["first_height"] + 1,
+        "log_gb": size_gb(cluster.path(name, "log")),
+        "index_gb": size_gb(cluster.path(name, "index")),
+    }
 
     link.close()
     machine.stop([cluster.nodes.pop(name)])
@@ -447,8 +508,11 @@ def measure_start(out, options):
     """The state is small, because the time to load a large one would hide that
     of the log."""
     settings = {"ports": SMALL_PORTS, "options": ("--keep-gb", 0)}
-    with Aged(options.log_gb, **settings) as long, \
-            Cluster(nodes=1, **settings) as short, zmq.Context() as context:
+    with (
+        Aged(options.log_gb, **settings) as long,
+        Cluster(nodes=1, **settings) as short,
+        zmq.Context() as context,
+    ):
         for cluster in long, short:
             cluster.fill("--reservations", 4000)
             stop_after_snapshot(cluster)
@@ -460,8 +524,9 @@ def measure_start(out, options):
 
 def measure(directory, options):
     def out(part):
-        return results.Writer(directory, "country-" + part, {
-            "ports": options.ports, "live": options.reservations})
+        return results.Writer(
+            directory, "country-" + part, {"ports": options.ports, "live": options.reservations}
+        )
 
     if "memory" in options.parts:
         measure_memory(out("memory"), options)
@@ -469,17 +534,26 @@ def measure(directory, options):
     with contextlib.ExitStack() as stack:
         ledgers = {}
         for name, reservations, users in (
-                ("country", options.reservations, PARTS[1:6]),
-                ("empty", 0, PARTS[2:6])):
+            ("country", options.reservations, PARTS[1:6]),
+            ("empty", 0, PARTS[2:6]),
+        ):
             if set(users) & set(options.parts):
-                ledgers[name] = stack.enter_context(ledger(
-                    options.ports, reservations, options.prices,
-                    options=("--keep-blocks", options.keep_blocks)))
+                ledgers[name] = stack.enter_context(
+                    ledger(
+                        options.ports,
+                        reservations,
+                        options.prices,
+                        options=("--keep-blocks", options.keep_blocks),
+                    )
+                )
         if "inquire" in options.parts:
             measure_inquire(out("inquire"), options, ledgers["country"])
         for part, function in (
-                ("throughput", measure_throughput), ("wait", measure_wait),
-                ("backup", measure_backup), ("ending", measure_ending)):
+            ("throughput", measure_throughput),
+            ("wait", measure_wait),
+            ("backup", measure_backup),
+            ("ending", measure_ending),
+        ):
             if part in options.parts:
                 function(out(part), options, ledgers)
 

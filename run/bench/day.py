@@ -24,6 +24,7 @@ on the machine: if it is high, `seconds` is not reliable. Without a time service
 `own_log` includes the 30 s that a node waits for its clock after a long rest.
 PERCH_BIN: directory of the programs.
 """
+
 import contextlib
 import json
 import os
@@ -34,71 +35,76 @@ import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "..", "tests", "support"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
 import nacl.signing  # noqa: E402
 import zmq  # noqa: E402
-from cluster import BIN, expect, reserve_ports  # noqa: E402
+
+from cluster import BIN, reserve_ports  # noqa: E402
 from machine import cpu_s, machine_s  # noqa: E402
 from pyclient import Identity, Link, Refused, Wrong, h  # noqa: E402
 
-MAKER = os.path.join(BIN, "perch-bench-day")
+MAKER = BIN / "perch-bench-day"
 LEADER, LEARNER, EVALUATOR = "the_leader_node", "the_blue_sky", "evaluator"
-PATIENCE_S = 1800
+TIMEOUT_S = 1800
 POLL_S = 0.1
 
 
 def memory_mb(pid):
     """Return the resident memory of a process, in MB."""
-    with open("/proc/%d/status" % pid) as file:
-        text = file.read()
-    return {name: int(re.search(field + r":\s+(\d+)", text).group(1)) // 1024
-            for name, field in (("peak", "VmHWM"), ("anonymous", "RssAnon"),
-                                ("files", "RssFile"))}
+    text = Path(f"/proc/{pid}/status").read_text()
+    return {
+        name: int(re.search(field + r":\s+(\d+)", text).group(1)) // 1024
+        for name, field in (("peak", "VmHWM"), ("anonymous", "RssAnon"), ("files", "RssFile"))
+    }
 
 
 class Day:
     def __init__(self, directory):
-        self.dir = directory
+        self.dir = Path(directory)
         self.started = {}
         self.needs_history = False
         self.context = zmq.Context()
 
     def path(self, *names):
-        return os.path.join(self.dir, *names)
+        return Path(self.dir, *names)
 
     # ---- files ----
 
     def make(self, hours):
         """Write the chain, unless it exists from an earlier run."""
-        if not os.path.exists(self.path("day.json")):
+        if not Path(self.path("day.json")).exists():
             first_port, self.reserved = reserve_ports()
             made = subprocess.run(
-                [MAKER, "--hours", str(hours),
-                 "--out", self.dir, "--port", str(first_port)],
-                check=True, stdout=subprocess.PIPE).stdout
-            with open(self.path("day.json"), "wb") as file:
-                file.write(made)
-        with open(self.path("day.json")) as file:
-            self.made = json.load(file)
-        with open(self.path("genesis.zpl"), "rb") as file:
-            genesis = file.read()
+                [MAKER, "--hours", str(hours), "--out", self.dir, "--port", str(first_port)],
+                check=True,
+                stdout=subprocess.PIPE,
+            ).stdout
+            Path(self.path("day.json")).write_bytes(made)
+        self.made = json.loads(Path(self.path("day.json")).read_text())
+        genesis = Path(self.path("genesis.zpl")).read_bytes()
         self.network = h(genesis)
-        self.endpoints = dict(re.findall(
-            r"^    (\w+)\n        key = .*\n.*\n        request = \"(.*)\"",
-            genesis.decode(), re.M))
+        self.endpoints = dict(
+            re.findall(
+                r"^    (\w+)\n        key = .*\n.*\n        request = \"(.*)\"",
+                genesis.decode(),
+                re.M,
+            )
+        )
         last = int(self.endpoints[LEARNER].rsplit(":", 1)[1]) + 3
-        self.endpoints[EVALUATOR] = "tcp://127.0.0.1:%d" % last
-        if not os.path.exists(self.path(EVALUATOR + ".key")):
-            subprocess.run([os.path.join(BIN, "perch-wallet"), "key", "new",
-                            "--out", self.path(EVALUATOR + ".key")], check=True,
-                           stdout=subprocess.DEVNULL)
+        self.endpoints[EVALUATOR] = f"tcp://127.0.0.1:{last}"
+        if not Path(self.path(EVALUATOR + ".key")).exists():
+            subprocess.run(
+                [BIN / "perch-wallet", "key", "new", "--out", self.path(EVALUATOR + ".key")],
+                check=True,
+                stdout=subprocess.DEVNULL,
+            )
 
     def key(self, name):
-        with open(self.path(name + ".key")) as file:
-            return bytes.fromhex(
-                re.search("public ([0-9a-f]{64})", file.read()).group(1))
+        return bytes.fromhex(
+            re.search("public ([0-9a-f]{64})", Path(self.path(name + ".key")).read_text()).group(1)
+        )
 
     def delete(self, *names):
         shutil.rmtree(self.path(*names), ignore_errors=True)
@@ -108,10 +114,20 @@ class Day:
     def start(self, name, program, *options):
         with open(self.path(name + ".log"), "wb") as log:
             self.started[name] = subprocess.Popen(
-                [os.path.join(BIN, program), "--genesis",
-                 self.path("genesis.zpl"), "--key", self.path(name + ".key"),
-                 "--data", self.path(name), *options],
-                stdout=log, stderr=log, stdin=subprocess.DEVNULL)
+                [
+                    BIN / program,
+                    "--genesis",
+                    self.path("genesis.zpl"),
+                    "--key",
+                    self.path(name + ".key"),
+                    "--data",
+                    self.path(name),
+                    *options,
+                ],
+                stdout=log,
+                stderr=log,
+                stdin=subprocess.DEVNULL,
+            )
 
     def stop(self, name, how=signal.SIGTERM):
         process = self.started.pop(name)
@@ -129,8 +145,7 @@ class Day:
         """Return (height, hash, state root) of the newest final block
         of a process."""
         if name == EVALUATOR and self.needs_history:
-            link.ask("history_query", reservation=b"", wallet=h(b""), port="",
-                     after=0)
+            link.ask("history_query", reservation=b"", wallet=h(b""), port="", after=0)
         if name == EVALUATOR:
             as_of = link.ask("ports_query", skip=0, prefix="")[1]["as_of"]
             return as_of["height"], as_of["hash"], as_of["state_root"]
@@ -139,15 +154,14 @@ class Day:
 
     def wait(self, name, height):
         """Wait until a process has this height. Return its tip()."""
-        identity = Identity(
-            self.network, nacl.signing.SigningKey.generate().encode())
-        end, link = time.monotonic() + PATIENCE_S, None
+        identity = Identity(self.network, nacl.signing.SigningKey.generate().encode())
+        end, link = time.monotonic() + TIMEOUT_S, None
         while time.monotonic() < end:
-            expect(self.started[name].poll() is None, "%s has ended: see %s" % (
-                name, self.path(name + ".log")))
+            assert self.started[name].poll() is None, (
+                f"{name} has ended: see {self.path(name + '.log')}"
+            )
             try:
-                link = link or Link(self.context, identity,
-                                    self.endpoints[name], self.key(name))
+                link = link or Link(self.context, identity, self.endpoints[name], self.key(name))
                 tip = self.tip(name, link)
                 if tip[0] >= height:
                     link.close()
@@ -157,7 +171,7 @@ class Day:
             except Wrong:  # the process does not listen yet, or is busy
                 link = None
             time.sleep(POLL_S)
-        raise Wrong("%s is not at %d" % (name, height))
+        raise Wrong(f"{name} is not at {height}")
 
     def measure(self, what, name, height, program, *options):
         """Start a process, wait until it has this height, and print the
@@ -171,28 +185,33 @@ class Day:
         seconds = time.monotonic() - begin
         cpu = {n: cpu_s(p.pid) for n, p in self.started.items()}
         others = machine_s() - all_before - sum(cpu.values()) + own_before
-        print(json.dumps({
-            "name": what, "seconds": round(seconds, 1),
-            "txs": self.made["txs"], "blocks": tip[0],
-            "tx_per_second": round(self.made["txs"] / seconds),
-            "cpu_s": {n: round(c - before.get(n, 0), 1)
-                      for n, c in cpu.items()},
-            "memory_mb": {n: memory_mb(p.pid)
-                          for n, p in self.started.items()},
-            "cpus": os.cpu_count(), "load_before": round(load, 1),
-            "others_cpu_s": round(others, 1),
-            "state_root": tip[2].hex()[:16]}), flush=True)
+        print(
+            json.dumps(
+                {
+                    "name": what,
+                    "seconds": round(seconds, 1),
+                    "txs": self.made["txs"],
+                    "blocks": tip[0],
+                    "tx_per_second": round(self.made["txs"] / seconds),
+                    "cpu_s": {n: round(c - before.get(n, 0), 1) for n, c in cpu.items()},
+                    "memory_mb": {n: memory_mb(p.pid) for n, p in self.started.items()},
+                    "cpus": os.cpu_count(),
+                    "load_before": round(load, 1),
+                    "others_cpu_s": round(others, 1),
+                    "state_root": tip[2].hex()[:16],
+                }
+            ),
+            flush=True,
+        )
         return tip
 
     def follow(self, what, name, height, program, *options):
         self.delete(name)
         tip = self.measure(what, name, height, program, *options)
         expected = self.wait(LEADER, tip[0])
-        expect(tip == expected, "%s is at %s, not at %s" % (
-            name, tip, expected))
+        assert tip == expected, f"{name} is at {tip}, not at {expected}"
         code = self.stop(name)
-        expect(code == 0, "%s ends with %d: see %s" % (
-            name, code, self.path(name + ".log")))
+        assert code == 0, f"{name} ends with {code}: see {self.path(name + '.log')}"
 
     def run(self):
         self.delete(LEADER, "index")
@@ -209,8 +228,9 @@ class Day:
         height = self.measure("killed", LEADER, height + 1, "perch-node")[0]
         for step in ("evaluator", "history"):
             self.needs_history = step == "history"
-            self.follow(step, EVALUATOR, height, "perch-evaluator",
-                        "--request", self.endpoints[EVALUATOR])
+            self.follow(
+                step, EVALUATOR, height, "perch-evaluator", "--request", self.endpoints[EVALUATOR]
+            )
         self.follow("learner", LEARNER, height, "perch-node")
         self.stop(LEADER)
 
@@ -219,7 +239,7 @@ def main():
     hours = int(sys.argv[1]) if len(sys.argv) > 1 else 24
     keep = sys.argv[2] if len(sys.argv) > 2 else None
     directory = keep or tempfile.mkdtemp(prefix="perch-day-")
-    os.makedirs(directory, exist_ok=True)
+    Path(directory).mkdir(parents=True, exist_ok=True)
     day = Day(directory)
     try:
         day.make(hours)

@@ -7,6 +7,7 @@ more time than the transaction, so neither would be fair. This client speaks
 gRPC itself, which is HTTP/2 with protobuf messages. It needs about 25 us of
 processor time for a request. All requests share one connection.
 """
+
 import socket
 import struct
 import time
@@ -17,8 +18,7 @@ GRANTED = b"\x10\x01"  # TxnResponse.succeeded = true
 
 
 def frame(kind, flags, stream, body):
-    return struct.pack(">I", len(body))[1:] + struct.pack(
-        ">BBI", kind, flags, stream) + body
+    return struct.pack(">I", len(body))[1:] + struct.pack(">BBI", kind, flags, stream) + body
 
 
 def text(value):
@@ -26,9 +26,18 @@ def text(value):
 
 
 # The header fields of every request (RFC 7541, never indexed).
-FIELDS = (b"\x83\x86" + b"\x04" + text(b"/etcdserverpb.KV/Txn") + b"\x01"
-          + text(b"127.0.0.1") + b"\x0f\x10" + text(b"application/grpc")
-          + b"\x00" + text(b"te") + text(b"trailers"))
+FIELDS = (
+    b"\x83\x86"
+    + b"\x04"
+    + text(b"/etcdserverpb.KV/Txn")
+    + b"\x01"
+    + text(b"127.0.0.1")
+    + b"\x0f\x10"
+    + text(b"application/grpc")
+    + b"\x00"
+    + text(b"te")
+    + text(b"trailers")
+)
 
 
 def request(stream, key):
@@ -38,15 +47,15 @@ def request(stream, key):
     put = b"\x12" + text(b"\x0a" + text(key) + b"\x12" + text(b"load"))
     body = b"\x0a" + text(compare) + b"\x12" + text(put)
     return frame(HEADERS, END_HEADERS, stream, FIELDS) + frame(
-        DATA, END_STREAM, stream, b"\0" + struct.pack(">I", len(body)) + body)
+        DATA, END_STREAM, stream, b"\0" + struct.pack(">I", len(body)) + body
+    )
 
 
 def window(number, pads):
     """Return the key of the window that request `number` asks for."""
     if number % 3 == 2:
         number -= 1
-    return b"p%d/%c/%d" % (number % pads // 4, 97 + number % 4,
-                           2000000000 + number // pads * 60)
+    return b"p%d/%c/%d" % (number % pads // 4, 97 + number % 4, 2000000000 + number // pads * 60)
 
 
 def frames(connection):
@@ -55,11 +64,11 @@ def frames(connection):
     while True:
         at = 0
         while len(buffer) - at >= 9:
-            size = int.from_bytes(buffer[at:at + 3], "big")
+            size = int.from_bytes(buffer[at : at + 3], "big")
             if len(buffer) - at < 9 + size:
                 break
             kind, flags, stream = struct.unpack_from(">BBI", buffer, at + 3)
-            yield kind, flags, stream, buffer[at + 9:at + 9 + size]
+            yield kind, flags, stream, buffer[at + 9 : at + 9 + size]
             at += 9 + size
         yield None, 0, 0, b""  # everything that has arrived is handled
         more = connection.recv(65536)
@@ -70,7 +79,7 @@ def frames(connection):
 
 def is_granted(body):
     """Read the answer of a transaction: a header, then `succeeded`."""
-    return body[7 + body[6]:9 + body[6]] == GRANTED
+    return body[7 + body[6] : 9 + body[6]] == GRANTED
 
 
 def load(port, seconds, clients, prefix, pads):
@@ -80,8 +89,11 @@ def load(port, seconds, clients, prefix, pads):
     connection = socket.create_connection(("127.0.0.1", port))
     connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     # The window of 2 GB for all answers together is never used up.
-    connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(
-        SETTINGS, 0, 0, b"") + frame(8, 0, 0, struct.pack(">I", 0x7fff0000)))
+    connection.sendall(
+        b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+        + frame(SETTINGS, 0, 0, b"")
+        + frame(8, 0, 0, struct.pack(">I", 0x7FFF0000))
+    )
     number, answered, granted, sent = 0, 0, [], {}
     begin = time.monotonic()
     out = []

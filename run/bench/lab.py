@@ -10,11 +10,12 @@ are 0.3 s and 60 frames a second. `busy` is the share of the time in which the
 page's thread worked. PERCH_LAB names the file. Chromium's slowdown takes a
 whole core, so measure on a machine that does nothing else.
 """
-import pathlib
+
 import statistics
 import sys
+from pathlib import Path
 
-sys.path.insert(0, sys.path[0] + "/../../tests/support")
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
 from browser import LAB, Page, browser  # noqa: E402
 
 PLAY_MS = 10000
@@ -42,7 +43,7 @@ requestAnimationFrame(function count(now) {
 
 def load(driver, link):
     driver.get("about:blank")
-    page = Page(driver, pathlib.Path(LAB).as_uri() + "#at=60000000&" + link)
+    page = Page(driver, Path(LAB).as_uri() + "#at=60000000&" + link)
     page.sees("#clock", "1:00")
     return page
 
@@ -61,17 +62,18 @@ def measure(driver, engine, slowdown):
     frames = sorted(driver.execute_async_script(PLAY, PLAY_MS))
     busy = (task_ms(driver) - before) / sum(frames)
     driver.execute_cdp_cmd("Emulation.setCPUThrottlingRate", {"rate": 1})
-    print("%-16s %8.2f s %6.2f s %9.1f %8.1f ms %4.0f %%" % (
-        engine.replace("&vs=", " + "), statistics.median(back), max(back),
-        1000 * len(frames) / sum(frames), frames[len(frames) * 95 // 100],
-        100 * busy), flush=True)
+    print(
+        f"{engine.replace('&vs=', ' + ')!s:<16} {statistics.median(back):8.2f} s "
+        f"{max(back):6.2f} s {1000 * len(frames) / sum(frames):9.1f} "
+        f"{frames[len(frames) * 95 // 100]:8.1f} ms {100 * busy:4.0f} %",
+        flush=True,
+    )
 
 
 def main():
     slowdown = float(sys.argv[1]) if sys.argv[1:] else 4
     with browser() as driver:
-        engines = [text.split(":")[0]
-                   for text in load(driver, "").read("#engine option")]
+        engines = [text.split(":")[0] for text in load(driver, "").read("#engine option")]
         print(HEADING)
         for engine in engines + PAIRS:
             measure(driver, engine, slowdown)

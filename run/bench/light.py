@@ -9,12 +9,14 @@ transactions. The options go to run/cluster.sh, like --engine bft.
 web: processor time of perch-web, at 50 transactions a second with 5 nodes and
 100 readers of its event stream.
 """
+
 import glob
 import os
 import selectors
 import socket
 import sys
 import time
+from pathlib import Path
 
 import machine
 
@@ -30,12 +32,12 @@ class Demo(machine.Running):
         self.options = options
 
     def command(self, *words):
-        return machine.output(os.path.join(machine.ROOT, "run", "cluster.sh"),
-                              *words, "--dir", self.path("cluster"))
+        return machine.output(
+            Path(machine.ROOT, "run", "cluster.sh"), *words, "--dir", self.path("cluster")
+        )
 
     def start(self):
-        self.command("up", "--web", "--port-base", self.first_port,
-                     *self.options)
+        self.command("up", "--web", "--port-base", self.first_port, *self.options)
 
     def running(self):
         return []
@@ -47,12 +49,13 @@ class Demo(machine.Running):
             super().__exit__()
 
     def read(self, name):
-        with open(self.path("cluster/" + name)) as file:
-            return file.read()
+        return Path(self.path("cluster/" + name)).read_text()
 
     def usage(self):
-        return {name: usage(int(self.read("pids/" + name).split()[0]))
-                for name in sorted(os.listdir(self.path("cluster/pids")))}
+        return {
+            name: usage(int(self.read("pids/" + name).split()[0]))
+            for name in sorted(os.listdir(self.path("cluster/pids")))
+        }
 
 
 def usage(pid):
@@ -60,12 +63,11 @@ def usage(pid):
     one, and how often they went to sleep. A thread also gets a processor again
     after another one has displaced it, so a busy machine raises that count."""
     total = [0, 0, 0]
-    for task in glob.glob("/proc/%d/task/*" % pid):
+    for task in glob.glob(f"/proc/{pid}/task/*"):
         with open(task + "/schedstat") as stat, open(task + "/status") as file:
             ns, _, runs = stat.read().split()
             sleeps = file.read().split("\nvoluntary_ctxt_switches:")[1]
-        total = [a + int(b) for a, b in zip(
-            total, (ns, runs, sleeps.split()[0]))]
+        total = [a + int(b) for a, b in zip(total, (ns, runs, sleeps.split()[0]))]
     return total
 
 
@@ -74,12 +76,10 @@ def measure(demo, seconds, wait, only=None):
     before, begin = demo.usage(), time.monotonic()
     wait(seconds)
     after, lasted = demo.usage(), time.monotonic() - begin
-    print("%-18s %10s %8s %11s" % (
-        "program", "wake-ups/s", "runs/s", "% of a core"))
+    print(f"{'program'!s:<18} {'wake-ups/s'!s:>10} {'runs/s'!s:>8} {'% of a core'!s:>11}")
     for name in only or after:
-        ns, runs, sleeps = (
-            (a - b) / lasted for a, b in zip(after[name], before[name]))
-        print("%-18s %10.1f %8.1f %11.3f" % (name, sleeps, runs, ns / 1e7))
+        ns, runs, sleeps = ((a - b) / lasted for a, b in zip(after[name], before[name]))
+        print(f"{name!s:<18} {sleeps:10.1f} {runs:8.1f} {ns / 10000000.0:11.3f}")
 
 
 def idle(seconds=60, *options):
@@ -103,12 +103,10 @@ def web(seconds=20):
         port = demo.read("conf/web.conf").split("127.0.0.1:")[1].split('"')[0]
         for number in range(READERS):
             reader = socket.create_connection(("127.0.0.1", int(port)))
-            reader.sendall(b"GET /api/v1/events HTTP/1.1\r\n"
-                           b"Host: localhost\r\n\r\n")
+            reader.sendall(b"GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n")
             readers.register(reader, selectors.EVENT_READ, number)
         measure(demo, float(seconds), read, ["web"])
-    print("each reader got at least %.1f blocks a second" % (
-        min(blocks) / float(seconds)))
+    print(f"each reader got at least {min(blocks) / float(seconds):.1f} blocks a second")
 
 
 if __name__ == "__main__":

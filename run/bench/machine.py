@@ -4,6 +4,7 @@ and measures processor time.
     with machine.Cluster(nodes=3) as cluster:
         result = cluster.load("--flight", 64, node=cluster.leader)
 """
+
 import concurrent.futures
 import contextlib
 import itertools
@@ -15,49 +16,51 @@ import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
 import genesis
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "..", "tests", "support"))
-from cluster import BIN, ROOT, reserve_ports  # noqa: E402
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
+from cluster import BIN, reserve_ports  # noqa: E402
 
 TICKS = os.sysconf("SC_CLK_TCK")
-PATIENCE_S = 300
+TIMEOUT_S = 300
 QUIET = 0.05  # share of a CPU that idle nodes may use
 
 
 def program(name):
-    return os.path.join(BIN, name)
+    return BIN / name
 
 
 def output(*command, check=True):
     """Run a command, and return what it prints. If it fails and `check` is set,
     the benchmark ends with its error message."""
-    done = subprocess.run([str(word) for word in command], text=True,
-                          stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                          check=False)
+    done = subprocess.run(
+        [str(word) for word in command], text=True, capture_output=True, check=False
+    )
     if done.returncode and check:
-        sys.exit("run/bench.sh: %s ends with %d: %s%s" % (
-            " ".join(map(str, command)), done.returncode, done.stdout[-2000:],
-            done.stderr[-2000:]))
+        sys.exit(
+            f"run/bench.sh: {' '.join(map(str, command))} ends with "
+            f"{done.returncode}: {done.stdout[-2000:]}{done.stderr[-2000:]}"
+        )
     return done.stdout
 
 
 def until(condition, text, pause_s=0.05):
-    end = time.monotonic() + PATIENCE_S
+    end = time.monotonic() + TIMEOUT_S
     while not condition():
         if time.monotonic() > end:
-            sys.exit("run/bench.sh: not within %d s: %s" % (PATIENCE_S, text))
+            sys.exit(f"run/bench.sh: not within {TIMEOUT_S} s: {text}")
         time.sleep(pause_s)
 
 
 def check_alive(process, log_path):
     """End the benchmark with the last lines of a process that has ended."""
     if process.poll() is not None:
-        with open(log_path) as file:
-            sys.exit("run/bench.sh: the program of %s has ended with %d:\n%s"
-                     % (log_path, process.returncode, file.read()[-2000:]))
+        sys.exit(
+            f"run/bench.sh: the program of {log_path} has ended with "
+            f"{process.returncode}:\n{Path(log_path).read_text()[-2000:]}"
+        )
 
 
 def end_on_signals():
@@ -68,6 +71,7 @@ def end_on_signals():
         for other in signals:  # let nothing disturb the clean-up
             signal.signal(other, signal.SIG_IGN)
         sys.exit(128 + number)
+
     for number in signals:
         signal.signal(number, end)
 
@@ -91,9 +95,10 @@ def cpu_s(pid):
 
 def memory_mb(pid, field):
     """Return a field of /proc/PID/status, such as VmRSS, in 10^6 bytes."""
-    with open("/proc/%d/status" % pid) as file:
-        return next(int(line.split()[1]) * 1024 / 1e6 for line in file
-                    if line.startswith(field + ":"))
+    with open(f"/proc/{pid}/status") as file:
+        return next(
+            int(line.split()[1]) * 1024 / 1e6 for line in file if line.startswith(field + ":")
+        )
 
 
 class Meter:
@@ -121,17 +126,21 @@ class Meter:
         machine = machine_s() - self.machine_before
         self.used = {
             name: sum(now - before[pid] for pid, now in self.read(before).items())
-            for name, before in self.before.items()}
-        self.others = max(0, machine - sum(self.used.values())) / (
-            self.end - self.begin) / os.cpu_count()
+            for name, before in self.before.items()
+        }
+        self.others = (
+            max(0, machine - sum(self.used.values())) / (self.end - self.begin) / os.cpu_count()
+        )
 
     def costs(self, requests):
         """Return the processor time of a request in microseconds: at the group
         "client", and at the busiest of the others."""
-        each = {name: 1e6 * used / max(1, requests)
-                for name, used in self.used.items()}
-        return {"client_us": each.pop("client"),
-                "busiest_us": max(each.values()), "others": self.others}
+        each = {name: 1e6 * used / max(1, requests) for name, used in self.used.items()}
+        return {
+            "client_us": each.pop("client"),
+            "busiest_us": max(each.values()),
+            "others": self.others,
+        }
 
 
 @contextlib.contextmanager
@@ -179,7 +188,7 @@ class Running:
     def __init__(self, directory=None):
         self.first_port, self.reserved = reserve_ports()
         self.is_kept = directory is not None
-        self.dir = directory or tempfile.mkdtemp(prefix="perch-bench-")
+        self.dir = Path(directory or tempfile.mkdtemp(prefix="perch-bench-"))
 
     def __enter__(self):
         try:
@@ -196,7 +205,7 @@ class Running:
         self.reserved.close()
 
     def path(self, *names):
-        return os.path.join(self.dir, *names)
+        return Path(self.dir, *names)
 
 
 class Cluster(Running):
@@ -219,26 +228,25 @@ class Cluster(Running):
         return [*self.nodes.values(), *self.helpers]
 
     def command(self, name, *words):
-        return [os.path.join(self.build, name), *map(str, words), "--genesis",
-                self.path("genesis.zpl")]
+        return [Path(self.build, name), *map(str, words), "--genesis", self.path("genesis.zpl")]
 
     def server(self, program_name, name, *words):
         """Return the command of a program with its own key and directory."""
-        return self.command(program_name, *words, "--key",
-                            self.path(name + ".key"), "--data", self.path(name))
+        return self.command(
+            program_name, *words, "--key", self.path(name + ".key"), "--data", self.path(name)
+        )
 
     def spawn(self, name, command):
         with open(self.path(name + ".log"), "a") as log:
-            return subprocess.Popen(command, stdout=log, stderr=log,
-                                    stdin=subprocess.DEVNULL)
+            return subprocess.Popen(command, stdout=log, stderr=log, stdin=subprocess.DEVNULL)
 
     def log(self, name):
-        with open(self.path(name + ".log")) as file:
-            return file.read()
+        return Path(self.path(name + ".log")).read_text()
 
     def start_node(self, name, *options):
-        self.nodes[name] = self.spawn(name, self.server(
-            "perch-node", name, *self.options, *options))
+        self.nodes[name] = self.spawn(
+            name, self.server("perch-node", name, *self.options, *options)
+        )
 
     def init_node(self, name):
         output(*self.server("perch-node", name, "init"))
@@ -253,8 +261,7 @@ class Cluster(Running):
         benchmark ends if a node has ended."""
         for name, process in self.nodes.items():
             check_alive(process, self.path(name + ".log"))
-        text = output(*self.command("perch-observer", "--status", "--json"),
-                      check=False)
+        text = output(*self.command("perch-observer", "--status", "--json"), check=False)
         nodes = json.loads(text)["nodes"] if text else []
         return {node["name"]: node for node in nodes if node["up"]}
 
@@ -287,9 +294,18 @@ class Cluster(Running):
         """Run perch-fill. `ports`: register ports until there are so many."""
         self.wait_for_leader()
         first, self.ports = self.ports, ports or self.ports
-        output(os.path.join(self.build, "perch-fill"), "--network", self.dir,
-               "--wallets", self.network.wallets, "--first-port", first,
-               "--ports", self.ports, *options)
+        output(
+            Path(self.build, "perch-fill"),
+            "--network",
+            self.dir,
+            "--wallets",
+            self.network.wallets,
+            "--first-port",
+            first,
+            "--ports",
+            self.ports,
+            *options,
+        )
 
     def load(self, seconds, *options, node=None, meanwhile=None):
         """Run perch-load. Return its result, with the fields of Meter.costs and
@@ -301,38 +317,54 @@ class Cluster(Running):
         load ends when it returns."""
         self.wait_for_leader()
         command = self.command(
-            "perch-load", "--key", self.path("load.key"), "--seconds", seconds,
-            "--ports", self.ports, "--seed", self.next_window, "--node",
-            node or self.leader, *options)
-        with subprocess.Popen(command, text=True, stdout=subprocess.PIPE,
-                              stderr=subprocess.PIPE) as process:
+            "perch-load",
+            "--key",
+            self.path("load.key"),
+            "--seconds",
+            seconds,
+            "--ports",
+            self.ports,
+            "--seed",
+            self.next_window,
+            "--node",
+            node or self.leader,
+            *options,
+        )
+        with subprocess.Popen(
+            command, text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE
+        ) as process:
             try:
                 line = process.stderr.readline()
                 if "measuring" not in line:
                     sys.exit("run/bench.sh: " + line)
-                meter = Meter({name: [p.pid] for name, p in {
-                    **self.nodes, "client": process}.items()})
+                meter = Meter(
+                    {name: [p.pid] for name, p in {**self.nodes, "client": process}.items()}
+                )
                 if meanwhile:
                     meanwhile()
                     process.send_signal(signal.SIGUSR1)
-                result = json.loads(process.stdout.readline()
-                                    or sys.exit(process.stderr.read()))
+                result = json.loads(process.stdout.readline() or sys.exit(process.stderr.read()))
                 meter.stop()
             finally:
                 process.kill()
 
         # The first window of a load depends on the clock, so leave an hour free.
-        self.next_window += (result["ops_granted"] + result["ops_refused"]
-                             + 60 * self.ports * len(genesis.PADS) + 10000)
+        self.next_window += (
+            result["ops_granted"]
+            + result["ops_refused"]
+            + 60 * self.ports * len(genesis.PADS)
+            + 10000
+        )
         count = max(1, result["sent"] - result["lost"])
-        followers = [meter.used[name] for name in self.followers()
-                     if name in meter.used]
-        return {**result, **meter.costs(count),
-                "conflicts": "--conflicts" in options,
-                "per_second": count / result["seconds"],
-                "leader_us": 1e6 * meter.used[self.leader] / count,
-                "follower_us": 1e6 * sum(followers) / count / max(
-                    1, len(followers))}
+        followers = [meter.used[name] for name in self.followers() if name in meter.used]
+        return {
+            **result,
+            **meter.costs(count),
+            "conflicts": "--conflicts" in options,
+            "per_second": count / result["seconds"],
+            "leader_us": 1e6 * meter.used[self.leader] / count,
+            "follower_us": 1e6 * sum(followers) / count / max(1, len(followers)),
+        }
 
 
 class Distant(Cluster):
@@ -342,30 +374,36 @@ class Distant(Cluster):
     def __init__(self, delay_ms, **network):
         super().__init__(options=("--discover", "command"), **network)
         self.delay_ms = delay_ms
-        self.names = genesis.NAMES[:self.network.nodes]
+        self.names = genesis.NAMES[: self.network.nodes]
         pairs = list(itertools.permutations(self.names, 2))
         # The relay's address for each pair, after the nodes' own ports.
-        self.links = {pair: "127.0.0.1:%d" % port for port, pair in enumerate(
-            pairs, self.first_port + 3 * len(self.names))}
+        self.links = {
+            pair: f"127.0.0.1:{port}"
+            for port, pair in enumerate(pairs, self.first_port + 3 * len(self.names))
+        }
 
     def start(self):
         with open(self.path("links"), "w") as file:
             for (one, other), address in self.links.items():
-                peer = genesis.endpoints(
-                    self.first_port, self.names.index(other))["peer"]
-                print(one, other, address, peer[len("tcp://"):], file=file)
+                peer = genesis.endpoints(self.first_port, self.names.index(other))["peer"]
+                print(one, other, address, peer[len("tcp://") :], file=file)
         with open(self.path("rules"), "w") as file:
             print(1, file=file)
             for one, other in itertools.combinations(self.names, 2):
                 print("delay", one, other, self.delay_ms, file=file)
-        self.helpers.append(
-            self.spawn("relay", [program("perch-relay"), self.dir]))
+        self.helpers.append(self.spawn("relay", [program("perch-relay"), self.dir]))
         super().start()
 
     def start_node(self, name, *options):
-        super().start_node(name, *options, *(
-            "--peer=%s=tcp://%s" % (other, address)
-            for (one, other), address in self.links.items() if one == name))
+        super().start_node(
+            name,
+            *options,
+            *(
+                f"--peer={other}=tcp://{address}"
+                for (one, other), address in self.links.items()
+                if one == name
+            ),
+        )
 
 
 class Subscribers:
@@ -375,14 +413,21 @@ class Subscribers:
     def __init__(self, cluster, count):
         self.process = None
         self.count = count
-        self.command = [program("perch-subscribe"), "--genesis",
-                        cluster.path("genesis.zpl"), "--node", cluster.leader,
-                        "--connections", str(count)]
+        self.command = [
+            program("perch-subscribe"),
+            "--genesis",
+            cluster.path("genesis.zpl"),
+            "--node",
+            cluster.leader,
+            "--connections",
+            str(count),
+        ]
 
     def __enter__(self):
         if self.count > 0:
             self.process = subprocess.Popen(
-                self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+                self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+            )
             if self.process.stdout.readline() != b"connected\n":
                 sys.exit("run/bench.sh: perch-subscribe does not connect")
 

@@ -1,52 +1,54 @@
 """run/bench/named.py -- the benchmarks that `run/bench.sh NAME` selects."""
+
 import collections
 import os
 import sys
+from pathlib import Path
 
 from machine import BIN, ROOT
 
 # `command` begins with a script of this folder, or with a program. `target` is
 # the program that the benchmark needs beside the usual ones.
-Benchmark = collections.namedtuple(
-    "Benchmark", "arguments text command target", defaults=[None])
+Benchmark = collections.namedtuple("Benchmark", "arguments text command target", defaults=[None])
 
 BENCHMARKS = {
     "country": Benchmark(
-        "[PART...] [OPTION...]", "10,000 ports with 2 million reservations",
-        ["country.py"]),
+        "[PART...] [OPTION...]", "10,000 ports with 2 million reservations", ["country.py"]
+    ),
     "fill": Benchmark(
-        "DIR [OPTION...]", "write a country's ledger, for other experiments",
-        ["fill.py"]),
+        "DIR [OPTION...]", "write a country's ledger, for other experiments", ["fill.py"]
+    ),
     "clearance": Benchmark(
-        "[SAMPLES [SECONDS]]", "time until a clearance is final",
-        ["clearance.py"]),
+        "[SAMPLES [SECONDS]]", "time until a clearance is final", ["clearance.py"]
+    ),
     "airway": Benchmark(
-        "[TURNS [NODES]]", "time that perch-airway adds to a reservation",
-        ["airway.py"]),
+        "[TURNS [NODES]]", "time that perch-airway adds to a reservation", ["airway.py"]
+    ),
     "airway-flood": Benchmark(
-        "[NODES [FLOOD...]]", "a booking while another company floods it",
-        ["airway_fairness.py"]),
+        "[NODES [FLOOD...]]", "a booking while another company floods it", ["airway_fairness.py"]
+    ),
     "idle": Benchmark(
-        "[SECONDS [OPTION...]]", "wake-ups and processor time without traffic",
-        ["light.py", "idle"]),
+        "[SECONDS [OPTION...]]", "wake-ups and processor time without traffic", ["light.py", "idle"]
+    ),
     "web": Benchmark(
-        "[SECONDS]", "processor time of perch-web with 100 readers",
-        ["light.py", "web"]),
-    "lab": Benchmark(
-        "[SLOWDOWN]", "frames a second of the laboratory in Chromium",
-        ["lab.py"]),
+        "[SECONDS]", "processor time of perch-web with 100 readers", ["light.py", "web"]
+    ),
+    "lab": Benchmark("[SLOWDOWN]", "frames a second of the laboratory in Chromium", ["lab.py"]),
     "contract": Benchmark(
-        "[LIVE [BLOCKS]]", "the contract's time for a block",
-        ["perch-bench-contract"], "perch-bench-contract"),
+        "[LIVE [BLOCKS]]",
+        "the contract's time for a block",
+        ["perch-bench-contract"],
+        "perch-bench-contract",
+    ),
     "policy": Benchmark(
-        "", "instructions and memory that ports' rules cost", ["policy.sh"],
-        "perch-bench-policy"),
+        "", "instructions and memory that ports' rules cost", ["policy.sh"], "perch-bench-policy"
+    ),
     "day": Benchmark(
-        "[--hours N]", "the contract executes a city's day",
-        ["perch-bench-day"], "perch-bench-day"),
+        "[--hours N]", "the contract executes a city's day", ["perch-bench-day"], "perch-bench-day"
+    ),
     "catch-up": Benchmark(
-        "[HOURS [DIR]]", "real programs catch up with that day",
-        ["day.py"], "perch-bench-day"),
+        "[HOURS [DIR]]", "real programs catch up with that day", ["day.py"], "perch-bench-day"
+    ),
 }
 # These benchmarks explain their options themselves.
 WITH_HELP = {"country", "fill"}
@@ -54,8 +56,10 @@ WITH_HELP = {"country", "fill"}
 
 def help_text():
     return "other benchmarks, as in run/bench.sh NAME [ARGUMENT...]:\n" + (
-        "\n".join("  %-32s %s" % (name + " " + row.arguments, row.text)
-                  for name, row in BENCHMARKS.items()))
+        "\n".join(
+            f"  {name + ' ' + row.arguments!s:<32} {row.text}" for name, row in BENCHMARKS.items()
+        )
+    )
 
 
 def builds(name):
@@ -70,9 +74,8 @@ def builds(name):
 def run(name, arguments):
     """Replace this process by a benchmark."""
     first, *words = BENCHMARKS[name].command
-    folder = BIN if first.startswith("perch-") else ROOT + "/run/bench"
-    program = os.path.join(folder, first)
+    folder = BIN if first.startswith("perch-") else ROOT / "run/bench"
+    program = Path(folder, first)
     if not os.access(program, os.X_OK):
-        sys.exit("run/bench.sh: there is no %s; build it, or unset PERCH_BIN"
-                 % program)
+        sys.exit(f"run/bench.sh: there is no {program}; build it, or unset PERCH_BIN")
     os.execv(program, [program, *words, *arguments])

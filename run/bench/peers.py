@@ -15,6 +15,7 @@ the client. etcd has three members, and takes a window's key only if it is free
 (etcd_client.py). As root, all of them run as `nobody`, because PostgreSQL
 refuses to run as root.
 """
+
 import collections
 import glob
 import json
@@ -27,6 +28,7 @@ import subprocess
 import sys
 import time
 import urllib.request
+from pathlib import Path
 
 import etcd_client
 import genesis
@@ -51,8 +53,7 @@ WINDOW = r"""
 \set pad{i} :window % {pads}
 \set start{i} 2000000000 + :window / {pads} * 60
 """
-ROW = ("(:pad{i}, tstzrange(to_timestamp(:start{i}),"
-       " to_timestamp(:start{i} + 30)), 'load')")
+ROW = "(:pad{i}, tstzrange(to_timestamp(:start{i}), to_timestamp(:start{i} + 30)), 'load')"
 
 
 def are_installed():
@@ -61,8 +62,7 @@ def are_installed():
 
 def check_share(granted, answered):
     if not 0.6 < granted / max(1, answered) < 0.7:
-        sys.exit("run/bench.sh: %d of %d requests were granted, not two thirds"
-                 % (granted, answered))
+        sys.exit(f"run/bench.sh: {granted} of {answered} requests were granted, not two thirds")
 
 
 class Perch(Cluster):
@@ -80,8 +80,7 @@ class Perch(Cluster):
         super().__init__(nodes=3, ports=PORTS, **settings)
 
     def reserve(self, seconds, job):
-        load = self.load(seconds, *self.JOBS[job], "--conflicts", "--fill",
-                         "--live", self.LIVE_MAX)
+        load = self.load(seconds, *self.JOBS[job], "--conflicts", "--fill", "--live", self.LIVE_MAX)
         check_share(load["granted"], load["sent"])
         del load["name"]
         return load
@@ -90,6 +89,7 @@ class Perch(Cluster):
 class OtherPerch(Perch):
     """Another build, with its own perch-load. It may hold only 65,536 live
     reservations."""
+
     JOBS = {job: Perch.JOBS[job] for job in ("1", "64")}
     LIVE_MAX = 32000
 
@@ -104,8 +104,14 @@ class Peer(Running):
         if os.geteuid() == 0:
             user = pwd.getpwnam("nobody")
             os.chown(self.dir, user.pw_uid, user.pw_gid)
-            self.prefix = ["setpriv", "--reuid", str(user.pw_uid), "--regid",
-                           str(user.pw_gid), "--clear-groups"]
+            self.prefix = [
+                "setpriv",
+                "--reuid",
+                str(user.pw_uid),
+                "--regid",
+                str(user.pw_gid),
+                "--clear-groups",
+            ]
 
     def running(self):
         return self.processes
@@ -119,9 +125,15 @@ class Peer(Running):
 
     def spawn(self, name, *command):
         with open(self.path(name + ".log"), "w") as log:
-            self.processes.append(subprocess.Popen(
-                [*self.prefix, *command], cwd=self.dir, stdout=log, stderr=log,
-                stdin=subprocess.DEVNULL))
+            self.processes.append(
+                subprocess.Popen(
+                    [*self.prefix, *command],
+                    cwd=self.dir,
+                    stdout=log,
+                    stderr=log,
+                    stdin=subprocess.DEVNULL,
+                )
+            )
 
 
 class PostgreSQL(Peer):
@@ -131,18 +143,45 @@ class PostgreSQL(Peer):
     def start(self):
         self.bin = max(glob.glob(POSTGRESQL))
         self.port, second = self.first_port, self.first_port + 1
-        self.run(self.bin + "/initdb", "-D", "primary", "-U", "perch", "-A",
-                 "trust", "--no-locale", "-E", "UTF8", "--no-sync")
-        self.write("primary/postgresql.conf", "unix_socket_directories = ''\n"
-                   "synchronous_standby_names = '*'\nlog_min_messages = fatal\n"
-                   "port = %d\n" % self.port)
+        self.run(
+            self.bin + "/initdb",
+            "-D",
+            "primary",
+            "-U",
+            "perch",
+            "-A",
+            "trust",
+            "--no-locale",
+            "-E",
+            "UTF8",
+            "--no-sync",
+        )
+        self.write(
+            "primary/postgresql.conf",
+            "unix_socket_directories = ''\nsynchronous_standby_names = '*'\n"
+            f"log_min_messages = fatal\nport = {self.port}\n",
+        )
         self.postgres("primary")
-        until(lambda: subprocess.run(
-            [self.bin + "/pg_isready", "-q", *self.server()],
-            check=False).returncode == 0, "PostgreSQL is ready")
-        self.run(self.bin + "/pg_basebackup", "-D", "standby", "-R", "-c",
-                 "fast", "--no-sync", *self.server())
-        self.write("standby/postgresql.conf", "port = %d\n" % second)
+        until(
+            lambda: (
+                subprocess.run(
+                    [self.bin + "/pg_isready", "-q", *self.server()], check=False
+                ).returncode
+                == 0
+            ),
+            "PostgreSQL is ready",
+        )
+        self.run(
+            self.bin + "/pg_basebackup",
+            "-D",
+            "standby",
+            "-R",
+            "-c",
+            "fast",
+            "--no-sync",
+            *self.server(),
+        )
+        self.write("standby/postgresql.conf", f"port = {second}\n")
         self.postgres("standby")
         # This ends when the standby has it, too.
         self.sql(TABLE)
@@ -160,39 +199,78 @@ class PostgreSQL(Peer):
         self.spawn(name, self.bin + "/postgres", "-D", name)
 
     def sql(self, text):
-        return self.run(self.bin + "/psql", "-q", "-v", "ON_ERROR_STOP=1",
-                        *self.server(), "-d", "postgres", "-c", text)
+        return self.run(
+            self.bin + "/psql",
+            "-q",
+            "-v",
+            "ON_ERROR_STOP=1",
+            *self.server(),
+            "-d",
+            "postgres",
+            "-c",
+            text,
+        )
 
     @staticmethod
     def children(process):
-        with open("/proc/{0}/task/{0}/children".format(process.pid)) as file:
-            return [int(pid) for pid in file.read().split()]
+        return [
+            int(pid)
+            for pid in Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+        ]
 
     def pgbench(self, seconds, job):
         """Run pgbench. Return the meter of `seconds` in the middle of its run,
         when all clients are connected and warm."""
         clients, rows = self.JOBS[job]
-        self.write(job + ".sql", "".join(
-            WINDOW.format(i=i, pads=PADS) for i in range(rows))
-            + "INSERT INTO reservation VALUES %s ON CONFLICT DO NOTHING;\n"
-            % ", ".join(ROW.format(i=i) for i in range(rows)))
+        self.write(
+            job + ".sql",
+            "".join(WINDOW.format(i=i, pads=PADS) for i in range(rows))
+            + "INSERT INTO reservation VALUES "
+            f"{', '.join(ROW.format(i=i) for i in range(rows))} ON CONFLICT DO "
+            "NOTHING;\n",
+        )
         primary, standby = self.processes
-        self.spawn("pgbench", self.bin + "/pgbench", "-n", "-M", "prepared",
-                   "-c", str(clients), "-j", str(min(clients, os.cpu_count())),
-                   "-T", str(seconds + 1), "-D", "n=0", "-D",
-                   "clients=%d" % clients, "-f", job + ".sql", "-l",
-                   "--log-prefix=log" + job, *self.server(), "postgres")
+        self.spawn(
+            "pgbench",
+            self.bin + "/pgbench",
+            "-n",
+            "-M",
+            "prepared",
+            "-c",
+            str(clients),
+            "-j",
+            str(min(clients, os.cpu_count())),
+            "-T",
+            str(seconds + 1),
+            "-D",
+            "n=0",
+            "-D",
+            f"clients={clients}",
+            "-f",
+            job + ".sql",
+            "-l",
+            "--log-prefix=log" + job,
+            *self.server(),
+            "postgres",
+        )
         client = self.processes[-1]
 
         time.sleep(WARM_UP_S)
-        meter = Meter({"client": [client.pid], **{
-            name: [server.pid, *self.children(server)] for name, server in (
-                ("primary", primary), ("standby", standby))}})
+        meter = Meter(
+            {
+                "client": [client.pid],
+                **{
+                    name: [server.pid, *self.children(server)]
+                    for name, server in (("primary", primary), ("standby", standby))
+                },
+            }
+        )
         time.sleep(seconds)
         meter.stop()
         if client.poll() is not None or client.wait() != 0:
-            with open(self.path("pgbench.log")) as file:
-                sys.exit("run/bench.sh: pgbench has failed: " + file.read())
+            sys.exit(
+                "run/bench.sh: pgbench has failed: " + Path(self.path("pgbench.log")).read_text()
+            )
         self.processes.remove(client)
         return meter
 
@@ -200,34 +278,39 @@ class PostgreSQL(Peer):
         """Yield for each statement of pgbench: how many of its requests were
         granted, its duration in microseconds, and the time of its end."""
         rows, counts = self.JOBS[job][1], collections.Counter()
-        for path in glob.glob(self.path("log%s.*" % job)):
+        for path in self.dir.glob(f"log{job}.*"):
             with open(path) as file:
                 for line in file:
                     client, _, took_us, _, second, us = map(int, line.split())
                     first = counts[client] + 1
                     counts[client] += rows
-                    yield (sum(n % 3 != 2 for n in range(first, first + rows)),
-                           took_us, second + us / 1e6)
+                    yield (
+                        sum(n % 3 != 2 for n in range(first, first + rows)),
+                        took_us,
+                        second + us / 1e6,
+                    )
 
     def reserve(self, seconds, job):
         self.sql("TRUNCATE reservation")
         meter = self.pgbench(seconds, job)
         statements = list(self.statements(job))
         expected = sum(granted for granted, _, _ in statements)
-        found = int(self.sql(
-            "COPY (SELECT count(*) FROM reservation) TO STDOUT"))
+        found = int(self.sql("COPY (SELECT count(*) FROM reservation) TO STDOUT"))
         if found != expected:
-            sys.exit("run/bench.sh: PostgreSQL has %d reservations, not %d" % (
-                found, expected))
+            sys.exit(f"run/bench.sh: PostgreSQL has {found} reservations, not {expected}")
 
-        measured = [(granted, took_us) for granted, took_us, end in statements
-                    if meter.begin <= end < meter.end]
+        measured = [
+            (granted, took_us)
+            for granted, took_us, end in statements
+            if meter.begin <= end < meter.end
+        ]
         answered = len(measured) * self.JOBS[job][1]
         check_share(sum(granted for granted, _ in measured), answered)
-        return {"per_second": answered / (meter.end - meter.begin),
-                "p50_ms": statistics.median(
-                    took_us for granted, took_us in measured if granted) / 1000,
-                **meter.costs(answered)}
+        return {
+            "per_second": answered / (meter.end - meter.begin),
+            "p50_ms": statistics.median(took_us for granted, took_us in measured if granted) / 1000,
+            **meter.costs(answered),
+        }
 
 
 class Etcd(Peer):
@@ -235,25 +318,40 @@ class Etcd(Peer):
 
     def start(self):
         ports = range(self.first_port, self.first_port + 6)
-        self.clients = ["http://127.0.0.1:%d" % port for port in ports[:3]]
-        peers = ["http://127.0.0.1:%d" % port for port in ports[3:]]
-        members = ",".join("m%d=%s" % pair for pair in enumerate(peers))
+        self.clients = [f"http://127.0.0.1:{port}" for port in ports[:3]]
+        peers = [f"http://127.0.0.1:{port}" for port in ports[3:]]
+        members = ",".join(f"m{i}={peer}" for i, peer in enumerate(peers))
         for i, (client, peer) in enumerate(zip(self.clients, peers)):
-            name = "m%d" % i
-            self.spawn(name, "etcd", "--name", name, "--data-dir", name,
-                       "--listen-client-urls", client,
-                       "--advertise-client-urls", client,
-                       "--listen-peer-urls", peer,
-                       "--initial-advertise-peer-urls", peer,
-                       "--initial-cluster", members, "--log-level", "error")
+            name = f"m{i}"
+            self.spawn(
+                name,
+                "etcd",
+                "--name",
+                name,
+                "--data-dir",
+                name,
+                "--listen-client-urls",
+                client,
+                "--advertise-client-urls",
+                client,
+                "--listen-peer-urls",
+                peer,
+                "--initial-advertise-peer-urls",
+                peer,
+                "--initial-cluster",
+                members,
+                "--log-level",
+                "error",
+            )
         until(self.find_leader, "a leader of etcd")
 
     def find_leader(self):
         """Find the member that leads: it answers faster than the others."""
         for url in self.clients:
             try:
-                with urllib.request.urlopen(url + "/v3/maintenance/status",
-                                            b"{}", timeout=5) as answer:
+                with urllib.request.urlopen(
+                    url + "/v3/maintenance/status", b"{}", timeout=5
+                ) as answer:
                     status = json.load(answer)
             except OSError:
                 return False
@@ -263,12 +361,16 @@ class Etcd(Peer):
         return False
 
     def reserve(self, seconds, job):
-        meter = Meter({"client": [os.getpid()], **{
-            member.pid: [member.pid] for member in self.processes}})
+        meter = Meter(
+            {"client": [os.getpid()], **{member.pid: [member.pid] for member in self.processes}}
+        )
         lasted, answered, granted = etcd_client.load(
-            self.port, seconds, self.JOBS[job], job.encode() + b"/", PADS)
+            self.port, seconds, self.JOBS[job], job.encode() + b"/", PADS
+        )
         meter.stop()
         check_share(len(granted), answered)
-        return {"per_second": answered / lasted,
-                "p50_ms": statistics.median(granted) / 1000,
-                **meter.costs(answered)}
+        return {
+            "per_second": answered / lasted,
+            "p50_ms": statistics.median(granted) / 1000,
+            **meter.costs(answered),
+        }

@@ -8,18 +8,18 @@ that the same run has measured. VOID means that a request was lost, that more
 than 1 % of the operations were refused beside the planned conflicts, that a
 load began after its event, or that a new node fetched a half-filled state.
 """
-import glob
+
 import math
 import os
 import re
 import statistics
 import sys
+from pathlib import Path
 
 import plot
 from results import lines
 
-ROOT = os.path.normpath(os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", ".."))
+ROOT = Path(__file__).resolve().parents[2]
 DISTURBED = 0.05  # share of the CPUs that other programs may use
 
 
@@ -28,10 +28,9 @@ class Results:
 
     def __init__(self, directory):
         self.rows = {}
-        for path in glob.glob(os.path.join(glob.escape(directory), "*.jsonl")):
+        for path in Path(directory).glob("*.jsonl"):
             for row in lines(path):
-                self.rows.setdefault(row.get("limit") or row.get("name"),
-                                     []).append(row)
+                self.rows.setdefault(row.get("limit") or row.get("name"), []).append(row)
         self.used = set()  # names of the results that one row of a table needs
 
     def all(self, name, field):
@@ -59,125 +58,146 @@ class Results:
             planned = ops / 3 if row.get("conflicts") else 0
             if row.get("lost") or abs(refused - planned) > ops / 100 + 8:
                 return True
-            if row.get("is_late") or row.get("fetched_height", 0) < row.get(
-                    "filled_height", 0):
+            if row.get("is_late") or row.get("fetched_height", 0) < row.get("filled_height", 0):
                 return True
         return False
 
 
 def number(value):
-    return format(value, ",.0f" if value >= 100 or value == int(value) else
-                  ".1f" if value >= 10 else ".2f")
+    return format(
+        value, ",.0f" if value >= 100 or value == int(value) else ".1f" if value >= 10 else ".2f"
+    )
 
 
 # Each function below returns a value, and the measurements behind it.
 
+
 def processor_time(field):
-    def value(r):
-        used, check = r.get("3_nodes_64", field), r.check_us()
-        return used / check, "%.0f µs; one check %.0f µs, with %s" % (
-            used, check, r.verifier())
+    def value(results):
+        used, check = results.get("3_nodes_64", field), results.check_us()
+        return (used / check, f"{used:.0f} µs; one check {check:.0f} µs, with {results.verifier()}")
+
     return value
 
 
-def one_client(r):
-    took = r.get("leader_1", "p50_ms")
-    sync = r.get("fdatasync_4k", "p50_us") / 1000
-    return took / sync, "%.2f ms; one fdatasync of 4 KiB %.2f ms" % (
-        took, sync)
+def one_client(results):
+    took = results.get("leader_1", "p50_ms")
+    sync = results.get("fdatasync_4k", "p50_us") / 1000
+    return took / sync, f"{took:.2f} ms; one fdatasync of 4 KiB {sync:.2f} ms"
 
 
-def ratio(one, other, field, unit, more=lambda r: ""):
+def ratio(one, other, field, unit, more=lambda results: ""):
     """Compare the medians. The ratios of the single rounds show the noise."""
-    def value(r):
-        a, b = r.get(one, field), r.get(other, field)
-        each = [x / y for x, y in zip(r.all(one, field), r.all(other, field))]
-        noise = "; in %d rounds, %.2f to %.2f" % (
-            len(each), min(each), max(each)) if len(each) > 1 else ""
-        return a / b, "%s and %s %s%s%s" % (
-            number(a), number(b), unit, noise, more(r))
+
+    def value(results):
+        a, b = results.get(one, field), results.get(other, field)
+        each = [x / y for x, y in zip(results.all(one, field), results.all(other, field))]
+        noise = (
+            f"; in {len(each)} rounds, {min(each):.2f} to {max(each):.2f}" if len(each) > 1 else ""
+        )
+        return a / b, f"{number(a)} and {number(b)} {unit}{noise}{more(results)}"
+
     return value
 
 
-def share_of_checks(r):
-    rate = r.get("5_nodes_256", "tx_per_second")
-    most = 1e6 / r.check_us() * os.cpu_count() / 5
-    return 100 * rate / most, "%s of %s transactions/s" % (
-        format(rate, ",.0f"), format(most, ",.0f"))
+def share_of_checks(results):
+    rate = results.get("5_nodes_256", "tx_per_second")
+    most = 1e6 / results.check_us() * os.cpu_count() / 5
+    return (100 * rate / most, f"{format(rate, ',.0f')} of {format(most, ',.0f')} transactions/s")
 
 
 def plain(name, field):
-    return lambda r: (r.get(name, field), "")
+    return lambda results: (results.get(name, field), "")
 
 
 def busiest(name):
-    return lambda r: (r.get(name, "busiest_us"),
-                      "the client needs %.0f µs" % r.get(name, "client_us"))
+    return lambda results: (
+        results.get(name, "busiest_us"),
+        f"the client needs {results.get(name, 'client_us'):.0f} µs",
+    )
 
 
 def distant(name):
-    def value(r):
-        took = r.get(name, "p50_ms")
-        return took, "%.1f round trips" % (took / 2 / r.get(name, "delay_ms"))
+    def value(results):
+        took = results.get(name, "p50_ms")
+        return took, f"{took / 2 / results.get(name, 'delay_ms'):.1f} round trips"
+
     return value
 
 
 def size_of(name):
-    return lambda r: "; %s reservations at %s ports" % (
-        number(r.get(name, "live")), number(r.get(name, "ports")))
+    return lambda results: (
+        f"; {number(results.get(name, 'live'))} reservations at "
+        f"{number(results.get(name, 'ports'))} ports"
+    )
 
 
 def evaluator_time(query):
-    return lambda r: "; the evaluator needs %.0f and %.0f µs" % tuple(
-        r.get(name + query, "evaluator_us") for name in ("country", "small"))
+    return lambda results: "; the evaluator needs {:.0f} and {:.0f} µs".format(
+        *(results.get(name + query, "evaluator_us") for name in ("country", "small"))
+    )
 
 
-def events_of_wait(r):
-    return ("; runs of %.0f s, in which a new node had the whole state after"
-            " %.0f s, and had caught up after %.0f" % tuple(
-                r.get("country_wait", field)
-                for field in ("seconds", "fetched_s", "joined_s")))
+def events_of_wait(results):
+    seconds, fetched, joined = (
+        results.get("country_wait", field) for field in ("seconds", "fetched_s", "joined_s")
+    )
+    return (
+        f"; runs of {seconds:.0f} s, in which a new node had the whole state after"
+        f" {fetched:.0f} s, and had caught up after {joined:.0f}"
+    )
 
 
-def backup_size(r):
-    return "; %.1f GB in %.0f s" % (r.get("country_backup", "backup_gb"),
-                                    r.get("country_backup", "backup_s"))
+def backup_size(results):
+    return (
+        f"; {results.get('country_backup', 'backup_gb'):.1f} GB in "
+        f"{results.get('country_backup', 'backup_s'):.0f} s"
+    )
 
 
-def ended(r):
-    return "; %s ended within %.0f s" % (
-        number(r.get("country_ending", "ended")),
-        math.ceil(r.get("country_ending", "ended_s")))
+def ended(results):
+    return (
+        f"; {number(results.get('country_ending', 'ended'))} ended within "
+        f"{math.ceil(results.get('country_ending', 'ended_s')):.0f} s"
+    )
 
 
-def elections(r):
+def elections(results):
     def count(ledger):
-        names = [name for name in (ledger + "_wait", ledger + "_backup",
-                                   ledger + "_ending") if name in r.rows]
+        names = [
+            name
+            for name in (ledger + "_wait", ledger + "_backup", ledger + "_ending")
+            if name in results.rows
+        ]
         if not names:
             raise KeyError(ledger)
-        return sum(sum(r.all(name, "elections")) for name in names)
-    return count("country"), "%d with the empty ledger" % count("empty")
+        return sum(sum(results.all(name, "elections")) for name in names)
+
+    return count("country"), f"{count('empty')} with the empty ledger"
 
 
-def peak(r):
-    peaks = max(r.all("country_wait", "peaks_mb"),
-                key=lambda nodes: max(nodes.values()))
+def peak(results):
+    peaks = max(results.all("country_wait", "peaks_mb"), key=lambda nodes: max(nodes.values()))
     *voters, newcomer = map(number, peaks.values())
-    return max(peaks.values()), "voters %s; the new node %s%s" % (
-        ", ".join(voters), newcomer, size_of("country_wait")(r))
+    return (
+        max(peaks.values()),
+        f"voters {', '.join(voters)}; the new node {newcomer}{size_of('country_wait')(results)}",
+    )
 
 
-def port_memory(r):
-    return r.get("port", "kb"), "%s MB with %s ports, %s with 20" % tuple(
-        number(r.get("port", field))
-        for field in ("after_mb", "ports", "before_mb"))
+def port_memory(results):
+    after, ports, before = (
+        number(results.get("port", field)) for field in ("after_mb", "ports", "before_mb")
+    )
+    return results.get("port", "kb"), f"{after} MB with {ports} ports, {before} with 20"
 
 
-def log_size(r):
-    return "; %.1f GB in %s blocks, and %.1f GB of index" % (
-        r.get("long_log", "log_gb"), number(r.get("long_log", "blocks")),
-        r.get("long_log", "index_gb"))
+def log_size(results):
+    return (
+        f"; {results.get('long_log', 'log_gb'):.1f} GB in "
+        f"{number(results.get('long_log', 'blocks'))} blocks, and "
+        f"{results.get('long_log', 'index_gb'):.1f} GB of index"
+    )
 
 
 MS, RATE = ("p50_ms", "ms"), ("per_second", "requests/s")
@@ -186,88 +206,177 @@ MS, RATE = ("p50_ms", "ms"), ("per_second", "requests/s")
 # Each table is below the heading of this name in performance.md.
 TABLES = {
     "Against other systems": [
-        ("Throughput of 8 companies, against PostgreSQL with a synchronous"
-         " standby", "times", ">= 1.3",
-         ratio("perch_companies", "postgresql_64", *RATE)),
-        ("The same against etcd with 3 members", "times", ">= 2.3",
-         ratio("perch_companies", "etcd_64", *RATE)),
-        ("The same against PostgreSQL with 8 inserts in a statement", "times",
-         "", ratio("perch_companies", "postgresql_batches", *RATE)),
-        ("8 companies that verify each block's certificate, against PostgreSQL",
-         "times", "", ratio("perch_proving", "postgresql_64", *RATE)),
-        ("64 separate wallets, against PostgreSQL", "times", "",
-         ratio("perch_64", "postgresql_64", *RATE)),
-        ("64 separate wallets, against etcd", "times", "",
-         ratio("perch_64", "etcd_64", *RATE)),
-        ("64 separate wallets, against the other build", "times", ">= 1",
-         ratio("perch_64", "other_64", *RATE)),
-        ("Time of one client's reservation, against PostgreSQL (less is"
-         " better)", "times", "", ratio("perch_1", "postgresql_1", *MS)),
+        (
+            "Throughput of 8 companies, against PostgreSQL with a synchronous standby",
+            "times",
+            ">= 1.3",
+            ratio("perch_companies", "postgresql_64", *RATE),
+        ),
+        (
+            "The same against etcd with 3 members",
+            "times",
+            ">= 2.3",
+            ratio("perch_companies", "etcd_64", *RATE),
+        ),
+        (
+            "The same against PostgreSQL with 8 inserts in a statement",
+            "times",
+            "",
+            ratio("perch_companies", "postgresql_batches", *RATE),
+        ),
+        (
+            "8 companies that verify each block's certificate, against PostgreSQL",
+            "times",
+            "",
+            ratio("perch_proving", "postgresql_64", *RATE),
+        ),
+        (
+            "64 separate wallets, against PostgreSQL",
+            "times",
+            "",
+            ratio("perch_64", "postgresql_64", *RATE),
+        ),
+        ("64 separate wallets, against etcd", "times", "", ratio("perch_64", "etcd_64", *RATE)),
+        (
+            "64 separate wallets, against the other build",
+            "times",
+            ">= 1",
+            ratio("perch_64", "other_64", *RATE),
+        ),
+        (
+            "Time of one client's reservation, against PostgreSQL (less is better)",
+            "times",
+            "",
+            ratio("perch_1", "postgresql_1", *MS),
+        ),
         ("The same against etcd", "times", "", ratio("perch_1", "etcd_1", *MS)),
-        ("The same against the other build", "times", "<= 1",
-         ratio("perch_1", "other_1", *MS)),
-        ("Processor time of a request on the busiest machine: Perch with 8"
-         " companies", "µs", "", busiest("perch_companies")),
+        ("The same against the other build", "times", "<= 1", ratio("perch_1", "other_1", *MS)),
+        (
+            "Processor time of a request on the busiest machine: Perch with 8 companies",
+            "µs",
+            "",
+            busiest("perch_companies"),
+        ),
         ("Perch with 64 separate wallets", "µs", "", busiest("perch_64")),
         ("PostgreSQL", "µs", "", busiest("postgresql_64")),
-        ("PostgreSQL with 8 inserts in a statement", "µs", "",
-         busiest("postgresql_batches")),
+        ("PostgreSQL with 8 inserts in a statement", "µs", "", busiest("postgresql_batches")),
         ("etcd", "µs", "", busiest("etcd_64")),
     ],
     "A country": [
-        ("Throughput of 8 companies, against the empty ledger", "times",
-         ">= 0.9", ratio("country_load", "empty_load", *RATE,
-                         size_of("country_load"))),
-        ("The same while nodes write snapshots and one joins", "times", "",
-         ratio("country_wait", "empty_wait", *RATE)),
-        ("Longest wait of a client meanwhile, against the empty ledger",
-         "times", "<= 3", ratio("country_wait", "empty_wait", "max_ms", "ms",
-                                events_of_wait)),
-        ("The same during a backup of the leader", "times", "<= 3",
-         ratio("country_backup", "empty_backup", "max_ms", "ms", backup_size)),
-        ("The same while a day's reservations end together", "times", "<= 3",
-         ratio("country_ending", "empty_ending", "max_ms", "ms", ended)),
+        (
+            "Throughput of 8 companies, against the empty ledger",
+            "times",
+            ">= 0.9",
+            ratio("country_load", "empty_load", *RATE, size_of("country_load")),
+        ),
+        (
+            "The same while nodes write snapshots and one joins",
+            "times",
+            "",
+            ratio("country_wait", "empty_wait", *RATE),
+        ),
+        (
+            "Longest wait of a client meanwhile, against the empty ledger",
+            "times",
+            "<= 3",
+            ratio("country_wait", "empty_wait", "max_ms", "ms", events_of_wait),
+        ),
+        (
+            "The same during a backup of the leader",
+            "times",
+            "<= 3",
+            ratio("country_backup", "empty_backup", "max_ms", "ms", backup_size),
+        ),
+        (
+            "The same while a day's reservations end together",
+            "times",
+            "<= 3",
+            ratio("country_ending", "empty_ending", "max_ms", "ms", ended),
+        ),
         ("Elections meanwhile", "", "<= 0", elections),
         ("Peak of a node's memory", "MB", "<= 800", peak),
         ("Memory of a port without reservations", "kB", "<= 8", port_memory),
-        ("Memory of an empty node, against the other build", "times", "<= 0.5",
-         ratio("empty_node", "other_empty_node", "mb", "MB")),
-        ("Start with a long log, against the same state without it", "times",
-         "<= 1.5", ratio("long_log", "short_log", "ms", "ms", log_size)),
-        ("`inquire` of one port, against a ledger of 20 ports", "times", "<= 2",
-         ratio("country_inquire", "small_inquire", *MS,
-               evaluator_time("_inquire"))),
-        ("The same with `--prove`", "times", "<= 2",
-         ratio("country_proof", "small_proof", *MS, evaluator_time("_proof"))),
+        (
+            "Memory of an empty node, against the other build",
+            "times",
+            "<= 0.5",
+            ratio("empty_node", "other_empty_node", "mb", "MB"),
+        ),
+        (
+            "Start with a long log, against the same state without it",
+            "times",
+            "<= 1.5",
+            ratio("long_log", "short_log", "ms", "ms", log_size),
+        ),
+        (
+            "`inquire` of one port, against a ledger of 20 ports",
+            "times",
+            "<= 2",
+            ratio("country_inquire", "small_inquire", *MS, evaluator_time("_inquire")),
+        ),
+        (
+            "The same with `--prove`",
+            "times",
+            "<= 2",
+            ratio("country_proof", "small_proof", *MS, evaluator_time("_proof")),
+        ),
     ],
     "Distant nodes": [
-        ("Time until final with 16 ms each way between the nodes: 3 nodes",
-         "ms", "", distant("distant_3")),
+        (
+            "Time until final with 16 ms each way between the nodes: 3 nodes",
+            "ms",
+            "",
+            distant("distant_3"),
+        ),
         ("5 nodes", "ms", "", distant("distant_5")),
         ("4 nodes with `bft`", "ms", "", distant("distant_bft")),
     ],
     "Against the machine": [
-        ("Processor time of a transaction at the leader (3 nodes, 64 wallets)",
-         "signature checks", "", processor_time("leader_us")),
-        ("The same at a follower",
-         "signature checks", "", processor_time("follower_us")),
-        ("Time until a reservation is final (3 nodes, one client)",
-         "disk syncs", "", one_client),
-        ("The same if the client asks a follower, against the leader",
-         "times", "<= 1.1", ratio("follower_1", "leader_1", *MS)),
-        ("The same with 100 observers at the node, against none",
-         "times", "<= 1.3", ratio("observed_1", "leader_1", *MS)),
-        ("Throughput, of what the signature checks alone allow (5 nodes, 256"
-         " wallets)", "%", "", share_of_checks),
-        ("Reservations with 64 in each transaction (5 nodes, 64 wallets)",
-         "a second", "", plain("5_nodes_64_ops", "reservations_per_second")),
-        ("Time until final at 47 transactions a second (5 nodes), median",
-         "ms", "<= 5", plain("5_nodes_slow", "p50_ms")),
-        ("The same, 99th percentile",
-         "ms", "<= 50", plain("5_nodes_slow", "p99_ms")),
-        ("Mining on one core, against OpenSSL's bare loop",
-         "times", ">= 0.8", ratio("sha256d_mining", "sha256d_openssl",
-                                  "per_second", "hashes/s")),
+        (
+            "Processor time of a transaction at the leader (3 nodes, 64 wallets)",
+            "signature checks",
+            "",
+            processor_time("leader_us"),
+        ),
+        ("The same at a follower", "signature checks", "", processor_time("follower_us")),
+        ("Time until a reservation is final (3 nodes, one client)", "disk syncs", "", one_client),
+        (
+            "The same if the client asks a follower, against the leader",
+            "times",
+            "<= 1.1",
+            ratio("follower_1", "leader_1", *MS),
+        ),
+        (
+            "The same with 100 observers at the node, against none",
+            "times",
+            "<= 1.3",
+            ratio("observed_1", "leader_1", *MS),
+        ),
+        (
+            "Throughput, of what the signature checks alone allow (5 nodes, 256 wallets)",
+            "%",
+            "",
+            share_of_checks,
+        ),
+        (
+            "Reservations with 64 in each transaction (5 nodes, 64 wallets)",
+            "a second",
+            "",
+            plain("5_nodes_64_ops", "reservations_per_second"),
+        ),
+        (
+            "Time until final at 47 transactions a second (5 nodes), median",
+            "ms",
+            "<= 5",
+            plain("5_nodes_slow", "p50_ms"),
+        ),
+        ("The same, 99th percentile", "ms", "<= 50", plain("5_nodes_slow", "p99_ms")),
+        (
+            "Mining on one core, against OpenSSL's bare loop",
+            "times",
+            ">= 0.8",
+            ratio("sha256d_mining", "sha256d_openssl", "per_second", "hashes/s"),
+        ),
     ],
 }
 
@@ -292,8 +401,13 @@ def measured_rows(results, rows):
             value, detail = function(results)
         except KeyError:
             continue
-        yield (what, ("%s %s" % (number(value), unit)).strip(), target,
-               verdict(results, value, target), detail)
+        yield (
+            what,
+            (f"{number(value)} {unit}").strip(),
+            target,
+            verdict(results, value, target),
+            detail,
+        )
 
 
 def text(directory):
@@ -304,14 +418,17 @@ def text(directory):
         rows = list(measured_rows(results, rows))
         out += ["", heading] if rows else []
         for what, value, target, word, detail in rows:
-            out.append("%-7s %22s  %-7s  %s" % (word, value, target, what))
+            out.append(f"{word!s:<7} {value!s:>22}  {target!s:<7}  {what}")
             if detail:
                 out.append(" " * 42 + detail)
-    others = max((row.get("others", 0) for rows in results.rows.values()
-                  for row in rows), default=0)
+    others = max(
+        (row.get("others", 0) for rows in results.rows.values() for row in rows), default=0
+    )
     if others > DISTURBED:
-        out.append("\nOther programs used up to %.0f %% of the CPUs, which"
-                   " disturbs these figures." % (100 * others))
+        out.append(
+            f"\nOther programs used up to {100 * others:.0f} % of the CPUs, which "
+            "disturbs these figures."
+        )
     return "\n".join(out)
 
 
@@ -319,7 +436,7 @@ def markdown(rows):
     out = ["| | result | target | measured |", "|---|---|---|---|"]
     for what, value, target, word, detail in rows:
         goal = target.replace("<=", "≤").replace(">=", "≥")
-        goal += "" if word in ("", "met") else " **%s**" % word.lower()
+        goal += "" if word in ("", "met") else f" **{word.lower()}**"
         out.append("| " + " | ".join([what, value, goal, detail]) + " |")
     return "\n".join(out) + "\n"
 
@@ -329,28 +446,28 @@ def with_tables(page, directory):
     results = Results(directory)
     for heading, rows in TABLES.items():
         rows = list(measured_rows(results, rows))
-        before, line, after = page.partition("\n## %s\n" % heading)
+        before, line, after = page.partition(f"\n## {heading}\n")
         if not line:
             sys.exit("run/bench.sh: the page has no heading " + heading)
         if rows:
-            page = before + line + re.sub(
-                r"(^\|.*\n)+", lambda _: markdown(rows), after, count=1,
-                flags=re.M)
+            page = (
+                before
+                + line
+                + re.sub(r"(^\|.*\n)+", lambda _: markdown(rows), after, count=1, flags=re.M)
+            )
     return page
 
 
 def write_docs(directory):
     """Replace the tables, and the plot, for which there are results."""
-    path = os.path.join(ROOT, "run", "docs", "internals", "performance.md")
-    with open(path) as file:
-        page = with_tables(file.read(), directory)
-    with open(path, "w") as file:
-        file.write(page)
-    if os.path.exists(os.path.join(directory, "growth.jsonl")):
-        plot.write(directory, os.path.join(ROOT, ".github", "growth.svg"))
+    path = ROOT / "run/docs/internals/performance.md"
+    page = with_tables(path.read_text(), directory)
+    path.write_text(page)
+    if Path(directory, "growth.jsonl").exists():
+        plot.write(directory, ROOT / ".github/growth.svg")
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2 or not os.path.isdir(sys.argv[1]):
+    if len(sys.argv) != 2 or not Path(sys.argv[1]).is_dir():
         sys.exit(__doc__)
     print(text(sys.argv[1]))

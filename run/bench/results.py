@@ -3,12 +3,14 @@
 Each part of a benchmark writes one file of JSON lines. So several runs can
 share a directory, and a part that runs again replaces only its own results.
 """
+
 import argparse
 import contextlib
 import json
 import os
 import sys
 import tempfile
+from pathlib import Path
 
 
 def positive(text):
@@ -18,30 +20,43 @@ def positive(text):
 
 
 def build(text):
-    if not os.access(os.path.join(text, "perch-node"), os.X_OK):
+    if not os.access(Path(text, "perch-node"), os.X_OK):
         raise argparse.ArgumentTypeError(
-            "%s has no program perch-node; name the directory"
-            " build/release/bin of another checkout" % text)
-    return os.path.abspath(text)
+            f"{text} has no program perch-node; name the directory build/release/bin "
+            "of another checkout"
+        )
+    return Path(text).resolve()
 
 
 def add_options(parser):
     """Add the options that all tables have."""
-    parser.add_argument("--seconds", type=positive, default=3, metavar="N",
-                        help="duration of each measurement (3)")
-    parser.add_argument("--rounds", type=positive, default=5, metavar="N",
-                        help="turns of the things that are compared (5)")
-    parser.add_argument("--against", type=build, metavar="DIR", help="also"
-                        " compare with the programs in this directory, such as"
-                        " those of the last release")
-    parser.add_argument("--out", metavar="DIR", help="directory for the raw"
-                        " results, as JSON lines (a temporary one)")
+    parser.add_argument(
+        "--seconds", type=positive, default=3, metavar="N", help="duration of each measurement (3)"
+    )
+    parser.add_argument(
+        "--rounds",
+        type=positive,
+        default=5,
+        metavar="N",
+        help="turns of the things that are compared (5)",
+    )
+    parser.add_argument(
+        "--against",
+        type=build,
+        metavar="DIR",
+        help="also compare with the programs in this directory, such as those of the last release",
+    )
+    parser.add_argument(
+        "--out",
+        metavar="DIR",
+        help="directory for the raw results, as JSON lines (a temporary one)",
+    )
 
 
 @contextlib.contextmanager
 def directory(options):
     if options.out:
-        os.makedirs(options.out, exist_ok=True)
+        Path(options.out).mkdir(parents=True, exist_ok=True)
         yield options.out
         return
     with tempfile.TemporaryDirectory(prefix="perch-bench-") as temporary:
@@ -52,7 +67,7 @@ class Writer:
     """Writes each result of a part as a line, with the fields of `common`."""
 
     def __init__(self, folder, part, common=None):
-        self.path = os.path.join(folder, part + ".jsonl")
+        self.path = Path(folder, part + ".jsonl")
         self.common = common or {}
         with open(self.path, "w"):
             pass
@@ -66,7 +81,7 @@ class Writer:
 
 def lines(path):
     """Return the objects of a file of JSON lines; none if it does not exist."""
-    if not os.path.exists(path):
+    if not Path(path).exists():
         return []
     with open(path) as file:
         return [json.loads(line) for line in file]

@@ -83,7 +83,6 @@ PLANTED = [
     (sizes, C, c("int x;\n" * 1500), "1501 lines, 1500 at most"),
     (sizes, H, c("int x;\n" * 250), "251 lines, 250 at most"),
     (sizes, C, c(LONG), "planted is 71 lines"),
-    (sizes, "run/planted.py", "def f():\n" + "    pass\n" * 70, "f is 71"),
     (words, C, c("int x = strcpy(a, b);\n"), "strcpy(): no bound"),
     (words, C, c("\tsprintf(a, b);\n"), "sprintf()"),
     (words, C, c("\tgets(a);\n"), "gets()"),

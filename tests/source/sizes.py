@@ -3,11 +3,10 @@
 
 A file has 1,500 lines at most, so that a module need not be cut into files that
 call each other (calls.py). A header has 250, except in tests/ and the simulator,
-where it may hold code. A function has 70. Blank lines do not count, so no limit costs a
-paragraph. clang-format puts the braces of a C function alone into the first
+where it may hold code. A function in C has 70; ruff limits those in Python. Blank
+lines do not count, so no limit costs a paragraph. clang-format puts the braces of a C function alone into the first
 column, so no parser is needed to find them.
 """
-import ast
 import os
 import re
 import sys
@@ -31,12 +30,7 @@ def check(root):
         if count > most:
             yield (path, most, "%d lines, %d at most; it is two things: "
                    "find the seam" % (count, most))
-        if path.endswith((".c", ".h")):
-            found = c_functions(text)
-        elif path.endswith(".py"):
-            found = python_functions(text)
-        else:
-            found = []
+        found = c_functions(text) if path.endswith((".c", ".h")) else []
         for name, line, span in found:
             length = filled(rows[line - 1:line - 1 + span])
             if length > FUNCTION_MAX:
@@ -61,13 +55,6 @@ def c_functions(text):
             names = re.findall(r"^(?:\w[\w\s*]*?[\s*])?(\w+)\(", before, re.M)
             yield (names[-1] if names else "?", start, number - start + 1)
             start = None
-
-
-def python_functions(text):
-    for node in ast.walk(ast.parse(text)):
-        if isinstance(node, ast.FunctionDef):
-            yield (node.name, node.lineno,
-                   node.end_lineno - node.lineno + 1)
 
 
 if __name__ == "__main__":

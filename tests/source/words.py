@@ -121,8 +121,8 @@ OTHER_SENSES = {
     "standby": ("run/bench/", "README.md", "run/docs/internals/performance.md",
                 "services/controller/drivers/mqtt/"),
     # The launcher names the option that has replaced an old one.
-    "cuttable": ("run/cluster/options.py", "tests/system/error_messages.py"),
-    "liars": ("run/cluster/options.py", "tests/system/error_messages.py"),
+    "cuttable": ("run/cluster/options.py", "tests/system/test_error_messages.py"),
+    "liars": ("run/cluster/options.py", "tests/system/test_error_messages.py"),
 }
 # These files list the old words, or are not ours to write.
 MAY_BE_OLD = ("run/CHANGELOG.md", "tests/source/words.py",

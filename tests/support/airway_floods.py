@@ -4,6 +4,7 @@ speed, over 60 connections.
 A flood is a generator of requests for one connection. It is sent the body of
 each answer.
 """
+
 import collections
 import contextlib
 import itertools
@@ -13,10 +14,10 @@ import os
 import re
 import selectors
 
-from airways import BASE, Caller, element, token
-from cluster import expect, until
-
 from cryptography.hazmat.primitives.asymmetric import ec
+
+from airways import BASE, Caller, element, token
+from cluster import until
 
 CONNECTIONS = 60
 PADS = "kansai", "kansai.B", "kansai.C"  # the other company books elsewhere
@@ -28,9 +29,10 @@ booked = multiprocessing.RawValue("i")  # by all floods, one after the other
 def request(method, path, body=b"", bearer=ALICE, size=None):
     if not isinstance(body, bytes):
         body = json.dumps(body).encode()
-    return ("%s %s%s HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\n"
-            "Content-Length: %d\r\n\r\n" % (
-                method, BASE, path, bearer, size or len(body))).encode() + body
+    return (
+        f"{method} {BASE}{path} HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer "
+        f"{bearer}\r\nContent-Length: {size or len(body)}\r\n\r\n"
+    ).encode() + body
 
 
 def post(*elements, **more):
@@ -38,8 +40,11 @@ def post(*elements, **more):
 
 
 def cancel(answer, **more):
-    return request("DELETE", "/reserve/%s?dronePortReservationIdFlag=true"
-                   % json.loads(answer)["dronePortReservationIds"][0], **more)
+    return request(
+        "DELETE",
+        f"/reserve/{json.loads(answer)['dronePortReservationIds'][0]}?dronePortReservationIdFlag=true",
+        **more,
+    )
 
 
 def fill(alice):
@@ -50,11 +55,11 @@ def fill(alice):
 
 # ---- the floods; `number` is that of the connection ----
 
+
 def bookings(_):
     while True:
         booked.value += 1
-        yield post(element(PADS[booked.value % 3],
-                           5 * (FILLED + 100 + booked.value // 3)))
+        yield post(element(PADS[booked.value % 3], 5 * (FILLED + 100 + booked.value // 3)))
 
 
 def refused_bookings(number):
@@ -76,9 +81,17 @@ def deletes(number):
 
 
 def lists(_):
-    return (request("GET", path) for path in itertools.cycle((
-        "/reserve/list", "/reserve/list?dronePortId=kansai", "/info/list",
-        "/reserve/list?page=9&perPage=9&sortColumns=usageType&sortOrders=1")))
+    return (
+        request("GET", path)
+        for path in itertools.cycle(
+            (
+                "/reserve/list",
+                "/reserve/list?dronePortId=kansai",
+                "/info/list",
+                "/reserve/list?page=9&perPage=9&sortColumns=usageType&sortOrders=1",
+            )
+        )
+    )
 
 
 def small_questions(_):
@@ -88,8 +101,11 @@ def small_questions(_):
 
 def big_bodies(number):
     """The owner may send 3 MB."""
-    one = (request("PUT", "/info", {"x": 900000 * [0]}) if number % 2 else
-           request("POST", "/reserve", {"x": 20000 * [0]}))
+    one = (
+        request("PUT", "/info", {"x": 900000 * [0]})
+        if number % 2
+        else request("POST", "/reserve", {"x": 20000 * [0]})
+    )
     while True:
         yield one
 
@@ -105,11 +121,21 @@ def bad_tokens(_):
         yield request("GET", "/info/list", bearer=forged)
 
 
-FLOODS = (deletes, bookings, refused_bookings, long_bookings, lists,
-          small_questions, big_bodies, too_big_bodies, bad_tokens)
+FLOODS = (
+    deletes,
+    bookings,
+    refused_bookings,
+    long_bookings,
+    lists,
+    small_questions,
+    big_bodies,
+    too_big_bodies,
+    bad_tokens,
+)
 
 
 # ---- sending ----
+
 
 def split_answer(data):
     """Return the status and the body, or None if the answer is incomplete."""
@@ -139,13 +165,13 @@ class Line:
     def step(self):
         """Send or receive. Return the status if an answer is complete."""
         if self.unsent:
-            self.unsent = self.unsent[self.link.send(self.unsent):]
+            self.unsent = self.unsent[self.link.send(self.unsent) :]
             if not self.unsent:
                 self.selector.modify(self.link, selectors.EVENT_READ, self)
             return None
 
         part = self.link.recv(1 << 20)
-        expect(part, "the service has closed a connection without an answer")
+        assert part, "the service has closed a connection without an answer"
         self.received += part
         answer = split_answer(self.received)
         if answer is None:
@@ -166,7 +192,7 @@ def answers(service, flood):
         try:
             while True:
                 ready = selector.select(120)
-                expect(ready, "the flood gets no answer")
+                assert ready, "the flood gets no answer"
                 yield from filter(None, [key.data.step() for key, _ in ready])
         finally:
             for line in lines:
@@ -176,8 +202,11 @@ def answers(service, flood):
 def wait_for_end(service):
     """The calls of a closed flood keep their places until they are served. They
     go in order, so a later call is answered after them."""
-    until(lambda: Caller(service, "alice").ask("GET", "/info/list")[0] == 200,
-          120, "the flood is over")
+    until(
+        lambda: Caller(service, "alice").ask("GET", "/info/list")[0] == 200,
+        120,
+        "the flood is over",
+    )
 
 
 def go_on(service, flood, begun, ends, results):
@@ -197,14 +226,13 @@ def flooded(service, flood):
     its answers by their status at the end."""
     fork = multiprocessing.get_context("fork")
     begun, ends, results = fork.Event(), fork.Event(), fork.Queue()
-    process = fork.Process(target=go_on,
-                           args=(service, flood, begun, ends, results))
+    process = fork.Process(target=go_on, args=(service, flood, begun, ends, results))
     statuses = {}
     process.start()
     try:
-        expect(begun.wait(120), "the flood does not begin")
+        assert begun.wait(120), "the flood does not begin"
         yield statuses
-        expect(process.is_alive(), "the flood has ended")
+        assert process.is_alive(), "the flood has ended"
         ends.set()
         statuses.update(results.get(timeout=120))
     finally:

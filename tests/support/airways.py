@@ -3,6 +3,7 @@
 A Caller knows the published description only: paths, fields and tokens. It
 checks every answer against services/airway/openapi.yaml.
 """
+
 import contextlib
 import datetime
 import hashlib
@@ -16,20 +17,22 @@ import time
 import urllib.parse
 import uuid
 
-from cluster import BIN, ROOT, expect, until
-
 import jsonschema
 import jwt
 import yaml
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from cluster import BIN, ROOT, until
+
 BASE = "/asset/api/droneport"
 ISSUER, AUDIENCE, API_KEY = "https://login.example", "asset", "open-data"
-COMPANIES = {"alice": "550e8400-e29b-41d4-a716-44665544000a",
-             "bob": "550e8400-e29b-41d4-a716-44665544000b"}
+COMPANIES = {
+    "alice": "550e8400-e29b-41d4-a716-44665544000a",
+    "bob": "550e8400-e29b-41d4-a716-44665544000b",
+}
 KEY = ec.generate_private_key(ec.SECP256R1())
 EPOCH = (int(time.time()) // 60 + 60) * 60  # minute 0 of the tests, in seconds
-PROGRAM = os.environ.get("PERCH_AIRWAY") or os.path.join(BIN, "perch-airway")
+PROGRAM = os.environ.get("PERCH_AIRWAY") or BIN / "perch-airway"
 
 
 def convert(item):
@@ -45,9 +48,11 @@ def convert(item):
     return {name: convert(value) for name, value in item.items()}
 
 
-PATTERNS = {"uuid": "^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
-            "date-time": r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{3})?Z$"}
-with open(os.path.join(ROOT, "services", "airway", "openapi.yaml")) as source:
+PATTERNS = {
+    "uuid": "^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
+    "date-time": r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{3})?Z$",
+}
+with open(ROOT / "services/airway/openapi.yaml") as source:
     API = convert(yaml.safe_load(source))
 succeeded = set()  # operationId of each call that has got 200
 used = set()  # (operationId, parameter) of these calls
@@ -62,10 +67,14 @@ def resolve(item):
 
 def operation_of(method, path):
     """Return the description of a call, or None."""
-    return next((
-        item[method.lower()] for pattern, item in API["paths"].items()
-        if re.fullmatch(pattern.replace("{id}", "[^/]+"), path)
-        and method.lower() in item), None)
+    return next(
+        (
+            item[method.lower()]
+            for pattern, item in API["paths"].items()
+            if re.fullmatch(pattern.replace("{id}", "[^/]+"), path) and method.lower() in item
+        ),
+        None,
+    )
 
 
 def base_of(method, path):
@@ -82,34 +91,35 @@ def expect_tested(is_about_ports):
             name = operation["operationId"]
             if ("servers" in operation) == is_about_ports:
                 continue
-            expect(name in succeeded, name + " is not tested")
+            assert name in succeeded, name + " is not tested"
             for parameter in map(resolve, operation.get("parameters", [])):
-                expect(parameter["in"] == "path" or "extract" in name or
-                       (name, parameter["name"]) in used,
-                       "%s: %s is not tested" % (name, parameter["name"]))
+                assert (
+                    parameter["in"] == "path"
+                    or "extract" in name
+                    or (name, parameter["name"]) in used
+                ), f"{name}: {parameter['name']} is not tested"
 
 
 def check_answer(method, path, query, status, value):
     """The description has this call, its parameters, and its answer."""
     operation = operation_of(method, path)
     name = operation["operationId"]
-    expect(str(status) in operation["responses"],
-           "%s: %d is not described: %s" % (name, status, value))
+    assert str(status) in operation["responses"], f"{name}: {status} is not described: {value}"
     content = resolve(operation["responses"][str(status)]).get("content")
-    expect((content is None) == (value is None), "%s: %s" % (name, value))
+    assert (content is None) == (value is None), f"{name}: {value}"
     if content:
-        jsonschema.Draft7Validator({
-            **resolve(content["application/json"]["schema"]),
-            "components": API["components"]}).validate(value)
+        jsonschema.Draft7Validator(
+            {**resolve(content["application/json"]["schema"]), "components": API["components"]}
+        ).validate(value)
     if status == 200:
         known = {resolve(p)["name"] for p in operation.get("parameters", [])}
-        expect(set(query) <= known, "%s: %s is not described" % (name, query))
+        assert set(query) <= known, f"{name}: {query} is not described"
         succeeded.add(name)
         used.update((name, parameter) for parameter in query)
 
 
 def same(got, wanted):
-    expect(got == wanted, "%s, not %s" % (got, wanted))
+    assert got == wanted, f"{got}, not {wanted}"
 
 
 def has(row, **wanted):
@@ -118,9 +128,9 @@ def has(row, **wanted):
 
 def at(minute):
     """Return a time as the airways write it."""
-    return datetime.datetime.fromtimestamp(
-        EPOCH + 60 * minute, datetime.timezone.utc).strftime(
-            "%Y-%m-%dT%H:%M:%SZ")
+    return datetime.datetime.fromtimestamp(EPOCH + 60 * minute, datetime.timezone.utc).strftime(
+        "%Y-%m-%dT%H:%M:%SZ"
+    )
 
 
 def new_id():
@@ -129,49 +139,72 @@ def new_id():
 
 def element(port, minute, usage=3, group=None, **more):
     """Return an element of POST /reserve for five minutes."""
-    return {"groupReservationId": group or new_id(), "dronePortId": port,
-            "usageType": usage, "reservationTimeFrom": at(minute),
-            "reservationTimeTo": at(minute + 5), **more}
+    return {
+        "groupReservationId": group or new_id(),
+        "dronePortId": port,
+        "usageType": usage,
+        "reservationTimeFrom": at(minute),
+        "reservationTimeTo": at(minute + 5),
+        **more,
+    }
 
 
 def flight(start, end, minute):
     """Return the take-off and the landing of a new aircraft."""
     same = {"group": new_id(), "aircraftId": new_id()}
-    return [element(start, minute, 1, **same),
-            element(end, minute + 10, 2, **same)]
+    return [element(start, minute, 1, **same), element(end, minute + 10, 2, **same)]
 
 
 def token(company, key=KEY, algorithm="ES256", headers=None, **changes):
     """Return a token. A claim that `changes` sets to None is left out."""
-    claims = {"iss": ISSUER, "aud": AUDIENCE, "exp": int(time.time()) + 86400,
-              "operator_id": COMPANIES.get(company, company), **changes}
-    return jwt.encode({k: v for k, v in claims.items() if v is not None}, key,
-                      algorithm, headers)
+    claims = {
+        "iss": ISSUER,
+        "aud": AUDIENCE,
+        "exp": int(time.time()) + 86400,
+        "operator_id": COMPANIES.get(company, company),
+        **changes,
+    }
+    return jwt.encode({k: v for k, v in claims.items() if v is not None}, key, algorithm, headers)
 
 
 def jwk(key, **more):
     """Return the public half of an RSA or P-256 key."""
+
     def number(value, size):
         return jwt.utils.base64url_encode(value.to_bytes(size, "big")).decode()
+
     public = key.public_key().public_numbers()
     if isinstance(key, ec.EllipticCurvePrivateKey):
-        return {"kty": "EC", "crv": "P-256", "x": number(public.x, 32),
-                "y": number(public.y, 32), **more}
-    return {"kty": "RSA", "n": number(public.n, key.key_size // 8),
-            "e": number(public.e, 3), **more}
+        return {
+            "kty": "EC",
+            "crv": "P-256",
+            "x": number(public.x, 32),
+            "y": number(public.y, 32),
+            **more,
+        }
+    return {
+        "kty": "RSA",
+        "n": number(public.n, key.key_size // 8),
+        "e": number(public.e, 3),
+        **more,
+    }
 
 
 def timetable(cluster, port):
     """Return {UUID: reservation} as `perch-wallet inquire` prints them, at
     least as new as the nodes' ledger."""
-    height = max(chain["final_height"] for node in cluster.status()["nodes"]
-                 for chain in node["chains"])
+    height = max(
+        chain["final_height"] for node in cluster.status()["nodes"] for chain in node["chains"]
+    )
 
     def inquire():
         code, answer = cluster.try_json("alice", "inquire", port)
         return code == 0 and answer["as_of"]["height"] >= height and answer
-    return {str(uuid.UUID(row["reservation"])): row for row in until(
-        inquire, 30, "the evaluator follows")["reservations"]}
+
+    return {
+        str(uuid.UUID(row["reservation"])): row
+        for row in until(inquire, 30, "the evaluator follows")["reservations"]
+    }
 
 
 BALLAST = 20000
@@ -181,19 +214,23 @@ def add_ballast(path):
     """Give each table of a service's database many rows that no call wants. A
     statement that scans one is then named in the log. Notes are those of
     cancelled reservations of alice and bob."""
-    special = {"changed": str(1000 * EPOCH), "until": str(2000 * EPOCH),
-               "state": "9", "lost": "0"}
+    special = {"changed": str(1000 * EPOCH), "until": str(2000 * EPOCH), "state": "9", "lost": "0"}
     with contextlib.closing(sqlite3.connect(path, timeout=120)) as db, db:
-        for table, in db.execute("SELECT name FROM sqlite_master WHERE type = "
-                                 "'table'").fetchall():
-            special["company"] = "i" if table != "notes" else (
-                "iif(i %% 2, '%(alice)s', '%(bob)s')" % COMPANIES)
-            values = [special.get(column[1], "'ballast ' || i") for column
-                      in db.execute("PRAGMA table_info(%s)" % table)]
+        for (table,) in db.execute(
+            "SELECT name FROM sqlite_master WHERE type = 'table'"
+        ).fetchall():
+            special["company"] = (
+                "i" if table != "notes" else "iif(i % 2, '{alice}', '{bob}')".format(**COMPANIES)
+            )
+            values = [
+                special.get(column[1], "'ballast ' || i")
+                for column in db.execute(f"PRAGMA table_info({table})")
+            ]
             db.execute(
-                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
-                " WHERE i < %d) INSERT OR IGNORE INTO %s SELECT %s FROM n" % (
-                    BALLAST, table, ", ".join(values)))
+                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n "
+                f"WHERE i < {BALLAST}) INSERT OR IGNORE INTO {table} SELECT "
+                f"{', '.join(values)} FROM n"
+            )
 
 
 class Service:
@@ -202,18 +239,31 @@ class Service:
     def __init__(self, cluster, name="airway", *options):
         self.cluster, self.name = cluster, name
         self.port = cluster.free_ports(1)
-        self.keys = os.path.join(cluster.base, name + ".jwks")
+        self.keys = cluster.base / f"{name}.jwks"
         self.set_keys(json.dumps({"keys": [jwk(KEY)]}))
         self.command = [
-            PROGRAM, "--genesis", cluster.json["genesis"],
-            "--data", os.path.join(cluster.base, name), "--lang", "en",
-            "--listen", "127.0.0.1:%d" % self.port, "--jwt-keys", self.keys,
-            "--jwt-issuer", ISSUER, "--jwt-audience", AUDIENCE,
-            "--api-key", hashlib.sha256(API_KEY.encode()).hexdigest(),
-            "--owner", COMPANIES["alice"]]
+            PROGRAM,
+            "--genesis",
+            cluster.json["genesis"],
+            "--data",
+            cluster.base / name,
+            "--lang",
+            "en",
+            "--listen",
+            f"127.0.0.1:{self.port}",
+            "--jwt-keys",
+            self.keys,
+            "--jwt-issuer",
+            ISSUER,
+            "--jwt-audience",
+            AUDIENCE,
+            "--api-key",
+            hashlib.sha256(API_KEY.encode()).hexdigest(),
+            "--owner",
+            COMPANIES["alice"],
+        ]
         for company, operator_id in COMPANIES.items():
-            self.command += ["--company", "%s=%s/keys/%s.key" % (
-                operator_id, cluster.dir, company)]
+            self.command += ["--company", f"{operator_id}={cluster.dir}/keys/{company}.key"]
         self.command += options
         self.checked = 0  # characters of the log
         self.start()
@@ -223,20 +273,20 @@ class Service:
 
     def expect_no_scan(self):
         log = self.cluster.log(self.name)
-        new, self.checked = log[self.checked:], log.rfind("\n") + 1
+        new, self.checked = log[self.checked :], log.rfind("\n") + 1
         scans = re.findall("a statement has taken .*", new)
-        expect(not scans, scans)
+        assert not scans, scans
 
     def set_keys(self, text):
-        with open(self.keys + ".new", "w") as file:
-            file.write(text)
-        os.replace(self.keys + ".new", self.keys)
+        new = self.keys.with_suffix(".new")
+        new.write_text(text)
+        new.replace(self.keys)
 
     def connect(self):
         return socket.create_connection(("127.0.0.1", self.port), 120)
 
     def listens(self):
-        expect(self.process.poll() is None, self.cluster.log(self.name))
+        assert self.process.poll() is None, self.cluster.log(self.name)
         try:
             self.connect().close()
             return True
@@ -254,7 +304,7 @@ class Service:
 
     def stop(self):
         self.cluster.stop(self.name)
-        expect(self.process.returncode == 0, self.cluster.log(self.name))
+        assert self.process.returncode == 0, self.cluster.log(self.name)
         self.expect_no_scan()
 
 
@@ -263,10 +313,8 @@ class Caller:
 
     def __init__(self, service, company=None, **headers):
         self.service = service
-        self.link = http.client.HTTPConnection("127.0.0.1", service.port,
-                                               timeout=120)
-        self.headers = {name.replace("_", "-"): value
-                        for name, value in headers.items()}
+        self.link = http.client.HTTPConnection("127.0.0.1", service.port, timeout=120)
+        self.headers = {name.replace("_", "-"): value for name, value in headers.items()}
         if company:
             self.headers["Authorization"] = "Bearer " + token(company)
 
@@ -277,7 +325,9 @@ class Caller:
         self.link.request(
             method,
             base_of(method, path) + path + "?" + urllib.parse.urlencode(query),
-            body, {"Content-Type": "application/json", **self.headers})
+            body,
+            {"Content-Type": "application/json", **self.headers},
+        )
 
     def receive(self):
         """Return the status and the object of the answer."""
@@ -299,42 +349,42 @@ class Caller:
 
     def insist(self, *request, **query):
         """Ask until there is an outcome, as the published caller does."""
+
         def attempt():
             try:
                 status, value = self.ask(*request, **query)
             except (OSError, http.client.HTTPException):
                 return None
             return status != 503 and (status, value)
-        return until(attempt, 60, "an outcome of %s" % (request,))
+
+        return until(attempt, 60, f"an outcome of {request}")
 
     def ok(self, *request, **query):
         status, value = self.ask(*request, **query)
-        expect(status == 200, "%s %s: %d %s" % (request, query, status, value))
+        assert status == 200, f"{request} {query}: {status} {value}"
         return value
 
     def refused(self, wanted, *request, **query):
         """Return the errorDetail of an answer with this status."""
         status, value = self.ask(*request, **query)
-        expect(status == wanted, "%.300s %s: %d, not %d: %s" % (
-            request, query, status, wanted, value))
+        assert status == wanted, f"{request!s:.300} {query}: {status}, not {wanted}: {value}"
         return value["errorDetail"]
 
     def book(self, *elements):
-        return self.ok("POST", "/reserve", {"data": elements})[
-            "dronePortReservationIds"]
+        return self.ok("POST", "/reserve", {"data": elements})["dronePortReservationIds"]
 
     def cancel(self, reservation):
-        self.ok("DELETE", "/reserve/" + reservation,
-                dronePortReservationIdFlag="true")
+        self.ok("DELETE", "/reserve/" + reservation, dronePortReservationIdFlag="true")
 
     def detail(self, reservation):
         return self.ok("GET", "/reserve/detail/" + reservation)
 
     def listed(self, **query):
         """Return the ids in a list of reservations."""
-        return [row["dronePortReservationId"]
-                for row in self.ok("GET", "/reserve/list", **query)["data"]]
+        return [
+            row["dronePortReservationId"]
+            for row in self.ok("GET", "/reserve/list", **query)["data"]
+        ]
 
     def ports(self, **query):
-        return [row["dronePortId"]
-                for row in self.ok("GET", "/info/list", **query)["data"]]
+        return [row["dronePortId"] for row in self.ok("GET", "/info/list", **query)["data"]]

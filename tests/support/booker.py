@@ -1,5 +1,6 @@
 """tests/support/booker.py -- the client in Python, with the commands that
 run/conformance.sh --books describes, and `status WALLET ID`."""
+
 import sys
 from datetime import datetime, timezone
 
@@ -21,9 +22,12 @@ match sys.argv[1:]:
         except perch.Refused as refused:
             print("refused", refused.code)
     case [genesis, "status", wallet, tx_id]:
-        print("status", perch.Client(genesis).ask(
-            "tx", wallet=bytes.fromhex(wallet), id=bytes.fromhex(tx_id))["status"])
+        print(
+            "status",
+            perch.Client(genesis).ask("tx", wallet=bytes.fromhex(wallet), id=bytes.fromhex(tx_id))[
+                "status"
+            ],
+        )
     case [genesis, "inquire", evaluator, port, *times]:
-        found = perch.Client(genesis, evaluator=evaluator).inquire(
-            port, *window(*times))
+        found = perch.Client(genesis, evaluator=evaluator).inquire(port, *window(*times))
         print("reservations", *(each.id for each in found.reservations))

@@ -2,12 +2,14 @@
 accessibility rules of axe-core. Without Selenium, the import ends the test with
 exit code 77 (skipped).
 """
+
 import contextlib
 import os
 import re
 import tempfile
+from pathlib import Path
 
-from cluster import BIN, expect, npm, skip, until
+from cluster import BUILD, npm, skip, until
 
 try:
     from selenium import webdriver
@@ -16,16 +18,13 @@ try:
 except ImportError:
     skip("there is no browser; run/setup.sh browser installs it")
 
-ARGUMENTS = ["--headless=new", "--no-sandbox", "--window-size=1280,900",
-             "--disable-dev-shm-usage"]
-LAB = os.path.abspath(os.environ.get("PERCH_LAB") or os.path.join(
-    BIN, "..", "share", "perch", "lab.html"))
+ARGUMENTS = ["--headless=new", "--no-sandbox", "--window-size=1280,900", "--disable-dev-shm-usage"]
+LAB = Path(os.environ.get("PERCH_LAB") or BUILD / "share/perch/lab.html").resolve()
 
 
-def address(c):
+def address(cluster):
     """Return the address of the page, with the token for commands."""
-    with open(c.conf("observer")) as file:
-        return re.search('page = "(.*)"', file.read())[1]
+    return re.search('page = "(.*)"', cluster.conf("observer").read_text())[1]
 
 
 @contextlib.contextmanager
@@ -35,8 +34,7 @@ def browser(*arguments):
     for argument in (*ARGUMENTS, *arguments):
         options.add_argument(argument)
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-    driver = webdriver.Chrome(service=Service("/usr/bin/chromedriver"),
-                              options=options)
+    driver = webdriver.Chrome(service=Service("/usr/bin/chromedriver"), options=options)
     driver.set_script_timeout(120)
     try:
         yield driver
@@ -59,32 +57,41 @@ class Page:
         """Return the texts of all elements that match."""
         return self.driver.execute_script(
             "return [...document.querySelectorAll(arguments[0])]"
-            ".map((element) => element.textContent)", selector)
+            ".map((element) => element.textContent)",
+            selector,
+        )
 
     def click(self, selector):
         """Click an element in the page, also if another one moves over it."""
         self.driver.execute_script(
             "document.querySelector(arguments[0]).dispatchEvent("
-            "new MouseEvent('click', {bubbles: true}))", selector)
+            "new MouseEvent('click', {bubbles: true}))",
+            selector,
+        )
 
     def sees(self, selector, text, seconds=30):
-        until(lambda: any(text in found for found in self.read(selector)), seconds,
-              "%s has %r; at first: %s" % (selector, text, self.read(selector)))
+        until(
+            lambda: any(text in found for found in self.read(selector)),
+            seconds,
+            f"{selector} has {text!r}; at first: {self.read(selector)}",
+        )
 
 
 @contextlib.contextmanager
 def axe():
     """Install axe-core, or skip the test. Yield a function that checks a page
     with it."""
+
     def is_accessible(page):
-        with open(os.path.join(where, "node_modules", "axe-core",
-                               "axe.min.js"), encoding="utf-8") as file:
-            page.driver.execute_script(file.read())
+        page.driver.execute_script(
+            Path(where, "node_modules", "axe-core", "axe.min.js").read_text(encoding="utf-8")
+        )
         found = page.driver.execute_async_script(
             "const done = arguments[0]; axe.run().then((result) => done("
             "result.violations.map((rule) => rule.id + ': ' + rule.help + ' '"
-            " + rule.nodes[0].target)))")
-        expect(found == [], found)
+            " + rule.nodes[0].target)))"
+        )
+        assert found == [], found
 
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
         npm(where, ["axe-core"])

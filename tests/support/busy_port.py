@@ -4,6 +4,7 @@ the time.
     with busy_port.Changes(cluster, "haneda", "B", reservations=992, rate=73):
         ...
 """
+
 import threading
 import time
 
@@ -22,7 +23,7 @@ def submit(who, operations):
     _, reply = who.link.ask("submit", chain=0, wait=2, tx=tx)
     codes = [op["code"] for op in unpack("receipt", reply["receipt"])["ops"]]
     if codes != [0] * len(operations):
-        raise AssertionError("refused: %s" % codes)
+        raise AssertionError(f"refused: {codes}")
     return who.identity.reservation_id(tx_id, 0)
 
 
@@ -40,14 +41,25 @@ class Changes:
         for first in range(0, reservations, OPS_MAX):
             self.reserve(bob, range(first, min(first + OPS_MAX, reservations)))
         bob.close()
-        self.workers = [threading.Thread(target=self.change, args=(i,))
-                        for i in range(WORKERS)]
+        self.workers = [threading.Thread(target=self.change, args=(i,)) for i in range(WORKERS)]
 
     def reserve(self, bob, windows):
         """Reserve these windows. Return the id of the first reservation."""
-        return submit(bob, [("op_reserve", dict(
-            self.place, start=self.start + i * MINUTE,
-            end=self.start + (i + 1) * MINUTE, aircraft="")) for i in windows])
+        return submit(
+            bob,
+            [
+                (
+                    "op_reserve",
+                    dict(
+                        self.place,
+                        start=self.start + i * MINUTE,
+                        end=self.start + (i + 1) * MINUTE,
+                        aircraft="",
+                    ),
+                )
+                for i in windows
+            ],
+        )
 
     def change(self, worker):
         bob = signer.Signer(self.cluster, "bob")

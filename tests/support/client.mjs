@@ -1,4 +1,4 @@
-// support/client.mjs -- the part of tests/system/clients.py in JavaScript.
+// support/client.mjs -- the part of tests/system/test_clients.py in JavaScript.
 //
 // usage: node client.mjs CLUSTER_DIRECTORY
 import assert from "node:assert/strict";

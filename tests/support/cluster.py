@@ -1,13 +1,14 @@
 """tests/support/cluster.py -- a cluster of real processes for one test.
 
-    with cluster.Cluster(nodes=3) as c:
-        answer = c.wallet("alice", "reserve", "--port", "haneda", ...)
+    with Cluster(nodes=3) as cluster:
+        answer = cluster.wallet("alice", "reserve", "--port", "haneda", ...)
 
 run/cluster.sh starts it in a temporary directory on free ports. At the end of
 the test, all processes are stopped and the directory is deleted. If the test
 has failed, the end of every log is printed first. No test waits for a fixed
 time: until() waits for a condition, with a deadline.
 """
+
 import contextlib
 import json
 import os
@@ -20,45 +21,41 @@ import subprocess
 import sys
 import tempfile
 import time
+import unittest
+from pathlib import Path
 
 import lines
 
-ROOT = os.path.normpath(os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", ".."))
-SCRIPT = os.path.join(ROOT, "run", "cluster.sh")
+ROOT = Path(__file__).resolve().parents[2]
+SCRIPT = ROOT / "run/cluster.sh"
+BIN = Path(os.environ.get("PERCH_BIN") or ROOT / "build/release/bin").absolute()
+BUILD = BIN.parent
 # With PERCH_BIN, run/cluster.sh installs and builds nothing.
-BIN = os.environ["PERCH_BIN"] = os.environ.get("PERCH_BIN") or os.path.join(
-    ROOT, "build", "release", "bin")
+os.environ["PERCH_BIN"] = str(BIN)
 LONG = bool(os.environ.get("PERCH_LONG"))
 SANITIZED = os.environ.get("PERCH_BUILD_TYPE") in ("Asan", "Tsan")
 POLL_S = 0.05
-PATIENCE = 3  # factor for all timeouts, because the machine may be busy
-SKIPPED = 77  # the exit code that ctest reports as skipped
+TIMEOUT_FACTOR = 3  # factor for all timeouts, because the machine may be busy
 WALLET_S = 120  # default timeout of a wallet
 # The options of a small, quick Cluster with each engine
-ENGINES = {"raft": {}, "bft": {"nodes": 4}, "etcd": {},
-           "pow": {"interval": "500ms", "bits": "1f010000"}}
-
-
-class Failed(Exception):
-    """A test did not see what it expected."""
-
-
-def expect(condition, text):
-    if not condition:
-        raise Failed(text)
+ENGINES = {
+    "raft": {},
+    "bft": {"nodes": 4},
+    "etcd": {},
+    "pow": {"interval": "500ms", "bits": "1f010000"},
+}
 
 
 def skip(reason):
-    """End a test that cannot run here. run/test.sh repeats the reason."""
-    print("skipped: " + reason, flush=True)
-    sys.exit(SKIPPED)
+    """Skip a test that cannot run here. pytest accepts this exception, and the
+    scripts that import this module need no pytest."""
+    raise unittest.SkipTest(reason)
 
 
 def needs(program, how):
     """Skip the test if a program is missing. `how` says how to get it."""
     if not shutil.which(program):
-        skip("there is no %s; %s" % (program, how))
+        skip(f"there is no {program}; {how}")
 
 
 def why_no_etcd():
@@ -86,27 +83,32 @@ def has_ipv6():
 
 def until(condition, seconds, text):
     """Wait until condition() is true, and return its value. The deadline is
-    `seconds` on an idle machine, and PATIENCE times as long here. Sleep much
+    `seconds` on an idle machine, and TIMEOUT_FACTOR times as long here. Sleep much
     longer than the condition takes to check: many conditions start programs,
     which take CPU time from the processes of the test."""
-    end = time.monotonic() + PATIENCE * seconds
+    end = time.monotonic() + TIMEOUT_FACTOR * seconds
     while True:
         begun = time.monotonic()
         value = condition()
         if value:
             return value
         if time.monotonic() > end:
-            raise Failed("not within %g s: %s" % (PATIENCE * seconds, text))
+            raise AssertionError(f"not within {TIMEOUT_FACTOR * seconds:g} s: {text}")
         took = time.monotonic() - begun
         time.sleep(max(POLL_S, min(10 * took, 0.5), 3 * took))
 
 
 def run(*command, seconds=60, **more):
     """Run a command and return (exit code, stdout, stderr). The timeout is
-    `seconds` on an idle machine, and PATIENCE times as long here."""
-    done = subprocess.run([str(c) for c in command], capture_output=True,
-                          text=True, timeout=PATIENCE * seconds, check=False,
-                          **more)
+    `seconds` on an idle machine, and TIMEOUT_FACTOR times as long here."""
+    done = subprocess.run(
+        [str(word) for word in command],
+        capture_output=True,
+        text=True,
+        timeout=TIMEOUT_FACTOR * seconds,
+        check=False,
+        **more,
+    )
     return done.returncode, done.stdout, done.stderr
 
 
@@ -115,19 +117,19 @@ def set_line(path, line):
     reads the file at this moment gets either all of the old file or all of
     the new one."""
     with open(path) as file:
-        kept = [row for row in file
-                if row.split("=")[0].strip() != line.split("=")[0].strip()]
-    with open(path + ".new", "w") as file:
+        kept = [row for row in file if row.split("=")[0].strip() != line.split("=")[0].strip()]
+    with open(f"{path}.new", "w") as file:
         file.writelines([*kept, line + "\n"])
-    os.replace(path + ".new", path)
+    Path(f"{path}.new").replace(path)
 
 
 def npm(where, packages):
     """Install npm packages into a directory, or skip the test."""
     needs("npm", "install Debian's npm")
     try:
-        code, _, err = run("npm", "install", "--no-audit", "--no-fund",
-                           "--prefix", where, *packages)
+        code, _, err = run(
+            "npm", "install", "--no-audit", "--no-fund", "--prefix", where, *packages
+        )
     except subprocess.TimeoutExpired:
         skip("npm install takes too long")
     if code:
@@ -140,9 +142,8 @@ def processes(directory):
     found = {}
     for pid in filter(str.isdigit, os.listdir("/proc")):
         try:
-            with open("/proc/%s/cmdline" % pid, "rb") as file:
-                arguments = file.read().replace(b"\0", b" ").decode()
-            if directory in arguments:
+            arguments = Path(f"/proc/{pid}/cmdline").read_bytes().replace(b"\0", b" ").decode()
+            if str(directory) in arguments:
                 found[int(pid)] = arguments
         except OSError:
             pass
@@ -153,14 +154,12 @@ def wrap_programs(directory, first_lines):
     """Fill a directory for PERCH_BIN. Each program that first_lines names runs
     this line of sh before it starts."""
     for name in os.listdir(BIN):
-        path = os.path.join(directory, name)
+        path = Path(directory, name)
         if name not in first_lines:
-            os.symlink(os.path.join(BIN, name), path)
+            os.symlink(BIN / name, path)
             continue
-        with open(path, "w") as file:
-            file.write('#!/bin/sh\n%s\nexec "%s/%s" "$@"\n' % (
-                first_lines[name], BIN, name))
-        os.chmod(path, 0o755)
+        path.write_text(f'#!/bin/sh\n{first_lines[name]}\nexec "{BIN}/{name}" "$@"\n')
+        path.chmod(0o755)
 
 
 def has_ended(pid):
@@ -168,9 +167,10 @@ def has_ended(pid):
     before that, and its main thread can end while another waits for the disk.
     """
     try:
-        with open("/proc/%d/stat" % pid) as file:
-            return (file.read().rpartition(")")[2].split()[0] in "ZX"
-                    and len(os.listdir("/proc/%d/task" % pid)) <= 1)
+        return (
+            Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] in "ZX"
+            and len(os.listdir(f"/proc/{pid}/task")) <= 1
+        )
     except OSError:
         return True
 
@@ -188,57 +188,54 @@ def reserve_ports():
     for first in random.sample(PORTS, len(PORTS)):
         name = socket.socket(socket.AF_UNIX)
         try:
-            name.bind("\0perch-test-%d" % first)
+            name.bind(f"\x00perch-test-{first}")
             for port in range(first, first + PORTS_EACH):
                 with socket.socket() as probe:
-                    probe.setsockopt(socket.SOL_SOCKET,
-                                     socket.SO_REUSEADDR, 1)
+                    probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
                     probe.bind(("127.0.0.1", port))
             with socket.socket(type=socket.SOCK_DGRAM) as probe:
                 probe.bind(("127.0.0.1", first))
             return first, name
         except OSError:
             name.close()
-    raise Failed("no %d free ports from %d to %d" % (
-        PORTS_EACH, PORTS[0], PORTS[-1] + PORTS_EACH - 1))
+    raise AssertionError(
+        f"no {PORTS_EACH} free ports from {PORTS[0]} to {PORTS[-1] + PORTS_EACH - 1}"
+    )
 
 
 def finals(watched):
     """Return (time, answer) of the final answers
     that Cluster.traffic received."""
-    return [(at, row) for at, row in list(watched.rows)
-            if row["status"] == "final"]
+    return [(at, row) for at, row in list(watched.rows) if row["status"] == "final"]
 
 
 def wait_finals(watched, count):
     """Wait for `count` more final answers."""
     there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + count, 60,
-          "%d more final answers" % count)
+    until(lambda: len(finals(watched)) >= there + count, 60, f"{count} more final answers")
 
 
 def memory_kb(pid, field="VmRSS"):
     """Return the resident memory of a process; with VmHWM, its peak."""
-    with open("/proc/%d/status" % pid) as file:
-        return int(re.search(field + r":\s+(\d+)", file.read())[1])
+    return int(re.search(field + r":\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[1])
 
 
 def print_gap(watched):
     """Print the longest time without a final answer."""
     rows = finals(watched)
     gap = max(b[0] - a[0] for a, b in zip(rows, rows[1:]))
-    print("%d final answers, %.2f s without one at most" % (len(rows), gap))
+    print(f"{len(rows)} final answers, {gap:.2f} s without one at most")
 
 
 class Cluster:
-    def __init__(self, nodes=3, topology="star", **options):
+    def __init__(self, nodes=3, topology="star", programs=BIN, **options):
+        self.programs = programs
         self.first_port, self.ports_name = reserve_ports()
-        self.base = tempfile.mkdtemp(prefix="perch-test-")
-        self.dir = os.path.join(self.base, "cluster")
+        self.base = Path(tempfile.mkdtemp(prefix="perch-test-"))
+        self.dir = self.base / "cluster"
         self.processes = {}
         self.last_port = 0  # the last one that free_ports() has returned
-        self.options = ["--nodes", nodes, "--topology", topology,
-                        "--port-base", self.first_port]
+        self.options = ["--nodes", nodes, "--topology", topology, "--port-base", self.first_port]
         for name, value in options.items():
             self.options.append("--" + name.replace("_", "-"))
             if value is not True:
@@ -255,7 +252,7 @@ class Cluster:
     def __exit__(self, kind, error, trace):
         if kind is not None:
             with contextlib.suppress(OSError):  # the terminal may be closed
-                self.print_logs()
+                print(self.log_tails())
         for name in list(self.processes):
             self.stop(name)
         code, out, err = self.try_script("down")
@@ -266,14 +263,14 @@ class Cluster:
         shutil.rmtree(self.base, ignore_errors=True)
         self.ports_name.close()
         if kind is None and (left or code):
-            raise Failed("down left %s: %d %s%s" % (left, code, out, err))
+            raise AssertionError(f"down left {left}: {code} {out}{err}")
 
-    def print_logs(self):
-        logs = os.path.join(self.dir, "logs")
-        for name in sorted(os.listdir(logs)) if os.path.isdir(logs) else []:
-            with open(os.path.join(logs, name), errors="replace") as file:
-                print("---- %s" % name)
-                print("".join(file.readlines()[-15:]))
+    def log_tails(self):
+        """Return the last lines of each log."""
+        lines = []
+        for path in sorted(self.dir.glob("logs/*")):
+            lines += [f"---- {path.name}", *path.read_text(errors="replace").splitlines()[-15:]]
+        return "\n".join(lines)
 
     # ---- run/cluster.sh ----
 
@@ -282,25 +279,28 @@ class Cluster:
 
     def script(self, command, *arguments):
         code, out, err = self.try_script(command, *arguments)
-        expect(code == 0, "cluster.sh %s %s ends with %d: %s%s" % (
-            command, arguments, code, out, err))
+        assert code == 0, f"cluster.sh {command} {arguments} ends with {code}: {out}{err}"
         return out
 
     def up(self):
         self.printed = self.script("up", *self.options)
-        with open(os.path.join(self.dir, "cluster.json")) as file:
-            self.json = json.load(file)
-        for name in os.listdir(os.path.join(self.dir, "wallets")):
-            set_line(os.path.join(self.dir, "wallets", name),
-                     "timeout = %ds" % WALLET_S)
+        self.json = json.loads((self.dir / "cluster.json").read_text())
+        for name in os.listdir(self.dir / "wallets"):
+            set_line(self.dir / "wallets" / name, f"timeout = {WALLET_S}s")
 
     def status(self):
         """Return the status, also if no node answers (exit code 3), or if too
         few are up for a final block (exit code 1). An alarm is a failure."""
-        code, out, err = run(os.path.join(BIN, "perch-observer"), "--status",
-                             "--json", "--config", self.conf("observer"))
-        expect(code in (0, 3) or (code == 1 and "ALARM" not in err),
-               "perch-observer --status ends with %d: %s" % (code, err))
+        code, out, err = run(
+            self.programs / "perch-observer",
+            "--status",
+            "--json",
+            "--config",
+            self.conf("observer"),
+        )
+        assert code in (0, 3) or (code == 1 and "ALARM" not in err), (
+            f"perch-observer --status ends with {code}: {err}"
+        )
         return json.loads(out)
 
     def cuts(self):
@@ -318,15 +318,14 @@ class Cluster:
     def leader(self):
         """Return the name of the leader, or None if there is
         not exactly one."""
-        found = [n["name"] for n in self.status()["nodes"]
-                 if n["up"] and n["role"] == "leader"]
+        found = [n["name"] for n in self.status()["nodes"] if n["up"] and n["role"] == "leader"]
         return found[0] if len(found) == 1 else None
 
     def restore(self, names, backup):
         """Kill these nodes, and start them from copies of one backup."""
         self.script("kill", *names)
         for name in names:
-            data = os.path.join(self.dir, "data", name)
+            data = self.dir / "data" / name
             shutil.rmtree(data)
             shutil.copytree(backup, data)
             self.run_node(name, "restore")
@@ -336,6 +335,7 @@ class Cluster:
         def another():
             name = self.leader()
             return name if name != but else None
+
         return until(another, seconds, "one leader")
 
     def agree(self, names=None):
@@ -348,8 +348,9 @@ class Cluster:
             if not node["up"] or not node["chains"]:
                 return False
             chain = node["chains"][0]
-            seen.add((chain["final_height"], chain["final_hash"],
-                      chain["height"], chain["state_root"]))
+            seen.add(
+                (chain["final_height"], chain["final_hash"], chain["height"], chain["state_root"])
+            )
         return len(seen) == 1
 
     def wait_agreement(self, seconds=30, names=None):
@@ -358,21 +359,24 @@ class Cluster:
     def start(self, name, *command):
         """Start a process beside those of run/cluster.sh. It is stopped at the
         end of the test."""
-        with open(os.path.join(self.dir, "logs", name + ".log"), "a") as log:
+        with open(self.dir / "logs" / f"{name}.log", "a") as log:
             self.processes[name] = subprocess.Popen(
-                command, stdout=log, stderr=log, stdin=subprocess.DEVNULL)
+                command, stdout=log, stderr=log, stdin=subprocess.DEVNULL
+            )
 
     def stop(self, name):
         process = self.processes.pop(name)
         process.terminate()
-        process.wait(PATIENCE * 20)
+        process.wait(TIMEOUT_FACTOR * 20)
 
     def free_ports(self, count, kind=socket.SOCK_STREAM):
         """Return the first of `count` consecutive free ports that belong
         to this cluster. Take them in turn: a port that an earlier call has
         returned looks free until its program has started."""
-        firsts = range(self.first_port + 3 * len(self.json["nodes"]) + 3,
-                       self.first_port + PORTS_EACH - count + 1)
+        firsts = range(
+            self.first_port + 3 * len(self.json["nodes"]) + 3,
+            self.first_port + PORTS_EACH - count + 1,
+        )
         for first in sorted(firsts, key=lambda port: port <= self.last_port):
             with contextlib.ExitStack() as stack:
                 try:
@@ -383,23 +387,21 @@ class Cluster:
                     return first
                 except OSError:
                     pass
-        raise Failed("no %d free ports" % count)
+        raise AssertionError(f"no {count} free ports")
 
     def pid(self, name):
-        with open(os.path.join(self.dir, "pids", name)) as file:
-            return int(file.read())
+        return int((self.dir / "pids" / name).read_text())
 
     def conf(self, name):
-        return os.path.join(self.dir, "conf", name + ".conf")
+        return self.dir / "conf" / f"{name}.conf"
 
     def try_node(self, name, *words):
         """Run a command of perch-node. Return (exit code, stdout, stderr)."""
-        return run(os.path.join(BIN, "perch-node"), *words, "--config",
-                   self.conf(name))
+        return run(self.programs / "perch-node", *words, "--config", self.conf(name))
 
     def run_node(self, name, *words):
         code, out, err = self.try_node(name, *words)
-        expect(code == 0, out + err)
+        assert code == 0, out + err
 
     def set_conf(self, name, line):
         """Write a setting of a node, in place of its old value. The node reads
@@ -407,50 +409,54 @@ class Cluster:
         set_line(self.conf(name), line)
 
     def log(self, name):
-        path = os.path.join(self.dir, "logs", name + ".log")
-        with open(path, errors="replace") as file:
-            return file.read()
+        path = self.dir / "logs" / f"{name}.log"
+        return path.read_text(errors="replace")
 
     def log_rows(self, name, **fields):
         """Return the JSON lines of a log that have these fields. The last line
         may be half written."""
-        rows = [json.loads(row) for row in self.log(name).split("\n")[:-1]
-                if row.startswith("{")]
+        rows = [json.loads(row) for row in self.log(name).split("\n")[:-1] if row.startswith("{")]
         return [r for r in rows if all(r.get(k) == fields[k] for k in fields)]
 
     def wait_rows(self, name, seconds=30, count=1, **fields):
-        until(lambda: len(self.log_rows(name, **fields)) >= count, seconds,
-              "%s says %s" % (name, fields))
+        until(lambda: len(self.log_rows(name, **fields)) >= count, seconds, f"{name} says {fields}")
         return self.log_rows(name, **fields)
 
     # ---- wallets ----
 
     def wallet_conf(self, name):
-        return os.path.join(self.dir, "wallets", name + ".conf")
+        return self.dir / "wallets" / f"{name}.conf"
 
     def public_key(self, name):
-        with open(os.path.join(self.dir, "keys", name + ".key")) as file:
-            return re.search("public ([0-9a-f]{64})", file.read()).group(1)
+        return re.search(
+            "public ([0-9a-f]{64})", (self.dir / "keys" / f"{name}.key").read_text()
+        ).group(1)
 
     def seed(self, name):
-        with open(os.path.join(self.dir, "keys", name + ".key")) as file:
-            return bytes.fromhex(re.search(r"seed (\w{64})", file.read())[1])
+        return bytes.fromhex(
+            re.search(r"seed (\w{64})", (self.dir / "keys" / f"{name}.key").read_text())[1]
+        )
 
     def new_wallet(self, name):
         """Create a wallet with a new key, and otherwise with alice's settings.
         Return the public key."""
-        path = os.path.join(self.dir, "keys", name + ".key")
-        code, _, err = run(os.path.join(BIN, "perch-wallet"), "key", "new",
-                           "--out", path)
-        expect(code == 0, err)
+        path = self.dir / "keys" / f"{name}.key"
+        code, _, err = run(self.programs / "perch-wallet", "key", "new", "--out", path)
+        assert code == 0, err
         shutil.copy(self.wallet_conf("alice"), self.wallet_conf(name))
-        set_line(self.wallet_conf(name), 'key = "%s"' % path)
+        set_line(self.wallet_conf(name), f'key = "{path}"')
         return self.public_key(name)
 
     def try_wallet(self, name, command, *arguments):
         """Run perch-wallet --json. Return (exit code, stdout, stderr)."""
-        return run(os.path.join(BIN, "perch-wallet"), command, "--config",
-                   self.wallet_conf(name), "--json", *arguments)
+        return run(
+            self.programs / "perch-wallet",
+            command,
+            "--config",
+            self.wallet_conf(name),
+            "--json",
+            *arguments,
+        )
 
     def try_json(self, name, command, *arguments):
         """Run perch-wallet --json. Return (exit code, the printed object)."""
@@ -458,30 +464,43 @@ class Cluster:
         try:
             return code, json.loads(out)
         except ValueError:
-            raise Failed("perch-wallet %s %s ends with %d: %s%s" % (
-                command, arguments, code, out, err)) from None
+            raise AssertionError(
+                f"perch-wallet {command} {arguments} ends with {code}: {out}{err}"
+            ) from None
 
     def wallet(self, name, command, *arguments, code=0):
         """Run perch-wallet --json. Return the printed object. The exit code
         must be `code`."""
         got, row = self.try_json(name, command, *arguments)
-        expect(got == code, "perch-wallet %s %s ends with %d, not %d: %s" % (
-            command, arguments, got, code, row))
+        assert got == code, f"perch-wallet {command} {arguments} ends with {got}, not {code}: {row}"
         return row
 
     def lines(self, name, command, *arguments):
         """Run a command of perch-wallet that goes on until it is
         stopped. Return lines.Lines."""
-        return lines.Lines(os.path.join(BIN, "perch-wallet"), command, "--config",
-                           self.wallet_conf(name), "--json", *arguments)
+        return lines.Lines(
+            self.programs / "perch-wallet",
+            command,
+            "--config",
+            self.wallet_conf(name),
+            "--json",
+            *arguments,
+        )
 
     def traffic(self, rate):
         """Start reservations by alice and bob, `rate` per second. Each line is
         the result of one."""
-        return lines.Lines(os.path.join(BIN, "perch-traffic"), "--config",
-                           self.wallet_conf("alice"), "--rate", rate, "--seed",
-                           random.randrange(1 << 31), "--other",
-                           os.path.join(self.dir, "keys", "bob.key"))
+        return lines.Lines(
+            self.programs / "perch-traffic",
+            "--config",
+            self.wallet_conf("alice"),
+            "--rate",
+            rate,
+            "--seed",
+            random.randrange(1 << 31),
+            "--other",
+            self.dir / "keys/bob.key",
+        )
 
     def ledger(self, height):
         """Return {transaction id: height} for all final blocks up to this
@@ -489,62 +508,31 @@ class Cluster:
         transaction may be there twice."""
         found = {}
         with self.lines("alice", "watch", "--height", 1) as watched:
-            until(lambda: watched.rows and
-                  watched.rows[-1][1]["height"] >= height, 60,
-                  "final block %d" % height)
+            until(
+                lambda: watched.rows and watched.rows[-1][1]["height"] >= height,
+                60,
+                f"final block {height}",
+            )
         rows = [row for _, row in watched.rows]
         for row in rows:
-            expect("id" not in row or found.setdefault(
-                row["id"], row["height"]) == row["height"],
-                   "twice in the ledger: %s" % row)
+            assert "id" not in row or found.setdefault(row["id"], row["height"]) == row["height"], (
+                f"twice in the ledger: {row}"
+            )
         blocks = [row for row in rows if "hash" in row]
-        expect(all(after["parent"] == before["hash"] and
-                   after["height"] == before["height"] + 1
-                   for before, after in zip(blocks, blocks[1:])),
-               "watch has left out a block: %s" % blocks)
+        assert all(
+            after["parent"] == before["hash"] and after["height"] == before["height"] + 1
+            for before, after in zip(blocks, blocks[1:])
+        ), f"watch has left out a block: {blocks}"
         return found
 
     def expect_all(self, rows):
         """Each of these final answers must be in the ledger, at its height."""
         ledger = self.ledger(max(row["height"] for row in rows))
         gone = [row for row in rows if ledger.get(row["id"]) != row["height"]]
-        expect(not gone, "%d of %d are acknowledged, and not there: %s" % (
-            len(gone), len(rows), gone[:3]))
+        assert not gone, f"{len(gone)} of {len(rows)} are acknowledged, and not there: {gone[:3]}"
 
     def wallet_rows(self, name, command, *arguments):
         """Run perch-wallet --json. Return all objects that it prints."""
         code, out, err = self.try_wallet(name, command, *arguments)
-        expect(code == 0, "perch-wallet %s %s ends with %d: %s%s" % (
-            command, arguments, code, out, err))
+        assert code == 0, f"perch-wallet {command} {arguments} ends with {code}: {out}{err}"
         return [json.loads(row) for row in out.splitlines()]
-
-
-def main(*tests, apart=(), arguments=()):
-    """Run the tests that the command line names, or else `tests`. Exit with 1
-    if one has failed, and with SKIPPED if one could not run.
-
-    A test in `apart` needs a tool that the others do not. ctest runs each one
-    as a test of its own, so the others pass while it is skipped."""
-    known = {test.__name__: test for test in (*tests, *apart)}
-    for name in sys.argv[1:]:
-        if name not in known:
-            sys.exit("there is no test %s; use %s" % (name, ", ".join(known)))
-
-    results = []
-    for test in [known[name] for name in sys.argv[1:]] or tests:
-        begin = time.monotonic()
-        try:
-            test(*arguments)
-            code, text = 0, "ok"
-        except (Failed, subprocess.TimeoutExpired) as failure:
-            code, text = 1, "FAILED: %s" % failure
-        except SystemExit as end:
-            if end.code != SKIPPED:
-                raise
-            code, text = SKIPPED, "not run"
-        results.append(code)
-        print("%s: %s (%.1f s)" % (test.__name__, text,
-                                   time.monotonic() - begin), flush=True)
-
-    if any(results):
-        sys.exit(1 if 1 in results else SKIPPED)

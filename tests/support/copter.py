@@ -3,6 +3,7 @@
 It sends the reports that ArduCopter 4.7 sends, serves its mission, and changes
 its mode on request. It has no physics.
 """
+
 import select
 import socket
 import struct
@@ -17,8 +18,11 @@ HEARTBEAT, POSITION, CURRENT, COUNT = (0, 50), (33, 104), (42, 28), (44, 221)
 ITEM, ACK, HOME, STATE = (73, 38), (77, 143), (242, 104), (245, 130)
 TEXT, REQUEST_LIST, REQUEST_ITEM, COMMAND = (253, 83), 43, 51, 76
 BATTERY, PARAMETER, REQUEST_PARAMETER = (147, 154), (22, 220), 20
-PARAMETERS = {b"BATT_FS_LOW_ACT": 2, b"BATT_FS_CRT_ACT": 1,
-              b"BATT_LOW_VOLT": 10.5}  # the others are 0
+PARAMETERS = {
+    b"BATT_FS_LOW_ACT": 2,
+    b"BATT_FS_CRT_ACT": 1,
+    b"BATT_LOW_VOLT": 10.5,
+}  # the others are 0
 
 
 def checksum(data):
@@ -62,8 +66,11 @@ class Copter:
         """Leg n takes off with item 3n + 1, and lands with the next one."""
         items = [(NAV_WAYPOINT, 0, self.home, 0)]
         for place in landings:
-            items += [(NAV_TAKEOFF, 0, (0, 0), 10), (NAV_LAND, 0, place, 0),
-                      (NAV_DELAY, wait, (0, 0), 0)]
+            items += [
+                (NAV_TAKEOFF, 0, (0, 0), 10),
+                (NAV_LAND, 0, place, 0),
+                (NAV_DELAY, wait, (0, 0), 0),
+            ]
         with self.lock:
             self.items, self.item = items[:-1], 0
             self.send(TEXT, "B50s", 6, b"Flight plan received")
@@ -71,8 +78,10 @@ class Copter:
     def send(self, message, form, *values):
         payload = struct.pack("<" + form, *values)
         self.sequence = (self.sequence + 1) % 256
-        body = struct.pack("<B2xBBBHx", len(payload), self.sequence,
-                           self.system, 1, message[0]) + payload
+        body = (
+            struct.pack("<B2xBBBHx", len(payload), self.sequence, self.system, 1, message[0])
+            + payload
+        )
         frame = b"\xfd" + body + checksum(body + bytes([message[1]]))
         for port in self.udp_ports if self.is_on else ():
             self.socket.sendto(frame, ("127.0.0.1", port))
@@ -85,12 +94,11 @@ class Copter:
         self.send(STATE, "xB", self.state)
         self.send(BATTERY, "35xb", self.battery_percent)
         self.send(HOME, "2i44x", *self.home)
-        self.send(HEARTBEAT, "I5B", self.mode, 2, 3, 81 + 128 * self.is_armed,
-                  status, 3)
+        self.send(HEARTBEAT, "I5B", self.mode, 2, 3, 81 + 128 * self.is_armed, status, 3)
 
     def answer(self, frame):
         message, sender = frame[7], frame[5:7]
-        payload = frame[10:10 + frame[1]].ljust(64, b"\0")
+        payload = frame[10 : 10 + frame[1]].ljust(64, b"\0")
         if message == TEXT[0] and sender[0] == self.system:
             self.texts.append(payload[1:51].rstrip(b"\0").decode("ascii"))
         elif message == REQUEST_PARAMETER:
@@ -100,8 +108,9 @@ class Copter:
             self.send(COUNT, "H2B", len(self.items), *sender)
         elif message == REQUEST_ITEM and payload[0] < len(self.items):
             command, wait, place, height = self.items[payload[0]]
-            self.send(ITEM, "f12x2ifHH5B", wait, *place, height, payload[0],
-                      command, *sender, 3, 0, 1)
+            self.send(
+                ITEM, "f12x2ifHH5B", wait, *place, height, payload[0], command, *sender, 3, 0, 1
+            )
         elif message == COMMAND:
             mode, command = struct.unpack_from("<4xf20xH", payload)
             if command == SET_MODE:

@@ -1,26 +1,28 @@
 """tests/support/desk.py -- the booking desk in Chromium, for tests.
 
-    with Cluster(web=True) as c, browser() as driver:
-        desk = Desk(driver, c, "alice")
+    with Cluster(web=True) as cluster, browser() as driver:
+        desk = Desk(driver, cluster, "alice")
         desk.press("button.sign")
 
 With PERCH_SHOTS=DIR, check_looks() also writes its screenshots there.
 """
+
 import base64
 import contextlib
 import os
+from pathlib import Path
 
 from browser import Page, address
-from cluster import BIN, expect, skip, until
+from cluster import BUILD, skip, until
+
 from selenium.common.exceptions import WebDriverException
 from selenium.webdriver import ActionChains, Keys
 
-if not os.path.exists(BIN + "/../share/perch/verifier.wasm"):
+if not (BUILD / "share/perch/verifier.wasm").exists():
     skip("there is no verifier; run/verifier.sh builds it")
 
 # Width, dark, language. Each value of one meets each value of the others.
-LOOKS = [(390, False, "en"), (390, True, "ja"), (1920, True, "en"),
-         (1920, False, "ja")]
+LOOKS = [(390, False, "en"), (390, True, "ja"), (1920, True, "en"), (1920, False, "ja")]
 ENTER = """
 const [selector, value] = arguments;
 const field = document.querySelector(selector);
@@ -30,20 +32,20 @@ for (const type of ["input", "change"])
 """
 
 
-def desk_address(c):
+def desk_address(cluster):
     """Return the address of the desk, with the token of the demo."""
-    return address(c).replace("/#", "/desk/#demo=")
+    return address(cluster).replace("/#", "/desk/#demo=")
 
 
 class Desk(Page):
     """One tab. party: alice, bob or a port; None: nobody yet."""
 
-    def __init__(self, driver, c, party=None, new_tab=False, at=None):
+    def __init__(self, driver, cluster, party=None, new_tab=False, at=None):
         if new_tab:
             driver.switch_to.new_window("tab")
         self.tab = driver.current_window_handle
         driver.get("about:blank")
-        super().__init__(driver, at or desk_address(c))
+        super().__init__(driver, at or desk_address(cluster))
         if party:
             self.become(party)
 
@@ -62,14 +64,17 @@ class Desk(Page):
         if self.read("#party") == [party]:
             return
         self.go("keys")
-        self.press('[data-party="%s"]' % party)
-        until(lambda: self.read("#party") == [party] and
-              self.read("#view-keys[hidden]"), 20, "the tab is " + party)
+        self.press(f'[data-party="{party}"]')
+        until(
+            lambda: self.read("#party") == [party] and self.read("#view-keys[hidden]"),
+            20,
+            "the tab is " + party,
+        )
 
     def go(self, view):
         """Show a view, like "flights" or "pilot?reservation=..."."""
         self.run("location.hash = arguments[0]", view)
-        self.has("#view-%s:not([hidden])" % view.partition("?")[0])
+        self.has(f"#view-{view.partition('?')[0]}:not([hidden])")
 
     def reload(self):
         self.driver.refresh()
@@ -77,30 +82,30 @@ class Desk(Page):
 
     def press(self, selector, seconds=20):
         """Click with the mouse, as soon as the element can be used."""
+
         def click():
             with contextlib.suppress(WebDriverException):
                 for element in self.driver.find_elements(
-                        "css selector", ":is(%s):not(:disabled, "
-                        "[aria-disabled=true])" % selector):
+                    "css selector", f":is({selector}):not(:disabled, [aria-disabled=true])"
+                ):
                     if element.is_displayed():
                         element.click()
                         return True
             return False
+
         until(click, seconds, "a click on " + selector)
 
     def keys(self, *keys):
         ActionChains(self.driver).send_keys(*keys).perform()
 
     def tab_to(self, selector, *keys):
-        """Reach an element with the Tab key, and type there: by default Enter.
-        """
-        self.has(":is(%s):not([aria-disabled=true])" % selector)
+        """Reach an element with the Tab key, and type there: by default Enter."""
+        self.has(f":is({selector}):not([aria-disabled=true])")
         for _ in range(100):
-            if self.run("return document.activeElement.matches(arguments[0])",
-                        selector):
+            if self.run("return document.activeElement.matches(arguments[0])", selector):
                 return self.keys(*keys or [Keys.ENTER])
             self.keys(Keys.TAB)
-        return expect(False, "Tab reaches " + selector)
+        raise AssertionError("Tab reaches " + selector)
 
     def enter(self, selector, value):
         """Give a field a value, as if the user had typed it and left."""
@@ -108,44 +113,57 @@ class Desk(Page):
         self.run(ENTER, selector, value)
 
     def look(self, width=1280, dark=False, language="en"):
-        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
-            "width": width, "height": 844 if width < 700 else 900,
-            "deviceScaleFactor": 1, "mobile": False})
-        self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [
-            {"name": "prefers-color-scheme",
-             "value": "dark" if dark else "light"}]})
+        self.driver.execute_cdp_cmd(
+            "Emulation.setDeviceMetricsOverride",
+            {
+                "width": width,
+                "height": 844 if width < 700 else 900,
+                "deviceScaleFactor": 1,
+                "mobile": False,
+            },
+        )
+        self.driver.execute_cdp_cmd(
+            "Emulation.setEmulatedMedia",
+            {"features": [{"name": "prefers-color-scheme", "value": "dark" if dark else "light"}]},
+        )
         if self.run("return document.documentElement.lang") != language:
             self.click("#language")
         self.driver.execute_async_script(
-            "requestAnimationFrame(() => requestAnimationFrame(arguments[0]))")
+            "requestAnimationFrame(() => requestAnimationFrame(arguments[0]))"
+        )
 
     def screenshot(self, path):
         """Write a PNG of the whole page."""
-        width, height = self.run("return [innerWidth, Math.max(innerHeight, "
-                                 "document.documentElement.scrollHeight)]")
-        shot = self.driver.execute_cdp_cmd("Page.captureScreenshot", {
-            "captureBeyondViewport": True, "clip": {
-                "x": 0, "y": 0, "width": width, "height": height, "scale": 1}})
-        with open(path, "wb") as file:
-            file.write(base64.b64decode(shot["data"]))
+        width, height = self.run(
+            "return [innerWidth, Math.max(innerHeight, document.documentElement.scrollHeight)]"
+        )
+        shot = self.driver.execute_cdp_cmd(
+            "Page.captureScreenshot",
+            {
+                "captureBeyondViewport": True,
+                "clip": {"x": 0, "y": 0, "width": width, "height": height, "scale": 1},
+            },
+        )
+        Path(path).write_bytes(base64.b64decode(shot["data"]))
 
     def check_looks(self, is_accessible, name):
-        """Check the page with axe() in each look. It must not scroll sideways.
-        """
+        """Check the page with axe() in each look. It must not scroll sideways."""
         for width, dark, language in LOOKS:
             self.look(width, dark, language)
             if shots := os.environ.get("PERCH_SHOTS"):
-                self.screenshot("%s/%s-%d-%s.png" % (shots, name, width,
-                                                     language))
-            expect(self.run("const page = document.documentElement;"
-                            "return page.scrollWidth <= page.clientWidth"),
-                   "%s is wider than %d pixels" % (name, width))
+                self.screenshot(f"{shots}/{name}-{width}-{language}.png")
+            assert self.run(
+                "const page = document.documentElement;return page.scrollWidth <= page.clientWidth"
+            ), f"{name} is wider than {width} pixels"
             is_accessible(self)
         self.look()
 
     def check_console(self):
         """Fail on an error of a script, or a violation of the
         Content-Security-Policy. The page handles failed requests itself."""
-        found = [line["message"] for line in self.driver.get_log("browser")
-                 if line["level"] == "SEVERE" and line["source"] != "network"]
-        expect(found == [], found)
+        found = [
+            line["message"]
+            for line in self.driver.get_log("browser")
+            if line["level"] == "SEVERE" and line["source"] != "network"
+        ]
+        assert found == [], found

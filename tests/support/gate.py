@@ -1,6 +1,7 @@
 """tests/support/gate.py -- stands between the clients and a node, with the
 node's key, and lies as a test wants.
 """
+
 import threading
 
 import zmq
@@ -24,6 +25,7 @@ def opened(envelope):
 class Conduct:
     """How a gate treats clients. This class is honest. A subclass lies, and
     counts in `told` how often."""
+
     told = 0
     times = 1  # honest gates wait until the lie was told so often
 
@@ -39,15 +41,15 @@ class Conduct:
 
 class Gate(Member):
     """Listens at the endpoints of `front`, and forwards to the node that
-    c.json has under `name`. With `key_of`, it has this party's key instead. The
+    cluster.json has under `name`. With `key_of`, it has this party's key instead. The
     evaluator always gets the truth."""
 
-    def __init__(self, c, name, front, key_of=None):
-        super().__init__(c, name)
+    def __init__(self, cluster, name, front, key_of=None):
+        super().__init__(cluster, name)
         self.front, self.conduct = front, Conduct()
         self.node = self.nodes[name]
-        self.identity = identity_of(c, key_of or name)
-        self.evaluator = bytes.fromhex(c.public_key("evaluator"))
+        self.identity = identity_of(cluster, key_of or name)
+        self.evaluator = bytes.fromhex(cluster.public_key("evaluator"))
         self.upstream = {}  # a socket to the node for each client's connection
         self.spared = set()  # the evaluator's connections
         # libperch sends requests right after hello, and ignores an answer that
@@ -73,8 +75,11 @@ class Gate(Member):
     def to_node(self, kind, endpoint):
         """Return a socket that queues requests while the node is down."""
         return keys.Identity.connect(
-            self.identity, self.context.socket(kind), self.node[endpoint],
-            bytes.fromhex(self.node["key"]))
+            self.identity,
+            self.context.socket(kind),
+            self.node[endpoint],
+            bytes.fromhex(self.node["key"]),
+        )
 
     def forward(self):
         topics = self.to_node(zmq.SUB, "publish")
@@ -100,22 +105,19 @@ class Gate(Member):
             return
         if name == "hello" and query["key"] == self.evaluator:
             self.spared.add(route)
-        if route not in self.spared and (
-                answer := self.conduct.answer(name, query)):
+        if route not in self.spared and (answer := self.conduct.answer(name, query)):
             self.send(route, request, *answer)
             return
 
         # A node accepts 64 connections with one key. Close the idlest one.
-        socket = self.upstream.pop(route, None) or self.to_node(
-            zmq.DEALER, "request")
+        socket = self.upstream.pop(route, None) or self.to_node(zmq.DEALER, "request")
         self.upstream[route] = socket
         if len(self.upstream) > 16:
             self.upstream.pop(next(iter(self.upstream))).close()
         socket.send_multipart([request, envelope])
 
     def on_answer(self, route, request, envelope):
-        if route not in self.spared and (
-                answer := self.conduct.change(*opened(envelope))):
+        if route not in self.spared and (answer := self.conduct.change(*opened(envelope))):
             self.send(route, request, *answer)
         else:
             self.clients.send_multipart([route, request, envelope])
@@ -124,5 +126,6 @@ class Gate(Member):
 
     def send(self, route, request, name, fields):
         if (name, fields) != SILENCE:
-            self.clients.send_multipart([route, request, self.identity.envelope(
-                name, pack(name, **fields))])
+            self.clients.send_multipart(
+                [route, request, self.identity.envelope(name, pack(name, **fields))]
+            )

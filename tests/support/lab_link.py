@@ -1,12 +1,12 @@
 """tests/support/lab_link.py -- links of the laboratory, and their views from
 perch-sim. run/docs/teaching/lab.md has the format of both.
 """
+
 import json
-import os
 import random
 import subprocess
 
-from cluster import BIN, expect
+from cluster import BIN
 
 ENGINES = ["raft", "bft", "pow", "etcd"]
 LIES = ["silent", "two", "state", "censor"]
@@ -14,19 +14,23 @@ LIES = ["silent", "two", "state", "censor"]
 
 def link(engine, seconds, *clicks, **settings):
     """Return a link. A click is (seconds, "command.argument")."""
-    settings.update(engine=engine, at=round(seconds * 1e6), do=",".join(
-        "%d.%s" % (round(time * 1e6), text) for time, text in clicks))
-    return "&".join("%s=%s" % item for item in settings.items())
+    settings.update(
+        engine=engine,
+        at=round(seconds * 1e6),
+        do=",".join(f"{int(round(time * 1000000.0))}.{text}" for time, text in clicks),
+    )
+    return "&".join(f"{name}={value}" for name, value in settings.items())
 
 
 def replay(*arguments):
-    return subprocess.run([os.path.join(BIN, "perch-sim"), "--replay",
-                           *arguments], capture_output=True, text=True)
+    return subprocess.run(
+        [BIN / "perch-sim", "--replay", *arguments], capture_output=True, text=True
+    )
 
 
 def view_of(text):
     done = replay(text, "--view")
-    expect(done.returncode in (0, 129), "%s: %s" % (text, done.stderr))
+    assert done.returncode in (0, 129), f"{text}: {done.stderr}"
     return json.loads(done.stdout)
 
 
@@ -44,15 +48,26 @@ def random_run(seed, tolerated):
     def click():
         node = draw.choice(nodes)
         byzantine = draw.choice(nodes[:max_faulty]) if tolerated else node
-        return draw.choice([
-            "cut.%s.%sZ" % (some(), nodes), "cut.%s.%s" % (some(), some()),
-            "join.%s.%s" % (some(), some()), "heal", "kill." + node,
-            "restart." + node, "lose." + node, "clash",
-            "lie.%s.%s" % (byzantine, draw.choice(LIES + ["no"])),
-            "lie.%s.two" % byzantine, "slow.%d" % draw.choice([1, 2, 5, 20]),
-            "clock.%s.%d" % (node, draw.choice([0, 5, -60, 3600])),
-            "heal" if tolerated else "forget." + node])
+        return draw.choice(
+            [
+                f"cut.{some()}.{nodes}Z",
+                f"cut.{some()}.{some()}",
+                f"join.{some()}.{some()}",
+                "heal",
+                "kill." + node,
+                "restart." + node,
+                "lose." + node,
+                "clash",
+                f"lie.{byzantine}.{draw.choice(LIES + ['no'])}",
+                f"lie.{byzantine}.two",
+                f"slow.{draw.choice([1, 2, 5, 20])}",
+                f"clock.{node}.{draw.choice([0, 5, -60, 3600])}",
+                "heal" if tolerated else "forget." + node,
+            ]
+        )
 
     times = sorted(draw.uniform(0, 25) for _ in range(draw.randint(3, 12)))
-    return ([(time, click()) for time in times],
-            {"seed": seed, "nodes": count, "max_faulty": max_faulty})
+    return (
+        [(time, click()) for time in times],
+        {"seed": seed, "nodes": count, "max_faulty": max_faulty},
+    )

@@ -1,50 +1,72 @@
 """tests/support/legs.py -- book and read an aircraft's day, in two days."""
-import time
 
-from cluster import expect
+import time
 
 DAY = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 2 * 86400))
 CAP = "--max-price", "5000"
 
 
 def at(clock):
-    return "%sT%s:00Z" % (DAY, clock)
+    return f"{DAY}T{clock}:00Z"
 
 
 def clock_of(ms):
     return time.strftime("%H:%M", time.gmtime(ms / 1000))
 
 
-def set_kansai(c):
+def set_kansai(cluster):
     """Give kansai a minute of buffers, and a price of 10 JPY a minute."""
-    c.wallet("authority", "set-port", "--name", "kansai", "--before", "30s",
-             "--after", "30s", "--duration", "5m")
-    c.wallet("kansai", "set-price", "--port", "kansai", "--name", "base",
-             "--currency", "JPY", "--price", "10 * length")
+    cluster.wallet(
+        "authority",
+        "set-port",
+        "--name",
+        "kansai",
+        "--before",
+        "30s",
+        "--after",
+        "30s",
+        "--duration",
+        "5m",
+    )
+    cluster.wallet(
+        "kansai",
+        "set-price",
+        "--port",
+        "kansai",
+        "--name",
+        "base",
+        "--currency",
+        "JPY",
+        "--price",
+        "10 * length",
+    )
 
 
 def leg(aircraft, text):
     """Return the command for "haneda/A 10:00 kansai 10:15"."""
     origin, start, goal, arrival = text.split()
-    words = ["alice", "pair", "--aircraft", aircraft, "--from", at(start),
-             "--arrive", at(arrival)]
+    words = ["alice", "pair", "--aircraft", aircraft, "--from", at(start), "--arrive", at(arrival)]
     for prefix, place in ("--", origin), ("--to-", goal):
         for name, value in zip(("port", "pad"), place.split("/")):
             words += [prefix + name, value]
     return words
 
 
-def book(c, aircraft, text, *more):
+def book(cluster, aircraft, text, *more):
     """Return the ids in the receipt."""
-    return [row["reservation"] for row in
-            c.wallet(*leg(aircraft, text), *CAP, *more)["receipts"]]
+    return [
+        row["reservation"] for row in cluster.wallet(*leg(aircraft, text), *CAP, *more)["receipts"]
+    ]
 
 
-def expect_stop(c, aircraft, *wanted):
+def expect_stop(cluster, aircraft, *wanted):
     """Compare an aircraft's windows at kansai, like "B 10:15-10:20"."""
-    rows = c.wallet("alice", "inquire", "kansai", "--from", at("00:00"),
-                    "--for", "24h")["reservations"]
-    found = tuple("%s %s-%s" % (row["pad"], clock_of(row["start"]),
-                                clock_of(row["end"]))
-                  for row in rows if row["aircraft"] == aircraft)
-    expect(found == wanted, (found, wanted))
+    rows = cluster.wallet("alice", "inquire", "kansai", "--from", at("00:00"), "--for", "24h")[
+        "reservations"
+    ]
+    found = tuple(
+        f"{row['pad']} {clock_of(row['start'])}-{clock_of(row['end'])}"
+        for row in rows
+        if row["aircraft"] == aircraft
+    )
+    assert found == wanted, (found, wanted)

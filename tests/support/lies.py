@@ -1,6 +1,7 @@
-"""tests/support/lies.py -- what the false nodes of tests/system/conformance.py
+"""tests/support/lies.py -- what the false nodes of tests/system/test_conformance.py
 tell a client. Each class is the conduct of a gate (gate.py).
 """
+
 from gate import SILENCE, Conduct, refused
 from pyclient import RULES, h, merkle_root, now_ms, pack, signed_bytes, unpack
 
@@ -9,6 +10,7 @@ PROOF_QUERIES = "certificate_query", "certified_query"
 
 
 # ---- false blocks and certificates ----
+
 
 def signature(signer, name, body):
     return signer.secret.sign(signed_bytes(name, signer.network, body)).signature
@@ -20,13 +22,23 @@ def header_of(block):
 
 def invented(proposer, block, txs=(), receipts=(), time=None):
     """Return a block with another content, in place of a true one."""
-    header = pack("header", **{
-        **header_of(block), "proposer": proposer.key,
-        "time": time or header_of(block)["time"] + 1,
-        "tx_root": merkle_root(txs),
-        "receipt_root": merkle_root(receipts)})
-    return pack("block", header=header, txs=txs, receipts=receipts,
-                signature=signature(proposer, "block", header))
+    header = pack(
+        "header",
+        **{
+            **header_of(block),
+            "proposer": proposer.key,
+            "time": time or header_of(block)["time"] + 1,
+            "tx_root": merkle_root(txs),
+            "receipt_root": merkle_root(receipts),
+        },
+    )
+    return pack(
+        "block",
+        header=header,
+        txs=txs,
+        receipts=receipts,
+        signature=signature(proposer, "block", header),
+    )
 
 
 def with_content(block, **content):
@@ -36,19 +48,33 @@ def with_content(block, **content):
 
 def statement(block, number):
     header = header_of(block)
-    return pack("vote_statement", chain=header["chain"], height=header["height"],
-                hash=h(unpack("block", block)["header"]),
-                state_root=header["state_root"], round=number)
+    return pack(
+        "vote_statement",
+        chain=header["chain"],
+        height=header["height"],
+        hash=h(unpack("block", block)["header"]),
+        state_root=header["state_root"],
+        round=number,
+    )
 
 
 def certified(block, signers, rounds=None):
     """Return the fields of `certified`. rounds: the round of each signature."""
     rounds = rounds or max(1, len(signers)) * [1]
-    return {"block": block, "round": rounds[0], "signatures": sorted((
-        {"signer": signer.key,
-         "signature": signature(signer, "precommit", statement(block, number))}
-        for signer, number in zip(signers, rounds)),
-        key=lambda each: each["signer"])}
+    return {
+        "block": block,
+        "round": rounds[0],
+        "signatures": sorted(
+            (
+                {
+                    "signer": signer.key,
+                    "signature": signature(signer, "precommit", statement(block, number)),
+                }
+                for signer, number in zip(signers, rounds)
+            ),
+            key=lambda each: each["signer"],
+        ),
+    }
 
 
 def receipt(tx, code=0):
@@ -58,19 +84,30 @@ def receipt(tx, code=0):
     if code or op["kind"] != RULES["op_reserve"]["op"]:
         return pack("receipt", tx=h(body), ops=[{"code": code}])
     slot = unpack("op_reserve", op["body"])
-    return pack("receipt", tx=h(body), ops=[{
-        "reservation": bytes(16), "details": pack(
-            "detail_granted", version=1, state=2, **{
-                name: slot[name] for name in ("port", "pad", "start", "end")})}])
+    return pack(
+        "receipt",
+        tx=h(body),
+        ops=[
+            {
+                "reservation": bytes(16),
+                "details": pack(
+                    "detail_granted",
+                    version=1,
+                    state=2,
+                    **{name: slot[name] for name in ("port", "pad", "start", "end")},
+                ),
+            }
+        ],
+    )
 
 
 def tx_status(tx, **fields):
     body = unpack("tx", unpack("envelope", tx)["body"])
-    return "tx_status", {"wallet": body["wallet"], "id": body["id"],
-                         "block": bytes(32), **fields}
+    return "tx_status", {"wallet": body["wallet"], "id": body["id"], "block": bytes(32), **fields}
 
 
 # ---- honest nodes ----
+
 
 class Waits(Conduct):
     """Says that it is behind until a liar was heard, so that a client cannot
@@ -81,8 +118,11 @@ class Waits(Conduct):
         self.liar, self.only = liar, only
 
     def answer(self, name, query):
-        if (self.liar.told < self.liar.times and self.only in (None, name) and
-                name not in ("hello", "change_query")):
+        if (
+            self.liar.told < self.liar.times
+            and self.only in (None, name)
+            and name not in ("hello", "change_query")
+        ):
             return refused("behind")
         return None
 
@@ -97,14 +137,16 @@ class Sparing(Conduct):
         self.voters, self.needed = voters, needed
 
     def change(self, name, answer):
-        signatures = [each for each in answer.get("signatures", [])
-                      if each["signer"] in self.voters]
+        signatures = [
+            each for each in answer.get("signatures", []) if each["signer"] in self.voters
+        ]
         if name != "certificate" or len(signatures) < self.needed:
             return None
-        return name, {**answer, "signatures": signatures[:self.needed]}
+        return name, {**answer, "signatures": signatures[: self.needed]}
 
 
 # ---- lies about blocks ----
+
 
 class Loses(Conduct):
     def loses(self, topic):
@@ -126,8 +168,12 @@ class HoldsBack(Conduct):
     def answer(self, name, query):
         if name == "head_query":
             self.told += 1
-            return "head", {"chain": query["chain"], "hash": bytes(32),
-                            "final_hash": bytes(32), "state_root": bytes(32)}
+            return "head", {
+                "chain": query["chain"],
+                "hash": bytes(32),
+                "final_hash": bytes(32),
+                "state_root": bytes(32),
+            }
         if name in BLOCK_QUERIES:
             self.told += 1
             return "blocks", {"chain": query["chain"]}
@@ -151,17 +197,20 @@ class Forges(Conduct):
         height = header_of(self.proof["block"])["height"]
         if name in BLOCK_QUERIES and query["from"] == 1:
             self.told += 1
-            return "blocks", {"chain": query["chain"], "final_height": height,
-                              "blocks": self.blocks}
+            return "blocks", {
+                "chain": query["chain"],
+                "final_height": height,
+                "blocks": self.blocks,
+            }
         if name == "certified_query" and query["height"] == height:
             return "certified", self.proof
         if name == "certificate_query" and query["height"] == height:
             return "certificate", {
                 "statement": statement(self.signed, self.proof["round"]),
-                "signatures": self.proof["signatures"]}
+                "signatures": self.proof["signatures"],
+            }
         if name == "change_query" and self.false_change:
-            return (("certified", self.false_change) if query["after"] == 0
-                    else refused("not_found"))
+            return ("certified", self.false_change) if query["after"] == 0 else refused("not_found")
         return None
 
     def loses(self, topic):
@@ -170,6 +219,7 @@ class Forges(Conduct):
 
 class EndsAt(Forges):
     """Says that its chain ends with the block of `proof`."""
+
     times = 2
 
     def answer(self, name, query):
@@ -179,9 +229,14 @@ class EndsAt(Forges):
         header = header_of(self.signed)
         digest = h(unpack("block", self.signed)["header"])
         return "head", {
-            "chain": query["chain"], "hash": digest, "final_hash": digest,
-            "height": header["height"], "final_height": header["height"],
-            "time": header["time"], "state_root": header["state_root"]}
+            "chain": query["chain"],
+            "hash": digest,
+            "final_hash": digest,
+            "height": header["height"],
+            "final_height": header["height"],
+            "time": header["time"],
+            "state_root": header["state_root"],
+        }
 
 
 class Shifts(Conduct):
@@ -195,8 +250,7 @@ class Shifts(Conduct):
             return None
         height = header_of(self.block)["height"]
         self.told += query["from"] != height
-        return "blocks", {"chain": query["chain"], "final_height": height,
-                          "blocks": [self.block]}
+        return "blocks", {"chain": query["chain"], "final_height": height, "blocks": [self.block]}
 
     def loses(self, topic):
         return True
@@ -223,8 +277,11 @@ class Withholds(Sparing):
         if name != "change_query":
             return None
         self.told += 1
-        return (("certified", self.later) if self.later and query["after"] == 0
-                else refused("not_found"))
+        return (
+            ("certified", self.later)
+            if self.later and query["after"] == 0
+            else refused("not_found")
+        )
 
 
 class Replays(Withholds):
@@ -235,6 +292,7 @@ class Replays(Withholds):
 
 
 # ---- lies about a transaction ----
+
 
 class FallsSilent(Conduct):
     """Passes a transaction on, and never answers about it."""
@@ -260,15 +318,20 @@ class SaysFinal(Conduct):
             self.proof = self.prove(query["tx"], false)
             block = self.proof["block"]
             return tx_status(
-                query["tx"], status=3, chain=query["chain"], receipt=false,
+                query["tx"],
+                status=3,
+                chain=query["chain"],
+                receipt=false,
                 height=header_of(block)["height"],
-                block=h(unpack("block", block)["header"]))
+                block=h(unpack("block", block)["header"]),
+            )
         return self.proof and Forges(self.proof).answer(name, query)
 
 
 class ChangesReceipt(Conduct):
     """Passes a transaction on, and says that it was granted. Header and
     certificate are true."""
+
     tx = None
 
     def answer(self, name, query):
@@ -281,23 +344,30 @@ class ChangesReceipt(Conduct):
             return name, {**answer, "receipt": receipt(self.tx)}
         if name == "certified" and self.tx:
             block = unpack("block", answer["block"])
-            return name, {**answer, "block": with_content(answer["block"], receipts=[
-                receipt(tx) if tx == self.tx else true
-                for tx, true in zip(block["txs"], block["receipts"])])}
+            return name, {
+                **answer,
+                "block": with_content(
+                    answer["block"],
+                    receipts=[
+                        receipt(tx) if tx == self.tx else true
+                        for tx, true in zip(block["txs"], block["receipts"])
+                    ],
+                ),
+            }
         return None
 
 
 class Denies(Conduct):
     """Passes a transaction on. Then it refuses it with `code`, and says that no
     block has it or will have it."""
+
     tx = None
 
     def __init__(self, code=None):
         self.code = code
 
     def never(self, chain):
-        return tx_status(self.tx, chain=chain, since=1, as_of=1,
-                         as_of_time=now_ms() + 3600000)
+        return tx_status(self.tx, chain=chain, since=1, as_of=1, as_of_time=now_ms() + 3600000)
 
     def answer(self, name, query):
         if name == "submit":
@@ -313,6 +383,7 @@ class Denies(Conduct):
 
 class Insists(Denies):
     """Repeats its refusal while no honest node answers."""
+
     times = 4
 
 
@@ -327,6 +398,7 @@ class Keeps(Conduct):
 
 
 # ---- lies about any request ----
+
 
 class Answers(Conduct):
     """Gives one answer to all requests with these names, without its node."""
@@ -348,8 +420,11 @@ class Boasts(Conduct):
         if name != "head":
             return None
         self.told += 1
-        return name, {**answer, "height": answer["height"] + 1000,
-                      "final_height": answer["final_height"] + 1000}
+        return name, {
+            **answer,
+            "height": answer["height"] + 1000,
+            "final_height": answer["final_height"] + 1000,
+        }
 
 
 class SaysAllUp(Conduct):
@@ -374,6 +449,9 @@ class Splits(Conduct):
             return name, self.certificate
         if name != "status":
             return None
-        return name, {**answer, "chains": [
-            {**each, "final_height": 1, "final_hash": bytes(32)}
-            for each in answer["chains"]]}
+        return name, {
+            **answer,
+            "chains": [
+                {**each, "final_height": 1, "final_hash": bytes(32)} for each in answer["chains"]
+            ],
+        }

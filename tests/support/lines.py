@@ -4,6 +4,7 @@ JSON line that it prints with the time of its arrival.
     with lines.Lines(command) as watched:
         until(lambda: len(watched.rows) >= 50, 10, "50 lines")
 """
+
 import json
 import signal
 import subprocess
@@ -15,7 +16,8 @@ class Lines:
     def __init__(self, *command):
         self.rows = []  # (seconds on the monotonic clock, object)
         self.process = subprocess.Popen(
-            [str(c) for c in command], stdout=subprocess.PIPE, text=True)
+            [str(word) for word in command], stdout=subprocess.PIPE, text=True
+        )
         self.reader = threading.Thread(target=self.read, daemon=True)
         self.reader.start()
 

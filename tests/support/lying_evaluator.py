@@ -1,31 +1,34 @@
 """tests/support/lying_evaluator.py -- an evaluator that lies. It asks the real
 one, and changes the answers."""
+
 import threading
 
-import pyclient
 import zmq
 from zmq.utils import z85
+
+import pyclient
 
 
 class LyingEvaluator:
     """lie(name, fields) changes an answer in place. `heard` has each query as
     (name, fields), and `option` makes a wallet ask this evaluator."""
 
-    def __init__(self, c, lie=lambda name, fields: None):
+    def __init__(self, cluster, lie=lambda name, fields: None):
         self.lie, self.heard, self.is_over = lie, [], False
-        self.identity = pyclient.identity_of(c, "evaluator")
+        self.identity = pyclient.identity_of(cluster, "evaluator")
         self.context = zmq.Context()
-        self.real = pyclient.identity_of(c, "alice").connect(
-            self.context, zmq.DEALER, c.json["evaluator"]["request"],
-            self.identity.key)
+        self.real = pyclient.identity_of(cluster, "alice").connect(
+            self.context, zmq.DEALER, cluster.json["evaluator"]["request"], self.identity.key
+        )
 
         self.socket = self.context.socket(zmq.ROUTER)
         self.socket.curve_server = True
         self.socket.curve_secretkey = z85.encode(
-            self.identity.secret.to_curve25519_private_key().encode())
-        address = "tcp://127.0.0.1:%d" % c.free_ports(1)
+            self.identity.secret.to_curve25519_private_key().encode()
+        )
+        address = f"tcp://127.0.0.1:{cluster.free_ports(1)}"
         self.socket.bind(address)
-        self.option = "--evaluator", c.public_key("evaluator") + "@" + address
+        self.option = "--evaluator", cluster.public_key("evaluator") + "@" + address
         self.thread = threading.Thread(target=self.serve)
 
     def open(self, envelope):
@@ -45,8 +48,9 @@ class LyingEvaluator:
                 request, envelope = self.real.recv_multipart()
                 name, fields = self.open(envelope)
                 self.lie(name, fields)
-                self.socket.send_multipart([client, request, self.identity.envelope(
-                    name, pyclient.pack(name, **fields))])
+                self.socket.send_multipart(
+                    [client, request, self.identity.envelope(name, pyclient.pack(name, **fields))]
+                )
 
     def __enter__(self):
         self.thread.start()

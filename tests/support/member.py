@@ -1,6 +1,7 @@
 """tests/support/member.py -- a false member, which sends what a test wants. It
 has the key of a node that is down.
 """
+
 import threading
 
 import zmq
@@ -12,17 +13,18 @@ RAFT = 0  # the chain's number
 
 
 class Member:
-    def __init__(self, c, name):
+    def __init__(self, cluster, name):
         self.name = name
-        self.nodes = {node["name"]: node for node in c.json["nodes"]}
-        self.identity = pyclient.identity_of(c, name)
+        self.nodes = {node["name"]: node for node in cluster.json["nodes"]}
+        self.identity = pyclient.identity_of(cluster, name)
         self.context = zmq.Context()
         self.sockets = {}
 
     def link(self, name):
         node = self.nodes[name]
-        return pyclient.Link(self.context, self.identity, node["request"],
-                             bytes.fromhex(node["key"]))
+        return pyclient.Link(
+            self.context, self.identity, node["request"], bytes.fromhex(node["key"])
+        )
 
     def address(self, name):
         """Return the address at which a node receives messages of other
@@ -36,25 +38,33 @@ class Member:
         key = bytes.fromhex(self.nodes[name]["key"])
         at = at or self.address(name)
         socket = self.identity.connect(self.context, zmq.DEALER, at, key)
-        pyclient.must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT),
-                      "no connection")
+        pyclient.must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT), "no connection")
         socket.send(self.identity.hello(wire_version))
         self.sockets[name] = socket
 
     def double_signing(self, chain):
         """Return the proof that this member has signed two blocks
         in one round."""
-        votes = [pyclient.pack(
-            "vote_statement", chain=chain, height=9, hash=block,
-            state_root=bytes(32), round=1)
-            for block in (bytes(32), bytes(31) + b"x")]
-        signatures = [self.identity.secret.sign(pyclient.signed_bytes(
-            "precommit", self.identity.network, vote)).signature
-            for vote in votes]
+        votes = [
+            pyclient.pack(
+                "vote_statement", chain=chain, height=9, hash=block, state_root=bytes(32), round=1
+            )
+            for block in (bytes(32), bytes(31) + b"x")
+        ]
+        signatures = [
+            self.identity.secret.sign(
+                pyclient.signed_bytes("precommit", self.identity.network, vote)
+            ).signature
+            for vote in votes
+        ]
         return pyclient.pack(
-            "double_signing", signer=self.identity.key, first=votes[0],
-            first_signature=signatures[0], second=votes[1],
-            second_signature=signatures[1])
+            "double_signing",
+            signer=self.identity.key,
+            first=votes[0],
+            first_signature=signatures[0],
+            second=votes[1],
+            second_signature=signatures[1],
+        )
 
     def bind(self, kind, endpoint):
         """Open a socket to which clients connect as if it were the node's."""
@@ -62,21 +72,29 @@ class Member:
         socket.linger, socket.ipv6 = 0, "[" in endpoint
         socket.curve_server = True
         socket.curve_secretkey = zmq.utils.z85.encode(
-            self.identity.secret.to_curve25519_private_key().encode())
+            self.identity.secret.to_curve25519_private_key().encode()
+        )
         socket.bind(endpoint)
         return socket
 
     def relay(self, name, chain, message, blocks):
-        self.sockets[name].send(self.identity.envelope(
-            "relay", pyclient.pack("relay", chain=chain, message=message,
-                                   blocks=blocks)))
+        self.sockets[name].send(
+            self.identity.envelope(
+                "relay", pyclient.pack("relay", chain=chain, message=message, blocks=blocks)
+            )
+        )
 
     def send_raft(self, name, kind, term, blocks=(), **more):
         """Send a message of the engine `raft`."""
-        fields = dict(height=0, log_term=0, hash=bytes(32), commit=0, round=0,
-                      flags=0, hint=0, hint_term=0)
-        self.relay(name, RAFT, pyclient.pack("raft_message", **dict(
-            fields, kind=kind, term=term, **more)), list(blocks))
+        fields = dict(
+            height=0, log_term=0, hash=bytes(32), commit=0, round=0, flags=0, hint=0, hint_term=0
+        )
+        self.relay(
+            name,
+            RAFT,
+            pyclient.pack("raft_message", **dict(fields, kind=kind, term=term, **more)),
+            list(blocks),
+        )
 
     def status(self, name):
         """Return a node's term, and the status of its first chain."""
@@ -87,14 +105,20 @@ class Member:
         """Return an empty block that this member proposes."""
         empty = pyclient.merkle_root([])
         header = pyclient.pack(
-            "header", version=1, network=self.identity.network,
-            proposer=self.identity.key, tx_root=empty, receipt_root=empty,
-            **header)
-        signature = (sign_with or self.identity.secret).sign(
-            pyclient.signed_bytes("block", self.identity.network,
-                                  header)).signature
-        return pyclient.pack("block", header=header, signature=signature,
-                             txs=[], receipts=[])
+            "header",
+            version=1,
+            network=self.identity.network,
+            proposer=self.identity.key,
+            tx_root=empty,
+            receipt_root=empty,
+            **header,
+        )
+        signature = (
+            (sign_with or self.identity.secret)
+            .sign(pyclient.signed_bytes("block", self.identity.network, header))
+            .signature
+        )
+        return pyclient.pack("block", header=header, signature=signature, txs=[], receipts=[])
 
 
 class Server(Member):
@@ -121,23 +145,30 @@ class Server(Member):
             envelope = pyclient.unpack("envelope", envelope)
             name = pyclient.NAMES[envelope["type"]]
             answer = getattr(self, name, self.refuse)(envelope["body"])
-            self.socket.send_multipart(
-                [route, request, self.identity.envelope(*answer)])
+            self.socket.send_multipart([route, request, self.identity.envelope(*answer)])
 
     def refuse(self, _):
-        return "refused", pyclient.pack("refused", code="not_found", text="no",
-                                        details=b"")
+        return "refused", pyclient.pack("refused", code="not_found", text="no", details=b"")
 
     def hello(self, _):
         return "hello", pyclient.pack(
-            "hello", wire_version=pyclient.WIRE_VERSION, release="0.1.0", features=[],
-            network=self.identity.network, key=self.identity.key)
+            "hello",
+            wire_version=pyclient.WIRE_VERSION,
+            release="0.1.0",
+            features=[],
+            network=self.identity.network,
+            key=self.identity.key,
+        )
 
     def sign_statement(self, statement, signers):
         """Return the signatures of these keys, in the order that
         a certificate needs."""
-        return [{"signer": key.verify_key.encode(), "signature": key.sign(
-            pyclient.signed_bytes("precommit", self.identity.network,
-                                  statement)).signature}
-                for key in sorted(signers,
-                                  key=lambda key: key.verify_key.encode())]
+        return [
+            {
+                "signer": key.verify_key.encode(),
+                "signature": key.sign(
+                    pyclient.signed_bytes("precommit", self.identity.network, statement)
+                ).signature,
+            }
+            for key in sorted(signers, key=lambda key: key.verify_key.encode())
+        ]

@@ -4,18 +4,19 @@ a user does, each from a copy of its folder alone.
     with packages.python() as installed:
         run(*installed.command("schemas/observers/observer.py"), genesis)
 """
+
 import contextlib
 import os
 import shutil
 import sys
 import tempfile
+from pathlib import Path
 
-from cluster import ROOT, expect, npm, run
+from cluster import ROOT, npm, run
 
 # With these, pip uses the system's packages instead of PyPI. It reads the second
 # one inverted.
-PIP_OFFLINE = {"PIP_NO_INDEX": "1", "PIP_NO_BUILD_ISOLATION": "0",
-               "PIP_NO_DEPS": "1"}
+PIP_OFFLINE = {"PIP_NO_INDEX": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_NO_DEPS": "1"}
 
 
 class Installed:
@@ -27,18 +28,20 @@ class Installed:
     def command(self, path):
         """Copy a script of the repository into the project. Return the command
         that runs it."""
-        return [self.program, shutil.copy(os.path.join(ROOT, path), self.folder)]
+        return [self.program, shutil.copy(ROOT / path, self.folder)]
 
 
 def copy_package(language, where):
     return shutil.copytree(
-        os.path.join(ROOT, "schemas", language), os.path.join(where, language),
-        ignore=shutil.ignore_patterns("node_modules", "build", "*.egg-info"))
+        ROOT / "schemas" / language,
+        Path(where, language),
+        ignore=shutil.ignore_patterns("node_modules", "build", "*.egg-info"),
+    )
 
 
 def succeed(*command, **more):
     code, out, err = run(*command, **more)
-    expect(code == 0, "%s ends with %d: %s%s" % (command, code, out, err))
+    assert code == 0, f"{command} ends with {code}: {out}{err}"
     return out
 
 
@@ -46,11 +49,16 @@ def succeed(*command, **more):
 def python():
     with tempfile.TemporaryDirectory(prefix="perch-test-pip-") as where:
         source = copy_package("python", where)
-        program = os.path.join(where, "venv", "bin", "python")
-        succeed(sys.executable, "-m", "venv", "--system-site-packages",
-                "--without-pip", os.path.join(where, "venv"))
-        succeed(program, "-m", "pip", "install", source,
-                env={**os.environ, **PIP_OFFLINE})
+        program = Path(where, "venv", "bin", "python")
+        succeed(
+            sys.executable,
+            "-m",
+            "venv",
+            "--system-site-packages",
+            "--without-pip",
+            Path(where, "venv"),
+        )
+        succeed(program, "-m", "pip", "install", source, env={**os.environ, **PIP_OFFLINE})
         shutil.rmtree(source)
         yield Installed(where, program)
 
@@ -60,7 +68,7 @@ def javascript(*more):
     """more: other packages, and options of npm. With --install-links, it
     installs what `npm pack` makes. Without, it links to the folder."""
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
-        project = os.path.join(where, "project")
-        os.mkdir(project)
+        project = Path(where, "project")
+        project.mkdir()
         npm(project, [*more, copy_package("javascript", where)])
         yield Installed(project, "node")

@@ -4,18 +4,18 @@ byte of the answers.
 It encodes, signs and connects with the package of schemas/python. The checks of
 proofs follow schemas/protocol.md, section 8.
 """
+
 import os
 import sys
 import time
+from pathlib import Path
 
-import msgpack
 import nacl.exceptions
 import nacl.signing
 import zmq
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)),
-                                "..", "..", "schemas", "python"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "schemas/python"))
 from perch import keys, messages  # noqa: E402
 from perch.keys import h, signed_bytes  # noqa: E402
 from perch.messages import NAMES, RULES  # noqa: E402
@@ -23,7 +23,7 @@ from perch.proofs import merkle_top  # noqa: E402
 
 WIRE_VERSION = 6
 PATIENCE_MS = 45000
-PRICE_ANY = 10 ** 12
+PRICE_ANY = 10**12
 
 
 class Wrong(Exception):
@@ -34,7 +34,7 @@ class Refused(Exception):
     """The answer is `refused`."""
 
     def __init__(self, fields):
-        super().__init__("%s: %s" % (fields["code"], fields["text"]))
+        super().__init__(f"{fields['code']}: {fields['text']}")
         self.code, self.text = fields["code"], fields["text"]
         self.details = fields["details"]
 
@@ -42,9 +42,11 @@ class Refused(Exception):
 def pack(rule, /, **fields):
     """Encode a message. An operation agrees to any price, unless it says
     otherwise."""
-    limits = {name: PRICE_ANY for name in RULES[rule]["fields"]
-              if rule.startswith("op_") and name.endswith(
-                  ("price_max", "hourly_max"))}
+    limits = {
+        name: PRICE_ANY
+        for name in RULES[rule]["fields"]
+        if rule.startswith("op_") and name.endswith(("price_max", "hourly_max"))
+    }
     return messages.pack(rule, **{**limits, **fields})
 
 
@@ -58,10 +60,12 @@ def expect_refused(code, act, words=""):
     try:
         answer = act()
     except Refused as refused:
-        must(refused.code == code and refused.text and words in refused.text,
-             "%s, not %s %s" % (refused, code, words))
+        must(
+            refused.code == code and refused.text and words in refused.text,
+            f"{refused}, not {code} {words}",
+        )
         return
-    raise Wrong("not refused as %s: %s" % (code, answer))
+    raise Wrong(f"not refused as {code}: {answer}")
 
 
 def identity_of(cluster, name):
@@ -82,14 +86,13 @@ def unpack(rule, data):
 def verify(name, network, key, body, signature):
     if name == "tx" and len(signature) > 64:
         must(len(signature) in (97, 129, 161, 193), "a malformed path")
-        path = [signature[i:i + 32] for i in range(65, len(signature), 32)]
+        path = [signature[i : i + 32] for i in range(65, len(signature), 32)]
         name, body = "joined", climb_sides(h(body), path, signature[64])
         signature = signature[:64]
     try:
-        nacl.signing.VerifyKey(key).verify(
-            signed_bytes(name, network, body), signature)
+        nacl.signing.VerifyKey(key).verify(signed_bytes(name, network, body), signature)
     except nacl.exceptions.BadSignatureError:
-        raise Wrong("a %s is not signed by its sender" % name) from None
+        raise Wrong(f"a {name} is not signed by its sender") from None
 
 
 def open_envelope(network, data):
@@ -98,8 +101,7 @@ def open_envelope(network, data):
     must(envelope["version"] == 1, "another version")
     name = NAMES[envelope["type"]]
     if "signed" in RULES[name]:
-        verify(name, network, envelope["sender"], envelope["body"],
-               envelope["signature"])
+        verify(name, network, envelope["sender"], envelope["body"], envelope["signature"])
     else:
         must(envelope["signature"] == b"", "a superfluous signature")
     return name, envelope["sender"], envelope["body"]
@@ -110,16 +112,25 @@ def answers_in(request, data):
     envelope = unpack("envelope", data)
     if NAMES[envelope["type"]] != "bundle":
         return {request: data}
-    return {item["request"]: item["envelope"]
-            for item in unpack("bundle", envelope["body"])["items"]}
+    return {
+        item["request"]: item["envelope"] for item in unpack("bundle", envelope["body"])["items"]
+    }
 
 
 class Identity(keys.Identity):
     def hello(self, wire_version=WIRE_VERSION):
         """Return the envelope with which a node greets another one."""
-        return self.envelope("hello", pack(
-            "hello", wire_version=wire_version, release="pyclient", features=[],
-            network=self.network, key=self.key))
+        return self.envelope(
+            "hello",
+            pack(
+                "hello",
+                wire_version=wire_version,
+                release="pyclient",
+                features=[],
+                network=self.network,
+                key=self.key,
+            ),
+        )
 
     def connect(self, context, kind, endpoint, server):
         socket = context.socket(kind)
@@ -130,27 +141,40 @@ class Identity(keys.Identity):
         """Sign operations, given as (rule, fields). Return
         (id, body, envelope)."""
         tx_id = tx_id or os.urandom(16)
-        body = pack("tx", id=tx_id, wallet=self.key, mode=mode,
-                    valid_until=now_ms() + valid_ms,
-                    ops=[{"kind": RULES[rule]["op"],
-                          "body": pack(rule, **fields)}
-                         for rule, fields in operations])
+        body = pack(
+            "tx",
+            id=tx_id,
+            wallet=self.key,
+            mode=mode,
+            valid_until=now_ms() + valid_ms,
+            ops=[
+                {"kind": RULES[rule]["op"], "body": pack(rule, **fields)}
+                for rule, fields in operations
+            ],
+        )
         return tx_id, body, self.envelope("tx", body)
 
     def join(self, bodies):
         """Sign 2, 4, 8 or 16 bodies together. Return their envelopes."""
         levels = [[h(body) for body in bodies]]
         while len(levels[-1]) > 1:
-            levels.append([h(b"\1", *pair) for pair in zip(
-                levels[-1][::2], levels[-1][1::2])])
-        signature = self.secret.sign(signed_bytes(
-            "joined", self.network, levels.pop()[0])).signature
-        return [pack("envelope", version=1, type=RULES["tx"]["message"],
-                     sender=self.key, body=body,
-                     signature=signature + bytes([index]) + b"".join(
-                         level[index >> i ^ 1]
-                         for i, level in enumerate(levels)))
-                for index, body in enumerate(bodies)]
+            levels.append([h(b"\1", *pair) for pair in zip(levels[-1][::2], levels[-1][1::2])])
+        signature = self.secret.sign(
+            signed_bytes("joined", self.network, levels.pop()[0])
+        ).signature
+        return [
+            pack(
+                "envelope",
+                version=1,
+                type=RULES["tx"]["message"],
+                sender=self.key,
+                body=body,
+                signature=signature
+                + bytes([index])
+                + b"".join(level[index >> i ^ 1] for i, level in enumerate(levels)),
+            )
+            for index, body in enumerate(bodies)
+        ]
 
     def reservation_id(self, tx_id, index):
         return h(b"perch/reservation", self.key, tx_id, bytes([index]))[:16]
@@ -167,33 +191,49 @@ class Link:
         self.waiting = {}
         must(self.socket.poll(PATIENCE_MS, zmq.POLLOUT), "no connection")
         name, hello = self.ask(
-            "hello", wire_version=WIRE_VERSION, release="pyclient", features=[],
-            network=network or identity.network, key=identity.key)
-        must(name == "hello" and hello["network"] == identity.network and
-             hello["key"] == server, "hello of somebody else")
+            "hello",
+            wire_version=WIRE_VERSION,
+            release="pyclient",
+            features=[],
+            network=network or identity.network,
+            key=identity.key,
+        )
+        must(
+            name == "hello" and hello["network"] == identity.network and hello["key"] == server,
+            "hello of somebody else",
+        )
 
     def send(self, name, body):
         self.requests += 1
         request = self.requests.to_bytes(8, "big")
-        self.socket.send_multipart(
-            [request, self.identity.envelope(name, body)])
+        self.socket.send_multipart([request, self.identity.envelope(name, body)])
         return request
 
     def send_bundle(self, envelopes):
         """Return the id of each request."""
         requests = [os.urandom(8) for _ in envelopes]
-        self.socket.send_multipart([requests[0], self.identity.envelope(
-            "bundle", pack("bundle", items=[
-                {"request": request, "envelope": envelope}
-                for request, envelope in zip(requests, envelopes)]))])
+        self.socket.send_multipart(
+            [
+                requests[0],
+                self.identity.envelope(
+                    "bundle",
+                    pack(
+                        "bundle",
+                        items=[
+                            {"request": request, "envelope": envelope}
+                            for request, envelope in zip(requests, envelopes)
+                        ],
+                    ),
+                ),
+            ]
+        )
         return requests
 
     def receive(self, request):
         while request not in self.waiting:
             must(self.socket.poll(PATIENCE_MS), "no answer")
             self.waiting.update(answers_in(*self.socket.recv_multipart()))
-        name, sender, body = open_envelope(
-            self.identity.network, self.waiting.pop(request))
+        name, sender, body = open_envelope(self.identity.network, self.waiting.pop(request))
         must(sender == self.server, "an answer of somebody else")
         fields = unpack(name, body)
         if name == "refused":
@@ -209,6 +249,7 @@ class Link:
 
 # ---- section 8: blocks and what they prove ----
 
+
 def merkle_root(items):
     return merkle_top([h(b"\0", item) for item in items])
 
@@ -218,7 +259,7 @@ def climb(r, index, count, path):
     must(index < count, "there is no such port")
     while count > 1:
         must(len(path) >= 3, "the path is too short")
-        r = h(*path[:index % 4], r, *path[index % 4:3])
+        r = h(*path[: index % 4], r, *path[index % 4 : 3])
         index, count, path = index // 4, (count + 3) // 4, path[3:]
     must(not path, "the path is too long")
     return r
@@ -231,28 +272,29 @@ def check_block(network, nodes, data):
     header = unpack("header", block["header"])
     must(header["network"] == network, "a block of another network")
     must(header["proposer"] in nodes, "proposed by an unknown key")
-    verify("block", network, header["proposer"], block["header"],
-           block["signature"])
+    verify("block", network, header["proposer"], block["header"], block["signature"])
     must(merkle_root(block["txs"]) == header["tx_root"], "tx_root")
-    must(merkle_root(block["receipts"]) == header["receipt_root"],
-         "receipt_root")
+    must(merkle_root(block["receipts"]) == header["receipt_root"], "receipt_root")
     return h(block["header"]), header, block
 
 
 def state_root(proof):
     place = proof["index"], proof["count"]
-    return h(b"perch/state", proof["count"].to_bytes(4, "big"),
-             climb(h(b"\0", proof["port"]), *place, proof["path"]),
-             climb(proof["live"], *place, proof["live_path"]),
-             proof["rest"], pack("record_rekeys", **proof["rekeys"]))
+    return h(
+        b"perch/state",
+        proof["count"].to_bytes(4, "big"),
+        climb(h(b"\0", proof["port"]), *place, proof["path"]),
+        climb(proof["live"], *place, proof["live_path"]),
+        proof["rest"],
+        pack("record_rekeys", **proof["rekeys"]),
+    )
 
 
 def check_proof(network, nodes, proof):
     """Verify a proof. Return (hash, header, record_port)."""
     header = unpack("header", proof["header"])
     must(header["proposer"] in nodes, "proposed by an unknown key")
-    verify("block", network, header["proposer"], proof["header"],
-           proof["signature"])
+    verify("block", network, header["proposer"], proof["header"], proof["signature"])
     must(state_root(proof) == header["state_root"], "state_root")
     return h(proof["header"]), header, unpack("record_port", proof["port"])
 
@@ -263,8 +305,7 @@ def check_certificate(network, certificate):
     signers = [by["signer"] for by in certificate["signatures"]]
     must(signers == sorted(set(signers)), "signers are not in order")
     for by in certificate["signatures"]:
-        verify("precommit", network, by["signer"], certificate["statement"],
-               by["signature"])
+        verify("precommit", network, by["signer"], certificate["statement"], by["signature"])
     return set(signers), statement
 
 
@@ -280,27 +321,36 @@ def check_clearance(network, signers, needed, data):
     file = unpack("clearance_file", data)
     header = unpack("header", file["header"])
     must(file["version"] == 2 and header["network"] == network, "network")
-    statement = pack("vote_statement", chain=header["chain"],
-                     height=header["height"], hash=h(file["header"]),
-                     state_root=header["state_root"], round=file["round"])
-    found, _ = check_certificate(network, {
-        "statement": statement, "signatures": file["signatures"]})
+    statement = pack(
+        "vote_statement",
+        chain=header["chain"],
+        height=header["height"],
+        hash=h(file["header"]),
+        state_root=header["state_root"],
+        round=file["round"],
+    )
+    found, _ = check_certificate(
+        network, {"statement": statement, "signatures": file["signatures"]}
+    )
     must(len(found & signers) >= needed, "too few signers")
-    must(climb_sides(h(b"\0", file["receipt"]), file["receipt_path"],
-                     file["sides"]) == header["receipt_root"], "receipt_root")
+    must(
+        climb_sides(h(b"\0", file["receipt"]), file["receipt_path"], file["sides"])
+        == header["receipt_root"],
+        "receipt_root",
+    )
     envelope = unpack("envelope", file["tx"])
-    verify("tx", network, envelope["sender"], envelope["body"],
-           envelope["signature"])
-    tx, receipt = unpack("tx", envelope["body"]), unpack(
-        "receipt", file["receipt"])
-    must(receipt["tx"] == h(envelope["body"]) and receipt["code"] == 0,
-         "receipt")
+    verify("tx", network, envelope["sender"], envelope["body"], envelope["signature"])
+    tx, receipt = unpack("tx", envelope["body"]), unpack("receipt", file["receipt"])
+    must(receipt["tx"] == h(envelope["body"]) and receipt["code"] == 0, "receipt")
     for op, result in reversed(list(zip(tx["ops"], receipt["ops"]))):
-        if result["code"] == 0 and (
-                result["reservation"] == file["reservation"]):
-            rule = ("detail_clearance" if op["kind"] == RULES["op_clear"]["op"]
-                    else "detail_priced" if "price" in messages.open_details(
-                        result["details"]) else "detail_granted")
+        if result["code"] == 0 and (result["reservation"] == file["reservation"]):
+            rule = (
+                "detail_clearance"
+                if op["kind"] == RULES["op_clear"]["op"]
+                else "detail_priced"
+                if "price" in messages.open_details(result["details"])
+                else "detail_granted"
+            )
             return rule, unpack(rule, result["details"]), header
     raise Wrong("nothing was granted")
 
@@ -309,7 +359,7 @@ def base45(data):
     """Return the text of bytes in a QR code (RFC 9285)."""
     text = ""
     for at in range(0, len(data), 2):
-        pair = data[at:at + 2]
+        pair = data[at : at + 2]
         number = int.from_bytes(pair, "big")
         for _ in range(len(pair) + 1):
             number, digit = divmod(number, 45)
@@ -341,8 +391,12 @@ def live_hash(proof, reservations, cuts=()):
         key = record["operator_key"]
         for pair in reversed(proof["rekeys"]["keys"]):
             if proof["index"] >= pair["from_port"]:
-                key = {pair["key"]: pair["former"],
-                       pair["former"]: pair["key"]}.get(key, key)
-        leaves.append((record["start"], record["id"], h(b"\0", pack(
-            "record_reservation", **{**record, "operator_key": key}))))
+                key = {pair["key"]: pair["former"], pair["former"]: pair["key"]}.get(key, key)
+        leaves.append(
+            (
+                record["start"],
+                record["id"],
+                h(b"\0", pack("record_reservation", **{**record, "operator_key": key})),
+            )
+        )
     return set_hash(sorted(leaves), cuts)

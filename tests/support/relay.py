@@ -1,13 +1,14 @@
 """tests/support/relay.py -- a web server in front of perch-web that lies, or
 loses messages, as a test wants.
 
-    with Relay(c) as relay:
+    with Relay(cluster) as relay:
         relay.hooks["transactions"] = lambda body, forward: forward()
 
 A hook has the name of a path below /api/v1/, without its arguments. It gets the
 request's body, and forward(), which asks perch-web. Both return (status, body).
 If the hook returns None, the connection closes without an answer.
 """
+
 import contextlib
 import http.client
 import http.server
@@ -17,8 +18,7 @@ import urllib.parse
 
 from browser import address
 
-OWN_HEADERS = ("connection", "content-length", "transfer-encoding", "etag",
-               "cache-control")
+OWN_HEADERS = ("connection", "content-length", "transfer-encoding", "etag", "cache-control")
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -30,9 +30,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
         def ask():
             link = http.client.HTTPConnection(self.server.behind, timeout=120)
-            link.request(self.command, self.path, body or None, {
-                key: value for key, value in self.headers.items()
-                if key.lower() not in ("accept-encoding", "if-none-match")})
+            link.request(
+                self.command,
+                self.path,
+                body or None,
+                {
+                    key: value
+                    for key, value in self.headers.items()
+                    if key.lower() not in ("accept-encoding", "if-none-match")
+                },
+            )
             answer = link.getresponse()
             headers[:] = answer.getheaders()
             return answer
@@ -66,13 +73,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
 class Relay(http.server.ThreadingHTTPServer):
     request_queue_size = 64
 
-    def __init__(self, c):
+    def __init__(self, cluster):
         super().__init__(("127.0.0.1", 0), Handler)
-        page = urllib.parse.urlsplit(address(c))
+        page = urllib.parse.urlsplit(address(cluster))
         self.hooks = {}
         self.behind = page.netloc
-        self.desk = "http://127.0.0.1:%d/desk/#demo=%s" % (
-            self.server_address[1], page.fragment)
+        self.desk = f"http://127.0.0.1:{self.server_address[1]}/desk/#demo={page.fragment}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def __exit__(self, *_):

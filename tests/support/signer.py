@@ -4,11 +4,12 @@ also operations that no program of Perch would sign.
     haneda = signer.Signer(cluster, "haneda")
     code, details = haneda.do("op_clear", reservation=id, ...)
 """
-import os
+
 import re
 
 import zmq
 
+from cluster import ROOT
 from pyclient import Link, Wrong, identity_of, now_ms, unpack
 
 CODES = {}
@@ -16,8 +17,7 @@ CODES = {}
 
 def read_codes():
     """Read {number: word} from the table of refusals."""
-    path = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..",
-                        "shared", "contract", "refusals.def")
+    path = ROOT / "shared/contract/refusals.def"
     with open(path, encoding="utf-8") as file:
         for number, word in re.findall(r'X\(\w+, (\d+), "(\w+)"', file.read()):
             CODES[int(number)] = word
@@ -29,8 +29,7 @@ class Signer:
         self.identity = identity_of(cluster, name)
         node = cluster.json["nodes"][0]
         self.context = zmq.Context.instance()
-        self.link = Link(self.context, self.identity, node["request"],
-                         bytes.fromhex(node["key"]))
+        self.link = Link(self.context, self.identity, node["request"], bytes.fromhex(node["key"]))
         if not CODES:
             read_codes()
 
@@ -51,9 +50,16 @@ class Signer:
             return CODES[receipt["code"]], None, None
         op = receipt["ops"][0]
         details = None
-        for detail in ("detail_granted", "detail_clearance", "detail_fact",
-                       "detail_closed", "detail_priced", "detail_port_rule",
-                       "detail_bad_rule", "detail_quote"):
+        for detail in (
+            "detail_granted",
+            "detail_clearance",
+            "detail_fact",
+            "detail_closed",
+            "detail_priced",
+            "detail_port_rule",
+            "detail_bad_rule",
+            "detail_quote",
+        ):
             try:
                 details = details or unpack(detail, op["details"])
             except (Wrong, ValueError):  # details of another type, or none
@@ -67,18 +73,22 @@ class Signer:
         for _ in range(10):
             now = now_ms()
             word, reservation, details = self.do(
-                "op_reserve", port=port, pad=pad, start=now + 1000 * start,
-                end=now + 1000 * end, aircraft=aircraft, movement=movement)
+                "op_reserve",
+                port=port,
+                pad=pad,
+                start=now + 1000 * start,
+                end=now + 1000 * end,
+                aircraft=aircraft,
+                movement=movement,
+            )
             if word != "past":
                 break
         if word != "granted":
-            raise AssertionError("reserve %s/%s: %s %s" % (
-                port, pad, word, details))
+            raise AssertionError(f"reserve {port}/{pad}: {word} {details}")
         return reservation
 
     def request(self, reservation, nonce):
-        return self.do("op_request_clearance", reservation=reservation,
-                       nonce=nonce)[0]
+        return self.do("op_request_clearance", reservation=reservation, nonce=nonce)[0]
 
     def close(self):
         self.link.close()

@@ -2,14 +2,15 @@
 """run/docs/pictures/booking.py -- writes .github/desk.png: alice books a flight in the
 demo, and her pilot gets its clearance on a phone. It needs run/setup.sh browser.
 """
-import os
+
 import re
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../..")
-sys.path.insert(0, ROOT + "/tests/support")
+ROOT = Path(__file__).resolve().parents[3]
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "tests/support"))
 from browser import browser  # noqa: E402
 from desk import Desk  # noqa: E402
 
@@ -25,8 +26,10 @@ Promise.all(pictures.map((picture) => picture.decode())).then(arguments[1]);
 
 
 def resize(driver, width):
-    driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
-        "width": width, "height": HEIGHT, "deviceScaleFactor": 1, "mobile": False})
+    driver.execute_cdp_cmd(
+        "Emulation.setDeviceMetricsOverride",
+        {"width": width, "height": HEIGHT, "deviceScaleFactor": 1, "mobile": False},
+    )
 
 
 def photograph(driver, address):
@@ -46,13 +49,19 @@ def photograph(driver, address):
     driver.get("about:blank")
     resize(driver, 1200 + 24 + 390)
     driver.execute_async_script(SIDE_BY_SIDE, [booking, clearance])
-    driver.save_screenshot(ROOT + "/.github/desk.png")
+    driver.save_screenshot(ROOT / ".github/desk.png")
 
 
 def main():
-    with tempfile.TemporaryDirectory() as base, subprocess.Popen(
-            [ROOT + "/run/cluster.sh", "--dir", base + "/demo"], text=True,
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as demo:
+    with (
+        tempfile.TemporaryDirectory() as base,
+        subprocess.Popen(
+            [ROOT / "run/cluster.sh", "--dir", f"{base}/demo"],
+            text=True,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+        ) as demo,
+    ):
         try:
             found = (re.search(r"http\S+/desk/\S+", line) for line in demo.stdout)
             address = next(filter(None, found))[0]

@@ -9,42 +9,62 @@ clusters.
 
 For the terminal, the script only converts its characters and colours to SVG.
 """
+
 import html
-import os
 import re
 import shutil
 import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
-ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../..")
+ROOT = Path(__file__).resolve().parents[3]
 COLUMNS, ROWS = 100, 27
 WIDTH, HEIGHT, MARGIN = 8.4, 18, 14  # character size and margin, pixels
-FRONT = {30: "#101418", 31: "#f2777a", 32: "#99cc99", 33: "#ffcc66",
-         34: "#6699cc", 35: "#cc99cc", 36: "#66cccc", 37: "#e6e6e6"}
+FRONT = {
+    30: "#101418",
+    31: "#f2777a",
+    32: "#99cc99",
+    33: "#ffcc66",
+    34: "#6699cc",
+    35: "#cc99cc",
+    36: "#66cccc",
+    37: "#e6e6e6",
+}
 BACK = {40 + code - 30: colour for code, colour in FRONT.items()}
 
 
 def tmux(*words):
-    return subprocess.run(["tmux", "-L", "perch-picture", *words],
-                          check=True, capture_output=True, text=True).stdout
+    return subprocess.run(
+        ["tmux", "-L", "perch-picture", *words], check=True, capture_output=True, text=True
+    ).stdout
 
 
 def wait_for(text):
     end = time.monotonic() + 300
     while text not in tmux("capture-pane", "-p"):
         if time.monotonic() > end:
-            sys.exit("run/docs/pictures/picture.py: %s is never shown" % text)
+            sys.exit(f"run/docs/pictures/picture.py: {text} is never shown")
         time.sleep(0.1)
 
 
 def capture(seconds):
     """Return the screen of the demonstration, with escape sequences, soon after
     another leader has been elected. `seconds`: delay after its start."""
-    tmux("new-session", "-d", "-x", str(COLUMNS), "-y", str(ROWS),
-         "-e", "COLORTERM=truecolor",  # use 256 colours
-         os.path.join(ROOT, "run", "cluster.sh"), "--traffic", "3")
+    tmux(
+        "new-session",
+        "-d",
+        "-x",
+        str(COLUMNS),
+        "-y",
+        str(ROWS),
+        "-e",
+        "COLORTERM=truecolor",  # use 256 colours
+        ROOT / "run/cluster.sh",
+        "--traffic",
+        "3",
+    )
     try:
         wait_for("5 green_planet")
         time.sleep(seconds)  # wait for some blocks and reservations
@@ -59,11 +79,10 @@ def capture(seconds):
 def xterm(number):
     """Return one of xterm's colours 16 to 255."""
     if number >= 232:
-        return "#" + 3 * ("%02x" % (8 + 10 * (number - 232)))
+        return "#" + 3 * (f"{8 + 10 * (number - 232):02x}")
     steps = [0, 95, 135, 175, 215, 255]
     number -= 16
-    return "#%02x%02x%02x" % (steps[number // 36], steps[number // 6 % 6],
-                              steps[number % 6])
+    return f"#{steps[number // 36]:02x}{steps[number // 6 % 6]:02x}{steps[number % 6]:02x}"
 
 
 def runs(line):
@@ -93,32 +112,41 @@ def svg(screen):
     rows = screen.rstrip("\n").split("\n")
     width = COLUMNS * WIDTH + 2 * MARGIN
     height = len(rows) * HEIGHT + 2 * MARGIN
-    out = ['<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" '
-           'font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" '
-           'font-size="14">' % (width, height),
-           '<rect width="100%%" height="100%%" rx="8" fill="%s"/>' % FRONT[30]]
+    out = [
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{width:.0f}" height="{height}" '
+        'font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" font-size="14">',
+        f'<rect width="100%" height="100%" rx="8" fill="{FRONT[30]}"/>',
+    ]
     for number, row in enumerate(rows):
         top = MARGIN + number * HEIGHT
         for column, text, bold, dim, front, back in runs(row):
             left, size = MARGIN + column * WIDTH, len(text) * WIDTH
             if back:
-                out.append('<rect x="%.1f" y="%d" width="%.1f" height="%d" '
-                           'fill="%s"/>' % (left, top, size, HEIGHT, back))
+                out.append(
+                    f'<rect x="{left:.1f}" y="{top}" width="{size:.1f}" '
+                    f'height="{HEIGHT}" fill="{back}"/>'
+                )
             if text.strip():
                 out.append(
-                    '<text x="%.1f" y="%d" textLength="%.1f" '
-                    'xml:space="preserve" fill="%s"%s%s>%s</text>' % (
-                        left, top + 14, size, front or FRONT[37],
+                    '<text x="{:.1f}" y="{}" textLength="{:.1f}" xml:space="preserve" '
+                    'fill="{}"{}{}>{}</text>'.format(
+                        left,
+                        top + 14,
+                        size,
+                        front or FRONT[37],
                         ' font-weight="bold"' if bold else "",
                         ' opacity="0.6"' if dim and not back else "",
-                        html.escape(text)))
+                        html.escape(text),
+                    )
+                )
     return "\n".join(out + ["</svg>", ""])
 
 
 # ---- the page ----
 
+
 def cluster(*words):
-    subprocess.run([os.path.join(ROOT, "run", "cluster.sh"), *words], check=True)
+    subprocess.run([ROOT / "run/cluster.sh", *words], check=True)
 
 
 def has_long_fork(driver):
@@ -131,33 +159,49 @@ def photograph(address, base):
     from selenium import webdriver
     from selenium.webdriver.chrome.service import Service
     from selenium.webdriver.support.wait import WebDriverWait
+
     options = webdriver.ChromeOptions()
     options.binary_location = "/usr/bin/chromium"
     for argument in ("--headless=new", "--no-sandbox", "--hide-scrollbars"):
         options.add_argument(argument)
-    driver = webdriver.Chrome(options=options,
-                              service=Service("/usr/bin/chromedriver"))
+    driver = webdriver.Chrome(options=options, service=Service("/usr/bin/chromedriver"))
     try:
-        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
-            "width": 1280, "height": 860, "deviceScaleFactor": 1,
-            "mobile": False})
+        driver.execute_cdp_cmd(
+            "Emulation.setDeviceMetricsOverride",
+            {"width": 1280, "height": 860, "deviceScaleFactor": 1, "mobile": False},
+        )
         driver.get(address)
         time.sleep(35)  # wait for some blocks and reservations
         cluster("cut", "the_leader_node", "the_blue_sky", "all", "--dir", base)
         WebDriverWait(driver, 300).until(has_long_fork)
         time.sleep(1)  # until the newest block has moved into the picture
-        driver.save_screenshot(os.path.join(ROOT, ".github", "page.png"))
+        driver.save_screenshot(ROOT / ".github/page.png")
     finally:
         driver.quit()
 
 
 def picture_of_page():
     base = tempfile.mkdtemp(prefix="perch-picture-")
-    cluster("up", "--engine", "pow", "--interval", "1500ms", "--traffic", "1",
-            "--chaos", "--web", "--dir", base)
+    cluster(
+        "up",
+        "--engine",
+        "pow",
+        "--interval",
+        "1500ms",
+        "--traffic",
+        "1",
+        "--chaos",
+        "--web",
+        "--dir",
+        base,
+    )
     try:
-        with open(base + "/conf/observer.conf", encoding="utf-8") as file:
-            photograph(re.search('page = "(.*)"', file.read())[1], base)
+        photograph(
+            re.search(
+                'page = "(.*)"', Path(f"{base}/conf/observer.conf").read_text(encoding="utf-8")
+            )[1],
+            base,
+        )
     finally:
         cluster("down", "--dir", base)
         shutil.rmtree(base)
@@ -173,9 +217,7 @@ def main():
         print("usage: run/docs/pictures/picture.py [SECONDS | page]", file=sys.stderr)
         sys.exit(2)
     screen = capture(int(words[0]))
-    with open(os.path.join(ROOT, ".github", "picture.svg"), "w",
-              encoding="utf-8") as file:
-        file.write(svg(screen))
+    (ROOT / ".github/picture.svg").write_text(svg(screen), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 /* tests/support/osm/open_minutes.c -- prints when the ledger's opening hours
- * open and close, for tests/system/opening_hours.py.
+ * open and close, for tests/system/test_opening_hours.py.
  *
  * A line of input is "START OFFSET TEXT": a UTC minute, the minutes that the
  * clock is ahead of UTC, and the hours. A line of output has the minutes after

@@ -9,25 +9,25 @@ it is made smaller or larger, turned, blurred and unevenly lit. `perch-wallet
 verify` must accept each text that a reader returns. Prints how many of the
 pictures each reader can read.
 """
+
 import collections
 import json
-import os
 import random
 import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
 import numpy
 import PIL.Image
 import PIL.ImageFilter
 import zxingcpp
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [os.path.join(HERE, "..", folder)
-                for folder in (".", "../system")]
-import certificate  # noqa: E402
-import cluster  # noqa: E402
+HERE = Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent))
+import clearances  # noqa: E402
+from cluster import BIN, Cluster  # noqa: E402
 
 READERS = ["zbar", "zxing-cpp", "quirc", "jsQR", "@zxing/library"]
 PACKAGES = ["jsqr@1.4.0", "@zxing/library@0.23.0"]
@@ -51,21 +51,24 @@ def photograph(code, width, angle, blur, light):
 
 
 def run(*command, **more):
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, **more
-                          ).stdout.decode()
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, **more).stdout.decode()
 
 
 def install(folder):
     """Install the readers that Debian does not have."""
-    run("npm", "install", "--silent", "--no-audit", "--prefix", folder,
-        *PACKAGES)
-    run("tar", "xzf", run("npm", "pack", "--silent", QUIRC, cwd=folder).strip(),
-        cwd=folder)
-    source = os.path.join(folder, "package", "deps", "quirc")
-    run("gcc", "-O2", "-I" + source, "-o", os.path.join(folder, "quirc"),
-        os.path.join(HERE, "quirc.c"), *(
-            os.path.join(source, name + ".c")
-            for name in ("decode", "identify", "quirc", "version_db")), "-lm")
+    run("npm", "install", "--silent", "--no-audit", "--prefix", folder, *PACKAGES)
+    run("tar", "xzf", run("npm", "pack", "--silent", QUIRC, cwd=folder).strip(), cwd=folder)
+    source = Path(folder, "package", "deps", "quirc")
+    run(
+        "gcc",
+        "-O2",
+        f"-I{source}",
+        "-o",
+        Path(folder, "quirc"),
+        HERE / "quirc.c",
+        *(Path(source, name + ".c") for name in ("decode", "identify", "quirc", "version_db")),
+        "-lm",
+    )
 
 
 def read(folder, pictures):
@@ -73,60 +76,75 @@ def read(folder, pictures):
     (reader, picture, text) for each code found."""
     for picture in pictures:
         done = subprocess.run(
-            ["zbarimg", "-q", "--raw", "--nodbus", "-Sdisable",
-             "-Sqrcode.enable", picture],
-            stdout=subprocess.PIPE, check=False)  # exit code 4: no code
+            ["zbarimg", "-q", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", picture],
+            stdout=subprocess.PIPE,
+            check=False,
+        )  # exit code 4: no code
         if done.stdout:
             yield "zbar", picture, done.stdout.decode()
         for code in zxingcpp.read_barcodes(
-                numpy.asarray(PIL.Image.open(picture)),
-                zxingcpp.BarcodeFormat.QRCode):
+            numpy.asarray(PIL.Image.open(picture)), zxingcpp.BarcodeFormat.QRCode
+        ):
             yield "zxing-cpp", picture, code.text
-    rows = run(os.path.join(folder, "quirc"), *pictures).splitlines()
+    rows = run(Path(folder, "quirc"), *pictures).splitlines()
     for picture, text in zip(rows[::2], rows[1::2]):
         yield "quirc", picture, text
-    for row in run("node", os.path.join(HERE, "read.mjs"), folder,
-                   *pictures).splitlines():
+    for row in run("node", HERE / "read.mjs", folder, *pictures).splitlines():
         found = json.loads(row)
         yield found["reader"], found["picture"], found["text"]
 
 
 def make_code(running, path):
     """Get a clearance, and write its code. Return what it permits."""
-    world = certificate.World(running)
+    world = clearances.World(running)
     port = running.json["ports"][0]
     row = running.wallet(
-        "alice", "reserve", "--port", port["name"], "--pad", port["pads"][0],
-        "--from", "+10s", "--for", "5m", "--aircraft", "JA001P")
+        "alice",
+        "reserve",
+        "--port",
+        port["name"],
+        "--pad",
+        port["pads"][0],
+        "--from",
+        "+10s",
+        "--for",
+        "5m",
+        "--aircraft",
+        "JA001P",
+    )
     reservation = row["receipts"][0]["reservation"]
-    certificate.clear(world, bytes.fromhex(reservation))
+    clearances.clear(world, bytes.fromhex(reservation))
     return running.wallet("alice", "clearance", reservation, "--qr", path)
 
 
 def check(running, text, at):
     """`verify` must accept this text."""
     done = subprocess.run(
-        [os.path.join(cluster.BIN, "perch-wallet"), "verify", "-", "--genesis",
-         running.json["genesis"], "--at", at], input=text.encode(),
-        stdout=subprocess.PIPE, check=False)
-    cluster.expect(done.returncode == 0, "refused: %r: %s" % (
-        text, done.stdout.decode()))
+        [BIN / "perch-wallet", "verify", "-", "--genesis", running.json["genesis"], "--at", at],
+        input=text.encode(),
+        stdout=subprocess.PIPE,
+        check=False,
+    )
+    assert done.returncode == 0, f"refused: {text!r}: {done.stdout.decode()}"
 
 
 def make_pictures(folder, code, photos):
     """Write the pictures. Return {path: group}."""
-    plain = os.path.join(folder, "plain.pgm")
+    plain = Path(folder, "plain.pgm")
     code.convert("L").save(plain)
     pictures = {plain: "as it is"}
     chance = random.Random(5)
     for number in range(photos):
         width = chance.randrange(min(GROUPS.values()), 950)
-        group = max((least, name) for name, least in GROUPS.items()
-                    if least <= width)[1]
-        path = os.path.join(folder, "%d.pgm" % number)
-        photograph(code, width, chance.uniform(-8, 8) if number % 2
-                   else chance.uniform(0, 360), chance.uniform(0, 1.2),
-                   chance.randrange(40, 100)).save(path)
+        group = max((least, name) for name, least in GROUPS.items() if least <= width)[1]
+        path = Path(folder, f"{number}.pgm")
+        photograph(
+            code,
+            width,
+            chance.uniform(-8, 8) if number % 2 else chance.uniform(0, 360),
+            chance.uniform(0, 1.2),
+            chance.randrange(40, 100),
+        ).save(path)
         pictures[path] = group
     return pictures
 
@@ -134,13 +152,12 @@ def make_pictures(folder, code, photos):
 def main():
     photos = int(sys.argv[1]) if len(sys.argv) > 1 else 60
     found = collections.Counter()
-    with tempfile.TemporaryDirectory() as folder, cluster.Cluster() as running:
+    with tempfile.TemporaryDirectory() as folder, Cluster() as running:
         install(folder)
-        code = os.path.join(folder, "code.png")
+        code = Path(folder, "code.png")
         clearance = make_code(running, code)
         pictures = make_pictures(folder, PIL.Image.open(code), photos)
-        at = time.strftime("%Y-%m-%dT%H:%M:%SZ",
-                           time.gmtime(clearance["from"] // 1000 + 1))
+        at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(clearance["from"] // 1000 + 1))
         for reader, picture, text in read(folder, pictures):
             check(running, text, at)
             found[reader, pictures[picture]] += 1
@@ -149,11 +166,12 @@ def main():
     print("| reader | " + " | ".join(groups) + " |")
     print("|---" * (len(groups) + 1) + "|")
     for reader in READERS:
-        cluster.expect(any(found[reader, group] for group in groups),
-                       reader + " reads no code")
-        print("| %s | " % reader + " | ".join(
-            "%d of %d" % (found[reader, group], count[group])
-            for group in groups) + " |")
+        assert any(found[reader, group] for group in groups), reader + " reads no code"
+        print(
+            f"| {reader} | "
+            + " | ".join(f"{found[reader, group]} of {count[group]}" for group in groups)
+            + " |"
+        )
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 /* tests/unit/client/client_confirm.c -- if one node may lie, an answer without
  * a proof needs a second node. Node 0 is asked first, and is the liar.
  *
- * tests/system/conformance.py has the lies that concern clients of all
+ * tests/system/test_conformance.py has the lies that concern clients of all
  * languages. These tests cover the calls that only libperch has.
  */
 #include "unit/fixtures/client_fixture.h"

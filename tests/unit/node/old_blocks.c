@@ -1,5 +1,5 @@
 /* tests/unit/node/old_blocks.c -- a node accepts old blocks and headers from a
- * peer only if they lead to a block of its own. system/new_disks.py has honest
+ * peer only if they lead to a block of its own. system/test_new_disks.py has honest
  * peers. */
 #include "io_fixture.h"
 

@@ -1,0 +1,164 @@
+"""tests/attack/test_airway_flood.py -- a company that floods perch-airway gets its
+share, and no more.
+
+No test here depends on the machine's speed: a slow one serves a flood even
+less. unit_scheduler has the order of the turns, and run/bench/airway_fairness.py
+measures what is left for another company.
+"""
+
+import collections
+import contextlib
+import itertools
+import resource
+import socket
+import struct
+import time
+
+import pytest
+
+import airway_floods as floods
+from airways import COMPANIES, Caller, Service, element, token
+from cluster import Cluster
+
+USERS = [f"user{i}" for i in range(200)]  # of alice
+BURST_S = 0.1  # of services/airway/rates.h, times the share
+# For each flood: its status, the answers to wait for, and the least time that
+# each one costs, times the share.
+SHARES = {
+    floods.bookings: (200, 800, 4 * 240e-6),  # when joined
+    floods.refused_bookings: (409, 800, 4 * 240e-6),  # when joined
+    floods.long_bookings: (409, 100, 4 * 2000e-6),
+    floods.deletes: (200, 400, 4 * 400e-6),
+    floods.small_questions: (200, 1000, 4 * 400e-6),
+    floods.too_big_bodies: (413, 4000, 4 * 100e-6),
+    floods.bad_tokens: (401, 1000, 16 * 100e-6),
+}
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=1) as running:
+        yield running
+
+
+@pytest.fixture(scope="module")
+def service(cluster):
+    flooded = Service(cluster, "airway", *[f"--user={user}={COMPANIES['alice']}" for user in USERS])
+    floods.fill(Caller(flooded, "alice"))
+    return flooded
+
+
+def bob_books(service):
+    bob = Caller(service, "bob")
+    bob.cancel(*bob.book(element("naha", 0)))
+
+
+@contextlib.contextmanager
+def answers_to(service, flood):
+    with contextlib.closing(floods.answers(service, flood)) as answers:
+        yield answers
+    floods.wait_for_end(service)
+
+
+def test_a_flood_gets_its_share(service):
+    for flood, (status, count, cost_s) in SHARES.items():
+        begun = time.monotonic()
+        with answers_to(service, flood) as answers:
+            got = collections.Counter(itertools.islice(answers, count))
+            took = time.monotonic() - begun
+            bob_books(service)
+
+        assert got[status] > 0 and set(got) <= {status, 429}, (flood, got)
+        assert took > (got[status] - floods.CONNECTIONS) * cost_s - BURST_S, (
+            f"{flood.__name__}: {got} in {took:.2f} s"
+        )
+
+
+def test_a_long_queue_is_refused(service):
+    with answers_to(service, floods.lists) as answers:
+        for status in itertools.islice(answers, 1000):
+            bob_books(service)
+            if status != 200:
+                break
+    assert status == 429
+
+
+def status_of(link):
+    with link.makefile("rb", 0) as file:
+        return int(file.read(12)[9:])
+
+
+def test_a_body_of_many_values_is_not_parsed(service):
+    alice = Caller(service, "alice")
+    for method, path, count in ("PUT", "/info", 900000), ("POST", "/reserve", 20000):
+        text = alice.refused(413, method, path, {"x": count * [0]})
+        assert "values" in text, text
+
+
+def test_slow_readers_fill_no_memory(service):
+    """All 60 calls are admitted before the first one has its answer of 2.7 MB,
+    and none is read. The kernel takes up to 4 MB of each connection."""
+    Caller(service, "alice").ok(
+        "PUT",
+        "/info",
+        {"dronePortId": "kansai", "imageData": "data:image/png;base64," + 2700000 * "A"},
+    )
+    request = floods.request("GET", "/info/detail/kansai", b"xx")
+
+    with contextlib.ExitStack() as stack:
+        links = [stack.enter_context(socket.socket()) for _ in range(60)]
+        for link in links:
+            link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)
+            link.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
+            link.settimeout(120)
+            link.connect(("127.0.0.1", service.port))
+            link.sendall(request[:-1])
+        bob_books(service)
+
+        for link in links:
+            link.sendall(request[-1:])
+        got = collections.Counter(map(status_of, links))
+        bob_books(service)
+    assert 0 < got[200] <= 7 and got[200] + got[429] == 60, got
+    floods.wait_for_end(service)
+
+
+def test_users_pipeline_and_hang_up(service):
+    """Each user of alice sends many calls at once, and resets its connection
+    while they wait: for their turn, for the ledger, or within a list."""
+    for first in range(0, len(USERS), 50):
+        with contextlib.ExitStack() as stack:
+            for user in USERS[first : first + 50]:
+                link, bearer = stack.enter_context(service.connect()), token(user)
+                link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                link.sendall(
+                    5
+                    * (
+                        floods.request("GET", "/reserve/list", bearer=bearer)
+                        + floods.post(element("kansai", 0), bearer=bearer)
+                    )
+                )
+            bob_books(service)
+    floods.wait_for_end(service)
+
+
+def test_unknown_clients_keep_nobody_out(service):
+    """Their connections end while their refusals wait for a turn."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, 2 * resource.getrlimit(resource.RLIMIT_NOFILE)[1:])
+    request = next(floods.bad_tokens(0))
+    with contextlib.ExitStack() as stack:
+        for _ in range(2000):
+            stack.enter_context(service.connect()).sendall(request)
+        bob_books(service)
+
+
+def test_it_stops_with_full_queues(service):
+    # Unknown clients have used up their share, for minutes on a busy machine.
+    service.stop()
+    service.start()
+    floods.wait_for_end(service)
+
+    with contextlib.ExitStack() as stack:
+        for flood in floods.lists, floods.bad_tokens:
+            next(stack.enter_context(contextlib.closing(floods.answers(service, flood))))
+        service.stop()

@@ -1,0 +1,44 @@
+"""tests/attack/test_censorship.py -- the leader leaves alice's transactions out of
+its blocks.
+
+It orders the transactions of all others. Another node must report the leader in
+its log, and the nodes must elect a new leader, so that alice gets her slot.
+"""
+
+import os
+
+from cluster import BIN, Cluster, until
+
+
+def lead(cluster, censor):
+    """Restart one leader after another, until the censor leads."""
+    while True:
+        leader = cluster.wait_leader()
+        if leader == censor:
+            return
+        cluster.script("stop", leader)
+        cluster.wait_leader(but=leader)
+        cluster.script("restart", leader)
+
+
+def test_a_censored_wallet():
+    with Cluster(nodes=3) as cluster:
+        censor, *others = [node["name"] for node in cluster.json["nodes"]]
+        cluster.script("stop", censor)
+        os.environ["PERCH_VICTIM"] = cluster.public_key("alice")
+        cluster.start(censor, BIN / "perch-censor", "--config", cluster.dir / f"conf/{censor}.conf")
+        lead(cluster, censor)
+        seen = {name: len(cluster.log(name)) for name in others}
+        row = cluster.wallet("bob", "reserve", "--port", "haneda")
+        assert row["status"] == "final", row
+        assert cluster.leader() == censor, "another one leads already"
+        row = cluster.wallet("alice", "reserve", "--port", "haneda", "--node", others[0])
+        assert row["status"] == "final", row
+        assert cluster.leader() != censor, "it leads on"
+        until(
+            lambda: any(
+                "leaves out the transaction" in cluster.log(name)[seen[name] :] for name in others
+            ),
+            5,
+            "an alarm",
+        )

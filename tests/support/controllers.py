@@ -1,0 +1,52 @@
+"""tests/support/controllers.py -- a cluster with port controllers, and steps of a flight."""
+
+import signer
+from cluster import BIN, Cluster, run, until
+
+SPEED = 30  # a flight takes 20 s, a landing 1 s, a stay 2 s
+CONFIRMED, CLEARED, OCCUPIED = "confirmed", "cleared", "occupied"
+
+
+def start_cluster(nodes=3, **options):
+    return Cluster(nodes=nodes, controllers="sim", speed=SPEED, **options)
+
+
+def history(cluster, reservation):
+    return [r["to"] for r in cluster.wallet_rows("alice", "history", reservation.hex())]
+
+
+def wait_state(cluster, reservation, state, seconds=30):
+    until(
+        lambda: state in history(cluster, reservation),
+        seconds,
+        f"{state} of {history(cluster, reservation)}",
+    )
+
+
+def fault(cluster, port, pads, name, how_long):
+    code, _, err = run(
+        BIN / "perch-controller",
+        "--port",
+        port,
+        "--driver",
+        "sim",
+        "--sim-world",
+        cluster.dir / "world",
+        "--pads",
+        pads,
+        "--fault",
+        name,
+        "--for",
+        how_long,
+    )
+    assert code == 0, err
+
+
+def wait_ready(cluster, *ports):
+    for port in ports or ("haneda", "kansai", "naha"):
+        cluster.wait_rows(port, event="synced", synced=True)
+
+
+def request_now(cluster, alice, reservation):
+    """Request a clearance, which the contract must accept."""
+    assert alice.request(reservation, signer.now_ms()) == "granted", "asked"

@@ -1,0 +1,174 @@
+"""tests/support/desk_tab.py -- a tab of the desk that lists and changes flights."""
+
+import contextlib
+import os
+from pathlib import Path
+
+from cluster import until
+from desk import Desk
+from pyclient import now_ms
+from signer import Signer
+
+CLEARANCE_MS = 290000
+# It runs before the page's scripts, and again after a reload.
+#   fault.row          fields that replace those of the pilot's row
+#   fault.list         the same for the list, by reservation; null drops a row
+#   fault.lost         POST /transactions loses its "request" or its "answer"
+#   fault.wall, steady ms that are added to the device's clocks
+#   fault.full         the disk takes nothing
+#   database           the page's connection to its IndexedDB
+#   sent               the last transaction
+#   reasons            all that the pilot's view has shown
+#   wasRed             the pilot's view has been red
+FAULTS = """
+window.fault = JSON.parse(sessionStorage.fault ?? "{}");
+window.reasons = new Set();
+window.wasRed = false;
+new MutationObserver(() => {
+    reasons.add(document.querySelector("#verdict")?.dataset.reason);
+    wasRed ||= document.querySelector("#verdict.red") !== null;
+}).observe(document, {subtree: true, childList: true, attributes: true});
+
+const [wall, steady, load] = [Date.now, performance.now, fetch];
+Date.now = () => wall() + (fault.wall ?? 0);
+performance.now = () => steady.call(performance) + (fault.steady ?? 0);
+const {transaction} = IDBDatabase.prototype;
+IDBDatabase.prototype.transaction = function (table, mode, options) {
+    window.database = this;
+    if (fault.full && mode === "readwrite")
+        throw new DOMException("full", "QuotaExceededError");
+    return transaction.call(this, table, mode, options);
+};
+window.fetch = async (address, options) => {
+    const {row, lost, list} = fault, isSent = /transactions$/.test(address);
+    if (list && /flights\\?/.test(address)) {
+        const all = await (await load(address.href.split("&after")[0])).json();
+        return Response.json({...all, flights: all.flights
+            .filter((one) => list[one.reservation] !== null)
+            .map((one) => ({...one, ...list[one.reservation]}))});
+    }
+    const answer = isSent && lost === "request" || await load(address, options);
+    if (isSent)
+        window.sent = options.body;
+    if (isSent && lost)
+        throw new TypeError("lost");
+    if (!row || !/flights\\/\\w+$/.test(address))
+        return answer;
+    const honest = await answer.json();
+    return Response.json({...honest, flight: {...honest.flight, ...row}});
+};
+"""
+
+
+class Tab(Desk):
+    """alice's tab, and the other parties."""
+
+    def __init__(self, driver, cluster, is_accessible):
+        self.cluster, self.is_accessible = cluster, is_accessible
+        self.files = cluster.base / "files"
+        self.signers = {
+            name: Signer(cluster, name) for name in ("alice", "bob", "haneda", "kansai", "naha")
+        }
+        driver.execute_cdp_cmd(
+            "Page.addScriptToEvaluateOnNewDocument", {"source": f"if (location.host) {{{FAULTS}}}"}
+        )
+        driver.execute_cdp_cmd(
+            "Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(self.files)}
+        )
+        driver.execute_cdp_cmd(
+            "Browser.grantPermissions",
+            {"permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"]},
+        )
+        super().__init__(driver, cluster, "alice")
+
+    def fault(self, **fault):
+        self.run("sessionStorage.fault = JSON.stringify(fault = arguments[0])", fault)
+
+    def lists(self, changes):
+        """Let the server change its list, and the page ask for it."""
+        self.fault(list=changes)
+        self.run("document.dispatchEvent(new Event('visibilitychange'))")
+
+    def reload_without_fault(self):
+        self.run("sessionStorage.removeItem('fault')")
+        self.reload()
+
+    def get(self, path):
+        return self.driver.execute_async_script(
+            "fetch('/api/v1/' + arguments[0]).then((answer) => answer.json()).then(arguments[1])",
+            path,
+        )
+
+    def row(self, reservation, **fields):
+        """Wait until the honest server's row has these fields, and return it."""
+
+        def find():
+            row = self.get("flights/" + reservation).get("flight", {})
+            return row.items() >= fields.items() and row
+
+        return until(find, 20, f"a row with {fields}")
+
+    def download(self, selector):
+        """Press a button, and return the path of its file."""
+
+        def find():
+            """The browser makes an empty file first, and then replaces it."""
+            return [
+                file.path
+                for file in os.scandir(self.files)
+                if file.name not in before
+                and file.name[0] != "."
+                and not file.name.endswith(".crdownload")
+                and file.stat().st_size
+            ]
+
+        Path(self.files).mkdir(parents=True, exist_ok=True)
+        before = set(os.listdir(self.files))
+        self.press(selector)
+        return until(find, 30, "a file from " + selector)[0]
+
+    def looks(self, name):
+        self.check_looks(self.is_accessible, name)
+
+    def close_notices(self):
+        self.run("document.querySelectorAll('#notices button').forEach((button) => button.click())")
+
+    def do(self, party, rule, reservation, **fields):
+        code = self.signers[party].do(rule, reservation=bytes.fromhex(reservation), **fields)[0]
+        assert code == "granted", f"{rule}: {code}"
+
+    def shows(self, reason, text=""):
+        self.sees(f"#verdict[data-reason={reason}]", text)
+
+    def ask(self, reservation):
+        """Ask for a clearance. Return the row with the open request."""
+        self.press("#request .sign")
+        return self.asked(reservation)
+
+    def asked(self, reservation):
+        return until(
+            lambda: (row := self.row(reservation))["asked"] and row, 20, "the request is open"
+        )
+
+    def clear(self, row):
+        """Answer an open request. Return the row with the clearance."""
+        is_departure = row["movement"] == "departure"
+        until(lambda: now_ms() > row["start"], 60, "the slot begins")
+        self.do(
+            row["port"],
+            "op_clear",
+            row["reservation"],
+            nonce=row["nonce"],
+            movement=1 if is_departure else 2,
+            measured=now_ms(),
+            until=now_ms() + CLEARANCE_MS,
+            pad_state=2 if is_departure else 1,
+            on_pad=row["aircraft"] if is_departure else "",
+        )
+        return self.row(row["reservation"], state="cleared")
+
+    @contextlib.contextmanager
+    def never_cleared(self):
+        self.run("reasons.clear()")
+        yield
+        assert not self.run("return reasons.has('cleared')"), "it was cleared"

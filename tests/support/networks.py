@@ -1,0 +1,20 @@
+"""tests/support/networks.py -- steps that prepare or change the network of a test."""
+
+import shutil
+from pathlib import Path
+
+
+def change_genesis(cluster, old, new):
+    """Replace a word of the genesis, which makes another network. Restart the
+    nodes with an empty ledger."""
+    cluster.script("stop", "all")
+    path = cluster.json["genesis"]
+    text = Path(path).read_text(encoding="utf-8")
+    assert old in text, text
+    Path(path).write_text(text.replace(old, new, 1), encoding="utf-8")
+    shutil.rmtree(cluster.dir / "data")
+    (cluster.dir / "data").mkdir()
+    for node in cluster.json["nodes"]:
+        code, _, err = cluster.try_node(node["name"], "init")
+        assert code == 0, err
+        cluster.script("restart", node["name"])

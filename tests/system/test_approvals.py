@@ -1,0 +1,217 @@
+"""tests/system/test_approvals.py -- an authority of three keys, of which two must
+agree. Each key runs the same command, at its own time.
+"""
+
+import contextlib
+import shutil
+import time
+from datetime import timedelta
+from pathlib import Path
+
+import perch
+from cluster import Cluster, until, wait_finals
+from networks import change_genesis
+from resets import add, reset, slot
+
+PAD = "--port", "haneda", "--pad", "A"
+
+
+@contextlib.contextmanager
+def network(**options):
+    with Cluster(**options) as cluster:
+        keys = "".join(
+            f"    {name}\n        key = {cluster.new_wallet(name)}\n"
+            for name in ("second", "third")
+        )
+        old = Path(cluster.json["genesis"]).read_text()
+        change_genesis(
+            cluster,
+            old,
+            old.replace("nodes\n", keys + "nodes\n").replace(
+                "chains\n", "    approvals = 2\nchains\n"
+            ),
+        )
+        cluster.script("restart", "evaluator")
+        yield cluster
+
+
+def propose(cluster, key, *words):
+    row = cluster.wallet(key, *words, code=1)
+    assert row["code"] == "approvals", row
+    return row
+
+
+def agree(cluster, *words):
+    propose(cluster, "authority", *words)
+    return cluster.wallet("second", *words)
+
+
+def waiting(cluster):
+    return cluster.wallet("alice", "proposals")["proposals"]
+
+
+def test_relative_times():
+    with network(nodes=1) as cluster:
+        agree(cluster, "close-pad", *PAD, "--from", "+48h", "--until", "+50h")
+        agree(
+            cluster,
+            "set-price",
+            *PAD,
+            "--name",
+            "base",
+            "--price",
+            "300",
+            "--currency",
+            "JPY",
+            "--from",
+            "now",
+            "--until",
+            "+9d",
+        )
+        agree(
+            cluster,
+            "set-rule",
+            *PAD,
+            "--name",
+            "night",
+            "--text",
+            "No",
+            "--when",
+            "not daylight",
+            "--from",
+            "+3d",
+        )
+        assert not waiting(cluster)
+
+        # No key signs what it has not typed.
+        ice = "close-pad", *PAD, "--reason", "ice"
+        propose(cluster, "authority", *ice, "--until", "+60m")
+        propose(cluster, "second", *ice, "--until", "+65m")
+        propose(cluster, "second", *ice[:-1], "snow", "--until", "+60m")
+        propose(cluster, "third", *ice)
+        assert len(waiting(cluster)) == 4, waiting(cluster)
+
+        # A key that may begin no third proposal can still agree.
+        cluster.wallet("second", *ice, "--until", "+1h")
+
+
+def test_default_heights():
+    """The plan is still ahead when the second key signs on a busy ledger."""
+    with network(nodes=1) as cluster:
+        agree(cluster, "set-engine", "bft")
+        agree(cluster, "set-engine", "raft")
+        with cluster.traffic(10) as watched:
+            wait_finals(watched, 1)
+            propose(cluster, "authority", "set-engine", "bft")
+            cluster.wallet("second", "set-engine", "bft")
+        assert not waiting(cluster)
+
+
+def test_steady_traffic():
+    """Blocks come too seldom to be seen during the command. And one key cannot
+    put a plan off by proposing it first."""
+    with network(nodes=1) as cluster:
+        propose(cluster, "third", "set-engine", "bft", "--at", "1000000000")
+        for hour in range(1, 21):
+            cluster.wallet("alice", "reserve", *slot(hour))
+            if hour == 10:
+                code, _, err = cluster.try_wallet("authority", "set-engine", "bft")
+                assert code == 1 and "too far ahead" in err, err
+        cluster.wallet("second", "set-engine", "bft")
+        assert len(waiting(cluster)) == 1, waiting(cluster)
+
+
+def test_reset_of_one_key():
+    """A healthy network keeps its leader, and is not reported as stalled."""
+    with network(nodes=3) as cluster:
+        cluster.wallet("alice", "reserve", *slot(1))
+        node = cluster.json["nodes"][0]
+        with perch.Client(
+            cluster.json["genesis"],
+            cluster.dir / "keys/authority.key",
+            timeout=timedelta(seconds=10),
+        ) as key:
+            with contextlib.suppress(perch.OutcomeUnknown):
+                key.submit(("reset_nodes", dict(node=bytes.fromhex(node["key"]))))
+        assert any(row["mempool"] for row in cluster.status()["nodes"]), cluster.status()
+        for row in cluster.json["nodes"]:
+            assert "leaves out" not in cluster.log(row["name"]), row["name"]
+        until(lambda: cluster.node(node["name"])["may_stop"], 10, "no stall")
+
+
+def fill(cluster, pad, count):
+    first = int(time.time() + 7200) * 1000
+    starts = range(first, first + count * 600000, 600000)
+    with perch.Client(cluster.json["genesis"], cluster.dir / "keys/alice.key") as alice:
+        for at in range(0, count, 50):
+            alice.submit(
+                *(
+                    ("reserve", dict(port="haneda", pad=pad, start=start, end=start + 300000))
+                    for start in starts[at : at + 50]
+                )
+            )
+
+
+def expect_ended(row, count):
+    (receipt,) = row["receipts"]
+    assert (receipt["ended"], receipt["left"]) == (count, 0), row
+
+
+def test_busy_pads():
+    """One agreement ends all reservations, by the command or by `approve`."""
+    with network(nodes=1) as cluster:
+        fill(cluster, "A", 600)
+        expect_ended(agree(cluster, "close-pad", *PAD, "--reason", "crane", "--until", "+9d"), 600)
+        fill(cluster, "B", 300)
+        propose(cluster, "third", "close-pad", *PAD[:3], "B", "--from", "+1h")
+        expect_ended(cluster.wallet("second", "approve", waiting(cluster)[0]["hash"]), 300)
+        assert not waiting(cluster)
+
+        # One key can neither prolong a closure, nor move it.
+        propose(cluster, "third", "close-pad", *PAD, "--reason", "crane")
+        propose(cluster, "third", "close-pad", *PAD[:3], "B", "--from", "+30m")
+
+
+def test_version_one():
+    """The keys close a busy pad in turns. They can also leave that version."""
+    with network(nodes=1, protocol=1) as cluster:
+        fill(cluster, "A", 300)
+        words = "close-pad", *PAD, "--reason", "crane"
+        propose(cluster, "authority", *words)
+        row = propose(cluster, "second", *words)
+        assert "closed, but 44 reservations" in row["text"], row
+        expect_ended(cluster.wallet("authority", *words), 44)
+        until(lambda: cluster.status()["protocol"]["available"] >= 2, 20, "an offer")
+        agree(cluster, "upgrade", "--protocol-version", "2")
+        assert cluster.status()["protocol"]["planned"] == 2, cluster.status()
+
+
+def test_lost_quorum():
+    """With bft, no block stores the first approval of a reset."""
+    with network(nodes=4, max_faulty=1, engine="bft") as cluster:
+        stays, *lost = (node["name"] for node in cluster.json["nodes"])
+        cluster.wallet("alice", "reserve", *slot(1))
+        cluster.wait_agreement()
+        cluster.script("kill", *lost)
+        cluster.wallet("bob", "reserve", *slot(2), "--timeout", "2s", code=3)
+
+        code, text = reset(cluster, stays, "--yes", "--timeout", "3s")
+        assert code == 3 and "within four minutes" in text, text
+        code, out, err = cluster.try_wallet(
+            "second", "reset-nodes", "--name", stays, "--yes", "--timeout", "60s"
+        )
+        assert code == 0, out + err
+
+        # The evaluator and a new node get past the block with the approval.
+        cluster.script("restart", stays)
+        agree(cluster, "set-approvals", "--keys", "1")
+        until(
+            lambda: cluster.try_json("alice", "proposals")[1].get("needed") == 1,
+            30,
+            "the evaluator follows",
+        )
+        shutil.rmtree(cluster.dir / "data" / lost[0])
+        cluster.script("restart", lost[0])
+        for role in "learner", "voter":
+            add(cluster, lost[0], role)
+        cluster.wallet("alice", "reserve", *slot(3))

@@ -1,0 +1,136 @@
+"""tests/system/test_bench.py -- run/bench.sh measures each row of its tables, here
+with tiny sizes. The figures do not count, because other tests run meanwhile.
+"""
+
+import json
+import os
+import pwd
+import sys
+import tempfile
+
+import peers
+import report
+from cluster import BIN, ROOT, run, why_no_etcd
+
+
+def rows_of(directory, heading):
+    return list(report.measured_rows(report.Results(directory), report.TABLES[heading]))
+
+
+def measure(headings, *arguments):
+    """Run the benchmark. Return the texts of the rows that it has left out."""
+    with tempfile.TemporaryDirectory() as directory:
+        code, out, err = run(
+            sys.executable,
+            ROOT / "run/bench/bench.py",
+            *arguments,
+            "--seconds",
+            1,
+            "--rounds",
+            1,
+            "--against",
+            BIN,
+            "--out",
+            directory,
+            seconds=300,
+            env={**os.environ, "PERCH_BIN": BIN},
+        )
+        assert code == 0 and "VOID" not in out, out + err[-3000:]
+    return [row[0] for heading in headings for row in report.TABLES[heading] if row[0] not in out]
+
+
+def verdicts_of(companies, **more):
+    """Judge a run in which PostgreSQL has answered 1,000 requests a second."""
+    load = {
+        "name": "perch_companies",
+        "conflicts": True,
+        "ops_granted": 2000,
+        "ops_refused": 1000,
+        **more,
+    }
+    rows = [
+        {"name": "postgresql_64", "per_second": 1000},
+        *({**load, "per_second": rate} for rate in companies),
+    ]
+    with tempfile.TemporaryDirectory() as directory:
+        with open(f"{directory}/compare.jsonl", "w") as file:
+            file.writelines(json.dumps(row) + "\n" for row in rows)
+        page = report.with_tables(
+            (ROOT / "run/docs/internals/performance.md").read_text(), directory
+        )
+        ((_, value, _, word, _),) = rows_of(directory, "Against other systems")
+    assert f"| {value} | ≥ 1.3" in page, page
+    return word
+
+
+def test_a_target_is_met_by_the_unrounded_median():
+    for word, wanted in (
+        (verdicts_of([1300]), "met"),
+        (verdicts_of([1299]), "MISSED"),
+        (verdicts_of([1000, 1200, 9000]), "MISSED"),
+        (verdicts_of([2000], lost=1), "VOID"),
+        (verdicts_of([2000], ops_refused=1200), "VOID"),
+    ):
+        assert word == wanted, f"{word} in place of {wanted}"
+
+
+def has_account():
+    """PostgreSQL does not run as a user without one."""
+    try:
+        return bool(pwd.getpwuid(os.geteuid()))
+    except KeyError:
+        return False
+
+
+def test_the_systems_are_compared():
+    has_peers = peers.are_installed() and not why_no_etcd() and has_account()
+    missing = measure(
+        ["Against other systems", "Distant nodes"],
+        "--only",
+        "compare",
+        "--only",
+        "distance",
+        "--no-real-time",
+        *["--peers"] * has_peers,
+    )
+    assert all(not has_peers and ("PostgreSQL" in text or "etcd" in text) for text in missing), (
+        f"not measured: {missing}"
+    )
+
+
+def test_a_small_country_is_measured():
+    missing = measure(
+        ["A country"],
+        "country",
+        "--ports",
+        50,
+        "--reservations",
+        2000,
+        "--log-gb",
+        0.01,
+        "--keep-blocks",
+        100,
+        "--waits",
+        1,
+        "--prices",
+    )
+    assert not missing, f"not measured: {missing}"
+
+
+def test_a_fetch_of_a_half_filled_state_is_void():
+    for fetched, wanted in ((2000, "VOID"), (4000, "met")):
+        with tempfile.TemporaryDirectory() as directory:
+            with open(f"{directory}/country-wait.jsonl", "w") as file:
+                json.dump(
+                    {
+                        "name": "country_wait",
+                        "filled_height": 3000,
+                        "fetched_height": fetched,
+                        "live": 9,
+                        "ports": 9,
+                        "peaks_mb": {"voter": 1, "new": 1},
+                    },
+                    file,
+                )
+            ((_, _, _, word, _),) = rows_of(directory, "A country")
+        assert word == wanted, f"{word} in place of {wanted}"

@@ -1,0 +1,573 @@
+"""tests/system/test_controller.py -- real controllers with simulated pads.
+
+The tests are a whole flight; a controller that is killed after a clearance; a
+device that is lost during a landing or a take-off; a landing that is broken
+off; clearances that no controller would sign; a cluster without a majority; a
+port whose timetable changes all the time; and a port with rules of its own.
+"""
+
+import json
+import shutil
+import time
+
+import signer
+from busy_port import Changes
+from cluster import BIN, ROOT, Cluster, run, until
+from controllers import (
+    CLEARED,
+    CONFIRMED,
+    OCCUPIED,
+    fault,
+    history,
+    request_now,
+    start_cluster,
+    wait_ready,
+    wait_state,
+)
+
+
+def fly_to_kansai(cluster, alice, aircraft, pad="A"):
+    """Let an aircraft fly from haneda to kansai. Return the reservation of its
+    landing, which is not cleared yet."""
+    departure = alice.reserve("haneda", pad, 1, 40, aircraft, 1)
+    arrival = alice.reserve("kansai", pad, 41, 215, aircraft, 2)
+    cluster.wait_rows("haneda", event="pad", **{"is": "occupied", "aircraft": aircraft})
+    request_now(cluster, alice, departure)
+    cluster.wait_rows("haneda", event="final", op="departed", aircraft=aircraft)
+    return arrival
+
+
+def land_order(cluster, alice, arrival, aircraft):
+    """Ask when the aircraft is due. An earlier request would be cleared while
+    it is still on its way."""
+    start = window_start(cluster, arrival)
+    until(lambda: signer.now_ms() >= start, 60, "the landing's window")
+    until(lambda: alice.request(arrival, signer.now_ms()) == "granted", 10, "a request")
+    cluster.wait_rows("kansai", 60, event="order", order="land", aircraft=aircraft)
+
+
+# ---- a whole flight ----
+
+
+def use_program(cluster, port):
+    """Connect the port's pads with the example program, as
+    run/docs/integrating/pads.md shows."""
+    shutil.copy(ROOT / "services/controller/drivers/program/pads.py", cluster.dir)
+    cluster.set_conf(port, "driver = program")
+    cluster.set_conf(port, f'program = "env -C {cluster.dir} {cluster.dir}/pads.py"')
+    cluster.script("restart", port)
+    cluster.wait_rows(port, event="synced", synced=True, count=2)
+
+
+def test_whole_flight():
+    """An aircraft leaves a port whose pads a program controls, and lands at a
+    simulated one. Meanwhile another one makes a round trip from one pad."""
+    with start_cluster() as cluster:
+        wait_ready(cluster)
+        cluster.start(
+            "round",
+            BIN / "perch-wallet",
+            "fly",
+            "--json",
+            "--from",
+            "naha",
+            "--to",
+            "naha",
+            "--config",
+            cluster.wallet_conf("bob"),
+        )
+        use_program(cluster, "haneda")
+        out = cluster.dir / "landing.clearance"
+        code, text, err = run(
+            BIN / "perch-wallet",
+            "fly",
+            "--config",
+            cluster.wallet_conf("alice"),
+            "--json",
+            "--from",
+            "haneda",
+            "--to",
+            "kansai",
+            "--clearance-out",
+            out,
+            seconds=180,
+        )
+        assert code == 0, (text, err)
+        steps = [json.loads(row) for row in text.splitlines()]
+        last, aircraft = steps[-1], steps[-1]["aircraft"]
+        assert last["result"] == "granted" and last["code"] == "arrived", last
+        path = [(s["leg"], s["step"]) for s in steps if "leg" in s]
+        assert path == [
+            ("departure", "confirmed"),
+            ("arrival", "confirmed"),
+            ("departure", "requested"),
+            ("departure", "cleared"),
+            ("departure", "released"),
+            ("arrival", "requested"),
+            ("arrival", "cleared"),
+            ("arrival", "occupied"),
+            ("arrival", "released"),
+        ]
+        # Each order came after its clearance was final.
+        for port, order in (("haneda", "depart"), ("kansai", "land")):
+            final = cluster.log_rows(port, event="final", op="clear")[0]
+            ordered = cluster.log_rows(port, event="order", order=order)[0]
+            assert cluster.log_rows(port).index(final) < cluster.log_rows(port).index(ordered), (
+                cluster.log_rows(port)
+            )
+            assert final["aircraft"] == aircraft, final
+            assert "weather" not in final, "no rule needs the weather"
+        # The clearance file can be verified without a network.
+        code, text, err = run(
+            BIN / "perch-wallet",
+            "verify",
+            out,
+            "--genesis",
+            cluster.json["genesis"],
+            "--aircraft",
+            aircraft,
+            "--json",
+        )
+        assert code == 0, (text, err)
+
+        cluster.wait_rows("round", 60, result="granted", code="arrived")
+        facts = [row["op"] for row in cluster.log_rows("naha", event="final")]
+        assert facts[:4] == ["clear", "departed", "clear", "landed"], facts
+        cluster.wait_agreement()
+
+
+# ---- a controller that is killed, a device that is lost ----
+
+
+def test_killed_between_clear_and_landed():
+    with start_cluster() as cluster:
+        wait_ready(cluster)
+        alice = signer.Signer(cluster, "alice")
+        fault(cluster, "kansai", "A", "overstay", "10m")
+        arrival = fly_to_kansai(cluster, alice, "JA01")
+        # Kill the controller as soon as the ledger has the clearance. After its
+        # restart, it must find out whether the aircraft was ordered to land.
+        until(lambda: alice.request(arrival, signer.now_ms()) == "granted", 10, "a request")
+        wait_state(cluster, arrival, CLEARED, 60)
+        cluster.script("kill", "kansai")
+        cluster.script("restart", "kansai")
+        wait_state(cluster, arrival, OCCUPIED, 30)
+        transitions = history(cluster, arrival)
+        assert transitions.count(CLEARED) == 1 and transitions.count(OCCUPIED) == 1, transitions
+        # Kill the controller again while the aircraft is on the pad. It must
+        # not report the landing twice.
+        cluster.script("kill", "kansai")
+        cluster.script("restart", "kansai")
+        cluster.wait_rows("kansai", event="synced", synced=True, count=3)
+        fault(cluster, "kansai", "A", "overstay", "0")
+        alice.close()
+        cluster.wait_agreement()
+        pad = port_pad(cluster, "kansai", "A")
+        assert pad["is"] == "occupied", pad
+        # The controller may have been killed before it could print this.
+        assert len(cluster.log_rows("kansai", event="final", op="landed")) <= 1, cluster.log_rows(
+            "kansai"
+        )
+        assert history(cluster, arrival) == transitions
+        assert not [
+            row for row in cluster.log_rows("kansai", event="refused") if row["code"] != "pad_stale"
+        ], cluster.log_rows("kansai")
+
+
+def port_pad(cluster, port, pad):
+    return cluster.log_rows(port, event="pad", pad=pad)[-1]
+
+
+def test_device_lost_in_the_middle_of_a_landing():
+    """A landing takes only a second. If the device was lost after
+    it, try again."""
+    until(lost_in_a_landing, 60, "a device that is lost in time")
+
+
+def lost_in_a_landing():
+    with start_cluster() as cluster:
+        wait_ready(cluster)
+        alice = signer.Signer(cluster, "alice")
+        fault(cluster, "kansai", "A", "overstay", "30m")
+        arrival = fly_to_kansai(cluster, alice, "JA02")
+        land_order(cluster, alice, arrival, "JA02")
+        fault(cluster, "kansai", "A", "lost", "10m")
+        # The state of the pad is unknown, so the controller reports it as
+        # unusable, and revokes the clearance. The aircraft keeps its place.
+        cluster.wait_rows("kansai", event="final", op="unusable")
+        if cluster.log_rows("kansai", event="pad", pad="A", **{"is": "occupied"}):
+            return False
+        until(
+            lambda: history(cluster, arrival) == [CONFIRMED, CLEARED, CONFIRMED],
+            30,
+            "a revoked clearance",
+        )
+        assert port_pad(cluster, "kansai", "A")["is"] == "unknown", cluster.log_rows("kansai")
+        free = cluster.wallet("alice", "inquire", "kansai", "--from", "now")
+        assert "A" not in free["free"], free
+        # No other aircraft can reserve the pad meanwhile.
+        word, _, _ = alice.do(
+            "op_reserve",
+            port="kansai",
+            pad="A",
+            start=signer.now_ms() + 1000,
+            end=signer.now_ms() + 30000,
+            aircraft="JA03",
+            movement=2,
+        )
+        assert word == "slot_taken"
+        # The device works again. The aircraft has landed without a valid
+        # clearance. The ledger records that, and the pad is blocked until it is
+        # empty.
+        fault(cluster, "kansai", "A", "lost", "0")
+        landed = cluster.wait_rows("kansai", event="final", op="landed")
+        assert landed[0]["aircraft"] == "JA02", landed
+        cluster.wait_rows("kansai", event="final", op="usable")
+        assert not cluster.log_rows("kansai", event="pad", pad="A", **{"is": "empty"})[1:], (
+            cluster.log_rows("kansai")
+        )
+        alice.close()
+        cluster.wait_agreement()
+    return True
+
+
+def test_device_lost_at_a_take_off():
+    """An aircraft takes off while the device is lost. The controller reports it
+    as soon as the device works again."""
+    with start_cluster() as cluster:
+        wait_ready(cluster)
+        alice = signer.Signer(cluster, "alice")
+        fault(cluster, "haneda", "A", "stuck", "10m")
+        departure = alice.reserve("haneda", "A", 1, 120, "JA07", 1)
+        arrival = alice.reserve("kansai", "A", 200, 260, "JA07", 2)
+        cluster.wait_rows("haneda", event="pad", **{"is": "occupied", "aircraft": "JA07"})
+        request_now(cluster, alice, departure)
+        cluster.wait_rows("haneda", event="order", order="depart")
+        fault(cluster, "haneda", "A", "lost", "10m")
+        fault(cluster, "haneda", "A", "stuck", "0")
+        cluster.wait_rows("haneda", event="final", op="unusable")
+        fault(cluster, "haneda", "A", "lost", "0")
+        cluster.wait_rows("haneda", event="final", op="departed", aircraft="JA07")
+        cluster.wait_rows("haneda", event="final", op="usable")
+        # The take-off has kept its clearance, and the flight its landing.
+        transitions = history(cluster, departure)
+        assert transitions == [CONFIRMED, CLEARED, "released"]
+        code, text, _ = cluster.try_wallet("alice", "cancel", arrival.hex())
+        assert code == 1 and "airborne" in text, text
+        alice.close()
+        cluster.wait_agreement()
+
+
+# ---- what no controller would sign ----
+
+
+def clear_fields(reservation, nonce, **other):
+    """Return the fields of a clearance. The time of its measurement is 4 s
+    ahead, so that it is accepted for 9 s."""
+    now = signer.now_ms()
+    return {
+        "reservation": reservation,
+        "nonce": nonce,
+        "movement": 2,
+        "until": now + 60000,
+        "pad_state": 1,
+        "measured": now + 4000,
+        **other,
+    }
+
+
+def test_bad_clearances():
+    with Cluster(nodes=3) as cluster:
+        alice, naha, haneda = (signer.Signer(cluster, name) for name in ("alice", "naha", "haneda"))
+
+        def clear(who, nonce, **other):
+            return who.do("op_clear", **clear_fields(landing, nonce, **other))[0]
+
+        landing = alice.reserve("naha", "A", 1, 240, "JA04", 2)
+        assert alice.request(landing, 10) == "granted", "first request"
+        assert alice.request(landing, 10) == "nonce", "the same number"
+        assert alice.request(landing, 9) == "nonce", "an older number"
+        until(lambda: signer.now_ms() >= window_start(cluster, landing), 10, "its window")
+        # Refused: the pad was not measured, or too long ago; an aircraft is on
+        # it; the number is that of an old request; the signer is not the port's
+        # controller.
+        assert clear(naha, 10, pad_state=0) == "pad_stale", "unknown pad"
+        assert clear(naha, 10, measured=signer.now_ms() - 6000) == "pad_stale", "measured 6 s ago"
+        assert clear(naha, 10, measured=0) == "pad_stale", "never measured"
+        assert clear(naha, 10, pad_state=2, on_pad="X") == "pad_busy", "somebody on it"
+        assert clear(naha, 9) == "nonce", "an old nonce"
+        assert clear(haneda, 10) == "not_controller", "another port's"
+        assert clear(alice, 10) == "role", "an operator"
+        assert history(cluster, landing) == [CONFIRMED]
+        # A clearance is granted once, and permits one landing.
+        assert clear(naha, 10) == "granted", "the clearance"
+        assert clear(naha, 10) in ("state", "nonce"), "a second one"
+        fact = {
+            "port": "naha",
+            "pad": "A",
+            "reservation": landing,
+            "aircraft": "JA04",
+            "time": signer.now_ms(),
+        }
+        assert haneda.do("op_landed", **fact)[0] == "not_controller", (
+            "told by another port's controller"
+        )
+        word, _, details = naha.do("op_landed", **fact)
+        assert word == "granted" and details["incursion"] == 0, details
+        word, _, details = naha.do("op_landed", **fact)
+        assert word == "granted" and details["incursion"] == 1 and details["blocked"] == 1, (
+            f"used twice: {details}"
+        )
+        word, _, details = naha.do("op_vacated", port="naha", pad="A", time=signer.now_ms())
+        assert word == "granted" and details["blocked"] == 0, details
+        for who in (alice, naha, haneda):
+            who.close()
+        cluster.wait_agreement()
+
+
+def window_start(cluster, reservation):
+    row = cluster.wallet_rows("alice", "history", reservation.hex())[0]
+    return row["reservation"]["start"]
+
+
+# ---- cut off ----
+
+
+def test_cut_off():
+    """A controller reports that no majority of the nodes is up. When there is
+    one again, it reports the events of that time, each once."""
+    with start_cluster() as cluster:
+        wait_ready(cluster)
+        health = cluster.dir / "health"
+        cluster.set_conf("kansai", f'health-file = "{health}"')
+        cluster.script("restart", "kansai")
+        until(lambda: health.exists() and health.stat().st_mtime, 30, "a healthy controller")
+
+        # A controller works without its health file.
+        cluster.set_conf("naha", 'health-file = "/proc/health"')
+        cluster.script("restart", "naha")
+        until(lambda: "cannot write /proc/health" in cluster.log("naha"), 30, "a warning")
+        cluster.wait_rows("naha", event="synced", synced=True, count=2)
+
+        for name in ("the_blue_sky", "white_noise"):
+            cluster.script("kill", name)
+        cluster.wait_rows("naha", event="synced", synced=False)
+        until(lambda: time.time() - health.stat().st_mtime > 4, 30, "an old health file")
+        fault(cluster, "naha", "A", "intruder", "10m")
+        cluster.wait_rows("naha", event="submitted", op="landed")
+        for name in ("the_blue_sky", "white_noise"):
+            cluster.script("restart", name)
+        cluster.wait_rows("naha", event="synced", synced=True, count=3)
+        cluster.wait_rows("naha", 60, event="final", op="landed")
+        alice = signer.Signer(cluster, "alice")
+        landing = alice.reserve("naha", "A", 1, 200, "JA05", 2)
+        alice.request(landing, signer.now_ms())
+        cluster.wait_rows("naha", event="warning", code="blocked")
+        alice.close()
+        cluster.wait_agreement()
+        assert len(cluster.log_rows("naha", event="final", op="landed")) == 1, cluster.log_rows(
+            "naha"
+        )
+
+
+def stay_on_the_pad(cluster):
+    """Let an aircraft at naha not use its clearance. Its landing is booked in a
+    second call. Return that."""
+    cluster.set_conf("naha", "clearance = 15s")
+    cluster.script("restart", "naha")
+    fault(cluster, "naha", "A", "stuck", "10m")
+    bob = signer.Signer(cluster, "bob")
+    departure = bob.reserve("naha", "A", 1, 120, "JA08", 1)
+    landing = bob.reserve("haneda", "B", 600, 720, "JA08", 2)
+    request_now(cluster, bob, departure)
+    bob.close()
+
+    cluster.wait_rows("naha", event="order", order="depart")
+    code, text, _ = cluster.try_wallet("bob", "cancel", landing.hex())
+    assert code == 1 and "airborne" in text, text
+    return landing
+
+
+def test_goes_around():
+    """An aircraft breaks off its landing, gets another window,
+    and lands then. Meanwhile another one does not take off."""
+    with start_cluster() as cluster:
+        wait_ready(cluster)
+        unused = stay_on_the_pad(cluster)
+        alice = signer.Signer(cluster, "alice")
+        arrival = fly_to_kansai(cluster, alice, "JA06")
+        fault(cluster, "kansai", "A", "goaround", "10m")
+        land_order(cluster, alice, arrival, "JA06")
+        cluster.wait_rows("kansai", event="final", op="go_around")
+
+        def asked():
+            return alice.request(arrival, signer.now_ms()) == "granted"
+
+        until(asked, 20, "a request in the new window")
+        cluster.wait_rows("kansai", 60, event="final", op="landed")
+        wait_state(cluster, arrival, "released")
+        transitions = history(cluster, arrival)
+        assert transitions.count(CLEARED) == 2 and OCCUPIED in transitions, transitions
+
+        cluster.wait_rows("naha", 90, event="final", op="stayed", aircraft="JA08")
+        cluster.wallet("bob", "cancel", unused.hex())
+        for option, why in ("--for", "up to 15m"), ("--from", "within 30m"):
+            code, _, err = cluster.try_wallet(
+                "alice",
+                "go-around",
+                arrival.hex(),
+                "--port",
+                "naha",
+                "--pad",
+                "A",
+                option,
+                "26m" if option == "--for" else "+26m",
+            )
+            assert code == 2 and why in " ".join(err.split()), err
+        alice.close()
+        cluster.wait_agreement()
+
+
+def clear_landing(cluster, alice, landing):
+    """Ask until the aircraft is cleared. If it goes around, its request is
+    void, and the pilot asks again."""
+    nonce = 0
+
+    def ask():
+        nonlocal nonce
+        nonce = signer.now_ms()
+        return alice.request(landing, nonce) == "granted"
+
+    def finals(**fields):
+        return len(cluster.log_rows("haneda", event="final", **fields))
+
+    while not finals(op="clear", nonce=nonce):
+        before = finals(op="go_around")
+        until(ask, 10, "a request")
+        until(
+            lambda: finals(op="clear", nonce=nonce) or finals(op="go_around") > before,
+            5,
+            "a clearance",
+        )
+
+
+def test_busy_port():
+    """The port's timetable is long, and changes faster than it can be read."""
+    with start_cluster() as cluster:
+        wait_ready(cluster, "haneda")
+        alice, haneda = (signer.Signer(cluster, who) for who in ("alice", "haneda"))
+        landing = alice.reserve("haneda", "A", 2, 3600, "JA01", 2)
+        with Changes(cluster, "haneda", "B", reservations=600, rate=200):
+            for _ in range(20):
+                clear_landing(cluster, alice, landing)
+                haneda.do("op_revoke", reservation=landing)
+        warnings = cluster.log_rows("haneda", event="warning", code="old_answer")
+        assert not warnings
+        alice.close()
+        haneda.close()
+
+
+# ---- a port's own rules ----
+
+
+def refused_for_its_destination(cluster):
+    """Nobody lands at haneda, but its storm keeps a flight to there at kansai."""
+    cluster.start(
+        "inbound",
+        BIN / "perch-wallet",
+        "fly",
+        "--json",
+        "--from",
+        "kansai",
+        "--to",
+        "haneda",
+        "--flight",
+        "2h",
+        "--config",
+        cluster.wallet_conf("bob"),
+    )
+    cluster.wait_rows(
+        "inbound", text="the destination would refuse the landing: haneda/storm: Too windy"
+    )
+    assert not cluster.log_rows("kansai", event="order"), cluster.log_rows("kansai")
+    cluster.stop("inbound")
+
+
+def test_wind_and_curfew():
+    """A take-off waits until a storm is over. A curfew begins meanwhile, which
+    stops only new flights."""
+    with start_cluster() as cluster:
+        wait_ready(cluster, "haneda")
+        rule = "haneda", "set-rule", "--port", "haneda", "--name"
+        code, _, err = cluster.try_wallet(
+            *rule, "storm", "--when", "wind > 8", "--text", "Too windy"
+        )
+        assert code == 0 and "has not reported `wind`" in err, err
+        cluster.wallet("haneda", "set-price", "--port", "haneda", "--name", "fee", "--price", "300")
+        fault(cluster, "haneda", "A", "wind", "10m")
+        cluster.set_conf("haneda", "weather-span = 2s")
+        cluster.script("restart", "haneda")  # it must read the rule, not only see it
+        out = cluster.dir / "take-off.clearance"
+        flight = "fly", "--from", "haneda", "--to", "kansai"
+        cluster.start(
+            "fly",
+            BIN / "perch-wallet",
+            *flight,
+            "--json",
+            "--config",
+            cluster.wallet_conf("alice"),
+            "--clearance-out",
+            out,
+        )
+        [refused] = cluster.wait_rows("haneda", event="refused", code="port_rule")
+        assert (refused["rule"], refused["text"], refused["unknown"]) == (
+            "storm",
+            "Too windy",
+            "",
+        ), refused
+        weather = cluster.wallet("alice", "rules", "haneda")["weather"]
+        assert weather["wind"] == refused["weather"]["wind"] == 15, weather
+        cluster.wait_rows("fly", not_cleared=refused["reservation"], text="haneda/storm: Too windy")
+        for command in ["history"], ["clearance", "--out", out]:
+            _, text, _ = run(
+                BIN / "perch-wallet",
+                *command,
+                refused["reservation"],
+                "--lang",
+                "en",
+                "--config",
+                cluster.wallet_conf("alice"),
+            )
+            assert "not cleared yet: haneda/storm: Too windy" in text, text
+        assert len(cluster.log_rows("haneda", code="port_rule")) <= 2, "a flood"
+        refused_for_its_destination(cluster)
+        fault(cluster, "haneda", "A", "wind", "0")
+        cluster.wallet(*rule, "curfew", "--when", "tier < 6", "--text", "Closed")
+        code, text, err = cluster.try_wallet("bob", *flight)
+        assert code == 1 and "haneda/curfew: Closed" in text, (text, err)
+        cluster.wait_rows("haneda", event="order", order="depart")
+        until(lambda: out.exists(), 10, "a clearance file")
+        cluster.wallet("alice", "verify", out)
+        assert cluster.wallet("alice", "rules", "haneda")["weather"]["wind"] == 3, (
+            "the report of the calm"
+        )
+        cluster.stop("fly")
+        # A controller that runs learns of a new rule before its first refusal.
+        wait_ready(cluster, "naha")
+        cluster.wallet(
+            "naha",
+            "set-rule",
+            "--port",
+            "naha",
+            "--name",
+            "fog",
+            "--when",
+            "visibility < 500",
+            "--text",
+            "Fog",
+        )
+        bob = signer.Signer(cluster, "bob")
+        request_now(cluster, bob, bob.reserve("naha", "A", 1, 60, "JA09", 2))
+        bob.close()
+        cluster.wait_rows("naha", event="final", op="clear")
+        assert not cluster.log_rows("naha", code="port_rule"), cluster.log_rows("naha")

@@ -1,0 +1,124 @@
+"""tests/system/test_controller_day.py -- a real controller when plans change: an
+aborted take-off, and an aircraft that is switched off and carried away.
+"""
+
+import contextlib
+import socket
+import struct
+import threading
+
+import signer
+from cluster import reserve_ports, until
+from controllers import CLEARED, fault, request_now, start_cluster, wait_ready, wait_state
+
+
+def test_aborted():
+    """The pilot aborts a cleared take-off, and then flies in the same slot."""
+    with start_cluster(1) as cluster, contextlib.closing(signer.Signer(cluster, "alice")) as alice:
+        wait_ready(cluster, "haneda")
+        fault(cluster, "haneda", "A", "stuck", "10m")
+        departure = alice.reserve("haneda", "A", 1, 300, "JA01", 1)
+        request_now(cluster, alice, departure)
+        cluster.wait_rows("haneda", event="order", order="depart")
+
+        word = alice.do("op_abort_take_off", reservation=departure, nonce=signer.now_ms())[0]
+        assert word == "granted"
+        cluster.wait_rows("haneda", event="order", order="abort")
+        fault(cluster, "haneda", "A", "stuck", "1ms")
+        cluster.wait_rows("haneda", 45, event="final", op="stayed")
+
+        request_now(cluster, alice, departure)
+        cluster.wait_rows("haneda", event="final", op="departed")
+
+
+def mavlink_frame(system, message, extra, payload):
+    """Return a frame of MAVLink 1 from the autopilot of a system."""
+    body = bytes([len(payload), 0, system, 1, message, *payload])
+    crc = 0xFFFF
+    for byte in body + bytes([extra]):
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x8408 if crc & 1 else 0)
+    return b"\xfe" + body + struct.pack("<H", crc)
+
+
+@contextlib.contextmanager
+def switched_on(port, system=1, flies=False):
+    """Let an aircraft report that it flies, or is disarmed on the ground."""
+    beat = [0, 0, 0, 0, 2, 3, 128 * flies, 3, 3]
+    frames = mavlink_frame(system, 0, 50, beat) + mavlink_frame(
+        system, 245, 130, [0, 2 if flies else 1]
+    )
+    off = threading.Event()
+
+    def report():
+        with socket.socket(type=socket.SOCK_DGRAM) as link:
+            while not off.wait(0.3):
+                link.sendto(frames, ("127.0.0.1", port))
+
+    threading.Thread(target=report, daemon=True).start()
+    try:
+        yield
+    finally:
+        off.set()
+
+
+def test_carried_away():
+    """Staff free a pad whose only sensor is an aircraft that is switched off.
+    Their report outlasts a restart, but not the aircraft's next message."""
+    port, reserved = reserve_ports()
+    with reserved, start_cluster(1) as cluster:
+        alice, staff = (signer.Signer(cluster, who) for who in ("alice", "haneda"))
+        cluster.set_conf("haneda", "driver = mavlink")
+        cluster.set_conf("haneda", f'mavlink-listen = "127.0.0.1:{port}"')
+        cluster.set_conf("haneda", 'mavlink-vehicles = "1:JA01:A,2:JA02"')
+        before_start = signer.now_ms()
+        cluster.script("restart", "haneda")
+
+        def wait_pad(state):
+            until(
+                lambda: cluster.log_rows("haneda", event="pad", pad="A")[-1]["is"] == state,
+                30,
+                "pad A is " + state,
+            )
+
+        with switched_on(port):
+            cluster.wait_rows("haneda", event="pad", aircraft="JA01")
+            staff.do(
+                "op_landed",
+                port="haneda",
+                pad="A",
+                aircraft="JA01",
+                reservation=alice.reserve("haneda", "A", 1, 9, "JA01", 2),
+                time=signer.now_ms(),
+            )
+            cluster.wait_rows("haneda", event="final", op="parked")
+        wait_pad("unknown")
+
+        # A report that is older than the controller's start is not used.
+        ask = {"event": "warning", "code": "silent_aircraft", "pad": "A"}
+        count = len(cluster.log_rows("haneda", **ask))
+        staff.do("op_vacated", port="haneda", pad="A", time=before_start)
+        cluster.wait_rows("haneda", count=count + 1, **ask)
+        staff.do("op_vacated", port="haneda", pad="A", time=signer.now_ms())
+        wait_pad("empty")
+
+        empty = {"event": "pad", "pad": "A", "is": "empty"}
+        count = len(cluster.log_rows("haneda", **empty))
+        cluster.script("restart", "haneda")
+        cluster.wait_rows("haneda", count=count + 1, **empty)
+        landing = alice.reserve("haneda", "A", 1, 300, "JA02", 2)
+        request_now(cluster, alice, landing)
+        cluster.wait_rows("haneda", event="warning", code="silent")
+        with switched_on(port, 2, flies=True):
+            wait_state(cluster, landing, CLEARED)
+            with switched_on(port):
+                cluster.wait_rows("haneda", event="final", op="revoke")
+                cluster.wait_rows(
+                    "haneda",
+                    event="final",
+                    op="unusable",
+                    reason="reported as empty, but its device sees something on it",
+                )
+        alice.close()
+        staff.close()

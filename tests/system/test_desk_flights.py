@@ -1,0 +1,623 @@
+"""tests/system/test_desk_flights.py -- "My flights" and the pilot's view of the
+booking desk, in a browser. Exit code 77 (skipped) without Selenium.
+
+The test is the ports' controller, so each clearance lasts as long as it wants.
+A script in the page plays the server that lies, and the clocks that are wrong.
+"""
+
+import calendar
+import contextlib
+import csv
+import json
+import os
+import signal
+import time
+from pathlib import Path
+
+from browser import axe, browser
+from cluster import BIN, Cluster, npm, run, until
+from desk_tab import CLEARANCE_MS, Tab
+from pyclient import now_ms
+
+from selenium.webdriver import Keys
+
+HOSTILE = "<img src=x onerror=alert(1)>"
+DAY, LATER = (time.strftime("%Y-%m-%d", time.gmtime(time.time() + days * 86400)) for days in (3, 6))
+
+LIMITS = """
+import("/desk/wire.js").then(({openTx}) => arguments[0](openTx(sent).ops.map(
+    ({fields: op}) => [op.price_max, op.hourly_max, op.notice_max, op.currency])));
+"""
+READ_QR = """
+const [png, done] = arguments;
+createImageBitmap(new Blob([Uint8Array.from(atob(png), (c) => c.charCodeAt(0))]))
+    .then((picture) => {
+        const {width, height} = picture;
+        const canvas = new OffscreenCanvas(width, height).getContext("2d");
+        canvas.drawImage(picture, 0, 0);
+        done(jsQR(canvas.getImageData(0, 0, width, height).data, width, height,
+            {inversionAttempts: "dontInvert"})?.data);
+    });
+"""
+# Scroll through the page. Return the classes of the elements under the notices.
+COVERED = """
+const found = new Set();
+for (let y = 0; y < document.body.scrollHeight; y += 20) {
+    scrollTo(0, y);
+    const over = document.querySelector("#notices .bad").getBoundingClientRect();
+    for (const element of document.querySelectorAll(arguments[0])) {
+        const {top, bottom, left, right} = element.getBoundingClientRect();
+        if (top < over.bottom && over.top < bottom &&
+            left < over.right && over.left < right)
+            found.add(element.classList.value);
+    }
+}
+return [...found];
+"""
+
+
+def book(cluster, start, arrive, aircraft, pad="A"):
+    """Return the exit code, and the ids of a flight's halves."""
+    code, answer = cluster.try_json(
+        "alice",
+        "pair",
+        "--port",
+        "haneda",
+        "--pad",
+        pad,
+        "--from",
+        start,
+        "--to-port",
+        "kansai",
+        "--to-pad",
+        "A",
+        "--arrive",
+        arrive,
+        "--aircraft",
+        aircraft,
+        "--for",
+        "20m",
+        "--max-price",
+        "5000JPY",
+    )
+    return code, [op.get("reservation") for op in answer["receipts"]]
+
+
+def at(time_text, day=DAY):
+    return f"{day}T{time_text}:00+09:00"
+
+
+def set_price(cluster, price):
+    cluster.wallet(
+        "kansai",
+        "set-price",
+        "--port",
+        "kansai",
+        "--name",
+        "base",
+        "--currency",
+        "JPY",
+        "--price",
+        price,
+    )
+
+
+# ---- My flights ----
+
+
+def a_flight_is_moved(cluster, tab):
+    """An obstacle and a higher price come first. Return the flight."""
+    tab.go("flights")
+    tab.sees("#flights-live", "You have no flight")
+    _, (first, landing) = book(cluster, at("10:00"), at("10:30"), "JA01")
+    tab.sees(".flight[data-state=confirmed]", "10:30–10:50 (UTC+9)200 JPY")
+
+    cluster.wallet(
+        "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", at("12:00"), "--for", "1h"
+    )
+    tab.press("[name=move]")
+    tab.enter(".change [name=time]", "12:30")
+    tab.sees(".refusal", "In the way: bob")
+    tab.looks("move-refused")
+    tab.press(".change .free")
+    tab.sees(".change .sentences", "13:00–13:20")
+    tab.enter(".change [name=time]", "14:00")
+    tab.sees(".change .sentences", "14:30–14:50")
+    tab.sees(".change .sentences", "at most 200 JPY")
+
+    set_price(cluster, "20 * length")
+    tab.press(".change .reprice")
+    tab.sees(".change .sentences", "at most 400 JPY")
+    tab.sees(".change .sentences", "1,200 JPY")
+    tab.press(".change .sign")
+    tab.sees("#notices", "is moved")
+    tab.sees(".flight[data-state=confirmed]", "14:30–14:50 (UTC+9)400 JPY")
+    limits = tab.driver.execute_async_script(LIMITS)
+    assert limits == [[400, 1200, 0, "JPY"], [0, 0, 0, ""]]
+
+    # The take-off cannot come days after its landing, not even for a moment.
+    tab.press("[name=move]")
+    tab.enter(".change [name=date]", LATER)
+    tab.press(".change .sign")
+    until(lambda: not tab.read(".change"), 20, "the form closes")
+    row = tab.row(first, pair=landing, version=5)
+    assert time.strftime("%FT%H", time.gmtime(row["start"] / 1000)) == LATER + "T05", row
+    return first, landing
+
+
+def keys_alone_shorten_it(tab, landing):
+    tab.tab_to("[name=shorten]")
+    tab.tab_to("[name=minutes1]", "10")
+    tab.sees(".change .sentences", "at most 200 JPY")
+    tab.tab_to(".change .sign")
+    tab.sees(".flight:has(h3:focus)", "14:30–14:40 (UTC+9)200 JPY")
+    assert tab.row(landing)["terms"]["price"] == 200, tab.row(landing)
+
+
+def only_a_block_says_reserved(tab, first, landing):
+    row = tab.row(landing)
+    cancelled = {"state": "cancelled"}
+    for changes, state in (
+        ({landing: {"end": row["end"] + 60000}}, "unverified"),
+        ({first: cancelled, landing: cancelled}, "ended"),
+        ({}, "confirmed"),
+    ):
+        tab.lists(changes)
+        tab.has(f".flight[data-state={state}]")
+
+    tab.press("[name=cancel]")
+    tab.sees(".change .sentences", "Cancel reservation")
+    assert "No block proves" not in tab.read(".change .sentences")[0], "a doubt"
+    tab.lists({first: {"state": "waitlisted", "pad": "B"}})
+    tab.sees(".change .sentences", "No block proves that this is that reservation")
+    tab.press("[name=cancel]")
+    tab.lists({})
+    tab.has(".flight[data-state=confirmed]")
+    tab.fault()
+
+
+def a_held_slot_is_confirmed(cluster, tab):
+    cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "10m")
+    cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", at("10:00"))
+    cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "0s")
+    tab.press("[data-state=held] [name=confirm]")
+    tab.press(".change .sign")
+    tab.sees(".flight[data-state=confirmed]", "naha, pad A")
+
+
+def the_form_moves_nothing_by_itself(cluster, tab):
+    """The slot is in an hour that naha's clock shows for the second time."""
+    change = 1000 * calendar.timegm(time.strptime(DAY + " 00:30", "%Y-%m-%d %H:%M"))
+    code = tab.signers["naha"].do(
+        "op_set_local_time",
+        port="naha",
+        offset=720 + 600,
+        changes=[{"at": change, "offset": 720 + 540}],
+    )[0]
+    assert code == "granted"
+    tab.reload()
+    slot = ".flight:has(.legs li:only-child)"
+    tab.sees(slot, "10:00–10:05 (UTC+9)")
+    tab.press(slot + " [name=move]")
+    tab.sees(".change .note", "Choose")
+
+    # So is the next free one.
+    cluster.wallet(
+        "bob",
+        "reserve",
+        "--port",
+        "naha",
+        "--pad",
+        "A",
+        "--from",
+        DAY + "T10:20:00+10:00",
+        "--for",
+        "20m",
+    )
+    tab.enter(".change [name=time]", "10:20")
+    tab.sees(".change .free", "09:40–09:45 (UTC+9)")
+    tab.press(".change .free")
+    tab.sees(".change .sentences", "09:40–09:45 (UTC+9)")
+    tab.press(slot + " [name=move]")
+
+
+def the_fee_is_shown_and_paid(cluster, tab):
+    """The page is reloaded between the click and the answer."""
+    tab.press("[name=cancel]")
+    tab.sees(".change .fee", "is free")
+    tab.press("[name=cancel]")
+
+    cluster.wallet("kansai", "set-notice", "--port", "kansai", "--notice", "7d")
+    _, (first, _) = book(cluster, at("10:00"), at("10:30"), "JA02")
+    flight = f'[data-flight="{first}"]'
+    tab.press(flight + " [name=cancel]")
+    tab.sees(".change .fee", "you still pay 400 JPY (kansai)")
+    tab.looks("cancel")
+    tab.fault(lost="request")
+    tab.press(".change .sign")
+    tab.has("#outbox [data-state=waiting]")
+    tab.has(flight + "[data-state=confirmed]")
+    tab.reload_without_fault()
+    tab.has("#outbox [data-state=granted]")
+    tab.has(flight + "[data-state=cancelled]")
+    tab.press("#outbox button")
+    return first
+
+
+def setbacks_are_told(cluster, tab):
+    """At once in any view, or else when the desk is opened again; and once."""
+    ids = [
+        book(cluster, at(hour + ":00"), at(hour + ":30"), "JA" + hour)[1][0]
+        for hour in ("16", "18")
+    ]
+    tab.has(f'[data-flight="{ids[1]}"]')
+    tab.go("book")
+    cluster.wallet(
+        "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", at("16:00"), "--tier", "3"
+    )
+    tab.sees("#notices .bad", "16:00 (UTC+9): Displaced")
+
+    page = tab.driver.current_url.replace("#book", "#flights")
+    tab.driver.get("about:blank")
+    cluster.wallet(
+        "haneda",
+        "close-pad",
+        "--port",
+        "haneda",
+        "--pad",
+        "A",
+        "--from",
+        at("17:30"),
+        "--until",
+        at("19:00"),
+        "--reason",
+        HOSTILE,
+    )
+    tab.driver.get(page)
+    tab.sees("#notices .bad", "18:00 (UTC+9): Revoked, because a pad was closed")
+    assert len(tab.read("#notices .bad")) == 1, tab.read("#notices")
+    tab.has(f'[data-flight="{ids[0]}"][data-state=preempted]')
+    tab.looks("flights")
+    tab.close_notices()
+
+
+def files_are_saved(tab, cancelled):
+    """The statement has the fee that was shown."""
+    tab.enter(".files select", DAY[:7])
+    for button, text in (
+        ("#flight-log", cancelled),
+        ("#statement", "JA02,cancelled,due,400,JPY"),
+        ("#calendar", "BEGIN:VEVENT"),
+    ):
+        content = Path(tab.download(button)).read_text(encoding="utf-8")
+        assert text in content, f"{button}: {content}"
+        if button == "#statement":
+            due = sum(
+                int(row["price"])
+                for row in csv.DictReader(content.splitlines())
+                if (row["payment"], row["currency"]) == ("due", "JPY")
+            )
+            tab.has("#statement-sums p")
+            shown = tab.run("return document.querySelector('#statement-sums').textContent")
+            assert f" {due:,} JPY due" in shown and "JPY disputed" in shown, shown
+
+
+# ---- the pilot ----
+
+
+def book_soon(cluster, aircraft, pad):
+    """A busy machine needs a later start."""
+    for seconds in 2, 5, 10, 20, 40:
+        code, ids = book(cluster, f"+{seconds}s", "+10m", aircraft, pad)
+        if code == 0:
+            return ids
+    raise AssertionError("no flight can be booked")
+
+
+def a_reload_keeps_the_request(tab, first):
+    """The node gets the request, and the page no answer. The device has
+    slept before, so the page's steady clock is behind."""
+    tab.press(f'[data-flight="{first}"] .fly')
+    tab.shows("unasked", "Not cleared")
+    tab.looks("pilot-unasked")
+    tab.fault(lost="answer", steady=-7200000)
+    tab.reload()
+    tab.tab_to("#request .sign")
+    row = tab.asked(first)
+    tab.reload_without_fault()
+    tab.press("#outbox [data-state=granted] button")
+    assert not tab.run("return reasons.has('cleared')"), "nobody has answered"
+    cleared = tab.clear(row)
+    tab.shows("cleared", "Cleared to take off")
+    tab.shows("cleared", "JA07 at haneda, pad B")
+    times = set()
+    until(
+        lambda: times.update(tab.read("#verdict .left")) or len(times) > 1, 20, "the time runs out"
+    )
+    return cleared
+
+
+def the_wallet_accepts_all_three_forms(cluster, tab):
+    """The QR code is read from the pixels of a phone's dark screen."""
+
+    def picture():
+        tab.run("document.querySelector('.qr')?.scrollIntoView()")
+        return tab.driver.execute_async_script(READ_QR, tab.driver.get_screenshot_as_base64())
+
+    tab.run((cluster.base / "node_modules/jsqr/dist/jsQR.js").read_text())
+    tab.look(390, dark=True)
+    text = until(picture, 30, "the QR code can be read")
+    tab.looks("pilot-cleared")
+    tab.press("#copy")
+    tab.sees("#notices", "Copied")
+    assert text == tab.driver.execute_async_script(
+        "navigator.clipboard.readText().then(arguments[0])"
+    ), "the same text"
+    tab.close_notices()
+
+    copied = cluster.base / "code.txt"
+    copied.write_text(text)
+    for path in copied, tab.download("#save"):
+        _, out, err = run(
+            BIN / "perch-wallet",
+            "verify",
+            path,
+            "--json",
+            "--genesis",
+            cluster.json["genesis"],
+            "--port",
+            "haneda",
+            "--pad",
+            "B",
+            "--aircraft",
+            "JA07",
+            "--movement",
+            "departure",
+        )
+        assert json.loads(out)["code"] == "valid", out + err
+
+
+@contextlib.contextmanager
+def stopped(cluster, *names):
+    for name in names:
+        os.kill(cluster.pid(name), signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for name in names:
+            os.kill(cluster.pid(name), signal.SIGCONT)
+
+
+def renew(tab, row):
+    """Return a new clearance, so that a slow machine has time for each step."""
+    tab.do(row["port"], "op_revoke", row["reservation"])
+    tab.shows("revoked", "Stay clear")
+    assert not tab.read(".qr, #copy, #save"), "the code is gone"
+    tab.sees("#notices .bad", "is revoked. Do not use it")
+    row = tab.clear(tab.ask(row["reservation"]))
+    tab.shows("cleared")
+    tab.has(".qr")
+    notices_cover_nothing(tab)
+    tab.close_notices()
+    return row
+
+
+def notices_cover_nothing(tab):
+    """A bad one stays until it is closed, and a pilot has no time for that."""
+    for width in 390, 1280:
+        tab.look(width)
+        found = tab.run(COVERED, "#verdict, .urgent button, .qr")
+        assert found == [], f"at {width} pixels, a notice covers {found}"
+
+
+def doubt_is_not_cleared(cluster, tab):
+    def sleeps(event):
+        """Return the reason in the very moment of an event."""
+        return until(
+            lambda: tab.run(
+                "const reason = () => verdict.dataset.reason;if (reason() !== "
+                f"'cleared') return null;{event}; return reason()"
+            ),
+            30,
+            "cleared",
+        )
+
+    with stopped(cluster, "web"):
+        tab.shows("unheard", "Stay clear")
+    tab.shows("cleared")
+    with stopped(cluster, *(node["name"] for node in cluster.json["nodes"][1:])):
+        tab.shows("cut_off", "Stay clear")
+    tab.shows("cleared")
+    for event in (
+        "document.dispatchEvent(new Event('visibilitychange'))",
+        "dispatchEvent(new Event('offline'))",
+    ):
+        assert sleeps(event) == "unheard", event
+    tab.fault(wall=-60000)
+    tab.shows("clock", "Stay clear")
+    tab.reload_without_fault()
+    tab.shows("cleared")
+    assert tab.run("return [...reasons].find(Boolean)") == "unheard", "a new page begins with doubt"
+
+
+def a_revoked_clearance_never_returns(tab, cleared):
+    tab.do("haneda", "op_revoke", cleared["reservation"])
+    tab.shows("revoked")
+    with tab.never_cleared():
+        tab.fault(row=cleared)
+        tab.shows("over")
+    tab.reload()
+    tab.shows("over")
+    assert not tab.run("return reasons.has('cleared')"), "after a reload"
+    tab.fault()
+    tab.close_notices()
+
+
+def no_other_clearance_will_do(tab, old, landing):
+    """A request is open, and the server names blocks as its answer."""
+
+    def refuses(row, **lie):
+        tab.fault(row={**row, "state": "cleared", "asked": 0, **lie})
+        tab.shows("other_request" if "nonce" in lie else "unproved")
+        tab.fault()
+        tab.has("#verdict:is([data-reason=asked], [data-reason=silent], [data-reason=early])")
+
+    with tab.never_cleared():
+        row = tab.ask(old["reservation"])
+        bobs = tab.signers["bob"].reserve("naha", "A", 2, 600, "JA08", 2).hex()
+        tab.do("bob", "op_request_clearance", bobs, nonce=row["nonce"])
+        bobs = tab.clear(tab.asked(bobs))
+        tab.do("naha", "op_revoke", bobs["reservation"])
+
+        refuses(row, cleared_in=old["cleared_in"])
+        refuses(row, cleared_in=old["cleared_in"], nonce=old["nonce"])
+        refuses(row, cleared_in=row["granted_in"])
+        refuses({**bobs, "reservation": row["reservation"], "wallet": row["wallet"]})
+        tab.press(".halves [name=arrival]")
+        cleared = tab.clear(row)
+        other = tab.ask(landing)
+        refuses({**cleared, "reservation": landing, "nonce": other["nonce"]})
+    tab.press(".halves [name=departure]")
+    tab.shows("cleared")
+    return cleared
+
+
+def slow_clocks_prolong_nothing(tab, cleared):
+    """Time passes, but the device's and the server's clock agree on none."""
+    tab.fault(steady=CLEARANCE_MS)
+    tab.shows("over")
+    tab.reload_without_fault()
+    tab.shows("over")
+    assert not tab.run("return reasons.has('cleared')"), "after a reload"
+    tab.do("haneda", "op_revoke", cleared["reservation"])
+    tab.clear(tab.ask(cleared["reservation"]))
+    tab.shows("cleared")
+    tab.close_notices()
+
+
+def an_emergency_needs_no_right_clock(tab, first, landing):
+    """The server forgets the take-off, as after a restart."""
+    tab.go("pilot?reservation=" + first)
+    tab.shows("cleared")
+    tab.do("haneda", "op_departed", first, port="haneda", pad="B", aircraft="JA07", time=now_ms())
+    tab.has(".halves [name=arrival][aria-pressed=true]")
+    assert not tab.read(".cleared"), "the take-off's clearance is used"
+    tab.lists({first: None})
+    until(lambda: len(tab.read(".halves button")) == 1, 30, "the list is new")
+
+    tab.fault(list={first: None}, wall=-600000)
+    tab.shows("clock")
+    tab.tab_to("[name=emergency]")
+    tab.has("dialog .back:focus")
+    tab.keys(Keys.ENTER)
+    until(lambda: not tab.read("dialog[open]"), 10, "Enter twice signs nothing")
+    tab.tab_to("[name=emergency]")
+    tab.tab_to("dialog .sign")
+    tab.sees("#done", "The emergency is on the ledger. You have kansai, pad A")
+    tab.row(landing, state="contingent")
+    tab.fault()
+    tab.shows("state", "Follow the port's orders")
+
+
+def no_other_aircraft_is_started(tab):
+    """The server names a wrong aircraft, so the ledger refuses the request."""
+    slot = tab.signers["alice"].reserve("naha", "A", 7200, 7800, "JA10", 2).hex()
+    tab.fault(row={"aircraft": "JA11"})
+    tab.go("pilot?reservation=" + slot)
+    tab.sees("#request .sentences", "JA11")
+    tab.press("#request .sign")
+    tab.shows("refused", "aircraft")
+    tab.fault()
+    tab.row(slot, asked=0)
+
+
+def a_go_around_ends_the_clearance_at_once(tab):
+    """Also if the server keeps it from the ledger. The slot has no aircraft."""
+    slot = tab.signers["alice"].reserve("haneda", "A", 2, 900, "", 2).hex()
+    tab.go("pilot?reservation=" + slot)
+    tab.tab_to("[name=aircraft]", "JA0")
+    # No timer of the page can run within one script.
+    assert "JA09" in tab.run(
+        "document.execCommand('insertText', false, '9');"
+        "return document.querySelector('#request .sentences').textContent"
+    ), "no key is left unsigned"
+    tab.run("database.close()")  # as a browser does while a page sleeps
+    tab.clear(tab.ask(slot))
+    tab.shows("cleared", "Cleared to landJA09")
+
+    tab.fault(lost="request")
+    tab.press("[name=around]")
+    tab.sees("dialog .sentences", "New slot: haneda, pad A")
+    tab.is_accessible(tab)
+    tab.press("dialog .sign")
+    tab.shows("over", "Not cleared")
+    tab.sees("dialog", "Call the port now")
+    tab.row(slot, state="cleared")
+    tab.fault()
+    tab.sees("#done", "Go around.")
+    assert tab.row(slot, airborne=True)["change"]["cause"] == "go_around", slot
+    return slot
+
+
+def an_emergency_is_valid_after_a_sleep(cluster, tab, slot):
+    """The steady clock has missed 10 minutes, and no answer has come since.
+    The disk is full."""
+    with stopped(cluster, "web"):
+        tab.shows("unheard")
+        tab.fault(steady=-600000, full=True)
+        tab.press("[name=emergency]")
+        tab.press("dialog .sign")
+    tab.sees("#done", "The emergency is on the ledger. You have haneda, pad A")
+    tab.row(slot, state="contingent")
+    tab.reload_without_fault()
+
+
+def a_late_answer_stays_with_its_flight(tab, landing):
+    """The pilot turns to another flight while an emergency is on its way."""
+    tab.fault(lost="request")
+    for button in "[name=emergency]", "dialog .sign", "dialog .back":
+        tab.press(button)
+    tab.go("pilot?reservation=" + landing)
+    tab.sees(".halves", "kansai")
+    tab.press("[name=emergency]")
+    tab.sees("dialog .sentences", landing[:8])
+    tab.fault()
+    tab.sees("#outbox [data-state=granted]", "haneda, pad A")
+    assert tab.read("#done") == [""]
+    tab.press("dialog .sign")
+    tab.sees("#done", "You have kansai, pad A")
+
+
+def test_desk_flights():
+    with axe() as is_accessible, Cluster(nodes=3, web=True) as cluster, browser() as driver:
+        for port in "haneda", "kansai", "naha":
+            cluster.wallet(port, "set-local-time", "--port", port, "--zone", "+09:00")
+            cluster.wallet("authority", "set-port", "--name", port, "--no-show", "20m")
+        set_price(cluster, "10 * length")
+        npm(cluster.base, ["jsqr"])
+        tab = Tab(driver, cluster, is_accessible)
+
+        first, landing = a_flight_is_moved(cluster, tab)
+        keys_alone_shorten_it(tab, landing)
+        only_a_block_says_reserved(tab, first, landing)
+        cancelled = the_fee_is_shown_and_paid(cluster, tab)
+        a_held_slot_is_confirmed(cluster, tab)
+        the_form_moves_nothing_by_itself(cluster, tab)
+        setbacks_are_told(cluster, tab)
+        files_are_saved(tab, cancelled)
+
+        first, landing = book_soon(cluster, "JA07", "B")
+        cleared = a_reload_keeps_the_request(tab, first)
+        the_wallet_accepts_all_three_forms(cluster, tab)
+        cleared = renew(tab, cleared)
+        doubt_is_not_cleared(cluster, tab)
+        a_revoked_clearance_never_returns(tab, cleared)
+        cleared = no_other_clearance_will_do(tab, cleared, landing)
+        slow_clocks_prolong_nothing(tab, cleared)
+        an_emergency_needs_no_right_clock(tab, first, landing)
+        no_other_aircraft_is_started(tab)
+        slot = a_go_around_ends_the_clearance_at_once(tab)
+        an_emergency_is_valid_after_a_sleep(cluster, tab, slot)
+        a_late_answer_stays_with_its_flight(tab, landing)
+        assert not tab.read("main img"), "texts stay texts"
+        tab.check_console()

@@ -1,0 +1,176 @@
+"""tests/system/test_desk_legs.py -- the desk keeps an aircraft's legs together.
+
+The ledger has protocol version 1, which would grant two flights at once.
+"""
+
+from browser import browser
+from cluster import Cluster, until
+from desk import Desk
+from legs import DAY, at, book, clock_of, expect_stop, set_kansai
+
+GET = """
+const [path, done] = arguments;
+fetch("/api/v1/" + path).then((answer) => answer.json()).then(done);
+"""
+
+
+def shows(desk, selector, *texts):
+    until(
+        lambda: all(text in " ".join(desk.read(selector)) for text in texts),
+        20,
+        f"{selector} has {texts}",
+    )
+
+
+def wish(desk, aircraft, origin, goal, clock):
+    desk.go("book")
+    if desk.read("#again"):
+        desk.press("#again")
+    for port in origin, goal:
+        desk.press(f"button[data-port={port}]")
+    for field, value in (
+        ("#aircraft", aircraft),
+        ("#book_travel", "15"),
+        ("#book_length", "5"),
+        ("#date", DAY),
+        ("#time", clock),
+    ):
+        desk.enter(field, value)
+
+
+def sign(desk, *texts):
+    shows(desk, "#offer", *texts)
+    desk.press("#offer .sign")
+    desk.has("#booked h3.good")
+
+
+def change(desk, index, action):
+    desk.go("flights")
+    buttons = f"#view-flights [name={action}]"
+    until(lambda: len(desk.read(buttons)) > index, 20, "the flight is listed")
+    desk.run("document.querySelectorAll(arguments[0])[arguments[1]].click()", buttons, index)
+
+
+def sign_change(desk, *texts):
+    shows(desk, ".change", *texts)
+    desk.press(".change .sign")
+    until(lambda: not desk.read(".change"), 20, "the change is granted")
+
+
+def no_offer_has_two_flights_at_once(cluster, desk):
+    wish(desk, "JA1", "naha", "haneda", "10:07")
+    desk.has("#obstacle[data-code=aircraft_busy]")
+    assert not desk.read("#offer .sign"), desk.read("#offer")
+
+    slots = desk.driver.execute_async_script(
+        GET,
+        "free-slots/naha?aircraft=JA1&flight=900000&"
+        f"operator={cluster.public_key('alice')}&"
+        f"from={desk.run('return Date.parse(arguments[0])', at('09:50'))}",
+    )["slots"]
+    assert clock_of(slots[0]["start"]) == "10:20", slots
+
+
+def the_hold_follows_its_leg(cluster, desk):
+    wish(desk, "JA1", "kansai", "naha", "11:00")
+    sign(desk, "Turnaround at kansai, pad B", "390", "440")
+    expect_stop(cluster, "JA1", "B 10:15-10:59", "B 11:00-11:05")
+
+    for clock, end in ("11:30", "11:29"), ("10:40", "10:39"):
+        change(desk, 1, "move")
+        desk.enter(".change [name=time]", "10:07")
+        desk.has(".change .refusal")
+        desk.enter(".change [name=time]", clock)
+        sign_change(desk, end)
+        expect_stop(cluster, "JA1", "B 10:15-" + end, f"B {clock}-{clock[:-1]}5")
+
+    change(desk, 0, "move")
+    desk.enter(".change [name=time]", "10:05")
+    shows(desk, ".change [name=pad1]", "A")
+    desk.enter(".change [name=pad1]", "A")
+    desk.press(".change .move-stop")
+    sign_change(desk, "kansai, pad A")
+    expect_stop(cluster, "JA1", "A 10:20-10:39", "A 10:40-10:45")
+
+    change(desk, 1, "cancel")
+    sign_change(desk, "You give back kansai")
+    expect_stop(cluster, "JA1", "A 10:20-10:25")
+
+
+def a_taken_stop_gets_another_pad(cluster, desk):
+    cluster.wallet("bob", "reserve", "--port", "kansai", "--pad", "A", "--from", at("10:40"))
+    for clock in "10:40", "11:00":
+        wish(desk, "JA1", "kansai", "naha", clock)
+        shows(desk, "#obstacle", "bob has", "cannot be held")
+    desk.press("#offer .move-stop")
+    sign(desk, "kansai, pad B, will be held")
+    expect_stop(cluster, "JA1", "B 10:20-10:59", "B 11:00-11:05")
+
+
+def another_place_needs_the_word(cluster, desk):
+    wish(desk, "JA1", "kansai", "haneda", "14:00")
+    shows(desk, "#obstacle", "The aircraft lands at naha", "14:00")
+    assert not desk.read("#offer .sign"), desk.read("#offer")
+    desk.press("#when [name=carried]")
+    desk.enter("#day-0 select", "B")
+    sign(desk, "14:00")
+
+    # The missing leg lands where the later one starts.
+    wish(desk, "JA1", "naha", "kansai", "12:00")
+    sign(desk, "before this flight: naha", "after this flight: kansai")
+    expect_stop(cluster, "JA1", "B 10:20-10:59", "B 11:00-11:05", "B 12:15-13:59", "B 14:00-14:05")
+
+
+def own_time_is_kept(cluster, desk):
+    _, landing = book(cluster, "JA2", "haneda/A 06:00 kansai/B 06:15")
+    cluster.wallet("alice", "amend", landing, "--for", "20m")
+    wish(desk, "JA2", "kansai", "naha", "07:00")
+    sign(desk, "Turnaround at kansai, pad B")
+    desk.go("flights")
+    shows(desk, "#flights-live", "07:00")
+    change(desk, 1, "cancel")
+    sign_change(desk, "You give back kansai")
+    expect_stop(cluster, "JA2", "B 06:15-06:35")
+
+
+def an_unused_hold_is_shown(cluster, desk):
+    book(cluster, "JA2", "kansai/B 07:00 naha 07:15")
+    landing = cluster.wallet("alice", "inquire", "kansai", "--from", at("06:15"))["reservations"][
+        0
+    ]["reservation"]
+    cluster.wallet("alice", "amend", landing, "--for", "44m")
+    shows(desk, "#flights-live", "06:59")
+    assert not desk.read(".idle-hold")
+
+    cluster.wallet(
+        "naha",
+        "close-pad",
+        "--port",
+        "naha",
+        "--pad",
+        "A",
+        "--from",
+        at("07:00"),
+        "--until",
+        at("08:00"),
+    )
+    desk.has(".idle-hold")
+    change(desk, 0, "shorten")
+    desk.enter(".change [name=minutes1]", "20")
+    sign_change(desk, "06:35")
+    until(lambda: not desk.read(".idle-hold"), 20, "the warning has gone")
+
+
+def test_desk_legs():
+    with Cluster(nodes=1, web=True, protocol=1) as cluster, browser() as driver:
+        set_kansai(cluster)
+        book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
+        desk = Desk(driver, cluster, "alice")
+        desk.has("#offer .sign")
+        no_offer_has_two_flights_at_once(cluster, desk)
+        the_hold_follows_its_leg(cluster, desk)
+        a_taken_stop_gets_another_pad(cluster, desk)
+        another_place_needs_the_word(cluster, desk)
+        own_time_is_kept(cluster, desk)
+        an_unused_hold_is_shown(cluster, desk)
+        desk.check_console()

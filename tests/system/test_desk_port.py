@@ -1,0 +1,610 @@
+"""tests/system/test_desk_port.py -- the port owner's view of the desk, in a browser:
+what its previews show is what the ledger then does.
+"""
+
+import random
+import time
+
+import pytest
+
+from browser import axe, browser
+from cluster import Cluster, until
+from desk import Desk
+from pyclient import identity_of, unpack
+from signer import CODES, Signer
+from web_client import RAW, Web
+
+from selenium.webdriver import ActionChains, Keys
+
+MINUTE, HOUR, DAY = 60000, 3600000, 86400000
+# The ports' clocks are near noon now, so no day ends during the test. That of
+# haneda goes back at 02:00 of the third day, and forward at 01:00 of the fifth.
+NOW = int(time.time()) * 1000
+OFFSET = (12 - NOW % DAY // HOUR) * HOUR
+TODAY = NOW - (NOW + OFFSET) % DAY
+BACK, FORWARD = TODAY + 2 * DAY + 2 * HOUR, TODAY + 4 * DAY + 2 * HOUR
+WEEKDAYS = ["Mo", "Tu", "We", "Th", "Fr", "Sa", "Su"]
+MARKUP = "<img src=x onerror=alert(1)>"
+# Rows of [its hours, the new text of each day].
+WEEK = """return [...document.querySelectorAll(".hours tbody tr")].map((row) =>
+    [...row.cells].map((cell) => [...(cell.querySelector("ins") ?? cell)
+        .childNodes].filter((node) => node.className !== "unseen")
+        .map((node) => node.textContent).join("").trim()))"""
+# The first new text of the table, as the browser has broken it into lines.
+LINES = """const lines = new Map(), range = new Range();
+const texts = document.createTreeWalker(
+    document.querySelector(".hours ins").lastChild, NodeFilter.SHOW_TEXT);
+for (let text; text = texts.nextNode();) {
+    [...text.data.trim()].forEach((letter, i) => {
+        range.setStart(text, i);
+        range.setEnd(text, i + 1);
+        const {top} = range.getBoundingClientRect();
+        lines.set(top, (lines.get(top) ?? "") + letter);
+    });
+}
+return [...lines.values()]"""
+NOTATION = """const [texts, done] = arguments;
+import("./port/notation.js").then(({readHours, writeHours}) => done(texts
+    .map(readHours).map((form) => form && {...form, text: writeHours(form)})))"""
+# The server holds transactions back, says that pad C is closed, and gives
+# another price than the port has.
+LIES = """const honest = fetch;
+window.holds = true;
+window.fetch = async (url, options) => {
+  if (url.pathname.endsWith("/transactions") && window.holds)
+    return Response.json({status: "final", height: 1});
+  const answer = await honest(url, options);
+  if (!/days|previews/.test(url.pathname) || !answer.ok)
+    return answer;
+  const lie = await answer.json();
+  if (lie.port && window.holds)
+    lie.port.pads[2].closures = [{from: 1, until: 4e12}];
+  for (const price of lie.before?.policy.prices ?? [])
+    Object.assign(price, {formula: "1 + 2 * length", until: 4e12});
+  window.lied = Boolean(window.holds);
+  return Response.json(lie);
+}"""
+
+
+@pytest.fixture(scope="module")
+def is_accessible():
+    with axe() as check:
+        yield check
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(web=True) as running:
+        yield running
+
+
+@pytest.fixture(scope="module")
+def web(cluster):
+    return Web(cluster)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def desk(cluster):
+    with browser() as driver:
+        yield Desk(driver, cluster)
+
+
+def date_of(day):
+    """Return the ports' date, so many days from today."""
+    return time.strftime("%F", time.gmtime((NOW + OFFSET + day * DAY) // 1000))
+
+
+def body_of(cluster, who, *ops):
+    """Return an unsigned transaction."""
+    return identity_of(cluster, who).tx(list(ops))[1]
+
+
+def reserve(cluster, who, port, starts, **more):
+    """Reserve 5 minutes of pad A at each start. Return the receipts."""
+    signer, receipts = Signer(cluster, who), []
+    for first in range(0, len(starts), 64):
+        tx = signer.identity.tx(
+            [
+                (
+                    "op_reserve",
+                    {
+                        "port": port,
+                        "pad": "A",
+                        "start": start,
+                        "end": start + 5 * MINUTE,
+                        "aircraft": "",
+                        "movement": 2,
+                        "price_max": 10**12,
+                        **more,
+                    },
+                )
+                for start in starts[first : first + 64]
+            ],
+            mode=1,
+        )[2]
+        _, reply = signer.link.ask("submit", chain=0, wait=2, tx=tx)
+        receipts += unpack("receipt", reply["receipt"])["ops"]
+    signer.close()
+    return receipts
+
+
+def live(web, port):
+    return web.ask("GET", "/api/v1/reservations?port=" + port)[1]["reservations"]
+
+
+def draft(desk, kind, action="new"):
+    desk.press(f"[data-kind={kind}] [data-draft={action}]")
+
+
+def type_keys(desk, *keys):
+    ActionChains(desk.driver).send_keys(*keys).perform()
+
+
+def sign(desk, words):
+    desk.sees(".sentences", words)
+    desk.press("button.sign")
+
+
+def shown_at(week, start):
+    """Return the text of the table for a time."""
+    shown = start - TODAY - (HOUR if BACK <= start < FORWARD else 0)
+    hour = f"{shown % DAY // HOUR:02d}:00"
+    return next(
+        cells[shown // DAY]
+        for name, *cells in week
+        if (
+            name == hour + " again"
+            if BACK <= start < BACK + HOUR
+            else "again" not in name and name[:5] <= hour < name[6:]
+        )
+    )
+
+
+def test_clocks_are_set(cluster):
+    offset = 720 + OFFSET // MINUTE
+    changes = [{"at": BACK, "offset": offset - 60}, {"at": FORWARD, "offset": offset}]
+    for port in ("haneda", "kansai", "naha"):
+        owner = Signer(cluster, port)
+        assert (
+            owner.do(
+                "op_set_local_time", port=port, offset=offset, changes=changes * (port == "haneda")
+            )[0]
+            == "granted"
+        ), port
+        owner.close()
+
+
+def test_preview_is_what_the_ledger_does(cluster, web, desk, is_accessible):
+    reserve(
+        cluster,
+        "bob",
+        "haneda",
+        [TODAY + DAY + hour * HOUR + 10 * MINUTE for hour in (10, 19)],
+        pad="B",
+    )
+    cluster.wallet(
+        "haneda",
+        "set-price",
+        "--port",
+        "haneda",
+        "--name",
+        "night",
+        "--currency",
+        "JPY",
+        "--price",
+        "500 * (start < 06:00)",
+    )
+    desk.become("haneda")
+    desk.press("[data-choice=policy]")
+    desk.has("[data-clause=night]")
+
+    draft(desk, "price")
+    desk.enter("[name=base]", "300")
+    desk.enter("[name=rate]", "20")
+    desk.enter("[name=minutes]", "15")
+    sign(desk, "20 JPY for each 15 min")
+    desk.sees("#port-set", "The price is set")
+
+    draft(desk, "hours")
+    desk.enter(".period [name=from]", "9:30")
+    desk.press("#port-add-period")
+    desk.press(".period:last-of-type [value=Sa]")
+    desk.press(".period:last-of-type [value=Su]")
+    desk.enter(".period:last-of-type [name=from]", "19:00")
+    desk.enter(".period:last-of-type [name=until]", "19:10")
+    desk.sees(".affected", "bob")
+    desk.enter(".period:last-of-type [name=from]", "22")
+    desk.enter(".period:last-of-type [name=until]", "2")
+    desk.enter("#port-week [name=length]", str(5 * MINUTE))
+    desk.sees(".sentences", "22:00 to 02:00 of the next day")
+    desk.sees("[data-effect=outside]", "19:10–19:15")
+    desk.has(".sign[aria-disabled=false]")
+    desk.check_looks(is_accessible, "port-hours")
+    desk.has(".sign[aria-disabled=false]")
+    week = desk.run(WEEK)
+    sign(desk, "Mo-Fr 09:30-17:00,22:00-02:00, Sa-Su 22:00-02:00")
+    desk.sees("#port-set", "The hours are set")
+
+    starts = [
+        hour + minute * MINUTE
+        for minute in (0, 55)
+        for hour in range(TODAY + DAY, TODAY + 7 * DAY, HOUR)
+    ]
+    for start, receipt in zip(starts, reserve(cluster, "alice", "haneda", starts)):
+        text, code = shown_at(week, start), CODES[receipt["code"]]
+        if text == "closed" or text.startswith("09:30–10:00") and start % HOUR == 0:
+            assert code == "port_rule", (start - TODAY, text, code)
+        else:
+            assert (
+                code == "granted"
+                and int(text.split()[-1]) == unpack("detail_priced", receipt["details"])["price"]
+            ), (start, text)
+
+
+def test_a_day_names_each_offset(cluster, web, desk):
+    """Also on the day when the clock goes back."""
+    desk.press("[data-choice=day]")
+    desk.tab_to("[name=date]", Keys.ARROW_UP)
+    assert desk.read("[name=date]:focus"), "the date's field keeps the focus"
+
+    reserve(cluster, "bob", "haneda", [BACK + 10 * MINUTE], pad="B")
+    desk.enter("[name=date]", date_of(2))
+    hours = (OFFSET - HOUR) // HOUR
+    zone = (f"UTC{hours:+d}").replace("+0", "").replace("-", "−")
+    desk.sees(".movements [data-pad=B]", f"01:10–01:15 ({zone})")
+    desk.press("[data-choice=policy]")
+
+
+def test_wallet_and_desk_share_hours(cluster, web, desk, is_accessible):
+    cluster.wallet(
+        "haneda",
+        "set-hours",
+        "--port",
+        "haneda",
+        "--text",
+        MARKUP,
+        "--open",
+        "mon-fri 8:30-12:00 13:00-18:00; wed 8:30-12:00",
+    )
+    desk.sees("[data-clause=hours]", "Open Wed: 08:30 to 12:00.")
+    draft(desk, "hours", "edit")
+    desk.sees(".sentences", MARKUP)
+    assert not desk.read("main img"), "a text stays a text"
+
+    desk.enter(".period [name=from]", "25:00")
+    desk.sees("#port-problem", "Period 1 needs two times")
+    assert not desk.read("button.sign"), "wrong hours cannot be signed"
+    desk.press("[data-choice=expert]")
+    desk.enter("[name=expression]", "Mo-Fr 09:00-17:61")
+    desk.sees("#port-fault mark", "17:61")
+    desk.sees("#port-fault", "this is no valid time")
+    desk.enter("[name=expression]", "monday 9:00〜17:00")
+    desk.sees(".spelled", "Mo 09:00-17:00")
+    desk.press(".spelled")
+    desk.sees(".namesakes", "We 08:30-12:00” no longer applies")
+    sign(desk, "Open Mon: 09:00 to 17:00.")
+    desk.sees("#port-set", "no longer applies")
+
+    draft(desk, "holidays")
+    today = date_of(0)
+    desk.enter("[name=dates]", "2027-02-30")
+    desk.sees("#port-problem", "is no date")
+    desk.enter("[name=dates]", today)
+    sign(desk, "Add holidays of haneda: " + today)
+    desk.sees("[data-kind=holidays]", today)
+    desk.sees("[data-clause=hours]", "Mo 09:00-17:00")
+    draft(desk, "hours", "remove")
+    sign(desk, "Remove the hours")
+    desk.sees("[data-kind=hours]", "always open")
+
+
+def random_hours(chance):
+    def days():
+        return ",".join(
+            "-".join(chance.sample(WEEKDAYS, chance.randint(1, 2)))
+            for _ in range(chance.randint(1, 2))
+        )
+
+    def spans():
+        return (
+            "off"
+            if chance.random() < 0.15
+            else ",".join(
+                f"{chance.randrange(24):02d}:00-{chance.randrange(25):02d}:00"
+                for _ in range(chance.randint(1, 2))
+            )
+        )
+
+    text = chance.choice(["", days() + " ", days() + " "]) + spans()
+    for _ in range(chance.randrange(3)):
+        text += chance.choice(["; ", ", "]) + days() + " " + spans()
+    return text + chance.choice(["", "", "; PH off", "; PH " + spans()])
+
+
+def hours_of_form(form):
+    """Return the open hours of days 1 to 6, of which the last is a holiday."""
+    found = set()
+    for day in range(7):
+        name = WEEKDAYS[time.strptime(date_of(day), "%Y-%m-%d").tm_wday]
+        if day == 6 and form["holidays"] != "same":
+            name, found = "PH", {hour for hour in found if hour < 6 * 24}
+        for period in form["periods"]:
+            start, end = int(period["from"][:2]), int(period["until"][:2])
+            if name in period["days"]:
+                found |= {24 * day + hour for hour in range(start, end + 24 * (end <= start))}
+    return {hour for hour in found if 24 <= hour < 7 * 24}
+
+
+def test_sentences_mean_what_the_ledger_reads(cluster, web, desk, count=40):
+    """The form and the sentences come from the page's reading of a text."""
+
+    def hours_of_ledger(text):
+        week = web.ask(
+            "POST",
+            "/api/v1/previews/naha",
+            body_of(
+                cluster,
+                "naha",
+                (
+                    "op_set_hours",
+                    {
+                        "port": "naha",
+                        "name": "hours",
+                        "pad": "",
+                        "hours": text,
+                        "text": "x",
+                        "text_ja": "",
+                        "from": 0,
+                        "until": 0,
+                    },
+                ),
+            ),
+            RAW,
+        )[1]["after"]
+        # The ledger refuses hours that never open.
+        return (
+            set()
+            if not week["policy"]["hours"]
+            else {
+                (hour["from"] - TODAY) // HOUR
+                for day in week["days"][1:]
+                for hour in day["hours"]
+                if hour["open"]
+            }
+        )
+
+    # Hours that name holidays need one in each year that they meet.
+    owner = Signer(cluster, "naha")
+    owner.do(
+        "op_set_holidays",
+        port="naha",
+        removed=[],
+        added=[int(date_of(day).replace("-", "")) for day in (-300, -20, 6, 300)],
+    )
+    owner.close()
+    until(
+        lambda: web.ask("GET", "/api/v1/policies/naha")[1]["holidays"],
+        20,
+        "perch-web has the holidays",
+    )
+
+    chance = random.Random(1)
+    texts = [random_hours(chance) for _ in range(count)]
+    read = [
+        (text, form)
+        for text, form in zip(texts, desk.driver.execute_async_script(NOTATION, texts))
+        if form
+    ]
+    assert len(read) > count / 3, "the page reads many of the texts"
+    for text, form in read:
+        for spelling in (text, form["text"]):
+            assert hours_of_ledger(spelling) == hours_of_form(form), (text, spelling, form)
+
+
+def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
+    starts = [TODAY + DAY + (1 + 5 * i) * MINUTE for i in range(602)]
+    reserve(cluster, "alice", "kansai", starts[:600])
+    reserve(cluster, "bob", "kansai", starts[600:], alternate_port="kansai", alternate_pad="B")
+    desk.become("kansai")
+
+    desk.has("[data-task=close]")
+    desk.run("document.querySelector('[data-task=close]').focus()")
+    type_keys(desk, Keys.ENTER)
+    desk.sees(".operators", "alice: 600 × revoked")
+    desk.sees(".operators", "bob: 2 × moves to its alternate")
+    assert not desk.read("button.sign"), "a closure at once needs a reason"
+    type_keys(desk, MARKUP)
+    desk.sees(".sentences", MARKUP)
+    assert len(live(web, "kansai")) == 602, "a preview changes nothing"
+    until(
+        lambda: type_keys(desk, Keys.TAB) or desk.read(".sign:focus"),
+        20,
+        "the keyboard reaches the button",
+    )
+    type_keys(desk, Keys.ENTER)
+    desk.sees("#port-report", "flights: 600. Moved, or now an emergency: 2.")
+    until(
+        lambda: [one["pad"] for one in live(web, "kansai")] == ["B", "B"], 10, "only bob's are left"
+    )
+
+    desk.enter("[name=date]", date_of(2))
+    until(lambda: len(desk.read("[data-state=revoked]")) == 200, 20, "a page")
+    desk.press("[data-page=later]")
+    until(
+        lambda: len(desk.read("[data-state=revoked]")) == 1 + 288 - 200,
+        20,
+        "the rest of the day, with the slot that began the day before",
+    )
+    desk.press("[data-turn=today]")
+    (gone,) = reserve(cluster, "bob", "kansai", [TODAY + 19 * HOUR], pad="C")
+    cluster.wallet("bob", "cancel", gone["reservation"].hex())
+    reserve(cluster, "bob", "kansai", [TODAY + 18 * HOUR], pad="C", aircraft="JU123456890")
+    desk.sees(".movements [data-pad=C]", "18:00–18:05")
+    assert len(desk.read(".movements tbody tr")) == 1, "a cancelled one is no movement"
+    desk.press("[data-pad=C] [data-task=close]")
+    desk.sees("[data-effect=revoked]", "bob, JU123456890")
+    desk.press("[data-hours='1']")
+    desk.sees(".affected", "No reservation")
+    desk.enter("[name=reason]", "zero\u200bwidth")
+    desk.sees("#port-problem", "invisible")
+    desk.enter("[name=reason]", "ice")
+    desk.press("[data-choice=planned]")
+    desk.enter("[name=from]", date_of(0) + "T17:30")
+    desk.press("[data-hours='3']")
+    desk.sees(".sentences", ", 20:30 (")
+    desk.sees("[data-effect=revoked]", "18:00–18:05")
+    desk.check_looks(is_accessible, "port-day")
+    desk.press("[data-task=open]")
+    sign(desk, "End the port's immediate closure of pad A")
+    desk.sees("#port-pads [data-pad=A] .badge", "in service")
+
+
+def test_half_a_closure_is_not_closed(cluster, web, desk):
+    reserve(cluster, "alice", "kansai", [NOW + DAY + i * 5 * MINUTE for i in range(260)])
+    owner = Signer(cluster, "kansai")
+    owner.do("op_close_pad", port="kansai", pad="A", until=0, reason="", **{"from": NOW + HOUR})
+    owner.close()
+    desk.sees("#port-pads [data-pad=A] .badge", "closure unfinished")
+    desk.press("[data-task=finish]")
+    until(lambda: len(desk.read("[data-effect=revoked]")) == 4, 20, "four are left")
+    desk.press("button.sign")
+    desk.sees("#port-report", "flights: 4.")
+    desk.has("[data-task=unplan]")
+    until(lambda: not desk.read(".half"), 20, "the closure is finished")
+
+
+def test_lies_are_neither_signed_unseen_nor_repeated(cluster, web, desk):
+    cluster.wallet(
+        "kansai",
+        "set-price",
+        "--port",
+        "kansai",
+        "--name",
+        "base",
+        "--currency",
+        "JPY",
+        "--price",
+        "500 + 20 * length",
+    )
+    desk.run(LIES)
+    desk.press("[data-pad=C] [data-task=close]")
+    desk.enter("[name=reason]", "ice")
+    sign(desk, "Close pad C")
+    desk.has("#outbox [data-state=waiting]")
+    desk.run("window.lied = false")
+    desk.press("[data-turn=day_after]")
+    desk.sees("#port-movements [aria-busy=false]", "alice")
+    assert desk.run("return window.lied"), "the server has lied"
+    assert desk.read("#port-pads [data-pad=C] .badge") == ["change not verified yet"] and desk.read(
+        "#port-report"
+    ) == [""], "nothing says closed"
+    desk.run("window.holds = false")
+    desk.sees("#port-report", "Closed: pad C")
+
+    desk.press("[data-choice=policy]")
+    draft(desk, "price", "edit")
+    desk.enter("[name=base]", "700")
+    desk.sees(".sentences", "until 2096-10-0")
+    sign(desk, "costs 700 JPY. The slot costs 2 JPY for each 1 min")
+    desk.sees("#port-set", "The price is set")
+    until(
+        lambda: (
+            ("700 + 2 * length", 4 * 10**12)
+            in [
+                (price["formula"], price["until"])
+                for price in web.ask("GET", "/api/v1/policies/kansai")[1]["prices"]
+            ]
+        ),
+        20,
+        "the ledger has what the sentences said",
+    )
+
+
+def test_a_plan_without_a_currency_is_edited(cluster, web, desk):
+    cluster.wallet(
+        "naha",
+        "set-price",
+        "--port",
+        "naha",
+        "--name",
+        "base",
+        "--price",
+        "300",
+        "--from",
+        date_of(1),
+    )
+    desk.become("naha")
+    desk.go("port?tab=policy")
+    draft(desk, "price", "edit")
+    desk.enter("[name=base]", "123456")
+    desk.sees(".sentences", "costs 123,456. As a formula: 123456")
+    desk.sees(".hours ins", "123,456")
+    desk.look(390)
+    lines = desk.run(LINES)
+    assert lines in (["123,456"], ["123,", "456"]), lines
+    desk.look()
+
+    desk.enter("[name=from]", date_of(3) + "T00:00")
+    desk.sees(".namesakes", "A later start does not put off the plan")
+    sign(desk, "123,456")
+    desk.sees("#port-set", "The price is set")
+    until(
+        lambda: (
+            [price["formula"] for price in web.ask("GET", "/api/v1/policies/naha")[1]["prices"]]
+            == ["300", "123456"]
+        ),
+        20,
+        "the first plan stays until the second one",
+    )
+
+
+def test_statement_is_the_ports(cluster, web, desk):
+    folder = cluster.base / "files"
+    desk.driver.execute_cdp_cmd(
+        "Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(folder)}
+    )
+    desk.become("haneda")
+    desk.go("port")
+    # The month of the day after tomorrow has slots with a price.
+    month = date_of(2)[:7]
+    path = folder / f"statement-haneda-{month}.csv"
+    desk.enter(".files select", month)
+    desk.press("#statement")
+    until(lambda: path.exists() and path.stat().st_size, 20, "a statement")
+    text = path.read_text(encoding="utf-8")
+    assert "alice" in text and "JPY" in text and "kansai" not in text, text[:500]
+
+
+def test_answers_are_described(cluster, web):
+    close = ("op_close_pad", {"port": "kansai", "pad": "B", "from": 0, "until": 0, "reason": "x"})
+    body = body_of(cluster, "kansai", close)
+    _, preview = web.ask("POST", "/api/v1/previews/kansai?pad=B", body, RAW)
+    assert [one["effect"] for one in preview["affected"]] == ["revoked"] * 2, preview["affected"]
+    start = int(time.time() * 1000) + 48 * HOUR
+    slot = {"port": "naha", "pad": "A", "start": start, "end": start + 5 * MINUTE, "aircraft": ""}
+    body = body_of(cluster, "alice", ("op_reserve", slot), close)
+    _, dry_run = web.ask("POST", "/api/v1/simulate", body, RAW)
+    assert [quote and quote["port"] for quote in dry_run["quotes"]] == ["naha", None], dry_run
+    for path in (
+        "days/haneda?at=0",
+        f"days/haneda?at={BACK}",
+        "previews/haneda?from=0&length=0",
+        "previews/haneda?from=4133980800000",
+    ):
+        assert web.ask("GET", "/api/v1/" + path)[0] == 200, path
+    for status, path in (
+        (404, "days/none"),
+        (404, "days/haneda?pad=Z"),
+        (400, "days/haneda?id=1"),
+        (400, "previews/haneda?movement=3"),
+    ):
+        web.refuses(status, "GET", "/api/v1/" + path)
+    web.refuses(400, "POST", "/api/v1/previews/kansai", body[:-1], RAW)
+    web.refuses(
+        400, "POST", "/api/v1/previews/kansai", body_of(cluster, "kansai", close, close), RAW
+    )
+    web.refuses(415, "POST", "/api/v1/previews/kansai", body)
+
+
+def test_no_script_has_failed(cluster, web, desk):
+    desk.check_console()

@@ -1,0 +1,272 @@
+"""tests/system/test_desk_start.py -- the desk is amber whenever a port may start the
+aircraft, the pilot can stop that, and an aircraft gets through its day.
+Exit code 77 (skipped) without Selenium.
+
+The test is the ports' controller. The ledger begins with protocol version 1.
+"""
+
+import contextlib
+import glob
+import os
+
+from browser import browser
+from cluster import Cluster, until
+from desk import Desk
+from desk_tab import Tab
+from pyclient import now_ms
+from signer import Signer
+
+AMBER = "The aircraft may start. Stay clear"
+RED = "The port will not start the aircraft"
+VALID_UNTIL = """
+import("/desk/wire.js").then(({openTx}) => arguments[0](openTx(sent).validUntil));
+"""
+# Return how many starts an unanswered request means, with each of these answers.
+STARTS = """
+const [answers, done] = arguments;
+const request = {reservation: "a", aircraft: "JA", nonce: 5, validUntil: 10000};
+import("/desk/start.js").then(({possibleStarts}) => done(answers.map((answer) =>
+    possibleStarts({flight: {reservation: "b", aircraft: "JA", nonce: 9},
+        take_offs: [], as_of: {time: 0}, now: 0, age: 0, ...answer}, [],
+    [request]).length)));
+"""
+
+
+def flight(tab, aircraft, origin, goal, start=2, arrive=1200):
+    """Book a flight, and open it. Return the ids of its halves."""
+    alice = tab.signers["alice"]
+    first = alice.reserve(*origin.split("/"), start, start + 600, aircraft, 1)
+    second = alice.reserve(*goal.split("/"), arrive, arrive + 300, aircraft, 2)
+    assert alice.do("op_join", first=first, second=second)[0] == "granted", "join"
+    tab.go("pilot?reservation=" + second.hex())
+    tab.sees("#request", first.hex()[:8])
+    return first.hex(), second.hex()
+
+
+def report(tab, rule, reservation):
+    row = tab.row(reservation)
+    tab.do(
+        row["port"],
+        rule,
+        reservation,
+        port=row["port"],
+        pad=row["pad"],
+        aircraft=row["aircraft"],
+        time=now_ms(),
+    )
+
+
+def confirm(tab, name):
+    tab.press(f"[name={name}]")
+    tab.press("dialog .sign")
+
+
+def shot(tab, name):
+    if os.environ.get("PERCH_SHOTS"):
+        tab.check_looks(lambda _: None, name)
+
+
+@contextlib.contextmanager
+def never_red(tab):
+    tab.sees("#verdict.amber", AMBER)
+    tab.run("wasRed = false")
+    yield
+    tab.has("#verdict.amber")
+    assert not tab.run("return wasRed"), "the page was red"
+
+
+def version_1_cancels_or_declares(tab):
+    for button in "emergency", "stop":
+        first, _ = flight(tab, "JA01", "haneda/A", "naha/A", start=300)
+        tab.sees("#verdict.red", RED)
+        tab.ask(first)
+        tab.sees("#verdict.amber", AMBER)
+        confirm(tab, button)
+        tab.sees("#done", "The flight is cancelled")
+        tab.row(first, state="cancelled")
+        tab.sees("#verdict.red", RED)
+
+    # An emergency turns a single take-off into a landing, without its flag.
+    slot = tab.signers["alice"].reserve("kansai", "A", 2, 600, "JA02", 1).hex()
+    tab.go("pilot?reservation=" + slot)
+    row = tab.ask(slot)
+    with never_red(tab):
+        tab.clear(row)
+        confirm(tab, "stop")
+        tab.row(slot, state="contingent", unreported=False)
+        tab.shows("state", AMBER)
+
+
+def the_ledger_is_upgraded(tab):
+    def upgrade():
+        height = tab.get("status")["height"]
+        return (
+            tab.cluster.try_wallet(
+                "authority", "upgrade", "--protocol-version", "2", "--height", str(height + 2)
+            )[0]
+            == 0
+        )
+
+    until(upgrade, 30, "the upgrade is planned")
+
+
+def a_colleagues_request_is_seen_and_stopped(tab, port, first):
+    tab.do("alice", "op_request_clearance", first, nonce=1)
+    tab.shows("other_asked", AMBER)
+    with never_red(tab):
+        tab.reload()
+        tab.shows("other_asked")
+    port.front().sees(".movements .request", "asked to take off")
+    shot(port, "port-asked")
+    tab.front().go("flights")
+    tab.sees(".flight .request", "A request to take off is open")
+    shot(tab, "list-asked")
+    tab.go("pilot?reservation=" + first)
+    confirm(tab, "emergency")
+    tab.sees("#done", "The abort is on the ledger. No emergency")
+    tab.shows("aborted", RED)
+    shot(tab, "aborted")
+    tab.row(first, state="confirmed", asked=0)
+
+
+def an_abort_overtakes_a_lost_request(tab, first):
+    """A fast clock does not prolong the request."""
+    tab.fault(wall=60000)
+    tab.shows("clock")
+    tab.has("#request .sign[aria-disabled=true]")
+    tab.fault(wall=4000, lost="request")
+    tab.press("#request .sign")
+    with never_red(tab):
+        tab.has("#outbox [data-state=waiting]")
+        assert tab.driver.execute_async_script(VALID_UNTIL) <= now_ms() + 10000, (
+            "the request expires within 10 s"
+        )
+        nonce = tab.run("return JSON.parse(localStorage['take-offs']).at(-1).nonce")
+        tab.press("[name=abort]")
+    tab.sees("#done", "Call the port now")
+    shot(tab, "unsent")
+    tab.fault()
+    tab.sees("#done", "The abort is on the ledger")
+    tab.shows("aborted", RED)
+    assert tab.signers["alice"].request(bytes.fromhex(first), nonce) == "nonce", (
+        "the late request is refused"
+    )
+
+    counts = tab.driver.execute_async_script(
+        STARTS,
+        [
+            {},
+            {"now": 14999},
+            {"now": 99000, "age": None},
+            {"now": 15000},
+            {"as_of": {"time": 10000}},
+        ],
+    )
+    assert counts == [1, 1, 1, 0, 0]
+
+
+def an_aborted_clearance_is_amber_until_stayed(tab, first, landing):
+    row = tab.ask(first)
+    with never_red(tab):
+        tab.clear(row)
+        tab.shows("cleared")
+        tab.press("[name=abort]")
+        tab.shows("aborted", "has not yet reported")
+        shot(tab, "withdrawn")
+        tab.row(landing, airborne=True)
+    report(tab, "op_stayed", first)
+    tab.shows("stayed", RED)
+    assert tab.run("dispatchEvent(new Event('offline'));return verdict.matches('.amber')"), (
+        "no connection, no red"
+    )
+
+
+def a_delivery_is_early_twice(tab, first, landing):
+    """Its way home ends in a field."""
+    tab.do("alice", "op_request_clearance", landing, nonce=1)
+    tab.clear(tab.ask(first))
+    report(tab, "op_departed", first)
+    tab.shows("voided")
+    tab.sees("#request .sign", "Ask to land early")
+    shot(tab, "early")
+    tab.clear(tab.ask(landing))
+    tab.shows("cleared", "Cleared to land")
+    report(tab, "op_landed", landing)
+
+    back, home = flight(tab, "JA03", "naha/A", "haneda/A", 1800, 3000)
+    tab.ask(back)
+    tab.go("pilot?reservation=" + landing)
+    tab.sees("#verdict.amber", "Another request can start it")
+    tab.press("[name=abort]")
+    tab.row(back, asked=0)
+    tab.press("#next-leg")
+    tab.has("#leave")
+    shot(tab, "leave")
+    tab.press("#leave .sign")
+    tab.clear(tab.asked(back))
+    tab.shows("cleared", "Cleared to take off")
+    tab.press("[name=abort]")
+    tab.row(back, state="confirmed")
+    report(tab, "op_departed", back)
+    tab.sees("#done", "too late: the aircraft has taken off")
+    confirm(tab, "end")
+    tab.sees("#done", "The flight has ended")
+    tab.row(home, state="cancelled")
+
+
+def staff_report_a_parked_aircraft_gone(tab, port):
+    slot = tab.signers["alice"].reserve("haneda", "A", 2, 600, "JA04", 2).hex()
+    tab.do("alice", "op_request_clearance", slot, nonce=1)
+    tab.clear(tab.asked(slot))
+    report(tab, "op_landed", slot)
+    tab.signers["haneda"].do("op_parked", port="haneda", pad="A", aircraft="JA04")
+    tab.go("flights")
+    tab.has(".flight[data-state=parked]")
+    port.front().sees(".movements", "parked")
+    port.press("[data-pad=A] [data-task=vacate]")
+    shot(port, "vacate")
+    port.press("#port-task .sign")
+    port.sees("#port-report", "Reported empty")
+    tab.front().row(slot, state="released")
+
+
+def a_terminated_take_off_stays_amber(tab):
+    """The pad may obey its order, whichever flight the page shows."""
+    cluster, node = tab.cluster, tab.cluster.wait_leader()
+    first, _ = flight(tab, "JA05", "haneda/A", "haneda/A")
+    tab.clear(tab.ask(first))
+    cluster.wallet("authority", "terminate", first, "--reason", "a test")
+    flight(tab, "JA05", "haneda/A", "naha/A", 7200, 9000)
+    tab.shows("unasked", AMBER)
+
+    def has_snapshot():
+        tab.signers["naha"].do("op_vacated", port="naha", pad="A", time=now_ms())
+        return glob.glob(f"{cluster.dir}/**/*.snapshot", recursive=True)
+
+    # The new server starts from a state that has no trace of the take-off.
+    with never_red(tab):
+        cluster.script("stop", "web")
+        cluster.set_conf(node, "keep-blocks = 20")
+        cluster.script("restart", node)
+        tab.signers["naha"] = Signer(cluster, "naha")
+        until(has_snapshot, 60, "a snapshot")
+        cluster.script("restart", "web")
+        tab.shows("unasked", "The server has restarted")
+
+
+def test_desk_start():
+    with Cluster(nodes=1, web=True, protocol=1) as cluster, browser() as driver:
+        tab = Tab(driver, cluster, None)
+        port = Desk(driver, cluster, "haneda", new_tab=True)
+        version_1_cancels_or_declares(tab.front())
+        the_ledger_is_upgraded(tab)
+
+        cluster.wallet("authority", "set-port", "--name", "haneda", "--no-show", "20m")
+        first, landing = flight(tab, "JA03", "haneda/A", "naha/A")
+        a_colleagues_request_is_seen_and_stopped(tab, port, first)
+        an_abort_overtakes_a_lost_request(tab, first)
+        an_aborted_clearance_is_amber_until_stayed(tab, first, landing)
+        a_delivery_is_early_twice(tab, first, landing)
+        staff_report_a_parked_aircraft_gone(tab, port)
+        a_terminated_take_off_stays_amber(tab)
+        tab.check_console()

@@ -1,0 +1,345 @@
+"""tests/system/test_releases.py -- this build keeps the promises of
+run/docs/operating/compatibility.md to each release in tests/releases.
+
+With pytest's option --write, test_write_archive adds the archive of this release.
+
+An archive has a stopped network, and the answers that its own release gave about
+it. The programs run in a namespace, because the genesis names their ports, and
+with the clock of that day, so that the reservations have not ended.
+"""
+
+import contextlib
+import json
+import os
+import re
+import shutil
+import subprocess
+import tarfile
+import tempfile
+import time
+from pathlib import Path
+
+import pytest
+
+import hosts
+from cluster import BIN, ROOT, TIMEOUT_FACTOR, Cluster, run, until, wait_finals
+
+RELEASES = Path(ROOT, "tests", "releases")
+MESSAGES = Path(ROOT, "schemas", "messages.json")
+NODES = ("the_leader_node", "the_blue_sky")  # white_noise has left
+PASSPHRASE = "only for tests"
+MAY_DIFFER = ("text", "as_of", "as_of_time")  # a sentence; the newest block
+
+
+def try_program(name, *words):
+    return run(f"{BIN}/perch-{name}", *words)
+
+
+def program(name, *words):
+    code, out, err = try_program(name, *words)
+    assert code == 0, f"perch-{name} {words} ends with {code}: {out}{err}"
+    return out
+
+
+def ask(*words):
+    """Return the lines of the wallet's answer: objects, or those of a CSV."""
+    out = program("wallet", *words, "--config", "wallets/alice.conf")
+    return [line if "--csv" in words else json.loads(line) for line in out.splitlines()]
+
+
+# ---- making an archive ----
+
+
+def fly(cluster, name):
+    """Fly, and keep the landing's clearance. Return the question about it."""
+    path = cluster.dir / f"{name}.clearance"
+    cluster.wallet_rows("alice", "fly", "--from", "kansai", "--to", "naha", "--clearance-out", path)
+    start = cluster.try_json("alice", "verify", path)[1]["from"]
+    moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(start // 1000 + 1))
+    return ["verify", name + ".clearance", "--at", moment, "--json"]
+
+
+def live(cluster):
+    """Give a network a history. Return questions about it."""
+    haneda = "--port", "haneda"
+    cluster.wallet("haneda", "set-local-time", *haneda, "--zone", "Asia/Tokyo")
+    cluster.wallet("haneda", "set-hours", *haneda, "--pad", "B", "--open", "Mo-Fr 09:00-sunset")
+    cluster.wallet(
+        "haneda",
+        "set-price",
+        *haneda,
+        "--name",
+        "base",
+        "--currency",
+        "JPY",
+        "--price",
+        "300 + 20 * length",
+    )
+    slot = *haneda, "--pad", "A", "--max-price", "1000JPY", "--from"
+    kept = cluster.wallet(
+        "alice",
+        "reserve",
+        *slot,
+        "+2h",
+        "--details",
+        "a parcel",
+        "--reader",
+        cluster.public_key("alice"),
+    )
+    cluster.wallet("bob", "reserve", *slot, "+2h", code=1)
+    cluster.wallet(
+        "bob",
+        "cancel",
+        cluster.wallet("bob", "reserve", *slot, "+3h")["receipts"][0]["reservation"],
+    )
+    reservation = kept["receipts"][0]["reservation"]
+    cluster.wallet("alice", "amend", reservation, "--from", "+4h", "--max-price", "1000JPY")
+    cluster.wallet(
+        "kansai",
+        "close-pad",
+        "--port",
+        "kansai",
+        "--pad",
+        "C",
+        "--from",
+        "+5h",
+        "--until",
+        "+6h",
+        "--reason",
+        "repairs",
+    )
+    flights = [fly(cluster, "raft")]
+
+    # A change of the engine also writes a snapshot. It takes some blocks.
+    cluster.wallet(
+        "authority",
+        "set-node",
+        "--name",
+        "white_noise",
+        "--role",
+        "none",
+        "--node-key",
+        cluster.public_key("white_noise"),
+    )
+    cluster.wallet("authority", "set-engine", "bft")
+    until(
+        lambda: (
+            cluster.wallet("bob", "reserve", *slot, "+4h", code=1)
+            and cluster.chains(NODES[0])[0]["numbers"].get("engine") == 2
+        ),
+        60,
+        "bft",
+    )
+    flights.append(fly(cluster, "bft"))
+    with cluster.traffic(200) as watched:  # at this rate, requests share signatures
+        wait_finals(watched, 100)
+
+    month = time.strftime("%Y-%m", time.gmtime(time.time() + (9 + 4) * 3600))
+    return [
+        *flights,
+        ["status", kept["id"], "--json"],
+        ["details", reservation, "--json"],
+        ["inquire", "haneda", "--json"],
+        ["rules", "haneda", "--json"],
+        ["history", reservation, "--json"],
+        ["history", "--port", "naha", "--csv"],
+        ["statement", "--month", month, "--csv"],
+        ["key", "show", "keys/sealed.key", "--json"],
+    ]
+
+
+@pytest.mark.writes
+def test_write_archive():
+    release = re.search(r"\d+\.\d+", program("node", "--version"))[0]
+    archive = RELEASES / (release + ".tar.xz")
+    assert not archive.exists(), f"{archive} exists, and must never change"
+
+    with Cluster(nodes=3, controllers="sim") as cluster:
+        os.chdir(cluster.dir)
+        questions = live(cluster)
+        cluster.script("stop", "haneda", "kansai", "naha")
+        os.environ["PERCH_PASSPHRASE"] = PASSPHRASE
+        program("wallet", "key", "new", "--out", "keys/sealed.key")
+        cluster.wait_agreement(names=NODES)
+        height = cluster.chains(NODES[0])[0]["final_height"]
+        until(lambda: has_height(height), 20, "the evaluator has all blocks")
+        cluster.run_node(NODES[0], "backup", "backup")
+        Path("answers.json").write_text(
+            json.dumps(
+                {
+                    "time": time.time(),
+                    "height": height,
+                    "answers": [[words, ask(*words)] for words in questions],
+                }
+            )
+        )
+        cluster.script("down")
+
+        settings = [
+            "wallets/alice.conf",
+            "conf/evaluator.conf",
+            *(f"conf/{name}.conf" for name in NODES),
+        ]
+        for path in map(Path, settings):
+            path.write_text(path.read_text().replace(str(cluster.dir), ".."))
+        shutil.copy(MESSAGES, ".")
+        with tarfile.open(archive, "w:xz") as tar:
+            for name in [
+                "answers.json",
+                "messages.json",
+                "genesis.zpl",
+                "genesis.zpl.members",
+                "raft.clearance",
+                "bft.clearance",
+                "keys",
+                "backup",
+                *settings,
+                *("data/" + name for name in (*NODES, "evaluator")),
+            ]:
+                tar.add(name, filter=anonymous)
+
+
+def anonymous(entry):
+    entry.uid = entry.gid = 0
+    entry.uname = entry.gname = ""
+    return entry
+
+
+# ---- reading one ----
+
+
+def has_height(height):
+    code, out, _ = try_program(
+        "wallet", "inquire", "haneda", "--json", "--config", "wallets/alice.conf"
+    )
+    return code == 0 and json.loads(out)["as_of"]["height"] >= height
+
+
+def keeps(new, old):
+    """True if a value of JSON, or a line of CSV, has all that the old one had."""
+    if isinstance(old, dict):
+        return isinstance(new, dict) and all(
+            name in new and (name in MAY_DIFFER or keeps(new[name], value))
+            for name, value in old.items()
+        )
+    if isinstance(old, list):
+        return isinstance(new, list) and len(new) == len(old) and all(map(keeps, new, old))
+    return new == old or isinstance(new, str) and new.startswith(f"{old},")
+
+
+@contextlib.contextmanager
+def unpacked(archive):
+    """Work in a copy of an archive, on its day. Yield its answers."""
+    with tempfile.TemporaryDirectory(prefix="perch-test-") as folder:
+        os.chdir(folder)
+        hosts.check("tar", "-xf", archive)
+        then = json.loads(Path("answers.json").read_text())
+        os.environ.update(
+            PERCH_PASSPHRASE=PASSPHRASE,
+            LD_PRELOAD=str(BIN / "libperch-shift.so"),
+            PERCH_SHIFT_MS=str(int(1000 * (then["time"] - time.time()))),
+        )
+        try:
+            yield then
+        finally:
+            del os.environ["LD_PRELOAD"]
+            os.chdir(ROOT)
+
+
+@contextlib.contextmanager
+def running():
+    """Start the nodes from their copied directories, and the evaluator."""
+    hosts.check("ip", "link", "set", "lo", "up")
+    for name in NODES:
+        program("node", "restore", "--config", f"conf/{name}.conf")
+    started = [
+        subprocess.Popen(
+            [
+                BIN / ("perch-node" if name in NODES else "perch-evaluator"),
+                "--config",
+                f"conf/{name}.conf",
+            ]
+        )
+        for name in (*NODES, "evaluator")
+    ]
+    try:
+        yield
+    finally:
+        for process in started:
+            process.terminate()
+            process.wait(TIMEOUT_FACTOR * 20)
+
+
+def goes_on(then):
+    """The network gives the old answers, and takes a new reservation."""
+    with running():
+        until(lambda: has_height(then["height"]), 20, "the evaluator answers")
+        for words, old in then["answers"]:
+            new = ask(*words)
+            assert keeps(new, old), f"{words}: {new}, not {old}"
+        (booked,) = ask(
+            "reserve",
+            "--port",
+            "haneda",
+            "--pad",
+            "A",
+            "--from",
+            "+20d",
+            "--max-price",
+            "1000JPY",
+            "--json",
+        )
+        assert booked["height"] > then["height"], booked
+
+
+def archives():
+    found = sorted(RELEASES.glob("*.tar.xz"))
+    assert found, "tests/releases has no archive"
+    return found
+
+
+@pytest.mark.namespace
+def test_data_directories():
+    for archive in archives():
+        with unpacked(archive) as then:
+            goes_on(then)
+
+
+@pytest.mark.namespace
+def test_backups():
+    """The new evaluator executes all blocks again, and compares each state."""
+    for archive in archives():
+        with unpacked(archive) as then:
+            shutil.rmtree("data")
+            for name in NODES:
+                shutil.copytree("backup", "data/" + name)
+            goes_on(then)
+
+
+def begins_with(new, old):
+    """True if fields or words have only got more, at their end."""
+    if isinstance(old, dict):
+        return (
+            isinstance(new, dict)
+            and list(new)[: len(old)] == list(old)
+            and all(begins_with(new[name], kind) for name, kind in old.items())
+        )
+    if isinstance(old, list):
+        return len(new) >= len(old) and all(map(begins_with, new, old))
+    return new == old
+
+
+@pytest.mark.namespace
+def test_messages():
+    """Each message, operation, state and refusal keeps its number and fields."""
+    new = json.loads(MESSAGES.read_text())
+    for archive in archives():
+        with unpacked(archive):
+            old = json.loads(Path("messages.json").read_text())
+        for name in ("refusals", "states", "engines"):
+            assert begins_with(new[name], old[name]), name + " have changed"
+        for name, rule in old["rules"].items():
+            now = new["rules"].get(name, {})
+            assert begins_with(now.get("fields"), rule["fields"]) and all(
+                now.get(mark) == rule.get(mark) for mark in ("message", "op", "signed")
+            ), f"{name} is no longer that of {archive.name}"

@@ -1,0 +1,120 @@
+"""tests/system/test_reset.py -- two of three nodes lose their disks, and the
+authority resets the network to the third one.
+
+The network goes on with the ledger of this node.
+"""
+
+import shutil
+
+import pytest
+
+from cluster import Cluster, set_line, until
+from resets import add, reset, slot
+
+
+def use_own_genesis(cluster, name):
+    """Let a wallet use its own copy of the genesis, as on another machine.
+    Return the path of the copy."""
+    there = cluster.base / name
+    there.mkdir()
+    genesis = there / "genesis.zpl"
+    shutil.copy(cluster.json["genesis"], genesis)
+    set_line(cluster.wallet_conf(name), f'genesis = "{genesis}"')
+    return genesis
+
+
+def test_one_stays():
+    with Cluster(nodes=3) as cluster:
+        names = [n["name"] for n in cluster.json["nodes"]]
+        stays, lost, late = names
+        kept = cluster.wallet("alice", "reserve", *slot(2))
+        cluster.wait_agreement()
+        code, text = reset(cluster, stays, "--yes")
+        assert code == 1 and "enough voters are up" in text, text
+
+        # The node that stays is down now, so it lacks the next reservation.
+        cluster.script("stop", stays)
+        gone = cluster.wallet("alice", "reserve", *slot(3))
+        cluster.wait_agreement(names=[lost, late])
+        gone = gone["receipts"][0]["reservation"]
+        cluster.wallet_rows("alice", "history", gone)  # the evaluator has it, too
+        for name in (lost, late):
+            cluster.script("kill", name)
+        cluster.script("restart", stays)
+
+        bobs = use_own_genesis(cluster, "bob")
+        until(lambda: reset(cluster, stays)[0] == 0, 30, "it says what is lost")
+        code, text = reset(cluster, stays)
+        assert gone in text and "Nothing is changed yet" in text, text
+        code, text = reset(cluster, stays, "--yes", "--timeout", "60s")
+        assert code == 0, text
+        print(text)
+
+        assert cluster.wallet("alice", "status", kept["id"])["status"] == "final", (
+            "what the node has stays"
+        )
+        cluster.wallet("alice", "reserve", *slot(3))
+
+        # Another wallet accepts the reset only if it has the file
+        # GENESIS.members of the authority.
+        code, row = cluster.try_json("bob", "reserve", *slot(4), "--timeout", "5s")
+        assert code == 3 and "GENESIS.members" in str(row), row
+        shutil.copy(cluster.json["genesis"] + ".members", f"{bobs}.members")
+        cluster.wallet("bob", "reserve", *slot(5))
+
+        # The other two nodes come back with their old disks. Together they
+        # would be a majority, but they must not vote.
+        for name in (lost, late):
+            cluster.script("restart", name)
+        for name in (lost, late):
+            until(
+                lambda name=name: "before the authority reset" in cluster.log(name),
+                30,
+                f"{name} votes for nobody",
+            )
+        cluster.script("stop", lost)
+        until(lambda: "taken this node out" in cluster.log(late), 30, cluster.log(late))
+
+        # One of them joins again with an empty disk, and its vote is needed.
+        shutil.rmtree(cluster.dir / "data" / lost)
+        cluster.script("restart", lost)
+        for role in "learner", "voter":
+            add(cluster, lost, role)
+        cluster.wait_agreement(names=[stays, lost])
+        cluster.script("stop", stays)
+        code, row = cluster.try_json("alice", "reserve", *slot(7), "--timeout", "3s")
+        assert code == 3, row
+        cluster.script("restart", stays)
+        cluster.wallet("alice", "reserve", *slot(8))
+
+
+def one_of_four(engine):
+    """One of four nodes may lie. So a client needs two nodes that confirm a
+    change of the members, but only one is left. The new nodes copy its ledger,
+    although no second node has it."""
+    with Cluster(nodes=4, max_faulty=1, engine=engine) as cluster:
+        stays, *lost = (n["name"] for n in cluster.json["nodes"])
+        cluster.wallet("alice", "reserve", *slot(1))
+        cluster.wait_agreement()
+        for name in lost:
+            cluster.script("kill", name)
+            shutil.rmtree(cluster.dir / "data" / name)
+            cluster.script("restart", name)  # the node waits for the others
+        until(lambda: reset(cluster, stays)[0] == 0, 30, "it says what is lost")
+        code, text = reset(cluster, stays, "--yes", "--timeout", "60s")
+        assert code == 0, text
+        for name in lost:
+            cluster.script("restart", name)
+            for role in "learner", "voter":
+                add(cluster, name, role)
+        cluster.wait_agreement()
+        cluster.wallet("alice", "reserve", *slot(2))
+
+
+@pytest.mark.long
+def test_one_of_four_raft():
+    one_of_four("raft")
+
+
+def test_one_of_four_bft():
+    one_of_four("bft")

@@ -1,0 +1,51 @@
+"""tests/system/test_slow_links.py -- everybody gets in over a slow link.
+
+Clients are 600 ms away from the nodes in each direction, as over a satellite.
+perch-relay listens where clients look for the nodes, and the nodes listen
+elsewhere.
+"""
+
+import itertools
+import re
+
+from cluster import BIN, SANITIZED, Cluster, run, until
+from slow_link import Relay, reserve
+
+CLIENT_MS, NODE_MS = 600, 300
+RESERVED_S = 10
+
+
+def test_clients_get_in():
+    with Cluster(nodes=1) as cluster:
+        relay = Relay(cluster)
+        cluster.wait_leader()
+        relay.delay(CLIENT_MS)
+        seconds = reserve(cluster, "--pad", "A", "--timeout", "10s")
+        print(f"reserved in {seconds:.1f} s")
+        assert SANITIZED or seconds < RESERVED_S, f"{seconds:.1f} s"
+
+
+def test_nodes_name_the_setting():
+    """The nodes are 300 ms apart. They say which setting they need, and with it
+    they elect a leader and make blocks."""
+    with Cluster(nodes=3, chaos=True) as cluster:
+        names = [node["name"] for node in cluster.json["nodes"]]
+        for a, b in itertools.combinations(names, 2):
+            cluster.script("delay", a, b, NODE_MS)
+        needed = until(
+            lambda: re.search(r"Set election = (\d+)", "".join(map(cluster.log, names))),
+            20,
+            "a fix",
+        )
+        code, out, _ = run(
+            BIN / "perch-node", "doctor", "--config", f"{cluster.dir}/conf/{names[0]}.conf"
+        )
+        assert code == 1 and "Set election = " in out, out
+        cluster.script("stop", *names)
+        for name in names:
+            cluster.set_conf(name, "election = " + needed.group(1))
+        cluster.script("restart", *names)
+        print(f"reserved in {reserve(cluster):.1f} s")
+        terms = [cluster.log(name).count(" in term ") for name in names]
+        print(f"reserved in {reserve(cluster):.1f} s")
+        assert terms == [cluster.log(name).count(" in term ") for name in names], "another election"

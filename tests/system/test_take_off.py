@@ -1,0 +1,258 @@
+"""tests/system/test_take_off.py -- requests and aborts take-offs, and ends stays and
+flights by hand. The test signs for the ports, so nothing moves by itself.
+"""
+
+import os
+import signal
+import time
+from unittest import mock
+
+import perch
+from cluster import BIN, SANITIZED, Cluster, run, until
+from flight_logs import flight_log
+from perch.messages import decode
+from signer import Signer, now_ms
+
+
+def client_of(cluster, name):
+    return perch.Client(
+        cluster.json["genesis"],
+        cluster.dir / "keys" / f"{name}.key",
+        evaluator="{key}@{request}".format(**cluster.json["evaluator"]),
+    )
+
+
+def expect_request(cluster, reservation, *expected):
+    """The wallet and the package agree on the state and the code."""
+    with client_of(cluster, "alice") as client:
+        python = vars(client.request_status(reservation))
+    for said in python, cluster.wallet("alice", "status", reservation)["request"]:
+        assert (said["state"], said["code"]) == expected, (said, expected)
+
+
+def sign(cluster, who, operation, code="granted", **fields):
+    signer = Signer(cluster, who)
+    got = signer.do("op_" + operation, **fields)[0]
+    signer.close()
+    assert got == code, f"{operation}: {got}, not {code}"
+
+
+def text_of(cluster, *words):
+    return run(BIN / "perch-wallet", *words, "--config", cluster.wallet_conf("alice"))[1]
+
+
+def row_of(cluster, port, reservation):
+    return next(
+        row
+        for row in cluster.wallet("alice", "inquire", port)["reservations"]
+        if row["reservation"] == reservation
+    )
+
+
+def book(cluster, port, pad, start, aircraft, movement):
+    """Reserve 5 minutes, from `start` seconds on."""
+    return Signer(cluster, "alice").reserve(port, pad, start, start + 300, aircraft, movement).hex()
+
+
+def fly(cluster, aircraft, port="haneda"):
+    return cluster.lines(
+        "alice", "fly", "--from", port, "--to", "kansai", "--aircraft", aircraft, "--depart", "now"
+    )
+
+
+def wait_request(flying):
+    """Return the reservation and the nonce of a request of `fly`."""
+    row = until(
+        lambda: next((row for _, row in list(flying.rows) if row.get("step") == "requested"), None),
+        30,
+        "a request",
+    )
+    return row["reservation"], row["nonce"]
+
+
+def clear(cluster, row, nonce, code="granted", who=None, **other):
+    sign(
+        cluster,
+        who or row["port"],
+        "clear",
+        code,
+        **{
+            "reservation": bytes.fromhex(row["reservation"]),
+            "nonce": nonce,
+            "movement": 1,
+            "until": now_ms() + 60000,
+            "pad_state": 2,
+            "measured": now_ms() + 4000,
+            "on_pad": row["aircraft"],
+            **other,
+        },
+    )
+
+
+def report(cluster, fact, row):
+    sign(
+        cluster,
+        row["port"],
+        fact,
+        port=row["port"],
+        pad=row["pad"],
+        time=now_ms(),
+        reservation=bytes.fromhex(row["reservation"]),
+        aircraft=row["aircraft"],
+    )
+
+
+def signal_closes_request(cluster, number):
+    with fly(cluster, "JA1") as flying:
+        row, nonce = wait_request(flying)
+        assert "may start" in text_of(cluster, "inquire", "haneda"), "an open request"
+        flying.process.send_signal(number)
+        assert flying.process.wait(60) == 3, flying.rows
+    clear(cluster, row, nonce, "nonce")
+    expect_request(cluster, row["reservation"], "closed", "aborted")
+    assert flying.rows[-1][1]["may_start"] is False, flying.rows
+    cluster.wallet("alice", "cancel", row["reservation"])
+
+
+def abort_after_clearance(cluster):
+    with fly(cluster, "JA2") as flying:
+        row, nonce = wait_request(flying)
+        clear(cluster, row, nonce)
+        expect_request(cluster, row["reservation"], "closed", "cleared")
+        assert cluster.wallet("bob", "abort", row["pair"], code=1)["may_start"], "bob"
+        assert "Stay clear" in text_of(cluster, "abort", row["pair"]), "no warning"
+        assert client_of(cluster, "alice").abort(row["pair"]).may_start, "Python"
+        cluster.wallet("haneda", "stayed", row["reservation"])
+        until(lambda: flying.rows[-1][1].get("code") == "aborted", 20, "fly ends")
+    assert row_of(cluster, "haneda", row["reservation"])["asked"] == 0, "asked again"
+    assert not cluster.wallet("alice", "abort", row["pair"])["may_start"], "it stays"
+    assert not client_of(cluster, "alice").abort(row["pair"]).may_start, "Python"
+    cluster.wallet("alice", "cancel", row["reservation"])
+
+
+def abort_too_late(cluster):
+    with fly(cluster, "JA3", "naha") as flying:
+        row, nonce = wait_request(flying)
+        clear(cluster, row, nonce)
+        cluster.wallet("alice", "abort", row["pair"])
+        report(cluster, "departed", row)
+        late = cluster.wallet("alice", "abort", row["pair"], code=1)
+        assert late["may_start"] and "in the air" in late["advice"], late
+        cluster.wallet("alice", "end-flight", row["pair"])
+        until(
+            lambda: flying.rows[-1][1].get("code") == "cancelled",
+            20,
+            "fly follows the aircraft to the end",
+        )
+
+    up, down = flight_log(cluster, "alice", "--aircraft", "JA3")
+    assert (
+        "withdrawn" in up["note"]
+        and up["departed"]
+        and (down["state"], down["landed"]) == ("cancelled", "")
+    ), (up, down)
+
+
+def stay(cluster):
+    row = row_of(cluster, "kansai", landing := book(cluster, "kansai", "A", 1, "JA4", 2))
+    take_off = book(cluster, "kansai", "A", 900, "JA4", 1)
+    for wrong in ([landing], [], [landing, "--pad", "A"]):
+        assert cluster.try_wallet("kansai", "vacated", *wrong)[0] == 2, wrong
+    sign(cluster, "alice", "request_clearance", reservation=bytes.fromhex(landing), nonce=1)
+    until(lambda: now_ms() > row["start"], 5, "the window")
+    clear(cluster, row, 1, movement=2, pad_state=1, on_pad="")
+    cluster.wallet("kansai", "landed", landing)
+    cluster.wallet("kansai", "parked", landing)
+    assert row_of(cluster, "kansai", landing)["parked"], "parked"
+    client_of(cluster, "kansai").parked("kansai", "A", "JA4")
+
+    cluster.wallet("alice", "request-clearance", take_off, "--now")
+    moved = row_of(cluster, "kansai", take_off)
+    assert moved["asked"] and moved["start"] < now_ms() + 300000, moved
+    cluster.wallet("kansai", "vacated", landing)
+    assert cluster.wallet("alice", "status", landing)["code"] == "released", "vacated"
+    cluster.wallet("kansai", "vacated", "--port", "kansai", "--pad", "B")
+
+
+def reasons(cluster):
+    alice = client_of(cluster, "alice")
+    row = row_of(cluster, "naha", take_off := book(cluster, "naha", "A", 1, "JA5", 1))
+    expect_request(cluster, take_off, "none", "none")
+    alice.submit(
+        ("request_clearance", {"reservation": bytes.fromhex(take_off), "nonce": 1}),
+        file=cluster.dir / "request.tx",
+    )
+    signed = decode("tx", decode("envelope", (cluster.dir / "request.tx").read_bytes())["body"])
+    assert signed["valid_until"] > now_ms() + 10000, signed
+
+    until(lambda: now_ms() > row["start"], 5, "the window")
+    clear(cluster, row, 1, "pad_busy", on_pad="JA6")
+    clear(cluster, row, 1, "not_controller", who="haneda")
+    expect_request(cluster, take_off, "open", "pad_busy")
+    for words in ["status"], ["history"], ["clearance", "--out", cluster.dir / "file"]:
+        text = text_of(cluster, *words, take_off)
+        assert "may start" in text and "pad_busy" in text, text
+
+    alice.request_clearance(take_off)
+    expect_request(cluster, take_off, "open", "waiting")
+    cluster.wallet("alice", "amend", take_off, "--from", "+5h")
+    expect_request(cluster, take_off, "closed", "moved")
+    alice.request_clearance(take_off)
+    report(cluster, "landed", {**row, "reservation": ""})
+    expect_request(cluster, take_off, "closed", "movement")
+    alice.request_clearance(take_off)
+    alice.cancel(take_off)
+    expect_request(cluster, take_off, "closed", "ended")
+    client_of(cluster, "naha").vacated("naha", "A")
+
+
+def slow_clock(cluster):
+    """A clock that is 15 s behind has the effect of a link with that delay."""
+    take_off = book(cluster, "haneda", "A", 7200, "JA7", 1)
+    landing = book(cluster, "kansai", "A", 9000, "JA7", 2)
+    expect_request(cluster, landing, "none", "none")
+
+    shift = {"LD_PRELOAD": BIN / "libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
+    with mock.patch.dict(os.environ, shift):
+        cluster.wallet("alice", "request-clearance", landing)
+        late = cluster.wallet("alice", "request-clearance", take_off, code=1)
+    assert late["code"] == "expired" and "clock" in late["text"], late
+
+    with (
+        client_of(cluster, "alice") as alice,
+        mock.patch("time.time", lambda: time.time_ns() / 1e9 - 15),
+    ):
+        alice.request_clearance(landing)
+        try:
+            raise AssertionError(alice.request_clearance(take_off))
+        except perch.Refused as refused:
+            assert refused.code == "expired", refused
+
+
+def test_version_2():
+    signal.signal(signal.SIGHUP, signal.default_int_handler)  # undo nohup
+    with Cluster(nodes=1) as cluster:
+        signal_closes_request(cluster, signal.SIGINT)
+        signal_closes_request(cluster, signal.SIGHUP)
+        abort_after_clearance(cluster)
+        abort_too_late(cluster)
+        stay(cluster)
+        if not SANITIZED:  # a sanitizer's library must be loaded first
+            slow_clock(cluster)
+        reasons(cluster)
+
+
+def test_version_1():
+    with Cluster(nodes=1, protocol=1) as cluster:
+        with fly(cluster, "JA1") as flying:
+            row, _ = wait_request(flying)
+        for said in (
+            flying.rows[-1][1],
+            cluster.wallet("alice", "abort", row["reservation"], code=1),
+        ):
+            assert said["may_start"] and "cancel" in said["advice"], said
+        try:
+            raise AssertionError(client_of(cluster, "alice").abort(row["reservation"]))
+        except perch.Refused as refused:
+            assert "cancel()" in refused.text, refused
+        reasons(cluster)

@@ -1,0 +1,288 @@
+"""tests/system/test_turnaround.py -- the wallet starts a next leg on the pad of the
+last landing, and holds that pad for the time between."""
+
+from datetime import datetime, timedelta, timezone
+
+import perch
+from cluster import BIN, Cluster, until
+from legs import CAP, at, book, expect_stop, leg, set_kansai
+from signer import Signer, now_ms
+
+
+def refused(cluster, code, *command):
+    row = cluster.wallet(*command, code=1)
+    assert row["code"] == code, row
+
+
+def the_hold_follows_its_leg(cluster):
+    _, landing = book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
+    for place in "kansai/A", "haneda/A":
+        refused(cluster, "aircraft_elsewhere", *leg("JA1", f"{place} 11:00 naha 11:15"))
+    onward = leg("JA1", "kansai 11:00 naha 11:45")
+    refused(cluster, "price", *onward)
+    for limit in "389", "439":
+        refused(cluster, "price", *onward, "--max-price", limit)
+    made = cluster.wallet(*onward, "--max-price", "440")
+    assert [quote["price"] for quote in made["signed"]] == [50, 390], made
+    expect_stop(cluster, "JA1", "B 10:15-10:59", "B 11:00-11:05")
+
+    take_off = made["receipts"][0]["reservation"]
+    cluster.wallet("alice", "amend", take_off, "--from", at("11:30"), *CAP)
+    expect_stop(cluster, "JA1", "B 10:15-11:29", "B 11:30-11:35")
+    cluster.wallet("alice", "amend", take_off, "--from", at("10:40"))
+    expect_stop(cluster, "JA1", "B 10:15-10:39", "B 10:40-10:45")
+    refused(cluster, "aircraft_elsewhere", "alice", "amend", take_off, "--pad", "A")
+    cluster.wallet("alice", "amend", landing, "--pad", "A", "--from", at("10:20"), *CAP)
+    expect_stop(cluster, "JA1", "A 10:20-10:39", "A 10:40-10:45")
+
+    # The receipt also names the landing of the first flight, which must stay.
+    cluster.wallet("alice", "cancel", made["id"])
+    expect_stop(cluster, "JA1", "A 10:20-10:25")
+    book(cluster, "JA1", "kansai/B 11:00 naha 11:15", "--carried-away")
+    expect_stop(cluster, "JA1", "A 10:20-10:25", "B 11:00-11:05")
+
+
+def legs_come_in_any_order(cluster):
+    take_off, _ = book(cluster, "JA2", "kansai/B 14:00 naha 14:15")
+    refused(cluster, "aircraft_elsewhere", *leg("JA2", "haneda 12:00 kansai/A 12:15"))
+    refused(cluster, "price", *leg("JA2", "haneda 12:00 kansai 12:15"))
+    _, landing = book(cluster, "JA2", "haneda 12:00 kansai 12:15")
+    expect_stop(cluster, "JA2", "B 12:15-13:59", "B 14:00-14:05")
+
+    # Scripts take each receipt for a half of the flight.
+    made = book(cluster, "JA2", "kansai 12:30 haneda 12:45")
+    assert len(made) == 2 and landing not in made, made
+    book(cluster, "JA2", "haneda 13:00 kansai 13:15")
+    first = "B 12:15-12:29", "B 12:30-12:35"
+    expect_stop(cluster, "JA2", *first, "B 13:15-13:59", "B 14:00-14:05")
+    cluster.wallet("alice", "amend", take_off, "--carried-away")
+    expect_stop(cluster, "JA2", *first, "B 13:15-13:20", "B 14:00-14:05")
+
+
+def own_time_is_kept(cluster):
+    _, landing = book(cluster, "JA6", "haneda 06:00 kansai/B 06:15")
+    cluster.wallet("alice", "amend", landing, "--for", "29m")
+    for start in "06:45", "07:00":
+        take_off = book(cluster, "JA6", f"kansai {start} naha 07:15")[0]
+        cluster.wallet("alice", "cancel", take_off)
+        expect_stop(cluster, "JA6", "B 06:15-06:44")
+
+
+def a_limit_holds_in_the_air(cluster):
+    alice = perch.Client(
+        cluster.json["genesis"],
+        cluster.dir / "keys/alice.key",
+        evaluator="{key}@{request}".format(**cluster.json["evaluator"]),
+    )
+    now, minute = datetime.now(timezone.utc), timedelta(minutes=1)
+    limit = perch.Price(50, "JPY", hourly=600)
+    first = alice.fly(
+        "JA7",
+        ("haneda", "B", now + minute / 2),
+        ("kansai", "B", now + 10 * minute),
+        arrival_price_max=limit,
+    )
+    Signer(cluster, "haneda").do(
+        "op_departed",
+        port="haneda",
+        pad="B",
+        aircraft="JA7",
+        time=now_ms(),
+        reservation=bytes.fromhex(first.departure.id),
+    )
+    refused(
+        cluster,
+        "price",
+        "alice",
+        "pair",
+        "--aircraft",
+        "JA7",
+        "--port",
+        "kansai",
+        "--from",
+        "+40m",
+        "--to-port",
+        "haneda",
+        "--arrive",
+        "+50m",
+    )
+
+    def fly_on(price):
+        return alice.fly(
+            "JA7",
+            ("kansai", "B", now + 40 * minute),
+            ("haneda", "B", now + 50 * minute),
+            after=first.arrival,
+            departure_price_max=limit,
+            turnaround_price_max=price,
+        )
+
+    try:
+        raise AssertionError(fly_on(perch.Price(239, "JPY")))
+    except perch.Refused as error:
+        assert (error.code, error.operation) == ("price", 2), error
+        fly_on(error.quote)
+
+
+def a_taken_stop_gets_another_pad(cluster):
+    book(cluster, "JA3", "haneda 16:00 kansai/B 16:15")
+    cluster.wallet("bob", "reserve", "--port", "kansai", "--pad", "B", "--from", at("16:30"))
+    for start in "16:30", "17:00":
+        onward = leg("JA3", f"kansai {start} naha 17:15")
+        code, _, err = cluster.try_wallet(*onward, *CAP)
+        assert code == 1 and "free for the whole stop" in err, err
+    advice = err.split()[-4:]
+    cluster.wallet("alice", *advice)
+    cluster.wallet(*onward, *CAP)
+    expect_stop(cluster, "JA3", advice[-1] + " 16:15-16:59", advice[-1] + " 17:00-17:05")
+
+    code, _, err = cluster.try_wallet(
+        "alice",
+        "pair",
+        "--aircraft",
+        "JA3",
+        "--port",
+        "naha",
+        "--from",
+        "+120h",
+        "--to-port",
+        "haneda",
+        "--arrive",
+        "+121h",
+    )
+    assert code == 0 and "longer than 24 hours" in err, err
+
+
+def fly(cluster, aircraft, name, *words):
+    """Let `fly` book. Return its take-off."""
+    cluster.start(
+        name,
+        BIN / "perch-wallet",
+        "fly",
+        "--json",
+        "--config",
+        cluster.wallet_conf("alice"),
+        "--aircraft",
+        aircraft,
+        *CAP,
+        *words,
+    )
+    cluster.wait_rows(name, leg="arrival", step="confirmed")
+    cluster.stop(name)
+    return cluster.log_rows(name, leg="departure")[0]["reservation"]
+
+
+def fly_takes_the_pads(cluster):
+    fly(
+        cluster,
+        "JA4",
+        "out",
+        "--from",
+        "naha",
+        "--to",
+        "kansai",
+        "--to-pad",
+        "B",
+        "--depart",
+        at("19:00"),
+    )
+    refused_rows = cluster.try_wallet(
+        "alice", "fly", "--aircraft", "JA4", "--pad", "A", "--depart", at("19:30")
+    )[1]
+    assert "aircraft_elsewhere" in str(refused_rows), refused_rows
+    fly(cluster, "JA4", "home", "--to", "naha", "--depart", at("19:30"))
+    expect_stop(cluster, "JA4", "B 19:01-19:29", "B 19:30-19:33")
+
+
+def the_aircraft_is_on_its_pad(cluster):
+    alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
+    landing = alice.reserve("kansai", "C", 2, 300, "JA5", 2)
+    alice.do("op_request_clearance", reservation=landing, nonce=1)
+    until(
+        lambda: (
+            port.do(
+                "op_clear",
+                reservation=landing,
+                nonce=1,
+                movement=2,
+                pad_state=1,
+                until=now_ms() + 60000,
+                measured=now_ms(),
+                on_pad="",
+            )[0]
+            == "granted"
+        ),
+        30,
+        "the clearance",
+    )
+    cluster.wallet("kansai", "landed", landing.hex())
+
+    def trial(start):
+        return cluster.wallet(
+            "alice",
+            "pair",
+            "--aircraft",
+            "JA5",
+            "--port",
+            "kansai",
+            "--from",
+            start,
+            "--to-port",
+            "naha",
+            "--arrive",
+            "+1h",
+            "--dry-run",
+        )
+
+    tried = trial("+30m")
+    take_off, stay = tried["receipts"][0], tried["turnaround"]
+    assert (take_off["pad"], take_off["start"] - stay["end"]) == ("C", 60000), stay
+    cluster.wallet("kansai", "parked", landing.hex())
+    assert [row["pad"] for row in trial("+30m")["receipts"]] == ["C", "A"], "parked"
+
+    # The landing's window gives way to a flight that starts at once.
+    take_off = fly(cluster, "JA5", "early", "--to", "naha")
+    assert take_off["pad"] == "C" and take_off["start"] < now_ms() + 120000, take_off
+
+
+def test_version_2():
+    with Cluster(nodes=1) as cluster:
+        set_kansai(cluster)
+        the_hold_follows_its_leg(cluster)
+        legs_come_in_any_order(cluster)
+        a_taken_stop_gets_another_pad(cluster)
+        own_time_is_kept(cluster)
+        a_limit_holds_in_the_air(cluster)
+        fly_takes_the_pads(cluster)
+        the_aircraft_is_on_its_pad(cluster)
+
+
+def test_version_1_only_warns():
+    with Cluster(nodes=1, protocol=1) as cluster:
+        book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
+        cluster.wallet(
+            "bob", "reserve", "--port", "naha", "--pad", "A", "--from", at("09:00"), "--for", "55m"
+        )
+        taken = cluster.wallet(*leg("JA1", "naha/A 09:30 haneda 09:45"), code=1)
+        assert taken["receipts"][0]["free"] == [], taken
+
+        for text, warning in (
+            ("kansai 11:00 naha 11:15", "holds no pad"),
+            ("haneda/A 12:00 naha 12:15", "on another pad"),
+            ("naha/A 10:07 haneda 10:30", "another leg"),
+        ):
+            code, _, err = cluster.try_wallet(*leg("JA1", text))
+            assert code == 0 and warning in err, err
+        expect_stop(cluster, "JA1", "B 10:15-10:20", "B 11:00-11:05")
+
+        book(cluster, "JA2", "haneda/A 14:00 kansai/B 15:00", "--for", "50m")
+        cluster.try_wallet(*leg("JA2", "haneda/A 15:30 naha 16:15"))
+        expect_stop(cluster, "JA2", "B 15:00-15:50")
+
+        # Slots that touch look like a hold. Moving one must not buy more time.
+        set_kansai(cluster)
+        _, landing = book(cluster, "JA3", "haneda/A 18:00 kansai/B 18:15")
+        take_off, _ = book(cluster, "JA3", "kansai/B 18:21 naha 19:00")
+        for slot, start in (take_off, "18:30"), (landing, "18:24"), (landing, "18:10"):
+            cluster.wallet("alice", "amend", slot, "--from", at(start))
+        expect_stop(cluster, "JA3", "B 18:10-18:15", "B 18:30-18:35")

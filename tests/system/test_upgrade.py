@@ -1,0 +1,155 @@
+"""tests/system/test_upgrade.py -- a rolling upgrade under load, between two releases
+that support different protocol versions, and a planned engine.
+
+After the last node was upgraded, the authority switches the ledger to the later
+version.
+"""
+
+import os
+from functools import partial
+
+from cluster import BIN, LONG, Cluster, finals, print_gap, until, wait_finals
+from joiner import Joiner
+
+RATE = 50 if LONG else 15
+RAFT, BFT = 0, 2  # numbers of engines
+LATER = 3  # PROTOCOL_LATER
+
+
+def later_release(cluster):
+    """Return a directory of programs that support the protocol version that
+    tests/support/later/protocol.c defines."""
+    where = cluster.base / "later"
+    where.mkdir()
+    for name in os.listdir(BIN):
+        later = BIN / name.replace("perch-", "perch-later_")
+        os.symlink(later if later.exists() else BIN / name, where / name)
+    return where
+
+
+def numbers(cluster, name):
+    return cluster.chains(name)[0]["numbers"]
+
+
+def reserve_long(cluster, day, code=0):
+    """Reserve a window that the later version refuses."""
+    return cluster.wallet(
+        "bob",
+        "reserve",
+        "--port",
+        "naha",
+        "--pad",
+        "A",
+        "--from",
+        f"+{day}d",
+        "--for",
+        "13h",
+        code=code,
+    )
+
+
+def upgrade(cluster, *more, code=0):
+    return cluster.wallet("authority", "upgrade", "--protocol-version", LATER, *more, code=code)
+
+
+def test_rolling():
+    os.environ["PERCH_BIN"] = str(BIN)
+    with Cluster(nodes=3) as cluster:
+        names = [n["name"] for n in cluster.json["nodes"]]
+        with cluster.traffic(RATE) as watched:
+            wait_finals(watched, RATE)
+            os.environ["PERCH_BIN"] = str(later_release(cluster))
+            cluster.script("stop", "evaluator")
+            cluster.script("restart", "evaluator")
+            for name in names:
+                answer = upgrade(cluster, "--timeout", "1s", code=1)
+                assert answer["code"] == "not_ready", answer
+                cluster.script("stop", name)
+                cluster.script("restart", name)
+                wait_finals(watched, RATE)
+            made = reserve_long(cluster, 20)
+            upgrade(cluster)
+            until(
+                lambda: all(numbers(cluster, name)["protocol_version"] == LATER for name in names),
+                30,
+                "the later version holds",
+            )
+            wait_finals(watched, RATE)
+        rows = finals(watched)
+        print_gap(watched)
+        # Alice and bob sometimes request the same slot.
+        bad = [row for _, row in watched.rows if row["code"] not in ("granted", "slot_taken")]
+        assert not bad, f"refused or lost: {bad[:3]}"
+        ledger = cluster.ledger(max(row["height"] for _, row in rows))
+        assert all(row["id"] in ledger for _, row in rows), "one is gone"
+        answer = reserve_long(cluster, 22, code=1)
+        assert answer["code"] == "bad_window", answer
+        last = cluster.wallet("bob", "cancel", made["receipts"][0]["reservation"])
+        cluster.wait_agreement()
+        until(
+            lambda: cluster.wallet("bob", "inquire", "naha")["as_of"]["height"] >= last["height"],
+            20,
+            "the evaluator follows it",
+        )
+
+
+def test_left_behind():
+    """A learner of the older release stops before the block that needs a newer
+    version. The newer release goes on from there."""
+    cluster = Cluster(nodes=3)
+    os.environ["PERCH_BIN"] = str(later_release(cluster))
+    with cluster:
+        fourth = Joiner(cluster, "fourth")
+        fourth.stop()
+        fourth.start("perch-later_node")
+        height = fourth.change("learner")["height"]
+        until(lambda: fourth.has(height), 20, "the learner has the ledger")
+        planned = upgrade(cluster, "--height", height + 20)["height"]
+        fourth.stop()
+        fourth.start()
+        until(lambda: f"knows {LATER - 1}. This node stops then" in fourth.log(), 20, "it warns")
+        for minute in range(10, 10 + height + 20 - planned):
+            last = cluster.wallet(
+                "alice",
+                "reserve",
+                "--port",
+                "naha",
+                "--pad",
+                "A",
+                "--from",
+                f"+{minute}m",
+                "--for",
+                "1m",
+            )
+        until(lambda: cluster.processes["fourth"].poll() == 1, 20, "it stops")
+        assert f"stops before block {height + 20}" in fourth.log(), fourth.log()
+        fourth.start("perch-later_node")
+        until(lambda: fourth.has(last["height"]), 20, "a newer one goes on")
+        fourth.stop()
+        fourth.close()
+
+
+def test_plans_an_engine():
+    """The authority plans another engine, and each node reports by itself which
+    ones it can run."""
+    os.environ["PERCH_BIN"] = str(BIN)
+    with Cluster(nodes=3) as cluster:
+        names = [n["name"] for n in cluster.json["nodes"]]
+        plan = partial(cluster.wallet, "authority", "set-engine")
+        plan("bft", "--at", 1000000)
+        until(
+            lambda: all(
+                numbers(cluster, name).get("engines_signalled") == 1 << RAFT | 1 << BFT
+                for name in names
+            ),
+            30,
+            "each node reports its engines",
+        )
+        found = numbers(cluster, names[0])
+        assert (found["engine_next"], found["engine_last"]) == (BFT, 1000000), found
+        plan("raft")
+        until(
+            lambda: all("engine_last" not in numbers(cluster, name) for name in names),
+            30,
+            "the change is cancelled",
+        )
