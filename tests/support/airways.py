@@ -118,12 +118,8 @@ def check_answer(method, path, query, status, value):
         used.update((name, parameter) for parameter in query)
 
 
-def same(got, wanted):
-    assert got == wanted, f"{got}, not {wanted}"
-
-
 def has(row, **wanted):
-    same({name: row[name] for name in wanted}, wanted)
+    assert {name: row[name] for name in wanted} == wanted
 
 
 def at(minute):

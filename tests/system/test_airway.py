@@ -35,7 +35,6 @@ from airways import (
     has,
     jwk,
     new_id,
-    same,
     timetable,
     token,
 )
@@ -108,7 +107,7 @@ def test_is_refused_first(cluster):
     brief = Service(cluster, "brief", "--timeout", "1s")
     cluster.rivals = [("POST", "/reserve", {"data": [element("haneda", 500)]}) for _ in range(2)]
     cluster.answers = [Caller(brief, "bob").insist(*rival) for rival in cluster.rivals]
-    same([status for status, _ in cluster.answers], [200, 409])
+    assert [status for status, _ in cluster.answers] == [200, 409]
     cluster.expiry = time.time() + 13
     brief.stop()
 
@@ -143,8 +142,8 @@ def test_books_changes_cancels(cluster, service):
         aircraftName="SN1",
         reserveProviderId=COMPANIES["alice"],
     )
-    same(alice.listed(dronePortId="haneda.B", timeFrom=at(0), timeTo=at(5)), [made])
-    same(alice.book(sent), [made])
+    assert alice.listed(dronePortId="haneda.B", timeFrom=at(0), timeTo=at(5)) == [made]
+    assert alice.book(sent) == [made]
     change = {
         "dronePortReservationId": made,
         "dronePortId": "haneda",
@@ -179,7 +178,7 @@ def test_books_changes_cancels(cluster, service):
     [again] = alice.book(sent)
     assert again != made and again in timetable(cluster, "haneda"), again
     alice.cancel(made)
-    same(alice.book(sent), [again])
+    assert alice.book(sent) == [again]
 
 
 def test_ends_later_after_its_start(service):
@@ -212,13 +211,13 @@ def test_all_or_none(cluster, service):
     for language, word in ("en;q=0.5, ja-JP", "次の空き枠"), ("de, en", "free"):
         text = Caller(service, "alice", Accept_Language=language).refused(409, *request)
         assert word in text, text
-    same(timetable(cluster, "kansai"), {})
+    assert timetable(cluster, "kansai") == {}
     bob.cancel(in_the_way)
     down, up = alice.book(landing, take_off)
     has(timetable(cluster, "kansai")[up], pair=down.replace("-", ""))
     has(alice.detail(down), dronePortId="naha", usageType=2)
     alice.cancel(up)
-    same(alice.listed(timeFrom=at(20), timeTo=at(40)), [])
+    assert alice.listed(timeFrom=at(20), timeTo=at(40)) == []
     alice.cancel(down)
 
 
@@ -228,15 +227,15 @@ def test_groups_and_holds(cluster, service):
     group = both[0]["groupReservationId"]
     single = [element(HOLDING, minute, group=group) for minute in (70, 80)]
     made = alice.book(*both, *single)
-    same([row["state"] for row in timetable(cluster, HOLDING).values()], 3 * ["confirmed"])
+    assert [row["state"] for row in timetable(cluster, HOLDING).values()] == 3 * ["confirmed"]
     made += alice.book(element("naha", 70, group=group))
-    same(set(alice.listed(groupReservationId=group)), set(made))
+    assert set(alice.listed(groupReservationId=group)) == set(made)
     alice.cancel(made[2])
     alice.refused(409, "POST", "/reserve", {"data": both + single})
     Caller(service, "bob").refused(400, "DELETE", "/reserve/" + group)
     for _ in range(2):
         alice.ok("DELETE", "/reserve/" + group)
-    same(alice.listed(timeFrom=at(50), timeTo=at(90)), [])
+    assert alice.listed(timeFrom=at(50), timeTo=at(90)) == []
 
 
 def test_a_short_flight(cluster, service):
@@ -248,7 +247,7 @@ def test_a_short_flight(cluster, service):
     )
     landing = element("kansai.C", 3002, 2, group, aircraftId=aircraft)
     [made] = alice.book(landing)
-    same(alice.book(landing), [made])
+    assert alice.book(landing) == [made]
     alice.refused(409, "POST", "/reserve", {"data": [{**landing, "dronePortId": "naha"}]})
     alice.ok("PUT", "/reserve", {**landing, "dronePortReservationId": made})
     has(alice.detail(made), **landing)
@@ -258,7 +257,7 @@ def test_a_short_flight(cluster, service):
     # A closure ends it. The caller would take it for a conflict.
     for command, more in ("close-pad", ["--reason", "wind"]), ("open-pad", []):
         cluster.wallet("authority", command, "--port", "kansai", "--pad", "C", *more)
-    same(alice.listed(dronePortId="kansai.C", timeFrom=at(3000)), [])
+    assert alice.listed(dronePortId="kansai.C", timeFrom=at(3000)) == []
     assert made in alice.listed(groupReservationId=group), "not in its group"
     has(alice.detail(made), aircraftId=aircraft, reservationActiveFlag=False)
     alice.ok("DELETE", "/reserve/" + group)
@@ -281,9 +280,8 @@ def test_two_calls_make_a_flight(cluster, service):
             element("kansai.C", lands, 2, ids[-1], aircraftId=aircraft),
         ]
         [one], [other] = alice.book(ends[first]), alice.book(ends[1 - first])
-        same(
-            timetable(cluster, "kansai")[one].get("pair"),
-            other.replace("-", "") if joined else None,
+        assert timetable(cluster, "kansai")[one].get("pair") == (
+            other.replace("-", "") if joined else None
         )
         alice.cancel(one)
         alice.cancel(other)
@@ -313,8 +311,8 @@ def test_lists(cluster, service):
     ][0]["reservation"]
     ours = {"timeFrom": at(100), "timeTo": at(160)}
     everything = alice.listed(**ours)
-    same(everything[:5], made)
-    same(everything[5].replace("-", ""), other)
+    assert everything[:5] == made
+    assert everything[5].replace("-", "") == other
     for query, wanted in (
         ({"dronePortId": "kansai.C"}, made[4:]),
         ({"dronePortName": "i.C"}, made[4:]),
@@ -324,7 +322,7 @@ def test_lists(cluster, service):
         ({"reserveProviderId": COMPANIES["alice"]}, made),
         ({"timeFrom": at(101), "timeTo": at(134)}, made[1:3]),
     ):
-        same(alice.listed(**{**ours, **query}), wanted)
+        assert alice.listed(**{**ours, **query}) == wanted
     page = alice.ok(
         "GET",
         "/reserve/list",
@@ -335,7 +333,7 @@ def test_lists(cluster, service):
         sortOrders="1,0",
     )
     has(page, perPage=4, currentPage=2, lastPage=2, total=6)
-    same([row["dronePortReservationId"] for row in page["data"]], [made[0], made[2]])
+    assert [row["dronePortReservationId"] for row in page["data"]] == [made[0], made[2]]
     # Another company sees that the pad is taken, and no more.
     [row] = bob.ok("GET", "/reserve/list", dronePortId="kansai.C")["data"]
     has(
@@ -347,7 +345,7 @@ def test_lists(cluster, service):
         routeReservationId=None,
         aircraftName=None,
     )
-    same(bob.listed(aircraftId=aircraft) + bob.listed(routeReservationId=route), [])
+    assert bob.listed(aircraftId=aircraft) + bob.listed(routeReservationId=route) == []
     [row] = Caller(service, ASSET_API_Key=API_KEY).ok(
         "GET", "/reserve/publicDataExtract", aircraftId=aircraft
     )["data"]
@@ -453,9 +451,9 @@ def test_tokens(service):
     for caller in alice, Caller(service, ASSET_API_Key="wrong"):
         texts.add(caller.refused(401, "GET", "/info/publicDataExtract"))
     Caller(service, ASSET_API_Key=API_KEY).refused(401, "GET", "/info/list")
-    same(len(texts), 1)
-    same(status_with(service, token("alice", aud=["other", "asset"])), 200)
-    same(status_with(service, token("carol")), 403)
+    assert len(texts) == 1
+    assert status_with(service, token("alice", aud=["other", "asset"])) == 200
+    assert status_with(service, token("carol")) == 403
     text = Caller(service, "dave").refused(
         403, "POST", "/reserve", {"data": [element("naha", 220)]}
     )
@@ -468,8 +466,8 @@ def test_tokens(service):
         bob.refused(403, "DELETE", "/reserve/" + made, dronePortReservationIdFlag="true"),
         bob.refused(403, "DELETE", "/info/naha"),
     }
-    same(len(texts), 1)
-    same(alice.listed(timeFrom=at(210), timeTo=at(230)), [made])
+    assert len(texts) == 1
+    assert alice.listed(timeFrom=at(210), timeTo=at(230)) == [made]
 
     def is_accepted_first():
         short = token("alice", exp=time.time() + 0.5)
@@ -482,7 +480,7 @@ def test_tokens(service):
 def test_new_keys(cluster, service):
     big, other = (rsa.generate_private_key(65537, 2048), ec.generate_private_key(ec.SECP256R1()))
     old = token("alice")
-    same(status_with(service, old), 200)
+    assert status_with(service, old) == 200
     service.set_keys(
         json.dumps(
             {
@@ -501,10 +499,10 @@ def test_new_keys(cluster, service):
         ("PS256", None, 200),
         ("RS256", "one", 401),
     ):
-        same(status_with(service, token("alice", big, algorithm, kid and {"kid": kid})), status)
+        assert status_with(service, token("alice", big, algorithm, kid and {"kid": kid})) == status
     service.set_keys("{")
     until(lambda: "old keys stay" in cluster.log(service.name), 20, "it is logged")
-    same(status_with(service, token("alice", other)), 200)
+    assert status_with(service, token("alice", other)) == 200
     for key, algorithm, gone in (
         (big, "RS512", token("alice", other)),
         (airways.KEY, "ES256", token("alice", big, "RS256")),
@@ -517,7 +515,7 @@ def test_new_keys(cluster, service):
             .decode()
         )
         until(lambda: status_with(service, gone) == 401, 20, "PEM is read")
-        same(status_with(service, token("alice", key, algorithm)), 200)
+        assert status_with(service, token("alice", key, algorithm)) == 200
 
 
 PRICE = {
@@ -555,7 +553,7 @@ def test_describes_ports(cluster, service):
     }
     alice.refused(400, "POST", "/info", {**new, "dronePortName": 25 * "港"})
     alice.refused(400, "POST", "/info", {**new, "lat": None})
-    same(alice.ok("POST", "/info", new), {"dronePortId": NEW_PORT})
+    assert alice.ok("POST", "/info", new) == {"dronePortId": NEW_PORT}
     alice.refused(409, "POST", "/info", new)
     service.kill()
     service.start()
@@ -584,7 +582,7 @@ def test_describes_ports(cluster, service):
             "isRequiredPriceInfo": "true",
         },
     ):
-        same(alice.ports(**query), [NEW_PORT])
+        assert alice.ports(**query) == [NEW_PORT]
     price = {"processingType": 2, "priceId": row["priceInfos"][0]["priceId"]}
     change = {
         "dronePortId": NEW_PORT,
@@ -617,8 +615,8 @@ def test_describes_ports(cluster, service):
     bob.refused(400, "POST", "/reserve", {"data": [element(NEW_PORT, 0)]})
     alice.ok("POST", "/info", {**new, "dronePortId": NEW_PORT})
     made = bob.book(element(NEW_PORT, 250))
-    same(bob.listed(dronePortId=NEW_PORT), made)
-    same(list(timetable(cluster, "chichibu")), made)
+    assert bob.listed(dronePortId=NEW_PORT) == made
+    assert list(timetable(cluster, "chichibu")) == made
     bob.refused(400, "POST", "/reserve", {"data": [element("chichibu", 260)]})
 
 
@@ -655,7 +653,7 @@ def test_closes_pads(cluster, service):
     alice.ok("PUT", "/info", {"dronePortId": "naha", "activeStatus": 2})
     bob.book(element("naha", 300))
     cluster.wallet("authority", "close-pad", "--port", HOLDING, "--pad", "A", "--reason", "ice")
-    same(bob.ports(activeStatus="3"), [HOLDING])
+    assert bob.ports(activeStatus="3") == [HOLDING]
 
     # Neither a plan nor a status of the port ends the authority's closure.
     cluster.wallet(
@@ -819,10 +817,10 @@ def test_books_once(cluster, service):
         second.kill()
     status, first = here.receive()
     second.start()
-    same(there.insist(*request), here.insist(*request))
+    assert there.insist(*request) == here.insist(*request)
     made = here.book(*sent)
     assert status == 503 or first["dronePortReservationIds"] == made, first
-    same(here.listed(**window), made)
+    assert here.listed(**window) == made
     # Each service must know at once what the other one has answered.
     second.stop()
     second.command += ["--timeout", "60s"]
@@ -832,16 +830,16 @@ def test_books_once(cluster, service):
         there.cancel(made[0])
         before, made = made, here.book(*sent)
         assert made != before, "a cancelled flight is taken for booked"
-        same(there.listed(**window), made)
-        same(there.book(*sent), made)
+        assert there.listed(**window) == made
+        assert there.book(*sent) == made
         here, there = there, here
     # A service that has missed blocks must not answer from its old state.
     second.process.send_signal(signal.SIGSTOP)
     here.cancel(made[1])
     there.send(*request)
     second.process.send_signal(signal.SIGCONT)
-    same(there.receive(), (200, {"dronePortReservationIds": here.book(*sent)}))
-    same(len(here.listed(**window)), 2)
+    assert there.receive() == (200, {"dronePortReservationIds": here.book(*sent)})
+    assert len(here.listed(**window)) == 2
     second.stop()
 
 
@@ -852,7 +850,7 @@ def test_is_tried_again_later(cluster, service):
     until(lambda: time.time() > cluster.expiry, 20, "the transaction expires")
     bob.cancel(cluster.answers[0][1]["dronePortReservationIds"][0])
     made = bob.ok(*cluster.rivals[1])["dronePortReservationIds"]
-    same(bob.listed(timeFrom=at(500)), made)
+    assert bob.listed(timeFrom=at(500)) == made
 
 
 def test_rules_and_prices(cluster, service):

@@ -15,7 +15,7 @@ import pytest
 
 import airways
 from airway_system import AirwaySystem, Busy, Plan, amount, seconds
-from airways import COMPANIES, Caller, Service, at, element, has, new_id, same, timetable, token
+from airways import COMPANIES, Caller, Service, at, element, has, new_id, timetable, token
 from cluster import Cluster, until
 
 PORTS = "haneda", "kansai", "naha"
@@ -68,8 +68,8 @@ def is_flight(rows, plan):
 def test_sixty_flights(cluster):
     """Alice is the airway's operator. A company's quota is for 50 flights."""
     systems = [AirwaySystem(demo(cluster, name)) for name in ("alice", "bob")]
-    same(len(systems[0].ports()), 6)
-    same(systems[0].fleet(), {})
+    assert len(systems[0].ports()) == 6
+    assert systems[0].fleet() == {}
 
     routes = ("haneda", "kansai"), ("kansai.B", "naha"), ("naha", "naha")
     plans = [
@@ -84,19 +84,19 @@ def test_sixty_flights(cluster):
     ]
     for i, plan in enumerate(plans):
         system = systems[i // 2 % 2]
-        same(system.hold(plan), 0)
+        assert system.hold(plan) == 0
         system.confirm(plan)
         ports, flights = system.availability(plan.ends[0][0], plan.aircraft)
         assert ports and len(flights) == 1, (ports, flights)
 
     rows = on_ledger(cluster)
-    same([i for i, plan in enumerate(plans) if not is_flight(rows, plan)], [])
-    same(len(rows), 120)
+    assert [i for i, plan in enumerate(plans) if not is_flight(rows, plan)] == []
+    assert len(rows) == 120
 
     # Each company cancels half of its flights, and Alice rescinds the others.
     for i, plan in enumerate(plans):
         systems[i // 2 % 2 if i % 8 < 4 else 0].cancel(plan)
-    same(on_ledger(cluster), {})
+    assert on_ledger(cluster) == {}
     for plan in plans:
         systems[1].check(plan)
 
@@ -144,11 +144,11 @@ def test_users_and_rescind(cluster, service):
     cluster.wallet("bob", "reserve", "--port", "kansai", "--from", at(5100))
     [private] = timetable(cluster, "kansai")
     ann.refused(403, "DELETE", "/reserve/" + private, dronePortReservationIdFlag="true")
-    same(len(on_ledger(cluster)), 5)
+    assert len(on_ledger(cluster)) == 5
 
     AirwaySystem(ann).cancel(other)
     AirwaySystem(abe).cancel(own)
-    same(list(on_ledger(cluster)), [private])
+    assert list(on_ledger(cluster)) == [private]
     assert "reads or cancels" in cluster.log(service.name), "the log has no rescind"
 
 
@@ -157,7 +157,7 @@ def test_an_aircraft_is_in_one_place(cluster, service):
     aircraft = new_id()
     wanted = claim(aircraft, 6000, 6060)
     made = alice.ok("POST", CLAIM, wanted)
-    same(alice.ok("POST", CLAIM, wanted), made)
+    assert alice.ok("POST", CLAIM, wanted) == made
     has(alice.ok("GET", CLAIM + "/detail/" + made["aircraftReservationId"]), **wanted)
     for caller in alice, bob:
         caller.refused(409, "POST", CLAIM, claim(aircraft, 6059, 6070))
@@ -189,7 +189,7 @@ def test_an_aircraft_is_in_one_place(cluster, service):
         409, "DELETE", CLAIM + "/" + row["aircraftReservationId"], aircraftReservationIdFlag="true"
     )
     AirwaySystem(alice).cancel(plan)
-    same(alice.ok("GET", CLAIM + "/list", aircraftId=aircraft)["data"], [])
+    assert alice.ok("GET", CLAIM + "/list", aircraftId=aircraft)["data"] == []
 
 
 def test_a_rented_aircraft(cluster, service):
@@ -204,7 +204,7 @@ def test_a_rented_aircraft(cluster, service):
     alice.check(Plan("haneda", "naha", 7100, 20, aircraft))
     text = bob.caller.refused(409, "POST", CLAIM, claim(aircraft, 7000, 7020))
     assert "aircraft_taken" in text, text
-    same(bob.fleet(), {})
+    assert bob.fleet() == {}
     bob.caller.refused(400, "GET", "/aircraft/info/detail/" + aircraft)
 
     cluster.wallet("alice", "lend-aircraft", serial, "--party", cluster.public_key("bob"))
@@ -284,13 +284,12 @@ def test_the_price_is_the_ledgers(cluster, service):
         rates = bob.ports()["kansai"]["priceInfos"]
         for start, minutes in ((midnight + 100, 15), (midnight + 400, 37), (midnight + 1440, 1)):
             wanted = charged(cluster, "kansai", start, minutes)
-            same(bob.price("kansai", 20, start, start + minutes), wanted)
+            assert bob.price("kansai", 20, start, start + minutes) == wanted
             if is_rate or minutes == 15:
-                same(amount(rates, start, start + minutes), wanted)
+                assert amount(rates, start, start + minutes) == wanted
         for change in midnight, midnight + 700:
-            same(
-                bob.price("kansai", 20, change - 5, change + 10),
-                charged(cluster, "kansai", change - 5, 15),
+            assert bob.price("kansai", 20, change - 5, change + 10) == charged(
+                cluster, "kansai", change - 5, 15
             )
     cluster.wallet("authority", *price, "tax", "--remove")
 
@@ -313,8 +312,8 @@ def test_the_price_is_the_ledgers(cluster, service):
     for serial, mass, most in ("B1", "2kg", 4000), ("B2", "3kg", 6000):
         cluster.wallet("bob", "register-aircraft", serial, "--class", 1, "--mass", mass)
         [row] = bob.caller.ok("GET", PRICES, **window)["resources"]
-        same((amount(row["priceInfos"], 9000, 9015), row["isExact"]), (most, False))
-    same(charged(cluster, "kansai", 9000, 15, "--aircraft", "B2", "--movement", "arrival"), 6000)
+        assert (amount(row["priceInfos"], 9000, 9015), row["isExact"]) == (most, False)
+    assert charged(cluster, "kansai", 9000, 15, "--aircraft", "B2", "--movement", "arrival") == 6000
 
     cluster.wallet("kansai", *price, "fee", "--price", "5", "--currency", "EUR")
     bob.caller.refused(409, "GET", PRICES, **window)
@@ -332,15 +331,15 @@ def test_a_short_window_may_be_a_round_trip(cluster, service):
         ("100 + 50 * (movement == arrival)", 250),
     ):
         cluster.wallet("kansai", *price, "--price", formula)
-        same(bob.hold(Plan("kansai", "kansai", 9100, 10)), wanted)
+        assert bob.hold(Plan("kansai", "kansai", 9100, 10)) == wanted
     cluster.wallet("kansai", *price, "--price", "250")
-    same([bob.hold(Plan("kansai", "naha", 9100, minutes)) for minutes in (1, 15, 40)], [250] * 3)
-    same(bob.hold(Plan("kansai", "kansai", 9150, 15, new_id())), 500)
+    assert [bob.hold(Plan("kansai", "naha", 9100, minutes)) for minutes in (1, 15, 40)] == [250] * 3
+    assert bob.hold(Plan("kansai", "kansai", 9150, 15, new_id())) == 500
 
     # The landing of a short flight starts a minute later than was asked.
     cluster.wallet("kansai", *price, "--remove")
     cluster.wallet("kansai", *price, "--price", "20 * length", "--from", at(9101))
-    same(bob.hold(Plan("naha", "kansai", 9100, 10)), 180)
+    assert bob.hold(Plan("naha", "kansai", 9100, 10)) == 180
     cluster.wallet("kansai", *price, "--remove")
 
 
@@ -350,7 +349,7 @@ def test_a_booking_costs_what_was_told(cluster, service):
     price = "set-price", "--port", "kansai", "--name", "fee", "--price"
     plan = Plan("kansai", "naha", 12500, 40)
     cluster.wallet("kansai", *price, "300 + 20 * length")
-    same(bob.hold(plan), 600)
+    assert bob.hold(plan) == 600
 
     service.kill()
     service.start()
@@ -373,18 +372,18 @@ def test_a_booking_costs_what_was_told(cluster, service):
         bob.confirm(plan)
         start = plan.ends[0][2]
         lines = cluster.wallet_rows("bob", "statement", "--month", at(start)[:7])
-        same(
+        assert (
             sum(
                 line["price"]
                 for line in lines
                 if "price" in line and 0 <= line["start"] / 1000 - seconds(at(start)) < 3000
-            ),
-            told,
+            )
+            == told
         )
 
     # The caller is told no rate of an overstay, and nothing if it does not ask.
     cluster.wallet("kansai", *price, "300 + 100001 * (length > 15)")
-    same(bob.hold(Plan("kansai", "naha", 12700, 40)), 300)
+    assert bob.hold(Plan("kansai", "naha", 12700, 40)) == 300
     for formula, minute in (None, 12700), ("100001", 12800):
         if formula is not None:
             cluster.wallet("kansai", *price, formula)
@@ -417,13 +416,13 @@ def test_a_lender_does_not_raise_the_price(cluster, service):
     has(bob.fleet()[heavy], ownerType=2)
 
     cluster.wallet("kansai", *price, "--price", "mass")
-    same(bob.price("kansai", 20, 9200, 9215), 90000)
-    same(bob.hold(Plan("kansai", "naha", 9300, 40, heavy)), 90000)
+    assert bob.price("kansai", 20, 9200, 9215) == 90000
+    assert bob.hold(Plan("kansai", "naha", 9300, 40, heavy)) == 90000
     own = new_id()
     cluster.wallet(
         "bob", "register-aircraft", own.replace("-", "").upper(), "--class", 1, "--mass", "5kg"
     )
-    same(bob.hold(Plan("kansai", "naha", 9400, 40, own)), 5000)
+    assert bob.hold(Plan("kansai", "naha", 9400, 40, own)) == 5000
     cluster.wallet("kansai", *price, "--remove")
 
 
@@ -477,10 +476,14 @@ def test_the_owner_sets_prices(cluster):
     wanted = rate(10000, 11000), rate(11000, 12000, priceType=3, pricePerUnit=1)
     for _ in range(2):
         alice.ok(*change(*wanted))
-    same([charged(cluster, "haneda", start, 21) for start in (9900, 10000, 11000)], [0, 1500, 500])
-    same(bob.hold(Plan("haneda", "haneda.B", 10000, 40)), 1000)
+    assert [charged(cluster, "haneda", start, 21) for start in (9900, 10000, 11000)] == [
+        0,
+        1500,
+        500,
+    ]
+    assert bob.hold(Plan("haneda", "haneda.B", 10000, 40)) == 1000
     rates = bob.ports()["haneda"]["priceInfos"]
-    same(bob.caller.ok("GET", PRICES, resourceId="haneda")["resources"][0]["priceInfos"], rates)
+    assert bob.caller.ok("GET", PRICES, resourceId="haneda")["resources"][0]["priceInfos"] == rates
     for got, sent in zip(rates, wanted, strict=True):
         has({**got, "processingType": 1}, **sent)
 
@@ -495,7 +498,7 @@ def test_the_owner_sets_prices(cluster):
             {"processingType": 2, "priceId": rates[1]["priceId"], "price": 800},
         )
     )
-    same([charged(cluster, "haneda", start, 21) for start in (10000, 11000)], [0, 800])
+    assert [charged(cluster, "haneda", start, 21) for start in (10000, 11000)] == [0, 800]
 
     # The old rate goes on before and after a new one. New dates alone move it.
     same_id = {"processingType": 2, "priceId": rates[1]["priceId"]}
@@ -510,13 +513,15 @@ def test_the_owner_sets_prices(cluster):
                 }
             )
         )
-    same(
-        [charged(cluster, "haneda", start, 21) for start in (11100, 11400, 11700)], [800, 900, 800]
-    )
+    assert [charged(cluster, "haneda", start, 21) for start in (11100, 11400, 11700)] == [
+        800,
+        900,
+        800,
+    ]
     alice.ok(*change({**same_id, "effectiveEndTime": at(11200)}))
-    same([charged(cluster, "haneda", start, 21) for start in (11150, 11300)], [800, 0])
+    assert [charged(cluster, "haneda", start, 21) for start in (11150, 11300)] == [800, 0]
     alice.ok(*change({**same_id, "processingType": 3}))
-    same(cluster.wallet("bob", "rules", "haneda")["prices"], [])
+    assert cluster.wallet("bob", "rules", "haneda")["prices"] == []
 
 
 def test_health(cluster, service):

@@ -12,7 +12,7 @@ import time
 import pytest
 
 from airway_system import seconds
-from airways import EPOCH, Caller, Service, at, element, has, new_id, same, timetable
+from airways import EPOCH, Caller, Service, at, element, has, new_id, timetable
 from cluster import LONG, Cluster, until
 from signer import Signer
 
@@ -102,7 +102,7 @@ def book_ends(pair, both, way):
         for caller, one in zip(pair, both):
             caller.send(*post(one))
         answers = [caller.receive() for caller in pair]
-        same([status for status, _ in answers], len(both) * [200])
+        assert [status for status, _ in answers] == len(both) * [200]
         return [value["dronePortReservationIds"][0] for _, value in answers]
     made = {i: pair[i].book(both[i])[0] for i in way}
     return [made[i] for i in sorted(made)]
@@ -119,13 +119,13 @@ def test_every_flight_is_one(cluster, services):
                 continue
             both = ends(start, end, minutes, aircraft)
             up, down = book_ends(pair, both, way)
-            same(book_ends(pair[::-1], both, (0, 1)), [up, down])
+            assert book_ends(pair[::-1], both, (0, 1)) == [up, down]
             wanted[up] = down
             groups.append(both[0]["groupReservationId"])
-        same(flights(cluster), wanted)
+        assert flights(cluster) == wanted
         for number, group in enumerate(groups):
             pair[number % 2].ok("DELETE", "/reserve/" + group)
-        same(ledger(cluster), {})
+        assert ledger(cluster) == {}
 
 
 def test_legs_in_any_order(cluster, services):
@@ -137,7 +137,7 @@ def test_legs_in_any_order(cluster, services):
             "slow", "naha", 20, minute=minute + 30, **both
         )
         made = book_ends(four, legs, order)
-        same(flights(cluster), {made[0]: made[1], made[2]: made[3]})
+        assert flights(cluster) == {made[0]: made[1], made[2]: made[3]}
         four[0].ok("DELETE", "/reserve/" + both["group"])
 
 
@@ -155,7 +155,7 @@ def test_legs_at_once(cluster, services):
             chance.shuffle(four)
             made = book_ends(four, legs, "at once")
             wanted.update({made[0]: made[1], made[2]: made[3]})
-        same(flights(cluster), wanted)
+        assert flights(cluster) == wanted
         for group in groups:
             four[0].ok("DELETE", "/reserve/" + group)
 
@@ -170,10 +170,10 @@ def test_a_round_trip_is_one_booking(cluster, services):
         if aircraft:
             here.ok("POST", "/aircraft/reserve", sent)
         [made] = here.book(sent)
-        same([flight[usage] for flight in flights(cluster).items()], [made])
-        same(there.book(sent), [made])
-        same(there.listed(dronePortId=port), [made])
-        same({name: there.detail(made)[name] for name in sent}, sent)
+        assert [flight[usage] for flight in flights(cluster).items()] == [made]
+        assert there.book(sent) == [made]
+        assert there.listed(dronePortId=port) == [made]
+        assert {name: there.detail(made)[name] for name in sent} == sent
 
         there.ok(
             "PUT",
@@ -184,9 +184,9 @@ def test_a_round_trip_is_one_booking(cluster, services):
                 "reservationTimeTo": at(minute + 17),
             },
         )
-        same([flight[usage] for flight in flights(cluster).items()], [made])
+        assert [flight[usage] for flight in flights(cluster).items()] == [made]
         here.cancel(made)
-        same(ledger(cluster), {})
+        assert ledger(cluster) == {}
         has(
             there.detail(made),
             reservationTimeFrom=at(minute + 5),
@@ -199,7 +199,7 @@ def test_an_end_of_an_outside_flight_stays_single(cluster):
     alice = Caller(service, "alice")
     for usage, minutes in (1, 10), (1, 15), (0, 15):
         [made] = alice.book(ends("naha", "naha", minutes, False)[usage])
-        same(list(ledger(cluster)), [made])
+        assert list(ledger(cluster)) == [made]
         alice.cancel(made)
     service.stop()
 
@@ -228,7 +228,7 @@ def test_a_waiting_rival_gets_no_half(cluster, services):
         )["receipts"]
         up, down = book_ends((there, there), both, way)
         cluster.wallet("bob", "cancel", receipt["reservation"])
-        same(flights(cluster), {up: down})
+        assert flights(cluster) == {up: down}
         here.cancel(up)
 
 
@@ -237,7 +237,7 @@ def test_another_company_has_the_same_group(cluster, services):
     up, down = ends("haneda", "naha", 40, False)
     bob.book({**down, "dronePortId": "kansai"})
     made = book_ends((alice, alice), (up, down), (0, 1))
-    same(alice.listed(groupReservationId=up["groupReservationId"]), made)
+    assert alice.listed(groupReservationId=up["groupReservationId"]) == made
 
     [receipt] = cluster.wallet(
         "bob",
@@ -250,10 +250,10 @@ def test_another_company_has_the_same_group(cluster, services):
         down["reservationTimeFrom"],
         code=1,
     )["receipts"]
-    same([one["operator"] for one in receipt["conflicts"]], ["alice"])
+    assert [one["operator"] for one in receipt["conflicts"]] == ["alice"]
 
     bob.ok("DELETE", "/reserve/" + up["groupReservationId"])
-    same(flights(cluster), {made[0]: made[1]})
+    assert flights(cluster) == {made[0]: made[1]}
     alice.cancel(made[0])
 
 
@@ -282,11 +282,11 @@ def test_a_forged_tag_hides_no_slot(cluster, services):
             ("naha", 600000, b"\0\0\0\0a" + bytes(26) + b"\1"),
         )
     ]
-    same(bob.do("op_join", first=made[0], second=made[1])[0], "granted")
+    assert bob.do("op_join", first=made[0], second=made[1])[0] == "granted"
     listed = callers(services)[0].listed(dronePortId="naha")
-    same(bob.do("op_cancel", reservation=made[0])[0], "granted")
+    assert bob.do("op_cancel", reservation=made[0])[0] == "granted"
     bob.close()
-    same([one.replace("-", "") for one in listed], [made[1].hex()])
+    assert [one.replace("-", "") for one in listed] == [made[1].hex()]
 
 
 def test_a_lost_end_refuses_the_other(cluster, services):
@@ -303,12 +303,12 @@ def test_a_lost_end_refuses_the_other(cluster, services):
         for caller in here, there:
             text = caller.refused(409, *post(both[1 - first]))
             assert "lost its slot" in text, text
-        same(ledger(cluster), {})
+        assert ledger(cluster) == {}
 
         # The caller rolls back, and tries again in the other order.
         here.cancel(made)
         up, down = book_ends((here, here), both, (1 - first, first))
-        same(flights(cluster), {up: down})
+        assert flights(cluster) == {up: down}
         here.cancel(up)
 
 
@@ -321,7 +321,7 @@ def test_a_refused_flight_books_nothing(cluster, services):
     made += here.book(up)
     text = there.refused(409, *post(down))
     assert "aircraft_busy" in text, text
-    same(set(ledger(cluster)), set(made))
+    assert set(ledger(cluster)) == set(made)
     for one in made:
         here.cancel(one)
 
@@ -338,9 +338,9 @@ def test_a_cancellation_is_taken_back(cluster, services):
             )
             there.cancel(one)
         up, down = book_ends((there, there), details, (1, 0))
-        same(flights(cluster), {up: down})
+        assert flights(cluster) == {up: down}
         here.ok("DELETE", "/reserve/" + details[0]["groupReservationId"])
-        same(ledger(cluster), {})
+        assert ledger(cluster) == {}
 
 
 def test_a_service_is_killed_between_steps(cluster, services):
@@ -352,7 +352,7 @@ def test_a_service_is_killed_between_steps(cluster, services):
         services[0].kill()
         services[0].start()
         up, down = book_ends(callers(services), both, way[::-1])
-        same(flights(cluster), {up: down})
+        assert flights(cluster) == {up: down}
         callers(services)[0].cancel(down)
 
 
@@ -365,11 +365,11 @@ def test_the_database_is_lost(cluster, services):
 
     here = callers(services)[0]
     [up] = here.book(both[0])
-    same(flights(cluster), {up: down})
+    assert flights(cluster) == {up: down}
     group = both[0]["groupReservationId"]
-    same(here.listed(groupReservationId=group), [up, down])
+    assert here.listed(groupReservationId=group) == [up, down]
     here.ok("DELETE", "/reserve/" + group)
-    same(ledger(cluster), {})
+    assert ledger(cluster) == {}
 
 
 def test_a_ban_binds_every_service(cluster, services):
@@ -383,7 +383,7 @@ def test_a_ban_binds_every_service(cluster, services):
     here.ok("PUT", "/info", emergency)
     for caller in there, here:
         assert "emergencies only" in caller.refused(409, *request), "reason"
-        same(caller.ok("GET", path)["portType"], 0)
+        assert caller.ok("GET", path)["portType"] == 0
     cluster.wallet("bob", "reserve", "--port", "kansai", "--pad", "C", "--from", at(0), code=1)
     there.cancel(*there.book(element("kansai.B", 0)))
 
@@ -405,18 +405,18 @@ def test_a_ban_binds_every_service(cluster, services):
             "publicFlag": True,
         },
     )
-    same(there.ok("GET", path)["portType"], 1)
+    assert there.ok("GET", path)["portType"] == 1
     there.cancel(*there.ok(*request)["dronePortReservationIds"])
 
     # A ban that a wallet plans for later is none yet, and outlasts a change.
     ban = "set-rule", "--port", "kansai", "--pad", "C", "--name", "emergency-only-3"
     cluster.wallet("kansai", *ban, "--when", "tier < 7", "--text", "Banned", "--from", at(9000))
     here.ok("PUT", "/info", {**emergency, "portType": 1})
-    same(here.ok("GET", path)["portType"], 1)
+    assert here.ok("GET", path)["portType"] == 1
     here.refused(409, *post(element("kansai.C", 9010)))
 
     here.ok("PUT", "/info", emergency)
-    same(here.ok("GET", path)["portType"], 0)
+    assert here.ok("GET", path)["portType"] == 0
     here.refused(409, *request)
     cluster.wallet("kansai", *ban, "--remove")
 
@@ -475,7 +475,7 @@ def test_the_ledger_is_restored():
         service.stop()
         service.start()
         alice = Caller(service, "alice")
-        same(alice.insist(*post(up))[0], 409)
-        same(alice.listed(dronePortId="naha"), [])
+        assert alice.insist(*post(up))[0] == 409
+        assert alice.listed(dronePortId="naha") == []
         made = book_ends((alice, alice), (up, down), (1, 0))
         assert made[1] in timetable(cluster, "naha"), "it is not booked anew"

@@ -479,23 +479,20 @@ def test_module(scene, driver):
             )
         )
 
-    def same(got, wanted):
-        assert got == wanted, f"{got!s:.200}, not {wanted!s:.200}"
-
     def covered(opened):
         """A certificate does not cover the proposer's own signature."""
         return {**unpack("block", bytes.fromhex(opened["block"])), "signature": 0}
 
     Page(driver, scene.site + "desk/")
     file, now = scene.cleared.read_bytes(), pyclient.now_ms()
-    same(call("openCertified", scene.certified, now), "network")
-    same(call("setGenesis", scene.genesis.read_bytes())["id"], scene.cluster.json["network"])
+    assert call("openCertified", scene.certified, now) == "network"
+    assert call("setGenesis", scene.genesis.read_bytes())["id"] == scene.cluster.json["network"]
     for bad in b"", b"perch\n    name\n" * 3, file, b"\n" * 100000:
-        same(call("setGenesis", bad), "config")
-    same(call("setGenesis", scene.genesis.read_bytes(), 1), "chain")
-    same(call("hash", file), h(file).hex())
+        assert call("setGenesis", bad) == "config"
+    assert call("setGenesis", scene.genesis.read_bytes(), 1) == "chain"
+    assert call("hash", file) == h(file).hex()
     opened = call("openCertified", scene.certified, now)
-    same(opened["block"], unpack("certified", scene.certified)["block"].hex())
+    assert opened["block"] == unpack("certified", scene.certified)["block"].hex()
     for at in range(0, len(scene.certified), 61):
         bad = bytearray(scene.certified)
         bad[at] ^= 1
@@ -505,11 +502,12 @@ def test_module(scene, driver):
         ), f"byte {at}: {got}"
 
     made = bytes.fromhex(call("makeClearance", scene.certified, scene.reservation))
-    same(
-        *({**unpack("clearance_file", data), "signatures": 0, "round": 0} for data in (made, file))
+    ours, wallets = (
+        {**unpack("clearance_file", data), "signatures": 0, "round": 0} for data in (made, file)
     )
-    same(call("makeClearance", scene.certified, bytes(16)), "not_found")
-    same(call("makeClearance", scene.certified, bytes(3)), "length")
+    assert ours == wallets
+    assert call("makeClearance", scene.certified, bytes(16)) == "not_found"
+    assert call("makeClearance", scene.certified, bytes(3)) == "length"
     at = scene.grant["from"]
     for expected, verdict in (
         ({"port": "haneda", "pad": "A", "aircraft": "ja-001p", "movement": 2}, "valid"),
@@ -518,36 +516,33 @@ def test_module(scene, driver):
         ({"aircraft": "X"}, "wrong_aircraft"),
         ({"movement": 1}, "wrong_movement"),
     ):
-        same(call("checkClearance", made, {"at": at, **expected})["verdict"], verdict)
-    same(call("checkClearance", made, {"at": None}), "time")
+        assert call("checkClearance", made, {"at": at, **expected})["verdict"] == verdict
+    assert call("checkClearance", made, {"at": None}) == "time"
 
     text = call("clearanceText", file)
-    same(text, pyclient.base45(file))
+    assert text == pyclient.base45(file)
     code = call("qrCode", text)
-    same(
-        {
-            (4 + i % code["size"], 4 + i // code["size"])
-            for i, black in enumerate(bytes.fromhex(code["modules"]))
-            if black
-        },
-        clearances.svg_modules(scene.folder / "cleared.svg"),
-    )
+    assert {
+        (4 + i % code["size"], 4 + i // code["size"])
+        for i, black in enumerate(bytes.fromhex(code["modules"]))
+        if black
+    } == clearances.svg_modules(scene.folder / "cleared.svg")
     for bad in "", "lower case", "J" * 4297:
-        same(call("qrCode", bad), "length")
+        assert call("qrCode", bad) == "length"
 
     later = scene.block(scene.fields(scene.later, scene.present)["height"])
-    same(call("openCertified", later, now), "signers")
-    same(call("applyChange", scene.reset()), "reset")
-    same(call("applyChange", scene.certified), "not_found")
+    assert call("openCertified", later, now) == "signers"
+    assert call("applyChange", scene.reset()) == "reset"
+    assert call("applyChange", scene.certified) == "not_found"
     assert 0 < call("applyChange", scene.changes[0]) < call("applyChange", scene.changes[1]), (
         "heights"
     )
-    same(call("applyChange", scene.changes[1]), "parent")
+    assert call("applyChange", scene.changes[1]) == "parent"
     assert "height" in call("openCertified", later, now), "after the changes"
-    same(len(call("applyMembers", pyclient.msgpack.packb(scene.reset()))["voters"]), 1)
+    assert len(call("applyMembers", pyclient.msgpack.packb(scene.reset()))["voters"]) == 1
 
-    same(call("aircraftId", "ja-001p"), "JA001P")
-    same(call("aircraftId", "<"), "encoding")
+    assert call("aircraftId", "ja-001p") == "JA001P"
+    assert call("aircraftId", "<") == "encoding"
     for word in "slot_taken", "signers":
         assert (
             call("refusalText", word, "en").isascii()
