@@ -26,7 +26,7 @@ endif()
 
 # ---- warnings ----
 # A later compiler warns of new things, and that must not stop a user's build.
-string(REGEX MATCH "^(Dev|Asan|Tsan)$" for_developers "${CMAKE_BUILD_TYPE}")
+string(REGEX MATCH "^(Dev|Asan|Tsan|Coverage)$" for_developers "${CMAKE_BUILD_TYPE}")
 if(for_developers)
 	set(for_developers ON)
 endif()
@@ -45,6 +45,8 @@ add_compile_options($<$<C_COMPILER_ID:Clang>:-Wno-enum-float-conversion>)
 set(CMAKE_C_FLAGS_DEV "-Og -g")
 set(CMAKE_C_FLAGS_ASAN "-O1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer")
 set(CMAKE_C_FLAGS_TSAN "-O1 -fsanitize=thread -fno-omit-frame-pointer")
+# Threads share the counters.
+set(CMAKE_C_FLAGS_COVERAGE "-Og -fprofile-arcs -ftest-coverage -fprofile-update=atomic")
 
 # A backtrace needs line numbers only.
 set(defaults "-g1 -fstack-protector-strong")

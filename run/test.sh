@@ -20,6 +20,10 @@
 #                          each engine
 #   run/test.sh arm64      the unit tests of the controller and of libperch,
 #                          built for arm64 and run by QEMU
+#   run/test.sh coverage [OPTION...]
+#                          report the lines that no test executes, in
+#                          build/coverage/report. Options of ctest choose the
+#                          tests, like -R unit_block
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes
 set -u
@@ -29,9 +33,10 @@ usage() {
 	sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' "run/test.sh"
 	exit "$1"
 }
-[ $# -le 1 ] || usage 2 >&2
+[ $# -le 1 ] || [ "$1" = coverage ] || usage 2 >&2
 case ${1:-short} in
 short | all | asan | tsan | long | arm64) ;;
+coverage) run/setup.sh coverage || exit 1 ;;
 container)
 	run/setup.sh container && PYTHONPATH=tests/support \
 		exec "$(run/python.sh)" -B tests/install/test_container.py
@@ -99,6 +104,38 @@ stop_ahead() {
 	! grep -qs "^PPid:.$$\$" "/proc/$ahead/status" || kill "$ahead"
 }
 
+# Print the targets that the tests need which these options of ctest choose.
+# A part of a unit test, like unit_fees_version_1, has its program's name first.
+targets_for() {
+	known=$(ninja -C "build/$name" -t targets all | cut -d: -f1 | grep '^unit_')
+	for test in $(ctest --test-dir "build/$name" -N "$@" |
+		sed -n 's/^ *Test *#[0-9]*: //p'); do
+		while [ "${test%_*}" != "$test" ] &&
+			! echo "$known" | grep -qx "$test"; do
+			test=${test%_*}
+		done
+		case $test in unit_*) echo "$test" ;; *) echo test_programs ;; esac
+	done | sort -u
+}
+
+# Each process adds its counters to the *.gcda files when it exits. So the
+# report includes the programs that a test starts and stops.
+coverage() {
+	name=coverage report=build/coverage/report
+	set -- -E '^(source|install)_' "$@"
+	cmake -S . -B build/coverage -G Ninja -DCMAKE_BUILD_TYPE=Coverage \
+		-DPERCH_ALL=ON >/dev/null || return
+	targets_for "$@" | xargs -r ninja -C build/coverage --quiet || return
+	find build/coverage -name '*.gcda' -delete
+	rm -rf $report && mkdir $report || return
+
+	tests "$@" || bad="$bad tests"
+	gcovr -j "$(nproc)" --filter shared/ --filter services/ --print-summary \
+		--txt $report/lines.txt --html-details $report/index.html \
+		build/coverage || return
+	echo "== coverage: $report/index.html and $report/lines.txt"
+}
+
 # The sanitizer builds skip the checks of the source code, which do not run
 # Perch.
 case ${1:-short} in
@@ -115,6 +152,10 @@ all)
 	;;
 asan) try asan -LE source ;;
 tsan) try tsan -L threads ;;
+coverage)
+	shift
+	coverage "$@" || bad="$bad coverage"
+	;;
 arm64)
 	# Under QEMU, these tests calculate most of the time. With more than one
 	# for each core, their requests time out.

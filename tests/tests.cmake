@@ -7,6 +7,8 @@
 # The sanitizers are there for the product. With these options, the code of the
 # tests compiles in half the time.
 add_compile_options("$<$<CONFIG:Asan>:-Og;-fno-sanitize=undefined>")
+# The report of coverage is about the product, too.
+add_compile_options("$<$<CONFIG:Coverage>:-fno-profile-arcs;-fno-test-coverage>")
 # The tests mix enums with numbers, and split long texts in lists. clang warns
 # of both, and gcc does not.
 if(CMAKE_C_COMPILER_ID STREQUAL "Clang")
@@ -542,3 +544,16 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT CMAKE_CROSSCOMPILING)
 	set_tests_properties(bench_policy PROPERTIES LABELS "system;long" COST 40
 		SKIP_RETURN_CODE 77)
 endif()
+
+# The target test_programs builds all that a system test may start: everything
+# but the unit tests.
+add_custom_target(test_programs)
+get_directory_property(targets BUILDSYSTEM_TARGETS)
+foreach(target ${targets})
+	get_target_property(type ${target} TYPE)
+	get_target_property(is_excluded ${target} EXCLUDE_FROM_ALL)
+	if(type MATCHES "EXECUTABLE|SHARED_LIBRARY" AND NOT is_excluded AND
+		NOT target MATCHES "^unit_")
+		add_dependencies(test_programs ${target})
+	endif()
+endforeach()

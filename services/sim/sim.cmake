@@ -28,3 +28,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${bug_flight})
 file(STRINGS ${bug_flight} wrapped REGEX "^WRAPPED")
 list(TRANSFORM wrapped REPLACE "WRAPPED.([a-z_]+).*" "-Wl,--wrap=\\1")
 target_link_options(perch-sim PRIVATE ${wrapped})
+
+# Each run is a process, and gcov writes its counters only in exit().
+set_property(SOURCE ${CMAKE_CURRENT_LIST_DIR}/run.c PROPERTY
+	COMPILE_DEFINITIONS $<$<CONFIG:Coverage>:_exit=exit>)
