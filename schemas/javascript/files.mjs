@@ -1,11 +1,13 @@
 // Write files so that a crash leaves all of the new content, or none.
 import {randomBytes} from "node:crypto";
 import * as fs from "node:fs";
-import {dirname} from "node:path";
+import {basename, dirname, join} from "node:path";
 
 // Without `replace`, a file stays that another process wrote.
 export function writeDurably(path, data, {replace}) {
-  const written = `${path}.${randomBytes(4).toString("hex")}`;
+  // The leading dot keeps a pattern like NAME* from matching it.
+  const name = `.${basename(path)}.${randomBytes(4).toString("hex")}`;
+  const written = join(dirname(path), name);
   try {
     fs.writeFileSync(written, data);
     sync(written);

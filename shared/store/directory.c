@@ -115,6 +115,20 @@ bool sync_parent_directory(const char *path)
 	return done;
 }
 
+bool temporary_path(
+	char *out, size_t size, const char *path, const char *suffix)
+{
+	const char *slash = strrchr(path, '/');
+	const char *name = slash == NULL ? path : slash + 1;
+	int length = snprintf(
+		out, size, "%.*s.%s%s", (int)(name - path), path, name, suffix);
+
+	if (length >= 0 && (size_t)length < size)
+		return true;
+	errno = ENAMETOOLONG;
+	return false;
+}
+
 int write_durably(
 	const char *path, struct view bytes, mode_t mode, bool replace)
 {
@@ -122,9 +136,8 @@ int write_durably(
 	int error = 0;
 	int fd;
 
-	if (strlen(path) + strlen(".XXXXXX") >= sizeof(draft))
-		return ENAMETOOLONG;
-	snprintf(draft, sizeof(draft), "%s.XXXXXX", path);
+	if (!temporary_path(draft, sizeof(draft), path, ".XXXXXX"))
+		return errno;
 	fd = mkostemp(draft, O_CLOEXEC);
 	if (fd < 0)
 		return errno;

@@ -24,6 +24,13 @@ void directory_unlock(struct directory *directory);
  * durable. Return false on an error, with errno. */
 bool sync_parent_directory(const char *path);
 
+/* Name the temporary file or folder that will be renamed to `path`: for a/b,
+ * that is a/.b and the suffix. The leading dot keeps a pattern like b* from
+ * matching a file that is incomplete, and gone a moment later. Return false if
+ * `size` is too small, with errno. */
+MUST_CHECK bool temporary_path(
+	char *out, size_t size, const char *path, const char *suffix);
+
 /* Write a whole file, so that `path` never names an incomplete one, even after
  * a power failure. An existing file is replaced if `replace` is true;
  * otherwise, the result is EEXIST. Return 0 or errno. */

@@ -21,6 +21,7 @@ import pytest
 
 import packages
 import perch
+import perch.files
 import pyclient
 from cluster import BIN, ENGINES, LONG, ROOT, Cluster, run, until
 from packages import succeed
@@ -400,3 +401,32 @@ def test_javascript():
         for cluster in clusters(installed.command("tests/support/booker.mjs")):
             succeed(*script, cluster.dir)
             example_runs(cluster, installed, example.with_suffix(".mjs"))
+
+
+def test_python_hides_its_temporary_file(tmp_path):
+    """The handbook copies genesis.zpl.members*, while a program may write it."""
+    path = tmp_path / "genesis.zpl.members"
+    with unittest.mock.patch("os.replace", wraps=os.replace) as replace:
+        perch.files.write_durably(path, b"one", replace=True)
+    temporary = replace.call_args.args[0]
+    assert temporary.parent == tmp_path
+    assert temporary.name.startswith(".")
+    assert list(tmp_path.iterdir()) == [path]
+
+
+@pytest.mark.skipif(shutil.which("node") is None, reason="node is not installed")
+def test_javascript_hides_its_temporary_file(tmp_path):
+    path = tmp_path / "genesis.zpl.members"
+    script = f"""
+        import {{watch}} from "node:fs";
+        import {{writeDurably}} from "{Path(ROOT, "schemas/javascript/files.mjs").as_uri()}";
+        const watcher = watch({json.dumps(str(tmp_path))}).once("change", (_, name) => {{
+          console.log(name);
+          watcher.close();
+        }});
+        writeDurably({json.dumps(str(path))}, "one", {{replace: true}});
+    """
+    code, first_name, errors = run("node", "--input-type=module", "--eval", script)
+    assert code == 0, errors
+    assert first_name.startswith(".")
+    assert list(tmp_path.iterdir()) == [path]

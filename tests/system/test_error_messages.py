@@ -450,7 +450,7 @@ def unwritable_output(cluster, alice):
         *alice,
     ]
     check(0, ["valid", path], write)
-    Path(f"{path}.new").mkdir()
+    path.with_name(f".{path.name}.new").mkdir()
     before = path.stat().st_size
     check(2, ["a.clearance", "Is a directory"], write)
     assert path.stat().st_size == before > 0, "the old file is gone"

@@ -1,12 +1,14 @@
 """perch/files.py -- writes a file so that a crash leaves all of the new
 content, or none."""
+
 import os
 import pathlib
 
 
 def write_durably(path: pathlib.Path, data: bytes, replace: bool) -> None:
     """Without `replace`, a file stays that another thread or process wrote."""
-    new = pathlib.Path(f"{path}.{os.urandom(4).hex()}")
+    # The leading dot keeps a pattern like NAME* from matching it.
+    new = path.with_name(f".{path.name}.{os.urandom(4).hex()}")
     try:
         with open(new, "wb") as file:
             file.write(data)

@@ -221,8 +221,9 @@ static bool write_folder(struct new_network *job)
 		return refuse_writing(
 			job, wallet_localize(job->wallet,
 				     "it exists, and is never overwritten"));
-	snprintf(job->draft, sizeof(job->draft), "%s.XXXXXX", job->folder);
-	if (mkdtemp(job->draft) == NULL)
+	if (!temporary_path(
+		    job->draft, sizeof(job->draft), job->folder, ".XXXXXX") ||
+		mkdtemp(job->draft) == NULL)
 		return refuse_writing(job, strerror(errno));
 
 	/* If the folder has appeared meanwhile, rename() fails unless it is

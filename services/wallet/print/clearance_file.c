@@ -10,6 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "store/directory.h"
+
 static const char *movement_name(unsigned movement)
 {
 	static const char *const names[] = {"any", "departure", "arrival"};
@@ -120,18 +122,18 @@ int clearance_print(const struct wallet *wallet, enum perch_verdict verdict,
 
 /* ---- writing the file ---- */
 
-/* Store the name under which clearance_save writes a file: path.new or, if this
- * is anything but a regular file, like a pipe, the path itself. Return false if
- * it is too long. */
+/* Store the name under which clearance_save writes a file: a temporary name
+ * or, if `path` is anything but a regular file, like a pipe, the path itself.
+ * Return false if the name is too long. */
 static bool name_new(char out[PATH_MAX], const char *path, bool *is_regular)
 {
 	struct stat old;
 
 	*is_regular = stat(path, &old) != 0 || S_ISREG(old.st_mode);
-	int length = snprintf(
-		out, PATH_MAX, "%s%s", path, *is_regular ? ".new" : "");
-	errno = ENAMETOOLONG;
-	return length >= 0 && length < PATH_MAX;
+	if (*is_regular)
+		return temporary_path(out, PATH_MAX, path, ".new");
+	snprintf(out, PATH_MAX, "%s", path); /* stat accepted its length */
+	return true;
 }
 
 void clearance_check_path(const struct wallet *wallet, const char *path)
@@ -152,8 +154,8 @@ void clearance_check_path(const struct wallet *wallet, const char *path)
 	unlink(new_path);
 }
 
-/* Write path.new and rename it, so that an old file stays until the new one is
- * complete. */
+/* Write a temporary file and rename it, so that an old file stays until the new
+ * one is complete. */
 bool clearance_save(const struct wallet *wallet, const char *path,
 	const void *bytes, size_t size)
 {

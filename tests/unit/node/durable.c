@@ -2,6 +2,10 @@
  * to the real file system survives a power cut. */
 #include "io_fixture.h"
 
+#include <errno.h>
+#include <fnmatch.h>
+#include <sys/inotify.h>
+
 #include "power_cut.h"
 #include "unit/fixtures/snapshot_fixture.h"
 #include "store/backup.h"
@@ -27,6 +31,39 @@ TEST(a_written_file)
 	assert_line_survives("file", "one");
 	assert_int_equal(write_durably(path, view_text("two"), 0600, true), 0);
 	assert_line_survives("file", "two");
+}
+
+/* The handbook copies genesis.zpl.members*, while a program may write it. */
+TEST(no_pattern_matches_a_temporary_file)
+{
+	union {
+		struct inotify_event event;
+		char bytes[sizeof(struct inotify_event) + NAME_MAX + 1];
+	} created;
+	char path[PATH_SIZE];
+	int watch = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+
+	assert_true(inotify_add_watch(watch, top, IN_CREATE) >= 0);
+	path_of(path, top, "genesis.zpl.members.1");
+	assert_int_equal(write_durably(path, view_text("one"), 0600, true), 0);
+	assert_true(read(watch, &created, sizeof(created)) > 0);
+	close(watch);
+
+	const char *name = created.bytes + sizeof(created.event);
+	assert_int_equal(fnmatch("*", name, FNM_PERIOD), FNM_NOMATCH);
+	assert_int_equal(access(path_of(path, top, name), F_OK), -1);
+}
+
+TEST(a_temporary_path_is_in_the_same_folder)
+{
+	char path[12];
+
+	assert_true(temporary_path(path, sizeof(path), "b", ".new"));
+	assert_string_equal(path, ".b.new");
+	assert_true(temporary_path(path, sizeof(path), "../a/b", ".new"));
+	assert_string_equal(path, "../a/.b.new");
+	assert_false(temporary_path(path, sizeof(path), "../a/bc", ".new"));
+	assert_int_equal(errno, ENAMETOOLONG);
 }
 
 static struct block_log *open_log(const char *directory)
