@@ -94,6 +94,7 @@ RETIRED_IN_CODE = [
     ("crowd(ed)?", "replay cache"),
     ("set[ _]down", "suspended"),
     ("newcomers", "handshake limiter"),
+    ("patiences?", "timeout"),
 ]
 # These have another sense as a part of a name or a text. Only a whole one is
 # refused.
@@ -109,6 +110,8 @@ RETIRED_NAMES = [
     ("doubt", "warning"),
     ("sure", "synced"),
     ("(block_log_)?adopt", "restore"),
+    (r"trial_\w+|state_trial", "dry_run, or snapshot_validation"),
+    (r"joined_\w+|joining_\w+", "signed_batch, or batcher"),
 ]
 # The standard word of another field, and the files that have it in that sense.
 OTHER_SENSES = {
@@ -117,6 +120,8 @@ OTHER_SENSES = {
                    "services/sim/cluster/node_dispatch.c"),
     # A link of the laboratory has the moments at which a story's pages turn.
     "turns": ("services/lab/link.c",),
+    # The installed struct perch_config keeps its field.
+    "patience": ("shared/client/include/perch/client.h", "shared/client/open.c"),
     # PostgreSQL's replicas, and a mode of DJI's aircraft.
     "standby": ("run/bench/", "README.md", "run/docs/internals/performance.md",
                 "services/controller/drivers/mqtt/"),
