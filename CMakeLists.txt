@@ -7,7 +7,8 @@ cmake_minimum_required(VERSION 3.22)
 project(perch VERSION 1.0.0 LANGUAGES C)
 
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+set(PERCH_BIN ${CMAKE_BINARY_DIR}/bin)
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PERCH_BIN})
 if(NOT CMAKE_BUILD_TYPE)
 	set(CMAKE_BUILD_TYPE Release)
 endif()
@@ -293,6 +294,8 @@ include(shared/client/install.cmake)
 # ---- tests ----
 if(HAS_TESTS)
 	enable_testing()
+	# Users put bin on their PATH, so the tests' programs have their own folder.
+	set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 	include(services/sim/tests.cmake)
 	include(tests/tests.cmake)
 endif()

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Build Perch in build/<name>. The programs are in build/<name>/bin.
+# Build Perch in build/<name>. The programs are in build/<name>/bin, and those
+# of the tests in build/<name>/tests.
 #
 # usage:
 #   run/build.sh            release: optimised, as it is installed

@@ -167,10 +167,10 @@ long)
 	export PERCH_LONG=1
 	try release -R attack_
 	for engine in raft bft; do
-		"build/release/bin/unit_${engine}_exhaustive" large ||
+		"build/release/tests/unit_${engine}_exhaustive" large ||
 			bad="$bad ${engine}_exhaustive"
 	done
-	PERCH_OPS=20000000 build/release/bin/unit_domain flights || bad="$bad flights"
+	PERCH_OPS=20000000 build/release/tests/unit_domain flights || bad="$bad flights"
 	simulate
 	;;
 esac

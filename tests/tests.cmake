@@ -169,7 +169,7 @@ foreach(file ${unit_tests})
 	target_compile_definitions(unit_${name} PRIVATE
 		PERCH_VECTORS="${PERCH_VECTORS}"
 		PERCH_SOURCE="${CMAKE_SOURCE_DIR}"
-		PERCH_BIN="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+		PERCH_BIN="${PERCH_BIN}")
 	add_unit_test(unit_${name} unit_${name})
 	# Tests of the contract's rules also run with protocol version 1.
 	file(STRINGS ${file} has_ledger REGEX
@@ -294,7 +294,9 @@ add_test(NAME install_perch COMMAND
 	"${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${build_type}} $<$<BOOL:${PERCH_WERROR}>:-Werror>")
 add_test(NAME install_cpp COMMAND
 	${CMAKE_SOURCE_DIR}/tests/install/cpp.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(install_perch install_cpp PROPERTIES LABELS system
+add_test(NAME install_bin COMMAND
+	${CMAKE_SOURCE_DIR}/tests/install/bin.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(install_perch install_cpp install_bin PROPERTIES LABELS system
 	SKIP_RETURN_CODE 77)
 
 # Build with only the required libraries.
@@ -557,3 +559,13 @@ foreach(target ${targets})
 		add_dependencies(test_programs ${target})
 	endif()
 endforeach()
+
+# Release 1.0 built the programs of the tests in bin. Remove them from there.
+file(GLOB stale ${PERCH_BIN}/unit_* ${PERCH_BIN}/fuzz_*)
+foreach(target ${targets})
+	get_target_property(folder ${target} RUNTIME_OUTPUT_DIRECTORY)
+	if(folder STREQUAL CMAKE_RUNTIME_OUTPUT_DIRECTORY)
+		list(APPEND stale ${PERCH_BIN}/${target} ${PERCH_BIN}/lib${target}.so)
+	endif()
+endforeach()
+file(REMOVE ${stale})

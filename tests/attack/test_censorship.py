@@ -7,7 +7,7 @@ its log, and the nodes must elect a new leader, so that alice gets her slot.
 
 import os
 
-from cluster import BIN, Cluster, until
+from cluster import DOUBLES, Cluster, until
 
 
 def lead(cluster, censor):
@@ -26,7 +26,9 @@ def test_a_censored_wallet():
         censor, *others = [node["name"] for node in cluster.json["nodes"]]
         cluster.script("stop", censor)
         os.environ["PERCH_VICTIM"] = cluster.public_key("alice")
-        cluster.start(censor, BIN / "perch-censor", "--config", cluster.dir / f"conf/{censor}.conf")
+        cluster.start(
+            censor, DOUBLES / "perch-censor", "--config", cluster.dir / f"conf/{censor}.conf"
+        )
         lead(cluster, censor)
         seen = {name: len(cluster.log(name)) for name in others}
         row = cluster.wallet("bob", "reserve", "--port", "haneda")

@@ -7,7 +7,7 @@ The evaluator first shows an old timetable, and then a false one.
 import time
 
 import signer
-from cluster import BIN, LONG, Cluster, until
+from cluster import DOUBLES, LONG, Cluster, until
 
 ARRIVAL = 2
 NAMED_S = 5  # timeout for the controller to report a lying evaluator
@@ -48,7 +48,7 @@ def answer_instead(cluster, program):
     """Replace the evaluator by a lying one with the same key,
     address and data."""
     cluster.script("stop", "evaluator")
-    cluster.start("byzantine", BIN / f"perch-{program}", "--config", cluster.conf("evaluator"))
+    cluster.start("byzantine", DOUBLES / f"perch-{program}", "--config", cluster.conf("evaluator"))
 
 
 def a_killed_controller(cluster, alice):

@@ -11,9 +11,9 @@ import time
 
 import pytest
 
-from cluster import BIN, SANITIZED, Cluster, until
+from cluster import DOUBLES, SANITIZED, Cluster, until
 
-SHIFT = BIN / "libperch-shift.so"
+SHIFT = DOUBLES / "libperch-shift.so"
 AHEAD_MS = 118000
 SKEW_MS = 10000  # how far a block's time may be ahead of a node's clock
 

@@ -13,7 +13,7 @@ import time
 import urllib.request
 
 import pyclient
-from cluster import BIN, LONG, Cluster, until
+from cluster import BIN, DOUBLES, LONG, Cluster, until
 from signer import Signer
 
 SECONDS = 60 if LONG else 8
@@ -80,7 +80,7 @@ def test_transactions_that_do_nothing():
         cluster.script("stop", "all")
         for node in cluster.json["nodes"]:
             cluster.start(
-                node["name"], BIN / "perch-short_list", "--config", cluster.conf(node["name"])
+                node["name"], DOUBLES / "perch-short_list", "--config", cluster.conf(node["name"])
             )
         cluster.script("restart", "evaluator")
         cluster.wait_leader()

@@ -9,7 +9,7 @@ import json
 import urllib.error
 import urllib.request
 
-from cluster import BIN, Cluster, run, until
+from cluster import BIN, DOUBLES, Cluster, run, until
 
 IMPOSSIBLE = str(2**53 - 1)
 
@@ -29,7 +29,7 @@ def test_an_impossible_report():
         byzantine, honest, _ = [node["name"] for node in cluster.json["nodes"]]
         cluster.script("stop", byzantine)
         cluster.start(
-            byzantine, BIN / "perch-boaster", "--config", cluster.dir / f"conf/{byzantine}.conf"
+            byzantine, DOUBLES / "perch-boaster", "--config", cluster.dir / f"conf/{byzantine}.conf"
         )
         row = cluster.wallet("alice", "reserve", "--port", "haneda")
         assert row["status"] == "final", row

@@ -4,7 +4,7 @@ The observer and the doctor must name it, and advise against stopping another
 node.
 """
 
-from cluster import BIN, Cluster, run, until
+from cluster import BIN, DOUBLES, Cluster, run, until
 
 
 def observe(cluster, *words):
@@ -23,7 +23,7 @@ def test_a_mute_voter():
             )
 
         cluster.script("stop", mute)
-        cluster.start(mute, BIN / "perch-mute", "--config", cluster.conf(mute))
+        cluster.start(mute, DOUBLES / "perch-mute", "--config", cluster.conf(mute))
         until(
             lambda: reserve() and cluster.node(mute)["fault"] == "mute",
             60,

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """tests/corpus/check.py -- the contract gives the results that were recorded.
 
-    tests/corpus/check.py build/release/bin/corpus_replay
+    tests/corpus/check.py build/release/tests/corpus_replay
 """
 import lzma
 import subprocess

@@ -47,7 +47,7 @@ def run_test(name, version):
     settings = {"PERCH_RECORDING": str(log), "PERCH_PROTOCOL": version,
                 "PERCH_SEED": "1"}
     subprocess.run(["ninja", "-C", BUILD, "--quiet", f"unit_{name}"], check=True)
-    subprocess.run([BUILD / f"bin/unit_{name}"],
+    subprocess.run([BUILD / f"tests/unit_{name}"],
                    env=os.environ | settings, check=True, capture_output=True)
     return log.read_text().splitlines()
 
@@ -97,7 +97,7 @@ def record(name, version, path):
     histories = dict.fromkeys(
         history(blocks, *bounds)
         for blocks in split_ledgers(run_test(name, version)) if len(blocks) > 1)
-    results = subprocess.run([BUILD / "bin/corpus_replay"], check=True,
+    results = subprocess.run([BUILD / "tests/corpus_replay"], check=True,
                              input="".join(histories).encode(),
                              stdout=subprocess.PIPE).stdout
     path.write_bytes(lzma.compress(results, preset=9 | lzma.PRESET_EXTREME))

@@ -30,6 +30,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SCRIPT = ROOT / "run/cluster.sh"
 BIN = Path(os.environ.get("PERCH_BIN") or ROOT / "build/release/bin").absolute()
 BUILD = BIN.parent
+DOUBLES = BIN.resolve().parent / "tests"  # programs and libraries that only tests use
 # With PERCH_BIN, run/cluster.sh installs and builds nothing.
 os.environ["PERCH_BIN"] = str(BIN)
 LONG = bool(os.environ.get("PERCH_LONG"))

@@ -52,8 +52,8 @@ class Joiner:
                 file.write(f'{kind} = "{where}"\n')
             file.write("".join(line + "\n" for line in settings))
 
-    def start(self, program="perch-node"):
-        self.cluster.start(self.name, BIN / program, "--config", self.conf)
+    def start(self, program=BIN / "perch-node"):
+        self.cluster.start(self.name, program, "--config", self.conf)
         self.link = pyclient.Link(
             self.context, self.identity, self.endpoints["request"], bytes.fromhex(self.key)
         )

@@ -68,7 +68,7 @@ def fails(path, text, change, test):
         env = {**os.environ, "TMPDIR": folder}
         if "/wallet/" in path:  # its test starts the program
             link("perch-wallet", old, new, folder)
-            return run([os.path.join(BUILD, "bin", program), *pattern],
+            return run([os.path.join(BUILD, "tests", program), *pattern],
                        env={**env, "PERCH_BIN": folder})[0] != 0
         link(program, old, new, folder)
         return run([os.path.join(folder, program), *pattern], env=env)[0] != 0
@@ -82,7 +82,7 @@ def main(changes):
     must(["ninja", *{test[0] for test in tests}])
     # A test that always fails would seem to find every change.
     for program, *pattern in tests:
-        must([os.path.join(BUILD, "bin", program), *pattern])
+        must([os.path.join(BUILD, "tests", program), *pattern])
 
     missed = 0
     for path, text, change, test in changes:

@@ -15,10 +15,10 @@ from pathlib import Path
 
 import pytest
 
-from cluster import BIN, SANITIZED, Cluster, run, until
+from cluster import BIN, DOUBLES, SANITIZED, Cluster, run, until
 from metrics_client import Web
 
-SHIFT = BIN / "libperch-shift.so"
+SHIFT = DOUBLES / "libperch-shift.so"
 HOUR_MS = 3600000
 SHIFTS = {"the_leader_node": -2500, "the_blue_sky": 2500, "white_noise": 0}
 

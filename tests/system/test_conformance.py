@@ -8,7 +8,7 @@ each lie of SUBMITTING.
 import pytest
 
 import packages
-from cluster import BIN, ENGINES, LONG, needs_etcd
+from cluster import DOUBLES, ENGINES, LONG, needs_etcd
 from conformance import (
     INQUIRING,
     SUBMITTING,
@@ -48,7 +48,7 @@ def test_javascript():
 def test_libperch():
     """libperch leaves the check of an evaluator's pages to its caller, so
     INQUIRING does not apply. tests/attack covers those callers."""
-    command = [BIN / "perch-booker"]
+    command = [DOUBLES / "perch-booker"]
     assert all_conform(command, command, ENGINES if LONG else ["bft"], SUBMITTING), "see above"
 
 

@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 import hosts
-from cluster import BIN, Cluster, needs, run, until
+from cluster import BIN, DOUBLES, Cluster, needs, run, until
 
 NAME = "white_noise"
-SHIFT = {"LD_PRELOAD": BIN / "libperch-shift.so", "PERCH_SHIFT_MS": "60000"}
+SHIFT = {"LD_PRELOAD": DOUBLES / "libperch-shift.so", "PERCH_SHIFT_MS": "60000"}
 
 
 def doctor(cluster, *more, env=()):

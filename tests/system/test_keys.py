@@ -37,8 +37,8 @@ def reserves(cluster, name, minutes):
 class Silent(Joiner):
     """A node that admits enrolled keys only, so the test has no link to it."""
 
-    def start(self, program="perch-node"):
-        self.cluster.start(self.name, BIN / program, "--config", self.conf)
+    def start(self, program=BIN / "perch-node"):
+        self.cluster.start(self.name, program, "--config", self.conf)
 
 
 CLIENT = """

@@ -12,7 +12,7 @@ import os
 import shutil
 from pathlib import Path
 
-from cluster import BIN, Cluster, until
+from cluster import DOUBLES, Cluster, until
 
 SLOT = ("--port", "naha", "--pad", "A", "--from", "+2h", "--for", "10m")
 
@@ -90,7 +90,7 @@ def roll_back(new, old):
 def test_a_disk_rolled_back():
     """The other nodes have signatures of this node that its disk lacks. So it
     detects that the disk was rolled back."""
-    os.environ["LD_PRELOAD"] = str(BIN / "libperch-rolled.so")
+    os.environ["LD_PRELOAD"] = str(DOUBLES / "libperch-rolled.so")
     with contextlib.ExitStack() as stack:
         stack.callback(os.environ.pop, "LD_PRELOAD")
         cluster = stack.enter_context(Cluster(nodes=3))

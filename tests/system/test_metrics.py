@@ -14,7 +14,7 @@ import urllib.request
 
 import pytest
 
-from cluster import BIN, ROOT, Cluster, needs, run, until
+from cluster import DOUBLES, ROOT, Cluster, needs, run, until
 from metrics_client import Web
 from signer import Signer, now_ms
 
@@ -286,7 +286,7 @@ def test_landing_without_programs():
         )
         cluster.start(
             "old",
-            BIN / "perch-old_timetable",
+            DOUBLES / "perch-old_timetable",
             "--config",
             cluster.conf("evaluator"),
             "--data",

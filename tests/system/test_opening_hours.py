@@ -15,7 +15,7 @@ import re
 import subprocess
 import tempfile
 
-from cluster import BIN, LONG, ROOT, npm
+from cluster import DOUBLES, LONG, ROOT, npm
 
 WEEKDAYS = "Mo Tu We Th Fr Sa Su".split()
 MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split()
@@ -125,7 +125,7 @@ def answers(command, cases, **env):
 def compare(packages, weeks):
     """Hours that Perch calls never open are compared, too, as extra weeks."""
     cases = [case() for _ in range(3 * weeks)]
-    ours = list(zip(cases, answers([BIN / "open_minutes"], cases)))
+    ours = list(zip(cases, answers([DOUBLES / "open_minutes"], cases)))
     compared = [pair for pair in ours if not pair[1][:1].isalpha()][:weeks]
     assert len(compared) == weeks, "too many hours are refused"
     compared += [(text, "") for text, answer in ours[:weeks] if answer == "never_open"]

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from cluster import BIN, SANITIZED, Cluster, finals, has_ended, until
+from cluster import DOUBLES, SANITIZED, Cluster, finals, has_ended, until
 
-UNSYNCED = BIN / "libperch-unsynced.so"
+UNSYNCED = DOUBLES / "libperch-unsynced.so"
 CUTS = 5
 RATE = 50
 HEAD = struct.Struct("=QQ")  # offset, size

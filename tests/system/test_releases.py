@@ -22,7 +22,7 @@ from pathlib import Path
 import pytest
 
 import hosts
-from cluster import BIN, ROOT, TIMEOUT_FACTOR, Cluster, run, until, wait_finals
+from cluster import BIN, DOUBLES, ROOT, TIMEOUT_FACTOR, Cluster, run, until, wait_finals
 
 RELEASES = Path(ROOT, "tests", "releases")
 MESSAGES = Path(ROOT, "schemas", "messages.json")
@@ -236,7 +236,7 @@ def unpacked(archive):
         then = json.loads(Path("answers.json").read_text())
         os.environ.update(
             PERCH_PASSPHRASE=PASSPHRASE,
-            LD_PRELOAD=str(BIN / "libperch-shift.so"),
+            LD_PRELOAD=str(DOUBLES / "libperch-shift.so"),
             PERCH_SHIFT_MS=str(int(1000 * (then["time"] - time.time()))),
         )
         try:

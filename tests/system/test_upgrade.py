@@ -8,7 +8,7 @@ version.
 import os
 from functools import partial
 
-from cluster import BIN, LONG, Cluster, finals, print_gap, until, wait_finals
+from cluster import BIN, DOUBLES, LONG, Cluster, finals, print_gap, until, wait_finals
 from joiner import Joiner
 
 RATE = 50 if LONG else 15
@@ -22,7 +22,7 @@ def later_release(cluster):
     where = cluster.base / "later"
     where.mkdir()
     for name in os.listdir(BIN):
-        later = BIN / name.replace("perch-", "perch-later_")
+        later = DOUBLES / name.replace("perch-", "perch-later_")
         os.symlink(later if later.exists() else BIN / name, where / name)
     return where
 
@@ -101,7 +101,7 @@ def test_left_behind():
     with cluster:
         fourth = Joiner(cluster, "fourth")
         fourth.stop()
-        fourth.start("perch-later_node")
+        fourth.start(DOUBLES / "perch-later_node")
         height = fourth.change("learner")["height"]
         until(lambda: fourth.has(height), 20, "the learner has the ledger")
         planned = upgrade(cluster, "--height", height + 20)["height"]
@@ -123,7 +123,7 @@ def test_left_behind():
             )
         until(lambda: cluster.processes["fourth"].poll() == 1, 20, "it stops")
         assert f"stops before block {height + 20}" in fourth.log(), fourth.log()
-        fourth.start("perch-later_node")
+        fourth.start(DOUBLES / "perch-later_node")
         until(lambda: fourth.has(last["height"]), 20, "a newer one goes on")
         fourth.stop()
         fourth.close()

@@ -1,0 +1,30 @@
+#!/bin/sh
+# Check that a build's bin folder, which users put on their PATH, has only
+# programs that they run: no test, and no program that lies on purpose.
+#
+#   bin.sh BUILD
+set -eu
+bin=$1/bin
+source=$(cd "$(dirname "$0")/../.." && pwd)
+
+# Beside the services: the programs that run/cluster.sh starts around a demo,
+# and those of run/bench.sh and run/compare.sh.
+demo="ports relay traffic"
+benchmarks="bench-contract bench-day bench-policy fill history limits load
+	mining replay subscribe"
+
+[ -x "$bin/perch-node" ] || {
+	echo "install: $bin has no perch-node" >&2
+	exit 1
+}
+code=0
+for file in "$bin"/*; do
+	# shellcheck disable=SC2086
+	for name in $(ls "$source/services") $demo $benchmarks; do
+		[ "$file" != "$bin/perch-$name" ] || continue 2
+	done
+	echo "install: $file is no program for users; define a test's" \
+		"program in tests/tests.cmake, which builds it in $1/tests" >&2
+	code=1
+done
+exit $code
