@@ -168,7 +168,7 @@ TEST(a_reorganisation_is_reported_once)
 	assert_int_equal(event->height, 7);
 	assert_int_equal(event->depth, 3);
 	assert_memory_equal(&event->other, &left, sizeof(left));
-	assert_memory_equal(&event->hash, &batch, sizeof(joined));
+	assert_memory_equal(&event->hash, &joined, sizeof(joined));
 
 	/* A heartbeat after the reorganisation adds no more events. */
 	reported = status(12, 1);
