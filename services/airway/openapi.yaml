@@ -529,6 +529,20 @@ paths:
         "200": {$ref: "#/components/responses/Health"}
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/Health"}
+  /metrics:
+    get:
+      operationId: metrics
+      servers: [{url: "http://127.0.0.1:8081"}]
+      description: The numbers of answers and connections, for Prometheus.
+      security: []
+      responses:
+        "200":
+          description: Prometheus' text format.
+          content:
+            text/plain:
+              schema: {type: string}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
 components:
   securitySchemes:
     token:

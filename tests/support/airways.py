@@ -108,8 +108,9 @@ def check_answer(method, path, query, status, value):
     content = resolve(operation["responses"][str(status)]).get("content")
     assert (content is None) == (value is None), f"{name}: {value}"
     if content:
+        media_type = "text/plain" if isinstance(value, str) else "application/json"
         jsonschema.Draft7Validator(
-            {**resolve(content["application/json"]["schema"]), "components": API["components"]}
+            {**resolve(content[media_type]["schema"]), "components": API["components"]}
         ).validate(value)
     if status == 200:
         known = {resolve(p)["name"] for p in operation.get("parameters", [])}
@@ -264,7 +265,7 @@ class Service:
         self.checked = 0  # characters of the log
         self.start()
         data = self.command[::-1]  # the last --data counts
-        self.database = data[data.index("--data") - 1] + "/airway.sqlite"
+        self.database = f"{data[data.index('--data') - 1]}/airway.sqlite"
         add_ballast(self.database)
 
     def expect_no_scan(self):
@@ -326,9 +327,11 @@ class Caller:
         )
 
     def receive(self):
-        """Return the status and the object of the answer."""
+        """Return the status, and the object or the text of the answer."""
         answer = self.link.getresponse()
-        value = json.loads(answer.read() or "null")
+        body = answer.read()
+        is_text = answer.getheader("Content-Type", "").startswith("text/plain")
+        value = body.decode() if is_text else json.loads(body or "null")
         if isinstance(self.service, Service):
             self.service.expect_no_scan()
         if answer.status != 404:

@@ -528,6 +528,7 @@ def test_health(cluster, service):
     anybody = Caller(service)
     anybody.ok("GET", "/awshealth/check.html")
     assert anybody.ok("GET", "/healthz") == {"status": "ok"}
+    assert 'perch_airway_answers_total{code="200"}' in anybody.ok("GET", "/metrics")
     cluster.script("stop", *(node["name"] for node in cluster.json["nodes"]))
     anybody.refused(503, "GET", "/awshealth/check.html")
     status, health = anybody.ask("GET", "/healthz")
