@@ -11,6 +11,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import urllib.error
 import urllib.request
 from pathlib import Path
 
@@ -149,12 +150,15 @@ class Machines:
 
 
 def is_healthy(web):
-    """True if the perch-web at this address is healthy."""
+    """True if the perch-web at this address is healthy. Otherwise print why not."""
     try:
         with urllib.request.urlopen(f"http://{web}/healthz", timeout=20):
             return True
-    except OSError:  # also for the status 503
-        return False
+    except urllib.error.HTTPError as refusal:
+        print(refusal.read().decode())
+    except OSError as error:
+        print(error)
+    return False
 
 
 def test_every_command():
