@@ -92,8 +92,9 @@ def check(root):
             yield (f"schemas/{rule.schema}.cddl", rule.place[1],
                    f"nobody can send {name}: "
                    f"add services/wallet/commands/{name}.c")
-    if repo.read(root, PAGE) != page_with_table(root):
-        yield PAGE, 1, "its table of operations is old; run run/check.sh --write"
+    rows = set(repo.read(root, PAGE).split("\n"))
+    for row in sorted(rows ^ set(page_with_table(root).split("\n"))):
+        yield PAGE, 1, f"the row {row[:30]} ... is old; run run/check.sh --write"
 
 
 if __name__ == "__main__":

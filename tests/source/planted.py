@@ -74,7 +74,7 @@ PLANTED = [
     (operations, "shared/contract/planted.c",
      c("\tif (x && !rule_active(state, RULE_X))\n\t\treturn;\n"), "write `if"),
     (operations, "schemas/policy.cddl", DIVE, "dive is not documented"),
-    (operations, "schemas/policy.cddl", DIVE, "table of operations is old"),
+    (operations, "schemas/policy.cddl", DIVE, "the row | `dive` |"),
     (operations, "shared/contract/ops/withdraw.c",
      "/*\n * Needs: luck (`quota`).\n */\n", "withdraw has no refusal `quota`"),
     (operations, "schemas/policy.cddl", DIVE, "nobody can send dive"),
