@@ -40,6 +40,9 @@ IDBDatabase.prototype.transaction = function (table, mode, options) {
     return transaction.call(this, table, mode, options);
 };
 window.fetch = async (address, options) => {
+    // As in a large network, only a search finds the ports of the tests.
+    if (/\\/ports(\\?(?!.*(prefix|limit)=)|$)/.test(address))
+        address = new URL("?skip=256", address);
     const {row, lost, list} = fault, isSent = /transactions$/.test(address);
     if (list && /flights\\?/.test(address)) {
         const all = await (await load(address.href.split("&after")[0])).json();

@@ -116,6 +116,7 @@ def a_flight_is_moved(cluster, tab):
         "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", at("12:00"), "--for", "1h"
     )
     tab.press("[name=move]")
+    tab.sees(".change [name=pad0]", "B")
     tab.enter(".change [name=time]", "12:30")
     tab.sees(".refusal", "In the way: bob")
     tab.looks("move-refused")

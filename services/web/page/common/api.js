@@ -69,6 +69,17 @@ export const post = (path, body, timeout) =>
 
 export const loadRefusals = () => get("refusals");
 
+// Return the port with this name, or undefined. It is first among those whose
+// names begin like that.
+export const loadPort = async (name) =>
+  (await get("ports", {prefix: name, limit: 1})).ports.find(
+    (port) => port.name === name,
+  );
+
+// Return the ports with these names, as far as they exist.
+export const loadPorts = async (names) =>
+  (await Promise.all([...new Set(names)].map(loadPort))).filter(Boolean);
+
 // Send a command to the demo cluster. Return its text.
 export async function control(token, command, names) {
   const {text} = await ask(

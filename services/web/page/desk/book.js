@@ -1,9 +1,10 @@
 // The dispatcher's view: choose ports and a time, and book a flight or one slot.
+import {loadPort} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {say, settings} from "../common/words.js";
 import {dayShape, legendShape, loadDay} from "./book_day.js";
 import {createOffer} from "./book_offer.js";
-import {createPorts, loadPort} from "./book_ports.js";
+import {createPorts} from "./book_ports.js";
 import {MINUTE, clockOf, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {carriedShape} from "./turnaround_view.js";

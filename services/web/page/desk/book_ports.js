@@ -9,13 +9,6 @@ import {say} from "../common/words.js";
 
 const AGAIN_MS = 1000;
 
-// Return the port with this name, or undefined. It is first among those whose
-// names begin like that.
-export const loadPort = async (name) =>
-  (await get("ports", {prefix: name, limit: 1})).ports.find(
-    (port) => port.name === name,
-  );
-
 // onPick(name): the user has chosen a port. Return
 //   ready: a promise of the network's first ports
 //   draw(route): route has the chosen ports, in the order of the flight

@@ -9,7 +9,7 @@
 //   can only be ahead of the ledger's, whatever the server says.
 // - Less than 3 seconds ago, a majority of the nodes confirmed the server's state,
 //   in which the clearance is neither used nor revoked. No certificate proves that.
-import {get, loadBytes, wait} from "../common/api.js";
+import {loadBytes, loadPorts, wait} from "../common/api.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
@@ -402,8 +402,8 @@ export function followClearance(desk, id, changed) {
   function judgeWaiting(row, other) {
     if (performance.now() - portsAt > PADS_MS) {
       portsAt = performance.now();
-      get("ports", {port: [row.port, other?.port ?? row.port]}).then(
-        (answer) => ({ports} = answer),
+      loadPorts([row.port, other?.port ?? row.port]).then(
+        (loaded) => (ports = loaded),
         () => (ports = []),
       );
     }

@@ -1,7 +1,7 @@
 // The form that moves, shortens, confirms or cancels one flight. A dry run shows
 // the price or the obstacle before anything is signed.
 import {el} from "../common/dom.js";
-import {get} from "../common/api.js";
+import {loadPorts} from "../common/api.js";
 import {N_, ownerWords, say, sayWord} from "../common/words.js";
 import {flightList, isLive} from "./flight_list.js";
 import {amount, clockOf, DAY, length, MINUTE} from "./local.js";
@@ -591,9 +591,9 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
   }
 
   // Without the ports, only the present pads can be chosen.
-  get("ports", {port: first.map((leg) => leg.port)})
+  loadPorts(first.map((leg) => leg.port))
     .then(
-      (found) => found.ports.forEach((port) => ports.set(port.name, port)),
+      (found) => found.forEach((port) => ports.set(port.name, port)),
       () => {},
     )
     .then(() => {
