@@ -3,6 +3,10 @@
 import {NoAnswer} from "./errors.mjs";
 import {operations, same, sentence, states} from "./messages.mjs";
 import {blockOf} from "./proofs.mjs";
+/** @import {Messages} from "#messages" */
+/** @import {Evaluators} from "./evaluator.mjs" */
+/** @import {RequestStatus} from "./index.d.ts" */
+/** @import {Network} from "./network.mjs" */
 
 const CONFIRMED = 2,
   CLEARED = 3,
@@ -23,6 +27,7 @@ const PORT_REFUSALS = [
   "port_rule",
   "destination",
 ];
+/** @type {Record<string, string>} */
 const TEXTS = {
   none: "no clearance was requested",
   waiting: "the port has not answered yet",
@@ -34,12 +39,21 @@ const TEXTS = {
   movement: "the aircraft has taken off or landed since; ask again",
 };
 
+/**
+ * @param {RequestStatus["state"]} state
+ * @param {string} code
+ * @returns {RequestStatus}
+ */
 const statusOf = (state, code) => ({
   state,
   code,
   text: TEXTS[code] ?? sentence(code),
 });
 
+/**
+ * @param {Messages["history"]["transitions"]} history
+ * @param {number} nonce
+ */
 function whyClosed(history, nonce) {
   const at = history.findIndex(
     ({to, reservation}) =>
@@ -53,14 +67,19 @@ function whyClosed(history, nonce) {
   if (to === CLEARED || to === CONTINGENT) return states[to];
   if (reservation.asked) return "ended";
   return cause === "op_amend" ||
-    ["port", "pad", "start", "end"].some(
+    /** @type {const} */ (["port", "pad", "start", "end"]).some(
       (name) => reservation[name] !== history[at - 1].reservation[name],
     )
     ? "moved"
     : "movement";
 }
 
-// Return the word with which the ledger has refused the port's last `clear`.
+/**
+ * Return the word with which the ledger has refused the port's last `clear`.
+ * @param {Network} network
+ * @param {Messages["record_reservation"]} record
+ * @param {number} deadline
+ */
 async function whyOpen(network, record, deadline) {
   const head = await network.first(
     (node) => network.links.ask(node, "head_query", "head", {}),
@@ -91,13 +110,27 @@ async function whyOpen(network, record, deadline) {
   return found;
 }
 
-// True if an evaluator shows that this reservation is a landing.
+/**
+ * True if an evaluator shows that this reservation is a landing.
+ * @param {Evaluators} evaluators
+ * @param {Uint8Array} id
+ * @param {number} deadline
+ * @returns {Promise<boolean>}
+ */
 export async function isLanding(evaluators, id, deadline) {
-  const history = await evaluators?.history(id, deadline).catch(() => null);
+  const history = await evaluators
+    ?.history(id, deadline)
+    .catch(/** @returns {null} */ () => null);
   const {movement, flags} = history?.at(-1).reservation ?? {};
   return movement === ARRIVAL || (flags & AIRBORNE) !== 0;
 }
 
+/**
+ * @param {Evaluators} evaluators
+ * @param {Uint8Array} id
+ * @param {number} deadline
+ * @returns {Promise<RequestStatus>}
+ */
 export async function requestStatus(evaluators, id, deadline) {
   const least = await evaluators.network.finalHeight(deadline);
   const {port} = (await evaluators.history(id, deadline)).at(-1).reservation;

@@ -20,14 +20,28 @@ import {Network} from "./network.mjs";
 import {blockOf} from "./proofs.mjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
 import {limitsOf, msOf, optionsOf, windowOf} from "./values.mjs";
+/** @import {Details, Messages} from "#messages" */
+/** @import {Fields} from "./codec.mjs" */
+/** @import {Reservation, Signing, Validity} from "./index.d.ts" */
+
+/**
+ * An argument of a call, as index.d.ts declares it.
+ * @template {keyof Declared} Call
+ * @template {number} Index
+ * @typedef {Declared[Call] extends (...all: infer All) => unknown ? All[Index]
+ *   : never} Argument
+ */
+
+/** @typedef {import("./index.d.ts").Client} Declared */
 
 const DEPARTURE = 1,
   ARRIVAL = 2; // movements
 const AIRBORNE = 1; // a flag of a reservation
 const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
 
+/** @param {Reservation | string} reservation */
 const idOf = (reservation) =>
-  parseHex("reservation", reservation?.id ?? reservation, 16);
+  parseHex("reservation", Object(reservation).id ?? reservation, 16);
 
 export class Client {
   #identity;
@@ -37,6 +51,11 @@ export class Client {
   #canSign;
   #timeoutMs;
 
+  /**
+   * @param {string} path
+   * @param {ConstructorParameters<typeof import("./index.d.ts").Client>[1]}
+   *   [options]
+   */
   constructor(path, options = {}) {
     const {
       key,
@@ -70,6 +89,7 @@ export class Client {
 
   // ---- calls that sign ----
 
+  /** @param {Argument<"reserve", 0>} slot */
   async reserve(slot) {
     const {
       port,
@@ -102,6 +122,7 @@ export class Client {
     return made.reservation;
   }
 
+  /** @param {Argument<"fly", 0>} flight */
   async fly(flight) {
     const {
       aircraft,
@@ -119,6 +140,11 @@ export class Client {
       "turnaroundPriceMax",
       "file",
     );
+    /**
+     * @param {"departure" | "arrival"} name
+     * @param {number} movement
+     * @returns {[string, Fields]}
+     */
     const half = (name, movement) => {
       const {port, pad, start, priceMax} = optionsOf(
         name,
@@ -149,6 +175,10 @@ export class Client {
     return {departure: first.reservation, arrival: second.reservation};
   }
 
+  /**
+   * @param {Reservation | string} reservation
+   * @param {Argument<"cancel", 1> & Validity} [options]
+   */
   async cancel(reservation, options = {}) {
     const {after, ...signing} = optionsOf(
       "options",
@@ -161,6 +191,10 @@ export class Client {
     if (after !== undefined) await this.#giveBack(after);
   }
 
+  /**
+   * @param {Reservation | string} reservation
+   * @param {Argument<"requestClearance", 1>} [options]
+   */
   async requestClearance(reservation, options = {}) {
     const {
       now,
@@ -168,8 +202,11 @@ export class Client {
       validMs,
     } = optionsOf("options", options, "now", "aircraft", "validMs");
     const named = {reservation: idOf(reservation)};
+    /** @type {[string, Fields]} */
+    const leave = ["leave_early", named];
+    /** @type {[string, Fields][]} */
     const operations = [
-      ...(now ? [["leave_early", named]] : []),
+      ...(now ? [leave] : []),
       ["request_clearance", {...named, nonce: Date.now(), aircraft}],
     ];
     try {
@@ -185,6 +222,7 @@ export class Client {
     }
   }
 
+  /** @param {Reservation | string} reservation */
   async abort(reservation) {
     const [{details}] = await this.submit([
       ["abort_take_off", {reservation: idOf(reservation), nonce: Date.now()}],
@@ -192,21 +230,28 @@ export class Client {
     return {mayStart: details.state === undefined};
   }
 
+  /** @param {Reservation | string} landing */
   async endFlight(landing) {
     await this.submit([["end_flight", {reservation: idOf(landing)}]]);
   }
 
+  /** @param {Argument<"vacated", 0>} place */
   async vacated(place) {
     const {port, pad} = optionsOf("the pad", place, "port", "pad");
     await this.submit([["vacated", {port, pad, time: Date.now()}]]);
   }
 
+  /** @param {Argument<"parked", 0>} place */
   async parked(place) {
     await this.submit([
       ["parked", optionsOf("the pad", place, "port", "pad", "aircraft")],
     ]);
   }
 
+  /**
+   * @param {[string, Fields][]} operations
+   * @param {Signing & Validity} [options]
+   */
   async submit(operations, options = {}) {
     const ops = encodeOperations(operations);
     const {file, validMs} = optionsOf("options", options, "file", "validMs");
@@ -230,6 +275,7 @@ export class Client {
     );
   }
 
+  /** @param {string | Uint8Array} transaction */
   async resume(transaction) {
     const {network} = this.#identity;
     const signed =
@@ -241,6 +287,7 @@ export class Client {
 
   // ---- calls that read ----
 
+  /** @param {Argument<"inquire", 0>} options */
   async inquire(options) {
     const {port, start, end} = optionsOf(
       "the window",
@@ -254,6 +301,7 @@ export class Client {
     return this.#needEvaluator().inquire(port, window, this.#deadline());
   }
 
+  /** @param {Reservation | string} reservation */
   async requestStatus(reservation) {
     return requestStatus(
       this.#needEvaluator(),
@@ -262,6 +310,7 @@ export class Client {
     );
   }
 
+  /** @param {Argument<"blocks", 0>} [from] */
   async *blocks(from = {}) {
     const {height = 1, parent} = optionsOf("from", from, "height", "parent");
     check("next_query", {from: height});
@@ -275,6 +324,11 @@ export class Client {
     }
   }
 
+  /**
+   * @param {string} name
+   * @param {Fields} [given]
+   * @returns {Promise<Fields>}
+   */
   async ask(name, given = {}) {
     const rule = `${name}_query`,
       fields = withIds(rule, given);
@@ -289,7 +343,10 @@ export class Client {
     );
   }
 
-  // Return the operation that extends a landing up to a take-off.
+  /**
+   * Return the operation that extends a landing up to a take-off.
+   * @param {Argument<"fly", 0>} flight
+   */
   async #turnaround({
     after,
     departure: {port, pad, start},
@@ -304,19 +361,23 @@ export class Client {
     );
     const {price_max = 0, currency = ""} = limitsOf(turnaroundPriceMax);
 
+    /** @type {Messages["record_port"]} */
     const record = (await this.ask("timetable", {port})).port;
     const end = msOf("start", start) - record.before - record.after;
     if (end <= msOf("after", after.end)) return [];
+    /** @type {[string, Fields][]} */
     const hold = [["extend", {reservation, end, price_max, currency}]];
 
     // The ledger refuses no price for an aircraft in the air: it charges the
     // hourly rate of the booking.
     const {
       quote: [quote],
-    } = await this.ask("quote", {
-      wallet: this.#identity.key,
-      op: encodeOperations(hold)[0],
-    });
+    } = /** @type {{quote: Details["quote"][]}} */ (
+      await this.ask("quote", {
+        wallet: this.#identity.key,
+        op: encodeOperations(hold)[0],
+      })
+    );
     if (quote && quote.price > (quote.currency === currency ? price_max : 0))
       throw new Refused(
         "price",
@@ -327,11 +388,17 @@ export class Client {
     return hold;
   }
 
-  // Restore the end of a landing, unless its aircraft needs the time.
+  /**
+   * Restore the end of a landing, unless its aircraft needs the time.
+   * @param {Reservation} reservation
+   */
   async #giveBack({id, port, pad, start, end}) {
     const window = windowOf(start, end);
     await this.inquire({port, start, end}); // awaits the hold
-    const {reservations} = await this.ask("inquire", {port, pad, ...window});
+    const {reservations} =
+      /** @type {{reservations: Messages["record_reservation"][]}} */ (
+        await this.ask("inquire", {port, pad, ...window})
+      );
     const record = reservations.find((one) => hex(one.id) === id);
     if (
       states[record?.state] === "confirmed" &&

@@ -4,6 +4,7 @@
 // A message is an object here. On the wire it is an array, without names.
 // This package and the booking desk share this module, so it imports nothing and
 // uses only what both Node.js and browsers have.
+/** @import {Messages, OperationFields, Operations} from "#messages" */
 
 /**
  * A field's type: "uint", "text", "bytes", [the type of a list's items], or the
@@ -13,7 +14,20 @@
  * @typedef {Record<string, any>} Fields
  * @typedef {"uint" | "text" | "bytes" | "list"} Type
  * @typedef {{fields: Kind, limits: Limits, message?: number, op?: number,
- *   short?: boolean, open?: boolean}} Rule
+ *   short?: boolean, open?: boolean, signed?: boolean,
+ *   reports_aircraft?: boolean}} Rule
+ */
+
+/**
+ * The fields of the rule with this name. They are known for a literal name.
+ * @template {string} Name
+ * @typedef {string extends Name ? Fields
+ *   : Name extends keyof Messages ? Messages[Name] : never} FieldsOf
+ */
+
+/**
+ * A decoded operation.
+ * @typedef {{name: keyof Operations | "unknown", fields: OperationFields}} Op
  */
 
 // Each type has first bytes from `first` on that hold a size below `small`, and
@@ -195,6 +209,7 @@ class Writer {
 /**
  * Encode byte strings that follow each other, as in the file GENESIS.members.
  * @param {Uint8Array[]} items
+ * @returns {Uint8Array<ArrayBuffer>}
  */
 export const packEach = (items) =>
   concat(items.flatMap((item) => [headOf("bytes", item.length), item]));
@@ -324,6 +339,7 @@ class Reader {
 /**
  * Yield the byte strings of packEach(). A damaged one throws Malformed.
  * @param {Uint8Array} bytes
+ * @returns {Generator<Uint8Array, void, unknown>}
  */
 export function* unpackEach(bytes) {
   const reader = new Reader(bytes);
@@ -366,8 +382,9 @@ export function createCodec(rules) {
   /**
    * Encode a message. Fields that are left out, null or undefined are 0 or empty.
    * A wrong type throws a TypeError, and a wrong size a RangeError.
-   * @param {string} rule
-   * @param {Fields} fields
+   * @template {string} Name
+   * @param {Name} rule
+   * @param {Partial<FieldsOf<Name>>} fields
    */
   const pack = (rule, fields) => concat(write(new Writer(false), rule, fields));
 
@@ -384,8 +401,10 @@ export function createCodec(rules) {
   /**
    * Decode a message of another party, or throw Malformed. Each field has the type
    * and the size of its rule. Bytes in the result are views of the given ones.
-   * @param {string} rule
+   * @template {string} Name
+   * @param {Name} rule
    * @param {Uint8Array} bytes
+   * @returns {FieldsOf<Name>}
    */
   function decode(rule, bytes) {
     try {
@@ -393,7 +412,7 @@ export function createCodec(rules) {
       const reader = new Reader(bytes, open);
       const message = reader.fields(fields, limits, short);
       if (!reader.isAtEnd) throw new Malformed("bytes after its end");
-      return message;
+      return /** @type {FieldsOf<Name>} */ (message);
     } catch (cause) {
       const {message} = /** @type {Error} */ (cause);
       throw new Malformed(`a malformed ${rule} (${message})`, {cause});
@@ -403,14 +422,17 @@ export function createCodec(rules) {
   /**
    * Decode an `op`. Anybody can put any bytes into an operation, and a later
    * release has more operations. The name of these is "unknown".
-   * @param {Fields} op
-   * @returns {{name: string, fields: Fields}}
+   * @param {Messages["op"]} op
+   * @returns {Op}
    */
   function openOperation({kind, body}) {
     const rule = operations.get(kind);
     try {
       if (rule)
-        return {name: rule.slice("op_".length), fields: decode(rule, body)};
+        return {
+          name: /** @type {keyof Operations} */ (rule.slice("op_".length)),
+          fields: decode(rule, body),
+        };
     } catch {
       // The ledger has refused it.
     }

@@ -1,5 +1,6 @@
 // The errors of a client. index.d.ts says what each one means.
 import {conflictOf, quoteOf, slotOf} from "./values.mjs";
+/** @import {DetailFields} from "#messages" */
 
 export class PerchError extends Error {
   get name() {
@@ -8,9 +9,18 @@ export class PerchError extends Error {
 }
 
 export class Refused extends PerchError {
+  /**
+   * @param {string} code
+   * @param {string} text
+   * @param {DetailFields} [details]
+   * @param {number | null} [operation]
+   */
   constructor(code, text, details = {}, operation = null) {
     super(`${code}: ${text}`);
-    Object.assign(this, {code, text, details, operation});
+    this.code = code;
+    this.text = text;
+    this.details = details;
+    this.operation = operation;
     this.conflicts = (details.conflicts ?? []).map(conflictOf);
     this.free = (details.free ?? []).map(slotOf);
     this.quote = "hourly" in details ? quoteOf(details) : null;
@@ -20,6 +30,10 @@ export class Refused extends PerchError {
 export class NoAnswer extends PerchError {}
 
 export class OutcomeUnknown extends NoAnswer {
+  /**
+   * @param {string} message
+   * @param {Uint8Array} transaction
+   */
   constructor(message, transaction) {
     super(message);
     this.transaction = transaction;
@@ -30,6 +44,10 @@ export class Unproved extends PerchError {}
 
 export class OtherHistory extends PerchError {}
 
+/**
+ * @param {unknown} condition
+ * @param {string} text
+ */
 export function verify(condition, text) {
   if (!condition) throw new Unproved(text);
 }

@@ -6,6 +6,12 @@ import {decode, hex, same, sentence} from "./messages.mjs";
 import {PAUSE_MS, isFalse} from "./network.mjs";
 import {liveHash, openHeader, stateRoot} from "./proofs.mjs";
 import {reservationOf} from "./values.mjs";
+/** @import {Messages} from "#messages" */
+/** @import {Fields, FieldsOf} from "./codec.mjs" */
+/** @import {Server} from "./genesis.mjs" */
+/** @import {Inquiry} from "./index.d.ts" */
+/** @import {Network} from "./network.mjs" */
+/** @import {Window} from "./values.mjs" */
 
 // Other refusals are about the evaluator, such as its alarm.
 const WRONG_QUERY = [
@@ -17,7 +23,10 @@ const WRONG_QUERY = [
   "encoding",
 ];
 
-// Return the error for the caller. Throw an error that is no evaluator's fault.
+/**
+ * Return the error for the caller. Throw an error that is no evaluator's fault.
+ * @param {Error} error
+ */
 function failureOf(error) {
   if (isFalse(error))
     return new Unproved(
@@ -30,7 +39,13 @@ function failureOf(error) {
   throw error;
 }
 
-// Pads of one group exclude each other, and so do the port's buffers.
+/**
+ * Pads of one group exclude each other, and so do the port's buffers.
+ * @param {Messages["record_port"]} port
+ * @param {Messages["record_port"]["pads"][number]} pad
+ * @param {Messages["record_reservation"][]} reservations
+ * @param {Window} window
+ */
 function isFree(port, pad, reservations, {start, end}) {
   const group = port.pads
     .filter((each) => each.group === pad.group)
@@ -55,14 +70,24 @@ export class Evaluators {
   #all;
   #current = 0;
 
+  /**
+   * @param {Network} network
+   * @param {Server[]} servers
+   */
   constructor(network, servers) {
     this.network = network;
     this.#all = servers.map((server) => new Evaluator(network, server));
   }
 
-  // Return the first good answer. An evaluator that lies or refuses is not asked
-  // again in this call. A refusal of the query itself stands when each evaluator
-  // has had its turn.
+  /**
+   * Return the first good answer. An evaluator that lies or refuses is not
+   * asked again in this call. A refusal of the query itself stands when each
+   * evaluator has had its turn.
+   * @template Answer
+   * @param {(evaluator: Evaluator) => Promise<Answer>} question
+   * @param {number} deadline
+   * @returns {Promise<Answer>}
+   */
   async #retry(question, deadline) {
     const left = new Set([...this.#all.slice(this.#current), ...this.#all]);
     for (let failure, refusal; ;) {
@@ -86,14 +111,23 @@ export class Evaluators {
     }
   }
 
-  // Return the deadline for one evaluator, so that an endless timetable leaves
-  // time for the others.
+  /**
+   * Return the deadline for one evaluator, so that an endless timetable leaves
+   * time for the others.
+   * @param {number} deadline
+   */
   #share(deadline) {
     const now = performance.now();
     return now + (deadline - now) / this.#all.length;
   }
 
-  // Return an answer without a proof.
+  /**
+   * Return an answer without a proof.
+   * @param {string} rule
+   * @param {Fields} fields
+   * @param {number} deadline
+   * @returns {Promise<Fields>}
+   */
   ask(rule, fields, deadline) {
     const {height} = this.network;
     return this.#retry(async ({server}) => {
@@ -104,6 +138,11 @@ export class Evaluators {
     }, deadline);
   }
 
+  /**
+   * @param {string} name
+   * @param {number} least
+   * @param {number} deadline
+   */
   port(name, least, deadline) {
     return this.#retry(
       (each) => each.readPort(name, least, this.#share(deadline)),
@@ -111,7 +150,11 @@ export class Evaluators {
     );
   }
 
-  // Return the changes of a reservation, at least one, without a proof.
+  /**
+   * Return the changes of a reservation, at least one, without a proof.
+   * @param {Uint8Array} id
+   * @param {number} deadline
+   */
   history(id, deadline) {
     const {height} = this.network;
     return this.#retry(
@@ -120,6 +163,12 @@ export class Evaluators {
     );
   }
 
+  /**
+   * @param {string} name
+   * @param {Window} window
+   * @param {number} deadline
+   * @returns {Promise<Inquiry>}
+   */
   async inquire(name, window, deadline) {
     const least = await this.network.finalHeight(deadline);
     if (least === 0) {
@@ -143,19 +192,38 @@ export class Evaluators {
 }
 
 class Evaluator {
+  /** @type {Promise<unknown>} */
   #reading = Promise.resolve();
 
+  /**
+   * @param {Network} network
+   * @param {Server} server
+   */
   constructor(network, server) {
     this.network = network;
     this.server = server;
   }
 
+  /**
+   * @template {string} Name
+   * @template {string} Expected
+   * @param {Name} rule
+   * @param {Expected} expected
+   * @param {Partial<FieldsOf<Name>>} fields
+   */
   #ask(rule, expected, fields) {
     return this.network.links.ask(this.server, rule, expected, fields);
   }
 
+  /**
+   * @param {Uint8Array} reservation
+   * @param {number} least
+   * @param {number} deadline
+   */
   async readHistory(reservation, least, deadline) {
-    for (const entries = []; !this.network.isOver(deadline);) {
+    /** @type {Messages["history"]["transitions"]} */
+    const entries = [];
+    while (!this.network.isOver(deadline)) {
       const page = await this.#ask("history_query", "history", {
         reservation,
         after: entries.at(-1)?.sequence ?? 0,
@@ -170,7 +238,12 @@ class Evaluator {
     throw new NoAnswer("its history does not end");
   }
 
-  // The evaluator keeps one copy of a timetable for each connection.
+  /**
+   * The evaluator keeps one copy of a timetable for each connection.
+   * @param {string} name
+   * @param {number} least
+   * @param {number} deadline
+   */
   readPort(name, least, deadline) {
     const result = this.#reading.then(() =>
       this.#readPort(name, least, deadline),
@@ -179,8 +252,13 @@ class Evaluator {
     return result;
   }
 
-  // Return the height, the record and all live reservations of a port, proved by
-  // a block that is not below `least`.
+  /**
+   * Return the height, the record and all live reservations of a port, proved
+   * by a block that is not below `least`.
+   * @param {string} name
+   * @param {number} least
+   * @param {number} deadline
+   */
   async #readPort(name, least, deadline) {
     const proof = await this.#askProof(name, least);
     const header = openHeader(this.network.genesis, proof.header);
@@ -202,7 +280,11 @@ class Evaluator {
     return {height, port, records};
   }
 
-  // Check that the voters have signed a header.
+  /**
+   * Check that the voters have signed a header.
+   * @param {{height: number, hash: Uint8Array}} header
+   * @param {number} deadline
+   */
   async #confirm({height, hash}, deadline) {
     const statement = await this.network
       .first((node) => this.network.certifiedStatement(node, height), deadline)
@@ -218,6 +300,10 @@ class Evaluator {
     );
   }
 
+  /**
+   * @param {string} name
+   * @param {number} least
+   */
   async #askProof(name, least) {
     try {
       return await this.#ask("proof_query", "proof", {port: name});
@@ -233,9 +319,15 @@ class Evaluator {
     }
   }
 
-  // Pages overlap. The evaluator serves them from a copy that it made for the
-  // last proof on this connection.
+  /**
+   * Pages overlap. The evaluator serves them from a copy that it made for the
+   * last proof on this connection.
+   * @param {string} port
+   * @param {number} height
+   * @param {number} deadline
+   */
   async #readTimetable(port, height, deadline) {
+    /** @type {Map<string, Messages["record_reservation"]>} */
     const records = new Map();
     for (let from = 0; !this.network.isOver(deadline);) {
       const page = await this.#ask("timetable_query", "timetable", {

@@ -3,7 +3,12 @@ import {randomBytes} from "node:crypto";
 import * as fs from "node:fs";
 import {basename, dirname, join} from "node:path";
 
-// Without `replace`, a file stays that another process wrote.
+/**
+ * Without `replace`, a file stays that another process wrote.
+ * @param {string} path
+ * @param {Uint8Array} data
+ * @param {{replace: boolean}} options
+ */
 export function writeDurably(path, data, {replace}) {
   // The leading dot keeps a pattern like NAME* from matching it.
   const name = `.${basename(path)}.${randomBytes(4).toString("hex")}`;
@@ -18,7 +23,11 @@ export function writeDurably(path, data, {replace}) {
   sync(dirname(path));
 }
 
-// Return false if the file system has no links, and the path is free.
+/**
+ * Return false if the file system has no links, and the path is free.
+ * @param {string} written
+ * @param {string} path
+ */
 function link(written, path) {
   try {
     fs.linkSync(written, path);
@@ -28,9 +37,12 @@ function link(written, path) {
   }
 }
 
-// Wait until the disk has a file or a folder.
+/**
+ * Wait until the disk has a file or a folder.
+ * @param {string} path
+ */
 function sync(path) {
-  const file = fs.openSync(path);
+  const file = fs.openSync(path, "r");
   try {
     fs.fsyncSync(file);
   } finally {

@@ -1,18 +1,33 @@
 // Read a genesis: a file in ZPL (ZeroMQ RFC 4) whose hash is the network id.
 //
 // This reads only the settings that a client needs. The nodes check the others.
-// A server, that is a node or an evaluator, is { name, key, request }.
 import {readFileSync} from "node:fs";
 import {resolve} from "node:path";
 import {h, parseKey} from "./keys.mjs";
 import {engines, hex, must} from "./messages.mjs";
 
+/**
+ * A node or an evaluator.
+ * @typedef {{name: string, key: Uint8Array, request: string}} Server
+ */
+
+/** @typedef {ReturnType<typeof genesisOf>} Genesis */
+
+/**
+ * The settings of a section: texts, and the sections in it.
+ * @typedef {Map<string, any>} Section
+ */
+
 // A value is in quotation marks, or else it ends before a comment.
 const LINE =
   /^((?: {4})*)([\w-]+) *(?:= *(?:"([^"]*)"|'([^']*)'|(?!["' ])([^#]*?)) *)?(?:#.*)?$/;
 
-// Return the tree of settings. A name has a text, or a Map: an object would
-// reorder names that are numbers.
+/**
+ * Return the tree of settings. A name has a text, or a Map: an object would
+ * reorder names that are numbers.
+ * @param {string} text
+ * @returns {Section}
+ */
 function parseZpl(text) {
   must(
     !/^\xef\xbb\xbf|\r/.test(text) && !text.includes("\x1a"),
@@ -37,6 +52,10 @@ function parseZpl(text) {
   return levels[0];
 }
 
+/**
+ * @param {Section} section
+ * @param {string} name
+ */
 function need(section, name) {
   must(
     section.has?.(name),
@@ -45,6 +64,10 @@ function need(section, name) {
   return section.get(name);
 }
 
+/**
+ * @param {string} path
+ * @param {Buffer} data
+ */
 function genesisOf(path, data) {
   const tree = parseZpl(data.toString("latin1")); // a comment may have any bytes
   const [engine = "raft"] = tree.get("chains")?.values() ?? [];
@@ -53,8 +76,9 @@ function genesisOf(path, data) {
     `chains: this client lacks the engine ${engine}`,
   );
 
-  const nodes = [],
-    voters = [];
+  /** @type {Server[]} */
+  const nodes = [];
+  const voters = [];
   for (const [name, node] of need(tree, "nodes")) {
     const key = parseKey(name, need(node, "key"));
     nodes.push({name, key, request: need(node, "request")});
@@ -76,6 +100,10 @@ function genesisOf(path, data) {
   };
 }
 
+/**
+ * @param {string} path
+ * @returns {Genesis}
+ */
 export function readGenesis(path) {
   const data = readFileSync(path);
   try {
@@ -85,13 +113,18 @@ export function readGenesis(path) {
   }
 }
 
+/** @param {string} text */
 function parseEvaluator(text) {
   const [, key, request] = /^(.*?)@(tcp:\/\/.*)$/.exec(text) ?? [];
   must(request, `evaluator: ${text}, not KEY@tcp://host:port`);
   return {name: "the evaluator", key: parseKey("evaluator", key), request};
 }
 
-// An array becomes a text with commas, too.
+/**
+ * An array becomes a text with commas, too.
+ * @param {string | string[]} given
+ * @returns {Server[]}
+ */
 export function parseEvaluators(given) {
   return String(given)
     .split(",")

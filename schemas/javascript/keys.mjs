@@ -8,20 +8,43 @@ import {Dealer} from "zeromq";
 import {must, pack, parseHex, rules} from "./messages.mjs";
 
 // Node.js 18, which Debian 12 has, cannot import this module.
+/** @type {typeof import("libsodium-wrappers")} */
 const sodium = createRequire(import.meta.url)("libsodium-wrappers");
 await sodium.ready;
 
+/**
+ * @param {...Uint8Array} parts
+ * @returns {Uint8Array}
+ */
 export const h = (...parts) =>
-  sodium.crypto_generichash(32, Buffer.concat(parts));
+  sodium.crypto_generichash(32, Buffer.concat(parts), null);
 
+/**
+ * @param {string} name
+ * @param {Uint8Array} network
+ * @param {Uint8Array} body
+ * @returns {Buffer}
+ */
 export const signedBytes = (name, network, body) =>
   Buffer.concat([Buffer.from(`perch/1/${name}\0`), network, body]);
 
+/**
+ * @param {Uint8Array} key
+ * @param {Uint8Array} signature
+ * @param {Uint8Array} message
+ * @returns {boolean}
+ */
 export const hasSigned = (key, signature, message) =>
   sodium.crypto_sign_verify_detached(signature, message, key);
 
+/** @param {Uint8Array} key */
 const curveKey = (key) => sodium.crypto_sign_ed25519_pk_to_curve25519(key);
 
+/**
+ * @param {string} name
+ * @param {string} digits
+ * @returns {Buffer}
+ */
 export function parseKey(name, digits) {
   try {
     const key = parseHex(name, digits, 32);
@@ -34,8 +57,12 @@ export function parseKey(name, digits) {
   }
 }
 
+/**
+ * @param {string} path
+ * @returns {Buffer}
+ */
 export function readSeed(path) {
-  const seed = /^seed ([0-9a-f]{64})$/m.exec(readFileSync(path));
+  const seed = /^seed ([0-9a-f]{64})$/m.exec(readFileSync(path, "utf8"));
   must(seed, `${path} has no key, or one with a passphrase`);
   return Buffer.from(seed[1], "hex");
 }
@@ -44,6 +71,7 @@ const LETTERS =
   "0123456789abcdefghijklmnopqrstuvwxyz" +
   "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#";
 
+/** @param {Uint8Array} key */
 function z85(key) {
   let text = "";
   for (let i = 0; i < 32; i += 4)
@@ -57,6 +85,10 @@ function z85(key) {
 export class Identity {
   #secret;
 
+  /**
+   * @param {Uint8Array} network
+   * @param {Uint8Array} seed
+   */
   constructor(network, seed) {
     const {publicKey, privateKey} = sodium.crypto_sign_seed_keypair(seed);
     this.network = network;
@@ -64,6 +96,10 @@ export class Identity {
     this.#secret = privateKey;
   }
 
+  /**
+   * @param {string} name
+   * @param {Uint8Array} body
+   */
   envelope(name, body) {
     const {message, signed} = rules[name];
     return pack("envelope", {
@@ -80,8 +116,13 @@ export class Identity {
     });
   }
 
-  // Return a connected socket. Only the server with this key can answer. ipv6:
-  // use the IPv6 address of a host that has one.
+  /**
+   * Return a connected socket. Only the server with this key can answer. ipv6:
+   * use the IPv6 address of a host that has one.
+   * @param {string} endpoint
+   * @param {Uint8Array} server
+   * @param {boolean} ipv6
+   */
   connect(endpoint, server, ipv6) {
     const socket = new Dealer({
       ipv6,

@@ -2,6 +2,11 @@
 import {randomBytes} from "node:crypto";
 import {NoAnswer, Refused, verify} from "./errors.mjs";
 import {decode, hex, names, pack, rules} from "./messages.mjs";
+/** @import {Fields, FieldsOf} from "./codec.mjs" */
+/** @import {Server} from "./genesis.mjs" */
+/** @import {Identity} from "./keys.mjs" */
+
+/** @typedef {import("zeromq").Dealer} Socket */
 
 const WIRE_VERSION = 6;
 const ANSWER_MS = 3000; // a server that has not answered by then is down
@@ -17,20 +22,33 @@ const TEMPORARY = [
   "waits",
 ];
 
-// Return the option ipv6 of each socket that tries to reach an endpoint. A socket
-// tries one address only, so a name needs a socket for each kind.
+/**
+ * Return the option ipv6 of each socket that tries to reach an endpoint. A
+ * socket tries one address only, so a name needs a socket for each kind.
+ * @param {string} endpoint
+ */
 const ipv6Options = (endpoint) =>
   /^tcp:\/\/(\[|[0-9.]+:)/.test(endpoint) ? [true] : [true, false];
 
+/** @param {string} text */
 const printable = (text) => text.replace(/\p{C}/gu, "?");
 
 // The connection to one server. Many requests can wait at the same time. Of its
 // sockets, only the first that gets an answer stays.
 class Link {
+  /** @type {Set<Socket>} */
   sockets = new Set();
+  /** @type {Promise<void>} */
+  greeted;
+  /** @type {Map<string, (envelope?: Uint8Array) => void>} */
   #waiting = new Map(); // functions that take an answer, by request id
+  /** @type {Promise<unknown>} */
   #sending = Promise.resolve();
 
+  /**
+   * @param {Identity} identity
+   * @param {Server} server
+   */
   constructor(identity, server) {
     this.identity = identity;
     this.server = server;
@@ -50,6 +68,7 @@ class Link {
     }
   }
 
+  /** @param {Socket} socket */
   async #read(socket) {
     for await (const [id, envelope] of socket) {
       // A socket that was just closed can still deliver its answer.
@@ -58,6 +77,7 @@ class Link {
     }
   }
 
+  /** @param {Socket} [but] */
   #closeSockets(but) {
     for (const socket of this.sockets)
       if (socket !== but && this.sockets.delete(socket)) socket.close();
@@ -68,7 +88,12 @@ class Link {
     for (const take of this.#waiting.values()) take(undefined);
   }
 
-  // Return the envelope of the answer. If none comes in time, close the link.
+  /**
+   * Return the envelope of the answer. If none comes in time, close the link.
+   * @param {Uint8Array} envelope
+   * @param {number} ms
+   * @returns {Promise<Uint8Array | undefined>}
+   */
   async #roundTrip(envelope, ms) {
     if (this.sockets.size === 0) return undefined;
     const id = randomBytes(8);
@@ -88,6 +113,13 @@ class Link {
     }
   }
 
+  /**
+   * @param {string} rule
+   * @param {string | null} expected
+   * @param {Fields} fields
+   * @param {number} ms
+   * @returns {Promise<Fields>}
+   */
   async exchange(rule, expected, fields, ms) {
     const data = await this.#roundTrip(
       this.identity.envelope(rule, pack(rule, fields)),
@@ -117,28 +149,46 @@ class Link {
 // The connections of a client.
 export class Links {
   isClosed = false;
+  /** @type {Map<string, Link>} */
   #links = new Map(); // by key and endpoint
   #helloMs = ANSWER_MS;
 
+  /**
+   * @param {Identity} identity
+   * @param {number} chain
+   */
   constructor(identity, chain) {
     this.identity = identity;
     this.chain = chain;
   }
 
-  // Wait longer for the next connection, if none of these servers has one.
+  /**
+   * Wait longer for the next connection, if none of these servers has one.
+   * @param {Server[]} servers
+   */
   allowSlowLinks(servers) {
     if (!servers.some((server) => this.#find(server)))
       this.#helloMs = Math.min(2 * this.#helloMs, HELLO_MAX_MS);
   }
 
-  // Return the answer, which must be the message `expected`. NoAnswer: there is
-  // none, or the server cannot answer at present.
+  /**
+   * Return the answer, which must be the message `expected`. NoAnswer: there is
+   * none, or the server cannot answer at present.
+   * @template {string} Name
+   * @template {string} Expected
+   * @param {Server} server
+   * @param {Name} rule
+   * @param {Expected | null} expected
+   * @param {Partial<FieldsOf<Name>>} fields
+   * @returns {Promise<FieldsOf<Expected>>}
+   */
   async ask(server, rule, expected, fields) {
     if (this.isClosed) throw new NoAnswer("the client is closed");
     const link = this.#find(server) ?? this.#open(server);
     await link.greeted;
     if ("chain" in rules[rule].fields) fields = {chain: this.chain, ...fields};
-    return link.exchange(rule, expected, fields, ANSWER_MS);
+    const answer = await link.exchange(rule, expected, fields, ANSWER_MS);
+    return /** @type {FieldsOf<Expected>} */ (answer);
   }
 
   close() {
@@ -146,11 +196,13 @@ export class Links {
     for (const link of this.#links.values()) link.close();
   }
 
+  /** @param {Server} server */
   #find({key, request}) {
     const link = this.#links.get(hex(key) + request);
     return link?.sockets.size ? link : undefined;
   }
 
+  /** @param {Server} server */
   #open(server) {
     const link = new Link(this.identity, server);
     this.#links.set(hex(server.key) + server.request, link);
@@ -158,6 +210,7 @@ export class Links {
     return link;
   }
 
+  /** @param {Link} link */
   async #greet(link) {
     const {network, key} = this.identity,
       begun = performance.now();

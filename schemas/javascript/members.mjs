@@ -10,6 +10,10 @@ import {writeDurably} from "./files.mjs";
 import {hasSigned, signedBytes} from "./keys.mjs";
 import {decode, hex, pack} from "./messages.mjs";
 import {openBlock, transactionOf} from "./proofs.mjs";
+/** @import {Messages, OperationFields} from "#messages" */
+/** @import {Op} from "./codec.mjs" */
+/** @import {Genesis, Server} from "./genesis.mjs" */
+/** @import {OpenBlock} from "./proofs.mjs" */
 
 const CHANGES = ["set_node", "set_weight", "slash", "reset_nodes"];
 const REMOVED = 0,
@@ -18,12 +22,22 @@ const REMOVED = 0,
 // The signatures are valid. The signers may be voters after a change.
 export class TooFewSigners extends Unproved {}
 
+/** @param {number[]} numbers */
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
-// Return the bytes that voters sign for a block in this round.
+/**
+ * Return the bytes that voters sign for a block in this round.
+ * @param {Pick<OpenBlock, "chain" | "height" | "hash" | "state_root">} block
+ * @param {number} round
+ * @returns {Uint8Array<ArrayBuffer>}
+ */
 export const statementOf = ({chain, height, hash, state_root}, round) =>
   pack("vote_statement", {chain, height, hash, state_root, round});
 
+/**
+ * @param {OpenBlock} block
+ * @returns {Op | undefined}
+ */
 export function changeIn({txs, receipts}) {
   if (txs.length !== 1 || receipts.length !== 1) return undefined;
   return transactionOf(txs[0], receipts[0]).operations.find(
@@ -35,8 +49,14 @@ export function changeIn({txs, receipts}) {
 // are by key, in hex digits.
 export class Members {
   height = 0;
+  /** @type {Messages["certified"][]} */
   changes = []; // `certified` messages, the oldest first
 
+  /**
+   * @param {Genesis} genesis
+   * @param {Iterable<[string, Server]>} [nodes]
+   * @param {Iterable<[string, number]>} [weights]
+   */
   constructor(
     genesis,
     nodes = genesis.nodes.map((node) => [hex(node.key), node]),
@@ -47,6 +67,7 @@ export class Members {
     this.weights = new Map(weights); // of the voters
   }
 
+  /** @param {string[]} keys */
   isQuorum(keys) {
     const weights = [...this.weights.values()].sort((a, b) => b - a);
     const total = sum(weights);
@@ -58,12 +79,19 @@ export class Members {
     );
   }
 
-  // True if so many nodes include an honest one, or are all nodes.
+  /**
+   * True if so many nodes include an honest one, or are all nodes.
+   * @param {number} count
+   */
   includeHonest(count) {
     return count > this.genesis.maxFaulty || count >= this.nodes.size;
   }
 
-  // Check that a quorum of the voters has signed a statement.
+  /**
+   * Check that a quorum of the voters has signed a statement.
+   * @param {Uint8Array} statement
+   * @param {Messages["certified"]["signatures"]} signatures
+   */
   verify(statement, signatures) {
     const signers = signatures.map(({signer}) => hex(signer));
     verify(
@@ -81,8 +109,13 @@ export class Members {
       throw new TooFewSigners("a certificate by too few voters");
   }
 
-  // Verify a change, and return the members after it. The voter that stays can
-  // invent a reset, so only the user can vouch for one.
+  /**
+   * Verify a change, and return the members after it. The voter that stays can
+   * invent a reset, so only the user can vouch for one.
+   * @param {Messages["certified"]} certified
+   * @param {{mayReset?: boolean}} [options]
+   * @returns {Members}
+   */
   after(certified, {mayReset = false} = {}) {
     const block = openBlock(this.genesis, certified.block);
     const change = changeIn(block);
@@ -110,6 +143,7 @@ export class Members {
     return changed;
   }
 
+  /** @param {{name: string, fields: OperationFields}} change */
   #apply({name, fields}) {
     const {nodes, weights} = this;
     if (name === "slash") {
@@ -139,10 +173,18 @@ export class Members {
 
 // ---- the file GENESIS.members, which Perch's programs share ----
 
+/**
+ * @param {Genesis} genesis
+ * @returns {string}
+ */
 export const membersPath = ({path, chain}) =>
   `${path}.members${chain ? `.${chain}` : ""}`;
 
-// Apply the stored changes that are new.
+/**
+ * Apply the stored changes that are new.
+ * @param {Members} members
+ * @returns {Members}
+ */
 export function loadChanges(members) {
   const {genesis} = members;
   try {
@@ -157,6 +199,7 @@ export function loadChanges(members) {
   return members;
 }
 
+/** @param {Members} members */
 export function storeChanges({genesis, changes}) {
   const items = changes.map((certified) => pack("certified", certified));
   writeDurably(membersPath(genesis), packEach(items), {replace: true});

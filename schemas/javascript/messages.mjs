@@ -1,27 +1,53 @@
 // The messages of this release with their codec, and the forms of ids and words.
 import {readFileSync} from "node:fs";
 import {createCodec} from "./codec.mjs";
+/** @import {DetailFields} from "#messages" */
+/** @import {Fields, Rule} from "./codec.mjs" */
 
 export {Malformed, refuseUnknown} from "./codec.mjs";
 
+/**
+ * @type {{rules: Record<string, Rule>, engines: string[], states: string[],
+ *   refusals: string[], sentences: Record<string, string>}}
+ */
 const tables = JSON.parse(
-  readFileSync(new URL("messages.json", import.meta.url)),
+  readFileSync(new URL("messages.json", import.meta.url), "utf8"),
 );
 export const {engines, rules, states} = tables;
 const codec = createCodec(rules);
 export const {check, decode, openOperation, operations, pack} = codec;
 
+/** @type {Map<number, string>} */
 export const names = new Map(); // of messages, by number
 for (const [name, {message}] of Object.entries(rules))
   if (message) names.set(message, name);
 
+/**
+ * @param {Uint8Array} bytes
+ * @returns {string}
+ */
 export const hex = (bytes) => Buffer.from(bytes).toString("hex");
+/**
+ * @param {Uint8Array} a
+ * @param {Uint8Array} b
+ * @returns {boolean}
+ */
 export const same = (a, b) => Buffer.compare(a, b) === 0;
 
+/**
+ * @param {unknown} condition
+ * @param {string} text
+ */
 export function must(condition, text) {
   if (!condition) throw new RangeError(text);
 }
 
+/**
+ * @param {string} name
+ * @param {string} digits
+ * @param {number} size
+ * @returns {Buffer}
+ */
 export function parseHex(name, digits, size) {
   must(
     typeof digits === "string" &&
@@ -32,7 +58,11 @@ export function parseHex(name, digits, size) {
   return Buffer.from(digits, "hex");
 }
 
-// Convert an aircraft's id to the ledger's form (protocol.md, section 2).
+/**
+ * Convert an aircraft's id to the ledger's form (protocol.md, section 2).
+ * @param {string} text
+ * @returns {string}
+ */
 export function aircraftId(text) {
   const given = text
     .replace(/[\uff01-\uff5e]/g, (c) =>
@@ -55,8 +85,13 @@ export function aircraftId(text) {
     : bare;
 }
 
-// Convert the aircraft's id in an operation or a query. A controller's report
-// keeps a text that is no id, because it must be sent.
+/**
+ * Convert the aircraft's id in an operation or a query. A controller's report
+ * keeps a text that is no id, because it must be sent.
+ * @param {string} rule
+ * @param {Fields} fields
+ * @returns {Fields}
+ */
 export function withIds(rule, fields) {
   for (const name of ["aircraft", "on_pad"]) {
     try {
@@ -69,14 +104,26 @@ export function withIds(rule, fields) {
   return fields;
 }
 
-// Return the word of a refusal. A later release can have more of them.
+/**
+ * Return the word of a refusal. A later release can have more of them.
+ * @param {number} code
+ * @returns {string}
+ */
 export const refusal = (code) => tables.refusals[code] ?? "unknown";
 
+/**
+ * @param {string} word
+ * @returns {string}
+ */
 export const sentence = (word) =>
   tables.sentences[word] ?? "this client lacks the reason; update it";
 
-// Decode the details in the result of an operation. Those of a later release
-// are empty.
+/**
+ * Decode the details in the result of an operation. Those of a later release
+ * are empty.
+ * @param {Uint8Array} data
+ * @returns {DetailFields}
+ */
 export function openDetails(data) {
   const rule = codec.detailRule(data);
   return rule ? decode(rule, data) : {};

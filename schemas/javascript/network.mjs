@@ -16,6 +16,15 @@ import {
 } from "./members.mjs";
 import {Malformed, decode, hex, pack, same} from "./messages.mjs";
 import {openBlock} from "./proofs.mjs";
+/** @import {Messages} from "#messages" */
+/** @import {Fields} from "./codec.mjs" */
+/** @import {Genesis, Server} from "./genesis.mjs" */
+/** @import {Links} from "./links.mjs" */
+
+/**
+ * @template Answer
+ * @typedef {(node: Server) => Promise<Answer>} Question
+ */
 
 export const PAUSE_MS = 100; // after all nodes were asked in vain
 const AVOID_MS = 30000; // a node that has failed is asked last for so long
@@ -23,16 +32,32 @@ const SEARCH_MS = 60000; // between searches for changes of the members
 const WAIT_MS = 1000; // a node waits so long for the next block
 const LATE_MS = 10000; // a node may have held back a block of this age
 
+/**
+ * @param {Error} error
+ * @returns {boolean}
+ */
 export const isFalse = (error) =>
   error instanceof Unproved || error instanceof Malformed;
 
+/** @param {number} height */
 const otherHistory = (height) =>
   new OtherHistory(
     `block ${height} of the nodes ` +
       "is not the one that you have; read the blocks again from an earlier height",
   );
 
+/** @param {string} text */
 const warn = (text) => process.emitWarning(text, "PerchWarning");
+
+/**
+ * The place of a reader of blocks.
+ * @typedef {object} ReaderPlace
+ * @property {number} height of the next block
+ * @property {Uint8Array | null} parent of the next block
+ * @property {number} [latest] the highest time of those that were read, or 0
+ * @property {Set<string>} [restored] the keys of the nodes whose last block is
+ *   lower than these, but later
+ */
 
 // Each `deadline` is a value of performance.now().
 export class Network {
@@ -40,14 +65,20 @@ export class Network {
   #searchAt = -Infinity;
   #hasSeenChange = false; // then the search asks every node
   #turn = 0; // position of the node that is asked first
+  /** @type {Map<string, number>} */
   #avoided = new Map(); // until when, by key
 
+  /**
+   * @param {Genesis} genesis
+   * @param {Links} links
+   */
   constructor(genesis, links) {
     this.genesis = genesis;
     this.links = links;
     this.members = loadChanges(new Members(genesis));
   }
 
+  /** @param {number} deadline */
   isOver(deadline) {
     return this.links.isClosed || performance.now() > deadline;
   }
@@ -58,12 +89,17 @@ export class Network {
     const nodes = [...this.members.nodes.values()],
       now = performance.now();
     const first = this.#turn % nodes.length;
+    /** @param {Server} server */
     const from = ({key}) => Math.max(now, this.#avoided.get(hex(key)) ?? 0);
     return [...nodes.slice(first), ...nodes.slice(0, first)].sort(
       (a, b) => from(a) - from(b),
     );
   }
 
+  /**
+   * @param {Server} server
+   * @param {Error} error
+   */
   #avoid({name, key}, error) {
     const now = performance.now();
     if (
@@ -75,9 +111,16 @@ export class Network {
     this.#avoided.set(hex(key), now + AVOID_MS);
   }
 
-  // Ask all nodes in turn, in rounds, until the caller has enough. After each
-  // node, yield the round's answers, and whether the round is over. `prepare`
-  // runs before each round.
+  /**
+   * Ask all nodes in turn, in rounds, until the caller has enough. After each
+   * node, yield the round's answers, and whether the round is over. `prepare`
+   * runs before each round.
+   * @template Answer
+   * @param {Question<Answer>} question
+   * @param {number} deadline
+   * @param {() => void | Promise<void>} prepare
+   * @returns {AsyncGenerator<[Answer[], boolean]>}
+   */
   async *#survey(question, deadline, prepare) {
     const problems = new Map();
     for (;;) {
@@ -112,6 +155,7 @@ export class Network {
     }
   }
 
+  /** @param {Map<string, Refused>} refusals */
   #throwAgreed(refusals) {
     for (const refusal of refusals.values())
       if (
@@ -124,7 +168,13 @@ export class Network {
         throw refusal;
   }
 
-  // Return the first answer that passes the question's checks.
+  /**
+   * Return the first answer that passes the question's checks.
+   * @template Answer
+   * @param {Question<Answer>} question
+   * @param {number} deadline
+   * @returns {Promise<Answer>}
+   */
   async first(question, deadline) {
     for await (const [answers] of this.#survey(question, deadline, () =>
       this.#follow(deadline),
@@ -132,18 +182,29 @@ export class Network {
       if (answers.length > 0) return answers[0];
   }
 
-  // True if so many nodes can vouch that there is nothing newer. Even where no
-  // node may lie, a second one is asked if it is up.
+  /**
+   * True if so many nodes can vouch that there is nothing newer. Even where no
+   * node may lie, a second one is asked if it is up.
+   * @param {number} count
+   * @param {boolean} isOver
+   */
   #areEnough(count, isOver) {
     return this.members.includeHonest(count) && (count > 1 || isOver);
   }
 
-  // Return the answer to a tx_query on which more than max-faulty voters agree,
-  // with the span of blocks that all of them have searched.
+  /**
+   * Return the answer to a tx_query on which more than max-faulty voters agree,
+   * with the span of blocks that all of them have searched.
+   * @param {Fields} query
+   * @param {number} deadline
+   */
   async confirmedStatus(query, deadline) {
+    /** @type {Map<string, Messages["tx_status"]>} */
     const claims = new Map();
+    /** @param {Messages["tx_status"]} status */
     const outcome = (status) =>
       pack("tx_status", {...status, as_of: 0, as_of_time: 0, since: 0});
+    /** @param {Server} node */
     const ask = async (node) => {
       const status = await this.links.ask(node, "tx_query", "tx_status", query);
       const voters = this.members.weights;
@@ -155,6 +216,7 @@ export class Network {
       if (equal.length < Math.min(this.genesis.maxFaulty + 1, voters.size))
         return null;
 
+      /** @param {"as_of" | "as_of_time" | "since"} name */
       const all = (name) => equal.map(([, each]) => Number(each[name]));
       return {
         ...status,
@@ -171,7 +233,10 @@ export class Network {
 
   // ---- changes of the members ----
 
-  // Apply all changes of the members, if a search is due.
+  /**
+   * Apply all changes of the members, if a search is due.
+   * @param {number} deadline
+   */
   async #follow(deadline) {
     if (performance.now() < this.#searchAt && !this.#hasSeenChange) return;
     for (let changed; (changed = await this.#nextChange(deadline));) {
@@ -190,14 +255,19 @@ export class Network {
     this.#hasSeenChange = false;
   }
 
+  /** @param {Members} members */
   #adopt(members) {
     if (members.height > this.members.height) this.members = members;
   }
 
-  // No node can invent a change, but one can hide it, or send the one after it.
-  // So take the earliest that several nodes send.
+  /**
+   * No node can invent a change, but one can hide it, or send the one after it.
+   * So take the earliest that several nodes send.
+   * @param {number} deadline
+   */
   async #nextChange(deadline) {
     const known = this.members;
+    /** @param {Server} node */
     const ask = async (node) => {
       try {
         return known.after(
@@ -230,6 +300,11 @@ export class Network {
 
   // ---- certificates ----
 
+  /**
+   * @param {number} height
+   * @param {Uint8Array} statement
+   * @param {Messages["certified"]["signatures"]} signatures
+   */
   #verify(height, statement, signatures) {
     try {
       this.members.verify(statement, signatures);
@@ -240,7 +315,11 @@ export class Network {
     this.height = Math.max(this.height, height);
   }
 
-  // Return the voters' statement about the block at a height.
+  /**
+   * Return the voters' statement about the block at a height.
+   * @param {Server} node
+   * @param {number} height
+   */
   async certifiedStatement(node, height) {
     const certificate = await this.links.ask(
       node,
@@ -257,6 +336,10 @@ export class Network {
     return statement;
   }
 
+  /**
+   * @param {Server} node
+   * @param {number} height
+   */
   async certifiedBlock(node, height) {
     const certified = await this.links.ask(
       node,
@@ -273,8 +356,12 @@ export class Network {
     return block;
   }
 
-  // Return a height that includes all that was final before this call.
+  /**
+   * Return a height that includes all that was final before this call.
+   * @param {number} deadline
+   */
   async finalHeight(deadline) {
+    /** @param {Server} node */
     const ask = async (node) => {
       const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
       if (head.final_height > this.height)
@@ -288,14 +375,14 @@ export class Network {
 
   // ---- blocks ----
 
-  // A reader of blocks is at a place {height, parent, latest, restored}: the next
-  // block, its parent or null, the highest time of those that were read, or 0, and
-  // the keys of the nodes whose last block is lower than these, but later.
-
-  // Throw OtherHistory if the last block of a node is in place of one that was
-  // read. Each block is later than its parent, unless the authority has corrected
-  // a time that was ahead of all clocks. A lying node can show a block from before
-  // that, so a later time needs several nodes.
+  /**
+   * Throw OtherHistory if the last block of a node is in place of one that was
+   * read. Each block is later than its parent, unless the authority has
+   * corrected a time that was ahead of all clocks. A lying node can show a
+   * block from before that, so a later time needs several nodes.
+   * @param {Server} node
+   * @param {ReaderPlace} place
+   */
   async #checkEnd(node, {height, parent, latest, restored}) {
     // A node that is cut off from the others refuses this.
     const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
@@ -319,8 +406,12 @@ export class Network {
       throw otherHistory(last.height);
   }
 
-  // Return some blocks from a place on. Each has the hash of the one before, so
-  // the certificate of the last one proves all.
+  /**
+   * Return some blocks from a place on. Each has the hash of the one before, so
+   * the certificate of the last one proves all.
+   * @param {Server} node
+   * @param {ReaderPlace} place
+   */
   async nextBlocks(node, place) {
     const {height} = place;
     const answer = await this.links.ask(node, "next_query", "blocks", {
@@ -350,6 +441,10 @@ export class Network {
     return blocks;
   }
 
+  /**
+   * @param {number} height
+   * @param {Uint8Array | null} parent
+   */
   async *blocks(height, parent) {
     for (let place = {height, parent, latest: 0, restored: new Set()}; ;) {
       const blocks = await this.first(

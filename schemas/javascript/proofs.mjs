@@ -14,14 +14,20 @@ import {
   same,
 } from "./messages.mjs";
 import {reservationOf} from "./values.mjs";
+/** @import {Messages} from "#messages" */
+/** @import {Genesis} from "./genesis.mjs" */
+
+/** @typedef {ReturnType<typeof openBlock>} OpenBlock */
 
 const SET_LEAVES_MAX = 7; // a larger set of reservations is split
 const NOTHING = new Uint8Array();
 
+/** @param {Uint8Array} item */
 const leafOf = (item) => h(Buffer.of(0), item);
 
 // ---- blocks ----
 
+/** @param {Uint8Array[]} items */
 function merkleRoot(items) {
   let nodes = items.map(leafOf);
   while (nodes.length > 1)
@@ -34,7 +40,12 @@ function merkleRoot(items) {
   return nodes[0] ?? h();
 }
 
-// Return the fields of a header, and its `hash`.
+/**
+ * Return the fields of a header, and its `hash`.
+ * @param {Genesis} genesis
+ * @param {Uint8Array} data
+ * @returns {Messages["header"] & {hash: Uint8Array}}
+ */
 export function openHeader(genesis, data) {
   const header = decode("header", data);
   verify(
@@ -44,14 +55,18 @@ export function openHeader(genesis, data) {
   return {...header, hash: h(data)};
 }
 
-// Return the fields of a block and of its header, and its `hash`.
+/**
+ * Return the fields of a block and of its header, and its `hash`.
+ * @param {Genesis} genesis
+ * @param {Uint8Array} data
+ */
 export function openBlock(genesis, data) {
   const block = decode("block", data);
   const header = openHeader(genesis, block.header);
-  for (const [items, root] of [
+  for (const [items, root] of /** @type {const} */ ([
     ["txs", "tx_root"],
     ["receipts", "receipt_root"],
-  ])
+  ]))
     verify(
       same(merkleRoot(block[items]), header[root]),
       `a block whose ${items} are not its header's`,
@@ -59,6 +74,11 @@ export function openBlock(genesis, data) {
   return {...block, ...header};
 }
 
+/**
+ * @param {Uint8Array} wallet
+ * @param {Messages["op"]} op
+ * @param {Messages["op_receipt"]} result
+ */
 function operationOf(wallet, op, result) {
   const {name, fields} = openOperation(op);
   const code = refusal(result.code),
@@ -80,6 +100,10 @@ function operationOf(wallet, op, result) {
   };
 }
 
+/**
+ * @param {Uint8Array} signed
+ * @param {Uint8Array} encodedReceipt
+ */
 export function transactionOf(signed, encodedReceipt) {
   const {body} = decode("envelope", signed);
   const tx = decode("tx", body),
@@ -96,6 +120,7 @@ export function transactionOf(signed, encodedReceipt) {
   };
 }
 
+/** @param {OpenBlock} block */
 export const blockOf = (block) => ({
   height: block.height,
   hash: hex(block.hash),
@@ -107,7 +132,12 @@ export const blockOf = (block) => ({
 
 // ---- the state of a port ----
 
-// Return the root of a tree over all ports, from a leaf and its path.
+/**
+ * Return the root of a tree over all ports, from a leaf and its path.
+ * @param {Uint8Array} node
+ * @param {Messages["proof"]} proof
+ * @param {Uint8Array[]} path
+ */
 function climb(node, {index, count}, path) {
   verify(index < count, "a proof of a port that does not exist");
   while (count > 1) {
@@ -119,6 +149,10 @@ function climb(node, {index, count}, path) {
   return node;
 }
 
+/**
+ * @param {Messages["proof"]} proof
+ * @returns {Uint8Array}
+ */
 export function stateRoot(proof) {
   const count = Buffer.alloc(4);
   count.writeUInt32BE(proof.count);
@@ -132,7 +166,11 @@ export function stateRoot(proof) {
   );
 }
 
-// Each `start` is a BigInt, because operators on bits cut a Number to 32 bits.
+/**
+ * Each `start` is a BigInt, because operators on bits cut a Number to 32 bits.
+ * @param {{start: bigint, hash: Uint8Array}[]} leaves
+ * @returns {Uint8Array}
+ */
 function setHash(leaves) {
   if (leaves.length === 0) return Buffer.alloc(32);
   const spread = leaves[0].start ^ leaves.at(-1).start;
@@ -146,7 +184,11 @@ function setHash(leaves) {
   );
 }
 
-// Return the key of an operator, as the port's hash still has it.
+/**
+ * Return the key of an operator, as the port's hash still has it.
+ * @param {Messages["proof"]} proof
+ * @param {Uint8Array} key
+ */
 function hashedKey(proof, key) {
   for (const rekey of [...proof.rekeys.keys].reverse()) {
     if (rekey.from_port > proof.index) continue;
@@ -156,8 +198,13 @@ function hashedKey(proof, key) {
   return key;
 }
 
-// Return the value that `live` of a proof has for these reservations. They are
-// in order of start, then of id.
+/**
+ * Return the value that `live` of a proof has for these reservations. They are
+ * in order of start, then of id.
+ * @param {Messages["proof"]} proof
+ * @param {Messages["record_reservation"][]} reservations
+ * @returns {Uint8Array}
+ */
 export const liveHash = (proof, reservations) =>
   setHash(
     reservations.map((record) => ({

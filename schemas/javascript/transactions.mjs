@@ -26,6 +26,14 @@ import {
   withIds,
 } from "./messages.mjs";
 import {transactionOf} from "./proofs.mjs";
+/** @import {Messages} from "#messages" */
+/** @import {Fields} from "./codec.mjs" */
+/** @import {Server} from "./genesis.mjs" */
+/** @import {Operation} from "./index.d.ts" */
+/** @import {Identity} from "./keys.mjs" */
+/** @import {Network} from "./network.mjs" */
+
+/** @typedef {{data: Uint8Array, tx: Messages["tx"], hash: string}} Signed */
 
 const VALID_MS = 60000; // a new transaction can get into a block for so long
 const VALID_MAX_MS = 300000; // no block has a transaction longer before its valid_until
@@ -44,6 +52,7 @@ const REJECTIONS = [
   "text",
   "version",
 ];
+/** @type {Record<string, string>} */
 const IN_VERSION_1 = {
   abort_take_off:
     "the aircraft may start: stay clear, and call cancel(). If " +
@@ -56,6 +65,10 @@ const IN_VERSION_1 = {
 // A node is certain that a transaction has no effect, now or later.
 class Denied extends Refused {}
 
+/**
+ * @param {[string, Fields][]} operations
+ * @returns {Messages["op"][]}
+ */
 export function encodeOperations(operations) {
   must(
     Array.isArray(operations) &&
@@ -70,7 +83,13 @@ export function encodeOperations(operations) {
   });
 }
 
-// Return a signed transaction as { data, tx, hash }. `source` names it in errors.
+/**
+ * Decode and verify a signed transaction. `source` names it in errors.
+ * @param {Uint8Array} network
+ * @param {Uint8Array} data
+ * @param {string} source
+ * @returns {Signed}
+ */
 export function openSigned(network, data, source) {
   let envelope, tx;
   try {
@@ -94,10 +113,17 @@ export function openSigned(network, data, source) {
   return {data, tx, hash: hex(h(envelope.body))};
 }
 
+/**
+ * @param {Messages["op"][]} ops
+ * @param {string} name
+ */
 const hasOperation = (ops, name) =>
   ops.some(({kind}) => kind === rules[`op_${name}`].op);
 
-// Return what to do while the outcome of these operations is unknown.
+/**
+ * Return what to do while the outcome of these operations is unknown.
+ * @param {Messages["op"][]} ops
+ */
 function adviceFor(ops) {
   if (hasOperation(ops, "request_clearance"))
     return "the aircraft may start: stay clear, and call abort() or resume()";
@@ -106,12 +132,23 @@ function adviceFor(ops) {
   return "do not book again: call resume()";
 }
 
+/**
+ * @param {string} name
+ * @param {string} code
+ */
 const textOf = (name, code) =>
   code === "malformed" && IN_VERSION_1[name]
     ? `protocol version 1 has no ${name}; ${IN_VERSION_1[name]}`
     : sentence(code);
 
-// Sign operations. If the file exists, return its transaction instead.
+/**
+ * Sign operations. If the file exists, return its transaction instead.
+ * @param {Identity} identity
+ * @param {Messages["op"][]} ops
+ * @param {string} file
+ * @param {number} [validMs]
+ * @returns {Signed}
+ */
 export function sign(identity, ops, file, validMs = VALID_MS) {
   const tx = {
     id: randomBytes(16),
@@ -138,7 +175,12 @@ export function sign(identity, ops, file, validMs = VALID_MS) {
   return signed;
 }
 
-// Submit a transaction to a node. Return its status, or throw Denied.
+/**
+ * Submit a transaction to a node. Return its status, or throw Denied.
+ * @param {Network} network
+ * @param {Server} node
+ * @param {Signed} signed
+ */
 async function askStatus({links}, node, {data, tx}) {
   const submit = () =>
     links
@@ -153,8 +195,9 @@ async function askStatus({links}, node, {data, tx}) {
   if (status instanceof Refused) {
     // A node that is behind may lack the wallet's key. It refuses this query.
     await links.ask(node, "head_query", "head", {fresh: 1});
-    refusal = await submit();
-    if (!(refusal instanceof Refused)) return refusal;
+    const again = await submit();
+    if (!(again instanceof Refused)) return again;
+    refusal = again;
     status = await links.ask(node, "tx_query", "tx_status", {
       wallet: tx.wallet,
       id: tx.id,
@@ -172,6 +215,11 @@ async function askStatus({links}, node, {data, tx}) {
   throw new Denied(refusal.code, refusal.text);
 }
 
+/**
+ * @param {Network} network
+ * @param {Server} node
+ * @param {Signed} signed
+ */
 async function askOutcome(network, node, signed) {
   let status, block;
   try {
@@ -192,7 +240,13 @@ async function askOutcome(network, node, signed) {
   return found;
 }
 
-// Send a transaction until it is final. Return its granted operations.
+/**
+ * Send a transaction until it is final. Return its granted operations.
+ * @param {Network} network
+ * @param {Signed} signed
+ * @param {number} deadline
+ * @returns {Promise<Operation[]>}
+ */
 export async function settle(network, signed, deadline) {
   const final = await network
     .first((node) => askOutcome(network, node, signed), deadline)

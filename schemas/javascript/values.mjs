@@ -1,10 +1,21 @@
 // Convert the values of index.d.ts to their forms on the wire, and back.
 import {hex, must, refuseUnknown, states} from "./messages.mjs";
+/** @import {DetailFields, Details, Messages, Operations} from "#messages" */
+/** @import {Conflict, Price, Reservation, Slot} from "./index.d.ts" */
+
+/** @typedef {{start: number, end: number}} Window */
 
 // ---- to the wire ----
 
-// Return an object of options. A mistyped name would be ignored otherwise, and
-// the caller could lose a transaction's file or a limit.
+/**
+ * Return an object of options. A mistyped name would be ignored otherwise, and
+ * the caller could lose a transaction's file or a limit.
+ * @template {object} Options
+ * @param {string} name
+ * @param {Options} options
+ * @param {...string} known
+ * @returns {Options}
+ */
 export function optionsOf(name, options, ...known) {
   if (Object(options) !== options || Array.isArray(options))
     throw new TypeError(`${name}: not an object with ${known.join(", ")}`);
@@ -12,6 +23,11 @@ export function optionsOf(name, options, ...known) {
   return options;
 }
 
+/**
+ * @param {string} name
+ * @param {Date} time
+ * @returns {number}
+ */
 export function msOf(name, time) {
   if (!(time instanceof Date) || Number.isNaN(time.getTime()))
     throw new TypeError(
@@ -20,13 +36,22 @@ export function msOf(name, time) {
   return time.getTime();
 }
 
+/**
+ * @param {Date} start
+ * @param {Date} end
+ * @returns {Window}
+ */
 export function windowOf(start, end) {
   const window = {start: msOf("start", start), end: msOf("end", end)};
   must(window.start < window.end, "the end is not after the start");
   return window;
 }
 
-// Return the fields of op_reserve that limit its price.
+/**
+ * Return the fields of op_reserve that limit its price.
+ * @param {Price | null} [price]
+ * @returns {Partial<Operations["reserve"]>}
+ */
 export function limitsOf(price) {
   if (price === undefined || price === null) return {};
   const {
@@ -47,18 +72,30 @@ export function limitsOf(price) {
 
 // ---- from the wire ----
 
+/**
+ * @param {{pad?: string, start?: number, end?: number}} fields
+ * @returns {Slot}
+ */
 export const slotOf = ({pad, start, end}) => ({
   pad,
   start: new Date(start),
   end: new Date(end),
 });
 
+/**
+ * @param {Details["slot_taken"]["conflicts"][number]} fields
+ * @returns {Conflict}
+ */
 export const conflictOf = (fields) => ({
   ...slotOf(fields),
   id: hex(fields.reservation),
   operator: fields.operator_name,
 });
 
+/**
+ * @param {DetailFields} fields
+ * @returns {Required<Price>}
+ */
 export const quoteOf = ({price, currency, hourly, notice}) => ({
   amount: price,
   currency,
@@ -66,8 +103,12 @@ export const quoteOf = ({price, currency, hourly, notice}) => ({
   noticeMs: notice,
 });
 
-// Convert a record_reservation, or the details of a granted one with its `id`
-// and `operator_key`.
+/**
+ * Convert a record_reservation, or the details of a granted one with its `id`
+ * and `operator_key`.
+ * @param {Partial<Messages["record_reservation"]> & DetailFields} record
+ * @returns {Reservation}
+ */
 export function reservationOf(record) {
   const {price = 0, currency = ""} = record.terms?.[0]?.rate[0] ?? record;
   return {

@@ -13,17 +13,31 @@ import {
 import {openNetwork} from "./network.js";
 import {createReader} from "./reader.js";
 import {detailsOf, fact, grouped, titleOf} from "./verdict.js";
+/** @import {Verifier} from "../../web/page/common/verifier.js" */
 
 const FILE_BYTES_MAX = (4 << 20) + 1; // the verifier refuses so many
 
+/** @param {string} id */
 const $ = (id) => document.getElementById(id);
+/** @param {string} id */
+const input = (id) => /** @type {HTMLInputElement} */ ($(id));
+/** @param {File} file */
 const bytesOf = async (file) =>
   new Uint8Array(await file.slice(0, FILE_BYTES_MAX).arrayBuffer());
 
-let verifier, network, reader;
+/** @type {Verifier} */
+let verifier;
+/** @type {ReturnType<typeof openNetwork>} */
+let network;
+/** @type {ReturnType<typeof createReader>} */
+let reader;
+/** @type {Uint8Array | string | null} */
 let given = null; // the clearance: bytes or a text
-let search = null; // the search for a code that runs now: {kind, stop}
+/** @type {{kind: string, stop: AbortController} | null} */
+let search = null; // the search for a code that runs now
+/** @type {Record<string, Parameters<typeof say>>} */
 let problems = {}; // by the id of their element: the arguments of say()
+/** @type {number} */
 let timer;
 
 // ---- drawing ----
@@ -75,7 +89,7 @@ function drawNetwork() {
   $("downloads").hidden = !location.protocol.startsWith("http");
   $("genesis").classList.toggle("primary", !known);
   fill(
-    $("genesis").firstChild,
+    $("genesis").firstElementChild,
     known ? say("Another genesis") : say("Choose the genesis file"),
   );
   fill(
@@ -159,8 +173,12 @@ function showResult() {
   }
 }
 
-// Check what find(signal) gives. The last result goes at once, so that nobody
-// takes it for that of the new clearance.
+/**
+ * Check what find(signal) gives. The last result goes at once, so that nobody
+ * takes it for that of the new clearance.
+ * @param {string} kind
+ * @param {(signal: AbortSignal) => typeof given | Promise<typeof given>} find
+ */
 async function check(kind, find) {
   stopSearch();
   const stop = new AbortController();
@@ -192,6 +210,7 @@ async function check(kind, find) {
   showResult();
 }
 
+/** @param {File} file */
 const checkFile = (file) =>
   check("file", (signal) =>
     file.type.startsWith("image/")
@@ -201,14 +220,21 @@ const checkFile = (file) =>
 
 function switchCamera() {
   if (search?.kind !== "camera")
-    return check("camera", (signal) => reader.fromCamera($("video"), signal));
+    return check("camera", (signal) =>
+      reader.fromCamera(/** @type {HTMLVideoElement} */ ($("video")), signal),
+    );
   stopSearch();
   draw();
 }
 
 // ---- the network ----
 
-// Run `action` with the bytes, and show the text `failed` if it throws.
+/**
+ * Run `action` with the bytes, and show the text `failed` if it throws.
+ * @param {Uint8Array | Promise<Uint8Array>} bytes
+ * @param {string} failed
+ * @param {(bytes: Uint8Array) => void} action
+ */
 async function changeNetwork(bytes, failed, action) {
   problems = {};
   try {
@@ -220,6 +246,7 @@ async function changeNetwork(bytes, failed, action) {
   if (!problems["network-problem"]) showResult();
 }
 
+/** @param {Uint8Array | Promise<Uint8Array>} bytes */
 const useGenesis = (bytes) =>
   changeNetwork(
     bytes,
@@ -229,6 +256,7 @@ const useGenesis = (bytes) =>
     network.setGenesis,
   );
 
+/** @param {Uint8Array | Promise<Uint8Array>} bytes */
 const useMembers = (bytes) =>
   changeNetwork(
     bytes,
@@ -248,10 +276,14 @@ const useMembers = (bytes) =>
 
 // ---- the start ----
 
+/**
+ * @param {string} id
+ * @param {(file: File) => void} action
+ */
 function onFile(id, action) {
   $(id).onchange = () => {
-    const [file] = $(id).files;
-    $(id).value = ""; // so that the same file can be chosen again
+    const [file] = input(id).files;
+    input(id).value = ""; // so that the same file can be chosen again
     if (file) action(file);
   };
 }
@@ -260,13 +292,15 @@ function listen() {
   $("camera").onclick = switchCamera;
   onFile("clearance-file", checkFile);
   $("use-clearance").onclick = () =>
-    check("text", () => $("clearance-text").value);
+    check("text", () => input("clearance-text").value);
   onFile("genesis-file", (file) => useGenesis(bytesOf(file)));
   onFile("members-file", (file) => useMembers(bytesOf(file)));
   // A copied text often loses its last newline, which is part of the id.
   $("use-genesis").onclick = () =>
     useGenesis(
-      new TextEncoder().encode($("genesis-text").value.replace(/\n?$/, "\n")),
+      new TextEncoder().encode(
+        input("genesis-text").value.replace(/\n?$/, "\n"),
+      ),
     );
 
   // A phone stops the timers of a hidden page.
@@ -284,7 +318,7 @@ async function start() {
 }
 
 $("language").onclick = () => {
-  change("language", $("language").lang);
+  change("language", settings.language === "ja" ? "en" : "ja");
   draw();
 };
 draw();

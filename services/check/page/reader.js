@@ -1,6 +1,7 @@
 // Reads the QR code in a picture, or in front of the camera, with reader.wasm
 // (../reader.c). Most browsers have no reader of their own.
 import {instantiate} from "../../web/page/common/verifier.js";
+/** @import {Wasm} from "../../web/page/common/verifier.js" */
 
 // ZBar finds a code best if its modules have 3 to 8 pixels. So each picture is
 // tried in several sizes: its longer side, in pixels.
@@ -17,12 +18,15 @@ const PAUSE_MS = 50; // between two tries, so that the page stays responsive
 
 const pause = () => new Promise((done) => setTimeout(done, PAUSE_MS));
 
-// An <img> reads more formats than createImageBitmap, such as the wallet's SVG.
+/**
+ * An <img> reads more formats than createImageBitmap, such as the wallet's SVG.
+ * @param {File} file
+ */
 async function imageOf(file) {
   const image = new Image();
   image.src = await new Promise((done, fail) => {
     const reader = new FileReader();
-    reader.onload = () => done(reader.result);
+    reader.onload = () => done(String(reader.result));
     reader.onerror = () => fail(reader.error);
     reader.readAsDataURL(file);
   });
@@ -30,13 +34,23 @@ async function imageOf(file) {
   return image;
 }
 
-// module: reader.wasm, compiled. Both results are promises of the code's bytes,
-// or of null if there is none, or the AbortSignal has ended the search.
+/**
+ * module: reader.wasm, compiled. Both results are promises of the code's bytes,
+ * or of null if there is none, or the AbortSignal has ended the search.
+ * @param {WebAssembly.Module} module
+ */
 export function createReader(module) {
   const canvas = document.createElement("canvas");
   const context = canvas.getContext("2d", {willReadFrequently: true});
+  /** @type {Wasm | null} */
   let zbar = null;
 
+  /**
+   * @param {CanvasImageSource} source
+   * @param {number} width
+   * @param {number} height
+   * @param {number} side
+   */
   function pixelsOf(source, width, height, side) {
     const scale = side / Math.max(width, height);
     canvas.width = Math.max(1, width * scale);
@@ -48,6 +62,7 @@ export function createReader(module) {
     return context.getImageData(0, 0, canvas.width, canvas.height);
   }
 
+  /** @param {ImageData} data */
   async function read({data, width, height}) {
     zbar ??= await instantiate(module);
     try {
@@ -63,6 +78,10 @@ export function createReader(module) {
     }
   }
 
+  /**
+   * @param {File} file
+   * @param {AbortSignal} signal
+   */
   async function fromPicture(file, signal) {
     const image = await imageOf(file);
     // An SVG may have no size.
@@ -79,6 +98,10 @@ export function createReader(module) {
     return null;
   }
 
+  /**
+   * @param {HTMLVideoElement} video
+   * @param {AbortSignal} signal
+   */
   async function fromCamera(video, signal) {
     const stream = await navigator.mediaDevices.getUserMedia(CAMERA);
     try {

@@ -9,7 +9,10 @@ import {
   sayWord,
   settings,
 } from "../../web/page/common/words.js";
+/** @import {Child} from "../../web/page/common/dom.js" */
+/** @import {Checked, KnownNetwork} from "../../web/page/common/verifier.js" */
 
+/** @type {Record<string, string>} */
 const TITLES = {
   expired: N_("Expired"),
   early: N_("Not valid yet"),
@@ -17,15 +20,25 @@ const TITLES = {
 };
 const DATE_MAX = 8e15; // the ledger admits later times than a Date can hold
 
+/**
+ * @param {number} time
+ * @param {Intl.DateTimeFormatOptions} options
+ */
 const format = (time, options) =>
   new Date(Math.min(time, DATE_MAX)).toLocaleString(settings.language, {
     hourCycle: "h23",
     ...options,
   });
+/** @param {number} at */
 const time = (at) => format(at, {timeStyle: "medium"});
+/** @param {number} at */
 const moment = (at) => format(at, {dateStyle: "medium", timeStyle: "long"});
 
-// Return bytes in hex, in groups that people can compare.
+/**
+ * Return bytes in hex, in groups that people can compare.
+ * @param {Uint8Array} bytes
+ * @returns {string}
+ */
 export const grouped = (bytes) =>
   Array.from(
     bytes,
@@ -34,6 +47,12 @@ export const grouped = (bytes) =>
     .join("")
     .trim();
 
+/**
+ * @param {string} name
+ * @param {Child} value
+ * @param {string} [kind]
+ * @returns {Child}
+ */
 export const fact = (name, value, kind) => [
   el("dt", {}, name),
   el("dd", {class: kind}, value),
@@ -45,6 +64,10 @@ const CLEARED = {
   2: N_("Cleared to land"),
 };
 
+/**
+ * @param {Checked} checked
+ * @returns {string}
+ */
 export function titleOf({verdict, clearance}) {
   if (verdict === "valid") return sayWord(CLEARED, clearance.movement);
   return Object.hasOwn(TITLES, verdict)
@@ -52,6 +75,10 @@ export function titleOf({verdict, clearance}) {
     : say("Not valid");
 }
 
+/**
+ * @param {Checked} checked
+ * @param {KnownNetwork} network
+ */
 function why({verdict, text, clearance}, network) {
   switch (verdict) {
     case "expired":
@@ -84,6 +111,12 @@ function why({verdict, text, clearance}, network) {
   }
 }
 
+/**
+ * @param {Checked} result
+ * @param {KnownNetwork} network
+ * @param {number} now
+ * @returns {Child}
+ */
 export function detailsOf(result, network, now) {
   const {verdict, clearance} = result;
   const reason =

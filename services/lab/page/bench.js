@@ -25,9 +25,14 @@ import {
   span,
 } from "./web.js";
 import {engineName, signed} from "./words.js";
+/** @import {LabCommands} from "./hands.js" */
+/**
+ * @import {LabBlock, LabNews, LabNode, LabRequest, View} from "./simulator.js"
+ */
 
 const TIMETABLE_MS = 5000; // the timetable moves by a pixel in that time
 
+/** @param {LabNews} item */
 const newsKey = (item) =>
   [item.time, item.kind, item.node, item.other, item.height].join();
 
@@ -53,7 +58,11 @@ const FAULTS = {
   etcd: N_("etcd has contradicting blocks"),
 };
 
-// The values of NEWS: {0} node, {1} other node, {2} height, {3} number, {4} fault.
+/**
+ * The values of NEWS: {0} node, {1} other node, {2} height, {3} number, {4}
+ * fault.
+ * @param {LabNews} item
+ */
 const newsText = (item) =>
   sayWord(
     NEWS,
@@ -65,6 +74,7 @@ const newsText = (item) =>
     sayWord(FAULTS, item.word),
   );
 
+/** @param {LabRequest} request */
 const isRefused = (request) => request.code && request.code !== "granted";
 
 const REQUESTS = {
@@ -73,6 +83,7 @@ const REQUESTS = {
   expired: N_("lost"),
 };
 
+/** @param {LabRequest} request */
 function outcome({state, code, took}) {
   if (state !== "final") return sayWord(REQUESTS, state);
   return code === "granted"
@@ -80,6 +91,7 @@ function outcome({state, code, took}) {
     : say("refused: {0}", code === "slot_taken" ? say("taken") : code);
 }
 
+/** @param {LabRequest} d */
 const requestShape = (d) =>
   el(
     "li",
@@ -107,7 +119,10 @@ const LIES = {
   censor: N_("censors ava"),
 };
 
-// Return the facts about a node that perch-web's list lacks.
+/**
+ * Return the facts about a node that perch-web's list lacks.
+ * @param {LabNode} node
+ */
 const details = (node) =>
   [
     node.lie && sayWord(LIES, node.lie),
@@ -118,14 +133,25 @@ const details = (node) =>
     .filter(Boolean)
     .join(" · ");
 
+/**
+ * @param {View} view
+ * @param {...(keyof LabNode)} names
+ */
 const ofNodes = (view, ...names) =>
   view.nodes.map((node) => names.map((name) => node[name]));
 
-// Return a function (view, isNew) that draws a picture if the view has a new
-// step, and the picture's values(view) differ from those that it shows.
+/**
+ * Return a function (view, isNew) that draws a picture if the view has a new
+ * step, and the picture's values(view) differ from those that it shows.
+ * @param {(view: View) => unknown} values
+ * @param {(view: View) => void} draw
+ * @returns {(view: View, isNew: boolean) => void}
+ */
 function whenChanged(values, draw) {
-  let steps = null,
-    shown = null;
+  /** @type {number | null} */
+  let steps = null;
+  /** @type {string | null} */
+  let shown = null;
   return (view, isNew) => {
     if (!isNew && view.steps === steps) return;
     const text = JSON.stringify(values(view));
@@ -135,14 +161,28 @@ function whenChanged(values, draw) {
   };
 }
 
-// commands: those of hands.js. onMoment(time): show a past moment. Return
-// {parts, move}: the functions that draw each picture, and the messages.
+/**
+ * commands: those of hands.js. onMoment(time): show a past moment. Return
+ * {parts, move}: the functions that draw each picture, and the messages.
+ * @param {HTMLElement} root
+ * @param {LabCommands} commands
+ * @param {(time: number) => void} onMoment
+ */
 export function createBench(root, commands, onMoment) {
+  /** @param {string} selector */
   const find = (selector) => root.querySelector(selector);
+  /**
+   * @param {string} selector
+   * @param {string} text
+   */
   const write = (selector, text) => fill(find(selector), text);
+  const chain = /** @type {SVGSVGElement} */ (
+    /** @type {Element} */ (find(".chain"))
+  );
   const ring = createRing(find(".network"), commands);
-  const drawChain = createChain(find(".chain"), showBlock);
+  const drawChain = createChain(chain, showBlock);
 
+  /** @param {View} view */
   function drawHead(view) {
     const {mood, text} = verdict(view);
     const {to_final: toFinal, messages, reverted, lost} = view.figures;
@@ -155,35 +195,43 @@ export function createBench(root, commands, onMoment) {
     write(".hash", view.hash);
   }
 
+  /** @param {View} view */
   function drawBlocks(view) {
-    if (sizeOf(find(".chain")).width === 0)
+    if (sizeOf(chain).width === 0)
       // onResize will draw it
       return;
     const state = toState(view);
     const final = view.stopped ? finalBlocks(state) : new Set();
-    drawChain(state, (block, kind) =>
+    drawChain(state, (/** @type {LabBlock} */ block, kind) =>
       classes(final.has(block.hash) ? "final" : kind, block.forged && "forged"),
     );
     find(".legend .forged").hidden = !view.blocks.some((d) => d.forged);
-    describeChain(find(".chain"), find(".chain-text ol"), state, showBlock);
+    describeChain(chain, find(".chain-text ol"), state, showBlock);
   }
 
+  /** @param {View} view */
   const drawList = (view) =>
-    drawScores(find(".scores"), toState(view), commands, (node) => ({
-      look: node.lie && "lying",
-      status: !node.up && say("down"),
-      reason: details(node),
-      button: el(
-        "button",
-        {
-          class: "more",
-          "aria-label": say("More faults for {0}", node.node),
-          onclick: () => showNode(node, commands),
-        },
-        say("More…"),
-      ),
-    }));
+    drawScores(
+      find(".scores"),
+      toState(view),
+      commands,
+      (/** @type {LabNode} */ node) => ({
+        look: node.lie && "lying",
+        status: !node.up && say("down"),
+        reason: details(node),
+        button: el(
+          "button",
+          {
+            class: "more",
+            "aria-label": say("More faults for {0}", node.node),
+            onclick: () => showNode(node, commands),
+          },
+          say("More…"),
+        ),
+      }),
+    );
 
+  /** @param {View} view */
   const drawPads = (view) =>
     drawTimetable(
       find(".pads"),
@@ -193,6 +241,7 @@ export function createBench(root, commands, onMoment) {
       60,
     );
 
+  /** @param {View} view */
   const drawLog = ({news}) =>
     drawNews(
       find(".news"),
@@ -236,6 +285,10 @@ export function createBench(root, commands, onMoment) {
       ),
       whenChanged((view) => view.news, drawLog),
     ],
+    /**
+     * @param {View} view
+     * @param {number} at
+     */
     move: (view, at) =>
       ring.drawMessages(view.messages, view.stopped ? view.at : at),
   };

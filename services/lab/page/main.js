@@ -18,12 +18,17 @@ import {
   settings,
   translatePage,
 } from "./web.js";
+/** @import {Failure} from "../../web/page/common/api.js" */
+/** @import {Run} from "./link.js" */
+/** @import {Simulator} from "./simulator.js" */
 
 const ROUND_MS = 340; // each part is drawn once in that time, or sooner
 const ADDRESS_MS = 400; // Safari allows 100 changes of the address in 30 s
 const FIRST_RUN = {seed: 2, at: 20 * SECOND}; // it has a chain already
 
+/** @param {string} name */
 const find = (name) => document.getElementById(name);
+/** @param {Run} run */
 const address = (run) => `${location.href.split("#")[0]}#${formatLink(run)}`;
 
 function translate() {
@@ -31,7 +36,11 @@ function translate() {
   document.title = "Perch " + say("laboratory");
 }
 
-// Replace the laboratory by a message. Only a new page has sound simulators.
+/**
+ * Replace the laboratory by a message. Only a new page has sound simulators.
+ * @param {string} title
+ * @param {Failure} error
+ */
 function fail(title, error) {
   find("failure-title").dataset.say = title;
   find("failure-why").textContent = error.message;
@@ -42,6 +51,7 @@ function fail(title, error) {
   translate();
 }
 
+/** @param {Simulator[]} simulators */
 function start(simulators) {
   let timer = 0,
     turn = 0,
@@ -73,7 +83,8 @@ function start(simulators) {
   const parts = [
     ...benches.flatMap((bench, i) =>
       bench.parts.map(
-        (draw) => (isNew) => player.views[i] && draw(player.views[i], isNew),
+        (draw) => (/** @type {boolean} */ isNew) =>
+          player.views[i] && draw(player.views[i], isNew),
       ),
     ),
     createHands(player, commands, simulators[0].engines()),
@@ -81,8 +92,11 @@ function start(simulators) {
     createTimeline(player),
   ];
 
-  // The messages move in every frame. The other parts take turns, so that no
-  // frame has much to do.
+  /**
+   * The messages move in every frame. The other parts take turns, so that no
+   * frame has much to do.
+   * @param {boolean} isNew
+   */
   function draw(isNew) {
     const {views, run} = player;
     if (isNew) {
@@ -100,7 +114,10 @@ function start(simulators) {
     views.forEach((view, i) => benches[i].move(view, run.at));
   }
 
-  // A link with a moment waits there. Any other one plays.
+  /**
+   * A link with a moment waits there. Any other one plays.
+   * @param {string} link
+   */
   const open = (link) =>
     player.open(
       isLink(link) ? parseLink(link) : newRun(FIRST_RUN),
@@ -120,7 +137,9 @@ function start(simulators) {
 }
 
 find("benches").append(
-  ...[0, 1].map(() => find("bench").content.cloneNode(true)),
+  ...[0, 1].map(() =>
+    /** @type {HTMLTemplateElement} */ (find("bench")).content.cloneNode(true),
+  ),
 );
 find("language").onclick = () => {
   change("language", settings.language === "ja" ? "en" : "ja");

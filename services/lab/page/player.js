@@ -1,24 +1,55 @@
 // The player: holds the run, moves its moment, and asks the simulators for the
 // views of that moment. All changes of a run pass through here.
 import {END, formatLink, newRun, timeOf} from "./link.js";
+/** @import {Run} from "./link.js" */
+/** @import {Simulator, View} from "./simulator.js" */
+
+/**
+ * @typedef {object} Player
+ * @property {Run} run
+ * @property {View[]} views
+ * @property {boolean} isPlaying
+ * @property {number} speed
+ * @property {number} reach the latest moment that this run has shown
+ * @property {() => boolean} [isOver]
+ * @property {() => void} [redraw]
+ * @property {(values: Partial<Run>) => void} [change]
+ * @property {(isPlaying: boolean) => void} [play]
+ * @property {(run: Run, isPlaying: boolean) => void} [open]
+ * @property {(at: number) => void} [show]
+ * @property {(direction: number) => void} [step]
+ * @property {(...clicks: string[]) => boolean} [click]
+ * @property {(at: number) => View} [viewAt]
+ */
 
 const CLICKS_MAX = 200; // the simulator's limit
 const FRAME_MAX_MS = 100; // a slow machine slows the run, and does not jump
 
-// simulators: two of them. on: {frame(isNew), link(), full(), failure(error)}.
+/**
+ * @param {Simulator[]} simulators two of them
+ * @param {{frame: (isNew: boolean) => void, link: () => void, full: () => void,
+ *   failure: (error: Error) => void}} on
+ * @returns {Player}
+ */
 export function createPlayer(simulators, on) {
+  /** @type {Player} */
   const player = {
     run: newRun(),
     views: [],
     isPlaying: false,
     speed: 1,
     reach: 0,
-  }; // the latest moment that this run has shown
+  };
   let isStale = true; // the viewer has changed something since the last frame
   let hasFailed = false;
-  let frame = 0,
-    frameAt = null;
+  let frame = 0;
+  /** @type {number | null} */
+  let frameAt = null;
 
+  /**
+   * @param {number} i
+   * @param {number} at
+   */
   const linkOf = (i, at) =>
     formatLink({
       ...player.run,
@@ -43,7 +74,11 @@ export function createPlayer(simulators, on) {
   player.isOver = () =>
     player.run.at >= END || player.views.every((view) => view.stopped);
 
-  // Return an action that reports a bad link or a trap, and ends the run.
+  /**
+   * Return an action that reports a bad link or a trap, and ends the run.
+   * @param {(value: number) => void} action
+   * @returns {(value: number) => void}
+   */
   const guarded =
     (action) =>
     (...values) => {

@@ -14,6 +14,9 @@ import {
   sayWord,
   sizeOf,
 } from "./web.js";
+/** @import {Centre} from "../../web/page/monitor/nodes.js" */
+/** @import {LabCommands} from "./hands.js" */
+/** @import {LabMessage, LabNode, View} from "./simulator.js" */
 
 const CIRCLE = "M-4,0a4,4 0 1,0 8,0a4,4 0 1,0 -8,0";
 const SHAPES = {
@@ -56,6 +59,10 @@ const legend = () =>
     ),
   );
 
+/**
+ * @param {Centre} centre
+ * @param {string} text
+ */
 const box = ({x, y}, text) =>
   el(
     "g",
@@ -64,14 +71,23 @@ const box = ({x, y}, text) =>
     el("text", {y: 3.5}, text),
   );
 
+/**
+ * @param {HTMLElement} section
+ * @param {LabCommands} commands
+ */
 export function createRing(section, commands) {
-  const svg = section.querySelector(".ring");
+  const svg = /** @type {SVGSVGElement} */ (
+    /** @type {Element} */ (section.querySelector(".ring"))
+  );
   const canvas = section.querySelector("canvas");
   const pen = canvas.getContext("2d");
-  let at = new Map(),
-    colours = {};
+  /** @type {Map<string, Centre>} */
+  let at = new Map();
+  /** @type {Record<string, string>} */
+  let colours = {};
   let isBlank = true;
 
+  /** @param {LabNode} node */
   const spoke = (node) =>
     linkShape(
       {a: node.node, b: "Z", off: !node.up, cut: !node.links.includes("Z")},
@@ -79,6 +95,7 @@ export function createRing(section, commands) {
       commands,
     );
 
+  /** @param {View} view */
   function drawNodes(view) {
     const state = toState(view);
     const style = getComputedStyle(document.documentElement);
@@ -104,12 +121,17 @@ export function createRing(section, commands) {
         box(at.get("W"), say("wallets")),
         view.has_etcd ? box(at.get("Z"), "etcd (Z)") : null,
       ],
-      badge: (node) =>
+      badge: (/** @type {LabNode} */ node) =>
         node.lie && el("text", {class: "lie", y: 29}, say("lies")),
     });
     fill(section.querySelector(".kinds"), legend());
   }
 
+  /**
+   * @param {LabMessage} message
+   * @param {number} now
+   * @param {number} scale
+   */
   function drawMessage(message, now, scale) {
     const from = at.get(message.from),
       to = at.get(message.to);
@@ -137,6 +159,10 @@ export function createRing(section, commands) {
     }
   }
 
+  /**
+   * @param {LabMessage[]} messages
+   * @param {number} now
+   */
   function drawMessages(messages, now) {
     if (isBlank && messages.length === 0) return;
     const scale = (sizeOf(canvas).width * devicePixelRatio) / WIDTH;

@@ -13,7 +13,15 @@ import {
   sayWord,
 } from "./web.js";
 import {signed} from "./words.js";
+/** @import {LabCommands} from "./hands.js" */
+/** @import {LabBlock, LabNode} from "./simulator.js" */
 
+/**
+ * @typedef {{click: string, text: string, isNow?: boolean, isBarred?: boolean}}
+ *   Choice
+ */
+
+/** @type {Record<string, string>} */
 const LIES = {
   silent: N_("Stay silent"),
   two: N_("Send two different blocks"),
@@ -23,19 +31,32 @@ const LIES = {
 };
 const CLOCKS = [-600, -30, 0, 30, 600]; // seconds
 
+/**
+ * @param {string} title
+ * @param {string} text
+ */
 const tell = (title, text) => openSheet(title, el("p", {}, text));
 
+/** @returns {HTMLDialogElement} */
 export const showFull = () =>
   tell(
     say("Too many clicks"),
     say("A run holds 200 clicks. Go back in time, or start a new run."),
   );
+/**
+ * @param {string} port
+ * @returns {HTMLDialogElement}
+ */
 export const showPort = (port) =>
   tell(
     say("Rules and prices of {0}", port),
     say("This port has no rules and no prices."),
   );
 
+/**
+ * @param {LabBlock} block
+ * @returns {HTMLDialogElement}
+ */
 export const showBlock = (block) =>
   openSheet(
     say("Block {0} by {1}", number(block.height), block.by ?? say("unknown")),
@@ -52,7 +73,12 @@ const DISK_LOSSES = {
   forget: N_("Without the guard"),
 };
 
+/**
+ * @param {LabNode} node
+ * @param {LabCommands} commands
+ */
 export function showNode({node: name, lie, clock}, commands) {
+  /** @param {Choice} choice */
   const button = ({click, text, isNow, isBarred}) =>
     el(
       "button",
@@ -67,6 +93,11 @@ export function showNode({node: name, lie, clock}, commands) {
       },
       text,
     );
+  /**
+   * @param {string} title
+   * @param {string} text
+   * @param {Choice[]} choices
+   */
   const group = (title, text, choices) => [
     el("h3", {}, title),
     note(text),
@@ -113,8 +144,12 @@ export function showNode({node: name, lie, clock}, commands) {
   );
 }
 
-// Copy the address, and show it: a browser may refuse the clipboard. A link to
-// a file on somebody else's disk can be pasted here. onOpen(link) opens it.
+/**
+ * Copy the address, and show it: a browser may refuse the clipboard. A link to
+ * a file on somebody else's disk can be pasted here. onOpen(link) opens it.
+ * @param {string} address
+ * @param {(link: string) => void} onOpen
+ */
 export function showLink(address, onOpen) {
   const sheet = openSheet(
     say("The link to this moment"),

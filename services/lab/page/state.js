@@ -12,26 +12,50 @@ import {
   sayWord,
   summary,
 } from "./web.js";
+/** @import {Status} from "../../web/page/common/feed.js" */
+/**
+ * @import {Branch, NetworkState, NodeState}
+ *   from "../../web/page/common/model.js"
+ */
+/** @import {LabNode, View} from "./simulator.js" */
 
 const STALL = 15 * SECOND; // longer than an election, or a few mined blocks
 const AHEAD_MS = 15000; // as in shared/monitor/ahead.c
 
+/**
+ * @template Item
+ * @template {keyof Item} Name
+ * @param {Name} key
+ * @param {Item[]} list
+ */
 const byKey = (key, list) => new Map(list.map((item) => [item[key], item]));
 
+/**
+ * The state has only the parts of the network and its nodes that the pictures
+ * read.
+ * @param {View} view
+ * @returns {NetworkState}
+ */
 export function toState(view) {
   return {
     ...emptyState(),
-    network: {engine: view.engine, final: {signatures_needed: view.quorum}},
+    network: /** @type {Status} */ ({
+      engine: view.engine,
+      final: {signatures_needed: view.quorum},
+    }),
     ports: view.ports,
     // perch-web reads `since: 0` as a node that has never answered.
     nodes: byKey(
       "node",
-      view.nodes.map((node) => ({
-        ...node,
-        numbers: {},
-        since: 1,
-        why: node.up && node.recovers ? "recovers" : null,
-      })),
+      view.nodes.map(
+        (node) =>
+          /** @type {NodeState} */ ({
+            ...node,
+            numbers: {},
+            since: 1,
+            why: node.up && node.recovers ? "recovers" : null,
+          }),
+      ),
     ),
     blocks: byKey("hash", view.blocks),
     top: view.top,
@@ -41,12 +65,16 @@ export function toState(view) {
   };
 }
 
-// Return the hashes of the blocks that are final for an honest node. They form
-// more than one chain if a promise broke.
+/**
+ * Return the hashes of the blocks that are final for an honest node. They form
+ * more than one chain if a promise broke.
+ * @param {NetworkState} state
+ * @returns {Set<string>}
+ */
 export const finalBlocks = (state) =>
   new Set(
     [...state.nodes.values()]
-      .filter((node) => !node.lie)
+      .filter((/** @type {LabNode} */ node) => !node.lie)
       .flatMap((node) =>
         [...ancestors(state, node.tip)].filter(
           (hash) => state.blocks.get(hash).height <= node.final,
@@ -54,18 +82,32 @@ export const finalBlocks = (state) =>
       ),
   );
 
-// Return the branches on which running nodes build.
+/**
+ * Return the branches on which running nodes build.
+ * @param {View} view
+ * @returns {Branch[]}
+ */
 export const liveBranches = (view) =>
   branches(toState(view)).filter((branch) =>
     branch.nodes.some((node) => node.up),
   );
 
-// Return the groups of nodes that reach each other, also over other nodes or
-// etcd, the largest group first.
+/**
+ * Return the groups of nodes that reach each other, also over other nodes or
+ * etcd, the largest group first.
+ * @param {View} view
+ * @param {LabNode[]} [nodes]
+ * @returns {LabNode[][]}
+ */
 export function groups(view, nodes = view.nodes.filter((node) => node.up)) {
+  /**
+   * @param {LabNode} a
+   * @param {LabNode} b
+   */
   const reaches = (a, b) =>
     a.links.includes(b.node) ||
     (view.has_etcd && a.links.includes("Z") && b.links.includes("Z"));
+  /** @type {LabNode[][]} */
   let found = [];
   for (const node of nodes) {
     const near = found.filter((group) => group.some((b) => reaches(node, b)));
@@ -77,10 +119,14 @@ export function groups(view, nodes = view.nodes.filter((node) => node.up)) {
   return found.sort((a, b) => b.length - a.length);
 }
 
-// Return why no block can become final, or null.
+/**
+ * Return why no block can become final, or null.
+ * @param {View} view
+ */
 function obstacle(view) {
   const up = view.nodes.filter((node) => node.up);
   const voters = up.filter((node) => !node.recovers && node.lie !== "silent");
+  /** @param {LabNode[]} nodes */
   const most = (nodes) => groups(view, nodes)[0]?.length ?? 0;
   if (up.length < view.quorum)
     return say(
@@ -102,6 +148,7 @@ function obstacle(view) {
   return null;
 }
 
+/** @param {View} view */
 const isStalled = ({requests, at}) =>
   requests.some((r) => r.took === null && r.sent < at - STALL) &&
   !requests.some((r) => r.took !== null && r.sent + r.took > at - STALL);
@@ -118,7 +165,11 @@ const STOPS = {
   other: N_("The checker stopped the run: {1}"),
 };
 
-// Return {mood, text}, like summary.js.
+/**
+ * Return the sentence at the top, like summary.js.
+ * @param {View} view
+ * @returns {{mood: string, text: string}}
+ */
 export function verdict(view) {
   if (view.stopped)
     return {

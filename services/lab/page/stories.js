@@ -1,13 +1,4 @@
 // The six stories.
-//
-// A story is {title, run, pages, guesses, answer}. A page has:
-//   text             the explanation
-//   seen             the sentence about what has happened
-//   see(view, then)  the values for that sentence, or false while it has not
-//                    happened. `then` is the page's first view.
-//   button, act(view)  the label and the clicks of the page's button
-//   isDone(view)     whether the viewer has done that with the other controls
-//   pauses           the run pauses at the event, and its sentence stays
 // The last page asks a question, and a guess does its clicks. Then
 // answer(view, then) returns false until the view shows the result. The viewer
 // may click anything at any time, so no text may assume what it did not check.
@@ -15,30 +6,92 @@ import {isolation} from "./hands.js";
 import {SECOND} from "./link.js";
 import {groups, liveBranches} from "./state.js";
 import {NC_, N_} from "./web.js";
+/** @import {Value} from "../../web/page/common/words.js" */
+/** @import {Run} from "./link.js" */
+/** @import {LabNode, View} from "./simulator.js" */
 
+/**
+ * @typedef {object} StoryPage
+ * @property {string} text the explanation
+ * @property {string} seen the sentence about what has happened
+ * @property {(view: View, then: View) => Value[] | false} see the values for
+ *   that sentence, or false while it has not happened. `then` is the page's
+ *   first view
+ * @property {string} [button] the label of the page's button
+ * @property {(view: View) => string[]} [act] its clicks
+ * @property {(view: View) => unknown} [isDone] whether the viewer has done that
+ *   with the other controls
+ * @property {boolean} [pauses] the run pauses at the event, and its sentence
+ *   stays
+ */
+
+/**
+ * @typedef {object} Story
+ * @property {string} title
+ * @property {Partial<Run>} run
+ * @property {StoryPage[]} pages
+ * @property {string[]} guesses
+ * @property {(view: View, then: View) => ReturnType<typeof result> | false}
+ *   answer
+ */
+
+/** @param {{node: string}} node */
 const nameOf = (node) => node.node;
+/** @param {{node: string}[]} nodes */
 const list = (nodes) => [...new Set(nodes.map(nameOf))].sort().join(", ");
+/**
+ * @param {View} view
+ * @param {string} name
+ */
 const node = (view, name) => view.nodes.find((d) => d.node === name);
+/**
+ * @param {View} view
+ * @param {...string} names
+ */
 const others = (view, ...names) =>
   view.nodes.filter((d) => !names.includes(d.node));
+/** @param {View} view */
 const isWhole = (view) => groups(view)[0]?.length === view.nodes.length;
+/** @param {LabNode[]} nodes */
 const finalOf = (nodes) => Math.max(...nodes.map((d) => d.final));
+/**
+ * @param {View} view
+ * @param {View} then
+ * @param {number} seconds
+ */
 const hasLasted = (view, then, seconds) =>
   view.at >= then.at + seconds * SECOND;
+/**
+ * @param {View} view
+ * @param {View} then
+ * @param {string} kind
+ */
 const newsSince = (view, then, kind) =>
   view.news.filter((item) => item.kind === kind && item.time >= then.at);
+/**
+ * @param {number | null} right
+ * @param {string} text
+ * @param {...Value} values
+ */
 const result = (right, text, ...values) => ({right, text, values});
 
-// Return the leader of the newest term.
+/**
+ * Return the leader of the newest term.
+ * @param {LabNode[]} nodes
+ */
 const leaderOf = (nodes) =>
   nodes
     .filter((d) => d.up && d.role === "leader")
     .sort((a, b) => b.term - a.term)[0];
 
+/** @param {View} view */
 const seeLeader = (view) =>
   isWhole(view) && Boolean(leaderOf(view.nodes)) && [leaderOf(view.nodes).node];
 
-// Return the numbers of blocks that only A, and only B has.
+/**
+ * Return the numbers of blocks that only A, and only B has.
+ * @param {View} view
+ */
 function ownBlocks(view) {
   const chains = ["A", "B"].map(
     (name) =>
@@ -51,12 +104,16 @@ function ownBlocks(view) {
   );
 }
 
-// Two blocks of one height also occur with a link, so wait for a third one.
+/**
+ * Two blocks of one height also occur with a link, so wait for a third one.
+ * @param {View} view
+ */
 function seeFork(view) {
   const [a, b] = ownBlocks(view);
   return !isWhole(view) && a > 0 && b > 0 && a + b > 2 && [a, b];
 }
 
+/** @type {Story} */
 const fork = {
   title: N_("Two miners and a fork"),
   run: {engine: "pow", nodes: 2, seed: 21, at: 20 * SECOND},
@@ -118,8 +175,10 @@ const fork = {
   },
 };
 
+/** @param {View} view */
 const dead = (view) => view.nodes.find((d) => !d.up);
 
+/** @type {Story} */
 const leader = {
   title: N_("The leader dies"),
   run: {engine: "raft", nodes: 5, seed: 7, at: 12 * SECOND},
@@ -197,10 +256,14 @@ const leader = {
   },
 };
 
-// Return the three nodes that still reach each other, if they have a leader.
+/**
+ * Return the three nodes that still reach each other, if they have a leader.
+ * @param {View} view
+ */
 const trio = (view) =>
   groups(view)[0]?.length === 3 && leaderOf(groups(view)[0]) && groups(view)[0];
 
+/** @type {Story} */
 const three = {
   title: N_("Three of five are cut off"),
   run: {engine: "raft", nodes: 5, seed: 2, at: 12 * SECOND},
@@ -282,9 +345,12 @@ const three = {
     ),
 };
 
+/** @param {View} view */
 const byzantineOf = (view) => view.nodes.find((d) => d.lie);
+/** @param {View} view */
 const honest = (view) => view.nodes.filter((d) => !d.lie);
 
+/** @type {Story} */
 const byzantine = {
   title: N_("A Byzantine node among four"),
   run: {engine: "bft", nodes: 4, max_faulty: 1, seed: 1, at: 12 * SECOND},
@@ -363,8 +429,11 @@ const byzantine = {
   },
 };
 
-// Return the parts of the story: {behind, witness}. The witness is the only
-// node that reaches the one that is behind, and it has lost its disk.
+/**
+ * Return the parts of the story: {behind, witness}. The witness is the only
+ * node that reaches the one that is behind, and it has lost its disk.
+ * @param {View} view
+ */
 function cast(view) {
   const pair = groups(view).find((group) => group.length === 2) ?? [];
   const witness = pair.find((d) => d.recovers);
@@ -372,8 +441,10 @@ function cast(view) {
   return witness && behind && {behind, witness};
 }
 
+/** @param {View} view */
 const lonely = (view) => view.nodes.find((d) => d.links.length === 0);
 
+/** @type {Story} */
 const disk = {
   title: N_("A lost disk that votes"),
   run: {engine: "raft", nodes: 3, seed: 2, at: 12 * SECOND},
@@ -469,13 +540,19 @@ const disk = {
         )),
 };
 
-// Return the two newest requests for one slot, the granted one first.
+/**
+ * Return the two newest requests for one slot, the granted one first.
+ * @param {View} view
+ */
 const rivals = (view) =>
   view.requests
     .filter((d) => d.clash)
     .slice(0, 2)
-    .sort((a, b) => (b.code === "granted") - (a.code === "granted"));
+    .sort(
+      (a, b) => Number(b.code === "granted") - Number(a.code === "granted"),
+    );
 
+/** @type {Story} */
 const order = {
   title: N_("Why an order alone is not enough"),
   run: {engine: "raft", nodes: 5, seed: 5, at: 12 * SECOND},
@@ -531,6 +608,7 @@ const order = {
   ],
   answer(view, then) {
     const now = leaderOf(view.nodes);
+    /** @param {string} kind */
     const against = (kind) =>
       newsSince(view, then, kind).filter((item) => node(view, item.other)?.lie);
     const blames = against("blames").filter((item) => item.word === "invalid");
@@ -560,4 +638,5 @@ const order = {
   },
 };
 
+/** @type {Record<string, Story>} */
 export const STORIES = {fork, leader, three, byzantine, disk, order};

@@ -3,21 +3,37 @@
 import {SECOND, newRun} from "./link.js";
 import {STORIES} from "./stories.js";
 import {classes, el, fill, say, set} from "./web.js";
+/** @import {Player} from "./player.js" */
+/** @import {View} from "./simulator.js" */
+/** @import {Story, StoryPage} from "./stories.js" */
 
 const TIMEOUT = 60 * SECOND; // after that, a page stops waiting for its event
 const NAMES = Object.keys(STORIES);
 
+/** @param {string} name */
 const find = (name) => document.getElementById(name);
+/**
+ * @param {string} name
+ * @param {string} text
+ */
 const write = (name, text) => fill(find(name), text);
 
-// Connect the story's buttons. Return the function that draws it.
+/**
+ * Connect the story's buttons. Return the function that draws it.
+ * @param {Player} player
+ * @returns {(isNew: boolean) => void}
+ */
 export function createStory(player) {
   const title = find("story").querySelector("h2");
+  /** @type {View | null} */
   let then = null; // the view at the beginning of the page
-  let kept = null; // {at, value}: the event that this page has waited for
+  /** @type {{at: number, value: unknown} | null} */
+  let kept = null; // the event that this page has waited for
+  /** @type {string | null} */
   let shownPage = null;
   let wantsFocus = false;
 
+  /** @param {string} name */
   function begin(name) {
     player.open(newRun({...STORIES[name].run, story: name}), true);
     wantsFocus = true;
@@ -29,21 +45,30 @@ export function createStory(player) {
     wantsFocus = true;
   }
 
-  // Do a page's clicks, and go to the next page.
+  /**
+   * Do a page's clicks, and go to the next page.
+   * @param {string[]} clicks
+   * @param {string | number} [guess]
+   */
   function turn(clicks, guess = "") {
     if (!player.click(...clicks)) return;
     player.change({turns: [...player.run.turns, player.run.at], guess});
     player.play(true);
   }
 
-  // Pause when see() first returns something, and return that from then on.
+  /**
+   * Pause when see() first returns something, and return that from then on.
+   * @template Seen
+   * @param {() => Seen} see
+   * @returns {Seen}
+   */
   function keep(see) {
     const value = !kept && see();
     if (value) {
       kept = {at: player.run.at, value};
       player.play(false);
     }
-    return kept?.value;
+    return /** @type {Seen} */ (kept?.value);
   }
 
   find("again").onclick = () => begin(player.run.story);
@@ -70,6 +95,10 @@ export function createStory(player) {
     );
   }
 
+  /**
+   * @param {string} text
+   * @param {(() => void) | null} action
+   */
   function drawAction(text, action) {
     write("act", text);
     set(find("act"), {
@@ -79,7 +108,13 @@ export function createStory(player) {
     });
   }
 
-  // choose(number): null while no choice can be made.
+  /**
+   * choose(number): null while no choice can be made.
+   * @param {number} count
+   * @param {((guess: number) => void) | null} choose
+   * @param {number} [guess]
+   * @param {number} [right]
+   */
   function drawGuesses(count, choose, guess, right) {
     fill(
       find("guesses"),
@@ -98,6 +133,7 @@ export function createStory(player) {
     );
   }
 
+  /** @param {View} view */
   const waitText = (view) =>
     view.at > then.at + TIMEOUT || player.isOver()
       ? say(
@@ -108,6 +144,11 @@ export function createStory(player) {
         ? say("Watch the picture…")
         : say("The run is paused. Press ▶ below.");
 
+  /**
+   * @param {StoryPage[]} pages
+   * @param {number} index
+   * @param {View} view
+   */
   function drawPage(pages, index, view) {
     const page = pages[index];
     const isQuestion = index === pages.length - 1;
@@ -116,6 +157,7 @@ export function createStory(player) {
       player.change({turns: [...player.run.turns, player.run.at]});
     const see = () => page.see(view, then);
     const seen = page.pauses ? keep(see) : see();
+    /** @type {(guess?: number) => void} */
     const act = seen && ((guess) => turn(page.act?.(view) ?? [], guess));
     write("seen", seen ? say(page.seen, ...seen) : waitText(view));
     write("answer", "");
@@ -126,10 +168,15 @@ export function createStory(player) {
     );
   }
 
+  /**
+   * @param {string} name
+   * @param {Story} story
+   * @param {View} view
+   */
   function drawAnswer(name, story, view) {
     const guess = Number(player.run.guess);
     const next = NAMES[NAMES.indexOf(name) + 1];
-    const answer = keep(() => story.answer(view, then));
+    const answer = keep(() => story.answer(view, then) || undefined);
     write("seen", answer ? "" : waitText(view));
     write(
       "answer",
@@ -147,6 +194,7 @@ export function createStory(player) {
     );
   }
 
+  /** @param {string} name */
   function drawStory(name) {
     const {
       run,
@@ -170,7 +218,7 @@ export function createStory(player) {
 
   return function draw(isNew) {
     const isTold = NAMES.includes(player.run.story);
-    const focused = document.activeElement;
+    const focused = /** @type {HTMLElement} */ (document.activeElement);
     find("story").hidden = !isTold;
     find("stories").hidden = find("setup").hidden = isTold;
     if (isTold) drawStory(player.run.story);

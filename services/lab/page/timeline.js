@@ -3,15 +3,23 @@
 import {offer} from "./hands.js";
 import {SECOND, moment, timeOf} from "./link.js";
 import {el, fill, say, set} from "./web.js";
+/** @import {Player} from "./player.js" */
 
 const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 4, 8];
 const GRAIN = SECOND / 10; // an arrow key moves the slider that far
 
-const find = (name) => document.getElementById(name);
+/** @param {string} name */
+const find = (name) =>
+  /** @type {HTMLInputElement} */ (document.getElementById(name));
 
-// Connect the controls. Return the function that draws them.
+/**
+ * Connect the controls. Return the function that draws them.
+ * @param {Player} player
+ * @returns {(isNew: boolean) => void}
+ */
 export function createTimeline(player) {
   const toggle = () => player.play(!player.isPlaying);
+  /** @type {Record<string, () => void>} */
   const keys = {
     " ": toggle,
     ArrowLeft: () => player.step(-1),
@@ -20,10 +28,10 @@ export function createTimeline(player) {
   find("play").onclick = toggle;
   find("back").onclick = keys.ArrowLeft;
   find("forward").onclick = keys.ArrowRight;
-  find("moment").oninput = ({target}) =>
-    player.show(Math.min(player.reach, target.value * GRAIN));
-  find("speed").onchange = ({target}) => {
-    player.speed = Number(target.value);
+  find("moment").oninput = () =>
+    player.show(Math.min(player.reach, Number(find("moment").value) * GRAIN));
+  find("speed").onchange = () => {
+    player.speed = Number(find("speed").value);
   };
   document.addEventListener("keydown", (event) => {
     // Buttons need the space bar. Fields and lists need the arrows, too.
@@ -32,7 +40,7 @@ export function createTimeline(player) {
       (event.key === " " ? ", button, summary, [role=button]" : "");
     if (
       !keys[event.key] ||
-      event.target.closest(busy) ||
+      /** @type {Element} */ (event.target).closest(busy) ||
       event.ctrlKey ||
       event.altKey ||
       event.metaKey ||
@@ -65,6 +73,10 @@ export function createTimeline(player) {
   }
 
   function drawButtons() {
+    /**
+     * @param {string} name
+     * @param {string} text
+     */
     const label = (name, text) =>
       set(find(name), {"aria-label": text, title: text});
     label("play", player.isPlaying ? say("Pause") : say("Play"));
@@ -83,8 +95,8 @@ export function createTimeline(player) {
       isPlaying,
     } = player;
     if (isNew) drawButtons();
-    find("moment").max = Math.ceil(reach / GRAIN);
-    find("moment").value = Math.ceil(at / GRAIN);
+    find("moment").max = String(Math.ceil(reach / GRAIN));
+    find("moment").value = String(Math.ceil(at / GRAIN));
     find("moment").setAttribute("aria-valuetext", moment(at));
     fill(find("clock"), moment(at, isPlaying ? 1 : 3));
     drawMarks();

@@ -1,4 +1,18 @@
 // Requests to the server, and its errors.
+/** @import {Port} from "#openapi" */
+/** @import {Answer, ErrorAnswer, Query} from "./answers.d.ts" */
+
+/**
+ * An error of a request, of the verifier or of the browser's storage.
+ * @typedef {object} Failure
+ * @property {string} message
+ * @property {string} [name]
+ * @property {string} [code] a word that never changes, like "busy"
+ * @property {boolean} [isUnanswered] the server has not answered
+ * @property {boolean} [isRefusal] the nodes have refused a transaction
+ */
+
+/** @typedef {{from: number, until: number}} Period */
 
 export const API = new URL("../api/v1/", import.meta.url);
 const AGAIN_MS = 1000;
@@ -7,13 +21,30 @@ const TIMEOUT_MS = 5000; // time until an answer begins
 const SLOW_MS = 60000; // time for the rest of it: a viewer's link may be slow
 const REFUSED = 422; // the status of a transaction that the nodes have refused
 
+/**
+ * @param {number} ms
+ * @returns {Promise<void>}
+ */
 export const wait = (ms) => new Promise((done) => setTimeout(done, ms));
 
-// Return an error. code: a word that never changes, like "busy".
+/**
+ * Return an error.
+ * @param {string} code a word that never changes, like "busy"
+ * @param {string} text
+ * @returns {Error & Failure}
+ */
 export const failure = (code, text) => Object.assign(new Error(text), {code});
 
+/** @param {Uint8Array} bytes */
 const parse = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
 
+/**
+ * @param {string | URL} path
+ * @param {RequestInit} options
+ * @param {number} timeout
+ * @returns {Promise<{bytes: Uint8Array<ArrayBuffer>} | ErrorAnswer & {status:
+ *   number}>}
+ */
 async function load(path, options, timeout) {
   const stop = new AbortController();
   let timer = setTimeout(() => stop.abort(), timeout);
@@ -34,12 +65,20 @@ async function load(path, options, timeout) {
   }
 }
 
-// Return the bytes of an answer. path: a URL, or below /api/v1/. A failure throws the
-// server's explanation with its `code`, or an error that `isUnanswered`.
+/**
+ * Return the bytes of an answer. A failure throws the server's explanation with
+ * its `code`, or an error that `isUnanswered`.
+ * @param {string | URL} path a URL, or below /api/v1/
+ * @param {RequestInit} [options]
+ * @param {number} [timeout]
+ * @returns {Promise<Uint8Array<ArrayBuffer>>}
+ */
 export async function loadBytes(path, options = {}, timeout = TIMEOUT_MS) {
   for (let tries = 0; ; tries++) {
-    const {status, bytes, error, text} = await load(path, options, timeout);
-    if (!status) return bytes;
+    const answer = await load(path, options, timeout);
+    if (!("status" in answer)) return answer.bytes;
+
+    const {status, error, text} = answer;
     if (error !== "busy" || tries === BUSY_MAX)
       throw Object.assign(failure(error, text), {
         isRefusal: status === REFUSED,
@@ -48,14 +87,40 @@ export async function loadBytes(path, options = {}, timeout = TIMEOUT_MS) {
   }
 }
 
+/** @param {Parameters<typeof loadBytes>} request */
 const ask = async (...request) => parse(await loadBytes(...request));
 
-// Return the object of an answer. query: the parameters, if there are any. A list
-// gets commas.
-export const get = (path, query) =>
-  ask(query ? path + "?" + new URLSearchParams(query) : path);
+/**
+ * Return the part of an address after its "?". A list gets commas.
+ * @param {object} query
+ * @returns {string}
+ */
+export const queryText = (query) =>
+  String(
+    new URLSearchParams(
+      Object.entries(query).map(([name, value]) => [name, String(value)]),
+    ),
+  );
 
-// The same for a request that has bytes.
+/**
+ * Return the object of an answer.
+ * @template {string} Path
+ * @param {Path} path below /api/v1/
+ * @param {Query<Path>} [query]
+ * @param {number} [timeout]
+ * @returns {Promise<Answer<Path>>}
+ */
+export const get = (path, query, timeout) =>
+  ask(query ? path + "?" + queryText(query) : path, {}, timeout);
+
+/**
+ * The same for a request that has bytes.
+ * @template {string} Path
+ * @param {Path} path
+ * @param {Uint8Array<ArrayBuffer>} body
+ * @param {number} [timeout]
+ * @returns {Promise<Answer<Path, "post">>}
+ */
 export const post = (path, body, timeout) =>
   ask(
     path,
@@ -67,21 +132,39 @@ export const post = (path, body, timeout) =>
     timeout,
   );
 
+/** @returns {Promise<Answer<"refusals">>} */
 export const loadRefusals = () => get("refusals");
 
-// Return the port with this name, or undefined. It is first among those whose
-// names begin like that.
+/**
+ * Return the port with this name, or undefined. It is first among those whose
+ * names begin like that.
+ * @param {string} name
+ * @returns {Promise<Port | undefined>}
+ */
 export const loadPort = async (name) =>
   (await get("ports", {prefix: name, limit: 1})).ports.find(
     (port) => port.name === name,
   );
 
-// Return the ports with these names, as far as they exist.
+/**
+ * Return the ports with these names, as far as they exist.
+ * @param {string[]} names
+ * @returns {Promise<Port[]>}
+ */
 export const loadPorts = async (names) =>
-  (await Promise.all([...new Set(names)].map(loadPort))).filter(Boolean);
+  (await Promise.all([...new Set(names)].map(loadPort))).filter(
+    (port) => port !== undefined,
+  );
 
-// Send a command to the demo cluster. Return its text.
+/**
+ * Send a command to the demo cluster. Return its text.
+ * @param {string} token
+ * @param {string} command
+ * @param {{a?: string, b?: string}} names
+ * @returns {Promise<string>}
+ */
 export async function control(token, command, names) {
+  /** @type {Answer<"demo/cut", "post">} */
   const {text} = await ask(
     "demo/" + command + "?" + new URLSearchParams(names),
     {method: "POST", headers: {"X-Perch-Token": token}},
@@ -90,6 +173,10 @@ export async function control(token, command, names) {
   return text;
 }
 
-// Return what the page says about an error: "" if the server does not answer.
+/**
+ * Return what the page says about an error: "" if the server does not answer.
+ * @param {Failure} [error]
+ * @returns {string}
+ */
 export const reason = (error) =>
   error instanceof TypeError ? "" : (error?.message ?? "");

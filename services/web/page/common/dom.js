@@ -8,11 +8,39 @@
 // markup, and the strictest Content-Security-Policy admits the pictures.
 import {groupBy} from "./lists.js";
 
+/**
+ * @typedef {Shape | string | number | boolean | null | undefined | Children}
+ *   Child
+ */
+
+/** @typedef {Child[]} Children */
+
+/**
+ * A handler of events. It reads its `target` only if that is a form's field.
+ * @template Kind
+ * @typedef {(event: Kind & {target: HTMLInputElement, currentTarget:
+ *   HTMLElement}) => unknown} Handler
+ */
+
+/**
+ * @typedef {{[name: string]: unknown, key?: string | number, style?:
+ *   Record<string, string>, onclick?: Handler<MouseEvent>, onpointerdown?:
+ *   Handler<PointerEvent>, onkeydown?: Handler<KeyboardEvent>, onchange?:
+ *   Handler<Event>, oninput?: Handler<Event>, onfocus?: Handler<Event>,
+ *   onsubmit?: Handler<Event>, onclose?: (event: {target: HTMLDialogElement})
+ *   => unknown}} Attributes
+ */
+
 const SVG = "http://www.w3.org/2000/svg";
 const TEXT = "#text";
 
 // The description of an element or a text. JSON cannot pose as a class.
 class Shape {
+  /**
+   * @param {string} tag
+   * @param {Attributes} attributes
+   * @param {Child} content
+   */
   constructor(tag, attributes, content) {
     this.tag = tag;
     this.id = attributes.key === undefined ? tag : `${tag} ${attributes.key}`;
@@ -21,15 +49,27 @@ class Shape {
   }
 }
 
-// Describe an element. set() explains the attributes, and fill() the children.
+/**
+ * Describe an element. set() explains the attributes, and fill() the children.
+ * @param {string} tag
+ * @param {Attributes} [attributes]
+ * @param {...Child} children
+ * @returns {Shape}
+ */
 export const el = (tag, attributes = {}, ...children) =>
   new Shape(tag, attributes, children);
 
 // ---- attributes ----
 
+/** @type {WeakMap<Element, Attributes>} */
 const written = new WeakMap(); // by element: its attributes of the last drawing
 
-// Call write(name, value, old) for each value that is new, changed or gone.
+/**
+ * Call write(name, value, old) for each value that is new, changed or gone.
+ * @param {Record<string, unknown>} before
+ * @param {Record<string, unknown>} after
+ * @param {(name: string, value: any, old: any) => void} write
+ */
 function compare(before, after, write) {
   for (const name in before) {
     if (!(name in after)) write(name, undefined, before[name]);
@@ -39,18 +79,28 @@ function compare(before, after, write) {
   }
 }
 
+/**
+ * @param {HTMLElement | SVGElement} element
+ * @param {string} name
+ * @param {any} value its type depends on the name
+ * @param {any} old
+ */
 function writeAttribute(element, name, value, old) {
   if (name === "style")
     compare(old ?? {}, value ?? {}, (property, text) =>
       element.style.setProperty(property, text ?? ""),
     );
-  else if (name.startsWith("on")) element[name] = value;
+  else if (name.startsWith("on")) Object.assign(element, {[name]: value});
   else if (value === null || value === undefined) element.removeAttribute(name);
   else if (typeof value === "boolean" && !name.startsWith("aria-"))
     element.toggleAttribute(name, value);
   else if (name !== "key") element.setAttribute(name, value);
 }
 
+/**
+ * @param {HTMLElement | SVGElement} element
+ * @param {Attributes} attributes
+ */
 function writeAttributes(element, attributes) {
   compare(written.get(element) ?? {}, attributes, (name, value, old) =>
     writeAttribute(element, name, value, old),
@@ -58,20 +108,33 @@ function writeAttributes(element, attributes) {
   written.set(element, attributes);
 }
 
-// Set some attributes of an element, and keep the others. null removes one.
-// true and false switch one like `hidden`, but are words for `aria-*`. `style`
-// is an object of CSS properties, and `onclick` and the like are functions.
+/**
+ * Set some attributes of an element, and keep the others. null removes one.
+ * true and false switch one like `hidden`, but are words for `aria-*`. `style`
+ * is an object of CSS properties, and `onclick` and the like are functions.
+ * @param {HTMLElement | SVGElement} element
+ * @param {Attributes} attributes
+ */
 export const set = (element, attributes) =>
   writeAttributes(element, {...written.get(element), ...attributes});
 
-// Return the value of `class`, without the names that are false or empty.
+/**
+ * Return the value of `class`, without the names that are false or empty.
+ * @param {...unknown} names
+ * @returns {string}
+ */
 export const classes = (...names) => names.filter(Boolean).join(" ");
 
 // ---- children ----
 
+/** @type {WeakMap<Node, string>} */
 const ids = new WeakMap(); // by node: the id of its shape
 
-// Append the shapes of children to a list, and return the list.
+/**
+ * Append the shapes of children to a list, and return the list.
+ * @param {Shape[]} shapes
+ * @param {Child[]} children
+ */
 function collect(shapes, children) {
   for (const child of children) {
     if (child instanceof Shape) shapes.push(child);
@@ -82,6 +145,10 @@ function collect(shapes, children) {
   return shapes;
 }
 
+/**
+ * @param {Element} parent
+ * @param {Shape} shape
+ */
 function create(parent, {tag, id}) {
   const node =
     tag === TEXT
@@ -94,17 +161,27 @@ function create(parent, {tag, id}) {
   return node;
 }
 
+/**
+ * @param {Node} node
+ * @param {Shape} shape
+ */
 function update(node, {tag, attributes, content}) {
   if (tag !== TEXT) {
-    writeAttributes(node, attributes);
-    fill(node, content);
-  } else if (node.data !== content) {
-    node.data = content;
+    const element = /** @type {HTMLElement | SVGElement} */ (node);
+    writeAttributes(element, attributes);
+    fill(element, content);
+  } else if (node.nodeValue !== content) {
+    node.nodeValue = String(content);
   }
 }
 
-// Return a node for each shape: the first old one with its id, or a new one.
-// Remove the other old nodes.
+/**
+ * Return a node for each shape: the first old one with its id, or a new one.
+ * Remove the other old nodes.
+ * @param {Element} parent
+ * @param {Shape[]} shapes
+ * @returns {Node[]}
+ */
 function match(parent, shapes) {
   const old = [];
   for (let node = parent.firstChild; node; node = node.nextSibling)
@@ -123,14 +200,19 @@ function match(parent, shapes) {
   return nodes;
 }
 
-// Give an element these children and no others: results of el(), texts, numbers
-// and lists of them. null, undefined and false give nothing. A child with the
-// same tag and `key` as before stays the same element, so it keeps the focus,
-// and CSS can animate its changes.
+/**
+ * Give an element these children and no others: results of el(), texts, numbers
+ * and lists of them. null, undefined and false give nothing. A child with the
+ * same tag and `key` as before stays the same element, so it keeps the focus,
+ * and CSS can animate its changes.
+ * @param {Element} parent
+ * @param {...Child} children
+ */
 export function fill(parent, ...children) {
   const shapes = collect([], children);
   const nodes = match(parent, shapes);
 
+  /** @type {Node | null} */
   let next = parent.firstChild;
   nodes.forEach((node, i) => {
     update(node, shapes[i]);
@@ -141,6 +223,7 @@ export function fill(parent, ...children) {
 
 // ---- sizes that need no layout ----
 
+/** @type {WeakMap<Element, {width: number, height: number}>} */
 const sizes = new WeakMap();
 let changed = () => {};
 const observer = new ResizeObserver((entries) => {
@@ -148,15 +231,22 @@ const observer = new ResizeObserver((entries) => {
   changed();
 });
 
+/** @param {() => void} action */
 export function onResize(action) {
   changed = action;
 }
 
-// Return {width, height} of an element. They are 0 until it is laid out.
+/**
+ * Return the size of an element. It is 0 until the element is laid out.
+ * @param {Element} element
+ * @returns {{width: number, height: number}}
+ */
 export function sizeOf(element) {
-  if (!sizes.has(element)) {
-    sizes.set(element, {width: 0, height: 0});
+  let size = sizes.get(element);
+  if (!size) {
+    size = {width: 0, height: 0};
+    sizes.set(element, size);
     observer.observe(element);
   }
-  return sizes.get(element);
+  return size;
 }

@@ -3,12 +3,36 @@
 // A browser has six connections to a server, and a stream keeps one of them. So
 // this file runs in a SharedWorker, and the tabs receive its messages. Without
 // SharedWorker, it runs in each tab (stream.js).
-//
-// A message is a list of a type and data: an event of the server, or
-//   start: the next events belong to a new stream; load the state again
-//   link: null while the connection is good, else the reason; "": no answer
 import {API, get, reason} from "./api.js";
+/** @import {Block, Happening, Recent, Skipped} from "#openapi" */
+/** @import {Answer} from "./answers.d.ts" */
+/** @import {Failure} from "./api.js" */
 
+/** @typedef {Omit<Answer<"status">, "nodes">} Status */
+
+/** @typedef {import("#openapi").Node} NodeReport */
+
+/**
+ * @typedef {"node" | "role" | "fork" | "reorganisation" | "engine" | "alarm"}
+ *   HappeningType
+ */
+
+/**
+ * An event of /api/v1/events: its type, and its data.
+ * @typedef {["block", Block] | ["skipped", Skipped] | ["status", NodeReport] |
+ *   ["recent", Recent] | [HappeningType, Happening]} ServerEvent
+ */
+
+/**
+ * A message to the tabs: an event of the server, or
+ *   start    the next events belong to a new stream; load the state again
+ *   link     null while the connection is good, else the reason; "": no answer
+ *   network  the network's status, without its nodes
+ * @typedef {ServerEvent | ["start", undefined?] | ["link", string | null] |
+ *   ["network", Status]} FeedMessage
+ */
+
+/** @type {ServerEvent[0][]} */
 const EVENTS = [
   "block",
   "skipped",
@@ -27,27 +51,38 @@ const CHECK_MS = 4000; // time between two looks at the network's status
 const STUCK_MAX = 3; // looks without a block that the server has
 const SLEEP_MS = 20000; // a longer pause means that the machine slept
 
+/** @type {Set<MessagePort>} */
 const tabs = new Set();
 // The server sends these only when a stream begins, and a tab that comes later
 // needs them, too: the last `status` and `recent` of each node, and its news.
+/** @type {Map<string, ["status", NodeReport] | ["recent", Recent]>} */
 const nodes = new Map();
+/** @type {FeedMessage[]} */
 let happenings = [];
+/** @type {EventSource | null} */
 let source = null;
+/** @type {string | null} */
 let network = null;
 let isEmpty = false; // the ledger has no final block yet
 let newest = 0; // height of the last block that came
 let looked = {newest: 0, height: 0, stuck: 0}; // at the last look
-let timer = null;
+/** @type {number | undefined} */
+let timer;
 let checkAt = 0;
 let awakeAt = Date.now();
 
+/** @param {FeedMessage} message */
 const send = (message) => tabs.forEach((tab) => tab.postMessage(message));
 
-function take(type, data) {
-  const message = [type, data];
+/** @param {ServerEvent} message */
+function take(message) {
+  const [type, data] = message;
   if (type === "block") newest = data.height;
   else if (type === "status" || type === "recent")
-    nodes.set([type, data.node, data.chain].join(), message);
+    nodes.set(
+      [type, data.node, type === "recent" ? data.chain : ""].join(),
+      message,
+    );
   else if (type !== "skipped")
     happenings = [...happenings, message].slice(-HAPPENINGS_MAX);
   send(message);
@@ -56,7 +91,7 @@ function take(type, data) {
 
 function stop() {
   clearTimeout(timer);
-  timer = null;
+  timer = undefined;
   source?.close();
   source = null;
 }
@@ -67,20 +102,24 @@ function reopen() {
   start();
 }
 
+/** @param {Failure} [error] */
 function restart(error) {
   stop();
   send(["link", reason(error)]);
   timer = setTimeout(start, AGAIN_MS);
 }
 
-// The browser reconnects by itself, and continues after the last block. If the
-// server cannot continue there, it closes the stream.
+/**
+ * The browser reconnects by itself, and continues after the last block. If the
+ * server cannot continue there, it closes the stream.
+ * @param {number} from
+ */
 function listen(from) {
   const own = (source = new EventSource(
     new URL("events?brief=1&from=" + from, API),
   ));
   for (const type of EVENTS)
-    own.addEventListener(type, (event) => take(type, JSON.parse(event.data)));
+    own.addEventListener(type, (event) => take([type, JSON.parse(event.data)]));
   own.onopen = () => {
     nodes.clear();
     happenings = [];
@@ -94,7 +133,7 @@ function listen(from) {
 }
 
 async function start() {
-  timer = null;
+  timer = undefined;
   try {
     const status = await get("status");
     if (timer || source || tabs.size === 0) return;
@@ -108,7 +147,10 @@ async function start() {
   }
 }
 
-// Return whether no block comes, although the server has more.
+/**
+ * Return whether no block comes, although the server has more.
+ * @param {number} height
+ */
 function isStuck(height) {
   const stuck =
     newest === looked.newest && newest < looked.height ? looked.stuck + 1 : 0;
@@ -132,10 +174,10 @@ async function check() {
       reopen();
       return;
     }
-    const present = new Set(status.nodes.map(({node}) => node));
+    const {nodes: reports, ...rest} = status; // the `status` events have more
+    const present = new Set(reports.map(({node}) => node));
     nodes.forEach(([, {node}], key) => present.has(node) || nodes.delete(key));
-    delete status.nodes; // the `status` events have more
-    send(["network", status]);
+    send(["network", rest]);
     send(["link", null]);
   } catch (error) {
     send(["link", reason(error)]);
@@ -154,7 +196,10 @@ setInterval(() => {
   awakeAt = now;
 }, AGAIN_MS);
 
-// Send everything to this MessagePort from now on, until it says "leave".
+/**
+ * Send everything to this MessagePort from now on, until it says "leave".
+ * @param {MessagePort} tab
+ */
 export function join(tab) {
   tabs.add(tab);
   tab.onmessage = () => {
@@ -172,4 +217,5 @@ export function join(tab) {
   }
 }
 
-if ("onconnect" in self) self.onconnect = (event) => join(event.ports[0]);
+if ("onconnect" in self)
+  self.onconnect = (/** @type {MessageEvent} */ event) => join(event.ports[0]);

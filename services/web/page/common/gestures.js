@@ -1,19 +1,25 @@
 // Moves a picture with the mouse, with fingers and with keys.
+/** @import {Point} from "./geometry.js" */
 
 const CLICK = 6; // pixels; a pointer that moves less has clicked
 const STEP = 80; // pixels for an arrow key
 const WHEEL = 300; // pixels of a wheel that double the size
 const LINE = 30; // pixels, if a wheel counts lines
 
+/** @type {Record<string, Point>} */
 const ARROWS = {
   ArrowLeft: [STEP, 0],
   ArrowRight: [-STEP, 0],
   ArrowUp: [0, STEP],
   ArrowDown: [0, -STEP],
 };
+/** @type {Record<string, number>} */
 const FACTORS = {"+": 2, "=": 2, "-": 0.5};
 
-// Return {at: the middle of some pixels, spread: their distance from it}.
+/**
+ * Return {at: the middle of some pixels, spread: their distance from it}.
+ * @param {Point[]} pixels
+ */
 function grip(pixels) {
   const at = [0, 1].map(
     (axis) =>
@@ -28,17 +34,29 @@ function grip(pixels) {
   };
 }
 
-// move(from, to, factor): show at the pixel `to` what is at `from`, and enlarge
-// it. home(): show everything. Both are called only while isOn() is true.
+/**
+ * move(from, to, factor): show at the pixel `to` what is at `from`, and enlarge
+ * it. home(): show everything. Both are called only while isOn() is true.
+ * @param {SVGSVGElement} element
+ * @param {{isOn: () => boolean, move: (from: Point, to: Point, factor: number)
+ *   => void, home: () => void}} options
+ */
 export function watchGestures(element, {isOn, move, home}) {
+  /** @type {Map<number, Point>} */
   const pointers = new Map(); // pixels by id
   let travelled = 0;
 
+  /** @param {MouseEvent} event */
   function pixelOf({clientX, clientY}) {
     const {left, top} = element.getBoundingClientRect();
     return [clientX - left, clientY - top];
   }
 
+  /**
+   * @template {keyof SVGElementEventMap} Type
+   * @param {Type} type
+   * @param {(event: SVGElementEventMap[Type]) => void} take
+   */
   const on = (type, take) =>
     element.addEventListener(type, (event) => isOn() && take(event), {
       passive: false,
@@ -64,7 +82,7 @@ export function watchGestures(element, {isOn, move, home}) {
     move(before.at, at, before.spread > 0 ? spread / before.spread : 1);
   });
 
-  for (const type of ["pointerup", "pointercancel"])
+  for (const type of /** @type {const} */ (["pointerup", "pointercancel"]))
     addEventListener(type, (event) => pointers.delete(event.pointerId));
 
   on("wheel", (event) => {

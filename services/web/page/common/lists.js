@@ -1,6 +1,13 @@
 // Groups and pairs of the items of a list.
 
-// Like Map.groupBy, which browsers have had only since 2024.
+/**
+ * Like Map.groupBy, which browsers have had only since 2024.
+ * @template Item
+ * @template Key
+ * @param {Iterable<Item>} items
+ * @param {(item: Item) => Key} keyOf
+ * @returns {Map<Key, Item[]>}
+ */
 export function groupBy(items, keyOf) {
   const groups = new Map();
   for (const item of items) {
@@ -11,5 +18,10 @@ export function groupBy(items, keyOf) {
   return groups;
 }
 
-// Return each item with the next one: [a, b, c] gives [[a, b], [b, c]].
+/**
+ * Return each item with the next one: [a, b, c] gives [[a, b], [b, c]].
+ * @template Item
+ * @param {Item[]} list
+ * @returns {[Item, Item][]}
+ */
 export const pairs = (list) => list.slice(1).map((item, i) => [list[i], item]);

@@ -18,6 +18,24 @@ import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
 import {isLarge} from "./view.js";
 import {countdown, metric, number, say} from "./words.js";
+/** @import {Pad, Port, Reservation} from "#openapi" */
+/** @import {Answer} from "./answers.d.ts" */
+/** @import {Camera, Point, Projection, Size} from "./geometry.js" */
+/** @import {NetworkState} from "./model.js" */
+
+/**
+ * The part of a state that the map shows. A line joins the ports of `route`.
+ * @typedef {Pick<NetworkState, "ports" | "reservations"> &
+ *   Partial<Pick<NetworkState, "network" | "flights">> & {view: {total?:
+ *   number}, route?: string[]}} MapState
+ */
+
+/** @typedef {Answer<"map">["cells"][number]} Cell */
+
+/**
+ * @typedef {{size: Size, project: Projection | null, land: string | null,
+ *   cells: (Cell & {pixel: Point})[]}} Scene
+ */
 
 const PAD = 10; // radius of a pad
 const CLEARANCE_MS = 60 * 1000; // a full ring
@@ -40,14 +58,22 @@ const RANK = [
   "occupied",
 ];
 
+/** @param {{latitude?: number, longitude?: number}} port */
 const onEarth = (port) =>
   Number.isFinite(port.latitude) && Number.isFinite(port.longitude);
 
+/** @param {{latitude?: number, longitude?: number}} port */
 const pointOf = (port) => mercator(port.longitude, port.latitude);
+/** @param {Size} size */
 const middleOf = ({width, height}) => [width / 2, height / 2];
 
-// Return the camera for some points. The picture is at least 20 km wide at the
-// equator, or 320 km for the only port of a network.
+/**
+ * Return the camera for some points. The picture is at least 20 km wide at the
+ * equator, or 320 km for the only port of a network.
+ * @param {Point[]} points
+ * @param {Size} size
+ * @param {boolean} isAlone
+ */
 const cameraFor = (points, {width, height}, isAlone) =>
   fit(
     points,
@@ -55,8 +81,14 @@ const cameraFor = (points, {width, height}, isAlone) =>
     width * (isAlone ? 20 : 320),
   );
 
-// Return [west, south, east, north] of the picture, with a margin in pixels.
+/**
+ * Return [west, south, east, north] of the picture, with a margin in pixels.
+ * @param {Camera} camera
+ * @param {Size} size
+ * @param {number} margin
+ */
 function boxOf(camera, size, margin) {
+  /** @param {Point} pixel */
   const corner = (pixel) => degreesOf(pointAt(camera, middleOf(size), pixel));
   return [
     ...corner([-margin, size.height + margin]),
@@ -64,7 +96,13 @@ function boxOf(camera, size, margin) {
   ].map((value) => value.toFixed(7));
 }
 
-// Return the pixel of each port, by name. project: null without a camera.
+/**
+ * Return the pixel of each port, by name. project: null without a camera.
+ * @param {Port[]} ports
+ * @param {Projection | null} project
+ * @param {Size} size
+ * @returns {Map<string, Point>}
+ */
 function lay(ports, project, {width, height}) {
   const known = project ? ports.filter(onEarth) : [];
   const places = new Map(
@@ -86,8 +124,13 @@ function lay(ports, project, {width, height}) {
   return places;
 }
 
-// Return the aircraft that may be in the air, with their estimated places. One
-// whose take-off is not reported yet is shown beside that port.
+/**
+ * Return the aircraft that may be in the air, with their estimated places. One
+ * whose take-off is not reported yet is shown beside that port.
+ * @param {MapState} state
+ * @param {Map<string, Point>} places
+ * @param {number} now
+ */
 function aircraft(state, places, now) {
   return [...state.reservations.values()]
     .filter((r) => r.airborne)
@@ -122,7 +165,13 @@ function aircraft(state, places, now) {
     });
 }
 
-// use: the reservation that decides the pad's look, if there is one.
+/**
+ * use: the reservation that decides the pad's look, if there is one.
+ * @param {Pad} pad
+ * @param {number} x
+ * @param {Reservation | undefined} use
+ * @param {number} now
+ */
 function padShape(pad, x, use, now) {
   const left = use?.state === "cleared" ? use.until - now : 0;
   const look = padState(pad, now) ? "closed" : (use?.state ?? "unused");
@@ -146,8 +195,16 @@ function padShape(pad, x, use, now) {
   );
 }
 
-// current: the port's reservations that concern the present.
+/**
+ * current: the port's reservations that concern the present.
+ * @param {Port} port
+ * @param {Point} place
+ * @param {Reservation[]} current
+ * @param {number} now
+ * @param {(name: string) => void} pick
+ */
 function portShape({name, pads}, place, current, now, pick) {
+  /** @param {Pad} pad */
   const use = (pad) =>
     current
       .filter((r) => r.pad === pad.name)
@@ -163,11 +220,23 @@ function portShape({name, pads}, place, current, now, pick) {
   );
 }
 
-// Return the ports whose pads and names cover no other port. others: the
-// pixels of the dots and numbers.
+/**
+ * Return the ports whose pads and names cover no other port. others: the
+ * pixels of the dots and numbers.
+ * @param {Port[]} ports
+ * @param {Map<string, Point>} places
+ * @param {Point[]} others
+ */
 function withRoom(ports, places, others) {
+  /** @param {Port} port */
   const half = ({name, pads}) =>
     Math.max(pads.length * 1.25 * PAD, name.length * 0.4 * PAD);
+  /**
+   * @param {Port} port
+   * @param {Point} point
+   * @param {number} margin
+   * @param {number} height
+   */
   const covers = (port, [x, y], margin, height) => {
     const [ownX, ownY] = places.get(port.name);
     return (
@@ -185,8 +254,15 @@ function withRoom(ports, places, others) {
   );
 }
 
-// isShown: the state has the port. pixels: of all ports and numbers; the dot
-// has a name if that covers none of them.
+/**
+ * isShown: the state has the port. pixels: of all ports and numbers; the dot
+ * has a name if that covers none of them.
+ * @param {string} name
+ * @param {Point} pixel
+ * @param {boolean} isShown
+ * @param {Point[]} pixels
+ * @param {(name: string) => void} pick
+ */
 function dotShape(name, pixel, isShown, pixels, pick) {
   const hasRoom = !pixels.some(
     (other) =>
@@ -210,6 +286,10 @@ function dotShape(name, pixel, isShown, pixels, pick) {
   );
 }
 
+/**
+ * @param {Scene["cells"][number]} cell
+ * @param {(pixel: Point) => void} enlarge
+ */
 const crowdShape = ({count, pixel}, enlarge) =>
   el(
     "g",
@@ -222,6 +302,7 @@ const crowdShape = ({count, pixel}, enlarge) =>
     el("text", {y: 3.5}, count < 1000 ? count : metric(count)),
   );
 
+/** @param {ReturnType<typeof aircraft>[number]} flight */
 function aircraftShape(flight) {
   const {
     from: [x1, y1],
@@ -243,7 +324,14 @@ function aircraftShape(flight) {
   );
 }
 
-// scene: {size, project, land, cells}; a cell has its pixel.
+/**
+ * @param {SVGSVGElement} svg
+ * @param {MapState} state
+ * @param {Scene} scene
+ * @param {number} now
+ * @param {{pick: (name: string) => void, enlarge: (pixel: Point) => void}}
+ *   options
+ */
 function drawPicture(svg, state, scene, now, {pick, enlarge}) {
   const current = groupBy(
     [...state.reservations.values()].filter(
@@ -253,6 +341,7 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
     ),
     (r) => r.port,
   );
+  /** @param {Port} port */
   const currentAt = (port) => current.get(port.name) ?? [];
   const places = lay(state.ports, scene.project, scene.size);
   const flying = aircraft(state, places, now);
@@ -324,7 +413,18 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
   return flying.length > 0;
 }
 
+/**
+ * @param {HTMLElement} root
+ * @param {boolean} isOn
+ * @param {(factor: number) => void} enlarge
+ * @param {() => void} home
+ */
 function drawButtons(root, isOn, enlarge, home) {
+  /**
+   * @param {string} label
+   * @param {string} sign
+   * @param {() => void} onclick
+   */
   const button = (label, sign, onclick) =>
     el("button", {"aria-label": label, title: label, onclick}, sign);
   fill(
@@ -337,6 +437,7 @@ function drawButtons(root, isOn, enlarge, home) {
   );
 }
 
+/** @type {Promise<Point[][]> | null} */
 let coast = null; // a promise; all maps of a page share it
 
 const loadCoast = () =>
@@ -344,24 +445,36 @@ const loadCoast = () =>
     .then((answer) => answer.json())
     .then(
       (islands) => islands.flatMap(island),
-      () => [],
+      /** @returns {Point[][]} */ () => [],
     ));
 
-// root: an element with an `svg`, a `.tools` and a `.note`.
-// onLook(box): the viewer has moved the map to [west, south, east, north].
-// onPick(name): the viewer has clicked a port. Return
-//   draw(state, now): a line joins the ports that state.route names, if any
-//   show(ports): move the map to these ports; none: to all of the network
+/**
+ * root: an element with an `svg`, a `.tools` and a `.note`.
+ * onLook(box): the viewer has moved the map to [west, south, east, north].
+ * onPick(name): the viewer has clicked a port. Return
+ *   draw(state, now): a line joins the ports that state.route names, if any
+ *   show(ports): move the map to these ports; none: to all of the network
+ * @param {HTMLElement} root with an `svg`, a `.tools` and a `.note`
+ * @param {{onLook?: (box: string[] | null) => void, onPick?: (name: string) =>
+ *   void}} [options]
+ */
 export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
   const svg = root.querySelector("svg");
-  let state = null,
-    now = 0; // of the last drawing
+  /** @type {MapState | null} */
+  let state = null;
+  let now = 0; // of the last drawing
+  /** @type {Camera | null} */
   let chosen = null; // the viewer's camera; null: it shows all ports
+  /** @type {Camera | null} */
   let camera = null; // of the last drawing; null: no port has coordinates
-  let bounds = null,
-    cells = []; // a large network's corners, and its ports
-  let islands = null,
-    land = null;
+  /** @type {Point[] | null} */
+  let bounds = null;
+  /** @type {Cell[]} */
+  let cells = []; // a large network's corners, and its ports
+  /** @type {Point[][] | null} */
+  let islands = null;
+  /** @type {string | null} */
+  let land = null;
   let drawnFor = "",
     askedFor = "",
     counted = "";
@@ -383,6 +496,7 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
     redraw();
   });
 
+  /** @param {Size} size */
   function cameraForAll(size) {
     const points = isLarge(state)
       ? (bounds ?? [])
@@ -392,6 +506,7 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
       : cameraFor(points, size, points.length === 1);
   }
 
+  /** @param {Camera | null} wanted */
   function look(wanted) {
     chosen = wanted;
     camera = wanted ?? cameraForAll(sizeOf(svg));
@@ -403,6 +518,11 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
     redraw();
   }
 
+  /**
+   * @param {Point} from
+   * @param {Point} to
+   * @param {number} factor
+   */
   function move(from, to, factor) {
     if (!camera) return;
     const middle = middleOf(sizeOf(svg));
@@ -411,11 +531,18 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
   }
 
   const home = () => look(null);
+  /**
+   * @param {number} factor
+   * @param {Point} [from]
+   */
   const enlarge = (factor, from = middleOf(sizeOf(svg))) =>
     move(from, middleOf(sizeOf(svg)), factor);
   watchGestures(svg, {isOn: () => camera !== null, move, home});
 
-  // Load what the camera shows, and compute its coast, if it has moved.
+  /**
+   * Load what the camera shows, and compute its coast, if it has moved.
+   * @param {Size} size
+   */
   function follow(size) {
     const key = JSON.stringify([camera, size.width, size.height]);
     const network = [state.network?.network.id, state.view.total].join();
@@ -450,6 +577,10 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
     drawnFor = key;
   }
 
+  /**
+   * @param {MapState} newState
+   * @param {number} time
+   */
   function draw(newState, time) {
     const size = sizeOf(svg);
     [state, now] = [newState, time];
@@ -501,6 +632,7 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
     );
   }
 
+  /** @param {Port[]} ports */
   function show(ports) {
     const points = ports.filter(onEarth).map(pointOf);
     clearTimeout(rest);

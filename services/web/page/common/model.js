@@ -2,6 +2,117 @@
 //
 // A state is made of maps and lists whose items are never changed, only
 // replaced. So a copy is cheap, and history.js can compute any past moment.
+/**
+ * @import {Block, Change, Happening, Operation, Port, Recent, RecentBlock,
+ *   Reservation, Skipped} from "#openapi"
+ */
+/** @import {Type} from "../javascript/codec.mjs" */
+/** @import {Answer} from "./answers.d.ts" */
+/** @import {HappeningType, NodeReport, ServerEvent, Status} from "./feed.js" */
+/** @import {LoadedPorts, LoadedView, Search} from "./view.js" */
+
+/**
+ * A block of any branch.
+ * @typedef {object} ChainBlock
+ * @property {string} hash short
+ * @property {number} height
+ * @property {string | null} parent
+ * @property {string | null} by
+ */
+
+/**
+ * @typedef {NodeReport & {tip: string | null, height: number, final: number,
+ *   numbers: Record<string, number>}} NodeState
+ */
+
+/**
+ * An operation, with what the log shows of it.
+ * @typedef {Partial<Omit<Reservation, keyof Operation>> & Operation & {key:
+ *   string, time: number, height: number, flies_to?: string}} Traffic
+ */
+
+/**
+ * @typedef {Happening & {kind: string, at: number, top: number, key?: string,
+ *   losers?: string[]}} News
+ */
+
+/** @typedef {Answer<"forbidden">["rules"][number]} ForbiddenRule */
+
+/** @typedef {Omit<Answer<"proposals">, "as_of">} Proposals */
+
+/**
+ * The search for the shown ports. Their reservations start before the horizon,
+ * and have all changes up to the height.
+ * @typedef {object} ViewState
+ * @property {Search} [search]
+ * @property {number} [found]
+ * @property {number} [total]
+ * @property {Set<string>} [names]
+ * @property {number} horizon
+ * @property {number} height
+ */
+
+/**
+ * @typedef {object} NetworkState
+ * @property {number} at arrival of the last event, by this machine's clock
+ * @property {Status | null} network
+ * @property {Port[]} ports those that are shown
+ * @property {ViewState} view
+ * @property {Map<string, NodeState>} nodes by name
+ * @property {Map<string, ChainBlock>} blocks by short hash
+ * @property {Map<number, Block & {at: number}>} details verified blocks, by
+ *   height
+ * @property {{at: number, txs: number}[]} rates final transactions of the last
+ *   RATE_MS
+ * @property {number} skippedAt arrival of the last `skipped` event
+ * @property {number} top greatest height of any block
+ * @property {number} verified height of the newest block that a quorum signed
+ * @property {string | null} verifiedHash its short hash
+ * @property {Map<string, Reservation>} reservations live ones of these ports,
+ *   by id
+ * @property {Map<string, {port: string, time: number}>} flights departures, by
+ *   their arrival
+ * @property {Map<string, ForbiddenRule[]>} forbidden by port: its rules that
+ *   forbid a time soon
+ * @property {Proposals} proposals they wait for more keys
+ * @property {Traffic[]} traffic newest first
+ * @property {News[]} news forks, elections and so on, newest first
+ */
+
+/** @typedef {LoadedView & {status: Answer<"status">}} Start */
+
+/**
+ * @typedef {{height: number, changes: Answer<"changes">["changes"]}} Changes
+ */
+
+/** @typedef {{port: string | null, rules: ForbiddenRule[]}} ForbiddenTimes */
+
+/**
+ * The type and the data of an event.
+ * @typedef {ServerEvent | ["start", Start] | ["view", LoadedView] | ["ports",
+ *   LoadedPorts] | ["changes", Changes] | ["network", Status] | ["blocks",
+ *   Answer<"blocks">] | ["forbidden", ForbiddenTimes] | ["proposals",
+ *   Proposals]} ModelEvent
+ */
+
+/**
+ * @template Given
+ * @typedef {Given extends [infer Type, infer Data] ? {type: Type, data: Data,
+ *   at: number} : never} Stamped
+ */
+
+/**
+ * @typedef {{node: string, chain: string, height: number, final: number,
+ *   blocks: ChainBlock[], tip: string | null}} NewBlocks
+ */
+
+/**
+ * An event with the time of its arrival, after compact().
+ * @typedef {Stamped<Exclude<ModelEvent, ["recent", Recent]> | ["recent",
+ *   NewBlocks]>} KeptEvent
+ */
+
+/** @typedef {{tip: string, chain: Set<string>, nodes: NodeState[]}} Branch */
 
 const BLOCKS_MAX = 300; // heights below the newest one that are kept
 const DETAILS_MAX = 300; // verified blocks with their transactions
@@ -18,15 +129,18 @@ const ENDED = new Set([
   "revoked",
 ]);
 
+/**
+ * @param {string} hash
+ * @returns {string}
+ */
 export const short = (hash) => hash.slice(0, 10);
 
+/** @returns {NetworkState} */
 export function emptyState() {
   return {
-    at: 0, // arrival of the last event, by this machine's clock
-    network: null, // the answer of /api/v1/status without its nodes
-    ports: [], // those that are shown
-    // The search that gave them. Reservations start before the horizon, and
-    // have all changes up to the height.
+    at: 0,
+    network: null,
+    ports: [],
     view: {
       search: {},
       found: 0,
@@ -35,37 +149,52 @@ export function emptyState() {
       height: 0,
       names: new Set(),
     },
-    nodes: new Map(), // by name
-    blocks: new Map(), // by short hash: {hash, height, parent, by}
-    details: new Map(), // by height: verified blocks
-    rates: [], // {at, txs}: final transactions of the last RATE_MS
-    skippedAt: -Infinity, // arrival of the last `skipped` event
-    top: 0, // greatest height of any block
-    verified: 0, // height of the newest block that a quorum signed
-    verifiedHash: null, // its short hash
-    reservations: new Map(), // live ones of these ports, by id
-    flights: new Map(), // by arrival: {port, time} of the departure
-    forbidden: new Map(), // by port: its rules that forbid a time soon
-    proposals: {needed: 1, proposals: []}, // they wait for more keys
-    traffic: [], // operations, newest first
-    news: [], // forks, elections and so on, newest first
+    nodes: new Map(),
+    blocks: new Map(),
+    details: new Map(),
+    rates: [],
+    skippedAt: -Infinity,
+    top: 0,
+    verified: 0,
+    verifiedHash: null,
+    reservations: new Map(),
+    flights: new Map(),
+    forbidden: new Map(),
+    proposals: {needed: 1, proposals: []},
+    traffic: [],
+    news: [],
   };
 }
 
+/**
+ * @param {NetworkState} state
+ * @returns {NetworkState}
+ */
 export function copyState(state) {
   const copy = {...state};
   for (const [name, value] of Object.entries(state)) {
-    if (value instanceof Map) copy[name] = new Map(value);
+    if (value instanceof Map)
+      Object.assign(copy, {
+        [name]: new Map(/** @type {Map<unknown, unknown>} */ (value)),
+      });
   }
   return copy;
 }
 
 // ---- blocks ----
 
-// Return the blocks of a list that the state does not have, with their parents.
-// A block that is not final names no proposer if a leader orders the blocks:
-// then it comes from the leader.
+/**
+ * Return the blocks of a list that the state does not have, with their parents.
+ * A block that is not final names no proposer if a leader orders the blocks:
+ * then it comes from the leader.
+ * @param {NetworkState} state
+ * @param {RecentBlock[]} list
+ * @param {number} top
+ * @param {number} final
+ * @param {string | null} leader
+ */
 function newBlocks(state, list, top, final, leader) {
+  /** @type {ChainBlock[]} */
   const found = [];
   list.forEach((item, i) => {
     const height = top - list.length + 1 + i;
@@ -78,8 +207,13 @@ function newBlocks(state, list, top, final, leader) {
   return found;
 }
 
-// Reduce a `recent` event to what is new in it, because history.js keeps it for
-// minutes. Return other events unchanged.
+/**
+ * Reduce a `recent` event to what is new in it, because history.js keeps it for
+ * minutes. Return other events unchanged.
+ * @param {NetworkState} state
+ * @param {Stamped<ModelEvent>} event
+ * @returns {KeptEvent}
+ */
 export function compact(state, event) {
   if (event.type !== "recent") return event;
   const {
@@ -119,11 +253,16 @@ export function compact(state, event) {
   };
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {ChainBlock} block
+ */
 function addBlock(state, block) {
   state.blocks.set(block.hash, block);
   state.top = Math.max(state.top, block.height);
 }
 
+/** @param {NetworkState} state */
 function forgetOldBlocks(state) {
   if (state.blocks.size < 2 * BLOCKS_MAX) return;
   for (const [hash, block] of state.blocks) {
@@ -131,6 +270,10 @@ function forgetOldBlocks(state) {
   }
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {NewBlocks} data
+ */
 function takeRecent(state, data) {
   const node = state.nodes.get(data.node);
   if (!node || data.chain !== state.network?.chain) return;
@@ -146,21 +289,36 @@ function takeRecent(state, data) {
 
 // ---- the ledger ----
 
+/** @param {Change} change */
 const isTakeOff = (change) =>
   change.movement === "departure" &&
   change.cause === "departed" &&
   change.pair !== null;
 
-// A take-off changes the flag of its landing. The state of that stays the same,
-// so it is not in the changes.
+/**
+ * A take-off changes the flag of its landing. The state of that stays the same,
+ * so it is not in the changes.
+ * @param {NetworkState} state
+ * @param {string} id
+ * @param {Partial<Reservation>} fields
+ */
 function markLanding(state, id, fields) {
   const landing = state.reservations.get(id);
   if (landing) state.reservations.set(id, {...landing, ...fields});
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {Reservation} reservation
+ */
 const isInView = ({view}, {port, start}) =>
   view.names.has(port) && start < view.horizon;
 
+/**
+ * @param {NetworkState} state
+ * @param {Change} change
+ * @param {number} time
+ */
 function takeChange(state, change, time) {
   const before = state.reservations.get(change.reservation);
   if (ENDED.has(change.to) || !isInView(state, change))
@@ -177,15 +335,27 @@ function takeChange(state, change, time) {
     state.flights.delete(change.reservation);
 }
 
+/**
+ * @param {Block} block
+ * @returns {boolean | null}
+ */
 export const isWhole = (block) => block.changes && !block.changes_left_out;
 
-// view.js asks for the changes of other blocks than the next whole one.
+/**
+ * view.js asks for the changes of other blocks than the next whole one.
+ * @param {NetworkState} state
+ * @param {Block} block
+ */
 function takeBlockChanges(state, block) {
   if (block.height !== state.view.height + 1 || !isWhole(block)) return;
   block.changes.forEach((change) => takeChange(state, change, block.time));
   state.view = {...state.view, height: block.height};
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {Changes} changes
+ */
 function takeChanges(state, {height, changes}) {
   changes
     .filter((change) => change.height > state.view.height)
@@ -193,7 +363,12 @@ function takeChanges(state, {height, changes}) {
   state.view = {...state.view, height};
 }
 
-// Return a block's operations, newest first, with what the log shows of them.
+/**
+ * Return a block's operations, newest first, with what the log shows of them.
+ * @param {NetworkState} state
+ * @param {Block} block
+ * @returns {Traffic[]}
+ */
 function operations(state, block) {
   return block.transactions
     .slice(-TRAFFIC_MAX)
@@ -215,6 +390,11 @@ function operations(state, block) {
     .reverse();
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {Block} block
+ * @param {number} at
+ */
 function addFinal(state, block, at) {
   addBlock(state, {
     hash: short(block.hash),
@@ -228,6 +408,10 @@ function addFinal(state, block, at) {
   forgetOldBlocks(state);
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {number} txs
+ */
 function countTransactions(state, txs) {
   const same = state.rates.find(({at}) => at === state.at);
   state.rates = [
@@ -236,8 +420,12 @@ function countTransactions(state, txs) {
   ];
 }
 
-// A busy network's stream has only the hashes of most blocks. The newest of them
-// follows as a `block` without changes.
+/**
+ * A busy network's stream has only the hashes of most blocks. The newest of
+ * them follows as a `block` without changes.
+ * @param {NetworkState} state
+ * @param {Skipped} skipped
+ */
 function takeSkipped(state, {height, txs, parent, blocks}) {
   blocks.forEach(({hash, by}, i) =>
     addBlock(state, {
@@ -251,7 +439,11 @@ function takeSkipped(state, {height, txs, parent, blocks}) {
   state.skippedAt = state.at;
 }
 
-// Blocks from before the page was opened. The reservations have their effects.
+/**
+ * Blocks from before the page was opened. The reservations have their effects.
+ * @param {NetworkState} state
+ * @param {Block[]} blocks
+ */
 function takeOldBlocks(state, blocks) {
   for (const block of [...blocks].reverse()) {
     if (state.details.has(block.height)) continue;
@@ -271,6 +463,10 @@ function takeOldBlocks(state, blocks) {
   }
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {Block} block
+ */
 function takeBlock(state, block) {
   addFinal(state, block, state.at);
   state.verified = block.height;
@@ -283,6 +479,10 @@ function takeBlock(state, block) {
   takeBlockChanges(state, block);
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {LoadedPorts} ports
+ */
 function takePorts(state, {ports, search = {}, found, total}) {
   state.ports = ports;
   state.view = {
@@ -294,7 +494,11 @@ function takePorts(state, {ports, search = {}, found, total}) {
   };
 }
 
-// Show other ports.
+/**
+ * Show other ports.
+ * @param {NetworkState} state
+ * @param {LoadedView} view
+ */
 function takeView(state, {ports, reservations}) {
   state.view = {
     horizon: reservations.horizon ?? Infinity,
@@ -311,7 +515,11 @@ function takeView(state, {ports, reservations}) {
   );
 }
 
-// Replace the forbidden times of one port, or of all (port null).
+/**
+ * Replace the forbidden times of one port, or of all (port null).
+ * @param {NetworkState} state
+ * @param {ForbiddenTimes} times
+ */
 function takeForbidden(state, {port, rules}) {
   if (port === null) state.forbidden.clear();
   state.forbidden.delete(port);
@@ -324,6 +532,10 @@ function takeForbidden(state, {port, rules}) {
 
 // ---- nodes ----
 
+/**
+ * @param {NetworkState} state
+ * @param {NodeReport} data
+ */
 function takeStatus(state, data) {
   const chain = data.chains.find((c) => c.chain === state.network?.chain);
   const had = state.nodes.get(data.node);
@@ -337,8 +549,12 @@ function takeStatus(state, data) {
   });
 }
 
-// A fork is one item of news, from its first block until the nodes of the
-// weaker branch have replaced their blocks.
+/**
+ * A fork is one item of news, from its first block until the nodes of the
+ * weaker branch have replaced their blocks.
+ * @param {News} had
+ * @param {News} item
+ */
 function belongs(had, item) {
   if (had.kind !== "fork") return false;
   if (item.kind === "fork")
@@ -352,8 +568,12 @@ function belongs(had, item) {
   );
 }
 
-// Return the item `had` after more news about it. A node that replaces only the
-// upper blocks stays on its side of the fork.
+/**
+ * Return the item `had` after more news about it. A node that replaces only the
+ * upper blocks stays on its side of the fork.
+ * @param {News} had
+ * @param {News} item
+ */
 function merge(had, item) {
   if (item.kind === "fork")
     return {...had, top: Math.max(had.top, item.height)};
@@ -365,7 +585,12 @@ function merge(had, item) {
   };
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {Stamped<[HappeningType, Happening]>} event
+ */
 function takeNews(state, event) {
+  /** @type {News} */
   const item = {
     ...event.data,
     kind: event.type,
@@ -389,8 +614,12 @@ function takeNews(state, event) {
   state.news = state.news.map((had) => (had === same ? merged : had));
 }
 
-// Another engine makes the blocks. `network` would say so only after the next
-// request for the status.
+/**
+ * Another engine makes the blocks. `network` would say so only after the next
+ * request for the status.
+ * @param {NetworkState} state
+ * @param {Stamped<[HappeningType, Happening]>} event
+ */
 function takeEngine(state, event) {
   state.network = {
     ...state.network,
@@ -402,8 +631,12 @@ function takeEngine(state, event) {
 
 // ---- events ----
 
-// Begin with the answers of the API. A restarted demo is another network:
-// nothing of the old one stays.
+/**
+ * Begin with the answers of the API. A restarted demo is another network:
+ * nothing of the old one stays.
+ * @param {NetworkState} state
+ * @param {Start} start
+ */
 function takeStart(state, {status, ports, reservations}) {
   const {nodes, ...network} = status;
   if (
@@ -426,6 +659,10 @@ function takeStart(state, {status, ports, reservations}) {
   state.verifiedHash = hash;
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {KeptEvent} event
+ */
 export function apply(state, event) {
   state.at = event.at;
   switch (event.type) {
@@ -464,7 +701,11 @@ export function apply(state, event) {
 
 // ---- questions ----
 
-// Return the final transactions a second, in the last ten seconds.
+/**
+ * Return the final transactions a second, in the last ten seconds.
+ * @param {NetworkState} state
+ * @returns {number}
+ */
 export const recentRate = (state) =>
   (1000 / RATE_MS) *
   state.rates.reduce(
@@ -472,10 +713,19 @@ export const recentRate = (state) =>
     0,
   );
 
-// Return whether the stream has skipped blocks in the last ten seconds.
+/**
+ * Return whether the stream has skipped blocks in the last ten seconds.
+ * @param {NetworkState} state
+ * @returns {boolean}
+ */
 export const isBusy = (state) => state.skippedAt > state.at - RATE_MS;
 
-// Return the hashes from a block down to the oldest known one.
+/**
+ * Return the hashes from a block down to the oldest known one.
+ * @param {NetworkState} state
+ * @param {string} hash
+ * @returns {Set<string>}
+ */
 export function ancestors(state, hash) {
   const found = new Set();
   while (hash && state.blocks.has(hash) && !found.has(hash)) {
@@ -485,21 +735,30 @@ export function ancestors(state, hash) {
   return found;
 }
 
-// Return whether a branch has a block, or may have it. The page does not have
-// the oldest blocks of a chain, so it cannot compare them with those of a node
-// that is far behind.
+/**
+ * Return whether a branch has a block, or may have it. The page does not have
+ * the oldest blocks of a chain, so it cannot compare them with those of a node
+ * that is far behind.
+ * @param {NetworkState} state
+ * @param {Branch} branch
+ * @param {string} hash
+ */
 function mayHave(state, {chain}, hash) {
   const oldest = state.blocks.get([...chain].pop());
   return chain.has(hash) || state.blocks.get(hash).height < oldest.height;
 }
 
-// Return the tips of different branches, the one with most nodes first: {tip,
-// chain: its blocks, nodes: those that are on it}. A node that is only late is
-// on the branch of the others.
+/**
+ * Return the different branches, the one with most nodes first. A node that is
+ * only late is on the branch of the others.
+ * @param {NetworkState} state
+ * @returns {Branch[]}
+ */
 export function branches(state) {
   const nodes = [...state.nodes.values()].filter(
     (node) => node.tip && state.blocks.has(node.tip),
   );
+  /** @type {Branch[]} */
   const found = [];
   nodes
     .sort((a, b) => b.height - a.height)
@@ -516,12 +775,18 @@ export function branches(state) {
           chain: ancestors(state, node.tip),
         });
     });
+  /** @param {Branch} branch */
   const weight = (branch) => branch.nodes.filter((node) => node.up).length;
   return found.sort((a, b) => weight(b) - weight(a));
 }
 
-// Return a node's trouble as a word of words.js, or null. A node is behind if
-// it does not have a block that has been final for two seconds.
+/**
+ * Return a node's trouble as a word of words.js, or null. A node is behind if
+ * it does not have a block that has been final for two seconds.
+ * @param {NetworkState} state
+ * @param {NodeState} node
+ * @returns {string | null}
+ */
 export function trouble(state, node) {
   if (!node.up) return node.since === 0 ? "unseen" : "down";
   if (node.why)

@@ -2,10 +2,17 @@
 import {set} from "./dom.js";
 import {PORTS_SHOWN, isLarge} from "./view.js";
 import {N_, number, say} from "./words.js";
+/** @import {Port} from "#openapi" */
+/** @import {ViewState} from "./model.js" */
+/** @import {Search} from "./view.js" */
 
-// look(search): show other ports, as in view.js. Return
-//   draw(state)
-//   clear(): empty the field, because the viewer looks at the map now
+/**
+ * look(search): show other ports, as in view.js. Return
+ *   draw(state)
+ *   clear(): empty the field, because the viewer looks at the map now
+ * @param {HTMLElement} root
+ * @param {(search: Search) => void} look
+ */
 export function createSearch(root, look) {
   const input = root.querySelector("input");
   const output = root.querySelector("output");
@@ -13,13 +20,22 @@ export function createSearch(root, look) {
 
   input.oninput = () => look({prefix: input.value.trim()});
 
-  // A disabled button would lose the focus.
+  /**
+   * A disabled button would lose the focus.
+   * @param {HTMLElement} button
+   * @param {Search} search
+   * @param {boolean} isPossible
+   */
   const turn = (button, search, isPossible) =>
     set(button, {
       "aria-disabled": !isPossible,
       onclick: () => isPossible && look(search),
     });
 
+  /**
+   * @param {{ports: Port[], view: Pick<ViewState, "search" | "found" |
+   *   "total">}} state
+   */
   function draw(state) {
     const {search, found, total} = state.view;
     const skip = search.skip ?? 0,

@@ -2,31 +2,40 @@
 import {get, reason, wait} from "./api.js";
 import * as feed from "./feed.js";
 import {createView} from "./view.js";
+/** @import {FeedMessage} from "./feed.js" */
+/** @import {ModelEvent, Start} from "./model.js" */
+/** @import {LoadedPorts, LoadedReservations, Search} from "./view.js" */
 
 const OLD_BLOCKS = 100; // to begin with
 const OLD_BYTES = 200000; // they may be fewer if they are large
 const AGAIN_MS = 1000;
 const SILENT_MS = 15000; // feed.js sends something more often
+/** @type {LoadedPorts & LoadedReservations} */
 const EMPTY = {
   ports: [],
   total: 0,
   found: 0,
+  more: false,
   reservations: [],
-  as_of: {height: 0, hash: ""},
+  as_of: {height: 0, hash: "", time: 0, stale: true},
 };
 // The name of the worker that all tabs share. Change it with its messages: an
 // old tab and its worker may be open while the server gets a new release.
 const WORKER = "perch-feed-2";
 // The server's policy admits one maker of script addresses. This one takes its
 // name, and makes a single address.
+/** @type {{createScriptURL: (name: string) => string}} */
 const feedScript = {
   createScriptURL: () => new URL("feed.js", import.meta.url).href,
 };
 const scripts =
   window.trustedTypes?.createPolicy("worker", feedScript) ?? feedScript;
 
-// Return a port that receives the messages of feed.js: from the worker, or else
-// from this tab. onFail: called if the server does not send the worker's files.
+/**
+ * Return a port that receives the messages of feed.js: from the worker, or else
+ * from this tab. onFail: called if the server does not send the worker's files.
+ * @param {() => void} onFail
+ */
 function join(onFail) {
   if (window.SharedWorker) {
     const worker = new SharedWorker(scripts.createScriptURL(""), {
@@ -41,9 +50,14 @@ function join(onFail) {
   return port1;
 }
 
-// Receive the messages of feed.js as long as the page is open: onMessage(type,
-// data). onLink(""): the worker does not start. onLeave(): this stream has ended.
+/**
+ * Receive the messages of feed.js as long as the page is open.
+ * @param {(...message: FeedMessage) => void} onMessage
+ * @param {(why: string) => void} onLink gets "" if the worker does not start
+ * @param {() => void} [onLeave] this stream has ended
+ */
 export function listen(onMessage, onLink, onLeave = () => {}) {
+  /** @type {MessagePort | null} */
   let port = null;
   let heardAt = 0;
 
@@ -64,7 +78,7 @@ export function listen(onMessage, onLink, onLeave = () => {}) {
     }));
     port.onmessage = (event) => {
       heardAt = Date.now();
-      onMessage(...event.data);
+      onMessage(.../** @type {FeedMessage} */ (event.data));
     };
   }
 
@@ -81,6 +95,10 @@ export function listen(onMessage, onLink, onLeave = () => {}) {
   show();
 }
 
+/**
+ * @param {ReturnType<typeof createView>} view
+ * @returns {Promise<Start>}
+ */
 async function loadState(view) {
   const status = await get("status");
   // A new network has nodes, but no final block yet.
@@ -92,29 +110,43 @@ async function loadState(view) {
   };
 }
 
+/**
+ * @param {number} height
+ * @param {number} limit
+ */
 const getOldBlocks = (height, limit) =>
   get("blocks", {from: height + 1 - limit, limit, newest: OLD_BYTES});
 
-// on_event(type, data): an event. on_link(text): null while the connection is
-// good, else the reason; "" if the server does not answer. Return the
-// function `look` of view.js.
+/**
+ * Follow the ledger. Return the function `look` of view.js.
+ * @param {(...event: ModelEvent) => void} onEvent
+ * @param {(why: string | null) => void} onLink gets null while the connection
+ *   is good, else the reason; "" if the server does not answer
+ * @returns {(search: Search) => void}
+ */
 export function follow(onEvent, onLink) {
   const view = createView(onEvent);
   let loads = 0; // how often the state was loaded
   let height = 0; // of the state; later blocks are events
+  /** @type {FeedMessage[] | null} */
   let early = null; // events that came while the state is loaded, or null
 
-  function take(type, data) {
+  /** @param {[...FeedMessage]} message */
+  function take(...message) {
+    const [type, data] = message;
     if (type === "start") load();
-    else if (type === "link" && !(early && data === null)) onLink(data);
-    else if (early) early.push([type, data]);
-    else if (!["block", "skipped"].includes(type) || data.height > height)
-      pass(type, data);
+    else if (type === "link") {
+      if (early && data === null) early.push(message);
+      else onLink(data);
+    } else if (early) early.push(message);
+    else if ((type !== "block" && type !== "skipped") || data.height > height)
+      pass(...message);
   }
 
-  function pass(type, data) {
-    onEvent(type, data);
-    view.take(type, data);
+  /** @param {[...ModelEvent]} event */
+  function pass(...event) {
+    onEvent(...event);
+    view.take(...event);
   }
 
   async function load() {
@@ -132,6 +164,7 @@ export function follow(onEvent, onLink) {
     }
   }
 
+  /** @param {Start} state */
   function begin(state) {
     const waiting = early;
     early = null;

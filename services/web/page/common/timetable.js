@@ -14,6 +14,19 @@ import {
   stateName,
   stateText,
 } from "./words.js";
+/** @import {Pad, Reservation} from "#openapi" */
+/** @import {Period} from "./api.js" */
+/** @import {ForbiddenRule, NetworkState} from "./model.js" */
+
+/**
+ * @typedef {{begin: number, now: number, end: number, percent: (time: number)
+ *   => number}} Axis
+ */
+
+/**
+ * @typedef {Period & {port: string, pad: string, rules: ForbiddenRule[]}}
+ *   ForbiddenPart
+ */
 
 const BEFORE_MS = 4 * 60 * 1000;
 const MINUTE = 60 * 1000;
@@ -25,22 +38,36 @@ const ROWS_VISIBLE = 16; // more than pictures.css has room for
 const ROWS_ALL = 64; // with more rows, those stay empty
 const NEAR_ROWS = 8; // that are further than this from the visible ones
 
+/** @type {WeakMap<HTMLElement, number>} */
 const scrolled = new WeakMap(); // by picture: its part above the visible rows
 
 const ON_PAD = ["occupied", "overstay", "contingent"];
 
-// An aircraft can stay on a pad after its time.
+/**
+ * An aircraft can stay on a pad after its time.
+ * @param {Reservation} r
+ * @param {number} now
+ */
 const endOf = (r, now) =>
   ON_PAD.includes(r.state) ? Math.max(now, r.end) : r.end;
 
+/** @param {Reservation} r */
 const who = (r) =>
   r.aircraft || r.operator || say("a confidential reservation");
 
+/**
+ * @param {Reservation} r
+ * @param {number} now
+ */
 function slotText(r, now) {
   if (r.state === "cleared") return `${who(r)} ${countdown(r.until - now)}`;
   return isParked(r) ? `${who(r)} ${stateText(r)}` : who(r);
 }
 
+/**
+ * @param {Reservation} r
+ * @param {number} now
+ */
 const describe = (r, now) =>
   [
     r.port,
@@ -54,7 +81,12 @@ const describe = (r, now) =>
     .filter(Boolean)
     .join(", ");
 
-// Return why nothing is cleared on the pad now, or "".
+/**
+ * Return why nothing is cleared on the pad now, or "".
+ * @param {Pad} pad
+ * @param {number} now
+ * @returns {string}
+ */
 export function padState(pad, now) {
   if (pad.blocked) return say("blocked");
   if (!pad.open || pad.closures.some((c) => c.from <= now && now < c.until))
@@ -64,12 +96,16 @@ export function padState(pad, now) {
     : "";
 }
 
-// An axis is {begin, now, end, percent(time)}.
+/**
+ * @param {Axis} axis
+ * @param {number} width
+ */
 function axisShape({begin, now, end, percent}, width) {
   const minutes = (end - begin) / MINUTE;
   const step =
     [10, 15, 20].find((wanted) => wanted * (width - NAMES) >= minutes * TICK) ??
     30;
+  /** @param {number} time */
   const at = (time) => ({left: percent(time) + "%"});
 
   return el(
@@ -84,6 +120,11 @@ function axisShape({begin, now, end, percent}, width) {
   );
 }
 
+/**
+ * @param {Reservation} r
+ * @param {Axis} axis
+ * @param {(r: Reservation) => void} onChoose
+ */
 function slotShape(r, {now, percent}, onChoose) {
   const left = Math.max(0, percent(r.start));
   const width = Math.max(0.4, Math.min(100, percent(endOf(r, now))) - left);
@@ -105,10 +146,17 @@ function slotShape(r, {now, percent}, onChoose) {
 
 // ---- forbidden times ----
 
+/** @type {WeakMap<ForbiddenRule[], Map<string, ForbiddenPart[]>>} */
 const cuts = new WeakMap(); // by a port's rules: the parts of each pad
 
-// Return the forbidden times of a pad as parts that do not overlap, each with
-// all rules that forbid it: {port, pad, from, until, rules}.
+/**
+ * Return the forbidden times of a pad as parts that do not overlap, each with
+ * all rules that forbid it.
+ * @param {ForbiddenRule[]} all
+ * @param {string} port
+ * @param {string} pad
+ * @returns {ForbiddenPart[]}
+ */
 function cut(all, port, pad) {
   const own = all.filter((rule) => rule.pad === "" || rule.pad === pad);
   const edges = [
@@ -131,6 +179,10 @@ function cut(all, port, pad) {
     .filter((part) => part.rules.length > 0);
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {{port: string, name: string}} pad
+ */
 function forbiddenParts(state, {port, name}) {
   const rules = state.forbidden.get(port);
   if (!rules) return [];
@@ -140,6 +192,11 @@ function forbiddenParts(state, {port, name}) {
   return pads.get(name);
 }
 
+/**
+ * @param {ForbiddenPart} part
+ * @param {Axis} axis
+ * @param {(part: ForbiddenPart, when: string) => void} onChoose
+ */
 function forbiddenShape(part, {begin, end, percent}, onChoose) {
   const {port, pad, from, until, rules} = part;
   const words = rules.map(ruleText).join("; ");
@@ -168,8 +225,15 @@ function forbiddenShape(part, {begin, end, percent}, onChoose) {
 
 // ---- the picture ----
 
-// sheets: the functions of sheet.js that explain a click. minutes: the time
-// ahead, if it must not depend on the width.
+/**
+ * @param {HTMLElement} root
+ * @param {NetworkState} state
+ * @param {number} now
+ * @param {{showPort: (port: string) => void, showReservation: (r: Reservation)
+ *   => void, showForbidden?: (part: ForbiddenPart, when: string) => void}}
+ *   sheets the functions that explain a click
+ * @param {number} [minutes] the time ahead, if it must not depend on the width
+ */
 export function drawTimetable(root, state, now, sheets, minutes) {
   const {width} = sizeOf(root);
   const end = now + (minutes ?? (width < NARROW ? 30 : 60)) * MINUTE;
@@ -188,6 +252,10 @@ export function drawTimetable(root, state, now, sheets, minutes) {
 
   const top = (scrolled.get(root) ?? 0) * pads.length;
 
+  /**
+   * @param {Pad & {port: string, first: boolean}} pad
+   * @param {number} i
+   */
   function row(pad, i) {
     const key = pad.port + " " + pad.name;
     const isNear =
@@ -234,8 +302,13 @@ export function drawTimetable(root, state, now, sheets, minutes) {
   );
 }
 
-// Explain the timetable in `root`: its colours in a list, and the forbidden
-// time that has the focus in a note.
+/**
+ * Explain the timetable in `root`: its colours in a list, and the forbidden
+ * time that has the focus in a note.
+ * @param {HTMLElement} root
+ * @param {HTMLElement} list
+ * @param {HTMLElement} note
+ */
 export function explainTimetable(root, list, note) {
   const looks = [
     "held",

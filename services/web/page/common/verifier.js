@@ -4,6 +4,57 @@
 // Bytes, ids and keys are Uint8Arrays, and times are milliseconds. A failure
 // throws an Error whose `code` is Perch's word for it, and changes nothing.
 
+/** @typedef {Awaited<ReturnType<typeof loadVerifier>>} Verifier */
+
+/**
+ * The exports of a module.
+ * @typedef {{memory: WebAssembly.Memory} & Record<string, (...values: (number |
+ *   bigint)[]) => number>} Wasm
+ */
+
+/**
+ * @typedef {object} KnownNetwork
+ * @property {Uint8Array} id
+ * @property {string} name
+ * @property {number} chain
+ * @property {Uint8Array[]} voters
+ * @property {number} changed the height of the last change of the voters, or 0
+ */
+
+/**
+ * The content of a clearance file: perch/clearance.h.
+ * @typedef {object} Clearance
+ * @property {boolean} is_clearance false: only a reservation
+ * @property {Uint8Array} reservation
+ * @property {string} port
+ * @property {string} pad
+ * @property {string} aircraft
+ * @property {Uint8Array} operator_key
+ * @property {Uint8Array} signed_by
+ * @property {number} movement
+ * @property {number} from
+ * @property {number} until
+ * @property {string} nonce
+ * @property {number} version
+ * @property {number} chain
+ * @property {number} height
+ * @property {number} time
+ * @property {Uint8Array} block
+ * @property {number} signer_count
+ */
+
+/**
+ * The result of checking a clearance.
+ * @typedef {object} Checked
+ * @property {string} verdict only "valid" permits
+ * @property {string} text
+ * @property {Clearance | null} clearance null unless its signatures are valid
+ */
+
+/** @typedef {Uint8Array | string | number | bigint | undefined} Argument */
+
+/** @typedef {BufferSource | WebAssembly.Module | Response} WasmSource */
+
 const INPUT_BYTES_MAX = 4 << 20; // twice the largest genesis, without comments
 const EBADF = 8;
 // The fields of the module's answers that are bytes, in hex.
@@ -20,18 +71,28 @@ const BYTES = new Set([
 
 const encoder = new TextEncoder(),
   decoder = new TextDecoder();
+/**
+ * @param {string} code
+ * @param {string} text
+ */
 const failure = (code, text) => Object.assign(new Error(text), {code});
 
+/** @param {string} text */
 const unhex = (text) =>
   Uint8Array.from({length: text.length / 2}, (_, i) =>
     parseInt(text.slice(2 * i, 2 * i + 2), 16),
   );
 
+/**
+ * @param {string} name
+ * @param {any} value of JSON
+ */
 function revive(name, value) {
   if (name === "voters") return value.map(unhex);
   return BYTES.has(name) ? unhex(value) : value;
 }
 
+/** @param {Uint8Array | string} given */
 function toBytes(given) {
   const bytes = typeof given === "string" ? encoder.encode(given) : given;
   if (!(bytes instanceof Uint8Array))
@@ -39,12 +100,14 @@ function toBytes(given) {
   return bytes;
 }
 
+/** @param {number} time */
 function toTime(time) {
   if (!Number.isSafeInteger(Math.floor(time ?? NaN)))
     throw failure("time", "expected a time in milliseconds");
   return BigInt(Math.floor(time));
 }
 
+/** @param {WasmSource | Promise<WasmSource>} wasm */
 async function bytesOf(wasm) {
   const given = await wasm;
   if (!(given instanceof Response)) return given;
@@ -57,23 +120,39 @@ async function bytesOf(wasm) {
   return given.arrayBuffer();
 }
 
-// Start a module that needs nothing from its host, and return its exports.
+/**
+ * Start a module that needs nothing from its host, and return its exports.
+ * @param {BufferSource | WebAssembly.Module} wasm
+ * @returns {Promise<Wasm>}
+ */
 export async function instantiate(wasm) {
   const instance = await WebAssembly.instantiate(
-    wasm instanceof WebAssembly.Module ? wasm : await WebAssembly.compile(wasm),
+    wasm instanceof WebAssembly.Module
+      ? wasm
+      : await WebAssembly.compile(/** @type {BufferSource} */ (wasm)),
     {wasi_snapshot_preview1: new Proxy({}, {get: () => () => EBADF})},
   );
-  instance.exports._initialize();
-  return instance.exports;
+  const calls = /** @type {Wasm} */ (instance.exports);
+  calls._initialize();
+  return calls;
 }
 
-// Return call(name, ...parameters) for a module. Bytes become a pointer and a
-// size, a text becomes a string of C, and undefined becomes NULL.
+/**
+ * Return call(name, ...parameters) for a module. Bytes become a pointer and a
+ * size, a text becomes a string of C, and undefined becomes NULL.
+ * @param {Wasm} module
+ * @returns {(name: string, ...parameters: Argument[]) => any}
+ */
 function callerOf(module) {
-  // The memory may grow in any call, which invalidates all arrays over it.
+  /**
+   * The memory may grow in any call, which invalidates all arrays over it.
+   * @param {number} from
+   */
   const memory = (from) => new Uint8Array(module.memory.buffer, from);
+  /** @type {number[]} */
   const copies = [];
 
+  /** @param {Uint8Array} bytes */
   function copy(bytes) {
     if (bytes.length > INPUT_BYTES_MAX)
       throw failure("length", `more than ${INPUT_BYTES_MAX} bytes`);
@@ -85,6 +164,10 @@ function callerOf(module) {
     return pointer;
   }
 
+  /**
+   * @param {Argument} parameter
+   * @returns {number | bigint | number[]}
+   */
   function pass(parameter) {
     if (parameter instanceof Uint8Array)
       return [copy(parameter), parameter.length];
@@ -109,32 +192,59 @@ function callerOf(module) {
   };
 }
 
-// wasm: verifier.wasm as bytes, a Module or a Response, or a promise of one. The
-// code "no_verifier" says that the server lacks the file.
+/**
+ * wasm: verifier.wasm as bytes, a Module or a Response, or a promise of one.
+ * The code "no_verifier" says that the server lacks the file.
+ * @param {WasmSource | Promise<WasmSource>} wasm
+ */
 export async function loadVerifier(wasm) {
   const call = callerOf(await instantiate(await bytesOf(wasm)));
+  /** @param {string | undefined} name */
   const optional = (name) => (name == null ? undefined : String(name));
 
   return {
-    // BLAKE2b-256, the H of protocol.md.
+    /**
+     * BLAKE2b-256, the H of protocol.md.
+     * @param {Uint8Array} bytes
+     * @returns {Uint8Array}
+     */
     hash: (bytes) => call("hash", toBytes(bytes)).bytes,
 
-    // Begin with the voters of a genesis. Until then, nothing is valid. Return
-    // {id, name, chain, voters, changed}. chain: a number; default: the first.
+    /**
+     * Begin with the voters of a genesis. Until then, nothing is valid. The
+     * default chain is the first one.
+     * @param {Uint8Array | string} bytes
+     * @param {number} [chain]
+     * @returns {KnownNetwork}
+     */
     setGenesis: (bytes, chain = -1) =>
       call("set_genesis", toBytes(bytes), Number(chain)),
 
-    // Apply a change of members, and return its height. "parent": it is not
-    // newer than the applied ones. "reset": only applyMembers accepts it.
+    /**
+     * Apply a change of members, and return its height. "parent": it is not
+     * newer than the applied ones. "reset": only applyMembers accepts it.
+     * @param {Uint8Array} certified
+     * @returns {number}
+     */
     applyChange: (certified) =>
       call("apply_change", toBytes(certified)).changed,
 
-    // Apply a file GENESIS.members that the user trusts: it may have a reset,
-    // which one node alone has signed. Return the same as setGenesis.
+    /**
+     * Apply a file GENESIS.members that the user trusts: it may have a reset,
+     * which one node alone has signed. Return the same as setGenesis.
+     * @param {Uint8Array} file
+     * @returns {KnownNetwork}
+     */
     applyMembers: (file) => call("apply_members", toBytes(file)),
 
-    // Verify the roots and the certificate of a block. "signers": apply the
-    // changes of members, and try again.
+    /**
+     * Verify the roots and the certificate of a block. "signers": apply the
+     * changes of members, and try again.
+     * @param {Uint8Array} certified
+     * @param {number} [now]
+     * @returns {{height: number, time: number, hash: Uint8Array, block:
+     *   Uint8Array}}
+     */
     openCertified(certified, now = Date.now()) {
       const {begin, end, ...header} = call(
         "open_certified",
@@ -144,13 +254,23 @@ export async function loadVerifier(wasm) {
       return {...header, block: certified.slice(begin, end)};
     },
 
-    // Return the clearance file of a reservation. This verifies no signature.
+    /**
+     * Return the clearance file of a reservation. This verifies no signature.
+     * @param {Uint8Array} certified
+     * @param {Uint8Array} reservation
+     * @returns {Uint8Array<ArrayBuffer>}
+     */
     makeClearance: (certified, reservation) =>
       call("make_clearance", toBytes(certified), toBytes(reservation)).bytes,
 
-    // Check a clearance file, or the text of its QR code: perch/clearance.h.
-    // Return {verdict, text, clearance}. The clearance is null unless its
-    // signatures are valid, and its nonce is a text. Only "valid" permits.
+    /**
+     * Check a clearance file, or the text of its QR code.
+     * @param {Uint8Array | string} given
+     * @param {{at?: number, port?: string, pad?: string, aircraft?: string,
+     *   movement?: number, reservationWillDo?: boolean}} [expected]
+     * @param {string} [language]
+     * @returns {Checked}
+     */
     checkClearance(given, expected = {}, language = "en") {
       const {at = Date.now(), port, pad, aircraft, movement = 0} = expected;
       if (![0, 1, 2].includes(movement))
@@ -169,18 +289,36 @@ export async function loadVerifier(wasm) {
       );
     },
 
-    // Return the base45 text of a clearance file.
+    /**
+     * Return the base45 text of a clearance file.
+     * @param {Uint8Array} file
+     * @returns {string}
+     */
     clearanceText: (file) => call("clearance_text", toBytes(file)).text,
 
-    // Return {size, modules} for such a text: size by size bytes, row by row,
-    // 1 for black. A reader needs 4 white modules around them.
+    /**
+     * Return {size, modules} for such a text: size by size bytes, row by row,
+     * 1 for black. A reader needs 4 white modules around them.
+     * @param {string} text
+     * @returns {{size: number, modules: Uint8Array}}
+     */
     qrCode: (text) => call("qr_code", toBytes(text)),
 
-    // Return an aircraft's id in the ledger's form.
+    /**
+     * Return an aircraft's id in the ledger's form.
+     * @param {string} text
+     * @param {string} [language]
+     * @returns {string}
+     */
     aircraftId: (text, language = "en") =>
       call("aircraft_id", toBytes(text), String(language)).text,
 
-    // Return the sentence of a refusal or an error; "" for an unknown word.
+    /**
+     * Return the sentence of a refusal or an error; "" for an unknown word.
+     * @param {string} word
+     * @param {string} [language]
+     * @returns {string}
+     */
     refusalText: (word, language = "en") =>
       call("sentence_of", String(word), String(language)).text,
   };

@@ -1,11 +1,26 @@
 // The part of the ledger that a tab has: a few ports, and their reservations.
 // A network can have thousands of ports and millions of reservations.
 //
-// A search is {prefix, box, skip} of /api/v1/ports; each may be missing. Whole
-// blocks keep the reservations up to date. If the stream skips some, the view
-// asks for the changes at its ports.
+// Whole blocks keep the reservations up to date. If the stream skips some, the
+// view asks for the changes at its ports.
 import {get, wait} from "./api.js";
 import {isWhole} from "./model.js";
+/** @import {Port} from "#openapi" */
+/** @import {Answer, Query} from "./answers.d.ts" */
+/** @import {ModelEvent} from "./model.js" */
+
+/** @typedef {Pick<Query<"ports">, "prefix" | "box" | "skip">} Search */
+
+/** @typedef {Answer<"ports"> & {search?: Search}} LoadedPorts */
+
+/**
+ * @typedef {Pick<Answer<"reservations">, "as_of" | "reservations"> & {horizon?:
+ *   number}} LoadedReservations
+ */
+
+/**
+ * @typedef {{ports: LoadedPorts, reservations: LoadedReservations}} LoadedView
+ */
 
 export const PORTS_SHOWN = 32;
 const MINUTE = 60 * 1000;
@@ -17,19 +32,32 @@ const PORTS_MS = 3000; // the same for the pads, which any block can close
 const AGAIN_MS = 3000; // the same after a failure
 const ITEM_MS = 5; // more time for each reservation of an answer: 120 kB/s
 
+/**
+ * @param {{view: {total?: number}}} state
+ * @returns {boolean}
+ */
 export const isLarge = (state) => state.view.total > PORTS_SHOWN;
 
-// Return the parameter of a request for these ports.
+/**
+ * Return the parameter of a request for these ports.
+ * @param {Port[]} ports
+ * @returns {{port: string[]}}
+ */
 export const named = (ports) => ({port: ports.map((port) => port.name)});
 
+/** @param {Search} search */
 const getPorts = async (search) => ({
   ...(await get("ports", {...search, limit: PORTS_SHOWN})),
   search,
 });
 
-// Return the ports' reservations: all of a small network if one answer has room
-// for them, or else those that start before `horizon`. `as_of` is the block of
-// the first answer. The changes after that block bring the others up to date.
+/**
+ * Return the ports' reservations: all of a small network if one answer has room
+ * for them, or else those that start before `horizon`. `as_of` is the block of
+ * the first answer. The changes after that block bring the others up to date.
+ * @param {LoadedPorts} ports
+ * @returns {Promise<LoadedReservations>}
+ */
 async function getReservations({ports, total, as_of}) {
   if (ports.length === 0) return {as_of, reservations: []};
   const all = total <= PORTS_SHOWN && (await get("reservations", named(ports)));
@@ -45,19 +73,26 @@ async function getReservations({ports, total, as_of}) {
   return {...near, horizon: query.to};
 }
 
+/** @param {Search} search */
 async function getView(search) {
   const ports = await getPorts(search);
   return {ports, reservations: await getReservations(ports)};
 }
 
-// onEvent(type, data): a `view`, `ports` or `changes` event for model.js. Return
-//   get(): load the view for a `start` event
-//   look(search): show other ports
-//   take(type, data): take the events that model.js gets
+/**
+ * onEvent(type, data): a `view`, `ports` or `changes` event for model.js. Return
+ *   get(): load the view for a `start` event
+ *   look(search): show other ports
+ *   take(type, data): take the events that model.js gets
+ * @param {(...event: ModelEvent) => void} onEvent
+ */
 export function createView(onEvent) {
+  /** @type {Search} */
   let search = {};
-  let shown = null,
-    horizon; // the answer with the ports; see above
+  /** @type {LoadedPorts | null} */
+  let shown = null;
+  /** @type {number | undefined} */
+  let horizon; // the answer with the ports; see above
   let height = 0; // the tab has all changes up to this block
   let newest = 0; // height of the last block that came
   let renewAt = Infinity,
@@ -67,6 +102,7 @@ export function createView(onEvent) {
   let starts = 0,
     isBusy = false;
 
+  /** @param {LoadedView} view */
   function begin({ports, reservations}) {
     shown = ports;
     ({
@@ -80,6 +116,7 @@ export function createView(onEvent) {
     portsAt = Date.now() + PORTS_MS;
   }
 
+  /** @param {() => boolean} isCurrent */
   async function loadView(isCurrent) {
     const view = await getView(search);
     if (!isCurrent()) return;
@@ -87,6 +124,7 @@ export function createView(onEvent) {
     onEvent("view", view);
   }
 
+  /** @param {() => boolean} isCurrent */
   async function loadChanges(isCurrent) {
     const answer = await get("changes", {
       ...named(shown.ports),
@@ -105,8 +143,10 @@ export function createView(onEvent) {
     onEvent("changes", {height, changes: answer.changes});
   }
 
+  /** @param {() => boolean} isCurrent */
   async function loadPorts(isCurrent) {
     const ports = await getPorts(shown.search ?? search);
+    /** @param {LoadedPorts} ports */
     const text = ({total, found, ports: list}) =>
       JSON.stringify([total, found, list]);
     if (!isCurrent()) return;
@@ -138,7 +178,8 @@ export function createView(onEvent) {
     }
   }
 
-  function take(type, data) {
+  /** @param {[...ModelEvent]} options */
+  function take(...[type, data]) {
     if (type === "start") {
       starts++;
       begin(data);
@@ -150,6 +191,7 @@ export function createView(onEvent) {
     work(); // the nodes' reports come every second
   }
 
+  /** @param {Search} wanted */
   function look(wanted) {
     search = wanted;
     renewAt = 0;

@@ -3,7 +3,9 @@
 // The code has the English texts, and shared/po/ja.po has their translations.
 // The build makes a script ja.js for each page, which sets `perchJapanese`.
 import {fill, set} from "./dom.js";
+/** @import {Reservation} from "#openapi" */
 
+/** @param {string} name */
 const read = (name) => {
   try {
     return localStorage.getItem(name);
@@ -11,6 +13,10 @@ const read = (name) => {
     return null;
   }
 };
+/**
+ * @param {string} name
+ * @param {string} value
+ */
 const write = (name, value) => {
   try {
     localStorage.setItem(name, value);
@@ -19,12 +25,19 @@ const write = (name, value) => {
   }
 };
 
+/** @type {{language: "en" | "ja", utc: boolean}} */
 export const settings = {
   language:
-    read("language") ?? (navigator.language.startsWith("ja") ? "ja" : "en"),
+    /** @type {"en" | "ja"} */ (read("language")) ??
+    (navigator.language.startsWith("ja") ? "ja" : "en"),
   utc: read("utc") === "yes",
 };
 
+/**
+ * @template {keyof typeof settings} Name
+ * @param {Name} name
+ * @param {(typeof settings)[Name]} value
+ */
 export function change(name, value) {
   settings[name] = value;
   write(name, typeof value === "boolean" ? (value ? "yes" : "no") : value);
@@ -32,13 +45,33 @@ export function change(name, value) {
 
 // ---- texts ----
 
-// Mark a text that is translated later, so that xgettext finds it.
+/**
+ * The value for a {0} in a text.
+ * @typedef {string | number | null | undefined} Value
+ */
+
+/**
+ * Mark a text that is translated later, so that xgettext finds it.
+ * @param {string} text
+ * @returns {string}
+ */
 export const N_ = (text) => text;
 
-// Mark a text and add a context, if the English text has two translations.
+/**
+ * Mark a text and add a context, if the English text has two translations.
+ * @param {string} context
+ * @param {string} text
+ * @returns {string}
+ */
 export const NC_ = (context, text) => `${context}\x04${text}`;
 
-// Return a marked text in a language. A text without a translation stays English.
+/**
+ * Return a marked text in a language. A text without a translation stays
+ * English.
+ * @param {string} language
+ * @param {string} text
+ * @returns {string}
+ */
 export function translate(language, text) {
   const catalog = (language === "ja" && globalThis.perchJapanese) || {};
   return Object.hasOwn(catalog, text)
@@ -46,16 +79,26 @@ export function translate(language, text) {
     : text.slice(text.indexOf("\x04") + 1);
 }
 
-// Return a text in the reader's language, with the values in place of {0}, {1}.
+/**
+ * Return a text in the reader's language, with the values in place of {0}, {1}.
+ * @param {string} text
+ * @param {...Value} values
+ * @returns {string}
+ */
 export function say(text, ...values) {
-  return translate(settings.language, text).replace(
-    /\{(\d)\}/g,
-    (_, i) => values[i],
+  return translate(settings.language, text).replace(/\{(\d)\}/g, (_, i) =>
+    String(values[i]),
   );
 }
 
-// Say the text that a table has for a word, such as a state. A later release can
-// send words that the table lacks: they are shown as they are.
+/**
+ * Say the text that a table has for a word, such as a state. A later release
+ * can send words that the table lacks: they are shown as they are.
+ * @param {Record<string, string>} table
+ * @param {Value} word
+ * @param {...Value} values
+ * @returns {string}
+ */
 export function sayWord(table, word, ...values) {
   return Object.hasOwn(table, word)
     ? say(table[word], ...values)
@@ -65,6 +108,10 @@ export function sayWord(table, word, ...values) {
 // Translate the page's HTML: data-say is an element's text, and data-label is its
 // name for screen readers. The button #language offers the other language.
 export function translatePage() {
+  /**
+   * @param {Element} element
+   * @param {string} name
+   */
   const textOf = (element, name) => {
     const context = element.getAttribute("data-context"),
       text = element.getAttribute(name);
@@ -86,7 +133,12 @@ export function translatePage() {
 
 // ---- the ledger's words ----
 
-// A parked aircraft rests at home or waits for its next leg, and does not overstay.
+/**
+ * A parked aircraft rests at home or waits for its next leg, and does not
+ * overstay.
+ * @param {Pick<Reservation, "state" | "until">} reservation
+ * @returns {boolean}
+ */
 export const isParked = ({state, until}) => state === "occupied" && until > 0;
 
 const STATES = {
@@ -99,22 +151,45 @@ const STATES = {
   waitlisted: N_("waits for a slot"),
 };
 
+/**
+ * @param {string} state
+ * @returns {string}
+ */
 export const stateName = (state) => sayWord(STATES, state);
 
+/**
+ * @param {Reservation} r
+ * @returns {string}
+ */
 export const stateText = (r) =>
   isParked(r) ? say("parked") : stateName(r.state);
 
-// Return the words of a rule's owner, who need not have written Japanese ones.
+/**
+ * Return the words of a rule's owner, who need not have written Japanese ones.
+ * @param {{text?: string, text_ja?: string, is_price?: boolean | number}} rule
+ * @returns {string}
+ */
 export const ownerWords = (rule) =>
   rule.is_price
     ? say("This price cannot be computed")
     : (settings.language === "ja" && rule.text_ja) || rule.text;
 
+/**
+ * @param {{name: string} & Parameters<typeof ownerWords>[0]} rule
+ * @returns {string}
+ */
 export const ruleText = (rule) => `${rule.name}: ${ownerWords(rule)}`;
 
 // ---- numbers and times ----
 
 const formats = new Map();
+/**
+ * @template Format
+ * @template Options
+ * @param {new (language: string, options: Options) => Format} kind
+ * @param {NoInfer<Options>} options
+ * @returns {Format}
+ */
 function format(kind, options) {
   const key = [
     kind.name,
@@ -126,10 +201,18 @@ function format(kind, options) {
   return formats.get(key);
 }
 
+/**
+ * @param {number} value
+ * @returns {string}
+ */
 export const number = (value) =>
   format(Intl.NumberFormat, {maximumFractionDigits: 1}).format(value);
 
-// Return two digits of a number from 1 on, with a prefix for its unit: 1.2k.
+/**
+ * Return two digits of a number from 1 on, with a prefix for its unit: 1.2k.
+ * @param {number} value
+ * @returns {string}
+ */
 export function metric(value) {
   const [digits, exponent] = value.toExponential(1).split("e").map(Number);
   return (
@@ -138,6 +221,11 @@ export function metric(value) {
   );
 }
 
+/**
+ * @param {number} time
+ * @param {boolean} [seconds]
+ * @returns {string}
+ */
 export function clock(time, seconds = false) {
   return format(Intl.DateTimeFormat, {
     hour: "2-digit",
@@ -148,7 +236,11 @@ export function clock(time, seconds = false) {
   }).format(time);
 }
 
-// The ledger admits later times than a Date can hold.
+/**
+ * The ledger admits later times than a Date can hold.
+ * @param {number} time
+ * @returns {string}
+ */
 export const date = (time) =>
   format(Intl.DateTimeFormat, {
     dateStyle: "medium",
@@ -157,7 +249,12 @@ export const date = (time) =>
     ...(settings.utc ? {timeZone: "UTC"} : {}),
   }).format(Math.min(time, 8e15));
 
-// Return the date on a clock that is so many minutes east of UTC.
+/**
+ * Return the date on a clock that is so many minutes east of UTC.
+ * @param {number} time
+ * @param {number} minutes
+ * @returns {string}
+ */
 export const dateAt = (time, minutes) =>
   format(Intl.DateTimeFormat, {
     dateStyle: "medium",
@@ -166,7 +263,13 @@ export const dateAt = (time, minutes) =>
     timeZone: "UTC",
   }).format(Math.min(time + 60000 * minutes, 8e15));
 
-// Return a day like "Sat, Dec 26" at a place that is so many minutes east of UTC.
+/**
+ * Return a day like "Sat, Dec 26" at a place that is so many minutes east of
+ * UTC.
+ * @param {number} time
+ * @param {number} minutes
+ * @returns {string}
+ */
 export const dayAt = (time, minutes) =>
   format(Intl.DateTimeFormat, {
     weekday: "short",
@@ -175,11 +278,24 @@ export const dayAt = (time, minutes) =>
     timeZone: "UTC",
   }).format(time + 60000 * minutes);
 
+/**
+ * @param {{price?: number, currency?: string}} terms
+ * @returns {string}
+ */
 export const money = ({price, currency}) =>
   `${number(price)} ${currency}`.trim();
 
+/**
+ * @param {number} start
+ * @param {number} end
+ * @returns {string}
+ */
 export const span = (start, end) => clock(start) + "–" + clock(end);
 
+/**
+ * @param {number} ms
+ * @returns {string}
+ */
 export function duration(ms) {
   if (ms < 1000)
     return (
@@ -192,7 +308,11 @@ export function duration(ms) {
   return number(Math.round(ms / 100) / 10) + " s";
 }
 
-// A time that is left, like 0:42.
+/**
+ * A time that is left, like 0:42.
+ * @param {number} ms
+ * @returns {string}
+ */
 export function countdown(ms) {
   const seconds = Math.max(0, Math.ceil(ms / 1000));
   return Math.floor(seconds / 60) + ":" + String(seconds % 60).padStart(2, "0");

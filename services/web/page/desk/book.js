@@ -8,6 +8,17 @@ import {createPorts} from "./book_ports.js";
 import {MINUTE, clockOf, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {carriedShape} from "./turnaround_view.js";
+/** @import {Port} from "#openapi" */
+/** @import {Attributes, Child} from "../common/dom.js" */
+/** @import {Day} from "./book_day.js" */
+/** @import {Wish} from "./book_plan.js" */
+/** @import {Desk, View} from "./main.js" */
+/** @import {Stop} from "./turnaround.js" */
+
+/**
+ * @typedef {Omit<Wish, "stops"> & {isFlight: boolean, names: (string | null)[],
+ *   pads: string[]}} BookingForm
+ */
 
 const TICK_MS = 2000;
 const DAY_MS = 1000; // time between two loads of the days
@@ -19,8 +30,13 @@ const TRAVEL_MINUTES = 15,
 const newAircraft = () =>
   "JU" + String(Math.random()).slice(2, 12).padEnd(10, "0");
 
-// Return the form as it is at first. It has the route of the last booking.
+/**
+ * Return the form as it is at first. It has the route of the last booking.
+ * @param {Desk} desk
+ * @returns {BookingForm}
+ */
 function firstForm(desk) {
+  /** @type {Partial<BookingForm>} */
   const last =
     JSON.parse(recall("localStorage", "route " + desk.party.hex)) ?? {};
   return {
@@ -40,9 +56,19 @@ function firstForm(desk) {
   };
 }
 
+/**
+ * @param {boolean} isOn
+ * @param {Attributes} attributes
+ * @param {...Child} children
+ */
 const toggle = (isOn, attributes, ...children) =>
   el("button", {"aria-pressed": isOn, ...attributes}, children);
 
+/**
+ * @param {string} name
+ * @param {string} label
+ * @param {Child} control
+ */
 const field = (name, label, control) =>
   el(
     "label",
@@ -51,6 +77,12 @@ const field = (name, label, control) =>
     control,
   );
 
+/**
+ * @param {string} id
+ * @param {string} label
+ * @param {number} ms
+ * @param {(ms: number) => void} onchange
+ */
 const minutesField = (id, label, ms, onchange) =>
   field(
     id,
@@ -68,6 +100,11 @@ const minutesField = (id, label, ms, onchange) =>
     }),
   );
 
+/**
+ * @param {HTMLElement} root
+ * @param {Desk} desk
+ * @returns {View}
+ */
 export function createBook(root, desk) {
   fill(
     root,
@@ -84,10 +121,15 @@ export function createBook(root, desk) {
     ),
     el("section", {id: "offer", class: "stack"}),
   );
+  /** @param {string} selector */
   const find = (selector) => root.querySelector(selector);
 
+  /** @param {string} selector */
+  const input = (selector) => /** @type {HTMLInputElement} */ (find(selector));
   const form = firstForm(desk);
+  /** @type {Map<string, Port>} */
   const ports = new Map(); // the chosen ones, by name
+  /** @type {Map<string, Day>} */
   const days = new Map(); // the same
   let picking = 0; // the stop that gets the next chosen port
   let advice = ""; // why the aircraft's id is wrong
@@ -95,6 +137,7 @@ export function createBook(root, desk) {
     isLoading = false,
     isZoomed = false,
     hasChanged = false;
+  /** @type {number | null} */
   let timer = null;
 
   const names = () => form.names.slice(0, form.isFlight ? 2 : 1);
@@ -108,12 +151,16 @@ export function createBook(root, desk) {
     moveStop,
   });
 
-  // Return the start at a stop: the user's, or else that of the offer.
+  /**
+   * Return the start at a stop: the user's, or else that of the offer.
+   * @param {number} i
+   */
   const startAt = (i) =>
     (form.start ?? offer.legs()[0]?.start ?? Date.now()) + i * form.travel;
 
   // ---- loading ----
 
+  /** @param {string} name */
   async function loadStop(name) {
     const port = await loadPort(name);
     if (port) {
@@ -122,6 +169,7 @@ export function createBook(root, desk) {
     }
   }
 
+  /** @returns {Promise<Wish | null>} */
   async function loadWish() {
     const [verifier] = await Promise.all([
       desk.ledger.verifier(),
@@ -144,7 +192,9 @@ export function createBook(root, desk) {
         };
   }
 
+  /** @param {number} i */
   const rangeAt = (i) => clockOf(names()[i]).dayOf(startAt(i));
+  /** @param {number} i */
   const dayAt = (i) => days.get(names()[i] + " " + rangeAt(i).from);
 
   // Load the days that are missing, and now and then those that may have changed.
@@ -174,14 +224,21 @@ export function createBook(root, desk) {
 
   // ---- the user's choices ----
 
+  /** @param {Partial<BookingForm>} changes */
   function edit(changes) {
     Object.assign(form, {movesStop: null}, changes);
     offer.ask();
   }
 
+  /**
+   * @param {string[]} list
+   * @param {number} i
+   * @param {string} value
+   */
   const replaced = (list, i, value) =>
     list.map((old, j) => (j === i ? value : old));
 
+  /** @param {string} name */
   function pick(name) {
     const i = picking;
     picking = (i + 1) % names().length;
@@ -191,6 +248,10 @@ export function createBook(root, desk) {
     });
   }
 
+  /**
+   * @param {Stop} stop
+   * @param {string} pad
+   */
   function moveStop({side, row}, pad) {
     edit({pads: replaced(form.pads, side, pad), movesStop: row.reservation});
   }
@@ -213,6 +274,11 @@ export function createBook(root, desk) {
   // ---- drawing ----
 
   function routeShape() {
+    /**
+     * @param {string} id
+     * @param {string} label
+     * @param {boolean} isFlight
+     */
     const kind = (id, label, isFlight) =>
       toggle(
         form.isFlight === isFlight,
@@ -225,6 +291,10 @@ export function createBook(root, desk) {
         },
         label,
       );
+    /**
+     * @param {string} name
+     * @param {number} i
+     */
     const stop = (name, i) =>
       toggle(
         picking === i,
@@ -295,7 +365,7 @@ export function createBook(root, desk) {
   function fieldsShape() {
     const clock = clockOf(names()[0]);
     function onchange() {
-      const start = clock.at(find("#date").value, find("#time").value);
+      const start = clock.at(input("#date").value, input("#time").value);
       if (start > 0) edit({start});
     }
 
@@ -355,10 +425,15 @@ export function createBook(root, desk) {
     );
   }
 
+  /**
+   * @param {Port} port
+   * @param {number} i
+   */
   function stopShape(port, i) {
     const clock = clockOf(port.name),
       day = dayAt(i),
       leg = offer.legs()[i];
+    /** @param {string} pad */
     const setPad = (pad) => ({pads: replaced(form.pads, i, pad)});
     return el(
       "div",
@@ -442,8 +517,8 @@ export function createBook(root, desk) {
     fill(find("#route"), routeShape());
     fill(find("#when"), whenShape());
     for (const control of root.querySelectorAll("[data-value]:not(:focus)"))
-      control.value = control.dataset.value;
-    if (form.isFlight) find("[name=carried]").checked = form.isCarried;
+      Object.assign(control, {value: control.dataset.value});
+    if (form.isFlight) input("[name=carried]").checked = form.isCarried;
     places.draw(route().filter(Boolean));
     loadDays();
   }

@@ -4,6 +4,25 @@ import {el} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {NC_, N_, ownerWords, say, sayWord} from "../common/words.js";
 import {DAY, HOUR, MINUTE, clockOf} from "./local.js";
+/** @import {Pad, Port, Reservation} from "#openapi" */
+/** @import {Period} from "../common/api.js" */
+/** @import {Child} from "../common/dom.js" */
+/** @import {ForbiddenRule} from "../common/model.js" */
+/** @import {Clock} from "./local.js" */
+/** @import {Leg} from "./turnaround.js" */
+
+/**
+ * A port's day. Its reservations are complete until the time `known`.
+ * @typedef {Period & {port: Port, taken: Reservation[], known: number, rules:
+ *   ForbiddenRule[]}} Day
+ */
+
+/**
+ * A time in which a pad cannot be booked.
+ * @typedef {Period & {kind: string, text: string}} Blocked
+ */
+
+/** @typedef {ReturnType<typeof axisOf>} DayAxis */
 
 const PAGES_MAX = 5; // of 1,000 reservations
 const ZOOM_MS = HOUR;
@@ -11,14 +30,19 @@ const LISTED_MAX = 48; // free times of a pad, as text
 
 // ---- loading ----
 
+/**
+ * @param {Port} port
+ * @param {Period} period
+ */
 async function loadTaken(port, {from, until}) {
   const query = {
     port: port.name,
     from: Math.max(0, from - port.before - port.after),
     to: until + port.before + port.after,
   };
+  /** @type {Reservation[]} */
   const taken = [];
-  for (let page = 0, after = null; page < PAGES_MAX; page++) {
+  for (let page = 0, after = ""; page < PAGES_MAX; page++) {
     const part = await get("reservations", {...query, ...(after && {after})});
     taken.push(...part.reservations);
     after = part.next;
@@ -27,7 +51,11 @@ async function loadTaken(port, {from, until}) {
   return {taken, known: taken.at(-1).start};
 }
 
-// A request covers 24 hours, and a day has 25 when summer time ends.
+/**
+ * A request covers 24 hours, and a day has 25 when summer time ends.
+ * @param {Port} port
+ * @param {Period} period
+ */
 async function loadRules(port, {from, until}) {
   const rules = [];
   for (let at = from; at < until; at += DAY)
@@ -43,8 +71,11 @@ async function loadRules(port, {from, until}) {
   return rules;
 }
 
-// Return a port's day. range: {from, until}. Its reservations are complete until
-// the time `known`.
+/**
+ * @param {Port} port
+ * @param {Period} range
+ * @returns {Promise<Day>}
+ */
 export async function loadDay(port, range) {
   const [reservations, rules] = await Promise.all([
     loadTaken(port, range),
@@ -55,8 +86,14 @@ export async function loadDay(port, range) {
 
 // ---- the times of a pad ----
 
-// Return the times in which a pad cannot be booked: {from, until, kind, text}.
+/**
+ * @param {Day} day
+ * @param {Pad} pad
+ * @param {string} wallet
+ * @returns {Blocked[]}
+ */
 function blocksOf({port, from, until, known, taken, rules}, pad, wallet) {
+  /** @param {Pad} pad */
   const groupOf = ({name, group}) => group ?? name;
   const group = port.pads
     .filter((other) => groupOf(other) === groupOf(pad))
@@ -111,7 +148,11 @@ function blocksOf({port, from, until, known, taken, rules}, pad, wallet) {
   );
 }
 
-// Return the times of a day that lie in no block, in whole minutes.
+/**
+ * Return the times of a day that lie in no block, in whole minutes.
+ * @param {Day} day
+ * @param {Period[]} blocks
+ */
 function freeOf(day, blocks) {
   const free = [];
   let from = day.from;
@@ -127,7 +168,12 @@ function freeOf(day, blocks) {
 
 // ---- drawing ----
 
-// Return the part of a day that is drawn, and the steps of its marks and clicks.
+/**
+ * Return the part of a day that is drawn, and the steps of its marks and
+ * clicks.
+ * @param {Day} day
+ * @param {number | null} around
+ */
 function axisOf(day, around) {
   const [mark, click] = around ? [15 * MINUTE, MINUTE] : [3 * HOUR, 5 * MINUTE];
   const from = around
@@ -138,6 +184,7 @@ function axisOf(day, around) {
     : day.from;
   const until = around ? from + ZOOM_MS : day.until;
   const percent = percentOf(from, until);
+  /** @param {Period} time */
   const place = (time) => {
     const [left, right] = [time.from, time.until].map((ms) =>
       Math.max(0, Math.min(100, percent(ms))),
@@ -147,6 +194,10 @@ function axisOf(day, around) {
   return {from, until, mark, click, place};
 }
 
+/**
+ * @param {Clock} clock
+ * @param {DayAxis} axis
+ */
 function marksShape(clock, {from, until, mark, place}) {
   const marks = [];
   for (let ms = from; ms < until; ms += 15 * MINUTE) {
@@ -158,7 +209,15 @@ function marksShape(clock, {from, until, mark, place}) {
   return el("div", {class: "marks"}, marks);
 }
 
+/**
+ * @param {Clock} clock
+ * @param {DayAxis} axis
+ * @param {Pad} pad
+ * @param {Blocked[]} blocks
+ * @param {(pad: string, start: number) => void} pick
+ */
 function padShape(clock, axis, pad, blocks, pick) {
+  /** @param {{currentTarget: HTMLElement, clientX: number}} event */
   function onclick({currentTarget, clientX}) {
     const {left, width} = currentTarget.getBoundingClientRect();
     const ms =
@@ -190,6 +249,11 @@ function padShape(clock, axis, pad, blocks, pick) {
   ];
 }
 
+/**
+ * @param {Clock} clock
+ * @param {Period} range
+ * @param {Period} period
+ */
 const timesText = (clock, range, {from, until}) =>
   clock.time(Math.max(from, range.from)) +
   "–" +
@@ -197,8 +261,14 @@ const timesText = (clock, range, {from, until}) =>
     ? "24:00"
     : clock.time(Math.min(until, range.until)));
 
-// Each reason comes once, with its times, and its pads unless it concerns all.
+/**
+ * Each reason comes once, with its times, and its pads unless it concerns all.
+ * @param {Clock} clock
+ * @param {Day} day
+ * @param {{pad: Pad, blocks: Blocked[]}[]} pads
+ */
 function reasonsShape(clock, day, pads) {
+  /** @type {Map<string, Set<string>>} */
   const reasons = new Map();
   for (const {pad, blocks} of pads) {
     for (const block of blocks.filter(({kind}) => kind === "forbidden")) {
@@ -230,6 +300,12 @@ function reasonsShape(clock, day, pads) {
   );
 }
 
+/**
+ * @param {Clock} clock
+ * @param {Day} day
+ * @param {{pad: Pad, blocks: Blocked[]}[]} pads
+ * @param {(pad: string, start: number) => void} pick
+ */
 const freeShape = (clock, day, pads, pick) =>
   el(
     "details",
@@ -257,8 +333,14 @@ const freeShape = (clock, day, pads, pick) =>
     }),
   );
 
-// leg: the offered slot at this port, or undefined. around: the time whose hour
-// is drawn; null: the whole day. pick(pad, start): the user has chosen a time.
+/**
+ * leg: the offered slot at this port, or undefined. around: the time whose hour
+ * is drawn; null: the whole day. pick(pad, start): the user has chosen a time.
+ * @param {Day} day
+ * @param {{leg?: Leg, around: number | null, wallet: string, pick: (pad:
+ *   string, start: number) => void}} options
+ * @returns {Child}
+ */
 export function dayShape(day, {leg, around, wallet, pick}) {
   const clock = clockOf(day.port.name);
   const axis = axisOf(day, around);
@@ -266,6 +348,7 @@ export function dayShape(day, {leg, around, wallet, pick}) {
     pad,
     blocks: blocksOf(day, pad, wallet),
   }));
+  /** @param {Pad} pad */
   const offered = (pad) =>
     leg?.pad === pad.name
       ? [
@@ -308,6 +391,7 @@ const LEGEND = {
   offered: N_("this booking"),
 };
 
+/** @returns {Child} */
 export const legendShape = () =>
   el(
     "ul",

@@ -10,9 +10,30 @@ import {avoid, check, itineraryOf, obstacleOf, plan} from "./book_plan.js";
 import {amount, clockOf} from "./local.js";
 import {createSigner, errorText, outcomeText} from "./signing.js";
 import {notesShape, stopShape} from "./turnaround_view.js";
+/** @import {Failure} from "../common/api.js" */
+/** @import {Offer, Wish} from "./book_plan.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
+/** @import {Leg, Obstacle, Step, Stop} from "./turnaround.js" */
+
+/**
+ * The state of the offer's card.
+ * @typedef {object} Shown
+ * @property {Offer | null} [offer]
+ * @property {Obstacle | null} [obstacle]
+ * @property {Offer | null} [next] the offer that avoids an obstacle which has
+ *   come later
+ * @property {Entry} [booked]
+ * @property {Leg[]} [legs] of the booking
+ * @property {Step[]} [steps] of the booking
+ * @property {Entry} [lapsed]
+ * @property {Failure} [error]
+ * @property {string} [itinerary]
+ */
 
 const LATE_MS = 5000; // the soonest offer is renewed so long before it is too late
 
+/** @param {Offer} offer */
 const limitsOf = ({quotes}) =>
   String(
     quotes.map(({price, hourly, notice, currency}) => [
@@ -23,27 +44,34 @@ const limitsOf = ({quotes}) =>
     ]),
   );
 
-// loadWish(): a promise of the user's wish, or of null if it is not complete.
-// redraw(): the view draws itself again. onBooked(): the outcome is drawn.
-// again(): the user wants to book once more. moveStop(stop, pad): the user wants
-// another pad for a stop. Return
-//   ask(): find an offer for the wish
-//   watch(): look whether the offer still holds
-//   legs(): those of the offer or of the booking, or none
-//   shape(), isBusy()
+/**
+ * loadWish(): a promise of the user's wish, or of null if it is not complete.
+ * redraw(): the view draws itself again. onBooked(): the outcome is drawn.
+ * again(): the user wants to book once more. moveStop(stop, pad): the user wants
+ * another pad for a stop. Return
+ *   ask(): find an offer for the wish
+ *   watch(): look whether the offer still holds
+ *   legs(): those of the offer or of the booking, or none
+ *   shape(), isBusy()
+ * @param {Desk} desk
+ * @param {{loadWish: () => Promise<Wish | null>, redraw: () => void, onBooked:
+ *   () => void, again: () => void, moveStop: (stop: Stop, pad: string) =>
+ *   void}} options
+ */
 export function createOffer(
   desk,
   {loadWish, redraw, onBooked, again, moveStop},
 ) {
   const signer = createSigner(desk, redraw);
+  /** @type {Wish | null} */
   let wish = null;
-  // {offer, obstacle, next, booked, legs, lapsed, error, itinerary}; each may be missing.
-  // `next` is the offer that avoids an obstacle which has come later, or null.
+  /** @type {Shown} */
   let shown = {};
   let turn = 0; // an answer for an earlier turn is dropped
   let isAsking = false,
     isWatching = false;
 
+  /** @param {() => Promise<Shown>} find */
   async function replace(find) {
     const own = ++turn;
     isAsking = true;
@@ -65,7 +93,10 @@ export function createOffer(
         : {};
     });
 
-  // Return what to show after a look at the present state.
+  /**
+   * Return what to show after a look at the present state.
+   * @returns {Promise<Shown>}
+   */
   async function review() {
     const {offer} = shown;
     const isLate =
@@ -113,6 +144,10 @@ export function createOffer(
     }
   }
 
+  /**
+   * @param {Offer} offer
+   * @param {Entry} entry
+   */
   function settle(offer, entry) {
     if (entry.state === "refused") {
       const obstacle = {
@@ -122,7 +157,9 @@ export function createOffer(
       shown = {offer, obstacle};
       replace(async () => ({
         obstacle,
-        offer: await avoid(desk, wish, offer, obstacle).catch(() => null),
+        offer: await avoid(desk, wish, offer, obstacle).catch(
+          /** @returns {null} */ () => null,
+        ),
       }));
       return;
     }
@@ -137,6 +174,7 @@ export function createOffer(
     if (shown.booked) onBooked();
   }
 
+  /** @param {Shown} shown */
   function nextShape({next, obstacle}) {
     const {port, start} = next.legs[0];
     return el(
@@ -160,6 +198,7 @@ export function createOffer(
     );
   }
 
+  /** @param {Shown} shown */
   function offerShape({offer, obstacle, next}) {
     const label =
       !obstacle || next !== undefined
@@ -196,6 +235,7 @@ export function createOffer(
     ];
   }
 
+  /** @param {Shown} shown */
   function statusShape({offer, obstacle, next, lapsed, error}) {
     if (lapsed)
       return el(

@@ -3,7 +3,16 @@ import {classes, el} from "../common/dom.js";
 import {NC_, N_, number, ownerWords, say, sayWord} from "../common/words.js";
 import {amount, clockOf} from "./local.js";
 import {hasState, outcomeText} from "./signing.js";
+/** @import {Child} from "../common/dom.js" */
+/** @import {Price} from "./dry_run.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
+/** @import {Obstacle, Step} from "./turnaround.js" */
 
+/**
+ * @param {Obstacle} obstacle
+ * @param {Desk} desk
+ */
 function detailTexts({leg, details}, desk) {
   switch (details?.type) {
     case "slot_taken":
@@ -55,8 +64,12 @@ function detailTexts({leg, details}, desk) {
   }
 }
 
-// obstacle: as in book_plan.js. With a `height`, that block has refused it.
-// action: a button that avoids it.
+/**
+ * @param {Obstacle} obstacle
+ * @param {Desk} desk
+ * @param {Child} action a button that avoids it
+ * @returns {Child}
+ */
 export const obstacleShape = (obstacle, desk, action) =>
   el(
     "div",
@@ -89,9 +102,15 @@ export const obstacleShape = (obstacle, desk, action) =>
     action,
   );
 
-// Return the sums of the steps' prices, one for each currency. A landing that only
-// gives time back was agreed before.
+/**
+ * Return the sums of the steps' prices, one for each currency. A landing that
+ * only gives time back was agreed before.
+ * @param {Price[]} prices
+ * @param {Step[]} steps
+ * @returns {string}
+ */
 export function totalText(prices, steps) {
+  /** @type {Map<string, number>} */
   const sums = new Map();
   for (const {price, currency} of prices.filter(
     (one, i) => one.price > 0 && !steps[i].isReturn,
@@ -110,12 +129,24 @@ const LEGS = {
   stop: N_("Turnaround"),
 };
 
-// entry: a granted one of outbox.js. Everything here is from its verified block.
+/**
+ * entry: a granted one of outbox.js. Everything here is from its verified
+ * block.
+ * @param {Entry} entry
+ * @param {Step[]} steps
+ * @param {Desk} desk
+ * @param {() => void} again
+ * @returns {Child}
+ */
 export function bookedShape(entry, steps, desk, again) {
   const {ops} = entry.receipt;
   const made = ops.filter((_, i) => entry.ops[i].name === "reserve");
   const isFirm = made.every((op) => hasState(op, "confirmed"));
   const {aircraft} = entry.ops.find(({name}) => name === "reserve").fields;
+  /**
+   * @param {string} name
+   * @param {Child} text
+   */
   const fact = (name, text) => [el("dt", {}, name), el("dd", {}, text)];
 
   return el(

@@ -1,16 +1,5 @@
 // From a dispatcher's wish to operations that can be signed.
 //
-//   wish      {stops, start, travel, length, aircraft}. A stop is {port, pad}: a
-//             port of /api/v1/ports, and a pad's name or "" for any. A flight has
-//             two stops, and a single slot one. start: null for the soonest one.
-//             length: of each window; null for the port's own. It also has
-//             `isCarried` and `movesStop` of turnaround.js
-//   leg       {port, pad, start, end}, by names
-//   offer     {legs, steps, notes, quotes, ops}; the ops are the steps with the
-//             quotes as limits. They include those for the aircraft's stops
-//   obstacle  {code, leg, details}: why an offer is refused. If a stop is the
-//             cause, it has that `stop`, and a better `pad` or null
-//
 // The server finds the slots and prices with the contract's own code. If it lies,
 // the ledger refuses the offer. It cannot make anybody pay more than was shown.
 import {get} from "../common/api.js";
@@ -29,12 +18,48 @@ import {
 } from "./turnaround.js";
 import {padFor} from "./turnaround_view.js";
 import {operation} from "./wire.js";
+/** @import {Port} from "#openapi" */
+/** @import {Price} from "./dry_run.js" */
+/** @import {Row} from "./flight_list.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Leg, Note, Obstacle, Slot, Step} from "./turnaround.js" */
+/** @import {EncodedOp, Receipt} from "./wire.js" */
+
+/**
+ * A port, and a pad's name or "" for any.
+ * @typedef {{port: Port, pad?: string}} Place
+ */
+
+/**
+ * @typedef {object} Wish
+ * @property {Place[]} stops two for a flight, one for a single slot
+ * @property {number | null} start null for the soonest one
+ * @property {number} travel
+ * @property {number | null} length of each window; null for the port's own
+ * @property {string} aircraft
+ * @property {boolean} isCarried as in FlightEdit, like `movesStop`
+ * @property {string | null} movesStop
+ */
+
+/**
+ * An offer that fails before its dry run has only `legs`.
+ * @typedef {object} Offer
+ * @property {Leg[]} legs
+ * @property {Step[]} [steps] they include those for the aircraft's stops
+ * @property {Note[]} [notes]
+ * @property {string} [itinerary]
+ * @property {Price[]} [quotes]
+ * @property {EncodedOp[]} [ops] the steps, with the quotes as limits
+ */
+
+/** @typedef {{offer: Offer | null, obstacle: Obstacle | null}} Proposal */
 
 const READING_MS = 20000; // time to read and sign the soonest offer
 const DEMO_STEP_MS = 15000; // between soonest starts: a visitor wants to fly now
 const QUESTIONS_MAX = 40; // for slots that fit together
 const DRY_RUNS_MAX = 8; // of such slots, which the ledger can still refuse
 const ROOM_MS = 60 * MINUTE; // assumed length of a stop whose next leg is not booked
+/** @type {Row["movement"][]} */
 const MOVEMENTS = ["any", "departure", "arrival"];
 const FREE = {price: 0, hourly: 0, notice: 0, currency: ""};
 // Another time can end these refusals.
@@ -46,7 +71,12 @@ const OF_TIME = [
   "aircraft_busy",
 ];
 
-// Return a stop's window. A round trip must leave the pad before it lands.
+/**
+ * Return a stop's window. A round trip must leave the pad before it lands.
+ * @param {Wish} wish
+ * @param {number} i
+ * @param {number} start
+ */
 function windowOf({stops, travel, length}, i, start) {
   const wanted = length ?? stops[i].port.duration;
   const isRound = i === 0 && stops[1]?.port.name === stops[0].port.name;
@@ -57,9 +87,13 @@ function windowOf({stops, travel, length}, i, start) {
   };
 }
 
-// Return a stop's first free slots from a window's start on.
+/**
+ * Return a stop's first free slots from a window's start on.
+ * @param {Place} place
+ * @param {Slot} slot
+ */
 async function freeSlots({port, pad}, {start, end}) {
-  const {slots} = await get("free-slots/" + encodeURIComponent(port.name), {
+  const {slots} = await get(`free-slots/${encodeURIComponent(port.name)}`, {
     from: start,
     length: end - start,
     ...(pad && {pad}),
@@ -67,9 +101,19 @@ async function freeSlots({port, pad}, {start, end}) {
   return slots;
 }
 
+/**
+ * @param {Desk} desk
+ * @param {Wish} wish
+ */
 const othersOf = (desk, wish) => flightsOf(flightList(desk), wish.aircraft);
 
-// Return a text that changes with the times and places of the aircraft's flights.
+/**
+ * Return a text that changes with the times and places of the aircraft's
+ * flights.
+ * @param {Desk} desk
+ * @param {Wish} wish
+ * @returns {string}
+ */
 export const itineraryOf = (desk, wish) =>
   String(
     othersOf(desk, wish)
@@ -77,14 +121,24 @@ export const itineraryOf = (desk, wish) =>
       .map(({reservation, pad, start, end}) => [reservation, pad, start, end]),
   );
 
-// Return a free pad for a landing that has no other aircraft on it now, or
-// undefined. Prefer a pad with room for a turnaround, and one on which no aircraft
-// waits whose next leg is not booked yet.
+/**
+ * Return a free pad for a landing that has no other aircraft on it now, or
+ * undefined. Prefer a pad with room for a turnaround, and one on which no
+ * aircraft waits whose next leg is not booked yet.
+ * @param {Port} port
+ * @param {Slot} slot
+ * @param {string} aircraft
+ */
 async function landingPad(port, {start, end}, aircraft) {
+  /** @param {number} until */
   const padsUntil = async (until) =>
     (await freeSlots({port}, {start, end: until}))
       .filter((slot) => slot.start === start)
       .map(({pad}) => pad);
+  /**
+   * @param {number} from
+   * @param {number} to
+   */
   const othersIn = async (from, to) =>
     (
       await get("reservations", {port: port.name, from, to})
@@ -107,8 +161,15 @@ async function landingPad(port, {start, end}, aircraft) {
   );
 }
 
-// Return the first slot for a flight's take-off (0) or landing (1). `row` is the
-// aircraft's landing before it, or its take-off after it.
+/**
+ * Return the first slot for a flight's take-off (0) or landing (1). `row` is
+ * the aircraft's landing before it, or its take-off after it.
+ * @param {Wish} wish
+ * @param {number} i
+ * @param {Slot} window
+ * @param {Row} row
+ * @returns {Promise<{pad: string, start?: number}>}
+ */
 async function slotOf(wish, i, window, row) {
   const {port} = wish.stops[i],
     buffers = port.before + port.after;
@@ -139,8 +200,14 @@ async function slotOf(wish, i, window, row) {
   return {pad, ...(await freeSlots({port, pad}, window))[0]};
 }
 
-// Return the legs for a start, and the earliest start at which all may be free:
-// this one if they are, or NaN if there is none. Only pads come from the server.
+/**
+ * Return the legs for a start, and the earliest start at which all may be free:
+ * this one if they are, or NaN if there is none. Only pads come from the
+ * server.
+ * @param {Desk} desk
+ * @param {Wish} wish
+ * @param {number} start
+ */
 async function legsAt(desk, wish, start) {
   const flights = othersOf(desk, wish),
     isFlight = wish.stops.length === 2;
@@ -164,6 +231,11 @@ async function legsAt(desk, wish, start) {
 
 // ---- offers ----
 
+/**
+ * @param {Leg} leg
+ * @param {string} aircraft
+ * @returns {Step}
+ */
 function reserveStep(leg, aircraft) {
   const {port, pad, start, end, stop} = leg,
     movement = MOVEMENTS.indexOf(leg.movement);
@@ -183,6 +255,11 @@ function reserveStep(leg, aircraft) {
   };
 }
 
+/**
+ * @param {Offer} offer
+ * @param {Price[]} quotes
+ * @returns {Offer}
+ */
 const priced = (offer, quotes) => ({
   ...offer,
   quotes,
@@ -191,7 +268,12 @@ const priced = (offer, quotes) => ({
   ),
 });
 
-// Return the obstacle in an offer's receipt, or null.
+/**
+ * Return the obstacle in an offer's receipt, or null.
+ * @param {Offer} offer
+ * @param {Receipt} receipt
+ * @returns {Obstacle | null}
+ */
 export function obstacleOf({steps}, receipt) {
   const code = causeOf(receipt);
   const i = receipt.ops.findIndex((op) => op.code === code);
@@ -205,10 +287,21 @@ export function obstacleOf({steps}, receipt) {
     : null;
 }
 
+/**
+ * @param {Desk} desk
+ * @param {Offer} offer
+ * @returns {Promise<Obstacle | null>}
+ */
 export const check = async (desk, offer) =>
   obstacleOf(offer, (await simulate(desk, offer.ops)).receipt);
 
-// Return {offer, obstacle} for some legs. The first dry run finds the prices.
+/**
+ * The first dry run finds the prices.
+ * @param {Desk} desk
+ * @param {Wish} wish
+ * @param {Leg[]} wanted
+ * @returns {Promise<Proposal>}
+ */
 async function tryLegs(desk, wish, wanted) {
   const {first, legs, last, notes, obstacle} = arrange({
     ...wish,
@@ -242,14 +335,22 @@ async function tryLegs(desk, wish, wanted) {
   };
 }
 
-// Give the obstacle of a stop the pad that avoids it.
+/**
+ * Give the obstacle of a stop the pad that avoids it.
+ * @param {Obstacle} obstacle
+ */
 async function addPad(obstacle) {
   if (obstacle?.stop && OF_TIME.includes(obstacle.code))
     obstacle.pad = await padFor(obstacle.stop);
   return obstacle;
 }
 
-// Return when the aircraft next lands at the wish's first port, or undefined.
+/**
+ * Return when the aircraft next lands at the wish's first port, or undefined.
+ * @param {Desk} desk
+ * @param {Wish} wish
+ * @param {number} time
+ */
 const arrivalAfter = (desk, wish, time) =>
   othersOf(desk, wish)
     .flat()
@@ -260,11 +361,18 @@ const arrivalAfter = (desk, wish, time) =>
         row.start > time,
     )?.start;
 
-// Return {offer, obstacle} for the first start from `from` on that is free at all
-// stops. The offer is null if the search finds none.
+/**
+ * Return the offer for the first start from `from` on that is free at all
+ * stops. The offer is null if the search finds none.
+ * @param {Desk} desk
+ * @param {Wish} wish
+ * @param {number} from
+ * @returns {Promise<Proposal>}
+ */
 async function search(desk, wish, from) {
   const leads = wish.stops.map(({port}, i) => port.lead - i * wish.travel);
   const step = desk.isDemo && wish.start === null ? DEMO_STEP_MS : MINUTE;
+  /** @param {number} ms */
   const roundUp = (ms) => Math.ceil(ms / step) * step;
   let start = roundUp(
     Math.max(from, Date.now() + Math.max(...leads) + READING_MS),
@@ -296,8 +404,15 @@ async function search(desk, wish, from) {
   return {offer: null, obstacle: await addPad(obstacle)};
 }
 
-// Return the offer that avoids an obstacle, or null. A new price comes from the
-// refusal itself, which has a proof if the offer was signed.
+/**
+ * Return the offer that avoids an obstacle, or null. A new price comes from the
+ * refusal itself, which has a proof if the offer was signed.
+ * @param {Desk} desk
+ * @param {Wish} wish
+ * @param {Offer} offer
+ * @param {Obstacle} obstacle
+ * @returns {Promise<Offer | null>}
+ */
 export async function avoid(desk, wish, offer, obstacle) {
   if (obstacle.code === "price" && obstacle.details?.type === "quote")
     return priced(
@@ -313,7 +428,12 @@ export async function avoid(desk, wish, offer, obstacle) {
     : null;
 }
 
-// Return {offer, obstacle}. With an obstacle, the offer is the next best, or null.
+/**
+ * With an obstacle, the offer is the next best, or null.
+ * @param {Desk} desk
+ * @param {Wish} wish
+ * @returns {Promise<Proposal>}
+ */
 export async function plan(desk, wish) {
   if (wish.aircraft) await flightList(desk).loaded();
   if (wish.start === null) {

@@ -6,12 +6,18 @@ import {createMap} from "../common/map.js";
 import {createSearch} from "../common/search.js";
 import {PORTS_SHOWN, isLarge} from "../common/view.js";
 import {say} from "../common/words.js";
+/** @import {Port} from "#openapi" */
+/** @import {LoadedPorts, Search} from "../common/view.js" */
 
 const AGAIN_MS = 1000;
 
-// onPick(name): the user has chosen a port. Return
-//   ready: a promise of the network's first ports
-//   draw(route): route has the chosen ports, in the order of the flight
+/**
+ * onPick(name): the user has chosen a port. Return
+ *   ready: a promise of the network's first ports
+ *   draw(route): route has the chosen ports, in the order of the flight
+ * @param {HTMLElement} root
+ * @param {(name: string) => void} onPick
+ */
 export function createPorts(root, onPick) {
   fill(
     root,
@@ -43,10 +49,14 @@ export function createPorts(root, onPick) {
       el("p", {class: "note"}),
     ),
   );
+  /** @param {string} selector */
   const find = (selector) => root.querySelector(selector);
-  let found = null; // {ports, view}, as in the state of ../model.js
-  let sought = null,
-    route = [];
+  /** @type {{ports: Port[], view: LoadedPorts} | null} */
+  let found = null;
+  /** @type {Search | null} */
+  let sought = null;
+  /** @type {Port[]} */
+  let route = [];
 
   const search = createSearch(find(".search"), look);
   const map = createMap(find(".map"), {
@@ -59,10 +69,11 @@ export function createPorts(root, onPick) {
     },
   });
 
+  /** @param {Search} wanted */
   async function look(wanted) {
     for (sought = wanted; sought === wanted; await wait(AGAIN_MS)) {
       const answer = await get("ports", {...wanted, limit: PORTS_SHOWN}).catch(
-        () => null,
+        /** @returns {null} */ () => null,
       ); // the frame says what is wrong
       if (answer && sought === wanted) {
         found = {ports: answer.ports, view: {...answer, search: wanted}};
@@ -75,6 +86,7 @@ export function createPorts(root, onPick) {
     return found?.ports ?? [];
   }
 
+  /** @param {Port[]} chosen */
   function draw(chosen) {
     route = chosen;
     if (!found) return;

@@ -9,7 +9,7 @@
 //   can only be ahead of the ledger's, whatever the server says.
 // - Less than 3 seconds ago, a majority of the nodes confirmed the server's state,
 //   in which the clearance is neither used nor revoked. No certificate proves that.
-import {loadBytes, loadPorts, wait} from "../common/api.js";
+import {get, loadPorts, wait} from "../common/api.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
@@ -23,6 +23,26 @@ import {
   signedTakeOffs,
 } from "./start.js";
 import {hex, unhex} from "./wire.js";
+/** @import {Port} from "#openapi" */
+/** @import {Clearance} from "../common/verifier.js" */
+/** @import {FlightList, OpOutcome, Row} from "./flight_list.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Entry, EntryState} from "./outbox.js" */
+/** @import {FlightAnswer} from "./start.js" */
+
+/**
+ * @typedef {object} Verdict
+ * @property {string} reason only "cleared" permits the movement
+ * @property {Uint8Array<ArrayBuffer>} [file] the proof of "cleared"
+ * @property {Clearance} [clearance] its content
+ * @property {number} [left] ms until the clearance ends, or the slot begins
+ * @property {string} [port] of a pad with a trouble
+ * @property {string} [pad]
+ * @property {string} [text] why that pad is unusable
+ * @property {string} [code] why the request was refused
+ * @property {OpOutcome} [refusal] the port's refused `clear`
+ * @property {number} [error] ms between two clocks
+ */
 
 const FRESH_MS = 2800; // with the view's own period, less than 3 seconds
 const ASK_MS = 400; // between an answer and the next question
@@ -30,9 +50,12 @@ const FIRST_ANSWERS = 4; // by then, a healthy network has confirmed the server
 const SILENT_MS = 8000; // a controller answers sooner
 const PADS_MS = 2000; // between two looks at the pads, while a request is open
 const NONCES_MAX = 1e12; // so far may a server advance a nonce
+/** @type {Record<string, number>} */
 const MOVEMENTS = {departure: 1, arrival: 2};
 
 // ---- time ----
+
+/** @typedef {{wall: number, steady: number, page: number}} Moment */
 
 // The steady clock can stand still while a device sleeps, and the other one can be
 // set back. So the longer of their two times counts. Each page has its own steady one.
@@ -42,18 +65,35 @@ const moment = () => ({
   steady: performance.now(),
   page: PAGE,
 });
+/** @param {Moment} then */
 const steadySince = (then) =>
   then.page === PAGE ? performance.now() - then.steady : 0;
+/** @param {Moment} then */
 const since = (then) => Math.max(Date.now() - then.wall, steadySince(then));
 
 // ---- this browser's requests ----
 
-// The latest request for each reservation: {nonce, sent, state, code, height, time,
-// isOver}. `state` is that of its entry in the outbox. `code`, `height` and `time`
-// come with the verified block. All tabs share them.
+/**
+ * The latest request for a reservation. All tabs share them.
+ * @typedef {object} ClearanceRequest
+ * @property {number} nonce
+ * @property {Moment} sent
+ * @property {EntryState} state that of its entry in the outbox
+ * @property {string} [code] from the verified block, as are `height` and `time`
+ * @property {number} [height]
+ * @property {number} [time]
+ * @property {boolean} [isOver]
+ */
+
+/** @returns {Record<string, ClearanceRequest>} */
 const requests = () => JSON.parse(recall("localStorage", "requests")) ?? {};
+/** @param {string} id */
 const requestOf = (id) => requests()[id];
 
+/**
+ * @param {string} id
+ * @param {ClearanceRequest} request
+ */
 function storeRequest(id, request) {
   const recent = Object.entries(requests()).filter(
     ([, {sent}]) => since(sent) < DAY,
@@ -65,18 +105,28 @@ function storeRequest(id, request) {
   );
 }
 
-// Let the latest request clear nothing any more, whatever the server says later.
-// Its clearance has ended, or the pilot has signed an action that ends it.
+/**
+ * Let the latest request clear nothing any more, whatever the server says
+ * later. Its clearance has ended, or the pilot has signed an action that ends
+ * it.
+ * @param {string} id
+ */
 export function endRequest(id) {
   const request = requestOf(id);
   if (request && !request.isOver) storeRequest(id, {...request, isOver: true});
 }
 
+/** @param {Entry} entry */
 const requestIn = ({ops}) =>
   ops.find(({name}) => name === "request_clearance")?.fields;
 
-// End the latest request, and stop sending it: it must not overtake the abort when
-// the connection returns. It may have arrived already, so start.js still counts it.
+/**
+ * End the latest request, and stop sending it: it must not overtake the abort
+ * when the connection returns. It may have arrived already, so start.js still
+ * counts it.
+ * @param {Desk} desk
+ * @param {string} id
+ */
 export function withdrawRequest(desk, id) {
   endRequest(id);
   for (const entry of desk.outbox.entries(desk.party.hex)) {
@@ -90,15 +140,26 @@ export function withdrawRequest(desk, id) {
   desk.pending.draw();
 }
 
+/** @param {ClearanceRequest} request */
 const hasFailed = ({state}) => state === "refused" || state === "lapsed";
 
-// True if a row says that a request is neither open nor has a clearance in force.
+/**
+ * True if a row says that a request is neither open nor has a clearance in
+ * force.
+ * @param {Row} row
+ * @param {ClearanceRequest} request
+ */
 const isPast = (row, {nonce}) =>
   row.nonce === nonce && row.state !== "cleared" && row.asked === 0;
 
-// Note the requests that the outbox sends, also after a reload, and the ends that
-// the list of flights reports.
+/**
+ * Note the requests that the outbox sends, also after a reload, and the ends
+ * that the list of flights reports.
+ * @param {Desk} desk
+ * @param {FlightList} list
+ */
 export function watchRequests(desk, list) {
+  /** @param {Entry} entry */
   async function take(entry) {
     const fields = requestIn(entry);
     if (entry.wallet !== desk.party.hex || !fields) return;
@@ -135,6 +196,10 @@ export function watchRequests(desk, list) {
     }
   }
 
+  /**
+   * @param {Entry} entry
+   * @returns {Promise<void>}
+   */
   const note = (entry) =>
     take(entry).catch(() => wait(PADS_MS).then(() => note(entry)));
   desk.outbox.watch(note);
@@ -149,7 +214,13 @@ export function watchRequests(desk, list) {
   });
 }
 
-// Return a nonce above all earlier ones. A server that lies must not use them up.
+/**
+ * Return a nonce above all earlier ones. A server that lies must not use them
+ * up.
+ * @param {Pick<Row, "reservation" | "nonce">} row
+ * @param {number} [now]
+ * @returns {number}
+ */
 export function nextNonce(row, now = Date.now()) {
   const own = Math.max(now, (requestOf(row.reservation)?.nonce ?? 0) + 1);
   return row.nonce >= own && row.nonce < own + NONCES_MAX ? row.nonce + 1 : own;
@@ -157,7 +228,13 @@ export function nextNonce(row, now = Date.now()) {
 
 // ---- proofs ----
 
-// Return {file, clearance} if a block has the clearance for this request, or null.
+/**
+ * Return {file, clearance} if a block has the clearance for this request, or
+ * null.
+ * @param {Desk} desk
+ * @param {Row} row
+ * @param {ClearanceRequest} request
+ */
 async function prove(desk, row, request) {
   const [verifier, {certified, time}] = await Promise.all([
     desk.ledger.verifier(),
@@ -184,7 +261,12 @@ async function prove(desk, row, request) {
   return isOwn ? {file, clearance} : null;
 }
 
-// Return the outcome of the port's last `clear` for this request, if it was refused.
+/**
+ * Return the outcome of the port's last `clear` for this request, if it was
+ * refused.
+ * @param {Desk} desk
+ * @param {Row} row
+ */
 async function findRefusal(desk, row) {
   const {txs} = await desk.ledger.block(row.uncleared_in);
   return (
@@ -200,18 +282,31 @@ async function findRefusal(desk, row) {
   );
 }
 
-// Return a function of a key and an action. It returns the action's result for the
-// latest key: undefined while it runs, and null for a while after it has failed.
+/**
+ * Return a function of a key and an action. It returns the action's result for
+ * the latest key: undefined while it runs, and null for a while after it has
+ * failed.
+ * @template Result
+ * @param {() => void} changed
+ * @returns {(key: string, action: () => Promise<Result>) => Result | null |
+ *   undefined}
+ */
 function latest(changed) {
+  /** @type {{key?: string, result?: Result | null}} */
   let known = {};
   return (key, action) => {
     if (known.key !== key) {
-      const own = (known = {key});
+      known = {key};
+      const own = known;
       action()
-        .catch(() => {
-          setTimeout(() => (own.key = null), PADS_MS);
-          return null;
-        })
+        .catch(
+          /** @returns {null} */ () => {
+            setTimeout(() => {
+              own.key = null;
+            }, PADS_MS);
+            return null;
+          },
+        )
         .then((result) => {
           own.result = result;
           changed();
@@ -223,6 +318,12 @@ function latest(changed) {
 
 // ---- why no clearance comes ----
 
+/**
+ * @param {Row} row
+ * @param {Port[]} ports
+ * @param {number} now
+ * @returns {Verdict | null}
+ */
 function padTrouble({port, pad: name}, ports, now) {
   const pad = ports
     .find((one) => one.name === port)
@@ -242,7 +343,12 @@ function padTrouble({port, pad: name}, ports, now) {
   return reason && {reason, port, pad: name, text: pad.unusable};
 }
 
-// Explain an open request. other: the flight's other half, if it is live.
+/**
+ * Explain an open request. other: the flight's other half, if it is live.
+ * @param {{row: Row, other?: Row, ports: Port[], refusal: OpOutcome, now:
+ *   number, protocol: number}} options
+ * @returns {Verdict}
+ */
 function whyWaiting({row, other, ports, refusal, now, protocol}) {
   const pads = row.movement === "departure" && other ? [row, other] : [row];
   const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
@@ -263,7 +369,10 @@ function whyWaiting({row, other, ports, refusal, now, protocol}) {
   };
 }
 
-// Explain why the ledger's last request for a reservation is no longer open.
+/**
+ * Explain why the ledger's last request for a reservation is no longer open.
+ * @param {Row} row
+ */
 function whyClosed({change, asked_in: asked, cleared_in: cleared}) {
   const cause = change?.height >= asked && change.cause;
   if (cause === "abort_take_off") return "aborted";
@@ -276,7 +385,12 @@ function whyClosed({change, asked_in: asked, cleared_in: cleared}) {
   return "voided";
 }
 
-// Explain a confirmed reservation without an open request.
+/**
+ * Explain a confirmed reservation without an open request.
+ * @param {Row} row
+ * @param {ClearanceRequest} request
+ * @returns {Verdict}
+ */
 function whyUnasked(row, request) {
   const isNewest = request?.height
     ? request.height >= Math.max(row.asked_in, row.change?.height ?? 0)
@@ -289,35 +403,41 @@ function whyUnasked(row, request) {
 
 // ---- one reservation ----
 
-// Follow a reservation until stop(). changed(): the verdict may be another one. It
-// also changes with time alone. Return
-//   verdict(other)  {reason, ...}. Only the reason "cleared" permits the movement;
-//                   it comes with {file, clearance, left}: the ms that remain
-//   starts(legs)    possibleStarts() of the last answer, however old
-//   isFresh()       that answer is recent and confirmed, so it can exclude a start
-//   hasRestarted()  the server started so recently that it may have missed a clearance
-//   protocol()      the ledger's protocol version, or undefined
-//   mayAsk()        the reservation is confirmed, and has no open request of ours
-//   row()           the server's last word, however old, or undefined
-//   now()           the best guess of the ledger's time
-//   earlierNow()    the earlier one of this device's time and the server's
+/**
+ * Follow a reservation until stop(). changed(): the verdict may be another one. It
+ * also changes with time alone. Return
+ *   verdict(other)  other: the flight's other half, if it is live
+ *   starts(legs)    possibleStarts() of the last answer, however old
+ *   isFresh()       that answer is recent and confirmed, so it can exclude a start
+ *   hasRestarted()  the server started so recently that it may have missed a clearance
+ *   protocol()      the ledger's protocol version, or undefined
+ *   mayAsk()        the reservation is confirmed, and has no open request of ours
+ *   row()           the server's last word, however old, or undefined
+ *   now()           the best guess of the ledger's time
+ *   earlierNow()    the earlier one of this device's time and the server's
+ * @param {Desk} desk
+ * @param {string} id
+ * @param {() => void} changed
+ */
 export function followClearance(desk, id, changed) {
-  const proofOf = latest(changed),
-    refusalOf = latest(changed);
-  let heard = null; // the last answer: {flight, age, now, sent, came}
+  /** @type {ReturnType<typeof latest<Awaited<ReturnType<typeof prove>>>>} */
+  const proofOf = latest(changed);
+  /** @type {ReturnType<typeof latest<OpOutcome>>} */
+  const refusalOf = latest(changed);
+  /** @type {(FlightAnswer & {sent: Moment, came: Moment}) | null} */
+  let heard = null; // the last answer
   let isVoid = false; // the page has slept since then
   let answers = 0; // since the last sleep; the first ones only start a confirmation
   let missing = false,
     isStopped = false,
     hasOutbox = false;
-  let ports = [],
-    portsAt = -Infinity;
+  /** @type {Port[]} */
+  let ports = [];
+  let portsAt = -Infinity;
 
   async function ask() {
     const sent = moment();
-    const answer = JSON.parse(
-      new TextDecoder().decode(await loadBytes("flights/" + id, {}, FRESH_MS)),
-    );
+    const answer = await get(`flights/${id}`, null, FRESH_MS);
     const {flight: row, now} = answer,
       request = requestOf(id);
     if (row.reservation !== id || !Number.isSafeInteger(now)) return;
@@ -363,6 +483,7 @@ export function followClearance(desk, id, changed) {
       Math.max(heard.age, 0) + since(heard.sent) < FRESH_MS,
     );
 
+  /** @returns {Verdict} */
   function whyUnsure() {
     if (missing) return {reason: "unknown"};
     if (!isHeard()) return {reason: "unheard"};
@@ -376,6 +497,11 @@ export function followClearance(desk, id, changed) {
     );
   }
 
+  /**
+   * @param {Row} row
+   * @param {ClearanceRequest} request
+   * @returns {Verdict}
+   */
   function judgeCleared(row, request) {
     if (request?.nonce !== row.nonce) return {reason: "other_request"};
     if (request.isOver) return {reason: "over"};
@@ -399,12 +525,20 @@ export function followClearance(desk, id, changed) {
     return {reason: "over"};
   }
 
+  /**
+   * @param {Row} row
+   * @param {Row} other
+   */
   function judgeWaiting(row, other) {
     if (performance.now() - portsAt > PADS_MS) {
       portsAt = performance.now();
       loadPorts([row.port, other?.port ?? row.port]).then(
-        (loaded) => (ports = loaded),
-        () => (ports = []),
+        (loaded) => {
+          ports = loaded;
+        },
+        () => {
+          ports = [];
+        },
       );
     }
     const refusal =
@@ -422,6 +556,7 @@ export function followClearance(desk, id, changed) {
     });
   }
 
+  /** @param {Row[]} legs */
   const starts = (legs) =>
     heard ? possibleStarts(heard, legs, signedTakeOffs()) : [];
   const isUnsettled = () =>
@@ -429,6 +564,10 @@ export function followClearance(desk, id, changed) {
       ({reservation, stage}) => reservation === id && stage === "signed",
     );
 
+  /**
+   * @param {Row} other
+   * @returns {Verdict}
+   */
   function verdict(other) {
     const unsure = whyUnsure();
     if (unsure) return unsure;

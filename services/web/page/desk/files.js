@@ -1,19 +1,37 @@
 // Give the user a file, or a text to paste.
-import {loadBytes} from "../common/api.js";
+import {loadBytes, queryText} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {say} from "../common/words.js";
 import {amount} from "./local.js";
 import {errorText} from "./signing.js";
+/** @import {Failure} from "../common/api.js" */
+/** @import {Child} from "../common/dom.js" */
+/** @import {Desk} from "./main.js" */
+
+/**
+ * @typedef {{currency: string, due: number, open: number, disputed: number}}
+ *   Sums
+ */
+
+/** @typedef {{month?: string, partial?: number}} FileQuery */
 
 const KEPT_MS = 60000; // time for the browser to write a file
 const SAVE_MS = 60000; // time for the server to make one
 
+/**
+ * @param {string} name
+ * @param {Uint8Array<ArrayBuffer>} bytes
+ */
 export function saveFile(name, bytes) {
   const href = URL.createObjectURL(new Blob([bytes]));
   Object.assign(document.createElement("a"), {href, download: name}).click();
   setTimeout(() => URL.revokeObjectURL(href), KEPT_MS);
 }
 
+/**
+ * @param {Desk} desk
+ * @param {string} text
+ */
 export const copyText = (desk, text) =>
   navigator.clipboard.writeText(text).then(
     () => desk.notify(say("Copied.")),
@@ -23,7 +41,11 @@ export const copyText = (desk, text) =>
 // A statement's cells `payment`, `price`, `currency` and `reservation`.
 const PAYMENT = /,(due|open|disputed),(\d+),([^,]*),[0-9a-f]{32},/g;
 
-// Return the sums of a statement: [{currency, due, open, disputed}].
+/**
+ * Return the sums of a statement, for each currency.
+ * @param {Uint8Array} bytes
+ * @returns {Sums[]}
+ */
 function sumsOf(bytes) {
   const sums = new Map();
   for (const [, payment, price, currency] of new TextDecoder()
@@ -36,6 +58,7 @@ function sumsOf(bytes) {
   return [...sums.values()];
 }
 
+/** @param {{name: string, sums: Sums[]}} statement */
 const sumsShape = ({name, sums}) =>
   sums.map(({currency, due, open, disputed}) =>
     el(
@@ -55,8 +78,14 @@ const sumsShape = ({name, sums}) =>
     ),
   );
 
-// Return a function that describes the buttons for a statement and a flight log.
-// whose: {operator} or {port}, as the server takes them.
+/**
+ * Return a function that describes the buttons for a statement and a flight
+ * log.
+ * @param {Desk} desk
+ * @param {{operator: string} | {port: string}} whose
+ * @param {() => void} redraw
+ * @returns {() => Child}
+ */
 export function createReports(desk, whose, redraw) {
   // A statement has the slots of its month, so the next one has lines already.
   const months = Array.from({length: 14}, (_, i) =>
@@ -67,13 +96,23 @@ export function createReports(desk, whose, redraw) {
       .slice(0, 7),
   );
   let month = months[1];
-  let failed = null; // {error, path, query, name}
-  let saved = null; // the last statement: {name, sums}
+  /**
+   * @type {{error: Failure, path: string, query: FileQuery, name: string} |
+   *   null}
+   */
+  let failed = null;
+  /** @type {{name: string, sums: Sums[]} | null} */
+  let saved = null; // the last statement
 
+  /**
+   * @param {string} path
+   * @param {FileQuery} query
+   * @param {string} name
+   */
   async function load(path, query, name) {
     failed = saved = null;
     try {
-      const address = `${path}.csv?${new URLSearchParams({...whose, ...query})}`;
+      const address = `${path}.csv?${queryText({...whose, ...query})}`;
       const bytes = await loadBytes(address, {}, SAVE_MS);
       saveFile(name + ".csv", bytes);
       if (path === "statement") saved = {name, sums: sumsOf(bytes)};
@@ -83,6 +122,7 @@ export function createReports(desk, whose, redraw) {
     redraw();
   }
 
+  /** @param {typeof failed} failure */
   const failureShape = ({error, path, query, name}) =>
     el(
       "div",

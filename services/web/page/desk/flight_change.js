@@ -22,6 +22,54 @@ import {
   stopShape,
 } from "./turnaround_view.js";
 import {hex, operation, unhex} from "./wire.js";
+/** @import {Operations} from "#messages" */
+/** @import {Port, State} from "#openapi" */
+/** @import {Answer} from "../common/answers.d.ts" */
+/** @import {Failure} from "../common/api.js" */
+/** @import {Attributes, Child} from "../common/dom.js" */
+/** @import {Price} from "./dry_run.js" */
+/** @import {Flight, Row} from "./flight_list.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
+/**
+ * @import {FlightEdit, Leg, Obstacle, Plan, Slot, Step, Stop}
+ *   from "./turnaround.js"
+ */
+/** @import {EncodedOp, Receipt} from "./wire.js" */
+
+/**
+ * @typedef {object} ChangeForm
+ * @property {string} action
+ * @property {number} start
+ * @property {string} date
+ * @property {string} time
+ * @property {string[]} pads
+ * @property {number[]} minutes
+ * @property {boolean} isCarried
+ * @property {string} [movesStop]
+ * @property {boolean} [keepsStop]
+ */
+
+/**
+ * @typedef {Pick<Plan, "stops" | "notes"> & {steps: Step[], obstacle?: Obstacle
+ *   | null}} ChangePlan
+ */
+
+/**
+ * The result of a dry run, or its error.
+ * @typedef {object} DryRun
+ * @property {EncodedOp[] | null} ops
+ * @property {Receipt} [receipt]
+ * @property {Answer<"simulate", "post">["fees"]} [fees]
+ * @property {Step} [step] the refused one
+ * @property {string | null} [pad] a better pad for its stop
+ * @property {Failure} [error]
+ */
+
+/**
+ * Steps, and the text that identifies them.
+ * @typedef {{name: string, steps: Step[]}} Tried
+ */
 
 const DRY_RUN_MS = 5000; // a fee grows with time, so a dry run is repeated
 const ANY = 1e12; // as a highest price: any. Only dry runs have it
@@ -36,6 +84,10 @@ const NO_LIMITS = {
 
 // ---- words for the operations ----
 
+/**
+ * @param {string} id
+ * @returns {string}
+ */
 export const shortId = (id) => id.slice(0, 8);
 
 const MOVEMENTS = {
@@ -44,6 +96,10 @@ const MOVEMENTS = {
   arrival: N_("Landing"),
 };
 
+/**
+ * @param {string} movement
+ * @returns {string}
+ */
 export const movementText = (movement) => sayWord(MOVEMENTS, movement);
 
 const ACTIONS = {
@@ -53,8 +109,16 @@ const ACTIONS = {
   confirm: N_("Confirm"),
 };
 
+/**
+ * @param {string} action
+ * @returns {string}
+ */
 export const actionName = (action) => sayWord(ACTIONS, action);
 
+/**
+ * @param {Partial<Leg>} leg
+ * @returns {string}
+ */
 export const legText = ({movement, port, pad, start, end}) =>
   say(
     "{0} at {1}, pad {2}: {3}",
@@ -64,11 +128,16 @@ export const legText = ({movement, port, pad, start, end}) =>
     clockOf(port).span(start, end),
   );
 
+/** @param {Desk} desk */
 export function addChangeSentences(desk) {
   const list = flightList(desk);
+  /** @param {Uint8Array} bytes */
   const legsOf = (bytes) => list.flightOf(hex(bytes))?.legs ?? [];
 
-  // An operation names only an id. A server could list another flight under it.
+  /**
+   * An operation names only an id. A server could list another flight under it.
+   * @param {Uint8Array} bytes
+   */
   function doubt(bytes) {
     const legs = legsOf(bytes);
     return (
@@ -77,6 +146,7 @@ export function addChangeSentences(desk) {
     );
   }
 
+  /** @param {Operations["amend"]} op */
   function amend({reservation, pad, start, end, ...limits}) {
     const id = hex(reservation);
     const {movement = "any", port = ""} =
@@ -89,6 +159,7 @@ export function addChangeSentences(desk) {
     ];
   }
 
+  /** @param {Operations["extend"]} op */
   function extend({reservation, end, ...limits}) {
     const id = hex(reservation),
       {port = "", pad = "", start = end} = list.rowOf(id) ?? {};
@@ -105,6 +176,10 @@ export function addChangeSentences(desk) {
     ];
   }
 
+  /**
+   * @param {string} text
+   * @param {{reservation: Uint8Array}} op
+   */
   const naming = (text, {reservation}) => [
     say(text, shortId(hex(reservation))),
     ...legsOf(reservation).map((leg) => say("{0}.", legText(leg))),
@@ -135,9 +210,14 @@ export function addChangeSentences(desk) {
 
 // ---- operations ----
 
-// The ledger checks a flight after each operation. So the half moves first that
-// leaves room for the other. A landing may be a day after its take-off at most: for
-// a longer way, the flight is split meanwhile.
+/**
+ * The ledger checks a flight after each operation. So the half moves first that
+ * leaves room for the other. A landing may be a day after its take-off at most:
+ * for a longer way, the flight is split meanwhile.
+ * @param {Row[]} legs
+ * @param {Leg[]} moved
+ * @returns {Step[]}
+ */
 function moveSteps(legs, moved) {
   const shift = moved[0].start - legs[0].start;
   const isFar =
@@ -145,10 +225,10 @@ function moveSteps(legs, moved) {
   const steps = legs
     .map(
       (leg, i) =>
-        ["pad", "start", "end"].some(
+        /** @type {const} */ (["pad", "start", "end"]).some(
           (name) => moved[i][name] !== leg[name],
         ) && {
-          ...amendStep(leg, moved[i], leg.version + isFar),
+          ...amendStep(leg, moved[i], leg.version + Number(isFar)),
           stop: moved[i].stop,
         },
     )
@@ -164,22 +244,35 @@ function moveSteps(legs, moved) {
   ];
 }
 
-// Return the steps that confirm or shorten a flight.
+/**
+ * Return the steps that confirm or shorten a flight.
+ * @param {ChangeForm} form
+ * @param {Row[]} legs
+ * @returns {Step[]}
+ */
 function stepsOf({action, minutes}, legs) {
   const reservation = unhex(legs[0].reservation);
   if (action === "confirm")
     return [{name: "confirm", fields: {reservation, version: legs[0].version}}];
   if (action === "shorten") {
     return legs
-      .map((leg, i) => [leg, leg.start + Math.round(minutes[i] * MINUTE)])
-      .filter(([leg, end]) => end > leg.start && end < leg.end)
-      .map(([leg, end]) => amendStep(leg, {...leg, end}));
+      .map((leg, i) => ({
+        leg,
+        end: leg.start + Math.round(minutes[i] * MINUTE),
+      }))
+      .filter(({leg, end}) => end > leg.start && end < leg.end)
+      .map(({leg, end}) => amendStep(leg, {...leg, end}));
   }
   return [];
 }
 
-// Return what a form asks for: {steps, stops, notes, obstacle} as in turnaround.js.
-// around: {flights, ports}.
+/**
+ * Return what a form asks for.
+ * @param {ChangeForm} form
+ * @param {Row[]} old
+ * @param {Pick<FlightEdit, "flights" | "ports">} around
+ * @returns {ChangePlan}
+ */
 function planOf(form, old, around) {
   const shift = form.start - old[0].start;
   if (form.action === "cancel") {
@@ -214,13 +307,23 @@ function planOf(form, old, around) {
   };
 }
 
+/**
+ * @param {Step[]} steps
+ * @param {(i: number) => Price} quoteAt
+ */
 const encode = (steps, quoteAt) =>
   steps.map(({name, fields, leg}, i) =>
     operation(name, leg ? {...fields, ...limitsOf(name, quoteAt(i))} : fields),
   );
 
-// Return {ops, receipt, fees} of a dry run. Without operations, first find the limits
-// for them. They stay null if the ledger refuses the steps at any price.
+/**
+ * Make a dry run. Without operations, first find the limits
+ * for them. They stay null if the ledger refuses the steps at any price.
+ * @param {Desk} desk
+ * @param {Step[]} steps
+ * @param {EncodedOp[] | null} ops
+ * @returns {Promise<DryRun>}
+ */
 async function tryOut(desk, steps, ops) {
   if (ops) return {...(await simulate(desk, ops)), ops};
   const found = await simulate(
@@ -250,9 +353,15 @@ async function tryOut(desk, steps, ops) {
   };
 }
 
-// Return the actions that the ledger can grant for a flight, as far as its rows tell.
+/**
+ * Return the actions that the ledger can grant for a flight, as far as its rows
+ * tell.
+ * @param {Flight} flight
+ * @returns {string[]}
+ */
 export function actionsOf({legs}) {
   const live = legs.filter(isLive);
+  /** @param {...State} wanted */
   const all = (...wanted) =>
     live.length > 0 && live.every((leg) => wanted.includes(leg.state));
   const isGrounded = live.every((leg) => !leg.airborne && !leg.unreported);
@@ -268,9 +377,17 @@ export function actionsOf({legs}) {
 
 // ---- the form ----
 
+/**
+ * @param {string} label
+ * @param {Child} input
+ */
 const field = (label, input) =>
   el("label", {class: "field"}, el("span", {}, label), input);
 
+/**
+ * @param {string} action
+ * @param {DryRun["fees"]} fees
+ */
 function feeText(action, fees) {
   const due = fees
     .filter((fee) => fee.amount > 0)
@@ -306,18 +423,29 @@ const PROMPTS = {
   shorten: N_("Enter fewer minutes."),
 };
 
-// redraw(): the view draws itself again. onDone(entry): the change is granted.
-// Return {shape(flight), close()}.
+/**
+ * redraw(): the view draws itself again. onDone(entry): the change is granted.
+ * Return {shape(flight), close()}.
+ * @param {Desk} desk
+ * @param {Flight} flight
+ * @param {string} action
+ * @param {{redraw: () => void, onDone: (entry: Entry) => void}} options
+ */
 export function openChange(desk, flight, action, {redraw, onDone}) {
   const first = flight.legs.filter(isLive),
     clock = clockOf(first[0].port);
-  // When summer time ends, a clock shows an hour twice. So the form keeps the start
-  // itself, and reads it from its date and time only when the user changes them.
+  /**
+   * When summer time ends, a clock shows an hour twice. So the form keeps the
+   * start itself, and reads it from its date and time only when the user
+   * changes them.
+   * @param {number} start
+   */
   const startFields = (start) => ({
     start,
     date: clock.date(start),
     time: clock.time(start),
   });
+  /** @type {ChangeForm} */
   const form = {
     action,
     ...startFields(first[0].start),
@@ -326,6 +454,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     isCarried: false,
   };
   const signer = createSigner(desk, redraw);
+  /** @type {Map<string, Port>} */
   const ports = new Map(); // by name
   let hasPorts = false; // the request for them has ended
   const around = () => ({
@@ -333,15 +462,24 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     flights: flightsOf(flightList(desk), first[0].aircraft, flight.id),
   });
   let wanted = ""; // names the steps of the last drawing
-  let dryRun = null; // {name, steps, ops, receipt, fees} or {name, ops, error}
-  let refused = null; // {name, steps, receipt}: the ledger's own answer
+  /** @type {(Tried & DryRun) | null} */
+  let dryRun = null;
+  /** @type {(Tried & Entry) | null} */
+  let refused = null; // the ledger's own answer
   let timer = 0,
     turn = 0;
 
-  // A repeated dry run keeps its operations: no price rises while the user reads it.
+  /**
+   * A repeated dry run keeps its operations: no price rises while the user
+   * reads it.
+   * @param {string} name
+   * @param {Step[]} steps
+   * @param {EncodedOp[] | null} [ops]
+   */
   async function run(name, steps, ops = null) {
     const own = ++turn;
     clearTimeout(timer);
+    /** @type {DryRun} */
     const answer = await tryOut(desk, steps, ops).catch((error) => ({
       ops,
       error,
@@ -354,6 +492,11 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     redraw();
   }
 
+  /**
+   * @param {string} name
+   * @param {Attributes} attributes
+   * @param {(value: string) => void} store
+   */
   const input = (name, attributes, store) =>
     el("input", {
       name,
@@ -366,14 +509,19 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
 
   // The inputs keep what the user types. A new key gives them the form's values.
   let filled = 0;
+  /** @param {Partial<ChangeForm>} changes */
   function refill(changes) {
     Object.assign(form, changes);
     filled++;
     redraw();
   }
 
-  // Return the form's values for a free slot of one half, or null if the aircraft's
-  // other flights exclude it.
+  /**
+   * Return the form's values for a free slot of one half, or null if the
+   * aircraft's other flights exclude it.
+   * @param {Step} step
+   * @param {{pad: string, start: number}} slot
+   */
   function valuesFor(step, {pad, start}) {
     const half = first.findIndex(
       (leg) => leg.reservation === step.leg.reservation,
@@ -389,6 +537,10 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
       : values;
   }
 
+  /**
+   * @param {Stop} stop
+   * @param {string} pad
+   */
   const moveStop = ({side, row}, pad) =>
     refill({
       movesStop: row.reservation,
@@ -397,6 +549,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
       ),
     });
 
+  /** @param {"date" | "time"} name */
   const startInput = (name) =>
     input(name, {type: name, value: form[name]}, (value) => {
       const old = startFields(first[0].start);
@@ -407,6 +560,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
           : clock.at(form.date, form.time);
     });
 
+  /** @param {Row[]} legs */
   const moveFields = (legs) => [
     field(say("Day"), startInput("date")),
     field(
@@ -434,6 +588,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     ),
   ];
 
+  /** @param {Row[]} legs */
   const shortenFields = (legs) =>
     legs.map((leg, i) =>
       field(
@@ -452,11 +607,13 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
       ),
     );
 
+  /** @param {Tried & DryRun} dryRun */
   function refusalShape({name, steps, receipt, pad}) {
     const code = causeOf(receipt),
       at = receipt.ops.findIndex((op) => op.code === code);
     const details = receipt.ops[at]?.details,
       port = steps[at]?.leg?.port;
+    /** @param {Slot} slot */
     const span = ({start, end}) => clockOf(port).span(start, end);
     const stop = stopAtFault(steps[at], code);
     const slot =
@@ -509,6 +666,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     );
   }
 
+  /** @param {Tried & DryRun} dryRun */
   function offerShape({name, steps, ops, fees}) {
     const fee = feeText(action, fees);
     return [
@@ -526,6 +684,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     ];
   }
 
+  /** @param {ChangePlan} plan */
   function answerShape({steps, notes, obstacle}) {
     if (signer.isBusy()) return offerShape(dryRun);
     if (obstacle)
@@ -556,6 +715,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     ];
   }
 
+  /** @param {Flight} flight */
   function shape({legs: all}) {
     const legs = all.filter(isLive),
       plan = planOf(form, legs, around());

@@ -1,10 +1,40 @@
 // The flights of this tab's operator, kept up to date for all views.
-//
-// A row is a reservation as /api/v1/flights has it: the server's word, without a
-// proof. proofOf() looks for one in a verified block.
 import {get} from "../common/api.js";
 import {loadClock} from "./local.js";
 import {states} from "./wire.js";
+/** @import {FlightChange, State} from "#openapi" */
+/** @import {Answer} from "../common/answers.d.ts" */
+/** @import {Failure} from "../common/api.js" */
+/** @import {Op} from "../javascript/codec.mjs" */
+/** @import {VerifiedBlock} from "./ledger.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
+/** @import {OpReceipt, Receipt} from "./wire.js" */
+
+/**
+ * A reservation as /api/v1/flights has it: the server's word, without a proof.
+ * proofOf() looks for one in a verified block.
+ * @typedef {import("#openapi").Flight} Row
+ */
+
+/**
+ * A flight, with the take-off first, or a single slot.
+ * @typedef {{id: string, legs: Row[]}} Flight
+ */
+
+/**
+ * An operation, and what became of it.
+ * @typedef {Op & OpReceipt} OpOutcome
+ */
+
+/**
+ * @typedef {object} Proof
+ * @property {string} state
+ * @property {{price: number, currency: string} | null} [price] null if the
+ *   receipt lacks it
+ */
+
+/** @typedef {ReturnType<typeof openList>} FlightList */
 
 const ROWS_MAX = 20000;
 const AGAIN_MS = 2000; // after a failure
@@ -12,23 +42,40 @@ const ENDED = states.slice(states.indexOf("released"));
 const ENDING = ["cancel", "end_flight"]; // they end a reservation as cancelled
 const PRICED = ["reserve", "reservation", "amend"]; // their receipt has the whole price
 
+/**
+ * @param {{state?: State}} row
+ * @returns {boolean}
+ */
 export const isLive = (row) => !ENDED.includes(row.state);
 
-// The address names the half that ends last, so it works during the whole flight.
+/**
+ * The address names the half that ends last, so it works during the whole
+ * flight.
+ * @param {Flight} flight
+ * @returns {string}
+ */
 export const pilotAddress = ({legs}) =>
   "#pilot?reservation=" + encodeURIComponent(legs.findLast(isLive).reservation);
 
+/** @param {OpOutcome} outcome */
 const isGrant = ({code, details}) =>
   code === "granted" && ["granted", "priced"].includes(details?.type);
 
-// Return {name, fields, code, reservation, details} of each operation of a
-// transaction.
+/**
+ * @param {{ops: Op[], receipt?: Receipt}} tx
+ * @returns {OpOutcome[]}
+ */
 export const outcomesOf = ({ops, receipt}) =>
   receipt.ops.map((outcome, i) => ({...ops[i], ...outcome}));
 
-// Return flights: {id, legs}, the take-off first. A landing loses its `pair` when
-// its take-off ends, so an ended half may name the other one alone.
+/**
+ * A landing loses its `pair` when its take-off ends, so an ended half may name
+ * the other one alone.
+ * @param {Map<string, Row>} rows
+ * @returns {Flight[]}
+ */
 function joinHalves(rows) {
+  /** @type {Map<Row, Row>} */
   const halves = new Map();
   for (const row of rows.values()) {
     const other = rows.get(row.pair);
@@ -41,7 +88,9 @@ function joinHalves(rows) {
       halves.set(row, other).set(other, row);
   }
 
+  /** @param {Row} row */
   const rank = ({movement}) => Number(movement !== "departure");
+  /** @type {Map<string, Flight>} */
   const flights = new Map();
   for (const row of rows.values()) {
     const other = halves.get(row);
@@ -55,8 +104,14 @@ function joinHalves(rows) {
   );
 }
 
-// Return {state, price} if the operator's receipt in the block grants this very
-// window, or null. price: {price, currency}, or null if the receipt lacks it.
+/**
+ * Return a proof if the operator's receipt in the block grants this very
+ * window.
+ * @param {VerifiedBlock} block
+ * @param {string} wallet
+ * @param {Row} row
+ * @returns {Proof | null}
+ */
 function findGrant({txs}, wallet, row) {
   const grant = txs
     .filter((tx) => tx.wallet === wallet)
@@ -65,7 +120,7 @@ function findGrant({txs}, wallet, row) {
   if (
     !grant ||
     (grant.fields.aircraft && grant.fields.aircraft !== row.aircraft) ||
-    ["port", "pad", "start", "end"].some(
+    /** @type {const} */ (["port", "pad", "start", "end"]).some(
       (name) => grant.details[name] !== row[name],
     )
   )
@@ -77,6 +132,11 @@ function findGrant({txs}, wallet, row) {
   };
 }
 
+/**
+ * @param {VerifiedBlock} block
+ * @param {string[]} ids
+ * @returns {Proof | null}
+ */
 function findCancel({txs}, ids) {
   return txs
     .flatMap(outcomesOf)
@@ -90,20 +150,35 @@ function findCancel({txs}, ids) {
     : null;
 }
 
+/** @param {Desk} desk */
 function openList(desk) {
+  /** @type {Set<() => void>} */
   const watchers = new Set();
+  /** @type {Map<string, Proof | null | undefined>} */
   const proofs = new Map(); // by what the server claims; undefined: being checked
+  /** @type {Map<string, Partial<Row>>} */
   const own = new Map(); // by id: what this tab's verified transactions have changed
+  /** @type {Set<string>} */
   const ports = new Set(); // their clocks are loaded
-  let rows = new Map(),
-    cursor = null;
+  /** @type {Map<string, Row>} */
+  let rows = new Map();
+  /** @type {string | null} */
+  let cursor = null;
   let isLoading = false,
     isWanted = false;
+  /**
+   * @type {{flights: Flight[] | null, isComplete: boolean, problem: Failure |
+   *   null}}
+   */
   const list = {flights: null, isComplete: false, problem: null};
 
   const report = () => watchers.forEach((watcher) => watcher());
 
-  // A server that is behind, or lies, must not undo what this tab has verified.
+  /**
+   * A server that is behind, or lies, must not undo what this tab has verified.
+   * @param {Row} row
+   * @returns {Row}
+   */
   function correct(row) {
     const isCancelled = [row.reservation, row.pair].some(
       (id) => own.get(id)?.state === "cancelled",
@@ -124,10 +199,11 @@ function openList(desk) {
   }
 
   async function loadPages() {
-    let loaded = new Map(rows),
-      after = cursor,
-      hasChanged = false,
-      answer;
+    let loaded = new Map(rows);
+    let after = cursor;
+    let hasChanged = false;
+    /** @type {Answer<"flights">} */
+    let answer;
     do {
       answer = await get("flights", {
         operator: desk.party.hex,
@@ -150,7 +226,10 @@ function openList(desk) {
     if (hasChanged) rebuild();
   }
 
-  // A page stays open for days.
+  /**
+   * A page stays open for days.
+   * @param {Map<string, Row>} loaded
+   */
   function dropOldest(loaded) {
     for (const [id, row] of loaded) {
       if (loaded.size > ROWS_MAX / 2 && !isLive(row)) loaded.delete(id);
@@ -173,13 +252,14 @@ function openList(desk) {
     isLoading = false;
   }
 
+  /** @param {Entry} entry */
   function takeEntry({wallet, state, ops, receipt, height}) {
     if (wallet !== desk.party.hex || state !== "granted") return;
     for (const op of outcomesOf({ops, receipt})) {
       if (op.name === "cancel") {
         own.set(op.reservation, {
           state: "cancelled",
-          change: {height, time: Date.now()},
+          change: /** @type {FlightChange} */ ({height, time: Date.now()}),
         });
       } else if (["amend", "extend"].includes(op.name)) {
         const {pad, start, end, version} = op.details;
@@ -190,8 +270,13 @@ function openList(desk) {
     refresh();
   }
 
-  // Return what a verified block proves about a row of a flight: {state, price},
-  // null if it proves nothing, or undefined until the watchers are called.
+  /**
+   * Return what a verified block proves about a row of a flight: null if it
+   * proves nothing, or undefined until the watchers are called.
+   * @param {Row} row
+   * @param {Pick<Flight, "legs">} flight
+   * @returns {Proof | null | undefined}
+   */
   function proofOf(row, {legs}) {
     const isCancelled = row.state === "cancelled";
     const height = isCancelled ? row.change?.height : row.granted_in;
@@ -218,11 +303,13 @@ function openList(desk) {
             )
           : findGrant(block, desk.party.hex, row),
       )
-      .catch(({code}) => {
-        if (code !== "not_found")
-          setTimeout(() => proofs.delete(claim) && report(), 5 * AGAIN_MS);
-        return null;
-      })
+      .catch(
+        /** @returns {null} */ ({code}) => {
+          if (code !== "not_found")
+            setTimeout(() => proofs.delete(claim) && report(), 5 * AGAIN_MS);
+          return null;
+        },
+      )
       .then((proof) => {
         proofs.set(claim, proof);
         report();
@@ -230,7 +317,10 @@ function openList(desk) {
     return undefined;
   }
 
-  // Load the clocks of these rows' ports. The watchers are called then.
+  /**
+   * Load the clocks of these rows' ports. The watchers are called then.
+   * @param {{port?: string}[]} legs
+   */
   function needClocks(legs) {
     for (const {port} of legs.filter((leg) => !ports.has(leg.port))) {
       ports.add(port);
@@ -238,6 +328,7 @@ function openList(desk) {
     }
   }
 
+  /** @type {Promise<void>} */
   const answered = new Promise((resolve) =>
     watchers.add(() => (list.flights || list.problem) && resolve()),
   );
@@ -253,8 +344,11 @@ function openList(desk) {
     proofOf,
     needClocks,
     loaded,
+    /** @param {() => void} watcher */
     watch: (watcher) => watchers.add(watcher),
+    /** @param {string} id */
     rowOf: (id) => rows.get(id),
+    /** @param {string} id */
     flightOf: (id) =>
       list.flights?.find(({legs}) =>
         legs.some((leg) => leg.reservation === id),
@@ -262,12 +356,17 @@ function openList(desk) {
   });
 }
 
+/** @type {FlightList | null} */
 let opened = null;
 
-// Return the one list of this tab:
-//   flights       in order of start; null until the first answer
-//   isComplete    false: the operator has more rows than a page keeps
-//   problem       the error of the last request, or null
-//   loaded()      a promise of `flights`, which fails until an answer has come
-//   watch(fn), rowOf(id), flightOf(id), proofOf(row, flight), needClocks(rows)
+/**
+ * Return the one list of this tab:
+ *   flights       in order of start; null until the first answer
+ *   isComplete    false: the operator has more rows than a page keeps
+ *   problem       the error of the last request, or null
+ *   loaded()      a promise of `flights`, which fails until an answer has come
+ *   watch(fn), rowOf(id), flightOf(id), proofOf(row, flight), needClocks(rows)
+ * @param {Desk} desk
+ * @returns {FlightList}
+ */
 export const flightList = (desk) => (opened ??= openList(desk));

@@ -25,8 +25,12 @@ import {hitLeg, routeOf, setbackText, watchSetbacks} from "./setbacks.js";
 import {errorText} from "./signing.js";
 import {canTakeOff} from "./start.js";
 import {isHeldInVain} from "./turnaround.js";
+/** @import {Child} from "../common/dom.js" */
+/** @import {Flight, FlightList, Proof, Row} from "./flight_list.js" */
+/** @import {Desk, View} from "./main.js" */
 
 const PAGE = {live: 20, ended: 5}; // so many flights are shown, and then added
+/** @type {Record<string, string>} */
 const MOODS = {
   confirmed: "good",
   held: "warn",
@@ -42,8 +46,12 @@ const MOODS = {
 
 // ---- one flight ----
 
-// Return the word for a flight's state. Only a proof says "reserved" or "cancelled",
-// and only the pilot's view says "cleared".
+/**
+ * Return the word for a flight's state. Only a proof says "reserved" or
+ * "cancelled", and only the pilot's view says "cleared".
+ * @param {Flight} flight
+ * @param {FlightList} list
+ */
 function stateOf(flight, list) {
   const live = flight.legs.filter(isLive),
     leg = live.at(-1) ?? flight.legs.at(-1);
@@ -70,6 +78,10 @@ function stateOf(flight, list) {
   return live.length > 0 ? "unverified" : "ended";
 }
 
+/**
+ * @param {Row} leg
+ * @param {Proof | null | undefined} proof
+ */
 function priceText(leg, proof) {
   const {price = 0, currency} = proof?.price ?? leg.terms ?? {};
   const text = price > 0 ? amount(price, currency) : say(NC_("price", "free"));
@@ -80,6 +92,11 @@ function priceText(leg, proof) {
       : say("{0} (not verified)", text);
 }
 
+/**
+ * @param {Row} leg
+ * @param {Flight} flight
+ * @param {FlightList} list
+ */
 function legShape(leg, flight, list) {
   const clock = clockOf(leg.port);
   return el(
@@ -96,6 +113,10 @@ function legShape(leg, flight, list) {
   );
 }
 
+/**
+ * @param {Flight} flight
+ * @param {string} state
+ */
 function remarkOf(flight, state) {
   const hit = hitLeg(flight),
     {port, until} = flight.legs[0];
@@ -141,7 +162,10 @@ const REQUESTS = {
   ),
 };
 
-// A dispatcher must see what can start an aircraft, whichever device has asked.
+/**
+ * A dispatcher must see what can start an aircraft, whichever device has asked.
+ * @param {Row} leg
+ */
 function requestShape(leg) {
   const word =
     leg.asked > 0
@@ -162,6 +186,10 @@ function requestShape(leg) {
 
 // ---- files ----
 
+/**
+ * @param {Desk} desk
+ * @param {() => void} redraw
+ */
 function createFiles(desk, redraw) {
   const operator = desk.party.hex;
   const feed = () =>
@@ -240,13 +268,26 @@ const TITLES = {
   ended: N_("Recently ended"),
 };
 
+/**
+ * @param {HTMLElement} root
+ * @param {Desk} desk
+ * @returns {View}
+ */
 export function createFlights(root, desk) {
   const list = flightList(desk);
   const filesShape = createFiles(desk, draw);
   const shown = {...PAGE};
   let isShown = false;
-  let change = null; // the open form: {id, action, shape, isBusy, close}
+  /**
+   * @type {(ReturnType<typeof openChange> & {id: string, action: string}) |
+   *   null}
+   */
+  let change = null; // the open form
 
+  /**
+   * @param {string} id
+   * @param {string} [selector]
+   */
   const focus = (id, selector = "h3") =>
     root
       .querySelector(`[data-flight="${CSS.escape(id)}"] ${selector}`)
@@ -257,6 +298,10 @@ export function createFlights(root, desk) {
     change = null;
   }
 
+  /**
+   * @param {Flight} flight
+   * @param {string} action
+   */
   function toggle(flight, action) {
     const wasOpen = change?.id === flight.id && change.action === action;
     if (change?.isBusy()) return;
@@ -281,6 +326,7 @@ export function createFlights(root, desk) {
     draw();
   }
 
+  /** @param {Flight} flight */
   function flightShape(flight) {
     const {id, legs} = flight,
       state = stateOf(flight, list),
@@ -353,6 +399,11 @@ export function createFlights(root, desk) {
     );
   }
 
+  /**
+   * @param {"live" | "ended"} part
+   * @param {Flight[]} flights
+   * @param {...Child} remarks
+   */
   function partShape(part, flights, ...remarks) {
     const rest = flights.length - shown[part];
     return el(
@@ -394,6 +445,7 @@ export function createFlights(root, desk) {
       !(changed && actionsOf(changed).includes(change.action))
     )
       closeChange();
+    /** @param {Flight} flight */
     const endOf = ({legs}) => legs.at(-1).change?.time ?? 0;
     const live = (flights ?? []).filter(({legs}) => legs.some(isLive));
     const ended = (flights ?? [])

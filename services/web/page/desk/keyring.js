@@ -11,18 +11,31 @@ import {
   makeKey,
 } from "./keys.js";
 import {errorText} from "./signing.js";
+/** @import {Answer} from "../common/answers.d.ts" */
+/** @import {Failure} from "../common/api.js" */
+/** @import {Key} from "./keys.js" */
+/** @import {Desk, View} from "./main.js" */
+
+/**
+ * @typedef {Omit<Answer<"parties/KEY">, "key"> & {key: Key, hex: string}} Party
+ */
 
 // The parties of run/cluster.sh
 const DEMO = {operators: ["alice", "bob"], ports: ["haneda", "kansai", "naha"]};
 const KEY_FILE_MAX = 4096; // bytes
 
-// Return the party of a key. Its role is "none" until it is registered.
+/**
+ * Return the party of a key. Its role is "none" until it is registered.
+ * @param {Key} key
+ * @returns {Promise<Party>}
+ */
 export const loadParty = async (key) => ({
-  ...(await get("parties/" + key.hex)),
+  ...(await get(`parties/${key.hex}`)),
   key,
   hex: key.hex,
 });
 
+/** @param {string} hex */
 const registration = (hex) =>
   `perch-wallet register operator --name NAME --party ${hex}`;
 
@@ -40,16 +53,28 @@ const DEMO_TITLES = {
   ports: N_("Run a port"),
 };
 
-// token: of a demo, or null. hasViews(party): the desk has something for it.
-// choose(party): this tab signs with its key from now on; null: with none.
+/**
+ * token: of a demo, or null. hasViews(party): the desk has something for it.
+ * choose(party): this tab signs with its key from now on; null: with none.
+ * @param {HTMLElement} root
+ * @param {Desk} desk
+ * @param {{token: string | null, hasViews: (party: Party) => boolean, choose:
+ *   (party: Party | null) => void}} options
+ * @returns {View}
+ */
 export function createKeyring(root, desk, {token, hasViews, choose}) {
-  let parties = null,
-    others = 0,
-    network = null;
+  /** @type {Party[] | null} */
+  let parties = null;
+  let others = 0;
+  /** @type {{id: string, name: string} | null} */
+  let network = null;
+  /** @type {string | null} */
   let doomed = null; // the key whose warning is open
+  /** @type {Failure | null} */
   let problem = null;
   let isShown = false,
     isBusy = false;
+  /** @type {Set<string>} */
   const awaited = new Set(); // keys that were not registered
 
   async function load() {
@@ -66,29 +91,35 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     if (registered && !desk.party) choose(registered);
   }
 
-  // Run one action at a time, and show its error.
+  /**
+   * Run one action at a time, and show its error.
+   * @param {() => Promise<unknown>} action
+   */
   async function act(action) {
     if (isBusy) return;
     isBusy = true;
     problem = await action().then(
-      () => null,
+      /** @returns {null} */ () => null,
       (error) => error,
     );
     isBusy = false;
     draw();
   }
 
+  /** @param {() => Promise<Key>} getKey */
   const add = (getKey) =>
     act(async () => {
       const party = await loadParty(await getKey());
       await (hasViews(party) ? choose(party) : load());
     });
 
+  /** @param {string} name */
   const borrow = (name) =>
     add(async () =>
       importKey(desk.ledger, await control(token, "key", {a: name})),
     );
 
+  /** @param {HTMLInputElement} input */
   function read(input) {
     const [file] = input.files;
     if (file)
@@ -98,6 +129,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     input.value = "";
   }
 
+  /** @param {File} file */
   const trust = (file) =>
     act(async () => {
       await desk.ledger
@@ -110,6 +142,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       location.reload();
     });
 
+  /** @param {Party} party */
   const forget = (party) =>
     act(async () => {
       await forgetKey(party.key);
@@ -118,17 +151,20 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       root.querySelector("#make-key").focus();
     });
 
+  /** @param {string} hex */
   function warn(hex) {
     doomed = hex;
     draw();
   }
 
+  /** @param {string} hex */
   const copy = (hex) =>
     act(async () => {
       await navigator.clipboard.writeText(hex);
       desk.notify(say("The public key is copied."));
     });
 
+  /** @param {Party} party */
   function partyShape(party) {
     const {hex, name, role} = party;
     const isUsed = hex === desk.party?.hex,

@@ -5,13 +5,31 @@ import {failure, loadBytes} from "../common/api.js";
 import {loadVerifier} from "../common/verifier.js";
 import {put, readAll} from "./store.js";
 import {hex, openReceipt, openTx, unpack, unpackEach} from "./wire.js";
+/** @import {Verifier} from "../common/verifier.js" */
+/** @import {Receipt, Tx} from "./wire.js" */
+
+/** @typedef {ReturnType<typeof openLedger>} Ledger */
+
+/**
+ * @typedef {object} VerifiedBlock
+ * @property {number} height
+ * @property {number} time
+ * @property {Uint8Array} certified
+ * @property {(Tx & {hash: string, receipt: Receipt})[]} txs
+ */
 
 const VERIFIER = new URL("../verifier.wasm", import.meta.url);
 const BLOCKS_KEPT = 64;
 const MEMBERS_MS = 60000; // a removed voter's signature counts no longer than this
 
-// Return a function that runs `action` once, or again after a failure.
+/**
+ * Return a function that runs `action` once, or again after a failure.
+ * @template Result
+ * @param {() => Promise<Result>} action
+ * @returns {() => Promise<Result>}
+ */
 function once(action) {
+  /** @type {Promise<Result> | undefined} */
   let result;
   return () =>
     (result ??= action().catch((error) => {
@@ -20,6 +38,11 @@ function once(action) {
     }));
 }
 
+/**
+ * @param {Verifier} verifier
+ * @param {Uint8Array} certified
+ * @returns {VerifiedBlock}
+ */
 function openBlock(verifier, certified) {
   const {height, time, block} = verifier.openCertified(certified, Date.now());
   const {txs, receipts} = unpack("block", block);
@@ -35,6 +58,7 @@ function openBlock(verifier, certified) {
 }
 
 export function openLedger() {
+  /** @type {Map<number, Promise<VerifiedBlock>>} */
   const blocks = new Map(); // promises by height, the oldest request first
   let membersAt = -Infinity;
   let isReset = false; // the server shows a reset that the user has not confirmed
@@ -73,7 +97,10 @@ export function openLedger() {
     membersAt = Date.now();
   }
 
-  // One node alone signs a reset, so only a file from the user can confirm it.
+  /**
+   * One node alone signs a reset, so only a file from the user can confirm it.
+   * @param {Uint8Array} file
+   */
   async function trustMembers(file) {
     const {id: known} = await begin();
     // A verifier of its own shows that the file is valid from its first change on.
@@ -92,6 +119,7 @@ export function openLedger() {
 
   const verifier = () => network().then(module);
 
+  /** @param {number} height */
   async function loadBlock(height) {
     const [checker, certified] = await Promise.all([
       verifier(),
@@ -112,23 +140,29 @@ export function openLedger() {
     return block;
   }
 
+  /**
+   * @param {number} height
+   * @returns {Promise<VerifiedBlock>}
+   */
   function block(height) {
     if (!Number.isSafeInteger(height) || height < 1)
       return Promise.reject(failure("unproved", "the server names no block"));
-    if (!blocks.has(height)) {
-      blocks.set(height, loadBlock(height));
-      blocks.get(height).catch(() => blocks.delete(height));
+    let loaded = blocks.get(height);
+    if (!loaded) {
+      loaded = loadBlock(height);
+      blocks.set(height, loaded);
+      loaded.catch(() => blocks.delete(height));
     }
-    if (blocks.size > BLOCKS_KEPT) blocks.delete(blocks.keys().next().value);
-    return blocks.get(height);
+    const [oldest] = blocks.keys();
+    if (blocks.size > BLOCKS_KEPT) blocks.delete(oldest);
+    return loaded;
   }
 
   // These return promises:
   //   id()           the network id, hexadecimal
   //   network()      {id, name}
   //   verifier()     the verifier, with the genesis and the present voters
-  //   block(height)  {height, time, certified, txs}. A transaction has the fields
-  //                  of openTx(), its `hash`, and the `receipt` of openReceipt()
+  //   block(height)  a verified block
   //   trustMembers(file)  keep a file GENESIS.members for the next load of the page
   return {id, network, verifier, block, trustMembers, isReset: () => isReset};
 }

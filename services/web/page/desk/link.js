@@ -1,18 +1,27 @@
 // The desk's connection: whether it is good, and when the ledger has changed.
 import {listen} from "../common/stream.js";
 import {N_} from "../common/words.js";
+/** @import {Block} from "#openapi" */
+/** @import {Status} from "../common/feed.js" */
+
+/**
+ * link     null, or the marked text for what is wrong; only if that has changed
+ * change   the ledger has new blocks, or some may have been missed
+ * block    an event of the server's stream
+ * @typedef {["link", string | null] | ["change", undefined?] | ["block",
+ *   Block]} LinkEvent
+ */
 
 const CHANGE_MS = 500; // time between two reports of a change
 
-// emit(type, data) gets
-//   link     null, or the marked text for what is wrong; only if that has changed
-//   change   the ledger has new blocks, or some may have been missed
-//   block    an event of the server's stream
+/** @param {(...event: LinkEvent) => void} emit */
 export function followLink(emit) {
   let isAnswered = true,
     isWorking = true;
-  let problem = null,
-    network = null;
+  /** @type {string | null} */
+  let problem = null;
+  /** @type {string | null} */
+  let network = null;
   let isResting = false,
     hasChanged = false;
 
@@ -45,11 +54,13 @@ export function followLink(emit) {
     }, CHANGE_MS);
   }
 
+  /** @param {string | null} why */
   function takeLink(why) {
     isAnswered = why === null;
     report();
   }
 
+  /** @param {Status} status */
   function takeStatus({network: {id}, stale, final}) {
     // The keys and the verifier belong to one network.
     if (id !== (network ??= id)) location.reload();
@@ -59,7 +70,7 @@ export function followLink(emit) {
 
   addEventListener("online", report);
   addEventListener("offline", report);
-  listen((type, data) => {
+  listen((...[type, data]) => {
     if (type === "link") takeLink(data);
     else if (type === "network") takeStatus(data);
     else if (type === "block") emit("block", data);

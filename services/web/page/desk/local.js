@@ -4,6 +4,9 @@
 // browser's zone is never used: a dispatcher may be far from the port.
 import {get} from "../common/api.js";
 import {N_, dayAt, number, say} from "../common/words.js";
+/** @import {Policy} from "#openapi" */
+
+/** @typedef {ReturnType<typeof clockFrom>} Clock */
 
 export const MINUTE = 60 * 1000;
 export const HOUR = 60 * MINUTE;
@@ -11,15 +14,24 @@ export const DAY = 24 * HOUR;
 const TIME_MAX = 25e13; // the ledger admits later times than a Date can write
 const FRESH_MS = MINUTE;
 
-// Return the clock of a policy. Offsets are minutes east of UTC.
+/**
+ * Return the clock of a policy. Offsets are minutes east of UTC.
+ * @param {Pick<Policy, "offset" | "changes">} policy
+ */
 export function clockFrom({offset: first, changes}) {
+  /** @param {number} ms */
   const offset = (ms) => changes.findLast(({at}) => at <= ms)?.offset ?? first;
+  /** @param {number} ms */
   const face = (ms) =>
     new Date(Math.min(ms, TIME_MAX) + offset(ms) * MINUTE).toISOString();
+  /** @param {number} ms */
   const date = (ms) => face(ms).slice(0, 10);
+  /** @param {number} ms */
   const time = (ms) => face(ms).slice(11, ms % MINUTE < 1000 ? 16 : 19);
+  /** @param {number} ms */
   const day = (ms) => dayAt(Math.min(ms, TIME_MAX), offset(ms));
 
+  /** @param {number} ms */
   function zone(ms) {
     const size = Math.abs(offset(ms));
     const minutes = size % 60 ? ":" + String(size % 60).padStart(2, "0") : "";
@@ -28,8 +40,12 @@ export function clockFrom({offset: first, changes}) {
       : `UTC${offset(ms) < 0 ? "−" : "+"}${Math.floor(size / 60)}${minutes}`;
   }
 
-  // Return the first moment at which the clock shows this. For a time that the
-  // clock skips, return a moment after the gap.
+  /**
+   * Return the first moment at which the clock shows this. For a time that the
+   * clock skips, return a moment after the gap.
+   * @param {string} dateText
+   * @param {string} timeText
+   */
   function at(dateText, timeText) {
     const shown = Date.parse(`${dateText}T${timeText}Z`);
     const [before, after] = [-DAY, DAY].map(
@@ -40,6 +56,7 @@ export function clockFrom({offset: first, changes}) {
     );
   }
 
+  /** @param {number} ms */
   function dayOf(ms) {
     const next = new Date(Date.parse(date(ms)) + DAY)
       .toISOString()
@@ -47,7 +64,12 @@ export function clockFrom({offset: first, changes}) {
     return {from: at(date(ms), "00:00"), until: at(next, "00:00")};
   }
 
+  /** @param {number} ms */
   const moment = (ms) => `${day(ms)}, ${time(ms)} (${zone(ms)})`;
+  /**
+   * @param {number} start
+   * @param {number} end
+   */
   const span = (start, end) =>
     date(start) === date(end) && offset(start) === offset(end)
       ? `${day(start)}, ${time(start)}–${time(end)} (${zone(start)})`
@@ -57,16 +79,26 @@ export function clockFrom({offset: first, changes}) {
 }
 
 const UTC = clockFrom({offset: 0, changes: []});
+/** @type {Map<string, Clock>} */
 const clocks = new Map(); // by port
-const loads = new Map(); // by port: {promise, at}
+/** @type {Map<string, {promise: Promise<Clock>, at: number}>} */
+const loads = new Map(); // by port
 
-// Return a port's clock at once: that of UTC, until it is loaded.
+/**
+ * Return a port's clock at once: that of UTC, until it is loaded.
+ * @param {string} port
+ * @returns {Clock}
+ */
 export const clockOf = (port) => clocks.get(port) ?? UTC;
 
-// Return a promise of a port's clock. A minute later, it is loaded again.
+/**
+ * Return a promise of a port's clock. A minute later, it is loaded again.
+ * @param {string} port
+ * @returns {Promise<Clock>}
+ */
 export function loadClock(port) {
   if (!(Date.now() < loads.get(port)?.at + FRESH_MS)) {
-    const promise = get("policies/" + encodeURIComponent(port)).then((policy) =>
+    const promise = get(`policies/${encodeURIComponent(port)}`).then((policy) =>
       clocks.set(port, clockFrom(policy)).get(port),
     );
     loads.set(port, {promise, at: Date.now()});
@@ -75,18 +107,30 @@ export function loadClock(port) {
   return loads.get(port).promise;
 }
 
+/**
+ * @param {number} value
+ * @param {string} currency
+ * @returns {string}
+ */
 export const amount = (value, currency) =>
   `${number(value)} ${currency}`.trim();
 
-// Return a length like "1 h 30 min".
+/**
+ * Return a length like "1 h 30 min".
+ * @param {number} ms
+ * @returns {string}
+ */
 export function length(ms) {
+  /** @type {[string, number][]} */
   const parts = [
     [N_("{0} h"), Math.floor(ms / HOUR)],
     [N_("{0} min"), Math.floor((ms % HOUR) / MINUTE)],
     [N_("{0} s"), (ms % MINUTE) / 1000],
-  ].filter(([, count]) => count > 0);
+  ];
   return (
-    parts.map(([text, count]) => say(text, number(count))).join(" ") ||
-    say("{0} min", 0)
+    parts
+      .filter(([, count]) => count > 0)
+      .map(([text, count]) => say(text, number(count)))
+      .join(" ") || say("{0} min", 0)
   );
 }

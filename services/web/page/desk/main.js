@@ -23,21 +23,60 @@ import {createPending} from "./pending.js";
 import {createPilot} from "./pilot.js";
 import {createPort} from "./port.js";
 import {errorText} from "./signing.js";
+/** @import {Failure} from "../common/api.js" */
+/** @import {Verifier} from "../common/verifier.js" */
+/** @import {Party} from "./keyring.js" */
+/** @import {Ledger} from "./ledger.js" */
+/** @import {LinkEvent} from "./link.js" */
+/** @import {Notify} from "./notices.js" */
+/** @import {Outbox} from "./outbox.js" */
+/** @import {Pending} from "./pending.js" */
+
+/**
+ * The desk, as views see it.
+ * @typedef {object} Desk
+ * @property {Party | null} party never changes once it is set: another party
+ *   reloads the tab
+ * @property {Ledger} ledger
+ * @property {Outbox} outbox
+ * @property {Pending | null} pending
+ * @property {boolean} isDemo
+ * @property {boolean} isOnline
+ * @property {Notify} notify
+ * @property {(type: LinkEvent[0], take: () => void) => void} on
+ * @property {(view: string, parameters?: Record<string, string>) => void} go
+ * @property {(word: string) => string} refusal gives the sentence for the word
+ *   of a refusal
+ */
+
+/**
+ * @typedef {{show: (parameters: Record<string, string>) => void, hide: () =>
+ *   void}} View
+ */
+
+/** @typedef {(root: HTMLElement, desk: Desk) => View} CreateView */
 
 const AGAIN_MS = 1000;
 // The views of each role. The first one is its home.
+/** @type {Record<string, Record<string, CreateView>>} */
 const VIEWS = {
   operator: {book: createBook, flights: createFlights, pilot: createPilot},
   controller: {port: createPort},
 };
 
+/** @param {string} name */
 const find = (name) => document.getElementById(name);
 const main = document.querySelector("main");
 const events = new EventTarget();
-const views = new Map(); // by name: {root, show, hide}
+/** @type {Map<string, View & {root: HTMLElement}>} */
+const views = new Map(); // by name
+/** @type {string | null} */
 let current = null; // the name of the view that is shown
+/** @type {string | null} */
 let problem = null; // the marked text for what is wrong with the connection
+/** @type {Failure | null} */
 let failure = null; // the error that keeps the desk from starting
+/** @type {Verifier | null} */
 let verifier = null;
 
 // Return the token of a demo, or null. It leaves the address, which people share.
@@ -54,21 +93,20 @@ function takeToken() {
 
 const token = takeToken();
 const ledger = openLedger();
+/** @type {Desk} */
 const desk = {
-  party: null, // never changes once it is set: another party reloads the tab
+  party: null,
   ledger,
   outbox: openOutbox(ledger),
   pending: null,
   isDemo: Boolean(token),
   isOnline: true,
   notify: createNotices(find("notices")),
-  // type: "link", "change" or "block" of link.js
-  on: (type, take) => events.addEventListener(type, ({detail}) => take(detail)),
+  on: (type, take) => events.addEventListener(type, () => take()),
   go(name, parameters = {}) {
     const query = String(new URLSearchParams(parameters));
     location.hash = name + (query && "?" + query);
   },
-  // Return the sentence for the word of a refusal.
   refusal(word) {
     const text = verifier?.refusalText(word, settings.language) || word;
     return text[0].toUpperCase() + text.slice(1);
@@ -77,6 +115,10 @@ const desk = {
 
 // ---- views ----
 
+/**
+ * @param {string} name
+ * @param {CreateView} create
+ */
 function addView(name, create) {
   const root = Object.assign(document.createElement("div"), {
     id: "view-" + name,
@@ -171,9 +213,14 @@ function translate() {
 
 // ---- the party ----
 
+/** @param {Party} party */
 const hasViews = (party) => Object.hasOwn(VIEWS, party.role);
 
-// Return the result of an action. Until it works, show why it fails.
+/**
+ * Return the result of an action. Until it works, show why it fails.
+ * @template Result
+ * @param {() => Promise<Result>} action
+ */
 async function insist(action) {
   for (; ; await wait(AGAIN_MS)) {
     try {
@@ -188,6 +235,7 @@ async function insist(action) {
   }
 }
 
+/** @param {Party} party */
 async function begin(party) {
   desk.party = party;
   desk.pending = createPending(find("outbox"), desk);
@@ -199,6 +247,7 @@ async function begin(party) {
   desk.pending.draw();
 }
 
+/** @param {Party | null} party */
 function choose(party) {
   remember("sessionStorage", "party", party?.hex ?? "");
   if (location.hash === "#keys")
@@ -220,15 +269,17 @@ async function findParty() {
 
 // ---- the start ----
 
-followLink((type, detail) => {
+followLink((...[type, detail]) => {
   if (type === "link") {
     problem = detail;
     desk.isOnline = problem === null;
     drawFrame();
   }
-  events.dispatchEvent(new CustomEvent(type, {detail}));
+  events.dispatchEvent(new Event(type));
 });
-find("network").href = "../" + (token ? "#" + encodeURIComponent(token) : "");
+set(find("network"), {
+  href: "../" + (token ? "#" + encodeURIComponent(token) : ""),
+});
 find("language").onclick = () => {
   change("language", settings.language === "ja" ? "en" : "ja");
   translate();

@@ -2,12 +2,21 @@
 import {classes, el, fill} from "../common/dom.js";
 import {say} from "../common/words.js";
 
+/** @typedef {(text: string, mood?: "good" | "warn" | "bad") => void} Notify */
+
+/** @typedef {{key: number, text: string, mood: string}} Notice */
+
 const NOTICE_MS = 8000;
 const NOTICES_MAX = 4;
 
-// Return notify(text, mood). mood: "good" and "warn" go by themselves, and "bad"
-// stays until the user closes it.
+/**
+ * Return notify(text, mood). mood: "good" and "warn" go by themselves, and
+ * "bad" stays until the user closes it.
+ * @param {HTMLElement} root
+ * @returns {Notify}
+ */
 export function createNotices(root) {
+  /** @type {Notice[]} */
   let notices = [];
   let count = 0;
 
@@ -28,6 +37,7 @@ export function createNotices(root) {
       ),
     );
 
+  /** @param {Notice} notice */
   function close(notice) {
     notices = notices.filter((other) => other !== notice);
     draw();

@@ -4,25 +4,38 @@ import {classes, el, fill} from "../common/dom.js";
 import {say} from "../common/words.js";
 import {loadClock} from "./local.js";
 import {outcomeText, sentencesShape} from "./signing.js";
+/** @import {Desk} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
 
+/** @typedef {ReturnType<typeof createPending>} Pending */
+
+/** @type {Record<string, string>} */
 const MOODS = {granted: "good", refused: "bad", lapsed: "bad", waiting: "warn"};
 
+/** @param {Entry} entry */
 const isOpen = ({state}) => state === "sending" || state === "waiting";
 
-// Return
-//   draw()
-//   settle(entry, isSeen): a signer has got an outcome; isSeen: its view shows it
+/**
+ * Return
+ *   draw()
+ *   settle(entry, isSeen): a signer has got an outcome; isSeen: its view shows it
+ * @param {HTMLElement} root
+ * @param {Desk} desk
+ */
 export function createPending(root, desk) {
   const openedAt = Date.now();
+  /** @type {Set<string>} */
   const shown = new Set(); // ids
   const entries = () => desk.outbox.entries(desk.party.hex);
 
+  /** @param {string} id */
   function dismiss(id) {
     shown.delete(id);
     desk.outbox.dismiss(id).catch(() => {}); // then a reload shows it again
     draw();
   }
 
+  /** @param {Entry} entry */
   const entryShape = (entry) =>
     el(
       "li",
@@ -55,6 +68,7 @@ export function createPending(root, desk) {
     fill(root, list.length > 0 && el("ul", {}, list.map(entryShape)));
   }
 
+  /** @param {Entry} entry */
   function show({id, ops}) {
     shown.add(id);
     for (const {
@@ -65,6 +79,7 @@ export function createPending(root, desk) {
     draw();
   }
 
+  /** @param {Entry} entry */
   function take(entry) {
     if (shown.has(entry.id)) draw();
     else if (entry.at < openedAt || entry.state === "waiting") show(entry);
@@ -74,6 +89,10 @@ export function createPending(root, desk) {
   entries().forEach(take);
   return {
     draw,
+    /**
+     * @param {Entry} entry
+     * @param {boolean} isSeen
+     */
     settle: (entry, isSeen) => (isSeen ? dismiss(entry.id) : show(entry)),
   };
 }

@@ -33,6 +33,31 @@ import {routeOf, setbackText} from "./setbacks.js";
 import {createSigner, errorText} from "./signing.js";
 import {canTakeOff} from "./start.js";
 import {operation, unhex} from "./wire.js";
+/** @import {Verifier} from "../common/verifier.js" */
+/** @import {Verdict} from "./clearance.js" */
+/** @import {Flight, Row} from "./flight_list.js" */
+/** @import {Desk, View} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
+/** @import {Situation} from "./pilot_actions.js" */
+/** @import {Signer} from "./signing.js" */
+/** @import {PossibleStart} from "./start.js" */
+
+/**
+ * The state of one address. So a late answer neither blocks another flight, nor
+ * appears there.
+ * @typedef {object} Visit
+ * @property {Record<string, Signer>} signers
+ * @property {number[]} aborts the times of the taps without an answer
+ * @property {number} [askedAt] the time of the last request to take off
+ * @property {Entry | null} done the entry of its last action
+ */
+
+/** @typedef {{mayStart: boolean, title: string, remark?: string}} Warning */
+
+/**
+ * The path of an SVG, in modules.
+ * @typedef {{size: number, path: string}} QrPath
+ */
 
 const DRAW_MS = 100;
 const CHOICES_MAX = 20;
@@ -132,6 +157,11 @@ const REASONS = {
   ),
 };
 
+/**
+ * @param {Desk} desk
+ * @param {Verdict} verdict
+ * @param {Row} row
+ */
 function reasonText(desk, verdict, row) {
   const {reason, port, pad, text, code, error, refusal} = verdict;
   if (reason === "state") {
@@ -154,7 +184,8 @@ function reasonText(desk, verdict, row) {
       "You cannot leave now, because the landing slot cannot begin " +
         "earlier. Wait for your slot, or move the flight.",
     );
-  const values = {
+  /** @type {Record<string, () => string[]>} */
+  const valuesOf = {
     not_free: () => [clockOf(row.port).moment(row.start)],
     clock: () => [length(Math.round(Math.abs(error) / 1000) * 1000)],
     early: () => [clockOf(row.port).moment(row.start)],
@@ -164,12 +195,18 @@ function reasonText(desk, verdict, row) {
         ? `${refusal.details.port}: ${ownerWords(refusal.details)}`
         : desk.refusal(refusal.code),
     ],
-  }[reason]?.() ?? [port, pad, text];
+  };
+  const values = valuesOf[reason]?.() ?? [port, pad, text];
   return sayWord(REASONS, reason, ...values);
 }
 
-// Explain a possible start, unless the verdict's reason does that.
+/**
+ * Explain a possible start, unless the verdict's reason does that.
+ * @param {Situation} situation
+ * @param {Verdict} verdict
+ */
 function startText({id, legs, starts}, {reason}) {
+  /** @param {PossibleStart["stage"]} stage */
   const has = (stage) => starts.some((one) => one.stage === stage);
   const other = starts.find(
     (one) =>
@@ -197,7 +234,11 @@ function startText({id, legs, starts}, {reason}) {
 
 // ---- the QR code ----
 
-// Return {size, path} of an SVG, in modules.
+/**
+ * @param {Verifier} verifier
+ * @param {Uint8Array} file
+ * @returns {QrPath}
+ */
 function qrPath(verifier, file) {
   const {size, modules} = verifier.qrCode(verifier.clearanceText(file));
   const squares = Array.from(modules, (isBlack, i) =>
@@ -208,7 +249,11 @@ function qrPath(verifier, file) {
   return {size: size + 2 * QUIET, path: squares.join("")};
 }
 
-// Each module gets the same whole number of the device's pixels.
+/**
+ * Each module gets the same whole number of the device's pixels.
+ * @param {QrPath} path
+ * @param {number} room
+ */
 function qrShape({size, path}, room) {
   const pixels = Math.floor(
     (Math.min(room, QR_PIXELS_MAX) * devicePixelRatio) / size,
@@ -229,16 +274,21 @@ function qrShape({size, path}, room) {
 
 // ---- the view ----
 
-// Return the half of a flight that the pilot needs next.
+/**
+ * Return the half of a flight that the pilot needs next.
+ * @param {Flight} flight
+ */
 const nextLeg = ({legs}) =>
   legs.find(
     (leg) => isLive(leg) && (leg.state !== "contingent" || leg === legs.at(-1)),
   ) ?? legs.at(-1);
 
+/** @param {Row} row */
 const isOnPad = (row) =>
   isLive(row) &&
   (row.on_pad || row.state === "occupied" || row.state === "overstay");
 
+/** @param {Row} row */
 const isFlying = (row) =>
   Boolean(row) &&
   isLive(row) &&
@@ -271,24 +321,36 @@ const CONFIRMATIONS = {
   emergency: N_("Yes, declare an emergency"),
 };
 
+/**
+ * @param {HTMLElement} root
+ * @param {Desk} desk
+ * @returns {View}
+ */
 export function createPilot(root, desk) {
   const list = flightList(desk);
+  /** @type {Map<string, Visit>} */
   const visits = new Map(); // by the reservation of an address
+  /** @type {WeakMap<Uint8Array, QrPath | null>} */
   const codes = new WeakMap(); // by file: its QR code, or null if it is too large
+  /** @type {string | null} */
   let given = null; // the reservation of the address; "": none; null: the view is hidden
+  /** @type {string | null} */
   let chosen = null; // the half that the pilot has picked, if any
-  let followed = null; // {id, ...followClearance()}
+  /** @type {(ReturnType<typeof followClearance> & {id: string}) | null} */
+  let followed = null;
+  /** @type {string | null} */
   let asking = null; // the action that waits for its confirmation
+  /** @type {Visit | null} */
   let visit = null; // that of the present address, or null
-  let aircraft = "",
-    timer = 0,
-    signedAt = 0,
-    verifier = null,
-    awake = null;
+  let aircraft = "";
+  let timer = 0;
+  let signedAt = 0;
+  /** @type {Verifier | null} */
+  let verifier = null;
+  /** @type {Promise<WakeLockSentinel | null> | null} */
+  let awake = null;
 
-  // Each address has its own signers, `aborts`: the times of the taps without an
-  // answer, `askedAt`: that of the last request to take off, and `done`: the entry of its
-  // last action. So a late answer neither blocks another flight, nor appears there.
+  /** @param {string} id */
   function visitOf(id) {
     if (!visits.has(id)) {
       visits.set(id, {
@@ -302,6 +364,7 @@ export function createPilot(root, desk) {
     return visits.get(id);
   }
 
+  /** @param {string} id */
   function follow(id) {
     if (followed?.id === id) return;
     followed?.stop();
@@ -313,12 +376,20 @@ export function createPilot(root, desk) {
     awake?.then((lock) => lock?.release());
     awake =
       given && !document.hidden
-        ? navigator.wakeLock?.request("screen").catch(() => null)
+        ? navigator.wakeLock
+            ?.request("screen")
+            .catch(/** @returns {null} */ () => null)
         : null;
   }
 
-  // Return {mayStart, title, remark} of a verdict other than "cleared". A pilot who
-  // is about to land must read "not cleared" first.
+  /**
+   * Return the warning of a verdict other than "cleared". A pilot who
+   * is about to land must read "not cleared" first.
+   * @param {Situation} situation
+   * @param {Verdict} verdict
+   * @param {Row} row
+   * @returns {Warning}
+   */
   function warningOf(situation, verdict, row) {
     const {starts, mayStart} = situation;
     if (isFlying(row) && starts.every(({stage}) => stage !== "cleared"))
@@ -345,6 +416,11 @@ export function createPilot(root, desk) {
         };
   }
 
+  /**
+   * @param {Verdict} verdict
+   * @param {Row} row
+   * @param {Warning} warning
+   */
   function verdictShape(verdict, row, {mayStart, title, remark}) {
     const {clearance, left} = verdict,
       isCleared = verdict.reason === "cleared";
@@ -397,10 +473,15 @@ export function createPilot(root, desk) {
     );
   }
 
+  /** @param {Row} row */
   const aircraftFlights = ({aircraft: id}) =>
     (list.flights ?? []).filter(({legs}) => id && legs[0].aircraft === id);
 
-  // True if the aircraft holds the pad of a take-off that begins soon.
+  /**
+   * True if the aircraft holds the pad of a take-off that begins soon.
+   * @param {Row} row
+   * @param {Situation} situation
+   */
   const mayLeaveEarly = (row, {protocol, now}) =>
     protocol > 1 &&
     row?.state === "confirmed" &&
@@ -414,9 +495,16 @@ export function createPilot(root, desk) {
       ),
     );
 
-  // A request to take off expires by the earlier of two clocks, so neither a fast
-  // device nor a server that lies can prolong it. With a wrong clock, the page could
-  // not show the clearance, so it starts no aircraft.
+  /**
+   * A request to take off expires by the earlier of two clocks, so neither a
+   * fast device nor a server that lies can prolong it. With a wrong clock, the
+   * page could not show the clearance, so it starts no aircraft.
+   * @param {string} name
+   * @param {Row} row
+   * @param {string} named
+   * @param {string} label
+   * @param {Verdict} verdict
+   */
   function signRequestShape(name, row, named, label, verdict) {
     const reservation = unhex(row.reservation),
       isTakeOff = canTakeOff(row) && !row.airborne;
@@ -443,8 +531,14 @@ export function createPilot(root, desk) {
     });
   }
 
-  // The request always names its aircraft, because a controller may start that. So
-  // the ledger refuses it if the server has shown another aircraft's reservation.
+  /**
+   * The request always names its aircraft, because a controller may start that.
+   * So the ledger refuses it if the server has shown another aircraft's
+   * reservation.
+   * @param {Row} row
+   * @param {Verdict} verdict
+   * @param {Situation} situation
+   */
   function requestShape(row, verdict, {protocol, now}) {
     let named = "",
       problem = null;
@@ -498,7 +592,12 @@ export function createPilot(root, desk) {
     );
   }
 
-  // Describe what the pilot can do next, while the aircraft is not cleared.
+  /**
+   * Describe what the pilot can do next, while the aircraft is not cleared.
+   * @param {Row} row
+   * @param {Verdict} verdict
+   * @param {Situation} situation
+   */
   function stepsShape(row, verdict, situation) {
     const {legs, protocol} = situation,
       landing = legs.findLast(isLive);
@@ -547,6 +646,7 @@ export function createPilot(root, desk) {
     );
   }
 
+  /** @param {Verdict} verdict */
   function codeShape({file, clearance}) {
     if (verifier && !codes.has(file)) {
       codes.set(file, null); // a file that is too large for a code throws
@@ -587,11 +687,15 @@ export function createPilot(root, desk) {
     );
   }
 
+  /** @param {{reservation: string}[]} rows */
   const withdraw = (rows) =>
     rows.forEach((one) => withdrawRequest(desk, one.reservation));
 
-  // An abort has no signer, because nothing may disable it. Another tap sends a new
-  // transaction if the last one is overdue.
+  /**
+   * An abort has no signer, because nothing may disable it. Another tap sends a
+   * new transaction if the last one is overdue.
+   * @param {Situation} situation
+   */
   async function abort(situation) {
     const own = visit,
       at = performance.now();
@@ -615,7 +719,11 @@ export function createPilot(root, desk) {
     own.aborts = own.aborts.filter((time) => time !== at);
   }
 
-  // The button stays after an abort, so a second tap cannot hit "Ask to take off".
+  /**
+   * The button stays after an abort, so a second tap cannot hit "Ask to take
+   * off".
+   * @param {Situation} situation
+   */
   function abortShape(situation) {
     const hasAbort = situation.protocol > 1,
       name = hasAbort ? "abort" : "stop";
@@ -634,6 +742,10 @@ export function createPilot(root, desk) {
     );
   }
 
+  /**
+   * @param {Visit} visit
+   * @param {Situation} situation
+   */
   function doneShape({done, aborts}, {legs, starts}) {
     // The ledger grants an abort until the port has reported the take-off.
     const hasLeft =
@@ -669,6 +781,7 @@ export function createPilot(root, desk) {
     );
   }
 
+  /** @param {string} name */
   function confirm(name) {
     asking = name;
     draw();
@@ -677,6 +790,7 @@ export function createPilot(root, desk) {
     else if (!dialog.open) dialog.showModal();
   }
 
+  /** @param {Situation} situation */
   function dialogShape(situation) {
     const name = asking,
       {id, legs, protocol} = situation;
@@ -746,6 +860,7 @@ export function createPilot(root, desk) {
     );
   }
 
+  /** @param {Pick<Flight, "legs">} flight */
   const legsShape = ({legs}) =>
     el(
       "div",
@@ -920,7 +1035,7 @@ export function createPilot(root, desk) {
         (loaded) => (verifier = loaded),
         () => {},
       );
-      timer = given && setInterval(draw, DRAW_MS);
+      timer = given ? setInterval(draw, DRAW_MS) : 0;
       stayAwake();
       draw();
     },

@@ -7,23 +7,42 @@ import {clockOf, MINUTE} from "./local.js";
 import {addSentences, outcomeText} from "./signing.js";
 import {canTakeOff} from "./start.js";
 import {hex, operation, states, unhex} from "./wire.js";
+/** @import {FlightList, OpOutcome, Row} from "./flight_list.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
+/** @import {PossibleStart} from "./start.js" */
+/** @import {EncodedOp} from "./wire.js" */
+
+/**
+ * Before the server's first answer, the lists can be empty.
+ * @typedef {object} Situation
+ * @property {string} id the followed reservation
+ * @property {Row[]} legs the rows of its flight
+ * @property {PossibleStart[]} starts
+ * @property {boolean} mayStart the verdict is amber
+ * @property {number} protocol the ledger's protocol version
+ * @property {number} now the ledger's time
+ */
+
+/** @typedef {Partial<Row> & {reservation: string, nonce: number}} TakeOff */
 
 const AROUND = {after: MINUTE / 2, length: 5 * MINUTE}; // the window of a go-around
 const STOPS_MAX = 32; // in one transaction
 
-// A situation is {id, legs, starts, mayStart, protocol, now}: the followed reservation,
-// the rows of its flight, the result of possibleStarts(), whether the verdict is amber,
-// and the ledger's protocol version and time. Before the server's first answer, the
-// lists can be empty.
-
+/** @param {TakeOff} row */
 const isWaitingToStart = (row) =>
   canTakeOff(row) &&
   !row.airborne &&
   ["confirmed", "cleared"].includes(row.state);
 
-// Return the take-offs that a stop names, each once. The flight's own take-off is
-// always included: another device may have asked a moment ago.
+/**
+ * Return the take-offs that a stop names, each once. The flight's own take-off
+ * is always included: another device may have asked a moment ago.
+ * @param {Pick<Situation, "legs" | "starts"> & {id?: string}} situation
+ * @returns {TakeOff[]}
+ */
 export function takeOffsOf({id, legs, starts}) {
+  /** @type {TakeOff[]} */
   const own =
     legs.length === 0
       ? [{reservation: id, nonce: 0}]
@@ -36,11 +55,16 @@ export function takeOffsOf({id, legs, starts}) {
   );
 }
 
+/**
+ * @param {"cancel" | "declare_emergency"} name
+ * @returns {(takeOff: TakeOff) => EncodedOp}
+ */
 const naming =
   (name) =>
   ({reservation}) =>
     operation(name, {reservation: unhex(reservation)});
 
+/** @param {Situation} situation */
 const abortOps = (situation) =>
   takeOffsOf(situation).map((one) =>
     operation("abort_take_off", {
@@ -49,8 +73,13 @@ const abortOps = (situation) =>
     }),
   );
 
-// Protocol version 1 has no abort. There, `cancel` stops a take-off before its
-// clearance, and an emergency after it. A landing place must never be cancelled.
+/**
+ * Protocol version 1 has no abort. There, `cancel` stops a take-off before its
+ * clearance, and an emergency after it. A landing place must never be
+ * cancelled.
+ * @param {Situation} situation
+ * @returns {TakeOff[]}
+ */
 export const cancellable = ({legs, starts, mayStart}) =>
   !mayStart
     ? []
@@ -58,8 +87,14 @@ export const cancellable = ({legs, starts, mayStart}) =>
         isWaitingToStart,
       );
 
-// Return the operations of an action. The ledger executes each by itself, so a stop
-// works whichever state the take-off has reached when the transaction arrives.
+/**
+ * Return the operations of an action. The ledger executes each by itself, so a
+ * stop works whichever state the take-off has reached when the transaction
+ * arrives.
+ * @param {string} name
+ * @param {Situation} situation
+ * @returns {EncodedOp[]}
+ */
 export function actionOps(name, situation) {
   const {id, legs, protocol, now} = situation;
   const landing = legs.findLast(isLive),
@@ -100,9 +135,12 @@ export function actionOps(name, situation) {
 
 // ---- words ----
 
+/** @param {FlightList} list */
 export function addPilotSentences(list) {
+  /** @param {string} id */
   const legOf = (id) =>
     list.flightOf(id)?.legs.find((leg) => leg.reservation === id);
+  /** @param {Uint8Array} bytes */
   const place = (bytes) => {
     const id = hex(bytes),
       leg = legOf(id);
@@ -178,7 +216,11 @@ export function addPilotSentences(list) {
   });
 }
 
-// Return the operations of a settled entry that took effect.
+/**
+ * Return the operations of a settled entry that took effect.
+ * @param {Entry} entry
+ * @returns {OpOutcome[]}
+ */
 export const grantsOf = (entry) =>
   entry.receipt ? outcomesOf(entry).filter(({code}) => code === "granted") : [];
 
@@ -195,6 +237,7 @@ const DONE = {
   ),
 };
 
+/** @param {OpOutcome} outcome */
 function grantText({name, details}) {
   if (name !== "declare_emergency" && name !== "go_around")
     return sayWord(DONE, name);
@@ -208,7 +251,12 @@ function grantText({name, details}) {
   return sayWord(DONE, word, port, pad, clockOf(port).span(start, end));
 }
 
-// Say what the ledger has made of an action.
+/**
+ * Say what the ledger has made of an action.
+ * @param {Desk} desk
+ * @param {Entry} entry
+ * @returns {string}
+ */
 export function actionText(desk, entry) {
   const [{name}] = entry.ops,
     code = entry.receipt?.ops[0]?.code;

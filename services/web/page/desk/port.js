@@ -10,6 +10,21 @@ import {createMovements} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
+/** @import {Answer, Query} from "../common/answers.d.ts" */
+/** @import {Desk, View} from "./main.js" */
+/** @import {Loader} from "./port/loader.js" */
+
+/** @typedef {Answer<"days/PORT">} PortDay */
+
+/**
+ * The view, as its parts see it.
+ * @typedef {object} PortView
+ * @property {Desk} desk
+ * @property {string} port
+ * @property {() => void} redraw
+ * @property {() => void} renew
+ * @property {(selector: string) => void} focus
+ */
 
 const PAUSE_MS = 1000;
 const TABS = [
@@ -17,9 +32,16 @@ const TABS = [
   ["policy", N_("Hours and prices")],
 ];
 
+/**
+ * @param {HTMLElement} root
+ * @param {Desk} desk
+ * @returns {View}
+ */
 export function createPort(root, desk) {
   const [port] = desk.party.ports; // a key controls one port at most
+  /** @type {Loader<PortDay>} */
   const loader = createLoader(redraw, PAUSE_MS);
+  /** @type {PortView} */
   const view = {
     desk,
     port,
@@ -35,12 +57,15 @@ export function createPort(root, desk) {
     policy = createPolicy(view);
   const reportsShape = createReports(desk, {port}, redraw);
   const parts = [loader, pads, policy];
+  /** @type {string | null} */
   let tab = null; // null: the view is hidden. A closure still goes on.
+  /** @type {PortDay | null} */
   let day = null; // the last answer
 
+  /** @param {Query<"days/PORT">} query */
   async function loadDay(query) {
     const [answer] = await Promise.all([
-      get("days/" + encodeURIComponent(port), query),
+      get(`days/${encodeURIComponent(port)}`, query),
       loadClock(port),
     ]);
     return answer;

@@ -7,12 +7,25 @@ import {N_, say, sayWord} from "../common/words.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
+/** @import {FlightChange} from "#openapi" */
+/** @import {Flight, FlightList, Row} from "./flight_list.js" */
+/** @import {Desk} from "./main.js" */
+
+/**
+ * @typedef {{id: string, route: string, port: string, start: number, end:
+ *   number}} Brief
+ */
 
 const NOTICES_MAX = 2; // at one time; one more counts the others
 const LIVE_MAX = 500; // so many of the next flights are stored
 
+/**
+ * @param {Row[]} legs
+ * @returns {string}
+ */
 export const routeOf = (legs) => legs.map(({port}) => port).join(" → ");
 
+/** @param {FlightChange} change */
 function setbackWord({from, to, cause, moved}) {
   if (cause === "terminate") return "terminated";
   if (!isLive({state: to})) return cause === "close_pad" ? "closed" : to;
@@ -21,13 +34,19 @@ function setbackWord({from, to, cause, moved}) {
   return moved ? "moved" : from === "cleared" ? "withdrawn" : "changed";
 }
 
-// Return the leg with the flight's newest setback, or undefined. An ended leg
-// comes before one that was only changed by the same block.
+/**
+ * Return the leg with the flight's newest setback, or undefined. An ended leg
+ * comes before one that was only changed by the same block.
+ * @param {Flight} flight
+ * @returns {Row | undefined}
+ */
 export const hitLeg = ({legs}) =>
   legs
     .filter(({setback}) => setback)
     .sort(
-      (a, b) => b.setback.height - a.setback.height || isLive(a) - isLive(b),
+      (a, b) =>
+        b.setback.height - a.setback.height ||
+        Number(isLive(a)) - Number(isLive(b)),
     )[0];
 
 const SETBACKS = {
@@ -47,6 +66,10 @@ const SETBACKS = {
   changed: N_("The port or the authority has changed it."),
 };
 
+/**
+ * @param {Row} row
+ * @returns {string}
+ */
 export const setbackText = ({setback, port, pad, start, end}) =>
   sayWord(
     SETBACKS,
@@ -56,16 +79,23 @@ export const setbackText = ({setback, port, pad, start, end}) =>
     clockOf(port).span(start, end),
   );
 
+/**
+ * @param {Desk} desk
+ * @param {FlightList} list
+ */
 export function watchSetbacks(desk, list) {
   const name = "flights " + desk.party.hex;
+  /** @type {{told: string[], live: Brief[]}} */
   const stored = JSON.parse(recall("localStorage", name)) ?? {
     told: [],
     live: [],
   };
   const told = new Set(stored.told); // "id height"
-  let {live} = stored; // [{id, route, port, start, end}]
+  let {live} = stored;
+  /** @type {Flight[] | null} */
   let checked = null;
 
+  /** @param {Flight} flight */
   const briefOf = ({id, legs}) => ({
     id,
     route: routeOf(legs),
@@ -74,6 +104,7 @@ export function watchSetbacks(desk, list) {
     end: legs.at(-1).end,
   });
 
+  /** @param {{brief: Brief, leg?: Row}[]} news */
   async function tell(news) {
     const first = news.slice(0, NOTICES_MAX);
     await Promise.allSettled(
@@ -106,6 +137,7 @@ export function watchSetbacks(desk, list) {
       );
   }
 
+  /** @param {Flight[]} flights */
   function findNews(flights) {
     const now = Date.now();
     const listed = new Set(

@@ -6,20 +6,62 @@ import {classes, el} from "../common/dom.js";
 import {N_, number, say, sayWord} from "../common/words.js";
 import {amount, clockOf, length} from "./local.js";
 import {openOperation, states} from "./wire.js";
+/** @import {DetailFields, OperationFields, Operations} from "#messages" */
+/** @import {State} from "#openapi" */
+/** @import {Failure} from "../common/api.js" */
+/** @import {Child} from "../common/dom.js" */
+/** @import {Op} from "../javascript/codec.mjs" */
+/** @import {Desk} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
+/** @import {EncodedOp, OpReceipt, Receipt} from "./wire.js" */
+
+/**
+ * @typedef {{[Name in keyof Operations]?: (fields: Operations[Name], ops: Op[])
+ *   => string[]}} Describers
+ */
+
+/**
+ * @typedef {object} SignOptions
+ * @property {string} label
+ * @property {number} [mode]
+ * @property {string | null} [note]
+ * @property {() => number} [now]
+ * @property {number} [validMs]
+ * @property {boolean} [isUrgent]
+ * @property {() => void} [onSign]
+ * @property {(entry: Entry) => void} [onSettled]
+ * @property {boolean} [danger] the button is red, and works also while the
+ *   connection seems lost: an emergency must be tried
+ * @property {boolean} [isStale] the offer is about to be replaced, and cannot
+ *   be signed
+ */
+
+/** @typedef {ReturnType<typeof createSigner>} Signer */
 
 // ---- words for operations ----
 
+/** @type {Map<string, (fields: OperationFields, ops: Op[]) => string[]>} */
 const describers = new Map();
 
-// Add functions by the name of their operation. Each takes the decoded fields
-// and all operations of the transaction, and returns a list of sentences. The
-// first one is the title; false gives none.
+/**
+ * Add functions by the name of their operation. Each takes the decoded fields
+ * and all operations of the transaction, and returns a list of sentences. The
+ * first one is the title; false gives none.
+ * @param {Describers} added
+ */
 export const addSentences = (added) =>
   Object.entries(added).forEach(([name, describe]) =>
-    describers.set(name, describe),
+    describers.set(
+      name,
+      /** @type {(fields: OperationFields) => string[]} */ (describe),
+    ),
   );
 
-// Return the sentences for the highest prices that an operation has.
+/**
+ * Return the sentences for the highest prices that an operation has.
+ * @param {OperationFields} fields
+ * @returns {string[]}
+ */
 export function limitSentences(fields) {
   const {
     price_max: price = 0,
@@ -80,7 +122,11 @@ addSentences({
   ],
 });
 
-// Describe decoded operations: a list of {name, fields}.
+/**
+ * Describe decoded operations: a list of {name, fields}.
+ * @param {Op[]} ops
+ * @returns {Child}
+ */
 export const sentencesShape = (ops) =>
   el(
     "div",
@@ -104,6 +150,7 @@ export const sentencesShape = (ops) =>
 
 // ---- words for outcomes ----
 
+/** @type {Record<string, string>} */
 const ERRORS = {
   unreachable: N_("The server does not answer."),
   insecure: N_(
@@ -144,24 +191,41 @@ const ERRORS = {
   not_final: N_("It is not final yet."),
 };
 
-// Return the sentence for an error of api.js, keys.js or outbox.js.
+/**
+ * Return the sentence for an error of api.js, keys.js or outbox.js.
+ * @param {Failure} failure
+ * @returns {string}
+ */
 export function errorText({code, message}) {
   const word = message?.includes("run/verifier.sh") ? "no_verifier" : code;
   return Object.hasOwn(ERRORS, word) ? say(ERRORS[word]) : message;
 }
 
-// Return the word that says why a transaction was refused.
+/**
+ * Return the word that says why a transaction was refused.
+ * @param {Receipt} receipt
+ * @returns {string}
+ */
 export const causeOf = (receipt) =>
   [receipt, ...receipt.ops].find(
     ({code}) => code !== "granted" && code !== "rolled_back",
   )?.code;
 
-// True if an operation of a receipt has made a reservation with this state.
+/**
+ * True if an operation of a receipt has made a reservation with this state.
+ * @param {OpReceipt} receipt
+ * @param {State} state
+ * @returns {boolean}
+ */
 export const hasState = ({details}, state) => states[details?.state] === state;
 
 const CLOSED_AT_ONCE = 256; // reservations that one `close_pad` handles
 
-// True if the details of a granted `close_pad` show that it has handled all.
+/**
+ * True if the details of a granted `close_pad` show that it has handled all.
+ * @param {DetailFields} fields
+ * @returns {boolean}
+ */
 export const isWholeClosure = ({ended, diverted, left}) =>
   left === 0 || ended + diverted + left <= CLOSED_AT_ONCE;
 
@@ -173,6 +237,11 @@ const UNDECIDED = {
   ),
 };
 
+/**
+ * @param {Entry} entry
+ * @param {Desk} desk
+ * @returns {string}
+ */
 export function outcomeText({state, problem, ops, receipt, height}, desk) {
   if (state === "waiting")
     return say(
@@ -208,6 +277,7 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
     );
 
   const made = receipt.ops.filter((_, i) => ops[i].name === "reserve");
+  /** @param {State} wanted */
   const areAll = (wanted) =>
     made.length > 0 && made.every((op) => hasState(op, wanted));
   return areAll("confirmed")
@@ -228,17 +298,27 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
 
 // ---- the button ----
 
+/** @param {HTMLElement} button */
 const wordsAbove = (button) => button.previousSibling.textContent;
 
-// redraw(): the view draws itself again. Return
-//   shape(ops, options): the words and the button, for the view's drawing
-//   isBusy(): a transaction of this signer is not settled yet
+/**
+ * redraw(): the view draws itself again. Return
+ *   shape(ops, options): the words and the button, for the view's drawing
+ *   isBusy(): a transaction of this signer is not settled yet
+ * @param {Desk} desk
+ * @param {() => void} redraw
+ */
 export function createSigner(desk, redraw) {
+  /** @type {EncodedOp[] | null} */
   let signed = null; // the operations that are on their way
+  /** @type {string | null} */
   let pressed = null; // the words at the beginning of a click
 
-  // A press on the button leaves a field, and its new value can bring another offer
-  // before the release. Such a click signs nothing.
+  /**
+   * A press on the button leaves a field, and its new value can bring another
+   * offer before the release. Such a click signs nothing.
+   * @param {{currentTarget: HTMLElement, detail: number}} event
+   */
   function hasChanged({currentTarget, detail}) {
     const before = pressed;
     pressed = null;
@@ -247,6 +327,10 @@ export function createSigner(desk, redraw) {
     );
   }
 
+  /**
+   * @param {EncodedOp[]} ops
+   * @param {SignOptions} options
+   */
   async function sign(
     ops,
     {mode, note, now, validMs, isUrgent, onSign, onSettled},
@@ -275,10 +359,11 @@ export function createSigner(desk, redraw) {
     if (entry) desk.pending.settle(entry, address === location.hash);
   }
 
-  // options: {mode, note, now(), validMs, isUrgent, label, onSign(), onSettled(entry),
-  // danger, isStale}; outbox.js explains the first five. A dangerous button is
-  // red, and works also while the connection seems lost: an emergency must be
-  // tried. A stale offer is about to be replaced, and cannot be signed.
+  /**
+   * SendOptions of outbox.js explains the options that it has, too.
+   * @param {EncodedOp[]} offered
+   * @param {SignOptions} options
+   */
   function shape(offered, options) {
     const ops = signed ?? offered;
     const opened = ops.map(openOperation);

@@ -8,15 +8,38 @@
 // The rule is about the aircraft, so it covers other legs and other devices. It is
 // independent of the reason that the page shows.
 import {recall, remember} from "./memory.js";
+/** @import {Answer} from "../common/answers.d.ts" */
+/** @import {Row} from "./flight_list.js" */
+
+/** @typedef {Answer<"flights/ID">} FlightAnswer */
+
+/**
+ * A request to take off that this browser has signed.
+ * @typedef {object} SignedTakeOff
+ * @property {string} id
+ * @property {string} reservation
+ * @property {string} aircraft
+ * @property {number} nonce
+ * @property {number} validUntil
+ * @property {number} [height] of its verified block
+ */
+
+/**
+ * @typedef {Partial<Row> & {reservation: string, nonce: number, stage: "signed"
+ *   | "asked" | "cleared"}} PossibleStart
+ */
 
 export const CLOCK_MS = 5000; // the tolerated difference between two clocks
 const SIGNED_MAX = 64; // requests expire in seconds, so older ones are irrelevant
 
-// The requests to take off that this browser has signed, in all tabs: {id,
-// reservation, aircraft, nonce, validUntil, height}. `height`: of its verified block.
+/**
+ * Return the requests of all tabs.
+ * @returns {SignedTakeOff[]}
+ */
 export const signedTakeOffs = () =>
   JSON.parse(recall("localStorage", "take-offs")) ?? [];
 
+/** @param {SignedTakeOff} request */
 export function noteTakeOff(request) {
   const all = signedTakeOffs(),
     known = all.find(({id}) => id === request.id);
@@ -31,26 +54,53 @@ export function noteTakeOff(request) {
   }
 }
 
-// True if a request for this row can be cleared as a take-off.
+/**
+ * True if a request for this row can be cleared as a take-off.
+ * @param {{movement?: string}} row
+ * @returns {boolean}
+ */
 export const canTakeOff = (row) => row.movement !== "arrival";
 
-// Return a ledger time up to which an answer has all final blocks.
+/**
+ * Return a ledger time up to which an answer has all final blocks.
+ * @param {FlightAnswer} answer
+ */
 const confirmedUntil = ({as_of: {time}, now, age}) =>
   Math.max(time, Number.isFinite(age) ? now - age - CLOCK_MS : 0);
 
-// True if the server has seen every clearance that a pad may still obey.
+/**
+ * True if the server has seen every clearance that a pad may still obey.
+ * @param {FlightAnswer} answer
+ * @returns {boolean}
+ */
 export const hasAllStarts = (answer) =>
   confirmedUntil(answer) >= answer.starts_known_from;
 
-// True if an answer includes the effect of a request, or the request can have none.
+/**
+ * True if an answer includes the effect of a request, or the request can have
+ * none.
+ * @param {SignedTakeOff} off
+ * @param {FlightAnswer} answer
+ */
 const isSettled = ({reservation, nonce, validUntil, height}, answer) =>
   height <= answer.as_of.height ||
   (!height && validUntil <= confirmedUntil(answer)) ||
   (reservation === answer.flight.reservation && nonce <= answer.flight.nonce);
 
-// Return the take-offs that may start the aircraft: {reservation, nonce, stage}.
-// stage: "signed", "asked" or "cleared". answer: of /api/v1/flights/ID. legs: the
-// rows of its flight; a pad can still obey the order for a take-off that has ended.
+/**
+ * @param {Row | SignedTakeOff} takeOff
+ * @param {PossibleStart["stage"]} stage
+ */
+const staged = (takeOff, stage) => ({...takeOff, stage});
+
+/**
+ * Return the take-offs that may start the aircraft.
+ * @param {FlightAnswer} answer
+ * @param {Row[]} legs the rows of its flight; a pad can still obey the order
+ *   for a take-off that has ended
+ * @param {SignedTakeOff[]} signed
+ * @returns {PossibleStart[]}
+ */
 export function possibleStarts(answer, legs, signed) {
   const {flight: row, take_offs: open} = answer;
   const rows = [
@@ -68,11 +118,8 @@ export function possibleStarts(answer, legs, signed) {
   );
 
   return [
-    ...open.map((leg) => ({
-      ...leg,
-      stage: leg.asked > 0 ? "asked" : "cleared",
-    })),
-    ...ordered.map((leg) => ({...leg, stage: "cleared"})),
-    ...unsettled.map((request) => ({...request, stage: "signed"})),
+    ...open.map((leg) => staged(leg, leg.asked > 0 ? "asked" : "cleared")),
+    ...ordered.map((leg) => staged(leg, "cleared")),
+    ...unsettled.map((request) => staged(request, "signed")),
   ];
 }

@@ -2,30 +2,117 @@
 //
 // A take-off is on the pad of the landing before it, and that landing lasts until
 // the take-off, less the port's buffers. A stop is this time on the ground.
-//
-//   flights  the aircraft's other flights: lists of live rows (flight_list.js)
-//   leg      {port, pad, start, end, movement}: one half of a flight
-//   step     {name, fields, leg}: an operation without its price limits
-//   stop     {side, row, start, end}: the stop before (side 0) or after (side 1)
-//            the flight, with both windows. `row` is that of the other flight
 import {isLive} from "./flight_list.js";
 import {DAY, HOUR} from "./local.js";
 import {unhex} from "./wire.js";
+/** @import {OperationFields, Operations} from "#messages" */
+/** @import {Port} from "#openapi" */
+/** @import {FlightList, Row} from "./flight_list.js" */
+/** @import {OpDetails} from "./wire.js" */
 
+/**
+ * One half of a flight. It has its `stop` if it holds a pad.
+ * @typedef {Pick<Row, "port" | "pad" | "start" | "end" | "movement"> &
+ *   Partial<Row> & {stop?: Stop}} Leg
+ */
+
+/**
+ * The time on the ground before or after a flight, with both windows.
+ * @typedef {object} Stop
+ * @property {number} side 0: before the flight; 1: after it
+ * @property {Row} row of the other flight
+ * @property {number} start
+ * @property {number} end
+ * @property {boolean} [isTakeOff]
+ */
+
+/**
+ * An operation without its price limits.
+ * @typedef {object} Step
+ * @property {keyof Operations} name
+ * @property {OperationFields} fields
+ * @property {Leg} [leg]
+ * @property {Stop} [stop] the stop for which it holds a pad
+ * @property {boolean} [isReturn] it only gives time back
+ */
+
+/**
+ * The reason why operations are refused.
+ * @typedef {object} Obstacle
+ * @property {string} code
+ * @property {Leg} [leg]
+ * @property {OpDetails | null} [details]
+ * @property {Stop | null} [stop] the cause, if that is a stop
+ * @property {string | null} [pad] a better pad for that stop
+ * @property {number} [until]
+ * @property {number} [height] of the block that has refused them
+ */
+
+/** @typedef {{word: string, row: Leg}} Note */
+
+/**
+ * A flight that is booked, moved or cancelled.
+ * @typedef {object} FlightEdit
+ * @property {Row[][]} flights the live rows of the aircraft's other flights
+ * @property {Map<string, Port>} ports the flight's ports, by name
+ * @property {Row[]} old the flight before the change; none: it did not exist
+ * @property {Leg[]} legs the flight after the change
+ * @property {boolean} [isCarried] people move the aircraft before and after the
+ *   flight
+ * @property {string | null} [movesStop] the id of a neighbour that may follow
+ *   the flight to another pad
+ */
+
+/**
+ * @typedef {object} Plan
+ * @property {Step[]} first the steps before those of the flight
+ * @property {Leg[]} legs with the landing's new end
+ * @property {Step[]} last the steps after those of the flight
+ * @property {Stop[]} stops
+ * @property {Note[]} notes
+ * @property {Obstacle | null} obstacle with an obstacle, nothing may be signed
+ */
+
+/** @typedef {{start: number, end: number}} Slot */
+
+/**
+ * @param {Leg} row
+ * @returns {boolean}
+ */
 export const isOnPad = (row) =>
   row.on_pad || ["occupied", "overstay"].includes(row.state);
+/** @param {Leg} row */
 const isPlanned = (row) =>
   ["held", "confirmed"].includes(row.state) && !row.airborne && !row.unreported;
+/**
+ * @param {Leg} a
+ * @param {Leg} b
+ */
 const isSamePad = (a, b) => a.port === b.port && a.pad === b.pad;
+/** @param {Slot} slot */
 const lengthOf = ({start, end}) => end - start;
-// An aircraft can land before its window.
+/**
+ * An aircraft can land before its window.
+ * @param {Leg} row
+ */
 const beginOf = (row) =>
   isOnPad(row) ? Math.min(row.start, Date.now()) : row.start;
 
+/**
+ * @param {Stop} stop
+ * @returns {boolean}
+ */
 export const canMove = ({row}) => isPlanned(row);
 
-// Return the flights of an aircraft, except the one with the id `own`.
+/**
+ * Return the flights of an aircraft, except the one with the id `own`.
+ * @param {FlightList} list
+ * @param {string} aircraft
+ * @param {string | null} [own]
+ * @returns {Row[][]}
+ */
 export function flightsOf(list, aircraft, own = null) {
+  /** @param {Leg} row */
   const counts = (row) =>
     isLive(row) &&
     aircraft &&
@@ -37,7 +124,12 @@ export function flightsOf(list, aircraft, own = null) {
     .filter((legs) => legs.length > 0);
 }
 
-// Return [the landing before, the take-off after] a time. Each can be null.
+/**
+ * Return [the landing before, the take-off after] a time. Each can be null.
+ * @param {Row[][]} flights
+ * @param {number} time
+ * @returns {(Row | null)[]}
+ */
 export function neighboursOf(flights, time) {
   const rows = flights.flat().sort((a, b) => beginOf(a) - beginOf(b));
   const before = rows.findLast((row) => beginOf(row) < time);
@@ -50,11 +142,21 @@ export function neighboursOf(flights, time) {
   ];
 }
 
-// Return the length that the operator has chosen for a window, without a turnaround.
+/**
+ * Return the length that the operator has chosen for a window, without a
+ * turnaround.
+ * @param {Leg} row
+ * @returns {number}
+ */
 export const ownLength = (row) =>
   Math.min(row.own_length || Infinity, lengthOf(row));
 
-// Return true if a landing still holds its pad for a take-off that has ended.
+/**
+ * Return true if a landing still holds its pad for a take-off that has ended.
+ * @param {FlightList} list
+ * @param {Leg} row
+ * @returns {boolean}
+ */
 export function isHeldInVain(list, row) {
   if (
     !["held", "confirmed", "occupied"].includes(row.state) ||
@@ -67,8 +169,13 @@ export function isHeldInVain(list, row) {
   return !next || !isSamePad(row, next);
 }
 
-// Return the earliest end of a reservation before a take-off. A landing keeps a
-// window as long as that of the take-off.
+/**
+ * Return the earliest end of a reservation before a take-off. A landing keeps a
+ * window as long as that of the take-off.
+ * @param {Leg} row
+ * @param {Slot} takeOff
+ * @returns {number}
+ */
 export const firstEnd = (row, takeOff) =>
   Math.min(
     row.end,
@@ -79,7 +186,12 @@ export const firstEnd = (row, takeOff) =>
         : Infinity,
   );
 
-// Return until when other flights keep the aircraft from these legs, or 0.
+/**
+ * Return until when other flights keep the aircraft from these legs, or 0.
+ * @param {Row[][]} flights
+ * @param {Slot[]} legs
+ * @returns {number}
+ */
 export const busyUntil = (flights, legs) =>
   Math.max(
     0,
@@ -98,20 +210,35 @@ export const busyUntil = (flights, legs) =>
 
 // ---- operations ----
 
+/**
+ * @param {Leg} leg
+ * @param {Slot & {pad: string}} slot
+ * @param {number} [version]
+ * @returns {Step}
+ */
 export const amendStep = (leg, {pad, start, end}, version = leg.version) => ({
   name: "amend",
   leg,
   fields: {reservation: unhex(leg.reservation), version, pad, start, end},
 });
 
-// Return the stop that has caused the refusal of a step, or null. If the slot of
-// its take-off is taken, a later take-off cannot help either.
+/**
+ * Return the stop that has caused the refusal of a step, or null. If the slot
+ * of its take-off is taken, a later take-off cannot help either.
+ * @param {Step | undefined} step
+ * @param {string} code
+ * @returns {Stop | null}
+ */
 export const stopAtFault = (step, code) =>
   ((step?.stop?.isTakeOff ? code === "slot_taken" : code !== "price") &&
     step?.stop) ||
   null;
 
-// Return the word for why a landing cannot last until `end`, or null.
+/**
+ * Return the word for why a landing cannot last until `end`, or null.
+ * @param {Leg} row
+ * @param {number} end
+ */
 function whyUnheld(row, end) {
   if (isOnPad(row) && row.until > end + 2 * DAY) return "parked";
   if (end - row.start > DAY) return "long";
@@ -121,15 +248,29 @@ function whyUnheld(row, end) {
     : null;
 }
 
+/**
+ * @param {FlightEdit} edit
+ * @param {Leg} leg
+ */
 const buffersAt = ({ports}, {port}) =>
   ports.has(port) ? ports.get(port).before + ports.get(port).after : 0;
 
+/**
+ * @param {FlightEdit} change
+ * @param {Leg} landing
+ * @param {Leg} takeOff
+ */
 const isHeld = (change, landing, takeOff) =>
   Boolean(landing && takeOff) &&
   isSamePad(landing, takeOff) &&
   landing.end + buffersAt(change, landing) >= takeOff.start;
 
-// An aircraft on the pad, or on its way there, still needs the time.
+/**
+ * An aircraft on the pad, or on its way there, still needs the time.
+ * @param {FlightEdit} change
+ * @param {Leg} landing
+ * @param {Leg} takeOff
+ */
 function endWithout(change, landing, takeOff) {
   const end =
     isHeld(change, landing, takeOff) && isPlanned(landing)
@@ -138,14 +279,26 @@ function endWithout(change, landing, takeOff) {
   return end > Date.now() ? end : landing.end;
 }
 
+/**
+ * @param {Plan} plan
+ * @param {Leg} row
+ * @param {number} end
+ */
 function shorten(plan, row, end) {
   if (end >= row.end) return;
   plan.first.push({...amendStep(row, {...row, end}), isReturn: true});
   plan.notes.push({word: "returned", row: {...row, start: end}});
 }
 
-// Return true if the aircraft stays on one pad during a stop. `was`: the leg
-// before the change, if it had this neighbour.
+/**
+ * Return true if the aircraft stays on one pad during a stop. `was`: the leg
+ * before the change, if it had this neighbour.
+ * @param {Plan} plan
+ * @param {FlightEdit} change
+ * @param {Stop} stop
+ * @param {Leg} leg
+ * @param {Leg} was
+ */
 function stays(plan, change, stop, leg, was) {
   const {side, row} = stop,
     isAtPort = row.port === leg.port;
@@ -170,6 +323,12 @@ function stays(plan, change, stop, leg, was) {
   return false;
 }
 
+/**
+ * @param {Plan} plan
+ * @param {FlightEdit} change
+ * @param {Row} row
+ * @param {{was: Leg | null, follower: Leg | null}} options
+ */
 function arrangeBefore(plan, change, row, {was, follower}) {
   const [takeOff] = plan.legs,
     stop = {side: 0, row, start: row.start, end: takeOff.end};
@@ -205,6 +364,12 @@ function arrangeBefore(plan, change, row, {was, follower}) {
   }
 }
 
+/**
+ * @param {Plan} plan
+ * @param {FlightEdit} change
+ * @param {Row} row
+ * @param {Leg} was
+ */
 function arrangeAfter(plan, change, row, was) {
   const landing = plan.legs.at(-1),
     until = row.start - buffersAt(change, row);
@@ -218,16 +383,14 @@ function arrangeAfter(plan, change, row, was) {
     plan.last.push({...amendStep(row, {...row, pad: landing.pad}), stop});
 }
 
-// Plan the stops of a flight that is booked, moved or cancelled. change:
-//   flights, ports  `ports` is a Map with the flight's ports, by name
-//   old, legs       the flight before and after the change; none: it does not exist
-//   isCarried       people move the aircraft before and after the flight
-//   movesStop       id of a neighbour that may follow the flight to another pad
-// Return {first, legs, last, stops, notes, obstacle}: the steps before and after
-// those of the flight, and its legs with the landing's new end. A step or leg that
-// holds a pad has its `stop`. With an obstacle, nothing may be signed.
+/**
+ * Plan the stops of a flight.
+ * @param {FlightEdit} change
+ * @returns {Plan}
+ */
 export function arrange(change) {
   const {flights, old, legs} = change;
+  /** @param {Leg[]} halves */
   const around = (halves) =>
     neighboursOf(halves.length > 0 ? flights : [], halves[0]?.start).map(
       (row, side) =>
@@ -237,6 +400,7 @@ export function arrange(change) {
     );
   const [oldBefore, oldAfter] = around(old),
     [before, after] = around(legs);
+  /** @type {Plan} */
   const plan = {
     first: [],
     legs: legs.map((leg) => ({...leg})),

@@ -5,6 +5,8 @@ import {classes, el} from "../common/dom.js";
 import {N_, say, sayWord} from "../common/words.js";
 import {clockOf} from "./local.js";
 import {canMove} from "./turnaround.js";
+/** @import {Child} from "../common/dom.js" */
+/** @import {Leg, Note, Obstacle, Stop} from "./turnaround.js" */
 
 const CALM = ["held_0", "held_1", "returned", "parked"];
 
@@ -32,9 +34,17 @@ const NOTES = {
   ),
 };
 
+/**
+ * @param {string} word
+ * @param {Leg} leg
+ */
 const rowText = (word, {port, pad, start, end}) =>
   sayWord(NOTES, word, port, pad, clockOf(port).span(start, end));
 
+/**
+ * @param {Note[]} notes
+ * @returns {Child}
+ */
 export const notesShape = (notes) =>
   notes.map(({word, row}) =>
     el(
@@ -49,6 +59,11 @@ export const notesShape = (notes) =>
     ),
   );
 
+/**
+ * @param {boolean} isCarried
+ * @param {(isCarried: boolean) => void} onchange
+ * @returns {Child}
+ */
 export const carriedShape = (isCarried, onchange) =>
   el(
     "label",
@@ -65,18 +80,27 @@ export const carriedShape = (isCarried, onchange) =>
     ),
   );
 
-// Return another pad that is free for a whole stop, or null.
+/**
+ * Return another pad that is free for a whole stop, or null.
+ * @param {Stop} stop
+ * @returns {Promise<string | null>}
+ */
 export async function padFor(stop) {
   if (!canMove(stop)) return null;
-  const {slots} = await get("free-slots/" + encodeURIComponent(stop.row.port), {
+  const {slots} = await get(`free-slots/${encodeURIComponent(stop.row.port)}`, {
     from: stop.start,
     length: stop.end - stop.start,
   });
   return slots.find(({start}) => start === stop.start)?.pad ?? null;
 }
 
-// Explain an obstacle that has a `stop`. With a `pad`, a button calls
-// move(stop, pad).
+/**
+ * Explain an obstacle that has a `stop`. With a `pad`, a button calls
+ * move(stop, pad).
+ * @param {Obstacle} obstacle
+ * @param {(stop: Stop, pad: string) => void} move
+ * @returns {Child}
+ */
 export const stopShape = ({code, stop, pad}, move) => [
   el(
     "p",

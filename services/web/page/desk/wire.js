@@ -4,8 +4,35 @@
 // A message is an object here. Numbers are Numbers, and bytes are Uint8Arrays.
 import {failure} from "../common/api.js";
 import {createCodec, unpackEach as eachOf} from "../javascript/codec.mjs";
+/** @import {DetailFields, Details, Messages, Operations} from "#messages" */
+/** @import {State} from "#openapi" */
+/** @import {Fields, FieldsOf, Op, Rule} from "../javascript/codec.mjs" */
+/** @import {Key} from "./keys.js" */
+
+/** @typedef {Messages["op"]} EncodedOp */
+
+/**
+ * The fields of a rule `detail_`, with the rest of its name as `type`.
+ * @typedef {DetailFields & {type: keyof Details}} OpDetails
+ */
+
+/**
+ * @typedef {{code: string, reservation: string, details: OpDetails | null}}
+ *   OpReceipt
+ */
+
+/**
+ * Codes are words, like "granted" or "slot_taken". The hash and the ids are
+ * hexadecimal.
+ * @typedef {{tx: string, code: string, ops: OpReceipt[]}} Receipt
+ */
+
+/** @typedef {{wallet: string, id: string, validUntil: number, ops: Op[]}} Tx */
 
 const answer = await fetch(new URL("../messages.json", import.meta.url));
+/**
+ * @type {{rules: Record<string, Rule>, refusals: string[], states: State[]}}
+ */
 export const {rules, refusals, states} = await answer.json();
 const codec = createCodec(rules);
 
@@ -13,16 +40,29 @@ const codec = createCodec(rules);
 // clock that is slow or fast.
 const VALID_MS = 120000;
 
+/**
+ * @param {Uint8Array} bytes
+ * @returns {string}
+ */
 export const hex = (bytes) =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 
+/**
+ * @param {string} text
+ * @returns {Uint8Array<ArrayBuffer>}
+ */
 export function unhex(text) {
   if (!/^([0-9a-f]{2})*$/i.test(text))
     throw failure("encoding", "expected pairs of hexadecimal digits");
   return Uint8Array.from(text.match(/../g) ?? [], (two) => parseInt(two, 16));
 }
 
-// Run the codec. Its errors get the code "length" for a wrong size, or "encoding".
+/**
+ * Run the codec. Its errors get the code "length" for a wrong size, or
+ * "encoding".
+ * @template Result
+ * @param {() => Result} action
+ */
 function coded(action) {
   try {
     return action();
@@ -34,41 +74,71 @@ function coded(action) {
   }
 }
 
-// Encode a message. Fields that are left out are 0 or empty.
+/**
+ * Encode a message. Fields that are left out are 0 or empty.
+ * @template {string} Name
+ * @param {Name} rule
+ * @param {Partial<FieldsOf<Name>>} fields
+ */
 const pack = (rule, fields) => coded(() => codec.pack(rule, fields));
 
-// Decode a message. Its bytes are views of the given ones.
+/**
+ * Decode a message. Its bytes are views of the given ones.
+ * @template {keyof Messages} Name
+ * @param {Name} rule
+ * @param {Uint8Array} bytes
+ * @returns {FieldsOf<Name>}
+ */
 export const unpack = (rule, bytes) => coded(() => codec.decode(rule, bytes));
 
-// Split byte strings that follow each other, as in the file GENESIS.members.
+/**
+ * Split byte strings that follow each other, as in the file GENESIS.members.
+ * @param {Uint8Array} bytes
+ * @returns {Uint8Array[]}
+ */
 export const unpackEach = (bytes) => coded(() => [...eachOf(bytes)]);
 
 // ---- transactions ----
 
-// Return an `op`, for example operation("cancel", {reservation}).
+/**
+ * Return an `op`, for example operation("cancel", {reservation}).
+ * @template {keyof Operations} Name
+ * @param {Name} name
+ * @param {Partial<Operations[Name]>} fields
+ * @returns {EncodedOp}
+ */
 export const operation = (name, fields) => ({
-  kind: rules["op_" + name].op,
-  body: pack("op_" + name, fields),
+  kind: /** @type {number} */ (rules["op_" + name].op),
+  body: pack("op_" + name, /** @type {Fields} */ (fields)),
 });
 
 export const {openOperation} = codec;
 
-// Return the fields of the `detail_` rule that fits, with the rest of its name as
-// `type`, or null.
+/**
+ * Return the details of the rule that fits, or null.
+ * @param {Uint8Array} bytes
+ * @returns {OpDetails | null}
+ */
 function openDetails(bytes) {
   const rule = codec.detailRule(bytes);
   try {
     return rule
-      ? {type: rule.slice("detail_".length), ...codec.decode(rule, bytes)}
+      ? {
+          type: /** @type {keyof Details} */ (rule.slice("detail_".length)),
+          ...codec.decode(rule, bytes),
+        }
       : null;
   } catch {
     return null;
   }
 }
 
-// Return {tx, code, ops: [{code, reservation, details}]}. Codes are words, like
-// "granted" or "slot_taken". The hash and the ids are hexadecimal.
+/**
+ * @param {Uint8Array} bytes
+ * @returns {Receipt}
+ */
 export function openReceipt(bytes) {
+  /** @param {number} code */
   const word = (code) => refusals[code] ?? "unknown";
   const {tx, code, ops} = unpack("receipt", bytes);
   return {
@@ -82,7 +152,16 @@ export function openReceipt(bytes) {
   };
 }
 
-// Encode a `tx` with a new id. mode: 0 all operations or none, 1 each by itself.
+/**
+ * Encode a `tx` with a new id. mode: 0 all operations or none, 1 each by
+ * itself.
+ * @param {string} wallet
+ * @param {EncodedOp[]} ops
+ * @param {number} [mode]
+ * @param {number} [now]
+ * @param {number} [validMs]
+ * @returns {Uint8Array<ArrayBuffer>}
+ */
 export const unsignedTx = (
   wallet,
   ops,
@@ -98,8 +177,13 @@ export const unsignedTx = (
     ops,
   });
 
-// Return a transaction in its envelope, as nodes store it (protocol.md, section
-// 4). key: of keys.js.
+/**
+ * Return a transaction in its envelope, as nodes store it (protocol.md, section
+ * 4). key: of keys.js.
+ * @param {Key} key
+ * @param {Uint8Array} body
+ * @returns {Promise<Uint8Array<ArrayBuffer>>}
+ */
 export async function signTx(key, body) {
   const signature = await key.sign(
     Uint8Array.of(
@@ -117,7 +201,11 @@ export async function signTx(key, body) {
   });
 }
 
-// Return {wallet, id, validUntil, ops: [{name, fields}]} of a signed transaction.
+/**
+ * Decode a signed transaction.
+ * @param {Uint8Array} signed
+ * @returns {Tx}
+ */
 export function openTx(signed) {
   const tx = unpack("tx", unpack("envelope", signed).body);
   return {

@@ -5,6 +5,15 @@ import {markOf} from "./marks.js";
 import {classes, el, fill, set, sizeOf} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
 import {number, say} from "../common/words.js";
+/** @import {ChainBlock, NetworkState, NodeState} from "../common/model.js" */
+
+/**
+ * @typedef {object} Layout
+ * @property {number} size
+ * @property {number} step
+ * @property {(block: {height: number}) => number} [x]
+ * @property {(block: ChainBlock) => number} [y]
+ */
 
 const TOKEN = 22; // size of a node's mark, with its margin
 const TOKENS = 3; // marks side by side
@@ -13,8 +22,13 @@ const KEEP_MS = 20000;
 const COLUMNS_MAX = 90;
 const GONE = 0.35; // size of the gap between two blocks, in blocks
 
-// Place each block of a branch that has no lane yet, in the first lane that is
-// free between the branch's ends.
+/**
+ * Place each block of a branch that has no lane yet, in the first lane that is
+ * free between the branch's ends.
+ * @param {Map<string, number>} lanes
+ * @param {number[][][]} used
+ * @param {ChainBlock[]} blocks
+ */
 function place(lanes, used, blocks) {
   if (blocks.length === 0) return;
   const heights = blocks.map((block) => block.height);
@@ -26,13 +40,19 @@ function place(lanes, used, blocks) {
   blocks.forEach((block) => lanes.set(block.hash, lane));
 }
 
-// Return {lanes, held, proved, base}: the lane of each block, the blocks that a
-// node holds, those that a quorum has signed, and the height of the oldest
-// block that belongs to a fork.
+/**
+ * Return {lanes, held, proved, base}: the lane of each block, the blocks that a
+ * node holds, those that a quorum has signed, and the height of the oldest
+ * block that belongs to a fork.
+ * @param {NetworkState} state
+ */
 function arrange(state) {
-  const lanes = new Map(),
-    held = new Set(),
-    used = [];
+  /** @type {Map<string, number>} */
+  const lanes = new Map();
+  /** @type {Set<string>} */
+  const held = new Set();
+  /** @type {number[][][]} */
+  const used = [];
   let base = state.top;
   branches(state).forEach((branch, i) => {
     const own = [...branch.chain]
@@ -73,8 +93,14 @@ function arrange(state) {
   return {lanes, held, proved, base};
 }
 
-// Return the top of each lane, and the end of the last one. Above its blocks, a
-// lane has room for the marks of the nodes.
+/**
+ * Return the top of each lane, and the end of the last one. Above its blocks, a
+ * lane has room for the marks of the nodes.
+ * @param {Map<string, NodeState[]>} tips
+ * @param {ChainBlock[]} list
+ * @param {Map<string, number>} lanes
+ * @param {number} size
+ */
 function stack(tips, list, lanes, size) {
   const rows = [1];
   list.forEach((block) => (rows[lanes.get(block.hash)] ??= 0));
@@ -93,15 +119,24 @@ function stack(tips, list, lanes, size) {
   return [...tops, y];
 }
 
-// Return the height with all nodes on one branch. Proof of work often has short
-// forks: leave room for them.
+/**
+ * Return the height with all nodes on one branch. Proof of work often has short
+ * forks: leave room for them.
+ * @param {NetworkState} state
+ * @param {number} size
+ */
 const usualHeight = (state, size) =>
   4 +
   Math.ceil(state.nodes.size / TOKENS) * TOKEN +
   (state.network?.engine === "pow" ? 2 : 1) * (size + GAP);
 
-// Return the sizes of the picture. The more blocks a fork has, the smaller they
-// are, so that the place where it began stays visible.
+/**
+ * Return the sizes of the picture. The more blocks a fork has, the smaller they
+ * are, so that the place where it began stays visible.
+ * @param {SVGSVGElement} svg
+ * @param {NetworkState} state
+ * @param {number} base
+ */
 function measure(svg, state, base) {
   const width = sizeOf(svg).width || 800;
   const full = width > 1500 ? 58 : width > 700 ? 46 : 40;
@@ -116,8 +151,19 @@ function measure(svg, state, base) {
   };
 }
 
+/**
+ * @param {number} x
+ * @param {number} y
+ */
 const movedTo = (x, y) => ({transform: `translate(${x}px,${y}px)`});
 
+/**
+ * @param {NetworkState} state
+ * @param {ChainBlock} block
+ * @param {Layout} layout
+ * @param {string} look
+ * @param {(block: ChainBlock) => void} onBlock
+ */
 function blockShape(state, block, {size, step, x, y}, look, onBlock) {
   const {colour, letter} = markOf(block.by);
   const parent = state.blocks.get(block.parent);
@@ -169,7 +215,13 @@ function blockShape(state, block, {size, step, x, y}, look, onBlock) {
   );
 }
 
-// The mark of a node stands above its newest block, among its `peers` there.
+/**
+ * The mark of a node stands above its newest block, among its `peers` there.
+ * @param {NodeState} node
+ * @param {NodeState[]} peers
+ * @param {ChainBlock} block
+ * @param {Layout} layout
+ */
 function tokenShape(node, peers, block, {size, x, y}) {
   const {colour, letter} = markOf(node.node);
   const i = peers.indexOf(node),
@@ -192,14 +244,24 @@ function tokenShape(node, peers, block, {size, x, y}) {
   );
 }
 
-// Return the function that draws a state. Its lookOf(block, kind) may replace a
-// block's kind (final, open or lost) by other classes.
+/**
+ * Return the function that draws a state. Its lookOf(block, kind) may replace a
+ * block's kind (final, open or lost) by other classes.
+ * @param {SVGSVGElement} svg
+ * @param {(block: ChainBlock) => void} onBlock
+ * @returns {(state: NetworkState, lookOf?: (block: ChainBlock, kind: string) =>
+ *   string) => void}
+ */
 export function createChain(svg, onBlock) {
   let shown = {top: 0, at: 0};
   let origin = 0; // height of the block at the strip's left end
   let tallest = {height: 0, at: 0};
 
-  // Blocks that come faster than the eye can follow do not slide.
+  /**
+   * Blocks that come faster than the eye can follow do not slide.
+   * @param {number} top
+   * @param {number} now
+   */
   function follow(top, now) {
     if (top !== shown.top) {
       svg.classList.toggle(
@@ -216,7 +278,9 @@ export function createChain(svg, onBlock) {
 
   return function draw(state, lookOf = (block, kind) => kind) {
     const {lanes, held, proved, base} = arrange(state);
+    /** @type {ReturnType<typeof measure> & Layout} */
     const at = measure(svg, state, base);
+    /** @param {ChainBlock} block */
     const isShown = (block) => block?.height >= at.first;
     const list = [...state.blocks.values()].filter(isShown);
     const nodes = [...state.nodes.values()];
@@ -234,6 +298,7 @@ export function createChain(svg, onBlock) {
       tallest = {height, at: now};
     set(svg, {height: tallest.height});
 
+    /** @param {ChainBlock} block */
     const kind = ({hash}) =>
       proved.has(hash) ? "final" : held.has(hash) ? "open" : "lost";
     const blocks = list.map((block) =>
@@ -261,6 +326,12 @@ export function createChain(svg, onBlock) {
 
 // ---- the text alternative ----
 
+/**
+ * @param {SVGSVGElement} svg
+ * @param {HTMLElement} list
+ * @param {NetworkState} state
+ * @param {(block: ChainBlock) => void} onBlock
+ */
 export function describeChain(svg, list, state, onBlock) {
   const found = branches(state);
   set(svg, {

@@ -2,10 +2,14 @@
 // only with the token from the address that run/cluster.sh prints.
 import {control} from "../common/api.js";
 import {say} from "../common/words.js";
+/** @import {Status} from "../common/feed.js" */
+/** @import {Commands} from "./nodes.js" */
 
 const token = decodeURIComponent(location.hash.slice(1));
 const NOTICE_MS = 6000;
+/** @type {(text: string, failed: boolean) => void} */
 let tell = () => {};
+/** @type {number | null} */
 let timer = null;
 let queue = Promise.resolve(); // the server runs one command at a time
 
@@ -14,19 +18,32 @@ export const deskAddress =
   "desk/" + (token && "#" + new URLSearchParams({demo: token}));
 
 let allowed = false;
-// Allow commands only while the page shows the present.
+/**
+ * Allow commands only while the page shows the present.
+ * @param {Status | null} network
+ * @param {boolean} isLive
+ */
 export const allowDemo = (network, isLive) => {
   allowed = Boolean(token && network?.demo && isLive);
 };
+/** @returns {boolean} */
 export const isDemo = () => allowed;
 
-// on_text(text, failed): what happens now; "" when nothing is left to do.
+/**
+ * @param {typeof tell} onText gets what happens now; "" when nothing is left to
+ *   do
+ */
 export function onDemo(onText) {
   tell = onText;
 }
 
-// Run a command. a: a node, or several with commas. b: for cut, another node or
-// all.
+/**
+ * Run a command. a: a node, or several with commas. b: for cut, another node or
+ * all.
+ * @param {string} command
+ * @param {string} [a]
+ * @param {string} [b]
+ */
 export function run(command, a = "", b = "") {
   queue = queue
     .then(async () => {
@@ -47,6 +64,7 @@ export function run(command, a = "", b = "") {
 }
 
 // The commands for nodes.js. A demo cluster heals only all links at once.
+/** @type {Commands} */
 export const commands = {
   cut: (a, b) => run("cut", a, b),
   join: () => run("heal"),

@@ -3,6 +3,9 @@
 // `base` is the state before the first event that is kept. A past state is
 // computed from it, or from a later one that was saved on the way.
 import {apply, copyState, emptyState} from "../common/model.js";
+/** @import {KeptEvent, NetworkState} from "../common/model.js" */
+
+/** @typedef {ReturnType<typeof createHistory>} EventHistory */
 
 const KEEP_MS = 10 * 60 * 1000;
 const EVENTS_MAX = 20000;
@@ -10,11 +13,15 @@ const SAVE_EACH = 1000; // events between two saved states
 
 export function createHistory() {
   let base = emptyState();
+  /** @type {KeptEvent[]} */
   let events = [];
   let first = 0; // index of the oldest event that is kept
-  let cursor = null; // {state, next: index of the next event}
+  /** @type {{state: NetworkState, next: number} | null} */
+  let cursor = null; // `next`: the index of its next event
+  /** @type {Map<number, NetworkState>} */
   const saved = new Map(); // states by the index of their next event
 
+  /** @param {number} now */
   function forget(now) {
     while (
       events.length - first > EVENTS_MAX ||
@@ -31,7 +38,10 @@ export function createHistory() {
     }
   }
 
-  // Return a copy of the last known state before an event.
+  /**
+   * Return a copy of the last known state before an event.
+   * @param {number} end
+   */
   function nearest(end) {
     for (let i = end - (end % SAVE_EACH); i > first; i -= SAVE_EACH) {
       if (saved.has(i)) return {state: copyState(saved.get(i)), next: i};
@@ -39,7 +49,10 @@ export function createHistory() {
     return {state: copyState(base), next: first};
   }
 
-  // Return the index of the first event after a moment.
+  /**
+   * Return the index of the first event after a moment.
+   * @param {number} time
+   */
   function after(time) {
     let low = first,
       high = events.length;
@@ -52,12 +65,16 @@ export function createHistory() {
   }
 
   return {
+    /** @param {KeptEvent} event */
     add(event) {
       events.push(event);
       forget(event.at);
     },
     begin: () => events[first]?.at ?? 0,
-    // Return the state at a moment. The next call changes it.
+    /**
+     * Return the state at a moment. The next call changes it.
+     * @param {number} time
+     */
     at(time) {
       const end = after(time);
       if (!cursor || cursor.next > end || cursor.next < first)
@@ -69,9 +86,13 @@ export function createHistory() {
       }
       return cursor.state;
     },
-    // Return the moment of the next change of a picture, or of the
-    // last one before `time` (direction -1). Reports that change
-    // nothing visible are skipped.
+    /**
+     * Return the moment of the next change of a picture, or of the
+     * last one before `time` (direction -1). Reports that change
+     * nothing visible are skipped.
+     * @param {number} time
+     * @param {number} direction
+     */
     step(time, direction) {
       let i = direction > 0 ? after(time) : after(time - 1) - 1;
       for (; i >= first && i < events.length; i += direction) {

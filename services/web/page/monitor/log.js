@@ -4,14 +4,22 @@ import {classes, el, fill} from "../common/dom.js";
 import {markOf} from "./marks.js";
 import {kindText} from "./operations.js";
 import {clock, money, number, ruleText, say, span} from "../common/words.js";
+/** @import {Child} from "../common/dom.js" */
+/** @import {NetworkState, News, Traffic} from "../common/model.js" */
+/** @import {Refusals} from "./sheet.js" */
 
 const ROWS_MAX = 40;
 
+/** @param {number} depth */
 const gaveUp = (depth) =>
   depth === 1
     ? say("healed, 1 block given up by", number(depth))
     : say("healed, {0} blocks given up by", number(depth));
 
+/**
+ * @param {Partial<News>} item
+ * @returns {string}
+ */
 export function newsText(item) {
   switch (item.kind) {
     case "fork":
@@ -43,18 +51,35 @@ export function newsText(item) {
   }
 }
 
-// Return the nodes that an item is about.
+/**
+ * Return the nodes that an item is about.
+ * @param {Partial<News>} item
+ */
 const concerned = (item) =>
   item.kind === "fork" ? (item.losers ?? []) : item.node ? [item.node] : [];
 
+/** @param {string} name */
 const chip = (name) =>
   el("abbr", {class: markOf(name).colour, title: name}, markOf(name).letter);
 
+/**
+ * @param {Child[]} rows
+ * @param {string} note
+ */
 const orNote = (rows, note) =>
   rows.length > 0 ? rows : el("li", {class: "empty"}, note);
 
-// onMoment(time): show the past moment of an item. text(item) and when(item)
-// return its sentence and its time. none: the note of an empty list.
+/**
+ * onMoment(time): show the past moment of an item. text(item) and when(item)
+ * return its sentence and its time. none: the note of an empty list.
+ * @template {Partial<News>} Item
+ * @param {HTMLElement} list
+ * @param {{news: Item[]}} state
+ * @param {(time: number) => void} onMoment
+ * @param {(item: Item) => string} [text]
+ * @param {(item: Item) => string} [when]
+ * @param {string} [none]
+ */
 export function drawNews(
   list,
   state,
@@ -63,6 +88,7 @@ export function drawNews(
   when = (item) => clock(item.time, true),
   none = say("No fork, election or alarm so far."),
 ) {
+  /** @param {Item} item */
   const row = (item) =>
     el(
       "li",
@@ -82,6 +108,7 @@ export function drawNews(
   fill(list, orNote(state.news.map(row), none));
 }
 
+/** @param {Traffic} d */
 const rowText = (d) =>
   [
     d.operator ?? say("unknown"),
@@ -96,11 +123,21 @@ const rowText = (d) =>
     .filter(Boolean)
     .join(" ");
 
+/**
+ * @param {Traffic} d
+ * @param {Refusals} refusals
+ */
 const reason = (d, refusals) => (d.rule ? ruleText(d.rule) : refusals(d.code));
 
+/**
+ * @param {HTMLElement} list
+ * @param {NetworkState} state
+ * @param {Refusals} refusals
+ * @param {(op: Traffic) => void} onChoose
+ */
 export function drawTraffic(list, state, refusals, onChoose) {
   if (list.matches(":hover") || list.contains(document.activeElement)) return;
-  const only = document.querySelector("#only-refused").checked;
+  const only = document.querySelector("#only-refused").matches(":checked");
   const rows = state.traffic
     .filter((d) => !only || d.code !== "granted")
     .slice(0, ROWS_MAX);

@@ -39,22 +39,37 @@ import {
   settings,
   translatePage,
 } from "../common/words.js";
+/** @import {Answer} from "../common/answers.d.ts" */
+/** @import {Status} from "../common/feed.js" */
+/** @import {ModelEvent, NetworkState, Stamped} from "../common/model.js" */
+/** @import {LoadedView, Search} from "../common/view.js" */
 
 const SLOW_MS = 300; // time between two drawings of texts and timetables
 const REST = 10; // after a slow drawing, the page rests so many times as long
 const GROUP_MS = 100; // the server sends news that often: they are one step
 
+/** @param {string} name */
 const find = (name) => document.getElementById(name);
+/** @param {string} name */
+const picture = (name) =>
+  /** @type {SVGSVGElement} */ (/** @type {Element} */ (find(name)));
 const live = emptyState();
 const history = createHistory();
+/** @type {string | null} */
 let link = null; // why there is no connection; null: there is one, or it begins
+/** @type {Answer<"refusals">} */
 let sentences = {};
 let shown = live;
+/** @type {Search | null} */
 let sought = null; // the search whose answer has not come yet
 let frame = 0,
   slowAt = 0;
 
-// Return the sentence for a refusal, or for the fault of a `bad_rule`.
+/**
+ * Return the sentence for a refusal, or for the fault of a `bad_rule`.
+ * @param {string} code
+ * @param {string} [fault]
+ */
 function refusals(code, fault) {
   const found = fault ? sentences[code]?.faults?.[fault] : sentences[code];
   const text = found?.[settings.language] ?? fault ?? code;
@@ -63,9 +78,13 @@ function refusals(code, fault) {
 
 // ---- events ----
 
-function take(type, data) {
+/** @param {[...ModelEvent]} options */
+function take(...[type, data]) {
   const at = Math.floor(Date.now() / GROUP_MS) * GROUP_MS;
-  const event = compact(live, {type, data, at});
+  const event = compact(
+    live,
+    /** @type {Stamped<ModelEvent>} */ ({type, data, at}),
+  );
   const newest = live.news[0];
   apply(live, event);
   history.add(event);
@@ -75,6 +94,7 @@ function take(type, data) {
   draw();
 }
 
+/** @param {string | null} why */
 function takeLink(why) {
   link = why;
   if (why === null && Object.keys(sentences).length === 0)
@@ -91,7 +111,7 @@ function takeLink(why) {
 // ---- pictures ----
 
 const timeline = createTimeline(find("timeline"), history, () => draw(true));
-const drawChain = createChain(find("chain-picture"), (block) =>
+const drawChain = createChain(picture("chain-picture"), (block) =>
   showBlock(shown, block, refusals),
 );
 const search = createSearch(find("search"), showPorts);
@@ -106,6 +126,7 @@ const map = createMap(find("map"), {
 const explainPads = () =>
   explainTimetable(find("pads"), find("states"), find("pads-note"));
 
+/** @param {Search} wanted */
 function showPorts(wanted) {
   timeline.show(null); // the page has no past of other ports
   find("pads").scrollTop = 0;
@@ -113,7 +134,10 @@ function showPorts(wanted) {
   look(wanted);
 }
 
-// Move the map to the ports that the viewer has found by name.
+/**
+ * Move the map to the ports that the viewer has found by name.
+ * @param {LoadedView} view
+ */
 function takeView({ports: {search: answered, ports}}) {
   if (answered === sought && !sought.box) {
     if (ports.length > 0) map.show(sought.prefix ? ports : []);
@@ -122,12 +146,14 @@ function takeView({ports: {search: answered, ports}}) {
   draw(true);
 }
 
+/** @param {Status} status */
 function engineText({engine, next_engine: next, next_engine_from: from}) {
   return next
     ? say("{0}; {1} from block {2} on", engine, next, number(from))
     : engine;
 }
 
+/** @param {NetworkState} state */
 function drawFigures(state) {
   const up = [...state.nodes.values()].filter((node) => node.up);
   const times = up
@@ -148,10 +174,14 @@ function drawFigures(state) {
       : duration(times[Math.floor(times.length / 2)] / 1000);
 }
 
-// Draw what changes a few times a second at most.
+/**
+ * Draw what changes a few times a second at most.
+ * @param {NetworkState} state
+ * @param {number} time
+ */
 function drawSlowly(state, time) {
   const allowed = isDemo() ? commands : null;
-  drawNetwork(find("links"), state, allowed);
+  drawNetwork(picture("links"), state, allowed);
   drawScores(find("scores"), state, allowed);
   drawNews(find("news"), state, (at) => timeline.show(at));
   drawTraffic(find("traffic"), state, refusals, (op) =>
@@ -169,7 +199,7 @@ function drawSlowly(state, time) {
   drawProposals(find("proposals"), state, time);
   map.draw(state, time);
   describeChain(
-    find("chain-picture"),
+    picture("chain-picture"),
     find("chain-text").querySelector("ol"),
     state,
     (block) => showBlock(state, block, refusals),
@@ -201,8 +231,11 @@ function drawNow() {
   }
 }
 
-// Draw in the next frame. Any number of events until then cost one drawing.
-// everything: do not wait with the slow part.
+/**
+ * Draw in the next frame. Any number of events until then cost one drawing.
+ * everything: do not wait with the slow part.
+ * @param {boolean} [everything]
+ */
 function draw(everything = false) {
   if (everything) slowAt = 0;
   frame ||= requestAnimationFrame(() => {
@@ -215,7 +248,7 @@ function draw(everything = false) {
 
 function translate() {
   translatePage();
-  find("utc").setAttribute("aria-pressed", settings.utc);
+  find("utc").setAttribute("aria-pressed", String(settings.utc));
   draw(true);
 }
 
@@ -227,7 +260,7 @@ find("utc").onclick = () => {
   change("utc", !settings.utc);
   translate();
 };
-find("desk").href = deskAddress;
+find("desk").setAttribute("href", deskAddress);
 find("only-refused").onchange = () => draw(true);
 find("pads").addEventListener("focusin", explainPads);
 find("pads").addEventListener("scroll", () => draw(true));
@@ -242,12 +275,13 @@ onResize(() => draw(true));
 setInterval(() => draw(), 1000); // time passes without events, too
 
 translate();
-const takePolicy = followPolicy((type, data) => {
-  take(type, data);
+const takePolicy = followPolicy((...event) => {
+  take(...event);
   draw(true);
 });
-const look = follow((type, data) => {
-  take(type, data);
-  takePolicy(type, data);
+const look = follow((...event) => {
+  const [type, data] = event;
+  take(...event);
+  takePolicy(...event);
   if (type === "view") takeView(data);
 }, takeLink);

@@ -3,8 +3,13 @@
 
 const COLOURS = 16; // classes n0 to n15 in pictures.css
 const FILLERS = new Set(["the", "a", "node", "of"]);
+/** @type {Map<string, {name: string, letter: string, colour: string}>} */
 let marks = new Map();
 
+/**
+ * @param {string} name
+ * @param {Set<string>} taken
+ */
 function letter(name, taken) {
   const words = name.split(/[^\p{L}\p{N}]+/u).filter(Boolean);
   const good = words.filter((word) => !FILLERS.has(word.toLowerCase()));
@@ -16,9 +21,11 @@ function letter(name, taken) {
   return wanted.find((c) => !taken.has(c)) ?? "?";
 }
 
+/** @param {string[]} names */
 export function setMarks(names) {
   if (names.every((name) => marks.has(name)) && names.length === marks.size)
     return;
+  /** @type {Set<string>} */
   const taken = new Set();
   marks = new Map(
     names.map((name, i) => {
@@ -33,5 +40,10 @@ export function setMarks(names) {
   );
 }
 
+/** @type {{name: null, letter: string, colour: string}} */
 const NOBODY = {name: null, letter: "?", colour: "nobody"};
+/**
+ * @param {string | null} name
+ * @returns {{name: string | null, letter: string, colour: string}}
+ */
 export const markOf = (name) => marks.get(name) ?? NOBODY;

@@ -1,25 +1,46 @@
 // The nodes: their links as a picture, and a list with each node's role,
 // trouble and score.
-//
-// The caller passes the viewer's `commands`, or null if the viewer may only
-// watch: {cut(a, b), join(a, b), isolate(names), kill(name), restart(name)}.
 import {classes, el, fill, set} from "../common/dom.js";
 import {markOf} from "./marks.js";
 import {trouble} from "../common/model.js";
 import {N_, clock, metric, number, say, sayWord} from "../common/words.js";
+/** @import {Child} from "../common/dom.js" */
+/** @import {NetworkState, NodeState} from "../common/model.js" */
+
+/**
+ * What the viewer can do. Functions take null for a viewer who may only watch.
+ * @typedef {object} Commands
+ * @property {(a: string, b: string) => void} cut
+ * @property {(a: string, b: string) => void} join
+ * @property {(names: string[]) => void} isolate
+ * @property {(name: string) => void} kill
+ * @property {(name: string) => void} restart
+ * @property {boolean} [joinsOneLink]
+ */
+
+/** @typedef {{a: string, b: string, off: boolean, cut: boolean}} Link */
+
+/** @typedef {{x: number, y: number}} Centre */
 
 export const WIDTH = 320,
   HEIGHT = 250;
 const ACROSS = 118,
   DOWN = 94; // half the size of the ring of nodes
 
-// Return the radius of a node's mark. Up to 16 must find room on the ring.
+/**
+ * Return the radius of a node's mark. Up to 16 must find room on the ring.
+ * @param {number} count
+ */
 const radius = (count) =>
   Math.min(23, 0.84 * DOWN * Math.sin(Math.PI / Math.max(count, 2)));
 
 // ---- the picture ----
 
-// Return all links: {a, b, cut}. A link works if one of its ends reports it.
+/**
+ * Return all links. A link works if one of its ends reports it.
+ * @param {NetworkState} state
+ * @returns {Link[]}
+ */
 export function links(state) {
   const nodes = [...state.nodes.values()];
   return nodes.flatMap((a, i) =>
@@ -32,7 +53,11 @@ export function links(state) {
   );
 }
 
-// Return the centre of each node, by name.
+/**
+ * Return the centre of each node, by name.
+ * @param {NetworkState} state
+ * @returns {Map<string, Centre>}
+ */
 export function places(state) {
   const nodes = [...state.nodes.keys()];
   return new Map(
@@ -49,7 +74,11 @@ export function places(state) {
   );
 }
 
-// The laboratory heals one link, but the demo can only heal all of them.
+/**
+ * The laboratory heals one link, but the demo can only heal all of them.
+ * @param {Link} link
+ * @param {Commands | null} commands
+ */
 function linkAction({a, b, cut}, commands) {
   if (!cut) return say("Cut the link {0} – {1}", a, b);
   return commands.joinsOneLink
@@ -57,10 +86,20 @@ function linkAction({a, b, cut}, commands) {
     : say("Heal all links");
 }
 
+/**
+ * @param {Commands | null} commands
+ * @param {NodeState} node
+ */
 const toggleLife = (commands, node) =>
   commands[node.up ? "kill" : "restart"](node.node);
 
-// at: a result of places().
+/**
+ * at: a result of places().
+ * @param {Link} link
+ * @param {Map<string, Centre>} at
+ * @param {Commands | null} commands
+ * @returns {Child}
+ */
 export function linkShape(link, at, commands) {
   const {x: x1, y: y1} = at.get(link.a),
     {x: x2, y: y2} = at.get(link.b);
@@ -71,6 +110,7 @@ export function linkShape(link, at, commands) {
       tabindex: 0,
       "aria-label": linkAction(link, commands),
       onclick: change,
+      /** @param {KeyboardEvent} event */
       onkeydown(event) {
         if ([" ", "Enter"].includes(event.key)) {
           event.preventDefault();
@@ -95,14 +135,28 @@ export function linkShape(link, at, commands) {
   );
 }
 
+/** @param {NodeState} node */
 const leads = (node) => node.up && node.role === "leader";
+/** @param {NodeState} node */
 const tokenClass = (node) =>
   classes("token", markOf(node.node).colour, !node.up && "down");
+/**
+ * @param {NetworkState} state
+ * @param {NodeState} node
+ */
 const roleClass = (state, node) =>
   classes(leads(node) && "leads", trouble(state, node) && "troubled");
+/** @param {NodeState} node */
 const lifeAction = (node) =>
   node.up ? say("Kill {0}", node.node) : say("Restart {0}", node.node);
 
+/**
+ * @param {NetworkState} state
+ * @param {NodeState} node
+ * @param {Centre} centre
+ * @param {Commands | null} commands
+ * @param {Child} badge
+ */
 function nodeShape(state, node, {x, y}, commands, badge) {
   const size = radius(state.nodes.size);
   return el(
@@ -125,8 +179,15 @@ function nodeShape(state, node, {x, y}, commands, badge) {
   );
 }
 
-// The caller may add shapes `below` and `above` the nodes, and a badge(node) to
-// each one.
+/**
+ * The caller may add shapes `below` and `above` the nodes, and a badge(node) to
+ * each one.
+ * @param {SVGSVGElement} svg
+ * @param {NetworkState} state
+ * @param {Commands | null} commands
+ * @param {{below?: Child, above?: Child, badge?: (node: NodeState) => Child}}
+ *   [options]
+ */
 export function drawNetwork(svg, state, commands, {below, above, badge} = {}) {
   const at = places(state),
     all = links(state);
@@ -158,12 +219,16 @@ export function drawNetwork(svg, state, commands, {below, above, badge} = {}) {
   );
 }
 
-// Cut the network in two. The smaller part has the leader, so that the others
-// must elect a new one.
+/**
+ * Cut the network in two. The smaller part has the leader, so that the others
+ * must elect a new one.
+ * @param {NetworkState} state
+ * @param {Commands | null} commands
+ */
 export function split(state, commands) {
   const names = [...state.nodes.values()]
     .filter((node) => node.up)
-    .sort((a, b) => leads(b) - leads(a))
+    .sort((a, b) => Number(leads(b)) - Number(leads(a)))
     .map((node) => node.node);
   commands.isolate(names.slice(0, Math.floor(names.length / 2)));
 }
@@ -186,7 +251,11 @@ const CONDITIONS = {
   lossy: N_("loses large packets to another node"),
 };
 
-// Say a node's role, or its trouble with the reason.
+/**
+ * Say a node's role, or its trouble with the reason.
+ * @param {NetworkState} state
+ * @param {NodeState} node
+ */
 function condition(state, node) {
   const bad = trouble(state, node);
   if (bad === "behind")
@@ -199,6 +268,7 @@ function condition(state, node) {
   );
 }
 
+/** @param {NodeState} node */
 const markShape = (node) =>
   el(
     "svg",
@@ -211,6 +281,10 @@ const markShape = (node) =>
     ),
   );
 
+/**
+ * @param {NodeState} node
+ * @param {Commands | null} commands
+ */
 const buttonShapes = (node, commands) => [
   el(
     "button",
@@ -233,8 +307,16 @@ const buttonShapes = (node, commands) => [
   ),
 ];
 
-// more(node) may return {look, button, status, reason}: one more class and button
-// for the node's row, another text for its condition, and another text below it.
+/**
+ * more(node) may return {look, button, status, reason}: one more class and
+ * button for the node's row, another text for its condition, and another text
+ * below it.
+ * @param {HTMLElement} list
+ * @param {NetworkState} state
+ * @param {Commands | null} commands
+ * @param {(node: NodeState) => {look?: string, button?: Child, status?: string,
+ *   reason?: string}} [more]
+ */
 export function drawScores(list, state, commands, more = () => ({})) {
   const nodes = [...state.nodes.values()];
   const best = Math.max(1, ...nodes.map((node) => node.score));

@@ -39,7 +39,11 @@ const OPERATIONS = {
   describe_aircraft: N_("describes an aircraft"),
 };
 
-// Return what an operation does. An empty expression removes its rule or price.
+/**
+ * Return what an operation does. An empty expression removes its rule or price.
+ * @param {{kind: string, expression?: string}} op
+ * @returns {string}
+ */
 export const kindText = (op) =>
   sayWord(
     OPERATIONS,

@@ -2,6 +2,9 @@
 // sends no events for them: a block shows when they have to be loaded again.
 import {get, wait} from "../common/api.js";
 import {named} from "../common/view.js";
+/** @import {Block, Operation, Port} from "#openapi" */
+/** @import {Query} from "../common/answers.d.ts" */
+/** @import {ModelEvent, Proposals} from "../common/model.js" */
 
 const MINUTE = 60 * 1000;
 const BEFORE_MS = 15 * MINUTE; // the time line and the timetable reach back
@@ -11,8 +14,11 @@ const PAUSE_MS = 1000; // time between two loads
 const PORTS_MAX = 16; // if more ports have changed, all are loaded
 const CROWD_PAUSE_MS = 10000; // time until the next load after that
 
-// Return the rules that forbid a time soon. which: the parameters that select
-// the ports.
+/**
+ * Return the rules that forbid a time soon. which: the parameters that select
+ * the ports.
+ * @param {Query<"forbidden">} which
+ */
 async function getForbidden(which) {
   const from = Date.now() - BEFORE_MS;
   const query = {from, to: from + BEFORE_MS + AHEAD_MS, ...which};
@@ -25,6 +31,7 @@ async function getForbidden(which) {
   return rules;
 }
 
+/** @param {Operation} op */
 const changesTimes = (op) =>
   op.code === "granted" &&
   [
@@ -50,17 +57,25 @@ const OF_OTHERS = [
   "vacated",
   "report_weather",
 ];
+/** @param {Operation} op */
 const mayEndProposal = (op) => !OF_OTHERS.includes(op.kind);
 
-// onEvent(type, data): a `forbidden` or `proposals` event for model.js. Return
-// a function that takes the events of stream.js.
+/**
+ * onEvent(type, data): a `forbidden` or `proposals` event for model.js. Return
+ * a function that takes the events of stream.js.
+ * @param {(...event: ModelEvent) => void} onEvent
+ * @returns {(...event: ModelEvent) => void}
+ */
 export function followPolicy(onEvent) {
+  /** @type {Port[]} */
   let shown = []; // the ports of the tab
+  /** @type {Set<string>} */
   const ports = new Set(); // their times have changed
   let renewAt = Infinity; // time of the next load of all ports
   let blindAt = Infinity; // the same of everything, after skipped blocks
   let height = 0; // of the last block
   let hasNewProposals = false;
+  /** @type {Proposals} */
   let proposals = {needed: 1, proposals: []};
   let isLoading = false;
   let isAsking = false; // for the proposals
@@ -114,6 +129,7 @@ export function followPolicy(onEvent) {
     isLoading = false;
   }
 
+  /** @param {Block["transactions"][number]} tx */
   function takeTransaction(tx) {
     tx.ops
       .filter(changesTimes)
@@ -126,7 +142,7 @@ export function followPolicy(onEvent) {
         tx.ops.some(mayEndProposal));
   }
 
-  return (type, data) => {
+  return (...[type, data]) => {
     if (type === "start" && data.ports.as_of.hash !== "") {
       shown = data.ports.ports;
       renewAt = 0;

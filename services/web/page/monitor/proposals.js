@@ -2,7 +2,9 @@
 // while nothing waits.
 import {el, fill} from "../common/dom.js";
 import {date, number, say} from "../common/words.js";
+/** @import {NetworkState, Proposals} from "../common/model.js" */
 
+/** @param {Proposals["proposals"][number]} proposal */
 function lines({ops, op_count: count}) {
   if (count === 0)
     return [
@@ -15,11 +17,17 @@ function lines({ops, op_count: count}) {
     : ops;
 }
 
+/**
+ * @param {HTMLElement} section
+ * @param {NetworkState} state
+ * @param {number} now
+ */
 export function drawProposals(section, state, now) {
   const {needed, proposals} = state.proposals;
   const waiting = proposals.filter((proposal) => proposal.until > now);
   section.hidden = waiting.length === 0;
 
+  /** @param {Proposals["proposals"][number]["approvers"]} approvers */
   const names = (approvers) =>
     approvers.map(({name, key}) => `${name} (${key.slice(0, 8)})`).join(", ");
   fill(

@@ -22,12 +22,33 @@ import {
   stateName,
   stateText,
 } from "../common/words.js";
+/** @import {Policy, Reservation, Terms} from "#openapi" */
+/** @import {Answer} from "../common/answers.d.ts" */
+/** @import {Child} from "../common/dom.js" */
+/** @import {ChainBlock, NetworkState, Traffic} from "../common/model.js" */
+/** @import {ForbiddenPart} from "../common/timetable.js" */
+
+/**
+ * Return the sentence for a refusal, or for the fault of a `bad_rule`.
+ * @typedef {(code: string, fault?: string) => string} Refusals
+ */
+
+/** @typedef {PortPolicy["week"]["pads"][number]} PadWeek */
+
+/** @typedef {Answer<"policies/PORT">} PortPolicy */
 
 const CONFLICTS_MAX = 3; // the ledger names the first ones only
 
-// Show a title and some shapes of dom.js in the dialog. Return the dialog.
+/**
+ * Show a title and some shapes of dom.js in the dialog. Return the dialog.
+ * @param {string} title
+ * @param {...Child} content
+ * @returns {HTMLDialogElement}
+ */
 export function open(title, ...content) {
-  const dialog = document.querySelector("#sheet");
+  const dialog = /** @type {HTMLDialogElement} */ (
+    document.querySelector("#sheet")
+  );
   dialog.replaceChildren(); // a late answer for the last sheet must not show
   fill(
     dialog,
@@ -47,6 +68,10 @@ export function open(title, ...content) {
   return dialog;
 }
 
+/**
+ * @param {Child[][]} rows
+ * @returns {Child}
+ */
 export const facts = (rows) =>
   el(
     "dl",
@@ -56,8 +81,16 @@ export const facts = (rows) =>
       .map(([name, value]) => [el("dt", {}, name), el("dd", {}, value)]),
   );
 
+/**
+ * @param {string} text
+ * @returns {Child}
+ */
 export const note = (text) => el("p", {class: "note"}, text);
 
+/**
+ * @param {string} title
+ * @param {Child[]} rows
+ */
 const titledList = (title, rows) =>
   rows.length > 0 && [
     el("h3", {}, title),
@@ -68,6 +101,7 @@ const titledList = (title, rows) =>
     ),
   ];
 
+/** @param {string} port */
 const portButton = (port) =>
   el(
     "button",
@@ -75,12 +109,20 @@ const portButton = (port) =>
     say("Rules and prices of {0}", port),
   );
 
-// Show the expression of an operation, with its wrong part marked. The ledger
-// counts bytes.
+/**
+ * Show the expression of an operation, with its wrong part marked. The ledger
+ * counts bytes.
+ * @param {Traffic} op
+ * @param {Refusals} refusals
+ */
 function expression(op, refusals) {
   if (!op.fault) return el("code", {}, op.expression);
 
   const bytes = new TextEncoder().encode(op.expression);
+  /**
+   * @param {number} from
+   * @param {number} [to]
+   */
   const part = (from, to) => new TextDecoder().decode(bytes.slice(from, to));
   return [
     el(
@@ -94,12 +136,17 @@ function expression(op, refusals) {
   ];
 }
 
+/** @param {{notice?: number}} terms */
 const noticeText = ({notice}) =>
   notice
     ? say("{0} minutes ahead", number(notice / 60000))
     : say("until the start");
 
-// Return the facts of a quote, or of the terms of a reservation.
+/**
+ * Return the facts of a quote, or of the terms of a reservation.
+ * @param {string} title
+ * @param {Terms} [terms]
+ */
 const termRows = (title, terms) =>
   !terms
     ? []
@@ -112,8 +159,12 @@ const termRows = (title, terms) =>
         [say("Free to give back"), noticeText(terms)],
       ];
 
-// The sentence for a refusal explains it; below are the reservations that are
-// in the way, and the next free slots.
+/**
+ * The sentence for a refusal explains it; below are the reservations that are
+ * in the way, and the next free slots.
+ * @param {Traffic} op
+ * @param {Refusals} refusals
+ */
 export function showOperation(op, refusals) {
   const granted = op.code === "granted";
   const title = granted
@@ -175,6 +226,7 @@ export function showOperation(op, refusals) {
   );
 }
 
+/** @param {Reservation} r */
 export function showReservation(r) {
   open(
     `${r.port} ${r.pad}, ${span(r.start, r.end)}`,
@@ -191,6 +243,10 @@ export function showReservation(r) {
   );
 }
 
+/**
+ * @param {ForbiddenPart} part
+ * @param {string} when
+ */
 export function showForbidden({port, pad, rules}, when) {
   open(
     `${port} ${pad}, ${when}: ${say("forbidden by a rule")}`,
@@ -213,7 +269,12 @@ const CLAUSES = {
   prices: N_("Prices"),
 };
 
+/**
+ * @param {keyof typeof CLAUSES} list
+ * @param {PortPolicy} policy
+ */
 function clauses(list, policy) {
+  /** @param {number} time */
   const date = (time) => portDate(policy, time);
   return titledList(
     sayWord(CLAUSES, list),
@@ -242,12 +303,21 @@ function clauses(list, policy) {
   );
 }
 
+/**
+ * @param {Policy} policy
+ * @param {number} time
+ */
 const offsetAt = ({offset, changes}, time) =>
   changes.findLast(({at}) => at <= time)?.offset ?? offset;
 
-// Return the port's offset at a time, like UTC+09:00.
+/**
+ * Return the port's offset at a time, like UTC+09:00.
+ * @param {Policy} policy
+ * @param {number} [time]
+ */
 function localTime(policy, time = Date.now()) {
   const minutes = offsetAt(policy, time);
+  /** @param {number} value */
   const two = (value) => String(Math.floor(value)).padStart(2, "0");
   return minutes === 0
     ? "UTC"
@@ -256,7 +326,11 @@ function localTime(policy, time = Date.now()) {
       )}:${two(Math.abs(minutes) % 60)}`;
 }
 
-// A rule's days are the port's, wherever the browser is.
+/**
+ * A rule's days are the port's, wherever the browser is.
+ * @param {Policy} policy
+ * @param {number} time
+ */
 const portDate = (policy, time) =>
   `${dateAt(time, offsetAt(policy, time))} ${localTime(policy, time)}`;
 
@@ -267,8 +341,9 @@ const WEATHER = {
   visibility: N_("visibility {0} m"),
 };
 
+/** @param {Policy} policy */
 const weatherText = ({weather, ...policy}) =>
-  Object.keys(WEATHER)
+  /** @type {(keyof typeof WEATHER)[]} */ (Object.keys(WEATHER))
     .filter((name) => name in weather)
     .map((name) => sayWord(WEATHER, name, number(weather[name])))
     .concat(say("measured {0}", portDate(policy, weather.measured)))
@@ -278,18 +353,32 @@ const weatherText = ({weather, ...policy}) =>
 
 const HOLIDAYS_SHOWN = 4;
 
-// Return a moment by the port's clock, like 2027-01-01T06:47:00.000Z.
+/**
+ * Return a moment by the port's clock, like 2027-01-01T06:47:00.000Z.
+ * @param {PortPolicy} policy
+ * @param {number} time
+ */
 const onClock = (policy, time) =>
   new Date(time + 60000 * offsetAt(policy, time)).toISOString();
 
-// Return the open times of a pad that lie in a day.
+/**
+ * Return the open times of a pad that lie in a day.
+ * @param {PadWeek} pad
+ * @param {[number, number]} day
+ */
 const timesOf = (pad, [begin, end]) =>
   pad.open
     .filter(({from, until}) => from < end && until > begin)
     .map(({from, until}) => [Math.max(from, begin), Math.min(until, end)]);
 
+/**
+ * @param {PortPolicy} policy
+ * @param {PadWeek} pad
+ */
 function padWeek(policy, pad) {
+  /** @param {number} time */
   const minute = (time) => onClock(policy, time).slice(11, 16);
+  /** @param {[number, number]} day */
   const words = (day) =>
     timesOf(pad, day)
       .map(
@@ -299,12 +388,14 @@ function padWeek(policy, pad) {
       .concat(pad.until < day[1] ? "…" : [])
       .join(", ") || say(NC_("opening hours", "closed"));
 
+  /** @param {[number, number]} day */
   const bars = (day) =>
     timesOf(pad, day)
       .map((times) => times.map(percentOf(...day)))
       .map(([from, until]) =>
         el("span", {style: {left: from + "%", right: 100 - until + "%"}}),
       );
+  /** @param {[number, number]} day */
   const row = (day) =>
     el(
       "tr",
@@ -323,6 +414,7 @@ function padWeek(policy, pad) {
   );
 }
 
+/** @param {PortPolicy} policy */
 const week = (policy) => [
   policy.week.lacking_year > 0 &&
     el(
@@ -346,6 +438,7 @@ const week = (policy) => [
   ],
 ];
 
+/** @param {PortPolicy} policy */
 function nextHolidays(policy) {
   const today = onClock(policy, Date.now()).slice(0, 10);
   return [...new Set([...policy.holidays, ...policy.authority_holidays])]
@@ -355,15 +448,18 @@ function nextHolidays(policy) {
     .join(", ");
 }
 
-// The sheet has the present policy, also while the time line shows the past.
+/**
+ * The sheet has the present policy, also while the time line shows the past.
+ * @param {string} port
+ */
 export function showPort(port) {
   const body = open(
     say("Rules and prices of {0}", port),
     el("div", {"aria-live": "polite"}),
   ).querySelector("div");
-  const lists = Object.keys(CLAUSES);
+  const lists = /** @type {(keyof typeof CLAUSES)[]} */ (Object.keys(CLAUSES));
 
-  get("policies/" + encodeURIComponent(port)).then(
+  get(`policies/${encodeURIComponent(port)}`).then(
     (policy) =>
       fill(
         body,
@@ -389,6 +485,11 @@ export function showPort(port) {
   );
 }
 
+/**
+ * @param {NetworkState} state
+ * @param {ChainBlock} block
+ * @param {Refusals} refusals
+ */
 export function showBlock(state, block, refusals) {
   const full = state.details.get(block.height);
   const details = full?.hash.startsWith(block.hash) ? full : null;

@@ -2,9 +2,13 @@
 import {branches, trouble} from "../common/model.js";
 import {links} from "./nodes.js";
 import {duration, number, say} from "../common/words.js";
+/** @import {NetworkState} from "../common/model.js" */
 
-// Return the number of branches that running nodes build on. With proof of
-// work, two blocks of one height are normal: only longer branches count.
+/**
+ * Return the number of branches that running nodes build on. With proof of
+ * work, two blocks of one height are normal: only longer branches count.
+ * @param {NetworkState} state
+ */
 function countBranches(state) {
   const held = new Set();
   return branches(state).filter((branch) => {
@@ -17,8 +21,12 @@ function countBranches(state) {
   }).length;
 }
 
-// link: why there is no connection to the server; null: there is one. Return
-// {mood, text}. Moods: good, warn, bad, wait.
+/**
+ * @param {NetworkState} state
+ * @param {string | null} link why there is no connection to the server; null:
+ *   there is one
+ * @returns {{mood: "good" | "warn" | "bad" | "wait", text: string}}
+ */
 export function summary(state, link) {
   if (link !== null)
     return {

@@ -3,13 +3,23 @@
 import {el, fill} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {clock, say} from "../common/words.js";
+/** @import {News} from "../common/model.js" */
+/** @import {EventHistory} from "./history.js" */
 
 const LATE_MS = 300; // so near to the present is live again
 
+/**
+ * @param {HTMLElement} root
+ * @param {EventHistory} history
+ * @param {() => void} onChange
+ */
 export function createTimeline(root, history, onChange) {
+  /** @param {string} name */
   const find = (name) => root.querySelector("#" + name);
-  const moment = find("moment");
+  const moment = /** @type {HTMLInputElement} */ (find("moment"));
+  /** @type {number | null} */
   let past = null; // the moment that is shown; null: the present
+  /** @type {number | null} */
   let playing = null; // difference to the clock while the past is played
 
   function now() {
@@ -17,6 +27,7 @@ export function createTimeline(root, history, onChange) {
     return past;
   }
 
+  /** @param {number | null} time */
   function show(time) {
     const isLive = time === null || time >= Date.now() - LATE_MS;
     past = isLive ? null : Math.max(time, history.begin());
@@ -24,6 +35,7 @@ export function createTimeline(root, history, onChange) {
     onChange();
   }
 
+  /** @param {number} direction */
   function step(direction) {
     const next = history.step(now() ?? Date.now(), direction);
     if (next !== null) show(next);
@@ -45,7 +57,8 @@ export function createTimeline(root, history, onChange) {
   find("play").onclick = toggle;
   find("live").onclick = () => show(null);
   document.addEventListener("keydown", (event) => {
-    const {target, key} = event;
+    const {key} = event;
+    const target = /** @type {Element} */ (event.target);
     const isFree =
       target.closest("input, button, a, summary, ol, dialog, [role=button]") ===
         null &&
@@ -64,6 +77,11 @@ export function createTimeline(root, history, onChange) {
     action();
   });
 
+  /**
+   * @param {News[]} news
+   * @param {number} begin
+   * @param {number} end
+   */
   function drawMarks(news, begin, end) {
     const percent = percentOf(begin, end);
     fill(
@@ -89,14 +107,15 @@ export function createTimeline(root, history, onChange) {
     show,
     isLive: () => past === null,
     isMoving: () => past === null || playing !== null,
+    /** @param {News[]} news */
     draw(news) {
       const time = now();
       if (time !== null && time >= Date.now() - LATE_MS) show(null);
       const end = Date.now(),
         begin = Math.min(history.begin() || end, end - 60000);
-      moment.min = begin;
-      moment.max = end;
-      moment.value = time ?? end;
+      moment.min = String(begin);
+      moment.max = String(end);
+      moment.value = String(time ?? end);
       moment.setAttribute("aria-valuetext", clock(time ?? end, true));
       moment.setAttribute("aria-label", say("Moment"));
       root.setAttribute("aria-label", say("Time line"));
@@ -112,7 +131,7 @@ export function createTimeline(root, history, onChange) {
       find("forward").setAttribute("aria-label", say("One step forward"));
       find("live").textContent =
         time === null ? say("Live") : say("Back to live");
-      find("live").disabled = time === null;
+      find("live").toggleAttribute("disabled", time === null);
       root.title = say("Space: pause. ← →: step. L: live.");
       drawMarks(news, begin, end);
     },

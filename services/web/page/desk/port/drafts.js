@@ -27,21 +27,71 @@ import {
   problem,
 } from "./parts.js";
 import {dayName, laterStart, timeText} from "./sentences.js";
+/** @import {OperationFields} from "#messages" */
+/** @import {Clause, Policy} from "#openapi" */
+/** @import {Child} from "../../common/dom.js" */
+/** @import {PortView} from "../port.js" */
+/** @import {Hours} from "./notation.js" */
+/** @import {Inputs, Reading} from "./parts.js" */
+
+/**
+ * The fields that a draft has depend on its kind.
+ * @typedef {object} Draft
+ * @property {number} key a new one resets the inputs
+ * @property {string} kind "hours", "price" or "holidays"
+ * @property {boolean} [removes]
+ * @property {boolean} [isOld] it edits a clause of the policy
+ * @property {string} [name]
+ * @property {string} [pad]
+ * @property {number} [from]
+ * @property {number} [plannedFrom]
+ * @property {number} [until]
+ * @property {string} [mode] "simple", or "expert" for an expression
+ * @property {string} [expression]
+ * @property {DraftPeriod[]} [periods]
+ * @property {string} [holidays] as in Hours
+ * @property {string} [text]
+ * @property {string} [text_ja]
+ * @property {string} [base]
+ * @property {string} [rate]
+ * @property {string} [minutes]
+ * @property {string} [currency]
+ * @property {boolean} [isUnnamed] the price has no currency
+ * @property {string[]} [old] the present holidays
+ * @property {string} [dates]
+ */
+
+/** @typedef {Hours["periods"][number] & {key: number}} DraftPeriod */
+
+/** @typedef {PortView & {pads: string[], wrong?: string}} DraftContext */
 
 // The limits of schemas/policy.cddl.
 const EXPRESSION_BYTES = 512,
   DATES_MAX = 64;
 const WORDS_BYTES = {text: 110, text_ja: 150};
+const WORDS = /** @type {const} */ (["text", "text_ja"]);
 const UNIT_MINUTES = [1, 5, 10, 15, 30, 60];
 
 let lastKey = 0;
+/**
+ * @template Values
+ * @param {Values} values
+ */
 const keyed = (values) => ({...values, key: ++lastKey});
 
 // ---- beginning a draft ----
 
+/**
+ * @param {Partial<Clause>} clause
+ * @returns {string}
+ */
 export const hoursText = ({open, when}) => (when ? `${open} if ${when}` : open);
 
-// Return the words that `perch-wallet set-hours` gives a refused operator.
+/**
+ * Return the words that `perch-wallet set-hours` gives a refused operator.
+ * @param {"text" | "text_ja"} name
+ * @param {string} hours
+ */
 function usualWords(name, hours) {
   const language = name === "text" ? "en" : "ja";
   const words = translate(language, N_("Open ")) + hours;
@@ -53,14 +103,19 @@ function usualWords(name, hours) {
       );
 }
 
-// Return a draft's part for an expression: the simple form if that can say it.
+/**
+ * Return a draft's part for an expression: the simple form if that can say it.
+ * @param {string} kind
+ * @param {string} expression
+ * @returns {Partial<Draft>}
+ */
 function expressionPart(kind, expression) {
   const form = (kind === "hours" ? readHours : readPrice)(expression);
   if (!form) return {mode: "expert", expression};
   return {
     mode: "simple",
     expression,
-    ...(kind === "hours"
+    ...("periods" in form
       ? {holidays: form.holidays, periods: form.periods.map(keyed)}
       : {
           base: String(form.base),
@@ -70,10 +125,16 @@ function expressionPart(kind, expression) {
   };
 }
 
-// kind: "hours" or "price". clause: of the port's policy.
+/**
+ * @param {string} kind "hours" or "price"
+ * @param {Partial<Clause>} clause
+ * @param {boolean} [removes]
+ * @returns {Draft}
+ */
 export function draftOf(kind, clause, removes = false) {
   const {name, pad, until, currency} = clause;
   const expression = kind === "hours" ? hoursText(clause) : clause.formula;
+  /** @param {"text" | "text_ja"} part */
   const ownWords = (part) =>
     clause[part] === usualWords(part, expression) ? "" : (clause[part] ?? "");
   return keyed({
@@ -93,6 +154,11 @@ export function draftOf(kind, clause, removes = false) {
   });
 }
 
+/**
+ * @param {string} kind
+ * @param {Policy} policy
+ * @returns {Draft}
+ */
 export function newDraft(kind, policy) {
   if (kind === "holidays")
     return keyed({
@@ -101,7 +167,10 @@ export function newDraft(kind, policy) {
       dates: policy.holidays.join(" "),
     });
 
-  // New hours replace the present ones, but prices add up.
+  /**
+   * New hours replace the present ones, but prices add up.
+   * @param {string} name
+   */
   const isFree = (name) => !policy.prices.some((price) => price.name === name);
   const names = ["base", ...policy.prices.map((_, i) => `price-${i + 2}`)];
   const clause =
@@ -118,12 +187,21 @@ export function newDraft(kind, policy) {
   };
 }
 
-// Replace the expression of a draft.
+/**
+ * Replace the expression of a draft.
+ * @param {Draft} draft
+ * @param {string} expression
+ * @returns {Draft}
+ */
 export const rewrite = (draft, expression) =>
   Object.assign(draft, keyed(expressionPart(draft.kind, expression)));
 
 // ---- reading a draft: each function returns {problem} if it cannot ----
 
+/**
+ * @param {Draft} draft
+ * @returns {Reading}
+ */
 function readPeriods(draft) {
   const periods = [];
   for (const [i, period] of draft.periods.entries()) {
@@ -146,9 +224,13 @@ function readPeriods(draft) {
   return {expression: writeHours({periods, holidays: draft.holidays})};
 }
 
+/**
+ * @param {Draft} draft
+ * @returns {Reading}
+ */
 function readAmounts(draft) {
-  const form = {minutes: Number(draft.minutes)};
-  for (const name of ["base", "rate"]) {
+  const form = {base: 0, rate: 0, minutes: Number(draft.minutes)};
+  for (const name of /** @type {const} */ (["base", "rate"])) {
     const digits = draft[name].normalize("NFKC").trim();
     if (!/^\d{0,11}$/.test(digits))
       return problem(
@@ -163,6 +245,10 @@ function readAmounts(draft) {
   return {expression: writePrice(form)};
 }
 
+/**
+ * @param {Draft} draft
+ * @returns {Reading}
+ */
 function readExpression(draft) {
   const read =
     draft.mode === "expert"
@@ -179,6 +265,11 @@ function readExpression(draft) {
   return read;
 }
 
+/**
+ * @param {string} port
+ * @param {Draft} draft
+ * @returns {Reading}
+ */
 function readHolidays(port, draft) {
   const dates = [
     ...new Set(draft.dates.normalize("NFKC").match(/[^\s,\u3001]+/g)),
@@ -190,6 +281,10 @@ function readHolidays(port, draft) {
       say("“{0}” is no date. Write it like 2027-01-01.", wrong),
     );
 
+  /**
+   * @param {string[]} these
+   * @param {string[]} others
+   */
   const only = (these, others) =>
     these
       .filter((date) => !others.includes(date))
@@ -207,11 +302,15 @@ function readHolidays(port, draft) {
   return {ops: [operation("set_holidays", {port, added, removed})]};
 }
 
+/**
+ * @param {OperationFields} common
+ * @param {Draft} draft
+ * @param {string} hours
+ * @returns {Reading}
+ */
 function hoursOps(common, draft, hours) {
   const words = {text: oneLine(draft.text), text_ja: oneLine(draft.text_ja)};
-  const long = Object.keys(words).find(
-    (name) => byteCount(words[name]) > WORDS_BYTES[name],
-  );
+  const long = WORDS.find((name) => byteCount(words[name]) > WORDS_BYTES[name]);
   if (long)
     return problem(
       long,
@@ -224,8 +323,14 @@ function hoursOps(common, draft, hours) {
   return {ops: [operation("set_hours", {...common, hours, ...words})]};
 }
 
-// The ledger reads no currency as that of the other prices, so only those without
-// one may leave it out.
+/**
+ * The ledger reads no currency as that of the other prices, so only those
+ * without one may leave it out.
+ * @param {OperationFields} common
+ * @param {Draft} draft
+ * @param {string} formula
+ * @returns {Reading}
+ */
 function priceOps(common, draft, formula) {
   const currency = draft.currency.trim();
   return /^[\w-]{1,8}$/.test(currency) || (draft.isUnnamed && currency === "")
@@ -238,7 +343,11 @@ function priceOps(common, draft, formula) {
       );
 }
 
-// Return {ops}.
+/**
+ * @param {string} port
+ * @param {Draft} draft
+ * @returns {Reading}
+ */
 export function readDraft(port, draft) {
   if (draft.kind === "holidays") return readHolidays(port, draft);
 
@@ -249,12 +358,15 @@ export function readDraft(port, draft) {
     ? periodProblem(draft)
     : problem("name", say("A name has 1 to 32 letters, digits, _ or -."));
   if (wrong || draft.removes)
-    return wrong ?? {ops: [operation("set_" + kind, common)]};
+    return (
+      wrong ?? {
+        ops: [operation(kind === "hours" ? "set_hours" : "set_price", common)],
+      }
+    );
 
   const hidden = [
-    "text",
-    "text_ja",
-    ...(draft.mode === "expert" ? ["expression"] : []),
+    ...WORDS,
+    ...(draft.mode === "expert" ? /** @type {const} */ (["expression"]) : []),
   ].find((part) => hasHidden(oneLine(draft[part])));
   const read = hidden
     ? problem(hidden, say("A text has an invisible character. Type it again."))
@@ -266,9 +378,16 @@ export function readDraft(port, draft) {
 
 // ---- the fields ----
 
+/**
+ * @param {Draft} draft
+ * @param {DraftPeriod} period
+ * @param {number} i
+ * @param {DraftContext} context
+ */
 function periodShape(draft, period, i, {redraw, focus, wrong}) {
   const [owner, name] = wrong?.split(" ") ?? [];
   const inputs = bind(period, redraw, owner === String(period.key) && name);
+  /** @param {string} day */
   const dayShape = (day) =>
     el(
       "label",
@@ -325,6 +444,11 @@ const ON_HOLIDAYS = {
   own: N_("own periods"),
 };
 
+/**
+ * @param {Draft} draft
+ * @param {Inputs<Draft>} inputs
+ * @param {DraftContext} context
+ */
 const hoursFields = (draft, inputs, context) => [
   draft.periods.map((period, i) => periodShape(draft, period, i, context)),
   el(
@@ -369,6 +493,10 @@ const hoursFields = (draft, inputs, context) => [
   ),
 ];
 
+/**
+ * @param {Draft} draft
+ * @param {Inputs<Draft>} inputs
+ */
 const priceFields = (draft, inputs) =>
   el(
     "div",
@@ -392,11 +520,17 @@ const priceFields = (draft, inputs) =>
     ),
   );
 
-// Going back to the simple form must not change what the expression says.
+/**
+ * Going back to the simple form must not change what the expression says.
+ * @param {Draft} draft
+ * @param {Inputs<Draft>} inputs
+ * @param {DraftContext} context
+ */
 function expressionFields(draft, inputs, context) {
   const {expression = draft.expression} = readExpression(draft);
   const {mode: possible} = expressionPart(draft.kind, expression);
   const isStuck = draft.mode === "expert" && possible === "expert";
+  /** @param {string} mode */
   const setMode = (mode) => {
     if (mode !== draft.mode)
       Object.assign(draft, expressionPart(draft.kind, expression), {mode});
@@ -451,7 +585,11 @@ function expressionFields(draft, inputs, context) {
   ];
 }
 
-// context: {port, pads, redraw, focus, wrong}
+/**
+ * @param {Draft} draft
+ * @param {DraftContext} context
+ * @returns {Child}
+ */
 export function draftFields(draft, context) {
   const inputs = bind(draft, context.redraw, context.wrong);
   const clock = clockOf(context.port);

@@ -1,18 +1,43 @@
 // Keeps one answer of the server up to date for a picture that draws itself
 // often.
+/** @import {Failure} from "../../common/api.js" */
+
+/**
+ * @template Data
+ * @typedef {{data?: Data, error?: Failure, isCurrent: boolean}} Loaded
+ */
+
+/**
+ * @template Data
+ * @typedef {object} Loader
+ * @property {(name: string, load: () => Promise<Data>) => Loaded<Data>} get
+ *   Until load() has answered the question of this name, the result is that of
+ *   an earlier one, and isCurrent is false.
+ * @property {() => void} renew The answer may have changed.
+ * @property {() => void} stop Drop the question and its answer.
+ */
 
 const TYPING_MS = 200; // a new question waits so long for the next key
 const RETRY_MS = 3000;
 
-// pauseMs: the least time between two loads of the same question.
+/**
+ * @template Data
+ * @param {() => void} redraw
+ * @param {number} pauseMs the least time between two loads of the same question
+ * @returns {Loader<Data>}
+ */
 export function createLoader(redraw, pauseMs) {
-  let question = null; // {name, load}
-  let answer = {}; // {name, data} or {name, error}
-  let timer = null,
-    loadedAt = 0;
+  /** @type {{name: string, load: () => Promise<Data>} | null} */
+  let question = null;
+  /** @type {{name?: string, data?: Data, error?: Failure}} */
+  let answer = {};
+  /** @type {number | null} */
+  let timer = null;
+  let loadedAt = 0;
   let isLoading = false,
     isOld = false;
 
+  /** @param {number} ms */
   function plan(ms) {
     clearTimeout(timer);
     timer = setTimeout(run, ms);
@@ -39,8 +64,6 @@ export function createLoader(redraw, pauseMs) {
   }
 
   return {
-    // Return {data, error, isCurrent}. Until load() has answered the question of
-    // this name, they are those of an earlier one, and isCurrent is false.
     get(name, load) {
       if (question?.name !== name) {
         plan(question ? TYPING_MS : 0);
@@ -48,12 +71,10 @@ export function createLoader(redraw, pauseMs) {
       }
       return {...answer, isCurrent: answer.name === name};
     },
-    // The answer may have changed.
     renew() {
       isOld = true;
       if (timer === null) plan(loadedAt + pauseMs - Date.now());
     },
-    // Drop the question and its answer.
     stop() {
       question = null;
       answer = {};

@@ -3,7 +3,11 @@ import {classes, el} from "../../common/dom.js";
 import {NC_, N_, isParked, say, sayWord} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {field, operatorText} from "./parts.js";
+/** @import {Reservation} from "#openapi" */
+/** @import {Clock} from "../local.js" */
+/** @import {PortDay} from "../port.js" */
 
+/** @type {Record<string, string>} */
 const MOODS = {
   cleared: "good",
   occupied: "good",
@@ -19,6 +23,10 @@ const REQUESTS = {
   may_start: N_("may start"),
 };
 
+/**
+ * @param {Reservation} reservation
+ * @param {Clock} clock
+ */
 function requestShape({asked, movement, airborne, unreported}, clock) {
   const word =
     asked > 0
@@ -52,6 +60,11 @@ const STATES = {
   revoked: NC_("reservation, for its port", "revoked"),
 };
 
+/**
+ * @param {Reservation} one
+ * @param {PortDay} day
+ * @param {Clock} clock
+ */
 function rowShape(one, day, clock) {
   // The heading has the date and the offset. A window that has others names its own.
   const isPlain = [one.start, one.end].every(
@@ -94,6 +107,10 @@ function rowShape(one, day, clock) {
   );
 }
 
+/**
+ * @param {PortDay} day
+ * @param {Clock} clock
+ */
 const tableShape = (day, clock) =>
   day.movements.length === 0
     ? el("p", {class: "empty"}, say("No movements."))
@@ -129,18 +146,30 @@ const TURNS = {
   later: NC_("next page", "Later"),
 };
 
+/**
+ * @param {string} port
+ * @param {() => void} redraw
+ */
 export function createMovements(port, redraw) {
+  /** @type {number | null} */
   let at = null; // a time of the day; null: today, also after midnight
   let filter = {pad: "", ended: 1};
+  /** @type {PortDay["next"][]} */
   let pages = []; // where each page after the first begins
   let edition = 0; // a new one resets the field of the date
 
+  /** @param {() => void} change */
   function select(change) {
     pages = [];
     change();
     redraw();
   }
 
+  /**
+   * @param {string} name
+   * @param {number} time
+   * @param {string} [sign]
+   */
   const turn = (name, time, sign) =>
     el(
       "button",
@@ -157,6 +186,10 @@ export function createMovements(port, redraw) {
       sign ?? sayWord(TURNS, name),
     );
 
+  /**
+   * @param {PortDay} day
+   * @param {Clock} clock
+   */
   const tools = (day, clock) =>
     el(
       "div",
@@ -212,7 +245,15 @@ export function createMovements(port, redraw) {
       ),
     );
 
+  /**
+   * @param {PortDay} day
+   * @param {boolean} isCurrent
+   */
   function pager(day, isCurrent) {
+    /**
+     * @param {string} name
+     * @param {PortDay["next"][]} next
+     */
     const button = (name, next) =>
       el(
         "button",
@@ -255,6 +296,10 @@ export function createMovements(port, redraw) {
       ...pages.at(-1),
     }),
 
+    /**
+     * @param {PortDay} day
+     * @param {boolean} isCurrent
+     */
     shape(day, isCurrent) {
       const clock = clockOf(port);
       return el(

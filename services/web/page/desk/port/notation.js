@@ -8,16 +8,29 @@ export const HOLIDAY = "PH";
 export const EVENTS = ["dawn", "sunrise", "sunset", "dusk"];
 
 // ---- hours ----
-//
-// A form is {periods: [{days, from, until}], holidays}. `days` has words of
-// DAYS. holidays: "same" as other days, "closed", or "own": then `days` may have
-// HOLIDAY.
+
+/**
+ * Times like "09:30", or events of the sun.
+ * @typedef {{from: string, until: string}} Span
+ */
+
+/**
+ * @typedef {object} Hours
+ * @property {(Span & {days: string[]})[]} periods `days` has words of DAYS
+ * @property {string} holidays "same" as other days, "closed", or "own": then
+ *   `days` may have HOLIDAY
+ */
 
 const CLOCK = /^(([01]\d|2[0-3]):[0-5]\d|24:00)$/;
+/** @param {string} text */
 const isTime = (text) => CLOCK.test(text) || EVENTS.includes(text);
 
-// Return what somebody types, like "9" or "9:30", as "09:30" or an event of the
-// sun; null if it is neither.
+/**
+ * Return what somebody types, like "9" or "9:30", as "09:30" or an event of the
+ * sun; null if it is neither.
+ * @param {string} typed
+ * @returns {string | null}
+ */
 export function readTime(typed) {
   const text = typed.normalize("NFKC").trim().toLowerCase();
   const [, hour, minute = "00"] = /^(\d\d?)(?::?(\d\d))?$/.exec(text) ?? [];
@@ -25,16 +38,28 @@ export function readTime(typed) {
   return isTime(time) ? time : null;
 }
 
+/**
+ * @param {Span} span
+ * @returns {boolean}
+ */
 export const endsNextDay = ({from, until}) =>
   CLOCK.test(from) && CLOCK.test(until) && until <= from;
 
-// After `;`, a day also loses what the night before had opened. So `,` must join
-// the days if a period can pass midnight. In the far north, a sunset does.
+/**
+ * After `;`, a day also loses what the night before had opened. So `,` must
+ * join the days if a period can pass midnight. In the far north, a sunset does.
+ * @param {Span} span
+ */
 const mayPassMidnight = (span) =>
   !CLOCK.test(span.from) || !CLOCK.test(span.until) || endsNextDay(span);
 
-// Return runs of neighbouring days as [first, last].
+/**
+ * Return runs of neighbouring days as [first, last].
+ * @param {string[]} days
+ * @returns {string[][]}
+ */
 export function runsOf(days) {
+  /** @type {string[][]} */
   const runs = [];
   DAYS.forEach((day, i) => {
     if (days.includes(day) && days.includes(DAYS[i - 1])) runs.at(-1)[1] = day;
@@ -43,13 +68,24 @@ export function runsOf(days) {
   return runs;
 }
 
+/** @param {Span[]} spans */
 const spansText = (spans) =>
   spans.map(({from, until}) => `${from}-${until}`).join(",");
+/**
+ * @param {Hours} form
+ * @param {string} day
+ * @returns {Span[]}
+ */
 export const spansOn = (form, day) =>
   form.periods.filter(({days}) => days.includes(day));
 
-// Return [{days, spans}]: the weekdays that have the same periods, if any.
+/**
+ * Return the weekdays that have the same periods, if any.
+ * @param {Hours} form
+ * @returns {{days: string[], spans: Span[]}[]}
+ */
 export function groupsOf(form) {
+  /** @type {Map<string, {days: string[], spans: Span[]}>} */
   const groups = new Map();
   for (const day of DAYS) {
     const spans = spansOn(form, day),
@@ -60,6 +96,10 @@ export function groupsOf(form) {
   return [...groups.values()];
 }
 
+/**
+ * @param {Hours} form
+ * @returns {string}
+ */
 export function writeHours(form) {
   const groups = groupsOf(form);
   const week = groups
@@ -90,6 +130,7 @@ const RULE = new RegExp(
   "gy",
 );
 
+/** @param {string} list */
 function readDays(list) {
   return list.split(",").flatMap((run) => {
     const [first, last = first] = run
@@ -102,7 +143,10 @@ function readDays(list) {
   });
 }
 
-// Return the rules of a text that has only weekdays and periods, or null.
+/**
+ * Return the rules of a text that has only weekdays and periods, or null.
+ * @param {string} text
+ */
 function readRules(text) {
   const found = [...text.matchAll(RULE)];
   if (found.map(([whole]) => whole).join("") !== text || found[0]?.[1] !== "")
@@ -120,7 +164,11 @@ function readRules(text) {
   }));
 }
 
-// Return the form that means the same as a text, or null.
+/**
+ * Return the form that means the same as a text, or null.
+ * @param {string} text
+ * @returns {Hours | null}
+ */
 export function readHours(text) {
   const rules = readRules(text.replace(/^24\/7/, "00:00-24:00"));
   if (
@@ -134,6 +182,7 @@ export function readHours(text) {
   const holiday =
     last.days === HOLIDAY && last.joint !== "," ? rules.pop() : null;
   const hasNights = rules.some(({spans}) => spans.some(mayPassMidnight));
+  /** @type {Map<string, Span[]>} */
   const byDay = new Map(holiday ? [[HOLIDAY, holiday.spans]] : []);
   for (const {joint, days, spans} of rules) {
     const adds = joint === "," && spans.length > 0;
@@ -143,6 +192,7 @@ export function readHours(text) {
       byDay.set(day, [...((adds && byDay.get(day)) || []), ...spans]);
   }
 
+  /** @type {Map<string, Hours["periods"][number]>} */
   const periods = new Map();
   for (const day of [...DAYS, HOLIDAY]) {
     for (const span of byDay.get(day) ?? []) {
@@ -160,10 +210,18 @@ export function readHours(text) {
 }
 
 // ---- prices ----
-//
-// A form is {base, rate, minutes}: `base` for each movement, and `rate` for each
-// `minutes` of the slot that have begun.
 
+/**
+ * @typedef {object} SimplePrice
+ * @property {number} base for each movement
+ * @property {number} rate for each `minutes` of the slot that have begun
+ * @property {number} minutes
+ */
+
+/**
+ * @param {SimplePrice} price
+ * @returns {string}
+ */
 export function writePrice({base, rate, minutes}) {
   const units =
     minutes === 1 ? "length" : `((length + ${minutes - 1}) / ${minutes})`;
@@ -174,7 +232,11 @@ export function writePrice({base, rate, minutes}) {
   );
 }
 
-// Return the form that means the same as a formula, or null.
+/**
+ * Return the form that means the same as a formula, or null.
+ * @param {string} text
+ * @returns {SimplePrice | null}
+ */
 export function readPrice(text) {
   const [, base = 0, rate = 0, minutes = 1] =
     /^(?:(\d+)(?: \+ |$))?(?:(\d+) \* .*?(?:\/ (\d+)\))?)?$/.exec(text) ?? [];
@@ -188,11 +250,23 @@ export function readPrice(text) {
 
 // ---- holidays ----
 
-// The ledger writes 2027-01-01 as the number 20270101.
+/**
+ * The ledger writes 2027-01-01 as the number 20270101.
+ * @param {string} date
+ * @returns {number}
+ */
 export const dateNumber = (date) => Number(date.replaceAll("-", ""));
+/**
+ * @param {number} number
+ * @returns {string}
+ */
 export const dateText = (number) =>
   String(number).replace(/(\d\d)(\d\d)$/, "-$1-$2");
 
+/**
+ * @param {string} text
+ * @returns {boolean}
+ */
 export function isDate(text) {
   const time = /^20\d\d-\d\d-\d\d$/.test(text) ? Date.parse(text) : NaN;
   return time > 0 && new Date(time).toISOString().startsWith(text);

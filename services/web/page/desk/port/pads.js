@@ -21,17 +21,49 @@ import {
 } from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
+/** @import {Details} from "#messages" */
+/** @import {Pad} from "#openapi" */
+/** @import {Entry} from "../outbox.js" */
+/** @import {PortDay, PortView} from "../port.js" */
+/** @import {EncodedOp} from "../wire.js" */
+/** @import {Reading} from "./parts.js" */
+
+/**
+ * The content of the form for a pad.
+ * @typedef {object} Task
+ * @property {string} kind "close", "open" or "vacate"
+ * @property {string} pad
+ * @property {string} when "now" or "planned"
+ * @property {number} from
+ * @property {number} until
+ * @property {string} reason
+ * @property {number} edition a new one resets the field `until`
+ */
+
+/** @typedef {Pick<Task, "kind" | "pad"> & Partial<Task>} NewTask */
+
+/** @typedef {{mood: string, text: () => string}} TaskReport */
 
 const REASON_BYTES = 64;
 const VACATED_VALID_MS = 30000; // a late report could end the next aircraft's stay
 const USUAL_HOURS = [1, 3, 24];
 const QUARTER = 15 * MINUTE; // more than the notice that a planned closure needs
 
+/**
+ * @param {number} time
+ * @param {number} unit
+ */
 const roundUp = (time, unit) => Math.ceil(time / unit) * unit;
 
-// One transaction handles only some reservations of a busy pad. So the same
-// closure is signed again for as long as that helps, as `perch-wallet close-pad`
-// does. first: its granted entry. Return the sums of the verified receipts.
+/**
+ * One transaction handles only some reservations of a busy pad. So the same
+ * closure is signed again for as long as that helps, as `perch-wallet
+ * close-pad` does. first: its granted entry. Return the sums of the verified
+ * receipts.
+ * @param {Entry} first
+ * @param {() => Promise<Entry | null>} sendAgain
+ * @param {(sum: Details["closed"]) => void} onProgress
+ */
 async function finishClosure(first, sendAgain, onProgress) {
   const sum = {ended: 0, diverted: 0, left: 0, isFinished: false};
   for (
@@ -52,6 +84,10 @@ async function finishClosure(first, sendAgain, onProgress) {
   return sum;
 }
 
+/**
+ * @param {string} reason
+ * @param {boolean} isPlanned
+ */
 function reasonProblem(reason, isPlanned) {
   if (!isPlanned && !reason)
     return problem(null, say("A closure at once needs a reason."));
@@ -70,8 +106,13 @@ function reasonProblem(reason, isPlanned) {
     : null;
 }
 
-// Return {tried, ops, problem}: the operations for the preview, and those to sign.
-// The reason changes no effect, so the preview need not wait for it.
+/**
+ * Return the operations that are `tried` for the preview, and those to sign.
+ * The reason changes no effect, so the preview need not wait for it.
+ * @param {string} port
+ * @param {Task} task
+ * @returns {Reading & {tried?: EncodedOp[]}}
+ */
 function readTask(port, task) {
   const {pad} = task,
     reason = oneLine(task.reason),
@@ -86,6 +127,7 @@ function readTask(port, task) {
   }
 
   const period = {from: isPlanned ? task.from : 0, until: task.until};
+  /** @param {string} why */
   const close = (why) => [
     operation("close_pad", {port, pad, ...period, reason: why}),
   ];
@@ -116,17 +158,20 @@ const TASK_TITLES = {
   vacate: N_("Report pad {0} empty"),
 };
 
-// view: {desk, port, redraw, focus, renew}
+/** @param {PortView} view */
 export function createPads(view) {
   const {desk, port, redraw} = view;
   const signer = createSigner(desk, redraw);
   const preview = createPreview(desk, port, redraw);
-  let task = null; // {kind, pad, when, from, until, reason, edition}
-  let report = null; // {mood, text()}: the outcome of the last task
+  /** @type {Task | null} */
+  let task = null;
+  /** @type {TaskReport | null} */
+  let report = null; // the outcome of the last task
   let isFinishing = false;
 
   const isBusy = () => isFinishing || signer.isBusy();
 
+  /** @param {NewTask} next */
   function begin(next) {
     if (isBusy()) return;
     task = {
@@ -144,6 +189,7 @@ export function createPads(view) {
     );
   }
 
+  /** @param {TaskReport | null} outcome */
   function end(outcome) {
     const {pad} = task;
     task = null;
@@ -155,12 +201,19 @@ export function createPads(view) {
     );
   }
 
+  /** @param {EncodedOp[]} ops */
   async function sendAgain(ops) {
-    const entry = await desk.outbox.send(desk.party.key, ops).catch(() => null);
+    const entry = await desk.outbox
+      .send(desk.party.key, ops)
+      .catch(/** @returns {null} */ () => null);
     if (entry) desk.pending.settle(entry, true);
     return entry;
   }
 
+  /**
+   * @param {Entry} entry
+   * @param {EncodedOp[]} [ops]
+   */
   async function onSettled(entry, ops) {
     const [{name, fields}] = entry.ops,
       where = () => whereText(fields);
@@ -224,6 +277,10 @@ export function createPads(view) {
 
   // ---- the list ----
 
+  /**
+   * @param {string} name
+   * @param {NewTask} next
+   */
   const button = (name, next) =>
     el(
       "button",
@@ -237,6 +294,11 @@ export function createPads(view) {
       sayWord(TASKS, name, next.pad),
     );
 
+  /**
+   * @param {string} pad
+   * @param {Pad["closures"][number]} closure
+   * @param {PortDay} day
+   */
   function closureShape(pad, closure, day) {
     const {by_authority: isOthers, planned, from, until} = closure;
     const when = planned ? "planned" : "now";
@@ -287,7 +349,11 @@ export function createPads(view) {
     );
   }
 
-  // True while no verified block says what became of a transaction about the pad.
+  /**
+   * True while no verified block says what became of a transaction about the
+   * pad.
+   * @param {string} pad
+   */
   const isUnsettled = (pad) =>
     desk.outbox
       .entries(desk.party.hex)
@@ -299,7 +365,12 @@ export function createPads(view) {
           fields.pad === pad,
       );
 
-  // Return [mood, text].
+  /**
+   * Return [mood, text].
+   * @param {Pad} pad
+   * @param {Pad["closures"]} closures
+   * @param {PortDay} day
+   */
   function padState(pad, closures, day) {
     if (isUnsettled(pad.name)) return ["warn", say("change not verified yet")];
     if (day.unfinished.some((one) => one.pad === pad.name))
@@ -316,6 +387,10 @@ export function createPads(view) {
       : ["good", say("in service")];
   }
 
+  /**
+   * @param {Pad} pad
+   * @param {PortDay} day
+   */
   function padShape(pad, day) {
     const closures = isUnsettled(pad.name)
       ? []
@@ -346,7 +421,10 @@ export function createPads(view) {
 
   // ---- the form ----
 
-  // hours 0: no end.
+  /**
+   * hours 0: no end.
+   * @param {number} hours
+   */
   const lengthButton = (hours) =>
     el(
       "button",
@@ -365,6 +443,7 @@ export function createPads(view) {
       hours ? say("For {0}", length(hours * HOUR)) : say("No end"),
     );
 
+  /** @param {string} wrong */
   function closeFields(wrong) {
     const inputs = bind(task, redraw, wrong),
       clock = clockOf(port);
@@ -396,7 +475,11 @@ export function createPads(view) {
     ];
   }
 
-  // Ice on a pad does not wait for a preview that has failed.
+  /**
+   * Ice on a pad does not wait for a preview that has failed.
+   * @param {EncodedOp[]} tried
+   * @param {EncodedOp[]} ops
+   */
   function dryRunShape(tried, ops) {
     const {data, error, isCurrent} = preview.get(tried, {pad: task.pad});
     const isClosure = task.kind === "close",
@@ -470,6 +553,7 @@ export function createPads(view) {
   return {
     renew: () => isBusy() || preview.renew(),
     stop: preview.stop,
+    /** @param {PortDay} day */
     shape: (day) =>
       el(
         "section",

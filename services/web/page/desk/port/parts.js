@@ -1,29 +1,83 @@
 // Fields and messages that the parts of the owner's view share.
 import {el} from "../../common/dom.js";
 import {say} from "../../common/words.js";
+/** @import {Reservation} from "#openapi" */
+/** @import {Failure, Period} from "../../common/api.js" */
+/** @import {Attributes, Child} from "../../common/dom.js" */
+/** @import {Clock} from "../local.js" */
+/** @import {EncodedOp} from "../wire.js" */
 
+/**
+ * A sentence, and the name of the field that it is about.
+ * @typedef {{field: string | null, text: string}} Problem
+ */
+
+/**
+ * The result of reading a form, or a part of it.
+ * @typedef {object} Reading
+ * @property {Problem} [problem]
+ * @property {EncodedOp[]} [ops]
+ * @property {string} [expression]
+ */
+
+/**
+ * @template Values
+ * @typedef {ReturnType<typeof bind<Values>>} Inputs
+ */
+
+/**
+ * @param {string} text
+ * @returns {number}
+ */
 export const byteCount = (text) => new TextEncoder().encode(text).length;
 
+/**
+ * @param {string} text
+ * @returns {string}
+ */
 export const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 
-// The ledger takes no text with one of these (shared/wire/text.c), and half a
-// character has no encoding.
+/**
+ * The ledger takes no text with one of these (shared/wire/text.c), and half a
+ * character has no encoding.
+ * @param {string} text
+ * @returns {boolean}
+ */
 export const hasHidden = (text) =>
   /[\p{Cc}\p{Surrogate}\p{Default_Ignorable_Code_Point}\ufff9-\ufffb]/u.test(
     text,
   );
 
-// Return what a form says in place of operations: a sentence, and the name of
-// the field that it is about.
+/**
+ * Return what a form says in place of operations.
+ * @param {string | null} field
+ * @param {string} text
+ * @returns {Reading}
+ */
 export const problem = (field, text) => ({problem: {field, text}});
 
+/**
+ * @param {string} mood
+ * @param {...Child} content
+ * @returns {Child}
+ */
 export const message = (mood, ...content) =>
   el("div", {class: `message stack ${mood}`}, content);
 
+/**
+ * @param {Failure} error
+ * @returns {string}
+ */
 export const errorText = (error) =>
   error.isUnanswered ? say("The server does not answer.") : error.message;
 
-// label: a marked text. It is also the key, so a field outlasts a change of language.
+/**
+ * label: a marked text. It is also the key, so a field outlasts a change of
+ * language.
+ * @param {string} label
+ * @param {Child} control
+ * @returns {Child}
+ */
 export const field = (label, control) =>
   el(
     "label",
@@ -32,18 +86,30 @@ export const field = (label, control) =>
     control,
   );
 
-// Return functions that describe inputs for the values of an object. wrong: the
-// name of the field that the element #port-problem is about.
+/**
+ * Return functions that describe inputs for the values of an object. wrong: the
+ * name of the field that the element #port-problem is about.
+ * @template Values
+ * @param {Values} values
+ * @param {() => void} redraw
+ * @param {string} [wrong]
+ */
 export function bind(values, redraw, wrong) {
+  /**
+   * @param {keyof Values} name
+   * @param {(input: HTMLInputElement) => string | number} read
+   */
   const common = (name, read) => ({
     name,
     "aria-invalid": name === wrong ? true : null,
     "aria-describedby": name === wrong ? "port-problem" : null,
+    /** @param {{target: HTMLInputElement}} event */
     oninput({target}) {
-      values[name] = read(target);
+      Object.assign(values, {[name]: read(target)});
       redraw();
     },
   });
+  /** @param {keyof Values} name */
   const typed = (name) => ({
     ...common(name, (input) => input.value),
     autocomplete: "off",
@@ -52,10 +118,21 @@ export function bind(values, redraw, wrong) {
   });
 
   return {
+    /**
+     * @param {keyof Values} name
+     * @param {Attributes} [more]
+     */
     text: (name, more) =>
       el("input", {...typed(name), value: values[name], ...more}),
-    area: (name) => el("textarea", {...typed(name), rows: 3}, values[name]),
-    // options: [value, text] of each.
+    /** @param {keyof Values} name */
+    area: (name) =>
+      el("textarea", {...typed(name), rows: 3}, String(values[name])),
+    /**
+     * options: [value, text] of each.
+     * @param {keyof Values} name
+     * @param {string[][]} options
+     * @param {Attributes} [more]
+     */
     select: (name, options, more) =>
       el(
         "select",
@@ -68,14 +145,24 @@ export function bind(values, redraw, wrong) {
           ),
         ),
       ),
-    // The value is 0 for an empty field, and NaN for an incomplete one. A browser
-    // reports no input while a date is incomplete. A field shows a value that the
-    // user has not typed only if it gets a new key.
+    /**
+     * The value is 0 for an empty field, and NaN for an incomplete one. A
+     * browser reports no input while a date is incomplete. A field shows a
+     * value that the user has not typed only if it gets a new key.
+     * @param {keyof Values} name
+     * @param {Clock} clock
+     * @param {number} [key]
+     */
     moment(name, clock, key) {
-      const time = values[name];
+      const time = Number(values[name]);
       const attributes = common(name, ({value, validity}) =>
-        validity.badInput ? NaN : value ? clock.at(...value.split("T")) : 0,
+        validity.badInput
+          ? NaN
+          : value
+            ? clock.at(value.split("T")[0], value.split("T")[1])
+            : 0,
       );
+      /** @param {{target: HTMLInputElement}} event */
       const check = (event) => event.target.value || attributes.oninput(event);
       return el("input", {
         ...attributes,
@@ -90,8 +177,13 @@ export function bind(values, redraw, wrong) {
   };
 }
 
-// Return the problem of a form's `from` and `until`, or null.
+/**
+ * Return the problem of a form's `from` and `until`, or null.
+ * @param {Partial<Period>} period
+ * @returns {Reading | null}
+ */
 export function periodProblem({from, until}) {
+  /** @param {number} time */
   const isWrong = (time) => !(time >= 0 && time < Date.UTC(2100, 0));
   if (isWrong(from) || isWrong(until))
     return problem(
@@ -106,6 +198,10 @@ export function periodProblem({from, until}) {
   return null;
 }
 
+/**
+ * @param {Problem} [found]
+ * @returns {Child}
+ */
 export const problemShape = (found) =>
   el(
     "p",
@@ -117,8 +213,16 @@ export const problemShape = (found) =>
     found?.text,
   );
 
-// Buttons of which one is pressed. options: [value, marked text] of each. off: the
-// value that cannot be chosen.
+/**
+ * Buttons of which one is pressed. options: [value, marked text] of each. off:
+ * the value that cannot be chosen.
+ * @param {string} label
+ * @param {string[][]} options
+ * @param {string} chosen
+ * @param {(value: string) => void} onChoice
+ * @param {string} [off]
+ * @returns {Child}
+ */
 export const choice = (label, options, chosen, onChoice, off) =>
   el(
     "div",
@@ -139,6 +243,11 @@ export const choice = (label, options, chosen, onChoice, off) =>
     ),
   );
 
+/**
+ * @param {string | number} key
+ * @param {...Child} content
+ * @returns {Child}
+ */
 export const form = (key, ...content) =>
   el(
     "form",
@@ -151,5 +260,9 @@ export const form = (key, ...content) =>
     content,
   );
 
+/**
+ * @param {Reservation} reservation
+ * @returns {string}
+ */
 export const operatorText = ({operator, wallet}) =>
   operator ?? wallet.slice(0, 8);

@@ -28,10 +28,21 @@ import {
   whereText,
 } from "./sentences.js";
 import {weekShape} from "./week.js";
+/** @import {Clause, Policy, Port, Week} from "#openapi" */
+/** @import {Entry} from "../outbox.js" */
+/** @import {PortView} from "../port.js" */
+/** @import {EncodedOp} from "../wire.js" */
+/** @import {Draft} from "./drafts.js" */
+/** @import {Loaded} from "./loader.js" */
+/** @import {Problem} from "./parts.js" */
+/** @import {Preview} from "./preview.js" */
+
+/** @typedef {{mood: string, texts: () => string[]}} PolicyReport */
 
 const SLOT_MINUTES = [1, 5, 10, 15, 30, 60, 120];
 const SOON_MS = 3 * DAY; // a later change is shown with the week of its start
 
+/** @param {string[]} texts */
 const paragraphs = (texts) => texts.map((text) => el("p", {}, text));
 
 const DONE = {
@@ -63,16 +74,20 @@ const SIGN_LABELS = {
   holidays: N_("Sign and set the holidays"),
 };
 
-// view: as in pads.js.
+/** @param {PortView} view */
 export function createPolicy(view) {
   const {desk, port, redraw} = view;
   const signer = createSigner(desk, redraw);
   const preview = createPreview(desk, port, redraw);
   const slot = {pad: "", length: "", movement: "2"}; // whose prices the week shows
+  /** @type {Draft | null} */
   let draft = null;
-  let report = null; // {mood, texts()}: the outcome of the last draft
+  /** @type {PolicyReport | null} */
+  let report = null; // the outcome of the last draft
+  /** @type {Week | null} */
   let present = null; // the last week without a change
 
+  /** @param {Draft} next */
   function begin(next) {
     if (signer.isBusy()) return;
     draft = next;
@@ -80,12 +95,14 @@ export function createPolicy(view) {
     view.focus("#port-draft h3");
   }
 
+  /** @param {PolicyReport | null} outcome */
   function end(outcome) {
     draft = null;
     report = outcome;
     view.focus(outcome ? "#port-set" : "#port-settings h3");
   }
 
+  /** @param {Entry} entry */
   function onSettled(entry) {
     const [{name, fields}] = entry.ops;
     const isRemoval = (fields.hours ?? fields.formula) === "";
@@ -105,6 +122,11 @@ export function createPolicy(view) {
 
   // ---- what the port has ----
 
+  /**
+   * @param {string} name
+   * @param {string} label
+   * @param {() => Draft} make
+   */
   const button = (name, label, make) =>
     el(
       "button",
@@ -117,6 +139,10 @@ export function createPolicy(view) {
       label,
     );
 
+  /**
+   * @param {string} kind
+   * @param {Clause} clause
+   */
   function clauseShape(kind, clause) {
     const text = {
       hours: hoursText(clause),
@@ -172,6 +198,11 @@ export function createPolicy(view) {
     );
   }
 
+  /**
+   * @param {string} kind
+   * @param {Clause[]} all
+   * @param {Policy} policy
+   */
   function listShape(kind, all, policy) {
     const clauses = all.filter(({until}) => until === 0 || until > Date.now());
     return (
@@ -207,6 +238,7 @@ export function createPolicy(view) {
     );
   }
 
+  /** @param {Policy} policy */
   const settingsShape = (policy) =>
     el(
       "section",
@@ -242,6 +274,10 @@ export function createPolicy(view) {
 
   // ---- a change ----
 
+  /**
+   * @param {string[]} pads
+   * @param {Problem} [found]
+   */
   const draftShape = (pads, found) =>
     el(
       "section",
@@ -279,8 +315,11 @@ export function createPolicy(view) {
       ),
     );
 
-  // The wallet reads more spellings than the ledger. The server offers the same
-  // one, and it goes into the field, where the owner sees it.
+  /**
+   * The wallet reads more spellings than the ledger. The server offers the same
+   * one, and it goes into the field, where the owner sees it.
+   * @param {Preview} preview
+   */
   function spellingShape({code, op, spelled}) {
     const [typed, ...condition] = op.fields.hours?.split(" if ") ?? [];
     const text = [spelled, ...condition].join(" if ");
@@ -303,7 +342,11 @@ export function createPolicy(view) {
     );
   }
 
-  // The last verdict stays while the next one loads, so that nothing jumps.
+  /**
+   * The last verdict stays while the next one loads, so that nothing jumps.
+   * @param {EncodedOp[]} ops
+   * @param {Loaded<Preview>} options
+   */
   function signShape(ops, {data, error, isCurrent}) {
     const sign = signer.shape(ops, {
       onSettled,
@@ -357,6 +400,10 @@ export function createPolicy(view) {
     ];
   }
 
+  /**
+   * @param {string[]} pads
+   * @param {number} duration
+   */
   function slotShape(pads, duration) {
     const inputs = bind(slot, redraw);
     const lengths = [
@@ -390,6 +437,7 @@ export function createPolicy(view) {
     );
   }
 
+  /** @param {Port} port */
   function shape({pads: all, duration}) {
     const pads = all.map(({name}) => name);
     const {ops = null, problem: found} = draft ? readDraft(port, draft) : {};

@@ -1,6 +1,6 @@
 // Asks the server what operations would change, and shows that. A preview is the
 // server's word, and nothing of it is signed.
-import {get, loadRefusals, post} from "../../common/api.js";
+import {get, loadRefusals, post, queryText} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {groupBy} from "../../common/lists.js";
 import {NC_, N_, number, say, sayWord, settings} from "../../common/words.js";
@@ -10,12 +10,33 @@ import {hex, openOperation, openReceipt, unhex, unsignedTx} from "../wire.js";
 import {createLoader} from "./loader.js";
 import {message, operatorText} from "./parts.js";
 import {laterStart, listText, periodText, whereText} from "./sentences.js";
+/** @import {Answer} from "../../common/answers.d.ts" */
+/** @import {Child} from "../../common/dom.js" */
+/** @import {Op} from "../../javascript/codec.mjs" */
+/** @import {Desk} from "../main.js" */
+/** @import {EncodedOp, OpDetails} from "../wire.js" */
+/** @import {Loader} from "./loader.js" */
+
+/**
+ * Without operations, a preview has only the week `before`.
+ * @typedef {Partial<Answer<"previews/PORT", "post">> & {code?: string, op?: Op,
+ *   details?: OpDetails | null, faults?: Answer<"refusals">[string]["faults"]}}
+ *   Preview
+ */
+
+/**
+ * @typedef {{[Name in "pad" | "from" | "length" | "movement"]?: string |
+ *   number}} PreviewQuery
+ */
+
+/** @typedef {Preview["affected"][number]} Affected */
 
 const PAUSE_MS = 3000;
 const LISTED_MAX = 50;
 const UNFOLDED_MAX = 8; // a longer list is folded, below its sums
 
 // The ledger's sentences for these name options of the wallet.
+/** @type {Record<string, string>} */
 const OWN_WORDS = {
   pad_closed: N_("the pad has a planned closure already; call that off first"),
   other_closure: N_(
@@ -44,12 +65,19 @@ const OWN_WORDS = {
   ),
 };
 
+/**
+ * @param {Desk} desk
+ * @param {string} port
+ * @param {EncodedOp[] | null} ops
+ * @param {PreviewQuery} query
+ * @returns {Promise<Preview>}
+ */
 async function load(desk, port, ops, query) {
-  const path = "previews/" + encodeURIComponent(port);
-  if (!ops) return get(path, query);
+  const name = encodeURIComponent(port);
+  if (!ops) return get(`previews/${name}?${queryText(query)}`);
 
   const answer = await post(
-    path + "?" + new URLSearchParams(query),
+    `previews/${name}?${queryText(query)}`,
     unsignedTx(desk.party.hex, ops),
   );
   const receipt = openReceipt(unhex(answer.receipt));
@@ -63,12 +91,22 @@ async function load(desk, port, ops, query) {
   };
 }
 
-// Return a loader whose get(ops, query) has the preview of one operation, or the
-// present week if ops is null.
+/**
+ * Return a loader whose get(ops, query) has the preview of one operation, or
+ * the present week if ops is null.
+ * @param {Desk} desk
+ * @param {string} port
+ * @param {() => void} redraw
+ */
 export function createPreview(desk, port, redraw) {
+  /** @type {Loader<Preview>} */
   const loader = createLoader(redraw, PAUSE_MS);
   return {
     ...loader,
+    /**
+     * @param {EncodedOp[] | null} ops
+     * @param {PreviewQuery} query
+     */
     get: (ops, query) =>
       loader.get(
         JSON.stringify([ops?.map(({kind, body}) => [kind, hex(body)]), query]),
@@ -79,9 +117,16 @@ export function createPreview(desk, port, redraw) {
 
 // ---- refusals ----
 
-// Show an expression with the place of its fault, which counts bytes.
+/**
+ * Show an expression with the place of its fault, which counts bytes.
+ * @param {Preview} preview
+ */
 function faultShape({op, details: {fault, at, size}, faults}) {
   const bytes = new TextEncoder().encode(op.fields.hours ?? op.fields.formula);
+  /**
+   * @param {number} from
+   * @param {number} [until]
+   */
   const part = (from, until) =>
     new TextDecoder().decode(bytes.slice(from, until));
   const marked = part(at, at + size);
@@ -112,6 +157,12 @@ function faultShape({op, details: {fault, at, size}, faults}) {
   ];
 }
 
+/**
+ * @param {Desk} desk
+ * @param {Preview} preview
+ * @param {...Child} more
+ * @returns {Child}
+ */
 export const refusalShape = (desk, preview, ...more) =>
   message(
     "bad",
@@ -132,7 +183,12 @@ export const refusalShape = (desk, preview, ...more) =>
 
 // ---- what changes ----
 
-// Return sentences about the older hours or prices that an operation meets.
+/**
+ * Return sentences about the older hours or prices that an operation meets.
+ * @param {string} port
+ * @param {OpDetails | null} details
+ * @returns {string[]}
+ */
 export function namesakeSentences(port, details) {
   if (details?.type !== "namesakes") return [];
   const others = details.namesakes_total - details.namesakes.length;
@@ -164,9 +220,11 @@ const EFFECTS = {
   outside: N_("stays, outside the hours"),
 };
 
+/** @param {Affected} affected */
 const effectText = ({effect, pair}) =>
   sayWord(EFFECTS, effect === "revoked" && pair ? "flight" : effect);
 
+/** @param {Affected[]} list */
 const reservationsShape = (list) =>
   el(
     "ul",
@@ -190,7 +248,9 @@ const reservationsShape = (list) =>
     ),
   );
 
+/** @param {Affected[]} affected */
 function sumsShape(affected) {
+  /** @param {Affected[]} own */
   const counts = (own) =>
     listText(
       [...groupBy(own, effectText)].map(([text, all]) =>
@@ -220,7 +280,12 @@ function sumsShape(affected) {
   ];
 }
 
-// Say whose reservations a change concerns. none: the text if there are none.
+/**
+ * Say whose reservations a change concerns. none: the text if there are none.
+ * @param {Preview} preview
+ * @param {string} none
+ * @returns {Child}
+ */
 export const affectedShape = ({affected, complete}, none) =>
   affected.length === 0 && complete
     ? el("p", {class: "affected"}, none)

@@ -13,10 +13,16 @@ import {
   runsOf,
   spansOn,
 } from "./notation.js";
+/** @import {Period} from "../../common/api.js" */
+/** @import {Span} from "./notation.js" */
 
 export const FOR_EVER = 4102444800000; // the end of a closure that has none
 const NEAR_MS = 100 * DAY; // a time that is further away is named with its year
 
+/**
+ * @param {string[]} texts
+ * @returns {string}
+ */
 export const listText = (texts) => texts.join(say(", "));
 
 const DAY_NAMES = {
@@ -30,16 +36,33 @@ const DAY_NAMES = {
   PH: N_("Holidays"),
 };
 
+/**
+ * @param {string} day
+ * @returns {string}
+ */
 export const dayName = (day) => sayWord(DAY_NAMES, day);
+/**
+ * @param {{port?: string, pad?: string}} place
+ * @returns {string}
+ */
 export const whereText = ({port, pad}) =>
   pad ? say("pad {1} of {0}", port, pad) : say("all pads of {0}", port);
 
-// Return the start of a setting, or 0 if it has begun.
+/**
+ * Return the start of a setting, or 0 if it has begun.
+ * @param {{from?: number}} setting
+ * @returns {number}
+ */
 export const laterStart = ({from}) => (from > Date.now() ? from : 0);
 
-// from 0: at once. until 0: no end.
+/**
+ * from 0: at once. until 0: no end.
+ * @param {Partial<Period> & {port?: string}} period
+ * @returns {string}
+ */
 export function periodText({port, from, until}) {
   const clock = clockOf(port);
+  /** @param {number} time */
   const moment = (time) =>
     Math.abs(time - Date.now()) < NEAR_MS
       ? clock.moment(time)
@@ -57,8 +80,13 @@ const EVENT_NAMES = {
   dusk: N_("dusk"),
 };
 
-// time: like "09:30", or an event of the sun.
+/**
+ * time: like "09:30", or an event of the sun.
+ * @param {string} time
+ * @returns {string}
+ */
 export const timeText = (time) => sayWord(EVENT_NAMES, time);
+/** @param {Span[]} spans */
 const spansText = (spans) =>
   listText(
     spans.map((span) =>
@@ -71,6 +99,7 @@ const spansText = (spans) =>
         : say("{0} to {1}", timeText(span.from), timeText(span.until)),
     ),
   );
+/** @param {string[]} days */
 const daysText = (days) =>
   listText(
     runsOf(days).map(([first, last]) =>
@@ -80,7 +109,11 @@ const daysText = (days) =>
     ),
   );
 
-// Return sentences for hours; none if only their text says them exactly.
+/**
+ * Return sentences for hours; none if only their text says them exactly.
+ * @param {string} text
+ * @returns {string[]}
+ */
 export function hoursSentences(text) {
   const form = readHours(text);
   if (!form) return [];
@@ -100,7 +133,12 @@ export function hoursSentences(text) {
   ].filter(Boolean);
 }
 
-// The same for a price.
+/**
+ * The same for a price.
+ * @param {string} formula
+ * @param {string} currency
+ * @returns {string[]}
+ */
 export function priceSentences(formula, currency) {
   const form = readPrice(formula);
   if (!form) return [];
@@ -116,6 +154,11 @@ export function priceSentences(formula, currency) {
   ].filter(Boolean);
 }
 
+/**
+ * @param {string} text
+ * @param {string} port
+ * @param {number[]} dates
+ */
 const datesSentence = (text, port, dates) =>
   dates.length > 0 ? [say(text, port, listText(dates.map(dateText)))] : [];
 

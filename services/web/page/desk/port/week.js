@@ -5,11 +5,27 @@ import {NC_, number, say} from "../../common/words.js";
 import {clockFrom} from "../local.js";
 import {DAYS} from "./notation.js";
 import {dayName} from "./sentences.js";
+/** @import {Week} from "#openapi" */
+/** @import {Child} from "../../common/dom.js" */
+/** @import {Clock} from "../local.js" */
 
+/** @typedef {Week["days"][number]} WeekDay */
+
+/**
+ * @typedef {{lines: string[], kind: string, old?: string[] | null}} WeekCell
+ */
+
+/** @type {WeekCell} */
 const NO_HOUR = {lines: [], kind: "none"}; // the clock skips it
+/** @type {WeekCell} */
 const PAST = {lines: [], kind: "past"};
 
-// Return the lines of an hour. The server leaves out hours that it cannot know.
+/**
+ * Return the lines of an hour. The server leaves out hours that it cannot know.
+ * @param {WeekDay["hours"][number] | undefined} hour
+ * @param {Clock} clock
+ * @param {boolean} withCurrency
+ */
 function linesOf(hour, clock, withCurrency) {
   if (!hour) return ["?"];
   if (hour.open.length === 0) return [say(NC_("opening hours", "closed"))];
@@ -28,9 +44,16 @@ function linesOf(hour, clock, withCurrency) {
   return [...times, price];
 }
 
-// Return the cells of a day by the name of their row, and the cell for other rows.
-// "01:00+" is that hour again, after the clock is set back.
+/**
+ * Return the cells of a day by the name of their row, and the cell for other
+ * rows. "01:00+" is that hour again, after the clock is set back.
+ * @param {WeekDay} before
+ * @param {WeekDay} after
+ * @param {Clock} clock
+ * @param {boolean} withCurrency
+ */
 function cellsOf(before, after, clock, withCurrency) {
+  /** @type {Map<string, WeekCell>} */
   const cells = new Map();
   (after.hours.length > before.hours.length ? after : before).hours.forEach(
     ({from, until}, i) => {
@@ -54,8 +77,10 @@ function cellsOf(before, after, clock, withCurrency) {
   return {cells, other: isKnown ? NO_HOUR : {lines: ["?"], kind: "shut"}};
 }
 
+/** @param {ReturnType<typeof cellsOf>[]} days */
 function rowsOf(days) {
   const names = new Set(days.flatMap(({cells}) => [...cells.keys()]));
+  /** @type {{from: string, isAgain: boolean, cells: WeekCell[]}[]} */
   const rows = [];
   for (const name of [...names].sort()) {
     const cells = days.map((day) => day.cells.get(name) ?? day.other);
@@ -78,7 +103,11 @@ function rowsOf(days) {
   }));
 }
 
-// A long price breaks only after a comma: "123,45" above "6" would be another one.
+/**
+ * A long price breaks only after a comma: "123,45" above "6" would be another
+ * one.
+ * @param {(string | number)[]} lines
+ */
 const lineShapes = (lines) =>
   lines.map((line) =>
     el(
@@ -91,6 +120,7 @@ const lineShapes = (lines) =>
     ),
   );
 
+/** @param {WeekCell} cell */
 const cellShape = ({lines, old, kind}) =>
   el(
     "td",
@@ -113,7 +143,10 @@ const cellShape = ({lines, old, kind}) =>
       : lineShapes(lines),
   );
 
-// A phone has room only for the weekday and the day of the month.
+/**
+ * A phone has room only for the weekday and the day of the month.
+ * @param {Date} date
+ */
 const dayShape = (date) =>
   el(
     "th",
@@ -121,7 +154,11 @@ const dayShape = (date) =>
     lineShapes([dayName(DAYS.at(date.getUTCDay() - 1)), date.getUTCDate()]),
   );
 
-// before, after: weeks of /api/v1/previews.
+/**
+ * @param {Week} before
+ * @param {Week} after
+ * @returns {Child}
+ */
 export function weekShape(before, after) {
   const clock = clockFrom(before.policy);
   const hours = [before, after]
