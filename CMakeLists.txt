@@ -266,7 +266,7 @@ ${rows}\t{0},
 	target_sources(perch_web PRIVATE ${GEN}/page_files.c)
 endfunction()
 file(GLOB_RECURSE page CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/web/page/*.*)
-list(FILTER page EXCLUDE REGEX "README.md")
+list(FILTER page EXCLUDE REGEX "README.md|[.]d[.]ts$")
 if(HAS_WEB)
 	set(from ${CMAKE_SOURCE_DIR}/services/web/page)
 	set(to ${GEN}/web/page)

@@ -35,6 +35,7 @@ import texts  # noqa: E402
 import tidy  # noqa: E402
 import tour  # noqa: E402
 import translations  # noqa: E402
+import tsc  # noqa: E402
 import words  # noqa: E402
 
 TOP = "/* base/planted.%s -- planted. */\n"
@@ -220,6 +221,12 @@ if linters.has_packages():
         (prettier, BOOK, repo.read(repo.ROOT, BOOK) + "}\n", "SyntaxError"),
         (eslint, BOOK, repo.read(repo.ROOT, BOOK) + "}\n", "Parsing error"),
         (eslint, SCRIPT, "process.exit();\n", "no-undef"),
+        (tsc, BOOK, repo.read(repo.ROOT, BOOK) + "}\n", "statement expected"),
+        (tsc, SCRIPT, 'import {get} from "../common/api.js";\n'
+         'export const x = (await get("status")).heigth;\n', "'heigth' does not"),
+        (tsc, "schemas/javascript/planted.mjs",
+         'import {decode} from "./messages.mjs";\n'
+         'decode("head", Buffer.of()).heigth;\n', "'heigth' does not"),
     ]
 
 
