@@ -346,7 +346,7 @@ def test_lesson():
         shutil.copytree(cluster.dir, second)
         cluster.start(
             "view",
-            lesson.env["PERCH_BIN"] + "/perch-observer",
+            lesson.env["PERCH_BIN"] / "perch-observer",
             "--config",
             second / "conf/observer.conf",
         )

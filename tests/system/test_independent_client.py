@@ -341,9 +341,9 @@ def check_joined(world, number):
     must(pyclient.open_envelope(world.network, tx)[2] == bodies[3], "its place")
 
 
-def test_an_independent_client(running):
-    running.wait_leader()
-    world = World(running)
+def test_an_independent_client(cluster):
+    cluster.wait_leader()
+    world = World(cluster)
     height = reserves(world)
     check_chain(world, height)
     for number in range(len(world.nodes)):
