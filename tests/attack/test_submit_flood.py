@@ -10,6 +10,7 @@ reservations.
 import threading
 import time
 
+import msgpack
 import zmq
 
 import pyclient
@@ -73,7 +74,7 @@ class Alice:
         word = fields["code"] if name == "refused" else name
         self.answers[word] = self.answers.get(word, 0) + 1
         if word == "busy":
-            self.retry_delays.add(pyclient.msgpack.unpackb(fields["details"]))
+            self.retry_delays.add(msgpack.unpackb(fields["details"]))
 
     def flood(self):
         """Submit the same transactions again and again. Each is valid, and the

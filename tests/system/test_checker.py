@@ -9,6 +9,7 @@ import time
 import urllib.request
 from pathlib import Path
 
+import msgpack
 import pytest
 
 import clearances
@@ -150,7 +151,7 @@ class Scene:
         with direct.open(self.site + "api/v1/members") as answer:
             self.members = self.write(f"present.zpl.members.{BFT}", answer.read())
         with self.members.open("rb") as file:
-            self.changes = list(pyclient.msgpack.Unpacker(file))
+            self.changes = list(msgpack.Unpacker(file))
         return len(self.changes) == 2
 
     def write(self, name, data):
@@ -402,7 +403,7 @@ def test_members(scene, driver):
 
     page.reload()
     page.use_genesis(scene.genesis)
-    page.choose("members", scene.write("old", pyclient.msgpack.packb(scene.changes[0])))
+    page.choose("members", scene.write("old", msgpack.packb(scene.changes[0])))
     page.sees("#network-problem", "no newer change")
     page.reload()
     page.sees("#known", "2, since block")
@@ -539,7 +540,7 @@ def test_module(scene, driver):
     )
     assert call("applyChange", scene.changes[1]) == "parent"
     assert "height" in call("openCertified", later, now), "after the changes"
-    assert len(call("applyMembers", pyclient.msgpack.packb(scene.reset()))["voters"]) == 1
+    assert len(call("applyMembers", msgpack.packb(scene.reset()))["voters"]) == 1
 
     assert call("aircraftId", "ja-001p") == "JA001P"
     assert call("aircraftId", "<") == "encoding"

@@ -30,7 +30,7 @@ class Demo:
     output in self.text."""
 
     def __init__(self, *options, terminal):
-        self.base = tempfile.mkdtemp(prefix="perch-test-")
+        self.base = Path(tempfile.mkdtemp(prefix="perch-test-"))
         self.text, self.escapes = "", False
         ours, theirs = pty.openpty() if terminal else os.pipe()
         self.output = ours

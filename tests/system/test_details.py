@@ -7,8 +7,10 @@ window, and can verify a text that a reader shows.
 import os
 from pathlib import Path
 
+import nacl.exceptions
 import nacl.public
 import nacl.secret
+import nacl.signing
 import zmq
 
 import pyclient

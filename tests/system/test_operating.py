@@ -61,7 +61,7 @@ def needs_second_key(words):
 
 class Machines:
     def __init__(self):
-        self.base = tempfile.mkdtemp(prefix="perch-test-")
+        self.base = Path(tempfile.mkdtemp(prefix="perch-test-"))
         self.first, self.name = reserve_ports()
         self.nodes = {}
         (self.base / "bin").mkdir()
