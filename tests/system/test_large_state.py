@@ -61,10 +61,13 @@ def test_blocks_go_on():
         until(lambda: agree(cluster), 120, "the new node has caught up")
         assert "is not taken" not in cluster.log(new), cluster.log(new)[-2000:]
 
+        # On a busy machine, the others prune their blocks during the first download,
+        # and the node needs a second one. The restart must need none.
         machine.stop([cluster.nodes[new]])
+        fetched = FETCHED.findall(cluster.log(new))
         cluster.start_node(new)
         until(lambda: agree(cluster), 60, "it has started from its own disk")
-        assert len(FETCHED.findall(cluster.log(new))) == 1, cluster.log(new)[-2000:]
+        assert FETCHED.findall(cluster.log(new)) == fetched, cluster.log(new)[-2000:]
         for name in cluster.nodes:
             folder = cluster.path(name, "snapshots")
             until(lambda: 1 <= len(list(folder.glob("*.snapshot"))) <= 3, 10, folder)
