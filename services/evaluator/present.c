@@ -90,7 +90,7 @@ static void download_state(struct evaluator *evaluator)
 		.client = present->client,
 		.replay = &present->replay,
 		.node = present->node,
-		.above = height_of(&evaluator->replay),
+		.newer_than = &evaluator->replay,
 	};
 
 	state_download_start(&present->download, &options);

@@ -298,8 +298,9 @@ static enum download_result on_chunk(
 	const struct download_options *options = &download->options;
 	struct download_attempt *attempt = &download->attempt;
 
-	if (!has_begun(attempt) && options->above > 0 &&
-		event->state->height <= options->above)
+	if (!has_begun(attempt) && options->newer_than != NULL &&
+		event->state->height <=
+			chain_tip(options->newer_than->chain).height)
 		return on_old_state(download);
 
 	enum err err =

@@ -36,8 +36,10 @@ struct download_options {
 	struct perch *client;
 	struct replay *replay; /* borrowed; continues from the state */
 	size_t node;           /* the node to ask, modulo their number */
-	uint64_t above;        /* a state must be above this height; 0: any */
 	time_ms delay_ms;      /* time until the first request */
+	/* Borrowed, or NULL. A state must be newer than this replay, which may
+	 * advance during the download. */
+	const struct replay *newer_than;
 };
 
 enum download_result {

@@ -272,19 +272,11 @@ TEST(slow_state)
 	assert_int_equal(present->download.late_senders, 1);
 }
 
-/* Begin the download as if the archive had the first block. */
-static void begin_above_first_block(void)
-{
-	step();
-	scene.evaluator.present.download.options.above = 1;
-}
-
 /* The first node claims to have no state that is newer than the archive. */
 TEST(old_state)
 {
 	certify_state();
-	offer_part(1, 0, 100);
-	begin_above_first_block();
+	offer_part(0, 0, 100);
 	until_present();
 	assert_int_equal(scene.evaluator.present.node, 1);
 }
@@ -334,15 +326,34 @@ TEST(other_answers_do_not_disturb_the_download)
 /* One of two nodes is honest, so a third one is not asked. */
 TEST(only_old_states)
 {
-	offer_part(1, 0, 100);
+	offer_part(0, 0, 100);
 	net.nodes[1].chunk = net.nodes[0].chunk;
-	begin_above_first_block();
 	while (scene.evaluator.present.is_needed)
 		step();
 	for (size_t i = 0; i < FAKE_NODES; i++)
 		assert_int_equal(
 			net.nodes[i].request_counts[MESSAGE_STATE_QUERY],
 			i < 2);
+}
+
+/* No attempt succeeds, but meanwhile the archive reaches the nodes' state. */
+TEST(the_archive_overtakes_the_download)
+{
+	struct evaluator *evaluator = &scene.evaluator;
+	struct state_chunk chunk;
+
+	while (evaluator->present.download.options.node == 0)
+		step();
+	assert_int_equal(
+		state_chunk_decode(&chunk, net.nodes[0].chunk), ERR_OK);
+	assert_int_equal(
+		replay_restore(&evaluator->replay, &scene.head, chunk.bytes),
+		ERR_OK);
+
+	while (evaluator->present.is_needed) {
+		assert_int_equal(evaluator->present.download.attempt.total, 0);
+		step();
+	}
 }
 
 /* A node claims that the ledger is too young to have a state. */
