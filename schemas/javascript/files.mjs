@@ -1,7 +1,7 @@
 // Write files so that a crash leaves all of the new content, or none.
 import {randomBytes} from "node:crypto";
 import * as fs from "node:fs";
-import {basename, dirname, join} from "node:path";
+import {basename, dirname} from "node:path";
 
 /**
  * Without `replace`, a file stays that another process wrote.
@@ -12,7 +12,8 @@ import {basename, dirname, join} from "node:path";
 export function writeDurably(path, data, {replace}) {
   // The leading dot keeps a pattern like NAME* from matching it.
   const name = `.${basename(path)}.${randomBytes(4).toString("hex")}`;
-  const written = join(dirname(path), name);
+  // join() would drop "link/..", and so name another folder.
+  const written = `${dirname(path)}/${name}`;
   try {
     fs.writeFileSync(written, data);
     sync(written);

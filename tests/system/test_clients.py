@@ -430,3 +430,19 @@ def test_javascript_hides_its_temporary_file(tmp_path):
     assert code == 0, errors
     assert first_name.startswith(".")
     assert list(tmp_path.iterdir()) == [path]
+
+
+@pytest.mark.skipif(shutil.which("node") is None, reason="node is not installed")
+def test_javascript_writes_its_temporary_file_beside_the_file(tmp_path):
+    """link/.. is not the folder of the link, so the path must not be shortened."""
+    (tmp_path / "real/inner").mkdir(parents=True)
+    (tmp_path / "real/data").mkdir()
+    (tmp_path / "link").symlink_to("real/inner")
+    path = tmp_path / "link/../data/booking.tx"
+    script = f"""
+        import {{writeDurably}} from "{Path(ROOT, "schemas/javascript/files.mjs").as_uri()}";
+        writeDurably({json.dumps(str(path))}, "one", {{replace: false}});
+    """
+    code, _, errors = run("node", "--input-type=module", "--eval", script)
+    assert code == 0, errors
+    assert path.read_text() == "one"
