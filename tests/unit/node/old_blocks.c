@@ -1,6 +1,6 @@
 /* tests/unit/node/old_blocks.c -- a node accepts old blocks and headers from a
- * peer only if they lead to a block of its own. system/test_new_disks.py has honest
- * peers. */
+ * peer only if they lead to a block of its own. system/test_new_disks.py has
+ * honest peers. */
 #include "io_fixture.h"
 
 enum { COUNT = ANCESTORS_SPAN + 3, ROOM = 600 };
