@@ -75,6 +75,59 @@ test("changed bytes are malformed, or the only encoding of their message", () =>
   }
 });
 
+// Return a copy with a few bytes replaced, inserted or removed.
+function mutate(bytes, below) {
+  const HEADS = [0x00, 0x90, 0x91, 0xa0, 0xc4, 0xc6, 0xcc, 0xcf, 0xd9, 0xdd];
+  const changed = [...bytes];
+  for (let left = below(3); left >= 0; left--) {
+    const added = Array.from({length: below(3)}, () =>
+      below(2) ? HEADS[below(HEADS.length)] : below(256),
+    );
+    changed.splice(below(changed.length + 1), below(3), ...added);
+  }
+  return Buffer.from(changed);
+}
+
+test("the decoder survives random changes of each vector", () => {
+  let seed = 1;
+  const below = (limit) => (seed = (seed * 48271) % 2147483647) % limit;
+  const accepted = {open: 0, closed: 0};
+
+  // A later release has added the field [[1, "a"], bytes].
+  const later = vectors
+    .filter(({rule, bytes}) => rules[rule].open && bytes[0] < 0x9f)
+    .map(({rule, bytes}) => ({
+      rule,
+      bytes: [bytes[0] + 1, ...bytes.slice(1), ...bytesOf("92 9201a161 c400")],
+    }));
+
+  for (const {rule, bytes} of [...vectors, ...later]) {
+    for (let round = 0; round < 50; round++) {
+      const changed = mutate(bytes, below);
+      const input = `${rule} ${hex(changed)}`;
+      let decoded;
+      try {
+        decoded = decode(rule, changed);
+      } catch (error) {
+        // decode() wraps each error, also that of a mistake in its own code.
+        assert(error instanceof Malformed, input);
+        assert(
+          error.cause instanceof Malformed ||
+            /^\w+: \d.*, not \d|utf-8/.test(error.cause.message),
+          `${error.cause}: ${input}`,
+        );
+        continue;
+      }
+      const again = pack(rule, decoded);
+      if (rules[rule].open)
+        assert.deepEqual(plain(decode(rule, again)), plain(decoded), input);
+      else assert.equal(hex(again), hex(changed), input);
+      accepted[rules[rule].open ? "open" : "closed"]++;
+    }
+  }
+  assert(accepted.open > 0 && accepted.closed > 0);
+});
+
 const small = createCodec({
   closed: {fields: {n: "uint", t: "text"}, limits: {n: [0, 300], t: [0, 3]}},
   open: {
@@ -111,6 +164,10 @@ test("the decoder says why it refuses a message", () => {
       {message},
       digits.slice(0, 30),
     );
+});
+
+test("a text keeps its byte order mark", () => {
+  assert.equal(small.decode("closed", bytesOf("92 00 a3efbbbf")).t, "\ufeff");
 });
 
 test("only an open message may be of another release", () => {
