@@ -276,6 +276,7 @@ void airway_server_open(
 		.connections_max = ANONYMOUS_CONNECTIONS_MAX,
 		.pooled_max =
 			(airway->company_count + 1) * COMPANY_CONNECTIONS_MAX,
+		.connections_burst = COMPANY_CONNECTIONS_MAX,
 		.body_max = BODY_MAX,
 		.idle_s = IDLE_S,
 		.identify = identify,

@@ -134,6 +134,24 @@ static struct http_connection *choose(struct http_server *server, size_t count)
 	return server->connections[id];
 }
 
+/* A new connection has not shown its token yet. If the fullest network always
+ * lost, a crowd with one connection at each address would evict it. */
+static struct http_connection *choose_idle(
+	struct http_server *server, size_t count)
+{
+	struct eviction_candidate *all = server->candidates, *oldest = all;
+	size_t burst = server->service.connections_burst;
+
+	if (burst == 0 || eviction_narrow(all, count, IP_SITE) > burst)
+		return choose(server, count);
+
+	for (size_t i = 1; i < count; i++) {
+		if (all[i].rank < oldest->rank)
+			oldest = &all[i];
+	}
+	return server->connections[oldest->id];
+}
+
 /* Make room in a pool for one more connection. False: none is idle. */
 static bool make_room(
 	struct http_server *server, const struct http_pool *pool, size_t max)
@@ -143,7 +161,7 @@ static bool make_room(
 
 	size_t count = list_candidates(server, pool, weigh_idle);
 	if (count > 0)
-		evict(choose(server, count));
+		evict(choose_idle(server, count));
 	return count > 0;
 }
 

@@ -66,7 +66,8 @@ struct http_request {
 	struct http_connection *connection;
 	struct MHD_Response *response; /* NULL: there is none to send */
 	uint64_t unpaid_us;            /* work for it before its turn */
-	bool is_read;                  /* the server reads no more of it */
+	uint64_t slice_us; /* the same for its body's bytes and parts */
+	bool is_read;      /* the server reads no more of it */
 	bool is_suspended;
 	bool is_pinned; /* its connection is not evicted */
 };

@@ -16,6 +16,8 @@ enum {
 	EVICTED_MAX = 256, /* connections that libmicrohttpd has yet to close */
 	BYTES_PER_US = 1000, /* the kernel copies about so many */
 	ROUND_US = 2000,     /* then new requests and other events are read */
+	PART_US = 1,         /* each part of a body costs so much more */
+	SLICE_US = 256,      /* so much of a body is read in one turn */
 };
 
 /* ---- routes ---- */
@@ -155,8 +157,37 @@ static bool read_body(struct http_request *request, struct view part)
 		body->data = data;
 	}
 	body->size += part.size;
-	request->unpaid_us += part.size / BYTES_PER_US;
+	request->slice_us += PART_US + part.size / BYTES_PER_US;
 	return true;
+}
+
+/* Charge the work so far, and let the next slice of the body be read. */
+static void pay_slice(struct http_request *request)
+{
+	http_charge(request, request->unpaid_us + request->slice_us);
+	request->unpaid_us = request->slice_us = 0;
+	connection_resume(request);
+}
+
+/* Take a part of the body, or let it wait for its client's turn: a body of tiny
+ * chunks costs much time, and need never end. */
+static enum MHD_Result take_part(
+	struct http_request *request, const char *data, size_t *size)
+{
+	if (request->slice_us >= SLICE_US) {
+		if (!request->server->is_stopping && http_admit(request)) {
+			pay_slice(request);
+		} else if (request->ticket.is_queued) {
+			connection_suspend(request);
+			return MHD_YES;
+		} else {
+			return MHD_NO; /* no refusal can be sent in a body */
+		}
+	}
+
+	bool fits = read_body(request, view_of(data, *size));
+	*size = 0;
+	return fits ? MHD_YES : MHD_NO;
 }
 
 /* ---- serving a request ---- */
@@ -173,8 +204,9 @@ static void serve(struct http_request *request)
 
 	http_charge(request,
 		clock_monotonic_us() - began_us + request->unpaid_us +
+			request->slice_us +
 			request->connection->unread_bytes / BYTES_PER_US);
-	request->unpaid_us = 0;
+	request->unpaid_us = request->slice_us = 0;
 	if (request->status != 0)
 		connection_resume(request);
 }
@@ -236,10 +268,9 @@ static enum MHD_Result on_request(void *server, struct MHD_Connection *handle,
 	}
 
 	if (*size > 0 && !request->is_read) {
-		bool fits = read_body(request, view_of(data, *size));
-		*size = 0;
+		enum MHD_Result result = take_part(request, data, size);
 		request->unpaid_us += clock_monotonic_us() - began_us;
-		return fits ? MHD_YES : MHD_NO;
+		return result;
 	}
 	return proceed(request);
 }
@@ -285,8 +316,13 @@ static void serve_queue(struct http_server *server)
 	}
 
 	while (ticket != NULL) {
+		struct http_request *request = (struct http_request *)ticket;
+
 		http_queue_remove(queue, ticket);
-		serve((struct http_request *)ticket);
+		if (request->is_read)
+			serve(request);
+		else
+			pay_slice(request);
 		now = clock_monotonic_us();
 		ticket = --left > 0 && now < until ? http_queue_next(queue, now)
 						   : NULL;

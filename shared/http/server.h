@@ -3,7 +3,7 @@
  *
  * The server runs in the service's one thread. A request passes these steps:
  * 1. The server finds its route, and the service identifies its client.
- * 2. The server reads its body.
+ * 2. The server reads its body. One of many parts takes several turns.
  * 3. It waits in the queue while its client is throttled (queue.h). A refusal
  *    waits, too: wrong requests cost time like others.
  * 4. Its handler runs (request.h), and the client pays for that time.
@@ -41,6 +41,9 @@ struct http_service {
 
 	size_t connections_max; /* connections that are in no pool */
 	size_t pooled_max;      /* connections in all pools together */
+	/* A client may open so many connections at once. Unless a network has
+	 * more in a full pool, the oldest idle one is evicted. */
+	size_t connections_burst;
 	size_t streams_max;
 	size_t unread_bytes_max; /* 0: the service checks its pools */
 	size_t body_max;

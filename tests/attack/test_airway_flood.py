@@ -8,6 +8,7 @@ measures what is left for another company.
 
 import collections
 import contextlib
+import http.client
 import itertools
 import resource
 import socket
@@ -88,6 +89,13 @@ def status_of(link):
         return int(file.read(12)[9:])
 
 
+def status_on(link, path, bearer=None):
+    link.request("GET", path, headers={"Authorization": f"Bearer {bearer}"} if bearer else {})
+    response = link.getresponse()
+    response.read()
+    return response.status
+
+
 def test_a_body_of_many_values_is_not_parsed(service):
     alice = Caller(service, "alice")
     for method, path, count in ("PUT", "/info", 900000), ("POST", "/reserve", 20000):
@@ -114,11 +122,16 @@ def test_slow_readers_fill_no_memory(service):
             link.connect(("127.0.0.1", service.port))
             link.sendall(request[:-1])
         bob_books(service)
+        shared = http.client.HTTPConnection("127.0.0.1", service.port, 120)
+        stack.callback(shared.close)
+        assert status_on(shared, "/asset/api/droneport/info/detail/naha", token("alice")) == 200
 
         for link in links:
             link.sendall(request[-1:])
         got = collections.Counter(map(status_of, links))
         bob_books(service)
+        # A proxy sends a health check on the connection that alice has used last.
+        assert status_on(shared, "/awshealth/check.html") == 200
     assert 0 < got[200] <= 7 and got[200] + got[429] == 60, got
     floods.wait_for_end(service)
 
@@ -150,6 +163,25 @@ def test_unknown_clients_keep_nobody_out(service):
         for _ in range(2000):
             stack.enter_context(service.connect()).sendall(request)
         bob_books(service)
+
+
+def test_many_addresses_evict_no_new_connections_of_a_company(service):
+    """Until their tokens arrive, a company's connections are among the unknown ones."""
+    with contextlib.ExitStack() as stack:
+
+        def connect(source):
+            link = socket.create_connection(("127.0.0.1", service.port), 120, (source, 0))
+            return stack.enter_context(link)
+
+        silent = [connect(f"127.1.{i}.1") for i in range(256)]
+        own = [connect("127.0.0.1") for _ in range(20)]
+        # Connections are accepted in order, so now all of these are.
+        bob_books(service)
+
+        for link in own:
+            link.sendall(floods.request("GET", "/info/detail/naha"))
+        assert [link.recv(12) for link in own] == 20 * [b"HTTP/1.1 200"]
+        assert silent[0].recv(1) == b""
 
 
 def test_it_stops_with_full_queues(service):

@@ -54,8 +54,10 @@ static void run_handler(struct airway_request *request)
 		return;
 	}
 
-	/* Many requests can be admitted before the first one has its answer. */
-	if (http_pool_of(&request->http)->unread_bytes > UNREAD_BYTES_MAX &&
+	/* Many requests can be admitted before the first one has its answer. A
+	 * proxy may send a health check on any company's connection. */
+	if (airway_route_of(request)->access != FOR_ANYBODY &&
+		http_pool_of(&request->http)->unread_bytes > UNREAD_BYTES_MAX &&
 		!request->has_sent) {
 		airway_refuse_busy(request);
 		return;

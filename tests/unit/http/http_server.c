@@ -18,6 +18,7 @@ enum {
 	STREAMS = 3,
 	QUEUED = 4,
 	BODY = 100,
+	LONG_BODY = 1000,
 	LARGE = 8 << 20, /* more than the kernel takes for a client */
 	WAIT_MS = 60000,
 	/* The clients are 127.0.0.N. */
@@ -162,6 +163,8 @@ static void identify(struct http_request *request)
 	request->ticket.client = (struct http_client){{&usages[client]}, 1};
 	request->ticket.has_no_timeout =
 		http_header(request, "Patient") != NULL;
+	if (http_header(request, "Long") != NULL)
+		request->body_max = LONG_BODY;
 	if (http_header(request, "Token") != NULL &&
 		!http_join_pool(request, &pool, POOL_CONNECTIONS))
 		respond(request, HTTP_TOO_MANY_REQUESTS, "pool");
@@ -544,6 +547,53 @@ TEST(a_long_wait_is_refused)
 	expect(send_as(ALICE, "GET /count"), 429, "busy");
 	is_throttled[ALICE] = false;
 	expect(patient, 200, "1");
+}
+
+/* Begin a body, and send LONG_BODY chunks of one byte. */
+static int send_chunks(uint8_t client, const char *line)
+{
+	int fd = send_with(
+		client, line, "Long: yes\r\nTransfer-Encoding: chunked\r\n");
+
+	for (size_t i = 0; i < LONG_BODY; i++)
+		put(fd, "1\r\nx\r\n");
+	return fd;
+}
+
+TEST(a_body_of_tiny_chunks_waits_for_its_turns)
+{
+	is_throttled[ALICE] = true;
+	int echo = send_chunks(ALICE, "POST /echo");
+	int wrong = send_chunks(ALICE, "POST /nothing");
+
+	while (usages[ALICE].queued < 2)
+		run(-1);
+	expect(send_as(BOB, "GET /count"), 200, "1");
+
+	/* The client pays before its body ends, which may be never. */
+	is_throttled[ALICE] = false;
+	while (charged_us[ALICE] < 2 * rates.request_us + LONG_BODY)
+		run(-1);
+	put(echo, "0\r\n\r\n");
+	put(wrong, "0\r\n\r\n");
+	assert_int_equal(status_of(echo), 200);
+	assert_int_equal(strspn(body_of(echo), "x"), LONG_BODY);
+	expect(wrong, 404, "path");
+}
+
+TEST(a_body_that_cannot_wait_ends_its_connection)
+{
+	is_throttled[ALICE] = true;
+	int oldest = send_chunks(ALICE, "POST /echo");
+
+	for (size_t i = 1; i < QUEUED; i++)
+		send_as(ALICE, "GET /count");
+	while (usages[ALICE].queued < QUEUED)
+		run(-1);
+	assert_int_equal(next_byte(send_chunks(ALICE, "POST /echo")), -1);
+
+	http_server_close(&server);
+	assert_int_equal(next_byte(oldest), -1);
 }
 
 TEST(only_a_trusted_proxy_names_the_client)
