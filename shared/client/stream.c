@@ -334,8 +334,25 @@ static enum err ask_proof(struct perch *client, time_ms now)
 		now);
 }
 
-/* Check the signatures under the last block of an answer. If unknown members
- * have signed it, ask a node, once, how the members changed. */
+/* Unknown members have signed a certificate. Ask its sender how the members
+ * changed. If that was just done and showed no change, the sender is at fault.
+ * The next node is then asked anew: the members may change at any time. */
+static enum err on_unknown_signers(
+	struct perch *client, const struct conn *conn, time_ms now)
+{
+	struct stream *stream = &client->stream;
+
+	if (stream->members_asked &&
+		stream->members_changed == client->net.changed) {
+		stream->members_asked = false;
+		return ERR_SIGNERS;
+	}
+	stream->members_asked = true;
+	stream->members_changed = client->net.changed;
+	return members_refresh(client, conn, now);
+}
+
+/* Check the signatures under the last block of an answer. */
 static enum err on_proof(struct perch *client, const struct conn *conn,
 	struct view body, time_ms now)
 {
@@ -347,10 +364,8 @@ static enum err on_proof(struct perch *client, const struct conn *conn,
 	if (err == ERR_OK)
 		err = certificate_verify(&statement, certificate,
 			&client->network, &client->signers);
-	if (err == ERR_SIGNERS && !stream->members_asked) {
-		stream->members_asked = true;
-		return members_refresh(client, conn, now);
-	}
+	if (err == ERR_SIGNERS)
+		return on_unknown_signers(client, conn, now);
 	if (err != ERR_OK)
 		return err;
 	if (statement.chain != client->chain)

@@ -42,7 +42,8 @@ struct stream {
 	bool is_proved;             /* a quorum has signed `last` */
 	int source;                 /* index of the node that sent the blocks */
 	bool members_asked; /* a node was asked for changes of the members */
-	bool stalled;       /* report PERCH_EVENT_STALLED next */
+	uint64_t members_changed; /* height of the last known change then */
+	bool stalled;             /* report PERCH_EVENT_STALLED next */
 	enum err err;
 };
 

@@ -7,6 +7,7 @@
  */
 #include "unit/fixtures/client_fixture.h"
 
+#include "client/internal.h"
 #include "client/members.h"
 #include "crypto/crypto.h"
 #include "unit/fixtures/directory.h"
@@ -193,6 +194,53 @@ TEST(another_node_connects)
 		fake_network_step(&net);
 	net.nodes[1].hello = net.nodes[2].hello = FAKE_HELLO_GOOD;
 	assert_int_equal(until_settled()->changed, 0);
+}
+
+/* Follow a chain in which two members join, and then sign block 3. The client
+ * has just searched for changes, so its next routine search is far away. */
+static void follow_two_joins(void)
+{
+	open_connected();
+	until_settled();
+	let_two_join();
+	fake_chain_add(&net.chain, view_of(NULL, 0));
+	assert_int_equal(perch_follow(net.client, 1, NULL), PERCH_OK);
+}
+
+/* The second member joins after the stream has asked for changes, and before it
+ * asks for the certificate again. No node has lied. */
+TEST(a_stream_meets_two_changes)
+{
+	follow_two_joins();
+	set_changes(1);
+	await(PERCH_EVENT_MEMBERS);
+	while (net.client->member_search.request_id != 0)
+		fake_network_step(&net);
+	assert_int_equal(perch_network_of(net.client)->changed, 1);
+
+	set_changes(2);
+	await(PERCH_EVENT_BLOCK);
+	for (int i = 0; i < FAKE_NODES; i++)
+		assert_node_err(i, PERCH_OK);
+}
+
+/* A node that cannot explain its certificate is dropped. The next node gets its
+ * own chance to explain. */
+TEST(a_stream_asks_the_next_node_for_changes)
+{
+	struct perch_node_info info;
+
+	follow_two_joins();
+	set_changes(1);
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].hidden_change = 1;
+	assert_true(fake_network_until_link(&net, 0, PERCH_DOWN, &info));
+	assert_int_equal(info.err, PERCH_ERR_SIGNERS);
+
+	set_changes(2);
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].hidden_change = 0;
+	await(PERCH_EVENT_BLOCK);
 }
 
 TEST(outlives_the_client)
