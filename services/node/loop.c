@@ -14,7 +14,8 @@
  * is above that. */
 enum { ROUND_MS_MAX = 300, SWEEP_MS = 1000, TRANSFER_MS = 300 };
 /* A removed node runs for a while longer. Meanwhile the other nodes receive
- * that the removal is final, and clients change to another node. */
+ * that the removal is final, and clients change to another node. And a node
+ * that was too busy to read its peers learns if it is a member again. */
 enum { REMOVED_MS = 3000 };
 
 static void log_role(struct node_chain *chain)
@@ -95,10 +96,20 @@ static bool add_party_keys(struct node *node)
 		&node->parties, node->bus, io_ledger(node->chains[0].io));
 }
 
+/* True if this node has been a removed one for REMOVED_MS. */
+static bool must_leave(const struct node *node, time_ms *since, time_ms now)
+{
+	if (!io_was_removed(node->chains[0].io))
+		*since = 0;
+	else if (*since == 0)
+		*since = now;
+	return *since != 0 && now - *since >= REMOVED_MS;
+}
+
 int node_run(struct node *node, int signal_fd)
 {
 	bool stop = false, more = true;
-	time_ms sweep_at = 0, leave_at = INT64_MAX;
+	time_ms sweep_at = 0, removed_since = 0, leave_at = INT64_MAX;
 
 	/* This can take seconds, so it comes before the engines' timers run. */
 	while (add_party_keys(node))
@@ -147,12 +158,11 @@ int node_run(struct node *node, int signal_fd)
 		if (stop && !is_leader(node))
 			break;
 
-		if (leave_at == INT64_MAX &&
-			io_was_removed(node->chains[0].io)) {
+		if (must_leave(node, &removed_since, now)) {
 			log_warn("node",
 				"the authority has taken this node out of the "
 				"network: it stops. Its data can be deleted");
-			leave_at = now + REMOVED_MS;
+			break;
 		}
 	}
 

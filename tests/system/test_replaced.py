@@ -6,11 +6,16 @@ when no node of the genesis is left, and a node that was down meanwhile.
 PERCH_LONG=1 repeats this with miners.
 """
 
+import shutil
+
 import pytest
 
 from cluster import LONG, Cluster, finals, print_gap, processes, until
 from joiner import Joiner
 from pyclient import Refused
+from resets import add
+
+KEPT = 20  # setting keep-blocks: blocks that a node keeps in its log
 
 
 def reserve(cluster, minutes):
@@ -128,6 +133,44 @@ def test_down_meanwhile():
         for node in fresh:
             node.stop()
             node.close()
+
+
+@pytest.mark.parametrize("engine", ["raft", "bft"])
+def test_added_again(engine):
+    """A node is removed, and later added again with an empty disk. It fetches
+    a state from the time between, which lacks it, and must go on."""
+    with Cluster(nodes=5, engine=engine) as cluster:
+        for node in cluster.json["nodes"]:
+            cluster.set_conf(node["name"], f"keep-blocks = {KEPT}")
+            cluster.script("kill", node["name"])
+            cluster.script("restart", node["name"])
+        cluster.wait_agreement()
+        node = cluster.json["nodes"][-1]
+        name = node["name"]
+        remove(cluster, node)
+        until(lambda: not is_running(cluster, name), 20, "it stops")
+        with cluster.traffic(50) as watched:
+            until(
+                lambda: len({row["height"] for _, row in finals(watched)}) > 3 * KEPT,
+                30,
+                "enough blocks to let some go",
+            )
+
+        shutil.rmtree(cluster.dir / "data" / name)
+        before = len(cluster.log(name))
+        add(cluster, name, "learner")
+        height = reserve(cluster, 20000)["height"]
+        cluster.script("restart", name)
+
+        def has_stopped():
+            return "taken this node out" in cluster.log(name)[before:]
+
+        def has_ledger():
+            return any(chain["final_height"] >= height for chain in cluster.chains(name))
+
+        until(lambda: has_stopped() or has_ledger(), 30, "it has the ledger")
+        assert "the state is now that of height" in cluster.log(name)[before:]
+        assert not has_stopped()
 
 
 def test_raft():

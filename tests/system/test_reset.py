@@ -76,11 +76,15 @@ def test_one_stays():
         until(lambda: "taken this node out" in cluster.log(late), 30, cluster.log(late))
 
         # One of them joins again with an empty disk, and its vote is needed.
+        # It waits for the authority, although it is refused meanwhile.
         shutil.rmtree(cluster.dir / "data" / lost)
+        before = len(cluster.log(lost))
         cluster.script("restart", lost)
+        until(lambda: "not let this node in" in cluster.log(lost)[before:], 30, "it is refused")
         for role in "learner", "voter":
             add(cluster, lost, role)
         cluster.wait_agreement(names=[stays, lost])
+        assert "taken this node out" not in cluster.log(lost)[before:]
         cluster.script("stop", stays)
         code, row = cluster.try_json("alice", "reserve", *slot(7), "--timeout", "3s")
         assert code == 3, row

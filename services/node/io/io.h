@@ -136,7 +136,8 @@ MUST_CHECK enum err io_add_block(struct io *io, uint64_t height,
 /* True if this node's ledger lists it as a member, and the other members do not
  * refuse it. */
 bool io_is_member(const struct io *io);
-/* True if the members have removed this node and the removal is final. */
+/* True if the members have removed this node, the removal is final, and nothing
+ * shows that they have added it again. */
 bool io_was_removed(const struct io *io);
 /* True if this node has the proof of every member change since the genesis. */
 bool io_has_all_proofs(const struct io *io);

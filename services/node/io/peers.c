@@ -245,6 +245,11 @@ bool io_was_removed(const struct io *io)
 	const struct state *state = io_ledger(io);
 	struct record_node self;
 
+	/* A node with an empty disk waits to be added, even if its key was a
+	 * member's once. */
+	if (state_height(state) == 0)
+		return false;
+
 	/* A member change that is newer than this node's ledger may have
 	 * removed this node while it was down. If the members have added it
 	 * again since, they accept its connections. After a reset to one voter,
@@ -256,8 +261,12 @@ bool io_was_removed(const struct io *io)
 		return !members_has_key(members, &self.key) &&
 		       links_all_refuse(io->links);
 
+	/* A node that was added again executes its old removal when it catches
+	 * up. Its ledger does not show yet that the removal is over, but its
+	 * peers do. */
 	return io->removed_height != 0 &&
-	       io->removed_height <= replica_final(io->replica);
+	       io->removed_height <= replica_final(io->replica) &&
+	       !links_any_greets(io->links, clock_monotonic());
 }
 
 static void update_members(struct io *io)

@@ -255,6 +255,16 @@ bool links_all_refuse(const struct links *links)
 	return refused && !reached;
 }
 
+bool links_any_greets(const struct links *links, time_ms now)
+{
+	for (size_t i = 0; i < links->count; i++) {
+		time_ms hello_at = links->items[i]->hello_at;
+		if (hello_at != 0 && now - hello_at < PEER_UP_MS)
+			return true;
+	}
+	return false;
+}
+
 /* ---- send messages to members ---- */
 
 static void send_to(struct links *links, struct peer *peer,
@@ -382,6 +392,7 @@ void links_flush(struct links *links)
 void links_read_features(struct peer *peer, const struct hello *hello)
 {
 	size_t begin = strlen(CLOCK_FEATURE);
+	peer->hello_at = clock_monotonic();
 	peer->recovers = false;
 	for (size_t i = 0; i < hello->features_count; i++) {
 		char text[33] = "", *end;
@@ -485,8 +496,11 @@ void links_work(struct links *links, time_ms now)
 	if (now >= links->hello_at) {
 		links->hello_at = clock_next_multiple(now, PEER_HELLO_MS);
 		links_watch_packets(links, now);
-		for (size_t i = 0; i < links->count; i++)
-			send_hello(links, links->items[i]);
+		/* A removed member gets none, so that it stops. */
+		for (size_t i = 0; i < links->count; i++) {
+			if (links->items[i]->leaves_at == 0)
+				send_hello(links, links->items[i]);
+		}
 	}
 
 	if (now >= links->ping_at) {

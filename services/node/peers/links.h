@@ -79,6 +79,7 @@ struct peer {
 	uint64_t pinged_us;  /* when the last ping was sent; 0: answered */
 	uint64_t rtt_us;     /* round-trip time; 0: not measured */
 	time_ms received_at; /* time of the peer's last message; 0: none */
+	time_ms hello_at;    /* time of its last accepted hello; 0: none */
 	time_ms clock_ahead; /* this node's clock minus the peer's */
 	time_ms clock_at;    /* when clock_ahead was measured; 0: never */
 	/* Size of the packets that did not arrive at this peer lately, although
@@ -150,6 +151,8 @@ size_t links_up(const struct links *links, time_ms now);
 /* True if the members that answer do not admit this node. They have removed it,
  * or do not have it in their ledgers yet. */
 bool links_all_refuse(const struct links *links);
+/* True if a peer counts this node as a member: it still repeats its hello. */
+bool links_any_greets(const struct links *links, time_ms now);
 
 /* Send a message to a member. If that is not possible now, the message is
  * dropped and counted; the engine sends it again. */

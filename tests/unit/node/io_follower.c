@@ -354,3 +354,44 @@ TEST(a_state_with_another_root)
 {
 	assert_state_is_refused(OTHER_STATE);
 }
+
+/* ---- a removal that may be over ---- */
+
+/* Its state is from before the members added this node again. */
+TEST(a_removed_node_stays_while_a_peer_greets_it)
+{
+	offer_state(TRUE_STATE);
+	bench.io->removed_height = 1;
+	send_hello(WIRE_VERSION);
+	assert_false(io_was_removed(bench.io));
+
+	links_find(bench.io->links, &node_keys(LEADER)->key)->hello_at -=
+		PEER_UP_MS;
+	assert_true(io_was_removed(bench.io));
+}
+
+/* As if GENESIS.members had a later change that leaves this node out, and the
+ * members refused it. */
+static void shut_out(void)
+{
+	struct links *links = bench.io->links;
+
+	bench.io->proved.current.count = 0;
+	bench.io->proved.current.height = TIP + 1;
+	for (size_t i = 0; i < links->count; i++)
+		links->items[i]->refuses = true;
+}
+
+TEST(a_node_with_blocks_is_shut_out)
+{
+	send_blocks(NO_SIGNATURE);
+	shut_out();
+	assert_true(io_was_removed(bench.io));
+}
+
+TEST(an_empty_node_waits_to_be_added)
+{
+	start_follower();
+	shut_out();
+	assert_false(io_was_removed(bench.io));
+}
