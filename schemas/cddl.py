@@ -33,6 +33,7 @@ An operation has these annotations, too:
 
 An error in a schema raises SchemaError, with the file and the line.
 """
+
 import os
 import re
 
@@ -43,15 +44,17 @@ BASE_TYPES = {"hash": 32, "key": 32, "signature": 64, "id": 16}
 TAKEN = {"BLOCK_BYTES_MAX", "BLOCK_TXS_MAX", "TX_BYTES_MAX"}
 # Reserved words of C, and those of C++ that are likely names: programs in C++
 # include the public headers.
-C_WORDS = set("""auto break case char const continue default do double else enum
+C_WORDS = set(
+    """auto break case char const continue default do double else enum
 extern float for goto if inline int long register restrict return short signed
 sizeof static struct switch typedef union unsigned void volatile while
-class delete new operator private public template this throw using""".split())
+class delete new operator private public template this throw using""".split()
+)
 
 
 class SchemaError(Exception):
     def __init__(self, place, text):
-        super().__init__("%s:%d: %s" % (place[0], place[1], text))
+        super().__init__(f"{place[0]}:{place[1]}: {text}")
 
 
 class Scalar:
@@ -62,25 +65,23 @@ class Scalar:
 
     @property
     def fixed(self):  # base/view.h has a struct of this size
-        return (self.kind == "bytes" and self.min == self.max
-                and BASE_TYPES.get(self.alias) == self.max)
+        return (
+            self.kind == "bytes" and self.min == self.max and BASE_TYPES.get(self.alias) == self.max
+        )
 
     @property
     def bytes_max(self):
         if self.kind == "uint":
-            return 1 if self.max < 128 else 1 + next(
-                n for n in (1, 2, 4, 8) if self.max < 256 ** n)
+            return 1 if self.max < 128 else 1 + next(n for n in (1, 2, 4, 8) if self.max < 256**n)
         short = self.kind == "text" and self.max < 32
-        return self.max + (1 if short else 2 if self.max < 256
-                           else 3 if self.max < 65536 else 5)
+        return self.max + (1 if short else 2 if self.max < 256 else 3 if self.max < 65536 else 5)
 
     @property
     def text(self):
         if self.kind == "uint":
-            return "uint .le %d" % self.max
-        size = "%d" % self.max if self.min == self.max else "(%d..%d)" % (
-            self.min, self.max)
-        return "%s .size %s" % (self.kind, size)
+            return f"uint .le {self.max}"
+        size = f"{self.max}" if self.min == self.max else f"({self.min}..{self.max})"
+        return f"{self.kind} .size {size}"
 
 
 class Field:
@@ -103,13 +104,13 @@ class Field:
 
     @property
     def type_name(self):
-        return self.item.name if isinstance(self.item, Rule) else (
-            self.item.alias or self.item.text)
+        return (
+            self.item.name if isinstance(self.item, Rule) else (self.item.alias or self.item.text)
+        )
 
     @property
     def text(self):
-        return "[%d*%d %s]" % (*self.many, self.type_name) if self.many else (
-            self.type_name)
+        return "[{}*{} {}]".format(*self.many, self.type_name) if self.many else self.type_name
 
 
 class Rule:
@@ -134,14 +135,16 @@ class Rule:
     @property
     def rights(self):
         """Return who may sign this operation, and how it may be refused."""
-        return "Signed by: %s%s.%s%s" % (
+        return "Signed by: {}{}.{}{}".format(
             ", ".join(self.roles),
             " (also if it is suspended)" if self.suspended else "",
-            " Since protocol version %d; before, it is `malformed`." % (
-                self.since)
-            if self.since > 1 else "",
-            " Refusals: %s." % ", ".join("`%s`" % r for r in self.refusals)
-            if self.refusals else "")
+            f" Since protocol version {self.since}; before, it is `malformed`."
+            if self.since > 1
+            else "",
+            " Refusals: {}.".format(", ".join(f"`{r}`" for r in self.refusals))
+            if self.refusals
+            else "",
+        )
 
     @property
     def required(self):
@@ -153,13 +156,11 @@ class Rule:
 
     @property
     def has_open(self):  # this rule, or one inside it
-        return self.open or any(isinstance(m.item, Rule) and m.item.has_open
-                                for m in self.fields)
+        return self.open or any(isinstance(m.item, Rule) and m.item.has_open for m in self.fields)
 
     @property
     def sum_max(self):
-        return list_head(len(self.fields)) + sum(
-            m.bytes_max for m in self.fields)
+        return list_head(len(self.fields)) + sum(m.bytes_max for m in self.fields)
 
     @property
     def is_limited(self):  # to less than the sum of its fields
@@ -214,8 +215,12 @@ class Parser:
         text = self.peek()
         place = self.place()
         if not text or (expected and text != expected):
-            raise SchemaError(place, "expected %s, found %s" % (
-                expected or "more", "'%s'" % text if text else "the end"))
+            raise SchemaError(
+                place,
+                "expected {}, found {}".format(
+                    expected or "more", f"'{text}'" if text else "the end"
+                ),
+            )
         self.at += 1
         return text
 
@@ -225,13 +230,13 @@ class Parser:
     def take_name(self):
         place, name = (self.peek(), self.place())[1], self.take()
         if not re.fullmatch(r"[a-z][a-z0-9_]*", name):
-            raise SchemaError(place, "'%s' is not a name" % name)
+            raise SchemaError(place, f"'{name}' is not a name")
         return name
 
     def take_number(self):
         place, text = (self.peek(), self.place())[1], self.take()
         if not text.isdigit():
-            raise SchemaError(place, "'%s' is not a number" % text)
+            raise SchemaError(place, f"'{text}' is not a number")
         return int(text)
 
     def comment_on(self, place):
@@ -261,7 +266,7 @@ class Parser:
 
     def read_rule(self, name, place):
         if name in self.aliases or name in self.rules:
-            raise SchemaError(place, "'%s' is defined twice" % name)
+            raise SchemaError(place, f"'{name}' is defined twice")
         self.take("=")
         if self.peek() != "[":
             scalar = self.read_scalar(name)
@@ -271,14 +276,14 @@ class Parser:
             self.aliases[name] = scalar
             return
         if name in BASE_TYPES or name in C_WORDS:
-            raise SchemaError(place, "'%s' is taken in C" % name)
+            raise SchemaError(place, f"'{name}' is taken in C")
         rule = Rule(name, self.schema, place, self.comments)
         self.take("[")
         while self.peek() != "]":
             rule.fields.append(self.read_field(rule))
         self.take("]")
         if not rule.fields:
-            raise SchemaError(place, "'%s' has no fields" % name)
+            raise SchemaError(place, f"'{name}' has no fields")
         self.annotate(rule)
         self.declare_constants(rule)
         self.rules[name] = rule
@@ -286,7 +291,7 @@ class Parser:
     def read_field(self, rule):
         place, name = (self.peek(), self.place())[1], self.take_name()
         if name in C_WORDS or name in (m.name for m in rule.fields):
-            raise SchemaError(place, "'%s' is taken" % name)
+            raise SchemaError(place, f"'{name}' is taken")
         self.take(":")
         many = None
         if self.peek() == "[":
@@ -310,11 +315,10 @@ class Parser:
         place, name = self.place(), self.take_name()
         item = self.aliases.get(name) or self.rules.get(name)
         if not item:
-            raise SchemaError(place, "'%s' is not defined before this" % name)
+            raise SchemaError(place, f"'{name}' is not defined before this")
         # Clients in other languages shorten whole messages only.
         if isinstance(item, Rule) and item.short:
-            raise SchemaError(place, "'%s' is short, so no rule can contain it"
-                              % name)
+            raise SchemaError(place, f"'{name}' is short, so no rule can contain it")
         return item
 
     def read_scalar(self, alias):
@@ -322,11 +326,11 @@ class Parser:
         if kind == "uint":
             self.take(".le")
             high = self.take_number()
-            if high >= 2 ** 63:
+            if high >= 2**63:
                 raise SchemaError(place, "a uint is below 2^63 here")
             return Scalar("uint", 0, high, alias)
         if kind not in ("bytes", "text"):
-            raise SchemaError(place, "'%s' is not a scalar" % kind)
+            raise SchemaError(place, f"'{kind}' is not a scalar")
         self.take(".size")
         if self.peek() != "(":
             low = high = self.take_number()
@@ -336,7 +340,7 @@ class Parser:
             self.take("..")
             high = self.take_number()
             self.take(")")
-        if low > high or high >= 2 ** 31:
+        if low > high or high >= 2**31:
             raise SchemaError(place, "sizes need 0 <= min <= max")
         return Scalar(kind, low, high, alias)
 
@@ -354,7 +358,7 @@ class Parser:
                 rule.op = self.number(rest, place, 255)
                 rule.call = rest[1:] == ["call"]
             elif word == "limit" and len(rest) == 1:
-                rule.limit = self.number(rest, place, 2 ** 31 - 1)
+                rule.limit = self.number(rest, place, 2**31 - 1)
             elif word == "open" and not rest:
                 rule.open = True
                 continue
@@ -377,24 +381,21 @@ class Parser:
             else:
                 raise SchemaError(place, "unknown annotation")
             for other in self.rules.values():
-                if word != "limit" and getattr(rule, word) == getattr(
-                        other, word):
-                    raise SchemaError(place, "%s %s is '%s' already" % (
-                        word, rest[0], other.name))
+                if word != "limit" and getattr(rule, word) == getattr(other, word):
+                    raise SchemaError(place, f"{word} {rest[0]} is '{other.name}' already")
         self.notes = []
         if rule.op and not rule.roles:
-            raise SchemaError(rule.place, "who may sign '%s'?" % rule.name)
+            raise SchemaError(rule.place, f"who may sign '{rule.name}'?")
         last = rule.fields[-1]
-        if rule.short and (rule.open or last.many or getattr(
-                last.item, "kind", "") != "uint"):
-            raise SchemaError(rule.place, "'%s' is short, so it ends with a "
-                              "uint and is not open" % rule.name)
+        if rule.short and (rule.open or last.many or getattr(last.item, "kind", "") != "uint"):
+            raise SchemaError(
+                rule.place, f"'{rule.name}' is short, so it ends with a uint and is not open"
+            )
 
     @staticmethod
     def number(words, place, high):
-        if not words or not words[0].isdigit() or not (
-                0 < int(words[0]) <= high):
-            raise SchemaError(place, "expected a number from 1 to %d" % high)
+        if not words or not words[0].isdigit() or not (0 < int(words[0]) <= high):
+            raise SchemaError(place, f"expected a number from 1 to {high}")
         return int(words[0])
 
     def declare_constants(self, rule):
@@ -402,17 +403,13 @@ class Parser:
         rule.constants = [(upper + "_BYTES_MAX", rule.bytes_max)]
         for m in rule.fields:
             if m.many:
-                rule.constants.append(
-                    ("%s_%s_MAX" % (upper, m.name.upper()), m.many[1]))
-            elif isinstance(m.item, Scalar) and (
-                    m.item.kind != "uint" and not m.item.fixed):
-                rule.constants.append(
-                    ("%s_%s_BYTES_MAX" % (upper, m.name.upper()), m.item.max))
+                rule.constants.append((f"{upper}_{m.name.upper()}_MAX", m.many[1]))
+            elif isinstance(m.item, Scalar) and (m.item.kind != "uint" and not m.item.fixed):
+                rule.constants.append((f"{upper}_{m.name.upper()}_BYTES_MAX", m.item.max))
         rule.constants = [c for c in rule.constants if c[0] not in TAKEN]
         for name, _ in rule.constants:
             if name in self.constants:
-                raise SchemaError(rule.place, "%s is a limit of '%s' too" % (
-                    name, self.constants[name]))
+                raise SchemaError(rule.place, f"{name} is a limit of '{self.constants[name]}' too")
             self.constants[name] = rule.name
 
 

@@ -10,102 +10,115 @@
 
 cddl.py describes the syntax of the schemas.
 """
+
 import json
 import os
 import sys
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 from cddl import Rule, SchemaError, parse  # noqa: E402
 
 # ---- C ----
 
+
 def c_type(item):
     if isinstance(item, Rule):
-        return "struct %s" % item.name
+        return f"struct {item.name}"
     if item.kind == "uint":
         return "uint64_t"
-    return "struct %s" % (item.alias if item.fixed else "view")
+    return f"struct {item.alias if item.fixed else 'view'}"
 
 
 def c_comment(lines):
     if not lines:
         return []
     if len(lines) == 1:
-        return ["/* %s */" % lines[0]]
+        return [f"/* {lines[0]} */"]
     return ["/* " + lines[0]] + [" * " + line for line in lines[1:]] + [" */"]
 
 
 def c_header_of(rule):
-    lines = c_comment(rule.comment) + ["struct %s {" % rule.name]
+    lines = c_comment(rule.comment) + [f"struct {rule.name} {{"]
     for m in rule.fields:
-        line = "\t%s %s;" % (c_type(m.item), m.name)
+        line = f"\t{c_type(m.item)} {m.name};"
         if m.many:
-            line = "\tsize_t %s_count;\n\t%s %s[%d];" % (
-                m.name, c_type(m.item), m.name, m.many[1])
-        lines.append(line + (" /* %s */" % m.comment if m.comment else ""))
+            line = f"\tsize_t {m.name}_count;\n\t{c_type(m.item)} {m.name}[{m.many[1]}];"
+        lines.append(line + (f" /* {m.comment} */" if m.comment else ""))
     lines += ["};", "enum {"]
-    lines += ["\t%s = %d," % constant for constant in rule.constants]
+    lines += [f"\t{name} = {value}," for name, value in rule.constants]
     lines += ["};"] if rule.constants else []
     if not rule.constants:
         lines.pop()
     fill = {"name": rule.name}
-    lines += [line % fill for line in (
-        "MUST_CHECK enum err %(name)s_decode(",
-        "\tstruct %(name)s *out, struct view bytes);",
-        "size_t %(name)s_encode(",
-        "\tuint8_t *out, size_t size, const struct %(name)s *in);",
-        "void %(name)s_read(struct wire_reader *reader, "
-        "struct %(name)s *out);",
-        "void %(name)s_write(",
-        "\tstruct wire_writer *writer, const struct %(name)s *in);", "")]
+    lines += [
+        line % fill
+        for line in (
+            "MUST_CHECK enum err %(name)s_decode(",
+            "\tstruct %(name)s *out, struct view bytes);",
+            "size_t %(name)s_encode(",
+            "\tuint8_t *out, size_t size, const struct %(name)s *in);",
+            "void %(name)s_read(struct wire_reader *reader, struct %(name)s *out);",
+            "void %(name)s_write(",
+            "\tstruct wire_writer *writer, const struct %(name)s *in);",
+            "",
+        )
+    ]
     return lines
 
 
 def c_read(item, to):
     if isinstance(item, Rule):
-        return "%s_read(reader, &%s);" % (item.name, to)
+        return f"{item.name}_read(reader, &{to});"
     if item.kind == "uint":
-        return "%s = wire_read_uint(reader, UINT64_C(%d));" % (to, item.max)
+        return f"{to} = wire_read_uint(reader, UINT64_C({item.max}));"
     if item.fixed:
-        return "wire_read_fixed(reader, %s.bytes, %d);" % (to, item.max)
-    return "%s = wire_read_%s(reader, %d, %d);" % (
-        to, item.kind, item.min, item.max)
+        return f"wire_read_fixed(reader, {to}.bytes, {item.max});"
+    return f"{to} = wire_read_{item.kind}(reader, {item.min}, {item.max});"
 
 
 def c_write(item, what):
     if isinstance(item, Rule):
-        return "%s_write(writer, &%s);" % (item.name, what)
+        return f"{item.name}_write(writer, &{what});"
     if item.kind == "uint":
-        return "wire_write_uint(writer, %s, UINT64_C(%d));" % (what, item.max)
-    view = "view_of(%s.bytes, %d)" % (what, item.max) if item.fixed else what
-    return "wire_write_%s(\n\t\twriter, %s, %d, %d);" % (
-        item.kind, view, item.min, item.max)
+        return f"wire_write_uint(writer, {what}, UINT64_C({item.max}));"
+    view = f"view_of({what}.bytes, {item.max})" if item.fixed else what
+    return f"wire_write_{item.kind}(\n\t\twriter, {view}, {item.min}, {item.max});"
 
 
 def c_read_field(m):
     if not m.many:
         return ["\t" + c_read(m.item, "out->" + m.name)]
-    return ["\tout->%s_count = wire_read_list(reader, %d, %d);" % (
-        m.name, *m.many),
-        "\tfor (size_t i = 0; i < out->%s_count; i++)" % m.name,
-        "\t\t" + c_read(m.item, "out->%s[i]" % m.name)]
+    return [
+        f"\tout->{m.name}_count = wire_read_list(reader, {m.many[0]}, {m.many[1]});",
+        f"\tfor (size_t i = 0; i < out->{m.name}_count; i++)",
+        "\t\t" + c_read(m.item, f"out->{m.name}[i]"),
+    ]
 
 
 def c_read_optional(m):
     """Read a field that an older release leaves out."""
     first = "out->" + m.name + ("_count" if m.many else "")
-    return ["\tmemset(&%s, 0, sizeof(%s));" % (first, first),
-            "\tif (more > 0) {", "\t\tmore--;",
-            *("\t" + line for line in c_read_field(m)), "\t}"]
+    return [
+        f"\tmemset(&{first}, 0, sizeof({first}));",
+        "\tif (more > 0) {",
+        "\t\tmore--;",
+        *("\t" + line for line in c_read_field(m)),
+        "\t}",
+    ]
 
 
 def c_read_short(m):
     """Read the last field of a short rule. Zero has only one encoding: the
     field is left out."""
-    return ["\tout->%s = 0;" % m.name, "\tif (more > 0) {",
-            "\t\t" + c_read(m.item, "out->" + m.name),
-            "\t\tif (more > 1 || out->%s == 0)" % m.name,
-            "\t\t\twire_read_fail(reader, ERR_ENCODING);", "\t}"]
+    return [
+        f"\tout->{m.name} = 0;",
+        "\tif (more > 0) {",
+        "\t\t" + c_read(m.item, "out->" + m.name),
+        f"\t\tif (more > 1 || out->{m.name} == 0)",
+        "\t\t\twire_read_fail(reader, ERR_ENCODING);",
+        "\t}",
+    ]
 
 
 LIMIT_C = """	if (bytes.size > %d)
@@ -116,37 +129,41 @@ LIMIT_C = """	if (bytes.size > %d)
 def c_source_of(rule):
     read, write = [], []
     for index, m in enumerate(rule.fields):
-        read += (c_read_field(m) if index < rule.required else
-                 c_read_optional(m))
+        read += c_read_field(m) if index < rule.required else c_read_optional(m)
         if not m.many:
             write.append("\t" + c_write(m.item, "in->" + m.name))
             continue
         # If the count is above the limit, wire_write_list fails. Then the
         # loop must not run: it would read beyond the end of the list.
-        write += ["\twire_write_list(writer, in->%s_count, %d, %d);" % (
-            m.name, *m.many), "\tif (writer->failed)", "\t\treturn;",
-            "\tfor (size_t i = 0; i < in->%s_count; i++)" % m.name,
-            "\t\t" + c_write(m.item, "in->%s[i]" % m.name)]
-    head = "\twire_read_array(reader, %d);" % len(rule.fields)
+        write += [
+            f"\twire_write_list(writer, in->{m.name}_count, {m.many[0]}, {m.many[1]});",
+            "\tif (writer->failed)",
+            "\t\treturn;",
+            f"\tfor (size_t i = 0; i < in->{m.name}_count; i++)",
+            "\t\t" + c_write(m.item, f"in->{m.name}[i]"),
+        ]
+    head = f"\twire_read_array(reader, {len(rule.fields)});"
     if rule.open:
-        head = "\tsize_t more = wire_read_open(reader, %d);\n" % (
-            rule.required)
+        head = f"\tsize_t more = wire_read_open(reader, {rule.required});\n"
         read.append("\twire_read_skip(reader, more);")
-    count = "%d" % len(rule.fields)
+    count = f"{len(rule.fields)}"
     if rule.short:
         last = rule.fields[-1]
-        head = "\tsize_t more = wire_read_open(reader, %d);\n" % (
-            len(rule.fields) - 1)
+        head = f"\tsize_t more = wire_read_open(reader, {len(rule.fields) - 1});\n"
         read[-1:] = c_read_short(last)
-        write[-1:] = ["\tif (in->%s != 0)" % last.name, "\t" + write[-1]]
-        count = "in->%s != 0 ? %s : %d" % (
-            last.name, count, len(rule.fields) - 1)
-    fill = {"name": rule.name, "count": count, "head": head,
-            "max": rule.bytes_max,
-            "limit": LIMIT_C % rule.bytes_max if rule.is_limited else "",
-            "read": "\n".join(read),
-            "write": "\n".join(write)}
-    return """
+        write[-1:] = [f"\tif (in->{last.name} != 0)", "\t" + write[-1]]
+        count = f"in->{last.name} != 0 ? {count} : {len(rule.fields) - 1}"
+    fill = {
+        "name": rule.name,
+        "count": count,
+        "head": head,
+        "max": rule.bytes_max,
+        "limit": LIMIT_C % rule.bytes_max if rule.is_limited else "",
+        "read": "\n".join(read),
+        "write": "\n".join(write),
+    }
+    return (
+        """
 void %(name)s_read(struct wire_reader *reader, struct %(name)s *out)
 {
 %(head)s
@@ -178,7 +195,9 @@ size_t %(name)s_encode(uint8_t *out, size_t size, const struct %(name)s *in)
 
 	%(name)s_write(&writer, in);
 	return wire_write_end(&writer);
-}""" .lstrip("\n") % fill
+}""".lstrip("\n")
+        % fill
+    )
 
 
 def uses(rule):
@@ -189,25 +208,35 @@ def uses(rule):
 
 def c_files(schema, rules):
     rules = [rule for rule in rules if rule.schema == schema]
-    guard = "PERCH_GEN_%s_H" % schema.upper()
+    guard = f"PERCH_GEN_{schema.upper()}_H"
     others = sorted(set().union(*(uses(rule) for rule in rules)))
-    head = ["/* gen/%s.h -- made from schemas/%s.cddl by gen.py." % (
-        schema, schema), " *",
+    head = [
+        f"/* gen/{schema}.h -- made from schemas/{schema}.cddl by gen.py.",
+        " *",
         " * RULE_decode takes a whole, canonical encoding; ERR_ENCODING or",
         " * ERR_LENGTH otherwise, and out is zeroed. Views borrow from bytes.",
         " * RULE_encode returns the size, or 0 when it does not fit or a",
         " * limit is broken. RULE_read and RULE_write do so in the middle of",
-        " * something longer.", " */",
-        "#ifndef " + guard, "#define " + guard, "",
-        '#include "base/err.h"', '#include "base/view.h"',
-        '#include "wire/wire.h"']
-    head += ['#include "gen/%s.h"' % other for other in others] + [""]
+        " * something longer.",
+        " */",
+        "#ifndef " + guard,
+        "#define " + guard,
+        "",
+        '#include "base/err.h"',
+        '#include "base/view.h"',
+        '#include "wire/wire.h"',
+    ]
+    head += [f'#include "gen/{other}.h"' for other in others] + [""]
     for rule in rules:
         head += c_header_of(rule)
     head += ["#endif", ""]
-    body = ["/* gen/%s.c -- made from schemas/%s.cddl by gen.py. */" % (
-        schema, schema), '#include "gen/%s.h"' % schema, "",
-        "#include <string.h>", ""]
+    body = [
+        f"/* gen/{schema}.c -- made from schemas/{schema}.cddl by gen.py. */",
+        f'#include "gen/{schema}.h"',
+        "",
+        "#include <string.h>",
+        "",
+    ]
     for rule in rules:
         body += [c_source_of(rule), ""]
     return {schema + ".h": "\n".join(head), schema + ".c": "\n".join(body)}
@@ -336,49 +365,60 @@ CHECK_C = """static enum err %(name)s_check(
 
 def c_table(rules, schemas):
     def numbers(kind, prefix):
-        return "\n".join("\t%s%s = %d," % (
-            prefix, rule.name.upper(), getattr(rule, kind)) for rule in sorted(
-                rules, key=lambda r: getattr(r, kind)) if getattr(rule, kind))
+        return "\n".join(
+            f"\t{prefix}{rule.name.upper()} = {getattr(rule, kind)},"
+            for rule in sorted(rules, key=lambda r: getattr(r, kind))
+            if getattr(rule, kind)
+        )
 
     index = {rule.name: i for i, rule in enumerate(rules)}
-    body = ["/* gen/table.c -- made from schemas/ by gen.py. */",
-            '#include "gen/table.h"', "", "#include <string.h>", ""]
-    body += ['#include "gen/%s.h"' % schema for schema in schemas] + [""]
+    body = [
+        "/* gen/table.c -- made from schemas/ by gen.py. */",
+        '#include "gen/table.h"',
+        "",
+        "#include <string.h>",
+        "",
+    ]
+    body += [f'#include "gen/{schema}.h"' for schema in schemas] + [""]
     for rule in rules:
         body.append(CHECK_C % {"name": rule.name})
-        body.append("static const struct schema_field %s_fields[] = {"
-                    % rule.name)
+        body.append(f"static const struct schema_field {rule.name}_fields[] = {{")
         for m in rule.fields:
             nested = isinstance(m.item, Rule)
             not_zero = rule.short and m is rule.fields[-1]
-            cells = ['"%s"' % m.name, '"%s"' % (
-                m.item.name if nested else m.item.alias or ""),
+            cells = [
+                f'"{m.name}"',
+                f'"{m.item.name if nested else m.item.alias or ""}"',
                 "SCHEMA_RULE" if nested else "SCHEMA_" + m.item.kind.upper(),
-                "0, 0" if nested else "%d, UINT64_C(%d)" % (
-                    not_zero or m.item.min, m.item.max),
-                "true, %d, %d" % m.many if m.many else "false, 1, 1",
-                "&schema_rules[%d]" % index[m.item.name] if nested else "NULL"]
-            body.append("\t{%s}," % ", ".join(cells))
+                "0, 0" if nested else f"{1 if not_zero else m.item.min}, UINT64_C({m.item.max})",
+                "true, {}, {}".format(*m.many) if m.many else "false, 1, 1",
+                f"&schema_rules[{index[m.item.name]}]" if nested else "NULL",
+            ]
+            body.append(f"\t{{{', '.join(cells)}}},")
         body += ["};", ""]
     body.append("const struct schema_rule schema_rules[SCHEMA_RULES] = {")
     for r in rules:
-        body.append('\t{"%s", "%s", %d, %d, " %s ", %s, %s, %s, %d, %d, %d, %s, '
-                    "%s_fields, %s_check}," % (
-                       r.name, r.schema, r.message, r.op, " ".join(r.refusals),
-                       "true" if r.signed else "false",
-                       "true" if r.has_open else "false",
-                       "true" if r.short else "false", r.bytes_max,
-                       len(r.fields), r.required - r.short,
-                       "SIZE_MAX" if r.open else len(r.fields), r.name,
-                       r.name))
+        body.append(
+            f'\t{{"{r.name}", "{r.schema}", {r.message}, {r.op}, " '
+            f'{" ".join(r.refusals)} ", {"true" if r.signed else "false"}, '
+            f"{'true' if r.has_open else 'false'}, {'true' if r.short else 'false'}, "
+            f"{r.bytes_max}, {len(r.fields)}, {r.required - r.short}, "
+            f"{'SIZE_MAX' if r.open else len(r.fields)}, {r.name}_fields, "
+            f"{r.name}_check}},"
+        )
     for kind in ("message", "op"):
-        body += ["};", "",
-                 "static const struct schema_rule *const by_%s[256] = {" % kind]
-        body += ["\t[%d] = &schema_rules[%d]," % (getattr(r, kind), index[r.name])
-                 for r in rules if getattr(r, kind)]
+        body += ["};", "", f"static const struct schema_rule *const by_{kind}[256] = {{"]
+        body += [
+            f"\t[{getattr(r, kind)}] = &schema_rules[{index[r.name]}],"
+            for r in rules
+            if getattr(r, kind)
+        ]
     body += ["};", TABLE_C]
-    return {"table.h": TABLE_H % (numbers("message", "MESSAGE_"), numbers(
-        "op", ""), max(r.op for r in rules), len(rules)), "table.c": "\n".join(body)}
+    return {
+        "table.h": TABLE_H
+        % (numbers("message", "MESSAGE_"), numbers("op", ""), max(r.op for r in rules), len(rules)),
+        "table.c": "\n".join(body),
+    }
 
 
 OPERATIONS_H = """/* gen/operations.h -- made from schemas/ by gen.py: a function for each
@@ -476,32 +516,48 @@ CONVERT_ID = """
 def c_aircraft_ids(rule):
     """Return the code that lets an operation see each aircraft's id in one form
     only."""
-    ids = ["in.%s.%s" % (rule.name, m.name) for m in rule.fields
-           if m.type_name == "aircraft"]
-    return "".join((CONVERT_ID if rule.reports_aircraft else CHECK_ID) % {
-        "id": each} for each in ids)
+    ids = [f"in.{rule.name}.{m.name}" for m in rule.fields if m.type_name == "aircraft"]
+    return "".join(
+        (CONVERT_ID if rule.reports_aircraft else CHECK_ID) % {"id": each} for each in ids
+    )
 
 
 def c_operations(rules):
-    ops = [dict(vars(r), short=r.name.removeprefix("op_"), mask=" | ".join(
-        "1u << ROLE_" + role.upper() for role in r.roles),
-        ids=c_aircraft_ids(r),
-        suspended="true" if r.suspended else "false") for r in rules if r.op]
+    ops = [
+        dict(
+            vars(r),
+            short=r.name.removeprefix("op_"),
+            mask=" | ".join("1u << ROLE_" + role.upper() for role in r.roles),
+            ids=c_aircraft_ids(r),
+            suspended="true" if r.suspended else "false",
+        )
+        for r in rules
+        if r.op
+    ]
 
     def each(text):
         return "\n".join(text % op for op in ops)
 
-    return {"operations.def": OPERATIONS_DEF % each("X(%(op)d, %(short)s)"),
-            "operations.h": OPERATIONS_H % each(
-        "enum refusal %(name)s_apply(\n"
-        "\tstruct op_context *context, const struct %(name)s *op);"),
-        "operations.c": OPERATIONS_C % (
-            each(OPERATION_KIND), each("\t\tstruct %(name)s %(name)s;"),
+    return {
+        "operations.def": OPERATIONS_DEF % each("X(%(op)d, %(short)s)"),
+        "operations.h": OPERATIONS_H
+        % each(
+            "enum refusal %(name)s_apply(\n"
+            "\tstruct op_context *context, const struct %(name)s *op);"
+        ),
+        "operations.c": OPERATIONS_C
+        % (
+            each(OPERATION_KIND),
+            each("\t\tstruct %(name)s %(name)s;"),
             max(1, *(op["ids"].count("room") for op in ops)),
             each(OPERATION_CASE),
-            "\n".join(RESERVATION_CASE % op for op in ops if any(
-                (m.name, m.text) == ("reservation", "id")
-                for m in op["fields"])))}
+            "\n".join(
+                RESERVATION_CASE % op
+                for op in ops
+                if any((m.name, m.text) == ("reservation", "id") for m in op["fields"])
+            ),
+        ),
+    }
 
 
 def write_if_changed(path, text):
@@ -518,76 +574,94 @@ def write_if_changed(path, text):
 
 # ---- documentation ----
 
+
 def doc(aliases, rules):
     """Return markdown: the numbers, the short names, and all rules."""
+
     def row(*cells):
-        return "| " + " | ".join(str(c).replace("|", "\\|")
-                                 for c in cells) + " |"
+        return "| " + " | ".join(str(c).replace("|", "\\|") for c in cells) + " |"
 
     lines = [row("number", "message", "signed", "in"), "|---|---|---|---|"]
     for r in sorted(rules, key=lambda r: r.message):
         if r.message:
-            lines.append(row(r.message, "`%s`" % r.name,
-                             "yes" if r.signed else "", r.schema + ".cddl"))
+            lines.append(
+                row(r.message, f"`{r.name}`", "yes" if r.signed else "", r.schema + ".cddl")
+            )
     lines += ["", row("op.kind", "operation"), "|---|---|"]
-    lines += [row(r.op, "`%s`" % r.name)
-              for r in sorted(rules, key=lambda r: r.op) if r.op]
+    lines += [row(r.op, f"`{r.name}`") for r in sorted(rules, key=lambda r: r.op) if r.op]
     lines += ["", row("short name", "is", ""), "|---|---|---|"]
-    lines += [row("`%s`" % name, "`%s`" % a.text, a.comment)
-              for name, a in aliases.items()]
+    lines += [row(f"`{name}`", f"`{a.text}`", a.comment) for name, a in aliases.items()]
     schema = None
     for r in rules:
         if r.schema != schema:
             schema = r.schema
-            lines += ["", "### %s.cddl" % schema]
-        head = "**`%s`**" % r.name
+            lines += ["", f"### {schema}.cddl"]
+        head = f"**`{r.name}`**"
         if r.message:
-            head += " – message %d%s" % (
-                r.message, ", signed" if r.signed else "")
+            head += f" – message {r.message}{', signed' if r.signed else ''}"
         if r.op:
-            head += " – operation %d" % r.op
+            head += f" – operation {r.op}"
         if r.open:
             head += " – more fields may follow"
         if r.short:
             head += " – without the last field if that is 0"
-        lines += ["", "%s, %d bytes at most. %s" % (head, r.bytes_max, " ".join(
-            r.comment + ([r.rights] if r.op else []))), ""]
+        lines += [
+            "",
+            f"{head}, {r.bytes_max} bytes at most. "
+            f"{' '.join(r.comment + ([r.rights] if r.op else []))}",
+            "",
+        ]
         lines += [row("", "field", "type", ""), "|---|---|---|---|"]
-        lines += [row(i, "`%s`" % m.name, "`%s`" % m.text, m.comment)
-                  for i, m in enumerate(r.fields)]
+        lines += [row(i, f"`{m.name}`", f"`{m.text}`", m.comment) for i, m in enumerate(r.fields)]
     return "\n".join(lines)
 
 
 # ---- for clients in other languages ----
 
+
 def json_fields(rule):
     """Return {field: its type}. A type is `uint`, `text`, `bytes`, the fields
     of a rule, or a list with the type of its items."""
-    types = {m.name: json_fields(m.item) if isinstance(m.item, Rule) else
-             m.item.kind for m in rule.fields}
-    return {m.name: [types[m.name]] if m.many else types[m.name]
-            for m in rule.fields}
+    types = {
+        m.name: json_fields(m.item) if isinstance(m.item, Rule) else m.item.kind
+        for m in rule.fields
+    }
+    return {m.name: [types[m.name]] if m.many else types[m.name] for m in rule.fields}
 
 
 def json_limits(rule):
     """Return {field: its limits}. Limits are [min, max] of a uint or of a size
     in bytes, the limits of a rule's fields, or [min, max, limits of an item]
     for a list."""
-    limits = {m.name: json_limits(m.item) if isinstance(m.item, Rule) else
-              [m.item.min, m.item.max] for m in rule.fields}
-    return {m.name: [*m.many, limits[m.name]] if m.many else limits[m.name]
-            for m in rule.fields}
+    limits = {
+        m.name: json_limits(m.item) if isinstance(m.item, Rule) else [m.item.min, m.item.max]
+        for m in rule.fields
+    }
+    return {m.name: [*m.many, limits[m.name]] if m.many else limits[m.name] for m in rule.fields}
 
 
 def json_rules(rules):
     """Return one line of JSON for each rule."""
-    return "{\n%s\n}" % ",\n".join('"%s": %s' % (r.name, json.dumps(
-        {**{word: getattr(r, word) for word in (
-            "message", "signed", "op", "short", "reports_aircraft")
-            if getattr(r, word)},
-         **({"open": True} if r.has_open else {}),
-         "fields": json_fields(r), "limits": json_limits(r)}))
-        for r in rules)
+    return "{{\n{}\n}}".format(
+        ",\n".join(
+            '"{}": {}'.format(
+                r.name,
+                json.dumps(
+                    {
+                        **{
+                            word: getattr(r, word)
+                            for word in ("message", "signed", "op", "short", "reports_aircraft")
+                            if getattr(r, word)
+                        },
+                        **({"open": True} if r.has_open else {}),
+                        "fields": json_fields(r),
+                        "limits": json_limits(r),
+                    }
+                ),
+            )
+            for r in rules
+        )
+    )
 
 
 def main(arguments):
@@ -607,7 +681,7 @@ def main(arguments):
         for schema in schemas:
             files.update(c_files(schema, rules))
         for name, text in files.items():
-            write_if_changed(os.path.join(folder, name), text)
+            write_if_changed(Path(folder, name), text)
         return 0
     print(__doc__, file=sys.stderr)
     return 2
@@ -617,4 +691,4 @@ if __name__ == "__main__":
     try:
         sys.exit(main(sys.argv[1:]))
     except SchemaError as error:
-        sys.exit("gen.py: %s" % error)
+        sys.exit(f"gen.py: {error}")

@@ -19,9 +19,11 @@ export.
 A function perch_tx_NAME takes up to ARGUMENTS_MAX fields as arguments, and
 more of them as a struct.
 """
+
 import os
 import sys
 import textwrap
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 from cddl import Rule, SchemaError, parse  # noqa: E402
@@ -34,6 +36,7 @@ ARGUMENTS_MAX = 5
 
 
 # ---- structs ----
+
 
 def public_name(rule):
     return rule.public or ("op" if rule.op else None)
@@ -59,25 +62,22 @@ def c_type(item):
             return "int64_t"
         if item.alias in DEGREES:
             return "double"
-        return ("bool" if item.max == 1 else
-                "unsigned" if item.max < 2 ** 32 else "uint64_t")
+        return "bool" if item.max == 1 else "unsigned" if item.max < 2**32 else "uint64_t"
     return "char" if item.kind == "text" else "struct perch_bytes"
 
 
 def declaration(m):
     """Return the lines that declare a field, without its comment."""
-    room = "[%d]" % (m.item.max + 1) if c_type(m.item) == "char" else ""
+    room = f"[{m.item.max + 1}]" if c_type(m.item) == "char" else ""
     if m.many:
-        return ["size_t %s_count;" % m.name, "%s %s[%d]%s;" % (
-            c_type(m.item), m.name, m.many[1], room)]
-    lines = ["bool has_%s;" % m.name] if is_optional(m.item) else []
-    return lines + ["%s %s%s;" % (c_type(m.item), m.name, room)]
+        return [f"size_t {m.name}_count;", f"{c_type(m.item)} {m.name}[{m.many[1]}]{room};"]
+    lines = [f"bool has_{m.name};"] if is_optional(m.item) else []
+    return lines + [f"{c_type(m.item)} {m.name}{room};"]
 
 
 def room(m):
     """Return how many items and characters a field has room for."""
-    return (m.many[1] if m.many else 0, m.item.max if (
-        c_type(m.item) == "char") else 0)
+    return (m.many[1] if m.many else 0, m.item.max if (c_type(m.item) == "char") else 0)
 
 
 class Public:
@@ -90,29 +90,29 @@ class Public:
         self.rules.append(rule)
         for m in rule.fields:
             if isinstance(m.item, Rule) and not public_name(m.item):
-                raise SchemaError(rule.place, "'%s' is not public" % (
-                    m.item.name))
+                raise SchemaError(rule.place, f"'{m.item.name}' is not public")
             known = self.fields.setdefault(m.name, m)
-            if (c_type(known.item), bool(known.many)) != (
-                    c_type(m.item), bool(m.many)):
-                raise SchemaError(rule.place, "'%s' has another type in '%s'" % (
-                    m.name, self.rules[0].name))
+            if (c_type(known.item), bool(known.many)) != (c_type(m.item), bool(m.many)):
+                raise SchemaError(
+                    rule.place, f"'{m.name}' has another type in '{self.rules[0].name}'"
+                )
             if is_optional(m.item) or room(m) > room(known):
                 self.fields[m.name] = m
 
     def text(self):
         comment = list(self.rules[0].comment)
         if len(self.rules) > 1:
-            comment.append("Each field is below the first rule that has it. "
-                           "Fields of other rules are zero.")
-        lines = commented(comment) + ["struct perch_%s {" % self.name]
+            comment.append(
+                "Each field is below the first rule that has it. Fields of other rules are zero."
+            )
+        lines = commented(comment) + [f"struct perch_{self.name} {{"]
         left = dict(self.fields)
         for rule in self.rules:
             own = [left.pop(m.name) for m in rule.fields if m.name in left]
             if len(self.rules) > 1 and (own or rule.flag):
-                lines.append("\t/* %s */" % rule.name)
+                lines.append(f"\t/* {rule.name} */")
             if rule.flag:
-                lines.append("\tbool has_%s;" % rule.flag)
+                lines.append(f"\tbool has_{rule.flag};")
             for m in own:
                 lines += with_comment(declaration(m), m.comment)
         return lines + ["};", ""]
@@ -129,7 +129,7 @@ def commented(sentences, indent=""):
 def with_comment(declared, comment):
     """Return the lines of a field, with its comment behind or above it."""
     declared = ["\t" + line for line in declared]
-    last = "%s /* %s */" % (declared[-1], comment)
+    last = f"{declared[-1]} /* {comment} */"
     if comment and len(last) < 74:
         return declared[:-1] + [last]
     return commented([comment], "\t") + declared
@@ -140,8 +140,7 @@ def public_structs(rules):
     structs, ordered = {}, {}
     for rule in rules:
         if public_name(rule):
-            structs.setdefault(
-                public_name(rule), Public(public_name(rule))).add(rule)
+            structs.setdefault(public_name(rule), Public(public_name(rule))).add(rule)
 
     def put(struct):
         for m in struct.fields.values():
@@ -156,44 +155,48 @@ def public_structs(rules):
 
 # ---- from a decoded message to its struct ----
 
+
 def export_line(rule, item, to, source):
     if isinstance(item, Rule):
-        return "%s_export(&%s, &%s);" % (item.name, to, source)
+        return f"{item.name}_export(&{to}, &{source});"
     if identity(item):
         if item.fixed:
-            return "convert_%s(&%s, &%s);" % (identity(item), to, source)
-        return "%s = convert_optional(&%s, sizeof(%s), %s);" % (
-            to.replace("->", "->has_"), to, to, source)
+            return f"convert_{identity(item)}(&{to}, &{source});"
+        return f"{to.replace('->', '->has_')} = convert_optional(&{to}, sizeof({to}), {source});"
     if c_type(item) == "double":
-        return "%s = convert_degrees(%s, %d);" % (to, source, item.max)
+        return f"{to} = convert_degrees({source}, {item.max});"
     if item.kind == "uint":
-        return "%s = %s;" % (to, source + " == 1" if c_type(item) == "bool"
-                             else "(%s)%s" % (c_type(item), source))
+        return "{} = {};".format(
+            to, source + " == 1" if c_type(item) == "bool" else f"({c_type(item)}){source}"
+        )
     if item.kind == "text":
         # The text of a record stays as it is, because the state root has its
         # hash. All other text is made safe to print.
         function = "text" if rule.name.startswith("record_") else "printable"
-        return "convert_%s(%s, sizeof(%s), %s);" % (function, to, to, source)
-    return "%s = (struct perch_bytes){%s.data, %s.size};" % (
-        to, source, source)
+        return f"convert_{function}({to}, sizeof({to}), {source});"
+    return f"{to} = (struct perch_bytes){{{source}.data, {source}.size}};"
 
 
 def export_function(rule, struct):
-    lines = ["void %s_export(struct perch_%s *out, const struct %s *in)" % (
-        rule.name, struct.name, rule.name), "{"]
+    lines = [
+        f"void {rule.name}_export(struct perch_{struct.name} *out, const struct {rule.name} *in)",
+        "{",
+    ]
     if rule.flag:
-        lines.append("\tout->has_%s = true;" % rule.flag)
+        lines.append(f"\tout->has_{rule.flag} = true;")
     for m in rule.fields:
         to, source = "out->" + m.name, "in->" + m.name
         if m.many:
-            lines += ["\t%s_count = %s_count;" % (to, source),
-                      "\tfor (size_t i = 0; i < %s_count; i++)" % source]
+            lines += [
+                f"\t{to}_count = {source}_count;",
+                f"\tfor (size_t i = 0; i < {source}_count; i++)",
+            ]
             to, source = to + "[i]", source + "[i]"
             lines.append("\t\t" + export_line(rule, m.item, to, source))
             continue
         lines.append("\t" + export_line(rule, m.item, to, source))
         if is_optional(struct.fields[m.name].item) and m.item.fixed:
-            lines.append("\tout->has_%s = true;" % m.name)
+            lines.append(f"\tout->has_{m.name} = true;")
     return lines + ["}", ""]
 
 
@@ -235,9 +238,10 @@ READ_MESSAGE = """	case %(message)d:
 
 def readers(rules):
     """Return op_expand and message_read, which choose the rule by its number."""
-    return READ % tuple("".join(text % vars(r) for r in rules if use(r))
-                        for text, use in ((READ_OP, lambda r: r.op), (
-                            READ_MESSAGE, is_public_message)))
+    return READ % tuple(
+        "".join(text % vars(r) for r in rules if use(r))
+        for text, use in ((READ_OP, lambda r: r.op), (READ_MESSAGE, is_public_message))
+    )
 
 
 def is_public_message(rule):
@@ -246,13 +250,14 @@ def is_public_message(rule):
 
 # ---- functions that add an operation to a transaction ----
 
+
 def parameter(m):
     kind = c_type(m.item)
     if kind == "char":
         return "const char *" + m.name
     if identity(m.item):
-        return "const %s *%s" % (kind, m.name)
-    return "%s %s" % (kind, m.name)
+        return f"const {kind} *{m.name}"
+    return f"{kind} {m.name}"
 
 
 def takes_struct(rule):
@@ -263,55 +268,55 @@ def argument(rule, m):
     """Return the C expression that checks and converts an argument."""
     value = ("in->" if takes_struct(rule) else "") + m.name
     if identity(m.item):
-        return ("write_%s(%s)" if m.item.fixed else
-                "write_optional_%s(%s)") % (identity(m.item), value)
+        return ("write_%s(%s)" if m.item.fixed else "write_optional_%s(%s)") % (
+            identity(m.item),
+            value,
+        )
     if m.item.alias in ("name", "name_or_none", "time"):
-        return "write_%s(&err, %s)" % (m.item.alias, value)
+        return f"write_{m.item.alias}(&err, {value})"
     if m.item.alias == "aircraft":
-        return "write_%s(&err, &(struct aircraft_id){\"\"}, %s)" % (
-            "reported" if rule.reports_aircraft else "aircraft", value)
+        return (
+            f"write_{'reported' if rule.reports_aircraft else 'aircraft'}(&err, &"
+            f'(struct aircraft_id){{""}}, {value})'
+        )
     if c_type(m.item) == "double":
-        return "write_degrees(&err, %s, %d)" % (value, m.item.max)
+        return f"write_degrees(&err, {value}, {m.item.max})"
     if m.item.kind == "text":
-        return "write_text(&err, %s, %d)" % (value, m.item.max)
-    return ("write_bytes(&err, %s, %d)" % (value, m.item.max)
-            if m.item.kind == "bytes" else value)
+        return f"write_text(&err, {value}, {m.item.max})"
+    return f"write_bytes(&err, {value}, {m.item.max})" if m.item.kind == "bytes" else value
 
 
 def prototype(rule):
     short = rule.name.removeprefix("op_")
-    parameters = ["const struct perch_%s *in" % short] if (
-        takes_struct(rule)) else map(parameter, rule.fields)
+    parameters = (
+        [f"const struct perch_{short} *in"] if (takes_struct(rule)) else map(parameter, rule.fields)
+    )
     # Break the line between parameters only.
     text = ", ".join(p.replace(" ", "~") for p in parameters)
-    lines = textwrap.wrap("enum~perch_err~perch_tx_%s(struct~perch_tx~*tx, %s)"
-                          % (short, text), 72, break_long_words=False)
+    lines = textwrap.wrap(
+        f"enum~perch_err~perch_tx_{short}(struct~perch_tx~*tx, {text})", 72, break_long_words=False
+    )
     return "\n\t".join(lines).replace("~", " ")
 
 
 def op_declaration(rule):
     lines = []
     if takes_struct(rule):
-        lines.append("struct perch_%s {" % rule.name.removeprefix("op_"))
+        lines.append(f"struct perch_{rule.name.removeprefix('op_')} {{")
         for m in rule.fields:
             lines += with_comment([parameter(m) + ";"], m.comment)
         lines.append("};")
-    return lines + commented(rule.comment + [rule.rights]) + [
-        prototype(rule) + ";", ""]
+    return lines + commented(rule.comment + [rule.rights]) + [prototype(rule) + ";", ""]
 
 
 def op_function(rule):
-    lines = [prototype(rule), "{", "\tenum err err = ERR_OK;",
-             "\tstruct %s op = {" % rule.name]
-    lines += ["\t\t.%s = %s," % (m.name, argument(rule, m))
-              for m in rule.fields]
+    lines = [prototype(rule), "{", "\tenum err err = ERR_OK;", f"\tstruct {rule.name} op = {{"]
+    lines += [f"\t\t.{m.name} = {argument(rule, m)}," for m in rule.fields]
     lines += ["\t};", ""]
     for m, after in zip(rule.fields, rule.fields[1:]):
         if m.item.alias == after.item.alias == "name_or_none":
-            lines.append("\twrite_both_or_none(&err, op.%s, op.%s);" % (
-                m.name, after.name))
-    return lines + ["\treturn WRITE(tx, err, %s, %d, &op);" % (
-        rule.name, rule.op), "}", ""]
+            lines.append(f"\twrite_both_or_none(&err, op.{m.name}, op.{after.name});")
+    return lines + [f"\treturn WRITE(tx, err, {rule.name}, {rule.op}, &op);", "}", ""]
 
 
 # ---- files ----
@@ -372,55 +377,80 @@ MUST_CHECK enum err message_read(union public_message *out,
 
 
 def header(name, title, more, include, lines):
-    return HEADER % {"name": name, "title": title, "more": more,
-                     "guard": name.upper(), "include": include,
-                     "body": "\n".join(lines)}
+    return HEADER % {
+        "name": name,
+        "title": title,
+        "more": more,
+        "guard": name.upper(),
+        "include": include,
+        "body": "\n".join(lines),
+    }
 
 
 def files(rules, schemas):
     structs = public_structs(rules)
     exported = [(r, structs[public_name(r)]) for r in rules if public_name(r)]
     called = [rule for rule in rules if rule.call]
-    records = ["enum perch_op_kind {"] + [
-        "\tPERCH_%s = %d," % (r.name.upper(), r.op)
-        for r in rules if r.op] + ["};", ""]
+    records = (
+        ["enum perch_op_kind {"]
+        + [f"\tPERCH_{r.name.upper()} = {r.op}," for r in rules if r.op]
+        + ["};", ""]
+    )
     records += [line for s in structs.values() for line in s.text()]
     ops = [line for rule in called for line in op_declaration(rule)]
     messages = [rule for rule in rules if is_public_message(rule)]
     export_h = EXPORT_H % (
-        "\n".join('#include "gen/%s.h"' % schema for schema in schemas),
-        "\n".join("void %s_export(\n\tstruct perch_%s *out, const struct %s *in);"
-                  % (r.name, s.name, r.name) for r, s in exported),
-        "\n".join("\tstruct %s %s;" % (r.name, r.name) for r in messages),
-        "\n".join("\tstruct perch_%s %s;" % (r.public, r.public)
-                  for r in messages))
-    export_c = ["/* gen/export.c -- made from schemas/ by public.py. */",
-                '#include "gen/export.h"', "", "#include <string.h>", "",
-                '#include "client/convert.h"', ""]
+        "\n".join(f'#include "gen/{schema}.h"' for schema in schemas),
+        "\n".join(
+            f"void {r.name}_export(\n\tstruct perch_{s.name} *out, const struct {r.name} *in);"
+            for r, s in exported
+        ),
+        "\n".join(f"\tstruct {r.name} {r.name};" for r in messages),
+        "\n".join(f"\tstruct perch_{r.public} {r.public};" for r in messages),
+    )
+    export_c = [
+        "/* gen/export.c -- made from schemas/ by public.py. */",
+        '#include "gen/export.h"',
+        "",
+        "#include <string.h>",
+        "",
+        '#include "client/convert.h"',
+        "",
+    ]
     for rule, struct in exported:
         export_c += export_function(rule, struct)
     export_c.append(readers(rules))
-    ops_c = ["/* gen/ops.c -- made from schemas/ by public.py. */",
-             '#include "client/write.h"', ""]
+    ops_c = ["/* gen/ops.c -- made from schemas/ by public.py. */", '#include "client/write.h"', ""]
     for rule in called:
         ops_c += op_function(rule)
     return {
         "perch/records.h": header(
-            "records", "the ledger's records and the nodes' messages, as "
-            "structs.", "state is an enum perch_reservation_state, movement an "
+            "records",
+            "the ledger's records and the nodes' messages, as structs.",
+            "state is an enum perch_reservation_state, movement an "
             "enum perch_movement.\n * Latitudes and longitudes are in degrees; "
-            "south and west are negative.\n * Text ends with a NUL. In reservations and "
+            "south and west are negative.\n * Text ends with a NUL. In reservations "
+            "and "
             "ports, it may have hidden\n * characters: do not send it to a "
             "terminal as it is. A struct perch_bytes\n * borrows from the "
-            "message.", "types", records),
+            "message.",
+            "types",
+            records,
+        ),
         "perch/ops.h": header(
-            "ops", "functions that add an operation to a transaction.",
+            "ops",
+            "functions that add an operation to a transaction.",
             "The functions return the errors that perch/tx.h describes. "
             "NULL stands for an\n * empty text, id or hash, if the operation "
             "can do without. Latitudes and\n * longitudes are in degrees; south "
-            "and west are negative.", "tx", ops),
+            "and west are negative.",
+            "tx",
+            ops,
+        ),
         "gen/export.h": export_h,
-        "gen/export.c": "\n".join(export_c), "gen/ops.c": "\n".join(ops_c)}
+        "gen/export.c": "\n".join(export_c),
+        "gen/ops.c": "\n".join(ops_c),
+    }
 
 
 def main(arguments):
@@ -428,9 +458,8 @@ def main(arguments):
         print(__doc__, file=sys.stderr)
         return 2
     schemas = [os.path.splitext(os.path.basename(p))[0] for p in arguments[2:]]
-    for name, text in files(
-            list(parse(arguments[2:]).rules.values()), schemas).items():
-        path = os.path.join(arguments[1], name)
+    for name, text in files(list(parse(arguments[2:]).rules.values()), schemas).items():
+        path = Path(arguments[1], name)
         os.makedirs(os.path.dirname(path), exist_ok=True)
         write_if_changed(path, text)
     return 0
@@ -440,4 +469,4 @@ if __name__ == "__main__":
     try:
         sys.exit(main(sys.argv[1:]))
     except SchemaError as error:
-        sys.exit("public.py: %s" % error)
+        sys.exit(f"public.py: {error}")

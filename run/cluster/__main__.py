@@ -7,6 +7,7 @@ that were started from this directory, each by its process id.
 Python compiles these modules at each start, because it may leave no cache in
 the checkout. So a command imports only the modules that it needs.
 """
+
 import os
 import signal
 import sys
@@ -24,17 +25,22 @@ def dispatch(options: Options) -> int:
         return 0
     if options.command == "demo":
         from demo import demo
+
         return demo(options)
     if options.command == "up":
         from up import up
+
         return up(options)
     if options.command == "status":
         from status import status
+
         return status(options)
     if options.command == "key":
         from lookup import print_key
+
         return print_key(options)
     from change import change, down
+
     return down(options) if options.command == "down" else change(options)
 
 
@@ -51,8 +57,10 @@ def main() -> int:
         complain(str(failure))
         return failure.code
     except OSError as error:
-        complain(f"{error.filename or 'the system'}: {error.strerror}; fix "
-                 "that, and run the command again")
+        complain(
+            f"{error.filename or 'the system'}: {error.strerror}; fix "
+            "that, and run the command again"
+        )
         return 1
     except signals.Interrupted as interrupted:
         return 130 if interrupted.number == signal.SIGINT else 143

@@ -1,4 +1,5 @@
 """run/cluster/airway.py -- the settings of perch-airway, and a token for it."""
+
 import base64
 import hmac
 import json
@@ -23,21 +24,22 @@ def write_airway(cluster: Cluster, more: list[str]) -> None:
         key = {"kty": "oct", "k": base64url(os.urandom(48))}
         write(secret, json.dumps(key))
 
-    write(cluster.conf("airway"),
-          f'genesis = "{cluster.genesis}"',
-          f'data = "{cluster.data("airway")}"',
-          f'listen = "127.0.0.1:{cluster.airway_port}"',
-          *(f'company = "{name}={cluster.key(name)}"' for name in OPERATORS),
-          "owner = alice",
-          "# Alice is also the airway's operator, and Bob lets her withdraw "
-          "his flights.",
-          'rescind = "bob=alice"',
-          "no-outside-ports = yes",
-          *(f'controller = "{cluster.key(port)}"' for port in PADS),
-          f'jwt-keys = "{secret}"',
-          "jwt-issuer = demo",
-          "jwt-audience = airway",
-          *more)
+    write(
+        cluster.conf("airway"),
+        f'genesis = "{cluster.genesis}"',
+        f'data = "{cluster.data("airway")}"',
+        f'listen = "127.0.0.1:{cluster.airway_port}"',
+        *(f'company = "{name}={cluster.key(name)}"' for name in OPERATORS),
+        "owner = alice",
+        "# Alice is also the airway's operator, and Bob lets her withdraw his flights.",
+        'rescind = "bob=alice"',
+        "no-outside-ports = yes",
+        *(f'controller = "{cluster.key(port)}"' for port in PADS),
+        f'jwt-keys = "{secret}"',
+        "jwt-issuer = demo",
+        "jwt-audience = airway",
+        *more,
+    )
 
 
 def first_call(cluster: Cluster) -> str:
@@ -47,13 +49,19 @@ def first_call(cluster: Cluster) -> str:
     try:
         secret = base64.urlsafe_b64decode(json.loads(read(path))["k"] + "==")
     except (ValueError, LookupError, TypeError):
-        raise Failure(f"{path} holds no secret for a token; run down, remove "
-                      "it, and run up again") from None
+        raise Failure(
+            f"{path} holds no secret for a token; run down, remove it, and run up again"
+        ) from None
 
-    claims = {"iss": "demo", "aud": "airway", "operator_id": "alice",
-              "exp": int(time.time()) + TOKEN_S}
-    signed = ".".join(base64url(json.dumps(part).encode())
-                      for part in ({"alg": "HS256"}, claims))
+    claims = {
+        "iss": "demo",
+        "aud": "airway",
+        "operator_id": "alice",
+        "exp": int(time.time()) + TOKEN_S,
+    }
+    signed = ".".join(base64url(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
     signature = base64url(hmac.digest(secret, signed.encode(), "sha256"))
-    return (f"curl http://127.0.0.1:{cluster.airway_port}/asset/api/droneport/"
-            f"info/list -H 'Authorization: Bearer {signed}.{signature}'")
+    return (
+        f"curl http://127.0.0.1:{cluster.airway_port}/asset/api/droneport/"
+        f"info/list -H 'Authorization: Bearer {signed}.{signature}'"
+    )

@@ -1,5 +1,6 @@
 """run/cluster/change.py -- the commands that change a running cluster: down,
 kill, stop and restart for its processes; cut, delay and heal for its links."""
+
 import signal
 
 import links
@@ -22,8 +23,7 @@ def resolve(cluster: Cluster, word: str) -> str:
 def check_names(names: list[str], known: list[str]) -> None:
     for name in names:
         if name not in known:
-            raise UsageError(f"nobody here is called '{name}'; there are: "
-                             + " ".join(known))
+            raise UsageError(f"nobody here is called '{name}'; there are: " + " ".join(known))
 
 
 def check_nodes(cluster: Cluster, names: list[str]) -> None:
@@ -32,8 +32,7 @@ def check_nodes(cluster: Cluster, names: list[str]) -> None:
         raise UsageError("a node has no link to itself")
 
 
-def new_rules(cluster: Cluster, options: Options,
-              words: list[str]) -> list[links.Rule]:
+def new_rules(cluster: Cluster, options: Options, words: list[str]) -> list[links.Rule]:
     """Return the rules that cut or delay adds."""
     if options.command == "delay":
         check_nodes(cluster, words[:2])
@@ -53,8 +52,7 @@ def change_processes(cluster: Cluster, command: str, names: list[str]) -> None:
         names = cluster.everyone()
     check_names(names, cluster.everyone())
 
-    processes.stop(cluster, names,
-                   signal.SIGKILL if command == "kill" else signal.SIGTERM)
+    processes.stop(cluster, names, signal.SIGKILL if command == "kill" else signal.SIGTERM)
     if command == "restart":
         processes.start(cluster, reversed(names))
 

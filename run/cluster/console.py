@@ -1,4 +1,5 @@
 """run/cluster/console.py -- the launcher's output, and its errors."""
+
 import contextlib
 import os
 
@@ -7,11 +8,13 @@ quiet = False  # --json: standard output has no lines for people
 
 class Failure(Exception):
     """The command has failed. The text gives the cause and the fix."""
+
     code = 1
 
 
 class UsageError(Failure):
     """The command line is wrong."""
+
     code = 2
 
     def __init__(self, text: str) -> None:
@@ -24,7 +27,7 @@ def show(text: str, descriptor: int = 1) -> None:
     data = os.fsencode(text + "\n")
     with contextlib.suppress(OSError):
         while data:
-            data = data[os.write(descriptor, data):]
+            data = data[os.write(descriptor, data) :]
 
 
 def say(text: str) -> None:

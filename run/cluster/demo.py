@@ -1,5 +1,6 @@
 """run/cluster/demo.py -- run/cluster.sh without a command: builds Perch, starts
 a cluster with everything that can be watched, and shows it until Ctrl-C."""
+
 import contextlib
 import os
 import shutil
@@ -16,7 +17,6 @@ from options import Options
 from programs import BIN, NO_STDERR, capture, spawn
 from up import build, lack, prepare, print_next_steps, start_all
 
-
 # Settings of the ports, so that the booking desk has some to show. Each port has
 # a pad that is always open, because a demo runs at any hour.
 POLICIES = (
@@ -24,20 +24,29 @@ POLICIES = (
     ("haneda", "set-local-time", "--zone", "+09:00"),
     ("naha", "set-local-time", "--zone", "+09:00"),
     ("kansai", "set-hours", "--pad", "C", "--open", "07:00-21:00"),
-    ("kansai", "set-price", "--name", "base", "--currency", "JPY", "--price",
-     "500 + 20 * length"),
+    ("kansai", "set-price", "--name", "base", "--currency", "JPY", "--price", "500 + 20 * length"),
 )
 
 
 def set_policies(cluster: Cluster) -> None:
     """Give the ports of a new demo their settings. It runs without them, too."""
     for port, command, *words in POLICIES:
-        code, _ = capture([BIN / "perch-wallet", command, "--port", port, *words,
-                           "--wait", "received", "--config",
-                           cluster.wallet(port)], NO_STDERR)
+        code, _ = capture(
+            [
+                BIN / "perch-wallet",
+                command,
+                "--port",
+                port,
+                *words,
+                "--wait",
+                "received",
+                "--config",
+                cluster.wallet(port),
+            ],
+            NO_STDERR,
+        )
         if code != 0:
-            complain(f"perch-wallet {command} has failed for {port}; the demo "
-                     "goes on without it")
+            complain(f"perch-wallet {command} has failed for {port}; the demo goes on without it")
 
 
 def temporary_directory() -> str:
@@ -45,8 +54,9 @@ def temporary_directory() -> str:
     try:
         return tempfile.mkdtemp(prefix="perch-demo-", dir=parent)
     except OSError as error:
-        raise Failure(f"no temporary directory in {parent}: {error.strerror}; "
-                      "set TMPDIR, or use --dir") from None
+        raise Failure(
+            f"no temporary directory in {parent}: {error.strerror}; set TMPDIR, or use --dir"
+        ) from None
 
 
 def add_defaults(options: Options) -> None:
@@ -68,8 +78,14 @@ def add_defaults(options: Options) -> None:
 def watch(cluster: Cluster, seconds: int | None) -> None:
     """Run the observer until it ends, or a signal comes. Meanwhile, collect the
     processes that other commands stop, so that none stays a zombie."""
-    view = spawn([*observer(cluster), "--directory", cluster.dir,
-                  *(["--seconds", str(seconds)] if seconds else [])])
+    view = spawn(
+        [
+            *observer(cluster),
+            "--directory",
+            cluster.dir,
+            *(["--seconds", str(seconds)] if seconds else []),
+        ]
+    )
     try:
         while (ended := os.waitpid(-1, os.WNOHANG)[0]) != view:
             if not ended:

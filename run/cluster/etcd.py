@@ -3,6 +3,7 @@
 Nodes with another engine first ask etcd when the ledger changes to it. That is
 too late to find a wrong address, so the launcher reads a key as they will.
 """
+
 import http.client
 import re
 import ssl
@@ -15,8 +16,10 @@ from programs import json_object
 REQUEST_S = 3  # the timeout of a node
 START_S = 5  # time for an etcd that is starting
 READ_KEY = '{"key": "cGVyY2gv"}'  # perch/ in base64
-NO_ACCESS = ("The nodes of this script have no user and no certificates; use "
-             "--etcd new, or see run/docs/operating/configure.md")
+NO_ACCESS = (
+    "The nodes of this script have no user and no certificates; use "
+    "--etcd new, or see run/docs/operating/configure.md"
+)
 
 
 class Fault(NamedTuple):
@@ -27,13 +30,10 @@ class Fault(NamedTuple):
 def request(url: str, path: str, body: str | None = None) -> tuple[int, str]:
     """Return the status and the text of an answer. Like a node, use no proxy."""
     parts = urlsplit(url)
-    kind = (http.client.HTTPSConnection if parts.scheme == "https"
-            else http.client.HTTPConnection)
-    connection = kind(parts.hostname or "", parts.port or kind.default_port,
-                      timeout=REQUEST_S)
+    kind = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
+    connection = kind(parts.hostname or "", parts.port or kind.default_port, timeout=REQUEST_S)
     try:
-        connection.request("POST" if body else "GET",
-                           parts.path.rstrip("/") + path, body)
+        connection.request("POST" if body else "GET", parts.path.rstrip("/") + path, body)
         answer = connection.getresponse()
         return answer.status, answer.read(4096).decode(errors="replace")
     finally:
@@ -57,14 +57,21 @@ def explain(url: str, status: int, text: str) -> Fault:
 
     version = json_object(request(url, "/version")[1]).get("etcdserver")
     if not version:
-        return Fault(f"another program answers (HTTP status {status}); give an "
-                     "address from etcd's --advertise-client-urls")
+        return Fault(
+            f"another program answers (HTTP status {status}); give an "
+            "address from etcd's --advertise-client-urls"
+        )
     if status == 404:
-        return Fault(too_old(str(version)) or "etcd has no JSON gateway here; "
-                     "give its port for clients, and set enable-grpc-gateway "
-                     "to true")
-    return Fault(f"etcd answers {status} {text[:200]!r}; start a majority of "
-                 "its members", may_pass=status >= 500)
+        return Fault(
+            too_old(str(version))
+            or "etcd has no JSON gateway here; "
+            "give its port for clients, and set enable-grpc-gateway "
+            "to true"
+        )
+    return Fault(
+        f"etcd answers {status} {text[:200]!r}; start a majority of its members",
+        may_pass=status >= 500,
+    )
 
 
 def ask_member(url: str) -> Fault | None:
@@ -76,25 +83,33 @@ def ask_member(url: str) -> Fault | None:
             return None
         return explain(url, status, text)
     except ssl.SSLError as error:
-        return Fault(f"TLS fails ({error.reason}); if etcd has no TLS, begin "
-                     f"the address with http://. {NO_ACCESS}")
+        return Fault(
+            f"TLS fails ({error.reason}); if etcd has no TLS, begin "
+            f"the address with http://. {NO_ACCESS}"
+        )
     except (ValueError, http.client.InvalidURL):
         return Fault("this is no URL; write it like http://127.0.0.1:2379")
     except TimeoutError:
-        return Fault(f"no answer in {REQUEST_S} s; check the firewall, and "
-                     "start a majority of etcd's members", may_pass=True)
+        return Fault(
+            f"no answer in {REQUEST_S} s; check the firewall, and "
+            "start a majority of etcd's members",
+            may_pass=True,
+        )
     except (ConnectionResetError, BrokenPipeError, http.client.HTTPException):
-        return Fault("it ends the connection without an answer; if etcd has "
-                     "TLS, use https://, and if it has "
-                     "--listen-client-http-urls, give that address")
+        return Fault(
+            "it ends the connection without an answer; if etcd has "
+            "TLS, use https://, and if it has "
+            "--listen-client-http-urls, give that address"
+        )
     except OSError as error:
-        return Fault(f"{error.strerror}; start etcd, or correct the address",
-                     may_pass=isinstance(error, ConnectionRefusedError))
+        return Fault(
+            f"{error.strerror}; start etcd, or correct the address",
+            may_pass=isinstance(error, ConnectionRefusedError),
+        )
 
 
 def why_unusable(urls: str) -> str | None:
-    """Return None if one of these members answers, or else the fault of each.
-    """
+    """Return None if one of these members answers, or else the fault of each."""
     faults: dict[str, Fault] = {}
     for _ in signals.attempts(START_S, pause=0.2):
         for url in urls.split() or [urls]:
@@ -105,4 +120,5 @@ def why_unusable(urls: str) -> str | None:
         if not any(fault.may_pass for fault in faults.values()):
             break
     return "no node can use this etcd:" + "".join(
-        f"\n  {url}: {fault.text}" for url, fault in faults.items())
+        f"\n  {url}: {fault.text}" for url, fault in faults.items()
+    )

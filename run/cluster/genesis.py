@@ -1,5 +1,6 @@
 """run/cluster/genesis.py -- makes a new cluster: keys, the genesis, the nodes'
 data, and cluster.json, which describes the cluster to scripts."""
+
 import hashlib
 import json
 import os
@@ -14,9 +15,11 @@ from programs import BIN, capture, json_object, run
 
 FOLDERS = ("keys", "conf", "data", "wallets", "logs", "pids")
 # Latitude and longitude of each port
-POSITIONS = {"haneda": ("35.5494", "139.7798"),
-             "kansai": ("34.4347", "135.2440"),
-             "naha": ("26.1958", "127.6460")}
+POSITIONS = {
+    "haneda": ("35.5494", "139.7798"),
+    "kansai": ("34.4347", "135.2440"),
+    "naha": ("26.1958", "127.6460"),
+}
 
 
 def make_key(cluster: Cluster, name: str) -> None:
@@ -33,14 +36,12 @@ def public_key(cluster: Cluster, name: str) -> str:
     for line in read(cluster.key(name)).splitlines():
         if line.startswith("public "):
             return line.removeprefix("public ").strip()
-    raise Failure(f"{cluster.key(name)} holds no key; restore it, or use "
-                  "another --dir")
+    raise Failure(f"{cluster.key(name)} holds no key; restore it, or use another --dir")
 
 
 def curve_key(cluster: Cluster, name: str) -> str:
     """Return the CURVE key that is derived from a public key."""
-    _, output = capture([BIN / "perch-wallet", "key", "show", "--key",
-                         cluster.key(name), "--json"])
+    _, output = capture([BIN / "perch-wallet", "key", "show", "--key", cluster.key(name), "--json"])
     if curve := json_object(output).get("curve"):
         return curve
     raise Failure(f"no key for {name}")
@@ -84,56 +85,71 @@ def zpl(tree: dict, depth: int = 0) -> list[str]:
 
 def genesis(cluster: Cluster, options: Options) -> dict:
     """Return the sections of the genesis."""
+
     def key(name: str) -> dict:
         return {"key": public_key(cluster, name)}
 
     def node(name: str) -> dict:
-        request, publish, peer = (f'"{address(port)}"'
-                                  for port in cluster.node_ports(name))
-        return {**key(name), "request": request, "publish": publish,
-                "peer": peer}
+        request, publish, peer = (f'"{address(port)}"' for port in cluster.node_ports(name))
+        return {**key(name), "request": request, "publish": publish, "peer": peer}
 
     def port(name: str) -> dict:
         latitude, longitude = POSITIONS[name]
-        return {"controller": public_key(cluster, name), "latitude": latitude,
-                "longitude": longitude, "pads": {pad: {} for pad in PADS[name]}}
+        return {
+            "controller": public_key(cluster, name),
+            "latitude": latitude,
+            "longitude": longitude,
+            "pads": {pad: {} for pad in PADS[name]},
+        }
 
     mining = {"pow": {"interval": options.interval, "bits": options.bits}}
     return {
-        "perch": {"name": "demo",
-                  "time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
-                  "observers": "anyone",
-                  "protocol-version": options.protocol or newest_protocol(),
-                  "max-faulty": options.max_faulty or 0},
+        "perch": {
+            "name": "demo",
+            "time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
+            "observers": "anyone",
+            "protocol-version": options.protocol or newest_protocol(),
+            "max-faulty": options.max_faulty or 0,
+        },
         "chains": chains(cluster),
         **(mining if "pow" in chains(cluster).values() else {}),
         "authority": {"authority": key("authority")},
         "nodes": {name: node(name) for name in cluster.nodes},
         "ports": {name: port(name) for name in PADS},
-        "operators": {"alice": {**key("alice"), "quota": 100000},
-                      "bob": {**key("bob"), "quota": 100000, "tier": 3}},
+        "operators": {
+            "alice": {**key("alice"), "quota": 100000},
+            "bob": {**key("bob"), "quota": 100000, "tier": 3},
+        },
         "observers": {"evaluator": key("evaluator")},
     }
 
 
 def description(cluster: Cluster) -> dict:
     """Return the content of cluster.json."""
+
     def node(name: str) -> dict:
         request, publish, _ = map(address, cluster.node_ports(name))
-        return {"name": name, "key": public_key(cluster, name),
-                "request": request, "publish": publish,
-                "curve": curve_key(cluster, name)}
+        return {
+            "name": name,
+            "key": public_key(cluster, name),
+            "request": request,
+            "publish": publish,
+            "curve": curve_key(cluster, name),
+        }
 
     network = hashlib.blake2b(cluster.genesis.read_bytes(), digest_size=32)
     return {
         "network": network.hexdigest(),
         "engine": chains(cluster)["main"],
         "nodes": [node(name) for name in cluster.nodes],
-        "evaluator": {"key": public_key(cluster, "evaluator"),
-                      "request": address(cluster.evaluator_port)},
-        "ports": [{"name": name, "pads": pads,
-                   "controller": public_key(cluster, name)}
-                  for name, pads in PADS.items()],
+        "evaluator": {
+            "key": public_key(cluster, "evaluator"),
+            "request": address(cluster.evaluator_port),
+        },
+        "ports": [
+            {"name": name, "pads": pads, "controller": public_key(cluster, name)}
+            for name, pads in PADS.items()
+        ],
         "wallets": OPERATORS,
         "genesis": str(cluster.genesis),
     }
@@ -143,8 +159,7 @@ def describe(cluster: Cluster) -> None:
     """Write cluster.json if it is missing or damaged, or has been moved."""
     path = cluster.dir / "cluster.json"
     if json_object(read(path)).get("genesis") != str(cluster.genesis):
-        write(path,
-              json.dumps(description(cluster), indent=1, ensure_ascii=False))
+        write(path, json.dumps(description(cluster), indent=1, ensure_ascii=False))
 
 
 def make_room(cluster: Cluster) -> None:
@@ -152,15 +167,20 @@ def make_room(cluster: Cluster) -> None:
     folders, but has never run. Fail if a new cluster would overwrite anything
     else."""
     is_begun = os.path.lexists(cluster.genesis)
-    found = [cluster.dir / name for name in ("conf", "wallets", "logs")
-             if cluster.has_folder(name) and os.listdir(cluster.dir / name)]
+    found = [
+        cluster.dir / name
+        for name in ("conf", "wallets", "logs")
+        if cluster.has_folder(name) and os.listdir(cluster.dir / name)
+    ]
     if os.path.lexists(cluster.dir / "relay"):
         found.append(cluster.dir / "relay")
     if is_begun and not all(map(cluster.has_folder, FOLDERS)):
         found.append(cluster.genesis)
     if found:
-        raise Failure(f"a new cluster would overwrite {found[0]}, and no "
-                      f"{MARK} is beside it; use another --dir")
+        raise Failure(
+            f"a new cluster would overwrite {found[0]}, and no "
+            f"{MARK} is beside it; use another --dir"
+        )
 
     if is_begun:
         for data in filter(os.path.isdir, map(cluster.data, cluster.nodes)):
@@ -176,12 +196,24 @@ def make_cluster(cluster: Cluster, options: Options) -> None:
     for name in (*cluster.nodes, "evaluator", *OPERATORS, "authority", *PADS):
         make_key(cluster, name)
 
-    write(cluster.genesis,
-          "#   The network of this cluster; its hash is the network id.",
-          *zpl(genesis(cluster, options)))
+    write(
+        cluster.genesis,
+        "#   The network of this cluster; its hash is the network id.",
+        *zpl(genesis(cluster, options)),
+    )
     for name in cluster.nodes:
-        if not run([BIN / "perch-node", "init", "--genesis", cluster.genesis,
-                    "--key", cluster.key(name), "--data", cluster.data(name)]):
+        if not run(
+            [
+                BIN / "perch-node",
+                "init",
+                "--genesis",
+                cluster.genesis,
+                "--key",
+                cluster.key(name),
+                "--data",
+                cluster.data(name),
+            ]
+        ):
             raise Failure(f"no directory for {name}")
 
     # A description of an earlier cluster in this directory must not stay.

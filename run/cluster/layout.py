@@ -1,5 +1,6 @@
 """run/cluster/layout.py -- the parts of a cluster: their names, their files in
 the cluster's directory, and their TCP ports."""
+
 import contextlib
 import fcntl
 import os
@@ -12,15 +13,13 @@ from console import Failure
 from options import ENGINES, Options
 from signals import attempts
 
-NODE_NAMES = ("the_leader_node", "the_blue_sky", "white_noise",
-              "yellow_submarine", "green_planet")
+NODE_NAMES = ("the_leader_node", "the_blue_sky", "white_noise", "yellow_submarine", "green_planet")
 OPERATORS = ("alice", "bob")
 PILOTS = ("pilot_alice", "pilot_bob")
 # The drone ports, and their pads. A port's controller has the port's name.
 PADS = {"haneda": ("A", "B"), "kansai": ("A", "B", "C"), "naha": ("A",)}
 # Each of these processes belongs to a cluster if it has settings there.
-SERVICES = ("airway", "web", "traffic", *PILOTS, *PADS, "docks", "broker",
-            "evaluator")
+SERVICES = ("airway", "web", "traffic", *PILOTS, *PADS, "docks", "broker", "evaluator")
 MARK = "cluster.made"  # a directory without this file has no cluster
 
 
@@ -55,31 +54,31 @@ class Files:
     def started(self) -> list[str]:
         """Return the names of the processes that were started and not stopped,
         with the services before the nodes."""
-        return sorted((path.name for path in self.dir.glob("pids/*")),
-                      key=lambda name: name not in SERVICES)
+        return sorted(
+            (path.name for path in self.dir.glob("pids/*")), key=lambda name: name not in SERVICES
+        )
 
 
 class Cluster(Files):
     """A cluster's directory, and the facts that never change in it."""
 
-    def __init__(self, directory: Path, size: int, port_base: int,
-                 engine: str) -> None:
+    def __init__(self, directory: Path, size: int, port_base: int, engine: str) -> None:
         super().__init__(directory)
         self.engine = engine  # the first one; the ledger may have changed it
-        self.nodes = [NODE_NAMES[i] if i < len(NODE_NAMES) else f"node_{i + 1}"
-                      for i in range(size)]
+        self.nodes = [
+            NODE_NAMES[i] if i < len(NODE_NAMES) else f"node_{i + 1}" for i in range(size)
+        ]
 
         # Each node has three TCP ports. The relay has the port of the airway,
         # but at other addresses.
         self.tcp_ports = range(port_base, port_base + port_count(size))
-        self.evaluator_port, self.airway_port, self.web_port = (
-            self.tcp_ports[-3:])
+        self.evaluator_port, self.airway_port, self.web_port = self.tcp_ports[-3:]
         self.relay_port = self.airway_port
 
     def node_ports(self, name: str) -> range:
         """Return a node's ports for requests, for publishing and for peers."""
         first = 3 * self.nodes.index(name)
-        return self.tcp_ports[first:first + 3]
+        return self.tcp_ports[first : first + 3]
 
     def server_port(self, folder: str) -> int:
         """Return the port of etcd or of the broker, from its folder."""
@@ -87,19 +86,23 @@ class Cluster(Files):
         try:
             return int(path.read_text())
         except ValueError:
-            raise Failure(f"{path} holds no TCP port; remove it, and run up "
-                          "again") from None
+            raise Failure(f"{path} holds no TCP port; remove it, and run up again") from None
 
     def everyone(self) -> list[str]:
         """Return the names of all processes, in the order in which they are
         stopped."""
-        return [*(name for name in SERVICES if self.conf(name).is_file()),
-                *self.nodes, *filter(self.has_folder, ("etcd", "relay"))]
+        return [
+            *(name for name in SERVICES if self.conf(name).is_file()),
+            *self.nodes,
+            *filter(self.has_folder, ("etcd", "relay")),
+        ]
 
     def mark(self) -> None:
         """Record the facts for load(). This completes a new cluster."""
-        write(self.dir / MARK, f"nodes={len(self.nodes)} "
-              f"port-base={self.tcp_ports[0]} engine={self.engine}")
+        write(
+            self.dir / MARK,
+            f"nodes={len(self.nodes)} port-base={self.tcp_ports[0]} engine={self.engine}",
+        )
 
 
 def port_count(size: int) -> int:
@@ -113,20 +116,25 @@ def load(directory: Path, options: Options) -> Cluster | None:
     path = directory / MARK
     if not os.path.isfile(path):
         return None
-    facts = re.fullmatch("nodes=([1-9]|1[0-6]) port-base=([0-9]{4,5}) "
-                         f"engine=({'|'.join(ENGINES)})", read(path).strip())
+    facts = re.fullmatch(
+        f"nodes=([1-9]|1[0-6]) port-base=([0-9]{{4,5}}) engine=({'|'.join(ENGINES)})",
+        read(path).strip(),
+    )
     if not facts:
-        raise Failure(f"{path} is damaged, or from another release, whose "
-                      "ledger this one cannot read; nothing was changed. Stop "
-                      "its programs with run/cluster.sh down"
-                      f"{dir_option(directory)}, and use another --dir")
+        raise Failure(
+            f"{path} is damaged, or from another release, whose "
+            "ledger this one cannot read; nothing was changed. Stop "
+            "its programs with run/cluster.sh down"
+            f"{dir_option(directory)}, and use another --dir"
+        )
 
     size, base, engine = facts.groups()
-    if (options.nodes not in (None, int(size))
-            or options.port_base not in (None, int(base))):
-        raise Failure(f"{directory} holds a cluster of {size} nodes on ports "
-                      f"from {base}, which are part of its network; use "
-                      "another --dir, or leave --nodes and --port-base out")
+    if options.nodes not in (None, int(size)) or options.port_base not in (None, int(base)):
+        raise Failure(
+            f"{directory} holds a cluster of {size} nodes on ports "
+            f"from {base}, which are part of its network; use "
+            "another --dir, or leave --nodes and --port-base out"
+        )
     return Cluster(directory, int(size), int(base), engine)
 
 
@@ -152,8 +160,7 @@ def setting(cluster: Cluster, name: str, key: str) -> str:
 
 
 def page_address(cluster: Cluster) -> tuple[str, int]:
-    """Return the address and the port at which this machine reaches the page.
-    """
+    """Return the address and the port at which this machine reaches the page."""
     host, _, port = setting(cluster, "web", "listen").rpartition(":")
     loopback = {"0.0.0.0": "127.0.0.1", "[::]": "[::1]"}
     return loopback.get(host, host), int(port) if port.isdigit() else 0
@@ -161,8 +168,7 @@ def page_address(cluster: Cluster) -> tuple[str, int]:
 
 def write(path: Path, *lines: str, mode: int = 0o666) -> None:
     """Write a text file. The mode applies if the file is new."""
-    with open(path, "wb",
-              opener=lambda name, flags: os.open(name, flags, mode)) as file:
+    with open(path, "wb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
         file.write(os.fsencode("".join(line + "\n" for line in lines)))
 
 
@@ -172,10 +178,10 @@ def writing(directory: Path) -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        cause = ": ".join(map(str, filter(None, (error.filename,
-                                                 error.strerror))))
-        raise Failure(f"cannot write everything to {directory}; is the disk "
-                      f"full? ({cause})") from None
+        cause = ": ".join(map(str, filter(None, (error.filename, error.strerror))))
+        raise Failure(
+            f"cannot write everything to {directory}; is the disk full? ({cause})"
+        ) from None
 
 
 def try_lock(descriptor: int, seconds: float) -> bool:
@@ -193,10 +199,8 @@ def locked(directory: Path, seconds: float = 60) -> Iterator[None]:
     try:
         file = open(directory / "lock", "wb")
     except OSError:
-        raise Failure(f"cannot write {directory}/lock; whose is this "
-                      "directory?") from None
+        raise Failure(f"cannot write {directory}/lock; whose is this directory?") from None
     with file:
         if not try_lock(file.fileno(), seconds):
-            raise Failure(f"another run/cluster.sh works in {directory}; wait "
-                          "for it")
+            raise Failure(f"another run/cluster.sh works in {directory}; wait for it")
         yield

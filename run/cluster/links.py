@@ -5,6 +5,7 @@ pair uses. perch-relay (services/demo) listens there and forwards the bytes.
 DIR/relay/rules has a serial number, and then a line for each link that the
 relay cuts or delays: "cut A B" or "delay A B MS".
 """
+
 import itertools
 import signal
 
@@ -24,8 +25,11 @@ def relay_address(cluster: Cluster, source: str, target: str) -> str:
 
 def node_settings(cluster: Cluster, name: str) -> list[str]:
     """Return the settings with which a node connects through the relay only."""
-    peers = " ".join(f"{peer}=tcp://{relay_address(cluster, name, peer)}"
-                     for peer in cluster.nodes if peer != name)
+    peers = " ".join(
+        f"{peer}=tcp://{relay_address(cluster, name, peer)}"
+        for peer in cluster.nodes
+        if peer != name
+    )
     return ["discover = command", *([f'peer = "{peers}"'] if peers else [])]
 
 
@@ -33,30 +37,32 @@ def write_links(cluster: Cluster) -> None:
     """List all links for the relay: the two nodes, the relay's address, and the
     address of the second node."""
     (cluster.dir / "relay").mkdir()
-    write(cluster.dir / "relay/links",
-          *(f"{source} {target} {relay_address(cluster, source, target)} "
+    write(
+        cluster.dir / "relay/links",
+        *(
+            f"{source} {target} {relay_address(cluster, source, target)} "
             f"127.0.0.1:{cluster.node_ports(target)[2]}"
-            for source, target in itertools.permutations(cluster.nodes, 2)))
+            for source, target in itertools.permutations(cluster.nodes, 2)
+        ),
+    )
 
 
 def group_cuts(cluster: Cluster, group: list[str]) -> list[Rule]:
     """Cut the links between these nodes and all others."""
-    return [["cut", name, other] for name in group
-            for other in cluster.nodes if other not in group]
+    return [["cut", name, other] for name in group for other in cluster.nodes if other not in group]
 
 
-def random_cuts(cluster: Cluster, neighbours: int,
-                seed: int | None) -> list[Rule]:
+def random_cuts(cluster: Cluster, neighbours: int, seed: int | None) -> list[Rule]:
     """Cut links so that a random network remains: a ring through all nodes, and
     more links as long as each node has `neighbours` at most."""
     import random  # only this command needs it, and it is slow to load
+
     chance = random.Random(seed)
     pairs = list(itertools.combinations(cluster.nodes, 2))
     ring = chance.sample(cluster.nodes, len(cluster.nodes))
 
     kept: dict[str, set[str]] = {name: set() for name in cluster.nodes}
-    for a, b in (*zip(ring, ring[1:] + ring[:1]),
-                 *chance.sample(pairs, len(pairs))):
+    for a, b in (*zip(ring, ring[1:] + ring[:1]), *chance.sample(pairs, len(pairs))):
         if len(kept[a]) < neighbours and len(kept[b]) < neighbours:
             kept[a].add(b)
             kept[b].add(a)
@@ -82,12 +88,16 @@ def apply(cluster: Cluster, wanted: list[Rule]) -> None:
     """Replace the rules, and wait until the relay applies them. Only the last
     cut and the last delay of each link count."""
     if not cluster.has_folder("relay"):
-        raise Failure("the links of this cluster cannot be cut; run down, and "
-                      f"then up --chaos{dir_option(cluster.dir)}")
+        raise Failure(
+            "the links of this cluster cannot be cut; run down, and "
+            f"then up --chaos{dir_option(cluster.dir)}"
+        )
     relay = processes.find(cluster, "relay")
     if not relay:
-        raise Failure("the relay, which cuts the links, does not run; start it "
-                      "with run/cluster.sh restart relay")
+        raise Failure(
+            "the relay, which cuts the links, does not run; start it "
+            "with run/cluster.sh restart relay"
+        )
 
     path = cluster.dir / "relay/rules"
     before = read(path).partition("\n")[0]

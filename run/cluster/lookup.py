@@ -1,5 +1,6 @@
 """run/cluster/lookup.py -- finds the cluster that a command means, and asks its
 nodes for their state."""
+
 import os
 from pathlib import Path
 
@@ -20,17 +21,20 @@ def running_clusters() -> list[str]:
     for pid in filter(str.isdigit, os.listdir("/proc")):
         program, *arguments = proc(int(pid), "cmdline").split("\0")
         if program.startswith(f"{BIN}/perch-"):
-            found.update(path.rpartition("/conf/")[0]
-                         for path in arguments if path.endswith(".conf"))
-    return sorted(directory for directory in found
-                  if directory and os.access(f"{directory}/{MARK}", os.W_OK))
+            found.update(
+                path.rpartition("/conf/")[0] for path in arguments if path.endswith(".conf")
+            )
+    return sorted(
+        directory for directory in found if directory and os.access(f"{directory}/{MARK}", os.W_OK)
+    )
 
 
 def only_running_cluster() -> str:
     found = running_clusters()
     if not found:
-        raise Failure("no cluster runs; start one with run/cluster.sh, or name "
-                      "a stopped one with --dir DIR")
+        raise Failure(
+            "no cluster runs; start one with run/cluster.sh, or name a stopped one with --dir DIR"
+        )
     if len(found) > 1:
         choices = " or".join(map(dir_option, found))
         raise UsageError(f"{len(found)} clusters run; add{choices}")
@@ -38,8 +42,7 @@ def only_running_cluster() -> str:
 
 
 def no_cluster(directory: Path) -> Failure:
-    return Failure(f"{directory} is no cluster's; run/cluster.sh up"
-                   + dir_option(directory))
+    return Failure(f"{directory} is no cluster's; run/cluster.sh up" + dir_option(directory))
 
 
 def find_directory(options: Options) -> Path:
@@ -83,8 +86,9 @@ def find_leader(cluster: Cluster) -> str:
     for _ in attempts(STOP_S, pause=0.1):
         nodes = answering_nodes(cluster)
         if any(node["role"] in LEADERLESS_ROLES for node in nodes):
-            raise UsageError("with this engine, no node leads; name one: "
-                             + " ".join(cluster.nodes))
+            raise UsageError(
+                "with this engine, no node leads; name one: " + " ".join(cluster.nodes)
+            )
         leaders = [node["name"] for node in nodes if node["role"] == "leader"]
         if len(leaders) == 1:
             return leaders[0]

@@ -1,4 +1,5 @@
 """run/cluster/options.py -- reads and checks the command line."""
+
 import re
 from collections.abc import Callable
 
@@ -11,6 +12,7 @@ ENGINES = ("raft", "pow", "bft", "etcd", "compare")
 class Options:
     """The command line. None means that the default depends on the command, or
     on the cluster that the directory holds already."""
+
     command: str = "demo"
     words: list[str]  # the words after the command
 
@@ -48,11 +50,10 @@ Reader = Callable[[str, str], int | str]
 
 def number(least: int, most: int) -> Callable[[str, str], int]:
     def read(name: str, text: str) -> int:
-        if not (re.fullmatch("[0-9]{1,5}", text)
-                and least <= int(text) <= most):
-            raise UsageError(f"{name} {text}: a number from {least} to {most} "
-                             "is needed")
+        if not (re.fullmatch("[0-9]{1,5}", text) and least <= int(text) <= most):
+            raise UsageError(f"{name} {text}: a number from {least} to {most} is needed")
         return int(text)
+
     return read
 
 
@@ -61,14 +62,16 @@ def matching(pattern: str, fix: str) -> Reader:
         if text and not re.fullmatch(pattern, text):
             raise UsageError(f"{name} {text}: {fix}")
         return text
+
     return read
 
 
 def host_and_port(name: str, text: str) -> str:
     found = re.fullmatch(r"([0-9.]+|\[[0-9a-fA-F:]+\]):([0-9]{1,5})", text)
     if not found or not 1 <= int(found[2]) <= 65535:
-        raise UsageError(f"{name} {text}: expected an address and a port, like "
-                         "0.0.0.0:8080 or [::1]:8080")
+        raise UsageError(
+            f"{name} {text}: expected an address and a port, like 0.0.0.0:8080 or [::1]:8080"
+        )
     return text
 
 
@@ -82,22 +85,22 @@ READERS: dict[str, Reader] = {
     "--nodes": number(1, 16),
     "--max-faulty": number(0, 5),
     "--protocol": number(1, 99),
-    "--engine": matching("|".join((*ENGINES, "ordered")),
-                         "there are raft, pow, bft, etcd and compare"),
+    "--engine": matching(
+        "|".join((*ENGINES, "ordered")), "there are raft, pow, bft, etcd and compare"
+    ),
     "--etcd": any_text,
     "--topology": matching("star|mesh", "expected star or mesh"),
     "--port-base": number(1024, 65535),
     "--listen": host_and_port,
     "--traffic": number(0, 99999),
     "--seconds": number(1, 99999),
-    "--mine": matching("always|demand|never",
-                       "expected always, demand or never"),
+    "--mine": matching("always|demand|never", "expected always, demand or never"),
     "--miners": number(0, 16),
-    "--interval": matching("[1-9][0-9]{0,5}(ms|s|m)",
-                           "expected a time like 500ms"),
+    "--interval": matching("[1-9][0-9]{0,5}(ms|s|m)", "expected a time like 500ms"),
     "--bits": matching("[0-9a-f]{8}", "eight hexadecimal digits are needed"),
-    "--controllers": matching("sim|dji|iso5491|dji,iso5491",
-                              "expected sim, dji, iso5491 or dji,iso5491"),
+    "--controllers": matching(
+        "sim|dji|iso5491|dji,iso5491", "expected sim, dji, iso5491 or dji,iso5491"
+    ),
     "--speed": number(1, 1000),
     "--faults": matching("[a-z0-9=,]*", "expected goaround=100,lost=5"),
     "--neighbours": number(2, 15),
@@ -109,9 +112,9 @@ RENAMED = {"--liars": "--max-faulty", "--cuttable": "--chaos"}
 def no_such_option(argument: str) -> UsageError:
     """Return an error that names the nearest option, if one is near."""
     from difflib import get_close_matches  # it is slow to load
+
     name = argument.partition("=")[0]
-    near = get_close_matches(RENAMED.get(name, name), [*FLAGS, *READERS],
-                             n=1, cutoff=0.7)
+    near = get_close_matches(RENAMED.get(name, name), [*FLAGS, *READERS], n=1, cutoff=0.7)
     value = " VALUE" if near and near[0] in READERS else ""
     fix = f"; use {near[0]}{value}" if near else ""
     return UsageError(f"no such option: {argument}{fix}")

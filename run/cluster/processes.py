@@ -3,6 +3,7 @@
 DIR/pids/NAME holds the id of a process. Linux gives the id to another process
 once that one has ended, so no signal is sent before /proc has confirmed it.
 """
+
 import contextlib
 import os
 import signal
@@ -60,8 +61,7 @@ class Process:
         if not state or started != self.started:
             return True
         try:
-            return state == "Z" and len(
-                os.listdir(f"/proc/{self.pid}/task")) <= 1
+            return state == "Z" and len(os.listdir(f"/proc/{self.pid}/task")) <= 1
         except OSError:
             return True
 
@@ -79,8 +79,11 @@ def find(cluster: Files, name: str) -> Process | None:
     except (OSError, ValueError):
         return None
     arguments = arguments_of(process.pid)
-    if (arguments and "perch-" in arguments[0]
-            and any(f"{cluster.dir}/" in argument for argument in arguments)):
+    if (
+        arguments
+        and "perch-" in arguments[0]
+        and any(f"{cluster.dir}/" in argument for argument in arguments)
+    ):
         return process
     return None
 
@@ -116,11 +119,19 @@ def command_of(cluster: Cluster, name: str) -> Command:
         return [cluster.dir / "mqtt/perch-broker", "-c", cluster.conf(name)]
     if name == "etcd":
         url = f"http://127.0.0.1:{cluster.server_port('etcd')}"
-        return [cluster.dir / "etcd/perch-etcd",
-                "--data-dir", cluster.dir / "etcd/data",
-                "--listen-client-urls", url, "--advertise-client-urls", url,
-                "--listen-peer-urls", "http://127.0.0.1:0",
-                "--auto-compaction-retention", "5m"]
+        return [
+            cluster.dir / "etcd/perch-etcd",
+            "--data-dir",
+            cluster.dir / "etcd/data",
+            "--listen-client-urls",
+            url,
+            "--advertise-client-urls",
+            url,
+            "--listen-peer-urls",
+            "http://127.0.0.1:0",
+            "--auto-compaction-retention",
+            "5m",
+        ]
     return [BIN / f"perch-{name}", *config]
 
 
@@ -148,10 +159,10 @@ def launch(cluster: Cluster, name: str) -> None:
         time.sleep(0.001)
 
 
-def await_port(cluster: Cluster, name: str, port: int,
-               host: str = "127.0.0.1") -> None:
+def await_port(cluster: Cluster, name: str, port: int, host: str = "127.0.0.1") -> None:
     """Wait until a process listens at this port, or has ended."""
     import socket  # only few commands need it, and it is slow to load
+
     for _ in signals.attempts(READY_S):
         with contextlib.suppress(OSError):
             socket.create_connection((host.strip("[]"), port), 1).close()
@@ -182,13 +193,11 @@ def start(cluster: Cluster, names: Iterable[str]) -> None:
             await_port(cluster, name, cluster.server_port("etcd"))
 
 
-def stop(cluster: Files, names: list[str],
-         number: int = signal.SIGTERM) -> None:
+def stop(cluster: Files, names: list[str], number: int = signal.SIGTERM) -> None:
     """Send a signal to processes, and wait until they have ended. Kill those
     that still run after STOP_S seconds."""
     deadline = time.monotonic() + STOP_S
-    running = {name: process for name in names
-               if (process := find(cluster, name))}
+    running = {name: process for name in names if (process := find(cluster, name))}
     for process in running.values():
         process.send(number)
 
@@ -198,8 +207,9 @@ def stop(cluster: Files, names: list[str],
             if not killed and time.monotonic() > deadline:
                 process.send(signal.SIGKILL)
                 killed = True
-                complain(f"{name} did not stop in {STOP_S} s and was killed; "
-                         f"see {cluster.log(name)}")
+                complain(
+                    f"{name} did not stop in {STOP_S} s and was killed; see {cluster.log(name)}"
+                )
             time.sleep(0.005)
 
     for name in names:

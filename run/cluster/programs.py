@@ -3,6 +3,7 @@
 The module subprocess would pass the signals that signals.py holds back on to
 the children, still blocked. posix_spawn can unblock them.
 """
+
 import json
 import os
 import signal
@@ -27,12 +28,18 @@ STDOUT_TO_STDERR = (os.POSIX_SPAWN_DUP2, 2, 1)
 def spawn(command: Command, *redirections: tuple) -> int:
     """Start a program in the launcher's process group. Return its id."""
     try:
-        return os.posix_spawnp(command[0], tuple(command), os.environ,
-                               file_actions=redirections, setsigmask=(),
-                               setsigdef=DEFAULTS)
+        return os.posix_spawnp(
+            command[0],
+            tuple(command),
+            os.environ,
+            file_actions=redirections,
+            setsigmask=(),
+            setsigdef=DEFAULTS,
+        )
     except OSError as error:
-        raise Failure(f"cannot run {command[0]}: {error.strerror}; get it "
-                      "with run/setup.sh and run/build.sh") from None
+        raise Failure(
+            f"cannot run {command[0]}: {error.strerror}; get it with run/setup.sh and run/build.sh"
+        ) from None
 
 
 def spawn_daemon(command: Command, log: int) -> int:
@@ -45,9 +52,15 @@ def spawn_daemon(command: Command, log: int) -> int:
     their own would take CPU time from other programs.
     """
     to_log = [(os.POSIX_SPAWN_DUP2, log, descriptor) for descriptor in (1, 2)]
-    return os.posix_spawn(command[0], tuple(command), os.environ, setpgroup=0,
-                          file_actions=[*to_log, NO_STDIN], setsigmask=(),
-                          setsigdef=DEFAULTS)
+    return os.posix_spawn(
+        command[0],
+        tuple(command),
+        os.environ,
+        setpgroup=0,
+        file_actions=[*to_log, NO_STDIN],
+        setsigmask=(),
+        setsigdef=DEFAULTS,
+    )
 
 
 def wait(pid: int) -> int:
@@ -67,8 +80,7 @@ def capture(command: Command, *redirections: tuple) -> tuple[int, str]:
     ours, theirs = os.pipe()
     with open(ours, "rb") as pipe:
         try:
-            pid = spawn(command, (os.POSIX_SPAWN_DUP2, theirs, 1),
-                        *redirections)
+            pid = spawn(command, (os.POSIX_SPAWN_DUP2, theirs, 1), *redirections)
         finally:
             os.close(theirs)
         output = pipe.read()

@@ -1,6 +1,7 @@
 """run/cluster/servers.py -- prepares the servers that are no part of Perch:
 etcd and the MQTT broker. Each has a folder with its TCP port, which stays the
 same, and with a link to its program, by which processes.py starts it."""
+
 import os
 import shutil
 
@@ -14,8 +15,7 @@ FOLDERS = ("etcd", "mqtt")
 
 def prepare(cluster: Cluster, folder: str, link: str, program: str) -> int:
     """Make a server's folder unless it exists. Return the server's port."""
-    prepared = [name for name in FOLDERS
-                if (cluster.dir / name / "port").is_file()]
+    prepared = [name for name in FOLDERS if (cluster.dir / name / "port").is_file()]
     if folder not in prepared:
         place = cluster.dir / folder
         place.mkdir(exist_ok=True)
@@ -32,21 +32,27 @@ def prepare_etcd(cluster: Cluster) -> str:
     """Return the URL of the cluster's own etcd."""
     program = shutil.which("etcd")
     if not program:
-        raise Failure("there is no etcd; run/setup.sh etcd installs it. Or "
-                      "give the address of one with --etcd")
+        raise Failure(
+            "there is no etcd; run/setup.sh etcd installs it. Or "
+            "give the address of one with --etcd"
+        )
 
     from etcd import too_old  # HTTP and TLS are slow to load
+
     if why := too_old(capture([program, "--version"], NO_STDERR)[1]):
         raise Failure(f"{program}: {why}, or use another --engine")
     return f"http://127.0.0.1:{prepare(cluster, 'etcd', 'perch-etcd', program)}"
 
 
 def prepare_broker(cluster: Cluster) -> None:
-    program = (shutil.which("mosquitto")
-               or shutil.which("mosquitto", path="/usr/sbin"))
+    program = shutil.which("mosquitto") or shutil.which("mosquitto", path="/usr/sbin")
     if not program:
         raise Failure("there is no mosquitto; run/setup.sh docks installs it")
     port = prepare(cluster, "mqtt", "perch-broker", program)
-    write(cluster.conf("broker"), f"listener {port} 127.0.0.1",
-          "allow_anonymous true", "set_tcp_nodelay true",
-          "user root" if os.geteuid() == 0 else "")
+    write(
+        cluster.conf("broker"),
+        f"listener {port} 127.0.0.1",
+        "allow_anonymous true",
+        "set_tcp_nodelay true",
+        "user root" if os.geteuid() == 0 else "",
+    )

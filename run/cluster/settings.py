@@ -3,6 +3,7 @@
 Each `up` writes them again, from its options. A service without a file in
 DIR/conf is not started.
 """
+
 import os
 import shlex
 
@@ -10,8 +11,7 @@ import links
 from airway import write_airway
 from docks import Docks
 from genesis import address, public_key
-from layout import (OPERATORS, PADS, PILOTS, SERVICES, Cluster, page_address,
-                    setting, write)
+from layout import OPERATORS, PADS, PILOTS, SERVICES, Cluster, page_address, setting, write
 from options import Options
 from programs import BIN, SCRIPT
 from servers import prepare_etcd
@@ -49,19 +49,25 @@ def etcd_url(cluster: Cluster, options: Options) -> str:
 def write_nodes(cluster: Cluster, options: Options) -> None:
     etcd = etcd_url(cluster, options)
     for name in cluster.nodes:
-        write(cluster.conf(name), *identity(cluster, name),
-              f'data = "{cluster.data(name)}"',
-              f"topology = {options.topology}",
-              f"mine = {options.mine}",
-              f"miners = {options.miners}",
-              *([f'etcd = "{etcd}"'] if etcd else []),
-              *(links.node_settings(cluster, name) if options.chaos else []))
+        write(
+            cluster.conf(name),
+            *identity(cluster, name),
+            f'data = "{cluster.data(name)}"',
+            f"topology = {options.topology}",
+            f"mine = {options.mine}",
+            f"miners = {options.miners}",
+            *([f'etcd = "{etcd}"'] if etcd else []),
+            *(links.node_settings(cluster, name) if options.chaos else []),
+        )
 
 
 def write_evaluator(cluster: Cluster) -> None:
-    write(cluster.conf("evaluator"), *identity(cluster, "evaluator"),
-          f'data = "{cluster.data("evaluator")}"',
-          f'request = "{address(cluster.evaluator_port)}"')
+    write(
+        cluster.conf("evaluator"),
+        *identity(cluster, "evaluator"),
+        f'data = "{cluster.data("evaluator")}"',
+        f'request = "{address(cluster.evaluator_port)}"',
+    )
 
 
 def write_views(cluster: Cluster, options: Options) -> None:
@@ -72,38 +78,52 @@ def write_views(cluster: Cluster, options: Options) -> None:
     files of settings have it, so only their owner may read them.
     """
     control = cluster.dir / "control"
-    programs, script, directory = (shlex.quote(str(path))
-                                   for path in (BIN, SCRIPT, cluster.dir))
-    write(control, "#!/bin/sh",
-          f'PERCH_BIN={programs} exec {script} "$@" --dir {directory}',
-          mode=0o777)
+    programs, script, directory = (shlex.quote(str(path)) for path in (BIN, SCRIPT, cluster.dir))
+    write(
+        control,
+        "#!/bin/sh",
+        f'PERCH_BIN={programs} exec {script} "$@" --dir {directory}',
+        mode=0o777,
+    )
 
     genesis = f'genesis = "{cluster.genesis}"'
     page = []
     if options.web:
         listen = options.listen or f"127.0.0.1:{cluster.web_port}"
         token = os.urandom(8).hex()
-        write(cluster.conf("web"), genesis, evaluator(cluster),
-              f'listen = "{listen}"',
-              f'control = "{control}"', f"token = {token}", mode=0o600)
+        write(
+            cluster.conf("web"),
+            genesis,
+            evaluator(cluster),
+            f'listen = "{listen}"',
+            f'control = "{control}"',
+            f"token = {token}",
+            mode=0o600,
+        )
         host, port = page_address(cluster)
         page = [f'page = "http://{host}:{port}/#{token}"']
     write(cluster.conf("observer"), genesis, *page, mode=0o600)
 
 
-def write_controllers(cluster: Cluster, options: Options,
-                      docks: Docks | None) -> None:
+def write_controllers(cluster: Cluster, options: Options, docks: Docks | None) -> None:
     """With the driver sim, the controllers share one simulation of pads and
     aircraft, in DIR/world."""
-    sim = ["driver = sim", f'sim-world = "{cluster.dir}/world"',
-           f"sim-speed = {options.speed}",
-           f'sim-faults = "{options.faults}"' if options.faults else ""]
+    sim = [
+        "driver = sim",
+        f'sim-world = "{cluster.dir}/world"',
+        f"sim-speed = {options.speed}",
+        f'sim-faults = "{options.faults}"' if options.faults else "",
+    ]
     if options.command == "demo":
         # The desk's aircraft (JU...) leave a visitor time to check a clearance.
         sim += ["clearance = 2m", "sim-late = JU"]
     for port in PADS:
-        write(cluster.conf(port), f"port = {port}", *client(cluster, port),
-              *(docks.driver_settings(port) if docks else sim))
+        write(
+            cluster.conf(port),
+            f"port = {port}",
+            *client(cluster, port),
+            *(docks.driver_settings(port) if docks else sim),
+        )
 
 
 def write_pilots(cluster: Cluster, options: Options) -> None:
@@ -111,12 +131,12 @@ def write_pilots(cluster: Cluster, options: Options) -> None:
     displace reservations of lower tiers. Alice declares an emergency in every
     fifth flight."""
     # A DJI dock receives only an aircraft that has started in one.
-    way = (["from = haneda", "to = kansai"]
-           if options.controllers == "dji,iso5491" else [])
+    way = ["from = haneda", "to = kansai"] if options.controllers == "dji,iso5491" else []
     habits = ("emergency = 20", "tier = 3")
     for pilot, operator, habit in zip(PILOTS, OPERATORS, habits):
-        write(cluster.conf(pilot), *wallet(cluster, operator), "again = yes",
-              "for = 90s", habit, *way)
+        write(
+            cluster.conf(pilot), *wallet(cluster, operator), "again = yes", "for = 90s", habit, *way
+        )
 
 
 def write_settings(cluster: Cluster, options: Options) -> None:
@@ -129,10 +149,14 @@ def write_settings(cluster: Cluster, options: Options) -> None:
     for name in (*OPERATORS, "authority", *PADS):
         write(cluster.wallet(name), *wallet(cluster, name), "chain = main")
     if options.traffic:
-        write(cluster.conf("traffic"), *wallet(cluster, "alice"),
-              f"rate = {options.traffic}", f'other = "{cluster.key("bob")}"',
-              # The visitor of a demo wants to fly soon.
-              f"skip = {2 if options.command == 'demo' else 0}")
+        write(
+            cluster.conf("traffic"),
+            *wallet(cluster, "alice"),
+            f"rate = {options.traffic}",
+            f'other = "{cluster.key("bob")}"',
+            # The visitor of a demo wants to fly soon.
+            f"skip = {2 if options.command == 'demo' else 0}",
+        )
 
     docks = None
     if options.controllers not in ("", "sim"):

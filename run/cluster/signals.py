@@ -4,13 +4,17 @@ A signal that came between the start of a process and the writing of its id
 would leave that process behind. So a command that starts processes holds the
 signals back, and asks for them whenever it has waited for something.
 """
+
 import signal
 import time
 from collections.abc import Iterator
 
 # A signal that the caller ignores, as nohup does, stays ignored.
-STOPPING = {number for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-            if signal.getsignal(number) != signal.SIG_IGN}
+STOPPING = {
+    number
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+    if signal.getsignal(number) != signal.SIG_IGN
+}
 
 
 class Interrupted(Exception):

@@ -1,5 +1,6 @@
 """run/cluster/status.py -- the command status: the state of a cluster on
 standard output, and each problem with its fix on standard error."""
+
 import json
 
 import links
@@ -16,35 +17,34 @@ def roles_in(report: str, as_json: bool) -> dict[str, str]:
     of its table begin with these two. The table calls a node "hidden" that does
     not answer, although other nodes still have a link to it."""
     if as_json:
-        return {node["name"]: node["role"] if node["up"] else "down"
-                for node in json_object(report).get("nodes", [])}
+        return {
+            node["name"]: node["role"] if node["up"] else "down"
+            for node in json_object(report).get("nodes", [])
+        }
     table = report.partition("\n\n")[0]
     rows = [line.split() for line in table.splitlines() if line[:1].strip()]
-    return {row[0]: "down" if row[1] == "hidden" else row[1]
-            for row in rows if len(row) > 1}
+    return {row[0]: "down" if row[1] == "hidden" else row[1] for row in rows if len(row) > 1}
 
 
 def problems(cluster: Cluster, roles: dict[str, str], where: str) -> list[str]:
     """Return each problem with its fix. `where` completes a command."""
     everyone = cluster.everyone()
     ended = [name for name in everyone if not processes.find(cluster, name)]
-    silent = [name for name in everyone
-              if name not in ended and roles.get(name) == "down"]
+    silent = [name for name in everyone if name not in ended and roles.get(name) == "down"]
 
-    found = [f"{name} ended by itself: "
-             + processes.last_lines(cluster.log(name), 1)
-             for name in ended if cluster.pid_file(name).is_file()]
+    found = [
+        f"{name} ended by itself: " + processes.last_lines(cluster.log(name), 1)
+        for name in ended
+        if cluster.pid_file(name).is_file()
+    ]
     if ended:
         names = "all" if ended == everyone else " ".join(ended)
-        found.append(f"not running: {names}; start with: run/cluster.sh "
-                     f"restart {names}{where}")
+        found.append(f"not running: {names}; start with: run/cluster.sh restart {names}{where}")
     if silent:
         names = " ".join(silent)
-        found.append(f"no answer: {names}; if it stays so: run/cluster.sh "
-                     f"restart {names}{where}")
+        found.append(f"no answer: {names}; if it stays so: run/cluster.sh restart {names}{where}")
     if links.rules(cluster):
-        found.append("links are cut or slow; repair them with: run/cluster.sh "
-                     f"heal{where}")
+        found.append(f"links are cut or slow; repair them with: run/cluster.sh heal{where}")
     return found
 
 
@@ -56,18 +56,17 @@ def with_links(cluster: Cluster, report: str, as_json: bool) -> str:
     if not cluster.has_folder("relay"):
         return report
     cuts = [rule[1:] for rule in rules if rule[0] == "cut"]
-    return json.dumps({"cuts": cuts, **json_object(report)},
-                      separators=(",", ":"), ensure_ascii=False)
+    return json.dumps(
+        {"cuts": cuts, **json_object(report)}, separators=(",", ":"), ensure_ascii=False
+    )
 
 
 def status(options: Options) -> int:
     cluster = open_cluster(find_directory(options), options)
-    code, report = capture([*observer(cluster), "--status",
-                            *(["--json"] if options.json else [])])
+    code, report = capture([*observer(cluster), "--status", *(["--json"] if options.json else [])])
     roles = roles_in(report, options.json)
 
-    found = problems(cluster, roles,
-                     dir_option(options.dir) if options.dir else "")
+    found = problems(cluster, roles, dir_option(options.dir) if options.dir else "")
     if not found and code != 0:
         found = ["run/docs/operating/monitor.md, Troubleshooting, has the fix"]
     if not found and not {"leader", *LEADERLESS_ROLES} & {*roles.values()}:

@@ -1,4 +1,5 @@
 """run/cluster/tcp.py -- chooses free TCP ports, and checks given ones."""
+
 import contextlib
 import random
 from collections.abc import Container, Iterator
@@ -17,8 +18,7 @@ def sockets(*arguments: str) -> list[tuple[int, str]]:
     program."""
     rows = capture(["ss", "-Htn", *arguments])[1].splitlines()
     columns = [row.split(maxsplit=5) for row in rows]
-    return [(int(row[3].rpartition(":")[2]), "".join(row[5:]).strip())
-            for row in columns]
+    return [(int(row[3].rpartition(":")[2]), "".join(row[5:]).strip()) for row in columns]
 
 
 @contextlib.contextmanager
@@ -35,11 +35,9 @@ def free_ports(count: int, reserved: Container[int] = ()) -> int:
     """Return the first of `count` consecutive free ports."""
     used = {port for port, _ in sockets("-a")}
     for base in random.sample(BASES, len(BASES)):
-        if not any(port in used or port in reserved
-                   for port in range(base, base + count)):
+        if not any(port in used or port in reserved for port in range(base, base + count)):
             return base
-    raise Failure(f"no {count} free ports between {BASES.start} and "
-                  f"{BASES.stop}; give --port-base")
+    raise Failure(f"no {count} free ports between {BASES.start} and {BASES.stop}; give --port-base")
 
 
 def check_free(ports: range, options: str = "--dir and --port-base") -> None:
@@ -47,13 +45,14 @@ def check_free(ports: range, options: str = "--dir and --port-base") -> None:
     ones."""
     first, last = ports[0], ports[-1]
     if last > 65535:
-        raise UsageError(f"--port-base: {first} to {last} are not all TCP "
-                         "ports")
+        raise UsageError(f"--port-base: {first} to {last} are not all TCP ports")
 
     # Finding the programs takes time, so ask for them only after a conflict.
     within = f"sport >= :{first} and sport <= :{last}"
     if sockets("-l", within) and (found := sockets("-lp", within)):
         port, program = min(found)
-        raise Failure(f"TCP port {port} is in use "
-                      f"({program or 'by another user'}); stop that program, "
-                      f"or use another {options}")
+        raise Failure(
+            f"TCP port {port} is in use "
+            f"({program or 'by another user'}); stop that program, "
+            f"or use another {options}"
+        )

@@ -1,5 +1,6 @@
 """run/cluster/up.py -- the command up: makes a cluster or continues one, starts
 its processes, and waits until it accepts transactions."""
+
 import contextlib
 import os
 import shlex
@@ -13,8 +14,7 @@ import signals
 import tcp
 from console import Failure, UsageError, complain, say, warn
 from genesis import describe, first_protocol, make_cluster, newest_protocol
-from layout import (Cluster, dir_option, load, locked, port_count, read, setting,
-                    writing)
+from layout import Cluster, dir_option, load, locked, port_count, read, setting, writing
 from lookup import answering_nodes
 from options import Options
 from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
@@ -28,6 +28,7 @@ def build(programs: bool, verifier: bool) -> None:
     """Install and build these parts, unless PERCH_BIN names programs. All
     packages come first, so that nobody waits for a question for the password.
     """
+
     def step(title: str, *command: str | Path) -> bool:
         say(title)
         return run(command, STDOUT_TO_STDERR)  # it prints cause and fix
@@ -35,39 +36,43 @@ def build(programs: bool, verifier: bool) -> None:
     if os.environ.get("PERCH_BIN"):
         return
     setup = ROOT / "run/setup.sh"
-    if programs and not step("setup: the libraries and tools that Perch needs",
-                             setup, "programs"):
+    if programs and not step("setup: the libraries and tools that Perch needs", setup, "programs"):
         raise SystemExit(1)
-    verifier = verifier and step("setup: the tools for the booking desk",
-                                 setup, "wasm")
-    if programs and not step("build: into build/release",
-                             ROOT / "run/build.sh", "programs"):
+    verifier = verifier and step("setup: the tools for the booking desk", setup, "wasm")
+    if programs and not step("build: into build/release", ROOT / "run/build.sh", "programs"):
         raise SystemExit(1)
     if verifier and not lack("perch-web", "PERCH_WEB"):
-        step("build: the booking desk's verifier, and the offline checker",
-             "ninja", "-C", BIN.parent, "--quiet", "verifier")
+        step(
+            "build: the booking desk's verifier, and the offline checker",
+            "ninja",
+            "-C",
+            BIN.parent,
+            "--quiet",
+            "verifier",
+        )
 
 
 def lack(program: str, option: str) -> str | None:
     """Return the cause and the fix if an optional program was not built."""
     if os.access(BIN / program, os.X_OK):
         return None
-    return (f"{program} was not built into {BIN}; build with -D{option}=ON, "
-            "which names the libraries that are missing")
+    return (
+        f"{program} was not built into {BIN}; build with -D{option}=ON, "
+        "which names the libraries that are missing"
+    )
 
 
 def check_programs(options: Options) -> None:
     for wanted, what, program, option in (
-            (options.web, "--web", "perch-web", "PERCH_WEB"),
-            (options.airway, "--airway", "perch-airway", "PERCH_AIRWAY"),
-            (options.controllers not in ("", "sim"), "--controllers",
-             "perch-ports", "PERCH_MQTT")):
+        (options.web, "--web", "perch-web", "PERCH_WEB"),
+        (options.airway, "--airway", "perch-airway", "PERCH_AIRWAY"),
+        (options.controllers not in ("", "sim"), "--controllers", "perch-ports", "PERCH_MQTT"),
+    ):
         if wanted and (why := lack(program, option)):
             raise Failure(f"{what}: {why}")
 
 
-def plan(directory: Path, options: Options,
-         locks: contextlib.ExitStack) -> Cluster:
+def plan(directory: Path, options: Options, locks: contextlib.ExitStack) -> Cluster:
     """Choose the TCP ports of a new cluster, and check its options."""
     size = options.nodes or DEFAULT_NODES
     port_base = options.port_base
@@ -78,31 +83,41 @@ def plan(directory: Path, options: Options,
     cluster = Cluster(directory, size, port_base, options.engine or "raft")
     tcp.check_free(cluster.tcp_ports)
     if options.max_faulty and size <= 3 * options.max_faulty:
-        raise UsageError(f"--max-faulty {options.max_faulty} needs --nodes "
-                         f"{3 * options.max_faulty + 1}")
+        raise UsageError(
+            f"--max-faulty {options.max_faulty} needs --nodes {3 * options.max_faulty + 1}"
+        )
     if options.protocol and options.protocol > (newest := newest_protocol()):
-        raise UsageError(f"--protocol {options.protocol}: these programs "
-                         f"support the versions up to {newest}")
+        raise UsageError(
+            f"--protocol {options.protocol}: these programs support the versions up to {newest}"
+        )
     return cluster
 
 
 def check_can_continue(cluster: Cluster, options: Options) -> None:
     if options.engine not in (None, cluster.engine):
-        raise Failure(f"{cluster.dir} holds a cluster that was made with "
-                      f"--engine {cluster.engine}; use another --dir, or leave "
-                      "--engine out")
-    if (options.max_faulty is not None and
-            f"max-faulty = {options.max_faulty}\n" not in read(cluster.genesis)):
-        raise Failure(f"{cluster.dir} holds a cluster that was made with "
-                      "another --max-faulty; use another --dir, or leave "
-                      "--max-faulty out")
+        raise Failure(
+            f"{cluster.dir} holds a cluster that was made with "
+            f"--engine {cluster.engine}; use another --dir, or leave "
+            "--engine out"
+        )
+    if options.max_faulty is not None and f"max-faulty = {options.max_faulty}\n" not in read(
+        cluster.genesis
+    ):
+        raise Failure(
+            f"{cluster.dir} holds a cluster that was made with "
+            "another --max-faulty; use another --dir, or leave "
+            "--max-faulty out"
+        )
     if options.protocol not in (None, first_protocol(cluster)):
-        raise Failure(f"{cluster.dir} holds a cluster that was made with "
-                      f"--protocol {first_protocol(cluster)}; use another "
-                      "--dir, or leave --protocol out")
+        raise Failure(
+            f"{cluster.dir} holds a cluster that was made with "
+            f"--protocol {first_protocol(cluster)}; use another "
+            "--dir, or leave --protocol out"
+        )
     if any(processes.find(cluster, name) for name in cluster.everyone()):
-        raise Failure(f"{cluster.dir} is up already; first: run/cluster.sh "
-                      f"down{dir_option(cluster.dir)}")
+        raise Failure(
+            f"{cluster.dir} is up already; first: run/cluster.sh down{dir_option(cluster.dir)}"
+        )
     tcp.check_free(cluster.tcp_ports)
 
 
@@ -116,6 +131,7 @@ def check_etcd(existing: Cluster | None, options: Options) -> None:
         return
 
     from etcd import why_unusable  # HTTP and TLS are slow to load
+
     if why := why_unusable(url):
         if options.etcd:
             raise Failure(why)
@@ -129,8 +145,10 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
         raise UsageError("--dir is missing")
     directory = Path(os.path.realpath(options.dir))
     if {'"', "\n"} & set(str(directory)):
-        raise UsageError(f"{directory}: a path in a file of settings cannot "
-                         "have a double quote or a newline; use another --dir")
+        raise UsageError(
+            f"{directory}: a path in a file of settings cannot "
+            "have a double quote or a newline; use another --dir"
+        )
 
     # Check the options first, so that a wrong one leaves no directory behind.
     check_etcd(load(directory, options), options)
@@ -139,8 +157,7 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
     try:
         directory.mkdir(parents=True, exist_ok=True)
     except OSError as error:
-        raise Failure(f"cannot make {directory}: {error.strerror}; use another "
-                      "--dir") from None
+        raise Failure(f"cannot make {directory}: {error.strerror}; use another --dir") from None
     locks.enter_context(locked(directory))
 
     with writing(directory):
@@ -148,8 +165,7 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
         if existing := load(directory, options):
             cluster = existing
             check_can_continue(cluster, options)
-            say(f"continue: the ledger in {directory}; for an empty one, use "
-                "another --dir")
+            say(f"continue: the ledger in {directory}; for an empty one, use another --dir")
         else:
             make_cluster(cluster, options)
         describe(cluster)
@@ -171,8 +187,7 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
 
 
 def first_ended(cluster: Cluster, names: list[str]) -> str | None:
-    return next((name for name in names if not processes.find(cluster, name)),
-                None)
+    return next((name for name in names if not processes.find(cluster, name)), None)
 
 
 def why_unready(cluster: Cluster) -> str | None:
@@ -189,12 +204,10 @@ def why_unready(cluster: Cluster) -> str | None:
         return "not every node answers"
     # On a machine without a time service, this takes half a minute after a long
     # rest.
-    if any(chain["numbers"].get("clock_unconfirmed")
-           for node in nodes for chain in node["chains"]):
+    if any(chain["numbers"].get("clock_unconfirmed") for node in nodes for chain in node["chains"]):
         return "a clock is not confirmed yet"
 
-    code, _ = capture([wallet, "inquire", "--port", "haneda", *alice],
-                      NO_STDERR)
+    code, _ = capture([wallet, "inquire", "--port", "haneda", *alice], NO_STDERR)
     return "the evaluator does not answer" if code != 0 else None
 
 
@@ -210,10 +223,15 @@ def await_ready(cluster: Cluster) -> None:
         if not (why := why_unready(cluster)):
             return
     else:
-        warn("\n\n".join(f"==> {log} <==\n{processes.last_lines(log, 2)}"
-                         for log in sorted(cluster.dir.glob("logs/*.log"))))
-    raise Failure(f"the cluster is not ready: {why}; the cause is in the lines "
-                  "above; fix it and run up again")
+        warn(
+            "\n\n".join(
+                f"==> {log} <==\n{processes.last_lines(log, 2)}"
+                for log in sorted(cluster.dir.glob("logs/*.log"))
+            )
+        )
+    raise Failure(
+        f"the cluster is not ready: {why}; the cause is in the lines above; fix it and run up again"
+    )
 
 
 def start_all(cluster: Cluster) -> None:
@@ -229,8 +247,7 @@ def start_all(cluster: Cluster) -> None:
     sites = [name for name in ("web", "airway") if name in everyone]
     if ended := first_ended(cluster, sites):
         warn(processes.last_lines(cluster.log(ended), 2))
-        raise Failure(f"perch-{ended} has ended; the cause is in the lines "
-                      "above")
+        raise Failure(f"perch-{ended} has ended; the cause is in the lines above")
 
 
 def typed(program: str) -> str:
@@ -256,16 +273,22 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
             say("  no booking desk yet: run/verifier.sh builds what it lacks")
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
-    say(f"  {typed('perch-wallet')} reserve --port haneda --pad A --from "
-        f"+10m --for 5m --config {shlex.quote(str(cluster.wallet('alice')))}")
+    say(
+        f"  {typed('perch-wallet')} reserve --port haneda --pad A --from "
+        f"+10m --for 5m --config {shlex.quote(str(cluster.wallet('alice')))}"
+    )
     if cluster.conf("docks").is_file():
-        say(f"  {typed('perch-ports')} --device haneda-A --fault rain "
-            f"--config {shlex.quote(str(cluster.conf('docks')))}")
+        say(
+            f"  {typed('perch-ports')} --device haneda-A --fault rain "
+            f"--config {shlex.quote(str(cluster.conf('docks')))}"
+        )
 
 
 def up(options: Options) -> int:
-    build(programs=not os.access(BIN / "perch-node", os.X_OK),
-          verifier=options.web and not VERIFIER.is_file())
+    build(
+        programs=not os.access(BIN / "perch-node", os.X_OK),
+        verifier=options.web and not VERIFIER.is_file(),
+    )
 
     with contextlib.ExitStack() as locks:
         cluster = prepare(options, locks)

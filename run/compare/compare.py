@@ -9,6 +9,7 @@ network can spare, and reconnected. At last, a Byzantine node takes the place of
 the leader. DIR/events.csv contains all that wallets and an observer reported.
 All numbers of the report, DIR/report.html, are derived from these events alone.
 """
+
 import argparse
 import csv
 import json
@@ -20,65 +21,96 @@ import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
 import figures
 import page
 from engines import ENGINES, MAX_FAULTY, quorum
 
-ROOT = os.path.normpath(os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", ".."))
-BIN = os.environ.get("PERCH_BIN", os.path.join(ROOT, "build/release/bin"))
+ROOT = Path(__file__).resolve().parents[2]
+BIN = os.environ.get("PERCH_BIN", ROOT / "build/release/bin")
 TOPOLOGIES = "star", "mesh"
 WALLETS = ("alice", "bob")
-PADS = [("haneda", "A"), ("haneda", "B"), ("kansai", "A"), ("kansai", "B"),
-        ("kansai", "C"), ("naha", "A")]
+PADS = [
+    ("haneda", "A"),
+    ("haneda", "B"),
+    ("kansai", "A"),
+    ("kansai", "B"),
+    ("kansai", "C"),
+    ("naha", "A"),
+]
 SLOT_MS, LENGTH_MS = 10 * 60000, 5 * 60000
-BEGIN_S = 2   # from the start of the senders to their first tx
+BEGIN_S = 2  # from the start of the senders to their first tx
 # Lengths of the phases of a run in seconds: the leader is down, then normal
 # operation; a minority is cut off, then all links are healed; a member lies.
 PHASES, QUICK_PHASES = (8, 6, 16, 8, 10), (2, 1, 3, 2, 3)
-QUICK = {"seconds": 4, "topologies": "star", "interval": "500ms",
-         "bits": "1e040000"}
-LEDGER_S = 60             # timeout for reading all blocks at the end
-VERDICT_S = 30            # timeout for the nodes to notice the Byzantine node
+QUICK = {"seconds": 4, "topologies": "star", "interval": "500ms", "bits": "1e040000"}
+LEDGER_S = 60  # timeout for reading all blocks at the end
+VERDICT_S = 30  # timeout for the nodes to notice the Byzantine node
 SIGNALS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 
 
 def parse():
     parser = argparse.ArgumentParser(
-        prog="run/compare.sh", description="Run the same recorded workload on"
+        prog="run/compare.sh",
+        description="Run the same recorded workload on"
         " all engines and in both topologies. Write a report and its events.",
-        epilog="Example: run/compare.sh --quick --out report")
-    parser.add_argument("--quick", action="store_true",
-                        help="take a minute in all: short phases, one topology,"
-                        " and pow with a block every 500 ms")
-    parser.add_argument("--seconds", type=int, default=20, metavar="N",
-                        help="seconds of normal operation before the leader"
-                        " is killed (20)")
-    parser.add_argument("--out", default="build/compare", metavar="DIR",
-                        help="directory for report.html, events.csv and"
-                        " workload.txt (build/compare)")
-    parser.add_argument("--rate", type=float, default=20, metavar="TX/S",
-                        help="transactions per second (20)")
-    parser.add_argument("--nodes", type=int, default=5, metavar="N",
-                        help="number of nodes (5)")
-    parser.add_argument("--engines", default=",".join(ENGINES), metavar="LIST",
-                        help="engines to compare (%s)" % ",".join(ENGINES))
-    parser.add_argument("--topologies", default=",".join(TOPOLOGIES),
-                        metavar="LIST", help="send transactions to the leader"
-                        " only (star) or to every node (mesh) (%s)"
-                        % ",".join(TOPOLOGIES))
-    parser.add_argument("--interval", default="2s", metavar="TIME",
-                        help="time between two blocks of pow (2s)")
-    parser.add_argument("--bits", default="1e010000", metavar="HEX",
-                        help="target of the first block of pow (1e010000)")
-    parser.add_argument("--seed", type=int, default=1, metavar="N",
-                        help="seed of the recorded workload (1)")
-    parser.add_argument("--page", metavar="DIR",
-                        help="write the report of DIR/events.csv again")
-    parser.add_argument("--check", metavar="DIR",
-                        help="derive every number of DIR/report.html from the"
-                        " events again; exit with 1 if one differs")
+        epilog="Example: run/compare.sh --quick --out report",
+    )
+    parser.add_argument(
+        "--quick",
+        action="store_true",
+        help="take a minute in all: short phases, one topology, and pow with a block every 500 ms",
+    )
+    parser.add_argument(
+        "--seconds",
+        type=int,
+        default=20,
+        metavar="N",
+        help="seconds of normal operation before the leader is killed (20)",
+    )
+    parser.add_argument(
+        "--out",
+        default="build/compare",
+        metavar="DIR",
+        help="directory for report.html, events.csv and workload.txt (build/compare)",
+    )
+    parser.add_argument(
+        "--rate", type=float, default=20, metavar="TX/S", help="transactions per second (20)"
+    )
+    parser.add_argument("--nodes", type=int, default=5, metavar="N", help="number of nodes (5)")
+    parser.add_argument(
+        "--engines",
+        default=",".join(ENGINES),
+        metavar="LIST",
+        help=f"engines to compare ({','.join(ENGINES)})",
+    )
+    parser.add_argument(
+        "--topologies",
+        default=",".join(TOPOLOGIES),
+        metavar="LIST",
+        help="send transactions to the leader only (star) or to every node (mesh) "
+        f"({','.join(TOPOLOGIES)})",
+    )
+    parser.add_argument(
+        "--interval", default="2s", metavar="TIME", help="time between two blocks of pow (2s)"
+    )
+    parser.add_argument(
+        "--bits",
+        default="1e010000",
+        metavar="HEX",
+        help="target of the first block of pow (1e010000)",
+    )
+    parser.add_argument(
+        "--seed", type=int, default=1, metavar="N", help="seed of the recorded workload (1)"
+    )
+    parser.add_argument("--page", metavar="DIR", help="write the report of DIR/events.csv again")
+    parser.add_argument(
+        "--check",
+        metavar="DIR",
+        help="derive every number of DIR/report.html from the"
+        " events again; exit with 1 if one differs",
+    )
     if "--quick" in sys.argv:
         parser.set_defaults(**QUICK)
     options = parser.parse_args()
@@ -87,15 +119,13 @@ def parse():
     options.topologies = options.topologies.split(",")
     for name in options.engines:
         if name not in ENGINES:
-            parser.error("--engines %s: there are %s" % (
-                name, ", ".join(ENGINES)))
+            parser.error(f"--engines {name}: there are {', '.join(ENGINES)}")
     for name in options.topologies:
         if name not in TOPOLOGIES:
-            parser.error("--topologies %s: there are %s" % (name, TOPOLOGIES))
+            parser.error(f"--topologies {name}: there are {TOPOLOGIES}")
     least = 3 * MAX_FAULTY + 1
     if options.nodes < least or options.seconds < 1 or options.rate <= 0:
-        parser.error("at least %d nodes, 1 second, a rate above 0 are needed"
-                     % least)
+        parser.error(f"at least {least} nodes, 1 second, a rate above 0 are needed")
     return options
 
 
@@ -109,6 +139,7 @@ def interrupt(number, _):
 
 # ---- the workload ----
 
+
 def write_workload(path, options):
     """Write the transactions, and return for how many seconds they are sent.
     There are as many slots as transactions, and each one requests a random
@@ -120,15 +151,17 @@ def write_workload(path, options):
     with open(path, "w") as file:
         for i in range(count):
             port, pad = rng.choice(PADS)
-            file.write("%d %s %032x %s %s %d %d %s\n" % (
-                i * 1000 / options.rate, rng.choice(WALLETS),
-                rng.getrandbits(128), port, pad,
-                rng.randrange(slots) * SLOT_MS, LENGTH_MS,
-                ("received", "ordered", "final")[i % 3]))
+            file.write(
+                f"{int(i * 1000 / options.rate)} {rng.choice(WALLETS)} "
+                f"{rng.getrandbits(128):032x} {port} {pad} "
+                f"{rng.randrange(slots) * SLOT_MS} {LENGTH_MS} "
+                f"{('received', 'ordered', 'final')[i % 3]}\n"
+            )
     return seconds
 
 
 # ---- one run ----
+
 
 class Run:
     """One run: a cluster, two senders, an observer, and the events
@@ -138,19 +171,28 @@ class Run:
         self.name, self.engine, self.options = name, engine, options
         self.writer, self.more, self.final_ids = writer, [], set()
         self.base = tempfile.mkdtemp(prefix="perch-compare-")
-        self.dir = os.path.join(self.base, "cluster")
-        self.up = ["--engine", engine, "--topology", topology, "--nodes",
-                   str(options.nodes), "--max-faulty", str(MAX_FAULTY),
-                   "--chaos"]
+        self.dir = Path(self.base, "cluster")
+        self.up = [
+            "--engine",
+            engine,
+            "--topology",
+            topology,
+            "--nodes",
+            str(options.nodes),
+            "--max-faulty",
+            str(MAX_FAULTY),
+            "--chaos",
+        ]
         if engine == "pow":
-            self.up += ["--interval", options.interval, "--bits",
-                        options.bits]
+            self.up += ["--interval", options.interval, "--bits", options.bits]
 
     def script(self, command, *words):
         with subprocess.Popen(
-                [os.path.join(ROOT, "run/cluster.sh"), command, *words, "--dir",
-                 self.dir], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                text=True) as process:
+            [ROOT / "run/cluster.sh", command, *words, "--dir", self.dir],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+        ) as process:
             try:
                 out, err = process.communicate()
             except Interrupted:
@@ -158,38 +200,47 @@ class Run:
                 process.communicate()  # the script stops what it has started
                 raise
         if process.returncode != 0:
-            sys.exit("run/compare.sh: cluster.sh %s: %s%s" % (
-                command, out, err))
+            sys.exit(f"run/compare.sh: cluster.sh {command}: {out}{err}")
         return out
 
     def start(self, program, *words, file):
-        out = open(os.path.join(self.base, file), "w")
-        self.more.append(subprocess.Popen(
-            [os.path.join(BIN, program), *words], stdout=out,
-            stdin=subprocess.DEVNULL))
+        out = open(Path(self.base, file), "w")
+        self.more.append(
+            subprocess.Popen([Path(BIN, program), *words], stdout=out, stdin=subprocess.DEVNULL)
+        )
         out.close()
         return self.more[-1]
 
     def mark(self, what, who=""):
-        self.row(time.time_ns() // 1000, "run", "mark", subject=what,
-                 code=who)
+        self.row(time.time_ns() // 1000, "run", "mark", subject=what, code=who)
 
     def row(self, time_us, source, event, **more):
-        self.writer.writerow({"run": self.name, "time_us": time_us,
-                              "source": source, "event": event, **more})
+        self.writer.writerow(
+            {"run": self.name, "time_us": time_us, "source": source, "event": event, **more}
+        )
 
     def names(self):
-        with open(os.path.join(self.dir, "cluster.json")) as file:
-            return [node["name"] for node in json.load(file)["nodes"]]
+        return [
+            node["name"] for node in json.loads(Path(self.dir, "cluster.json").read_text())["nodes"]
+        ]
 
     def status(self):
         """Return the status. The observer also prints the problems that this
         script causes."""
-        return json.loads(subprocess.run(
-            [os.path.join(BIN, "perch-observer"), "--status", "--json",
-             "--config", os.path.join(self.dir, "conf/observer.conf")],
-            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-            check=False).stdout)
+        return json.loads(
+            subprocess.run(
+                [
+                    Path(BIN, "perch-observer"),
+                    "--status",
+                    "--json",
+                    "--config",
+                    Path(self.dir, "conf/observer.conf"),
+                ],
+                stdout=subprocess.PIPE,
+                stderr=subprocess.DEVNULL,
+                check=False,
+            ).stdout
+        )
 
     def leader(self):
         """Return the leader's name. If the engine has none, return the first
@@ -212,29 +263,41 @@ class Run:
         """Return the names of the leader, and of as many other nodes as the
         network can spare."""
         names = sorted(self.names(), key=lambda name: name != leader)
-        return names[:len(names) - quorum(len(names))]
+        return names[: len(names) - quorum(len(names))]
 
     def sleep_until(self, begin, second):
         time.sleep(max(0, begin / 1000 + second - time.time()))
 
     def go(self, workload):
         self.script("up", *self.up)
-        conf = os.path.join(self.dir, "conf/observer.conf")
-        observer = self.start("perch-observer", "--config", conf, "--json",
-                              file="observer.jsonl")
+        conf = Path(self.dir, "conf/observer.conf")
+        observer = self.start("perch-observer", "--config", conf, "--json", file="observer.jsonl")
         now = int(time.time() * 1000)
         begin = now + BEGIN_S * 1000
         epoch = (now // SLOT_MS + 2) * SLOT_MS
-        senders = [self.start(
-            "perch-replay", "--genesis", self.dir + "/genesis.zpl", "--key",
-            "%s/keys/%s.key" % (self.dir, name), "--workload", workload,
-            "--wallet", name, "--epoch", str(epoch),
-            "--begin", str(begin), "--patience",
-            str(ENGINES[self.engine].patience_s),
-            file=name + ".csv") for name in WALLETS]
+        senders = [
+            self.start(
+                "perch-replay",
+                "--genesis",
+                self.dir / "genesis.zpl",
+                "--key",
+                f"{self.dir}/keys/{name}.key",
+                "--workload",
+                workload,
+                "--wallet",
+                name,
+                "--epoch",
+                str(epoch),
+                "--begin",
+                str(begin),
+                "--patience",
+                str(ENGINES[self.engine].patience_s),
+                file=name + ".csv",
+            )
+            for name in WALLETS
+        ]
         for name in ("nodes", "rate", "interval"):
-            self.row(now * 1000, "run", "setting", subject=name,
-                     code=getattr(self.options, name))
+            self.row(now * 1000, "run", "setting", subject=name, code=getattr(self.options, name))
         self.sleep_until(begin, 0)
         self.mark("begin")
         self.faults(begin)
@@ -266,9 +329,9 @@ class Run:
         self.script("heal")
         leader = self.leader_at(begin, at + cut + healed)
         self.mark("lied", leader)
-        self.start(sys.executable,
-                   os.path.join(ROOT, "run/compare/byzantine.py"),
-                   self.dir, leader, file="byzantine")
+        self.start(
+            sys.executable, ROOT / "run/compare/byzantine.py", self.dir, leader, file="byzantine"
+        )
 
     def wait_verdict(self):
         """Wait until the observer has evidence against the Byzantine node, and
@@ -277,16 +340,15 @@ class Run:
         expels, end = ENGINES[self.engine].expels, time.time() + VERDICT_S
         while True:
             voters = self.status()["final"]["voters"]
-            with open(os.path.join(self.base, "observer.jsonl")) as file:
-                is_noticed = '"alarm"' in file.read()
+            is_noticed = '"alarm"' in Path(self.base, "observer.jsonl").read_text()
             if is_noticed and voters == self.options.nodes - expels:
                 break
             if time.time() > end:
-                sys.exit("run/compare.sh: %s: after %d s, the nodes have not"
-                         " dealt with the Byzantine node (%d have a vote)."
-                         " Run it again;"
-                         " the machine may be too busy" % (
-                             self.name, VERDICT_S, voters))
+                sys.exit(
+                    f"run/compare.sh: {self.name}: after {VERDICT_S} s, the nodes "
+                    f"have not dealt with the Byzantine node ({voters} have a vote). "
+                    "Run it again; the machine may be too busy"
+                )
         self.row(time.time_ns() // 1000, "run", "voters", value=voters)
 
     # ---- collecting the events ----
@@ -295,11 +357,17 @@ class Run:
         """Read all blocks with a wallet, and write an event for each
         transaction. Stop when every transaction that was reported as final is
         found, or after LEDGER_S."""
-        path = os.path.join(self.base, "ledger.jsonl")
+        path = Path(self.base, "ledger.jsonl")
         reader = self.start(
-            "perch-wallet", "watch", "--config", self.dir +
-            "/wallets/alice.conf", "--json", "--height", "1",
-            file="ledger.jsonl")
+            "perch-wallet",
+            "watch",
+            "--config",
+            self.dir / "wallets/alice.conf",
+            "--json",
+            "--height",
+            "1",
+            file="ledger.jsonl",
+        )
         entries, end = [], time.time() + LEDGER_S
         missing = set(self.final_ids)
         with open(path) as file:
@@ -316,36 +384,65 @@ class Run:
         reader.terminate()
         reader.wait()
         for row in entries:
-            self.row(row["time"] * 1000, "ledger", "entry",
-                     subject=row["id"], height=row["height"],
-                     code=row["receipts"][0]["code"])
+            self.row(
+                row["time"] * 1000,
+                "ledger",
+                "entry",
+                subject=row["id"],
+                height=row["height"],
+                code=row["receipts"][0]["code"],
+            )
 
     def read_senders(self):
         for name in WALLETS:
-            with open(os.path.join(self.base, name + ".csv")) as file:
-                for time_us, event, ident, step, status, code, height in (
-                        csv.reader(file)):
+            with open(Path(self.base, name + ".csv")) as file:
+                for time_us, event, ident, step, status, code, height in csv.reader(file):
                     if status == "final":
                         self.final_ids.add(ident)
-                    self.row(time_us, name, event, subject=ident, step=step,
-                             status=status, code=code, height=height)
+                    self.row(
+                        time_us,
+                        name,
+                        event,
+                        subject=ident,
+                        step=step,
+                        status=status,
+                        code=code,
+                        height=height,
+                    )
 
     def read_observer(self):
-        with open(os.path.join(self.base, "observer.jsonl")) as file:
+        with open(Path(self.base, "observer.jsonl")) as file:
             for line in file:
                 row = json.loads(line)
                 at = row.get("time", 0) * 1000
                 if row["event"] == "chain":
-                    self.row(at, row["node"], row["change"],
-                             subject=row["chain"], height=row["height"],
-                             hash=row["hash"][:16])
+                    self.row(
+                        at,
+                        row["node"],
+                        row["change"],
+                        subject=row["chain"],
+                        height=row["height"],
+                        hash=row["hash"][:16],
+                    )
                 elif row["event"] == "fork":
-                    self.row(at, row["node"], "fork", subject=row["chain"],
-                             height=row["height"], hash=row["hash"][:16])
+                    self.row(
+                        at,
+                        row["node"],
+                        "fork",
+                        subject=row["chain"],
+                        height=row["height"],
+                        hash=row["hash"][:16],
+                    )
                 elif row["event"] == "reorganisation":
-                    self.row(at, row["node"], "reorganisation",
-                             subject=row["chain"], height=row["above"],
-                             hash=row["joined"][:16], value=row["depth"])
+                    self.row(
+                        at,
+                        row["node"],
+                        "reorganisation",
+                        subject=row["chain"],
+                        height=row["above"],
+                        hash=row["joined"][:16],
+                        value=row["depth"],
+                    )
                 elif row["event"] == "alarm":
                     self.row(at, "observer", "alarm", code=row["text"])
                 elif row["event"] == "status":
@@ -366,7 +463,7 @@ class Run:
                 process.terminate()
                 process.wait()
         try:
-            if os.path.isfile(os.path.join(self.dir, "cluster.made")):
+            if Path(self.dir, "cluster.made").is_file():
                 self.script("down")
         finally:
             shutil.rmtree(self.base)
@@ -376,28 +473,27 @@ class Run:
 
 def build():
     """Build Perch, unless there are programs to measure."""
-    if os.access(os.path.join(BIN, "perch-replay"), os.X_OK):
+    if os.access(Path(BIN, "perch-replay"), os.X_OK):
         return
     for command in ["run/setup.sh"], ["run/build.sh", "programs"]:
-        if subprocess.run(command, cwd=ROOT, stdout=sys.stderr,
-                          check=False).returncode:
+        if subprocess.run(command, cwd=ROOT, stdout=sys.stderr, check=False).returncode:
             sys.exit(1)
 
 
 def measure(options):
     build()
-    os.makedirs(options.out, exist_ok=True)
-    workload = os.path.abspath(os.path.join(options.out, "workload.txt"))
+    Path(options.out).mkdir(parents=True, exist_ok=True)
+    workload = Path(options.out, "workload.txt").resolve()
     seconds = write_workload(workload, options)
-    with open(os.path.join(options.out, "events.csv"), "w",
-              newline="") as file:
+    with open(Path(options.out, "events.csv"), "w", newline="") as file:
         writer = csv.DictWriter(file, figures.COLUMNS, restval="")
         writer.writeheader()
         for engine in options.engines:
             for topology in options.topologies:
-                name = "%s-%s" % (engine, topology)
-                print("run/compare.sh: %s, about %d s" % (
-                    name, seconds + 10), file=sys.stderr, flush=True)
+                name = f"{engine}-{topology}"
+                print(
+                    f"run/compare.sh: {name}, about {seconds + 10} s", file=sys.stderr, flush=True
+                )
                 run = Run(name, engine, topology, options, writer)
                 try:
                     run.go(workload)
@@ -416,17 +512,15 @@ def main():
         measure(options)
     out = options.page or options.out
     page.write(out)
-    print("run/compare.sh: %s and %s" % (
-        os.path.join(out, "report.html"), os.path.join(out, "events.csv")))
+    print(f"run/compare.sh: {Path(out, 'report.html')} and {Path(out, 'events.csv')}")
 
 
 if __name__ == "__main__":
     try:
         main()
     except Interrupted as signals:
-        print("run/compare.sh: interrupted; what was started is stopped",
-              file=sys.stderr)
+        print("run/compare.sh: interrupted; what was started is stopped", file=sys.stderr)
         sys.exit(128 + signals.args[0])
     except OSError as error:
-        print("run/compare.sh: %s" % error, file=sys.stderr)
+        print(f"run/compare.sh: {error}", file=sys.stderr)
         sys.exit(2)

@@ -6,19 +6,30 @@ operation (begin to killed), death begins when the leader is killed (killed to
 cut), split when a minority is cut off (cut to lied), and lie when a Byzantine
 node takes the place of the leader (lied to end).
 """
-import csv
-import os
 
-COLUMNS = ["run", "time_us", "source", "event", "subject", "step", "status",
-           "code", "height", "hash", "value"]
+import csv
+from pathlib import Path
+
+COLUMNS = [
+    "run",
+    "time_us",
+    "source",
+    "event",
+    "subject",
+    "step",
+    "status",
+    "code",
+    "height",
+    "hash",
+    "value",
+]
 STEPS = ("received", "ordered", "final")
 # key, unit, English, Japanese
 KEYS = [
     ("sent", "tx", "sent", "送信"),
     ("granted", "tx", "granted", "承認"),
     ("conflicts", "tx", "refused: the slot was taken", "拒否(枠が使用中)"),
-    ("lost", "tx", "told ordered or final, and not in the ledger",
-     "通知後に台帳から失われた取引"),
+    ("lost", "tx", "told ordered or final, and not in the ledger", "通知後に台帳から失われた取引"),
     ("twice", "tx", "twice in the ledger", "台帳に2回"),
     ("unanswered", "tx", "without a final answer in time", "確定の回答なし"),
     ("never", "tx", "of these never in the ledger", "うち台帳にないもの"),
@@ -28,35 +39,40 @@ KEYS = [
     ("ordered_p99", "ms", "ordered, 99 %", "ブロックまで(99 %)"),
     ("final_p50", "ms", "final, median", "確定まで(中央値)"),
     ("final_p99", "ms", "final, 99 %", "確定まで(99 %)"),
-    ("throughput", "tx/s", "final a second, of those sent in peace",
-     "平常時に送信した取引の毎秒確定数"),
+    (
+        "throughput",
+        "tx/s",
+        "final a second, of those sent in peace",
+        "平常時に送信した取引の毎秒確定数",
+    ),
     ("peak", "tx", "final in the best second", "最良の1秒の確定数"),
     ("messages", "1/tx", "messages between nodes", "ノード間メッセージ"),
     ("bytes", "byte/tx", "bytes between nodes", "ノード間バイト数"),
-    ("block_messages", "1/block", "messages between nodes",
-     "ノード間メッセージ"),
+    ("block_messages", "1/block", "messages between nodes", "ノード間メッセージ"),
     ("hashes", "1/tx", "hashes spent", "消費ハッシュ"),
     ("block_hashes", "1/block", "hashes spent", "消費ハッシュ"),
     ("forks", "", "blocks beside another one", "分岐ブロック"),
     ("reorganisations", "", "reorganisations of a node", "再編成"),
     ("deepest", "blocks", "deepest reorganisation", "最も深い再編成"),
     ("reverted", "tx", "told ordered, then reverted", "取り消しの通知"),
-    ("death_silence", "s", "leader dies: longest without a final",
-     "リーダー停止時の最長無確定"),
-    ("death_lost", "tx", "leader dies: sent then, not in the ledger",
-     "リーダー停止時に送信し台帳にないもの"),
-    ("split_silence", "s", "split: longest without a final",
-     "分断時の最長無確定"),
-    ("split_lost", "tx", "split: sent then, not in the ledger",
-     "分断時に送信し台帳にないもの"),
-    ("split_deepest", "blocks", "split: deepest reorganisation",
-     "分断時の最も深い再編成"),
-    ("lie_silence", "s", "a member lies: longest without a final",
-     "不正時の最長無確定"),
-    ("lie_lost", "tx", "a member lies: sent then, not in the ledger",
-     "不正時に送信し台帳にないもの"),
-    ("voters", "nodes", "a member has lied: nodes whose votes count",
-     "不正後に票が有効なノード"),
+    ("death_silence", "s", "leader dies: longest without a final", "リーダー停止時の最長無確定"),
+    (
+        "death_lost",
+        "tx",
+        "leader dies: sent then, not in the ledger",
+        "リーダー停止時に送信し台帳にないもの",
+    ),
+    ("split_silence", "s", "split: longest without a final", "分断時の最長無確定"),
+    ("split_lost", "tx", "split: sent then, not in the ledger", "分断時に送信し台帳にないもの"),
+    ("split_deepest", "blocks", "split: deepest reorganisation", "分断時の最も深い再編成"),
+    ("lie_silence", "s", "a member lies: longest without a final", "不正時の最長無確定"),
+    (
+        "lie_lost",
+        "tx",
+        "a member lies: sent then, not in the ledger",
+        "不正時に送信し台帳にないもの",
+    ),
+    ("voters", "nodes", "a member has lied: nodes whose votes count", "不正後に票が有効なノード"),
     ("alarms", "", "alarms of the observer", "監視の警報"),
 ]
 
@@ -64,7 +80,7 @@ KEYS = [
 def read(directory):
     """Return {run: [row, ...]}, sorted by time. Numeric
     columns are integers."""
-    runs, path = {}, os.path.join(directory, "events.csv")
+    runs, path = {}, Path(directory, "events.csv")
     with open(path, newline="") as file:
         for row in csv.DictReader(file):
             for name in ("time_us", "height", "value"):
@@ -73,8 +89,10 @@ def read(directory):
     for rows in runs.values():
         rows.sort(key=lambda row: row["time_us"])
     if not runs or not all(select(rows, "voters") for rows in runs.values()):
-        raise OSError("%s is incomplete, or of an earlier release; run"
-                      " run/compare.sh --out %s again" % (path, directory))
+        raise OSError(
+            f"{path} is incomplete, or of an earlier release; run run/compare.sh "
+            f"--out {directory} again"
+        )
     return runs
 
 
@@ -110,8 +128,7 @@ def latencies(rows):
         if ident in seen:
             continue
         seen.add(ident)
-        if row["event"] == "told" and at["begin"] <= sent[ident] < at[
-                "killed"]:
+        if row["event"] == "told" and at["begin"] <= sent[ident] < at["killed"]:
             found[row["step"]].append((row["time_us"] - sent[ident]) / 1000)
     return {step: sorted(values) for step, values in found.items()}
 
@@ -167,8 +184,9 @@ def ratio(a, b):
 def derive_counts(rows, ledger):
     codes = {row["subject"]: row["code"] for row in ledger}
     sent, final = sent_times(rows), final_times(rows)
-    reported = {row["subject"] for row in select(rows, "told")
-                if row["status"] in ("ordered", "final")}
+    reported = {
+        row["subject"] for row in select(rows, "told") if row["status"] in ("ordered", "final")
+    }
     open_ = set(sent) - set(final)
     return {
         "sent": len(sent),
@@ -195,20 +213,21 @@ def derive_cost(rows, ledger):
     sent, final = sent_times(rows), final_times(rows)
     calm = {ident for ident, t in sent.items() if peace[0] <= t < peace[1]}
     in_peace, finals = len(calm), sorted(final[i] for i in calm & set(final))
-    blocks = len({row["hash"] for row in select(rows, "connected")
-                  if peace[0] <= row["time_us"] < peace[1]})
+    blocks = len(
+        {row["hash"] for row in select(rows, "connected") if peace[0] <= row["time_us"] < peace[1]}
+    )
     has_hashes = is_mined(rows)
     mined = counter_growth(rows, "hashes", at["begin"], at["end"])
     return {
-        "throughput": ratio(len(finals) * 1e6,
-                            finals[-1] - at["begin"] if finals else 0),
+        "throughput": ratio(len(finals) * 1e6, finals[-1] - at["begin"] if finals else 0),
         "peak": peak(rows),
         "messages": ratio(counter_growth(rows, "sent", *peace), in_peace),
         "block_messages": ratio(counter_growth(rows, "sent", *peace), blocks),
         "bytes": ratio(counter_growth(rows, "sent_bytes", *peace), in_peace),
         "hashes": ratio(mined, len(ledger)) if has_hashes else None,
         "block_hashes": ratio(counter_growth(rows, "hashes", *peace), blocks)
-        if has_hashes else None,
+        if has_hashes
+        else None,
     }
 
 
@@ -231,13 +250,16 @@ def derive_chain(rows):
 def derive_faults(rows, ledger):
     at, in_ledger = marks(rows), {row["subject"] for row in ledger}
     numbers = {}
-    for name, begin, end in (("death", "killed", "cut"),
-                             ("split", "cut", "lied"),
-                             ("lie", "lied", "end")):
+    for name, begin, end in (
+        ("death", "killed", "cut"),
+        ("split", "cut", "lied"),
+        ("lie", "lied", "end"),
+    ):
         numbers[name + "_silence"] = longest_gap(rows, at[begin], at[end])
         numbers[name + "_lost"] = sum(
             at[begin] <= time < at[end] and ident not in in_ledger
-            for ident, time in sent_times(rows).items())
+            for ident, time in sent_times(rows).items()
+        )
     return numbers
 
 
@@ -263,13 +285,20 @@ def fork(rows):
     for row in select(rows, "connected"):
         first.setdefault(row["hash"], (row["time_us"], row["height"]))
         stayed[row["height"]] = row["hash"]
-    left = max(([value for height, value in sorted(
-        chain_of(rows, node, healed).items()) if stayed[height] != value]
-        for node in {row["source"] for row in select(rows, "connected")}),
-        key=len, default=[])
+    left = max(
+        (
+            [
+                value
+                for height, value in sorted(chain_of(rows, node, healed).items())
+                if stayed[height] != value
+            ]
+            for node in {row["source"] for row in select(rows, "connected")}
+        ),
+        key=len,
+        default=[],
+    )
     left = [first[value] for value in left]
-    kept = [first[stayed[height]] for height in sorted(stayed)
-            if left and height >= left[0][1] - 2]
+    kept = [first[stayed[height]] for height in sorted(stayed) if left and height >= left[0][1] - 2]
     return left, [block for block in kept if block[0] < healed + 1000000]
 
 
@@ -290,5 +319,5 @@ def text(number):
     if number is None:
         return "–"
     if isinstance(number, int) or number >= 1000:
-        return "{:,.0f}".format(number)
-    return "%.3g" % number
+        return f"{number:,.0f}"
+    return f"{number:.3g}"

@@ -4,11 +4,12 @@ The page loads nothing: no script, no font and no picture. It has a light and a
 dark mode, and is in English and Japanese. Lines are SVG, which stretches to any
 width. All words are HTML, so that they stay readable on a telephone.
 """
+
 import html
 import math
-import os
 import re
 import time
+from pathlib import Path
 
 import figures as numbers
 from engines import ENGINES, MAX_FAULTY, quorum
@@ -64,11 +65,13 @@ th.run, td[data-key] { text-align: right; white-space: nowrap;
 
 
 def style():
-    light, dark = ("".join(".%s { --run: %s; } " % (name, engine.colours[mode])
-                           for name, engine in ENGINES.items())
-                   for mode in (0, 1))
-    return STYLE + light + (
-        "\n@media (prefers-color-scheme: dark) { %s}\n" % dark)
+    light, dark = (
+        "".join(
+            f".{name} {{ --run: {engine.colours[mode]}; }} " for name, engine in ENGINES.items()
+        )
+        for mode in (0, 1)
+    )
+    return STYLE + light + (f"\n@media (prefers-color-scheme: dark) {{ {dark}}}\n")
 
 
 def esc(value):
@@ -76,27 +79,28 @@ def esc(value):
 
 
 def percent(share):
-    return "%.2f" % (100 * share)
+    return f"{100 * share:.2f}"
 
 
 def time_text(ms):
     if ms is None:
         return "–"
     value, unit = (ms, "ms") if ms < 999.5 else (ms / 1000, "s")
-    return "%s %s" % (("%.0f" if value >= 9.95 else "%.2g") % value, unit)
+    return f"{('%.0f' if value >= 9.95 else '%.2g') % value} {unit}"
 
 
 def label(run, language=0):
     """Return a run's name for people: "Raft, star"."""
     engine, _, topology = run.partition("-")
-    return "%s, %s" % (ENGINES[engine].names[language], topology)
+    return f"{ENGINES[engine].names[language]}, {topology}"
 
 
 def both(tag, english, japanese):
-    return '<%s>%s</%s><p lang="ja">%s</p>' % (tag, english, tag, japanese)
+    return f'<{tag}>{english}</{tag}><p lang="ja">{japanese}</p>'
 
 
 # ---- the beginning: a sentence and three numbers ----
+
 
 def first_runs(found):
     """Return {engine: numbers of its first run}."""
@@ -109,18 +113,31 @@ def first_runs(found):
 def sentence(found):
     first = first_runs(found)
     lost = sum(values["lost"] for values in found.values())
-    english, japanese = (", ".join("%s (%s)" % (
-        time_text(values["final_p50"]), ENGINES[engine].names[language])
-        for engine, values in first.items()) for language in (0, 1))
-    return both("h1", "A reservation is final after %s; %s lost." % (
-        english, "none was" if lost == 0 else "%d were" % lost),
-        "予約が確定するまで %s。失われた予約は %d 件です。" % (japanese, lost))
+    english, japanese = (
+        ", ".join(
+            f"{time_text(values['final_p50'])} ({ENGINES[engine].names[language]})"
+            for engine, values in first.items()
+        )
+        for language in (0, 1)
+    )
+    return both(
+        "h1",
+        "A reservation is final after {}; {} lost.".format(
+            english, "none was" if lost == 0 else f"{lost} were"
+        ),
+        f"予約が確定するまで {japanese}。失われた予約は {lost} 件です。",
+    )
 
 
 def count_text(count):
     """Round a large number, as nobody reads its last digits."""
-    return "–" if not count else "%.2g million" % (count / 1e6) if (
-        count >= 1e6) else numbers.text(round(count))
+    return (
+        "–"
+        if not count
+        else f"{count / 1000000.0:.2g} million"
+        if (count >= 1e6)
+        else numbers.text(round(count))
+    )
 
 
 def facts(runs, found):
@@ -130,82 +147,119 @@ def facts(runs, found):
     needed = quorum(nodes)
 
     def measured(key, text):
-        return ["<b>%s</b>" % text(values[key]) for values in first.values()]
+        return [f"<b>{text(values[key])}</b>" for values in first.values()]
 
     def seconds(value):
         return time_text(1000 * value)
 
     def known(text):
-        return ["%s<br><small lang=\"ja\">%s</small>" % tuple(
-            part % needed if "%d" in part else part
-            for part in text(ENGINES[engine])) for engine in first]
+        return [
+            '{}<br><small lang="ja">{}</small>'.format(
+                *(part % needed if "%d" in part else part for part in text(ENGINES[engine]))
+            )
+            for engine in first
+        ]
+
     rows = [
-        ("until a reservation is final (median)", "確定まで(中央値)",
-         measured("final_p50", time_text)),
-        ("longest pause after the leader was killed",
-         "リーダー停止後の最長の空白", measured("death_silence", seconds)),
-        ("longest pause after the leader was cut off",
-         "リーダー分断後の最長の空白", measured("split_silence", seconds)),
-        ("longest pause while a Byzantine node had the leader's place",
-         "リーダーが不正な間の最長の空白", measured("lie_silence", seconds)),
-        ("nodes that still had a vote after that", "その後に票が残ったノード",
-         measured("voters", numbers.text)),
-        ("messages between nodes for a block, with heartbeats",
-         "1ブロックのノード間メッセージ(死活確認を含む)",
-         measured("block_messages", count_text)),
-        ("signatures for a block", "1ブロックの署名",
-         ["<b>%d</b>" % (1 + ENGINES[engine].votes * nodes)
-          for engine in first]),
-        ("hashes calculated for a block", "1ブロックのハッシュ計算",
-         measured("block_hashes", count_text)),
-        ("a block is final after", "確定に必要なもの",
-         known(lambda engine: engine.delays)),
-        ("how many of %d nodes may be down" % nodes,
-         "%d台のうち停止してよい台数" % nodes,
-         ["<b>%d</b>" % (nodes - needed)] * len(first)),
-        ("%d of %d nodes lies" % (MAX_FAULTY, nodes),
-         "%d台中%d台が不正" % (nodes, MAX_FAULTY),
-         known(lambda engine: engine.byzantine)),
-        ("the network splits", "ネットワークの分断",
-         known(lambda engine: engine.split))]
-    return both("h2", "What each engine costs and survives",
-                "各方式のコストと耐性") + (
-        '<table class="facts"><thead><tr>%s</tr></thead><tbody>%s</tbody>'
-        "</table>" % ("".join('<th class="%s">%s</th>' % (
-            engine, ENGINES[engine].names[0]) for engine in first), "".join(
-                '<tr><th colspan="%d">%s <small lang="ja">%s</small></th></tr>'
-                "<tr>%s</tr>" % (len(first), english, japanese, "".join(
-                    '<td class="%s">%s</td>' % cell
-                    for cell in zip(first, cells)))
-                for english, japanese, cells in rows)))
+        (
+            "until a reservation is final (median)",
+            "確定まで(中央値)",
+            measured("final_p50", time_text),
+        ),
+        (
+            "longest pause after the leader was killed",
+            "リーダー停止後の最長の空白",
+            measured("death_silence", seconds),
+        ),
+        (
+            "longest pause after the leader was cut off",
+            "リーダー分断後の最長の空白",
+            measured("split_silence", seconds),
+        ),
+        (
+            "longest pause while a Byzantine node had the leader's place",
+            "リーダーが不正な間の最長の空白",
+            measured("lie_silence", seconds),
+        ),
+        (
+            "nodes that still had a vote after that",
+            "その後に票が残ったノード",
+            measured("voters", numbers.text),
+        ),
+        (
+            "messages between nodes for a block, with heartbeats",
+            "1ブロックのノード間メッセージ(死活確認を含む)",
+            measured("block_messages", count_text),
+        ),
+        (
+            "signatures for a block",
+            "1ブロックの署名",
+            [f"<b>{1 + ENGINES[engine].votes * nodes}</b>" for engine in first],
+        ),
+        (
+            "hashes calculated for a block",
+            "1ブロックのハッシュ計算",
+            measured("block_hashes", count_text),
+        ),
+        ("a block is final after", "確定に必要なもの", known(lambda engine: engine.delays)),
+        (
+            f"how many of {nodes} nodes may be down",
+            f"{nodes}台のうち停止してよい台数",
+            [f"<b>{nodes - needed}</b>"] * len(first),
+        ),
+        (
+            f"{MAX_FAULTY} of {nodes} nodes lies",
+            f"{nodes}台中{MAX_FAULTY}台が不正",
+            known(lambda engine: engine.byzantine),
+        ),
+        ("the network splits", "ネットワークの分断", known(lambda engine: engine.split)),
+    ]
+    return both("h2", "What each engine costs and survives", "各方式のコストと耐性") + (
+        '<table class="facts"><thead><tr>{}</tr></thead><tbody>{}</tbody></table>'.format(
+            "".join(f'<th class="{engine}">{ENGINES[engine].names[0]}</th>' for engine in first),
+            "".join(
+                '<tr><th colspan="{}">{} <small lang="ja">{}</small></th></tr><tr>{}</tr>'.format(
+                    len(first),
+                    english,
+                    japanese,
+                    "".join(
+                        f'<td class="{engine}">{cell}</td>' for engine, cell in zip(first, cells)
+                    ),
+                )
+                for english, japanese, cells in rows
+            ),
+        )
+    )
 
 
 # ---- charts ----
 
+
 def chart(height, title, shapes, words):
     """A chart is 1 wide and 1 high; `height` is in rem. `words` are HTML."""
-    return ('<div class="chart" style="height:%srem"><svg viewBox="0 0 100 100"'
-            ' preserveAspectRatio="none" role="img" aria-label="%s">%s</svg>%s'
-            "</div>" % (height, esc(title), "".join(shapes), "".join(words)))
+    return (
+        f'<div class="chart" style="height:{height}rem"><svg viewBox="0 0 100 100" '
+        'preserveAspectRatio="none" role="img" '
+        f'aria-label="{esc(title)}">{"".join(shapes)}</svg>{"".join(words)}</div>'
+    )
 
 
 def word(x, y, text, side=""):
     """Place text at (x, y). It is centred, except at both ends, or if it shall
     begin there (side: first)."""
     side = side or ("first" if x < 0.03 else "last" if x > 0.97 else "")
-    return '<span class="%s" style="left:%s%%;top:%s%%">%s</span>' % (
-        side, percent(x), percent(y), esc(text))
+    return f'<span class="{side}" style="left:{percent(x)}%;top:{percent(y)}%">{esc(text)}</span>'
 
 
 def polyline(kind, points):
-    return '<polyline class="run %s" points="%s"/>' % (kind, " ".join(
-        "%s,%s" % (percent(x), percent(y)) for x, y in points))
+    return '<polyline class="run {}" points="{}"/>'.format(
+        kind, " ".join(f"{percent(x)},{percent(y)}" for x, y in points)
+    )
 
 
 def plot_latency(runs):
     """Plot which share of the transactions is final after which time."""
-    found = {run: numbers.latencies(rows)["final"]
-             for run, rows in runs.items()}
+    found = {run: numbers.latencies(rows)["final"] for run, rows in runs.items()}
     values = [v for some in found.values() for v in some]
     if not values:
         return ""
@@ -213,33 +267,37 @@ def plot_latency(runs):
     high = max(math.ceil(math.log10(max(values))), low + 1)
 
     def x(ms):
-        return (math.log10(max(ms, 10 ** low)) - low) / (high - low)
-    shapes = ['<path d="M0 %dH100"/>' % y for y in (0, 50, 100)]
-    words = [word(x(10 ** i), 1.02, time_text(10 ** i))
-             for i in range(low, high + 1)]
+        return (math.log10(max(ms, 10**low)) - low) / (high - low)
+
+    shapes = [f'<path d="M0 {y}H100"/>' for y in (0, 50, 100)]
+    words = [word(x(10**i), 1.02, time_text(10**i)) for i in range(low, high + 1)]
     words += [word(0, 0, "100 %"), word(0, 0.5, "50 %")]
     for run, some in found.items():
         points = [(x(v), 1 - (i + 1) / len(some)) for i, v in enumerate(some)]
         shapes.append(polyline(run.replace("-", " "), points))
-    keys = "".join('<span><i class="key %s"></i>%s</span>' % (
-        run.replace("-", " "), esc(label(run))) for run in runs)
-    return (both("h2", "Time to final", "確定までの時間") + chart(
-        14, "Share of the transactions that are final", shapes, words) +
-        '<p class="keys">%s</p>' % keys)
+    keys = "".join(
+        f'<span><i class="key {run.replace("-", " ")}"></i>{esc(label(run))}</span>' for run in runs
+    )
+    return (
+        both("h2", "Time to final", "確定までの時間")
+        + chart(14, "Share of the transactions that are final", shapes, words)
+        + f'<p class="keys">{keys}</p>'
+    )
 
 
 def fault_band(x, begin, end, text):
     """Return the shape and the words that mark the time of a fault."""
     left, right = max(0, x(begin)), min(1, x(end))
-    return ('<rect x="%s" y="0" width="%s" height="100"/>' % (
-        percent(left), percent(right - left)), word(left, 0, text, "first"))
+    return (
+        f'<rect x="{percent(left)}" y="0" width="{percent(right - left)}" height="100"/>',
+        word(left, 0, text, "first"),
+    )
 
 
 def plot_fork(runs):
     """Draw the deepest fork: the blocks of both branches, each at the time at
     which the first node had it."""
-    forks = {run: numbers.fork(rows) for run, rows in runs.items()
-             if numbers.is_mined(rows)}
+    forks = {run: numbers.fork(rows) for run, rows in runs.items() if numbers.is_mined(rows)}
     if not forks:
         return ""
     run = max(forks, key=lambda run: (len(forks[run][0]), run))
@@ -251,22 +309,29 @@ def plot_fork(runs):
 
     def x(time_us):
         return 0.02 + 0.96 * (time_us - begin) / (end - begin)
+
     band, text = fault_band(x, at["cut"], at["healed"], "cut off")
     shapes, words = [band], [text]
     before = [block for block in kept if block[1] < left[0][1]][-1:]
     for kind, blocks, y in ("kept", kept, 0.45), ("left", left, 0.8):
         points = [(x(time_us), y) for time_us, _ in blocks]
-        words += ['<i class="%s %s" style="left:%s%%;top:%s%%"></i>' % (
-            engine, kind, percent(a), percent(b)) for a, b in points]
+        words += [
+            f'<i class="{engine} {kind}" style="left:{percent(a)}%;top:{percent(b)}%"></i>'
+            for a, b in points
+        ]
         if kind == "left":
             points.insert(0, (x(before[0][0]), 0.45))
         shapes.append(polyline(engine, points))
-    return both("h2", "A fork", "分岐") + chart(
-        8, "Two branches of blocks", shapes, words) + (
-        "<p>Each square is a block. Nodes that could not reach the others went"
-        " on with a branch of their own. When they were connected again, the"
-        " branch with less work was reverted (dashed: %d). Its transactions"
-        " waited for a new block.</p>" % len(left))
+    return (
+        both("h2", "A fork", "分岐")
+        + chart(8, "Two branches of blocks", shapes, words)
+        + (
+            "<p>Each square is a block. Nodes that could not reach the others went "
+            "on with a branch of their own. When they were connected again, the "
+            f"branch with less work was reverted (dashed: {len(left)}). Its "
+            "transactions waited for a new block.</p>"
+        )
+    )
 
 
 def plot_times(runs):
@@ -280,30 +345,53 @@ def plot_times(runs):
 
         def x(time_us, begin=at["begin"]):
             return (time_us - begin) / longest
-        strokes = sorted({percent(x(time_us)) for time_us in
-                          numbers.final_times(rows).values()
-                          if time_us >= at["begin"]}, key=float)
-        bands = [fault_band(x, at["killed"], at["restarted"], "killed"),
-                 fault_band(x, at["cut"], at["healed"], "cut off"),
-                 fault_band(x, at["lied"], at["end"], "lies")]
-        parts.append("<p>%s</p>" % esc(label(run)) + chart(
-            2.5, "Final transactions of " + run,
-            [band for band, _ in bands] + ['<path class="run %s" d="%s"/>' % (
-                run.partition("-")[0], "".join(
-                    "M%s 45V100" % stroke for stroke in strokes))],
-            [text for _, text in bands]))
+
+        strokes = sorted(
+            {
+                percent(x(time_us))
+                for time_us in numbers.final_times(rows).values()
+                if time_us >= at["begin"]
+            },
+            key=float,
+        )
+        bands = [
+            fault_band(x, at["killed"], at["restarted"], "killed"),
+            fault_band(x, at["cut"], at["healed"], "cut off"),
+            fault_band(x, at["lied"], at["end"], "lies"),
+        ]
+        parts.append(
+            f"<p>{esc(label(run))}</p>"
+            + chart(
+                2.5,
+                "Final transactions of " + run,
+                [band for band, _ in bands]
+                + [
+                    '<path class="run {}" d="{}"/>'.format(
+                        run.partition("-")[0], "".join(f"M{stroke} 45V100" for stroke in strokes)
+                    )
+                ],
+                [text for _, text in bands],
+            )
+        )
     step = 5 if longest < 40e6 else 10
-    ticks = [word(second * 1e6 / longest, 0, "%d s" % second)
-             for second in range(0, int(longest / 1e6) + 1, step)]
-    return (both("h2", "When transactions became final", "確定した時刻") +
-            "".join(parts) + chart(1, "Seconds", [], ticks))
+    ticks = [
+        word(second * 1e6 / longest, 0, f"{second} s")
+        for second in range(0, int(longest / 1e6) + 1, step)
+    ]
+    return (
+        both("h2", "When transactions became final", "確定した時刻")
+        + "".join(parts)
+        + chart(1, "Seconds", [], ticks)
+    )
 
 
 # ---- the page ----
 
+
 def settings(runs):
-    return {row["subject"]: row["code"] for row in numbers.select(
-        next(iter(runs.values())), "setting")}
+    return {
+        row["subject"]: row["code"] for row in numbers.select(next(iter(runs.values())), "setting")
+    }
 
 
 def setup(runs):
@@ -311,8 +399,8 @@ def setup(runs):
     rows, values = next(iter(runs.values())), settings(runs)
     begun = time.gmtime(numbers.marks(rows)["begin"] / 1e6)
     return both("h2", "The set-up", "条件") + (
-        "<p>%s, %s nodes, %s transactions a second; with mining, a block every"
-        " %s. Every network is set to tolerate one lying node, so all engines"
+        "<p>{}, {} nodes, {} transactions a second; with mining, a block every"
+        " {}. Every network is set to tolerate one lying node, so all engines"
         ' make the same promise.</p><p class="soft">Each engine got the same'
         " recorded transactions, from real processes on one machine. After some"
         " seconds of normal operation, the leader was killed and restarted."
@@ -328,67 +416,82 @@ def setup(runs):
         ' DIR</code> derives them again.</p><p lang="ja">同じ記録済みの取引を、'
         "すべての合意方式に、実際のプロセスで送りました。平常、ノードの強制停止"
         "と復帰、分断と復旧、不正なノードの順です。条件をそろえるため、どの"
-        "ネットワークも不正なノードを1台まで許容します。</p>" % (
-            time.strftime("%Y-%m-%d %H:%M UTC", begun), *(
-                esc(values.get(name, "–"))
-                for name in ("nodes", "rate", "interval"))))
+        "ネットワークも不正なノードを1台まで許容します。</p>".format(
+            time.strftime("%Y-%m-%d %H:%M UTC", begun),
+            *(esc(values.get(name, "–")) for name in ("nodes", "rate", "interval")),
+        )
+    )
 
 
 def table(found):
-    head = "".join('<th class="run">%s</th>' % esc(label(run))
-                   for run in found)
+    head = "".join(f'<th class="run">{esc(label(run))}</th>' for run in found)
     body = []
     for key, unit, english, japanese in numbers.KEYS:
         cells = "".join(
-            '<td data-run="%s" data-key="%s">%s</td>' % (
-                esc(run), key, numbers.text(values[key]))
-            for run, values in found.items())
-        body.append("<tr><td>%s<br><small>%s</small></td>%s<td><small>%s"
-                    "</small></td></tr>" % (
-                        esc(english), esc(japanese), cells, esc(unit)))
-    return ('<div class="wide"><table><thead><tr><th></th>%s<th></th></tr>'
-            "</thead><tbody>%s</tbody></table></div>" % (head, "".join(body)))
+            f'<td data-run="{esc(run)}" data-key="{key}">{numbers.text(values[key])}</td>'
+            for run, values in found.items()
+        )
+        body.append(
+            f"<tr><td>{esc(english)}<br><small>{esc(japanese)}</small></td>{cells}<td><small>{esc(unit)}</small></td></tr>"
+        )
+    return (
+        "<div "
+        f'class="wide"><table><thead><tr><th></th>{head}<th></th></tr></thead><tbody>{"".join(body)}</tbody></table></div>'
+    )
 
 
 def make(directory):
     runs = numbers.read(directory)
     found = {run: numbers.derive(rows) for run, rows in runs.items()}
-    return ('<!DOCTYPE html>\n<html lang="en"><head><meta charset="utf-8">'
-            '<meta name="viewport" content="width=device-width">'
-            "<title>Perch: the engines compared</title><style>%s</style>"
-            "</head><body>%s</body></html>\n" % (style(), "".join((
-                sentence(found), facts(runs, found), plot_latency(runs),
-                plot_fork(runs), plot_times(runs), setup(runs),
-                both("h2", "All numbers", "すべての数値"), table(found)))))
+    return (
+        '<!DOCTYPE html>\n<html lang="en"><head><meta charset="utf-8"><meta '
+        'name="viewport" content="width=device-width"><title>Perch: the engines '
+        "compared</title><style>{}</style></head><body>{}</body></html>\n"
+    ).format(
+        style(),
+        "".join(
+            (
+                sentence(found),
+                facts(runs, found),
+                plot_latency(runs),
+                plot_fork(runs),
+                plot_times(runs),
+                setup(runs),
+                both("h2", "All numbers", "すべての数値"),
+                table(found),
+            )
+        ),
+    )
 
 
 def write(directory):
-    with open(os.path.join(directory, "report.html"), "w") as file:
-        file.write(make(directory))
+    Path(directory, "report.html").write_text(make(directory))
 
 
 def check(directory):
     """Derive every number again from the events. Return 0 if the page has the
     same numbers and plots, else 1."""
-    with open(os.path.join(directory, "report.html")) as file:
-        page = file.read()
-    page_values = {(run, key): value for run, key, value in re.findall(
-        r'data-run="([^"]*)" data-key="([^"]*)">([^<]*)<', page)}
+    page = Path(directory, "report.html").read_text()
+    page_values = {
+        (run, key): value
+        for run, key, value in re.findall(r'data-run="([^"]*)" data-key="([^"]*)">([^<]*)<', page)
+    }
     bad = 0
     for name, rows in numbers.read(directory).items():
         for key, value in numbers.derive(rows).items():
             shown = page_values.pop((name, key), None)
             if shown != numbers.text(value):
-                print("%s %s: the page says %s, the events %s" % (
-                    name, key, shown, numbers.text(value)))
+                print(f"{name} {key}: the page says {shown}, the events {numbers.text(value)}")
                 bad += 1
     for name, key in page_values:
-        print("%s %s: is on the page and in no event" % (name, key))
+        print(f"{name} {key}: is on the page and in no event")
         bad += 1
     if page != make(directory):
         print("the plots are not those of the events")
         bad += 1
-    print("run/compare.sh: %s" % (
-        "every number follows from the events" if bad == 0 else
-        "%d to explain" % bad))
+    print(
+        "run/compare.sh: {}".format(
+            "every number follows from the events" if bad == 0 else f"{bad} to explain"
+        )
+    )
     return 1 if bad else 0

@@ -10,6 +10,7 @@ The licences also go into a text file: that of lab.html is lab.licences.
 The page's policy forbids the browser any network access. The same sources and
 packages give the same bytes.
 """
+
 import base64
 import gzip
 import hashlib
@@ -18,12 +19,13 @@ import os
 import re
 import subprocess
 import sys
+from pathlib import Path
 
-ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
+ROOT = Path(__file__).resolve().parents[2]
 
 
 def read(*path):
-    with open(os.path.join(*path), "rb") as file:
+    with open(Path(*path), "rb") as file:
         return file.read()
 
 
@@ -35,41 +37,55 @@ def bundle(page, name):
     """Return a script or a style sheet with all that it imports. esbuild
     escapes the tags that would end it early."""
     return subprocess.run(
-        ["esbuild", name, "--bundle", "--minify", "--charset=utf8",
-         "--define:import.meta.url=document.baseURI",
-         "--log-level=warning"],
-        cwd=page, check=True, stdout=subprocess.PIPE).stdout.decode()
+        [
+            "esbuild",
+            name,
+            "--bundle",
+            "--minify",
+            "--charset=utf8",
+            "--define:import.meta.url=document.baseURI",
+            "--log-level=warning",
+        ],
+        cwd=page,
+        check=True,
+        stdout=subprocess.PIPE,
+    ).stdout.decode()
 
 
 def policy(script, style):
     def source(text):
-        return "'sha256-%s'" % encode(hashlib.sha256(text.encode()).digest())
-    return ("default-src 'none'; script-src %s 'wasm-unsafe-eval'; "
-            "style-src %s; img-src data:; base-uri 'none'; form-action 'none'"
-            % (source(script), source(style)))
+        return f"'sha256-{encode(hashlib.sha256(text.encode()).digest())}'"
+
+    return (
+        f"default-src 'none'; script-src {source(script)} 'wasm-unsafe-eval'; "
+        f"style-src {source(style)}; img-src data:; base-uri 'none'; form-action "
+        "'none'"
+    )
 
 
 def licences(paths):
     """Each licence gets the name of its package, or of its file."""
     texts = [("Perch", read(ROOT, "LICENSE"))] + [
-        (os.path.basename(path.removesuffix("/copyright")), read(path))
-        for path in paths]
-    return "\n".join("==== %s ====\n\n%s" % (name, text.decode())
-                     for name, text in texts)
+        (os.path.basename(path.removesuffix("/copyright")), read(path)) for path in paths
+    ]
+    return "\n".join(f"==== {name} ====\n\n{text.decode()}" for name, text in texts)
 
 
 def pack(style_path, modules, scripts, notices):
     page, style_name = os.path.split(style_path)
     script = "".join(bundle(page, name) for name in (*scripts, "main.js"))
     style = bundle(page, style_name)
-    parts = {"POLICY": policy(script, style), "SCRIPT": script, "STYLE": style,
-             "ICON": encode(read(ROOT, "services/web/page/icon.svg")),
-             "LICENCES": html.escape(notices, quote=False)}
+    parts = {
+        "POLICY": policy(script, style),
+        "SCRIPT": script,
+        "STYLE": style,
+        "ICON": encode(read(ROOT, "services/web/page/icon.svg")),
+        "LICENCES": html.escape(notices, quote=False),
+    }
     for path in modules:
         name = os.path.basename(path).removesuffix(".wasm").upper()
         parts[name] = encode(gzip.compress(read(path), mtime=0))
-    return re.sub(r"@([A-Z]+)@", lambda match: parts[match[1]],
-                  read(page, "index.html").decode())
+    return re.sub(r"@([A-Z]+)@", lambda match: parts[match[1]], read(page, "index.html").decode())
 
 
 def main():
@@ -82,10 +98,8 @@ def main():
         notices = licences(path for path in files if not path.endswith((".wasm", ".js")))
         page = pack(style, modules, scripts, notices)
     except (OSError, subprocess.CalledProcessError) as error:
-        sys.exit("run/wasm/pack.py: %s\nThis page needs Debian's esbuild and "
-                 "wasi-libc." % error)
-    for path, text in ((out.removesuffix("html") + "licences", notices),
-                       (out, page)):
+        sys.exit(f"run/wasm/pack.py: {error}\nThis page needs Debian's esbuild and wasi-libc.")
+    for path, text in ((out.removesuffix("html") + "licences", notices), (out, page)):
         with open(path, "wb") as file:
             file.write(text.encode())
 

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """tests/corpus/check.py -- the contract gives the results that were recorded.
 
-    tests/corpus/check.py build/release/tests/corpus_replay
+tests/corpus/check.py build/release/tests/corpus_replay
 """
+
 import lzma
 import subprocess
 import sys
@@ -15,13 +16,15 @@ ROOT = HERE.parents[1]
 
 def difference(program, recorded):
     """Describe the first line that the program prints differently, if any."""
-    run = subprocess.run([program], input=recorded, text=True,
-                         stdout=subprocess.PIPE)
+    run = subprocess.run([program], input=recorded, text=True, stdout=subprocess.PIPE)
     if run.stdout == recorded:
         return run.returncode and f" exit code {run.returncode}"
     pairs = zip_longest(recorded.splitlines(), run.stdout.splitlines())
-    return next(f"{number}:\n  recorded: {old}\n  now:      {new}"
-                for number, (old, new) in enumerate(pairs, 1) if old != new)
+    return next(
+        f"{number}:\n  recorded: {old}\n  now:      {new}"
+        for number, (old, new) in enumerate(pairs, 1)
+        if old != new
+    )
 
 
 def main(program):
@@ -29,10 +32,12 @@ def main(program):
     assert paths, "the corpus is missing"
     for path in paths:
         if found := difference(program, lzma.decompress(path.read_bytes()).decode()):
-            sys.exit(f"{path.relative_to(ROOT)}:{found}\n"
-                     f"A rule of protocol version {path.parent.name} has changed. "
-                     "Keep the old behaviour unless rule_active(): see "
-                     "tests/corpus/README.md")
+            sys.exit(
+                f"{path.relative_to(ROOT)}:{found}\n"
+                f"A rule of protocol version {path.parent.name} has changed. "
+                "Keep the old behaviour unless rule_active(): see "
+                "tests/corpus/README.md"
+            )
     print(f"{len(paths)} files give the recorded results")
 
 

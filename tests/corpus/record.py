@@ -8,6 +8,7 @@ unit tests of the contract, and writes their ledgers to VERSION/NAME.xz. It
 never replaces a file. It fails if the corpus lacks an operation, a refusal or a
 deadline.
 """
+
 import json
 import lzma
 import os
@@ -29,26 +30,36 @@ TESTS = """aircraft airborne boundaries closures codes disputes emergencies epoc
     policy_state port_hours quota rare_cases refusal rekey replay_cache rules
     settings terms terms_hostile waiting weights""".split()
 # For each ledger of these tests: the most lines, and the most with variants.
-LARGE_TESTS = {"backlog": (9000, 0), "busy_port": (9000, 0), "domain": (2500, 15),
-               "statements": (3000, 100)}
+LARGE_TESTS = {
+    "backlog": (9000, 0),
+    "busy_port": (9000, 0),
+    "domain": (2500, 15),
+    "statements": (3000, 100),
+}
 
 # No block reaches this refusal: time removes an expired hold before `confirm`.
 UNREACHABLE = {"op_confirm: expired"}
 # The transitions that time causes, by the numbers of enum reservation_state.
-DEADLINES = {"1>10": "a hold expires", "2>11": "a no-show",
-             "2>10": "a hindered slot expires", "2>6": "a landing is missed",
-             "3>2": "a clearance lapses", "4>5": "an overstay",
-             "6>8": "a contingent window ends", "7>10": "waiting ends"}
+DEADLINES = {
+    "1>10": "a hold expires",
+    "2>11": "a no-show",
+    "2>10": "a hindered slot expires",
+    "2>6": "a landing is missed",
+    "3>2": "a clearance lapses",
+    "4>5": "an overstay",
+    "6>8": "a contingent window ends",
+    "7>10": "waiting ends",
+}
 
 
 def run_test(name, version):
     """Return the recorder's lines."""
     log = BUILD / "recording"
-    settings = {"PERCH_RECORDING": str(log), "PERCH_PROTOCOL": version,
-                "PERCH_SEED": "1"}
+    settings = {"PERCH_RECORDING": str(log), "PERCH_PROTOCOL": version, "PERCH_SEED": "1"}
     subprocess.run(["ninja", "-C", BUILD, "--quiet", f"unit_{name}"], check=True)
-    subprocess.run([BUILD / f"tests/unit_{name}"],
-                   env=os.environ | settings, check=True, capture_output=True)
+    subprocess.run(
+        [BUILD / f"tests/unit_{name}"], env=os.environ | settings, check=True, capture_output=True
+    )
     return log.read_text().splitlines()
 
 
@@ -70,7 +81,7 @@ def split_ledgers(lines):
             if int(height) > len(blocks):  # the test has loaded a snapshot
                 del by_state[state]
                 continue
-            blocks[int(height):] = [[]]
+            blocks[int(height) :] = [[]]
         blocks[-1].append(line)
     return ledgers
 
@@ -96,10 +107,15 @@ def record(name, version, path):
     bounds = LARGE_TESTS.get(name, (sys.maxsize, 50))
     histories = dict.fromkeys(
         history(blocks, *bounds)
-        for blocks in split_ledgers(run_test(name, version)) if len(blocks) > 1)
-    results = subprocess.run([BUILD / "tests/corpus_replay"], check=True,
-                             input="".join(histories).encode(),
-                             stdout=subprocess.PIPE).stdout
+        for blocks in split_ledgers(run_test(name, version))
+        if len(blocks) > 1
+    )
+    results = subprocess.run(
+        [BUILD / "tests/corpus_replay"],
+        check=True,
+        input="".join(histories).encode(),
+        stdout=subprocess.PIPE,
+    ).stdout
     path.write_bytes(lzma.compress(results, preset=9 | lzma.PRESET_EXTREME))
     print(f"{path.name}: {len(histories)} ledgers, {path.stat().st_size} bytes")
 
@@ -124,8 +140,11 @@ def missing(version, text):
 def main(version="", *names):
     if not version.isdigit():
         sys.exit(__doc__)
-    subprocess.run(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja",
-                    "-DPERCH_RECORD=ON"], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(
+        ["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DPERCH_RECORD=ON"],
+        check=True,
+        stdout=subprocess.DEVNULL,
+    )
     subprocess.run(["ninja", "-C", BUILD, "--quiet", "corpus_replay"], check=True)
 
     (HERE / version).mkdir(exist_ok=True)
@@ -134,8 +153,9 @@ def main(version="", *names):
         if not path.exists():
             record(name, version, path)
 
-    text = "".join(lzma.decompress(path.read_bytes()).decode()
-                   for path in (HERE / version).iterdir())
+    text = "".join(
+        lzma.decompress(path.read_bytes()).decode() for path in (HERE / version).iterdir()
+    )
     if lacks := sorted(set(missing(int(version), text)) - UNREACHABLE):
         sys.exit("The corpus lacks " + ", ".join(lacks))
 

@@ -8,38 +8,41 @@ So a reader can follow an event from file to file. The check reads the objects
 of each library and program, and leaves out generated code: its tables name the
 plug-ins. The folders of the contract are layers, and none calls a higher one.
 """
+
 import collections
 import json
 import os
 import re
 import subprocess
 import sys
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
 # The layers of shared/contract, from the bottom.
-CONTRACT = ["shared/contract" + room for room in (
-    "/state", "/governance", "/policy", "/prices", "/booking", "/ops", "")]
+CONTRACT = [
+    "shared/contract" + room
+    for room in ("/state", "/governance", "/policy", "/prices", "/booking", "/ops", "")
+]
 
 
 def targets(build):
     """Return {target: {object: its source}}, for the objects that exist."""
     found = collections.defaultdict(dict)
     for entry in json.loads(repo.read(build, "compile_commands.json")):
-        made = re.search(r' -o "?(CMakeFiles/(.*?)\.dir/.*?\.o)"? ',
-                         entry["command"])
+        made = re.search(r' -o "?(CMakeFiles/(.*?)\.dir/.*?\.o)"? ', entry["command"])
         is_generated = entry["file"].startswith(entry["directory"] + "/")
-        if not is_generated and os.path.exists(os.path.join(build, made[1])):
+        if not is_generated and Path(build, made[1]).exists():
             found[made[2]][made[1]] = os.path.relpath(entry["file"], repo.ROOT)
     return found
+
 
 def calls(build, sources):
     """Return {source: sources that it calls}."""
     defined, used = {}, []
-    listing = subprocess.run(["nm", "-A", "-g", *sources], cwd=build, text=True,
-                             check=True, capture_output=True).stdout
+    listing = subprocess.run(
+        ["nm", "-A", "-g", *sources], cwd=build, text=True, check=True, capture_output=True
+    ).stdout
     for row in listing.splitlines():
         source = sources[row.rsplit(":", 1)[0]]
         kind, name = row.split()[-2:]
@@ -54,6 +57,7 @@ def calls(build, sources):
             graph[source].add(defined[name])
     return graph
 
+
 def find_circle(graph):
     """Return the files of a circle of calls, or an empty list."""
     while graph:
@@ -62,20 +66,22 @@ def find_circle(graph):
             path = [min(graph)]
             while path[-1] not in path[:-1]:
                 path.append(min(graph[path[-1]]))
-            return path[path.index(path[-1]):]
-        graph = {file: called - last for file, called in graph.items()
-                 if file not in last}
+            return path[path.index(path[-1]) :]
+        graph = {file: called - last for file, called in graph.items() if file not in last}
     return []
+
 
 def calls_upwards(graph):
     """Yield a finding for each call to a higher layer of the contract."""
-    level = {file: CONTRACT.index(os.path.dirname(file)) for file in graph
-             if os.path.dirname(file) in CONTRACT}
+    level = {
+        file: CONTRACT.index(os.path.dirname(file))
+        for file in graph
+        if os.path.dirname(file) in CONTRACT
+    }
     for file in sorted(level):
         for called in sorted(graph[file] & level.keys()):
             if level[called] > level[file]:
-                yield (file, 1, "calls %s in a higher layer: move one of the "
-                       "two functions" % called)
+                yield (file, 1, f"calls {called} in a higher layer: move one of the two functions")
 
 
 def check(build):
@@ -84,12 +90,16 @@ def check(build):
         yield from calls_upwards(graph)
         circle = find_circle(graph)
         if circle:
-            yield (circle[0], 1, "%s: join these files, or move what they "
-                   "share to a lower one" % " calls ".join(circle))
+            yield (
+                circle[0],
+                1,
+                f"{' calls '.join(circle)}: join these files, or move what they share "
+                "to a lower one",
+            )
+
 
 if __name__ == "__main__":
-    BUILD = (sys.argv + [os.environ.get("PERCH_BUILD")])[1] or os.path.join(
-        repo.ROOT, "build", "release")
+    BUILD = (sys.argv + [os.environ.get("PERCH_BUILD")])[1] or repo.ROOT / "build/release"
     if os.environ.get("PERCH_BUILD_TYPE") in ("Asan", "Tsan"):
         print("skipped: a sanitizer adds symbols of its own")
         sys.exit(77)

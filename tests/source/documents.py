@@ -7,26 +7,37 @@ pages that the code names. Prose is in run/docs, where each page can be reached
 from the index. A folder's README is short, and the README of each top folder
 names all its subfolders.
 """
+
 import fnmatch
 import functools
 import glob
 import os
 import re
-import sys
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
 INDEX = "run/docs/README.md"
 CHANGELOG = "run/CHANGELOG.md"  # it may name files of earlier releases
 ELSEWHERE = {CHANGELOG, "schemas/protocol.md", "schemas/messages.md"}
 README_LINES_MAX = 30
 TOP = "services", "shared", "schemas", "tests", "run", "findings"
-ENDINGS = (".c", ".h", ".py", ".sh", ".js", ".mjs", ".cddl", ".def", ".cmake",
-           ".md")
-MENTIONS = (".c", ".h", ".def", ".py", ".sh", ".mjs", ".cddl", ".conf", ".yml",
-            ".yaml", ".json", ".service", ".po")
+ENDINGS = (".c", ".h", ".py", ".sh", ".js", ".mjs", ".cddl", ".def", ".cmake", ".md")
+MENTIONS = (
+    ".c",
+    ".h",
+    ".def",
+    ".py",
+    ".sh",
+    ".mjs",
+    ".cddl",
+    ".conf",
+    ".yml",
+    ".yaml",
+    ".json",
+    ".service",
+    ".po",
+)
 # The build makes these files, a library has them, or the reader writes them.
 FOREIGN = {"records.h", "ops.h", "zmq.h", "shared/consensus/boss/engine.c"}
 
@@ -37,8 +48,7 @@ def line_of(text, match):
 
 def without(pattern, text):
     """Remove all matches, but keep the numbers of the lines."""
-    return re.sub(pattern, lambda match: "\n" * match.group(0).count("\n"),
-                  text, flags=re.M | re.S)
+    return re.sub(pattern, lambda match: "\n" * match.group(0).count("\n"), text, flags=re.M | re.S)
 
 
 @functools.lru_cache(None)
@@ -55,7 +65,7 @@ def anchors(text):
         repeats = 0
         while anchor in found:
             repeats += 1
-            anchor = "%s-%d" % (name, repeats)
+            anchor = f"{name}-{repeats}"
         found.add(anchor)
     return found
 
@@ -67,24 +77,28 @@ def links(path, text):
     found = []
     for match in re.finditer(r"\]\(([^):#\s]*)(?:#([^)\s]*))?\)", text):
         target = match.group(1) or os.path.basename(path)
-        found.append((line_of(text, match), os.path.normpath(os.path.join(
-            os.path.dirname(path), target)), match.group(2)))
+        found.append(
+            (
+                line_of(text, match),
+                os.path.normpath(Path(os.path.dirname(path), target)),
+                match.group(2),
+            )
+        )
     return found
 
 
 def page_of(root, target):
     """A link to a folder shows its README."""
-    is_folder = os.path.isdir(os.path.join(root, target))
+    is_folder = Path(root, target).is_dir()
     return os.path.normpath(target + "/README.md") if is_folder else target
 
 
 def check_links(root, pages, path):
     for line, target, anchor in links(path, pages[path]):
-        if not os.path.exists(os.path.join(root, target)):
-            yield path, line, "%s is not there" % target
-        elif anchor and anchor not in anchors(
-                pages.get(page_of(root, target), "")):
-            yield path, line, "%s has no heading #%s" % (target, anchor)
+        if not Path(root, target).exists():
+            yield path, line, f"{target} is not there"
+        elif anchor and anchor not in anchors(pages.get(page_of(root, target), "")):
+            yield path, line, f"{target} has no heading #{anchor}"
 
 
 def tails(files):
@@ -92,9 +106,9 @@ def tails(files):
     found = set()
     for path in files:
         parts = path.split("/")
-        found.update("/".join(parts[first:end])
-                     for end in range(1, len(parts) + 1)
-                     for first in range(end))
+        found.update(
+            "/".join(parts[first:end]) for end in range(1, len(parts) + 1) for first in range(end)
+        )
     return found
 
 
@@ -104,22 +118,20 @@ def check_paths(known, path, text):
     text = prose(text)
     for match in re.finditer(r"`([^`]+)`", text):
         word = "".join(match.group(1).split()[:1]).rstrip("/")
-        is_path = word.endswith(ENDINGS) or (
-            "/" in word and word.split("/")[0] in TOP)
+        is_path = word.endswith(ENDINGS) or ("/" in word and word.split("/")[0] in TOP)
         if not is_path or word[0] == "/" or word in {*FOREIGN, *ENDINGS}:
             continue
         pattern = re.sub(r"^(\.+/)+", "", word).replace("NAME", "*")
         if pattern not in known and not fnmatch.filter(known, pattern):
-            yield path, line_of(text, match), "there is no file %s" % word
+            yield path, line_of(text, match), f"there is no file {word}"
 
 
 def check_mentions(pages, path, text):
     """Error messages, alerts and comments name pages by their whole path."""
-    for match in re.finditer(
-            r"((?:run/docs|schemas)/[\w/.]+\.md)(?:#([\w-]+))?", text):
+    for match in re.finditer(r"((?:run/docs|schemas)/[\w/.]+\.md)(?:#([\w-]+))?", text):
         page, anchor = match.groups()
         if page not in pages or anchor and anchor not in anchors(pages[page]):
-            yield path, line_of(text, match), "%s is not there" % match.group(0)
+            yield path, line_of(text, match), f"{match.group(0)} is not there"
 
 
 def check_places(root, pages):
@@ -128,36 +140,39 @@ def check_places(root, pages):
         path = todo.pop()
         if path.startswith("run/docs/") and path in pages.keys() - reached:
             reached.add(path)
-            todo += [page_of(root, target)
-                     for _, target, _ in links(path, pages[path])]
+            todo += [page_of(root, target) for _, target, _ in links(path, pages[path])]
 
     for path, text in pages.items():
         count = text.count("\n")
         if path.endswith("/README.md") and count > README_LINES_MAX:
-            yield path, 1, ("has %d lines, and may have %d; move its prose to "
-                            "run/docs" % (count, README_LINES_MAX))
+            yield (
+                path,
+                1,
+                (f"has {count} lines, and may have {README_LINES_MAX}; move its prose to run/docs"),
+            )
         if path.startswith("run/docs/") and path not in reached:
-            yield path, 1, "no link leads here from %s; add one" % INDEX
-        elif not (path.startswith(("run/docs/", ".github/")) or
-                  path.endswith("README.md") or path in ELSEWHERE):
+            yield path, 1, f"no link leads here from {INDEX}; add one"
+        elif not (
+            path.startswith(("run/docs/", ".github/"))
+            or path.endswith("README.md")
+            or path in ELSEWHERE
+        ):
             yield path, 1, "prose belongs in run/docs"
 
 
 def check_folders(root, pages, files):
-    folders = {tuple(path.split("/")[:2]) for path in files
-               if path.count("/") > 1}
+    folders = {tuple(path.split("/")[:2]) for path in files if path.count("/") > 1}
     for top, name in sorted(folders):
         readme = top + "/README.md"
         named = {target for _, target, _ in links(readme, pages.get(readme, ""))}
         if top + "/" + name not in named:
-            yield readme, 1, "does not name its folder %s; link to it" % name
+            yield readme, 1, f"does not name its folder {name}; link to it"
 
 
 def check(root):
     files = list(repo.files(root))
     hidden = glob.glob(".github/*.md", root_dir=root)
-    pages = {path: repo.read(root, path) for path in files + hidden
-             if path.endswith(".md")}
+    pages = {path: repo.read(root, path) for path in files + hidden if path.endswith(".md")}
     known = tails(files + hidden)
 
     for path, text in pages.items():

@@ -3,12 +3,9 @@
 
 import json
 import os
-import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-import linters  # noqa: E402
-import repo  # noqa: E402
+from common import linters, repo
 
 CONFIG = "run/lint/eslint.config.mjs"
 
@@ -28,7 +25,7 @@ def check(root, only=None):
         return
 
     for file in json.loads(done.stdout):
-        path = os.path.relpath(file["filePath"], os.path.realpath(root))
+        path = os.path.relpath(file["filePath"], Path(root).resolve())
         for found in file["messages"]:
             rule = found["ruleId"] or "ESLint"
             yield path, found.get("line", 1), f"{found['message']} ({rule})"

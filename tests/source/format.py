@@ -1,14 +1,11 @@
 #!/usr/bin/env python3
-"""tests/source/format.py -- checks the format of C files with clang-format 14.
-"""
-import os
+"""tests/source/format.py -- checks the format of C files with clang-format 14."""
+
 import re
 import subprocess
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
 BATCH = 24
 
@@ -18,8 +15,9 @@ def formatter():
     Other versions break some lines in other places."""
     for name in ("clang-format-14", "clang-format"):
         try:
-            done = subprocess.run([name, "--version"], check=False,
-                                  capture_output=True, text=True).stdout
+            done = subprocess.run(
+                [name, "--version"], check=False, capture_output=True, text=True
+            ).stdout
         except FileNotFoundError:
             continue
         if " version 14.0.6" in done:
@@ -30,12 +28,14 @@ def formatter():
 def check(root, only=None):
     name = formatter()
     paths = only or list(repo.files(root, ".c", ".h"))
-    batches = [paths[i:i + BATCH] for i in range(0, len(paths), BATCH)]
+    batches = [paths[i : i + BATCH] for i in range(0, len(paths), BATCH)]
     runs = []
     for batch in batches:
-        runs.append(subprocess.Popen(
-            [name, "--dry-run", "-Werror", *batch], cwd=root, text=True,
-            stderr=subprocess.PIPE))
+        runs.append(
+            subprocess.Popen(
+                [name, "--dry-run", "-Werror", *batch], cwd=root, text=True, stderr=subprocess.PIPE
+            )
+        )
         if len(runs) > 1:
             yield from parse_errors(runs.pop(0))
     for run in runs:
@@ -48,8 +48,11 @@ def parse_errors(run):
         match = re.match(r"(.*?):(\d+):\d+: error: ", row)
         if match and match.group(1) not in seen:
             seen.add(match.group(1))
-            yield (match.group(1), int(match.group(2)),
-                   "not as .clang-format has it; run clang-format -i on it")
+            yield (
+                match.group(1),
+                int(match.group(2)),
+                "not as .clang-format has it; run clang-format -i on it",
+            )
     if run.returncode and not seen:
         yield (".clang-format", 1, "clang-format failed; try it by hand")
 

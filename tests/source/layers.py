@@ -5,22 +5,37 @@ only.
 The layer() lines of CMakeLists.txt define which layers each layer uses, for the
 linker and for this check. ORDER is the order that these lines must follow.
 """
+
 import os
 import re
-import sys
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
-ORDER = repo.PURE + ["clock", "inet", "store", "config", "bus", "client",
-                     "service", "monitor", "mavlink", "mqtt", "http"]
+ORDER = repo.PURE + [
+    "clock",
+    "inet",
+    "store",
+    "config",
+    "bus",
+    "client",
+    "service",
+    "monitor",
+    "mavlink",
+    "mqtt",
+    "http",
+]
 # The headers of libraries, and the only folders, beside the tests, that may
 # include them.
 OUTSIDE = {
     "lib25519.h": ("shared/crypto",),
-    "sodium.h": ("shared/crypto", "shared/store", "shared/config",
-                 "shared/client", "services/node"),
+    "sodium.h": (
+        "shared/crypto",
+        "shared/store",
+        "shared/config",
+        "shared/client",
+        "services/node",
+    ),
     "curl/": ("services/node",),
     "cjose/": ("services/airway",),
     "sqlite3.h": ("services/airway",),
@@ -37,13 +52,27 @@ OUTSIDE = {
     "time.h": ("shared/clock", "shared/config", "shared/service", "services"),
     "sys/time.h": ("shared/clock", "services/sim/run.c"),
     "sys/random.h": ("shared/clock",),
-    "pthread.h": ("shared/store", "shared/bus", "shared/service",
-                  "shared/mqtt", "services/node",
-                  "services/wallet/mavlink/autopilot.c"),
+    "pthread.h": (
+        "shared/store",
+        "shared/bus",
+        "shared/service",
+        "shared/mqtt",
+        "services/node",
+        "services/wallet/mavlink/autopilot.c",
+    ),
 }
 # Headers of the C library that a pure layer may include.
-PURE_SYSTEM = {"stdint.h", "stddef.h", "stdbool.h", "string.h", "stdio.h",
-               "stdlib.h", "inttypes.h", "limits.h", "stdarg.h"}
+PURE_SYSTEM = {
+    "stdint.h",
+    "stddef.h",
+    "stdbool.h",
+    "string.h",
+    "stdio.h",
+    "stdlib.h",
+    "inttypes.h",
+    "limits.h",
+    "stdarg.h",
+}
 # A service includes no other one, but for these: the folders that may use it.
 BORROWS = {
     "sim": ("services/lab/",),
@@ -62,15 +91,17 @@ def uses(root):
         match = re.match(r"\s*layer\((\w+)(.*)\)", text)
         if not match:
             continue
-        name, below = match.group(1), re.findall(
-            r"perch_(\w+)", match.group(2))
+        name, below = match.group(1), re.findall(r"perch_(\w+)", match.group(2))
         graph[name] = {name}.union(*(graph.get(b, {b}) for b in below))
         for other in below:
-            if name not in ORDER or other not in ORDER or ORDER.index(
-                    other) >= ORDER.index(name):
-                findings.append(("CMakeLists.txt", line, "%s is not above %s; "
-                                 "the order of layers is %s" % (
-                                     name, other, " < ".join(ORDER))))
+            if name not in ORDER or other not in ORDER or ORDER.index(other) >= ORDER.index(name):
+                findings.append(
+                    (
+                        "CMakeLists.txt",
+                        line,
+                        f"{name} is not above {other}; the order of layers is {' < '.join(ORDER)}",
+                    )
+                )
     return graph, findings
 
 
@@ -79,22 +110,21 @@ def check(root):
     yield from findings
     for path in repo.files(root, ".c", ".h"):
         text = repo.read(root, path)
-        found = [(line, *match.groups()) for line, row in repo.lines(text)
-                 for match in [re.match(r'#\s*include ([<"])(.*?)[>"]', row)]
-                 if match]
+        found = [
+            (line, *match.groups())
+            for line, row in repo.lines(text)
+            for match in [re.match(r'#\s*include ([<"])(.*?)[>"]', row)]
+            if match
+        ]
         for line, mark, name in found:
-            wrong = (system(path, name) if mark == "<" else
-                     own(root, graph, path, name))
+            wrong = system(path, name) if mark == "<" else own(root, graph, path, name)
             if wrong:
                 yield path, line, wrong
         header = path[:-2] + ".h"
-        if path.endswith(".c") and os.path.exists(
-                os.path.join(root, header)) and found:
+        if path.endswith(".c") and Path(root, header).exists() and found:
             name, stem = found[0][2], os.path.basename(path)[:-2]
-            if not PRIVATE.search(name) and not os.path.basename(
-                    name).startswith(stem):
-                yield (path, found[0][0],
-                       "its own header comes first, so that it stands alone")
+            if not PRIVATE.search(name) and not os.path.basename(name).startswith(stem):
+                yield (path, found[0][0], "its own header comes first, so that it stands alone")
 
 
 def layer_of(path):
@@ -105,16 +135,16 @@ def layer_of(path):
 def system(path, name):
     layer = layer_of(path)
     for library, folders in OUTSIDE.items():
-        if name.startswith(library) and not path.startswith(
-                folders + repo.TESTS):
-            return "<%s> is for %s only; ask that layer" % (
-                name, " and ".join(folders))
-    if layer in repo.PURE and name not in PURE_SYSTEM and not any(
-            name.startswith(library) for library in OUTSIDE):
-        return "<%s> in a pure layer; it opens the door to the world" % name
-    if layer and name.startswith("perch/") and layer not in (
-            "client", "monitor"):
-        return "<%s> is above %s" % (name, layer)
+        if name.startswith(library) and not path.startswith(folders + repo.TESTS):
+            return f"<{name}> is for {' and '.join(folders)} only; ask that layer"
+    if (
+        layer in repo.PURE
+        and name not in PURE_SYSTEM
+        and not any(name.startswith(library) for library in OUTSIDE)
+    ):
+        return f"<{name}> in a pure layer; it opens the door to the world"
+    if layer and name.startswith("perch/") and layer not in ("client", "monitor"):
+        return f"<{name}> is above {layer}"
     return None
 
 
@@ -123,33 +153,34 @@ def own(root, graph, path, name):
     if ".." in name.split("/"):
         return "no ../ in an include; name the layer"
     folder = os.path.dirname(path)
-    if os.path.exists(os.path.join(root, folder, name)):
+    if Path(root, folder, name).exists():
         return None
     first = name.split("/")[0]
     if first == "gen":
         first = "wire"
     if first not in graph:
-        if path.startswith(repo.TESTS) and any(os.path.exists(
-                os.path.join(root, top, name)) for top in (
-                    "tests", "services")):
+        if path.startswith(repo.TESTS) and any(
+            Path(root, top, name).exists() for top in ("tests", "services")
+        ):
             return None
-        own_service = path.startswith("services/%s/" % first)
+        own_service = path.startswith(f"services/{first}/")
         if own_service or path.startswith(BORROWS.get(first, ())):
             return None
 
-        return "%s is neither in this folder nor a layer below" % name
+        return f"{name} is neither in this folder nor a layer below"
     layer = layer_of(path)
     if layer and first not in graph.get(layer, ()):
-        return "%s may not use %s; an arrow points down a layer only" % (
-            layer, first)
+        return f"{layer} may not use {first}; an arrow points down a layer only"
     # files.c uses the real log, on the disk in memory of fake_disk.h. main.c
     # reads the command line.
-    if folder.startswith("services/sim") and first not in repo.PURE and \
-            os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c"):
+    if (
+        folder.startswith("services/sim")
+        and first not in repo.PURE
+        and os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c")
+    ):
         return "the simulator stands on the pure layers only, not on " + first
-    if PRIVATE.search(name) and layer != first and not folder.startswith(
-            "tests/unit"):
-        return "%s is the inside of %s; use its public header" % (name, first)
+    if PRIVATE.search(name) and layer != first and not folder.startswith("tests/unit"):
+        return f"{name} is the inside of {first}; use its public header"
     return None
 
 

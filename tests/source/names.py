@@ -5,14 +5,11 @@ which.
 A struct tag is defined once in shared/, services/ and schemas/. The headers of
 the tests define other tags, because one test can include both.
 """
-import collections
-import os
-import re
-import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+import collections
+import re
+
+from common import repo
 
 TAG = re.compile(r"\b(?:struct|union|enum)\s+(\w+)\s*\{")
 RULE = re.compile(r"^(\w+) = \[")
@@ -25,8 +22,7 @@ RIDDLES = {
     "doubt doubts": "the reason itself",
     "remember remembers believe believes": "store, keep or accept",
 }
-BETTER = {word: better for words, better in RIDDLES.items()
-          for word in words.split()}
+BETTER = {word: better for words, better in RIDDLES.items() for word in words.split()}
 
 
 def check(root):
@@ -43,12 +39,10 @@ def check(root):
             for name in re.findall(r"\w+", row):
                 for word in name.lower().split("_"):
                     if word in BETTER:
-                        yield path, line, "%s: write %s" % (
-                            name, BETTER[word])
+                        yield path, line, f"{name}: write {BETTER[word]}"
     for tag, places in sorted(defined.items()):
         for path, line in places[1:]:
-            yield path, line, "%s is also defined in %s:%d: rename one" % (
-                tag, *places[0])
+            yield path, line, "{} is also defined in {}:{}: rename one".format(tag, *places[0])
 
 
 if __name__ == "__main__":

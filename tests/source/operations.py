@@ -9,15 +9,14 @@ ops/NAME.c or naive_op_NAME, and unit_codes a refusal without a test. This check
 finds the rest. --write generates that page's table of operations, from the
 paragraph "Needs:" at the top of each ops/NAME.c.
 """
-import os
+
 import re
 import sys
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo  # noqa: E402
 
-sys.path.insert(0, os.path.join(repo.ROOT, "schemas"))
+sys.path.insert(0, str(repo.ROOT / "schemas"))
 sys.dont_write_bytecode = True
 import cddl  # noqa: E402
 
@@ -25,8 +24,10 @@ PAGE = "run/docs/internals/contract.md"
 BEGIN, END = "<!-- begin operations -->", "<!-- end operations -->"
 NEEDS = re.compile(r"^ \* Needs: (.*(?:\n \* .*)*)", re.M)
 # The only use of rule_active: a statement that ends with a return.
-GUARD = re.compile(r"(?m)^\tif \(!rule_active\([\w>-]+, RULE_\w+\)\)"
-                   r"(\n| \{\n(\t\t.*\n)*?)\t\treturn\b|^bool rule_active")
+GUARD = re.compile(
+    r"(?m)^\tif \(!rule_active\([\w>-]+, RULE_\w+\)\)"
+    r"(\n| \{\n(\t\t.*\n)*?)\t\treturn\b|^bool rule_active"
+)
 
 
 def check_guards(root):
@@ -34,17 +35,22 @@ def check_guards(root):
         text = repo.read(root, path)
         for use in re.finditer(r"(?m)^.*\brule_active\(", text):
             if not GUARD.match(text, use.start()):
-                yield (path, text.count("\n", 0, use.start()) + 1,
-                       "write `if (!rule_active(...)) return ...;`: see " + PAGE)
+                yield (
+                    path,
+                    text.count("\n", 0, use.start()) + 1,
+                    "write `if (!rule_active(...)) return ...;`: see " + PAGE,
+                )
 
 
 def operations(root):
     """Return {name: rule of the schemas}."""
-    paths = [os.path.join(root, "schemas", name + ".cddl")
-             for name in ("common", "ledger", "terms", "contract",
-                          "request", "policy")]
-    return {rule.name.removeprefix("op_"): rule
-            for rule in cddl.parse(paths).rules.values() if rule.op}
+    paths = [
+        Path(root, "schemas", name + ".cddl")
+        for name in ("common", "ledger", "terms", "contract", "request", "policy")
+    ]
+    return {
+        rule.name.removeprefix("op_"): rule for rule in cddl.parse(paths).rules.values() if rule.op
+    }
 
 
 def source_of(name):
@@ -53,7 +59,7 @@ def source_of(name):
 
 def needs_of(root, name):
     """Return the paragraph "Needs:" of an operation as one line, or ""."""
-    if not os.path.exists(os.path.join(root, source_of(name))):
+    if not Path(root, source_of(name)).exists():
         return ""
     found = NEEDS.search(repo.read(root, source_of(name)))
     return found[1].replace("\n * ", " ").removesuffix(".") if found else ""
@@ -73,25 +79,28 @@ def page_with_table(root):
 def check_needs(root, name, rule):
     needs = needs_of(root, name)
     if not needs:
-        yield (source_of(name), 1, f"{name} is not documented: end the first "
-               'comment with a paragraph "Needs: ..."')
+        yield (
+            source_of(name),
+            1,
+            f'{name} is not documented: end the first comment with a paragraph "Needs: ..."',
+        )
     for group in re.findall(r"\((`[\w`, ]+`)\)", needs):
         for word in re.findall(r"\w+", group):
             if word not in [*rule.refusals, "role", "malformed"]:
-                yield (source_of(name), 1,
-                       f"the schema of {name} has no refusal `{word}`")
+                yield (source_of(name), 1, f"the schema of {name} has no refusal `{word}`")
 
 
 def check(root):
     yield from check_guards(root)
-    services = "".join(repo.read(root, path) for path in repo.files(
-        root, ".c", under="services"))
+    services = "".join(repo.read(root, path) for path in repo.files(root, ".c", under="services"))
     for name, rule in operations(root).items():
         yield from check_needs(root, name, rule)
         if rule.roles != ["node"] and f"perch_tx_{name}(" not in services:
-            yield (f"schemas/{rule.schema}.cddl", rule.place[1],
-                   f"nobody can send {name}: "
-                   f"add services/wallet/commands/{name}.c")
+            yield (
+                f"schemas/{rule.schema}.cddl",
+                rule.place[1],
+                f"nobody can send {name}: add services/wallet/commands/{name}.c",
+            )
     rows = set(repo.read(root, PAGE).split("\n"))
     for row in sorted(rows ^ set(page_with_table(root).split("\n"))):
         yield PAGE, 1, f"the row {row[:30]} ... is old; run run/check.sh --write"
@@ -100,6 +109,5 @@ def check(root):
 if __name__ == "__main__":
     if sys.argv[1:] == ["--write"]:
         page = page_with_table(repo.ROOT)
-        with open(os.path.join(repo.ROOT, PAGE), "w", encoding="utf-8") as file:
-            file.write(page)
+        (repo.ROOT / PAGE).write_text(page, encoding="utf-8")
     repo.main(check, "operations")

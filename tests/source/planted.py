@@ -4,6 +4,7 @@ planted error.
 
 The errors are planted one at a time, in a copy of the repository.
 """
+
 import functools
 import json
 import os
@@ -13,30 +14,26 @@ import sys
 import tempfile
 from pathlib import Path
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.join(HERE, "..", "support"))
-sys.path.insert(0, HERE)
-sys.dont_write_bytecode = True
-import calls  # noqa: E402
-import documents  # noqa: E402
-import eslint  # noqa: E402
-import faults  # noqa: E402
-import format as layout  # noqa: E402
-import layers  # noqa: E402
-import linters  # noqa: E402
-import names  # noqa: E402
-import operations  # noqa: E402
-import prettier  # noqa: E402
-import purity  # noqa: E402
-import repo  # noqa: E402
-import shares  # noqa: E402
-import sizes  # noqa: E402
-import texts  # noqa: E402
-import tidy  # noqa: E402
-import tour  # noqa: E402
-import translations  # noqa: E402
-import tsc  # noqa: E402
-import words  # noqa: E402
+import calls
+import documents
+import eslint
+import faults
+import format as layout
+import layers
+import names
+import operations
+import prettier
+import purity
+import ruff
+import shares
+import sizes
+import texts
+import tidy
+import tour
+import translations
+import tsc
+import words
+from common import linters, repo
 
 TOP = "/* base/planted.%s -- planted. */\n"
 C = "shared/base/planted.c"
@@ -60,27 +57,43 @@ PLANTED = [
     (layers, C, c("#include <unistd.h>\n"), "opens the door"),
     (layers, C, c("#include <sodium.h>\n"), "for shared/crypto"),
     (layers, C, c("#include <zmq.h>\n"), "for shared/bus"),
-    (layers, "shared/bus/planted.c", c("#include <time.h>\n"),
-     "for shared/clock"),
-    (layers, "shared/consensus/planted.c", c('#include "store/index.h"\n'),
-     "consensus may not use store"),
-    (layers, "shared/ledger/planted.c",
-     c('#include "replica/replica_state.h"\n'), "may not use replica"),
-    (layers, "services/planted/main.c",
-     c('#include "replica/replica_state.h"\n'), "is the inside of"),
-    (layers, "services/planted/main.c", c('#include "node/node.h"\n'),
-     "neither in this folder"),
-    (layers, "services/sim/planted.c", c('#include "clock/clock.h"\n'),
-     "pure layers only"),
-    (operations, "shared/contract/planted.c",
-     c("\tif (x && !rule_active(state, RULE_X))\n\t\treturn;\n"), "write `if"),
+    (layers, "shared/bus/planted.c", c("#include <time.h>\n"), "for shared/clock"),
+    (
+        layers,
+        "shared/consensus/planted.c",
+        c('#include "store/index.h"\n'),
+        "consensus may not use store",
+    ),
+    (
+        layers,
+        "shared/ledger/planted.c",
+        c('#include "replica/replica_state.h"\n'),
+        "may not use replica",
+    ),
+    (
+        layers,
+        "services/planted/main.c",
+        c('#include "replica/replica_state.h"\n'),
+        "is the inside of",
+    ),
+    (layers, "services/planted/main.c", c('#include "node/node.h"\n'), "neither in this folder"),
+    (layers, "services/sim/planted.c", c('#include "clock/clock.h"\n'), "pure layers only"),
+    (
+        operations,
+        "shared/contract/planted.c",
+        c("\tif (x && !rule_active(state, RULE_X))\n\t\treturn;\n"),
+        "write `if",
+    ),
     (operations, "schemas/policy.cddl", DIVE, "dive is not documented"),
     (operations, "schemas/policy.cddl", DIVE, "the row | `dive` |"),
-    (operations, "shared/contract/ops/withdraw.c",
-     "/*\n * Needs: luck (`quota`).\n */\n", "withdraw has no refusal `quota`"),
+    (
+        operations,
+        "shared/contract/ops/withdraw.c",
+        "/*\n * Needs: luck (`quota`).\n */\n",
+        "withdraw has no refusal `quota`",
+    ),
     (operations, "schemas/policy.cddl", DIVE, "nobody can send dive"),
-    (layers, "shared/base/table.c", c('#include "base/view.h"\n'),
-     "own header comes first"),
+    (layers, "shared/base/table.c", c('#include "base/view.h"\n'), "own header comes first"),
     (sizes, C, c("int x;\n" * 1500), "1501 lines, 1500 at most"),
     (sizes, H, c("int x;\n" * 250), "251 lines, 250 at most"),
     (sizes, C, c(LONG), "planted is 71 lines"),
@@ -94,11 +107,14 @@ PLANTED = [
     (words, C, c("\tx = rand();\n"), "rand()"),
     (words, C, c("\tzmsg_decode(x);\n"), "zmsg_decode()"),
     (words, C, c("\tassert(x);\n"), "never compiled out"),
-    (words, "services/planted/main.c", c(
-        "\tdriver->clear_arrival(device, pad, &movement);\n"),
-     "asks the interlock"),
-    (words, C, c("/* TO" "DO */\n"), "TO" "DO: finish it"),
-    (words, "run/planted.sh", "# FIX" "ME\n", "FIX" "ME: finish it"),
+    (
+        words,
+        "services/planted/main.c",
+        c("\tdriver->clear_arrival(device, pad, &movement);\n"),
+        "asks the interlock",
+    ),
+    (words, C, c("/* TO" + "DO */\n"), "DO: finish it"),
+    (words, "run/planted.sh", "# FIX" + "ME\n", "ME: finish it"),
     (words, C, c("int x; /* of the last block */\n"), 'opens with "of"'),
     (words, C, c("/* ---- what follows ---- */\n"), 'opens with "what"'),
     (words, "run/planted.conf", "# perch-contract\n", "write perch-evaluator"),
@@ -111,13 +127,16 @@ PLANTED = [
     (words, C, c('char *x = "is set "\n\t"down";\n'), "write suspended"),
     (words, C, c('char *x = "sure";\n'), "write synced"),
     (words, C, c('char *x = "mode: say on or off";\n'), '"expected X"'),
-    (words, "schemas/planted.cddl", "x = [\n  moves: uint,\n]\n",
-     "write transitions"),
+    (words, "schemas/planted.cddl", "x = [\n  moves: uint,\n]\n", "write transitions"),
     (names, C, c("int bytes_told;\n"), "bytes_told: write reported"),
     (names, C, c("struct wire_reader {\n"), "also defined in"),
     (names, C, c("struct receipt {\n"), "also defined in"),
-    (shares, "shared/service/planted.h",
-     TOP % "h" + "struct x {\n\tstruct y all[Y_MAX];\n};\n", "Y_MAX has no"),
+    (
+        shares,
+        "shared/service/planted.h",
+        TOP % "h" + "struct x {\n\tstruct y all[Y_MAX];\n};\n",
+        "Y_MAX has no",
+    ),
     (texts, C, "int x;\n", "what this file is for"),
     (texts, C, "/* base/other.c -- planted. */\n", "its own path"),
     (texts, C, "/* base/planted.c: planted. */\n", "its own path"),
@@ -125,10 +144,8 @@ PLANTED = [
     (texts, "run/planted.sh", "#!/bin/sh\n# x\nif\n", "planted.sh: 4"),
     (texts, "planted/README.md", "x\n", "stand at the top"),
     (texts, "run/CHANGELOG.md", "# Changes\n\n## 0.0.1\n", "what changed in"),
-    (texts, "schemas/python/setup.cfg", "# x\nversion = 0.0.1\n",
-     "the release's version"),
-    (texts, "schemas/javascript/package.json", '{"version": "0.0.1"}\n',
-     "the release's version"),
+    (texts, "schemas/python/setup.cfg", "# x\nversion = 0.0.1\n", "the release's version"),
+    (texts, "schemas/javascript/package.json", '{"version": "0.0.1"}\n', "the release's version"),
     (documents, PAGE, "[x](nowhere.md)\n", "nowhere.md is not there"),
     (documents, PAGE, "[x\ny](../docs/start.md#none)\n", "has no heading #none"),
     (documents, PAGE, "```\n# Code\n```\n[x](#code)\n", "has no heading"),
@@ -141,52 +158,55 @@ PLANTED = [
     (documents, "tests/planted.md", "x\n", "prose belongs in run/docs"),
     (documents, "shared/planted/x.c", "x\n", "does not name its folder"),
     (tour, C, c("/*~ A stop. */\n"), "architecture.md does not list"),
-    (tour, "shared/wire/wire.c", "/* wire/wire.c -- planted. */\n",
-     "no stop of the tour any more"),
-    (tour, "shared/wire/wire.c", "/*~ A stop without its code. */\n",
-     "the tour needs the line"),
+    (tour, "shared/wire/wire.c", "/* wire/wire.c -- planted. */\n", "no stop of the tour any more"),
+    (tour, "shared/wire/wire.c", "/*~ A stop without its code. */\n", "the tour needs the line"),
     (faults, "shared/store/directory.c", "LOCK_EX LOCK_EX\n", "there 2 times"),
     (layout, C, c("int  x ;\n"), "not as .clang-format"),
 ]
 QUIET = [  # correct files, which must have no finding
     (words, C, c('/* strcpy(a) */ "gets(a)" "time(x)";\n')),
     (words, C, c("\tbase->time(x); runtime(x); run_time(x);\n")),
-    (words, C, c('"/tmp/perch-XX' 'XXXX";\n')),
+    (words, C, c('"/tmp/perch-XXXXXX";\n')),
     (words, C, c('"/* of a string */"; /* bytes of a block */\n')),
     (sizes, C, c(LONG.replace("\tx++;\n", "\n", 1))),
     (sizes, C, "\n" * 1500),
-    (layers, "tests/unit/planted.c",
-     c('#include "replica/replica_state.h"\n')),
+    (layers, "tests/unit/planted.c", c('#include "replica/replica_state.h"\n')),
     (names, "tests/unit/planted.c", c("struct wire_reader {\n")),
     (texts, "landing.clearance", "a file that git ignores"),
-    (documents, PAGE, "# A `b`, c\n# A b c\n[x](#a-b-c) [y](#a-b-c-1)\n"
-     "`*.sh` `shared/NAME/engine.h` `[x](y)` `DIR/logs`\n"),
+    (
+        documents,
+        PAGE,
+        "# A `b`, c\n# A b c\n[x](#a-b-c) [y](#a-b-c-1)\n"
+        "`*.sh` `shared/NAME/engine.h` `[x](y)` `DIR/logs`\n",
+    ),
 ]
 # C code that is not pure, and a part of the expected finding.
 IMPURE = [
-    ("void *malloc(unsigned long); void *f(void) { return malloc(9); }",
-     "asks for malloc"),
+    ("void *malloc(unsigned long); void *f(void) { return malloc(9); }", "asks for malloc"),
     ("long time(long *); long f(void) { return time(0); }", "asks for time"),
-    ("int zmq_send(void); int f(void) { return zmq_send(); }",
-     "asks for zmq_send"),
-    ("int pthread_self(void); int f(void) { return pthread_self(); }",
-     "asks for pthread_self"),
+    ("int zmq_send(void); int f(void) { return zmq_send(); }", "asks for zmq_send"),
+    ("int pthread_self(void); int f(void) { return pthread_self(); }", "asks for pthread_self"),
     ("int getpid(void); int f(void) { return getpid(); }", "asks for getpid"),
     ("int g; int f(void) { return g++; }", "g can be written to"),
     ("static int g = 3; int f(void) { return g++; }", "g can be written to"),
     ("int f(void) { static int g; return g++; }", "can be written to"),
-    ("_Thread_local int g; int f(void) { return g++; }",
-     "g can be written to"),
+    ("_Thread_local int g; int f(void) { return g++; }", "g can be written to"),
 ]
 # C code for clang-tidy, and a part of the expected finding, if any.
-UNTIDY = [
-    ("int f(int *p) { return p == 0 ? *p : 0; }", "core.NullDereference"),
-    ("void f(int x) { while (x > 0) {} }", "bugprone-infinite-loop"),
-    ("void f(void) { int x; }", "clang-diagnostic-unused-variable"),
-    ("int f(int *p) { return p != 0 ? *p : 0; }", None),
-] if shutil.which(tidy.PROGRAM) else []
-CLEAN = ("extern const char *const g[]; const char *const g[] = {\"a\"};"
-         "const char *f(int i) { return g[i]; }")
+UNTIDY = (
+    [
+        ("int f(int *p) { return p == 0 ? *p : 0; }", "core.NullDereference"),
+        ("void f(int x) { while (x > 0) {} }", "bugprone-infinite-loop"),
+        ("void f(void) { int x; }", "clang-diagnostic-unused-variable"),
+        ("int f(int *p) { return p != 0 ? *p : 0; }", None),
+    ]
+    if shutil.which(tidy.PROGRAM)
+    else []
+)
+CLEAN = (
+    'extern const char *const g[]; const char *const g[] = {"a"};'
+    "const char *f(int i) { return g[i]; }"
+)
 PO = repo.read(repo.ROOT, translations.PO)
 # The copy lacks most C files, but it has the source of this text.
 GRANTED = 'msgid "granted"\n'
@@ -194,25 +214,29 @@ NAMES = 'msgstr "。近い名前: %s"'
 ENTRY = '\nmsgid "%s"\nmsgstr "%s"\n'
 SCRIPT = "services/web/page/monitor/planted.js"
 if translations.IS_INSTALLED:
-    PLANTED += [(translations, *row) for row in (
-        (C, c('char *x = "予約";\n'), "Japanese in code"),
-        (SCRIPT, '// x\nconst x = "予約";\n', "Japanese in code"),
-        (SCRIPT, '// x\n`${say("a " + "b")}`;\n', 'missing: "a b"'),
-        (SCRIPT, '// x\nsay("Stories");\n', "#: lines are out of date"),
-        (SCRIPT[:-2] + "html", '<p data-say="planted">\n', 'missing: "planted"'),
-        (translations.PO, PO.replace("{0} がリーダー", "{1} がリーダー"), "other placeh"),
-        (C, c('char *x = N_("planted");\n'), 'missing: "planted"'),
-        (translations.PO, PO + '\nmsgid "x"\nmsgstr "y"\n', "obsolete"),
-        (translations.PO, PO.replace(GRANTED, "#, fuzzy\n" + GRANTED), "fuzzy"),
-        (translations.PO, PO.replace('"承認されました"', '""'), "not translated"),
-        (translations.PO, PO.replace(NAMES, 'msgstr "%d"'), "other % dir"),
-        (translations.PO, PO.replace('"承認されました"', '"%s"'), "other % dir"),
-        (translations.PO, PO + ENTRY % ("%.9s", "%s"), "other % dir"),
-        (translations.PO, PO + ENTRY % ("%.*s", "%*s"), "other % dir"),
-        (translations.PO, PO + ENTRY % ("%.*s", "%1$.*s"), "other % dir"),
-        (translations.PO, PO + ENTRY % ("granted", "y"), "there twice"),
-        (translations.PO, PO.replace('msgstr "承認されました"', ""), "no msgstr"),
-        (translations.PO, PO + '\nmsgid "x"\nmsgid_plural "y"\n', "plurals"))]
+    PLANTED += [
+        (translations, *row)
+        for row in (
+            (C, c('char *x = "予約";\n'), "Japanese in code"),
+            (SCRIPT, '// x\nconst x = "予約";\n', "Japanese in code"),
+            (SCRIPT, '// x\n`${say("a " + "b")}`;\n', 'missing: "a b"'),
+            (SCRIPT, '// x\nsay("Stories");\n', "#: lines are out of date"),
+            (SCRIPT[:-2] + "html", '<p data-say="planted">\n', 'missing: "planted"'),
+            (translations.PO, PO.replace("{0} がリーダー", "{1} がリーダー"), "other placeh"),
+            (C, c('char *x = N_("planted");\n'), 'missing: "planted"'),
+            (translations.PO, PO + '\nmsgid "x"\nmsgstr "y"\n', "obsolete"),
+            (translations.PO, PO.replace(GRANTED, "#, fuzzy\n" + GRANTED), "fuzzy"),
+            (translations.PO, PO.replace('"承認されました"', '""'), "not translated"),
+            (translations.PO, PO.replace(NAMES, 'msgstr "%d"'), "other % dir"),
+            (translations.PO, PO.replace('"承認されました"', '"%s"'), "other % dir"),
+            (translations.PO, PO + ENTRY % ("%.9s", "%s"), "other % dir"),
+            (translations.PO, PO + ENTRY % ("%.*s", "%*s"), "other % dir"),
+            (translations.PO, PO + ENTRY % ("%.*s", "%1$.*s"), "other % dir"),
+            (translations.PO, PO + ENTRY % ("granted", "y"), "there twice"),
+            (translations.PO, PO.replace('msgstr "承認されました"', ""), "no msgstr"),
+            (translations.PO, PO + '\nmsgid "x"\nmsgid_plural "y"\n', "plurals"),
+        )
+    ]
 BOOK = "services/web/page/desk/book.js"
 SCRIPT = "services/web/page/desk/planted.js"
 if linters.has_packages():
@@ -222,16 +246,30 @@ if linters.has_packages():
         (eslint, BOOK, repo.read(repo.ROOT, BOOK) + "}\n", "Parsing error"),
         (eslint, SCRIPT, "process.exit();\n", "no-undef"),
         (tsc, BOOK, repo.read(repo.ROOT, BOOK) + "}\n", "statement expected"),
-        (tsc, SCRIPT, 'import {get} from "../common/api.js";\n'
-         'export const x = (await get("status")).heigth;\n', "'heigth' does not"),
-        (tsc, "schemas/javascript/planted.mjs",
-         'import {decode} from "./messages.mjs";\n'
-         'decode("head", Buffer.of()).heigth;\n', "'heigth' does not"),
+        (
+            tsc,
+            SCRIPT,
+            'import {get} from "../common/api.js";\n'
+            'export const x = (await get("status")).heigth;\n',
+            "'heigth' does not",
+        ),
+        (
+            tsc,
+            "schemas/javascript/planted.mjs",
+            'import {decode} from "./messages.mjs";\ndecode("head", Buffer.of()).heigth;\n',
+            "'heigth' does not",
+        ),
+    ]
+if linters.has_ruff():
+    PLANTED += [
+        (ruff, "run/planted.py", "x  = 1\n", "ruff format"),
+        (ruff, "run/planted.py", "print(nothing)\n", "F821"),
+        (ruff, "run/planted.py", "def f():\n" + "    print()\n" * 51, "PLR0915"),
     ]
 
 
 def findings(check, root, path=None):
-    if check in (layout, prettier, eslint):
+    if check in (layout, ruff, prettier, eslint):
         return list(check.check(root, [path])) if path else []
     return list(check.check(root))
 
@@ -245,24 +283,21 @@ def findings_before(root, check):
 def plant(root, check, path, text):
     """Write a text to path. Return the findings that the copy has only then,
     and restore it."""
-    whole = os.path.join(root, path)
+    whole = Path(root, path)
     before = findings_before(root, check)
     old = None
-    if os.path.exists(whole):
-        with open(whole, encoding="utf-8") as file:
-            old = file.read()
-    made = not os.path.exists(os.path.dirname(whole))
-    os.makedirs(os.path.dirname(whole), exist_ok=True)
-    with open(whole, "w", encoding="utf-8") as file:
-        file.write(text)
+    if whole.exists():
+        old = whole.read_text(encoding="utf-8")
+    made = not Path(os.path.dirname(whole)).exists()
+    Path(os.path.dirname(whole)).mkdir(parents=True, exist_ok=True)
+    whole.write_text(text, encoding="utf-8")
     found = [f for f in findings(check, root, path) if str(f) not in before]
     if made:
         shutil.rmtree(os.path.dirname(whole))
     elif old is None:
-        os.unlink(whole)
+        whole.unlink()
     else:
-        with open(whole, "w", encoding="utf-8") as file:
-            file.write(old)
+        whole.write_text(old, encoding="utf-8")
     return found
 
 
@@ -271,13 +306,28 @@ def archives(folder, source):
     ledger contains `source`."""
     for layer in repo.PURE:
         text = source if layer == "ledger" else "extern int nothing;"
-        name = os.path.join(folder, "libperch_%s.a" % layer)
-        if os.path.exists(name):
-            os.unlink(name)
-        subprocess.run(["cc", "-x", "c", "-w", "-fPIC", "-fcf-protection",
-                        "-fno-builtin", "-c", "-o", folder + "/x.o", "-"],
-                       input=text, text=True, check=True)
-        subprocess.run(["ar", "rc", name, folder + "/x.o"], check=True)
+        name = Path(folder, f"libperch_{layer}.a")
+        if name.exists():
+            name.unlink()
+        subprocess.run(
+            [
+                "cc",
+                "-x",
+                "c",
+                "-w",
+                "-fPIC",
+                "-fcf-protection",
+                "-fno-builtin",
+                "-c",
+                "-o",
+                folder / "x.o",
+                "-",
+            ],
+            input=text,
+            text=True,
+            check=True,
+        )
+        subprocess.run(["ar", "rc", name, folder / "x.o"], check=True)
 
 
 def test_purity(folder):
@@ -285,49 +335,54 @@ def test_purity(folder):
         archives(folder, source)
         messages = [f[2] for f in purity.check(folder)]
         if not any(expected in m for m in messages):
-            yield "purity: %r not said of %r, but %s" % (
-                expected, source, messages)
+            yield f"purity: {expected!r} not said of {source!r}, but {messages}"
     archives(folder, CLEAN)
     for found in purity.check(folder):
-        yield "purity: said of nothing impure: %s" % (found,)
-    os.unlink(os.path.join(folder, "libperch_wire.a"))
+        yield f"purity: said of nothing impure: {found}"
+    Path(folder, "libperch_wire.a").unlink()
     if not any("is not built" in f[2] for f in purity.check(folder)):
         yield "purity: a missing library was not missed"
 
 
 def test_calls(folder):
     """Let a file call back through a third one."""
-    os.makedirs(os.path.join(folder, "CMakeFiles/circle.dir"))
+    Path(folder, "CMakeFiles/circle.dir").mkdir(parents=True)
     commands = []
     for name, called in ("ab", "bc", "ca"):
-        command = "cc -x c -o CMakeFiles/circle.dir/%s.c.o -c -" % name
-        subprocess.run(command.split(), cwd=folder, text=True, check=True,
-                       input="void %s(void); void %s(void) { %s(); }" % (
-                           called, name, called))
-        commands.append({"directory": folder, "command": command,
-                         "file": os.path.join(repo.ROOT, name + ".c")})
-        with open(os.path.join(folder, "compile_commands.json"), "w") as file:
+        command = f"cc -x c -o CMakeFiles/circle.dir/{name}.c.o -c -"
+        subprocess.run(
+            command.split(),
+            cwd=folder,
+            text=True,
+            check=True,
+            input=f"void {called}(void); void {name}(void) {{ {called}(); }}",
+        )
+        commands.append(
+            {"directory": str(folder), "command": command, "file": f"{repo.ROOT}/{name}.c"}
+        )
+        with open(Path(folder, "compile_commands.json"), "w") as file:
             json.dump(commands, file)
 
         found = str(list(calls.check(folder)))
         if (name == "c") != ("a.c calls b.c calls c.c calls a.c" in found):
-            yield "calls: after %s.c it has found %s" % (name, found)
+            yield f"calls: after {name}.c it has found {found}"
 
     low, high = "shared/contract/state/a.c", "shared/contract/ops/b.c"
-    if [found[0] for found in calls.calls_upwards(
-            {low: {high}, high: {low}})] != [low]:
+    if [found[0] for found in calls.calls_upwards({low: {high}, high: {low}})] != [low]:
         yield "calls: a call to a higher layer was not seen"
 
 
 def test_tidy(folder):
     """Analyse one file at a time, with the repository's .clang-tidy."""
     folder, file = Path(folder), Path(folder, "planted.c")
-    (folder / "compile_commands.json").write_text(json.dumps([{
-        "directory": str(folder), "file": str(file),
-        "command": "cc -Wall -c planted.c"}]))
+    (folder / "compile_commands.json").write_text(
+        json.dumps(
+            [{"directory": str(folder), "file": str(file), "command": "cc -Wall -c planted.c"}]
+        )
+    )
     for source, expected in UNTIDY:
         file.write_text(source)
-        found = tidy.check(Path(repo.ROOT), folder, [file])
+        found = tidy.check(repo.ROOT, folder, [file])
         if (expected not in str(found)) if expected else found:
             yield f"tidy: expected {expected!r} for {source!r}, but found {found}"
 
@@ -335,38 +390,44 @@ def test_tidy(folder):
 def test_planted(root):
     for check, path, text, expected in PLANTED:
         found = plant(root, check, path, text)
-        if not any(expected in "%s: %s" % (f[0], f[2]) for f in found):
-            yield "%s: %r not said of %s, but %s" % (
-                check.__name__, expected, path, found)
+        if not any(expected in f"{f[0]}: {f[2]}" for f in found):
+            yield f"{check.__name__}: {expected!r} not said of {path}, but {found}"
     for check, path, text in QUIET:
         for found in plant(root, check, path, text):
-            yield "%s: said of nothing wrong: %s" % (check.__name__, found)
+            yield f"{check.__name__}: said of nothing wrong: {found}"
     lines = repo.read(root, "CMakeLists.txt")
-    found = plant(root, layers, "CMakeLists.txt",
-                  lines + "layer(base perch_wire)\n")
+    found = plant(root, layers, "CMakeLists.txt", lines + "layer(base perch_wire)\n")
     if not any("base is not above wire" in f[2] for f in found):
         yield "layers: a layer() line upwards was not seen"
 
 
 def main():
     with tempfile.TemporaryDirectory(prefix="perch-planted-") as folder:
-        copy = os.path.join(folder, "copy")
+        copy = Path(folder, "copy")
         # Copy few C files, because the checks read all of them 60 times. wire.c
         # is needed.
-        shutil.copytree(repo.ROOT, copy, ignore=shutil.ignore_patterns(
-            "build", ".git", "node_modules", "__pycache__", "[!w]*.c"))
-        os.mkdir(os.path.join(copy, "build"))
-        os.symlink(linters.INSTALLED, os.path.join(copy, "build", "lint"))
-        os.mkdir(os.path.join(folder, "libraries"))
+        shutil.copytree(
+            repo.ROOT,
+            copy,
+            ignore=shutil.ignore_patterns(
+                "build", ".git", "node_modules", "__pycache__", "[!w]*.c"
+            ),
+        )
+        Path(copy, "build").mkdir()
+        os.symlink(linters.INSTALLED, Path(copy, "build", "lint"))
+        Path(folder, "libraries").mkdir()
         problems = list(test_planted(copy))
-        problems += test_purity(os.path.join(folder, "libraries"))
-        problems += test_calls(os.path.join(folder, "libraries"))
-        problems += test_tidy(os.path.join(folder, "libraries"))
+        problems += test_purity(Path(folder, "libraries"))
+        problems += test_calls(Path(folder, "libraries"))
+        problems += test_tidy(Path(folder, "libraries"))
     for problem in problems:
         print(problem)
-    print("planted: %d errors planted, %s" % (
-        len(PLANTED) + len(QUIET) + len(IMPURE) + len(UNTIDY) + 5,
-        "%d not found" % len(problems) if problems else "all found"))
+    print(
+        "planted: {} errors planted, {}".format(
+            len(PLANTED) + len(QUIET) + len(IMPURE) + len(UNTIDY) + 5,
+            f"{len(problems)} not found" if problems else "all found",
+        )
+    )
     return 1 if problems else 0
 
 

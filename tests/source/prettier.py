@@ -2,12 +2,8 @@
 """tests/source/prettier.py -- checks the format of JavaScript with Prettier."""
 
 import re
-import sys
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-import linters  # noqa: E402
-import repo  # noqa: E402
+from common import linters, repo
 
 FIX = "run build/lint/node_modules/.bin/prettier --write on it"
 

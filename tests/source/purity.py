@@ -9,17 +9,21 @@ contract or the ledger depends on its arguments alone: they cannot do I/O, wait,
 draw random numbers or keep state. Exit code 77 (skipped) in a build with a
 sanitizer.
 """
+
 import os
 import re
 import subprocess
 import sys
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
-STRING = {"mem(cpy|cmp|set|move|chr)", "str(len|nlen|cmp|ncmp|chr|rchr|spn)",
-          "__mem(cpy|set|move)_chk", "(__)?v?snprintf(_chk)?"}
+STRING = {
+    "mem(cpy|cmp|set|move|chr)",
+    "str(len|nlen|cmp|ncmp|chr|rchr|spn)",
+    "__mem(cpy|set|move)_chk",
+    "(__)?v?snprintf(_chk)?",
+}
 COMPILER = {"__stack_chk_fail", "_GLOBAL_OFFSET_TABLE_", "abort"}
 ALLOWED = {layer: STRING | COMPILER for layer in repo.PURE}
 # The results of these functions depend on their arguments alone. (sodium_init
@@ -30,11 +34,12 @@ ALLOWED["crypto"] = ALLOWED["crypto"] | {
     "crypto_sign_(detached|verify_detached|seed_keypair)",
     "lib25519_sign_ed25519_open",
     "sodium_(init|add|memcmp|memzero|is_zero|increment)",
-    "SHA256(_Init|_Update|_Final|_Transform)?", "EVP_\\w+",
-    "crypto_pwhash\\w*"}
+    "SHA256(_Init|_Update|_Final|_Transform)?",
+    "EVP_\\w+",
+    "crypto_pwhash\\w*",
+}
 ALLOWED["wire"] = ALLOWED["wire"] | {"msgpack_pack\\w*"}
-ALLOWED["consensus"] = ALLOWED["consensus"] | {
-    "SHA256(_Init|_Update|_Final|_Transform)?"}
+ALLOWED["consensus"] = ALLOWED["consensus"] | {"SHA256(_Init|_Update|_Final|_Transform)?"}
 # CHECK prints the failed condition before it aborts.
 OBJECT = {"check.c.o": {"(__)?fprintf(_chk)?", "stderr", "fflush"}}
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")
@@ -42,43 +47,47 @@ CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")
 
 def symbols(library):
     """Yield (object, symbol, class, section) for each symbol of an archive."""
-    done = subprocess.run(["nm", "-A", "-f", "sysv", library], check=True,
-                          capture_output=True, text=True).stdout
+    done = subprocess.run(
+        ["nm", "-A", "-f", "sysv", library], check=True, capture_output=True, text=True
+    ).stdout
     for row in done.splitlines():
         cells = [cell.strip() for cell in row.split("|")]
         if len(cells) == 7:
-            member, name = cells[0].rsplit(":", 1) if ":" in cells[0] else (
-                library, cells[0])
+            member, name = cells[0].rsplit(":", 1) if ":" in cells[0] else (library, cells[0])
             yield member.split(":")[-1], name.strip(), cells[2], cells[6]
 
 
 def check(build):
     tables = {}
     for layer in repo.PURE:
-        library = os.path.join(build, "libperch_%s.a" % layer)
-        if not os.path.exists(library):
+        library = Path(build, f"libperch_{layer}.a")
+        if not library.exists():
             yield library, 1, "is not built; run run/build.sh release"
             return
         tables[layer] = list(symbols(library))
-    ours = {name for table in tables.values()
-            for _, name, kind, _ in table if kind not in "Uw"}
+    ours = {name for table in tables.values() for _, name, kind, _ in table if kind not in "Uw"}
     for layer, table in tables.items():
         for member, name, kind, section in table:
-            where = "libperch_%s.a(%s)" % (layer, member)
+            where = f"libperch_{layer}.a({member})"
             if kind in "Uw":
                 allowed = ALLOWED[layer] | OBJECT.get(member, set())
-                if name not in ours and not any(
-                        re.fullmatch(a, name) for a in allowed):
-                    yield (where, 1, "asks for %s; below the pure line the "
-                           "caller brings what is needed" % name)
-            elif (kind in "bBdDsSgGC" and not CONSTANT.match(section)):
-                yield (where, 1, "%s can be written to (%s); make it const or "
-                       "part of the caller's state" % (name, section))
+                if name not in ours and not any(re.fullmatch(a, name) for a in allowed):
+                    yield (
+                        where,
+                        1,
+                        f"asks for {name}; below the pure line the caller brings what is needed",
+                    )
+            elif kind in "bBdDsSgGC" and not CONSTANT.match(section):
+                yield (
+                    where,
+                    1,
+                    f"{name} can be written to ({section}); make it const or part of "
+                    "the caller's state",
+                )
 
 
 if __name__ == "__main__":
-    BUILD = (sys.argv + [os.environ.get("PERCH_BUILD")])[1] or os.path.join(
-        repo.ROOT, "build", "release")
+    BUILD = (sys.argv + [os.environ.get("PERCH_BUILD")])[1] or repo.ROOT / "build/release"
     if os.environ.get("PERCH_BUILD_TYPE") in ("Asan", "Tsan"):
         print("skipped: a sanitizer adds symbols of its own")
         sys.exit(77)

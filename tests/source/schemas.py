@@ -9,29 +9,31 @@ what they generate.
                           unchanged files
     schemas.py --write    write the tables
 """
-import glob
+
 import json
 import os
 import re
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
-sys.path.insert(0, os.path.join(ROOT, "shared", "po"))
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "shared/po"))
 sys.dont_write_bytecode = True
 import catalog  # noqa: E402
 
-GEN = os.path.join(ROOT, "schemas", "gen.py")
-PUBLIC = os.path.join(ROOT, "schemas", "public.py")
-PROTOCOL = os.path.join(ROOT, "schemas", "protocol.md")
+GEN = ROOT / "schemas/gen.py"
+PUBLIC = ROOT / "schemas/public.py"
+PROTOCOL = ROOT / "schemas/protocol.md"
 # Each package has a copy, so that its folder can be installed alone.
-MESSAGES = [os.path.join("schemas", folder, "messages.json")
-            for folder in ("", "python/perch", "javascript")]
-VECTORS = os.path.join(ROOT, "schemas", "vectors.txt")
-JAPANESE = os.path.join(ROOT, "shared", "po", "ja.po")
-REFUSALS = os.path.join(ROOT, "shared", "contract", "refusals.def")
-HEADERS = glob.glob(os.path.join(ROOT, "shared", "*", "*.h"))
+MESSAGES = [
+    Path("schemas", folder, "messages.json") for folder in ("", "python/perch", "javascript")
+]
+VECTORS = ROOT / "schemas/vectors.txt"
+JAPANESE = ROOT / "shared/po/ja.po"
+REFUSALS = ROOT / "shared/contract/refusals.def"
+HEADERS = list(ROOT.glob("shared/*/*.h"))
 REFERENCE = """# Messages
 
 `tests/source/schemas.py --write` generates this page: do not edit it. \
@@ -58,14 +60,29 @@ and so on are short names for scalars.
 
 %s
 """
-CDDL = [os.path.join(ROOT, "schemas", name + ".cddl") for name in (
-    "common", "ledger", "terms", "contract",
-    "snapshot", "request", "policy", "topic",
-    "peer", "vote")]
+CDDL = [
+    ROOT / "schemas" / f"{name}.cddl"
+    for name in (
+        "common",
+        "ledger",
+        "terms",
+        "contract",
+        "snapshot",
+        "request",
+        "policy",
+        "topic",
+        "peer",
+        "vote",
+    )
+]
 
 # enum again of base/err.h, in words
-AGAIN = {"NEVER": "no", "LATER": "later", "OTHER_NODE": "another node",
-         "OTHER_OR_LATER": "another node, or later"}
+AGAIN = {
+    "NEVER": "no",
+    "LATER": "later",
+    "OTHER_NODE": "another node",
+    "OTHER_OR_LATER": "another node, or later",
+}
 
 ENVELOPE = "envelope = [\n  body: bytes .size (0..99),\n]\n"
 # Bad schemas, and the error message of gen.py for each.
@@ -87,42 +104,45 @@ BAD = [
     ("r = [\n  m: [0*2 uint .le 1,\n]\n", "2: expected ], found ','"),
     ("r = [\n  m: uint .le 1\n", "2: expected ,, found the end"),
     (";@ message 1\nr = [\n  m: uint .le 1,\n]\n", "1: no envelope"),
-    (ENVELOPE + ";@ message 0\nr = [\n  m: uint .le 1,\n]\n",
-     "4: expected a number from 1 to 255"),
-    (ENVELOPE + ";@ message 3 sealed\nr = [\n  m: uint .le 1,\n]\n",
-     "4: unknown annotation"),
-    (ENVELOPE + ";@ message 3\nr = [\n  m: uint .le 1,\n]\n"
-     ";@ message 3\ns = [\n  m: uint .le 1,\n]\n",
-     "8: message 3 is 'r' already"),
-    (";@ short\nr = [\n  m: text .size 9,\n]\n",
-     "2: 'r' is short, so it ends with a uint"),
-    (";@ short\nr = [\n  m: uint .le 1,\n]\ns = [\n  m: r,\n]\n",
-     "6: 'r' is short, so no rule can contain it"),
+    (ENVELOPE + ";@ message 0\nr = [\n  m: uint .le 1,\n]\n", "4: expected a number from 1 to 255"),
+    (ENVELOPE + ";@ message 3 sealed\nr = [\n  m: uint .le 1,\n]\n", "4: unknown annotation"),
+    (
+        ENVELOPE + ";@ message 3\nr = [\n  m: uint .le 1,\n]\n"
+        ";@ message 3\ns = [\n  m: uint .le 1,\n]\n",
+        "8: message 3 is 'r' already",
+    ),
+    (";@ short\nr = [\n  m: text .size 9,\n]\n", "2: 'r' is short, so it ends with a uint"),
+    (
+        ";@ short\nr = [\n  m: uint .le 1,\n]\ns = [\n  m: r,\n]\n",
+        "6: 'r' is short, so no rule can contain it",
+    ),
     (";@ op 1\na = uint .le 3\n", "2: only arrays can be annotated"),
     ("a = uint .le 3\n;@ op 1\n", "2: annotation without a rule"),
-    ("r = [\n  bytes: text .size 9,\n]\nr_bytes = [\n  m: uint .le 1,\n]\n",
-     "4: R_BYTES_BYTES_MAX is a limit of 'r' too"),
+    (
+        "r = [\n  bytes: text .size 9,\n]\nr_bytes = [\n  m: uint .le 1,\n]\n",
+        "4: R_BYTES_BYTES_MAX is a limit of 'r' too",
+    ),
 ]
 # Schemas that only public.py refuses.
 BAD_PUBLIC = [
-    (";@ public p\nr = [\n  m: uint .le 1,\n]\n"
-     ";@ public p\ns = [\n  m: text .size 9,\n]\n",
-     "6: 'm' has another type in 'r'"),
-    ("r = [\n  m: uint .le 1,\n]\n;@ public p\ns = [\n  m: r,\n]\n",
-     "5: 'r' is not public"),
+    (
+        ";@ public p\nr = [\n  m: uint .le 1,\n]\n;@ public p\ns = [\n  m: text .size 9,\n]\n",
+        "6: 'm' has another type in 'r'",
+    ),
+    ("r = [\n  m: uint .le 1,\n]\n;@ public p\ns = [\n  m: r,\n]\n", "5: 'r' is not public"),
 ]
 
 
 def generate(*arguments, program=GEN):
-    return subprocess.run([sys.executable, program, *arguments],
-                          capture_output=True, text=True, check=False)
+    return subprocess.run(
+        [sys.executable, program, *arguments], capture_output=True, text=True, check=False
+    )
 
 
 def header_with(text):
     """Return the C header that contains this text."""
     for path in sorted(HEADERS):
-        with open(path, encoding="utf-8") as file:
-            content = file.read()
+        content = Path(path).read_text(encoding="utf-8")
         if text in content:
             return content
     sys.exit("no header of shared/ says " + text)
@@ -132,43 +152,45 @@ def table_of(macro):
     """Return the text of a macro of a C header."""
     define = "#define " + macro
     text = header_with(define)
-    return text[text.index(define):].split("\n\n")[0].replace("\\\n", " ")
+    return text[text.index(define) :].split("\n\n")[0].replace("\\\n", " ")
 
 
 def rows_of(text, cells):
     """Return the X() rows of a table. cells: the kind of each cell."""
     string = r'(?:N_\(\s*)?((?:"(?:[^"\\]|\\.)*"\s*)+)(?:\)(?=\)))?'
     kinds = {"word": r"(\w+)\s*", "text": string}
-    rows = re.findall(r"X\(\s*" + r",\s*".join(kinds[c] for c in cells)
-                      + r"\)", text)
-    return [["".join(re.findall(r'"((?:[^"\\]|\\.)*)"', cell)) or cell
-             for cell in row] for row in rows]
+    rows = re.findall(r"X\(\s*" + r",\s*".join(kinds[c] for c in cells) + r"\)", text)
+    return [
+        ["".join(re.findall(r'"((?:[^"\\]|\\.)*)"', cell)) or cell for cell in row] for row in rows
+    ]
 
 
 def states():
     """Return the states of a reservation, in the order of their numbers."""
     define = "enum reservation_state {"
     text = header_with(define)
-    names = re.findall(r"RESERVATION_(\w+)",
-                       text[text.index(define):].split("}")[0])
+    names = re.findall(r"RESERVATION_(\w+)", text[text.index(define) :].split("}")[0])
     return [name.lower() for name in names]
 
 
 def engines():
     """Return the engines, in the order of their chains' numbers."""
-    names = re.search(r"enum \{ (CHAIN_RAFT.*?) \}",
-                      header_with("enum { CHAIN_RAFT")).group(1)
+    names = re.search(r"enum \{ (CHAIN_RAFT.*?) \}", header_with("enum { CHAIN_RAFT")).group(1)
     return [name.lower() for name in re.findall(r"CHAIN_(\w+)", names)]
 
 
 def refusals():
     """Return [number, word, again, English, Japanese] of each refusal of an
     operation."""
-    japanese = {entry.msgid: entry.msgstr for entry in catalog.read(JAPANESE)
-                if entry.msgctxt is None}
-    with open(REFUSALS, encoding="utf-8") as file:
-        return [[*row[1:], japanese.get(row[-1], "")] for row in rows_of(
-            file.read(), ("word", "word", "text", "word", "text"))]
+    japanese = {
+        entry.msgid: entry.msgstr for entry in catalog.read(JAPANESE) if entry.msgctxt is None
+    }
+    return [
+        [*row[1:], japanese.get(row[-1], "")]
+        for row in rows_of(
+            REFUSALS.read_text(encoding="utf-8"), ("word", "word", "text", "word", "text")
+        )
+    ]
 
 
 def made_by_gen(option):
@@ -181,9 +203,8 @@ def made_by_gen(option):
 def example():
     """Return the worked example: all vectors before those of a proof."""
     lines = ["```"]
-    with open(VECTORS, encoding="utf-8") as file:
-        text = file.read()
-    text = text[text.index("\nvalue "):text.index("# Proof of")]
+    text = VECTORS.read_text(encoding="utf-8")
+    text = text[text.index("\nvalue ") : text.index("# Proof of")]
     for entry in text.strip().split("\n\n"):
         head, *fields, data = entry.split("\n")
         lines += [head.replace("value ", "").replace("rule ", "")]
@@ -194,27 +215,28 @@ def example():
 
 def reference():
     """Return the whole text of messages.md."""
-    codes = ["| code | word | again? | English | 日本語 |",
-             "|---|---|---|---|---|"]
-    codes += ["| %s | `%s` | %s | %s | %s |" % (
-        number, word, AGAIN[again] if int(number) else "", *texts)
-        for number, word, again, *texts in refusals()]
+    codes = ["| code | word | again? | English | 日本語 |", "|---|---|---|---|---|"]
+    codes += [
+        "| {} | `{}` | {} | {} | {} |".format(
+            number, word, AGAIN[again] if int(number) else "", *texts
+        )
+        for number, word, again, *texts in refusals()
+    ]
     errors = ["| `code` | again? | cause, then fix |", "|---|---|---|"]
-    errors += ["| `%s` | %s | %s |" % (word, AGAIN[again], text)
-               for _, word, again, text in rows_of(
-                   table_of("ERR_LIST"), ("word", "text", "word", "text"))
-               if word != "ok"]
-    return REFERENCE % ("\n".join(codes), "\n".join(errors),
-                        made_by_gen("--doc").strip())
+    errors += [
+        f"| `{word}` | {AGAIN[again]} | {text} |"
+        for _, word, again, text in rows_of(table_of("ERR_LIST"), ("word", "text", "word", "text"))
+        if word != "ok"
+    ]
+    return REFERENCE % ("\n".join(codes), "\n".join(errors), made_by_gen("--doc").strip())
 
 
 def protocol():
     """Return the text of protocol.md, with its generated parts renewed."""
-    with open(PROTOCOL, encoding="utf-8") as file:
-        text = file.read()
-    numbers = " · ".join("%d %s" % row for row in enumerate(states()))
+    text = PROTOCOL.read_text(encoding="utf-8")
+    numbers = " · ".join(f"{number} {name}" for number, name in enumerate(states()))
     for name, part in ("example", example()), ("states", numbers):
-        begin, end = "<!-- begin %s -->\n" % name, "<!-- end %s -->" % name
+        begin, end = f"<!-- begin {name} -->\n", f"<!-- end {name} -->"
         head, rest = text.split(begin)
         text = head + begin + "\n" + part + "\n\n" + end + rest.split(end)[1]
     return text
@@ -222,21 +244,22 @@ def protocol():
 
 def check_messages(write):
     """Check the table that clients in other languages load."""
-    text = ('{\n"refusals": %s,\n"states": %s,\n"rules": %s,\n'
-            '"engines": %s,\n"sentences": %s\n}\n') % (
+    text = (
+        '{{\n"refusals": {},\n"states": {},\n"rules": {},\n"engines": {},\n"sentences": {}\n}}\n'
+    ).format(
         json.dumps([word for _, word, *_ in refusals()]),
-        json.dumps(states()), made_by_gen("--json"), json.dumps(engines()),
-        json.dumps({word: english for _, word, _, english, _ in refusals()},
-                   indent=0))
+        json.dumps(states()),
+        made_by_gen("--json"),
+        json.dumps(engines()),
+        json.dumps({word: english for _, word, _, english, _ in refusals()}, indent=0),
+    )
     problems = []
     for path in MESSAGES:
         if write:
-            with open(os.path.join(ROOT, path), "w", encoding="utf-8") as file:
-                file.write(text)
-        with open(os.path.join(ROOT, path), encoding="utf-8") as file:
+            (ROOT / path).write_text(text, encoding="utf-8")
+        with open(ROOT / path, encoding="utf-8") as file:
             if file.read() != text:
-                problems.append(
-                    path + " is old; run tests/source/schemas.py --write")
+                problems.append(path + " is old; run tests/source/schemas.py --write")
     return problems + check_details(json.loads(text)["rules"])
 
 
@@ -249,49 +272,45 @@ def check_details(rules):
             types = list(rule["fields"].values())
             other = seen.setdefault((len(types), isinstance(types[0], str)), name)
             if other != name:
-                problems.append("%s has as many fields as %s" % (name, other))
+                problems.append(f"{name} has as many fields as {other}")
     return problems
 
 
 def check_pages(write):
     problems = []
     for name, text in ("protocol.md", protocol()), ("messages.md", reference()):
-        path = os.path.join(ROOT, "schemas", name)
+        path = ROOT / "schemas" / name
         if write:
-            with open(path, "w", encoding="utf-8") as file:
-                file.write(text)
+            path.write_text(text, encoding="utf-8")
         with open(path, encoding="utf-8") as file:
             if file.read() != text:
-                problems.append("schemas/%s is old; run "
-                                "tests/source/schemas.py --write" % name)
+                problems.append(f"schemas/{name} is old; run tests/source/schemas.py --write")
     return problems
 
 
 def check_errors(folder):
-    path = os.path.join(folder, "bad.cddl")
+    path = Path(folder, "bad.cddl")
     problems = []
     for text, expected in BAD + BAD_PUBLIC:
-        with open(path, "w", encoding="utf-8") as file:
-            file.write(text)
+        path.write_text(text, encoding="utf-8")
         program = PUBLIC if (text, expected) in BAD_PUBLIC else GEN
-        made = generate("--out", os.path.join(folder, "out"), path,
-                        program=program)
-        if made.returncode == 0 or "%s:%s" % (
-                path, expected) not in made.stderr:
-            problems.append("%s says %r, not %r" % (
-                os.path.basename(program), made.stderr[-200:], expected))
+        made = generate("--out", Path(folder, "out"), path, program=program)
+        if made.returncode == 0 or f"{path}:{expected}" not in made.stderr:
+            problems.append(
+                f"{os.path.basename(program)} says {made.stderr[-200:]!r}, not {expected!r}"
+            )
     return problems
 
 
 def check_unchanged(folder):
-    out = os.path.join(folder, "gen")
+    out = Path(folder, "gen")
     for _ in range(2):
         for program in GEN, PUBLIC:
             made = generate("--out", out, *CDDL, program=program)
             if made.returncode:
                 return [made.stderr]
-        paths = glob.glob(os.path.join(out, "**", "*.[ch]"), recursive=True)
-        times = {path: os.stat(path).st_mtime_ns for path in paths}
+        paths = list(out.glob("**/*.[ch]"))
+        times = {path: path.stat().st_mtime_ns for path in paths}
         for path in paths:
             os.utime(path, ns=(1, 1))
     return ["rewrote " + f for f, t in times.items() if t != 1]
@@ -304,7 +323,7 @@ def main(arguments):
         problems += check_errors(folder) + check_unchanged(folder)
     for problem in problems:
         print(problem)
-    print("schemas: %s" % ("bad" if problems else "current"))
+    print(f"schemas: {'bad' if problems else 'current'}")
     return 1 if problems else 0
 
 

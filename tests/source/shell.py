@@ -1,20 +1,22 @@
 #!/usr/bin/env python3
 """tests/source/shell.py -- checks the shell scripts with shellcheck."""
-import os
+
 import re
 import shutil
 import subprocess
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
 
 def check(root):
     done = subprocess.run(
         ["shellcheck", "-S", "warning", "-f", "gcc", "-x", *repo.scripts(root)],
-        cwd=root, check=False, capture_output=True, text=True)
+        cwd=root,
+        check=False,
+        capture_output=True,
+        text=True,
+    )
     for path, line, text in re.findall(r"(.*?):(\d+):\d+: (.*)", done.stdout):
         yield path, int(line), text
 

@@ -4,16 +4,13 @@
 A file has 1,500 lines at most, so that a module need not be cut into files that
 call each other (calls.py). A header has 250, except in tests/ and the simulator,
 where it may hold code. A function in C has 70; ruff limits those in Python. Blank
-lines do not count, so no limit costs a paragraph. clang-format puts the braces of a C function alone into the first
-column, so no parser is needed to find them.
+lines do not count, so no limit costs a paragraph. clang-format puts the braces of a
+C function alone into the first column, so no parser is needed to find them.
 """
-import os
-import re
-import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+import re
+
+from common import repo
 
 FILE_MAX, HEADER_MAX, FUNCTION_MAX = 1500, 250, 70
 ENDINGS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js")
@@ -24,18 +21,19 @@ def check(root):
         text = repo.read(root, path)
         rows = text.split("\n")
         count = filled(rows)
-        header = path.endswith(".h") and not path.startswith(
-            ("tests/", "services/sim/"))
+        header = path.endswith(".h") and not path.startswith(("tests/", "services/sim/"))
         most = HEADER_MAX if header else FILE_MAX
         if count > most:
-            yield (path, most, "%d lines, %d at most; it is two things: "
-                   "find the seam" % (count, most))
+            yield (path, most, f"{count} lines, {most} at most; it is two things: find the seam")
         found = c_functions(text) if path.endswith((".c", ".h")) else []
         for name, line, span in found:
-            length = filled(rows[line - 1:line - 1 + span])
+            length = filled(rows[line - 1 : line - 1 + span])
             if length > FUNCTION_MAX:
-                yield (path, line, "%s is %d lines, %d at most; name its "
-                       "steps" % (name, length, FUNCTION_MAX))
+                yield (
+                    path,
+                    line,
+                    f"{name} is {length} lines, {FUNCTION_MAX} at most; name its steps",
+                )
 
 
 def filled(rows):
@@ -51,7 +49,7 @@ def c_functions(text):
         if row == "{":
             start = number
         elif row == "}" and start:
-            before = "\n".join(rows[max(0, start - 8):start - 1])
+            before = "\n".join(rows[max(0, start - 8) : start - 1])
             names = re.findall(r"^(?:\w[\w\s*]*?[\s*])?(\w+)\(", before, re.M)
             yield (names[-1] if names else "?", start, number - start + 1)
             start = None

@@ -6,42 +6,61 @@ Every file begins with its purpose. The top folder contains agreed names only.
 The changelog begins with the release that is built, and the clients' packages
 have its version.
 """
+
 import os
 import re
 import subprocess
-import sys
+from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
-TOP = {"CMakeLists.txt", "README.md", "LICENSE", "services", "shared",
-       "schemas", "tests", "run", "findings"}
+TOP = {
+    "CMakeLists.txt",
+    "README.md",
+    "LICENSE",
+    "services",
+    "shared",
+    "schemas",
+    "tests",
+    "run",
+    "findings",
+}
 # How the first line of a file (after #!) must begin, by the end of its name.
-FIRST = {".c": "/* ", ".h": "/* ", ".py": '"""', ".sh": "# ", ".cddl": "; ",
-         ".cmake": "# ", "CMakeLists.txt": "# ", ".js": "// "}
+FIRST = {
+    ".c": "/* ",
+    ".h": "/* ",
+    ".py": '"""',
+    ".sh": "# ",
+    ".cddl": "; ",
+    ".cmake": "# ",
+    "CMakeLists.txt": "# ",
+    ".js": "// ",
+}
 
 
 def check(root):
     for name in sorted(os.listdir(root)):
         if name not in TOP and repo.is_source(name):
-            yield name, 1, "only %s stand at the top" % " ".join(sorted(TOP))
+            yield name, 1, f"only {' '.join(sorted(TOP))} stand at the top"
     for path in repo.files(root):
         for ending, begin in FIRST.items():
             if path.endswith(ending):
                 yield from first(root, path, begin)
-    built = re.search(r"^project\(.* VERSION (\S+)", repo.read(
-        root, "CMakeLists.txt"), re.M).group(1)
+    built = re.search(r"^project\(.* VERSION (\S+)", repo.read(root, "CMakeLists.txt"), re.M).group(
+        1
+    )
     yield from changelog(root, built)
     yield from packages(root, built)
     yield from scripts(root)
 
 
 def packages(root, built):
-    for path, form in (("schemas/python/setup.cfg", "\nversion = %s\n"),
-                       ("schemas/javascript/package.json", '"version": "%s"')):
+    for path, form in (
+        ("schemas/python/setup.cfg", "\nversion = %s\n"),
+        ("schemas/javascript/package.json", '"version": "%s"'),
+    ):
         if form % built not in repo.read(root, path):
-            yield path, 1, "give this package the release's version, %s" % built
+            yield path, 1, f"give this package the release's version, {built}"
 
 
 def changelog(root, built):
@@ -49,7 +68,7 @@ def changelog(root, built):
     for line, row in repo.lines(repo.read(root, path)):
         if row.startswith("## ") and row != "## Unreleased":
             if row != "## " + built:
-                yield path, line, "describe what changed in release %s" % built
+                yield path, line, f"describe what changed in release {built}"
             return
 
 
@@ -58,23 +77,22 @@ def first(root, path, begin):
     line = 2 if rows[0].startswith("#!") else 1
     row = rows[line - 1] if len(rows) >= line else ""
     if not row.startswith(begin):
-        yield path, line, "begin with %r and what this file is for" % begin
+        yield path, line, f"begin with {begin!r} and what this file is for"
     elif path.endswith((".c", ".h", ".py")):
-        name = row[len(begin):].split(" -- ")[0].strip()
+        name = row[len(begin) :].split(" -- ")[0].strip()
         if " -- " not in row or not ("/" + path).endswith("/" + name):
-            yield (path, line, "begin with its own path: %sfolder/name -- "
-                   "what it is for" % begin)
+            yield (path, line, f"begin with its own path: {begin}folder/name -- what it is for")
 
 
 def scripts(root):
     for path in repo.scripts(root):
-        shell = "bash" if "bash" in repo.read(root, path).split(
-            "\n")[0] else "sh"
-        done = subprocess.run([shell, "-n", path], cwd=root, check=False,
-                              capture_output=True, text=True)
+        shell = "bash" if "bash" in repo.read(root, path).split("\n")[0] else "sh"
+        done = subprocess.run(
+            [shell, "-n", path], cwd=root, check=False, capture_output=True, text=True
+        )
         if done.returncode:
             yield path, 1, done.stderr.strip().split("\n")[0]
-        if not os.access(os.path.join(root, path), os.X_OK):
+        if not os.access(Path(root, path), os.X_OK):
             yield path, 1, "is not executable; chmod +x"
 
 

@@ -8,6 +8,7 @@
 .clang-tidy has the checks, and says what to do with a false finding. A warning of
 the compiler clang is a finding, too.
 """
+
 import json
 import os
 import re
@@ -17,9 +18,7 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
 # Other versions have other findings.
 PROGRAM = "clang-tidy-14"
@@ -42,7 +41,8 @@ def only_changed(root, files):
     names = []
     for command in ("diff --name-only HEAD", "ls-files --others --exclude-standard"):
         names += subprocess.check_output(
-            ["git", *command.split()], cwd=root, text=True).splitlines()
+            ["git", *command.split()], cwd=root, text=True
+        ).splitlines()
 
     changed = {root / name for name in names}
     folders = {path.parent for path in changed if path.suffix == ".h"}
@@ -53,18 +53,21 @@ def analyse(root, build, files):
     """Return the findings of one run of clang-tidy."""
     done = subprocess.run(
         [PROGRAM, "--quiet", f"--config-file={root / '.clang-tidy'}", "-p", build, *files],
-        capture_output=True, text=True, check=False)
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     findings = [
-        (os.path.relpath(build / path, root), int(line),
-         text.replace(",-warnings-as-errors", ""))
-        for path, line, text in FINDING.findall(done.stdout)]
+        (os.path.relpath(build / path, root), int(line), text.replace(",-warnings-as-errors", ""))
+        for path, line, text in FINDING.findall(done.stdout)
+    ]
     if done.returncode and not findings:
         return [(".clang-tidy", 1, f"{PROGRAM} has failed: {done.stdout}{done.stderr}")]
     return findings
 
 
 def check(root, build, files):
-    batches = [files[i:i + BATCH] for i in range(0, len(files), BATCH)]
+    batches = [files[i : i + BATCH] for i in range(0, len(files), BATCH)]
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         results = pool.map(lambda batch: analyse(root, build, batch), batches)
         return sorted({finding for findings in results for finding in findings})
@@ -74,7 +77,7 @@ def main():
     if not shutil.which(PROGRAM):
         print(f"skipped: there is no {PROGRAM}; run/setup.sh tidy installs it")
         sys.exit(77)
-    root = Path(repo.ROOT)
+    root = repo.ROOT
     build = root / os.environ.get("PERCH_BUILD", "build/release")
     files = compiled_files(root, build)
     if os.environ.get("PERCH_TIDY") != "all":

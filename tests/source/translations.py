@@ -7,6 +7,7 @@ marked texts, and that C files and the pages' scripts have no Japanese.
 --write updates ja.po from the source, with xgettext and msgmerge. Exit code 77
 (skipped) without the tools of GNU gettext.
 """
+
 import html.parser
 import json
 import os
@@ -17,11 +18,9 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo  # noqa: E402
 
-sys.path.insert(0, os.path.join(repo.ROOT, "shared", "po"))
+sys.path.insert(0, str(repo.ROOT / "shared/po"))
 sys.dont_write_bytecode = True
 import catalog  # noqa: E402
 
@@ -29,22 +28,32 @@ PO = "shared/po/ja.po"
 PROTOCOL_WORDS = "shared/mqtt/iso5491_words.h"
 JAPANESE = re.compile("[\u3000-\u9fff\uff00-\uffef]")
 # The macros and functions that take a text, and the number of that argument.
-KEYWORDS = ["N_", "NC_:1c,2", "po_text:2", "TEXT:2", "VERDICT:3",
-            "print_localize:2", "wallet_localize:2", "wallet_refuse:3",
-            "wallet_print_not_found:2"]
+KEYWORDS = [
+    "N_",
+    "NC_:1c,2",
+    "po_text:2",
+    "TEXT:2",
+    "VERDICT:3",
+    "print_localize:2",
+    "wallet_localize:2",
+    "wallet_refuse:3",
+    "wallet_print_not_found:2",
+]
 SCRIPT_KEYWORDS = ["N_", "NC_:1c,2", "say"]
 UPDATE = "run tests/source/translations.py --write"
 IS_INSTALLED = all(map(shutil.which, ("xgettext", "msgmerge", "msgfmt")))
 
 
 def sources(root):
-    return [path for top in ("services", "shared")
-            for path in repo.files(root, ".c", ".h", ".def", under=top)]
+    return [
+        path
+        for top in ("services", "shared")
+        for path in repo.files(root, ".c", ".h", ".def", under=top)
+    ]
 
 
 def page_files(root, *endings):
-    return [path for path in repo.files(root, *endings, under="services")
-            if "/page/" in path]
+    return [path for path in repo.files(root, *endings, under="services") if "/page/" in path]
 
 
 class Markup(html.parser.HTMLParser):
@@ -65,20 +74,30 @@ class Markup(html.parser.HTMLParser):
 
 def extract(root, template):
     """Write the marked texts to a template."""
+
     def xgettext(language, keywords, *arguments):
         subprocess.run(
-            ["xgettext", "--language=" + language, "--from-code=UTF-8", "--keyword",
-             *("--keyword=" + keyword for keyword in keywords),
-             "--add-location=file", "--output", template, *arguments],
-            cwd=root, check=True)
+            [
+                "xgettext",
+                "--language=" + language,
+                "--from-code=UTF-8",
+                "--keyword",
+                *("--keyword=" + keyword for keyword in keywords),
+                "--add-location=file",
+                "--output",
+                template,
+                *arguments,
+            ],
+            cwd=root,
+            check=True,
+        )
         # A date would change ja.po at each update. say() is no printf, but
         # xgettext takes a text with a percent sign for a format.
         text = Path(template).read_text(encoding="utf-8").replace("=CHARSET", "=UTF-8")
         text = re.sub(r'^("POT-Creation-Date.*|#, javascript-format)\n', "", text, flags=re.M)
         Path(template).write_text(text, encoding="utf-8")
 
-    names = re.compile(r"\b(%s)\(" % "|".join(
-        keyword.split(":")[0] for keyword in KEYWORDS))
+    names = re.compile(r"\b({})\(".format("|".join(keyword.split(":")[0] for keyword in KEYWORDS)))
     xgettext("C", KEYWORDS, *(p for p in sources(root) if names.search(repo.read(root, p))))
 
     with tempfile.TemporaryDirectory() as scripts:
@@ -86,9 +105,16 @@ def extract(root, template):
             copy = Path(scripts, path)
             copy.parent.mkdir(parents=True, exist_ok=True)
             copy.write_text(Markup(repo.read(root, path)).script, encoding="utf-8")
-        xgettext("JavaScript", SCRIPT_KEYWORDS, "--join-existing",
-                 "--directory", scripts, "--directory", ".",
-                 *page_files(root, *catalog.PAGE_ENDINGS))
+        xgettext(
+            "JavaScript",
+            SCRIPT_KEYWORDS,
+            "--join-existing",
+            "--directory",
+            scripts,
+            "--directory",
+            ".",
+            *page_files(root, *catalog.PAGE_ENDINGS),
+        )
 
 
 def check_code(root):
@@ -96,9 +122,11 @@ def check_code(root):
         text = repo.read(root, path)
         found = JAPANESE.search(text)
         if found and path != PROTOCOL_WORDS:
-            yield (path, text.count("\n", 0, found.start()) + 1,
-                   "Japanese in code; write English here, and translate it in "
-                   + PO)
+            yield (
+                path,
+                text.count("\n", 0, found.start()) + 1,
+                "Japanese in code; write English here, and translate it in " + PO,
+            )
 
 
 def check_entries(entries, marked):
@@ -117,15 +145,19 @@ def check_entries(entries, marked):
             # The build gives each page and the programs their texts by these lines.
             yield PO, entry.line, "its #: lines are out of date; " + UPDATE
     for _, text in missing:
-        yield PO, 1, 'missing: "%s"; %s' % (text, UPDATE)
+        yield PO, 1, f'missing: "{text}"; {UPDATE}'
 
 
 def check(root):
     yield from check_code(root)
 
-    compiled = subprocess.run(["msgfmt", "--check", "--output", os.devnull, PO],
-                              cwd=root, capture_output=True, text=True,
-                              check=False)
+    compiled = subprocess.run(
+        ["msgfmt", "--check", "--output", os.devnull, PO],
+        cwd=root,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     if compiled.returncode:
         yield PO, 1, "msgfmt refuses it: " + compiled.stderr.strip()
 
@@ -133,7 +165,7 @@ def check(root):
         extract(root, template.name)
         marked = catalog.read(template.name)
     try:
-        entries = catalog.read(os.path.join(root, PO))
+        entries = catalog.read(Path(root, PO))
         yield from check_entries(entries, marked)
         catalog.translated(entries)
     except catalog.Refused as refused:
@@ -143,9 +175,21 @@ def check(root):
 def write(root):
     with tempfile.NamedTemporaryFile() as template:
         extract(root, template.name)
-        subprocess.run(["msgmerge", "--quiet", "--previous", "--no-wrap",
-                        "--add-location=file", "--output", PO, PO,
-                        template.name], cwd=root, check=True)
+        subprocess.run(
+            [
+                "msgmerge",
+                "--quiet",
+                "--previous",
+                "--no-wrap",
+                "--add-location=file",
+                "--output",
+                PO,
+                PO,
+                template.name,
+            ],
+            cwd=root,
+            check=True,
+        )
 
 
 if __name__ == "__main__":

@@ -7,12 +7,9 @@ Scripts import them from "#openapi" and "#messages".
 
 import json
 import re
-import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-import linters  # noqa: E402
-import repo  # noqa: E402
+from common import linters, repo
 
 OPENAPI = "services/web/openapi.yaml"
 SCALARS = {"uint": "number", "text": "string", "bytes": "Uint8Array"}
@@ -73,9 +70,7 @@ def check(root):
 
     for config in sorted(Path(root, "run/lint").glob("tsconfig.*.json")):
         done = linters.node(root, "@typescript/native/bin/tsc", "--project", config)
-        errors = re.findall(
-            r"^(\S+)\((\d+),\d+\): error (.*(?:\n .*)*)", done.stdout, re.M
-        )
+        errors = re.findall(r"^(\S+)\((\d+),\d+\): error (.*(?:\n .*)*)", done.stdout, re.M)
         for path, line, text in errors:
             yield path, int(line), text
         if done.returncode and not errors:

@@ -1,23 +1,26 @@
 #!/usr/bin/env python3
 """tests/source/workflows.py -- checks GitHub's workflows with actionlint."""
+
 import glob
-import os
 import re
 import shutil
 import subprocess
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-import repo  # noqa: E402
+from common import repo
 
 FOLDER = ".github/workflows"
 
 
 def check(root):
     paths = glob.glob(FOLDER + "/*.yml", root_dir=root)
-    done = subprocess.run(["actionlint", "-oneline", "-no-color", *paths],
-                          cwd=root, check=False, capture_output=True, text=True)
+    done = subprocess.run(
+        ["actionlint", "-oneline", "-no-color", *paths],
+        cwd=root,
+        check=False,
+        capture_output=True,
+        text=True,
+    )
     found = re.findall(r"(.*?):(\d+):\d+: (.*)", done.stdout)
     for path, line, text in found:
         yield path, int(line), text

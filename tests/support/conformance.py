@@ -1060,7 +1060,7 @@ def conforms(observer, booker, engine, booking):
     with new_cluster(engine) as cluster, World(cluster, observer, booker) as world:
         passed = [run_case(world, *each) for each in enumerate(cases, 1)]
     return (
-        f"{' '.join(observer)}, engine {engine}: {sum(passed)} of {len(cases)} cases passed",
+        f"{' '.join(map(str, observer))}, engine {engine}: {sum(passed)} of {len(cases)} cases passed",
         all(passed),
     )
 

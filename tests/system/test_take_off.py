@@ -212,7 +212,7 @@ def slow_clock(cluster):
     landing = book(cluster, "kansai", "A", 9000, "JA7", 2)
     expect_request(cluster, landing, "none", "none")
 
-    shift = {"LD_PRELOAD": DOUBLES / "libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
+    shift = {"LD_PRELOAD": f"{DOUBLES}/libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
     with mock.patch.dict(os.environ, shift):
         cluster.wallet("alice", "request-clearance", landing)
         late = cluster.wallet("alice", "request-clearance", take_off, code=1)

@@ -5,15 +5,43 @@
 
 Perch's run/docs/integrating/clients.md explains it.
 """
+
 from .client import Client
-from .errors import (NoAnswer, OtherHistory, OutcomeUnknown, PerchError,
-                     Refused, Unproved)
+from .errors import NoAnswer, OtherHistory, OutcomeUnknown, PerchError, Refused, Unproved
 from .messages import STATES, aircraft_id
-from .values import (Abort, Block, Conflict, Flight, Inquiry, Operation, Price,
-                     RequestStatus, Reservation, Slot, Transaction)
+from .values import (
+    Abort,
+    Block,
+    Conflict,
+    Flight,
+    Inquiry,
+    Operation,
+    Price,
+    RequestStatus,
+    Reservation,
+    Slot,
+    Transaction,
+)
 
 __all__ = [
-    "Abort", "Block", "Client", "Conflict", "Flight", "Inquiry", "NoAnswer",
-    "Operation", "OtherHistory", "OutcomeUnknown", "PerchError", "Price",
-    "Refused", "RequestStatus", "Reservation", "STATES", "Slot", "Transaction",
-    "Unproved", "aircraft_id"]
+    "Abort",
+    "Block",
+    "Client",
+    "Conflict",
+    "Flight",
+    "Inquiry",
+    "NoAnswer",
+    "Operation",
+    "OtherHistory",
+    "OutcomeUnknown",
+    "PerchError",
+    "Price",
+    "Refused",
+    "RequestStatus",
+    "Reservation",
+    "STATES",
+    "Slot",
+    "Transaction",
+    "Unproved",
+    "aircraft_id",
+]

@@ -1,5 +1,6 @@
 """perch/clearances.py -- finds out what became of a request for a clearance
 (schemas/protocol.md, "What became of a request")."""
+
 from datetime import timedelta
 
 from .errors import NoAnswer, Refused, Unproved
@@ -16,8 +17,16 @@ TAKE_OFF_VALID = timedelta(seconds=10)  # a late request must not start an aircr
 BLOCKS_BACK = 512
 REFUSAL_MS = 30000  # a controller tries again sooner, so older ones are obsolete
 # Anybody can send a `clear`, but only that of the port can get these refusals.
-PORT_REFUSALS = ("state", "window", "pad_closed", "pad_unusable", "pad_stale",
-                 "pad_busy", "port_rule", "destination")
+PORT_REFUSALS = (
+    "state",
+    "window",
+    "pad_closed",
+    "pad_unusable",
+    "pad_stale",
+    "pad_busy",
+    "port_rule",
+    "destination",
+)
 TEXTS = {
     "none": "no clearance was requested",
     "waiting": "the port has not answered yet",
@@ -26,7 +35,8 @@ TEXTS = {
     "contingent": "the flight did not go as planned",
     "ended": "the reservation has ended",
     "moved": "the window or the pad has changed; ask again",
-    "movement": "the aircraft has taken off or landed since; ask again"}
+    "movement": "the aircraft has taken off or landed since; ask again",
+}
 
 
 def status_of(state: str, code: str) -> RequestStatus:
@@ -36,8 +46,7 @@ def status_of(state: str, code: str) -> RequestStatus:
 def why_closed(history: list[Fields], nonce: int) -> str:
     for before, entry in zip(history, history[1:]):
         record, cause = entry["reservation"], OPERATIONS.get(entry["cause"])
-        if record["nonce"] != nonce or (
-                entry["to"] == CONFIRMED and record["asked"]):
+        if record["nonce"] != nonce or (entry["to"] == CONFIRMED and record["asked"]):
             continue
         if cause == "op_abort_take_off":
             return "aborted"
@@ -45,38 +54,48 @@ def why_closed(history: list[Fields], nonce: int) -> str:
             return str(STATES[entry["to"]])
         if record["asked"]:
             return "ended"
-        return "moved" if cause == "op_amend" or any(
-            record[name] != before["reservation"][name]
-            for name in ("port", "pad", "start", "end")) else "movement"
+        return (
+            "moved"
+            if cause == "op_amend"
+            or any(
+                record[name] != before["reservation"][name]
+                for name in ("port", "pad", "start", "end")
+            )
+            else "movement"
+        )
     return "movement"
 
 
 def why_open(network: Network, record: Fields, deadline: float) -> str:
     """Return the word with which the ledger has refused the port's last `clear`."""
-    head = network.first(
-        lambda node: network.links.ask(node, "head_query", "head"), deadline)
+    head = network.first(lambda node: network.links.ask(node, "head_query", "head"), deadline)
     last, code = network.height, "waiting"
     height = max(record["height"], last - BLOCKS_BACK, head["first_height"])
 
     while height <= last:
         place = Place(height, None, 0, set())
-        blocks = network.first(
-            lambda node: network.next_blocks(node, place), deadline)
+        blocks = network.first(lambda node: network.next_blocks(node, place), deadline)
         if not blocks:
             break
         height += len(blocks)
-        for op in (op for block in blocks
-                   if block["time"] >= head["time"] - REFUSAL_MS
-                   for tx in block_of(block).transactions for op in tx.operations):
-            if (op.name == "clear" and op.fields["reservation"] == record["id"] and
-                    op.fields["nonce"] == record["nonce"] and
-                    op.code in PORT_REFUSALS):
+        for op in (
+            op
+            for block in blocks
+            if block["time"] >= head["time"] - REFUSAL_MS
+            for tx in block_of(block).transactions
+            for op in tx.operations
+        ):
+            if (
+                op.name == "clear"
+                and op.fields["reservation"] == record["id"]
+                and op.fields["nonce"] == record["nonce"]
+                and op.code in PORT_REFUSALS
+            ):
                 code = op.code
     return code
 
 
-def is_landing(evaluators: Evaluators | None, reservation: bytes,
-               deadline: float) -> bool:
+def is_landing(evaluators: Evaluators | None, reservation: bytes, deadline: float) -> bool:
     """True if an evaluator shows that this reservation is a landing."""
     if evaluators is None:
         return False
@@ -87,8 +106,7 @@ def is_landing(evaluators: Evaluators | None, reservation: bytes,
     return bool(last["movement"] == ARRIVAL or last["flags"] & AIRBORNE)
 
 
-def request_status(evaluators: Evaluators, reservation: bytes,
-                   deadline: float) -> RequestStatus:
+def request_status(evaluators: Evaluators, reservation: bytes, deadline: float) -> RequestStatus:
     least = evaluators.network.final_height(deadline)
     port = evaluators.history(reservation, deadline)[-1]["reservation"]["port"]
     _, _, records = evaluators.port(port, least, deadline)
@@ -100,8 +118,9 @@ def request_status(evaluators: Evaluators, reservation: bytes,
     # The history must not be older than the timetable.
     history = evaluators.history(reservation, deadline)
     if not live and history[-1]["to"] in (0, CONFIRMED):
-        raise NoAnswer("the reservation has just moved, or the evaluator lacks "
-                       "the block with its end; ask again")
+        raise NoAnswer(
+            "the reservation has just moved, or the evaluator lacks "
+            "the block with its end; ask again"
+        )
     nonce = (live or history[-1]["reservation"])["nonce"]
-    return (status_of("closed", why_closed(history, nonce)) if nonce
-            else status_of("none", "none"))
+    return status_of("closed", why_closed(history, nonce)) if nonce else status_of("none", "none")

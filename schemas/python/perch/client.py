@@ -1,4 +1,5 @@
 """perch/client.py -- the calls of a client."""
+
 import os
 import pathlib
 import re
@@ -17,8 +18,20 @@ from .messages import RULES, STATES, Fields, check, must, with_ids
 from .network import Network
 from .proofs import block_of
 from .transactions import Signed, encode_operations, settle, sign
-from .values import (MILLISECOND, Abort, Block, Flight, Inquiry, Operation, Price,
-                     RequestStatus, Reservation, limits_of, ms_of, window_of)
+from .values import (
+    MILLISECOND,
+    Abort,
+    Block,
+    Flight,
+    Inquiry,
+    Operation,
+    Price,
+    RequestStatus,
+    Reservation,
+    limits_of,
+    ms_of,
+    window_of,
+)
 
 Path = str | os.PathLike[str]
 DEPARTURE, ARRIVAL = 1, 2  # movements
@@ -40,17 +53,24 @@ class Client:
     file exists, they send its bytes again, and these take effect only once.
     """
 
-    def __init__(self, genesis: Path, key: Path | None = None, *,
-                 evaluator: str | Sequence[str] | None = None,
-                 timeout: timedelta = timedelta(minutes=1)) -> None:
+    def __init__(
+        self,
+        genesis: Path,
+        key: Path | None = None,
+        *,
+        evaluator: str | Sequence[str] | None = None,
+        timeout: timedelta = timedelta(minutes=1),
+    ) -> None:
         read = read_genesis(pathlib.Path(genesis))
         self._can_sign, self._timeout_s = key is not None, timeout.total_seconds()
-        self._identity = Identity(read.network, os.urandom(32) if key is None
-                                  else read_seed(pathlib.Path(key)))
+        self._identity = Identity(
+            read.network, os.urandom(32) if key is None else read_seed(pathlib.Path(key))
+        )
         self._links = Links(self._identity, read.chain)
         self._network = Network(read, self._links)
-        self._evaluator = None if evaluator is None else Evaluators(
-            self._network, parse_evaluators(evaluator))
+        self._evaluator = (
+            None if evaluator is None else Evaluators(self._network, parse_evaluators(evaluator))
+        )
 
     @property
     def key(self) -> str:
@@ -69,53 +89,98 @@ class Client:
 
     # ---- calls that sign ----
 
-    def reserve(self, port: str, pad: str, start: datetime,
-                end: datetime | timedelta, *, aircraft: str = "",
-                price_max: Price | None = None,
-                file: Path | None = None) -> Reservation:
+    def reserve(
+        self,
+        port: str,
+        pad: str,
+        start: datetime,
+        end: datetime | timedelta,
+        *,
+        aircraft: str = "",
+        price_max: Price | None = None,
+        file: Path | None = None,
+    ) -> Reservation:
         """Reserve a pad. Without `price_max`, the slot must cost nothing."""
-        made, = self.submit(("reserve", {
-            "port": port, "pad": pad, **window_of(start, end),
-            "aircraft": aircraft, **limits_of(price_max)}), file=file)
+        (made,) = self.submit(
+            (
+                "reserve",
+                {
+                    "port": port,
+                    "pad": pad,
+                    **window_of(start, end),
+                    "aircraft": aircraft,
+                    **limits_of(price_max),
+                },
+            ),
+            file=file,
+        )
         assert made.reservation
         return made.reservation
 
-    def fly(self, aircraft: str, departure: tuple[str, str, datetime],
-            arrival: tuple[str, str, datetime], *,
-            slot: timedelta = timedelta(minutes=5),
-            departure_price_max: Price | None = None,
-            arrival_price_max: Price | None = None,
-            after: Reservation | None = None,
-            turnaround_price_max: Price | None = None,
-            file: Path | None = None) -> Flight:
+    def fly(
+        self,
+        aircraft: str,
+        departure: tuple[str, str, datetime],
+        arrival: tuple[str, str, datetime],
+        *,
+        slot: timedelta = timedelta(minutes=5),
+        departure_price_max: Price | None = None,
+        arrival_price_max: Price | None = None,
+        after: Reservation | None = None,
+        turnaround_price_max: Price | None = None,
+        file: Path | None = None,
+    ) -> Flight:
         """Reserve a take-off and a landing: both, or neither. Each is (port,
         pad, start), and lasts `slot`. `after` is the aircraft's last landing:
         the flight must start on its pad, which is then held until the take-off.
         That needs an evaluator."""
-        hold = [] if after is None else self._turnaround(
-            after, departure, turnaround_price_max)
-        first, second, *_ = self.submit(*(("reserve", {
-            "port": port, "pad": pad, **window_of(start, slot),
-            "aircraft": aircraft, "pair": 1, "movement": movement,
-            **limits_of(price_max),
-        }) for (port, pad, start), movement, price_max in (
-            (departure, DEPARTURE, departure_price_max),
-            (arrival, ARRIVAL, arrival_price_max))), *hold, file=file)
+        hold = [] if after is None else self._turnaround(after, departure, turnaround_price_max)
+        first, second, *_ = self.submit(
+            *(
+                (
+                    "reserve",
+                    {
+                        "port": port,
+                        "pad": pad,
+                        **window_of(start, slot),
+                        "aircraft": aircraft,
+                        "pair": 1,
+                        "movement": movement,
+                        **limits_of(price_max),
+                    },
+                )
+                for (port, pad, start), movement, price_max in (
+                    (departure, DEPARTURE, departure_price_max),
+                    (arrival, ARRIVAL, arrival_price_max),
+                )
+            ),
+            *hold,
+            file=file,
+        )
         assert first.reservation and second.reservation
         return Flight(first.reservation, second.reservation)
 
-    def cancel(self, reservation: Reservation | str, *,
-               after: Reservation | None = None,
-               file: Path | None = None) -> None:
+    def cancel(
+        self,
+        reservation: Reservation | str,
+        *,
+        after: Reservation | None = None,
+        file: Path | None = None,
+    ) -> None:
         """Cancel a reservation, and the other half of its flight. With the
         `after` of fly(), a second transaction gives the turnaround back."""
         self.submit(("cancel", {"reservation": id_of(reservation)}), file=file)
         if after is not None:
             self._give_back(after)
 
-    def request_clearance(self, reservation: Reservation | str, *,
-                          now: bool = False, aircraft: str = "",
-                          valid: timedelta | None = None) -> None:
+    def request_clearance(
+        self,
+        reservation: Reservation | str,
+        *,
+        now: bool = False,
+        aircraft: str = "",
+        valid: timedelta | None = None,
+    ) -> None:
         """Ask the port for a clearance to take off or land. The request stays
         open until the port answers: see request_status() and abort(). With `now`,
         an aircraft that has landed on the pad leaves before its window. `aircraft`
@@ -126,20 +191,25 @@ class Client:
         request = {**named, "nonce": now_ms(), "aircraft": aircraft}
         operations: list[tuple[str, Fields]] = [
             *([("leave_early", named)] if now else []),
-            ("request_clearance", request)]
+            ("request_clearance", request),
+        ]
         try:
             self.submit(*operations, valid=TAKE_OFF_VALID if valid is None else valid)
         except Refused as refused:
-            if refused.code != "expired" or valid or not is_landing(
-                    self._evaluator, id_of(reservation), self._deadline()):
+            if (
+                refused.code != "expired"
+                or valid
+                or not is_landing(self._evaluator, id_of(reservation), self._deadline())
+            ):
                 raise
             self.submit(*operations)
 
     def abort(self, reservation: Reservation | str) -> Abort:
         """Stop a take-off, before or after its clearance, and keep its slot. Give
         either half of the flight. After any error, the aircraft may start."""
-        done, = self.submit(("abort_take_off", {
-            "reservation": id_of(reservation), "nonce": now_ms()}))
+        (done,) = self.submit(
+            ("abort_take_off", {"reservation": id_of(reservation), "nonce": now_ms()})
+        )
         return Abort(may_start="state" not in done.details)
 
     def end_flight(self, landing: Reservation | str) -> None:
@@ -154,51 +224,61 @@ class Client:
         """Report, with the port's key, that an aircraft is at home on this pad."""
         self.submit(("parked", {"port": port, "pad": pad, "aircraft": aircraft}))
 
-    def submit(self, *operations: tuple[str, Fields], file: Path | None = None,
-               valid: timedelta | None = None) -> list[Operation]:
+    def submit(
+        self,
+        *operations: tuple[str, Fields],
+        file: Path | None = None,
+        valid: timedelta | None = None,
+    ) -> list[Operation]:
         """Sign any operations of schemas/messages.md, as (NAME, fields) for
         op_NAME. All take effect, or none. They expire if no block has them after
         `valid`: by default a minute."""
-        must(valid is None or timedelta(0) < valid <= timedelta(minutes=4),
-             f"valid: {valid}, not above 0 and up to 4 minutes")
-        must(self._can_sign, "this is signed; give Client the wallet's key file "
-             "(perch-wallet key new)")
+        must(
+            valid is None or timedelta(0) < valid <= timedelta(minutes=4),
+            f"valid: {valid}, not above 0 and up to 4 minutes",
+        )
+        must(
+            self._can_sign,
+            "this is signed; give Client the wallet's key file (perch-wallet key new)",
+        )
         must(file != "", "the path of the transaction's file is empty")
-        signed = sign(self._identity, encode_operations(operations),
-                      None if file is None else pathlib.Path(file),
-                      None if valid is None else valid // MILLISECOND)
+        signed = sign(
+            self._identity,
+            encode_operations(operations),
+            None if file is None else pathlib.Path(file),
+            None if valid is None else valid // MILLISECOND,
+        )
         return settle(self._network, signed, self._deadline())
 
     def resume(self, transaction: Path | bytes) -> list[Operation]:
         """Send a transaction again, and return its outcome. Give its file, or
         `transaction` of an OutcomeUnknown."""
         network = self._identity.network
-        signed = (Signed(network, transaction, "the argument")
-                  if isinstance(transaction, bytes) else
-                  Signed(network, pathlib.Path(transaction).read_bytes(),
-                         transaction))
+        signed = (
+            Signed(network, transaction, "the argument")
+            if isinstance(transaction, bytes)
+            else Signed(network, pathlib.Path(transaction).read_bytes(), transaction)
+        )
         return settle(self._network, signed, self._deadline())
 
     # ---- calls that read ----
 
-    def inquire(self, port: str, start: datetime,
-                end: datetime | timedelta) -> Inquiry:
+    def inquire(self, port: str, start: datetime, end: datetime | timedelta) -> Inquiry:
         """Return a port's free pads and reservations in a window. The answer is
         proved, and includes all that was final before this call. Only Refused
         ("not_found": there is no such port) is the evaluator's word."""
         window = window_of(start, end)
         check("inquire_query", {"port": port, **window})
         return self._need_evaluator().inquire(
-            port, window["start"], window["end"], self._deadline())
+            port, window["start"], window["end"], self._deadline()
+        )
 
     def request_status(self, reservation: Reservation | str) -> RequestStatus:
         """Return what became of the last request for a clearance. An open request
         and its refusal are proved; the rest is the evaluator's word."""
-        return request_status(self._need_evaluator(), id_of(reservation),
-                              self._deadline())
+        return request_status(self._need_evaluator(), id_of(reservation), self._deadline())
 
-    def blocks(self, height: int = 1,
-               parent: str | None = None) -> Iterator[Block]:
+    def blocks(self, height: int = 1, parent: str | None = None) -> Iterator[Block]:
         """Yield all certified blocks from a height on, in order, for ever.
         `parent` is the hash of the block before, if you have read that."""
         check("next_query", {"from": height})
@@ -218,61 +298,91 @@ class Client:
         if name == "tx" and self._network.genesis.max_faulty > 0:
             return self._network.confirmed_status(fields, self._deadline())
         return self._network.first(
-            lambda node: self._links.ask(node, rule, **fields), self._deadline())
+            lambda node: self._links.ask(node, rule, **fields), self._deadline()
+        )
 
-    def _turnaround(self, landing: Reservation,
-                    departure: tuple[str, str, datetime],
-                    price_max: Price | None) -> list[tuple[str, Fields]]:
+    def _turnaround(
+        self, landing: Reservation, departure: tuple[str, str, datetime], price_max: Price | None
+    ) -> list[tuple[str, Fields]]:
         """Return the operation that extends a landing up to a take-off."""
         if not isinstance(landing, Reservation):
             raise TypeError(f"after: {landing!r:.60}, not a perch.Reservation")
         port, pad, start = departure
-        must((port, pad) == (landing.port, landing.pad), "after: the aircraft "
-             f"lands on {landing.port}/{landing.pad}, not on {port}/{pad}; take "
-             "off there, or omit `after` if it is carried away")
+        must(
+            (port, pad) == (landing.port, landing.pad),
+            "after: the aircraft "
+            f"lands on {landing.port}/{landing.pad}, not on {port}/{pad}; take "
+            "off there, or omit `after` if it is carried away",
+        )
         limits = limits_of(price_max or Price(0, ""))
 
         record = self.ask("timetable", port=port)["port"]
         end = ms_of("start", start) - record["before"] - record["after"]
         if end <= ms_of("after", landing.end):
             return []
-        hold = [("extend", {
-            "reservation": parse_hex("after", landing.id, 16), "end": end,
-            "price_max": limits["price_max"], "currency": limits["currency"]})]
+        hold = [
+            (
+                "extend",
+                {
+                    "reservation": parse_hex("after", landing.id, 16),
+                    "end": end,
+                    "price_max": limits["price_max"],
+                    "currency": limits["currency"],
+                },
+            )
+        ]
 
         # The ledger refuses no price for an aircraft in the air: it charges the
         # hourly rate of the booking.
-        for quote in self.ask("quote", wallet=self._identity.key,
-                              op=encode_operations(hold)[0])["quote"]:
+        for quote in self.ask("quote", wallet=self._identity.key, op=encode_operations(hold)[0])[
+            "quote"
+        ]:
             is_same = quote["currency"] == limits["currency"]
             if quote["price"] > (limits["price_max"] if is_same else 0):
-                raise Refused("price", "the turnaround costs more than "
-                              "turnaround_price_max; raise that", quote, 2)
+                raise Refused(
+                    "price",
+                    "the turnaround costs more than turnaround_price_max; raise that",
+                    quote,
+                    2,
+                )
         return hold
 
     def _give_back(self, landing: Reservation) -> None:
         """Restore the end of a landing, unless its aircraft needs the time."""
         window = window_of(landing.start, landing.end)
         self.inquire(landing.port, landing.start, landing.end)  # awaits the hold
-        for record in self.ask("inquire", port=landing.port, pad=landing.pad,
-                               **window)["reservations"]:
-            if (record["id"].hex() == landing.id and
-                    STATES[record["state"]] == "confirmed" and
-                    not record["flags"] & AIRBORNE and
-                    record["start"] == window["start"] and
-                    record["end"] > window["end"]):
-                self.submit(("amend", {
-                    "reservation": record["id"], "version": record["version"],
-                    "pad": landing.pad, **window}))
+        for record in self.ask("inquire", port=landing.port, pad=landing.pad, **window)[
+            "reservations"
+        ]:
+            if (
+                record["id"].hex() == landing.id
+                and STATES[record["state"]] == "confirmed"
+                and not record["flags"] & AIRBORNE
+                and record["start"] == window["start"]
+                and record["end"] > window["end"]
+            ):
+                self.submit(
+                    (
+                        "amend",
+                        {
+                            "reservation": record["id"],
+                            "version": record["version"],
+                            "pad": landing.pad,
+                            **window,
+                        },
+                    )
+                )
 
     def _deadline(self) -> float:
         return time.monotonic() + self._timeout_s
 
     def _need_evaluator(self) -> Evaluators:
         if self._evaluator is None:
-            raise ValueError("this needs an evaluator, and a genesis has no "
-                             'address of one; give Client evaluator="KEY@tcp://'
-                             'host:port", as in the wallet\'s settings')
+            raise ValueError(
+                "this needs an evaluator, and a genesis has no "
+                'address of one; give Client evaluator="KEY@tcp://'
+                "host:port\", as in the wallet's settings"
+            )
         return self._evaluator
 
 
@@ -286,7 +396,8 @@ def id_of(reservation: Reservation | str) -> bytes:
 
 
 def parse_hex(name: str, digits: str, size: int) -> bytes:
-    must(isinstance(digits, str) and re.fullmatch(
-        "[0-9a-fA-F]{%d}" % (2 * size), digits),
-        f"{name}: {digits!r:.80}, not {2 * size} hex digits")
+    must(
+        isinstance(digits, str) and re.fullmatch(f"[0-9a-fA-F]{{{2 * size}}}", digits),
+        f"{name}: {digits!r:.80}, not {2 * size} hex digits",
+    )
     return bytes.fromhex(digits)

@@ -1,5 +1,6 @@
 """perch/errors.py -- the errors of a client. A wrong argument is a TypeError or
 a ValueError."""
+
 from .messages import Fields
 from .values import Conflict, Price, Slot, conflict_of, quote_of, slot_of
 
@@ -20,17 +21,17 @@ class Refused(PerchError):
     details    all details of the receipt, such as a port's rule
     """
 
-    def __init__(self, code: str, text: str, details: Fields | None = None,
-                 operation: int | None = None) -> None:
+    def __init__(
+        self, code: str, text: str, details: Fields | None = None, operation: int | None = None
+    ) -> None:
         super().__init__(code, text)
         self.code, self.text, self.operation = code, text, operation
         self.details = details or {}
         self.conflicts: list[Conflict] = [
-            conflict_of(each) for each in self.details.get("conflicts", [])]
-        self.free: list[Slot] = [
-            slot_of(each) for each in self.details.get("free", [])]
-        self.quote: Price | None = (
-            quote_of(self.details) if "hourly" in self.details else None)
+            conflict_of(each) for each in self.details.get("conflicts", [])
+        ]
+        self.free: list[Slot] = [slot_of(each) for each in self.details.get("free", [])]
+        self.quote: Price | None = quote_of(self.details) if "hourly" in self.details else None
 
     def __str__(self) -> str:
         return f"{self.code}: {self.text}"

@@ -1,5 +1,6 @@
 """perch/evaluator.py -- asks an evaluator, and proves a port's reservations
 (schemas/protocol.md, section 8)."""
+
 import time
 from collections.abc import Callable
 from typing import TypeVar
@@ -16,17 +17,17 @@ T = TypeVar("T")
 WRONG_QUERY = {"not_found", "exists", "length", "time", "text", "encoding"}
 
 
-def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int,
-            end: int) -> bool:
+def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int, end: int) -> bool:
     """Pads of one group exclude each other, and so do the port's buffers."""
-    group = {each["name"] for each in port["pads"]
-             if each["group"] == pad["group"]}
+    group = {each["name"] for each in port["pads"] if each["group"] == pad["group"]}
     gap = port["before"] + port["after"]
     is_closed = not pad["open"] or any(
-        each["from"] < end and start < each["until"] for each in pad["closures"])
+        each["from"] < end and start < each["until"] for each in pad["closures"]
+    )
     return not is_closed and not any(
-        each["pad"] in group and each["start"] < end + gap and
-        start < each["end"] + gap for each in reservations)
+        each["pad"] in group and each["start"] < end + gap and start < each["end"] + gap
+        for each in reservations
+    )
 
 
 class Evaluators:
@@ -41,7 +42,7 @@ class Evaluators:
         """Return the first good answer. An evaluator that lies or refuses is
         not asked again in this call. A refusal of the query itself stands when
         each evaluator has had its turn."""
-        left = self.all[self.current:] + self.all[:self.current]
+        left = self.all[self.current :] + self.all[: self.current]
         refusal: Refused | None = None
         failure: Exception
         while True:
@@ -51,8 +52,9 @@ class Evaluators:
                     self.current = self.all.index(evaluator)
                     return answer
                 except (Unproved, Malformed) as error:
-                    failure = Unproved(f"the evaluator sent {error}; tell its "
-                                       "owner, and use another one")
+                    failure = Unproved(
+                        f"the evaluator sent {error}; tell its owner, and use another one"
+                    )
                     left.remove(evaluator)
                 except Refused as error:
                     failure = error
@@ -82,22 +84,20 @@ class Evaluators:
             if "as_of" in answer and answer["as_of"]["height"] < height:
                 raise NoAnswer(f"it lacks block {height}")
             return answer
+
         return self.retry(question, deadline)
 
-    def port(self, name: str, least: int,
-             deadline: float) -> tuple[int, Fields, list[Fields]]:
-        return self.retry(
-            lambda each: each.read_port(name, least, self.share(deadline)),
-            deadline)
+    def port(self, name: str, least: int, deadline: float) -> tuple[int, Fields, list[Fields]]:
+        return self.retry(lambda each: each.read_port(name, least, self.share(deadline)), deadline)
 
     def history(self, reservation: bytes, deadline: float) -> list[Fields]:
         """Return the changes of a reservation, at least one, without a proof."""
         height = self.network.height
-        return self.retry(lambda each: each.read_history(
-            reservation, height, self.share(deadline)), deadline)
+        return self.retry(
+            lambda each: each.read_history(reservation, height, self.share(deadline)), deadline
+        )
 
-    def inquire(self, name: str, start: int, end: int,
-                deadline: float) -> Inquiry:
+    def inquire(self, name: str, start: int, end: int, deadline: float) -> Inquiry:
         least = self.network.final_height(deadline)
         if least == 0:  # no block can prove the state of the genesis
             if name not in self.network.genesis.pads:
@@ -106,42 +106,48 @@ class Evaluators:
 
         height, port, records = self.port(name, least, deadline)
         return Inquiry(
-            [pad["name"] for pad in port["pads"]
-             if is_free(port, pad, records, start, end)],
-            [reservation_of(each) for each in records
-             if each["start"] < end and start < each["end"]], height)
+            [pad["name"] for pad in port["pads"] if is_free(port, pad, records, start, end)],
+            [
+                reservation_of(each)
+                for each in records
+                if each["start"] < end and start < each["end"]
+            ],
+            height,
+        )
 
 
 class Evaluator:
     def __init__(self, network: Network, server: Server) -> None:
         self.network, self.links, self.server = network, network.links, server
 
-    def read_port(self, name: str, least: int,
-                  deadline: float) -> tuple[int, Fields, list[Fields]]:
+    def read_port(self, name: str, least: int, deadline: float) -> tuple[int, Fields, list[Fields]]:
         """Return the height, the record and all live reservations of a port,
         proved by a block that is not below `least`."""
         proof = self.ask_proof(name, least)
         header = open_header(self.network.genesis, proof["header"])
         port = decode("record_port", proof["port"])
         verify(port["name"] == name, "the proof of another port")
-        verify(state_root(proof) == header["state_root"],
-               "a proof that does not match its block")
+        verify(state_root(proof) == header["state_root"], "a proof that does not match its block")
         if header["height"] < least:
             raise NoAnswer(f"it lacks block {least}")
 
         records = self.read_timetable(name, header["height"], deadline)
-        verify(live_hash(proof, records) == proof["live"],
-               "reservations that do not match their proof")
+        verify(
+            live_hash(proof, records) == proof["live"], "reservations that do not match their proof"
+        )
         self.confirm(header, deadline)
         return header["height"], port, records
 
-    def read_history(self, reservation: bytes, least: int,
-                     deadline: float) -> list[Fields]:
+    def read_history(self, reservation: bytes, least: int, deadline: float) -> list[Fields]:
         entries: list[Fields] = []
         while time.monotonic() <= deadline:
             page = self.links.ask(
-                self.server, "history_query", "history", reservation=reservation,
-                after=entries[-1]["sequence"] if entries else 0)
+                self.server,
+                "history_query",
+                "history",
+                reservation=reservation,
+                after=entries[-1]["sequence"] if entries else 0,
+            )
             if page["as_of"]["height"] < least:
                 raise NoAnswer(f"it lacks block {least}")
             entries += page["transitions"]
@@ -156,11 +162,11 @@ class Evaluator:
         network, height = self.network, header["height"]
         try:
             statement = network.first(
-                lambda node: network.certified_statement(node, height), deadline)
+                lambda node: network.certified_statement(node, height), deadline
+            )
         except Refused as refused:  # the caller would read "no such port"
             raise NoAnswer(f"no node has its block {height}") from refused
-        verify(statement["hash"] == header["hash"],
-               "a block that the voters have not signed")
+        verify(statement["hash"] == header["hash"], "a block that the voters have not signed")
 
     def ask_proof(self, name: str, least: int) -> Fields:
         try:
@@ -169,25 +175,25 @@ class Evaluator:
             # An evaluator that is behind lacks new ports, and at first all.
             ports = self.links.ask(self.server, "ports_query", "ports", prefix=name)
             if ports["as_of"]["height"] < least or any(
-                    port["name"] == name for port in ports["ports"]):
+                port["name"] == name for port in ports["ports"]
+            ):
                 raise NoAnswer("it has no proof of this port yet") from None
             raise
 
-    def read_timetable(self, name: str, height: int,
-                       deadline: float) -> list[Fields]:
+    def read_timetable(self, name: str, height: int, deadline: float) -> list[Fields]:
         """Pages overlap. The evaluator serves them from a copy that it made for
         the last proof on this connection."""
         records: dict[bytes, Fields] = {}
         start = 0
         while time.monotonic() <= deadline:
-            page = self.links.ask(self.server, "timetable_query", "timetable",
-                                  port=name, from_=start)
+            page = self.links.ask(
+                self.server, "timetable_query", "timetable", port=name, from_=start
+            )
             if page["as_of"]["height"] != height:
                 raise NoAnswer("its timetable is of another block than its proof")
             count = len(records)
             records.update((each["id"], each) for each in page["reservations"])
             if not page["more"] or len(records) == count:
-                return sorted(records.values(),
-                              key=lambda each: (each["start"], each["id"]))
+                return sorted(records.values(), key=lambda each: (each["start"], each["id"]))
             start = page["reservations"][-1]["start"]
         raise NoAnswer("it is behind, or its timetable does not end")

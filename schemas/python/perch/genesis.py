@@ -3,6 +3,7 @@ is the network id.
 
 This reads only the settings that a client needs. The nodes check the others.
 """
+
 import pathlib
 import re
 from collections.abc import Sequence
@@ -13,14 +14,18 @@ from .keys import h, parse_key
 from .messages import ENGINES, must
 
 # A value is in quotation marks, or else it ends before a comment.
-LINE = re.compile(r"""((?:    )*)([\w-]+) *"""
-                  r"""(?:= *(?:"([^"]*)"|'([^']*)'|(?!["' ])([^#]*?)) *)?"""
-                  r"""(?:#.*)?""", re.ASCII)
+LINE = re.compile(
+    r"""((?:    )*)([\w-]+) *"""
+    r"""(?:= *(?:"([^"]*)"|'([^']*)'|(?!["' ])([^#]*?)) *)?"""
+    r"""(?:#.*)?""",
+    re.ASCII,
+)
 
 
 @dataclass(frozen=True)
 class Server:
     """A node or an evaluator. `request` is its endpoint."""
+
     name: str
     key: bytes
     request: str
@@ -39,19 +44,19 @@ class Genesis:
 
 def parse_zpl(text: str) -> dict[str, Any]:
     """Return the tree of settings. A name has a text, or a dictionary."""
-    must(not re.search("^\xef\xbb\xbf|[\r\x1a]", text),
-         "Windows has changed this file, so it defines another network; copy "
-         "the original again")
+    must(
+        not re.search("^\xef\xbb\xbf|[\r\x1a]", text),
+        "Windows has changed this file, so it defines another network; copy the original again",
+    )
     levels: list[dict[str, Any]] = [{}]
     for number, line in enumerate(text.split("\n"), 1):
         if re.fullmatch(" *(#.*)?", line):
             continue
         found = LINE.fullmatch(line)
         if not found or len(found[1]) // 4 >= len(levels):
-            raise ValueError(f"line {number} is not ZPL; give the network's "
-                             "genesis file")
+            raise ValueError(f"line {number} is not ZPL; give the network's genesis file")
 
-        del levels[len(found[1]) // 4 + 1:]
+        del levels[len(found[1]) // 4 + 1 :]
         name, below = found[2], dict[str, Any]()
         must(name not in levels[-1], f"line {number}: {name} is here twice")
         levels[-1][name] = found[3] or found[4] or found[5] or below
@@ -63,15 +68,19 @@ def genesis_of(path: pathlib.Path, data: bytes) -> Genesis:
     tree = parse_zpl(data.decode("latin-1"))  # a comment may have any bytes
     engine = next(iter(tree.get("chains", {}).values()), "raft")
     must(engine in ENGINES, f"chains: this client lacks the engine {engine}")
-    nodes = [Server(name, parse_key(name, node["key"]), node["request"])
-             for name, node in tree["nodes"].items()]
+    nodes = [
+        Server(name, parse_key(name, node["key"]), node["request"])
+        for name, node in tree["nodes"].items()
+    ]
     return Genesis(
-        path, h(data), ENGINES.index(engine),
-        int(tree["perch"].get("max-faulty", "0")), nodes,
-        [node.key for node in nodes
-         if tree["nodes"][node.name].get("role") != "learner"],
-        {name: list(port["pads"])
-         for name, port in tree.get("ports", {}).items()})
+        path,
+        h(data),
+        ENGINES.index(engine),
+        int(tree["perch"].get("max-faulty", "0")),
+        nodes,
+        [node.key for node in nodes if tree["nodes"][node.name].get("role") != "learner"],
+        {name: list(port["pads"]) for name, port in tree.get("ports", {}).items()},
+    )
 
 
 def read_genesis(path: pathlib.Path) -> Genesis:
@@ -80,14 +89,14 @@ def read_genesis(path: pathlib.Path) -> Genesis:
     except ValueError as error:
         raise ValueError(f"{path}: {error}") from None
     except (KeyError, TypeError, AttributeError) as error:
-        raise ValueError(f"{path}: a setting is missing or misplaced ({error}); "
-                         "give the network's genesis file") from None
+        raise ValueError(
+            f"{path}: a setting is missing or misplaced ({error}); give the network's genesis file"
+        ) from None
 
 
 def parse_evaluator(text: str) -> Server:
     key, _, request = text.partition("@")
-    must(request.startswith("tcp://"),
-         f"evaluator: {text!r:.200}, not KEY@tcp://host:port")
+    must(request.startswith("tcp://"), f"evaluator: {text!r:.200}, not KEY@tcp://host:port")
     return Server("the evaluator", parse_key("evaluator", key), request)
 
 

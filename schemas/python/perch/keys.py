@@ -4,6 +4,7 @@ and 4).
 Only libsodium decides whether a signature is valid: other libraries accept some
 that the nodes refuse.
 """
+
 import hashlib
 import pathlib
 import re
@@ -40,8 +41,9 @@ def parse_key(name: str, digits: str) -> bytes:
         key = bytes.fromhex(digits)
         curve_key(key)
     except (ValueError, nacl.exceptions.CryptoError):
-        raise ValueError(f"{name}: not a key; that is 64 hex digits "
-                         "(perch-wallet key show)") from None
+        raise ValueError(
+            f"{name}: not a key; that is 64 hex digits (perch-wallet key show)"
+        ) from None
     return key
 
 
@@ -60,13 +62,23 @@ class Identity:
         self.key = self.secret.verify_key.encode()
 
     def envelope(self, name: str, body: bytes) -> bytes:
-        signature = b"" if "signed" not in RULES[name] else self.secret.sign(
-            signed_bytes(name, self.network, body)).signature
-        return pack("envelope", version=1, type=RULES[name]["message"],
-                    sender=self.key, body=body, signature=signature)
+        signature = (
+            b""
+            if "signed" not in RULES[name]
+            else self.secret.sign(signed_bytes(name, self.network, body)).signature
+        )
+        return pack(
+            "envelope",
+            version=1,
+            type=RULES[name]["message"],
+            sender=self.key,
+            body=body,
+            signature=signature,
+        )
 
-    def connect(self, socket: "zmq.Socket[bytes]", endpoint: str, server: bytes,
-                ipv6: bool = True) -> "zmq.Socket[bytes]":
+    def connect(
+        self, socket: "zmq.Socket[bytes]", endpoint: str, server: bytes, ipv6: bool = True
+    ) -> "zmq.Socket[bytes]":
         """Connect a socket. Only the server with this key can answer. ipv6:
         use the IPv6 address of a host that has one."""
         socket.ipv6 = ipv6
@@ -75,9 +87,11 @@ class Identity:
         socket.rcvhwm = 0 if socket.type == zmq.DEALER else 1000
 
         secret = self.secret.to_curve25519_private_key()
-        for option, key in ((zmq.CURVE_SECRETKEY, secret.encode()),
-                            (zmq.CURVE_PUBLICKEY, secret.public_key.encode()),
-                            (zmq.CURVE_SERVERKEY, curve_key(server))):
+        for option, key in (
+            (zmq.CURVE_SECRETKEY, secret.encode()),
+            (zmq.CURVE_PUBLICKEY, secret.public_key.encode()),
+            (zmq.CURVE_SERVERKEY, curve_key(server)),
+        ):
             socket.set(option, key)
         socket.connect(endpoint)
         return socket

@@ -1,5 +1,6 @@
 """perch/links.py -- sends one request to one server (schemas/protocol.md,
 sections 3 and 5)."""
+
 import contextlib
 import os
 import re
@@ -17,8 +18,7 @@ from .messages import NAMES, RULES, Fields, decode, pack
 WIRE_VERSION = 6
 ANSWER_S = 3.0  # a server that has not answered by then is down
 HELLO_MAX_S = 12.0  # over a slow link, the first answer takes longer
-TEMPORARY = ("behind", "busy", "disk_full", "full", "signers", "timeout",
-             "unreachable", "waits")
+TEMPORARY = ("behind", "busy", "disk_full", "full", "signers", "timeout", "unreachable", "waits")
 
 
 def ipv6_options(endpoint: str) -> list[bool]:
@@ -70,8 +70,9 @@ class Links:
         """Wait longer for the next connection."""
         self.hello_s = min(2 * self.hello_s, HELLO_MAX_S)
 
-    def ask(self, server: Server, rule: str, expected: str | None = None, /,
-            **fields: Any) -> Fields:
+    def ask(
+        self, server: Server, rule: str, expected: str | None = None, /, **fields: Any
+    ) -> Fields:
         """Return the answer, which must be the message `expected`. NoAnswer:
         there is none, or the server cannot answer at present."""
         if server not in self.sockets:
@@ -86,22 +87,29 @@ class Links:
         try:
             for ipv6 in ipv6_options(server.request):
                 sockets.append(zmq.Context.instance().socket(zmq.DEALER))
-                self.identity.connect(sockets[-1], server.request, server.key,
-                                      ipv6)
-            self.exchange(server, "hello", "hello", {
-                "wire_version": WIRE_VERSION, "release": "perch.py",
-                "network": self.identity.network, "key": self.identity.key,
-            }, self.hello_s)
+                self.identity.connect(sockets[-1], server.request, server.key, ipv6)
+            self.exchange(
+                server,
+                "hello",
+                "hello",
+                {
+                    "wire_version": WIRE_VERSION,
+                    "release": "perch.py",
+                    "network": self.identity.network,
+                    "key": self.identity.key,
+                },
+                self.hello_s,
+            )
         except BaseException as error:
             self.sockets.close(server)
             if isinstance(error, zmq.ZMQError):  # the ledger takes any endpoint
                 raise NoAnswer(f"{server.request}: {error}") from error
             raise
-        self.hello_s = min(max(ANSWER_S, 2 * (time.monotonic() - begun)),
-                           HELLO_MAX_S)
+        self.hello_s = min(max(ANSWER_S, 2 * (time.monotonic() - begun)), HELLO_MAX_S)
 
-    def exchange(self, server: Server, rule: str, expected: str | None,
-                 fields: Fields, seconds: float) -> Fields:
+    def exchange(
+        self, server: Server, rule: str, expected: str | None, fields: Fields, seconds: float
+    ) -> Fields:
         request = os.urandom(8)
         frames = [request, self.identity.envelope(rule, pack(rule, **fields))]
         for socket in self.sockets[server]:
@@ -114,8 +122,7 @@ class Links:
         if name == "refused":
             refused = decode(name, envelope["body"])
             code, text = printable(refused["code"]), printable(refused["text"])
-            raise (NoAnswer(f"{code}: {text}") if code in TEMPORARY
-                   else Refused(code, text))
+            raise (NoAnswer(f"{code}: {text}") if code in TEMPORARY else Refused(code, text))
         verify(name and expected in (None, name), "an answer of another type")
         return decode(name, envelope["body"])
 
@@ -129,5 +136,4 @@ class Links:
                 if len(frames) == 2 and frames[0] == request:
                     return frames[1]
         self.sockets.close(server)
-        raise NoAnswer(f"{server.request} does not answer, or does not admit "
-                       "this key")
+        raise NoAnswer(f"{server.request} does not answer, or does not admit this key")

@@ -4,6 +4,7 @@ changes (schemas/protocol.md, section 8).
 Only the present voters count, also for old blocks: nodes sign those again. So
 the key of a former voter proves nothing.
 """
+
 import contextlib
 import pathlib
 from collections.abc import Iterable
@@ -29,23 +30,28 @@ class TooFewSigners(Unproved):
 
 def statement_of(header: Fields, number: int) -> bytes:
     """Return the bytes that voters sign for a block in this round."""
-    return pack("vote_statement", chain=header["chain"], height=header["height"],
-                hash=header["hash"], state_root=header["state_root"],
-                round=number)
+    return pack(
+        "vote_statement",
+        chain=header["chain"],
+        height=header["height"],
+        hash=header["hash"],
+        state_root=header["state_root"],
+        round=number,
+    )
 
 
 def change_in(block: Fields) -> Operation | None:
     if len(block["txs"]) != 1 or len(block["receipts"]) != 1:
         return None
     operations = transaction_of(*block["txs"], *block["receipts"]).operations
-    return next((op for op in operations
-                 if op.code == "granted" and op.name in CHANGES), None)
+    return next((op for op in operations if op.code == "granted" and op.name in CHANGES), None)
 
 
 @dataclass(frozen=True)
 class Members:
     """The members after the block `height`. A change makes a new object, so
     threads can share one."""
+
     genesis: Genesis
     nodes: dict[bytes, Server]
     weights: dict[bytes, int]  # of the voters
@@ -54,7 +60,7 @@ class Members:
 
     def is_quorum(self, keys: Iterable[bytes]) -> bool:
         weights = sorted(self.weights.values(), reverse=True)
-        total, faulty = sum(weights), sum(weights[:self.genesis.max_faulty])
+        total, faulty = sum(weights), sum(weights[: self.genesis.max_faulty])
         needed = max(1, min(total, (total + faulty + 2) // 2))
         return sum(self.weights.get(key, 0) for key in set(keys)) >= needed
 
@@ -65,12 +71,15 @@ class Members:
     def verify(self, statement: bytes, signatures: list[Fields]) -> None:
         """Check that a quorum of the voters has signed a statement."""
         signers = [each["signer"] for each in signatures]
-        verify(signers == sorted(set(signers)),
-               "a certificate whose signers repeat, or are out of order")
+        verify(
+            signers == sorted(set(signers)),
+            "a certificate whose signers repeat, or are out of order",
+        )
         message = signed_bytes("precommit", self.genesis.network, statement)
-        verify(all(has_signed(each["signer"], each["signature"], message)
-                   for each in signatures),
-               "a certificate with an invalid signature")
+        verify(
+            all(has_signed(each["signer"], each["signature"], message) for each in signatures),
+            "a certificate with an invalid signature",
+        )
         if not self.is_quorum(signers):
             raise TooFewSigners("a certificate by too few voters")
 
@@ -82,14 +91,18 @@ class Members:
         if change is None or block["height"] <= self.height:
             raise Unproved("a block that is no later change of the members")
 
-        changed = replace(self.apply(change), height=block["height"],
-                          changes=(*self.changes, certified))
+        changed = replace(
+            self.apply(change), height=block["height"], changes=(*self.changes, certified)
+        )
         is_reset = change.name == "reset_nodes"
         (changed if is_reset else self).verify(
-            statement_of(block, certified["round"]), certified["signatures"])
-        verify(may_reset or not is_reset,
-               "a reset of the network; if the authority confirms it, copy its "
-               f"file GENESIS.members to {members_path(self.genesis)}")
+            statement_of(block, certified["round"]), certified["signatures"]
+        )
+        verify(
+            may_reset or not is_reset,
+            "a reset of the network; if the authority confirms it, copy its "
+            f"file GENESIS.members to {members_path(self.genesis)}",
+        )
         return changed
 
     def apply(self, change: Operation) -> "Members":
@@ -116,11 +129,13 @@ class Members:
 
 
 def first_members(genesis: Genesis) -> Members:
-    return Members(genesis, {node.key: node for node in genesis.nodes},
-                   dict.fromkeys(genesis.voters, 1))
+    return Members(
+        genesis, {node.key: node for node in genesis.nodes}, dict.fromkeys(genesis.voters, 1)
+    )
 
 
 # ---- the file GENESIS.members, which Perch's programs share ----
+
 
 def members_path(genesis: Genesis) -> pathlib.Path:
     chain = f".{genesis.chain}" if genesis.chain else ""
@@ -130,8 +145,10 @@ def members_path(genesis: Genesis) -> pathlib.Path:
 def load_changes(members: Members) -> Members:
     """Apply the stored changes that are new. A missing or damaged part does no
     harm: the nodes have these changes, too."""
-    with contextlib.suppress(OSError, ValueError, TypeError, Unproved), open(
-            members_path(members.genesis), "rb") as file:
+    with (
+        contextlib.suppress(OSError, ValueError, TypeError, Unproved),
+        open(members_path(members.genesis), "rb") as file,
+    ):
         for data in msgpack.Unpacker(file):
             certified = decode("certified", data)
             block = open_block(members.genesis, certified["block"])
@@ -141,6 +158,5 @@ def load_changes(members: Members) -> Members:
 
 
 def store_changes(members: Members) -> None:
-    data = b"".join(msgpack.packb(pack("certified", **certified))
-                    for certified in members.changes)
+    data = b"".join(msgpack.packb(pack("certified", **certified)) for certified in members.changes)
     write_durably(members_path(members.genesis), data, replace=True)

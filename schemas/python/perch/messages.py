@@ -3,6 +3,7 @@ section 2).
 
 A message is a dictionary here. On the wire it is an array, without names.
 """
+
 import json
 import re
 from importlib import resources
@@ -16,20 +17,23 @@ TABLES = json.loads((resources.files("perch") / "messages.json").read_bytes())
 RULES: dict[str, Fields] = TABLES["rules"]
 ENGINES: list[str] = TABLES["engines"]
 STATES: list[str] = TABLES["states"]
-NAMES = {rule["message"]: name for name, rule in RULES.items()
-         if "message" in rule}
+NAMES = {rule["message"]: name for name, rule in RULES.items() if "message" in rule}
 OPERATIONS = {rule["op"]: name for name, rule in RULES.items() if "op" in rule}
 # Details differ in their number of fields, or in whether the first is an array.
-DETAILS = {(len(types), not isinstance(types[0], str)): name
-           for name, rule in RULES.items() if name.startswith("detail_")
-           for types in [list(rule["fields"].values())]}
+DETAILS = {
+    (len(types), not isinstance(types[0], str)): name
+    for name, rule in RULES.items()
+    if name.startswith("detail_")
+    for types in [list(rule["fields"].values())]
+}
 EMPTY = {"uint": 0, "text": "", "bytes": b""}
 TYPES: dict[Any, tuple[Any, str, str]] = {
     "uint": (int, "an integer: see int()", ""),
     "text": (str, "a str", " bytes"),
     "bytes": (bytes, "bytes: see bytes.fromhex()", " bytes"),
     list: ((list, tuple), "a list", " fields"),
-    dict: (dict, "a dict", " fields")}
+    dict: (dict, "a dict", " fields"),
+}
 
 
 def must(condition: object, text: str) -> None:
@@ -39,15 +43,16 @@ def must(condition: object, text: str) -> None:
 
 def aircraft_id(text: str) -> str:
     """Convert an aircraft's id to the ledger's form (protocol.md, section 2)."""
-    narrow = re.sub("[\uff01-\uff5e]", lambda c: chr(ord(c[0]) - 0xfee0), text)
+    narrow = re.sub("[\uff01-\uff5e]", lambda c: chr(ord(c[0]) - 0xFEE0), text)
     bare = re.sub("[-._ \0\t-\r\xa0\u2010-\u2015\u2212\u3000\u30fc]", "", narrow)
-    must(not text or re.fullmatch("[0-9A-Za-z]{1,32}", bare),
-         "aircraft: %.60r, not 1 to 32 letters A to Z and digits" % text)
+    must(
+        not text or re.fullmatch("[0-9A-Za-z]{1,32}", bare),
+        f"aircraft: {text!r:.60}, not 1 to 32 letters A to Z and digits",
+    )
 
     bare = re.sub("^JA(?=JU.{10}$)", "", bare.upper())
     serial = bare.replace("O", "0").replace("I", "1")
-    return serial if len(bare) > 5 and serial[4] == "%X" % (
-        len(bare) - 5) else bare
+    return serial if len(bare) > 5 and serial[4] == f"{len(bare) - 5:X}" else bare
 
 
 def with_ids(rule: str, fields: Fields) -> Fields:
@@ -75,23 +80,22 @@ def empty(kind: Any) -> Any:
 
 # ---- types and sizes ----
 
+
 def check(rule: str, fields: Fields) -> None:
     """Raise an error that names a field with a wrong type or size."""
     must(rule in RULES, "schemas/messages.md has no message " + rule)
-    check_value(rule, RULES[rule]["fields"], RULES[rule]["limits"],
-                plain(fields))
+    check_value(rule, RULES[rule]["fields"], RULES[rule]["limits"], plain(fields))
 
 
 def refuse_unknown(kind: Fields, value: Fields) -> None:
     for name in value.keys() - kind.keys():
-        raise TypeError("no field %s, only %s" % (name, ", ".join(kind)))
+        raise TypeError(f"no field {name}, only {', '.join(kind)}")
 
 
 def check_value(name: str, kind: Any, limits: Any, value: Any) -> None:
     wanted, word, unit = TYPES[kind if isinstance(kind, str) else type(kind)]
     if not isinstance(value, wanted) or isinstance(value, bool):
-        raise TypeError("%s: the %s %.60r, not %s" % (
-            name, type(value).__name__, value, word))
+        raise TypeError(f"{name}: the {type(value).__name__} {value!r:.60}, not {word}")
     if isinstance(kind, dict):
         refuse_unknown(kind, value)
         for each, of in kind.items():
@@ -99,14 +103,15 @@ def check_value(name: str, kind: Any, limits: Any, value: Any) -> None:
         return
 
     if kind == "text" and re.search("[\ud800-\udfff]", value):
-        raise ValueError("%s: %.60r has half a character (a lone surrogate)" % (
-            name, value))
-    size = value if kind == "uint" else len(
-        value.encode() if kind == "text" else value)
+        raise ValueError(f"{name}: {value!r:.60} has half a character (a lone surrogate)")
+    size = value if kind == "uint" else len(value.encode() if kind == "text" else value)
     least, most = limits[:2]
     if not least <= size <= most:
-        raise ValueError("%s: %d%s, not %s" % (
-            name, size, unit, most if least == most else f"{least} to {most}"))
+        raise ValueError(
+            "{}: {}{}, not {}".format(
+                name, size, unit, most if least == most else f"{least} to {most}"
+            )
+        )
     if isinstance(kind, list):
         for each in value:
             check_value(name, kind[0], limits[2], each)
@@ -114,14 +119,14 @@ def check_value(name: str, kind: Any, limits: Any, value: Any) -> None:
 
 # ---- encoding ----
 
+
 def to_array(kind: Any, value: Any) -> Any:
     if isinstance(kind, list):
         return [to_array(kind[0], each) for each in value]
     if isinstance(kind, str):
         return value
     refuse_unknown(kind, value)
-    return [to_array(of, value.get(name, empty(of)))
-            for name, of in kind.items()]
+    return [to_array(of, value.get(name, empty(of))) for name, of in kind.items()]
 
 
 def pack(rule: str, /, **fields: Any) -> bytes:
@@ -134,6 +139,7 @@ def pack(rule: str, /, **fields: Any) -> bytes:
 
 # ---- decoding ----
 
+
 def to_dict(kind: Any, value: Any) -> Any:
     """An earlier release leaves the newest fields out: they are 0 or empty. The
     same is true for the last field of a short rule."""
@@ -142,8 +148,10 @@ def to_dict(kind: Any, value: Any) -> Any:
     must(isinstance(value, list), "an array is expected")
     if isinstance(kind, list):
         return [to_dict(kind[0], each) for each in value]
-    return {name: to_dict(of, value[i] if i < len(value) else empty(of))
-            for i, (name, of) in enumerate(kind.items())}
+    return {
+        name: to_dict(of, value[i] if i < len(value) else empty(of))
+        for i, (name, of) in enumerate(kind.items())
+    }
 
 
 def unpack(rule: str, data: bytes) -> Fields:

@@ -5,6 +5,7 @@ A question is a function that asks one node, and checks its answer. If that
 fails, the next node gets the question. A refusal has no proof, so it counts only
 if a quorum of the voters gives the same one.
 """
+
 import logging
 import math
 import threading
@@ -15,8 +16,16 @@ from typing import NamedTuple, TypeVar
 from .errors import NoAnswer, OtherHistory, Refused, Unproved, verify
 from .genesis import Genesis, Server
 from .links import Links
-from .members import (Members, TooFewSigners, change_in, first_members,
-                      load_changes, members_path, statement_of, store_changes)
+from .members import (
+    Members,
+    TooFewSigners,
+    change_in,
+    first_members,
+    load_changes,
+    members_path,
+    statement_of,
+    store_changes,
+)
 from .messages import Fields, Malformed, decode
 from .proofs import open_block
 
@@ -32,6 +41,7 @@ log = logging.getLogger("perch")
 
 class Place(NamedTuple):
     """Where a reader of blocks is."""
+
     height: int  # of the next block
     parent: bytes | None  # its parent, if that is known
     latest: int  # the highest time of those that were read; 0: none
@@ -39,8 +49,10 @@ class Place(NamedTuple):
 
 
 def other_history(height: int) -> OtherHistory:
-    return OtherHistory(f"block {height} of the nodes is not the one that you have; "
-                        "read the blocks again from an earlier height")
+    return OtherHistory(
+        f"block {height} of the nodes is not the one that you have; "
+        "read the blocks again from an earlier height"
+    )
 
 
 class Network:
@@ -61,19 +73,24 @@ class Network:
     def in_order(self) -> list[Server]:
         nodes, now = list(self.members.nodes.values()), time.monotonic()
         first = self.turn % len(nodes)
-        return sorted(nodes[first:] + nodes[:first],
-                      key=lambda node: max(now, self.avoided.get(node.key, now)))
+        return sorted(
+            nodes[first:] + nodes[:first],
+            key=lambda node: max(now, self.avoided.get(node.key, now)),
+        )
 
     def avoid(self, node: Server, error: Exception) -> None:
         now = time.monotonic()
-        if (isinstance(error, (Unproved, Malformed)) and
-                not isinstance(error, TooFewSigners) and
-                self.avoided.get(node.key, now) <= now):
+        if (
+            isinstance(error, (Unproved, Malformed))
+            and not isinstance(error, TooFewSigners)
+            and self.avoided.get(node.key, now) <= now
+        ):
             log.warning("the node %s sent %s", node.name, error)
         self.avoided[node.key] = now + AVOID_S
 
-    def survey(self, question: Callable[[Server], T], deadline: float,
-               prepare: Callable[[], None]) -> Iterator[tuple[list[T], bool]]:
+    def survey(
+        self, question: Callable[[Server], T], deadline: float, prepare: Callable[[], None]
+    ) -> Iterator[tuple[list[T], bool]]:
         """Ask all nodes in turn, in rounds, until the caller has enough. After
         each node, yield the round's answers, and whether the round is over.
         `prepare` runs before each round."""
@@ -96,8 +113,7 @@ class Network:
                 if node is nodes[-1]:
                     self.raise_agreed(refusals)
                 if time.monotonic() > deadline:
-                    raise NoAnswer("; ".join(
-                        f"{name}: {why}" for name, why in problems.items()))
+                    raise NoAnswer("; ".join(f"{name}: {why}" for name, why in problems.items()))
 
             if not self.links.sockets:
                 self.links.allow_slow_links()
@@ -105,14 +121,18 @@ class Network:
 
     def raise_agreed(self, refusals: dict[bytes, Refused]) -> None:
         for refusal in refusals.values():
-            if self.members.is_quorum(key for key, other in refusals.items()
-                                      if other.code == refusal.code):
+            if self.members.is_quorum(
+                key for key, other in refusals.items() if other.code == refusal.code
+            ):
                 raise refusal
 
     def first(self, question: Callable[[Server], T], deadline: float) -> T:
         """Return the first answer that passes the question's checks."""
-        return next(answers[0] for answers, _ in self.survey(
-            question, deadline, lambda: self.follow(deadline)) if answers)
+        return next(
+            answers[0]
+            for answers, _ in self.survey(question, deadline, lambda: self.follow(deadline))
+            if answers
+        )
 
     def are_enough(self, count: int, is_over: bool) -> bool:
         """True if so many nodes can vouch that there is nothing newer. Even
@@ -125,12 +145,14 @@ class Network:
         claims: dict[bytes, Fields] = {}
 
         def ask(node: Server) -> Fields | None:
-            status = claims[node.key] = self.links.ask(
-                node, "tx_query", "tx_status", **query)
+            status = claims[node.key] = self.links.ask(node, "tx_query", "tx_status", **query)
             span = {"as_of": 0, "as_of_time": 0, "since": 0}
             voters = self.members.weights
-            equal = [each for key, each in claims.items()
-                     if key in voters and each | span == status | span]
+            equal = [
+                each
+                for key, each in claims.items()
+                if key in voters and each | span == status | span
+            ]
             if len(equal) < min(self.genesis.max_faulty + 1, len(voters)):
                 return None
 
@@ -139,9 +161,12 @@ class Network:
                 span["since"] = max(each["since"] for each in equal)
             return status | span
 
-        return next(status for answers, _ in self.survey(
-            ask, deadline, lambda: self.follow(deadline))
-            for status in answers if status)
+        return next(
+            status
+            for answers, _ in self.survey(ask, deadline, lambda: self.follow(deadline))
+            for status in answers
+            if status
+        )
 
     # ---- changes of the members ----
 
@@ -154,9 +179,12 @@ class Network:
             try:
                 store_changes(self.members)
             except OSError as error:
-                log.warning("%s cannot be written (%s). Let this program write "
-                            "it: the nodes of the genesis may be gone one day",
-                            members_path(self.genesis), error.strerror)
+                log.warning(
+                    "%s cannot be written (%s). Let this program write "
+                    "it: the nodes of the genesis may be gone one day",
+                    members_path(self.genesis),
+                    error.strerror,
+                )
         self.search_at = time.monotonic() + SEARCH_S
         self.has_seen_change = False
 
@@ -172,8 +200,9 @@ class Network:
 
         def ask(node: Server) -> Members | None:
             try:
-                return known.after(self.links.ask(
-                    node, "change_query", "certified", after=known.height))
+                return known.after(
+                    self.links.ask(node, "change_query", "certified", after=known.height)
+                )
             except Refused as refused:
                 if refused.code != "not_found":
                     raise
@@ -181,21 +210,24 @@ class Network:
 
         # The user may copy the file with a reset at any time.
         for answers, is_over in self.survey(
-                ask, deadline, lambda: self.adopt(load_changes(self.members))):
+            ask, deadline, lambda: self.adopt(load_changes(self.members))
+        ):
             shown = [each for each in answers if each]
             if self.members is not known:
                 return self.members
             if shown and self.are_enough(len(shown), is_over):
                 return min(shown, key=lambda each: each.height)
-            if not shown and self.are_enough(len(answers), is_over) and (
-                    is_over or not self.has_seen_change):
+            if (
+                not shown
+                and self.are_enough(len(answers), is_over)
+                and (is_over or not self.has_seen_change)
+            ):
                 break
         return None
 
     # ---- certificates ----
 
-    def verify(self, height: int, statement: bytes,
-               signatures: list[Fields]) -> None:
+    def verify(self, height: int, statement: bytes, signatures: list[Fields]) -> None:
         try:
             self.members.verify(statement, signatures)
         except TooFewSigners:
@@ -206,32 +238,36 @@ class Network:
 
     def certified_statement(self, node: Server, height: int) -> Fields:
         """Return the voters' statement about the block at a height."""
-        certificate = self.links.ask(node, "certificate_query", "certificate",
-                                     height=height)
+        certificate = self.links.ask(node, "certificate_query", "certificate", height=height)
         statement = decode("vote_statement", certificate["statement"])
-        verify((statement["chain"], statement["height"]) ==
-               (self.genesis.chain, height), "the certificate of another block")
+        verify(
+            (statement["chain"], statement["height"]) == (self.genesis.chain, height),
+            "the certificate of another block",
+        )
         self.verify(height, certificate["statement"], certificate["signatures"])
         return statement
 
     def certified_block(self, node: Server, height: int) -> Fields:
-        certified = self.links.ask(node, "certified_query", "certified",
-                                   height=height)
+        certified = self.links.ask(node, "certified_query", "certified", height=height)
         block = open_block(self.genesis, certified["block"])
-        self.verify(block["height"], statement_of(block, certified["round"]),
-                    certified["signatures"])
+        self.verify(
+            block["height"], statement_of(block, certified["round"]), certified["signatures"]
+        )
         return block
 
     def final_height(self, deadline: float) -> int:
         """Return a height that includes all that was final before this call."""
+
         def ask(node: Server) -> None:
             head = self.links.ask(node, "head_query", "head", fresh=1)
             if head["final_height"] > self.height:
                 self.certified_statement(node, head["final_height"])
 
-        return next(self.height for answers, is_over in self.survey(
-            ask, deadline, lambda: self.follow(deadline))
-            if self.are_enough(len(answers), is_over))
+        return next(
+            self.height
+            for answers, is_over in self.survey(ask, deadline, lambda: self.follow(deadline))
+            if self.are_enough(len(answers), is_over)
+        )
 
     # ---- blocks ----
 
@@ -242,42 +278,47 @@ class Network:
         a block from before that, so a later time needs several nodes."""
         # A node that is cut off from the others refuses this.
         head = self.links.ask(node, "head_query", "head", fresh=1)
-        if (place.parent in (None, head["final_hash"]) or
-                not 0 < head["final_height"] < place.height):
+        if (
+            place.parent in (None, head["final_hash"])
+            or not 0 < head["final_height"] < place.height
+        ):
             return
 
         last = self.certified_block(node, head["final_height"])
         verify(last["height"] == head["final_height"], "another block")
         if 0 < place.latest < last["time"] <= 1000 * time.time():
             place.restored.add(node.key)
-        if (last["hash"] != place.parent if last["height"] == place.height - 1
-                else self.members.include_honest(len(place.restored))):
+        if (
+            last["hash"] != place.parent
+            if last["height"] == place.height - 1
+            else self.members.include_honest(len(place.restored))
+        ):
             raise other_history(last["height"])
 
     def next_blocks(self, node: Server, place: Place) -> list[Fields]:
         """Return some blocks from a place on. Each has the hash of the one
         before, so the certificate of the last one proves all."""
-        answer = self.links.ask(node, "next_query", "blocks", from_=place.height,
-                                blocks_max=256, wait=WAIT_MS)
+        answer = self.links.ask(
+            node, "next_query", "blocks", from_=place.height, blocks_max=256, wait=WAIT_MS
+        )
         blocks = [open_block(self.genesis, data) for data in answer["blocks"]]
         if not blocks:
             self.check_end(node, place)
             return []
 
-        verify(blocks[0]["height"] == place.height and all(
-            block["parent"] == before["hash"]
-            for before, block in zip(blocks, blocks[1:])),
-            "blocks that do not follow each other")
+        verify(
+            blocks[0]["height"] == place.height
+            and all(block["parent"] == before["hash"] for before, block in zip(blocks, blocks[1:])),
+            "blocks that do not follow each other",
+        )
         statement = self.certified_statement(node, blocks[-1]["height"])
-        verify(statement["hash"] == blocks[-1]["hash"],
-               "a block that the voters have not signed")
+        verify(statement["hash"] == blocks[-1]["hash"], "a block that the voters have not signed")
         return blocks
 
     def blocks(self, height: int, parent: bytes | None) -> Iterator[Fields]:
         place = Place(height, parent, 0, set())
         while True:
-            blocks = self.first(lambda node: self.next_blocks(node, place),
-                                math.inf)
+            blocks = self.first(lambda node: self.next_blocks(node, place), math.inf)
             if not blocks or blocks[-1]["time"] < 1000 * time.time() - LATE_MS:
                 self.turn += 1  # so no node can hold blocks back
 
@@ -286,6 +327,7 @@ class Network:
                     raise other_history(place.height - 1)
                 if block["height"] > self.members.height and change_in(block):
                     self.has_seen_change = True
-                place = Place(place.height + 1, block["hash"],
-                              max(place.latest, block["time"]), set())
+                place = Place(
+                    place.height + 1, block["hash"], max(place.latest, block["time"]), set()
+                )
                 yield block

@@ -4,13 +4,13 @@
 A header proves all that these functions check. members.py checks that the
 voters have signed the header.
 """
+
 from dataclasses import dataclass
 
 from .errors import verify
 from .genesis import Genesis
 from .keys import h
-from .messages import (OPERATIONS, Fields, Malformed, decode, open_details,
-                       pack, refusal)
+from .messages import OPERATIONS, Fields, Malformed, decode, open_details, pack, refusal
 from .values import Block, Operation, Transaction, reservation_of, time_of
 
 SET_LEAVES_MAX = 7  # a larger set of reservations is split
@@ -18,18 +18,21 @@ SET_LEAVES_MAX = 7  # a larger set of reservations is split
 
 # ---- blocks ----
 
+
 def merkle_top(nodes: list[bytes]) -> bytes:
     while len(nodes) > 1:  # the last one of an odd number moves up as it is
         pairs = zip(nodes[::2], nodes[1::2])
-        nodes = [h(b"\1", *pair) for pair in pairs] + nodes[len(nodes) & ~1:]
+        nodes = [h(b"\1", *pair) for pair in pairs] + nodes[len(nodes) & ~1 :]
     return nodes[0] if nodes else h()
 
 
 def open_header(genesis: Genesis, data: bytes) -> Fields:
     """Return the fields of a header, and its `hash`."""
     header = decode("header", data)
-    verify((header["network"], header["chain"]) ==
-           (genesis.network, genesis.chain), "a block of another chain")
+    verify(
+        (header["network"], header["chain"]) == (genesis.network, genesis.chain),
+        "a block of another chain",
+    )
     return {**header, "hash": h(data)}
 
 
@@ -38,8 +41,10 @@ def open_block(genesis: Genesis, data: bytes) -> Fields:
     block = decode("block", data)
     header = open_header(genesis, block["header"])
     for items, root in ("txs", "tx_root"), ("receipts", "receipt_root"):
-        verify(merkle_top([h(b"\0", item) for item in block[items]]) ==
-               header[root], f"a block whose {items} are not its header's")
+        verify(
+            merkle_top([h(b"\0", item) for item in block[items]]) == header[root],
+            f"a block whose {items} are not its header's",
+        )
     return {**block, **header}
 
 
@@ -54,33 +59,46 @@ def operation_of(wallet: bytes, op: Fields, result: Fields) -> Operation:
 
     code, details = refusal(result["code"]), open_details(result["details"])
     is_new = code == "granted" and name in ("reserve", "reservation")
-    verify(not is_new or "displaced" in details,  # only a grant has this field
-           "a granted reservation without its details")
-    reservation = reservation_of({
-        **details, "id": result["reservation"], "operator_key": wallet
-    }) if is_new else None
-    return Operation(name, fields, code, details, result["reservation"].hex(),
-                     reservation)
+    verify(
+        not is_new or "displaced" in details,  # only a grant has this field
+        "a granted reservation without its details",
+    )
+    reservation = (
+        reservation_of({**details, "id": result["reservation"], "operator_key": wallet})
+        if is_new
+        else None
+    )
+    return Operation(name, fields, code, details, result["reservation"].hex(), reservation)
 
 
 def transaction_of(signed: bytes, encoded_receipt: bytes) -> Transaction:
     body = decode("envelope", signed)["body"]
     tx, receipt = decode("tx", body), decode("receipt", encoded_receipt)
     results = receipt["ops"] or len(tx["ops"]) * [
-        {"code": receipt["code"], "reservation": b"", "details": b""}]
+        {"code": receipt["code"], "reservation": b"", "details": b""}
+    ]
     return Transaction(
-        tx["id"].hex(), h(body).hex(), tx["wallet"].hex(),
+        tx["id"].hex(),
+        h(body).hex(),
+        tx["wallet"].hex(),
         refusal(receipt["code"]),
-        [operation_of(tx["wallet"], *pair) for pair in zip(tx["ops"], results)])
+        [operation_of(tx["wallet"], *pair) for pair in zip(tx["ops"], results)],
+    )
 
 
 def block_of(block: Fields) -> Block:
-    return Block(block["height"], block["hash"].hex(), block["parent"].hex(),
-                 time_of(block["time"]), block["proposer"].hex(),
-                 list(map(transaction_of, block["txs"], block["receipts"])))
+    return Block(
+        block["height"],
+        block["hash"].hex(),
+        block["parent"].hex(),
+        time_of(block["time"]),
+        block["proposer"].hex(),
+        list(map(transaction_of, block["txs"], block["receipts"])),
+    )
 
 
 # ---- the state of a port ----
+
 
 @dataclass(frozen=True, order=True)
 class Leaf:
@@ -94,7 +112,7 @@ def climb(node: bytes, index: int, count: int, path: list[bytes]) -> bytes:
     verify(index < count, "a proof of a port that does not exist")
     while count > 1:
         verify(len(path) >= 3, "a proof whose path is too short")
-        node = h(*path[:index % 4], node, *path[index % 4:3])
+        node = h(*path[: index % 4], node, *path[index % 4 : 3])
         index, count, path = index // 4, (count + 3) // 4, path[3:]
     verify(not path, "a proof whose path is too long")
     return node
@@ -102,10 +120,14 @@ def climb(node: bytes, index: int, count: int, path: list[bytes]) -> bytes:
 
 def state_root(proof: Fields) -> bytes:
     index, count = proof["index"], proof["count"]
-    return h(b"perch/state", count.to_bytes(4, "big"),
-             climb(h(b"\0", proof["port"]), index, count, proof["path"]),
-             climb(proof["live"], index, count, proof["live_path"]),
-             proof["rest"], pack("record_rekeys", **proof["rekeys"]))
+    return h(
+        b"perch/state",
+        count.to_bytes(4, "big"),
+        climb(h(b"\0", proof["port"]), index, count, proof["path"]),
+        climb(proof["live"], index, count, proof["live_path"]),
+        proof["rest"],
+        pack("record_rekeys", **proof["rekeys"]),
+    )
 
 
 def set_hash(leaves: list[Leaf]) -> bytes:
@@ -114,9 +136,12 @@ def set_hash(leaves: list[Leaf]) -> bytes:
     if len(leaves) <= SET_LEAVES_MAX or leaves[0].start == leaves[-1].start:
         return h(b"\2", *(leaf.hash for leaf in leaves))
     shift = ((leaves[0].start ^ leaves[-1].start).bit_length() - 1) & ~1
-    return h(*(set_hash([leaf for leaf in leaves
-                         if leaf.start >> shift & 3 == part])
-               for part in range(4)))
+    return h(
+        *(
+            set_hash([leaf for leaf in leaves if leaf.start >> shift & 3 == part])
+            for part in range(4)
+        )
+    )
 
 
 def live_hash(proof: Fields, reservations: list[Fields]) -> bytes:
@@ -126,8 +151,12 @@ def live_hash(proof: Fields, reservations: list[Fields]) -> bytes:
         key = record["operator_key"]
         for rekey in reversed(proof["rekeys"]["keys"]):
             if rekey["from_port"] <= proof["index"]:
-                key = {rekey["key"]: rekey["former"],
-                       rekey["former"]: rekey["key"]}.get(key, key)
-        leaves.append(Leaf(record["start"], record["id"], h(b"\0", pack(
-            "record_reservation", **{**record, "operator_key": key}))))
+                key = {rekey["key"]: rekey["former"], rekey["former"]: rekey["key"]}.get(key, key)
+        leaves.append(
+            Leaf(
+                record["start"],
+                record["id"],
+                h(b"\0", pack("record_reservation", **{**record, "operator_key": key})),
+            )
+        )
     return set_hash(sorted(leaves))

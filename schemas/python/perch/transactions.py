@@ -5,6 +5,7 @@ A caller that gets Refused may book again. So that needs a certified receipt, or
 the word of a quorum that the transaction is in no block and cannot get into
 one. In all other cases the outcome is unknown.
 """
+
 import os
 import pathlib
 import time
@@ -14,8 +15,7 @@ from .errors import NoAnswer, OutcomeUnknown, Refused, Unproved, verify
 from .files import write_durably
 from .genesis import Server
 from .keys import Identity, h, has_signed, signed_bytes
-from .messages import (RULES, Fields, Malformed, check, decode, must, pack,
-                       sentence, with_ids)
+from .messages import RULES, Fields, Malformed, check, decode, must, pack, sentence, with_ids
 from .network import Network, log
 from .proofs import transaction_of
 from .values import Operation, Transaction
@@ -25,14 +25,24 @@ VALID_MAX_MS = 300000  # no block has a transaction longer before its valid_unti
 UNKNOWN, FINAL = 0, 3  # of tx_status
 WAIT_FINAL = 2  # of submit
 # Refusals of the transaction itself. Others are about the node that gives them.
-REJECTIONS = ("encoding", "expired", "key", "length", "replay", "role",
-              "signature", "text", "version")
+REJECTIONS = (
+    "encoding",
+    "expired",
+    "key",
+    "length",
+    "replay",
+    "role",
+    "signature",
+    "text",
+    "version",
+)
 IN_VERSION_1 = {
     "abort_take_off": "the aircraft may start: stay clear, and call cancel(). If "
-                      "that is refused, ask the port to revoke the clearance",
+    "that is refused, ask the port to revoke the clearance",
     "leave_early": "amend the flight, or wait for its window",
     "end_flight": "cancel the landing an hour after its window",
-    "parked": "the operator can extend the landing"}
+    "parked": "the operator can extend the landing",
+}
 
 
 class Denied(Refused):
@@ -42,9 +52,10 @@ class Denied(Refused):
 def encode_operations(operations: Sequence[tuple[str, Fields]]) -> list[Fields]:
     ops = []
     for each in operations:
-        must(isinstance(each, (tuple, list)) and len(each) == 2 and
-             isinstance(each[1], dict),
-             f"an operation is (name, fields), not {each!r:.60}")
+        must(
+            isinstance(each, (tuple, list)) and len(each) == 2 and isinstance(each[1], dict),
+            f"an operation is (name, fields), not {each!r:.60}",
+        )
         rule = "op_" + each[0]
         fields = with_ids(rule, each[1])
         check(rule, fields)
@@ -60,13 +71,19 @@ class Signed:
             envelope = decode("envelope", data)
             self.tx = decode("tx", envelope["body"])
         except Malformed as error:
-            raise ValueError(f"{source} has no valid transaction, but {error}; "
-                             "restore it") from None
+            raise ValueError(
+                f"{source} has no valid transaction, but {error}; restore it"
+            ) from None
         # Nodes would refuse a damaged copy, although a block has the original.
-        must(len(envelope["signature"]) == 64 and has_signed(
-            self.tx["wallet"], envelope["signature"],
-            signed_bytes("tx", network, envelope["body"])),
-            f"{source} is damaged, or is for another network")
+        must(
+            len(envelope["signature"]) == 64
+            and has_signed(
+                self.tx["wallet"],
+                envelope["signature"],
+                signed_bytes("tx", network, envelope["body"]),
+            ),
+            f"{source} is damaged, or is for another network",
+        )
         self.data, self.hash = data, h(envelope["body"]).hex()
 
 
@@ -83,13 +100,18 @@ def advice_for(ops: list[Fields]) -> str:
     return "do not book again: call resume()"
 
 
-def sign(identity: Identity, ops: list[Fields], file: pathlib.Path | None,
-         valid_ms: int | None = None) -> Signed:
+def sign(
+    identity: Identity, ops: list[Fields], file: pathlib.Path | None, valid_ms: int | None = None
+) -> Signed:
     """Sign operations. If the file exists, return its transaction instead."""
     if valid_ms is None:
         valid_ms = VALID_MS
-    tx: Fields = {"id": os.urandom(16), "wallet": identity.key, "ops": ops,
-                  "valid_until": int(1000 * time.time()) + valid_ms}
+    tx: Fields = {
+        "id": os.urandom(16),
+        "wallet": identity.key,
+        "ops": ops,
+        "valid_until": int(1000 * time.time()) + valid_ms,
+    }
     check("tx", tx)
     data = identity.envelope("tx", pack("tx", **tx))
     check("submit", {"tx": data})
@@ -99,17 +121,19 @@ def sign(identity: Identity, ops: list[Fields], file: pathlib.Path | None,
     if not file.exists():
         write_durably(file, data, replace=False)
     signed = Signed(identity.network, file.read_bytes(), file)
-    must((signed.tx["wallet"], signed.tx["ops"]) == (identity.key, ops),
-         f"{file} has another transaction; resume() returns its outcome, and a "
-         "new one needs another file")
+    must(
+        (signed.tx["wallet"], signed.tx["ops"]) == (identity.key, ops),
+        f"{file} has another transaction; resume() returns its outcome, and a "
+        "new one needs another file",
+    )
     return signed
 
 
 def ask_status(network: Network, node: Server, signed: Signed) -> Fields:
     """Submit a transaction to a node. Return its status, or raise Denied."""
+
     def submit() -> Fields:
-        return network.links.ask(node, "submit", "tx_status", tx=signed.data,
-                                 wait=WAIT_FINAL)
+        return network.links.ask(node, "submit", "tx_status", tx=signed.data, wait=WAIT_FINAL)
 
     try:
         status, refusal = submit(), Refused("expired", sentence("expired"))
@@ -120,8 +144,9 @@ def ask_status(network: Network, node: Server, signed: Signed) -> Fields:
             return submit()
         except Refused as again:
             refusal = again
-        status = network.links.ask(node, "tx_query", "tx_status",
-                                   wallet=signed.tx["wallet"], id=signed.tx["id"])
+        status = network.links.ask(
+            node, "tx_query", "tx_status", wallet=signed.tx["wallet"], id=signed.tx["id"]
+        )
     if status["status"] != UNKNOWN:
         return status
 
@@ -157,18 +182,18 @@ def ask_outcome(network: Network, node: Server, signed: Signed) -> Transaction:
 def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]:
     """Send a transaction until it is final. Return its granted operations."""
     try:
-        final = network.first(lambda node: ask_outcome(network, node, signed),
-                              deadline)
+        final = network.first(lambda node: ask_outcome(network, node, signed), deadline)
     except Denied as denied:
         raise Refused(denied.code, denied.text) from None
     except (NoAnswer, Refused) as error:
-        raise OutcomeUnknown("the outcome is not known yet, so "
-                             f"{advice_for(signed.tx['ops'])}. {error}",
-                             signed.data) from None
+        raise OutcomeUnknown(
+            f"the outcome is not known yet, so {advice_for(signed.tx['ops'])}. {error}", signed.data
+        ) from None
     except KeyboardInterrupt:
         if has_operation(signed.tx["ops"], "request_clearance"):
-            log.warning("the request may be open, so the aircraft may start: "
-                        "stay clear, or call abort()")
+            log.warning(
+                "the request may be open, so the aircraft may start: stay clear, or call abort()"
+            )
         raise
 
     if final.code != "granted":
@@ -176,6 +201,10 @@ def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]
     for i, op in enumerate(final.operations):
         if op.code not in ("granted", "rolled_back"):
             fix = IN_VERSION_1.get(op.name) if op.code == "malformed" else None
-            raise Refused(op.code, f"protocol version 1 has no {op.name}; {fix}"
-                          if fix else sentence(op.code), op.details, i)
+            raise Refused(
+                op.code,
+                f"protocol version 1 has no {op.name}; {fix}" if fix else sentence(op.code),
+                op.details,
+                i,
+            )
     return final.operations

@@ -4,6 +4,7 @@ forms on the wire.
 Ids, keys and hashes are hex digits, as perch-wallet prints them. Returned times
 are in UTC.
 """
+
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
@@ -19,6 +20,7 @@ class Price:
     """A port's quote, or the most that you agree to pay, in whole units of
     `currency`. `amount` is for the slot, and `hourly` for each hour of overstay.
     Cancelling is free until `notice` before the start."""
+
     amount: int
     currency: str
     hourly: int = 0
@@ -36,6 +38,7 @@ class Slot:
 class Conflict(Slot):
     """A reservation that is in the way. `operator` is a name, or empty if the
     reservation is confidential."""
+
     id: str
     operator: str
 
@@ -46,6 +49,7 @@ class Reservation(Slot):
     is "held" ends unless you confirm it. `operator` is a key. `price` is for
     the slot, in `currency`. `asked` is the time of an open request for a
     clearance. A `parked` aircraft may rest on the pad beyond the window."""
+
     id: str
     port: str
     state: str
@@ -61,6 +65,7 @@ class Abort:
     """If `may_start`, the take-off was cleared, and the port has not yet
     measured that the aircraft stays; or another leg can start it. Stay clear,
     and abort again to ask."""
+
     may_start: bool
 
 
@@ -73,6 +78,7 @@ class RequestStatus:
     open    "waiting", or the ledger's refusal of the port's `clear`
     closed  "cleared", "aborted", "moved", "movement", "contingent" or "ended"
     """
+
     state: str
     code: str
     text: str
@@ -88,6 +94,7 @@ class Inquiry:
     """A port in a window, after the block `height`. A pad is `free` if it is
     open and no reservation is in the way. The port's hours and rules can still
     refuse it. `reservations` lacks those on the waiting list."""
+
     free: list[str]
     reservations: list[Reservation]
     height: int
@@ -99,6 +106,7 @@ class Operation:
     schemas/messages.md. `code` is "granted", or the word of a refusal.
     `reservation_id` names the reservation that it has made, changed or
     cancelled. `reservation` is the one that it has made."""
+
     name: str
     fields: Fields
     code: str
@@ -110,6 +118,7 @@ class Operation:
 @dataclass(frozen=True)
 class Transaction:
     """If `code` is not "granted", no operation ran, and each has this code."""
+
     id: str
     hash: str
     wallet: str
@@ -129,19 +138,21 @@ class Block:
 
 # ---- to the wire ----
 
+
 def ms_of(name: str, time: datetime) -> int:
     if not isinstance(time, datetime):
         raise TypeError(f"{name}: {time!r:.60}, not a datetime")
-    must(time.utcoffset() is not None, f"{name}: {time} has no time zone; use "
-         "datetime.now(timezone.utc), or astimezone()")
+    must(
+        time.utcoffset() is not None,
+        f"{name}: {time} has no time zone; use datetime.now(timezone.utc), or astimezone()",
+    )
     return (time - EPOCH) // MILLISECOND
 
 
 def window_of(start: datetime, end: datetime | timedelta) -> Fields:
     """A timedelta is time that passes, also when summer time begins."""
     start_ms = ms_of("start", start)
-    end_ms = (start_ms + end // MILLISECOND if isinstance(end, timedelta)
-              else ms_of("end", end))
+    end_ms = start_ms + end // MILLISECOND if isinstance(end, timedelta) else ms_of("end", end)
     must(start_ms < end_ms, "the end is not after the start")
     return {"start": start_ms, "end": end_ms}
 
@@ -153,13 +164,17 @@ def limits_of(price: Price | None) -> Fields:
     if not isinstance(price, Price):
         raise TypeError(f"the highest price: {price!r:.60}, not a perch.Price")
     # To the ledger, this amount means any price in any currency.
-    must(price.amount != 10 ** 12, "the highest price must be below 10 ** 12")
-    return {"price_max": price.amount, "hourly_max": price.hourly,
-            "currency": price.currency,
-            "notice_max": price.notice // MILLISECOND}
+    must(price.amount != 10**12, "the highest price must be below 10 ** 12")
+    return {
+        "price_max": price.amount,
+        "hourly_max": price.hourly,
+        "currency": price.currency,
+        "notice_max": price.notice // MILLISECOND,
+    }
 
 
 # ---- from the wire ----
+
 
 def time_of(ms: int) -> datetime:
     return EPOCH + ms * MILLISECOND
@@ -170,13 +185,15 @@ def slot_of(fields: Fields) -> Slot:
 
 
 def conflict_of(fields: Fields) -> Conflict:
-    return Conflict(**vars(slot_of(fields)), id=fields["reservation"].hex(),
-                    operator=fields["operator_name"])
+    return Conflict(
+        **vars(slot_of(fields)), id=fields["reservation"].hex(), operator=fields["operator_name"]
+    )
 
 
 def quote_of(fields: Fields) -> Price:
-    return Price(fields["price"], fields["currency"], fields["hourly"],
-                 fields["notice"] * MILLISECOND)
+    return Price(
+        fields["price"], fields["currency"], fields["hourly"], fields["notice"] * MILLISECOND
+    )
 
 
 def reservation_of(record: Fields) -> Reservation:
@@ -186,9 +203,13 @@ def reservation_of(record: Fields) -> Reservation:
     priced = rates[0] if rates else record
     state = record["state"]
     return Reservation(
-        **vars(slot_of(record)), id=record["id"].hex(), port=record["port"],
+        **vars(slot_of(record)),
+        id=record["id"].hex(),
+        port=record["port"],
         state=STATES[state] if state < len(STATES) else "unknown",
-        operator=record["operator_key"].hex(), price=priced.get("price", 0),
+        operator=record["operator_key"].hex(),
+        price=priced.get("price", 0),
         currency=priced.get("currency", ""),
         asked=time_of(record["asked"]) if record.get("asked") else None,
-        parked=state == STATES.index("occupied") and record["until"] != 0)
+        parked=state == STATES.index("occupied") and record["until"] != 0,
+    )

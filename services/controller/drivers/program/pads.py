@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """controller/drivers/program/pads.py -- a landing pad for perch-controller. The file A plays
 the sensor of pad A: it has the aircraft's name. Each aircraft obeys at once."""
+
 import pathlib
 import sys
 

@@ -1,49 +1,53 @@
-"""tests/support/mutation.py -- runs a unit test with one line of C changed.
+"""tests/source/common/mutation.py -- runs a unit test with one line of C changed.
 
 The changed file is compiled and linked in a temporary directory, so the source
 and the release build stay as they are.
 """
+
 import json
 import os
 import shlex
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-import repo
+from common import repo
 
-BUILD = os.path.join(repo.ROOT, "build", "release")
+BUILD = repo.ROOT / "build/release"
 
 
 def run(command, **options):
-    done = subprocess.run(command, cwd=BUILD, capture_output=True, text=True,
-                          errors="replace", check=False, **options)
+    done = subprocess.run(
+        command, cwd=BUILD, capture_output=True, text=True, errors="replace", check=False, **options
+    )
     return done.returncode, done.stdout + done.stderr
 
 
 def must(command):
     code, output = run(command)
     if code:
-        sys.exit("failed: %s\n%s" % (shlex.join(command), output))
+        sys.exit(f"failed: {shlex.join(map(str, command))}\n{output}")
     return output
 
 
 def compile_changed(path, text, change, folder):
     """Compile a changed copy of a file. Return the build's object file, and
     the new one."""
-    source = os.path.join(repo.ROOT, path)
-    with open(os.path.join(BUILD, "compile_commands.json"),
-              encoding="utf-8") as file:
-        words = shlex.split(next(entry["command"] for entry in json.load(file)
-                                 if entry["file"] == source))
-    changed = os.path.join(folder, os.path.basename(path))
-    with open(changed, "w", encoding="utf-8") as file:
-        file.write(repo.read(repo.ROOT, path).replace(text, change))
+    source = repo.ROOT / path
+    words = shlex.split(
+        next(
+            entry["command"]
+            for entry in json.loads((BUILD / "compile_commands.json").read_text(encoding="utf-8"))
+            if Path(entry["file"]) == source
+        )
+    )
+    changed = Path(folder, os.path.basename(path))
+    changed.write_text(repo.read(repo.ROOT, path).replace(text, change), encoding="utf-8")
 
     at = words.index("-o")
-    new = os.path.join(folder, "changed.o")
-    must(words[:at] + ["-w", "-iquote", os.path.dirname(source), "-o", new,
-                       "-c", changed])
+    new = Path(folder, "changed.o")
+    must(words[:at] + ["-w", "-iquote", os.path.dirname(source), "-o", new, "-c", changed])
     return words[at + 1], new
 
 
@@ -55,7 +59,7 @@ def link(target, old, new, folder):
         words[words.index(old)] = new
     else:  # a library has the old one, and the linker takes the first
         words.insert(words.index("-o"), new)
-    words[words.index("-o") + 1] = os.path.join(folder, target)
+    words[words.index("-o") + 1] = Path(folder, target)
     must(words)
 
 
@@ -68,10 +72,11 @@ def fails(path, text, change, test):
         env = {**os.environ, "TMPDIR": folder}
         if "/wallet/" in path:  # its test starts the program
             link("perch-wallet", old, new, folder)
-            return run([os.path.join(BUILD, "tests", program), *pattern],
-                       env={**env, "PERCH_BIN": folder})[0] != 0
+            return (
+                run([BUILD / "tests" / program, *pattern], env={**env, "PERCH_BIN": folder})[0] != 0
+            )
         link(program, old, new, folder)
-        return run([os.path.join(folder, program), *pattern], env=env)[0] != 0
+        return run([Path(folder, program), *pattern], env=env)[0] != 0
 
 
 def main(changes):
@@ -82,14 +87,21 @@ def main(changes):
     must(["ninja", *{test[0] for test in tests}])
     # A test that always fails would seem to find every change.
     for program, *pattern in tests:
-        must([os.path.join(BUILD, "tests", program), *pattern])
+        must([BUILD / "tests" / program, *pattern])
 
     missed = 0
     for path, text, change, test in changes:
         found = fails(path, text, change, test)
         missed += not found
-        print("%s: %r -> %r: %s %s" % (
-            path, text, change, test, "fails, as it must" if found else
-            "PASSES: this line needs a test"), flush=True)
-    print("%d of %d found" % (len(changes) - missed, len(changes)))
+        print(
+            "{}: {!r} -> {!r}: {} {}".format(
+                path,
+                text,
+                change,
+                test,
+                "fails, as it must" if found else "PASSES: this line needs a test",
+            ),
+            flush=True,
+        )
+    print(f"{len(changes) - missed} of {len(changes)} found")
     sys.exit(1 if missed else 0)

@@ -1,4 +1,4 @@
-"""tests/support/linters.py -- finds the linters that `run/setup.sh lint`
+"""tests/source/common/linters.py -- finds the linters that `run/setup.sh lint`
 installs into build/lint.
 
 A check is skipped if its linter is missing, or is not the pinned version. With
@@ -12,7 +12,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 PINNED = ROOT / "run/lint"
 INSTALLED = ROOT / "build/lint"
 RUFF = INSTALLED / "bin/ruff"
