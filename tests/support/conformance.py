@@ -1059,10 +1059,8 @@ def conforms(observer, booker, engine, booking):
     cases = READING + (booking if booker else ()) + CHANGING
     with new_cluster(engine) as cluster, World(cluster, observer, booker) as world:
         passed = [run_case(world, *each) for each in enumerate(cases, 1)]
-    return (
-        f"{' '.join(map(str, observer))}, engine {engine}: {sum(passed)} of {len(cases)} cases passed",
-        all(passed),
-    )
+    client = " ".join(map(str, observer))
+    return f"{client}, engine {engine}: {sum(passed)} of {len(cases)} cases passed", all(passed)
 
 
 def all_conform(observer, booker, engines, booking=SUBMITTING + INQUIRING):
