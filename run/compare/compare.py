@@ -291,7 +291,7 @@ class Run:
                 "--begin",
                 str(begin),
                 "--patience",
-                str(ENGINES[self.engine].patience_s),
+                str(ENGINES[self.engine].timeout_s),
                 file=name + ".csv",
             )
             for name in WALLETS

@@ -11,7 +11,7 @@ Engine = collections.namedtuple(
     [
         "names",
         "colours",  # colours: in light and dark mode
-        "patience_s",  # how long wallets wait for the last answers
+        "timeout_s",  # how long wallets wait for the last answers
         "votes",  # signatures of each node for a block
         "delays",  # what a block waits for until it is final
         "expels",  # a node that votes twice loses its vote
@@ -24,7 +24,7 @@ ENGINES = {
     "raft": Engine(
         names=("Raft", "Raft"),
         colours=("#0072b2", "#5cb3ec"),
-        patience_s=30,
+        timeout_s=30,
         votes=1,
         delays=("4 messages", "メッセージ4回"),
         expels=False,
@@ -37,7 +37,7 @@ ENGINES = {
     "pow": Engine(
         names=("Mining", "マイニング"),
         colours=("#c25000", "#ff9a55"),
-        patience_s=60,
+        timeout_s=60,
         votes=2,
         delays=("6 blocks, 2 messages", "6ブロックとメッセージ2回"),
         expels=False,
@@ -53,7 +53,7 @@ ENGINES = {
     "bft": Engine(
         names=("Tendermint", "Tendermint"),
         colours=("#00785a", "#4fcfa5"),
-        patience_s=30,
+        timeout_s=30,
         votes=2,
         delays=("3 messages", "メッセージ3回"),
         expels=True,
@@ -66,7 +66,7 @@ ENGINES = {
     "etcd": Engine(
         names=("etcd", "etcd"),
         colours=("#8a3fa8", "#cf9be6"),
-        patience_s=30,
+        timeout_s=30,
         votes=1,
         delays=("3 messages, and etcd's own", "メッセージ3回とetcd内の通信"),
         expels=False,

@@ -38,7 +38,7 @@ class Member:
         key = bytes.fromhex(self.nodes[name]["key"])
         at = at or self.address(name)
         socket = self.identity.connect(self.context, zmq.DEALER, at, key)
-        pyclient.must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT), "no connection")
+        pyclient.must(socket.poll(pyclient.TIMEOUT_MS, zmq.POLLOUT), "no connection")
         socket.send(self.identity.hello(wire_version))
         self.sockets[name] = socket
 

@@ -22,7 +22,7 @@ from perch.messages import NAMES, RULES  # noqa: E402
 from perch.proofs import merkle_top  # noqa: E402
 
 WIRE_VERSION = 6
-PATIENCE_MS = 45000
+TIMEOUT_MS = 45000
 PRICE_ANY = 10**12
 
 
@@ -189,7 +189,7 @@ class Link:
         self.socket = identity.connect(context, zmq.DEALER, endpoint, server)
         self.requests = 0
         self.waiting = {}
-        must(self.socket.poll(PATIENCE_MS, zmq.POLLOUT), "no connection")
+        must(self.socket.poll(TIMEOUT_MS, zmq.POLLOUT), "no connection")
         name, hello = self.ask(
             "hello",
             wire_version=WIRE_VERSION,
@@ -231,7 +231,7 @@ class Link:
 
     def receive(self, request):
         while request not in self.waiting:
-            must(self.socket.poll(PATIENCE_MS), "no answer")
+            must(self.socket.poll(TIMEOUT_MS), "no answer")
             self.waiting.update(answers_in(*self.socket.recv_multipart()))
         name, sender, body = open_envelope(self.identity.network, self.waiting.pop(request))
         must(sender == self.server, "an answer of somebody else")

@@ -121,7 +121,7 @@ def sign_twice(world, name, other, height, chain=0):
     _, peers = world.link(other).ask("peers_query", zero=0)
     to = next(p for p in peers["peers"] if p["key"] == world.keys[other])
     socket = byzantine.connect(world.context, zmq.DEALER, to["peer"], to["key"])
-    must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT), "no connection")
+    must(socket.poll(pyclient.TIMEOUT_MS, zmq.POLLOUT), "no connection")
     socket.send(byzantine.hello())
     for which in (b"one", b"two"):
         statement = pack(

@@ -1,5 +1,5 @@
 """tests/system/test_desk.py -- the booking desk in a browser: its keys, and the
-dispatcher's view. Exit code 77 (skipped) without Selenium.
+dispatcher's view.
 """
 
 import json
@@ -107,7 +107,7 @@ Promise.all([import("/desk/dry_run.js"), import("/desk/wire.js")])
 """
 
 
-def a_trial_changes_nothing(cluster, desk):
+def a_dry_run_changes_nothing(cluster, desk):
     alice = cluster.public_key("alice")
     got = desk.driver.execute_async_script(
         TRIALS,
@@ -264,7 +264,7 @@ def test_desk():
         wrong_questions_are_refused(cluster)
         desk = Desk(driver, cluster, at=address(cluster))
         three_clicks_book_a_flight(cluster, desk)
-        a_trial_changes_nothing(cluster, desk)
+        a_dry_run_changes_nothing(cluster, desk)
         the_clock_has_summer_time(desk)
         a_rule_says_why(desk)
         desk.check_looks(is_accessible, "book")

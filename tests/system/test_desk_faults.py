@@ -1,6 +1,6 @@
 """tests/system/test_desk_faults.py -- one click at the desk books once, and the desk
 says what is true: in a race, after a reload, when the leader dies, and when its
-server lies. Exit code 77 (skipped) without Selenium.
+server lies.
 """
 
 import contextlib

@@ -1,5 +1,5 @@
 """tests/system/test_desk_flights.py -- "My flights" and the pilot's view of the
-booking desk, in a browser. Exit code 77 (skipped) without Selenium.
+booking desk, in a browser.
 
 The test is the ports' controller, so each clearance lasts as long as it wants.
 A script in the page plays the server that lies, and the clocks that are wrong.

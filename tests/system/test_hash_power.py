@@ -42,7 +42,7 @@ SETTLE, COUNTED = 20, 120  # blocks to skip after a change; blocks to measure
 ROUNDS = 2
 WITHIN = 0.25
 CHANGED = 2  # smallest factor of a change that counts
-PATIENCE_S = 400
+TIMEOUT_S = 400
 BURN = """
 import hashlib, os
 os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
@@ -86,7 +86,7 @@ class Network:
 
     def reach(self, height):
         """Wait for a height. Return (time, hashes so far)."""
-        until(lambda: self.read_status()[0] >= height, PATIENCE_S, f"block {height}")
+        until(lambda: self.read_status()[0] >= height, TIMEOUT_S, f"block {height}")
         return time.monotonic(), self.read_status()[2]
 
     def measure(self):

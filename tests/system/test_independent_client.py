@@ -251,7 +251,7 @@ def check_proposers(world, link):
 
 def next_topic(world, socket, node, counters, wanted, test=lambda _: True):
     while True:
-        must(socket.poll(pyclient.PATIENCE_MS), "no " + wanted)
+        must(socket.poll(pyclient.TIMEOUT_MS), "no " + wanted)
         topic, sequence, envelope = socket.recv_multipart()
         name, sender, body = pyclient.open_envelope(world.network, envelope)
         must(sender == node["key"], "published by somebody else")

@@ -1,6 +1,6 @@
 """tests/system/test_page.py -- the web page in a browser: a fork that heals, a
 refusal, the past, a server that comes back, and the accessibility rules of
-axe-core. Exit code 77 (skipped) without Selenium.
+axe-core.
 """
 
 import pytest

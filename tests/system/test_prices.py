@@ -213,7 +213,7 @@ def test_received_is_no_certain_refusal(cluster):
     assert row["receipts"][0]["price"] == 299, row
 
 
-def test_the_evaluator_cannot_submit_a_trial(cluster):
+def test_the_evaluator_cannot_submit_a_dry_run(cluster):
     with LyingEvaluator(cluster) as lying:
         cluster.wallet("alice", "reserve", *slot(15), "--dry-run", *lying.option)
         trials = [query["tx"] for name, query in lying.heard if name == "simulate_query"]
