@@ -6,8 +6,9 @@
 # "skipped: NAME: REASON".
 #
 # usage:
-#   run/test.sh            the short run: five minutes at most on two cores
-#   run/test.sh all        then run/lab.sh, run/verifier.sh, all other tests,
+#   run/test.sh            the short run: five minutes at most on two cores. It
+#                          books once in Chromium, if that is installed
+#   run/test.sh all        also run/lab.sh, run/verifier.sh, all other tests,
 #                          and those that can show memory errors again with the
 #                          address and undefined behaviour sanitizers: 20 to 30
 #                          minutes in all
@@ -139,13 +140,18 @@ coverage() {
 # The sanitizer builds skip the checks of the source code, which do not run
 # Perch.
 case ${1:-short} in
-short) try release -LE rest ;;
+short)
+	# The desk needs its verifier. Without it, the test in a browser is skipped.
+	! command -v chromedriver >/dev/null ||
+		PERCH_BUILD=build/release run/verifier.sh >/dev/null
+	try release -LE rest
+	;;
 all)
 	build_ahead
-	try release -LE rest
-	for part in lab verifier; do
+	for part in verifier lab; do
 		PERCH_BUILD=build/release run/$part.sh >/dev/null || bad="$bad $part"
 	done
+	try release -LE rest
 	try release -L rest -LE sanitized
 	wait
 	try asan -LE "source|long"

@@ -358,7 +358,7 @@ set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
 	ASAN_OPTIONS=detect_leaks=1)
 # The short run. Three of its tests load a cluster, break something and count
 # (crash, engines, members), and one makes a fork (reverted).
-set_tests_properties(system_readme
+set_tests_properties(system_readme system_desk_booking
 	system_bft system_crash system_engines system_lab_links
 	system_members system_operating system_policy system_releases system_session system_reverted attack_false_timetable
 	PROPERTIES LABELS "system;long")

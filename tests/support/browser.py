@@ -1,6 +1,5 @@
 """tests/support/browser.py -- Chromium for the tests of web pages, and the
-accessibility rules of axe-core. Without Selenium, the import ends the test with
-exit code 77 (skipped).
+accessibility rules of axe-core. Without Selenium, the import skips the test.
 """
 
 import contextlib

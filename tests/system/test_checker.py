@@ -1,6 +1,6 @@
 """tests/system/test_checker.py -- the offline checker and verifier.js, in Chromium.
 They get the clearances of a real network, and must agree with `perch-wallet
-verify`. Exit code 77 (skipped) without Selenium, or before run/verifier.sh.
+verify`. Skipped without Selenium, or before run/verifier.sh.
 """
 
 import base64

@@ -1,6 +1,6 @@
 """tests/system/test_desk_start.py -- the desk is amber whenever a port may start the
 aircraft, the pilot can stop that, and an aircraft gets through its day.
-Exit code 77 (skipped) without Selenium.
+Skipped without Selenium.
 
 The test is the ports' controller. The ledger begins with protocol version 1.
 """

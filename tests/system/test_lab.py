@@ -1,6 +1,6 @@
 """tests/system/test_lab.py -- the laboratory's file in a browser: mouse and
 keyboard, the stories, steps, links, and the accessibility rules of axe-core.
-PERCH_LAB names the file. Exit code 77 (skipped) without it, or Selenium.
+PERCH_LAB names the file. Skipped without it, or Selenium.
 """
 
 import gzip

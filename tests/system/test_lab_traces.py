@@ -1,6 +1,6 @@
 """tests/system/test_lab_traces.py -- the laboratory's WebAssembly in Chromium gives
 the same trace hashes and views as perch-sim, for 50 seeds of each engine with
-random clicks. Exit code 77 (skipped) without Selenium, or before run/lab.sh.
+random clicks. Skipped without Selenium, or before run/lab.sh.
 """
 
 import base64

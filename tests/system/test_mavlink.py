@@ -3,7 +3,7 @@ implementation.
 
 A simulated aircraft, made with npm's node-mavlink, requests the arm
 authorisation from a real perch-controller --try. The test runs with both
-versions of MAVLink, with signatures, and over IPv6. Exit code 77 (skipped) if
+versions of MAVLink, with signatures, and over IPv6. Skipped if
 npm or its registry cannot be reached.
 """
 

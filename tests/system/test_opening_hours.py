@@ -1,7 +1,7 @@
 """tests/system/test_opening_hours.py -- random hours have the same open minutes as
 in npm's opening_hours, OpenStreetMap's reference.
 
-Exit code 77 (skipped) if npm or its registry is missing.
+Skipped if npm or its registry is missing.
 
 usage: opening_hours.py [WEEKS [SEED]]
 

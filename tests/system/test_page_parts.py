@@ -1,7 +1,6 @@
 """tests/system/test_page_parts.py -- the modules with which the page draws, in a
 browser and without a cluster: elements, the time axis, the map. The expected
-ticks, points, land and prefixes were compared once with those of D3 5. Exit
-code 77 (skipped) without Selenium.
+ticks, points, land and prefixes were compared once with those of D3 5. Skipped without Selenium.
 """
 
 import functools

@@ -1,6 +1,6 @@
 """tests/system/test_web_origin.py -- each script of perch-web's origin can use the
 desk's keys, so a real browser must run none but ours. It also books through the
-handbook's proxy with TLS. Exit code 77 (skipped) without Selenium, or nginx.
+handbook's proxy with TLS. Skipped without Selenium, or nginx.
 """
 
 import functools

@@ -1,0 +1,32 @@
+"""tests/system/test_desk_booking.py -- the short run books one flight in a browser.
+
+The other tests of the desk take minutes, and only `run/test.sh all` runs them.
+"""
+
+import json
+import urllib.request
+
+from browser import address, browser
+from cluster import Cluster, until
+from desk import Desk
+
+
+def flights_of(cluster, operator):
+    page = address(cluster).partition("#")[0]
+    url = f"{page}api/v1/flights?operator={cluster.public_key(operator)}"
+    with urllib.request.urlopen(url, timeout=60) as answer:
+        return json.load(answer)["flights"]
+
+
+def test_a_dispatcher_books_a_flight():
+    with Cluster(nodes=1, web=True) as cluster, browser() as driver:
+        desk = Desk(driver, cluster, "alice")
+        desk.press("#offer .sign")
+        desk.sees("#booked", "Reserved")
+
+        halves = until(lambda: flights_of(cluster, "alice"), 10, "the ledger has the flight")
+        assert sorted((half["movement"], half["state"]) for half in halves) == [
+            ("arrival", "confirmed"),
+            ("departure", "confirmed"),
+        ]
+        desk.check_console()
