@@ -18,6 +18,7 @@ struct airway_route {
 	void (*serve)(struct airway_request *request);
 	enum airway_access access;
 	bool has_health_format; /* its 503 is that of http/health.h */
+	bool ignores_alarms;    /* its answer has nothing from the ledger */
 };
 
 extern const struct airway_route *const airway_routes[];

@@ -472,6 +472,12 @@ def test_the_ledger_is_restored():
             "the service notices the restore",
         )
 
+        # Other blocks in place of final ones raise an alarm. The metrics stay.
+        for hours in 100, 101, 102:
+            cluster.wallet("bob", "reserve", "--port", "kansai", "--from", f"+{hours}h")
+        until(lambda: "alarm" in str(alice.ask("GET", "/healthz")), 30, "an alarm")
+        assert "perch_airway_connections" in Caller(service).ok("GET", "/metrics")
+
         service.stop()
         service.start()
         alice = Caller(service, "alice")

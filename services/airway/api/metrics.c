@@ -10,6 +10,7 @@ static void serve_metrics(struct airway_request *request)
 }
 
 const struct airway_route routes_metrics[] = {
-	{{"GET", "/metrics"}, serve_metrics, FOR_ANYBODY},
+	{{"GET", "/metrics"}, serve_metrics, FOR_ANYBODY,
+		.ignores_alarms = true},
 	{{0}},
 };

@@ -40,8 +40,9 @@ static void run_handler(struct airway_request *request)
 {
 	struct record_party party;
 
-	if (monitor_distrusts_ledger(&request->airway->monitor,
-		    request->airway->monitor.replay->genesis->max_faulty)) {
+	if (!airway_route_of(request)->ignores_alarms &&
+		monitor_distrusts_ledger(&request->airway->monitor,
+			request->airway->monitor.replay->genesis->max_faulty)) {
 		airway_refuse(request, HTTP_SERVICE_UNAVAILABLE,
 			TEXT(request,
 				"the ledger has raised an alarm; ask this "
