@@ -144,6 +144,9 @@ def test_added_again(engine):
             cluster.set_conf(node["name"], f"keep-blocks = {KEPT}")
             cluster.script("kill", node["name"])
             cluster.script("restart", node["name"])
+        # A node stops only if it gets the block that removes it, or has an earlier one.
+        until(lambda: all(n["peers"] == 4 for n in cluster.status()["nodes"]), 20, "all links")
+        reserve(cluster, 10000)
         cluster.wait_agreement()
         node = cluster.json["nodes"][-1]
         name = node["name"]
