@@ -276,6 +276,14 @@ static void read_members_file(struct perch *client, time_ms now)
 	client->member_search.reset_at = now + RESET_MS;
 	if (!members_load(&client->net, client->chain, &client->member_changes))
 		return;
+
+	/* A running search is about the members before: begin a new one. */
+	struct request *request =
+		request_find(client, client->member_search.request_id);
+	if (request != NULL)
+		request_end(client, request);
+	search_clear(client);
+
 	client->member_search.reset_at = 0;
 	client->member_search.next_at = now;
 	client->members_event_due = true;

@@ -243,6 +243,41 @@ TEST(a_stream_asks_the_next_node_for_changes)
 	await(PERCH_EVENT_BLOCK);
 }
 
+/* Another program writes the first change to the file, after one node has sent
+ * it and before the second one has. */
+TEST(the_file_overtakes_a_search)
+{
+	char path[PATH_SIZE], aside[PATH_SIZE];
+
+	net.network.max_faulty = 1;
+	let_two_join();
+	set_changes(1);
+	until_settled();
+	perch_close(&net.client);
+	path_of(path, top, "genesis.zpl.members");
+	assert_int_equal(rename(path, path_of(aside, top, "aside")), 0);
+
+	set_changes(0);
+	open_connected();
+	const struct perch_network *network = until_settled();
+	struct member_search *search = &net.client->member_search;
+	while (search->request_id != 0)
+		fake_network_step(&net);
+	set_changes(2);
+	search->next_at = 0;
+	while (search->shown == 0) {
+		fake_step(&net.nodes[0], 0);
+		perch_next(net.client, &net.event, 1);
+	}
+
+	assert_int_equal(rename(aside, path), 0);
+	search->reset_at = clock_monotonic(); /* a node has claimed a reset */
+	while (network->changed < 2)
+		fake_network_step(&net);
+	for (int i = 0; i < FAKE_NODES; i++)
+		assert_node_err(i, PERCH_OK);
+}
+
 TEST(outlives_the_client)
 {
 	char path[PATH_SIZE];
