@@ -150,6 +150,8 @@ def test_added_again(engine):
         cluster.wait_agreement()
         node = cluster.json["nodes"][-1]
         name = node["name"]
+        # Nodes that have not connected to it yet would not send it its removal.
+        until(lambda: cluster.node(name)["peers"] == 4, 20, "all reach it")
         remove(cluster, node)
         until(lambda: not is_running(cluster, name), 20, "it stops")
         with cluster.traffic(50) as watched:
