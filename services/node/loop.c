@@ -96,12 +96,16 @@ static bool add_party_keys(struct node *node)
 		&node->parties, node->bus, io_ledger(node->chains[0].io));
 }
 
-/* True if this node has been a removed one for REMOVED_MS. */
+/* True if this node has been a removed one for REMOVED_MS. Only a member that
+ * lets it in ends that: refusals also pause while it tries other addresses. */
 static bool must_leave(const struct node *node, time_ms *since, time_ms now)
 {
-	if (!io_was_removed(node->chains[0].io))
+	const struct io *io = node->chains[0].io;
+	bool is_removed = io_was_removed(io);
+
+	if (!is_removed && io_is_connected(io))
 		*since = 0;
-	else if (*since == 0)
+	else if (is_removed && *since == 0)
 		*since = now;
 	return *since != 0 && now - *since >= REMOVED_MS;
 }

@@ -63,7 +63,10 @@ def test_one_stays():
         cluster.wallet("bob", "reserve", *slot(5))
 
         # The other two nodes come back with their old disks. Together they
-        # would be a majority, but they must not vote.
+        # would be a majority, but they must not vote. One of them tries a wrong
+        # and the right address in turn, so it is refused only now and then.
+        cluster.set_conf(late, 'discover = "command genesis"')
+        cluster.set_conf(late, f'peer = "{stays}=tcp://127.0.0.1:1"')
         for name in (lost, late):
             cluster.script("restart", name)
         for name in (lost, late):

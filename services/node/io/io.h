@@ -136,6 +136,8 @@ MUST_CHECK enum err io_add_block(struct io *io, uint64_t height,
 /* True if this node's ledger lists it as a member, and the other members do not
  * refuse it. */
 bool io_is_member(const struct io *io);
+/* True if at least one member has let this node in. */
+bool io_is_connected(const struct io *io);
 /* True if the members have removed this node, the removal is final, and nothing
  * shows that they have added it again. */
 bool io_was_removed(const struct io *io);

@@ -239,6 +239,11 @@ bool io_is_member(const struct io *io)
 	return !io->links->joining && !links_all_refuse(io->links);
 }
 
+bool io_is_connected(const struct io *io)
+{
+	return links_any_reached(io->links);
+}
+
 bool io_was_removed(const struct io *io)
 {
 	const struct members *members = &io->proved.current;

@@ -245,14 +245,20 @@ size_t links_up(const struct links *links, time_ms now)
 	return up;
 }
 
+bool links_any_reached(const struct links *links)
+{
+	bool reached = false;
+	for (size_t i = 0; i < links->count; i++)
+		reached = reached || links->items[i]->reached;
+	return reached;
+}
+
 bool links_all_refuse(const struct links *links)
 {
-	bool refused = false, reached = false;
-	for (size_t i = 0; i < links->count; i++) {
+	bool refused = false;
+	for (size_t i = 0; i < links->count; i++)
 		refused = refused || links->items[i]->refuses;
-		reached = reached || links->items[i]->reached;
-	}
-	return refused && !reached;
+	return refused && !links_any_reached(links);
 }
 
 bool links_any_greets(const struct links *links, time_ms now)

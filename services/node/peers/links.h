@@ -148,6 +148,7 @@ void links_close(struct links *links);
 bool links_is_up(const struct peer *peer, time_ms now);
 size_t links_up(const struct links *links, time_ms now);
 
+bool links_any_reached(const struct links *links);
 /* True if the members that answer do not admit this node. They have removed it,
  * or do not have it in their ledgers yet. */
 bool links_all_refuse(const struct links *links);
