@@ -144,14 +144,12 @@ def test_added_again(engine):
             cluster.set_conf(node["name"], f"keep-blocks = {KEPT}")
             cluster.script("kill", node["name"])
             cluster.script("restart", node["name"])
-        # A node stops only if it gets the block that removes it, or has an earlier one.
+        # Nodes that have not connected to it yet would not send it its removal.
         until(lambda: all(n["peers"] == 4 for n in cluster.status()["nodes"]), 20, "all links")
         reserve(cluster, 10000)
         cluster.wait_agreement()
         node = cluster.json["nodes"][-1]
         name = node["name"]
-        # Nodes that have not connected to it yet would not send it its removal.
-        until(lambda: cluster.node(name)["peers"] == 4, 20, "all reach it")
         remove(cluster, node)
         until(lambda: not is_running(cluster, name), 20, "it stops")
         with cluster.traffic(50) as watched:
