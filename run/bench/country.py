@@ -483,7 +483,7 @@ def time_start(cluster, context):
         with open(path, "rb") as file:
             os.fsync(file.fileno())
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-    identity = Identity(h(Path(cluster.path("genesis.zpl")).read_bytes()), os.urandom(32))
+    identity = Identity(h(cluster.path("genesis.zpl").read_bytes()), os.urandom(32))
     key = bytes.fromhex(genesis.public_key(cluster.path(name + ".key")))
 
     begin = time.monotonic()

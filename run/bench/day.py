@@ -74,16 +74,16 @@ class Day:
 
     def make(self, hours):
         """Write the chain, unless it exists from an earlier run."""
-        if not Path(self.path("day.json")).exists():
+        if not self.path("day.json").exists():
             first_port, self.reserved = reserve_ports()
             made = subprocess.run(
                 [MAKER, "--hours", str(hours), "--out", self.dir, "--port", str(first_port)],
                 check=True,
                 stdout=subprocess.PIPE,
             ).stdout
-            Path(self.path("day.json")).write_bytes(made)
-        self.made = json.loads(Path(self.path("day.json")).read_text())
-        genesis = Path(self.path("genesis.zpl")).read_bytes()
+            self.path("day.json").write_bytes(made)
+        self.made = json.loads(self.path("day.json").read_text())
+        genesis = self.path("genesis.zpl").read_bytes()
         self.network = h(genesis)
         self.endpoints = dict(
             re.findall(
@@ -94,7 +94,7 @@ class Day:
         )
         last = int(self.endpoints[LEARNER].rsplit(":", 1)[1]) + 3
         self.endpoints[EVALUATOR] = f"tcp://127.0.0.1:{last}"
-        if not Path(self.path(EVALUATOR + ".key")).exists():
+        if not self.path(EVALUATOR + ".key").exists():
             subprocess.run(
                 [BIN / "perch-wallet", "key", "new", "--out", self.path(EVALUATOR + ".key")],
                 check=True,
@@ -103,7 +103,7 @@ class Day:
 
     def key(self, name):
         return bytes.fromhex(
-            re.search("public ([0-9a-f]{64})", Path(self.path(name + ".key")).read_text()).group(1)
+            re.search("public ([0-9a-f]{64})", self.path(name + ".key").read_text()).group(1)
         )
 
     def delete(self, *names):

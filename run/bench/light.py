@@ -49,7 +49,7 @@ class Demo(machine.Running):
             super().__exit__()
 
     def read(self, name):
-        return Path(self.path("cluster/" + name)).read_text()
+        return self.path("cluster/" + name).read_text()
 
     def usage(self):
         return {

@@ -241,7 +241,7 @@ class Cluster(Running):
             return subprocess.Popen(command, stdout=log, stderr=log, stdin=subprocess.DEVNULL)
 
     def log(self, name):
-        return Path(self.path(name + ".log")).read_text()
+        return self.path(name + ".log").read_text()
 
     def start_node(self, name, *options):
         self.nodes[name] = self.spawn(

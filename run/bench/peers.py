@@ -268,9 +268,7 @@ class PostgreSQL(Peer):
         time.sleep(seconds)
         meter.stop()
         if client.poll() is not None or client.wait() != 0:
-            sys.exit(
-                "run/bench.sh: pgbench has failed: " + Path(self.path("pgbench.log")).read_text()
-            )
+            sys.exit("run/bench.sh: pgbench has failed: " + self.path("pgbench.log").read_text())
         self.processes.remove(client)
         return meter
 

@@ -259,7 +259,7 @@ def check_messages(write):
             (ROOT / path).write_text(text, encoding="utf-8")
         with open(ROOT / path, encoding="utf-8") as file:
             if file.read() != text:
-                problems.append(path + " is old; run tests/source/schemas.py --write")
+                problems.append(f"{path} is old; run run/check.sh --write")
     return problems + check_details(json.loads(text)["rules"])
 
 
@@ -313,7 +313,7 @@ def check_unchanged(folder):
         times = {path: path.stat().st_mtime_ns for path in paths}
         for path in paths:
             os.utime(path, ns=(1, 1))
-    return ["rewrote " + f for f, t in times.items() if t != 1]
+    return [f"rewrote {path}" for path, time in times.items() if time != 1]
 
 
 def main(arguments):

@@ -49,7 +49,7 @@ def photograph(driver, address):
     driver.get("about:blank")
     resize(driver, 1200 + 24 + 390)
     driver.execute_async_script(SIDE_BY_SIDE, [booking, clearance])
-    driver.save_screenshot(ROOT / ".github/desk.png")
+    driver.save_screenshot(str(ROOT / ".github/desk.png"))
 
 
 def main():

@@ -175,7 +175,7 @@ def photograph(address, base):
         cluster("cut", "the_leader_node", "the_blue_sky", "all", "--dir", base)
         WebDriverWait(driver, 300).until(has_long_fork)
         time.sleep(1)  # until the newest block has moved into the picture
-        driver.save_screenshot(ROOT / ".github/page.png")
+        driver.save_screenshot(str(ROOT / ".github/page.png"))
     finally:
         driver.quit()
 
