@@ -328,6 +328,8 @@ def test_readers_were_cut_off():
                 os.kill(pid, signal.SIGCONT)
 
         until(lambda: "but for its gaps" in cluster.log("evaluator"), 60, "evaluator")
+        # The observer goes on with the newest block, so it must be back before the flight.
+        until(lambda: cluster.log_rows("blocks")[-1]["height"] > 500, 60, "the observer")
         with cluster.lines("bob", "fly", "--from", "naha", "--to", "haneda"):
             cluster.wait_rows("naha", event="final", op="departed")
 
