@@ -48,6 +48,16 @@ def pytest_addoption(parser):
     )
 
 
+@pytest.hookimpl(hookwrapper=True)
+def pytest_collection(session):
+    """If an import skips a file, pytest finds no test of it by name, and calls this
+    wrong usage. Report the skip instead."""
+    outcome = yield
+    is_not_found = outcome.excinfo and outcome.excinfo[0] is pytest.UsageError
+    if is_not_found and has_skipped(session):
+        outcome.force_result(True)
+
+
 def pytest_collection_modifyitems(config, items):
     wanted = {"long": LONG, "writes": config.getoption("--write")}
     unwanted = [
@@ -90,7 +100,10 @@ def pytest_runtest_makereport(item):
 
 
 def pytest_sessionfinish(session):
-    if session.config.getoption("--ctest") and not session.testsfailed:
-        reporter = session.config.pluginmanager.get_plugin("terminalreporter")
-        if "skipped" in reporter.stats:
-            session.exitstatus = SKIPPED
+    is_clean = session.exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.NO_TESTS_COLLECTED)
+    if session.config.getoption("--ctest") and is_clean and has_skipped(session):
+        session.exitstatus = SKIPPED
+
+
+def has_skipped(session):
+    return "skipped" in session.config.pluginmanager.get_plugin("terminalreporter").stats
