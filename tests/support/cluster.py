@@ -48,8 +48,10 @@ ENGINES = {
 
 
 def skip(reason):
-    """Skip a test that cannot run here. pytest accepts this exception, and the
-    scripts that import this module need no pytest."""
+    """Skip a test that cannot run here. A script that runs without pytest, such
+    as a benchmark, ends with the reason instead."""
+    if "conftest" not in sys.modules:
+        sys.exit(f"{sys.argv[0]}: {reason}")
     raise unittest.SkipTest(reason)
 
 
