@@ -53,7 +53,7 @@ def main():
         cluster.settle()
         print("These commands start the nodes again:")
         for process in cluster.nodes.values():
-            print(shlex.join(process.args))
+            print(shlex.join(map(str, process.args)))
 
 
 main()

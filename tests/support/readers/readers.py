@@ -88,10 +88,10 @@ def read(folder, pictures):
             yield "zxing-cpp", picture, code.text
     rows = run(Path(folder, "quirc"), *pictures).splitlines()
     for picture, text in zip(rows[::2], rows[1::2]):
-        yield "quirc", picture, text
+        yield "quirc", Path(picture), text
     for row in run("node", HERE / "read.mjs", folder, *pictures).splitlines():
         found = json.loads(row)
-        yield found["reader"], found["picture"], found["text"]
+        yield found["reader"], Path(found["picture"]), found["text"]
 
 
 def make_code(running, path):
