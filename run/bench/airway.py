@@ -19,9 +19,8 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
-from airways import BASE, Service, element, token  # noqa: E402
-from cluster import BIN, Cluster, run  # noqa: E402
+from airways import BASE, Service, element, token
+from cluster import BIN, Cluster, run
 
 RATE, SECONDS = 50, 2
 COUNT = RATE * SECONDS

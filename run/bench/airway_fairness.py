@@ -20,12 +20,10 @@ import os
 import statistics
 import sys
 import time
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
-import airway_floods as floods  # noqa: E402
-from airways import Caller, Service, element, token  # noqa: E402
-from cluster import Cluster  # noqa: E402
+import airway_floods as floods
+from airways import Caller, Service, element, token
+from cluster import Cluster
 
 ROUNDS, BOOKINGS, RATIO_MAX = 3, 50, 3
 PAUSE = float(os.environ.get("PERCH_PAUSE", 0.02))

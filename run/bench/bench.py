@@ -5,7 +5,6 @@ report.py and plot.py make the table and the plot from their results.
 
 import argparse
 import contextlib
-import os
 import subprocess
 import sys
 from pathlib import Path
@@ -16,6 +15,7 @@ import peers
 import plot
 import report
 import results
+from cluster import IS_BIN_GIVEN, ROOT
 
 # These loads share a ledger, and each leaves its reservations in it.
 SHARED = ("--fill", "--live", 15000)
@@ -83,10 +83,10 @@ def prepare(has_peers, builds=()):
     commands = []
     if has_peers and not peers.are_installed():
         commands.append(["run/setup.sh", "peers"])
-    if "PERCH_BIN" not in os.environ:
+    if not IS_BIN_GIVEN:
         commands += [["run/setup.sh"], ["run/build.sh", "programs"], *builds]
     for command in commands:
-        if subprocess.run(command, cwd=machine.ROOT, check=False).returncode:
+        if subprocess.run(command, cwd=ROOT, check=False).returncode:
             sys.exit(1)
 
 

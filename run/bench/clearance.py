@@ -19,13 +19,11 @@ import collections
 import json
 import sys
 import time
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
-import signer  # noqa: E402
-from busy_port import Changes  # noqa: E402
-from cluster import Cluster, until  # noqa: E402
-from pyclient import open_envelope, pack, unpack  # noqa: E402
+import signer
+from busy_port import Changes
+from cluster import Cluster, until
+from pyclient import open_envelope, pack, unpack
 
 PADS = [
     ("haneda", "A"),

@@ -29,7 +29,6 @@ import sys
 import time
 from pathlib import Path
 
-# machine.py has added their folder to the path.
 import zmq
 
 import genesis

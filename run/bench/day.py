@@ -37,13 +37,12 @@ import tempfile
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
-import nacl.signing  # noqa: E402
-import zmq  # noqa: E402
+import nacl.signing
+import zmq
 
-from cluster import BIN, reserve_ports  # noqa: E402
-from machine import cpu_s, machine_s  # noqa: E402
-from pyclient import Identity, Link, Refused, Wrong, h  # noqa: E402
+from cluster import BIN, reserve_ports
+from machine import cpu_s, machine_s
+from pyclient import Identity, Link, Refused, Wrong, h
 
 MAKER = BIN / "perch-bench-day"
 LEADER, LEARNER, EVALUATOR = "the_leader_node", "the_blue_sky", "evaluator"

@@ -13,10 +13,8 @@ whole core, so measure on a machine that does nothing else.
 
 import statistics
 import sys
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
-from browser import LAB, Page, browser  # noqa: E402
+from browser import LAB, Page, browser
 
 PLAY_MS = 10000
 STEPS = 7
@@ -43,7 +41,7 @@ requestAnimationFrame(function count(now) {
 
 def load(driver, link):
     driver.get("about:blank")
-    page = Page(driver, Path(LAB).as_uri() + "#at=60000000&" + link)
+    page = Page(driver, LAB.as_uri() + "#at=60000000&" + link)
     page.sees("#clock", "1:00")
     return page
 

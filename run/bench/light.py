@@ -16,9 +16,9 @@ import selectors
 import socket
 import sys
 import time
-from pathlib import Path
 
 import machine
+from cluster import SCRIPT
 
 SETTLE_S = 5  # time until all programs have connected and caught up
 READERS = 100
@@ -32,9 +32,7 @@ class Demo(machine.Running):
         self.options = options
 
     def command(self, *words):
-        return machine.output(
-            Path(machine.ROOT, "run", "cluster.sh"), *words, "--dir", self.path("cluster")
-        )
+        return machine.output(SCRIPT, *words, "--dir", self.path("cluster"))
 
     def start(self):
         self.command("up", "--web", "--port-base", self.first_port, *self.options)

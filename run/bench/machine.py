@@ -19,9 +19,7 @@ import time
 from pathlib import Path
 
 import genesis
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/support"))
-from cluster import BIN, ROOT, reserve_ports  # noqa: E402, F401 - others import ROOT from here
+from cluster import BIN, reserve_ports
 
 TICKS = os.sysconf("SC_CLK_TCK")
 TIMEOUT_S = 300

@@ -5,7 +5,7 @@ import os
 import sys
 from pathlib import Path
 
-from machine import BIN, ROOT
+from cluster import BIN, ROOT
 
 # `command` begins with a script of this folder, or with a program. `target` is
 # the program that the benchmark needs beside the usual ones.

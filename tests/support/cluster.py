@@ -31,6 +31,7 @@ SCRIPT = ROOT / "run/cluster.sh"
 BIN = Path(os.environ.get("PERCH_BIN") or ROOT / "build/release/bin").absolute()
 BUILD = BIN.parent
 DOUBLES = BIN.resolve().parent / "tests"  # programs and libraries that only tests use
+IS_BIN_GIVEN = bool(os.environ.get("PERCH_BIN"))
 # With PERCH_BIN, run/cluster.sh installs and builds nothing.
 os.environ["PERCH_BIN"] = str(BIN)
 LONG = bool(os.environ.get("PERCH_LONG"))

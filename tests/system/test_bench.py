@@ -5,7 +5,6 @@ with tiny sizes. The figures do not count, because other tests run meanwhile.
 import json
 import os
 import pwd
-import sys
 import tempfile
 
 import peers
@@ -21,8 +20,7 @@ def measure(headings, *arguments):
     """Run the benchmark. Return the texts of the rows that it has left out."""
     with tempfile.TemporaryDirectory() as directory:
         code, out, err = run(
-            sys.executable,
-            ROOT / "run/bench/bench.py",
+            ROOT / "run/bench.sh",
             *arguments,
             "--seconds",
             1,

@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "tests/support"))
+sys.path.insert(0, str(ROOT / "tests/support"))
 from browser import browser  # noqa: E402
 from desk import Desk  # noqa: E402
 

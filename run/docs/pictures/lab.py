@@ -22,7 +22,7 @@ with browser() as driver:
         "Emulation.setEmulatedMedia",
         {"features": [{"name": "prefers-color-scheme", "value": "light"}]},
     )
-    page = Page(driver, Path(LAB).as_uri() + LINK)
+    page = Page(driver, LAB.as_uri() + LINK)
     page.sees(".chain .height", "7")
     driver.execute_async_script(
         "Promise.allSettled(document.getAnimations().map((a) => a.finished))"
