@@ -33,7 +33,7 @@ def the_wallet(cluster):
     proved = cluster.wallet("alice", "inquire", "town999", "--prove")
     assert proved["proved"] and len(proved["reservations"]) == 1, proved
     cluster.wallet("alice", "inquire", "town999", "--from", "+2h")
-    assert len(cluster.wallet_rows("alice", "history", "--port", "town999")) == 1, ""
+    assert len(cluster.wallet_rows("alice", "history", "--port", "town999")) == 1
 
 
 def the_port_service(cluster, service):
@@ -114,4 +114,4 @@ def test_many_ports():
         a_busy_pad_is_closed(cluster, service)
 
         cluster.script("restart", "evaluator")
-        assert cluster.wallet("alice", "inquire", LAST, "--prove")["reservations"], ""
+        assert cluster.wallet("alice", "inquire", LAST, "--prove")["reservations"]

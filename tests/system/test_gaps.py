@@ -106,7 +106,7 @@ def check_gap(cluster, ended, kept, first):
     assert code == 0 and blocks[1] in err and json.loads(out.splitlines()[-1])["to"] == "unknown", (
         out + err
     )
-    assert blocks[1] in cluster.wallet("alice", "status", ended, code=3)["text"], ""
+    assert blocks[1] in cluster.wallet("alice", "status", ended, code=3)["text"]
     assert cluster.wallet("alice", "status", kept)["code"] == "confirmed", kept
 
     codes, rows = statement(cluster)

@@ -222,7 +222,7 @@ def whole(version, *passphrase, **where):
         craft.send_line("landing")
         there = wait_pad(pad, "occupied", craft, "ground")
         assert there["by_air"] and there["aircraft"] == "JA01", there
-        assert pad.ask("land A JA01 30s", event="order")["code"] == "ok", ""
+        assert pad.ask("land A JA01 30s", event="order")["code"] == "ok"
         wait_pad(pad, "unknown", craft, "silent")
         assert pad.ask("depart A JA01 30s", event="order")["code"] == "unreachable", (
             "nobody hears it"

@@ -73,7 +73,7 @@ def test_a_quota_readmits_nobody(cluster):
     party = "authority", "set-party", "--party", cluster.public_key("bob")
     reserve = "bob", "reserve", "--port", "kansai", "--from", "+1h"
     cluster.wallet(*party, "--set", "suspended")
-    assert receipt(cluster, *party, "--quota", 0)["replaced"].endswith("up=0"), "up"
+    assert receipt(cluster, *party, "--quota", 0)["replaced"].endswith("up=0")
     assert cluster.wallet(*reserve, code=1)["code"] == "suspended", "readmitted"
     cluster.wallet(*party, "--set", "active")
     assert cluster.wallet(*reserve, code=1)["code"] == "quota", "another quota"
