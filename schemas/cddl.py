@@ -401,11 +401,13 @@ class Parser:
     def declare_constants(self, rule):
         upper = rule.name.upper()
         rule.constants = [(upper + "_BYTES_MAX", rule.bytes_max)]
-        for m in rule.fields:
-            if m.many:
-                rule.constants.append((f"{upper}_{m.name.upper()}_MAX", m.many[1]))
-            elif isinstance(m.item, Scalar) and (m.item.kind != "uint" and not m.item.fixed):
-                rule.constants.append((f"{upper}_{m.name.upper()}_BYTES_MAX", m.item.max))
+        for field in rule.fields:
+            if field.many:
+                rule.constants.append((f"{upper}_{field.name.upper()}_MAX", field.many[1]))
+            elif isinstance(field.item, Scalar) and (
+                field.item.kind != "uint" and not field.item.fixed
+            ):
+                rule.constants.append((f"{upper}_{field.name.upper()}_BYTES_MAX", field.item.max))
         rule.constants = [c for c in rule.constants if c[0] not in TAKEN]
         for name, _ in rule.constants:
             if name in self.constants:

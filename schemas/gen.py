@@ -40,11 +40,12 @@ def c_comment(lines):
 
 def c_header_of(rule):
     lines = c_comment(rule.comment) + [f"struct {rule.name} {{"]
-    for m in rule.fields:
-        line = f"\t{c_type(m.item)} {m.name};"
-        if m.many:
-            line = f"\tsize_t {m.name}_count;\n\t{c_type(m.item)} {m.name}[{m.many[1]}];"
-        lines.append(line + (f" /* {m.comment} */" if m.comment else ""))
+    for field in rule.fields:
+        line = f"\t{c_type(field.item)} {field.name};"
+        if field.many:
+            line = f"\tsize_t {field.name}_count;\n"
+            line += f"\t{c_type(field.item)} {field.name}[{field.many[1]}];"
+        lines.append(line + (f" /* {field.comment} */" if field.comment else ""))
     lines += ["};", "enum {"]
     lines += [f"\t{name} = {value}," for name, value in rule.constants]
     lines += ["};"] if rule.constants else []
@@ -86,36 +87,36 @@ def c_write(item, what):
     return f"wire_write_{item.kind}(\n\t\twriter, {view}, {item.min}, {item.max});"
 
 
-def c_read_field(m):
-    if not m.many:
-        return ["\t" + c_read(m.item, "out->" + m.name)]
+def c_read_field(field):
+    if not field.many:
+        return ["\t" + c_read(field.item, "out->" + field.name)]
     return [
-        f"\tout->{m.name}_count = wire_read_list(reader, {m.many[0]}, {m.many[1]});",
-        f"\tfor (size_t i = 0; i < out->{m.name}_count; i++)",
-        "\t\t" + c_read(m.item, f"out->{m.name}[i]"),
+        f"\tout->{field.name}_count = wire_read_list(reader, {field.many[0]}, {field.many[1]});",
+        f"\tfor (size_t i = 0; i < out->{field.name}_count; i++)",
+        "\t\t" + c_read(field.item, f"out->{field.name}[i]"),
     ]
 
 
-def c_read_optional(m):
+def c_read_optional(field):
     """Read a field that an older release leaves out."""
-    first = "out->" + m.name + ("_count" if m.many else "")
+    first = "out->" + field.name + ("_count" if field.many else "")
     return [
         f"\tmemset(&{first}, 0, sizeof({first}));",
         "\tif (more > 0) {",
         "\t\tmore--;",
-        *("\t" + line for line in c_read_field(m)),
+        *("\t" + line for line in c_read_field(field)),
         "\t}",
     ]
 
 
-def c_read_short(m):
+def c_read_short(field):
     """Read the last field of a short rule. Zero has only one encoding: the
     field is left out."""
     return [
-        f"\tout->{m.name} = 0;",
+        f"\tout->{field.name} = 0;",
         "\tif (more > 0) {",
-        "\t\t" + c_read(m.item, "out->" + m.name),
-        f"\t\tif (more > 1 || out->{m.name} == 0)",
+        "\t\t" + c_read(field.item, "out->" + field.name),
+        f"\t\tif (more > 1 || out->{field.name} == 0)",
         "\t\t\twire_read_fail(reader, ERR_ENCODING);",
         "\t}",
     ]
@@ -128,19 +129,19 @@ LIMIT_C = """	if (bytes.size > %d)
 
 def c_source_of(rule):
     read, write = [], []
-    for index, m in enumerate(rule.fields):
-        read += c_read_field(m) if index < rule.required else c_read_optional(m)
-        if not m.many:
-            write.append("\t" + c_write(m.item, "in->" + m.name))
+    for index, field in enumerate(rule.fields):
+        read += c_read_field(field) if index < rule.required else c_read_optional(field)
+        if not field.many:
+            write.append("\t" + c_write(field.item, "in->" + field.name))
             continue
         # If the count is above the limit, wire_write_list fails. Then the
         # loop must not run: it would read beyond the end of the list.
         write += [
-            f"\twire_write_list(writer, in->{m.name}_count, {m.many[0]}, {m.many[1]});",
+            f"\twire_write_list(writer, in->{field.name}_count, {field.many[0]}, {field.many[1]});",
             "\tif (writer->failed)",
             "\t\treturn;",
-            f"\tfor (size_t i = 0; i < in->{m.name}_count; i++)",
-            "\t\t" + c_write(m.item, f"in->{m.name}[i]"),
+            f"\tfor (size_t i = 0; i < in->{field.name}_count; i++)",
+            "\t\t" + c_write(field.item, f"in->{field.name}[i]"),
         ]
     head = f"\twire_read_array(reader, {len(rule.fields)});"
     if rule.open:
@@ -367,7 +368,7 @@ def c_table(rules, schemas):
     def numbers(kind, prefix):
         return "\n".join(
             f"\t{prefix}{rule.name.upper()} = {getattr(rule, kind)},"
-            for rule in sorted(rules, key=lambda r: getattr(r, kind))
+            for rule in sorted(rules, key=lambda rule: getattr(rule, kind))
             if getattr(rule, kind)
         )
 
@@ -383,35 +384,37 @@ def c_table(rules, schemas):
     for rule in rules:
         body.append(CHECK_C % {"name": rule.name})
         body.append(f"static const struct schema_field {rule.name}_fields[] = {{")
-        for m in rule.fields:
-            nested = isinstance(m.item, Rule)
-            not_zero = rule.short and m is rule.fields[-1]
+        for field in rule.fields:
+            nested = isinstance(field.item, Rule)
+            not_zero = rule.short and field is rule.fields[-1]
             cells = [
-                f'"{m.name}"',
-                f'"{m.item.name if nested else m.item.alias or ""}"',
-                "SCHEMA_RULE" if nested else "SCHEMA_" + m.item.kind.upper(),
-                "0, 0" if nested else f"{1 if not_zero else m.item.min}, UINT64_C({m.item.max})",
-                "true, {}, {}".format(*m.many) if m.many else "false, 1, 1",
-                f"&schema_rules[{index[m.item.name]}]" if nested else "NULL",
+                f'"{field.name}"',
+                f'"{field.item.name if nested else field.item.alias or ""}"',
+                "SCHEMA_RULE" if nested else "SCHEMA_" + field.item.kind.upper(),
+                "0, 0"
+                if nested
+                else f"{1 if not_zero else field.item.min}, UINT64_C({field.item.max})",
+                "true, {}, {}".format(*field.many) if field.many else "false, 1, 1",
+                f"&schema_rules[{index[field.item.name]}]" if nested else "NULL",
             ]
             body.append(f"\t{{{', '.join(cells)}}},")
         body += ["};", ""]
     body.append("const struct schema_rule schema_rules[SCHEMA_RULES] = {")
-    for r in rules:
+    for rule in rules:
         body.append(
-            f'\t{{"{r.name}", "{r.schema}", {r.message}, {r.op}, " '
-            f'{" ".join(r.refusals)} ", {"true" if r.signed else "false"}, '
-            f"{'true' if r.has_open else 'false'}, {'true' if r.short else 'false'}, "
-            f"{r.bytes_max}, {len(r.fields)}, {r.required - r.short}, "
-            f"{'SIZE_MAX' if r.open else len(r.fields)}, {r.name}_fields, "
-            f"{r.name}_check}},"
+            f'\t{{"{rule.name}", "{rule.schema}", {rule.message}, {rule.op}, " '
+            f'{" ".join(rule.refusals)} ", {"true" if rule.signed else "false"}, '
+            f"{'true' if rule.has_open else 'false'}, {'true' if rule.short else 'false'}, "
+            f"{rule.bytes_max}, {len(rule.fields)}, {rule.required - rule.short}, "
+            f"{'SIZE_MAX' if rule.open else len(rule.fields)}, {rule.name}_fields, "
+            f"{rule.name}_check}},"
         )
     for kind in ("message", "op"):
         body += ["};", "", f"static const struct schema_rule *const by_{kind}[256] = {{"]
         body += [
-            f"\t[{getattr(r, kind)}] = &schema_rules[{index[r.name]}],"
-            for r in rules
-            if getattr(r, kind)
+            f"\t[{getattr(rule, kind)}] = &schema_rules[{index[rule.name]}],"
+            for rule in rules
+            if getattr(rule, kind)
         ]
     body += ["};", TABLE_C]
     return {
@@ -525,14 +528,14 @@ def c_aircraft_ids(rule):
 def c_operations(rules):
     ops = [
         dict(
-            vars(r),
-            short=r.name.removeprefix("op_"),
-            mask=" | ".join("1u << ROLE_" + role.upper() for role in r.roles),
-            ids=c_aircraft_ids(r),
-            suspended="true" if r.suspended else "false",
+            vars(rule),
+            short=rule.name.removeprefix("op_"),
+            mask=" | ".join("1u << ROLE_" + role.upper() for role in rule.roles),
+            ids=c_aircraft_ids(rule),
+            suspended="true" if rule.suspended else "false",
         )
-        for r in rules
-        if r.op
+        for rule in rules
+        if rule.op
     ]
 
     def each(text):
@@ -582,37 +585,48 @@ def doc(aliases, rules):
         return "| " + " | ".join(str(c).replace("|", "\\|") for c in cells) + " |"
 
     lines = [row("number", "message", "signed", "in"), "|---|---|---|---|"]
-    for r in sorted(rules, key=lambda r: r.message):
-        if r.message:
+    for rule in sorted(rules, key=lambda rule: rule.message):
+        if rule.message:
             lines.append(
-                row(r.message, f"`{r.name}`", "yes" if r.signed else "", r.schema + ".cddl")
+                row(
+                    rule.message,
+                    f"`{rule.name}`",
+                    "yes" if rule.signed else "",
+                    rule.schema + ".cddl",
+                )
             )
     lines += ["", row("op.kind", "operation"), "|---|---|"]
-    lines += [row(r.op, f"`{r.name}`") for r in sorted(rules, key=lambda r: r.op) if r.op]
+    lines += [
+        row(rule.op, f"`{rule.name}`")
+        for rule in sorted(rules, key=lambda rule: rule.op)
+        if rule.op
+    ]
     lines += ["", row("short name", "is", ""), "|---|---|---|"]
     lines += [row(f"`{name}`", f"`{a.text}`", a.comment) for name, a in aliases.items()]
     schema = None
-    for r in rules:
-        if r.schema != schema:
-            schema = r.schema
+    for rule in rules:
+        if rule.schema != schema:
+            schema = rule.schema
             lines += ["", f"### {schema}.cddl"]
-        head = f"**`{r.name}`**"
-        if r.message:
-            head += f" – message {r.message}{', signed' if r.signed else ''}"
-        if r.op:
-            head += f" – operation {r.op}"
-        if r.open:
+        head = f"**`{rule.name}`**"
+        if rule.message:
+            head += f" – message {rule.message}{', signed' if rule.signed else ''}"
+        if rule.op:
+            head += f" – operation {rule.op}"
+        if rule.open:
             head += " – more fields may follow"
-        if r.short:
+        if rule.short:
             head += " – without the last field if that is 0"
         lines += [
             "",
-            f"{head}, {r.bytes_max} bytes at most. "
-            f"{' '.join(r.comment + ([r.rights] if r.op else []))}",
+            f"{head}, {rule.bytes_max} bytes at most. "
+            f"{' '.join(rule.comment + ([rule.rights] if rule.op else []))}",
             "",
         ]
         lines += [row("", "field", "type", ""), "|---|---|---|---|"]
-        lines += [row(i, f"`{m.name}`", f"`{m.text}`", m.comment) for i, m in enumerate(r.fields)]
+        lines += [
+            row(i, f"`{m.name}`", f"`{m.text}`", m.comment) for i, m in enumerate(rule.fields)
+        ]
     return "\n".join(lines)
 
 
@@ -623,8 +637,8 @@ def json_fields(rule):
     """Return {field: its type}. A type is `uint`, `text`, `bytes`, the fields
     of a rule, or a list with the type of its items."""
     types = {
-        m.name: json_fields(m.item) if isinstance(m.item, Rule) else m.item.kind
-        for m in rule.fields
+        field.name: json_fields(field.item) if isinstance(field.item, Rule) else field.item.kind
+        for field in rule.fields
     }
     return {m.name: [types[m.name]] if m.many else types[m.name] for m in rule.fields}
 
@@ -634,8 +648,10 @@ def json_limits(rule):
     in bytes, the limits of a rule's fields, or [min, max, limits of an item]
     for a list."""
     limits = {
-        m.name: json_limits(m.item) if isinstance(m.item, Rule) else [m.item.min, m.item.max]
-        for m in rule.fields
+        field.name: json_limits(field.item)
+        if isinstance(field.item, Rule)
+        else [field.item.min, field.item.max]
+        for field in rule.fields
     }
     return {m.name: [*m.many, limits[m.name]] if m.many else limits[m.name] for m in rule.fields}
 
@@ -645,21 +661,21 @@ def json_rules(rules):
     return "{{\n{}\n}}".format(
         ",\n".join(
             '"{}": {}'.format(
-                r.name,
+                rule.name,
                 json.dumps(
                     {
                         **{
-                            word: getattr(r, word)
+                            word: getattr(rule, word)
                             for word in ("message", "signed", "op", "short", "reports_aircraft")
-                            if getattr(r, word)
+                            if getattr(rule, word)
                         },
-                        **({"open": True} if r.has_open else {}),
-                        "fields": json_fields(r),
-                        "limits": json_limits(r),
+                        **({"open": True} if rule.has_open else {}),
+                        "fields": json_fields(rule),
+                        "limits": json_limits(rule),
                     }
                 ),
             )
-            for r in rules
+            for rule in rules
         )
     )
 

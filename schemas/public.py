@@ -66,18 +66,24 @@ def c_type(item):
     return "char" if item.kind == "text" else "struct perch_bytes"
 
 
-def declaration(m):
+def declaration(field):
     """Return the lines that declare a field, without its comment."""
-    room = f"[{m.item.max + 1}]" if c_type(m.item) == "char" else ""
-    if m.many:
-        return [f"size_t {m.name}_count;", f"{c_type(m.item)} {m.name}[{m.many[1]}]{room};"]
-    lines = [f"bool has_{m.name};"] if is_optional(m.item) else []
-    return lines + [f"{c_type(m.item)} {m.name}{room};"]
+    room = f"[{field.item.max + 1}]" if c_type(field.item) == "char" else ""
+    if field.many:
+        return [
+            f"size_t {field.name}_count;",
+            f"{c_type(field.item)} {field.name}[{field.many[1]}]{room};",
+        ]
+    lines = [f"bool has_{field.name};"] if is_optional(field.item) else []
+    return lines + [f"{c_type(field.item)} {field.name}{room};"]
 
 
-def room(m):
+def room(field):
     """Return how many items and characters a field has room for."""
-    return (m.many[1] if m.many else 0, m.item.max if (c_type(m.item) == "char") else 0)
+    return (
+        field.many[1] if field.many else 0,
+        field.item.max if (c_type(field.item) == "char") else 0,
+    )
 
 
 class Public:
@@ -88,16 +94,16 @@ class Public:
 
     def add(self, rule):
         self.rules.append(rule)
-        for m in rule.fields:
-            if isinstance(m.item, Rule) and not public_name(m.item):
-                raise SchemaError(rule.place, f"'{m.item.name}' is not public")
-            known = self.fields.setdefault(m.name, m)
-            if (c_type(known.item), bool(known.many)) != (c_type(m.item), bool(m.many)):
+        for field in rule.fields:
+            if isinstance(field.item, Rule) and not public_name(field.item):
+                raise SchemaError(rule.place, f"'{field.item.name}' is not public")
+            known = self.fields.setdefault(field.name, field)
+            if (c_type(known.item), bool(known.many)) != (c_type(field.item), bool(field.many)):
                 raise SchemaError(
-                    rule.place, f"'{m.name}' has another type in '{self.rules[0].name}'"
+                    rule.place, f"'{field.name}' has another type in '{self.rules[0].name}'"
                 )
-            if is_optional(m.item) or room(m) > room(known):
-                self.fields[m.name] = m
+            if is_optional(field.item) or room(field) > room(known):
+                self.fields[field.name] = field
 
     def text(self):
         comment = list(self.rules[0].comment)
@@ -108,13 +114,13 @@ class Public:
         lines = commented(comment) + [f"struct perch_{self.name} {{"]
         left = dict(self.fields)
         for rule in self.rules:
-            own = [left.pop(m.name) for m in rule.fields if m.name in left]
+            own = [left.pop(field.name) for field in rule.fields if field.name in left]
             if len(self.rules) > 1 and (own or rule.flag):
                 lines.append(f"\t/* {rule.name} */")
             if rule.flag:
                 lines.append(f"\tbool has_{rule.flag};")
-            for m in own:
-                lines += with_comment(declaration(m), m.comment)
+            for field in own:
+                lines += with_comment(declaration(field), field.comment)
         return lines + ["};", ""]
 
 
@@ -143,9 +149,9 @@ def public_structs(rules):
             structs.setdefault(public_name(rule), Public(public_name(rule))).add(rule)
 
     def put(struct):
-        for m in struct.fields.values():
-            if isinstance(m.item, Rule):
-                put(structs[public_name(m.item)])
+        for field in struct.fields.values():
+            if isinstance(field.item, Rule):
+                put(structs[public_name(field.item)])
         ordered[struct.name] = struct
 
     for struct in structs.values():
@@ -184,19 +190,19 @@ def export_function(rule, struct):
     ]
     if rule.flag:
         lines.append(f"\tout->has_{rule.flag} = true;")
-    for m in rule.fields:
-        to, source = "out->" + m.name, "in->" + m.name
-        if m.many:
+    for field in rule.fields:
+        to, source = "out->" + field.name, "in->" + field.name
+        if field.many:
             lines += [
                 f"\t{to}_count = {source}_count;",
                 f"\tfor (size_t i = 0; i < {source}_count; i++)",
             ]
             to, source = to + "[i]", source + "[i]"
-            lines.append("\t\t" + export_line(rule, m.item, to, source))
+            lines.append("\t\t" + export_line(rule, field.item, to, source))
             continue
-        lines.append("\t" + export_line(rule, m.item, to, source))
-        if is_optional(struct.fields[m.name].item) and m.item.fixed:
-            lines.append(f"\tout->has_{m.name} = true;")
+        lines.append("\t" + export_line(rule, field.item, to, source))
+        if is_optional(struct.fields[field.name].item) and field.item.fixed:
+            lines.append(f"\tout->has_{field.name} = true;")
     return lines + ["}", ""]
 
 
@@ -240,7 +246,7 @@ def readers(rules):
     """Return op_expand and message_read, which choose the rule by its number."""
     return READ % tuple(
         "".join(text % vars(r) for r in rules if use(r))
-        for text, use in ((READ_OP, lambda r: r.op), (READ_MESSAGE, is_public_message))
+        for text, use in ((READ_OP, lambda rule: rule.op), (READ_MESSAGE, is_public_message))
     )
 
 
@@ -251,39 +257,39 @@ def is_public_message(rule):
 # ---- functions that add an operation to a transaction ----
 
 
-def parameter(m):
-    kind = c_type(m.item)
+def parameter(field):
+    kind = c_type(field.item)
     if kind == "char":
-        return "const char *" + m.name
-    if identity(m.item):
-        return f"const {kind} *{m.name}"
-    return f"{kind} {m.name}"
+        return "const char *" + field.name
+    if identity(field.item):
+        return f"const {kind} *{field.name}"
+    return f"{kind} {field.name}"
 
 
 def takes_struct(rule):
     return len(rule.fields) > ARGUMENTS_MAX
 
 
-def argument(rule, m):
+def argument(rule, field):
     """Return the C expression that checks and converts an argument."""
-    value = ("in->" if takes_struct(rule) else "") + m.name
-    if identity(m.item):
-        return ("write_%s(%s)" if m.item.fixed else "write_optional_%s(%s)") % (
-            identity(m.item),
+    value = ("in->" if takes_struct(rule) else "") + field.name
+    if identity(field.item):
+        return ("write_%s(%s)" if field.item.fixed else "write_optional_%s(%s)") % (
+            identity(field.item),
             value,
         )
-    if m.item.alias in ("name", "name_or_none", "time"):
-        return f"write_{m.item.alias}(&err, {value})"
-    if m.item.alias == "aircraft":
+    if field.item.alias in ("name", "name_or_none", "time"):
+        return f"write_{field.item.alias}(&err, {value})"
+    if field.item.alias == "aircraft":
         return (
             f"write_{'reported' if rule.reports_aircraft else 'aircraft'}(&err, &"
             f'(struct aircraft_id){{""}}, {value})'
         )
-    if c_type(m.item) == "double":
-        return f"write_degrees(&err, {value}, {m.item.max})"
-    if m.item.kind == "text":
-        return f"write_text(&err, {value}, {m.item.max})"
-    return f"write_bytes(&err, {value}, {m.item.max})" if m.item.kind == "bytes" else value
+    if c_type(field.item) == "double":
+        return f"write_degrees(&err, {value}, {field.item.max})"
+    if field.item.kind == "text":
+        return f"write_text(&err, {value}, {field.item.max})"
+    return f"write_bytes(&err, {value}, {field.item.max})" if field.item.kind == "bytes" else value
 
 
 def prototype(rule):
@@ -303,19 +309,19 @@ def op_declaration(rule):
     lines = []
     if takes_struct(rule):
         lines.append(f"struct perch_{rule.name.removeprefix('op_')} {{")
-        for m in rule.fields:
-            lines += with_comment([parameter(m) + ";"], m.comment)
+        for field in rule.fields:
+            lines += with_comment([parameter(field) + ";"], field.comment)
         lines.append("};")
     return lines + commented(rule.comment + [rule.rights]) + [prototype(rule) + ";", ""]
 
 
 def op_function(rule):
     lines = [prototype(rule), "{", "\tenum err err = ERR_OK;", f"\tstruct {rule.name} op = {{"]
-    lines += [f"\t\t.{m.name} = {argument(rule, m)}," for m in rule.fields]
+    lines += [f"\t\t.{field.name} = {argument(rule, field)}," for field in rule.fields]
     lines += ["\t};", ""]
-    for m, after in zip(rule.fields, rule.fields[1:]):
-        if m.item.alias == after.item.alias == "name_or_none":
-            lines.append(f"\twrite_both_or_none(&err, op.{m.name}, op.{after.name});")
+    for field, after in zip(rule.fields, rule.fields[1:]):
+        if field.item.alias == after.item.alias == "name_or_none":
+            lines.append(f"\twrite_both_or_none(&err, op.{field.name}, op.{after.name});")
     return lines + [f"\treturn WRITE(tx, err, {rule.name}, {rule.op}, &op);", "}", ""]
 
 
@@ -402,8 +408,9 @@ def files(rules, schemas):
     export_h = EXPORT_H % (
         "\n".join(f'#include "gen/{schema}.h"' for schema in schemas),
         "\n".join(
-            f"void {r.name}_export(\n\tstruct perch_{s.name} *out, const struct {r.name} *in);"
-            for r, s in exported
+            f"void {rule.name}_export(\n"
+            f"\tstruct perch_{struct.name} *out, const struct {rule.name} *in);"
+            for rule, struct in exported
         ),
         "\n".join(f"\tstruct {r.name} {r.name};" for r in messages),
         "\n".join(f"\tstruct perch_{r.public} {r.public};" for r in messages),

@@ -98,7 +98,8 @@ def clearances(cluster, samples):
     ports = {p: signer.Signer(cluster, p) for p, _ in PADS}
     logs = {p: Log(cluster, p) for p, _ in PADS}
     landing = {
-        (p, pad): alice.reserve(p, pad, 2, 3600, f"JA{p[0].upper()}{pad}", 2) for p, pad in PADS
+        (port, pad): alice.reserve(port, pad, 2, 3600, f"JA{port[0].upper()}{pad}", 2)
+        for port, pad in PADS
     }
     for port, pad in PADS:
         warm_up(alice, ports[port], logs[port], landing[port, pad])

@@ -61,7 +61,7 @@ def measure(driver, engine, slowdown):
     busy = (task_ms(driver) - before) / sum(frames)
     driver.execute_cdp_cmd("Emulation.setCPUThrottlingRate", {"rate": 1})
     print(
-        f"{engine.replace('&vs=', ' + ')!s:<16} {statistics.median(back):8.2f} s "
+        f"{engine.replace('&vs=', ' + '):<16} {statistics.median(back):8.2f} s "
         f"{max(back):6.2f} s {1000 * len(frames) / sum(frames):9.1f} "
         f"{frames[len(frames) * 95 // 100]:8.1f} ms {100 * busy:4.0f} %",
         flush=True,

@@ -74,10 +74,10 @@ def measure(demo, seconds, wait, only=None):
     before, begin = demo.usage(), time.monotonic()
     wait(seconds)
     after, lasted = demo.usage(), time.monotonic() - begin
-    print(f"{'program'!s:<18} {'wake-ups/s'!s:>10} {'runs/s'!s:>8} {'% of a core'!s:>11}")
+    print(f"{'program':<18} {'wake-ups/s':>10} {'runs/s':>8} {'% of a core':>11}")
     for name in only or after:
         ns, runs, sleeps = ((a - b) / lasted for a, b in zip(after[name], before[name]))
-        print(f"{name!s:<18} {sleeps:10.1f} {runs:8.1f} {ns / 10000000.0:11.3f}")
+        print(f"{name:<18} {sleeps:10.1f} {runs:8.1f} {ns / 1e7:11.3f}")
 
 
 def idle(seconds=60, *options):

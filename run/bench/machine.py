@@ -158,8 +158,8 @@ def machine_s():
     """Return how long all CPUs have worked, in seconds. This includes the time
     that the hypervisor gave to other machines."""
     with open("/proc/stat") as file:
-        n = [int(field) for field in file.readline().split()[1:]]
-    return (sum(n[:8]) - n[3] - n[4]) / TICKS
+        ticks = [int(field) for field in file.readline().split()[1:]]
+    return (sum(ticks[:8]) - ticks[3] - ticks[4]) / TICKS
 
 
 def limits(*only):

@@ -57,7 +57,7 @@ WITH_HELP = {"country", "fill"}
 def help_text():
     return "other benchmarks, as in run/bench.sh NAME [ARGUMENT...]:\n" + (
         "\n".join(
-            f"  {name + ' ' + row.arguments!s:<32} {row.text}" for name, row in BENCHMARKS.items()
+            f"  {name + ' ' + row.arguments:<32} {row.text}" for name, row in BENCHMARKS.items()
         )
     )
 

@@ -90,12 +90,15 @@ def ratio(one, other, field, unit, more=lambda results: ""):
     """Compare the medians. The ratios of the single rounds show the noise."""
 
     def value(results):
-        a, b = results.get(one, field), results.get(other, field)
+        dividend, divisor = results.get(one, field), results.get(other, field)
         each = [x / y for x, y in zip(results.all(one, field), results.all(other, field))]
         noise = (
             f"; in {len(each)} rounds, {min(each):.2f} to {max(each):.2f}" if len(each) > 1 else ""
         )
-        return a / b, f"{number(a)} and {number(b)} {unit}{noise}{more(results)}"
+        return (
+            dividend / divisor,
+            f"{number(dividend)} and {number(divisor)} {unit}{noise}{more(results)}",
+        )
 
     return value
 

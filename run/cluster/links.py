@@ -62,11 +62,11 @@ def random_cuts(cluster: Cluster, neighbours: int, seed: int | None) -> list[Rul
     ring = chance.sample(cluster.nodes, len(cluster.nodes))
 
     kept: dict[str, set[str]] = {name: set() for name in cluster.nodes}
-    for a, b in (*zip(ring, ring[1:] + ring[:1]), *chance.sample(pairs, len(pairs))):
-        if len(kept[a]) < neighbours and len(kept[b]) < neighbours:
-            kept[a].add(b)
-            kept[b].add(a)
-    return [["cut", a, b] for a, b in pairs if b not in kept[a]]
+    for one, other in (*zip(ring, ring[1:] + ring[:1]), *chance.sample(pairs, len(pairs))):
+        if len(kept[one]) < neighbours and len(kept[other]) < neighbours:
+            kept[one].add(other)
+            kept[other].add(one)
+    return [["cut", one, other] for one, other in pairs if other not in kept[one]]
 
 
 def rules(cluster: Cluster) -> list[Rule]:

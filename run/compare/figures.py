@@ -177,8 +177,8 @@ def is_mined(rows):
     return any(r["subject"] == "hashes" for r in select(rows, "counter"))
 
 
-def ratio(a, b):
-    return a / b if b else None
+def ratio(dividend, divisor):
+    return dividend / divisor if divisor else None
 
 
 def derive_counts(rows, ledger):

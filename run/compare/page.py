@@ -134,7 +134,7 @@ def count_text(count):
     return (
         "–"
         if not count
-        else f"{count / 1000000.0:.2g} million"
+        else f"{count / 1e6:.2g} million"
         if (count >= 1e6)
         else numbers.text(round(count))
     )
@@ -316,8 +316,8 @@ def plot_fork(runs):
     for kind, blocks, y in ("kept", kept, 0.45), ("left", left, 0.8):
         points = [(x(time_us), y) for time_us, _ in blocks]
         words += [
-            f'<i class="{engine} {kind}" style="left:{percent(a)}%;top:{percent(b)}%"></i>'
-            for a, b in points
+            f'<i class="{engine} {kind}" style="left:{percent(across)}%;top:{percent(down)}%"></i>'
+            for across, down in points
         ]
         if kind == "left":
             points.insert(0, (x(before[0][0]), 0.45))

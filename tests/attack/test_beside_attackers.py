@@ -239,9 +239,9 @@ def test_an_honest_operator():
         bob.close()
         leader = cluster.leader()
         cluster.stopped = next(
-            n["name"]
-            for n in cluster.json["nodes"]
-            if n["name"] != leader and n is not cluster.json["nodes"][0]
+            node["name"]
+            for node in cluster.json["nodes"]
+            if node["name"] != leader and node is not cluster.json["nodes"][0]
         )
         cluster.script("kill", cluster.stopped)
         bob = Signer(cluster, "bob")

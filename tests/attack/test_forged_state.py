@@ -100,18 +100,18 @@ def expect_refusal(cluster, byzantine, name, why):
 
 def test_a_false_state():
     with Cluster(nodes=3) as cluster:
-        a, b, behind = [node["name"] for node in cluster.json["nodes"]]
+        first, second, behind = [node["name"] for node in cluster.json["nodes"]]
         cluster.wait_leader()
         cluster.script("kill", behind)
         reply = cluster.wallet("alice", "reserve", "--port", "haneda")
         assert reply["status"] == "final", reply
-        real = real_block(cluster, a)
+        real = real_block(cluster, first)
         cluster.script("stop", "evaluator")  # it would ask for a state, too
-        cluster.script("kill", a)
-        cluster.script("kill", b)
+        cluster.script("kill", first)
+        cluster.script("kill", second)
         cluster.script("restart", behind)
         before = cluster.chains(behind)[0]["state_root"]
-        with Byzantine(cluster, a) as byzantine:
+        with Byzantine(cluster, first) as byzantine:
             byzantine.connect(behind)
             byzantine.offer(*false_block(byzantine, 1000))
             expect_refusal(cluster, byzantine, behind, "too few signatures")
@@ -120,6 +120,6 @@ def test_a_false_state():
             expect_refusal(cluster, byzantine, behind, "not the canonical encoding")
             assert byzantine.given > 0, "it did not ask for the state"
         assert cluster.chains(behind)[0]["state_root"] == before, "another state"
-        cluster.script("restart", a)
-        cluster.script("restart", b)
+        cluster.script("restart", first)
+        cluster.script("restart", second)
         cluster.wait_agreement()

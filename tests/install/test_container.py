@@ -29,7 +29,7 @@ import pytest
 
 from cluster import ROOT, needs, reserve_ports, run, until
 
-PACKAGE = Path(ROOT, "run/package")
+PACKAGE = ROOT / "run/package"
 GUIDE = Path(ROOT, "run/docs/operating/containers.md").read_text()
 BASE = (
     os.environ.get("PERCH_BASE")
@@ -193,7 +193,7 @@ def build():
 
 def test_size():
     added = inspect(IMAGE, "Size") - inspect(BASE, "Size")
-    print(f"{added / 1000000.0:.1f} MB on top of the base image")
+    print(f"{added / 1e6:.1f} MB on top of the base image")
     assert added <= ADDED_BYTES_MAX, "the image is too large"
 
 

@@ -103,10 +103,10 @@ class VectorFile:
         missing = {m.name for m in item.fields} ^ set(value)
         assert not missing, f"{item.name}: {missing}"
         return [
-            [self.plain(m.item, v) for v in value[m.name]]
-            if m.many
-            else self.plain(m.item, value[m.name])
-            for m in item.fields
+            [self.plain(field.item, v) for v in value[field.name]]
+            if field.many
+            else self.plain(field.item, value[field.name])
+            for field in item.fields
         ]
 
     def pack(self, name, value):
@@ -133,8 +133,8 @@ class VectorFile:
     def make(self, item, how):
         if isinstance(item, cddl.Rule):
             return {
-                m.name: self.make_list(m, how) if m.many else self.make(m.item, how)
-                for m in item.fields
+                field.name: self.make_list(field, how) if field.many else self.make(field.item, how)
+                for field in item.fields
             }
         if item.kind == "uint":
             return 0 if how == "least" else item.max

@@ -17,7 +17,7 @@ def link(engine, seconds, *clicks, **settings):
     settings.update(
         engine=engine,
         at=round(seconds * 1e6),
-        do=",".join(f"{int(round(time * 1000000.0))}.{text}" for time, text in clicks),
+        do=",".join(f"{int(round(time * 1e6))}.{text}" for time, text in clicks),
     )
     return "&".join(f"{name}={value}" for name, value in settings.items())
 

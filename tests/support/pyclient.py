@@ -254,15 +254,15 @@ def merkle_root(items):
     return merkle_top([h(b"\0", item) for item in items])
 
 
-def climb(r, index, count, path):
+def climb(root, index, count, path):
     """Return the root of a tree of the state, from a leaf and its path."""
     must(index < count, "there is no such port")
     while count > 1:
         must(len(path) >= 3, "the path is too short")
-        r = h(*path[: index % 4], r, *path[index % 4 : 3])
+        root = h(*path[: index % 4], root, *path[index % 4 : 3])
         index, count, path = index // 4, (count + 3) // 4, path[3:]
     must(not path, "the path is too long")
-    return r
+    return root
 
 
 def check_block(network, nodes, data):
@@ -309,11 +309,11 @@ def check_certificate(network, certificate):
     return set(signers), statement
 
 
-def climb_sides(r, path, sides):
-    for i, p in enumerate(path):
-        r = h(b"\1", p, r) if sides >> i & 1 else h(b"\1", r, p)
+def climb_sides(root, path, sides):
+    for i, sibling in enumerate(path):
+        root = h(b"\1", sibling, root) if sides >> i & 1 else h(b"\1", root, sibling)
     must(sides >> len(path) == 0, "sides beyond the path")
-    return r
+    return root
 
 
 def check_clearance(network, signers, needed, data):

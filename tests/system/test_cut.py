@@ -42,9 +42,9 @@ def test_leader_is_cut_off():
             new = until(
                 lambda: next(
                     (
-                        n["name"]
-                        for n in cluster.status()["nodes"]
-                        if n["name"] != old and n["role"] == "leader"
+                        node["name"]
+                        for node in cluster.status()["nodes"]
+                        if node["name"] != old and node["role"] == "leader"
                     ),
                     None,
                 ),
@@ -56,9 +56,9 @@ def test_leader_is_cut_off():
             assert "behind" in answer, answer
             until(
                 lambda: [
-                    n
-                    for n in [cluster.node(old)]
-                    if n["up"] and n["peers"] == 0 and n["role"] != "leader"
+                    node
+                    for node in [cluster.node(old)]
+                    if node["up"] and node["peers"] == 0 and node["role"] != "leader"
                 ],
                 20,
                 "the old leader hears nobody, and leads nobody",
@@ -128,20 +128,20 @@ def test_wrong_words():
         assert got == code and all(w in out + err for w in words), f"{arguments}: {got} {out}{err}"
 
     with Cluster(nodes=3, chaos=True) as cluster:
-        a, b = (n["name"] for n in cluster.json["nodes"][:2])
+        one, other = (n["name"] for n in cluster.json["nodes"][:2])
         at = ["--dir", cluster.dir]
-        expect_output(2, ["two names"], "cut", a, *at)
-        expect_output(2, ["two names"], "cut", a, b, a, *at)
+        expect_output(2, ["two names"], "cut", one, *at)
+        expect_output(2, ["two names"], "cut", one, other, one, *at)
         expect_output(2, ["two names"], "cut", "all", *at)
-        expect_output(2, ["called 'all'"], "cut", "all", a, *at)
-        expect_output(2, ["nobody", a], "cut", a, "nobody", *at)
-        expect_output(2, ["itself"], "cut", a, a, *at)
-        expect_output(2, ["everything"], "heal", a, *at)
+        expect_output(2, ["called 'all'"], "cut", "all", one, *at)
+        expect_output(2, ["nobody", one], "cut", one, "nobody", *at)
+        expect_output(2, ["itself"], "cut", one, one, *at)
+        expect_output(2, ["everything"], "heal", one, *at)
         expect_output(2, ["from 2 to 15"], "cut", "--neighbours", "1", *at)
-        expect_output(2, ["from 1 to 10000"], "delay", a, b, "x", *at)
-        expect_output(2, ["milliseconds"], "delay", a, b, *at)
+        expect_output(2, ["from 1 to 10000"], "delay", one, other, "x", *at)
+        expect_output(2, ["milliseconds"], "delay", one, other, *at)
         cluster.script("kill", "relay")
-        expect_output(1, ["relay"], "cut", a, b, *at)
+        expect_output(1, ["relay"], "cut", one, other, *at)
     with Cluster(nodes=2) as cluster:
-        a, b = (n["name"] for n in cluster.json["nodes"])
-        expect_output(1, ["--chaos"], "cut", a, b, "--dir", cluster.dir)
+        one, other = (n["name"] for n in cluster.json["nodes"])
+        expect_output(1, ["--chaos"], "cut", one, other, "--dir", cluster.dir)

@@ -48,7 +48,7 @@ def test_all_of_them():
     with Cluster(nodes=5) as cluster:
         start = time.monotonic()
         with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
-            done = list(pool.map(lambda n: reserve(cluster, n, start), range(COUNT)))
+            done = list(pool.map(lambda number: reserve(cluster, number, start), range(COUNT)))
         seconds = time.monotonic() - start
         bad = [d for d in done if d[0] != 0]
         assert not bad, f"{COUNT - len(bad)} of {COUNT}: the first said {bad[:1]}"

@@ -137,7 +137,9 @@ def headers_of_no_work(cluster, forger, names):
                 cluster,
                 name,
                 word,
-                lambda at=name, w=word, b=blocks: forger.send_until_reported(cluster, at, w, b),
+                lambda at=name, word=word, forged=blocks: forger.send_until_reported(
+                    cluster, at, word, forged
+                ),
             )
         grown = resident(cluster, name) - before
         assert grown < KEPT_MAX, f"{name} grew by {grown} bytes"
@@ -160,7 +162,9 @@ def a_block_that_nobody_gets(cluster, forger, names):
             cluster,
             name,
             "withheld",
-            lambda at=name, h=height + 1, b=block: forger.send_pow(at, TIP, h, [b]),
+            lambda at=name, height=height + 1, forged=block: forger.send_pow(
+                at, TIP, height, [forged]
+            ),
         )
         assert forger.tip(name)[0] == height, "it followed"
 

@@ -98,7 +98,7 @@ def under_load(cluster, while_cut):
         f"{len(rows)} of {COUNT} final once each; reorganisations "
         f"{[n['reverts'] for n in numbers]}, the deepest "
         f"{max(n['deepest'] for n in numbers)} blocks; "
-        f"{sum(n['hash_rate'] for n in numbers) / 1000000.0:.1f} MH/s"
+        f"{sum(n['hash_rate'] for n in numbers) / 1e6:.1f} MH/s"
     )
 
 

@@ -110,7 +110,7 @@ def burn_cpu():
 def check_interval(network, what):
     """Check the mean interval. Return the hashes per second."""
     interval, rate = network.measure()
-    print(f"{what}: {interval:.2f} s between blocks, {rate / 1000000.0:.2f} MH/s", flush=True)
+    print(f"{what}: {interval:.2f} s between blocks, {rate / 1e6:.2f} MH/s", flush=True)
     assert abs(interval / INTERVAL_S - 1) <= WITHIN, (
         f"{what}: {interval:.2f} s, not {INTERVAL_S:.2f}"
     )
@@ -125,7 +125,7 @@ def change_hash_power(network):
     before = (last[1] - first[1]) / (last[0] - first[0])
     others = burn_cpu()
     try:
-        little = check_interval(network, f"a quarter of {before / 1000000.0:.2f} MH/s")
+        little = check_interval(network, f"a quarter of {before / 1e6:.2f} MH/s")
     finally:
         for process in others:
             process.kill()

@@ -205,12 +205,17 @@ def check_topics(world):
     tx_id, _, tx = world.alice.tx([world.reserve(120)])
     _, reply = link.ask("submit", chain=0, tx=tx, wait=2)
     block = next_topic(
-        world, topics, node, counters, "topic_block", lambda b: b["height"] == reply["height"]
+        world,
+        topics,
+        node,
+        counters,
+        "topic_block",
+        lambda block: block["height"] == reply["height"],
     )
     digest, _, _ = pyclient.check_block(world.network, world.keys, block["block"])
     must(digest == block["hash"] == reply["block"], "another block")
     slot = next_topic(
-        world, topics, node, counters, "topic_slot", lambda s: s["height"] == reply["height"]
+        world, topics, node, counters, "topic_slot", lambda slot: slot["height"] == reply["height"]
     )
     must(
         any(
@@ -226,7 +231,7 @@ def check_topics(world):
         node,
         counters,
         "topic_tx",
-        lambda t: any(step["id"] == tx_id and step["status"] == 3 for step in t["steps"]),
+        lambda topic: any(step["id"] == tx_id and step["status"] == 3 for step in topic["steps"]),
     )
     topics.close()
 

@@ -225,12 +225,12 @@ def is_one_ledger(cluster):
         and len(
             {
                 (
-                    n["chains"][0]["final_height"],
-                    n["chains"][0]["final_hash"],
-                    n["chains"][0]["height"],
-                    n["chains"][0]["state_root"],
+                    node["chains"][0]["final_height"],
+                    node["chains"][0]["final_hash"],
+                    node["chains"][0]["height"],
+                    node["chains"][0]["state_root"],
                 )
-                for n in nodes
+                for node in nodes
             }
         )
         == 1

@@ -73,8 +73,8 @@ def mine_in_secret(cluster, secret, others):
     # block. So compare the logs to find where the branches part.
     blocks = blocks_of(cluster, secret, 1)
     fork = next(
-        n
-        for n, (mine, theirs) in enumerate(zip(blocks, blocks_of(cluster, honest, 1)))
+        index
+        for index, (mine, theirs) in enumerate(zip(blocks, blocks_of(cluster, honest, 1)))
         if mine != theirs
     )
     blocks = blocks[max(0, fork - 2) :]

@@ -99,8 +99,8 @@ def test_endpoints_stay():
         )
         rows = {p["name"]: p["peer"] for p in link.ask("peers_query", zero=0)[1]["peers"]}
         assert rows == {
-            n["name"]: f"tcp://127.0.0.1:{int(n['request'].rsplit(':', 1)[1]) + 2}"
-            for n in cluster.json["nodes"]
+            node["name"]: f"tcp://127.0.0.1:{int(node['request'].rsplit(':', 1)[1]) + 2}"
+            for node in cluster.json["nodes"]
         }
         context.destroy(0)
 

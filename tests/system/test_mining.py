@@ -93,7 +93,7 @@ def test_steady():
         else:
             raise AssertionError(f"{took:.2f} s between two blocks")
         cluster.wait_agreement(60)
-        print(f"{took:.2f} s between two blocks, {sum(rates(cluster)) / 1000000.0:.1f} MH/s")
+        print(f"{took:.2f} s between two blocks, {sum(rates(cluster)) / 1e6:.1f} MH/s")
 
 
 def test_killed():

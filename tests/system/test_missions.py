@@ -31,7 +31,7 @@ pytestmark = pytest.mark.separate
 
 def pads(prefix=""):
     return "--mavlink-pads=" + ",".join(
-        f"{name[len(prefix) :]}@{at[0] / 10000000.0:.7f}:{at[1] / 10000000.0:.7f}"
+        f"{name[len(prefix) :]}@{at[0] / 1e7:.7f}:{at[1] / 1e7:.7f}"
         for name, at in PADS.items()
         if name.startswith(prefix)
     )
@@ -175,9 +175,12 @@ class Pilot(Copter):
         without a clearance would have been contingent."""
         last = {}
         for row in self.cluster.wallet_rows("alice", "history"):
-            r = row.get("reservation", {})
-            if r.get("aircraft") == self.name and last.get(r["reservation"]) != "contingent":
-                last[r["reservation"]] = row["to"]
+            reservation = row.get("reservation", {})
+            if (
+                reservation.get("aircraft") == self.name
+                and last.get(reservation["reservation"]) != "contingent"
+            ):
+                last[reservation["reservation"]] = row["to"]
         assert list(last.values()) == " ".join(states).split(), last
 
 
@@ -372,7 +375,11 @@ def test_a_silent_evaluator_and_a_cancelled_return():
             for row in cluster.wallet_rows("alice", "history")
             if "reservation" in row
         ]
-        cluster.wallet("alice", "cancel", max(booked, key=lambda r: r["end"])["reservation"])
+        cluster.wallet(
+            "alice",
+            "cancel",
+            max(booked, key=lambda reservation: reservation["end"])["reservation"],
+        )
         one.land("kansai/A")
         one.reads("NOT cleared: slot ended, cancelled")
         one.expect_states("released occupied cancelled cancelled")

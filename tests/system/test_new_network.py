@@ -287,13 +287,13 @@ def test_from_a_pipe():
     """A pipe has no folder, so its paths start at the working directory."""
     with folder() as base:
         public, _ = new_key(base, "a")
-        for n, pipe in enumerate(("/dev/stdin", "/proc/self/fd/0")):
+        for number, pipe in enumerate(("/dev/stdin", "/proc/self/fd/0")):
             code, _, err = run(
                 WALLET,
                 "new-network",
                 pipe,
                 "--out",
-                str(n),
+                str(number),
                 input=LIST + "observer a key=a.pub",
                 cwd=base,
             )

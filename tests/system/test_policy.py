@@ -194,10 +194,10 @@ def test_prices(cluster):
     months = {
         noon.strftime("%Y-%m"),
         *(
-            (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=h)).strftime(
-                "%Y-%m"
-            )
-            for h in (0, 1)
+            (
+                datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=hours)
+            ).strftime("%Y-%m")
+            for hours in (0, 1)
         ),
     }
     cluster.wallet(*price, "--price", "300 + 20 * length", "--currency", "JPY")

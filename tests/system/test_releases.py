@@ -24,8 +24,8 @@ import pytest
 import hosts
 from cluster import BIN, DOUBLES, ROOT, TIMEOUT_FACTOR, Cluster, run, until, wait_finals
 
-RELEASES = Path(ROOT, "tests", "releases")
-MESSAGES = Path(ROOT, "schemas", "messages.json")
+RELEASES = ROOT / "tests/releases"
+MESSAGES = ROOT / "schemas/messages.json"
 NODES = ("the_leader_node", "the_blue_sky")  # white_noise has left
 PASSPHRASE = "only for tests"
 MAY_DIFFER = ("text", "as_of", "as_of_time")  # a sentence; the newest block

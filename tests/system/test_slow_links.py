@@ -30,8 +30,8 @@ def test_nodes_name_the_setting():
     they elect a leader and make blocks."""
     with Cluster(nodes=3, chaos=True) as cluster:
         names = [node["name"] for node in cluster.json["nodes"]]
-        for a, b in itertools.combinations(names, 2):
-            cluster.script("delay", a, b, NODE_MS)
+        for one, other in itertools.combinations(names, 2):
+            cluster.script("delay", one, other, NODE_MS)
         needed = until(
             lambda: re.search(r"Set election = (\d+)", "".join(map(cluster.log, names))),
             20,

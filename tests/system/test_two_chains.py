@@ -131,9 +131,9 @@ def test_the_leader_does_not_mine():
             """True if only the leader does not mine. All rates are of one
             moment, because the leader may change."""
             rates = [
-                (n["role"] == "leader", n["chains"][1]["numbers"].get("hash_rate", 0))
-                for n in cluster.status()["nodes"]
-                if n["chains"][1:]
+                (node["role"] == "leader", node["chains"][1]["numbers"].get("hash_rate", 0))
+                for node in cluster.status()["nodes"]
+                if node["chains"][1:]
             ]
             return sorted((leads, rate > 0) for leads, rate in rates) == [
                 (False, True),

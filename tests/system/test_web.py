@@ -151,8 +151,8 @@ def long_lists(cluster, web):
     # perch-web follows the blocks by itself, and may be behind the evaluator.
     until(
         lambda: any(
-            r["start"] == slots[-1]
-            for r in web.ask("GET", "/api/v1/reservations?port=kansai")[1]["reservations"]
+            row["start"] == slots[-1]
+            for row in web.ask("GET", "/api/v1/reservations?port=kansai")[1]["reservations"]
         ),
         10,
         "the last reservation",

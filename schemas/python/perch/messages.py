@@ -43,7 +43,7 @@ def must(condition: object, text: str) -> None:
 
 def aircraft_id(text: str) -> str:
     """Convert an aircraft's id to the ledger's form (protocol.md, section 2)."""
-    narrow = re.sub("[\uff01-\uff5e]", lambda c: chr(ord(c[0]) - 0xFEE0), text)
+    narrow = re.sub("[\uff01-\uff5e]", lambda match: chr(ord(match[0]) - 0xFEE0), text)
     bare = re.sub("[-._ \0\t-\r\xa0\u2010-\u2015\u2212\u3000\u30fc]", "", narrow)
     must(
         not text or re.fullmatch("[0-9A-Za-z]{1,32}", bare),
