@@ -102,14 +102,21 @@ def ms(minute):
     return 1000 * (EPOCH + 60 * minute)
 
 
-def test_is_refused_first(cluster):
-    """Begin is_tried_again_later, while other tests run."""
+@pytest.fixture(scope="module")
+def rivals(cluster):
+    """Two requests for one slot, their answers, and the time when both have expired."""
     brief = Service(cluster, "brief", "--timeout", "1s")
-    cluster.rivals = [("POST", "/reserve", {"data": [element("haneda", 500)]}) for _ in range(2)]
-    cluster.answers = [Caller(brief, "bob").insist(*rival) for rival in cluster.rivals]
-    assert [status for status, _ in cluster.answers] == [200, 409]
-    cluster.expiry = time.time() + 13
+    requests = [("POST", "/reserve", {"data": [element("haneda", 500)]}) for _ in range(2)]
+    answers = [Caller(brief, "bob").insist(*request) for request in requests]
+    expiry = time.time() + 13
     brief.stop()
+    return requests, answers, expiry
+
+
+def test_is_refused_first(rivals):
+    """This test comes first, so that the requests expire while other tests run."""
+    _, answers, _ = rivals
+    assert [status for status, _ in answers] == [200, 409]
 
 
 def test_the_demo_has_a_token(cluster):
@@ -843,13 +850,14 @@ def test_books_once(cluster, service):
     second.stop()
 
 
-def test_is_tried_again_later(cluster, service):
+def test_is_tried_again_later(service, rivals):
     """The ledger has forgotten the refused transaction, so its id comes again.
     A node still has it in its index."""
+    requests, answers, expiry = rivals
     bob = Caller(service, "bob")
-    until(lambda: time.time() > cluster.expiry, 20, "the transaction expires")
-    bob.cancel(cluster.answers[0][1]["dronePortReservationIds"][0])
-    made = bob.ok(*cluster.rivals[1])["dronePortReservationIds"]
+    until(lambda: time.time() > expiry, 20, "the transaction expires")
+    bob.cancel(answers[0][1]["dronePortReservationIds"][0])
+    made = bob.ok(*requests[1])["dronePortReservationIds"]
     assert bob.listed(timeFrom=at(500)) == made
 
 
