@@ -12,6 +12,7 @@ web: processor time of perch-web, at 50 transactions a second with 5 nodes and
 
 import glob
 import os
+import re
 import selectors
 import socket
 import sys
@@ -98,12 +99,14 @@ def web(seconds=20):
                 blocks[key.data] += text.count(b"event: block\n")
 
     with Demo("--nodes", 5, "--traffic", 50) as demo:
-        port = demo.read("conf/web.conf").split("127.0.0.1:")[1].split('"')[0]
+        port = re.search(r'^listen = ".*:(\d+)"', demo.read("conf/web.conf"), re.M)[1]
         for number in range(READERS):
             reader = socket.create_connection(("127.0.0.1", int(port)))
             reader.sendall(b"GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n")
             readers.register(reader, selectors.EVENT_READ, number)
         measure(demo, float(seconds), read, ["web"])
+    if min(blocks) == 0:
+        sys.exit("run/bench.sh: a reader got no block, so this measurement is void")
     print(f"each reader got at least {min(blocks) / float(seconds):.1f} blocks a second")
 
 
