@@ -91,19 +91,14 @@ def measure(service, flood):
 
 
 def main(nodes=3, *names):
+    known = {flood.__name__: flood for flood in floods.FLOODS}
+    if not set(names) <= known.keys():
+        sys.exit("run/bench.sh: the floods are " + ", ".join(known))
+
     with Cluster(nodes=int(nodes)) as cluster:
         service = Service(cluster)
         floods.fill(Caller(service, "alice"))
-        return (
-            max(
-                [
-                    measure(service, flood)
-                    for flood in floods.FLOODS
-                    if not names or flood.__name__ in names
-                ]
-            )
-            > RATIO_MAX
-        )
+        return max(measure(service, known[name]) for name in names or known) > RATIO_MAX
 
 
 if __name__ == "__main__":
