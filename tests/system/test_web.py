@@ -275,7 +275,7 @@ def many_readers(cluster, web):
             link = socket.create_connection(("127.0.0.1", web.port))
             link.sendall(b"GET /api/v1/events?from=1 HTTP/1.1\r\nHost: localhost\r\n\r\n")
             idle.append(link)
-        until(lambda: web.ask("GET", "/api/v1/status")[0] == 200, 10, "")
+        until(lambda: web.ask("GET", "/api/v1/status")[0] == 200, 10, "a status")
         assert is_refused(idle[-1]), "there is room for all readers"
         for link in idle[:200]:
             link.close()
