@@ -21,7 +21,7 @@ from pathlib import Path
 from airways import Caller, Service, flight
 from cluster import BIN, Cluster, run, until
 from flight_logs import flight_log
-from pruning import LOG_BYTES, fill, keep_blocks
+from pruning import LOG_BYTES, fill, keep_blocks, send
 from signer import Signer
 
 KEPT = 20
@@ -328,8 +328,12 @@ def test_readers_were_cut_off():
                 os.kill(pid, signal.SIGCONT)
 
         until(lambda: "but for its gaps" in cluster.log("evaluator"), 60, "evaluator")
-        # The observer goes on with the newest block, so it must be back before the flight.
-        until(lambda: cluster.log_rows("blocks")[-1]["height"] > 500, 60, "the observer")
+
+        def is_observer_back():
+            send(cluster, "alice", 1)  # it goes on after the newest block, so make another one
+            return cluster.log_rows("blocks")[-1]["height"] > 500
+
+        until(is_observer_back, 60, "the observer is back before the flight")
         with cluster.lines("bob", "fly", "--from", "naha", "--to", "haneda"):
             cluster.wait_rows("naha", event="final", op="departed")
 
