@@ -454,6 +454,7 @@ static void on_block(struct loop *loop, const struct perch_block *block)
 	struct perch_outcome outcome;
 
 	loop->followed_height = block->height;
+	loop->stall = PERCH_OK;
 	block_reader_start(&reader, block);
 	while (block_reader_next(&reader, &op, &outcome))
 		read_op(loop, block, &op, &outcome);
@@ -564,10 +565,13 @@ static void on_timetable(struct loop *loop)
 	on_synced(loop);
 }
 
-/* If the nodes have deleted the next block, go on after a newer timetable. */
+/* If the nodes have deleted the next block, go on after a newer timetable.
+ * While the evaluator is behind, each of its timetables ends here again. */
 static void on_stalled(struct loop *loop, const struct perch_event *event)
 {
-	print_event(loop, "stalled", event->failure->text);
+	if (event->err != loop->stall)
+		print_event(loop, "stalled", event->failure->text);
+	loop->stall = event->err;
 	if (event->err != PERCH_ERR_NOT_FOUND)
 		return;
 	loop->follows = false;

@@ -43,6 +43,7 @@ struct loop {
 	/* progress in reading the final blocks */
 	bool follows; /* false: begin after the next timetable */
 	uint64_t followed_height;
+	enum perch_err stall;    /* last stall reported since the last block */
 	unsigned foreign_blocks; /* blocks in a row that have left it at rest */
 	bool is_dozing;          /* proofs are read in place of blocks */
 	bool may_lack_rules;  /* the rules are read because blocks were skipped
