@@ -186,6 +186,7 @@ TEST(every_operation_of_the_authority_needs_its_keys)
 		const struct op_kind *kind = op_find(number);
 
 		if (kind == NULL || number == OP_WITHDRAW ||
+			kind->since > test_protocol() ||
 			(kind->roles >> ROLE_AUTHORITY & 1) == 0)
 			continue;
 		struct tx_builder *builder = new_tx(AUTHORITY, TX_MODE_EACH);
