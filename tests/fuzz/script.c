@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/random.h"
 #include "contract/invariants.h"
+#include "contract/rule_changes.h"
 #include "crypto/merkle.h"
 #include "gen/table.h"
 #include "sim/naive/random_op.h"
@@ -40,7 +41,7 @@ static struct key key_of(uint8_t number)
 	return pairs[number].key;
 }
 
-enum { NODE = 20, KEYS = 24 };
+enum { AUTHORITY = 3, NODE = 20, KEYS = 24 };
 
 static const char *const port_names[] = {"east", "north", "west", "nowhere"};
 static const char *const pad_names[] = {"a", "b", "c", "d"};
@@ -75,10 +76,10 @@ static void fill_genesis(struct genesis *genesis)
 		genesis->parties[i] = (struct record_party){
 			.key = key_of(i),
 			.name = view_text("party"),
-			.role = i == 3   ? ROLE_AUTHORITY
-				: i == 4 ? ROLE_OBSERVER
-				: i > 4  ? ROLE_CONTROLLER
-					 : ROLE_OPERATOR,
+			.role = i == AUTHORITY ? ROLE_AUTHORITY
+				: i == 4       ? ROLE_OBSERVER
+				: i > 4        ? ROLE_CONTROLLER
+					       : ROLE_OPERATOR,
 			.quota = i == 1 ? 2 : 100,
 			.tier = i == 0 ? 2 : 0,
 			.up = i != 2,
@@ -187,6 +188,16 @@ static struct op write_any(struct script *script, uint8_t *out)
 	return (struct op){.kind = kind, .body = view_of(out, size)};
 }
 
+/* Return the operation that a byte selects. A new operation takes the next
+ * byte. All other bytes keep their meaning for the inputs of corpus.txt, so the
+ * spare ones are not divided by OP_LAST. */
+static uint8_t kind_of(uint8_t byte)
+{
+	enum { SPARE_KINDS = 54 }; /* never changes */
+
+	return 1 + (byte < OP_LAST ? byte : byte % SPARE_KINDS);
+}
+
 /* Most operations are about reservations. Many others, such as changes of
  * parties, would soon leave no party that may reserve. */
 static void add_op(struct script *script, uint8_t what)
@@ -200,7 +211,7 @@ static void add_op(struct script *script, uint8_t what)
 	else if (what < 96)
 		*op = write_likely(script, 0, out);
 	else if (what < 120)
-		*op = write_likely(script, 1 + next(script) % OP_LAST, out);
+		*op = write_likely(script, kind_of(next(script)), out);
 	else
 		*op = write_any(script, out);
 }
@@ -256,30 +267,34 @@ static uint8_t likely_signer(const struct script *script)
 	if (kind->roles == 1u << ROLE_NODE)
 		return NODE;
 	if ((kind->roles >> ROLE_AUTHORITY & 1) != 0)
-		return 3;
+		return AUTHORITY;
 	if (op_vacated_decode(&fact, op->body) == ERR_OK &&
 		view_equal(fact.port, view_text(port_names[1])))
 		return 6;
 	return script->serial % 2 == 0 ? 5 : 6;
 }
 
-static void execute(struct script *script)
+static void count_applied(struct script *script, const struct tx *tx,
+	const struct receipt *receipt)
+{
+	for (size_t i = 0; i < receipt->ops_count; i++) {
+		uint64_t code = receipt->ops[i].code;
+
+		script->applied[tx->ops[i].kind] += code != REFUSAL_MALFORMED &&
+						    code != REFUSAL_ROLE &&
+						    code != REFUSAL_ROLLED_BACK;
+	}
+}
+
+/* Execute a transaction, with the script's serial number as its id. */
+static void execute_tx(struct script *script, const struct tx *content)
 {
 	static uint8_t body[TX_BYTES_MAX], encoded[TX_BYTES_MAX];
 	static uint8_t scratch[RECEIPT_SCRATCH];
 	static struct receipt receipt;
-	uint8_t who = next(script);
-	struct tx_view tx = {.body = script->tx};
+	struct tx_view tx = {.body = *content};
 
-	script->tx.ops_count = 0;
-	if (tx.body.ops_count == 0)
-		return;
-	script->serial++;
 	memcpy(&tx.body.id, &script->serial, sizeof(script->serial));
-	tx.body.wallet = key_of(who & 0x70 ? likely_signer(script) : who % 9);
-	tx.body.mode = who / 8 % 2;
-	tx.body.valid_until =
-		(uint64_t)state_time(script->state) + (who < 0xf0 ? 1000 : 0);
 	size_t size = tx_encode(body, sizeof(body), &tx.body);
 	CHECK(size > 0);
 	tx.signed_bytes = view_of(body, size);
@@ -294,7 +309,58 @@ static void execute(struct script *script)
 	CHECK(receipt.ops_count == 0 || receipt.ops_count == tx.body.ops_count);
 	script->tx_index++;
 	add_reservations(script, &receipt);
+	count_applied(script, content, &receipt);
 	check_invariants(script);
+}
+
+/* Execute the operations that the script has added. */
+static void execute(struct script *script)
+{
+	uint8_t who = next(script);
+	struct tx tx = script->tx;
+
+	script->tx.ops_count = 0;
+	if (tx.ops_count == 0)
+		return;
+
+	script->serial++;
+	tx.wallet = key_of(who & 0x70 ? likely_signer(script) : who % 9);
+	tx.mode = who / 8 % 2;
+	tx.valid_until =
+		(uint64_t)state_time(script->state) + (who < 0xf0 ? 1000 : 0);
+	execute_tx(script, &tx);
+}
+
+static void execute_op(struct script *script, uint8_t signer, struct op op)
+{
+	struct tx tx = {
+		.wallet = key_of(signer),
+		.valid_until = (uint64_t)state_time(script->state) + 1000,
+		.ops_count = 1,
+		.ops = {op},
+	};
+
+	script->serial++;
+	execute_tx(script, &tx);
+}
+
+/* Plan the newest protocol version for the next block, and begin that block.
+ * The genesis has version 1, which refuses later operations as malformed. */
+static void upgrade(struct script *script)
+{
+	struct op_signal_version signal = {PROTOCOL_NEWEST};
+	struct op_upgrade plan = {
+		PROTOCOL_NEWEST, state_height(script->state) + 1};
+	uint8_t body[OP_BODY_BYTES_MAX];
+
+	size_t size = op_signal_version_encode(body, sizeof(body), &signal);
+	execute_op(script, NODE,
+		(struct op){OP_SIGNAL_VERSION, view_of(body, size)});
+
+	size = op_upgrade_encode(body, sizeof(body), &plan);
+	execute_op(script, AUTHORITY,
+		(struct op){OP_UPGRADE, view_of(body, size)});
+	begin_block(script);
 }
 
 void script_start(struct script *script, struct state *state)
@@ -314,8 +380,10 @@ void script_run(struct script *script, struct view bytes)
 			add_op(script, what);
 		else if (what < 232)
 			execute(script);
-		else
+		else if (what < 255)
 			begin_block(script);
+		else
+			upgrade(script);
 	}
 	execute(script);
 }

@@ -3,6 +3,7 @@
  * The bytes are a script. It starts blocks, adds operations to a transaction,
  * and executes the transaction, all on a small genesis. Some operations have
  * random bodies. The others are well-formed, so that their windows collide.
+ * The ledger begins with protocol version 1, and a script can upgrade it.
  * Aborts if a receipt cannot be encoded.
  */
 #ifndef PERCH_TESTS_FUZZ_SCRIPT_H
@@ -22,6 +23,8 @@ struct script {
 	uint64_t serial; /* counts transactions: each gets its own id */
 	size_t blocks;
 	struct hash receipts; /* covers all its receipts */
+	/* For each kind: how many operations have reached their own rules. */
+	size_t applied[UINT8_MAX + 1];
 	/* The last reservations that were made or changed. Later operations of
 	 * the script can refer to them. */
 	size_t reservation_count;
