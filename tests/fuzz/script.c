@@ -313,6 +313,32 @@ static void execute_tx(struct script *script, const struct tx *content)
 	check_invariants(script);
 }
 
+/* Return the pair number of a `reserve`, or 0. */
+static uint64_t pair_number(const struct op *op)
+{
+	struct op_reserve reserve;
+
+	if (op->kind != OP_RESERVE ||
+		op_reserve_decode(&reserve, op->body) != ERR_OK)
+		return 0;
+	return reserve.pair;
+}
+
+/* True if another operation is between the two halves of a flight. */
+static bool has_split_flight(const struct tx *tx)
+{
+	for (size_t first = 0; first < tx->ops_count; first++) {
+		uint64_t pair = pair_number(&tx->ops[first]);
+
+		for (size_t i = first + 2; pair != 0 && i < tx->ops_count;
+			i++) {
+			if (pair_number(&tx->ops[i]) == pair)
+				return true;
+		}
+	}
+	return false;
+}
+
 /* Execute the operations that the script has added. */
 static void execute(struct script *script)
 {
@@ -321,6 +347,11 @@ static void execute(struct script *script)
 
 	script->tx.ops_count = 0;
 	if (tx.ops_count == 0)
+		return;
+	/* Version 1 can grant half of such a flight, which breaks an invariant.
+	 * That rule is frozen, and unit_domain tests it. */
+	if (!rule_active(script->state, RULE_WHOLE_FLIGHT) &&
+		has_split_flight(&tx))
 		return;
 
 	script->serial++;
