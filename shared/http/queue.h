@@ -58,8 +58,7 @@ struct http_rates {
 		void *context, const struct http_ticket *first, uint64_t now);
 	uint64_t request_us; /* a request's cost in libmicrohttpd and the kernel
 			      */
-	uint64_t timeout_us; /* a request is refused after so long in the queue
-			      */
+	uint64_t timeout_us; /* a request is refused if one wait is so long */
 	size_t queue_max;    /* 0: only the connections limit the queue */
 };
 
@@ -71,7 +70,7 @@ struct http_queue {
 	struct http_ticket *first; /* sorted by arrival */
 };
 
-/* Give a new request its position in the order of arrival. */
+/* Give a request the last position in the order of arrival. */
 void http_queue_arrive(struct http_queue *queue, struct http_ticket *ticket);
 /* True if the ticket may take its step now. Otherwise it is queued. */
 bool http_queue_admit(

@@ -161,11 +161,13 @@ static bool read_body(struct http_request *request, struct view part)
 	return true;
 }
 
-/* Charge the work so far, and let the next slice of the body be read. */
+/* Charge the work so far, and let the next slice of the body be read. That one
+ * waits behind the requests that have arrived until now. */
 static void pay_slice(struct http_request *request)
 {
 	http_charge(request, request->unpaid_us + request->slice_us);
 	request->unpaid_us = request->slice_us = 0;
+	http_queue_arrive(&request->server->queue, &request->ticket);
 	connection_resume(request);
 }
 

@@ -43,6 +43,7 @@ static uint16_t ports[2];
 static struct http_rates rates;
 static struct http_usage usages[CLIENTS];
 static bool is_throttled[CLIENTS], is_unhealthy;
+static bool has_single_turns; /* each charge throttles its client */
 static uint64_t charged_us[CLIENTS];
 static struct http_pool pool;
 static unsigned identified, served, ended, freed_streams;
@@ -210,9 +211,12 @@ static uint64_t ready_at(
 static void charge(void *context, const struct http_ticket *ticket,
 	uint64_t cost_us, uint64_t now)
 {
+	ptrdiff_t client = ticket->client.levels[0] - usages;
 	(void)context;
 	(void)now;
-	charged_us[ticket->client.levels[0] - usages] += cost_us;
+
+	charged_us[client] += cost_us;
+	is_throttled[client] |= has_single_turns;
 }
 
 static void set_up(void)
@@ -246,7 +250,7 @@ static void set_up(void)
 	memset(is_throttled, 0, sizeof(is_throttled));
 	memset(charged_us, 0, sizeof(charged_us));
 	identified = served = ended = freed_streams = 0;
-	is_unhealthy = false;
+	is_unhealthy = has_single_turns = false;
 
 	for (size_t i = 0; i < listener.count; i++) {
 		union socket_address bound;
@@ -579,6 +583,24 @@ TEST(a_body_of_tiny_chunks_waits_for_its_turns)
 	assert_int_equal(status_of(echo), 200);
 	assert_int_equal(strspn(body_of(echo), "x"), LONG_BODY);
 	expect(wrong, 404, "path");
+}
+
+/* Strangers and health checks are one client in perch-airway. */
+TEST(a_request_waits_for_one_slice_of_an_earlier_body)
+{
+	is_throttled[ALICE] = has_single_turns = true;
+	send_chunks(ALICE, "POST /echo");
+	int later = send_as(ALICE, "GET /count");
+
+	for (int turn = 0; turn < 2; turn++) {
+		while (usages[ALICE].queued < 2)
+			run(-1);
+		is_throttled[ALICE] = false;
+		while (!is_throttled[ALICE])
+			run(-1);
+	}
+	assert_int_equal(served, 1);
+	expect(later, 200, "1");
 }
 
 TEST(a_body_that_cannot_wait_ends_its_connection)
