@@ -134,22 +134,27 @@ static struct http_connection *choose(struct http_server *server, size_t count)
 	return server->connections[id];
 }
 
-/* A new connection has not shown its token yet. If the fullest network always
- * lost, a crowd with one connection at each address would evict it. */
+static int by_rank(const void *a, const void *b)
+{
+	const struct eviction_candidate *of_a = a, *of_b = b;
+
+	return (of_a->rank > of_b->rank) - (of_a->rank < of_b->rank);
+}
+
+/* Spare the newer half, which may not have shown their tokens yet: a crowd with
+ * one connection at each address would evict a company's. Age alone must not
+ * decide either, or a few addresses would evict a health check that waits. */
 static struct http_connection *choose_idle(
 	struct http_server *server, size_t count)
 {
-	struct eviction_candidate *all = server->candidates, *oldest = all;
+	struct eviction_candidate *all = server->candidates;
 	size_t burst = server->service.connections_burst;
 
 	if (burst == 0 || eviction_narrow(all, count, IP_SITE) > burst)
 		return choose(server, count);
 
-	for (size_t i = 1; i < count; i++) {
-		if (all[i].rank < oldest->rank)
-			oldest = &all[i];
-	}
-	return server->connections[oldest->id];
+	qsort(all, count, sizeof(*all), by_rank);
+	return choose(server, (count + 1) / 2);
 }
 
 /* Make room in a pool for one more connection. False: none is idle. */

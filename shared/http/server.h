@@ -42,7 +42,7 @@ struct http_service {
 	size_t connections_max; /* connections that are in no pool */
 	size_t pooled_max;      /* connections in all pools together */
 	/* A client may open so many connections at once. Unless a network has
-	 * more in a full pool, the oldest idle one is evicted. */
+	 * more in a full pool, the newer half is not evicted. */
 	size_t connections_burst;
 	size_t streams_max;
 	size_t unread_bytes_max; /* 0: the service checks its pools */

@@ -155,6 +155,21 @@ def test_users_pipeline_and_hang_up(service):
     floods.wait_for_end(service)
 
 
+def test_a_few_addresses_evict_no_monitor(service):
+    """A health check or a scrape has no token, and grows old while it waits in the queue."""
+    with contextlib.ExitStack() as stack:
+        monitor = http.client.HTTPConnection("127.0.0.1", service.port, 120, ("127.2.0.1", 0))
+        stack.callback(monitor.close)
+        monitor.connect()
+        for i in range(300):
+            source = f"127.1.{i % 8}.1", 0
+            stack.enter_context(socket.create_connection(("127.0.0.1", service.port), 120, source))
+        # Connections are accepted in order, so now all of these are.
+        bob_books(service)
+
+        assert status_on(monitor, "/metrics") == 200
+
+
 def test_unknown_clients_keep_nobody_out(service):
     """Their connections end while their refusals wait for a turn."""
     resource.setrlimit(resource.RLIMIT_NOFILE, 2 * resource.getrlimit(resource.RLIMIT_NOFILE)[1:])
