@@ -125,6 +125,7 @@ struct io {
 	bool recovers;    /* at the last check, this node had to recover */
 	bool members_changed;
 	uint64_t removed_height; /* block that removed this node; 0: none */
+	time_ms warn_at; /* when to log a possible removal; 0: no sign of it */
 	struct proved_members proved;
 	struct slash slash;
 	struct reports reports;

@@ -13,6 +13,7 @@
 enum {
 	ENTRY_BYTES_MAX = 512,
 	STUCK_MS = 3000, /* by then, each connected node has sent a hello */
+	REMOVAL_WARN_MS = 30000, /* a removed node stops long before */
 };
 
 /* ---- members named in the settings ---- */
@@ -274,6 +275,36 @@ bool io_was_removed(const struct io *io)
 	       !links_any_greets(io->links, clock_monotonic());
 }
 
+/* Warn once if this node may be a removed one that does not stop. Members send
+ * the removal only to a node that they reach, and keep its connections open. */
+static void watch_removal(struct io *io, time_ms now)
+{
+	const struct links *links = io->links;
+	bool is_greeted = links_any_greets(links, now);
+	bool is_kept = is_greeted && io->removed_height != 0;
+	bool is_ignored =
+		!is_greeted && !links->joining && links_any_reached(links);
+
+	if (!is_kept && !is_ignored)
+		io->warn_at = 0;
+	else if (io->warn_at == 0)
+		io->warn_at = now + REMOVAL_WARN_MS;
+	if (io->warn_at == 0 || now < io->warn_at)
+		return;
+
+	io->warn_at = INT64_MAX;
+	if (is_kept)
+		log_warn("members",
+			"this node was removed, but another node treats it as "
+			"a member. Unless the authority has added it again, "
+			"stop it");
+	else
+		log_warn("members",
+			"this node reaches other nodes, but none sends to it. "
+			"If the authority has removed it, stop it; else see "
+			"that they can connect to its port");
+}
+
 static void update_members(struct io *io)
 {
 	bool was_member = !io->links->joining;
@@ -308,6 +339,7 @@ void io_peers_work(struct io *io, time_ms now)
 
 	links_work(links, now);
 	watch_recovery(io, now);
+	watch_removal(io, now);
 
 	for (size_t i = 0; i < links->count; i++) {
 		struct peer *peer = links->items[i];

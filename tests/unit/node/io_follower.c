@@ -370,6 +370,54 @@ TEST(a_removed_node_stays_while_a_peer_greets_it)
 	assert_true(io_was_removed(bench.io));
 }
 
+/* Let `ms` pass, in which the leader is reached. True if that logs `words`. */
+static bool logs_after(time_ms *now, time_ms ms, bool greets, const char *words)
+{
+	struct links *links = bench.io->links;
+	struct peer *peer = links_find(links, &node_keys(LEADER)->key);
+	char text[4096] = "";
+	FILE *file = tmpfile();
+	int saved = dup(STDERR_FILENO);
+
+	*now += ms;
+	links->check_at = links->hello_at = INT64_MAX; /* no socket exists */
+	peer->reached = true;
+	peer->hello_at = greets ? *now : 0;
+
+	assert_true(dup2(fileno(file), STDERR_FILENO) >= 0);
+	io_peers_work(bench.io, *now);
+	assert_true(dup2(saved, STDERR_FILENO) >= 0);
+	close(saved);
+
+	assert_true(pread(fileno(file), text, sizeof(text) - 1, 0) >= 0);
+	fclose(file);
+	return strstr(text, words) != NULL;
+}
+
+static void assert_warns_once(bool greets, const char *words)
+{
+	time_ms now = clock_monotonic();
+
+	assert_false(logs_after(&now, MINUTE, greets, words));
+	assert_true(logs_after(&now, MINUTE, greets, words));
+	assert_false(logs_after(&now, MINUTE, greets, words));
+}
+
+TEST(a_removed_node_says_why_it_stays)
+{
+	offer_state(TRUE_STATE);
+	io_peers_work(bench.io, clock_monotonic());
+	bench.io->removed_height = 1;
+	assert_warns_once(true, "treats it as a member");
+}
+
+TEST(a_node_that_all_ignore_says_so)
+{
+	start_follower();
+	io_peers_work(bench.io, clock_monotonic());
+	assert_warns_once(false, "none sends to it");
+}
+
 /* As if GENESIS.members had a later change that leaves this node out, and the
  * members refused it. */
 static void shut_out(void)
