@@ -246,7 +246,8 @@ def test_a_gap():
         assert "it has only IPv4" in out[1] + out[2], out
 
 
-# Connect to blue without end, each time from another address.
+# Connect to blue without end, each time from another address. If a slow node's
+# backlog is full, TCP would retry after 1 s, and stay below the node's limit.
 FLOOD = """
 import itertools, socket, struct, sys
 for i in itertools.count(1):
@@ -255,6 +256,7 @@ for i in itertools.count(1):
         one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER,
                        struct.pack("ii", 1, 0))
         one.bind((sys.argv[1] % (i % 65535 + 1), 0))
+        one.settimeout(0.1)
         one.connect_ex(("2001:db8::1", 7001))
 """
 # Fail unless libzmq greets five connections from an address, in small packets.
