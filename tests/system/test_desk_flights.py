@@ -532,6 +532,17 @@ def no_other_aircraft_is_started(tab):
     tab.row(slot, asked=0)
 
 
+def an_unusable_pad_is_named(tab):
+    """The page finds the port although the server's first answer lacks it."""
+    slot = tab.signers["alice"].reserve("kansai", "C", 2, 900, "JA12", 2).hex()
+    tab.go("pilot?reservation=" + slot)
+    tab.sees("#request .sentences", "JA12")
+    tab.ask(slot)
+    code = tab.signers["kansai"].do("op_report_unusable", port="kansai", pad="C", reason="ice")[0]
+    assert code == "granted"
+    tab.shows("unusable", "kansai, pad C cannot be used now: ice")
+
+
 def a_go_around_ends_the_clearance_at_once(tab):
     """Also if the server keeps it from the ledger. The slot has no aircraft."""
     slot = tab.signers["alice"].reserve("haneda", "A", 2, 900, "", 2).hex()
@@ -617,6 +628,7 @@ def test_desk_flights():
         slow_clocks_prolong_nothing(tab, cleared)
         an_emergency_needs_no_right_clock(tab, first, landing)
         no_other_aircraft_is_started(tab)
+        an_unusable_pad_is_named(tab)
         slot = a_go_around_ends_the_clearance_at_once(tab)
         an_emergency_is_valid_after_a_sleep(cluster, tab, slot)
         a_late_answer_stays_with_its_flight(tab, landing)
