@@ -30,8 +30,11 @@ if(NOT DEBIAN_PYTHON)
 	set(DEBIAN_PYTHON ${Python3_EXECUTABLE})
 endif()
 
-# pytest prints at once, so that a test that hangs leaves its output.
-set(PYTEST ${DEBIAN_PYTHON} -Xpycache_prefix=${CMAKE_BINARY_DIR}/pycache
+# pytest prints at once, so that a test that hangs leaves its output. It keeps
+# all compiled modules in the build folder. If it could not write them, each
+# test would compile pytest and the standard library again.
+set(PYTEST env -u PYTHONDONTWRITEBYTECODE
+	${DEBIAN_PYTHON} -Xpycache_prefix=${CMAKE_BINARY_DIR}/pycache
 	-m pytest --ctest --capture=no --verbose --no-header)
 
 # perch_support: code that several kinds of tests use.

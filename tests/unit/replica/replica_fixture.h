@@ -162,11 +162,9 @@ static void init_replica(const char *engine, enum replica_mine mine)
 		.mine = mine,
 		.disk = self.disk,
 	};
-	size_t size = (replica_bytes(&config) + 63) / 64 * 64;
 
-	self.memory = aligned_alloc(64, size);
+	self.memory = calloc(1, replica_bytes(&config));
 	assert_non_null(self.memory);
-	memset(self.memory, 0, size);
 	self.saved = self.verify_count = 0;
 	self.tick = (struct tick){.now = 1000, .wall = T0 + 1000};
 	assert_int_equal(

@@ -81,8 +81,7 @@ static void write_all(void)
 static enum err try_kept(void)
 {
 	const struct replica_limits *limits = &replica_limits_small;
-	size_t size = (validation_bytes(limits) + 63) / 64 * 64;
-	void *memory = memset(aligned_alloc(64, size), 0, size);
+	void *memory = calloc(1, validation_bytes(limits));
 	struct snapshot_validation validation = {.state = NULL};
 
 	enum err err = validation_begin(&validation, memory, limits,
