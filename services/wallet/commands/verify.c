@@ -61,12 +61,12 @@ static size_t read_file(
 }
 
 /* True if a Windows program has converted the text of a QR code to UTF-16. A
- * clearance file begins with an array of msgpack, and may have any bytes after
- * that. */
+ * clearance file begins with an array of msgpack. Only the first character
+ * counts, because a file that was read as text may have any bytes later. */
 static bool is_utf16(struct view given)
 {
-	return given.size > 0 && (given.data[0] & 0xf0) != 0x90 &&
-	       windows_is_utf16(given);
+	return given.size >= 2 && (given.data[0] & 0xf0) != 0x90 &&
+	       windows_is_utf16(view_of(given.data, 2));
 }
 
 static int run_command(struct wallet *wallet)
