@@ -269,7 +269,7 @@ if linters.has_ruff():
 
 
 def findings(check, root, path=None):
-    if check in (layout, ruff, prettier, eslint):
+    if check in (layout, words, ruff, prettier, eslint):
         return list(check.check(root, [path])) if path else []
     return list(check.check(root))
 

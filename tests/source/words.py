@@ -238,14 +238,15 @@ def retired_words(path, text):
     ]
 
 
-def check(root):
-    for path in repo.files(root):
+def check(root, only=None):
+    paths = only or list(repo.files(root))
+    for path in paths:
         if path not in MAY_BE_OLD and not path.endswith(BINARY):
             yield from retired_words(path, repo.read(root, path))
 
     call = r"(?<![\w.>])(%s)\s*\((?!\w+, SIG_IGN\))"
     calls = [(re.compile(call % names), allowed, fix) for names, allowed, fix in CALLS]
-    for path in repo.files(root, *TEXTS):
+    for path in (path for path in paths if path.endswith(TEXTS)):
         text = repo.read(root, path)
         for line, row in repo.lines(text):
             if WORDS.search(row):

@@ -17,7 +17,14 @@ try:
 except ImportError:
     skip("there is no browser; run/setup.sh browser installs it")
 
-ARGUMENTS = ["--headless=new", "--no-sandbox", "--window-size=1280,900", "--disable-dev-shm-usage"]
+ARGUMENTS = [
+    "--headless=new",
+    "--no-sandbox",
+    "--window-size=1280,900",
+    "--disable-dev-shm-usage",
+    # No test opens the address bar's menus, which take a second to load.
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
+]
 LAB = Path(os.environ.get("PERCH_LAB") or BUILD / "share/perch/lab.html").resolve()
 
 

@@ -27,9 +27,10 @@ def files(root, *endings, under=""):
     """Yield the paths of all source files below root, sorted."""
     for folder, folders, names in os.walk(Path(root, under)):
         folders[:] = sorted(filter(is_source, folders))
+        relative = Path(folder).relative_to(root)
         for name in sorted(names):
             if name.endswith(endings or "") and is_source(name):
-                yield os.path.relpath(Path(folder, name), root)
+                yield str(relative / name)
 
 
 def scripts(root):
