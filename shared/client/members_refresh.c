@@ -144,7 +144,6 @@ static void store_change(struct perch *client, struct view certified)
 	char path[MEMBERS_PATH_MAX];
 
 	member_changes_add(&client->member_changes, certified);
-	client->members_event_due = true;
 	net->unkept[0] = '\0';
 	if (net->genesis[0] == '\0' ||
 		member_changes_path(path, net->genesis, client->chain) !=
@@ -158,7 +157,9 @@ static void store_change(struct perch *client, struct view certified)
 		path, strerror(errno));
 }
 
-/* Apply the earliest change that nodes have sent: none was made before it. */
+/* Apply the earliest change that nodes have sent: none was made before it. If
+ * the file has news, take those instead. Writing it would delete them, and one
+ * may be a reset that the user has confirmed. */
 static void apply_earliest(struct perch *client)
 {
 	struct member_search *search = &client->member_search;
@@ -168,9 +169,13 @@ static void apply_earliest(struct perch *client)
 		members_check(&client->net, client->chain, certified, &change);
 
 	CHECK(err == ERR_OK);
-	members_apply(&client->net, &change);
+	if (!members_load(
+		    &client->net, client->chain, &client->member_changes)) {
+		members_apply(&client->net, &change);
+		store_change(client, certified);
+	}
+	client->members_event_due = true;
 	members_signers(&client->net, &client->signers);
-	store_change(client, certified);
 	conns_renumber(client);
 }
 

@@ -84,8 +84,8 @@ void member_changes_read(struct member_changes *out, const char *path)
 	out->size = cursor;
 }
 
-/* If two programs write at the same time, the shorter list may win. This is
- * harmless: a program that reads it requests the missing changes again. */
+/* If two programs write at the same time, the shorter list may win. A program
+ * that reads it requests the missing changes again, except for a reset. */
 enum err member_changes_write(
 	const struct member_changes *changes, const char *path)
 {

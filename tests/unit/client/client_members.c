@@ -278,6 +278,35 @@ TEST(the_file_overtakes_a_search)
 		assert_node_err(i, PERCH_OK);
 }
 
+/* The later change could be a reset, which a client does not take from nodes.
+ */
+TEST(a_client_that_is_behind_keeps_the_file)
+{
+	char path[PATH_SIZE], aside[PATH_SIZE];
+	struct stat before, after;
+
+	let_two_join();
+	until_settled();
+	perch_close(&net.client);
+	path_of(path, top, "genesis.zpl.members");
+	assert_int_equal(stat(path, &before), 0);
+	assert_int_equal(rename(path, path_of(aside, top, "aside")), 0);
+
+	set_changes(0);
+	open_connected();
+	const struct perch_network *network = until_settled();
+	assert_int_equal(rename(aside, path), 0);
+	set_changes(1);
+	net.client->member_search.next_at = 0;
+	while (network->changed == 0)
+		fake_network_step(&net);
+
+	assert_int_equal(stat(path, &after), 0);
+	assert_int_equal(after.st_size, before.st_size);
+	assert_int_equal(after.st_ino, before.st_ino);
+	assert_int_equal(network->changed, 2);
+}
+
 TEST(outlives_the_client)
 {
 	char path[PATH_SIZE];
