@@ -60,12 +60,6 @@ int proof_order(const void *left, const void *right)
 	return memcmp(&a->id, &b->id, ID_SIZE);
 }
 
-enum err proof_timetable(const struct proof *proof,
-	const struct record_reservation *records, size_t count)
-{
-	return proof_first(proof, NULL, 0, records, count);
-}
-
 enum err proof_first(const struct proof *proof, const struct proof_cut *cuts,
 	size_t cut_count, const struct record_reservation *records,
 	size_t count)

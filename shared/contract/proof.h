@@ -1,7 +1,7 @@
 /* contract/proof.h -- verifies what a node reports about a port.
  *
  * proof_check verifies that a port's record and the hash of its live
- * reservations belong to a state root. proof_timetable verifies that a list of
+ * reservations belong to a state root. proof_first verifies that a list of
  * reservations has that hash: none is missing, added or changed. The caller
  * takes the state root from the header of a final block. schemas/protocol.md
  * specifies both.
@@ -28,11 +28,9 @@ MUST_CHECK enum err proof_check(
 int proof_order(const void *left, const void *right);
 /* Verify that the records, in that order, are exactly the port's live
  * reservations. Reads only `live`, `index` and `rekeys` of the proof. ERR_ROOT;
- * ERR_EXISTS: they are not sorted, or one is repeated. */
-MUST_CHECK enum err proof_timetable(const struct proof *proof,
-	const struct record_reservation *records, size_t count);
-/* The same for the port's first reservations, with the cuts of a first_proof:
- * none that starts up to the last one's start is missing. */
+ * ERR_EXISTS: they are not sorted, or one is repeated. With the cuts of a
+ * first_proof, the records are only the port's first reservations: none that
+ * starts up to the last one's start is missing. */
 MUST_CHECK enum err proof_first(const struct proof *proof,
 	const struct proof_cut *cuts, size_t cut_count,
 	const struct record_reservation *records, size_t count);

@@ -486,7 +486,7 @@ static void check_root(struct test_run *t)
 		state_proof(state, port, &proof, port_bytes);
 		assert_int_equal(proof_check(&proof, &root), ERR_OK);
 		assert_int_equal(
-			proof_timetable(&proof, records, count), ERR_OK);
+			proof_first(&proof, NULL, 0, records, count), ERR_OK);
 	}
 }
 

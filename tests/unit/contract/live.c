@@ -83,7 +83,8 @@ static void compare(uint32_t wanted)
 	static struct first_proof first;
 
 	state_proof(state, rank, &first.proof, port);
-	assert_int_equal(proof_timetable(&first.proof, records, count), ERR_OK);
+	assert_int_equal(
+		proof_first(&first.proof, NULL, 0, records, count), ERR_OK);
 	proof_cut_first(state, wanted, &first);
 	if (first.cuts_count == 0) {
 		assert_true(count < wanted + PADS);

@@ -33,8 +33,9 @@ TEST(published)
 			ERR_OK);
 	}
 	sort_for_proof(records, COUNT);
-	assert_int_equal(proof_timetable(&proof, records, COUNT), ERR_OK);
-	assert_int_equal(proof_timetable(&proof, records, COUNT - 1), ERR_ROOT);
+	assert_int_equal(proof_first(&proof, NULL, 0, records, COUNT), ERR_OK);
+	assert_int_equal(
+		proof_first(&proof, NULL, 0, records, COUNT - 1), ERR_ROOT);
 	root.bytes[0] ^= 1;
 	assert_int_equal(proof_check(&proof, &root), ERR_ROOT);
 }
@@ -56,12 +57,14 @@ static size_t timetable(
 static void forge_timetable(const struct proof *proof,
 	struct record_reservation *records, size_t count)
 {
-	assert_int_equal(proof_timetable(proof, records, count), ERR_OK);
-	assert_int_equal(proof_timetable(proof, records, count - 1), ERR_ROOT);
+	assert_int_equal(proof_first(proof, NULL, 0, records, count), ERR_OK);
+	assert_int_equal(
+		proof_first(proof, NULL, 0, records, count - 1), ERR_ROOT);
 	records[0].end++;
-	assert_int_equal(proof_timetable(proof, records, count), ERR_ROOT);
+	assert_int_equal(proof_first(proof, NULL, 0, records, count), ERR_ROOT);
 	records[0] = records[1];
-	assert_int_equal(proof_timetable(proof, records, count), ERR_EXISTS);
+	assert_int_equal(
+		proof_first(proof, NULL, 0, records, count), ERR_EXISTS);
 }
 
 static void forge_proof(struct proof *proof, struct hash root)

@@ -106,7 +106,7 @@ static void check(const struct key *now, const struct key *other)
 		state_proof(state, port, &proof, bytes);
 		assert_int_equal(proof_check(&proof, &root), ERR_OK);
 		assert_int_equal(
-			proof_timetable(&proof, records, count), ERR_OK);
+			proof_first(&proof, NULL, 0, records, count), ERR_OK);
 
 		for (size_t i = 0; i < count; i++) {
 			if (key_equal(&records[i].operator_key, now)) {
@@ -116,7 +116,7 @@ static void check(const struct key *now, const struct key *other)
 		}
 		assert_int_equal(own, ALICES);
 		assert_int_equal(
-			proof_timetable(&proof, records, count), ERR_ROOT);
+			proof_first(&proof, NULL, 0, records, count), ERR_ROOT);
 	}
 	load(view_of(file, state_save(state, file)), &root);
 }
