@@ -20,7 +20,7 @@ static struct test_copter {
 	uint8_t mode, state, landed, item, percent, target;
 	int north_m, height_m;
 	uint16_t count;
-	bool is_disarmed;
+	bool is_disarmed, is_plane;
 	const char *parameter; /* this one has `value`; below 0: no answer */
 	float value;
 	int ordered_item;
@@ -107,8 +107,9 @@ static int step(void)
 
 static void beat(void)
 {
-	FEED(HEARTBEAT, copter.mode, [4] = 2, AUTOPILOT_ARDUPILOT,
-		copter.is_disarmed ? 0 : MODE_ARMED, copter.state);
+	FEED(HEARTBEAT, copter.mode, [4] = copter.is_plane ? 1 : 2,
+		AUTOPILOT_ARDUPILOT, copter.is_disarmed ? 0 : MODE_ARMED,
+		copter.state);
 }
 
 /* Send all reports each second. Stop at an order, and return its mode. */
@@ -192,6 +193,14 @@ TEST(it_holds_only_with_the_option)
 {
 	tracker.may_hold = false;
 	assert_no_order(5);
+}
+
+TEST(a_plane_is_never_held)
+{
+	copter.is_plane = true;
+	assert_no_order(8);
+	assert_string_equal(reports_hold_fault(&tracker.reports).name,
+		"the aircraft's type");
 }
 
 TEST(a_parameter_that_makes_a_hold_unsafe_is_named)
@@ -378,6 +387,57 @@ TEST(a_lost_command_is_repeated)
 		assert_int_equal(run(1), BRAKE);
 	assert_shown("take over");
 	obey(BRAKE);
+}
+
+TEST(a_clearance_ends_the_tries_to_hold)
+{
+	for (int i = 0; i < 5; i++)
+		assert_int_equal(run(1), BRAKE);
+	clear(0, LEG_LANDING, 60);
+	assert_no_order(10);
+
+	/* The next hold is ours, although its answer is lost. */
+	clear(0, LEG_LANDING, 0);
+	assert_int_equal(run(1), BRAKE);
+	copter.mode = BRAKE;
+	assert_no_order(1);
+	assert_true(status->is_held);
+}
+
+/* The command to resume is sent, and the autopilot does not get it. */
+static void lose_resume(void)
+{
+	obey(BRAKE);
+	assert_no_order(5);
+	clear(0, LEG_LANDING, 60);
+	assert_int_equal(run(1), AUTO);
+}
+
+TEST(a_lost_resume_is_repeated)
+{
+	lose_resume();
+	for (int i = 0; i < 4; i++)
+		assert_int_equal(run(1), AUTO);
+	assert_shown("cannot resume");
+	obey(AUTO);
+}
+
+TEST(a_lost_resume_does_not_outlast_its_clearance)
+{
+	lose_resume();
+	clear(0, LEG_LANDING, 0);
+	copter.text[0] = '\0';
+	assert_no_order(30);
+	assert_shown("not cleared to land");
+	clear(0, LEG_LANDING, 60);
+	obey(AUTO);
+}
+
+TEST(a_lost_resume_is_not_repeated_against_the_pilot)
+{
+	lose_resume();
+	copter.height_m += 30;
+	assert_never_resumed();
 }
 
 TEST(a_pilot_who_resumes_wins)
@@ -603,6 +663,28 @@ TEST(a_silent_change_is_found_but_a_new_home_is_none)
 	run(30);
 	assert_int_equal(
 		status->mission.legs[1].to.latitude, north(7).latitude);
+}
+
+static enum flight_mode mode_of_px4_in_rtl(uint8_t item, uint8_t state)
+{
+	FEED(HEARTBEAT, 0, 0, 4, 5, 2, AUTOPILOT_PX4, MODE_ARMED, state);
+	FEED(MISSION_CURRENT, item, 0, (uint8_t)copter.count, 0, 3, 1);
+	step();
+	return status->mode;
+}
+
+TEST(px4_flies_the_item_rtl_as_part_of_its_mission)
+{
+	copter.items[5] = (struct planned){NAV_RTL};
+	copter.north_m = 100;
+	assert_no_order(60);
+
+	assert_int_equal(
+		mode_of_px4_in_rtl(2, MAV_STATE_ACTIVE), FLIGHT_RETURNING);
+	assert_int_equal(
+		mode_of_px4_in_rtl(5, MAV_STATE_ACTIVE), FLIGHT_MISSION);
+	assert_int_equal(
+		mode_of_px4_in_rtl(5, MAV_STATE_CRITICAL), FLIGHT_RETURNING);
 }
 
 TEST(the_largest_mission_crosses_a_lossy_link)
