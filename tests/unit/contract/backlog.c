@@ -210,6 +210,33 @@ TEST(an_expired_hold_delays_no_early_arrival)
 	assert_int_equal(clear(TOWER, &flight.arrival, MOVEMENT_ARRIVAL), 0);
 }
 
+TEST(an_expired_hold_delays_no_early_take_off)
+{
+	if (test_protocol() < 2)
+		skip();
+
+	restart(2 * CROWD);
+	state_set_chain(f->memory.state, CHAIN_POW);
+	struct flight_plan out = plan_flight(0);
+	assert_int_equal(confirm(ALICE, &out.departure, 1), 0);
+	assert_int_equal(departed(TOWER, "east", "a", &out.departure, "X1"), 0);
+	next_block(10 * MINUTE);
+	assert_int_equal(
+		landed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+
+	reserve_many("east", "c", f->now + HOUR, CROWD, "");
+	struct flight_plan back = plan_return(20 * MINUTE);
+	assert_int_equal(confirm(ALICE, &back.departure, 1), 0);
+	assert_int_equal(
+		reserve(BOB, "east", "a", back.lands - MINUTE, back.lands), 0);
+	struct id held = granted_id();
+	assert_int_equal(
+		leave_early(ALICE, &back.departure), REFUSAL_DESTINATION);
+
+	fall_behind(&held, RESERVATION_HELD);
+	assert_int_equal(leave_early(ALICE, &back.departure), 0);
+}
+
 static struct id miss_slot(void)
 {
 	crowd();

@@ -385,6 +385,40 @@ TEST(slow_reports_are_requested)
 	finish();
 }
 
+static void send_frame(struct mavlink_frame frame)
+{
+	uint8_t bytes[MAVLINK_FRAME_MAX];
+
+	frame.version = 2;
+	frame.system = frame.component = 1;
+	rig_send(&rig, A, view_of(bytes, mavlink_write(bytes, &frame, NULL)));
+}
+
+/* Without the landed state, the port would not see the take-off. */
+TEST(no_consent_to_arm_without_a_landed_state)
+{
+	/* MAV_CMD_ARM_AUTHORIZATION_REQUEST, for the system 10. */
+	const struct mavlink_frame request = {.message = MAVLINK_COMMAND_LONG,
+		.payload = {[28] = 0xb9, 0x0b, 10}};
+
+	begin(&rig_mavlink);
+	struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+	roll_in(A);
+	assert_int_equal(clear_departure(A, 20 * SECOND), ERR_OK);
+	send_frame(request);
+	advance(SECOND);
+	assert_int_equal(autopilot->consents, 1);
+
+	autopilot->reports = false;
+	send_frame(
+		(struct mavlink_frame){.message = MAVLINK_EXTENDED_SYS_STATE});
+	send_frame(request);
+	advance(SECOND);
+	assert_int_equal(autopilot->consents, 1);
+	assert_int_equal(autopilot->denials, 1);
+	finish();
+}
+
 TEST(arming_without_asking)
 {
 	begin(&rig_mavlink);

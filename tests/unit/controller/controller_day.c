@@ -113,6 +113,23 @@ TEST(an_aircraft_at_home_is_parked_once)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
 }
 
+TEST(an_aircraft_that_leaves_at_once_is_not_parked)
+{
+	for (int64_t gap = 0; gap <= 1; gap++) {
+		struct perch_reservation *stay = begin_stay(true);
+		struct perch_reservation *next =
+			add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+
+		stay->end = fixture.now + 1000;
+		next->start = stay->end + gap;
+		send_ledger();
+		fixture.pads[PAD_A].is_home = true;
+		send_pads();
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_PARKED), gap);
+	}
+}
+
 TEST(version_1_is_seldom_asked_to_park)
 {
 	begin_stay(true);

@@ -232,6 +232,23 @@ TEST(a_landing_before_a_restart_is_reported)
 	assert_true(submitted_tx(CORE_TX_LANDED).has_reservation);
 }
 
+/* The aircraft was sent around, and has landed all the same. */
+TEST(a_landing_before_a_restart_is_reported_after_a_go_around)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	r->state = PERCH_CONFIRMED;
+	r->flags = PERCH_AIRBORNE;
+	r->start = r->until;
+	fixture.now = r->until + 1;
+	fixture.pads[PAD_A].is = PAD_OCCUPIED;
+	snprintf(fixture.pads[PAD_A].aircraft, DRIVER_NAME_SIZE, "JA01");
+	restart_core();
+
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+}
+
 /* The controller was killed at touchdown, and started again when the clearance
  * was over. Its device does not know how the aircraft came. */
 TEST(a_landing_is_reported_after_its_clearance)

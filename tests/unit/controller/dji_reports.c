@@ -215,6 +215,50 @@ TEST(a_mode_that_is_dated_ahead_hides_no_return)
 	assert_int_equal(count_sent("/services", "return_home_cancel"), 1);
 }
 
+/* The command to hover is lost, so it would be repeated. */
+TEST(a_forced_landing_gets_no_command)
+{
+	static const char *const modes[] = {"11", "12"};
+
+	for (size_t i = 0; i < 2; i++) {
+		if (i > 0)
+			finish();
+		begin_round_trip(3);
+		fault(HANEDA, PORT_SILENCE);
+		deliver_mode("9", 0);
+		assert_int_equal(
+			count_sent("/services", "return_home_cancel"), 1);
+
+		for (time_ms end = now + 2 * DIALECT_REPEAT_MS; now < end;)
+			deliver_mode(modes[i], 0);
+		assert_int_equal(count_sent("/services", ""), 1);
+	}
+}
+
+/* A pilot has taken the aircraft over, and then it has fallen silent. */
+TEST(the_end_of_a_route_holds_no_aircraft_that_has_left_it)
+{
+	begin_round_trip(2);
+	lost = CRAFT "/osd";
+	advance(20000);
+	deliver_mode("3", 0);
+	wait_step(HANEDA, DOCK_RETURNS);
+	advance(10000);
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+/* An aircraft that cannot land returns to the dock of its take-off. */
+TEST(a_failed_landing_dock_ends_no_task_of_a_silent_aircraft)
+{
+	begin(true);
+	lost = CRAFT "/osd";
+	take_off();
+	fault(KANSAI, PORT_SILENCE);
+	deliver("kansai-A", "events", PROGRESS("1", "'failed'"));
+	advance(MINUTE);
+	assert_int_equal(count_sent("haneda-A/services", "flighttask_stop"), 0);
+}
+
 TEST(a_low_battery_is_not_held)
 {
 	begin_round_trip(3);
@@ -513,6 +557,35 @@ TEST(two_rtk_sources)
 	clear(HANEDA);
 	assert_stays();
 	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+/* Begin a start in which only the landing dock has answered so far. */
+static void begin_preparing(void)
+{
+	begin(true);
+	lost = "haneda-A/services_reply";
+	clear(HANEDA);
+	WAIT_UNTIL(count_sent("kansai-A/services_reply", "") > 0);
+	advance(3 * STEP_MS);
+	lost = NULL;
+}
+
+TEST(the_rtk_source_changes_during_the_start)
+{
+	begin_preparing();
+	ports.list[KANSAI].rtk_port++;
+	ports_put(&ports, &ports.list[KANSAI], "");
+	wait_refusal(HANEDA,
+		"calibrate both docks with the same network RTK source");
+	assert_int_equal(count_sent("/services", "flighttask_execute"), 0);
+}
+
+TEST(the_aircraft_is_taken_out_during_the_start)
+{
+	begin_preparing();
+	ports_put(&ports, &ports.list[HANEDA], "");
+	WAIT_UNTIL(count_sent("haneda-A/services", "flighttask_undo") > 0);
+	assert_int_equal(count_sent("/services", "flighttask_execute"), 0);
 }
 
 TEST(two_unknown_rtk_sources_are_not_one)

@@ -282,6 +282,27 @@ TEST(answers_are_converted_or_named)
 	}
 }
 
+TEST(a_port_that_accepts_must_also_become_ready)
+{
+	const struct port_booking *asked = &ports.list[KANSAI].booking;
+	char text[300];
+
+	begin(false);
+	lost = "/cmdRes";
+	prepare(KANSAI);
+	WAIT_UNTIL(asked->reservation[0] != '\0');
+	snprintf(text, sizeof(text),
+		"{'dronePortReservationId':'%s','seq_number':%lld,"
+		"'request_kind':2,'result':true}",
+		asked->reservation, (long long)asked->sequence);
+	deliver("airway/operator/demo/vis/droneport/kansai-A/cmdRes", text);
+
+	advance(MINUTE - 1000);
+	assert_pad(PAD_EMPTY, "");
+	assert_false(pad_of(KANSAI).ready.is_arrival);
+	wait_refusal(KANSAI, "the port does not become ready in time");
+}
+
 /* ---- false messages ---- */
 
 /* The port warns every three seconds. Ten all-clears a second come between. */

@@ -203,6 +203,26 @@ TEST(a_file_of_an_earlier_release_is_refused)
 }
 
 /* An orders file with a changed, missing or extra byte is rejected. */
+/* Even root cannot read a folder like a file. */
+TEST(an_unreadable_file_frees_nothing)
+{
+	struct bench *bench = begin();
+	char path[PATH_SIZE];
+
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
+	orders_close(&bench->orders);
+	path_of(path, bench->folder, "haneda.pads/orders");
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(mkdir(path, 0700), 0);
+
+	assert_int_equal(try_open(bench), ERR_IO);
+	assert_non_null(strstr(bench->why, "cannot be read"));
+
+	assert_int_equal(rmdir(path), 0);
+	assert_int_equal(try_open(bench), ERR_OK);
+	finish(bench);
+}
+
 TEST(a_damaged_file_frees_nothing)
 {
 	struct bench *bench = begin();

@@ -2,11 +2,16 @@
  * with frames of node-mavlink 2.3 and with random bytes. */
 #include "unit/unit.h"
 
+#include <arpa/inet.h>
+#include <poll.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/hex.h"
 #include "base/random.h"
 #include "mavlink/mavlink.h"
+#include "mavlink/signing.h"
+#include "mavlink/udp.h"
 
 /* MAVLink frames that node-mavlink wrote, and the fields of each one. */
 static const struct vector {
@@ -210,6 +215,21 @@ TEST(signatures)
 	assert_false(frame.is_signed);
 }
 
+TEST(a_secret_is_a_key_in_hex_or_a_passphrase)
+{
+	char secret[] = "000102030405060708090a0b0c0d0e0f"
+			"101112131415161718191a1b1c1d1e1f";
+	struct hash key = signing_key_of(secret);
+
+	for (size_t i = 0; i < sizeof(key.bytes); i++)
+		assert_int_equal(key.bytes[i], i);
+
+	secret[63] = 'x';
+	key = signing_key_of(secret);
+	struct hash hashed = key_of(secret);
+	assert_memory_equal(&key, &hashed, sizeof(key));
+}
+
 /* The reader finds both frames, despite garbage with start bytes between
  * them. */
 TEST(finds_its_way)
@@ -264,4 +284,39 @@ TEST(anything_at_all)
 		free(bytes);
 	}
 	assert_true(found > 1000);
+}
+
+static void await_datagram(int fd)
+{
+	assert_int_equal(poll(&(struct pollfd){fd, POLLIN}, 1, 20000), 1);
+}
+
+TEST(an_answer_leaves_when_the_called_address_is_gone)
+{
+	struct sockaddr_in at = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
+	socklen_t size = sizeof(at);
+	int port = socket(AF_INET, SOCK_DGRAM, 0);
+	int aircraft = socket(AF_INET, SOCK_DGRAM, 0);
+	struct udp_route route;
+	uint8_t byte;
+
+	assert_int_equal(bind(port, (struct sockaddr *)&at, size), 0);
+	assert_int_equal(getsockname(port, (struct sockaddr *)&at, &size), 0);
+	udp_prepare(port);
+	assert_int_equal(connect(aircraft, (struct sockaddr *)&at, size), 0);
+	assert_int_equal(write(aircraft, "?", 1), 1);
+	await_datagram(port);
+	assert_int_equal(udp_receive(port, &byte, 1, &route), 1);
+
+	/* No machine has this address: RFC 5737 keeps it for documents. */
+	struct in_pktinfo gone = {.ipi_spec_dst = {inet_addr("203.0.113.77")}};
+	assert_true(route.local_size > 0);
+	memcpy(route.local.bytes + CMSG_LEN(0), &gone, sizeof(gone));
+	udp_send(&route, view_text("!"));
+	await_datagram(aircraft);
+	assert_int_equal(read(aircraft, &byte, 1), 1);
+	assert_int_equal(byte, '!');
+
+	close(port);
+	close(aircraft);
 }
