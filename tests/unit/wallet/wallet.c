@@ -116,7 +116,7 @@ TEST(verify)
 	/* A clearance file may have the bytes of a line end in UTF-16. */
 	write_file(big, "\x99\x01\r\0\n\0", 6);
 	assert_out(args, 1, "the text of its QR code");
-	/* It still has them after a program has converted it to UTF-8. */
+	/* The file keeps them when a program converts it to UTF-8. */
 	write_file(big, "\xc2\x99\x01\r\0\n\0", 7);
 	assert_out(args, 1, "the text of its QR code");
 	unlink(big);
