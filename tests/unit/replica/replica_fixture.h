@@ -148,6 +148,16 @@ static void finish_writes(void)
 	dispatch();
 }
 
+/* Return zeroed memory that is aligned to 64 bytes, and write to `allocated`
+ * what must be freed. calloc does not touch the pages that stay unused. */
+static void *zeroed(void **allocated, size_t size)
+{
+	uint8_t *bytes = *allocated = calloc(1, size + 63);
+
+	assert_non_null(bytes);
+	return bytes + -(uintptr_t)bytes % 64;
+}
+
 /* Create the replica without restoring or starting it. */
 static void init_replica(const char *engine, enum replica_mine mine)
 {
@@ -162,13 +172,11 @@ static void init_replica(const char *engine, enum replica_mine mine)
 		.mine = mine,
 		.disk = self.disk,
 	};
+	void *memory = zeroed(&self.memory, replica_bytes(&config));
 
-	self.memory = calloc(1, replica_bytes(&config));
-	assert_non_null(self.memory);
 	self.saved = self.verify_count = 0;
 	self.tick = (struct tick){.now = 1000, .wall = T0 + 1000};
-	assert_int_equal(
-		replica_init(&self.replica, self.memory, &config), ERR_OK);
+	assert_int_equal(replica_init(&self.replica, memory, &config), ERR_OK);
 }
 
 /* The same, and restore it without a snapshot, until it needs a block. */

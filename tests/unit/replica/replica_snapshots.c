@@ -81,7 +81,8 @@ static void write_all(void)
 static enum err try_kept(void)
 {
 	const struct replica_limits *limits = &replica_limits_small;
-	void *memory = calloc(1, validation_bytes(limits));
+	void *allocated;
+	void *memory = zeroed(&allocated, validation_bytes(limits));
 	struct snapshot_validation validation = {.state = NULL};
 
 	enum err err = validation_begin(&validation, memory, limits,
@@ -90,7 +91,7 @@ static enum err try_kept(void)
 		err = validation_step(&validation,
 			view_of(disk.bytes + validation.loader.offset,
 				disk.size - validation.loader.offset));
-	free(memory);
+	free(allocated);
 	return err;
 }
 
