@@ -27,6 +27,7 @@ paths:
       summary: The network and its nodes now
       responses:
         "200": {$ref: "#/components/responses/Status"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/ports:
     get:
       summary: Ports and their pads, in order of name
@@ -567,6 +568,7 @@ paths:
       description: Its hash is the network id, and the `ETag`. Compare that with the id that your authority has published.
       responses:
         "200": {description: the file, content: {application/octet-stream: {}}}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/members:
     get:
       summary: All changes of the members since the genesis, with their proofs
@@ -609,6 +611,7 @@ paths:
                       type: object
                       description: "of `bad_rule`: the sentences for each `fault` of an outcome"
                       additionalProperties: {type: object, required: [en, ja], properties: {en: {type: string}, ja: {type: string}}}
+        "503": {$ref: "#/components/responses/Error"}
   /healthz:
     get:
       summary: Can perch-web serve the present state?
@@ -626,6 +629,7 @@ paths:
       summary: Numbers about the network, its nodes and perch-web, for Prometheus
       responses:
         "200": {description: Prometheus' text format, content: {text/plain: {}}}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/demo/{command}:
     post:
       summary: Cut links and stop nodes of a demo cluster, or get the key file of one of its parties
