@@ -290,6 +290,14 @@ uint64_t replica_final(const struct replica *replica)
 	return replica->ledger.final;
 }
 
+uint64_t replica_members_height(const struct replica *replica)
+{
+	const struct replica_ledger *ledger = &replica->ledger;
+
+	return ledger->change.height != 0 ? ledger->change.height
+					  : chain_tip(ledger->chain).height;
+}
+
 void replica_final_head(const struct replica *replica, struct replica_head *out)
 {
 	*out = replica->ledger.final_head;

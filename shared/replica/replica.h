@@ -173,6 +173,9 @@ struct mempool *replica_mempool(struct replica *replica);
 bool replica_mempool_is_idle(const struct replica *replica);
 /* Return the height of the newest final block. */
 uint64_t replica_final(const struct replica *replica);
+/* Return a height from which on the members are the present ones: that of their
+ * newest change if it is known, and otherwise the tip's. */
+uint64_t replica_members_height(const struct replica *replica);
 
 /* The newest final block, and the root of the state after it. Before any block
  * is final, this is the genesis. */

@@ -312,7 +312,7 @@ static void update_members(struct io *io)
 	if (!io->links->joining)
 		io->removed_height = 0;
 	else if (was_member)
-		io->removed_height = state_height(io_ledger(io));
+		io->removed_height = replica_members_height(io->replica);
 }
 
 void io_peers_work(struct io *io, time_ms now)

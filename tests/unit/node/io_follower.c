@@ -370,6 +370,36 @@ TEST(a_removed_node_stays_while_a_peer_greets_it)
 	assert_true(io_was_removed(bench.io));
 }
 
+/* The leader sends no more blocks once the removal is final. So a later block,
+ * which came with the removal, never becomes final on this node. */
+TEST(a_removal_comes_with_a_later_block)
+{
+	static uint8_t bytes[2][BLOCK_BYTES_MAX];
+	struct relay relay = {.blocks_count = 2};
+
+	start_follower();
+	io_peers_work(bench.io, clock_monotonic());
+	chain_fixture_open(&leader, bench.genesis, &state_limits_small);
+	start_tx(&bench.builder, AUTHORITY, 1, clock_wall() + MINUTE,
+		TX_MODE_ALL);
+	add_set_node(&bench.builder, 0, "node", 0);
+	assert_int_equal(
+		pool_put(&leader, &bench.builder, AUTHORITY, bench.genesis),
+		ERR_OK);
+	for (size_t i = 0; i < 2; i++) {
+		struct view block =
+			build_as(&leader, LEADER, clock_wall(), true).bytes;
+		relay.blocks[i] = view_of(
+			memcpy(bytes[i], block.data, block.size), block.size);
+	}
+	chain_fixture_close(&leader);
+
+	send_append(relay);
+	io_peers_work(bench.io, clock_monotonic());
+	assert_tip(2);
+	assert_int_equal(bench.io->removed_height, 1);
+}
+
 /* Let `ms` pass, in which the leader is reached. True if that logs `words`. */
 static bool logs_after(time_ms *now, time_ms ms, bool greets, const char *words)
 {
