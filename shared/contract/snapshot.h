@@ -48,8 +48,6 @@ void snapshot_step(struct snapshot_writer *writer, size_t bytes);
  * are valid until the next step or block. */
 struct view snapshot_take(struct snapshot_writer *writer);
 enum snapshot_status snapshot_status(const struct snapshot_writer *writer);
-/* Return the height of the state at snapshot_begin. */
-uint64_t snapshot_height(const struct snapshot_writer *writer);
 /* Stop, and become SNAPSHOT_IDLE. */
 void snapshot_abandon(struct snapshot_writer *writer);
 

@@ -527,11 +527,6 @@ enum snapshot_status snapshot_status(const struct snapshot_writer *writer)
 	return writer->status;
 }
 
-uint64_t snapshot_height(const struct snapshot_writer *writer)
-{
-	return writer->height;
-}
-
 void snapshot_abandon(struct snapshot_writer *writer)
 {
 	writer->state->changes = NULL;

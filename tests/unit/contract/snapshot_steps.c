@@ -15,7 +15,8 @@ static struct {
 	struct snapshot_writer *writer;
 	uint64_t number; /* counts the transactions */
 	time_ms now;
-	struct hash root; /* at the snapshot's height */
+	uint64_t height;  /* of the snapshot */
+	struct hash root; /* at that height */
 	size_t size;
 	uint8_t file[FILE_MAX];
 } t;
@@ -67,6 +68,7 @@ static void add_block(time_ms later, size_t txs)
 
 static void begin(void)
 {
+	t.height = chain_tip(t.chain.chain).height;
 	t.root = root_of(&t.chain);
 	t.size = 0;
 	snapshot_begin(t.writer);
@@ -111,8 +113,8 @@ static size_t load(enum err expected)
 							 : SNAPSHOT_READ_MIN));
 	}
 	assert_int_equal(err, expected);
-	assert_int_equal(state_height(copy.state),
-		err == ERR_OK ? snapshot_height(t.writer) : 0);
+	assert_int_equal(
+		state_height(copy.state), err == ERR_OK ? t.height : 0);
 	state_memory_close(&copy);
 	return steps;
 }
