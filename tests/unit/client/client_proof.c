@@ -1,13 +1,15 @@
 /* tests/unit/client/client_proof.c -- a port's timetable is accepted only if a
  * final block proves it. Every change of the proof or of the timetable is
  * detected. */
-#include "unit/fixtures/ledger_fixture.h"
+#include "unit/fixtures/ledger_ops.h"
 
 #include "unit/fixtures/client_fixture.h"
 #include "unit/fixtures/certificate_builder.h"
+#include "contract/state/layout.h"
 #include "gen/export.h"
 
 static struct {
+	const char *name; /* the proof's port */
 	struct proof proof;
 	uint8_t header[HEADER_BYTES_MAX];
 	uint8_t port[RECORD_PORT_BYTES_MAX];
@@ -70,6 +72,7 @@ static void make_proof(const char *port)
 	size_t index;
 
 	assert_true(state_port_find(f->memory.state, view_text(port), &index));
+	scene.name = port;
 	state_proof(f->memory.state, index, &scene.proof, scene.port);
 	sign_header(node_keys(0));
 }
@@ -82,6 +85,7 @@ static void make_list(const char *port)
 	size_t index;
 
 	assert_true(state_port_find(f->memory.state, view_text(port), &index));
+	scene.count = 0;
 	while (state_timetable_next(
 		f->memory.state, index, 0, &cursor, &record)) {
 		record_reservation_export(&scene.list[scene.count++], &record);
@@ -138,7 +142,7 @@ static const struct perch_event *ask(void)
 		proof_encode(scene.body, sizeof(scene.body), &scene.proof));
 	assert_true(net.evaluator.proof.size > 0);
 	assert_int_equal(
-		perch_prove_port(net.client, "east", &request), PERCH_OK);
+		perch_prove_port(net.client, scene.name, &request), PERCH_OK);
 	return answered(request);
 }
 
@@ -263,6 +267,51 @@ TEST(forged_lists)
 		perch_proof_check(&proof, list, scene.count), PERCH_ERR_ROOT);
 	assert_int_equal(perch_proof_check(&proof, list, PERCH_PROOF_MAX + 1),
 		PERCH_ERR_FULL);
+}
+
+/* The port's timetable is proved with this operator's key, and not with the
+ * key `other` in its place. */
+static void assert_proves_key(
+	const char *port, const struct key *key, const struct key *other)
+{
+	size_t changed = 0;
+
+	make_proof(port);
+	make_list(port);
+	certify();
+	assert_int_equal(ask()->type, PERCH_EVENT_PROOF);
+	assert_int_equal(
+		perch_proof_check(net.event.proof, scene.list, scene.count),
+		PERCH_OK);
+
+	for (size_t i = 0; i < scene.count; i++) {
+		struct perch_key *at = &scene.list[i].operator_key;
+
+		if (memcmp(at, key, KEY_SIZE) == 0) {
+			memcpy(at, other, KEY_SIZE);
+			changed++;
+		}
+	}
+	assert_true(changed > 0);
+	assert_int_equal(
+		perch_proof_check(net.event.proof, scene.list, scene.count),
+		PERCH_ERR_ROOT);
+}
+
+/* The block has time left to hash only the first port with the new key. */
+TEST(a_key_that_is_being_replaced)
+{
+	struct state *state = f->memory.state;
+	const struct key *old = &keys_of(ALICE)->key;
+	const struct key *key = &keys_of(UNKNOWN_KEY)->key;
+
+	state->rehash_cost = 65535;
+	assert_int_equal(replace_key(old, key), REFUSAL_GRANTED);
+	assert_int_equal(state->rekeys.keys_count, 1);
+	assert_int_equal(state->rekeys.keys[0].from_port, 1);
+
+	assert_proves_key("east", key, old);
+	assert_proves_key("west", key, old);
 }
 
 /* The evaluator refuses the request with `busy`, and then sends its proof. The

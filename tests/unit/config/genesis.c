@@ -443,6 +443,96 @@ TEST(limits)
 	}
 	assert_int_equal(load_limits("    operators = 1\n", why), ERR_CONFIG);
 	assert_non_null(strstr(why, "limits/operators: the genesis has more"));
+	assert_int_equal(load_limits("    ports = 1\n", why), ERR_CONFIG);
+	assert_non_null(strstr(why, "limits/ports: the genesis has more"));
+}
+
+/* Load `head` and `count` times `entry`, in which # stands for a new name and $
+ * for a new key. Expect these words in the error, or no error if they are NULL.
+ */
+static void load_many(
+	const char *head, const char *entry, unsigned count, const char *words)
+{
+	static char text[1 << 18];
+	char why[GENESIS_WHY] = "";
+
+	fill_in(text, head);
+	FILE *file = fmemopen(text, sizeof(text), "a");
+	CHECK(file);
+	for (unsigned i = 0; i < count; i++) {
+		uint8_t seed[32] = {0xfe, (uint8_t)i, (uint8_t)(i >> 8)};
+		struct keypair pair;
+		char key[2 * KEY_SIZE + 1];
+
+		keypair_from_seed(&pair, seed);
+		hex_encode(key, view_of(pair.key.bytes, KEY_SIZE));
+		for (const char *at = entry; *at; at++) {
+			if (*at == '#')
+				fprintf(file, "n%u", i);
+			else if (*at == '$')
+				fputs(key, file);
+			else
+				fputc(*at, file);
+		}
+	}
+	CHECK(fclose(file) == 0);
+
+	assert_int_equal(
+		load_bytes(view_text(text), why), words ? ERR_CONFIG : ERR_OK);
+	assert_true(!words || strstr(why, words));
+	genesis_free(&genesis);
+}
+
+#define PERCH "perch\n    name = demo\n    time = 2026-01-01T00:00:00Z\n"
+#define ADDRESSES                                                              \
+	"        request = tcp://a:1\n        publish = tcp://a:2\n"           \
+	"        peer = tcp://a:3\n"
+#define ONE_NODE PERCH "nodes\n    one\n        key = $1\n" ADDRESSES
+
+TEST(no_list_overflows)
+{
+	static const struct {
+		const char *head, *entry;
+		unsigned max;
+		const char *words;
+	} lists[] = {
+		{PERCH "nodes\n", "    #\n        key = $\n" ADDRESSES,
+			sizeof(genesis.nodes) / sizeof(genesis.nodes[0]),
+			"too many nodes"},
+		{ONE_NODE "observers\n", "    #\n        key = $\n",
+			GENESIS_PARTIES_MAX - 1, "at most 1024 keys"},
+		{ONE_NODE
+			"ports\n    p\n        controller = $2\n        pads\n",
+			"            #\n", 16, "at most 16 pads"},
+	};
+
+	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
+		load_many(lists[i].head, lists[i].entry, lists[i].max, NULL);
+		load_many(lists[i].head, lists[i].entry, lists[i].max + 1,
+			lists[i].words);
+	}
+	load_many(PERCH "ports\n",
+		"    #\n        controller = $\n        pads\n            A\n",
+		GENESIS_PORTS_MAX + 1, "at most 1024 ports");
+	load_many(PERCH, "", 0, "nodes: at least one is needed");
+}
+
+TEST(only_the_nodes_are_read)
+{
+	char text[TEXT_MAX], why[GENESIS_WHY];
+
+	fill_in(text, good);
+	struct hash network = hash_bytes(view_text(text));
+
+	assert_int_equal(
+		genesis_parse_nodes(&genesis, "text", view_text(text), why),
+		ERR_OK);
+	assert_true(hash_equal(&genesis.network, &network));
+	assert_int_equal(genesis.node_count, 2);
+	assert_key(&genesis.nodes[1].key, 2);
+	assert_int_equal(genesis.port_count, 0);
+	assert_int_equal(genesis.party_count, 3); /* with the authority */
+	genesis_free(&genesis);
 }
 
 TEST(other_ways_to_write_it)

@@ -15,7 +15,7 @@ static struct {
 	struct snapshot_writer *writer;
 	uint64_t number; /* counts the transactions */
 	time_ms now;
-	uint64_t height;  /* of the snapshot */
+	uint64_t height;  /* the snapshot's height */
 	struct hash root; /* at that height */
 	size_t size;
 	uint8_t file[FILE_MAX];

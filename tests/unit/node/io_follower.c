@@ -16,6 +16,7 @@
 enum { LEADER = 1, TERM = 7, TIP = 4 }; /* build_as makes blocks of term 7 */
 
 static struct chain_fixture leader;
+static int signer = LEADER; /* signs the frames on the leader's connection */
 
 static void deliver(enum message_type type, struct view body)
 {
@@ -26,7 +27,7 @@ static void deliver(enum message_type type, struct view body)
 		.frame_count = 1,
 		.frames = {view_of(frame,
 			envelope_build(frame, sizeof(frame), type, body,
-				node_keys(LEADER), &bench.genesis->network))},
+				node_keys(signer), &bench.genesis->network))},
 	};
 
 	io_receive(bench.io, &message);
@@ -97,6 +98,18 @@ TEST(a_refused_peer_is_ignored)
 	assert_int_equal(status().term, 0);
 
 	send_hello(WIRE_VERSION);
+	send_append((struct relay){0});
+	assert_int_equal(status().term, TERM);
+}
+
+TEST(a_frame_of_another_member_is_not_the_leaders)
+{
+	start_follower();
+	signer = 2;
+	send_append((struct relay){0});
+	signer = LEADER;
+	assert_int_equal(status().term, 0);
+
 	send_append((struct relay){0});
 	assert_int_equal(status().term, TERM);
 }

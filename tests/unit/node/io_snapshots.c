@@ -185,6 +185,20 @@ static uint64_t make_pruned(void)
 	return base;
 }
 
+/* The node had acknowledged the blocks, so it must know that it lacks them. */
+TEST(a_pruned_log_without_a_snapshot_begins_anew)
+{
+	char path[PATH_SIZE];
+
+	make_pruned();
+	directory_remove(path_of(path, top, SNAPSHOT_DIRECTORY));
+
+	assert_int_equal(open_io(), ERR_OK);
+	assert_int_equal(block_log_base(bench.io->log), 0);
+	assert_int_equal(block_log_tip(bench.io->log), 0);
+	assert_int_equal(block_log_lost_tip(bench.io->log), BLOCKS + 1);
+}
+
 TEST(a_snapshot_that_does_not_load_costs_no_block)
 {
 	uint64_t base = make_pruned();

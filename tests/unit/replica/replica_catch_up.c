@@ -9,7 +9,8 @@ AROUND_EACH(set_up, tear_down);
 
 enum { TERM = 7, BLOCKS = 40 }; /* TERM: that of the blocks of build_as */
 
-static struct replica_effect replay, fetch, precommit; /* the last ones */
+/* The last effect of each kind. */
+static struct replica_effect replay, fetch, precommit, halt, certified;
 
 static void record_effect(const struct replica_effect *effect)
 {
@@ -19,6 +20,10 @@ static void record_effect(const struct replica_effect *effect)
 		fetch = *effect;
 	if (effect->type == REPLICA_EFFECT_SIGNED)
 		precommit = *effect;
+	if (effect->type == REPLICA_EFFECT_HALT)
+		halt = *effect;
+	if (effect->type == REPLICA_EFFECT_CERTIFIED)
+		certified = *effect;
 }
 
 static void receive(struct raft_message message, const struct view *block)
@@ -55,7 +60,8 @@ static void append(uint64_t term, struct block_ref block, uint64_t commit)
 /* The leader says that the blocks up to `commit` are committed. */
 static void catch_up(uint64_t commit)
 {
-	replay = fetch = (struct replica_effect){.height = 0};
+	replay = fetch = halt = certified =
+		(struct replica_effect){.height = 0};
 	open_replica("raft", MINE_NEVER);
 	start_replica();
 	for (int i = 0; i < BLOCKS; i++)
@@ -91,6 +97,51 @@ TEST(a_revert_beyond_the_history_replays_the_log)
 		self.maker.block, &block, NULL);
 	append(TERM + 1, block, 0);
 	assert_int_equal(replay.height, 2);
+}
+
+/* Let the leader send a block whose proposer is no voter. */
+static struct block_ref append_foreign(void)
+{
+	struct block_ref block = build_as(&self.maker, 7, self.tick.wall, true);
+
+	append(TERM, block, 0);
+	return block;
+}
+
+TEST(a_block_of_a_non_voter_is_not_executed)
+{
+	catch_up(0);
+	append_foreign();
+	assert_int_equal(tip_height(), BLOCKS);
+	assert_int_equal(halt.height, 0);
+}
+
+static void ask_for_certificate(uint64_t height)
+{
+	struct vote_statement statement = {.height = height, .hash = {{1}}};
+
+	step((struct replica_event){.type = REPLICA_EVENT_CERTIFY,
+		.certify.statement = &statement});
+	dispatch();
+}
+
+/* Then the error is in this node. Its clients do not wait in vain. */
+TEST(a_node_halts_if_a_quorum_signs_a_block_that_it_has_refused)
+{
+	catch_up(0);
+	struct block_ref block = append_foreign();
+	struct vote_statement statement = statement_of(&block);
+
+	ask_for_certificate(1);
+	sign_as(1, &statement);
+	assert_int_equal(halt.height + certified.height, 0);
+
+	sign_as(2, &statement);
+	assert_int_equal(halt.height, BLOCKS + 1);
+	assert_int_equal(halt.err, ERR_ROOT);
+	assert_int_equal(replica_final(self.replica), 0);
+	assert_int_equal(certified.height, 1);
+	assert_int_equal(certified.bytes.size, 0);
 }
 
 /* The leader has deleted the next blocks meanwhile. */

@@ -355,6 +355,30 @@ TEST(justified_when_that_is_durable)
 	assert_int_equal(deliver_prevote(2, &precommit), ERR_SIGNATURE);
 }
 
+/* The proof comes back from the disk, where it may have been damaged. */
+TEST(a_damaged_proof_justifies_nothing)
+{
+	struct replica_event event = {.type = REPLICA_EVENT_JUSTIFIED};
+
+	begin("pow");
+	while (bench.prevoted.height == 0) {
+		mine();
+		announce_tips();
+	}
+	bench.is_slow = true;
+	prevote(1);
+
+	event.certificate = view_of(bench.justified, bench.justified_size - 1);
+	assert_int_equal(step(event), ERR_ENCODING);
+	dispatch();
+
+	event.certificate.size++;
+	bench.justified[bench.justified_size - 1] ^= 1;
+	assert_int_not_equal(step(event), ERR_OK);
+	dispatch();
+	assert_false(bench.sign);
+}
+
 TEST(finality)
 {
 	begin("pow");

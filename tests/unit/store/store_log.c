@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "store/log_prefix.h"
 #include "unit/fixtures/log_model.h"
 
 static void reopen(struct block_log **log, struct fake_disk *fake)
@@ -582,4 +583,88 @@ TEST(a_full_disk_stops_the_process)
 	assert_block(log, 511, "one more");
 	block_log_close(&log);
 	fake_disk_free(fake);
+}
+
+/* ---- older blocks before a log that began after a snapshot ---- */
+
+static struct block_log *open_skipped(struct fake_disk *fake)
+{
+	struct block_log *log = must_open(fake);
+
+	block_log_reset(log, 2);
+	append(log, 3, "three");
+	block_log_sync(log);
+	return log;
+}
+
+static struct log_prefix *spool_two(struct block_log *log)
+{
+	struct log_prefix *prefix = log_prefix_new(log, 2);
+
+	assert_int_equal(log_prefix_add(prefix, view_text("two")), 0);
+	assert_int_equal(log_prefix_add(prefix, view_text("one")), 0);
+	return prefix;
+}
+
+/* The blocks get new checksums in their segment, which would hide the
+ * damage. */
+TEST(a_damaged_spool_becomes_no_prefix)
+{
+	for (int is_head = 0; is_head < 2; is_head++) {
+		struct fake_disk *fake = fake_disk_new(9);
+		struct block_log *log = open_skipped(fake);
+		struct log_prefix *prefix = spool_two(log);
+		struct fake_file *spool =
+			&fake->files[fake_find(fake, "prefix.spool")->file];
+		uint8_t *text = memmem(spool->now, spool->size, "two", 3);
+
+		assert_non_null(text);
+		*(is_head ? &spool->now[spool->size - 1] : text) ^= 1;
+		assert_int_equal(log_prefix_finish(prefix), -EBADMSG);
+		log_prefix_free(&prefix);
+		block_log_close(&log);
+		fake_disk_free(fake);
+	}
+}
+
+struct prepending {
+	struct fake_disk *fake;
+	uint64_t failing; /* which call of block_log_prepend fails, from 1 on */
+};
+
+static void prepend_until_failure(void *argument)
+{
+	const struct prepending *run = argument;
+	struct block_log *log = open_skipped(run->fake);
+	struct log_prefix *prefix = spool_two(log);
+
+	assert_int_equal(log_prefix_finish(prefix), 0);
+	run->fake->fail_at = run->fake->calls + run->failing;
+	run->fake->fail_with = -EIO;
+	block_log_prepend(log, prefix);
+}
+
+TEST(a_failure_while_prepending_stops_the_process_and_loses_nothing)
+{
+	struct prepending run = {.failing = 0};
+	bool stopped = true;
+
+	while (stopped) {
+		struct fake_disk *image = fake_disk_new(10);
+
+		run.fake = fake_disk_new(10);
+		run.failing++;
+		stopped = unit_aborts(prepend_until_failure, &run);
+		assert_int_equal(run.fake->calls, run.fake->fail_at - !stopped);
+
+		fake_disk_cut(run.fake, image, 0);
+		struct block_log *log = must_open(image);
+		assert_block(log, 3, "three");
+		if (!stopped || block_log_base(log) != 2)
+			assert_block(log, 1, "one");
+		block_log_close(&log);
+		fake_disk_free(run.fake);
+		fake_disk_free(image);
+	}
+	assert_true(run.failing > 4);
 }

@@ -356,6 +356,15 @@ TEST(fetched_blocks_wait_for_their_proof)
 	assert_int_equal(m->final, 3);
 }
 
+TEST(a_proof_of_other_blocks_does_not_finalise_the_fetched_ones)
+{
+	fetch_three();
+	finish_writes(m);
+	member_certified(m, make_block(make_block(b, 1), 1));
+	assert_int_equal(m->final, 0);
+	assert_true(m->tip < 3);
+}
+
 /* Two members crash, and forget which blocks were final last. */
 TEST(members_that_go_back)
 {
@@ -587,6 +596,91 @@ TEST(a_repaired_log_and_a_byzantine_node)
 	assert_int_equal(m->final, 0);
 	member_restart(m, 0, false);
 	assert_int_equal(m->final, 0);
+}
+
+/* Go to the next round of another proposer, which proposes a new block. */
+static uint8_t propose_in_next_round(void)
+{
+	uint64_t round = m->bft.round + 1;
+
+	round += bft_proposer(&m->bft, 1, round) == 0;
+	uint8_t block = make_block(0, (uint8_t)(10 + round));
+
+	go_to_round(round);
+	propose(bft_proposer(&m->bft, 1, round), round, block);
+	finish_writes(m);
+	assert_true(m->stored[block]);
+	return block;
+}
+
+TEST(many_proposals_do_not_displace_the_locked_block)
+{
+	uint8_t locked = 0;
+
+	for (size_t i = 0; i < BFT_BLOCKS_MAX; i++)
+		locked = propose_in_next_round();
+	all_vote(PREVOTE, m->bft.round, locked);
+	finish_writes(m);
+	assert_int_equal(signed_in(m->bft.round, PRECOMMIT), locked);
+
+	for (size_t i = 0; i < BFT_BLOCKS_MAX; i++)
+		propose_in_next_round();
+	assert_true(m->stored[locked]);
+
+	size_t count = 0;
+	for (size_t i = 0; i < BLOCKS_MAX; i++)
+		count += m->stored[i];
+	assert_int_equal(count, BFT_BLOCKS_MAX);
+}
+
+TEST(a_member_with_a_wrong_clock_proposes_nothing)
+{
+	struct event event = {.type = EVENT_ABSTAIN, .abstain.on = true};
+
+	member_step(m, &event);
+	go_to_round(3);
+	assert_int_equal(m->tip, 0);
+
+	event.abstain.on = false;
+	member_step(m, &event);
+	assert_int_equal(m->tip, 1);
+}
+
+/* Let the ledger execute block `a`, and give it to the engine. */
+static void finish_building(uint64_t task)
+{
+	struct engine_block block = block_of(a);
+	struct event event = {.type = EVENT_JOB_DONE};
+
+	event.job_done.task = task;
+	event.job_done.block = &block;
+	ledger_add(m, a);
+	member_step(m, &event);
+	finish_writes(m);
+}
+
+/* Without the authority's order, one member must not decide a block. */
+TEST(a_member_that_is_left_alone_decides_no_ordinary_block)
+{
+	struct event event = {.type = EVENT_LEAD_ALONE};
+
+	m->due_to = 0;
+	member_step(m, &event);
+	assert_int_equal(m->wanted.type, EFFECT_PROPOSE);
+	finish_building(m->wanted.job.task);
+	assert_int_equal(m->tip, 0);
+}
+
+TEST(a_block_that_is_built_too_late_is_reverted)
+{
+	m->due_to = 0;
+	go_to_round(3);
+	assert_int_equal(m->wanted.type, EFFECT_PROPOSE);
+	uint64_t task = m->wanted.job.task;
+
+	go_to_round(4);
+	finish_building(task);
+	assert_int_equal(m->tip, 0);
 }
 
 /* ---- answers that have room for only one block ---- */

@@ -403,6 +403,24 @@ TEST(a_new_leader_needs_the_votes_of_a_quorum)
 	assert_int_not_equal(wanted_task, 0);
 }
 
+TEST(a_leader_that_is_left_alone_needs_no_votes)
+{
+	answer(SELF, 0, 0, 0);
+	assert_int_equal(wanted_task, 0);
+	step((struct event){.type = EVENT_LEAD_ALONE});
+	assert_int_not_equal(wanted_task, 0);
+}
+
+TEST(a_leader_with_a_wrong_clock_makes_no_block)
+{
+	step((struct event){.type = EVENT_ABSTAIN, .abstain.on = true});
+	answer(SELF, 0, 0, 0);
+	agree(B);
+	assert_int_equal(wanted_task, 0);
+	step((struct event){.type = EVENT_ABSTAIN, .abstain.on = false});
+	assert_int_not_equal(wanted_task, 0);
+}
+
 static bool has_leader(void)
 {
 	struct engine_status status;

@@ -419,6 +419,53 @@ TEST(headers_of_no_work)
 	assert_tip(&blocks[11]);
 }
 
+/* Let peer 2 announce one more header on top of the genesis. */
+static void announce_sibling(void)
+{
+	world->now += 20;
+	mine_block(&one, NULL, world->now / 20, 2, 0);
+	without_body(&one);
+	world_announce(2, &one);
+}
+
+TEST(a_full_tree_has_room_for_more_work_only)
+{
+	const struct pow_tree *tree = pow_tree_of(world->pow);
+
+	world_make_chain(blocks, 4, NULL, INTERVAL, 0);
+	world_announce_all(1, blocks, 2);
+	for (size_t i = 0; i < POW_TREE_MAX && tree->free != 0; i++)
+		announce_sibling();
+	assert_int_equal(tree->free, 0);
+	assert_int_equal(world_faults(ENGINE_FAULT_WORK), 0);
+
+	announce_sibling();
+	assert_int_equal(world_faults(ENGINE_FAULT_WORK), 1);
+	assert_int_equal(pow_tree_find(tree, &one.block.ref.hash), 0);
+
+	world_announce_all(1, &blocks[2], 2);
+	assert_tip(&blocks[3]);
+}
+
+/* The leaf with the least work makes room, even if it is the new header's
+ * parent. */
+TEST(a_full_tree_takes_no_header_whose_parent_it_has_dropped)
+{
+	const struct pow_tree *tree = pow_tree_of(world->pow);
+
+	world_make_chain(blocks, 2, NULL, INTERVAL, 0);
+	world_announce_all(1, blocks, 2);
+	world_make_chain(others, 2, NULL, INTERVAL, 1);
+	world_announce(3, &others[0]);
+	for (size_t i = 0; i < POW_TREE_MAX && tree->free != 0; i++)
+		announce_sibling();
+
+	world_announce(3, &others[1]);
+	assert_int_equal(pow_tree_find(tree, &others[0].block.ref.hash), 0);
+	assert_int_equal(pow_tree_find(tree, &others[1].block.ref.hash), 0);
+	assert_tip(&blocks[1]);
+}
+
 TEST(an_announce_storm)
 {
 	world_make_chain(blocks, 1, NULL, INTERVAL, 0);
