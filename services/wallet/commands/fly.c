@@ -256,7 +256,8 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 
 /* Declare the emergency that --emergency chose for this flight: once, in the
  * air, when the landing's window has begun. Print nothing, because
- * flight_read_history() prints the new state. */
+ * flight_read_history() prints the new state. A refusal is final, because each
+ * try puts off the request to land. */
 static void declare_emergency(struct flight *flight)
 {
 	struct wallet *wallet = flight->wallet;
@@ -272,7 +273,7 @@ static void declare_emergency(struct flight *flight)
 	perch_tx_start(&tx, PERCH_ALL);
 	if (perch_tx_declare_emergency(&tx, &landing->id, NULL, NULL) ==
 			PERCH_OK &&
-		wallet_send(wallet, &tx, &request).exit_code == EXIT_GRANTED)
+		wallet_send(wallet, &tx, &request).exit_code != EXIT_UNKNOWN)
 		flight->has_emergency = false;
 	flight->legs[1].ask_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
 }
