@@ -214,9 +214,22 @@ target_link_options(unit_lists PRIVATE -Wl,--wrap=clock_monotonic)
 target_link_options(unit_signed_batch PRIVATE -Wl,--wrap=signature_check)
 # This one signs less, for speed.
 target_link_options(unit_domain PRIVATE -Wl,--wrap=signature_make)
+# This one fills the undo journal before a transaction's first operation.
+target_link_options(unit_full_journal PRIVATE -Wl,--wrap=overdue_apply)
+# This one plays the thread that receives.
+target_link_options(unit_broker_queue PRIVATE -Wl,--wrap=pthread_create
+	-Wl,--wrap=pthread_timedjoin_np,--wrap=mosquitto_message_callback_set)
+target_compile_options(unit_broker_queue PRIVATE -Wno-unused-parameter)
 # This one plays the evaluators.
 target_link_options(unit_other_half PRIVATE
 	-Wl,--wrap=perch_history,--wrap=perch_switch_evaluator)
+# This one replaces libperch and the core around the controller's loop.
+foreach(name controller_close core_step orders_save perch_certificate_check
+	perch_network_of perch_next perch_prefer perch_submit perch_switch_evaluator
+	perch_wake_on port_reader_on_answer print_event signals_take)
+	target_link_options(unit_loop_events PRIVATE -Wl,--wrap=${name})
+endforeach()
+target_compile_options(unit_loop_events PRIVATE -Wno-unused-parameter)
 # This one replaces the wallet's clock, requests and texts.
 foreach(name flight_explain_wait perch_now perch_timetable perch_tx_go_around
 	quote_request quotes_read stops_reservation trip_report trip_show_clearance
@@ -224,6 +237,21 @@ foreach(name flight_explain_wait perch_now perch_timetable perch_tx_go_around
 	target_link_options(unit_trip_link PRIVATE -Wl,--wrap=${name})
 endforeach()
 target_compile_options(unit_trip_link PRIVATE -Wno-unused-parameter)
+# This one replaces all that surrounds the loops of `fly`.
+foreach(name autopilot_clear autopilot_close autopilot_open
+	autopilot_set_pad_occupied autopilot_show autopilot_status
+	autopilot_take_note clearance_verify flight_check_history
+	flight_end_by_signal flight_explain_wait flight_pause_for flight_print_end
+	flight_read_history flight_refresh_head log_start output_in_background
+	perch_ask_flight_log perch_now perch_self perch_set_timeout perch_timetable
+	quotes_read quotes_send sites_load stops_find stops_reservation trip_is_own
+	trip_load_own trip_save_own turnaround_book turnaround_explain
+	turnaround_is_version_1 turnaround_send wallet_await_evaluator
+	wallet_check_evaluator wallet_close wallet_open wallet_print_result
+	wallet_send wallet_simulate wallet_wait)
+	target_link_options(unit_fly_loop PRIVATE -Wl,--wrap=${name})
+endforeach()
+target_compile_options(unit_fly_loop PRIVATE -Wno-unused-parameter)
 # This one connects the evaluator's second client before its first query.
 target_link_options(unit_present PRIVATE -Wl,--wrap=perch_open)
 # This one replaces the bus.

@@ -616,3 +616,25 @@ TEST(a_withdrawal_leaves_the_approvals_of_other_keys)
 	assert_int_equal(set_approvals(UNKNOWN_KEY, 1), REFUSAL_APPROVALS);
 	GRANTED(set_approvals(AUTHORITY, 1));
 }
+
+/* The port has reported nothing about either clearance. */
+TEST(a_nameless_departure_uses_the_last_take_off_whose_clearance_has_lapsed)
+{
+	struct id take_offs[2];
+
+	if (test_protocol() < 2)
+		skip();
+
+	for (int i = 0; i < 2; i++) {
+		add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
+			f->now + MINUTE, "X1", 0, MOVEMENT_DEPARTURE);
+		GRANTED(submit_op());
+		take_offs[i] = granted_id();
+		be_cleared(TOWER, &take_offs[i], MOVEMENT_DEPARTURE);
+		next_block(2 * MINUTE);
+	}
+
+	GRANTED(departed(TOWER, "east", "a", NULL, "X1"));
+	assert_int_equal(state_of(&take_offs[0]), RESERVATION_CONFIRMED);
+	assert_int_not_equal(state_of(&take_offs[1]), RESERVATION_CONFIRMED);
+}

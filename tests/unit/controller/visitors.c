@@ -11,7 +11,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "controller/core/marks.h"
 #include "controller/drivers/mavlink/mavlink_send.h"
+#include "crypto/crypto.h"
 #include "store/directory.h"
 #include "support/reserved_port.h"
 
@@ -350,6 +352,39 @@ TEST(a_lead_is_forgotten_when_the_clock_is_right_again)
 	finish();
 }
 
+static void overwrite_lead(int64_t lead)
+{
+	struct hash key = signing_key_of(first->secret);
+	struct hash print = hash_bytes(view_of(&key, sizeof(key)));
+	char kind[16];
+	struct pad_mark mark = {kind, "", "JA01"};
+
+	snprintf(kind, sizeof(kind), "lead%02x%02x%02x", print.bytes[0],
+		print.bytes[1], print.bytes[2]);
+	assert_int_not_equal(marks_number(&data, mark), 0);
+	marks_put_number(&data, mark, lead);
+}
+
+TEST(a_damaged_lead_admits_no_recording_and_locks_no_aircraft_out)
+{
+	const int64_t leads[] = {-60000, INT64_MAX};
+
+	for (size_t i = 0; i < 2; i++) {
+		begin_ahead();
+		overwrite_lead(leads[i]);
+		restart();
+		first->stamp = 0;
+		first->skew = 30000;
+		move(first, IN_AIR, IN_FIELD);
+		assert_string_equal(on_pad(0), "unknown");
+
+		first->takes_time = true;
+		move(first, ON_GROUND, ON_A);
+		assert_string_equal(on_pad(0), "JA01");
+		finish();
+	}
+}
+
 TEST(a_new_key_has_no_lead)
 {
 	begin_ahead();
@@ -413,6 +448,28 @@ TEST(past_visitors_take_no_room)
 		assert_int_not_equal(
 			driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
 	}
+	finish();
+}
+
+TEST(a_visitor_waits_for_the_room_of_a_removed_aircraft_that_may_be_on_a_pad)
+{
+	char list[64 * FLEET_VEHICLES_MAX] = FIRST, serial[16];
+
+	begin("haneda", FIRST SECOND);
+	for (int i = 1; i < FLEET_VEHICLES_MAX; i++) {
+		snprintf(serial, sizeof(serial), "V%d", i);
+		snprintf(list + strlen(list), sizeof(list) - strlen(list),
+			"%s\n    key = %s\n", serial, serial);
+	}
+	write_list(list);
+	first_is_undisturbed();
+	assert_int_equal(driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
+	assert_string_equal(on_pad(1), "unknown");
+
+	driver->vacated(&mav, 1, now);
+	first_is_undisturbed();
+	assert_int_not_equal(
+		driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
 	finish();
 }
 
