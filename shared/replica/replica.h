@@ -91,8 +91,8 @@ struct replica_config {
 
 /* Return the size of a replica. It never needs more memory. */
 size_t replica_bytes(const struct replica_config *config);
-/* Set up a replica in replica_bytes(config) bytes of zeroed memory (calloc or
- * mmap). ERR_CONFIG, ERR_FULL: the genesis is invalid or too large. */
+/* Set up a replica in replica_bytes(config) bytes of zeroed memory, aligned to
+ * 64. ERR_CONFIG, ERR_FULL: the genesis is invalid or too large. */
 MUST_CHECK enum err replica_init(struct replica **out, void *memory,
 	const struct replica_config *config);
 
