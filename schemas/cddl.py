@@ -26,10 +26,12 @@ An operation has these annotations, too:
     ;@ by operator authority   the roles that may sign it
     ;@ by suspended            a party that the authority has suspended may
                                sign it, too
+    ;@ devices manage book     the roles of the devices that may sign it for an
+                               operator or a controller
     ;@ since 2                 first protocol version that has it
-    ;@ refused state version   the refusals of this operation; `role` and
-                               `malformed` are left out, because any operation
-                               can have them
+    ;@ refused state version   the refusals of this operation; `role`,
+                               `device_role` and `malformed` are left out,
+                               because any operation can have them
 
 An error in a schema raises SchemaError, with the file and the line.
 """
@@ -38,6 +40,7 @@ import os
 import re
 
 ROLES = ("operator", "controller", "authority", "observer", "node")
+DEVICE_ROLES = ("manage", "book", "fly", "control")
 BASE_TYPES = {"hash": 32, "key": 32, "signature": 64, "id": 16}
 # Constants that shared/ledger/block.h declares. TX_BYTES_MAX is the limit of a
 # transaction's envelope there, not that of the rule `tx`.
@@ -120,7 +123,7 @@ class Rule:
         self.message = self.op = self.limit = 0
         self.signed = self.open = self.short = self.call = False
         self.public = self.flag = None
-        self.roles, self.refusals = [], []  # of an operation
+        self.roles, self.devices, self.refusals = [], [], []  # of an operation
         self.suspended, self.since = False, 1
 
     @property
@@ -135,9 +138,10 @@ class Rule:
     @property
     def rights(self):
         """Return who may sign this operation, and how it may be refused."""
-        return "Signed by: {}{}.{}{}".format(
+        return "Signed by: {}{}.{}{}{}".format(
             ", ".join(self.roles),
             " (also if it is suspended)" if self.suspended else "",
+            f" Devices: {', '.join(self.devices)}." if self.devices else "",
             f" Since protocol version {self.since}; before, it is `malformed`."
             if self.since > 1
             else "",
@@ -372,6 +376,9 @@ class Parser:
                 rule.roles += [role for role in rest if role in ROLES]
                 rule.suspended |= "suspended" in rest
                 continue
+            elif word == "devices" and set(rest) <= set(DEVICE_ROLES):
+                rule.devices += rest
+                continue
             elif word == "refused":
                 rule.refusals += rest
                 continue
@@ -386,6 +393,8 @@ class Parser:
         self.notes = []
         if rule.op and not rule.roles:
             raise SchemaError(rule.place, f"who may sign '{rule.name}'?")
+        if {"operator", "controller"} & set(rule.roles) and not rule.devices:
+            raise SchemaError(rule.place, f"which devices may sign '{rule.name}'?")
         last = rule.fields[-1]
         if rule.short and (rule.open or last.many or getattr(last.item, "kind", "") != "uint"):
             raise SchemaError(

@@ -500,6 +500,7 @@ OPERATION_KIND = """	[%(op)d] = {
 		.name = "%(short)s",
 		.since = %(since)d,
 		.roles = %(mask)s,
+		.devices = %(device_mask)s,
 		.when_suspended = %(suspended)s,
 	},"""
 
@@ -531,6 +532,7 @@ def c_operations(rules):
             vars(rule),
             short=rule.name.removeprefix("op_"),
             mask=" | ".join("1u << ROLE_" + role.upper() for role in rule.roles),
+            device_mask=" | ".join("1u << DEVICE_" + role.upper() for role in rule.devices) or "0",
             ids=c_aircraft_ids(rule),
             suspended="true" if rule.suspended else "false",
         )

@@ -8,6 +8,7 @@
 
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "contract/keys.h"
 #include "contract/policy/policy.h"
 #include "contract/proof.h"
 #include "ledger/dry_run.h"
@@ -326,6 +327,33 @@ static enum err on_aircraft(struct evaluator *evaluator,
 	return ERR_OK;
 }
 
+static enum err on_party(struct evaluator *evaluator, const struct query *query,
+	struct wire_writer *out)
+{
+	const struct state *state = evaluator->newest->state;
+	struct party_info found = {.as_of = as_of_newest(evaluator)};
+	struct record_account account;
+	struct record_party party;
+	uint32_t number;
+
+	if (state_key(state, &query->party.key, &number, NULL)) {
+		struct key key = state_party_key(state, number);
+
+		CHECK(state_party(state, &key, &party));
+		state_account(state, number, &account);
+		found.party = view_of(&party.key, KEY_SIZE);
+		found.name = party.name;
+		found.role = party.role;
+		found.profile = account.profile;
+		found.keys_count = account.keys_count;
+		memcpy(found.keys, account.keys,
+			account.keys_count * sizeof(account.keys[0]));
+	}
+
+	party_info_write(out, &found);
+	return ERR_OK;
+}
+
 static enum err on_policy(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
@@ -399,6 +427,7 @@ static const struct {
 	{MESSAGE_PORTS_QUERY, MESSAGE_PORTS, on_ports},
 	{MESSAGE_NAMES_QUERY, MESSAGE_NAME_HINTS, on_names},
 	{MESSAGE_AIRCRAFT_QUERY, MESSAGE_AIRCRAFT_OWNER, on_aircraft},
+	{MESSAGE_PARTY_QUERY, MESSAGE_PARTY_INFO, on_party},
 	{MESSAGE_POLICY_QUERY, MESSAGE_POLICY_ANSWER, on_policy},
 	{MESSAGE_WEEK_QUERY, MESSAGE_WEEK, on_week},
 	{MESSAGE_RULE_TRIAL_QUERY, MESSAGE_RULE_TRIAL, on_rule_trial},

@@ -463,6 +463,13 @@ enum perch_err perch_aircraft(
 		.aircraft = view_text(id.text));
 }
 
+enum perch_err perch_ask_party(
+	struct perch *client, const struct perch_key *key, uint64_t *request)
+{
+	return ASK(EVALUATOR, PARTY_QUERY, PARTY_INFO, party_query,
+		.key = key == NULL ? client->pair.key : write_key(key));
+}
+
 enum perch_err perch_ask_policy(
 	struct perch *client, const char *port, uint64_t *request)
 {

@@ -1,6 +1,7 @@
 /* contract/busy.c -- ask whether an aircraft has time for another leg. */
 #include "contract/busy.h"
 
+#include "contract/state/account.h"
 #include "contract/state/itinerary.h"
 
 time_ms contract_busy_until(
@@ -8,7 +9,7 @@ time_ms contract_busy_until(
 {
 	const struct itinerary_leg placed = {
 		.aircraft = leg->aircraft,
-		.party = table_find(&state->parties, &leg->operator_key),
+		.party = party_of_signer(state, &leg->operator_key),
 		.self = TABLE_NONE,
 		.is_flight = leg->is_flight,
 		.from = start,

@@ -17,6 +17,7 @@
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
 #include "contract/replay_cache.h"
+#include "contract/state/account.h"
 #include "contract/state/party.h"
 #include "contract/state/undo.h"
 #include "gen/table.h"
@@ -119,6 +120,18 @@ static uint8_t role_of(const struct op_context *context)
 		       : role;
 }
 
+/* True if the signer is no device, or one with a role for this operation. An
+ * earlier operation of its transaction may have changed or removed it. */
+static bool device_may_sign(
+	const struct op_context *context, const struct op_kind *kind)
+{
+	const struct party_key *device =
+		account_find_key(context->state, &context->tx->body.wallet);
+
+	return device == NULL || device->role == DEVICE_REPLACED ||
+	       (kind->devices >> device->role & 1) != 0;
+}
+
 /* A transaction that builds a flight may free a window and take it again. The
  * waiting list gets only what is still free after its `join`.  */
 static bool waits_for_join(const struct op_context *context)
@@ -166,6 +179,8 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 		return REFUSAL_MALFORMED;
 	if ((kind->roles >> role & 1) == 0)
 		return REFUSAL_ROLE;
+	if (!device_may_sign(context, kind))
+		return REFUSAL_DEVICE_ROLE;
 	if (!has_undo_room(context, op))
 		return REFUSAL_FULL;
 	undo_charge(context->state,
@@ -361,7 +376,7 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 		.now = state->time,
 		.height = state->height,
 		.tx = tx,
-		.party = table_find(&state->parties, &tx->body.wallet),
+		.party = party_of_signer(state, &tx->body.wallet),
 		.cause = {.transitions = transitions, .tx_index = tx_index},
 		.member_free = member_free,
 	};

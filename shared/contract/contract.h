@@ -179,8 +179,9 @@ struct op_context {
 
 struct op_kind {
 	const char *name;
-	uint8_t since;  /* first protocol version that has this operation */
-	unsigned roles; /* mask of the roles that may sign: 1 << party_role */
+	uint8_t since;    /* first protocol version that has this operation */
+	unsigned roles;   /* mask of the roles that may sign: 1 << party_role */
+	unsigned devices; /* the same for devices: 1 << device_role */
 	/* True: also accepted from a party that the authority has suspended.
 	 * These are reported facts (such as `landed`) and go-arounds. */
 	bool when_suspended;

@@ -8,6 +8,7 @@
 #include "contract/booking/transitions.h"
 #include "contract/booking/unpaired_leg.h"
 #include "contract/invariants.h"
+#include "contract/keys.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/pad.h"
 #include "contract/state/port.h"
@@ -200,6 +201,18 @@ static bool violation_in_fact(
 	return false;
 }
 
+/* Return the own key of the party for which a key has signed. The block may
+ * have removed that device since. */
+static struct key party_key_of(
+	const struct state *state, const struct key *wallet)
+{
+	uint32_t party;
+
+	return state_key(state, wallet, &party, NULL)
+		       ? state_party_key(state, party)
+		       : *wallet;
+}
+
 /* Return a mask of the signer's possible roles; 0: the key is unknown. If this
  * block replaced or removed keys, the state after it may not have the signer's
  * key any more, or have it for another party. Then any role is allowed. */
@@ -288,9 +301,10 @@ static bool violation_in_tx(struct block_check *check,
 		return violation_report(check->found, 15, &tx.body.id);
 	if (receipt.code != REFUSAL_GRANTED)
 		return false;
-	if (violation_in_reports(check, &tx.body.wallet))
+	struct key signer = party_key_of(check->state, &tx.body.wallet);
+	if (violation_in_reports(check, &signer))
 		return true;
-	uint64_t roles = roles_of(check, &tx.body.wallet);
+	uint64_t roles = roles_of(check, &signer);
 	if (roles == 0)
 		return violation_report(check->found, 12, &tx.body.id);
 	for (size_t i = 0; i < receipt.ops_count; i++) {

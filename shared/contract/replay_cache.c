@@ -18,7 +18,9 @@
 
 #include "base/check.h"
 #include "contract/booking/outage.h"
+#include "contract/state/account.h"
 #include "contract/state/changes.h"
+#include "contract/state/party.h"
 #include "contract/state/record.h"
 
 static struct hash slot_chain(const struct state *state,
@@ -56,6 +58,28 @@ static uint32_t count_sent(const struct state *state, const struct key *wallet)
 				   : ((const struct sender *)table_at(
 					      &state->senders, index))
 					     ->count;
+}
+
+bool replay_cache_has_sender(const struct state *state, const struct key *key)
+{
+	return count_sent(state, key) > 0;
+}
+
+/* Count the transactions of all keys of a wallet's party. A party does not
+ * forget a key that has some (ops/add_device.c). */
+static uint32_t count_sent_by_party(
+	const struct state *state, const struct key *wallet)
+{
+	const struct party_key *key = NULL;
+	uint32_t party;
+
+	if (!state_key(state, wallet, &party, NULL))
+		return count_sent(state, wallet);
+
+	uint32_t count = count_sent(state, &state_party_at(state, party)->key);
+	while ((key = account_next_key(state, party, key)) != NULL)
+		count += count_sent(state, &key->key);
+	return count;
 }
 
 /* Count one more transaction of a wallet. Return its index among the senders.
@@ -108,7 +132,9 @@ bool state_share_is_used(
 	uint32_t free =
 		state->limits.replay_cache_max - state->replay_cache.count;
 
-	return count_sent(state, wallet) + waiting >= free;
+	/* No share is used up before half of the cache is. */
+	return state->replay_cache.count + waiting >= free &&
+	       count_sent_by_party(state, wallet) + waiting >= free;
 }
 
 struct replay_cache_use state_replay_cache_use(const struct state *state)

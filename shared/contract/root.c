@@ -12,6 +12,10 @@
  *   a party    = leaf(record_party || record_loose_ends)
  *   a fleet    = leaf(record_registered || record_described), or zero
  *
+ * A party's record_account joins its fleet, and a port's record_profile its
+ * location, as node(that, leaf(record)). Empty ones, as in protocol version 1,
+ * are left out.
+ *
  * The roots are those of state/tree.h, with ports and parties by number. A
  * party's `live` counts as 0, because it follows from the reservations. So a
  * new reservation changes one path, and no record but its own. Loans, waiting
@@ -28,6 +32,7 @@
 #include "contract/governance/weight.h"
 #include "contract/policy/record.h"
 #include "contract/proof.h"
+#include "contract/state/account.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/live_hash.h"
 #include "contract/state/location.h"
@@ -114,12 +119,28 @@ static struct hash fleet_leaf(const struct state *state, uint32_t party)
 	return merkle_leaf(view_of(bytes, size + more));
 }
 
+static struct hash with_account(
+	struct hash fleet, const struct state *state, uint32_t party)
+{
+	uint8_t bytes[RECORD_ACCOUNT_BYTES_MAX];
+	struct record_account record;
+
+	if (account_is_empty(state, party))
+		return fleet;
+	state_account(state, party, &record);
+	size_t size = record_account_encode(bytes, sizeof(bytes), &record);
+	CHECK(size > 0);
+	struct hash account = merkle_leaf(view_of(bytes, size));
+	return merkle_node(&fleet, &account);
+}
+
 static struct hash fleets_root(struct state *state)
 {
 	uint32_t at;
 
 	while (tree_next_marked(&state->fleets_tree, &at))
-		tree_set(&state->fleets_tree, at, fleet_leaf(state, at));
+		tree_set(&state->fleets_tree, at,
+			with_account(fleet_leaf(state, at), state, at));
 	return tree_root(&state->fleets_tree);
 }
 

@@ -48,7 +48,9 @@ enum { PROTOCOL_NEWEST = 2 };
 	X(FOUR_FEE_RULES, 2, "four rules decide what is due (prices/fees.c)")  \
 	X(LANDING_LOST, 2,                                                     \
 		"a request to take off is refused if its landing was taken "   \
-		"away")
+		"away")                                                        \
+	X(KEYS_RETIRE, 2, "a replaced key can never be used again")            \
+	X(UNIQUE_NAMES, 2, "a new party needs a name that no other one has")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

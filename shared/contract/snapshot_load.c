@@ -21,15 +21,18 @@
 #include "contract/policy/record.h"
 #include "contract/prices/terms.h"
 #include "contract/replay_cache.h"
+#include "contract/state/account.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/changes.h"
 #include "contract/state/fill.h"
 #include "contract/state/live_hash.h"
 #include "contract/state/location.h"
+#include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/node.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
+#include "contract/state/profile.h"
 #include "contract/state/record.h"
 #include "contract/state/rekey.h"
 #include "contract/state/room.h"
@@ -232,6 +235,40 @@ static enum err load_fleet(struct state *state, struct view *rest)
 			     : err;
 }
 
+static enum err load_account(struct state *state, struct view *rest)
+{
+	struct snapshot_owner head;
+	struct record_account record;
+
+	enum err err = LOAD(snapshot_owner, rest, &head);
+	if (err == ERR_OK)
+		err = LOAD(record_account, rest, &record);
+	if (err != ERR_OK)
+		return err;
+	return state_add_account(state, (uint32_t)head.number, &record);
+}
+
+static enum err load_port_profile(struct state *state, struct view *rest)
+{
+	struct snapshot_owner head;
+	struct record_profile record;
+
+	enum err err = LOAD(snapshot_owner, rest, &head);
+	if (err == ERR_OK)
+		err = LOAD(record_profile, rest, &record);
+	if (err != ERR_OK)
+		return err;
+
+	uint32_t port = (uint32_t)head.number;
+	if (port >= state->port_count ||
+		!profile_is_empty(&state->ports[port].profile))
+		return ERR_ENCODING;
+	profile_set(state, &state->ports[port].profile, &record);
+	mark_port_profile(state, port);
+	return profile_is_empty(&state->ports[port].profile) ? ERR_ENCODING
+							     : ERR_OK;
+}
+
 static enum err load_policy(struct state *state, struct view *rest)
 {
 	struct policy_record record;
@@ -369,7 +406,7 @@ static enum err load_executed(struct state *state, struct view *rest)
 static enum err load_item(struct snapshot_loader *loader, struct view *rest)
 {
 	struct state *state = loader->state;
-	enum unit_kind kind = rest->data[0];
+	uint8_t kind = rest->data[0];
 
 	rest->data++;
 	rest->size--;
@@ -392,8 +429,10 @@ static enum err load_item(struct snapshot_loader *loader, struct view *rest)
 		return load_reservation(state, rest);
 	case UNIT_SLOT:
 		return load_executed(state, rest);
-	case UNIT_KINDS:
-		break;
+	case ITEM_ACCOUNT:
+		return load_account(state, rest);
+	case ITEM_PORT_PROFILE:
+		return load_port_profile(state, rest);
 	}
 	return ERR_ENCODING;
 }

@@ -22,9 +22,11 @@
 #include "contract/governance/weight.h"
 #include "contract/policy/policy.h"
 #include "contract/policy/record.h"
+#include "contract/state/account.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/changes.h"
 #include "contract/state/party.h"
+#include "contract/state/profile.h"
 #include "contract/state/record.h"
 #include "contract/state/room.h"
 
@@ -48,6 +50,11 @@ enum {
 		      RECORD_DESCRIBED_BYTES_MAX + RECORD_LOOSE_ENDS_BYTES_MAX,
 	POLICY_BYTES = KIND_BYTES + 2 * SIZE_BYTES + POLICY_RECORD_BYTES_MAX +
 		       RECORD_USAGE_BYTES_MAX,
+	OWNER_BYTES = KIND_BYTES + 2 * SIZE_BYTES + SNAPSHOT_OWNER_BYTES_MAX,
+	PROFILE_BYTES = OWNER_BYTES + RECORD_PROFILE_BYTES_MAX,
+	ACCOUNT_BYTES = OWNER_BYTES + RECORD_ACCOUNT_BYTES_MAX,
+	ACCOUNT_HEAD_BYTES =
+		ACCOUNT_BYTES - RECORD_ACCOUNT_KEYS_MAX * RECORD_KEY_BYTES_MAX,
 	RESERVATION_BYTES =
 		KIND_BYTES + SIZE_BYTES + RECORD_RESERVATION_BYTES_MAX,
 	EXECUTED_BYTES = KIND_BYTES + SIZE_BYTES + RECORD_EXECUTED_TX_BYTES_MAX,
@@ -56,8 +63,8 @@ enum {
 	BUFFER_BYTES_MAX = 64 << 20,
 };
 _Static_assert(NETWORK_BYTES <= UNIT_BYTES_MAX &&
-		       FLEET_BYTES <= UNIT_BYTES_MAX &&
-		       POLICY_BYTES <= UNIT_BYTES_MAX &&
+		       FLEET_BYTES + ACCOUNT_BYTES <= UNIT_BYTES_MAX &&
+		       POLICY_BYTES + PROFILE_BYTES <= UNIT_BYTES_MAX &&
 		       REPLAY_DROPS_MAX * EXECUTED_BYTES <= UNIT_BYTES_MAX,
 	"a loader gets each item in one piece");
 
@@ -196,6 +203,34 @@ static uint8_t *save_fleet(
 	return SAVE(record_loose_ends, at, &unpaired);
 }
 
+static uint8_t *save_account(
+	const struct state *state, uint32_t party, uint8_t *at)
+{
+	struct snapshot_owner head = {party};
+	struct record_account record;
+
+	if (account_is_empty(state, party))
+		return at;
+	state_account(state, party, &record);
+	*at++ = ITEM_ACCOUNT;
+	at = SAVE(snapshot_owner, at, &head);
+	return SAVE(record_account, at, &record);
+}
+
+static uint8_t *save_port_profile(
+	const struct state *state, uint32_t port, uint8_t *at)
+{
+	const struct profile *profile = &state->ports[port].profile;
+	struct snapshot_owner head = {port};
+	struct record_profile record = record_of_profile(profile);
+
+	if (profile_is_empty(profile))
+		return at;
+	*at++ = ITEM_PORT_PROFILE;
+	at = SAVE(snapshot_owner, at, &head);
+	return SAVE(record_profile, at, &record);
+}
+
 static uint8_t *save_policy(
 	const struct state *state, uint32_t port, uint8_t *at)
 {
@@ -274,9 +309,11 @@ static void save_unit(
 		break;
 	case UNIT_FLEET:
 		at = save_fleet(state, index, at);
+		at = save_account(state, index, at);
 		break;
 	case UNIT_POLICY:
 		at = save_policy(state, index, at);
+		at = save_port_profile(state, index, at);
 		break;
 	case UNIT_RESERVATION:
 		at = save_reservation(state, index, at);
@@ -539,9 +576,11 @@ void snapshot_abandon(struct snapshot_writer *writer)
 size_t state_save_bytes(const struct state *state)
 {
 	return SIZE_BYTES + SNAPSHOT_HEAD_BYTES_MAX + NETWORK_BYTES +
-	       (size_t)state->parties.count * (PARTY_BYTES + FLEET_HEAD_BYTES) +
+	       (size_t)state->parties.count *
+		       (PARTY_BYTES + FLEET_HEAD_BYTES + ACCOUNT_HEAD_BYTES) +
+	       (size_t)state->keys.count * RECORD_KEY_BYTES_MAX +
 	       registered_bytes(state) + unpaired_legs_bytes(state) +
-	       (size_t)state->port_count * PORT_BYTES +
+	       (size_t)state->port_count * (PORT_BYTES + PROFILE_BYTES) +
 	       (size_t)state->policy_count * POLICY_BYTES +
 	       (size_t)state->reservations.count * RESERVATION_BYTES +
 	       (size_t)state->replay_cache.count * EXECUTED_BYTES;

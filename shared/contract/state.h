@@ -63,6 +63,17 @@ enum party_role {
 	ROLE_NODE,
 };
 
+/* What a key may sign for its party (record_key.role). contract.cddl lists the
+ * roles of each operation. */
+enum device_role {
+	DEVICE_REMOVED,
+	DEVICE_MANAGE,
+	DEVICE_BOOK,
+	DEVICE_FLY,
+	DEVICE_CONTROL,
+	DEVICE_REPLACED, /* no device, but an earlier key of the party itself */
+};
+
 /* How many aircraft one party can register. The state has room for as many of
  * each party, so nobody can take the room of others. */
 enum { AIRCRAFT_MAX = RECORD_REGISTERED_AIRCRAFT_MAX }; /* 256 */
@@ -159,9 +170,11 @@ bool state_reservation(const struct state *state, const struct id *id,
  * after the last one. `cursor` starts at 0. */
 bool state_reservation_next(const struct state *state, uint32_t *cursor,
 	struct record_reservation *out);
+/* Find the party for which a key signs at the state's time: the key is its own,
+ * which `out` has, or that of a valid device (keys.h). */
 bool state_party(const struct state *state, const struct key *key,
 	struct record_party *out);
-/* Return a number that grows when a party's key is added or replaced, and when
+/* Return a number that grows when a key is added, changed or removed, and when
  * a snapshot is loaded. Then a caller must renew its copy of the keys.
  * Reverting a block does not lower the number, or two different sets of keys
  * could have the same one. */
@@ -169,7 +182,7 @@ uint32_t state_keys_version(const struct state *state);
 uint32_t state_party_count(const struct state *state);
 /* Parties are numbered in order of registration: [0, state_party_count). */
 struct key state_party_key(const struct state *state, uint32_t number);
-/* Find the number of the party that has this key. False: none has it. */
+/* Like state_party, for the party's number. */
 bool state_party_number(
 	const struct state *state, const struct key *key, uint32_t *out);
 /* Return the party that an aircraft belongs to: the one that registered it, or
@@ -221,11 +234,12 @@ bool state_group_next(const struct state *state, size_t port, size_t pad,
 	time_ms from, uint64_t *cursor, struct record_reservation *out);
 size_t state_live_count(const struct state *state);
 
-/* True if this key may send transactions: that of a party or of a node. */
+/* True if this key may send transactions: that of a party, of a valid device or
+ * of a node. */
 bool state_may_send(const struct state *state, const struct key *wallet);
 /* True if this wallet's share of the executed transactions is full, so that no
- * block can have another one until some have expired. `waiting`: number of its
- * transactions that wait already. */
+ * block can have another one until some have expired. All keys of a party have
+ * one share. `waiting`: number of its transactions that wait already. */
 bool state_share_is_used(
 	const struct state *state, const struct key *wallet, uint32_t waiting);
 /* How many executed transactions the state stores, and who sent most. */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "contract/keys.h"
 #include "contract/state/node.h"
 
 static const struct token_rate WHOLE_RATE = {
@@ -20,9 +21,9 @@ static const struct token_rate HALF_RATE = {
 
 static size_t account_of(const struct state *state, const struct key *wallet)
 {
-	uint32_t index = table_find(&state->parties, wallet);
+	uint32_t index;
 
-	if (index == TABLE_NONE)
+	if (!state_key(state, wallet, &index, NULL))
 		index = state->limits.parties_max +
 			state_node_place(state, wallet);
 	return index % WORK_ACCOUNTS_MAX;

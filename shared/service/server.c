@@ -226,6 +226,8 @@ enum err query_decode(struct query *query)
 		return ports_query_decode(&query->ports, body);
 	case MESSAGE_NAMES_QUERY:
 		return names_query_decode(&query->names, body);
+	case MESSAGE_PARTY_QUERY:
+		return party_query_decode(&query->party, body);
 	case MESSAGE_AIRCRAFT_QUERY:
 		return aircraft_query_decode(&query->aircraft, body);
 	case MESSAGE_POLICY_QUERY:

@@ -79,6 +79,7 @@ struct query {
 		struct ports_query ports;
 		struct names_query names;
 		struct aircraft_query aircraft;
+		struct party_query party;
 		struct policy_query policy;
 		struct week_query week;
 		struct rule_trial_query rule_trial;

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "account.h"
 #include "aircraft.h"
 #include "bill.h"
 #include "differs.h"
@@ -351,5 +352,6 @@ bool naive_equals(struct naive *naive, const struct state *state)
 	       !ports_differ(naive, state) && !weights_differ(naive, state) &&
 	       !engines_differ(naive, state) &&
 	       !naive_aircraft_differ(naive, state) &&
+	       !naive_accounts_differ(naive, state) &&
 	       !naive_policies_differ(naive, state);
 }

@@ -73,7 +73,7 @@ static enum refusal apply_request_clearance(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
+	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 	if (!context->signer->up && !self->airborne)
 		return REFUSAL_SUSPENDED;
@@ -126,6 +126,7 @@ static enum refusal apply_request_clearance(
 const struct naive_op naive_op_request_clearance = {
 	.apply = apply_request_clearance,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
 	.when_suspended = true,
 };
 
@@ -322,6 +323,7 @@ static enum refusal apply_clear(
 const struct naive_op naive_op_clear = {
 	.apply = apply_clear,
 	.roles = BY_CONTROLLER,
+	.devices = FROM_CONTROL,
 };
 
 static enum refusal apply_revoke(
@@ -358,6 +360,7 @@ static enum refusal apply_revoke(
 const struct naive_op naive_op_revoke = {
 	.apply = apply_revoke,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 };
 
 /* ---- reported movements ---- */
@@ -580,6 +583,7 @@ static enum refusal apply_departed(
 const struct naive_op naive_op_departed = {
 	.apply = apply_departed,
 	.roles = BY_CONTROLLER,
+	.devices = FROM_CONTROL,
 	.when_suspended = true,
 };
 
@@ -639,6 +643,7 @@ static enum refusal apply_landed(
 const struct naive_op naive_op_landed = {
 	.apply = apply_landed,
 	.roles = BY_CONTROLLER,
+	.devices = FROM_CONTROL,
 	.when_suspended = true,
 };
 
@@ -703,6 +708,7 @@ static enum refusal apply_stayed(
 const struct naive_op naive_op_stayed = {
 	.apply = apply_stayed,
 	.roles = BY_CONTROLLER,
+	.devices = FROM_CONTROL,
 	.when_suspended = true,
 };
 
@@ -744,5 +750,6 @@ static enum refusal apply_vacated(
 const struct naive_op naive_op_vacated = {
 	.apply = apply_vacated,
 	.roles = BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,
 };

@@ -237,7 +237,7 @@ static enum refusal apply_leave_early(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
+	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 
 	if (self->state != RESERVATION_CONFIRMED || self->movement == 2 ||
@@ -257,6 +257,7 @@ static enum refusal apply_leave_early(
 const struct naive_op naive_op_leave_early = {
 	.apply = apply_leave_early,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
 	.since = 2,
 };
 
@@ -286,7 +287,7 @@ static enum refusal apply_abort_take_off(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
+	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 
 	if (self->movement != 1 && self->paired &&
@@ -318,6 +319,7 @@ static enum refusal apply_abort_take_off(
 const struct naive_op naive_op_abort_take_off = {
 	.apply = apply_abort_take_off,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
 	.when_suspended = true,
 	.since = 2,
 };
@@ -332,7 +334,7 @@ static enum refusal apply_end_flight(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
+	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 
 	const struct naive_entry *half = naive_pair(naive, self);
@@ -353,6 +355,7 @@ static enum refusal apply_end_flight(
 const struct naive_op naive_op_end_flight = {
 	.apply = apply_end_flight,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
 	.when_suspended = true,
 	.since = 2,
 };
@@ -385,5 +388,6 @@ static enum refusal apply_parked(
 const struct naive_op naive_op_parked = {
 	.apply = apply_parked,
 	.roles = BY_CONTROLLER,
+	.devices = FROM_CONTROL,
 	.since = 2,
 };

@@ -134,7 +134,7 @@ static enum refusal apply_go_around(
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	if (context->signer->role == ROLE_OPERATOR &&
-		!key_equal(&self->owner, &context->tx->wallet))
+		!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 	if (context->signer->role == ROLE_CONTROLLER &&
 		!naive_controls(naive, context, self->port))
@@ -171,6 +171,7 @@ static enum refusal apply_go_around(
 const struct naive_op naive_op_go_around = {
 	.apply = apply_go_around,
 	.roles = BY_OPERATOR | BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY | FROM_CONTROL,
 	.when_suspended = true,
 };
 
@@ -232,7 +233,7 @@ static enum refusal apply_declare_emergency(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL || self->state == RESERVATION_WAITLISTED)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
+	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 	if (op.port.size > 0 && !naive_pad(naive, op.port, op.pad, &wanted))
 		return REFUSAL_UNKNOWN_PAD;
@@ -269,4 +270,5 @@ static enum refusal apply_declare_emergency(
 const struct naive_op naive_op_declare_emergency = {
 	.apply = apply_declare_emergency,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
 };

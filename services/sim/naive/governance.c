@@ -240,7 +240,8 @@ static enum refusal apply_signal_engines(
 	if (op_signal_engines_decode(&op, context->body) != ERR_OK ||
 		op.engines == 0)
 		return REFUSAL_MALFORMED;
-	while (!key_equal(&naive->genesis->nodes[at].key, &context->tx->wallet))
+	while (!key_equal(
+		&naive->genesis->nodes[at].key, &context->signer->key))
 		at++;
 	naive->engines[at] = op.engines;
 	return REFUSAL_GRANTED;
@@ -298,7 +299,7 @@ static enum refusal apply_signal_version(
 		return REFUSAL_MALFORMED;
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
 		if (key_equal(&naive->genesis->nodes[i].key,
-			    &context->tx->wallet))
+			    &context->signer->key))
 			naive->versions[i] = op.version;
 	}
 	return REFUSAL_GRANTED;

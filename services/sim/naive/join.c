@@ -24,7 +24,7 @@ static enum refusal apply_join(
 	if (both[0] == NULL || both[1] == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	for (size_t i = 0; i < 2; i++) {
-		if (!key_equal(&both[i]->owner, &context->tx->wallet))
+		if (!key_equal(&both[i]->owner, &context->signer->key))
 			return REFUSAL_NOT_OWNER;
 		if (both[i]->state != RESERVATION_CONFIRMED ||
 			both[i]->paired ||
@@ -84,6 +84,7 @@ static enum refusal apply_join(
 const struct naive_op naive_op_join = {
 	.apply = apply_join,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };
 
 static enum refusal apply_split(
@@ -96,7 +97,7 @@ static enum refusal apply_split(
 	struct naive_entry *a = naive_find(naive, &op.reservation);
 	if (a == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&a->owner, &context->tx->wallet))
+	if (!key_equal(&a->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 
 	struct naive_entry *b = naive_pair(naive, a);
@@ -116,6 +117,7 @@ static enum refusal apply_split(
 const struct naive_op naive_op_split = {
 	.apply = apply_split,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };
 
 static void terminate_one(struct naive *naive, struct naive_entry *entry)

@@ -120,7 +120,7 @@ bool naive_controls(const struct naive *naive,
 	const struct naive_context *context, size_t port)
 {
 	return key_equal(
-		&naive->genesis->ports[port].controller, &context->tx->wallet);
+		&naive->genesis->ports[port].controller, &context->signer->key);
 }
 
 /* Count the reservations of a party (NULL: of all) in a window's pad group, or

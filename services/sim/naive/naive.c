@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "account.h"
 #include "aircraft.h"
 #include "base/check.h"
 #include "change.h"
@@ -185,11 +186,15 @@ static enum refusal run_op(
 		return REFUSAL_MALFORMED;
 	if ((kinds[kind]->roles >> context->signer->role & 1) == 0)
 		return REFUSAL_ROLE;
+	const struct naive_device *device =
+		naive_device(naive, &context->tx->wallet);
+	if (device != NULL && (kinds[kind]->devices >> device->role & 1) == 0)
+		return REFUSAL_DEVICE_ROLE;
 	if (naive_misspells_aircraft(kind, context->body))
 		return REFUSAL_AIRCRAFT_ID;
 
 	naive->kind = kind;
-	naive->actor = context->tx->wallet;
+	naive->actor = context->signer->key;
 	naive->is_bidding = false;
 
 	enum refusal code = kinds[kind]->apply(naive, context);
@@ -205,7 +210,7 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 	struct naive_context context = {
 		.tx = &tx->body,
 		.tx_index = tx_index,
-		.signer = naive_party(naive, &tx->body.wallet),
+		.signer = naive_signer(naive, &tx->body.wallet),
 	};
 	enum refusal code = check_signer(naive, &context);
 	size_t count = code == REFUSAL_GRANTED ? tx->body.ops_count : 0;
@@ -242,7 +247,7 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 			return false;
 		if (code == REFUSAL_GRANTED) {
 			naive_op_done(
-				naive, &tx->body.ops[i], &tx->body.wallet);
+				naive, &tx->body.ops[i], &context.signer->key);
 			if (i >= last_join)
 				naive_serve(naive);
 		} else if (tx->body.mode == TX_MODE_ALL) {

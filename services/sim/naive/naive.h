@@ -21,6 +21,7 @@ enum {
 	NAIVE_PADS = 16, /* maximum of pads per port */
 	NAIVE_PARTIES = 16,
 	NAIVE_NODES = 64,
+	NAIVE_DEVICES = 64,  /* of all parties; none is ever forgotten */
 	NAIVE_AIRCRAFT = 16, /* maximum of registered aircraft */
 };
 
@@ -45,6 +46,10 @@ struct naive_entry {
 	struct naive_terms terms;
 	/* released, no_show or expired, once it ends so */
 	enum reservation_state last;
+};
+
+struct naive_profile {
+	char display_name[129], telephone[25];
 };
 
 struct naive {
@@ -74,6 +79,16 @@ struct naive {
 		uint64_t aircraft_class, mass; /* mass 0: no description */
 		bool by_authority;
 	} registrations[NAIVE_AIRCRAFT];
+	size_t device_count;
+	struct naive_device {
+		struct key key, owner;
+		uint64_t role;
+		time_ms since, until;
+		char label[65];
+	} devices[NAIVE_DEVICES];
+	struct naive_profile profiles[NAIVE_PARTIES],
+		port_profiles[NAIVE_PORTS];
+	uint64_t calendars[NAIVE_PARTIES];
 	/* Each party has aircraft that left without a landing, and landings
 	 * that were taken away. */
 	struct naive_notes {

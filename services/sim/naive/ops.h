@@ -7,9 +7,9 @@
 struct naive_context {
 	const struct tx *tx;
 	uint16_t tx_index;
-	size_t index;     /* index of the operation */
-	struct view body; /* the encoded operation */
-	struct record_party *signer;
+	size_t index;                /* index of the operation */
+	struct view body;            /* the encoded operation */
+	struct record_party *signer; /* also if one of its devices signs */
 };
 
 enum {
@@ -17,6 +17,13 @@ enum {
 	BY_CONTROLLER = 1 << ROLE_CONTROLLER,
 	BY_AUTHORITY = 1 << ROLE_AUTHORITY,
 	BY_NODE = 1 << ROLE_NODE,
+};
+
+enum {
+	FROM_MANAGE = 1 << DEVICE_MANAGE,
+	FROM_BOOK = 1 << DEVICE_BOOK,
+	FROM_FLY = 1 << DEVICE_FLY,
+	FROM_CONTROL = 1 << DEVICE_CONTROL,
 };
 
 /* An operation repeats the annotations of its schema by hand, so that the
@@ -27,6 +34,7 @@ struct naive_op {
 	enum refusal (*apply)(
 		struct naive *naive, const struct naive_context *context);
 	unsigned roles;      /* roles that may sign the operation */
+	unsigned devices;    /* the same for a party's devices */
 	bool when_suspended; /* a suspended party may sign this operation */
 	uint8_t since;       /* its first protocol version; 0: the first */
 };

@@ -109,6 +109,7 @@ static enum refusal apply_close_pad(
 const struct naive_op naive_op_close_pad = {
 	.apply = apply_close_pad,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 };
 
 static enum refusal apply_open_pad(
@@ -142,6 +143,7 @@ static enum refusal apply_open_pad(
 const struct naive_op naive_op_open_pad = {
 	.apply = apply_open_pad,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 };
 
 static enum refusal apply_report_unusable(
@@ -169,6 +171,7 @@ static enum refusal apply_report_unusable(
 const struct naive_op naive_op_report_unusable = {
 	.apply = apply_report_unusable,
 	.roles = BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 };
 
 static enum refusal apply_set_location(
@@ -206,4 +209,5 @@ static enum refusal apply_set_location(
 const struct naive_op naive_op_set_location = {
 	.apply = apply_set_location,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE,
 };

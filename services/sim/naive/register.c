@@ -53,7 +53,7 @@ static void cancel_others(
 static enum refusal apply_register_aircraft(
 	struct naive *naive, const struct naive_context *context)
 {
-	const struct key *signer = &context->tx->wallet;
+	const struct key *signer = &context->signer->key;
 	bool is_authority = context->signer->role == ROLE_AUTHORITY;
 	struct naive_registration new = {.aircraft = ""};
 	struct op_register_aircraft op;
@@ -112,12 +112,13 @@ static enum refusal apply_register_aircraft(
 const struct naive_op naive_op_register_aircraft = {
 	.apply = apply_register_aircraft,
 	.roles = BY_OPERATOR | BY_AUTHORITY,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };
 
 static enum refusal apply_lend_aircraft(
 	struct naive *naive, const struct naive_context *context)
 {
-	const struct key *signer = &context->tx->wallet;
+	const struct key *signer = &context->signer->key;
 	struct op_lend_aircraft op;
 	struct key hirer = *signer;
 	char aircraft[33] = "";
@@ -148,6 +149,7 @@ static enum refusal apply_lend_aircraft(
 const struct naive_op naive_op_lend_aircraft = {
 	.apply = apply_lend_aircraft,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE,
 };
 
 static enum refusal apply_describe_aircraft(
@@ -164,7 +166,7 @@ static enum refusal apply_describe_aircraft(
 	if (own == NULL)
 		return REFUSAL_UNREGISTERED;
 	if (context->signer->role != ROLE_AUTHORITY &&
-		!key_equal(&own->owner, &context->tx->wallet))
+		!key_equal(&own->owner, &context->signer->key))
 		return REFUSAL_AIRCRAFT_TAKEN;
 	if (context->signer->role == ROLE_AUTHORITY)
 		own->by_authority = true;
@@ -180,4 +182,5 @@ static enum refusal apply_describe_aircraft(
 const struct naive_op naive_op_describe_aircraft = {
 	.apply = apply_describe_aircraft,
 	.roles = BY_OPERATOR | BY_AUTHORITY,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };

@@ -47,7 +47,7 @@ static enum refusal may_make(struct naive *naive,
 	struct naive_window window = {
 		entry->port, entry->pad, entry->start, entry->end};
 
-	if (naive_used(naive, &context->tx->wallet) +
+	if (naive_used(naive, &context->signer->key) +
 			naive_hours(entry->start, entry->end) >
 		context->signer->quota)
 		return REFUSAL_QUOTA;
@@ -56,9 +56,9 @@ static enum refusal may_make(struct naive *naive,
 	if (naive_busy(
 		    naive, entry, &window, entry->paired ? &entry->pair : NULL))
 		return REFUSAL_AIRCRAFT_BUSY;
-	if (!has_place(naive, &context->tx->wallet) ||
-		!naive_port_takes(naive, &window, &context->tx->wallet) ||
-		!naive_group_takes(naive, &window, &context->tx->wallet))
+	if (!has_place(naive, &context->signer->key) ||
+		!naive_port_takes(naive, &window, &context->signer->key) ||
+		!naive_group_takes(naive, &window, &context->signer->key))
 		return REFUSAL_FULL;
 	if (entry->state == RESERVATION_WAITLISTED &&
 		naive_list_is_full(naive, entry) &&
@@ -222,7 +222,7 @@ static enum refusal apply_reserve(
 
 	entry.start = (time_ms)op.start;
 	entry.end = (time_ms)op.end;
-	entry.owner = context->tx->wallet;
+	entry.owner = context->signer->key;
 	entry.movement = op.movement;
 	entry.tier = op.tier;
 	entry.state = hold > 0 ? RESERVATION_HELD : RESERVATION_CONFIRMED;
@@ -262,6 +262,7 @@ static enum refusal apply_reserve(
 const struct naive_op naive_op_reserve = {
 	.apply = apply_reserve,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };
 
 /* ---- the operations amend, cancel, reservation and confirm ---- */
@@ -385,7 +386,7 @@ static enum refusal apply_amend(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
+	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 	if (self->version != op.version)
 		return REFUSAL_VERSION;
@@ -423,6 +424,7 @@ static enum refusal apply_amend(
 const struct naive_op naive_op_amend = {
 	.apply = apply_amend,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };
 
 static enum refusal apply_extend(
@@ -437,7 +439,7 @@ static enum refusal apply_extend(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
+	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 	if (self->state != RESERVATION_CONFIRMED &&
 		self->state != RESERVATION_OCCUPIED)
@@ -484,6 +486,7 @@ static enum refusal apply_extend(
 const struct naive_op naive_op_extend = {
 	.apply = apply_extend,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
 };
 
 static bool can_cancel(const struct naive_entry *entry)
@@ -503,7 +506,7 @@ static enum refusal apply_cancel(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet) &&
+	if (!key_equal(&self->owner, &context->signer->key) &&
 		context->signer->role != ROLE_AUTHORITY)
 		return REFUSAL_NOT_OWNER;
 	bool is_own = context->signer->role != ROLE_AUTHORITY;
@@ -545,6 +548,7 @@ static enum refusal apply_cancel(
 const struct naive_op naive_op_cancel = {
 	.apply = apply_cancel,
 	.roles = BY_OPERATOR | BY_AUTHORITY,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };
 
 static enum refusal apply_reservation(
@@ -563,7 +567,7 @@ static enum refusal apply_reservation(
 	if (port == end)
 		return REFUSAL_UNKNOWN_PAD;
 	entry.port = (size_t)(port - naive->genesis->ports);
-	entry.owner = context->tx->wallet;
+	entry.owner = context->signer->key;
 	entry.start = naive->now + (time_ms)port->lead;
 	entry.end = entry.start + (time_ms)port->duration;
 	entry.state = port->hold > 0 ? RESERVATION_HELD : RESERVATION_CONFIRMED;
@@ -594,6 +598,7 @@ static enum refusal apply_reservation(
 const struct naive_op naive_op_reservation = {
 	.apply = apply_reservation,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };
 
 static enum refusal apply_confirm(
@@ -606,7 +611,7 @@ static enum refusal apply_confirm(
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
+	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
 	if (self->version != op.version)
 		return REFUSAL_VERSION;
@@ -624,4 +629,5 @@ static enum refusal apply_confirm(
 const struct naive_op naive_op_confirm = {
 	.apply = apply_confirm,
 	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK,
 };

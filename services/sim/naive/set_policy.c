@@ -116,6 +116,7 @@ static enum refusal apply_set_port_rule(
 const struct naive_op naive_op_set_port_rule = {
 	.apply = apply_set_port_rule,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE,
 };
 
 static enum refusal apply_set_price(
@@ -139,6 +140,7 @@ static enum refusal apply_set_price(
 const struct naive_op naive_op_set_price = {
 	.apply = apply_set_price,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE,
 };
 
 static enum refusal apply_set_hours(
@@ -165,6 +167,7 @@ static enum refusal apply_set_hours(
 const struct naive_op naive_op_set_hours = {
 	.apply = apply_set_hours,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE,
 };
 
 /* ---- holidays, local time and weather ---- */
@@ -192,6 +195,7 @@ static enum refusal apply_set_holidays(
 const struct naive_op naive_op_set_holidays = {
 	.apply = apply_set_holidays,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE,
 };
 
 static enum refusal apply_set_local_time(
@@ -232,6 +236,7 @@ static enum refusal apply_set_local_time(
 const struct naive_op naive_op_set_local_time = {
 	.apply = apply_set_local_time,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE,
 };
 
 static enum refusal apply_report_weather(
@@ -259,6 +264,7 @@ static enum refusal apply_report_weather(
 const struct naive_op naive_op_report_weather = {
 	.apply = apply_report_weather,
 	.roles = BY_CONTROLLER,
+	.devices = FROM_CONTROL,
 };
 
 static enum refusal apply_set_notice(
@@ -283,4 +289,5 @@ static enum refusal apply_set_notice(
 const struct naive_op naive_op_set_notice = {
 	.apply = apply_set_notice,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE,
 };

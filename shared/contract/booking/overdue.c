@@ -8,6 +8,7 @@
 #include "contract/booking/quota.h"
 #include "contract/booking/time.h"
 #include "contract/rule_changes.h"
+#include "contract/state/account.h"
 #include "contract/state/group.h"
 #include "contract/state/name.h"
 #include "contract/state/party.h"
@@ -394,7 +395,7 @@ bool overdue_may_refuse(const struct state *state, const struct tx *tx)
 	if (!state->is_behind)
 		return false;
 
-	uint32_t index = table_find(&state->parties, &tx->wallet);
+	uint32_t index = party_of_signer(state, &tx->wallet);
 	for (size_t i = 0; i < tx->ops_count; i++)
 		hours += hours_of(&tx->ops[i]);
 	if (hours == 0 || index == TABLE_NONE)

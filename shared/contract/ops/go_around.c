@@ -121,8 +121,8 @@ static bool take_window(struct op_context *context, uint32_t index,
 
 	/* A controller can waive its own rules, but not those of the authority.
 	 */
-	bool is_by_port = key_equal(
-		&state->ports[to.port].controller, &context->tx->body.wallet);
+	bool is_by_port = key_equal(&state->ports[to.port].controller,
+		&state_party_at(state, context->party)->key);
 	bool is_exempt = must_land(context, index, &to);
 	if (!is_exempt &&
 		!rules_permit_diversion(state, index, &to, is_by_port))

@@ -3,11 +3,13 @@
  * The party is an operator, a controller or an observer. Its role never
  * changes.
  *
- * Needs: a new key (`exists`).
+ * Needs: a new key (`exists`, `key_retired`); a new name (`name_taken`).
  */
 #include "contract/booking/window.h"
+#include "contract/rule_changes.h"
 #include "contract/state/fill.h"
 #include "contract/state/name.h"
+#include "contract/state/party.h"
 #include "contract/state/read.h"
 #include "contract/state/room.h"
 #include "gen/operations.h"
@@ -18,6 +20,25 @@ static bool is_role(uint64_t role)
 	       role == ROLE_OBSERVER;
 }
 
+static bool name_is_taken(const struct state *state, struct view name)
+{
+	if (!rule_active(state, RULE_UNIQUE_NAMES))
+		return false;
+
+	struct name wanted = name_in_small_letters(name);
+	work_add(state, WORK_VISIT * (size_t)state->parties.count);
+	for (uint32_t i = 0; i < state->parties.count; i++) {
+		const struct name *at = &state_party_at(state, i)->name;
+
+		if (at->size != wanted.size)
+			continue;
+		struct name taken = name_in_small_letters(name_view(at));
+		if (view_equal(name_view(&taken), name_view(&wanted)))
+			return true;
+	}
+	return false;
+}
+
 enum refusal op_register_party_apply(
 	struct op_context *context, const struct op_register_party *op)
 {
@@ -26,8 +47,9 @@ enum refusal op_register_party_apply(
 	if (!is_role(op->role) || !is_name(op->name) ||
 		!key_is_valid(&op->party))
 		return REFUSAL_MALFORMED;
-	if (key_is_used(state, &op->party))
-		return REFUSAL_EXISTS;
+	RETURN_IF_REFUSED(key_check_unused(state, &op->party));
+	if (name_is_taken(state, op->name))
+		return REFUSAL_NAME_TAKEN;
 	if (!room_for_party(state, op->role))
 		return REFUSAL_LIMIT;
 	struct record_party record = {

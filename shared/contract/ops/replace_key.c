@@ -4,9 +4,12 @@
  * by its index in the table, so they stay the same. Their records show the key,
  * so they are hashed again, in this block and the next ones (state/rekey.h).
  *
- * Needs: a new key (`exists`).
+ * Needs: a new key (`exists`, `key_retired`); fewer than 64 earlier ones
+ * (`full`).
  */
 #include "contract/booking/rehash.h"
+#include "contract/rule_changes.h"
+#include "contract/state/account.h"
 #include "contract/state/fill.h"
 #include "contract/state/mark.h"
 #include "contract/state/party.h"
@@ -43,6 +46,28 @@ static void replace_controller(
 	}
 }
 
+static size_t count_replaced(const struct state *state, uint32_t party)
+{
+	const struct party_key *key = NULL;
+	size_t count = 0;
+
+	while ((key = account_next_key(state, party, key)) != NULL)
+		count += key->role == DEVICE_REPLACED;
+	return count;
+}
+
+static void retire(struct state *state, uint32_t party, const struct key *key)
+{
+	if (!rule_active(state, RULE_KEYS_RETIRE))
+		return;
+	account_put_key(state, party,
+		&(struct record_key){
+			.key = *key,
+			.role = DEVICE_REPLACED,
+			.until = (uint64_t)state->time,
+		});
+}
+
 enum refusal op_replace_key_apply(
 	struct op_context *context, const struct op_replace_key *op)
 {
@@ -53,8 +78,9 @@ enum refusal op_replace_key_apply(
 	uint32_t party = table_find(&state->parties, &op->party);
 	if (party == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;
-	if (key_is_used(state, &op->by))
-		return REFUSAL_EXISTS;
+	RETURN_IF_REFUSED(key_check_unused(state, &op->by));
+	if (count_replaced(state, party) == REPLACED_KEYS_MAX)
+		return REFUSAL_FULL;
 	if (state->effort + EFFORT > EFFORT_MAX)
 		return REFUSAL_FULL;
 	if (state_party_at(state, party)->role == ROLE_OPERATOR &&
@@ -63,6 +89,7 @@ enum refusal op_replace_key_apply(
 
 	set_u32(state, &state->effort, state->effort + EFFORT);
 	state_replace_key(state, party, &op->by);
+	retire(state, party, &op->party);
 	replace_controller(state, op);
 	rehash_step(state);
 	return REFUSAL_GRANTED;

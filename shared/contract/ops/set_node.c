@@ -8,10 +8,12 @@
 #include <string.h>
 
 #include "contract/governance/node_change.h"
+#include "contract/state/account.h"
 #include "contract/state/former.h"
 #include "contract/state/name.h"
 #include "contract/state/node.h"
 #include "contract/state/party.h"
+#include "contract/state/read.h"
 #include "gen/operations.h"
 #include "gen/table.h"
 
@@ -52,6 +54,8 @@ static enum refusal may_set(const struct op_context *context,
 	 * supports. */
 	if (!exists && has_other_role(state, &op->node))
 		return REFUSAL_EXISTS;
+	if (!exists && account_find_key(state, &op->node) != NULL)
+		return key_check_unused(state, &op->node);
 	if (!exists && state->node_count == state->limits.nodes_max)
 		return REFUSAL_FULL;
 	/* Refuse a voter that does not support the planned protocol version: it

@@ -8,6 +8,7 @@
 #include "contract/policy/check.h"
 #include "contract/policy/clauses.h"
 #include "contract/policy/fields.h"
+#include "contract/state/account.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
 
@@ -220,7 +221,7 @@ static void begin_price(struct policy_check *check, const struct state *state,
 			.pad = (uint8_t)question->pad,
 			.start = question->window.from,
 			.end = question->window.until},
-		.party = table_find(&state->parties, &question->operator_key),
+		.party = party_of_signer(state, &question->operator_key),
 		.self = TABLE_NONE,
 		.aircraft = question->aircraft,
 		.movement = question->movement,

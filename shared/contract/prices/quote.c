@@ -5,6 +5,7 @@
 #include "contract/prices/rate.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
+#include "contract/state/account.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
@@ -318,7 +319,7 @@ static enum refusal plan_deal(struct question *q, const struct op *op)
 enum refusal state_quote(const struct state *state, const struct key *wallet,
 	const struct op *op, time_ms now, struct detail_quote *out)
 {
-	struct question q = {state, now, table_find(&state->parties, wallet)};
+	struct question q = {state, now, party_of_signer(state, wallet)};
 
 	RETURN_IF_REFUSED(plan_deal(&q, op));
 

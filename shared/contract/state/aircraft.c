@@ -1,6 +1,7 @@
 /* contract/state/aircraft.c -- which operator an aircraft belongs to. */
 #include "contract/state/aircraft.h"
 
+#include "contract/state/account.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/party.h"
@@ -182,7 +183,7 @@ bool state_aircraft_party(const struct state *state, struct view serial,
 bool state_aircraft_is_usable(
 	const struct state *state, struct view serial, const struct key *key)
 {
-	uint32_t party = table_find(&state->parties, key);
+	uint32_t party = party_of_signer(state, key);
 
 	return party != TABLE_NONE && aircraft_is_usable(state, serial, party);
 }
@@ -204,7 +205,7 @@ bool state_aircraft_booking_next(const struct state *state, struct view serial,
 void state_registered(const struct state *state, const struct key *key,
 	struct record_registered *out)
 {
-	uint32_t party = table_find(&state->parties, key);
+	uint32_t party = party_of_signer(state, key);
 
 	out->aircraft_count = out->loans_count = 0;
 	if (party != TABLE_NONE)

@@ -23,6 +23,10 @@ enum unit_kind {
 	UNIT_KINDS,
 };
 
+/* Since protocol version 2, a fleet's unit and a policy's can have a second
+ * item. */
+enum { ITEM_ACCOUNT = UNIT_KINDS, ITEM_PORT_PROFILE };
+
 /* This struct is outside the arena: a rollback leaves the notes. */
 struct changes {
 	/* The units of kind k have the numbers [first[k], first[k + 1]). */

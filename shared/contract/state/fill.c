@@ -7,6 +7,7 @@
 #include "contract/limits.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/freed.h"
+#include "contract/state/group.h"
 #include "contract/state/live.h"
 #include "contract/state/location.h"
 #include "contract/state/mark.h"
@@ -16,7 +17,6 @@
 #include "contract/state/party.h"
 #include "contract/state/policy_layout.h"
 #include "contract/state/port.h"
-#include "contract/state/group.h"
 #include "contract/state/room.h"
 
 const struct state_limits state_limits_default = {
@@ -62,6 +62,8 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(limits->ports_max * port) +
 	       aligned(tree_bytes(limits->ports_max)) +
 	       aligned(table_bytes(sizeof(struct party), limits->parties_max)) +
+	       aligned(table_bytes(sizeof(struct party_key),
+		       limits->parties_max * RECORD_ACCOUNT_KEYS_MAX)) +
 	       aligned(table_bytes(sizeof(struct name), limits->ports_max)) +
 	       aligned(table_bytes(sizeof(struct key), limits->ports_max)) +
 	       2 * aligned(tree_bytes(limits->parties_max)) +
@@ -197,6 +199,9 @@ void state_clear(struct state *state)
 
 	table_init(&state->parties, arena, sizeof(struct key),
 		sizeof(struct party), limits.parties_max);
+	table_init(&state->keys, arena, sizeof(struct key),
+		sizeof(struct party_key),
+		limits.parties_max * RECORD_ACCOUNT_KEYS_MAX);
 	state->unpaired_legs = arena_take(
 		arena, limits.parties_max *
 			       sizeof(struct unpaired_legs[UNPAIRED_KINDS]));
@@ -332,6 +337,7 @@ enum err state_add_party(struct state *state, const struct record_party *record)
 	party->tier = (uint8_t)record->tier;
 	party->emergencies = (uint32_t)record->emergencies;
 	party->aircraft = party->waiting = party->unpaired_legs = TABLE_NONE;
+	party->keys = TABLE_NONE;
 	CHECK(index == count);
 	mark_new_party(state, index);
 	state->keys_version++;

@@ -65,6 +65,12 @@ struct group {
 	uint32_t waiting[WAITING_MAX]; /* waiting list, in order of service */
 };
 
+struct profile {
+	uint8_t name_size, telephone_size;
+	uint8_t name[RECORD_PROFILE_DISPLAY_NAME_BYTES_MAX];
+	uint8_t telephone[RECORD_PROFILE_TELEPHONE_BYTES_MAX];
+};
+
 struct port {
 	struct name name;
 	struct key controller;
@@ -76,6 +82,7 @@ struct port {
 	struct pad pads[PADS_MAX];
 	struct group groups[PADS_MAX];
 	struct policy *policy; /* policy_layout.h; valid if has_policy */
+	struct profile profile;
 };
 
 /* booking/unpaired_leg.h explains these. */
@@ -107,6 +114,20 @@ struct party {
 	/* Index of its first list in state->unpaired_legs, or TABLE_NONE until
 	 * it has needed one. */
 	uint32_t unpaired_legs;
+	uint32_t keys; /* the oldest one in state->keys, or TABLE_NONE */
+	uint32_t calendar;
+	struct profile profile;
+};
+
+/* A record_key. */
+struct party_key {
+	struct key key;
+	time_ms since, until;
+	uint32_t party;
+	uint32_t next; /* the party's next younger one, or TABLE_NONE */
+	uint8_t role;  /* enum device_role */
+	uint8_t label_size;
+	uint8_t label[RECORD_KEY_LABEL_BYTES_MAX];
 };
 
 /* Executed transactions whose validity ends in the same interval of
@@ -147,9 +168,10 @@ struct state {
 	struct tree policies_tree;
 
 	struct table parties;
+	struct table keys; /* their other keys (account.h) */
 	uint32_t operator_count;
 	struct tree parties_tree;
-	struct tree fleets_tree;     /* each party's aircraft */
+	struct tree fleets_tree;     /* each party's aircraft and account */
 	struct record_rekeys rekeys; /* rekey.h */
 	uint32_t keys_version; /* grows when a key changes; never rolled back */
 	struct unpaired_legs

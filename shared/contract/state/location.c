@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "contract/state/mark.h"
 #include "contract/state/port.h"
+#include "contract/state/profile.h"
 
 void location_set(struct state *state, uint32_t port, uint64_t latitude,
 	uint64_t longitude)
@@ -42,22 +43,39 @@ bool state_location_at(
 	return record_of_location(state, port_number(state, index), out);
 }
 
+static struct hash location_leaf(const struct state *state, uint32_t port)
+{
+	uint8_t bytes[RECORD_LOCATION_BYTES_MAX];
+	struct record_location record;
+
+	if (!record_of_location(state, port, &record))
+		return (struct hash){{0}};
+	size_t size = record_location_encode(bytes, sizeof(bytes), &record);
+	CHECK(size > 0);
+	return merkle_leaf(view_of(bytes, size));
+}
+
+/* Join a port's profile to the leaf of its location, unless it is empty. */
+static struct hash with_profile(struct hash leaf, const struct profile *profile)
+{
+	uint8_t bytes[RECORD_PROFILE_BYTES_MAX];
+	struct record_profile record = record_of_profile(profile);
+
+	if (profile_is_empty(profile))
+		return leaf;
+	size_t size = record_profile_encode(bytes, sizeof(bytes), &record);
+	CHECK(size > 0);
+	struct hash second = merkle_leaf(view_of(bytes, size));
+	return merkle_node(&leaf, &second);
+}
+
 struct hash locations_root(struct state *state)
 {
 	uint32_t at;
 
-	while (tree_next_marked(&state->locations_tree, &at)) {
-		struct record_location record;
-		uint8_t bytes[RECORD_LOCATION_BYTES_MAX];
-		struct hash leaf = {{0}};
-
-		if (record_of_location(state, at, &record)) {
-			size_t size = record_location_encode(
-				bytes, sizeof(bytes), &record);
-			CHECK(size > 0);
-			leaf = merkle_leaf(view_of(bytes, size));
-		}
-		tree_set(&state->locations_tree, at, leaf);
-	}
+	while (tree_next_marked(&state->locations_tree, &at))
+		tree_set(&state->locations_tree, at,
+			with_profile(location_leaf(state, at),
+				&state->ports[at].profile));
 	return tree_root(&state->locations_tree);
 }

@@ -44,6 +44,12 @@ void mark_location(struct state *state, uint32_t port)
 	changes_note(state, UNIT_PORT, port);
 }
 
+void mark_port_profile(struct state *state, uint32_t port)
+{
+	mark_leaf(state, &state->locations_tree, port);
+	changes_note(state, UNIT_POLICY, port);
+}
+
 void mark_policy(struct state *state, uint32_t port)
 {
 	mark_leaf(state, &state->policies_tree, port);

@@ -15,6 +15,7 @@ void mark_new_party(struct state *state, uint32_t party);
 /* Mark the hash of a record as out of date. The argument is the number of its
  * port or party. */
 void mark_location(struct state *state, uint32_t port);
+void mark_port_profile(struct state *state, uint32_t port);
 void mark_policy(struct state *state, uint32_t port);
 void mark_port(struct state *state, uint32_t port);
 void mark_party(struct state *state, uint32_t party);

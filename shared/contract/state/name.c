@@ -14,6 +14,18 @@ void name_set(struct name *name, struct view text)
 		memcpy(name->text, text.data, text.size);
 }
 
+struct name name_in_small_letters(struct view text)
+{
+	struct name name;
+
+	name_set(&name, text);
+	for (size_t i = 0; i < name.size; i++) {
+		if (name.text[i] >= 'A' && name.text[i] <= 'Z')
+			name.text[i] += 'a' - 'A';
+	}
+	return name;
+}
+
 int view_order(struct view a, struct view b)
 {
 	size_t common = a.size < b.size ? a.size : b.size;

@@ -8,6 +8,7 @@
 #include "contract/state/entries.h"
 
 void name_set(struct name *name, struct view text);
+struct name name_in_small_letters(struct view text);
 /* Compare as memcmp; if the common part is equal, the shorter text is first. */
 int view_order(struct view a, struct view b);
 

@@ -2,6 +2,7 @@
 #include "contract/state/read.h"
 
 #include "base/check.h"
+#include "contract/state/account.h"
 #include "contract/state/node.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
@@ -70,7 +71,7 @@ struct key state_party_key(const struct state *state, uint32_t number)
 bool state_party_number(
 	const struct state *state, const struct key *key, uint32_t *out)
 {
-	uint32_t index = table_find(&state->parties, key);
+	uint32_t index = party_of_signer(state, key);
 
 	if (index != TABLE_NONE)
 		*out = index;
@@ -80,7 +81,7 @@ bool state_party_number(
 bool state_party(const struct state *state, const struct key *key,
 	struct record_party *out)
 {
-	uint32_t index = table_find(&state->parties, key);
+	uint32_t index = party_of_signer(state, key);
 
 	if (index == TABLE_NONE)
 		return false;
@@ -100,12 +101,18 @@ bool state_node(const struct state *state, const struct key *key,
 	return true;
 }
 
-bool key_is_used(const struct state *state, const struct key *key)
+enum refusal key_check_unused(const struct state *state, const struct key *key)
 {
+	const struct party_key *other = account_find_key(state, key);
 	struct record_node node;
 
-	return table_find(&state->parties, key) != TABLE_NONE ||
-	       state_node(state, key, &node) || rekey_holds(state, key);
+	if (other != NULL)
+		return key_is_retired(other) ? REFUSAL_KEY_RETIRED
+					     : REFUSAL_EXISTS;
+	if (table_find(&state->parties, key) != TABLE_NONE ||
+		state_node(state, key, &node) || rekey_holds(state, key))
+		return REFUSAL_EXISTS;
+	return REFUSAL_GRANTED;
 }
 
 size_t state_node_count(const struct state *state)
@@ -224,6 +231,6 @@ bool state_may_send(const struct state *state, const struct key *wallet)
 {
 	struct record_node node;
 
-	return table_find(&state->parties, wallet) != TABLE_NONE ||
+	return party_of_signer(state, wallet) != TABLE_NONE ||
 	       state_node(state, wallet, &node);
 }

@@ -7,7 +7,8 @@
 
 #include "contract/state/layout.h"
 
-/* True if a party or a node has this key, or a port still hashes with it. */
-bool key_is_used(const struct state *state, const struct key *key);
+/* Check that a key is new. EXISTS: a party, a device or a node has it, or a
+ * port still hashes with it. KEY_RETIRED: it was removed or replaced. */
+enum refusal key_check_unused(const struct state *state, const struct key *key);
 
 #endif

@@ -205,6 +205,9 @@ enum perch_err perch_ports_after(struct perch *client, const char *prefix,
 /* Ask whose an aircraft is. */
 enum perch_err perch_aircraft(
 	struct perch *client, const char *aircraft, uint64_t *request);
+/* Ask whose a key is (NULL: the client's), and for that party's devices. */
+enum perch_err perch_ask_party(
+	struct perch *client, const struct perch_key *key, uint64_t *request);
 
 /* ---- streams ---- */
 

@@ -89,6 +89,7 @@ enum perch_event_type {
 	PERCH_EVENT_HINT_CHAIN,
 	PERCH_EVENT_FLIGHT_LOG, /* the answer to perch_ask_flight_log */
 	PERCH_EVENT_CERTIFIED,  /* a block and its certificate, as bytes */
+	PERCH_EVENT_PARTY,      /* the answer to perch_ask_party */
 };
 
 struct perch_event {
@@ -113,6 +114,7 @@ struct perch_event {
 		const struct perch_ports *ports;
 		const struct perch_name_hints *names;
 		const struct perch_aircraft_owner *owner;
+		const struct perch_party_info *party;
 		const struct perch_policy_answer *policy;
 		const struct perch_week *week;
 		const struct perch_rule_trial *trial;
