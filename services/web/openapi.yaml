@@ -212,6 +212,9 @@ paths:
   /api/v1/parties/{key}:
     get:
       summary: The party that has a public key, with its ports or aircraft
+      description: >-
+        The key is the party's own one, or that of a device. A key that cannot sign gets
+        the role `none`, and no data of a party: `key_state` says why.
       parameters:
         - {name: key, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}}
       responses:
@@ -221,10 +224,12 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, key, name, role, up, tier, quota, ports, more, aircraft]
+                required: [as_of, key, key_state, protocol, name, role, up, tier, quota, ports, more, aircraft, party, device, keys]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf"}
                   key: {$ref: "#/components/schemas/Hash"}
+                  key_state: {type: string, enum: [own, device, ended, removed, replaced, unknown], description: "only `own` and `device` can sign. Protocol version 1 forgets a replaced key"}
+                  protocol: {type: integer, description: "the ledger's protocol version; devices need 2"}
                   name: {type: string}
                   role: {type: string, enum: [none, operator, controller, authority, observer, node], description: "none: the key is not registered"}
                   up: {type: boolean, description: "false: the party is suspended"}
@@ -233,6 +238,9 @@ paths:
                   ports: {type: array, maxItems: 256, items: {type: string}, description: those that it controls}
                   more: {type: boolean, description: "true: it controls more ports"}
                   aircraft: {type: array, items: {type: string}, description: those that it has registered}
+                  party: {type: string, nullable: true, description: "the party's own key, which its reservations show"}
+                  device: {type: object, nullable: true, allOf: [{$ref: "#/components/schemas/PartyKey"}], description: "the record of `key`, if that is a device"}
+                  keys: {type: array, maxItems: 192, items: {$ref: "#/components/schemas/PartyKey"}, description: "the party's devices, also removed ones, and its replaced keys"}
         "400": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/free-slots/{port}:
@@ -850,6 +858,15 @@ components:
     Chain: {type: string, description: "the name that the genesis gives to the chain, such as main"}
     Engine: {type: string, enum: [raft, pow, bft, etcd, unknown], description: "makes the blocks; can change while the ledger runs"}
     State: {type: string, enum: [none, held, confirmed, cleared, occupied, overstay, contingent, waitlisted, released, cancelled, expired, no_show, preempted, revoked]}
+    PartyKey:
+      type: object
+      required: [key, role, since, until, label]
+      properties:
+        key: {$ref: "#/components/schemas/Hash"}
+        role: {type: string, enum: [manage, book, fly, control, removed, replaced]}
+        since: {type: integer, description: "when it was added, or last changed"}
+        until: {type: integer, description: "when it ends, or was removed or replaced; 0: it has no end"}
+        label: {type: string}
     AsOf:
       type: object
       description: the block from whose state the answer was read

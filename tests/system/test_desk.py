@@ -101,7 +101,7 @@ Promise.all([import("/desk/dry_run.js"), import("/desk/wire.js")])
         const op = operation("reserve",
             {port: "naha", pad: "A", start, end: start + 60000});
         return Promise.all(wallets.map(([hex, count]) =>
-            simulate({party: {hex}}, Array(count).fill(op)).then(
+            simulate({party: {key: {hex}}}, Array(count).fill(op)).then(
                 ({receipt}) => receipt.ops.at(-1).code, ({code}) => code)));
     }).then(done);
 """

@@ -1,6 +1,8 @@
 /* web/api/parties.c -- the party that has a key: its name, its role, and its
- * ports or aircraft.
+ * ports or aircraft. The key is the party's own one, or that of a device.
  */
+#include "clock/clock.h"
+#include "contract/keys.h"
 #include "web/request.h"
 
 enum { ANSWER_PORTS_MAX = 256 };
@@ -37,11 +39,81 @@ static void put_aircraft(
 {
 	static struct record_registered registered;
 
-	state_registered(state, key, &registered);
+	registered.aircraft_count = 0;
+	if (key != NULL)
+		state_registered(state, key, &registered);
 	json_array(json, "aircraft");
 	for (size_t i = 0; i < registered.aircraft_count; i++)
 		json_view(json, NULL, registered.aircraft[i]);
 	json_end(json);
+}
+
+static void put_key(
+	struct json *json, const char *name, const struct record_key *record)
+{
+	static const char *const roles[] = {
+		[DEVICE_REMOVED] = "removed",
+		[DEVICE_MANAGE] = "manage",
+		[DEVICE_BOOK] = "book",
+		[DEVICE_FLY] = "fly",
+		[DEVICE_CONTROL] = "control",
+		[DEVICE_REPLACED] = "replaced",
+	};
+
+	json_object(json, name);
+	json_hex(json, "key", view_of(&record->key, sizeof(record->key)));
+	json_text(json, "role", roles[record->role]);
+	json_number(json, "since", (int64_t)record->since);
+	json_number(json, "until", (int64_t)record->until);
+	json_view(json, "label", record->label);
+	json_end(json);
+}
+
+/* Add the party's own key, the record of `key` if that is a device, and all
+ * other keys. `party`: NULL if the key cannot sign. */
+static void put_keys(struct json *json, const struct state *state,
+	const struct key *key, const struct record_party *party)
+{
+	static struct record_account account;
+	struct record_key record;
+	uint32_t number;
+
+	account.keys_count = 0;
+	if (party != NULL && state_key(state, key, &number, &record)) {
+		state_account(state, number, &account);
+		json_hex(json, "party", view_of(&party->key, sizeof(*key)));
+	} else {
+		json_null(json, "party");
+	}
+
+	if (account.keys_count > 0 && !key_equal(key, &party->key))
+		put_key(json, "device", &record);
+	else
+		json_null(json, "device");
+
+	json_array(json, "keys");
+	for (size_t i = 0; i < account.keys_count; i++)
+		put_key(json, NULL, &account.keys[i]);
+	json_end(json);
+}
+
+/* Return why a key cannot sign, or NULL if it can. An idle ledger has an old
+ * time, so the clock ends a device. */
+static const char *why_invalid(const struct state *state, const struct key *key)
+{
+	struct record_key record;
+	uint32_t number;
+
+	if (!state_key(state, key, &number, &record))
+		return "unknown";
+	if (record.role == DEVICE_REMOVED)
+		return "removed";
+	if (record.role == DEVICE_REPLACED)
+		return "replaced";
+	if (!key_record_is_valid(&record, clock_wall()) ||
+		!key_record_is_valid(&record, state_time(state)))
+		return "ended";
+	return NULL;
 }
 
 static void serve_party(struct http_request *request)
@@ -60,19 +132,27 @@ static void serve_party(struct http_request *request)
 	if (!put_as_of(request, json))
 		return;
 
-	/* A new key is no mistake: its owner waits for the authority. */
-	if (!state_party(state, &key, &party))
+	/* A key that cannot sign is no mistake: its owner waits to be admitted,
+	 * or must learn why it is out. It gets no data of any party. */
+	const char *key_state = why_invalid(state, &key);
+	bool is_valid = key_state == NULL;
+	if (!is_valid || !state_party(state, &key, &party))
 		party = (struct record_party){
 			.key = key, .name = view_text("")};
+	if (is_valid)
+		key_state = key_equal(&key, &party.key) ? "own" : "device";
 
 	json_hex(json, "key", view_of(&key, sizeof(key)));
+	json_text(json, "key_state", key_state);
+	json_number(json, "protocol", state_protocol(state).version);
 	json_view(json, "name", party.name);
 	json_text(json, "role", role_name(party.role));
 	json_bool(json, "up", party.up != 0);
 	json_number(json, "tier", (int64_t)party.tier);
 	json_number(json, "quota", (int64_t)party.quota);
 	put_ports(json, state, &party);
-	put_aircraft(json, state, &key);
+	put_aircraft(json, state, is_valid ? &party.key : NULL);
+	put_keys(json, state, &key, is_valid ? &party : NULL);
 	web_answer(request, json);
 }
 

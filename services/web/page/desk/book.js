@@ -38,7 +38,7 @@ const newAircraft = () =>
 function firstForm(desk) {
   /** @type {Partial<BookingForm>} */
   const last =
-    JSON.parse(recall("localStorage", "route " + desk.party.hex)) ?? {};
+    JSON.parse(recall("localStorage", "route " + desk.party.key.hex)) ?? {};
   return {
     isFlight: last.isFlight ?? true,
     names: last.names ?? [null, null],
@@ -267,7 +267,11 @@ export function createBook(root, desk) {
   }
 
   function onBooked() {
-    remember("localStorage", "route " + desk.party.hex, JSON.stringify(form));
+    remember(
+      "localStorage",
+      "route " + desk.party.key.hex,
+      JSON.stringify(form),
+    );
     find("#booked h3").focus();
   }
 

@@ -13,6 +13,7 @@ import {get, loadPorts, wait} from "../common/api.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
+import {owns} from "./party.js";
 import {causeOf} from "./signing.js";
 import {
   canTakeOff,
@@ -129,7 +130,7 @@ const requestIn = ({ops}) =>
  */
 export function withdrawRequest(desk, id) {
   endRequest(id);
-  for (const entry of desk.outbox.entries(desk.party.hex)) {
+  for (const entry of desk.outbox.entries(desk.party.key.hex)) {
     if (
       !entry.receipt &&
       requestIn(entry) &&
@@ -162,7 +163,7 @@ export function watchRequests(desk, list) {
   /** @param {Entry} entry */
   async function take(entry) {
     const fields = requestIn(entry);
-    if (entry.wallet !== desk.party.hex || !fields) return;
+    if (entry.wallet !== desk.party.key.hex || !fields) return;
     const id = hex(fields.reservation),
       {nonce, aircraft} = fields;
     const {state, height, validUntil} = entry;
@@ -204,7 +205,7 @@ export function watchRequests(desk, list) {
     take(entry).catch(() => wait(PADS_MS).then(() => note(entry)));
   desk.outbox.watch(note);
   desk.outbox.ready.then(() =>
-    desk.outbox.entries(desk.party.hex).forEach(note),
+    desk.outbox.entries(desk.party.key.hex).forEach(note),
   );
   list.watch(() => {
     for (const [id, request] of Object.entries(requests())) {
@@ -230,7 +231,8 @@ export function nextNonce(row, now = Date.now()) {
 
 /**
  * Return {file, clearance} if a block has the clearance for this request, or
- * null.
+ * null. The ledger grants a request only for a reservation of the signer's party.
+ * So the clearance is the party's, whichever own key it shows.
  * @param {Desk} desk
  * @param {Row} row
  * @param {ClearanceRequest} request
@@ -255,7 +257,6 @@ async function prove(desk, row, request) {
     clearance.movement === MOVEMENTS[row.movement] &&
     clearance.aircraft === row.aircraft &&
     hex(clearance.reservation) === row.reservation &&
-    hex(clearance.operator_key) === desk.party.hex &&
     clearance.nonce === String(request.nonce) &&
     clearance.height >= request.height;
   return isOwn ? {file, clearance} : null;
@@ -489,7 +490,7 @@ export function followClearance(desk, id, changed) {
     if (!isHeard()) return {reason: "unheard"};
     if (Math.abs(clockError()) > CLOCK_MS)
       return {reason: "clock", error: clockError()};
-    if (heard.flight.wallet !== desk.party.hex) return {reason: "not_own"};
+    if (!owns(desk.party, heard.flight)) return {reason: "not_own"};
     return (
       !isFresh() && {
         reason: answers <= FIRST_ANSWERS ? "unconfirmed" : "cut_off",
@@ -588,7 +589,7 @@ export function followClearance(desk, id, changed) {
       request = requestOf(id);
     return (
       row?.state === "confirmed" &&
-      row.wallet === desk.party.hex &&
+      owns(desk.party, row) &&
       (!request ||
         request.isOver ||
         request.nonce < row.nonce ||

@@ -25,7 +25,7 @@ import {openReceipt, unhex, unsignedTx} from "./wire.js";
 export async function simulate(desk, ops, mode = 0) {
   const {receipt, quotes, fees} = await post(
     "simulate",
-    unsignedTx(desk.party.hex, ops, mode),
+    unsignedTx(desk.party.key.hex, ops, mode),
   );
   return {receipt: openReceipt(unhex(receipt)), quotes, fees};
 }

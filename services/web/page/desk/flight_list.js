@@ -1,6 +1,7 @@
 // The flights of this tab's operator, kept up to date for all views.
 import {get} from "../common/api.js";
 import {loadClock} from "./local.js";
+import {hasKey} from "./party.js";
 import {states} from "./wire.js";
 /** @import {FlightChange, State} from "#openapi" */
 /** @import {Answer} from "../common/answers.d.ts" */
@@ -30,6 +31,7 @@ import {states} from "./wire.js";
 /**
  * @typedef {object} Proof
  * @property {string} state
+ * @property {string} [signer] the key that has got the grant
  * @property {{price: number, currency: string} | null} [price] null if the
  *   receipt lacks it
  */
@@ -105,17 +107,14 @@ function joinHalves(rows) {
 }
 
 /**
- * Return a proof if the operator's receipt in the block grants this very
- * window.
+ * Return a proof if a receipt in the block grants this very window.
  * @param {VerifiedBlock} block
- * @param {string} wallet
  * @param {Row} row
  * @returns {Proof | null}
  */
-function findGrant({txs}, wallet, row) {
+function findGrant({txs}, row) {
   const grant = txs
-    .filter((tx) => tx.wallet === wallet)
-    .flatMap(outcomesOf)
+    .flatMap((tx) => outcomesOf(tx).map((op) => ({...op, signer: tx.wallet})))
     .findLast((op) => op.reservation === row.reservation && isGrant(op));
   if (
     !grant ||
@@ -128,6 +127,7 @@ function findGrant({txs}, wallet, row) {
   const {state, price = 0, currency = ""} = grant.details;
   return {
     state: states[state],
+    signer: grant.signer,
     price: PRICED.includes(grant.name) ? {price, currency} : null,
   };
 }
@@ -206,7 +206,7 @@ function openList(desk) {
     let answer;
     do {
       answer = await get("flights", {
-        operator: desk.party.hex,
+        operator: desk.party.key.hex,
         ...(after && {after}),
       });
       if (answer.begins) loaded = new Map();
@@ -254,7 +254,7 @@ function openList(desk) {
 
   /** @param {Entry} entry */
   function takeEntry({wallet, state, ops, receipt, height}) {
-    if (wallet !== desk.party.hex || state !== "granted") return;
+    if (wallet !== desk.party.key.hex || state !== "granted") return;
     for (const op of outcomesOf({ops, receipt})) {
       if (op.name === "cancel") {
         own.set(op.reservation, {
@@ -290,7 +290,9 @@ function openList(desk) {
       row.end,
       row.aircraft,
     ].join();
-    if (proofs.has(claim)) return proofs.get(claim);
+    const known = proofs.get(claim);
+    if (known?.signer && !hasKey(desk.party, known.signer)) return null;
+    if (proofs.has(claim)) return known;
 
     proofs.set(claim, undefined);
     desk.ledger
@@ -301,7 +303,7 @@ function openList(desk) {
               block,
               legs.map((leg) => leg.reservation),
             )
-          : findGrant(block, desk.party.hex, row),
+          : findGrant(block, row),
       )
       .catch(
         /** @returns {null} */ ({code}) => {
@@ -336,6 +338,7 @@ function openList(desk) {
     answered.then(() => list.flights ?? Promise.reject(list.problem));
 
   desk.on("change", refresh);
+  desk.on("party", report);
   desk.outbox.watch(takeEntry);
   document.addEventListener("visibilitychange", refresh);
   refresh();

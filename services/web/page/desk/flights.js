@@ -191,7 +191,7 @@ function requestShape(leg) {
  * @param {() => void} redraw
  */
 function createFiles(desk, redraw) {
-  const operator = desk.party.hex;
+  const operator = desk.party.key.hex;
   const feed = () =>
     new URL(
       `../api/v1/calendar.ics?operator=${operator}` +

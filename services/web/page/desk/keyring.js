@@ -1,6 +1,6 @@
 // The view of the keys: make one, import one, forget one, and choose the one with
 // which this tab signs. In a demo, it also offers the keys of the demo's parties.
-import {control, failure, get} from "../common/api.js";
+import {control, failure} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {N_, say, sayWord} from "../common/words.js";
 import {
@@ -10,30 +10,17 @@ import {
   listKeys,
   makeKey,
 } from "./keys.js";
+import {loadParty} from "./party.js";
 import {errorText} from "./signing.js";
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Failure} from "../common/api.js" */
 /** @import {Key} from "./keys.js" */
 /** @import {Desk, View} from "./main.js" */
-
-/**
- * @typedef {Omit<Answer<"parties/KEY">, "key"> & {key: Key, hex: string}} Party
- */
+/** @import {Party} from "./party.js" */
 
 // The parties of run/cluster.sh
 const DEMO = {operators: ["alice", "bob"], ports: ["haneda", "kansai", "naha"]};
 const KEY_FILE_MAX = 4096; // bytes
-
-/**
- * Return the party of a key. Its role is "none" until it is registered.
- * @param {Key} key
- * @returns {Promise<Party>}
- */
-export const loadParty = async (key) => ({
-  ...(await get(`parties/${key.hex}`)),
-  key,
-  hex: key.hex,
-});
 
 /** @param {string} hex */
 const registration = (hex) =>
@@ -82,12 +69,12 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     others = token ? 0 : await countOtherKeys(desk.ledger);
     network = await desk.ledger.network();
     const registered = parties.find(
-      (party) => awaited.has(party.hex) && hasViews(party),
+      (party) => awaited.has(party.key.hex) && hasViews(party),
     );
     awaited.clear();
     parties
       .filter(({role}) => role === "none")
-      .forEach(({hex}) => awaited.add(hex));
+      .forEach(({key}) => awaited.add(key.hex));
     if (registered && !desk.party) choose(registered);
   }
 
@@ -146,7 +133,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
   const forget = (party) =>
     act(async () => {
       await forgetKey(party.key);
-      if (party.hex === desk.party?.hex) choose(null);
+      if (party.key.hex === desk.party?.key.hex) choose(null);
       await load();
       root.querySelector("#make-key").focus();
     });
@@ -166,8 +153,9 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
 
   /** @param {Party} party */
   function partyShape(party) {
-    const {hex, name, role} = party;
-    const isUsed = hex === desk.party?.hex,
+    const {name, role} = party,
+      {hex} = party.key;
+    const isUsed = hex === desk.party?.key.hex,
       isDoomed = hex === doomed;
 
     return el(

@@ -12,38 +12,40 @@ import {
 } from "../common/words.js";
 import {createBook} from "./book.js";
 import {createFlights} from "./flights.js";
-import {createKeyring, loadParty} from "./keyring.js";
+import {createKeyring} from "./keyring.js";
 import {listKeys} from "./keys.js";
 import {openLedger} from "./ledger.js";
 import {followLink} from "./link.js";
 import {recall, remember} from "./memory.js";
 import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
+import {followParty, loadParty} from "./party.js";
 import {createPending} from "./pending.js";
 import {createPilot} from "./pilot.js";
 import {createPort} from "./port.js";
 import {errorText} from "./signing.js";
 /** @import {Failure} from "../common/api.js" */
 /** @import {Verifier} from "../common/verifier.js" */
-/** @import {Party} from "./keyring.js" */
 /** @import {Ledger} from "./ledger.js" */
 /** @import {LinkEvent} from "./link.js" */
 /** @import {Notify} from "./notices.js" */
 /** @import {Outbox} from "./outbox.js" */
+/** @import {Party} from "./party.js" */
 /** @import {Pending} from "./pending.js" */
 
 /**
  * The desk, as views see it.
  * @typedef {object} Desk
- * @property {Party | null} party never changes once it is set: another party
- *   reloads the tab
+ * @property {Party | null} party the same object once it is set: another key
+ *   reloads the tab. The event "party" follows each change of its fields
+ * @property {(() => Promise<void>) | null} renewParty asks the server now
  * @property {Ledger} ledger
  * @property {Outbox} outbox
  * @property {Pending | null} pending
  * @property {boolean} isDemo
  * @property {boolean} isOnline
  * @property {Notify} notify
- * @property {(type: LinkEvent[0], take: () => void) => void} on
+ * @property {(type: LinkEvent[0] | "party", take: () => void) => void} on
  * @property {(view: string, parameters?: Record<string, string>) => void} go
  * @property {(word: string) => string} refusal gives the sentence for the word
  *   of a refusal
@@ -96,6 +98,7 @@ const ledger = openLedger();
 /** @type {Desk} */
 const desk = {
   party: null,
+  renewParty: null,
   ledger,
   outbox: openOutbox(ledger),
   pending: null,
@@ -235,11 +238,17 @@ async function insist(action) {
   }
 }
 
+function takeParty() {
+  drawFrame();
+  events.dispatchEvent(new Event("party"));
+}
+
 /** @param {Party} party */
 async function begin(party) {
   desk.party = party;
   desk.pending = createPending(find("outbox"), desk);
   Object.entries(VIEWS[party.role]).forEach((view) => addView(...view));
+  desk.renewParty = followParty(desk, takeParty);
   route();
 
   // A large genesis takes time. Read it now, before the user signs.
@@ -249,7 +258,7 @@ async function begin(party) {
 
 /** @param {Party | null} party */
 function choose(party) {
-  remember("sessionStorage", "party", party?.hex ?? "");
+  remember("sessionStorage", "party", party?.key.hex ?? "");
   if (location.hash === "#keys")
     history.replaceState(null, "", location.pathname);
   if (desk.party) location.reload();

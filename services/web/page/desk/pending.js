@@ -26,7 +26,7 @@ export function createPending(root, desk) {
   const openedAt = Date.now();
   /** @type {Set<string>} */
   const shown = new Set(); // ids
-  const entries = () => desk.outbox.entries(desk.party.hex);
+  const entries = () => desk.outbox.entries(desk.party.key.hex);
 
   /** @param {string} id */
   function dismiss(id) {
@@ -85,7 +85,9 @@ export function createPending(root, desk) {
     else if (entry.at < openedAt || entry.state === "waiting") show(entry);
   }
 
-  desk.outbox.watch((entry) => entry.wallet === desk.party.hex && take(entry));
+  desk.outbox.watch(
+    (entry) => entry.wallet === desk.party.key.hex && take(entry),
+  );
   entries().forEach(take);
   return {
     draw,

@@ -84,7 +84,7 @@ export const setbackText = ({setback, port, pad, start, end}) =>
  * @param {FlightList} list
  */
 export function watchSetbacks(desk, list) {
-  const name = "flights " + desk.party.hex;
+  const name = "flights " + desk.party.key.hex;
   /** @type {{told: string[], live: Brief[]}} */
   const stored = JSON.parse(recall("localStorage", name)) ?? {
     told: [],

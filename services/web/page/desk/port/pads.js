@@ -356,7 +356,7 @@ export function createPads(view) {
    */
   const isUnsettled = (pad) =>
     desk.outbox
-      .entries(desk.party.hex)
+      .entries(desk.party.key.hex)
       .some(
         ({state, ops: [{name, fields}]}) =>
           (state === "sending" || state === "waiting") &&

@@ -78,7 +78,7 @@ async function load(desk, port, ops, query) {
 
   const answer = await post(
     `previews/${name}?${queryText(query)}`,
-    unsignedTx(desk.party.hex, ops),
+    unsignedTx(desk.party.key.hex, ops),
   );
   const receipt = openReceipt(unhex(answer.receipt));
   const code = causeOf(receipt) ?? "granted";
