@@ -80,6 +80,7 @@ library(msgpack-c libmsgpack-dev msgpack.h msgpack-c msgpackc)
 library(LevelDB libleveldb-dev leveldb/c.h leveldb)
 
 library(libmicrohttpd libmicrohttpd-dev microhttpd.h microhttpd)
+library(utf8proc libutf8proc-dev utf8proc.h utf8proc)
 library(cjose libcjose-dev cjose/cjose.h cjose)
 library(SQLite libsqlite3-dev sqlite3.h sqlite3)
 library(OpenSSL3 libssl-dev openssl/core_names.h crypto)
@@ -142,7 +143,7 @@ macro(part name title)
 	endif()
 endmacro()
 
-part(WEB "the page (perch-web)" libmicrohttpd)
+part(WEB "the page (perch-web)" libmicrohttpd utf8proc)
 part(MQTT "the pad driver mqtt" libmosquitto cJSON)
 part(AIRWAY "the port service (perch-airway)" libmicrohttpd cjose SQLite
 	OpenSSL3 PERCH_MQTT)

@@ -44,6 +44,7 @@ core        header:sodium.h             libsodium-dev          libsodium-devel  
 core        header:msgpack.h            libmsgpack-dev         msgpack-devel        msgpack-c
 core        header:leveldb/c.h          libleveldb-dev         leveldb-devel        leveldb
 page        header:microhttpd.h         libmicrohttpd-dev      libmicrohttpd-devel  libmicrohttpd
+page        header:utf8proc.h           libutf8proc-dev        utf8proc-devel       libutf8proc
 airway      header:openssl/core_names.h libssl-dev             openssl-devel        openssl
 airway      header:cjose/cjose.h        libcjose-dev           cjose-devel          -
 airway      header:sqlite3.h            libsqlite3-dev         sqlite-devel         sqlite

@@ -62,7 +62,7 @@ tar -tf "$build"/package/perch_*_lgpl-sources.tar.gz qrencode/source/qrencode.c 
 
 depends=$(dpkg-deb -f "$build"/package/perch_*.deb Depends)
 for library in libzmq5 libsodium23 libleveldb1d libmicrohttpd12 \
-	libcjson1; do
+	libutf8proc libcjson1; do
 	case $depends in
 	*"$library"*) ;;
 	*) fail "it does not depend on $library" ;;

@@ -105,7 +105,9 @@ def cmake_names_what_is_missing():
     fill_prefix()
     for option in ("PERCH_WEB", "PERCH_ALL"):
         said = configure(f"-D{option}=ON", code=1)
-        assert "libmicrohttpd-dev); or use -DPERCH_WEB=OFF" in said, said
+        assert (
+            "libmicrohttpd-dev), utf8proc (Debian: libutf8proc-dev); or use -DPERCH_WEB=OFF" in said
+        ), said
         output("cmake", "-U", option, BUILD)
 
     lines = re.findall("^-- Without .*", configure(), re.M)
@@ -122,6 +124,8 @@ def cmake_follows_the_libraries():
         for name, text in (
             ("include/microhttpd.h", f"#define MHD_VERSION {version}\n"),
             ("lib/libmicrohttpd.so", ""),
+            ("include/utf8proc.h", ""),
+            ("lib/libutf8proc.so", ""),
         ):
             (prefix / name).parent.mkdir(parents=True, exist_ok=True)
             (prefix / name).write_text(text)

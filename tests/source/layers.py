@@ -48,6 +48,7 @@ OUTSIDE = {
     "msgpack.h": ("shared/wire",),
     "qrencode.h": ("services/wallet",),
     "png.h": ("services/wallet",),
+    "utf8proc.h": ("services/web",),
     "microhttpd.h": ("shared/http",),
     "time.h": ("shared/clock", "shared/config", "shared/service", "services"),
     "sys/time.h": ("shared/clock", "services/sim/run.c"),
