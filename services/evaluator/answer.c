@@ -278,6 +278,31 @@ static enum err on_ports(struct evaluator *evaluator, const struct query *query,
 	}
 }
 
+static enum err on_profiles(struct evaluator *evaluator,
+	const struct query *query, struct wire_writer *out)
+{
+	const struct state *state = evaluator->newest->state;
+	const struct profiles_query *asked = &query->profiles;
+	struct profiles found = {.as_of = as_of_newest(evaluator)};
+	struct record_port port;
+
+	for (size_t at = first_port(state, asked->prefix) + asked->skip;
+		at < state_port_count(state) && !found.more; at++) {
+		state_port_at(state, at, &port);
+		if (compare_prefix(port.name, asked->prefix) != 0)
+			break;
+
+		found.more = found.ports_count == PROFILES_PORTS_MAX;
+		if (!found.more)
+			found.ports[found.ports_count++] =
+				(struct port_profile){port.name,
+					state_port_profile(state, at)};
+	}
+
+	profiles_write(out, &found);
+	return ERR_OK;
+}
+
 static enum err on_names(struct evaluator *evaluator, const struct query *query,
 	struct wire_writer *out)
 {
@@ -425,6 +450,7 @@ static const struct {
 	{MESSAGE_PROOF_QUERY, MESSAGE_PROOF, on_proof},
 	{MESSAGE_FIRST_QUERY, MESSAGE_FIRST_PROOF, on_first},
 	{MESSAGE_PORTS_QUERY, MESSAGE_PORTS, on_ports},
+	{MESSAGE_PROFILES_QUERY, MESSAGE_PROFILES, on_profiles},
 	{MESSAGE_NAMES_QUERY, MESSAGE_NAME_HINTS, on_names},
 	{MESSAGE_AIRCRAFT_QUERY, MESSAGE_AIRCRAFT_OWNER, on_aircraft},
 	{MESSAGE_PARTY_QUERY, MESSAGE_PARTY_INFO, on_party},

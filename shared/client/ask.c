@@ -443,6 +443,13 @@ enum perch_err perch_ports_after(struct perch *client, const char *prefix,
 		.prefix = text_or_empty(prefix));
 }
 
+enum perch_err perch_ask_profiles(struct perch *client, const char *prefix,
+	unsigned skip, uint64_t *request)
+{
+	return ASK(EVALUATOR, PROFILES_QUERY, PROFILES, profiles_query,
+		.skip = skip, .prefix = text_or_empty(prefix));
+}
+
 enum perch_err perch_ask_names(struct perch *client,
 	const struct names_query *query, uint64_t *request)
 {

@@ -224,6 +224,8 @@ enum err query_decode(struct query *query)
 		return first_query_decode(&query->first, body);
 	case MESSAGE_PORTS_QUERY:
 		return ports_query_decode(&query->ports, body);
+	case MESSAGE_PROFILES_QUERY:
+		return profiles_query_decode(&query->profiles, body);
 	case MESSAGE_NAMES_QUERY:
 		return names_query_decode(&query->names, body);
 	case MESSAGE_PARTY_QUERY:

@@ -77,6 +77,7 @@ struct query {
 		struct proof_query proof;
 		struct first_query first;
 		struct ports_query ports;
+		struct profiles_query profiles;
 		struct names_query names;
 		struct aircraft_query aircraft;
 		struct party_query party;

@@ -202,6 +202,9 @@ enum perch_err perch_prove_port(
 enum perch_err perch_ports(struct perch *client, uint64_t *request);
 enum perch_err perch_ports_after(struct perch *client, const char *prefix,
 	unsigned skip, uint64_t *request);
+/* The same for these ports' display names and telephone numbers. */
+enum perch_err perch_ask_profiles(struct perch *client, const char *prefix,
+	unsigned skip, uint64_t *request);
 /* Ask whose an aircraft is. */
 enum perch_err perch_aircraft(
 	struct perch *client, const char *aircraft, uint64_t *request);

@@ -90,6 +90,7 @@ enum perch_event_type {
 	PERCH_EVENT_FLIGHT_LOG, /* the answer to perch_ask_flight_log */
 	PERCH_EVENT_CERTIFIED,  /* a block and its certificate, as bytes */
 	PERCH_EVENT_PARTY,      /* the answer to perch_ask_party */
+	PERCH_EVENT_PROFILES,   /* the answer to perch_ask_profiles */
 };
 
 struct perch_event {
@@ -112,6 +113,7 @@ struct perch_event {
 		const struct perch_flight_log *flight_log;
 		const struct perch_proof *proof;
 		const struct perch_ports *ports;
+		const struct perch_profiles *profiles;
 		const struct perch_name_hints *names;
 		const struct perch_aircraft_owner *owner;
 		const struct perch_party_info *party;
