@@ -80,16 +80,24 @@ bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal)
 
 /* ---- compare a proposal with this command ---- */
 
+/* Return the option that sets a field: it has the field's name, or ends with it
+ * like --end-devices-since. NULL: the command has none. */
+static const char *option_of(const struct wallet *wallet, const char *field)
+{
+	for (const struct setting *own = wallet->command->settings;
+		own != NULL && own->name != NULL; own++) {
+		const char *dash = strrchr(own->name, '-');
+
+		if (strcmp(dash == NULL ? own->name : dash + 1, field) == 0)
+			return own->name;
+	}
+	return NULL;
+}
+
 static bool is_relative(const struct wallet *wallet, const char *option)
 {
-	const struct setting *own = wallet->command->settings;
+	const char *text = option == NULL ? NULL : wallet_text(wallet, option);
 
-	while (own != NULL && own->name != NULL &&
-		strcmp(own->name, option) != 0)
-		own++;
-	const char *text = own != NULL && own->name != NULL
-				   ? wallet_text(wallet, option)
-				   : NULL;
 	return text != NULL &&
 	       (text[0] == '+' || text[0] == '-' || strcmp(text, "now") == 0);
 }
@@ -119,11 +127,12 @@ static bool was_meant(const struct comparison *with,
 					       ESTIMATE_SLACK +
 						       ESTIMATE_FACTOR *
 							       with->blocks));
-	if (strcmp(field->type, "time") != 0 ||
-		!is_relative(wallet, field->name))
+
+	const char *option = option_of(wallet, field->name);
+	if (strcmp(field->type, "time") != 0 || !is_relative(wallet, option))
 		return false;
 
-	int64_t offset = wallet_time(wallet, field->name) - now;
+	int64_t offset = wallet_time(wallet, option) - now;
 	int64_t typed_at = (int64_t)value - offset;
 	bool is_near = typed_at >= now - JOIN_MS && typed_at <= now + SKEW_MS &&
 		       (offset <= SKEW_MS || (int64_t)value > now);
@@ -132,7 +141,7 @@ static bool was_meant(const struct comparison *with,
 	       (is_near || with->is_unbounded);
 }
 
-/* All operations with such a time or height have only numbers and texts. */
+/* All operations with such a time or height have no lists. */
 static bool is_same_op(const struct comparison *with, uint8_t kind,
 	struct view own, struct view other)
 {
@@ -153,6 +162,9 @@ static bool is_same_op(const struct comparison *with, uint8_t kind,
 		if (field->kind == SCHEMA_TEXT && !field->is_list) {
 			is_same = view_equal(wire_read_text(&a, 0, field->max),
 				wire_read_text(&b, 0, field->max));
+		} else if (field->kind == SCHEMA_BYTES && !field->is_list) {
+			is_same = view_equal(wire_read_bytes(&a, 0, field->max),
+				wire_read_bytes(&b, 0, field->max));
 		} else if (field->kind == SCHEMA_UINT && !field->is_list) {
 			uint64_t value = wire_read_uint(&b, field->max);
 

@@ -295,17 +295,25 @@ static _Noreturn void refuse_point(struct wallet *wallet, const char *name)
 
 /* A refused transaction is in a block, too. So a secret seed that was copied by
  * mistake must not be sent. */
-struct perch_key wallet_key(struct wallet *wallet, const char *name)
+bool wallet_parse_key(struct perch_key *out, const char *text)
 {
-	struct perch_key key;
 	struct key point;
 
-	if (perch_unhex(&key, sizeof(key), wallet_text(wallet, name)) !=
-		PERCH_OK)
-		refuse_key(wallet, name);
+	if (perch_unhex(&point, sizeof(point), text) != PERCH_OK ||
+		!key_is_valid(&point))
+		return false;
+	memcpy(out->bytes, point.bytes, KEY_SIZE);
+	return true;
+}
 
-	memcpy(point.bytes, key.bytes, KEY_SIZE);
-	if (!key_is_valid(&point))
+struct perch_key wallet_key(struct wallet *wallet, const char *name)
+{
+	const char *text = wallet_text(wallet, name);
+	struct perch_key key;
+
+	if (perch_unhex(&key, sizeof(key), text) != PERCH_OK)
+		refuse_key(wallet, name);
+	if (!wallet_parse_key(&key, text))
 		refuse_point(wallet, name);
 	return key;
 }

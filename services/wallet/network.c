@@ -93,15 +93,27 @@ static void check_needs(const struct wallet *wallet, unsigned needs)
 		wallet_refuse(wallet, "--genesis",
 			"which network? give its genesis file, or --config");
 
-	if ((needs & NEED_EVALUATOR) && !wallet->has_evaluator)
+	if ((needs & NEED_EVALUATOR) &&
+		wallet_text(wallet, "evaluator") == NULL)
 		wallet_refuse(wallet, "--evaluator",
 			"this needs the evaluator; give its "
 			"KEY@tcp://host:port");
 
-	if ((needs & NEED_KEY) && !wallet->has_key)
+	if ((needs & NEED_KEY) && wallet_text(wallet, "key") == NULL)
 		wallet_refuse(wallet, "--key",
 			"this is signed; give the wallet's key file "
 			"(perch-wallet key new)");
+}
+
+void wallet_read_genesis(
+	const struct wallet *wallet, struct perch_network *out, unsigned needs)
+{
+	char why[PERCH_WHY_MAX];
+
+	check_needs(wallet, needs);
+	if (perch_genesis_read(wallet_text(wallet, "genesis"), out, why) !=
+		PERCH_OK)
+		refuse(wallet, why);
 }
 
 size_t wallet_node(const struct wallet *wallet, const char *name)
@@ -147,11 +159,8 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 
 	wallet->has_key = wallet_text(wallet, "key") != NULL;
 	wallet->has_evaluator = wallet_text(wallet, "evaluator") != NULL;
-	check_needs(wallet, needs | (wallet->is_dry_run ? NEED_EVALUATOR : 0u));
-
-	if (perch_genesis_read(wallet_text(wallet, "genesis"), &network, why) !=
-		PERCH_OK)
-		refuse(wallet, why);
+	wallet_read_genesis(wallet, &network,
+		needs | (wallet->is_dry_run ? NEED_EVALUATOR : 0u));
 	wallet_select_chain(wallet, &network);
 	if (!wallet->has_key && !network.observers_anyone)
 		wallet_refuse(wallet, "--key",

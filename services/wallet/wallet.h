@@ -82,6 +82,8 @@ _Noreturn void wallet_refuse(
 
 /* ---- names.c ---- */
 
+/* Return false if a text is no public key. */
+bool wallet_parse_key(struct perch_key *out, const char *text);
 /* Read a setting that is a public key. Exit if it is malformed. */
 struct perch_key wallet_key(struct wallet *wallet, const char *name);
 
@@ -106,8 +108,11 @@ enum need {
 	NEED_EVERY_NODE = 8, /* connect to every node, not only to three */
 };
 
-/* Connect to the network. `needs`: values of enum need, or-ed. Exit if a
- * setting for one of these needs is missing. */
+/* Read the genesis. `needs`: values of enum need, or-ed. Exit if a setting for
+ * one of these needs is missing. */
+void wallet_read_genesis(
+	const struct wallet *wallet, struct perch_network *out, unsigned needs);
+/* Do that, and connect to the network. */
 void wallet_open(struct wallet *wallet, unsigned needs);
 /* Use the chain of the setting "chain". Exit if the genesis lacks it. */
 void wallet_select_chain(

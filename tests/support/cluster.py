@@ -451,6 +451,22 @@ class Cluster:
         set_line(self.wallet_conf(name), f'key = "{path}"')
         return self.public_key(name)
 
+    def add_device(self, company, name, role, until=None):
+        """Make a new wallet a device of `company`, with `name` as its label.
+        It has keys/NAME.key, and its settings are both in wallets/NAME.conf and
+        conf/NAME.conf. `until` is a time as the wallet takes it. Return the key."""
+        key = self.new_wallet(name)
+        shutil.copy(self.wallet_conf(name), self.conf(name))
+        request = self.wallet(name, "request-device", "--company", company)["request"]
+        self.wallet(
+            "alice",
+            "add-device",
+            request,
+            *("--role", role, "--until", until or "never", "--label", name),
+            *("--key", self.dir / "keys" / f"{company}.key"),
+        )
+        return key
+
     def try_wallet(self, name, command, *arguments):
         """Run perch-wallet --json. Return (exit code, stdout, stderr)."""
         return run(

@@ -46,5 +46,8 @@ enum qr_format qr_format(const char *path);
  * draw it in the terminal. Return the exit code, after printing what failed. */
 int qr_output(const struct wallet *wallet, const char *path,
 	const uint8_t *clearance, size_t size);
+/* The same for a short text. The terminal's code goes to standard error. */
+int qr_output_text(
+	const struct wallet *wallet, const char *path, const char *text);
 
 #endif

@@ -1,12 +1,14 @@
 /* wallet/print/policy.c -- the parts of a receipt about a port's rules and
  * prices.
  */
+#include "wallet/devices.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "gen/contract.h"
 #include "service/op_text.h"
 #include "service/output.h"
 
@@ -105,13 +107,36 @@ static void print_namesake(
 			wallet_format_time(until, old->until));
 }
 
+/* Return false if the former values are not those of a device. */
+static bool print_former_device(
+	const struct wallet *wallet, const struct perch_former *former)
+{
+	struct perch_party_key device = {0};
+	struct op_add_device op;
+	char prefix[64];
+
+	if (former->kind != PERCH_OP_ADD_DEVICE ||
+		op_add_device_decode(&op, view_of(former->body.data,
+						  former->body.size)) != ERR_OK)
+		return false;
+
+	memcpy(&device.key, &op.device, sizeof(device.key));
+	device.role = (unsigned)op.role;
+	device.until = (int64_t)op.until;
+	memcpy(device.label, op.label.data, op.label.size);
+	snprintf(prefix, sizeof(prefix), "  %s ",
+		wallet_localize(wallet, "replaced:"));
+	device_print(wallet, prefix, &device);
+	return true;
+}
+
 void policy_print_replaced(
 	const struct wallet *wallet, const struct perch_outcome *outcome)
 {
 	const struct perch_former *former = &outcome->former;
 	char text[OP_TEXT_SIZE];
 
-	if (outcome->has_former)
+	if (outcome->has_former && !print_former_device(wallet, former))
 		output_line("  %s %s",
 			outcome->code == 0
 				? wallet_localize(wallet, "replaced:")

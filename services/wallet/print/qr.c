@@ -1,5 +1,5 @@
-/* wallet/print/qr.c -- a clearance as a QR code: drawn in the terminal, or a
- * picture.
+/* wallet/print/qr.c -- a clearance or a join request as a QR code: drawn in the
+ * terminal, or a picture.
  *
  * The code has the clearance as base45 text: most readers return text, and
  * would change other bytes. It is black on white, whatever colours the terminal
@@ -77,9 +77,9 @@ static void draw(FILE *file, const QRcode *code)
 
 /* Draw the code, unless the terminal is too small for it. A pipe or a file is
  * never too small. */
-static int draw_if_it_fits(const struct wallet *wallet, const QRcode *code)
+static int draw_if_it_fits(
+	const struct wallet *wallet, FILE *file, const QRcode *code)
 {
-	FILE *file = wallet->json ? stderr : stdout;
 	int columns = width_of(code), rows = (columns + 1) / 2 + LINES_AFTER;
 	struct winsize size;
 	char text[512];
@@ -179,8 +179,21 @@ int qr_output(const struct wallet *wallet, const char *path,
 			size, CLEARANCE_QR_BYTES_MAX);
 		return print_refusal(wallet, text);
 	}
-	exit_code = path == NULL ? draw_if_it_fits(wallet, code)
+	exit_code = path == NULL ? draw_if_it_fits(wallet,
+					   wallet->json ? stderr : stdout, code)
 				 : write_picture(wallet, code, path);
+	QRcode_free(code);
+	return exit_code;
+}
+
+int qr_output_text(
+	const struct wallet *wallet, const char *path, const char *text)
+{
+	QRcode *code = QRcode_encodeString8bit(text, 0, QR_ECLEVEL_L);
+
+	CHECK(code != NULL);
+	int exit_code = path == NULL ? draw_if_it_fits(wallet, stderr, code)
+				     : write_picture(wallet, code, path);
 	QRcode_free(code);
 	return exit_code;
 }

@@ -12,3 +12,10 @@ int qr_output(const struct wallet *wallet, const char *path,
 			"headers, and build with -DPERCH_QR=ON"));
 	return EXIT_USAGE;
 }
+
+int qr_output_text(
+	const struct wallet *wallet, const char *path, const char *text)
+{
+	(void)text;
+	return path == NULL ? EXIT_GRANTED : qr_output(wallet, path, NULL, 0);
+}

@@ -1,0 +1,26 @@
+/* wallet/commands/renew_calendar.c -- `renew-calendar`: change the secret
+ * address of an operator's calendar.
+ */
+#include "wallet/wallet.h"
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	(void)wallet;
+	return perch_tx_renew_calendar(tx, 0) == PERCH_OK ? EXIT_GRANTED
+							  : EXIT_USAGE;
+}
+
+const struct command command_renew_calendar = {
+	.name = "renew-calendar",
+	.group = GROUP_KEYS,
+	.summary = "change the secret address of your calendar",
+	.doc = "Change the secret address of your company's calendar, at each "
+	       "web server of the network. The old address ends, and the desk "
+	       "shows the new one. The company's own key or a device with the "
+	       "role manage must sign this.",
+	.examples = "  perch-wallet renew-calendar --config alice.conf",
+	.granted = N_("the calendar has a new address; the desk shows it"),
+	.in_version_1 = N_("in protocol version 1, the address of a calendar "
+			   "cannot be changed"),
+	.write_tx = write_tx,
+};

@@ -1,0 +1,122 @@
+/* wallet/devices.c -- see devices.h. */
+#include "devices.h"
+
+#include <string.h>
+
+#include "service/output.h"
+#include "wire/wire.h"
+
+int devices_read(struct wallet *wallet, const struct perch_key *key,
+	const struct perch_party_info **out)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	wallet_await_evaluator(wallet);
+	if (perch_ask_party(wallet->client, key, &request) != PERCH_OK ||
+		!wallet_wait(wallet, request, &event))
+		return EXIT_UNKNOWN;
+	if (event.type != PERCH_EVENT_PARTY)
+		return wallet_print_failure(wallet, &event);
+	if (!event.party->has_party)
+		return wallet_print_not_found(wallet,
+			"no party has this key; a manager adds a device with "
+			"`perch-wallet add-device`");
+
+	*out = event.party;
+	return EXIT_GRANTED;
+}
+
+bool device_is_present(const struct perch_party_key *device)
+{
+	return device->role != PERCH_DEVICE_REMOVED &&
+	       device->role != PERCH_DEVICE_REPLACED;
+}
+
+const struct perch_party_key *devices_with_key(
+	const struct perch_party_info *party, const struct perch_key *key)
+{
+	for (size_t i = 0; i < party->keys_count; i++) {
+		if (memcmp(&party->keys[i].key, key, sizeof(*key)) == 0)
+			return &party->keys[i];
+	}
+	return NULL;
+}
+
+const struct perch_party_key *devices_find(const struct wallet *wallet,
+	const struct perch_party_info *party, const char *word)
+{
+	const struct perch_party_key *found = NULL;
+	struct perch_key key;
+	/* A device can choose the key of another one as its label. */
+	bool is_key = perch_unhex(&key, sizeof(key), word) == PERCH_OK;
+
+	for (size_t i = 0; word[0] != '\0' && i < party->keys_count; i++) {
+		const struct perch_party_key *device = &party->keys[i];
+
+		if (!device_is_present(device) ||
+			(is_key ? memcmp(&device->key, &key, sizeof(key))
+				: strcmp(device->label, word)) != 0)
+			continue;
+		if (found != NULL)
+			wallet_refuse(wallet, word,
+				"several devices have this label; name one by "
+				"its key from `perch-wallet devices`");
+		found = device;
+	}
+
+	if (found == NULL)
+		wallet_refuse(wallet, word,
+			"no device has this key or label; see `perch-wallet "
+			"devices`");
+	return found;
+}
+
+void device_print(const struct wallet *wallet, const char *prefix,
+	const struct perch_party_key *device)
+{
+	char key[2 * sizeof(device->key) + 1], label[sizeof(device->label)];
+	char when[64];
+	const char *end =
+		device->until == 0 ? N_("no end")
+		: device->until > perch_now() && device_is_present(device)
+			? N_("ends")
+			: NC_("device", "ended");
+
+	memcpy(label, device->label, sizeof(label));
+	text_make_plain(label);
+	output_line("%s%s  %-8s  %s%s%s%s%s", prefix,
+		perch_hex(key, &device->key, sizeof(device->key)),
+		perch_device_role_name(device->role),
+		wallet_localize(wallet, end), device->until == 0 ? "" : " ",
+		device->until == 0 ? ""
+				   : wallet_format_time(when, device->until),
+		label[0] == '\0' ? "" : "  ", label);
+}
+
+const char *device_read_label(const struct wallet *wallet)
+{
+	const char *label = options_text(&wallet->options, "label");
+
+	if (label != NULL && (strlen(label) > PERCH_LABEL_MAX ||
+				     !text_is_plain(view_text(label))))
+		wallet_refuse(wallet, "--label",
+			"a label is up to 64 bytes of UTF-8, without control "
+			"characters");
+	return label;
+}
+
+int64_t devices_read_since(const struct wallet *wallet, const char *name)
+{
+	const char *text = wallet_text(wallet, name);
+
+	if (text != NULL && strcmp(text, "all") == 0)
+		return 0;
+
+	int64_t since = wallet_time(wallet, name);
+	if (since < 0 || since > perch_now())
+		wallet_refuse(wallet, name,
+			"expected a time before the theft, like -2h or "
+			"2026-01-31T08:30, or the word all");
+	return since;
+}

@@ -1,0 +1,91 @@
+"""tests/system/test_wallet_devices.py -- the wallet and the packages manage a
+company's devices, and work with a device's key."""
+
+from datetime import datetime, timezone
+
+import pytest
+
+from cluster import BIN, Cluster, run
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=1) as started:
+        yield started
+
+
+def says(cluster, name, *words, code=0):
+    """Run the wallet, and return what it prints for people."""
+    got, out, err = run(BIN / "perch-wallet", *words, "--config", cluster.wallet_conf(name))
+    assert got == code, out + err
+    return out + err
+
+
+def devices(cluster, company):
+    """Return {label: (role, end)}. The evaluator knows the company by its key."""
+    rows = cluster.wallet(company, "devices")["devices"]
+    return {row["label"]: (row["role"], row["until"]) for row in rows}
+
+
+def test_a_device_joins_changes_and_leaves(cluster):
+    label, end, end_ms = "葵の 100% phone.", "2099-01-01T00:00:00Z", 4070908800000
+    key = cluster.new_wallet("aoi")
+    code, request, err = run(
+        *(BIN / "perch-wallet", "request-device", "--company", "Alice", "--label", label),
+        *("--key", cluster.dir / "keys/aoi.key", "--genesis", cluster.dir / "genesis.zpl"),
+    )
+    assert code == 0 and "whole network" in err
+    request = request.strip()
+
+    assert "needs a role" in says(cluster, "alice", "add-device", request, code=2)
+    assert "copy all" in says(cluster, "alice", "add-device", request[:150], code=2)
+    assert "consent" in says(cluster, "bob", "add-device", request, "--role", "fly", code=1)
+    assert "no such role" in says(
+        cluster, "alice", "add-device", request, "--role", "control", code=1
+    )
+    link = "https://perch.example/desk/#join=" + request
+    cluster.wallet("alice", "add-device", link, "--role", "fly", "--until", end)
+    assert devices(cluster, "alice")[label] == ("fly", end_ms)
+
+    # A change keeps what it does not name, also if it repeats the request.
+    assert f"replaced: {key}  fly" in says(cluster, "alice", "add-device", label, "--role", "book")
+    cluster.wallet("alice", "add-device", key, "--label", "aoi")
+    cluster.wallet("alice", "add-device", request, "--role", "manage")
+    assert devices(cluster, "alice")["aoi"] == ("manage", end_ms)
+    cluster.wallet("alice", "add-device", "aoi", "--until", "never")
+    assert devices(cluster, "alice")["aoi"] == ("manage", 0)
+
+    twin = cluster.add_device("alice", "twin", "fly")
+    cluster.wallet("alice", "add-device", twin, "--label", "aoi")
+    assert "several devices" in says(cluster, "alice", "remove-device", "aoi", code=2)
+    cluster.wallet("alice", "remove-device", twin)
+    assert key in says(cluster, "alice", "remove-device", "aoi")
+    assert f"{key}  removed" in says(cluster, "alice", "devices")
+    assert "make a new key" in says(
+        cluster, "alice", "add-device", request, "--role", "fly", code=1
+    )
+    cluster.wallet("alice", "renew-calendar")
+
+
+def test_the_authority_ends_the_devices_of_a_thief(cluster):
+    keys = [cluster.new_wallet(name) for name in ("carol", "carol2", "carol3")]
+    cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", keys[0])
+    cluster.add_device("carol", "old", "fly")
+    cluster.add_device("carol", "thief", "manage")
+    old, thief = (row["since"] for row in cluster.wallet("carol", "devices")["devices"])
+    assert old < thief
+
+    replace = ("replace-key", "--party", keys[0], "--by", keys[1])
+    assert "devices stay" in says(cluster, "authority", *replace)
+    assert devices(cluster, "carol2")["thief"] == ("manage", 0)
+
+    since = datetime.fromtimestamp(thief // 1000, timezone.utc).strftime(
+        f"%FT%T.{thief % 1000:03}+00:00"
+    )
+    replace = ("replace-key", "--party", keys[1], "--by", keys[2])
+    cluster.wallet("authority", *replace, "--end-devices-since", since)
+    now = devices(cluster, "carol3")
+    assert (now["old"][0], now["thief"][0]) == ("fly", "removed")
+
+    cluster.wallet("authority", "end-devices", "--party", keys[2], "--since", "all")
+    assert devices(cluster, "carol3")["old"][0] == "removed"
