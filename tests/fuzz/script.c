@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/random.h"
 #include "contract/invariants.h"
+#include "contract/keys.h"
 #include "contract/rule_changes.h"
 #include "crypto/merkle.h"
 #include "gen/table.h"
@@ -159,6 +160,8 @@ static struct op write_likely(struct script *script, uint8_t kind, uint8_t *out)
 		.now = state_time(script->state),
 		.keys = keys,
 		.key_count = KEYS,
+		.network = &script_genesis()->network,
+		.party_name = view_text("party"),
 		.draw = draw,
 		.context = &random,
 	};
@@ -274,6 +277,21 @@ static uint8_t likely_signer(const struct script *script)
 	return script->serial % 2 == 0 ? 5 : 6;
 }
 
+/* Return the key of a party's device, valid or not, or its own if it has none.
+ */
+static struct key some_device(const struct script *script, struct key own)
+{
+	static struct record_account account;
+	uint32_t party;
+
+	if (!state_party_number(script->state, &own, &party))
+		return own;
+	state_account(script->state, party, &account);
+	if (account.keys_count == 0)
+		return own;
+	return account.keys[script->serial % account.keys_count].key;
+}
+
 static void count_applied(struct script *script, const struct tx *tx,
 	const struct receipt *receipt)
 {
@@ -356,6 +374,8 @@ static void execute(struct script *script)
 
 	script->serial++;
 	tx.wallet = key_of(who & 0x70 ? likely_signer(script) : who % 9);
+	if (who % 4 == 3)
+		tx.wallet = some_device(script, tx.wallet);
 	tx.mode = who / 8 % 2;
 	tx.valid_until =
 		(uint64_t)state_time(script->state) + (who < 0xf0 ? 1000 : 0);

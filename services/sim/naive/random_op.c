@@ -6,17 +6,20 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/keys.h"
 #include "contract/limits.h"
 #include "gen/table.h"
 #include "random_policy.h"
 
-enum { MINUTE_MS = 60 * 1000, NUMBERS = 35, TEXTS = 9 };
+enum { MINUTE_MS = 60 * 1000, NUMBERS = 38, TEXTS = 12 };
 
 struct sample {
 	const struct op_source *source;
 	struct record_reservation about;
 	struct id partner; /* another reservation, which `join` names */
 	struct record_port port;
+	const struct keypair *device;
+	struct signature consent;
 	struct {
 		const char *name;
 		uint64_t value;
@@ -27,6 +30,17 @@ struct sample {
 	} texts[TEXTS];
 	struct wire_writer writer;
 };
+
+const struct keypair *random_device(size_t number)
+{
+	static struct keypair pairs[RANDOM_DEVICES];
+	uint8_t seed[32] = {(uint8_t)(number + 1), 'd'};
+
+	CHECK(number < RANDOM_DEVICES);
+	if (pairs[number].secret[0] == 0) /* a secret begins with its seed */
+		keypair_from_seed(&pairs[number], seed);
+	return &pairs[number];
+}
 
 static uint64_t draw(const struct sample *s, uint64_t bound)
 {
@@ -98,9 +112,25 @@ static void choose_numbers(struct sample *s)
 		add_number(s, times[i], draw(s, 4) * MINUTE_MS);
 }
 
+/* Choose a device, a low number more often, and how long it lasts. Only the
+ * operations on devices call this, so the others draw the same values. */
+static void choose_device(struct sample *s)
+{
+	uint64_t now = (uint64_t)s->source->now;
+
+	s->device = random_device(draw(s, 1 + draw(s, RANDOM_DEVICES)));
+	if (s->source->network != NULL)
+		consent_sign(&s->consent, s->device, s->source->network,
+			s->source->party_name);
+	add_number(s, "role", 1 + draw(s, 4));
+	add_number(s, "since", now - draw(s, 30) * MINUTE_MS);
+	add_number(s, "until", draw(s, 2) * (now + draw(s, 90) * MINUTE_MS));
+}
+
 static void choose_texts(struct sample *s)
 {
 	static const char *const serials[] = {"", "X1", "X2", "X3"};
+	static const char *const telephones[] = {"+81 3-1234", "+1", "", "110"};
 	static const char *const misspelled[] = {
 		"x1", "X-2", "\uff38\uff13", "X/3"};
 	const struct state *state = s->source->state;
@@ -130,6 +160,9 @@ static void choose_texts(struct sample *s)
 		{"name", view_text(serials[1 + draw(s, 3)])},
 		{"group", pads[0].group},
 		{"reason", view_text(draw(s, 4) ? "ice" : "")},
+		{"label", aircraft},
+		{"display_name", other.name},
+		{"telephone", view_text(telephones[other.name.size % 4])},
 	};
 	memcpy(s->texts, texts, sizeof(texts));
 }
@@ -195,6 +228,10 @@ static struct view bytes_of(const struct sample *s,
 	const struct key *keys = s->source->keys;
 	const struct state *state = s->source->state;
 
+	if (strcmp(field->name, "device") == 0 && draw(s, 16) != 0)
+		return view_of(&s->device->key, KEY_SIZE);
+	if (strcmp(field->name, "consent") == 0 && draw(s, 8) != 0)
+		return view_of(&s->consent, SIGNATURE_SIZE);
 	if (strcmp(field->name, "node") == 0 && draw(s, 8) != 0) {
 		state_node_at(state, draw(s, state_node_count(state)), node);
 		return view_of(&node->key, KEY_SIZE);
@@ -299,6 +336,8 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 	if (kind == OP_JOIN)
 		choose_partner(&s);
 	choose_numbers(&s);
+	if (kind >= OP_ADD_DEVICE && kind <= OP_END_DEVICES)
+		choose_device(&s);
 	choose_texts(&s);
 	write_rule(&s, rule);
 	size = wire_write_end(&s.writer);

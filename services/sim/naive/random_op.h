@@ -16,10 +16,17 @@ struct op_source {
 	time_ms now;            /* time of the next block */
 	const struct key *keys; /* keys of parties and nodes */
 	size_t key_count;
+	/* NULL, or the network in which devices consent to join this party. */
+	const struct hash *network;
+	struct view party_name;
 	/* Return a random number below `bound`. */
 	uint64_t (*draw)(void *context, uint64_t bound);
 	void *context;
 };
+
+/* Return a key that random operations add as a device, or remove. */
+enum { RANDOM_DEVICES = 48 };
+const struct keypair *random_device(size_t number);
 
 /* Return the operation that usually comes next for a reservation: `reserve` if
  * the state does not have it, then `confirm`, `request_clearance`, `clear`, and

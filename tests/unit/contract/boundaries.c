@@ -112,22 +112,23 @@ static uint64_t register_port(const struct key *controller)
 
 TEST(a_block_has_room_for_a_limited_effort)
 {
-	const struct key *keys[] = {&node_keys(10)->key, &node_keys(11)->key};
+	const struct key *key = &node_keys(20)->key;
 	int changes = 0;
 
 	assert_int_equal(
-		register_party(AUTHORITY, keys[0], "south", ROLE_CONTROLLER),
-		0);
+		register_party(AUTHORITY, key, "south", ROLE_CONTROLLER), 0);
 	next_block(1);
-	while (replace_key(keys[changes % 2], keys[(changes + 1) % 2]) == 0)
-		assert_in_range(++changes, 1, 5000);
+	while (replace_key(key, &node_keys(21 + changes)->key) == 0) {
+		key = &node_keys(21 + changes)->key;
+		assert_in_range(++changes, 1, 40);
+	}
 	assert_int_equal(register_party(AUTHORITY, &node_keys(12)->key, "late",
 				 ROLE_OBSERVER),
 		REFUSAL_FULL);
-	assert_int_equal(register_port(keys[changes % 2]), REFUSAL_FULL);
+	assert_int_equal(register_port(key), REFUSAL_FULL);
 
 	next_block(1);
-	assert_int_equal(register_port(keys[changes % 2]), 0);
+	assert_int_equal(register_port(key), 0);
 	assert_int_equal(reserve_soon(ALICE, "south"), REFUSAL_HORIZON);
 }
 

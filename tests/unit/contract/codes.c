@@ -533,9 +533,10 @@ TEST(upgrades_and_keys)
 	assert_int_equal(replace_key(alice, alice), REFUSAL_EXISTS);
 	assert_int_equal(
 		replace_key(alice, &node_keys(0)->key), REFUSAL_EXISTS);
-	for (int i = 0; i < 4; i++) {
-		assert_int_equal(replace_key(alice, &fresh), 0);
-		assert_int_equal(replace_key(&fresh, alice), 0);
+	for (int i = 0; i < 8; i++) {
+		assert_int_equal(
+			replace_key(alice, &node_keys(20 + i)->key), 0);
+		alice = &node_keys(20 + i)->key;
 	}
 	assert_int_equal(replace_key(alice, &fresh), REFUSAL_FULL);
 }
@@ -833,7 +834,7 @@ TEST(a_full_aircraft)
 static size_t count_declared(uint64_t kind)
 {
 	const char *at = schema_of_op((uint8_t)kind)->refusals;
-	size_t words = 2; /* refusals of all operations: `role`, `malformed` */
+	size_t words = 3; /* `role`, `device_role` and `malformed` */
 
 	for (; *at != '\0'; at++)
 		words += at[0] == ' ' && at[1] > ' ';
@@ -845,6 +846,8 @@ static bool is_in_force(uint64_t kind, int code)
 {
 	if (kind == OP_JOIN && code == REFUSAL_PAD_CLOSED)
 		return test_protocol() >= 2;
+	if (code == REFUSAL_DEVICE_ROLE)
+		return false; /* unit_devices tries each operation and role */
 	return op_find(kind)->since <= test_protocol() &&
 	       code <= last_refusal();
 }

@@ -12,6 +12,7 @@
 
 #include "base/random.h"
 #include "sim/naive/random_policy.h"
+#include "sim/naive/account.h"
 #include "sim/naive/bill.h"
 #include "sim/naive/flight.h"
 #include "sim/naive/list.h"
@@ -28,7 +29,7 @@ static const enum refusal frequent[] = {REFUSAL_ROLE,
 	REFUSAL_NOT_OWNER, REFUSAL_VERSION, REFUSAL_QUOTA, REFUSAL_ROLLED_BACK,
 	REFUSAL_AIRCRAFT_TAKEN, REFUSAL_PORT_RULE, REFUSAL_BAD_RULE,
 	REFUSAL_UNKNOWN_RULE, REFUSAL_AUTHORITY_RULE, REFUSAL_CURRENCY,
-	REFUSAL_MEASURED};
+	REFUSAL_MEASURED, REFUSAL_DEVICE_ROLE};
 
 static const struct state_limits limits = {
 	.ports_max = 8,
@@ -64,13 +65,14 @@ struct test_run {
 
 __typeof__(signature_make) __real_signature_make, __wrap_signature_make;
 
-/* The contract verifies only the votes in a `slash`. Signing transactions and
- * blocks, too, would take a third of the time. */
+/* The contract verifies only the votes in a `slash`, and a device's consent.
+ * Signing transactions and blocks, too, would take a third of the time. */
 void __wrap_signature_make(struct signature *out, const struct keypair *pair,
 	const char *type, const struct hash *network, struct view body)
 {
 	*out = (struct signature){{0}};
-	if (strcmp(type, message_name(MESSAGE_PRECOMMIT)) == 0)
+	if (strcmp(type, message_name(MESSAGE_PRECOMMIT)) == 0 ||
+		strcmp(type, "consent") == 0)
 		__real_signature_make(out, pair, type, network, body);
 }
 
@@ -246,7 +248,9 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 			 kind != OP_SET_ENGINE && kind != OP_SET_TIME &&
 			 kind != OP_REGISTER_AIRCRAFT &&
 			 kind != OP_DESCRIBE_AIRCRAFT && draw(t, 8)) ||
-		 ((kind == OP_DEPARTED || kind == OP_LANDED) && draw(t, 8)));
+		 ((kind == OP_DEPARTED || kind == OP_LANDED ||
+			  kind == OP_REMOVE_DEVICE) &&
+			 draw(t, 8)));
 	return kind;
 }
 
@@ -726,6 +730,37 @@ static enum who write_flight_tx(struct test_run *t)
 	return who;
 }
 
+/* Let an operator or a port add a device, or change one. */
+static void put_device(struct test_run *t)
+{
+	static const enum who parties[] = {ALICE, BOB, TOWER, WEST_TOWER};
+	enum who who = parties[draw(t, 4)];
+	struct op_source source = source_of(t);
+	struct id none = {{0}};
+
+	source.network = &t->genesis->network;
+	source.party_name = naive_party(&t->naive, &keys_of(who)->key)->name;
+	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, 0);
+	uint8_t body[OP_BODY_BYTES_MAX];
+	size_t size = random_op(&source, OP_ADD_DEVICE, &none, body);
+	memcpy(t->builder.bodies[0], body, size);
+	add_encoded_op(&t->builder, OP_ADD_DEVICE, size);
+	assert_int_equal(
+		pool_put(&t->fixture, &t->builder, who, t->genesis), ERR_OK);
+}
+
+/* Return the party's own key or, now and then, that of one of its devices. A
+ * block must leave out a device that was removed or has ended. */
+static const struct keypair *some_key_of(struct test_run *t, enum who who)
+{
+	const struct keypair *pair = random_device(draw(t, RANDOM_DEVICES));
+	const struct naive_device *device = naive_device(&t->naive, &pair->key);
+
+	return device != NULL && key_equal(&device->owner, &keys_of(who)->key)
+		       ? pair
+		       : keys_of(who);
+}
+
 static void fill_block(struct test_run *t)
 {
 	if (t->ops >= t->upgrade_from &&
@@ -739,14 +774,18 @@ static void fill_block(struct test_run *t)
 		put_weight(t);
 	if (draw(t, 10) == 0)
 		put_report(t);
+	if (draw(t, 10) == 0)
+		put_device(t);
 	for (uint64_t i = draw(t, TXS); i > 0; i--) {
 		enum who who = t->write_tx(t);
-		t->builder.tx.wallet = keys_of(who)->key;
+		const struct keypair *signer = some_key_of(t, who);
+
+		t->builder.tx.wallet = signer->key;
 		while (who <= CAROL && t->builder.tx.ops_count < 8 &&
 			draw(t, 2))
 			insert_own_op(t);
-		assert_int_equal(
-			pool_put(&t->fixture, &t->builder, who, t->genesis),
+		assert_int_equal(pool_put_signed(&t->fixture, &t->builder,
+					 signer, t->genesis),
 			ERR_OK);
 	}
 }

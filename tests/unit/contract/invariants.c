@@ -154,16 +154,22 @@ struct stage {
 	time_ms now;
 };
 
-static struct stage *stage_open(void)
+static struct stage *stage_open_with(uint8_t protocol_version)
 {
 	struct stage *s = calloc(1, sizeof(*s));
 
 	assert_non_null(s);
 	s->genesis = genesis_new();
+	s->genesis->protocol_version = protocol_version;
 	s->genesis->parties[0].tier = 1;
 	chain_fixture_open(&s->fixture, s->genesis, &state_limits_small);
 	s->now = T0;
 	return s;
+}
+
+static struct stage *stage_open(void)
+{
+	return stage_open_with(test_protocol());
 }
 
 static void stage_close(struct stage *s)
@@ -543,10 +549,11 @@ TEST(blocks_of_a_new_key)
 	stage_close(s);
 }
 
-/* The state after the block knows the signer's key as that of another party. */
+/* The state after the block knows the signer's key as that of another party.
+ * Only protocol version 1 gives a replaced key to somebody else. */
 TEST(blocks_of_a_key_that_changes_its_party)
 {
-	struct stage *s = stage_open();
+	struct stage *s = stage_open_with(1);
 	struct op_replace_key away = {
 		keys_of(ALICE)->key, keys_of(UNKNOWN_KEY)->key};
 	struct op_replace_key over = {keys_of(OBSERVER)->key, away.party};

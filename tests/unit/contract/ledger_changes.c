@@ -28,9 +28,11 @@ TEST(an_operator_has_a_new_key)
 	struct id id = granted_id();
 	assert_int_equal(reserve_wait(BOB, "east", "a", at, at + HOUR), 0);
 	assert_sound();
-	assert_int_equal(replace_key(&keys_of(BOB)->key, fresh), 0);
+	assert_int_equal(
+		replace_key(&keys_of(BOB)->key, &node_keys(20)->key), 0);
 	assert_sound();
-	assert_int_equal(replace_key(fresh, &keys_of(BOB)->key), 0);
+	assert_int_equal(
+		replace_key(&node_keys(20)->key, &node_keys(21)->key), 0);
 	assert_int_equal(replace_key(&keys_of(ALICE)->key, fresh), 0);
 	assert_sound();
 	assert_true(state_reservation(f->memory.state, &id, &record));
@@ -171,8 +173,8 @@ TEST(one_key_changes_nothing)
 	assert_int_equal(set_approvals(AUTHORITY_2, 3), REFUSAL_TOO_FEW_KEYS);
 	assert_int_equal(set_approvals(AUTHORITY_2, 1), REFUSAL_APPROVALS);
 	assert_int_equal(set_approvals(AUTHORITY, 1), 0);
-	assert_int_equal(replace_key(&fresh, alice), 0);
-	assert_true(is_party(alice));
+	assert_int_equal(replace_key(&fresh, &node_keys(20)->key), 0);
+	assert_true(is_party(&node_keys(20)->key));
 	assert_sound();
 }
 

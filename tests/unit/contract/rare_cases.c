@@ -194,7 +194,7 @@ TEST(replaced_keys_wait_in_a_bounded_list)
 	assert_int_equal(code_at(0), REFUSAL_FULL);
 	assert_true(count >= RECORD_REKEYS_KEYS_MAX);
 	next_block(SECOND);
-	GRANTED(replace_key(key, &keys_of(BOB)->key));
+	GRANTED(replace_key(key, &node_keys(9)->key));
 }
 
 /* Give X1 as many further landings in the air as one transaction can book. */

@@ -146,10 +146,13 @@ TEST(one_key)
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", T0 + HOUR,
 		T0 + 2 * HOUR, "", 0, MOVEMENT_ANY);
 	assert_int_equal(submit(), REFUSAL_ROLE);
-	assert_int_equal(replace_key(bob, alice), REFUSAL_EXISTS);
+	bool retires = test_protocol() >= 2;
+	assert_int_equal(replace_key(bob, alice),
+		retires ? REFUSAL_KEY_RETIRED : REFUSAL_EXISTS);
 
 	assert_int_equal(finish(&key, alice), PORTS - 1);
-	assert_int_equal(replace_key(bob, alice), REFUSAL_GRANTED);
+	assert_int_equal(replace_key(bob, alice),
+		retires ? REFUSAL_KEY_RETIRED : REFUSAL_GRANTED);
 	finish(&key, alice);
 }
 

@@ -1,0 +1,277 @@
+/* tests/unit/contract/devices.c -- what a device may sign, and what belongs to
+ * its party. The folder ops has the refusals of the operations on devices. */
+#include "unit/fixtures/device_ops.h"
+
+#include "contract/invariants.h"
+
+AROUND_EACH(ledger_open, ledger_close);
+
+/* The signers of the table: an operator's own key and its devices, then a
+ * port's. */
+static const struct {
+	enum who party;
+	enum device_role role; /* 0: the party's own key */
+} signers[] = {
+	{ALICE, 0},
+	{ALICE, DEVICE_MANAGE},
+	{ALICE, DEVICE_BOOK},
+	{ALICE, DEVICE_FLY},
+	{TOWER, 0},
+	{TOWER, DEVICE_MANAGE},
+	{TOWER, DEVICE_CONTROL},
+};
+enum { SIGNERS = sizeof(signers) / sizeof(signers[0]) };
+
+/* A letter for each signer that may sign the operation, else a dot. The own
+ * key is o; m, b, f and c are the roles. */
+static const char *const rights[OP_LAST + 1] = {
+	[OP_LEND_AIRCRAFT] = "om.....",
+	[OP_DESCRIBE_PARTY] = "om.....",
+	[OP_RENEW_CALENDAR] = "om.....",
+	[OP_RESERVE] = "omb....",
+	[OP_RESERVATION] = "omb....",
+	[OP_CONFIRM] = "omb....",
+	[OP_AMEND] = "omb....",
+	[OP_CANCEL] = "omb....",
+	[OP_JOIN] = "omb....",
+	[OP_SPLIT] = "omb....",
+	[OP_REGISTER_AIRCRAFT] = "omb....",
+	[OP_DESCRIBE_AIRCRAFT] = "omb....",
+	[OP_REQUEST_CLEARANCE] = "ombf...",
+	[OP_ABORT_TAKE_OFF] = "ombf...",
+	[OP_LEAVE_EARLY] = "ombf...",
+	[OP_EXTEND] = "ombf...",
+	[OP_DECLARE_EMERGENCY] = "ombf...",
+	[OP_END_FLIGHT] = "ombf...",
+	[OP_GO_AROUND] = "ombfomc",
+	[OP_ADD_DEVICE] = "om..om.",
+	[OP_REMOVE_DEVICE] = "om..om.",
+	[OP_DESCRIBE_PORT] = "....om.",
+	[OP_SET_LOCATION] = "....om.",
+	[OP_SET_LOCAL_TIME] = "....om.",
+	[OP_SET_HOURS] = "....om.",
+	[OP_SET_HOLIDAYS] = "....om.",
+	[OP_SET_PORT_RULE] = "....om.",
+	[OP_SET_PRICE] = "....om.",
+	[OP_SET_NOTICE] = "....om.",
+	[OP_CLOSE_PAD] = "....omc",
+	[OP_OPEN_PAD] = "....omc",
+	[OP_REPORT_UNUSABLE] = "....omc",
+	[OP_REVOKE] = "....omc",
+	[OP_VACATED] = "....omc",
+	[OP_CLEAR] = "....o.c",
+	[OP_DEPARTED] = "....o.c",
+	[OP_LANDED] = "....o.c",
+	[OP_STAYED] = "....o.c",
+	[OP_PARKED] = "....o.c",
+	[OP_REPORT_WEATHER] = "....o.c",
+	[OP_REGISTER_PARTY] = ".......",
+	[OP_REGISTER_PORT] = ".......",
+	[OP_REPLACE_KEY] = ".......",
+	[OP_END_DEVICES] = ".......",
+	[OP_SET_PARTY] = ".......",
+	[OP_GRANT_TIER] = ".......",
+	[OP_SET_PORT] = ".......",
+	[OP_TERMINATE] = ".......",
+	[OP_SET_LIMITS] = ".......",
+	[OP_SET_NODE] = ".......",
+	[OP_RESET_NODES] = ".......",
+	[OP_SET_WEIGHT] = ".......",
+	[OP_SET_ENGINE] = ".......",
+	[OP_SET_TIME] = ".......",
+	[OP_SET_APPROVALS] = ".......",
+	[OP_WITHDRAW] = ".......",
+	[OP_UPGRADE] = ".......",
+	[OP_SIGNAL_VERSION] = ".......",
+	[OP_SIGNAL_ENGINES] = ".......",
+	[OP_SLASH] = ".......",
+};
+
+/* Sign an operation with an empty body. Rights are checked before the body is
+ * read, so `malformed` means that the signer has the right. */
+static uint64_t try_kind(int signer, uint64_t kind)
+{
+	struct tx_builder *builder = signers[signer].role == 0
+					     ? new_tx(signers[signer].party, 0)
+					     : phone_tx(signer);
+
+	builder->bodies[0][0] = 0x90;
+	add_encoded_op(builder, kind, 1);
+	return submit_op();
+}
+
+static uint64_t expected_code(const char *row, int signer)
+{
+	int own = signers[signer].party == ALICE ? 0 : 4;
+
+	if (row[signer] != '.')
+		return REFUSAL_MALFORMED;
+	return row[own] == '.' ? REFUSAL_ROLE : REFUSAL_DEVICE_ROLE;
+}
+
+TEST(every_operation_with_every_role)
+{
+	for (int i = 0; i < SIGNERS; i++) {
+		if (signers[i].role != 0)
+			assert_int_equal(add_device(signers[i].party, i,
+						 signers[i].role),
+				0);
+	}
+
+	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
+		/* A later operation gets its row when version 2 is frozen. */
+		if (rights[kind] == NULL && kind > OP_RENEW_CALENDAR)
+			continue;
+		for (int i = 0; i < SIGNERS; i++) {
+			uint64_t code = try_kind(i, kind);
+
+			if (code != expected_code(rights[kind], i))
+				fail_msg("%s by signer %d: %s",
+					op_find(kind)->name, i,
+					refusal_name((enum refusal)code));
+		}
+	}
+}
+
+TEST(reservations_and_quota_belong_to_the_party)
+{
+	struct record_reservation record;
+
+	for (int i = 1; i <= 3; i++)
+		assert_int_equal(add_device_named(new_tx(CAROL, TX_MODE_ALL),
+					 phone(i), "carol", DEVICE_BOOK, 0),
+			0);
+
+	add_reservation(phone_tx(1), "east");
+	assert_int_equal(submit_op(), 0);
+	struct id first = granted_id();
+	assert_true(state_reservation(f->memory.state, &first, &record));
+	assert_true(key_equal(&record.operator_key, &keys_of(CAROL)->key));
+	add_reservation(phone_tx(2), "east");
+	assert_int_equal(submit_op(), 0);
+	add_reservation(phone_tx(3), "west");
+	assert_int_equal(submit_op(), REFUSAL_QUOTA);
+
+	assert_int_equal(remove_device(CAROL, &phone(1)->key), 0);
+	assert_int_equal(cancel(BOB, &first), REFUSAL_NOT_OWNER);
+	add_cancel(phone_tx(3), &first);
+	assert_int_equal(submit_op(), 0);
+}
+
+TEST(a_pilot_lands_after_the_company_has_a_new_key)
+{
+	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
+	assert_int_equal(add_device(ALICE, 2, DEVICE_FLY), 0);
+	struct flight_plan flight = take_off();
+
+	assert_int_equal(remove_device(ALICE, &phone(2)->key), 0);
+	assert_int_equal(replace_key(&keys_of(ALICE)->key, &phone(9)->key), 0);
+	next_block(flight.lands - f->now);
+
+	struct op_request_clearance request = {
+		flight.arrival, 1, view_text("X1")};
+	ADD_OP(phone_tx(2), op_request_clearance, &request);
+	assert_int_equal(submit(), REFUSAL_ROLE);
+	ADD_OP(phone_tx(1), op_request_clearance, &request);
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(
+		clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL), 0);
+	ADD_OP(phone_tx(1), op_declare_emergency,
+		&(struct op_declare_emergency){flight.arrival});
+	assert_int_equal(submit_op(), 0);
+}
+
+TEST(a_device_ends_at_its_time_and_can_get_more)
+{
+	assert_int_equal(add_device_named(new_tx(ALICE, TX_MODE_ALL), phone(1),
+				 "alice", DEVICE_BOOK, f->now + MINUTE),
+		0);
+	next_block(MINUTE - 1);
+	assert_true(may_send(1));
+	next_block(1);
+	assert_false(may_send(1));
+	add_reservation(phone_tx(1), "east");
+	assert_int_equal(submit(), REFUSAL_ROLE);
+
+	assert_int_equal(add_device(ALICE, 1, DEVICE_BOOK), 0);
+	assert_true(may_send(1));
+}
+
+TEST(a_removal_also_ends_the_rest_of_its_own_transaction)
+{
+	assert_int_equal(add_device(ALICE, 1, DEVICE_MANAGE), 0);
+
+	struct tx_builder *builder = phone_tx(1);
+	builder->tx.mode = TX_MODE_EACH;
+	ADD_OP(builder, op_remove_device,
+		&(struct op_remove_device){phone(1)->key});
+	add_reservation(builder, "east");
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(f->result.receipt.ops[1].code, REFUSAL_DEVICE_ROLE);
+}
+
+TEST(a_suspended_party_can_still_remove_a_stolen_device)
+{
+	struct op_set_party suspend = {keys_of(ALICE)->key, 100, 0};
+
+	assert_int_equal(add_device(ALICE, 1, DEVICE_BOOK), 0);
+	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_set_party, &suspend);
+	assert_int_equal(submit_op(), 0);
+	add_reservation(phone_tx(1), "east");
+	assert_int_equal(submit(), REFUSAL_SUSPENDED);
+	assert_int_equal(remove_device(ALICE, &phone(1)->key), 0);
+}
+
+/* Each device would otherwise get half of what the one before has left. */
+TEST(all_keys_of_a_party_have_one_share_of_the_replay_cache)
+{
+	struct state_limits limits = state_limits_small;
+
+	limits.replay_cache_max = 40;
+	ledger_restart(&limits);
+	assert_int_equal(add_device(ALICE, 1, DEVICE_BOOK), 0);
+	assert_int_equal(add_device(ALICE, 2, DEVICE_BOOK), 0);
+	for (int i = 0; i < 17; i++) {
+		add_reservation(phone_tx(1), "south");
+		assert_int_equal(submit(), 0);
+	}
+	assert_int_equal(remove_device(ALICE, &phone(1)->key), 0);
+
+	add_reservation(phone_tx(2), "south");
+	assert_int_equal(submit(), REFUSAL_FULL);
+	assert_int_equal(reserve(BOB, "east", "a", f->now, f->now + HOUR), 0);
+}
+
+TEST(a_party_has_a_limit_of_replaced_keys)
+{
+	struct key key = keys_of(OBSERVER)->key;
+
+	for (int i = 0; i < REPLACED_KEYS_MAX; i++) {
+		next_block(1);
+		assert_int_equal(replace_key(&key, &phone(i)->key), 0);
+		key = phone(i)->key;
+	}
+	next_block(1);
+	assert_int_equal(replace_key(&key, &phone(200)->key), REFUSAL_FULL);
+	assert_int_equal(replace_key(&keys_of(BOB)->key, &phone(200)->key), 0);
+	assert_snapshot_loads();
+}
+
+TEST(a_reverted_block_leaves_no_device)
+{
+	struct arena *arena = state_arena(f->memory.state);
+
+	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
+	struct hash before = state_root(f->memory.state);
+	arena_mark mark = arena_now(arena);
+
+	assert_int_equal(add_device(ALICE, 2, DEVICE_FLY), 0);
+	assert_int_equal(end_devices(&keys_of(ALICE)->key, 0), 0);
+	(void)state_root(f->memory.state);
+	arena_rollback(arena, mark);
+
+	struct hash after = state_root(f->memory.state);
+	assert_true(hash_equal(&before, &after));
+	assert_true(may_send(1) && !may_send(2));
+	assert_snapshot_loads();
+}
