@@ -72,6 +72,8 @@ tests       module:yaml                 python3-yaml           python3-pyyaml   
 tests       module:icalendar            python3-icalendar      python3-icalendar    python-icalendar
 tests       module:jsonschema           python3-jsonschema     python3-jsonschema   python-jsonschema
 tests       program:lua5.3              lua5.3                 -                    lua53
+tests       program:curl                curl                   curl                 curl
+tests       program:jq                  jq                     jq                   jq
 tests       program:openssl             openssl                openssl              openssl
 tests       zone:Asia/Tokyo             tzdata                 tzdata               tzdata
 texts       program:xgettext            gettext                gettext              gettext

@@ -45,7 +45,7 @@ static struct setting settings[] = {
 	{"host", "NAME...",
 		"name under which browsers and other programs reach this "
 		"server, like perch.example.com; addresses and localhost need "
-		"none"},
+		"none, except a proxy's address in a closed network"},
 	{"proxy", "ADDRESS...",
 		"address of your reverse proxy, like 127.0.0.1; its header "
 		"X-Forwarded-For is trusted, so that each of its clients gets "
@@ -53,6 +53,9 @@ static struct setting settings[] = {
 	{"key", "FILE",
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
+	{"public", NULL,
+		"let anybody read the ledger's data, although the genesis "
+		"admits only enrolled keys"},
 	{"evaluator", "KEY@ADDRESS",
 		"evaluator, like KEY@tcp://127.0.0.1:7100, or several with "
 		"commas; needed for statements and flight logs"},
@@ -234,6 +237,7 @@ static void run(int signal_fd, int wake_fd)
 			take_event(&event);
 
 		monitor_tick(&web.monitor);
+		access_work(&web);
 		archive_work(&web);
 		downloads_work(&web);
 		probes_work(&web);
@@ -275,6 +279,7 @@ int main(int argc, char **argv)
 		return EXIT_USAGE;
 	}
 
+	access_open(&web, options_flag(&options, "public"));
 	flights_begin(&web);
 	struct service_listener listener =
 		listener_open(&options, "listen", SOCK_STREAM);

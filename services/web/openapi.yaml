@@ -14,6 +14,12 @@ info:
     The header `Host` must have an address, `localhost`, or a name in the
     setting `host` of perch-web. Otherwise the answer is 421.
 
+    Unless the genesis admits anyone or perch-web has the setting `public`, the
+    network is closed: a request needs the token of an enrolled key, from
+    `/api/v1/session`. Otherwise it gets 401 with the error `sign_in`. Paths
+    with an empty `security` need none. When a key is removed or ends, its open
+    requests and streams are cut.
+
     Each client has a share of the server. Requests above it wait, and any of
     them can get 503 with the error `busy`: ask again after `Retry-After`.
 
@@ -21,12 +27,59 @@ info:
     `/api/v1/events?from=H`, with H one more than `as_of.height` of the first
     answer. Read the reservations again after a block whose `changes_left_out`
     is not 0.
+security: [{token: []}]
 paths:
+  /api/v1/challenge:
+    get:
+      summary: A text to sign, for `/api/v1/session`
+      security: []
+      responses:
+        "200":
+          description: the challenge, which is valid for 2 minutes
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [challenge, network]
+                properties:
+                  challenge: {type: string, description: "hexadecimal digits; sign nothing else"}
+                  network: {$ref: "#/components/schemas/Hash"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/session:
+    post:
+      summary: Sign in with an enrolled key
+      description: |
+        The proof is `KEY.SIGNATURE.CHALLENGE.HOST`, as `perch-wallet sign-in` prints
+        it. `HOST` is the host of the URL that you ask, with or without its port.
+        The signature has the type name `sign_in` (schemas/protocol.md, section 4), and
+        its body is the text `CHALLENGE.HOST`.
+
+        The errors of 403 are `expired`, `signature`, `host` (it is not this server's)
+        and `role` (the key is not enrolled). The answer also sets the token as a cookie.
+      security: []
+      parameters:
+        - {name: X-Perch-Proof, in: header, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: the token
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [token, valid_ms]
+                properties:
+                  token: {type: string, description: "send it as `Authorization: Bearer TOKEN`"}
+                  valid_ms: {type: integer, description: "new requests can use it for so long; an open stream goes on"}
+        "400": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"}
+        "413": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/status:
     get:
       summary: The network and its nodes now
       responses:
         "200": {$ref: "#/components/responses/Status"}
+        "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/ports:
     get:
@@ -39,6 +92,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Ports"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/map:
     get:
@@ -69,6 +123,7 @@ paths:
                         count: {type: integer}
                         name: {type: string, description: of its only port}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/changes:
     get:
@@ -98,6 +153,7 @@ paths:
                         - $ref: "#/components/schemas/Change"
                         - {type: object, required: [height, time], properties: {height: {type: integer}, time: {type: integer}}}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/flights:
@@ -126,6 +182,7 @@ paths:
                   next: {type: string}
                   more: {type: boolean}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/flights/{id}:
@@ -156,6 +213,7 @@ paths:
                     description: up to 16 reservations for which a port may start this aircraft, because a request is open or a cleared take-off is not reported yet
                     items: {$ref: "#/components/schemas/Flight"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/reservations:
@@ -170,6 +228,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Reservations"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/reservations/{id}:
@@ -180,6 +239,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Reservations"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/policies/{port}:
@@ -190,6 +250,7 @@ paths:
         - {name: port, in: path, required: true, schema: {type: string}}
       responses:
         "200": {$ref: "#/components/responses/Policy"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/forbidden:
@@ -207,6 +268,7 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Forbidden"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/parties/{key}:
@@ -214,7 +276,7 @@ paths:
       summary: The party that has a public key, with its ports or aircraft
       description: >-
         The key is the party's own one, or that of a device. A key that cannot sign gets
-        the role `none`, and no data of a party: `key_state` says why.
+        the role `none`, and no data of a party: `key_state` says why. So it needs no token.
       parameters:
         - {name: key, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}}
       responses:
@@ -239,9 +301,10 @@ paths:
                   more: {type: boolean, description: "true: it controls more ports"}
                   aircraft: {type: array, items: {type: string}, description: those that it has registered}
                   party: {type: string, nullable: true, description: "the party's own key, which its reservations show"}
-                  device: {type: object, nullable: true, allOf: [{$ref: "#/components/schemas/PartyKey"}], description: "the record of `key`, if that is a device"}
+                  device: {$ref: "#/components/schemas/PartyKey", description: "the record of `key`, if that is a device"}
                   keys: {type: array, maxItems: 192, items: {$ref: "#/components/schemas/PartyKey"}, description: "the party's devices, also removed ones, and its replaced keys"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/free-slots/{port}:
     get:
@@ -271,6 +334,7 @@ paths:
                     type: array
                     items: {type: object, required: [pad, start, end], properties: {pad: {type: string}, start: {type: integer}, end: {type: integer}}}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/simulate:
@@ -310,6 +374,7 @@ paths:
                         amount: {type: integer}
                         currency: {type: string}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
@@ -359,6 +424,7 @@ paths:
                       start: {type: integer}
                       id: {$ref: "#/components/schemas/Id"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/previews/{port}:
@@ -382,6 +448,7 @@ paths:
                   as_of: {$ref: "#/components/schemas/AsOf"}
                   before: {$ref: "#/components/schemas/Week"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
     post:
@@ -415,6 +482,7 @@ paths:
                         - $ref: "#/components/schemas/Reservation"
                         - {type: object, required: [effect], properties: {effect: {type: string, enum: [stays, outside, revoked, diverted, contingent]}}}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
@@ -425,6 +493,7 @@ paths:
       summary: Operations that wait for more keys of the authority
       responses:
         "200": {$ref: "#/components/responses/Proposals"}
+        "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/blocks:
     get:
@@ -447,6 +516,7 @@ paths:
                 properties:
                   blocks: {type: array, items: {$ref: "#/components/schemas/Block"}}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "410": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
         "504": {$ref: "#/components/responses/Error"}
@@ -458,7 +528,7 @@ paths:
         transaction that proves it. Give one of `operator` and `port`.
       parameters:
         - {name: month, in: query, required: true, schema: {type: string}, description: "like 2027-01, in the local time of each port"}
-        - {name: operator, in: query, schema: {type: string}, description: its present key}
+        - {name: operator, in: query, schema: {type: string}, description: a key that it has or had}
         - {name: port, in: query, schema: {type: string}}
         - {name: partial, in: query, schema: {type: integer, maximum: 1}, description: "1: send the file although the evaluator lacks blocks; its name then ends with -partial.csv"}
       responses: &download
@@ -468,6 +538,7 @@ paths:
             text/csv:
               schema: {type: string}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"} # old_blocks, too_long
         "501": {$ref: "#/components/responses/Error"} # no_evaluator
@@ -478,13 +549,37 @@ paths:
       summary: A flight log, as `perch-wallet history --csv` prints it
       description: As for the statement. Give one of `operator`, `port` and `aircraft`.
       parameters:
-        - {name: operator, in: query, schema: {type: string}, description: its present key}
+        - {name: operator, in: query, schema: {type: string}, description: a key that it has or had}
         - {name: port, in: query, schema: {type: string}}
         - {name: aircraft, in: query, schema: {type: string}}
         - {name: from, in: query, schema: {type: string}, description: "the first day, like 2027-01-01, in the local time of each port"}
         - {name: to, in: query, schema: {type: string}, description: the last day}
         - {name: partial, in: query, schema: {type: integer, maximum: 1}, description: as for the statement}
       responses: *download
+  /api/v1/calendars/{operator}:
+    get:
+      summary: The parameters of an operator's `/api/v1/calendar.ics`
+      description: In a closed network, only that operator's own keys and devices get them.
+      parameters:
+        - {name: operator, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: a key that it has or had}
+      responses:
+        "200":
+          description: the parameters
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, operator, secret, may_renew]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  operator: {$ref: "#/components/schemas/Hash"}
+                  secret: {type: string, nullable: true, description: "null: the network is open, and the address needs none"}
+                  may_renew: {type: boolean, description: "true: the token's key can change the secret, with the operation `renew_calendar`"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/calendar.ics:
     get:
       summary: An operator's reservations, as a calendar to subscribe to (RFC 5545)
@@ -494,7 +589,8 @@ paths:
         used, such as a cancelled or a displaced one, is left out, so subscribers
         delete it. The used ones stay as long as `/api/v1/flights` has them.
       parameters:
-        - {name: operator, in: query, required: true, schema: {type: string}, description: its present key}
+        - {name: operator, in: query, required: true, schema: {type: string}, description: a key that it has or had}
+        - {name: secret, in: query, schema: {type: string}, description: "from `/api/v1/calendars/{operator}`; it takes the place of a token"}
         - {name: lang, in: query, schema: {type: string, enum: [en, ja]}}
       responses:
         "200":
@@ -503,6 +599,8 @@ paths:
             text/calendar:
               schema: {type: string}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"} # secret
         "404": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"} # too_long
         "503": {$ref: "#/components/responses/Error"}
@@ -538,6 +636,7 @@ paths:
       responses:
         "200": {description: the events, content: {text/event-stream: {}}}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "410": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/transactions:
@@ -546,6 +645,7 @@ paths:
       description: >-
         The body is the signed envelope, as `perch_sign` of libperch and section 6
         of schemas/protocol.md make it. You can send the same one again at any time.
+      security: []
       parameters:
         - {name: wait, in: query, schema: {type: string, enum: [received, ordered, final]}, description: "how far the transaction must be before the answer comes; default: final"}
       requestBody:
@@ -568,12 +668,14 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Transaction"}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
         "504": {$ref: "#/components/responses/Error"}
   /api/v1/genesis:
     get:
       summary: The genesis file
       description: Its hash is the network id, and the `ETag`. Compare that with the id that your authority has published.
+      security: []
       responses:
         "200": {description: the file, content: {application/octet-stream: {}}}
         "503": {$ref: "#/components/responses/Error"}
@@ -583,6 +685,7 @@ paths:
       description: The same bytes as in the file `GENESIS.members` (schemas/protocol.md, section 8). Without a change, there are none.
       responses:
         "200": {description: the file, content: {application/octet-stream: {}}}
+        "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/certified/{height}:
     get:
@@ -596,12 +699,14 @@ paths:
       responses:
         "200": {description: the message, content: {application/octet-stream: {}}}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
         "504": {$ref: "#/components/responses/Error"}
   /api/v1/refusals:
     get:
       summary: Why an operation can be refused, in English and Japanese
+      security: []
       responses:
         "200":
           description: the sentences by name
@@ -629,18 +734,21 @@ paths:
         the next one, no transactions have waited 5 seconds for it, and the ledger's time is not far ahead of the clock.
         `warnings` names what is wrong, but stops nothing yet. A restart of perch-web fixes neither, so a liveness probe
         should read `/metrics` instead.
+      security: []
       responses:
         "200": {$ref: "#/components/responses/Health"}
         "503": {$ref: "#/components/responses/Health"}
   /metrics:
     get:
       summary: Numbers about the network, its nodes and perch-web, for Prometheus
+      security: []
       responses:
         "200": {description: Prometheus' text format, content: {text/plain: {}}}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/demo/{command}:
     post:
       summary: Cut links and stop nodes of a demo cluster, or get the key file of one of its parties
+      security: []
       parameters:
         - {name: command, in: path, required: true, schema: {type: string, enum: [cut, heal, key, kill, stop, restart]}}
         - {name: a, in: query, schema: {type: string}, description: "a node, or several with commas between them (not for heal); key: an operator or a port"}
@@ -659,6 +767,8 @@ paths:
         "413": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
 components:
+  securitySchemes:
+    token: {type: http, scheme: bearer}
   responses:
     Error:
       description: what happened, and what to do
@@ -860,6 +970,7 @@ components:
     State: {type: string, enum: [none, held, confirmed, cleared, occupied, overstay, contingent, waitlisted, released, cancelled, expired, no_show, preempted, revoked]}
     PartyKey:
       type: object
+      nullable: true
       required: [key, role, since, until, label]
       properties:
         key: {$ref: "#/components/schemas/Hash"}

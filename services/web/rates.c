@@ -93,6 +93,15 @@ struct http_client web_client_of_wallet(
 	return client;
 }
 
+struct http_client web_client_of_signer(struct web_rates *rates,
+	const struct state *state, const struct key *signer)
+{
+	struct record_party party;
+
+	return web_client_of_wallet(rates,
+		state_party(state, signer, &party) ? &party.key : signer);
+}
+
 bool web_client_is_wallet(const struct http_client *client)
 {
 	return usage_of(client, 0)->is_wallet;

@@ -17,6 +17,9 @@ struct web_route {
 	/* Respond, or call web_acquire and http_wait, and respond later. */
 	void (*serve)(struct http_request *request);
 	bool is_urgent; /* the client's other requests do not delay it */
+	/* The route needs no token in a closed network: it has none of the
+	 * ledger's data, or its handler checks the access (access/access.h). */
+	bool is_public;
 };
 
 extern const struct web_route *const web_routes[];
@@ -25,8 +28,10 @@ struct web_request {
 	struct http_request http;
 	enum concurrency acquired; /* the limit that it counts against */
 	uint64_t ledger_request;   /* its number in libperch; 0: none */
-	struct hash tx; /* a posted transaction, once it is verified */
-	unsigned step;  /* enum perch_status that it waits for; 0: no `tx` */
+	struct hash tx;    /* a posted transaction, once it is verified */
+	unsigned step;     /* enum perch_status that it waits for; 0: no `tx` */
+	bool has_reader;   /* a closed network has admitted it */
+	struct key reader; /* the key of its token */
 };
 
 static inline struct web *web_of(const struct http_request *request)

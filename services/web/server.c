@@ -22,6 +22,7 @@
 enum {
 	IDLE_S = 30,
 	HOST_LOG_MS = 60000,
+	HOST_NAME_SIZE = 256,
 	UNREAD_BYTES_MAX = 64 << 20,
 };
 
@@ -38,6 +39,16 @@ static bool has_word(const char *list, const char *word)
 			return true;
 	}
 	return false;
+}
+
+/* Copy the name or address of a host, without its port and brackets. */
+static void read_name(char out[HOST_NAME_SIZE], const char *host)
+{
+	bool is_v6 = host[0] == '[';
+
+	host += is_v6;
+	snprintf(out, HOST_NAME_SIZE, "%.*s",
+		(int)strcspn(host, is_v6 ? "]" : ":"), host);
 }
 
 /* True if the header `Host` names this server. No other site can have an
@@ -60,13 +71,9 @@ static void check_host(struct http_request *request)
 	if (host == NULL)
 		return;
 
-	bool is_v6 = host[0] == '[';
-	char name[256];
+	char name[HOST_NAME_SIZE];
 
-	host += is_v6;
-	snprintf(name, sizeof(name), "%.*s",
-		(int)strcspn(host, is_v6 ? "]" : ":"), host);
-
+	read_name(name, host);
 	if (is_own_name(web_of(request), name))
 		return;
 
@@ -82,6 +89,30 @@ static void check_host(struct http_request *request)
 		"refused a request for %.100s; if this is a name of this "
 		"server, use --host %.100s",
 		name, name);
+}
+
+/* Unlike in `Host`, not every address counts: it can be another server's. A
+ * loopback address means the signer's own machine, as with a tunnel. */
+bool web_check_signed_host(struct http_request *request, const char *host)
+{
+	char name[HOST_NAME_SIZE];
+	struct ip ip, local;
+
+	read_name(name, host);
+	if (strcasecmp(name, "localhost") == 0 ||
+		(name[0] != '\0' && has_word(web_of(request)->hosts, name)))
+		return true;
+	if (ip_parse(&ip, view_text(name)) &&
+		(ip_is_loopback(ip) || (http_local_address(request, &local) &&
+					       ip_equal(ip, local))))
+		return true;
+
+	web_refuse(request, HTTP_FORBIDDEN, "host",
+		"the key has signed in for %.100s; if this is a name or an "
+		"IPv4 address of this server, start perch-web with --host "
+		"%.100s",
+		name, name);
+	return false;
 }
 
 static void check_proxy(const struct http_request *request)
@@ -115,7 +146,10 @@ static void identify(struct http_request *request)
 
 static void serve(struct http_request *request)
 {
-	((const struct web_route *)request->route)->serve(request);
+	const struct web_route *route = (const void *)request->route;
+
+	if (route->is_public || access_check(request))
+		route->serve(request);
 }
 
 static void refuse(struct http_request *request, enum http_error error)

@@ -9,6 +9,7 @@
 #include "http/server.h"
 #include "monitor/describe.h"
 #include "monitor/monitor.h"
+#include "web/access/access.h"
 #include "web/events/brief.h"
 #include "web/events/feed.h"
 #include "web/model/flight_index.h"
@@ -68,6 +69,7 @@ struct web {
 	const uint8_t *seed;
 	struct http_server *server; /* owned */
 	struct web_rates rates;
+	struct web_access access;
 	/* events.c */
 	struct feed blocks, live;
 	struct brief brief;

@@ -74,6 +74,18 @@ static void evict(struct http_connection *connection)
 	set_pool(connection, NULL);
 }
 
+void http_server_cut(struct http_server *server,
+	bool (*is_cut)(struct http_request *request))
+{
+	for (size_t i = 0; i < server->connection_count; i++) {
+		struct http_connection *one = server->connections[i];
+
+		if (one->pool != NULL && one->request != NULL &&
+			is_cut(one->request))
+			evict(one);
+	}
+}
+
 /* The next three functions return how much a connection holds of one resource,
  * or 0 if it must not be evicted for that resource. */
 
@@ -237,6 +249,19 @@ const struct http_pool *http_pool_of(const struct http_request *request)
 }
 
 /* ---- the beginning and the end ---- */
+
+bool http_local_address(const struct http_request *request, struct ip *out)
+{
+	const union MHD_ConnectionInfo *info = MHD_get_connection_info(
+		request->connection->handle, MHD_CONNECTION_INFO_CONNECTION_FD);
+	union socket_address address;
+	socklen_t size = sizeof(address);
+
+	if (getsockname(info->connect_fd, &address.any, &size) != 0)
+		return false;
+	*out = socket_address_ip(&address.any);
+	return true;
+}
 
 struct ip connection_peer(const struct http_connection *connection)
 {

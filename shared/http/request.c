@@ -15,6 +15,12 @@ const char *http_header(const struct http_request *request, const char *name)
 		request->connection->handle, MHD_HEADER_KIND, name);
 }
 
+const char *http_cookie(const struct http_request *request, const char *name)
+{
+	return MHD_lookup_connection_value(
+		request->connection->handle, MHD_COOKIE_KIND, name);
+}
+
 const char *http_parameter(const struct http_request *request, const char *name)
 {
 	return MHD_lookup_connection_value(

@@ -74,14 +74,18 @@ struct http_request {
 
 /* ---- input ---- */
 
-/* Return a header or a parameter of the query, or NULL. */
+/* Return a header, a cookie or a parameter of the query, or NULL. */
 const char *http_header(const struct http_request *request, const char *name);
+const char *http_cookie(const struct http_request *request, const char *name);
 const char *http_parameter(
 	const struct http_request *request, const char *name);
 /* Call `visit` for each parameter. A parameter without `=` has the value "". */
 void http_visit_parameters(const struct http_request *request,
 	void (*visit)(void *context, const char *name, const char *value),
 	void *context);
+/* Find the address of this machine to which the peer has connected. */
+MUST_CHECK bool http_local_address(
+	const struct http_request *request, struct ip *out);
 
 /* ---- responses: a request gets exactly one ---- */
 

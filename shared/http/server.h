@@ -76,6 +76,11 @@ time_ms http_server_timeout(const struct http_server *server);
 /* True if responses are ready that the next http_server_run will send. */
 bool http_server_has_responses(const struct http_server *server);
 void http_server_run(struct http_server *server);
+/* Close the connection of each open request for which `is_cut` is true, also in
+ * the middle of its response or stream. A request that waits must still get a
+ * response, which is not sent. */
+void http_server_cut(struct http_server *server,
+	bool (*is_cut)(struct http_request *request));
 
 /* Return the newest request that waits (http_wait), or NULL. A response takes a
  * request out of the list, so read its `next_waiting` first. */

@@ -1,5 +1,6 @@
 """tests/support/networks.py -- steps that prepare or change the network of a test."""
 
+import hashlib
 import shutil
 from pathlib import Path
 
@@ -12,6 +13,7 @@ def change_genesis(cluster, old, new):
     text = Path(path).read_text(encoding="utf-8")
     assert old in text, text
     Path(path).write_text(text.replace(old, new, 1), encoding="utf-8")
+    cluster.json["network"] = hashlib.blake2b(Path(path).read_bytes(), digest_size=32).hexdigest()
     shutil.rmtree(cluster.dir / "data")
     (cluster.dir / "data").mkdir()
     for node in cluster.json["nodes"]:

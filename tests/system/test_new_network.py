@@ -16,6 +16,7 @@ import urllib.request
 from pathlib import Path
 
 from cluster import BIN, ROOT, reserve_ports, run, until
+from web_session import bearer, sign_in
 
 WALLET = BIN / "perch-wallet"
 LIST = """network islands
@@ -501,8 +502,12 @@ def run_network(place):
             20,
             "the page follows the node",
         )
+        page = f"http://127.0.0.1:{first + 4}"
+        log = page + "/api/v1/flight-log.csv?port=haneda"
+        assert not answers(log), "a new network is closed"
+        token = sign_in(page, top / "alice/alice.conf")[1]["token"]
         until(
-            lambda: answers(f"http://127.0.0.1:{first + 4}/api/v1/flight-log.csv?port=haneda"),
+            lambda: answers(urllib.request.Request(log, headers=bearer(token))),
             60,
             "the page has its evaluator",
         )

@@ -123,6 +123,6 @@ void demo_work(struct web *web)
 }
 
 const struct web_route routes_demo[] = {
-	{{"POST", "/api/v1/demo/"}, serve_demo},
+	{{"POST", "/api/v1/demo/"}, serve_demo, .is_public = true},
 	{{0}},
 };

@@ -6,6 +6,7 @@
  */
 #include "dry_run.h"
 
+#include "base/check.h"
 #include "clock/clock.h"
 #include "contract/busy.h"
 #include "contract/prices/due.h"
@@ -67,9 +68,9 @@ static void put_quotes(struct json *json, const struct state *state,
 	json_end(json);
 }
 
-/* Add what the wallet pays for the windows that its operations give up. */
+/* Add what an operator pays for the windows that its operations give up. */
 static void put_fees(struct json *json, const struct transitions *transitions,
-	const struct key *wallet)
+	const struct key *operator_key)
 {
 	json_array(json, "fees");
 	for (size_t i = 0; i < transitions->due_count; i++) {
@@ -77,7 +78,7 @@ static void put_fees(struct json *json, const struct transitions *transitions,
 
 		if (line->reason == DUE_OPEN || line->amount == 0 ||
 			line->cause == 0 ||
-			!key_equal(&line->operator_key, wallet))
+			!key_equal(&line->operator_key, operator_key))
 			continue;
 		json_object(json, NULL);
 		json_text(json, "port", line->port);
@@ -94,6 +95,7 @@ static void serve_simulate(struct http_request *request)
 	static struct transitions transitions;
 	struct replay *replay = &web_of(request)->replay;
 	time_ms now = replay_next_time(replay, clock_wall());
+	struct record_party party;
 	struct tx_view tx;
 
 	struct json *json = json_start();
@@ -112,9 +114,10 @@ static void serve_simulate(struct http_request *request)
 		return;
 	}
 
+	CHECK(state_party(replay->state, &tx.body.wallet, &party));
 	json_hex(json, "receipt", view_of(receipt, size));
 	put_quotes(json, replay->state, &tx.body, now);
-	put_fees(json, &transitions, &tx.body.wallet);
+	put_fees(json, &transitions, &party.key);
 	web_answer(request, json);
 }
 

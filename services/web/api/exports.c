@@ -6,6 +6,6 @@
 const struct web_route routes_exports[] = {
 	{{"GET", "/api/v1/statement.csv"}, serve_statement},
 	{{"GET", "/api/v1/flight-log.csv"}, serve_flight_log},
-	{{"GET", "/api/v1/calendar.ics"}, serve_calendar},
+	{{"GET", "/api/v1/calendar.ics"}, serve_calendar, .is_public = true},
 	{{0}},
 };

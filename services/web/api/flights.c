@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "clock/clock.h"
+#include "contract/keys.h"
 #include "web/request.h"
 
 enum { ANSWER_ROWS_MAX = 500, TAKE_OFFS_MAX = 16 };
@@ -82,24 +84,52 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 
 /* ---- the list ---- */
 
+static bool refuse_operator(struct http_request *request)
+{
+	web_refuse(request, HTTP_NOT_FOUND, "not_found",
+		"no operator has this key; if it was replaced, use the new "
+		"one");
+	return false;
+}
+
+static bool read_key(
+	struct http_request *request, const char *text, struct key *out)
+{
+	if (text != NULL && perch_unhex(out, sizeof(*out), text) == PERCH_OK)
+		return true;
+	web_refuse(request, HTTP_BAD_REQUEST, "parameter",
+		"operator: expected a key of 64 hexadecimal digits");
+	return false;
+}
+
 bool flights_operator(struct http_request *request, struct key *out)
 {
-	const char *text = http_parameter(request, "operator");
 	struct record_party party;
 
-	if (text == NULL || perch_unhex(out, sizeof(*out), text) != PERCH_OK) {
-		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"operator: expected a key of 64 hexadecimal digits");
+	if (!read_key(request, http_parameter(request, "operator"), out))
 		return false;
-	}
 	if (!state_party(web_of(request)->replay.state, out, &party) ||
-		party.role != ROLE_OPERATOR) {
-		web_refuse(request, HTTP_NOT_FOUND, "not_found",
-			"no operator has this key; if it was replaced, use the "
-			"new one");
-		return false;
-	}
+		party.role != ROLE_OPERATOR)
+		return refuse_operator(request);
+	*out = party.key;
 	return true;
+}
+
+bool flights_party(
+	struct http_request *request, const char *text, uint32_t *out)
+{
+	const struct state *state = web_of(request)->replay.state;
+	struct record_party party;
+	struct key key;
+
+	if (!read_key(request, text, &key))
+		return false;
+	if (!state_key(state, &key, out, NULL))
+		return refuse_operator(request);
+
+	key = state_party_key(state, *out);
+	CHECK(state_party(state, &key, &party));
+	return party.role == ROLE_OPERATOR || refuse_operator(request);
 }
 
 /* Read the parameter `after`. If it is missing, `out` keeps its value. */

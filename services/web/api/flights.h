@@ -9,8 +9,13 @@ void flights_begin(struct web *web);
 /* Follow the state, after monitor_event. If that has loaded a snapshot, the
  * index begins again. */
 void flights_take(struct web *web, const struct perch_event *event);
-/* Read the parameter `operator`. Answer with an error and return false if it is
- * not the key of an operator. */
+/* Read the parameter `operator`, which may be a device's key, and return the
+ * operator's own key. Answer with an error and return false if that parameter
+ * signs for no operator. */
 bool flights_operator(struct http_request *request, struct key *out);
+/* The same for the text of any key that the operator has or had, which may be
+ * NULL: an address outlives a key. `out` gets the party's number. */
+bool flights_party(
+	struct http_request *request, const char *text, uint32_t *out);
 
 #endif

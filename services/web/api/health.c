@@ -68,6 +68,7 @@ static void serve_health(struct http_request *request)
 }
 
 const struct web_route routes_health[] = {
-	{{"GET", "/healthz"}, serve_health, .is_urgent = true},
+	{{"GET", "/healthz"}, serve_health, .is_urgent = true,
+		.is_public = true},
 	{{0}},
 };

@@ -591,6 +591,6 @@ static void serve_metrics(struct http_request *request)
 }
 
 const struct web_route routes_metrics[] = {
-	{{"GET", "/metrics"}, serve_metrics},
+	{{"GET", "/metrics"}, serve_metrics, .is_public = true},
 	{{0}},
 };

@@ -173,10 +173,10 @@ static void serve_verifier(struct http_request *request)
 }
 
 const struct web_route routes_page[] = {
-	{{"GET", "/lab"}, serve_lab},
-	{{"GET", "/desk"}, serve_desk},
-	{{"GET", "/check"}, serve_checker},
-	{{"GET", "/verifier.wasm"}, serve_verifier},
-	{{"GET", "/"}, serve_page},
+	{{"GET", "/lab"}, serve_lab, .is_public = true},
+	{{"GET", "/desk"}, serve_desk, .is_public = true},
+	{{"GET", "/check"}, serve_checker, .is_public = true},
+	{{"GET", "/verifier.wasm"}, serve_verifier, .is_public = true},
+	{{"GET", "/"}, serve_page, .is_public = true},
 	{{0}},
 };

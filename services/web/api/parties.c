@@ -133,9 +133,15 @@ static void serve_party(struct http_request *request)
 		return;
 
 	/* A key that cannot sign is no mistake: its owner waits to be admitted,
-	 * or must learn why it is out. It gets no data of any party. */
+	 * or must learn why it is out. It gets no data of any party, so it
+	 * needs no token. */
 	const char *key_state = why_invalid(state, &key);
 	bool is_valid = key_state == NULL;
+	if (is_valid && !access_check(request))
+		return;
+	if (web_of(request)->access.is_closed && !access_check_state(request))
+		return;
+
 	if (!is_valid || !state_party(state, &key, &party))
 		party = (struct record_party){
 			.key = key, .name = view_text("")};
@@ -157,6 +163,6 @@ static void serve_party(struct http_request *request)
 }
 
 const struct web_route routes_parties[] = {
-	{{"GET", "/api/v1/parties/"}, serve_party},
+	{{"GET", "/api/v1/parties/"}, serve_party, .is_public = true},
 	{{0}},
 };

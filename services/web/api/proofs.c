@@ -94,8 +94,9 @@ void proofs_take(struct web *web, const struct perch_event *event)
 			"%s", event->failure->text);
 }
 
+/* The changes of the members are whole blocks, with others' transactions. */
 const struct web_route routes_proofs[] = {
-	{{"GET", "/api/v1/genesis"}, serve_genesis},
+	{{"GET", "/api/v1/genesis"}, serve_genesis, .is_public = true},
 	{{"GET", "/api/v1/members"}, serve_members},
 	{{"GET", "/api/v1/certified/"}, serve_certified, .is_urgent = true},
 	{{0}},

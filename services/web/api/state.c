@@ -312,6 +312,6 @@ const struct web_route routes_state[] = {
 	{{"GET", "/api/v1/status"}, serve_status},
 	{{"GET", "/api/v1/reservations"}, serve_reservations},
 	{{"GET", "/api/v1/reservations/"}, serve_reservation},
-	{{"GET", "/api/v1/refusals"}, serve_refusals},
+	{{"GET", "/api/v1/refusals"}, serve_refusals, .is_public = true},
 	{{0}},
 };

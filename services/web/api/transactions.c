@@ -56,8 +56,8 @@ static enum perch_err check(struct http_request *request)
 
 	web_request_of(request)->tx = tx.hash;
 	if (is_new(web, &tx))
-		request->ticket.client =
-			web_client_of_wallet(&web->rates, &tx.body.wallet);
+		request->ticket.client = web_client_of_signer(
+			&web->rates, web->replay.state, &tx.body.wallet);
 	return PERCH_OK;
 }
 
@@ -235,8 +235,10 @@ void transactions_take(struct web *web, const struct perch_event *event)
 		answer(request, event);
 }
 
+/* A transaction has its own signature, so an emergency waits for no sign-in. */
 const struct web_route routes_transactions[] = {
 	{{"GET", "/api/v1/transactions/"}, serve_transaction},
-	{{"POST", "/api/v1/transactions"}, serve_submit, .is_urgent = true},
+	{{"POST", "/api/v1/transactions"}, serve_submit, .is_urgent = true,
+		.is_public = true},
 	{{0}},
 };

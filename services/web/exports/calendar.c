@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "base/hex.h"
+#include "contract/keys.h"
 #include "po/po.h"
 #include "web/model/flight_index.h"
 #include "web/api/flights.h"
@@ -171,13 +172,46 @@ static void answer(struct http_request *request, const struct key *key,
 	free(text);
 }
 
+/* Each wrong address gets the same answer, so none shows whose a key is. */
+static bool check_access(struct http_request *request)
+{
+	const struct web *web = web_of(request);
+	const char *owner = http_parameter(request, "operator");
+	const char *secret = http_parameter(request, "secret");
+	struct mac given;
+	struct key key;
+	uint32_t party;
+
+	if (!web->access.is_closed || secret == NULL)
+		return access_check(request);
+	if (!access_check_state(request))
+		return false;
+
+	if (owner != NULL &&
+		perch_unhex(&key, sizeof(key), owner) == PERCH_OK &&
+		perch_unhex(&given, sizeof(given), secret) == PERCH_OK &&
+		state_key(web->replay.state, &key, &party, NULL)) {
+		struct mac wanted = access_calendar_secret(web, party);
+
+		if (mac_equal(&given, &wanted))
+			return true;
+	}
+	web_refuse(request, HTTP_FORBIDDEN, "secret",
+		"this address is wrong, or its company has changed it; copy "
+		"the present one from the desk");
+	return false;
+}
+
 void serve_calendar(struct http_request *request)
 {
 	const char *language = http_parameter(request, "lang");
 	bool is_japanese = language != NULL && strcmp(language, "ja") == 0;
+	const struct state *state = web_of(request)->replay.state;
 	struct record_party party;
-	struct key key;
+	uint32_t number;
 
+	if (!check_access(request))
+		return;
 	if (language != NULL && !is_japanese && strcmp(language, "en") != 0) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"lang: expected en or ja");
@@ -188,11 +222,12 @@ void serve_calendar(struct http_request *request)
 			"this server lacks the newest blocks; ask again later");
 		return;
 	}
-	if (!flights_operator(request, &key))
+	if (!flights_party(
+		    request, http_parameter(request, "operator"), &number))
 		return;
 
-	bool is_known =
-		state_party(web_of(request)->replay.state, &key, &party);
+	struct key key = state_party_key(state, number);
+	bool is_known = state_party(state, &key, &party);
 	CHECK(is_known);
 	answer(request, &key, party.name, is_japanese);
 }

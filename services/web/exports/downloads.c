@@ -260,10 +260,14 @@ static void refuse_parameter(struct http_request *request, const char *text)
 
 static bool read_operator(struct download *download)
 {
-	struct key key;
+	struct http_request *request = download->request;
+	uint32_t party;
 
-	if (!flights_operator(download->request, &key))
+	if (!flights_party(
+		    request, http_parameter(request, "operator"), &party))
 		return false;
+
+	struct key key = state_party_key(web_of(request)->replay.state, party);
 	memcpy(&download->operator_key, &key, sizeof(key));
 	hex_encode(download->name + strlen(download->name), view_of(&key, 4));
 	return true;

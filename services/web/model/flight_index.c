@@ -14,6 +14,7 @@
 #include "client/block_reader.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "contract/keys.h"
 #include "contract/limits.h"
 #include "gen/table.h"
 #include "service/memory.h"
@@ -215,6 +216,18 @@ static bool is_setback(const struct transition *change, bool is_own)
 	       change->from != RESERVATION_CONTINGENT;
 }
 
+/* The same block may have removed or replaced the signer's key. Protocol
+ * version 1 forgets a replaced key, but the record still has it. */
+static bool is_of_owner(const struct state *state, const struct key *signer,
+	const struct transition *change)
+{
+	uint32_t party;
+
+	return key_equal(signer, &change->record.operator_key) ||
+	       (state_key(state, signer, &party, NULL) &&
+		       party == change->party);
+}
+
 /* `signer`: of the transaction that has caused the change, or NULL. */
 static void take_change(struct flight_index *index,
 	const struct perch_block *block, const struct transition *change,
@@ -240,8 +253,8 @@ static void take_change(struct flight_index *index,
 		.cause = change->cause,
 		.has_moved = change->left_port[0] != '\0',
 	};
-	if (is_setback(change,
-		    signer != NULL && key_equal(signer, &record->operator_key)))
+	if (is_setback(change, signer != NULL && is_of_owner(index->state,
+							 signer, change)))
 		past->setback = past->last;
 
 	/* An early arrival makes a window longer, but that is no turnaround. */

@@ -1,10 +1,11 @@
 /* tests/unit/web/web_shares.c -- each client's share of perch-web, also behind
  * a proxy. */
-#include "unit/unit.h"
+#include "unit/fixtures/ledger_fixture.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "contract/keys.h"
 #include "http/proxies.h"
 #include "web/rates.h"
 
@@ -105,6 +106,34 @@ TEST(one_ipv6_site_is_not_many_clients)
 			numbered("2001:db8:1:", 256 * i), CONCURRENCY_QUESTION);
 	assert_int_equal(count, 52); /* four times as many as are free */
 	assert_true(may(at("2001:db8:2::1"), CONCURRENCY_QUESTION, NOW));
+}
+
+static const struct http_usage *share_of(enum who who)
+{
+	return web_client_of_signer(&rates, f->memory.state, &keys_of(who)->key)
+		.levels[0];
+}
+
+TEST(a_device_has_the_share_of_its_company)
+{
+	const struct keypair *device = keys_of(UNKNOWN_KEY);
+	struct record_party alice;
+	struct signature consent;
+
+	if (test_protocol() < 2)
+		skip();
+	ledger_open();
+	assert_true(state_party(f->memory.state, &keys_of(ALICE)->key, &alice));
+	consent_sign(&consent, device, &f->genesis->network, alice.name);
+
+	struct op_add_device op = {device->key, DEVICE_FLY, 0, view_text(""),
+		view_of(&consent, sizeof(consent))};
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_add_device, &op);
+	assert_int_equal(submit_op(), REFUSAL_GRANTED);
+
+	assert_ptr_equal(share_of(UNKNOWN_KEY), share_of(ALICE));
+	assert_ptr_not_equal(share_of(UNKNOWN_KEY), share_of(BOB));
+	ledger_close();
 }
 
 TEST(many_addresses_neither_flood_the_nodes_nor_stop_a_wallet)

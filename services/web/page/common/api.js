@@ -21,6 +21,11 @@ const TIMEOUT_MS = 5000; // time until an answer begins
 const SLOW_MS = 60000; // time for the rest of it: a viewer's link may be slow
 const REFUSED = 422; // the status of a transaction that the nodes have refused
 
+/** @type {(() => Promise<void>) | null} */
+let getCookie = null; // null in the worker, which leaves that to the tabs
+/** @type {Promise<void> | null} */
+let signingIn = null;
+
 /**
  * @param {number} ms
  * @returns {Promise<void>}
@@ -34,6 +39,13 @@ export const wait = (ms) => new Promise((done) => setTimeout(done, ms));
  * @returns {Error & Failure}
  */
 export const failure = (code, text) => Object.assign(new Error(text), {code});
+
+/** @param {() => Promise<void>} action signs in to a closed network */
+export const setSignIn = (action) => (getCookie = action);
+
+/** Sign in. All callers share one attempt. */
+export const renewSession = () =>
+  (signingIn ??= getCookie?.().finally(() => (signingIn = null)) ?? null);
 
 /** @param {Uint8Array} bytes */
 const parse = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
@@ -75,7 +87,11 @@ async function load(path, options, timeout) {
  */
 export async function loadBytes(path, options = {}, timeout = TIMEOUT_MS) {
   for (let tries = 0; ; tries++) {
-    const answer = await load(path, options, timeout);
+    let answer = await load(path, options, timeout);
+    if ("status" in answer && answer.error === "sign_in" && getCookie) {
+      await renewSession();
+      answer = await load(path, options, timeout);
+    }
     if (!("status" in answer)) return answer.bytes;
 
     const {status, error, text} = answer;
@@ -87,8 +103,11 @@ export async function loadBytes(path, options = {}, timeout = TIMEOUT_MS) {
   }
 }
 
-/** @param {Parameters<typeof loadBytes>} request */
-const ask = async (...request) => parse(await loadBytes(...request));
+/**
+ * Return the object of an answer to any request.
+ * @param {Parameters<typeof loadBytes>} request
+ */
+export const ask = async (...request) => parse(await loadBytes(...request));
 
 /**
  * Return the part of an address after its "?". A list gets commas.

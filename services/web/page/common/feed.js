@@ -71,7 +71,11 @@ let timer;
 let checkAt = 0;
 let awakeAt = Date.now();
 
-/** @param {FeedMessage} message */
+/**
+ * "closed": the server wants a new cookie, which only a tab can get. stream.js
+ * handles this message itself.
+ * @param {FeedMessage | ["closed"]} message
+ */
 const send = (message) => tabs.forEach((tab) => tab.postMessage(message));
 
 /** @param {ServerEvent} message */
@@ -103,9 +107,13 @@ function reopen() {
 }
 
 /** @param {Failure} [error] */
+const report = (error) =>
+  send(error?.code === "sign_in" ? ["closed"] : ["link", reason(error)]);
+
+/** @param {Failure} [error] */
 function restart(error) {
   stop();
-  send(["link", reason(error)]);
+  report(error);
   timer = setTimeout(start, AGAIN_MS);
 }
 
@@ -180,7 +188,7 @@ async function check() {
     send(["network", rest]);
     send(["link", null]);
   } catch (error) {
-    send(["link", reason(error)]);
+    report(error);
   }
 }
 

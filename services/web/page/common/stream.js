@@ -1,5 +1,5 @@
 // Data from the server for this tab: first the present state, then its events.
-import {get, reason, wait} from "./api.js";
+import {get, reason, renewSession, wait} from "./api.js";
 import * as feed from "./feed.js";
 import {createView} from "./view.js";
 /** @import {FeedMessage} from "./feed.js" */
@@ -21,7 +21,7 @@ const EMPTY = {
 };
 // The name of the worker that all tabs share. Change it with its messages: an
 // old tab and its worker may be open while the server gets a new release.
-const WORKER = "perch-feed-2";
+const WORKER = "perch-feed-3";
 // The server's policy admits one maker of script addresses. This one takes its
 // name, and makes a single address.
 /** @type {{createScriptURL: (name: string) => string}} */
@@ -53,7 +53,8 @@ function join(onFail) {
 /**
  * Receive the messages of feed.js as long as the page is open.
  * @param {(...message: FeedMessage) => void} onMessage
- * @param {(why: string) => void} onLink gets "" if the worker does not start
+ * @param {(why: string, code?: string) => void} onLink gets "" if the worker
+ *   does not start, or the reason and the code of a sign-in that has failed
  * @param {() => void} [onLeave] this stream has ended
  */
 export function listen(onMessage, onLink, onLeave = () => {}) {
@@ -78,7 +79,10 @@ export function listen(onMessage, onLink, onLeave = () => {}) {
     }));
     port.onmessage = (event) => {
       heardAt = Date.now();
-      onMessage(.../** @type {FeedMessage} */ (event.data));
+      /** @type {FeedMessage | ["closed"]} */
+      const message = event.data;
+      if (message[0] !== "closed") onMessage(...message);
+      else renewSession()?.catch((error) => onLink(reason(error), error.code));
     };
   }
 
@@ -120,8 +124,8 @@ const getOldBlocks = (height, limit) =>
 /**
  * Follow the ledger. Return the function `look` of view.js.
  * @param {(...event: ModelEvent) => void} onEvent
- * @param {(why: string | null) => void} onLink gets null while the connection
- *   is good, else the reason; "" if the server does not answer
+ * @param {(why: string | null, code?: string) => void} onLink gets null while
+ *   the connection is good, else the reason; "" if the server does not answer
  * @returns {(search: Search) => void}
  */
 export function follow(onEvent, onLink) {
@@ -156,7 +160,7 @@ export function follow(onEvent, onLink) {
       try {
         state = await loadState(view);
       } catch (error) {
-        onLink(reason(error));
+        onLink(reason(error), error.code);
         await wait(AGAIN_MS);
       }
       if (own !== loads) return;

@@ -1,16 +1,9 @@
 // The view "My flights": each flight or single slot with its state, and the
 // operator's files.
 import {classes, el, fill} from "../common/dom.js";
-import {
-  NC_,
-  N_,
-  isParked,
-  number,
-  say,
-  sayWord,
-  settings,
-} from "../common/words.js";
-import {copyText, createReports} from "./files.js";
+import {NC_, N_, isParked, number, say, sayWord} from "../common/words.js";
+import {createCalendar} from "./calendar.js";
+import {createReports} from "./files.js";
 import {
   actionName,
   movementText,
@@ -192,12 +185,7 @@ function requestShape(leg) {
  */
 function createFiles(desk, redraw) {
   const operator = desk.party.key.hex;
-  const feed = () =>
-    new URL(
-      `../api/v1/calendar.ics?operator=${operator}` +
-        (settings.language === "ja" ? "&lang=ja" : ""),
-      import.meta.url,
-    ).href;
+  const calendarShape = createCalendar(desk, redraw);
   const reportsShape = createReports(desk, {operator}, redraw);
 
   return () =>
@@ -206,31 +194,7 @@ function createFiles(desk, redraw) {
       {key: "files", class: "files stack"},
       el("h2", {}, say("Files and calendar")),
       reportsShape(),
-      el(
-        "div",
-        {class: "row"},
-        el(
-          "label",
-          {class: "field feed"},
-          el("span", {}, say("Subscribe to this address in your calendar")),
-          el("input", {
-            readonly: true,
-            value: feed(),
-            onfocus: ({target}) => target.select(),
-          }),
-        ),
-        el("button", {onclick: () => copyText(desk, feed())}, say("Copy")),
-        el(
-          "a",
-          {
-            id: "calendar",
-            class: "button",
-            href: feed(),
-            download: "flights.ics",
-          },
-          say("Download (iCalendar)"),
-        ),
-      ),
+      calendarShape(),
     );
 }
 

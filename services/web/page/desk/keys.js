@@ -60,6 +60,13 @@ async function keep(ledger, publicKey, secret) {
 }
 
 /**
+ * @param {string} network its id
+ * @returns {Promise<Key[]>}
+ */
+export const keysOf = async (network) =>
+  (await readAll("keys")).filter((row) => row.network === network).map(keyOf);
+
+/**
  * Return the keys for the server's network. Without any key, this does not wait
  * for the genesis.
  * @param {Ledger} ledger

@@ -119,6 +119,14 @@ export function openLedger() {
 
   const verifier = () => network().then(module);
 
+  // A closed network shows its members only to enrolled keys. A new key needs
+  // only the network's names.
+  const names = () =>
+    network().catch((error) => {
+      if (error.code !== "sign_in") throw error;
+      return begin();
+    });
+
   /** @param {number} height */
   async function loadBlock(height) {
     const [checker, certified] = await Promise.all([
@@ -164,5 +172,12 @@ export function openLedger() {
   //   verifier()     the verifier, with the genesis and the present voters
   //   block(height)  a verified block
   //   trustMembers(file)  keep a file GENESIS.members for the next load of the page
-  return {id, network, verifier, block, trustMembers, isReset: () => isReset};
+  return {
+    id,
+    network: names,
+    verifier,
+    block,
+    trustMembers,
+    isReset: () => isReset,
+  };
 }

@@ -13,6 +13,10 @@ import {N_} from "../common/words.js";
  */
 
 const CHANGE_MS = 500; // time between two reports of a change
+export const CLOSED = N_(
+  "This network is closed, and no key of this browser is enrolled. Ask " +
+    "your company's manager, or the authority.",
+);
 
 /** @param {(...event: LinkEvent) => void} emit */
 export function followLink(emit) {
@@ -22,12 +26,15 @@ export function followLink(emit) {
   let problem = null;
   /** @type {string | null} */
   let network = null;
+  /** @type {string | null} */
+  let refusal = null; // why the server lets no key of this browser in
   let isResting = false,
     hasChanged = false;
 
   function report() {
     const now =
-      !isAnswered || !navigator.onLine
+      refusal ??
+      (!isAnswered || !navigator.onLine
         ? N_(
             "The server does not answer. What you see may be old. The desk tries again.",
           )
@@ -36,11 +43,11 @@ export function followLink(emit) {
           : N_(
               "The server reaches too few nodes. What you see may be old, and " +
                 "nothing becomes final.",
-            );
+            ));
     if (now === problem) return;
     problem = now;
     emit("link", problem);
-    if (!problem) change();
+    if (!problem || refusal) change(); // a refusal means that a key has changed
   }
 
   function change() {
@@ -54,8 +61,12 @@ export function followLink(emit) {
     }, CHANGE_MS);
   }
 
-  /** @param {string | null} why */
-  function takeLink(why) {
+  /**
+   * @param {string | null} why
+   * @param {string} [code]
+   */
+  function takeLink(why, code) {
+    refusal = code === "sign_in" ? CLOSED : code === "host" ? why : null;
     isAnswered = why === null;
     report();
   }

@@ -1,6 +1,6 @@
 // The frame of the booking desk: the party of this tab, the views of its role,
 // the language, and the state of the connection.
-import {wait} from "../common/api.js";
+import {setSignIn, wait} from "../common/api.js";
 import {el, fill, set} from "../common/dom.js";
 import {
   N_,
@@ -15,7 +15,7 @@ import {createFlights} from "./flights.js";
 import {createKeyring} from "./keyring.js";
 import {listKeys} from "./keys.js";
 import {openLedger} from "./ledger.js";
-import {followLink} from "./link.js";
+import {CLOSED, followLink} from "./link.js";
 import {recall, remember} from "./memory.js";
 import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
@@ -23,6 +23,7 @@ import {followParty, loadParty} from "./party.js";
 import {createPending} from "./pending.js";
 import {createPilot} from "./pilot.js";
 import {createPort} from "./port.js";
+import {signIn} from "./session.js";
 import {errorText} from "./signing.js";
 /** @import {Failure} from "../common/api.js" */
 /** @import {Verifier} from "../common/verifier.js" */
@@ -170,6 +171,7 @@ function drawFrame() {
   fill(
     find("link"),
     problem &&
+      (party || problem !== CLOSED) && // the view of the keys says how to join
       el(
         "p",
         {key: "problem", class: "message bad"},
@@ -278,6 +280,7 @@ async function findParty() {
 
 // ---- the start ----
 
+setSignIn(signIn);
 followLink((...[type, detail]) => {
   if (type === "link") {
     problem = detail;

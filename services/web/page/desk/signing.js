@@ -188,6 +188,10 @@ const ERRORS = {
     "This is no file GENESIS.members of this network, or it is damaged. " +
       "Ask the authority for it.",
   ),
+  sign_in: N_(
+    "This network is closed, and no key of this browser is enrolled. Ask " +
+      "your company's manager, or the authority.",
+  ),
   not_final: N_("It is not final yet."),
 };
 

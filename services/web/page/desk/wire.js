@@ -178,6 +178,21 @@ export const unsignedTx = (
   });
 
 /**
+ * Sign bytes of a type, for the key's network (protocol.md, section 4).
+ * @param {Key} key
+ * @param {string} type
+ * @param {Uint8Array} body
+ */
+export const signAs = (key, type, body) =>
+  key.sign(
+    Uint8Array.of(
+      ...new TextEncoder().encode(`perch/1/${type}\0`),
+      ...unhex(key.network),
+      ...body,
+    ),
+  );
+
+/**
  * Return a transaction in its envelope, as nodes store it (protocol.md, section
  * 4). key: of keys.js.
  * @param {Key} key
@@ -185,13 +200,7 @@ export const unsignedTx = (
  * @returns {Promise<Uint8Array<ArrayBuffer>>}
  */
 export async function signTx(key, body) {
-  const signature = await key.sign(
-    Uint8Array.of(
-      ...new TextEncoder().encode("perch/1/tx\0"),
-      ...unhex(key.network),
-      ...body,
-    ),
-  );
+  const signature = await signAs(key, "tx", body);
   return pack("envelope", {
     version: 1,
     type: rules.tx.message,

@@ -1,6 +1,6 @@
 // The page: takes the server's events, and draws the pictures of the moment
 // that the time line shows.
-import {loadRefusals} from "../common/api.js";
+import {loadRefusals, setSignIn} from "../common/api.js";
 import {createChain, describeChain} from "./chain.js";
 import {allowDemo, commands, deskAddress, isDemo, onDemo, run} from "./demo.js";
 import {onResize} from "../common/dom.js";
@@ -94,9 +94,16 @@ function take(...[type, data]) {
   draw();
 }
 
-/** @param {string | null} why */
-function takeLink(why) {
-  link = why;
+/**
+ * @param {string | null} why
+ * @param {string} [code]
+ */
+function takeLink(why, code) {
+  const isClosed = code === "sign_in";
+  link = isClosed ? say("This network is closed") : why;
+  find("closed").hidden = !isClosed;
+  for (const part of ["main", "#timeline", ".skip"])
+    document.querySelector(part).hidden = isClosed;
   if (why === null && Object.keys(sentences).length === 0)
     loadRefusals().then(
       (loaded) => {
@@ -273,6 +280,9 @@ onDemo((text, failed) => {
 });
 onResize(() => draw(true));
 setInterval(() => draw(), 1000); // time passes without events, too
+
+// Only a closed network needs the desk's modules.
+setSignIn(async () => (await import("../desk/session.js")).signIn());
 
 translate();
 const takePolicy = followPolicy((...event) => {

@@ -1,0 +1,348 @@
+"""tests/system/test_web_closed.py -- perch-web shows a closed network only to
+enrolled keys: to scripts, to calendars, and in a browser.
+"""
+
+import contextlib
+import http.client
+import itertools
+import json
+import os
+import re
+import signal
+import urllib.request
+
+from browser import Page, address, browser
+from cluster import BIN, ROOT, Cluster, run, until
+from desk import Desk
+from networks import change_genesis
+from pyclient import identity_of, now_ms, signed_bytes
+from signer import Signer
+from web_client import API, RAW, check, schema_of, submit
+from web_session import ask_url, bearer, sign_in
+
+BOOK = 2  # a role of a device
+MINUTE, START = 60000, now_ms() + 2 * 86400000
+PUBLIC = {
+    "/api/v1/challenge",
+    "/api/v1/session",
+    "/api/v1/transactions",
+    "/api/v1/genesis",
+    "/api/v1/refusals",
+    "/api/v1/demo/{command}",
+    "/healthz",
+    "/metrics",
+}
+slots = itertools.count()
+
+
+def slot():
+    start = START + 10 * MINUTE * next(slots)
+    return {"port": "haneda", "pad": "A", "start": start, "end": start + MINUTE}
+
+
+class Site:
+    """perch-web of a closed network."""
+
+    def __init__(self, cluster):
+        self.cluster, self.url = cluster, address(cluster).split("/#")[0]
+        change_genesis(cluster, "observers = anyone", "observers = enrolled")
+        page = cluster.new_wallet("page")
+        cluster.wallet("authority", "register", "observer", "--name", "page", "--party", page)
+        cluster.set_conf("web", f'key = "{cluster.dir}/keys/page.key"')
+        cluster.script("restart", "evaluator")
+        self.restart()
+        self.alice = Signer(cluster, "alice")
+
+    def restart(self):
+        def is_ready():
+            with contextlib.suppress(OSError):
+                return ask_url(self.url + "/healthz")[0] == 200
+            return False
+
+        self.cluster.script("restart", "web")
+        until(is_ready, 60, "perch-web has the state")
+
+    def token(self, name):
+        """Sign in, as soon as perch-web has the key."""
+        conf = self.cluster.wallet_conf(name)
+        return until(lambda: sign_in(self.url, conf)[1].get("token"), 30, name + " signs in")
+
+    def get(self, path, token=None):
+        """Return the status, and the object or the bytes of the answer."""
+        status, body = ask_url(f"{self.url}/api/v1/{path}", headers=bearer(token) if token else {})
+        if not body.startswith(b"{"):
+            return status, body
+        check(json.loads(body), schema_of("GET", "/api/v1/" + path.split("?")[0], status))
+        return status, json.loads(body)
+
+    def post(self, path, body, token=None):
+        headers = {**RAW, **(bearer(token) if token else {})}
+        request = urllib.request.Request(f"{self.url}/api/v1/{path}", body, headers)
+        with urllib.request.urlopen(request, timeout=60) as answer:
+            return json.load(answer)
+
+    def send(self, path, token):
+        link = http.client.HTTPConnection(self.url.split("//")[1], timeout=60)
+        link.request("GET", "/api/v1/" + path, headers=bearer(token))
+        return link
+
+    def add_device(self, name, role):
+        key = self.cluster.new_wallet(name)
+        device = identity_of(self.cluster, name)
+        consent = device.secret.sign(signed_bytes("consent", device.network, b"alice")).signature
+        fields = {"device": bytes.fromhex(key), "role": role, "consent": consent}
+        assert self.alice.do("op_add_device", **fields)[0] == "granted"
+        return key
+
+    def replace_key(self, name, by):
+        old, new = self.cluster.public_key(name), self.cluster.new_wallet(by)
+        self.cluster.wallet("authority", "replace-key", "--party", old, "--by", new)
+
+
+def read_until_cut(stream, text=None):
+    """Return the lines of a stream, up to its end or to one with this text."""
+    lines, end = b"", now_ms() + 60000
+    with contextlib.suppress(http.client.IncompleteRead, ConnectionError):
+        while (line := stream.readline()) and (lines := lines + line):
+            assert now_ms() < end, "the stream goes on"
+            if text and text.encode() in line:
+                break
+    return lines.decode()
+
+
+# ---- scripts ----
+
+
+def each_path_is_closed(site):
+    token = site.token("bob")
+    forged = site.cluster.public_key("alice") + token[64:]
+    for pattern, item in API["paths"].items():
+        url = site.url + re.sub(r"\{\w+\}", site.cluster.public_key("alice"), pattern)
+        for method in item.keys() & {"get", "post"}:
+            is_public = pattern in PUBLIC
+            assert is_public == (item[method].get("security") == []), pattern
+            assert is_public != ("401" in item[method]["responses"]), pattern
+            for headers in {}, bearer(forged):
+                status, _ = ask_url(url, method.upper(), headers)
+                assert is_public != (status == 401), (method, pattern, status)
+            if not pattern.endswith("/events"):
+                assert ask_url(url, method.upper(), bearer(token))[0] != 401, pattern
+
+    for path in "/", "/desk/", "/desk/main.js", "/verifier.wasm", "/openapi.yaml":
+        assert ask_url(site.url + path)[0] == 200, path
+
+
+def the_handbook_signs_in(site):
+    text = (ROOT / "run/docs/integrating/scripts.md").read_text()
+    script = re.search(r"### Sign in\n.*?```sh\n(.*?)```", text, re.S)[1]
+    script = script.replace("https://perch.example.com", site.url)
+    code, out, err = run(
+        "sh", "-ec", f'PATH="{BIN}:$PATH"\n{script}', cwd=site.cluster.dir / "wallets"
+    )
+    assert code == 0 and "haneda" in out, out + err
+
+
+def only_a_members_proof_for_this_server_counts(site):
+    stranger = site.cluster.new_wallet("stranger")
+    for name, error in ("stranger", "role"), ("bob", None):
+        status, answer = sign_in(site.url, site.cluster.wallet_conf(name))
+        check(answer, schema_of("POST", "/api/v1/session", status))
+        assert answer.get("error") == error
+    assert site.get("parties/" + stranger)[1]["role"] == "none"
+
+    # Another server has passed this one's challenge on.
+    conf = site.cluster.wallet_conf("alice")
+    for other in "https://other.example", "http://192.0.2.1:8080", "http://[2001:db8::1]":
+        assert sign_in(site.url, conf, other)[1]["error"] == "host", other
+    for url, challenge in ("http://localhost:1@other.example", "00"), ("http://a", "00.localhost"):
+        assert run(BIN / "perch-wallet", "sign-in", url, challenge, "--config", conf)[0] == 2
+
+
+def a_device_acts_for_its_company(site):
+    """It submits without a token. Return its key."""
+    cluster, alice = site.cluster, site.cluster.public_key("alice")
+    phone = site.add_device("phone", BOOK)
+    token, device = site.token("phone"), identity_of(cluster, "phone")
+
+    def book(**fields):
+        answer = site.post("transactions", device.tx([("op_reserve", {**slot(), **fields})])[2])
+        assert answer["ops"][0]["code"] == "granted", answer
+        return answer["ops"][0]["reservation"]
+
+    def rows():
+        flights = site.get("flights?operator=" + phone, token)[1]["flights"]
+        return {row["reservation"]: row for row in flights}
+
+    made = book()
+    site.post("transactions", device.tx([("op_cancel", {"reservation": bytes.fromhex(made)})])[2])
+    until(lambda: rows().get(made, {}).get("state") == "cancelled", 30, "it is cancelled")
+    assert rows()[made]["wallet"] == alice and rows()[made]["setback"] is None
+
+    price = "--port", "naha", "--name", "base", "--currency", "JPY", "--price", "1000"
+    cluster.wallet("naha", "set-price", *price)
+    cluster.wallet("naha", "set-notice", "--port", "naha", "--notice", "7d")
+    made = book(port="naha", price_max=1000, hourly_max=1000, currency="JPY", notice_max=10**9)
+    until(lambda: made in rows(), 30, "perch-web has the reservation")
+    body = device.tx([("op_cancel", {"reservation": bytes.fromhex(made)})])[1]
+    assert [fee["port"] for fee in site.post("simulate", body, token)["fees"]] == ["naha"]
+    return phone
+
+
+def a_removal_cuts_at_once(site, phone):
+    token = site.token("phone")
+    own, others = (site.send("events", one).getresponse() for one in (token, site.token("bob")))
+    os.kill(site.cluster.pid("evaluator"), signal.SIGSTOP)
+    try:
+        download = site.send("flight-log.csv?port=haneda", token)
+        assert site.alice.do("op_remove_device", device=bytes.fromhex(phone))[0] == "granted"
+        assert "remove_device" in read_until_cut(others, "remove_device")
+    finally:
+        os.kill(site.cluster.pid("evaluator"), signal.SIGCONT)
+
+    assert "remove_device" not in read_until_cut(own)
+    with contextlib.suppress(ConnectionError), contextlib.closing(download):
+        assert download.getresponse().status != 200
+    assert site.get("status", token)[0] == 401
+    status, party = site.get("parties/" + phone)
+    assert status == 200 and "alice" not in str(party), party
+
+    made = submit(site.alice, [("op_reserve", slot())])[0].hex()
+    assert made in read_until_cut(others, made)
+    others.close()
+
+
+def an_end_needs_no_block(site):
+    key = site.add_device("guest", BOOK)
+    token = site.token("guest")
+    stream = site.send("events", token).getresponse()
+    for ms in 2000, 10000, 30000:  # a busy machine needs a later end
+        end = now_ms() + ms
+        fields = {"device": bytes.fromhex(key), "role": BOOK, "until": end}
+        if site.alice.do("op_add_device", **fields)[0] == "granted":
+            break
+
+    read_until_cut(stream)
+    assert now_ms() >= end and site.get("status", token)[0] == 401
+    status, party = site.get("parties/" + key)
+    assert status == 200 and "alice" not in str(party), party
+
+
+def calendar_of(site, key, token):
+    answer = site.get("calendars/" + key, token)[1]
+    return "calendar.ics?operator={operator}&secret={secret}".format(**answer), answer["may_renew"]
+
+
+def a_calendar_has_a_secret_address(site):
+    """The address and a token outlast a restart, and the address a new key."""
+    cluster, alice = site.cluster, site.cluster.public_key("alice")
+    site.add_device("clerk", BOOK)
+    token, bobs = site.token("clerk"), site.token("bob")
+    path, may_renew = calendar_of(site, alice, token)
+    assert not may_renew and calendar_of(site, alice, site.token("alice")) == (path, True)
+    assert site.get("calendars/" + alice, bobs)[0] == 403
+    assert site.get(path.replace(alice, cluster.public_key("bob")))[0] == 403
+
+    site.replace_key("alice", by="alice2")
+    site.restart()
+    assert b"BEGIN:VEVENT" in site.get(path)[1]
+    for name in "flight-log.csv?", "statement.csv?month=2027-01&":
+        assert site.get(f"{name}operator={alice}", token)[0] == 200, name
+
+    assert Signer(cluster, "alice2").do("op_renew_calendar")[0] == "granted"
+    until(lambda: site.get(path)[0] == 403, 30, "the old address ends")
+    assert site.get(calendar_of(site, alice, token)[0])[0] == 200
+
+
+# ---- the browser ----
+
+
+def a_new_key_opens_both_pages(site, driver):
+    """Return the tab of the desk."""
+    monitor = Page(driver, site.url)
+    monitor.sees("#closed:not([hidden])", "You need a key")
+    first_tab = driver.current_window_handle
+
+    desk = Desk(driver, site.cluster, new_tab=True)
+    desk.press("#make-key")
+    desk.has("[data-key]")
+    key = desk.read("[data-key] > code")[0]
+    site.cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", key)
+    desk.sees("#party", "carol")
+
+    driver.switch_to.window(first_tab)
+    monitor.sees("main:not([hidden]) #pads", "haneda")
+    driver.close()
+    return desk.front()
+
+
+def a_lost_token_is_renewed(desk):
+    desk.has("#offer .sign:not([aria-disabled=true])", 60)
+    assert desk.run("return document.cookie") == ""
+    desk.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+    desk.press("#offer .sign", 60)
+    desk.sees("#booked", "Reserved", 60)
+
+
+def address_on(desk):
+    desk.has("#calendar")
+    return desk.run("return document.querySelector('#calendar').href")
+
+
+def a_manager_changes_the_address(desk):
+    desk.go("flights")
+    old = address_on(desk)
+    assert b"BEGIN:VEVENT" in ask_url(old)[1]
+    desk.press("#renew-calendar")
+    desk.sees("#renewal .sentences", "stops working")
+    desk.press("#renewal .sign")
+    until(lambda: address_on(desk) != old, 30, "the desk has the new address")
+    assert (ask_url(old)[0], ask_url(address_on(desk))[0]) == (403, 200)
+
+
+def one_tab_does_not_lock_the_other_out(site, carol):
+    """Bob's tab gets the cookie, and then his key is replaced."""
+    cluster = site.cluster
+    carol.go("book")
+    bob = Desk(carol.driver, cluster, "bob", new_tab=True)
+    bob.go("flights")
+    assert cluster.public_key("bob") in address_on(bob)
+    site.replace_key("bob", by="bob2")
+    bob.driver.close()
+
+    carol.front().go("flights")
+    carol.run("""import("../common/stream.js").then(({listen}) =>
+        listen((type) => (window.hasBlock ||= type === "block"), () => {}))""")
+    signer = Signer(cluster, "bob2")
+    until(
+        lambda: signer.do("op_renew_calendar") and carol.run("return window.hasBlock"),
+        60,
+        "the stream goes on",
+    )
+    until(lambda: carol.read("#link") == [""], 30, "the desk has a connection")
+
+
+def the_option_opens_the_page(site):
+    site.cluster.set_conf("web", "public = yes")
+    site.restart()
+    key = site.cluster.public_key("alice2")
+    assert site.get("calendars/" + key)[1]["secret"] is None
+    assert site.get("calendar.ics?operator=" + key)[0] == site.get("ports")[0] == 200
+
+
+def test_web_closed():
+    with Cluster(nodes=1, web=True) as cluster:
+        site = Site(cluster)
+        each_path_is_closed(site)
+        the_handbook_signs_in(site)
+        only_a_members_proof_for_this_server_counts(site)
+        a_removal_cuts_at_once(site, a_device_acts_for_its_company(site))
+        an_end_needs_no_block(site)
+        a_calendar_has_a_secret_address(site)
+
+        with browser() as driver:
+            desk = a_new_key_opens_both_pages(site, driver)
+            a_lost_token_is_renewed(desk)
+            a_manager_changes_the_address(desk)
+            one_tab_does_not_lock_the_other_out(site, desk)
+            desk.check_console()
+        the_option_opens_the_page(site)
