@@ -14,7 +14,7 @@ from console import Failure, complain, say
 from layout import Cluster, load, locked
 from lookup import observer
 from options import Options
-from programs import BIN, NO_STDERR, capture, spawn
+from programs import BIN, NO_STDERR, NO_STDOUT, capture, spawn
 from up import build, lack, prepare, print_next_steps, start_all
 
 # Settings of the ports, so that the booking desk has some to show. Each port has
@@ -75,16 +75,18 @@ def add_defaults(options: Options) -> None:
     options.faults = options.faults or "goaround=200,lost=100,overstay=50"
 
 
-def watch(cluster: Cluster, seconds: int | None) -> None:
+def watch(cluster: Cluster, options: Options) -> None:
     """Run the observer until it ends, or a signal comes. Meanwhile, collect the
     processes that other commands stop, so that none stays a zombie."""
+    seconds = options.seconds
     view = spawn(
         [
             *observer(cluster),
             "--directory",
             cluster.dir,
             *(["--seconds", str(seconds)] if seconds else []),
-        ]
+        ],
+        *([NO_STDOUT] if options.phone else []),  # the view would hide the QR code
     )
     try:
         while (ended := os.waitpid(-1, os.WNOHANG)[0]) != view:
@@ -127,5 +129,5 @@ def demo(options: Options) -> int:
 
         say(f"ready: in {cluster.dir}; Ctrl-C stops everything")
         print_next_steps(cluster, options)
-        watch(cluster, options.seconds)
+        watch(cluster, options)
     return 0

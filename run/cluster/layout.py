@@ -19,7 +19,7 @@ PILOTS = ("pilot_alice", "pilot_bob")
 # The drone ports, and their pads. A port's controller has the port's name.
 PADS = {"haneda": ("A", "B"), "kansai": ("A", "B", "C"), "naha": ("A",)}
 # Each of these processes belongs to a cluster if it has settings there.
-SERVICES = ("airway", "web", "traffic", *PILOTS, *PADS, "docks", "broker", "evaluator")
+SERVICES = ("airway", "tls", "web", "traffic", *PILOTS, *PADS, "docks", "broker", "evaluator")
 MARK = "cluster.made"  # a directory without this file has no cluster
 
 
@@ -81,7 +81,7 @@ class Cluster(Files):
         return self.tcp_ports[first : first + 3]
 
     def server_port(self, folder: str) -> int:
-        """Return the port of etcd or of the broker, from its folder."""
+        """Return the port of etcd, the broker or tls, from its folder."""
         path = self.dir / folder / "port"
         try:
             return int(path.read_text())

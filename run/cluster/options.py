@@ -25,6 +25,7 @@ class Options:
     topology: str = "star"
     port_base: int | None = None
     listen: str = ""
+    phone_address: str = ""
     traffic: int | None = None
     seconds: int | None = None
     mine: str = "always"
@@ -41,6 +42,7 @@ class Options:
     airway: bool = False
     chaos: bool = False
     web: bool = False
+    phone: bool = False
 
 
 # A reader gets an option's name and text. It returns the value, or raises
@@ -79,7 +81,7 @@ def any_text(_name: str, text: str) -> str:
     return text
 
 
-FLAGS = ("--json", "--airway", "--chaos", "--web")
+FLAGS = ("--json", "--airway", "--chaos", "--web", "--phone")
 READERS: dict[str, Reader] = {
     "--dir": any_text,
     "--nodes": number(1, 16),
@@ -92,6 +94,7 @@ READERS: dict[str, Reader] = {
     "--topology": matching("star|mesh", "expected star or mesh"),
     "--port-base": number(1024, 65535),
     "--listen": host_and_port,
+    "--phone-address": matching(r"[0-9]{1,3}(\.[0-9]{1,3}){3}", "expected one like 192.168.1.20"),
     "--traffic": number(0, 99999),
     "--seconds": number(1, 99999),
     "--mine": matching("always|demand|never", "expected always, demand or never"),
@@ -174,7 +177,9 @@ def parse(arguments: list[str]) -> Options:
 
     if options.engine == "ordered":
         options.engine = "raft"
-    if options.listen:
+    if options.phone_address:
+        options.phone = True
+    if options.listen or options.phone:
         options.web = True
     options.words = words[1:]
     if words:

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import signals
 from console import complain
-from layout import PADS, PILOTS, Cluster, Files, page_address, write, writing
+from layout import PADS, PILOTS, Cluster, Files, page_address, setting, write, writing
 from programs import BIN, Command, spawn_daemon
 
 READY_S = 60  # timeout for a new cluster to accept transactions
@@ -99,8 +99,8 @@ def last_lines(log: Path, count: int) -> str:
 
 
 def command_of(cluster: Cluster, name: str) -> Command:
-    """Return the command line of a process. The broker and etcd run through
-    links whose names begin with perch-, so that find() accepts them."""
+    """Return the command line of a process. The broker, etcd and tls run
+    through links whose names begin with perch-, so that find() accepts them."""
     config = ("--config", cluster.conf(name))
     if name in cluster.nodes:
         return [BIN / "perch-node", *config]
@@ -117,6 +117,9 @@ def command_of(cluster: Cluster, name: str) -> Command:
         return [BIN / "perch-relay", f"{cluster.dir}/relay/"]
     if name == "broker":
         return [cluster.dir / "mqtt/perch-broker", "-c", cluster.conf(name)]
+    if name == "tls":
+        script = Path(__file__).with_name("tls.py")
+        return [cluster.dir / "tls/perch-tls", "-IBS", script, cluster.conf(name)]
     if name == "etcd":
         url = f"http://127.0.0.1:{cluster.server_port('etcd')}"
         return [
@@ -185,6 +188,9 @@ def start(cluster: Cluster, names: Iterable[str]) -> None:
         if name == "web":
             host, port = page_address(cluster)
             await_port(cluster, name, port, host)
+        elif name == "tls":
+            host = setting(cluster, name, "listen").partition(":")[0]
+            await_port(cluster, name, cluster.server_port("tls"), host)
         elif name == "airway":
             await_port(cluster, name, cluster.airway_port)
         elif name == "broker":

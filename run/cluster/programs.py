@@ -21,6 +21,7 @@ Command = Sequence[str | Path]
 # Python ignores these signals, and its children must not.
 DEFAULTS = (signal.SIGPIPE, signal.SIGXFSZ)
 NO_STDIN = (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0)
+NO_STDOUT = (os.POSIX_SPAWN_OPEN, 1, os.devnull, os.O_WRONLY, 0)
 NO_STDERR = (os.POSIX_SPAWN_OPEN, 2, os.devnull, os.O_WRONLY, 0)
 STDOUT_TO_STDERR = (os.POSIX_SPAWN_DUP2, 2, 1)
 

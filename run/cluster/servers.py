@@ -1,6 +1,6 @@
 """run/cluster/servers.py -- prepares the servers that are no part of Perch:
-etcd and the MQTT broker. Each has a folder with its TCP port, which stays the
-same, and with a link to its program, by which processes.py starts it."""
+etcd, the MQTT broker and tls.py. Each has a folder with its TCP port, which stays
+the same, and with a link to its program, by which processes.py starts it."""
 
 import os
 import shutil
@@ -10,7 +10,7 @@ from layout import Cluster, write
 from programs import NO_STDERR, capture
 from tcp import free_ports
 
-FOLDERS = ("etcd", "mqtt")
+FOLDERS = ("etcd", "mqtt", "tls")
 
 
 def prepare(cluster: Cluster, folder: str, link: str, program: str) -> int:

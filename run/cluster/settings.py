@@ -145,6 +145,10 @@ def write_settings(cluster: Cluster, options: Options) -> None:
     write_nodes(cluster, options)
     write_evaluator(cluster)
     write_views(cluster, options)
+    if options.phone:
+        from phone import write_tls  # TLS is slow to load
+
+        write_tls(cluster, options.phone_address)
 
     for name in (*OPERATORS, "authority", *PADS):
         write(cluster.wallet(name), *wallet(cluster, name), "chain = main")

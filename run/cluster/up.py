@@ -70,6 +70,10 @@ def check_programs(options: Options) -> None:
     ):
         if wanted and (why := lack(program, option)):
             raise Failure(f"{what}: {why}")
+    if options.phone:
+        from phone import check  # TLS is slow to load
+
+        check(options)
 
 
 def plan(directory: Path, options: Options, locks: contextlib.ExitStack) -> Cluster:
@@ -244,7 +248,7 @@ def start_all(cluster: Cluster) -> None:
     await_ready(cluster)
 
     processes.start(cluster, reversed(everyone))
-    sites = [name for name in ("web", "airway") if name in everyone]
+    sites = [name for name in ("web", "tls", "airway") if name in everyone]
     if ended := first_ended(cluster, sites):
         warn(processes.last_lines(cluster.log(ended), 2))
         raise Failure(f"perch-{ended} has ended; the cause is in the lines above")
@@ -282,6 +286,10 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
             f"  {typed('perch-ports')} --device haneda-A --fault rain "
             f"--config {shlex.quote(str(cluster.conf('docks')))}"
         )
+    if options.phone:
+        from phone import print_address
+
+        print_address(cluster)
 
 
 def up(options: Options) -> int:
