@@ -13,6 +13,7 @@
 #include "client/port_reader.h"
 #include "monitor/describe.h"
 #include "service/output.h"
+#include "wallet/profile.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port, instead of PORT"},
@@ -26,6 +27,9 @@ static const struct setting own[] = {
 		"with --from: how long the pad must be free (default: 5m)",
 		"5m"},
 	{"aircraft", "SERIAL", "show whose this aircraft is, and nothing else"},
+	{"party", "KEY",
+		"show this operator's names and telephone number, and nothing "
+		"else"},
 	{"prove", NULL,
 		"verify the list of reservations with a proof from the ledger; "
 		"not with --from"},
@@ -89,10 +93,13 @@ static void write_location(
 }
 
 static void print_port(const struct wallet *wallet, struct json *json,
-	const struct perch_port *port, const struct perch_ports *page)
+	const struct perch_port *port, const struct perch_ports *page,
+	const struct perch_profiles *profiles)
 {
 	json_object(json, NULL);
 	json_text(json, "name", port->name);
+	profile_print(
+		wallet, json, port->name, profiles_find(profiles, port->name));
 	write_location(json, page, port->name);
 	json_array(json, "pads");
 	for (size_t i = 0; i < port->pads_count; i++) {
@@ -109,6 +116,7 @@ static int print_ports(struct wallet *wallet)
 	const char *prefix = wallet_text(wallet, "prefix");
 	struct perch_as_of as_of = {0};
 	struct json json = wallet_json();
+	static struct perch_ports page; /* outlasts the next request */
 	unsigned count = 0;
 
 	for (bool more = true; more;) {
@@ -120,16 +128,21 @@ static int print_ports(struct wallet *wallet)
 
 		if (code != EXIT_GRANTED)
 			return code;
+
+		page = *event.ports;
 		if (count == 0) {
-			as_of = event.ports->as_of;
+			as_of = page.as_of;
 			wallet_json_as_of(&json, &as_of);
 			json_array(&json, "ports");
 		}
-		for (size_t i = 0; i < event.ports->ports_count; i++)
-			print_port(wallet, &json, &event.ports->ports[i],
-				event.ports);
-		count += (unsigned)event.ports->ports_count;
-		more = event.ports->more && event.ports->ports_count > 0;
+
+		const struct perch_profiles *profiles =
+			profiles_ask(wallet, prefix, count);
+		for (size_t i = 0; i < page.ports_count; i++)
+			print_port(
+				wallet, &json, &page.ports[i], &page, profiles);
+		count += (unsigned)page.ports_count;
+		more = page.more && page.ports_count > 0;
 	}
 	json_end(&json);
 	if (wallet->json)
@@ -182,6 +195,38 @@ static int print_aircraft(struct wallet *wallet, const char *serial)
 		json_number(&json, "mass", owner->mass);
 	}
 	wallet_json_print(&json);
+	return EXIT_GRANTED;
+}
+
+/* ---- a party ---- */
+
+static int print_party(struct wallet *wallet, const struct perch_key *key)
+{
+	struct perch_event event;
+	uint64_t request = 0;
+	enum perch_err err = perch_ask_party(wallet->client, key, &request);
+	int code = await_answer(wallet, err, request, &event);
+
+	if (code != EXIT_GRANTED)
+		return code;
+
+	const struct perch_party_info *party = event.party;
+	if (!party->has_party)
+		return wallet_print_not_found(
+			wallet, "no party has this key; the authority can "
+				"`register` it");
+
+	struct json json = wallet_json();
+	wallet_json_as_of(&json, &party->as_of);
+	json_hex(&json, "party", view_of(&party->party, sizeof(party->party)));
+	json_text(&json, "name", party->name);
+	if (!profile_print(wallet, &json, party->name, &party->profile) &&
+		!wallet->json)
+		output_line("%s", party->name);
+	if (wallet->json)
+		wallet_json_print(&json);
+	else
+		print_as_of(wallet, &party->as_of);
 	return EXIT_GRANTED;
 }
 
@@ -420,6 +465,9 @@ static int print_timetable(struct wallet *wallet, const char *port)
 	wallet_json_as_of(&json, &as_of);
 	json_bool(&json, "proved", proved);
 	json_bool(&json, "more", reader.has_more);
+	if (!proved) /* no proof covers the profile */
+		profile_print(wallet, &json, port,
+			profiles_find(profiles_ask(wallet, port, 0), port));
 
 	json_array(&json, "reservations");
 	for (size_t i = 0; i < reader.count; i++) {
@@ -453,6 +501,9 @@ static int run_command(struct wallet *wallet)
 {
 	const char *port, *aircraft = wallet_aircraft(
 				  wallet, wallet_text(wallet, "aircraft"));
+	bool has_party = wallet_text(wallet, "party") != NULL;
+	struct perch_key party = has_party ? wallet_key(wallet, "party")
+					   : (struct perch_key){{0}};
 	int64_t start;
 	int code;
 
@@ -471,6 +522,8 @@ static int run_command(struct wallet *wallet)
 	wallet_await_evaluator(wallet);
 	if (aircraft != NULL)
 		code = print_aircraft(wallet, aircraft);
+	else if (has_party)
+		code = print_party(wallet, &party);
 	else if (port == NULL)
 		code = print_ports(wallet);
 	else if (start >= 0)
@@ -485,7 +538,8 @@ const struct command command_inquire = {
 	.alias = "inquiry",
 	.group = GROUP_ASK,
 	.summary = "list ports, reservations or free pads",
-	.doc = "List all ports and their pads. With PORT, list its "
+	.doc = "List all ports, their display names, numbers and pads. With "
+	       "PORT, list its "
 	       "reservations. With PORT and --from, list the pads that are "
 	       "free then, their prices, and the reservations in the way. With "
 	       "--aircraft, "

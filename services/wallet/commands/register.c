@@ -4,12 +4,16 @@
  * A new port's controller is registered in a separate transaction, which may be
  * refused: the controller may be on the ledger already.
  */
-#include "wallet/wallet.h"
+#include "wallet/profile.h"
 
 #include <string.h>
 
 static const struct setting own[] = {
-	{"name", "NAME", "name of the party or port", NULL, true},
+	{"name", "NAME",
+		"unique name of the party or port: letters, digits, _ or -",
+		NULL, true},
+	SETTING_DISPLAY_NAME,
+	SETTING_TELEPHONE,
 	{"party", "KEY",
 		"public key of the party; for a port, the one of its "
 		"controller",
@@ -104,21 +108,39 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	const char *what = wallet->options.args[0];
 	const char *name = wallet_text(wallet, "name");
 	struct perch_key key = wallet_key(wallet, "party");
+	bool is_port = strcmp(what, "port") == 0;
+	bool has_profile =
+		is_port || role_of(wallet, what) == PERCH_ROLE_OPERATOR;
+	struct perch_profile profile = {{0}, {0}};
 
-	if (strcmp(what, "port") == 0)
+	profile_check_name(wallet, what, &key, has_profile);
+	profile_read(wallet, &profile);
+	bool is_described =
+		profile.display_name[0] != '\0' || profile.telephone[0] != '\0';
+	if (is_described && !has_profile)
+		wallet_refuse(wallet, "--display-name --telephone",
+			"only a port or an operator has these");
+
+	if (is_port)
 		err = write_port(wallet, tx, &key);
 	else
 		err = perch_tx_register_party(tx, &key, name,
 			role_of(wallet, what),
 			(unsigned)options_number(
 				&wallet->options, "quota", 0, 1000000));
+	if (err == PERCH_OK && is_described)
+		err = is_port ? perch_tx_describe_port(tx, name,
+					profile.display_name, profile.telephone)
+			      : perch_tx_describe_party(tx, &key,
+					profile.display_name,
+					profile.telephone);
 	if (err != PERCH_OK)
 		wallet_refuse(wallet, "--name --pads",
 			"names are 1 to 32 letters, digits, _ or -; a port has "
 			"1 to 16 pads");
+
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	if (strcmp(what, "port") == 0 &&
-		!register_controller(wallet, &key, name))
+	if (is_port && !register_controller(wallet, &key, name))
 		return EXIT_UNKNOWN;
 	return EXIT_GRANTED;
 }
@@ -132,13 +154,15 @@ const struct command command_register = {
 	       "its controller is registered, too. Each port needs a key of "
 	       "its own. The authority must sign this.",
 	.words = "WHAT",
-	.examples = "  perch-wallet register operator --name alice --party "
-		    "b1c4... \\\n"
-		    "      --config authority.conf\n"
-		    "  perch-wallet register port --name naha --party "
-		    "c2d5... \\\n"
-		    "      --pads A/north,B/north,C",
+	.examples =
+		"  perch-wallet register operator --name alice --party "
+		"b1c4... \\\n"
+		"      --config authority.conf\n"
+		"  perch-wallet register port --name naha --party "
+		"c2d5... \\\n"
+		"      --pads A/north,B/north,C --display-name 'Naha Harbor'",
 	.settings = own,
 	.granted = N_("registered"),
+	.in_version_1 = PROFILE_IN_VERSION_1,
 	.write_tx = write_tx,
 };

@@ -577,8 +577,8 @@ static void on_aircraft(
 			aircraft_owner_encode(body, sizeof(body), &owner)));
 }
 
-/* Answer as an evaluator does that knows no policies yet. */
-static void on_policy(
+/* Answer as an evaluator does that is older than the query. */
+static void on_unknown(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
 	(void)request;
@@ -648,8 +648,9 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_TIMETABLE_QUERY, .answer = on_timetable},
 		{MESSAGE_HISTORY_QUERY, .answer = on_history},
 		{MESSAGE_PORTS_QUERY, .answer = on_ports},
+		{MESSAGE_PROFILES_QUERY, .answer = on_unknown},
 		{MESSAGE_AIRCRAFT_QUERY, .answer = on_aircraft},
-		{MESSAGE_POLICY_QUERY, .answer = on_policy},
+		{MESSAGE_POLICY_QUERY, .answer = on_unknown},
 		{MESSAGE_QUOTE_QUERY, .answer = on_quote},
 		{MESSAGE_CERTIFICATE_QUERY, .answer = on_certificate},
 		{MESSAGE_FIRST_QUERY, .answer = on_first},
