@@ -298,6 +298,7 @@ int main(int argc, char **argv)
 	feed_clear(&web.live);
 	feed_clear(&web.brief.feed);
 	flight_index_free(&web.flights);
+	port_search_free(&web.search);
 	free(web.changes);
 	free(web.proposed);
 	return 0;

@@ -87,12 +87,41 @@ paths:
       parameters:
         - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees: only the ports there, in order of distance from its middle"}
         - {name: prefix, in: query, schema: {type: string}, description: only those whose name begins so}
+        - name: search
+          in: query
+          schema: {type: string}
+          description: >-
+            Only the ports whose unique or display name has each of the first 8 words, anywhere.
+            Case, width, accents, punctuation and the kind of kana do not count. Whole names come
+            first, then beginnings of names, then those of words. 256 bytes at most.
         - {name: skip, in: query, schema: {type: integer}, description: "leave out so many of them, to continue a long list"}
         - {name: limit, in: query, schema: {type: integer, maximum: 256}}
       responses:
         "200": {$ref: "#/components/responses/Ports"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/profiles:
+    get:
+      summary: The display names and telephone numbers of ports and operators
+      description: >-
+        A name that is unknown, has neither value, or belongs to several operators is left out.
+      parameters:
+        - {name: port, in: query, schema: {type: string}, description: "up to 64 unique names, with commas between them"}
+        - {name: operator, in: query, schema: {type: string}, description: the same}
+      responses:
+        "200":
+          description: the profiles, in any order
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, ports, operators]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  ports: {type: array, items: {$ref: "#/components/schemas/Profile"}}
+                  operators: {type: array, items: {$ref: "#/components/schemas/Profile"}}
+        "400": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/map:
     get:
@@ -122,6 +151,7 @@ paths:
                         longitude: {type: number}
                         count: {type: integer}
                         name: {type: string, description: of its only port}
+                        display_name: {type: string, description: "of that port, if it has one"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
@@ -987,11 +1017,20 @@ components:
         hash: {$ref: "#/components/schemas/Hash"}
         time: {type: integer}
         stale: {type: boolean, description: "true: blocks do not come now"}
-    Port:
+    Profile:
       type: object
-      required: [name, controller, lead, before, after, duration, hold, no_show, pads]
+      required: [name, display_name, telephone]
       properties:
         name: {type: string}
+        display_name: {type: string, nullable: true, description: "for people, in any script; it need not be unique, so show `name`, too"}
+        telephone: {type: string, nullable: true}
+    Port:
+      type: object
+      required: [name, display_name, telephone, controller, lead, before, after, duration, hold, no_show, pads]
+      properties:
+        name: {type: string}
+        display_name: {type: string, nullable: true, description: as in Profile}
+        telephone: {type: string, nullable: true}
         controller: {$ref: "#/components/schemas/Hash"}
         lead: {type: integer, description: ms from now to the earliest start}
         before: {type: integer, description: "buffer before a slot, ms"}

@@ -15,6 +15,7 @@
 #include "web/model/flight_index.h"
 #include "web/model/freshness.h"
 #include "web/model/majority.h"
+#include "web/model/port_search.h"
 #include "control.h"
 #include "rates.h"
 
@@ -87,6 +88,8 @@ struct web {
 	struct flight_index *flights; /* owned */
 	uint64_t flights_height;      /* the last block in the index */
 	struct majority majority;
+	/* ports.c */
+	struct port_search search;
 	/* server.c */
 	const char *hosts; /* names of this server, separated by spaces */
 	time_ms host_log_at;

@@ -1,7 +1,7 @@
 /* web/api/ports.c -- find ports by name and by place.
  *
- * A search by place reads the location of every port, which is 16,384 at most.
- * No answer grows with their number.
+ * A search by place or by words reads every port, which is 16,384 at most. No
+ * answer grows with their number.
  */
 #include "ports.h"
 
@@ -14,6 +14,7 @@
 #include "client/convert.h"
 #include "service/nearest.h"
 #include "web/request.h"
+#include "profiles.h"
 
 enum {
 	/* An answer has so many at most. A port has up to 20 kB of JSON. */
@@ -202,10 +203,12 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 }
 
 static void put_port(struct json *json, const char *name,
-	const struct perch_port *port, const struct perch_location *place)
+	const struct perch_port *port, struct record_profile profile,
+	const struct perch_location *place)
 {
 	json_object(json, name);
 	json_text(json, "name", port->name);
+	put_profile(json, profile);
 	json_hex(json, "controller",
 		view_of(&port->controller, sizeof(port->controller)));
 	json_number(json, "lead", port->lead);
@@ -252,6 +255,7 @@ static size_t ports_before(
 
 struct match {
 	size_t port;
+	enum search_rank rank;
 	double distance; /* from the middle of the box, squared */
 };
 
@@ -259,33 +263,73 @@ static int compare_matches(const void *left, const void *right)
 {
 	const struct match *a = left, *b = right;
 
+	if (a->rank != b->rank)
+		return a->rank < b->rank ? -1 : 1;
 	if (a->distance < b->distance || a->distance > b->distance)
 		return a->distance < b->distance ? -1 : 1;
 	return (a->port > b->port) - (a->port < b->port);
 }
 
-/* Write those of the ports [begin, end) that lie in a box, from its middle
- * outwards. Return how many. */
-static size_t match_box(const struct state *state, const struct box *box,
-	size_t begin, size_t end, struct match *out)
+/* Return false if the port is not in the box. */
+static bool measure(
+	const struct state *state, const struct box *box, struct match *match)
 {
 	double longitude = (box->west + box->east) / 2;
 	double latitude = (box->south + box->north) / 2;
-	double shrink = cos(latitude * M_PI / 180);
 	struct perch_location place;
+
+	if (!locate(state, match->port, &place) || !is_inside(box, &place))
+		return false;
+
+	double x = (place.longitude - longitude) * cos(latitude * M_PI / 180);
+	double y = place.latitude - latitude;
+	match->distance = x * x + y * y;
+	return true;
+}
+
+/* Write those of the ports [begin, end) that match a search and lie in a box,
+ * the best first. Either may be NULL. Return how many. */
+static size_t match_ports(const struct state *state,
+	const struct port_search *search, const struct box *box, size_t begin,
+	size_t end, struct match *out)
+{
 	size_t count = 0;
 
 	for (size_t i = begin; i < end; i++) {
-		if (!locate(state, i, &place) || !is_inside(box, &place))
-			continue;
+		struct match match = {.port = i};
 
-		double x = (place.longitude - longitude) * shrink;
-		double y = place.latitude - latitude;
-		out[count++] = (struct match){i, x * x + y * y};
+		if (search != NULL)
+			match.rank = port_search_rank(search, i);
+		if (match.rank != SEARCH_NO_MATCH &&
+			(box == NULL || measure(state, box, &match)))
+			out[count++] = match;
 	}
 
 	qsort(out, count, sizeof(*out), compare_matches);
 	return count;
+}
+
+/* Bring the index up to the state, and begin the search. Return false after an
+ * answer with an error. */
+static bool begin_search(struct http_request *request, const char *text)
+{
+	struct web *web = web_of(request);
+	const struct state *state = web->replay.state;
+	struct record_port port;
+
+	if (!port_search_begin(&web->search, text)) {
+		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
+			"search: expected UTF-8 of %d bytes at most",
+			SEARCH_BYTES_MAX);
+		return false;
+	}
+
+	for (size_t i = 0; i < state_port_count(state); i++) {
+		state_port_at(state, i, &port);
+		port_search_put(&web->search, i, port.name,
+			state_port_profile(state, i).display_name);
+	}
+	return true;
 }
 
 void put_port_at(struct json *json, const char *name, const struct state *state,
@@ -297,7 +341,7 @@ void put_port_at(struct json *json, const char *name, const struct state *state,
 
 	state_port_at(state, index, &record);
 	record_port_export(&port, &record);
-	put_port(json, name, &port,
+	put_port(json, name, &port, state_port_profile(state, index),
 		locate(state, index, &place) ? &place : NULL);
 }
 
@@ -305,6 +349,8 @@ static void serve_ports(struct http_request *request)
 {
 	const struct state *state = web_of(request)->replay.state;
 	const char *prefix = http_parameter(request, "prefix");
+	const char *search = http_parameter(request, "search");
+	bool has_box = http_parameter(request, "box") != NULL;
 	uint64_t skip = 0, limit = ANSWER_PORTS_MAX;
 	struct box box = {0};
 
@@ -314,16 +360,19 @@ static void serve_ports(struct http_request *request)
 		return;
 
 	struct json *json = json_start();
-	if (!put_as_of(request, json))
+	if (!put_as_of(request, json) ||
+		(search != NULL && !begin_search(request, search)))
 		return;
 
 	size_t begin = ports_before(state, prefix ? prefix : "", false);
 	size_t found = ports_before(state, prefix ? prefix : "", true) - begin;
 	struct match *matches = NULL;
-	if (found > 0 && http_parameter(request, "box") != NULL) {
+	if (found > 0 && (has_box || search != NULL)) {
 		matches = malloc(found * sizeof(*matches));
 		CHECK(matches != NULL);
-		found = match_box(state, &box, begin, begin + found, matches);
+		found = match_ports(state,
+			search != NULL ? &web_of(request)->search : NULL,
+			has_box ? &box : NULL, begin, begin + found, matches);
 	}
 
 	json_number(json, "total", (int64_t)state_port_count(state));
@@ -382,8 +431,13 @@ static void put_cell(
 	json_degrees(json, "longitude", cell->longitude / (double)cell->count);
 	json_number(json, "count", (int64_t)cell->count);
 	if (cell->count == 1) {
+		struct record_profile profile =
+			state_port_profile(state, cell->port);
+
 		state_port_at(state, cell->port, &port);
 		json_view(json, "name", port.name);
+		if (profile.display_name.size > 0)
+			json_view(json, "display_name", profile.display_name);
 	}
 	json_end(json);
 }
