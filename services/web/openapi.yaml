@@ -122,6 +122,7 @@ paths:
                   ports: {type: array, items: {$ref: "#/components/schemas/Profile"}}
                   operators: {type: array, items: {$ref: "#/components/schemas/Profile"}}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/map:
     get:
@@ -323,6 +324,8 @@ paths:
                   key_state: {type: string, enum: [own, device, ended, removed, replaced, unknown], description: "only `own` and `device` can sign. Protocol version 1 forgets a replaced key"}
                   protocol: {type: integer, description: "the ledger's protocol version; devices need 2"}
                   name: {type: string}
+                  display_name: {type: string, nullable: true, description: "of an operator, as in Profile"}
+                  telephone: {type: string, nullable: true}
                   role: {type: string, enum: [none, operator, controller, authority, observer, node], description: "none: the key is not registered"}
                   up: {type: boolean, description: "false: the party is suspended"}
                   tier: {type: integer, description: the highest one with which it may reserve}

@@ -48,6 +48,12 @@ await Promise.all(
   }),
 );
 
+const profiles = await client.ask("profiles", {prefix: "k"});
+assert.deepEqual(
+  profiles.ports.map(({port, profile}) => [port, profile.telephone]),
+  [["kansai", ""]],
+);
+
 // Each spelling names an aircraft that alice has registered.
 for (const row of json("ids")) {
   for (const aircraft of row) {

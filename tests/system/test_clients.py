@@ -240,6 +240,8 @@ def aircraft_ids(cluster):
         )
     fails("not 1 to 32 letters", bob.submit, ("register_aircraft", {"aircraft": "J\u041001"}))
 
+    assert [one["port"] for one in bob.ask("profiles", prefix="k")["ports"]] == ["kansai"]
+
     with unittest.mock.patch("perch.client.with_ids", lambda _, fields: fields):
         assert bob.ask("aircraft", aircraft="ja-01xy")["name"] == "alice", (
             "the evaluator does not convert"

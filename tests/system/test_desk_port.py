@@ -4,6 +4,7 @@ what its previews show is what the ledger then does.
 
 import random
 import time
+from urllib.parse import quote
 
 import pytest
 
@@ -12,7 +13,7 @@ from cluster import Cluster, until
 from desk import Desk
 from pyclient import identity_of, unpack
 from signer import CODES, Signer
-from web_client import RAW, Web
+from web_client import RAW, Web, get
 
 from selenium.webdriver import ActionChains, Keys
 
@@ -25,6 +26,8 @@ TODAY = NOW - (NOW + OFFSET) % DAY
 BACK, FORWARD = TODAY + 2 * DAY + 2 * HOUR, TODAY + 4 * DAY + 2 * HOUR
 WEEKDAYS = ["Mo", "Tu", "We", "Th", "Fr", "Sa", "Su"]
 MARKUP = "<img src=x onerror=alert(1)>"
+HEBREW, NAHA_NUMBER = "נמל נאהה", "+81 98-000-0002"
+CALL = 'a[href="tel:0300000003"]'
 # Rows of [its hours, the new text of each day].
 WEEK = """return [...document.querySelectorAll(".hours tbody tr")].map((row) =>
     [...row.cells].map((cell) => [...(cell.querySelector("ins") ?? cell)
@@ -604,6 +607,86 @@ def test_answers_are_described(cluster, web):
         400, "POST", "/api/v1/previews/kansai", body_of(cluster, "kansai", close, close), RAW
     )
     web.refuses(415, "POST", "/api/v1/previews/kansai", body)
+
+
+def profile_of(cluster, port):
+    row = cluster.wallet("alice", "inquire", port)
+    return row.get("display_name"), row.get("telephone")
+
+
+def test_the_wallet_gives_names_and_numbers(cluster, web):
+    key = cluster.new_wallet("mercy")
+    port = ("register", "port", "--party", key, "--pads", "A", "--name")
+    for words, text in (
+        (["St. Mary's São Paulo (East)"], "--name St-Marys-Sao-Paulo-East, and"),
+        (["羽田"], f"--name port-{key[:6]}, and give the name for people with --display-name"),
+        (["x", "--display-name", "羽" * 43], "129 bytes"),
+        (["x", "--display-name", "a\u202eb"], "U+202E"),
+        *((["x", "--telephone", wrong], "3 to 15") for wrong in ("12", "1+23", "1" * 16, "123x")),
+    ):
+        code, _, err = cluster.try_wallet("authority", *port, *words)
+        assert code == 2 and text in err, (words, err)
+
+    both = ("--display-name", "慈恵ヘリポート", "--telephone", "（０３）００００ー０００１")
+    cluster.wallet("authority", *port, "Bergan-Naha", *both)
+    assert profile_of(cluster, "Bergan-Naha") == ("慈恵ヘリポート", "03 0000-0001")
+    cluster.wallet("mercy", "describe-port", "--port", "Bergan-Naha", "--telephone", "")
+    assert profile_of(cluster, "Bergan-Naha") == ("慈恵ヘリポート", None)
+    cluster.wallet("naha", "describe-port", "--port", "naha", "--telephone", "+81 (0)98-000-0002")
+    cluster.wallet("authority", "describe-port", "--port", "naha", "--display-name", HEBREW)
+    listed = {row["name"]: row for row in cluster.wallet("alice", "inquire")["ports"]}
+    assert (listed["naha"]["display_name"], listed["naha"]["telephone"]) == (HEBREW, NAHA_NUMBER)
+
+    carol = cluster.new_wallet("carol")
+    cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", carol, *both)
+    last = cluster.wallet("carol", "describe-party", "--display-name", "Carol Air")
+    row = cluster.wallet("alice", "inquire", "--party", carol)
+    assert (row["display_name"], row["telephone"]) == ("Carol Air", "03 0000-0001")
+
+    answer = get(web, "profiles?port=naha,kansai,none&operator=bob,carol,naha", after=last)
+    assert answer["ports"] == [{"name": "naha", "display_name": HEBREW, "telephone": NAHA_NUMBER}]
+    assert [one["display_name"] for one in answer["operators"]] == ["Carol Air"]
+    assert get(web, "parties/" + carol)["telephone"] == "03 0000-0001"
+    for query, names in (
+        ("search=NAHA", ["naha", "Bergan-Naha"]),
+        ("search=" + quote("ﾍﾘﾎﾟｰﾄ naha"), ["Bergan-Naha"]),
+        ("search=naha&prefix=B", ["Bergan-Naha"]),
+        ("prefix=bergan", []),
+    ):
+        assert [one["name"] for one in get(web, "ports?" + query)["ports"]] == names, query
+    web.refuses(400, "GET", "/api/v1/ports?search=%ff")
+    web.refuses(400, "GET", "/api/v1/profiles?port=" + "a," * 64)
+
+
+def test_a_pilot_without_a_connection_can_call(cluster, web, desk, is_accessible):
+    slot = ("--port", "Bergan-Naha", "--pad", "A", "--from", "+3h", "--for", "5m")
+    cluster.wallet("mercy", "describe-port", "--port", "Bergan-Naha", "--telephone", "03-0000-0003")
+    row = cluster.wallet("bob", "reserve", *slot, "--aircraft", "JU0000000077")
+    desk.become("bob")
+
+    desk.go("book")
+    desk.sees("[data-port=naha]", f"\u2068{HEBREW}\u2069 (naha)")
+    desk.press("[data-port=Bergan-Naha]")
+    desk.sees("#stop-0", "慈恵ヘリポート")
+    desk.sees(".sentences", "at Bergan-Naha, pad A")
+    desk.go("flights")
+    desk.sees(".flight", "\u2068慈恵ヘリポート\u2069 (Bergan-Naha), pad A")
+    desk.go("pilot?reservation=" + row["receipts"][0]["reservation"])
+    desk.has(CALL)
+
+    # After the reload, only the browser has the number.
+    desk.driver.execute_cdp_cmd("Network.enable", {})
+    desk.driver.execute_cdp_cmd("Network.setBlockedURLs", {"urls": ["*/profiles?*", "*/ports?*"]})
+    desk.reload()
+    desk.has(CALL)
+    desk.run("window.fetch = () => Promise.reject(new TypeError())")
+    desk.press("button[name=around]")
+    desk.press("dialog button.sign")
+    desk.sees("dialog .message", "Call the port now.")
+    desk.has("dialog .message " + CALL)
+    is_accessible(desk)
+    desk.driver.execute_cdp_cmd("Network.setBlockedURLs", {"urls": []})
+    desk.reload()
 
 
 def test_no_script_has_failed(cluster, web, desk):

@@ -212,9 +212,9 @@ static int print_party(struct wallet *wallet, const struct perch_key *key)
 
 	const struct perch_party_info *party = event.party;
 	if (!party->has_party)
-		return wallet_print_not_found(
-			wallet, "no party has this key; the authority can "
-				"`register` it");
+		return wallet_print_not_found(wallet,
+			"no party has this key; the authority can "
+			"`register` it");
 
 	struct json json = wallet_json();
 	wallet_json_as_of(&json, &party->as_of);

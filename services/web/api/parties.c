@@ -4,6 +4,7 @@
 #include "clock/clock.h"
 #include "contract/keys.h"
 #include "web/request.h"
+#include "profiles.h"
 
 enum { ANSWER_PORTS_MAX = 256 };
 
@@ -148,10 +149,16 @@ static void serve_party(struct http_request *request)
 	if (is_valid)
 		key_state = key_equal(&key, &party.key) ? "own" : "device";
 
+	struct record_profile profile = {0};
+	uint32_t number;
+	if (is_valid && state_party_number(state, &key, &number))
+		profile = state_profile(state, number);
+
 	json_hex(json, "key", view_of(&key, sizeof(key)));
 	json_text(json, "key_state", key_state);
 	json_number(json, "protocol", state_protocol(state).version);
 	json_view(json, "name", party.name);
+	put_profile(json, profile);
 	json_text(json, "role", role_name(party.role));
 	json_bool(json, "up", party.up != 0);
 	json_number(json, "tier", (int64_t)party.tier);

@@ -7,6 +7,7 @@
 #ifndef PERCH_WEB_PORT_SEARCH_H
 #define PERCH_WEB_PORT_SEARCH_H
 
+#include "base/err.h"
 #include "base/view.h"
 
 enum {

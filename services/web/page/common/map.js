@@ -17,7 +17,9 @@ import {watchGestures} from "./gestures.js";
 import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
 import {isLarge} from "./view.js";
+import {columns, fullName, operatorName, shortName} from "./names.js";
 import {countdown, metric, number, say} from "./words.js";
+/** @import {Named} from "./names.js" */
 /** @import {Pad, Port, Reservation} from "#openapi" */
 /** @import {Answer} from "./answers.d.ts" */
 /** @import {Camera, Point, Projection, Size} from "./geometry.js" */
@@ -203,7 +205,8 @@ function padShape(pad, x, use, now) {
  * @param {number} now
  * @param {(name: string) => void} pick
  */
-function portShape({name, pads}, place, current, now, pick) {
+function portShape(port, place, current, now, pick) {
+  const {name, pads} = port;
   /** @param {Pad} pad */
   const use = (pad) =>
     current
@@ -213,7 +216,8 @@ function portShape({name, pads}, place, current, now, pick) {
   return el(
     "g",
     {key: name, transform: `translate(${place})`, onclick: () => pick(name)},
-    el("text", {class: "name", y: PAD + 19}, name),
+    el("title", {}, fullName(port)),
+    el("text", {class: "name", y: PAD + 19}, shortName(port)),
     pads.map((pad, i) =>
       padShape(pad, (i - (pads.length - 1) / 2) * 2.5 * PAD, use(pad), now),
     ),
@@ -228,9 +232,10 @@ function portShape({name, pads}, place, current, now, pick) {
  * @param {Point[]} others
  */
 function withRoom(ports, places, others) {
+  const widths = new Map(ports.map((port) => [port, columns(shortName(port))]));
   /** @param {Port} port */
-  const half = ({name, pads}) =>
-    Math.max(pads.length * 1.25 * PAD, name.length * 0.4 * PAD);
+  const half = (port) =>
+    Math.max(port.pads.length * 1.25 * PAD, widths.get(port) * 0.4 * PAD);
   /**
    * @param {Port} port
    * @param {Point} point
@@ -257,17 +262,20 @@ function withRoom(ports, places, others) {
 /**
  * isShown: the state has the port. pixels: of all ports and numbers; the dot
  * has a name if that covers none of them.
- * @param {string} name
+ * @param {Named} port
  * @param {Point} pixel
  * @param {boolean} isShown
  * @param {Point[]} pixels
  * @param {(name: string) => void} pick
  */
-function dotShape(name, pixel, isShown, pixels, pick) {
+function dotShape(port, pixel, isShown, pixels, pick) {
+  const {name} = port,
+    label = shortName(port),
+    width = columns(label);
   const hasRoom = !pixels.some(
     (other) =>
       other !== pixel &&
-      Math.abs(other[0] - pixel[0]) < (name.length + 2) * 0.7 * PAD &&
+      Math.abs(other[0] - pixel[0]) < (width + 2) * 0.7 * PAD &&
       Math.abs(other[1] - pixel[1]) < 3 * PAD,
   );
 
@@ -279,10 +287,10 @@ function dotShape(name, pixel, isShown, pixels, pick) {
       transform: `translate(${pixel})`,
       onclick: () => pick(name),
     },
-    el("title", {}, name),
+    el("title", {}, fullName(port)),
     el("circle", {class: "reach", r: PAD + 2}),
     el("circle", {r: 4}),
-    hasRoom && el("text", {y: 17}, name),
+    hasRoom && el("text", {y: 17}, label),
   );
 }
 
@@ -320,7 +328,11 @@ function aircraftShape(flight) {
       d: "M11,0L-7,-7L-3,0L-7,7Z",
       transform: `translate(${x},${y})rotate(${degrees})`,
     }),
-    el("text", {x, y: y - 12}, flight.aircraft ?? flight.operator),
+    el(
+      "text",
+      {x, y: y - 12},
+      flight.aircraft ?? operatorName(flight.operator),
+    ),
   );
 }
 
@@ -368,7 +380,9 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
       {},
       state.ports
         .filter((port) => !whole.includes(port))
-        .map(({name}) => dotShape(name, places.get(name), true, pixels, pick)),
+        .map((port) =>
+          dotShape(port, places.get(port.name), true, pixels, pick),
+        ),
     ),
     el(
       "g",
@@ -376,7 +390,13 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
       others.map((cell) =>
         cell.count > 1
           ? crowdShape(cell, enlarge)
-          : dotShape(cell.name, cell.pixel, false, pixels, pick),
+          : dotShape(
+              {...cell, name: cell.name},
+              cell.pixel,
+              false,
+              pixels,
+              pick,
+            ),
       ),
     ),
     el(
@@ -403,7 +423,7 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
         .map((port) =>
           say(
             "{0}: {1} clearances, {2} arriving",
-            port.name,
+            fullName(port),
             currentAt(port).filter((r) => r.state === "cleared").length,
             coming.get(port.name)?.length ?? 0,
           ),

@@ -18,7 +18,7 @@ export function createSearch(root, look) {
   const output = root.querySelector("output");
   const [back, forward] = root.querySelectorAll("button");
 
-  input.oninput = () => look({prefix: input.value.trim()});
+  input.oninput = () => look({search: input.value.trim()});
 
   /**
    * A disabled button would lose the focus.
@@ -52,7 +52,7 @@ export function createSearch(root, look) {
             number(found),
           );
 
-    root.hidden = !isLarge(state) && !search.prefix;
+    root.hidden = !isLarge(state) && !search.search;
     if (output.textContent !== text)
       // a screen reader says each change
       output.textContent = text;

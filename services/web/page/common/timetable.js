@@ -2,6 +2,7 @@
 import {classes, el, fill, sizeOf} from "./dom.js";
 import {percentOf, ticks} from "./geometry.js";
 import {groupBy, pairs} from "./lists.js";
+import {fullName, operatorName, portName, shortName} from "./names.js";
 import {
   NC_,
   clock,
@@ -14,6 +15,7 @@ import {
   stateName,
   stateText,
 } from "./words.js";
+/** @import {Named} from "./names.js" */
 /** @import {Pad, Reservation} from "#openapi" */
 /** @import {Period} from "./api.js" */
 /** @import {ForbiddenRule, NetworkState} from "./model.js" */
@@ -53,7 +55,7 @@ const endOf = (r, now) =>
 
 /** @param {Reservation} r */
 const who = (r) =>
-  r.aircraft || r.operator || say("a confidential reservation");
+  r.aircraft || operatorName(r.operator) || say("a confidential reservation");
 
 /**
  * @param {Reservation} r
@@ -70,7 +72,7 @@ function slotText(r, now) {
  */
 const describe = (r, now) =>
   [
-    r.port,
+    portName(r.port),
     r.pad,
     span(r.start, r.end),
     stateText(r),
@@ -241,7 +243,12 @@ export function drawTimetable(root, state, now, sheets, minutes) {
   const axis = {begin, now, end, percent: percentOf(begin, end)};
 
   const pads = state.ports.flatMap((port) =>
-    port.pads.map((pad, i) => ({port: port.name, first: i === 0, ...pad})),
+    port.pads.map((pad, i) => ({
+      port: port.name,
+      named: port,
+      first: i === 0,
+      ...pad,
+    })),
   );
   const shown = groupBy(
     [...state.reservations.values()].filter(
@@ -253,7 +260,7 @@ export function drawTimetable(root, state, now, sheets, minutes) {
   const top = (scrolled.get(root) ?? 0) * pads.length;
 
   /**
-   * @param {Pad & {port: string, first: boolean}} pad
+   * @param {Pad & {port: string, named: Named, first: boolean}} pad
    * @param {number} i
    */
   function row(pad, i) {
@@ -272,10 +279,11 @@ export function drawTimetable(root, state, now, sheets, minutes) {
         "button",
         {
           class: "name",
-          title: say("Rules and prices of {0}", pad.port),
+          title: say("Rules and prices of {0}", fullName(pad.named)),
           onclick: () => sheets.showPort(pad.port),
         },
-        `${key} ${padState(pad, now)}`.trimEnd(),
+        el("span", {}, shortName(pad.named)),
+        ` ${pad.name} ${padState(pad, now)}`.trimEnd(),
       ),
       el(
         "div",

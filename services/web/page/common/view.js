@@ -9,7 +9,7 @@ import {isWhole} from "./model.js";
 /** @import {Answer, Query} from "./answers.d.ts" */
 /** @import {ModelEvent} from "./model.js" */
 
-/** @typedef {Pick<Query<"ports">, "prefix" | "box" | "skip">} Search */
+/** @typedef {Pick<Query<"ports">, "search" | "box" | "skip">} Search */
 
 /** @typedef {Answer<"ports"> & {search?: Search}} LoadedPorts */
 

@@ -1,6 +1,7 @@
 // The dispatcher's view: choose ports and a time, and book a flight or one slot.
 import {loadPort} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
+import {fullName, portName, watchNames} from "../common/names.js";
 import {say, settings} from "../common/words.js";
 import {dayShape, legendShape, loadDay} from "./book_day.js";
 import {createOffer} from "./book_offer.js";
@@ -317,7 +318,7 @@ export function createBook(root, desk) {
           !form.isFlight ? say("Port") : i === 0 ? say("From") : say("To"),
         ),
         " ",
-        el("b", {}, name ?? "…"),
+        el("b", {}, portName(name) ?? "…"),
       );
 
     return [
@@ -448,7 +449,7 @@ export function createBook(root, desk) {
         el(
           "h3",
           {},
-          port.name,
+          fullName(port),
           " ",
           el(
             "small",
@@ -459,7 +460,7 @@ export function createBook(root, desk) {
         el(
           "select",
           {
-            "aria-label": say("Pad at {0}", port.name),
+            "aria-label": say("Pad at {0}", fullName(port)),
             "data-value": form.pads[i],
             onchange: ({target}) => edit(setPad(target.value)),
           },
@@ -539,6 +540,7 @@ export function createBook(root, desk) {
     {capture: true},
   );
   desk.on("link", draw);
+  watchNames(() => timer && draw());
   desk.on("change", () => {
     hasChanged = true;
     if (timer) offer.watch();

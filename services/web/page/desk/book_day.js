@@ -2,6 +2,7 @@
 import {get} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
+import {fullName, operatorName} from "../common/names.js";
 import {NC_, N_, ownerWords, say, sayWord} from "../common/words.js";
 import {DAY, HOUR, MINUTE, clockOf} from "./local.js";
 /** @import {Pad, Port, Reservation} from "#openapi" */
@@ -141,7 +142,7 @@ function blocksOf({port, from, until, known, taken, rules}, pad, wallet) {
         from: r.start,
         until: r.end,
         kind: r.wallet === wallet ? "own" : "taken",
-        text: r.operator ?? say("a confidential reservation"),
+        text: operatorName(r.operator) ?? say("a confidential reservation"),
       })),
   ].filter(
     (block) => Math.max(block.from, from) < Math.min(block.until, until),
@@ -310,7 +311,11 @@ const freeShape = (clock, day, pads, pick) =>
   el(
     "details",
     {key: "free"},
-    el("summary", {class: "note"}, say("Free times at {0}", day.port.name)),
+    el(
+      "summary",
+      {class: "note"},
+      say("Free times at {0}", fullName(day.port)),
+    ),
     pads.map(({pad, blocks}) => {
       const free = freeOf(day, blocks).slice(0, LISTED_MAX);
       return el(
@@ -370,7 +375,7 @@ export function dayShape(day, {leg, around, wallet, pick}) {
         role: "img",
         "aria-label": say(
           "The times of the pads at {0}. A list follows.",
-          day.port.name,
+          fullName(day.port),
         ),
       },
       marksShape(clock, axis),

@@ -1,5 +1,6 @@
 // The words for what is in the way of a booking, and for a booking that is made.
 import {classes, el} from "../common/dom.js";
+import {operatorName, portName} from "../common/names.js";
 import {NC_, N_, number, ownerWords, say, sayWord} from "../common/words.js";
 import {amount, clockOf} from "./local.js";
 import {hasState, outcomeText} from "./signing.js";
@@ -22,8 +23,8 @@ function detailTexts({leg, details}, desk) {
           name === desk.party.name
             ? N_("You have {1}, pad {2}, already: {3}")
             : N_("{0} has {1}, pad {2}: {3}"),
-          name || say("Somebody"),
-          leg.port,
+          operatorName(name) || say("Somebody"),
+          portName(leg.port),
           pad,
           clockOf(leg.port).span(start, end),
         ),
@@ -32,7 +33,7 @@ function detailTexts({leg, details}, desk) {
       return [
         say(
           "The rule of {0} says: {1}",
-          details.port,
+          portName(details.port),
           ownerWords(details) || details.rule,
         ),
       ];
@@ -40,7 +41,7 @@ function detailTexts({leg, details}, desk) {
       return [
         say(
           "The price at {0} is {1} now.",
-          details.port,
+          portName(details.port),
           amount(details.price, details.currency),
         ),
       ];
@@ -55,7 +56,7 @@ function detailTexts({leg, details}, desk) {
     default:
       return leg
         ? [
-            `${leg.port} ${leg.pad}: ${clockOf(leg.port).span(
+            `${portName(leg.port)} ${leg.pad}: ${clockOf(leg.port).span(
               leg.start,
               leg.end,
             )}`,

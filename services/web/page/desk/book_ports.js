@@ -5,6 +5,7 @@ import {el, fill, onResize} from "../common/dom.js";
 import {createMap} from "../common/map.js";
 import {createSearch} from "../common/search.js";
 import {PORTS_SHOWN, isLarge} from "../common/view.js";
+import {fullName, learn} from "../common/names.js";
 import {say} from "../common/words.js";
 /** @import {Port} from "#openapi" */
 /** @import {LoadedPorts, Search} from "../common/view.js" */
@@ -31,7 +32,7 @@ export function createPorts(root, onPick) {
         " ",
         el("input", {
           type: "search",
-          maxlength: 32,
+          maxlength: 64,
           autocomplete: "off",
           autocapitalize: "none",
           spellcheck: "false",
@@ -76,9 +77,10 @@ export function createPorts(root, onPick) {
         /** @returns {null} */ () => null,
       ); // the frame says what is wrong
       if (answer && sought === wanted) {
+        answer.ports.forEach((port) => learn("port", port));
         found = {ports: answer.ports, view: {...answer, search: wanted}};
         if (!wanted.box && answer.ports.length > 0)
-          map.show(wanted.prefix ? answer.ports : []);
+          map.show(wanted.search ? answer.ports : []);
         draw(route);
         break;
       }
@@ -95,7 +97,7 @@ export function createPorts(root, onPick) {
       [...found.ports, ...route].map((port) => [port.name, port]),
     );
 
-    fill(find(".search span"), say("Name begins with"));
+    fill(find(".search span"), say("Find a port"));
     fill(find(".search button"), say("Previous"));
     fill(find(".search button + button"), say("Next"));
     search.draw(found);
@@ -103,11 +105,11 @@ export function createPorts(root, onPick) {
     fill(
       find(".found"),
       found.view.total === 0 && say("This network has no ports."),
-      found.ports.map(({name}) =>
+      found.ports.map(({name, display_name}) =>
         el(
           "button",
           {key: name, "data-port": name, onclick: () => onPick(name)},
-          name,
+          fullName({name, display_name}),
         ),
       ),
     );

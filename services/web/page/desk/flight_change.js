@@ -2,6 +2,7 @@
 // the price or the obstacle before anything is signed.
 import {el} from "../common/dom.js";
 import {loadPorts} from "../common/api.js";
+import {operatorName, portName} from "../common/names.js";
 import {N_, ownerWords, say, sayWord} from "../common/words.js";
 import {flightList, isLive} from "./flight_list.js";
 import {amount, clockOf, DAY, length, MINUTE} from "./local.js";
@@ -564,12 +565,16 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
   const moveFields = (legs) => [
     field(say("Day"), startInput("date")),
     field(
-      say("Start at {0} ({1})", legs[0].port, clock.zone(legs[0].start)),
+      say(
+        "Start at {0} ({1})",
+        portName(legs[0].port),
+        clock.zone(legs[0].start),
+      ),
       startInput("time"),
     ),
     legs.map((leg, i) =>
       field(
-        say("Pad at {0}", leg.port),
+        say("Pad at {0}", portName(leg.port)),
         el(
           "select",
           {
@@ -592,7 +597,11 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
   const shortenFields = (legs) =>
     legs.map((leg, i) =>
       field(
-        say("Minutes at {0} (now {1})", leg.port, length(leg.end - leg.start)),
+        say(
+          "Minutes at {0} (now {1})",
+          portName(leg.port),
+          length(leg.end - leg.start),
+        ),
         input(
           "minutes" + i,
           {
@@ -627,7 +636,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
         "p",
         {},
         details?.type === "port_rule"
-          ? `${details.port}: ${ownerWords(details)}`
+          ? `${portName(details.port)}: ${ownerWords(details)}`
           : desk.refusal(code),
       ),
       details?.conflicts?.map((other) =>
@@ -636,7 +645,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
           {},
           say(
             "In the way: {0}, pad {1}, {2}",
-            other.operator_name || say("another operator"),
+            operatorName(other.operator_name) || say("another operator"),
             other.pad,
             span(other),
           ),

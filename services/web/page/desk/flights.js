@@ -1,8 +1,10 @@
 // The view "My flights": each flight or single slot with its state, and the
 // operator's files.
 import {classes, el, fill} from "../common/dom.js";
+import {portName, watchNames} from "../common/names.js";
 import {NC_, N_, isParked, number, say, sayWord} from "../common/words.js";
 import {createCalendar} from "./calendar.js";
+import {callShape} from "./call.js";
 import {createReports} from "./files.js";
 import {
   actionName,
@@ -14,7 +16,13 @@ import {
 } from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {amount, clockOf} from "./local.js";
-import {hitLeg, routeOf, setbackText, watchSetbacks} from "./setbacks.js";
+import {
+  hitLeg,
+  portsToCall,
+  routeOf,
+  setbackText,
+  watchSetbacks,
+} from "./setbacks.js";
 import {errorText} from "./signing.js";
 import {canTakeOff} from "./start.js";
 import {isHeldInVain} from "./turnaround.js";
@@ -96,7 +104,7 @@ function legShape(leg, flight, list) {
     "li",
     {key: leg.reservation, class: classes(!isLive(leg) && "over")},
     el("span", {class: "movement"}, movementText(leg.movement)),
-    el("b", {}, say("{0}, pad {1}", leg.port, leg.pad)),
+    el("b", {}, say("{0}, pad {1}", portName(leg.port), leg.pad)),
     el("span", {class: "when"}, clock.span(leg.start, leg.end)),
     el(
       "span",
@@ -114,7 +122,12 @@ function remarkOf(flight, state) {
   const hit = hitLeg(flight),
     {port, until} = flight.legs[0];
   if (hit && (hit.setback.height === hit.change.height || hit.setback.moved))
-    return el("p", {class: "message bad"}, setbackText(hit));
+    return el(
+      "p",
+      {class: "message bad"},
+      setbackText(hit),
+      callShape(portsToCall(hit)),
+    );
   if (flight.legs.some((leg) => isLive(leg) && leg.stranded))
     return el(
       "p",
@@ -464,6 +477,7 @@ export function createFlights(root, desk) {
   addChangeSentences(desk);
   watchSetbacks(desk, list);
   list.watch(draw);
+  watchNames(draw);
   desk.on("link", draw);
 
   return {

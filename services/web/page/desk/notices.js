@@ -1,17 +1,22 @@
 // Short news at the foot of the page. A screen reader says them aloud.
 import {classes, el, fill} from "../common/dom.js";
+import {watchNames} from "../common/names.js";
 import {say} from "../common/words.js";
+import {callShape} from "./call.js";
 
-/** @typedef {(text: string, mood?: "good" | "warn" | "bad") => void} Notify */
+/**
+ * @typedef {(text: string, mood?: "good" | "warn" | "bad", ports?: string[]) =>
+ *   void} Notify
+ */
 
-/** @typedef {{key: number, text: string, mood: string}} Notice */
+/** @typedef {{key: number, text: string, mood: string, ports: string[]}} Notice */
 
 const NOTICE_MS = 8000;
 const NOTICES_MAX = 4;
 
 /**
- * Return notify(text, mood). mood: "good" and "warn" go by themselves, and
- * "bad" stays until the user closes it.
+ * Return notify(text, mood, ports). mood: "good" and "warn" go by themselves, and
+ * "bad" stays until the user closes it. ports: those that the text says to call.
  * @param {HTMLElement} root
  * @returns {Notify}
  */
@@ -27,7 +32,7 @@ export function createNotices(root) {
         el(
           "div",
           {key: notice.key, class: classes("message", notice.mood)},
-          el("p", {}, notice.text),
+          el("p", {}, notice.text, callShape(notice.ports)),
           el(
             "button",
             {"aria-label": say("Close"), onclick: () => close(notice)},
@@ -43,8 +48,9 @@ export function createNotices(root) {
     draw();
   }
 
-  return (text, mood = "good") => {
-    const notice = {key: count++, text, mood};
+  watchNames(draw);
+  return (text, mood = "good", ports = []) => {
+    const notice = {key: count++, text, mood, ports};
     notices = [...notices.filter((other) => other.text !== text), notice];
     if (notices.length > NOTICES_MAX)
       close(notices.find((other) => other.mood !== "bad") ?? notices[0]);

@@ -2,6 +2,7 @@
 // decides that, and start.js whether the aircraft may start. Abort, go-around and
 // emergency need no answer of the server to be signed.
 import {classes, el, fill} from "../common/dom.js";
+import {profileOf, shortName, watchNames} from "../common/names.js";
 import {
   N_,
   countdown,
@@ -11,6 +12,7 @@ import {
   sayWord,
   settings,
 } from "../common/words.js";
+import {callShape} from "./call.js";
 import {
   followClearance,
   nextNonce,
@@ -198,6 +200,15 @@ function reasonText(desk, verdict, row) {
   };
   const values = valuesOf[reason]?.() ?? [port, pad, text];
   return sayWord(REASONS, reason, ...values);
+}
+
+/** @param {Row[]} legs */
+const portsOf = (legs) => legs.map(({port}) => port);
+
+/** @param {string} port */
+function displayShape(port) {
+  const profile = profileOf("port", port);
+  return profile?.display_name && el("small", {}, shortName(profile));
 }
 
 /**
@@ -455,6 +466,8 @@ export function createPilot(root, desk) {
             : reasonText(desk, verdict, row),
         ),
         !isCleared && remark && el("p", {class: "remark"}, remark),
+        (verdict.reason === "silent" || row?.state === "contingent") &&
+          callShape([row?.port]),
         isCleared &&
           left < LATE_MS &&
           el("p", {}, say("Too late to begin the movement.")),
@@ -777,7 +790,13 @@ export function createPilot(root, desk) {
       "div",
       {key: "done", id: "done", role: "alert"},
       text &&
-        el("p", {class: classes("message", isBad ? "bad" : "warn")}, text),
+        el(
+          "p",
+          {class: classes("message", isBad ? "bad" : "warn")},
+          text,
+          (isBad || legs.some(({state}) => state === "contingent")) &&
+            callShape(portsOf(legs)),
+        ),
     );
   }
 
@@ -845,6 +864,7 @@ export function createPilot(root, desk) {
               "The ledger has not answered. The desk tries for 2 minutes. Call the " +
                 "port now.",
             ),
+            callShape(portsOf(legs)),
           ),
         el(
           "button",
@@ -878,6 +898,7 @@ export function createPilot(root, desk) {
             },
           },
           el("b", {}, movementText(leg.movement), " ", leg.port, "/", leg.pad),
+          displayShape(leg.port),
           el(
             "span",
             {},
@@ -958,6 +979,7 @@ export function createPilot(root, desk) {
           ? codeShape(verdict)
           : stepsShape(row, verdict, situation),
       ),
+      callShape(portsOf(legs)),
       dialogShape(situation),
     );
   }
@@ -1025,6 +1047,7 @@ export function createPilot(root, desk) {
   addPilotSentences(list);
   watchRequests(desk, list);
   list.watch(draw);
+  watchNames(draw);
   document.addEventListener("visibilitychange", stayAwake);
 
   return {

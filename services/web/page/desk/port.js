@@ -2,6 +2,7 @@
 // prices. The files in port/ draw the parts.
 import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
+import {fullName, watchNames} from "../common/names.js";
 import {N_, say} from "../common/words.js";
 import {createReports} from "./files.js";
 import {MINUTE, loadClock} from "./local.js";
@@ -84,7 +85,7 @@ export function createPort(root, desk) {
       el(
         "div",
         {class: "bar"},
-        el("h2", {}, port),
+        el("h2", {}, fullName({...day?.port, name: port})),
         choice(N_("Parts of the port's view"), TABS, tab, (next) =>
           desk.go("port", {tab: next}),
         ),
@@ -136,6 +137,7 @@ export function createPort(root, desk) {
   const renew = () => parts.forEach((part) => part.renew());
   desk.on("change", renew);
   desk.on("link", redraw);
+  watchNames(redraw);
   desk.outbox.watch(redraw);
   setInterval(renew, MINUTE); // closures and days begin and end without a block
 

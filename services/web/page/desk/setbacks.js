@@ -3,6 +3,7 @@
 //
 // The browser stores which setbacks a visible page has told, and which flights
 // were live. So it also notices a flight that the server no longer lists.
+import {portName} from "../common/names.js";
 import {N_, say, sayWord} from "../common/words.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, loadClock} from "./local.js";
@@ -23,7 +24,8 @@ const LIVE_MAX = 500; // so many of the next flights are stored
  * @param {Row[]} legs
  * @returns {string}
  */
-export const routeOf = (legs) => legs.map(({port}) => port).join(" → ");
+export const routeOf = (legs) =>
+  legs.map(({port}) => portName(port)).join(" → ");
 
 /** @param {FlightChange} change */
 function setbackWord({from, to, cause, moved}) {
@@ -74,10 +76,18 @@ export const setbackText = ({setback, port, pad, start, end}) =>
   sayWord(
     SETBACKS,
     setbackWord(setback),
-    port,
+    portName(port),
     pad,
     clockOf(port).span(start, end),
   );
+
+/**
+ * Return the port that a setback's text says to call, if any.
+ * @param {Row} row
+ * @returns {string[]}
+ */
+export const portsToCall = ({setback, port}) =>
+  ["contingent", "unblocked"].includes(setbackWord(setback)) ? [port] : [];
 
 /**
  * @param {Desk} desk
@@ -125,6 +135,7 @@ export function watchSetbacks(desk, list) {
                   "flight log.",
               )),
         "bad",
+        leg && portsToCall(leg),
       );
     }
     if (news.length > first.length)

@@ -2,7 +2,9 @@
 // for booking and for moving share.
 import {get} from "../common/api.js";
 import {classes, el} from "../common/dom.js";
+import {portName} from "../common/names.js";
 import {N_, say, sayWord} from "../common/words.js";
+import {callShape} from "./call.js";
 import {clockOf} from "./local.js";
 import {canMove} from "./turnaround.js";
 /** @import {Child} from "../common/dom.js" */
@@ -39,7 +41,7 @@ const NOTES = {
  * @param {Leg} leg
  */
 const rowText = (word, {port, pad, start, end}) =>
-  sayWord(NOTES, word, port, pad, clockOf(port).span(start, end));
+  sayWord(NOTES, word, portName(port), pad, clockOf(port).span(start, end));
 
 /**
  * @param {Note[]} notes
@@ -56,6 +58,7 @@ export const notesShape = (notes) =>
         ),
       },
       rowText(word, row),
+      word === "irregular" && callShape([row.port]),
     ),
   );
 
@@ -117,13 +120,13 @@ export const stopShape = ({code, stop, pad}, move) => [
       : say(
           "The pad at {0} cannot be held for the turnaround. Shorten the stop, " +
             "or say that the aircraft is carried away.",
-          stop.row.port,
+          portName(stop.row.port),
         ),
   ),
   pad &&
     el(
       "button",
       {class: "move-stop", onclick: () => move(stop, pad)},
-      say("Land and take off on pad {1} at {0}", stop.row.port, pad),
+      say("Land and take off on pad {1} at {0}", portName(stop.row.port), pad),
     ),
 ];

@@ -3,6 +3,7 @@
 import {classes, el, fill} from "../common/dom.js";
 import {markOf} from "./marks.js";
 import {kindText} from "./operations.js";
+import {operatorName, portName} from "../common/names.js";
 import {clock, money, number, ruleText, say, span} from "../common/words.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {NetworkState, News, Traffic} from "../common/model.js" */
@@ -111,14 +112,14 @@ export function drawNews(
 /** @param {Traffic} d */
 const rowText = (d) =>
   [
-    d.operator ?? say("unknown"),
+    operatorName(d.operator) ?? say("unknown"),
     kindText(d),
-    d.port,
+    portName(d.port),
     d.pad,
     d.name,
     d.start && span(d.start, d.end),
     d.price !== undefined && `(${money(d)})`,
-    d.flies_to && say("(but it flies to {0})", d.flies_to),
+    d.flies_to && say("(but it flies to {0})", portName(d.flies_to)),
   ]
     .filter(Boolean)
     .join(" ");

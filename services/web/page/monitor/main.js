@@ -31,6 +31,7 @@ import {follow} from "../common/stream.js";
 import {createTimeline} from "./timeline.js";
 import {drawTimetable, explainTimetable} from "../common/timetable.js";
 import {isLarge} from "../common/view.js";
+import {learn, profileOf, watchNames} from "../common/names.js";
 import {
   change,
   duration,
@@ -44,6 +45,7 @@ import {
 /** @import {ModelEvent, NetworkState, Stamped} from "../common/model.js" */
 /** @import {LoadedView, Search} from "../common/view.js" */
 
+const OPERATORS_MAX = 256; // whose names are loaded ahead
 const SLOW_MS = 300; // time between two drawings of texts and timetables
 const REST = 10; // after a slow drawing, the page rests so many times as long
 const GROUP_MS = 100; // the server sends news that often: they are one step
@@ -147,7 +149,7 @@ function showPorts(wanted) {
  */
 function takeView({ports: {search: answered, ports}}) {
   if (answered === sought && !sought.box) {
-    if (ports.length > 0) map.show(sought.prefix ? ports : []);
+    if (ports.length > 0) map.show(sought.search ? ports : []);
     sought = null;
   }
   draw(true);
@@ -187,6 +189,12 @@ function drawFigures(state) {
  * @param {number} time
  */
 function drawSlowly(state, time) {
+  // A sheet is drawn once, so its names must be known before it opens.
+  state.ports.forEach((port) => learn("port", port));
+  const operators = [...state.reservations.values()].map((r) => r.operator);
+  for (const name of [...new Set(operators)].slice(0, OPERATORS_MAX))
+    if (name) profileOf("operator", name);
+
   const allowed = isDemo() ? commands : null;
   drawNetwork(picture("links"), state, allowed);
   drawScores(find("scores"), state, allowed);
@@ -250,6 +258,8 @@ function draw(everything = false) {
     drawNow();
   });
 }
+
+watchNames(() => draw(true));
 
 // ---- texts and buttons ----
 

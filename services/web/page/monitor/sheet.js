@@ -6,6 +6,7 @@ import {percentOf} from "../common/geometry.js";
 import {pairs} from "../common/lists.js";
 import {ancestors} from "../common/model.js";
 import {kindText} from "./operations.js";
+import {dial, operatorName, portName, profileOf} from "../common/names.js";
 import {
   NC_,
   N_,
@@ -175,7 +176,7 @@ export function showOperation(op, refusals) {
   const {rule, name, price} = op;
   const conflicts = (op.conflicts ?? []).map(
     (c) =>
-      `${c.operator ?? say("a confidential reservation")}: ${c.pad} ${span(
+      `${operatorName(c.operator) ?? say("a confidential reservation")}: ${c.pad} ${span(
         c.start,
         c.end,
       )} (${stateName(c.state)})`,
@@ -189,15 +190,15 @@ export function showOperation(op, refusals) {
         {},
         say(
           "{0} asked for {1} {2}, {3}",
-          op.operator ?? say("unknown"),
-          op.port,
+          operatorName(op.operator) ?? say("unknown"),
+          portName(op.port),
           op.pad,
           span(op.start, op.end),
         ),
       ),
     (rule || name || price !== undefined) &&
       facts([
-        [say("Port"), rule?.port ?? (name && op.port)],
+        [say("Port"), portName(rule?.port ?? (name && op.port))],
         [
           rule?.is_price || op.kind === "set_price"
             ? say("Price")
@@ -229,10 +230,10 @@ export function showOperation(op, refusals) {
 /** @param {Reservation} r */
 export function showReservation(r) {
   open(
-    `${r.port} ${r.pad}, ${span(r.start, r.end)}`,
+    `${portName(r.port)} ${r.pad}, ${span(r.start, r.end)}`,
     facts([
       [say("State"), stateText(r)],
-      [say("Operator"), r.operator],
+      [say("Operator"), operatorName(r.operator)],
       [say("Aircraft"), r.aircraft],
       [
         say("In doubt"),
@@ -249,7 +250,7 @@ export function showReservation(r) {
  */
 export function showForbidden({port, pad, rules}, when) {
   open(
-    `${port} ${pad}, ${when}: ${say("forbidden by a rule")}`,
+    `${portName(port)} ${pad}, ${when}: ${say("forbidden by a rule")}`,
     titledList(say("Rules"), rules.map(ruleText)),
     note(
       say(
@@ -453,8 +454,17 @@ function nextHolidays(policy) {
  * @param {string} port
  */
 export function showPort(port) {
+  const telephone = profileOf("port", port)?.telephone;
   const body = open(
-    say("Rules and prices of {0}", port),
+    say("Rules and prices of {0}", portName(port)),
+    telephone &&
+      el(
+        "p",
+        {},
+        say("Telephone"),
+        " ",
+        el("a", {href: dial(telephone)}, telephone),
+      ),
     el("div", {"aria-live": "polite"}),
   ).querySelector("div");
   const lists = /** @type {(keyof typeof CLAUSES)[]} */ (Object.keys(CLAUSES));
@@ -497,9 +507,9 @@ export function showBlock(state, block, refusals) {
   const rows = (details?.transactions ?? []).flatMap((tx) =>
     tx.ops.map((op) =>
       [
-        tx.operator,
+        operatorName(tx.operator),
         kindText(op),
-        op.port,
+        portName(op.port),
         op.pad,
         op.name,
         op.start && span(op.start, op.end),

@@ -1,5 +1,6 @@
 // Fields and messages that the parts of the owner's view share.
 import {el} from "../../common/dom.js";
+import {operatorName} from "../../common/names.js";
 import {say} from "../../common/words.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Failure, Period} from "../../common/api.js" */
@@ -265,4 +266,4 @@ export const form = (key, ...content) =>
  * @returns {string}
  */
 export const operatorText = ({operator, wallet}) =>
-  operator ?? wallet.slice(0, 8);
+  operatorName(operator) ?? wallet.slice(0, 8);
