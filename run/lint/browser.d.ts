@@ -3,6 +3,25 @@
 /** The translations, which the generated script ja.js sets. */
 declare var perchJapanese: Record<string, string> | undefined;
 
+/** perch-web puts these before service_worker.js: its files' hashes, by path. */
+declare const FILES: Record<string, string>;
+declare const VERSION: string;
+
+// The library for workers cannot be loaded beside that for pages.
+type Lasting = {waitUntil(work: Promise<unknown>): void};
+interface ServiceWorkerScope {
+  registration: ServiceWorkerRegistration;
+  clients: {matchAll(options: ClientQueryOptions): Promise<unknown[]>};
+  skipWaiting(): Promise<void>;
+  oninstall(event: Lasting): void;
+  onactivate(event: Lasting): void;
+  onmessage(event: Lasting & MessageEvent): void;
+  onfetch(event: {
+    request: Request;
+    respondWith(answer: Promise<Response>): void;
+  }): void;
+}
+
 interface Window {
   trustedTypes?: {createPolicy<Rules>(name: string, rules: Rules): Rules};
 }

@@ -7,8 +7,8 @@ STYLE is the page's style sheet, beside its index.html and main.js. A FILE such 
 lab.wasm takes the place of @LAB@ in index.html. A script, such as the page's
 translations, runs before main.js. Any other FILE is a licence.
 The licences also go into a text file: that of lab.html is lab.licences.
-The page's policy forbids the browser any network access. The same sources and
-packages give the same bytes.
+@POLICY@ forbids the browser all but the page's script and style. The same
+sources and packages give the same bytes.
 """
 
 import base64
@@ -58,8 +58,7 @@ def policy(script, style):
 
     return (
         f"default-src 'none'; script-src {source(script)} 'wasm-unsafe-eval'; "
-        f"style-src {source(style)}; img-src data:; base-uri 'none'; form-action "
-        "'none'"
+        f"style-src {source(style)}; base-uri 'none'; form-action 'none'"
     )
 
 

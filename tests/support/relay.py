@@ -4,9 +4,11 @@ loses messages, as a test wants.
     with Relay(cluster) as relay:
         relay.hooks["transactions"] = lambda body, forward: forward()
 
-A hook has the name of a path below /api/v1/, without its arguments. It gets the
-request's body, and forward(), which asks perch-web. Both return (status, body).
-If the hook returns None, the connection closes without an answer.
+A hook has the name of a path below /api/v1/, without its arguments, or the whole
+path of a file. It gets the request's body, and forward(), which asks perch-web.
+Both return (status, body). If the hook returns None, the connection closes without
+an answer. So it does for each path in `lost`, where "*" stands for all. `paths`
+has the paths of all requests.
 """
 
 import contextlib
@@ -25,7 +27,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         body = self.rfile.read(int(self.headers["Content-Length"] or 0))
         name = re.match(r"(/api/v1/(\w+))?", self.path)[2]
-        hook = self.server.hooks.get(name, lambda _, forward: forward())
+        is_lost = self.server.lost & {self.path, "*"}
+        self.server.paths.append(self.path)
+        if is_lost:
+            return
+        hook = self.server.hooks.get(name or self.path, lambda _, forward: forward())
         headers = []
 
         def ask():
@@ -59,7 +65,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.begin(result[0], headers)
                 self.wfile.write(result[1])
 
-    do_POST = do_GET
+    do_POST = do_HEAD = do_GET
 
     def begin(self, status, headers):
         self.send_response_only(status)
@@ -77,6 +83,8 @@ class Relay(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         page = urllib.parse.urlsplit(address(cluster))
         self.hooks = {}
+        self.lost = set()
+        self.paths = []
         self.behind = page.netloc
         self.desk = f"http://127.0.0.1:{self.server_address[1]}/desk/#demo={page.fragment}"
         threading.Thread(target=self.serve_forever, daemon=True).start()

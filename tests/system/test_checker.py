@@ -552,8 +552,8 @@ def test_module(scene, driver):
 
 
 def test_served(scene, driver):
-    """The page at /check offers all that a phone needs. It can request nothing,
-    since it shares its origin with the desk's keys."""
+    """The page at /check offers all that a phone needs. It can request only its
+    own files, since it shares its origin with the desk's keys."""
     page, downloads = Checker(driver, scene.site + "check"), scene.folder / "downloads"
     driver.execute_cdp_cmd(
         "Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(downloads)}
@@ -575,14 +575,12 @@ def test_served(scene, driver):
     assert page.check(scene.folder / "cleared.png") == "valid", "a picture"
     page.check_console()
 
-    assert (
-        driver.execute_async_script(
-            "fetch('/healthz').then(() => -1, () => performance.getEntriesByType("
-            "'resource').filter((entry) => entry.transferSize).length)"
-            ".then(arguments[0])"
-        )
-        == 0
-    ), "a request"
+    requested = driver.execute_async_script(
+        "fetch('/healthz').then(() => ['/healthz'], () => performance.getEntriesByType("
+        "'resource').filter((entry) => entry.transferSize).map(({name}) => name))"
+        ".then(arguments[0])"
+    )
+    assert set(requested) <= {scene.site + "check.webmanifest", scene.site + "check.png"}
     driver.get_log("browser")
 
 

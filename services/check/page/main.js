@@ -2,6 +2,7 @@
 // verdict: each drawing verifies them again, for the present time.
 import {unpackModule} from "../../../run/wasm/unpack.js";
 import {el, fill} from "../../web/page/common/dom.js";
+import {offerUpdates} from "../../web/page/common/updates.js";
 import {loadVerifier} from "../../web/page/common/verifier.js";
 import {
   N_,
@@ -16,6 +17,7 @@ import {detailsOf, fact, grouped, titleOf} from "./verdict.js";
 /** @import {Verifier} from "../../web/page/common/verifier.js" */
 
 const FILE_BYTES_MAX = (4 << 20) + 1; // the verifier refuses so many
+const IS_SERVED = location.protocol.startsWith("http"); // or it is a file
 
 /** @param {string} id */
 const $ = (id) => document.getElementById(id);
@@ -39,6 +41,7 @@ let search = null; // the search for a code that runs now
 let problems = {}; // by the id of their element: the arguments of say()
 /** @type {number} */
 let timer;
+let drawUpdate = () => {};
 
 // ---- drawing ----
 
@@ -86,7 +89,7 @@ function drawNetwork() {
   const {known, isStored} = network;
   $("network").hidden = false;
   $("members").hidden = !known;
-  $("downloads").hidden = !location.protocol.startsWith("http");
+  $("downloads").hidden = !IS_SERVED;
   $("genesis").classList.toggle("primary", !known);
   fill(
     $("genesis").firstElementChild,
@@ -152,6 +155,7 @@ function drawNetwork() {
 
 function draw() {
   drawWords();
+  drawUpdate();
   if (network) {
     drawResult();
     drawReading();
@@ -310,6 +314,20 @@ function listen() {
   });
 }
 
+// A downloaded file has nothing beside it, so its HTML must not name these.
+function makeInstallable() {
+  for (const link of [
+    {rel: "manifest", href: "check.webmanifest"},
+    {rel: "apple-touch-icon", href: "check.png"},
+  ])
+    document.head.append(Object.assign(document.createElement("link"), link));
+  drawUpdate = offerUpdates(
+    $("update"),
+    new URL(".", location.href),
+    () => search !== null,
+  );
+}
+
 async function start() {
   verifier = await loadVerifier(unpackModule("verifier"));
   reader = createReader(await unpackModule("reader"));
@@ -321,6 +339,7 @@ $("language").onclick = () => {
   change("language", settings.language === "ja" ? "en" : "ja");
   draw();
 };
+if (IS_SERVED) makeInstallable();
 draw();
 start()
   .catch((error) => {

@@ -4,17 +4,22 @@
  * Each script of this origin can sign with the desk's keys. So each file has a
  * Content-Security-Policy that admits only our own scripts, and no text can
  * become markup (trusted types). server.c lets no other answer run anything.
+ *
+ * A browser keeps a copy of these files with page/service_worker.js. That
+ * script is served with the hash of each file, so nobody lists them by hand.
  */
 #include "page.h"
 
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/hex.h"
 #include "crypto/crypto.h"
 #include "web/request.h"
 
@@ -24,18 +29,24 @@
 	"require-trusted-types-for 'script'; "
 
 /* For the page and the desk. A worker gets the policy of its script's answer.
- * stream.js makes the trusted type "worker". */
+ * stream.js and updates.js each make one of the trusted types. */
 static const char page_policy[] = EVERY_POLICY
-	"trusted-types worker; default-src 'none'; "
+	"trusted-types worker service-worker; default-src 'none'; "
 	"script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; "
-	"style-src 'self'; img-src 'self' data:; connect-src 'self'";
+	"style-src 'self'; img-src 'self' data:; connect-src 'self'; "
+	"manifest-src 'self'";
 
 /* A packed file has a policy of its own, with the hash of its script. Both
  * apply. The checker needs the origin, for the camera and its stored genesis.
  * The laboratory needs none and opens strangers' links, so it gets a sandbox.
  */
-#define PACKED_POLICY EVERY_POLICY "trusted-types 'none'; connect-src 'none'"
-#define LAB_POLICY PACKED_POLICY "; sandbox allow-scripts allow-forms"
+#define PACKED_POLICY EVERY_POLICY "connect-src 'none'; "
+#define CHECKER_POLICY PACKED_POLICY "trusted-types service-worker"
+#define LAB_POLICY                                                             \
+	PACKED_POLICY "trusted-types 'none'; sandbox allow-scripts "           \
+		      "allow-forms"
+
+#define WORKER "service_worker.js"
 
 /* Return the file at a path. A folder stands for its index.html. */
 static const struct page_file *find(const char *path)
@@ -61,8 +72,10 @@ static const char *type_of(const char *name)
 		{".mjs", "text/javascript; charset=utf-8"},
 		{".css", "text/css; charset=utf-8"},
 		{".json", "application/json"},
+		{".png", "image/png"},
 		{".svg", "image/svg+xml"},
 		{".wasm", "application/wasm"},
+		{".webmanifest", "application/manifest+json"},
 		{".yaml", "application/yaml"},
 	};
 	const char *ending = strrchr(name, '.');
@@ -71,6 +84,11 @@ static const char *type_of(const char *name)
 			return types[i][1];
 	}
 	return "application/octet-stream";
+}
+
+static struct view bytes_of(const struct page_file *file)
+{
+	return view_of(file->begin, (size_t)(file->end - file->begin));
 }
 
 static void serve_page(struct http_request *request)
@@ -84,8 +102,7 @@ static void serve_page(struct http_request *request)
 		return;
 	}
 
-	struct view bytes =
-		view_of(file->begin, (size_t)(file->end - file->begin));
+	struct view bytes = bytes_of(file);
 	struct hash hash = hash_bytes(bytes);
 	http_respond_constant(request, type_of(file->name), bytes, &hash);
 	http_add_header(request, "Content-Security-Policy", page_policy);
@@ -154,16 +171,21 @@ static void serve_lab(struct http_request *request)
 /* The same for the offline checker, and for the module that the desk uses. */
 static void serve_checker(struct http_request *request)
 {
-	serve_shared(request, "check.html", "run/verifier.sh", PACKED_POLICY);
+	serve_shared(request, "check.html", "run/verifier.sh", CHECKER_POLICY);
 }
 
 /* The desk trusts only the first chain: a server must not choose which one
  * counts. Without its verifier, it signs nothing. */
-static void serve_verifier(struct http_request *request)
+static bool has_desk(const struct http_request *request)
 {
 	const struct monitor *monitor = &web_of(request)->monitor;
 
-	if (monitor->chain != monitor->genesis->chains[0].number) {
+	return monitor->chain == monitor->genesis->chains[0].number;
+}
+
+static void serve_verifier(struct http_request *request)
+{
+	if (!has_desk(request)) {
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"the desk works only on the genesis's first chain; "
 			"start perch-web without --chain");
@@ -172,7 +194,86 @@ static void serve_verifier(struct http_request *request)
 	serve_shared(request, "verifier.wasm", "run/verifier.sh", page_policy);
 }
 
+/* ---- the service worker ---- */
+
+/* Write one entry of FILES. A browser can verify only SHA-2. */
+static void list_file(FILE *script, struct view path, struct view bytes)
+{
+	struct hash hash = sha256_parts(&bytes, 1);
+	char text[2 * HASH_SIZE + 1] = "";
+
+	hex_encode(text, view_of(&hash, sizeof(hash)));
+	fprintf(script, "\"./%.*s\": \"%s\",\n", (int)path.size,
+		(const char *)path.data, text);
+}
+
+static void list_page(FILE *script)
+{
+	for (const struct page_file *file = page_files; file->name != NULL;
+		file++) {
+		const char *index = strstr(file->name, "index.html");
+		struct view path = view_text(file->name);
+
+		if (index != NULL)
+			path.size = (size_t)(index - file->name);
+		if (strcmp(file->name, WORKER) != 0 &&
+			strcmp(file->name, "openapi.yaml") != 0)
+			list_file(script, path, bytes_of(file));
+	}
+}
+
+/* List a file of share/perch, unless it is missing. It is read each time,
+ * because it can change while the program runs. */
+static void list_shared(FILE *script, const char *path, const char *name)
+{
+	uint64_t size = 0;
+	int file = open_shared(name, &size);
+	if (file < 0)
+		return;
+
+	char *bytes = malloc(size + 1);
+	CHECK(bytes != NULL);
+	ssize_t count = read(file, bytes, size);
+	/* After a failed read the hash is wrong, and no browser installs it. */
+	list_file(script, view_text(path),
+		view_of(bytes, count < 0 ? 0 : (size_t)count));
+	free(bytes);
+	close(file);
+}
+
+static void serve_worker(struct http_request *request)
+{
+	char *text, version[2 * HASH_SIZE + 1] = "";
+	size_t size;
+	FILE *script = open_memstream(&text, &size);
+
+	CHECK(script != NULL);
+	fputs("const FILES = {\n", script);
+	list_page(script);
+	list_shared(script, "check", "check.html");
+	if (has_desk(request))
+		list_shared(script, "verifier.wasm", "verifier.wasm");
+	fputs("};\n", script);
+	CHECK(fflush(script) == 0);
+
+	/* A stored file keeps its headers, so a new policy is a new version. */
+	struct view source = bytes_of(find(WORKER));
+	const struct view parts[] = {view_of(text, size), source,
+		view_text(page_policy), view_text(CHECKER_POLICY)};
+	struct hash hash = sha256_parts(parts, sizeof(parts) / sizeof(*parts));
+
+	hex_encode(version, view_of(&hash, sizeof(hash)));
+	fprintf(script, "const VERSION = \"%s\";\n", version);
+	fwrite(source.data, 1, source.size, script);
+	CHECK(fclose(script) == 0);
+
+	http_respond(request, HTTP_OK, type_of(WORKER), view_of(text, size));
+	http_add_header(request, "Content-Security-Policy", page_policy);
+	free(text);
+}
+
 const struct web_route routes_page[] = {
+	{{"GET", "/" WORKER}, serve_worker, .is_public = true},
 	{{"GET", "/lab"}, serve_lab, .is_public = true},
 	{{"GET", "/desk"}, serve_desk, .is_public = true},
 	{{"GET", "/check"}, serve_checker, .is_public = true},

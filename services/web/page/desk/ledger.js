@@ -3,7 +3,7 @@
 // genesis, and against each change of the voters since then.
 import {failure, loadBytes} from "../common/api.js";
 import {loadVerifier} from "../common/verifier.js";
-import {put, readAll} from "./store.js";
+import {put, readAll, remove} from "./store.js";
 import {hex, openReceipt, openTx, unpack, unpackEach} from "./wire.js";
 /** @import {Verifier} from "../common/verifier.js" */
 /** @import {Receipt, Tx} from "./wire.js" */
@@ -19,6 +19,8 @@ import {hex, openReceipt, openTx, unpack, unpackEach} from "./wire.js";
  */
 
 const VERIFIER = new URL("../verifier.wasm", import.meta.url);
+// The row of the stored genesis. A new table would lock release 1.0 out of the keys.
+const GENESIS = "genesis";
 const BLOCKS_KEPT = 64;
 const MEMBERS_MS = 60000; // a removed voter's signature counts no longer than this
 
@@ -64,10 +66,33 @@ export function openLedger() {
   let isReset = false; // the server shows a reset that the user has not confirmed
 
   const module = once(async () => loadVerifier(await loadBytes(VERIFIER)));
-  const genesis = once(() => loadBytes("genesis"));
+  const served = once(() => loadBytes("genesis"));
+
+  // With the stored genesis, the desk finds its key before the server answers.
+  const genesis = once(async () => {
+    const stored = await readAll("members").then(
+      (rows) => rows.find((row) => row.network === GENESIS),
+      /** @returns {null} */ () => null,
+    );
+    if (stored) return stored.file;
+    const file = await served();
+    put("members", {network: GENESIS, file}).catch(() => {});
+    return file;
+  });
+
+  // The keys and the verifier belong to one network, so another needs a new page.
+  const checkGenesis = once(async () => {
+    const [own, servers] = await Promise.all([genesis(), served()]);
+    if (own.length === servers.length && own.every((b, i) => b === servers[i]))
+      return;
+    await remove("members", GENESIS);
+    location.reload();
+    throw failure("network", "the server has another network now");
+  });
 
   // The id needs only a hash. A country's genesis takes longer to read.
   const id = once(async () => {
+    checkGenesis().catch(() => {}); // network() waits for it, and tries again
     const [verifier, bytes] = await Promise.all([module(), genesis()]);
     return hex(verifier.hash(bytes));
   });
@@ -82,9 +107,10 @@ export function openLedger() {
     return {id: known, name};
   });
 
-  async function followMembers() {
+  /** @param {Uint8Array} [changes] */
+  async function followMembers(changes) {
     const verifier = await module();
-    for (const change of unpackEach(await loadBytes("members"))) {
+    for (const change of unpackEach(changes ?? (await loadBytes("members")))) {
       try {
         verifier.applyChange(change);
       } catch (error) {
@@ -112,8 +138,12 @@ export function openLedger() {
   }
 
   const network = once(async () => {
-    const names = await begin();
-    await followMembers();
+    const [names, changes] = await Promise.all([
+      begin(),
+      loadBytes("members"),
+      checkGenesis(),
+    ]);
+    await followMembers(changes);
     return names;
   });
 

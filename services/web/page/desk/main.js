@@ -1,7 +1,9 @@
 // The frame of the booking desk: the party of this tab, the views of its role,
 // the language, and the state of the connection.
+import "./ja.js";
 import {setSignIn, wait} from "../common/api.js";
 import {el, fill, set} from "../common/dom.js";
+import {offerUpdates} from "../common/updates.js";
 import {
   N_,
   change,
@@ -14,12 +16,13 @@ import {createBook} from "./book.js";
 import {createFlights} from "./flights.js";
 import {createKeyring} from "./keyring.js";
 import {listKeys} from "./keys.js";
+import {createLasting} from "./lasting.js";
 import {openLedger} from "./ledger.js";
 import {CLOSED, followLink} from "./link.js";
 import {recall, remember} from "./memory.js";
 import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
-import {followParty, loadParty} from "./party.js";
+import {canSign, followParty, loadParty} from "./party.js";
 import {createPending} from "./pending.js";
 import {createPilot} from "./pilot.js";
 import {createPort} from "./port.js";
@@ -27,6 +30,7 @@ import {signIn} from "./session.js";
 import {errorText} from "./signing.js";
 /** @import {Failure} from "../common/api.js" */
 /** @import {Verifier} from "../common/verifier.js" */
+/** @import {Key} from "./keys.js" */
 /** @import {Ledger} from "./ledger.js" */
 /** @import {LinkEvent} from "./link.js" */
 /** @import {Notify} from "./notices.js" */
@@ -60,6 +64,7 @@ import {errorText} from "./signing.js";
 /** @typedef {(root: HTMLElement, desk: Desk) => View} CreateView */
 
 const AGAIN_MS = 1000;
+const IS_INSTALLED = matchMedia("(display-mode: standalone)").matches;
 // The views of each role. The first one is its home.
 /** @type {Record<string, Record<string, CreateView>>} */
 const VIEWS = {
@@ -81,6 +86,8 @@ let problem = null; // the marked text for what is wrong with the connection
 let failure = null; // the error that keeps the desk from starting
 /** @type {Verifier | null} */
 let verifier = null;
+let drawUpdate = () => {};
+const showLasting = createLasting(find("lasting"));
 
 // Return the token of a demo, or null. It leaves the address, which people share.
 function takeToken() {
@@ -168,6 +175,7 @@ function drawFrame() {
     "aria-label": party && say("{0}: change the key", party.name),
   });
   fill(find("party"), party?.name);
+  drawUpdate();
   fill(
     find("link"),
     problem &&
@@ -207,6 +215,7 @@ function route() {
   }
   view.root.hidden = false;
   view.show(Object.fromEntries(new URLSearchParams(query)));
+  showLasting(current === "keys");
   drawFrame();
   if (old !== view && old?.root.contains(document.activeElement)) main.focus();
 }
@@ -240,14 +249,37 @@ async function insist(action) {
   }
 }
 
+/**
+ * Keep the server's word about a key, for a start without the server. The next
+ * release reads it, too: change its name if a view needs a new field.
+ * @param {Party} party
+ */
+function storeParty(party) {
+  const text = JSON.stringify({...party, key: undefined});
+  remember("localStorage", "party-" + party.key.hex, text);
+  return party;
+}
+
+/**
+ * @param {Key} key
+ * @returns {Party | null}
+ */
+function storedParty(key) {
+  const party = JSON.parse(recall("localStorage", "party-" + key.hex));
+  return party && canSign(party) && hasViews(party) ? {...party, key} : null;
+}
+
 function takeParty() {
+  storeParty(desk.party);
   drawFrame();
   events.dispatchEvent(new Event("party"));
 }
 
 /** @param {Party} party */
 async function begin(party) {
-  desk.party = party;
+  desk.party = storeParty(party);
+  remember("localStorage", "party", party.key.hex);
+  if (IS_INSTALLED) navigator.storage?.persist?.();
   desk.pending = createPending(find("outbox"), desk);
   Object.entries(VIEWS[party.role]).forEach((view) => addView(...view));
   desk.renewParty = followParty(desk, takeParty);
@@ -268,15 +300,35 @@ function choose(party) {
 }
 
 // Return the party that this tab had, or that of the browser's only key. A new
-// tab of a demo asks, so that two tabs are easily two parties.
+// tab of a demo asks, so that two tabs are easily two parties. The app on the home
+// screen has a new tab at each start, so it takes the browser's last party.
 async function findParty() {
   const keys = await listKeys(ledger);
-  const hex = recall("sessionStorage", "party");
+  const hex =
+    recall("sessionStorage", "party") ??
+    (IS_INSTALLED || !navigator.onLine ? recall("localStorage", "party") : "");
   const key =
     keys.find((one) => one.hex === hex) ??
     (keys.length === 1 && !token ? keys[0] : null);
-  return key && loadParty(key);
+  if (!key) return null;
+
+  // A pilot's buttons do not wait for the server. Other views do, if it answers.
+  const stored = storedParty(key);
+  try {
+    if (!stored || !location.hash.startsWith("#pilot"))
+      return storeParty(await loadParty(key));
+  } catch (error) {
+    if (!stored || !error.isUnanswered) throw error;
+  }
+  return stored; // followParty() renews it
 }
+
+// An update is not offered beside a flight's buttons, or while a transaction is sent.
+const isBusy = () =>
+  location.hash.startsWith("#pilot?") ||
+  desk.outbox
+    .entries(desk.party?.key.hex)
+    .some(({state}) => state === "sending" || state === "waiting");
 
 // ---- the start ----
 
@@ -300,6 +352,14 @@ find("language").onclick = () => {
 addEventListener("hashchange", () => current && route());
 addView("keys", (root) => createKeyring(root, desk, {token, hasViews, choose}));
 translate();
+find("loading").remove();
+remember("sessionStorage", "reloads", "0"); // see retry.js
+drawUpdate = offerUpdates(
+  find("update"),
+  new URL("..", import.meta.url),
+  isBusy,
+);
+desk.outbox.watch(drawUpdate);
 
 insist(findParty).then((party) =>
   party && hasViews(party) ? begin(party) : route(),

@@ -9,7 +9,8 @@ import {failure} from "../common/api.js";
  * @typedef {object} Tables
  * @property {StoredKey} keys
  * @property {Entry} outbox
- * @property {{network: string, file: Uint8Array}} members
+ * @property {{network: string, file: Uint8Array}} members the files
+ *   GENESIS.members by network id, and the last genesis as "genesis"
  */
 
 // The tables, with their primary keys.

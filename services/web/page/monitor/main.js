@@ -19,6 +19,7 @@ import {drawNetwork, drawScores, split} from "./nodes.js";
 import {followPolicy} from "./policy.js";
 import {drawProposals} from "./proposals.js";
 import {createSearch} from "../common/search.js";
+import {offerUpdates} from "../common/updates.js";
 import {
   showBlock,
   showForbidden,
@@ -269,8 +270,13 @@ function translate() {
   draw(true);
 }
 
+// This page installs no service worker. But the desk's worker stores it, too.
+const drawUpdate =
+  navigator.serviceWorker?.controller &&
+  offerUpdates(find("update"), new URL("..", import.meta.url));
 find("language").onclick = () => {
   change("language", settings.language === "ja" ? "en" : "ja");
+  drawUpdate?.();
   translate();
 };
 find("utc").onclick = () => {

@@ -1,0 +1,2 @@
+// The build makes ja.js, which sets `perchJapanese`.
+export {};

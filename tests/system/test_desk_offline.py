@@ -1,0 +1,211 @@
+"""tests/system/test_desk_offline.py -- the desk and the checker on a phone: lost
+files, reloads, no network, updates, and the demo's address with TLS.
+"""
+
+import re
+import shutil
+import ssl
+import urllib.request
+
+from browser import address, browser
+from cluster import BIN, BUILD, Cluster, until
+from desk import Desk
+from relay import Relay
+
+STATES = """
+navigator.serviceWorker.getRegistration().then((own) => arguments[0](
+    [own?.active?.state, own?.waiting?.state, own?.installing?.state]));
+"""
+# Look for a new version, as the page does each hour. Return its worker's next state.
+UPDATE = """
+const done = arguments[0];
+navigator.serviceWorker.getRegistration().then((own) => own.update()).then(
+    ({installing: next}) => next
+        ? next.addEventListener("statechange", () => done(next.state)) : done(null));
+"""
+CHECKER = "fetch('/check').then((answer) => answer.text()).then(arguments[0])"
+BUTTONS = "#view-pilot button[name=emergency]"
+
+
+def ask(desk, script):
+    return desk.driver.execute_async_script(script)
+
+
+def is_installed(desk):
+    until(lambda: ask(desk, STATES) == ["activated", None, None], 60, "the worker is installed")
+
+
+def the_first_visit_survives_lost_files(relay, driver):
+    relay.lost = {"/desk/pilot.js", "/desk/desk.css"}
+    desk = Desk(driver, None, at=relay.desk)
+    until(lambda: "/desk/pilot.js" in relay.paths, 20, "the script is lost")
+    relay.lost = {"/desk/desk.css"}
+    desk.become("alice")  # the token has survived the reload
+
+    width = "return getComputedStyle(document.body).maxWidth"
+    assert desk.run(width) == "none"
+    until(lambda: ask(desk, STATES) == [None, None, None], 60, "no worker lacks a file")
+    relay.lost = set()
+    until(lambda: desk.run(width) != "none", 20, "the styles come")
+    desk.run("dispatchEvent(new Event('online'))")
+    is_installed(desk)
+    return desk
+
+
+def a_reload_asks_for_no_file(relay, desk, pilot):
+    desk.go(pilot)
+    relay.paths.clear()
+    desk.reload()
+    desk.has("#request .sign")
+    files = {path for path in relay.paths if not path.startswith("/api/")}
+    assert files <= {"/service_worker.js"}
+
+    # Only the reservation's own state is needed before the pilot can ask.
+    relay.hooks = dict.fromkeys(("genesis", "members", "parties"), lambda *_: None)
+    desk.reload()
+    desk.has("#request .sign")
+    relay.hooks = {}
+
+
+def both_open_without_a_network(relay, desk, pilot):
+    desk.sees("#verdict.red", "Not cleared", 60)
+    site = relay.desk.split("desk/")[0]
+    relay.lost = {"*"}
+    desk.open(site + "check")
+    desk.has("#network:not([hidden])")
+    is_installable(desk)
+
+    desk.open(site + "desk/")
+    desk.sees("#party", "alice")
+    is_installable(desk)
+    desk.go(pilot)
+    desk.sees("#link", "No connection")
+    desk.sees("#verdict.amber", "No answer from the server")
+    desk.has(BUTTONS)
+    relay.lost = set()
+    desk.sees("#verdict.red", "Not cleared", 60)
+
+
+def is_installable(desk):
+    assert desk.driver.execute_cdp_cmd("Page.getAppManifest", {})["errors"] == []
+    errors = desk.driver.execute_cdp_cmd("Page.getInstallabilityErrors", {})
+    assert errors["installabilityErrors"] == []
+
+
+def an_update_is_whole_and_waits(relay, desk, pilot, checker):
+    old = ask(desk, CHECKER)
+    desk.run("window.isSamePage = true")
+
+    # The server changes again between the worker's script and one of its files.
+    def change_again(_, forward):
+        checker.write_text(old + "<!-- second -->")
+        answer = forward()
+        checker.write_text(old + "<!-- third -->")
+        return answer
+
+    def is_waiting():
+        ask(desk, UPDATE)
+        return ask(desk, STATES) == ["activated", "installed", None]
+
+    relay.hooks = {"/service_worker.js": change_again}
+    assert until(lambda: ask(desk, UPDATE), 60, "a new worker") == "redundant"
+    relay.hooks = {}
+    until(is_waiting, 60, "the third version waits")
+    assert ask(desk, CHECKER) == old
+    assert not desk.read("#update button"), "the pilot is not interrupted"
+
+    desk.go("flights")
+    other = Desk(desk.driver, None, new_tab=True, at=relay.desk.split("desk/")[0])
+    other.sees("#update", "An update is ready")
+    desk.front().press("#update button")
+    desk.sees("#update", "Close the other tabs")
+    assert desk.run("return window.isSamePage") and ask(desk, CHECKER) == old
+    other.front().driver.close()
+
+    def is_updated():
+        desk.run("document.querySelector('#update button')?.click()")
+        return not desk.run("return window.isSamePage")
+
+    desk.front()
+    until(is_updated, 60, "the page reloads")
+    desk.sees("#party", "alice")
+    assert ask(desk, CHECKER) == old + "<!-- third -->"
+    assert len(ask(desk, "caches.keys().then(arguments[0])")) == 1
+
+
+def denied_storage_is_named(desk):
+    for answer, count in ("false", 1), ("true", 0):
+        desk.go("flights")
+        desk.run(f"navigator.storage.persist = async () => {answer}")
+        desk.go("keys")
+        until(lambda n=count: len(desk.read("#lasting p")) == n, 20, f"{count} warnings")
+
+
+def another_genesis_replaces_the_stored_one(relay, desk):
+    def with_comment(_, forward):
+        status, body = forward()
+        return status, body + b"# another network\n"
+
+    relay.hooks = {"genesis": with_comment}
+    desk.reload()
+    desk.sees("#view-keys", "Network demo")
+    assert not desk.read("[data-key]"), "the key belongs to the first network"
+    relay.hooks = {}
+
+
+def a_server_without_a_worker_ends_it(relay, desk):
+    relay.hooks = {"/service_worker.js": lambda *_: (404, b"")}
+    desk.reload()
+    until(lambda: ask(desk, STATES) == [None, None, None], 60, "the worker has retired")
+
+
+def a_phone_needs_no_worker(cluster, driver, printed):
+    at = re.search(r"https://\S+", printed)[0]
+    assert at.endswith("/desk/#demo=" + address(cluster).split("#")[1])
+    context = ssl.create_default_context(cafile=cluster.dir / "tls/certificate.pem")
+    opener = urllib.request.build_opener(
+        urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context)
+    )
+    assert opener.open(at, timeout=60).status == 200, "the certificate has the address"
+
+    desk = Desk(driver, None, at=at)
+    desk.press("#details-button")
+    desk.press("#proceed-link")
+    desk.become("bob")
+    desk.press("#offer .sign")
+    desk.sees("#booked", "Reserved")
+    assert ask(desk, STATES) == [None, None, None], "the browser has refused the worker"
+
+
+def own_programs(folder):
+    """Return programs whose check.html the test can change, and that file."""
+    shutil.copytree(BUILD / "share/perch", folder / "share/perch")
+    (folder / "bin").mkdir()
+    for program in BIN.iterdir():
+        (folder / "bin" / program.name).symlink_to(program)
+    (folder / "bin/perch-web").unlink()
+    shutil.copy(BIN / "perch-web", folder / "bin")
+    return folder / "bin", folder / "share/perch/check.html"
+
+
+def test_desk_offline(tmp_path, monkeypatch):
+    programs, checker = own_programs(tmp_path)
+    monkeypatch.setenv("PERCH_BIN", str(programs))
+    with (
+        Cluster(nodes=1, phone_address="127.0.0.1") as cluster,
+        Relay(cluster) as relay,
+        browser() as driver,
+    ):
+        slot = cluster.wallet(
+            "alice", "reserve", "--port", "naha", "--from", "+9h", "--aircraft", "JA001P"
+        )
+        pilot = "pilot?reservation=" + slot["receipts"][0]["reservation"]
+        desk = the_first_visit_survives_lost_files(relay, driver)
+        a_reload_asks_for_no_file(relay, desk, pilot)
+        both_open_without_a_network(relay, desk, pilot)
+        an_update_is_whole_and_waits(relay, desk, pilot, checker)
+        denied_storage_is_named(desk)
+        another_genesis_replaces_the_stored_one(relay, desk)
+        desk.check_console()
+        a_server_without_a_worker_ends_it(relay, desk)
+        a_phone_needs_no_worker(cluster, driver, cluster.printed)
