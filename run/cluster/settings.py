@@ -96,6 +96,7 @@ def write_views(cluster: Cluster, options: Options) -> None:
             genesis,
             evaluator(cluster),
             f'listen = "{listen}"',
+            *([f"host = {options.phone_address}"] if options.phone else []),  # for the sign-in
             f'control = "{control}"',
             f"token = {token}",
             mode=0o600,
