@@ -154,7 +154,7 @@ export function openLedger() {
   const names = () =>
     network().catch((error) => {
       if (error.code !== "sign_in") throw error;
-      return begin();
+      return checkGenesis().then(begin);
     });
 
   /** @param {number} height */
