@@ -19,6 +19,7 @@
 #include "web/api/demo.h"
 #include "web/exports/downloads.h"
 #include "web/events/events.h"
+#include "web/api/flight_stream.h"
 #include "web/api/flights.h"
 #include "web/api/metrics.h"
 #include "web/model/probes.h"
@@ -32,6 +33,7 @@ enum {
 	FEED_LIVE_BYTES_MAX = 4 << 20,
 	ARCHIVE_MS = 5, /* pause between two looks for old blocks */
 	CONTROL_MS = 50,
+	PUSH_MS = 100, /* pause between two looks at the pilots' streams */
 	EVENTS_ROUND = 256,
 };
 
@@ -178,6 +180,7 @@ static void take_event(const struct perch_event *event)
 	transactions_take(&web, event);
 	proofs_take(&web, event);
 	flights_take(&web, event);
+	flight_stream_take(&web, event);
 	downloads_take(&web, event);
 	probes_take(&web, event);
 	freshness_update(&web.freshness, &web.monitor);
@@ -200,6 +203,8 @@ static time_ms next_timeout(void)
 		wait_ms = ARCHIVE_MS;
 	if (web.controller != NULL && wait_ms > CONTROL_MS)
 		wait_ms = CONTROL_MS;
+	if (web.flight_readers != NULL && wait_ms > PUSH_MS)
+		wait_ms = PUSH_MS;
 	return wait_ms;
 }
 
@@ -241,6 +246,7 @@ static void run(int signal_fd, int wake_fd)
 		archive_work(&web);
 		downloads_work(&web);
 		probes_work(&web);
+		flight_stream_work(&web);
 		demo_work(&web);
 		if (events_flush(&web))
 			http_streams_wake(web.server);
@@ -280,6 +286,8 @@ int main(int argc, char **argv)
 	}
 
 	access_open(&web, options_flag(&options, "public"));
+	web.started_wall = clock_wall();
+	web.started_monotonic = clock_monotonic();
 	flights_begin(&web);
 	struct service_listener listener =
 		listener_open(&options, "listen", SOCK_STREAM);

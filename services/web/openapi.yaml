@@ -231,11 +231,13 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, age, now, protocol, flight, take_offs, starts_known_from]
+                required: [as_of, age, now, started, uptime, protocol, flight, take_offs, starts_known_from]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf"}
                   age: {type: integer, nullable: true, description: "the answer includes all blocks that were final so many ms ago; null: not known"}
                   now: {type: integer, description: the server's clock}
+                  started: {type: integer, description: "the server's clock when it started; `uptime` of two answers can be compared if this is the same"}
+                  uptime: {type: integer, description: "ms since then, by a monotonic clock"}
                   protocol: {type: integer, description: the protocol version in force}
                   flight: {$ref: "#/components/schemas/Flight"}
                   starts_known_from: {type: integer, description: "before this time, `take_offs` may lack a take-off that was cleared before the server started"}
@@ -672,6 +674,27 @@ paths:
         "401": {$ref: "#/components/responses/Error"}
         "410": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/events/flights/{id}:
+    get:
+      summary: One reservation, about three times a second, for its pilot
+      description: |
+        Server-sent events. The stream ends if the server no longer has the reservation.
+
+        | event | data |
+        |---|---|
+        | `flight` | the answer of `/api/v1/flights/{id}` |
+        | `certified` | `height`, and as `certified` the hexadecimal answer of `/api/v1/certified/{height}`: a new block with a request or a clearance of this reservation. It may be left out. |
+
+        An event can be delayed on its way, so its arrival says nothing about its age.
+        Request `/api/v1/flights/{id}` every few seconds, too. An event whose `uptime` is
+        700 more than that answer's was made at least 700 ms after you sent the request.
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+      responses:
+        "200": {description: the events, content: {text/event-stream: {}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/transactions:
     post:
       summary: Submit a signed transaction
@@ -844,7 +867,7 @@ components:
         application/json:
           schema:
             type: object
-            required: [network, release, chain, engine, next_engine, next_engine_from, height, stale, ahead, final, alarms, alarm, demo, nodes]
+            required: [network, release, chain, engine, next_engine, next_engine_from, height, stale, now, ahead, final, alarms, alarm, demo, nodes]
             properties:
               network:
                 type: object
@@ -857,6 +880,7 @@ components:
               next_engine_from: {type: integer, description: "height of the first block of `next_engine`, or 0"}
               height: {type: integer, description: newest verified block}
               stale: {type: boolean, description: "true: blocks do not come"}
+              now: {type: integer, description: the server's clock}
               ahead: {type: integer, description: "milliseconds by which the ledger's time is ahead of the clock, if transactions expire because of it; else 0"}
               replay_cache_full: {type: integer, description: "used part of the ledger's replay cache, in percent, from about half on; else 0"}
               final:

@@ -49,17 +49,9 @@ void web_refuse(struct http_request *request, unsigned status, const char *name,
 	respond(request, status, json);
 }
 
-bool put_as_of(struct http_request *request, struct json *json)
+void describe_as_of(struct json *json, const struct web *web)
 {
-	struct web *web = web_of(request);
 	struct chain_tip tip = chain_tip(web->replay.chain);
-
-	if (web->monitor.model.is_stale && tip.height == 0) {
-		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
-			"no block has come from the nodes yet; ask again in a "
-			"second");
-		return false;
-	}
 
 	json_object(json, "as_of");
 	json_number(json, "height", (int64_t)tip.height);
@@ -67,6 +59,20 @@ bool put_as_of(struct http_request *request, struct json *json)
 	json_number(json, "time", tip.time);
 	json_bool(json, "stale", web->monitor.model.is_stale);
 	json_end(json);
+}
+
+bool put_as_of(struct http_request *request, struct json *json)
+{
+	const struct web *web = web_of(request);
+
+	if (web->monitor.model.is_stale &&
+		chain_tip(web->replay.chain).height == 0) {
+		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
+			"no block has come from the nodes yet; ask again in a "
+			"second");
+		return false;
+	}
+	describe_as_of(json, web);
 	return true;
 }
 

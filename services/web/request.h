@@ -66,6 +66,8 @@ void web_answer(struct http_request *request, struct json *json);
 /* Add the block from whose state the answer is read. If there is no state yet,
  * answer with 503 and return false. */
 bool put_as_of(struct http_request *request, struct json *json);
+/* The same without a request, once there is a state. */
+void describe_as_of(struct json *json, const struct web *web);
 /* Answer with an error: its name, the cause and the fix. */
 void web_refuse(struct http_request *request, unsigned status, const char *name,
 	const char *format, ...) __attribute__((format(printf, 4, 5)));

@@ -39,6 +39,14 @@ IDBDatabase.prototype.transaction = function (table, mode, options) {
         throw new DOMException("full", "QuotaExceededError");
     return transaction.call(this, table, mode, options);
 };
+const {addEventListener: listen} = EventSource.prototype;
+EventSource.prototype.addEventListener = function (type, take) {
+    listen.call(this, type, (event) => {
+        const honest = JSON.parse(event.data);
+        take(type !== "flight" ? event :
+            {data: JSON.stringify({...honest, flight: {...honest.flight, ...fault.row}})});
+    });
+};
 window.fetch = async (address, options) => {
     // As in a large network, only a search finds the ports of the tests.
     if (/\\/ports(\\?(?!.*(prefix|limit)=)|$)/.test(address))

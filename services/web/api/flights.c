@@ -215,40 +215,58 @@ static void put_take_offs(struct json *json, const struct web *web,
 	json_end(json);
 }
 
-static void serve_flight(struct http_request *request)
+bool flights_find(
+	struct http_request *request, struct id *id, struct flight_row *row)
 {
-	struct web *web = web_of(request);
-	struct flight_row row;
-	struct id id;
-
-	if (perch_unhex(&id, sizeof(id), request->rest) != PERCH_OK) {
+	if (perch_unhex(id, sizeof(*id), request->rest) != PERCH_OK) {
 		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 			"the id of a reservation has 32 hexadecimal digits");
-		return;
+		return false;
 	}
-
-	struct json *json = json_start();
-	if (!put_as_of(request, json))
-		return;
-	if (!flight_index_find(web->flights, &id, &row)) {
+	if (!put_as_of(request, json_start()))
+		return false;
+	if (!flight_index_find(web_of(request)->flights, id, row)) {
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"no reservation with this id is live or has ended "
 			"recently; see its operator's flight log");
-		return;
+		return false;
 	}
+	return true;
+}
+
+void flights_describe(
+	struct json *json, struct web *web, const struct flight_row *row)
+{
+	/* Before the age, so that a pause here makes the state look older. */
+	json_number(json, "uptime", clock_monotonic() - web->started_monotonic);
+	json_number(json, "started", web->started_wall);
+	json_number(json, "now", clock_wall());
 
 	time_ms age = majority_age(&web->majority, &web->monitor);
 	if (age < 0)
 		json_null(json, "age");
 	else
 		json_number(json, "age", age);
-	json_number(json, "now", clock_wall());
+
+	describe_as_of(json, web);
 	json_number(
 		json, "protocol", state_protocol(web->replay.state).version);
-	put_row(json, "flight", web, &row);
-	put_take_offs(json, web, &row.reservation);
+	put_row(json, "flight", web, row);
+	put_take_offs(json, web, &row->reservation);
 	json_number(json, "starts_known_from",
 		flight_index_starts_known_from(web->flights));
+}
+
+static void serve_flight(struct http_request *request)
+{
+	struct flight_row row;
+	struct id id;
+
+	if (!flights_find(request, &id, &row))
+		return;
+
+	struct json *json = json_start();
+	flights_describe(json, web_of(request), &row);
 	web_answer(request, json);
 }
 

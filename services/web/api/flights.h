@@ -17,5 +17,12 @@ bool flights_operator(struct http_request *request, struct key *out);
  * NULL: an address outlives a key. `out` gets the party's number. */
 bool flights_party(
 	struct http_request *request, const char *text, uint32_t *out);
+/* Find the reservation that the rest of the path names, or else answer with an
+ * error. */
+bool flights_find(
+	struct http_request *request, struct id *id, struct flight_row *row);
+/* Add a reservation for its pilot, with the age of that knowledge. */
+void flights_describe(
+	struct json *json, struct web *web, const struct flight_row *row);
 
 #endif

@@ -1,5 +1,5 @@
 // Data from the server for this tab: first the present state, then its events.
-import {get, reason, renewSession, wait} from "./api.js";
+import {API, get, reason, renewSession, wait} from "./api.js";
 import * as feed from "./feed.js";
 import {createView} from "./view.js";
 /** @import {FeedMessage} from "./feed.js" */
@@ -10,6 +10,7 @@ const OLD_BLOCKS = 100; // to begin with
 const OLD_BYTES = 200000; // they may be fewer if they are large
 const AGAIN_MS = 1000;
 const SILENT_MS = 15000; // feed.js sends something more often
+const OWN_SILENT_MS = 8000; // a tab's own stream has events all the time
 /** @type {LoadedPorts & LoadedReservations} */
 const EMPTY = {
   ports: [],
@@ -97,6 +98,55 @@ export function listen(onMessage, onLink, onLeave = () => {}) {
     if (port && Date.now() > heardAt + SILENT_MS) enter();
   }, AGAIN_MS);
   show();
+}
+
+/**
+ * Read a stream until it fails or is silent, or the signal is aborted.
+ * @param {string} path
+ * @param {Record<string, (data: never) => void>} takers
+ * @param {AbortSignal} signal
+ * @returns {Promise<void>}
+ */
+const readOwn = (path, takers, signal) =>
+  new Promise((done) => {
+    const source = new EventSource(new URL(path, API));
+    let timer = setTimeout(close, OWN_SILENT_MS);
+
+    function close() {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", close);
+      source.close();
+      done();
+    }
+
+    for (const [type, take] of Object.entries(takers)) {
+      source.addEventListener(type, (event) => {
+        clearTimeout(timer);
+        timer = setTimeout(close, OWN_SILENT_MS);
+        take(/** @type {never} */ (JSON.parse(event.data)));
+      });
+    }
+    source.onerror = close;
+    signal.addEventListener("abort", close);
+  });
+
+/**
+ * Receive the events of a stream for this tab alone, until the signal is
+ * aborted. Only one tab at a time has such a stream, so that the browser's six
+ * connections stay free for requests. The others get no events.
+ * @param {string} path below /api/v1/
+ * @param {Record<string, (data: never) => void>} takers by the type of event
+ * @param {AbortSignal} signal
+ */
+export function listenAlone(path, takers, signal) {
+  navigator.locks
+    ?.request("perch-own-stream", {signal}, async () => {
+      while (!signal.aborted) {
+        await readOwn(path, takers, signal);
+        if (!signal.aborted) await wait(AGAIN_MS);
+      }
+    })
+    .catch(() => {}); // aborted while another tab had the stream
 }
 
 /**

@@ -7,9 +7,11 @@
 // - The clearance has not ended by any clock: this device's, the server's, or that
 //   of the request's block plus all time since the request was sent. The last one
 //   can only be ahead of the ledger's, whatever the server says.
-// - Less than 3 seconds ago, a majority of the nodes confirmed the server's state,
+// - Less than 5 seconds ago, a majority of the nodes confirmed the server's state,
 //   in which the clearance is neither used nor revoked. No certificate proves that.
-import {get, loadPorts, wait} from "../common/api.js";
+//   answers.js bounds the age of what the server says.
+import {loadPorts, wait} from "../common/api.js";
+import {followAnswers, moment, since, steadySince} from "./answers.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
@@ -26,10 +28,10 @@ import {
 import {hex, unhex} from "./wire.js";
 /** @import {Port} from "#openapi" */
 /** @import {Clearance} from "../common/verifier.js" */
+/** @import {Heard, Moment} from "./answers.js" */
 /** @import {FlightList, OpOutcome, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry, EntryState} from "./outbox.js" */
-/** @import {FlightAnswer} from "./start.js" */
 
 /**
  * @typedef {object} Verdict
@@ -45,32 +47,15 @@ import {hex, unhex} from "./wire.js";
  * @property {number} [error] ms between two clocks
  */
 
-const FRESH_MS = 2800; // with the view's own period, less than 3 seconds
-const ASK_MS = 400; // between an answer and the next question
-const FIRST_ANSWERS = 4; // by then, a healthy network has confirmed the server
+// With the view's own period, these are less than 5 and 3 seconds.
+const CLEARED_MS = 4800; // so old may the confirmation of a clearance be
+const NO_START_MS = 2800; // the same for a state that excludes a start
+const FIRST_MS = 2000; // by then, a healthy network has confirmed the server
 const SILENT_MS = 8000; // a controller answers sooner
 const PADS_MS = 2000; // between two looks at the pads, while a request is open
 const NONCES_MAX = 1e12; // so far may a server advance a nonce
 /** @type {Record<string, number>} */
 const MOVEMENTS = {departure: 1, arrival: 2};
-
-// ---- time ----
-
-/** @typedef {{wall: number, steady: number, page: number}} Moment */
-
-// The steady clock can stand still while a device sleeps, and the other one can be
-// set back. So the longer of their two times counts. Each page has its own steady one.
-const PAGE = Math.random();
-const moment = () => ({
-  wall: Date.now(),
-  steady: performance.now(),
-  page: PAGE,
-});
-/** @param {Moment} then */
-const steadySince = (then) =>
-  then.page === PAGE ? performance.now() - then.steady : 0;
-/** @param {Moment} then */
-const since = (then) => Math.max(Date.now() - then.wall, steadySince(then));
 
 // ---- this browser's requests ----
 
@@ -425,63 +410,48 @@ export function followClearance(desk, id, changed) {
   const proofOf = latest(changed);
   /** @type {ReturnType<typeof latest<OpOutcome>>} */
   const refusalOf = latest(changed);
-  /** @type {(FlightAnswer & {sent: Moment, came: Moment}) | null} */
-  let heard = null; // the last answer
+  /** @type {Heard | null} */
+  let heard = null; // the newest answer
   let isVoid = false; // the page has slept since then
-  let answers = 0; // since the last sleep; the first ones only start a confirmation
+  let firstAt = 0; // the first answer after a sleep only starts a confirmation
   let missing = false,
-    isStopped = false,
     hasOutbox = false;
   /** @type {Port[]} */
   let ports = [];
   let portsAt = -Infinity;
 
-  async function ask() {
-    const sent = moment();
-    const answer = await get(`flights/${id}`, null, FRESH_MS);
-    const {flight: row, now} = answer,
-      request = requestOf(id);
-    if (row.reservation !== id || !Number.isSafeInteger(now)) return;
-    [heard, isVoid, missing] = [
-      {...answer, sent, came: moment()},
-      document.hidden,
-      false,
-    ];
-    answers++;
-    if (request && isPast(row, request)) endRequest(id);
-  }
-
-  async function poll() {
-    while (!isStopped) {
-      if (!document.hidden)
-        await ask().catch(({code}) => (missing = code === "not_found"));
-      changed();
-      await wait(ASK_MS);
-    }
+  /** @param {Heard} answer */
+  function take(answer) {
+    const request = requestOf(id);
+    if (!isHeard()) firstAt = performance.now();
+    [heard, isVoid, missing] = [answer, false, false];
+    if (request && isPast(answer.flight, request)) endRequest(id);
+    changed();
   }
 
   function sleep() {
-    [isVoid, answers] = [true, 0];
+    isVoid = true;
     changed();
   }
 
   // The server's clock shows a time between these two.
   const earliest = () => heard.now + steadySince(heard.came);
-  const newest = () => heard.now + since(heard.sent);
+  const newest = () => heard.now + since(heard.made);
   const clockError = () =>
-    Math.max(Date.now() - heard.now - steadySince(heard.sent), 0) ||
+    Math.max(Date.now() - heard.now - steadySince(heard.made), 0) ||
     Math.min(Date.now() - earliest(), 0);
 
   const isHeard = () =>
-    heard && !isVoid && navigator.onLine && since(heard.sent) < FRESH_MS;
-  const isFresh = () =>
+    heard && !isVoid && navigator.onLine && since(heard.made) < CLEARED_MS;
+  /** @param {number} ms */
+  const isFresh = (ms) =>
     Boolean(
       !missing &&
       hasOutbox &&
       isHeard() &&
       desk.isOnline &&
       Number.isFinite(heard.age) &&
-      Math.max(heard.age, 0) + since(heard.sent) < FRESH_MS,
+      Math.max(heard.age, 0) + since(heard.made) < ms,
     );
 
   /** @returns {Verdict} */
@@ -492,8 +462,9 @@ export function followClearance(desk, id, changed) {
       return {reason: "clock", error: clockError()};
     if (!owns(desk.party, heard.flight)) return {reason: "not_own"};
     return (
-      !isFresh() && {
-        reason: answers <= FIRST_ANSWERS ? "unconfirmed" : "cut_off",
+      !isFresh(CLEARED_MS) && {
+        reason:
+          performance.now() - firstAt < FIRST_MS ? "unconfirmed" : "cut_off",
       }
     );
   }
@@ -597,13 +568,13 @@ export function followClearance(desk, id, changed) {
     );
   }
 
-  const listening = new AbortController(),
-    {signal} = listening;
-  for (const type of ["visibilitychange", "freeze"])
-    document.addEventListener(type, sleep, {signal});
-  for (const type of ["pagehide", "offline"])
-    addEventListener(type, sleep, {signal});
-  wait(0).then(poll);
+  const listening = new AbortController();
+  followAnswers(desk, id, {
+    signal: listening.signal,
+    take,
+    sleep,
+    fail: ({code}) => (missing = code === "not_found"),
+  });
   desk.outbox.ready.then(() => (hasOutbox = true));
 
   // A sleep since the last answer looks like a wrong clock, and must count.
@@ -616,15 +587,12 @@ export function followClearance(desk, id, changed) {
     verdict,
     mayAsk,
     starts,
-    isFresh,
+    isFresh: () => isFresh(NO_START_MS),
     now,
     row: () => heard?.flight,
     hasRestarted: () => Boolean(heard) && !hasAllStarts(heard),
     protocol: () => heard?.protocol,
     earlierNow: () => Math.min(Date.now(), heard.now + since(heard.came)),
-    stop() {
-      isStopped = true;
-      listening.abort();
-    },
+    stop: () => listening.abort(),
   };
 }

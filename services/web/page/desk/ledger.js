@@ -62,6 +62,8 @@ function openBlock(verifier, certified) {
 export function openLedger() {
   /** @type {Map<number, Promise<VerifiedBlock>>} */
   const blocks = new Map(); // promises by height, the oldest request first
+  /** @type {Map<number, (certified: Uint8Array) => void>} */
+  const awaited = new Map(); // by height: takes a block that is being fetched
   let membersAt = -Infinity;
   let isReset = false; // the server shows a reset that the user has not confirmed
 
@@ -157,13 +159,35 @@ export function openLedger() {
       return checkGenesis().then(begin);
     });
 
-  /** @param {number} height */
-  async function loadBlock(height) {
+  /**
+   * Fetch the changes of the voters, unless the last fetch is recent.
+   * @param {number} [ms]
+   */
+  async function renewMembers(ms = MEMBERS_MS / 2) {
+    await network();
+    if (Math.abs(Date.now() - membersAt) > ms) await followMembers();
+  }
+
+  /**
+   * @param {number} height
+   * @returns {Promise<Uint8Array>}
+   */
+  const fetchBlock = (height) =>
+    new Promise((take, fail) => {
+      awaited.set(height, take);
+      loadBytes("certified/" + height).then(take, fail);
+    }).finally(() => awaited.delete(height));
+
+  /**
+   * @param {number} height
+   * @param {Uint8Array} [pushed]
+   */
+  async function loadBlock(height, pushed) {
     const [checker, certified] = await Promise.all([
       verifier(),
-      loadBytes("certified/" + height),
+      pushed ?? fetchBlock(height),
     ]);
-    if (Math.abs(Date.now() - membersAt) > MEMBERS_MS) await followMembers();
+    await renewMembers(MEMBERS_MS);
 
     let block;
     try {
@@ -180,14 +204,16 @@ export function openLedger() {
 
   /**
    * @param {number} height
+   * @param {Uint8Array} [pushed] its bytes, if the server has sent them unasked
    * @returns {Promise<VerifiedBlock>}
    */
-  function block(height) {
+  function block(height, pushed) {
     if (!Number.isSafeInteger(height) || height < 1)
       return Promise.reject(failure("unproved", "the server names no block"));
+    if (pushed) awaited.get(height)?.(pushed);
     let loaded = blocks.get(height);
     if (!loaded) {
-      loaded = loadBlock(height);
+      loaded = loadBlock(height, pushed);
       blocks.set(height, loaded);
       loaded.catch(() => blocks.delete(height));
     }
@@ -201,12 +227,14 @@ export function openLedger() {
   //   network()      {id, name}
   //   verifier()     the verifier, with the genesis and the present voters
   //   block(height)  a verified block
+  //   renewMembers() so that the next block need not wait for the voters
   //   trustMembers(file)  keep a file GENESIS.members for the next load of the page
   return {
     id,
     network: names,
     verifier,
     block,
+    renewMembers,
     trustMembers,
     isReset: () => isReset,
   };

@@ -90,7 +90,7 @@ const STATES = {
 };
 
 const REASONS = {
-  unheard: N_("No answer from the server in the last 3 seconds."),
+  unheard: N_("No answer from the server in the last 5 seconds."),
   unconfirmed: N_("Waiting for a majority of the nodes."),
   cut_off: N_(
     "No majority of the nodes confirms that the server is up to date.",
