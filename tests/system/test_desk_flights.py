@@ -155,6 +155,25 @@ def keys_alone_shorten_it(tab, landing):
     assert tab.row(landing)["terms"]["price"] == 200, tab.row(landing)
 
 
+def a_colleagues_change_is_not_undone(tab, landing):
+    """The form is open while another device shortens the landing."""
+    row = tab.row(landing)
+    tab.press("[name=shorten]")
+    tab.enter("[name=minutes0]", "15")
+    tab.has(".change .sign[aria-disabled=false]")
+    slot = {name: row[name] for name in ("version", "pad", "start")}
+    limits = {"price_max": 200, "hourly_max": 1200, "currency": "JPY"}
+    tab.do("alice", "op_amend", landing, **slot, end=row["end"] - 60000, **limits)
+    tab.sees(".change .outdated", "could undo that change")
+    assert not tab.read(".change .sign"), "the old form signs nothing"
+    tab.press(".outdated button")
+    tab.has(".change [name=minutes1]")
+    assert tab.run(
+        "return [...document.querySelectorAll('.change input')].map((i) => i.value)"
+    ) == ["20", "9"]
+    tab.press("[name=shorten]")
+
+
 def only_a_block_says_reserved(tab, first, landing):
     row = tab.row(landing)
     cancelled = {"state": "cancelled"}
@@ -170,6 +189,7 @@ def only_a_block_says_reserved(tab, first, landing):
     tab.sees(".change .sentences", "Cancel reservation")
     assert "No block proves" not in tab.read(".change .sentences")[0], "a doubt"
     tab.lists({first: {"state": "waitlisted", "pad": "B"}})
+    tab.press(".outdated button")
     tab.sees(".change .sentences", "No block proves that this is that reservation")
     tab.press("[name=cancel]")
     tab.lists({})
@@ -611,6 +631,7 @@ def test_desk_flights():
 
         first, landing = a_flight_is_moved(cluster, tab)
         keys_alone_shorten_it(tab, landing)
+        a_colleagues_change_is_not_undone(tab, landing)
         only_a_block_says_reserved(tab, first, landing)
         cancelled = the_fee_is_shown_and_paid(cluster, tab)
         a_held_slot_is_confirmed(cluster, tab)

@@ -67,6 +67,11 @@ window.fetch = async (url, options) => {
   window.lied = Boolean(window.holds);
   return Response.json(lie);
 }"""
+# The day and the previews of operations are never renewed.
+OLD_VIEW = """const load = fetch;
+window.fetch = (url, options) =>
+  /days/.test(url.pathname) || /previews/.test(url.pathname) && options.method
+    ? new Promise(() => {}) : load(url, options)"""
 
 
 @pytest.fixture(scope="module")
@@ -559,6 +564,50 @@ def test_a_plan_without_a_currency_is_edited(cluster, web, desk):
         20,
         "the first plan stays until the second one",
     )
+
+
+def test_a_colleagues_change_is_not_undone(cluster, web, desk):
+    """First the page sees the change. Then its list is old, and the click finds it."""
+
+    def set_price(price):
+        cluster.wallet("naha", "set-price", "--port", "naha", "--name", "extra", "--price", price)
+
+    def close(*more):
+        cluster.wallet(
+            "naha", "close-pad", "--port", "naha", "--pad", "A", "--reason", "ice", *more
+        )
+
+    def pad():
+        return web.ask("GET", "/api/v1/ports?prefix=naha")[1]["ports"][0]["pads"][0]
+
+    set_price("11")
+    desk.press("[data-clause=extra] [data-draft=edit]")
+    desk.sees(".sentences", "costs 11")
+    set_price("22")
+    desk.sees(".outdated", "Now: 22")
+    assert not desk.read("button.sign"), "the old form signs nothing"
+    desk.press(".outdated button")
+    desk.has(".sign[aria-disabled=false]")
+
+    desk.run(OLD_VIEW)
+    set_price("33")
+    until(lambda: "'33'" in str(web.ask("GET", "/api/v1/policies/naha")[1]), 20, "the new price")
+    desk.press("button.sign")
+    desk.sees(".outdated", "Now: 33")
+
+    close("--until", "+1h")
+    desk.reload()
+    desk.go("port?tab=day")
+    desk.press("[data-pad=A] [data-task=open]")
+    desk.has(".sign[aria-disabled=false]")
+    before = pad()
+    desk.run(OLD_VIEW)
+    close("--until", "+2h")
+    until(lambda: pad() != before, 20, "the closure is longer")
+    desk.press("button.sign")
+    desk.has("[data-pad=A] .outdated")
+    assert pad()["closures"], "the pad is still closed"
+    desk.reload()
 
 
 def test_statement_is_the_ports(cluster, web, desk):

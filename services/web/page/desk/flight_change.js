@@ -13,6 +13,7 @@ import {
   errorText,
   limitSentences,
   outcomeText,
+  outdatedShape,
 } from "./signing.js";
 import {limitsOf, simulate} from "./dry_run.js";
 import {amendStep, arrange, flightsOf, stopAtFault} from "./turnaround.js";
@@ -378,6 +379,10 @@ export function actionsOf({legs}) {
 
 // ---- the form ----
 
+/** @param {Leg} leg */
+const slotOf = ({reservation, port, pad, start, end}) =>
+  [reservation, port, pad, start, end].join();
+
 /**
  * @param {string} label
  * @param {Child} input
@@ -426,13 +431,14 @@ const PROMPTS = {
 
 /**
  * redraw(): the view draws itself again. onDone(entry): the change is granted.
- * Return {shape(flight), close()}.
+ * again(): the user wants a new form. Return {shape(flight), close()}.
  * @param {Desk} desk
  * @param {Flight} flight
  * @param {string} action
- * @param {{redraw: () => void, onDone: (entry: Entry) => void}} options
+ * @param {{redraw: () => void, onDone: (entry: Entry) => void, again: () =>
+ *   void}} options
  */
-export function openChange(desk, flight, action, {redraw, onDone}) {
+export function openChange(desk, flight, action, {redraw, onDone, again}) {
   const first = flight.legs.filter(isLive),
     clock = clockOf(first[0].port);
   /**
@@ -462,6 +468,7 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     ports,
     flights: flightsOf(flightList(desk), first[0].aircraft, flight.id),
   });
+  const opened = new Set([...first, ...around().flights.flat()].map(slotOf));
   let wanted = ""; // names the steps of the last drawing
   /** @type {(Tried & DryRun) | null} */
   let dryRun = null;
@@ -724,17 +731,23 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
     ];
   }
 
-  /** @param {Flight} flight */
-  function shape({legs: all}) {
-    const legs = all.filter(isLive),
-      plan = planOf(form, legs, around());
-    const steps = hasPorts ? plan.steps : [];
-    const name = JSON.stringify(steps.map(({fields}) => fields));
-    if (name !== wanted) {
-      wanted = name;
-      if (steps.length > 0) run(name, steps);
-    }
-    return el(
+  /**
+   * True if the flight, or a neighbour that the steps change, is not as it was when
+   * the form opened. The steps carry the rows' newest versions, so the ledger
+   * refuses only a change that this page has not seen yet.
+   * @param {Row[]} legs
+   * @param {Step[]} steps
+   */
+  const isOutdated = (legs, steps) =>
+    !signer.isBusy() &&
+    (legs.length !== first.length ||
+      [...legs, ...steps.flatMap(({leg}) => leg ?? [])].some(
+        (leg) => !opened.has(slotOf(leg)),
+      ));
+
+  /** @param {...Child} children */
+  const frameShape = (...children) =>
+    el(
       "div",
       {
         key: action,
@@ -743,6 +756,23 @@ export function openChange(desk, flight, action, {redraw, onDone}) {
         tabindex: -1,
         "aria-label": actionName(action),
       },
+      children,
+    );
+
+  /** @param {Flight} flight */
+  function shape({legs: all}) {
+    const legs = all.filter(isLive),
+      plan = planOf(form, legs, around());
+    if (isOutdated(legs, plan.steps))
+      return frameShape(outdatedShape(say("Start again"), again));
+
+    const steps = hasPorts ? plan.steps : [];
+    const name = JSON.stringify(steps.map(({fields}) => fields));
+    if (name !== wanted) {
+      wanted = name;
+      if (steps.length > 0) run(name, steps);
+    }
+    return frameShape(
       ["move", "shorten"].includes(action) &&
         el(
           "div",

@@ -289,6 +289,11 @@ export function createFlights(root, desk) {
         action,
         ...openChange(desk, flight, action, {
           redraw: draw,
+          again() {
+            closeChange();
+            toggle(list.flightOf(flight.id), action);
+            focus(flight.id, ".change");
+          },
           onDone({height}) {
             closeChange();
             desk.notify(

@@ -28,6 +28,8 @@ import {openOperation, states} from "./wire.js";
  * @property {() => number} [now]
  * @property {number} [validMs]
  * @property {boolean} [isUrgent]
+ * @property {() => Promise<boolean>} [mayProceed] is asked after the click; false
+ *   signs nothing
  * @property {() => void} [onSign]
  * @property {(entry: Entry) => void} [onSettled]
  * @property {boolean} [danger] the button is red, and works also while the
@@ -302,6 +304,30 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
 
 // ---- the button ----
 
+/**
+ * Describe what a form shows in place of its button, once the ledger differs from
+ * what the form was opened with.
+ * @param {string} label of the button that lets the user go on
+ * @param {() => void} onclick
+ * @param {Child} [present] what the ledger has now
+ * @returns {Child}
+ */
+export const outdatedShape = (label, onclick, present) =>
+  el(
+    "div",
+    {key: "outdated", class: "outdated message warn stack", role: "alert"},
+    el(
+      "p",
+      {},
+      say(
+        "This has changed since you opened the form, perhaps by a colleague. " +
+          "Your form could undo that change.",
+      ),
+    ),
+    present,
+    el("p", {}, el("button", {type: "button", onclick}, label)),
+  );
+
 /** @param {HTMLElement} button */
 const wordsAbove = (button) => button.previousSibling.textContent;
 
@@ -337,7 +363,7 @@ export function createSigner(desk, redraw) {
    */
   async function sign(
     ops,
-    {mode, note, now, validMs, isUrgent, onSign, onSettled},
+    {mode, note, now, validMs, isUrgent, mayProceed, onSign, onSettled},
   ) {
     const address = location.hash;
     let entry = null;
@@ -345,13 +371,14 @@ export function createSigner(desk, redraw) {
     onSign?.();
     redraw();
     try {
-      entry = await desk.outbox.send(desk.party.key, ops, {
-        mode,
-        note,
-        validMs,
-        isUrgent,
-        now: now?.(),
-      });
+      if (!mayProceed || (await mayProceed()))
+        entry = await desk.outbox.send(desk.party.key, ops, {
+          mode,
+          note,
+          validMs,
+          isUrgent,
+          now: now?.(),
+        });
     } catch (error) {
       desk.notify(say("Nothing was sent. {0}", errorText(error)), "bad");
     }

@@ -1,9 +1,15 @@
 // The pads of a port: their closures, and the forms that close one, open it, and
 // report it empty.
+import {loadPort} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {NC_, N_, number, say, sayWord} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
-import {createSigner, isWholeClosure, outcomeText} from "../signing.js";
+import {
+  createSigner,
+  isWholeClosure,
+  outcomeText,
+  outdatedShape,
+} from "../signing.js";
 import {operation} from "../wire.js";
 import {
   bind,
@@ -38,6 +44,9 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
  * @property {number} until
  * @property {string} reason
  * @property {number} edition a new one resets the field `until`
+ * @property {string} [opened] closuresOf() the pad when the form opened, if the
+ *   task ends or repeats one of them. A new closure undoes nothing
+ * @property {boolean} [isOutdated] they have changed since then
  */
 
 /** @typedef {Pick<Task, "kind" | "pad"> & Partial<Task>} NewTask */
@@ -144,6 +153,13 @@ function readTask(port, task) {
   );
 }
 
+/**
+ * Return a text that changes with the port's own closures of a pad.
+ * @param {Pad} pad
+ */
+const closuresOf = ({open, closures}) =>
+  JSON.stringify([open, closures.filter((one) => !one.by_authority)]);
+
 const TASKS = {
   close: N_("Close {0}…"),
   open: N_("Open {0}…"),
@@ -170,6 +186,20 @@ export function createPads(view) {
   let isFinishing = false;
 
   const isBusy = () => isFinishing || signer.isBusy();
+
+  /**
+   * Return true if the task ends or repeats only what its author has seen.
+   * @param {Pad} pad
+   */
+  function compare(pad) {
+    task.isOutdated ||= Boolean(task.opened) && task.opened !== closuresOf(pad);
+    return !task.isOutdated;
+  }
+
+  // These operations have no version, and the list can be seconds old.
+  const mayProceed = async () =>
+    !task.opened ||
+    compare((await loadPort(port)).pads.find(({name}) => name === task.pad));
 
   /** @param {NewTask} next */
   function begin(next) {
@@ -295,11 +325,13 @@ export function createPads(view) {
     );
 
   /**
-   * @param {string} pad
+   * @param {Pad} whole
    * @param {Pad["closures"][number]} closure
    * @param {PortDay} day
    */
-  function closureShape(pad, closure, day) {
+  function closureShape(whole, closure, day) {
+    const pad = whole.name,
+      opened = closuresOf(whole);
     const {by_authority: isOthers, planned, from, until} = closure;
     const when = planned ? "planned" : "now";
     const isHalf = day.unfinished.some(
@@ -336,6 +368,7 @@ export function createPads(view) {
         button("finish", {
           kind: "close",
           pad,
+          opened,
           when,
           ...(planned && {from}),
           until: until < FOR_EVER ? until : 0,
@@ -344,6 +377,7 @@ export function createPads(view) {
         button(from > Date.now() && planned ? "unplan" : "open", {
           kind: "open",
           pad,
+          opened,
           when,
         }),
     );
@@ -410,12 +444,20 @@ export function createPads(view) {
           " ",
           el("span", {class: "badge " + mood}, text),
         ),
-        !pad.open && button("open", {kind: "open", pad: pad.name}),
+        !pad.open &&
+          button("open", {
+            kind: "open",
+            pad: pad.name,
+            opened: closuresOf(pad),
+          }),
         button("close", {kind: "close", pad: pad.name}),
         button("vacate", {kind: "vacate", pad: pad.name}),
       ),
-      closures.map((closure) => closureShape(pad.name, closure, day)),
-      task?.pad === pad.name && taskShape(),
+      closures.map((closure) => closureShape(pad, closure, day)),
+      task?.pad === pad.name &&
+        (isBusy() || compare(pad)
+          ? taskShape()
+          : outdatedShape(say("Start again"), () => end(null))),
     );
   }
 
@@ -502,6 +544,7 @@ export function createPads(view) {
         signer.shape(ops, {
           danger: isClosure,
           isStale: !isCurrent,
+          mayProceed,
           label: isClosure
             ? say("Sign and close pad {0}", task.pad)
             : say("Sign and end the closure", task.pad),

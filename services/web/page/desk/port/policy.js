@@ -1,9 +1,10 @@
 // The hours, prices and holidays of a port, and the coming week before and after
 // a change of them.
+import {get} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {N_, ownerWords, say, sayWord} from "../../common/words.js";
 import {DAY, MINUTE, length} from "../local.js";
-import {createSigner, outcomeText} from "../signing.js";
+import {createSigner, outcomeText, outdatedShape} from "../signing.js";
 import {
   draftFields,
   draftOf,
@@ -44,6 +45,17 @@ const SOON_MS = 3 * DAY; // a later change is shown with the week of its start
 
 /** @param {string[]} texts */
 const paragraphs = (texts) => texts.map((text) => el("p", {}, text));
+
+/**
+ * Return the clauses that a draft can replace. A draft of the holidays names
+ * only the dates that it adds and removes, so it replaces nothing.
+ * @param {Draft} draft
+ * @param {Policy} policy
+ */
+const namesakesOf = ({kind, name}, {hours, prices}) =>
+  (({hours, price: prices})[kind] ?? []).filter(
+    (clause) => clause.name === name.trim(),
+  );
 
 const DONE = {
   set_hours: N_("The hours are set."),
@@ -86,11 +98,32 @@ export function createPolicy(view) {
   let report = null; // the outcome of the last draft
   /** @type {Week | null} */
   let present = null; // the last week without a change
+  /** @type {Policy | null} */
+  let opened = null; // the policy that the draft's author has seen
+  /** @type {Policy | null} */
+  let changed = null; // a later one, in which the draft's namesakes differ
+
+  /**
+   * Return true if the draft replaces only what its author has seen.
+   * @param {Policy} policy
+   */
+  function compare(policy) {
+    const [before, now] = [opened, policy].map((one) =>
+      JSON.stringify(namesakesOf(draft, one)),
+    );
+    if (before !== now) changed = policy;
+    return before === now;
+  }
+
+  // These operations have no version, and the preview can be seconds old.
+  const mayProceed = async () =>
+    compare((await get(`previews/${encodeURIComponent(port)}`)).before.policy);
 
   /** @param {Draft} next */
   function begin(next) {
     if (signer.isBusy()) return;
     draft = next;
+    [opened, changed] = [present.policy, null];
     report = null;
     view.focus("#port-draft h3");
   }
@@ -342,6 +375,36 @@ export function createPolicy(view) {
     );
   }
 
+  function changedShape() {
+    const clauses = namesakesOf(draft, changed);
+    return outdatedShape(
+      say("Keep my entries"),
+      () => {
+        [opened, changed] = [changed, null];
+        preview.stop(); // its policy may be older
+        view.focus("#port-draft h3");
+      },
+      clauses.length === 0
+        ? el("p", {}, say("It is removed."))
+        : clauses.map((clause) =>
+            el(
+              "p",
+              {},
+              say(
+                "Now: {0}",
+                listText([
+                  draft.kind === "hours"
+                    ? hoursText(clause)
+                    : `${clause.formula} ${clause.currency}`.trim(),
+                  whereText({...clause, port}),
+                  periodText({...clause, port, from: laterStart(clause)}),
+                ]),
+              ),
+            ),
+          ),
+    );
+  }
+
   /**
    * The last verdict stays while the next one loads, so that nothing jumps.
    * @param {EncodedOp[]} ops
@@ -349,6 +412,7 @@ export function createPolicy(view) {
    */
   function signShape(ops, {data, error, isCurrent}) {
     const sign = signer.shape(ops, {
+      mayProceed,
       onSettled,
       danger: draft.removes,
       isStale: !isCurrent,
@@ -357,6 +421,7 @@ export function createPolicy(view) {
         : sayWord(SIGN_LABELS, draft.kind),
     });
     if (signer.isBusy()) return sign;
+    if (changed) return changedShape();
     if (error)
       return message("bad", say("There is no preview. {0}", errorText(error)));
     if (data?.code !== "granted")
@@ -452,6 +517,7 @@ export function createPolicy(view) {
     const isRefused = ops && isCurrent && data && data.code !== "granted";
     present = data?.before ?? present;
     if (!present) return error ? message("bad", errorText(error)) : null;
+    if (draft && data?.before && !signer.isBusy()) compare(data.before.policy);
 
     return el(
       "div",
