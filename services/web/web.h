@@ -88,7 +88,7 @@ struct web {
 	struct flight_index *flights; /* owned */
 	uint64_t flights_height;      /* the last block in the index */
 	struct majority majority;
-	time_ms started_wall, started_monotonic; /* of this process */
+	time_ms started_wall, started_monotonic; /* this process began then */
 	/* flight_stream.c */
 	struct flight_reader
 		*flight_readers; /* a list; their streams own them */

@@ -112,12 +112,12 @@ class Desk(Page):
         self.has(selector)
         self.run(ENTER, selector, value)
 
-    def look(self, width=1280, dark=False, language="en"):
+    def look(self, width=1280, dark=False, language="en", height=None):
         self.driver.execute_cdp_cmd(
             "Emulation.setDeviceMetricsOverride",
             {
                 "width": width,
-                "height": 844 if width < 700 else 900,
+                "height": height or (844 if width < 700 else 900),
                 "deviceScaleFactor": 1,
                 "mobile": False,
             },

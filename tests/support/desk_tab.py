@@ -16,18 +16,32 @@ CLEARANCE_MS = 290000
 #   fault.lost         POST /transactions loses its "request" or its "answer"
 #   fault.wall, steady ms that are added to the device's clocks
 #   fault.full         the disk takes nothing
+#   fault.blocks       no request for a block is answered
 #   database           the page's connection to its IndexedDB
 #   sent               the last transaction
 #   reasons            all that the pilot's view has shown
 #   wasRed             the pilot's view has been red
+#   greens             [time, whether the view is green] for each change of that
+#   tones, buzzes      the frequencies that have sounded; the vibrations' patterns
 FAULTS = """
 window.fault = JSON.parse(sessionStorage.fault ?? "{}");
 window.reasons = new Set();
 window.wasRed = false;
+Object.assign(window, {greens: [], tones: [], buzzes: []});
 new MutationObserver(() => {
     reasons.add(document.querySelector("#verdict")?.dataset.reason);
     wasRed ||= document.querySelector("#verdict.red") !== null;
+    const isGreen = document.querySelector("#verdict.cleared") !== null;
+    if (isGreen !== greens.at(-1)?.[1])
+        greens.push([Date.now(), isGreen]);
 }).observe(document, {subtree: true, childList: true, attributes: true});
+
+navigator.vibrate = (pattern) => buzzes.push(pattern);
+const {start} = OscillatorNode.prototype;
+OscillatorNode.prototype.start = function (at) {
+    tones.push(this.frequency.value);
+    start.call(this, at);
+};
 
 const [wall, steady, load] = [Date.now, performance.now, fetch];
 Date.now = () => wall() + (fault.wall ?? 0);
@@ -51,6 +65,8 @@ window.fetch = async (address, options) => {
     // As in a large network, only a search finds the ports of the tests.
     if (/\\/ports(\\?(?!.*(prefix|limit)=)|$)/.test(address))
         address = new URL("?skip=256", address);
+    if (fault.blocks && /certified/.test(address))
+        await new Promise(() => {});
     const {row, lost, list} = fault, isSent = /transactions$/.test(address);
     if (list && /flights\\?/.test(address)) {
         const all = await (await load(address.href.split("&after")[0])).json();
@@ -74,7 +90,7 @@ window.fetch = async (address, options) => {
 class Tab(Desk):
     """alice's tab, and the other parties."""
 
-    def __init__(self, driver, cluster, is_accessible):
+    def __init__(self, driver, cluster, is_accessible, at=None):
         self.cluster, self.is_accessible = cluster, is_accessible
         self.files = cluster.base / "files"
         self.signers = {
@@ -90,7 +106,7 @@ class Tab(Desk):
             "Browser.grantPermissions",
             {"permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"]},
         )
-        super().__init__(driver, cluster, "alice")
+        super().__init__(driver, cluster, "alice", at=at)
 
     def fault(self, **fault):
         self.run("sessionStorage.fault = JSON.stringify(fault = arguments[0])", fault)

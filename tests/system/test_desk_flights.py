@@ -2,7 +2,8 @@
 booking desk, in a browser.
 
 The test is the ports' controller, so each clearance lasts as long as it wants.
-A script in the page plays the server that lies, and the clocks that are wrong.
+A script in the page plays the server that lies, and the clocks that are wrong. A relay
+between browser and server plays the mobile network.
 """
 
 import calendar
@@ -12,12 +13,15 @@ import json
 import os
 import signal
 import time
+import urllib.parse
 from pathlib import Path
 
 from browser import axe, browser
 from cluster import BIN, Cluster, npm, run, until
+from desk import desk_address
 from desk_tab import CLEARANCE_MS, Tab
 from pyclient import now_ms
+from slow_link import WebRelay
 
 from selenium.webdriver import Keys
 
@@ -54,6 +58,38 @@ for (let y = 0; y < document.body.scrollHeight; y += 20) {
 }
 return [...found];
 """
+# Return the texts of the pilot's elements that are not wholly on the screen.
+OFF_SCREEN = """
+scrollTo(0, 0);
+return [...document.querySelectorAll("#view-pilot :is(#verdict, .qr, b, button, a)")]
+    .filter((element) => {
+        const {bottom, right} = element.getBoundingClientRect();
+        return bottom > innerHeight || right > innerWidth;
+    }).map((element) => element.textContent || "code");
+"""
+# Return the age that the page gives each answer, after a fast trip and a slow one.
+AGES = """
+const [answers, done] = arguments;
+import("/desk/answers.js").then(({madeAfter, moment}) => {
+    const now = moment();
+    const trip = (ms, uptime) => ({started: 1, uptime,
+        sent: {...now, wall: now.wall - ms, steady: now.steady - ms}});
+    const trips = [trip(100000, 1000), trip(99000, 4500)];
+    done(answers.map((answer) => madeAfter(trips, answer))
+        .map((made) => made ? Math.round(now.steady - made.steady) : null));
+});
+"""
+# Return [second, signal] for verdicts [colour, subject], one for each second.
+SIGNALS = """
+const [verdicts, done] = arguments, found = [];
+import("/desk/signals.js").then(({createAnnouncer}) => {
+    let second;
+    const announce = createAnnouncer((name) => found.push([second, name]));
+    verdicts.forEach((verdict, i) => announce(...verdict, 1000 * (second = i)));
+    done(found);
+});
+"""
+GREEN, AMBER, RED, SETBACK = [660, 990], [1400] * 4, [440], [990, 740, 520]  # Hz
 
 
 def book(cluster, start, arrive, aircraft, pad="A"):
@@ -155,7 +191,7 @@ def keys_alone_shorten_it(tab, landing):
     assert tab.row(landing)["terms"]["price"] == 200, tab.row(landing)
 
 
-def a_colleagues_change_is_not_undone(tab, landing):
+def a_colleagues_change_stays(tab, landing):
     """The form is open while another device shortens the landing."""
     row = tab.row(landing)
     tab.press("[name=shorten]")
@@ -265,6 +301,22 @@ def the_fee_is_shown_and_paid(cluster, tab):
     return first
 
 
+def sounds(tab, tones):
+    """The last signal has these tones, and the device vibrates with each."""
+    until(lambda: tab.run("return tones")[-len(tones) :] == tones, 20, f"the tones {tones}")
+    assert len(tab.run("return buzzes.at(-1)")) == 2 * len(tones)
+
+
+def a_wrong_clock_is_named(tab):
+    tab.go("book")
+    for minutes, text in (10, "10 min ahead"), (-10, "10 min behind"):
+        tab.fault(wall=minutes * 60000)
+        tab.sees("#clock", text)
+    tab.fault()
+    until(lambda: not tab.read("#clock"), 20, "the clock is right again")
+    tab.go("flights")
+
+
 def setbacks_are_told(cluster, tab):
     """At once in any view, or else when the desk is opened again; and once."""
     ids = [
@@ -273,10 +325,12 @@ def setbacks_are_told(cluster, tab):
     ]
     tab.has(f'[data-flight="{ids[1]}"]')
     tab.go("book")
+    tab.press("#tabs [aria-current]")  # a browser is silent before a tap
     cluster.wallet(
         "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", at("16:00"), "--tier", "3"
     )
     tab.sees("#notices .bad", "16:00 (UTC+9): Displaced")
+    sounds(tab, SETBACK)
 
     page = tab.driver.current_url.replace("#book", "#flights")
     tab.driver.get("about:blank")
@@ -335,12 +389,23 @@ def book_soon(cluster, aircraft, pad):
     raise AssertionError("no flight can be booked")
 
 
+def fits_a_phone(tab, name):
+    for language in "ja", "en":
+        tab.look(390, language=language, height=664)
+        until(lambda: tab.run(OFF_SCREEN) == [], 10, f"{name} fits, but {tab.run(OFF_SCREEN)}")
+        if shots := os.environ.get("PERCH_SHOTS"):
+            tab.driver.save_screenshot(f"{shots}/phone-{name}-{language}.png")
+    tab.look()
+
+
 def a_reload_keeps_the_request(tab, first):
     """The node gets the request, and the page no answer. The device has
     slept before, so the page's steady clock is behind."""
     tab.press(f'[data-flight="{first}"] .fly')
     tab.shows("unasked", "Not cleared")
+    sounds(tab, RED)
     tab.looks("pilot-unasked")
+    fits_a_phone(tab, "unasked")
     tab.fault(lost="answer", steady=-7200000)
     tab.reload()
     tab.tab_to("#request .sign")
@@ -366,9 +431,10 @@ def the_wallet_accepts_all_three_forms(cluster, tab):
         return tab.driver.execute_async_script(READ_QR, tab.driver.get_screenshot_as_base64())
 
     tab.run((cluster.base / "node_modules/jsqr/dist/jsQR.js").read_text())
-    tab.look(390, dark=True)
+    tab.look(390, dark=True, height=664)
     text = until(picture, 30, "the QR code can be read")
     tab.looks("pilot-cleared")
+    fits_a_phone(tab, "cleared")
     tab.press("#copy")
     tab.sees("#notices", "Copied")
     assert text == tab.driver.execute_async_script(
@@ -415,8 +481,7 @@ def renew(tab, row):
     tab.shows("revoked", "Stay clear")
     assert not tab.read(".qr, #copy, #save"), "the code is gone"
     tab.sees("#notices .bad", "is revoked. Do not use it")
-    row = tab.clear(tab.ask(row["reservation"]))
-    tab.shows("cleared")
+    row = renewed(tab, row)
     tab.has(".qr")
     notices_cover_nothing(tab)
     tab.close_notices()
@@ -445,7 +510,14 @@ def doubt_is_not_cleared(cluster, tab):
 
     with stopped(cluster, "web"):
         tab.shows("unheard", "Stay clear")
+        tab.has(".unconfirmed .qr")
+        tab.sees("#unconfirmed", "Not confirmed")
+        fits_a_phone(tab, "unconfirmed")
+        tab.fault(steady=CLEARANCE_MS)
+        until(lambda: not tab.read(".qr"), 10, "the code expires")
+        tab.fault()
     tab.shows("cleared")
+    assert not tab.read("#unconfirmed"), "the code is confirmed again"
     with stopped(cluster, *(node["name"] for node in cluster.json["nodes"][1:])):
         tab.shows("cut_off", "Stay clear")
     tab.shows("cleared")
@@ -456,9 +528,89 @@ def doubt_is_not_cleared(cluster, tab):
         assert sleeps(event) == "unheard", event
     tab.fault(wall=-60000)
     tab.shows("clock", "Stay clear")
+    tab.shows("clock", "1 min behind")
     tab.reload_without_fault()
     tab.shows("cleared")
     assert tab.run("return [...reasons].find(Boolean)") == "unheard", "a new page begins with doubt"
+
+
+def green_share(tab, begin, end):
+    changes = [*tab.run("return greens"), [end, False]]
+    return sum(
+        max(0, min(to, end) - max(at, begin))
+        for (at, is_green), (to, _) in zip(changes, changes[1:])
+        if is_green
+    ) / (end - begin)
+
+
+def a_slow_link_stays_green(tab, relay, row):
+    """The round trip takes 1.5 s. The blocks come with the stream."""
+    relay.delay(750)
+    tab.do("haneda", "op_revoke", row["reservation"])
+    revoked = now_ms()
+    tab.shows("revoked")
+    assert green_share(tab, revoked + 5000, revoked + 6000) == 0
+
+    tab.fault(blocks=True)
+    tab.clear(tab.ask(row["reservation"]))
+    tab.shows("cleared")
+    sounds(tab, GREEN)
+    tab.fault()
+    tab.close_notices()
+    begin = now_ms()
+    time.sleep(12)  # the time that is measured
+    assert green_share(tab, begin, now_ms()) >= 0.95, tab.run("return greens")
+
+
+def old_confirmations_clear_nothing(tab, relay, row):
+    """The link falls silent, and later delivers what it has kept."""
+    relay.cut()
+    silent = now_ms()
+    tab.do("haneda", "op_revoke", row["reservation"])
+    revoked = now_ms()
+    tab.shows("unheard")
+    assert green_share(tab, silent + 5000, silent + 6000) == 0, tab.run("return greens")
+    sounds(tab, AMBER)
+
+    until(lambda: now_ms() > revoked + 5500, 10, "all that says 'cleared' is too old")
+    with tab.never_cleared():
+        relay.delay(0)
+        tab.shows("revoked")
+    assert tab.run("dispatchEvent(new Event('offline'));return verdict.dataset.reason") == "unheard"
+    assert not tab.read(".qr"), "a revoked code does not return with the next doubt"
+    return renewed(tab, row)
+
+
+def renewed(tab, row):
+    row = tab.clear(tab.ask(row["reservation"]))
+    tab.shows("cleared")
+    return row
+
+
+def ages_are_bounded(tab):
+    """The faster trip counts, less 1 % for the clocks' speeds."""
+    cases = [
+        ({"started": 1, "uptime": 4500}, 96535),
+        ({"started": 1, "uptime": 1000}, 100000),
+        ({"started": 1, "uptime": 100000}, 1990),
+        ({"started": 1, "uptime": 200000}, None),  # the device has slept
+        ({"started": 2, "uptime": 100000}, None),  # the server has restarted
+    ]
+    answers, ages = zip(*cases)
+    assert tab.driver.execute_async_script(AGES, answers) == list(ages)
+
+
+def flicker_makes_no_storm(tab):
+    green, amber = ["green", "a"], ["amber", "a"]
+    verdicts = [amber, green] * 10 + [green] * 10 + [amber, ["green", "b"], ["red", "b"]]
+    assert tab.driver.execute_async_script(SIGNALS, verdicts) == [
+        [1, "green"],
+        [2, "amber"],
+        [29, "green"],
+        [30, "amber"],
+        [31, "green"],
+        [32, "red"],
+    ]
 
 
 def a_revoked_clearance_never_returns(tab, cleared):
@@ -627,15 +779,18 @@ def test_desk_flights():
             cluster.wallet("authority", "set-port", "--name", port, "--no-show", "20m")
         set_price(cluster, "10 * length")
         npm(cluster.base, ["jsqr"])
-        tab = Tab(driver, cluster, is_accessible)
+        desk = urllib.parse.urlsplit(desk_address(cluster))
+        relay = WebRelay(cluster, desk.netloc)
+        tab = Tab(driver, cluster, is_accessible, desk._replace(netloc=relay.address).geturl())
 
         first, landing = a_flight_is_moved(cluster, tab)
         keys_alone_shorten_it(tab, landing)
-        a_colleagues_change_is_not_undone(tab, landing)
+        a_colleagues_change_stays(tab, landing)
         only_a_block_says_reserved(tab, first, landing)
         cancelled = the_fee_is_shown_and_paid(cluster, tab)
         a_held_slot_is_confirmed(cluster, tab)
         the_form_moves_nothing_by_itself(cluster, tab)
+        a_wrong_clock_is_named(tab)
         setbacks_are_told(cluster, tab)
         files_are_saved(tab, cancelled)
 
@@ -644,6 +799,10 @@ def test_desk_flights():
         the_wallet_accepts_all_three_forms(cluster, tab)
         cleared = renew(tab, cleared)
         doubt_is_not_cleared(cluster, tab)
+        a_slow_link_stays_green(tab, relay, cleared)
+        cleared = old_confirmations_clear_nothing(tab, relay, cleared)
+        ages_are_bounded(tab)
+        flicker_makes_no_storm(tab)
         a_revoked_clearance_never_returns(tab, cleared)
         cleared = no_other_clearance_will_do(tab, cleared, landing)
         slow_clocks_prolong_nothing(tab, cleared)

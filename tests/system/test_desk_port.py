@@ -566,7 +566,7 @@ def test_a_plan_without_a_currency_is_edited(cluster, web, desk):
     )
 
 
-def test_a_colleagues_change_is_not_undone(cluster, web, desk):
+def test_a_colleagues_change_stays(cluster, web, desk):
     """First the page sees the change. Then its list is old, and the click finds it."""
 
     def set_price(price):

@@ -164,6 +164,8 @@ def wrong_requests(cluster, web, *_):
     web.refuses(404, "GET", path + "?operator=" + cluster.public_key("haneda"))
     web.refuses(400, "GET", path + "/5f0c")
     web.refuses(404, "GET", path + "/" + "0" * 32)
+    web.refuses(400, "GET", "/api/v1/events/flights/5f0c")
+    web.refuses(404, "GET", "/api/v1/events/flights/" + "0" * 32)
 
 
 def restart_and_age(cluster, web, _, bob):

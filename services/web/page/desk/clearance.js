@@ -36,8 +36,7 @@ import {hex, unhex} from "./wire.js";
 /**
  * @typedef {object} Verdict
  * @property {string} reason only "cleared" permits the movement
- * @property {Uint8Array<ArrayBuffer>} [file] the proof of "cleared"
- * @property {Clearance} [clearance] its content
+ * @property {Clearance} [clearance] the content of the proof of "cleared"
  * @property {number} [left] ms until the clearance ends, or the slot begins
  * @property {string} [port] of a pad with a trouble
  * @property {string} [pad]
@@ -54,6 +53,8 @@ const FIRST_MS = 2000; // by then, a healthy network has confirmed the server
 const SILENT_MS = 8000; // a controller answers sooner
 const PADS_MS = 2000; // between two looks at the pads, while a request is open
 const NONCES_MAX = 1e12; // so far may a server advance a nonce
+// With these reasons, the page has no word against a clearance that it has verified.
+const DOUBTS = ["unheard", "unconfirmed", "cut_off", "clock", "checking"];
 /** @type {Record<string, number>} */
 const MOVEMENTS = {departure: 1, arrival: 2};
 
@@ -69,6 +70,13 @@ const MOVEMENTS = {departure: 1, arrival: 2};
  * @property {number} [height]
  * @property {number} [time]
  * @property {boolean} [isOver]
+ * @property {Code} [proof] of its clearance, once the page has said "cleared"
+ */
+
+/**
+ * A verified clearance, for its QR code.
+ * @typedef {Pick<Clearance, "aircraft" | "port" | "height" | "until"> & {file:
+ *   string}} Code the file is hexadecimal
  */
 
 /** @returns {Record<string, ClearanceRequest>} */
@@ -99,7 +107,8 @@ function storeRequest(id, request) {
  */
 export function endRequest(id) {
   const request = requestOf(id);
-  if (request && !request.isOver) storeRequest(id, {...request, isOver: true});
+  if (request && !request.isOver)
+    storeRequest(id, {...request, isOver: true, proof: undefined});
 }
 
 /** @param {Entry} entry */
@@ -131,12 +140,13 @@ const hasFailed = ({state}) => state === "refused" || state === "lapsed";
 
 /**
  * True if a row says that a request is neither open nor has a clearance in
- * force.
+ * force. A later request has ended it, too.
  * @param {Row} row
  * @param {ClearanceRequest} request
  */
 const isPast = (row, {nonce}) =>
-  row.nonce === nonce && row.state !== "cleared" && row.asked === 0;
+  row.nonce > nonce ||
+  (row.nonce === nonce && row.state !== "cleared" && row.asked === 0);
 
 /**
  * Note the requests that the outbox sends, also after a reload, and the ends
@@ -393,6 +403,7 @@ function whyUnasked(row, request) {
  * Follow a reservation until stop(). changed(): the verdict may be another one. It
  * also changes with time alone. Return
  *   verdict(other)  other: the flight's other half, if it is live
+ *   code(verdict)   the clearance, also while it is not confirmed, or undefined
  *   starts(legs)    possibleStarts() of the last answer, however old
  *   isFresh()       that answer is recent and confirmed, so it can exclude a start
  *   hasRestarted()  the server started so recently that it may have missed a clearance
@@ -437,6 +448,13 @@ export function followClearance(desk, id, changed) {
   // The server's clock shows a time between these two.
   const earliest = () => heard.now + steadySince(heard.came);
   const newest = () => heard.now + since(heard.made);
+  /** @param {ClearanceRequest} [request] a granted one */
+  const latestNow = (request) =>
+    Math.max(
+      Date.now(),
+      heard ? newest() : 0,
+      request ? request.time + since(request.sent) : 0,
+    );
   const clockError = () =>
     Math.max(Date.now() - heard.now - steadySince(heard.made), 0) ||
     Math.min(Date.now() - earliest(), 0);
@@ -489,12 +507,27 @@ export function followClearance(desk, id, changed) {
     const proof = proofOf(key.join(), () => prove(desk, row, request));
     if (!proof) return {reason: proof === undefined ? "checking" : "unproved"};
 
-    const left =
-      proof.clearance.until -
-      Math.max(Date.now(), newest(), request.time + since(request.sent));
-    if (left > 0) return {reason: "cleared", ...proof, left};
-    endRequest(id);
-    return {reason: "over"};
+    const {clearance} = proof,
+      {aircraft, port, height, until} = clearance;
+    const left = until - latestNow(request);
+    if (!(left > 0)) {
+      endRequest(id);
+      return {reason: "over"};
+    }
+    if (request.proof?.height !== height)
+      storeRequest(id, {
+        ...request,
+        proof: {file: hex(proof.file), aircraft, port, height, until},
+      });
+    return {reason: "cleared", clearance, left};
+  }
+
+  /** @param {Verdict} verdict */
+  function code({reason}) {
+    const request = requestOf(id);
+    const isKept =
+      DOUBTS.includes(reason) && request?.proof?.until > latestNow(request);
+    return reason === "cleared" || isKept ? request.proof : undefined;
   }
 
   /**
@@ -585,6 +618,7 @@ export function followClearance(desk, id, changed) {
 
   return {
     verdict,
+    code,
     mayAsk,
     starts,
     isFresh: () => isFresh(NO_START_MS),

@@ -741,7 +741,7 @@ export function openChange(desk, flight, action, {redraw, onDone, again}) {
   const isOutdated = (legs, steps) =>
     !signer.isBusy() &&
     (legs.length !== first.length ||
-      [...legs, ...steps.flatMap(({leg}) => leg ?? [])].some(
+      [...legs, ...steps.map(({leg}) => leg).filter(Boolean)].some(
         (leg) => !opened.has(slotOf(leg)),
       ));
 

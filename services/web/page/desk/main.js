@@ -18,7 +18,7 @@ import {createKeyring} from "./keyring.js";
 import {listKeys} from "./keys.js";
 import {createLasting} from "./lasting.js";
 import {openLedger} from "./ledger.js";
-import {CLOSED, followLink} from "./link.js";
+import {clockText, CLOSED, followLink} from "./link.js";
 import {recall, remember} from "./memory.js";
 import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
@@ -65,6 +65,7 @@ import {errorText} from "./signing.js";
 
 const AGAIN_MS = 1000;
 const IS_INSTALLED = matchMedia("(display-mode: standalone)").matches;
+const SAME_MS = 2000; // a screen reader would repeat each new text about the clock
 // The views of each role. The first one is its home.
 /** @type {Record<string, Record<string, CreateView>>} */
 const VIEWS = {
@@ -82,6 +83,7 @@ const views = new Map(); // by name
 let current = null; // the name of the view that is shown
 /** @type {string | null} */
 let problem = null; // the marked text for what is wrong with the connection
+let clockError = 0; // ms by which this device is ahead of the server
 /** @type {Failure | null} */
 let failure = null; // the error that keeps the desk from starting
 /** @type {Verifier | null} */
@@ -119,6 +121,7 @@ const desk = {
     location.hash = name + (query && "?" + query);
   },
   refusal(word) {
+    if (word === "expired" && clockError !== 0) return clockText(clockError);
     const text = verifier?.refusalText(word, settings.language) || word;
     return text[0].toUpperCase() + text.slice(1);
   },
@@ -186,6 +189,12 @@ function drawFrame() {
         el("strong", {}, say("No connection.")),
         " ",
         say(problem),
+      ),
+    clockError !== 0 &&
+      el(
+        "p",
+        {key: "clock", id: "clock", class: "message bad"},
+        clockText(clockError),
       ),
     failure && !problem && el("p", {class: "message bad"}, errorText(failure)),
     party &&
@@ -337,6 +346,9 @@ followLink((...[type, detail]) => {
   if (type === "link") {
     problem = detail;
     desk.isOnline = problem === null;
+    drawFrame();
+  } else if (type === "clock" && Math.abs(detail - clockError) > SAME_MS) {
+    clockError = detail;
     drawFrame();
   }
   events.dispatchEvent(new Event(type));

@@ -22,6 +22,7 @@ import {
 import {copyText, saveFile} from "./files.js";
 import {legText, movementText} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
+import {clockText} from "./link.js";
 import {clockOf, HOUR, length, loadClock, MINUTE} from "./local.js";
 import {
   actionOps,
@@ -32,11 +33,12 @@ import {
   takeOffsOf,
 } from "./pilot_actions.js";
 import {routeOf, setbackText} from "./setbacks.js";
+import {createAnnouncer, enableSignals, isMuted} from "./signals.js";
 import {createSigner, errorText} from "./signing.js";
 import {canTakeOff} from "./start.js";
 import {operation, unhex} from "./wire.js";
 /** @import {Verifier} from "../common/verifier.js" */
-/** @import {Verdict} from "./clearance.js" */
+/** @import {Code, Verdict} from "./clearance.js" */
 /** @import {Flight, Row} from "./flight_list.js" */
 /** @import {Desk, View} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
@@ -71,6 +73,12 @@ const EACH = 1; // the mode of a transaction whose operations are independent
 const SIGNERS = ["request", "leave", "around", "emergency", "stop", "end"];
 const QUIET = 4; // white modules around a QR code
 const QR_PIXELS_MAX = 560;
+const QR_PIXELS_MIN = 200; // rather than a smaller code, a phone scrolls
+const PHONE_PIXELS = 700; // flights.css has another layout below this width
+// The room for the code's label and buttons, beside it or below it.
+const BESIDE_PIXELS = 96;
+const BELOW_PIXELS = 100;
+const GAPS_PIXELS = 12; // above and below the code
 
 // ---- words ----
 
@@ -94,10 +102,6 @@ const REASONS = {
   unconfirmed: N_("Waiting for a majority of the nodes."),
   cut_off: N_(
     "No majority of the nodes confirms that the server is up to date.",
-  ),
-  clock: N_(
-    "This device's clock and the server's differ by {0}. Set the clock " +
-      "to automatic.",
   ),
   unknown: N_("The server has no such reservation. It may have ended."),
   not_own: N_("This reservation belongs to another operator."),
@@ -166,6 +170,7 @@ const REASONS = {
  */
 function reasonText(desk, verdict, row) {
   const {reason, port, pad, text, code, error, refusal} = verdict;
+  if (reason === "clock") return clockText(error);
   if (reason === "state") {
     if (!isLive(row) && row.setback?.to === row.state) return setbackText(row);
     const word = isParked(row)
@@ -189,7 +194,6 @@ function reasonText(desk, verdict, row) {
   /** @type {Record<string, () => string[]>} */
   const valuesOf = {
     not_free: () => [clockOf(row.port).moment(row.start)],
-    clock: () => [length(Math.round(Math.abs(error) / 1000) * 1000)],
     early: () => [clockOf(row.port).moment(row.start)],
     refused: () => [desk.refusal(code)],
     port_refused: () => [
@@ -283,6 +287,24 @@ function qrShape({size, path}, room) {
   );
 }
 
+/**
+ * Return the width for a code. On a phone, it fits the rest of the screen.
+ * @param {Element | null} above the verdict with its buttons
+ */
+function qrRoom(above) {
+  if (!above) return QR_PIXELS_MIN;
+  const {clientWidth, clientHeight} = document.documentElement;
+  const {width, bottom} = above.getBoundingClientRect();
+  if (clientWidth >= PHONE_PIXELS) return width;
+
+  const height = clientHeight - bottom - scrollY - GAPS_PIXELS;
+  return Math.max(
+    Math.min(width, height - BELOW_PIXELS),
+    Math.min(width - BESIDE_PIXELS, height),
+    QR_PIXELS_MIN,
+  );
+}
+
 // ---- the view ----
 
 /**
@@ -341,8 +363,9 @@ export function createPilot(root, desk) {
   const list = flightList(desk);
   /** @type {Map<string, Visit>} */
   const visits = new Map(); // by the reservation of an address
-  /** @type {WeakMap<Uint8Array, QrPath | null>} */
-  const codes = new WeakMap(); // by file: its QR code, or null if it is too large
+  /** @type {{file?: string, path?: QrPath}} */
+  let drawn = {}; // the last QR code; it has no path if the file is too large
+  let announce = createAnnouncer();
   /** @type {string | null} */
   let given = null; // the reservation of the address; "": none; null: the view is hidden
   /** @type {string | null} */
@@ -379,6 +402,7 @@ export function createPilot(root, desk) {
   function follow(id) {
     if (followed?.id === id) return;
     followed?.stop();
+    if (!id) announce = createAnnouncer();
     followed = id && {id, ...followClearance(desk, id, draw)};
   }
 
@@ -659,36 +683,42 @@ export function createPilot(root, desk) {
     );
   }
 
-  /** @param {Verdict} verdict */
-  function codeShape({file, clearance}) {
-    if (verifier && !codes.has(file)) {
-      codes.set(file, null); // a file that is too large for a code throws
+  /**
+   * @param {Code} code
+   * @param {boolean} isConfirmed
+   */
+  function codeShape(code, isConfirmed) {
+    if (verifier && drawn.file !== code.file) {
+      drawn = {file: code.file};
       try {
-        codes.set(file, qrPath(verifier, file));
+        drawn.path = qrPath(verifier, unhex(code.file));
       } catch (error) {
         desk.notify(error.message, "warn");
       }
     }
-    const name = `${clearance.aircraft}-${clearance.port}-${clearance.height}.clearance`;
-    const room = root.querySelector("#verdict")?.clientWidth ?? QR_PIXELS_MAX;
+    const name = `${code.aircraft}-${code.port}-${code.height}.clearance`;
     return el(
       "div",
-      {key: "code", class: "code stack"},
-      codes.get(file) && qrShape(codes.get(file), room),
+      {key: "code", class: classes("code", !isConfirmed && "unconfirmed")},
+      drawn.path &&
+        qrShape(drawn.path, qrRoom(root.querySelector(".controls"))),
       el(
         "p",
-        {class: "choice"},
+        {key: "tools", class: "choice"},
+        !isConfirmed &&
+          el("b", {key: "mark", id: "unconfirmed"}, say("Not confirmed")),
         el(
           "button",
           {
             id: "copy",
-            onclick: () => copyText(desk, verifier.clearanceText(file)),
+            onclick: () =>
+              copyText(desk, verifier.clearanceText(unhex(code.file))),
           },
           say("Copy as text"),
         ),
         el(
           "button",
-          {id: "save", onclick: () => saveFile(name, file)},
+          {id: "save", onclick: () => saveFile(name, unhex(code.file))},
           say("Save the file"),
         ),
         el(
@@ -906,6 +936,8 @@ export function createPilot(root, desk) {
           ),
         ),
       ),
+      // Any tap turns the sound on, so this button needs no action.
+      isMuted() && el("button", {key: "sound", id: "sound"}, say("Sound on")),
     );
 
   function drawFlight() {
@@ -945,6 +977,13 @@ export function createPilot(root, desk) {
       now: followed.now(),
     };
     list.needClocks([...legs, ...starts.filter(({port}) => port)]);
+    const code = followed.code(verdict),
+      isCleared = verdict.reason === "cleared";
+    announce(
+      isCleared ? "green" : mayStart ? "amber" : "red",
+      [followed.id, row?.nonce, row?.state].join(),
+      performance.now(),
+    );
 
     fill(
       root,
@@ -953,7 +992,7 @@ export function createPilot(root, desk) {
         {key: "flight", class: "columns"},
         el(
           "div",
-          {class: "stack"},
+          {class: "stack controls"},
           legsShape({legs}),
           verdictShape(verdict, row, warningOf(situation, verdict, row)),
           el(
@@ -975,9 +1014,7 @@ export function createPilot(root, desk) {
           ),
           doneShape(visit, situation),
         ),
-        verdict.reason === "cleared"
-          ? codeShape(verdict)
-          : stepsShape(row, verdict, situation),
+        code ? codeShape(code, isCleared) : stepsShape(row, verdict, situation),
       ),
       callShape(portsOf(legs)),
       dialogShape(situation),
@@ -1040,11 +1077,13 @@ export function createPilot(root, desk) {
           title: say("The aircraft may start. Stay clear"),
         }),
       );
+      announce("amber", "", performance.now());
       throw error;
     }
   }
 
   addPilotSentences(list);
+  enableSignals();
   watchRequests(desk, list);
   list.watch(draw);
   watchNames(draw);

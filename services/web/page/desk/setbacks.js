@@ -8,6 +8,7 @@ import {N_, say, sayWord} from "../common/words.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
+import {signal} from "./signals.js";
 /** @import {FlightChange} from "#openapi" */
 /** @import {Flight, FlightList, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
@@ -122,6 +123,7 @@ export function watchSetbacks(desk, list) {
         [brief, leg ?? brief].map(({port}) => loadClock(port)),
       ),
     );
+    if (news.length > 0) signal("setback");
     for (const {
       brief: {route, port, start},
       leg,
