@@ -53,14 +53,17 @@ class Site:
         self.restart()
         self.alice = Signer(cluster, "alice")
 
-    def restart(self):
-        def is_ready():
+    def wait_health(self, status):
+        def answers():
             with contextlib.suppress(OSError):
-                return ask_url(self.url + "/healthz")[0] == 200
+                return ask_url(self.url + "/healthz")[0] == status
             return False
 
+        until(answers, 60, f"perch-web's health is {status}")
+
+    def restart(self):
         self.cluster.script("restart", "web")
-        until(is_ready, 60, "perch-web has the state")
+        self.wait_health(200)
 
     def token(self, name):
         """Sign in, as soon as perch-web has the key."""
@@ -97,6 +100,15 @@ class Site:
     def replace_key(self, name, by):
         old, new = self.cluster.public_key(name), self.cluster.new_wallet(by)
         self.cluster.wallet("authority", "replace-key", "--party", old, "--by", new)
+
+
+@contextlib.contextmanager
+def stopped(cluster, name):
+    os.kill(cluster.pid(name), signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(cluster.pid(name), signal.SIGCONT)
 
 
 def read_until_cut(stream, text=None):
@@ -191,13 +203,10 @@ def a_device_acts_for_its_company(site):
 def a_removal_cuts_at_once(site, phone):
     token = site.token("phone")
     own, others = (site.send("events", one).getresponse() for one in (token, site.token("bob")))
-    os.kill(site.cluster.pid("evaluator"), signal.SIGSTOP)
-    try:
+    with stopped(site.cluster, "evaluator"):
         download = site.send("flight-log.csv?port=haneda", token)
         assert site.alice.do("op_remove_device", device=bytes.fromhex(phone))[0] == "granted"
         assert "remove_device" in read_until_cut(others, "remove_device")
-    finally:
-        os.kill(site.cluster.pid("evaluator"), signal.SIGCONT)
 
     assert "remove_device" not in read_until_cut(own)
     with contextlib.suppress(ConnectionError), contextlib.closing(download):
@@ -232,6 +241,16 @@ def calendar_of(site, key, token):
     return "calendar.ics?operator={operator}&secret={secret}".format(**answer), answer["may_renew"]
 
 
+def a_restart_does_not_admit_old_keys(site, token):
+    """The token's key is replaced, but the genesis has it."""
+    with stopped(site.cluster, site.cluster.json["nodes"][0]["name"]):
+        site.cluster.script("restart", "web")
+        site.wait_health(503)
+        assert site.get("members", token)[0] == 503
+    site.wait_health(200)
+    assert site.get("members", token)[0] == 401
+
+
 def a_calendar_has_a_secret_address(site):
     """The address and a token outlast a restart, and the address a new key."""
     cluster, alice = site.cluster, site.cluster.public_key("alice")
@@ -242,8 +261,9 @@ def a_calendar_has_a_secret_address(site):
     assert site.get("calendars/" + alice, bobs)[0] == 403
     assert site.get(path.replace(alice, cluster.public_key("bob")))[0] == 403
 
+    former = site.token("alice")
     site.replace_key("alice", by="alice2")
-    site.restart()
+    a_restart_does_not_admit_old_keys(site, former)
     assert b"BEGIN:VEVENT" in site.get(path)[1]
     for name in "flight-log.csv?", "statement.csv?month=2027-01&":
         assert site.get(f"{name}operator={alice}", token)[0] == 200, name
