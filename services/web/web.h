@@ -94,6 +94,7 @@ struct web {
 		*flight_readers; /* a list; their streams own them */
 	/* ports.c */
 	struct port_search search;
+	uint64_t search_height; /* the index has the state of this block */
 	/* server.c */
 	const char *hosts; /* names of this server, separated by spaces */
 	time_ms host_log_at;

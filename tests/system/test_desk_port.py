@@ -664,6 +664,7 @@ def profile_of(cluster, port):
 
 
 def test_the_wallet_gives_names_and_numbers(cluster, web):
+    assert get(web, "ports?search=NAHA")["found"] == 1  # the index must follow from here
     key = cluster.new_wallet("mercy")
     port = ("register", "port", "--party", key, "--pads", "A", "--name")
     for words, text in (

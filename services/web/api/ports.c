@@ -315,8 +315,11 @@ static bool begin_search(struct http_request *request, const char *text)
 {
 	struct web *web = web_of(request);
 	const struct state *state = web->replay.state;
+	size_t count = state_port_count(state);
 	struct record_port port;
 
+	if (count < web->search.count) /* the replay has begun again */
+		port_search_free(&web->search);
 	if (!port_search_begin(&web->search, text)) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"search: expected UTF-8 of %d bytes at most",
@@ -324,7 +327,12 @@ static bool begin_search(struct http_request *request, const char *text)
 		return false;
 	}
 
-	for (size_t i = 0; i < state_port_count(state); i++) {
+	uint64_t height = chain_tip(web->replay.chain).height;
+	if (web->search.count == count && web->search_height == height)
+		return true;
+
+	web->search_height = height;
+	for (size_t i = 0; i < count; i++) {
 		state_port_at(state, i, &port);
 		port_search_put(&web->search, i, port.name,
 			state_port_profile(state, i).display_name);

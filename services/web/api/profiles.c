@@ -11,7 +11,7 @@
 
 #include "web/request.h"
 
-enum { NAMES_MAX = 64 }; /* of each kind */
+enum { NAMES_MAX = 64 }; /* ports in one request, and operators */
 
 struct wanted {
 	struct view name;

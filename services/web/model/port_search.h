@@ -11,7 +11,7 @@
 #include "base/view.h"
 
 enum {
-	SEARCH_BYTES_MAX = 256, /* of a typed text */
+	SEARCH_BYTES_MAX = 256, /* the longest typed text */
 	SEARCH_WORDS_MAX = 8,   /* later words only affect the rank */
 };
 
