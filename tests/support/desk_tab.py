@@ -85,12 +85,23 @@ window.fetch = async (address, options) => {
     return Response.json({...honest, flight: {...honest.flight, ...row}});
 };
 """
+READ_QR = """
+const [png, done] = arguments;
+createImageBitmap(new Blob([Uint8Array.from(atob(png), (c) => c.charCodeAt(0))]))
+    .then((picture) => {
+        const {width, height} = picture;
+        const canvas = new OffscreenCanvas(width, height).getContext("2d");
+        canvas.drawImage(picture, 0, 0);
+        done(jsQR(canvas.getImageData(0, 0, width, height).data, width, height,
+            {inversionAttempts: "dontInvert"})?.data);
+    });
+"""
 
 
 class Tab(Desk):
     """alice's tab, and the other parties."""
 
-    def __init__(self, driver, cluster, is_accessible, at=None):
+    def __init__(self, driver, cluster, is_accessible, at=None, party="alice"):
         self.cluster, self.is_accessible = cluster, is_accessible
         self.files = cluster.base / "files"
         self.signers = {
@@ -106,7 +117,7 @@ class Tab(Desk):
             "Browser.grantPermissions",
             {"permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"]},
         )
-        super().__init__(driver, cluster, "alice", at=at)
+        super().__init__(driver, cluster, party, at=at)
 
     def fault(self, **fault):
         self.run("sessionStorage.fault = JSON.stringify(fault = arguments[0])", fault)
@@ -153,6 +164,16 @@ class Tab(Desk):
         before = set(os.listdir(self.files))
         self.press(selector)
         return until(find, 30, "a file from " + selector)[0]
+
+    def scan(self, selector):
+        """Read a QR code from the screen's pixels. It needs npm's jsqr in cluster.base."""
+
+        def picture():
+            self.run("document.querySelector(arguments[0])?.scrollIntoView()", selector)
+            return self.driver.execute_async_script(READ_QR, self.driver.get_screenshot_as_base64())
+
+        self.run((self.cluster.base / "node_modules/jsqr/dist/jsQR.js").read_text())
+        return until(picture, 30, "the QR code can be read")
 
     def looks(self, name):
         self.check_looks(self.is_accessible, name)

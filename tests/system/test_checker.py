@@ -528,7 +528,7 @@ def test_module(scene, driver):
         for i, black in enumerate(bytes.fromhex(code["modules"]))
         if black
     } == clearances.svg_modules(scene.folder / "cleared.svg")
-    for bad in "", "lower case", "J" * 4297:
+    for bad in "", "j" * 2954, "J" * 4297:
         assert call("qrCode", bad) == "length"
 
     later = scene.block(scene.fields(scene.later, scene.present)["height"])

@@ -32,17 +32,6 @@ LIMITS = """
 import("/desk/wire.js").then(({openTx}) => arguments[0](openTx(sent).ops.map(
     ({fields: op}) => [op.price_max, op.hourly_max, op.notice_max, op.currency])));
 """
-READ_QR = """
-const [png, done] = arguments;
-createImageBitmap(new Blob([Uint8Array.from(atob(png), (c) => c.charCodeAt(0))]))
-    .then((picture) => {
-        const {width, height} = picture;
-        const canvas = new OffscreenCanvas(width, height).getContext("2d");
-        canvas.drawImage(picture, 0, 0);
-        done(jsQR(canvas.getImageData(0, 0, width, height).data, width, height,
-            {inversionAttempts: "dontInvert"})?.data);
-    });
-"""
 # Scroll through the page. Return the classes of the elements under the notices.
 COVERED = """
 const found = new Set();
@@ -425,14 +414,8 @@ def a_reload_keeps_the_request(tab, first):
 
 def the_wallet_accepts_all_three_forms(cluster, tab):
     """The QR code is read from the pixels of a phone's dark screen."""
-
-    def picture():
-        tab.run("document.querySelector('.qr')?.scrollIntoView()")
-        return tab.driver.execute_async_script(READ_QR, tab.driver.get_screenshot_as_base64())
-
-    tab.run((cluster.base / "node_modules/jsqr/dist/jsQR.js").read_text())
     tab.look(390, dark=True, height=664)
-    text = until(picture, 30, "the QR code can be read")
+    text = tab.scan(".qr")
     tab.looks("pilot-cleared")
     fits_a_phone(tab, "cleared")
     tab.press("#copy")

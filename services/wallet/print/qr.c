@@ -189,7 +189,7 @@ int qr_output(const struct wallet *wallet, const char *path,
 int qr_output_text(
 	const struct wallet *wallet, const char *path, const char *text)
 {
-	QRcode *code = QRcode_encodeString8bit(text, 0, QR_ECLEVEL_L);
+	QRcode *code = qr_code_of(view_text(text));
 
 	CHECK(code != NULL);
 	int exit_code = path == NULL ? draw_if_it_fits(wallet, stderr, code)

@@ -13,11 +13,12 @@ QRcode *qr_code_of(struct view text)
 {
 	QRinput *input = QRinput_new2(0, QR_ECLEVEL_L);
 	QRcode *code = NULL;
+	int size = (int)text.size;
 
 	CHECK(input != NULL);
 	if (text.size <= CLEARANCE_QR_BYTES_MAX / 2 * 3 &&
-		QRinput_append(input, QR_MODE_AN, (int)text.size, text.data) ==
-			0)
+		(QRinput_append(input, QR_MODE_AN, size, text.data) == 0 ||
+			QRinput_append(input, QR_MODE_8, size, text.data) == 0))
 		code = QRcode_encodeInput(input);
 	if (code != NULL && code->version == NOT_READ) {
 		QRcode_free(code);

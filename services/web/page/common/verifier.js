@@ -297,8 +297,8 @@ export async function loadVerifier(wasm) {
     clearanceText: (file) => call("clearance_text", toBytes(file)).text,
 
     /**
-     * Return {size, modules} for such a text: size by size bytes, row by row,
-     * 1 for black. A reader needs 4 white modules around them.
+     * Return {size, modules} for such a text, or a link: size by size bytes, row
+     * by row, 1 for black. A reader needs 4 white modules around them.
      * @param {string} text
      * @returns {{size: number, modules: Uint8Array}}
      */

@@ -15,7 +15,9 @@ import {
   shortId,
 } from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
+import {fingerprint} from "./join.js";
 import {amount, clockOf} from "./local.js";
+import {endsTooSoon, may, tooSoonText} from "./party.js";
 import {
   hitLeg,
   portsToCall,
@@ -29,6 +31,7 @@ import {isHeldInVain} from "./turnaround.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {Flight, FlightList, Proof, Row} from "./flight_list.js" */
 /** @import {Desk, View} from "./main.js" */
+/** @import {Party} from "./party.js" */
 
 const PAGE = {live: 20, ended: 5}; // so many flights are shown, and then added
 /** @type {Record<string, string>} */
@@ -157,6 +160,36 @@ function remarkOf(flight, state) {
   );
 }
 
+/**
+ * No block proves whose a key is. So name each other key that a proof rests on.
+ * @param {Party} party
+ * @param {Flight} flight
+ * @param {FlightList} list
+ */
+function signerShape(party, flight, list) {
+  const signers = flight.legs
+    .filter(isLive)
+    .map((leg) => list.proofOf(leg, flight)?.signer)
+    .filter((key) => key && key !== party.key.hex);
+  const names = [...new Set(signers)].map((key) =>
+    key === party.hex
+      ? say("the company's own key")
+      : party.keys.find((one) => one.key === key).label || fingerprint(key),
+  );
+  return (
+    names.length > 0 &&
+    el(
+      "p",
+      {key: "signer", class: "note signer"},
+      say(
+        "Signed by {0}. The server lists that key for {1}.",
+        names.join(", "),
+        party.name,
+      ),
+    )
+  );
+}
+
 const REQUESTS = {
   asked_start: N_(
     "A request to take off is open since {0}. The aircraft may start.",
@@ -270,6 +303,10 @@ export function createFlights(root, desk) {
       .querySelector(`[data-flight="${CSS.escape(id)}"] ${selector}`)
       ?.focus();
 
+  /** @param {Flight} flight */
+  const actionsFor = (flight) =>
+    may(desk.party, "book") ? actionsOf(flight) : [];
+
   function closeChange() {
     change?.close();
     change = null;
@@ -312,7 +349,7 @@ export function createFlights(root, desk) {
   function flightShape(flight) {
     const {id, legs} = flight,
       state = stateOf(flight, list),
-      actions = actionsOf(flight);
+      actions = actionsFor(flight);
     const isOpen = change?.id === id && actions.includes(change.action);
     list.needClocks(legs);
     return el(
@@ -344,7 +381,17 @@ export function createFlights(root, desk) {
         legs.map((leg) => legShape(leg, flight, list)),
       ),
       remarkOf(flight, state),
+      signerShape(desk.party, flight, list),
       legs.map(requestShape),
+      legs.some(
+        (leg) => leg.state === "confirmed" && leg.movement === "departure",
+      ) &&
+        endsTooSoon(desk.party, legs.at(-1).end) &&
+        el(
+          "p",
+          {key: "ends", class: "message warn ends"},
+          tooSoonText(desk.party),
+        ),
       isHeldInVain(list, legs.at(-1)) &&
         el(
           "p",
@@ -424,7 +471,7 @@ export function createFlights(root, desk) {
     if (
       change &&
       !change.isBusy() &&
-      !(changed && actionsOf(changed).includes(change.action))
+      !(changed && actionsFor(changed).includes(change.action))
     )
       closeChange();
     /** @param {Flight} flight */
@@ -461,7 +508,8 @@ export function createFlights(root, desk) {
               : [
                   say("You have no flight."),
                   " ",
-                  el("a", {href: "#book"}, say("Book one.")),
+                  may(desk.party, "book") &&
+                    el("a", {href: "#book"}, say("Book one.")),
                 ],
           ),
       ),

@@ -1,8 +1,9 @@
 // The view of the keys: make one, import one, forget one, and choose the one with
 // which this tab signs. In a demo, it also offers the keys of the demo's parties.
-import {control, failure} from "../common/api.js";
+import {control, failure, wait} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
-import {N_, say, sayWord} from "../common/words.js";
+import {NC_, N_, say, sayWord} from "../common/words.js";
+import {createJoining, fingerprint, requestOf} from "./join.js";
 import {
   countOtherKeys,
   forgetKey,
@@ -10,7 +11,7 @@ import {
   listKeys,
   makeKey,
 } from "./keys.js";
-import {loadParty} from "./party.js";
+import {canSign, loadParty, retiredText} from "./party.js";
 import {errorText} from "./signing.js";
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Failure} from "../common/api.js" */
@@ -21,6 +22,7 @@ import {errorText} from "./signing.js";
 // The parties of run/cluster.sh
 const DEMO = {operators: ["alice", "bob"], ports: ["haneda", "kansai", "naha"]};
 const KEY_FILE_MAX = 4096; // bytes
+const AWAIT_MS = 1000; // between two questions about a key that is not enrolled
 
 /** @param {string} hex */
 const registration = (hex) =>
@@ -34,6 +36,72 @@ const ROLES = {
   observer: N_("observer"),
   node: N_("node"),
 };
+
+const STATES = {
+  ended: NC_("device", "ended"),
+  removed: NC_("device", "removed"),
+  replaced: NC_("key", "replaced"),
+  forgotten: NC_("key", "no longer valid"),
+};
+
+/** @param {Party} party */
+const isWaiting = ({key_state: state}) =>
+  state === "unknown" || state === "ended";
+
+/** @param {Party} party */
+const openRequestOf = ({key, key_state: state}) =>
+  state === "unknown" ? requestOf(key) : null;
+
+/** @param {Party} party */
+function titleOf(party) {
+  if (canSign(party))
+    return [party.name, party.device?.label].filter(Boolean).join(" · ");
+  return party.key_state === "unknown" && !openRequestOf(party)
+    ? say("New key")
+    : requestOf(party.key)?.label || fingerprint(party.key.hex);
+}
+
+/** @param {Party} party */
+function badgeShape(party) {
+  if (retiredText(party))
+    return el("span", {class: "badge bad"}, sayWord(STATES, party.key_state));
+  return el(
+    "span",
+    {class: canSign(party) ? "badge" : "badge warn"},
+    openRequestOf(party)
+      ? say("waits for a manager")
+      : sayWord(ROLES, party.role),
+  );
+}
+
+/**
+ * Explain what a key needs before the desk can use it.
+ * @param {Party} party
+ */
+function adviceShape(party) {
+  if (retiredText(party))
+    return el("p", {class: "message bad"}, retiredText(party));
+  if (canSign(party))
+    return el(
+      "p",
+      {},
+      say("The desk is for operators and ports. This key needs perch-wallet."),
+    );
+  return (
+    !openRequestOf(party) && [
+      el(
+        "p",
+        {},
+        say(
+          "Send the public key and your name to the network's authority. It " +
+            "registers you with the command below. Then this page goes on by " +
+            "itself.",
+        ),
+      ),
+      el("code", {}, registration(party.key.hex)),
+    ]
+  );
+}
 
 const DEMO_TITLES = {
   operators: N_("Book and fly"),
@@ -62,7 +130,10 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
   let isShown = false,
     isBusy = false;
   /** @type {Set<string>} */
-  const awaited = new Set(); // keys that were not registered
+  const awaited = new Set(); // keys that could not sign, but may soon
+  const joining = createJoining(desk, () => draw(), askToJoin);
+  let isInvited = false,
+    hasRequest = false; // the address has a request to join, for a manager
 
   async function load() {
     parties = await Promise.all((await listKeys(desk.ledger)).map(loadParty));
@@ -72,10 +143,9 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       (party) => awaited.has(party.key.hex) && hasViews(party),
     );
     awaited.clear();
-    parties
-      .filter(({role}) => role === "none")
-      .forEach(({key}) => awaited.add(key.hex));
-    if (registered && !desk.party) choose(registered);
+    parties.filter(isWaiting).forEach(({key}) => awaited.add(key.hex));
+    // A new device replaces the tab's key, unless that one is still in use.
+    if (registered && !(desk.party && canSign(desk.party))) choose(registered);
   }
 
   /**
@@ -99,6 +169,22 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       const party = await loadParty(await getKey());
       await (hasViews(party) ? choose(party) : load());
     });
+
+  /**
+   * A corrected request keeps its key.
+   * @param {(key: Key) => Promise<void>} use
+   */
+  function askToJoin(use) {
+    act(async () => {
+      await load();
+      await use(
+        parties.find(openRequestOf)?.key ?? (await makeKey(desk.ledger)),
+      );
+      await load();
+      draw();
+      root.querySelector(".join-request h2")?.focus();
+    });
+  }
 
   /** @param {string} name */
   const borrow = (name) =>
@@ -153,8 +239,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
 
   /** @param {Party} party */
   function partyShape(party) {
-    const {name, role} = party,
-      {hex} = party.key;
+    const {hex} = party.key;
     const isUsed = hex === desk.party?.key.hex,
       isDoomed = hex === doomed;
 
@@ -167,13 +252,9 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
         el(
           "h3",
           {},
-          name || say("New key"),
+          titleOf(party),
           " ",
-          el(
-            "span",
-            {class: role === "none" ? "badge warn" : "badge"},
-            sayWord(ROLES, role),
-          ),
+          badgeShape(party),
           " ",
           isUsed && el("span", {class: "badge good"}, say("in this tab")),
         ),
@@ -211,10 +292,14 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
           el(
             "p",
             {role: "alert"},
-            say(
-              "This key cannot be got back. Without its key file, only the " +
-                "authority can give you your reservations again, with a new key.",
-            ),
+            party.key_state === "own"
+              ? say(
+                  "This key cannot be got back. Without its key file, only the " +
+                    "authority can give you your reservations again, with a new key.",
+                )
+              : say(
+                  "This key cannot be got back. Its company's flights stay as they are.",
+                ),
           ),
           el(
             "button",
@@ -223,27 +308,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
           ),
         ),
       el("code", {title: say("Public key")}, hex),
-      role === "none"
-        ? [
-            el(
-              "p",
-              {},
-              say(
-                "Send the public key and your name to the network's authority. It " +
-                  "registers you with the command below. Then this page goes on by " +
-                  "itself.",
-              ),
-            ),
-            el("code", {}, registration(hex)),
-          ]
-        : !hasViews(party) &&
-            el(
-              "p",
-              {},
-              say(
-                "The desk is for operators and ports. This key needs perch-wallet.",
-              ),
-            ),
+      !hasViews(party) && adviceShape(party),
     );
   }
 
@@ -312,6 +377,19 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       problem &&
         el("p", {class: "message bad", role: "alert"}, errorText(problem)),
       desk.ledger.isReset() && resetShape(),
+      hasRequest &&
+        el(
+          "p",
+          {key: "request", id: "no-manager", class: "message warn"},
+          say(
+            "This link is a request to join a company. Only a key that manages " +
+              "the company can confirm it: use one, or paste the link where it is.",
+          ),
+        ),
+      parties
+        ?.filter(openRequestOf)
+        .map((one) => joining.requestShape(openRequestOf(one), one.protocol)),
+      isInvited && joining.formShape(),
       token && demoShape(),
       el(
         "section",
@@ -364,6 +442,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
             say("Network {0}, with the id {1}", network.name, network.id),
           ),
       ),
+      !isInvited && joining.formShape(),
     );
 
   function refresh() {
@@ -374,12 +453,21 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       .then(draw);
   }
 
-  desk.on(
-    "change",
-    () => isShown && (!parties || awaited.size > 0) && refresh(),
-  );
+  // A closed network gives no stream to a key that is not enrolled.
+  async function poll() {
+    for (; ; await wait(AWAIT_MS)) {
+      if (isShown && !document.hidden && (!parties || awaited.size > 0))
+        await load().then(draw, () => {});
+    }
+  }
+
+  poll();
+  desk.on("party", () => isShown && refresh());
   return {
-    show() {
+    show({company, request}) {
+      isInvited = company !== undefined;
+      hasRequest = request !== undefined;
+      if (isInvited) joining.invite(company);
       isShown = true;
       problem = doomed = null;
       draw();

@@ -1,7 +1,7 @@
 // Times on a port's own clock, lengths and money, as people read them.
 //
 // The offsets come from the ledger, as for the port's hours and prices. The
-// browser's zone is never used: a dispatcher may be far from the port.
+// browser's zone is never used for them: a dispatcher may be far from the port.
 import {get} from "../common/api.js";
 import {N_, dayAt, number, say} from "../common/words.js";
 /** @import {Policy} from "#openapi" */
@@ -77,6 +77,13 @@ export function clockFrom({offset: first, changes}) {
 
   return {offset, date, time, day, zone, at, dayOf, moment, span};
 }
+
+/**
+ * Return a clock with this browser's present offset, for times of no port.
+ * @returns {Clock}
+ */
+export const ownClock = () =>
+  clockFrom({offset: -new Date().getTimezoneOffset(), changes: []});
 
 const UTC = clockFrom({offset: 0, changes: []});
 /** @type {Map<string, Clock>} */

@@ -13,6 +13,7 @@ import {
   translatePage,
 } from "../common/words.js";
 import {createBook} from "./book.js";
+import {createDevices} from "./devices.js";
 import {createFlights} from "./flights.js";
 import {createKeyring} from "./keyring.js";
 import {listKeys} from "./keys.js";
@@ -22,7 +23,14 @@ import {clockText, CLOSED, followLink} from "./link.js";
 import {recall, remember} from "./memory.js";
 import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
-import {canSign, followParty, loadParty} from "./party.js";
+import {
+  canSign,
+  endingText,
+  followParty,
+  loadParty,
+  may,
+  retiredText,
+} from "./party.js";
 import {createPending} from "./pending.js";
 import {createPilot} from "./pilot.js";
 import {createPort} from "./port.js";
@@ -69,8 +77,13 @@ const SAME_MS = 2000; // a screen reader would repeat each new text about the cl
 // The views of each role. The first one is its home.
 /** @type {Record<string, Record<string, CreateView>>} */
 const VIEWS = {
-  operator: {book: createBook, flights: createFlights, pilot: createPilot},
-  controller: {port: createPort},
+  operator: {
+    book: createBook,
+    flights: createFlights,
+    pilot: createPilot,
+    devices: createDevices,
+  },
+  controller: {port: createPort, devices: createDevices},
 };
 
 /** @param {string} name */
@@ -148,12 +161,53 @@ const TABS = {
   flights: N_("My flights"),
   pilot: N_("Pilot"),
   port: N_("My port"),
+  devices: N_("Devices"),
   keys: N_("Keys"),
 };
 
+/**
+ * True if the tab's key may use a view. No word of the server takes an open
+ * flight from its pilot.
+ * @param {string} name
+ */
+function isOffered(name) {
+  const {party} = desk;
+  if (name === "keys" || !views.has(name)) return name === "keys";
+  if (name === "pilot" && location.hash.startsWith("#pilot?")) return true;
+  if (name === "devices") return may(party, "manage") && party.protocol > 1;
+  return name === "book" ? may(party, "book") : canSign(party);
+}
+
+const offeredTabs = () =>
+  [...views.keys()].filter((name) => name !== "keys" && isOffered(name));
+
+// A device that only flies is at home in the pilot's view.
+const home = () =>
+  desk.party?.device?.role === "fly" && isOffered("pilot")
+    ? "pilot"
+    : (offeredTabs()[0] ?? "keys");
+
+/** @param {Party} party */
+function keyShape(party) {
+  const ending = !location.hash.startsWith("#pilot?") && endingText(party);
+  const text = current !== "keys" && (retiredText(party) || ending);
+  return (
+    text &&
+    el(
+      "p",
+      {
+        key: "key",
+        id: "key-state",
+        class: ending ? "message warn" : "message bad",
+      },
+      text,
+    )
+  );
+}
+
 function drawFrame() {
   const {party} = desk;
-  const tabs = [...views.keys()].filter((name) => name !== "keys");
+  const tabs = offeredTabs();
 
   document.title = [current && sayWord(TABS, current), party?.name, "Perch"]
     .filter(Boolean)
@@ -197,6 +251,7 @@ function drawFrame() {
         clockText(clockError),
       ),
     failure && !problem && el("p", {class: "message bad"}, errorText(failure)),
+    party && keyShape(party),
     party &&
       !party.up &&
       el(
@@ -213,9 +268,12 @@ function drawFrame() {
 
 // Show the view that the address names, or else the party's home.
 function route() {
-  const [name, query] = location.hash.slice(1).split("?");
+  const isRequest = location.hash.startsWith("#join=");
+  const [name, query] = isRequest
+    ? [isOffered("devices") ? "devices" : "keys", {request: location.hash}]
+    : location.hash.slice(1).split("?");
   const old = views.get(current);
-  current = views.has(name) ? name : [...views.keys()][desk.party ? 1 : 0];
+  current = isOffered(name) ? name : home();
   const view = views.get(current);
 
   if (old) {
@@ -280,7 +338,8 @@ function storedParty(key) {
 
 function takeParty() {
   storeParty(desk.party);
-  drawFrame();
+  if (isOffered(current)) drawFrame();
+  else route();
   events.dispatchEvent(new Event("party"));
 }
 
@@ -302,7 +361,7 @@ async function begin(party) {
 /** @param {Party | null} party */
 function choose(party) {
   remember("sessionStorage", "party", party?.key.hex ?? "");
-  if (location.hash === "#keys")
+  if (location.hash.startsWith("#keys"))
     history.replaceState(null, "", location.pathname);
   if (desk.party) location.reload();
   else begin(party);

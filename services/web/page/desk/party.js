@@ -7,6 +7,8 @@
 // All of this is the server's word. It chooses views and buttons, and the ledger
 // checks each transaction by itself.
 import {get, wait} from "../common/api.js";
+import {N_, say, sayWord} from "../common/words.js";
+import {DAY, HOUR, ownClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Key} from "./keys.js" */
@@ -22,6 +24,8 @@ import {recall, remember} from "./memory.js";
 /** @typedef {"manage" | "book" | "fly"} Right */
 
 const PAUSE_MS = 1000; // between two questions about the party
+const RESERVE_MS = HOUR; // a device outlasts its flight's landing slot by so much
+const WARNING_MS = 3 * DAY; // before a device ends
 /** @type {Record<string, Right[]>} */
 const RIGHTS = {
   manage: ["manage", "book", "fly"],
@@ -63,6 +67,68 @@ export const hasKey = (party, hex) =>
  */
 export const owns = (party, {wallet, operator}) =>
   hasKey(party, wallet) || (party.device !== null && operator === party.name);
+
+/**
+ * True if this device could end while a flight that lands by `end` is in the air.
+ * @param {Party} party
+ * @param {number} end
+ * @returns {boolean}
+ */
+export const endsTooSoon = ({device}, end) =>
+  device?.until > 0 && device.until < end + RESERVE_MS;
+
+/**
+ * @param {Party} party
+ * @returns {string}
+ */
+export const tooSoonText = ({device}) =>
+  say(
+    "This device ends on {0}, less than an hour after the landing slot. So it " +
+      "does not ask to take off. Ask a manager for a later end.",
+    ownClock().moment(device.until),
+  );
+
+/**
+ * Return a warning if this device ends within days, or else false.
+ * @param {Party} party
+ * @returns {string | false}
+ */
+export const endingText = (party) =>
+  canSign(party) &&
+  party.device?.until > 0 &&
+  party.device.until < Date.now() + WARNING_MS &&
+  say(
+    "This device ends on {0}. A manager of {1} can give it a later end.",
+    ownClock().moment(party.device.until),
+    party.name,
+  );
+
+const RETIRED = {
+  ended: N_(
+    "This device has reached its end. Ask a manager of your company for a " +
+      "later one. In the air, call a colleague, who can take over the flight.",
+  ),
+  removed: N_(
+    "This device was removed from its company. To work again, ask to join " +
+      "with a new key. In the air, call a colleague, who can take over the flight.",
+  ),
+  replaced: N_(
+    "The authority has replaced this key, and it may be stolen. Forget it, and " +
+      "use your company's new key, or join as a device.",
+  ),
+  forgotten: N_(
+    "This key was replaced or removed, and may be stolen. Never register it " +
+      "again. Forget it, and ask your company how to go on.",
+  ),
+};
+
+/**
+ * Return why a key that was enrolled cannot sign, and the fix; else false.
+ * @param {Party} party
+ * @returns {string | false}
+ */
+export const retiredText = ({key_state: state}) =>
+  Object.hasOwn(RETIRED, state) && sayWord(RETIRED, state);
 
 /**
  * Return the party of a key. Its role is "none" unless the key can sign.

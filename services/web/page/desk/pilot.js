@@ -24,6 +24,7 @@ import {legText, movementText} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {clockText} from "./link.js";
 import {clockOf, HOUR, length, loadClock, MINUTE} from "./local.js";
+import {endsTooSoon, tooSoonText} from "./party.js";
 import {
   actionOps,
   actionText,
@@ -32,6 +33,7 @@ import {
   grantsOf,
   takeOffsOf,
 } from "./pilot_actions.js";
+import {qrPath, qrShape} from "./qr.js";
 import {routeOf, setbackText} from "./setbacks.js";
 import {createAnnouncer, enableSignals, isMuted} from "./signals.js";
 import {createSigner, errorText} from "./signing.js";
@@ -42,6 +44,7 @@ import {operation, unhex} from "./wire.js";
 /** @import {Flight, Row} from "./flight_list.js" */
 /** @import {Desk, View} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
+/** @import {QrPath} from "./qr.js" */
 /** @import {Situation} from "./pilot_actions.js" */
 /** @import {Signer} from "./signing.js" */
 /** @import {PossibleStart} from "./start.js" */
@@ -58,11 +61,6 @@ import {operation, unhex} from "./wire.js";
 
 /** @typedef {{mayStart: boolean, title: string, remark?: string}} Warning */
 
-/**
- * The path of an SVG, in modules.
- * @typedef {{size: number, path: string}} QrPath
- */
-
 const DRAW_MS = 100;
 const CHOICES_MAX = 20;
 const LATE_MS = 10000; // no movement should begin in a clearance's last seconds
@@ -71,8 +69,6 @@ const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
 const EARLY_MS = HOUR; // the ledger moves a take-off forward by so much at most
 const EACH = 1; // the mode of a transaction whose operations are independent
 const SIGNERS = ["request", "leave", "around", "emergency", "stop", "end"];
-const QUIET = 4; // white modules around a QR code
-const QR_PIXELS_MAX = 560;
 const QR_PIXELS_MIN = 200; // rather than a smaller code, a phone scrolls
 const PHONE_PIXELS = 700; // flights.css has another layout below this width
 // The room for the code's label and buttons, beside it or below it.
@@ -248,44 +244,6 @@ function startText({id, legs, starts}, {reason}) {
 }
 
 // ---- the QR code ----
-
-/**
- * @param {Verifier} verifier
- * @param {Uint8Array} file
- * @returns {QrPath}
- */
-function qrPath(verifier, file) {
-  const {size, modules} = verifier.qrCode(verifier.clearanceText(file));
-  const squares = Array.from(modules, (isBlack, i) =>
-    isBlack
-      ? `M${(i % size) + QUIET} ${Math.floor(i / size) + QUIET}h1v1h-1z`
-      : "",
-  );
-  return {size: size + 2 * QUIET, path: squares.join("")};
-}
-
-/**
- * Each module gets the same whole number of the device's pixels.
- * @param {QrPath} path
- * @param {number} room
- */
-function qrShape({size, path}, room) {
-  const pixels = Math.floor(
-    (Math.min(room, QR_PIXELS_MAX) * devicePixelRatio) / size,
-  );
-  const width = (Math.max(pixels, 1) * size) / devicePixelRatio + "px";
-  return el(
-    "svg",
-    {
-      class: "qr",
-      role: "img",
-      "aria-label": say("The clearance as a QR code"),
-      style: {width, height: width},
-      viewBox: `0 0 ${size} ${size}`,
-    },
-    el("path", {d: path}),
-  );
-}
 
 /**
  * Return the width for a code. On a phone, it fits the rest of the screen.
@@ -533,6 +491,29 @@ export function createPilot(root, desk) {
     );
 
   /**
+   * True if a row is a take-off, and this device could end before the landing. A
+   * slot for any movement may be where an aircraft in the air wants to land.
+   * @param {Row} row
+   */
+  function outlastsDevice(row) {
+    if (row.movement !== "departure" || row.airborne) return false;
+    const landing =
+      list.rowOf(row.pair) ??
+      aircraftFlights(row)
+        .map(({legs}) => legs[0])
+        .find(
+          (leg) =>
+            isLive(leg) &&
+            leg.start > row.start &&
+            leg.movement !== "departure",
+        );
+    return endsTooSoon(
+      desk.party,
+      list.flights ? (landing ?? row).end : Infinity,
+    );
+  }
+
+  /**
    * A request to take off expires by the earlier of two clocks, so neither a
    * fast device nor a server that lies can prolong it. With a wrong clock, the
    * page could not show the clearance, so it starts no aircraft.
@@ -562,6 +543,7 @@ export function createPilot(root, desk) {
         }),
       isStale:
         !named ||
+        outlastsDevice(row) ||
         (isTakeOff && (verdict.reason === "clock" || visit.aborts.length > 0)),
       note: canTakeOff(row) ? null : "landing",
       ...(isTakeOff && {now: followed.earlierNow, validMs: TAKE_OFF_VALID_MS}),
@@ -609,6 +591,13 @@ export function createPilot(root, desk) {
           }),
         ),
       problem && el("p", {class: "note"}, problem),
+      list.flights &&
+        outlastsDevice(row) &&
+        el(
+          "p",
+          {key: "ends", class: "message bad ends"},
+          tooSoonText(desk.party),
+        ),
       isEarly &&
         el(
           "p",
@@ -691,7 +680,7 @@ export function createPilot(root, desk) {
     if (verifier && drawn.file !== code.file) {
       drawn = {file: code.file};
       try {
-        drawn.path = qrPath(verifier, unhex(code.file));
+        drawn.path = qrPath(verifier, verifier.clearanceText(unhex(code.file)));
       } catch (error) {
         desk.notify(error.message, "warn");
       }
@@ -701,7 +690,11 @@ export function createPilot(root, desk) {
       "div",
       {key: "code", class: classes("code", !isConfirmed && "unconfirmed")},
       drawn.path &&
-        qrShape(drawn.path, qrRoom(root.querySelector(".controls"))),
+        qrShape(
+          drawn.path,
+          qrRoom(root.querySelector(".controls")),
+          say("The clearance as a QR code"),
+        ),
       el(
         "p",
         {key: "tools", class: "choice"},

@@ -138,6 +138,7 @@ export function createPort(root, desk) {
   desk.on("change", renew);
   desk.on("link", redraw);
   watchNames(redraw);
+  desk.on("party", redraw);
   desk.outbox.watch(redraw);
   setInterval(renew, MINUTE); // closures and days begin and end without a block
 

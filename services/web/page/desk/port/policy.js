@@ -4,6 +4,7 @@ import {get} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {N_, ownerWords, say, sayWord} from "../../common/words.js";
 import {DAY, MINUTE, length} from "../local.js";
+import {may} from "../party.js";
 import {createSigner, outcomeText, outdatedShape} from "../signing.js";
 import {
   draftFields,
@@ -161,6 +162,7 @@ export function createPolicy(view) {
    * @param {() => Draft} make
    */
   const button = (name, label, make) =>
+    may(desk.party, "manage") &&
     el(
       "button",
       {
