@@ -242,7 +242,7 @@ static void add_tx(struct mempool *pool, const struct flight *flight,
 	size = tx_sign(out, &tx, pair, &city.genesis.network);
 	enum err err = tx_open(&view, view_of(out, size));
 	CHECK(err == ERR_OK);
-	err = mempool_put(pool, &view, false);
+	err = mempool_put(pool, &view, &view.body.wallet, false);
 	CHECK(err == ERR_OK);
 }
 

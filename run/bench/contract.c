@@ -115,7 +115,7 @@ static void add_tx(
 	CHECK(size > 0);
 	enum err err = tx_open(&view, view_of(bytes, size));
 	CHECK(err == ERR_OK);
-	err = mempool_put(pool, &view, false);
+	err = mempool_put(pool, &view, &view.body.wallet, false);
 	CHECK(err == ERR_OK);
 }
 

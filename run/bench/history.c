@@ -67,8 +67,8 @@ static void add_tx(struct writer *writer, const struct keypair *wallet,
 	size = tx_sign(bytes, &tx, wallet, network);
 	enum err err = tx_open(&view, view_of(bytes, size));
 	if (err == ERR_OK)
-		err = mempool_put(
-			replica_mempool(writer->replica), &view, false);
+		err = mempool_put(replica_mempool(writer->replica), &view,
+			&view.body.wallet, false);
 	CHECK(err == ERR_OK);
 }
 

@@ -78,7 +78,8 @@ static void add_tx(size_t signer, uint64_t kind, struct view body)
 	memcpy(bytes[tx_count], one, size);
 	CHECK(tx_open(&txs[tx_count], view_of(bytes[tx_count], size)) ==
 		ERR_OK);
-	CHECK(mempool_put(pool, &txs[tx_count++], false) == ERR_OK);
+	const struct tx_view *added = &txs[tx_count++];
+	CHECK(mempool_put(pool, added, &added->body.wallet, false) == ERR_OK);
 }
 
 #define ADD(signer, kind, rule, ...)                                           \

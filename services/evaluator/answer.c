@@ -497,6 +497,13 @@ static enum err serve(void *context, struct query *query)
 	if (evaluator->is_ahead)
 		return ERR_BEHIND;
 
+	struct key_refusal refusal = parties_refusal(&evaluator->parties,
+		evaluator->newest->state, &query->sender, clock_wall());
+	if (refusal.text != NULL && !evaluator->genesis->observers_anyone) {
+		server_dismiss(server, &query->origin, refusal.text);
+		return ERR_OK;
+	}
+
 	for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++) {
 		if (handlers[i].type != query->type)
 			continue;

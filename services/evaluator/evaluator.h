@@ -31,7 +31,7 @@ struct copies {
 	struct copy *of_client[BUS_CLIENTS_MAX]; /* client % BUS_CLIENTS_MAX */
 	TAILQ_HEAD(, copy) all;                  /* the oldest first */
 	size_t bytes;
-	struct key_map senders; /* the bytes of each key, as a size_t */
+	struct key_map parties; /* the bytes of each party, as a size_t */
 };
 
 /* The newest state, while the archive lacks blocks (present.c). */

@@ -71,7 +71,6 @@ static bool may_connect(
 	struct record_party party;
 	(void)kind;
 
-	/* The bus keeps a key that was replaced. */
 	return evaluator->genesis->observers_anyone ||
 	       (party_key != NULL && state_party(evaluator->newest->state,
 					     party_key, &party));
@@ -104,14 +103,20 @@ static bool open_client(struct evaluator *evaluator,
 	return false;
 }
 
+/* Return true if work is left. */
+static bool update_keys(struct evaluator *evaluator)
+{
+	return parties_update(&evaluator->parties, evaluator->bus,
+		evaluator->newest->state, clock_wall());
+}
+
 static bool listen(struct evaluator *evaluator, char *why)
 {
 	char bound[128];
 	const char *where = options_text(&options, "request");
 
 	bus_set_admission(evaluator->bus, may_connect, evaluator);
-	while (parties_add_keys(
-		&evaluator->parties, evaluator->bus, evaluator->newest->state))
+	while (update_keys(evaluator))
 		continue;
 
 	struct server *server = &evaluator->server;
@@ -236,8 +241,7 @@ static int run(struct evaluator *evaluator, int signal_fd)
 		present_work(evaluator);
 		check_nodes(evaluator);
 		answer_requests(evaluator);
-		has_keys_left = parties_add_keys(&evaluator->parties,
-			evaluator->bus, evaluator->newest->state);
+		has_keys_left = update_keys(evaluator);
 
 		time_ms now = clock_monotonic();
 		if (now >= evaluator->save_at) {

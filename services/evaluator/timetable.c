@@ -27,8 +27,8 @@ enum {
 
 struct copy {
 	TAILQ_ENTRY(copy) link;
-	uint32_t client; /* number of the connection */
-	struct key sender;
+	uint32_t client;  /* number of the connection */
+	struct key party; /* of its share */
 	time_ms used_at;
 	struct as_of as_of;
 	time_ms next; /* `from` of the query that continues here */
@@ -40,9 +40,9 @@ struct copy {
 
 /* ---- storing copies ---- */
 
-static size_t *bytes_of(struct copies *copies, const struct key *sender)
+static size_t *bytes_of(struct copies *copies, const struct key *party)
 {
-	return key_map_at(&copies->senders, sender->bytes, sizeof(size_t));
+	return key_map_at(&copies->parties, party->bytes, sizeof(size_t));
 }
 
 static void drop(struct copies *copies, struct copy *copy)
@@ -51,7 +51,7 @@ static void drop(struct copies *copies, struct copy *copy)
 		return;
 	copies->of_client[copy->client % BUS_CLIENTS_MAX] = NULL;
 	copies->bytes -= copy->room;
-	*bytes_of(copies, &copy->sender) -= copy->room;
+	*bytes_of(copies, &copy->party) -= copy->room;
 	TAILQ_REMOVE(&copies->all, copy, link);
 	free(copy);
 }
@@ -61,7 +61,7 @@ static bool is_over(const struct copy *copy, time_ms now)
 	return now - copy->used_at > COPY_MS;
 }
 
-/* Drop the oldest copy if its time is over, or else the oldest one of the key
+/* Drop the oldest copy if its time is over, or else the oldest one of the party
  * whose copies take the most memory. All clients that are not enrolled count as
  * one. */
 static void make_room(struct copies *copies, time_ms now)
@@ -74,7 +74,7 @@ static void make_room(struct copies *copies, time_ms now)
 		return;
 	}
 	TAILQ_FOREACH (copy, &copies->all, link) {
-		size_t sum = *bytes_of(copies, &copy->sender);
+		size_t sum = *bytes_of(copies, &copy->party);
 		if (sum > most) {
 			worst = copy;
 			most = sum;
@@ -165,7 +165,7 @@ void timetable_copy(struct evaluator *evaluator, const struct query *query,
 	struct copies *copies = &evaluator->copies;
 
 	copy->client = query->origin.client;
-	copy->sender = query->sender;
+	copy->party = query->share.party;
 	copy->used_at = clock_monotonic();
 	copy->as_of = as_of_newest(evaluator);
 
@@ -178,7 +178,7 @@ void timetable_copy(struct evaluator *evaluator, const struct query *query,
 		TAILQ_INIT(&copies->all);
 	TAILQ_INSERT_TAIL(&copies->all, copy, link);
 	copies->bytes += copy->room;
-	*bytes_of(copies, &copy->sender) += copy->room;
+	*bytes_of(copies, &copy->party) += copy->room;
 	*place = copy;
 }
 
@@ -243,5 +243,5 @@ void timetable_close(struct evaluator *evaluator)
 
 	while (copies->bytes > 0)
 		drop(copies, TAILQ_FIRST(&copies->all));
-	key_map_free(&copies->senders);
+	key_map_free(&copies->parties);
 }

@@ -88,12 +88,17 @@ static void sweep(struct node_chain *chain)
 	waiters_sweep(chain, (time_ms)searched_blocks(chain).until);
 }
 
-/* Let the clients connect whose keys are on the ledger. Return true if more are
- * left. */
-static bool add_party_keys(struct node *node)
+/* Admit the clients whose keys are valid on the ledger, and no others. Return
+ * true if work is left. */
+static bool update_keys(struct node *node)
 {
-	return parties_add_keys(
-		&node->parties, node->bus, io_ledger(node->chains[0].io));
+	uint64_t revoked = node->parties.revoked;
+	bool more = parties_update(&node->parties, node->bus,
+		io_ledger(node->chains[0].io), clock_wall());
+
+	for (size_t i = 0; i < node->chain_count; i++)
+		node->chains[i].next_recheck |= node->parties.revoked > revoked;
+	return more;
 }
 
 /* True if this node has been a removed one for REMOVED_MS. Only a member that
@@ -116,7 +121,7 @@ int node_run(struct node *node, int signal_fd)
 	time_ms sweep_at = 0, removed_since = 0, leave_at = INT64_MAX;
 
 	/* This can take seconds, so it comes before the engines' timers run. */
-	while (add_party_keys(node))
+	while (update_keys(node))
 		continue;
 	for (size_t i = 0; i < node->chain_count; i++)
 		io_start(node->chains[i].io);
@@ -124,7 +129,7 @@ int node_run(struct node *node, int signal_fd)
 	while (!node->halted && clock_monotonic() < leave_at) {
 		bool signalled = wait(node, signal_fd, more ? 0 : ROUND_MS_MAX);
 		more = work(node);
-		more |= add_party_keys(node);
+		more |= update_keys(node);
 
 		time_ms now = clock_monotonic();
 		publish_status(node, now);

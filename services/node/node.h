@@ -102,6 +102,7 @@ struct node_chain {
 	size_t next_count;
 	uint64_t next_final; /* final height at the last search for answers */
 	time_ms next_due;   /* time of the next search; INT64_MAX: none waits */
+	bool next_recheck;  /* a key has lost its validity since then */
 	time_ms next_pause; /* no answers before this time */
 };
 
@@ -146,7 +147,7 @@ void refuse_requests(struct node *node);
 void answer_next(struct node_chain *chain, time_ms now);
 
 /* ---- waiting.c: queries whose answer waits for other nodes ---- */
-/* Put a query into a table with `max` places. A sender may take as many as are
+/* Put a query into a table with `max` places. A party may take as many as are
  * free. NULL: it has its share. */
 struct waiting_query *waiting_add(struct waiting_query *table, size_t max,
 	struct node_chain *chain, const struct query *query);
@@ -191,8 +192,8 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 	enum tx_stage status);
 /* Return the median of the last waiting times, or 0 if no client waited. */
 uint64_t latencies_median(const struct latencies *latencies);
-/* Answer the submissions whose transactions have expired: they can have no
- * effect any more. */
+/* Answer the submissions whose transactions have expired, or whose wallets are
+ * no longer valid: they can have no effect any more. */
 void waiters_sweep(struct node_chain *chain, time_ms block_time);
 
 /* ---- publish.c: events for subscribers ---- */

@@ -143,12 +143,44 @@ void bus_set_admission(struct bus *bus,
 	bus->policy.context = context;
 }
 
+/* Take from a key's open connections what only a valid key gets. */
+static void revoke_key(struct bus *bus, const struct key *key)
+{
+	for (size_t i = 0; i < bus->socket_count; i++) {
+		const struct bus_socket *socket = bus->sockets[i];
+
+		if (socket->kind == BUS_PUBLISH)
+			proxy_cut_key(bus->proxy, key, socket->listener);
+	}
+	if (bus->proxy != NULL)
+		proxy_demote_key(bus->proxy, key);
+}
+
+void bus_put_key(struct bus *bus, const struct bus_key *key)
+{
+	key_table_put(&bus->keys, key);
+	if (!key->is_valid)
+		revoke_key(bus, &key->share.key);
+}
+
+void bus_remove_key(struct bus *bus, const struct bus_key *key)
+{
+	const struct bus_key *found = key_table_find(&bus->keys, key->curve);
+
+	if (found == NULL || !key_equal(&found->share.party, &key->share.party))
+		return;
+	key_table_remove(&bus->keys, key->curve);
+	revoke_key(bus, &key->share.key);
+}
+
 enum err bus_add_key(struct bus *bus, const struct key *key)
 {
-	uint8_t curve[KEY_SIZE];
-	enum err err = curve_from_key(curve, key);
+	struct bus_key added = {.share = share_of_key(key), .is_valid = true};
+	enum err err = curve_from_key(added.curve, key);
 
-	return err == ERR_OK ? key_table_add(&bus->keys, curve, key) : err;
+	if (err == ERR_OK)
+		bus_put_key(bus, &added);
+	return err;
 }
 
 bool bus_next_notice(struct bus *bus, char text[BUS_TEXT_SIZE])

@@ -14,6 +14,7 @@
 #define PERCH_BUS_BUS_H
 
 #include "base/err.h"
+#include "base/share.h"
 #include "base/view.h"
 #include "crypto/crypto.h"
 
@@ -41,16 +42,31 @@ void bus_set_identity(struct bus *bus, const struct keypair *pair);
 
 /* Choose which clients may connect to the servers of this process. bus_wait
  * calls `admits` for each handshake. `enrolled` is the client's Ed25519 key if
- * bus_add_key has added it, else NULL. Without `admits`, only the keys from
- * bus_add_key are admitted. */
+ * the bus has it as a valid one, else NULL. Without `admits`, only those keys
+ * are admitted. */
 void bus_set_admission(struct bus *bus,
 	bool (*admits)(
 		void *context, enum bus_kind kind, const struct key *enrolled),
 	void *context);
-enum { BUS_KEYS_MAX = 65536 };
-/* Add a client's Ed25519 key: from now on, bus_receive returns it as the sender
- * of the client's messages, also on open connections. ERR_KEY: not a valid
- * curve point; ERR_FULL: there are BUS_KEYS_MAX keys. */
+
+/* A client's key. */
+struct bus_key {
+	struct share share;
+	uint8_t curve[KEY_SIZE]; /* curve_from_key of share.key */
+	/* False: the client counts as one without an enrolled key. But it may
+	 * connect to a BUS_REQUEST_SERVER, because a refused handshake cannot
+	 * say why. The service has to refuse its requests. */
+	bool is_valid;
+};
+/* Add or change a key: from now on, bus_receive returns it as the sender of the
+ * client's messages, also on open connections. A key that is no longer valid
+ * loses its connections to a BUS_PUBLISH. The caller bounds the number of keys,
+ * and all of them together have had BUS_PARTIES_MAX parties at most. */
+enum { BUS_PARTIES_MAX = 65536 };
+void bus_put_key(struct bus *bus, const struct bus_key *key);
+/* Make a key invalid and forget it, unless another party has it by now. */
+void bus_remove_key(struct bus *bus, const struct bus_key *key);
+/* Add a valid key that is a party by itself. ERR_KEY: not a curve point. */
 MUST_CHECK enum err bus_add_key(struct bus *bus, const struct key *key);
 
 /* Return why bus_bind has failed at this endpoint, and the fix. */
@@ -122,11 +138,13 @@ enum { BUS_CLIENTS_MAX = 65536 };
 enum { BUS_DESCRIPTORS = 4 * BUS_CLIENTS_MAX };
 
 struct bus_message {
-	/* Authenticated sender. On a server socket: the client, if bus_add_key
-	 * has added its key. On a client socket: the server. */
+	/* Authenticated sender. On a server socket: the client, if the bus has
+	 * its key; has_sender is false unless the key is valid. On a client
+	 * socket: the server. */
 	bool has_sender;
 	struct key sender;
-	uint8_t route[64]; /* on server sockets: the route to the client */
+	struct share share; /* on server sockets, with has_sender */
+	uint8_t route[64];  /* on server sockets: the route to the client */
 	size_t route_size;
 	/* On a BUS_REQUEST_SERVER: number of the connection. Connections that
 	 * exist at the same time differ in client % BUS_CLIENTS_MAX. */
@@ -154,8 +172,11 @@ MUST_CHECK enum err bus_answer(struct bus_socket *socket,
  * for `extra` microseconds that the request costs elsewhere. Call this on a
  * BUS_REQUEST_SERVER after each request. A client that has used up its share of
  * time must wait with its next request. All clients without an enrolled key
- * have one share together. */
+ * have one share together, and so have the keys of a party. */
 void bus_charge(struct bus_socket *socket, uint64_t extra);
+/* Close a connection to a BUS_REQUEST_SERVER in a second or two, when the
+ * client has got the last answers. `client`: as in struct bus_message. */
+void bus_dismiss(struct bus_socket *socket, uint32_t client);
 /* Write the next message for the log: which client was refused or disconnected,
  * and why. Return false if there is none. */
 enum { BUS_TEXT_SIZE = 200 };

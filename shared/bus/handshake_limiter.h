@@ -23,7 +23,7 @@
 
 enum {
 	HANDSHAKE_ADDRESSES_MAX = 1024, /* for each enum ip_level */
-	HANDSHAKE_PER_KEY_MAX = 8,      /* known addresses of one key */
+	HANDSHAKE_PER_KEY_MAX = 8,      /* known addresses of one party */
 	/* Connections that may begin at once, before those of one address (or
 	 * of all together) exceed their rate. */
 	HANDSHAKE_BURST_MS = 2000,
@@ -68,15 +68,15 @@ struct handshake_limiter {
 	 * address is in the table of IP_SITE only. */
 	struct handshake_rate rates[IP_LEVELS][HANDSHAKE_ADDRESSES_MAX];
 	struct token_bucket all; /* the connections from all addresses */
-	struct key_map keys;     /* the known addresses of each enrolled key */
-	struct key_map known;    /* the number of keys of each known address */
+	struct key_map keys;     /* the known addresses of each party */
+	struct key_map known; /* the number of parties of each known address */
 };
 
 void handshake_limiter_free(struct handshake_limiter *limiter);
 /* Count a new connection. Return false if its address connects too often. */
 bool handshake_limiter_add(struct handshake_limiter *limiter,
 	struct handshake *out, struct ip address, time_ms now);
-/* An enrolled key was let in from this address. */
+/* An enrolled key was let in from this address. `key`: its share's party. */
 void handshake_limiter_let_in(struct handshake_limiter *limiter,
 	struct ip address, const struct key *key, time_ms now);
 /* Choose the one of `count` > 0 connections to evict when there is one too

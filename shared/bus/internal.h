@@ -64,8 +64,8 @@ struct bus_socket {
 
 	/* Only for sockets behind the proxy in proxy.h. */
 	size_t listener;
-	struct throttle *throttle; /* requests that wait for their turn */
-	size_t account; /* last client's account number, from throttle.h */
+	struct throttle *throttle;       /* requests that wait for their turn */
+	struct throttle_account account; /* of the last client */
 	uint64_t received_at; /* us; when the last request was received */
 
 	/* Only for publishers and subscribers. */

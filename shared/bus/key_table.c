@@ -1,23 +1,21 @@
 /* bus/key_table.c -- see key_table.h. */
 #include "bus/key_table.h"
 
-#include "bus/bus.h"
-
-enum err key_table_add(struct key_table *table, const uint8_t curve[KEY_SIZE],
-	const struct key *key)
+void key_table_put(struct key_table *table, const struct bus_key *key)
 {
-	if (key_table_find(table, curve) != NULL)
-		return ERR_OK;
-	if (table->map.count == BUS_KEYS_MAX)
-		return ERR_FULL;
-	*(struct key *)key_map_at(&table->map, curve, sizeof(*key)) = *key;
-	return ERR_OK;
+	*(struct bus_key *)key_map_at(&table->map, key->curve, sizeof(*key)) =
+		*key;
 }
 
-const struct key *key_table_find(
+const struct bus_key *key_table_find(
 	const struct key_table *table, const uint8_t curve[KEY_SIZE])
 {
 	return key_map_find(&table->map, curve);
+}
+
+void key_table_remove(struct key_table *table, const uint8_t curve[KEY_SIZE])
+{
+	key_map_remove(&table->map, curve);
 }
 
 void key_table_free(struct key_table *table)

@@ -7,7 +7,7 @@
 #ifndef PERCH_BUS_KEY_TABLE_H
 #define PERCH_BUS_KEY_TABLE_H
 
-#include "base/err.h"
+#include "bus/bus.h"
 #include "bus/key_map.h"
 
 /* All zeros: an empty table. */
@@ -15,14 +15,14 @@ struct key_table {
 	struct key_map map;
 };
 
-/* Add a key, unless it is there already. ERR_FULL: there are BUS_KEYS_MAX
- * keys. */
-MUST_CHECK enum err key_table_add(struct key_table *table,
-	const uint8_t curve[KEY_SIZE], const struct key *key);
-/* Return the Ed25519 key that belongs to a CURVE key, or NULL if it is not in
- * the table. */
-const struct key *key_table_find(
+/* Add a key, or change the one with the same CURVE key. */
+void key_table_put(struct key_table *table, const struct bus_key *key);
+/* Return the key that belongs to a CURVE key, or NULL if it is not in the
+ * table. */
+const struct bus_key *key_table_find(
 	const struct key_table *table, const uint8_t curve[KEY_SIZE]);
+/* Remove a key that is in the table. */
+void key_table_remove(struct key_table *table, const uint8_t curve[KEY_SIZE]);
 void key_table_free(struct key_table *table);
 
 #endif

@@ -110,7 +110,13 @@ static bool sender_of(struct bus_socket *socket, struct bus_message *out)
 	const char *user = zmq_msg_gets(&socket->parts[1], "User-Id");
 	if (user == NULL || user[0] == '\0')
 		return false;
-	out->has_sender = zap_sender(&out->sender, user, &socket->bus->keys);
+
+	const struct bus_key *key = zap_sender(user, &socket->bus->keys);
+	if (key != NULL)
+		out->sender = key->share.key;
+	out->has_sender = key != NULL && key->is_valid;
+	if (out->has_sender)
+		out->share = key->share;
 	return true;
 }
 
@@ -194,9 +200,8 @@ static enum err receive_in_turn(
 			zmq_msg_gets(&socket->parts[1], "Peer-Address"));
 		enum err err = fill_message(socket, count, out);
 		out->client = id;
-		const struct key *key =
-			err == ERR_OK && out->has_sender ? &out->sender : NULL;
-		socket->account = throttle_account(throttle, key);
+		socket->account = throttle_account(throttle,
+			err == ERR_OK && out->has_sender ? &out->share : NULL);
 		if (err != ERR_OK ||
 			throttle_is_due(throttle, id, socket->account,
 				socket->received_at)) {
@@ -248,6 +253,12 @@ void bus_charge(struct bus_socket *socket, uint64_t extra)
 		now - socket->received_at + extra, now);
 	if (extra > 0)
 		throttle_pause(socket->throttle, socket->account, now);
+}
+
+void bus_dismiss(struct bus_socket *socket, uint32_t client)
+{
+	CHECK(socket->kind == BUS_REQUEST_SERVER);
+	proxy_dismiss(socket->bus->proxy, client);
 }
 
 /* Send one frame. Return 0 or errno. libzmq notices a new connection or room in

@@ -384,7 +384,6 @@ void proxy_close(struct proxy **proxy)
 		if (closed->clients[i].id != 0)
 			client_close(closed, &closed->clients[i]);
 	}
-	key_map_free(&closed->connections);
 	handshake_limiter_free(&closed->limiter);
 	pthread_mutex_destroy(&closed->lock);
 	close(closed->epoll);
@@ -455,52 +454,115 @@ static bool find_unknown_place(struct proxy *proxy, const struct client *fresh)
 	return true;
 }
 
-/* Errors: see proxy_admit. */
-static enum err find_place(
-	struct proxy *proxy, const struct client *client, const struct key *key)
+static size_t count_connections(
+	const struct key_map *map, const struct key *key)
 {
-	const size_t *own =
-		key == NULL ? NULL
-			    : key_map_find(&proxy->connections, key->bytes);
+	const struct connections *own = key_map_find(map, key->bytes);
+
+	return own == NULL ? 0 : own->count;
+}
+
+/* Errors: see proxy_admit. */
+static enum err find_place(struct proxy *proxy, const struct client *client,
+	const struct share *share)
+{
+	size_t own = share == NULL ? 0
+				   : count_connections(
+					     &proxy->parties, &share->party);
 	size_t admitted =
 		proxy->lists[UNKNOWN].count + proxy->lists[ENROLLED].count;
-	bool has_few =
-		key != NULL && (own == NULL || *own < PROXY_PER_KEY_LEAST);
+	bool has_few = share != NULL && own < PROXY_PER_KEY_LEAST;
 
 	if (admitted >= proxy->places - (has_few ? 0 : proxy->places / 8))
 		return ERR_BUSY;
-	if (key == NULL)
+	if (share == NULL)
 		return find_unknown_place(proxy, client) ? ERR_OK : ERR_FULL;
-	return own == NULL || *own < PROXY_PER_KEY_MAX ? ERR_OK : ERR_FULL;
+
+	bool is_modest = count_connections(&proxy->keys, &share->key) <
+			 PROXY_PER_KEY_LEAST;
+	return own < PROXY_PER_PARTY_MAX ||
+			       (is_modest && own < proxy->places - admitted)
+		       ? ERR_OK
+		       : ERR_FULL;
 }
 
-enum err proxy_admit(struct proxy *proxy, uint32_t id, const struct key *key)
+static void set_unknown(struct proxy *proxy, struct client *client)
 {
 	const int unsent_max = UNSENT_UNKNOWN;
+
+	setsockopt(client->fds[CLIENT], SOL_SOCKET, SO_SNDBUF, &unsent_max,
+		sizeof(unsent_max));
+	client_set_standing(proxy, client, UNKNOWN);
+}
+
+/* The answer to an admitted client wakes the proxy, which fills the free place
+ * among the handshakes. */
+enum err proxy_admit(
+	struct proxy *proxy, uint32_t id, const struct share *share)
+{
 	enum err err;
 
 	lock(proxy);
 	struct client *client = client_find(proxy, id);
 	if (client == NULL || client->standing != PENDING) {
 		err = ERR_NOT_FOUND;
-	} else if ((err = find_place(proxy, client, key)) != ERR_OK) {
+	} else if ((err = find_place(proxy, client, share)) != ERR_OK) {
 		client->reset_at = clock_monotonic() + REFUSED_MS;
+	} else if (share == NULL) {
+		set_unknown(proxy, client);
 	} else {
-		if (key != NULL) {
-			client->key = *key;
-			handshake_limiter_let_in(&proxy->limiter,
-				client->handshake.address, key,
-				clock_monotonic());
-		} else { /* limit its send buffer */
-			setsockopt(client->fds[CLIENT], SOL_SOCKET, SO_SNDBUF,
-				&unsent_max, sizeof(unsent_max));
-		}
-		/* The answer wakes the proxy, which fills the free place. */
-		client_set_standing(
-			proxy, client, key == NULL ? UNKNOWN : ENROLLED);
+		client->share = *share;
+		handshake_limiter_let_in(&proxy->limiter,
+			client->handshake.address, &share->party,
+			clock_monotonic());
+		client_set_standing(proxy, client, ENROLLED);
 	}
 	unlock(proxy);
 	return err;
+}
+
+static struct client *first_of_key(struct proxy *proxy, const struct key *key)
+{
+	struct connections *own = key_map_find(&proxy->keys, key->bytes);
+
+	return own == NULL ? NULL : LIST_FIRST(&own->clients);
+}
+
+static const char revoked[] = "is cut: its key is no longer valid";
+
+void proxy_cut_key(struct proxy *proxy, const struct key *key, size_t listener)
+{
+	lock(proxy);
+	for (struct client *client = first_of_key(proxy, key), *next;
+		client != NULL; client = next) {
+		next = LIST_NEXT(client, key_link);
+		if (client->inner == proxy->listeners[listener].inner)
+			client_disconnect(proxy, client, revoked);
+	}
+	unlock(proxy);
+}
+
+void proxy_demote_key(struct proxy *proxy, const struct key *key)
+{
+	struct client *client;
+
+	lock(proxy);
+	while ((client = first_of_key(proxy, key)) != NULL) {
+		if (find_unknown_place(proxy, client))
+			set_unknown(proxy, client);
+		else
+			client_disconnect(proxy, client, revoked);
+	}
+	unlock(proxy);
+}
+
+void proxy_dismiss(struct proxy *proxy, uint32_t id)
+{
+	lock(proxy);
+	struct client *client = client_find(proxy, id);
+	if (client != NULL && client->reset_at == 0)
+		client->reset_at = clock_monotonic() + REFUSED_MS;
+	unlock(proxy);
 }
 
 bool proxy_is_connected(struct proxy *proxy, uint32_t id)

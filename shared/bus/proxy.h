@@ -25,9 +25,10 @@ enum {
 	PROXY_CLIENTS_MAX = BUS_CLIENTS_MAX,
 	PROXY_PENDING_MAX = 96, /* maximum of unauthenticated connections */
 	PROXY_UNKNOWN_MAX = 128,
-	PROXY_PER_KEY_MAX = 64, /* maximum of connections of one enrolled key */
-	/* The last eighth of the places is for enrolled keys that have fewer
-	 * connections than this. */
+	PROXY_PER_PARTY_MAX = 64, /* connections that a party may use freely */
+	/* So many are needed to ask and to subscribe. A key gets them also
+	 * above its party's maximum, while the party has fewer places than are
+	 * free. The last eighth of the places is for parties with fewer. */
 	PROXY_PER_KEY_LEAST = 2,
 
 	/* Limits for the bytes of one connection that wait in libzmq. Without
@@ -70,12 +71,19 @@ uint32_t proxy_client_id(const char *address);
 size_t proxy_client_index(uint32_t id); /* index of the client's slot */
 /* Set the key that CURVE has authenticated for a connection (NULL: it is not
  * enrolled). ERR_NOT_FOUND: there is no such connection. ERR_FULL: too many
- * connections have this key, or have no enrolled key and no other address has
+ * connections have this party, or have no enrolled key and no other address has
  * more than its share of those. ERR_BUSY: the server has no place for it. After
  * these two, the proxy resets this one a second later,
  * and the client tries again. */
 MUST_CHECK enum err proxy_admit(
-	struct proxy *proxy, uint32_t id, const struct key *key);
+	struct proxy *proxy, uint32_t id, const struct share *share);
+/* Close a key's connections to this listener. */
+void proxy_cut_key(struct proxy *proxy, const struct key *key, size_t listener);
+/* Count a key's connections as those of clients without an enrolled key. Close
+ * those that find no place among them. */
+void proxy_demote_key(struct proxy *proxy, const struct key *key);
+/* Reset a connection a second later. */
+void proxy_dismiss(struct proxy *proxy, uint32_t id);
 bool proxy_is_connected(struct proxy *proxy, uint32_t id);
 /* Report that the bus has received so many bytes of this client from libzmq. */
 void proxy_add_received(struct proxy *proxy, uint32_t id, size_t bytes);

@@ -102,21 +102,47 @@ static void count_unread(struct proxy *proxy, struct client *client, size_t now)
 	client->unread = now;
 }
 
-static size_t *connections_of(struct proxy *proxy, const struct key *key)
+static struct connections *count_more(
+	struct key_map *map, const struct key *key)
 {
-	return key_map_at(&proxy->connections, key->bytes, sizeof(size_t));
+	struct connections *own = key_map_at(map, key->bytes, sizeof(*own));
+
+	own->count++;
+	return own;
+}
+
+static void count_less(struct key_map *map, const struct key *key)
+{
+	struct connections *own = key_map_find(map, key->bytes);
+
+	if (--own->count == 0)
+		key_map_remove(map, key->bytes);
+}
+
+static void leave_standing(struct proxy *proxy, struct client *client)
+{
+	count_unread(proxy, client, 0);
+	list_remove(&proxy->lists[client->standing], client);
+	if (client->standing != ENROLLED)
+		return;
+	LIST_REMOVE(client, key_link);
+	count_less(&proxy->keys, &client->share.key);
+	count_less(&proxy->parties, &client->share.party);
 }
 
 void client_set_standing(
 	struct proxy *proxy, struct client *client, enum standing standing)
 {
-	count_unread(proxy, client, 0);
-	list_remove(&proxy->lists[client->standing], client);
+	leave_standing(proxy, client);
 	client->standing = standing;
 	list_add(&proxy->lists[standing], client);
 	count_unread(proxy, client, client->out.used);
-	if (standing == ENROLLED)
-		++*connections_of(proxy, &client->key);
+	if (standing != ENROLLED)
+		return;
+
+	struct connections *own = count_more(&proxy->keys, &client->share.key);
+	LIST_INSERT_HEAD(&own->clients, client, key_link);
+	count_more(&proxy->parties, &client->share.party);
 }
 
 static void set_held(struct proxy *proxy, struct client *client, bool is_held)
@@ -188,11 +214,8 @@ void client_close(struct proxy *proxy, struct client *client)
 	flow_free(&client->in);
 	flow_free(&client->out);
 
-	count_unread(proxy, client, 0);
 	set_held(proxy, client, false);
-	if (client->standing == ENROLLED)
-		--*connections_of(proxy, &client->key);
-	list_remove(&proxy->lists[client->standing], client);
+	leave_standing(proxy, client);
 	list_add(&proxy->free, client);
 	client->id = 0;
 	proxy->count--;

@@ -38,7 +38,8 @@ struct client {
 	bool is_held;
 	size_t unread; /* its part of the proxy's sums of unread bytes */
 	enum standing standing;
-	struct key key;      /* the client's key, if it is ENROLLED */
+	struct share share;          /* if it is ENROLLED */
+	LIST_ENTRY(client) key_link; /* likewise */
 	int fds[2];          /* sockets to client and libzmq; -1: closed */
 	uint32_t watched[2]; /* epoll events of each fd */
 	struct flow in, out; /* buffers: to libzmq, and to the client */
@@ -53,6 +54,12 @@ struct client {
 	unsigned unused_topics; /* subscriptions to unpublished topics */
 	unsigned stalled_ticks; /* ticks while paused, without a message */
 	bool paused;            /* reading stopped: too many bytes wait */
+};
+
+/* The ENROLLED clients of a key, or only their number for a party. */
+struct connections {
+	LIST_HEAD(, client) clients;
+	size_t count;
 };
 
 struct client_list {
@@ -93,7 +100,8 @@ struct proxy {
 	struct client_list lists[STANDINGS], free;
 	/* Clients whose window is full, until the bus receives their bytes. */
 	TAILQ_HEAD(, client) held;
-	struct key_map connections;    /* a size_t for each enrolled key */
+	struct key_map keys,
+		parties; /* struct connections, unless it has none */
 	size_t unread, unread_unknown; /* bytes that clients have not read */
 	struct listener listeners[PROXY_LISTENERS_MAX];
 	struct client clients[PROXY_CLIENTS_MAX];
@@ -111,7 +119,7 @@ struct client *client_find(struct proxy *proxy, uint32_t id);
 struct tally *client_tally(struct proxy *proxy, const struct client *client);
 /* Return a slot for a new client, which is WAITING and has its id. */
 struct client *client_new(struct proxy *proxy);
-/* Move a client to another list. Set `key` before, if it becomes ENROLLED. */
+/* Move a client to another list. Set `share` before, if it becomes ENROLLED. */
 void client_set_standing(
 	struct proxy *proxy, struct client *client, enum standing standing);
 /* Handle epoll events of one of the client's two connections. */

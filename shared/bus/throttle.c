@@ -8,12 +8,17 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/queue.h>
+#include <sys/random.h>
 
 #include "base/check.h"
 #include "base/token_bucket.h"
 #include "bus/key_map.h"
 
-enum { UNKNOWN_CLIENTS = 0, THROTTLE_ACCOUNTS_MAX = 1 + BUS_KEYS_MAX };
+enum { UNKNOWN_CLIENTS = 0, THROTTLE_ACCOUNTS_MAX = 1 + BUS_PARTIES_MAX };
+/* Keys come and go, so they are hashed to their buckets (McKenney, "Stochastic
+ * fairness queueing", 1990). A key that collides with a flooding one still gets
+ * its connection's turns. */
+enum { KEY_BUCKET_BITS = 16 };
 
 static const struct token_rate UNKNOWN_RATE = {
 	.tokens = THROTTLE_UNKNOWN_PERCENT,
@@ -26,6 +31,19 @@ static const struct token_rate KEY_RATE = {
 	.burst = THROTTLE_KEY_BURST * 100 / THROTTLE_KEY_PERCENT,
 };
 
+static const struct token_rate RESERVE_RATE = {
+	.tokens = THROTTLE_KEY_PERCENT,
+	.period = 100,
+	.burst = (THROTTLE_KEY_BURST + THROTTLE_RESERVE) * 100 /
+		 THROTTLE_KEY_PERCENT,
+};
+static const struct token_rate MODEST_RATE = {
+	.tokens = THROTTLE_MODEST_PERCENT,
+	.period = 100,
+	.burst = THROTTLE_MODEST_BURST * 100 / THROTTLE_MODEST_PERCENT,
+	.wait_max = 10000000,
+};
+
 struct client_queue {
 	uint32_t id; /* the connection's id */
 	struct queued_request *first, *last;
@@ -33,9 +51,11 @@ struct client_queue {
 };
 
 struct throttle {
-	struct key_map accounts; /* the number of each key's account */
+	struct key_map accounts; /* the number of each party's account */
 	struct token_bucket buckets[THROTTLE_ACCOUNTS_MAX];
 	uint64_t paused_until[THROTTLE_ACCOUNTS_MAX]; /* us */
+	struct token_bucket key_buckets[1 << KEY_BUCKET_BITS];
+	uint64_t secret; /* so that nobody can choose a key that collides */
 	struct client_queue clients[PROXY_CLIENTS_MAX];
 	TAILQ_HEAD(, client_queue) waiting; /* the next turn first */
 };
@@ -44,6 +64,7 @@ struct throttle *throttle_new(void)
 {
 	struct throttle *throttle = calloc(1, sizeof(*throttle));
 	CHECK(throttle != NULL);
+	CHECK(getentropy(&throttle->secret, sizeof(throttle->secret)) == 0);
 	TAILQ_INIT(&throttle->waiting);
 	return throttle;
 }
@@ -74,50 +95,80 @@ void throttle_free(struct throttle **throttle)
 	free(freed);
 }
 
-size_t throttle_account(struct throttle *throttle, const struct key *key)
+struct throttle_account throttle_account(
+	struct throttle *throttle, const struct share *share)
 {
-	if (key == NULL)
-		return UNKNOWN_CLIENTS;
+	uint64_t word;
 
-	size_t *account =
-		key_map_at(&throttle->accounts, key->bytes, sizeof(*account));
-	if (*account == 0)
-		*account = throttle->accounts.count;
-	CHECK(*account < THROTTLE_ACCOUNTS_MAX); /* the bus has no more keys */
-	return *account;
+	if (share == NULL)
+		return (struct throttle_account){.party = UNKNOWN_CLIENTS};
+
+	uint32_t *party = key_map_at(
+		&throttle->accounts, share->party.bytes, sizeof(*party));
+	if (*party == 0)
+		*party = (uint32_t)throttle->accounts.count;
+	CHECK(*party < THROTTLE_ACCOUNTS_MAX); /* see bus_put_key */
+
+	memcpy(&word, share->key.bytes, sizeof(word));
+	word *= throttle->secret | 1;
+	return (struct throttle_account){
+		.party = *party,
+		.key = (uint32_t)(word >> (64 - KEY_BUCKET_BITS)),
+	};
 }
 
-static const struct token_rate *rate_of(size_t account)
+static const struct token_rate *rate_of(struct throttle_account account)
 {
-	return account == UNKNOWN_CLIENTS ? &UNKNOWN_RATE : &KEY_RATE;
+	return account.party == UNKNOWN_CLIENTS ? &UNKNOWN_RATE : &KEY_RATE;
 }
 
-/* Return the time from which an account is neither throttled nor paused. */
-static uint64_t ready_at(const struct throttle *throttle, size_t account)
+static uint64_t later(uint64_t a, uint64_t b)
 {
-	uint64_t refilled_at = token_bucket_ready_at(
-		&throttle->buckets[account], rate_of(account));
-	uint64_t paused_until = throttle->paused_until[account];
-
-	return refilled_at > paused_until ? refilled_at : paused_until;
+	return a > b ? a : b;
 }
 
-void throttle_charge(struct throttle *throttle, size_t account,
+/* Return the time from which a party is neither throttled nor paused, or a
+ * modest key may use the reserve. */
+static uint64_t ready_at(
+	const struct throttle *throttle, struct throttle_account account)
+{
+	const struct token_bucket *party = &throttle->buckets[account.party];
+	uint64_t at = later(token_bucket_ready_at(party, rate_of(account)),
+		throttle->paused_until[account.party]);
+
+	if (account.party == UNKNOWN_CLIENTS)
+		return at;
+
+	uint64_t modest_at = later(token_bucket_ready_at(party, &RESERVE_RATE),
+		token_bucket_ready_at(
+			&throttle->key_buckets[account.key], &MODEST_RATE));
+	return modest_at < at ? modest_at : at;
+}
+
+void throttle_charge(struct throttle *throttle, struct throttle_account account,
 	uint64_t cost_us, uint64_t now_us)
 {
-	token_bucket_charge(
-		&throttle->buckets[account], rate_of(account), cost_us, now_us);
+	token_bucket_charge(&throttle->buckets[account.party], rate_of(account),
+		cost_us, now_us);
+	if (account.party != UNKNOWN_CLIENTS)
+		token_bucket_charge(&throttle->key_buckets[account.key],
+			&MODEST_RATE, cost_us, now_us);
 }
 
-void throttle_pause(struct throttle *throttle, size_t account, uint64_t now_us)
+/* A request that is served during a pause does not prolong it. */
+void throttle_pause(struct throttle *throttle, struct throttle_account account,
+	uint64_t now_us)
 {
-	if (token_bucket_is_throttled(
-		    &throttle->buckets[account], rate_of(account), now_us))
-		throttle->paused_until[account] = now_us + THROTTLE_PAUSE;
+	uint64_t *until = &throttle->paused_until[account.party];
+
+	if (*until <= now_us &&
+		token_bucket_is_throttled(&throttle->buckets[account.party],
+			rate_of(account), now_us))
+		*until = now_us + THROTTLE_PAUSE;
 }
 
 bool throttle_is_due(const struct throttle *throttle, uint32_t id,
-	size_t account, uint64_t now_us)
+	struct throttle_account account, uint64_t now_us)
 {
 	const struct client_queue *client =
 		&throttle->clients[proxy_client_index(id)];
@@ -126,8 +177,9 @@ bool throttle_is_due(const struct throttle *throttle, uint32_t id,
 	       (client->first == NULL || client->id != id);
 }
 
-void throttle_put(struct throttle *throttle, uint32_t id, size_t account,
-	size_t wire_bytes, zmq_msg_t *parts, size_t count)
+void throttle_put(struct throttle *throttle, uint32_t id,
+	struct throttle_account account, size_t wire_bytes, zmq_msg_t *parts,
+	size_t count)
 {
 	struct client_queue *client =
 		&throttle->clients[proxy_client_index(id)];

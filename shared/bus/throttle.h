@@ -1,10 +1,13 @@
 /* bus/throttle.h -- choose which request is served next, so that no client
  * uses up a server's time.
  *
- * Each enrolled key may use a share of the serving thread's time. All clients
+ * Each party may use a share of the serving thread's time. All clients
  * without an enrolled key have one small share together. A client that has used
  * more must wait. Its requests are queued here, one queue for each connection,
  * and still count for the limits in proxy.h.
+ *
+ * A modest key does not wait for its party's other keys: it may overdraw the
+ * party's account by a reserve, which the others then wait for.
  */
 #ifndef PERCH_BUS_THROTTLE_H
 #define PERCH_BUS_THROTTLE_H
@@ -21,6 +24,10 @@ enum {
 	THROTTLE_UNKNOWN_BURST = 20000,
 	THROTTLE_KEY_PERCENT = 25,
 	THROTTLE_KEY_BURST = 50000,
+	/* A key is modest while it uses less than this. */
+	THROTTLE_MODEST_PERCENT = 3,
+	THROTTLE_MODEST_BURST = 10000,
+	THROTTLE_RESERVE = 200000, /* more than any one request costs */
 	/* If a client has used up its share with transactions, it waits for so
 	 * many microseconds. So they come together, and the nodes have time for
 	 * others in between. */
@@ -32,10 +39,16 @@ enum {
 
 struct throttle;
 
+/* The numbers of the two token buckets that a client's requests are charged to.
+ */
+struct throttle_account {
+	uint32_t party, key;
+};
+
 /* A waiting message with its parts as libzmq returned them, the route first. */
 struct queued_request {
 	struct queued_request *next;
-	size_t account;
+	struct throttle_account account;
 	size_t wire_bytes; /* encrypted size in bytes */
 	size_t count;
 	zmq_msg_t parts[];
@@ -44,22 +57,25 @@ struct queued_request {
 struct throttle *throttle_new(void);
 void throttle_free(struct throttle **throttle);
 
-/* Return the number of the account that is charged for a client's requests. All
- * clients without an enrolled key (`key` NULL) share one account. */
-size_t throttle_account(struct throttle *throttle, const struct key *key);
-void throttle_charge(struct throttle *throttle, size_t account,
+/* Return the account that is charged for a client's requests. All clients
+ * without an enrolled key (`share` NULL) have one account. */
+struct throttle_account throttle_account(
+	struct throttle *throttle, const struct share *share);
+void throttle_charge(struct throttle *throttle, struct throttle_account account,
 	uint64_t cost_us, uint64_t now_us);
 /* If this account has used up its share, let its clients wait for
  * THROTTLE_PAUSE.
  */
-void throttle_pause(struct throttle *throttle, size_t account, uint64_t now_us);
+void throttle_pause(struct throttle *throttle, struct throttle_account account,
+	uint64_t now_us);
 /* True if a new request can be served now: no earlier request of its connection
  * waits, and its client has not used up its share of time. */
 bool throttle_is_due(const struct throttle *throttle, uint32_t id,
-	size_t account, uint64_t now_us);
+	struct throttle_account account, uint64_t now_us);
 /* Queue a request. This takes ownership of the parts. */
-void throttle_put(struct throttle *throttle, uint32_t id, size_t account,
-	size_t wire_bytes, zmq_msg_t *parts, size_t count);
+void throttle_put(struct throttle *throttle, uint32_t id,
+	struct throttle_account account, size_t wire_bytes, zmq_msg_t *parts,
+	size_t count);
 /* Return the next waiting request whose client may use the server's time again,
  * or NULL. Connections take turns. The caller owns the parts and frees the
  * request. Requests of closed connections are dropped. */

@@ -65,7 +65,7 @@ static bool read_address(struct ip *out, struct view text)
 /* Register an admitted client with the proxy in proxy.h, or, if it is a node,
  * its address. Errors: see proxy_admit. */
 static enum err register_client(const struct zap_policy *policy,
-	enum bus_kind kind, struct view address, const struct key *key)
+	enum bus_kind kind, struct view address, const struct share *share)
 {
 	char text[INET_ADDRSTRLEN] = "";
 	struct ip ip;
@@ -73,11 +73,11 @@ static enum err register_client(const struct zap_policy *policy,
 	if (address.size < sizeof(text))
 		memcpy(text, address.data, address.size);
 	if (kind != BUS_PEER_SERVER && policy->proxy != NULL)
-		return proxy_admit(policy->proxy, proxy_client_id(text), key);
-	if (kind == BUS_PEER_SERVER && policy->limiter != NULL && key != NULL &&
-		read_address(&ip, address))
+		return proxy_admit(policy->proxy, proxy_client_id(text), share);
+	if (kind == BUS_PEER_SERVER && policy->limiter != NULL &&
+		share != NULL && read_address(&ip, address))
 		handshake_limiter_let_in(
-			policy->limiter, ip, key, clock_monotonic());
+			policy->limiter, ip, &share->party, clock_monotonic());
 	return ERR_OK;
 }
 
@@ -111,20 +111,26 @@ void zap_decide(struct zap_answer *out, const struct view *frames, size_t count,
 	if (out->text != NULL)
 		return;
 
-	const struct key *key = key_table_find(policy->keys, frames[6].data);
-	bool admitted = key != NULL;
-	if (policy->admits != NULL)
-		admitted = policy->admits(policy->context, kind, key);
+	const struct bus_key *key =
+		key_table_find(policy->keys, frames[6].data);
+	const struct share *share =
+		key != NULL && key->is_valid ? &key->share : NULL;
+	bool admitted = share != NULL;
+	if (key != NULL && !key->is_valid && kind == BUS_REQUEST_SERVER)
+		admitted = true; /* the service says why it refuses the key */
+	else if (policy->admits != NULL)
+		admitted = policy->admits(policy->context, kind,
+			share == NULL ? NULL : &share->key);
 	if (!admitted) {
 		out->text = "key";
 		return;
 	}
-	enum err err = register_client(policy, kind, frames[3], key);
+	enum err err = register_client(policy, kind, frames[3], share);
 	if (err != ERR_OK) {
 		out->status = err == ERR_NOT_FOUND ? "400" : "300";
 		out->text = err == ERR_NOT_FOUND ? "proxy"
 			    : err == ERR_BUSY    ? "full"
-			    : key == NULL        ? "places"
+			    : share == NULL      ? "places"
 						 : "connections";
 		return;
 	}
@@ -133,17 +139,13 @@ void zap_decide(struct zap_answer *out, const struct view *frames, size_t count,
 	hex_encode(out->user, frames[6]);
 }
 
-bool zap_sender(
-	struct key *out, const char *user, const struct key_table *enrolled)
+const struct bus_key *zap_sender(const char *user, const struct key_table *keys)
 {
 	uint8_t curve[KEY_SIZE];
 
-	if (hex_decode(curve, KEY_SIZE, user) != ERR_OK)
-		return false;
-	const struct key *key = key_table_find(enrolled, curve);
-	if (key != NULL)
-		*out = *key;
-	return key != NULL;
+	return hex_decode(curve, KEY_SIZE, user) == ERR_OK
+		       ? key_table_find(keys, curve)
+		       : NULL;
 }
 
 /* Read one request into frames, and drop surplus frames. Return how many it

@@ -48,10 +48,10 @@ const char *zap_domain(enum bus_kind kind);
 void zap_decide(struct zap_answer *out, const struct view *frames, size_t count,
 	const struct zap_policy *policy);
 
-/* Get the client's Ed25519 key from its User-Id. Return false if the key is not
- * enrolled. A key that was added after the handshake is found, too. */
-bool zap_sender(
-	struct key *out, const char *user, const struct key_table *enrolled);
+/* Get the client's key from its User-Id, or NULL if the table lacks it. A key
+ * that was added after the handshake is found, too. */
+const struct bus_key *zap_sender(
+	const char *user, const struct key_table *keys);
 
 /* Answer requests that wait on the handler's socket, up to a limit. Return true
  * if more may wait. */

@@ -10,6 +10,7 @@
 #ifndef PERCH_CONTRACT_KEYS_H
 #define PERCH_CONTRACT_KEYS_H
 
+#include "base/share.h"
 #include "contract/state.h"
 
 enum {
@@ -26,6 +27,18 @@ bool state_key(const struct state *state, const struct key *key,
 /* True if a key with this role and end may sign at `now`. An idle ledger makes
  * no block, so a server passes its clock, unless the state's time is later. */
 bool key_record_is_valid(const struct record_key *record, time_ms now);
+
+/* Return the share that a key uses: that of the party which has or had it. Any
+ * other key is a party by itself. */
+struct share state_share(const struct state *state, const struct key *key);
+/* Return `party` of the shares of a party's keys. */
+struct key share_party(uint32_t party);
+
+/* Return the version of the keys of a group of parties: those whose number %
+ * KEY_GROUPS is `group`. While it is the same, they have the same keys, also
+ * after reverted blocks and after a snapshot was loaded. 0: there are none. */
+enum { KEY_GROUPS = 256 };
+uint32_t state_keys_version(const struct state *state, uint32_t group);
 
 /* Write a party's profile, the number of its calendar, and its other keys. */
 void state_account(

@@ -174,11 +174,6 @@ bool state_reservation_next(const struct state *state, uint32_t *cursor,
  * which `out` has, or that of a valid device (keys.h). */
 bool state_party(const struct state *state, const struct key *key,
 	struct record_party *out);
-/* Return a number that grows when a key is added, changed or removed, and when
- * a snapshot is loaded. Then a caller must renew its copy of the keys.
- * Reverting a block does not lower the number, or two different sets of keys
- * could have the same one. */
-uint32_t state_keys_version(const struct state *state);
 uint32_t state_party_count(const struct state *state);
 /* Parties are numbered in order of registration: [0, state_party_count). */
 struct key state_party_key(const struct state *state, uint32_t number);

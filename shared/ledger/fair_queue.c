@@ -3,17 +3,20 @@
 
 #include "base/check.h"
 
-struct waiting_party {
+/* A party or a key that has items. */
+struct sender {
 	struct key key;
-	struct fair_queue_use use;
+	uint32_t items;
+	size_t bytes;
 	uint64_t next_turn;
+	uint64_t early_turn; /* a party's next one for a modest key */
 };
 
 struct turn_item {
 	uint64_t turn;
 	size_t bytes;
 	uint32_t before, next; /* neighbours in its turn, or TABLE_NONE */
-	uint32_t party;        /* its index in queue.parties */
+	uint32_t party, key;   /* their indexes in the queue's tables */
 };
 
 struct turn_list {
@@ -29,15 +32,24 @@ struct fair_queue {
 	uint64_t turn, end;
 	struct turn_list *lists;
 	struct turn_item *items;
-	struct table *parties; /* those with items */
+	struct table *parties, *keys; /* struct sender */
 };
 
 size_t fair_queue_bytes(uint32_t max)
 {
 	/* Each part may need up to 63 bytes to be aligned. */
-	return sizeof(struct fair_queue) + sizeof(struct table) +
+	return sizeof(struct fair_queue) + 2 * sizeof(struct table) +
 	       max * sizeof(struct turn_list) + max * sizeof(struct turn_item) +
-	       table_bytes(sizeof(struct waiting_party), max) + 4 * 64;
+	       2 * table_bytes(sizeof(struct sender), max) + 6 * 64;
+}
+
+static struct table *new_senders(struct arena *arena, uint32_t max)
+{
+	struct table *table = arena_take(arena, sizeof(*table));
+
+	table_init(
+		table, arena, sizeof(struct key), sizeof(struct sender), max);
+	return table;
 }
 
 struct fair_queue *fair_queue_init(void *memory, uint32_t max)
@@ -52,9 +64,8 @@ struct fair_queue *fair_queue_init(void *memory, uint32_t max)
 	queue->items = arena_take(arena, max * sizeof(struct turn_item));
 	for (uint32_t i = 0; i < max; i++)
 		queue->lists[i].first = queue->lists[i].last = TABLE_NONE;
-	queue->parties = arena_take(arena, sizeof(struct table));
-	table_init(queue->parties, arena, sizeof(struct key),
-		sizeof(struct waiting_party), max);
+	queue->parties = new_senders(arena, max);
+	queue->keys = new_senders(arena, max);
 	return queue;
 }
 
@@ -63,38 +74,70 @@ static struct turn_list *list_of(const struct fair_queue *queue, uint64_t turn)
 	return &queue->lists[turn % queue->max];
 }
 
-static uint64_t take_turn(
-	const struct fair_queue *queue, struct waiting_party *party)
+static uint64_t later(uint64_t a, uint64_t b)
 {
-	uint64_t turn = party->next_turn;
+	return a > b ? a : b;
+}
 
-	if (turn < queue->turn)
-		turn = queue->turn;
+static uint64_t take_turn(const struct fair_queue *queue, struct sender *party,
+	struct sender *key)
+{
 	/* An item can stay for long while others of its party come and go. */
-	if (turn > queue->turn + queue->max - 1)
-		turn = queue->turn + queue->max - 1;
-	party->next_turn = turn + 1;
+	uint64_t last = queue->turn + queue->max - 1;
+	uint64_t turn = later(party->next_turn, queue->turn);
+
+	party->next_turn = (turn < last ? turn : last) + 1;
+	if (key->items < SHARE_MODEST_ITEMS) {
+		turn = later(party->early_turn, queue->turn);
+		party->early_turn = (turn < last ? turn : last) + 1;
+	}
+
+	turn = later(turn, key->next_turn);
+	if (turn > last)
+		turn = last;
+	key->next_turn = turn + 1;
 	return turn;
 }
 
-void fair_queue_add(struct fair_queue *queue, const struct key *party,
+static uint32_t find_or_put(struct table *senders, const struct key *key)
+{
+	uint32_t index = table_find(senders, key);
+
+	return index == TABLE_NONE ? table_put(senders, key) : index;
+}
+
+static void count_more(struct sender *sender, size_t bytes)
+{
+	sender->items++;
+	sender->bytes += bytes;
+}
+
+static void count_less(struct table *senders, uint32_t index, size_t bytes)
+{
+	struct sender *sender = table_at(senders, index);
+
+	sender->bytes -= bytes;
+	if (--sender->items == 0)
+		table_remove(senders, index);
+}
+
+void fair_queue_add(struct fair_queue *queue, const struct share *share,
 	uint32_t item, size_t bytes)
 {
-	uint32_t index = table_find(queue->parties, party);
-
 	CHECK(item < queue->max && queue->count < queue->max);
-	if (index == TABLE_NONE)
-		index = table_put(queue->parties, party);
-	struct waiting_party *of = table_at(queue->parties, index);
 	struct turn_item *self = &queue->items[item];
 	*self = (struct turn_item){
-		.turn = take_turn(queue, of),
 		.bytes = bytes,
 		.next = TABLE_NONE,
-		.party = index,
+		.party = find_or_put(queue->parties, &share->party),
+		.key = find_or_put(queue->keys, &share->key),
 	};
-	of->use.items++;
-	of->use.bytes += bytes;
+
+	struct sender *party = table_at(queue->parties, self->party);
+	struct sender *key = table_at(queue->keys, self->key);
+	self->turn = take_turn(queue, party, key);
+	count_more(party, bytes);
+	count_more(key, bytes);
 	queue->count++;
 	if (queue->end <= self->turn)
 		queue->end = self->turn + 1;
@@ -110,7 +153,6 @@ void fair_queue_remove(struct fair_queue *queue, uint32_t item)
 {
 	const struct turn_item *self = &queue->items[item];
 	struct turn_list *list = list_of(queue, self->turn);
-	struct waiting_party *of = table_at(queue->parties, self->party);
 
 	*(self->before == TABLE_NONE ? &list->first
 				     : &queue->items[self->before].next) =
@@ -118,25 +160,35 @@ void fair_queue_remove(struct fair_queue *queue, uint32_t item)
 	*(self->next == TABLE_NONE ? &list->last
 				   : &queue->items[self->next].before) =
 		self->before;
-	of->use.items--;
-	of->use.bytes -= self->bytes;
-	if (of->use.items == 0)
-		table_remove(queue->parties, self->party);
+	count_less(queue->parties, self->party, self->bytes);
+	count_less(queue->keys, self->key, self->bytes);
 	queue->count--;
 	while (queue->count > 0 &&
 		list_of(queue, queue->turn)->first == TABLE_NONE)
 		queue->turn++;
 }
 
-struct fair_queue_use fair_queue_used_by(
-	const struct fair_queue *queue, const struct key *party)
+static struct sender sender_of(
+	const struct table *senders, const struct key *key)
 {
-	uint32_t index = table_find(queue->parties, party);
+	uint32_t index = table_find(senders, key);
 
-	if (index == TABLE_NONE)
-		return (struct fair_queue_use){0};
-	const struct waiting_party *of = table_at(queue->parties, index);
-	return of->use;
+	return index == TABLE_NONE ? (struct sender){.items = 0}
+				   : *(struct sender *)table_at(senders, index);
+}
+
+struct fair_queue_use fair_queue_used_by(
+	const struct fair_queue *queue, const struct share *share)
+{
+	struct sender all = sender_of(queue->parties, &share->party);
+	struct sender own = sender_of(queue->keys, &share->key);
+
+	return (struct fair_queue_use){
+		.items = (uint32_t)share_counted(
+			all.items, own.items, own.items),
+		.bytes = share_counted(all.bytes, own.bytes, own.items),
+		.is_modest = own.items < SHARE_MODEST_ITEMS,
+	};
 }
 
 struct fair_queue_walk fair_queue_first(const struct fair_queue *queue)

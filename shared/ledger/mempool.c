@@ -135,7 +135,8 @@ static bool has_reset(const struct tx_view *tx)
 	return false;
 }
 
-enum err mempool_put(struct mempool *pool, const struct tx_view *tx, bool local)
+enum err mempool_put(struct mempool *pool, const struct tx_view *tx,
+	const struct key *party, bool local)
 {
 	const struct tx *body = &tx->body;
 	struct mempool_entry *entry = find(pool, &body->wallet, &body->id);
@@ -170,7 +171,8 @@ enum err mempool_put(struct mempool *pool, const struct tx_view *tx, bool local)
 		.is_emergency = tx_is_emergency(tx),
 		.has_reset = has_reset(tx),
 	};
-	fair_queue_add(pool->order, &body->wallet, index, tx->bytes.size);
+	fair_queue_add(pool->order, &(struct share){*party, body->wallet},
+		index, tx->bytes.size);
 	pool->queue[pool->end++] = (struct mempool_slot){
 		.sequence = pool->sequence++,
 		.entry = index,
@@ -284,9 +286,9 @@ bool mempool_next(
 }
 
 struct fair_queue_use mempool_used_by(
-	const struct mempool *pool, const struct key *wallet)
+	const struct mempool *pool, const struct share *share)
 {
-	return fair_queue_used_by(pool->order, wallet);
+	return fair_queue_used_by(pool->order, share);
 }
 
 struct fair_queue_walk mempool_walk_first(const struct mempool *pool)

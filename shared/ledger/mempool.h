@@ -1,7 +1,7 @@
 /* ledger/mempool.h -- transactions that wait for a block.
  *
  * The number of transactions and their bytes are limited, and a full pool
- * refuses new ones. Wallets take turns: one that sends thousands at once does
+ * refuses new ones. Parties take turns: one that sends thousands at once does
  * not delay the others. The pool works in the caller's memory and reads no
  * clock.
  */
@@ -24,9 +24,9 @@ struct mempool *mempool_init(void *memory, uint32_t txs_max, size_t bytes_max);
 /* Copy a verified transaction into the pool. ERR_EXISTS: (wallet, id) is here
  * with the same content; ERR_REPLAY: with other content; ERR_BUSY: the pool is
  * full. `local`: this node must forward the transaction to the leader. It is
- * stored even with ERR_EXISTS. */
-MUST_CHECK enum err mempool_put(
-	struct mempool *pool, const struct tx_view *tx, bool local);
+ * stored even with ERR_EXISTS. `party`: that of the wallet's share. */
+MUST_CHECK enum err mempool_put(struct mempool *pool, const struct tx_view *tx,
+	const struct key *party, bool local);
 
 /* True if transaction (wallet, id) waits here. Set `tx_hash` to its hash. */
 bool mempool_find(const struct mempool *pool, const struct key *wallet,
@@ -41,9 +41,9 @@ void mempool_remove(
 
 uint32_t mempool_count(const struct mempool *pool);
 size_t mempool_bytes_used(const struct mempool *pool);
-/* Return how much of the pool a wallet's transactions take. */
+/* Return how much of the pool counts against a wallet. */
 struct fair_queue_use mempool_used_by(
-	const struct mempool *pool, const struct key *wallet);
+	const struct mempool *pool, const struct share *share);
 
 /* Walk over the pool in order of arrival. `cursor` starts at 0, and stays valid
  * when transactions are added or removed. mempool_next returns false at the
@@ -62,7 +62,7 @@ bool mempool_next(
 	const struct mempool *pool, uint64_t *cursor, struct mempool_item *out);
 
 /* Walk over the pool in turns, as fair_queue_next does: the first transaction
- * of each wallet, then the second of each, and so on. */
+ * of each party, then the second of each, and so on. */
 struct fair_queue_walk mempool_walk_first(const struct mempool *pool);
 bool mempool_walk_next(const struct mempool *pool, struct fair_queue_walk *walk,
 	struct mempool_item *out);

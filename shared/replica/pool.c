@@ -1,6 +1,7 @@
 /* replica/pool.c -- the way of a transaction until it is in a block. */
 #include "replica/pool.h"
 
+#include "contract/keys.h"
 #include "ledger/signed_batch.h"
 #include "replica/replica_state.h"
 
@@ -78,6 +79,27 @@ void pool_resend_soon(struct replica *replica)
 	replica->pool.forward_at = 0;
 }
 
+/* True if a wallet may send, also in a block with the time `at`. */
+static bool may_send_at(
+	const struct replica *replica, const struct key *wallet, time_ms at)
+{
+	const struct state *state = replica->ledger.state;
+	struct record_key record;
+	uint32_t party;
+
+	if (!state_key(state, wallet, &party, &record))
+		return state_may_send(state, wallet);
+	return key_record_is_valid(&record, state_time(state)) &&
+	       key_record_is_valid(&record, at);
+}
+
+/* Return a time that all next blocks have reached, as this node's clock says.
+ */
+static time_ms trusted_wall(const struct replica *replica)
+{
+	return replica->tick.clock_unconfirmed ? 0 : replica->tick.wall;
+}
+
 /* True if no next block can have this transaction. If the authority has
  * corrected the ledger's time, those that were signed before are valid too far
  * ahead. */
@@ -89,6 +111,7 @@ static bool has_no_effect(
 	time_ms latest = now > replica->tick.wall ? now : replica->tick.wall;
 	return item->valid_until <= now ||
 	       item->valid_until > latest + 2 * TX_VALID_MS_MAX ||
+	       !may_send_at(replica, &item->wallet, trusted_wall(replica)) ||
 	       state_executed_tx(replica->ledger.state, &item->wallet,
 		       &item->id, &executed);
 }
@@ -126,7 +149,9 @@ void pool_sweep(struct replica *replica, struct replica_effects *out)
 
 enum err pool_add(struct replica *replica, const struct tx_view *tx, bool local)
 {
-	enum err err = mempool_put(replica->pool.txs, tx, local);
+	struct share share =
+		state_share(replica->ledger.state, &tx->body.wallet);
+	enum err err = mempool_put(replica->pool.txs, tx, &share.party, local);
 
 	replica->pool.txs_added += err == ERR_OK;
 	replica->pool.batched_added += err == ERR_OK && tx->path.size > 0;
@@ -134,24 +159,26 @@ enum err pool_add(struct replica *replica, const struct tx_view *tx, bool local)
 }
 
 /* True if the mempool has no room for a new transaction of this wallet. A
- * wallet may use as much as is still free, so that one alone fills half of the
+ * party may use as much as is still free, so that one alone fills half of the
  * pool, and there is always room for another one (Choudhury and Hahne, "Dynamic
  * queue length thresholds", 1998). Room that is reserved for the transactions
  * of reverted blocks does not count.
  *
- * The transactions of a wallet that causes much work leave the pool slowly, so
- * this node takes only a few of them from its clients (`local`). */
+ * The transactions of a party that causes much work leave the pool slowly, so
+ * this node takes only a few of them from its clients (`local`), and those of
+ * its modest keys. */
 static bool is_full(
 	const struct replica *replica, const struct tx_view *tx, bool local)
 {
 	const struct replica_limits *limits = &replica->config.limits;
 	const struct mempool *pool = replica->pool.txs;
 	const struct key *wallet = &tx->body.wallet;
-	struct fair_queue_use own = mempool_used_by(pool, wallet);
+	struct share share = state_share(replica->ledger.state, wallet);
+	struct fair_queue_use own = mempool_used_by(pool, &share);
 	struct hash unused;
 	if (mempool_find(pool, wallet, &tx->body.id, &unused))
 		return false;
-	if (local && own.items >= HEAVY_WAITING_MAX &&
+	if (local && !own.is_modest && own.items >= HEAVY_WAITING_MAX &&
 		work_is_heavy(&replica->pool.shares, replica->ledger.state,
 			wallet, tx_is_emergency(tx)))
 		return true;
@@ -184,7 +211,7 @@ enum err pool_submit(struct replica *replica, const struct tx_view *tx,
 				valid_until > latest + TX_VALID_MS_MAX)))
 		return ERR_EXPIRED;
 
-	if (!state_may_send(replica->ledger.state, &tx->body.wallet))
+	if (!may_send_at(replica, &tx->body.wallet, trusted_wall(replica)))
 		return ERR_ROLE;
 	/* Refuse hidden characters here and not when a block is executed,
 	 * because every release must execute a block in the same way. */
@@ -324,13 +351,16 @@ static bool waits_for_time(
 }
 
 /* True if the next block may leave this transaction out. The leader's clock may
- * be ahead, so perhaps the transaction is already expired for the leader. Or
- * the wallet has used its share of the executed transactions, or of work. */
+ * be ahead, so perhaps the transaction or its device has already ended for the
+ * leader. Or the party has used its share of the executed transactions, or of
+ * work. */
 static bool may_be_missing(
 	const struct replica *replica, const struct mempool_item *item)
 {
-	return item->valid_until <=
-		       replica->tick.wall + replica->config.skew_ms ||
+	time_ms latest = replica->tick.wall + replica->config.skew_ms;
+
+	return item->valid_until <= latest ||
+	       !may_send_at(replica, &item->wallet, latest) ||
 	       state_share_is_used(replica->ledger.state, &item->wallet, 0) ||
 	       work_is_heavy(&replica->pool.shares, replica->ledger.state,
 		       &item->wallet, item->is_emergency) ||

@@ -7,11 +7,11 @@
 #include "replica/replica.h"
 
 enum {
-	/* Maximum of transactions of one wallet in a leader's block. So the
+	/* Maximum of transactions of one party in a leader's block. So the
 	 * block stays small, and the others do not wait long for the next
 	 * one. */
 	BLOCK_WALLET_TXS_MAX = 64,
-	/* Maximum of waiting transactions of a wallet that causes much work
+	/* Maximum of waiting transactions of a party that causes much work
 	 * (work_is_heavy). */
 	HEAVY_WAITING_MAX = 16,
 };
@@ -47,7 +47,7 @@ void pool_forward(
 	struct replica *replica, struct view tx, struct replica_effects *out);
 /* Send the waiting transactions again with the next pool_sweep. */
 void pool_resend_soon(struct replica *replica);
-/* Drop waiting transactions that are expired or already in a block, and send
+/* Drop waiting transactions that no block can have any more, and send
  * the rest again from time to time. */
 void pool_sweep(struct replica *replica, struct replica_effects *out);
 /* Add a transaction without any check. Errors: those of mempool_put. */

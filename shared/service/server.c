@@ -143,6 +143,13 @@ void server_refuse(
 	server_refuse_because(server, origin, err, err_text(err));
 }
 
+void server_dismiss(
+	struct server *server, const struct origin *origin, const char *text)
+{
+	server_refuse_because(server, origin, ERR_ROLE, text);
+	bus_dismiss(server->socket, origin->client);
+}
+
 /* Refuse a request that a client has encoded wrongly, and say which byte is
  * wrong. */
 static void refuse_frame(struct server *server, const struct origin *origin,
@@ -298,6 +305,17 @@ static enum err serve_bundle(struct server *server,
 	return ERR_OK;
 }
 
+/* The service decides about a key that the bus has, but not as a valid one. */
+static enum err greet(struct server *server, const struct service *service,
+	struct query *query)
+{
+	enum err err = key_equal(&query->sender, &query->share.key)
+			       ? ERR_TYPE
+			       : service->serve(service->context, query);
+
+	return err == ERR_TYPE ? serve_hello(server, query) : err;
+}
+
 static void serve_message(struct server *server, const struct service *service,
 	const struct bus_message *message)
 {
@@ -310,8 +328,8 @@ static void serve_message(struct server *server, const struct service *service,
 	origin->route_size = message->route_size;
 	origin->client = message->client;
 	origin->is_bundled = false;
-	query.sender =
-		message->has_sender ? message->sender : (struct key){{0}};
+	query.sender = message->sender;
+	query.share = message->share;
 	memcpy(origin->request, message->frames[0].data,
 		sizeof(origin->request));
 
@@ -321,7 +339,7 @@ static void serve_message(struct server *server, const struct service *service,
 		query.type = envelope.type;
 		query.body = envelope.body;
 		if (query.type == MESSAGE_HELLO)
-			err = serve_hello(server, &query);
+			err = greet(server, service, &query);
 		else if (query.type == MESSAGE_BUNDLE)
 			err = serve_bundle(
 				server, service, &query, message->has_sender);

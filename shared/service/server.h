@@ -47,8 +47,9 @@ struct server {
 
 struct query {
 	struct origin origin;
-	struct key sender; /* the client's key; all zero: not enrolled */
-	uint64_t type;     /* enum message_type */
+	struct key sender;  /* the client's key; all zero: the bus lacks it */
+	struct share share; /* all zero: not enrolled, or no longer */
+	uint64_t type;      /* enum message_type */
 	/* Set by the service: microseconds that the request costs elsewhere. */
 	uint64_t cost_us;
 	struct view body;
@@ -95,7 +96,8 @@ MUST_CHECK enum err query_decode(struct query *query);
 
 /* Receive at most requests_max requests, and call serve for each valid one. If
  * serve returns an error, the request is refused. Return true if more requests
- * may be waiting. */
+ * may be waiting. serve also gets the `hello` of a key that is no longer valid:
+ * if it returns ERR_TYPE, the key is greeted like any other. */
 bool server_work(struct server *server, size_t requests_max,
 	enum err (*serve)(void *context, struct query *query), void *context);
 
@@ -117,6 +119,12 @@ void server_refuse_until(struct server *server, const struct origin *origin,
  */
 void server_refuse_because(struct server *server, const struct origin *origin,
 	enum err err, const char *text);
+
+/* Refuse a request because its sender may not use this server, and soon close
+ * the connection. The client then connects again, and its `hello` is refused:
+ * so it stops sending requests, or takes another key. */
+void server_dismiss(
+	struct server *server, const struct origin *origin, const char *text);
 
 /* Log which clients the bus has refused or disconnected, and why. */
 void server_log_refused(struct bus *bus);

@@ -8,13 +8,13 @@
 #include "base/hex.h"
 #include "ledger/mempool.h"
 
-enum err __real_mempool_put(
-	struct mempool *pool, const struct tx_view *tx, bool local);
-enum err __wrap_mempool_put(
-	struct mempool *pool, const struct tx_view *tx, bool local);
+enum err __real_mempool_put(struct mempool *pool, const struct tx_view *tx,
+	const struct key *party, bool local);
+enum err __wrap_mempool_put(struct mempool *pool, const struct tx_view *tx,
+	const struct key *party, bool local);
 
-enum err __wrap_mempool_put(
-	struct mempool *pool, const struct tx_view *tx, bool local)
+enum err __wrap_mempool_put(struct mempool *pool, const struct tx_view *tx,
+	const struct key *party, bool local)
 {
 	const char *victim = getenv("PERCH_VICTIM");
 	char wallet[2 * KEY_SIZE + 1];
@@ -22,5 +22,5 @@ enum err __wrap_mempool_put(
 	hex_encode(wallet, view_of(tx->body.wallet.bytes, KEY_SIZE));
 	return victim != NULL && strcmp(victim, wallet) == 0
 		       ? ERR_OK
-		       : __real_mempool_put(pool, tx, local);
+		       : __real_mempool_put(pool, tx, party, local);
 }

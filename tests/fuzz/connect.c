@@ -49,7 +49,7 @@ static void put_tx(struct mempool *pool, uint8_t number)
 		view_of(body, op_reserve_encode(body, sizeof(body), &op));
 	size_t size = tx_sign(bytes, &tx, &wallet, &genesis->network);
 	CHECK(tx_open(&view, view_of(bytes, size)) == ERR_OK);
-	CHECK(mempool_put(pool, &view, true) == ERR_OK);
+	CHECK(mempool_put(pool, &view, &view.body.wallet, true) == ERR_OK);
 }
 
 /* Build a block of two transactions once, and revert it. */
@@ -174,11 +174,11 @@ void fuzz_connect(struct view bytes)
 static const struct key_table *one_key(uint8_t curve[KEY_SIZE])
 {
 	static struct key_table key_table;
-	struct key key = {{1}};
+	struct bus_key key = {.share.key = {{1}}, .is_valid = true};
 
 	memset(curve, 'k', KEY_SIZE);
-	enum err err = key_table_add(&key_table, curve, &key);
-	CHECK(err == ERR_OK);
+	memcpy(key.curve, curve, KEY_SIZE);
+	key_table_put(&key_table, &key);
 	return &key_table;
 }
 
@@ -190,7 +190,6 @@ void fuzz_zap(struct view bytes)
 	struct zap_policy policy = {.keys = one_key(curve)};
 	struct view frames[ZAP_FRAMES_MAX];
 	struct zap_answer answer;
-	struct key sender;
 	size_t count = 0;
 
 	while (bytes.size > 0 && count < ZAP_FRAMES_MAX) {
@@ -211,5 +210,5 @@ void fuzz_zap(struct view bytes)
 	CHECK(count == 7 && view_equal(frames[0], view_text("1.0")) &&
 		view_equal(frames[5], view_text("CURVE")) &&
 		view_equal(frames[6], view_of(curve, KEY_SIZE)));
-	CHECK(zap_sender(&sender, answer.user, policy.keys));
+	CHECK(zap_sender(answer.user, policy.keys) != NULL);
 }

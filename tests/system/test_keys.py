@@ -2,15 +2,22 @@
 only.
 
 An operator that is registered while the network runs can connect, and so can
-the new key of an operator. Another test has two authorities.
+the new key of an operator, and its devices, for as long as they are valid. Another test has two authorities.
 """
 
+import itertools
 import os
 import sys
 
+import pytest
+import zmq
+
+import pyclient
 from cluster import BIN, ROOT, Cluster, run, until
 from joiner import Joiner
 from networks import change_genesis
+
+MINUTES = itertools.count(200, 30)
 
 
 def reserves(cluster, name, minutes):
@@ -53,37 +60,145 @@ print(perch.Client(*files).ask("head"), flush=True)
 """
 
 
-def test_enrolled():
+@pytest.fixture(scope="module")
+def closed():
     with Cluster(nodes=3) as cluster:
         change_genesis(cluster, "observers = anyone", "observers = enrolled")
-        reserves(cluster, "alice", 10)
-        # `doctor` connects to its node with the key of that node.
-        fourth = Silent(cluster, "fourth")
-        fourth.change("learner")
-        until(
-            lambda: run(BIN / "perch-node", "doctor", "--config", fourth.conf)[0] == 0,
-            20,
-            "nothing is wrong",
+        cluster.json["network"] = pyclient.h((cluster.dir / "genesis.zpl").read_bytes()).hex()
+        cluster.script("restart", "evaluator")
+        yield cluster
+
+
+def test_enrolled(closed):
+    cluster = closed
+    reserves(cluster, "alice", 10)
+    # `doctor` connects to its node with the key of that node.
+    fourth = Silent(cluster, "fourth")
+    fourth.change("learner")
+    until(
+        lambda: run(BIN / "perch-node", "doctor", "--config", fourth.conf)[0] == 0,
+        20,
+        "nothing is wrong",
+    )
+    dora, doris = (cluster.new_wallet(name) for name in ("dora", "doris"))
+    code, row = cluster.try_json(
+        "dora", "reserve", "--port", "naha", "--pad", "A", "--from", "+1h", "--timeout", "3s"
+    )
+    assert code != 0 and row["code"] == "role", row
+    # The client in Python tries again after this refusal, too.
+    os.environ["PYTHONPATH"] = str(ROOT / "schemas/python")
+    cluster.start("client", sys.executable, "-c", CLIENT, cluster.dir, "dora")
+    until(
+        lambda: "does not admit this key" in cluster.log("client"),
+        20,
+        "a client that is refused",
+    )
+    cluster.wallet("authority", "register", "operator", "--name", "dora", "--party", dora)
+    until(lambda: "final_height" in cluster.log("client"), 20, "an answer")
+    made = reserves(cluster, "dora", 60)
+    cluster.wallet("authority", "replace-key", "--party", dora, "--by", doris)
+    reserves(cluster, "doris", 120)
+    cluster.wallet("doris", "cancel", made["receipts"][0]["reservation"])
+
+
+class Reader:
+    """A key's open connections: to a node, its publish socket, and the evaluator."""
+
+    def __init__(self, cluster, context, name):
+        self.identity = pyclient.identity_of(cluster, name)
+        self.context, self.server = context, cluster.json["nodes"][0]
+        self.node = self.link(self.server)
+        self.evaluator = self.link(cluster.json["evaluator"])
+        self.topics = self.identity.connect(
+            context, zmq.SUB, self.server["publish"], bytes.fromhex(self.server["key"])
         )
-        dora, doris = (cluster.new_wallet(name) for name in ("dora", "doris"))
-        code, row = cluster.try_json(
-            "dora", "reserve", "--port", "naha", "--pad", "A", "--from", "+1h", "--timeout", "3s"
+        self.cuts = self.topics.get_monitor_socket(zmq.EVENT_DISCONNECTED)
+        self.topics.subscribe("status")
+        self.reads()
+
+    def link(self, server):
+        return pyclient.Link(
+            self.context, self.identity, server["request"], bytes.fromhex(server["key"])
         )
-        assert code != 0 and row["code"] == "role", row
-        # The client in Python tries again after this refusal, too.
-        os.environ["PYTHONPATH"] = str(ROOT / "schemas/python")
-        cluster.start("client", sys.executable, "-c", CLIENT, cluster.dir, "dora")
-        until(
-            lambda: "does not admit this key" in cluster.log("client"),
-            20,
-            "a client that is refused",
-        )
-        cluster.wallet("authority", "register", "operator", "--name", "dora", "--party", dora)
-        until(lambda: "final_height" in cluster.log("client"), 20, "an answer")
-        made = reserves(cluster, "dora", 60)
-        cluster.wallet("authority", "replace-key", "--party", dora, "--by", doris)
-        reserves(cluster, "doris", 120)
-        cluster.wallet("doris", "cancel", made["receipts"][0]["reservation"])
+
+    def reads(self):
+        assert self.topics.poll(pyclient.TIMEOUT_MS) and not self.cuts.poll(0)
+        self.node.ask("head_query", chain=0, fresh=0)
+        self.evaluator.ask("party_query", key=self.identity.key)
+
+    def park(self):
+        """Let a query wait for a block that never comes."""
+        query = {"chain": 0, "from": 1 << 40, "blocks_max": 1, "wait": 30000}
+        self.parked = self.node.send("next_query", pyclient.pack("next_query", **query))
+        self.node.ask("head_query", chain=0, fresh=0)
+        assert self.parked not in self.node.waiting
+
+    def evaluator_refuses(self):
+        try:
+            self.evaluator.ask("party_query", key=self.identity.key)
+        except pyclient.Refused as refused:
+            return refused.text
+        return None
+
+    def is_refused(self, cause):
+        pyclient.expect_refused("role", lambda: self.node.receive(self.parked), cause)
+        assert self.cuts.poll(pyclient.TIMEOUT_MS)
+        assert cause in until(self.evaluator_refuses, 20, "the evaluator refuses the key")
+
+
+@pytest.fixture
+def context():
+    made = zmq.Context()
+    yield made
+    made.destroy(linger=0)
+
+
+def reader(cluster, context, name):
+    until(lambda: cluster.try_wallet(name, "history")[0] == 0, 20, f"the evaluator admits {name}")
+    reserves(cluster, name, next(MINUTES))
+    return Reader(cluster, context, name)
+
+
+def test_a_key_ends_on_its_open_connections(closed, context):
+    reserves(closed, "bob", next(MINUTES))
+    for name in ("lost", "guest", "boss"):
+        closed.add_device("bob", name, "manage")
+    lost, guest, boss, own = (
+        reader(closed, context, name) for name in ("lost", "guest", "boss", "bob")
+    )
+
+    lost.park()
+    closed.wallet("boss", "remove-device", "lost")
+    lost.is_refused("was removed")
+    pyclient.expect_refused("role", lambda: lost.link(lost.server), "was removed")
+    assert "was removed" in "".join(closed.try_wallet("lost", "renew-calendar")[1:])
+
+    def ends_soon():
+        """A slow machine may take so long that the end is `past`."""
+        end = {"role": 1, "until": pyclient.now_ms() + 1000, "label": "", "consent": b""}
+        tx = boss.identity.tx([("op_add_device", {"device": guest.identity.key, **end})])[2]
+        receipt = boss.node.ask("submit", chain=0, tx=tx, wait=2)[1]["receipt"]
+        return pyclient.unpack("receipt", receipt)["code"] == 0
+
+    guest.park()
+    until(ends_soon, 20, "the device gets an end")  # and no block follows
+    guest.is_refused("has ended")
+
+    new = closed.new_wallet("bob2")
+    own.park()
+    closed.wallet("authority", "replace-key", "--party", closed.public_key("bob"), "--by", new)
+    own.is_refused("was replaced")
+    boss.reads()
+
+    # A device that removes itself gets the outcome and its proof, and no more.
+    boss.park()
+    height = closed.wallet("boss", "remove-device", "boss")["height"]
+    boss.is_refused("was removed")
+    link = boss.link(boss.server)
+    reserves(closed, "bob2", next(MINUTES))
+    pyclient.expect_refused(
+        "role", lambda: link.ask("certified_query", chain=0, height=height + 1), "was removed"
+    )
 
 
 def test_two_authorities():

@@ -102,7 +102,7 @@ bool io_load(struct io *io);
  * the result. An error is returned at once, without on_submit_result, if the
  * bytes do not decode, the disk is nearly full (ERR_DISK) or the node is busy
  * or halted. */
-MUST_CHECK enum err io_submit(struct io *io, const struct key *client,
+MUST_CHECK enum err io_submit(struct io *io, const struct share *client,
 	struct view tx, uint64_t token);
 /* Verify the queued transactions, build blocks and send messages. Call this
  * once after each round of io_work and client requests. */

@@ -243,37 +243,43 @@ bool io_compact(struct io *io, uint64_t before)
 static const struct token_rate WALLET_RATE = {
 	.tokens = SPACE_WALLET_BYTES, .period = 1000, .burst = SPACE_BURST_MS};
 
-static struct space_use *find_use(struct space *space, const struct key *wallet)
+static struct space_use *find_use(
+	struct space *space, const struct share *share)
 {
 	for (size_t i = 0; i < space->use_count; i++) {
-		if (key_equal(&space->uses[i].wallet, wallet))
+		if (key_equal(&space->uses[i].last.party, &share->party))
 			return &space->uses[i];
 	}
 	return NULL;
 }
 
-/* True if a transaction is one operation that an aircraft in the air needs. */
+/* True if a transaction is one operation that an aircraft in the air needs,
+ * or that stops a stolen device. */
 static bool is_urgent(const struct tx_view *tx)
 {
 	uint64_t kind = tx->body.ops_count == 1 ? tx->body.ops[0].kind : 0;
 
 	return tx_is_emergency(tx) || kind == OP_GO_AROUND ||
 	       kind == OP_REQUEST_CLEARANCE || kind == OP_CLEAR ||
-	       kind == OP_LANDED || kind == OP_VACATED;
+	       kind == OP_LANDED || kind == OP_VACATED ||
+	       kind == OP_REMOVE_DEVICE;
 }
 
-bool space_limits(struct space *space, const struct tx_view *tx, time_ms now)
+bool space_limits(struct space *space, const struct share *share,
+	const struct tx_view *tx, time_ms now)
 {
 	const struct key *wallet = &tx->body.wallet;
-	const struct space_use *use = find_use(space, wallet);
+	const struct space_use *use = find_use(space, share);
 	struct token_rate rate = WALLET_RATE;
 	char text[2 * KEY_SIZE + 1];
 
-	/* A second burst is kept for what cannot wait. */
+	if (use == NULL)
+		return false;
+	/* A second burst is kept for what cannot wait, and a third one for the
+	 * colleagues of a device that floods with such transactions. */
 	if (is_urgent(tx))
-		rate.burst *= 2;
-	if (use == NULL ||
-		!token_bucket_is_throttled(&use->bucket, &rate, (uint64_t)now))
+		rate.burst *= key_equal(&use->last.key, wallet) ? 2 : 3;
+	if (!token_bucket_is_throttled(&use->bucket, &rate, (uint64_t)now))
 		return false;
 
 	if (now >= space->warn_at) {
@@ -289,20 +295,23 @@ bool space_limits(struct space *space, const struct tx_view *tx, time_ms now)
 	return true;
 }
 
-/* A wallet that finds no room in the list gets it within seconds, because the
- * wallets that send little leave it. */
-void space_count(struct space *space, const struct tx_view *tx, time_ms now)
+/* A party that finds no room in the list gets it within seconds, because the
+ * parties that send little leave it. */
+void space_count(struct space *space, const struct share *share,
+	const struct tx_view *tx, time_ms now)
 {
-	struct space_use *use = find_use(space, &tx->body.wallet);
+	struct space_use *use = find_use(space, share);
 
 	if (use == NULL && space->is_tight &&
 		space->use_count < SPACE_WALLETS_MAX) {
 		use = &space->uses[space->use_count++];
-		*use = (struct space_use){.wallet = tx->body.wallet};
+		*use = (struct space_use){0};
 	}
-	if (use != NULL)
-		token_bucket_charge(&use->bucket, &WALLET_RATE, tx->bytes.size,
-			(uint64_t)now);
+	if (use == NULL)
+		return;
+	use->last = *share;
+	token_bucket_charge(
+		&use->bucket, &WALLET_RATE, tx->bytes.size, (uint64_t)now);
 }
 
 /* Limit the wallets from SPARE_PERCENT before young blocks are deleted, and

@@ -2,6 +2,7 @@
 #ifndef PERCH_NODE_IO_SPACE_H
 #define PERCH_NODE_IO_SPACE_H
 
+#include "base/share.h"
 #include "base/token_bucket.h"
 #include "clock/clock.h"
 #include "ledger/block.h"
@@ -9,7 +10,7 @@
 struct io;
 
 /* While a node is about to delete young blocks, it takes so many bytes a second
- * from each wallet, after a burst. That is more than a whole city sends. */
+ * from each party, after a burst. That is more than a whole city sends. */
 enum {
 	SPACE_WALLET_BYTES = 20000,
 	SPACE_BURST_MS = 30000,
@@ -17,7 +18,7 @@ enum {
 };
 
 struct space_use {
-	struct key wallet;
+	struct share last; /* the party, and its key that was counted last */
 	struct token_bucket bucket; /* bytes */
 };
 
@@ -56,9 +57,11 @@ bool io_space_wants_older(struct io *io);
 void io_space_work(struct io *io, time_ms now);
 /* True if this node does not take this transaction now. Otherwise a single
  * party could make it delete the records of all others within a day. */
-bool space_limits(struct space *space, const struct tx_view *tx, time_ms now);
-/* Count a new transaction, whose signature is verified, for its wallet. */
-void space_count(struct space *space, const struct tx_view *tx, time_ms now);
+bool space_limits(struct space *space, const struct share *share,
+	const struct tx_view *tx, time_ms now);
+/* Count a new transaction, whose signature is verified, for its party. */
+void space_count(struct space *space, const struct share *share,
+	const struct tx_view *tx, time_ms now);
 /* A snapshot has become durable after the one at `before`: delete old blocks
  * that are too many. True: the engine's log is to begin after `before`. */
 bool io_compact(struct io *io, uint64_t before);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "contract/keys.h"
 #include "clock/clock.h"
 #include "service/log.h"
 
@@ -55,10 +56,11 @@ static void count_forged(struct io *io, const struct key *member)
 static void on_tx_verified(struct io *io, const struct verify_item *item)
 {
 	time_ms now = clock_monotonic();
+	struct share share = state_share(io_ledger(io), &item->tx.body.wallet);
 	enum err err = ERR_SIGNATURE;
 
 	if (item->valid && item->local &&
-		space_limits(&io->space, &item->tx, now)) {
+		space_limits(&io->space, &share, &item->tx, now)) {
 		err = ERR_BUSY;
 	} else if (item->valid) {
 		verified_add(io->verified, &item->seal);
@@ -70,7 +72,7 @@ static void on_tx_verified(struct io *io, const struct verify_item *item)
 		err = step(io, &event);
 	}
 	if (err == ERR_OK)
-		space_count(&io->space, &item->tx, now);
+		space_count(&io->space, &share, &item->tx, now);
 
 	if (item->local)
 		io->config.on_submit_result(

@@ -79,7 +79,7 @@ static void link_to_batch(struct tx_queue *queue, const struct key *sender,
 	newest->last = index;
 }
 
-enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
+enum err tx_queue_put(struct tx_queue *queue, const struct share *sender,
 	const struct key *member, const struct tx_view *tx, uint64_t token)
 {
 	if (queue->count + fair_queue_used_by(queue->order, sender).items >=
@@ -106,7 +106,7 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 		queued->member = *member;
 
 	fair_queue_add(queue->order, sender, index, tx->bytes.size);
-	link_to_batch(queue, sender, tx, index);
+	link_to_batch(queue, &sender->key, tx, index);
 	return ERR_OK;
 }
 

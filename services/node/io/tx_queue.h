@@ -27,7 +27,7 @@ void tx_queue_free(struct tx_queue **queue);
  * it, and waits for the result with this token (0: nobody waits). ERR_BUSY: the
  * sender has used up its share. */
 MUST_CHECK enum err tx_queue_put(struct tx_queue *queue,
-	const struct key *sender, const struct key *member,
+	const struct share *sender, const struct key *member,
 	const struct tx_view *tx, uint64_t token);
 size_t tx_queue_count(const struct tx_queue *queue);
 /* Return how many transactions so far needed no verification of their own,

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "contract/keys.h"
 
 enum {
 	/* Maximum of transactions at the verifier, which also verifies blocks,
@@ -44,15 +45,18 @@ static enum err add_tx(struct io *io, struct verify_job *job, struct view tx)
 	return ERR_OK;
 }
 
-enum err io_queue_tx(struct io *io, const struct key *client, struct view bytes,
-	uint64_t token)
+enum err io_queue_tx(struct io *io, const struct share *client,
+	struct view bytes, uint64_t token)
 {
 	struct tx_view tx;
 	enum err err = tx_open(&tx, bytes);
 	if (err != ERR_OK)
 		return err;
-	return tx_queue_put(io->unverified,
-		client != NULL ? client : &tx.body.wallet, NULL, &tx, token);
+
+	struct share share =
+		client != NULL ? *client
+			       : state_share(io_ledger(io), &tx.body.wallet);
+	return tx_queue_put(io->unverified, &share, NULL, &tx, token);
 }
 
 /* The wallet takes the turn: an honest member has verified its signature. A
@@ -68,8 +72,9 @@ enum err io_queue_forwarded(
 		return err;
 	if (!state_may_send(io_ledger(io), &tx.body.wallet))
 		return ERR_ROLE;
-	return tx_queue_put(
-		io->unverified, &tx.body.wallet, &peer->key, &tx, 0);
+
+	struct share share = state_share(io_ledger(io), &tx.body.wallet);
+	return tx_queue_put(io->unverified, &share, &peer->key, &tx, 0);
 }
 
 /* Only a few transactions are at the verifier at one time, so that the
@@ -90,8 +95,8 @@ void io_verify_queued(struct io *io)
 	}
 }
 
-enum err io_submit(
-	struct io *io, const struct key *client, struct view tx, uint64_t token)
+enum err io_submit(struct io *io, const struct share *client, struct view tx,
+	uint64_t token)
 {
 	if (replica_is_halted(io->replica))
 		return ERR_BEHIND;

@@ -2,6 +2,7 @@
  * subscribers. */
 #include "node/node.h"
 
+#include "base/check.h"
 #include "gen/topic.h"
 #include "service/log.h"
 
@@ -49,6 +50,41 @@ static void on_reverted(struct node_chain *chain, uint64_t height)
 	}
 }
 
+static bool ends_a_key(struct view bytes)
+{
+	struct tx_view tx;
+	enum err err = tx_open(&tx, bytes);
+
+	CHECK(err == ERR_OK); /* an executed block is valid */
+	for (size_t i = 0; i < tx.body.ops_count; i++) {
+		if (tx.body.ops[i].kind == OP_REMOVE_DEVICE ||
+			tx.body.ops[i].kind == OP_REPLACE_KEY)
+			return true;
+	}
+	return false;
+}
+
+/* Find the keys that have removed or replaced themselves in this block. Every
+ * node lets them ask for the outcome, because clients ask several. */
+static void note_leavers(
+	struct node_chain *chain, const struct block_ref *block)
+{
+	struct node *node = chain->node;
+	enum err err = block_decode(&node->decoded, block->bytes);
+
+	CHECK(err == ERR_OK);
+	for (size_t i = 0; i < node->decoded.txs_count; i++) {
+		struct key wallet;
+		struct id id;
+
+		tx_read_id(&wallet, &id, node->decoded.txs[i]);
+		if (!state_may_send(io_ledger(chain->io), &wallet) &&
+			ends_a_key(node->decoded.txs[i]))
+			parties_note_leaver(
+				&node->parties, &wallet, block->header.height);
+	}
+}
+
 static void on_new_tip(
 	struct node_chain *chain, const struct replica_effect *effect)
 {
@@ -69,6 +105,8 @@ static void on_new_tip(
 		publish_txs(chain->node, txs, TX_ORDERED);
 	}
 
+	if (chain == &chain->node->chains[0] && block->bytes.size > 0)
+		note_leavers(chain, block);
 	waiters_block(chain, block, TX_ORDERED);
 }
 

@@ -12,6 +12,49 @@ enum { NEXT_PAUSE_MS = 50, SUBMISSION_US = 400, BATCHED_US = 10 };
 /* Least bytes of a transaction's body before its operations. */
 enum { TX_HEAD_BYTES = 56 };
 
+/* ---- keys that are no longer valid ---- */
+
+/* True if a key that has ended its own validity at this height needs this query
+ * to learn the outcome of that transaction, and to prove it. */
+static bool asks_for_outcome(const struct query *query, uint64_t height)
+{
+	struct tx_view tx;
+
+	switch (query->type) {
+	case MESSAGE_HELLO:
+		return true;
+	case MESSAGE_SUBMIT:
+		return tx_open(&tx, query->submit.tx) == ERR_OK &&
+		       key_equal(&tx.body.wallet, &query->sender);
+	case MESSAGE_TX_QUERY:
+		return key_equal(&query->tx.wallet, &query->sender);
+	case MESSAGE_CERTIFICATE_QUERY:
+	case MESSAGE_CERTIFIED_QUERY:
+		return query->certificate.height <= height;
+	}
+	return false;
+}
+
+/* Refuse a query whose sender may not read the ledger. Return true if so. */
+static bool refuse_sender(struct node *node, const struct query *query)
+{
+	time_ms now = clock_wall();
+
+	if (node->genesis->observers_anyone)
+		return false;
+
+	struct key_refusal refusal = parties_refusal(&node->parties,
+		io_ledger(node->chains[0].io), &query->sender, now);
+	if (refusal.text == NULL ||
+		(refusal.left_at > 0 && now < refusal.since + TX_VALID_MS_MAX &&
+			asks_for_outcome(query, refusal.left_at)))
+		return false;
+	server_dismiss(&node->server, &query->origin, refusal.text);
+	return true;
+}
+
+/* ---- queries for the head and for transactions ---- */
+
 static enum err serve_head(struct node_chain *chain, const struct query *query)
 {
 	if (query->head.fresh == 1)
@@ -123,7 +166,8 @@ void answer_next(struct node_chain *chain, time_ms now)
 	uint64_t final = replica_final(chain->io->replica);
 
 	if (chain->next_due == INT64_MAX ||
-		(final == chain->next_final && now < chain->next_due))
+		(final == chain->next_final && now < chain->next_due &&
+			!chain->next_recheck))
 		return;
 	if (now < chain->next_pause) {
 		chain->next_due = chain->next_pause;
@@ -132,6 +176,7 @@ void answer_next(struct node_chain *chain, time_ms now)
 
 	chain->next_pause = now + NEXT_PAUSE_MS;
 	chain->next_final = final;
+	chain->next_recheck = false;
 	chain->next_due = INT64_MAX;
 
 	size_t count = chain->next_count;
@@ -139,6 +184,10 @@ void answer_next(struct node_chain *chain, time_ms now)
 	for (size_t i = 0; i < count; i++) {
 		struct next_waiter *waiter = chain->next_list[i];
 		const struct query *query = &waiter->query;
+		if (refuse_sender(chain->node, query)) {
+			waiter->until = 0;
+			continue;
+		}
 		if (query->next.from > final && now < waiter->until) {
 			chain->next_list[chain->next_count++] = waiter;
 			if (waiter->until < chain->next_due)
@@ -267,7 +316,7 @@ static struct node_chain *find_chain(struct node *node, uint64_t chain)
 static uint64_t submission_us(const struct query *query)
 {
 	static const struct key unknown;
-	return key_equal(&query->sender, &unknown)
+	return key_equal(&query->share.party, &unknown)
 		       ? SUBMISSION_US
 		       : SUBMISSION_US + query->submit.tx.size / 2;
 }
@@ -288,6 +337,9 @@ static enum err serve(void *context, struct query *query)
 	struct node *node = context;
 	struct node_chain *chain = &node->chains[0];
 
+	if (query->type == MESSAGE_HELLO)
+		return refuse_sender(node, query) ? ERR_OK : ERR_TYPE;
+
 	/* A node that is no member may lack the newest blocks, so clients have
 	 * to ask another one. */
 	if (!io_is_member(chain->io) && query->type != MESSAGE_STATUS_QUERY)
@@ -307,6 +359,8 @@ static enum err serve(void *context, struct query *query)
 			query->cost_us = submission_us(query);
 		if (chain == NULL)
 			return ERR_CHAIN;
+		if (refuse_sender(node, query))
+			return ERR_OK;
 
 		uint64_t batched = tx_queue_batched(chain->io->unverified);
 		err = handlers[i].serve(chain, query);

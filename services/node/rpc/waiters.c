@@ -96,7 +96,7 @@ static struct waiter *by_token(struct waiters *waiters, uint64_t token)
 
 /* True if too many wait for the disk for another one of this sender. */
 static bool is_disk_busy(
-	const struct waiters *waiters, const struct key *sender)
+	const struct waiters *waiters, const struct share *sender)
 {
 	return waiters->disk_waiters +
 		       fair_queue_used_by(waiters->disk, sender).items >=
@@ -106,7 +106,7 @@ static bool is_disk_busy(
 /* Take a free entry of the table and return its token; 0: there is none for
  * this sender. */
 static uint64_t take_slot(
-	struct waiters *waiters, enum tx_stage wait, const struct key *sender)
+	struct waiters *waiters, enum tx_stage wait, const struct share *sender)
 {
 	if (waiters->free_first == WAITERS_MAX ||
 		(wait == TX_RECEIVED && is_disk_busy(waiters, sender)))
@@ -210,8 +210,8 @@ static void submit_to_others(
 	for (size_t i = 0; i < node->chain_count; i++) {
 		if (&node->chains[i] == chain)
 			continue;
-		enum err err = io_submit(node->chains[i].io, &query->sender,
-			query->submit.tx, 0);
+		enum err err = io_submit(
+			node->chains[i].io, &query->share, query->submit.tx, 0);
 		if (err != ERR_OK)
 			log_debug("node", "not for the other chain: %s",
 				err_name(err));
@@ -223,7 +223,7 @@ enum err serve_submit(struct node_chain *chain, const struct query *query)
 	struct waiters *waiters = chain->node->waiters;
 	const struct submit *submit = &query->submit;
 	uint64_t token = take_slot(waiters,
-		(enum tx_stage)(TX_RECEIVED + submit->wait), &query->sender);
+		(enum tx_stage)(TX_RECEIVED + submit->wait), &query->share);
 	if (token == 0)
 		return ERR_BUSY;
 
@@ -231,7 +231,7 @@ enum err serve_submit(struct node_chain *chain, const struct query *query)
 	waiter->origin = query->origin;
 	waiter->chain = chain;
 
-	enum err err = io_submit(chain->io, &query->sender, submit->tx, token);
+	enum err err = io_submit(chain->io, &query->share, submit->tx, token);
 	if (err == ERR_OK)
 		submit_to_others(chain, query);
 	else
@@ -245,10 +245,18 @@ static bool is_share_used(
 	const struct node_chain *chain, const struct key *wallet)
 {
 	struct replica *replica = chain->io->replica;
+	struct share share = state_share(io_ledger(chain->io), wallet);
 	struct fair_queue_use waiting =
-		mempool_used_by(replica_mempool(replica), wallet);
+		mempool_used_by(replica_mempool(replica), &share);
 	return state_share_is_used(
 		chain_state(replica_chain(replica)), wallet, waiting.items);
+}
+
+static struct key_refusal refusal_of(
+	const struct node_chain *chain, const struct key *wallet)
+{
+	return parties_refusal(&chain->node->parties, io_ledger(chain->io),
+		wallet, clock_wall());
 }
 
 /* If a transaction has expired because the ledger's time is far ahead, say so:
@@ -259,13 +267,19 @@ static void refuse_tx(struct node_chain *chain, const struct origin *origin,
 	char ahead_room[AHEAD_TEXT_SIZE], text[EXPLAIN_TEXT_SIZE];
 	struct chain_tip tip = chain_tip(replica_chain(chain->io->replica));
 	int64_t ahead = ledger_ahead(&tip.time, 1, clock_wall());
+	const char *invalid = err == ERR_ROLE
+				      ? refusal_of(chain, &tx->body.wallet).text
+				      : NULL;
 
 	if (err == ERR_EXPIRED && ahead > 0)
 		server_refuse_because(&chain->node->server, origin, err,
 			ahead_text(ahead_room, ahead));
+	else if (invalid != NULL)
+		server_refuse_because(
+			&chain->node->server, origin, err, invalid);
 	else if (err == ERR_BUSY && is_share_used(chain, &tx->body.wallet))
 		server_refuse_because(&chain->node->server, origin, err,
-			"this key has sent so many transactions in the last "
+			"this party has sent so many transactions in the last "
 			"minutes that the ledger takes no more of them now. "
 			"Send fewer, or let each be valid for a shorter time. "
 			"Some will expire soon: then try again");
@@ -390,6 +404,36 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 	server_flush(&node->server);
 }
 
+/* Refuse a submission whose wallet can send no more, unless a block may still
+ * have its transaction. That is certain when a final block has reached the
+ * key's end. An idle ledger makes none, so a node that is not behind its leader
+ * waits only for the clocks of the others. */
+static void refuse_invalid(struct node_chain *chain, struct waiter *waiter)
+{
+	struct key_refusal refusal = refusal_of(chain, &waiter->key.wallet);
+	const struct replica *replica = chain->io->replica;
+	struct replica_tx_status tx_status;
+	struct engine_status status;
+	struct replica_head final;
+
+	if (refusal.since == 0 || find_tx_status(chain, &waiter->key.wallet,
+					  &waiter->key.id, &tx_status))
+		return;
+
+	replica_final_head(replica, &final);
+	replica_status(replica, &status);
+	bool is_idle = status.has_leader && status.tip == final.tip.height;
+	if (final.tip.time < refusal.since &&
+		!(is_idle && clock_wall() >=
+				     refusal.since + chain->io->config.skew_ms))
+		return;
+
+	struct origin origin = waiter->origin;
+	free_slot(chain->node->waiters, waiter);
+	server_refuse_because(
+		&chain->node->server, &origin, ERR_ROLE, refusal.text);
+}
+
 void waiters_sweep(struct node_chain *chain, time_ms block_time)
 {
 	struct node *node = chain->node;
@@ -399,11 +443,12 @@ void waiters_sweep(struct node_chain *chain, time_ms block_time)
 		struct waiter *waiter = &node->waiters->slots[i];
 		struct replica_tx_status tx_status;
 		if (!waiter->used || waiter->for_block == TABLE_NONE ||
-			waiter->chain != chain ||
-			waiter->valid_until > block_time ||
-			find_tx_status(chain, &waiter->key.wallet,
-				&waiter->key.id, &tx_status))
+			waiter->chain != chain)
 			continue;
-		answer_waiter(node, waiter);
+		if (waiter->valid_until > block_time)
+			refuse_invalid(chain, waiter);
+		else if (!find_tx_status(chain, &waiter->key.wallet,
+				 &waiter->key.id, &tx_status))
+			answer_waiter(node, waiter);
 	}
 }

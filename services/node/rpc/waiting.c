@@ -15,18 +15,20 @@ struct waiting_query *waiting_add(struct waiting_query *table, size_t max,
 	struct node_chain *chain, const struct query *query)
 {
 	struct waiting_query *place = NULL;
-	size_t free = 0, own = 0;
+	size_t free = 0, all = 0, own = 0;
 
 	for (size_t i = 0; i < max; i++) {
+		const struct share *share = &table[i].query.share;
+
 		if (table[i].chain == NULL) {
 			place = &table[i];
 			free++;
-		} else {
-			own += key_equal(
-				&table[i].query.sender, &query->sender);
+		} else if (key_equal(&share->party, &query->share.party)) {
+			all++;
+			own += key_equal(&share->key, &query->share.key);
 		}
 	}
-	if (own >= free)
+	if (share_counted(all, own, own) >= free)
 		return NULL;
 	*place = (struct waiting_query){.chain = chain, .query = *query};
 	return place;

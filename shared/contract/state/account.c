@@ -82,6 +82,24 @@ uint32_t party_of_signer(const struct state *state, const struct key *key)
 		       : TABLE_NONE;
 }
 
+/* A party keeps its number when its key is replaced. */
+struct key share_party(uint32_t party)
+{
+	struct key bytes = {{1}};
+
+	memcpy(bytes.bytes + 1, &party, sizeof(party));
+	return bytes;
+}
+
+struct share state_share(const struct state *state, const struct key *key)
+{
+	uint32_t party;
+
+	return state_key(state, key, &party, NULL)
+		       ? (struct share){share_party(party), *key}
+		       : share_of_key(key);
+}
+
 uint32_t state_calendar(const struct state *state, uint32_t party)
 {
 	return state_party_at(state, party)->calendar;
@@ -129,7 +147,7 @@ static uint32_t *link_to(
 static void mark_keys(struct state *state, uint32_t party)
 {
 	mark_fleet(state, party);
-	state->keys_version++;
+	mark_key_group(state, party);
 }
 
 void account_put_key(

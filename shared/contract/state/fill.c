@@ -177,7 +177,7 @@ void state_clear(struct state *state)
 	state->network = network;
 	state->max_faulty = max_faulty;
 	state->chain = chain;
-	state->keys_version = version + 1;
+	state->keys_version = version;
 	state->protocol.version = 1;
 	state->approvals_needed = 1;
 	state->ports =
@@ -340,7 +340,7 @@ enum err state_add_party(struct state *state, const struct record_party *record)
 	party->keys = TABLE_NONE;
 	CHECK(index == count);
 	mark_new_party(state, index);
-	state->keys_version++;
+	mark_key_group(state, index);
 	return ERR_OK;
 }
 
@@ -349,7 +349,7 @@ void state_replace_key(
 {
 	table_change_key(&state->parties, index, key);
 	mark_party(state, index);
-	state->keys_version++;
+	mark_key_group(state, index);
 }
 
 enum err state_add_node(struct state *state, const struct record_node *record)

@@ -13,6 +13,7 @@
 
 #include "base/check.h"
 #include "contract/contract.h"
+#include "contract/keys.h"
 #include "contract/state/entries.h"
 #include "contract/state/tree.h"
 #include "contract/work.h"
@@ -174,6 +175,7 @@ struct state {
 	struct tree fleets_tree;     /* each party's aircraft and account */
 	struct record_rekeys rekeys; /* rekey.h */
 	uint32_t keys_version; /* grows when a key changes; never rolled back */
+	uint32_t group_versions[KEY_GROUPS]; /* values that it has had */
 	struct unpaired_legs
 		*unpaired_legs; /* UNPAIRED_KINDS lists for a party */
 	uint32_t unpaired_legs_used;

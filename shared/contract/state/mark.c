@@ -69,6 +69,12 @@ void mark_party(struct state *state, uint32_t party)
 	changes_note(state, UNIT_FLEET, party);
 }
 
+void mark_key_group(struct state *state, uint32_t party)
+{
+	set_u32(state, &state->group_versions[party % KEY_GROUPS],
+		++state->keys_version);
+}
+
 void mark_fleet(struct state *state, uint32_t party)
 {
 	mark_leaf(state, &state->fleets_tree, party);

@@ -27,5 +27,7 @@ void mark_reservation(
  * the hashes (undo.h). */
 void mark_operator_key(
 	struct state *state, const struct reservation *reservation);
+/* Note for state_keys_version that a party's keys have changed. */
+void mark_key_group(struct state *state, uint32_t party);
 
 #endif

@@ -53,9 +53,10 @@ size_t state_live_count(const struct state *state)
 	return state->reservations.count - state->waiting_count;
 }
 
-uint32_t state_keys_version(const struct state *state)
+uint32_t state_keys_version(const struct state *state, uint32_t group)
 {
-	return state->keys_version;
+	CHECK(group < KEY_GROUPS);
+	return state->group_versions[group];
 }
 
 uint32_t state_party_count(const struct state *state)

@@ -248,7 +248,7 @@ TEST(connection_limits)
 		const struct key *key =
 			who == ALICE ? &fixture.pairs[ALICE].key : NULL;
 		size_t most =
-			who == ALICE ? PROXY_PER_KEY_MAX : PROXY_UNKNOWN_MAX;
+			who == ALICE ? PROXY_PER_PARTY_MAX : PROXY_UNKNOWN_MAX;
 
 		for (size_t i = 0; i <= most; i++) {
 			hostile[i] = hostile_open(ZMQ_DEALER, who);
@@ -282,6 +282,71 @@ TEST(connection_limits)
 		bus_drop(fixture.buses[who], &late);
 		UNTIL(client_state(ENROLLED).id == 0);
 	}
+}
+
+/* Give a client's key to the server's bus, as a key of Alice's party. */
+static void put_device(size_t who, bool is_valid)
+{
+	struct bus_key key = {
+		.share = {fixture.pairs[ALICE].key, fixture.pairs[who].key},
+		.is_valid = is_valid,
+	};
+
+	assert_int_equal(curve_from_key(key.curve, &key.share.key), ERR_OK);
+	bus_put_key(fixture.buses[SERVER], &key);
+}
+
+/* One key has taken all connections of its party. Another one gets those that
+ * it needs, and no more until the first one is invalid. */
+TEST(the_keys_of_a_party_share_its_connections)
+{
+	static struct hostile thief[PROXY_PER_PARTY_MAX];
+	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+
+	put_device(BOB, true);
+	for (size_t i = 0; i < PROXY_PER_PARTY_MAX; i++) {
+		thief[i] = hostile_open(ZMQ_DEALER, BOB);
+		zmq_connect(thief[i].socket, fixture.bound);
+		UNTIL(hostile_saw(&thief[i], IS_UP));
+	}
+	for (size_t i = 0; i < PROXY_PER_KEY_LEAST; i++)
+		round_trip(server, connect_client(ALICE, BUS_REQUEST_CLIENT),
+			&fixture.pairs[ALICE].key);
+	struct bus_socket *third = connect_client(ALICE, BUS_REQUEST_CLIENT);
+	UNTIL(bus_link_state(third) == BUS_LINK_FULL);
+
+	put_device(BOB, false);
+	round_trip(server, third, &fixture.pairs[ALICE].key);
+	for (size_t i = 0; i < PROXY_PER_PARTY_MAX; i++)
+		hostile_close(&thief[i]);
+}
+
+/* The key keeps its connection for requests, so that the service can refuse
+ * them with a reason. */
+TEST(an_invalid_key_loses_its_subscriptions)
+{
+	put_device(BOB, true);
+	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+	struct bus_socket *asks = connect_client(BOB, BUS_REQUEST_CLIENT);
+	round_trip(server, asks, &fixture.pairs[BOB].key);
+
+	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
+	struct bus_socket *alice = connect_client(ALICE, BUS_SUBSCRIBE);
+	struct bus_socket *bob = connect_client(BOB, BUS_SUBSCRIBE);
+	struct bus_message message;
+	bus_add_topic(publisher, "alice");
+	bus_subscribe(alice, "alice");
+	UNTIL(is_up(alice) && is_up(bob) &&
+		bus_has_subscriber(publisher, "alice"));
+
+	put_device(BOB, false);
+	assert_true(is_logged("its key is no longer valid"));
+	UNTIL(bus_link_state(bob) == BUS_LINK_REFUSED);
+	round_trip(server, asks, NULL);
+	assert_int_equal(bus_link_count(asks), 1);
+	assert_int_equal(send_text(publisher, "alice"), ERR_OK);
+	UNTIL(bus_receive(alice, &message) == ERR_OK);
+	assert_int_equal(bus_link_count(alice), 1);
 }
 
 /* The last places are for enrolled keys that have few connections. */

@@ -104,7 +104,6 @@ TEST(zap_decide)
 	struct bus *bus = fixture.buses[SERVER];
 	uint8_t alice[32], bob[32];
 	struct zap_answer answer;
-	struct key sender;
 	struct view good[] = {view_text("1.0"), view_text("id"),
 		view_text("peer"), view_text("127.0.0.1"), view_text(""),
 		view_text("CURVE"), view_of(alice, 32), view_text("extra")};
@@ -135,9 +134,9 @@ TEST(zap_decide)
 	zap_decide(&answer, good, 7, &bus->policy);
 	assert_string_equal(answer.status, "200");
 	assert_true(view_equal(answer.id, view_text("id")));
-	assert_true(zap_sender(&sender, answer.user, &bus->keys));
-	assert_true(key_equal(&sender, &fixture.pairs[ALICE].key));
-	assert_false(zap_sender(&sender, "", &bus->keys));
+	assert_true(key_equal(&zap_sender(answer.user, &bus->keys)->share.key,
+		&fixture.pairs[ALICE].key));
+	assert_null(zap_sender("", &bus->keys));
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		memcpy(bad, good, sizeof(good));
@@ -162,7 +161,7 @@ TEST(zap_decide)
 	good[2] = view_text("request");
 	zap_decide(&answer, good, 7, &bus->policy);
 	assert_string_equal(answer.status, "200");
-	assert_false(zap_sender(&sender, answer.user, &bus->keys));
+	assert_null(zap_sender(answer.user, &bus->keys));
 }
 
 /* Random frames never admit a key other than Alice's. */
@@ -200,26 +199,24 @@ TEST(zap_random)
 
 TEST(known)
 {
+	enum { COUNT = 1000 };
 	struct key_table table = {0};
-	uint8_t curve[KEY_SIZE] = {0};
-	struct key key = {{0}};
+	struct bus_key key = {0};
 
-	assert_null(key_table_find(&table, curve));
-	for (uint32_t i = 0; i < BUS_KEYS_MAX; i++) {
-		memcpy(curve, &i, sizeof(i));
-		memcpy(key.bytes, &i, sizeof(i));
-		assert_int_equal(key_table_add(&table, curve, &key), ERR_OK);
-		assert_int_equal(key_table_add(&table, curve, &key), ERR_OK);
+	assert_null(key_table_find(&table, key.curve));
+	for (uint32_t i = 0; i < COUNT; i++) {
+		memcpy(key.curve, &i, sizeof(i));
+		key_table_put(&table, &key);
+		memcpy(key.share.key.bytes, &i, sizeof(i));
+		key_table_put(&table, &key);
 	}
-	assert_true(key_equal(key_table_find(&table, curve), &key));
-	curve[31] = 1;
-	assert_null(key_table_find(&table, curve));
-	assert_int_equal(key_table_add(&table, curve, &key), ERR_FULL);
-	curve[31] = 0;
-	for (uint32_t i = 0; i < BUS_KEYS_MAX; i++) {
-		memcpy(curve, &i, sizeof(i));
+	for (uint32_t i = 0; i < COUNT; i++) {
+		memcpy(key.curve, &i, sizeof(i));
 		assert_memory_equal(
-			key_table_find(&table, curve), &i, sizeof(i));
+			&key_table_find(&table, key.curve)->share.key, &i,
+			sizeof(i));
+		key_table_remove(&table, key.curve);
+		assert_null(key_table_find(&table, key.curve));
 	}
-	key_table_free(&table);
+	assert_int_equal(table.map.count, 0);
 }

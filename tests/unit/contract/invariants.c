@@ -516,8 +516,9 @@ TEST(blocks_of_a_node)
 		size_t size = tx_sign(bytes, &builder->tx, node_keys(0),
 			&s->genesis->network);
 		assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
-		assert_int_equal(
-			mempool_put(s->fixture.pool, &tx, true), ERR_OK);
+		assert_int_equal(mempool_put(s->fixture.pool, &tx,
+					 &tx.body.wallet, true),
+			ERR_OK);
 		s->now += 1000;
 		s->block = build(&s->fixture, s->now, false);
 		mempool_remove(s->fixture.pool, &tx.body.wallet, &tx.body.id);

@@ -346,15 +346,16 @@ TEST(other_formats)
 	ledger_close();
 }
 
-/* A node passes the parties' keys to the bus again when state_keys_version()
- * changes. So that number must grow with each change of the keys, even if the
- * change before was reverted, and when a snapshot is loaded. */
+/* A node passes the keys of a group of parties to the bus again when
+ * state_keys_version() changes. So no other keys may get the same number, even
+ * if the change before was reverted, or a snapshot is loaded. */
 TEST(keys_version)
 {
 	ledger_open();
 	struct state *state = f->memory.state;
 	arena_mark mark = arena_now(&f->memory.arena);
-	uint32_t versions[4] = {state_keys_version(state)};
+	uint32_t group = state_party_count(state);
+	uint32_t versions[4] = {state_keys_version(state, group)};
 	size_t size;
 
 	for (int i = 1; i <= 2; i++) {
@@ -363,14 +364,14 @@ TEST(keys_version)
 			register_party(AUTHORITY, &node_keys(i + 5)->key,
 				"party", ROLE_OPERATOR),
 			0);
-		versions[i] = state_keys_version(state);
+		versions[i] = state_keys_version(state, group);
 	}
 	struct hash root = state_root(state);
 	uint8_t *bytes = save(state, &size);
 	assert_int_equal(
 		state_load(state, f->genesis, view_of(bytes, size), &root),
 		ERR_OK);
-	versions[3] = state_keys_version(state);
+	versions[3] = state_keys_version(state, group);
 	for (int i = 1; i < 4; i++)
 		assert_true(versions[i] > versions[i - 1]);
 	free(bytes);

@@ -84,7 +84,8 @@ static void put(struct test_run *t, bool forged)
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 	enum err err = tx_verify(&tx, &t->genesis->network);
 	assert_int_equal(err, forged ? ERR_SIGNATURE : ERR_OK);
-	assert_int_equal(mempool_put(t->maker.pool, &tx, true), ERR_OK);
+	assert_int_equal(
+		mempool_put(t->maker.pool, &tx, &tx.body.wallet, true), ERR_OK);
 }
 
 /* Execute a block of MANY transactions. `forged`: the last signature is bad. */

@@ -83,7 +83,10 @@ static enum err put(struct mempool *pool, const struct waiting *w)
 	tx.body.wallet = wallet_of(w->wallet);
 	tx.body.id = id_of(w->id);
 	tx.body.valid_until = 1000 + w->content;
-	enum err err = mempool_put(pool, &tx, w->local);
+	/* The wallets 7, 8 and 9 are keys of one party. */
+	struct key party =
+		wallet_of(w->wallet == 8 || w->wallet == 9 ? 7 : w->wallet);
+	enum err err = mempool_put(pool, &tx, &party, w->local);
 	free(bytes); /* the pool has its own copy */
 	return err;
 }
@@ -158,7 +161,8 @@ static void compare_use(const struct mempool *pool, const struct model *model)
 {
 	for (uint32_t i = 0; i < WALLETS; i++) {
 		struct key wallet = wallet_of(i);
-		struct fair_queue_use use = mempool_used_by(pool, &wallet);
+		struct fair_queue_use use =
+			mempool_used_by(pool, &(struct share){wallet, wallet});
 
 		for (size_t at = next_of(model, i, 0); at < model->count;
 			at = next_of(model, i, at + 1)) {
@@ -390,6 +394,40 @@ TEST(wallets_take_turns)
 	put_many(&f, 1, 2);
 	expect_order(&f, "151511111111111111");
 	assert_int_equal(mempool_count(f.pool), 0);
+	free(f.memory);
+}
+
+TEST(the_keys_of_a_party_share_its_turns)
+{
+	struct fixture f;
+
+	fixture_init(&f, TXS_MAX, BYTES_MAX);
+	put_many(&f, 7, 2);
+	put_many(&f, 8, 2);
+	put_many(&f, 9, 2);
+	put_many(&f, 1, 6);
+	expect_order(&f, "717181819191");
+	free(f.memory);
+}
+
+TEST(a_modest_key_passes_one_that_floods)
+{
+	struct share flooder = {wallet_of(7), wallet_of(7)};
+	struct share modest = {wallet_of(7), wallet_of(8)};
+	struct fixture f;
+
+	fixture_init(&f, TXS_MAX, BYTES_MAX);
+	put_many(&f, 7, 12);
+	expect_order(&f, "77777");
+	put_many(&f, 8, 1);
+	assert_int_equal(mempool_used_by(f.pool, &flooder).items, 8);
+	assert_int_equal(mempool_used_by(f.pool, &modest).items, 4);
+	assert_int_equal(mempool_used_by(f.pool, &modest).bytes, 45);
+
+	/* The party loses a later turn for it. */
+	put_many(&f, 7, 1);
+	put_many(&f, 1, 9);
+	expect_order(&f, "781717171717171171");
 	free(f.memory);
 }
 

@@ -244,8 +244,10 @@ TEST(a_false_one_harms_no_other)
 static void put(struct tx_queue *queue, enum who sender,
 	const struct tx_view *tx, uint64_t token)
 {
-	assert_int_equal(
-		tx_queue_put(queue, &keys_of(sender)->key, NULL, tx, token),
+	assert_int_equal(tx_queue_put(queue,
+				 &(struct share){keys_of(sender)->key,
+					 keys_of(sender)->key},
+				 NULL, tx, token),
 		ERR_OK);
 }
 

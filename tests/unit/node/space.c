@@ -252,3 +252,31 @@ TEST(one_wallet_cannot_flush_the_records_of_all)
 	assert_int_equal(admit(signed_tx(ALICE)), ERR_OK);
 	assert_false(flood_is_limited(50, &(uint64_t){number - 1}));
 }
+
+/* Send emergencies of a key of one party, until one is refused or there are
+ * `most`. Return their number. */
+static size_t send_emergencies(struct space *space, uint8_t key, size_t most)
+{
+	static struct tx_view tx = {.bytes.size = SPACE_WALLET_BYTES,
+		.body = {.ops_count = 1, .ops = {{OP_DECLARE_EMERGENCY}}}};
+	struct share share = {.party = {{1}}, .key = {{key}}};
+	size_t count = 0;
+
+	tx.body.wallet = share.key;
+	for (; count < most && !space_limits(space, &share, &tx, HOUR); count++)
+		space_count(space, &share, &tx, HOUR);
+	return count;
+}
+
+TEST(the_keys_of_a_party_share_its_disk_space)
+{
+	enum { BURST = SPACE_BURST_MS / 1000 };
+	static struct space space = {.is_tight = true};
+	size_t others = 0;
+
+	assert_int_equal(send_emergencies(&space, 1, SIZE_MAX), 2 * BURST + 1);
+	assert_int_equal(send_emergencies(&space, 2, 1), 1);
+	for (uint8_t key = 3; key <= 128; key++)
+		others += send_emergencies(&space, key, SIZE_MAX);
+	assert_int_equal(others, BURST - 1);
+}

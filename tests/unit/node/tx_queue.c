@@ -38,7 +38,9 @@ static enum err put(enum who who, uint64_t number)
 		enum err err = tx_open(&tx, view_of(bytes, size));
 		assert_int_equal(err, ERR_OK);
 	}
-	return tx_queue_put(bench.queue, &keys_of(who)->key, NULL, &tx, number);
+
+	struct share share = share_of_key(&keys_of(who)->key);
+	return tx_queue_put(bench.queue, &share, NULL, &tx, number);
 }
 
 static void expect_tokens(const uint64_t *tokens, size_t count)

@@ -5,6 +5,7 @@
 
 #include "unit/fixtures/chain_fixture.h"
 
+#include "contract/state/account.h"
 #include "gen/peer.h"
 #include "gen/policy.h"
 #include "replica/replica_state.h"
@@ -227,6 +228,18 @@ UNUSED static enum err try_submit_tx(struct tx_builder *builder, enum who who)
 UNUSED static void submit_tx(struct tx_builder *builder, enum who who)
 {
 	assert_int_equal(try_submit_tx(builder, who), ERR_OK);
+}
+
+/* Let the key of `device` sign for `party` until this time, without a block. */
+UNUSED static void make_device(enum who device, enum who party, time_ms until)
+{
+	struct state *state = self.replica->ledger.state;
+
+	account_put_key(state,
+		table_find(&state->parties, &keys_of(party)->key),
+		&(struct record_key){.key = keys_of(device)->key,
+			.role = DEVICE_MANAGE,
+			.until = (uint64_t)until});
 }
 
 /* Return a transaction of the tower that costs about 8 ms. */

@@ -268,6 +268,50 @@ TEST(an_expired_transaction)
 	assert_int_equal(bench.reports, 1);
 }
 
+static enum err submit_as_device(uint64_t number)
+{
+	static struct tx_builder builder;
+
+	start_tx(&builder, UNKNOWN_KEY, number, self.tick.wall + 4 * MINUTE, 0);
+	add_reservation(&builder, "east");
+	return try_submit_tx(&builder, UNKNOWN_KEY);
+}
+
+/* The device has ended for a leader whose clock is ahead. No block comes, so
+ * only the clock ends it here. */
+TEST(a_transaction_of_a_device_that_ends)
+{
+	begin();
+	time_ms end = self.tick.wall + SKEW_MS;
+	make_device(UNKNOWN_KEY, ALICE, end);
+	assert_int_equal(append(1, 0), ERR_OK);
+	assert_int_equal(submit_as_device(1), ERR_OK);
+
+	let_pass(15 * ELECTION_MS);
+	assert_int_equal(mempool_count(replica_mempool(self.replica)), 1);
+	self.tick.wall = end;
+	assert_int_equal(submit_as_device(2), ERR_ROLE);
+	let_pass(3 * ELECTION_MS);
+	assert_int_equal(mempool_count(replica_mempool(self.replica)), 0);
+	assert_int_equal(bench.reports, 0);
+}
+
+TEST(a_transaction_of_a_removed_device)
+{
+	begin();
+	struct state *state = self.replica->ledger.state;
+	make_device(UNKNOWN_KEY, ALICE, 0);
+	assert_int_equal(append(1, 0), ERR_OK);
+	assert_int_equal(submit_as_device(1), ERR_OK);
+
+	account_remove_device(
+		state, account_find_key(state, &keys_of(UNKNOWN_KEY)->key));
+	let_pass(15 * ELECTION_MS);
+	assert_int_equal(mempool_count(replica_mempool(self.replica)), 0);
+	assert_int_equal(bench.reports, 0);
+	assert_true(follows());
+}
+
 /* Let the leader append a block (NULL: none) to the tip, and report that the
  * blocks up to height `commit` are committed. */
 static void extend(const struct block_ref *block, uint64_t commit)
@@ -556,7 +600,9 @@ static void pool_forged(uint64_t number)
 		bytes, &builder.tx, keys_of(ALICE), &self.genesis->network);
 	bytes[size - SIGNATURE_SIZE] ^= 1;
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
-	assert_int_equal(mempool_put(self.maker.pool, &tx, true), ERR_OK);
+	assert_int_equal(
+		mempool_put(self.maker.pool, &tx, &tx.body.wallet, true),
+		ERR_OK);
 }
 
 /* Report an invalid signature in the oldest write that is being verified. */
@@ -733,7 +779,9 @@ TEST(a_node_returns_when_that_is_final)
 	step_type(REPLICA_EVENT_TIMER);
 	dispatch();
 	assert_int_equal(tx_open(&tx, bench.sent_tx), ERR_OK);
-	assert_int_equal(mempool_put(self.maker.pool, &tx, true), ERR_OK);
+	assert_int_equal(
+		mempool_put(self.maker.pool, &tx, &tx.body.wallet, true),
+		ERR_OK);
 	struct block_ref block =
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
 	extend(&block, 0);

@@ -19,13 +19,16 @@ static void build_if_due(void)
 
 static uint32_t waiting(enum who who)
 {
-	return mempool_used_by(
-		replica_mempool(self.replica), &keys_of(who)->key)
-		.items;
+	struct mempool_item item;
+	uint64_t cursor = 0;
+	uint32_t count = 0;
+
+	while (mempool_next(replica_mempool(self.replica), &cursor, &item))
+		count += key_equal(&item.wallet, &keys_of(who)->key);
+	return count;
 }
 
-/* Lead alone, and let the tower send more than its share permits at once. */
-static void lead_beside_tower(void)
+static void lead(void)
 {
 	self.genesis->node_count = 1;
 	open_replica("raft", MINE_NEVER);
@@ -33,7 +36,12 @@ static void lead_beside_tower(void)
 	self.tick.now += MINUTE;
 	step_type(REPLICA_EVENT_TIMER);
 	dispatch();
+}
 
+/* Lead alone, and let the tower send more than its share permits at once. */
+static void lead_beside_tower(void)
+{
+	lead();
 	for (uint64_t i = 1; i <= HEAVY_WAITING_MAX; i++)
 		submit_tx(costly_tx(i), TOWER);
 	build_if_due();
@@ -130,4 +138,87 @@ TEST(emergencies_have_a_share_too)
 		build_if_due();
 	}
 	assert_int_equal(err, ERR_BUSY);
+}
+
+/* Return a transaction as one of the key UNKNOWN_KEY, which a test has made a
+ * device. */
+static struct tx_builder *of_device(struct tx_builder *builder)
+{
+	builder->tx.wallet = keys_of(UNKNOWN_KEY)->key;
+	return builder;
+}
+
+/* Let a device of the tower send until it is refused. */
+static void flood_as_device(struct tx_builder *(*make)(uint64_t number))
+{
+	static uint64_t number = 1000;
+	enum err err = ERR_OK;
+
+	for (int i = 1; i < 200 && err == ERR_OK; i++) {
+		err = try_submit_tx(of_device(make(number++)), UNKNOWN_KEY);
+		if (i % HEAVY_WAITING_MAX == 0)
+			build_if_due();
+	}
+	assert_int_equal(err, ERR_BUSY);
+}
+
+static void lead_beside_thief(void)
+{
+	lead();
+	make_device(UNKNOWN_KEY, TOWER, 0);
+}
+
+/* Return how many blocks it takes until the tower's own key has nothing
+ * waiting, while its device floods. */
+static int blocks_beside_flood(struct tx_builder *(*make)(uint64_t number))
+{
+	int count = 0;
+
+	for (; waiting(TOWER) > 0; count++) {
+		flood_as_device(make);
+		self.tick.now = replica_block_due(self.replica);
+		assert_true(self.tick.now < INT64_MAX);
+		build_if_due();
+	}
+	return count;
+}
+
+TEST(a_device_gets_no_more_places_than_its_party)
+{
+	lead_beside_tower();
+	make_device(UNKNOWN_KEY, TOWER, 0);
+	flood_as_device(costly_tx);
+	assert_int_equal(waiting(UNKNOWN_KEY), SHARE_MODEST_ITEMS);
+}
+
+TEST(a_flooding_device_is_soon_removed)
+{
+	static struct tx_builder builder;
+
+	lead_beside_thief();
+	flood_as_device(costly_tx);
+	assert_int_equal(waiting(UNKNOWN_KEY), HEAVY_WAITING_MAX);
+
+	start_tx(&builder, TOWER, 100, self.tick.wall + MINUTE, 0);
+	ADD_OP(&builder, op_remove_device,
+		&(struct op_remove_device){keys_of(UNKNOWN_KEY)->key});
+	submit_tx(&builder, TOWER);
+	assert_in_range(
+		blocks_beside_flood(costly_tx), 1, SHARE_MODEST_ITEMS + 2);
+
+	assert_int_equal(
+		try_submit_tx(of_device(costly_tx(1)), UNKNOWN_KEY), ERR_ROLE);
+	self.tick.now += 1000;
+	build_if_due();
+	assert_int_equal(waiting(UNKNOWN_KEY), 0);
+}
+
+TEST(an_emergency_passes_those_of_a_flooding_device)
+{
+	lead_beside_thief();
+	flood_as_device(emergency_tx);
+	submit_tx(emergency_tx(100), TOWER);
+	assert_in_range(
+		blocks_beside_flood(emergency_tx), 1, SHARE_MODEST_ITEMS + 2);
+	assert_true(waiting(UNKNOWN_KEY) > HEAVY_WAITING_MAX / 2);
 }

@@ -1,8 +1,8 @@
-/* tests/unit/service/parties.c -- the bus gets each key of the ledger, and only
- * once. */
+/* tests/unit/service/parties.c -- the bus gets each key of the ledger, only
+ * once, and only for as long as the ledger has it. */
 #include "bus/internal.h"
 #include "contract/state/fill.h"
-#include "unit/fixtures/ledger_fixture.h"
+#include "unit/fixtures/device_ops.h"
 #include "service/parties.h"
 
 enum { COUNT = 300 }; /* more new keys than one call takes */
@@ -48,18 +48,45 @@ static void enrol(int number)
 	assert_int_equal(state_add_party(f->memory.state, &party), ERR_OK);
 }
 
+static const struct bus_key *find(const struct key *key)
+{
+	uint8_t curve[KEY_SIZE];
+
+	assert_int_equal(curve_from_key(curve, key), ERR_OK);
+	return key_table_find(&bus->keys, curve);
+}
+
+static bool is_valid(const struct key *key)
+{
+	return find(key) != NULL && find(key)->is_valid;
+}
+
 static bool is_admitted(int number)
 {
 	struct key key = numbered_key(number);
-	uint8_t curve[KEY_SIZE];
 
-	assert_int_equal(curve_from_key(curve, &key), ERR_OK);
-	return key_table_find(&bus->keys, curve) != NULL;
+	return is_valid(&key);
 }
 
 static bool add_keys(void)
 {
-	return parties_add_keys(&parties, bus, f->memory.state);
+	return parties_update(&parties, bus, f->memory.state, f->now);
+}
+
+static void add_all_keys(void)
+{
+	while (add_keys())
+		continue;
+}
+
+static void assert_refused(const struct key *key, const char *cause)
+{
+	const char *text =
+		parties_refusal(&parties, f->memory.state, key, f->now).text;
+
+	assert_false(is_valid(key));
+	assert_non_null(text);
+	assert_non_null(strstr(text, cause));
 }
 
 TEST(a_change_costs_one_call)
@@ -96,8 +123,86 @@ TEST(another_party_takes_the_number_of_a_reverted_one)
 	enrol(2);
 	assert_false(add_keys());
 	assert_true(is_admitted(2));
+	assert_false(is_admitted(0) || is_admitted(1));
 
 	enrol(3);
 	assert_false(add_keys());
 	assert_true(is_admitted(3));
+}
+
+TEST(a_device_comes_and_goes)
+{
+	struct arena *arena = state_arena(f->memory.state);
+	const struct key *key = &phone(1)->key;
+
+	add_all_keys();
+	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
+	assert_int_equal(add_device(ALICE, 2, DEVICE_FLY), 0);
+	assert_false(add_keys());
+	assert_true(is_valid(key));
+	assert_true(key_equal(&find(key)->share.party,
+		&find(&keys_of(ALICE)->key)->share.party));
+	assert_false(key_equal(&find(key)->share.party,
+		&find(&keys_of(BOB)->key)->share.party));
+
+	arena_mark mark = arena_now(arena);
+	assert_int_equal(remove_device(ALICE, key), 0);
+	assert_false(add_keys());
+	assert_refused(key, "removed");
+	assert_true(is_valid(&phone(2)->key));
+	assert_int_equal(parties.revoked, 1);
+
+	arena_rollback(arena, mark);
+	assert_false(add_keys());
+	assert_true(is_valid(key));
+}
+
+TEST(a_device_ends_without_a_block)
+{
+	assert_int_equal(add_device_named(new_tx(ALICE, TX_MODE_ALL), phone(1),
+				 "alice", DEVICE_FLY, f->now + MINUTE),
+		0);
+	f->now += MINUTE - 1;
+	add_all_keys();
+	assert_true(is_valid(&phone(1)->key));
+	f->now++;
+	assert_false(add_keys());
+	assert_refused(&phone(1)->key, "ended");
+}
+
+TEST(the_bus_forgets_what_the_ledger_forgets)
+{
+	for (int i = 0; i < 2 * DEVICES_MAX; i++) {
+		assert_int_equal(add_device(ALICE, i, DEVICE_FLY), 0);
+		assert_int_equal(remove_device(ALICE, &phone(i)->key), 0);
+		add_all_keys();
+	}
+	assert_int_equal(bus->keys.map.count,
+		state_party_count(f->memory.state) + DEVICES_MAX);
+
+	/* Another party gets a key in the block in which Alice forgets it. */
+	assert_int_equal(add_device(ALICE, 0, DEVICE_FLY), 0);
+	assert_int_equal(add_device(TOWER, DEVICES_MAX, DEVICE_MANAGE), 0);
+	add_all_keys();
+	assert_true(is_valid(&phone(DEVICES_MAX)->key));
+}
+
+/* The state of protocol version 1 does not remember a replaced key. */
+TEST(the_last_replaced_key_is_kept)
+{
+	struct state *state = f->memory.state;
+	uint32_t party = state_party_count(state);
+	struct key keys[3] = {
+		numbered_key(0), numbered_key(1), numbered_key(2)};
+
+	enrol(0);
+	for (int i = 0; i < 2; i++) {
+		add_all_keys();
+		state_replace_key(state, party, &keys[i + 1]);
+		assert_false(add_keys());
+		assert_refused(&keys[i], "replaced");
+	}
+	assert_refused(&keys[0], "not enrolled");
+	assert_int_equal(bus->keys.map.count, state_party_count(state) + 1);
+	assert_int_equal(parties.replaced.count, 1);
 }
