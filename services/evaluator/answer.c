@@ -13,6 +13,7 @@
 #include "contract/proof.h"
 #include "ledger/dry_run.h"
 #include "service/known_names.h"
+#include "operators.h"
 #include "wire/aircraft_id.h"
 
 enum {
@@ -86,6 +87,25 @@ static enum err on_inquire(struct evaluator *evaluator,
 	return ERR_OK;
 }
 
+/* Find the history of an operator. An entry is listed under the key that its
+ * operator had then, so merge the lists of all these keys. */
+static size_t find_of_operator(const struct evaluator *evaluator,
+	const struct history_query *asked, struct history_entry out[LIST_MAX],
+	bool *more)
+{
+	struct key key, keys[OWN_KEYS_MAX];
+	uint8_t prefixes[OWN_KEYS_MAX][ARCHIVE_PREFIX_MAX];
+	struct view lists[OWN_KEYS_MAX];
+
+	memcpy(&key, asked->wallet.data, KEY_SIZE);
+	size_t count = operators_own_keys(evaluator->newest->state, &key, keys);
+	for (size_t i = 0; i < count; i++)
+		lists[i] = archive_prefix(
+			prefixes[i], 'w', view_of(&keys[i], KEY_SIZE));
+	return archive_find_merged(evaluator->archive, lists, count,
+		asked->after, out, LIST_MAX, more);
+}
+
 static enum err on_history(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
@@ -93,14 +113,14 @@ static enum err on_history(struct evaluator *evaluator,
 	const struct history_query *asked = &query->history;
 	struct history found = {.as_of = as_of_newest(evaluator)};
 	uint8_t prefix[ARCHIVE_PREFIX_MAX];
-	bool more;
-	struct view name;
+	bool more, is_of_operator = false;
+	struct view name = {0};
 	size_t index;
 
 	if (asked->reservation.size == ID_SIZE)
 		name = archive_prefix(prefix, 'r', asked->reservation);
 	else if (asked->wallet.size == KEY_SIZE)
-		name = archive_prefix(prefix, 'w', asked->wallet);
+		is_of_operator = true;
 	else if (asked->reservation.size + asked->wallet.size > 0)
 		return ERR_LENGTH;
 	else if (asked->port.size == 0)
@@ -117,8 +137,12 @@ static enum err on_history(struct evaluator *evaluator,
 		!view_equal(asked->wallet, view_of(&nobody, sizeof(nobody))))
 		return ERR_BEHIND;
 
-	found.transitions_count = archive_find(evaluator->archive, name,
-		asked->after, found.transitions, LIST_MAX, &more);
+	if (is_of_operator)
+		found.transitions_count = find_of_operator(
+			evaluator, asked, found.transitions, &more);
+	else
+		found.transitions_count = archive_find(evaluator->archive, name,
+			asked->after, found.transitions, LIST_MAX, &more);
 	found.more = more;
 	found.since = archive_since(evaluator->archive);
 	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
@@ -426,9 +450,12 @@ static enum err on_quote(struct evaluator *evaluator, const struct query *query,
 	struct quote_answer found = {.as_of = as_of_newest(evaluator)};
 	time_ms now = clock_wall();
 	struct key wallet = {{0}};
+	uint32_t party;
 
 	if (query->quote.wallet.size == KEY_SIZE)
 		memcpy(&wallet, query->quote.wallet.data, KEY_SIZE);
+	if (state_key(state, &wallet, &party, NULL))
+		wallet = state_party_key(state, party);
 	found.code = state_quote(state, &wallet, &query->quote.op,
 		now > state_time(state) ? now : state_time(state), found.quote);
 	found.quote_count = found.code == REFUSAL_GRANTED;

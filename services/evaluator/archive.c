@@ -95,29 +95,56 @@ static struct view entry_key(uint8_t out[9], uint64_t sequence)
 	return view_of(out, 9);
 }
 
-size_t archive_find(const struct archive *archive, struct view prefix,
-	uint64_t after, struct history_entry *out, size_t out_max, bool *more)
+/* Return the first sequence number of a list after `after`, or NO_ENTRY. */
+#define NO_ENTRY UINT64_MAX
+static uint64_t next_listed(
+	const struct archive *archive, struct view prefix, uint64_t after)
 {
-	uint8_t from[KEY_BYTES_MAX], key_bytes[9];
+	uint8_t from[KEY_BYTES_MAX];
 	size_t size = prefix.size + 8;
 
 	memcpy(from, prefix.data, prefix.size);
+	big_put64(from + prefix.size, after + 1);
+	struct view key = archive_next_key(archive, view_of(from, size));
+	if (key.size != size || memcmp(key.data, prefix.data, prefix.size) != 0)
+		return NO_ENTRY;
+	return big_get64(key.data + prefix.size);
+}
+
+size_t archive_find_merged(const struct archive *archive,
+	const struct view *prefixes, size_t prefix_count, uint64_t after,
+	struct history_entry *out, size_t out_max, bool *more)
+{
+	uint64_t next[ARCHIVE_MERGED_MAX];
+	uint8_t key[9];
+
+	CHECK(prefix_count > 0 && prefix_count <= ARCHIVE_MERGED_MAX);
+	for (size_t i = 0; i < prefix_count; i++)
+		next[i] = next_listed(archive, prefixes[i], after);
+
 	for (size_t count = 0;; count++) {
-		big_put64(from + prefix.size, after + 1);
-		struct view key =
-			archive_next_key(archive, view_of(from, size));
+		size_t first = 0;
 
-		*more = key.size == size &&
-			memcmp(key.data, prefix.data, prefix.size) == 0;
-		if (!*more || count == out_max)
+		for (size_t i = 1; i < prefix_count; i++) {
+			if (next[i] < next[first])
+				first = i;
+		}
+		*more = next[first] != NO_ENTRY;
+		if (!*more || count == out_max ||
+			history_entry_decode(&out[count],
+				archive_get(archive,
+					entry_key(key, next[first]))) != ERR_OK)
 			return count;
-
-		after = big_get64(key.data + prefix.size);
-		if (history_entry_decode(&out[count],
-			    archive_get(archive,
-				    entry_key(key_bytes, after))) != ERR_OK)
-			return count;
+		next[first] =
+			next_listed(archive, prefixes[first], next[first]);
 	}
+}
+
+size_t archive_find(const struct archive *archive, struct view prefix,
+	uint64_t after, struct history_entry *out, size_t out_max, bool *more)
+{
+	return archive_find_merged(
+		archive, &prefix, 1, after, out, out_max, more);
 }
 
 const struct disk *archive_snapshots(const struct archive *archive)

@@ -55,6 +55,11 @@ const struct disk *archive_snapshots(const struct archive *archive);
  * the next write. */
 size_t archive_find(const struct archive *archive, struct view prefix,
 	uint64_t after, struct history_entry *out, size_t out_max, bool *more);
+/* The same for several prefixes, whose lists have no entry in common. */
+enum { ARCHIVE_MERGED_MAX = 128 };
+size_t archive_find_merged(const struct archive *archive,
+	const struct view *prefixes, size_t prefix_count, uint64_t after,
+	struct history_entry *out, size_t out_max, bool *more);
 /* Make a prefix for archive_find. kind is 'r' for a reservation, 'w' for a
  * wallet, or 'p' for a port. */
 enum { ARCHIVE_PREFIX_MAX = 33 };

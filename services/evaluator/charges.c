@@ -6,6 +6,7 @@
  *   'c' name number                       a line, and its last change's block
  *   'W' operator month start name number  the list for an operator's statement
  *   'P' port month start name number      the list for a port's statement
+ *   'D' reservation height transaction    the device that has agreed to a price
  *
  * An id can be used again after its reservation has ended. So the name of a
  * reservation is its id and the height that made it. The number has the line's
@@ -23,6 +24,7 @@
 #include "operators.h"
 
 enum {
+	SIGNER_KEY_BYTES = 1 + ID_SIZE + 8 + ID_SIZE,
 	NAME_KEY_BYTES = 1 + ID_SIZE + 8,
 	CHARGE_KEY_BYTES = NAME_KEY_BYTES + 8,
 	MONTH_BYTES = ARCHIVE_PREFIX_MAX + 4,
@@ -193,6 +195,39 @@ static void add_line(struct archive *archive, const struct state *state,
 		list(archive, key, &charge, due->party);
 }
 
+static struct view signer_key(uint8_t out[SIGNER_KEY_BYTES],
+	const struct id *reservation, uint64_t height, const struct id *tx)
+{
+	out[0] = 'D';
+	memcpy(out + 1, reservation, ID_SIZE);
+	big_put64(out + 1 + ID_SIZE, height);
+	memcpy(out + 1 + ID_SIZE + 8, tx, ID_SIZE);
+	return view_of(out, SIGNER_KEY_BYTES);
+}
+
+/* Read the id of the transaction that has caused a line, and archive its signer
+ * if that is a device. False: the line's operator has not signed it. */
+static bool note_agreement(struct archive *archive, struct id *id,
+	const struct state *state, const struct due *due, struct view tx)
+{
+	uint8_t key[SIGNER_KEY_BYTES];
+	struct record_key device;
+	struct key wallet;
+	uint32_t party;
+
+	tx_read_id(&wallet, id, tx);
+	if (key_equal(&wallet, &due->operator_key))
+		return true;
+	if (!state_device(state, &wallet, &party, &device) ||
+		party != due->party)
+		return false;
+
+	archive_put(archive,
+		signer_key(key, &due->reservation, state_height(state), id),
+		view_of(&wallet, KEY_SIZE));
+	return true;
+}
+
 void charges_add_lines(struct archive *archive, const struct state *state,
 	const struct transitions *transitions, const struct view *txs)
 {
@@ -204,15 +239,11 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 				due->cause == OP_REQUEST_CLEARANCE;
 		bool has_tx =
 			due->cause != 0 && !is_early && due->reason == DUE_OPEN;
-		struct key wallet;
 		struct id id;
+		bool is_agreed = has_tx && note_agreement(archive, &id, state,
+						   due, txs[due->tx_index]);
 
-		if (has_tx)
-			tx_read_id(&wallet, &id, txs[due->tx_index]);
-		add_line(archive, state, due,
-			has_tx && key_equal(&wallet, &due->operator_key)
-				? &id
-				: NULL);
+		add_line(archive, state, due, is_agreed ? &id : NULL);
 	}
 
 	if (transitions->dues_lost > 0)
@@ -272,6 +303,20 @@ static bool next_place(const struct archive *archive,
 	return true;
 }
 
+static struct key signer_of(
+	const struct archive *archive, const struct charge *charge)
+{
+	uint8_t key[SIGNER_KEY_BYTES];
+	struct key signer = charge->operator_key;
+	struct view device =
+		archive_get(archive, signer_key(key, &charge->reservation,
+					     charge->height, &charge->tx));
+
+	if (device.size == KEY_SIZE)
+		memcpy(&signer, device.data, KEY_SIZE);
+	return signer;
+}
+
 void charges_list(const struct archive *archive, const struct state *state,
 	const struct statement_query *asked, struct statement *out,
 	uint8_t room[CHARGES_NEXT_BYTES])
@@ -304,6 +349,10 @@ void charges_list(const struct archive *archive, const struct state *state,
 		memcpy(from, room, PLACE_BYTES);
 		size = sizeof(from);
 	}
+
+	out->signers_count = out->charges_count;
+	for (size_t i = 0; i < out->charges_count; i++)
+		out->signers[i] = signer_of(archive, &out->charges[i]);
 }
 
 enum err charges_answer(struct evaluator *evaluator, const struct query *query,

@@ -11,10 +11,13 @@
 enum {
 	OPS_OF_BLOCK = BLOCK_TXS_MAX * TX_OPS_MAX,
 	STEP_KEY_BYTES = 9,
-	/* A step is two flags, two numbers, and four texts with a size each. */
+	/* A step is two flags, two numbers, and five texts with a size each.
+	 * Release 1.0 wrote the first four. */
 	STEP_HEAD_BYTES = 2 + 8 + 8,
-	STEP_VIEWS = 4,
-	STEP_BYTES_MAX = STEP_HEAD_BYTES + STEP_VIEWS * (1 + KEY_SIZE),
+	LABEL_BYTES_MAX = 64,
+	STEP_VIEWS = 5,
+	STEP_BYTES_MAX = STEP_HEAD_BYTES + STEP_VIEWS * (1 + LABEL_BYTES_MAX),
+	REQUEST_KEY_BYTES = 1 + ID_SIZE + 8,
 };
 
 void flights_list_key(uint8_t out[FLIGHT_KEY_BYTES], enum flight_list list,
@@ -72,6 +75,16 @@ static bool read_report(
 	return true;
 }
 
+/* The state after a block still has each device that signed in it. */
+static struct view label_of(const struct state *state, const struct key *signer)
+{
+	struct record_key device;
+	uint32_t party;
+
+	return state_device(state, signer, &party, &device) ? device.label
+							    : view_text("");
+}
+
 /* ---- steps ---- */
 
 static struct view step_key(uint8_t out[STEP_KEY_BYTES], uint64_t sequence)
@@ -84,8 +97,8 @@ static struct view step_key(uint8_t out[STEP_KEY_BYTES], uint64_t sequence)
 static void put_step(struct archive *archive, uint64_t sequence,
 	const struct flight_step *step)
 {
-	const struct view views[STEP_VIEWS] = {
-		step->tx, step->signer, step->operator_name, step->lender_name};
+	const struct view views[STEP_VIEWS] = {step->tx, step->signer,
+		step->operator_name, step->lender_name, step->label};
 	uint8_t key[STEP_KEY_BYTES];
 	uint8_t bytes[STEP_BYTES_MAX] = {step->incursion, step->is_mark};
 	size_t size = STEP_HEAD_BYTES;
@@ -93,7 +106,7 @@ static void put_step(struct archive *archive, uint64_t sequence,
 	big_put64(bytes + 2, step->observed);
 	big_put64(bytes + 10, step->offset);
 	for (size_t i = 0; i < STEP_VIEWS; i++) {
-		CHECK(views[i].size <= KEY_SIZE);
+		CHECK(views[i].size <= LABEL_BYTES_MAX);
 		bytes[size++] = (uint8_t)views[i].size;
 		if (views[i].size > 0)
 			memcpy(bytes + size, views[i].data, views[i].size);
@@ -106,8 +119,8 @@ struct flight_step flights_step(
 	const struct archive *archive, uint64_t sequence)
 {
 	struct flight_step step = {.offset = OFFSET_UTC, .is_mark = true};
-	struct view *const views[STEP_VIEWS] = {
-		&step.tx, &step.signer, &step.operator_name, &step.lender_name};
+	struct view *const views[STEP_VIEWS] = {&step.tx, &step.signer,
+		&step.operator_name, &step.lender_name, &step.label};
 	uint8_t key[STEP_KEY_BYTES];
 	struct view bytes = archive_get(archive, step_key(key, sequence));
 	size_t at = STEP_HEAD_BYTES;
@@ -228,6 +241,7 @@ void flights_add_transition(struct archive *archive, const struct state *state,
 		tx_read_id(&signer, &tx, body->txs[transition->tx_index]);
 		step.tx = view_of(&tx, ID_SIZE);
 		step.signer = view_of(&signer, KEY_SIZE);
+		step.label = label_of(state, &signer);
 		find_report(&step, state, transition, body);
 	}
 
@@ -244,6 +258,51 @@ void flights_remove_transition(struct archive *archive, uint64_t sequence)
 {
 	uint8_t key[STEP_KEY_BYTES];
 	archive_remove(archive, step_key(key, sequence));
+}
+
+/* ---- requests for a clearance ---- */
+
+/* A request changes no state, so the history lacks it. The operation's number
+ * is inverted, to put the newest request first. */
+static struct view request_key(uint8_t out[REQUEST_KEY_BYTES],
+	const struct id *reservation, uint64_t number)
+{
+	out[0] = 'Q';
+	memcpy(out + 1, reservation, ID_SIZE);
+	big_put64(out + 1 + ID_SIZE, ~number);
+	return view_of(out, REQUEST_KEY_BYTES);
+}
+
+static void add_request(struct archive *archive, const struct state *state,
+	const struct tx *tx, uint64_t number, const struct op *op)
+{
+	const struct logged_signer signer = {
+		view_of(&tx->wallet, KEY_SIZE), label_of(state, &tx->wallet)};
+	uint8_t key[REQUEST_KEY_BYTES], bytes[LOGGED_SIGNER_BYTES_MAX];
+	struct op_request_clearance request;
+
+	CHECK(op_request_clearance_decode(&request, op->body) == ERR_OK);
+	size_t size = logged_signer_encode(bytes, sizeof(bytes), &signer);
+	CHECK(size > 0);
+	archive_put(archive, request_key(key, &request.reservation, number),
+		view_of(bytes, size));
+}
+
+struct logged_signer flights_requester(const struct archive *archive,
+	const struct id *reservation, uint64_t first, uint64_t last)
+{
+	uint8_t from[REQUEST_KEY_BYTES];
+	struct logged_signer signer;
+	struct view key = archive_next_key(archive,
+		request_key(from, reservation, (last + 1) * OPS_OF_BLOCK - 1));
+
+	if (key.size != sizeof(from) ||
+		memcmp(key.data, from, 1 + ID_SIZE) != 0 ||
+		~big_get64(key.data + 1 + ID_SIZE) < first * OPS_OF_BLOCK ||
+		logged_signer_decode(&signer, archive_get(archive, key)) !=
+			ERR_OK)
+		return (struct logged_signer){0};
+	return signer;
 }
 
 /* ---- operations ---- */
@@ -331,6 +390,8 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 	struct op_landed report;
 	struct detail_fact fact;
 
+	if (op->kind == OP_REQUEST_CLEARANCE)
+		add_request(archive, replay->state, tx, number, op);
 	if (read_report(replay->state, op, &report) &&
 		detail_fact_decode(&fact, receipt->details) == ERR_OK &&
 		fact.incursion && fact.state == RESERVATION_NONE) {

@@ -5,6 +5,7 @@
  *
  *   'S' sequence                the step: what an entry of the history lacks
  *   'L' kind subject place      the lists of operators, aircraft and ports
+ *   'Q' reservation operation   a request for a clearance: its signer and label
  *
  * An operator is its number (operators.h). A place is a window's start, the
  * reservation's id and the height that made it. Its value is the number of the
@@ -32,6 +33,7 @@ void flights_list_key(uint8_t out[FLIGHT_KEY_BYTES], enum flight_list list,
 /* Views borrow from the archive until its next write. */
 struct flight_step {
 	struct view tx, signer; /* empty: no transaction has caused the entry */
+	struct view label;      /* of the signer, if that is a device */
 	struct view operator_name, lender_name;
 	uint64_t observed; /* the time in a port's report about it, or 0 */
 	uint64_t offset;   /* the port's utc_offset at the window's start */
@@ -39,5 +41,9 @@ struct flight_step {
 };
 struct flight_step flights_step(
 	const struct archive *archive, uint64_t sequence);
+/* Return the signer of a reservation's last request for a clearance in the
+ * blocks `first` to `last`. It is empty if there is none. */
+struct logged_signer flights_requester(const struct archive *archive,
+	const struct id *reservation, uint64_t first, uint64_t last);
 
 #endif

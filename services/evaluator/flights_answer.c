@@ -22,6 +22,7 @@ struct log_reader {
 	enum flight_list kind;
 	uint8_t key[FLIGHT_KEY_BYTES]; /* the list, and the last place */
 	size_t entries_read;
+	struct logged_signer booked_by, requested_by; /* of the last line */
 };
 
 /* Find the first place of the list that is not below `place`, and write it
@@ -171,6 +172,7 @@ static bool make_line(struct log_reader *reader,
 	struct line_bytes *bytes)
 {
 	uint64_t made = big_get64(place + 8 + ID_SIZE), after = 0;
+	uint64_t last = made; /* the height of its last entry */
 	struct history_entry entries[ENTRIES_ROUND];
 	uint8_t prefix[ARCHIVE_PREFIX_MAX];
 	struct view name =
@@ -194,6 +196,10 @@ static bool make_line(struct log_reader *reader,
 			add_events(line, entry);
 			add_window(line, bytes, entry);
 			add_step(line, entry, &step);
+			if (entry->from == RESERVATION_NONE)
+				reader->booked_by = (struct logged_signer){
+					step.signer, step.label};
+			last = entry->height;
 			if (!is_listed(reader, entry))
 				continue;
 			line->listed = entry->reservation.start;
@@ -205,13 +211,17 @@ static bool make_line(struct log_reader *reader,
 		return false;
 
 	/* A block's changes are limited, so an end can be missing. */
-	if (line->state < RESERVATION_RELEASED &&
-		!(state_reservation(
-			  reader->state, &bytes->reservation, &live) &&
-			live.height == made)) {
+	bool is_live =
+		state_reservation(reader->state, &bytes->reservation, &live) &&
+		live.height == made;
+	if (line->state < RESERVATION_RELEASED && !is_live) {
 		line->state = RESERVATION_NONE;
 		line->partial = 1;
 	}
+
+	reader->requested_by =
+		flights_requester(reader->archive, &bytes->reservation, made,
+			is_live ? state_height(reader->state) : last);
 	return true;
 }
 
@@ -240,6 +250,7 @@ static bool read_place(struct log_reader *reader,
 	struct view value = archive_get(
 		reader->archive, view_of(reader->key, FLIGHT_KEY_BYTES));
 
+	reader->booked_by = reader->requested_by = (struct logged_signer){0};
 	if (value.size != sizeof(uint64_t))
 		return logged_flight_decode(line, value) == ERR_OK;
 	return !has_moved(reader, place, big_get64(value.data)) &&
@@ -305,9 +316,12 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 		}
 		found.flights_count += read_place(
 			&reader, place, &found.flights[count], &bytes[count]);
+		found.booked_by[count] = reader.booked_by;
+		found.requested_by[count] = reader.requested_by;
 		big_put64(made, big_get64(made) + 1);
 	}
 
+	found.booked_by_count = found.requested_by_count = found.flights_count;
 	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
 	flight_log_write(out, &found);
 	return ERR_OK;

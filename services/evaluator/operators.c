@@ -40,6 +40,26 @@ struct record_party operators_record(const struct state *state, uint32_t party)
 
 /* ---- former keys ---- */
 
+size_t operators_own_keys(const struct state *state, const struct key *key,
+	struct key out[OWN_KEYS_MAX])
+{
+	struct record_account account;
+	uint32_t party;
+	size_t count = 1;
+
+	out[0] = *key;
+	if (!state_key(state, key, &party, NULL))
+		return count;
+
+	out[0] = state_party_key(state, party);
+	state_account(state, party, &account);
+	for (size_t i = 0; i < account.keys_count; i++) {
+		if (account.keys[i].role == DEVICE_REPLACED)
+			out[count++] = account.keys[i].key;
+	}
+	return count;
+}
+
 /* A backup can bring an old block after newer ones. */
 void operators_add_key(struct archive *archive, const struct key *key,
 	uint32_t party, uint64_t height)
@@ -105,7 +125,7 @@ struct view operators_find(struct operator_number *room,
 	uint32_t party;
 
 	memcpy(&key, wallet.data, KEY_SIZE);
-	if (state_party_number(state, &key, &party))
+	if (state_key(state, &key, &party, NULL))
 		return operators_subject(room, party);
 
 	struct view holder =

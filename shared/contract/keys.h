@@ -24,6 +24,10 @@ enum {
 bool state_key(const struct state *state, const struct key *key,
 	uint32_t *party, struct record_key *out);
 
+/* The same, but only for a device, which may be removed or have ended. */
+bool state_device(const struct state *state, const struct key *key,
+	uint32_t *party, struct record_key *out);
+
 /* True if a key with this role and end may sign at `now`. An idle ledger makes
  * no block, so a server passes its clock, unless the state's time is later. */
 bool key_record_is_valid(const struct record_key *record, time_ms now);

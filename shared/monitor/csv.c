@@ -21,7 +21,7 @@ static bool is_formula(const char *text)
 /* A spreadsheet would compute a cell that begins like a formula, so an
  * apostrophe stands before that. In many countries, a semicolon begins a cell,
  * too. A port can report any text as an aircraft. */
-void csv_cell(FILE *out, const char *text)
+static void write_cell(FILE *out, const char *text)
 {
 	bool quoted = strpbrk(text, ",\"\r\n") != NULL;
 
@@ -33,5 +33,17 @@ void csv_cell(FILE *out, const char *text)
 			fputc('"', out);
 		fputc(*at, out);
 	}
-	fputs(quoted ? "\"," : ",", out);
+	fputs(quoted ? "\"" : "", out);
+}
+
+void csv_cell(FILE *out, const char *text)
+{
+	write_cell(out, text);
+	fputc(',', out);
+}
+
+void csv_last_cell(FILE *out, const char *text)
+{
+	write_cell(out, text);
+	fputs("\r\n", out);
 }

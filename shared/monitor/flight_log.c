@@ -23,8 +23,9 @@ static const char header[] =
 	"planned_start,planned_end,planned_port,planned_pad,"
 	"cleared,cleared_until,departed,landed,vacated,"
 	"reservation,pair,operator,clearance_transaction,transaction,signer,"
-	"height,note\r\n";
-enum { COLUMNS = 26, PLACE_SIZE = 32 };
+	"height,note,booked_by,booked_by_label,requested_by,"
+	"requested_by_label\r\n";
+enum { NOTE_COLUMN = 25, PLACE_SIZE = 32 };
 
 /* ---- cells ---- */
 
@@ -87,7 +88,26 @@ static void write_note(FILE *out, const struct perch_logged_flight *line)
 		fprintf(out, "%s%s", space, words[i]);
 		space = " ";
 	}
-	fputs("\r\n", out);
+	fputc(',', out);
+}
+
+/* An evaluator of release 1.0 names no signers. */
+static void write_signers(
+	FILE *out, const struct perch_flight_log *part, size_t index)
+{
+	static const struct perch_logged_signer unknown;
+	const struct perch_logged_signer *booked =
+		index < part->booked_by_count ? &part->booked_by[index]
+					      : &unknown;
+	const struct perch_logged_signer *requested =
+		index < part->requested_by_count ? &part->requested_by[index]
+						 : &unknown;
+
+	write_hex(out, booked->has_key, &booked->key, sizeof(booked->key));
+	csv_cell(out, booked->label);
+	write_hex(out, requested->has_key, &requested->key,
+		sizeof(requested->key));
+	csv_last_cell(out, requested->label);
 }
 
 static void write_line(FILE *out, const struct perch_logged_flight *line)
@@ -124,9 +144,9 @@ static void write_gap(FILE *out, const struct perch_gap *gap)
 	csv_cell(out, "gap");
 	write_time(out, gap->from, 0);
 	write_time(out, gap->until, 0);
-	for (int column = 3; column < COLUMNS - 1; column++)
+	for (int column = 3; column < NOTE_COLUMN; column++)
 		fputc(',', out);
-	fprintf(out, "blocks %" PRIu64 " to %" PRIu64 " are missing\r\n",
+	fprintf(out, "blocks %" PRIu64 " to %" PRIu64 " are missing,,,,\r\n",
 		gap->first, gap->last);
 }
 
@@ -182,8 +202,10 @@ bool flight_log_take(struct flight_log_reader *reader,
 		int64_t local =
 			line->listed + offset_of(line) * LOCAL_MINUTE_MS;
 
-		if (local >= reader->days.from && local < reader->days.until)
-			write_line(out, line);
+		if (local < reader->days.from || local >= reader->days.until)
+			continue;
+		write_line(out, line);
+		write_signers(out, part, i);
 	}
 	if (listing_advance(&reader->place, part->next, PLACE_SIZE))
 		return true;

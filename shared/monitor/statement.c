@@ -17,7 +17,7 @@ enum { PLACE_SIZE = 40 };
 static const char header[] =
 	"start,end,port,pad,operator_name,aircraft,state,payment,price,"
 	"currency,reservation,operator,transaction,height,kind,reason,seconds,"
-	"signed,evidence\r\n";
+	"signed,evidence,signer\r\n";
 
 /* ---- lines ---- */
 
@@ -126,7 +126,15 @@ const char *charge_evidence(
 	return out;
 }
 
-static void write_line(FILE *out, const struct perch_charge *charge)
+const struct perch_key *statement_signer(
+	const struct perch_statement *part, size_t index)
+{
+	return index < part->signers_count ? &part->signers[index]
+					   : &part->charges[index].operator_key;
+}
+
+static void write_line(FILE *out, const struct perch_charge *charge,
+	const struct perch_key *signer)
 {
 	char start[32], end[32], id[33], key[65], tx[33];
 	char evidence[EVIDENCE_SIZE];
@@ -148,10 +156,11 @@ static void write_line(FILE *out, const struct perch_charge *charge)
 		perch_hex(key, &charge->operator_key,
 			sizeof(charge->operator_key)),
 		perch_hex(tx, &charge->tx, sizeof(charge->tx)), charge->height);
-	fprintf(out, "%s,%s,%" PRId64 ",%" PRIu64 ",%s\r\n",
+	fprintf(out, "%s,%s,%" PRId64 ",%" PRIu64 ",%s,%s\r\n",
 		charge_kind(charge), charge_reason(charge),
 		charge_seconds(charge), charge->limit,
-		charge_evidence(evidence, charge));
+		charge_evidence(evidence, charge),
+		perch_hex(key, signer, sizeof(*signer)));
 }
 
 /* ---- the statement ---- */
@@ -186,7 +195,7 @@ bool statement_take(struct statement_reader *reader,
 	if (out != NULL && reader->place.size == 0)
 		fputs(header, out);
 	for (size_t i = 0; out != NULL && i < part->charges_count; i++)
-		write_line(out, &part->charges[i]);
+		write_line(out, &part->charges[i], statement_signer(part, i));
 
 	return listing_advance(&reader->place, part->next, PLACE_SIZE);
 }

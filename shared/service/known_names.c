@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "contract/keys.h"
 #include "contract/policy/policy.h"
 
 static void offer_ports(struct nearest *nearest, const struct state *state)
@@ -82,10 +83,13 @@ static void offer_aircraft(struct nearest *nearest, const struct state *state,
 {
 	static struct record_registered own; /* too large for the stack */
 	struct key key;
+	uint32_t party;
 
 	if (query->party.size != KEY_SIZE)
 		return;
 	memcpy(&key, query->party.data, KEY_SIZE);
+	if (state_key(state, &key, &party, NULL))
+		key = state_party_key(state, party);
 	state_registered(state, &key, &own);
 	for (size_t i = 0; i < own.aircraft_count; i++)
 		nearest_offer(nearest, own.aircraft[i]);

@@ -157,7 +157,8 @@ static void print_sums(
 
 /* ---- lines ---- */
 
-static void print_json(const struct perch_charge *charge)
+static void print_json(
+	const struct perch_charge *charge, const struct perch_key *signer)
 {
 	struct json json = wallet_json();
 	char when[32], evidence[EVIDENCE_SIZE];
@@ -192,6 +193,7 @@ static void print_json(const struct perch_charge *charge)
 	json_hex(
 		&json, "transaction", view_of(&charge->tx, sizeof(charge->tx)));
 	json_number(&json, "height", (int64_t)charge->height);
+	json_hex(&json, "signer", view_of(signer, sizeof(*signer)));
 
 	wallet_json_print(&json);
 }
@@ -208,12 +210,12 @@ static void print_evidence(
 			id, &charge->reservation, sizeof(charge->reservation)));
 }
 
-static void print_charge(
-	const struct statement_run *run, const struct perch_charge *charge)
+static void print_charge(const struct statement_run *run,
+	const struct perch_charge *charge, const struct perch_key *signer)
 {
 	char when[32], blocked[32], tx[33];
 	if (run->wallet->json)
-		print_json(charge);
+		print_json(charge, signer);
 	else
 		output_line("%s  %s/%s  %s  %-9s %8s  %-11s %-4s %8" PRIu64
 			    " %s  %s",
@@ -250,7 +252,8 @@ static int print_statement(
 		last = event.statement;
 		for (size_t i = 0; i < last->charges_count; i++) {
 			if (!run->csv)
-				print_charge(run, &last->charges[i]);
+				print_charge(run, &last->charges[i],
+					statement_signer(last, i));
 			add_up(run, &last->charges[i]);
 		}
 	} while (statement_take(reader, last, run->csv ? stdout : NULL));
@@ -311,7 +314,8 @@ const struct command command_statement = {
 	       "Times are those of the port's "
 	       "clock. Each line ends with the "
 	       "transaction in which the operator has agreed to its price; "
-	       "`perch-wallet status ID --wallet KEY` proves it.",
+	       "`perch-wallet status ID --wallet SIGNER` proves it. --json and "
+	       "--csv name the signer: the operator, or its device.",
 	.examples =
 		"  perch-wallet statement --month 2027-01 --config alice.conf\n"
 		"  perch-wallet statement --month 2027-01 --port haneda --csv "

@@ -71,6 +71,15 @@ bool state_key(const struct state *state, const struct key *key,
 	return true;
 }
 
+bool state_device(const struct state *state, const struct key *key,
+	uint32_t *party, struct record_key *out)
+{
+	const struct party_key *found = account_find_key(state, key);
+
+	return found != NULL && found->role != DEVICE_REPLACED &&
+	       state_key(state, key, party, out);
+}
+
 uint32_t party_of_signer(const struct state *state, const struct key *key)
 {
 	struct record_key record;
