@@ -63,6 +63,12 @@ static const char *const actions[] = {
 	[PERCH_OP_SET_NOTICE] = "set the notice of a port",
 	[PERCH_OP_REPORT_WEATHER] = "reported the weather at",
 	[PERCH_OP_DESCRIBE_AIRCRAFT] = "described an aircraft",
+	[PERCH_OP_ADD_DEVICE] = "added or changed a device",
+	[PERCH_OP_REMOVE_DEVICE] = "removed a device",
+	[PERCH_OP_END_DEVICES] = "ended devices of a party",
+	[PERCH_OP_DESCRIBE_PARTY] = "set a display name and telephone",
+	[PERCH_OP_DESCRIBE_PORT] = "set the display name and telephone of",
+	[PERCH_OP_RENEW_CALENDAR] = "changed the address of its calendar",
 };
 
 static const char *action_of(const struct perch_op *op)
@@ -143,12 +149,25 @@ static void write_policy(
 			outcome->currency);
 }
 
-/* Return the name of a party or node, or else the first digits of its key. */
+enum { SIGNER_SIZE = PERCH_NAME_MAX + MONITOR_LABEL_SIZE + sizeof(" ()") };
+
+/* Return the name of a party or node, or else the first digits of its key. A
+ * device is like "alice (Aiko's phone)". */
 static const char *name_of(const struct monitor *monitor,
-	const struct perch_key *key, char room[PERCH_NAME_MAX + 1])
+	const struct perch_key *key, char room[SIGNER_SIZE])
 {
+	char label[MONITOR_LABEL_SIZE];
 	const char *name = monitor_name(monitor, key, room);
-	return name != NULL ? name : perch_hex(room, key, 5);
+
+	if (name == NULL)
+		return perch_hex(room, key, 5);
+	if (monitor_device(monitor, key, label) == NULL)
+		return name;
+
+	char party[PERCH_NAME_MAX + 1];
+	snprintf(party, sizeof(party), "%.*s", PERCH_NAME_MAX, name);
+	snprintf(room, SIGNER_SIZE, "%s (%s)", party, label);
+	return room;
 }
 
 static void note_op(struct monitor *monitor, const struct perch_block *block,
@@ -162,7 +181,7 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 	const char *pad = has_slot ? outcome->pad : op->pad;
 	int64_t start = has_slot ? outcome->start : op->start;
 	int64_t end = has_slot ? outcome->end : op->end;
-	char room[PERCH_NAME_MAX + 1], from[12], to[12], id[33];
+	char room[SIGNER_SIZE], from[12], to[12], id[33];
 	char where[130] = "", also[200] = "";
 	bool refused = outcome->code != 0;
 	const char *action = action_of(op);

@@ -1367,6 +1367,7 @@ components:
               hash: {$ref: "#/components/schemas/Hash"}
               wallet: {$ref: "#/components/schemas/Hash"}
               operator: {type: string, nullable: true}
+              device: {type: string, nullable: true, description: "the present label of the device that has signed, or else the first digits of its key; null: the party's own key"}
               mode: {type: string, enum: [all, each]}
               code: {type: string}
               ops: {type: array, items: {$ref: "#/components/schemas/Operation"}}

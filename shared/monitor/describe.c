@@ -179,6 +179,8 @@ static void put_op(struct json *json, const struct perch_op *op,
 	if (!outcome->has_slot && op->end > 0)
 		put_slot(json, op->port, op->pad, op->start, op->end);
 	put_policy_op(json, op);
+	if (op->kind == PERCH_OP_DESCRIBE_PORT)
+		json_text(json, "port", op->port);
 	if (op->aircraft[0] != '\0')
 		json_text(json, "aircraft", op->aircraft);
 	json_end(json);
@@ -190,6 +192,7 @@ bool describe_tx(struct json *json, const struct monitor *monitor,
 	struct perch_block_tx tx;
 	struct perch_op op;
 	struct perch_outcome outcome;
+	char label[MONITOR_LABEL_SIZE];
 
 	if (!perch_block_tx_at(block, index, &tx))
 		return false;
@@ -197,6 +200,8 @@ bool describe_tx(struct json *json, const struct monitor *monitor,
 	put_id(json, "id", &tx.id);
 	describe_hash(json, "hash", &tx.hash);
 	put_party(json, monitor, "wallet", "operator", &tx.wallet);
+	describe_text(
+		json, "device", monitor_device(monitor, &tx.wallet, label));
 	json_text(json, "mode", tx.mode == PERCH_ALL ? "all" : "each");
 	json_text(json, "code", perch_refusal_name(tx.code));
 

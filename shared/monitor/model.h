@@ -162,7 +162,7 @@ struct booking {
 struct note {
 	int64_t time;
 	bool refused;
-	char text[160];
+	char text[256];
 };
 
 struct model {

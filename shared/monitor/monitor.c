@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "contract/keys.h"
 #include "ledger/block.h"
 #include "monitor/model_update.h"
 
@@ -166,6 +167,19 @@ void monitor_follow(struct monitor *monitor, uint64_t from)
 
 /* ---- events about blocks ---- */
 
+/* Find the party that has or had a key. A block may have removed its signer. */
+static bool find_party(const struct monitor *monitor, const struct key *key,
+	struct record_party *out)
+{
+	uint32_t number;
+
+	if (monitor->replay == NULL ||
+		!state_key(monitor->replay->state, key, &number, NULL))
+		return false;
+	struct key own = state_party_key(monitor->replay->state, number);
+	return state_party(monitor->replay->state, &own, out);
+}
+
 /* Add to a party's total. An operator that the genesis lacks gets one with its
  * first granted operation. */
 static void add_granted(
@@ -174,11 +188,11 @@ static void add_granted(
 	struct record_party record;
 	struct perch_key key;
 
-	convert_key(&key, wallet);
+	bool is_known = find_party(monitor, wallet, &record);
+
+	convert_key(&key, is_known ? &record.key : wallet);
 	int party = model_party(&monitor->model, &key);
-	if (party < 0 && monitor->replay != NULL &&
-		state_party(monitor->replay->state, wallet, &record) &&
-		record.role == ROLE_OPERATOR)
+	if (party < 0 && is_known && record.role == ROLE_OPERATOR)
 		party = add_party(&monitor->model, &record);
 	if (party >= 0)
 		monitor->model.parties[party].granted += count;
@@ -481,12 +495,27 @@ const char *monitor_name(const struct monitor *monitor,
 	struct key own = write_key(key);
 	int index = model_party(&monitor->model, key);
 	const struct observed_node *node = model_node(&monitor->model, key);
-	if (monitor->replay != NULL &&
-		state_party(monitor->replay->state, &own, &party)) {
+	if (find_party(monitor, &own, &party)) {
 		convert_printable(room, PERCH_NAME_MAX + 1, party.name);
 		return room;
 	}
 	if (index >= 0)
 		return monitor->model.parties[index].name;
 	return node == NULL ? NULL : node->name;
+}
+
+const char *monitor_device(const struct monitor *monitor,
+	const struct perch_key *key, char room[MONITOR_LABEL_SIZE])
+{
+	struct key own = write_key(key);
+	struct record_key record;
+	uint32_t party;
+
+	if (monitor->replay == NULL ||
+		!state_device(monitor->replay->state, &own, &party, &record))
+		return NULL;
+	if (record.label.size == 0)
+		return perch_hex(room, key, 4);
+	convert_printable(room, MONITOR_LABEL_SIZE, record.label);
+	return room;
 }

@@ -102,9 +102,15 @@ uint64_t monitor_final_height(const struct monitor *monitor);
  * nothing becomes final. */
 bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long);
 
-/* Return the name of the party or node with this key, or NULL. */
+/* Return the name of the party or node that has or had this key, or NULL. A
+ * device has the name of its party. */
 const char *monitor_name(const struct monitor *monitor,
 	const struct perch_key *key, char room[PERCH_NAME_MAX + 1]);
+/* Return the present label of a device, also of one that was removed, or else
+ * the first digits of its key. NULL: this is no device. */
+enum { MONITOR_LABEL_SIZE = 65 };
+const char *monitor_device(const struct monitor *monitor,
+	const struct perch_key *key, char room[MONITOR_LABEL_SIZE]);
 
 /* ---- survey.c: for programs that ask once ---- */
 /* Ask all nodes for their status, and again until it is clear whether they make

@@ -157,7 +157,8 @@ export function detailsOf(result, network, now) {
       fact(say("Until"), moment(until)),
       fact(say("Device's clock"), moment(now)),
       fact(
-        say("Operator's key"),
+        // A reservation's file has only its signer, which may be a device.
+        clearance.is_clearance ? say("Operator's key") : say("Signer's key"),
         grouped(clearance.operator_key.slice(0, 8)) + "…",
         "hex",
       ),

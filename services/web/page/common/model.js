@@ -28,7 +28,8 @@
 /**
  * An operation, with what the log shows of it.
  * @typedef {Partial<Omit<Reservation, keyof Operation>> & Operation & {key:
- *   string, time: number, height: number, flies_to?: string}} Traffic
+ *   string, time: number, height: number, flies_to?: string, device?: string
+ *   | null}} Traffic
  */
 
 /**
@@ -381,6 +382,7 @@ function operations(state, block) {
         ...op,
         key: tx.hash + i,
         operator: tx.operator,
+        device: tx.device,
         time: block.time,
         height: block.height,
         code:

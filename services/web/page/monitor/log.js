@@ -2,7 +2,7 @@
 // below. The list of transactions stands still while somebody points at it.
 import {classes, el, fill} from "../common/dom.js";
 import {markOf} from "./marks.js";
-import {kindText} from "./operations.js";
+import {kindText, signerText} from "./operations.js";
 import {operatorName, portName} from "../common/names.js";
 import {clock, money, number, ruleText, say, span} from "../common/words.js";
 /** @import {Child} from "../common/dom.js" */
@@ -112,7 +112,7 @@ export function drawNews(
 /** @param {Traffic} d */
 const rowText = (d) =>
   [
-    operatorName(d.operator) ?? say("unknown"),
+    signerText(operatorName(d.operator) ?? say("unknown"), d.device),
     kindText(d),
     portName(d.port),
     d.pad,

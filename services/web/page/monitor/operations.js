@@ -37,7 +37,21 @@ const OPERATIONS = {
   withdraw: N_("withdraws an approval"),
   lend_aircraft: N_("lends or takes back an aircraft"),
   describe_aircraft: N_("describes an aircraft"),
+  add_device: N_("adds or changes a device"),
+  remove_device: N_("removes a device"),
+  end_devices: N_("ends devices of a party"),
+  describe_party: N_("sets a display name and telephone"),
+  describe_port: N_("sets the display name and telephone of"),
+  renew_calendar: N_("changes the address of its calendar"),
 };
+
+/**
+ * Return who has signed a transaction: a party, and perhaps its device.
+ * @param {string | null | undefined} party
+ * @param {string | null} [device] its label
+ */
+export const signerText = (party, device) =>
+  device ? `${party} [${device}]` : party;
 
 /**
  * Return what an operation does. An empty expression removes its rule or price.

@@ -5,7 +5,7 @@ import {el, fill} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {pairs} from "../common/lists.js";
 import {ancestors} from "../common/model.js";
-import {kindText} from "./operations.js";
+import {kindText, signerText} from "./operations.js";
 import {dial, operatorName, portName, profileOf} from "../common/names.js";
 import {
   NC_,
@@ -507,7 +507,7 @@ export function showBlock(state, block, refusals) {
   const rows = (details?.transactions ?? []).flatMap((tx) =>
     tx.ops.map((op) =>
       [
-        operatorName(tx.operator),
+        signerText(operatorName(tx.operator), tx.device),
         kindText(op),
         portName(op.port),
         op.pad,

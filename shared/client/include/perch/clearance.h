@@ -36,6 +36,8 @@ struct perch_clearance {
 	char port[PERCH_NAME_MAX + 1];
 	char pad[PERCH_NAME_MAX + 1];
 	char aircraft[PERCH_NAME_MAX + 1]; /* empty: no aircraft is named */
+	/* signed_by may be a device. A reservation has no other key, so its
+	 * operator_key is the same. */
 	struct perch_key operator_key, signed_by;
 	unsigned movement;   /* 0 any, 1 departure, 2 arrival */
 	int64_t from, until; /* valid in [from, until) */
