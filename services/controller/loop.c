@@ -26,6 +26,7 @@
 #include "client/block_reader.h"
 #include "controller/core/concern.h"
 #include "controller/core/marks.h"
+#include "monitor/admission.h"
 #include "print.h"
 #include "service/nearest.h"
 #include "service/process.h"
@@ -476,17 +477,6 @@ static void on_head(struct loop *loop, const struct perch_head *head)
 	on_synced(loop);
 }
 
-static void check_key(const struct loop *loop)
-{
-	struct perch_key self = perch_self(loop->client);
-
-	if (memcmp(&self, &loop->port_reader.proof.port.controller,
-		    sizeof(self)) != 0)
-		print_event(loop, "key",
-			"not that of this port's controller, so nothing that "
-			"it signs is granted; correct --key or --port");
-}
-
 /* Count the reservations, ordered by start, that can be in the way of a
  * go-around, or whose aircraft may come early or has done so. */
 static size_t count_near(const struct port_reader *reader)
@@ -539,6 +529,8 @@ static void on_timetable(struct loop *loop)
 	};
 
 	lag_on_timetable(&loop->lag, proof->height);
+	if (proof->height >= loop->core.read_height)
+		key_watch_on_port(&loop->key_watch, &proof->port);
 	if (proof->height >= loop->lag.last.height)
 		loop->evaluator_fault = NULL;
 	if (proof->height >= loop->changed_height &&
@@ -551,7 +543,9 @@ static void on_timetable(struct loop *loop)
 		return;
 	}
 	if (!loop->has_driver) {
-		check_key(loop);
+		former_key_open(&loop->former_key,
+			&loop->controller->orders.directory,
+			&loop->key_watch.self, &proof->port, clock_wall());
 		open_pads(loop);
 		loop->rule_reader.height = proof->height;
 	}
@@ -659,9 +653,16 @@ static void on_rules(struct loop *loop, const struct perch_event *answer)
 	on_synced(loop);
 }
 
-/* If libperch disconnected the evaluator for an invalid proof, report it. */
+/* Note whether the nodes admit the key. If libperch disconnected the evaluator
+ * for an invalid proof, report it. */
 static void on_node(struct loop *loop, const struct perch_event *event)
 {
+	/* A broken link does not show that the nodes admit the key again. */
+	if (admission_is_refused(loop->client))
+		loop->is_unadmitted = true;
+	else if (event->node != PERCH_EVALUATOR && event->err == PERCH_OK)
+		loop->is_unadmitted = false;
+
 	if (event->node != PERCH_EVALUATOR ||
 		(event->err != PERCH_ERR_ROOT &&
 			event->err != PERCH_ERR_SIGNATURE))
@@ -692,6 +693,37 @@ static void on_certificate(struct loop *loop, const struct perch_event *event)
 }
 
 /* ---- results of transactions ---- */
+
+/* Let the former key's `clear` stand in for one that the ledger has refused
+ * with `state` (former_key.h). False: the core must wait for that. It repeats
+ * its transaction if no answer comes. */
+static bool take_over(struct loop *loop, struct core_event *event,
+	const struct perch_tx_status *tx_status)
+{
+	struct former_key *former = &loop->former_key;
+	bool has_cleared =
+		event->tx_status == TX_STATUS_GRANTED &&
+		event->outcome != NULL && event->outcome->has_clearance &&
+		strcmp(event->outcome->port, loop->core.config.port) == 0;
+	uint64_t request;
+
+	if (former->until != 0 && memcmp(&tx_status->wallet, &former->key,
+					  sizeof(former->key)) == 0) {
+		if (!has_cleared)
+			*event = (struct core_event){.type = CORE_TX_STATUS,
+				.id = tx_status->id,
+				.tx_status = TX_STATUS_REFUSED,
+				.code = REFUSAL_STATE};
+		return true;
+	}
+
+	if (has_cleared)
+		former_key_replace(former, &loop->controller->orders.directory,
+			&loop->key_watch.self);
+	return event->code != REFUSAL_STATE || clock_wall() >= former->until ||
+	       perch_ask_tx(loop->client, &former->key, &tx_status->id,
+		       &request) != PERCH_OK;
+}
 
 static void on_tx_status(struct loop *loop, const struct perch_event *from)
 {
@@ -735,7 +767,27 @@ static void on_tx_status(struct loop *loop, const struct perch_event *from)
 
 	if (event.tx_status == TX_STATUS_REFUSED && from->failure != NULL)
 		print_event(loop, "refused_by_node", from->failure->text);
-	feed(loop, &event);
+	if (take_over(loop, &event, tx_status))
+		feed(loop, &event);
+}
+
+/* ---- the controller's key ---- */
+
+static void report_key(struct loop *loop, int64_t now)
+{
+	struct key_watch *watch = &loop->key_watch;
+	enum key_fault fault = watch->verdict;
+
+	if (fault == KEY_IN_ORDER && loop->is_unadmitted)
+		fault = KEY_UNADMITTED;
+	if (fault != loop->key_fault)
+		print_event(loop, "key",
+			print_localize(
+				loop->controller, key_fault_text(fault)));
+	loop->key_fault = fault;
+
+	if (key_watch_must_warn(watch, now))
+		print_key_end(loop, watch->until);
 }
 
 /* ---- main loop ---- */
@@ -772,6 +824,7 @@ static void send_due_requests(struct loop *loop, int64_t now)
 
 	rule_reader_step(
 		&loop->rule_reader, loop->client, loop->core.config.port, now);
+	key_watch_step(&loop->key_watch, loop->client, now);
 
 	if (loop->is_dozing && !may_rest(loop)) {
 		loop->is_dozing = false;
@@ -851,8 +904,10 @@ static void on_members(struct loop *loop)
 
 static void on_event(struct loop *loop, const struct perch_event *event)
 {
-	if (other_halves_on_event(
-		    &loop->other_halves, loop->client, event, loop->controller))
+	if (other_halves_on_event(&loop->other_halves, loop->client, event,
+		    loop->controller) ||
+		key_watch_on_event(&loop->key_watch, loop->client, event,
+			loop->core.config.port, clock_wall()))
 		return;
 
 	if (event->request != 0 && event->request == loop->rule_reader.request)
@@ -907,7 +962,7 @@ static time_ms rest_ms(struct loop *loop, int64_t now)
 static void show_health(struct loop *loop, time_ms now)
 {
 	if (loop->health_fd < 0 || now < loop->health_at ||
-		!core_is_synced(&loop->core))
+		!core_is_synced(&loop->core) || loop->key_fault != KEY_IN_ORDER)
 		return;
 	loop->health_at = now + HEALTH_MS;
 	(void)futimens(loop->health_fd, NULL);
@@ -925,6 +980,7 @@ int loop_run(struct loop *loop)
 			&loop->core, loop->controller);
 		if (loop->has_driver && mono >= loop->poll_at)
 			measure(loop);
+		report_key(loop, now);
 		show_health(loop, mono);
 		time_ms wait_ms = rest_ms(loop, now);
 		bool rests = wait_ms > 0;

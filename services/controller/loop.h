@@ -9,6 +9,8 @@
 #include "client/port_reader.h"
 #include "controller.h"
 #include "controller/core/core.h"
+#include "controller/core/former_key.h"
+#include "controller/core/key_watch.h"
 #include "controller/core/lag.h"
 #include "controller/core/other_half.h"
 #include "controller/core/rule_reader.h"
@@ -57,6 +59,10 @@ struct loop {
 	time_ms health_at;              /* when to renew its time next */
 	struct port_reader port_reader; /* the timetable and its proof */
 	struct rule_reader rule_reader;
+	struct key_watch key_watch;
+	bool is_unadmitted;       /* the nodes refuse the key */
+	enum key_fault key_fault; /* as last reported */
+	struct former_key former_key;
 	struct other_halves other_halves;
 	struct vacating vacating[PERCH_PADS_MAX];
 };

@@ -27,8 +27,8 @@ static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"genesis", "FILE", "genesis file, which defines the network"},
 	{"key", "FILE",
-		"key file of the port's controller; \"-\": the standard "
-		"input"},
+		"key file of a device of the port with the role control, or "
+		"the port's own key; \"-\": the standard input"},
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "
 		"b1c4...@tcp://127.0.0.1:7100; for failover, several with "
@@ -47,7 +47,8 @@ static const struct setting own[] = {
 		"key file is)"},
 	{"health-file", "FILE",
 		"empty file whose time of change is renewed every few seconds "
-		"while the controller follows the ledger; use a file system in "
+		"while the controller follows the ledger and its key may "
+		"clear; use a file system in "
 		"memory, like /dev/shm"},
 	{"free", "PAD",
 		"delete the open order of this pad, and exit. First stop the "
@@ -326,6 +327,7 @@ static int run(struct controller *controller)
 	loop.health_fd = open_health_file();
 	loop.port_reader.port = loop.core.config.port;
 	loop.client = open_client();
+	loop.key_watch.self = perch_self(loop.client);
 	core_start(&loop.core, &config);
 	systemd_ready();
 	int code = loop_run(&loop);

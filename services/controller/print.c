@@ -258,6 +258,23 @@ void print_silent(const struct loop *loop, size_t pad)
 	end(loop->controller, &json, "%s", message);
 }
 
+void print_key_end(const struct loop *loop, int64_t until)
+{
+	char message[LINE_BYTES / 2], when[32];
+	struct json json = begin("warning");
+
+	snprintf(message, sizeof(message),
+		print_localize(loop->controller,
+			"this controller's device ends at %s, and then nothing "
+			"is cleared; ask a manager of the port to give it a "
+			"later end"),
+		utc_format(when, until));
+	json_text(&json, "code", "device_ends");
+	json_number(&json, "until", until);
+	json_text(&json, "text", message);
+	end(loop->controller, &json, "%s", message);
+}
+
 void print_event(const struct loop *loop, const char *event, const char *what)
 {
 	struct json json = begin(event);

@@ -22,6 +22,8 @@ void print_obstacle(const struct loop *loop, const struct core_action *action);
 void print_unmeasured(const struct loop *loop, unsigned kinds);
 /* Tell the staff how to free a pad on which a silent aircraft could be. */
 void print_silent(const struct loop *loop, size_t pad);
+/* Warn that the controller's device ends soon. */
+void print_key_end(const struct loop *loop, int64_t until);
 void print_synced(const struct loop *loop, bool synced);
 void print_event(const struct loop *loop, const char *event, const char *what);
 /* Report why the evaluator is not trusted, as a word and as a sentence. */

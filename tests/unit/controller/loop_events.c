@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "contract/refusal.h"
 #include "controller/loop.h"
 #include "controller/print.h"
 
@@ -24,6 +25,7 @@ static struct fake_round {
 	size_t steps, submitted, saves, preferred;
 	struct core_event fed;
 	struct perch_tx tx;
+	struct perch_key asked_wallet;
 	const char *printed;
 } fake;
 
@@ -69,6 +71,14 @@ WRAP(enum perch_err, perch_submit, struct perch *client, struct perch_tx *tx,
 {
 	fake.submitted++;
 	fake.tx = *tx;
+	return PERCH_OK;
+}
+
+WRAP(enum perch_err, perch_ask_tx, struct perch *client,
+	const struct perch_key *wallet, const struct perch_id *id,
+	uint64_t *request)
+{
+	fake.asked_wallet = *wallet;
 	return PERCH_OK;
 }
 
@@ -191,6 +201,33 @@ TEST(only_an_answer_shows_that_a_transaction_is_in_no_block)
 	event.failure = &failure;
 	receive(event);
 	assert_int_equal(fake.fed.height, 0);
+}
+
+TEST(a_former_key_gives_a_permit_only_with_a_clearance_at_this_port)
+{
+	static struct perch_tx_status status;
+	const struct perch_event event = {
+		.type = PERCH_EVENT_TX_STATUS, .tx_status = &status};
+
+	loop.former_key = (struct former_key){{{5}}, .until = INT64_MAX};
+	status = (struct perch_tx_status){.status = PERCH_FINAL,
+		.has_receipt = true,
+		.op_count = 1,
+		.ops = {{.code = REFUSAL_STATE}}};
+	receive(event);
+	assert_int_equal(fake.steps, 0);
+	assert_int_equal(fake.asked_wallet.bytes[0], 5);
+
+	status.wallet = loop.former_key.key;
+	status.ops[0] =
+		(struct perch_outcome){.has_clearance = true, .port = "naha"};
+	receive(event);
+	assert_int_equal(fake.fed.tx_status, TX_STATUS_REFUSED);
+	assert_int_equal(fake.fed.code, REFUSAL_STATE);
+
+	memcpy(status.ops[0].port, "haneda", sizeof("haneda"));
+	receive(event);
+	assert_int_equal(fake.fed.tx_status, TX_STATUS_GRANTED);
 }
 
 static void dispatch(struct core_action action)

@@ -1,0 +1,30 @@
+/* controller/core/former_key.h -- lets a controller take over the clearances
+ * that it signed with another key before its restart.
+ *
+ * After a restart, the core sends its `clear` again, and takes the permit from
+ * the first one's receipt. With a new key, that is a new transaction, which the
+ * ledger refuses with `state`. So the former key's receipt is fetched instead.
+ */
+#ifndef PERCH_CONTROLLER_CORE_FORMER_KEY_H
+#define PERCH_CONTROLLER_CORE_FORMER_KEY_H
+
+#include <perch/client.h>
+
+#include "store/directory.h"
+
+struct former_key {
+	struct perch_key key;
+	int64_t until; /* its last clearance is over by then; 0: no such key */
+	bool is_saved; /* the disk has the present key in its place */
+};
+
+/* Read the key that has signed the last clearance from the folder of orders. If
+ * that has none, it is the port's own key, with which release 1.0 ran. */
+void former_key_open(struct former_key *former,
+	const struct directory *directory, const struct perch_key *self,
+	const struct perch_port *port, int64_t now);
+/* Call this when the present key has signed a clearance. */
+void former_key_replace(struct former_key *former,
+	const struct directory *directory, const struct perch_key *self);
+
+#endif
