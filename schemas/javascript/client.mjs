@@ -2,10 +2,11 @@
 import {randomBytes} from "node:crypto";
 import {readFileSync} from "node:fs";
 import {TAKE_OFF_VALID_MS, isLanding, requestStatus} from "./clearances.mjs";
+import {deviceOf, readRequest, roleNumber, writeRequest} from "./devices.mjs";
 import {NoAnswer, Refused} from "./errors.mjs";
 import {Evaluators} from "./evaluator.mjs";
 import {parseEvaluators, readGenesis} from "./genesis.mjs";
-import {Identity, readSeed} from "./keys.mjs";
+import {Identity, parseKey, readSeed} from "./keys.mjs";
 import {Links} from "./links.mjs";
 import {
   check,
@@ -259,11 +260,7 @@ export class Client {
       validMs === undefined || (validMs > 0 && validMs <= 240000),
       `validMs: ${validMs}, not above 0 and up to 4 minutes`,
     );
-    must(
-      this.#canSign,
-      "this is signed; give Client the wallet's key file " +
-        "(perch-wallet key new)",
-    );
+    this.#needKey();
     must(
       file === undefined || (typeof file === "string" && file !== ""),
       `file: ${JSON.stringify(file)}, not a path`,
@@ -283,6 +280,54 @@ export class Client {
         ? openSigned(network, transaction, "the argument")
         : openSigned(network, readFileSync(transaction), transaction);
     return settle(this.#network, signed, this.#deadline());
+  }
+
+  // ---- devices ----
+
+  /**
+   * @param {string} company
+   * @param {string} [label]
+   */
+  joinRequest(company, label = "") {
+    this.#needKey();
+    return writeRequest(this.#identity, company, label);
+  }
+
+  /**
+   * @param {string} request
+   * @param {Argument<"addDevice", 1>} options
+   */
+  async addDevice(request, options) {
+    const fields = readRequest(request);
+    const {
+      role,
+      until,
+      label = fields.label,
+    } = optionsOf("options", options, "role", "until", "label");
+    await this.submit([
+      [
+        "add_device",
+        {
+          ...fields,
+          role: roleNumber(role),
+          until: until === undefined ? 0 : msOf("until", until),
+          label,
+        },
+      ],
+    ]);
+    return hex(fields.device);
+  }
+
+  /** @param {string} key */
+  async removeDevice(key) {
+    await this.submit([["remove_device", {device: parseKey("key", key)}]]);
+  }
+
+  async devices() {
+    const {keys} = /** @type {{keys: Messages["record_key"][]}} */ (
+      await this.ask("party", {key: this.#identity.key})
+    );
+    return keys.map(deviceOf);
   }
 
   // ---- calls that read ----
@@ -416,6 +461,14 @@ export class Client {
 
   #deadline() {
     return performance.now() + this.#timeoutMs;
+  }
+
+  #needKey() {
+    must(
+      this.#canSign,
+      "this is signed; give Client the wallet's key file " +
+        "(perch-wallet key new)",
+    );
   }
 
   #needEvaluator() {

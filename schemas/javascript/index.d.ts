@@ -104,6 +104,17 @@ export interface Block {
   transactions: Transaction[];
 }
 
+export interface Device {
+  key: string;
+  /** "replaced" is an earlier key of the company itself. */
+  role: "manage" | "book" | "fly" | "control" | "removed" | "replaced";
+  label: string;
+  /** When it was added or changed. */
+  since: Date | null;
+  /** When it ends, or was removed. */
+  until: Date | null;
+}
+
 export interface Signing {
   /** The signed bytes are stored here before they are sent. If the file exists, its bytes are sent again, and take effect only once. */
   file?: string;
@@ -126,7 +137,7 @@ export class Client {
   constructor(
     genesis: string,
     options?: {
-      /** The file of the key that signs. Without one, you can only read. */
+      /** The file of the key that signs: a company's own, or a device's. Without one, you can only read. */
       key?: string;
       /** KEY@tcp://host:port, for inquire(). A genesis has no such address. For failover, give an array, or several with commas. */
       evaluator?: string | string[];
@@ -190,6 +201,25 @@ export class Client {
 
   /** Report, with the port's key, that an aircraft is at home on this pad. */
   parked(place: {port: string; pad: string; aircraft: string}): Promise<void>;
+
+  /** Return this key's request to become a device of the company with this unique name. It has no secret, and nothing is sent. The whole network can read the label. */
+  joinRequest(company: string, label?: string): string;
+
+  /** Admit the device of a join request or its link, and return its key. For a present device, this replaces all three of role, end and label. */
+  addDevice(
+    request: string,
+    options: {
+      role: "manage" | "book" | "fly" | "control";
+      until?: Date;
+      label?: string;
+    },
+  ): Promise<string>;
+
+  /** End a device at once. Its reservations and clearances stay. */
+  removeDevice(key: string): Promise<void>;
+
+  /** Return the devices of this key's company, also removed ones. This is the evaluator's word. */
+  devices(): Promise<Device[]>;
 
   /** Sign any operations of schemas/messages.md, as [NAME, fields] for op_NAME. All take effect, or none. */
   submit(

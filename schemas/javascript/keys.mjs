@@ -100,6 +100,17 @@ export class Identity {
    * @param {string} name
    * @param {Uint8Array} body
    */
+  sign(name, body) {
+    return sodium.crypto_sign_detached(
+      signedBytes(name, this.network, body),
+      this.#secret,
+    );
+  }
+
+  /**
+   * @param {string} name
+   * @param {Uint8Array} body
+   */
   envelope(name, body) {
     const {message, signed} = rules[name];
     return pack("envelope", {
@@ -107,12 +118,7 @@ export class Identity {
       type: message,
       sender: this.key,
       body,
-      signature:
-        signed &&
-        sodium.crypto_sign_detached(
-          signedBytes(name, this.network, body),
-          this.#secret,
-        ),
+      signature: signed && this.sign(name, body),
     });
   }
 

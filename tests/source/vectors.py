@@ -597,6 +597,23 @@ def clearance_example(
     )
 
 
+def device_example(out, network):
+    out.note(
+        "A device asks to join the company `Alice`, with the label `葵 No.1`.\n"
+        "The join request is ASCII text."
+    )
+    device = nacl.signing.SigningKey(out.value("device_seed", bytes(range(64, 96))))
+    key = out.value("device_key", device.verify_key.encode())
+    to_sign = out.value("consent_signed_bytes", signed(network, "consent", b"alice"))
+    consent = out.value("consent", device.sign(to_sign).signature)
+    out.value("join_request", f"{key.hex()}.{consent.hex()}.%E8%91%B5%20No%2E1".encode())
+    out.vector(
+        "op_add_device",
+        "fly",
+        {"device": key, "role": 3, "until": 0, "label": "葵 No.1", "consent": consent},
+    )
+
+
 def joined_example(out, network):
     out.note("Three joined transactions of the key with the seed 07 ... 07.")
     wallet = nacl.signing.SigningKey(bytes([7]) * 32)
@@ -658,6 +675,7 @@ def build():
     proof_example(out, network, node)
     certificate_example(out, network)
     joined_example(out, network)
+    device_example(out, network)
     roots(out)
     out.note("The least and the greatest of every rule (sizes kept short).")
     for name, rule in out.rules.items():

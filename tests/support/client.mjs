@@ -183,6 +183,43 @@ await client.cancel(flight.departure);
 assert.equal(await reason(), "ended");
 assert((await client.inquire(window)).free.includes("A"));
 
+// A device joins, books for its company, and is removed.
+const phoneKey = `${directory}/javascript-phone.key`;
+writeFileSync(phoneKey, `seed ${"5a".repeat(32)}\n`);
+const phone = new Client(genesis, {key: phoneKey}),
+  label = "葵's 100% phone.";
+const joinRequest = phone.joinRequest("Bob", label);
+assert(joinRequest.endsWith(".%E8%91%B5%27s%20100%25%20phone%2E"));
+await assert.rejects(
+  client.addDevice(joinRequest.slice(1), {role: "book"}),
+  /no join request/,
+);
+await assert.rejects(
+  client.addDevice(joinRequest, {role: "removed"}),
+  /role: /,
+);
+assert.equal(
+  await client.addDevice(`/desk/#join=${joinRequest}`, {
+    role: "book",
+    until: at(60),
+  }),
+  phone.key,
+);
+const [{since, ...listed}] = await client.devices();
+assert(since.getTime() > 0);
+assert.deepEqual(listed, {key: phone.key, role: "book", label, until: at(60)});
+await client.cancel(
+  await phone.reserve({
+    port: "haneda",
+    pad: "A",
+    start: at(3000),
+    end: at(3005),
+  }),
+);
+await client.removeDevice(phone.key);
+assert.equal((await client.devices())[0].role, "removed");
+phone.close();
+
 // clients.py has given naha a rule and a price.
 const reserve = (minutes, priceMax) =>
   client.reserve({

@@ -7,6 +7,7 @@ Perch's run/docs/integrating/clients.md explains it.
 """
 
 from .client import Client
+from .devices import Device
 from .errors import NoAnswer, OtherHistory, OutcomeUnknown, PerchError, Refused, Unproved
 from .messages import STATES, aircraft_id
 from .values import (
@@ -28,6 +29,7 @@ __all__ = [
     "Block",
     "Client",
     "Conflict",
+    "Device",
     "Flight",
     "Inquiry",
     "NoAnswer",

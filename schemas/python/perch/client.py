@@ -9,10 +9,11 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from .clearances import TAKE_OFF_VALID, is_landing, request_status
+from .devices import Device, device_of, read_request, role_number, write_request
 from .errors import Refused
 from .evaluator import Evaluators
 from .genesis import parse_evaluators, read_genesis
-from .keys import Identity, read_seed
+from .keys import Identity, parse_key, read_seed
 from .links import Links
 from .messages import RULES, STATES, Fields, check, must, with_ids
 from .network import Network
@@ -42,7 +43,8 @@ EVALUATOR_FROM = 40  # messages with lower numbers are for nodes
 class Client:
     """A client of the network that `genesis` defines. Threads can share it.
 
-    key        the file of the key that signs; without one, you can only read
+    key        the file of the key that signs, a company's own or a device's;
+               without one, you can only read
     evaluator  KEY@tcp://host:port, for inquire(); a genesis has no such address.
                For failover, give a list, or several with commas
     timeout    then a call raises NoAnswer; blocks() waits for ever
@@ -237,10 +239,7 @@ class Client:
             valid is None or timedelta(0) < valid <= timedelta(minutes=4),
             f"valid: {valid}, not above 0 and up to 4 minutes",
         )
-        must(
-            self._can_sign,
-            "this is signed; give Client the wallet's key file (perch-wallet key new)",
-        )
+        self._need_key()
         must(file != "", "the path of the transaction's file is empty")
         signed = sign(
             self._identity,
@@ -260,6 +259,38 @@ class Client:
             else Signed(network, pathlib.Path(transaction).read_bytes(), transaction)
         )
         return settle(self._network, signed, self._deadline())
+
+    # ---- devices ----
+
+    def join_request(self, company: str, label: str = "") -> str:
+        """Return this key's request to become a device of the company with this
+        unique name. It has no secret, and nothing is sent. The whole network can
+        read the label."""
+        self._need_key()
+        return write_request(self._identity, company, label)
+
+    def add_device(
+        self, request: str, role: str, *, until: datetime | None = None, label: str | None = None
+    ) -> str:
+        """Admit the device of a join request or its link, and return its key. `role`
+        is "manage", "book" or "fly"; at a port, "manage" or "control". For a present
+        device, this replaces all three of role, end and label."""
+        fields = read_request(request)
+        fields["role"] = role_number(role)
+        fields["until"] = 0 if until is None else ms_of("until", until)
+        if label is not None:
+            fields["label"] = label
+        self.submit(("add_device", fields))
+        return bytes(fields["device"]).hex()
+
+    def remove_device(self, key: str) -> None:
+        """End a device at once. Its reservations and clearances stay."""
+        self.submit(("remove_device", {"device": parse_key("key", key)}))
+
+    def devices(self) -> list[Device]:
+        """Return the devices of this key's company, also removed ones. This is
+        the evaluator's word."""
+        return [device_of(each) for each in self.ask("party", key=self._identity.key)["keys"]]
 
     # ---- calls that read ----
 
@@ -375,6 +406,12 @@ class Client:
 
     def _deadline(self) -> float:
         return time.monotonic() + self._timeout_s
+
+    def _need_key(self) -> None:
+        must(
+            self._can_sign,
+            "this is signed; give Client the wallet's key file (perch-wallet key new)",
+        )
 
     def _need_evaluator(self) -> Evaluators:
         if self._evaluator is None:

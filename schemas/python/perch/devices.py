@@ -1,0 +1,64 @@
+"""perch/devices.py -- the devices of a company, and the text with which one asks
+to join (schemas/protocol.md, "Devices")."""
+
+import re
+from dataclasses import dataclass
+from datetime import datetime
+from urllib.parse import quote, unquote
+
+from .keys import Identity, signed_bytes
+from .messages import Fields, check, must
+from .values import EPOCH, MILLISECOND
+
+ROLES = ("removed", "manage", "book", "fly", "control", "replaced")
+REQUEST = re.compile(r"(?:.*#join=)?([0-9a-f]{64})\.([0-9a-f]{128})\.((?:[^%]|%[0-9a-fA-F]{2})*)")
+
+
+@dataclass(frozen=True)
+class Device:
+    """`role` is "manage", "book", "fly", "control" or "removed"; an earlier key of
+    the company itself is "replaced". `since`: it was added or changed. `until`:
+    it ends, or was removed."""
+
+    key: str
+    role: str
+    label: str
+    since: datetime | None
+    until: datetime | None
+
+
+def device_of(record: Fields) -> Device:
+    since, until = (
+        EPOCH + record[name] * MILLISECOND if record[name] else None for name in ("since", "until")
+    )
+    return Device(record["key"].hex(), ROLES[record["role"]], record["label"], since, until)
+
+
+def role_number(role: str) -> int:
+    must(role in ROLES[1:5], f"role: {role!r:.60}, not manage, book, fly or control")
+    return ROLES.index(role)
+
+
+def write_request(identity: Identity, company: str, label: str) -> str:
+    check("op_add_device", {"device": identity.key, "label": label})
+    must(
+        isinstance(company, str) and re.fullmatch("[A-Za-z0-9_-]{1,32}", company),
+        f"company: {company!r:.60}, not a unique name of 1 to 32 letters, digits, _ or -",
+    )
+
+    name = company.lower().encode()
+    consent = identity.secret.sign(signed_bytes("consent", identity.network, name)).signature
+    escaped = quote(label, safe="").replace(".", "%2E").replace("~", "%7E")
+    return f"{identity.key.hex()}.{consent.hex()}.{escaped}"
+
+
+def read_request(text: str) -> Fields:
+    """Return the fields of op_add_device that a request, or its link, has."""
+    found = REQUEST.fullmatch(text.strip()) if isinstance(text, str) else None
+    if not found:
+        raise ValueError("request: this is no join request; copy all of it again")
+    return {
+        "device": bytes.fromhex(found[1]),
+        "consent": bytes.fromhex(found[2]),
+        "label": unquote(found[3], errors="strict"),
+    }
