@@ -247,7 +247,8 @@ foreach(name autopilot_clear autopilot_close autopilot_open
 	autopilot_take_note clearance_verify flight_check_history
 	flight_end_by_signal flight_explain_wait flight_pause_for flight_print_end
 	flight_read_history flight_refresh_head log_start output_in_background
-	perch_ask_flight_log perch_now perch_self perch_set_timeout perch_timetable
+	names_genesis perch_ask_flight_log perch_ask_party perch_now perch_self
+	perch_set_timeout perch_timetable wallet_print_error
 	quotes_read quotes_send sites_load stops_find stops_reservation trip_is_own
 	trip_load_own trip_save_own turnaround_book turnaround_explain
 	turnaround_is_version_1 turnaround_send wallet_await_evaluator

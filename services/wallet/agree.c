@@ -94,8 +94,9 @@ static const char *option_of(const struct wallet *wallet, const char *field)
 	return NULL;
 }
 
-static bool is_relative(const struct wallet *wallet, const char *option)
+static bool is_relative(const struct wallet *wallet, const char *field)
 {
+	const char *option = option_of(wallet, field);
 	const char *text = option == NULL ? NULL : wallet_text(wallet, option);
 
 	return text != NULL &&
@@ -127,12 +128,12 @@ static bool was_meant(const struct comparison *with,
 					       ESTIMATE_SLACK +
 						       ESTIMATE_FACTOR *
 							       with->blocks));
-
-	const char *option = option_of(wallet, field->name);
-	if (strcmp(field->type, "time") != 0 || !is_relative(wallet, option))
+	if (strcmp(field->type, "time") != 0 ||
+		!is_relative(wallet, field->name))
 		return false;
 
-	int64_t offset = wallet_time(wallet, option) - now;
+	int64_t offset =
+		wallet_time(wallet, option_of(wallet, field->name)) - now;
 	int64_t typed_at = (int64_t)value - offset;
 	bool is_near = typed_at >= now - JOIN_MS && typed_at <= now + SKEW_MS &&
 		       (offset <= SKEW_MS || (int64_t)value > now);
@@ -349,7 +350,8 @@ struct result proposal_send(
 
 	if (first.tx_status == NULL || wallet->is_dry_run ||
 		!(wallet->has_default_height || is_relative(wallet, "from") ||
-			is_relative(wallet, "until")))
+			is_relative(wallet, "until") ||
+			is_relative(wallet, "since")))
 		return first;
 	bool is_proposed = strcmp(first.reason, "approvals") == 0;
 	if (!is_proposed && strcmp(first.reason, "proposals") != 0)
@@ -403,4 +405,12 @@ struct result proposal_send(
 			 "this height. If they need longer, give a later one:"),
 		tx);
 	return first;
+}
+
+int proposal_submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	uint64_t request;
+	struct result result = proposal_send(wallet, tx, &request);
+
+	return wallet_finish(wallet, tx, request, &result);
 }

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "service/output.h"
 #include "wire/wire.h"
 
 int devices_read(struct wallet *wallet, const struct perch_key *key,
@@ -25,22 +24,6 @@ int devices_read(struct wallet *wallet, const struct perch_key *key,
 
 	*out = event.party;
 	return EXIT_GRANTED;
-}
-
-bool device_is_present(const struct perch_party_key *device)
-{
-	return device->role != PERCH_DEVICE_REMOVED &&
-	       device->role != PERCH_DEVICE_REPLACED;
-}
-
-const struct perch_party_key *devices_with_key(
-	const struct perch_party_info *party, const struct perch_key *key)
-{
-	for (size_t i = 0; i < party->keys_count; i++) {
-		if (memcmp(&party->keys[i].key, key, sizeof(*key)) == 0)
-			return &party->keys[i];
-	}
-	return NULL;
 }
 
 const struct perch_party_key *devices_find(const struct wallet *wallet,
@@ -70,28 +53,6 @@ const struct perch_party_key *devices_find(const struct wallet *wallet,
 			"no device has this key or label; see `perch-wallet "
 			"devices`");
 	return found;
-}
-
-void device_print(const struct wallet *wallet, const char *prefix,
-	const struct perch_party_key *device)
-{
-	char key[2 * sizeof(device->key) + 1], label[sizeof(device->label)];
-	char when[64];
-	const char *end =
-		device->until == 0 ? N_("no end")
-		: device->until > perch_now() && device_is_present(device)
-			? N_("ends")
-			: NC_("device", "ended");
-
-	memcpy(label, device->label, sizeof(label));
-	text_make_plain(label);
-	output_line("%s%s  %-8s  %s%s%s%s%s", prefix,
-		perch_hex(key, &device->key, sizeof(device->key)),
-		perch_device_role_name(device->role),
-		wallet_localize(wallet, end), device->until == 0 ? "" : " ",
-		device->until == 0 ? ""
-				   : wallet_format_time(when, device->until),
-		label[0] == '\0' ? "" : "  ", label);
 }
 
 const char *device_read_label(const struct wallet *wallet)

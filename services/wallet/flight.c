@@ -1,12 +1,18 @@
 /* wallet/flight.c -- follow one flight on the ledger. */
 #include "flight.h"
 
+#include <string.h>
+
+#include "company.h"
+#include "devices.h"
 #include "print/clearance_file.h"
 #include "request_status.h"
 #include "take_off.h"
 
 enum {
 	HEAD_MS = 2000,
+	/* A late aircraft must still be able to ask for its landing. */
+	DEVICE_SPARE_MS = 3600000,
 	/* A port needs up to 110 s after a clearance to report that the
 	   aircraft has stayed. */
 	UNREPORTED_MS = 120000,
@@ -93,6 +99,78 @@ int flight_print_end(const struct flight *flight, int code, const char *word)
 	return code;
 }
 
+/* ---- the wallet's device ---- */
+
+static void lock_out(struct flight *flight)
+{
+	const struct wallet *wallet = flight->wallet;
+	const struct perch_reservation *landing = &flight->legs[1].reservation;
+	const char *text = wallet_localize(wallet,
+		"This key can no longer sign: its device was removed or has "
+		"ended, or the key was replaced. "
+		"Reservations stay. For an aircraft in the air, another device "
+		"of the company must run `request-clearance` or `emergency`.");
+	char hex[2 * sizeof(landing->id) + 1] = "";
+
+	if (flight->is_locked_out)
+		return;
+	flight->is_locked_out = true;
+	if (landing->port[0] != '\0')
+		perch_hex(hex, &landing->id, sizeof(landing->id));
+
+	if (!wallet->json) {
+		puts(text);
+		if (hex[0] != '\0')
+			printf("  %s %s\n", wallet_localize(wallet, "landing"),
+				hex);
+		fflush(stdout);
+		return;
+	}
+
+	struct json json = wallet_json();
+	json_text(&json, "event", "key");
+	json_text(&json, "code", FLIGHT_LOCKED_OUT);
+	json_text(&json, "text", text);
+	json_text(&json, "landing", hex);
+	wallet_json_print(&json);
+}
+
+/* Nodes, the evaluator and the ledger have one word for a key without rights.
+ */
+static bool refuses_key(const char *code)
+{
+	return strcmp(code, perch_err_name(PERCH_ERR_ROLE)) == 0;
+}
+
+void flight_note_result(struct flight *flight, const struct result *result)
+{
+	if (result->exit_code == EXIT_GRANTED)
+		flight->is_locked_out = false;
+	else if (refuses_key(result->reason))
+		lock_out(flight);
+}
+
+bool flight_device_lasts(struct flight *flight, int64_t landing_end)
+{
+	struct wallet *wallet = flight->wallet;
+
+	/* Without an answer, the last one counts. */
+	if (perch_now() >= flight->company_at) {
+		(void)company_ask(wallet);
+		flight->company_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
+	}
+
+	const struct perch_party_key *device = company_device(wallet);
+	if (device == NULL)
+		return true;
+	if (!device_is_present(device)) {
+		lock_out(flight);
+		return false;
+	}
+	return device->until == 0 ||
+	       device->until >= landing_end + DEVICE_SPARE_MS;
+}
+
 /* ---- following the flight ---- */
 
 int flight_check_history(struct wallet *wallet)
@@ -160,6 +238,9 @@ bool flight_read_history(struct flight *flight, struct leg *leg)
 			closure = *transition;
 	}
 	leg->cursor = history.cursor;
+	if (history.event.failure != NULL &&
+		refuses_key(history.event.failure->code))
+		lock_out(flight);
 
 	if (closure.height > flight->closure_height) {
 		flight->closure_height = closure.height;
@@ -214,6 +295,7 @@ void flight_request(struct flight *flight, struct leg *leg)
 		    leg->sent_nonce, NULL) != PERCH_OK)
 		return;
 	result = wallet_send(wallet, &tx, &request);
+	flight_note_result(flight, &result);
 	if (result.exit_code == EXIT_GRANTED) {
 		leg->nonce = leg->granted_nonce = leg->sent_nonce;
 		leg->uncleared = (struct uncleared){result.tx_status->height};

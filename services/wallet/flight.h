@@ -15,6 +15,10 @@ enum {
 	FLIGHT_ASK_AGAIN_MS = 3000, /* minimum time between two requests */
 };
 
+/* Words for scripts. */
+#define FLIGHT_LOCKED_OUT "locked_out"
+#define FLIGHT_DEVICE_ENDS "device_ends"
+
 /* Half of the flight: the take-off or the landing. */
 struct leg {
 	bool is_arrival;
@@ -46,6 +50,9 @@ struct flight {
 	bool interrupted, is_aborted;
 	struct start_verdict start;
 	bool has_emergency; /* an emergency is planned, not yet declared */
+	bool is_locked_out; /* the network refuses the wallet's key */
+	bool lacks_device;  /* its device's role or end forbids the flight */
+	int64_t company_at; /* when to ask for the device's end again */
 };
 
 /* Print the last line of a flight, and return `code`. */
@@ -67,6 +74,13 @@ bool flight_has_left(const struct flight *flight);
 /* True if an abort has kept the aircraft on its pad. If it came too late, the
  * aircraft still needs its clearance to land. */
 bool flight_has_stayed(const struct flight *flight);
+/* True unless the wallet's key is a device that ends less than an hour after
+ * the landing's window, or has been removed. This may send a query, so call it
+ * only before a take-off. */
+bool flight_device_lasts(struct flight *flight, int64_t landing_end);
+/* Take note of a transaction's result. Print once if the network no longer
+ * accepts the wallet's key. The flight goes on: a colleague can land it. */
+void flight_note_result(struct flight *flight, const struct result *result);
 /* Request a clearance, unless a request is open or was just sent. */
 void flight_request(struct flight *flight, struct leg *leg);
 /* If a request has no answer, print why. A movement closes a request without an

@@ -11,6 +11,7 @@
 
 #include "client/host.h"
 #include "crypto/crypto.h"
+#include "devices.h"
 #include "service/known_names.h"
 #include "wire/wire.h"
 
@@ -160,6 +161,15 @@ static bool hint_clause(const struct wallet *wallet)
 
 static bool hint_party(const struct wallet *wallet)
 {
+	if (strcmp(wallet->command->name, "register-aircraft") == 0 &&
+		typed(wallet, "party")[0] == '\0') {
+		snprintf(hint, sizeof(hint), "%s",
+			wallet_localize(wallet,
+				". A device needs the evaluator for this, or "
+				"--party with its company's own key"));
+		return true;
+	}
+
 	return hint_name(wallet, typed(wallet, "party"), N_("key"),
 		(struct names_query){NAME_OF_KEY});
 }
@@ -177,6 +187,42 @@ static bool hint_aircraft(const struct wallet *wallet)
 		       N_("aircraft"), query);
 }
 
+/* A node refuses a key that has ended as if it had never known that key. */
+static bool hint_own_key(const struct wallet *wallet)
+{
+	struct perch_key self = perch_self(wallet->client);
+	struct perch_event event;
+	uint64_t request;
+	char when[64];
+
+	if (perch_ask_party(wallet->client, NULL, &request) != PERCH_OK ||
+		perch_wait(wallet->client, request, &event) != PERCH_OK ||
+		event.type != PERCH_EVENT_PARTY)
+		return false;
+
+	const struct perch_party_key *key =
+		devices_with_key(event.party, &self);
+	if (key == NULL ||
+		(device_is_present(key) &&
+			(key->until == 0 || key->until > perch_now())))
+		return false;
+
+	snprintf(hint, sizeof(hint),
+		key->role == PERCH_DEVICE_REPLACED
+			? wallet_localize(wallet, "this key was replaced at "
+						  "%s; use the new one")
+		: key->role == PERCH_DEVICE_REMOVED
+			? wallet_localize(wallet,
+				  "this device was removed at %s; "
+				  "join again with a new key")
+			: wallet_localize(wallet,
+				  "this device has ended at %s; a "
+				  "manager extends it with "
+				  "`perch-wallet add-device --until`"),
+		wallet_format_time(when, key->until));
+	return true;
+}
+
 /* ---- messages ---- */
 
 /* Return the end of the message for a refusal with this code, or "". */
@@ -191,6 +237,7 @@ static const char *find_hint(const struct wallet *wallet, const char *code)
 		{"unknown_rule", hint_clause},
 		{"unknown_party", hint_party},
 		{"unregistered", hint_aircraft},
+		{"role", hint_own_key},
 	};
 	bool has_hint = false;
 
@@ -218,9 +265,12 @@ struct result names_add_hint(const struct wallet *wallet, struct result result)
 	snprintf(reason, sizeof(reason), "%s", result.reason);
 	snprintf(text, sizeof(text), "%s", result.text);
 
-	size_t size = strlen(text);
-	snprintf(text + size, sizeof(text) - size, "%s",
-		find_hint(wallet, reason));
+	/* The usual advice for `role` is wrong for a key that has ended. */
+	const char *more = find_hint(wallet, reason);
+	size_t size = more[0] != '\0' && strcmp(reason, "role") == 0
+			      ? 0
+			      : strlen(text);
+	snprintf(text + size, sizeof(text) - size, "%s", more);
 	result.reason = reason;
 	result.text = text;
 	return result;

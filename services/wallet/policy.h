@@ -108,6 +108,8 @@ struct perch_hash proposal_named(const struct wallet *wallet);
  * that. */
 struct result proposal_send(
 	struct wallet *wallet, struct perch_tx *tx, uint64_t *request);
+/* The same in place of wallet_submit. */
+int proposal_submit(struct wallet *wallet, struct perch_tx *tx);
 /* Write the transaction that agrees to a proposal. Return false if it needs a
  * command of its own, or if its operations do not have its hash: the evaluator
  * lacks some, or lies. */

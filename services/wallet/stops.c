@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "clock/clock.h"
+#include "company.h"
 #include "lookup.h"
 
 #define DAY_MS INT64_C(86400000)
@@ -138,7 +139,6 @@ static const struct perch_timetable *ask_timetable(
 static bool read_stop(struct wallet *wallet, struct stop *out,
 	const struct perch_logged_flight *line)
 {
-	struct perch_key self = perch_self(wallet->client);
 	const struct perch_timetable *found =
 		ask_timetable(wallet, line->port, line->end - 1);
 
@@ -149,12 +149,14 @@ static bool read_stop(struct wallet *wallet, struct stop *out,
 		if (!is_id(&one->id, &line->reservation))
 			continue;
 		*out = (struct stop){
-			.exists = memcmp(&one->operator_key, &self,
-					  sizeof(self)) == 0,
 			.other = *one,
 			.buffers_ms = found->port.before + found->port.after,
 			.slot_ms = found->port.duration,
 		};
+		if (!company_has_key(wallet, &out->other.operator_key) &&
+			!company_ask(wallet))
+			return false;
+		out->exists = company_has_key(wallet, &out->other.operator_key);
 		return true;
 	}
 	return found != NULL && !found->more;

@@ -38,6 +38,8 @@ struct wallet {
 	const struct perch_network *network; /* owned and updated by `client` */
 	bool has_key;
 	bool has_evaluator;
+	bool has_own_key; /* the key is known to be no device (company.h) */
+	struct perch_party_info company; /* the last answer to company_ask */
 	struct perch *client;
 	int signals;
 	/* Sentence to print when the transaction is granted, in the user's

@@ -186,7 +186,7 @@ static const char *unconnected_text(const struct conn *conn, enum err *err)
 	case BUS_LINK_REFUSED:
 		*err = ERR_ROLE;
 		return "it does not admit this key; ask the authority to "
-		       "enrol it";
+		       "enrol it, or your company to add it as a device";
 	case BUS_LINK_FULL:
 		*err = ERR_FULL;
 		return "it has no place for another client at present, is just "

@@ -360,6 +360,15 @@ class Cluster:
     def wait_agreement(self, seconds=30, names=None):
         until(lambda: self.agree(names), seconds, "one ledger on every node")
 
+    def wait_final(self, height):
+        """Wait until this block is final at each node that runs."""
+
+        def is_final():
+            chains = [node["chains"] for node in self.status()["nodes"] if node["up"]]
+            return all(each and each[0]["final_height"] >= height for each in chains)
+
+        until(is_final, 30, f"final block {height} at each node")
+
     def start(self, name, *command):
         """Start a process beside those of run/cluster.sh. It is stopped at the
         end of the test."""
@@ -458,13 +467,14 @@ class Cluster:
         key = self.new_wallet(name)
         shutil.copy(self.wallet_conf(name), self.conf(name))
         request = self.wallet(name, "request-device", "--company", company)["request"]
-        self.wallet(
+        added = self.wallet(
             "alice",
             "add-device",
             request,
             *("--role", role, "--until", until or "never", "--label", name),
             *("--key", self.dir / "keys" / f"{company}.key"),
         )
+        self.wait_final(added["height"])
         return key
 
     def try_wallet(self, name, command, *arguments):

@@ -81,6 +81,8 @@ def test_relative_times():
             "--from",
             "+3d",
         )
+        keys = "--party", cluster.public_key("bob"), "--by", cluster.new_wallet("bob2")
+        agree(cluster, "replace-key", *keys, "--end-devices-since", "-2h")
         assert not waiting(cluster)
 
         # No key signs what it has not typed.

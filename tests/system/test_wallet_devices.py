@@ -1,10 +1,11 @@
 """tests/system/test_wallet_devices.py -- the wallet and the packages manage a
 company's devices, and work with a device's key."""
 
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 
 import pytest
 
+import perch
 from cluster import BIN, Cluster, run
 
 
@@ -89,3 +90,80 @@ def test_the_authority_ends_the_devices_of_a_thief(cluster):
 
     cluster.wallet("authority", "end-devices", "--party", keys[2], "--since", "all")
     assert devices(cluster, "carol3")["old"][0] == "removed"
+
+    # The old keys stay retired, and the name stays taken, also for a port's controller.
+    for kind in (["operator"], ["port", "--pads", "A"]):
+        for name, key, code in (
+            ("dave", keys[0], "key_retired"),
+            ("Carol", cluster.new_wallet("new_" + kind[0]), "name_taken"),
+        ):
+            words = ("register", *kind, "--name", name, "--party", key)
+            assert cluster.wallet("authority", *words, code=1)["code"] == code
+
+
+def test_a_device_acts_for_its_company(cluster):
+    key = cluster.add_device("bob", "desk", "book", until="+2h")
+    cluster.wallet("desk", "register-aircraft", "JA77")
+
+    def books(name, start, end, minutes):
+        places = (
+            "--port",
+            start,
+            "--to-port",
+            end,
+            "--from",
+            f"+{minutes}m",
+            "--arrive",
+            f"+{minutes + 10}m",
+        )
+        return cluster.wallet(name, "pair", "--aircraft", "JA77", *places)
+
+    # The second leg holds the pad of the landing that the company has booked.
+    landing = books("bob", "haneda", "naha", 10)["receipts"][1]["reservation"]
+    leg = books("desk", "naha", "haneda", 50)
+    assert leg["turnaround"]["landing"] == landing
+    assert cluster.wallet_rows("desk", "history") == cluster.wallet_rows("bob", "history") != []
+
+    file = cluster.dir / "leg.clearance"
+    assert f"its device: {key}" in says(
+        cluster, "desk", "clearance", leg["id"], "--reservation", "--out", file
+    )
+    cluster.wallet("desk", "cancel", leg["id"])
+
+    assert "less than an hour" in says(cluster, "desk", "fly", "--depart", "+1h", code=1)
+    cluster.wallet("bob", "remove-device", key)
+    assert "can no longer sign" in says(cluster, "desk", "fly", code=1)
+    assert "device was removed at" in says(cluster, "desk", "cancel", landing, code=1)
+
+
+def test_the_owner_of_a_port_needs_no_key_that_clears(cluster):
+    cluster.add_device("kansai", "owner", "manage")
+    pad = ("--port", "kansai", "--pad", "A")
+    cluster.wallet("owner", "close-pad", *pad, "--reason", "repairs")
+    cluster.wallet("owner", "open-pad", *pad)
+
+
+def test_python_manages_devices(cluster):
+    def client_of(name):
+        return perch.Client(
+            cluster.json["genesis"],
+            cluster.dir / "keys" / f"{name}.key",
+            evaluator="{key}@{request}".format(**cluster.json["evaluator"]),
+        )
+
+    label = "葵's ~100% phone."
+    key = cluster.new_wallet("script")
+    start = datetime.now(timezone.utc).replace(microsecond=0) + timedelta(days=1)
+    with client_of("script") as device, client_of("bob") as company:
+        request = device.join_request("Bob", label)
+        asked = cluster.wallet("script", "request-device", "--company", "bob", "--label", label)
+        assert request == asked["request"]
+        with pytest.raises(ValueError, match="no join request"):
+            company.add_device(request[:-1], "book")
+
+        assert company.add_device("/desk/#join=" + request, "book", until=start) == key
+        listed = company.devices()[-1]
+        assert (listed.key, listed.role, listed.label, listed.until) == (key, "book", label, start)
+        company.cancel(device.reserve("haneda", "A", start, timedelta(minutes=5)))
+        company.remove_device(key)
+        assert company.devices()[-1].role == "removed"

@@ -2,6 +2,7 @@
  * thief may have added.
  */
 #include "wallet/devices.h"
+#include "wallet/policy.h"
 
 static const struct setting own[] = {
 	{"party", "KEY", "the party's own key", NULL, true},
@@ -36,5 +37,6 @@ const struct command command_end_devices = {
 	.granted = N_("the devices that were added or changed since then are "
 		      "removed"),
 	.in_version_1 = DEVICES_IN_VERSION_1,
+	.submit = proposal_submit,
 	.write_tx = write_tx,
 };

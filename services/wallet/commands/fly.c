@@ -129,6 +129,21 @@ static int choose_ports(struct flight *flight)
 	return EXIT_GRANTED;
 }
 
+/* Print why the wallet's device must not begin the flight. */
+static int refuse_device(struct flight *flight)
+{
+	struct wallet *wallet = flight->wallet;
+
+	flight->lacks_device = true;
+	if (flight->is_locked_out)
+		return EXIT_REFUSED;
+	return wallet_print_error(wallet, EXIT_REFUSED, FLIGHT_DEVICE_ENDS,
+		wallet_localize(wallet,
+			"no take-off: this device ends less than an hour after "
+			"the landing's window; a manager extends it with "
+			"`perch-wallet add-device --until`"));
+}
+
 static bool store_half(struct leg *leg, const struct perch_outcome *outcome)
 {
 	if (outcome->code != 0 || !outcome->has_reservation)
@@ -167,6 +182,9 @@ static int try_pair(
 	struct result result;
 	uint64_t request;
 
+	if (!flight_device_lasts(flight, arrive + length))
+		return refuse_device(flight);
+
 	for (size_t i = 0; i < 2; i++) {
 		halves[i].port = flight->ports[i];
 		halves[i].pad = wallet_text(wallet, i == 0 ? "pad" : "to-pad");
@@ -184,8 +202,9 @@ static int try_pair(
 		return code;
 
 	result = turnaround_send(wallet, &flight->quotes, &tx, &request);
+	flight->lacks_device = strcmp(result.reason, "device_role") == 0;
 	if (turnaround_explain(wallet, &result) || result.tx_status == NULL ||
-		flight->quotes.was_refused)
+		flight->lacks_device || flight->quotes.was_refused)
 		return wallet_print_result(wallet, &result);
 
 	const struct perch_outcome *ops = result.tx_status->ops;
@@ -278,6 +297,15 @@ static void declare_emergency(struct flight *flight)
 	flight->legs[1].ask_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
 }
 
+/* True while nothing can start the aircraft, so that `fly` may end. */
+static bool is_unrequested(const struct flight *flight)
+{
+	const struct leg *departure = &flight->legs[0];
+
+	return departure->reservation.state == PERCH_CONFIRMED &&
+	       departure->sent_nonce == 0 && departure->reservation.nonce == 0;
+}
+
 static int follow(struct flight *flight)
 {
 	struct leg *departure = &flight->legs[0], *arrival = &flight->legs[1];
@@ -285,8 +313,14 @@ static int follow(struct flight *flight)
 	while (flight_pause_for(flight, FLIGHT_POLL_MS)) {
 		if (!flight_refresh_head(flight) ||
 			!flight_read_history(flight, departure) ||
-			!flight_read_history(flight, arrival))
+			!flight_read_history(flight, arrival)) {
+			/* A closed network shows a removed device nothing. */
+			if (flight->is_locked_out &&
+				perch_now() >= arrival->reservation.end)
+				return flight_print_end(flight, EXIT_UNKNOWN,
+					FLIGHT_LOCKED_OUT);
 			continue;
+		}
 		flight_write_clearance(flight, departure);
 		flight_write_clearance(flight, arrival);
 		if (leg_is_over(arrival))
@@ -294,6 +328,11 @@ static int follow(struct flight *flight)
 		if (flight_has_stayed(flight))
 			return flight_print_end(
 				flight, EXIT_REFUSED, "aborted");
+		if (is_unrequested(flight) &&
+			!flight_device_lasts(flight, arrival->reservation.end))
+			return flight_print_end(flight, refuse_device(flight),
+				flight->is_locked_out ? FLIGHT_LOCKED_OUT
+						      : FLIGHT_DEVICE_ENDS);
 		declare_emergency(flight);
 		request_clearance(flight, departure);
 		request_clearance(flight, arrival);
@@ -422,6 +461,7 @@ static int run_command(struct wallet *wallet)
 		code = fly(&flight);
 	} while (options_flag(&wallet->options, "again") &&
 		 !flight.interrupted && !flight.is_aborted &&
+		 !flight.lacks_device && !flight.is_locked_out &&
 		 !flight.quotes.was_refused &&
 		 flight_pause_for(&flight, SOON_MS));
 	return wallet_close(wallet, code);
@@ -437,7 +477,8 @@ const struct command command_fly = {
 	       "--mavlink, the flights are those of the autopilot's mission: "
 	       "each landing is requested as the aircraft comes near, and the "
 	       "ground station shows the answers. This never arms or disarms "
-	       "the aircraft.",
+	       "the aircraft. A device must last for an hour after the "
+	       "landing's window.",
 	.examples = "  perch-wallet fly --from haneda --to kansai --config "
 		    "alice.conf\n"
 		    "  perch-wallet fly --clearance-out landing.clearance "

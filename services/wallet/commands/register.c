@@ -72,10 +72,10 @@ static enum perch_err write_port(
 	return err;
 }
 
-/* Register the controller of a port. Ignore a refusal: the controller may be on
- * the ledger already, and if not, the port is refused, too. Return false if a
- * signal came. */
-static bool register_controller(
+/* Register the controller of a port. Ignore most refusals: the controller may
+ * be on the ledger already, and if not, the port is refused, too. But that
+ * refusal would not name a taken name or a retired key. Return an exit code. */
+static int register_controller(
 	struct wallet *wallet, const struct perch_key *key, const char *name)
 {
 	struct perch_event event;
@@ -83,11 +83,20 @@ static bool register_controller(
 	uint64_t request;
 
 	perch_tx_start(&tx, PERCH_ALL);
-	return perch_tx_register_party(
-		       &tx, key, name, PERCH_ROLE_CONTROLLER, 0) == PERCH_OK &&
-	       perch_submit(wallet->client, &tx, PERCH_FINAL, &request) ==
-		       PERCH_OK &&
-	       wallet_wait(wallet, request, &event);
+	if (perch_tx_register_party(&tx, key, name, PERCH_ROLE_CONTROLLER, 0) !=
+			PERCH_OK ||
+		perch_submit(wallet->client, &tx, PERCH_FINAL, &request) !=
+			PERCH_OK ||
+		!wallet_wait(wallet, request, &event))
+		return EXIT_UNKNOWN;
+	if (event.failure != NULL)
+		return EXIT_GRANTED;
+
+	struct result result = wallet_result_of(wallet, event.tx_status);
+	if (strcmp(result.reason, "name_taken") == 0 ||
+		strcmp(result.reason, "key_retired") == 0)
+		return wallet_print_result(wallet, &result);
+	return EXIT_GRANTED;
 }
 
 static enum perch_role role_of(const struct wallet *wallet, const char *word)
@@ -140,9 +149,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"1 to 16 pads");
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	if (is_port && !register_controller(wallet, &key, name))
-		return EXIT_UNKNOWN;
-	return EXIT_GRANTED;
+	return is_port ? register_controller(wallet, &key, name) : EXIT_GRANTED;
 }
 
 const struct command command_register = {

@@ -1,6 +1,7 @@
 /* wallet/commands/register_aircraft.c -- `register-aircraft`: say whose an
  * aircraft is, so that nobody else can reserve for it.
  */
+#include "wallet/company.h"
 #include "wallet/policy.h"
 
 #include <stdlib.h>
@@ -41,6 +42,19 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 	return (unsigned)(grams + 0.5);
 }
 
+/* A party's own key needs no evaluator, so a silent one only delays this. */
+static struct perch_key own_party(struct wallet *wallet)
+{
+	perch_set_timeout(wallet->client, wallet->timeout_ms / 2 + 1);
+	if (company_ask(wallet) && !wallet->has_own_key &&
+		!wallet->company.has_party) {
+		wallet_await_evaluator(wallet); /* the device may be new */
+		(void)company_ask(wallet);
+	}
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	return company_key(wallet);
+}
+
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	const char *aircraft = wallet_aircraft(wallet, wallet->options.args[0]);
@@ -57,8 +71,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (names_party)
 		party = wallet_key(wallet, "party");
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	if (!names_party)
-		party = perch_self(wallet->client);
+	if (!names_party && !ends)
+		party = own_party(wallet);
 	if (perch_tx_register_aircraft(tx, aircraft, ends ? NULL : &party) !=
 			PERCH_OK ||
 		(mass > 0 && perch_tx_describe_aircraft(

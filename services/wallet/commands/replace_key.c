@@ -2,6 +2,7 @@
  * rights and reservations move to that key.
  */
 #include "wallet/devices.h"
+#include "wallet/policy.h"
 
 static const struct setting own[] = {
 	{"party", "KEY", "public key to replace, which was lost or stolen",
@@ -19,18 +20,17 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_key party = wallet_key(wallet, "party");
 	struct perch_key by = wallet_key(wallet, "by");
 
-	if (wallet_text(wallet, "end-devices-since") != NULL) {
-		int64_t since = devices_read_since(wallet, "end-devices-since");
+	if (perch_tx_replace_key(tx, &party, &by) != PERCH_OK)
+		return EXIT_USAGE;
+	if (wallet_text(wallet, "end-devices-since") == NULL)
+		return EXIT_GRANTED;
 
-		if (perch_tx_end_devices(tx, &party, since) != PERCH_OK)
-			return EXIT_USAGE;
-		wallet->granted = wallet_localize(wallet,
-			"the new key is in force, and the devices that "
-			"were added or changed since then are removed");
-	}
-
-	return perch_tx_replace_key(tx, &party, &by) == PERCH_OK ? EXIT_GRANTED
-								 : EXIT_USAGE;
+	int64_t since = devices_read_since(wallet, "end-devices-since");
+	wallet->granted = wallet_localize(wallet,
+		"the new key is in force, and the devices that were "
+		"added or changed since then are removed");
+	return perch_tx_end_devices(tx, &by, since) == PERCH_OK ? EXIT_GRANTED
+								: EXIT_USAGE;
 }
 
 const struct command command_replace_key = {
@@ -50,5 +50,6 @@ const struct command command_replace_key = {
 		      "the old key was stolen, check them with `perch-wallet "
 		      "devices`, and use `end-devices`"),
 	.in_version_1 = DEVICES_IN_VERSION_1,
+	.submit = proposal_submit,
 	.write_tx = write_tx,
 };

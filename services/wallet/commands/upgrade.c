@@ -103,14 +103,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		       : EXIT_USAGE;
 }
 
-static int submit(struct wallet *wallet, struct perch_tx *tx)
-{
-	uint64_t request;
-	struct result result = proposal_send(wallet, tx, &request);
-
-	return wallet_finish(wallet, tx, request, &result);
-}
-
 const struct command command_upgrade = {
 	.name = "upgrade",
 	.group = GROUP_AUTHORITY,
@@ -130,5 +122,5 @@ const struct command command_upgrade = {
 	.settings = own,
 	.granted = N_("the upgrade is planned"),
 	.write_tx = write_tx,
-	.submit = submit,
+	.submit = proposal_submit,
 };

@@ -83,7 +83,7 @@ static void print_text(const struct wallet *wallet, enum perch_verdict verdict,
 	const char *picture)
 {
 	const char *written[] = {path, picture};
-	char from[64], until[64];
+	char from[64], until[64], key[2 * sizeof(struct perch_key) + 1];
 	const char *text = perch_verdict_text(verdict, wallet_language(wallet));
 
 	if (verdict == PERCH_VERDICT_VALID)
@@ -99,6 +99,11 @@ static void print_text(const struct wallet *wallet, enum perch_verdict verdict,
 			: clearance->aircraft);
 	printf("  %s - %s\n", wallet_format_time(from, clearance->from),
 		wallet_format_time(until, clearance->until));
+	if (!clearance->is_clearance)
+		printf(wallet_localize(wallet, "  signed by the operator, or "
+					       "by its device: %s\n"),
+			perch_hex(key, &clearance->signed_by,
+				sizeof(clearance->signed_by)));
 	printf(wallet_localize(wallet, "  block %llu, signed by %zu nodes\n"),
 		(unsigned long long)clearance->height, clearance->signer_count);
 	for (size_t i = 0; i < 2; i++) {

@@ -278,7 +278,9 @@ static bool declare_emergency(struct trip *trip)
 		return false;
 
 	/* An emergency has no quote, and the old window can stay due. */
-	int code = wallet_send(trip->wallet, &tx, &request).exit_code;
+	struct result result = wallet_send(trip->wallet, &tx, &request);
+	int code = result.exit_code;
+	flight_note_result(&trip->flight, &result);
 	trip_count_forfeit(
 		trip, landing_of(trip), code, trip_price_of(landing_of(trip)));
 	if (code != EXIT_GRANTED)

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "contract/refusal.h"
+#include "wallet/company.h"
 #include "wallet/policy.h"
 #include "wallet/request_status.h"
 #include "wallet/turnaround.h"
@@ -82,12 +83,29 @@ static bool has_caught_up(struct trip *trip)
 	return !trip->has_new_booking;
 }
 
-/* List the aircraft's unused reservations, in order of time. */
-static bool list_unused(
-	struct trip *trip, struct perch_id ids[HALVES], size_t *count)
+/* The aircraft's unused reservations, in order of time. */
+struct unused_list {
+	struct perch_id ids[HALVES]; /* those of the wallet's company */
+	size_t count;
+	bool has_others; /* with a key that is not known as the company's */
+};
+
+static void take_unused(const struct trip *trip, struct unused_list *list,
+	const struct perch_logged_flight *line)
+{
+	if (line->state < PERCH_HELD || line->state > PERCH_CONTINGENT ||
+		line->landed != 0)
+		return;
+	if (company_has_key(trip->wallet, &line->operator_key) ||
+		trip_is_own(trip, &line->reservation))
+		list->ids[list->count++] = line->reservation;
+	else
+		list->has_others = true;
+}
+
+static bool read_unused(struct trip *trip, struct unused_list *out)
 {
 	struct wallet *wallet = trip->wallet;
-	struct perch_key self = perch_self(wallet->client);
 	time_ms from = perch_now() - LOG_MS,
 		until = wallet_time(wallet, "depart") + LOG_MS;
 	uint8_t cursor[32];
@@ -95,6 +113,7 @@ static bool list_unused(
 	struct perch_event event;
 	uint64_t request;
 
+	*out = (struct unused_list){0};
 	for (size_t page = 0; page < LOG_PAGES; page++) {
 		if (perch_ask_flight_log(wallet->client, NULL,
 			    trip->flight.aircraft, NULL, from, until, next,
@@ -104,24 +123,26 @@ static bool list_unused(
 			return false;
 
 		const struct perch_flight_log *log = event.flight_log;
-		for (size_t i = 0; i < log->flights_count && *count < HALVES;
-			i++) {
-			const struct perch_logged_flight *line =
-				&log->flights[i];
-
-			if (line->state >= PERCH_HELD &&
-				line->state <= PERCH_CONTINGENT &&
-				line->landed == 0 &&
-				memcmp(&line->operator_key, &self,
-					sizeof(self)) == 0)
-				ids[(*count)++] = line->reservation;
-		}
-		if (log->next.size == 0 || *count == HALVES)
+		for (size_t i = 0;
+			i < log->flights_count && out->count < HALVES; i++)
+			take_unused(trip, out, &log->flights[i]);
+		if (log->next.size == 0 || out->count == HALVES)
 			return true;
 		next.size = log->next.size;
 		memcpy(cursor, log->next.data, next.size);
 	}
 	return false;
+}
+
+/* Another key may be that of the wallet's company, or its new one. In the air,
+ * ask about that only if there is no reservation to land with. */
+static bool list_unused(struct trip *trip, struct unused_list *out)
+{
+	if (!read_unused(trip, out))
+		return false;
+	if (!out->has_others || (trip->stage.was_in_air && out->count > 0))
+		return true;
+	return company_ask(trip->wallet) && read_unused(trip, out);
 }
 
 /* True if a take-off is that of the mission's first flight. A pilot who is
@@ -143,22 +164,21 @@ static bool is_awaited(struct trip *trip, const struct perch_reservation *r)
  */
 static bool find_flights(struct trip *trip)
 {
-	struct perch_id ids[HALVES];
+	struct unused_list unused;
 	struct booked_flight *open = NULL; /* the flight that lacks a landing */
 	time_ms last = wallet_time(trip->wallet, "depart");
-	size_t count = 0;
 
 	trip->booked_count = 0;
 	trip->stage.generation = trip->aircraft.mission.generation;
-	if (!has_caught_up(trip) || !list_unused(trip, ids, &count))
+	if (!has_caught_up(trip) || !list_unused(trip, &unused))
 		return false;
 	if (last < perch_now())
 		last = perch_now();
 
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < unused.count; i++) {
 		struct perch_reservation r;
 
-		if (!stops_reservation(trip->wallet, &ids[i], &r))
+		if (!stops_reservation(trip->wallet, &unused.ids[i], &r))
 			return false;
 		(void)request_status_refresh(trip->wallet, &r);
 
@@ -333,20 +353,20 @@ static bool is_followed(const struct trip *trip, const struct perch_id *id)
 /* `booked` lacks the flights of a mission that was changed in the air. */
 bool trip_give_rest_back(struct trip *trip)
 {
-	struct perch_id ids[HALVES];
+	struct unused_list unused;
 	struct perch_tx tx;
-	size_t count = 0;
 
-	if (!list_unused(trip, ids, &count))
+	if (!read_unused(trip, &unused))
 		return false;
 
 	perch_tx_start(&tx, PERCH_ALL);
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < unused.count; i++) {
+		const struct perch_id *id = &unused.ids[i];
 		struct perch_reservation r;
 
-		if (!trip_is_own(trip, &ids[i]) || is_followed(trip, &ids[i]))
+		if (!trip_is_own(trip, id) || is_followed(trip, id))
 			continue;
-		if (!stops_reservation(trip->wallet, &ids[i], &r))
+		if (!stops_reservation(trip->wallet, id, &r))
 			return false;
 
 		/* A take-off's `cancel` also ends its landing. */

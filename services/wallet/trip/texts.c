@@ -209,6 +209,16 @@ time_ms trip_cleared_until(
 		&trip->stage.proofs[end], perch_now());
 }
 
+void trip_show_device(struct trip *trip)
+{
+	if (trip->flight.is_locked_out)
+		trip_status(trip, FLIGHT_LOCKED_OUT,
+			N_("NOT cleared: device removed; call your desk"));
+	else
+		trip_status(trip, FLIGHT_DEVICE_ENDS,
+			N_("NOT cleared: device ends too soon; extend it"));
+}
+
 void trip_show_clearance(
 	struct trip *trip, enum leg_end end, const struct site *site)
 {
@@ -217,7 +227,9 @@ void trip_show_clearance(
 	char when[CLOCK_SIZE];
 
 	clock_text(when, until);
-	if (!site_is_booked(site, &leg->reservation))
+	if (trip->flight.is_locked_out && site != NULL && until == 0)
+		trip_show_device(trip);
+	else if (!site_is_booked(site, &leg->reservation))
 		trip_show_mismatch(trip, end, site, &leg->reservation);
 	else if (site == NULL)
 		trip_status(trip, "en_route",

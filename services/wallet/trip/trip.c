@@ -356,6 +356,25 @@ static int lose_flight(struct trip *trip, unsigned state)
 		&trip->flight, EXIT_REFUSED, wallet_state_name(state));
 }
 
+/* True if the take-off must not be requested with the wallet's key. A request
+ * that is open can start the aircraft, so it is followed as usual. */
+static bool lacks_device(struct trip *trip)
+{
+	struct flight *flight = &trip->flight;
+	const struct leg *take_off = &flight->legs[LEG_TAKE_OFF];
+	const struct leg *landing = &flight->legs[LEG_LANDING];
+	const struct leg *last = is_reserved(landing) ? landing : take_off;
+
+	if (take_off->reservation.state != PERCH_CONFIRMED ||
+		take_off->nonce != 0 || take_off->reservation.asked != 0 ||
+		flight->is_aborted || trip->stage.is_stale ||
+		flight_device_lasts(flight, last->reservation.end))
+		return false;
+
+	trip_show_device(trip);
+	return true;
+}
+
 static int serve_take_off(struct trip *trip)
 {
 	struct flight *flight = &trip->flight;
@@ -397,7 +416,8 @@ static int serve_take_off(struct trip *trip)
 		drop_flights(trip);
 		return TRIP_GOES_ON;
 	}
-	if (stage->differs_since != 0 || leave_early(trip))
+	if (stage->differs_since != 0 || lacks_device(trip) ||
+		leave_early(trip))
 		return TRIP_GOES_ON;
 
 	trip_show_clearance(

@@ -131,6 +131,8 @@ time_ms trip_cleared_until(
 /* Show whether a movement on this pad is cleared, or why not. */
 void trip_show_clearance(
 	struct trip *trip, enum leg_end end, const struct site *site);
+/* Show why the wallet's key cannot be used for the flight. */
+void trip_show_device(struct trip *trip);
 void trip_show_mismatch(struct trip *trip, enum leg_end end,
 	const struct site *site, const struct perch_reservation *booked);
 /* Show why the mission cannot be booked. Return false if it can. */

@@ -9,11 +9,14 @@
 #include <string.h>
 
 #include "service/log.h"
+#include "wallet/devices.h"
+#include "wallet/names.h"
 #include "wallet/trip/trip.h"
 #include "wallet/turnaround.h"
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND, FLIGHT_MS = 100 * SECOND };
 enum { LIFT_OFF = 10 * SECOND, KINDS = 256, INTERRUPTED = -2 };
+enum { HOUR = 60 * MINUTE, PARTY_REQUEST = 2 };
 
 extern const struct command command_fly;
 
@@ -41,10 +44,16 @@ static struct fake_world {
 	struct perch_tx_status receipt;
 	const char *result;
 	size_t short_clearances;
+	struct perch_party_info company; /* the wallet's key is all zero */
+	size_t party_queries;
+	const char *refusal;        /* word of a refused transaction */
+	char shown[TRIP_TEXT_SIZE]; /* the ground station's last text */
 } fake;
 
 static struct perch_reservation *const take_off = &fake.ledger[LEG_TAKE_OFF];
 static struct perch_reservation *const landing = &fake.ledger[LEG_LANDING];
+static const struct sent *const requests =
+	&fake.sent[PERCH_OP_REQUEST_CLEARANCE];
 
 #define WRAP(type, name, ...)                                                  \
 	type __wrap_##name(__VA_ARGS__);                                       \
@@ -119,6 +128,7 @@ WRAP(void, autopilot_show, struct autopilot *self, enum mav_severity severity,
 	const char *text)
 {
 	fake.short_clearances += strstr(text, "may end before") != NULL;
+	snprintf(fake.shown, sizeof(fake.shown), "%s", text);
 }
 
 /* ---- the ledger ---- */
@@ -170,12 +180,27 @@ WRAP(enum perch_err, perch_ask_flight_log, struct perch *client,
 	return PERCH_OK;
 }
 
+WRAP(enum perch_err, perch_ask_party, struct perch *client,
+	const struct perch_key *key, uint64_t *request)
+{
+	fake.party_queries++;
+	*request = PARTY_REQUEST;
+	return PERCH_OK;
+}
+
 WRAP(bool, wallet_wait, struct wallet *self, uint64_t request,
 	struct perch_event *event)
 {
 	static struct perch_flight_log log = {.flights_count = 2};
 
+	if (request == PARTY_REQUEST) {
+		event->type = PERCH_EVENT_PARTY;
+		event->party = &fake.company;
+		return true;
+	}
+
 	for (size_t i = 0; i < 2; i++) {
+		log.flights[i].operator_key = fake.company.party;
 		log.flights[i].reservation = fake.ledger[i].id;
 		log.flights[i].state = fake.ledger[i].state;
 	}
@@ -199,7 +224,7 @@ WRAP(struct result, wallet_send, struct wallet *self, struct perch_tx *tx,
 		sent->first = fake.now;
 	sent->last = fake.now;
 	return (struct result){.exit_code = code,
-		.reason = "test",
+		.reason = fake.refusal,
 		.tx_status = code == EXIT_GRANTED ? &fake.receipt : NULL,
 		.valid_until = began + fake.now + MINUTE};
 }
@@ -218,7 +243,7 @@ WRAP(struct result, turnaround_send, struct wallet *self, struct quotes *quotes,
 		fake.receipt.ops[i].has_reservation = true;
 		fake.receipt.ops[i].reservation = fake.ledger[i].id;
 	}
-	return (struct result){.tx_status = &fake.receipt};
+	return (struct result){.reason = "granted", .tx_status = &fake.receipt};
 }
 
 WRAP(struct quotes, quotes_read, const struct wallet *self)
@@ -245,6 +270,7 @@ ANSWER(EXIT_GRANTED, int, flight_check_history, struct wallet *self)
 ANSWER(, void, flight_explain_wait, struct flight *flight, struct leg *leg)
 ANSWER(true, bool, flight_refresh_head, struct flight *flight)
 ANSWER(, void, log_start, enum log_level level, bool is_json)
+ANSWER(NULL, const struct genesis *, names_genesis, const struct wallet *self)
 ANSWER(, void, output_in_background, bool is_json)
 ANSWER(, void, perch_set_timeout, struct perch *client, int64_t timeout_ms)
 ANSWER(PERCH_ERR_FULL, enum perch_err, perch_timetable, struct perch *client,
@@ -261,6 +287,8 @@ ANSWER(false, bool, turnaround_is_version_1, struct wallet *self)
 ANSWER(, void, wallet_await_evaluator, struct wallet *self)
 ANSWER(true, bool, wallet_check_evaluator, struct wallet *self)
 ANSWER(, void, wallet_open, struct wallet *self, unsigned needs)
+ANSWER(code, int, wallet_print_error, const struct wallet *self, int code,
+	const char *word, const char *text)
 /* clang-format on */
 
 /* ---- stories ---- */
@@ -273,7 +301,8 @@ static void set_up(void)
 	for (size_t i = 0; command_fly.settings[i].name != NULL; i++)
 		wallet.settings[i] = command_fly.settings[i];
 
-	fake = (struct fake_world){.is_own = true};
+	fake = (struct fake_world){
+		.is_own = true, .refusal = "test", .company.has_party = true};
 	fake.aircraft = (struct aircraft_status){.is_connected = true,
 		.landed = ON_GROUND,
 		.position = pads[0].position,
@@ -375,8 +404,6 @@ static void leave_unheard(void)
 /* The first request is that of the take-off. */
 static void assert_requests_landing_blindly(void (*story)(void))
 {
-	const struct sent *requests = &fake.sent[PERCH_OP_REQUEST_CLEARANCE];
-
 	assert_int_equal(fly_mission(3 * MINUTE, story), INTERRUPTED);
 	assert_int_equal(requests->count, 2);
 	assert_int_equal(requests->last, LIFT_OFF + FLIGHT_MS - 45 * SECOND);
@@ -565,4 +592,107 @@ TEST(a_refused_emergency_does_not_keep_the_landing_from_being_requested)
 	fly_emergency(leave);
 	assert_int_equal(fake.sent[PERCH_OP_REQUEST_CLEARANCE].last,
 		MINUTE + FLIGHT_ASK_AGAIN_MS);
+}
+
+/* ---- the wallet's key is a device ---- */
+
+static struct perch_party_key *const device = &fake.company.keys[0];
+
+static void be_device(time_ms until)
+{
+	fake.company.party = (struct perch_key){{1}};
+	fake.company.keys_count = 1;
+	*device = (struct perch_party_key){
+		.role = PERCH_DEVICE_BOOK, .until = until};
+}
+
+static int fly_plain(time_ms end, void (*story)(void))
+{
+	set_option("from", "haneda");
+	set_option("to", "kansai");
+	return run_until(end, story);
+}
+
+TEST(an_own_key_asks_for_its_company_once)
+{
+	take_off->start = began + MINUTE / 2;
+	fly_mission(MINUTE, nothing);
+	assert_int_equal(requests->count, 1);
+	assert_int_equal(fake.party_queries, 1);
+}
+
+TEST(a_device_takes_off_only_if_it_lasts_an_hour_after_the_landings_window)
+{
+	for (time_ms lack = 0; lack <= 1; lack++) {
+		set_up();
+		be_device(landing->end + HOUR - lack);
+		assert_int_equal(fly_plain(MINUTE, nothing),
+			lack ? EXIT_REFUSED : INTERRUPTED);
+		assert_int_equal(requests->count, !lack);
+	}
+	assert_string_equal(fake.result, "device_ends");
+
+	set_up();
+	be_device(began + HOUR);
+	assert_int_equal(fly_plain(MINUTE, nothing), EXIT_REFUSED);
+	assert_string_equal(fake.result, "not_reserved");
+}
+
+static void extend_device(void)
+{
+	if (fake.now == MINUTE / 2) {
+		assert_non_null(strstr(fake.shown, "device ends too soon"));
+		device->until = 0;
+	}
+}
+
+TEST(a_mission_of_the_desk_waits_until_its_device_is_extended)
+{
+	fake.is_own = false;
+	be_device(landing->end + HOUR - 1);
+	fly_mission(MINUTE - SECOND, extend_device);
+	assert_int_equal(requests->count, 1);
+	assert_true(requests->first >= MINUTE / 2);
+}
+
+static void replace_key_in_air(void)
+{
+	leave();
+	if (fake.now == LIFT_OFF) {
+		fake.company.party = (struct perch_key){{2}};
+		fake.party_queries = 0;
+	}
+	fake.aircraft.is_near = fake.now >= MINUTE;
+}
+
+TEST(a_device_asks_to_land_after_a_new_key_of_its_company_without_a_query)
+{
+	int (*const modes[])(time_ms, void (*)(void)) = {
+		fly_plain, fly_mission};
+
+	for (size_t i = 0; i < 2; i++) {
+		set_up();
+		be_device(0);
+		modes[i](MINUTE + SECOND, replace_key_in_air);
+		assert_int_equal(requests->last, MINUTE);
+		assert_int_equal(fake.party_queries, 0);
+	}
+}
+
+static void remove_device_in_air(void)
+{
+	replace_key_in_air();
+	if (fake.now == LIFT_OFF) {
+		fake.answers[PERCH_OP_REQUEST_CLEARANCE] = EXIT_REFUSED;
+		fake.refusal = "role";
+	}
+}
+
+/* A single node may have lied, so the requests go on. */
+TEST(the_pilot_learns_that_the_device_was_removed)
+{
+	be_device(0);
+	fly_mission(MINUTE + FLIGHT_ASK_AGAIN_MS, remove_device_in_air);
+	assert_non_null(strstr(fake.shown, "device removed"));
+	assert_int_equal(requests->last, MINUTE + FLIGHT_ASK_AGAIN_MS);
 }

@@ -106,9 +106,11 @@ WRAP(struct result, wallet_send, struct wallet *wallet, struct perch_tx *tx,
 	fake.now += fake.send_ms;
 	fake.sent++;
 	if (fake.send_ms == TIMEOUT_MS)
-		return (struct result){.exit_code = EXIT_UNKNOWN};
+		return (struct result){
+			.exit_code = EXIT_UNKNOWN, .reason = "timeout"};
 	if (tx->valid_until != 0 && fake.now > tx->valid_until)
-		return (struct result){.exit_code = EXIT_REFUSED};
+		return (struct result){
+			.exit_code = EXIT_REFUSED, .reason = "expired"};
 
 	fake.granted++;
 	return (struct result){.exit_code = EXIT_GRANTED};
