@@ -320,25 +320,29 @@ def a_manager_changes_the_address(desk):
 
 
 def one_tab_does_not_lock_the_other_out(site, carol):
-    """Bob's tab gets the cookie, and then his key is replaced."""
+    """Bob's tab gets the cookie, with which carol's streams come back after a
+    restart. Then his key is replaced while she is in the pilot's view."""
     cluster = site.cluster
-    carol.go("book")
+    carol.press(".fly")
+    carol.has("#verdict[data-reason]")
+    leg = carol.run("return location.hash").partition("reservation=")[2][:32]
     bob = Desk(carol.driver, cluster, "bob", new_tab=True)
     bob.go("flights")
     assert cluster.public_key("bob") in address_on(bob)
-    site.replace_key("bob", by="bob2")
     bob.driver.close()
 
-    carol.front().go("flights")
-    carol.run("""import("../common/stream.js").then(({listen}) =>
-        listen((type) => (window.hasBlock ||= type === "block"), () => {}))""")
-    signer = Signer(cluster, "bob2")
-    until(
-        lambda: signer.do("op_renew_calendar") and carol.run("return window.hasBlock"),
-        60,
-        "the stream goes on",
-    )
+    carol.front()
+    cluster.script("stop", "web")
+    carol.sees("#link", "No connection")
+    site.restart()
     until(lambda: carol.read("#link") == [""], 30, "the desk has a connection")
+
+    site.replace_key("bob", by="bob2")
+    row = site.get("flights/" + leg, site.token("bob2"))[1]["flight"]
+    place = "--port", row["port"], "--pad", row["pad"]
+    cluster.wallet(row["port"], "close-pad", *place, "--reason", "ice")
+    carol.sees("#verdict", "because a pad was closed")
+    until(lambda: carol.read("#link") == [""], 30, "the desk has a connection again")
 
 
 def the_option_opens_the_page(site):
@@ -359,6 +363,8 @@ def test_web_closed():
         an_end_needs_no_block(site)
         a_calendar_has_a_secret_address(site)
 
+        for port in "haneda", "kansai", "naha":  # no flight ends during the test
+            cluster.wallet("authority", "set-port", "--name", port, "--lead", "1h")
         with browser() as driver:
             desk = a_new_key_opens_both_pages(site, driver)
             a_lost_token_is_renewed(desk)
