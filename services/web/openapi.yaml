@@ -693,6 +693,7 @@ paths:
       responses:
         "200": {description: the events, content: {text/event-stream: {}}}
         "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/transactions:
