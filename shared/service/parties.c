@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "contract/limits.h"
+#include "po/po.h"
 #include "service/log.h"
 #include "service/memory.h"
 
@@ -234,13 +235,15 @@ void parties_free(struct parties *parties)
 
 /* ---- refusals ---- */
 
-static const char REMOVED[] =
+/* The wallet translates these texts, and finds them after the last colon. */
+static const char REMOVED[] = N_(
 	"this device was removed from its company; make a new key, and ask a "
-	"manager of the company to add it";
-static const char ENDED[] = "this device has ended: its time is over; ask a "
-			    "manager of its company for a later end";
-static const char REPLACED[] = "this key was replaced by the authority; use "
-			       "the new key, or one of the company's devices";
+	"manager of the company to add it");
+static const char ENDED[] = N_(
+	"this device has ended; ask a manager of its company for a later end");
+static const char REPLACED[] =
+	N_("this key was replaced by the authority; use "
+	   "the new key, or one of the company's devices");
 
 void parties_note_leaver(
 	struct parties *parties, const struct key *key, uint64_t height)

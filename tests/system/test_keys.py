@@ -89,9 +89,7 @@ def test_enrolled(closed):
     os.environ["PYTHONPATH"] = str(ROOT / "schemas/python")
     cluster.start("client", sys.executable, "-c", CLIENT, cluster.dir, "dora")
     until(
-        lambda: "does not admit this key" in cluster.log("client"),
-        20,
-        "a client that is refused",
+        lambda: "does not admit this key" in cluster.log("client"), 20, "a client that is refused"
     )
     cluster.wallet("authority", "register", "operator", "--name", "dora", "--party", dora)
     until(lambda: "final_height" in cluster.log("client"), 20, "an answer")
@@ -161,7 +159,7 @@ def reader(cluster, context, name):
 
 def test_a_key_ends_on_its_open_connections(closed, context):
     reserves(closed, "bob", next(MINUTES))
-    for name in ("lost", "guest", "boss"):
+    for name in ("twin", "lost", "guest", "boss"):
         closed.add_device("bob", name, "manage")
     lost, guest, boss, own = (
         reader(closed, context, name) for name in ("lost", "guest", "boss", "bob")
@@ -171,7 +169,18 @@ def test_a_key_ends_on_its_open_connections(closed, context):
     closed.wallet("boss", "remove-device", "lost")
     lost.is_refused("was removed")
     pyclient.expect_refused("role", lambda: lost.link(lost.server), "was removed")
-    assert "was removed" in "".join(closed.try_wallet("lost", "renew-calendar")[1:])
+    for language, text in ("en", "was removed"), ("ja", "削除されました"):
+        assert text in "".join(closed.try_wallet("lost", "renew-calendar", "--lang", language)[1:])
+
+    # The second transaction waits in the mempool when the first one is executed.
+    twin = pyclient.identity_of(closed, "twin")
+    link = pyclient.Link(context, twin, lost.server["request"], bytes.fromhex(lost.server["key"]))
+    txs = [twin.tx([("op_remove_device", {"device": twin.key})])[2] for _ in range(2)]
+    first, second = link.send_bundle(
+        [twin.envelope("submit", pyclient.pack("submit", chain=0, tx=tx, wait=2)) for tx in txs]
+    )
+    assert link.receive(first)[1]["status"] == 3
+    pyclient.expect_refused("role", lambda: link.receive(second), "was removed")
 
     def ends_soon():
         """A slow machine may take so long that the end is `past`."""
