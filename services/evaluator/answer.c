@@ -527,7 +527,7 @@ static enum err serve(void *context, struct query *query)
 	struct key_refusal refusal = parties_refusal(&evaluator->parties,
 		evaluator->newest->state, &query->sender, clock_wall());
 	if (refusal.text != NULL && !evaluator->genesis->observers_anyone) {
-		server_dismiss(server, &query->origin, refusal.text);
+		server_dismiss(server, &query->origin, ERR_ROLE, refusal.text);
 		return ERR_OK;
 	}
 

@@ -143,10 +143,10 @@ void server_refuse(
 	server_refuse_because(server, origin, err, err_text(err));
 }
 
-void server_dismiss(
-	struct server *server, const struct origin *origin, const char *text)
+void server_dismiss(struct server *server, const struct origin *origin,
+	enum err err, const char *text)
 {
-	server_refuse_because(server, origin, ERR_ROLE, text);
+	server_refuse_because(server, origin, err, text);
 	bus_dismiss(server->socket, origin->client);
 }
 

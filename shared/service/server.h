@@ -123,8 +123,8 @@ void server_refuse_because(struct server *server, const struct origin *origin,
 /* Refuse a request because its sender may not use this server, and soon close
  * the connection. The client then connects again, and its `hello` is refused:
  * so it stops sending requests, or takes another key. */
-void server_dismiss(
-	struct server *server, const struct origin *origin, const char *text);
+void server_dismiss(struct server *server, const struct origin *origin,
+	enum err err, const char *text);
 
 /* Log which clients the bus has refused or disconnected, and why. */
 void server_log_refused(struct bus *bus);

@@ -248,7 +248,7 @@ def test_one_key_is_suspended_and_replaced(cluster, service):
         "the evaluator admits the new key",
     )
     until(
-        lambda: "does not admit" in "".join(cluster.try_wallet("alice", "history")[1:]),
+        lambda: "was replaced" in "".join(cluster.try_wallet("alice", "history")[1:]),
         20,
         "and the old one no longer",
     )

@@ -12,6 +12,7 @@
 #include "airway/request.h"
 #include "airway/api/fleet.h"
 #include "groups.h"
+#include "identity.h"
 #include "ledger.h"
 #include "airway/store/list.h"
 
@@ -227,7 +228,9 @@ static void on_answer(
 	} else if (event->type == PERCH_EVENT_HEAD) {
 		request->height = event->head->final_height;
 		perch_follow_to(client, event->node, request->height);
-	} else if (event->err == PERCH_ERR_REPLAY) {
+	} else if (event->err == PERCH_ERR_REPLAY ||
+		   (event->err == PERCH_ERR_ROLE && !request->has_tx &&
+			   identity_refused(request->airway))) {
 		start_again(request);
 	} else if (event->err == PERCH_ERR_ROLE && request->needs_key &&
 		   event->type == PERCH_EVENT_TX_STATUS &&

@@ -71,14 +71,13 @@ static void follow_ledger(struct airway *airway)
 	}
 }
 
-void identity_tick(struct airway *airway)
+bool identity_refused(struct airway *airway)
 {
 	struct identity *identity = &airway->identity;
 	size_t next = (identity->index + 1) % key_count(airway);
 
-	if (!admission_is_refused(airway->monitor.client) ||
-		clock_monotonic() < identity->paused_until)
-		return;
+	if (clock_monotonic() < identity->paused_until)
+		return false;
 
 	if (++identity->refusals % key_count(airway) == 0) {
 		identity->paused_until = clock_monotonic() + ALL_REFUSED_MS;
@@ -86,8 +85,16 @@ void identity_tick(struct airway *airway)
 			"the nodes admit no key of this service; ask the "
 			"authority to enrol that of --key or of a --company");
 	}
-	if (next != identity->index)
-		change(airway, next, "is refused by the nodes");
+	if (next == identity->index)
+		return false;
+	change(airway, next, "is refused by the nodes");
+	return true;
+}
+
+void identity_tick(struct airway *airway)
+{
+	if (admission_is_refused(airway->monitor.client))
+		(void)identity_refused(airway);
 }
 
 void identity_take(struct airway *airway, const struct perch_event *event)

@@ -10,5 +10,7 @@ bool key_is_in_force(const struct airway *airway, const struct key *key);
 /* Change the key if the nodes refuse it, or a block has put it out of force. */
 void identity_take(struct airway *airway, const struct perch_event *event);
 void identity_tick(struct airway *airway);
+/* A node has refused the key: take the next one. False: none is tried now. */
+bool identity_refused(struct airway *airway);
 
 #endif

@@ -14,18 +14,25 @@ enum { TX_HEAD_BYTES = 56 };
 
 /* ---- keys that are no longer valid ---- */
 
+/* True if a client submits the transaction of another wallet. */
+static bool is_relayed(const struct query *query)
+{
+	struct tx_view tx;
+
+	return query->type == MESSAGE_SUBMIT &&
+	       tx_open(&tx, query->submit.tx) == ERR_OK &&
+	       !key_equal(&tx.body.wallet, &query->sender);
+}
+
 /* True if a key that has ended its own validity at this height needs this query
  * to learn the outcome of that transaction, and to prove it. */
 static bool asks_for_outcome(const struct query *query, uint64_t height)
 {
-	struct tx_view tx;
-
 	switch (query->type) {
 	case MESSAGE_HELLO:
 		return true;
 	case MESSAGE_SUBMIT:
-		return tx_open(&tx, query->submit.tx) == ERR_OK &&
-		       key_equal(&tx.body.wallet, &query->sender);
+		return !is_relayed(query);
 	case MESSAGE_TX_QUERY:
 		return key_equal(&query->tx.wallet, &query->sender);
 	case MESSAGE_CERTIFICATE_QUERY:
@@ -49,7 +56,11 @@ static bool refuse_sender(struct node *node, const struct query *query)
 		(refusal.left_at > 0 && now < refusal.since + TX_VALID_MS_MAX &&
 			asks_for_outcome(query, refusal.left_at)))
 		return false;
-	server_dismiss(&node->server, &query->origin, refusal.text);
+
+	/* With `role`, a service would blame the transaction's wallet. It has
+	 * to send the transaction again, over a connection with another key. */
+	server_dismiss(&node->server, &query->origin,
+		is_relayed(query) ? ERR_BEHIND : ERR_ROLE, refusal.text);
 	return true;
 }
 
