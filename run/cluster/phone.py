@@ -27,7 +27,7 @@ LEVEL_M = 1  # libqrencode's number for the error correction
 def own_address() -> str:
     """Return the address of the default route. This sends no packet."""
     with socket.socket(type=socket.SOCK_DGRAM) as probe:
-        probe.connect(("192.0.2.1", 9))  # RFC 5737: no local network has it
+        probe.connect(("203.0.113.1", 9))  # an address for examples (RFC 5737)
         return probe.getsockname()[0]
 
 

@@ -6,9 +6,10 @@ import re
 import shutil
 import ssl
 import urllib.request
+from ctypes.util import find_library
 
 from browser import address, browser
-from cluster import BIN, BUILD, Cluster, until
+from cluster import BIN, BUILD, Cluster, npm, until
 from desk import Desk
 from relay import Relay
 
@@ -24,6 +25,19 @@ navigator.serviceWorker.getRegistration().then((own) => own.update()).then(
         ? next.addEventListener("statechange", () => done(next.state)) : done(null));
 """
 CHECKER = "fetch('/check').then((answer) => answer.text()).then(arguments[0])"
+STANDALONE = """{
+    const match = matchMedia;
+    window.matchMedia = (query) => match(query.includes("standalone") ? "all" : query);
+}"""
+# Read a QR code from the lines of a terminal. A character is 4 by 8 pixels.
+SCAN = """
+const [lines] = arguments, width = 4 * lines[0].length, height = 8 * lines.length;
+const pixels = new Uint32Array(width * height).map((_, i) => {
+    const x = i % width, y = (i - x) / width;
+    return (y % 8 < 4 ? "▀█" : "▄█").includes(lines[y >> 3][x >> 2]) ? 0xff000000 : -1;
+});
+return jsQR(new Uint8ClampedArray(pixels.buffer), width, height)?.data;
+"""
 BUTTONS = "#view-pilot button[name=emergency]"
 
 
@@ -41,6 +55,7 @@ def the_first_visit_survives_lost_files(relay, driver):
     until(lambda: "/desk/pilot.js" in relay.paths, 20, "the script is lost")
     relay.lost = {"/desk/desk.css"}
     desk.become("alice")  # the token has survived the reload
+    desk.go("flights")  # the map is slow to draw
 
     width = "return getComputedStyle(document.body).maxWidth"
     assert desk.run(width) == "none"
@@ -52,22 +67,18 @@ def the_first_visit_survives_lost_files(relay, driver):
     return desk
 
 
-def a_reload_asks_for_no_file(relay, desk, pilot):
-    desk.go(pilot)
+def a_reload_asks_for_no_file(relay, desk):
+    """The pilot's buttons wait only for the reservation's own state."""
+    relay.hooks = dict.fromkeys(("genesis", "members", "parties"), lambda *_: None)
     relay.paths.clear()
     desk.reload()
     desk.has("#request .sign")
+    relay.hooks = {}
     files = {path for path in relay.paths if not path.startswith("/api/")}
     assert files <= {"/service_worker.js"}
 
-    # Only the reservation's own state is needed before the pilot can ask.
-    relay.hooks = dict.fromkeys(("genesis", "members", "parties"), lambda *_: None)
-    desk.reload()
-    desk.has("#request .sign")
-    relay.hooks = {}
 
-
-def both_open_without_a_network(relay, desk, pilot):
+def both_open_without_a_network(relay, desk):
     desk.sees("#verdict.red", "Not cleared", 60)
     site = relay.desk.split("desk/")[0]
     relay.lost = {"*"}
@@ -75,10 +86,15 @@ def both_open_without_a_network(relay, desk, pilot):
     desk.has("#network:not([hidden])")
     is_installable(desk)
 
+    # The phone starts the app again: a new tab, without the flight's address.
+    desk.run("sessionStorage.clear()")
+    added = desk.driver.execute_cdp_cmd(
+        "Page.addScriptToEvaluateOnNewDocument", {"source": STANDALONE}
+    )
     desk.open(site + "desk/")
+    desk.driver.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", added)
     desk.sees("#party", "alice")
     is_installable(desk)
-    desk.go(pilot)
     desk.sees("#link", "No connection")
     desk.sees("#verdict.amber", "No answer from the server")
     desk.has(BUTTONS)
@@ -92,7 +108,7 @@ def is_installable(desk):
     assert errors["installabilityErrors"] == []
 
 
-def an_update_is_whole_and_waits(relay, desk, pilot, checker):
+def an_update_is_whole_and_waits(relay, desk, checker):
     old = ask(desk, CHECKER)
     desk.run("window.isSamePage = true")
 
@@ -176,6 +192,11 @@ def a_phone_needs_no_worker(cluster, driver, printed):
     desk.sees("#booked", "Reserved")
     assert ask(desk, STATES) == [None, None, None], "the browser has refused the worker"
 
+    npm(cluster.base, ["jsqr"])
+    desk.run((cluster.base / "node_modules/jsqr/dist/jsQR.js").read_text())
+    lines = re.findall("\033\\[30;107m(.*)\033", printed)
+    assert desk.run(SCAN, lines) == at if lines else not find_library("qrencode")
+
 
 def own_programs(folder):
     """Return programs whose check.html the test can change, and that file."""
@@ -194,16 +215,17 @@ def test_desk_offline(tmp_path, monkeypatch):
     with (
         Cluster(nodes=1, phone_address="127.0.0.1") as cluster,
         Relay(cluster) as relay,
-        browser() as driver,
+        browser("--window-size=390,664", "--disable-gpu") as driver,
     ):
         slot = cluster.wallet(
             "alice", "reserve", "--port", "naha", "--from", "+9h", "--aircraft", "JA001P"
         )
         pilot = "pilot?reservation=" + slot["receipts"][0]["reservation"]
         desk = the_first_visit_survives_lost_files(relay, driver)
-        a_reload_asks_for_no_file(relay, desk, pilot)
-        both_open_without_a_network(relay, desk, pilot)
-        an_update_is_whole_and_waits(relay, desk, pilot, checker)
+        desk.go(pilot)
+        a_reload_asks_for_no_file(relay, desk)
+        both_open_without_a_network(relay, desk)
+        an_update_is_whole_and_waits(relay, desk, checker)
         denied_storage_is_named(desk)
         another_genesis_replaces_the_stored_one(relay, desk)
         desk.check_console()

@@ -73,6 +73,9 @@ import {errorText} from "./signing.js";
 
 const AGAIN_MS = 1000;
 const IS_INSTALLED = matchMedia("(display-mode: standalone)").matches;
+// The app on the home screen gets a new tab at each start, and offline a new tab can
+// look nothing up. Both go on with the browser's last party, and its open flight.
+const RESUMES = IS_INSTALLED || !navigator.onLine;
 const SAME_MS = 2000; // a screen reader would repeat each new text about the clock
 // The views of each role. The first one is its home.
 /** @type {Record<string, Record<string, CreateView>>} */
@@ -266,6 +269,8 @@ function drawFrame() {
   );
 }
 
+const isFlight = () => location.hash.startsWith("#pilot?");
+
 // Show the view that the address names, or else the party's home.
 function route() {
   const isRequest = location.hash.startsWith("#join=");
@@ -283,6 +288,8 @@ function route() {
   view.root.hidden = false;
   view.show(Object.fromEntries(new URLSearchParams(query)));
   showLasting(current === "keys");
+  if (desk.party)
+    remember("localStorage", "flight", isFlight() ? location.hash : "");
   drawFrame();
   if (old !== view && old?.root.contains(document.activeElement)) main.focus();
 }
@@ -346,6 +353,7 @@ function takeParty() {
 /** @param {Party} party */
 async function begin(party) {
   desk.party = storeParty(party);
+  remember("sessionStorage", "party", party.key.hex);
   remember("localStorage", "party", party.key.hex);
   if (IS_INSTALLED) navigator.storage?.persist?.();
   desk.pending = createPending(find("outbox"), desk);
@@ -368,13 +376,12 @@ function choose(party) {
 }
 
 // Return the party that this tab had, or that of the browser's only key. A new
-// tab of a demo asks, so that two tabs are easily two parties. The app on the home
-// screen has a new tab at each start, so it takes the browser's last party.
+// tab of a demo asks, so that two tabs are easily two parties.
 async function findParty() {
   const keys = await listKeys(ledger);
   const hex =
     recall("sessionStorage", "party") ??
-    (IS_INSTALLED || !navigator.onLine ? recall("localStorage", "party") : "");
+    (RESUMES ? recall("localStorage", "party") : "");
   const key =
     keys.find((one) => one.hex === hex) ??
     (keys.length === 1 && !token ? keys[0] : null);
@@ -393,13 +400,15 @@ async function findParty() {
 
 // An update is not offered beside a flight's buttons, or while a transaction is sent.
 const isBusy = () =>
-  location.hash.startsWith("#pilot?") ||
+  isFlight() ||
   desk.outbox
     .entries(desk.party?.key.hex)
     .some(({state}) => state === "sending" || state === "waiting");
 
 // ---- the start ----
 
+if (RESUMES && !location.hash && recall("sessionStorage", "party") === null)
+  history.replaceState(null, "", recall("localStorage", "flight") || null);
 setSignIn(signIn);
 followLink((...[type, detail]) => {
   if (type === "link") {
