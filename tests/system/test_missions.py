@@ -267,7 +267,9 @@ def test_a_return_to_a_taken_pad_is_an_emergency():
 
 
 def test_a_booked_flight_is_found_and_extended():
+    """The pilot has a device, whose company gets a new key during the flight."""
     with two_ports() as cluster:
+        cluster.add_device("alice", "pilot", "book")
         one = Pilot(cluster, "haneda/A", "kansai/B")
         cluster.wallet(
             "alice",
@@ -281,7 +283,7 @@ def test_a_booked_flight_is_found_and_extended():
             "--arrive=+80s",
             "--for=4m",
         )
-        one.start().reads("NOT cleared: lands on kansai/B")
+        one.start("--key", cluster.dir / "keys/pilot.key").reads("NOT cleared: lands on kansai/B")
         one.upload(FIELD, PADS["kansai/A"], PADS["haneda/A"], wait=300)
         one.reads("item 2 lands in a field")
         one.take_off("haneda/A")
@@ -290,6 +292,8 @@ def test_a_booked_flight_is_found_and_extended():
             30,
             "the landing is extended",
         )
+        keys = "--party", cluster.public_key("alice"), "--by", cluster.new_wallet("alice2")
+        cluster.wallet("authority", "replace-key", *keys)
         one.touch_down("field")
         one.leave(leg=1)
         one.land("kansai/A")
