@@ -29,9 +29,11 @@ enum {
 };
 
 struct company {
-	const char *id; /* operator_id; NULL: the readers of open data */
-	struct keypair pair;
-	bool may_rescind; /* some company lets it withdraw flights: */
+	const char *id;      /* operator_id; NULL: the readers of open data */
+	struct keypair pair; /* its own key on the ledger, or a device's */
+	bool has_party;      /* the ledger has or had this key, */
+	uint32_t party;      /* for the party of this number */
+	bool may_rescind;    /* some company lets it withdraw flights: */
 	bool rescinds[COMPANIES_MAX];
 	/* Its last list, if that has a next page (list.c); or NULL. */
 	struct open_list *list;

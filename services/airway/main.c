@@ -22,6 +22,7 @@
 #include "airway/api/environment.h"
 #include "server.h"
 #include "airway/ledger/identity.h"
+#include "airway/ledger/names.h"
 #include "airway/store/list.h"
 
 enum {
@@ -37,7 +38,8 @@ static struct setting settings[] = {
 	{"company", "ID=FILE...",
 		"id of a company, which its tokens may have as operator_id, "
 		"and the key file of its "
-		"operator; once for each company",
+		"operator, or of a device with the role book; once for each "
+		"company",
 		NULL, true},
 	{"user", "USER=ID...",
 		"operator_id in a user's tokens, and the user's company; once "
@@ -67,7 +69,8 @@ static struct setting settings[] = {
 		"company that may describe ports, and sees those that are not "
 		"public"},
 	{"controller", "FILE...",
-		"key file of a port's controller, with which the owner closes "
+		"key file of a port's controller or of its device, with which "
+		"the owner closes "
 		"and opens its pads, and sets their prices"},
 	{"port-id", "ID=PORT/PAD...",
 		"dronePortId of a pad (default: PORT for a port's first pad, "
@@ -418,6 +421,7 @@ int main(int argc, char **argv)
 
 	open_broker();
 	open_ledger(&genesis);
+	(void)companies_find_parties(&airway);
 	if (!db_open(&airway, options_text(&options, "data"), why))
 		end_with(why);
 

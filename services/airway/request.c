@@ -192,6 +192,19 @@ void airway_explain(struct airway_request *request, const char *id)
 	const char *comma = TEXT(request, ", ");
 	char text[DETAIL_MAX] = "";
 
+	if (refusal->code == REFUSAL_DEVICE_ROLE) {
+		airway_refuse(request, HTTP_FORBIDDEN,
+			TEXT(request, "%s: this service signs with a device "
+				      "whose role does "
+				      "not permit this (device_role); ask a "
+				      "manager to "
+				      "change it: a company needs the role "
+				      "book, and a "
+				      "port's bans and prices need manage"),
+			id);
+		return;
+	}
+
 	append(text, "%s: %s (%s)", id,
 		perch_refusal_text(
 			refusal->code, request->is_japanese ? "ja" : "en"),

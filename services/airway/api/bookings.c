@@ -220,7 +220,7 @@ cJSON *booking_values(
 }
 
 /* True if the company itself has cancelled the reservation, or has used it. */
-static bool is_own_end(
+static bool is_own_end(const struct airway *airway,
 	const struct transition *transition, const struct perch_block *block)
 {
 	static struct block decoded;
@@ -234,7 +234,8 @@ static bool is_own_end(
 	CHECK(block_decode(&decoded, view_of(block->bytes, block->size)) ==
 		ERR_OK);
 	CHECK(tx_open(&tx, decoded.txs[transition->tx_index]) == ERR_OK);
-	return key_equal(&tx.body.wallet, &transition->record.operator_key);
+	return company_of(airway, &tx.body.wallet) ==
+	       company_of(airway, &transition->record.operator_key);
 }
 
 static void keep_ended(const struct airway *airway,
@@ -246,8 +247,8 @@ static void keep_ended(const struct airway *airway,
 	bool has_group = group_name(group, &transition->record) != NULL;
 
 	cJSON_AddStringToObject(values, "grouped", has_group ? group : NULL);
-	cJSON_AddBoolToObject(
-		values, "lost", has_group && !is_own_end(transition, block));
+	cJSON_AddBoolToObject(values, "lost",
+		has_group && !is_own_end(airway, transition, block));
 	cJSON_AddNumberToObject(values, "state", transition->to);
 	cJSON_AddNumberToObject(values, "now", (double)state_time(state));
 

@@ -30,7 +30,8 @@ static bool find_own(const struct airway_request *request, const char *uuid,
 	struct id id;
 	return uuid_read(&id, uuid) &&
 	       state_reservation(ledger_state(request->airway), &id, out) &&
-	       key_equal(&out->operator_key, &request->company->pair.key);
+	       company_of(request->airway, &out->operator_key) ==
+		       request->company;
 }
 
 /* ---- PUT ---- */

@@ -15,6 +15,7 @@
 #include "airway/ledger/bans.h"
 #include "airway/request.h"
 #include "airway/store/db.h"
+#include "airway/ledger/identity.h"
 #include "airway/ledger/ledger.h"
 #include "airway/ledger/names.h"
 #include "ports.h"
@@ -243,30 +244,53 @@ static void write_closure(struct perch_tx *tx,
 	CHECK(err == PERCH_OK);
 }
 
+/* Find the key of --controller that may do most at a port, or NULL. */
+static const struct keypair *find_signer(
+	const struct airway *airway, const struct perch_port *port)
+{
+	struct key controller = write_key(&port->controller);
+	const struct keypair *found = NULL;
+	struct record_key record;
+	uint32_t wanted, party;
+
+	if (!state_party_number(ledger_state(airway), &controller, &wanted))
+		return NULL;
+	for (size_t i = 0; i < airway->controller_count; i++) {
+		const struct keypair *pair = &airway->controllers[i];
+
+		if (key_can_sign(airway, &pair->key, &party, &record) &&
+			party == wanted &&
+			(found == NULL || record.role == DEVICE_MANAGE))
+			found = pair;
+	}
+	return found;
+}
+
 static void submit(struct airway_request *request,
 	const struct named_pad *named, struct perch_tx *tx)
 {
-	const struct airway *airway = request->airway;
 	const char *id = field_text(request->values, "dronePortId");
-	struct key controller = write_key(&named->port.controller);
+	const struct keypair *signer =
+		find_signer(request->airway, &named->port);
 
 	if (request->refusal.code != 0) {
 		airway_explain(request, id);
 		return;
 	}
 
-	for (size_t i = 0; i < airway->controller_count; i++) {
-		if (key_equal(&airway->controllers[i].key, &controller)) {
-			ledger_submit(request, &airway->controllers[i], tx);
-			return;
-		}
+	if (signer != NULL) {
+		ledger_submit(request, signer, tx);
+		return;
 	}
 
 	airway_refuse(request, HTTP_CONFLICT,
 		TEXT(request,
 			"only its controller closes, opens, bans or prices %s; "
 			"use perch-wallet close-pad, open-pad, set-rule or "
-			"set-price, or start this service with --controller"),
+			"set-price, or start this service with --controller "
+			"and "
+			"a key of the port that is not replaced, removed or "
+			"ended"),
 		id);
 }
 

@@ -106,10 +106,12 @@ static const struct company *find_hirer(const struct airway *airway,
 	if (!state_aircraft_party(state, serial, owner, &is_registered) ||
 		!is_registered)
 		return NULL;
+
+	const struct company *lender = company_of(airway, &owner->key);
 	for (size_t i = 0; i < airway->company_count; i++) {
 		const struct key *key = &airway->companies[i].pair.key;
 
-		if (!key_equal(key, &owner->key) &&
+		if (&airway->companies[i] != lender &&
 			state_aircraft_is_usable(state, serial, key))
 			return &airway->companies[i];
 	}
@@ -245,7 +247,8 @@ static void add_aircraft(
 			row, "maxTakeoffWeight", (double)kind.mass / 1000);
 
 	cJSON_AddNumberToObject(row, "ownerType",
-		key_equal(owner, &request->company->pair.key) ? OWNED : HIRED);
+		company_of(request->airway, owner) == request->company ? OWNED
+								       : HIRED);
 	cJSON_AddStringToObject(
 		row, "ownerId", write_owner(text, request->airway, owner));
 	cJSON_AddStringToObject(row, "operatorId", text);

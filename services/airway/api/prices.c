@@ -66,7 +66,8 @@ static void add_kind(void *context, const struct key *owner, struct view serial)
 	struct record_description kind;
 
 	if (!state_aircraft_description(self->state, serial, &kind) ||
-		(!key_equal(owner, &self->question.operator_key) &&
+		(company_of(self->request->airway, owner) !=
+				self->request->company &&
 			fleet_was_asked(
 				self->request, view_text(""), window, false) &&
 			!fleet_was_asked(self->request, serial, window, false)))

@@ -7,6 +7,7 @@
 #include "client/convert.h"
 #include "client/host.h"
 #include "clock/clock.h"
+#include "contract/keys.h"
 #include "service/log.h"
 #include "airway/api/bookings.h"
 #include "airway/request.h"
@@ -14,6 +15,7 @@
 #include "groups.h"
 #include "identity.h"
 #include "ledger.h"
+#include "names.h"
 #include "airway/store/list.h"
 
 /* A request that needs the state executes the blocks of other companies first.
@@ -26,6 +28,25 @@ enum { BEHIND_BLOCKS_MAX = 4 };
  * and a DELETE would find nothing to cancel. */
 static void refuse_key(struct airway_request *request)
 {
+	struct record_key key;
+	uint32_t party;
+
+	if (state_device(ledger_state(request->airway),
+		    &request->company->pair.key, &party, &key)) {
+		log_warn("key",
+			"the device of %s was removed, or has ended; give a "
+			"valid one to --company",
+			request->company->id);
+		airway_refuse(request, HTTP_FORBIDDEN,
+			TEXT(request,
+				"this service signs with a device of this "
+				"company "
+				"that was removed, or has ended; ask a manager "
+				"of the "
+				"company to add a device for this service"));
+		return;
+	}
+
 	log_warn("key",
 		"the ledger does not have the key of %s; if it was replaced, "
 		"give the new one to --company",
@@ -37,10 +58,34 @@ static void refuse_key(struct airway_request *request)
 			"give the valid key to this service's administrator"));
 }
 
+/* False: the request is refused, or waits. A reservation can belong to only one
+ * company, so two of them cannot be the same party. */
+static bool check_key(struct airway_request *request)
+{
+	const struct key *key = &request->company->pair.key;
+	struct record_key record;
+	uint32_t party;
+
+	if (!key_can_sign(request->airway, key, &party, &record)) {
+		if (ledger_is_fresh(request))
+			refuse_key(request);
+		return false;
+	}
+
+	const struct company *first = company_of(request->airway, key);
+	if (first != request->company)
+		airway_refuse(request, HTTP_FORBIDDEN,
+			TEXT(request, "this company has a key of the same "
+				      "party as %s; "
+				      "ask this service's administrator to "
+				      "name it with "
+				      "--user in place of --company"),
+			first->id);
+	return first == request->company;
+}
+
 static void run_handler(struct airway_request *request)
 {
-	struct record_party party;
-
 	if (!airway_route_of(request)->ignores_alarms &&
 		monitor_distrusts_ledger(&request->airway->monitor,
 			request->airway->monitor.replay->genesis->max_faulty)) {
@@ -65,13 +110,8 @@ static void run_handler(struct airway_request *request)
 		return;
 	}
 
-	if (request->needs_key &&
-		!state_party(ledger_state(request->airway),
-			&request->company->pair.key, &party)) {
-		if (ledger_is_fresh(request))
-			refuse_key(request);
+	if (request->needs_key && !check_key(request))
 		return;
-	}
 
 	cJSON_Delete(request->values);
 	request->values = cJSON_CreateObject();
@@ -262,6 +302,8 @@ void dispatch_event(struct airway *airway, const struct perch_event *event)
 	uint64_t height = state_height(ledger_state(airway));
 	if (event->type == PERCH_EVENT_CERTIFICATE && height != before)
 		airway->was_fresh = false;
+	if (height != before && companies_find_parties(airway))
+		groups_forget();
 
 	bool is_block = event->type == PERCH_EVENT_BLOCK &&
 			event->block->height == height;

@@ -66,6 +66,11 @@ static bool index_all(const struct airway *airway)
 	return is_whole;
 }
 
+void groups_forget(void)
+{
+	indexed_height = UINT64_MAX;
+}
+
 void groups_follow(const struct airway *airway)
 {
 	const struct transitions *transitions = &airway->replay.transitions;
@@ -120,5 +125,6 @@ bool member_read(const struct airway_request *request, const cJSON *member,
 	struct id id;
 	return uuid_read(&id, field_text(member, "id")) &&
 	       state_reservation(ledger_state(request->airway), &id, out) &&
-	       key_equal(&out->operator_key, &request->company->pair.key);
+	       company_of(request->airway, &out->operator_key) ==
+		       request->company;
 }

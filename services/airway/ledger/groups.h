@@ -6,6 +6,8 @@
 
 /* Update the index of groups after a block. */
 void groups_follow(const struct airway *airway);
+/* Let the next request build the index anew. */
+void groups_forget(void);
 /* Make sure that the table `members` has the present state. False: the request
  * is refused. It also has each company's reservations, under this and its id.
  */

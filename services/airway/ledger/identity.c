@@ -9,6 +9,7 @@
 
 #include "client/host.h"
 #include "clock/clock.h"
+#include "contract/keys.h"
 #include "monitor/admission.h"
 #include "service/log.h"
 #include "ledger.h"
@@ -53,10 +54,24 @@ static void change(struct airway *airway, size_t n, const char *why)
 	perch_change_key(airway->monitor.client, identity_key(airway));
 }
 
+bool key_can_sign(const struct airway *airway, const struct key *key,
+	uint32_t *party, struct record_key *out)
+{
+	const struct state *state = ledger_state(airway);
+
+	return state_key(state, key, party, out) &&
+	       key_record_is_valid(out, state_time(state)) &&
+	       key_record_is_valid(out, clock_wall());
+}
+
 bool key_is_in_force(const struct airway *airway, const struct key *key)
 {
 	struct record_party party;
-	return state_party(ledger_state(airway), key, &party) && party.up == 1;
+	struct record_key record;
+	uint32_t number;
+
+	return key_can_sign(airway, key, &number, &record) &&
+	       state_party(ledger_state(airway), key, &party) && party.up == 1;
 }
 
 static void follow_ledger(struct airway *airway)

@@ -8,6 +8,7 @@
 
 #include "base/hex.h"
 #include "client/convert.h"
+#include "contract/keys.h"
 #include "base/check.h"
 #include "ledger.h"
 
@@ -156,11 +157,35 @@ unsigned movement_of(int64_t usage)
 const struct company *company_of(
 	const struct airway *airway, const struct key *key)
 {
+	uint32_t party;
+
+	if (!state_key(ledger_state(airway), key, &party, NULL))
+		return NULL;
 	for (size_t i = 0; i < airway->company_count; i++) {
-		if (key_equal(&airway->companies[i].pair.key, key))
-			return &airway->companies[i];
+		const struct company *company = &airway->companies[i];
+
+		if (company->has_party && company->party == party)
+			return company;
 	}
 	return NULL;
+}
+
+bool companies_find_parties(struct airway *airway)
+{
+	bool has_changed = false;
+
+	for (size_t i = 0; i < airway->company_count; i++) {
+		struct company *company = &airway->companies[i];
+		uint32_t party = 0;
+		bool has_party = state_key(
+			ledger_state(airway), &company->pair.key, &party, NULL);
+
+		has_changed |= has_party != company->has_party ||
+			       party != company->party;
+		company->has_party = has_party;
+		company->party = party;
+	}
+	return has_changed;
 }
 
 char *pad_operator_uuid(

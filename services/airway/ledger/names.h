@@ -30,8 +30,12 @@ char *aircraft_uuid(
 /* Convert an enum perch_movement to a usageType, and back. */
 int usage_of(uint64_t movement);
 unsigned movement_of(int64_t usage);
+/* Return the company whose party has or had this key, or NULL. */
 const struct company *company_of(
 	const struct airway *airway, const struct key *key);
+/* Call this when the state has changed. True: a company is another party now.
+ */
+bool companies_find_parties(struct airway *airway);
 
 /* Write a UUID that depends only on these two texts. */
 char *uuid_derive(char out[UUID_SIZE], const char *kind, const char *name);
