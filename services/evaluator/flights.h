@@ -33,7 +33,7 @@ void flights_list_key(uint8_t out[FLIGHT_KEY_BYTES], enum flight_list list,
 /* Views borrow from the archive until its next write. */
 struct flight_step {
 	struct view tx, signer; /* empty: no transaction has caused the entry */
-	struct view label;      /* of the signer, if that is a device */
+	struct view label;      /* empty unless a device has signed */
 	struct view operator_name, lender_name;
 	uint64_t observed; /* the time in a port's report about it, or 0 */
 	uint64_t offset;   /* the port's utc_offset at the window's start */

@@ -22,7 +22,7 @@ struct log_reader {
 	enum flight_list kind;
 	uint8_t key[FLIGHT_KEY_BYTES]; /* the list, and the last place */
 	size_t entries_read;
-	struct logged_signer booked_by, requested_by; /* of the last line */
+	struct logged_signer booked_by, requested_by; /* for the last line */
 };
 
 /* Find the first place of the list that is not below `place`, and write it

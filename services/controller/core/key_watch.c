@@ -9,7 +9,7 @@
 
 enum {
 	QUERY_MS = 5000,
-	/* Each trial takes a block, and an evaluator can lie for ever. */
+	/* Each probe takes a block, and an evaluator can lie for ever. */
 	PAUSE_MS_MIN = 1000,
 	PAUSE_MS_MAX = 64000,
 	WARN_AGAIN_MS = 60 * 60000,
@@ -81,30 +81,30 @@ static void take_hint(struct key_watch *watch,
 
 /* Send a report of the weather from 1970. The ledger checks its signer as that
  * of a `clear`, and then refuses it with `measured`. */
-static void try_if_in_doubt(struct key_watch *watch, struct perch *client,
+static void try_if_contradicted(struct key_watch *watch, struct perch *client,
 	const char *port, int64_t now)
 {
 	const struct perch_report_weather report = {port, .measured = 1};
 	struct perch_tx tx;
 
-	if (watch->hint == watch->verdict && !watch->has_doubt) {
+	if (watch->hint == watch->verdict && !watch->is_contradicted) {
 		watch->pause_ms = 0;
 		return;
 	}
-	if (watch->trial != 0 || is_waiting(watch->trial_at, now, PAUSE_MS_MAX))
+	if (watch->probe != 0 || is_waiting(watch->probe_at, now, PAUSE_MS_MAX))
 		return;
 
 	watch->pause_ms =
 		watch->pause_ms == 0 ? PAUSE_MS_MIN : 2 * watch->pause_ms;
 	if (watch->pause_ms > PAUSE_MS_MAX)
 		watch->pause_ms = PAUSE_MS_MAX;
-	watch->trial_at = now + watch->pause_ms;
+	watch->probe_at = now + watch->pause_ms;
 
 	perch_tx_start(&tx, PERCH_ALL);
 	if (perch_tx_report_weather(&tx, &report) != PERCH_OK ||
-		perch_submit(client, &tx, PERCH_FINAL, &watch->trial) !=
+		perch_submit(client, &tx, PERCH_FINAL, &watch->probe) !=
 			PERCH_OK)
-		watch->trial = 0;
+		watch->probe = 0;
 }
 
 /* Read the result of a transaction's last operation. False: there is none. */
@@ -129,7 +129,7 @@ static void take_verdict(struct key_watch *watch, unsigned code)
 	bool is_over = watch->hint == KEY_REMOVED || watch->hint == KEY_ENDED ||
 		       watch->hint == KEY_REPLACED;
 
-	watch->has_doubt = false;
+	watch->is_contradicted = false;
 	if (code == REFUSAL_MEASURED)
 		watch->verdict = KEY_IN_ORDER;
 	else if (code == REFUSAL_DEVICE_ROLE)
@@ -149,7 +149,7 @@ static void note_result(struct key_watch *watch, unsigned code)
 
 	if (watch->verdict == KEY_IN_ORDER ? is_denied
 					   : code == REFUSAL_GRANTED)
-		watch->has_doubt = true;
+		watch->is_contradicted = true;
 }
 
 bool key_watch_on_event(struct key_watch *watch, struct perch *client,
@@ -164,18 +164,18 @@ bool key_watch_on_event(struct key_watch *watch, struct perch *client,
 		else if (!watch->has_hint) /* release 1.0 refuses the query */
 			watch->hint = KEY_FOREIGN;
 		if (watch->is_needed)
-			try_if_in_doubt(watch, client, port, now);
+			try_if_contradicted(watch, client, port, now);
 		return true;
 	}
 	if (event->type != PERCH_EVENT_TX_STATUS)
 		return false;
 
-	bool is_trial = watch->trial != 0 && event->request == watch->trial;
-	if (is_trial)
-		watch->trial = 0;
+	bool is_probe = watch->probe != 0 && event->request == watch->probe;
+	if (is_probe)
+		watch->probe = 0;
 	if (watch->is_needed && read_code(event, &code))
-		(is_trial ? take_verdict : note_result)(watch, code);
-	return is_trial;
+		(is_probe ? take_verdict : note_result)(watch, code);
+	return is_probe;
 }
 
 /* ---- messages ---- */

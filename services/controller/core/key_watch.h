@@ -29,10 +29,10 @@ struct key_watch {
 	bool is_needed;              /* these two differ */
 	enum key_fault verdict, hint;
 	bool has_hint;
-	bool has_doubt;        /* a receipt has contradicted the verdict */
+	bool is_contradicted;  /* a receipt has contradicted the verdict */
 	int64_t until;         /* the device's end, as hinted; 0: none */
-	uint64_t query, trial; /* the open requests, or 0 */
-	int64_t query_at, trial_at, pause_ms;
+	uint64_t query, probe; /* the open requests, or 0 */
+	int64_t query_at, probe_at, pause_ms;
 	int64_t warn_at;
 };
 
@@ -45,7 +45,7 @@ bool key_watch_on_event(struct key_watch *watch, struct perch *client,
 	const struct perch_event *event, const char *port, int64_t now);
 /* Return true once an hour during the device's last day. */
 bool key_watch_must_warn(struct key_watch *watch, int64_t now);
-/* Return the cause and the cure, for po_text. */
+/* Return the cause and the fix, for po_text. */
 const char *key_fault_text(enum key_fault fault);
 
 #endif

@@ -6,7 +6,7 @@
 #include "contract/state.h"
 #include "controller/core/key_watch.h"
 
-enum { QUERY = 1, TRIAL, OTHER, ROUND_MS = 5000, HOUR_MS = 3600000 };
+enum { QUERY = 1, PROBE, OTHER, ROUND_MS = 5000, HOUR_MS = 3600000 };
 
 static const struct perch_key PORT = {{1}}, DEVICE = {{2}};
 static struct key_watch watch;
@@ -15,8 +15,8 @@ static struct key_scene {
 	int64_t now;
 	struct perch_party_info info; /* the evaluator's answer */
 	bool is_unanswered;
-	unsigned code; /* the ledger's answer to a trial */
-	size_t queries, trials;
+	unsigned code; /* the ledger's answer to a probe */
+	size_t queries, probes;
 } scene;
 
 #define WRAP(type, name, ...)                                                  \
@@ -34,8 +34,8 @@ WRAP(enum perch_err, perch_ask_party, struct perch *client,
 WRAP(enum perch_err, perch_submit, struct perch *client, struct perch_tx *tx,
 	enum perch_status wait, uint64_t *request)
 {
-	scene.trials++;
-	*request = TRIAL;
+	scene.probes++;
+	*request = PROBE;
 	return PERCH_OK;
 }
 
@@ -82,8 +82,8 @@ static void run_for(int64_t ms)
 							    : PERCH_EVENT_PARTY,
 				.request = QUERY,
 				.party = &scene.info}));
-		if (watch.trial != 0)
-			assert_true(receive_receipt(TRIAL, scene.code));
+		if (watch.probe != 0)
+			assert_true(receive_receipt(PROBE, scene.code));
 	}
 }
 
@@ -94,11 +94,11 @@ TEST(the_ports_own_key_needs_no_query)
 	assert_int_equal(scene.queries, 0);
 }
 
-TEST(a_valid_device_needs_no_trial)
+TEST(a_valid_device_needs_no_probe)
 {
 	run_for(HOUR_MS);
 	assert_int_equal(watch.verdict, KEY_IN_ORDER);
-	assert_int_equal(scene.trials, 0);
+	assert_int_equal(scene.probes, 0);
 }
 
 TEST(a_slander_costs_a_transaction_a_minute_and_changes_nothing)
@@ -106,7 +106,7 @@ TEST(a_slander_costs_a_transaction_a_minute_and_changes_nothing)
 	scene.info.keys[0].role = DEVICE_REMOVED;
 	run_for(HOUR_MS);
 	assert_int_equal(watch.verdict, KEY_IN_ORDER);
-	assert_in_range(scene.trials, 50, 65);
+	assert_in_range(scene.probes, 50, 65);
 }
 
 TEST(a_refusal_shows_a_fault_that_the_evaluator_hides)
@@ -117,13 +117,13 @@ TEST(a_refusal_shows_a_fault_that_the_evaluator_hides)
 	assert_int_equal(watch.verdict, KEY_MANAGES);
 }
 
-TEST(a_grant_shows_a_cure_that_the_evaluator_hides)
+TEST(a_grant_shows_a_fix_that_the_evaluator_hides)
 {
 	scene.info.keys[0].role = DEVICE_MANAGE;
 	scene.code = REFUSAL_DEVICE_ROLE;
 	run_for(HOUR_MS);
 	assert_int_equal(watch.verdict, KEY_MANAGES);
-	assert_int_equal(scene.trials, 1);
+	assert_int_equal(scene.probes, 1);
 
 	scene.code = REFUSAL_MEASURED;
 	receive_receipt(OTHER, REFUSAL_GRANTED);
