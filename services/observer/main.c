@@ -195,7 +195,7 @@ static void take_event(
 	if (event->type == PERCH_EVENT_BLOCK && observer->json_events == 0 &&
 		(observer->screen ||
 			event->block->height >= observer->print_from))
-		note_block(monitor, event->block);
+		note_block(monitor, event->block, observer->screen);
 	if (event->type == PERCH_EVENT_MEMBERS && network->unkept[0] != '\0' &&
 		!observer->screen)
 		fprintf(stderr, "perch-observer: %s\n", network->unkept);

@@ -152,9 +152,10 @@ static void write_policy(
 enum { SIGNER_SIZE = PERCH_NAME_MAX + MONITOR_LABEL_SIZE + sizeof(" ()") };
 
 /* Return the name of a party or node, or else the first digits of its key. A
- * device is like "alice (Aiko's phone)". */
+ * device is like "alice (Aiko's phone)". With `is_ascii`, digits of its key
+ * stand for a label in another script. */
 static const char *name_of(const struct monitor *monitor,
-	const struct perch_key *key, char room[SIGNER_SIZE])
+	const struct perch_key *key, char room[SIGNER_SIZE], bool is_ascii)
 {
 	char label[MONITOR_LABEL_SIZE];
 	const char *name = monitor_name(monitor, key, room);
@@ -164,6 +165,13 @@ static const char *name_of(const struct monitor *monitor,
 	if (monitor_device(monitor, key, label) == NULL)
 		return name;
 
+	for (const char *at = label; is_ascii && *at != '\0'; at++) {
+		if ((unsigned char)*at > '~') {
+			perch_hex(label, key, 4);
+			break;
+		}
+	}
+
 	char party[PERCH_NAME_MAX + 1];
 	snprintf(party, sizeof(party), "%.*s", PERCH_NAME_MAX, name);
 	snprintf(room, SIGNER_SIZE, "%s (%s)", party, label);
@@ -172,7 +180,7 @@ static const char *name_of(const struct monitor *monitor,
 
 static void note_op(struct monitor *monitor, const struct perch_block *block,
 	const struct perch_block_tx *tx, const struct perch_op *op,
-	const struct perch_outcome *outcome)
+	const struct perch_outcome *outcome, bool is_ascii)
 {
 	static const struct perch_id none;
 	struct perch_reservation old;
@@ -221,14 +229,15 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 			perch_hex(id, &op->reservation, 16));
 
 	model_note(&monitor->model, block->time, refused, "%s %s%s%s%s%s",
-		name_of(monitor, &tx->wallet, room),
+		name_of(monitor, &tx->wallet, room, is_ascii),
 		refused ? "refused:" : action, where, refused ? " " : "",
 		refused ? perch_refusal_name(outcome->code) : "", also);
 }
 
 /* The model keeps few notes, so the first operations of a large block are only
  * counted. */
-void note_block(struct monitor *monitor, const struct perch_block *block)
+void note_block(
+	struct monitor *monitor, const struct perch_block *block, bool is_ascii)
 {
 	size_t ops = 0, others = 0, first = block->tx_count;
 	struct perch_block_tx tx;
@@ -253,7 +262,8 @@ void note_block(struct monitor *monitor, const struct perch_block *block)
 			return;
 		for (size_t j = 0; j < tx.op_count; j++) {
 			if (perch_block_op_at(block, i, j, &op, &outcome))
-				note_op(monitor, block, &tx, &op, &outcome);
+				note_op(monitor, block, &tx, &op, &outcome,
+					is_ascii);
 		}
 	}
 }

@@ -36,8 +36,9 @@ void replay_timetable(
 
 /* ---- notes.c ---- */
 /* Add notes about the last operations of a block to the model, like "alice
- * reserved haneda/a 02:50-02:55". */
-void note_block(struct monitor *monitor, const struct perch_block *block);
+ * reserved haneda/a 02:50-02:55". The screen can show only ASCII. */
+void note_block(struct monitor *monitor, const struct perch_block *block,
+	bool is_ascii);
 
 /* ---- print.c: JSON lines ---- */
 /* Print the selected lines for an event that the monitor has processed. */
