@@ -708,11 +708,45 @@ def test_the_wallet_gives_names_and_numbers(cluster, web):
     web.refuses(400, "GET", "/api/v1/profiles?port=" + "a," * 64)
 
 
+def test_a_form_keeps_a_colleagues_name(cluster, web, desk):
+    def describe(*words):
+        cluster.wallet("authority", "describe-port", "--port", "kansai", *words)
+
+    name, number = "#profile [name=display_name]", "#profile [name=telephone]"
+    desk.become("kansai")
+    desk.go("devices")
+    for field, text, problem in (
+        (name, "a\u200db", "invisible"),
+        (name, "羽" * 43, "129 bytes"),
+        (name, "Mine", None),
+        (number, "12", "3 to 15 digits"),
+        (number, "＋８１（０）６（００００）０００４", None),
+    ):
+        desk.enter(field, text)
+        desk.sees("#profile-problem" if problem else "#profile .sentences", problem or "Mine")
+        assert not (problem and desk.read("#profile .sign")), text
+
+    describe("--display-name", MARKUP)
+    desk.sees("#profile .outdated", MARKUP)
+    assert not desk.read("#profile .sign"), "the form undoes the change"
+    desk.press("#profile .outdated button")
+    describe("--display-name", "Theirs")
+    desk.sees("#profile .sentences", "Theirs")
+    sign(desk, "+81 6 0000 0004")
+    until(lambda: profile_of(cluster, "kansai") == ("Theirs", "+81 6 0000 0004"), 20, "the change")
+    desk.go("port")
+    desk.sees(".port h2", "\u2068Theirs\u2069 (kansai)")
+
+
 def test_a_pilot_without_a_connection_can_call(cluster, web, desk, is_accessible):
     slot = ("--port", "Bergan-Naha", "--pad", "A", "--from", "+3h", "--for", "5m")
     cluster.wallet("mercy", "describe-port", "--port", "Bergan-Naha", "--telephone", "03-0000-0003")
     row = cluster.wallet("bob", "reserve", *slot, "--aircraft", "JU0000000077")
     desk.become("bob")
+    desk.go("devices")
+    desk.enter("#profile [name=display_name]", "Bob Air")
+    sign(desk, "number of bob")
+    desk.has('#profile:not(:has(.sign)) [value="Bob Air"]')
 
     desk.go("book")
     desk.sees("[data-port=naha]", f"\u2068{HEBREW}\u2069 (naha)")
@@ -720,7 +754,7 @@ def test_a_pilot_without_a_connection_can_call(cluster, web, desk, is_accessible
     desk.sees("#stop-0", "慈恵ヘリポート")
     desk.sees(".sentences", "at Bergan-Naha, pad A")
     desk.go("flights")
-    desk.sees(".flight", "\u2068慈恵ヘリポート\u2069 (Bergan-Naha), pad A")
+    desk.sees("#view-flights", "\u2068慈恵ヘリポート\u2069 (Bergan-Naha), pad A")
     desk.go("pilot?reservation=" + row["receipts"][0]["reservation"])
     desk.has(CALL)
 

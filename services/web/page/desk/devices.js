@@ -14,6 +14,7 @@ import {
 import {ownClock} from "./local.js";
 import {createLoader} from "./port/loader.js";
 import {bind, field, form, oneLine, periodProblem} from "./port/parts.js";
+import {createProfile} from "./profile.js";
 import {
   addSentences,
   causeOf,
@@ -202,6 +203,7 @@ function refusalText(desk, code) {
 export function createDevices(root, desk) {
   const {party} = desk;
   const signer = createSigner(desk, draw);
+  const profile = createProfile(desk, draw);
   const linkShape = createLinkShape(desk, draw);
   /** @type {Loader<string | undefined>} */
   const trial = createLoader(draw, PAUSE_MS); // of a request: its refusal
@@ -468,7 +470,7 @@ export function createDevices(root, desk) {
       complaint && el("p", {class: "message warn", role: "alert"}, complaint()),
       task
         ? el("section", {key: "form"}, taskShape())
-        : [listShape(), invitationShape()],
+        : [listShape(), invitationShape(), profile.shape()],
     );
   }
 
@@ -489,6 +491,7 @@ export function createDevices(root, desk) {
       isShown = false;
       complaint = null;
       trial.stop();
+      profile.stop();
     },
   };
 }

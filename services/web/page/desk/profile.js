@@ -3,7 +3,7 @@
 //
 // One operation sets both values. So the form keeps only the fields that the user
 // has changed, and takes the other one from the ledger as it is now. If a colleague
-// changes a field that the user edits, the user must choose.
+// changes a field that the user edits, the user must take that value first.
 import {get} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {isolated, learn} from "../common/names.js";
@@ -18,7 +18,7 @@ import {
   message,
   oneLine,
 } from "./port/parts.js";
-import {addSentences, createSigner} from "./signing.js";
+import {addSentences, createSigner, outdatedShape} from "./signing.js";
 import {operation} from "./wire.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {Desk} from "./main.js" */
@@ -180,42 +180,15 @@ export function createProfile(desk, redraw) {
    * @param {keyof Values} name
    * @param {Values} present
    */
-  function conflictShape(name, present) {
-    /**
-     * @param {string} choice
-     * @param {string} label
-     * @param {() => void} choose
-     */
-    const button = (choice, label, choose) =>
-      el(
-        "button",
-        {
-          type: "button",
-          name: choice,
-          onclick() {
-            choose();
-            redraw();
-          },
-        },
-        label,
-      );
-    return message(
-      "warn",
-      say(
-        "{0}: a colleague has changed it to “{1}” meanwhile.",
-        say(LABELS[name]),
-        isolated(present[name]),
-      ),
-      el(
-        "div",
-        {class: "choice"},
-        button("theirs", say("Keep their change"), () => reset(name)),
-        button("mine", say("Replace it with mine"), () => {
-          edits.get(name).former = present[name];
-        }),
-      ),
+  const conflictShape = (name, present) =>
+    outdatedShape(
+      say("Keep their change"),
+      () => {
+        reset(name);
+        redraw();
+      },
+      el("p", {}, say(LABELS[name]), ": ", isolated(present[name] || "–")),
     );
-  }
 
   /** @param {Values} present */
   function formShape(present) {
@@ -240,10 +213,9 @@ export function createProfile(desk, redraw) {
       el(
         "div",
         {id: "profile-problem", role: "status"},
-        conflict
-          ? conflictShape(conflict, present)
-          : fault && message("warn", fault.text),
+        fault && message("warn", fault.text),
       ),
+      conflict && !signer.isBusy() && conflictShape(conflict, present),
       (signer.isBusy() || (changed.length > 0 && !conflict && !fault)) &&
         signer.shape(signer.isBusy() ? [] : ops(), {
           label: say("Sign and change"),
