@@ -17,7 +17,7 @@ const ASKED_MAX = 64; // names of each kind in one request
 const KNOWN_MAX = 1024; // names of each kind: a page stays open for days
 const FRESH_MS = 60000;
 const PAUSE_MS = 1000; // time between two requests
-const SHORT_COLUMNS = 20;
+const SHORT_COLUMNS = 16;
 
 // ---- texts ----
 
