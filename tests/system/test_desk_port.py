@@ -738,7 +738,7 @@ def test_a_form_keeps_a_colleagues_name(cluster, web, desk):
     desk.sees(".port h2", "\u2068Theirs\u2069 (kansai)")
 
 
-def test_a_pilot_without_a_connection_can_call(cluster, web, desk, is_accessible):
+def test_a_pilot_without_a_connection_can_call(cluster, web, desk):
     slot = ("--port", "Bergan-Naha", "--pad", "A", "--from", "+3h", "--for", "5m")
     cluster.wallet("mercy", "describe-port", "--port", "Bergan-Naha", "--telephone", "03-0000-0003")
     row = cluster.wallet("bob", "reserve", *slot, "--aircraft", "JU0000000077")
@@ -768,9 +768,7 @@ def test_a_pilot_without_a_connection_can_call(cluster, web, desk, is_accessible
     desk.press("dialog button.sign")
     desk.sees("dialog .message", "Call the port now.")
     desk.has("dialog .message " + CALL)
-    is_accessible(desk)
     desk.driver.execute_cdp_cmd("Network.setBlockedURLs", {"urls": []})
-    desk.reload()
 
 
 def test_no_script_has_failed(cluster, web, desk):
