@@ -283,9 +283,10 @@ def a_new_key_opens_both_pages(site, driver):
     first_tab = driver.current_window_handle
 
     desk = Desk(driver, site.cluster, new_tab=True)
-    desk.press("#make-key")
-    desk.has("[data-key]")
-    key = desk.read("[data-key] > code")[0]
+    desk.enter("#join input", "alice")
+    desk.press("#join button")
+    desk.has(".join-request .qr")
+    key = desk.run("return document.querySelector('[data-key]').dataset.key")
     site.cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", key)
     desk.sees("#party", "carol")
 

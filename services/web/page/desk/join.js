@@ -127,7 +127,7 @@ export function createLinkShape(desk, redraw) {
   function pathOf(link) {
     if (!paths.has(link)) {
       paths.set(link, null);
-      desk.ledger.verifier().then(
+      desk.ledger.module().then(
         (verifier) => {
           paths.set(link, qrPath(verifier, link));
           redraw();

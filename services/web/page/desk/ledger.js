@@ -225,6 +225,7 @@ export function openLedger() {
   // These return promises:
   //   id()           the network id, hexadecimal
   //   network()      {id, name}
+  //   module()       the verifier, perhaps without voters; it needs no enrolled key
   //   verifier()     the verifier, with the genesis and the present voters
   //   block(height)  a verified block
   //   renewMembers() so that the next block need not wait for the voters
@@ -232,6 +233,7 @@ export function openLedger() {
   return {
     id,
     network: names,
+    module,
     verifier,
     block,
     renewMembers,
