@@ -28,7 +28,7 @@ enum {
 struct copy {
 	TAILQ_ENTRY(copy) link;
 	uint32_t client;  /* number of the connection */
-	struct key party; /* of its share */
+	struct key party; /* the client's share.party */
 	time_ms used_at;
 	struct as_of as_of;
 	time_ms next; /* `from` of the query that continues here */

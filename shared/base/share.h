@@ -15,7 +15,7 @@ struct share {
 	struct key key;
 };
 
-/* In a queue, a key is modest while it has fewer items than this. */
+/* A key is modest while it has fewer items than this in a queue. */
 enum { SHARE_MODEST_ITEMS = 4 };
 
 /* Return the share of a key that is a party by itself. */

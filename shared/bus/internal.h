@@ -65,7 +65,7 @@ struct bus_socket {
 	/* Only for sockets behind the proxy in proxy.h. */
 	size_t listener;
 	struct throttle *throttle;       /* requests that wait for their turn */
-	struct throttle_account account; /* of the last client */
+	struct throttle_account account; /* the last client's */
 	uint64_t received_at; /* us; when the last request was received */
 
 	/* Only for publishers and subscribers. */

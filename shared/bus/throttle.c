@@ -8,11 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/queue.h>
-#include <sys/random.h>
 
 #include "base/check.h"
 #include "base/token_bucket.h"
 #include "bus/key_map.h"
+#include "clock/clock.h"
 
 enum { UNKNOWN_CLIENTS = 0, THROTTLE_ACCOUNTS_MAX = 1 + BUS_PARTIES_MAX };
 /* Keys come and go, so they are hashed to their buckets (McKenney, "Stochastic
@@ -64,7 +64,7 @@ struct throttle *throttle_new(void)
 {
 	struct throttle *throttle = calloc(1, sizeof(*throttle));
 	CHECK(throttle != NULL);
-	CHECK(getentropy(&throttle->secret, sizeof(throttle->secret)) == 0);
+	throttle->secret = clock_random();
 	TAILQ_INIT(&throttle->waiting);
 	return throttle;
 }

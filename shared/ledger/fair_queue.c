@@ -4,7 +4,7 @@
 #include "base/check.h"
 
 /* A party or a key that has items. */
-struct sender {
+struct queue_user {
 	struct key key;
 	uint32_t items;
 	size_t bytes;
@@ -32,7 +32,7 @@ struct fair_queue {
 	uint64_t turn, end;
 	struct turn_list *lists;
 	struct turn_item *items;
-	struct table *parties, *keys; /* struct sender */
+	struct table *parties, *keys; /* struct queue_user */
 };
 
 size_t fair_queue_bytes(uint32_t max)
@@ -40,15 +40,15 @@ size_t fair_queue_bytes(uint32_t max)
 	/* Each part may need up to 63 bytes to be aligned. */
 	return sizeof(struct fair_queue) + 2 * sizeof(struct table) +
 	       max * sizeof(struct turn_list) + max * sizeof(struct turn_item) +
-	       2 * table_bytes(sizeof(struct sender), max) + 6 * 64;
+	       2 * table_bytes(sizeof(struct queue_user), max) + 6 * 64;
 }
 
 static struct table *new_senders(struct arena *arena, uint32_t max)
 {
 	struct table *table = arena_take(arena, sizeof(*table));
 
-	table_init(
-		table, arena, sizeof(struct key), sizeof(struct sender), max);
+	table_init(table, arena, sizeof(struct key), sizeof(struct queue_user),
+		max);
 	return table;
 }
 
@@ -79,8 +79,8 @@ static uint64_t later(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
-static uint64_t take_turn(const struct fair_queue *queue, struct sender *party,
-	struct sender *key)
+static uint64_t take_turn(const struct fair_queue *queue,
+	struct queue_user *party, struct queue_user *key)
 {
 	/* An item can stay for long while others of its party come and go. */
 	uint64_t last = queue->turn + queue->max - 1;
@@ -106,7 +106,7 @@ static uint32_t find_or_put(struct table *senders, const struct key *key)
 	return index == TABLE_NONE ? table_put(senders, key) : index;
 }
 
-static void count_more(struct sender *sender, size_t bytes)
+static void count_more(struct queue_user *sender, size_t bytes)
 {
 	sender->items++;
 	sender->bytes += bytes;
@@ -114,7 +114,7 @@ static void count_more(struct sender *sender, size_t bytes)
 
 static void count_less(struct table *senders, uint32_t index, size_t bytes)
 {
-	struct sender *sender = table_at(senders, index);
+	struct queue_user *sender = table_at(senders, index);
 
 	sender->bytes -= bytes;
 	if (--sender->items == 0)
@@ -133,8 +133,8 @@ void fair_queue_add(struct fair_queue *queue, const struct share *share,
 		.key = find_or_put(queue->keys, &share->key),
 	};
 
-	struct sender *party = table_at(queue->parties, self->party);
-	struct sender *key = table_at(queue->keys, self->key);
+	struct queue_user *party = table_at(queue->parties, self->party);
+	struct queue_user *key = table_at(queue->keys, self->key);
 	self->turn = take_turn(queue, party, key);
 	count_more(party, bytes);
 	count_more(key, bytes);
@@ -168,20 +168,21 @@ void fair_queue_remove(struct fair_queue *queue, uint32_t item)
 		queue->turn++;
 }
 
-static struct sender sender_of(
+static struct queue_user sender_of(
 	const struct table *senders, const struct key *key)
 {
 	uint32_t index = table_find(senders, key);
 
-	return index == TABLE_NONE ? (struct sender){.items = 0}
-				   : *(struct sender *)table_at(senders, index);
+	return index == TABLE_NONE
+		       ? (struct queue_user){.items = 0}
+		       : *(struct queue_user *)table_at(senders, index);
 }
 
 struct fair_queue_use fair_queue_used_by(
 	const struct fair_queue *queue, const struct share *share)
 {
-	struct sender all = sender_of(queue->parties, &share->party);
-	struct sender own = sender_of(queue->keys, &share->key);
+	struct queue_user all = sender_of(queue->parties, &share->party);
+	struct queue_user own = sender_of(queue->keys, &share->key);
 
 	return (struct fair_queue_use){
 		.items = (uint32_t)share_counted(

@@ -28,7 +28,7 @@ struct party_keys {
 enum { ALL_BYTES = LIMIT_PARTIES_MAX * sizeof(struct party_keys) };
 
 /* A party's keys as the bus should have them. */
-struct wanted {
+struct wanted_keys {
 	size_t count;
 	struct bus_key keys[1 + RECORD_ACCOUNT_KEYS_MAX];
 };
@@ -41,8 +41,8 @@ static time_ms time_of(const struct state *state, time_ms now)
 
 /* ---- one party ---- */
 
-static void want(struct wanted *wanted, uint32_t party, const struct key *key,
-	bool is_valid)
+static void want(struct wanted_keys *wanted, uint32_t party,
+	const struct key *key, bool is_valid)
 {
 	wanted->keys[wanted->count++] = (struct bus_key){
 		.share = {share_party(party), *key}, .is_valid = is_valid};
@@ -50,7 +50,7 @@ static void want(struct wanted *wanted, uint32_t party, const struct key *key,
 
 /* Keep the key that was last replaced in a state that does not remember it. */
 static void want_replaced(
-	struct parties *parties, struct wanted *wanted, uint32_t party)
+	struct parties *parties, struct wanted_keys *wanted, uint32_t party)
 {
 	const struct party_keys *old = &parties->all[party];
 	uint32_t holder;
@@ -70,7 +70,7 @@ static void want_replaced(
 	}
 }
 
-static void list_wanted(struct parties *parties, struct wanted *wanted,
+static void list_wanted(struct parties *parties, struct wanted_keys *wanted,
 	uint32_t party, time_ms now)
 {
 	struct key_group *group = &parties->groups[party % KEY_GROUPS];
@@ -156,7 +156,7 @@ static int update_party(
 	struct parties *parties, struct bus *bus, uint32_t party, time_ms now)
 {
 	struct party_keys *copy = &parties->all[party];
-	struct wanted wanted;
+	struct wanted_keys wanted;
 	int work = 0;
 
 	list_wanted(parties, &wanted, party, now);

@@ -40,7 +40,7 @@ void parties_note_leaver(
 	struct parties *parties, const struct key *key, uint64_t height);
 
 struct key_refusal {
-	const char *text; /* cause and cure; NULL: the key is valid */
+	const char *text; /* cause and fix; NULL: the key is valid */
 	time_ms since;    /* the ledger's time of the key's end; 0: unknown */
 	uint64_t left_at; /* the height of parties_note_leaver, or 0 */
 };

@@ -2,7 +2,8 @@
 only.
 
 An operator that is registered while the network runs can connect, and so can
-the new key of an operator, and its devices, for as long as they are valid. Another test has two authorities.
+the new key of an operator, and its devices, for as long as they are valid.
+Another test has two authorities.
 """
 
 import itertools
