@@ -472,6 +472,7 @@ static void on_block(struct loop *loop, const struct perch_block *block)
 static void on_head(struct loop *loop, const struct perch_head *head)
 {
 	loop->head_request = 0;
+	loop->is_unadmitted = false;
 	loop->sync_height = head->final_height;
 	loop->sync_asked = loop->head_asked;
 	on_synced(loop);
@@ -657,11 +658,7 @@ static void on_rules(struct loop *loop, const struct perch_event *answer)
  * for an invalid proof, report it. */
 static void on_node(struct loop *loop, const struct perch_event *event)
 {
-	/* A broken link does not show that the nodes admit the key again. */
-	if (admission_is_refused(loop->client))
-		loop->is_unadmitted = true;
-	else if (event->node != PERCH_EVALUATOR && event->err == PERCH_OK)
-		loop->is_unadmitted = false;
+	loop->is_unadmitted |= admission_is_refused(loop->client);
 
 	if (event->node != PERCH_EVALUATOR ||
 		(event->err != PERCH_ERR_ROOT &&
@@ -778,7 +775,8 @@ static void report_key(struct loop *loop, int64_t now)
 	struct key_watch *watch = &loop->key_watch;
 	enum key_fault fault = watch->verdict;
 
-	if (fault == KEY_IN_ORDER && loop->is_unadmitted)
+	if (fault == KEY_IN_ORDER && loop->is_unadmitted &&
+		!core_is_synced(&loop->core))
 		fault = KEY_UNADMITTED;
 	if (fault != loop->key_fault)
 		print_event(loop, "key",
@@ -879,8 +877,10 @@ static void print_failure(struct loop *loop, const struct perch_event *event)
 
 static void on_failed(struct loop *loop, const struct perch_event *event)
 {
-	if (event->request == loop->head_request)
+	if (event->request == loop->head_request) {
 		loop->head_request = 0;
+		loop->is_unadmitted |= event->err == PERCH_ERR_ROLE;
+	}
 	if (event->request != loop->port_reader.request)
 		return;
 	loop->port_reader.request = 0;

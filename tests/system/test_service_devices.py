@@ -10,6 +10,7 @@ from airways import Caller, Service, at, element, new_id
 from cluster import BIN, until
 from controllers import CLEARED, OCCUPIED, fault, history, start_cluster, wait_ready, wait_state
 from flight_logs import flight_log
+from networks import change_genesis
 from pyclient import Link, identity_of, pack
 from signer import Signer, now_ms
 
@@ -239,3 +240,15 @@ def test_the_port_service(cluster):
     change_device(cluster, "naha", "gate", role=1)
     owner.ok("DELETE", "/info/naha")
     service.stop()
+
+
+def test_a_closed_network_dismisses_a_controller():
+    with start_cluster(nodes=1) as cluster:
+        change_genesis(cluster, "observers = anyone", "observers = enrolled")
+        for name in "evaluator", "naha":
+            cluster.script("restart", name)
+        cluster.add_device("naha", "tower", "control")
+        rows = restart_with(cluster, "naha", "tower")
+        until(lambda: rows(event="synced", synced=True), 30, "the controller")
+        remove_device(cluster, "naha", "tower")
+        assert "removed" in until(lambda: rows(event="key"), 30, "the cause")[0]["text"]
