@@ -230,7 +230,6 @@ def local_days_and_pages(cluster, alice):
     assert everything[-1] == moved, everything
     flight_log(cluster, "alice", "--from", "2027-02-30", code=2)
     flight_log(cluster, "alice", "--port", "nowhere", code=1)
-    return moved
 
 
 def replaced_key(cluster, live):
@@ -380,7 +379,13 @@ def test_flight_logs():
         alice = Signer(cluster, "alice")
         diverted_flight_of_a_lent_aircraft(cluster, alice)
         what_went_wrong(cluster)
-        replaced_key(cluster, local_days_and_pages(cluster, alice))
+        local_days_and_pages(cluster, alice)
+
+
+def test_keys_that_return():
+    """Only protocol version 1 lets a replaced key return."""
+    with Cluster(nodes=1, protocol=1) as cluster:
+        replaced_key(cluster, book(Signer(cluster, "alice"), "haneda", now_ms() + DAY))
 
         owners = Owners(cluster)
         for test in (

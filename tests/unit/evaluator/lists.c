@@ -59,6 +59,7 @@ static void setup(void)
 	memset(&scene, 0, sizeof(scene));
 	scene.genesis = genesis_new();
 	scene.genesis->network = net.chain.network;
+	scene.genesis->observers_anyone = true;
 	add_large_ports(scene.genesis);
 	evaluator->genesis = scene.genesis;
 	evaluator->self = node_keys(1);
@@ -255,7 +256,8 @@ TEST(a_lost_copy)
 /* Copy the long timetable of port_7 for a connection of this key. */
 static void copy_for(uint32_t client, uint8_t key)
 {
-	const struct query query = {.origin.client = client, .sender = {{key}}};
+	const struct query query = {
+		.origin.client = client, .share.party = {{key}}};
 	size_t port;
 
 	assert_true(state_port_find(
