@@ -118,7 +118,6 @@ def only_our_scripts_run(driver, site, elsewhere):
         "Page.addScriptToEvaluateOnNewDocument", {"source": FOREIGN_SCRIPTS % elsewhere}
     )
     driver.get(site + "desk/")
-    driver.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", added)
     until(
         lambda: (
             {"script-src-elem inline", f"script-src-elem {elsewhere}"}
@@ -128,6 +127,8 @@ def only_our_scripts_run(driver, site, elsewhere):
         "both are refused",
     )
     assert not driver.execute_script("return window.hasRun"), "a script ran"
+    # Not earlier: a desk that starts slowly reloads after a script has failed.
+    driver.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", added)
 
 
 def data_have_no_origin(driver, site, _):
