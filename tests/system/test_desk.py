@@ -257,6 +257,16 @@ def a_new_key_waits_for_the_authority(cluster, desk, is_accessible):
     until(lambda: not desk.read(row), 10, "the key is gone")
 
 
+def the_devices_view_is_accessible(desk, is_accessible):
+    """test_desk_devices.py tests what it does."""
+    desk.go("devices")
+    desk.has("#invite .qr")
+    is_accessible(desk)
+    desk.enter("#invite [name=request]", f"{'a' * 64}.{'b' * 128}.")
+    desk.sees("#device-task", "This request is not for alice")
+    is_accessible(desk)
+
+
 def test_desk():
     with axe() as is_accessible, Cluster(nodes=3, web=True) as cluster, browser() as driver:
         set_policies(cluster)
@@ -273,6 +283,7 @@ def test_desk():
         a_click_signs_what_it_began_on(desk)
         keys_alone_book_a_slot(cluster, desk)
         desk.check_looks(is_accessible, "booked")
+        the_devices_view_is_accessible(desk, is_accessible)
         a_new_key_waits_for_the_authority(cluster, desk, is_accessible)
         cluster.script("stop", "web")
         desk.sees("#link", "No connection")

@@ -495,6 +495,7 @@ export function followClearance(desk, id, changed) {
   function judgeCleared(row, request) {
     if (request?.nonce !== row.nonce) return {reason: "other_request"};
     if (request.isOver) return {reason: "over"};
+    if (hasFailed(request)) return {reason: "other_request"};
     if (request.state !== "granted") return {reason: "checking"};
     const key = [
       row.cleared_in,
