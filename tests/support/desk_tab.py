@@ -16,7 +16,7 @@ CLEARANCE_MS = 290000
 #   fault.lost         POST /transactions loses its "request" or its "answer"
 #   fault.wall, steady ms that are added to the device's clocks
 #   fault.full         the disk takes nothing
-#   fault.blocks       no request for a block is answered
+#   fault.hang         requests whose address has this text get no answer
 #   database           the page's connection to its IndexedDB
 #   sent               the last transaction
 #   reasons            all that the pilot's view has shown
@@ -65,7 +65,7 @@ window.fetch = async (address, options) => {
     // As in a large network, only a search finds the ports of the tests.
     if (/\\/ports(\\?(?!.*(prefix|limit)=)|$)/.test(address))
         address = new URL("?skip=256", address);
-    if (fault.blocks && /certified/.test(address))
+    if (fault.hang && String(address).includes(fault.hang))
         await new Promise(() => {});
     const {row, lost, list} = fault, isSent = /transactions$/.test(address);
     if (list && /flights\\?/.test(address)) {

@@ -314,7 +314,6 @@ def setbacks_are_told(cluster, tab):
     ]
     tab.has(f'[data-flight="{ids[1]}"]')
     tab.go("book")
-    tab.press("#tabs [aria-current]")  # a browser is silent before a tap
     cluster.wallet(
         "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", at("16:00"), "--tier", "3"
     )
@@ -512,6 +511,12 @@ def doubt_is_not_cleared(cluster, tab):
     tab.fault(wall=-60000)
     tab.shows("clock", "Stay clear")
     tab.shows("clock", "1 min behind")
+
+    # The new page gets pushed messages, but no round trip that bounds their age.
+    tab.fault(hang="v1/flights")
+    tab.reload()
+    tab.has(".unconfirmed .qr")
+    assert not tab.run("return reasons.has('cleared')"), "the code is not confirmed"
     tab.reload_without_fault()
     tab.shows("cleared")
     assert tab.run("return [...reasons].find(Boolean)") == "unheard", "a new page begins with doubt"
@@ -533,8 +538,9 @@ def a_slow_link_stays_green(tab, relay, row):
     revoked = now_ms()
     tab.shows("revoked")
     assert green_share(tab, revoked + 5000, revoked + 6000) == 0
+    tab.sees("#notices .bad", "is revoked")  # its signal comes before that of green
 
-    tab.fault(blocks=True)
+    tab.fault(hang="certified")
     tab.clear(tab.ask(row["reservation"]))
     tab.shows("cleared")
     sounds(tab, GREEN)
@@ -760,6 +766,7 @@ def test_desk_flights():
         for port in "haneda", "kansai", "naha":
             cluster.wallet(port, "set-local-time", "--port", port, "--zone", "+09:00")
             cluster.wallet("authority", "set-port", "--name", port, "--no-show", "20m")
+            cluster.wallet(port, "describe-port", "--port", port, "--telephone", "+81 3 0000 0001")
         set_price(cluster, "10 * length")
         npm(cluster.base, ["jsqr"])
         desk = urllib.parse.urlsplit(desk_address(cluster))

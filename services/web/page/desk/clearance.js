@@ -76,7 +76,8 @@ const MOVEMENTS = {departure: 1, arrival: 2};
 /**
  * A verified clearance, for its QR code.
  * @typedef {Pick<Clearance, "aircraft" | "port" | "height" | "until"> & {file:
- *   string}} Code the file is hexadecimal
+ *   string, landing: string | null}} Code the file is hexadecimal; a
+ *   take-off names its landing
  */
 
 /** @returns {Record<string, ClearanceRequest>} */
@@ -124,6 +125,9 @@ const requestIn = ({ops}) =>
  */
 export function withdrawRequest(desk, id) {
   endRequest(id);
+  for (const [takeOff, {proof}] of Object.entries(requests())) {
+    if (proof?.landing === id) endRequest(takeOff);
+  }
   for (const entry of desk.outbox.entries(desk.party.key.hex)) {
     if (
       !entry.receipt &&
@@ -518,14 +522,28 @@ export function followClearance(desk, id, changed) {
     if (request.proof?.height !== height)
       storeRequest(id, {
         ...request,
-        proof: {file: hex(proof.file), aircraft, port, height, until},
+        proof: {
+          file: hex(proof.file),
+          aircraft,
+          port,
+          height,
+          until,
+          landing: canTakeOff(row) ? row.pair : null,
+        },
       });
     return {reason: "cleared", clearance, left};
   }
 
-  /** @param {Verdict} verdict */
+  /**
+   * A page that opens without a connection has only the id of the landing, also
+   * while the take-off is cleared.
+   * @param {Verdict} verdict
+   */
   function code({reason}) {
-    const request = requestOf(id);
+    const request =
+      heard || requestOf(id)?.proof
+        ? requestOf(id)
+        : Object.values(requests()).find(({proof}) => proof?.landing === id);
     const isKept =
       DOUBTS.includes(reason) && request?.proof?.until > latestNow(request);
     return reason === "cleared" || isKept ? request.proof : undefined;

@@ -247,15 +247,17 @@ function startText({id, legs, starts}, {reason}) {
 
 /**
  * Return the width for a code. On a phone, it fits the rest of the screen.
- * @param {Element | null} above the verdict with its buttons
+ * @param {HTMLElement} root
  */
-function qrRoom(above) {
+function qrRoom(root) {
+  const above = root.querySelector(".controls");
+  const calls = root.querySelector(":scope > .call")?.clientHeight ?? 0;
   if (!above) return QR_PIXELS_MIN;
   const {clientWidth, clientHeight} = document.documentElement;
   const {width, bottom} = above.getBoundingClientRect();
   if (clientWidth >= PHONE_PIXELS) return width;
 
-  const height = clientHeight - bottom - scrollY - GAPS_PIXELS;
+  const height = clientHeight - bottom - scrollY - calls - GAPS_PIXELS;
   return Math.max(
     Math.min(width, height - BELOW_PIXELS),
     Math.min(width - BESIDE_PIXELS, height),
@@ -690,11 +692,7 @@ export function createPilot(root, desk) {
       "div",
       {key: "code", class: classes("code", !isConfirmed && "unconfirmed")},
       drawn.path &&
-        qrShape(
-          drawn.path,
-          qrRoom(root.querySelector(".controls")),
-          say("The clearance as a QR code"),
-        ),
+        qrShape(drawn.path, qrRoom(root), say("The clearance as a QR code")),
       el(
         "p",
         {key: "tools", class: "choice"},
@@ -1086,7 +1084,7 @@ export function createPilot(root, desk) {
     show({reservation = ""}) {
       given = /^[0-9a-f]{32}$/.test(reservation) ? reservation : "";
       visit = visitOf(given);
-      desk.ledger.verifier().then(
+      desk.ledger.module().then(
         (loaded) => (verifier = loaded),
         () => {},
       );
