@@ -162,6 +162,9 @@ def test_a_key_ends_on_its_open_connections(closed, context):
     reserves(closed, "bob", next(MINUTES))
     for name in ("twin", "lost", "guest", "boss"):
         closed.add_device("bob", name, "manage")
+    node, bob = closed.json["nodes"][0], pyclient.identity_of(closed, "bob")
+    link = pyclient.Link(context, bob, node["request"], bytes.fromhex(node["key"]))
+    link.ask("head_query", chain=0, fresh=1)  # now this node has the devices, too
     lost, guest, boss, own = (
         reader(closed, context, name) for name in ("lost", "guest", "boss", "bob")
     )
@@ -175,7 +178,7 @@ def test_a_key_ends_on_its_open_connections(closed, context):
 
     # The second transaction waits in the mempool when the first one is executed.
     twin = pyclient.identity_of(closed, "twin")
-    link = pyclient.Link(context, twin, lost.server["request"], bytes.fromhex(lost.server["key"]))
+    link = pyclient.Link(context, twin, node["request"], bytes.fromhex(node["key"]))
     txs = [twin.tx([("op_remove_device", {"device": twin.key})])[2] for _ in range(2)]
     first, second = link.send_bundle(
         [twin.envelope("submit", pyclient.pack("submit", chain=0, tx=tx, wait=2)) for tx in txs]
