@@ -10,7 +10,7 @@
 #                          books once in Chromium, if that is installed
 #   run/test.sh all        also run/lab.sh, run/verifier.sh, all other tests,
 #                          and those that can show memory errors again with the
-#                          address and undefined behaviour sanitizers: 20 to 30
+#                          address and undefined behaviour sanitizers: 30 to 40
 #                          minutes in all
 #   run/test.sh asan       these two sanitizers only, also the longest tests
 #   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
