@@ -15,6 +15,8 @@
 #   run/setup.sh docks      the broker Mosquitto, for simulated docks
 #   run/setup.sh peers      etcd and PostgreSQL, for `run/bench.sh --peers`
 #   run/setup.sh browser    Chromium, which tests the page
+#   run/setup.sh browsers   Firefox and WebKit, for `run/test.sh browsers`. Debian
+#                           has no geckodriver: micromamba gets it from conda-forge
 #   run/setup.sh lint       the linters of run/check.sh, into build/lint. This
 #                           needs root only if Node.js or npm is missing
 #   run/setup.sh tidy       clang-tidy 14, for `run/check.sh tidy`
@@ -88,6 +90,9 @@ package     program:help2man            help2man               help2man         
 browser     program:chromium            chromium               chromium             chromium
 browser     program:chromedriver        chromium-driver        chromedriver         chromium
 browser     module:selenium             python3-selenium       python3-selenium     -
+browsers    program:firefox-esr         firefox-esr            -                    -
+browsers    program:WebKitWebDriver     webkit2gtk-driver      -                    -
+browsers    program:Xvfb                xvfb                   -                    -
 lint        program:node                nodejs                 nodejs               nodejs
 lint        program:npm                 npm                    npm                  npm
 container   program:podman              podman                 podman               podman
@@ -335,6 +340,7 @@ case $word in
 programs) needs=core wants=$parts extras=speed ;;
 etcd) needs=etcd-server ;;
 docks | browser | container | lint | coverage) needs=$word ;;
+browsers) needs="browser browsers" ;;
 tidy) wants=tidy ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
@@ -370,6 +376,15 @@ elif [ -n "$wanted" ]; then
 fi >&2
 
 [ "$word" != lint ] || exec run/lint/install.sh
+if [ "$word" = browsers ] && ! command -v geckodriver >/dev/null &&
+	[ ! -x build/geckodriver/bin/geckodriver ]; then
+	command -v micromamba >/dev/null || {
+		echo "run/setup.sh: install Mozilla's geckodriver, or micromamba to fetch it" >&2
+		exit 1
+	}
+	micromamba create --quiet --yes --prefix "$PWD/build/geckodriver" \
+		--override-channels -c conda-forge geckodriver
+fi
 if [ "$word" = arm64 ]; then
 	has header lib25519.h || extras=""
 	# shellcheck disable=SC2046,SC2086

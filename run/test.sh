@@ -25,6 +25,7 @@
 #                          report the lines that no test executes, in
 #                          build/coverage/report. Options of ctest choose the
 #                          tests, like -R unit_block
+#   run/test.sh browsers   the desk's main path in Firefox and WebKit
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes
 set -u
@@ -38,6 +39,12 @@ usage() {
 case ${1:-short} in
 short | all | asan | tsan | long | arm64) ;;
 coverage) run/setup.sh coverage || exit 1 ;;
+browsers)
+	run/setup.sh && run/setup.sh browsers && run/build.sh programs &&
+		run/verifier.sh >/dev/null && PATH=$PATH:$PWD/build/geckodriver/bin \
+		exec "$(run/python.sh)" -m pytest tests/browsers
+	exit 1
+	;;
 container)
 	run/setup.sh container && PYTHONPATH=tests/support \
 		exec "$(run/python.sh)" -B tests/install/test_container.py

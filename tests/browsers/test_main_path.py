@@ -1,0 +1,122 @@
+"""tests/browsers/test_main_path.py -- the desk's main path in Firefox and WebKit.
+
+A new pilot joins, and flies. A dispatcher books. The desk then opens without its
+server. `run/test.sh browsers` installs both browsers, and runs this.
+"""
+
+import contextlib
+import os
+import subprocess
+
+import pytest
+from cluster import Cluster, until
+from desk import Desk
+from desk_tab import Tab
+from pyclient import now_ms
+from selenium import webdriver
+from selenium.webdriver.firefox.service import Service as GeckoService
+from selenium.webdriver.webkitgtk.options import Options as WebKitOptions
+from selenium.webdriver.webkitgtk.webdriver import WebDriver as WebKit
+from signer import Signer
+
+
+@contextlib.contextmanager
+def firefox():
+    options = webdriver.FirefoxOptions()
+    options.binary_location = "/usr/bin/firefox-esr"
+    options.add_argument("-headless")
+    service = GeckoService("geckodriver", log_path=os.devnull)
+    with webdriver.Firefox(service=service, options=options) as driver:
+        yield driver
+
+
+@contextlib.contextmanager
+def display():
+    """Run an X server without a screen, and let child processes use it."""
+    command = ["Xvfb", "-displayfd", "1", "-screen", "0", "1280x1024x24"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as server:
+        try:
+            os.environ["DISPLAY"] = ":" + server.stdout.readline().strip()
+            yield
+        finally:
+            server.terminate()
+
+
+@contextlib.contextmanager
+def webkit():
+    with display(), WebKit("/usr/bin/WebKitWebDriver", options=WebKitOptions()) as driver:
+        yield driver
+
+
+class PlainTab(Tab):
+    """A tab without the faults, which only Chromium can plant."""
+
+    def __init__(self, driver, cluster, party=None, at=None):
+        self.cluster = cluster
+        self.signers = {name: Signer(cluster, name) for name in ("alice", "haneda", "kansai")}
+        Desk.__init__(self, driver, cluster, party, at=at)
+
+    def link_in(self, selector):
+        self.has(selector + " .qr")
+        return self.run(f"return document.querySelector('{selector} .link input').value")
+
+
+def a_pilot_joins(office, driver):
+    office.go("devices")
+    phone = PlainTab(driver, office.cluster, at=office.link_in("#invite"))
+    phone.enter("#join [name=label]", "愛子")
+    phone.press("#join button")
+
+    office.driver.get(phone.link_in(".join-request"))
+    office.sees("#device-task .sentences", "Let 愛子 sign for alice")
+    office.press("#device-task .sign")
+    phone.has("#view-pilot:not([hidden])")
+    return phone
+
+
+def the_pilot_flies(phone):
+    alice = phone.signers["alice"]
+    first = alice.reserve("haneda", "A", 2, 600, "JA01", 1)
+    second = alice.reserve("kansai", "A", 1200, 1500, "JA01", 2)
+    assert alice.do("op_join", first=first, second=second)[0] == "granted"
+    phone.go("pilot?reservation=" + second.hex())
+
+    for half, verdict, report in (
+        (first.hex(), "Cleared to take off", "op_departed"),
+        (second.hex(), "Cleared to land", "op_landed"),
+    ):
+        phone.sees("#request", half[:8])
+        row = phone.clear(phone.ask(half))
+        phone.shows("cleared", verdict)
+        phone.has("#view-pilot .qr")
+        if shots := os.environ.get("PERCH_SHOTS"):
+            phone.driver.save_screenshot(f"{shots}/{phone.driver.name}-{report}.png")
+        place = {name: row[name] for name in ("port", "pad", "aircraft")}
+        phone.do(row["port"], report, half, time=now_ms(), **place)
+    phone.shows("state", "has landed")
+
+
+def a_dispatcher_books(office):
+    office.go("book")
+    office.reload()  # the old offer is for the pads that the pilot has used
+    office.press("#offer .sign")
+    office.sees("#booked", "Reserved")
+
+
+def the_desk_opens_without_its_server(phone):
+    is_stored = "navigator.serviceWorker.ready.then(() => arguments[0](true))"
+    assert phone.driver.execute_async_script(is_stored)
+    phone.cluster.script("stop", "web")
+    phone.reload()
+    until(lambda: phone.read("#party") != [""], 20, "the desk knows its company")
+    phone.has("#verdict.amber")
+
+
+@pytest.mark.parametrize("browser", [firefox, webkit])
+def test_main_path(browser):
+    with Cluster(nodes=1, web=True) as cluster, browser() as first, browser() as second:
+        office = PlainTab(first, cluster, "alice")
+        phone = a_pilot_joins(office, second)
+        the_pilot_flies(phone)
+        a_dispatcher_books(office)
+        the_desk_opens_without_its_server(phone)
