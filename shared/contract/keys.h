@@ -14,7 +14,7 @@
 #include "contract/state.h"
 
 enum {
-	DEVICES_MAX = 128, /* of one party, with those that it has removed */
+	DEVICES_MAX = 128, /* for each party, with its removed ones */
 	REPLACED_KEYS_MAX = RECORD_ACCOUNT_KEYS_MAX - DEVICES_MAX,
 };
 

@@ -60,11 +60,6 @@ static uint32_t count_sent(const struct state *state, const struct key *wallet)
 					     ->count;
 }
 
-bool replay_cache_has_sender(const struct state *state, const struct key *key)
-{
-	return count_sent(state, key) > 0;
-}
-
 /* Count the transactions of all keys of a wallet's party. A party does not
  * forget a key that has some (ops/add_device.c). */
 static uint32_t count_sent_by_party(

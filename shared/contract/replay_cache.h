@@ -18,7 +18,4 @@ bool replay_cache_put(
 /* Drop transactions that have expired, at most REPLAY_DROPS_MAX. */
 void replay_cache_sweep(struct state *state);
 
-/* True if the cache has a transaction of this key. */
-bool replay_cache_has_sender(const struct state *state, const struct key *key);
-
 #endif

@@ -63,8 +63,8 @@ enum party_role {
 	ROLE_NODE,
 };
 
-/* What a key may sign for its party (record_key.role). contract.cddl lists the
- * roles of each operation. */
+/* The role of a key in its party (record_key.role). contract.cddl lists the
+ * roles that may sign each operation. */
 enum device_role {
 	DEVICE_REMOVED,
 	DEVICE_MANAGE,

@@ -21,7 +21,7 @@ enum {
 	NAIVE_PADS = 16, /* maximum of pads per port */
 	NAIVE_PARTIES = 16,
 	NAIVE_NODES = 64,
-	NAIVE_DEVICES = 64,  /* of all parties; none is ever forgotten */
+	NAIVE_DEVICES = 64,  /* maximum of devices that were ever added */
 	NAIVE_AIRCRAFT = 16, /* maximum of registered aircraft */
 };
 

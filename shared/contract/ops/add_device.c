@@ -9,7 +9,6 @@
  * device of the party, or else a new key (`exists`, `key_retired`), its consent
  * (`consent`) and a place among the party's 128 (`too_many_devices`).
  */
-#include "contract/replay_cache.h"
 #include "contract/state/account.h"
 #include "contract/state/former.h"
 #include "contract/state/party.h"
@@ -40,7 +39,7 @@ static bool make_room(struct state *state, uint32_t party)
 		count++;
 		if (spare == NULL &&
 			!key_record_is_valid(&record, state->time) &&
-			!replay_cache_has_sender(state, &key->key))
+			table_find(&state->senders, &key->key) == TABLE_NONE)
 			spare = key;
 	}
 

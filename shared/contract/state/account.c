@@ -146,8 +146,8 @@ static uint32_t *link_to(
 	uint32_t *link = &state_party_at(state, party)->keys;
 
 	while (*link != index) {
-		work_add(
-			state, WORK_SCAN + WORK_RECORD); /* it is hashed, too */
+		/* Each key is also hashed again. */
+		work_add(state, WORK_SCAN + WORK_RECORD);
 		link = &key_at(state, *link)->next;
 	}
 	return link;

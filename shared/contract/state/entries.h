@@ -1,5 +1,5 @@
-/* contract/state/entries.h -- layout of reservations, outages, approvals,
- * executed transactions and nodes.
+/* contract/state/entries.h -- layout of profiles, keys, reservations, outages,
+ * approvals, executed transactions and nodes.
  *
  * For shared/contract only.
  */
@@ -13,6 +13,23 @@ enum { NAME_BYTES_MAX = 32 };
 struct name {
 	uint8_t size;
 	char text[NAME_BYTES_MAX];
+};
+
+struct profile {
+	uint8_t name_size, telephone_size;
+	uint8_t name[RECORD_PROFILE_DISPLAY_NAME_BYTES_MAX];
+	uint8_t telephone[RECORD_PROFILE_TELEPHONE_BYTES_MAX];
+};
+
+/* A record_key. */
+struct party_key {
+	struct key key;
+	time_ms since, until;
+	uint32_t party;
+	uint32_t next; /* the party's next younger one, or TABLE_NONE */
+	uint8_t role;  /* enum device_role */
+	uint8_t label_size;
+	uint8_t label[RECORD_KEY_LABEL_BYTES_MAX];
 };
 
 /* Bits of reservation.flags. */

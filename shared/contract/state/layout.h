@@ -66,12 +66,6 @@ struct group {
 	uint32_t waiting[WAITING_MAX]; /* waiting list, in order of service */
 };
 
-struct profile {
-	uint8_t name_size, telephone_size;
-	uint8_t name[RECORD_PROFILE_DISPLAY_NAME_BYTES_MAX];
-	uint8_t telephone[RECORD_PROFILE_TELEPHONE_BYTES_MAX];
-};
-
 struct port {
 	struct name name;
 	struct key controller;
@@ -118,17 +112,6 @@ struct party {
 	uint32_t keys; /* the oldest one in state->keys, or TABLE_NONE */
 	uint32_t calendar;
 	struct profile profile;
-};
-
-/* A record_key. */
-struct party_key {
-	struct key key;
-	time_ms since, until;
-	uint32_t party;
-	uint32_t next; /* the party's next younger one, or TABLE_NONE */
-	uint8_t role;  /* enum device_role */
-	uint8_t label_size;
-	uint8_t label[RECORD_KEY_LABEL_BYTES_MAX];
 };
 
 /* Executed transactions whose validity ends in the same interval of

@@ -1,5 +1,5 @@
-/* tests/unit/contract/devices.c -- what a device may sign, and what belongs to
- * its party. The folder ops has the refusals of the operations on devices. */
+/* tests/unit/contract/devices.c -- the rights of devices, and the shares of
+ * their party. The folder ops has the refusals of the operations on devices. */
 #include "unit/fixtures/device_ops.h"
 
 #include "contract/invariants.h"
