@@ -16,7 +16,8 @@ CLEARANCE_MS = 290000
 #   fault.lost         POST /transactions loses its "request" or its "answer"
 #   fault.wall, steady ms that are added to the device's clocks
 #   fault.full         the disk takes nothing
-#   fault.hang         requests whose address has this text get no answer
+#   fault.hang         requests whose address has this text wait
+#   fault.hold, held   pushed confirmations wait; [time, deliver()] for each
 #   database           the page's connection to its IndexedDB
 #   sent               the last transaction
 #   reasons            all that the pilot's view has shown
@@ -27,7 +28,7 @@ FAULTS = """
 window.fault = JSON.parse(sessionStorage.fault ?? "{}");
 window.reasons = new Set();
 window.wasRed = false;
-Object.assign(window, {greens: [], tones: [], buzzes: []});
+Object.assign(window, {greens: [], tones: [], buzzes: [], held: []});
 new MutationObserver(() => {
     reasons.add(document.querySelector("#verdict")?.dataset.reason);
     wasRed ||= document.querySelector("#verdict.red") !== null;
@@ -57,6 +58,8 @@ const {addEventListener: listen} = EventSource.prototype;
 EventSource.prototype.addEventListener = function (type, take) {
     listen.call(this, type, (event) => {
         const honest = JSON.parse(event.data);
+        if (type === "flight" && fault.hold)
+            return held.push([Date.now(), () => take(event)]);
         take(type !== "flight" ? event :
             {data: JSON.stringify({...honest, flight: {...honest.flight, ...fault.row}})});
     });
@@ -65,8 +68,8 @@ window.fetch = async (address, options) => {
     // As in a large network, only a search finds the ports of the tests.
     if (/\\/ports(\\?(?!.*(prefix|limit)=)|$)/.test(address))
         address = new URL("?skip=256", address);
-    if (fault.hang && String(address).includes(fault.hang))
-        await new Promise(() => {});
+    while (fault.hang && String(address).includes(fault.hang))
+        await new Promise((done) => setTimeout(done, 100));
     const {row, lost, list} = fault, isSent = /transactions$/.test(address);
     if (list && /flights\\?/.test(address)) {
         const all = await (await load(address.href.split("&after")[0])).json();

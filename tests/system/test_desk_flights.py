@@ -544,11 +544,21 @@ def a_slow_link_stays_green(tab, relay, row):
     tab.clear(tab.ask(row["reservation"]))
     tab.shows("cleared")
     sounds(tab, GREEN)
-    tab.fault()
+    tab.fault(hang="v1/flights/")  # only pushed messages confirm it
     tab.close_notices()
     begin = now_ms()
     time.sleep(12)  # the time that is measured
     assert green_share(tab, begin, now_ms()) >= 0.95, tab.run("return greens")
+
+
+def a_late_confirmation_is_not_fresh(tab):
+    """It is the newest that the page has, and the link is good otherwise."""
+    tab.fault(hang="v1/flights/", hold=True)
+    tab.shows("unheard")
+    until(lambda: tab.run("return Date.now() - held[0]?.[0] > 5000"), 20, "a message is old")
+    assert tab.run("held[0][1](); return verdict.dataset.reason") == "unheard"
+    tab.fault()
+    tab.shows("cleared")
 
 
 def old_confirmations_clear_nothing(tab, relay, row):
@@ -790,6 +800,7 @@ def test_desk_flights():
         cleared = renew(tab, cleared)
         doubt_is_not_cleared(cluster, tab)
         a_slow_link_stays_green(tab, relay, cleared)
+        a_late_confirmation_is_not_fresh(tab)
         cleared = old_confirmations_clear_nothing(tab, relay, cleared)
         ages_are_bounded(tab)
         flicker_makes_no_storm(tab)
