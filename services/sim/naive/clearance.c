@@ -583,7 +583,7 @@ static enum refusal apply_departed(
 const struct naive_op naive_op_departed = {
 	.apply = apply_departed,
 	.roles = BY_CONTROLLER,
-	.devices = FROM_CONTROL,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,
 };
 
@@ -643,7 +643,7 @@ static enum refusal apply_landed(
 const struct naive_op naive_op_landed = {
 	.apply = apply_landed,
 	.roles = BY_CONTROLLER,
-	.devices = FROM_CONTROL,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,
 };
 
@@ -708,7 +708,7 @@ static enum refusal apply_stayed(
 const struct naive_op naive_op_stayed = {
 	.apply = apply_stayed,
 	.roles = BY_CONTROLLER,
-	.devices = FROM_CONTROL,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,
 };
 

@@ -388,6 +388,6 @@ static enum refusal apply_parked(
 const struct naive_op naive_op_parked = {
 	.apply = apply_parked,
 	.roles = BY_CONTROLLER,
-	.devices = FROM_CONTROL,
+	.devices = FROM_MANAGE | FROM_CONTROL,
 	.since = 2,
 };
