@@ -30,8 +30,14 @@ static struct op make_op(struct script *script, struct random *random,
 	static uint8_t body[OP_BODY_BYTES_MAX];
 	time_ms now = state_time(script->state);
 	uint8_t kind = kinds[random_below(random, sizeof(kinds))];
-	struct op_source source = {script->state, now,
-		&script_genesis()->parties[0].key, 1, draw, random};
+	struct op_source source = {
+		.state = script->state,
+		.now = now,
+		.keys = &script_genesis()->parties[0].key,
+		.key_count = 1,
+		.draw = draw,
+		.context = random,
+	};
 	struct op_close_pad close = {.port = port, .pad = pad, .reason = pad};
 	struct op_set_hours hours = {
 		.port = port, .name = pad, .hours = text, .text = pad};
