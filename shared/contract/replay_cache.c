@@ -11,6 +11,10 @@
  * finds room at any time. The rule is that of shared switch buffers: Choudhury
  * and Hahne, "Dynamic queue length thresholds for shared-memory packet
  * switches", 1998.
+ *
+ * All keys of a party have one share. For a key that has few entries itself,
+ * those of the others count half. So a stolen phone that floods can neither
+ * stop a colleague's emergency, nor its own removal.
  */
 #include "contract/replay_cache.h"
 
@@ -22,6 +26,10 @@
 #include "contract/state/changes.h"
 #include "contract/state/party.h"
 #include "contract/state/record.h"
+
+/* A key is modest with fewer entries. That is one a second, for as long as a
+ * transaction can be valid. */
+enum { MODEST_ENTRIES = 300 };
 
 static struct hash slot_chain(const struct state *state,
 	const struct hash *before, const struct executed_tx *executed)
@@ -128,8 +136,12 @@ bool state_share_is_used(
 		state->limits.replay_cache_max - state->replay_cache.count;
 
 	/* No share is used up before half of the cache is. */
-	return state->replay_cache.count + waiting >= free &&
-	       count_sent_by_party(state, wallet) + waiting >= free;
+	if (state->replay_cache.count + waiting < free)
+		return false;
+
+	uint32_t own = count_sent(state, wallet);
+	uint32_t all = count_sent_by_party(state, wallet);
+	return (own < MODEST_ENTRIES ? (own + all) / 2 : all) + waiting >= free;
 }
 
 struct replay_cache_use state_replay_cache_use(const struct state *state)

@@ -222,23 +222,32 @@ TEST(a_suspended_party_can_still_remove_a_stolen_device)
 	assert_int_equal(remove_device(ALICE, &phone(1)->key), 0);
 }
 
+/* Return how many transactions of a device the replay cache takes. */
+static int flood(int device)
+{
+	for (int count = 0;; count++) {
+		add_reservation(phone_tx(device), "south");
+		uint64_t code = submit();
+
+		if (code == REFUSAL_FULL)
+			return count;
+		assert_int_equal(code, 0);
+	}
+}
+
 /* Each device would otherwise get half of what the one before has left. */
-TEST(all_keys_of_a_party_have_one_share_of_the_replay_cache)
+TEST(a_party_has_one_share_of_the_replay_cache_but_a_modest_key_finds_room)
 {
 	struct state_limits limits = state_limits_small;
 
-	limits.replay_cache_max = 40;
+	limits.replay_cache_max = 3000;
 	ledger_restart(&limits);
 	assert_int_equal(add_device(ALICE, 1, DEVICE_BOOK), 0);
 	assert_int_equal(add_device(ALICE, 2, DEVICE_BOOK), 0);
-	for (int i = 0; i < 17; i++) {
-		add_reservation(phone_tx(1), "south");
-		assert_int_equal(submit(), 0);
-	}
-	assert_int_equal(remove_device(ALICE, &phone(1)->key), 0);
+	assert_int_equal(flood(1), 1498);
 
-	add_reservation(phone_tx(2), "south");
-	assert_int_equal(submit(), REFUSAL_FULL);
+	assert_int_equal(remove_device(ALICE, &phone(1)->key), 0);
+	assert_int_equal(flood(2), 300);
 	assert_int_equal(reserve(BOB, "east", "a", f->now, f->now + HOUR), 0);
 }
 
