@@ -9,15 +9,17 @@ import os
 import subprocess
 
 import pytest
+
 from cluster import Cluster, until
 from desk import Desk
 from desk_tab import Tab
 from pyclient import now_ms
+from signer import Signer
+
 from selenium import webdriver
 from selenium.webdriver.firefox.service import Service as GeckoService
 from selenium.webdriver.webkitgtk.options import Options as WebKitOptions
 from selenium.webdriver.webkitgtk.webdriver import WebDriver as WebKit
-from signer import Signer
 
 
 @contextlib.contextmanager
@@ -34,7 +36,8 @@ def firefox():
 def display():
     """Run an X server without a screen, and let child processes use it."""
     command = ["Xvfb", "-displayfd", "1", "-screen", "0", "1280x1024x24"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as server:
+    pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
+    with subprocess.Popen(command, text=True, **pipes) as server:
         try:
             os.environ["DISPLAY"] = ":" + server.stdout.readline().strip()
             yield

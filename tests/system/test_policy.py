@@ -279,7 +279,6 @@ def test_prices(cluster):
         cluster.new_wallet("bobby"),
     )
     assert "JPY due, 400 JPY open" in text(cluster, "bobby", *month), "bob"
-    an_old_key_takes_no_debts_along(cluster, noon, month)
     cells = {
         row["reservation"]: row
         for row in csv.DictReader(text(cluster, "alice", *month, "--csv").splitlines())
@@ -292,7 +291,14 @@ def test_prices(cluster):
     assert ",1,'-A1," in text(cluster, "alice", *month, "--csv"), "a formula"
 
 
-def an_old_key_takes_no_debts_along(cluster, noon, month):
+def test_an_old_key_takes_no_debts_along():
+    """Only protocol version 1 lets a replaced key return."""
+    with Cluster(nodes=1, protocol=1) as cluster:
+        noon = local("UTC", 12)
+        keys_return(cluster, noon, ("statement", "--month", noon.strftime("%Y-%m")))
+
+
+def keys_return(cluster, noon, month):
     """Another operator gets bob's first key, and then bob gets it back."""
 
     def owes(wallet, amount):
@@ -312,7 +318,9 @@ def an_old_key_takes_no_debts_along(cluster, noon, month):
 
     price = ("kansai", "set-price", "--port", "kansai", "--name", "base")
     cluster.wallet(*price, "--price", "7", "--currency", "JPY")
-    bobs = 400 + book("bobby", 2)
+    bobs = book("bob", 1)
+    replace("bob", cluster.new_wallet("bobby"))
+    bobs += book("bobby", 2)
     cluster.wallet(
         "authority", "register", "operator", "--name", "carol", "--party", cluster.public_key("bob")
     )

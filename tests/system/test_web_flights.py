@@ -194,6 +194,12 @@ def restart_and_age(cluster, web, _, bob):
     until(lambda: age() > 2000, 10, "one node alone confirms nothing")
 
 
+def test_swapped_keys():
+    """Only protocol version 1 gives a replaced key to another operator."""
+    with Cluster(nodes=3, protocol=1) as cluster:
+        swapped_keys(cluster, Web(cluster), Signer(cluster, "alice"), Signer(cluster, "bob"))
+
+
 def test_web_flights():
     with Cluster(nodes=3) as cluster:
         web = Web(cluster)
@@ -202,7 +208,6 @@ def test_web_flights():
             pages_and_news,
             clearances,
             shares,
-            swapped_keys,
             replaced_key,
             wrong_requests,
             restart_and_age,
