@@ -33,6 +33,12 @@ void server_refuse_because(struct server *server, const struct origin *origin,
 	server_refuse(server, origin, err);
 }
 
+void server_dismiss(struct server *server, const struct origin *origin,
+	enum err err, const char *text)
+{
+	server_refuse_because(server, origin, err, text);
+}
+
 void server_flush(struct server *server)
 {
 	(void)server;
@@ -57,7 +63,9 @@ enum err query_decode(struct query *query)
 /* Return the number of blocks that a client gets from this height on. */
 static size_t ask_blocks(struct node *node, uint64_t from, uint64_t blocks_max)
 {
+	static const struct genesis open = {.observers_anyone = true};
 	struct node_chain *chain = &node->chains[0];
+	node->genesis = &open;
 	chain->node = node;
 	chain->io = bench.io;
 	chain->next_due = chain->next_pause = 0;

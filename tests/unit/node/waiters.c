@@ -16,8 +16,8 @@ static struct {
 	size_t tx_statuses, busy;
 } calls;
 
-enum err io_submit(
-	struct io *io, const struct key *client, struct view tx, uint64_t token)
+enum err io_submit(struct io *io, const struct share *client, struct view tx,
+	uint64_t token)
 {
 	(void)io;
 	(void)client;
@@ -115,6 +115,7 @@ static void submit_as(struct node *node, uint64_t wait, uint8_t sender)
 {
 	struct query query = {
 		.sender.bytes = {sender},
+		.share = share_of_key(&(struct key){{sender}}),
 		.origin.route_size = 1,
 		.submit = {.tx = view_text("tx"), .wait = wait},
 	};
