@@ -87,7 +87,7 @@ static bool may_send_at(
 	struct record_key record;
 	uint32_t party;
 
-	if (!state_key(state, wallet, &party, &record))
+	if (!state_device(state, wallet, &party, &record))
 		return state_may_send(state, wallet);
 	return key_record_is_valid(&record, state_time(state)) &&
 	       key_record_is_valid(&record, at);

@@ -39,6 +39,15 @@ static time_ms time_of(const struct state *state, time_ms now)
 	return now > state_time(state) ? now : state_time(state);
 }
 
+/* The genesis makes each node a party. If the authority replaces that party's
+ * key, the node still has the old one, and its peers must hear it. */
+static bool is_node(const struct state *state, const struct key *key)
+{
+	struct record_node node;
+
+	return state_node(state, key, &node);
+}
+
 /* ---- one party ---- */
 
 static void want(struct wanted_keys *wanted, uint32_t party,
@@ -118,6 +127,8 @@ static int pass_key(struct parties *parties, struct bus *bus,
 	struct bus_key before;
 	int work = 1;
 
+	key->is_valid =
+		key->is_valid || is_node(parties->state, &key->share.key);
 	if (!take(old, &key->share.key, &before, &work)) {
 		enum err err = curve_from_key(key->curve, &key->share.key);
 
@@ -143,7 +154,8 @@ static void forget_key(
 {
 	const uint8_t *bytes = key->share.key.bytes;
 
-	bus_remove_key(bus, key);
+	if (!is_node(parties->state, &key->share.key))
+		bus_remove_key(bus, key);
 	parties->revoked += key->is_valid;
 	if (key_map_find(&parties->replaced, bytes) != NULL)
 		key_map_remove(&parties->replaced, bytes);
@@ -264,9 +276,10 @@ struct key_refusal parties_refusal(const struct parties *parties,
 	const struct state *state, const struct key *key, time_ms now)
 {
 	struct record_key record;
-	struct record_node node;
 	uint32_t party;
 
+	if (is_node(state, key))
+		return (struct key_refusal){0};
 	if (state_key(state, key, &party, &record)) {
 		if (key_record_is_valid(&record, time_of(state, now)))
 			return (struct key_refusal){0};
@@ -275,8 +288,6 @@ struct key_refusal parties_refusal(const struct parties *parties,
 								    : ENDED;
 		return refusal_of(parties, key, text, (time_ms)record.until);
 	}
-	if (state_node(state, key, &node))
-		return (struct key_refusal){0};
 
 	const time_ms *since = key_map_find(&parties->replaced, key->bytes);
 	return since != NULL ? refusal_of(parties, key, REPLACED, *since)

@@ -206,3 +206,24 @@ TEST(the_last_replaced_key_is_kept)
 	assert_int_equal(bus->keys.map.count, state_party_count(state) + 1);
 	assert_int_equal(parties.replaced.count, 1);
 }
+
+/* The genesis makes each node a party. Its peers would no longer hear it. */
+TEST(a_node_keeps_its_key_when_that_of_its_party_is_replaced)
+{
+	struct state *state = f->memory.state;
+	struct record_node node = {
+		.key = numbered_key(0), .name = view_text("new"), .role = 2};
+	struct key key = node.key;
+
+	enrol(0);
+	assert_int_equal(state_add_node(state, &node), ERR_OK);
+	add_all_keys();
+	for (int i = 1; i <= 2; i++) {
+		assert_int_equal(replace_key(&key, &phone(i)->key), 0);
+		key = phone(i)->key;
+		add_all_keys();
+		assert_true(is_valid(&node.key));
+		assert_null(parties_refusal(&parties, state, &node.key, f->now)
+				    .text);
+	}
+}
