@@ -28,10 +28,13 @@ static unsigned weight_of(size_t level)
 	return 1u << (IP_SUBNET - level);
 }
 
-static struct token_rate rate_of(size_t level)
+/* A party gets no more time than one of its keys. */
+static struct token_rate rate_of(const struct http_client *client, size_t level)
 {
+	bool is_narrow = level > IP_SITE && web_client_is_wallet(client);
+
 	return (struct token_rate){
-		.tokens = weight_of(level),
+		.tokens = is_narrow ? 1 : weight_of(level),
 		.period = WEB_SHARE,
 		.burst = BUCKET_US,
 		.wait_max = REFILL_US_MAX - BUCKET_US,
@@ -96,10 +99,16 @@ struct http_client web_client_of_wallet(
 struct http_client web_client_of_signer(struct web_rates *rates,
 	const struct state *state, const struct key *signer)
 {
+	struct http_client client = web_client_of_wallet(rates, signer);
 	struct record_party party;
 
-	return web_client_of_wallet(rates,
-		state_party(state, signer, &party) ? &party.key : signer);
+	if (state_party(state, signer, &party)) {
+		struct http_usage *own = client.levels[IP_SUBNET];
+
+		client = web_client_of_wallet(rates, &party.key);
+		client.levels[IP_SUBNET] = own;
+	}
+	return client;
 }
 
 bool web_client_is_wallet(const struct http_client *client)
@@ -112,7 +121,7 @@ bool web_client_is_wallet(const struct http_client *client)
 static bool is_throttled(const struct http_client *client, uint64_t now)
 {
 	for (size_t level = 0; level < IP_LEVELS; level++) {
-		struct token_rate rate = rate_of(level);
+		struct token_rate rate = rate_of(client, level);
 
 		if (token_bucket_is_throttled(
 			    &client->levels[level]->bucket, &rate, now))
@@ -125,7 +134,7 @@ static void charge_client(
 	const struct http_client *client, uint64_t cost_us, uint64_t now)
 {
 	for (size_t level = 0; level < IP_LEVELS; level++) {
-		struct token_rate rate = rate_of(level);
+		struct token_rate rate = rate_of(client, level);
 
 		token_bucket_charge(
 			&client->levels[level]->bucket, &rate, cost_us, now);

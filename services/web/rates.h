@@ -1,7 +1,7 @@
 /* web/rates.h -- the rate limits and concurrency limits of perch-web's clients.
  *
- * A client is an address with its networks (inet/ip.h), or an enrolled wallet:
- * a party's own key, which also stands for its devices.
+ * A client is an address with its networks (inet/ip.h), or an enrolled wallet
+ * with its party.
  * It pays for the time of the one thread and for its requests to the nodes.
  * These functions only count and decide: http/queue.h makes a request wait.
  * Times are microseconds of the monotonic clock, which the caller reads.
@@ -68,7 +68,8 @@ struct http_client web_client_of_address(
 	struct web_rates *rates, struct ip address, bool is_urgent);
 struct http_client web_client_of_wallet(
 	struct web_rates *rates, const struct key *key);
-/* All keys of a party are one client. A node's key is its own. */
+/* A key counts in its party, as an address does in its network. So a stolen
+ * device that floods keeps no colleague waiting. A node's key has no party. */
 struct http_client web_client_of_signer(struct web_rates *rates,
 	const struct state *state, const struct key *signer);
 bool web_client_is_wallet(const struct http_client *client);

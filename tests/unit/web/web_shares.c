@@ -108,13 +108,14 @@ TEST(one_ipv6_site_is_not_many_clients)
 	assert_true(may(at("2001:db8:2::1"), CONCURRENCY_QUESTION, NOW));
 }
 
-static const struct http_usage *share_of(enum who who)
+static struct http_client signer(enum who who)
 {
-	return web_client_of_signer(&rates, f->memory.state, &keys_of(who)->key)
-		.levels[0];
+	return web_client_of_signer(
+		&rates, f->memory.state, &keys_of(who)->key);
 }
 
-TEST(a_device_has_the_share_of_its_company)
+/* Open a ledger in which UNKNOWN_KEY is a device of ALICE. */
+static void open_with_device(void)
 {
 	const struct keypair *device = keys_of(UNKNOWN_KEY);
 	struct record_party alice;
@@ -130,9 +131,48 @@ TEST(a_device_has_the_share_of_its_company)
 		view_of(&consent, sizeof(consent))};
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_add_device, &op);
 	assert_int_equal(submit_op(), REFUSAL_GRANTED);
+}
 
-	assert_ptr_equal(share_of(UNKNOWN_KEY), share_of(ALICE));
-	assert_ptr_not_equal(share_of(UNKNOWN_KEY), share_of(BOB));
+TEST(a_device_has_the_share_of_its_company)
+{
+	open_with_device();
+	struct http_client device = signer(UNKNOWN_KEY);
+
+	/* The nodes are busy, which only a throttled wallet notices. */
+	struct http_client address = at("192.0.2.1");
+	web_rates_charge_nodes(&rates, &address, SECOND, NOW);
+	assert_true(may(signer(ALICE), CONCURRENCY_SUBMIT, NOW));
+
+	web_rates_charge_nodes(&rates, &device, WEB_BURST_US * 3 / 2, NOW);
+	assert_false(may(signer(ALICE), CONCURRENCY_SUBMIT, NOW));
+	assert_true(may(signer(BOB), CONCURRENCY_SUBMIT, NOW));
+	ledger_close();
+}
+
+TEST(a_device_that_floods_keeps_no_colleague_out)
+{
+	static struct http_ticket flood[QUEUE_MAX];
+	struct http_queue queue = {&web_http_rates, &rates};
+
+	open_with_device();
+	struct http_client thief = signer(UNKNOWN_KEY);
+	struct http_ticket emergency = {signer(ALICE), CONCURRENCY_SUBMIT};
+
+	assert_int_equal(take_all(thief, CONCURRENCY_SUBMIT), SUBMITS_MAX / 2);
+	assert_true(may(emergency.client, CONCURRENCY_SUBMIT, NOW));
+
+	web_rates_charge_nodes(&rates, &thief, SECOND, NOW);
+	for (size_t i = 0; i < QUEUE_MAX; i++) {
+		flood[i] = (struct http_ticket){thief, CONCURRENCY_SUBMIT};
+		http_queue_arrive(&queue, &flood[i]);
+		http_queue_add(&queue, &flood[i], NOW);
+	}
+	http_queue_arrive(&queue, &emergency);
+	http_queue_add(&queue, &emergency, NOW);
+	web_rates_release(&rates, &thief, CONCURRENCY_SUBMIT);
+
+	assert_ptr_equal(http_queue_surplus(&queue), &flood[QUEUE_MAX - 1]);
+	assert_ptr_equal(http_queue_next(&queue, NOW + SECOND), &emergency);
 	ledger_close();
 }
 
