@@ -73,6 +73,8 @@ void http_respond_stream(struct http_request *request, const char *type,
 	server->streams = stream;
 	server->stream_count++;
 	request->connection->is_stream = true;
+	if (source.is_optional)
+		request->connection->used_at = 0; /* the oldest goes first */
 
 	http_set_response(request, HTTP_OK,
 		MHD_create_response_from_callback(

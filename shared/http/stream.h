@@ -10,6 +10,7 @@ struct http_source {
 	int64_t (*read)(void *context, char *out, size_t size);
 	void (*free)(void *context);
 	void *context;
+	bool is_optional; /* evict this one before its client's others */
 };
 
 /* True if there is room for one more stream, if need be after the eviction of a

@@ -222,8 +222,11 @@ static void serve_stream(struct http_request *request)
 	};
 	web->flight_readers = reader;
 
+	/* Without this stream a page polls; without its other one, no clearance
+	 * is green. */
 	http_respond_stream(request, "text/event-stream",
-		(struct http_source){on_read, on_free, reader});
+		(struct http_source){
+			on_read, on_free, reader, .is_optional = true});
 }
 
 const struct web_route routes_flight_stream[] = {

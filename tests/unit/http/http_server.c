@@ -112,9 +112,12 @@ static void free_news(void *context)
 
 static void serve_stream(struct http_request *request)
 {
+	bool is_optional = http_parameter(request, "optional") != NULL;
+
 	if (http_stream_has_room(request))
 		http_respond_stream(request, "text/event-stream",
-			(struct http_source){read_news, free_news});
+			(struct http_source){
+				read_news, free_news, NULL, is_optional});
 	else
 		respond(request, HTTP_SERVICE_UNAVAILABLE, "full");
 }
@@ -702,6 +705,17 @@ TEST(no_client_keeps_all_streams)
 
 	http_server_close(&server);
 	assert_int_equal(freed_streams, STREAMS + 1);
+}
+
+TEST(an_optional_stream_is_evicted_first)
+{
+	for (size_t i = 1; i < STREAMS; i++)
+		assert_int_equal(status_of(send_as(ALICE, "GET /stream")), 200);
+
+	int newest = send_as(ALICE, "GET /stream?optional=1");
+	assert_int_equal(status_of(newest), 200);
+	assert_int_equal(status_of(send_as(BOB, "GET /stream")), 200);
+	assert_int_equal(next_byte(newest), -1);
 }
 
 /* ---- health, metrics and the end ---- */
