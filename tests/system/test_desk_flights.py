@@ -662,6 +662,7 @@ def slow_clocks_prolong_nothing(tab, cleared):
     tab.shows("over")
     assert not tab.run("return reasons.has('cleared')"), "after a reload"
     tab.do("haneda", "op_revoke", cleared["reservation"])
+    tab.run("database.close()")  # as a browser does while a page sleeps
     tab.clear(tab.ask(cleared["reservation"]))
     tab.shows("cleared")
     tab.close_notices()
@@ -703,12 +704,30 @@ def no_other_aircraft_is_started(tab):
     tab.row(slot, asked=0)
 
 
-def an_unusable_pad_is_named(tab):
-    """The page finds the port although the server's first answer lacks it."""
+def a_pilot_can_always_ask_to_land(tab):
+    """An earlier request has no outcome, the link seems lost, and the disk is full."""
     slot = tab.signers["alice"].reserve("kansai", "C", 2, 900, "JA12", 2).hex()
+    lost = {"nonce": 1, "state": "waiting", "sent": {"wall": now_ms() - 121000}}
+    tab.run(
+        "localStorage.requests = JSON.stringify("
+        "{...JSON.parse(localStorage.requests), ...arguments[0]})",
+        {slot: lost},
+    )
     tab.go("pilot?reservation=" + slot)
     tab.sees("#request .sentences", "JA12")
+    tab.run(
+        "Object.defineProperty(navigator, 'onLine', {value: false, configurable: true});"
+        "dispatchEvent(new Event('offline'))"
+    )
+    tab.sees("#link", "No connection")
+    tab.fault(full=True)
     tab.ask(slot)
+    tab.fault()
+    tab.run("delete navigator.onLine; dispatchEvent(new Event('online'))")
+
+
+def an_unusable_pad_is_named(tab):
+    """The page finds the port although the server's first answer lacks it."""
     code = tab.signers["kansai"].do("op_report_unusable", port="kansai", pad="C", reason="ice")[0]
     assert code == "granted"
     tab.shows("unusable", "kansai, pad C cannot be used now: ice")
@@ -724,7 +743,6 @@ def a_go_around_ends_the_clearance_at_once(tab):
         "document.execCommand('insertText', false, '9');"
         "return document.querySelector('#request .sentences').textContent"
     ), "no key is left unsigned"
-    tab.run("database.close()")  # as a browser does while a page sleeps
     tab.clear(tab.ask(slot))
     tab.shows("cleared", "Cleared to landJA09")
 
@@ -809,6 +827,7 @@ def test_desk_flights():
         slow_clocks_prolong_nothing(tab, cleared)
         an_emergency_needs_no_right_clock(tab, first, landing)
         no_other_aircraft_is_started(tab)
+        a_pilot_can_always_ask_to_land(tab)
         an_unusable_pad_is_named(tab)
         slot = a_go_around_ends_the_clearance_at_once(tab)
         an_emergency_is_valid_after_a_sleep(cluster, tab, slot)

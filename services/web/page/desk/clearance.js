@@ -25,7 +25,7 @@ import {
   possibleStarts,
   signedTakeOffs,
 } from "./start.js";
-import {hex, unhex} from "./wire.js";
+import {hex, unhex, VALID_MS} from "./wire.js";
 /** @import {Port} from "#openapi" */
 /** @import {Clearance} from "../common/verifier.js" */
 /** @import {Heard, Moment} from "./answers.js" */
@@ -141,6 +141,13 @@ export function withdrawRequest(desk, id) {
 
 /** @param {ClearanceRequest} request */
 const hasFailed = ({state}) => state === "refused" || state === "lapsed";
+
+/**
+ * True if a request has expired without an outcome. None may ever come: a full
+ * disk has lost its entry, or the tab has another key now.
+ * @param {ClearanceRequest} request
+ */
+const isLost = ({state, sent}) => state !== "granted" && since(sent) > VALID_MS;
 
 /**
  * True if a row says that a request is neither open nor has a clearance in
@@ -616,7 +623,8 @@ export function followClearance(desk, id, changed) {
       (!request ||
         request.isOver ||
         request.nonce < row.nonce ||
-        hasFailed(request))
+        hasFailed(request) ||
+        isLost(request))
     );
   }
 

@@ -548,6 +548,7 @@ export function createPilot(root, desk) {
         outlastsDevice(row) ||
         (isTakeOff && (verdict.reason === "clock" || visit.aborts.length > 0)),
       note: canTakeOff(row) ? null : "landing",
+      isUrgent: !isTakeOff,
       ...(isTakeOff && {now: followed.earlierNow, validMs: TAKE_OFF_VALID_MS}),
     });
   }

@@ -27,7 +27,7 @@ import {openOperation, states} from "./wire.js";
  * @property {string | null} [note]
  * @property {() => number} [now]
  * @property {number} [validMs]
- * @property {boolean} [isUrgent]
+ * @property {boolean} [isUrgent] it is tried also while the connection seems lost
  * @property {() => Promise<boolean>} [mayProceed] is asked after the click; false
  *   signs nothing
  * @property {() => void} [onSign]
@@ -401,7 +401,7 @@ export function createSigner(desk, redraw) {
     const isPossible =
       !signed &&
       !options.isStale &&
-      (desk.isOnline || options.danger) &&
+      (desk.isOnline || options.danger || options.isUrgent) &&
       opened.length > 0 &&
       opened.every(({name}) => describers.has(name));
 

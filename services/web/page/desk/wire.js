@@ -38,7 +38,7 @@ const codec = createCodec(rules);
 
 // A block can take a transaction for 5 minutes at most. This leaves room for a
 // clock that is slow or fast.
-const VALID_MS = 120000;
+export const VALID_MS = 120000;
 
 /**
  * @param {Uint8Array} bytes
