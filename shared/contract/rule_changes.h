@@ -50,7 +50,9 @@ enum { PROTOCOL_NEWEST = 2 };
 		"a request to take off is refused if its landing was taken "   \
 		"away")                                                        \
 	X(KEYS_RETIRE, 2, "a replaced key can never be used again")            \
-	X(UNIQUE_NAMES, 2, "a new party needs a name that no other one has")
+	X(UNIQUE_NAMES, 2, "a new party needs a name that no other one has")   \
+	X(NONCE_LIMIT, 2,                                                      \
+		"no request or abort can use up a reservation's nonces")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

@@ -79,7 +79,8 @@ static enum refusal apply_request_clearance(
 		return REFUSAL_SUSPENDED;
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
-	if (op.nonce <= self->nonce)
+	if (op.nonce <= self->nonce ||
+		op.nonce != naive_limit_nonce(naive, self, op.nonce))
 		return REFUSAL_NONCE;
 	if (self->aircraft[0] != '\0') {
 		if (op.aircraft.size > 0 && !has_aircraft(self, op.aircraft))

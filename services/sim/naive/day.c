@@ -307,7 +307,7 @@ static enum refusal apply_abort_take_off(
 	if (self->state == RESERVATION_CLEARED)
 		self->state = RESERVATION_CONFIRMED;
 	if (op.nonce > self->nonce)
-		self->nonce = op.nonce;
+		self->nonce = naive_limit_nonce(naive, self, op.nonce);
 	self->asked = 0;
 	self->version++;
 

@@ -218,3 +218,13 @@ void naive_set(struct naive_entry *entry, enum reservation_state state)
 	entry->until = 0;
 	entry->version++;
 }
+
+uint64_t naive_limit_nonce(const struct naive *naive,
+	const struct naive_entry *entry, uint64_t nonce)
+{
+	uint64_t limit = (uint64_t)naive->now + UINT64_C(86400000000);
+
+	if (naive->protocol.version < 2 || nonce <= limit)
+		return nonce;
+	return entry->nonce >= limit ? entry->nonce + 1 : limit;
+}

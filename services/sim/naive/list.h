@@ -49,4 +49,8 @@ bool naive_may_last(
 bool naive_is_doubtful(struct naive *naive, const struct naive_entry *entry);
 void naive_set(struct naive_entry *entry, enum reservation_state state);
 
+/* Return a higher nonce than the entry's, or its limit. */
+uint64_t naive_limit_nonce(const struct naive *naive,
+	const struct naive_entry *entry, uint64_t nonce);
+
 #endif

@@ -384,3 +384,16 @@ struct booking_request flight_weather(const struct state *state, uint32_t index,
 	request.needed = FIELDS_WEATHER;
 	return request;
 }
+
+uint64_t flight_nonce_max(
+	const struct state *state, const struct reservation *self)
+{
+	/* Clients use their clock, which may be very wrong. */
+	static const uint64_t ahead_ms = UINT64_C(1000) * WINDOW_MS_MAX;
+
+	if (!rule_active(state, RULE_NONCE_LIMIT))
+		return UINT64_MAX;
+
+	uint64_t by_time = (uint64_t)state->time + ahead_ms;
+	return self->nonce < by_time ? by_time : self->nonce + 1;
+}

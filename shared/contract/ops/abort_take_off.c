@@ -7,6 +7,7 @@
  * Needs: a take-off that has not been reported as `departed` (`airborne`,
  * `state`).
  */
+#include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
 #include "contract/prices/terms.h"
@@ -86,7 +87,8 @@ enum refusal op_abort_take_off_apply(
 		self->state == RESERVATION_WAITLISTED)
 		return REFUSAL_STATE;
 
-	stop(context, index, op->nonce);
+	uint64_t nonce_max = flight_nonce_max(state, self);
+	stop(context, index, op->nonce < nonce_max ? op->nonce : nonce_max);
 	context->reservation = self->id;
 	context->has_reservation = true;
 

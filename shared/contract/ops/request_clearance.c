@@ -5,9 +5,9 @@
  * So a clearance never answers a request from before the aircraft's last
  * movement.
  *
- * Needs: `confirmed` (`state`); a higher nonce (`nonce`); its aircraft
- * (`aircraft`); an operator that is not suspended, or an aircraft in the air
- * (`suspended`); for a take-off, no landing that was taken away
+ * Needs: `confirmed` (`state`); a higher nonce, within its limit (`nonce`); its
+ * aircraft (`aircraft`); an operator that is not suspended, or an aircraft in
+ * the air (`suspended`); for a take-off, no landing that was taken away
  * (`landing_lost`).
  */
 #include "contract/booking/early.h"
@@ -128,7 +128,8 @@ enum refusal op_request_clearance_apply(
 		return REFUSAL_SUSPENDED;
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
-	if (op->nonce <= self->nonce)
+	if (op->nonce <= self->nonce ||
+		op->nonce > flight_nonce_max(state, self))
 		return REFUSAL_NONCE;
 	RETURN_IF_REFUSED(check_aircraft(state, index, self, op->aircraft));
 

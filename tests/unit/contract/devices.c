@@ -284,3 +284,37 @@ TEST(a_reverted_block_leaves_no_device)
 	assert_true(may_send(1) && !may_send(2));
 	assert_snapshot_loads();
 }
+
+static uint64_t request_by(int number, const struct id *id, uint64_t nonce)
+{
+	struct op_request_clearance op = {*id, nonce, view_text("X1")};
+
+	ADD_OP(phone_tx(number), op_request_clearance, &op);
+	return submit_op();
+}
+
+/* Phone 1 is stolen. Its colleague always has the next nonce. */
+TEST(no_device_uses_up_the_nonces_of_a_flight)
+{
+	const uint64_t last = (UINT64_C(1) << 53) - 1;
+	const uint64_t limit = (uint64_t)(f->now + 1000 * 24 * HOUR);
+	struct flight_plan flight = plan_flight(HOUR);
+
+	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
+	assert_int_equal(add_device(ALICE, 2, DEVICE_FLY), 0);
+
+	assert_int_equal(request_by(1, &flight.arrival, last), REFUSAL_NONCE);
+	assert_int_equal(
+		request_by(1, &flight.arrival, limit + 1), REFUSAL_NONCE);
+	assert_int_equal(request_by(1, &flight.arrival, limit), 0);
+	assert_int_equal(
+		request_by(1, &flight.arrival, limit + 2), REFUSAL_NONCE);
+	assert_int_equal(request_by(2, &flight.arrival, limit + 1), 0);
+
+	struct op_abort_take_off stop = {flight.departure, last};
+	ADD_OP(phone_tx(1), op_abort_take_off, &stop);
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(
+		request_by(2, &flight.departure, limit), REFUSAL_NONCE);
+	assert_int_equal(request_by(2, &flight.departure, limit + 1), 0);
+}

@@ -22,9 +22,11 @@ static void assert_limits(const struct state *state, struct record_limits want)
 static uint64_t register_numbered(uint8_t number, enum party_role role)
 {
 	struct keypair pair;
+	char name[8];
 
 	keypair_from_seed(&pair, (uint8_t[32]){99, number});
-	return register_party(AUTHORITY, &pair.key, "new", role);
+	snprintf(name, sizeof(name), "new%u", number);
+	return register_party(AUTHORITY, &pair.key, name, role);
 }
 
 /* Reserve seconds on one pad until the ledger is full. Return how many. */
