@@ -108,6 +108,7 @@ static void setup(void)
 	memset(&scene, 0, sizeof(scene));
 	scene.genesis = genesis_new();
 	scene.genesis->network = net.chain.network;
+	scene.genesis->observers_anyone = true; /* the client is no party */
 	chain_fixture_open(&scene.maker, scene.genesis, &state_limits_default);
 	directory_make(scene.directory);
 	evaluator->genesis = scene.genesis;
