@@ -8,6 +8,7 @@ Another test has two authorities.
 
 import itertools
 import os
+import signal
 import sys
 
 import pytest
@@ -19,6 +20,7 @@ from joiner import Joiner
 from networks import change_genesis
 
 MINUTES = itertools.count(200, 30)
+SKEW_MS = 10000  # the nodes' default
 
 
 def reserves(cluster, name, minutes):
@@ -212,6 +214,56 @@ def test_a_key_ends_on_its_open_connections(closed, context):
     pyclient.expect_refused(
         "role", lambda: link.ask("certified_query", chain=0, height=height + 1), "was removed"
     )
+
+
+def test_a_node_refuses_no_transaction_that_a_block_may_have(closed, context):
+    node = closed.json["nodes"][0]
+    others = [closed.pid(other["name"]) for other in closed.json["nodes"][1:]]
+
+    def connect(name):
+        identity = pyclient.identity_of(closed, name)
+        return pyclient.Link(context, identity, node["request"], bytes.fromhex(node["key"]))
+
+    def code_of(link, tx):
+        with pytest.raises(pyclient.Refused) as refused:
+            link.ask("submit", chain=0, tx=tx, wait=2)
+        return refused.value.code
+
+    def renewal(link):
+        return link.identity.tx([("op_renew_calendar", {"zero": 0})])[2]
+
+    alice = connect("alice")
+    for name in ("gone", "brief"):
+        closed.add_device("alice", name, "manage")
+    gone, brief = connect("gone"), connect("brief")
+
+    # The answer was lost, and the device is removed before it asks again.
+    tx = renewal(gone)
+    assert gone.ask("submit", chain=0, tx=tx, wait=2)[1]["status"] == 3
+    closed.wait_final(closed.wallet("alice", "remove-device", gone.identity.key.hex())["height"])
+    assert code_of(gone, tx) == "behind"
+
+    def gets_an_end():
+        """A slow machine may take so long that the end is `past`."""
+        end = pyclient.now_ms() + 1000
+        op = {"device": brief.identity.key, "role": 1, "until": end, "label": "", "consent": b""}
+        answer = alice.ask(
+            "submit", chain=0, tx=alice.identity.tx([("op_add_device", op)])[2], wait=2
+        )
+        return pyclient.unpack("receipt", answer[1]["receipt"])["code"] == 0 and end
+
+    # The node is cut off when the device ends. An election may have made a block before.
+    end, tx = until(gets_an_end, 20, "the device gets an end"), renewal(brief)
+    try:
+        for pid in others:
+            os.kill(pid, signal.SIGSTOP)
+        until(lambda: pyclient.now_ms() > end + SKEW_MS, 20, "all clocks have reached the end")
+        codes = {code_of(alice, tx), code_of(brief, tx)}
+        assert codes == {"behind"} or alice.ask("head_query", chain=0, fresh=0)[1]["time"] >= end
+    finally:
+        for pid in others:
+            os.kill(pid, signal.SIGCONT)
+    until(lambda: code_of(alice, tx) == "role", 30, "a majority confirms the end")
 
 
 def test_two_authorities():

@@ -42,6 +42,23 @@ static bool asks_for_outcome(const struct query *query, uint64_t height)
 	return false;
 }
 
+/* True if a client submits its own transaction again, and a block has it, or
+ * may have it: only this node's clock says that the key has ended at `end`. */
+static bool may_have_effect(
+	struct node_chain *chain, const struct query *query, time_ms end)
+{
+	struct replica_tx_status tx_status;
+	struct tx_view tx;
+
+	if (query->type != MESSAGE_SUBMIT || end == 0 ||
+		tx_open(&tx, query->submit.tx) != ERR_OK)
+		return false;
+	return state_time(io_ledger(chain->io)) < end ||
+	       (find_tx_status(
+			chain, &query->sender, &tx.body.id, &tx_status) &&
+		       tx_status.status >= TX_ORDERED);
+}
+
 /* Refuse a query whose sender may not read the ledger. Return true if so. */
 static bool refuse_sender(struct node *node, const struct query *query)
 {
@@ -58,9 +75,12 @@ static bool refuse_sender(struct node *node, const struct query *query)
 		return false;
 
 	/* With `role`, a service would blame the transaction's wallet. It has
-	 * to send the transaction again, over a connection with another key. */
+	 * to send the transaction again, over a connection with another key.
+	 * And a wallet would report that its transaction has no effect. */
+	bool is_open = is_relayed(query) ||
+		       may_have_effect(&node->chains[0], query, refusal.since);
 	server_dismiss(&node->server, &query->origin,
-		is_relayed(query) ? ERR_BEHIND : ERR_ROLE, refusal.text);
+		is_open ? ERR_BEHIND : ERR_ROLE, refusal.text);
 	return true;
 }
 

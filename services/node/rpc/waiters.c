@@ -289,6 +289,30 @@ static void refuse_tx(struct node_chain *chain, const struct origin *origin,
 		server_refuse(&chain->node->server, origin, err);
 }
 
+/* Refuse a transaction whose wallet cannot send. If only this node's clock says
+ * that its device has ended, a block that this node lacks may have it. So wait
+ * for the clocks of the others, and then for a majority (finish_read). */
+static void refuse_wallet(struct node_chain *chain, const struct origin *origin,
+	const struct tx_view *tx)
+{
+	const struct state *state = io_ledger(chain->io);
+	time_ms end = refusal_of(chain, &tx->body.wallet).since;
+	struct query query = {
+		.origin = *origin,
+		.share = state_share(state, &tx->body.wallet),
+		.type = MESSAGE_SUBMIT,
+		.tx = {.wallet = tx->body.wallet, .id = tx->body.id},
+	};
+	enum err err = ERR_ROLE;
+
+	if (state_time(state) < end)
+		err = clock_wall() < end + chain->io->config.skew_ms
+			      ? ERR_BEHIND
+			      : wait_for_majority(chain, &query);
+	if (err != ERR_OK)
+		refuse_tx(chain, origin, err, tx);
+}
+
 /* True if a block that this node lacks may have the transaction. */
 static bool may_be_older(
 	const struct node_chain *chain, const struct tx_view *tx)
@@ -327,7 +351,10 @@ void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
 	if (result != ERR_OK && result != ERR_EXISTS) {
 		struct origin origin = waiter->origin;
 		free_slot(node->waiters, waiter);
-		refuse_tx(chain, &origin, result, tx);
+		if (result == ERR_ROLE)
+			refuse_wallet(chain, &origin, tx);
+		else
+			refuse_tx(chain, &origin, result, tx);
 		return;
 	}
 
@@ -406,14 +433,12 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 
 /* Refuse a submission whose wallet can send no more, unless a block may still
  * have its transaction. That is certain when a final block has reached the
- * key's end. An idle ledger makes none, so a node that is not behind its leader
- * waits only for the clocks of the others. */
+ * key's end. An idle ledger makes none: then the client asks again. */
 static void refuse_invalid(struct node_chain *chain, struct waiter *waiter)
 {
 	struct key_refusal refusal = refusal_of(chain, &waiter->key.wallet);
 	const struct replica *replica = chain->io->replica;
 	struct replica_tx_status tx_status;
-	struct engine_status status;
 	struct replica_head final;
 
 	if (refusal.since == 0 || find_tx_status(chain, &waiter->key.wallet,
@@ -421,11 +446,7 @@ static void refuse_invalid(struct node_chain *chain, struct waiter *waiter)
 		return;
 
 	replica_final_head(replica, &final);
-	replica_status(replica, &status);
-	bool is_idle = status.has_leader && status.tip == final.tip.height;
-	if (final.tip.time < refusal.since &&
-		!(is_idle && clock_wall() >=
-				     refusal.since + chain->io->config.skew_ms))
+	if (final.tip.time < refusal.since)
 		return;
 
 	struct origin origin = waiter->origin;

@@ -86,6 +86,26 @@ void ask_majority(struct node_chain *chain)
 	io_confirm_current(chain->io, chain->read_task);
 }
 
+/* Refuse a submission of a device that has ended, which waiters.c has put into
+ * `query->tx`. If the blocks that have come meanwhile have the transaction, or
+ * a later end, let the client send it again. */
+static void refuse_ended(struct node_chain *chain, const struct query *query)
+{
+	struct node *node = chain->node;
+	const struct tx_query *tx = &query->tx;
+	struct key_refusal refusal = parties_refusal(&node->parties,
+		io_ledger(chain->io), &tx->wallet, clock_wall());
+	struct replica_tx_status tx_status;
+
+	if (refusal.text == NULL ||
+		(find_tx_status(chain, &tx->wallet, &tx->id, &tx_status) &&
+			tx_status.status >= TX_ORDERED))
+		server_refuse(&node->server, &query->origin, ERR_BEHIND);
+	else
+		server_refuse_because(
+			&node->server, &query->origin, ERR_ROLE, refusal.text);
+}
+
 /* Without a majority, refuse also the queries that wait for the next question:
  * it would take seconds to fail, too. */
 void finish_read(struct node_chain *chain, uint64_t task, bool ok)
@@ -103,6 +123,8 @@ void finish_read(struct node_chain *chain, uint64_t task, bool ok)
 				&node->server, &query->origin, ERR_BEHIND);
 		else if (query->type == MESSAGE_HEAD_QUERY)
 			answer_head(chain, &query->origin);
+		else if (query->type == MESSAGE_SUBMIT)
+			refuse_ended(chain, query);
 		else
 			answer_tx_status(chain, &query->origin,
 				&query->tx.wallet, &query->tx.id);
