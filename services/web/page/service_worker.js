@@ -87,11 +87,14 @@ async function takeOver(reply) {
   if (tabs.length <= 1) await worker.skipWaiting();
 }
 
-// A browser keeps a worker whose script is gone. It would hide release 1.0, or
-// another program at this address, for ever.
+// A browser keeps a worker whose script is gone. It would hide release 1.0 for
+// ever. Only perch-web's own answer counts: some proxies say 404 while it is down.
 async function retireIfGone() {
   const {status} = await fetch(location.href, {method: "HEAD"});
-  if (status === NOT_FOUND) await worker.registration.unregister();
+  if (status !== NOT_FOUND) return;
+  const {error, text} = await (await fetch(location.href)).json();
+  if (error === "not_found" && text?.includes("/openapi.yaml"))
+    await worker.registration.unregister();
 }
 
 worker.oninstall = (event) => event.waitUntil(install());
