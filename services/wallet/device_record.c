@@ -43,3 +43,14 @@ void device_print(const struct wallet *wallet, const char *prefix,
 				   : wallet_format_time(when, device->until),
 		label[0] == '\0' ? "" : "  ", label);
 }
+
+void device_print_fingerprint(
+	const struct wallet *wallet, const struct perch_key *key)
+{
+	char hex[2 * sizeof(*key) + 1];
+
+	perch_hex(hex, key, sizeof(*key));
+	fprintf(stderr, "%s %.4s %.4s %.4s %.4s\n",
+		wallet_localize(wallet, "Fingerprint"), hex, hex + 4, hex + 8,
+		hex + 12);
+}

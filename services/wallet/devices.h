@@ -40,5 +40,8 @@ const struct perch_party_key *devices_with_key(
 /* Print a device's key, role, end and label on one line. */
 void device_print(const struct wallet *wallet, const char *prefix,
 	const struct perch_party_key *device);
+/* Print the start of a key as the desk shows it, to standard error. */
+void device_print_fingerprint(
+	const struct wallet *wallet, const struct perch_key *key);
 
 #endif

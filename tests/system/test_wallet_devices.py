@@ -37,6 +37,8 @@ def test_a_device_joins_changes_and_leaves(cluster):
     )
     assert code == 0 and "whole network" in err
     request = request.strip()
+    fingerprint = f"Fingerprint {key[:4]} {key[4:8]} {key[8:12]} {key[12:16]}\n"
+    assert fingerprint in err
 
     assert "needs a role" in says(cluster, "alice", "add-device", request, code=2)
     assert "copy all" in says(cluster, "alice", "add-device", request[:150], code=2)
@@ -45,13 +47,21 @@ def test_a_device_joins_changes_and_leaves(cluster):
         cluster, "alice", "add-device", request, "--role", "control", code=1
     )
     link = "https://perch.example/desk/#join=" + request
-    cluster.wallet("alice", "add-device", link, "--role", "fly", "--until", end)
+    assert fingerprint in says(
+        cluster, "alice", "add-device", link, "--role", "fly", "--until", end
+    )
     assert devices(cluster, "alice")[label] == ("fly", end_ms)
 
-    # A change keeps what it does not name, also if it repeats the request.
+    # No request changes a device: anybody can forge or repeat one.
+    for text in request, f"{key}.{'0' * 128}.new":
+        for more in [], ["--until", "never", "--label", "new"]:
+            words = ("add-device", text, "--role", "book", *more)
+            assert "has joined already" in says(cluster, "alice", *words, code=2)
+
+    # A change keeps what it does not name.
     assert f"replaced: {key}  fly" in says(cluster, "alice", "add-device", label, "--role", "book")
     cluster.wallet("alice", "add-device", key, "--label", "aoi")
-    cluster.wallet("alice", "add-device", request, "--role", "manage")
+    cluster.wallet("alice", "add-device", key, "--role", "manage")
     assert devices(cluster, "alice")["aoi"] == ("manage", end_ms)
     cluster.wallet("alice", "add-device", "aoi", "--until", "never")
     assert devices(cluster, "alice")["aoi"] == ("manage", 0)
@@ -60,7 +70,8 @@ def test_a_device_joins_changes_and_leaves(cluster):
     cluster.wallet("alice", "add-device", twin, "--label", "aoi")
     assert "several devices" in says(cluster, "alice", "remove-device", "aoi", code=2)
     cluster.wallet("alice", "remove-device", twin)
-    assert key in says(cluster, "alice", "remove-device", "aoi")
+    removal = says(cluster, "alice", "remove-device", "aoi")
+    assert key in removal and "renew-calendar" in removal and "abort" in removal
     assert f"{key}  removed" in says(cluster, "alice", "devices")
     assert "make a new key" in says(
         cluster, "alice", "add-device", request, "--role", "fly", code=1

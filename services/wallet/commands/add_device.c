@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+enum { EVALUATOR_MS = 3000 };
+
 static const struct setting own[] = {
 	{"role", "ROLE",
 		"manage, book or fly; at a port, manage or control; needed for "
@@ -47,23 +49,60 @@ static int64_t read_until(const struct wallet *wallet)
 		       : wallet_time(wallet, "until");
 }
 
-/* Copy the present values of the device that `word` names. A request may be of
- * a new device: `device` then stays as it is. Return an exit code. */
-static int read_present(struct wallet *wallet, struct perch_party_key *device,
-	const char *word, bool is_request)
+/* Copy the present values of the device that `word` names. Return an exit code.
+ */
+static int read_present(
+	struct wallet *wallet, struct perch_party_key *device, const char *word)
 {
 	const struct perch_party_info *party;
 	int code = devices_read(wallet, NULL, &party);
 
-	if (code != EXIT_GRANTED)
-		return code;
+	if (code == EXIT_GRANTED)
+		*device = *devices_find(wallet, party, word);
+	return code;
+}
 
+/* Return the evaluator's record of this wallet's party, or NULL. A company can
+ * add a device while no evaluator answers. */
+static const struct perch_party_info *try_party(struct wallet *wallet)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	if (!wallet->has_evaluator)
+		return NULL;
+
+	perch_set_timeout(wallet->client, EVALUATOR_MS);
+	(void)wallet_check_evaluator(wallet);
+	bool is_known =
+		perch_ask_party(wallet->client, NULL, &request) == PERCH_OK &&
+		wallet_wait(wallet, request, &event) &&
+		event.type == PERCH_EVENT_PARTY && event.party->has_party;
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	return is_known ? event.party : NULL;
+}
+
+/* Exit if a request is of a present device. The ledger would change that device
+ * without a look at the consent, and anybody can write such a request. */
+static void check_request(struct wallet *wallet, const struct perch_key *key)
+{
+	const struct perch_party_info *party = try_party(wallet);
 	const struct perch_party_key *found =
-		is_request ? devices_with_key(party, &device->key)
-			   : devices_find(wallet, party, word);
+		party == NULL ? NULL : devices_with_key(party, key);
+
 	if (found != NULL && device_is_present(found))
-		*device = *found;
-	return EXIT_GRANTED;
+		wallet_refuse(wallet, "REQUEST",
+			"this device has joined already; to change it, give "
+			"its key or label");
+	if (wallet->json)
+		return;
+
+	device_print_fingerprint(wallet, key);
+	if (party == NULL)
+		fprintf(stderr, "%s: %s\n", wallet->program,
+			wallet_localize(wallet,
+				"no evaluator has listed the devices; if this "
+				"one has joined already, it is changed"));
 }
 
 /* Replace the values that the user has named. Exit if the result is no device.
@@ -134,9 +173,12 @@ static int run_command(struct wallet *wallet)
 	wallet_open(wallet,
 		NEED_NODES | NEED_KEY |
 			(is_request || is_complete ? 0u : NEED_EVALUATOR));
-	int code = is_complete || !wallet->has_evaluator
+	if (is_request)
+		check_request(wallet, &device.key);
+
+	int code = is_request || is_complete
 			   ? EXIT_GRANTED
-			   : read_present(wallet, &device, word, is_request);
+			   : read_present(wallet, &device, word);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 	apply_options(wallet, &device);
@@ -158,6 +200,8 @@ const struct command command_add_device = {
 	.summary = "let a device sign for your company, or change one",
 	.doc = "Let a device sign for your company. REQUEST is its join "
 	       "request, as text or link, from `request-device` or the desk. "
+	       "Its first 16 digits are the fingerprint: compare them with "
+	       "those that the device shows. "
 	       "To change a device, give its key or label instead. The values "
 	       "that you do not name then stay as the evaluator reports them; "
 	       "with its key, --role, --until and --label, no evaluator is "

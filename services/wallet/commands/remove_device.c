@@ -38,7 +38,10 @@ const struct command command_remove_device = {
 	.words = "DEVICE",
 	.examples = "  perch-wallet remove-device \"Aiko's phone\" --config "
 		    "alice.conf",
-	.granted = N_("the device is removed"),
+	.granted = N_("the device is removed. If it was an operator's, its "
+		      "open requests to take off stay until `perch-wallet "
+		      "abort`, and it may know the calendar's address until "
+		      "`perch-wallet renew-calendar`"),
 	.in_version_1 = DEVICES_IN_VERSION_1,
 	.write_tx = write_tx,
 };

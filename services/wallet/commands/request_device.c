@@ -76,6 +76,7 @@ static int run_command(struct wallet *wallet)
 			"`perch-wallet add-device`. It has no secret. The "
 			"whole "
 			"network can read the label."));
+	device_print_fingerprint(wallet, &request.device);
 	puts(text);
 	return EXIT_GRANTED;
 }

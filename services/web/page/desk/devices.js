@@ -210,7 +210,7 @@ export function createDevices(root, desk) {
   /** @type {Task | null} */
   let task = null;
   /** @type {(() => string) | null} */
-  let complaint = null; // why a request has no form
+  let warning = null; // why a request has no form, or what a removal leaves
   let isShown = false;
 
   /** @param {string} key */
@@ -220,7 +220,7 @@ export function createDevices(root, desk) {
   function open(next) {
     if (signer.isBusy()) return;
     task = next && {...next, opened: recordText(next.key)};
-    complaint = null;
+    warning = null;
     trial.stop();
     draw();
     root.querySelector("h2")?.focus();
@@ -237,7 +237,7 @@ export function createDevices(root, desk) {
       open({...request, kind: "add", role: CHOICES[party.role][0], until: 0});
       return;
     }
-    complaint = () =>
+    warning = () =>
       known
         ? say("{0} has joined already.", nameOf(known))
         : say(
@@ -257,7 +257,17 @@ export function createDevices(root, desk) {
       return;
     }
     desk.notify(sayWord(DONE, task.kind, nameOf(task)));
+    const leavesTraces = task.kind === "remove" && party.role === "operator";
     open(null);
+    if (leavesTraces) {
+      warning = () =>
+        say(
+          "The removed device's open requests to take off stay until you abort " +
+            "them. It may also still know the address of your calendar. Under " +
+            "“My flights”, look at the flights, and press “Change the address”.",
+        );
+      draw();
+    }
     desk.renewParty().catch(() => {}); // followParty() tries again
   }
 
@@ -467,7 +477,7 @@ export function createDevices(root, desk) {
     if (!isShown) return;
     fill(
       root,
-      complaint && el("p", {class: "message warn", role: "alert"}, complaint()),
+      warning && el("p", {class: "message warn", role: "alert"}, warning()),
       task
         ? el("section", {key: "form"}, taskShape())
         : [listShape(), invitationShape(), profile.shape()],
@@ -489,7 +499,7 @@ export function createDevices(root, desk) {
     },
     hide() {
       isShown = false;
-      complaint = null;
+      warning = null;
       trial.stop();
       profile.stop();
     },
