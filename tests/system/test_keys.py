@@ -235,12 +235,14 @@ def test_a_node_refuses_no_transaction_that_a_block_may_have(closed, context):
     alice = connect("alice")
     for name in ("gone", "brief"):
         closed.add_device("alice", name, "manage")
+    alice.ask("head_query", chain=0, fresh=1)  # now this node has the devices, too
     gone, brief = connect("gone"), connect("brief")
 
     # The answer was lost, and the device is removed before it asks again.
     tx = renewal(gone)
     assert gone.ask("submit", chain=0, tx=tx, wait=2)[1]["status"] == 3
-    closed.wait_final(closed.wallet("alice", "remove-device", gone.identity.key.hex())["height"])
+    removal = alice.identity.tx([("op_remove_device", {"device": gone.identity.key})])[2]
+    assert alice.ask("submit", chain=0, tx=removal, wait=2)[1]["status"] == 3
     assert code_of(gone, tx) == "behind"
 
     def gets_an_end():
