@@ -61,6 +61,13 @@ void answer_tx_status(struct node_chain *chain, const struct origin *origin,
 	calls.tx_statuses++;
 }
 
+enum err wait_for_majority(struct node_chain *chain, const struct query *query)
+{
+	(void)chain;
+	(void)query;
+	return ERR_BUSY;
+}
+
 void server_refuse(
 	struct server *server, const struct origin *origin, enum err err)
 {
