@@ -175,7 +175,8 @@ static const char file_settings[] =
 	"mqtt-password "
 	"mqtt-telemetry mqtt-user no-outside-ports node other owner pad pads "
 	"page "
-	"passphrase-file peer port port-id program proxy publish request "
+	"passphrase-file peer port port-id program proxy public publish "
+	"request "
 	"rescind "
 	"sim-faults sim-seed sim-speed sim-world skew stay tier timeout to "
 	"token topology user wait weather-span ";
