@@ -169,17 +169,13 @@ static const char file_settings[] =
 	"heartbeat host iso5491-empty iso5491-occupied iso5491-operator "
 	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "
 	"keep-gb key lang listen log-level mavlink-aircraft mavlink-key "
-	"mavlink-listen "
-	"mavlink-pads mavlink-radius mavlink-system mavlink-vehicles mine "
-	"miners mqtt-broker mqtt-ca mqtt-cert mqtt-devices mqtt-key "
-	"mqtt-password "
-	"mqtt-telemetry mqtt-user no-outside-ports node other owner pad pads "
-	"page "
-	"passphrase-file peer port port-id program proxy public publish "
-	"request "
-	"rescind "
-	"sim-faults sim-seed sim-speed sim-world skew stay tier timeout to "
-	"token topology user wait weather-span ";
+	"mavlink-listen mavlink-pads mavlink-radius mavlink-system "
+	"mavlink-vehicles mine miners mqtt-broker mqtt-ca mqtt-cert "
+	"mqtt-devices mqtt-key mqtt-password mqtt-telemetry mqtt-user "
+	"no-outside-ports node other owner pad pads page passphrase-file peer "
+	"port port-id program proxy public publish request rescind sim-faults "
+	"sim-seed sim-speed sim-world skew stay tier timeout to token "
+	"topology user wait weather-span ";
 
 /* True if the file may be that of another program, which has this setting. */
 static bool is_of_other(const struct options *options, const char *name)
