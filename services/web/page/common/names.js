@@ -72,11 +72,13 @@ const listeners = new Set();
 let isLoading = false;
 
 /**
- * Call a function whenever a profile has come or changed.
+ * Call a function whenever a profile has come or changed. A page without one asks
+ * for no profile: the laboratory has no server.
  * @param {() => void} listener
  */
 export function watchNames(listener) {
   listeners.add(listener);
+  if (!isLoading) load();
 }
 
 /**
@@ -158,7 +160,7 @@ export function profileOf(kind, name) {
   const entry = use(kind, name);
   if (performance.now() > entry.at + FRESH_MS) {
     entry.at = Infinity;
-    if (!isLoading) load();
+    if (!isLoading && listeners.size > 0) load();
   }
   return entry.profile;
 }
