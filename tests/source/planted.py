@@ -39,7 +39,7 @@ TOP = "/* base/planted.%s -- planted. */\n"
 C = "shared/base/planted.c"
 H = "shared/base/planted.h"
 PAGE = "run/conf/README.md"
-DIVE = ";@ op 99\n;@ by operator\nop_dive = [\n  depth: uint .le 9,\n]\n"
+DIVE = ";@ op 99\n;@ by operator\n;@ devices manage\nop_dive = [\n  depth: uint .le 9,\n]\n"
 LONG = "int planted(int x)\n{\n" + "\tx++;\n" * 69 + "}\n"
 
 
