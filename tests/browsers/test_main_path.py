@@ -110,7 +110,11 @@ def the_desk_opens_without_its_server(phone):
     is_stored = "navigator.serviceWorker.ready.then(() => arguments[0](true))"
     assert phone.driver.execute_async_script(is_stored)
     phone.cluster.script("stop", "web")
-    phone.reload()
+
+    # Firefox's driver reloads by force, which bypasses the service worker.
+    address = phone.driver.current_url
+    phone.driver.get("about:blank")
+    phone.driver.get(address)
     until(lambda: phone.read("#party") != [""], 20, "the desk knows its company")
     phone.has("#verdict.amber")
 
