@@ -116,9 +116,10 @@ const struct command command_sign_in = {
 		"  url=https://perch.example.com\n"
 		"  challenge=$(curl -s $url/api/v1/challenge | jq -r "
 		".challenge)\n"
-		"  proof=$(perch-wallet sign-in $url $challenge --config "
-		"alice.conf)\n"
-		"  token=$(curl -s -X POST -H \"X-Perch-Proof: $proof\" \\\n"
+		"  perch-wallet sign-in $url $challenge --config alice.conf "
+		">proof\n"
+		"  token=$(curl -s -X POST -H \"X-Perch-Proof: $(cat proof)\" "
+		"\\\n"
 		"    $url/api/v1/session | jq -r .token)\n"
 		"  curl -H \"Authorization: Bearer $token\" $url/api/v1/ports",
 	.run = run_command,
