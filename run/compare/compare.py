@@ -272,6 +272,7 @@ class Run:
         self.script("up", *self.up)
         conf = Path(self.dir, "conf/observer.conf")
         observer = self.start("perch-observer", "--config", conf, "--json", file="observer.jsonl")
+        self.wait_counters()
         now = int(time.time() * 1000)
         begin = now + BEGIN_S * 1000
         epoch = (now // SLOT_MS + 2) * SLOT_MS
@@ -310,6 +311,20 @@ class Run:
         self.read_senders()
         self.read_ledger()
         self.read_observer()
+
+    def wait_counters(self):
+        """Wait until the observer has each node's counters from before the run."""
+        end, names = time.time() + VERDICT_S, set(self.names())
+        while True:
+            *lines, _ = Path(self.base, "observer.jsonl").read_text().split("\n")
+            if names <= {row["node"] for row in map(json.loads, lines) if row["event"] == "status"}:
+                return
+            if time.time() > end:
+                sys.exit(
+                    f"run/compare.sh: {self.name}: after {VERDICT_S} s, the observer has not "
+                    "heard all nodes. Run it again; the machine may be too busy"
+                )
+            time.sleep(0.1)
 
     def faults(self, begin):
         at = self.options.seconds

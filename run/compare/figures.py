@@ -152,15 +152,24 @@ def longest_gap(rows, begin, end):
 
 def counter_growth(rows, name, begin, end):
     """Return the growth of a counter, summed over all nodes. The counter of a
-    restarted node begins at 0 again."""
+    restarted node begins at 0 again.
+
+    Nodes report once a second, or later on a busy machine. So the growth between
+    two reports counts with the share of their interval that is in the period."""
     before, total = {}, 0
     for row in select(rows, "counter"):
-        if row["subject"] != name or not begin <= row["time_us"] <= end:
+        if row["subject"] != name:
             continue
-        node, value = row["source"], row["value"]
-        if node in before:
-            total += value - before[node] if value >= before[node] else value
-        before[node] = value
+        node, at, value = row["source"], row["time_us"], row["value"]
+        since, last = before.get(node, (at, value))
+        before[node] = at, value
+        inside = min(at, end) - max(since, begin)
+        if value < last:  # it has counted only since its restart
+            total += value if begin <= at <= end else 0
+        elif at == since:
+            total += value - last if begin <= at <= end else 0
+        elif inside > 0:
+            total += (value - last) * inside / (at - since)
     return total
 
 

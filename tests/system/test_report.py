@@ -128,6 +128,15 @@ def test_report():
         shutil.rmtree(base)
 
 
+def test_counters_that_are_reported_late():
+    """No report of node a falls into the period. Node b restarts in it."""
+    rows = [
+        {"event": "counter", "subject": "sent", "source": node, "time_us": at, "value": value}
+        for node, at, value in (("a", 0, 100), ("b", 10, 50), ("b", 25, 7), ("a", 40, 500))
+    ]
+    assert figures.counter_growth(rows, "sent", 10, 30) == 200 + 7
+
+
 def test_a_fork():
     """The report draws both branches: node a had the blocks 2b and 3c, until it
     was connected to node b again."""
